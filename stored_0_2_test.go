@@ -82,7 +82,7 @@ func TestStoredCard(t *testing.T) {
 
 func TestStoredSettings(t *testing.T) {
 	l := configs.ReadLast(second + "state/nodes/ana")
-	if l.Had["model"] != "knn" || l.Had["drop"] != "price" || l.Task.Target != "depot" || !l.Labelled || len(l.Teammates) != 1 || len(l.TeamTasks) != 1 {
+	if l.Had["model"] != "knn" || l.Had["drop"] != "price" || l.Task.Target != "depot" || !l.Labelled || len(l.Teammates) != 1 || len(l.TeamTasks()) != 1 {
 		t.Errorf("got %+v", l)
 	}
 }

@@ -118,10 +118,11 @@ func (w Wish) ChangesTask(l *Last) (certainly, perhaps bool) {
 
 // teamWaits reports whether a node has joined with the flowers or a wrong column, and now gets its team's task.
 func (w Wish) teamWaits(l *Last) bool {
-	mistaken := l.Had.HasFlowers() || !slices.ContainsFunc(l.TeamTasks, l.Task.is)
+	team := l.TeamTasks()
+	mistaken := l.Had.HasFlowers() || !slices.ContainsFunc(team, l.Task.is)
 	after := w.Given.over(l.Had)
 	mayFit := func(t Task) bool { return t.Target != "" && !t.differs(w.TaskOf(after)) }
-	return mistaken && !l.Labelled && !after.HasFlowers() && w.OtherTask(l) && slices.ContainsFunc(l.TeamTasks, mayFit)
+	return mistaken && !l.Labelled && !after.HasFlowers() && w.OtherTask(l) && slices.ContainsFunc(team, mayFit)
 }
 
 // CalledBy returns the settings that start this node, and none of the others.

@@ -83,8 +83,9 @@ func TestWhichNodeStarts(t *testing.T) {
 		for text := range strings.FieldsFuncSeq(c.nodes, func(r rune) bool { return r == ',' }) {
 			s := settings(text)
 			l := &configs.Last{Folder: s["name"], Had: s, Task: taskOf(s), Runs: strings.Contains(text, "runs"), Labelled: strings.Contains(text, "labels")}
-			if s["team"] != "" {
-				l.Teammates, l.TeamTasks = []configs.Teammate{{Name: "ben"}}, []configs.Task{taskOf(configs.Settings{"data": s["team"]})}
+			var team []configs.Task
+			if l.TeamTasks = func() []configs.Task { return team }; s["team"] != "" {
+				l.Teammates, team = []configs.Teammate{{Name: "ben"}}, []configs.Task{taskOf(configs.Settings{"data": s["team"]})}
 			}
 			if strings.Contains(text, "invited") {
 				l.Token = token

@@ -29,7 +29,7 @@ type Last struct {
 	Labelled  bool // it has labelled rows
 	Token     identity.Token
 	Teammates []Teammate
-	TeamTasks []Task
+	TeamTasks func() []Task // reads the cards of its teammates, which takes long in a large team
 	Runs      bool // only who tries to open the folder knows it
 
 	typed   Settings
@@ -93,7 +93,7 @@ var unnamedFolder = regexp.MustCompile(`^node(-\d+)?$`)
 
 // ReadLast reads a state folder, also that of a running node. The first time, nothing is in it.
 func ReadLast(folder string) *Last {
-	l := &Last{Folder: filepath.Base(folder), typed: Settings{}}
+	l := &Last{Folder: filepath.Base(folder), typed: Settings{}, TeamTasks: func() []Task { return nil }}
 	l.notes = leftOut("the file with the settings", l.readTyped(folder))
 	var f found
 	if readJSON(folder, foundFile, &f) != nil && l.typed["data"] != "" && l.typed["model-file"] == "" {
@@ -150,15 +150,25 @@ func (l *Last) readTeam(folder string) {
 	info, err := os.Stat(filepath.Join(folder, "labels.jsonl"))
 	l.Token, l.Labelled = token, err == nil && info.Size() > 0
 	_ = readJSON(folder, "members.json", &l.Teammates)
+	l.TeamTasks = func() []Task {
+		tasks := readTasks(folder)
+		delete(tasks, key.ID())
+		return slices.Collect(maps.Values(tasks))
+	}
+	if l.Task.Target == "" {
+		l.Task = readTasks(folder)[key.ID()]
+	}
+}
+
+// readTasks returns what a node and its teammates predicted last time.
+func readTasks(folder string) map[identity.ID]Task {
 	var cards map[identity.ID]struct{ Card ml.Card }
 	_ = readJSON(folder, "cards.json", &cards)
+	tasks := map[identity.ID]Task{}
 	for id, kept := range cards {
-		if id != key.ID() {
-			l.TeamTasks = append(l.TeamTasks, TaskOf(kept.Card))
-		} else if l.Task.Target == "" {
-			l.Task = TaskOf(kept.Card)
-		}
+		tasks[id] = TaskOf(kept.Card)
 	}
+	return tasks
 }
 
 func readJSON(folder, file string, to any) error {
