@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http/httptrace"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"caucus/cluster/identity"
@@ -56,51 +57,34 @@ func (m *Manager) Connect(ctx context.Context, peer identity.ID) error {
 // connect calls a node at its URLs. It also tries relays if that fails, if nothing is there after a second, or if
 // somebody is there, but no session begins within 5 s. When the call succeeds after all, it replaces the session
 // through the relay.
-func (m *Manager) connect(peer identity.ID) (err error) {
+func (m *Manager) connect(peer identity.ID) error {
 	m.calls <- struct{}{}
 	free := sync.OnceFunc(func() { <-m.calls })
 	defer free()
 	if m.session(peer) != nil { // it called meanwhile
 		return nil
 	}
-	there, direct := make(chan struct{}), make(chan error, 1)
-	answers := sync.OnceFunc(func() { close(there) })
-	ctx := httptrace.WithClientTrace(m.ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { answers() }})
+	var there atomic.Bool
+	ctx := httptrace.WithClientTrace(m.ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { there.Store(true) }})
+	direct := make(chan error, 1)
 	go func() { direct <- m.Call(ctx, peer) }()
-	slow := false
-	select {
-	case err = <-direct:
-	case <-there:
+	// This counts ticks. A busy machine loses some, and there a late answer is no reason to try another way.
+	ticker := time.NewTicker(100 * time.Millisecond)
+	defer ticker.Stop()
+	for ticks := 0; ticks < 10 || ticks < 50 && there.Load(); ticks++ {
 		select {
-		case err = <-direct:
-		case <-patiently(5 * time.Second): // it is very busy, or no node
-			slow = true
-			free()
+		case <-ticker.C:
+		case err := <-direct:
+			if err == nil || m.connectVia(peer) {
+				return nil
+			}
+			return err
 		}
-	case <-patiently(time.Second):
-		slow = true
-		free()
 	}
-	if err == nil && !slow || m.connectVia(peer) {
+	if free(); m.connectVia(peer) {
 		return nil
 	}
-	if slow {
-		err = <-direct
-	}
-	return err
-}
-
-// patiently waits that long, and longer while this machine is busy: then a late answer is no reason to try another
-// way.
-func patiently(d time.Duration) <-chan struct{} {
-	over := make(chan struct{})
-	go func() {
-		for range 20 {
-			time.Sleep(d / 20)
-		}
-		close(over)
-	}()
-	return over
+	return <-direct
 }
 
 // Call starts a session with a node without a relay. If there is another session, this one
