@@ -4,7 +4,6 @@
 package gossip
 
 import (
-	"bytes"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -22,7 +21,7 @@ const Topic = "g"
 
 // Sessions is what the transport needs of session.Manager.
 type Sessions interface {
-	Tell(peer identity.ID, topic string, packet []byte)
+	Tell(peer identity.ID, topic string, packet []byte) // copies the packet, and does not wait
 	Program(peer identity.ID) string
 	Open(ctx context.Context, peer identity.ID) (net.Conn, error)
 }
@@ -82,7 +81,7 @@ func (t *Transport) WriteToAddress(packet []byte, to memberlist.Address) (time.T
 	if shortens(t.sessions.Program(identity.ID(to.Name))) {
 		packet = shorten(packet)
 	}
-	t.sessions.Tell(identity.ID(to.Name), Topic, bytes.Clone(packet))
+	t.sessions.Tell(identity.ID(to.Name), Topic, packet)
 	return time.Now(), nil
 }
 

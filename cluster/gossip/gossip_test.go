@@ -1,6 +1,7 @@
 package gossip_test
 
 import (
+	"bytes"
 	"io"
 	"net"
 	"strings"
@@ -59,7 +60,7 @@ type line struct {
 }
 
 func (l line) Program(identity.ID) string                  { return l.program }
-func (l line) Tell(_ identity.ID, _ string, packet []byte) { l.sent <- packet }
+func (l line) Tell(_ identity.ID, _ string, packet []byte) { l.sent <- bytes.Clone(packet) }
 
 func next[T any](t *testing.T, what string, c <-chan T) (value T) {
 	t.Helper()

@@ -103,9 +103,27 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 	return first.Number, m.add(s)
 }
 
+// certificate returns this node's certificate for a token. It keeps the last one, since making it is a fifth of
+// a handshake.
+func (m *Manager) certificate(token identity.Token) (tls.Certificate, error) {
+	if last := m.signed.Load(); last != nil && last.token == token {
+		return last.certificate, nil
+	}
+	certificate, err := m.config.Folder.Key().Certificate(token, m.config.Folder.Name(), caucus.Version, m.process)
+	if err == nil {
+		m.signed.Store(&signed{token, certificate})
+	}
+	return certificate, err
+}
+
+type signed struct {
+	token       identity.Token
+	certificate tls.Certificate
+}
+
 // secure encrypts the connection and learns who is at the other end.
 func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Conn, error) {
-	certificate, err := m.config.Folder.Key().Certificate(s.token, m.config.Folder.Name(), caucus.Version, m.process)
+	certificate, err := m.certificate(s.token)
 	if err != nil {
 		return nil, err
 	}
@@ -162,7 +180,7 @@ func (m *Manager) multiplex(ctx context.Context, conn net.Conn, s *session) (err
 	config.KeepAliveInterval = 50 * time.Second
 	config.MaxIncomingStreams = MaxSessions + 16 // enough to relay to everybody
 	config.MaxStreamWindowSize = config.InitialStreamWindowSize
-	s.memory = semaphore.NewWeighted(maxMemory)
+	s.answering, s.unsent = semaphore.NewWeighted(maxMemory), semaphore.NewWeighted(maxMemory)
 	var first net.Conn
 	if s.dialled {
 		s.Session, _ = yamux.Client(conn, config, nil) // the config is valid

@@ -10,8 +10,8 @@ import (
 	"io"
 	"net"
 	"runtime"
+	"slices"
 	"sync"
-	"sync/atomic"
 
 	"caucus/cluster/identity"
 )
@@ -28,7 +28,7 @@ const (
 const (
 	maxBody   = 24 << 20
 	largeBody = 32 << 10 // beyond it a question gets its own stream, so that others need not wait
-	maxMemory = 32 << 20 // for all questions of one node that are being answered
+	maxMemory = 32 << 20 // for the questions of one node that are being answered, and again for what it has not read
 	overhead  = 64 << 10 // of each question, so that there are at most 512
 )
 
@@ -80,7 +80,7 @@ func (m *Manager) askLarge(ctx context.Context, s *session, topic string, body [
 // the message is lost if there is no session.
 func (m *Manager) Tell(peer identity.ID, topic string, body []byte) {
 	if s := m.session(peer); s != nil {
-		go s.talk.send(m.ctx, question, 0, topic+"\n", body, 0)
+		s.talk.send(question, 0, topic, body)
 	}
 }
 
@@ -89,23 +89,15 @@ type talk struct {
 	manager *Manager
 	session *session
 	stream  net.Conn
-	out     chan message
+	due     chan struct{}   // holds an item while something waits to be sent
 	ctx     context.Context // ends with the stream
 	end     context.CancelFunc
 
 	mu      sync.Mutex
+	out     []byte                        // messages that wait to be sent
 	last    uint64                        // number of a question of this side
 	asked   map[uint64]chan outcome       // questions of this side; nil when the stream has ended
 	running map[uint64]context.CancelFunc // questions of the other side
-
-	refusals atomic.Int32 // that wait to be sent
-}
-
-const maxRefusals = 1000
-
-type message struct {
-	bytes  []byte
-	memory int64 // is free when the message is sent
 }
 
 type outcome struct {
@@ -114,7 +106,7 @@ type outcome struct {
 }
 
 func (m *Manager) newTalk(s *session, stream net.Conn) *talk {
-	t := &talk{manager: m, session: s, stream: stream, out: make(chan message)}
+	t := &talk{manager: m, session: s, stream: stream, due: make(chan struct{}, 1)}
 	t.asked, t.running = map[uint64]chan outcome{}, map[uint64]context.CancelFunc{}
 	t.ctx, t.end = context.WithCancel(m.ctx)
 	return t
@@ -134,49 +126,47 @@ func (t *talk) run() {
 		result <- outcome{err: io.ErrUnexpectedEOF}
 	}
 	t.asked = nil
+	close(t.due)
 }
 
 // write sends all messages that wait in one go. With many questions at a time this doubles the
 // speed (BenchmarkAsk).
 func (t *talk) write() {
-	defer t.stream.Close()
-	for {
-		var m message
-		select {
-		case m = <-t.out:
-		case <-t.ctx.Done():
-			return
-		}
+	for range t.due {
 		runtime.Gosched() // lets others that are about to send join in
-		for more := true; more; {
-			select {
-			case next := <-t.out:
-				m.bytes, m.memory = append(m.bytes, next.bytes...), m.memory+next.memory
-			default:
-				more = false
-			}
+		t.mu.Lock()
+		out := t.out
+		t.out = nil
+		t.mu.Unlock()
+		if _, err := t.stream.Write(out); err != nil {
+			t.stream.Close()
 		}
-		_, err := t.stream.Write(m.bytes)
-		t.session.memory.Release(m.memory)
-		if err != nil {
-			return
-		}
+		t.session.unsent.Release(int64(len(out)))
 	}
 }
 
-func (t *talk) send(ctx context.Context, kind byte, id uint64, topic string, body []byte, memory int64) error {
-	b := make([]byte, 0, 16+len(topic)+len(body))
-	b = binary.AppendUvarint(append(b, kind), id)
-	b = binary.AppendUvarint(b, uint64(len(topic)+len(body)))
-	b = append(append(b, topic...), body...)
-	select {
-	case t.out <- message{b, memory}:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-t.ctx.Done():
-		return net.ErrClosed
+var errBusy = errors.New("the message is too long, or the line is busy: ask again with fewer rows")
+
+// send does not wait: if both sides waited for the other to read, they would do so for ever. Only a question has a
+// topic.
+func (t *talk) send(kind byte, id uint64, topic string, body []byte) error {
+	if kind == question {
+		topic += "\n"
 	}
+	head := binary.AppendUvarint(append(make([]byte, 0, 64), kind), id)
+	head = append(binary.AppendUvarint(head, uint64(len(topic)+len(body))), topic...)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch {
+	case t.asked == nil:
+		return net.ErrClosed
+	case len(body) > maxBody || !t.session.unsent.TryAcquire(int64(len(head)+len(body))):
+		return errBusy
+	case t.out == nil:
+		t.due <- struct{}{}
+	}
+	t.out = append(append(slices.Grow(t.out, len(head)+len(body)), head...), body...)
+	return nil
 }
 
 func (t *talk) ask(ctx context.Context, topic string, body []byte) ([]byte, error) {
@@ -190,7 +180,7 @@ func (t *talk) ask(ctx context.Context, topic string, body []byte) ([]byte, erro
 	id := t.last
 	t.asked[id] = result
 	t.mu.Unlock()
-	if err := t.send(ctx, question, id, topic+"\n", body, 0); err != nil {
+	if err := t.send(question, id, topic, body); err != nil {
 		t.take(id)
 		return nil, err
 	}
@@ -199,7 +189,7 @@ func (t *talk) ask(ctx context.Context, topic string, body []byte) ([]byte, erro
 		return r.body, r.err
 	case <-ctx.Done():
 		t.take(id)
-		go t.send(t.ctx, cancel, id, "", nil, 0)
+		t.send(cancel, id, "", nil)
 		return nil, ctx.Err()
 	}
 }
@@ -223,11 +213,10 @@ func (t *talk) read(in *bufio.Reader) error {
 	}
 	switch kind {
 	case question:
-		memory := int64(length) + overhead
-		if t.session.memory.TryAcquire(memory) {
-			return t.readQuestion(in, id, length, memory)
+		if t.session.answering.TryAcquire(int64(length) + overhead) {
+			return t.readQuestion(in, id, length)
 		}
-		t.refuse(id)
+		t.send(failure, id, "", []byte("too many questions at a time"))
 	case cancel:
 		t.stop(id)
 	case answer, failure:
@@ -246,45 +235,31 @@ func (t *talk) read(in *bufio.Reader) error {
 	return err
 }
 
-// refuse must not wait here: if both sides waited for the other to read, they would do so for ever.
-func (t *talk) refuse(id uint64) {
-	if t.refusals.Add(1) > maxRefusals { // the other side does not read them
-		t.refusals.Add(-1)
-		return
-	}
-	go func() {
-		t.send(t.ctx, failure, id, "", []byte("too many questions at a time"), 0)
-		t.refusals.Add(-1)
-	}()
-}
-
-func (t *talk) readQuestion(in *bufio.Reader, id, length uint64, memory int64) error {
-	body := make([]byte, length)
-	if _, err := io.ReadFull(in, body); err != nil {
-		t.session.memory.Release(memory)
+func (t *talk) readQuestion(in *bufio.Reader, id, length uint64) error {
+	j := job{talk: t, ctx: t.ctx, id: id, body: make([]byte, length)}
+	if _, err := io.ReadFull(in, j.body); err != nil {
+		t.session.answering.Release(int64(length) + overhead)
 		return err
 	}
-	ctx := t.ctx
 	if id > 0 { // it wants an answer, and can be cancelled
 		t.mu.Lock()
-		ctx, t.running[id] = context.WithCancel(t.ctx)
+		j.ctx, t.running[id] = context.WithCancel(t.ctx)
 		t.mu.Unlock()
 	}
 	select {
-	case t.manager.jobs <- job{t, ctx, id, body, memory}:
+	case t.manager.jobs <- j:
 	default:
-		go t.manager.work(job{t, ctx, id, body, memory})
+		go t.manager.work(j)
 	}
 	return nil
 }
 
 // job is a question of another node.
 type job struct {
-	talk   *talk
-	ctx    context.Context
-	id     uint64
-	body   []byte
-	memory int64
+	talk *talk
+	ctx  context.Context
+	id   uint64
+	body []byte
 }
 
 const maxIdle = 32
@@ -292,7 +267,7 @@ const maxIdle = 32
 // work answers a question and stays for the next: a new goroutine would have to grow its stack (BenchmarkAsk).
 func (m *Manager) work(j job) {
 	for {
-		j.talk.answer(j.ctx, j.id, j.body, j.memory)
+		j.talk.answer(j.ctx, j.id, j.body)
 		if m.idle.Add(1) > maxIdle {
 			m.idle.Add(-1)
 			return
@@ -316,25 +291,20 @@ func (t *talk) stop(id uint64) {
 	}
 }
 
-func (t *talk) answer(ctx context.Context, id uint64, body []byte, memory int64) {
-	topic, body, _ := bytes.Cut(body, []byte("\n"))
-	var b []byte
+func (t *talk) answer(ctx context.Context, id uint64, message []byte) {
+	defer t.session.answering.Release(int64(len(message)) + overhead)
+	topic, body, _ := bytes.Cut(message, []byte("\n"))
 	handle, err := t.manager.questions.find(topic)
 	if err == nil {
-		b, err = handle(ctx, t.session.peer, body)
+		body, err = handle(ctx, t.session.peer, body)
 	}
-	t.stop(id)
-	kind := byte(answer)
+	if id == 0 {
+		return
+	}
+	if t.stop(id); err == nil {
+		err = t.send(answer, id, "", body)
+	}
 	if err != nil {
-		kind, b = failure, []byte(err.Error())
-	}
-	// Answers that the other side does not read must not fill the memory.
-	if len(b) > maxBody || !t.session.memory.TryAcquire(int64(len(b))) {
-		kind, b = failure, []byte("the answer is too long, or this member is busy: ask again with fewer rows")
-	} else {
-		memory += int64(len(b))
-	}
-	if id == 0 || t.send(t.ctx, kind, id, "", b, memory) != nil {
-		t.session.memory.Release(memory)
+		t.send(failure, id, "", []byte(err.Error()))
 	}
 }

@@ -69,6 +69,7 @@ type Manager struct {
 	config     Config
 	self       identity.ID
 	process    uint32 // tells apart two running nodes with the same key
+	signed     atomic.Pointer[signed]
 	questions  topics[Handler]
 	fetches    topics[FetchHandler]
 	connecting singleflight.Group
@@ -93,9 +94,10 @@ type session struct {
 	dialled bool        // by this side
 	process uint32      // of the other side
 	token   identity.Token
-	joins   bool // another cluster, with another token than this node's own
-	memory  *semaphore.Weighted
+	joins   bool  // another cluster, with another token than this node's own
 	talk    *talk // on the first stream
+
+	answering, unsent *semaphore.Weighted // memory for the questions of the other side, and for what it has not read
 }
 
 // New returns a Manager without sessions.
