@@ -33,6 +33,7 @@ func (c *Cluster) memberlistConfig() *memberlist.Config {
 	m.GossipInterval = c.config.Pace / 5
 	m.RetransmitMult = 3 // with fewer, a small team learns late that somebody is gone
 	m.PushPullInterval = 240 * c.config.Pace
+	m.UDPBufferSize = gossip.MaxPacket - 100 // a session takes large packets, and fewer of them wake fewer nodes
 	m.TCPTimeout = 5 * time.Second
 	return m
 }
@@ -53,12 +54,13 @@ func (d delegate) NotifyAlive(n *memberlist.Node) error {
 		return nil
 	}
 	d.c.mu.Lock()
-	defer d.c.mu.Unlock()
 	_, heard := d.c.known[id]
 	k := d.c.entry(id)
 	if k.met {
+		d.c.mu.Unlock()
 		return nil
 	}
+	defer d.c.unlockChanged()
 	if !heard { // it is new, and calls all that are here: see exchange
 		k.next = time.Now().Add(d.c.config.Pace)
 	}
@@ -89,7 +91,7 @@ func (d delegate) update(n *memberlist.Node, online bool) {
 		k.hear(m)
 		if !online {
 			k.next = time.Time{} // ask it whether that is true
-			time.AfterFunc(shownOffline, d.c.changed)
+			time.AfterFunc(shownOffline, d.c.Changed)
 		}
 	}
 }

@@ -73,7 +73,6 @@ type Cluster struct {
 	ctx      context.Context // ends with Close
 	cancel   context.CancelFunc
 	running  sync.WaitGroup
-	due      chan struct{}     // lets watch look now
 	changing sync.Mutex        // held while the token changes
 	saving   sync.Mutex        // for saved
 	saved    map[string]string // what the files in the state folder contain
@@ -98,7 +97,7 @@ func New(config Config) (*Cluster, error) {
 	if config.Pace == 0 {
 		config.Pace = 2500 * time.Millisecond
 	}
-	c := &Cluster{config: config, self: config.Folder.Key().ID(), started: time.Now(), due: make(chan struct{}, 1), saved: map[string]string{}}
+	c := &Cluster{config: config, self: config.Folder.Key().ID(), started: time.Now(), saved: map[string]string{}}
 	c.state = state{alive: map[identity.ID]Member{}, known: map[identity.ID]*known{}, typed: map[string]bool{}, version: rand.Uint32()}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.load()
@@ -164,7 +163,7 @@ func noAnswer(take func(from identity.ID, body []byte)) session.Handler {
 }
 
 // OnChange has f called whenever Self, Members, Away or Knows may return something else, and never at rest.
-// f must not block. Call OnChange before Start.
+// f must not block.
 func (c *Cluster) OnChange(f func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -180,8 +179,8 @@ func (c *Cluster) unlockChanged() {
 	}
 }
 
-// changed tells the observers of a change outside the state.
-func (c *Cluster) changed() {
+// Changed tells the observers of a change outside the state. Call it when Config.Local or Config.Public has changed.
+func (c *Cluster) Changed() {
 	c.mu.Lock()
 	c.unlockChanged()
 }

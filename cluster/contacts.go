@@ -67,20 +67,11 @@ func (c *Cluster) load() {
 
 // keepContacts saves the first contacts at once, so that a node which is killed then finds its team again. Later it
 // waits some seconds for more. Calls do not wait for a slow disk.
-func (c *Cluster) keepContacts() {
-	ticker := time.NewTicker(c.config.Pace / 5)
-	defer ticker.Stop()
-	last, alone := time.Time{}, true
-	for c.ctx.Err() == nil {
-		if now := time.Now(); alone || now.Sub(last) > c.config.Pace {
-			last, alone = now, len(c.sessions.Peers()) == 0
-			c.saveOrWarn()
-		}
-		select {
-		case <-c.ctx.Done():
-		case <-ticker.C:
-		}
-	}
+func (c *Cluster) keepContacts() time.Duration {
+	peers := time.Duration(len(c.sessions.Peers()))
+	c.saveOrWarn()
+	c.pause(min(peers, 1+peers/10) * c.config.Pace)
+	return atRest
 }
 
 func (c *Cluster) saveOrWarn() {

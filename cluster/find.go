@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -20,46 +19,45 @@ func (c *Cluster) Start(ctx context.Context) error {
 	}
 	context.AfterFunc(ctx, c.cancel)
 	c.wake()
-	c.running.Go(c.watch)
-	c.running.Go(c.keepContacts)
+	c.watch(c.tellNews())
+	c.watch(c.callMissing)
+	c.watch(c.keepContacts)
 	if c.config.Nearby != nil {
-		c.running.Go(c.lookNearby)
+		c.watch(c.lookNearby())
 	}
 	return nil
 }
 
-// watch looks twice a second whom to call, and whether there is something new to tell.
-func (c *Cluster) watch() {
-	ticker := time.NewTicker(c.config.Pace / 5)
-	defer ticker.Stop()
-	told, address := c.list.LocalNode().Meta, c.config.Local()
-	for {
-		if now := c.config.Local(); now != address { // this machine is in another network
-			address = now
-			c.sessions.Check()
-			c.wake()
-		}
-		c.callMissing()
-		if now := c.metadata(); !bytes.Equal(now, told) {
-			told = now
-			c.changed()
-			c.Tell(topicNews, now)
-			c.list.UpdateNode(time.Nanosecond) // gossip goes on without anybody waiting
-		}
+// atRest is when to look again if nothing is due.
+const atRest = time.Hour
+
+// watch calls look now, after each change, and when the time that it returns is over. In a large team it rests in
+// between, so that one look is for many changes.
+func (c *Cluster) watch(look func() (next time.Duration)) {
+	changed := make(chan struct{}, 1)
+	c.OnChange(func() {
 		select {
-		case <-c.ctx.Done():
-			return
-		case <-ticker.C:
-		case <-c.due:
+		case changed <- struct{}{}:
+		default:
 		}
-	}
+	})
+	c.running.Go(func() {
+		for c.ctx.Err() == nil {
+			due := time.After(look())
+			c.pause(time.Duration(len(c.sessions.Peers())) * c.config.Pace / 250)
+			select {
+			case <-c.ctx.Done():
+			case <-changed:
+			case <-due:
+			}
+		}
+	})
 }
 
-// hurry has watch look now, and not at its next tick.
-func (c *Cluster) hurry() {
+func (c *Cluster) pause(d time.Duration) {
 	select {
-	case c.due <- struct{}{}:
-	default:
+	case <-c.ctx.Done():
+	case <-time.After(d):
 	}
 }
 
@@ -77,7 +75,7 @@ func (c *Cluster) Wake() {
 // wake calls all missing members now: at the start, in another network, and when Wake says so.
 func (c *Cluster) wake() {
 	c.mu.Lock()
-	defer c.mu.Unlock()
+	defer c.unlockChanged()
 	c.woken = time.Now()
 	for id, k := range c.known {
 		if _, alive := c.alive[id]; !alive {
@@ -87,18 +85,15 @@ func (c *Cluster) wake() {
 }
 
 // callMissing calls those that are not here and whose next call is due.
-func (c *Cluster) callMissing() {
+func (c *Cluster) callMissing() time.Duration {
 	connected := c.sessions.Peers()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	now, asked := time.Now(), false
+	now, next, asked := time.Now(), atRest, false
 	for id, k := range c.known {
 		relay, here := connected[id]
 		if here {
 			k.seen = now
-		}
-		if now.Before(k.next) {
-			continue
 		}
 		_, alive := c.alive[id]
 		// The longer it is away, the longer is the pause: from 10 s to 5 minutes.
@@ -107,20 +102,22 @@ func (c *Cluster) callMissing() {
 		if len(connected) == 0 || alive && !here { // perhaps only a tunnel is down, and nobody can call this node
 			pause = min(max(2*c.config.Pace, away/60), 5*time.Minute)
 		}
+		exchanges := here && (!alive || c.lists < 2) // the first list lacks those who joined at the same moment
 		switch {
-		case here && (!alive || c.lists < 2): // the first list lacks those who joined at the same moment
-			if asked {
-				continue // the answer is about all
-			}
-			call, asked = c.exchange, true
+		case exchanges:
+			call = c.exchange
 		case here && relay == "":
 			continue
 		case here: // perhaps there is a way without the relay by now
 			call, pause = c.callDirectly, 5*time.Minute
 		}
-		k.next = now.Add(pause)
-		c.running.Go(func() { call(id) })
+		if !now.Before(k.next) && !(exchanges && asked) { // the answer of one is about all
+			k.next, asked = now.Add(pause), asked || exchanges
+			c.running.Go(func() { call(id) })
+		}
+		next = min(next, max(k.next.Sub(now), c.config.Pace/5))
 	}
+	return next
 }
 
 func (c *Cluster) callDirectly(id identity.ID) { c.sessions.Call(c.ctx, id) }
@@ -133,7 +130,7 @@ func (c *Cluster) exchange(id identity.ID) {
 		return
 	}
 	c.mu.Lock()
-	defer c.mu.Unlock()
+	defer c.unlockChanged()
 	c.lists++
 	for _, k := range c.known {
 		if !k.met {

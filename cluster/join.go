@@ -43,8 +43,6 @@ func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 	c.mu.Unlock()
 	c.exchange(id)
 	c.saveOrWarn() // who is in, and is killed, finds the team again
-	c.hurry()
-	c.changed()
 	return nil
 }
 

@@ -52,6 +52,7 @@ func TestTunnel(t *testing.T) {
 	}))
 	t.Cleanup(tunnel.Close)
 	public.Store(tunnel.URL)
+	hub.Changed()
 
 	ana, ben := start(t, root, "ana", dialOut), start(t, root, "ben", dialOut)
 	ana.join(hub)
@@ -64,6 +65,7 @@ func TestTunnel(t *testing.T) {
 		t.Errorf("the tunnel saw %d requests, want 2", n)
 	}
 	public.Store("https://new.example")
+	hub.Changed()
 	waitFor(t, "ana knows the new URL", func() bool { return ana.member("hub").URL == "https://new.example" })
 }
 

@@ -153,7 +153,7 @@ func (c *Cluster) met(id identity.ID, name, program string) {
 		k.next = k.seen
 	}
 	c.running.Go(func() {
-		c.changed()
+		c.Changed()
 		c.gossip.Introduce(id, c.metadata())
 		c.sessions.Tell(id, topicNews, c.metadata()) // memberlist may still believe what it heard before a restart
 	})
@@ -163,14 +163,14 @@ func (c *Cluster) met(id identity.ID, name, program string) {
 func (c *Cluster) lost(id identity.ID) {
 	c.mu.Lock()
 	defer c.unlockChanged()
-	if k := c.known[id]; k != nil {
-		k.next, k.nearby = time.Now().Add(c.config.Pace), ""
+	if k := c.known[id]; k != nil && k.met {
+		k.seen, k.next, k.nearby = time.Now(), time.Now().Add(c.config.Pace), ""
 	}
 }
 
 // left notes that a member says goodbye.
 func (c *Cluster) left(id identity.ID, how []byte) {
-	defer c.changed()
+	defer c.Changed()
 	c.mu.Lock()
 	if k := c.known[id]; k != nil {
 		k.Left = true

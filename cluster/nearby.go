@@ -7,35 +7,29 @@ import (
 	"caucus/cluster/reach"
 )
 
-// lookNearby looks for members that have another address than last time. It does so while somebody is
-// missing: all the time in the first minute after wake, and then once a minute. The more members are here,
-// the less often each looks, because whoever finds somebody tells the others.
-func (c *Cluster) lookNearby() {
-	ticker := time.NewTicker(c.config.Pace * 3 / 5)
-	defer ticker.Stop()
+// lookNearby returns what looks for members that have another address than last time. It does so while somebody is
+// missing: all the time in the first minute after wake, and then once a minute. In a large team only some
+// look, by chance, because whoever finds somebody tells the others.
+func (c *Cluster) lookNearby() func() time.Duration {
 	minute, last := 24*c.config.Pace, time.Time{}
-	for {
+	return func() time.Duration {
+		peers, pause := len(c.sessions.Peers()), c.config.Pace*3/5
 		c.mu.Lock()
-		pause := time.Duration(0)
 		if time.Since(c.woken) > minute {
 			pause = minute
 		}
 		c.mu.Unlock()
-		pause = max(pause, time.Duration(len(c.sessions.Peers()))*c.config.Pace/5)
-		if time.Since(last) > pause && !c.complete() {
-			last = time.Now()
-			c.callNearby(c.config.Nearby(c.ctx))
+		if peers > 0 && len(c.Away()) == 0 {
+			return atRest
 		}
-		select {
-		case <-c.ctx.Done():
-			return
-		case <-ticker.C:
+		if time.Since(last) >= pause {
+			if last = time.Now(); rand.IntN(peers+1) < 5 {
+				c.callNearby(c.config.Nearby(c.ctx))
+			}
 		}
+		return pause - time.Since(last)
 	}
 }
-
-// complete reports whether all members of the last days are here.
-func (c *Cluster) complete() bool { return len(c.sessions.Peers()) > 0 && len(c.Away()) == 0 }
 
 // isAt reports whether there is a session with the member at a URL.
 func (c *Cluster) isAt(url string) bool {

@@ -1,7 +1,9 @@
 package cluster
 
 import (
+	"bytes"
 	"encoding/json"
+	"time"
 
 	"github.com/hashicorp/memberlist"
 
@@ -20,18 +22,31 @@ func (c *Cluster) ModelChanged() {
 	c.mu.Lock()
 	c.version++
 	c.unlockChanged()
-	c.hurry()
 }
 
 // SetNews tells the others what labelled rows this node has now.
 func (c *Cluster) SetNews(news News) {
 	c.mu.Lock()
-	same := c.news == news
 	c.news = news
-	c.mu.Unlock()
-	if !same {
-		c.changed()
-		c.hurry()
+	c.unlockChanged()
+}
+
+// tellNews returns what tells the others whenever this node has other metadata. In another network, it also looks
+// who can still be reached.
+func (c *Cluster) tellNews() func() time.Duration {
+	told, address := c.list.LocalNode().Meta, c.config.Local()
+	return func() time.Duration {
+		if now := c.config.Local(); now != address {
+			address = now
+			c.sessions.Check()
+			c.wake()
+		}
+		if now := c.metadata(); !bytes.Equal(now, told) {
+			told = now
+			c.Tell(topicNews, now)
+			c.list.UpdateNode(time.Nanosecond) // gossip goes on without anybody waiting
+		}
+		return atRest
 	}
 }
 

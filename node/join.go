@@ -143,6 +143,7 @@ func (n *Node) setProblem(err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.problem = err
+	n.team.Changed()
 }
 
 // JoinProblem says why this node is not in its team, or nil if it is. While it was away, the team may

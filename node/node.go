@@ -110,6 +110,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		return nil, err
 	}
 	n.onClose(n.cluster.Close)
+	n.public.cluster.Store(n.cluster)
 	if err := n.addFeatures(c); err != nil {
 		return nil, err
 	}
@@ -195,7 +196,7 @@ func (n *Node) Name() string { return n.folder.Name() }
 // Card says what the model predicts. It may have got its names from another member.
 func (n *Node) Card() ml.Card { return n.team.Now().Self.Card.Card }
 
-// Changed is closed at the next change of the team, or of what it is worth.
+// Changed is closed at the next change of the team, of what it is worth, or of how this node is reached.
 func (n *Node) Changed() <-chan struct{} { return n.team.Now().Replaced() }
 
 // Worth says what the team is worth on the rows of this node.

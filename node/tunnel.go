@@ -5,16 +5,25 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"sync/atomic"
 
+	"caucus/cluster"
 	"caucus/cluster/reach"
 	"caucus/cluster/tunnel"
 )
 
 // addresses are the URLs at which others call this node.
 type addresses struct {
-	*reach.Public                // those that were typed or found
-	tunnel        *tunnel.Tunnel // that the node has opened, or nil
-	serve         string         // the command that starts this node again
+	*reach.Public                                 // those that were typed or found
+	tunnel        *tunnel.Tunnel                  // that the node has opened, or nil
+	serve         string                          // the command that starts this node again
+	cluster       atomic.Pointer[cluster.Cluster] // hears when they change
+}
+
+func (a *addresses) changed() {
+	if c := a.cluster.Load(); c != nil {
+		c.Changed()
+	}
 }
 
 // URL returns the address on the Internet, or "".
@@ -37,24 +46,26 @@ func CheckTunnel(server string) error {
 
 // findAddresses watches the URLs of a listener until ctx ends, and opens the tunnel if one is wanted.
 func (n *Node) findAddresses(ctx context.Context, c Config, listener net.Addr) (*addresses, error) {
-	serve := "caucus serve"
+	a := &addresses{serve: "caucus serve"}
 	if c.Name != "" {
-		serve += fmt.Sprintf(" --name %q", c.Name)
+		a.serve += fmt.Sprintf(" --name %q", c.Name)
 	}
-	if c.Tunnel == "" {
-		return &addresses{reach.Watch(ctx, listener, c.PublicURL, n.log), nil, serve}, nil
+	given := c.PublicURL
+	if c.Tunnel != "" {
+		end := listener.(*net.TCPAddr).AddrPort()
+		ip := end.Addr().Unmap()
+		if ip.IsUnspecified() {
+			ip = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+		}
+		t, err := tunnel.Open(ctx, tunnel.Config{Server: c.Tunnel, Node: netip.AddrPortFrom(ip, end.Port()), PublicURL: given, Folder: n.folder, Changed: a.changed})
+		if err != nil {
+			return nil, err
+		}
+		n.onClose(t.Close)
+		a.tunnel, given = t, ""
 	}
-	end := listener.(*net.TCPAddr).AddrPort()
-	ip := end.Addr().Unmap()
-	if ip.IsUnspecified() {
-		ip = netip.AddrFrom4([4]byte{127, 0, 0, 1})
-	}
-	t, err := tunnel.Open(ctx, tunnel.Config{Server: c.Tunnel, Node: netip.AddrPortFrom(ip, end.Port()), PublicURL: c.PublicURL, Folder: n.folder})
-	if err != nil {
-		return nil, err
-	}
-	n.onClose(t.Close)
-	return &addresses{reach.Watch(ctx, listener, "", n.log), t, serve}, nil
+	a.Public = reach.Watch(ctx, listener, given, n.log, a.changed)
+	return a, nil
 }
 
 // problem says why the tunnel that the node should open is closed.

@@ -87,7 +87,7 @@ type alive struct {
 }
 
 const (
-	maxPacket = 4 << 10
+	MaxPacket = 4 << 10 // all releases drop larger ones
 	maxStream = 1 << 20
 	maxNodes  = 1000
 )
@@ -95,7 +95,7 @@ const (
 // harmless lets through what our own nodes send. A compressed message (type 9) is not among
 // it: a few of them can fill the memory.
 func harmless(packet []byte) bool {
-	if packet = withoutChecksum(packet); len(packet) > maxPacket {
+	if packet = withoutChecksum(packet); len(packet) > MaxPacket {
 		return false
 	}
 	simple := func(b []byte) bool { return len(b) > 0 && (b[0] <= lastSimple || b[0] == nackResponse) }

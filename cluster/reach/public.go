@@ -31,13 +31,16 @@ func (p *Public) URL() string { return p.url.Load().(string) }
 func (p *Public) Local() string { return p.local.Load().(string) }
 
 // Watch finds out the URLs of a listener, and goes on until ctx ends: a laptop may move to another
-// network, and ngrok may start later or get another URL. A given URL for the Internet stays.
-func Watch(ctx context.Context, listener net.Addr, given string, log *slog.Logger) *Public {
+// network, and ngrok may start later or get another URL. It calls changed then. A given URL for
+// the Internet stays.
+func Watch(ctx context.Context, listener net.Addr, given string, log *slog.Logger, changed func()) *Public {
 	p := &Public{}
 	p.url.Store(strings.TrimRight(given, "/"))
 	port := listener.(*net.TCPAddr).Port
 	look := func() {
-		p.local.Store(localURL(listener))
+		if local := localURL(listener); p.local.Swap(local) != local {
+			changed()
+		}
 		if given != "" {
 			return
 		}
@@ -45,7 +48,7 @@ func Watch(ctx context.Context, listener net.Addr, given string, log *slog.Logge
 		if before := p.url.Swap(found); before == found || ctx.Err() != nil {
 			return
 		}
-		if found == "" {
+		if changed(); found == "" {
 			log.Warn("the ngrok tunnel is gone")
 		} else {
 			log.Info("found an ngrok tunnel", "url", found)

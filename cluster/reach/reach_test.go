@@ -26,7 +26,7 @@ func TestNgrokAgentStartsLater(t *testing.T) {
 	defer agent.Close()
 	ngrokAgent = agent.URL
 
-	p := Watch(t.Context(), &net.TCPAddr{Port: 5001}, "", slog.New(slog.DiscardHandler))
+	p := Watch(t.Context(), &net.TCPAddr{Port: 5001}, "", slog.New(slog.DiscardHandler), func() {})
 	if p.URL() != "" {
 		t.Errorf("before its tunnel is there: %q", p.URL())
 	}
@@ -36,7 +36,7 @@ func TestNgrokAgentStartsLater(t *testing.T) {
 			t.Fatalf("after a minute the URL is %q", p.URL())
 		}
 	}
-	if p := Watch(t.Context(), &net.TCPAddr{Port: 5001}, "https://caucus.example.org/", nil); p.URL() != "https://caucus.example.org" {
+	if p := Watch(t.Context(), &net.TCPAddr{Port: 5001}, "https://caucus.example.org/", nil, func() {}); p.URL() != "https://caucus.example.org" {
 		t.Errorf("a given URL became %q", p.URL())
 	}
 }

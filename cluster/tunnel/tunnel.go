@@ -23,6 +23,7 @@ type Config struct {
 	Node      netip.AddrPort   // where the tunnel ends
 	PublicURL string           // for an SSH server that prints no address; it has the port to ask for
 	Folder    *identity.Folder // for the keys of both sides
+	Changed   func()           // is called when State may return something else; it must not block
 	// Patience is how long the other side may be silent. By default it is 10 s. Tests are faster.
 	Patience time.Duration
 }
@@ -87,12 +88,14 @@ func (t *Tunnel) Close() error {
 	return nil
 }
 
-// State returns the address, and why the tunnel is not open. The address outlasts a break of a minute,
-// so that the join link does not change with each one.
+// outlasts is how long the address stays after a break, so that the join link does not change with each one.
+const outlasts = time.Minute
+
+// State returns the address, and why the tunnel is not open.
 func (t *Tunnel) State() (url string, problem error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.problem != nil && time.Since(t.closed) > time.Minute {
+	if t.problem != nil && time.Since(t.closed) >= outlasts {
 		return "", t.problem
 	}
 	return t.url, t.problem
@@ -124,6 +127,7 @@ func (t *Tunnel) opened(url string) {
 	defer t.mu.Unlock()
 	t.url, t.problem = url, nil
 	t.tried()
+	t.config.Changed()
 }
 
 func (t *Tunnel) failed(problem error) (closedFor time.Duration) {
@@ -131,9 +135,11 @@ func (t *Tunnel) failed(problem error) (closedFor time.Duration) {
 	defer t.mu.Unlock()
 	if t.problem == nil {
 		t.closed = time.Now()
+		time.AfterFunc(outlasts, t.config.Changed)
 	}
 	t.problem = problem
 	t.tried()
+	t.config.Changed()
 	return time.Since(t.closed)
 }
 

@@ -9,7 +9,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"caucus/cluster/identity"
@@ -27,7 +26,7 @@ type screen struct {
 	before *configs.Last    // the node, as it was last time; nil with "caucus up"
 	noData bool             // was named, so the model has learnt from the Iris flowers
 
-	logged atomic.Bool // something else was printed
+	logged chan struct{} // holds an item if something else was printed
 	tunnel string
 	worth  api.Worth
 	link   string
@@ -38,8 +37,12 @@ type screen struct {
 
 // Write prints what the node logs.
 func (s *screen) Write(p []byte) (int, error) {
-	s.logged.Store(true)
-	return os.Stderr.Write(p)
+	n, err := os.Stderr.Write(p)
+	select {
+	case s.logged <- struct{}{}:
+	default:
+	}
+	return n, err
 }
 
 // joins reports whether this node was invited, so others have the link already.
@@ -50,15 +53,13 @@ func (s *screen) joins() bool {
 // foundWithin is how long finding the others takes where it works.
 const foundWithin = 10 * time.Second
 
-// watch shows news until ctx or the node ends. The node tells of changes in its team, but not of a new address or a
-// failed call: for those it looks twice a second. Bad news that are over at the next look are not shown.
+// watch shows news until ctx or the node ends. Bad news that are over within half a second are not shown.
 func (s *screen) watch(ctx context.Context) error {
+	s.logged, s.notes = make(chan struct{}, 1), map[string]bool{}
 	log.SetFlags(log.Ltime)
 	log.SetOutput(s)
-	s.notes = map[string]bool{}
-	before := ""
 	alone, look := time.After(foundWithin), time.After(0)
-	changed, teamIsNew := s.Changed(), true
+	changed, before := s.Changed(), ""
 	for {
 		select {
 		case <-ctx.Done():
@@ -67,35 +68,39 @@ func (s *screen) watch(ctx context.Context) error {
 			return err
 		case <-alone:
 			s.showWayOut()
-		case <-changed: // it waits for the next look: a hundred members may come at once
-			changed, teamIsNew = s.Changed(), true
+		case <-changed:
+			changed = s.Changed()
+		case <-s.logged:
+			s.last = ""
 		case <-look:
 			in, line := s.Standing()
-			if line == before || in && s.last == "" {
-				s.show(ctx, line, teamIsNew)
-				teamIsNew = false
+			if look = nil; line == before || in && before == "" {
+				s.show(ctx, line)
+			} else {
+				look = time.After(500 * time.Millisecond)
 			}
-			before, look = line, time.After(500*time.Millisecond)
+			before = line
+			continue
+		}
+		if look == nil {
+			look = time.After(100 * time.Millisecond)
 		}
 	}
 }
 
 // show prints the news, and then the line if it is new, or not the last one any more.
-func (s *screen) show(ctx context.Context, line string, teamIsNew bool) {
+func (s *screen) show(ctx context.Context, line string) {
 	if note := s.TunnelNote(); note != s.tunnel {
 		fmt.Printf("\n%s\n", clean(note))
 		s.tunnel, s.last = note, ""
 	}
 	s.showInvitation(ctx)
-	var notes []string
-	if teamIsNew || line != s.last {
-		notes = s.newNotes(ctx)
-		if worth := s.Worth(); s.before != nil && isNews(worth, s.worth) {
-			fmt.Printf("\n%s\n", clean(worth.Text))
-			s.worth, s.last = worth, ""
-		}
+	notes := s.newNotes(ctx)
+	if worth := s.Worth(); s.before != nil && isNews(worth, s.worth) {
+		fmt.Printf("\n%s\n", clean(worth.Text))
+		s.worth, s.last = worth, ""
 	}
-	if logged := s.logged.Swap(false); line == s.last && !logged && len(notes) == 0 {
+	if line == s.last && len(notes) == 0 {
 		return
 	}
 	fmt.Println()

@@ -27,7 +27,8 @@ type Team struct {
 	Log     *slog.Logger
 
 	view    atomic.Pointer[View]
-	changed chan struct{}   // holds an item while the view is behind the facts
+	changed chan struct{} // holds an item while the view is behind the facts
+	changes atomic.Uint64
 	ctx     context.Context // ends with Close
 	stop    context.CancelFunc
 	working sync.WaitGroup
@@ -47,30 +48,25 @@ func New(c *cluster.Cluster, folder *identity.Folder, log *slog.Logger, model ml
 	c.Handle(topicVote, t.answerVote(false))
 	c.Handle(topicPredict, t.answerVote(true))
 	t.exchangeCards()
-	t.working.Go(func() {
-		for {
-			select {
-			case <-t.ctx.Done():
-				return
-			case <-t.changed:
-				t.settle()
-				t.Refresh()
-			}
-		}
-	})
+	t.working.Go(t.keepView)
 	return t
 }
 
-// settle waits while changes keep coming, so that one view is for many: a hundred members may come at once.
-// A small team hardly waits.
-func (t *Team) settle() {
-	n := time.Duration(len(t.Cluster.Members()))
-	for range 10 {
-		t.pause(min(n*n*time.Millisecond, n*7*time.Millisecond))
+// keepView builds a view when something has changed. Then it waits while changes keep coming, so that the next view
+// is for many: a hundred members may come at once. A small team hardly waits.
+func (t *Team) keepView() {
+	for {
 		select {
-		case <-t.changed:
-		default:
+		case <-t.ctx.Done():
 			return
+		case <-t.changed:
+		}
+		n := len(t.Refresh().Members)
+		for range min(n, 16) {
+			before := t.changes.Load()
+			if t.pause(time.Duration(min(n*n, 500)) * time.Millisecond); t.changes.Load() == before {
+				break
+			}
 		}
 	}
 }
@@ -95,6 +91,7 @@ func (t *Team) Update(change func(*Facts)) {
 
 // Changed asks for a new view, so that all features look at the team again.
 func (t *Team) Changed() {
+	t.changes.Add(1)
 	select {
 	case t.changed <- struct{}{}:
 	default:
