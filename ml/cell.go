@@ -167,6 +167,19 @@ func (c *Column) Reach() (low, high float64) {
 	return c.Min - reach, c.Max + reach
 }
 
+// A Span is the numbers from Low to High.
+type Span struct{ Low, High float64 }
+
+// Plain returns the numbers that a model takes as they are. Words, dates and fractions must be read first, so
+// their columns have none.
+func (c *Column) Plain() Span {
+	if c.Text || c.Date != "" || len(c.Cycles) > 0 || c.Form.Fractions {
+		return Span{Low: 1}
+	}
+	low, high := c.Reach()
+	return Span{low, high}
+}
+
 func (c *Column) isFar(x float64) bool {
 	low, high := c.Reach()
 	return x < low || x > high

@@ -14,13 +14,14 @@ import (
 type encoder struct {
 	columns []Column
 	choices []map[string]int // for each column, the number of each category; nil if it has none
+	plain   []Span           // of each column
 	width   int              // how many numbers a row becomes
 }
 
 func newEncoder(columns []Column) *encoder {
 	e := &encoder{columns: columns, choices: make([]map[string]int, len(columns))}
 	for i, c := range columns {
-		if len(c.Values) == 0 {
+		if e.plain = append(e.plain, c.Plain()); len(c.Values) == 0 {
 			continue
 		}
 		choices := map[string]int{}
@@ -77,6 +78,10 @@ func (e *encoder) encode(row Row) (x []float64, words []string, problem string) 
 	x = make([]float64, 0, e.width)
 	known, strange, far := false, 0, 0
 	for i, v := range row {
+		if k, ok := v.Number(); ok && k >= e.plain[i].Low && k <= e.plain[i].High {
+			x, known = append(x, k), true
+			continue
+		}
 		c := &e.columns[i]
 		if c.isFree() {
 			words = append(words, splitWords(v.String())...)

@@ -17,7 +17,7 @@ type Misfit struct {
 // Misfits compares the ranges of all cards with the same task. Ranges that merely lie elsewhere are
 // other rows. With two members, nobody can say which one is wrong.
 func Misfits(cards []Card) (misfits []Misfit) {
-	ranges := make([]map[string]Column, len(cards)) // by ColumnKey
+	ranges := make([]map[string]*Column, len(cards)) // by ColumnKey
 	cards = slices.Clone(cards)
 	for i, card := range cards {
 		if n := card.Number; n != nil { // it may be in another unit, too
@@ -25,10 +25,10 @@ func Misfits(cards []Card) (misfits []Misfit) {
 			card.Columns = append(slices.Clip(card.Columns), target)
 			cards[i] = card
 		}
-		ranges[i] = map[string]Column{}
-		for _, c := range card.Columns {
+		ranges[i] = map[string]*Column{}
+		for j, c := range card.Columns {
 			if !c.Text && c.Date == "" && c.Max > c.Min {
-				ranges[i][ColumnKey(c.Name)] = c
+				ranges[i][ColumnKey(c.Name)] = &card.Columns[j]
 			}
 		}
 	}
@@ -59,17 +59,17 @@ func Misfits(cards []Card) (misfits []Misfit) {
 }
 
 // elsewhere returns a column as the first other card has it.
-func elsewhere(ranges []map[string]Column, except int, key string) (Column, bool) {
+func elsewhere(ranges []map[string]*Column, except int, key string) (*Column, bool) {
 	for i, r := range ranges {
 		if c, ok := r[key]; ok && i != except {
 			return c, true
 		}
 	}
-	return Column{}, false
+	return nil, false
 }
 
 // toAll reports whether a column is so to that of each other card. Mostly the first one says no.
-func toAll(ranges []map[string]Column, except int, key string, is func(Column) bool) bool {
+func toAll(ranges []map[string]*Column, except int, key string, is func(*Column) bool) bool {
 	for i, r := range ranges {
 		if c, ok := r[key]; ok && i != except && !is(c) {
 			return false
@@ -80,7 +80,7 @@ func toAll(ranges []map[string]Column, except int, key string, is func(Column) b
 
 // isThousandTimes reports whether c has values about a thousand times as large as those of other, or
 // as small, and none in common.
-func (c Column) isThousandTimes(other Column) bool {
+func (c *Column) isThousandTimes(other *Column) bool {
 	if c.Min <= 0 || other.Min <= 0 || c.Min <= other.Max && other.Min <= c.Max {
 		return false
 	}
@@ -89,10 +89,10 @@ func (c Column) isThousandTimes(other Column) bool {
 }
 
 // isScaled reports whether c is around 0, where other is positive: somebody took the mean away.
-func (c Column) isScaled(other Column) bool {
+func (c *Column) isScaled(other *Column) bool {
 	return c.Min < 0 && c.Max > 0 && c.Max-c.Min < 20 && other.Min >= 0
 }
 
-func compareRanges(own, other Column) string {
+func compareRanges(own, other *Column) string {
 	return fmt.Sprintf("%s is from %v to %v there, and from %v to %v elsewhere", own.Name, Number(own.Min), Number(own.Max), Number(other.Min), Number(other.Max))
 }

@@ -262,10 +262,13 @@ func bestCut(column int32, h []sums, unknown, all sums, ridge, least float64) ch
 
 // each calls f for 0 to n-1, on all cores if there are many rows.
 func each(n, rows int, f func(i int)) {
-	workers := 1
-	if n*rows > 100_000 {
-		workers = runtime.GOMAXPROCS(0)
+	if n*rows <= 100_000 {
+		for i := range n {
+			f(i)
+		}
+		return
 	}
+	workers := runtime.GOMAXPROCS(0)
 	var wg sync.WaitGroup
 	for w := range workers {
 		wg.Go(func() {
