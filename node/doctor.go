@@ -83,7 +83,7 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 		found = append(found, api.Finding{Question: withModel, What: what, Do: do})
 	}
 	view := n.team.Now()
-	model, card := view.Self.Model(), view.Self.Card
+	model, card := view.Self.Model, view.Self.Card
 	row := make(ml.Row, len(card.Columns))
 	for i, c := range card.Columns {
 		row[i] = ml.Parse(c.Example())

@@ -26,7 +26,7 @@ type names struct {
 func findNames(t *team.Team) *names {
 	n := &names{team: t}
 	t.Watch(n.adopt)
-	if _, ok := t.Now().Self.Model().(*upstream.Server); ok {
+	if _, ok := t.Now().Self.Model.(*upstream.Server); ok {
 		t.Watch(n.followServer)
 	}
 	return n
@@ -40,7 +40,7 @@ func (n *names) said() (note string, taken bool) {
 func (n *names) adopt(ctx context.Context, v *team.View) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	model, ok := v.Self.Model().(upstream.Nameless)
+	model, ok := v.Self.Model.(upstream.Nameless)
 	if !ok || n.taken.Load() {
 		return
 	}
@@ -51,7 +51,7 @@ func (n *names) adopt(ctx context.Context, v *team.View) {
 		predict := func(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
 			ctx, cancel := context.WithTimeout(ctx, readyWithin)
 			defer cancel()
-			predictions, err := m.Model().Predict(ctx, rows)
+			predictions, err := m.Model.Predict(ctx, rows)
 			failed = failed || err != nil && m.MaxRows == 0
 			return predictions, err
 		}
@@ -84,7 +84,7 @@ func (n *names) followServer(ctx context.Context, _ *team.View) {
 		}
 		n.mu.Lock()
 		own := n.team.Now().Self
-		if server, ok := own.Model().(*upstream.Server); ok {
+		if server, ok := own.Model.(*upstream.Server); ok {
 			if own.Asks == "" { // others are asked with the next question: a tunnel has few requests
 				server.Look(ctx, time.Second)
 			}

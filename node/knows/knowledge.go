@@ -29,6 +29,7 @@ type Knowledge struct {
 	first   []int       // feature of each column
 	words   []map[string]int
 	cycles  []cycle
+	own     [][]int // the sources in a question that has the columns of the first member
 
 	namesakes namesakes
 }
@@ -56,7 +57,9 @@ func NewKnowledge(members []*Summary) *Knowledge {
 		team[j] = k.member(p, features)
 	}
 	k.team = New(k.first, team)
-	k.borders = k.findBorders()
+	if len(members) > 0 && members[0] != nil {
+		k.borders, k.own = k.findBorders(), k.sources(members[0].Names)
+	}
 	return k
 }
 
@@ -179,11 +182,20 @@ func (k *Knowledge) cell(column int, v ml.Value) Cell {
 	}
 }
 
-// Weights returns for each row how much each member knows about it, and how much it is like those of the first one.
-func (k *Knowledge) Weights(asked rows.Rows) (weights [][]float64, like []float64) {
+// sources returns where a question has the values for each column of the team.
+func (k *Knowledge) sources(asked rows.Names) [][]int {
 	sources := make([][]int, len(k.columns))
 	for c, name := range k.names.List {
 		sources[c] = asked.Sources(name, k.names)
+	}
+	return sources
+}
+
+// Weights returns for each row how much each member knows about it, and how much it is like those of the first one.
+func (k *Knowledge) Weights(asked rows.Rows) (weights [][]float64, like []float64) {
+	sources := k.own
+	if sources == nil || !slices.Equal(asked.List, k.of[0].Names.List) {
+		sources = k.sources(asked.Names)
 	}
 	cells := make([][]Cell, len(asked.Values))
 	all := make([]Cell, len(cells)*len(k.first))

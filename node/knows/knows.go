@@ -57,6 +57,8 @@ type Team struct {
 	sums    []float64   // of the squares of all columns
 	share   []float64   // of each member: its part of all rows
 	reach   int         // how many groups tell how far "near" reaches
+	credit  bool        // some group knows how right the models are
+	lacks   bool        // the first member has groups, but not all columns
 }
 
 // New makes a team. starts says for each column which feature is its first one. In a column that a member lacks, its
@@ -69,6 +71,7 @@ func New(starts []int, members []Member) *Team {
 		for _, g := range m.Groups {
 			t.rows, features = append(t.rows, g.Rows), len(g.Means)
 			t.share[j] += g.Rows
+			t.credit = t.credit || g.Right != nil
 		}
 	}
 	n := len(t.rows)
@@ -80,6 +83,7 @@ func New(starts []int, members []Member) *Team {
 	if n == 0 {
 		return t
 	}
+	t.lacks = t.share[0] > 0 && slices.Contains(members[0].Has, false)
 	for c, start := range starts {
 		end := features
 		if c+1 < len(starts) {
@@ -131,6 +135,9 @@ func (t *Team) Weights(rows [][]Cell) (all [][]float64, like []float64) {
 		for i := start; i < min(start+atOnce, len(rows)); i++ {
 			t.distances(distances, rows[i])
 			all[i], like[i] = t.weigh(distances, rows[i])
+			if !t.lacks {
+				continue
+			}
 			if own := t.ownCells(rows[i]); own != nil {
 				t.distances(distances, own)
 				_, like[i] = t.weigh(distances, own)
@@ -150,7 +157,7 @@ func (t *Team) Weights(rows [][]Cell) (all [][]float64, like []float64) {
 // nil if the row has none.
 func (t *Team) ownCells(row []Cell) (own []Cell) {
 	for c, cell := range row {
-		if cell.Known && t.share[0] > 0 && !t.members[0].Has[c] {
+		if cell.Known && !t.members[0].Has[c] {
 			if own == nil {
 				own = slices.Clone(row)
 			}
@@ -201,7 +208,11 @@ func (t *Team) weigh(distances []float64, row []Cell) (weights []float64, like f
 		}
 	}
 	least, reach := t.near(distances)
-	near, sum, right, measured := make([]float64, n), 0.0, make([]float64, n), make([]float64, n)
+	near, sum := make([]float64, n), 0.0
+	var right, measured []float64
+	if t.credit {
+		right, measured = make([]float64, n), make([]float64, n)
+	}
 	for j, m := range t.members {
 		for i, d := range distances[t.first[j]:t.first[j+1]] {
 			far := 2 * (d - least) / reach
@@ -233,7 +244,9 @@ func (t *Team) weigh(distances []float64, row []Cell) (weights []float64, like f
 			weights[j] = 1 / float64(n) // the mean of the others, once they are scaled
 		}
 	}
-	addCredit(weights, right, measured)
+	if t.credit {
+		addCredit(weights, right, measured)
+	}
 	if n == 0 || !comparable[0] {
 		return weights, 1
 	}

@@ -69,9 +69,6 @@ type border struct {
 }
 
 func (k *Knowledge) findBorders() (borders []border) {
-	if len(k.of) == 0 || k.of[0] == nil {
-		return nil
-	}
 	for j := range k.of[0].Columns {
 		c := &k.of[0].Columns[j]
 		for _, b := range []border{{c, 1}, {c, -1}} {

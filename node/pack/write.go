@@ -108,10 +108,10 @@ func copyOf(v *team.View, m *team.Member, own []byte) (c *team.Copy, err error) 
 	case m != v.Self:
 		return nil, errors.New("it has lent no copy. For that, its owner adds --lend")
 	case own == nil:
-		if _, inFile := m.Model().(*onnx.Model); inFile {
+		if _, inFile := m.Model.(*onnx.Model); inFile {
 			return nil, errors.New("its model file is not lent. Add --lend")
 		}
-		own, err = lend.Pack(m.Model(), "")
+		own, err = lend.Pack(m.Model, "")
 	}
 	return &team.Copy{Time: time.Now(), File: own}, err
 }

@@ -22,7 +22,9 @@ type tally struct {
 func (r *Round) count(row int) tally {
 	ballots, weights := r.ballots(row)
 	t := tally{anyone: r.forAnyone(ballots), counted: len(ballots), weights: weights}
-	t.Result = r.forMe(t.anyone, ballots)
+	if t.Result = t.anyone; r.leans {
+		t.Result = r.forMe(t.anyone, ballots)
+	}
 	if t.counted > 0 {
 		floats.Scale((1-t.Own)/floats.Sum(weights), weights)
 		weights[0] += t.Own
@@ -36,7 +38,7 @@ func (r *Round) ballots(row int) (ballots []vote.Ballot, weights []float64) {
 	for i := range r.voters {
 		if v := &r.voters[i]; v.voted(row) {
 			b := v.ballots[row]
-			if b.Weight = r.weight(row, i); i == 0 {
+			if b.Weight = r.weight(row, i); i == 0 && r.leans {
 				b.Mine = r.mine(row)
 			}
 			ballots, weights[i] = append(ballots, b), b.Weight
@@ -132,10 +134,10 @@ func (r *Round) width() (width float64) {
 
 // mine says how far a row counts as one of this node, from 0 to 1.
 func (r *Round) mine(row int) float64 {
-	switch o := &r.options; {
-	case o.Method != api.Auto || o.For == api.ForAnyone:
+	switch {
+	case !r.leans:
 		return 0
-	case o.For == api.ForMe:
+	case r.options.For == api.ForMe:
 		return 1
 	case r.Own.Swapped:
 		return 0
@@ -147,7 +149,7 @@ func (r *Round) mine(row int) float64 {
 // fades where the team speaks for labels that this node has never seen.
 func (r *Round) forMe(team vote.Result, ballots []vote.Ballot) vote.Result {
 	own := slices.IndexFunc(ballots, func(b vote.Ballot) bool { return b.Mine > 0 })
-	if own < 0 || r.Own.Part == 0 && len(r.Labels) > 0 {
+	if own < 0 {
 		return team
 	}
 	mine := ballots[own].Mine

@@ -18,7 +18,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 	all, doubts := view.Members, r.doubts()
 	list := make([]api.Member, len(all))
 	for i, m := range all {
-		out := api.Member{ID: string(m.ID), Name: m.Name, Program: m.Program, Model: m.Kind, URL: m.URL, Via: m.Via, State: api.Online, Since: m.Since, Copy: m.CopyTime()}
+		out := api.Member{ID: string(m.ID), Name: m.Name, Program: m.Program, Model: m.Kind, URL: m.URL, Via: m.Via, State: api.Online, Since: m.Since, Copy: m.CopyTime}
 		if m.Profile != nil {
 			out.Accuracy, out.Balanced, out.Asks = m.Accuracy, m.Balanced, m.Asks
 			if out.CopyOf = sameModel(m, all[i+1:]); m.Number != nil {
@@ -51,7 +51,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 				out.Notes = append(out.Notes, note)
 			}
 		}
-		if own, ok := view.Self.Model().(interface{ Notes() []string }); ok && i == 0 { // a model server says how it does
+		if own, ok := view.Self.Model.(interface{ Notes() []string }); ok && i == 0 { // a model server says how it does
 			out.Notes = append(out.Notes, own.Notes()...)
 		}
 		r.mu.Lock()

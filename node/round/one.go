@@ -31,11 +31,15 @@ func AskOne(ctx context.Context, view *team.View, id string, asked rows.Rows) (*
 		}
 		m = m.By(nil)
 	}
-	ballots, err := m.Vote(ctx, view.Knows().Read(m.Card.Card, m.Names, asked), 0)
+	given, notes := asked.Values, []string(nil)
+	if m.OtherTask != "" || !view.IsUsual(asked) {
+		given, notes = view.Knows().Read(m.Card.Card, m.Names, asked), mistakes(view, asked)
+	}
+	ballots, err := m.Vote(ctx, given, 0)
 	if err != nil {
 		return nil, fmt.Errorf("%s does not answer: %w", m.Name, err)
 	}
-	return &One{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, notes: mistakes(view, asked)}, nil
+	return &One{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, notes: notes}, nil
 }
 
 // Prediction is the reply to a question of one row.

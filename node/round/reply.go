@@ -81,6 +81,8 @@ func (r *Round) consensus() *api.Consensus {
 	}
 	if result.Label >= 0 {
 		c.Prediction, c.Label = said(r.Labels, result.Label, result.Number, result.Off)
+	}
+	if result.Off > 0 {
 		c.Interval = r.intervalOf(result)
 	}
 	if c.Anyone = r.anyone(result); c.Anyone != nil {
@@ -106,7 +108,7 @@ func (r *Round) votes(t tally) []api.Vote {
 		out := &votes[i]
 		*out = api.Vote{
 			Node: string(v.ID), Name: v.Name, Model: v.Kind, Outcome: v.outcome, Reason: v.reason,
-			Weight: t.weights[i], MS: milliseconds(v.took), Copy: v.CopyTime(),
+			Weight: t.weights[i], MS: milliseconds(v.took), Copy: v.CopyTime,
 		}
 		if v.needless {
 			out.Needed = new(bool)
@@ -213,7 +215,7 @@ func (r *Round) batchVotes(earlier []api.BatchVote, tallies []tally) []api.Batch
 	for i, v := range r.voters {
 		votes[i] = api.BatchVote{
 			Node: string(v.ID), Name: v.Name, Model: v.Kind, Outcome: v.outcome, Reason: v.reason,
-			MS: milliseconds(v.took), Copy: v.CopyTime(),
+			MS: milliseconds(v.took), Copy: v.CopyTime,
 		}
 		if v.outcome == api.OK {
 			votes[i].Weight = weights[i] / floats.Sum(weights)

@@ -54,6 +54,7 @@ type Round struct {
 	notes   []string    // about the question
 	knows   [][]float64 // for each row, how much each voter knows about rows like it; nil if that does not count
 	like    []float64   // how much each row is like those of this node
+	leans   bool        // the own vote may count more, or the own rows say how far off a number is
 	expert  string      // who is not here, and knows most rows like this one
 }
 
@@ -82,23 +83,26 @@ func Ask(ctx context.Context, view *team.View, asked rows.Rows, o Options) *Roun
 	start := time.Now()
 	o.Method, o.For = cmp.Or(o.Method, api.Auto), cmp.Or(o.For, view.For)
 	r := &Round{View: view, ID: rand.Text()[:16], Rows: asked, options: o, voters: make([]voter, len(view.Voters))}
-	ctx, cancel := context.WithCancel(ctx)
+	r.leans = o.Method == api.Auto && o.For != api.ForAnyone && (view.Own.Part > 0 || len(view.Labels) == 0)
+	limited, cancel := context.WithTimeout(ctx, cmp.Or(o.Timeout, view.Patience(len(asked.Values))))
 	defer cancel()
-	arrivals := make(chan arrival, len(r.voters))
+	arrivals, usual := make(chan arrival, len(r.voters)), view.IsUsual(asked)
 	for i, m := range slices.Backward(view.Voters) {
 		r.voters[i].Member = m
-		var given []ml.Row
-		if m.CanVote() {
+		given := asked.Values
+		if !usual && m.CanVote() {
 			given = view.Knows().For(i, asked)
 		}
-		if _, instant := view.Self.Model().(*ml.Fitted); i == 0 && instant { // no need for a goroutine
-			arrivals <- arrival{i, r.askVoter(ctx, m, given)}
+		if i == 0 && m.Instant { // no need for a goroutine
+			arrivals <- arrival{i, r.askVoter(ctx, limited, m, given)}
 		} else {
-			go func() { arrivals <- arrival{i, r.askVoter(ctx, m, given)} }()
+			go func() { arrivals <- arrival{i, r.askVoter(ctx, limited, m, given)} }()
 		}
 	}
-	r.notes = append(mistakes(view, asked), view.Notes...) // while the others think
-	if o.Method == api.Auto {
+	if !usual { // while the others think
+		r.notes = mistakes(view, asked)
+	}
+	if r.notes = append(r.notes, view.Notes...); o.Method == api.Auto {
 		if r.knows, r.like = view.Knows().Weights(asked); len(asked.Values) == 1 {
 			r.expert = view.Expert(asked)
 		}
@@ -160,8 +164,9 @@ func (r *Round) collect(arrivals <-chan arrival, start time.Time) {
 	}
 }
 
-// askVoter asks a member or its copy about rows with its columns, or says why not.
-func (r *Round) askVoter(ctx context.Context, m *team.Member, given []ml.Row) voter {
+// askVoter asks a member or its copy about rows with its columns, or says why not. limited is ctx with the
+// time limit of the round.
+func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []ml.Row) voter {
 	o := &r.options
 	switch {
 	case o.Here && m.Profile != nil && m.Asks != "":
@@ -180,10 +185,13 @@ func (r *Round) askVoter(ctx context.Context, m *team.Member, given []ml.Row) vo
 		v.outcome, v.reason = m.Absence()
 		return v
 	}
+	if m.Instant {
+		limited = ctx
+	}
 	start := time.Now()
-	ballots, err := m.Vote(ctx, given, o.Timeout)
+	ballots, err := m.Vote(limited, given, o.Timeout)
 	switch v.ballots, v.took = ballots, time.Since(start); {
-	case errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil:
+	case errors.Is(err, context.DeadlineExceeded) || err != nil && limited.Err() != nil:
 		v.outcome, v.reason = api.Timeout, "no answer within "+v.took.Round(100*time.Millisecond).String()
 	case err != nil:
 		v.outcome, v.reason = api.Error, err.Error()

@@ -115,7 +115,7 @@ func (s *Server) measured(c *gin.Context, o *round.Options) *team.View {
 	ctx, cancel := context.WithTimeout(c.Request.Context(), most)
 	defer cancel()
 	return s.Team.Await(ctx, func(v *team.View) bool {
-		return v.IsMeasured() || cmp.Or(o.For, v.For) == api.ForAnyone || cmp.Or(o.Method, api.Auto) != api.Auto
+		return v.Measured || cmp.Or(o.For, v.For) == api.ForAnyone || cmp.Or(o.Method, api.Auto) != api.Auto
 	}).Asked
 }
 

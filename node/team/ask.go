@@ -25,20 +25,24 @@ const (
 	perRow   = 5 * time.Millisecond    // more for each row of a batch: a Flask app needs that
 )
 
+// Patience returns how long the slowest voter may need for so many rows.
+func (v *View) Patience(rows int) time.Duration {
+	return max(v.wish, patience+time.Duration(rows)*perRow)
+}
+
 // Vote has a member predict rows, which have its columns. A timeout of 0 means: as long as it needs.
 func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration) ([]vote.Ballot, error) {
-	if m.restarted && m.Copy == nil {
+	if m.Model == nil {
 		return nil, errors.New("it has just started again")
 	}
-	model := m.Model()
-	if _, instant := model.(*ml.Fitted); !instant {
-		wish := time.Duration(min(max(m.PatienceS, 0), 60)) * time.Second
+	timeout = cmp.Or(timeout, m.wish, patience+time.Duration(len(rows))*perRow)
+	if end, ok := ctx.Deadline(); !m.Instant && (!ok || time.Until(end) > timeout) { // mostly, a round has one limit for all
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, cmp.Or(timeout, wish, patience+time.Duration(len(rows))*perRow))
+		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()
 	}
-	predictions, err := model.Predict(ctx, rows)
-	if _, far := model.(*remote); err != nil && (far || ctx.Err() != nil) {
+	predictions, err := m.Model.Predict(ctx, rows)
+	if _, far := m.Model.(*remote); err != nil && (far || ctx.Err() != nil) {
 		return nil, cmp.Or(ctx.Err(), err)
 	} else if err != nil {
 		predictions, err = abstain(len(rows), err.Error()), nil // for instance, its model server is down

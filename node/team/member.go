@@ -23,13 +23,22 @@ type Member struct {
 	Trust float64 // learnt from labels; 1 is the mean
 
 	Lent *Copy // of its model, perhaps of an older one; nil: there is none here
-	Copy *Copy // the same if it votes for the member; nil: the member itself is asked
+	Answerer
 
 	Classes   []string // what the labels in its ballots mean: those of the team, unless it has another task
 	Places    []int    // of its labels among them
 	Unseen    []int    // the other labels
 	Awaited   bool     // its card is on its way
 	restarted bool     // so only its copy fits the card that is here
+}
+
+// An Answerer is what answers for a member.
+type Answerer struct {
+	Model    ml.Model      // a copy, the model of this node, or the way to another one; nil while none is known
+	Copy     *Copy         // if the model is one
+	CopyTime time.Time     // of that copy; else zero
+	Instant  bool          // the model runs in this node, and needs no time limit
+	wish     time.Duration // how long its card asks to wait; 0: as for all
 }
 
 // A Copy is the model of a member, as it was at some time.
@@ -53,6 +62,7 @@ type Profile struct {
 	Names   rows.Names // of its columns
 	model   ml.Model   // the own one, or the way to a member; nil if its card was refused
 	version uint32
+	keys    []string // ml.LabelKey of each label
 }
 
 // A Card is what members tell each other. Outsiders see only the ml.Card.
@@ -76,20 +86,25 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 	}
 	maps.DeleteFunc(card.Credit, func(_ identity.ID, c Credit) bool { return !c.fits(card.Groups) })
 	card.Card = card.Usual()
-	return &Profile{Card: card, model: model, version: version, Names: rows.NamesOf(card.Columns)}
-}
-
-// Model returns what answers for the member: its copy, the model of this node, or the way to another one.
-func (m *Member) Model() ml.Model {
-	if m.Copy != nil {
-		return m.Copy.Model
+	p := &Profile{Card: card, model: model, version: version, Names: rows.NamesOf(card.Columns)}
+	for _, label := range card.Labels {
+		p.keys = append(p.keys, ml.LabelKey(label))
 	}
-	return m.model
+	return p
 }
 
-// By returns the member with another copy that votes for it. With nil, it is asked itself.
+// By returns the member with a copy that votes for it. With nil, it is asked itself.
 func (m Member) By(c *Copy) *Member {
-	m.Copy = c
+	switch m.Answerer = (Answerer{}); {
+	case m.Profile == nil:
+		return &m
+	case c != nil:
+		m.Model, m.Copy, m.CopyTime = c.Model, c, c.Time
+	case !m.restarted:
+		m.Model = m.model
+	}
+	_, m.Instant = m.Model.(*ml.Fitted)
+	m.wish = time.Duration(min(max(m.PatienceS, 0), 60)) * time.Second
 	return &m
 }
 
@@ -98,7 +113,7 @@ func (m *Member) SharesTask() bool { return m.Profile != nil && m.OtherTask == "
 
 // CanVote reports whether the member, or its copy, can vote now.
 func (m *Member) CanVote() bool {
-	return m.Profile != nil && (m.Online && !m.restarted || m.Copy != nil)
+	return m.Model != nil && (m.Online || m.Copy != nil)
 }
 
 // Absence says why a member cannot vote. Here a reply calls it offline.
@@ -112,14 +127,6 @@ func (m *Member) Absence() (outcome, reason string) {
 		return api.Offline, "only its copy is here"
 	}
 	return api.Offline, "since " + m.Since.Format("15:04")
-}
-
-// CopyTime returns from when the copy is that votes for the member. It is zero if there is none.
-func (m *Member) CopyTime() (t time.Time) {
-	if m.Copy != nil {
-		t = m.Copy.Time
-	}
-	return t
 }
 
 // isSame reports whether a column was the same in all rows of the member. Its model does not use the column, but that

@@ -37,14 +37,9 @@ func (o *Own) PartFor(own, team float64) float64 {
 	return o.Part
 }
 
-// IsMeasured reports whether Own is about the team as it is now.
-func (v *View) IsMeasured() bool {
-	return v.Own.State != api.Measuring && (v.Own.Models == 0 && v.Self.News.Labels == 0 || v.Own.Models == v.Models)
-}
-
 // Worth says what the team is worth on the rows of this node.
 func (v *View) Worth() api.Worth {
-	if v.IsMeasured() {
+	if v.Measured {
 		return v.Own.Worth
 	}
 	return api.Worth{State: api.Measuring, Part: v.Own.Part, Text: "This node is measuring the team on your own rows."}

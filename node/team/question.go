@@ -1,8 +1,10 @@
 package team
 
 import (
+	"math"
 	"slices"
 
+	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/rows"
 )
@@ -10,6 +12,45 @@ import (
 // Rows reads rows as people give them.
 func (v *View) Rows(features []api.Features) (rows.Rows, error) {
 	return rows.Read(v.Form.Card.Card, v.Form.Names, features)
+}
+
+// usualNumbers returns for each column of the form the numbers that all voters take as they are. It is nil if they
+// don't all have these columns, in this order, with words in the same ones.
+func (v *View) usualNumbers() []ml.Span {
+	usual := slices.Repeat([]ml.Span{{Low: math.Inf(-1), High: math.Inf(1)}}, len(v.Form.Columns))
+	alike := func(a, b ml.Column) bool { return a.Name == b.Name && a.Text == b.Text }
+	for _, m := range v.Voters {
+		if m.Profile == nil {
+			continue
+		}
+		if !slices.EqualFunc(m.Columns, v.Form.Columns, alike) {
+			return nil
+		}
+		for j, others := range usual {
+			own := m.Columns[j].Plain()
+			usual[j] = ml.Span{Low: max(own.Low, others.Low), High: min(own.High, others.High)}
+		}
+	}
+	return usual
+}
+
+// IsUsual reports whether each voter can get the rows as they are, and nothing in them looks like a mistake. Most
+// questions are so. They need no work for each member.
+func (v *View) IsUsual(asked rows.Rows) bool {
+	if v.usual == nil || asked.FromFile || !slices.Equal(asked.List, v.Form.Names.List) {
+		return false
+	}
+	for _, row := range asked.Values {
+		for j, usual := range v.usual {
+			if x, ok := row[j].Number(); ok && (x < usual.Low || x > usual.High) {
+				return false
+			}
+			if word, ok := row[j].Text(); ok && !(v.Self.Columns[j].Text && slices.Contains(v.Self.Columns[j].Values, word)) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // Expert names a member who is away, and knows most rows like this one. Mostly there is none.

@@ -53,9 +53,7 @@ func otherColumns(a, b *Profile) string {
 }
 
 func shareLabel(a, b *Profile) bool {
-	return slices.ContainsFunc(a.Labels, func(x string) bool {
-		return slices.ContainsFunc(b.Labels, func(y string) bool { return ml.LabelKey(x) == ml.LabelKey(y) })
-	})
+	return slices.ContainsFunc(a.keys, func(key string) bool { return slices.Contains(b.keys, key) })
 }
 
 // Differences says what people should know about two members that vote together.
@@ -104,24 +102,23 @@ func leaveOutMisfits(all []*Member) {
 // numberLabels finds the labels of all who vote together, and where those of each member stand among them. A
 // label that people spell differently is one, unless a member has both spellings.
 func numberLabels(all []*Member) (labels []string) {
-	uses, twice := map[string]int{}, map[string]bool{}
+	uses, keys, twice := map[string]int{}, map[string]string{}, map[string]bool{}
 	for _, v := range all {
 		if !v.SharesTask() {
 			continue
 		}
-		keys := map[string]bool{}
-		for _, label := range v.Labels {
-			key := ml.LabelKey(label)
-			uses[label]++
-			twice[key], keys[key] = twice[key] || keys[key], true
+		seen := map[string]bool{}
+		for i, key := range v.keys {
+			uses[v.Labels[i]]++
+			twice[key], seen[key], keys[v.Labels[i]] = twice[key] || seen[key], true, key
 		}
 	}
-	key := func(label string) string {
-		if key := ml.LabelKey(label); !twice[key] {
-			return "~" + key
+	for label, key := range keys {
+		if keys[label] = "~" + key; twice[key] {
+			keys[label] = "=" + label
 		}
-		return "=" + label
 	}
+	key := func(label string) string { return keys[label] }
 	spelling := map[string]string{} // the most common one
 	for _, label := range all[0].Labels {
 		spelling[key(label)] = label

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"slices"
 	"sync"
+	"time"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/node/api"
 	"caucus/node/knows"
 	"caucus/node/rows"
 )
@@ -35,21 +37,24 @@ type Trust struct {
 
 // A View is the team at one moment, with all that does not depend on the question. Nobody may change it.
 type View struct {
-	Self    *Member
-	Members []*Member // this node first, then by name
-	Voters  []*Member // the same without those that have another task
-	Away    []*Member // who was here in the last days, and is not now
-	Labels  []string  // of all voters, in the order in which answers count them
-	Notes   []string  // what each joint answer should say about the team
-	Trust   Trust
-	Own     Own
-	For     string                  // as in Facts
-	Models  uint64                  // differs when the voters, their models or their weights do
-	Knows   func() *knows.Knowledge // of the voters that can vote now; made at its first use, since most views get no question
+	Self     *Member
+	Members  []*Member // this node first, then by name
+	Voters   []*Member // the same without those that have another task
+	Away     []*Member // who was here in the last days, and is not now
+	Labels   []string  // of all voters, in the order in which answers count them
+	Notes    []string  // what each joint answer should say about the team
+	Trust    Trust
+	Own      Own
+	For      string                  // as in Facts
+	Measured bool                    // Own is about the team as it is now
+	Models   uint64                  // differs when the voters, their models or their weights do
+	Knows    func() *knows.Knowledge // of the voters that can vote now; made at its first use, since most views get no question
 
 	Form  *Profile // has the columns of a question, in their order: those of this node, or of who packed its team
 	Asked *View    // for joint answers: this one, or that of a packed team which has no teammates
 
+	usual    []ml.Span               // see usualNumbers
+	wish     time.Duration           // the longest time that a voter asks for
 	missed   []*Member               // those of Away that would vote, and have no copy here
 	whole    func() *knows.Knowledge // of those, and then of the voters
 	replaced chan struct{}
@@ -77,7 +82,7 @@ func Build(f Facts) *View {
 		if m.Name, m.MixedUp = names[m.ID], mixed[m.ID]; m.OtherTask != "" {
 			continue
 		}
-		v.Voters = append(v.Voters, m)
+		v.Voters, v.wish = append(v.Voters, m), max(v.wish, m.wish)
 		if m.Online && m.Profile != nil && m.Format == 0 {
 			outdated = append(outdated, m.Name)
 		}
@@ -90,13 +95,15 @@ func Build(f Facts) *View {
 	}
 	v.Knows = sync.OnceValue(func() *knows.Knowledge { return Knowledge(v.Voters, (*Member).CanVote) })
 	v.Models = v.fingerprint()
+	v.Measured = v.Own.State != api.Measuring && (v.Own.Models == 0 && v.Self.News.Labels == 0 || v.Own.Models == v.Models)
 	v.addAway(f)
 	v.Asked, v.Form = v, cmp.Or(f.Form, v.Self.Profile)
-	if packed, ok := v.Self.model.(Packed); ok {
+	if packed, ok := v.Self.Model.(Packed); ok {
 		if v.Form = packed.View().Form; len(v.Voters) == 1 {
 			v.Asked = packed.View()
 		}
 	}
+	v.usual = v.usualNumbers()
 	return v
 }
 
@@ -118,7 +125,7 @@ func (f Facts) member(where cluster.Member) *Member {
 	p := f.Cards[m.ID]
 	if m.ID == f.Self.ID {
 		m.Profile = p
-		return m
+		return m.By(nil)
 	}
 	m.Awaited = m.Online && (p == nil || p.version != m.Version)
 	if p == nil || p.model == nil {
@@ -131,7 +138,7 @@ func (f Facts) member(where cluster.Member) *Member {
 		return m
 	}
 	m.Profile, m.OtherTask = p, otherTask(cmp.Or(f.Form, f.Cards[f.Self.ID]), p)
-	return m
+	return m.By(m.Copy)
 }
 
 // chooseLentModel lets a copy vote if it fits the card. Who is online with a newer model is asked itself.

@@ -82,7 +82,7 @@ func (g *gauge) tableSample(ctx context.Context, v *team.View) *sample {
 	g.table, s.private = s, true
 	if g.rows == nil {
 		var err error
-		if g.rows, g.unseen, err = ml.UnseenAnswers(ctx, t, v.Self.Model()); err != nil {
+		if g.rows, g.unseen, err = ml.UnseenAnswers(ctx, t, v.Self.Model); err != nil {
 			s.problem = err.Error() + "."
 		}
 	}

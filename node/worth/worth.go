@@ -62,7 +62,7 @@ type kept struct {
 
 // Start measures the team whenever its models change. Until then, what was measured last time holds.
 func Start(t *team.Team, c Config) {
-	g := &gauge{Config: c, team: t, first: t.Now().Self.Model().Card()}
+	g := &gauge{Config: c, team: t, first: t.Now().Self.Model.Card()}
 	card, _ := json.Marshal([]any{g.first, c.For})
 	var k kept
 	text, _ := os.ReadFile(t.Folder.Path(worthFile)) // there may be no last time
