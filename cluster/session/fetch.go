@@ -21,6 +21,12 @@ const (
 	piece = 32 << 10
 )
 
+// A FetchHandler answers a Fetch. An error tells the other side that this is not all.
+type FetchHandler = func(have []byte, w io.Writer) error
+
+// HandleFetch says what writes the large answers about a topic. Call it before there is a session.
+func (m *Manager) HandleFetch(topic string, h FetchHandler) { m.fetches[topic] = h }
+
 // Fetch asks a node for something large, which a FetchHandler writes there. It travels on a stream of
 // its own, so questions and answers need not wait for it. The caller closes what it returns.
 func (m *Manager) Fetch(ctx context.Context, peer identity.ID, topic string, have []byte) (io.ReadCloser, error) {
@@ -100,14 +106,9 @@ func (m *Manager) send(peer identity.ID, stream net.Conn) {
 		return
 	}
 	request := make([]byte, length)
-	if _, err = io.ReadFull(in, request); err == nil {
-		topic, have, _ := bytes.Cut(request, []byte("\n"))
-		var handle FetchHandler
-		if handle, err = m.fetches.find(topic); err == nil {
-			err = handle(have, &patient{Conn: stream})
-		}
-	}
-	if err != nil {
+	_, err = io.ReadFull(in, request)
+	topic, have, _ := bytes.Cut(request, []byte("\n"))
+	if handle := m.fetches[string(topic)]; err != nil || handle == nil || handle(have, &patient{Conn: stream}) != nil {
 		reset(stream) // so that the other side knows that this is not all
 	}
 	stream.Close()

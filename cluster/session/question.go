@@ -32,6 +32,12 @@ const (
 	overhead  = 64 << 10 // of each question, so that there are at most 512
 )
 
+// A Handler answers a question. What Tell sent comes to it too, and needs no answer.
+type Handler = func(ctx context.Context, from identity.ID, body []byte) ([]byte, error)
+
+// Handle says what answers the questions about a topic. Call it before there is a session.
+func (m *Manager) Handle(topic string, h Handler) { m.questions[topic] = h }
+
 // remoteError is what the other node said instead of an answer.
 type remoteError string
 
@@ -294,9 +300,11 @@ func (t *talk) stop(id uint64) {
 func (t *talk) answer(ctx context.Context, id uint64, message []byte) {
 	defer t.session.answering.Release(int64(len(message)) + overhead)
 	topic, body, _ := bytes.Cut(message, []byte("\n"))
-	handle, err := t.manager.questions.find(topic)
-	if err == nil {
+	var err error
+	if handle := t.manager.questions[string(topic)]; handle != nil {
 		body, err = handle(ctx, t.session.peer, body)
+	} else {
+		err = fmt.Errorf("this member does not know the question %.40q: it may need an update", topic)
 	}
 	if id == 0 {
 		return

@@ -70,8 +70,8 @@ type Manager struct {
 	self       identity.ID
 	process    uint32 // tells apart two running nodes with the same key
 	signed     atomic.Pointer[signed]
-	questions  topics[Handler]
-	fetches    topics[FetchHandler]
+	questions  map[string]Handler
+	fetches    map[string]FetchHandler
 	connecting singleflight.Group
 	calls      chan struct{}   // as many as may go on at a time
 	jobs       chan job        // for goroutines that wait for the next question
@@ -103,12 +103,14 @@ type session struct {
 // New returns a Manager without sessions.
 func New(config Config) *Manager {
 	m := &Manager{
-		config:   config,
-		self:     config.Folder.Key().ID(),
-		process:  rand.Uint32() | 1,
-		calls:    make(chan struct{}, maxCalls),
-		jobs:     make(chan job),
-		sessions: map[identity.ID][]*session{},
+		config:    config,
+		self:      config.Folder.Key().ID(),
+		process:   rand.Uint32() | 1,
+		questions: map[string]Handler{},
+		fetches:   map[string]FetchHandler{},
+		calls:     make(chan struct{}, maxCalls),
+		jobs:      make(chan job),
+		sessions:  map[identity.ID][]*session{},
 	}
 	m.ctx, m.cancel = context.WithCancel(context.Background())
 	return m
