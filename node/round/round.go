@@ -87,17 +87,13 @@ func Ask(ctx context.Context, view *team.View, asked rows.Rows, o Options) *Roun
 	limited, cancel := context.WithTimeout(ctx, cmp.Or(o.Timeout, view.Patience(len(asked.Values))))
 	defer cancel()
 	arrivals, usual := make(chan arrival, len(r.voters)), view.IsUsual(asked)
-	for i, m := range slices.Backward(view.Voters) {
+	for i, m := range view.Voters {
 		r.voters[i].Member = m
 		given := asked.Values
 		if !usual && m.CanVote() {
 			given = view.Knows().For(i, asked)
 		}
-		if i == 0 && m.Instant { // no need for a goroutine
-			arrivals <- arrival{i, r.askVoter(ctx, limited, m, given)}
-		} else {
-			go func() { arrivals <- arrival{i, r.askVoter(ctx, limited, m, given)} }()
-		}
+		go func() { arrivals <- arrival{i, r.askVoter(ctx, limited, m, given)} }()
 	}
 	if !usual { // while the others think
 		r.notes = mistakes(view, asked)
