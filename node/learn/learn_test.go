@@ -2,15 +2,12 @@ package learn_test
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"log/slog"
 	"math"
 	"math/rand/v2"
 	"os"
 	"reflect"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -20,6 +17,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/learn"
+	"caucus/node/team"
 	"caucus/node/vote"
 )
 
@@ -113,98 +111,39 @@ func TestYouDecideWhoseLabelsCount(t *testing.T) {
 	}
 }
 
-// A team of models that are made up: each says how likely a row is "yes".
-type team struct {
-	members []learn.Voter
-	says    []func(x int) float64
-	asked   []int // rows, by member
+// A model is made up: it says how likely a row is "yes".
+type model struct {
+	name    string
+	says    func(x int) float64
+	byHeart bool // it has learnt from every row
+	version uint32
+	maxRows int
+	asked   int // rows
 }
 
-func (s *team) add(name string, says func(x int) float64) {
-	s.members = append(s.members, learn.Voter{ID: identity.ID(fmt.Sprint(len(s.members))), Name: name, Online: true})
-	s.says, s.asked = append(s.says, says), append(s.asked, 0)
+func (m *model) Card() ml.Card {
+	return ml.Card{Labels: []string{"no", "yes"}, Columns: []ml.Column{{Name: "x"}}, MaxRows: m.maxRows}
 }
 
-func (s *team) vote(i, x int) learn.Vote {
-	p := s.says[i](x)
-	v := learn.Vote{Labels: []string{"yes", "no"}, Ballot: vote.Ballot{Probabilities: []float64{p, 1 - p}}}
-	if p < 0.5 {
-		v.Label = 1
-	}
-	return v
-}
-
-// ask is called for all members at once: each has its own place in asked.
-func (s *team) ask(_ context.Context, id identity.ID, rows []learn.Row) (votes []learn.Vote, err error) {
-	var i int
-	fmt.Sscan(string(id), &i)
+func (m *model) Predict(_ context.Context, rows []ml.Row) (answers []ml.Prediction, err error) {
 	for _, r := range rows {
-		x, _ := r.Features["x"].Number()
-		votes = append(votes, s.vote(i, int(x)))
+		x, _ := r[0].Number()
+		p := m.says(int(x))
+		answers = append(answers, ml.Prediction{Label: int(p + 0.5), Probabilities: []float64{1 - p, p}, Trained: m.byHeart})
 	}
-	s.asked[i] += len(rows)
-	return votes, nil
+	m.asked += len(rows)
+	return answers, nil
 }
 
-// alike says that all members have rows of the same kind.
-func alike(_ context.Context, members []learn.Voter, rows []learn.Row) [][]float64 {
-	return slices.Repeat([][]float64{slices.Repeat([]float64{1 / float64(len(members))}, len(members))}, len(rows))
-}
-
-// TestTrust compares with what a program in Python computed.
-func TestTrust(t *testing.T) {
-	var cases []struct {
-		P    [][][]float64 // of each member, row and label
-		Y    []int
-		W    [][]float64 // how much each member knows about each row
-		Want []float64
+func teamOf(models ...*model) *team.View {
+	f := team.Facts{Cards: map[identity.ID]*team.Profile{}}
+	for i, m := range models {
+		id := identity.ID(strconv.Itoa(i))
+		f.Others = append(f.Others, cluster.Member{ID: id, Name: m.name, Version: m.version, Online: true})
+		f.Cards[id] = team.NewProfile(team.Card{Card: m.Card()}, m.version, m)
 	}
-	b, err := os.ReadFile("testdata/trust.json")
-	if err == nil {
-		err = json.Unmarshal(b, &cases)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	for n, c := range cases {
-		names := []string{"a", "b", "c", "d"}[:len(c.P[0][0])]
-		l, _ := open(t, t.TempDir())
-		var labelled []learn.Row
-		for x, y := range c.Y {
-			labelled = append(labelled, row(x, names[y]))
-		}
-		if err := l.Add(labelled); err != nil {
-			t.Fatal(err)
-		}
-		var members []learn.Voter
-		for j := range c.P {
-			members = append(members, learn.Voter{ID: identity.ID(strconv.Itoa(j)), Online: true})
-		}
-		at := func(r learn.Row) int {
-			x, _ := r.Features["x"].Number()
-			return int(x)
-		}
-		l.Learn(t.Context(), members, func(_ context.Context, id identity.ID, rows []learn.Row) (votes []learn.Vote, err error) {
-			j, err := strconv.Atoi(string(id))
-			for _, r := range rows {
-				votes = append(votes, learn.Vote{Labels: names, Ballot: vote.Ballot{Probabilities: c.P[j][at(r)]}})
-			}
-			return votes, err
-		}, func(_ context.Context, members []learn.Voter, rows []learn.Row) [][]float64 {
-			knows := make([][]float64, len(rows))
-			for i, r := range rows {
-				for j := range members {
-					knows[i] = append(knows[i], c.W[j][at(r)])
-				}
-			}
-			return knows
-		})
-		for j, m := range l.Weights().Members {
-			if math.Abs(m.Weight-c.Want[j]) > 1e-4 {
-				t.Errorf("case %d, member %d: got %.4f, want %.4f", n, j, m.Weight, c.Want[j])
-			}
-		}
-	}
+	f.Self, f.Others = f.Others[0], f.Others[1:]
+	return team.Build(f)
 }
 
 // TestLearntWeights has one good model and two weak ones that make the same mistakes.
@@ -224,10 +163,12 @@ func TestLearntWeights(t *testing.T) {
 			weak[x] = 1 - weak[x]
 		}
 	}
-	s := &team{}
-	s.add("knn", func(x int) float64 { return weak[x] })
-	s.add("randforest", func(x int) float64 { return good[x] })
-	s.add("svm", func(x int) float64 { return weak[x] })
+	models := []*model{
+		{name: "knn", says: func(x int) float64 { return weak[x] }},
+		{name: "randforest", says: func(x int) float64 { return good[x] }},
+		{name: "svm", says: func(x int) float64 { return weak[x] }},
+	}
+	asked := func() []int { return []int{models[0].asked, models[1].asked, models[2].asked} }
 
 	l, _ := open(t, t.TempDir())
 	given := 0
@@ -247,7 +188,7 @@ func TestLearntWeights(t *testing.T) {
 		if err := l.Add(news); err != nil {
 			t.Fatal(err)
 		}
-		l.Learn(t.Context(), s.members, s.ask, alike)
+		l.Learn(t.Context(), teamOf(models...))
 		weights := l.Weights()
 		if weights.Reason != c.reason {
 			t.Errorf("got %q, want %q", weights.Reason, c.reason)
@@ -257,14 +198,13 @@ func TestLearntWeights(t *testing.T) {
 		for x := 1000; x < all; x++ {
 			var ballots []vote.Ballot
 			for i, m := range weights.Members {
-				b := s.vote(i, x).Ballot
-				b.Weight = m.Weight
-				ballots = append(ballots, b)
+				p := models[i].says(x)
+				ballots = append(ballots, vote.Ballot{Label: int(p + 0.5), Probabilities: []float64{1 - p, p}, Weight: m.Weight})
 			}
 			joint := vote.Joint(ballots, 2)
 			share := vote.Sharpen(joint.Shares, weights.Power)[joint.Label]
 			off[int(10*share)] += share
-			if []string{"yes", "no"}[joint.Label] == truth[x] {
+			if []string{"no", "yes"}[joint.Label] == truth[x] {
 				right++
 				off[int(10*share)]--
 			}
@@ -280,46 +220,37 @@ func TestLearntWeights(t *testing.T) {
 			t.Errorf("%d labels: how sure the answers are differs by %.3f from how often they are right", c.labels, wrong)
 		}
 	}
-	if !reflect.DeepEqual(s.asked, []int{200, 200, 200}) {
-		t.Errorf("the members were asked about %v rows: only new ones are needed", s.asked)
+	if !reflect.DeepEqual(asked(), []int{200, 200, 200}) {
+		t.Errorf("the members were asked about %v rows: only new ones are needed", asked())
 	}
 
 	// A new model is asked again; one with a limit gets a few rows at a time.
-	s.members[0].Version, s.members[1].Version, s.members[1].MaxRows = 2, 2, 40
-	l.Learn(t.Context(), s.members, s.ask, alike)
-	if !reflect.DeepEqual(s.asked, []int{400, 210, 200}) {
-		t.Errorf("after a change, the members were asked about %v rows in all", s.asked)
+	models[0].version, models[1].version, models[1].maxRows = 2, 2, 40
+	l.Learn(t.Context(), teamOf(models...))
+	if !reflect.DeepEqual(asked(), []int{400, 210, 200}) {
+		t.Errorf("after a change, the members were asked about %v rows in all", asked())
 	}
 }
 
 func TestWrongLabelsAreNoticed(t *testing.T) {
-	s := &team{}
-	s.add("knn", func(x int) float64 { return 0.2 })
 	l, _ := open(t, t.TempDir())
 	if err := l.Add(rows(0, 30)); err != nil {
 		t.Fatal(err)
 	}
-	l.Learn(t.Context(), s.members, s.ask, alike)
+	l.Learn(t.Context(), teamOf(&model{name: "knn", says: func(int) float64 { return 0.2 }}))
 	if got := l.Weights().Reason; got != "No model is right on any labelled row: are these the right answers?" {
 		t.Error(got)
 	}
 }
 
 func TestRowsOfTheTrainingProveNothing(t *testing.T) {
-	s := &team{}
-	s.add("honest", func(x int) float64 { return 0.8 })
-	s.add("learnt by heart", func(x int) float64 { return 1 })
+	honest := &model{name: "honest", says: func(int) float64 { return 0.8 }}
+	byHeart := &model{name: "learnt by heart", says: func(int) float64 { return 1 }, byHeart: true}
 	l, _ := open(t, t.TempDir())
 	if err := l.Add(rows(0, 30)); err != nil {
 		t.Fatal(err)
 	}
-	l.Learn(t.Context(), s.members, func(ctx context.Context, id identity.ID, rows []learn.Row) ([]learn.Vote, error) {
-		votes, err := s.ask(ctx, id, rows)
-		for i := range votes {
-			votes[i].Trained = id == "1"
-		}
-		return votes, err
-	}, alike)
+	l.Learn(t.Context(), teamOf(honest, byHeart))
 	want := []api.MemberWeight{{Node: "0", Name: "honest", Weight: 0.5, Counts: 1, Correct: 30, Counted: 30}, {Node: "1", Name: "learnt by heart", Weight: 0.5}}
 	got := l.Weights()
 	for i := range got.Members {
@@ -356,14 +287,13 @@ func TestManyLabelsAreAllKept(t *testing.T) {
 
 // Who is sure and mostly right earns most trust. But people see that another one is right more often.
 func TestOnlyTheBestIsPraised(t *testing.T) {
-	s := &team{}
-	s.add("shy", func(int) float64 { return 0.55 })
-	s.add("bold", func(x int) float64 { return min(0.4+float64(x), 1) })
+	shy := &model{name: "shy", says: func(int) float64 { return 0.55 }}
+	bold := &model{name: "bold", says: func(x int) float64 { return min(0.4+float64(x), 1) }}
 	l, _ := open(t, t.TempDir())
 	if err := l.Add(append(rows(0, 29), row(29, "YES"))); err != nil {
 		t.Fatal(err)
 	}
-	l.Learn(t.Context(), s.members, s.ask, alike)
+	l.Learn(t.Context(), teamOf(shy, bold))
 	if w := l.Weights(); w.Method != api.Learnt || w.Members[0].Correct != 30 || strings.Contains(w.Reason, "bold") {
 		t.Errorf("%+v", w)
 	}

@@ -16,7 +16,6 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -24,6 +23,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/node/api"
+	"caucus/node/team"
 	"caucus/node/vote"
 )
 
@@ -47,40 +47,18 @@ type Learner struct {
 
 // scores are the members and what they say about the labelled rows.
 type scores struct {
-	spell    func(label string) string // as the own model writes it today
-	members  []Voter
-	answers  map[identity.ID]map[string]Vote // by member and the row's key
-	again    time.Time                       // when to ask for missing answers; zero if none are missing
-	failures int                             // in a row
+	members  []*team.Member                         // by their ids
+	labels   []string                               // of the team: with others, old votes don't fit
+	answers  map[identity.ID]map[string]vote.Ballot // by member and the row's key
+	again    time.Time                              // when to ask for missing answers; zero if none are missing
+	failures int                                    // in a row
 }
-
-// A Voter is a node whose votes are to be weighted, this one included.
-type Voter struct {
-	ID      identity.ID
-	Name    string
-	Model   string
-	Version uint32 // of its model
-	Online  bool
-	MaxRows int // how many rows it answers in a minute, if that is limited; else 0
-}
-
-// A Vote is what a member says about a labelled row.
-type Vote struct {
-	vote.Ballot
-	Labels []string // what the numbers in the ballot mean
-}
-
-// Ask asks a member to predict rows.
-type Ask func(ctx context.Context, member identity.ID, rows []Row) ([]Vote, error)
-
-// Knowledge says for each row how much each member knows about rows like it. The weights of a row add up to 1.
-type Knowledge func(ctx context.Context, members []Voter, rows []Row) [][]float64
 
 // New returns the learner of the node with this state folder. It always learns from its own
 // labels, too.
 func New(folder *identity.Folder, labelsFrom []string, log *slog.Logger) (*Learner, error) {
 	l := &Learner{
-		folder: folder, log: log, from: labelsFrom, scores: scores{spell: strings.Clone}, tell: func(cluster.News) {},
+		folder: folder, log: log, from: labelsFrom, tell: func(cluster.News) {},
 		others: map[identity.ID]*owner{}, teachers: map[string]identity.ID{},
 	}
 	if !slices.Contains(l.from, "me") {
@@ -129,10 +107,17 @@ func (l *Learner) Weights() api.Weights { return *l.weights.Load() }
 
 // Learn asks the members about labelled rows that are new to them, and learns from the answers.
 // Call it from one goroutine: it does nothing if nothing has changed.
-func (l *Learner) Learn(ctx context.Context, members []Voter, ask Ask, knowledge Knowledge) {
-	members = slices.SortedFunc(slices.Values(members), func(a, b Voter) int { return cmp.Compare(a.ID, b.ID) })
+func (l *Learner) Learn(ctx context.Context, v *team.View) {
+	members := slices.DeleteFunc(slices.Clone(v.Voters), func(m *team.Member) bool { return m.Profile == nil })
+	slices.SortFunc(members, func(a, b *team.Member) int { return cmp.Compare(a.ID, b.ID) })
+	if !slices.Equal(v.Labels, l.labels) {
+		l.members, l.labels = nil, v.Labels
+	}
+	same := slices.EqualFunc(members, l.members, func(a, b *team.Member) bool {
+		return a.ID == b.ID && a.Name == b.Name && a.Version == b.Version && a.Online == b.Online && a.Awaited == b.Awaited
+	})
 	l.mu.Lock()
-	if !l.changed && slices.Equal(members, l.members) && (l.again.IsZero() || time.Now().Before(l.again)) {
+	if !l.changed && same && (l.again.IsZero() || time.Now().Before(l.again)) {
 		l.mu.Unlock()
 		return
 	}
@@ -141,8 +126,8 @@ func (l *Learner) Learn(ctx context.Context, members []Voter, ask Ask, knowledge
 	l.mu.Unlock()
 	l.forget(members, rows)
 	l.members = members
-	l.ask(ctx, rows, ask)
-	weights := weigh(members, l.lessons(rows, knowledge(ctx, members, untaught(rows))), len(rows))
+	l.askMissing(ctx, v, rows)
+	weights := weigh(members, l.lessons(v, rows), len(rows))
 	if weights.Reason != l.Weights().Reason {
 		l.log.Debug("how votes are counted", "method", weights.Method, "reason", weights.Reason)
 	}
@@ -150,11 +135,11 @@ func (l *Learner) Learn(ctx context.Context, members []Voter, ask Ask, knowledge
 }
 
 // forget drops answers of old models and about rows that are gone.
-func (l *Learner) forget(members []Voter, rows []taught) {
-	kept := map[identity.ID]map[string]Vote{}
+func (l *Learner) forget(members []*team.Member, rows []taught) {
+	kept := map[identity.ID]map[string]vote.Ballot{}
 	for _, m := range members {
-		kept[m.ID] = map[string]Vote{}
-		same := slices.ContainsFunc(l.members, func(old Voter) bool { return old.ID == m.ID && old.Version == m.Version })
+		kept[m.ID] = map[string]vote.Ballot{}
+		same := slices.ContainsFunc(l.members, func(old *team.Member) bool { return old.ID == m.ID && old.Version == m.Version })
 		for _, row := range rows {
 			if answer, ok := l.answers[m.ID][row.key]; ok && same {
 				kept[m.ID][row.key] = answer
@@ -164,8 +149,8 @@ func (l *Learner) forget(members []Voter, rows []taught) {
 	l.answers = kept
 }
 
-// ask asks every member for the answers that are missing, the newest rows first.
-func (l *Learner) ask(ctx context.Context, rows []taught, ask Ask) {
+// askMissing asks every member for the answers that are missing, the newest rows first.
+func (l *Learner) askMissing(ctx context.Context, v *team.View, rows []taught) {
 	var asking sync.WaitGroup
 	var failed, unfinished atomic.Bool
 	for _, m := range l.members {
@@ -177,11 +162,11 @@ func (l *Learner) ask(ctx context.Context, rows []taught, ask Ask) {
 			}
 		}
 		now := rowsAtOnce(m, len(missing), len(answers))
-		if !m.Online || now == 0 {
+		if !m.Online || m.Awaited || now == 0 {
 			continue
 		}
 		asking.Go(func() {
-			votes, err := askAbout(ctx, m, missing[:now], ask)
+			votes, err := askAbout(ctx, v, m, missing[:now])
 			if err != nil {
 				l.log.Debug("no votes on labelled rows", "member", m.Name, "error", err)
 				failed.Store(true)
@@ -209,32 +194,31 @@ func (l *Learner) ask(ctx context.Context, rows []taught, ask Ask) {
 
 // rowsAtOnce is how many rows to ask a member about now. If it has a limit, it gets 50 in all,
 // and most of the limit is left to real questions.
-func rowsAtOnce(m Voter, missing, answered int) int {
+func rowsAtOnce(m *team.Member, missing, answered int) int {
 	if m.MaxRows == 0 {
 		return missing
 	}
 	return max(0, min(missing, 50-answered, max(1, m.MaxRows/4)))
 }
 
-func askAbout(ctx context.Context, m Voter, rows []taught, ask Ask) ([]Vote, error) {
-	votes, err := ask(ctx, m.ID, untaught(rows))
+// askAbout asks the member itself: its copy does not know which rows it has learnt from.
+func askAbout(ctx context.Context, v *team.View, m *team.Member, rows []taught) ([]vote.Ballot, error) {
+	asked, err := v.Rows(features(rows))
 	if err != nil {
 		return nil, err
 	}
-	if len(votes) != len(rows) {
-		return nil, fmt.Errorf("it answered %d of %d rows", len(votes), len(rows))
+	votes, err := m.By(nil).Vote(ctx, v.Knows().Read(m.Card.Card, m.Names, asked), 0)
+	if err == nil && !slices.ContainsFunc(votes, func(b vote.Ballot) bool { return b.Abstain == "" }) {
+		err = errors.New("it abstains every time: perhaps it works later")
 	}
-	if !slices.ContainsFunc(votes, func(v Vote) bool { return v.Abstain == "" }) {
-		return nil, errors.New("it abstains every time: perhaps it works later")
-	}
-	return votes, nil
+	return votes, err
 }
 
-// untaught returns the rows without what is known about their owner.
-func untaught(rows []taught) []Row {
-	out := make([]Row, len(rows))
+// features returns rows without their labels.
+func features(rows []taught) []api.Features {
+	features := make([]api.Features, len(rows))
 	for i, row := range rows {
-		out[i] = row.Row
+		features[i].ByName = row.Features
 	}
-	return out
+	return features
 }

@@ -3,15 +3,11 @@ package learn
 import (
 	"context"
 	"encoding/json"
-	"fmt"
-	"hash/crc32"
 	"reflect"
 	"time"
 
 	"caucus/cluster/identity"
-	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/rows"
 	"caucus/node/team"
 )
 
@@ -31,9 +27,8 @@ func Start(t *team.Team, labelsFrom []string) (*Learner, error) {
 		func(ctx context.Context, m *team.Member) error { return l.fetch(ctx, t.Cluster, m) })
 	t.Update(func(f *team.Facts) { f.Trust = l.trust() })
 	t.Watch(func(ctx context.Context, v *team.View) {
-		l.spell = v.Self.Label
-		planned, s := l.again, viewed{v}
-		if l.Learn(ctx, s.members(), s.votes, s.knowledge); l.again.After(planned) {
+		planned := l.again
+		if l.Learn(ctx, v); l.again.After(planned) {
 			time.AfterFunc(time.Until(l.again), t.Changed)
 		}
 		if trust := l.trust(); !reflect.DeepEqual(trust, v.Trust) {
@@ -56,58 +51,6 @@ func (l *Learner) trust() team.Trust {
 		trust.Best = identity.ID(learnt.Members[mostTrusted(learnt.Members)].Node)
 	}
 	return trust
-}
-
-// viewed is a view as Learn needs it.
-type viewed struct{ *team.View }
-
-func (s viewed) members() (members []Voter) {
-	labels := crc32.ChecksumIEEE(fmt.Appendf(nil, "%q", s.Labels)) // with other labels in the team, old votes don't fit
-	for _, m := range s.Voters {
-		if m.Profile != nil {
-			members = append(members, Voter{ID: m.ID, Name: m.Name, Model: m.Kind, Version: m.Version ^ labels, Online: m.Online && !m.Awaited, MaxRows: m.MaxRows})
-		}
-	}
-	return members
-}
-
-// votes asks the member itself: its copy does not know which rows it has learnt from.
-func (s viewed) votes(ctx context.Context, id identity.ID, labelled []Row) (votes []Vote, err error) {
-	asked, err := s.Rows(features(labelled))
-	if err != nil {
-		return nil, err
-	}
-	m := s.Member(id).By(nil)
-	ballots, err := m.Vote(ctx, s.Knows().Read(m.Card.Card, m.Names, asked), 0)
-	for _, b := range ballots {
-		votes = append(votes, Vote{Ballot: b, Labels: m.Classes})
-	}
-	return votes, err
-}
-
-func (s viewed) knowledge(_ context.Context, voters []Voter, labelled []Row) [][]float64 {
-	if len(labelled) == 0 {
-		return nil
-	}
-	members := make([]*team.Member, len(voters))
-	for i, voter := range voters {
-		members[i] = s.Member(voter.ID)
-	}
-	asked, err := s.Rows(features(labelled))
-	if err != nil { // then nobody knows more than the others
-		asked = rows.Rows{Names: rows.NewNames(nil), Values: make([]ml.Row, len(labelled))}
-	}
-	weights, _ := team.Knowledge(members, (*team.Member).SharesTask).Weights(asked)
-	return weights
-}
-
-// features returns rows without their labels.
-func features(labelled []Row) []api.Features {
-	features := make([]api.Features, len(labelled))
-	for i, row := range labelled {
-		features[i].ByName = row.Features
-	}
-	return features
 }
 
 // Labelled returns the same rows as Rows, as people give them.

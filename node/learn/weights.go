@@ -7,6 +7,8 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/rows"
+	"caucus/node/team"
 	"caucus/node/vote"
 )
 
@@ -35,25 +37,26 @@ const (
 	usualPower = 1.5
 )
 
-// lessons puts rows and answers together. Rows without any vote that counts are left out. knows says for
-// each row how much each member knows about it.
-func (l *Learner) lessons(rows []taught, knows [][]float64) lessons {
-	var labels []string // all votes have the same ones
-	for _, answers := range l.answers {
-		for _, v := range answers {
-			labels = v.Labels
-			break
-		}
+// lessons puts rows and answers together. Rows without any vote that counts are left out.
+func (l *Learner) lessons(view *team.View, labelled []taught) lessons {
+	if len(labelled) == 0 {
+		return lessons{}
 	}
+	asked, err := view.Rows(features(labelled))
+	if err != nil { // then nobody knows more than the others
+		asked = rows.Rows{Values: make([]ml.Row, len(labelled))}
+	}
+	knows, _ := team.Knowledge(l.members, (*team.Member).SharesTask).Weights(asked)
+	labels := view.Labels
 	var out lessons
 	var right []string // of each row, if the team predicts a number
-	own := l.answers[l.folder.Key().ID()]
-	for i, row := range rows {
+	own := l.answers[view.Self.ID]
+	for i, row := range labelled {
 		if own[row.key].Trained { // the others may have the same table, and not recognise the row in their form of it
 			continue
 		}
 		if !slices.Contains(labels, row.Label) {
-			row.Label = l.spell(row.Label)
+			row.Label = view.Self.Label(row.Label)
 		}
 		label := ml.MatchLabel(labels, row.Label)
 		if label < 0 {
@@ -66,7 +69,7 @@ func (l *Learner) lessons(rows []taught, knows [][]float64) lessons {
 				continue
 			}
 			votes++
-			lesson.ballots[j] = v.Ballot
+			lesson.ballots[j] = v
 			lesson.ballots[j].Probabilities = append(slices.Clip(v.Probabilities), 0)
 			out.numbers = len(labels) == 0
 		}
@@ -82,10 +85,10 @@ func (l *Learner) lessons(rows []taught, knows [][]float64) lessons {
 }
 
 // weigh learns how far to trust each member. given is how many labelled rows there are.
-func weigh(members []Voter, l lessons, given int) *api.Weights {
+func weigh(members []*team.Member, l lessons, given int) *api.Weights {
 	out := &api.Weights{Labels: len(l.rows), Method: api.Auto, Members: make([]api.MemberWeight, len(members))}
 	for j, trust := range learnTrust(l.rows, len(members)) {
-		out.Members[j] = api.MemberWeight{Node: string(members[j].ID), Name: members[j].Name, Model: members[j].Model, Weight: trust}
+		out.Members[j] = api.MemberWeight{Node: string(members[j].ID), Name: members[j].Name, Model: members[j].Kind, Weight: trust}
 	}
 	l.count(out.Members)
 	for j := range out.Members {
