@@ -53,7 +53,7 @@ func New(c *cluster.Cluster, folder *identity.Folder, log *slog.Logger, model ml
 }
 
 // keepView builds a view when something has changed. Then it waits while changes keep coming, so that the next view
-// is for many: a hundred members may come at once. A small team hardly waits.
+// is for many: a hundred members may come at once. A small team does not wait.
 func (t *Team) keepView() {
 	for {
 		select {
@@ -62,9 +62,9 @@ func (t *Team) keepView() {
 		case <-t.changed:
 		}
 		n := len(t.Refresh().Members)
-		for range min(n, 16) {
+		for range min(n/4, 16) {
 			before := t.changes.Load()
-			if t.pause(time.Duration(min(n*n, 500)) * time.Millisecond); t.changes.Load() == before {
+			if t.pause(time.Duration(min(n*n/2, 500)) * time.Millisecond); t.changes.Load() == before {
 				break
 			}
 		}
