@@ -92,7 +92,7 @@ func (c *Cluster) callMissing() time.Duration {
 	now, next, asked := time.Now(), atRest, false
 	for id, k := range c.known {
 		relay, here := connected[id]
-		if here {
+		if here && k.met { // else it has just left
 			k.seen = now
 		}
 		_, alive := c.alive[id]

@@ -106,8 +106,10 @@ func (c *Cluster) compareRolls(ctx context.Context, id identity.ID, before []ide
 // Leave takes this node out of its team for good. The others forget it, and it forgets them: it is a
 // cluster of one then, with a token of its own.
 func (c *Cluster) Leave() error {
+	token := identity.NewToken()
+	c.config.Folder.SetToken(token, 0) // first, or a call that is on its way would make it known again; enter has the error
 	c.sayBye(forGood)
-	err := c.enter("", identity.NewToken(), 0)
+	err := c.enter("", token, 0)
 	c.mu.Lock()
 	defer c.unlockChanged()
 	clear(c.known)
