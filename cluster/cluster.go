@@ -27,6 +27,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -202,12 +203,7 @@ func (c *Cluster) Link() identity.Link {
 }
 
 // url returns where the others can call this node.
-func (c *Cluster) url() string {
-	if url := c.config.Public(); url != "" {
-		return url
-	}
-	return c.config.Local()
-}
+func (c *Cluster) url() string { return cmp.Or(c.config.Public(), c.config.Local()) }
 
 // Close says goodbye and ends all sessions.
 func (c *Cluster) Close() error {

@@ -110,16 +110,10 @@ func (c *Cluster) write(file string, content any) error {
 // addURL puts a URL to the front. It comes from a link that a person typed, from the local network, or from the member
 // itself. Those of last time are read by load.
 func (k *known) addURL(url string) {
-	if url == "" || len(k.urls) > 0 && k.urls[0] == url {
-		return
+	if url != "" {
+		urls := append([]string{url}, slices.DeleteFunc(slices.Clone(k.urls), func(old string) bool { return old == url })...)
+		k.urls = urls[:min(len(urls), maxURLs)]
 	}
-	urls := []string{url}
-	for _, u := range k.urls {
-		if u != url && len(urls) < maxURLs {
-			urls = append(urls, u)
-		}
-	}
-	k.urls = urls
 }
 
 // addresses returns the URLs at which a member may be called. addURL says where they come from.

@@ -66,7 +66,7 @@ type roll struct {
 }
 
 func (c *Cluster) roll() (r roll) {
-	for _, m := range c.others() {
+	for _, m := range c.others(wasHere) {
 		r.Members = append(r.Members, m.ID)
 	}
 	c.mu.Lock()

@@ -86,45 +86,45 @@ func (c *Cluster) Self() Member {
 	return Member{ID: c.self, Name: c.config.Folder.Name(), Kind: c.config.Kind, Program: caucus.Version, URL: c.url(), Version: version, News: news, Online: true}
 }
 
-// Members returns the others that count: who is online, and who is gone for less than 10
-// minutes without a goodbye.
-func (c *Cluster) Members() []Member {
+// others returns the known nodes that pass a test, by name. The test may change what is returned.
+func (c *Cluster) others(test func(m *Member, k *known, hasSession bool) bool) (members []Member) {
 	connected := c.sessions.Peers()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	members := make([]Member, 0, len(c.known))
+	var m Member
 	for id, k := range c.known {
-		m := k.Member
 		relay, here := connected[id]
-		m.Online = !c.isOffline(id, here)
-		if !k.met || k.Left || m.Since.IsZero() || !m.Online && time.Since(m.Since) > shownOffline {
-			continue
+		m = k.Member
+		if m.Online = !c.isOffline(id, here); c.known[relay] != nil {
+			m.Via = c.known[relay].Name
 		}
-		if r := c.known[relay]; r != nil {
-			m.Via = r.Name
+		if test(&m, k, here) {
+			members = append(members, m)
 		}
-		members = append(members, m)
 	}
-	slices.SortFunc(members, byName)
+	slices.SortFunc(members, func(a, b Member) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
+	return members
+}
+
+// wasHere passes all members of the last 30 days, whether they are here or not.
+func wasHere(_ *Member, k *known, _ bool) bool { return !k.seen.IsZero() }
+
+// Members returns the others that count: who is online, and who is gone for less than 10
+// minutes without a goodbye.
+func (c *Cluster) Members() []Member {
+	members := c.others(func(m *Member, k *known, _ bool) bool {
+		return k.met && !k.Left && !m.Since.IsZero() && (m.Online || time.Since(m.Since) <= shownOffline)
+	})
 	return members[:min(len(members), session.MaxSessions)]
 }
 
 // Away returns the members of the last 30 days that are not here. Some of them said goodbye; the others
 // may come back at any moment.
 func (c *Cluster) Away() []Member {
-	connected := c.sessions.Peers()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	var away []Member
-	for id, k := range c.known {
-		if _, here := connected[id]; !here && !k.seen.IsZero() {
-			m := k.Member
-			m.Since = k.seen
-			away = append(away, m)
-		}
-	}
-	slices.SortFunc(away, byName)
-	return away
+	return c.others(func(m *Member, k *known, hasSession bool) bool {
+		m.Online, m.Since = false, k.seen
+		return !hasSession && !k.seen.IsZero()
+	})
 }
 
 // Knows reports whether a node was in the team in the last 30 days, and has not left for good.
@@ -134,8 +134,6 @@ func (c *Cluster) Knows(id identity.ID) bool {
 	k := c.known[id]
 	return k != nil && !k.seen.IsZero()
 }
-
-func byName(a, b Member) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) }
 
 // met notes that a session begins.
 func (c *Cluster) met(id identity.ID, name, program string) {
@@ -170,16 +168,12 @@ func (c *Cluster) lost(id identity.ID) {
 
 // left notes that a member says goodbye.
 func (c *Cluster) left(id identity.ID, how []byte) {
-	defer c.Changed()
 	c.mu.Lock()
-	if k := c.known[id]; k != nil {
-		k.Left = true
-	}
 	if string(how) == forGood {
 		delete(c.known, id)
+		defer c.sessions.Drop(id)
+	} else if k := c.known[id]; k != nil {
+		k.Left = true
 	}
-	c.mu.Unlock()
-	if string(how) == forGood {
-		c.sessions.Drop(id) // else it would be known again
-	}
+	c.unlockChanged()
 }

@@ -31,26 +31,14 @@ func (c *Cluster) lookNearby() func() time.Duration {
 	}
 }
 
-// isAt reports whether there is a session with the member at a URL.
-func (c *Cluster) isAt(url string) bool {
-	connected := c.sessions.Peers()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for id := range connected {
-		if k := c.known[id]; k != nil && (reach.Same(k.URL, url) || k.nearby == url) {
-			return true
-		}
-	}
-	return false
-}
-
 // callNearby calls nodes that may be of this team, until one can prove the token. That one knows where the
 // others are.
 func (c *Cluster) callNearby(urls []string) {
 	token, _ := c.config.Folder.Token()
 	rand.Shuffle(len(urls), func(i, j int) { urls[i], urls[j] = urls[j], urls[i] })
 	for _, url := range urls {
-		if c.isAt(url) {
+		isThere := func(_ *Member, k *known, here bool) bool { return here && (reach.Same(k.URL, url) || k.nearby == url) }
+		if c.others(isThere) != nil {
 			continue
 		}
 		id, _, err := c.sessions.Join(c.ctx, url, token)

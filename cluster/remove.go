@@ -41,7 +41,7 @@ func (c *Cluster) Remove(ctx context.Context, nameOrID string) (removed Member, 
 	defer cancel()
 	var asking sync.WaitGroup
 	var mu sync.Mutex
-	for _, m := range c.others() {
+	for _, m := range c.others(wasHere) {
 		asking.Go(func() {
 			if _, err := c.Ask(ctx, m.ID, topicToken, message); err != nil {
 				mu.Lock()
@@ -62,7 +62,7 @@ func (c *Cluster) Remove(ctx context.Context, nameOrID string) (removed Member, 
 func (c *Cluster) find(nameOrID string) (Member, error) {
 	var found []Member
 	var which []string
-	for _, m := range append(c.others(), c.Self()) {
+	for _, m := range append(c.others(wasHere), c.Self()) {
 		if m.Name == nameOrID || m.Name+" ("+m.ID.Short()+")" == nameOrID || len(nameOrID) >= 4 && strings.HasPrefix(string(m.ID), nameOrID) {
 			found = append(found, m)
 			state := "offline"
@@ -83,22 +83,6 @@ func (c *Cluster) find(nameOrID string) (Member, error) {
 		return Member{}, errors.New(`a node cannot remove itself. "caucus leave" takes it out of the team`)
 	}
 	return found[0], nil
-}
-
-// others returns all members of the last 30 days, whether they are here or not.
-func (c *Cluster) others() (members []Member) {
-	connected := c.sessions.Peers()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for id, k := range c.known {
-		if !k.seen.IsZero() {
-			_, here := connected[id]
-			m := k.Member
-			m.Online = !c.isOffline(id, here)
-			members = append(members, m)
-		}
-	}
-	return members
 }
 
 // takeToken accepts a new token from a member. Only the next number counts, so an old message
