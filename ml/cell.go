@@ -156,15 +156,14 @@ func (c *Column) day(x float64) float64 {
 	return best
 }
 
-// Reach returns between which values a model answers. What is further from the training data must be a
+// Bounds returns between which values a model answers. What is further from the training data must be a
 // mistake, such as another unit. Dates go on, so they are never too far. With 5 ranges, that is at most
 // 0.5 % of the new rows of six real tables, even for a model of only 30 rows.
-func (c *Column) Reach() (low, high float64) {
+func (c *Column) Bounds() Span {
 	if c.Text || c.Date != "" || c.Max <= c.Min {
-		return math.Inf(-1), math.Inf(1)
+		return Span{math.Inf(-1), math.Inf(1)}
 	}
-	reach := 5 * (c.Max - c.Min)
-	return c.Min - reach, c.Max + reach
+	return Span{c.Min - 5*(c.Max-c.Min), c.Max + 5*(c.Max-c.Min)}
 }
 
 // A Span is the numbers from Low to High.
@@ -176,11 +175,10 @@ func (c *Column) Plain() Span {
 	if c.Text || c.Date != "" || len(c.Cycles) > 0 || c.Form.Fractions {
 		return Span{Low: 1}
 	}
-	low, high := c.Reach()
-	return Span{low, high}
+	return c.Bounds()
 }
 
 func (c *Column) isFar(x float64) bool {
-	low, high := c.Reach()
-	return x < low || x > high
+	bounds := c.Bounds()
+	return x < bounds.Low || x > bounds.High
 }

@@ -23,7 +23,6 @@ type Knowledge struct {
 	of      []*Summary // whose groups it has; nil for those who cannot vote
 	team    *Team
 	borders []border
-	limits  [][]limit // of each member
 	names   rows.Names
 	columns []ml.Column // how to read a value, with the least and the greatest one in the team
 	first   []int       // feature of each column
@@ -36,7 +35,7 @@ type Knowledge struct {
 
 // NewKnowledge brings together what members know. Who is nil does not count.
 func NewKnowledge(members []*Summary) *Knowledge {
-	k := &Knowledge{of: members, limits: limitsOf(members), names: rows.NewNames(nil), namesakes: namesakesOf(members)}
+	k := &Knowledge{of: members, names: rows.NewNames(nil), namesakes: namesakesOf(members)}
 	for _, p := range members {
 		for _, c := range k.grouped(p) {
 			k.add(p, c)
