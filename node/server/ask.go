@@ -199,25 +199,3 @@ func (s *Server) finish(r *round.Round, quorum int) error {
 	}
 	return p
 }
-
-func options(given api.Options) (round.Options, error) {
-	o := round.Options{Method: given.Method, For: given.For, WaitAll: given.Wait == "all" || given.Quorum > 0, Show: given.Show, Why: given.Why, Here: given.Here}
-	switch given.Method {
-	case "", api.Auto, api.Majority, api.Soft, api.Learnt:
-	default:
-		return o, fmt.Errorf("there is no method %q: use auto, majority, soft or learnt", given.Method)
-	}
-	if given.For != "" && given.For != api.ForMe && given.For != api.ForAnyone {
-		return o, fmt.Errorf("for=%.40s is unknown: use for=me or for=anyone", given.For)
-	}
-	if given.Wait != "" && given.Wait != "all" {
-		return o, fmt.Errorf("wait=%s is unknown: leave it out, or use wait=all", given.Wait)
-	}
-	if given.Timeout != "" {
-		var err error
-		if o.Timeout, err = time.ParseDuration(given.Timeout); err != nil || o.Timeout <= 0 || o.Timeout > time.Minute {
-			return o, fmt.Errorf("timeout=%s is not a time up to a minute, such as 2s or 500ms", given.Timeout)
-		}
-	}
-	return o, nil
-}

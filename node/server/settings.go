@@ -7,8 +7,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"caucus/node/api"
+	"caucus/node/round"
 	"caucus/node/team"
 )
 
@@ -18,6 +20,29 @@ var (
 	// rowSettings may stand among the values of a row. They can be columns, too.
 	rowSettings = []string{"here", "for"}
 )
+
+// options checks how somebody wants to ask.
+func options(given api.Options) (round.Options, error) {
+	o := round.Options{Method: given.Method, For: given.For, WaitAll: given.Wait == "all" || given.Quorum > 0, Show: given.Show, Why: given.Why, Here: given.Here}
+	switch given.Method {
+	case "", api.Auto, api.Majority, api.Soft, api.Learnt:
+	default:
+		return o, fmt.Errorf("there is no method %q: use auto, majority, soft or learnt", given.Method)
+	}
+	if given.For != "" && given.For != api.ForMe && given.For != api.ForAnyone {
+		return o, fmt.Errorf("for=%.40s is unknown: use for=me or for=anyone", given.For)
+	}
+	if given.Wait != "" && given.Wait != "all" {
+		return o, fmt.Errorf("wait=%s is unknown: leave it out, or use wait=all", given.Wait)
+	}
+	if given.Timeout != "" {
+		var err error
+		if o.Timeout, err = time.ParseDuration(given.Timeout); err != nil || o.Timeout <= 0 || o.Timeout > time.Minute {
+			return o, fmt.Errorf("timeout=%s is not a time up to a minute, such as 2s or 500ms", given.Timeout)
+		}
+	}
+	return o, nil
+}
 
 // addOptions takes what the body does not say from the URL.
 func addOptions(o *api.Options, query url.Values) error {
