@@ -20,7 +20,9 @@ func (k *Knowledge) For(member int, asked rows.Rows) []ml.Row {
 			if !ok || x >= own.Low && x <= own.High {
 				continue
 			}
-			goesSoFar := func(c *ml.Column) bool { return x > own.High && x <= c.Bounds().High || x < own.Low && x >= c.Bounds().Low }
+			goesSoFar := func(c *ml.Column) bool {
+				return x > own.High && x <= c.Bounds().High || x < own.Low && x >= c.Bounds().Low
+			}
 			if !slices.ContainsFunc(k.namesakes[p.Names.Key(p.Columns[j].Name)], goesSoFar) {
 				continue
 			}

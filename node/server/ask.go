@@ -80,16 +80,15 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 	if err != nil {
 		return nil, bad(err)
 	}
-	o, err := options(q.Options)
-	if err != nil {
+	o, err := options(&q.Options, nil) // question has read the URL
+	switch {
+	case err != nil:
 		return nil, bad(err)
-	}
-	if c.GetHeader("Accept") == "text/event-stream" && q.Features != nil {
+	case q.Features == nil:
+		v = s.measured(c, &o)
+	case c.GetHeader("Accept") == "text/event-stream":
 		s.stream(c, v, rows, o, q.Quorum)
 		return nil, nil
-	}
-	if q.Features == nil {
-		v = s.measured(c, &o)
 	}
 	r := round.Ask(c.Request.Context(), v, rows, o)
 	if err := s.finish(r, q.Quorum); err != nil {
@@ -122,10 +121,7 @@ func (s *Server) measured(c *gin.Context, o *round.Options) *team.View {
 // readFile reads a file that the page sends as it is.
 func (s *Server) readFile(c *gin.Context) (any, error) {
 	file, err := rows.ReadFile(c.Request.Body)
-	if err != nil {
-		return nil, bad(err)
-	}
-	return file, nil
+	return file, bad(err)
 }
 
 // scoreTable answers for each row of a CSV file.
@@ -141,10 +137,7 @@ func (s *Server) scoreTable(c *gin.Context) (any, error) {
 			return nil, tooManyRows(rows)
 		}
 	}
-	if err := addOptions(&table.Options, c.Request.URL.Query()); err != nil {
-		return nil, bad(err)
-	}
-	o, err := options(table.Options)
+	o, err := options(&table.Options, c.Request.URL.Query())
 	if err != nil {
 		return nil, bad(err)
 	}
@@ -152,10 +145,7 @@ func (s *Server) scoreTable(c *gin.Context) (any, error) {
 	scored, err := round.ScoreTable(c.Request.Context(), v, table, o, most, func(r *round.Round) error {
 		return s.finish(r, table.Quorum)
 	})
-	if err != nil {
-		return nil, bad(err)
-	}
-	return scored, nil
+	return scored, bad(err)
 }
 
 // evaluate measures who is right on a CSV file.
@@ -164,21 +154,14 @@ func (s *Server) evaluate(c *gin.Context) (any, error) {
 	if err := decode(c, &table); err != nil {
 		return nil, bad(err)
 	}
-	given := api.Options{Method: table.Method, For: table.For}
-	if err := addOptions(&given, c.Request.URL.Query()); err != nil {
-		return nil, bad(err)
-	}
-	o, err := options(given)
+	o, err := options(&api.Options{Method: table.Method, For: table.For}, c.Request.URL.Query())
 	if err != nil {
 		return nil, bad(err)
 	}
 	_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Time{}) // many rows take their time
 	v := s.measured(c, &o)
 	evaluation, err := round.Evaluate(c.Request.Context(), v, table, o)
-	if err != nil {
-		return nil, bad(err)
-	}
-	return evaluation, nil
+	return evaluation, bad(err)
 }
 
 // finish notes a round. The error is for those who want a certain number of votes.
@@ -188,10 +171,7 @@ func (s *Server) finish(r *round.Round, quorum int) error {
 	if quorum == 0 || r.Counted() >= quorum {
 		return nil
 	}
-	missing := r.Missing()
-	if missing == "" {
-		missing = "there are no other members"
-	}
+	missing := cmp.Or(r.Missing(), "there are no other members")
 	p := problem(http.StatusServiceUnavailable, fmt.Sprintf(
 		"only %d voted, and you asked for %d: %s. Ask again later, or with a smaller quorum.", r.Counted(), quorum, missing))
 	if r.Rows.Len() == 1 {

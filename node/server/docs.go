@@ -25,7 +25,7 @@ func (s *Server) addDocs(g *gin.Engine) {
 	var mu sync.Mutex
 	var shown ml.Card
 	var document json.RawMessage // of that card: making it takes 20 ms
-	g.GET("/openapi.json", s.reply(func(*gin.Context) (any, error) {
+	g.GET("/openapi.json", reply(func(*gin.Context) (any, error) {
 		mu.Lock()
 		defer mu.Unlock()
 		card := s.Team.Now().Self.Card.Card
@@ -38,7 +38,7 @@ func (s *Server) addDocs(g *gin.Engine) {
 		}
 		shown, document = card, made
 		return document, nil
-	}))
+	}, sendProblem))
 	viewer := gin.WrapH(v5emb.New("Caucus", "/openapi.json", "/docs/"))
 	g.GET("/docs", viewer)
 	g.GET("/docs/*file", viewer)

@@ -126,9 +126,7 @@ type tensorInfo struct {
 }
 
 func (s *Server) addInference(g *gin.RouterGroup) {
-	answer := func(path string, reply func(c *gin.Context) (any, error)) {
-		g.GET(path, s.inferenceReply(reply))
-	}
+	answer := func(path string, handle func(c *gin.Context) (any, error)) { g.GET(path, reply(handle, sendError)) }
 	answer("", func(*gin.Context) (any, error) {
 		return gin.H{"name": "caucus", "version": s.Version, "extensions": []string{}}, nil
 	})
@@ -141,20 +139,13 @@ func (s *Server) addInference(g *gin.RouterGroup) {
 	answer("/models/:model/ready", func(c *gin.Context) (any, error) {
 		return gin.H{"name": c.Param("model"), "ready": true}, s.knowsModel(c.Param("model"))
 	})
-	g.POST("/models/:model/infer", s.inferenceReply(s.infer))
+	g.POST("/models/:model/infer", reply(s.infer, sendError))
 }
 
-// inferenceReply is reply with errors as this protocol has them.
-func (s *Server) inferenceReply(handle func(*gin.Context) (any, error)) gin.HandlerFunc {
-	return func(c *gin.Context) {
-		body, err := handle(c)
-		if err != nil {
-			p := asProblem(err)
-			c.JSON(p.Status, gin.H{"error": p.Err})
-		} else if body != nil {
-			sendJSON(c, body)
-		}
-	}
+// sendError writes an error as this protocol has it.
+func sendError(c *gin.Context, err error) {
+	p := asProblem(err)
+	c.JSON(p.Status, gin.H{"error": p.Err})
 }
 
 func (s *Server) knowsModel(name string) error {
@@ -222,10 +213,7 @@ func (s *Server) infer(c *gin.Context) (any, error) {
 }
 
 func (s *Server) inferTogether(c *gin.Context, v *team.View, asked rows.Rows, given api.Options) ([]output, error) {
-	if err := addOptions(&given, c.Request.URL.Query()); err != nil {
-		return nil, err
-	}
-	o, err := options(given)
+	o, err := options(&given, c.Request.URL.Query())
 	if err != nil {
 		return nil, err
 	}

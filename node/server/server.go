@@ -96,9 +96,9 @@ func (s *Server) Handler() http.Handler {
 	g.Use(s.limit)
 	for _, r := range s.routes() {
 		if r.open {
-			g.Handle(r.method, r.path, s.reply(r.handle))
+			g.Handle(r.method, r.path, reply(r.handle, sendProblem))
 		} else {
-			g.Handle(r.method, r.path, s.needPassword, s.reply(r.handle))
+			g.Handle(r.method, r.path, s.needPassword, reply(r.handle, sendProblem))
 		}
 	}
 	g.GET("/gossip", gin.WrapH(s.Cluster))
@@ -138,27 +138,24 @@ func (s *Server) allowOrigin(c *gin.Context) {
 	}
 }
 
-// reply sends what a handler returns: one place turns errors into replies.
-func (s *Server) reply(handle func(*gin.Context) (any, error)) gin.HandlerFunc {
+// reply sends what a handler returns. It makes the whole reply before it begins to send: half of one looks like
+// an answer.
+func reply(handle func(*gin.Context) (any, error), sendError func(*gin.Context, error)) gin.HandlerFunc {
 	return func(c *gin.Context) {
 		body, err := handle(c)
-		switch {
-		case err != nil:
-			sendProblem(c, err)
-		case body != nil:
-			sendJSON(c, body)
+		if err == nil && body == nil { // the handler has replied
+			return
 		}
+		var text []byte
+		if err == nil {
+			text, err = json.Marshal(body)
+		}
+		if err != nil {
+			sendError(c, err)
+			return
+		}
+		c.Data(http.StatusOK, "application/json; charset=utf-8", text)
 	}
-}
-
-// sendJSON makes the whole reply before it begins to send: half of one looks like an answer.
-func sendJSON(c *gin.Context, body any) {
-	text, err := json.Marshal(body)
-	if err != nil {
-		sendProblem(c, err)
-		return
-	}
-	c.Data(http.StatusOK, "application/json; charset=utf-8", text)
 }
 
 func sendProblem(c *gin.Context, err error) {
@@ -176,7 +173,12 @@ type badQuestion struct{ error }
 func (b badQuestion) Unwrap() error { return b.error }
 
 // bad says that an error is the fault of who asks, unless it has a reason of its own.
-func bad(err error) error { return badQuestion{err} }
+func bad(err error) error {
+	if err == nil {
+		return nil
+	}
+	return badQuestion{err}
+}
 
 // asProblem makes a reply of any error.
 func asProblem(err error) *api.Problem {

@@ -21,8 +21,11 @@ var (
 	rowSettings = []string{"here", "for"}
 )
 
-// options checks how somebody wants to ask.
-func options(given api.Options) (round.Options, error) {
+// options checks how somebody wants to ask, in the body or in the URL.
+func options(given *api.Options, query url.Values) (round.Options, error) {
+	if err := addOptions(given, query); err != nil {
+		return round.Options{}, err
+	}
 	o := round.Options{Method: given.Method, For: given.For, WaitAll: given.Wait == "all" || given.Quorum > 0, Show: given.Show, Why: given.Why, Here: given.Here}
 	switch given.Method {
 	case "", api.Auto, api.Majority, api.Soft, api.Learnt:
