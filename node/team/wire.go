@@ -1,10 +1,11 @@
 package team
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"math"
+
+	"google.golang.org/protobuf/encoding/protowire"
 
 	"caucus/ml"
 )
@@ -17,7 +18,8 @@ import (
 //	predictions: how many, then for each: the label, trained (0 or 1, and 2 more if there is a number),
 //	             why it abstains, how many probabilities, these, and the number
 //
-// Whole numbers are varints, other numbers take eight bytes, texts begin with their length.
+// Whole numbers are varints, other numbers take eight bytes, texts begin with their length: as in
+// protocol buffers.
 
 const (
 	isTrained = 1
@@ -35,14 +37,14 @@ func encodeRows(rows []ml.Row) []byte {
 		columns = len(rows[0])
 	}
 	b := make([]byte, 0, 10+9*len(rows)*columns)
-	b = binary.AppendUvarint(b, uint64(len(rows)))
-	b = binary.AppendUvarint(b, uint64(columns))
+	b = protowire.AppendVarint(b, uint64(len(rows)))
+	b = protowire.AppendVarint(b, uint64(columns))
 	for _, row := range rows {
 		for _, value := range row {
 			if x, ok := value.Number(); ok {
 				b = appendNumber(append(b, 1), x)
 			} else if text, ok := value.Text(); ok {
-				b = appendText(append(b, 2), text)
+				b = protowire.AppendString(append(b, 2), text)
 			} else {
 				b = append(b, 0)
 			}
@@ -62,11 +64,11 @@ func decodeRows(b []byte) ([]ml.Row, error) {
 	}
 	rows, values := make([]ml.Row, n), make(ml.Row, n*columns)
 	for i := range values {
-		switch r.byte() {
+		switch next(&r, protowire.ConsumeVarint) {
 		case 1:
 			values[i] = ml.Number(r.number())
 		case 2:
-			values[i] = ml.Text(r.text())
+			values[i] = ml.Text(next(&r, protowire.ConsumeString))
 		}
 	}
 	for i := range rows {
@@ -76,9 +78,9 @@ func decodeRows(b []byte) ([]ml.Row, error) {
 }
 
 func encodePredictions(predictions []ml.Prediction) []byte {
-	b := binary.AppendUvarint(nil, uint64(len(predictions)))
+	b := protowire.AppendVarint(nil, uint64(len(predictions)))
 	for _, p := range predictions {
-		b = binary.AppendUvarint(b, uint64(p.Label))
+		b = protowire.AppendVarint(b, uint64(p.Label))
 		flags := byte(0)
 		if p.Trained {
 			flags = isTrained
@@ -86,8 +88,8 @@ func encodePredictions(predictions []ml.Prediction) []byte {
 		if p.Number != 0 {
 			flags |= hasNumber
 		}
-		b = appendText(append(b, flags), p.Abstain)
-		b = binary.AppendUvarint(b, uint64(len(p.Probabilities)))
+		b = protowire.AppendString(append(b, flags), p.Abstain)
+		b = protowire.AppendVarint(b, uint64(len(p.Probabilities)))
 		for _, x := range p.Probabilities {
 			b = appendNumber(b, x)
 		}
@@ -107,8 +109,8 @@ func decodePredictions(b []byte, rows int) ([]ml.Prediction, error) {
 	predictions := make([]ml.Prediction, rows)
 	for i := range predictions {
 		p := &predictions[i]
-		label, flags := r.uvarint(), r.byte()
-		p.Label, p.Trained, p.Abstain = int(label), flags&isTrained != 0, r.text()
+		label, flags := next(&r, protowire.ConsumeVarint), next(&r, protowire.ConsumeVarint)
+		p.Label, p.Trained, p.Abstain = int(label), flags&isTrained != 0, next(&r, protowire.ConsumeString)
 		if n := r.count(8); n > 0 {
 			p.Probabilities = make([]float64, n)
 			for j := range p.Probabilities {
@@ -122,13 +124,7 @@ func decodePredictions(b []byte, rows int) ([]ml.Prediction, error) {
 	return predictions, r.err
 }
 
-func appendNumber(b []byte, x float64) []byte {
-	return binary.LittleEndian.AppendUint64(b, math.Float64bits(x))
-}
-
-func appendText(b []byte, s string) []byte {
-	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
-}
+func appendNumber(b []byte, x float64) []byte { return protowire.AppendFixed64(b, math.Float64bits(x)) }
 
 // reader reads a message. After the first error it returns zeros.
 type reader struct {
@@ -136,28 +132,11 @@ type reader struct {
 	err  error
 }
 
-func (r *reader) take(n int) []byte {
-	if n > len(r.rest) {
-		r.rest, r.err = nil, errCut
-		return nil
-	}
-	taken := r.rest[:n]
-	r.rest = r.rest[n:]
-	return taken
-}
-
-func (r *reader) byte() byte {
-	if b := r.take(1); b != nil {
-		return b[0]
-	}
-	return 0
-}
-
-func (r *reader) uvarint() uint64 {
-	x, n := binary.Uvarint(r.rest)
-	if n <= 0 {
-		r.rest, r.err = nil, errCut
-		return 0
+// next reads one thing.
+func next[T any](r *reader, consume func([]byte) (T, int)) T {
+	x, n := consume(r.rest)
+	if n < 0 {
+		r.err, n = errCut, len(r.rest)
 	}
 	r.rest = r.rest[n:]
 	return x
@@ -166,7 +145,7 @@ func (r *reader) uvarint() uint64 {
 // count reads how many things follow. Each has so many bytes at least, and thus a short message cannot ask
 // for much memory.
 func (r *reader) count(size int) int {
-	n := r.uvarint()
+	n := next(r, protowire.ConsumeVarint)
 	if n > uint64(len(r.rest)/size) {
 		r.rest, r.err = nil, errCut
 		return 0
@@ -174,11 +153,4 @@ func (r *reader) count(size int) int {
 	return int(n)
 }
 
-func (r *reader) number() float64 {
-	if b := r.take(8); b != nil {
-		return math.Float64frombits(binary.LittleEndian.Uint64(b))
-	}
-	return 0
-}
-
-func (r *reader) text() string { return string(r.take(r.count(1))) }
+func (r *reader) number() float64 { return math.Float64frombits(next(r, protowire.ConsumeFixed64)) }
