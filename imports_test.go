@@ -39,7 +39,7 @@ var mayImport = map[string][]string{
 	"node/pack":        {"ml", "ml/onnx", "cluster", "cluster/identity", "node/api", "node/lend", "node/round", "node/rows", "node/team"},
 	"node/server":      {"ml", "cluster", "node/api", "node/learn", "node/round", "node/rows", "node/team", "node/web"},
 	"node":             {"ml", "cluster", "cluster/identity", "cluster/nearby", "cluster/reach", "cluster/session", "cluster/tunnel", "node/api", "node/learn", "node/lend", "node/round", "node/server", "node/team", "node/upstream", "node/worth", "node/pack"},
-	"configs":          {"ml", "ml/onnx", "cluster/identity", "node", "node/api"},
+	"configs":          {"ml", "ml/onnx", "cluster/identity", "cluster/tunnel", "node", "node/api"},
 	"cmd/caucus":       {"ml", "ml/table", "ml/onnx", "cluster", "cluster/identity", "cluster/session", "configs", "node", "node/api", "node/lend", "node/pack", "node/upstream", "node/vote"},
 	"bench/models":     {"ml/models"},
 	"bench/teams":      {"ml", "cluster/identity", "node", "node/api", "node/lend"},

@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/tunnel"
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/api"
@@ -127,7 +128,7 @@ func (n *Node) Config() (node.Config, error) {
 	if c.For != "" && c.For != api.ForMe && c.For != api.ForAnyone {
 		return c, fmt.Errorf(`--for %s: write --for me or --for anyone. With --for "", a row is yours as far as it is like yours`, c.For)
 	}
-	if err := node.CheckTunnel(c.Tunnel); err != nil {
+	if err := tunnel.Check(c.Tunnel); err != nil && c.Tunnel != "" {
 		return c, fmt.Errorf("--tunnel: %w", err)
 	}
 	c.Listen = withColon(c.Listen)

@@ -30,7 +30,7 @@ type Last struct {
 	Token     identity.Token
 	Teammates []Teammate
 	TeamTasks func() []Task // reads the cards of its teammates, which takes long in a large team
-	Runs      bool // only who tries to open the folder knows it
+	Runs      bool          // only who tries to open the folder knows it
 
 	typed   Settings
 	kind    string // of its model, if nobody named one

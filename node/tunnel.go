@@ -36,14 +36,6 @@ func (a *addresses) URL() string {
 	return a.Public.URL()
 }
 
-// CheckTunnel says what is wrong with a value for Config.Tunnel. It calls nobody.
-func CheckTunnel(server string) error {
-	if server == "" {
-		return nil
-	}
-	return tunnel.Check(server)
-}
-
 // findAddresses watches the URLs of a listener until ctx ends, and opens the tunnel if one is wanted.
 func (n *Node) findAddresses(ctx context.Context, c Config, listener net.Addr) (*addresses, error) {
 	a := &addresses{serve: "caucus serve"}

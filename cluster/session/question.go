@@ -242,44 +242,33 @@ func (t *talk) read(in *bufio.Reader) error {
 }
 
 func (t *talk) readQuestion(in *bufio.Reader, id, length uint64) error {
-	j := job{talk: t, ctx: t.ctx, id: id, body: make([]byte, length)}
-	if _, err := io.ReadFull(in, j.body); err != nil {
+	ctx, message := t.ctx, make([]byte, length)
+	if _, err := io.ReadFull(in, message); err != nil {
 		t.session.answering.Release(int64(length) + overhead)
 		return err
 	}
 	if id > 0 { // it wants an answer, and can be cancelled
 		t.mu.Lock()
-		j.ctx, t.running[id] = context.WithCancel(t.ctx)
+		ctx, t.running[id] = context.WithCancel(t.ctx)
 		t.mu.Unlock()
 	}
+	job := func() { t.answer(ctx, id, message) }
 	select {
-	case t.manager.jobs <- j:
+	case t.manager.jobs <- job:
 	default:
-		go t.manager.work(j)
+		go t.manager.work(job)
 	}
 	return nil
-}
-
-// job is a question of another node.
-type job struct {
-	talk *talk
-	ctx  context.Context
-	id   uint64
-	body []byte
 }
 
 const maxIdle = 32
 
 // work answers a question and stays for the next: a new goroutine would have to grow its stack (BenchmarkAsk).
-func (m *Manager) work(j job) {
-	for {
-		j.talk.answer(j.ctx, j.id, j.body)
-		if m.idle.Add(1) > maxIdle {
-			m.idle.Add(-1)
-			return
-		}
+func (m *Manager) work(job func()) {
+	defer m.idle.Add(-1)
+	for job(); m.idle.Add(1) <= maxIdle; job() {
 		select {
-		case j = <-m.jobs:
+		case job = <-m.jobs:
 			m.idle.Add(-1)
 		case <-m.ctx.Done():
 			return

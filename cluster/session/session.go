@@ -74,7 +74,7 @@ type Manager struct {
 	fetches    map[string]FetchHandler
 	connecting singleflight.Group
 	calls      chan struct{}   // as many as may go on at a time
-	jobs       chan job        // for goroutines that wait for the next question
+	jobs       chan func()     // for goroutines that wait for the next question
 	idle       atomic.Int32    // how many they are
 	ctx        context.Context // ends with Close
 	cancel     context.CancelFunc
@@ -109,7 +109,7 @@ func New(config Config) *Manager {
 		questions: map[string]Handler{},
 		fetches:   map[string]FetchHandler{},
 		calls:     make(chan struct{}, maxCalls),
-		jobs:      make(chan job),
+		jobs:      make(chan func()),
 		sessions:  map[identity.ID][]*session{},
 	}
 	m.ctx, m.cancel = context.WithCancel(context.Background())

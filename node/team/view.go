@@ -69,17 +69,21 @@ type Packed interface {
 // Build makes a view. It calls nobody, and reads no clock.
 func Build(f Facts) *View {
 	v := &View{Trust: f.Trust, Own: f.Own, For: f.For, replaced: make(chan struct{})}
-	all := append([]cluster.Member{f.Self}, f.withLenders()...)
-	for _, m := range all {
+	uses := map[string]int{} // of each name
+	for _, m := range append([]cluster.Member{f.Self}, f.withLenders()...) {
+		uses[m.Name]++
 		v.Members = append(v.Members, f.member(m))
 	}
 	v.Self = v.Members[0]
 	leaveOutMisfits(v.Members)
 	v.Labels = numberLabels(v.Members)
-	names, mixed := uniqueNames(all), mixedUp(v.Members)
+	mixed := mixedUp(v.Members)
 	var outdated []string
 	for _, m := range v.Members {
-		if m.Name, m.MixedUp = names[m.ID], mixed[m.ID]; m.OtherTask != "" {
+		if uses[m.Name] > 1 {
+			m.Name += " (" + m.ID.Short() + ")"
+		}
+		if m.MixedUp = mixed[m.ID]; m.OtherTask != "" {
 			continue
 		}
 		v.Voters, v.wish = append(v.Voters, m), max(v.wish, m.wish)
@@ -172,20 +176,6 @@ func Knowledge(members []*Member, counts func(*Member) bool) *knows.Knowledge {
 		}
 	}
 	return knows.NewKnowledge(summaries)
-}
-
-// uniqueNames puts the beginning of their id behind names that several members have.
-func uniqueNames(members []cluster.Member) map[identity.ID]string {
-	count, names := map[string]int{}, map[identity.ID]string{}
-	for _, m := range members {
-		count[m.Name]++
-	}
-	for _, m := range members {
-		if names[m.ID] = m.Name; count[m.Name] > 1 {
-			names[m.ID] += " (" + m.ID.Short() + ")"
-		}
-	}
-	return names
 }
 
 // Replaced is closed when there is a newer view.
