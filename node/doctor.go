@@ -96,7 +96,7 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 		wrong("It gives no answer to a usual row: "+answers[0].Abstain, "Look at the data that it was trained on.")
 	}
 	members := n.recent.Members(view)
-	if note, taken := n.names.said(); note != "" && !taken {
+	if note, taken := n.names.Note(); note != "" && !taken {
 		wrong("Its columns have no names.", note)
 	}
 	for _, m := range members {

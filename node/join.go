@@ -65,7 +65,7 @@ func (n *Node) meet(ctx context.Context) {
 	defer cancel()
 	if !n.isAlone() {
 		n.team.Meet(ctx)
-		n.names.adopt(ctx, n.team.Now())
+		n.names.Adopt(ctx, n.team.Now())
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 	"caucus/node/api"
 	"caucus/node/learn"
 	"caucus/node/lend"
+	"caucus/node/names"
 	"caucus/node/pack"
 	"caucus/node/round"
 	"caucus/node/server"
@@ -35,7 +36,7 @@ type Node struct {
 	team    *team.Team
 	recent  *round.Recent
 	learner *learn.Learner
-	names   *names
+	names   *names.Finder
 	cluster *cluster.Cluster
 	http    *http.Server
 	log     *slog.Logger
@@ -129,7 +130,7 @@ func (n *Node) addFeatures(c Config) (err error) {
 	n.team = team.New(n.cluster, n.folder, n.log, c.Model, team.Card{Groups: c.Groups, Lends: c.Copy != nil})
 	n.onClose(n.team.Close)
 	n.recent = round.Remember(n.cluster)
-	n.names = findNames(n.team)
+	n.names = names.Start(n.team)
 	if err := lend.Start(n.team, c.Copy); err != nil {
 		return err
 	}
@@ -207,28 +208,6 @@ func (n *Node) URL() string { return n.url }
 
 // PageLink opens the page with the password. It is for this machine.
 func (n *Node) PageLink() string { return n.url + "/#password=" + n.folder.Key().Password() }
-
-// Members returns the team, this node first.
-func (n *Node) Members(context.Context) api.Members {
-	members := n.recent.Members(n.team.Now())
-	if note, _ := n.names.said(); note != "" {
-		members[0].Notes = append(members[0].Notes, note)
-	}
-	return api.Members{Self: string(n.cluster.Self().ID), JoinLink: n.JoinLink(), Invitation: n.invitation(members), Members: members}
-}
-
-// invitation returns what teammates type behind "caucus serve": the link, and settings with which their
-// model votes here and is no copy of another one.
-func (n *Node) invitation(members []api.Member) string {
-	settings := "--model " + api.NewKind(members)
-	if card := n.Card(); card.Target != "" && !card.IsIris() {
-		settings = "--data YOUR.csv" + api.LabelFlag(card.Target)
-	}
-	return fmt.Sprintf("%s --join %q", settings, n.JoinLink())
-}
-
-// JoinLink lets a node in.
-func (n *Node) JoinLink() string { return n.cluster.Link().String() }
 
 // Joined gets one value when the node has joined, or cannot.
 func (n *Node) Joined() <-chan error { return n.joined }

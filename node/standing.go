@@ -9,7 +9,30 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/reach"
+	"caucus/node/api"
 )
+
+// Members returns the team, this node first.
+func (n *Node) Members(context.Context) api.Members {
+	members := n.recent.Members(n.team.Now())
+	if note, _ := n.names.Note(); note != "" {
+		members[0].Notes = append(members[0].Notes, note)
+	}
+	return api.Members{Self: string(n.cluster.Self().ID), JoinLink: n.JoinLink(), Invitation: n.invitation(members), Members: members}
+}
+
+// invitation returns what teammates type behind "caucus serve": the link, and settings with which their
+// model votes here and is no copy of another one.
+func (n *Node) invitation(members []api.Member) string {
+	settings := "--model " + api.NewKind(members)
+	if card := n.Card(); card.Target != "" && !card.IsIris() {
+		settings = "--data YOUR.csv" + api.LabelFlag(card.Target)
+	}
+	return fmt.Sprintf("%s --join %q", settings, n.JoinLink())
+}
+
+// JoinLink lets a node in.
+func (n *Node) JoinLink() string { return n.cluster.Link().String() }
 
 // Standing says whether this node is in its team, and if not, why and what to do. The last line has the
 // short answer.

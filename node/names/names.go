@@ -1,4 +1,5 @@
-package node
+// Package names gives a model that does not know the names of its columns or labels those of a teammate.
+package names
 
 import (
 	"context"
@@ -13,8 +14,10 @@ import (
 	"caucus/node/upstream"
 )
 
-// names gives a model that does not know the names of its columns or labels those of a teammate.
-type names struct {
+const patience = 10 * time.Second // for the answers of a teammate, and until the next try
+
+// A Finder looks for names until it has taken some.
+type Finder struct {
 	team  *team.Team
 	note  atomic.Value // a string: whose names it took, or why none
 	taken atomic.Bool
@@ -23,21 +26,24 @@ type names struct {
 	tried []*team.Profile
 }
 
-func findNames(t *team.Team) *names {
-	n := &names{team: t}
-	t.Watch(n.adopt)
+// Start looks for names whenever the team changes.
+func Start(t *team.Team) *Finder {
+	n := &Finder{team: t}
+	t.Watch(n.Adopt)
 	if _, ok := t.Now().Self.Model.(*upstream.Server); ok {
 		t.Watch(n.followServer)
 	}
 	return n
 }
 
-func (n *names) said() (note string, taken bool) {
+// Note says whose names the model took, or why none.
+func (n *Finder) Note() (note string, taken bool) {
 	note, _ = n.note.Load().(string)
 	return note, n.taken.Load()
 }
 
-func (n *names) adopt(ctx context.Context, v *team.View) {
+// Adopt takes the names of a member of this view, if some fit.
+func (n *Finder) Adopt(ctx context.Context, v *team.View) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	model, ok := v.Self.Model.(upstream.Nameless)
@@ -49,7 +55,7 @@ func (n *names) adopt(ctx context.Context, v *team.View) {
 	cards := []*team.Profile{v.Self.Profile}
 	for _, m := range v.Members[1:] {
 		predict := func(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-			ctx, cancel := context.WithTimeout(ctx, readyWithin)
+			ctx, cancel := context.WithTimeout(ctx, patience)
 			defer cancel()
 			predictions, err := m.Model.Predict(ctx, rows)
 			failed = failed || err != nil && m.MaxRows == 0
@@ -69,13 +75,13 @@ func (n *names) adopt(ctx context.Context, v *team.View) {
 		n.team.SetModel(named)
 	} else if failed || ctx.Err() != nil {
 		n.tried = nil
-		time.AfterFunc(readyWithin, n.team.Changed)
+		time.AfterFunc(patience, n.team.Changed)
 	}
 }
 
 // followServer finds out what a model server predicts that starts after this node. A server cannot say that it is
 // there, so this looks until ctx ends.
-func (n *names) followServer(ctx context.Context, _ *team.View) {
+func (n *Finder) followServer(ctx context.Context, _ *team.View) {
 	for {
 		select {
 		case <-ctx.Done():
