@@ -34,7 +34,7 @@ func (k *Knowledge) addCycles(p *Summary) {
 }
 
 // placeGroups puts the groups of a member on the circles.
-func (k *Knowledge) placeGroups(p *Summary, m Member) {
+func (k *Knowledge) placeGroups(p *Summary, m Part) {
 	for j, c := range k.cyclesOf(p) {
 		if i := slices.Index(k.cycles, c); i >= 0 {
 			column := len(k.columns) + 2*i

@@ -21,7 +21,7 @@ type Summary struct {
 // together: their names, how they are scaled, and their words.
 type Knowledge struct {
 	of      []*Summary // whose groups it has; nil for those who cannot vote
-	team    *Team
+	space   *Space
 	borders []border
 	names   rows.Names
 	columns []ml.Column // how to read a value, with the least and the greatest one in the team
@@ -51,11 +51,11 @@ func NewKnowledge(members []*Summary) *Knowledge {
 		k.first = append(k.first, features)
 		features++
 	}
-	team := make([]Member, len(members))
+	team := make([]Part, len(members))
 	for j, p := range members {
 		team[j] = k.member(p, features)
 	}
-	k.team = New(k.first, team)
+	k.space = New(k.first, team)
 	if len(members) > 0 && members[0] != nil {
 		k.borders, k.own = k.findBorders(), k.sources(members[0].Names)
 	}
@@ -104,8 +104,8 @@ func (k *Knowledge) add(p *Summary, c ml.Column) {
 }
 
 // member brings the means of a member into the team's order and scale.
-func (k *Knowledge) member(p *Summary, features int) Member {
-	m := Member{Has: make([]bool, len(k.first))}
+func (k *Knowledge) member(p *Summary, features int) Part {
+	m := Part{Has: make([]bool, len(k.first))}
 	if p == nil || p.Groups == nil {
 		return m
 	}
@@ -211,7 +211,7 @@ func (k *Knowledge) Weights(asked rows.Rows) (weights [][]float64, like []float6
 			k.placeRow(cells[i])
 		}
 	}
-	weights, like = k.team.Weights(cells)
+	weights, like = k.space.Weights(cells)
 	for j, p := range k.of {
 		if p != nil && p.MixedUp {
 			for _, of := range weights {

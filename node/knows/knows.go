@@ -25,8 +25,8 @@ const (
 	unlike = 0.1
 )
 
-// A Member is what is known about the rows of one member.
-type Member struct {
+// A Part is what is known about the rows of one member.
+type Part struct {
 	Has    []bool  // which of the team's columns it has
 	Groups []Group // none: it counts like the mean of the others
 }
@@ -46,80 +46,80 @@ type Cell struct {
 	X       float64
 }
 
-// A Team is the groups of all members, ready for questions. All of its lists have a place for each group, those of
+// A Space is the groups of all members, ready for questions. All of its lists have a place for each group, those of
 // the first member first.
-type Team struct {
-	members []Member
+type Space struct {
+	members []Part
 	first   []int       // group of each member, and the end
 	rows    []float64   // in each group
 	means   [][]float64 // of each feature
 	squares [][]float64 // of each column: the sum of the squares of its means
 	sums    []float64   // of the squares of all columns
 	share   []float64   // of each member: its part of all rows
-	reach   int         // how many groups tell how far "near" reaches
+	radius  int         // how many groups tell how far "near" reaches
 	credit  bool        // some group knows how right the models are
 	lacks   bool        // the first member has groups, but not all columns
 }
 
-// New makes a team. starts says for each column which feature is its first one. In a column that a member lacks, its
+// New makes a space. starts says for each column which feature is its first one. In a column that a member lacks, its
 // groups are as far from a question as those of the others are on average.
-func New(starts []int, members []Member) *Team {
-	t := &Team{members: members, share: make([]float64, len(members))}
+func New(starts []int, members []Part) *Space {
+	s := &Space{members: members, share: make([]float64, len(members))}
 	features := 0
 	for j, m := range members {
-		t.first = append(t.first, len(t.rows))
+		s.first = append(s.first, len(s.rows))
 		for _, g := range m.Groups {
-			t.rows, features = append(t.rows, g.Rows), len(g.Means)
-			t.share[j] += g.Rows
-			t.credit = t.credit || g.Right != nil
+			s.rows, features = append(s.rows, g.Rows), len(g.Means)
+			s.share[j] += g.Rows
+			s.credit = s.credit || g.Right != nil
 		}
 	}
-	n := len(t.rows)
-	t.first, t.sums, t.reach = append(t.first, n), make([]float64, n), min(nearGroups, n/5)
-	total := floats.Sum(t.rows)
-	for j := range t.share {
-		t.share[j] /= max(total, 1)
+	n := len(s.rows)
+	s.first, s.sums, s.radius = append(s.first, n), make([]float64, n), min(nearGroups, n/5)
+	total := floats.Sum(s.rows)
+	for j := range s.share {
+		s.share[j] /= max(total, 1)
 	}
 	if n == 0 {
-		return t
+		return s
 	}
-	t.lacks = t.share[0] > 0 && slices.Contains(members[0].Has, false)
+	s.lacks = s.share[0] > 0 && slices.Contains(members[0].Has, false)
 	for c, start := range starts {
 		end := features
 		if c+1 < len(starts) {
 			end = starts[c+1]
 		}
 		for f := start; f < end; f++ {
-			t.means = append(t.means, t.column(c, func(g Group) float64 { return g.Means[f] }))
+			s.means = append(s.means, s.column(c, func(g Group) float64 { return g.Means[f] }))
 		}
-		squares := t.column(c, func(g Group) (sum float64) {
+		squares := s.column(c, func(g Group) (sum float64) {
 			for _, x := range g.Means[start:end] {
 				sum += x * x
 			}
 			return sum
 		})
-		t.squares = append(t.squares, squares)
-		floats.Add(t.sums, squares)
+		s.squares = append(s.squares, squares)
+		floats.Add(s.sums, squares)
 	}
-	return t
+	return s
 }
 
 // column returns a value of each group. Who lacks the column gets the mean of the others.
-func (t *Team) column(c int, value func(Group) float64) []float64 {
-	values, sum, rows := make([]float64, len(t.rows)), 0.0, 0.0
-	for j, m := range t.members {
+func (s *Space) column(c int, value func(Group) float64) []float64 {
+	values, sum, rows := make([]float64, len(s.rows)), 0.0, 0.0
+	for j, m := range s.members {
 		for i, g := range m.Groups {
 			if m.Has[c] {
 				x := value(g)
-				values[t.first[j]+i] = x
+				values[s.first[j]+i] = x
 				sum, rows = sum+g.Rows*x, rows+g.Rows
 			}
 		}
 	}
-	for j, m := range t.members {
+	for j, m := range s.members {
 		for i := range m.Groups {
 			if !m.Has[c] {
-				values[t.first[j]+i] = sum / max(rows, 1)
+				values[s.first[j]+i] = sum / max(rows, 1)
 			}
 		}
 	}
@@ -128,19 +128,19 @@ func (t *Team) column(c int, value func(Group) float64) []float64 {
 
 // Weights returns for each row how much each member knows about it. The weights of a row add up to 1. like says how
 // much each row is like those of the first member, from 0 to 1.
-func (t *Team) Weights(rows [][]Cell) (all [][]float64, like []float64) {
+func (s *Space) Weights(rows [][]Cell) (all [][]float64, like []float64) {
 	all, like = make([][]float64, len(rows)), make([]float64, len(rows))
 	part := func(start int) {
-		distances := make([]float64, len(t.rows))
+		distances := make([]float64, len(s.rows))
 		for i := start; i < min(start+atOnce, len(rows)); i++ {
-			t.distances(distances, rows[i])
-			all[i], like[i] = t.weigh(distances, rows[i])
-			if !t.lacks {
+			s.distances(distances, rows[i])
+			all[i], like[i] = s.weigh(distances, rows[i])
+			if !s.lacks {
 				continue
 			}
-			if own := t.ownCells(rows[i]); own != nil {
-				t.distances(distances, own)
-				_, like[i] = t.weigh(distances, own)
+			if own := s.ownCells(rows[i]); own != nil {
+				s.distances(distances, own)
+				_, like[i] = s.weigh(distances, own)
 			}
 		}
 	}
@@ -155,9 +155,9 @@ func (t *Team) Weights(rows [][]Cell) (all [][]float64, like []float64) {
 
 // ownCells returns a row without the columns that the first member lacks: they cannot make it unlike its rows. It is
 // nil if the row has none.
-func (t *Team) ownCells(row []Cell) (own []Cell) {
+func (s *Space) ownCells(row []Cell) (own []Cell) {
 	for c, cell := range row {
-		if cell.Known && !t.members[0].Has[c] {
+		if cell.Known && !s.members[0].Has[c] {
 			if own == nil {
 				own = slices.Clone(row)
 			}
@@ -171,23 +171,23 @@ const atOnce = 1000 // rows
 
 // distances finds how far each group is from a row: the sum of (x-m)² over the columns that are known, which is
 // x² - 2xm + m². Only differences count, so x² is left out: it is the same for all groups.
-func (t *Team) distances(out []float64, row []Cell) {
-	copy(out, t.sums)
+func (s *Space) distances(out []float64, row []Cell) {
+	copy(out, s.sums)
 	if len(out) == 0 {
 		return
 	}
 	for c, cell := range row {
 		if !cell.Known {
-			floats.Sub(out, t.squares[c])
+			floats.Sub(out, s.squares[c])
 		} else if cell.Feature >= 0 {
-			floats.AddScaled(out, -2*cell.X, t.means[cell.Feature])
+			floats.AddScaled(out, -2*cell.X, s.means[cell.Feature])
 		}
 	}
 }
 
 // shares reports whether a member has a column that the row has, too.
-func (t *Team) shares(member int, row []Cell) bool {
-	m := &t.members[member]
+func (s *Space) shares(member int, row []Cell) bool {
+	m := &s.members[member]
 	for c, cell := range row {
 		if len(m.Groups) > 0 && cell.Known && m.Has[c] {
 			return true
@@ -197,25 +197,25 @@ func (t *Team) shares(member int, row []Cell) bool {
 }
 
 // weigh turns the distances of all groups into a weight for each member.
-func (t *Team) weigh(distances []float64, row []Cell) (weights []float64, like float64) {
-	n := len(t.members)
+func (s *Space) weigh(distances []float64, row []Cell) (weights []float64, like float64) {
+	n := len(s.members)
 	comparable := make([]bool, n)
 	for j := range comparable {
-		if comparable[j] = t.shares(j, row); !comparable[j] {
-			for i := t.first[j]; i < t.first[j+1]; i++ {
+		if comparable[j] = s.shares(j, row); !comparable[j] {
+			for i := s.first[j]; i < s.first[j+1]; i++ {
 				distances[i] = math.Inf(1)
 			}
 		}
 	}
-	least, reach := t.near(distances)
+	least, radius := s.near(distances)
 	near, sum := make([]float64, n), 0.0
 	var right, measured []float64
-	if t.credit {
+	if s.credit {
 		right, measured = make([]float64, n), make([]float64, n)
 	}
-	for j, m := range t.members {
-		for i, d := range distances[t.first[j]:t.first[j+1]] {
-			far := 2 * (d - least) / reach
+	for j, m := range s.members {
+		for i, d := range distances[s.first[j]:s.first[j+1]] {
+			far := 2 * (d - least) / radius
 			if !(far < farthest) {
 				continue
 			}
@@ -232,7 +232,7 @@ func (t *Team) weigh(distances []float64, row []Cell) (weights []float64, like f
 	weights, total, known := make([]float64, n), 0.0, 0.0
 	for j := range weights {
 		if comparable[j] {
-			weights[j] = partsNear*near[j]/sum + partsSize*t.share[j]
+			weights[j] = partsNear*near[j]/sum + partsSize*s.share[j]
 			total += weights[j]
 			known++
 		}
@@ -244,13 +244,13 @@ func (t *Team) weigh(distances []float64, row []Cell) (weights []float64, like f
 			weights[j] = 1 / float64(n) // the mean of the others, once they are scaled
 		}
 	}
-	if t.credit {
+	if s.credit {
 		addCredit(weights, right, measured)
 	}
 	if n == 0 || !comparable[0] {
 		return weights, 1
 	}
-	return weights, min(1, near[0]/sum/t.share[0]/unlike)
+	return weights, min(1, near[0]/sum/s.share[0]/unlike)
 }
 
 // addCredit makes the weight of a member larger, the more often its model is right near the row. Who was not
@@ -299,7 +299,7 @@ func decay(x float64) float64 {
 }
 
 // near returns the least distance, and how much further "near" reaches.
-func (t *Team) near(distances []float64) (least, reach float64) {
+func (s *Space) near(distances []float64) (least, radius float64) {
 	type group struct{ distance, rows float64 }
 	var nearest [nearGroups]group // sorted; groups have 5 rows or more, so that these are enough
 	n, limit := 0, math.Inf(1)
@@ -316,7 +316,7 @@ func (t *Team) near(distances []float64) (least, reach float64) {
 		for ; at > 0 && nearest[at-1].distance > d; at-- {
 			nearest[at] = nearest[at-1]
 		}
-		if nearest[at] = (group{d, t.rows[i]}); n == len(nearest) {
+		if nearest[at] = (group{d, s.rows[i]}); n == len(nearest) {
 			limit = nearest[n-1].distance
 		}
 	}
@@ -328,6 +328,6 @@ func (t *Team) near(distances []float64) (least, reach float64) {
 	if last < 0 {
 		last = n - 1
 	}
-	last = min(max(last, t.reach-1), n-1)
+	last = min(max(last, s.radius-1), n-1)
 	return nearest[0].distance, max(nearest[last].distance-nearest[0].distance, 1e-9)
 }

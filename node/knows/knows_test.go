@@ -77,7 +77,7 @@ func TestWeights(t *testing.T) {
 		for i := range starts {
 			starts[i], has[i] = i, true
 		}
-		members := make([]knows.Member, len(c.Team))
+		members := make([]knows.Part, len(c.Team))
 		for j, m := range c.Team {
 			members[j].Has = has
 			for i, rows := range m.Rows {
@@ -109,29 +109,29 @@ func TestGapsAndWords(t *testing.T) {
 	all := []bool{true, true}
 	number := func(x float64) knows.Cell { return knows.Cell{Known: true, Feature: 0, X: x} }
 	word := func(feature int) knows.Cell { return knows.Cell{Known: true, Feature: feature, X: 1} }
-	red := knows.Member{Has: all, Groups: group(0.1, 1, 0)}
-	blue := knows.Member{Has: all, Groups: group(0.9, 0, 1)}
+	red := knows.Part{Has: all, Groups: group(0.1, 1, 0)}
+	blue := knows.Part{Has: all, Groups: group(0.9, 0, 1)}
 	// Its model was measured on its rows: it is right half as often as that of the other member.
-	measured := func(right ...float64) knows.Member {
-		return knows.Member{Has: all, Groups: []knows.Group{{Rows: 50, Means: []float64{0.1, 1, 0}, Right: right}}}
+	measured := func(right ...float64) knows.Part {
+		return knows.Part{Has: all, Groups: []knows.Group{{Rows: 50, Means: []float64{0.1, 1, 0}, Right: right}}}
 	}
-	onlyWords := knows.Member{Has: []bool{false, true}, Groups: group(0, 0, 1)}
+	onlyWords := knows.Part{Has: []bool{false, true}, Groups: group(0, 0, 1)}
 	for _, c := range []struct {
 		what string
-		team []knows.Member
+		team []knows.Part
 		row  []knows.Cell
 		want []float64 // rounded to tenths
 	}{
-		{"a word", []knows.Member{red, blue}, []knows.Cell{{}, word(2)}, []float64{0.1, 0.9}},
-		{"a number", []knows.Member{red, blue}, []knows.Cell{number(0.2), {}}, []float64{0.9, 0.1}},
-		{"a word that nobody has", []knows.Member{red, blue}, []knows.Cell{{}, {Known: true, Feature: -1}}, []float64{0.5, 0.5}},
-		{"nothing known", []knows.Member{red, blue}, []knows.Cell{{}, {}}, []float64{0.5, 0.5}},
-		{"no column in common counts like the mean", []knows.Member{red, onlyWords}, []knows.Cell{number(0.2), {}}, []float64{0.5, 0.5}},
-		{"a missing column is as far as the team on average", []knows.Member{red, blue, onlyWords}, []knows.Cell{number(0.9), word(2)}, []float64{0.1, 0.9, 0.1}},
-		{"no groups count like the mean", []knows.Member{red, blue, {}}, []knows.Cell{number(0.1), {}}, []float64{0.6, 0.1, 0.3}},
-		{"who is right half as often counts a quarter", []knows.Member{measured(0.4, 0.8), red}, []knows.Cell{number(0.1), {}}, []float64{0.2, 0.8}},
-		{"who was not measured counts like the mean", []knows.Member{measured(0.8, -1), red}, []knows.Cell{number(0.1), {}}, []float64{0.5, 0.5}},
-		{"nobody has groups", make([]knows.Member, 2), []knows.Cell{number(0.1), {}}, []float64{0.5, 0.5}},
+		{"a word", []knows.Part{red, blue}, []knows.Cell{{}, word(2)}, []float64{0.1, 0.9}},
+		{"a number", []knows.Part{red, blue}, []knows.Cell{number(0.2), {}}, []float64{0.9, 0.1}},
+		{"a word that nobody has", []knows.Part{red, blue}, []knows.Cell{{}, {Known: true, Feature: -1}}, []float64{0.5, 0.5}},
+		{"nothing known", []knows.Part{red, blue}, []knows.Cell{{}, {}}, []float64{0.5, 0.5}},
+		{"no column in common counts like the mean", []knows.Part{red, onlyWords}, []knows.Cell{number(0.2), {}}, []float64{0.5, 0.5}},
+		{"a missing column is as far as the team on average", []knows.Part{red, blue, onlyWords}, []knows.Cell{number(0.9), word(2)}, []float64{0.1, 0.9, 0.1}},
+		{"no groups count like the mean", []knows.Part{red, blue, {}}, []knows.Cell{number(0.1), {}}, []float64{0.6, 0.1, 0.3}},
+		{"who is right half as often counts a quarter", []knows.Part{measured(0.4, 0.8), red}, []knows.Cell{number(0.1), {}}, []float64{0.2, 0.8}},
+		{"who was not measured counts like the mean", []knows.Part{measured(0.8, -1), red}, []knows.Cell{number(0.1), {}}, []float64{0.5, 0.5}},
+		{"nobody has groups", make([]knows.Part, 2), []knows.Cell{number(0.1), {}}, []float64{0.5, 0.5}},
 	} {
 		weights, _ := knows.New([]int{0, 1}, c.team).Weights([][]knows.Cell{c.row})
 		got := weights[0]
@@ -145,12 +145,12 @@ func TestGapsAndWords(t *testing.T) {
 }
 
 func TestColumnsOfOthersMakeNoRowUnlikeMine(t *testing.T) {
-	mine := knows.Member{Has: []bool{true, false}, Groups: []knows.Group{{Rows: 50, Means: []float64{0.5, 0}}}}
-	other := knows.Member{Has: []bool{true, true}, Groups: []knows.Group{{Rows: 50, Means: []float64{0.5, 0}}, {Rows: 50, Means: []float64{1, 1}}}}
+	mine := knows.Part{Has: []bool{true, false}, Groups: []knows.Group{{Rows: 50, Means: []float64{0.5, 0}}}}
+	other := knows.Part{Has: []bool{true, true}, Groups: []knows.Group{{Rows: 50, Means: []float64{0.5, 0}}, {Rows: 50, Means: []float64{1, 1}}}}
 	row := func(a, b float64) []knows.Cell {
 		return []knows.Cell{{Known: true, X: a}, {Known: true, Feature: 1, X: b}}
 	}
-	_, like := knows.New([]int{0, 1}, []knows.Member{mine, other}).Weights([][]knows.Cell{row(0.5, 0), row(1, 1)})
+	_, like := knows.New([]int{0, 1}, []knows.Part{mine, other}).Weights([][]knows.Cell{row(0.5, 0), row(1, 1)})
 	if like[0] != 1 || like[1] != 0 {
 		t.Errorf("got %v, want 1 and 0", like)
 	}
