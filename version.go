@@ -1,5 +1,19 @@
 // Package caucus has the version of the program.
 package caucus
 
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
 // Version is the next release, or the newest one. 0.1.0 was commit 012c680, and 0.2.0 was b1f4d12.
 const Version = "0.3.0"
+
+// CompareVersions is below 0 if a is older than b. Only the three numbers count: 0, 2 and 1 of v0.2.1+gab12cd3.
+func CompareVersions(a, b string) int {
+	var x, y [3]int
+	fmt.Sscanf(strings.TrimPrefix(a, "v"), "%d.%d.%d", &x[0], &x[1], &x[2]) // what is no number counts as 0
+	fmt.Sscanf(strings.TrimPrefix(b, "v"), "%d.%d.%d", &y[0], &y[1], &y[2])
+	return slices.Compare(x[:], y[:])
+}

@@ -37,7 +37,7 @@ func (s *Groups) Of(row int) int {
 }
 
 // MeanRow returns a row that has only what everybody knows of a group: its mean numbers, and its most
-// common words. columns are those of the groups: s.Columns, or else those of the card.
+// common words. columns are those of ColumnsOf.
 func (s *Groups) MeanRow(columns []Column, group int) Row {
 	row, means := make(Row, len(columns)), s.Means[group]
 	for j, c := range columns {
@@ -60,6 +60,14 @@ func (s *Groups) MeanRow(columns []Column, group int) Row {
 	return signed(row, columns)
 }
 
+// ColumnsOf returns the columns of the means. card is that of the model which has learnt from the rows.
+func (s *Groups) ColumnsOf(card Card) []Column {
+	if s.Columns != nil {
+		return s.Columns
+	}
+	return card.Columns
+}
+
 // Check reports what is wrong with groups that came from another node.
 func (s *Groups) Check(card Card) error {
 	if s == nil {
@@ -70,10 +78,7 @@ func (s *Groups) Check(card Card) error {
 			return fmt.Errorf("the column %.60q is said to be the same in every row, and has %d words", c.Name, len(c.Values))
 		}
 	}
-	columns := s.Columns
-	if columns == nil {
-		columns = card.Columns
-	}
+	columns := s.ColumnsOf(card)
 	for _, c := range slices.Concat(columns, s.Same) {
 		if !c.Text && len(c.Values) > 0 {
 			return fmt.Errorf("the column %.60q is said to have numbers and words", c.Name)

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"slices"
 	"time"
 
 	"github.com/libp2p/go-yamux/v5"
@@ -40,17 +39,10 @@ type VersionError struct{ Name, Theirs string }
 
 func (e VersionError) Error() string {
 	who := "This node must be updated"
-	if older(e.Theirs, caucus.Version) {
+	if caucus.CompareVersions(e.Theirs, caucus.Version) < 0 {
 		who = e.Name + " must update"
 	}
 	return fmt.Sprintf("%s has Caucus %s, and this node has %s. %s", e.Name, e.Theirs, caucus.Version, who)
-}
-
-func older(a, b string) bool {
-	var x, y [3]int
-	fmt.Sscanf(a, "%d.%d.%d", &x[0], &x[1], &x[2]) // what is no number counts as 0
-	fmt.Sscanf(b, "%d.%d.%d", &y[0], &y[1], &y[2])
-	return slices.Compare(x[:], y[:]) < 0
 }
 
 // welcome is what the side that was called says first.

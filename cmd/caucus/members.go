@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"caucus"
 	"caucus/node/api"
 )
 
@@ -95,7 +95,7 @@ func memberNotes(team api.Members) (notes []string) {
 
 // whoUpdates says who should update if a member has another version than this node.
 func whoUpdates(self, m api.Member) string {
-	switch order := slices.Compare(numbers(m.Program), numbers(self.Program)); {
+	switch order := caucus.CompareVersions(m.Program, self.Program); {
 	case m.Program == "" || self.Program == "" || order == 0: // unknown, or as good as the same
 		return ""
 	case order > 0:
@@ -103,16 +103,6 @@ func whoUpdates(self, m api.Member) string {
 	default:
 		return fmt.Sprintf("%s has version %s, and this node has %s: %[1]s should update", m.Name, m.Program, self.Program)
 	}
-}
-
-// numbers returns 0, 2 and 1 for version 0.2.1+gab12cd3.
-func numbers(version string) (numbers []int) {
-	version, _, _ = strings.Cut(strings.TrimPrefix(version, "v"), "+")
-	for _, text := range strings.Split(version, ".") {
-		n, _ := strconv.Atoi(text) // other words count as 0
-		numbers = append(numbers, n)
-	}
-	return numbers
 }
 
 func inviteCommand() *cobra.Command {

@@ -108,9 +108,6 @@ func (t *Reader) note(format string, a ...any) {
 	}
 }
 
-// Line returns the line in the file of the row that was read last.
-func (t *Reader) Line() int { return t.line }
-
 // Separator returns the character to write between two cells, so that the file looks like this one.
 func (t *Reader) Separator() rune { return t.separator }
 

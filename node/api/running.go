@@ -47,9 +47,6 @@ func (r Running) Save() (remove func(), err error) {
 	if err != nil || u.Port() == "" {
 		return nil, fmt.Errorf("the address %q of this node has no port", r.URL)
 	}
-	if r.Started.IsZero() {
-		r.Started = time.Now()
-	}
 	text, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {
 		return nil, err

@@ -20,7 +20,7 @@ func (k *Knowledge) cyclesOf(p *Summary) (cycles []cycle) {
 		return nil
 	}
 	for _, c := range p.Groups.Cycles {
-		cycles = append(cycles, cycle{k.names.Of(p.Names, p.groupColumns()[c.Column].Name), c.Cycle})
+		cycles = append(cycles, cycle{k.names.Of(p.Names, p.Groups.ColumnsOf(p.Card)[c.Column].Name), c.Cycle})
 	}
 	return cycles
 }

@@ -67,19 +67,11 @@ func (k *Knowledge) grouped(p *Summary) []ml.Column {
 	if p == nil || p.Groups == nil {
 		return nil
 	}
-	columns := slices.Concat(p.groupColumns(), p.Groups.Same)
+	columns := slices.Concat(p.Groups.ColumnsOf(p.Card), p.Groups.Same)
 	for j, c := range columns {
 		columns[j] = c.Among(k.namesakes[p.Names.Key(c.Name)]).AsSeen()
 	}
 	return columns
-}
-
-// groupColumns returns the columns of the means of the groups.
-func (p *Summary) groupColumns() []ml.Column {
-	if p.Groups.Columns != nil {
-		return p.Groups.Columns
-	}
-	return p.Columns
 }
 
 func (k *Knowledge) add(p *Summary, c ml.Column) {

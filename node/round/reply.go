@@ -81,8 +81,6 @@ func (r *Round) consensus() *api.Consensus {
 	}
 	if result.Label >= 0 {
 		c.Prediction, c.Label = said(r.Labels, result.Label, result.Number, result.Off)
-	}
-	if result.Off > 0 {
 		c.Interval = r.intervalOf(result)
 	}
 	if c.Anyone = r.anyone(result); c.Anyone != nil {

@@ -89,11 +89,7 @@ func (s *Server) Handler() http.Handler {
 	gin.SetMode(gin.ReleaseMode)
 	g := gin.New()
 	g.HandleMethodNotAllowed = true
-	g.Use(s.metrics.count, gin.CustomRecovery(s.crashed))
-	if len(s.Origins) > 0 {
-		g.Use(s.allowOrigin)
-	}
-	g.Use(s.limit)
+	g.Use(s.metrics.count, gin.CustomRecovery(s.crashed), s.allowOrigin, s.limit)
 	for _, r := range s.routes() {
 		if r.open {
 			g.Handle(r.method, r.path, reply(r.handle, sendProblem))

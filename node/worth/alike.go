@@ -50,10 +50,7 @@ func columnMeans(m *team.Member) (means map[string]float64, rows float64) {
 	if m.Groups == nil {
 		return nil, 0
 	}
-	means, columns := map[string]float64{}, m.Groups.Columns
-	if columns == nil {
-		columns = m.Columns
-	}
+	means, columns := map[string]float64{}, m.Groups.ColumnsOf(m.Card.Card)
 	for g, size := range m.Groups.Rows {
 		rows += float64(size)
 		for j, value := range m.Groups.MeanRow(columns, g) {

@@ -114,10 +114,7 @@ func (g *gauge) tableSample(ctx context.Context, v *team.View) *sample {
 
 // addGroups adds the means of the groups, and the group of each row. kept are the places of the rows in the table.
 func (g *gauge) addGroups(s *sample, v *team.View, kept []int) {
-	groups, columns := v.Self.Groups, v.Self.Groups.Columns
-	if columns == nil {
-		columns = g.first.Columns
-	}
+	groups, columns := v.Self.Groups, v.Self.Groups.ColumnsOf(g.first)
 	s.means = g.asQuestions(v, columns, groups.Same, len(groups.Rows), func(i int) ml.Row { return groups.MeanRow(columns, i) })
 	for k, row := range s.For(ml.Card{Columns: columns}, rows.NewNames(s.means.List[:len(columns)])) {
 		group := groups.Of(kept[k])
