@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
@@ -16,11 +17,15 @@ import (
 	"caucus/node/team"
 )
 
-// says is a model that always gives "yes" this probability. Above 1 it is a price, and below 0 it never answers.
+// says is a model that always gives "yes" this probability. Above 1 it is a price, and below 0 it never answers;
+// below -1, its card asks for so many seconds.
 type says float64
 
 func (s says) Card() ml.Card {
 	card := ml.Card{Target: "answer", Labels: []string{"no", "yes"}, Columns: []ml.Column{{Name: "x", Max: 100}}}
+	if s < -1 {
+		card.PatienceS = int(-s)
+	}
 	if s > 1 {
 		card.Labels, card.Number = nil, &ml.NumberCard{Error: 250, Most: 500}
 	}
@@ -70,6 +75,17 @@ func TestSentences(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			if got := answer(t, v, 10, round.Options{}).Summary; got != want {
 				t.Errorf("got %q, want %q", got, want)
+			}
+		})
+	}
+}
+
+func TestEachMemberHasItsOwnTime(t *testing.T) {
+	for timeout, want := range map[time.Duration][2]string{0: {"1.5s", "20s"}, 3 * time.Second: {"3s", "3s"}} {
+		synctest.Test(t, func(t *testing.T) {
+			votes := answer(t, teamOf(0, 1, -1, -20), 10, round.Options{WaitAll: true, Timeout: timeout}).Votes
+			if votes[1].Reason != "no answer within "+want[0] || votes[2].Reason != "no answer within "+want[1] {
+				t.Errorf("timeout %v: %+v", timeout, votes)
 			}
 		})
 	}
