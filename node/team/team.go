@@ -27,9 +27,9 @@ type Team struct {
 	Log     *slog.Logger
 
 	view    atomic.Pointer[View]
-	changed chan struct{} // holds an item while the view is behind the facts
-	changes atomic.Uint64
-	ctx     context.Context // ends with Close
+	changed chan struct{}             // holds an item while the view is behind the facts
+	last    atomic.Pointer[time.Time] // of a change
+	ctx     context.Context           // ends with Close
 	stop    context.CancelFunc
 	working sync.WaitGroup
 	written map[identity.ID]*Profile // only for keepCards
@@ -62,11 +62,10 @@ func (t *Team) keepView() {
 		case <-t.changed:
 		}
 		n := len(t.Refresh().Members)
-		for range min(n/4, 16) {
-			before := t.changes.Load()
-			if t.pause(time.Duration(min(n*n/2, 500)) * time.Millisecond); t.changes.Load() == before {
-				break
-			}
+		quiet := time.Duration(min(n/4*n*2, 400)) * time.Millisecond
+		end := time.Now().Add(time.Duration(n/4) * quiet) // 10 s for a hundred
+		for wait := quiet; wait > 0 && t.ctx.Err() == nil && time.Now().Before(end); wait = quiet - time.Since(*t.last.Load()) {
+			t.pause(wait)
 		}
 	}
 }
@@ -91,7 +90,7 @@ func (t *Team) Update(change func(*Facts)) {
 
 // Changed asks for a new view, so that all features look at the team again.
 func (t *Team) Changed() {
-	t.changes.Add(1)
+	t.last.Store(new(time.Now()))
 	select {
 	case t.changed <- struct{}{}:
 	default:
