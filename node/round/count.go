@@ -22,9 +22,7 @@ type tally struct {
 func (r *Round) count(row int) tally {
 	ballots, weights := r.ballots(row)
 	t := tally{anyone: r.forAnyone(ballots), counted: len(ballots), weights: weights}
-	if t.Result = t.anyone; r.leans {
-		t.Result = r.forMe(t.anyone, ballots)
-	}
+	t.Result = r.forMe(t.anyone, ballots)
 	if t.counted > 0 {
 		floats.Scale((1-t.Own)/floats.Sum(weights), weights)
 		weights[0] += t.Own
@@ -38,7 +36,7 @@ func (r *Round) ballots(row int) (ballots []vote.Ballot, weights []float64) {
 	for i := range r.voters {
 		if v := &r.voters[i]; v.voted(row) {
 			b := v.ballots[row]
-			if b.Weight = r.weight(row, i); i == 0 && r.leans {
+			if b.Weight = r.weight(row, i); i == 0 {
 				b.Mine = r.mine(row)
 			}
 			ballots, weights[i] = append(ballots, b), b.Weight
@@ -134,10 +132,10 @@ func (r *Round) width() (width float64) {
 
 // mine says how far a row counts as one of this node, from 0 to 1.
 func (r *Round) mine(row int) float64 {
-	switch {
-	case !r.leans:
+	switch o := &r.options; {
+	case o.Method != api.Auto || o.For == api.ForAnyone || r.Own.Part == 0 && len(r.Labels) > 0:
 		return 0
-	case r.options.For == api.ForMe:
+	case o.For == api.ForMe:
 		return 1
 	case r.Own.Swapped:
 		return 0

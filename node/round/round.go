@@ -54,7 +54,6 @@ type Round struct {
 	notes   []string    // about the question
 	knows   [][]float64 // for each row, how much each voter knows about rows like it; nil if that does not count
 	like    []float64   // how much each row is like those of this node
-	leans   bool        // the own vote may count more, or the own rows say how far off a number is
 	expert  string      // who is not here, and knows most rows like this one
 }
 
@@ -83,7 +82,6 @@ func Ask(ctx context.Context, view *team.View, asked rows.Rows, o Options) *Roun
 	start := time.Now()
 	o.Method, o.For = cmp.Or(o.Method, api.Auto), cmp.Or(o.For, view.For)
 	r := &Round{View: view, ID: rand.Text()[:16], Rows: asked, options: o, voters: make([]voter, len(view.Voters))}
-	r.leans = o.Method == api.Auto && o.For != api.ForAnyone && (view.Own.Part > 0 || len(view.Labels) == 0)
 	limited, cancel := context.WithTimeout(ctx, cmp.Or(o.Timeout, view.Patience(len(asked.Values))))
 	defer cancel()
 	arrivals, usual := make(chan arrival, len(r.voters)), view.IsUsual(asked)
