@@ -22,8 +22,8 @@ type Member struct {
 
 	Trust float64 // learnt from labels; 1 is the mean
 
-	Lent *Copy // of its model, perhaps of an older one; nil: there is none here
-	Answerer
+	Lent     *Copy // of its model, perhaps of an older one; nil: there is none here
+	Answerer       // see By
 
 	Classes   []string // what the labels in its ballots mean: those of the team, unless it has another task
 	Places    []int    // of its labels among them
