@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Version is the next release, or the newest one. 0.1.0 was commit 012c680, and 0.2.0 was b1f4d12.
-const Version = "0.3.0"
+// Version is the next release, or the newest one. 0.1.0 was commit 012c680, 0.2.0 b1f4d12, and 0.3.0 a0f57b5.
+const Version = "0.4.0"
 
 // CompareVersions is below 0 if a is older than b. Only the three numbers count: 0, 2 and 1 of v0.2.1+gab12cd3.
 func CompareVersions(a, b string) int {
