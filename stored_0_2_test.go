@@ -15,6 +15,7 @@ import (
 
 	"caucus/configs"
 	"caucus/ml"
+	"caucus/ml/fit"
 	"caucus/node"
 	"caucus/node/api"
 )
@@ -37,7 +38,7 @@ func stored[T any](file string) (value T) {
 // startWith starts ana with a model file. root has her state folder.
 func startWith(t *testing.T, file, root string) *api.Client {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	model := must(ml.Load(bytes.NewReader(must(os.ReadFile(file)))))
+	model := must(fit.Load(bytes.NewReader(must(os.ReadFile(file)))))
 	n := must(node.Start(t.Context(), node.Config{Name: "ana", Model: model, StateRoot: root, Listen: "127.0.0.1:0", For: api.ForAnyone}))
 	t.Cleanup(func() { n.Close() })
 	_, password, _ := strings.Cut(n.PageLink(), "#password=")

@@ -11,6 +11,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/fit"
 	"caucus/node/api"
 	"caucus/node/learn"
 )
@@ -30,7 +31,7 @@ func TestStoredModels(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		model, err := ml.Load(bytes.NewReader(b))
+		model, err := fit.Load(bytes.NewReader(b))
 		if err != nil {
 			t.Errorf("%s: %v", file, err)
 			continue

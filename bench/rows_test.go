@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"testing"
 
-	"caucus/ml"
+	"caucus/ml/fit"
 )
 
 // TestRowsSpeed measures the models with many rows. The baselines are Python programs.
@@ -42,7 +42,7 @@ func TestRowsMemory(t *testing.T) {
 	if err := writeRows(data, 1_000_000); err != nil {
 		t.Fatal(err)
 	}
-	for _, kind := range ml.Kinds() {
+	for _, kind := range fit.Kinds() {
 		cmd := exec.Command(program, "train", "--model", kind, "--data", data)
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
@@ -53,7 +53,7 @@ func TestRowsMemory(t *testing.T) {
 		}
 		peak := float64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss) * unit
 		want := 0.3
-		if kind == ml.Auto {
+		if kind == fit.Auto {
 			want = 0.4
 		}
 		cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()

@@ -19,7 +19,8 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/tunnel"
-	"caucus/ml"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
 )
@@ -33,7 +34,7 @@ const defaultModel = "knn"
 type Data struct {
 	File  string // empty: the Iris flowers
 	Label string
-	As    string // see ml.ReadOptions
+	As    string // see dataset.Options
 	Team  string // how the team does it; counts if As is empty and the column allows it
 	Drop  []string
 	Sheet string
@@ -59,7 +60,7 @@ type Fit struct {
 
 // Flags declares the settings of f.
 func (f *Fit) Flags(fs *pflag.FlagSet) {
-	fs.StringVar(&f.Kind, "model", defaultModel, "`KIND` of model: "+strings.Join(ml.Kinds(), ", ")+" (default: auto, but knn for the flowers)")
+	fs.StringVar(&f.Kind, "model", defaultModel, "`KIND` of model: "+strings.Join(fit.Kinds(), ", ")+" (default: auto, but knn for the flowers)")
 	fs.Lookup("model").DefValue = "" // for the help
 	f.Data.Flags(fs)
 	fs.StringToStringVar(&f.Params, "params", nil, "settings of the model, named as in scikit-learn, such as `n_neighbors=7`")
@@ -90,7 +91,7 @@ func (m *Model) Flags(fs *pflag.FlagSet) {
 	fs.StringVar(&m.LLM, "llm", "", "vote with a language model that has OpenAI's API, at this `URL`; its key is in OPENAI_API_KEY")
 	fs.StringVar(&m.LLMModel, "llm-model", "", "`NAME` of the language model, such as llama3.2")
 	fs.StringVar(&m.LLMKeyFile, "llm-key-file", "", "`FILE` with the key of the language model (default: OPENAI_API_KEY)")
-	fs.IntVar(&m.Groups, "groups", ml.LeastGroup, "teammates learn where your rows lie, in groups of at least `N` rows; 0: no groups")
+	fs.IntVar(&m.Groups, "groups", groups.LeastRows, "teammates learn where your rows lie, in groups of at least `N` rows; 0: no groups")
 	fs.BoolVar(&m.Lend, "lend", false, "leave a copy of your model with each teammate: it votes while you are away")
 	fs.StringSliceVar(&m.FeatureNames, "feature-names", nil, "`NAMES` of the columns, if the model does not have them")
 	fs.StringSliceVar(&m.LabelNames, "label-names", nil, "`NAMES` of the labels, if the model does not have them")

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/pflag"
+	"caucus/ml/fit"
 
-	"caucus/ml"
+	"github.com/spf13/pflag"
 )
 
 // Settings are the text of each setting that has a value.
@@ -105,7 +105,7 @@ func (s Settings) DefaultKind() string {
 	if s.HasFlowers() || s["params"] != "" {
 		return defaultModel
 	}
-	return ml.Auto
+	return fit.Auto
 }
 
 // Typed returns what a node keeps for the next day: the command line, and what the environment says about its name

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/identity"
-	"caucus/ml"
+	"caucus/ml/fit"
 	"caucus/ml/onnx"
 )
 
@@ -81,7 +81,7 @@ func settingFor(word string, inMessage bool) string {
 		return "model-file"
 	case word == Flowers || exists(word):
 		return "data"
-	case slices.Contains(ml.Kinds(), word):
+	case slices.Contains(fit.Kinds(), word):
 		return "model"
 	}
 	return ""

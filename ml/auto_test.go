@@ -10,25 +10,27 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
 )
 
 // byRule returns a table whose answer comes from its columns a and b, and from luck. All are from -1 to 1.
-func byRule(t *testing.T, rows int, rule func(a, b, luck float64) any) *ml.Table {
+func byRule(t *testing.T, rows int, rule func(a, b, luck float64) any) *dataset.Table {
 	t.Helper()
 	random, file := rand.New(rand.NewPCG(1, 1)), []byte("a,b,answer\n")
 	for range rows {
 		a, b := 2*random.Float64()-1, 2*random.Float64()-1
 		file = fmt.Appendf(file, "%.4f,%.4f,%v\n", a, b, rule(a, b, 2*random.Float64()-1))
 	}
-	return read(t, string(file), ml.ReadOptions{Label: "answer"})
+	return read(t, string(file), dataset.Options{Label: "answer"})
 }
 
 func TestAutoChooses(t *testing.T) {
-	m := fit(t, byRule(t, 200, func(a, b, _ float64) any { return 3*a - b }), ml.Auto)
+	m := fitted(t, byRule(t, 200, func(a, b, _ float64) any { return 3*a - b }), fit.Auto)
 	if off := m.Card().Number.Error; m.MadeOf() != "100 % linear" || off > 0.02 {
 		t.Errorf("a line: %s is off by %.3f", m.MadeOf(), off)
 	}
-	m = fit(t, byRule(t, 200, func(a, b, _ float64) any { return a*b > 0 }), ml.Auto)
+	m = fitted(t, byRule(t, 200, func(a, b, _ float64) any { return a*b > 0 }), fit.Auto)
 	if right := m.Card().Accuracy; strings.Contains(m.MadeOf(), "linear") || right < 0.9 {
 		t.Errorf("a chessboard: %s has %.2f right", m.MadeOf(), right)
 	}
@@ -37,7 +39,7 @@ func TestAutoChooses(t *testing.T) {
 // Each word is so rare that only bayes learns from it.
 func TestAutoReadsTextsAsBayesDoes(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	messages := func() *ml.Table {
+	messages := func() *dataset.Table {
 		file := "kind,message"
 		for i := range 200 {
 			file += "\n" + []string{"ham", "spam"}[i%2] + ",the"
@@ -45,9 +47,9 @@ func TestAutoReadsTextsAsBayesDoes(t *testing.T) {
 				file += fmt.Sprintf(" %c%c%c", 'a'+i%2, 'a'+random.IntN(26), 'a'+random.IntN(26))
 			}
 		}
-		return read(t, file, ml.ReadOptions{Label: "kind"})
+		return read(t, file, dataset.Options{Label: "kind"})
 	}
-	m, questions := fit(t, messages(), ml.Auto), messages()
+	m, questions := fitted(t, messages(), fit.Auto), messages()
 	for i, a := range ask(t, m, rowsOf(questions)...) {
 		if a.Label != questions.Y[i] {
 			t.Fatalf("%s is wrong about %v", m.MadeOf(), questions.Row(i))
@@ -58,25 +60,25 @@ func TestAutoReadsTextsAsBayesDoes(t *testing.T) {
 func TestOddTablesAreLearnt(t *testing.T) {
 	for _, c := range []struct{ name, as, rows string }{
 		{"two rows", "", "1.5,x 2.5,y"},
-		{"two numbers", ml.AsNumber, "1.5,3 2.5,4"},
+		{"two numbers", dataset.AsNumber, "1.5,3 2.5,4"},
 		{"one label", "", "1.5,x 2.5,x 0.5,x"},
 		{"labels with one row", "", "1.5,x 2.5,x 0.5,x 0.7,x 4,y 9,z"},
-		{"one other number", ml.AsNumber, "1.5,0 2.5,0 0.5,0 4,0 7,0 9,5"},
+		{"one other number", dataset.AsNumber, "1.5,0 2.5,0 0.5,0 4,0 7,0 9,5"},
 		{"holes", "", "1.5,x ,x ,y ,y 2.5,y ,x"},
 		{"huge values", "", "1e300,x -1e300,y 2,x 3,y 5,x"},
-		{"tiny values", ml.AsNumber, "1e-200,1e-30 3e-200,2e-30 2e-200,5e-30 7e-200,3e-30"},
+		{"tiny values", dataset.AsNumber, "1e-200,1e-30 3e-200,2e-30 2e-200,5e-30 7e-200,3e-30"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			table := read(t, "a,answer\n"+strings.ReplaceAll(c.rows, " ", "\n"), ml.ReadOptions{Label: "answer", As: c.as})
+			table := read(t, "a,answer\n"+strings.ReplaceAll(c.rows, " ", "\n"), dataset.Options{Label: "answer", As: c.as})
 			var file bytes.Buffer
-			if err := fit(t, table, ml.Auto).Save(&file); err != nil {
+			if err := fitted(t, table, fit.Auto).Save(&file); err != nil {
 				t.Fatal(err)
 			}
-			m, err := ml.Load(&file)
+			m, err := fit.Load(&file)
 			if err != nil {
 				t.Fatal(err)
 			}
-			_, answers, err := ml.UnseenAnswers(t.Context(), table, m)
+			_, answers, err := fit.UnseenAnswers(t.Context(), table, m)
 			if err != nil || len(answers) != table.Len() {
 				t.Fatalf("%d unseen answers: %v", len(answers), err)
 			}
@@ -91,14 +93,14 @@ func TestOddTablesAreLearnt(t *testing.T) {
 
 func TestAutoShowsProgress(t *testing.T) {
 	var parts []float64
-	_, err := ml.Fit(t.Context(), ml.Iris(), ml.FitOptions{Kind: ml.Auto, Progress: func(p float64) { parts = append(parts, p) }})
+	_, err := fit.New(t.Context(), dataset.Iris(), fit.Options{Kind: fit.Auto, Progress: func(p float64) { parts = append(parts, p) }})
 	if err != nil || len(parts) < 10 || !slices.IsSorted(parts) || slices.Index(parts, 1) != len(parts)-1 {
 		t.Errorf("got %v, %v", parts, err)
 	}
 }
 
 func TestAutoHasNoParameters(t *testing.T) {
-	_, err := ml.Fit(t.Context(), ml.Iris(), ml.FitOptions{Kind: ml.Auto, Params: map[string]float64{"max_iter": 5}})
+	_, err := fit.New(t.Context(), dataset.Iris(), fit.Options{Kind: fit.Auto, Params: map[string]float64{"max_iter": 5}})
 	if err == nil || !strings.Contains(err.Error(), "leave out max_iter") {
 		t.Errorf("got %v", err)
 	}
@@ -111,20 +113,20 @@ type foreign struct{ ml.Model }
 func TestUnseenAnswers(t *testing.T) {
 	rule := func(a, _, luck float64) any { return a > luck }
 	small, large := byRule(t, 300, rule), byRule(t, 25_000, rule)
-	forest := fit(t, small, "randforest")
+	forest := fitted(t, small, "randforest")
 	for name, c := range map[string]struct {
-		table *ml.Table
+		table *dataset.Table
 		model ml.Model
 		rows  int
 	}{
 		"a forest":      {small, forest, 300},
-		"auto":          {small, fit(t, small, ml.Auto), 300},
+		"auto":          {small, fitted(t, small, fit.Auto), 300},
 		"foreign":       {small, foreign{forest}, 300},
-		"a large table": {large, fit(t, large, "bayes"), 6000},
-		"another table": {small, fit(t, large, "bayes"), 300},
-		"a larger one":  {large, fit(t, small, "bayes"), 5000},
+		"a large table": {large, fitted(t, large, "bayes"), 6000},
+		"another table": {small, fitted(t, large, "bayes"), 300},
+		"a larger one":  {large, fitted(t, small, "bayes"), 5000},
 	} {
-		rows, answers, err := ml.UnseenAnswers(t.Context(), c.table, c.model)
+		rows, answers, err := fit.UnseenAnswers(t.Context(), c.table, c.model)
 		if n := len(slices.Compact(slices.Sorted(slices.Values(rows)))); err != nil || n != c.rows {
 			t.Fatalf("%s: %d rows, %v", name, n, err)
 		}

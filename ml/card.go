@@ -1,4 +1,4 @@
-// Package ml reads tables, fits models and measures them. It knows nothing of a network.
+// Package ml says what a model is, what its card tells, and how a column reads a cell. It knows nothing of a network.
 package ml
 
 import (
@@ -21,8 +21,8 @@ type Model interface {
 // A Row has one value for each column of the card, in that order.
 type Row []Value
 
-// at returns a value. Behind the end of the row, it is unknown.
-func (r Row) at(place int) Value {
+// At returns a value. Behind the end of the row, it is unknown.
+func (r Row) At(place int) Value {
 	if place >= len(r) {
 		return Value{}
 	}
@@ -142,3 +142,12 @@ func (c Column) Example() string {
 	}
 	return s
 }
+
+// CommonWords returns the words of a text column that are features of groups.
+func (c *Column) CommonWords() []string {
+	const most = 10
+	return c.Values[:min(len(c.Values), most)]
+}
+
+// KeepsRows reports whether a model of package fit keeps the rows that it was fitted on.
+func (c Card) KeepsRows() bool { return c.Kind == "knn" && len(c.Labels) != 1 }

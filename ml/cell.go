@@ -126,7 +126,7 @@ func (c Card) ReadTexts(rows []Row) []Row {
 				if !copied {
 					out, copied = CloneRows(rows), true
 				}
-				out[i][j] = column.value(x)
+				out[i][j] = column.Value(x)
 			}
 		}
 	}

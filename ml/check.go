@@ -7,39 +7,46 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/ml/internal/phrase"
 	"caucus/ml/table"
+)
+
+const (
+	MaxChoices = 100    // categories of one column; rarer ones count as unknown
+	MaxColumns = 10_000 // of a card that comes from another node
 )
 
 // Check reports what is wrong with a card that came from another node.
 func (c Card) Check() error {
 	switch {
-	case len(c.Columns) > maxColumns || len(c.Labels) > maxColumns:
-		return fmt.Errorf("it has %d columns and %d labels: %d are the most", len(c.Columns), len(c.Labels), maxColumns)
+	case len(c.Columns) > MaxColumns || len(c.Labels) > MaxColumns:
+		return fmt.Errorf("it has %d columns and %d labels: %d are the most", len(c.Columns), len(c.Labels), MaxColumns)
 	case c.Number != nil && len(c.Labels) > 0:
 		return errors.New("it predicts a number, and labels too")
 	case c.Number != nil && !(max(math.Abs(c.Number.Min), math.Abs(c.Number.Max), math.Abs(c.Number.Error), math.Abs(c.Number.Most)) < mostNumber):
 		return errors.New("the numbers that it predicts are too large")
 	}
-	return checkRanges(c.Columns)
+	return CheckRanges(c.Columns)
 }
 
-func checkRanges(columns []Column) error {
+// CheckRanges reports what is wrong with the numbers and lists of columns that came from another node.
+func CheckRanges(columns []Column) error {
 	for _, c := range columns {
 		if !(max(math.Abs(c.Min), math.Abs(c.Max), math.Abs(c.Typical)) < mostNumber) {
 			return fmt.Errorf("the numbers of the column %.60q are too large", c.Name)
 		}
-		if c.isOverfull() {
+		if c.IsOverfull() {
 			return fmt.Errorf("the column %.60q has too many parts of dates, or words for unknown values", c.Name)
 		}
 	}
 	return nil
 }
 
-// isOverfull reports whether c has longer lists than a table can give it. Each row would pay for them.
-func (c Column) isOverfull() bool { return len(c.Cycles) > len(cycles) || len(c.Unknown) > maxChoices }
+// IsOverfull reports whether c has longer lists than a table can give it. Each row would pay for them.
+func (c Column) IsOverfull() bool { return len(c.Cycles) > len(Cycles) || len(c.Unknown) > MaxChoices }
 
 // Find returns the index of the column with that name, in any spelling, or -1.
-func (c Card) Find(name string) int { return findName(Names(c.Columns), name) }
+func (c Card) Find(name string) int { return FindName(Names(c.Columns), name) }
 
 // Places returns where the columns are in a row of n values. It has the columns of the card, or all of
 // the training file. Else Places returns nil.
@@ -77,15 +84,15 @@ func (c Card) Unknown(name string) string {
 
 // Check returns a note for the person who asks, if a value looks like a mistake, else "".
 func (c *Column) Check(v Value) string {
-	if v.IsUnknown() || c.isFree() {
+	if v.IsUnknown() || c.IsFree() {
 		return ""
 	}
 	if c.Text && slices.Contains(c.Values, v.String()) {
 		return ""
 	}
 	if c.Text {
-		k, ok := newEncoder([]Column{*c}).choice(0, v)
-		if ok && !math.IsNaN(k) || len(c.Values) == maxChoices {
+		k, ok := NewEncoder([]Column{*c}).choice(0, v)
+		if ok && !math.IsNaN(k) || len(c.Values) == MaxChoices {
 			return ""
 		}
 		return fmt.Sprintf("unknown word %.100q for %s%s", v, c.Name, suggest(v.String(), c.Values))
@@ -116,7 +123,7 @@ func (c *Column) isUnsure(v Value, x float64) bool {
 }
 
 func suggest(word string, words []string) string {
-	if like := similar(word, words); like != "" {
+	if like := phrase.Similar(word, words); like != "" {
 		return fmt.Sprintf(": did you mean %s?", like)
 	}
 	if len(words) <= 8 {

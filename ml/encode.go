@@ -10,16 +10,17 @@ import (
 	"caucus/ml/table"
 )
 
-// encoder turns rows into the numbers that package models wants.
-type encoder struct {
+// An Encoder turns rows into the numbers that package models wants.
+type Encoder struct {
 	columns []Column
 	choices []map[string]int // for each column, the number of each category; nil if it has none
 	plain   []Span           // of each column
 	width   int              // how many numbers a row becomes
 }
 
-func newEncoder(columns []Column) *encoder {
-	e := &encoder{columns: columns, choices: make([]map[string]int, len(columns))}
+// NewEncoder returns the encoder for rows with these columns.
+func NewEncoder(columns []Column) *Encoder {
+	e := &Encoder{columns: columns, choices: make([]map[string]int, len(columns))}
 	for i, c := range columns {
 		if e.plain = append(e.plain, c.Plain()); len(c.Values) == 0 {
 			continue
@@ -37,7 +38,7 @@ func newEncoder(columns []Column) *encoder {
 		}
 		e.choices[i] = choices
 	}
-	e.width = len(e.sizes())
+	e.width = len(e.Sizes())
 	return e
 }
 
@@ -50,12 +51,12 @@ func usualNumber(s string) string {
 	return Number(x).String()
 }
 
-// sizes returns for each column how many categories it has, as models.Data wants it. Free
+// Sizes returns for each column how many categories it has, as models.Data wants it. Free
 // texts are no column there.
-func (e *encoder) sizes() []int {
+func (e *Encoder) Sizes() []int {
 	sizes := []int{}
 	for _, c := range e.columns {
-		if !c.isFree() {
+		if !c.IsFree() {
 			sizes = append(sizes, len(c.Values))
 			for _, cycle := range c.Cycles {
 				sizes = append(sizes, cycle.choices()...)
@@ -65,13 +66,13 @@ func (e *encoder) sizes() []int {
 	return sizes
 }
 
-// isFree reports whether c holds free texts, of which only the words count.
-func (c Column) isFree() bool { return c.Text && len(c.Values) == 0 }
+// IsFree reports whether c holds free texts, of which only the words count.
+func (c Column) IsFree() bool { return c.Text && len(c.Values) == 0 }
 
-// encode returns the row as numbers, and the words of its free texts. problem says why the model
+// Encode returns the row as numbers, and the words of its free texts. problem says why the model
 // should abstain. A strange value is a reason, but among many columns a few count as unknown:
 // one in ten may be far, and one in a hundred of the wrong kind.
-func (e *encoder) encode(row Row) (x []float64, words []string, problem string) {
+func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) {
 	if len(row) != len(e.columns) {
 		return nil, nil, fmt.Sprintf("the row has %d values, and this model needs %d", len(row), len(e.columns))
 	}
@@ -83,7 +84,7 @@ func (e *encoder) encode(row Row) (x []float64, words []string, problem string) 
 			continue
 		}
 		c := &e.columns[i]
-		if c.isFree() {
+		if c.IsFree() {
 			words = append(words, splitWords(v.String())...)
 			known = known || len(words) > 0
 			continue
@@ -113,7 +114,7 @@ func (e *encoder) encode(row Row) (x []float64, words []string, problem string) 
 }
 
 // value returns one value as a number, or says what is strange about it. A value of the wrong kind is NaN.
-func (e *encoder) value(column int, v Value) (x float64, problem string) {
+func (e *Encoder) value(column int, v Value) (x float64, problem string) {
 	c := &e.columns[column]
 	if c.Text {
 		x, ok := e.choice(column, v)
@@ -135,7 +136,7 @@ func (e *encoder) value(column int, v Value) (x float64, problem string) {
 }
 
 // choice returns the category of v; NaN if it is unknown.
-func (e *encoder) choice(column int, v Value) (float64, bool) {
+func (e *Encoder) choice(column int, v Value) (float64, bool) {
 	s := v.String()
 	choices := e.choices[column]
 	if k, ok := choices[s]; ok {
@@ -155,7 +156,7 @@ func (e *encoder) choice(column int, v Value) (float64, bool) {
 	if k, ok := choices[number]; ok {
 		return float64(k), true
 	}
-	if len(e.columns[column].Values) == maxChoices {
+	if len(e.columns[column].Values) == MaxChoices {
 		return math.NaN(), true // rare ones are not in the list
 	}
 	// A new number is fine where others are known, and suspicious between words.

@@ -8,11 +8,12 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/ml/table"
 )
 
 func TestUnusualRows(t *testing.T) {
-	m := fit(t, read(t, passengers(200), ml.ReadOptions{Label: "Survived"}), "knn")
+	m := fitted(t, read(t, passengers(200), dataset.Options{Label: "Survived"}), "knn")
 	for _, test := range []struct {
 		name            string
 		class, sex, age ml.Value
@@ -41,14 +42,14 @@ func TestUnusualRows(t *testing.T) {
 // TestFarRows has prices, a few of which are much higher than all others.
 func TestFarRows(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	prices := func(rows int) *ml.Table {
+	prices := func(rows int) *dataset.Table {
 		file := "price,weight,label\n"
 		for i := range rows {
 			file += fmt.Sprintf("%.2f,%.2f,%d\n", math.Exp(2*random.NormFloat64()), random.NormFloat64(), i%2)
 		}
-		return read(t, file, ml.ReadOptions{})
+		return read(t, file, dataset.Options{})
 	}
-	m := fit(t, prices(100), "knn")
+	m := fitted(t, prices(100), "knn")
 	abstains := func(rows []ml.Row) (n int) {
 		for _, a := range ask(t, m, rows...) {
 			if a.Abstain != "" {
@@ -73,14 +74,14 @@ func TestFarRows(t *testing.T) {
 
 // TestPartOfARowIsEnough asks with one of four columns.
 func TestPartOfARowIsEnough(t *testing.T) {
-	table := ml.Iris()
+	table := dataset.Iris()
 	rows := rowsOf(table)
 	for _, row := range rows {
 		copy(row, make(ml.Row, 3)) // only petal_width is left
 	}
 	for kind, least := range map[string]int{"knn": 140, "svm": 80} {
 		right := 0
-		for i, a := range ask(t, fit(t, table, kind), rows...) {
+		for i, a := range ask(t, fitted(t, table, kind), rows...) {
 			if a.Label == table.Y[i] {
 				right++
 			}
@@ -92,7 +93,7 @@ func TestPartOfARowIsEnough(t *testing.T) {
 }
 
 func TestNotesForTheAsker(t *testing.T) {
-	card := fit(t, read(t, passengers(100), ml.ReadOptions{Label: "Survived"}), "knn").Card()
+	card := fitted(t, read(t, passengers(100), dataset.Options{Label: "Survived"}), "knn").Card()
 	for _, test := range []struct {
 		column string
 		value  ml.Value
@@ -140,8 +141,8 @@ func TestManyColumns(t *testing.T) {
 			file += fmt.Sprintf(",%.3f", random.NormFloat64()+float64(i%2))
 		}
 	}
-	table := read(t, file, ml.ReadOptions{Label: "label"})
-	m, row := fit(t, table, "randforest"), table.Row(0)
+	table := read(t, file, dataset.Options{Label: "label"})
+	m, row := fitted(t, table, "randforest"), table.Row(0)
 	row[7] = ml.Number(1e6)
 	if a := ask(t, m, row)[0]; a.Abstain != "" {
 		t.Errorf("one strange value silences it: %s", a.Abstain)

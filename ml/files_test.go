@@ -8,12 +8,13 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/ml/table"
 )
 
-func open(t *testing.T, file string) *ml.Table {
+func open(t *testing.T, file string) *dataset.Table {
 	t.Helper()
-	table, err := ml.OpenTable("testdata/files/"+file+".csv", ml.ReadOptions{})
+	table, err := dataset.Open("testdata/files/"+file+".csv", dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +51,7 @@ func TestFilesAsPeopleHaveThem(t *testing.T) {
 		if notes := strings.Join(table.Notes, "\n"); !strings.Contains(notes, test.note) {
 			t.Errorf("%s: no note says %q:\n%s", test.file, test.note, notes)
 		}
-		if accuracy := fit(t, table, "randforest").Card().Accuracy; accuracy < test.accuracy {
+		if accuracy := fitted(t, table, "randforest").Card().Accuracy; accuracy < test.accuracy {
 			t.Errorf("%s: %.2f are right, want %.2f", test.file, accuracy, test.accuracy)
 		}
 	}
@@ -90,7 +91,7 @@ func TestQuestionsAreReadAsTheTableWas(t *testing.T) {
 		{"weights-kg", "weight", "92kg 92 92,1", "L"},
 	} {
 		table := open(t, test.file)
-		m := fit(t, table, "randforest")
+		m := fitted(t, table, "randforest")
 		for _, value := range strings.Fields(test.values) {
 			row := make(ml.Row, len(table.Columns))
 			for j := range row {
@@ -107,7 +108,7 @@ func TestQuestionsAreReadAsTheTableWas(t *testing.T) {
 // TestOneFileDecidesForItself asks with days first where the table has the year first.
 func TestOneFileDecidesForItself(t *testing.T) {
 	learnt := open(t, "tariff")
-	m := fit(t, learnt, "randforest")
+	m := fitted(t, learnt, "randforest")
 	file, err := os.Open("testdata/files/tariff-day-first.csv")
 	if err != nil {
 		t.Fatal(err)

@@ -10,11 +10,13 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
 )
 
-func fit(t *testing.T, table *ml.Table, kind string) *ml.Fitted {
+func fitted(t *testing.T, table *dataset.Table, kind string) *fit.Model {
 	t.Helper()
-	m, err := ml.Fit(t.Context(), table, ml.FitOptions{Kind: kind, Seed: 1})
+	m, err := fit.New(t.Context(), table, fit.Options{Kind: kind, Seed: 1})
 	if err != nil {
 		t.Fatalf("%s: %v", kind, err)
 	}
@@ -30,7 +32,7 @@ func ask(t *testing.T, m ml.Model, rows ...ml.Row) []ml.Prediction {
 	return answers
 }
 
-func rowsOf(table *ml.Table) []ml.Row {
+func rowsOf(table *dataset.Table) []ml.Row {
 	rows := make([]ml.Row, table.Len())
 	for i := range rows {
 		rows[i] = table.Row(i)
@@ -39,9 +41,9 @@ func rowsOf(table *ml.Table) []ml.Row {
 }
 
 func TestEveryKindLearnsIris(t *testing.T) {
-	table := ml.Iris()
-	for _, kind := range ml.Kinds() {
-		m := fit(t, table, kind)
+	table := dataset.Iris()
+	for _, kind := range fit.Kinds() {
+		m := fitted(t, table, kind)
 		if c := m.Card(); c.Accuracy < 0.88 || c.Balanced < 0.88 || c.Rows != 150 || c.Kind != kind {
 			t.Errorf("%s: its card is %+v", kind, c)
 		}
@@ -67,10 +69,10 @@ func TestEveryKindLearnsTexts(t *testing.T) {
 	for i := range 100 {
 		file += fmt.Sprintf("ham,%s\nspam,%s\n", message(friends, i), message(sellers, i))
 	}
-	table := read(t, file, ml.ReadOptions{Label: "kind"})
-	for _, kind := range ml.Kinds() {
+	table := read(t, file, dataset.Options{Label: "kind"})
+	for _, kind := range fit.Kinds() {
 		right := 0
-		m := fit(t, table, kind)
+		m := fitted(t, table, kind)
 		for i := range 20 {
 			answers := ask(t, m, ml.Row{ml.Text(message(friends, 1000+i))}, ml.Row{ml.Text(message(sellers, 1000+i))})
 			right += 1 - answers[0].Label + answers[1].Label
@@ -83,7 +85,7 @@ func TestEveryKindLearnsTexts(t *testing.T) {
 
 func TestRareLabelIsFound(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	made := func(rows int) *ml.Table { // 2 % of the rows are positive
+	made := func(rows int) *dataset.Table { // 2 % of the rows are positive
 		file := "a,b,c,d,e,label\n"
 		for i := range rows {
 			label, shift := "no", 0.0
@@ -95,12 +97,12 @@ func TestRareLabelIsFound(t *testing.T) {
 			}
 			file += fmt.Sprintf("%.3f,%s\n", random.NormFloat64(), label)
 		}
-		return read(t, file, ml.ReadOptions{})
+		return read(t, file, dataset.Options{})
 	}
 	table, questions := made(2000), made(2000)
-	for _, kind := range []string{"randforest", "boost", "linear", ml.Auto} {
+	for _, kind := range []string{"randforest", "boost", "linear", fit.Auto} {
 		found := 0
-		for i, a := range ask(t, fit(t, table, kind), rowsOf(questions)...) {
+		for i, a := range ask(t, fitted(t, table, kind), rowsOf(questions)...) {
 			found += questions.Y[i] * a.Label
 		}
 		if found < 30 {
@@ -123,7 +125,7 @@ func TestSpellingsOfIris(t *testing.T) {
 			}
 			file += fmt.Sprintf("%d.1,3.%d,%d.4,0.%d,%s\n", i%4+4, i%7, i%5, i%3, strings.Fields(test.labels)[i%3])
 		}
-		table := read(t, file, ml.ReadOptions{})
+		table := read(t, file, dataset.Options{})
 		got := fmt.Sprint(names(table.Columns), " ", table.Target, table.Labels)
 		if want := "sepal_length sepal_width petal_length petal_width species[setosa versicolor virginica]"; got != want {
 			t.Errorf("%s: got %s", test.header, got)
@@ -132,14 +134,14 @@ func TestSpellingsOfIris(t *testing.T) {
 }
 
 func TestSavedModelGivesTheSameAnswers(t *testing.T) {
-	table := read(t, passengers(100), ml.ReadOptions{Label: "Survived"})
-	for _, kind := range ml.Kinds() {
-		m := fit(t, table, kind)
+	table := read(t, passengers(100), dataset.Options{Label: "Survived"})
+	for _, kind := range fit.Kinds() {
+		m := fitted(t, table, kind)
 		var file bytes.Buffer
 		if err := m.Save(&file); err != nil {
 			t.Fatal(err)
 		}
-		loaded, err := ml.Load(bytes.NewReader(file.Bytes()))
+		loaded, err := fit.Load(bytes.NewReader(file.Bytes()))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -149,7 +151,7 @@ func TestSavedModelGivesTheSameAnswers(t *testing.T) {
 		if !reflect.DeepEqual(ask(t, loaded, rowsOf(table)...), ask(t, m, rowsOf(table)...)) {
 			t.Errorf("%s: the answers changed", kind)
 		}
-		if _, err := ml.Load(bytes.NewReader(file.Bytes()[:file.Len()/2])); err == nil {
+		if _, err := fit.Load(bytes.NewReader(file.Bytes()[:file.Len()/2])); err == nil {
 			t.Errorf("%s: half a file is a model", kind)
 		}
 	}
@@ -161,7 +163,7 @@ func TestSavedModelGivesTheSameAnswers(t *testing.T) {
 		"no classifier":   {compress(`{"format": "caucus model", "version": 1, "card": {"kind": "knn"}}`), "knn model"},
 		"a bomb":          {compress(`{"format": "`) + strings.Repeat(compress(strings.Repeat("a", 10<<20)), 15), "too large"},
 	} {
-		if _, err := ml.Load(strings.NewReader(test.file)); err == nil || !strings.Contains(err.Error(), test.want) {
+		if _, err := fit.Load(strings.NewReader(test.file)); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%s: got %v, want an error with %q", name, err, test.want)
 		}
 	}
@@ -170,19 +172,19 @@ func TestSavedModelGivesTheSameAnswers(t *testing.T) {
 func TestFitStops(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := ml.Fit(ctx, ml.Iris(), ml.FitOptions{Kind: "knn"}); err == nil {
+	if _, err := fit.New(ctx, dataset.Iris(), fit.Options{Kind: "knn"}); err == nil {
 		t.Error("it fits a model that nobody waits for")
 	}
 }
 
 func BenchmarkPredict(b *testing.B) {
-	table := ml.Iris()
+	table := dataset.Iris()
 	rows := rowsOf(table)
 	for len(rows) < 100_000 {
 		rows = append(rows, rows...)
 	}
-	for _, kind := range ml.Kinds() {
-		m, err := ml.Fit(b.Context(), table, ml.FitOptions{Kind: kind})
+	for _, kind := range fit.Kinds() {
+		m, err := fit.New(b.Context(), table, fit.Options{Kind: kind})
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -1,24 +1,9 @@
 package ml
 
 import (
-	"bytes"
-	_ "embed"
 	"slices"
 	"strings"
 )
-
-//go:embed data/iris.csv
-var irisFile []byte
-
-// Iris returns the table of 150 flowers that every course begins with.
-func Iris() *Table {
-	t, err := ReadTable(bytes.NewReader(irisFile), ReadOptions{Label: "species"})
-	if err != nil {
-		panic(err) // the file is part of the program
-	}
-	t.Notes = nil
-	return t
-}
 
 var (
 	irisColumns = []string{"sepal_length", "sepal_width", "petal_length", "petal_width"}
@@ -35,7 +20,7 @@ func (c Card) measuresIris() bool {
 	for _, column := range c.Columns {
 		if isFlower(ColumnKey(column.Name)) {
 			flowers++
-			usual = usual || findName(irisColumns, column.Name) >= 0
+			usual = usual || FindName(irisColumns, column.Name) >= 0
 		}
 	}
 	return usual && 2*flowers > len(c.Columns)

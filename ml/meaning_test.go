@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
 )
 
 // column returns a table whose only column has a cell for each number from 20 to 79. From 50 on, the label is high.
@@ -56,7 +58,7 @@ func TestWhatCellsMean(t *testing.T) {
 		{each(7, "45 years"), "30 years", 30, ""},
 		{each(7, "inf"), "-Infinity", math.NaN(), "x has infinite values (inf)"},
 	} {
-		table := read(t, column(test.write), ml.ReadOptions{})
+		table := read(t, column(test.write), dataset.Options{})
 		c, v := &table.Columns[0], ml.Parse(test.asked)
 		if got, _ := c.Read(v); c.Text || c.IsOdd(v) || ml.Number(got) != ml.Number(test.want) {
 			t.Errorf("%s is %v, want %v, in %+v", test.asked, got, test.want, c)
@@ -65,7 +67,7 @@ func TestWhatCellsMean(t *testing.T) {
 			t.Errorf("%s: no note says %q: %q", test.asked, test.note, table.Notes)
 		}
 	}
-	if _, err := ml.ReadTable(strings.NewReader(column(func(int) string { return fmt.Sprint(100+rand.IntN(900), "/87") })), ml.ReadOptions{}); !strings.Contains(fmt.Sprint(err), `/87" are not one number`) {
+	if _, err := dataset.Read(strings.NewReader(column(func(int) string { return fmt.Sprint(100+rand.IntN(900), "/87") })), dataset.Options{}); !strings.Contains(fmt.Sprint(err), `/87" are not one number`) {
 		t.Errorf("two numbers in a cell: %v", err)
 	}
 	if note := (&ml.Column{Name: "age"}).Check(ml.Parse("inf")); note != "age is infinite (inf), and counts as unknown" {
@@ -89,7 +91,7 @@ func TestWhichColumnsAreTaken(t *testing.T) {
 		{"gene,p1,p2\nill,no,yes\ng1,1,2\n", "ill", "", `"ill" is a row here`},
 	} {
 		drop := strings.FieldsFunc(test.drop, func(r rune) bool { return r == ',' })
-		table, err := ml.ReadTable(strings.NewReader(test.file), ml.ReadOptions{Label: test.label, Drop: drop})
+		table, err := dataset.Read(strings.NewReader(test.file), dataset.Options{Label: test.label, Drop: drop})
 		got := fmt.Sprint(err)
 		if err == nil {
 			got = fmt.Sprint(names(table.Columns), ": ", table.Target, " ", table.Labels)
@@ -101,7 +103,7 @@ func TestWhichColumnsAreTaken(t *testing.T) {
 }
 
 func TestABlankOfAWebPage(t *testing.T) {
-	m := fit(t, read(t, column(func(n int) string { return []string{"Old Mill", "New\u00a0Town"}[n/50] }), ml.ReadOptions{}), "tree")
+	m := fitted(t, read(t, column(func(n int) string { return []string{"Old Mill", "New\u00a0Town"}[n/50] }), dataset.Options{}), "tree")
 	if a := ask(t, m, ml.Row{ml.Text("New Town")}, ml.Row{ml.Text("Old\u00a0Mill")}); a[0].Abstain+a[1].Abstain != "" || a[0].Label != 0 || a[1].Label != 1 {
 		t.Errorf("got %+v", a)
 	}
@@ -109,7 +111,7 @@ func TestABlankOfAWebPage(t *testing.T) {
 
 func TestFewRowsWithManySkewedColumns(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	skewed := func(rows int) *ml.Table {
+	skewed := func(rows int) *dataset.Table {
 		file := strings.Repeat("x,", 80) + "label\n"
 		for i := range rows {
 			for range 80 {
@@ -117,9 +119,9 @@ func TestFewRowsWithManySkewedColumns(t *testing.T) {
 			}
 			file += fmt.Sprintln(i % 2)
 		}
-		return read(t, file, ml.ReadOptions{})
+		return read(t, file, dataset.Options{})
 	}
-	for _, a := range ask(t, fit(t, skewed(12), "knn"), rowsOf(skewed(50))...) {
+	for _, a := range ask(t, fitted(t, skewed(12), "knn"), rowsOf(skewed(50))...) {
 		if a.Abstain != "" {
 			t.Error(a.Abstain)
 		}
@@ -144,12 +146,12 @@ func TestHourWeekdayAndMonth(t *testing.T) {
 			at, x := time.Date(2020, 1, 1, random.IntN(24*test.days), 0, 0, 0, time.UTC), random.IntN(10)
 			file += fmt.Sprintf("%s,%d,%v\n", at.Format(time.DateTime), x, test.busy(at, x))
 		}
-		table := read(t, file, ml.ReadOptions{})
+		table := read(t, file, dataset.Options{})
 		if got := fmt.Sprint(table.Columns[0].Cycles); got != test.want {
 			t.Errorf("%d days: it learns from %s, want %s", test.days, got, test.want)
 		}
-		for _, kind := range ml.Kinds() {
-			if card := fit(t, table, kind).Card(); card.Accuracy < 0.9 || card.NeedsFormat3() != (test.want != "[]") {
+		for _, kind := range fit.Kinds() {
+			if card := fitted(t, table, kind).Card(); card.Accuracy < 0.9 || card.NeedsFormat3() != (test.want != "[]") {
 				t.Errorf("%s, %s: %.2f are right; format 3: %v", test.want, kind, card.Accuracy, card.NeedsFormat3())
 			}
 		}
@@ -161,7 +163,7 @@ func TestWordsStayWordsAmongStrayNumbers(t *testing.T) {
 	for n := range 12 {
 		file += fmt.Sprintf("%d,a\n", 34+n)
 	}
-	if c := read(t, file, ml.ReadOptions{}).Columns[0]; !c.Text {
+	if c := read(t, file, dataset.Options{}).Columns[0]; !c.Text {
 		t.Errorf("small and large are lost: %+v", c)
 	}
 }
@@ -169,10 +171,10 @@ func TestWordsStayWordsAmongStrayNumbers(t *testing.T) {
 func TestHugeNumbersOpenInFormat3(t *testing.T) {
 	file := "far;" + column(func(n int) string { return fmt.Sprintf("%de200;%dh %dm", n, n/10, n%10) })
 	var saved bytes.Buffer
-	if err := fit(t, read(t, file, ml.ReadOptions{}), "linear").Save(&saved); err != nil {
+	if err := fitted(t, read(t, file, dataset.Options{}), "linear").Save(&saved); err != nil {
 		t.Fatal(err)
 	}
-	if m, err := ml.Load(&saved); err != nil || !m.Card().NeedsFormat3() {
+	if m, err := fit.Load(&saved); err != nil || !m.Card().NeedsFormat3() {
 		t.Errorf("it does not open in format 3: %v", err)
 	}
 }
@@ -184,7 +186,7 @@ func TestCodesAreNoNumbers(t *testing.T) {
 		func(n int) string { return fmt.Sprintf("5%d-1234", n/2) },
 		func(n int) string { return fmt.Sprintf("2023-50%d", n/2) },
 	} {
-		if c := read(t, column(write), ml.ReadOptions{}).Columns[0]; !c.Text {
+		if c := read(t, column(write), dataset.Options{}).Columns[0]; !c.Text {
 			t.Errorf("%s is read as %+v", write(20), c.Form)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 )
 
 func TestNumbersAsPeopleReadThem(t *testing.T) {
@@ -46,14 +47,14 @@ func TestNumberOrLabels(t *testing.T) {
 		want          string // in the notes, or in the error
 	}{
 		{"grades", grades, "", false, "Each of the 6 different numbers in y counts as a label. To predict a number: --as number"},
-		{"grades", grades, ml.AsNumber, true, ""},
+		{"grades", grades, dataset.AsNumber, true, ""},
 		{"prices", prices, "", true, ""},
-		{"prices", prices, ml.AsLabels, false, "y cannot be predicted: it holds many different numbers"},
-		{"words", column(func(i int) string { return []string{"low", "high"}[i%2] }), ml.AsNumber, false, "y cannot be predicted as a number: it holds texts"},
-		{"the same price", column(func(int) string { return "5" }), ml.AsNumber, false, "at least two different numbers"},
+		{"prices", prices, dataset.AsLabels, false, "y cannot be predicted: it holds many different numbers"},
+		{"words", column(func(i int) string { return []string{"low", "high"}[i%2] }), dataset.AsNumber, false, "y cannot be predicted as a number: it holds texts"},
+		{"the same price", column(func(int) string { return "5" }), dataset.AsNumber, false, "at least two different numbers"},
 		{"a wrong word", grades, "price", false, `choose number or labels`},
 	} {
-		table, err := ml.ReadTable(strings.NewReader(c.csv), ml.ReadOptions{Label: "y", As: c.as})
+		table, err := dataset.Read(strings.NewReader(c.csv), dataset.Options{Label: "y", As: c.as})
 		text := fmt.Sprint(err)
 		if err == nil {
 			text = strings.Join(table.Notes, "\n")

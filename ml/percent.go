@@ -42,7 +42,7 @@ func (c *Column) hasFractionOf(x float64) bool {
 func (c Column) forPercentages(rows []Row, place int) *Column {
 	fractions := 0 // more than others
 	for _, row := range rows {
-		if s, _ := row.at(place).Text(); isPercent(s) {
+		if s, _ := row.At(place).Text(); isPercent(s) {
 			if x, _ := c.Form.Number(s); c.hasFractionOf(x) {
 				fractions++
 			} else if x != 0 {
@@ -54,16 +54,16 @@ func (c Column) forPercentages(rows []Row, place int) *Column {
 	return &c
 }
 
-// value returns a value that the column reads as x.
-func (c *Column) value(x float64) Value {
+// Value returns a value that the column reads as x.
+func (c *Column) Value(x float64) Value {
 	if c.Form.Fractions && c.isFraction(x) {
 		return Percent(x)
 	}
 	return Number(x)
 }
 
-// signed gives the percentages of a row their sign, so that any member can be asked about it.
-func signed(row Row, columns []Column) Row {
+// Signed gives the percentages of a row their sign, so that any member can be asked about it.
+func Signed(row Row, columns []Column) Row {
 	for j := range columns {
 		if x, ok := row[j].Number(); ok && columns[j].Form.Percent {
 			row[j] = Percent(x)
@@ -100,7 +100,7 @@ func (card *NumberCard) answer(text string) string {
 		return text
 	}
 	if x, ok := c.Read(Parse(text)); ok {
-		return c.value(x).String()
+		return c.Value(x).String()
 	}
 	return text
 }

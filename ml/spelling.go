@@ -3,6 +3,7 @@ package ml
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -54,8 +55,8 @@ func MatchLabel(labels []string, label string) int {
 	})
 }
 
-// findName does the same for the name of a column.
-func findName(names []string, name string) int { return match(names, name, ColumnKey) }
+// FindName does the same for the name of a column.
+func FindName(names []string, name string) int { return match(names, name, ColumnKey) }
 
 func match(words []string, word string, key func(string) string) int {
 	if i := slices.Index(words, word); i >= 0 {
@@ -84,4 +85,44 @@ func (c Card) Label(label string) string {
 	}
 	c.Labels = []string{label}
 	return c.Usual().Labels[0]
+}
+
+var labelNames = []string{"label", "target", "class", "species", "outcome", "diagnosis", "survived"}
+
+// LabelColumn returns the place of a column that most likely has the right answers, judged by its
+// name, or -1.
+func LabelColumn(names []string) int {
+	for _, usual := range labelNames {
+		for i, name := range names {
+			if ColumnKey(name) == usual {
+				return i
+			}
+		}
+	}
+	return -1
+}
+
+// SortLabels sorts labels, as numbers if all of them are, and drops what is there twice. So all
+// members number them in the same way.
+func SortLabels(labels []string) []string {
+	slices.Sort(labels)
+	labels = slices.Compact(labels)
+	numbers := map[string]float64{}
+	for _, l := range labels {
+		x, err := strconv.ParseFloat(l, 64)
+		if err != nil {
+			return labels
+		}
+		numbers[l] = x
+	}
+	slices.SortStableFunc(labels, func(a, b string) int { return cmp.Compare(numbers[a], numbers[b]) })
+	return labels
+}
+
+// AreNumbers reports whether all labels are numbers.
+func AreNumbers(labels []string) bool {
+	return !slices.ContainsFunc(labels, func(l string) bool {
+		_, err := strconv.ParseFloat(l, 64)
+		return err != nil
+	})
 }

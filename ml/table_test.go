@@ -11,6 +11,8 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
 )
 
 // passengers returns a table as people download them: with an id, names, tickets and gaps.
@@ -31,9 +33,9 @@ func passengers(rows int) string {
 	return b.String()
 }
 
-func read(t *testing.T, file string, o ml.ReadOptions) *ml.Table {
+func read(t *testing.T, file string, o dataset.Options) *dataset.Table {
 	t.Helper()
-	table, err := ml.ReadTable(strings.NewReader(file), o)
+	table, err := dataset.Read(strings.NewReader(file), o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +51,7 @@ func names(columns []ml.Column) string {
 }
 
 func TestDownloadedTable(t *testing.T) {
-	table := read(t, passengers(100), ml.ReadOptions{Label: "survived", Drop: []string{"pclass"}})
+	table := read(t, passengers(100), dataset.Options{Label: "survived", Drop: []string{"pclass"}})
 	if got := names(table.Columns); got != "Sex Age" || table.Target != "Survived" || table.Len() != 100 {
 		t.Errorf("%d rows with %s predict %s", table.Len(), got, table.Target)
 	}
@@ -80,7 +82,7 @@ func TestCells(t *testing.T) {
 			for _, label := range []string{"a", "b"} {
 				file += strings.ReplaceAll(test.cells, "|", ","+label+"\n") + "," + label + "\n"
 			}
-			table := read(t, file, ml.ReadOptions{})
+			table := read(t, file, dataset.Options{})
 			var got []string
 			for i := range table.Len() / 2 {
 				got = append(got, table.Row(i)[0].String())
@@ -111,7 +113,7 @@ func TestFormats(t *testing.T) {
 		"comma in line 1":    strings.Replace(plain, "\n", ",\n", 1),
 		"empty last columns": strings.ReplaceAll(plain, "\n", ",,\n"),
 	} {
-		table := read(t, file, ml.ReadOptions{})
+		table := read(t, file, dataset.Options{})
 		if got := fmt.Sprintln(names(table.Columns), table.Row(1), table.Labels, table.Y[:3]); got != "size color [2.5 blue] [a b] [0 1 1]\n" {
 			t.Errorf("%s: %s", name, got)
 		}
@@ -131,7 +133,7 @@ func TestGuessedLabel(t *testing.T) {
 		"tabs":     {tabs, "column1", "column2"},
 		"no names": {strings.Repeat("5.1,0.2,x\n4.9,0.4,x\n7.1,2.2,y\n", 3), "column3", "column1 column2"},
 	} {
-		table := read(t, test.file, ml.ReadOptions{})
+		table := read(t, test.file, dataset.Options{})
 		if table.Target != test.target || names(table.Columns) != test.columns {
 			t.Errorf("%s: %s predict %s", name, names(table.Columns), table.Target)
 		}
@@ -142,27 +144,27 @@ func TestGuessedLabel(t *testing.T) {
 }
 
 func TestRareLabels(t *testing.T) {
-	table := read(t, "x,label\n1,a\n2,a\n3,b\n4,b\n5,c\n6,\n", ml.ReadOptions{})
+	table := read(t, "x,label\n1,a\n2,a\n3,b\n4,b\n5,c\n6,\n", dataset.Options{})
 	if table.Len() != 5 || !slices.Equal(table.Labels, []string{"a", "b", "c"}) {
 		t.Errorf("%d rows, labels %v, notes %q", table.Len(), table.Labels, table.Notes)
 	}
 }
 
 func TestOneLabel(t *testing.T) {
-	table := read(t, "place,size,color,flower\nhill,1,red,rose\nhill,2,blue,rose\nhill,4,red,rose\n", ml.ReadOptions{})
+	table := read(t, "place,size,color,flower\nhill,1,red,rose\nhill,2,blue,rose\nhill,4,red,rose\n", dataset.Options{})
 	if c := table.Constant; len(c) != 1 || c[0].Name != "place" || c[0].Values[0] != "hill" {
 		t.Errorf("the columns that are the same in every row are %+v", c)
 	}
 	if !strings.Contains(fmt.Sprint(table.Notes), "All your rows are rose. You need teammates who have others.") {
 		t.Errorf("the notes are %q", table.Notes)
 	}
-	for _, kind := range ml.Kinds() {
-		m := fit(t, table, kind)
+	for _, kind := range fit.Kinds() {
+		m := fitted(t, table, kind)
 		var file bytes.Buffer
 		if err := m.Save(&file); err != nil {
 			t.Fatal(err)
 		}
-		loaded, err := ml.Load(&file)
+		loaded, err := fit.Load(&file)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -173,7 +175,7 @@ func TestOneLabel(t *testing.T) {
 }
 
 func TestColumnThatTellsTheAnswer(t *testing.T) {
-	table := read(t, "age,alive,survived\n"+strings.Repeat("20,yes,1\n31,no,0\n42,no,0\n31,yes,1\n", 6), ml.ReadOptions{})
+	table := read(t, "age,alive,survived\n"+strings.Repeat("20,yes,1\n31,no,0\n42,no,0\n31,yes,1\n", 6), dataset.Options{})
 	want := `alive alone tells survived. If you will not know it when you ask, leave it out: --drop "alive"`
 	if notes := strings.Join(table.Notes, "\n"); !strings.Contains(notes, want) || strings.Contains(notes, "age alone") {
 		t.Errorf("the notes are %s", notes)
@@ -223,13 +225,13 @@ func TestBrokenFiles(t *testing.T) {
 		{"bomb of empty lines", compress(strings.Repeat("\n", 5_000_000)), "longer than 4 MB"},
 		{"half a character", "\xff\xfe\x00", "only one column"},
 	} {
-		_, err := ml.ReadTable(strings.NewReader(test.file), ml.ReadOptions{})
+		_, err := dataset.Read(strings.NewReader(test.file), dataset.Options{})
 		if err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%s: got %v, want an error with %q", test.name, err, test.want)
 		}
 	}
-	for option, o := range map[string]ml.ReadOptions{"--label": {Label: "lable"}, "--drop": {Drop: []string{"lable"}}} {
-		if _, err := ml.ReadTable(strings.NewReader("label_,b,c\n1,1,1\n"), o); err == nil || !strings.Contains(err.Error(), `did you mean "label_"?`) {
+	for option, o := range map[string]dataset.Options{"--label": {Label: "lable"}, "--drop": {Drop: []string{"lable"}}} {
+		if _, err := dataset.Read(strings.NewReader("label_,b,c\n1,1,1\n"), o); err == nil || !strings.Contains(err.Error(), `did you mean "label_"?`) {
 			t.Errorf("%s: got %v", option, err)
 		}
 	}

@@ -8,6 +8,8 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/groups"
 	"caucus/node/api"
 )
 
@@ -16,8 +18,8 @@ type Config struct {
 	Name       string           // what the others call it; by default ana-knn, after its owner and its model
 	Owner      string           // ana
 	Model      ml.Model         // what it votes with
-	Groups     *ml.Groups       // of the rows that Model has learnt from, for the other members; nil: they are not told
-	Table      *ml.Table        // that Model has learnt from, to measure lent models on it; it needs Groups
+	Groups     *groups.Set      // of the rows that Model has learnt from, for the other members; nil: they are not told
+	Table      *dataset.Table   // that Model has learnt from, to measure lent models on it; it needs Groups
 	Copy       []byte           // of Model, for the other members: see lend.Pack; nil: it is not lent
 	Listen     string           // host:port; without a port the first free one from 5001 on, without a host all interfaces
 	PublicURL  string           // where the Internet reaches it; by default it looks for an ngrok agent

@@ -6,7 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
 )
@@ -14,15 +16,15 @@ import (
 // startWith runs a node that has learnt from a table, and tells the others where its rows lie.
 func startWith(t *testing.T, root, name, csv string, join ...*node.Node) *node.Node {
 	t.Helper()
-	table, err := ml.ReadTable(strings.NewReader(csv), ml.ReadOptions{Label: "kind"})
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "kind"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	model, err := ml.Fit(t.Context(), table, ml.FitOptions{Kind: "knn"})
+	model, err := fit.New(t.Context(), table, fit.Options{Kind: "knn"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return run(t, root, node.Config{Name: name, Model: model, Groups: table.Groups(0, model.Card())}, join...)
+	return run(t, root, node.Config{Name: name, Model: model, Groups: groups.Of(table, 0, model.Card())}, join...)
 }
 
 // fruits has 40 rows of one kind, which weigh about so much.
@@ -62,15 +64,15 @@ func TestAColumnThatIsTheSameInEachFile(t *testing.T) {
 		if class == "3" {
 			csv = strings.NewReplacer("yes", "no", "no", "yes").Replace(csv)
 		}
-		table, err := ml.ReadTable(strings.NewReader(csv), ml.ReadOptions{})
+		table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		model, err := ml.Fit(t.Context(), table, ml.FitOptions{Kind: "tree"})
+		model, err := fit.New(t.Context(), table, fit.Options{Kind: "tree"})
 		if err != nil {
 			t.Fatal(err)
 		}
-		nodes = append(nodes, run(t, root, node.Config{Name: "class-" + class, Model: model, Groups: table.Groups(0, model.Card())}, nodes...))
+		nodes = append(nodes, run(t, root, node.Config{Name: "class-" + class, Model: model, Groups: groups.Of(table, 0, model.Card())}, nodes...))
 	}
 	for query, want := range map[string]string{"deck=1&age=20": "yes", "deck=3&age=20": "no"} {
 		eventually(t, want, func() string {

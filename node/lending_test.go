@@ -11,15 +11,18 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/lend"
 )
 
 // startLender runs a node that lends its model.
-func startLender(t *testing.T, root, name, kind string, table *ml.Table, join ...*node.Node) *node.Node {
+func startLender(t *testing.T, root, name, kind string, table *dataset.Table, join ...*node.Node) *node.Node {
 	t.Helper()
-	model, err := ml.Fit(t.Context(), table, ml.FitOptions{Kind: kind})
+	model, err := fit.New(t.Context(), table, fit.Options{Kind: kind})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,7 +30,7 @@ func startLender(t *testing.T, root, name, kind string, table *ml.Table, join ..
 	if err != nil {
 		t.Fatal(err)
 	}
-	return run(t, root, node.Config{Name: name, Model: model, Table: table, Copy: file, Groups: table.Groups(0, model.Card())}, join...)
+	return run(t, root, node.Config{Name: name, Model: model, Table: table, Copy: file, Groups: groups.Of(table, 0, model.Card())}, join...)
 }
 
 // answers returns the predictions for some flowers, and who gave them.
@@ -60,9 +63,9 @@ func lent(t *testing.T, n *node.Node) func() string {
 }
 
 // flowers returns every third flower.
-func flowers(t *testing.T, first int) *ml.Table {
+func flowers(t *testing.T, first int) *dataset.Table {
 	t.Helper()
-	iris := ml.Iris()
+	iris := dataset.Iris()
 	csv := strings.Join(ml.Names(iris.Columns), ",") + ",species\n"
 	for i := first; i < iris.Len(); i += 3 {
 		for _, v := range iris.Row(i) {
@@ -70,7 +73,7 @@ func flowers(t *testing.T, first int) *ml.Table {
 		}
 		csv += iris.Labels[iris.Y[i]] + "\n"
 	}
-	table, err := ml.ReadTable(strings.NewReader(csv), ml.ReadOptions{})
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -119,9 +122,9 @@ func (m counted) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 
 func TestTheQuestionStaysHere(t *testing.T) {
 	root := t.TempDir()
-	ana := startLender(t, root, "ana", "randforest", ml.Iris())
+	ana := startLender(t, root, "ana", "randforest", dataset.Iris())
 	startLender(t, root, "bo", "svm", flowers(t, 1), ana)
-	knn, err := ml.Fit(t.Context(), ml.Iris(), ml.FitOptions{Kind: "knn"})
+	knn, err := fit.New(t.Context(), dataset.Iris(), fit.Options{Kind: "knn"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -146,7 +149,7 @@ func TestTheQuestionStaysHere(t *testing.T) {
 // Two people know which berries are good. A third one has mixed up the words, and votes for poison.
 func TestATeammateWhoMixedUpTheLabels(t *testing.T) {
 	root := t.TempDir()
-	berries := func(seed int, good, bad string) *ml.Table {
+	berries := func(seed int, good, bad string) *dataset.Table {
 		var csv strings.Builder
 		csv.WriteString("size,colour,kind\n")
 		for i := range 120 {
@@ -156,7 +159,7 @@ func TestATeammateWhoMixedUpTheLabels(t *testing.T) {
 			}
 			fmt.Fprintf(&csv, "%d,%d.%d,%s\n", 10*(i%2)+(i*seed)%9, i%10, seed, kind)
 		}
-		table, err := ml.ReadTable(strings.NewReader(csv.String()), ml.ReadOptions{Label: "kind"})
+		table, err := dataset.Read(strings.NewReader(csv.String()), dataset.Options{Label: "kind"})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -177,9 +180,9 @@ func TestATeammateWhoMixedUpTheLabels(t *testing.T) {
 // The copy of who lends no more, or is not in the team any more, is deleted. Who has the same table is not measured.
 func TestACopyIsDeleted(t *testing.T) {
 	root := t.TempDir()
-	ana := startLender(t, root, "ana", "randforest", ml.Iris())
-	bo := startLender(t, root, "bo", "svm", ml.Iris(), ana)
-	startLender(t, root, "cy", "tree", ml.Iris(), ana)
+	ana := startLender(t, root, "ana", "randforest", dataset.Iris())
+	bo := startLender(t, root, "bo", "svm", dataset.Iris(), ana)
+	startLender(t, root, "cy", "tree", dataset.Iris(), ana)
 	eventually(t, "2 copies, measured 3 times", lent(t, ana))
 	if _, err := api.NewClient(ana.URL(), password(ana)).Remove(t.Context(), "cy"); err != nil {
 		t.Fatal(err)
@@ -207,7 +210,7 @@ func (l lines) Write(line []byte) (int, error) {
 func TestWhoseCopyIsDamagedIsAskedItself(t *testing.T) {
 	root, log := t.TempDir(), make(lines, 100)
 	table := flowers(t, 0)
-	model, err := ml.Fit(t.Context(), table, ml.FitOptions{Kind: "tree"})
+	model, err := fit.New(t.Context(), table, fit.Options{Kind: "tree"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -225,7 +228,7 @@ func TestWhoseCopyIsDamagedIsAskedItself(t *testing.T) {
 
 // On most days there is no rain. So nothing can be said about the unit, and the cards must stay whole.
 func TestNumbersThatAreMostlyZero(t *testing.T) {
-	days := func(seed int) *ml.Table {
+	days := func(seed int) *dataset.Table {
 		csv := "humidity,wind,rain\n"
 		for i := range 200 {
 			rain := 0.0
@@ -234,7 +237,7 @@ func TestNumbersThatAreMostlyZero(t *testing.T) {
 			}
 			csv += fmt.Sprintf("%d,%d,%.1f\n", 40+(i*7+seed)%50, (i*3+seed)%20, rain)
 		}
-		table, err := ml.ReadTable(strings.NewReader(csv), ml.ReadOptions{As: ml.AsNumber})
+		table, err := dataset.Read(strings.NewReader(csv), dataset.Options{As: dataset.AsNumber})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,7 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
 )
@@ -54,15 +56,15 @@ func sellers(t *testing.T, wrong int, unit float64) []*node.Node {
 		if i == wrong {
 			factor = unit
 		}
-		table, err := ml.ReadTable(strings.NewReader(houseTable(sold[100*i:100*(i+1)], factor)), ml.ReadOptions{})
+		table, err := dataset.Read(strings.NewReader(houseTable(sold[100*i:100*(i+1)], factor)), dataset.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		model, err := ml.Fit(t.Context(), table, ml.FitOptions{Kind: "knn"})
+		model, err := fit.New(t.Context(), table, fit.Options{Kind: "knn"})
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := node.Config{Name: fmt.Sprint("seller-", i+1), Model: model, Groups: table.Groups(0, model.Card())}
+		c := node.Config{Name: fmt.Sprint("seller-", i+1), Model: model, Groups: groups.Of(table, 0, model.Card())}
 		nodes = append(nodes, run(t, root, c, nodes[:min(i, 1)]...))
 	}
 	eventually(t, "5", func() string { return fmt.Sprint(len(nodes[0].Members(t.Context()).Members)) })

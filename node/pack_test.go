@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/lend"
@@ -55,7 +56,7 @@ func TestAPackedTeamAnswersLikeTheLiveOne(t *testing.T) {
 		}
 	}
 
-	ed := startLender(t, t.TempDir(), "ed", "tree", ml.Iris())
+	ed := startLender(t, t.TempDir(), "ed", "tree", dataset.Iris())
 	start(t, t.TempDir(), "file", model, ed)
 	eventually(t, "setosa ok 2/2: all 2 say setosa", consensus(ed, "petal_length=1.4&petal_width=0.2&sepal_length=5"))
 	if _, err := lend.Pack(model, ""); err == nil {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/ml/onnx"
 	"caucus/node"
 	"caucus/node/api"
@@ -19,7 +19,7 @@ func TestDoctorFindsNoFaultInAHealthyLanguageModel(t *testing.T) {
 		fmt.Fprint(w, `{"choices":[{"message":{"content":"setosa"}}],"usage":{"total_tokens":12}}`)
 	}))
 	defer server.Close()
-	model, err := upstream.OpenLLM(server.URL, "llama3.2", "", upstream.Options{Labels: ml.Iris().Labels, Columns: ml.Iris().Columns})
+	model, err := upstream.OpenLLM(server.URL, "llama3.2", "", upstream.Options{Labels: dataset.Iris().Labels, Columns: dataset.Iris().Columns})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
 	"caucus/node"
 	"caucus/node/api"
 )
@@ -26,11 +28,11 @@ func TestStrangeCards(t *testing.T) {
 }
 
 func TestLabelsThatAreNoNumbers(t *testing.T) {
-	table, err := ml.ReadTable(strings.NewReader(houseTable(houses(100, 1), 1)), ml.ReadOptions{})
+	table, err := dataset.Read(strings.NewReader(houseTable(houses(100, 1), 1)), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	model, err := ml.Fit(t.Context(), table, ml.FitOptions{Kind: "tree"})
+	model, err := fit.New(t.Context(), table, fit.Options{Kind: "tree"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,9 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/lend"
@@ -23,15 +26,15 @@ import (
 // owner is a node with a table of its own.
 func owner(t *testing.T, name, csv string) node.Config {
 	t.Helper()
-	table, err := ml.ReadTable(strings.NewReader(csv), ml.ReadOptions{})
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	model, err := ml.Fit(t.Context(), table, ml.FitOptions{Kind: "linear"})
+	model, err := fit.New(t.Context(), table, fit.Options{Kind: "linear"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return node.Config{Name: name, Model: model, Table: table, Groups: table.Groups(0, model.Card())}
+	return node.Config{Name: name, Model: model, Table: table, Groups: groups.Of(table, 0, model.Card())}
 }
 
 // town has sold houses at so many times the usual price.

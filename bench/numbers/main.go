@@ -17,13 +17,13 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/bench/teams"
-	"caucus/ml"
+	"caucus/ml/dataset"
 )
 
 var splits = []string{"alike", "alike, one in pounds", "small to large", "small to large, one in pounds"}
 
 func main() {
-	d := teams.Dealt{Setup: teams.Setup{As: ml.AsNumber}, Digits: 2, Lines: []string{
+	d := teams.Dealt{Setup: teams.Setup{As: dataset.AsNumber}, Digits: 2, Lines: []string{
 		"plain mean", "joint number", "joint number, models lent", "joint, 60 labelled rows", "a forest on all rows",
 		"inside the interval, 60 labelled rows",
 	}}

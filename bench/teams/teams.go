@@ -12,7 +12,9 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
-	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/lend"
@@ -21,7 +23,7 @@ import (
 // Setup says what the nodes of a team are like.
 type Setup struct {
 	Kinds []string // of their models, one after the other
-	As    string   // as in ml.ReadOptions
+	As    string   // as in dataset.Options
 	Lend  bool
 	For   string // as in node.Config
 }
@@ -62,12 +64,12 @@ func (s Setup) Start(tables []Rows) (nodes []Node, stop func()) {
 }
 
 func (s Setup) config(i int, rows Rows) node.Config {
-	table, err := ml.ReadTable(strings.NewReader(rows.Test("").CSV), ml.ReadOptions{Label: rows.Target(), As: s.As})
+	table, err := dataset.Read(strings.NewReader(rows.Test("").CSV), dataset.Options{Label: rows.Target(), As: s.As})
 	Check(err)
-	model, err := ml.Fit(context.Background(), table, ml.FitOptions{Kind: s.Kinds[i%len(s.Kinds)]})
+	model, err := fit.New(context.Background(), table, fit.Options{Kind: s.Kinds[i%len(s.Kinds)]})
 	Check(err)
 	c := node.Config{
-		Name: fmt.Sprintf("node-%d", i+1), Model: model, Table: table, Groups: table.Groups(0, model.Card()), For: s.For,
+		Name: fmt.Sprintf("node-%d", i+1), Model: model, Table: table, Groups: groups.Of(table, 0, model.Card()), For: s.For,
 		Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler),
 	}
 	if s.Lend {

@@ -15,6 +15,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/configs"
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/ml/table"
 	"caucus/node"
 	"caucus/node/api"
@@ -156,7 +157,7 @@ func taskReader() func(configs.Settings) configs.Task {
 	known := map[[4]string]configs.Task{}
 	return func(s configs.Settings) configs.Task {
 		if s.HasFlowers() {
-			return taskOfTable(ml.Iris())
+			return taskOfTable(dataset.Iris())
 		}
 		key := [4]string{s["data"], s["label"], s["sheet"], s["model-file"]}
 		if _, ok := known[key]; !ok {
@@ -173,9 +174,9 @@ func taskReader() func(configs.Settings) configs.Task {
 func readTask(s configs.Settings) configs.Task {
 	defer sparing()()
 	if info, err := os.Stat(s["data"]); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
-		o := ml.ReadOptions{Label: s["label"], As: s["as"], Layout: table.Layout{Sheet: s["sheet"], Progress: progressBar("reading")}}
+		o := dataset.Options{Label: s["label"], As: s["as"], Layout: table.Layout{Sheet: s["sheet"], Progress: progressBar("reading")}}
 		o.Drop, _ = csv.NewReader(strings.NewReader(s["drop"])).Read()
-		if t, err := ml.OpenTable(s["data"], o); err == nil {
+		if t, err := dataset.Open(s["data"], o); err == nil {
 			return taskOfTable(t)
 		}
 	}
@@ -185,7 +186,7 @@ func readTask(s configs.Settings) configs.Task {
 	return configs.Task{Target: s["label"]}
 }
 
-func taskOfTable(t *ml.Table) configs.Task {
+func taskOfTable(t *dataset.Table) configs.Task {
 	return configs.Task{Target: t.Target, Columns: ml.Names(t.Columns)}
 }
 
@@ -194,7 +195,7 @@ func addNames(s configs.Settings, config node.Config, card ml.Card) {
 	names := strings.Join(ml.Names(card.Columns), ",")
 	labels := strings.Join(card.Labels, ",")
 	if card.Number != nil && s["data"] != "" { // perhaps only the team did so
-		s["as"] = ml.AsNumber
+		s["as"] = dataset.AsNumber
 	}
 	_, nameless := config.Model.(upstream.Nameless)
 	if card.Kind == "server" && card.IsIris() {

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/node/upstream"
 	"caucus/node/vote"
 )
@@ -56,7 +57,7 @@ func aggregate(ctx context.Context, in *bufio.Reader) error {
 		}
 	}
 
-	iris := ml.Iris()
+	iris := dataset.Iris()
 	options := upstream.Options{Target: iris.Target, Labels: iris.Labels, Columns: iris.Columns}
 	predictions, problems := make([]ml.Prediction, len(urls)), make([]error, len(urls))
 	var all sync.WaitGroup

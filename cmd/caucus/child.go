@@ -16,6 +16,8 @@ import (
 	"caucus/cluster/session"
 	"caucus/configs"
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/groups"
 	"caucus/ml/table"
 	"caucus/node"
 	"caucus/node/lend"
@@ -47,13 +49,13 @@ func (s parentSends) read(stdin *bufio.Reader) (p fromParent, err error) {
 }
 
 // table reads the rows and their answers like a file, so it lacks the columns that are of no use.
-func (p fromParent) table(card ml.Card) (*ml.Table, error) {
+func (p fromParent) table(card ml.Card) (*dataset.Table, error) {
 	if len(p.answers) != len(p.rows) {
 		return nil, fmt.Errorf("there are %d rows, but %d answers", len(p.rows), len(p.answers))
 	}
-	o := ml.ReadOptions{Label: cmp.Or(card.Target, "the answer"), As: ml.AsLabels, Layout: table.Layout{Clean: true}}
+	o := dataset.Options{Label: cmp.Or(card.Target, "the answer"), As: dataset.AsLabels, Layout: table.Layout{Clean: true}}
 	if card.Number != nil {
-		o.As = ml.AsNumber
+		o.As = dataset.AsNumber
 	}
 	lines := [][]string{append(ml.Names(card.Columns), o.Label)}
 	for i, row := range p.rows {
@@ -67,14 +69,14 @@ func (p fromParent) table(card ml.Card) (*ml.Table, error) {
 	if err := csv.NewWriter(&file).WriteAll(lines); err != nil {
 		return nil, err
 	}
-	return ml.ReadTable(&file, o)
+	return dataset.Read(&file, o)
 }
 
 // addTo gives a node what its parent has sent. It returns what the parent should know.
 func (p fromParent) addTo(ctx context.Context, config *node.Config, leastGroup int) (started childStarted) {
 	card := config.Model.Card()
 	if leastGroup > 0 && p.rows != nil {
-		config.Groups = ml.GroupRows(card.Columns, len(p.rows), func(i int) ml.Row { return p.rows[i] }, leastGroup)
+		config.Groups = groups.OfRows(card.Columns, len(p.rows), func(i int) ml.Row { return p.rows[i] }, leastGroup)
 	}
 	if p.answers != nil {
 		var err error

@@ -17,6 +17,8 @@ import (
 
 	"caucus/configs"
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
 	"caucus/ml/onnx"
 	"caucus/ml/table"
 	"caucus/node/lend"
@@ -25,7 +27,7 @@ import (
 
 // openModel fits, loads or connects to the model of a node, and opens the table that it has learnt from, if
 // that is known. If the node joins others, a model without names gets theirs.
-func openModel(ctx context.Context, m configs.Model, joins bool) (model ml.Model, t *ml.Table, err error) {
+func openModel(ctx context.Context, m configs.Model, joins bool) (model ml.Model, t *dataset.Table, err error) {
 	other := m.File != "" || m.Upstream != "" || m.LLM != ""
 	if !other || m.Data.File != "" {
 		if t, err = openTable(m.Data); err != nil {
@@ -47,14 +49,14 @@ func openModel(ctx context.Context, m configs.Model, joins bool) (model ml.Model
 		o.Examples = examples(t, o.Columns)
 		model, err = openServer(ctx, m, o, joins)
 	default:
-		o := ml.FitOptions{}
+		o := fit.Options{}
 		if m.Lend {
 			o.Most = lend.MostNumbers
 		}
-		model, err = fit(ctx, t, m.Fit, o)
-		if errors.Is(err, ml.ErrTooLarge) { // it says so soon, and the model can vote
+		model, err = fitModel(ctx, t, m.Fit, o)
+		if errors.Is(err, fit.ErrTooLarge) { // it says so soon, and the model can vote
 			say("Note: this model will be too large to lend. To lend one, press Ctrl-C and add --model boost")
-			model, err = fit(ctx, t, m.Fit, ml.FitOptions{})
+			model, err = fitModel(ctx, t, m.Fit, fit.Options{})
 		}
 	}
 	return model, t, err
@@ -72,7 +74,7 @@ func loadModel(m configs.Model) (ml.Model, error) {
 		model, err = pack.Read(b)
 	case err != nil:
 	case kind == "caucus":
-		model, err = ml.Load(bytes.NewReader(b))
+		model, err = fit.Load(bytes.NewReader(b))
 	default:
 		model, err = onnx.Load(b, onnx.Options{FeatureNames: m.FeatureNames, LabelNames: m.LabelNames})
 	}
@@ -83,16 +85,16 @@ func loadModel(m configs.Model) (ml.Model, error) {
 }
 
 // openTable reads a table, and shows those of its notes that were not said before.
-func openTable(d configs.Data, said ...string) (*ml.Table, error) {
+func openTable(d configs.Data, said ...string) (*dataset.Table, error) {
 	if d.File == "" || d.File == configs.Flowers {
-		return ml.Iris(), nil
+		return dataset.Iris(), nil
 	}
 	defer sparing()()
-	o := ml.ReadOptions{Label: d.Label, As: cmp.Or(d.As, d.Team), Drop: d.Drop, Layout: table.Layout{Sheet: d.Sheet, Progress: progressBar("reading")}}
-	t, err := ml.OpenTable(d.File, o)
+	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.Team), Drop: d.Drop, Layout: table.Layout{Sheet: d.Sheet, Progress: progressBar("reading")}}
+	t, err := dataset.Open(d.File, o)
 	if err != nil && o.As != d.As { // the column is not like that of the team
 		o.As = ""
-		t, err = ml.OpenTable(d.File, o)
+		t, err = dataset.Open(d.File, o)
 	}
 	if d.File == "YOUR.csv" && err != nil {
 		return nil, errors.New("write the name of your own file in place of YOUR.csv")
@@ -113,8 +115,8 @@ func sparing() func() {
 	return func() { debug.SetGCPercent(usual) }
 }
 
-// fit fits a model. o has its limits.
-func fit(ctx context.Context, t *ml.Table, f configs.Fit, o ml.FitOptions) (*ml.Fitted, error) {
+// fitModel fits a model. o has its limits.
+func fitModel(ctx context.Context, t *dataset.Table, f configs.Fit, o fit.Options) (*fit.Model, error) {
 	defer sparing()()
 	params := map[string]float64{}
 	for name, text := range f.Params {
@@ -125,7 +127,7 @@ func fit(ctx context.Context, t *ml.Table, f configs.Fit, o ml.FitOptions) (*ml.
 		params[name] = x
 	}
 	o.Kind, o.Params, o.Progress = f.Kind, params, progressBar("learning")
-	return ml.Fit(ctx, t, o)
+	return fit.New(ctx, t, o)
 }
 
 func trainCommand() *cobra.Command {
@@ -148,7 +150,7 @@ func trainCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			m, err := fit(cmd.Context(), t, f, ml.FitOptions{Save: save != ""})
+			m, err := fitModel(cmd.Context(), t, f, fit.Options{Save: save != ""})
 			if err != nil {
 				return err
 			}
@@ -166,7 +168,7 @@ func trainCommand() *cobra.Command {
 }
 
 // saveModel writes a new file before it replaces the old one: the disk may be full.
-func saveModel(m *ml.Fitted, path string) error {
+func saveModel(m *fit.Model, path string) error {
 	file, err := os.Create(path + ".new")
 	if err != nil {
 		return err
@@ -202,7 +204,7 @@ func describe(c ml.Card) string {
 
 // showMix says what a model is made of, if it is a mix of several.
 func showMix(model ml.Model) {
-	if m, ok := model.(*ml.Fitted); ok && m.MadeOf() != "" {
+	if m, ok := model.(*fit.Model); ok && m.MadeOf() != "" {
 		fmt.Printf("It is made of %s.\n", m.MadeOf())
 	}
 }

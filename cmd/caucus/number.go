@@ -9,6 +9,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/node/api"
 )
 
@@ -21,9 +22,9 @@ func teamsWay(ctx context.Context, links []identity.Link) string {
 		switch card, err := api.NewClient(link.URL, "").Card(ctx); {
 		case err != nil || !card.Predicts():
 		case card.Number != nil:
-			return ml.AsNumber
+			return dataset.AsNumber
 		default:
-			return ml.AsLabels
+			return dataset.AsLabels
 		}
 	}
 	return ""

@@ -22,6 +22,8 @@ import (
 	"caucus/cluster/session"
 	"caucus/configs"
 	"caucus/ml"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/lend"
@@ -153,11 +155,11 @@ func openNode(ctx context.Context, config *node.Config, model configs.Model) (er
 		} else {
 			say("Note: your teammates get a copy of your model. They may keep it, whatever you do later. To stop lending: --lend=false")
 		}
-	} else if m, ok := config.Model.(*ml.Fitted); ok && !m.KeepsRows() && cluster.HasMembers(config.Folder) && isNew(config.Folder, "lending-told") {
+	} else if m, ok := config.Model.(*fit.Model); ok && !m.KeepsRows() && cluster.HasMembers(config.Folder) && isNew(config.Folder, "lending-told") {
 		say("Note: while your node is off, your team misses its vote. With --lend, a copy of your model votes")
 	}
 	if config.Table != nil && model.Groups > 0 {
-		config.Groups = config.Table.Groups(model.Groups, config.Model.Card())
+		config.Groups = groups.Of(config.Table, model.Groups, config.Model.Card())
 		if model.Data.File != "" && config.Groups != nil && isNew(config.Folder, "groups-told") {
 			say("Note: teammates learn where your rows lie: the means of groups of at least %d rows, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
 		}

@@ -17,7 +17,9 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/configs"
-	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
 )
@@ -56,7 +58,7 @@ together whose rows differ.`,
 // A starter is a node that "caucus up" starts.
 type starter struct {
 	name, kind string
-	table      *ml.Table
+	table      *dataset.Table
 }
 
 // openTeam opens a table for three nodes, or one for each if they are in a folder.
@@ -108,11 +110,11 @@ func up(ctx context.Context, team []starter, browser bool) error {
 	var last *node.Node // the one that "caucus consensus" and the others ask
 	ports := freePorts(filepath.Join(root, "nodes"), len(team))
 	for i, s := range team {
-		m, err := fit(ctx, s.table, configs.Fit{Kind: s.kind}, ml.FitOptions{})
+		m, err := fitModel(ctx, s.table, configs.Fit{Kind: s.kind}, fit.Options{})
 		if err != nil {
 			return err
 		}
-		config := node.Config{Name: s.name, Model: m, For: api.ForAnyone, Table: s.table, Groups: s.table.Groups(0, m.Card()), StateRoot: filepath.Join(root, "up"), Version: version()}
+		config := node.Config{Name: s.name, Model: m, For: api.ForAnyone, Table: s.table, Groups: groups.Of(s.table, 0, m.Card()), StateRoot: filepath.Join(root, "up"), Version: version()}
 		if last != nil {
 			link, err := identity.ParseLink(last.JoinLink())
 			if err != nil {

@@ -9,12 +9,13 @@ import (
 
 	"caucus/configs"
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/node/upstream"
 )
 
 // serverOptions says what a model server predicts. Names that were typed win over those of t, which may be nil.
-func serverOptions(m configs.Model, t *ml.Table) (o upstream.Options) {
-	switch iris := ml.Iris().Columns; {
+func serverOptions(m configs.Model, t *dataset.Table) (o upstream.Options) {
+	switch iris := dataset.Iris().Columns; {
 	case t != nil:
 		o.Target, o.Labels, o.Number, o.Columns = t.Target, t.Labels, t.NumberCard(), t.Columns
 		if m.LLM == "" { // a language model sees the rows of the table as examples
@@ -26,7 +27,7 @@ func serverOptions(m configs.Model, t *ml.Table) (o upstream.Options) {
 	if len(m.LabelNames) > 0 {
 		o.Labels, o.Number = m.LabelNames, nil
 	}
-	if t == nil && m.As == ml.AsNumber {
+	if t == nil && m.As == dataset.AsNumber {
 		o.Number = &ml.NumberCard{}
 	}
 	if known := o.Columns; len(m.FeatureNames) > 0 {
@@ -46,7 +47,7 @@ func placeOf(name string, columns []ml.Column) int {
 }
 
 // takesLabels gives the labels of a table these names, if it is certain which is which: 0 is the first one.
-func takesLabels(t *ml.Table, names []string) bool {
+func takesLabels(t *dataset.Table, names []string) bool {
 	if len(names) == 0 {
 		return true
 	}
@@ -70,7 +71,7 @@ func takesLabels(t *ml.Table, names []string) bool {
 }
 
 // examples returns some rows of t, which may be nil, in these columns.
-func examples(t *ml.Table, columns []ml.Column) (list []upstream.Example) {
+func examples(t *dataset.Table, columns []ml.Column) (list []upstream.Example) {
 	for i := 0; t != nil && i < t.Len(); i += 1 + t.Len()/20 {
 		row := t.Row(i)
 		if !slices.Equal(ml.Names(columns), ml.Names(t.Columns)) {
@@ -112,7 +113,7 @@ func openServer(ctx context.Context, m configs.Model, o upstream.Options, joins 
 	if err != nil || joins || model.Card().Predicts() {
 		return model, err
 	}
-	iris := ml.Iris()
+	iris := dataset.Iris()
 	named := model.Named(ml.Card{Labels: iris.Labels, Columns: iris.Columns, Target: iris.Target})
 	if len(named.Card().Labels) == 0 { // the server has other columns
 		return nil, usageError("what does this model predict? Name its labels, such as --label-names no,yes, or add --as number")

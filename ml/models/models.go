@@ -1,5 +1,5 @@
 // Package models holds the kinds of model. Each learns from a table of numbers and categories, which
-// may have holes, to predict a label or a number. Names and files are the business of package ml.
+// may have holes, to predict a label or a number. Names and files are the business of package fit.
 //
 // To add a kind, write one file with a type that is a model, and add a line to the table kinds.
 package models

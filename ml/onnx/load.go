@@ -29,7 +29,7 @@ var others = []struct{ start, problem string }{
 	{"", "This is not a model file that Caucus knows. " + shareIt},
 }
 
-// Kind tells what a file is: "caucus" (ml.Load reads it), "onnx" or "xgboost" (Load reads them).
+// Kind tells what a file is: "caucus" (fit.Load reads it), "onnx" or "xgboost" (Load reads them).
 // For another file, the error says what to do.
 func Kind(b []byte) (string, error) {
 	inObject, isObject := bytes.CutPrefix(b, []byte("{"))

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 )
 
 // regressors give each row a number. They are set up only once, as the classifiers are.
@@ -83,7 +84,7 @@ func checkOneNumber(targets int) {
 
 // Measured returns the model with what a table says: between which numbers its columns and its answers are, how far
 // off it is there, and the names that the file lacks. The table must have all columns.
-func (m *Model) Measured(ctx context.Context, t *ml.Table) (*Model, error) {
+func (m *Model) Measured(ctx context.Context, t *dataset.Table) (*Model, error) {
 	if !m.file.number || t.Numbers == nil {
 		return m, nil
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/ml/onnx"
 )
 
@@ -81,7 +82,7 @@ func TestMeasuredOnATable(t *testing.T) {
 	for i := range 100 {
 		csv += fmt.Sprintf("%d,%d,%.1f\n", 1950+i%50, 60+i%80, 14.5+float64(i%2))
 	}
-	table, err := ml.ReadTable(strings.NewReader(csv), ml.ReadOptions{Label: "price", As: ml.AsNumber})
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "price", As: dataset.AsNumber})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,16 +5,16 @@ import (
 	"slices"
 	"strings"
 
-	"caucus/ml"
+	"caucus/ml/fit"
 )
 
 // NewKind returns a good kind of model that none of the members has, as long as there is one. If the first member is
 // a copy of others, the kind is for that member, and each of them gets another one.
 func NewKind(members []Member) string {
-	good, turn := []string{"randforest", "boost", ml.Auto, "linear"}, 0 // released nodes know the first two
+	good, turn := []string{"randforest", "boost", fit.Auto, "linear"}, 0 // released nodes know the first two
 	if len(members) > 0 && members[0].CopyOf != "" {
 		self := members[0]
-		good = slices.DeleteFunc([]string{ml.Auto, "randforest", "boost", "linear"}, func(kind string) bool { return kind == self.Model })
+		good = slices.DeleteFunc([]string{fit.Auto, "randforest", "boost", "linear"}, func(kind string) bool { return kind == self.Model })
 		for _, m := range members {
 			if m.Model == self.Model && m.ID < self.ID {
 				turn++

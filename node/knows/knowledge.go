@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"caucus/ml"
+	"caucus/ml/groups"
 	"caucus/node/rows"
 )
 
@@ -12,7 +13,7 @@ import (
 type Summary struct {
 	ml.Card
 	Names   rows.Names // of its columns
-	Groups  *ml.Groups
+	Groups  *groups.Set
 	Right   [][]float64 // for each group, as in Group; nil if it has measured nobody
 	MixedUp bool        // its labels or its unit are, so it can judge nobody
 }

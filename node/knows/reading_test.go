@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/groups"
 	"caucus/node/knows"
 	"caucus/node/rows"
 )
@@ -20,16 +22,16 @@ func teamWith(t *testing.T, cells ...func(i int) string) *knows.Knowledge {
 		for i := range 100 {
 			file += cell(i) + ",yes\n"
 		}
-		table, err := ml.ReadTable(strings.NewReader(file), ml.ReadOptions{})
+		table, err := dataset.Read(strings.NewReader(file), dataset.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
 		card := ml.Card{Columns: table.Columns}
-		groups := table.Groups(0, card)
-		if err := groups.Check(card); err != nil {
+		set := groups.Of(table, 0, card)
+		if err := set.Check(card); err != nil {
 			t.Fatal(err)
 		}
-		members = append(members, &knows.Summary{Card: card, Names: rows.NamesOf(card.Columns), Groups: groups})
+		members = append(members, &knows.Summary{Card: card, Names: rows.NamesOf(card.Columns), Groups: set})
 	}
 	return knows.NewKnowledge(members)
 }

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/ml/fit"
 	"caucus/ml/onnx"
 	"caucus/node/team"
 )
@@ -29,7 +30,7 @@ import (
 func Pack(m ml.Model, path string) (file []byte, err error) {
 	const choose = "Choose another kind, such as --model randforest"
 	switch m := m.(type) {
-	case *ml.Fitted:
+	case *fit.Model:
 		if m.KeepsRows() {
 			return nil, fmt.Errorf("%s keeps your rows inside, so it is not lent. %s", m.Card().Kind, choose)
 		}
@@ -46,7 +47,7 @@ func Pack(m ml.Model, path string) (file []byte, err error) {
 	default:
 		return nil, errors.New("this model runs in another program, so it cannot be lent. " + choose)
 	}
-	if err != nil && !errors.Is(err, ml.ErrTooLarge) {
+	if err != nil && !errors.Is(err, fit.ErrTooLarge) {
 		return nil, err
 	}
 	if err != nil || unpacked(file) > maxSize {
@@ -85,7 +86,7 @@ func Read(file []byte, card ml.Card) (m ml.Model, err error) {
 	case unpacked(file) > maxSize:
 		return nil, fmt.Errorf("it has more than %d MB", maxSize>>20)
 	case kind == "caucus":
-		m, err = ml.Load(bytes.NewReader(file))
+		m, err = fit.Load(bytes.NewReader(file))
 	default:
 		m, err = onnx.Load(file, onnx.Options{FeatureNames: ml.Names(card.Columns), LabelNames: card.Labels})
 	}

@@ -13,13 +13,15 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
 	"caucus/node/lend"
 	"caucus/node/team"
 )
 
-func fit(t testing.TB, kind string) *ml.Fitted {
+func fitted(t testing.TB, kind string) *fit.Model {
 	t.Helper()
-	m, err := ml.Fit(t.Context(), ml.Iris(), ml.FitOptions{Kind: kind})
+	m, err := fit.New(t.Context(), dataset.Iris(), fit.Options{Kind: kind})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,15 +72,15 @@ func (s *sender) ask(have []byte) (io.ReadCloser, error) {
 }
 
 func TestACopyHasNoRows(t *testing.T) {
-	if _, err := lend.Pack(fit(t, "knn"), ""); err == nil || !strings.Contains(err.Error(), "randforest") {
+	if _, err := lend.Pack(fitted(t, "knn"), ""); err == nil || !strings.Contains(err.Error(), "randforest") {
 		t.Errorf("knn is lent: %v", err)
 	}
-	m := fit(t, "tree")
-	copied, err := ml.Load(bytes.NewReader(pack(t, m)))
+	m := fitted(t, "tree")
+	copied, err := fit.Load(bytes.NewReader(pack(t, m)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	rows := []ml.Row{ml.Iris().Row(0)}
+	rows := []ml.Row{dataset.Iris().Row(0)}
 	own, _ := m.Predict(t.Context(), rows)
 	other, _ := copied.Predict(t.Context(), rows)
 	if !own[0].Trained || other[0].Trained || own[0].Label != other[0].Label {
@@ -90,7 +92,7 @@ func TestACopyHasNoRows(t *testing.T) {
 func TestBadCopies(t *testing.T) {
 	root := t.TempDir()
 	copies, stop := open(t, root)
-	good := fit(t, "tree")
+	good := fitted(t, "tree")
 	file := pack(t, good)
 	if err := copies.Fetch(lender(1, good.Card()), (&sender{file: file}).ask); err != nil {
 		t.Fatal(err)
@@ -138,7 +140,7 @@ func TestBadCopies(t *testing.T) {
 
 func TestACopyGoesOnWhereTheLineBroke(t *testing.T) {
 	copies, _ := open(t, t.TempDir())
-	m := fit(t, "tree")
+	m := fitted(t, "tree")
 	s := &sender{file: pack(t, m), breaks: 32 + 100}
 	bo := lender(1, m.Card())
 	if err := copies.Fetch(bo, s.ask); err == nil {
@@ -155,7 +157,7 @@ func TestACopyGoesOnWhereTheLineBroke(t *testing.T) {
 }
 
 func FuzzCopy(f *testing.F) {
-	m := fit(f, "tree")
+	m := fitted(f, "tree")
 	z, err := gzip.NewReader(bytes.NewReader(pack(f, m)))
 	if err != nil {
 		f.Fatal(err)
@@ -177,7 +179,7 @@ func FuzzCopy(f *testing.F) {
 		if copies.Fetch(bo, (&sender{file: file.Bytes()}).ask) != nil {
 			return
 		}
-		_, err := copies.All()["bo"].Model.Predict(t.Context(), []ml.Row{ml.Iris().Row(0)})
+		_, err := copies.All()["bo"].Model.Predict(t.Context(), []ml.Row{dataset.Iris().Row(0)})
 		if err != nil {
 			t.Error(err)
 		}
@@ -186,9 +188,9 @@ func FuzzCopy(f *testing.F) {
 
 // Teammates refuse more than 32 MB, unpacked. The file is much smaller.
 func TestALargeModelIsNotLent(t *testing.T) {
-	table := *ml.Iris()
+	table := *dataset.Iris()
 	table.Labels = []string{"a", "b", strings.Repeat("c", 33<<20)}
-	m, err := ml.Fit(t.Context(), &table, ml.FitOptions{Kind: "tree"})
+	m, err := fit.New(t.Context(), &table, fit.Options{Kind: "tree"})
 	if err != nil {
 		t.Fatal(err)
 	}

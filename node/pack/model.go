@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"caucus/ml"
+	"caucus/ml/groups"
 	"caucus/node/round"
 	"caucus/node/rows"
 	"caucus/node/team"
@@ -22,7 +23,7 @@ func (m model) Card() ml.Card {
 	card := ml.Card{Kind: "team", Target: first.Target, Labels: m.view.Labels, Number: first.Number}
 	names := rows.NewNames(nil)
 	for _, v := range m.view.Voters {
-		for _, c := range slices.Concat(v.Columns, cmp.Or(v.Groups, &ml.Groups{}).Same) {
+		for _, c := range slices.Concat(v.Columns, cmp.Or(v.Groups, &groups.Set{}).Same) {
 			if names.Of(v.Names, c.Name) < 0 {
 				names.Add(c.Name)
 				card.Columns = append(card.Columns, c)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/node/pack"
 )
 
@@ -27,7 +28,7 @@ func TestFormat3(t *testing.T) {
 	if err != nil || len(m.View().Voters) != 3 {
 		t.Fatal(m, err)
 	}
-	iris := ml.Iris()
+	iris := dataset.Iris()
 	for _, i := range []int{0, 60, 120} {
 		if got, err := m.Predict(t.Context(), []ml.Row{iris.Row(i)}); err != nil || got[0].Label != iris.Y[i] || got[0].Abstain != "" {
 			t.Errorf("flower %d: %+v, %v", i, got, err)

@@ -17,6 +17,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/groups"
 	"caucus/ml/onnx"
 	"caucus/node/api"
 	"caucus/node/lend"
@@ -66,8 +67,8 @@ func Write(v *team.View, own []byte) (*api.Pack, error) {
 		}
 		ids[m.ID] = idOf(len(members))
 		members = append(members, member{m.Name, m.Card, copied.Time, copied.File})
-		groups := cmp.Or(m.Groups, &ml.Groups{})
-		out.Members = append(out.Members, api.PackedMember{Name: m.Name, Model: m.Kind, Bytes: len(copied.File), Groups: len(groups.Rows)})
+		set := cmp.Or(m.Groups, &groups.Set{})
+		out.Members = append(out.Members, api.PackedMember{Name: m.Name, Model: m.Kind, Bytes: len(copied.File), Groups: len(set.Rows)})
 	}
 	if members == nil {
 		return nil, fmt.Errorf("there is no model to pack. %s", strings.Join(out.Missing, ". "))

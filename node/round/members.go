@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"slices"
 
-	"caucus/ml"
+	"caucus/ml/fit"
 	"caucus/node/api"
 	"caucus/node/team"
 )
@@ -28,7 +28,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 		switch {
 		case !m.Online:
 			out.State = api.Offline
-			lends := m.Copy != nil || m.Profile == nil || m.KeepsRows() || !slices.Contains(ml.Kinds(), m.Kind) // or cannot
+			lends := m.Copy != nil || m.Profile == nil || m.KeepsRows() || !slices.Contains(fit.Kinds(), m.Kind) // or cannot
 			if n := r.since(m.Since); n >= oftenMissed && !lends {
 				out.Notes = append(out.Notes, fmt.Sprintf("its vote was missing in the last %d questions. With --lend, a copy of its model would vote", n))
 			}

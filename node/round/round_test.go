@@ -11,6 +11,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/groups"
 	"caucus/node/api"
 	"caucus/node/round"
 	"caucus/node/rows"
@@ -47,13 +48,13 @@ func teamOf(part float64, models ...says) *team.View {
 	for i, model := range models {
 		name := string(rune('a' + i))
 		m := cluster.Member{ID: identity.ID(name), Name: name, Online: true}
-		groups := &ml.Groups{Rows: []int{50, 50}, Means: [][]float64{{0.1}, {0.9}}}
+		set := &groups.Set{Rows: []int{50, 50}, Means: [][]float64{{0.1}, {0.9}}}
 		if i == 0 {
-			f.Self, groups.Means[1][0] = m, 0
+			f.Self, set.Means[1][0] = m, 0
 		} else {
 			f.Others = append(f.Others, m)
 		}
-		f.Cards[m.ID] = team.NewProfile(team.Card{Card: model.Card(), Format: 3, Groups: groups}, 0, model)
+		f.Cards[m.ID] = team.NewProfile(team.Card{Card: model.Card(), Format: 3, Groups: set}, 0, model)
 	}
 	return team.Build(f)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"caucus/ml"
+	"caucus/ml/fit"
 )
 
 // missingColumns is a note about the columns that a model has learnt from, and a file lacks. The new rows of many
@@ -40,7 +41,7 @@ func missingColumns(own ml.Card, ownNames, file Names) string {
 	default:
 		note += fmt.Sprintf("%s alone explains %d%% of %s, so answers can be much worse than promised", most.Name, most.Tells, own.Target)
 	}
-	if len(names) == len(own.Columns) || !slices.Contains(ml.Kinds(), own.Kind) { // there is nothing to learn again
+	if len(names) == len(own.Columns) || !slices.Contains(fit.Kinds(), own.Kind) { // there is nothing to learn again
 		return note
 	}
 	return note + ". To learn without them, stop the node and add this to its command: caucus serve --drop " + forShell(strings.Join(names, ","))

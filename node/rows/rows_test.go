@@ -10,6 +10,7 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/ml/table"
 	"caucus/node/api"
 	"caucus/node/rows"
@@ -28,7 +29,7 @@ func must[T any](v T, err error) T {
 
 // learnt returns the card of a node that has this file.
 func learnt(file string) ml.Card {
-	t := must(ml.ReadTable(strings.NewReader(file), ml.ReadOptions{}))
+	t := must(dataset.Read(strings.NewReader(file), dataset.Options{}))
 	return ml.Card{Kind: "knn", Target: t.Target, Labels: t.Labels, Number: t.NumberCard(), Columns: t.Columns}
 }
 
@@ -155,7 +156,7 @@ func TestASmallQuestionMakesNoLargeTable(t *testing.T) {
 }
 
 func TestAUsualQuestionIsNotCopied(t *testing.T) {
-	own := card(ml.Iris().Columns...)
+	own := card(dataset.Iris().Columns...)
 	names, features := rows.NamesOf(own.Columns), []api.Features{{ByName: map[string]ml.Value{"petal_width": ml.Number(1)}}}
 	if n := testing.AllocsPerRun(10, func() { must(rows.Read(own, names, features)).For(own, names) }); n > 2 {
 		t.Errorf("%v allocations, want the list of rows and the row", n)

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
-	"caucus/ml"
+	"caucus/ml/groups"
 )
 
 // Credit is how right a model is on the rows of a member. Nobody needs to type labels for that: the member has
@@ -24,7 +24,7 @@ type Credit struct {
 func (c Credit) isMixedUp() bool { return c.Says != "" || c.Times != 0 }
 
 // fits reports whether a credit belongs to these groups. Both may come from another node.
-func (c Credit) fits(s *ml.Groups) bool {
+func (c Credit) fits(s *groups.Set) bool {
 	return s != nil && len(c.Right) == len(s.Rows) && !slices.ContainsFunc(c.Right, func(x float64) bool { return !(x >= 0 && x <= 1) })
 }
 
@@ -45,7 +45,7 @@ func (p *Profile) right(team []*Member, counts func(*Member) bool) (right [][]fl
 }
 
 // SameRows reports whether two members have learnt from the same table. Then they cannot measure each other.
-func SameRows(a, b *ml.Groups) bool {
+func SameRows(a, b *groups.Set) bool {
 	return a != nil && b != nil && slices.Equal(a.Rows, b.Rows) && slices.EqualFunc(a.Means, b.Means, slices.Equal)
 }
 

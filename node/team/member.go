@@ -8,6 +8,8 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
 	"caucus/node/api"
 	"caucus/node/rows"
 )
@@ -68,9 +70,9 @@ type Profile struct {
 // A Card is what members tell each other. Outsiders see only the ml.Card.
 type Card struct {
 	ml.Card
-	Format int        `json:"format"`
-	Groups *ml.Groups `json:"summary,omitempty"`
-	Lends  bool       `json:"lends,omitempty"` // teammates may fetch a copy of the model
+	Format int         `json:"format"`
+	Groups *groups.Set `json:"summary,omitempty"`
+	Lends  bool        `json:"lends,omitempty"` // teammates may fetch a copy of the model
 
 	// How right the lent models are on the rows of this member, and its own on rows that it has not seen.
 	Credit map[identity.ID]Credit `json:"credit,omitempty"`
@@ -103,7 +105,7 @@ func (m Member) By(c *Copy) *Member {
 	case !m.restarted:
 		m.Model = m.model
 	}
-	_, m.Instant = m.Model.(*ml.Fitted)
+	_, m.Instant = m.Model.(*fit.Model)
 	m.wish = time.Duration(min(max(m.PatienceS, 0), 60)) * time.Second
 	return &m
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"caucus/ml"
+	"caucus/ml/fit"
 	"caucus/node/rows"
 )
 
@@ -58,7 +59,7 @@ func shareLabel(a, b *Profile) bool {
 
 // Differences says what people should know about two members that vote together.
 func Differences(a, b *Profile) (notes []string) {
-	if m, ok := a.model.(*ml.Fitted); ok && a.Lends && m.Format() > b.Format {
+	if m, ok := a.model.(*fit.Model); ok && a.Lends && m.Format() > b.Format {
 		notes = append(notes, "it must update Caucus to use the copy of your model. Until then, it asks your node")
 	}
 	if names := codedOtherwise(a, b); len(names) > 0 {

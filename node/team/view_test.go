@@ -10,6 +10,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/groups"
 	"caucus/node/rows"
 	"caucus/node/team"
 )
@@ -34,7 +35,7 @@ func build(change func(ana, bo, cy *mate)) *team.View {
 			Member: cluster.Member{ID: identity.ID(name), Name: name, Online: true, Since: time.Date(2026, 1, 1, 10, 32, 0, 0, time.UTC)},
 			card: team.Card{
 				Card:   ml.Card{Target: "grade", Labels: []string{"no", "yes"}, Columns: []ml.Column{{Name: "weight", Min: 40, Max: 90, Typical: 60}}},
-				Format: 3, Lends: true, Groups: &ml.Groups{Rows: []int{50}, Means: [][]float64{{0.1}}},
+				Format: 3, Lends: true, Groups: &groups.Set{Rows: []int{50}, Means: [][]float64{{0.1}}},
 			},
 		})
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 )
 
 // startApps returns the URL of each app in testdata/apps.py.
@@ -83,7 +84,7 @@ func TestAppsOfTutorialsVoteOrSayWhyNot(t *testing.T) {
 		"own_names":           "--feature-names",
 		"trailing_slash":      "/predict/; if you trust it",
 	} {
-		m := open(app, Options{}).Named(ml.Card{Target: "species", Labels: iris, Columns: ml.Iris().Columns})
+		m := open(app, Options{}).Named(ml.Card{Target: "species", Labels: iris, Columns: dataset.Iris().Columns})
 		check(app, m, "sepal_length=6.3 sepal_width=3.3 petal_length=6 petal_width=2.5", "virginica", problem)
 		if problem == "" {
 			check(app, m, "sepal_length=5.1 sepal_width=3.5 petal_length=1.4 petal_width=0.2", "setosa", "")

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/ml/groups"
 )
 
 // A Nameless model may lack the names of its labels or columns. Adopt gives it those of a teammate.
@@ -23,7 +24,7 @@ type Nameless interface {
 type Teammate struct {
 	Name    string
 	Card    ml.Card
-	Groups  *ml.Groups                                               // nil if it tells none
+	Groups  *groups.Set                                              // nil if it tells none
 	Predict func(context.Context, []ml.Row) ([]ml.Prediction, error) // as in ml.Model
 }
 

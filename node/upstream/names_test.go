@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/groups"
 )
 
 // rule is a model without names, as from a file.
@@ -49,19 +51,19 @@ func TestNamesAreTakenOnlyInTheRightOrder(t *testing.T) {
 			x := []float64{float64(i*37%101) / 10, float64(i*59%103) / 10, float64(i*11%97) / 10}
 			csv += fmt.Sprintf("%v,%v,%v,%d\n", x[0], x[1], x[2], label(x))
 		}
-		table, err := ml.ReadTable(strings.NewReader(csv), ml.ReadOptions{Label: "saves"})
+		table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "saves"})
 		if err != nil {
 			t.Fatal(err)
 		}
 		m := rule{ml.Card{Target: "saves", Labels: table.Labels, Columns: table.Columns}, label}
-		return Teammate{name, m.card, table.Groups(ml.LeastGroup, m.card), m.Predict}
+		return Teammate{name, m.card, groups.Of(table, groups.LeastRows, m.card), m.Predict}
 	}
 	first, second := func(x []float64) int { return above(x[0], x[1]) }, func(x []float64) int { return above(x[1], x[0]) }
 	ana, bo := mate("ana", "income,rent,age", first), mate("bo", "rent,income,age", second)
 	cy := mate("cy", "income,rent,age", func(x []float64) int { return above(3*x[0], x[1]+10) })
 	quiet := ana
 	quiet.Groups = nil
-	flowers := Teammate{Name: "di", Card: ml.Card{Target: "species", Labels: iris, Columns: ml.Iris().Columns}}
+	flowers := Teammate{Name: "di", Card: ml.Card{Target: "species", Labels: iris, Columns: dataset.Iris().Columns}}
 	server := func(name string) Nameless {
 		app := httptest.NewServer(get(name, "%d"))
 		t.Cleanup(app.Close)

@@ -9,6 +9,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 )
 
 // This file finds out whether a model without names has its columns in the order of a teammate.
@@ -46,7 +47,7 @@ func asIris(ctx context.Context, own Nameless, team ml.Card) ml.Model {
 	if columns := own.Card().Columns; !team.IsIris() || len(columns) != 4 || !isNumbered(columns) {
 		return nil
 	}
-	iris := ml.Iris()
+	iris := dataset.Iris()
 	t := trial{card: ml.Card{Target: iris.Target, Labels: iris.Labels, Columns: iris.Columns}}
 	named := own.Named(t.card)
 	if !named.Card().Usual().IsIris() {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 )
 
 var (
@@ -262,7 +263,7 @@ func TestAServerThatStartsLater(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		flowers := ml.Iris()
+		flowers := dataset.Iris()
 		m := s.Named(ml.Card{Labels: flowers.Labels, Columns: flowers.Columns, Target: flowers.Target}).(*Server)
 		up.Store(true)
 		m.Look(t.Context(), time.Minute)

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/ml"
+	"caucus/ml/dataset"
 )
 
 // The node reads the file for the page, so it may have a title, decimal commas and a total below it.
@@ -16,7 +16,7 @@ func TestAFileAsExcelSavesIt(t *testing.T) {
 		fmt.Fprintf(&csv, "no. %d;%d,5;0,%d\r\n", i, 1+i%5, 2+i%5)
 	}
 	csv.WriteString("Total;140;\r\n")
-	p := open(t, startNodes(t, ml.Iris(), 2)[0].PageLink())
+	p := open(t, startNodes(t, dataset.Iris(), 2)[0].PageLink())
 	p.drop(csv.String())
 	p.see("#scored .headline", "40 rows: ")
 	if answers := p.download("#scored a", "rows-answers.csv"); !strings.HasPrefix(answers, "\ufeffplant;petal_length;petal_width;prediction;") || !strings.Contains(answers, "no. 0;1,5;0,2;setosa;") {

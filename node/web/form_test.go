@@ -5,20 +5,22 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
 )
 
 // buyers is a table of people in some cities. Few of them have a note.
-func buyers(t *testing.T, cities ...string) *ml.Table {
+func buyers(t *testing.T, cities ...string) *dataset.Table {
 	t.Helper()
 	csv := "city,age,note,buys\n"
 	for i := range 60 {
 		city := cities[i%len(cities)]
 		csv += fmt.Sprintf("%s,%d,%s,%t\n", city, 20+i%30, strings.Repeat("old", 1-min(i%5, 1)), (i%30 > 15) != (city == "Graz"))
 	}
-	table, err := ml.ReadTable(strings.NewReader(csv), ml.ReadOptions{})
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,11 +33,11 @@ func TestAColumnThatOnlyOthersUse(t *testing.T) {
 	p := open(t, nodes[0].PageLink())
 	p.wait(`document.getElementById("decided")`)
 	others := buyers(t, "Wien", "Graz")
-	model, err := ml.Fit(t.Context(), others, ml.FitOptions{Kind: "tree"})
+	model, err := fit.New(t.Context(), others, fit.Options{Kind: "tree"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	startNode(t, node.Config{Model: model, Groups: others.Groups(0, model.Card())}, nodes)
+	startNode(t, node.Config{Model: model, Groups: groups.Of(others, 0, model.Card())}, nodes)
 	p.see("#fields", "city")
 	p.wait(`document.getElementById("value-2").value === "Wien"`)
 	p.eval(`document.getElementById("value-2").value = "Graz"`)
@@ -47,9 +49,9 @@ func TestAColumnThatOnlyOthersUse(t *testing.T) {
 
 // The file of the first node has no column for the pet, so its owner may not know it.
 func TestAColumnThatIsOnlyInTheFileOfATeammate(t *testing.T) {
-	var tables []*ml.Table
+	var tables []*dataset.Table
 	for _, rows := range []string{"age,buys\n" + strings.Repeat("20,no\n50,yes\n", 20), "age,pet,buys\n" + strings.Repeat("20,cat,yes\n50,dog,no\n", 20)} {
-		table, err := ml.ReadTable(strings.NewReader(rows), ml.ReadOptions{})
+		table, err := dataset.Read(strings.NewReader(rows), dataset.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}

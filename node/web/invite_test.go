@@ -8,7 +8,8 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
 	"caucus/node"
 )
 
@@ -27,7 +28,7 @@ func TestOneClickShowsAndCopiesTheInvitation(t *testing.T) {
 }
 
 func TestThePasswordCanBeTypedOnAPhone(t *testing.T) {
-	n := startNodes(t, ml.Iris(), 1)[0]
+	n := startNodes(t, dataset.Iris(), 1)[0]
 	p := open(t, n.URL())
 	p.do(chromedp.EmulateViewport(390, 844))
 	p.click("#unlock")
@@ -41,7 +42,7 @@ func TestThePasswordCanBeTypedOnAPhone(t *testing.T) {
 }
 
 func TestAJoinLinkShowsTheCommandAndSendsNoToken(t *testing.T) {
-	n := startNodes(t, ml.Iris(), 1)[0]
+	n := startNodes(t, dataset.Iris(), 1)[0]
 	p := open(t, n.JoinLink())
 	p.see("#join code", `caucus serve --join "`+n.JoinLink()+`"`)
 	p.wait(`document.querySelector(".plot")`)
@@ -58,7 +59,7 @@ func TestAJoinLinkShowsTheCommandAndSendsNoToken(t *testing.T) {
 func TestThePageShowsTheAddressForPhones(t *testing.T) {
 	const address = "http://192.168.1.20:5001"
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	model, err := ml.Fit(t.Context(), ml.Iris(), ml.FitOptions{Kind: "knn"})
+	model, err := fit.New(t.Context(), dataset.Iris(), fit.Options{Kind: "knn"})
 	if err != nil {
 		t.Fatal(err)
 	}

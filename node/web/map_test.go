@@ -9,13 +9,14 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
 	"caucus/node"
 )
 
-func tableOf(t *testing.T, csv string) *ml.Table {
+func tableOf(t *testing.T, csv string) *dataset.Table {
 	t.Helper()
-	table, err := ml.ReadTable(strings.NewReader(csv), ml.ReadOptions{})
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +26,7 @@ func tableOf(t *testing.T, csv string) *ml.Table {
 // flowers starts the team of the README: each member has seen one kind.
 func flowers(t *testing.T) []*node.Node {
 	t.Helper()
-	var tables []*ml.Table
+	var tables []*dataset.Table
 	for i := range 3 {
 		csv, err := os.ReadFile(fmt.Sprintf("../../docs/flowers/laptop-%d.csv", i+1))
 		if err != nil {
@@ -54,9 +55,9 @@ func TestTheMapBeginsWithThePetalsAndAllLabels(t *testing.T) {
 }
 
 func TestTheMapOfEachKindOfModelBeginsWithThePetals(t *testing.T) {
-	p := open(t, startNodes(t, ml.Iris(), 1)[0].URL())
+	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
 	for _, kind := range []string{"knn", "randforest", "svm"} {
-		model, err := ml.Fit(t.Context(), ml.Iris(), ml.FitOptions{Kind: kind})
+		model, err := fit.New(t.Context(), dataset.Iris(), fit.Options{Kind: kind})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -68,7 +69,7 @@ func TestTheMapOfEachKindOfModelBeginsWithThePetals(t *testing.T) {
 
 // With the own values in the other eight columns, the whole map would have the own label.
 func TestManyColumnsHideNoLabel(t *testing.T) {
-	var tables []*ml.Table
+	var tables []*dataset.Table
 	for k, label := range []string{"low", "middle", "high"} {
 		csv := "a,b,c,d,e,f,g,h,i,j,label\n"
 		for row := range 30 {
@@ -113,7 +114,7 @@ func TestMovingOverTheMapShowsTheAnswerThere(t *testing.T) {
 }
 
 func TestTheMapShowsWords(t *testing.T) {
-	passengers, err := ml.ReadTable(strings.NewReader("sex,deck,survived\n"+strings.Repeat("female,1,yes\nfemale,3,yes\nmale,1,no\nmale,3,no\nmale,2,no\n", 10)), ml.ReadOptions{})
+	passengers, err := dataset.Read(strings.NewReader("sex,deck,survived\n"+strings.Repeat("female,1,yes\nfemale,3,yes\nmale,1,no\nmale,3,no\nmale,2,no\n", 10)), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -127,7 +128,7 @@ func TestTheMapShowsWords(t *testing.T) {
 }
 
 func TestTheMarkerCoversNoName(t *testing.T) {
-	passengers, err := ml.ReadTable(strings.NewReader("sex,deck,survived\n"+strings.Repeat("female,A,yes\nfemale,B,yes\nmale,A,no\nmale,B,no\n", 10)), ml.ReadOptions{})
+	passengers, err := dataset.Read(strings.NewReader("sex,deck,survived\n"+strings.Repeat("female,A,yes\nfemale,B,yes\nmale,A,no\nmale,B,no\n", 10)), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

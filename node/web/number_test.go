@@ -9,12 +9,13 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/node"
 	"caucus/node/api"
 )
 
 // houses is a table with prices, made up.
-func houses(t *testing.T) *ml.Table {
+func houses(t *testing.T) *dataset.Table {
 	t.Helper()
 	random := rand.New(rand.NewPCG(1, 1))
 	csv := "area,year,price\n"
@@ -22,7 +23,7 @@ func houses(t *testing.T) *ml.Table {
 		area, year := 50+random.IntN(200), 1920+random.IntN(100)
 		csv += fmt.Sprintf("%d,%d,%d\n", area, year, 20_000+900*area+500*(year-1920)+random.IntN(20_000))
 	}
-	table, err := ml.ReadTable(strings.NewReader(csv), ml.ReadOptions{})
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

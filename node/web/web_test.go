@@ -10,11 +10,14 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
 	"caucus/node"
 )
 
 func TestAskingTeachingAndRemovingWithThePassword(t *testing.T) {
-	nodes := startNodes(t, ml.Iris(), 3)
+	nodes := startNodes(t, dataset.Iris(), 3)
 	p := open(t, nodes[0].PageLink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 3`)
 	p.wait(`location.href === "` + nodes[0].URL() + `/"`) // the password is not for those who look at the screen
@@ -50,7 +53,7 @@ func TestAskingTeachingAndRemovingWithThePassword(t *testing.T) {
 }
 
 func TestAskingWithoutThePassword(t *testing.T) {
-	n := startNodes(t, ml.Iris(), 1)[0]
+	n := startNodes(t, dataset.Iris(), 1)[0]
 	p := open(t, n.URL())
 	p.click("#typical")
 	p.see("#decided", "versicolor")
@@ -74,11 +77,11 @@ func TestAskingWithoutThePassword(t *testing.T) {
 }
 
 func TestThoseWhoAbstainDoNotAgree(t *testing.T) {
-	petals, err := ml.ReadTable(strings.NewReader("petal_length,species\n"+strings.Repeat("1.4,setosa\n4.5,versicolor\n5.8,virginica\n", 20)), ml.ReadOptions{})
+	petals, err := dataset.Read(strings.NewReader("petal_length,species\n"+strings.Repeat("1.4,setosa\n4.5,versicolor\n5.8,virginica\n", 20)), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := open(t, startNodes(t, ml.Iris(), 2, petals)[0].URL())
+	p := open(t, startNodes(t, dataset.Iris(), 2, petals)[0].URL())
 	p.click("#clear")
 	p.enter("#value-3", "0.2") // petal_width, which the third model does not know
 	p.click("#ask")
@@ -119,8 +122,8 @@ func (s shared) Card() ml.Card {
 }
 
 func TestALongNameOfAModelHasRoom(t *testing.T) {
-	nodes := startNodes(t, ml.Iris(), 1)
-	knn, err := ml.Fit(t.Context(), ml.Iris(), ml.FitOptions{Kind: "knn"})
+	nodes := startNodes(t, dataset.Iris(), 1)
+	knn, err := fit.New(t.Context(), dataset.Iris(), fit.Options{Kind: "knn"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -148,13 +151,13 @@ func TestWhoKnowsSuchRowsIsMissing(t *testing.T) {
 }
 
 // lengths is a table of 40 rows. Those of usual length are long.
-func lengths(t *testing.T, from int) *ml.Table {
+func lengths(t *testing.T, from int) *dataset.Table {
 	t.Helper()
 	csv := "length,width,kind\n"
 	for i := range 40 {
 		csv += fmt.Sprintf("%d,%d,%s\n", from+i/2, i%4, map[bool]string{true: "short", false: "long"}[i < 12])
 	}
-	table, err := ml.ReadTable(strings.NewReader(csv), ml.ReadOptions{})
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -170,8 +173,8 @@ func (late) Predict(ctx context.Context, _ []ml.Row) ([]ml.Prediction, error) {
 }
 
 func TestAVoteThatIsNotNeededIsNoFault(t *testing.T) {
-	nodes := startNodes(t, ml.Iris(), 3)
-	model, err := ml.Fit(t.Context(), ml.Iris(), ml.FitOptions{Kind: "knn"})
+	nodes := startNodes(t, dataset.Iris(), 3)
+	model, err := fit.New(t.Context(), dataset.Iris(), fit.Options{Kind: "knn"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -190,13 +193,13 @@ func TestAWholeFileIsAnswered(t *testing.T) {
 	for i := range rows {
 		fmt.Fprintf(&csv, "\"no. %d,\n left,\n below\",%.1f,%.1f\n", i, 1+float64(i%60)/10, 0.1+float64(i%25)/10)
 	}
-	p := open(t, startNodes(t, ml.Iris(), 3)[0].URL())
+	p := open(t, startNodes(t, dataset.Iris(), 3)[0].URL())
 	p.drop(csv.String())
 	p.see("#scored .headline", "6,000 rows: ")
 	p.see("#scored tbody", "no. ")
 
 	answers := p.download("#scored a", "rows-answers.csv")
-	table, err := ml.ReadTable(strings.NewReader(answers), ml.ReadOptions{Label: "prediction"})
+	table, err := dataset.Read(strings.NewReader(answers), dataset.Options{Label: "prediction"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -207,7 +210,7 @@ func TestAWholeFileIsAnswered(t *testing.T) {
 }
 
 func TestHowGoodTheMembersAre(t *testing.T) {
-	p := open(t, startNodes(t, ml.Iris(), 3)[0].PageLink())
+	p := open(t, startNodes(t, dataset.Iris(), 3)[0].PageLink())
 	p.click("#to-test")
 	p.enter("#column", "kind")
 	p.choose("#test", "petal_length,petal_width,kind\n"+strings.Repeat("1.45,0.21,setosa\n4.41,1.32,versicolor\n4.42,1.33,virginica\n", 20))
@@ -224,7 +227,7 @@ func TestTextFromTablesIsNeverHTML(t *testing.T) {
 	for i := range 60 {
 		fmt.Fprintf(&csv, "%s%d,%d,%s%d\n", evil, i%2, i, evil, i%2)
 	}
-	table, err := ml.ReadTable(strings.NewReader(csv.String()), ml.ReadOptions{Label: "kind"})
+	table, err := dataset.Read(strings.NewReader(csv.String()), dataset.Options{Label: "kind"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -237,15 +240,15 @@ func TestTextFromTablesIsNeverHTML(t *testing.T) {
 }
 
 // startNodes starts nodes that know each other: so many with the same table, and one for each other table.
-func startNodes(t *testing.T, table *ml.Table, count int, others ...*ml.Table) (nodes []*node.Node) {
+func startNodes(t *testing.T, table *dataset.Table, count int, others ...*dataset.Table) (nodes []*node.Node) {
 	t.Helper()
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	for i, table := range append(slices.Repeat([]*ml.Table{table}, count), others...) {
-		model, err := ml.Fit(t.Context(), table, ml.FitOptions{Kind: "knn", Params: map[string]float64{"n_neighbors": float64(3 + 4*i)}})
+	for i, table := range append(slices.Repeat([]*dataset.Table{table}, count), others...) {
+		model, err := fit.New(t.Context(), table, fit.Options{Kind: "knn", Params: map[string]float64{"n_neighbors": float64(3 + 4*i)}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		nodes = append(nodes, startNode(t, node.Config{Model: model, Groups: table.Groups(0, model.Card())}, nodes))
+		nodes = append(nodes, startNode(t, node.Config{Model: model, Groups: groups.Of(table, 0, model.Card())}, nodes))
 	}
 	return nodes
 }

@@ -5,7 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/ml"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/lend"
@@ -22,11 +23,11 @@ func towns(t *testing.T, whose string, lent bool) *node.Node {
 			csv += fmt.Sprintf("%d.%d,%d\n", 50+i, k+1, times*(1000*(50+i)+i*37%100*50))
 		}
 		table := tableOf(t, csv)
-		model, err := ml.Fit(t.Context(), table, ml.FitOptions{Kind: "linear"})
+		model, err := fit.New(t.Context(), table, fit.Options{Kind: "linear"})
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := node.Config{Model: model, Table: table, Groups: table.Groups(0, model.Card()), For: whose}
+		c := node.Config{Model: model, Table: table, Groups: groups.Of(table, 0, model.Card()), For: whose}
 		if lent {
 			if c.Copy, err = lend.Pack(model, ""); err != nil {
 				t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/fit"
 	"caucus/node/team"
 	"caucus/node/vote"
 )
@@ -13,7 +14,7 @@ import (
 // credit finds out how right the lent models are near each group of the own rows. ballots are those of each voter.
 func (s *sample) credit(v *team.View, ballots [][]vote.Ballot) map[identity.ID]team.Credit {
 	right, found := map[identity.ID][]float64{}, map[identity.ID]team.Credit{}
-	_, fitted := v.Self.Model.(*ml.Fitted)
+	_, fitted := v.Self.Model.(*fit.Model)
 	for i, m := range v.Voters {
 		switch own := i == 0; {
 		case ballots[i] == nil || own && !fitted || !own && (m.Lent == nil || team.SameRows(v.Self.Groups, m.Groups)):

@@ -12,6 +12,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/fit"
 	"caucus/node/api"
 	"caucus/node/rows"
 	"caucus/node/team"
@@ -82,7 +83,7 @@ func (g *gauge) tableSample(ctx context.Context, v *team.View) *sample {
 	g.table, s.private = s, true
 	if g.rows == nil {
 		var err error
-		if g.rows, g.unseen, err = ml.UnseenAnswers(ctx, t, v.Self.Model); err != nil {
+		if g.rows, g.unseen, err = fit.UnseenAnswers(ctx, t, v.Self.Model); err != nil {
 			s.problem = err.Error() + "."
 		}
 	}

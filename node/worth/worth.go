@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/node/api"
 	"caucus/node/team"
 )
@@ -34,7 +35,7 @@ const (
 
 // Config says what a node can measure on.
 type Config struct {
-	Table    *ml.Table             // that its model has learnt from; nil if that is not known
+	Table    *dataset.Table        // that its model has learnt from; nil if that is not known
 	Labelled func() []api.Labelled // rows whose answers its owner has given
 	Credits  bool                  // tell the others how right their lent models are
 	For      string                // as in team.Facts

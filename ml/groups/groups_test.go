@@ -1,4 +1,4 @@
-package ml_test
+package groups_test
 
 import (
 	"encoding/json"
@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/groups"
 )
 
 // A program in Python divided these rows.
@@ -38,8 +40,8 @@ func TestGroups(t *testing.T) {
 			}
 			fmt.Fprintln(&csv, []string{"no", "yes"}[i%2])
 		}
-		table := read(t, csv.String(), ml.ReadOptions{Label: "label"})
-		s := table.Groups(0, ml.Card{Columns: table.Columns})
+		table := read(t, csv.String(), dataset.Options{Label: "label"})
+		s := groups.Of(table, 0, ml.Card{Columns: table.Columns})
 		if err := s.Check(ml.Card{Columns: table.Columns}); err != nil {
 			t.Error(err)
 		}
@@ -64,30 +66,39 @@ func TestGroupsTellNoRow(t *testing.T) {
 	for i := range 1000 {
 		csv += fmt.Sprintf("%d.5,%s,%s,%s\n", i%97, []string{"red", "blue"}[i%2], fmt.Sprint("person", i), []string{"no", "yes"}[i/7%2])
 	}
-	table := read(t, csv, ml.ReadOptions{Label: "label"})
+	table := read(t, csv, dataset.Options{Label: "label"})
 	for _, least := range []int{0, 5, 50} {
-		s := table.Groups(least, ml.Card{Columns: table.Columns})
+		s := groups.Of(table, least, ml.Card{Columns: table.Columns})
 		if slices.Min(s.Rows) < max(least, 5) || len(s.Rows) > 100 || len(s.Means[0]) != 3 { // a number and two words
 			t.Errorf("at least %d rows: %d groups, the smallest has %d rows, and %d means", least, len(s.Rows), slices.Min(s.Rows), len(s.Means[0]))
 		}
 	}
-	if s := table.Groups(1001, ml.Card{Columns: table.Columns}); s != nil {
+	if s := groups.Of(table, 1001, ml.Card{Columns: table.Columns}); s != nil {
 		t.Errorf("a group of 1,001 among 1,000 rows: %v", s)
 	}
 }
 
 func TestTheMeanRowOfTheGroupOfARow(t *testing.T) {
 	csv := "colour,weight,label\n" + strings.Repeat("red,10,no\nblue,28,yes\nred,12,no\nblue,30,yes\n", 3)
-	table := read(t, csv, ml.ReadOptions{})
-	s := table.Groups(0, ml.Card{Columns: table.Columns})
+	table := read(t, csv, dataset.Options{})
+	s := groups.Of(table, 0, ml.Card{Columns: table.Columns})
 	for i := range table.Len() {
 		if got, want := fmt.Sprint(s.MeanRow(table.Columns, s.Of(i))), []string{"[red 11]", "[blue 29]"}[i%2]; got != want {
 			t.Errorf("row %d is in a group around %s, want %s", i, got, want)
 		}
 	}
-	var sent ml.Groups
+	var sent groups.Set
 	b, _ := json.Marshal(s)
 	if err := json.Unmarshal(b, &sent); err != nil || sent.Of(0) != -1 || s.Of(table.Len()) != -1 {
 		t.Errorf("a group is known that must not be: %s, %v", b, err)
 	}
+}
+
+func read(t *testing.T, file string, o dataset.Options) *dataset.Table {
+	t.Helper()
+	table, err := dataset.Read(strings.NewReader(file), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return table
 }

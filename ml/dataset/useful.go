@@ -1,4 +1,4 @@
-package ml
+package dataset
 
 import (
 	"cmp"
@@ -9,13 +9,12 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/ml"
+	"caucus/ml/internal/phrase"
 	"caucus/ml/table"
 )
 
 const (
-	maxChoices = 100    // categories of one column; rarer ones count as unknown
-	maxColumns = 10_000 // of a card that comes from another node
-
 	constant  = "the same in every row"
 	different = "different in nearly every row"
 	counting  = "it counts the rows"
@@ -50,7 +49,7 @@ func (f *file) useful(t *Table) {
 	}
 	maps.DeleteFunc(out, func(_ string, names []string) bool { return len(names) == 0 })
 	for _, why := range slices.Sorted(maps.Keys(out)) {
-		f.note("Left out (%s): %s.", why, list(out[why]))
+		f.note("Left out (%s): %s.", why, phrase.List(out[why]))
 	}
 	for _, c := range t.cells {
 		if tells(c, t) {
@@ -61,7 +60,7 @@ func (f *file) useful(t *Table) {
 
 // tells reports whether each label has its own value in a column, as in yes and no for 1 and 0.
 func tells(c *table.Column, t *Table) bool {
-	labels, values := map[Value]int{}, make([]Value, len(t.Labels))
+	labels, values := map[ml.Value]int{}, make([]ml.Value, len(t.Labels))
 	for i, y := range t.Y {
 		v := c.Value(i)
 		label, seen := labels[v]
@@ -73,7 +72,8 @@ func tells(c *table.Column, t *Table) bool {
 	return len(t.Y) >= 20 && len(t.Labels) > 1
 }
 
-var idName = regexp.MustCompile(`(?i:^(id|index|unnamed.*)$)|(Id|ID|_id)$`)
+// IDName matches the names of columns that number the rows.
+var IDName = regexp.MustCompile(`(?i:^(id|index|unnamed.*)$)|(Id|ID|_id)$`)
 
 var severalNumbers = regexp.MustCompile(`^[-(\[]*[\d.]+[^\pL\d.]*[^\pL\d.-][^\pL]*\d|^[\d.]+ ?x ?\d`)
 
@@ -111,7 +111,7 @@ func useless(c *table.Column, free bool) string {
 		seen[x], high = true, max(high, x)
 	}
 	switch {
-	case idName.MatchString(c.Name):
+	case IDName.MatchString(c.Name):
 		return different
 	case c.Unnamed,
 		n >= 20 && high < 2*float64(n), n >= 10 && rising && c.Numbers[0] <= 1:
@@ -177,8 +177,8 @@ func isList(c *table.Column) bool {
 }
 
 // describe returns what the card says about a column.
-func describe(c *table.Column, free bool) Column {
-	column := Column{Name: c.Name, Text: c.Form.Text, Date: c.Form.Date, Form: c.Form, Empty: 2*known(c) < c.Len()}
+func describe(c *table.Column, free bool) ml.Column {
+	column := ml.Column{Name: c.Name, Text: c.Form.Text, Date: c.Form.Date, Form: c.Form, Empty: 2*known(c) < c.Len()}
 	column.Form.Text, column.Form.Date = false, "" // the card has them already
 	if column.Text {
 		if !free {
@@ -225,7 +225,7 @@ func choices(c *table.Column) []string {
 		return cmp.Or(cmp.Compare(uses[b], uses[a]), cmp.Compare(c.Words[a], c.Words[b]))
 	})
 	var texts []string
-	for _, place := range places[:min(len(places), maxChoices)] {
+	for _, place := range places[:min(len(places), ml.MaxChoices)] {
 		texts = append(texts, c.Words[place])
 	}
 	return texts

@@ -1,4 +1,5 @@
-package ml
+// Package groups tells where the rows of a table lie, without telling a row.
+package groups
 
 import (
 	"cmp"
@@ -7,27 +8,32 @@ import (
 	"math"
 	"regexp"
 	"slices"
+
+	"gonum.org/v1/gonum/floats"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
 )
 
-// Groups tell where the rows lie that a model has learnt from, without telling a row. So members
+// A Set of groups tells where the rows lie that a model has learnt from, without telling a row. So members
 // find out who knows rows like the one that is asked.
 //
 // The rows are divided into groups of similar ones. Of each group, they have the size and a
 // mean for each feature. A column of numbers is one feature, from 0 (its Min) to 1 (its Max). Each
 // common word of a text column is one: its mean is the share of rows that have it. Free texts have none.
-type Groups struct {
-	Columns []Column     `json:"columns,omitempty"` // of the rows; nil: those of the card
-	Same    []Column     `json:"same,omitempty"`    // columns that are the same in every row: no model uses them, but they say whose rows these are
-	Rows    []int        `json:"rows"`              // of each group
-	Means   [][]float64  `json:"means"`             // of each group, in the order of the columns
-	Cycles  []GroupCycle `json:"cycles,omitempty"`
+type Set struct {
+	Columns []ml.Column `json:"columns,omitempty"` // of the rows; nil: those of the card
+	Same    []ml.Column `json:"same,omitempty"`    // columns that are the same in every row: no model uses them, but they say whose rows these are
+	Rows    []int       `json:"rows"`              // of each group
+	Means   [][]float64 `json:"means"`             // of each group, in the order of the columns
+	Cycles  []Cycle     `json:"cycles,omitempty"`
 
 	of map[int]int // the group of each row; only their owner has it
 }
 
 // Of returns the group into which a row was put. It returns -1 for the groups of another node, and for
 // those rows of a large table that were not looked at.
-func (s *Groups) Of(row int) int {
+func (s *Set) Of(row int) int {
 	if s != nil {
 		if group, ok := s.of[row]; ok {
 			return group
@@ -38,30 +44,30 @@ func (s *Groups) Of(row int) int {
 
 // MeanRow returns a row that has only what everybody knows of a group: its mean numbers, and its most
 // common words. columns are those of ColumnsOf.
-func (s *Groups) MeanRow(columns []Column, group int) Row {
-	row, means := make(Row, len(columns)), s.Means[group]
+func (s *Set) MeanRow(columns []ml.Column, group int) ml.Row {
+	row, means := make(ml.Row, len(columns)), s.Means[group]
 	for j, c := range columns {
 		if !c.Text {
-			row[j], means = c.value(c.Min+means[0]*(c.Max-c.Min)), means[1:]
+			row[j], means = c.Value(c.Min+means[0]*(c.Max-c.Min)), means[1:]
 			continue
 		}
 		words, most := c.CommonWords(), 0.0
 		for k, word := range words {
 			if means[k] > most {
-				row[j], most = Text(word), means[k]
+				row[j], most = ml.Text(word), means[k]
 			}
 		}
 		means = means[len(words):]
 	}
 	for _, c := range s.Cycles {
 		days, _ := row[c.Column].Number()
-		row[c.Column] = Number(c.Cycle.moveTo(c.Means[group], days))
+		row[c.Column] = ml.Number(c.Cycle.MoveTo(c.Means[group], days))
 	}
-	return signed(row, columns)
+	return ml.Signed(row, columns)
 }
 
 // ColumnsOf returns the columns of the means. card is that of the model which has learnt from the rows.
-func (s *Groups) ColumnsOf(card Card) []Column {
+func (s *Set) ColumnsOf(card ml.Card) []ml.Column {
 	if s.Columns != nil {
 		return s.Columns
 	}
@@ -69,7 +75,7 @@ func (s *Groups) ColumnsOf(card Card) []Column {
 }
 
 // Check reports what is wrong with groups that came from another node.
-func (s *Groups) Check(card Card) error {
+func (s *Set) Check(card ml.Card) error {
 	if s == nil {
 		return nil
 	}
@@ -84,7 +90,7 @@ func (s *Groups) Check(card Card) error {
 			return fmt.Errorf("the column %.60q is said to have numbers and words", c.Name)
 		}
 	}
-	if err := checkRanges(slices.Concat(columns, s.Same)); err != nil {
+	if err := ml.CheckRanges(slices.Concat(columns, s.Same)); err != nil {
 		return err
 	}
 	features := 0
@@ -93,11 +99,11 @@ func (s *Groups) Check(card Card) error {
 			features += len(c.CommonWords()) - 1
 		}
 	}
-	if len(s.Rows) != len(s.Means) || len(s.Means) > mostGroups || len(s.Same) > maxColumns {
+	if len(s.Rows) != len(s.Means) || len(s.Means) > mostGroups || len(s.Same) > ml.MaxColumns {
 		return errors.New("the groups of rows don't fit together")
 	}
 	for i, means := range s.Means {
-		if len(means) != features || s.Rows[i] < LeastGroup || s.Rows[i] > 1<<30 {
+		if len(means) != features || s.Rows[i] < LeastRows || s.Rows[i] > 1<<30 {
 			return errors.New("a group of rows does not fit to the columns")
 		}
 		for _, x := range means {
@@ -109,7 +115,7 @@ func (s *Groups) Check(card Card) error {
 	return s.checkCycles(columns)
 }
 
-func (s *Groups) checkCycles(columns []Column) error {
+func (s *Set) checkCycles(columns []ml.Column) error {
 	outside := func(p [2]float64) bool { return !(min(p[0], p[1]) >= 0 && max(p[0], p[1]) <= 1) }
 	for i, c := range s.Cycles {
 		if i == mostCycles || c.Column < 0 || c.Column >= len(columns) || len(c.Means) != len(s.Rows) || slices.ContainsFunc(c.Means, outside) {
@@ -119,35 +125,31 @@ func (s *Groups) checkCycles(columns []Column) error {
 	return nil
 }
 
-// LeastGroup is how many rows a group has at least, so that nobody learns about one of them.
-const LeastGroup = 5
+// LeastRows is how many rows a group has at least, so that nobody learns about one of them.
+const LeastRows = 5
 
 const (
 	mostGroups  = 100
 	mostMeans   = 10_000 // of all groups together: about 60 KB
-	groupWords  = 10     // of a column
 	groupSample = 10_000 // so many rows are enough to find the groups
 )
-
-// CommonWords returns the words of a text column that are features of groups.
-func (c *Column) CommonWords() []string { return c.Values[:min(len(c.Values), groupWords)] }
 
 // personal are names of columns that say who somebody is. In a table about one person, each row has the same.
 var personal = regexp.MustCompile(`(?i)name|mail|phone|address|patient|birth|ticket|account|passport|number`)
 
-// Groups divides the rows into groups of at least so many. It returns nil if there are too few. card is that
+// Of divides the rows into groups of at least so many. It returns nil if there are too few. card is that
 // of the model that has learnt from them.
-func (t *Table) Groups(least int, card Card) *Groups {
-	s := GroupRows(t.Columns, t.Len(), t.Row, least)
+func Of(t *dataset.Table, least int, card ml.Card) *Set {
+	s := OfRows(t.Columns, t.Len(), t.Row, least)
 	if s == nil {
 		return nil
 	}
 	for _, c := range t.Constant {
-		if !personal.MatchString(c.Name) && !idName.MatchString(c.Name) {
+		if !personal.MatchString(c.Name) && !dataset.IDName.MatchString(c.Name) {
 			s.Same = append(s.Same, c)
 		}
 	}
-	if !slices.EqualFunc(t.Columns, card.Columns, func(a, b Column) bool {
+	if !slices.EqualFunc(t.Columns, card.Columns, func(a, b ml.Column) bool {
 		return a.Name == b.Name && a.Text == b.Text && a.Min == b.Min && a.Max == b.Max && slices.Equal(a.CommonWords(), b.CommonWords())
 	}) {
 		s.Columns = slices.Clone(t.Columns)
@@ -158,14 +160,14 @@ func (t *Table) Groups(least int, card Card) *Groups {
 	return s
 }
 
-// GroupRows does the same for n rows with these columns.
-func GroupRows(columns []Column, n int, row func(int) Row, least int) *Groups {
-	least = max(least, LeastGroup)
+// OfRows does the same for n rows with these columns.
+func OfRows(columns []ml.Column, n int, row func(int) ml.Row, least int) *Set {
+	least = max(least, LeastRows)
 	every := 1 + (n-1)/groupSample
 	if n < least {
 		return nil
 	}
-	s := &Groups{Cycles: groupCycles(columns, n, row), of: map[int]int{}}
+	s := &Set{Cycles: groupCycles(columns, n, row), of: map[int]int{}}
 	var rows []point
 	for i := 0; i < n; i += every {
 		rows = append(rows, point{i, s.features(columns, row(i))})
@@ -197,10 +199,10 @@ type point struct {
 }
 
 // features returns the features of the columns of a row, and behind them two for each cycle.
-func (s *Groups) features(columns []Column, row Row) []float64 {
+func (s *Set) features(columns []ml.Column, row ml.Row) []float64 {
 	x := features(columns, row)
 	for _, c := range s.Cycles {
-		days, ok := columns[c.Column].Read(row.at(c.Column))
+		days, ok := columns[c.Column].Read(row.At(c.Column))
 		place := c.Cycle.Place(days)
 		if !ok || math.IsNaN(place[0]) {
 			place = [2]float64{0.5, 0.5}
@@ -211,10 +213,10 @@ func (s *Groups) features(columns []Column, row Row) []float64 {
 }
 
 // features returns the features of a row. An unknown number is the typical one.
-func features(columns []Column, row Row) []float64 {
+func features(columns []ml.Column, row ml.Row) []float64 {
 	var features []float64
 	for j := range columns {
-		c, v := &columns[j], row.at(j)
+		c, v := &columns[j], row.At(j)
 		if !c.Text {
 			x, ok := c.Read(v)
 			if !ok {
@@ -284,4 +286,18 @@ func spread(rows []point) (means, variances []float64) {
 		}
 	}
 	return means, variances
+}
+
+// Nearest returns the group whose mean is nearest to a row. columns are those of the row.
+func (s *Set) Nearest(columns []ml.Column, row ml.Row) (group int) {
+	least, x := math.Inf(1), s.features(columns, row)
+	for g, means := range s.Means {
+		for _, c := range s.Cycles {
+			means = slices.Concat(means, c.Means[g][:])
+		}
+		if d := floats.Distance(x, means, 2); d < least {
+			group, least = g, d
+		}
+	}
+	return group
 }

@@ -1,36 +1,21 @@
-package ml
+package dataset
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
 	"math"
 	"runtime"
 	"slices"
-	"strconv"
 
 	"golang.org/x/sync/errgroup"
 
+	"caucus/ml"
+	"caucus/ml/internal/phrase"
 	"caucus/ml/table"
 )
 
 const maxLabels = 250
-
-var labelNames = []string{"label", "target", "class", "species", "outcome", "diagnosis", "survived"}
-
-// LabelColumn returns the place of a column that most likely has the right answers, judged by its
-// name, or -1.
-func LabelColumn(names []string) int {
-	for _, usual := range labelNames {
-		for i, name := range names {
-			if ColumnKey(name) == usual {
-				return i
-			}
-		}
-	}
-	return -1
-}
 
 // labelColumn returns the column to predict.
 func (f *file) labelColumn() (*table.Column, error) {
@@ -41,7 +26,7 @@ func (f *file) labelColumn() (*table.Column, error) {
 	for i, c := range f.Columns {
 		names[i] = c.Name
 	}
-	if i := LabelColumn(names); i >= 0 {
+	if i := ml.LabelColumn(names); i >= 0 {
 		f.note("It predicts %s. For another column: --label NAME", names[i])
 		return f.Columns[i], nil
 	}
@@ -120,9 +105,9 @@ func (f *file) labels(t *Table, c *table.Column, uses map[string]int) error {
 		}
 	}
 	if len(c.Joined) > 0 {
-		f.note("Other spellings of a label count as the same one: %s.", list(c.Joined))
+		f.note("Other spellings of a label count as the same one: %s.", phrase.List(c.Joined))
 	}
-	t.Labels = SortLabels(slices.DeleteFunc(slices.Clone(c.Words), func(label string) bool { return uses[label] == 0 }))
+	t.Labels = ml.SortLabels(slices.DeleteFunc(slices.Clone(c.Words), func(label string) bool { return uses[label] == 0 }))
 	labels := []int{-1} // for each place in c.Texts, the index of its label
 	for _, word := range c.Words {
 		labels = append(labels, slices.Index(t.Labels, word))
@@ -140,7 +125,7 @@ func (f *file) labels(t *Table, c *table.Column, uses map[string]int) error {
 // keep leaves out the rows without an answer, which is in column c, and reads the other columns.
 func (f *file) keep(t *Table, c *table.Column, keep []bool) error {
 	if n := f.Rows - t.Len(); n > 0 {
-		f.note("%s left out: %s is unknown there.", count(n, "row is", "rows are"), c.Name)
+		f.note("%s left out: %s is unknown there.", phrase.Count(n, "row is", "rows are"), c.Name)
 	}
 	f.Columns = slices.DeleteFunc(f.Columns, func(other *table.Column) bool { return other == c })
 	var g errgroup.Group
@@ -155,29 +140,4 @@ func (f *file) keep(t *Table, c *table.Column, keep []bool) error {
 		})
 	}
 	return g.Wait()
-}
-
-// SortLabels sorts labels, as numbers if all of them are, and drops what is there twice. So all
-// members number them in the same way.
-func SortLabels(labels []string) []string {
-	slices.Sort(labels)
-	labels = slices.Compact(labels)
-	numbers := map[string]float64{}
-	for _, l := range labels {
-		x, err := strconv.ParseFloat(l, 64)
-		if err != nil {
-			return labels
-		}
-		numbers[l] = x
-	}
-	slices.SortStableFunc(labels, func(a, b string) int { return cmp.Compare(numbers[a], numbers[b]) })
-	return labels
-}
-
-// AreNumbers reports whether all labels are numbers.
-func AreNumbers(labels []string) bool {
-	return !slices.ContainsFunc(labels, func(l string) bool {
-		_, err := strconv.ParseFloat(l, 64)
-		return err != nil
-	})
 }

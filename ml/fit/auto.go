@@ -1,4 +1,4 @@
-package ml
+package fit
 
 import (
 	"context"
@@ -73,7 +73,7 @@ func newContest(d models.Data, o models.Options) *contest {
 }
 
 // fitAuto fits the kind Auto.
-func (m *Fitted) fitAuto(ctx context.Context, d models.Data, o models.Options) error {
+func (m *Model) fitAuto(ctx context.Context, d models.Data, o models.Options) error {
 	c := newContest(d, o)
 	h, err := c.run(ctx)
 	if err != nil {

@@ -1,4 +1,4 @@
-package ml
+package dataset
 
 import (
 	"math"
@@ -119,7 +119,7 @@ func (t *Table) weigh() {
 		return
 	}
 	for j := range t.Columns {
-		if c := &t.Columns[j]; !c.isFree() {
+		if c := &t.Columns[j]; !c.IsFree() {
 			part := s.told(s.bins(t.cells[j], 8))
 			for _, cycle := range c.Cycles {
 				part = max(part, s.told(s.steps(t.cells[j], cycle, 24)))

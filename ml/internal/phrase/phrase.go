@@ -1,4 +1,5 @@
-package ml
+// Package phrase has the pieces of which notes and errors are made.
+package phrase
 
 import (
 	"fmt"
@@ -6,8 +7,8 @@ import (
 	"strings"
 )
 
-// similar returns the word that was probably meant, or "".
-func similar(word string, words []string) string {
+// Similar returns the word that was probably meant, or "".
+func Similar(word string, words []string) string {
 	if len(word) > 50 {
 		return ""
 	}
@@ -47,8 +48,8 @@ func distance(a, b string) int {
 	return row[len(to)]
 }
 
-// list joins words to "a, b and c", and shortens a long list.
-func list(words []string) string {
+// List joins words to "a, b and c", and shortens a long list.
+func List(words []string) string {
 	const most = 12
 	if n := len(words); n > most {
 		words = append(slices.Clone(words[:most-1]), fmt.Sprintf("%d more", n-most+1))
@@ -59,7 +60,8 @@ func list(words []string) string {
 	return strings.Join(words[:len(words)-1], ", ") + " and " + words[len(words)-1]
 }
 
-func count(n int, one, many string) string {
+// Count writes "1 row" or "2 rows".
+func Count(n int, one, many string) string {
 	if n == 1 {
 		return "1 " + one
 	}

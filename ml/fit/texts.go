@@ -1,4 +1,4 @@
-package ml
+package fit
 
 import (
 	"cmp"
@@ -126,4 +126,19 @@ func (a always) Predict(x [][]float64, _ [][]string) [][]float64 {
 		p[i] = []float64{1}
 	}
 	return p
+}
+
+// highAndLow returns d with two labels for its numbers, to find the words that tell them apart.
+func highAndLow(d models.Data) models.Data {
+	if d.Numbers == nil {
+		return d
+	}
+	sorted := slices.Sorted(slices.Values(d.Numbers))
+	d.Y, d.Labels = make([]int, len(d.Numbers)), 2
+	for i, x := range d.Numbers {
+		if x > sorted[len(sorted)/2] {
+			d.Y[i] = 1
+		}
+	}
+	return d
 }

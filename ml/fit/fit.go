@@ -1,4 +1,5 @@
-package ml
+// Package fit fits models, measures them on rows that they have not seen, and saves them.
+package fit
 
 import (
 	"context"
@@ -13,16 +14,19 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/internal/phrase"
 	"caucus/ml/models"
 )
 
-// FitOptions say what to fit.
-type FitOptions struct {
+// Options say what to fit.
+type Options struct {
 	Kind   string             // one of Kinds
 	Seed   uint64             // the same seed and table give the same model
 	Params map[string]float64 // of the kind; what is absent has a good default
-	Save   bool               // it will be saved: Fit soon fails with ErrTooLarge if the model would be too large
-	Most   int                // numbers in the model: Fit soon fails likewise if there would be more; 0: no limit
+	Save   bool               // it will be saved: New soon fails with ErrTooLarge if the model would be too large
+	Most   int                // numbers in the model: New soon fails likewise if there would be more; 0: no limit
 
 	// Progress, if not nil, is told how much is done, from 0 to 1. Only Auto tells more than the end.
 	Progress func(part float64)
@@ -31,37 +35,37 @@ type FitOptions struct {
 // ErrTooLarge says that a model would have too many numbers.
 var ErrTooLarge = models.ErrTooLarge
 
-// Kinds returns the kinds of model that Fit knows.
+// Kinds returns the kinds of model that New knows.
 func Kinds() []string { return append(models.Kinds(), Auto) }
 
-// Fitted is a model that was fitted here.
-type Fitted struct {
-	card        Card
-	encoder     *encoder
+// A Model was fitted here.
+type Model struct {
+	card        ml.Card
+	encoder     *ml.Encoder
 	classifier  *withWords
 	calibration calibration
 	trained     []uint32 // fingerprints of the rows that it was fitted on, sorted
 
 	// A file does not have these.
-	params map[string]float64  // as in FitOptions
-	table  weak.Pointer[Table] // that it was fitted on
-	unseen heldOut             // if Fit has asked about enough rows for UnseenAnswers
+	params map[string]float64          // as in Options
+	table  weak.Pointer[dataset.Table] // that it was fitted on
+	unseen heldOut                     // if New has asked about enough rows for UnseenAnswers
 }
 
 // Card returns what the model predicts, and how well.
-func (m *Fitted) Card() Card { return m.card }
+func (m *Model) Card() ml.Card { return m.card }
 
 // veryLarge is the number of rows from which a model does not miss those that are held out. So it is fitted only once.
 const veryLarge = 500_000
 
-// Fit fits a model. It measures and calibrates it on rows that it holds out, and then fits it again on all rows.
-func Fit(ctx context.Context, t *Table, o FitOptions) (*Fitted, error) {
+// New fits a model. It measures and calibrates it on rows that it holds out, and then fits it again on all rows.
+func New(ctx context.Context, t *dataset.Table, o Options) (*Model, error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
-	m := &Fitted{encoder: newEncoder(t.Columns), params: o.Params, table: weak.Make(t)}
-	m.card = Card{Kind: o.Kind, Target: t.Target, Labels: t.Labels, Columns: t.Columns, Number: t.NumberCard(), Rows: t.Len(), LeftOut: t.LeftOut}
-	data := m.encoder.data(t, sampleOf(t.Len(), t.Len()))
+	m := &Model{encoder: ml.NewEncoder(t.Columns), params: o.Params, table: weak.Make(t)}
+	m.card = ml.Card{Kind: o.Kind, Target: t.Target, Labels: t.Labels, Columns: t.Columns, Number: t.NumberCard(), Rows: t.Len(), LeftOut: t.LeftOut}
+	data := encode(m.encoder, t, sampleOf(t.Len(), t.Len()))
 	m.trained = fingerprints(data)
 	if len(data.X) >= veryLarge {
 		debug.FreeOSMemory() // the table is not needed any more
@@ -86,18 +90,18 @@ func Fit(ctx context.Context, t *Table, o FitOptions) (*Fitted, error) {
 	return m, nil
 }
 
-func (o FitOptions) check() error {
+func (o Options) check() error {
 	switch {
 	case !slices.Contains(Kinds(), o.Kind):
 		return fmt.Errorf("there is no model of the kind %q; choose one of %s", o.Kind, strings.Join(Kinds(), ", "))
 	case o.Kind == Auto && len(o.Params) > 0:
-		return fmt.Errorf("auto has no parameters: leave out %s, or choose another kind of model", list(slices.Sorted(maps.Keys(o.Params))))
+		return fmt.Errorf("auto has no parameters: leave out %s, or choose another kind of model", phrase.List(slices.Sorted(maps.Keys(o.Params))))
 	}
 	return nil
 }
 
 // fitKind fits one of the kinds of package models. Of a small table it can hold out few rows, so it does that several times.
-func (m *Fitted) fitKind(ctx context.Context, data models.Data, o models.Options) (err error) {
+func (m *Model) fitKind(ctx context.Context, data models.Data, o models.Options) (err error) {
 	once := len(data.X) >= veryLarge
 	var answers [][]float64
 	var right models.Data // the rows to which they belong
@@ -130,11 +134,11 @@ func (m *Fitted) fitKind(ctx context.Context, data models.Data, o models.Options
 }
 
 // measure calibrates the model with its answers for held-out rows, and writes on its card how good they are.
-func (m *Fitted) measure(answers [][]float64, right models.Data, calibrate func([][]float64, []int) calibration) {
+func (m *Model) measure(answers [][]float64, right models.Data, calibrate func([][]float64, []int) calibration) {
 	m.calibration = calibration{Even: 0.05, Power: 1}
 	switch {
 	case m.card.Number != nil:
-		m.card.Number.measured(answers, right.Numbers)
+		measureErrors(m.card.Number, answers, right.Numbers)
 	case len(answers) > 0 && len(m.card.Labels) > 1:
 		m.calibration = calibrate(answers, right.Y)
 		m.card.Accuracy, m.card.Balanced = score(answers, right.Y)
@@ -153,15 +157,15 @@ func predictAll(ctx context.Context, c models.Classifier, d models.Data) ([][]fl
 	return p, err
 }
 
-// data turns rows of a table into numbers.
-func (e *encoder) data(t *Table, rows []int) models.Data {
-	d := models.Data{Y: pick(t.Y, rows), Numbers: pick(t.Numbers, rows), Labels: len(t.Labels), Choices: e.sizes()}
-	hasWords := slices.ContainsFunc(t.Columns, Column.isFree)
+// encode turns rows of a table into numbers.
+func encode(e *ml.Encoder, t *dataset.Table, rows []int) models.Data {
+	d := models.Data{Y: pick(t.Y, rows), Numbers: pick(t.Numbers, rows), Labels: len(t.Labels), Choices: e.Sizes()}
+	hasWords := slices.ContainsFunc(t.Columns, ml.Column.IsFree)
 	d.X = make([][]float64, 0, len(rows))
-	row := make(Row, len(t.cells)) // a new one each time would need a third more memory
+	row := make(ml.Row, len(t.Columns)) // a new one each time would need a third more memory
 	for _, i := range rows {
-		t.copyRow(row, i)
-		x, words, _ := e.encode(row) // an empty row is no problem here
+		t.CopyRow(row, i)
+		x, words, _ := e.Encode(row) // an empty row is no problem here
 		d.X = append(d.X, x)
 		if hasWords {
 			d.Words = append(d.Words, words)
@@ -171,8 +175,8 @@ func (e *encoder) data(t *Table, rows []int) models.Data {
 }
 
 // Predict predicts a label or a number for each row.
-func (m *Fitted) Predict(ctx context.Context, rows []Row) ([]Prediction, error) {
-	out := make([]Prediction, len(rows))
+func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	out := make([]ml.Prediction, len(rows))
 	err := inParts(ctx, len(rows), func(start, end int) { m.predict(rows[start:end], out[start:end]) })
 	return out, err
 }
@@ -197,12 +201,12 @@ func inParts(ctx context.Context, n int, do func(start, end int)) error {
 }
 
 // predict answers for rows with one call of the classifier.
-func (m *Fitted) predict(rows []Row, out []Prediction) {
+func (m *Model) predict(rows []ml.Row, out []ml.Prediction) {
 	xs := make([][]float64, 0, len(rows))
 	texts := make([][]string, 0, len(rows))
 	asked := make([]int, 0, len(rows))
 	for i, row := range rows {
-		x, words, problem := m.encoder.encode(row)
+		x, words, problem := m.encoder.Encode(row)
 		if problem != "" {
 			out[i].Abstain = problem
 			continue
@@ -262,4 +266,17 @@ func fingerprint(x []float64, words []string) uint32 {
 		add(0)
 	}
 	return uint32(h)
+}
+
+// measureErrors adds how good a model is: its answers for rows that were held out, and the right ones.
+func measureErrors(card *ml.NumberCard, answers [][]float64, right []float64) {
+	if len(answers) == 0 {
+		return
+	}
+	errors := make([]float64, len(answers))
+	for i, answer := range answers {
+		errors[i] = math.Abs(answer[0] - right[i])
+		card.Error += errors[i] / float64(len(errors))
+	}
+	card.Most = ml.Most(errors)
 }

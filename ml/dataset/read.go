@@ -1,4 +1,4 @@
-package ml
+package dataset
 
 import (
 	"fmt"
@@ -9,16 +9,16 @@ import (
 	"caucus/ml/table"
 )
 
-// ReadOptions say how to read a table. The zero value is good for most files.
-type ReadOptions struct {
+// Options say how to read a table. The zero value is good for most files.
+type Options struct {
 	Label  string       // the column to predict; by default a sensible guess
 	As     string       // AsNumber or AsLabels: how to predict a column of numbers; by default, few whole numbers are labels
 	Drop   []string     // columns to leave out
 	Layout table.Layout // where the table is in its file
 }
 
-// OpenTable reads a table from a file.
-func OpenTable(path string, o ReadOptions) (*Table, error) {
+// Open reads a table from a file.
+func Open(path string, o Options) (*Table, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -32,15 +32,15 @@ func OpenTable(path string, o ReadOptions) (*Table, error) {
 		return nil, fmt.Errorf("%s is a folder: name a file in it", path)
 	}
 	o.Layout.Size = info.Size()
-	t, err := ReadTable(f, o)
+	t, err := Read(f, o)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return t, nil
 }
 
-// ReadTable reads a table as people saved it. The error lists all problems of the file, one a line.
-func ReadTable(r io.Reader, o ReadOptions) (*Table, error) {
+// Read reads a table as people saved it. The error lists all problems of the file, one a line.
+func Read(r io.Reader, o Options) (*Table, error) {
 	reader, err := table.Open(r, o.Layout)
 	if err != nil {
 		return nil, err

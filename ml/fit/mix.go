@@ -1,4 +1,4 @@
-package ml
+package fit
 
 import (
 	"cmp"
@@ -10,6 +10,8 @@ import (
 
 	"gonum.org/v1/gonum/floats"
 
+	"caucus/ml"
+	"caucus/ml/internal/phrase"
 	"caucus/ml/models"
 )
 
@@ -24,7 +26,7 @@ type part struct {
 }
 
 // MadeOf returns the parts of a model of the kind Auto, such as "70 % linear and 30 % boost". For others it is empty.
-func (m *Fitted) MadeOf() string {
+func (m *Model) MadeOf() string {
 	parts, _ := m.classifier.Classifier.(mix)
 	var words []string
 	sum := 0.0 // it is rounded in place of each share, so that they add up to 100
@@ -32,7 +34,7 @@ func (m *Fitted) MadeOf() string {
 		words = append(words, fmt.Sprintf("%.0f %% %s", math.Round(sum+100*p.Share)-math.Round(sum), p.Kind))
 		sum += 100 * p.Share
 	}
-	return list(words)
+	return phrase.List(words)
 }
 
 func (m mix) Size() (columns, labels int) { return m[0].model.Size() }
@@ -116,6 +118,6 @@ func loadMix(b []byte) (mix, error) {
 // fits reports whether p can be a part of a mix of that size.
 func (p part) fits(columns, labels int) bool {
 	c, l := p.model.Size()
-	return c == columns && l == labels && p.Share > 0 && !(Card{Kind: p.Kind}).KeepsRows() &&
+	return c == columns && l == labels && p.Share > 0 && !(ml.Card{Kind: p.Kind}).KeepsRows() &&
 		(p.Calibration == nil || labels > 0 && p.Calibration.isSound())
 }

@@ -1,4 +1,4 @@
-package ml
+package fit
 
 import (
 	"bytes"
@@ -9,6 +9,7 @@ import (
 	"io"
 	"slices"
 
+	"caucus/ml"
 	"caucus/ml/models"
 )
 
@@ -41,13 +42,10 @@ type modelFile struct {
 }
 
 // KeepsRows reports whether the rows that the model was fitted on can be read from its file.
-func (m *Fitted) KeepsRows() bool { return m.card.KeepsRows() }
-
-// KeepsRows reports whether a model that Fit made keeps the rows that it was fitted on.
-func (c Card) KeepsRows() bool { return c.Kind == "knn" && len(c.Labels) != 1 }
+func (m *Model) KeepsRows() bool { return m.card.KeepsRows() }
 
 // Format returns the format in which Save writes the model: the oldest that has all it needs.
-func (m *Fitted) Format() int {
+func (m *Model) Format() int {
 	if newKind := m.card.Kind == Auto || m.card.Kind == "linear"; newKind && len(m.card.Labels) != 1 || m.card.NeedsFormat3() {
 		return 3
 	}
@@ -55,14 +53,14 @@ func (m *Fitted) Format() int {
 }
 
 // WithoutMarks returns the same model, which does not know any more on which rows it was fitted.
-func (m *Fitted) WithoutMarks() *Fitted {
+func (m *Model) WithoutMarks() *Model {
 	other := *m
 	other.trained = nil
 	return &other
 }
 
 // Save writes the model as a file that Load reads.
-func (m *Fitted) Save(w io.Writer) error {
+func (m *Model) Save(w io.Writer) error {
 	classifier, err := json.Marshal(m.classifier.Classifier)
 	if err != nil {
 		return err
@@ -84,7 +82,7 @@ func (m *Fitted) Save(w io.Writer) error {
 }
 
 // Load reads a model that Save wrote. The file may come from a stranger.
-func Load(r io.Reader) (*Fitted, error) {
+func Load(r io.Reader) (*Model, error) {
 	z, err := gzip.NewReader(r)
 	if err != nil {
 		return nil, errors.New("this is not a model that caucus saved")
@@ -106,22 +104,22 @@ func Load(r io.Reader) (*Fitted, error) {
 	if f.Version < 1 || f.Version > fileVersion {
 		return nil, fmt.Errorf("the model was saved by a newer version of caucus (format %d, this one reads up to %d): update caucus, or fit it again", f.Version, fileVersion)
 	}
-	var card Card
-	if len(f.Card) > maxCard || json.Unmarshal(f.Card, &card) != nil || slices.ContainsFunc(card.Columns, Column.isOverfull) {
+	var card ml.Card
+	if len(f.Card) > maxCard || json.Unmarshal(f.Card, &card) != nil || slices.ContainsFunc(card.Columns, ml.Column.IsOverfull) {
 		return nil, errors.New("the model file is damaged: it has no proper card")
 	}
 	classifier, err := loadClassifier(card, f.Classifier)
 	if err != nil {
 		return nil, err
 	}
-	m := &Fitted{card: card, encoder: newEncoder(card.Columns), classifier: newWithWords(classifier, f.Vocabulary), calibration: f.Calibration, trained: f.Trained}
+	m := &Model{card: card, encoder: ml.NewEncoder(card.Columns), classifier: newWithWords(classifier, f.Vocabulary), calibration: f.Calibration, trained: f.Trained}
 	if err := m.check(); err != nil {
 		return nil, fmt.Errorf("the model file is damaged: %w", err)
 	}
 	return m, nil
 }
 
-func loadClassifier(card Card, b []byte) (models.Classifier, error) {
+func loadClassifier(card ml.Card, b []byte) (models.Classifier, error) {
 	if len(card.Labels) != 1 {
 		if card.Kind == Auto {
 			return loadMix(b)
@@ -136,9 +134,9 @@ func loadClassifier(card Card, b []byte) (models.Classifier, error) {
 }
 
 // check makes sure that the parts of a loaded model fit together.
-func (m *Fitted) check() error {
+func (m *Model) check() error {
 	columns, labels := m.classifier.Size()
-	if columns != len(m.encoder.sizes()) || labels != len(m.card.Labels) {
+	if columns != len(m.encoder.Sizes()) || labels != len(m.card.Labels) {
 		return errors.New("its card and its classifier don't fit together")
 	}
 	if !m.calibration.isSound() {

@@ -1,4 +1,5 @@
-package ml
+// Package dataset turns a table into rows to learn from: it chooses what to predict, and which columns are useful.
+package dataset
 
 import (
 	"errors"
@@ -6,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/ml"
+	"caucus/ml/internal/phrase"
 	"caucus/ml/table"
 )
 
@@ -15,11 +18,11 @@ type Table struct {
 	Labels  []string  // its values, sorted
 	Y       []int     // for each row, the index of its label
 	Numbers []float64 // instead of Labels and Y: the number of each row
-	Columns []Column
+	Columns []ml.Column
 	Notes   []string // what people should know: what was left out, and why
 
-	LeftOut  []int    // as in Card
-	Constant []Column // columns that are the same in every row, and so not in Columns
+	LeftOut  []int       // as in Card
+	Constant []ml.Column // columns that are the same in every row, and so not in Columns
 
 	cells []*table.Column // of Columns
 	form  table.Form      // of Numbers
@@ -29,16 +32,17 @@ type Table struct {
 func (t *Table) Len() int { return len(t.Y) + len(t.Numbers) }
 
 // Row returns the values of one row, in the order of Columns.
-func (t *Table) Row(i int) Row {
-	row := make(Row, len(t.cells))
-	t.copyRow(row, i)
-	return signed(row, t.Columns)
+func (t *Table) Row(i int) ml.Row {
+	row := make(ml.Row, len(t.cells))
+	t.CopyRow(row, i)
+	return ml.Signed(row, t.Columns)
 }
 
-func (t *Table) copyRow(to Row, i int) {
+// CopyRow writes a row as this table's own model reads it: percentages need no sign.
+func (t *Table) CopyRow(to ml.Row, i int) {
 	for j, c := range t.cells {
 		if to[j] = c.Value(i); c.Form.Fractions {
-			to[j] = t.Columns[j].value(c.Numbers[i])
+			to[j] = t.Columns[j].Value(c.Numbers[i])
 		}
 	}
 }
@@ -46,13 +50,13 @@ func (t *Table) copyRow(to Row, i int) {
 // file is a table in which the columns are not chosen yet.
 type file struct {
 	*table.Table
-	options ReadOptions
+	options Options
 }
 
 func (f *file) note(format string, a ...any) { f.Notes = append(f.Notes, fmt.Sprintf(format, a...)) }
 
 // choose finds out which column to predict, and which of the others are useful.
-func choose(rows *table.Table, o ReadOptions) (*Table, error) {
+func choose(rows *table.Table, o Options) (*Table, error) {
 	f, all := &file{rows, o}, slices.Clone(rows.Columns)
 	if err := f.drop(); err != nil {
 		return nil, err
@@ -76,7 +80,7 @@ func choose(rows *table.Table, o ReadOptions) (*Table, error) {
 	}
 	t.weigh()
 	f.noteDates(t.Columns)
-	usual := Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Usual()
+	usual := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Usual()
 	t.Target, t.Labels, t.Columns = usual.Target, usual.Labels, usual.Columns
 	if len(t.Labels) == 1 {
 		f.note("All your rows are %s. You need teammates who have others.", t.Labels[0])
@@ -85,7 +89,7 @@ func choose(rows *table.Table, o ReadOptions) (*Table, error) {
 	return t, nil
 }
 
-func (f *file) noteDates(columns []Column) {
+func (f *file) noteDates(columns []ml.Column) {
 	var dates []string
 	for _, c := range columns {
 		if c.Date == "" {
@@ -98,11 +102,11 @@ func (f *file) noteDates(columns []Column) {
 		if parts == nil {
 			dates = append(dates, c.Name)
 		} else {
-			f.note("%s: it learns from the date, and from %s.", c.Name, list(parts))
+			f.note("%s: it learns from the date, and from %s.", c.Name, phrase.List(parts))
 		}
 	}
 	if len(dates) > 0 {
-		f.note("Dates count as numbers (days since 1970): %s.", list(dates))
+		f.note("Dates count as numbers (days since 1970): %s.", phrase.List(dates))
 	}
 }
 
@@ -114,7 +118,7 @@ func (f *file) drop() error {
 		c, err := f.find(names[0])
 		pieces := 1
 		for _, other := range f.Columns {
-			if n := 1 + strings.Count(other.Name, ","); n > pieces && n <= len(names) && ColumnKey(other.Name) == ColumnKey(strings.Join(names[:n], "")) {
+			if n := 1 + strings.Count(other.Name, ","); n > pieces && n <= len(names) && ml.ColumnKey(other.Name) == ml.ColumnKey(strings.Join(names[:n], "")) {
 				c, err, pieces = other, nil, n
 			}
 		}
@@ -137,14 +141,14 @@ func (f *file) find(name string) (*table.Column, error) {
 	for i, c := range f.Columns {
 		names[i] = c.Name
 	}
-	if i := findName(names, name); i >= 0 {
+	if i := ml.FindName(names, name); i >= 0 {
 		return f.Columns[i], nil
 	}
 	if f.HasRow(name) {
 		return nil, fmt.Errorf("%q is a row here, not a column. Each sample needs a row: turn the table, with Transpose in a spreadsheet or .T in pandas", name)
 	}
-	if like := similar(name, names); like != "" {
+	if like := phrase.Similar(name, names); like != "" {
 		return nil, fmt.Errorf("there is no column %q: did you mean %q?", name, like)
 	}
-	return nil, fmt.Errorf("there is no column %q: there are %s", name, list(names))
+	return nil, fmt.Errorf("there is no column %q: there are %s", name, phrase.List(names))
 }

@@ -1,0 +1,66 @@
+package dataset
+
+import (
+	"math"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/table"
+)
+
+// findCycles gives each column of dates the cycles on which the answer depends, alone or together with
+// another column. The others would only be noise, which harms knn and svm.
+func (s *sample) findCycles(t *Table) {
+	var partners [][]int
+	for j := range t.Columns {
+		c := &t.Columns[j]
+		if c.Date == "" {
+			continue
+		}
+		for k := len(partners); k < min(len(t.Columns), 20); k++ {
+			partners = append(partners, s.bins(t.cells[k], 4))
+		}
+		others := slices.Clone(partners)
+		if j < len(others) {
+			others[j] = s.steps(t.cells[j], ml.Hour, 8)
+		}
+		for _, cycle := range ml.Cycles {
+			if !cycle.RepeatsIn(c) || cycle == ml.Month && s.isTrend(t.cells[j], c) {
+				continue
+			}
+			bins := s.steps(t.cells[j], cycle, 8)
+			if s.chance(nil, bins) < 0.01 || s.chance(nil, s.steps(t.cells[j], cycle, 24)) < 0.005 ||
+				slices.ContainsFunc(others, func(other []int) bool { return s.chance(other, bins) < 0.005/float64(len(others)) }) {
+				c.Cycles = append(c.Cycles, cycle)
+			}
+		}
+	}
+}
+
+// steps puts the rows into at most n bins by their step in a cycle.
+func (s *sample) steps(dates *table.Column, c ml.Cycle, n int) []int {
+	bins := make([]int, len(s.rows))
+	steps, _ := c.Size()
+	for i, row := range s.rows {
+		if step := c.Step(dates.Numbers[row]); !math.IsNaN(step) {
+			bins[i] = 1 + int(step)*n/steps
+		}
+	}
+	return bins
+}
+
+// isTrend reports whether the months differ only because the answers change for good, as with a new tariff.
+// Then the dates tell them as well, and their end is unlike their beginning.
+func (s *sample) isTrend(dates *table.Column, c *ml.Column) bool {
+	bins := s.bins(dates, 8)
+	if c.Max-c.Min > 400 {
+		return s.told(s.steps(dates, ml.Month, 12)) < s.told(s.bins(dates, 2)) && s.told(bins) > 0.8
+	}
+	apart := s.told(bins)
+	for i := range bins {
+		if bins[i] == 8 {
+			bins[i] = 1
+		}
+	}
+	return s.told(bins) < 0.85*apart
+}

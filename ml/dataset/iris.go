@@ -1,0 +1,19 @@
+package dataset
+
+import (
+	"bytes"
+	_ "embed"
+)
+
+//go:embed data/iris.csv
+var irisFile []byte
+
+// Iris returns the table of 150 flowers that every course begins with.
+func Iris() *Table {
+	t, err := Read(bytes.NewReader(irisFile), Options{Label: "species"})
+	if err != nil {
+		panic(err) // the file is part of the program
+	}
+	t.Notes = nil
+	return t
+}
