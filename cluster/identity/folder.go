@@ -62,16 +62,17 @@ func OpenFolder(root, name string) (*Folder, error) {
 func OpenFree(root, folder string) (*Folder, error) {
 	f := &Folder{name: folder, path: filepath.Join(root, folder)}
 	if err := os.MkdirAll(f.path, 0o700); err != nil {
-		return nil, fmt.Errorf("cannot make the state folder: %w", err)
+		return nil, CannotWrite(f.path, err)
 	}
 	f.lock = flock.New(f.Path("lock"))
 	free, err := f.lock.TryLock()
 	if err != nil {
-		return nil, fmt.Errorf("cannot use the state folder: %w", err)
+		return nil, CannotWrite(f.Path("lock"), err)
 	}
 	if !free {
 		return nil, nil
 	}
+	removeHalfWritten(f.path)
 	if err := f.load(); err != nil {
 		f.Close()
 		return nil, err
@@ -176,20 +177,6 @@ func (f *Folder) save() error {
 // Write replaces a file in the folder, as Replace does.
 func (f *Folder) Write(file string, data []byte) error { return Replace(f.Path(file), data) }
 
-// Replace writes a file that only this user can read. After a crash or on a full disk, the old content is
-// still there, and readers see all or nothing.
-func Replace(path string, data []byte) error {
-	temp, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(temp.Name()) // if it is still there
-	_, err = temp.Write(data)
-	if err = errors.Join(err, temp.Sync(), temp.Close()); err != nil {
-		return err
-	}
-	return os.Rename(temp.Name(), path)
-}
 
 // Close lets another node use the folder.
 func (f *Folder) Close() error { return f.lock.Close() }

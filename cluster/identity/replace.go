@@ -1,0 +1,64 @@
+package identity
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"time"
+)
+
+// Replace writes a file that only this user can read. After a crash or on a full disk, the old content is
+// still there, and readers see all or nothing.
+func Replace(path string, data []byte) error {
+	temp, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*.tmp")
+	if err != nil {
+		return CannotWrite(path, err)
+	}
+	defer os.Remove(temp.Name()) // if it is still there
+	_, err = temp.Write(data)
+	if err = cmp.Or(err, temp.Sync(), temp.Close()); err != nil {
+		return CannotWrite(path, err)
+	}
+	return CannotWrite(path, rename(temp.Name(), path))
+}
+
+// rename tries for a second on Windows, where it fails while a command or a virus scanner reads one of the files.
+func rename(from, to string) error {
+	err := os.Rename(from, to)
+	for tries := 0; err != nil && runtime.GOOS == "windows" && tries < 20; tries++ {
+		time.Sleep(50 * time.Millisecond)
+		err = os.Rename(from, to)
+	}
+	return err
+}
+
+// CannotWrite says why a file or folder was not written, and what to do. It returns nil if err is nil.
+func CannotWrite(path string, err error) error {
+	if err == nil {
+		return nil
+	}
+	if e, ok := errors.AsType[*fs.PathError](err); ok { // it may name a temporary file
+		err = e.Err
+	} else if e, ok := errors.AsType[*os.LinkError](err); ok {
+		err = e.Err
+	}
+	return fmt.Errorf("cannot write %s: %w. Check that the disk has room, and that you may write there", path, err)
+}
+
+// halfWritten are the temporary files of Replace. Before 0.4.0, they ended with a random number alone.
+var halfWritten = regexp.MustCompile(`\.\d+\.tmp$|\.\d{9,10}$`)
+
+// removeHalfWritten deletes what a killed node has left in its folder: that may have labelled rows.
+func removeHalfWritten(folder string) {
+	files, _ := os.ReadDir(folder) // else the next start will do it
+	for _, file := range files {
+		if halfWritten.MatchString(file.Name()) {
+			os.Remove(filepath.Join(folder, file.Name()))
+		}
+	}
+}

@@ -1,0 +1,47 @@
+package identity_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"caucus/cluster/identity"
+)
+
+func TestWhatAKillLeavesIsRemoved(t *testing.T) {
+	root := t.TempDir()
+	stays := map[string]bool{
+		"labels.jsonl.71.tmp":     false,
+		"labels.jsonl.3016459288": false, // of 0.3.0
+		"labels.jsonl":            true,
+		"labels.jsonl.1":          true,
+		"labels.jsonl.20260131":   true,
+	}
+	if err := os.Mkdir(filepath.Join(root, "ana"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for name := range stays {
+		if err := os.WriteFile(filepath.Join(root, "ana", name), []byte("{}"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	folder, err := identity.OpenFolder(root, "ana")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer folder.Close()
+	for name, want := range stays {
+		if _, err := os.Stat(folder.Path(name)); (err == nil) != want {
+			t.Errorf("%s: %v, but should stay: %v", name, err, want)
+		}
+	}
+}
+
+func TestAFailedWriteNamesTheFile(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "gone", "team.caucus")
+	err := identity.Replace(path, nil)
+	if err == nil || !strings.HasPrefix(err.Error(), "cannot write "+path+": ") || strings.Contains(err.Error(), ".tmp") {
+		t.Errorf("got %v", err)
+	}
+}
