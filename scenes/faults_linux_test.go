@@ -1,13 +1,16 @@
 package scenes
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"net"
 	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -96,9 +99,16 @@ func TestNoFilesLeft(t *testing.T) {
 // Five nodes meet random faults: they are killed and stopped, sleep like a laptop, and are split
 // from each other, and get new addresses. Disks are full, files are damaged. Who runs always gives the
 // right answer, and all find each other again. CAUCUS_FAULTS=50 plays 50 rounds instead of one.
-// One node has 0.1.0 and one 0.2.0, where the history of the project is there.
+// CAUCUS_SEED=7 plays the faults of that seed again. One node has each release, where the history of the project
+// is there.
 func TestFaults(t *testing.T) {
 	t.Parallel()
+	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("CAUCUS_SEED"), fmt.Sprint(rand.Uint32())), 10, 64)
+	if err != nil {
+		t.Fatal("CAUCUS_SEED must be a whole number: ", err)
+	}
+	t.Logf("to play these faults again: CAUCUS_SEED=%d", seed)
+	random := rand.New(rand.NewPCG(seed, 0))
 	var machines []*machine
 	var nodes []*node
 	for i := range 5 {
@@ -106,7 +116,7 @@ func TestFaults(t *testing.T) {
 		sh(t, "mount -t tmpfs -o size=256k faults HOME", "HOME", m.home)
 		t.Cleanup(func() { sh(t, "umount -l HOME", "HOME", m.home) })
 		machines = append(machines, m)
-		switch release := map[int]string{1: "0.1.0", 3: "0.2.0"}[i]; {
+		switch release := map[int]string{1: "0.1.0", 3: "0.2.0", 4: "0.3.0"}[i]; {
 		case i == 0:
 			nodes = append(nodes, m.serve())
 		case release != "" && oldProgram != "":
@@ -131,7 +141,8 @@ func TestFaults(t *testing.T) {
 	rounds, _ := strconv.Atoi(os.Getenv("CAUCUS_FAULTS"))
 	for range max(rounds, 1) {
 		for range 12 {
-			i, fault := 1+rand.IntN(4), rand.IntN(7) // the first one always runs
+			i, fault := 1+random.IntN(4), random.IntN(7) // the first one always runs
+			t.Logf("node %d gets fault %d", i, fault)
 			switch signal := away[i]; {
 			case signal != 0:
 				if signal != syscall.SIGSTOP && fault < 2 {
@@ -146,7 +157,7 @@ func TestFaults(t *testing.T) {
 			case fault == 1:
 				machines[i].fillDisk()
 			case fault == 6:
-				nodes[i].move()
+				nodes[i].move(2 + random.IntN(250))
 			case fault == 2:
 				nodes[i].cmd.Process.Signal(syscall.SIGSTOP)
 				away[i] = syscall.SIGSTOP
@@ -164,7 +175,7 @@ func TestFaults(t *testing.T) {
 		}
 		heal()
 		heal = func() {}
-		for i := range away {
+		for _, i := range slices.Sorted(maps.Keys(away)) {
 			comeBack(i)
 		}
 		start := time.Now()
@@ -185,10 +196,10 @@ func (n *node) right() {
 	}
 }
 
-// move gives the machine of a running node another address.
-func (n *node) move() {
+// move gives the machine of a running node another address in its network.
+func (n *node) move(host int) {
 	m, old := n.machine, n.machine.address
-	m.address = fmt.Sprint(strings.TrimSuffix(m.router, "1"), 2+rand.IntN(250))
+	m.address = fmt.Sprint(strings.TrimSuffix(m.router, "1"), host)
 	if m.address != old {
 		sh(n.t, `
 			ip -n NAME addr flush dev eth0

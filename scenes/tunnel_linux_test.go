@@ -56,7 +56,7 @@ func TestTunnelsFromHome(t *testing.T) {
 	t.Log("the next day")
 	for _, n := range nodes {
 		n.stop(syscall.SIGINT)
-		n.move()
+		n.move(99)
 	}
 	for _, n := range slices.Backward(nodes) {
 		n.restart()
