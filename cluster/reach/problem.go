@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os"
 	"regexp"
+	"runtime"
 	"strings"
 	"syscall"
 	"unicode"
@@ -64,6 +65,9 @@ func NetworkProblem(err error) string {
 		return fmt.Sprintf("there is no host with the name %s", dns.Name)
 	case errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, syscall.Errno(10061)): // its number on Windows
 		return "no program listens at this address"
+	case errors.Is(err, syscall.EHOSTUNREACH) && runtime.GOOS == "darwin": // since macOS 15, apps need that right
+		return "no machine with this address is in your network, or this Mac keeps your terminal or editor from it. " +
+			"See System Settings, Privacy & Security, Local Network"
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
 		return "no machine with this address is in your network"
 	case errors.Is(err, http.ErrSchemeMismatch):

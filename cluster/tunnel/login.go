@@ -63,7 +63,7 @@ func (s server) login(conn net.Conn, c Config) (*ssh.Client, error) {
 		User: s.loginName(c),
 		Auth: []ssh.AuthMethod{ssh.PublicKeys(key), ssh.KeyboardInteractive(noPassword)},
 		HostKeyCallback: func(_ string, _ net.Addr, key ssh.PublicKey) error {
-			err := s.checkKey(c.Folder, ssh.FingerprintSHA256(key))
+			err := s.checkKey(c.Folder, key)
 			if len(checked) == 0 {
 				checked <- err
 			}
@@ -83,15 +83,28 @@ func (s server) login(conn net.Conn, c Config) (*ssh.Client, error) {
 	if _, broken := errors.AsType[*net.OpError](err); broken || errors.Is(err, io.EOF) {
 		return nil, s.broke()
 	}
-	return nil, refusal{fmt.Errorf("%s refuses the login of %s. Add this line to ~/.ssh/authorized_keys there, and start again:\n  restrict,port-forwarding %s caucus",
-		s.host, config.User, bytes.TrimSpace(ssh.MarshalAuthorizedKey(key.PublicKey())))}
+	return nil, refusal{fmt.Errorf("%s refuses the login of %s. Add this line to ~/.ssh/authorized_keys there, and start again:\n  %s",
+		s.host, config.User, authorizedLine(key.PublicKey(), c))}
+}
+
+// authorizedLine lets a key open the tunnel's port, and nothing else. "restrict" alone would let it run commands,
+// and "port-forwarding" call other machines.
+func authorizedLine(key ssh.PublicKey, c Config) string {
+	_, port := c.farEnd()
+	return fmt.Sprintf(`restrict,port-forwarding,command="false",permitlisten="%d",permitopen="none.invalid:1" %s caucus`,
+		port, bytes.TrimSpace(ssh.MarshalAuthorizedKey(key)))
 }
 
 // serversFile has the fingerprint of each server's key.
 const serversFile = "tunnel-servers.json"
 
 // checkKey keeps the key of a server at the first visit, and refuses another one later.
-func (s server) checkKey(folder *identity.Folder, key string) error {
+func (s server) checkKey(folder *identity.Folder, shown ssh.PublicKey) error {
+	inside := shown
+	if certificate, ok := shown.(*ssh.Certificate); ok { // it is renewed now and then, and its key stays
+		inside = certificate.Key
+	}
+	key := ssh.FingerprintSHA256(inside)
 	keys, path := map[string]string{}, folder.Path(serversFile)
 	b, err := os.ReadFile(path)
 	if !errors.Is(err, os.ErrNotExist) && (json.Unmarshal(b, &keys) != nil || keys == nil) {
@@ -100,13 +113,13 @@ func (s server) checkKey(folder *identity.Folder, key string) error {
 	switch keys[s.address()] {
 	case key:
 		return nil
-	case "":
+	case "", ssh.FingerprintSHA256(shown): // 0.3.0 kept that of the certificate
 		keys[s.address()] = key
 		b, _ = json.MarshalIndent(keys, "", " ") // texts cannot fail
 		return folder.Write(serversFile, b)
 	}
 	return fmt.Errorf("%s has another key than at the first visit, so it may be somebody else's server. "+
-		"If its owner confirms the key %s, delete this file: %s", s.host, key, path)
+		"If its owner confirms the %s key %s, delete this file: %s", s.host, inside.Type(), key, path)
 }
 
 func (s server) silent(err error) error {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"os/exec"
 	"regexp"
 	"strings"
@@ -18,21 +19,35 @@ type program struct {
 	arguments string         // %s is host:port of the node
 	quiet     string         // more of them, which people do not need
 	address   *regexp.Regexp // finds it in a line that the program prints
+	connected *regexp.Regexp // a line that says that visitors come through
+	cutOff    *regexp.Regexp // one that says that they no longer do
 	download  string
 }
 
 var programs = map[string]program{
 	"ngrok": {
-		arguments: "http %s", quiet: "--log stdout --log-format json",
-		address:  regexp.MustCompile(`"url": ?"(https://` + hostAndPort + `)/?"`),
-		download: "https://ngrok.com/download",
+		// Else it shows all that passes, passwords too, to each user of this machine.
+		arguments: "http %s --inspect=false",
+		quiet:     "--log stdout --log-format json",
+		address:   regexp.MustCompile(`"url": ?"(https://` + hostAndPort + `)/?"`),
+		connected: regexp.MustCompile(`"url": ?"https://`),
+		download:  "https://ngrok.com/download",
 	},
 	"cloudflared": {
-		arguments: "tunnel --url http://%s", quiet: "--no-autoupdate",
-		address:  regexp.MustCompile(`(https://[a-z0-9-]{1,63}\.trycloudflare\.com)(?:\s|$)`),
-		download: "https://developers.cloudflare.com/cloudflare-one/connections/connect-networks/downloads/",
+		// Rules in the user's config.yml would win over --url, and could make another service public.
+		// Without a protocol it only tries UDP, which many networks close.
+		arguments: "tunnel --url http://%s --config " + os.DevNull + " --protocol http2",
+		quiet:     "--no-autoupdate",
+		address:   regexp.MustCompile(`(https://[a-z0-9-]{1,63}\.trycloudflare\.com)(?:\s|$)`),
+		connected: regexp.MustCompile(`Registered tunnel connection|Connection \S+ registered`),
+		cutOff:    regexp.MustCompile(`(?:Retrying|Lost|Unregistered tunnel) connection|Register tunnel error`),
+		download:  "https://developers.cloudflare.com/cloudflare-one/connections/connect-networks/downloads/",
 	},
 }
+
+// restartAfter is how many times Config.Patience a program may stay without a connection: two minutes. cloudflared
+// retries within about one, and keeps its address then. But after a laptop has slept, it may try for ever.
+const restartAfter = 12
 
 func (p program) hold(ctx context.Context, t *Tunnel) error {
 	name, arguments := t.config.Server, fmt.Sprintf(p.arguments, t.config.Node)
@@ -40,8 +55,13 @@ func (p program) hold(ctx context.Context, t *Tunnel) error {
 		return fmt.Errorf("%s is not installed. Get it from %s, or start with --tunnel srv.us, which needs no program", name, p.download)
 	}
 	tryIt := "To see why, run: " + name + " " + arguments
-	late := time.AfterFunc(t.config.Patience, func() { t.failed(fmt.Errorf("%s gives no address. %s", name, tryIt)) })
+	noConnection := fmt.Errorf("%s has no connection to its servers. %s", name, tryIt)
+	late := time.AfterFunc(t.config.Patience, func() { t.failed(noConnection) })
 	defer late.Stop()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	restart := time.AfterFunc(restartAfter*t.config.Patience, stop)
+	defer restart.Stop()
 
 	printed, output := io.Pipe()
 	cmd := exec.CommandContext(ctx, name, strings.Fields(arguments+" "+p.quiet)...)
@@ -50,14 +70,39 @@ func (p program) hold(ctx context.Context, t *Tunnel) error {
 
 	ended := fmt.Errorf("%s has ended. %s", name, tryIt)
 	var problem error = refusal{ended}
+	address, open := "", false
 	eachLine(printed, func(line string) {
 		if found := p.address.FindStringSubmatch(line); found != nil {
+			address = found[1]
+		}
+		said := reach.TunnelProblem(nil, []byte(line)) // the line itself may have the user's token
+		switch {
+		case address != "" && p.connected.MatchString(line):
 			late.Stop()
-			problem = ended
-			t.opened(found[1])
-		} else if said := reach.TunnelProblem(nil, []byte(line)); said != "" { // the line itself may have the user's token
+			restart.Stop()
+			problem, open = ended, true
+			t.opened(address)
+		case open && p.cutOff != nil && p.cutOff.MatchString(line):
+			open = false
+			restart.Reset(restartAfter * t.config.Patience)
+			t.failed(noConnection)
+		case said != "":
 			problem = refusal{errors.New(said)}
 		}
 	})
+	if ctx.Err() != nil {
+		return noConnection
+	}
 	return problem
+}
+
+// runChild runs a program that ends with this one. A tunnel that is left behind would make the next node public.
+func runChild(cmd *exec.Cmd) error {
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	if release, err := endWithUs(cmd.Process.Pid); err == nil { // it fails in a container without a shell
+		defer release()
+	}
+	return cmd.Wait()
 }

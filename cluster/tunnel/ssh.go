@@ -53,16 +53,28 @@ func forward(client *ssh.Client, host string, port int) (ok bool, err error) {
 	return ok, err
 }
 
-// holdPort asks a plain sshd for the port of the public URL. A URL without a port belongs to a web server there,
-// which finds the node at localhost, with the port that it has here.
-func (s server) holdPort(client *ssh.Client, t *Tunnel) error {
-	host, port := "localhost", int(t.config.Node.Port())
-	if u, err := url.Parse(t.config.PublicURL); err == nil && u.Port() != "" {
-		host = ""                        // all of its addresses
-		port, _ = strconv.Atoi(u.Port()) // Parse has checked it
+// advisedPort is the one that messages name to who has not chosen a port yet.
+const advisedPort = 8001
+
+// farEnd returns where a plain sshd is to listen: at the port of the public URL. A URL without a port belongs to a
+// web server there, which finds the node at localhost, with the port that it has here.
+func (c Config) farEnd() (host string, port int) {
+	if c.PublicURL == "" {
+		return "", advisedPort
 	}
+	if u, err := url.Parse(c.PublicURL); err == nil && u.Port() != "" {
+		port, _ = strconv.Atoi(u.Port()) // Parse has checked it
+		return "", port                  // all of its addresses
+	}
+	return "localhost", int(c.Node.Port())
+}
+
+// holdPort asks a plain sshd for the port of the public URL.
+func (s server) holdPort(client *ssh.Client, t *Tunnel) error {
+	host, port := t.config.farEnd()
 	if ok, _ := forward(client, host, port); !ok {
 		return fmt.Errorf(`%s does not pass on its port %d, which may be in use. Name another one in --public-url. `+
+			`In authorized_keys there, permitlisten must have the same port. `+
 			`If the server gives out addresses itself, start with --public-url ""`, s.host, port)
 	}
 	t.opened(t.config.PublicURL)
@@ -75,7 +87,8 @@ var printedAddress = regexp.MustCompile(`(?:^\s*|^\d+: |^https?: |tunneled with 
 
 // holdName asks for a tunnel at a server that prints the address. It may print another one later.
 func (s server) holdName(client *ssh.Client, t *Tunnel) error {
-	noAddress := refusal{fmt.Errorf("%s gives no address. For a plain SSH server, name one with a free port: --public-url http://%[1]s:8001", s.host)}
+	noAddress := refusal{fmt.Errorf("%s gives no address. For a plain SSH server, name one with a free port: --public-url http://%[1]s:%d",
+		s.host, advisedPort)}
 	late := time.AfterFunc(t.config.Patience, func() { client.Close() })
 	defer late.Stop()
 	shell, requests, err := client.OpenChannel("session", nil)
