@@ -37,7 +37,7 @@ class Classifier(Team):
 
     def score(self, X, y):
         """Return how often the joint label is right, from 0 to 1."""
-        labels = Classifier(**self.get_params()).fit(X, y)._ask(X)[0]
+        labels = Classifier(self.node, for_=self.for_, here=self.here).fit(X, y)._ask(X)[0]
         return sum(a == b for a, b in zip(labels, answers_of(y)[0])) / len(labels)
 
     @property

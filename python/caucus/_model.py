@@ -9,7 +9,7 @@ from typing import Any
 
 from ._answers import answers_of, as_list
 from ._lend import NotLentError, make_copy
-from ._number import errors_of, is_number, number_card
+from ._number import classes_of, errors_of, is_number, number_card, says_places
 from ._scores import Scores
 
 
@@ -101,18 +101,18 @@ class Model:
         self.trained = {hash(tuple(self.read(row))) for row in rows}
 
         truth, one_hot = answers_of([] if y is None else y)
-        if y is not None and len(truth) != len(X):
-            raise ValueError(f"X has {len(X)} rows, but y has {len(truth)}")
-        right = truth[:: 1 + len(X) // 100_000]
+        right = truth[:: 1 + len(X) // 100_000] if len(truth) == len(X) else []  # else y only tells the labels
+        if truth and not right:
+            print(f"X has {len(X)} rows, but y has {len(truth)}. So the team is not measured on your rows.")
         labels = [] if labels is None else as_list(labels)
         step = 1 + len(rows) // 100
         try:
             tried = self.answers(self.table([self.read(row) for row in rows[::step]]))
         except Exception:  # it need not judge every row, but the first one
             tried = self.answers(self.table([self.read(rows[0])]))
-        said = list(zip(tried, right[::step]))
+        said = list(zip(tried, right[::step] or [None] * len(tried)))
         self.number = number_card(truth) if not labels and is_number(model, truth, said, as_) else None
-        classes = one_hot or as_list(getattr(model, "classes_", sorted(set(truth)) or labels))
+        classes = one_hot or classes_of(model) or sorted(set(truth)) or labels
         if one_hot:  # then scikit-learn gives probabilities for each column apart
             self.shares_of = None
         classes = ["a number"] if self.number else classes
@@ -122,6 +122,7 @@ class Model:
         self.values = dict(zip(self.labels, classes))  # as y has them
         # A model may say the number of a label, its name, or its value in y.
         self.meant = {**dict(enumerate(self.labels)), **{x: x for x in self.labels}, **dict(zip(classes, self.labels))}
+        self.says = dict(enumerate(self.labels)) if says_places(tried, classes) else {}  # 1 may be a label, too
 
         target = y.columns[0] if hasattr(y, "columns") and not one_hot else getattr(y, "name", None)
         target = target if isinstance(target, str) and target not in ("target", "y") else ""  # these say nothing
@@ -199,7 +200,8 @@ class Model:
             if answer not in self.meant:
                 raise ValueError(f"the model says {answer!r}, which is none of its labels: {self.labels[:20]}")
             p = [round(x, 6) for x in p or []]
-            votes.append({"label": self.meant[answer], "probabilities": p, "trained": hash(tuple(row)) in self.trained})
+            label = self.says.get(answer, self.meant[answer])
+            votes.append({"label": label, "probabilities": p, "trained": hash(tuple(row)) in self.trained})
         return votes
 
     def table(self, rows):

@@ -1,5 +1,6 @@
 """Asks the team about tables."""
 
+import inspect
 import re
 import subprocess
 import sys
@@ -12,9 +13,14 @@ from ._child import program, sentence
 from ._model import names_of, rows_of
 from ._node import Node, shared
 
+SETTINGS = ["node", "for_", "here"]
+
 
 class Team:
     """What a classifier and a regressor have in common."""
+
+    for_: str | None = None  # a subclass, or a pickle of an earlier release, may have only the node
+    here = False
 
     def __init__(self, node: Any = None, *, for_: str | None = None, here: bool = False) -> None:
         self.node, self.for_, self.here = node, for_, here
@@ -24,11 +30,12 @@ class Team:
         answers = [] if y is None else answers_of(y)[0]
         if X is not None:
             rows = rows_of(X)
-            if not rows or y is not None and len(rows) != len(answers):
-                raise ValueError(f"X has {len(rows)} rows, and y has {len(answers)}: give some rows with their answers")
-            if not rows[0]:
+            if not rows and not answers:
+                raise ValueError("X and y have 0 rows: give some rows with their answers")
+            if rows and not rows[0]:
                 raise ValueError(f"X has 0 feature(s) (shape=({len(rows)}, 0)) while a minimum of 1 is required.")
-            self.n_features_in_ = len(rows[0])
+            if rows:
+                self.n_features_in_ = len(rows[0])
         return answers
 
     def _options(self, card: dict[str, Any]) -> dict[str, Any]:
@@ -67,10 +74,14 @@ class Team:
         return Node(*found.stdout.strip().split("/#password="))
 
     def get_params(self, deep: bool = True) -> dict[str, Any]:  # this and the rest is for scikit-learn's tools
-        return {"node": self.node, "for_": self.for_, "here": self.here}
+        takes = inspect.signature(type(self).__init__).parameters  # a subclass may take fewer, or more
+        names = [name for name in takes if name in vars(self)]
+        if any(parameter.kind == parameter.VAR_KEYWORD for parameter in takes.values()):
+            names += SETTINGS
+        return {name: getattr(self, name) for name in names}
 
     def set_params(self, **params: Any) -> Any:
-        for name in params.keys() - self.get_params().keys():
+        for name in params.keys() - {*SETTINGS, *self.get_params()}:
             raise ValueError(f"there is no parameter {name}, only {', '.join(self.get_params())}")
         vars(self).update(params)
         return self
@@ -80,9 +91,6 @@ class Team:
 
     def _more_tags(self) -> dict[str, Any]:  # until version 1.5
         return {"requires_fit": False, "allow_nan": True, "X_types": ["2darray", "string"]}
-
-    def __setstate__(self, state: dict[str, Any]) -> None:  # a pickle of an earlier release has only the node
-        vars(self).update({"for_": None, "here": False, **state})
 
     def __repr__(self) -> str:
         params = ", ".join(f"{name}={value!r}" for name, value in self.get_params().items() if value)

@@ -20,6 +20,7 @@ from sklearn.base import clone
 from sklearn.ensemble import StackingClassifier, StackingRegressor
 from sklearn.inspection import partial_dependence
 from sklearn.linear_model import LinearRegression, LogisticRegression
+from sklearn.model_selection import cross_val_score
 from sklearn.tree import DecisionTreeClassifier
 from sklearn.utils import estimator_checks
 
@@ -120,6 +121,51 @@ class Estimators(unittest.TestCase):
             with caucus.share(function, rows, y, as_=as_) as node:
                 self.assertEqual(len(node.ask("/card")["classes"] or []), labels)
                 self.assertGreater((caucus.Classifier() if labels else caucus.Regressor()).score(rows, y), 0.95)
+
+    def test_a_function_may_say_the_place_of_a_label(self) -> None:
+        for y in [LABELS + 0.5, LABELS + 1]:
+            with caucus.share(lambda x: numpy.digitize(x[:, 0], [-1, 1]), X, y):
+                self.assertEqual(caucus.Classifier().fit(X, y).predict(X).tolist(), y.tolist())
+
+    def test_a_poor_function_keeps_its_labels(self) -> None:
+        rows = numpy.arange(1000).reshape(-1, 1)
+        for function, labels in [
+            (lambda x: x * 37 % 100, 100),
+            (lambda x: x * 0, 100),
+            (lambda x: (x // 10 + x % 7 + 1).clip(0, 99), 0),  # always near: a rounded number
+        ]:
+            with caucus.share(function, rows, rows // 10) as node:
+                self.assertEqual(len(node.ask("/card")["classes"] or []), labels)
+
+    def test_y_may_only_tell_the_labels(self) -> None:
+        model = LogisticRegression().fit(X, LABELS)
+        for voter, rows, y in [(model.predict, X, [0, 1, 2]), (model, X[::5], LABELS)]:
+            with caucus.share(voter, rows, y):
+                self.assertEqual(caucus.Classifier().fit(X, [0, 1, 2]).predict(X).tolist(), model.predict(X).tolist())
+        with caucus.share(LinearRegression().fit(X, NUMBERS), X[::5], NUMBERS):
+            self.assertGreater(caucus.Regressor().score(X, NUMBERS), 0.99)
+
+    def test_a_subclass_with_its_own_arguments(self) -> None:
+        class Mine(caucus.Classifier):
+            def __init__(self, node: Any = None) -> None:
+                super().__init__(node)
+
+        with caucus.share(LogisticRegression().fit(X, LABELS), X, LABELS) as node:
+            self.assertGreater(cross_val_score(Mine(node), X, LABELS, error_score="raise").mean(), 0.9)
+
+    def test_regressors_that_are_not_of_scikit_learn(self) -> None:
+        class LikeCatBoost:
+            classes_ = numpy.array([])
+
+            def get_params(self) -> dict[str, Any]:
+                return {}
+
+            def predict(self, rows: Any) -> Any:
+                return 3 * rows[:, 0]
+
+        without_tags = mock.patch("sklearn.base.is_regressor", side_effect=AttributeError("__sklearn_tags__"))
+        with without_tags, caucus.share(LikeCatBoost(), X, NUMBERS):
+            self.assertGreater(caucus.Regressor().score(X, NUMBERS), 0.99)
 
     def test_a_notebook_shows_no_secret(self) -> None:
         with contextlib.redirect_stdout(io.StringIO()) as shown, caucus.share(lambda x: 3 * x, X, NUMBERS) as node:
