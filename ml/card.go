@@ -67,6 +67,10 @@ type Card struct {
 
 	Number *NumberCard `json:"number,omitempty"` // only if it predicts a number
 
+	// Since 0.4.0.
+	Tested int    `json:"tested,omitempty"` // on how many rows it was measured; those of one person count as one
+	Later  *Later `json:"later,omitempty"`  // only if it is clearly worse for later dates
+
 	// Places of the columns in the training file that the model does not use, without the label. People
 	// also give a row as it is in the file.
 	LeftOut []int `json:"left_out,omitempty"`

@@ -25,6 +25,8 @@ func (c Card) Check() error {
 		return errors.New("it predicts a number, and labels too")
 	case c.Number != nil && !(max(math.Abs(c.Number.Min), math.Abs(c.Number.Max), math.Abs(c.Number.Error), math.Abs(c.Number.Most)) < mostNumber):
 		return errors.New("the numbers that it predicts are too large")
+	case !c.Later.IsSound():
+		return errors.New("its figures for later dates are out of range")
 	}
 	return CheckRanges(c.Columns)
 }

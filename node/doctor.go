@@ -120,6 +120,9 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 		if card.Accuracy > 0 {
 			what = fmt.Sprintf("No. It was right for %.0f%% of the rows that it was tested on.", 100*card.Accuracy)
 		}
+		if r := card.AccuracyRange(); r != nil {
+			what += fmt.Sprintf(" These were few: on new rows, expect %.0f to %.0f%%.", 100*r[0], 100*r[1])
+		}
 		found = []api.Finding{{Question: withModel, OK: true, What: what, Do: n.learner.Labels().Note}}
 	}
 	return found

@@ -39,9 +39,12 @@ func showMembers(team api.Members) {
 	for _, m := range team.Members {
 		accuracy, state := "", m.State
 		if m.Accuracy > 0 {
-			accuracy = accuracies(m.Accuracy, m.Balanced)
+			accuracy = accuracies(m.Accuracy, m.Balanced, m.Range)
 		} else if m.Error > 0 {
 			accuracy = "within " + errorText(m.Error)
+		}
+		if m.Later != nil {
+			accuracy += "; later dates: " + laterFigure(m.Later)
 		}
 		switch {
 		case m.State != api.Offline:

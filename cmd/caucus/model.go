@@ -180,13 +180,25 @@ func saveModel(m *fit.Model, path string) error {
 	return os.Rename(file.Name(), path)
 }
 
-// accuracies shows how often a model is right. If it is much worse on rare labels, it also shows
-// scikit-learn's balanced accuracy, for which each label counts the same.
-func accuracies(all, balanced float64) string {
-	if balanced == 0 || all-balanced < 0.05 {
-		return percent(all)
+// accuracies shows how often a model is right, and between which values that is if few rows have measured it. If it
+// is much worse on rare labels, it also shows scikit-learn's balanced accuracy, for which each label counts the same.
+func accuracies(all, balanced float64, between []float64) string {
+	text := percent(all)
+	if len(between) == 2 {
+		text += fmt.Sprintf(", likely %.0f to %s", 100*between[0], percent(between[1]))
 	}
-	return percent(all) + ", balanced " + percent(balanced)
+	if balanced > 0 && all-balanced >= 0.05 {
+		text += ", balanced " + percent(balanced)
+	}
+	return text
+}
+
+// laterFigure says how good a model is for later dates.
+func laterFigure(l *ml.Later) string {
+	if l.Error > 0 {
+		return "within " + errorText(l.Error)
+	}
+	return percent(l.Accuracy) + " right"
 }
 
 // describe says what a model predicts, and how well.
@@ -195,9 +207,15 @@ func describe(c ml.Card) string {
 	text := fmt.Sprintf("It predicts %s with %s", what, c.Kind)
 	if c.Number != nil && c.Number.Error > 0 {
 		text += fmt.Sprintf(": usually within %s of the true %s", errorText(c.Number.Error), cmp.Or(c.Target, "number"))
+		if c.Tested > 0 && c.Tested < 20 { // chance is then over a third of the error
+			text += fmt.Sprintf(" (a rough figure, from %d cases)", c.Tested)
+		}
 	}
 	if c.Accuracy > 0 {
-		text += " (accuracy " + accuracies(c.Accuracy, c.Balanced) + ")"
+		text += " (accuracy " + accuracies(c.Accuracy, c.Balanced, c.AccuracyRange()) + ")"
+	}
+	if c.Later != nil {
+		text += fmt.Sprintf(". For later dates in %s it is worse: %s on the newest rows", c.Later.Column, laterFigure(c.Later))
 	}
 	return clean(text) + "."
 }

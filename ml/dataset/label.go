@@ -130,7 +130,7 @@ func (f *file) keep(t *Table, c *table.Column, keep []bool) error {
 	f.Columns = slices.DeleteFunc(f.Columns, func(other *table.Column) bool { return other == c })
 	var g errgroup.Group
 	g.SetLimit(runtime.GOMAXPROCS(0))
-	for _, other := range f.Columns {
+	for _, other := range slices.Concat(f.Columns, f.dropped) {
 		g.Go(func() error {
 			other.Read(other.Form)
 			if len(t.Y) < f.Rows {

@@ -23,6 +23,7 @@ type Table struct {
 
 	LeftOut  []int       // as in Card
 	Constant []ml.Column // columns that are the same in every row, and so not in Columns
+	Units    []int32     // rows with the same number must be held out together; nil if each stands alone
 
 	cells []*table.Column // of Columns
 	form  table.Form      // of Numbers
@@ -51,13 +52,14 @@ func (t *Table) CopyRow(to ml.Row, i int) {
 type file struct {
 	*table.Table
 	options Options
+	dropped []*table.Column // those that name persons: they still tell which rows belong together
 }
 
 func (f *file) note(format string, a ...any) { f.Notes = append(f.Notes, fmt.Sprintf(format, a...)) }
 
 // choose finds out which column to predict, and which of the others are useful.
 func choose(rows *table.Table, o Options) (*Table, error) {
-	f, all := &file{rows, o}, slices.Clone(rows.Columns)
+	f, all := &file{Table: rows, options: o}, slices.Clone(rows.Columns)
 	if err := f.drop(); err != nil {
 		return nil, err
 	}
@@ -79,6 +81,7 @@ func choose(rows *table.Table, o Options) (*Table, error) {
 		}
 	}
 	t.weigh()
+	t.Units = f.together(t)
 	f.noteDates(t.Columns)
 	usual := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Usual()
 	t.Target, t.Labels, t.Columns = usual.Target, usual.Labels, usual.Columns
@@ -131,6 +134,7 @@ func (f *file) drop() error {
 			return err
 		}
 	}
+	f.dropped = slices.DeleteFunc(slices.Clone(f.Columns), func(c *table.Column) bool { return !unwanted[c] || !isPerson(c) })
 	f.Columns = slices.DeleteFunc(f.Columns, func(c *table.Column) bool { return unwanted[c] })
 	return nil
 }

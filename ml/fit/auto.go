@@ -73,17 +73,21 @@ func newContest(d models.Data, o models.Options) *contest {
 }
 
 // fitAuto fits the kind Auto.
-func (m *Model) fitAuto(ctx context.Context, d models.Data, o models.Options) error {
+func (m *Model) fitAuto(ctx context.Context, d models.Data, later *laterTest, o models.Options) error {
 	c := newContest(d, o)
 	h, err := c.run(ctx)
 	if err != nil {
 		return err
 	}
-	m.unseen = h
-	m.measure(h.answers, only(d, h.rows), calibrateGently)
+	m.unseen, m.card.Tested = h, countUnits(d, h.rows)
 	mixed, err := c.mix(ctx)
+	if err != nil {
+		return err
+	}
+	later.run(ctx, d, func(d models.Data) (models.Classifier, error) { return c.again(ctx, d) })
+	m.measure(h.answers, only(d, h.rows), later, calibrateGently)
 	m.classifier = newWithWords(mixed, nil)
-	return err
+	return ctx.Err()
 }
 
 // run tries all candidates, and gives them their shares. It returns what their mix says about unseen rows.
@@ -191,4 +195,17 @@ func (c *contest) mix(ctx context.Context) (m mix, err error) {
 		m = append(m, k.part)
 	}
 	return m, ctx.Err()
+}
+
+// again fits the same mix on other rows.
+func (c *contest) again(ctx context.Context, d models.Data) (m mix, err error) {
+	for _, k := range c.candidates {
+		p, options := k.part, k.options
+		options.Progress = nil
+		if p.model, err = fitClassifier(ctx, k.Kind, d, options); err != nil {
+			return nil, err
+		}
+		m = append(m, p)
+	}
+	return m, nil
 }

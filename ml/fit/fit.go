@@ -13,6 +13,7 @@ import (
 	"weak"
 
 	"golang.org/x/sync/errgroup"
+	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -67,6 +68,8 @@ func New(ctx context.Context, t *dataset.Table, o Options) (*Model, error) {
 	m.card = ml.Card{Kind: o.Kind, Target: t.Target, Labels: t.Labels, Columns: t.Columns, Number: t.NumberCard(), Rows: t.Len(), LeftOut: t.LeftOut}
 	data := encode(m.encoder, t, sampleOf(t.Len(), t.Len()))
 	m.trained = fingerprints(data)
+	later := &laterTest{}
+	later.rows, later.card.Column, later.card.Days = t.Newest()
 	if len(data.X) >= veryLarge {
 		debug.FreeOSMemory() // the table is not needed any more
 	}
@@ -77,9 +80,9 @@ func New(ctx context.Context, t *dataset.Table, o Options) (*Model, error) {
 	var err error
 	if o.Kind == Auto && data.Labels != 1 {
 		options.Progress = o.Progress
-		err = m.fitAuto(ctx, data, options)
+		err = m.fitAuto(ctx, data, later, options)
 	} else {
-		err = m.fitKind(ctx, data, options)
+		err = m.fitKind(ctx, data, later, options)
 	}
 	if err != nil {
 		return nil, err
@@ -101,13 +104,17 @@ func (o Options) check() error {
 }
 
 // fitKind fits one of the kinds of package models. Of a small table it can hold out few rows, so it does that several times.
-func (m *Model) fitKind(ctx context.Context, data models.Data, o models.Options) (err error) {
+func (m *Model) fitKind(ctx context.Context, data models.Data, later *laterTest, o models.Options) (err error) {
+	later.run(ctx, data, func(d models.Data) (models.Classifier, error) { return fitClassifier(ctx, m.card.Kind, d, o) })
 	once := len(data.X) >= veryLarge
 	var answers [][]float64
 	var right models.Data // the rows to which they belong
-	for i := range min(5, 1+500/len(data.X)) {
+	var tested []int
+	for i := range min(5, 1+500/countUnits(data, sampleOf(len(data.X), len(data.X)))) {
 		held := holdOut(data, o.Seed+uint64(i))
 		train, test := without(data, held), only(data, held)
+		tested = append(tested, held...)
+		m.card.Tested = countUnits(data, tested)
 		if once {
 			data = models.Data{} // so that it can leave the memory
 		}
@@ -125,7 +132,7 @@ func (m *Model) fitKind(ctx context.Context, data models.Data, o models.Options)
 			m.unseen = heldOut{pick(held, some), pick(p, some)}
 		}
 	}
-	m.measure(answers, right, calibrate)
+	m.measure(answers, right, later, calibrate)
 	if !once {
 		m.classifier = nil // likewise
 		m.classifier, err = fitClassifier(ctx, m.card.Kind, data, o)
@@ -134,12 +141,15 @@ func (m *Model) fitKind(ctx context.Context, data models.Data, o models.Options)
 }
 
 // measure calibrates the model with its answers for held-out rows, and writes on its card how good they are.
-func (m *Model) measure(answers [][]float64, right models.Data, calibrate func([][]float64, []int) calibration) {
+func (m *Model) measure(answers [][]float64, right models.Data, later *laterTest, calibrate func([][]float64, []int) calibration) {
 	m.calibration = calibration{Even: 0.05, Power: 1}
+	errors := errorsOf(answers, right)
+	m.card.Later = later.result(errors, m.card.Number != nil)
 	switch {
+	case len(answers) == 0:
 	case m.card.Number != nil:
-		measureErrors(m.card.Number, answers, right.Numbers)
-	case len(answers) > 0 && len(m.card.Labels) > 1:
+		m.card.Number.Error, m.card.Number.Most = stat.Mean(errors, nil), ml.Most(errors)
+	case len(m.card.Labels) > 1:
 		m.calibration = calibrate(answers, right.Y)
 		m.card.Accuracy, m.card.Balanced = score(answers, right.Y)
 	}
@@ -160,6 +170,7 @@ func predictAll(ctx context.Context, c models.Classifier, d models.Data) ([][]fl
 // encode turns rows of a table into numbers.
 func encode(e *ml.Encoder, t *dataset.Table, rows []int) models.Data {
 	d := models.Data{Y: pick(t.Y, rows), Numbers: pick(t.Numbers, rows), Labels: len(t.Labels), Choices: e.Sizes()}
+	d.Units = pick(t.Units, rows)
 	hasWords := slices.ContainsFunc(t.Columns, ml.Column.IsFree)
 	d.X = make([][]float64, 0, len(rows))
 	row := make(ml.Row, len(t.Columns)) // a new one each time would need a third more memory
@@ -266,17 +277,4 @@ func fingerprint(x []float64, words []string) uint32 {
 		add(0)
 	}
 	return uint32(h)
-}
-
-// measureErrors adds how good a model is: its answers for rows that were held out, and the right ones.
-func measureErrors(card *ml.NumberCard, answers [][]float64, right []float64) {
-	if len(answers) == 0 {
-		return
-	}
-	errors := make([]float64, len(answers))
-	for i, answer := range answers {
-		errors[i] = math.Abs(answer[0] - right[i])
-		card.Error += errors[i] / float64(len(errors))
-	}
-	card.Most = ml.Most(errors)
 }

@@ -10,8 +10,8 @@ import (
 	"caucus/ml/models"
 )
 
-// enoughRows tell how good a model is.
-const enoughRows = 6000
+// So many rows tell how good a model is, if they are of so many persons.
+const enoughRows, leastUnits = 6000, 20
 
 // heldOut is what a model said about rows that it had not seen, before it was calibrated.
 type heldOut struct {
@@ -19,10 +19,17 @@ type heldOut struct {
 	answers [][]float64
 }
 
-// rowsByLabel returns the rows of each label, in a random order. Numbers are like a single label.
-func rowsByLabel(d models.Data, seed uint64) [][]int {
-	rows := make([][]int, max(1, d.Labels))
+// unitsByLabel returns the first row of each unit, by its label and in a random order. A unit is what is held out
+// together: mostly a single row. Numbers are like a single label.
+func unitsByLabel(d models.Data, seed uint64) [][]int {
+	rows, seen := make([][]int, max(1, d.Labels)), map[int32]bool{}
 	for i := range d.X {
+		if d.Units != nil {
+			if seen[d.Units[i]] {
+				continue
+			}
+			seen[d.Units[i]] = true
+		}
 		y := 0
 		if d.Numbers == nil {
 			y = d.Y[i]
@@ -36,27 +43,57 @@ func rowsByLabel(d models.Data, seed uint64) [][]int {
 	return rows
 }
 
-// holdOut returns 30 % of the rows of each label, or about 10,000 rows if that is less. It never
-// returns all rows of a label.
-func holdOut(d models.Data, seed uint64) (held []int) {
-	for _, r := range rowsByLabel(d, seed) {
-		n := int(float64(len(r)) * min(0.3, 10_000/float64(len(d.X))))
-		held = append(held, r[:min(max(1, n), len(r)-1)]...)
+// wholeUnits returns all rows that are in a unit with one of these.
+func wholeUnits(d models.Data, rows []int) (all []int) {
+	if d.Units == nil {
+		return rows
 	}
-	slices.Sort(held)
-	return held
+	taken := map[int32]bool{}
+	for _, i := range rows {
+		taken[d.Units[i]] = true
+	}
+	for i, unit := range d.Units {
+		if taken[unit] {
+			all = append(all, i)
+		}
+	}
+	return all
 }
 
-// newFolds deals the rows into five folds, each with its share of each label. Of a large table it returns fewer
-// folds, which have at most enoughRows together.
+// countUnits returns how many different units some rows are in.
+func countUnits(d models.Data, rows []int) int {
+	if d.Units != nil {
+		return len(slices.Compact(slices.Sorted(slices.Values(pick(d.Units, rows)))))
+	}
+	return len(slices.Compact(slices.Sorted(slices.Values(rows))))
+}
+
+// holdOut returns 30 % of the units of each label, or about 10,000 rows if that is less and has 20 units. It never
+// returns all units of a label.
+func holdOut(d models.Data, seed uint64) (held []int) {
+	units := unitsByLabel(d, seed)
+	part := min(0.3, max(10_000/float64(len(d.X)), leastUnits/float64(len(slices.Concat(units...)))))
+	for _, r := range units {
+		n := min(max(1, int(float64(len(r))*part)), len(r)-1)
+		held = append(held, r[:max(0, n)]...)
+	}
+	slices.Sort(held)
+	return wholeUnits(d, held)
+}
+
+// newFolds deals the units into five folds, each with its share of each label. Of a large table it returns fewer
+// folds, which have about enoughRows together, or 20 units if that is more.
 func newFolds(d models.Data, seed uint64) [][]int {
-	n := len(d.X)
-	all := max(min(5, n), (n+enoughRows-1)/enoughRows)
-	folds := make([][]int, min(all, all*enoughRows/n))
-	for at, i := range slices.Concat(rowsByLabel(d, seed)...) {
+	n, units := len(d.X), slices.Concat(unitsByLabel(d, seed)...)
+	all := min(max(5, (n+enoughRows-1)/enoughRows), len(units))
+	folds := make([][]int, min(all, max(all*enoughRows/n, (all*leastUnits+len(units)-1)/len(units))))
+	for at, i := range units {
 		if k := at % all; k < len(folds) {
 			folds[k] = append(folds[k], i)
 		}
+	}
+	for k := range folds {
+		folds[k] = wholeUnits(d, folds[k])
 	}
 	return folds
 }
@@ -98,6 +135,7 @@ func guess(d models.Data) []float64 {
 // only returns some rows of d.
 func only(d models.Data, rows []int) models.Data {
 	d.X, d.Y, d.Numbers, d.Words = pick(d.X, rows), pick(d.Y, rows), pick(d.Numbers, rows), pick(d.Words, rows)
+	d.Units = pick(d.Units, rows)
 	return d
 }
 

@@ -24,6 +24,7 @@ type Data struct {
 	Numbers []float64   // the number of each row; nil to learn labels
 	Choices []int       // for each column: 0 if it is a number, else in how many categories it falls (0, 1, 2, ...)
 	Words   [][]string  // for each row, the words of its free texts; nil if the table has none
+	Units   []int32     // rows with the same number are held out together; nil if each stands alone. No kind reads it
 
 	scale    *scale        // of Numbers, which Fit scales for the kinds
 	most     int           // as in Options
@@ -70,7 +71,7 @@ type kind struct {
 	name   string
 	empty  func() model
 	params []param
-	words  bool // it reads Data.Words; for the others, package ml makes columns of words
+	words  bool // it reads Data.Words; for the others, package fit makes columns of words
 }
 
 type param struct {

@@ -33,11 +33,13 @@ type Member struct {
 	Since    time.Time `json:"since"`
 	Accuracy float64   `json:"accuracy,omitempty"`
 	Balanced float64   `json:"balanced_accuracy,omitempty"`
-	Error    float64   `json:"error,omitempty"`    // of the numbers that it predicts, on average
-	Asks     string    `json:"asks,omitempty"`     // a host to which it sends the rows
-	CopyOf   string    `json:"copy_of,omitempty"`  // a member with the same kind of model, from the same data
-	Copy     time.Time `json:"copy,omitzero"`      // when it lent the copy of its model that votes here
-	Measured int       `json:"measured,omitempty"` // how many members have measured its model on their rows
+	Range    []float64 `json:"accuracy_range,omitempty"` // where the true accuracy is, if few rows have measured it
+	Later    *ml.Later `json:"later,omitempty"`          // only if it is clearly worse for later dates
+	Error    float64   `json:"error,omitempty"`          // of the numbers that it predicts, on average
+	Asks     string    `json:"asks,omitempty"`           // a host to which it sends the rows
+	CopyOf   string    `json:"copy_of,omitempty"`        // a member with the same kind of model, from the same data
+	Copy     time.Time `json:"copy,omitzero"`            // when it lent the copy of its model that votes here
+	Measured int       `json:"measured,omitempty"`       // how many members have measured its model on their rows
 	Notes    []string  `json:"notes,omitempty"`
 	MS       float64   `json:"ms,omitempty"` // how long its last vote took
 }

@@ -142,6 +142,7 @@ class Model:
 
     def measure(self, votes: list[Any], y: list[Any]) -> None:
         """Write on the card how good these votes are."""
+        self.card["tested"] = len(votes)
         if self.number:
             self.number.update(errors_of(votes, y))
         else:

@@ -171,5 +171,7 @@ class Members(list):
         rows = [["name", "model", "accuracy", "state", ""]]
         for m in self:
             accuracy = f"{m['accuracy']:.0%}" if "accuracy" in m else ""
+            if "accuracy_range" in m:
+                accuracy += ", likely {:.0%} to {:.0%}".format(*m["accuracy_range"])
             rows.append([m["name"], m["model"], accuracy, m["state"], m.get("reason", "")])
         return "<table><tr>" + "<tr>".join("".join(f"<td>{escape(x)}" for x in row) for row in rows) + "</table>"

@@ -10,10 +10,23 @@ export function showMembers({ self, members }) {
     [whole(m.name), m.id === self && el("span", { class: "pill" }, "this node")],
     whole(m.model),
     [el("span", { class: `state ${m.state === "online" ? "is-on" : ""}` }, m.state), about(m).map((text) => el("small", { class: "muted" }, sentence(text)))],
-    m.error ? `within ${rounded(m.error, m.error)}` : m.accuracy ? percent(m.accuracy, 1) + (m.balanced_accuracy < m.accuracy - 0.05 ? ` (balanced ${percent(m.balanced_accuracy, 1)})` : "") : "unknown",
+    [accuracy(m), limits(m).map((text) => el("small", { class: "muted" }, text))],
     m.id !== self && el("button", { id: `remove-${m.id}`, type: "button", class: "chip", "aria-label": `Remove ${m.name}`, onclick: () => remove(m) }, "Remove"),
   ])));
 }
+
+function accuracy(m) {
+  if (m.error) return `within ${rounded(m.error, m.error)}`;
+  if (!m.accuracy) return "unknown";
+  const balanced = m.balanced_accuracy < m.accuracy - 0.05 ? ` (balanced ${percent(m.balanced_accuracy, 1)})` : "";
+  return percent(m.accuracy, m.accuracy_range ? 0 : 1) + balanced;
+}
+
+/** limits says where the accuracy of a member does not hold. */
+const limits = ({ accuracy_range: range, later }) => [
+  range && `Likely ${Math.round(100 * range[0])} to ${percent(range[1])}`,
+  later && `Later dates: ${later.error ? `within ${rounded(later.error, later.error)}` : percent(later.accuracy ?? 0)}`,
+].filter(Boolean);
 
 const about = (m) => [
   m.state === "offline" && (m.copy ? "its copy votes" : new Date(m.since) > 0 && `since ${time(m.since)}`),

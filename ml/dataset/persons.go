@@ -1,0 +1,123 @@
+package dataset
+
+import (
+	"math"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/table"
+)
+
+const idEnding = `s?(id|no|nr|num|number|name|code)?$`
+
+var (
+	// Questions are mostly about new ones of these.
+	personName = regexp.MustCompile(`^(patient|subject|subj|person|participant|volunteer|respondent|speaker|writer|` +
+		`student|child|player|athlete|user|customer|client|employee|donor|animal|mouse|rat|cow|specimen|id|pid|name)` +
+		idEnding)
+	// These will be asked about again.
+	placeName = regexp.MustCompile(`^(shop|store|branch|outlet|town|city|country|state|region|district|site|location|` +
+		`neighbou?rhood|station|hospital|school|product|item|sku)` + idEnding)
+
+	visit = regexp.MustCompile(`^(.*\d)[-_. ]\d+$`) // S01_3 is the third row of S01
+)
+
+func isPerson(c *table.Column) bool { return personName.MatchString(ml.ColumnKey(c.Name)) }
+
+// persons looks for a column that names persons or things with several similar rows each. It returns for each row
+// the first one of its person, or nil.
+func (f *file) persons(t *Table, answers *table.Column) []int32 {
+	for _, c := range slices.Concat(f.dropped, f.Columns) {
+		isPlace := placeName.MatchString(ml.ColumnKey(c.Name))
+		if !isPerson(c) && !isPlace && c.Texts == nil && !IDName.MatchString(c.Name) {
+			continue
+		}
+		first, different := firstRows(namesIn(c))
+		if different < max(5, 2*len(t.Labels)) || 10*different > 6*t.Len() {
+			continue
+		}
+		pairs := newPairs(first)
+		switch alike := pairs.alike(answers); {
+		case alike < 2/math.Sqrt(float64(len(pairs))): // it can be chance
+		case isPlace && alike > 0.4:
+			f.note("It is measured for a %s that it knows. For a new one, it may be much worse.", c.Name)
+		case isPerson(c) && alike > 0.15,
+			!isPlace && different >= 8 && alike > 0.5 && pairs.areTwins(t.cells, c):
+			f.note("Rows with the same %s are alike. So they are held out together, and it is measured for a new %[1]s.",
+				c.Name)
+			return first
+		}
+	}
+	return nil
+}
+
+// namesIn returns whom each row is about.
+func namesIn(c *table.Column) []ml.Value {
+	names := make([]ml.Value, c.Len())
+	visits := isPerson(c) && c.Texts != nil && isVaried(c)
+	for i := range names {
+		if names[i] = c.Value(i); visits {
+			names[i] = ml.Text(visit.ReplaceAllString(names[i].String(), "$1"))
+		}
+	}
+	return names
+}
+
+// pairs are rows, two of one person each, in a random order.
+type pairs [][2]int
+
+func newPairs(person []int32) (p pairs) {
+	const enough = 1000
+	last := map[int32]int{}
+	for _, row := range rand.New(rand.NewPCG(0, 0)).Perm(len(person)) {
+		if other, ok := last[person[row]]; ok {
+			if p = append(p, [2]int{other, row}); len(p) == enough {
+				break
+			}
+		}
+		last[person[row]] = row
+	}
+	return p
+}
+
+// alike returns 1 if the two rows of a pair always have the same value, and 0 if they are as far apart as any two.
+func (p pairs) alike(c *table.Column) float64 {
+	const strangers = 7 // for each pair
+	var within, between float64
+	for i, pair := range p {
+		within += strangers * distance(c, pair[0], pair[1])
+		for k := 1; k <= strangers; k++ {
+			between += distance(c, pair[0], p[(i+k*len(p)/(strangers+1))%len(p)][1])
+		}
+	}
+	if between == 0 {
+		return 0
+	}
+	return 1 - within/between
+}
+
+// areTwins reports whether the rows of a pair are alike in most columns beside the one that names them.
+func (p pairs) areTwins(columns []*table.Column, name *table.Column) bool {
+	alike, others := 0, 0
+	for _, c := range columns {
+		if c == name {
+			continue
+		}
+		if others++; p.alike(c) > 0.6 {
+			alike++
+		}
+	}
+	return 2*alike > others
+}
+
+func distance(c *table.Column, a, b int) float64 {
+	switch {
+	case c.Texts != nil && c.Texts[a] != c.Texts[b]:
+		return 1
+	case c.Texts != nil || math.IsNaN(c.Numbers[a]-c.Numbers[b]):
+		return 0
+	}
+	return math.Abs(c.Numbers[a] - c.Numbers[b])
+}

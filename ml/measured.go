@@ -1,0 +1,55 @@
+package ml
+
+import (
+	"cmp"
+	"math"
+)
+
+// Later says how good a model is for dates after those that it has learnt from. It was fitted without the newest
+// rows, and measured on them.
+type Later struct {
+	Column   string  `json:"column"` // of the dates
+	Days     float64 `json:"days"`   // how far ahead these rows were at most
+	Accuracy float64 `json:"accuracy,omitempty"`
+	Error    float64 `json:"error,omitempty"` // as in NumberCard
+	Most     float64 `json:"most,omitempty"`
+}
+
+// OffAtMost returns how far off the number for such a row is at most, in 9 of 10 cases, or 0 if that is not known.
+// Further ahead than was measured, it grows with the time, as the error of a missed trend does.
+func (c *Card) OffAtMost(row Row) float64 {
+	if c.Number == nil {
+		return 0
+	}
+	for j := 0; c.Later != nil && j < len(c.Columns); j++ {
+		l, dates := c.Later, &c.Columns[j]
+		if dates.Name != l.Column {
+			continue
+		}
+		if day, ok := dates.Read(row.At(j)); ok && day > dates.Max {
+			return max(c.Number.Most, l.Most*min(max(1, (day-dates.Max)/l.Days), 1000))
+		}
+	}
+	return c.Number.Most
+}
+
+// AccuracyRange returns between which values the true accuracy is (Wilson's interval for 95 %), if it was measured
+// on so few rows that it may be over 5 points off. Else it returns nil.
+func (c *Card) AccuracyRange() []float64 {
+	const z = 1.96
+	n, p := float64(cmp.Or(c.Tested, c.Rows)), c.Accuracy // older cards don't say how many were held out
+	if n <= 0 || p <= 0 || p > 1 {
+		return nil
+	}
+	middle := (p + z*z/(2*n)) / (1 + z*z/n)
+	margin := z / (1 + z*z/n) * math.Sqrt(p*(1-p)/n+z*z/(4*n*n))
+	if math.Abs(middle-p)+margin <= 0.05 {
+		return nil
+	}
+	return []float64{max(0, middle-margin), min(1, middle+margin)}
+}
+
+// IsSound reports whether all figures of l, which may be nil, are in range.
+func (l *Later) IsSound() bool {
+	return l == nil || l.Days > 0 && min(l.Accuracy, l.Most) >= 0 && l.Accuracy <= 1 && max(l.Error, l.Most) < mostNumber
+}

@@ -1,0 +1,143 @@
+package ml_test
+
+import (
+	"bytes"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+)
+
+// madeUp returns a file with so many lines below its names.
+func madeUp(names string, lines int, line func(i int, r *rand.Rand) string) string {
+	file, r := names+"\n", rand.New(rand.NewPCG(1, 2))
+	for i := range lines {
+		file += line(i, r) + "\n"
+	}
+	return file
+}
+
+func hasNote(table *dataset.Table, part string) bool {
+	return strings.Contains(strings.Join(table.Notes, "\n"), part)
+}
+
+// visits has 40 persons with 6 similar rows each. Their state has nothing to do with their values.
+func visits(column string, name func(person, visit int) string) string {
+	return madeUp(column+",pitch,tremor,noise,state", 240, func(i int, r *rand.Rand) string {
+		own := rand.New(rand.NewPCG(uint64(i/6), 0))
+		value := func() float64 { return 100*own.Float64() + r.Float64() }
+		return fmt.Sprintf("%s,%.2f,%.2f,%.2f,%d", name(i/6, i%6), value(), value(), value(), own.IntN(2))
+	})
+}
+
+func code(person, _ int) string { return fmt.Sprint("K", person) }
+
+func TestTwinsAreHeldOutTogether(t *testing.T) {
+	copies := madeUp("id,age,pulse,sugar,ill", 240, func(i int, _ *rand.Rand) string {
+		r := rand.New(rand.NewPCG(uint64(i%60), 0))
+		return fmt.Sprintf("%d,%d,%d,%.1f,%d", i, 20+r.IntN(60), 50+r.IntN(50), 3+5*r.Float64(), r.IntN(2))
+	})
+	for note, c := range map[string]struct {
+		file string
+		drop []string
+	}{
+		"180 of 240 rows repeat": {file: copies},
+		"for a new patient":      {file: visits("patient", code)},
+		"for a new Proband":      {file: visits("Proband", code)},
+		"for a new subject#":     {file: visits("subject#", func(p, _ int) string { return fmt.Sprint(p) })},
+		"for a new name":         {file: visits("name", func(p, v int) string { return fmt.Sprint("voice_S", p, "_", v) })},
+		"for a new user_id":      {visits("user_id", code), []string{"user_id"}},
+	} {
+		table := read(t, c.file, dataset.Options{Drop: c.drop})
+		if !hasNote(table, note) {
+			t.Errorf("no note %q: %q", note, table.Notes)
+		}
+		for _, kind := range []string{fit.Auto, "knn"} {
+			m := fitted(t, table, kind)
+			if card := m.Card(); card.Accuracy > 0.75 || card.Tested > 60 {
+				t.Errorf("%s: %s promises %.2f from %d rows, where it can only guess", note, kind, card.Accuracy, card.Tested)
+			}
+			rows, answers, err := fit.UnseenAnswers(t.Context(), table, m)
+			right := 0
+			for k, row := range rows {
+				if answers[k].Label == table.Y[row] {
+					right++
+				}
+			}
+			if err != nil || len(rows) != 240 || right > 180 {
+				t.Errorf("%s: %s is right in %d of %d unseen rows: %v", note, kind, right, len(rows), err)
+			}
+		}
+	}
+}
+
+func TestRowsThatWillComeAgainAreNoTwins(t *testing.T) {
+	byChance := madeUp("a,b,c,answer", 300, func(_ int, r *rand.Rand) string {
+		a, b := r.IntN(2), r.IntN(2)
+		return fmt.Sprintf("%d,%d,%d,%d", a, b, r.IntN(3), a^b)
+	})
+	for file, note := range map[string]string{byChance: "", visits("shop_id", code): "for a shop_id that it knows"} {
+		table := read(t, file, dataset.Options{})
+		if got := fitted(t, table, "randforest").Card().Accuracy; got < 0.95 || !hasNote(table, note) || hasNote(table, "held out") {
+			t.Errorf("accuracy %.2f, and the notes %q", got, table.Notes)
+		}
+	}
+}
+
+func day(i int) string { return time.Date(2022, 1, 3+i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly) }
+
+func TestLaterDates(t *testing.T) {
+	sales := func(rise float64) *dataset.Table {
+		return read(t, madeUp("born,day,offer,sales", 200, func(i int, r *rand.Rand) string {
+			offer := r.IntN(2)
+			return fmt.Sprintf("%s,%s,%d,%.2f", day(-9000-r.IntN(9000)), day(i), offer, rise*float64(i)+float64(5*offer)+r.NormFloat64())
+		}), dataset.Options{})
+	}
+	for _, kind := range []string{fit.Auto, "boost"} {
+		if later := fitted(t, sales(0), kind).Card().Later; later != nil {
+			t.Errorf("%s, where nothing changes: %+v", kind, later)
+		}
+		var file bytes.Buffer
+		if err := fitted(t, sales(1), kind).Save(&file); err != nil {
+			t.Fatal(err)
+		}
+		m, err := fit.Load(&file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		card := m.Card()
+		for _, i := range []int{100, 220, 260} {
+			row := ml.Row{{}, ml.Text(day(i)), ml.Number(0)}
+			off, most := math.Abs(ask(t, m, row)[0].Number-float64(i)), card.OffAtMost(row)
+			if off > 1.1*most || most > 3*off+5 {
+				t.Errorf("%s on day %d is off by %.1f, and says at most %.1f", kind, i, off, most)
+			}
+		}
+	}
+
+	turned := read(t, madeUp("day,size,sold", 400, func(i int, r *rand.Rand) string {
+		size := r.Float64()
+		return fmt.Sprintf("%s,%.3f,%t", day(i), size, size > 0.5 != (i > 320))
+	}), dataset.Options{})
+	if card := fitted(t, turned, "randforest").Card(); card.Later == nil || card.Later.Accuracy > 0.2 {
+		t.Errorf("labels that have turned: %+v", card.Later)
+	}
+}
+
+func TestFewRowsGiveARange(t *testing.T) {
+	for want, card := range map[string]ml.Card{
+		"[0.76 1.00]": {Accuracy: 1, Tested: 12, Rows: 40},
+		"[0.71 0.87]": {Accuracy: 0.8, Rows: 100}, // as 0.3.0 tells it
+		"[]":          {Accuracy: 0.8, Tested: 900},
+	} {
+		if got := fmt.Sprintf("%.2f", card.AccuracyRange()); got != want {
+			t.Errorf("%+v: %s, want %s", card, got, want)
+		}
+	}
+}
