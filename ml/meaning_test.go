@@ -191,3 +191,70 @@ func TestCodesAreNoNumbers(t *testing.T) {
 		}
 	}
 }
+
+func TestCodesForUnknownGetANote(t *testing.T) {
+	for _, c := range []struct {
+		code     string
+		from, to int
+		noted    bool
+	}{
+		{"999", 150, 190, true},
+		{"-9", 0, 400, true},
+		{"-999.9", -20, 30, true},
+		{"99", 1, 5, true},
+		{"-1", 18, 90, true},
+		{"99", 18, 90, false},
+		{"999", 10, 700, false},
+		{"-9", -5, 30, false},
+		{"-1", 0, 3, false},
+	} {
+		file := madeUp("x,label", 80, func(i int, r *rand.Rand) string {
+			if i%8 == 0 {
+				return c.code + ",a"
+			}
+			return fmt.Sprint(c.from+r.IntN(1+c.to-c.from), ",b")
+		})
+		if table := read(t, file, dataset.Options{}); hasNote(table, "x is "+c.code+" in 10 rows") != c.noted {
+			t.Errorf("%+v: %q", c, table.Notes)
+		}
+	}
+}
+
+func TestOddCellsAmongFewDifferentNumbers(t *testing.T) {
+	for rows, odd := range map[int][]string{8: {"about 5.6"}, 36: {"about 5.6"}, 40: {"5.6 or 5.7"}, 60: {"ca. 5", "6?", "lost"}} {
+		file := madeUp("ph,label", rows, func(i int, _ *rand.Rand) string {
+			if i >= 3 && i-3 < len(odd) {
+				return odd[i-3] + ",a"
+			}
+			return fmt.Sprintf("%d.5,%c", 4+i%5, 'a'+i%2)
+		})
+		if table := read(t, file, dataset.Options{}); table.Columns[0].Text || !hasNote(table, "count as unknown") {
+			t.Errorf("%q in %d rows: %+v, %q", odd, rows, table.Columns[0], table.Notes)
+		}
+	}
+}
+
+func TestLeftOutCellsWithDigitsAreShown(t *testing.T) {
+	for form, shown := range map[string]bool{"%d yrs %d mos": true, "%dMAR2021:08:%02d:00": true, "%dfa8%df64": false, "%d Oak Road %d": false} {
+		file := madeUp("cell,x,label", 28, func(i int, r *rand.Rand) string {
+			return fmt.Sprintf(form+",%.2f,%d", i+1, i%12, r.Float64(), i%2)
+		})
+		if table := read(t, file, dataset.Options{}); hasNote(table, "write a number as in") != shown {
+			t.Errorf("%s: %q", form, table.Notes)
+		}
+	}
+}
+
+func TestLineBreaksInQuotesBetweenTabs(t *testing.T) {
+	rows := strings.Repeat("blue\t2.9\tno\nred\t1.5\tyes\n", 5)
+	for file, want := range map[string]string{
+		"colour\t\"weight\n(in kg)\"\tkept\n" + rows:                                      "colour weight (in kg), 10 rows",
+		"colour\tweight\tkept\n" + rows + "\"dark\r\nred\"\t1\tno\n":                      "colour weight, 11 rows",
+		"kept\ttext\n" + strings.Repeat("no\t\"so it begins\nyes\tand so it ends\"\n", 5): "text, 10 rows",
+	} {
+		table := read(t, file, dataset.Options{Label: "kept"})
+		if got := fmt.Sprint(names(table.Columns), ", ", table.Len(), " rows"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

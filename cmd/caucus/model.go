@@ -1,11 +1,13 @@
 package main
 
 import (
+	"bufio"
 	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"runtime/debug"
@@ -63,7 +65,7 @@ func openModel(ctx context.Context, m configs.Model, joins bool) (model ml.Model
 }
 
 func loadModel(m configs.Model) (ml.Model, error) {
-	b, err := os.ReadFile(m.File)
+	b, err := readModelFile(m.File)
 	if err != nil {
 		return nil, err
 	}
@@ -82,6 +84,33 @@ func loadModel(m configs.Model) (ml.Model, error) {
 		return nil, fmt.Errorf("%s: %w", m.File, err)
 	}
 	return model, nil
+}
+
+// readModelFile reads a file whole, unless it is too large for a model of its kind.
+func readModelFile(path string) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	r := bufio.NewReader(file)
+	start, _ := r.Peek(100)
+	most := int64(1000 << 20)
+	switch kind, err := onnx.Kind(start); {
+	case err != nil && len(start) > 0:
+		return nil, fmt.Errorf("%s: %w", path, err)
+	case kind == "caucus":
+		most = fit.MaxFile // packed teams are smaller
+	}
+	tooLarge := fmt.Errorf("%s is too large: such a model file can have %d MB at most. Take a smaller model", path, most>>20)
+	if info, err := file.Stat(); err == nil && info.Size() > most {
+		return nil, tooLarge
+	}
+	b, err := io.ReadAll(io.LimitReader(r, most+1)) // a pipe tells no size
+	if int64(len(b)) > most {
+		return nil, tooLarge
+	}
+	return b, err
 }
 
 // openTable reads a table, and shows those of its notes that were not said before.

@@ -51,7 +51,11 @@ func (f *file) useful(t *Table) {
 	for _, why := range slices.Sorted(maps.Keys(out)) {
 		f.note("Left out (%s): %s.", why, phrase.List(out[why]))
 	}
-	for _, c := range t.cells {
+	if t.Numbers != nil {
+		f.noteCodes(t.Target, t.Numbers, slices.Min(t.Numbers), slices.Max(t.Numbers))
+	}
+	for j, c := range t.cells {
+		f.noteCodes(c.Name, c.Numbers, t.Columns[j].Min, t.Columns[j].Max)
 		if tells(c, t) {
 			f.note("%s alone tells %s. If you will not know it when you ask, leave it out: --drop %q", c.Name, t.Target, c.Name)
 		}
@@ -77,6 +81,9 @@ var IDName = regexp.MustCompile(`(?i:^(id|index|unnamed.*)$)|(Id|ID|_id)$`)
 
 var severalNumbers = regexp.MustCompile(`^[-(\[]*[\d.]+[^\pL\d.]*[^\pL\d.-][^\pL]*\d|^[\d.]+ ?x ?\d`)
 
+// numbersAndWords matches 3 yrs 2 mos and 14MAR2021:08:15, but not an address or an id such as 3fa85f64.
+var numbersAndWords = regexp.MustCompile(`^\d+( ?\pL+\.?,? \d|[-/.]?\pL{3,}[-/.]?\d{2,4}\b)`)
+
 // useless says why nothing can be learnt from a column. It returns "" if something can.
 func useless(c *table.Column, free bool) string {
 	n := known(c)
@@ -91,6 +98,10 @@ func useless(c *table.Column, free bool) string {
 		}
 		if severalNumbers.MatchString(c.Words[0]) {
 			return fmt.Sprintf("cells such as %.40q are not one number; write one number in each cell, and add columns for the others", c.Words[0])
+		}
+		if numbersAndWords.MatchString(c.Words[0]) && !IDName.MatchString(c.Name) {
+			const how = "write a number as in 3.5, and a date as in 2006-12-31 08:15"
+			return fmt.Sprintf("cells such as %.40q are no number and no date; %s", c.Words[0], how)
 		}
 		if 2*n < c.Len() {
 			return "mostly empty, and different in the other rows"

@@ -18,13 +18,13 @@ const (
 	fileVersion = 3 // the newest; docs/operations.md says what each has brought
 
 	// A small hostile file must not need much memory.
-	maxModel   = 100 << 20 // bytes of JSON
+	MaxFile    = 100 << 20 // bytes, unpacked
 	maxNumbers = 10_000_000
 	maxCard    = 10 << 20
 )
 
 func checkSize(file []byte) error {
-	if len(file) > maxModel || bytes.Count(file, []byte(",")) > maxNumbers {
+	if len(file) > MaxFile || bytes.Count(file, []byte(",")) > maxNumbers {
 		return models.ErrTooLarge
 	}
 	return nil
@@ -87,7 +87,7 @@ func Load(r io.Reader) (*Model, error) {
 	if err != nil {
 		return nil, errors.New("this is not a model that caucus saved")
 	}
-	b, err := io.ReadAll(io.LimitReader(z, maxModel+1))
+	b, err := io.ReadAll(io.LimitReader(z, MaxFile+1))
 	if err != nil {
 		return nil, fmt.Errorf("the model file is damaged: %w", err)
 	}

@@ -22,6 +22,7 @@ type evidence struct {
 	dates   int      // cells that are dates
 	orders  []order  // the ways that read all of them
 	odd     int      // cells that are neither
+	fewOdd  []string // the first different ones
 
 	percents   int                 // numbers with a %
 	sumOfUnits float64             // of the numbers with a unit
@@ -136,6 +137,7 @@ func (e *evidence) seeOdd(cell string) {
 	if e.odd++; e.odd == 1 {
 		e.anOdd = strings.Clone(cell)
 	}
+	collect(&e.fewOdd, cell)
 	switch {
 	case slices.Contains(e.words, cell):
 		e.withWords++

@@ -30,8 +30,8 @@ func (e *evidence) form() (f Form, sure bool) {
 	switch {
 	case e.dates > 0 && (e.odd+e.numbers)*10 <= e.dates, e.dates > fewNumbers && (e.odd-e.unanswered()+e.numbers)*10 <= e.dates:
 		return e.dateForm()
-	case numbers == 0, 2*e.bounds > numbers, odd*10 > max(numbers, e.numbers),
-		odd*50 > e.numbers && !varied: // the odd ones are categories, too
+	case numbers == 0, 2*e.bounds > numbers, odd*10 > max(numbers, e.numbers) && (odd > 1 || numbers < 5),
+		odd*50 > e.numbers && !varied && odd > max(1, len(e.fewOdd)): // odd cells that come again are categories, too
 		return Form{Text: true}, true
 	}
 	if e.either == 0 || e.commas != e.points {

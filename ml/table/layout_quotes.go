@@ -1,6 +1,7 @@
 package table
 
 import (
+	"bytes"
 	"io"
 	"strings"
 )
@@ -29,6 +30,18 @@ func (r *textRows) quoted(line string) (cell, rest string, err error) {
 		}
 		return "", "", rowError("line %d: a quote (%s) is opened here and not closed rightly: close it at the end of the cell, or delete it", first, quote)
 	}
+}
+
+// goesOnBelow reports whether the rest of a line between tabs begins a cell with line breaks: its quote is closed
+// further down, before the next tab.
+func (r *textRows) goesOnBelow(rest string) bool {
+	if end, _ := r.findQuote(rest[1:], '"', false); end >= 0 || strings.Contains(rest, "\t") {
+		return false
+	}
+	below, _ := r.buffer.Peek(4096)
+	cell, _, _ := bytes.Cut(below, []byte("\t"))
+	_, ends := r.findQuote(string(cell), '"', false)
+	return ends
 }
 
 // closing finds the quote that ends a text, or returns -1. Inner ones are written twice. Only where that makes

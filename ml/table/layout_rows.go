@@ -87,7 +87,7 @@ func (r *textRows) split(line string) (err error) {
 	}
 	for r.cells = r.cells[:0]; ; {
 		cell, start := "", strings.TrimLeft(line, " ")
-		isQuoted := start != "" && (start[0] == '"' && r.separator != '\t' || r.weka && start[0] == '\'')
+		isQuoted := start != "" && (start[0] == '"' && (r.separator != '\t' || r.goesOnBelow(start)) || r.weka && start[0] == '\'')
 		if isQuoted {
 			if cell, line, err = r.quoted(start); err != nil {
 				return err

@@ -13,7 +13,8 @@ func findSeparator(start string) (separator rune, inQuotes bool) {
 	}
 	lines, all := splitLines(withoutQuoted(start)), splitLines(start)
 	separator, even := bestSeparator(lines)
-	if n := evenLines(all, func(s string) int { return strings.Count(s, "\t") }); n > 0 && n >= even {
+	tabs := func(s string) int { return strings.Count(s, "\t") }
+	if n := max(evenLines(all, tabs), evenLines(lines, tabs)); n > 0 && n >= even {
 		separator, even = '\t', n // there, a quote is just a character
 	}
 	switch {

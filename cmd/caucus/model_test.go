@@ -1,0 +1,31 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"caucus/configs"
+)
+
+func TestAHugeModelFileIsRefusedUnread(t *testing.T) {
+	for start, want := range map[string]string{
+		"\x1f\x8b":   "100 MB at most",
+		"\x08":       "1000 MB at most",
+		`{"learner"`: "1000 MB at most",
+		"\x80":       "This is a pickle",
+	} {
+		path := filepath.Join(t.TempDir(), "huge")
+		if err := os.WriteFile(path, []byte(start), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.Truncate(path, 1001<<20); err != nil { // most file systems need no room for it
+			t.Fatal(err)
+		}
+		if _, err := loadModel(configs.Model{File: path}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", start, err, want)
+		}
+		os.Remove(path)
+	}
+}
