@@ -79,6 +79,8 @@ type Card struct {
 	Asks      string `json:"asks,omitempty"`       // the host to which rows are sent
 	PatienceS int    `json:"patience_s,omitempty"` // seconds to wait for it; 0: as for all
 	MaxRows   int    `json:"max_rows,omitempty"`   // in one question; 0: no limit of its own
+
+	Least int `json:"least,omitempty"` // of a card from Told: it lists no word that fewer rows have
 }
 
 // A Column is one feature.
@@ -101,6 +103,11 @@ type Column struct {
 	Unknown []string `json:"unknown,omitempty"` // words that stand for no value among numbers, such as Refused
 	Cycles  []Cycle  `json:"cycles,omitempty"`  // the parts of a date from which the model learns, too
 	Tells   int      `json:"tells,omitempty"`   // which part of the answer it tells alone, in percent; 0 if that is not known
+
+	// Since 0.4.0.
+	Hidden int `json:"hidden,omitempty"` // how many words of the table the card does not list
+	// How many rows have each word of Values and Unknown. Only the owner has it. nil: they are from no table.
+	Uses map[string]int `json:"uses,omitempty"`
 
 	hundredths bool // it is known to have 0.12 for 12%
 }
@@ -133,6 +140,8 @@ func (c Column) Example() string {
 	switch {
 	case len(c.Values) > 0:
 		return c.Values[0]
+	case c.Text && c.Hidden > 0:
+		return ""
 	case c.Text:
 		return "You won a prize, call now"
 	case c.Date != "":

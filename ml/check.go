@@ -97,6 +97,9 @@ func (c *Column) Check(v Value) string {
 		if ok && !math.IsNaN(k) || len(c.Values) == MaxChoices {
 			return ""
 		}
+		if c.Hidden > 0 {
+			return c.checkUnlisted(v.String())
+		}
 		return fmt.Sprintf("unknown word %.100q for %s%s", v, c.Name, suggest(v.String(), c.Values))
 	}
 	switch x, ok := c.number(v); {
@@ -112,6 +115,15 @@ func (c *Column) Check(v Value) string {
 		return fmt.Sprintf("%s is usually from %v to %v, not %v", c.Name, Number(c.Min), Number(c.Max), v)
 	}
 	return ""
+}
+
+// checkUnlisted looks at a word that may be a hidden one. Codes such as A17 and A18 are alike without a mistake.
+func (c *Column) checkUnlisted(word string) string {
+	like := phrase.Similar(word, c.Values)
+	if like == "" || strings.ContainsAny(word, "0123456789") {
+		return ""
+	}
+	return fmt.Sprintf("%.100q is no common word for %s: did you mean %s?", word, c.Name, like)
 }
 
 // isUnsure reports whether v may mean another day than x: it has day and month in an order that the

@@ -67,7 +67,7 @@ func (e *Encoder) Sizes() []int {
 }
 
 // IsFree reports whether c holds free texts, of which only the words count.
-func (c Column) IsFree() bool { return c.Text && len(c.Values) == 0 }
+func (c Column) IsFree() bool { return c.Text && len(c.Values) == 0 && c.Hidden == 0 }
 
 // Encode returns the row as numbers, and the words of its free texts. problem says why the model
 // should abstain. A strange value is a reason, but among many columns a few count as unknown:
@@ -114,6 +114,7 @@ func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) 
 }
 
 // value returns one value as a number, or says what is strange about it. A value of the wrong kind is NaN.
+// Others read the problem, and move values into the bounds of the told card, so its rounded numbers count.
 func (e *Encoder) value(column int, v Value) (x float64, problem string) {
 	c := &e.columns[column]
 	if c.Text {
@@ -126,11 +127,14 @@ func (e *Encoder) value(column int, v Value) (x float64, problem string) {
 	x, ok := c.number(v)
 	switch {
 	case !ok && c.Date != "":
-		return math.NaN(), fmt.Sprintf("%s is no date here, such as %s", c.Name, c.Example())
+		return math.NaN(), fmt.Sprintf("%s is no date here, such as %s", c.Name, c.rounded().Example())
 	case !ok:
 		return math.NaN(), c.Name + " is a text here, and this model reads it as a number"
 	case c.isFar(x):
-		return x, fmt.Sprintf("%s %v is far outside the training data (%v to %v)", c.Name, v, Number(c.Min), Number(c.Max))
+		if told := c.rounded(); told.isFar(x) {
+			const far = "%s %v is far outside the training data (%v to %v)"
+			return x, fmt.Sprintf(far, c.Name, v, Number(told.Min), Number(told.Max))
+		}
 	}
 	return x, ""
 }

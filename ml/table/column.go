@@ -49,6 +49,9 @@ func (c *Column) Unknown() (words []string, cells int) {
 	return c.evidence.words, c.evidence.withWords
 }
 
+// UnknownUses returns how many cells have each word of Unknown.
+func (c *Column) UnknownUses() []int { return c.evidence.wordUses[:len(c.evidence.words)] }
+
 // Count returns how often each text is there, before Read. It stops after so many different ones.
 func (c *Column) Count(most int) map[string]int {
 	cells, texts := map[string]int{}, map[string]int{}

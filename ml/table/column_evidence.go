@@ -27,6 +27,7 @@ type evidence struct {
 	percents   int                 // numbers with a %
 	sumOfUnits float64             // of the numbers with a unit
 	words      []string            // the first different odd cells that are words; X among 1 to 22 is none
+	wordUses   [fewWords]int       // cells that have each of them
 	withWords  int                 // cells that have one of them
 	notations  [len(notations)]int // cells that each can read
 	fewNotated []string            // the first different ones
@@ -140,8 +141,10 @@ func (e *evidence) seeOdd(cell string) {
 	collect(&e.fewOdd, cell)
 	switch {
 	case slices.Contains(e.words, cell):
+		e.wordUses[slices.Index(e.words, cell)]++
 		e.withWords++
 	case len(e.words) < fewWords && len(cell) > 1 && len(cell) <= 40 && !strings.ContainsAny(cell, digits+"@"):
+		e.wordUses[len(e.words)] = 1
 		e.words = append(e.words, strings.Clone(cell))
 		e.withWords++
 	default:

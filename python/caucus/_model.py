@@ -55,10 +55,11 @@ class Column:
         self.card = {"name": name, "text": self.is_text or self.is_bool, "empty": 2 * len(known) < len(values)}
         typical = math.nan
         if self.card["text"]:
-            common = [v for v, _ in collections.Counter(map(word, known)).most_common()]
+            uses = dict(collections.Counter(map(word, known)).most_common())
+            common = list(uses)
             typical = common[0] if self.is_text else float(common[0] == "True")
             if len(common) <= min(100, len(known) / 2):  # else they are no categories, but names, say
-                self.card["values"] = common
+                self.card.update(values=common, uses=uses)  # the node hides the rare ones
             elif len(common) > len(known) / 2:
                 self.names = common[:10]
         elif known:

@@ -1,0 +1,94 @@
+package ml
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"caucus/ml/table"
+)
+
+// LeastRows is how many rows must share something before others are told of it.
+const LeastRows = 5
+
+// Told returns what others are told of a card, and so of the table behind it. All that sends a card asks here.
+// It lists no word that fewer than least rows have, or fewer than LeastRows, and its numbers are rounded.
+// Labels are answers, and stay.
+func (c Card) Told(least int) Card {
+	c.Least, c.Columns = max(least, LeastRows), slices.Clone(c.Columns)
+	for i := range c.Columns {
+		column := &c.Columns[i]
+		if column.Uses == nil {
+			continue
+		}
+		isRare := func(word string) bool { return column.Uses[word] < c.Least }
+		before := len(column.Values) + len(column.Unknown)
+		column.Values, column.Unknown = without(column.Values, isRare), without(column.Unknown, isRare)
+		column.Hidden += before - len(column.Values) - len(column.Unknown)
+	}
+	return c.Rounded()
+}
+
+func without(words []string, isRare func(string) bool) (kept []string) {
+	for _, word := range words {
+		if !isRare(word) {
+			kept = append(kept, word)
+		}
+	}
+	return kept
+}
+
+// RareWords returns the words of c that are not on its told card.
+func (c Card) RareWords(least int) (rare []string) {
+	for _, column := range c.Columns {
+		isTold := func(word string) bool { return column.Uses == nil || column.Uses[word] >= max(least, LeastRows) }
+		rare = append(rare, without(slices.Concat(column.Values, column.Unknown), isTold)...)
+	}
+	return rare
+}
+
+// Rounded returns c with the numbers of its told card. It keeps all words, but not how many rows have them.
+func (c Card) Rounded() Card {
+	c.Columns = slices.Clone(c.Columns)
+	for i, column := range c.Columns {
+		c.Columns[i] = column.rounded()
+		c.Columns[i].Uses = nil
+	}
+	if c.Number != nil {
+		number := *c.Number
+		r := Column{Min: number.Min, Max: number.Max, Typical: number.Typical}.rounded()
+		number.Min, number.Max, number.Typical = r.Min, r.Max, r.Typical
+		c.Number = &number
+	}
+	return c
+}
+
+// rounded keeps two digits of the range: 17.3 to 92.8 becomes 17 to 93. A second time changes nothing.
+func (c Column) rounded() Column {
+	if c.Min == c.Max && !c.Empty { // most rows have this value
+		return c
+	}
+	for range 3 { // a range that has grown beyond 100 has other digits
+		place := exponent(c.Max-c.Min) - 1
+		if c.Min == c.Max {
+			place = exponent(c.Max)
+		}
+		c.Min, c.Max = roundAt(c.Min, place, math.Floor), roundAt(c.Max, place, math.Ceil)
+	}
+	c.Typical = min(max(roundAt(c.Typical, exponent(c.Max-c.Min)-1, math.Round), c.Min), c.Max)
+	return c
+}
+
+// roundAt rounds x to a multiple of 10^place. Its first digit always stays, so it never gets to 0.
+func roundAt(x float64, place int, round func(float64) float64) float64 {
+	place = max(min(place, exponent(x)), -300)
+	return table.Shift(round(table.Shift(x, -place)), place)
+}
+
+// exponent returns 2 for 100 to 999. Unlike math.Log10 it is exact, and the same on every processor.
+func exponent(x float64) int {
+	_, text, _ := strings.Cut(strconv.FormatFloat(x, 'e', 9, 64), "e")
+	n, _ := strconv.Atoi(text)
+	return n
+}
