@@ -10,12 +10,12 @@ up: ## start three nodes in this terminal
 	go run ./cmd/caucus up
 
 build: ## build bin/caucus for this machine
-	CGO_ENABLED=0 go build -tags nomsgpack -trimpath -ldflags "-s -w" -o bin/caucus ./cmd/caucus
+	CGO_ENABLED=0 go build -tags nomsgpack -trimpath -ldflags "-s -w -X caucus.Repository=$$(python3 python/wheel.py --repository 2>/dev/null)" -o bin/caucus ./cmd/caucus
 
 wheel: PLATFORMS = $(shell go env GOOS)/$(shell go env GOARCH)
 wheel: release ## build the Python package for this machine into dist
 
-release: ## build the programs and Python packages for Linux, macOS and Windows into dist
+release: ## build the programs and Python packages for Linux, macOS and Windows into dist, with checksums and licences
 	rm -rf dist
 	python3 python/wheel.py $(PLATFORMS)
 
@@ -30,7 +30,7 @@ many: ## start 60 and 100 nodes at once, and kill some; needs Linux, root and an
 	CAUCUS_MANY=60 go test -tags bench -count=1 -run TestMany -v ./scenes | grep 'want\|FAIL'
 	CAUCUS_MANY=100 go test -tags bench -count=1 -run TestMany -v ./scenes | grep 'want\|FAIL'
 
-lint: ## check format, vet, staticcheck, Windows and macOS, go.mod
+lint: ## check format, vet, staticcheck, Windows and macOS, go.mod, the workflows
 	@out=$$(go run mvdan.cc/gofumpt@v0.12.0 -l .); test -z "$$out" || { echo "run gofumpt -w on: $$out"; exit 1; }
 	go vet ./...
 	go vet -tags compose,bench ./...
@@ -38,6 +38,7 @@ lint: ## check format, vet, staticcheck, Windows and macOS, go.mod
 	GOOS=windows CGO_ENABLED=0 go build -gcflags='all=-N -l' ./...
 	GOOS=darwin CGO_ENABLED=0 go build -gcflags='all=-N -l' ./...
 	go mod tidy -diff
+	go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 -shellcheck= -pyflakes= .github/workflows/*.yml
 
 joint: ## measure joint answers of people whose rows differ, with the tables of a folder: make joint TABLES=FOLDER [FOR=anyone] [LEND=1]
 	go run ./bench/joint -for=$(FOR) -lend=$(or $(LEND),0) $(TABLES)

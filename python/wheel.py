@@ -57,6 +57,31 @@ def commit() -> str:
     return "" if found == f"v{number()}" else "g" + found.rpartition("-g")[2]
 
 
+def repository() -> str:
+    """Return the public address of the repository that this folder was cloned from, or nothing."""
+    if not (root / ".git").exists():  # else git would name a repository around this folder
+        return ""
+    try:
+        return public(run("git", "config", "--get", "remote.origin.url"))
+    except (OSError, subprocess.CalledProcessError):
+        return ""
+
+
+def public(origin: str) -> str:
+    """Return an address without user and password. A path, or a machine of one network, is none."""
+    host = r"(?P<host>(?:[a-z0-9-]+\.)+(?!(?:local|localhost|localdomain|lan|home|arpa|internal)[:/])[a-z]{2,})"
+    path = r"(?P<path>\w[\w.~/-]*?)/?"
+    for form, address in [
+        (rf"(?P<scheme>https?)://(?:[^/]*@)?{host}(?P<port>:\d+)?/{path}", r"\g<scheme>://\g<host>\g<port>/\g<path>"),
+        # Forges have the user git, and the same path on the web. Other users name a folder of a server.
+        (rf"git@{host}:{path}", r"https://\g<host>/\g<path>"),
+        (rf"ssh://git@{host}(?::\d+)?/{path}", r"https://\g<host>/\g<path>"),
+    ]:
+        if found := re.fullmatch(form, origin, re.ASCII | re.IGNORECASE):
+            return found.expand(address)
+    return ""
+
+
 def number() -> str:
     found = re.search('Version = "(.+)"', (root / "version.go").read_text("utf-8"))
     assert found, "version.go has no number"
@@ -67,7 +92,8 @@ def build(platform: str, folder: pathlib.Path) -> pathlib.Path:
     """Build the program for a platform such as linux/amd64."""
     system, processor = platform.split("/")
     program = folder.absolute() / f"caucus-{system}-{processor}{'.exe' if system == 'windows' else ''}"
-    flags = ["-buildvcs=false", "-tags=nomsgpack", "-trimpath", f"-ldflags=-s -w -X main.commit={commit()}"]
+    known = f"-X main.commit={commit()} -X caucus.Repository={repository()}"
+    flags = ["-buildvcs=false", "-tags=nomsgpack", "-trimpath", f"-ldflags=-s -w {known}"]
     run("go", "build", *flags, "-o", str(program), "./cmd/caucus", GOOS=system, GOARCH=processor)
     return program
 
@@ -120,9 +146,19 @@ def pack(program: pathlib.Path, platform: str, folder: pathlib.Path) -> str:
     return name
 
 
-if __name__ == "__main__":
-    dist = root / "dist"
+def release(platforms: list[str], dist: pathlib.Path) -> None:
+    """Write the programs, the wheels, the licences and the checksums of them all."""
     dist.mkdir(exist_ok=True)
-    for platform in sys.argv[1:]:
+    for platform in platforms:
         print(pack(build(platform, dist), platform, dist))
-    (dist / "licenses.txt").write_text(licences(*sys.argv[1:]), "utf-8")
+    (dist / "licenses.txt").write_text(licences(*platforms), "utf-8")
+    files = sorted(file for file in dist.iterdir() if file.name != "SHA256SUMS")
+    sums = "".join(f"{hashlib.sha256(file.read_bytes()).hexdigest()}  {file.name}\n" for file in files)
+    (dist / "SHA256SUMS").write_bytes(sums.encode())
+
+
+if __name__ == "__main__":
+    if sys.argv[1:] == ["--repository"]:
+        print(repository())
+    else:
+        release(sys.argv[1:], root / "dist")

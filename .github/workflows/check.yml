@@ -1,0 +1,46 @@
+name: check
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  linux:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # some tests build earlier releases
+          persist-credentials: false
+      # .ci/run wants a Debian machine of its own: it installs packages, and makes networks and containers.
+      - run: >-
+          docker run --rm --init --privileged --volume /var/lib/docker --volume "$PWD:/checkout:ro"
+          golang:1.26-bookworm sh -c 'cp -r /checkout /src && /src/.ci/run'
+
+  others:
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 40
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - run: git config --global core.autocrlf false # test data must keep their bytes
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-go@v5
+        with:
+          go-version: "1.26"
+      - run: go build ./...
+      # Without CI, a test is skipped if a program that it needs is missing. On Linux, none is.
+      - run: CI='' go test -timeout 30m ./...
