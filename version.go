@@ -10,6 +10,18 @@ import (
 // Version is the next release, or the newest one. 0.1.0 was commit 012c680, 0.2.0 b1f4d12, and 0.3.0 a0f57b5.
 const Version = "0.4.0"
 
+// Repository is the public address of the repository that the program was built from, if the build knew one.
+// See python/wheel.py.
+var Repository string
+
+// InstallLine returns the command that installs the program, or "" without a Repository.
+func InstallLine() string {
+	if Repository == "" {
+		return ""
+	}
+	return "pip install git+" + Repository
+}
+
 // CompareVersions is below 0 if a is older than b. Only the three numbers count: 0, 2 and 1 of v0.2.1+gab12cd3.
 func CompareVersions(a, b string) int {
 	var x, y [3]int

@@ -3,13 +3,19 @@ package web
 
 import (
 	"embed"
+	"html/template"
 	"io/fs"
 	"net/http"
 	"path"
+
+	"caucus"
 )
 
 //go:embed assets
 var files embed.FS
+
+// page gets the line that installs the program, which may be empty.
+var page = template.Must(template.ParseFS(files, "assets/index.html"))
 
 // Has reports whether there is such a file. The page itself is /.
 func Has(name string) bool {
@@ -30,6 +36,11 @@ func Handler() http.Handler {
 		h.Set("X-Content-Type-Options", "nosniff")
 		h.Set("Referrer-Policy", "no-referrer") // the link has a password
 		h.Set("Cache-Control", "no-cache")
+		if r.URL.Path == "/" {
+			h.Set("Content-Type", "text/html; charset=utf-8")
+			_ = page.Execute(w, caucus.InstallLine()) // it fails only if the browser has gone
+			return
+		}
 		server.ServeHTTP(w, r)
 	})
 }

@@ -1,0 +1,151 @@
+//go:build unix
+
+package python_test
+
+import (
+	"archive/zip"
+	"bufio"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"caucus"
+)
+
+func needs(t *testing.T, programs ...string) {
+	for _, program := range programs {
+		if _, err := exec.LookPath(program); err != nil && os.Getenv("CI") == "" {
+			t.Skip("needs", program)
+		}
+	}
+}
+
+func output(t *testing.T, name string, args ...string) string {
+	t.Helper()
+	out, err := exec.Command(name, args...).CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s %q: %v\n%s", name, args, err, out)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+func TestOnlyAPublicAddressIsKept(t *testing.T) {
+	needs(t, "python3")
+	for origin, want := range map[string]string{
+		"https://forge.example/ana/caucus":                   "https://forge.example/ana/caucus",
+		"https://ana:se@cret@forge.example:8443/caucus.git/": "https://forge.example:8443/caucus.git",
+		"https://token@forge.example/ana/caucus.git":         "https://forge.example/ana/caucus.git",
+		"git@forge.example:ana/caucus.git":                   "https://forge.example/ana/caucus.git",
+		"ssh://git@forge.example:2222/ana/caucus.git":        "https://forge.example/ana/caucus.git",
+		"https://ana.bo:12/34@forge.example/caucus":          "",
+		"https://forge.example/caucus?token=secret":          "",
+		"https://forge.example/$(id)":                        "",
+		"ana@lab.example:work/caucus":                        "",
+		"git@lab.example:/home/ana/caucus":                   "",
+		"git@alias:ana/caucus":                               "",
+		"http://localhost:3000/ana/caucus":                   "",
+		"http://192.168.1.20/ana/caucus":                     "",
+		"http://laptop.local/caucus":                         "",
+		"file:///home/ana/caucus":                            "",
+		"/home/ana/caucus":                                   "",
+		`C:\Users\ana\caucus`:                                "",
+	} {
+		got := output(t, "python3", "-Bc", "import sys, wheel; print(wheel.public(sys.argv[1]))", origin)
+		if got != want {
+			t.Errorf("%s: got %q, want %q", origin, got, want)
+		}
+	}
+}
+
+func TestReleaseOfATaggedClone(t *testing.T) {
+	needs(t, "python3", "git", "make")
+	const password, address = "made-up-password", "https://forge.example/ana/caucus.git"
+	const makeClone = `set -e
+tar -C .. -c Makefile LICENSE go.mod go.sum $(cd ..; ls *.go; ls -d */ | grep -v -e ^dist -e ^bin) | tar -x -C "$1"
+cd "$1"
+git init -q
+git -c user.name=ana -c user.email=ana@forge.example -c commit.gpgsign=false commit -q --allow-empty -m release
+git tag --no-sign "$2"
+git remote add origin "$3"
+make release PLATFORMS="$4"`
+	clone, origin := t.TempDir(), strings.Replace(address, "//", "//ana:"+password+"@", 1)
+	output(t, "sh", "-c", makeClone, "sh", clone, "v"+caucus.Version, origin, runtime.GOOS+"/"+runtime.GOARCH)
+
+	dist := filepath.Join(clone, "dist")
+	program := filepath.Join(dist, "caucus-"+runtime.GOOS+"-"+runtime.GOARCH)
+	wheels, _ := filepath.Glob(filepath.Join(dist, "caucus-"+caucus.Version+"-py3-*.whl"))
+	if len(wheels) != 1 {
+		t.Fatalf("wheels: %q", wheels)
+	}
+	sums, _ := os.ReadFile(filepath.Join(dist, "SHA256SUMS"))
+	var all strings.Builder
+	for _, file := range []string{program, wheels[0], filepath.Join(dist, "licenses.txt")} {
+		content, err := os.ReadFile(file)
+		line := fmt.Sprintf("%x  %s\n", sha256.Sum256(content), filepath.Base(file))
+		if err != nil || !strings.Contains(string(sums), line) {
+			t.Errorf("%v: the checksums lack %s", err, line)
+		}
+		all.Write(content)
+	}
+	unpack(t, wheels[0], &all)
+	for _, private := range []string{password, filepath.Base(filepath.Dir(clone))} {
+		if strings.Contains(all.String(), private) {
+			t.Errorf("the release contains %s", private)
+		}
+	}
+
+	terminal, page := invitations(t, program)
+	if !strings.Contains(terminal, "\n  pip install git+"+address+"\n") {
+		t.Errorf("the terminal does not say how to install it:\n%s", terminal)
+	}
+	if n := strings.Count(page, "<code>pip install git&#43;"+address+"</code>"); n != 2 {
+		t.Errorf("the page says %d times how to install it, want once for the owner and once for who is invited", n)
+	}
+}
+
+func unpack(t *testing.T, wheel string, to io.Writer) {
+	archive, err := zip.OpenReader(wheel)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer archive.Close()
+	for _, file := range archive.File {
+		content, err := file.Open()
+		if err != nil {
+			t.Fatal(err)
+		}
+		io.Copy(to, content)
+	}
+}
+
+// invitations starts a node, and returns what it prints and its page.
+func invitations(t *testing.T, program string) (terminal, page string) {
+	node := exec.CommandContext(t.Context(), program, "serve", "--listen", "127.0.0.1:0", "--nearby=false",
+		"--public-url", "http://localhost:1")
+	node.Env = append(os.Environ(), "CAUCUS_STATE_DIR="+t.TempDir())
+	printed, _ := node.StdoutPipe()
+	if err := node.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer func() { node.Process.Kill(); node.Wait() }()
+	for lines := bufio.NewScanner(printed); !strings.Contains(terminal, "You are in") && lines.Scan(); {
+		terminal += lines.Text() + "\n"
+	}
+	invite := exec.Command(program, "invite", "--page")
+	invite.Env = node.Env
+	link, _ := invite.Output()
+	reply, err := http.Get(strings.TrimSpace(string(link)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer reply.Body.Close()
+	body, _ := io.ReadAll(reply.Body)
+	return terminal, string(body)
+}
