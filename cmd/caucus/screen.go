@@ -134,7 +134,7 @@ func (s *screen) showInvitation(ctx context.Context) {
 		}
 		showLine(who, lineToPaste(team.Invitation))
 		if !strings.HasPrefix(link, "http://127.") {
-			fmt.Println("They need Caucus first: pip install git+URL, with the address that you got it from.")
+			showInstall()
 		}
 		if note := s.LinkNote(); note != "" && s.before != nil {
 			say("\nNote: %s", note)
