@@ -53,8 +53,10 @@ assert wheel.oldest_macos(struct.pack("<16xI12x 2I64x 4I8x", 2, 0x19, 72, 0x32, 
 		cmd.Env = append(os.Environ(), "CAUCUS_STATE_DIR="+cmd.Dir, "CAUCUS_LISTEN=127.0.0.1:0", "CAUCUS_NEARBY=false")
 		return cmd
 	}
-	if out, err := play("estimators.py").CombinedOutput(); err != nil {
-		t.Errorf("estimators.py: %v\n%s", err, out)
+	for _, file := range []string{"estimators.py", "contest.py"} {
+		if out, err := play(file).CombinedOutput(); err != nil {
+			t.Errorf("%s: %v\n%s", file, err, out)
+		}
 	}
 	playUntilKilled(t, play("notebook.py", "-W", "error::UserWarning"))
 }

@@ -9,6 +9,8 @@ import sysconfig
 import tempfile
 from typing import Any
 
+from ._advice import in_python
+
 
 class Child:
     """A running "caucus serve"."""
@@ -59,4 +61,4 @@ def program() -> str:
 
 def sentence(log: str) -> str:
     """Return the sentence with which the program ended."""
-    return log.rpartition("Error: ")[2].partition("\nSee: ")[0].strip()
+    return in_python(log.rpartition("Error: ")[2].partition("\nSee: ")[0].strip())

@@ -6,6 +6,7 @@ import tempfile
 import weakref
 from typing import Any
 
+from ._advice import forget
 from ._child import Child
 from ._classifier import Classifier
 from ._node import Node
@@ -37,6 +38,7 @@ class FileNode(Node):
 
     def close(self) -> None:
         self._end()
+        forget(self.url)
 
     def __deepcopy__(self, memo: Any) -> "FileNode":  # scikit-learn's clones keep it running
         return self

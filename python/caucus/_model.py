@@ -10,6 +10,7 @@ from typing import Any
 from ._answers import answers_of, as_list
 from ._lend import NotLentError, make_copy
 from ._number import classes_of, errors_of, is_number, number_card, says_places
+from ._prepare import Prepare
 from ._scores import Scores
 
 
@@ -85,8 +86,12 @@ class Column:
 class Model:
     """A fitted model with its card, which says what it predicts and from what (see ml/card.go)."""
 
-    def __init__(self, model, X, y=None, columns=None, labels=None, test=None, as_=None):
+    def __init__(self, model, X, y=None, columns=None, labels=None, test=None, as_=None, prepare=None):
         self.model = model
+        self.prepare = None if prepare is None else Prepare(prepare, X, y)
+        if self.prepare:
+            X = X.drop(columns=self.prepare.answer)
+            test = test and (test[0][X.columns], test[1])
         self.label_of, self.shares_of = getattr(model, "predict", model), getattr(model, "predict_proba", None)
         if "keras" in type(model).__module__:
             self.label_of = functools.partial(self.label_of, verbose=0)  # else each vote prints a line
@@ -134,6 +139,12 @@ class Model:
         self.card = {"kind": kind, "target": target, "labels": self.labels, "columns": columns, "rows": len(X)}
         if self.number:
             self.card.update(labels=[], number=self.number)
+        if self.prepare or not hasattr(model, "get_params"):
+            self.card["own_code"] = True
+        if self.prepare and self.prepare.goes_row_by_row():
+            self.card["patience_s"] = 60
+            print("prepare computes each row from all others, as a scaler does. So it gets one row at a time.")
+            print("That is slow for large files: move such steps into a Pipeline with your model.")
         sample = right[:: 1 + len(rows) // 10_000]
         self.sample_answers = [x if math.isfinite(x) else None for x in sample] if self.number else self.named(sample)
         self.scores = None if self.number else self.find_scores(tried, right[::step])
@@ -165,6 +176,8 @@ class Model:
 
     def make_copy(self) -> bytes:
         """Return a file that says the same as the model, or raise NotLentError."""
+        if self.prepare:
+            raise NotLentError("prepare is Python, and runs only in this notebook. Leave it open, or drop lend=True")
         example = self.table([[column.typical for column in self.columns]])
         missing = [None if c.names or c.missing != c.missing else c.missing for c in self.columns]
         copy = make_copy(self.model, example, missing)
@@ -212,7 +225,8 @@ class Model:
         if self.is_texts:
             return [row[0] for row in rows]
         if hasattr(X, "iloc"):  # pandas; whole numbers may stay floats
-            return type(X)(rows, columns=X.columns).astype({c: t for c, t in X.dtypes.items() if t.kind not in "iu"})
+            table = type(X)(rows, columns=X.columns).astype({c: t for c, t in X.dtypes.items() if t.kind not in "iu"})
+            return self.prepare(table) if self.prepare else table
         if hasattr(X, "rows"):  # polars
             columns = [[None if v != v else v for v in column] for column in zip(*rows)]
             return type(X)(columns, schema=X.schema, orient="col", strict=False)

@@ -12,6 +12,7 @@ import warnings
 from html import escape
 from typing import Any
 
+from ._advice import forget, in_python
 from ._child import Child
 from ._lend import CHOOSE, NotLentError
 from ._model import Model
@@ -20,12 +21,17 @@ LOCAL = ("http://localhost:", "http://127.0.0.1:")  # no proxy can reach these
 shared = []  # the nodes of this notebook, the last one last
 
 
-def share(model, X, y=None, *, join=None, name=None, columns=None, labels=None, test=None, lend=False, **settings):
+def share(
+    model, X, y=None, *, prepare=None, join=None, name=None, columns=None, labels=None, test=None, lend=False,
+    **settings,
+):
     """Let a fitted model vote from now on, until the notebook ends.
 
     model: anything with predict, or a function that takes rows and returns labels or probabilities
     X, y: what it was fitted on. The rows stay here; the team sees what columns and labels there are, and
         the means of groups of rows, so that the model counts where it knows most (groups=0: no groups)
+    prepare: the function that makes the model's columns of a DataFrame like X. Then X has the raw rows, as in
+        train.csv, and the team asks with such rows
     join: the link of a teammate, or the line that it stands in. Without it, the node goes back to its team of
         last time. The first time, a new team begins
     name: what the others call this node
@@ -36,7 +42,7 @@ def share(model, X, y=None, *, join=None, name=None, columns=None, labels=None, 
     settings: other options of "caucus serve", such as public_url="https://...". Words of Python end in _:
         for_="me" or "anyone" says whose rows this node is asked about, as_="number" or "labels" what y is
     """
-    voter = Model(model, X, y, columns, labels, test, settings.pop("as_", None))
+    voter = Model(model, X, y, columns, labels, test, settings.pop("as_", None), prepare)
     copy, not_lent = b"", ""
     if lend:
         try:
@@ -44,7 +50,7 @@ def share(model, X, y=None, *, join=None, name=None, columns=None, labels=None, 
         except NotLentError as e:
             not_lent = str(e)
     name = name or voter.card["kind"]
-    for old in [node for node in shared if node.name == name]:
+    for old in [node for node in shared if node._folder == name]:
         old.close()  # the cell ran again
     server = socketserver.ThreadingTCPServer(("127.0.0.1", 0), _Handler)
     server.daemon_threads, server.model, server.lock = True, voter, threading.Lock()
@@ -52,7 +58,8 @@ def share(model, X, y=None, *, join=None, name=None, columns=None, labels=None, 
     settings.update(upstream=f"http://127.0.0.1:{server.server_address[1]}", join=join, name=name)
     sent = {"rows": voter.sample, "answers": voter.sample_answers, "copy": base64.b64encode(copy).decode()}
     flags = [f"--{key.rstrip('_').replace('_', '-')}={value}" for key, value in settings.items() if value is not None]
-    child = Child(flags + [f"--child-{what}" for what, line in sent.items() if line])
+    flags += [f"--child-{what}" for what, line in sent.items() if line]
+    child = Child(flags)
     node = Node("", "", name, voter.values, child, server)
     shared.append(node)
     try:
@@ -68,11 +75,14 @@ def share(model, X, y=None, *, join=None, name=None, columns=None, labels=None, 
 def _tell(node: "Node", voter: Model, started: dict[str, Any], lend: bool, not_lent: str) -> None:
     """Say how the start went. People publish notebooks, so this shows no link."""
     renamed = node.ask("/card")["columns"][0]["name"] != voter.card["columns"][0]["name"]
-    for note in started["notes"] or []:
+    for note in map(in_python, started["notes"] or []):
         if renamed and note.startswith(node.name + ":"):
             print(note)  # that it got names from its team is no fault
         else:
             warnings.warn(note, stacklevel=3)
+    if "left_behind" in started:
+        names = " or ".join(f'name="{name}"' for name in started["left_behind"])
+        print(f"A new node begins, with a new team. To go back to your teammates with this model, add {names}.")
     print("The page of your team: node.page (if you wrote node=caucus.share(...))")
     print("Teammates join with:   caucus.share(model, X, y, join=LINK), where LINK is your node.join_link")
     print("Both links let people in. Keep them out of a notebook that you publish.")
@@ -105,7 +115,7 @@ class Node(contextlib.AbstractContextManager):
 
     def __init__(self, url, password="", name="", labels={}, child=None, server=None):
         self.url, self.password, self.name, self.labels = url.rstrip("/"), password, name, labels
-        self._child, self._server = child, server
+        self._child, self._server, self._folder = child, server, name
 
     def __reduce__(self):  # a copy asks the same node, but cannot close it
         return Node, (self.url, self.password, self.name, self.labels)
@@ -124,7 +134,8 @@ class Node(contextlib.AbstractContextManager):
     def worth(self) -> dict[str, Any]:
         """What the team is worth on the rows of this node. "text" says it in words."""
         too_old = {"state": "not measured", "text": "This node is too old to measure its team: update caucus there."}
-        return self.ask("/weights").get("worth", too_old)
+        worth = self.ask("/weights").get("worth", too_old)
+        return {**worth, "text": in_python(worth["text"])}
 
     @property
     def members(self):
@@ -135,6 +146,7 @@ class Node(contextlib.AbstractContextManager):
         """Leave the team."""
         if self in shared:
             shared.remove(self)
+            forget(self.url)
             self._child.close()
             self._server.shutdown()
             self._server.server_close()
@@ -150,7 +162,7 @@ class Node(contextlib.AbstractContextManager):
         except urllib.error.HTTPError as e:
             text = e.read().decode(errors="replace")
             text = json.loads(text)["error"] if text.startswith("{") else f"{self.url} is not a node: {e}"
-            raise RuntimeError(text) from None
+            raise RuntimeError(in_python(text)) from None
         except OSError as e:
             raise RuntimeError(f"no node answers at {self.url}: {e}") from None
 
@@ -173,5 +185,5 @@ class Members(list):
             accuracy = f"{m['accuracy']:.0%}" if "accuracy" in m else ""
             if "accuracy_range" in m:
                 accuracy += ", likely {:.0%} to {:.0%}".format(*m["accuracy_range"])
-            rows.append([m["name"], m["model"], accuracy, m["state"], m.get("reason", "")])
+            rows.append([m["name"], m["model"], accuracy, m["state"], in_python(m.get("reason", ""))])
         return "<table><tr>" + "<tr>".join("".join(f"<td>{escape(x)}" for x in row) for row in rows) + "</table>"

@@ -8,6 +8,7 @@ import warnings
 from collections.abc import Iterator
 from typing import Any
 
+from ._advice import in_python, warn_once
 from ._answers import answers_of
 from ._child import program, sentence
 from ._model import names_of, rows_of
@@ -61,7 +62,9 @@ class Team:
         for start in range(0, len(rows), 1000):
             reply = node.ask("/consensus", {"instances": rows[start : start + 1000], **options})
             if all(vote["outcome"] != "ok" for vote in reply["votes"]):
-                raise RuntimeError("nobody voted: " + "; ".join(v["name"] + ": " + v["reason"] for v in reply["votes"]))
+                reasons = "; ".join(v["name"] + ": " + v["reason"] for v in reply["votes"])
+                raise RuntimeError("nobody voted: " + in_python(reasons))
+            warn_once(node.url, reply.get("notes", []))
             yield node, reply
 
     def _find(self) -> Node:

@@ -31,6 +31,7 @@ def teammate(*flags):
 
 
 children = []
+warnings.filterwarnings("ignore", ".*not measured")  # a question may come before the node has measured its team
 
 # scikit-learn's flowers have no column names here, and the labels 0, 1 and 2.
 X, y = load_iris(return_X_y=True)
