@@ -98,7 +98,9 @@ func takeSettings(v *team.View, o *api.Options, rows ...api.Features) error {
 				continue
 			}
 			err := setOption(o, name, row.ByName[name].String())
-			if isColumn {
+			// A card does not name the columns that its model leaves out. A typo in "here" must not let a row leave.
+			mayBeLeftOut := err != nil && name == "for" && len(v.Form.LeftOut) > 0
+			if isColumn || mayBeLeftOut {
 				continue
 			}
 			if err != nil {

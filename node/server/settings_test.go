@@ -1,0 +1,50 @@
+package server_test
+
+import (
+	"io"
+	"log/slog"
+	"net/http"
+	"strings"
+	"testing"
+
+	"caucus/ml"
+	"caucus/node"
+)
+
+// leavesOut has learnt from a file with one more column.
+type leavesOut struct{ *echo }
+
+func (m leavesOut) Card() ml.Card {
+	card := m.echo.Card()
+	card.LeftOut = []int{2}
+	return card
+}
+
+func TestForAsAColumnThatIsLeftOut(t *testing.T) {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	config := node.Config{Model: leavesOut{&echo{column: "town"}}, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
+	n, err := node.Start(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer n.Close()
+	for _, c := range []struct {
+		path   string
+		status int
+		says   string
+	}{
+		{"/predict?Age=60&for=school", 200, `"prediction":60`},
+		{"/consensus?Age=60&for=school", 200, `unknown column`},
+		{"/consensus?Age=60&here=ture", 400, "here=true"},
+	} {
+		reply, err := http.Get(n.URL() + c.path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, _ := io.ReadAll(reply.Body)
+		reply.Body.Close()
+		if reply.StatusCode != c.status || !strings.Contains(string(text), c.says) {
+			t.Errorf("%s: %d %s, want %d and %s", c.path, reply.StatusCode, text, c.status, c.says)
+		}
+	}
+}
