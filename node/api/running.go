@@ -53,7 +53,7 @@ func (r Running) Save() (remove func(), err error) {
 	}
 	dir := filepath.Join(root, "running")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, err
+		return nil, identity.CannotWrite(dir, err)
 	}
 	path := filepath.Join(dir, u.Port()+".json")
 	if err := identity.Replace(path, text); err != nil {
@@ -81,12 +81,14 @@ func SavedRunning() ([]Running, error) {
 	if err != nil {
 		return nil, err
 	}
-	files, err := filepath.Glob(filepath.Join(root, "running", "*.json"))
-	if err != nil {
-		return nil, err
-	}
+	dir := filepath.Join(root, "running")
+	files, _ := os.ReadDir(dir) // before the first node there is none
 	var found []Running
-	for _, path := range files {
+	for _, file := range files {
+		path := filepath.Join(dir, file.Name())
+		if filepath.Ext(path) != ".json" {
+			continue
+		}
 		r := Running{path: path}
 		if text, err := os.ReadFile(path); err == nil && json.Unmarshal(text, &r) == nil { // else it has just ended
 			found = append(found, r)
