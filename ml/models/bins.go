@@ -5,7 +5,6 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
-	"sort"
 )
 
 // missing is the bin of missing values. The others are smaller.
@@ -62,14 +61,30 @@ func (b *bins) bin(column int, v float64) uint8 {
 	if math.IsNaN(v) {
 		return missing
 	}
-	return uint8(sort.SearchFloat64s(b.Cuts[column], v))
+	cuts, below := b.Cuts[column], 0
+	for n := len(cuts); n > 0; n /= 2 { // a binary search without a branch
+		isAbove := 0
+		if v > cuts[below+(n-1)/2] {
+			isAbove = 1
+		}
+		below += isAbove * ((n + 1) / 2)
+	}
+	return uint8(below)
+}
+
+// grid returns rows of zeros that share one piece of memory.
+func grid[T any](rows, width int) [][]T {
+	out, all := make([][]T, rows), make([]T, rows*width)
+	for i := range out {
+		out[i] = all[i*width:][:width:width]
+	}
+	return out
 }
 
 // rows returns the bins of each row.
 func (b *bins) rows(x [][]float64) [][]uint8 {
-	out := make([][]uint8, len(x))
+	out := grid[uint8](len(x), len(b.Cuts))
 	for i, row := range x {
-		out[i] = make([]uint8, len(row))
 		for j, v := range row {
 			out[i][j] = b.bin(j, v)
 		}

@@ -16,6 +16,7 @@ type boost struct {
 	Trees []tree    `json:"trees"` // one for each score in turn; a leaf has what it adds, in millionths
 
 	Number *scale `json:"number,omitempty"`
+	walker
 }
 
 const (
@@ -285,11 +286,21 @@ func (m *boost) Size() (columns, labels int) {
 }
 
 func (m *boost) Predict(x [][]float64, _ [][]string) [][]float64 {
-	out := make([][]float64, len(x))
-	for i, row := range m.Bins.rows(x) {
-		scores := slices.Clone(m.Start)
-		for k, t := range m.Trees {
-			scores[k%len(scores)] += float64(t.find(row)[cut]) / million
+	width := len(m.Start)
+	sums := grid[int64](len(x), width)
+	m.walk(m.Trees, m.Bins.rows(x), func(row, first int, leaves []node) {
+		own, k := sums[row], first%width
+		for _, n := range leaves {
+			own[k] += int64(n[cut])
+			if k++; k == width {
+				k = 0
+			}
+		}
+	})
+	out, scores := make([][]float64, len(x)), make([]float64, width)
+	for i := range out {
+		for k, sum := range sums[i] {
+			scores[k] = m.Start[k] + float64(sum)/million
 		}
 		out[i] = m.Number.answer(scores)
 	}

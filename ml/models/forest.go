@@ -18,13 +18,15 @@ type forest struct {
 	Weights []float64 `json:"weights"` // of each label; above 1 if it is rare
 	Trees   []tree    `json:"trees"`
 	Number  *scale    `json:"number,omitempty"`
+	walker
 }
 
 // full is the share of the most common label in a leaf where all rows have it.
 const full = 10_000
 
 func (m *forest) fit(ctx context.Context, d Data, seed uint64, params map[string]float64) error {
-	*m = forest{newBins(d, missing), rareWeights(d), make([]tree, int(params["n_estimators"])), d.scale}
+	*m = forest{Bins: newBins(d, missing), Weights: rareWeights(d), Number: d.scale}
+	m.Trees = make([]tree, int(params["n_estimators"]))
 	codes, minLeaf := m.Bins.columns(d.X), int(params["min_samples_leaf"])
 	if minLeaf > 0 {
 		return m.grow(ctx, d, codes, minLeaf, seed)
@@ -139,30 +141,28 @@ func (m *forest) Size() (columns, labels int) {
 }
 
 func (m *forest) Predict(x [][]float64, _ [][]string) [][]float64 {
-	rows := m.Bins.rows(x)
-	out := make([][]float64, len(x))
-	for i := range out {
-		out[i] = make([]float64, max(1, len(m.Weights)))
-	}
-	for _, t := range m.Trees { // tree after tree, so that each is in the processor's cache
-		for i, row := range rows {
-			n := t.find(row)
+	width := max(1, len(m.Weights))
+	sums, out := grid[int64](len(x), width), grid[float64](len(x), width)
+	m.walk(m.Trees, m.Bins.rows(x), func(row, _ int, leaves []node) {
+		own := sums[row]
+		for _, n := range leaves {
 			if m.Number != nil {
-				out[i][0] += float64(n[cut]) / million / float64(len(m.Trees))
+				own[0] += int64(n[cut])
 				continue
 			}
-			out[i][n[cut]] += float64(n[next])
-			out[i][leaf-n[column]] += float64(full - n[next])
+			own[n[cut]] += int64(n[next])
+			own[leaf-n[column]] += int64(full - n[next])
 		}
-	}
+	})
 	for i, p := range out {
 		if m.Number != nil {
+			p[0] = float64(sums[i][0]) / million / float64(len(m.Trees))
 			out[i] = m.Number.answer(p)
 			continue
 		}
 		sum := 0.0
 		for k, w := range m.Weights {
-			p[k] *= w
+			p[k] = w * float64(sums[i][k])
 			sum += p[k]
 		}
 		for k := range p {

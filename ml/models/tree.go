@@ -135,15 +135,15 @@ func (m *cart) fillLeaves(d Data) {
 		}
 	}
 	rare := rareWeights(d)
-	for i, row := range m.knownRows(d.X) {
-		counts := m.Counts[m.Tree.find(row)[cut]]
+	new(walker).walk([]tree{m.Tree}, m.knownRows(d.X), func(i, _ int, leaves []node) {
+		counts := m.Counts[leaves[0][cut]]
 		if d.Numbers != nil {
 			counts[0]++
 			counts[1] += d.Numbers[i]
 		} else {
 			counts[d.Y[i]] += rare[d.Y[i]]
 		}
-	}
+	})
 	for _, counts := range m.Counts {
 		for k, n := range counts {
 			counts[k] = round(n)

@@ -53,20 +53,7 @@ func partition(samples []sample, bins []uint8, cut int32) int {
 	return n
 }
 
-// find returns the leaf of a row.
-func (t tree) find(row []uint8) node {
-	n := t[0]
-	for n[column] > leaf {
-		if goesLeft(row[n[column]], n[cut]) {
-			n = t[n[next]]
-		} else {
-			n = t[n[next]+1]
-		}
-	}
-	return n
-}
-
-// check makes sure that find ends: children must come after their parent.
+// check makes sure that walk ends: children must come after their parent.
 func (t tree) check(columns int) error {
 	if len(t) == 0 {
 		return errors.New("a tree is empty")

@@ -181,7 +181,7 @@ type order struct {
 // seeDate looks at a cell that may be a date. What only some of the orders can read decides for
 // the whole column.
 func (e *evidence) seeDate(cell string) bool {
-	if len(cell) > 40 || !strings.ContainsAny(cell, digits) || e.odd > 20 && e.odd > e.dates {
+	if len(cell) > 40 || !hasDigit(cell) || e.odd > 20 && e.odd > e.dates {
 		return false
 	}
 	if e.orders == nil {

@@ -13,6 +13,15 @@ import (
 
 const digits = "0123456789"
 
+func hasDigit(s string) bool {
+	for i := range len(s) {
+		if s[i] >= '0' && s[i] <= '9' {
+			return true
+		}
+	}
+	return false
+}
+
 // isPlain reports whether s is a number as most programs write it, such as -12.5. point is the decimal
 // mark: a point or a comma. It counts the digits before and behind it; without it, behind is -1.
 func isPlain(s string, point byte) (whole, behind int, ok bool) {
@@ -65,7 +74,7 @@ func split(s string) (n written, ok bool) {
 	if !isASCII(s) {
 		s = simplify.Replace(norm.NFKC.String(s)) // which makes usual blanks and digits of all kinds of them
 	}
-	if !strings.ContainsAny(s, digits) {
+	if !hasDigit(s) {
 		return n, false
 	}
 	n.factor = 1

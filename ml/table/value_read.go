@@ -102,21 +102,38 @@ var marks = map[string]bool{
 	"1.#ind": false, "-1.#ind": false, "1.#qnan": false, "-1.#qnan": false,
 }
 
+// findMark looks a cell up in marks, in any case. Each cell of a file comes here, so it takes no memory.
+func findMark(s string) (inAnyColumn, found bool) {
+	var small [20]byte // no mark is longer
+	if len(s) > len(small) {
+		return false, false
+	}
+	for i, b := range []byte(s) {
+		if small[i] = b; 'A' <= b && b <= 'Z' {
+			small[i] += 'a' - 'A'
+		}
+	}
+	inAnyColumn, found = marks[string(small[:len(s)])]
+	return inAnyColumn, found
+}
+
 // IsMissing reports whether a cell says, in any column, that its value is not known.
-func IsMissing(s string) bool { return s == "" || len(s) < 15 && marks[strings.ToLower(s)] }
+func IsMissing(s string) bool {
+	inAnyColumn, _ := findMark(s)
+	return inAnyColumn
+}
 
 // IsUnknown reports whether a cell says so between numbers or dates.
 func IsUnknown(s string) bool {
-	if len(s) > 20 { // no mark is so long
-		return false
-	}
-	_, ok := marks[strings.ToLower(s)]
-	return ok || IsInfinite(s)
+	_, found := findMark(s)
+	return found || IsInfinite(s)
 }
 
 // IsInfinite reports whether a cell is an infinite number, with which no model can count.
 func IsInfinite(s string) bool {
-	s = strings.TrimLeft(s, "+-")
+	for s != "" && (s[0] == '+' || s[0] == '-') {
+		s = s[1:]
+	}
 	return strings.EqualFold(s, "inf") || strings.EqualFold(s, "infinity") || s == "∞"
 }
 

@@ -21,8 +21,9 @@ type Rows struct {
 	Values   []ml.Row
 	FromFile bool // which may have more columns than the models need
 
-	cells  [][]string // of a file, as they are written there
-	answer int        // the place of the right answers among them, which nobody is told
+	cells  [][]string   // of a file, as they are written there
+	forms  []table.Form // in which they were read
+	answer int          // the place of the right answers among them, which nobody is told
 }
 
 // spareCells is how many unknown values rows may have beyond those that were given.
@@ -173,6 +174,7 @@ func (r Rows) valueFor(c *ml.Column, row, place int) ml.Value {
 	v := r.Values[row][place]
 	switch text, isText := v.Text(); {
 	case len(r.cells) != len(r.Values) || place == r.answer:
+	case c.Text && r.forms[place].Text:
 	case c.Text:
 		return table.Form{Text: true}.Read(r.cells[row][place])
 	case isText:

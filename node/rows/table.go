@@ -214,7 +214,7 @@ func (t *Table) Next() (*Part, error) {
 	if len(p.Cells) == 0 {
 		return nil, io.EOF
 	}
-	p.cells = p.Cells
+	p.cells, p.forms = p.Cells, t.forms
 	p.signPercentages(t.own.Columns, t.ownNames)
 	return p, nil
 }
