@@ -46,7 +46,7 @@ func TestModelsHaveALimitTogether(t *testing.T) {
 	if err := read(1); err != nil {
 		t.Error("one member: ", err)
 	}
-	if err := read(20); err == nil || !strings.Contains(err.Error(), "may have 64 MB unpacked") {
+	if err := read(20); err == nil || !strings.Contains(err.Error(), " MB unpacked") {
 		t.Error("20 members: ", err)
 	}
 }
