@@ -47,7 +47,7 @@ owners: ## measure whether owners of rows are better off together than alone: ma
 	go run ./bench/owners -lend=$(or $(LEND),0) $(TABLES)
 
 bench: many ## measure the speed, as ratios against baselines of the same run
-	go test -tags bench -count=1 -timeout 30m -v ./bench | grep -v '^ *\(---\|===\|PASS\)'
+	go test -tags bench -count=1 -timeout 30m -v ./bench
 	go test -tags bench -count=1 -timeout 30m -run 'TestLent$$' -v ./scenes | grep 'want\|FAIL'
 
 compose-scene: ## play docker-compose.yml as a user would (needs Docker with Compose v2)

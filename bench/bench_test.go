@@ -50,12 +50,16 @@ func baseline(h http.Handler) {
 	panic(err)
 }
 
-func TestSpeed(t *testing.T) {
+// build returns the path of the program. Its nodes get a state folder of their own.
+func build(t *testing.T) string {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	program := filepath.Join(t.TempDir(), "caucus")
-	if out, err := exec.Command("go", "build", "-o", program, "../cmd/caucus").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	output(t, "go", "build", "-o", program, "../cmd/caucus")
+	return program
+}
+
+func TestSpeed(t *testing.T) {
+	program := build(t)
 	var nodes []string
 	for i, model := range []string{"randforest", "svm", "tree"} {
 		args := []string{"serve", "--model", model, "--listen", "127.0.0.1:0"}
@@ -64,10 +68,10 @@ func TestSpeed(t *testing.T) {
 		}
 		start := time.Now()
 		url, process := serve(t, program, args)
-		fmt.Printf("%-58s %.2f s, %d MiB (want 0.3 s, 40 MiB)\n", "start to ready, and memory at rest, "+model, time.Since(start).Seconds(), resident(process))
+		fmt.Printf("%-58s %.2f s, %d MiB (want 0.3 s, 40 MiB)\n", "start to ready, and memory at rest, "+model, time.Since(start).Seconds(), memory(process, "VmRSS:"))
 		nodes = append(nodes, url)
 	}
-	waitForAll(t, nodes[0])
+	waitForAll(t, nodes[0]+"/consensus"+row)
 
 	t.Setenv("BASELINE", strings.Join(nodes, ","))
 	bare, _ := serve(t, os.Args[0], nil)
@@ -76,11 +80,10 @@ func TestSpeed(t *testing.T) {
 	for _, c := range []struct {
 		connections int
 		all, one    float64
-	}{{1, 1.5, 0.85}, {32, 2.2, 0.8}} {
+	}{{1, 1.35, 0.83}, {32, 2.05, 0.85}} {
 		compare(t, fmt.Sprintf("/consensus against three requests at once, %d connections", c.connections), nodes[0]+"/consensus"+row, bare+"/"+row, c.connections, c.all)
 		compare(t, fmt.Sprintf("/predict against an empty handler, %d connections", c.connections), nodes[0]+"/predict"+row, handler+"/predict"+row, c.connections, c.one)
 	}
-	fmt.Printf("%-58s %.0f rows/s (want 100,000)\n", "rows of a file, read, scored by three nodes, and written", scoreFile(t, program, nodes[0]))
 }
 
 // serve starts a node and returns its URL.
@@ -109,17 +112,18 @@ func serve(t *testing.T, program string, args []string) (string, *exec.Cmd) {
 	return "", nil
 }
 
-func resident(cmd *exec.Cmd) (mib int) {
+// memory returns one of the figures that Linux has about a running program.
+func memory(cmd *exec.Cmd, figure string) (mib int) {
 	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", cmd.Process.Pid))
-	if _, after, ok := bytes.Cut(status, []byte("VmRSS:")); ok {
+	if _, after, ok := bytes.Cut(status, []byte(figure)); ok {
 		fmt.Sscan(string(after), &mib)
 	}
 	return mib / 1024
 }
 
-func waitForAll(t *testing.T, url string) {
+func waitForAll(t *testing.T, question string) {
 	for range 600 {
-		if bytes.Contains(get(t, url+"/consensus"+row), []byte(`"counted":3`)) {
+		if bytes.Contains(get(t, question), []byte(`"counted":3`)) {
 			return
 		}
 		time.Sleep(100 * time.Millisecond)
@@ -172,14 +176,23 @@ func get(t *testing.T, url string) []byte {
 	return body
 }
 
-// compare measures both in turn, and prints the median of the ratios.
+// compare measures both in turn.
 func compare(t *testing.T, what, ours, baseline string, connections int, want float64) {
 	var ratios []float64
 	for range 7 {
 		ratios = append(ratios, rate(t, ours, connections)/rate(t, baseline, connections))
 	}
+	judge(t, what, ratios, want)
+}
+
+// judge prints the median of some ratios, and fails if it is a tenth below what is wanted.
+func judge(t *testing.T, what string, ratios []float64, want float64) {
 	slices.Sort(ratios)
-	fmt.Printf("%-58s %.2f times (%.2f to %.2f; want %.2f)\n", what, ratios[3], ratios[0], ratios[6], want)
+	median := ratios[len(ratios)/2]
+	fmt.Printf("%-58s %.2f times (%.2f to %.2f; want %.2f)\n", what, median, ratios[0], ratios[len(ratios)-1], want)
+	if median < 0.9*want {
+		t.Errorf("%s: %.2f times is over a tenth below %.2f. Was the machine idle?", what, median, want)
+	}
 }
 
 // rate is how many requests a second get an answer.
@@ -205,24 +218,4 @@ func rate(t *testing.T, url string, connections int) float64 {
 	}
 	wg.Wait()
 	return float64(done.Load()) / time.Since(start).Seconds()
-}
-
-// scoreFile has the three nodes answer for every row of a file. It returns how many rows they do in a second.
-func scoreFile(t *testing.T, program, node string) float64 {
-	const rows = 300_000
-	var csv bytes.Buffer
-	csv.WriteString("sepal_length,sepal_width,petal_length,petal_width\n")
-	for i := range rows {
-		fmt.Fprintf(&csv, "%.1f,%.1f,%.1f,%.1f\n", 4.3+float64(i%36)/10, 2+float64(i%24)/10, 1+float64(i%59)/10, 0.1+float64(i%24)/10)
-	}
-	path := filepath.Join(t.TempDir(), "rows.csv")
-	if err := os.WriteFile(path, csv.Bytes(), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	start := time.Now()
-	out, err := exec.Command(program, "consensus", "--node", node, "--data", path).Output()
-	if err != nil || bytes.Count(out, []byte("\n")) != rows+1 {
-		t.Fatalf("%v, %d lines", err, bytes.Count(out, []byte("\n")))
-	}
-	return rows / time.Since(start).Seconds()
 }

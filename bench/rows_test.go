@@ -9,8 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
-	"syscall"
 	"testing"
 
 	"caucus/ml/fit"
@@ -18,15 +16,8 @@ import (
 
 // TestRowsSpeed measures the models with many rows. The baselines are Python programs.
 func TestRowsSpeed(t *testing.T) {
-	for _, python := range []string{"python3", "/usr/bin/python3"} { // that of Debian's packages is not always the first
-		if exec.Command(python, "-c", "import sklearn, pandas, xgboost").Run() != nil {
-			continue
-		}
-		cmd := exec.Command(python, "rows.py")
-		cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
-		if err := cmd.Run(); err != nil {
-			t.Fatal(err)
-		}
+	if python := findPython("sklearn", "pandas", "xgboost"); python != "" {
+		fmt.Print(output(t, python, "rows.py"))
 		return
 	}
 	fmt.Println("To measure the models, too: apt-get install python3-sklearn python3-pandas python3-xgboost")
@@ -34,11 +25,7 @@ func TestRowsSpeed(t *testing.T) {
 
 // TestRowsMemory measures how much memory it takes to learn from a large file.
 func TestRowsMemory(t *testing.T) {
-	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	program, data := filepath.Join(t.TempDir(), "caucus"), filepath.Join(t.TempDir(), "million.csv")
-	if out, err := exec.Command("go", "build", "-o", program, "../cmd/caucus").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	program, data := build(t), filepath.Join(t.TempDir(), "million.csv")
 	if err := writeRows(data, 1_000_000); err != nil {
 		t.Fatal(err)
 	}
@@ -47,17 +34,12 @@ func TestRowsMemory(t *testing.T) {
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
-		unit := 1024.0
-		if runtime.GOOS == "darwin" { // it counts bytes
-			unit = 1
-		}
-		peak := float64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss) * unit
 		want := 0.3
 		if kind == fit.Auto {
 			want = 0.4
 		}
 		cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
-		fmt.Printf("%-58s %.2f GB (want %v), %.0f s of CPU time\n", kind+", to learn from 1,000,000 x 10", peak/1e9, want, cpu.Seconds())
+		fmt.Printf("%-58s %.2f GB (want %v), %.0f s of CPU time\n", kind+", to learn from 1,000,000 x 10", peak(cmd)/1e9, want, cpu.Seconds())
 	}
 }
 

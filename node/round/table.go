@@ -34,6 +34,7 @@ func ScoreTable(ctx context.Context, view *team.View, q api.Table, o Options, mo
 	w.writeHeader(view, table.Header())
 	out.Header = text.String()
 	text.Reset()
+	text.Grow(len(q.CSV) * 3 / 2)
 	for part, err := table.Next(); err != io.EOF; part, err = table.Next() {
 		if err != nil {
 			return nil, err
@@ -108,10 +109,11 @@ func (r *Round) doubt(row int, t tally) (why string, sure float64) {
 // answerWriter writes the rows of a file with their answers as new columns.
 type answerWriter struct {
 	*csv.Writer
-	*api.ScoredTable       // has the members and labels that get a column
-	decimalComma     bool  // as in the file: a spreadsheet reads the new numbers like the others
-	voters, places   []int // of those members and labels in the view, or -1
-	written          int   // rows
+	*api.ScoredTable          // has the members and labels that get a column
+	decimalComma     bool     // as in the file: a spreadsheet reads the new numbers like the others
+	voters, places   []int    // of those members and labels in the view, or -1
+	written          int      // rows
+	line             []string // of the last row, to use its memory again
 }
 
 func (w *answerWriter) writeHeader(view *team.View, names []string) {
@@ -131,6 +133,7 @@ func (w *answerWriter) writeHeader(view *team.View, names []string) {
 // write writes a row with its answers: the probabilities, the prediction, which part of the votes it
 // has by their weight, and the label that each member gave.
 func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
+	cells = append(w.line[:0], cells...)
 	for _, label := range w.places {
 		cell := ""
 		if t.counted > 0 && label >= 0 {
@@ -151,6 +154,7 @@ func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 		}
 		cells = append(cells, cell)
 	}
+	w.line = cells
 	w.Write(cells)
 	if why, sure := r.doubt(row, t); why != "" {
 		w.Doubts = append(w.Doubts, api.Doubt{Row: w.written, Sure: sure, Why: why})

@@ -151,16 +151,16 @@ func (r Rows) For(member ml.Card, names Names) []ml.Row {
 	for i := range rows {
 		rows[i], values = values[:width:width], values[width:]
 	}
+	sources := make([][]int, width)
 	for j, name := range names.List {
-		c, places := &member.Columns[j], r.Sources(name, names)
-		if places == nil {
-			r.fromDummies(rows, j, c)
+		if sources[j] = r.Sources(name, names); sources[j] == nil {
+			r.fromDummies(rows, j, &member.Columns[j])
 		}
-		for _, place := range places {
-			for i, row := range rows {
-				if row[j].IsUnknown() {
-					row[j] = r.valueFor(c, i, place)
-				}
+	}
+	for i, row := range rows {
+		for j, places := range sources {
+			for k := 0; k < len(places) && row[j].IsUnknown(); k++ {
+				row[j] = r.valueFor(&member.Columns[j], i, places[k])
 			}
 		}
 	}
@@ -170,7 +170,7 @@ func (r Rows) For(member ml.Card, names Names) []ml.Row {
 
 // valueFor returns a value for a column of a member. A column of words gets the cell of a file as it is written
 // there, such as 5 kg. A column of numbers gets a number, also from among words.
-func (r Rows) valueFor(c *ml.Column, row, place int) ml.Value {
+func (r *Rows) valueFor(c *ml.Column, row, place int) ml.Value {
 	v := r.Values[row][place]
 	switch text, isText := v.Text(); {
 	case len(r.cells) != len(r.Values) || place == r.answer:

@@ -36,7 +36,7 @@ func encodeRows(rows []ml.Row) []byte {
 	if len(rows) > 0 {
 		columns = len(rows[0])
 	}
-	b := make([]byte, 0, 10+9*len(rows)*columns)
+	b := make([]byte, 0, 10+12*len(rows)*columns)
 	b = protowire.AppendVarint(b, uint64(len(rows)))
 	b = protowire.AppendVarint(b, uint64(columns))
 	for _, row := range rows {
@@ -78,7 +78,7 @@ func decodeRows(b []byte) ([]ml.Row, error) {
 }
 
 func encodePredictions(predictions []ml.Prediction) []byte {
-	b := protowire.AppendVarint(nil, uint64(len(predictions)))
+	b := protowire.AppendVarint(make([]byte, 0, 20*len(predictions)), uint64(len(predictions)))
 	for _, p := range predictions {
 		b = protowire.AppendVarint(b, uint64(p.Label))
 		flags := byte(0)
