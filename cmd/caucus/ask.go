@@ -4,13 +4,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/identity"
+	"caucus/configs"
+	"caucus/node"
 	"caucus/node/api"
 )
 
@@ -58,6 +63,46 @@ func (a *asker) client() (*api.Client, error) {
 		}
 	}
 	return c, nil
+}
+
+// namesModel reports whether what was typed is a model file, and no value of a row.
+func namesModel(arg string) bool {
+	switch strings.ToLower(filepath.Ext(arg)) {
+	case ".caucus", ".onnx": // also with a typo in the name
+		return exists(arg) || !strings.Contains(arg, "=")
+	case ".model", ".json":
+		return exists(arg)
+	}
+	return false
+}
+
+// useFile makes a ask a model file. Its node listens on this machine only, and other commands do not see it.
+func (a *asker) useFile(ctx context.Context, path string) (stop func(), err error) {
+	if a.node != "" {
+		return nil, usageError("%s answers by itself: leave out --node", path)
+	}
+	model, err := loadModel(configs.Model{File: path})
+	if err != nil {
+		return nil, err
+	}
+	state, err := os.MkdirTemp("", "caucus-")
+	if err != nil {
+		return nil, identity.CannotWrite(os.TempDir(), err)
+	}
+	os.Setenv("CAUCUS_STATE_DIR", state)
+	n, err := node.Start(ctx, node.Config{
+		Owner: "file", Model: model, For: api.ForAnyone, Listen: "127.0.0.1:0",
+		Version: version(), Log: slog.New(slog.DiscardHandler),
+	})
+	if err != nil {
+		os.RemoveAll(state)
+		return nil, err
+	}
+	a.node = n.PageLink()
+	return func() {
+		n.Close()
+		os.RemoveAll(state)
+	}, nil
 }
 
 // ask sends one request to the node, and shows the reply to people or prints it as JSON.

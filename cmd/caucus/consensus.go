@@ -20,7 +20,7 @@ func consensusCommand() *cobra.Command {
 	var o api.Options
 	var file fileFlags
 	cmd := &cobra.Command{
-		Use:     "consensus VALUES... | FILE.csv",
+		Use:     "consensus [MODEL] VALUES... | FILE.csv",
 		Aliases: []string{"ask"},
 		Short:   "Ask all models, and print the joint answer",
 		Long: `Ask all models about one row, and print the joint answer.
@@ -28,12 +28,23 @@ func consensusCommand() *cobra.Command {
 Type the values in the order of the columns, or with their names.
 
 Of a file, every row is asked. It comes back with new columns: the prediction,
-the agreement (its part of the votes, by weight), and the answer of each member.`,
+the agreement (its part of the votes, by weight), and the answer of each member.
+
+A model file or a packed team answers without a running node.`,
 		Example: `  caucus consensus 5.1 3.5 1.4 0.2
   caucus consensus Sex=female Age=29 Pclass=1
   caucus consensus --here 5.1 3.5 1.4 0.2
-  caucus consensus new.csv --save out.csv`,
+  caucus consensus new.csv --save out.csv
+  caucus consensus team.caucus new.csv --save out.csv`,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if (len(args) > 1 || len(args) == 1 && file.data != "") && namesModel(args[0]) {
+				stop, err := a.useFile(cmd.Context(), args[0])
+				if err != nil {
+					return err
+				}
+				defer stop()
+				args = args[1:]
+			}
 			if file.data == "" && len(args) == 1 && isTableFile(args[0]) {
 				file.data = args[0]
 			}
