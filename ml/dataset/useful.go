@@ -193,11 +193,16 @@ func describe(c *table.Column, free bool) ml.Column {
 	column.Form.Text, column.Form.Date = false, "" // the card has them already
 	if column.Text {
 		if !free {
-			column.Values = choices(c)
+			column.Values, column.Uses, column.Hidden = choices(c)
 		}
 		return column
 	}
-	column.Unknown, _ = c.Unknown()
+	if column.Unknown, _ = c.Unknown(); column.Unknown != nil {
+		column.Uses = map[string]int{}
+		for i, n := range c.UnknownUses() {
+			column.Uses[column.Unknown[i]] = n
+		}
+	}
 	var sample []float64 // for the median: sorting a million numbers takes long
 	for i, x := range c.Numbers {
 		if math.IsNaN(x) {
@@ -218,8 +223,8 @@ func describe(c *table.Column, free bool) ml.Column {
 	return column
 }
 
-// choices returns the different texts, the most common first.
-func choices(c *table.Column) []string {
+// choices returns the different texts, the most common first, how many rows have each, and how many more there are.
+func choices(c *table.Column) (texts []string, rows map[string]int, more int) {
 	uses := make([]int, len(c.Words))
 	for _, place := range c.Texts {
 		if place > 0 {
@@ -235,9 +240,9 @@ func choices(c *table.Column) []string {
 	slices.SortFunc(places, func(a, b int) int {
 		return cmp.Or(cmp.Compare(uses[b], uses[a]), cmp.Compare(c.Words[a], c.Words[b]))
 	})
-	var texts []string
+	rows = map[string]int{}
 	for _, place := range places[:min(len(places), ml.MaxChoices)] {
-		texts = append(texts, c.Words[place])
+		texts, rows[c.Words[place]] = append(texts, c.Words[place]), uses[place]
 	}
-	return texts
+	return texts, rows, len(places) - len(texts)
 }

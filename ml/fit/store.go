@@ -52,10 +52,11 @@ func (m *Model) Format() int {
 	return 2
 }
 
-// WithoutMarks returns the same model, which does not know any more on which rows it was fitted.
+// WithoutMarks returns the same model, which does not know any more on which rows it was fitted. Its card is
+// rounded: releases before 0.4.0 accept only what that card allows.
 func (m *Model) WithoutMarks() *Model {
 	other := *m
-	other.trained = nil
+	other.trained, other.card = nil, m.card.Rounded()
 	return &other
 }
 
@@ -107,6 +108,11 @@ func Load(r io.Reader) (*Model, error) {
 	var card ml.Card
 	if len(f.Card) > maxCard || json.Unmarshal(f.Card, &card) != nil || slices.ContainsFunc(card.Columns, ml.Column.IsOverfull) {
 		return nil, errors.New("the model file is damaged: it has no proper card")
+	}
+	for i, c := range card.Columns {
+		if c.Uses == nil && len(c.Values)+len(c.Unknown) > 0 { // before 0.4.0, or a copy: any word may be rare
+			card.Columns[i].Uses = map[string]int{}
+		}
 	}
 	classifier, err := loadClassifier(card, f.Classifier)
 	if err != nil {

@@ -21,6 +21,7 @@ import (
 // The rows are divided into groups of similar ones. Of each group, they have the size and a
 // mean for each feature. A column of numbers is one feature, from 0 (its Min) to 1 (its Max). Each
 // common word of a text column is one: its mean is the share of rows that have it. Free texts have none.
+// The columns are those of a told card, with rounded ranges and without rare words.
 type Set struct {
 	Columns []ml.Column `json:"columns,omitempty"` // of the rows; nil: those of the card
 	Same    []ml.Column `json:"same,omitempty"`    // columns that are the same in every row: no model uses them, but they say whose rows these are
@@ -28,7 +29,20 @@ type Set struct {
 	Means   [][]float64 `json:"means"`             // of each group, in the order of the columns
 	Cycles  []Cycle     `json:"cycles,omitempty"`
 
-	of map[int]int // the group of each row; only their owner has it
+	// Only their owner has these.
+	least int
+	of    map[int]int // the group of each row
+	exact [][]float64 // the means in the columns as they are, which is what releases before 0.4.0 tell
+}
+
+// SameTable reports whether two sets were made of the same table. If one is of a release before 0.4.0, the other must
+// be the own one.
+func (s *Set) SameTable(other *Set) bool {
+	if s == nil || other == nil || !slices.Equal(s.Rows, other.Rows) {
+		return false
+	}
+	same := func(a, b [][]float64) bool { return slices.EqualFunc(a, b, slices.Equal) }
+	return same(s.Means, other.Means) || same(s.exact, other.Means) || same(s.Means, other.exact)
 }
 
 // Of returns the group into which a row was put. It returns -1 for the groups of another node, and for
@@ -70,6 +84,9 @@ func (s *Set) MeanRow(columns []ml.Column, group int) ml.Row {
 func (s *Set) ColumnsOf(card ml.Card) []ml.Column {
 	if s.Columns != nil {
 		return s.Columns
+	}
+	if s.least > 0 && card.Least == 0 { // the whole card of the own model
+		card = card.Told(s.least)
 	}
 	return card.Columns
 }
@@ -126,7 +143,7 @@ func (s *Set) checkCycles(columns []ml.Column) error {
 }
 
 // LeastRows is how many rows a group has at least, so that nobody learns about one of them.
-const LeastRows = 5
+const LeastRows = ml.LeastRows
 
 const (
 	mostGroups  = 100
@@ -138,7 +155,7 @@ const (
 var personal = regexp.MustCompile(`(?i)name|mail|phone|address|patient|birth|ticket|account|passport|number`)
 
 // Of divides the rows into groups of at least so many. It returns nil if there are too few. card is that
-// of the model that has learnt from them.
+// of the model that has learnt from them. The groups go with card.Told(least).
 func Of(t *dataset.Table, least int, card ml.Card) *Set {
 	s := OfRows(t.Columns, t.Len(), t.Row, least)
 	if s == nil {
@@ -149,15 +166,22 @@ func Of(t *dataset.Table, least int, card ml.Card) *Set {
 			s.Same = append(s.Same, c)
 		}
 	}
-	if !slices.EqualFunc(t.Columns, card.Columns, func(a, b ml.Column) bool {
+	s.Same = told(s.Same, least)
+	columns := told(t.Columns, least)
+	if !slices.EqualFunc(columns, card.Told(least).Columns, func(a, b ml.Column) bool {
 		return a.Name == b.Name && a.Text == b.Text && a.Min == b.Min && a.Max == b.Max && slices.Equal(a.CommonWords(), b.CommonWords())
 	}) {
-		s.Columns = slices.Clone(t.Columns)
-		for i := range s.Columns {
-			s.Columns[i].Values = s.Columns[i].CommonWords()
+		s.Columns = columns
+		for i, c := range columns {
+			columns[i].Values = c.CommonWords()
+			columns[i].Hidden += len(c.Values) - len(c.CommonWords())
 		}
 	}
 	return s
+}
+
+func told(columns []ml.Column, least int) []ml.Column {
+	return ml.Card{Columns: columns}.Told(least).Columns
 }
 
 // OfRows does the same for n rows with these columns.
@@ -167,22 +191,23 @@ func OfRows(columns []ml.Column, n int, row func(int) ml.Row, least int) *Set {
 	if n < least {
 		return nil
 	}
-	s := &Set{Cycles: groupCycles(columns, n, row), of: map[int]int{}}
+	s := &Set{Cycles: groupCycles(columns, n, row), least: least, of: map[int]int{}}
 	var rows []point
 	for i := 0; i < n; i += every {
 		rows = append(rows, point{i, s.features(columns, row(i))})
 	}
-	if len(rows) < least || len(rows[0].features) == 0 {
+	shown := told(columns, least)
+	if len(rows) < least || len(s.features(shown, row(0))) == 0 {
 		return nil
 	}
 	for _, group := range halve(rows, least, min(mostGroups, mostMeans/len(rows[0].features))) {
-		for _, p := range group {
+		exact := roundedMeans(group)
+		s.exact = append(s.exact, exact[:len(exact)-2*len(s.Cycles)])
+		for i, p := range group {
 			s.of[p.row] = len(s.Rows)
+			group[i].features = s.features(shown, row(p.row))
 		}
-		means, _ := spread(group)
-		for j, x := range means {
-			means[j] = math.Round(x*1000) / 1000
-		}
+		means := roundedMeans(group)
 		for k := range slices.Backward(s.Cycles) {
 			last := len(means) - 2
 			s.Cycles[k].Means, means = append(s.Cycles[k].Means, [2]float64(means[last:])), means[:last]
@@ -190,6 +215,14 @@ func OfRows(columns []ml.Column, n int, row func(int) ml.Row, least int) *Set {
 		s.Rows, s.Means = append(s.Rows, every*len(group)), append(s.Means, means)
 	}
 	return s
+}
+
+func roundedMeans(group []point) []float64 {
+	means, _ := spread(group)
+	for j, x := range means {
+		means[j] = math.Round(x*1000) / 1000
+	}
+	return means
 }
 
 // A point is a row as groups see it.

@@ -1,6 +1,7 @@
 package groups_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -101,4 +102,29 @@ func read(t *testing.T, file string, o dataset.Options) *dataset.Table {
 		t.Fatal(err)
 	}
 	return table
+}
+
+// Releases before 0.4.0 have means in the exact range, and with all words.
+func TestGroupsGoWithTheToldCard(t *testing.T) {
+	csv := "colour,weight,label\n" + strings.Repeat("red,10.5,no\nblue,210.5,yes\n", 5) + "mauve,210.5,yes\n"
+	table := read(t, csv, dataset.Options{})
+	card := ml.Card{Columns: table.Columns}
+	s := groups.Of(table, 0, card)
+	var sent groups.Set
+	b, _ := json.Marshal(s)
+	if err := cmp.Or(json.Unmarshal(b, &sent), sent.Check(card.Told(0))); err != nil {
+		t.Fatal(err)
+	}
+	mean := sent.MeanRow(sent.ColumnsOf(card.Told(0)), s.Of(1))
+	if weight, _ := mean[1].Number(); math.Abs(weight-210.5) > 0.11 || len(sent.Means[0]) != 3 {
+		t.Errorf("a member reads %v in %s", mean, b)
+	}
+	released := &groups.Set{Rows: []int{6, 5}, Means: [][]float64{{0.833, 0, 0.167, 1}, {0, 1, 0, 0}}}
+	if !s.SameTable(&sent) || !s.SameTable(released) || !released.SameTable(s) {
+		t.Errorf("%+v does not know its own table", s)
+	}
+	other := read(t, strings.Replace(csv, "mauve,210.5", "mauve,200", 1), dataset.Options{})
+	if s.SameTable(groups.Of(other, 0, card)) {
+		t.Error("another table is taken for the same")
+	}
 }

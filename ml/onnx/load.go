@@ -126,6 +126,7 @@ func (m *Model) tryOut() {
 	m.answer(m.file.compute(cells, 1, choices), 0, 1)
 	for i, kind := range m.kinds {
 		if words := choices[cells[i]]; kind == text && len(words) <= maxChoices {
+			m.card.Columns[i].Uses = map[string]int{} // the file does not say which are rare
 			for _, w := range words {
 				if s := m.file.words.text(w); s != "" {
 					m.card.Columns[i].Values = append(m.card.Columns[i].Values, s)

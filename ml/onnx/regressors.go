@@ -82,10 +82,22 @@ func checkOneNumber(targets int) {
 	}
 }
 
+// counted returns the model with how many rows of a table have each of its words.
+func (m *Model) counted(t *dataset.Table) *Model {
+	counted := *m
+	counted.card.Columns = slices.Clone(m.card.Columns)
+	for i, c := range m.card.Columns {
+		if j := ml.FindName(ml.Names(t.Columns), c.Name); j >= 0 && c.Uses != nil && t.Columns[j].Uses != nil {
+			counted.card.Columns[i].Uses = t.Columns[j].Uses
+		}
+	}
+	return &counted
+}
+
 // Measured returns the model with what a table says: between which numbers its columns and its answers are, how far
 // off it is there, and the names that the file lacks. The table must have all columns.
 func (m *Model) Measured(ctx context.Context, t *dataset.Table) (*Model, error) {
-	if !m.file.number || t.Numbers == nil {
+	if m = m.counted(t); !m.file.number || t.Numbers == nil {
 		return m, nil
 	}
 	named := m.Named(ml.Card{Target: t.Target, Columns: t.Columns}).(*Model)

@@ -35,7 +35,8 @@ func NamesOf(columns []ml.Column) Names {
 // mayBeDummy reports whether a column has only 0 and 1, or True and False, as far as its card tells.
 func mayBeDummy(c ml.Column) bool {
 	if c.Text {
-		return len(c.Values) == 2 && ml.MatchLabel(c.Values, "true") >= 0 && ml.MatchLabel(c.Values, "false") >= 0
+		no, yes := ml.MatchLabel(c.Values, "false") >= 0, ml.MatchLabel(c.Values, "true") >= 0
+		return len(c.Values)+c.Hidden == 2 && no && (yes || c.Hidden == 1)
 	}
 	return c.Min == 0 && (c.Max == 0 || c.Max == 1) && (c.Typical == 0 || c.Typical == 1)
 }
@@ -75,13 +76,21 @@ func flag(c *ml.Column, yes bool) ml.Value {
 		return ml.Number(0)
 	case strings.EqualFold(c.Values[0], "true") == yes:
 		return ml.Text(c.Values[0])
+	case c.Hidden > 0:
+		return ml.Text("True")
 	}
 	return ml.Text(c.Values[1])
 }
 
 // fromDummies is the other direction: it fills a column of words, at a place of the rows, from the dummy that is 1.
 func (r Rows) fromDummies(rows []ml.Row, place int, c *ml.Column) {
-	for _, word := range c.Values {
+	words := c.Values
+	for _, name := range r.List {
+		if word, ok := strings.CutPrefix(name, c.Name+"_"); ok && c.Hidden > 0 { // the card does not list all
+			words = append(slices.Clip(words), word)
+		}
+	}
+	for _, word := range words {
 		from, ok := r.places[c.Name+"_"+word]
 		for i := 0; ok && i < len(rows); i++ {
 			if s := r.Values[i][from].String(); s == "1" || strings.EqualFold(s, "true") {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"caucus"
 	"caucus/cluster/identity"
 	"caucus/ml"
 )
@@ -40,9 +41,11 @@ func (t *Team) exchangeCards() {
 	})
 }
 
-// cardFor returns this node's card for a member. To 0.1.0, 007 and 7 are different labels, so it gets its own spelling.
+// cardFor returns this node's card for a member. Earlier releases get some things back in their own words. Before 0.4.0
+// they know their own table only by its exact numbers. And to 0.1.0, 007 and 7 are different labels.
 func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
-	if t.Cluster.Program(id) != "0.1.0" {
+	program := t.Cluster.Program(id)
+	if caucus.CompareVersions(program, "0.4.0") >= 0 {
 		return t.Now().Self.Card
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
@@ -50,6 +53,12 @@ func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 	v := t.Await(ctx, func(v *View) bool { return slices.Contains(v.met(), id) })
 	card, m := v.Self.Card, v.Member(id)
 	if m == nil || m.Profile == nil {
+		return card
+	}
+	if card.Groups.SameTable(m.Groups) && slices.Equal(ml.Names(card.Columns), ml.Names(m.Columns)) {
+		card.Columns, card.Groups = m.Columns, m.Groups
+	}
+	if program != "0.1.0" {
 		return card
 	}
 	card.Labels = slices.Clone(card.Labels)
@@ -110,7 +119,7 @@ func (t *Team) Meet(ctx context.Context) {
 
 // SetModel changes this node's own model.
 func (t *Team) SetModel(m ml.Model) {
-	t.changeCard(func(p *Profile) { p.model, p.Card.Card = m, m.Card() })
+	t.changeCard(func(p *Profile) { p.model, p.Card.Card = m, m.Card().Told(p.Least) })
 }
 
 // SetCredit tells the others how right their models are on the rows of this node.
@@ -133,7 +142,8 @@ type keptCard struct {
 	Card    Card   `json:"card"`
 }
 
-// loadCards reads the cards of last time, and adds the own one.
+// loadCards reads the cards of last time, and adds the own one. The view has that as others are told it, so that
+// nothing which is made of it can tell more. Only the model has the whole card.
 func (t *Team) loadCards(model ml.Model, own Card) {
 	var kept map[identity.ID]keptCard
 	text, _ := os.ReadFile(t.Folder.Path(cardsFile)) // there may be no last time
@@ -145,10 +155,10 @@ func (t *Team) loadCards(model ml.Model, own Card) {
 		}
 	}
 	self := t.Folder.Key().ID()
-	if last := kept[self].Card; own.Lends && SameRows(last.Groups, own.Groups) {
+	if last := kept[self].Card; own.Lends && own.Groups.SameTable(last.Groups) {
 		own.Credit = last.Credit // else it would answer otherwise until it has measured the others again
 	}
-	own.Card, own.Format = model.Card(), cardFormat
+	own.Card, own.Format = model.Card().Told(own.Least), cardFormat
 	t.facts.Cards[self] = NewProfile(own, 0, model)
 }
 
