@@ -13,10 +13,17 @@ import (
 // card says what one can ask here.
 func (s *Server) card(c *gin.Context) (any, error) {
 	v := s.Team.Now()
-	card := v.Self.Card.Card
-	card.Columns, card.LeftOut = v.Asked.Knows().Widen(v.Form.Columns), v.Form.LeftOut
+	card, isOwner := v.Self.Card.Card, s.hasPassword(c.Request)
+	if v.Form != v.Self.Profile {
+		card.Columns, card.LeftOut = v.Form.Columns, v.Form.LeftOut
+	} else if isOwner {
+		card = v.Self.Model.Card().Usual()
+	}
+	if card.Columns = v.Asked.Knows().Widen(card.Columns); !isOwner {
+		card = card.Rounded() // teammates before 0.4.0 tell exact ranges
+	}
 	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card, Classes: v.Labels}
-	if s.hasPassword(c.Request) { // strangers learn nothing of the groups, and of other members
+	if isOwner { // strangers learn nothing of the groups, and of other members
 		reply.Others = othersColumns(v.Asked)
 	}
 	return reply, nil
