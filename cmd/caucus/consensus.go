@@ -12,13 +12,14 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"caucus/cmd/caucus/score"
 	"caucus/node/api"
 )
 
 func consensusCommand() *cobra.Command {
 	var a asker
 	var o api.Options
-	var file fileFlags
+	var file score.File
 	cmd := &cobra.Command{
 		Use:     "consensus [MODEL] VALUES... | FILE.csv",
 		Aliases: []string{"ask"},
@@ -37,7 +38,7 @@ A model file or a packed team answers without a running node.`,
   caucus consensus new.csv --save out.csv
   caucus consensus team.caucus new.csv --save out.csv`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if (len(args) > 1 || len(args) == 1 && file.data != "") && namesModel(args[0]) {
+			if (len(args) > 1 || len(args) == 1 && file.Data != "") && namesModel(args[0]) {
 				stop, err := a.useFile(cmd.Context(), args[0])
 				if err != nil {
 					return err
@@ -45,11 +46,11 @@ A model file or a packed team answers without a running node.`,
 				defer stop()
 				args = args[1:]
 			}
-			if file.data == "" && len(args) == 1 && isTableFile(args[0]) {
-				file.data = args[0]
+			if file.Data == "" && len(args) == 1 && isTableFile(args[0]) {
+				file.Data = args[0]
 			}
-			if file.data != "" {
-				return file.run(cmd.Context(), &a, o)
+			if file.Data != "" {
+				return answerFile(cmd.Context(), file, &a, o)
 			}
 			row, err := readRow(args)
 			if err != nil {
@@ -65,7 +66,7 @@ A model file or a packed team answers without a running node.`,
 			}, showConsensus)
 		},
 	}
-	file.flags(cmd)
+	fileFlags(cmd, &file)
 	countingFlags(cmd, &o)
 	cmd.Flags().BoolVar(&o.Here, "here", false, "keep the question on this machine: only your model votes, and those that teammates have lent")
 	cmd.Flags().BoolVar(&o.Why, "why", false, "also say which values decide the answer")
@@ -73,6 +74,39 @@ A model file or a packed team answers without a running node.`,
 	cmd.Flags().StringVar(&o.Timeout, "timeout", "", "how long to wait for votes, such as `2s`")
 	a.flags(cmd)
 	return cmd
+}
+
+// fileFlags are the flags for a file with many rows.
+func fileFlags(cmd *cobra.Command, f *score.File) {
+	cmd.Flags().StringVar(&f.Data, "data", "", "`FILE.csv` with many rows")
+	cmd.Flags().StringVar(&f.Save, "save", "", "`OUT.csv` or OUT.xlsx: write its answers there (default: print them)")
+	cmd.Flags().BoolVar(&f.Check, "check", false, "also write OUT-to-check.csv: the rows on which a member disagrees whose vote matters")
+	cmd.Flags().BoolVar(&f.Resume, "resume", false, "go on with OUT where the last run stopped")
+	cmd.Flags().StringVar(&f.Layout.Sheet, "sheet", "", "`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)")
+	cmd.Flags().StringVar(&f.Like, "like", "", "`SAMPLE.csv`: write exactly its columns, such as those of a sample submission; by default --for anyone")
+	cmd.Flags().BoolVar(&f.Probabilities, "probabilities", false, "add a column for each label: how likely it is")
+}
+
+// answerFile checks the flags and the node, and then asks about each row.
+func answerFile(ctx context.Context, f score.File, a *asker, o api.Options) error {
+	switch {
+	case a.json:
+		return usageError("--data gives a CSV file: leave out --json")
+	case f.Save == "" && (f.Check || f.Resume):
+		return usageError("--check and --resume need a file for the answers: --save out.csv")
+	case o.Why:
+		return usageError("--why explains one answer: type the values of the row, and leave out the file")
+	case f.Like != "" && f.Check:
+		return usageError("--like writes only the columns of the sample: leave out --check")
+	}
+	connect := func() (*api.Client, error) {
+		c, err := a.client()
+		if err != nil {
+			return nil, err
+		}
+		return c, checkOptions(ctx, c, o)
+	}
+	return quorumError(f.Answer(ctx, connect, o), o)
 }
 
 // showConsensus prints the answer, and then how it came about.
@@ -149,12 +183,6 @@ func withTarget(target, label string) string {
 func showAnyone(c api.Consensus) {
 	if c.Anyone != nil {
 		say("%s", c.Anyone.Text)
-	}
-}
-
-func showNotes(notes []string) {
-	for _, note := range notes {
-		say("Note: %s", note)
 	}
 }
 

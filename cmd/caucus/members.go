@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus"
+	"caucus/cmd/caucus/terminal"
 	"caucus/node/api"
 )
 
@@ -144,8 +145,8 @@ func inviteCommand() *cobra.Command {
 // lineToPaste is what lets teammates in. It is "serve --join" for those with an older program, too.
 func lineToPaste(invitation string) string {
 	program := "caucus"
-	if programName() == goRun { // so that it works in a second terminal, too
-		program = goRun
+	if programName() == terminal.GoRun { // so that it works in a second terminal, too
+		program = terminal.GoRun
 	}
 	return program + " serve " + invitation
 }

@@ -118,7 +118,7 @@ func TestResumeLikeASample(t *testing.T) {
 	for i := range 5010 {
 		fmt.Fprintf(&rows, "%d,1\n", i)
 	}
-	putFile(t, "new.csv", utf8Mark+"id,x\n"+rows.String())
+	putFile(t, "new.csv", "\ufeffid,x\n"+rows.String())
 	putFile(t, "other.csv", "id,x\n7,1\n8,1\n")
 	putFile(t, "sample.csv", "id,sold\n0,NO\n")
 	for _, save := range []string{"out.csv", "out.xlsx"} {
@@ -133,7 +133,7 @@ func TestResumeLikeASample(t *testing.T) {
 			t.Errorf("%s was not finished by asking only the rest", save)
 		}
 	}
-	want := utf8Mark + "id,sold\n" + strings.ReplaceAll(rows.String(), ",1\n", ",YES\n")
+	want := "\ufeffid,sold\n" + strings.ReplaceAll(rows.String(), ",1\n", ",YES\n")
 	wantFile(t, "out.csv", want)
 	for _, size := range []int{0, 10, 11, 15, 27} { // as if it was killed
 		putFile(t, "out.csv", want[:size])

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cmd/caucus/again"
 	"caucus/configs"
 	"caucus/node"
 	"caucus/node/api"
@@ -226,7 +227,7 @@ func (s *screen) again(setting, value string) string {
 	settings := configs.Settings{}
 	maps.Copy(settings, s.called)
 	settings[setting] = value
-	return serveAgain(settings)
+	return again.Command(settings)
 }
 
 // showLine puts what people copy on a line of its own.

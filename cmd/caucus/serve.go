@@ -6,10 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"os/user"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"unicode"
@@ -20,6 +18,8 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/session"
+	"caucus/cmd/caucus/again"
+	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/fit"
@@ -107,26 +107,28 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 		if config.Folder, err = config.OpenFolder(); err != nil {
 			return err
 		}
-		keepMeaning(&config, flags)
+		again.KeepMeaning(&config, flags)
 		return serveChild(ctx, config, s.model, s.sends)
 	}
 	root, err := api.StateRoot()
 	if err != nil {
 		return err
 	}
-	wish := configs.Wish{Given: configs.Given(flags), Links: config.Join, Bare: bare, TaskOf: taskReader()}
-	p, err := findPlace(cmp.Or(config.StateRoot, filepath.Join(root, "nodes")), wish)
-	if errors.Is(err, errRuns) {
+	wish := configs.Wish{Given: configs.Given(flags), Links: config.Join, Bare: bare, TaskOf: again.TaskReader(loadModel)}
+	done := sparing() // it may read tables
+	p, err := again.Find(cmp.Or(config.StateRoot, filepath.Join(root, "nodes")), wish)
+	done()
+	if errors.Is(err, again.ErrRuns) {
 		return nil
 	} else if err != nil {
 		return err
 	}
-	next := p.repeat(flags, typed, wish)
+	next := p.Repeat(flags, typed, wish)
 	if config, err = configure(&s.node); err != nil {
 		return err
 	}
-	config.Folder = p.folder
-	keepMeaning(&config, flags)
+	config.Folder = p.Folder
+	again.KeepMeaning(&config, flags)
 	if err := openNode(ctx, &config, s.model); err != nil {
 		return err
 	}
@@ -135,7 +137,7 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 
 // isBare reports whether a person has typed the command, with nothing that asks for a second node.
 func isBare(flags *pflag.FlagSet) bool {
-	bare := inForeground(os.Stdin)
+	bare := terminal.InForeground(os.Stdin)
 	flags.Visit(func(f *pflag.Flag) { bare = bare && (f.Name == "name" || f.Name == "nearby") })
 	return bare
 }
@@ -188,7 +190,7 @@ func configure(settings *configs.Node) (node.Config, error) {
 }
 
 // serve runs a node until ctx ends. next are its settings for the next time.
-func serve(ctx context.Context, config node.Config, p *place, next configs.Next, flowers bool) error {
+func serve(ctx context.Context, config node.Config, p *again.Place, next configs.Next, flowers bool) error {
 	config.Version = version()
 	n, err := node.Start(ctx, config)
 	if err != nil {
@@ -207,13 +209,13 @@ func serve(ctx context.Context, config node.Config, p *place, next configs.Next,
 		return &exitError{exitNotJoined, err}
 	}
 	card := n.Card()
-	addNames(next.Settings, config, card)
-	called := p.keep(next, card)
+	again.AddNames(next.Settings, config, card)
+	called := p.Keep(next, card)
 	fmt.Printf("%s runs until you press Ctrl-C. %s\n", clean(n.Name()), describe(card))
 	showMix(config.Model)
 	question, _ := exampleQuestion(card)
 	showLine("Ask all models:", question)
-	s := screen{Node: n, called: called, links: config.Join, before: p.last, noData: flowers}
+	s := screen{Node: n, called: called, links: config.Join, before: p.Last, noData: flowers}
 	return s.watch(ctx)
 }
 
@@ -248,28 +250,4 @@ func exampleQuestion(card ml.Card) (command string, row []string) {
 		command += " " + quote(c.Name) + "=" + quote(c.Example())
 	}
 	return command, row
-}
-
-// quote puts a word in quotes if the shell needs them. The word may come from anybody's table.
-func quote(word string) string {
-	switch {
-	case !strings.ContainsAny(word, " ()&;<>|$*?!'\"\\#`%^~{}[]\n\t"):
-		return word
-	case runtime.GOOS == "windows" || !strings.ContainsAny(word, "$!\"\\`"):
-		return `"` + strings.ReplaceAll(word, `"`, "") + `"`
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-}
-
-const goRun = "go run ./cmd/caucus"
-
-// programName is how to call this program again: with "go run", there is no "caucus" to call.
-func programName() string {
-	switch _, err := exec.LookPath("caucus"); {
-	case err == nil:
-		return "caucus"
-	case strings.Contains(os.Args[0], "go-build"):
-		return goRun
-	}
-	return quote(os.Args[0])
 }

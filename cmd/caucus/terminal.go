@@ -7,38 +7,25 @@ import (
 	"os"
 	"strings"
 	"text/tabwriter"
-	"unicode"
 
-	"golang.org/x/term"
+	"caucus/cmd/caucus/terminal"
 )
 
-// Colours, as terminals know them.
-const (
-	red   = "31"
-	green = "32"
-	cyan  = "36"
+// Short names for what nearly every command uses.
+
+const red, green, cyan = terminal.Red, terminal.Green, terminal.Cyan
+
+var (
+	paint       = terminal.Paint
+	clean       = terminal.Clean
+	showNotes   = terminal.Notes
+	progressBar = terminal.Progress
+	countRows   = terminal.Rows
+	quote       = terminal.Quote
+	programName = terminal.Program
 )
 
-// paint colours a text, if f is a terminal that shows colours.
-func paint(f *os.File, color, text string) string {
-	if os.Getenv("NO_COLOR") != "" || os.Getenv("TERM") == "dumb" || !term.IsTerminal(int(f.Fd())) || !enableColors(f) {
-		return text
-	}
-	return "\x1b[" + color + "m" + text + "\x1b[0m"
-}
-
-// say prints a message. Messages go to standard error, so that they don't mix with data.
-func say(format string, args ...any) { fmt.Fprintln(os.Stderr, clean(fmt.Sprintf(format, args...))) }
-
-// clean removes what could change the terminal from a text that another machine sent.
-func clean(text string) string {
-	return strings.Map(func(r rune) rune {
-		if r == '\n' || r == '\t' || unicode.IsPrint(r) {
-			return r
-		}
-		return -1
-	}, text)
-}
+func say(format string, args ...any) { terminal.Say(format, args...) } // a function, so that vet checks the format
 
 // printTable prints rows with their columns below each other.
 func printTable(w io.Writer, rows [][]string) {

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/term"
 
 	"caucus/cluster/identity"
+	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml/dataset"
 	"caucus/ml/fit"
@@ -187,7 +188,7 @@ func showExample(ctx context.Context, n *node.Node, nodes int) error {
 	showMembers(team)
 	showLine("For example:", command)
 	fmt.Printf("  %s (%s)\n", clean(answerOf(reply)), clean(reply.Summary))
-	if programName() == goRun {
+	if programName() == terminal.GoRun {
 		showLine(`To type only "caucus", run this first in each terminal:`, install())
 	}
 	return nil

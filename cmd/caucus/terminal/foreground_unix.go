@@ -1,6 +1,6 @@
 //go:build unix
 
-package main
+package terminal
 
 import (
 	"os"
@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// inForeground reports whether f is a terminal, and what a person types there goes to this program.
-func inForeground(f *os.File) bool {
+// InForeground reports whether f is a terminal, and what a person types there goes to this program.
+func InForeground(f *os.File) bool {
 	front, err := unix.IoctlGetInt(int(f.Fd()), unix.TIOCGPGRP)
 	own, _ := unix.Getpgid(0) // fails only for other processes
 	return err == nil && front == own

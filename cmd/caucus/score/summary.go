@@ -1,4 +1,4 @@
-package main
+package score
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"caucus/cmd/caucus/terminal"
 	"caucus/ml"
 	"caucus/node/api"
 )
@@ -80,24 +81,24 @@ func (s *summary) leastCertain() []doubt {
 // show says what came out.
 func (s *summary) show() {
 	if s.before > 0 {
-		say("The last run has answered %s.", countRows(s.before))
+		terminal.Say("The last run has answered %s.", terminal.Rows(s.before))
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.reasons)) {
 		if !slices.Contains(s.members, name) {
-			say("Note: %s came later. Its votes count, but have no column.", name)
+			terminal.Say("Note: %s came later. Its votes count, but have no column.", name)
 		}
 	}
 	if len(s.members) == 1 && len(s.reasons) < 2 {
-		say("%s: %s answered. There is only one model.", countRows(s.rows), thousands(s.rows-s.silent[s.members[0]]))
+		terminal.Say("%s: %s answered. There is only one model.", terminal.Rows(s.rows), thousands(s.rows-s.silent[s.members[0]]))
 	} else {
-		say("%s: %s clear, %s to check.", countRows(s.rows), thousands(s.clear), thousands(s.rows-s.clear))
+		terminal.Say("%s: %s clear, %s to check.", terminal.Rows(s.rows), thousands(s.clear), thousands(s.rows-s.clear))
 	}
 	if s.differ > 0 {
-		say("These answers are for rows like your own. For anyone's, the team says something else on %s of %s (--for anyone).", thousands(s.differ), countRows(s.asked))
+		terminal.Say("These answers are for rows like your own. For anyone's, the team says something else on %s of %s (--for anyone).", thousands(s.differ), terminal.Rows(s.asked))
 	}
 	for _, name := range s.members {
 		if n := s.silent[name]; n > 0 {
-			say("%s did not vote on %s: %s", name, countRows(n), cmp.Or(s.reasons[name], "it was not here, or these rows are too different from its data"))
+			terminal.Say("%s did not vote on %s: %s", name, terminal.Rows(n), cmp.Or(s.reasons[name], "it was not here, or these rows are too different from its data"))
 		}
 	}
 }
@@ -127,13 +128,6 @@ func (s *summary) hear(reply api.ScoredTable, rows [][]string) {
 			s.notes = append(s.notes, note)
 		}
 	}
-}
-
-func countRows(n int) string {
-	if n == 1 {
-		return "1 row"
-	}
-	return thousands(n) + " rows"
 }
 
 // thousands writes 1200 as 1,200.

@@ -1,4 +1,4 @@
-package main
+package score
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"caucus/cmd/caucus/terminal"
 	"caucus/ml"
 	"caucus/ml/table"
 )
@@ -119,14 +120,14 @@ func (s *sample) match(header []string, own int, labels []string) error {
 // a label, else the prediction. It returns its place behind the columns of the file.
 func (s *sample) answer(name string, values, labels []string) (int, error) {
 	if len(labels) == 0 { // the team predicts a number
-		say("%s has the prediction.", name)
+		terminal.Say("%s has the prediction.", name)
 		return 0, nil
 	}
 	if slices.ContainsFunc(values, func(v string) bool { return isFraction(v) && (len(labels) == 2 || !slices.Contains(labels, v)) }) {
 		if len(labels) != 2 {
 			return 0, fmt.Errorf("%s has fractions in %s, but there are %d labels: it needs a column for each of them", s.file, name, len(labels))
 		}
-		say("%s has the probability of %s.", name, labels[1])
+		terminal.Say("%s has the probability of %s.", name, labels[1])
 		return 1, nil
 	}
 	s.spelling = map[string]string{}
@@ -141,14 +142,14 @@ func (s *sample) answer(name string, values, labels []string) (int, error) {
 		s.spelling[label] = restyle(label)
 		if !known && len(labels) == 2 && !slices.ContainsFunc(values, func(v string) bool { return v != "0" && v != "1" }) {
 			s.spelling[label] = strconv.Itoa(i)
-			say("In %s, %d means %s.", name, i, label)
+			terminal.Say("In %s, %d means %s.", name, i, label)
 			known = i == 1
 		}
 	}
 	if !known && len(values) > 0 && values[0] != "" {
 		return 0, fmt.Errorf("%s has %q in %s, but the labels are %s", s.file, values[0], name, strings.Join(labels, ", "))
 	}
-	say("%s has the prediction.", name)
+	terminal.Say("%s has the prediction.", name)
 	return len(labels), nil
 }
 

@@ -1,4 +1,4 @@
-package main
+package score
 
 import (
 	"context"
@@ -14,6 +14,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"caucus/cmd/caucus/terminal"
 	"caucus/ml"
 	"caucus/ml/table"
 )
@@ -31,13 +32,13 @@ func (s *scoring) saveWorkbook(ctx context.Context) error {
 	sheet := sheet{StreamWriter: stream, columns: s.sheetColumns()}
 	for _, pass := range []func(int, []string) error{sheet.look, sheet.write} {
 		if err := s.eachAnswer(ctx, pass); err != nil {
-			return fmt.Errorf("%s cannot be written: %w. %s has all answers as CSV", s.save, err, s.csvPath())
+			return fmt.Errorf("%s cannot be written: %w. %s has all answers as CSV", s.Save, err, s.csvPath())
 		}
 	}
 	if err := stream.Flush(); err != nil {
 		return err
 	}
-	if err := book.SaveAs(s.save); err != nil {
+	if err := book.SaveAs(s.Save); err != nil {
 		return err
 	}
 	return os.Remove(s.csvPath())
@@ -105,7 +106,7 @@ type sheetColumn struct {
 // look finds the columns that must stay text. One cell is enough, so that postcodes are all alike.
 func (s sheet) look(line int, cells []string) error {
 	if line > excelize.TotalRows {
-		return fmt.Errorf("a sheet has at most %s", countRows(excelize.TotalRows))
+		return fmt.Errorf("a sheet has at most %s", terminal.Rows(excelize.TotalRows))
 	}
 	for i, cell := range cells {
 		if utf8.RuneCountInString(cell) > excelize.TotalCellChars {

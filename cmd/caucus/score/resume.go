@@ -1,4 +1,4 @@
-package main
+package score
 
 import (
 	"bufio"
@@ -16,26 +16,26 @@ const utf8Mark = "\ufeff"
 
 // csvPath is where the answers go as they come. A workbook is made of them at the end.
 func (s *scoring) csvPath() string {
-	if isWorkbook(s.save) {
-		return s.save + ".part"
+	if isWorkbook(s.Save) {
+		return s.Save + ".part"
 	}
-	return s.save
+	return s.Save
 }
 
 // prepare makes sure that no answers are overwritten, and takes over those of the last run.
 func (s *scoring) prepare() error {
 	path := s.csvPath()
-	if s.resume && exists(path+".before") { // an earlier release was stopped while it copied them
+	if s.Resume && exists(path+".before") { // an earlier release was stopped while it copied them
 		if err := os.Rename(path+".before", path); err != nil {
 			return err
 		}
 	}
 	switch info, err := os.Stat(path); {
-	case path != s.save && exists(s.save):
-		return fmt.Errorf("%s is there already: delete it, or choose another name", s.save)
-	case err != nil || s.resume && info.Size() == 0:
+	case path != s.Save && exists(s.Save):
+		return fmt.Errorf("%s is there already: delete it, or choose another name", s.Save)
+	case err != nil || s.Resume && info.Size() == 0:
 		return nil
-	case !s.resume:
+	case !s.Resume:
 		return fmt.Errorf("%s is there already: delete it, or add --resume to go on with it", path)
 	}
 	end, err := s.takeOver(path)
@@ -64,7 +64,7 @@ func (s *scoring) takeOver(path string) (end int64, err error) {
 	header, _ := answered.Read() // a broken one does not fit
 	copied, ok := s.takeHeader(header)
 	if !ok {
-		return 0, fmt.Errorf("%s belongs to another file than %s, or to another --like: choose another name", path, s.data)
+		return 0, fmt.Errorf("%s belongs to another file than %s, or to another --like: choose another name", path, s.Data)
 	}
 	for cells, err := answered.Read(); err == nil; {
 		last, lastEnd := cells, start+answered.InputOffset()
@@ -72,7 +72,7 @@ func (s *scoring) takeOver(path string) (end int64, err error) {
 			break
 		}
 		if asked, err := s.in.Next(); err != nil || !isCopy(last, asked, copied) {
-			return 0, fmt.Errorf("%s has changed since %s was begun: delete the answers, and begin again", s.data, path)
+			return 0, fmt.Errorf("%s has changed since %s was begun: delete the answers, and begin again", s.Data, path)
 		}
 		if end = lastEnd; s.sample == nil {
 			s.summary.add(last, s.summary.guessDoubt(last))
@@ -100,7 +100,7 @@ func (s *scoring) takeHeader(header []string) (copied []int, ok bool) {
 	for _, name := range header[end+2:] {
 		s.summary.members = append(s.summary.members, withoutGuard(name))
 	}
-	s.header, s.probabilities = header, s.labels != nil
+	s.header, s.Probabilities = header, s.labels != nil
 	for i := range own {
 		copied = append(copied, i)
 	}
@@ -142,4 +142,9 @@ func withoutGuard(cell string) string {
 		return cell[1:]
 	}
 	return cell
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }

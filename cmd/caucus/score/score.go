@@ -1,4 +1,5 @@
-package main
+// Package score answers every row of a file, and writes the answers as a CSV file or a workbook.
+package score
 
 import (
 	"cmp"
@@ -11,31 +12,27 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/schollz/progressbar/v3"
-	"github.com/spf13/cobra"
-	"golang.org/x/term"
-
+	"caucus/cmd/caucus/terminal"
 	"caucus/ml/table"
 	"caucus/node/api"
 )
 
-// fileFlags say which file is asked, and how its answers are written.
-type fileFlags struct {
-	data          string // the file
-	save          string // the file for the answers; empty: standard output
-	check         bool   // write the rows to check into another file
-	resume        bool   // go on where the last run stopped
-	probabilities bool   // write one for each label
-	like          string // a file that shows how the answers should look
-	layout        table.Layout
+// A File says which file is asked, and how its answers are written.
+type File struct {
+	Data          string // the file
+	Save          string // the file for the answers; empty: standard output
+	Check         bool   // write the rows to check into another file
+	Resume        bool   // go on where the last run stopped
+	Probabilities bool   // write one for each label
+	Like          string // a file that shows how the answers should look
+	Layout        table.Layout
 }
 
 // scoring answers every row of a file. The node gets some rows at a time, so the file may be larger
 // than the memory.
 type scoring struct {
-	fileFlags
+	File
 	card    api.Card
 	client  *api.Client
 	options api.Options
@@ -49,78 +46,57 @@ type scoring struct {
 	summary summary
 }
 
-func (f *fileFlags) flags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.data, "data", "", "`FILE.csv` with many rows")
-	cmd.Flags().StringVar(&f.save, "save", "", "`OUT.csv` or OUT.xlsx: write its answers there (default: print them)")
-	cmd.Flags().BoolVar(&f.check, "check", false, "also write OUT-to-check.csv: the rows on which a member disagrees whose vote matters")
-	cmd.Flags().BoolVar(&f.resume, "resume", false, "go on with OUT where the last run stopped")
-	cmd.Flags().StringVar(&f.layout.Sheet, "sheet", "", "`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)")
-	cmd.Flags().StringVar(&f.like, "like", "", "`SAMPLE.csv`: write exactly its columns, such as those of a sample submission; by default --for anyone")
-	cmd.Flags().BoolVar(&f.probabilities, "probabilities", false, "add a column for each label: how likely it is")
-}
-
-// run checks the flags and the node, and then asks.
-func (f *fileFlags) run(ctx context.Context, a *asker, o api.Options) (err error) {
-	s := scoring{fileFlags: *f, options: o}
-	switch {
-	case a.json:
-		return usageError("--data gives a CSV file: leave out --json")
-	case f.save == "" && (f.check || f.resume):
-		return usageError("--check and --resume need a file for the answers: --save out.csv")
-	case o.Why:
-		return usageError("--why explains one answer: type the values of the row, and leave out the file")
-	case f.like != "" && f.check:
-		return usageError("--like writes only the columns of the sample: leave out --check")
-	case f.like != "":
-		if s.sample, err = readSample(f.like); err != nil {
+// Answer asks a node about each row. connect finds the node.
+func (f File) Answer(ctx context.Context, connect func() (*api.Client, error), o api.Options) (err error) {
+	s := scoring{File: f, options: o}
+	if f.Like != "" {
+		if s.sample, err = readSample(f.Like); err != nil {
 			return err
 		}
-		s.probabilities, s.options.For = true, cmp.Or(o.For, api.ForAnyone) // a contest asks about everybody
+		s.Probabilities, s.options.For = true, cmp.Or(o.For, api.ForAnyone) // a contest asks about everybody
 	}
-	if slices.Contains([]string{".xls", ".ods", ".json", ".parquet", ".gz", ".zip"}, strings.ToLower(filepath.Ext(f.save))) {
-		say("Note: %s will be a CSV file, in spite of its name. For a workbook, end the name with .xlsx", f.save)
+	noWorkbooks := []string{".xls", ".ods", ".json", ".parquet", ".gz", ".zip"}
+	if slices.Contains(noWorkbooks, strings.ToLower(filepath.Ext(f.Save))) {
+		terminal.Say("Note: %s will be a CSV file, in spite of its name. For a workbook, end the name with .xlsx", f.Save)
 	}
-	if s.client, err = a.client(); err != nil {
+	if s.client, err = connect(); err != nil {
 		return err
 	}
 	if s.card, err = s.client.Card(ctx); err != nil {
 		return err
 	}
-	if err := checkOptions(ctx, s.client, o); err != nil {
-		return err
-	}
-	s.summary = summary{keep: f.check, number: s.card.Number != nil}
+	s.summary = summary{keep: f.Check, number: s.card.Number != nil}
 	return s.score(ctx)
 }
 
 func (s *scoring) score(ctx context.Context) error {
-	file, err := os.Open(s.data)
+	file, err := os.Open(s.Data)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
 	if err := s.read(file); err != nil {
-		return fmt.Errorf("%s: %w", s.data, err)
+		return fmt.Errorf("%s: %w", s.Data, err)
 	}
 	if err := s.prepare(); err != nil {
 		return err
 	}
 	err = s.ask(ctx)
-	if s.save != "" && s.out != nil {
+	if s.Save != "" && s.out != nil {
 		err = errors.Join(err, s.out.Close())
 	}
-	showNotes(s.summary.notes) // also before an error: they may explain it
-	if done := s.summary.before + s.summary.rows; err != nil && s.save != "" && done > 0 {
-		say("\n%s has the answers for %s. To go on, run the same command with --resume.", s.csvPath(), countRows(done))
+	terminal.Notes(s.summary.notes) // also before an error: they may explain it
+	if done := s.summary.before + s.summary.rows; err != nil && s.Save != "" && done > 0 {
+		terminal.Say("\n%s has the answers for %s. To go on, run the same command with --resume.", s.csvPath(), terminal.Rows(done))
 	}
-	if err == nil && isWorkbook(s.save) {
+	if err == nil && isWorkbook(s.Save) {
 		err = s.saveWorkbook(ctx)
 	}
 	if err != nil {
 		return err
 	}
 	s.summary.show()
-	if !s.check || len(s.summary.doubts) == 0 {
+	if !s.Check || len(s.summary.doubts) == 0 {
 		return nil
 	}
 	return s.saveDoubts()
@@ -133,10 +109,10 @@ func (s *scoring) read(file *os.File) error {
 	if err != nil {
 		return err
 	}
-	s.layout.Size = info.Size()
+	s.Layout.Size = info.Size()
 	if info.Mode().IsRegular() {
-		s.layout.Progress = progressBar("looking through the file")
-		whole, err := table.Open(file, s.layout)
+		s.Layout.Progress = terminal.Progress("looking through the file")
+		whole, err := table.Open(file, s.Layout)
 		if err != nil {
 			return err
 		}
@@ -149,15 +125,15 @@ func (s *scoring) read(file *os.File) error {
 		if _, err := file.Seek(0, io.SeekStart); err != nil {
 			return err
 		}
-		s.layout.Progress = progressBar("asking")
+		s.Layout.Progress = terminal.Progress("asking")
 	}
-	s.in, err = table.Open(file, s.layout)
+	s.in, err = table.Open(file, s.Layout)
 	return err
 }
 
 // create begins the file with the answers.
 func (s *scoring) create() (err error) {
-	if s.save == "" {
+	if s.Save == "" {
 		s.out = os.Stdout
 	} else if s.out, err = os.Create(s.csvPath()); err == nil {
 		_, err = s.out.WriteString(s.mark)
@@ -167,7 +143,7 @@ func (s *scoring) create() (err error) {
 
 // saveDoubts writes the rows to check, the least certain first.
 func (s *scoring) saveDoubts() error {
-	path := strings.TrimSuffix(s.save, filepath.Ext(s.save)) + "-to-check.csv"
+	path := strings.TrimSuffix(s.Save, filepath.Ext(s.Save)) + "-to-check.csv"
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644) // somebody may have corrected the last one
 	if errors.Is(err, os.ErrExist) {
 		return fmt.Errorf("the answers are saved, but %s is there already: move it away for the next --check", path)
@@ -184,7 +160,7 @@ func (s *scoring) saveDoubts() error {
 		w.Write(d.cells)
 	}
 	w.Flush()
-	say("To check: %s in %s, the least certain first.", countRows(len(doubts)), path)
+	terminal.Say("To check: %s in %s, the least certain first.", terminal.Rows(len(doubts)), path)
 	return errors.Join(w.Error(), file.Close())
 }
 
@@ -196,10 +172,10 @@ func (s *scoring) ask(ctx context.Context) error {
 	for {
 		text, rows, err := s.in.Part(5000, 1<<19)
 		if err != nil {
-			return fmt.Errorf("%s: %w", s.data, err)
+			return fmt.Errorf("%s: %w", s.Data, err)
 		}
 		next, question := make(chan reply, 1), api.Table{
-			CSV: text, Forms: s.forms, Members: s.summary.members, Labels: s.labels, Probabilities: s.probabilities, Options: s.options,
+			CSV: text, Forms: s.forms, Members: s.summary.members, Labels: s.labels, Probabilities: s.Probabilities, Options: s.options,
 		}
 		if rows > 0 {
 			go func() {
@@ -213,7 +189,7 @@ func (s *scoring) ask(ctx context.Context) error {
 			}
 		}
 		if rows == 0 && s.summary.rows == 0 {
-			return fmt.Errorf("%s has no rows below its first line", s.data)
+			return fmt.Errorf("%s has no rows below its first line", s.Data)
 		}
 		if rows == 0 {
 			return nil
@@ -235,7 +211,7 @@ type reply struct {
 // take writes answers into the file.
 func (s *scoring) take(scored reply) (err error) {
 	if scored.err != nil {
-		return quorumError(scored.err, s.options)
+		return scored.err
 	}
 	answered, err := table.Open(strings.NewReader(scored.Header+scored.Rows), table.Layout{Clean: true})
 	if err != nil {
@@ -276,27 +252,12 @@ func (s *scoring) take(scored reply) (err error) {
 func (s *scoring) takeColumns(scored api.ScoredTable, header []string) error {
 	s.summary.members, s.labels, s.header = scored.Members, scored.Labels, header
 	switch {
-	case scored.Number && s.probabilities && s.sample == nil:
+	case scored.Number && s.Probabilities && s.sample == nil:
 		return errors.New("the team predicts a number, and that has no probabilities: leave out --probabilities")
-	case s.probabilities && s.labels == nil && !scored.Number:
+	case s.Probabilities && s.labels == nil && !scored.Number:
 		return errors.New("this node is too old for --probabilities and --like: update caucus there")
 	case s.sample != nil:
 		return s.sample.match(header, len(s.in.Header()), s.labels)
 	}
 	return nil
-}
-
-// progressBar shows how much of a file is read, if that takes long.
-func progressBar(what string) func(part float64) {
-	start := time.Now()
-	var bar *progressbar.ProgressBar
-	return func(part float64) {
-		if bar == nil && time.Since(start) > time.Second && term.IsTerminal(int(os.Stderr.Fd())) {
-			bar = progressbar.NewOptions(100, progressbar.OptionSetDescription(what), progressbar.OptionSetWriter(os.Stderr),
-				progressbar.OptionFullWidth(), progressbar.OptionOnCompletion(func() { fmt.Fprintln(os.Stderr) }))
-		}
-		if bar != nil {
-			bar.Set(int(100 * part))
-		}
-	}
 }

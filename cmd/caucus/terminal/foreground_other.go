@@ -1,6 +1,6 @@
 //go:build !unix
 
-package main
+package terminal
 
 import (
 	"os"
@@ -9,7 +9,7 @@ import (
 	"golang.org/x/term"
 )
 
-// inForeground reports whether f is a terminal: here, it has no background. That of Git Bash may be a pipe.
-func inForeground(f *os.File) bool {
+// InForeground reports whether f is a terminal: here, it has no background. That of Git Bash may be a pipe.
+func InForeground(f *os.File) bool {
 	return term.IsTerminal(int(f.Fd())) || isatty.IsCygwinTerminal(f.Fd())
 }

@@ -1,0 +1,82 @@
+package again
+
+import (
+	"encoding/csv"
+	"os"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/table"
+	"caucus/node"
+	"caucus/node/api"
+	"caucus/node/upstream"
+)
+
+// TaskReader returns a function that says what a node with some settings would predict. It reads each table once.
+// If a file cannot be read, the start says so. load opens a model file.
+func TaskReader(load func(configs.Model) (ml.Model, error)) func(configs.Settings) configs.Task {
+	known := map[[4]string]configs.Task{}
+	return func(s configs.Settings) configs.Task {
+		if s.HasFlowers() {
+			return taskOfTable(dataset.Iris())
+		}
+		key := [4]string{s["data"], s["label"], s["sheet"], s["model-file"]}
+		if _, ok := known[key]; !ok {
+			known[key] = readTask(s, load)
+		}
+		task := known[key]
+		if source, _ := s.Model(); source != "model" && s["feature-names"] != "" {
+			task.Columns = strings.Split(s["feature-names"], ",")
+		}
+		return task
+	}
+}
+
+func readTask(s configs.Settings, load func(configs.Model) (ml.Model, error)) configs.Task {
+	if info, err := os.Stat(s["data"]); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
+		o := dataset.Options{Label: s["label"], As: s["as"], Layout: table.Layout{Sheet: s["sheet"], Progress: terminal.Progress("reading")}}
+		o.Drop, _ = csv.NewReader(strings.NewReader(s["drop"])).Read()
+		if t, err := dataset.Open(s["data"], o); err == nil {
+			return taskOfTable(t)
+		}
+	}
+	if model, err := load(configs.Model{File: s["model-file"]}); err == nil {
+		return configs.Task{Target: model.Card().Target, Columns: ml.Names(model.Card().Columns)}
+	}
+	return configs.Task{Target: s["label"]}
+}
+
+func taskOfTable(t *dataset.Table) configs.Task {
+	return configs.Task{Target: t.Target, Columns: ml.Names(t.Columns)}
+}
+
+// AddNames adds the names that a model server got from its team: the next day, it may be here first.
+func AddNames(s configs.Settings, config node.Config, card ml.Card) {
+	names := strings.Join(ml.Names(card.Columns), ",")
+	labels := strings.Join(card.Labels, ",")
+	if card.Number != nil && s["data"] != "" { // perhaps only the team did so
+		s["as"] = dataset.AsNumber
+	}
+	_, nameless := config.Model.(upstream.Nameless)
+	if card.Kind == "server" && card.IsIris() {
+		return // it has not answered yet, so this is only a guess
+	}
+	if nameless && config.Table == nil && s["label-names"] == "" && labels != "" && strings.Count(names+labels, ",") == len(card.Columns)+len(card.Labels)-2 {
+		s["label-names"] = labels
+		if card.Columns[0].Name != "feature0" { // else it has none yet
+			s["feature-names"] = names
+		}
+	}
+}
+
+// KeepMeaning lets a node of an earlier release answer as it did, until its owner says whose rows they ask about.
+func KeepMeaning(config *node.Config, flags *pflag.FlagSet) {
+	if config.Folder.IsOld() && !flags.Changed("for") {
+		config.For = api.ForAnyone
+	}
+}
