@@ -103,8 +103,8 @@ func (c *Cluster) write(file string, content any) error {
 	if err != nil || string(b) == c.saved[file] {
 		return err
 	}
-	c.saved[file] = string(b) // also if it cannot be written: one warning is enough
-	return c.config.Folder.Write(file, b)
+	c.saved[file] = string(b) // also if it cannot be written yet: one warning is enough
+	return c.config.Folder.Keep(file, b)
 }
 
 // addURL puts a URL to the front. It comes from a link that a person typed, from the local network, or from the member

@@ -43,7 +43,7 @@ func (n *Node) listen(address string, join []identity.Link) (net.Listener, error
 		var l net.Listener
 		if l, err = net.Listen("tcp", net.JoinHostPort(host, port)); err == nil {
 			_, port, _ := net.SplitHostPort(l.Addr().String())
-			if err := n.folder.Write(portFile, []byte(port)); err != nil {
+			if err := n.folder.Keep(portFile, []byte(port)); err != nil {
 				n.log.Warn("cannot write down the port, so it may change", "error", err)
 			}
 			return l, nil

@@ -16,7 +16,7 @@ import (
 )
 
 // releases have these commits. Their nodes must work in a team with new ones.
-var releases = map[string]string{"0.1.0": "012c680", "0.2.0": "b1f4d12"}
+var releases = map[string]string{"0.1.0": "012c680", "0.2.0": "b1f4d12", "0.3.0": "a0f57b5"}
 
 // oldProgram is the path of a released program without its version. It is set inside the private network only.
 var oldProgram = os.Getenv("CAUCUS_SCENES_OLD_PROGRAM")
@@ -51,7 +51,12 @@ func (m *machine) serveOld(args ...string) *node {
 // A new node and one of each release vote together, whoever has the link.
 func TestOldNodes(t *testing.T) {
 	t.Parallel()
-	for _, versions := range [][]string{{"new", "0.1.0", "0.2.0"}, {"0.1.0", "new", "0.2.0"}, {"0.2.0", "new", "0.1.0"}} {
+	for _, versions := range [][]string{
+		{"new", "0.1.0", "0.2.0", "0.3.0"},
+		{"0.1.0", "new", "0.3.0", "0.2.0"},
+		{"0.2.0", "0.3.0", "new", "0.1.0"},
+		{"0.3.0", "new", "0.1.0", "0.2.0"},
+	} {
 		t.Run(versions[0]+" invites", func(t *testing.T) {
 			t.Parallel()
 			var nodes []*node
@@ -64,9 +69,9 @@ func TestOldNodes(t *testing.T) {
 				}
 				join = []string{"--join", nodes[0].invite}
 			}
-			answer(t, "ok 3/3", nodes...)
+			answer(t, "ok 4/4", nodes...)
 			nodes[2].restart()
-			answer(t, "ok 3/3", nodes...)
+			answer(t, "ok 4/4", nodes...)
 		})
 	}
 }

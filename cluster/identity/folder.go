@@ -23,6 +23,9 @@ type Folder struct {
 
 	mu     sync.Mutex
 	secret secret
+
+	writing   sync.Mutex
+	unwritten map[string][]byte // the files that Keep could not write so far
 }
 
 // secret is the content of secret.json.
@@ -99,7 +102,7 @@ func (f *Folder) load() error {
 		return f.SetToken(NewToken(), 0)
 	}
 	if err == nil && f.secret.Format < folderFormat {
-		_ = f.SetToken(f.Token()) // writes down the format; on a full disk, the next time will do
+		_ = f.SetToken(f.Token()) // writes down the format; it need not work now
 	}
 	return err
 }
@@ -147,7 +150,7 @@ func (f *Folder) Token() (Token, uint64) {
 	return Token(f.secret.Token), f.secret.Number
 }
 
-// SetToken keeps another token. If it cannot be written, it counts until the node stops.
+// SetToken keeps another token. If it cannot be written, it counts all the same.
 func (f *Folder) SetToken(token Token, number uint64) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -171,12 +174,5 @@ func (f *Folder) save() error {
 	if err != nil {
 		return err
 	}
-	return f.Write(secretFile, b)
+	return f.Keep(secretFile, b)
 }
-
-// Write replaces a file in the folder, as Replace does.
-func (f *Folder) Write(file string, data []byte) error { return Replace(f.Path(file), data) }
-
-
-// Close lets another node use the folder.
-func (f *Folder) Close() error { return f.lock.Close() }

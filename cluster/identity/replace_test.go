@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"caucus/cluster/identity"
 )
@@ -43,5 +44,38 @@ func TestAFailedWriteNamesTheFile(t *testing.T) {
 	err := identity.Replace(path, nil)
 	if err == nil || !strings.HasPrefix(err.Error(), "cannot write "+path+": ") || strings.Contains(err.Error(), ".tmp") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestWhatIsKeptIsWrittenWhenItCanBe(t *testing.T) {
+	folder, err := identity.OpenFolder(t.TempDir(), "ana")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer folder.Close()
+	for _, err := range []error{
+		folder.Keep("later/kept", []byte("old")),
+		folder.Keep("later/kept", []byte("new")),
+		folder.Keep("later/removed", nil),
+		folder.Write("later/written", nil),
+	} {
+		if err == nil {
+			t.Fatal("a file was written into a folder that is not there")
+		}
+	}
+	folder.Remove("later/removed")
+	if err := os.Mkdir(folder.Path("later"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for late := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+		if text, _ := os.ReadFile(folder.Path("later/kept")); string(text) == "new" {
+			break
+		} else if time.Now().After(late) {
+			t.Fatalf("the file has %q", text)
+		}
+	}
+	folder.Close()
+	if files, _ := os.ReadDir(folder.Path("later")); len(files) != 1 {
+		t.Errorf("only what is kept should come later: %v", files)
 	}
 }

@@ -10,9 +10,9 @@ import (
 )
 
 func TestPortsOfUp(t *testing.T) {
-	nodes := t.TempDir()
+	nodes := filepath.Join(t.TempDir(), "Ana [work]")
 	for name, port := range map[string]string{"ana": "5001", "ben": "5003"} {
-		if err := os.Mkdir(filepath.Join(nodes, name), 0o700); err != nil {
+		if err := os.MkdirAll(filepath.Join(nodes, name), 0o700); err != nil {
 			t.Fatal(err)
 		}
 		if err := os.WriteFile(filepath.Join(nodes, name, "port"), []byte(port), 0o600); err != nil {

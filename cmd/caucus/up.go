@@ -149,9 +149,9 @@ func up(ctx context.Context, team []starter, browser bool) error {
 // freePorts returns 5001, which all examples have, and then ports that no node of "caucus serve" had last time: its team looks for it there.
 func freePorts(nodes string, count int) (ports []string) {
 	var taken []string
-	files, _ := filepath.Glob(filepath.Join(nodes, "*", "port"))
-	for _, file := range files {
-		text, _ := os.ReadFile(file)
+	folders, _ := os.ReadDir(nodes) // the first time there is none
+	for _, folder := range folders {
+		text, _ := os.ReadFile(filepath.Join(nodes, folder.Name(), "port"))
 		taken = append(taken, string(text))
 	}
 	for port := 5001; len(ports) < count; port++ {

@@ -31,6 +31,7 @@ type borrowed struct {
 // Copies are the models that this node has borrowed. Each has a file in the state folder.
 type Copies struct {
 	folder *identity.Folder
+	log    *slog.Logger
 
 	mu       sync.Mutex
 	of       map[identity.ID]*team.Copy
@@ -42,6 +43,7 @@ type fetching struct {
 	sum     [sha256.Size]byte
 	file    []byte
 	refused *uint32 // this version cannot be used, and is not asked for again
+	noRoom  bool    // it is asked for when another copy has gone
 }
 
 const (
@@ -82,18 +84,19 @@ func Start(t *team.Team, file []byte) error {
 
 // Open reads the copies that the node has already.
 func Open(folder *identity.Folder, log *slog.Logger) (*Copies, error) {
-	c := &Copies{folder: folder, of: map[identity.ID]*team.Copy{}, fetching: map[identity.ID]*fetching{}}
+	c := &Copies{folder: folder, log: log, of: map[identity.ID]*team.Copy{}, fetching: map[identity.ID]*fetching{}}
 	if err := os.MkdirAll(folder.Path(lentFolder), 0o700); err != nil {
-		return nil, fmt.Errorf("cannot make the folder for lent models: %w", err)
+		return nil, identity.CannotWrite(folder.Path(lentFolder), err)
 	}
-	paths, _ := filepath.Glob(folder.Path(filepath.Join(lentFolder, "*"))) // fails only for a bad pattern
-	for _, path := range paths {
+	files, _ := os.ReadDir(folder.Path(lentFolder)) // else they are fetched again
+	for _, file := range files {
+		path := folder.Path(filepath.Join(lentFolder, file.Name()))
 		var copied borrowed
 		text, err := os.ReadFile(path)
 		if err == nil {
 			err = json.Unmarshal(text, &copied)
 		}
-		if err == nil && filepath.Base(path) != string(copied.ID) {
+		if err == nil && file.Name() != string(copied.ID) {
 			err = errors.New("it was not written to the end")
 		}
 		if err == nil {
@@ -117,10 +120,19 @@ func (c *Copies) add(id identity.ID, copied *team.Copy) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.of[id] == nil && len(c.of) == MostCopies {
-		return fmt.Errorf("this node has %d lent models already", MostCopies)
+		return errNoRoom
 	}
 	c.of[id] = copied
 	return nil
+}
+
+var errNoRoom = fmt.Errorf("this node has %d lent models already", MostCopies)
+
+// hasRoom reports whether a copy of this member can be added.
+func (c *Copies) hasRoom(id identity.ID) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.of[id] != nil || len(c.of) < MostCopies
 }
 
 // All returns the copies, by their owners.
@@ -146,6 +158,9 @@ func (c *Copies) Lacks(m *team.Member) bool {
 		return false
 	}
 	old, f := c.state(m.ID)
+	if f.noRoom {
+		return c.hasRoom(m.ID)
+	}
 	return (old == nil || old.Version != m.Version) && (f.refused == nil || *f.refused != m.Version)
 }
 
@@ -153,6 +168,10 @@ func (c *Copies) Lacks(m *team.Member) bool {
 // the member for its file, and says what is here. For one member, only one call may run at a time.
 func (c *Copies) Fetch(m *team.Member, ask func(have []byte) (io.ReadCloser, error)) (err error) {
 	old, f := c.state(m.ID)
+	f.noRoom = !c.hasRoom(m.ID)
+	if f.noRoom {
+		return errNoRoom
+	}
 	if f.file == nil && old != nil { // mostly, the model is the same
 		f.sum, f.file = sha256.Sum256(old.File), old.File
 	}
@@ -174,6 +193,7 @@ func (c *Copies) Fetch(m *team.Member, ask func(have []byte) (io.ReadCloser, err
 	if err == nil {
 		err = c.add(m.ID, &news.Copy)
 	}
+	f.noRoom = err == errNoRoom // others were quicker
 	if err != nil {
 		return fmt.Errorf("the copy cannot be used: %w", err)
 	}
@@ -182,7 +202,10 @@ func (c *Copies) Fetch(m *team.Member, ask func(have []byte) (io.ReadCloser, err
 	if err != nil {
 		return err
 	}
-	return c.folder.Write(fileOf(m.ID), text)
+	if err := c.folder.Keep(fileOf(m.ID), text); err != nil {
+		c.log.Warn("a lent model votes, but is not saved yet", "member", m.Name, "error", err)
+	}
+	return nil
 }
 
 // read reads what is missing of the file.
@@ -211,7 +234,7 @@ func (c *Copies) Keep(mayLend func(identity.ID) bool) (deleted bool) {
 	for id := range c.of {
 		if !mayLend(id) {
 			delete(c.of, id)
-			os.Remove(c.folder.Path(fileOf(id)))
+			c.folder.Remove(fileOf(id))
 			deleted = true
 		}
 	}

@@ -181,5 +181,5 @@ func (t *Team) keepCards() error {
 	if err != nil {
 		return err
 	}
-	return t.Folder.Write(cardsFile, text)
+	return t.Folder.Keep(cardsFile, text)
 }
