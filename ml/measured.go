@@ -26,8 +26,9 @@ func (c *Card) OffAtMost(row Row) float64 {
 		if dates.Name != l.Column {
 			continue
 		}
-		if day, ok := dates.Read(row.At(j)); ok && day > dates.Max {
-			return max(c.Number.Most, l.Most*min(max(1, (day-dates.Max)/l.Days), 1000))
+		last := dates.Max - math.Pow10(exponent(dates.Max-dates.Min)-1) // Max may have been rounded up by so much
+		if day, ok := dates.Read(row.At(j)); ok && day > last {
+			return max(c.Number.Most, l.Most*min(max(1, (day-last)/l.Days), 1000))
 		}
 	}
 	return c.Number.Most

@@ -244,7 +244,7 @@ func describe(c ml.Card) string {
 		text += " (accuracy " + accuracies(c.Accuracy, c.Balanced, c.AccuracyRange()) + ")"
 	}
 	if c.Later != nil {
-		text += fmt.Sprintf(". For later dates in %s it is worse: %s on the newest rows", c.Later.Column, laterFigure(c.Later))
+		text += fmt.Sprintf(". It is worse for later dates (%s): %s", c.Later.Column, laterFigure(c.Later))
 	}
 	return clean(text) + "."
 }

@@ -134,7 +134,8 @@ func (f *file) drop() error {
 			return err
 		}
 	}
-	f.dropped = slices.DeleteFunc(slices.Clone(f.Columns), func(c *table.Column) bool { return !unwanted[c] || !isPerson(c) })
+	isNeedless := func(c *table.Column) bool { return !unwanted[c] || !isPerson(c) }
+	f.dropped = slices.DeleteFunc(slices.Clone(f.Columns), isNeedless)
 	f.Columns = slices.DeleteFunc(f.Columns, func(c *table.Column) bool { return unwanted[c] })
 	return nil
 }

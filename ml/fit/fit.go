@@ -140,8 +140,10 @@ func (m *Model) fitKind(ctx context.Context, data models.Data, later *laterTest,
 	return err
 }
 
+type calibrator func(probabilities [][]float64, y []int) calibration
+
 // measure calibrates the model with its answers for held-out rows, and writes on its card how good they are.
-func (m *Model) measure(answers [][]float64, right models.Data, later *laterTest, calibrate func([][]float64, []int) calibration) {
+func (m *Model) measure(answers [][]float64, right models.Data, later *laterTest, calibrate calibrator) {
 	m.calibration = calibration{Even: 0.05, Power: 1}
 	errors := errorsOf(answers, right)
 	m.card.Later = later.result(errors, m.card.Number != nil)

@@ -87,7 +87,8 @@ func (r *textRows) split(line string) (err error) {
 	}
 	for r.cells = r.cells[:0]; ; {
 		cell, start := "", strings.TrimLeft(line, " ")
-		isQuoted := start != "" && (start[0] == '"' && (r.separator != '\t' || r.goesOnBelow(start)) || r.weka && start[0] == '\'')
+		isQuoted := strings.HasPrefix(start, `"`) && (r.separator != '\t' || r.goesOnBelow(start)) ||
+			r.weka && strings.HasPrefix(start, "'")
 		if isQuoted {
 			if cell, line, err = r.quoted(start); err != nil {
 				return err
