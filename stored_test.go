@@ -13,7 +13,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/fit"
 	"caucus/node/api"
-	"caucus/node/learn"
+	"caucus/node/labels"
 )
 
 // What 0.1.0 wrote is in testdata/0.1.0, and opens in every later release.
@@ -70,11 +70,11 @@ func TestStoredFolder(t *testing.T) {
 	if id := folder.Key().ID(); id != "dx4x52qni7svxtfrizue564cgjdc73zs" {
 		t.Errorf("the node is %s now", id)
 	}
-	learner, err := learn.New(folder, nil, nil)
+	store, err := labels.Open(folder, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n := len(learner.Rows()); n != 24 {
+	if n := len(store.Rows()); n != 24 {
 		t.Errorf("it has %d labelled rows, want 24", n)
 	}
 }

@@ -78,7 +78,8 @@ func TestOddTablesAreLearnt(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			_, answers, err := fit.UnseenAnswers(t.Context(), table, m)
+			unseen, err := fit.UnseenAnswers(t.Context(), table, m, nil)
+			answers := unseen.Answers
 			if err != nil || len(answers) != table.Len() {
 				t.Fatalf("%d unseen answers: %v", len(answers), err)
 			}
@@ -126,7 +127,8 @@ func TestUnseenAnswers(t *testing.T) {
 		"another table": {small, fitted(t, large, "bayes"), 300},
 		"a larger one":  {large, fitted(t, small, "bayes"), 5000},
 	} {
-		rows, answers, err := fit.UnseenAnswers(t.Context(), c.table, c.model)
+		unseen, err := fit.UnseenAnswers(t.Context(), c.table, c.model, nil)
+		rows, answers := unseen.Rows, unseen.Answers
 		if n := len(slices.Compact(slices.Sorted(slices.Values(rows)))); err != nil || n != c.rows {
 			t.Fatalf("%s: %d rows, %v", name, n, err)
 		}

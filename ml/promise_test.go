@@ -63,7 +63,8 @@ func TestTwinsAreHeldOutTogether(t *testing.T) {
 			if card := m.Card(); card.Accuracy > 0.75 || card.Tested > 60 {
 				t.Errorf("%s: %s promises %.2f from %d rows, where it can only guess", note, kind, card.Accuracy, card.Tested)
 			}
-			rows, answers, err := fit.UnseenAnswers(t.Context(), table, m)
+			unseen, err := fit.UnseenAnswers(t.Context(), table, m, nil)
+			rows, answers := unseen.Rows, unseen.Answers
 			right := 0
 			for k, row := range rows {
 				if answers[k].Label == table.Y[row] {

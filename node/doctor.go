@@ -123,7 +123,7 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 		if r := card.AccuracyRange(); r != nil {
 			what += fmt.Sprintf(" These were few: on new rows, expect %.0f to %.0f%%.", 100*r[0], 100*r[1])
 		}
-		found = []api.Finding{{Question: withModel, OK: true, What: what, Do: n.learner.Labels().Note}}
+		found = []api.Finding{{Question: withModel, OK: true, What: what, Do: n.labels.Labels().Note}}
 	}
 	return found
 }

@@ -97,7 +97,7 @@ func TestTheTeamAnswersWhileOthersSleep(t *testing.T) {
 		t.Errorf("without the others:\n%s\nwith them:\n%s", got, all)
 	}
 	evaluation, err := api.NewClient(ana.URL(), password(ana)).Evaluate(t.Context(), api.TestTable{CSV: "petal_length,petal_width,species\n1.4,0.2,setosa\n"})
-	if err != nil || !strings.Contains(strings.Join(evaluation.Notes, "\n"), "bo (offline: only its copy is here)") {
+	if err != nil || !strings.Contains(strings.Join(evaluation.Notes, "\n"), "looks too good on them: bo, cy") {
 		t.Errorf("%v: %q", err, evaluation.Notes)
 	}
 	ana.Close()
@@ -168,7 +168,8 @@ func TestATeammateWhoMixedUpTheLabels(t *testing.T) {
 	ana := startLender(t, root, "ana", "randforest", berries(2, "good", "poison"))
 	startLender(t, root, "bo", "tree", berries(3, "good", "poison"), ana)
 	startLender(t, root, "cy", "tree", berries(5, "poison", "good"), ana)
-	eventually(t, "cy says poison where all others have good. Are its labels the other way round?", func() string {
+	eventually(t, "cy says good where your rows have poison, and poison where they have good. "+
+		"Are its labels the other way round? Until you use the same ones, it does not count here.", func() string {
 		c, err := api.NewClient(ana.URL(), password(ana)).Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(14), ml.Number(5)}}, api.Options{})
 		if err != nil || len(c.Votes) != 3 || c.Votes[2].Weight > 0.2 || c.Label != "good" {
 			return fmt.Sprint(c.Votes, err)

@@ -17,7 +17,8 @@ import (
 	"caucus/cluster/nearby"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/learn"
+	"caucus/node/exam"
+	"caucus/node/labels"
 	"caucus/node/lend"
 	"caucus/node/names"
 	"caucus/node/pack"
@@ -25,7 +26,6 @@ import (
 	"caucus/node/server"
 	"caucus/node/team"
 	"caucus/node/upstream"
-	"caucus/node/worth"
 )
 
 // Node is one running node.
@@ -35,7 +35,7 @@ type Node struct {
 	public  *addresses
 	team    *team.Team
 	recent  *round.Recent
-	learner *learn.Learner
+	labels  *labels.Store
 	names   *names.Finder
 	cluster *cluster.Cluster
 	http    *http.Server
@@ -134,11 +134,11 @@ func (n *Node) addFeatures(c Config) (err error) {
 	if err := lend.Start(n.team, c.Copy); err != nil {
 		return err
 	}
-	if n.learner, err = learn.Start(n.team, c.LabelsFrom); err != nil {
+	if n.labels, err = labels.Start(n.team, c.LabelsFrom); err != nil {
 		return err
 	}
 	_, notebook := c.Model.(*upstream.Server)
-	worth.Start(n.team, worth.Config{Table: c.Table, Labelled: n.learner.Labelled, Credits: c.Copy != nil && !notebook, For: c.For})
+	exam.Start(n.team, exam.Config{Table: c.Table, Labelled: n.labels.Taught, Credits: c.Copy != nil && !notebook, For: c.For})
 	n.team.Refresh() // with all that is kept from yesterday
 	return nil
 }
@@ -146,7 +146,7 @@ func (n *Node) addFeatures(c Config) (err error) {
 // serve begins to answer HTTP.
 func (n *Node) serve(c Config, listener net.Listener) error {
 	s := &server.Server{
-		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Team: n.team, Recent: n.recent, Learner: n.learner, Cluster: n.cluster,
+		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Team: n.team, Recent: n.recent, Labels: n.labels, Cluster: n.cluster,
 		Members: n.Members, Doctor: n.doctor, Ready: n.ready, Log: n.log,
 		Pack: func() (*api.Pack, error) { return pack.Write(n.team.Now(), c.Copy) },
 	}

@@ -142,9 +142,12 @@ func TestEverybodyKeepsTheirOwnColumns(t *testing.T) {
 	other.card.Target = "Fare"
 	start(t, root, "ed", other, ana)
 
-	eventually(t, "yes ok 3/4: 2 of 4 say yes, cy says no; di abstains", consensus(ana, "Age=29"))
+	eventually(t, "yes ok 3/4: 2 of 4 say yes, cy says no; di abstains", consensus(ana, "Age=29&Sex=1"))
 	var reply api.Consensus
-	json.Unmarshal([]byte(get(ana, "/consensus?Age=29")), &reply)
+	json.Unmarshal([]byte(get(ana, "/consensus?wait=all&Age=29&Sex=1")), &reply)
+	if bo := reply.Votes[1]; *bo.Read != 0.5 || bo.Weight != 0.2 || reply.Votes[2].Read != nil {
+		t.Errorf("bo could read half of what it needs, and cy all: %+v", reply.Votes)
+	}
 	if *reply.Prediction != 2 { // of no, perhaps, yes
 		t.Errorf("the index is %v", *reply.Prediction)
 	}

@@ -44,6 +44,10 @@ func TestAPackedTeamAnswersLikeTheLiveOne(t *testing.T) {
 		}
 		return "the same"
 	})
+	e, err := clientOf(start(t, t.TempDir(), "file", model)).Evaluate(t.Context(), api.TestTable{CSV: "petal_length,species\n1.41,setosa\n"})
+	if err != nil || len(e.Members) != 3 || e.Members[2].Counted != 1 {
+		t.Errorf("evaluate does not score all packed members: %v, %+v", err, e)
+	}
 	if len(packed.Members) != 3 || len(packed.Missing) != 1 || !strings.HasPrefix(packed.Missing[0], "di: ") {
 		t.Errorf("it has %v, and not %v", packed.Members, packed.Missing)
 	}

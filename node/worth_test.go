@@ -80,7 +80,7 @@ func TestNobodyLosesByJoining(t *testing.T) {
 			ana, bo, cy := town(t, "ana", 1), town(t, "bo", 4), town(t, "cy", 5)
 			prepare(&ana, &bo, &cy)
 			n := runAll(t, t.TempDir(), ana, bo, cy)[0]
-			saysWorth(t, n, "Your teammates' numbers for price are much higher than yours, so your own model counts most.")
+			saysWorth(t, n, "The team does worse on your rows than your model alone: its numbers for price are higher than yours.")
 			e := evaluate(t, n)
 			if alone := e.Members[0].Number.Error; e.Joint.Number.Error > 1.1*alone || e.Anyone.Number.Error < 5*alone {
 				t.Errorf("off by %.0f alone, %+v together, %+v for anyone", alone, e.Joint.Number, e.Anyone.Number)
@@ -88,6 +88,22 @@ func TestNobodyLosesByJoining(t *testing.T) {
 			eventually(t, fmt.Sprint(bo.Copy != nil), func() string { return fmt.Sprint(strings.HasPrefix(n.Worth().Text, "On your own rows: off by")) })
 		})
 	}
+}
+
+// noisy has many columns, so that it takes many rows to learn from it.
+func noisy(rows int, seed uint64) string {
+	random, csv := rand.New(rand.NewPCG(seed, 1)), strings.Builder{}
+	csv.WriteString("a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r,s,t,sum\n")
+	for range rows {
+		sum := 0.0
+		for range 20 {
+			x := random.Float64()
+			sum += x
+			fmt.Fprintf(&csv, "%.3f,", x)
+		}
+		fmt.Fprintf(&csv, "%.3f\n", sum)
+	}
+	return csv.String()
 }
 
 func TestWhatANodeSaysOfItsTeam(t *testing.T) {
@@ -98,17 +114,18 @@ func TestWhatANodeSaysOfItsTeam(t *testing.T) {
 		}
 		return owner(t, name, csv)
 	}
-	stored, bare, silent := town(t, "ana", 1), town(t, "ana", 1), town(t, "ana", 1)
-	stored.For, bare.Table, silent.Groups = api.ForAnyone, nil, nil
+	bare, silent := town(t, "ana", 1), town(t, "ana", 1)
+	bare.Table, silent.Groups = nil, nil
 	for want, configs := range map[string][]node.Config{
-		"On your own rows: 100 % right alone, 100 % together.": {berries("ana", "good", "bad"), lending(t, berries("bo", "good", "bad"))},
-		"Your labels seem to be the other way round":           {berries("ana", "bad", "good"), berries("bo", "good", "bad"), berries("cy", "good", "bad")},
-		"The team fits your own rows":                          {town(t, "ana", 1), town(t, "bo", 1)},
-		"--for me gives better answers":                        {stored, town(t, "bo", 4)},
-		"Give it your table":                                   {bare, town(t, "bo", 4)},
-		"without groups":                                       {silent, town(t, "bo", 4)},
-		"too few to tell":                                      {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},
-		"have learnt from the same ones":                       {town(t, "ana", 1), town(t, "al", 1)},
+		"100 % right alone, 100 % together. Caucus cannot tell yet": {berries("ana", "good", "bad"), lending(t, berries("bo", "good", "bad"))},
+		"seem to mean something else":                               {berries("ana", "bad", "good"), berries("bo", "good", "bad"), berries("cy", "good", "bad")},
+		"easier to tell if all add --lend":                          {town(t, "ana", 1), town(t, "bo", 1)},
+		"only one label":                                            {berries("ana", "good", "good"), berries("bo", "bad", "bad")},
+		"together. The team does better":                            {owner(t, "ana", noisy(25, 1)), lending(t, owner(t, "bo", noisy(2000, 2)))},
+		"Give it your table":                                        {bare, town(t, "bo", 4)},
+		"without groups":                                            {silent, town(t, "bo", 4)},
+		"too few to tell":                                           {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},
+		"have learnt from the same ones":                            {town(t, "ana", 1), town(t, "al", 1)},
 	} {
 		t.Run(want, func(t *testing.T) { saysWorth(t, runAll(t, t.TempDir(), configs...)[0], want) })
 	}
@@ -181,7 +198,7 @@ func TestMeasuringSendsNoRow(t *testing.T) {
 		t.Fatal(err)
 	}
 	spy.Meet(t.Context())
-	saysWorth(t, n, "much higher")
+	saysWorth(t, n, "are higher than yours")
 	told := spy.Refresh().Members[1]
 	for g := range told.Groups.Rows {
 		if got, want := <-heard, fmt.Sprint(told.Groups.MeanRow(told.Columns, g)); got != want {
@@ -208,11 +225,11 @@ func (m noting) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 func TestATeammateWhoIsDownCostsNoOwnPart(t *testing.T) {
 	root, bo := t.TempDir(), town(t, "bo", 4)
 	nodes := runAll(t, root, town(t, "ana", 1), bo)
-	saysWorth(t, nodes[0], "your own model counts most")
+	saysWorth(t, nodes[0], "The team does worse")
 	nodes[1].Close()
 	bo.Model = down{bo.Model}
 	run(t, root, bo, nodes[0])
-	saysWorth(t, nodes[0], "your own model counts most")
+	saysWorth(t, nodes[0], "The team does worse")
 }
 
 type down struct{ ml.Model }
@@ -226,7 +243,7 @@ func TestRowsBeyondMineAreTheTeams(t *testing.T) {
 	sold := houses(400, 1)
 	slices.SortFunc(sold, func(a, b house) int { return cmp.Compare(a.area, b.area) })
 	n := runAll(t, t.TempDir(), owner(t, "ana", houseTable(sold[:100], 1)), owner(t, "bo", houseTable(sold[50:], 4)))[0]
-	saysWorth(t, n, "your own model counts most")
+	saysWorth(t, n, "The team does worse")
 	for query, mine := range map[string]bool{"area=80": true, "area=200": false, "area=200&for=me": true} {
 		if reply := get(n, "/consensus?year=1970&"+query); strings.Contains(reply, `"own_part"`) != mine {
 			t.Errorf("%s: %s", query, reply)

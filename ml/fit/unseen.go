@@ -9,48 +9,104 @@ import (
 	"caucus/ml/models"
 )
 
-// UnseenAnswers returns what m would say about rows of t if it had not seen them. These are all rows of a small
-// table, and a fair sample of at most 6,000 of a large one. Probabilities are in the order of t.Labels.
-// For a model that is not of one of our kinds, Auto stands in.
-func UnseenAnswers(ctx context.Context, t *dataset.Table, m ml.Model) (rows []int, answers []ml.Prediction, err error) {
-	h, c, err := unseenBy(ctx, t, m)
-	if err != nil {
-		return nil, nil, err
+// Unseen is what a model would say about rows of its table if it had not learnt from them: out of fold.
+// Probabilities are in the order of the table's labels.
+type Unseen struct {
+	Rows    []int // all of a small table, and a fair sample of at most 6,000 of a large one
+	Answers []ml.Prediction
+	Blurred []ml.Prediction // for the rows that blur made of them
+}
+
+// UnseenAnswers asks about rows of t with models like m that have not seen them. For a model that is not of one of
+// our kinds, Auto stands in. If blur is not nil, the same models also answer the row that it gives in place of each.
+func UnseenAnswers(ctx context.Context, t *dataset.Table, m ml.Model, blur func(row int) ml.Row) (Unseen, error) {
+	f, ours := m.(*Model)
+	if ours && blur == nil && f.table.Value() == t && f.unseen.rows != nil {
+		return Unseen{Rows: f.unseen.rows, Answers: f.calibration.predictions(t, f.unseen.answers)}, nil
 	}
-	for _, a := range h.answers {
+	encoder, sample := ml.NewEncoder(t.Columns), sampleOf(t.Len(), 5*enoughRows)
+	d := encode(encoder, t, sample)
+	if ours = ours && len(f.card.Labels) == d.Labels; !ours {
+		f = &Model{card: ml.Card{Kind: Auto}, classifier: &withWords{}}
+	}
+	var held []int
+	var answers, blurred [][]float64
+	for _, fold := range newContest(d, models.Options{}).folds {
+		predict := f.refit(ctx, without(d, fold))
+		asked := only(d, fold)
+		held, answers = append(held, fold...), append(answers, predict(asked)...)
+		if blur != nil {
+			blurRows(asked, encoder, func(k int) ml.Row { return blur(sample[fold[k]]) })
+			blurred = append(blurred, predict(asked)...)
+		}
+		if ctx.Err() != nil {
+			return Unseen{}, ctx.Err()
+		}
+	}
+	c := f.calibration
+	if !ours && d.Labels > 0 {
+		c = calibrateGently(answers, pick(d.Y, held))
+	}
+	return Unseen{pick(sample, held), c.predictions(t, answers), c.predictions(t, blurred)}, nil
+}
+
+// blurRows puts other rows in the place of those of d.
+func blurRows(d models.Data, encoder *ml.Encoder, row func(int) ml.Row) {
+	for k := range d.X {
+		x, words, _ := encoder.Encode(row(k))
+		if x == nil {
+			continue
+		}
+		d.X[k] = x
+		if d.Words != nil {
+			d.Words[k] = words
+		}
+	}
+}
+
+// refit fits a model like m on other rows. If that fails, as with too few rows, it guesses.
+func (m *Model) refit(ctx context.Context, d models.Data) (predict func(models.Data) [][]float64) {
+	var c models.Classifier
+	var err error
+	if m.card.Kind == Auto && d.Labels != 1 {
+		c, err = m.sameMix(d).mix(ctx)
+	} else {
+		c, err = fitClassifier(ctx, m.card.Kind, d, models.Options{Params: m.params})
+	}
+	return func(asked models.Data) [][]float64 {
+		if err != nil {
+			return slices.Repeat([][]float64{guess(d)}, len(asked.X))
+		}
+		answers, _ := predictAll(ctx, c, asked) // it fails only with ctx
+		return answers
+	}
+}
+
+// sameMix returns a contest whose candidates have the shares of m's parts, or their usual ones if m has none.
+func (m *Model) sameMix(d models.Data) *contest {
+	c := &contest{data: d}
+	parts, _ := m.classifier.Classifier.(mix)
+	for _, k := range candidates(d, models.Options{}) {
+		if i := slices.IndexFunc(parts, func(p part) bool { return p.Kind == k.Kind }); i >= 0 {
+			k.Share, k.Calibration = parts[i].Share, parts[i].Calibration
+		} else if parts != nil {
+			continue
+		}
+		c.candidates = append(c.candidates, k)
+	}
+	return c
+}
+
+// predictions calibrates the answers of a classifier for rows of t.
+func (c calibration) predictions(t *dataset.Table, answers [][]float64) (predictions []ml.Prediction) {
+	for _, a := range answers {
 		if t.Numbers != nil {
-			answers = append(answers, ml.Prediction{Number: a[0]})
+			predictions = append(predictions, ml.Prediction{Number: a[0]})
 			continue
 		}
 		p := make([]float64, len(a))
 		c.apply(p, a)
-		answers = append(answers, ml.Prediction{Label: mostLikely(p), Probabilities: p})
+		predictions = append(predictions, ml.Prediction{Label: mostLikely(p), Probabilities: p})
 	}
-	return slices.Clone(h.rows), answers, nil
-}
-
-// unseenBy returns the answers that New has kept. Without them, it fits models on a sample of the table.
-func unseenBy(ctx context.Context, t *dataset.Table, m ml.Model) (h heldOut, c calibration, err error) {
-	f, ours := m.(*Model)
-	if ours && f.table.Value() == t && f.unseen.rows != nil {
-		return f.unseen, f.calibration, nil
-	}
-	sample := sampleOf(t.Len(), 5*enoughRows)
-	d := encode(ml.NewEncoder(t.Columns), t, sample)
-	switch {
-	case d.Labels == 1:
-		h.rows, c = sampleOf(len(sample), enoughRows), calibration{Power: 1}
-		h.answers = slices.Repeat([][]float64{{1}}, len(h.rows))
-	case ours && f.card.Kind != Auto && len(f.card.Labels) == d.Labels:
-		c = f.calibration
-		h, err = crossValidate(ctx, d, newFolds(d, 0), func(d models.Data) (*withWords, error) {
-			return fitClassifier(ctx, f.card.Kind, d, models.Options{Params: f.params})
-		})
-	default:
-		if h, err = newContest(d, models.Options{}).run(ctx); err == nil && d.Labels > 0 {
-			c = calibrateGently(h.answers, pick(d.Y, h.rows))
-		}
-	}
-	h.rows = pick(sample, h.rows)
-	return h, c, err
+	return predictions
 }

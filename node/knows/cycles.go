@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"caucus/ml"
+	"caucus/node/weigh"
 )
 
 // A cycle is the hour, the weekday or the month in one of the team's columns. It is a place on a circle: two more
@@ -34,7 +35,7 @@ func (k *Knowledge) addCycles(p *Summary) {
 }
 
 // placeGroups puts the groups of a member on the circles.
-func (k *Knowledge) placeGroups(p *Summary, m Part) {
+func (k *Knowledge) placeGroups(p *Summary, m weigh.Part) {
 	for j, c := range k.cyclesOf(p) {
 		if i := slices.Index(k.cycles, c); i >= 0 {
 			column := len(k.columns) + 2*i
@@ -47,12 +48,12 @@ func (k *Knowledge) placeGroups(p *Summary, m Part) {
 }
 
 // placeRow does the same for a question, whose other cells are read already.
-func (k *Knowledge) placeRow(row []Cell) {
+func (k *Knowledge) placeRow(row []weigh.Cell) {
 	for i, c := range k.cycles {
 		dates := &k.columns[c.column]
 		for j, x := range c.Place(dates.Min + row[c.column].X*(dates.Max-dates.Min)) {
 			column := len(k.columns) + 2*i + j
-			row[column] = Cell{Known: row[c.column].Known && !dates.Text && !math.IsNaN(x), Feature: k.first[column], X: x}
+			row[column] = weigh.Cell{Known: row[c.column].Known && !dates.Text && !math.IsNaN(x), Feature: k.first[column], X: x}
 		}
 	}
 }

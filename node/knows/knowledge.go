@@ -1,3 +1,5 @@
+// Package knows brings the cards of all members into one scale, so that package weigh can tell who knows rows like
+// the one that is asked. It sees groups of similar rows, but no row.
 package knows
 
 import (
@@ -7,22 +9,22 @@ import (
 	"caucus/ml"
 	"caucus/ml/groups"
 	"caucus/node/rows"
+	"caucus/node/weigh"
 )
 
 // A Summary is what a member tells about its rows.
 type Summary struct {
 	ml.Card
-	Names   rows.Names // of its columns
-	Groups  *groups.Set
-	Right   [][]float64 // for each group, as in Group; nil if it has measured nobody
-	MixedUp bool        // its labels or its unit are, so it can judge nobody
+	Names  rows.Names // of its columns
+	Groups *groups.Set
+	Right  [][]float64 // for each group, as in Group; nil if it has measured nobody
 }
 
 // Knowledge says who knows rows like those that are asked. It brings the columns of the members
 // together: their names, how they are scaled, and their words.
 type Knowledge struct {
 	of      []*Summary // whose groups it has; nil for those who cannot vote
-	space   *Space
+	space   *weigh.Space
 	borders []border
 	names   rows.Names
 	columns []ml.Column // how to read a value, with the least and the greatest one in the team
@@ -52,11 +54,11 @@ func NewKnowledge(members []*Summary) *Knowledge {
 		k.first = append(k.first, features)
 		features++
 	}
-	team := make([]Part, len(members))
+	team := make([]weigh.Part, len(members))
 	for j, p := range members {
 		team[j] = k.member(p, features)
 	}
-	k.space = New(k.first, team)
+	k.space = weigh.NewSpace(k.first, team)
 	if len(members) > 0 && members[0] != nil {
 		k.borders, k.own = k.findBorders(), k.sources(members[0].Names)
 	}
@@ -97,8 +99,8 @@ func (k *Knowledge) add(p *Summary, c ml.Column) {
 }
 
 // member brings the means of a member into the team's order and scale.
-func (k *Knowledge) member(p *Summary, features int) Part {
-	m := Part{Has: make([]bool, len(k.first))}
+func (k *Knowledge) member(p *Summary, features int) weigh.Part {
+	m := weigh.Part{Has: make([]bool, len(k.first))}
 	if p == nil || p.Groups == nil {
 		return m
 	}
@@ -120,8 +122,8 @@ func (k *Knowledge) member(p *Summary, features int) Part {
 		}
 	}
 	for g, rows := range p.Groups.Rows {
-		group := Group{Rows: float64(rows), Means: make([]float64, features)}
-		if p.Right != nil && !p.MixedUp {
+		group := weigh.Group{Rows: float64(rows), Means: make([]float64, features)}
+		if p.Right != nil {
 			group.Right = p.Right[g]
 		}
 		means := slices.Concat(p.Groups.Means[g], same)
@@ -159,18 +161,18 @@ func (k *Knowledge) scale(column int, x float64) float64 {
 }
 
 // cell reads one value of a question.
-func (k *Knowledge) cell(column int, v ml.Value) Cell {
+func (k *Knowledge) cell(column int, v ml.Value) weigh.Cell {
 	switch c := &k.columns[column]; {
 	case v.IsUnknown():
-		return Cell{}
+		return weigh.Cell{}
 	case c.Text:
 		if j, ok := k.words[column][strings.ToLower(v.String())]; ok {
-			return Cell{Known: true, Feature: k.first[column] + j, X: 1}
+			return weigh.Cell{Known: true, Feature: k.first[column] + j, X: 1}
 		}
-		return Cell{Known: len(k.words[column]) > 0, Feature: -1}
+		return weigh.Cell{Known: len(k.words[column]) > 0, Feature: -1}
 	default:
 		x, ok := c.Read(v)
-		return Cell{Known: ok, Feature: k.first[column], X: k.scale(column, x)}
+		return weigh.Cell{Known: ok, Feature: k.first[column], X: k.scale(column, x)}
 	}
 }
 
@@ -183,14 +185,14 @@ func (k *Knowledge) sources(asked rows.Names) [][]int {
 	return sources
 }
 
-// Weights returns for each row how much each member knows about it, and how much it is like those of the first one.
-func (k *Knowledge) Weights(asked rows.Rows) (weights [][]float64, like []float64) {
+// Places returns where each row lies among those of the members. groups is as in weigh.Space.
+func (k *Knowledge) Places(asked rows.Rows, groups []int) []weigh.Place {
 	sources := k.own
 	if sources == nil || !slices.Equal(asked.List, k.of[0].Names.List) {
 		sources = k.sources(asked.Names)
 	}
-	cells := make([][]Cell, len(asked.Values))
-	all := make([]Cell, len(cells)*len(k.first))
+	cells := make([][]weigh.Cell, len(asked.Values))
+	all := make([]weigh.Cell, len(cells)*len(k.first))
 	for i, row := range asked.Values {
 		cells[i], all = all[:len(k.first)], all[len(k.first):]
 		for c, places := range sources {
@@ -204,20 +206,8 @@ func (k *Knowledge) Weights(asked rows.Rows) (weights [][]float64, like []float6
 			k.placeRow(cells[i])
 		}
 	}
-	weights, like = k.space.Weights(cells)
-	for j, p := range k.of {
-		if p != nil && p.MixedUp {
-			for _, of := range weights {
-				of[j] *= mixedUpCounts
-			}
-		}
-	}
-	return weights, like
+	return k.space.Places(cells, groups)
 }
-
-// mixedUpCounts is how much a vote counts if its labels or its unit are mixed up: it decides only if nobody else
-// votes.
-const mixedUpCounts = 1e-6
 
 // Widen returns columns with the ranges of the whole team.
 func (k *Knowledge) Widen(columns []ml.Column) []ml.Column {

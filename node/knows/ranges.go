@@ -5,6 +5,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/rows"
+	"caucus/node/weigh"
 )
 
 // For returns rows with the columns of a member, which has this place among those of k. Somebody who has only seen
@@ -64,12 +65,11 @@ func (b border) beyond(x float64) float64 {
 // Within says how far a row is on the first member's side of all borders, from 0 to 1. New rows of its own may lie
 // a little beyond.
 func (k *Knowledge) Within(asked rows.Rows, row int) float64 {
-	const near, far = 0.1, 0.4
 	within := 1.0
 	for _, b := range k.borders {
 		for _, place := range asked.Sources(b.Name, k.of[0].Names) {
 			if x, ok := b.Read(asked.Values[row][place]); ok {
-				within = min(within, (far-b.beyond(x))/(far-near))
+				within = min(within, (weigh.BorderFar-b.beyond(x))/(weigh.BorderFar-weigh.BorderNear))
 			}
 		}
 	}

@@ -57,7 +57,7 @@ func TestTeammatesHelpToReadACell(t *testing.T) {
 			t.Errorf("%+v: it gets %q", test, got)
 		}
 	}
-	if w, _ := teamWith(t, written("0.%d"), written("%d%%")).Weights(about("50%")); math.Abs(w[0][0]-0.5) > 0.01 {
+	if w := teamWith(t, written("0.%d"), written("%d%%")).Places(about("50%"), nil); math.Abs(w[0].Knows[0]-0.5) > 0.01 {
 		t.Errorf("the same rows as fractions and as percentages weigh %v", w)
 	}
 }
@@ -68,7 +68,7 @@ func TestTheNightShiftKnowsTheNight(t *testing.T) {
 	}
 	k := teamWith(t, shift(9), shift(21))
 	for member, when := range []string{"2024-02-10 13:00", "2024-02-10 23:30"} {
-		if w, _ := k.Weights(about(when)); w[0][member] < 0.8 {
+		if w := k.Places(about(when), nil); w[0].Knows[member] < 0.8 {
 			t.Errorf("at %s, the day and the night shift weigh %v", when, w)
 		}
 	}

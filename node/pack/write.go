@@ -104,6 +104,8 @@ func copyOf(v *team.View, m *team.Member, own []byte) (c *team.Copy, err error) 
 	switch {
 	case m.OtherTask != "":
 		return nil, errors.New(m.OtherTask)
+	case m.Doubt.Stops || m.Doubt.Coded:
+		return nil, errors.New("it " + m.Doubt.Text)
 	case m.Lent != nil:
 		return m.Lent, nil
 	case m != v.Self:

@@ -24,11 +24,14 @@ func Evaluate(ctx context.Context, view *team.View, q api.TestTable, o Options) 
 	}
 	o.WaitAll, o.Owners = true, true
 	var mine, anyone meter
-	var members, notes []string
+	var members, copies, notes []string
 	for _, m := range view.Voters {
 		if members = append(members, m.Name); m.Lent != nil && !m.Online {
-			notes = append(notes, m.Name+" is away. Its copy does not count here: it cannot tell which rows it has learnt from")
+			copies = append(copies, m.Name)
 		}
+	}
+	if copies != nil {
+		notes = append(notes, "a copy cannot tell which rows it has learnt from, and looks too good on them: "+rows.ListNames(copies))
 	}
 	slices.Sort(members)
 	missing, counted := "", 0
@@ -86,7 +89,7 @@ func (r *Round) score(members, answers []string, m meter) (rows int) {
 			right = r.Labels[i]
 		}
 		votes := slices.Repeat([]vote.Ballot{{Abstain: "it did not vote"}}, len(members))
-		ballots, _ := r.ballots(row)
+		ballots := r.ballots(row)
 		for _, v := range r.voters {
 			if v.voted(row) {
 				votes[slices.Index(members, v.Name)], ballots = ballots[0], ballots[1:]

@@ -15,7 +15,7 @@ const oftenMissed = 5
 
 // Members lists this node first, then the others by name.
 func (r *Recent) Members(view *team.View) []api.Member {
-	all, doubts := view.Members, r.doubts()
+	all := view.Members
 	list := make([]api.Member, len(all))
 	for i, m := range all {
 		out := api.Member{ID: string(m.ID), Name: m.Name, Program: m.Program, Model: m.Kind, URL: m.URL, Via: m.Via, State: api.Online, Since: m.Since, Copy: m.CopyTime}
@@ -44,13 +44,8 @@ func (r *Recent) Members(view *team.View) []api.Member {
 				out.Measured++
 			}
 		}
-		if m.MixedUp != "" {
-			out.Notes = append(out.Notes, "it "+m.MixedUp)
-		}
-		for _, note := range []string{m.Scale, doubts[m.ID]} {
-			if note != "" {
-				out.Notes = append(out.Notes, note)
-			}
+		if m.Doubt.Text != "" {
+			out.Notes = append(out.Notes, "it "+m.Doubt.Text)
 		}
 		if own, ok := view.Self.Model.(interface{ Notes() []string }); ok && i == 0 { // a model server says how it does
 			out.Notes = append(out.Notes, own.Notes()...)

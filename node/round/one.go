@@ -48,7 +48,7 @@ func (o *One) Prediction() api.Prediction {
 	p := api.Prediction{Model: o.Model, Name: o.Name, Abstain: b.Abstain, Notes: o.notes}
 	if b.Abstain == "" {
 		p.Prediction, p.Label = said(o.Labels, b.Label, b.Number, b.Off)
-		if p.Interval = interval(b.Number, b.Off); !b.LabelOnly {
+		if p.Interval = interval(b.Number, b.Off, b.Beyond); !b.LabelOnly {
 			p.Probabilities = named(o.Labels, b.Probabilities)
 		}
 	}

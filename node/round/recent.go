@@ -167,33 +167,3 @@ func (r *Recent) since(t time.Time) (n int) {
 	}
 	return n
 }
-
-// doubts names the members that disagree with all others most of the time. Often they have
-// coded a column the other way round, for example male as 0 and not as 1.
-func (r *Recent) doubts() map[identity.ID]string {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	alone, voted := map[identity.ID]int{}, map[identity.ID]int{}
-	for _, k := range r.rounds {
-		count := map[string]int{}
-		for _, label := range k.Votes {
-			count[label]++
-		}
-		for id, label := range k.Votes {
-			if len(k.Votes) < 3 || k.Number { // which is rarely the same
-				continue
-			}
-			voted[id]++
-			if count[label] == 1 && len(count) == 2 && label != k.Label { // who is alone may also know best
-				alone[id]++
-			}
-		}
-	}
-	doubts := map[identity.ID]string{}
-	for id, n := range voted {
-		if n >= 10 && 2*alone[id] > n {
-			doubts[id] = fmt.Sprintf("it disagreed with all others in %d of %d rounds: perhaps it codes a column the other way round (0 for 1)", alone[id], n)
-		}
-	}
-	return doubts
-}

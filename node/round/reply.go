@@ -98,8 +98,8 @@ func (r *Round) consensus() *api.Consensus {
 func (r *Round) votes(t tally) []api.Vote {
 	votes, known := make([]api.Vote, len(r.voters)), 0.0
 	for i, v := range r.voters {
-		if r.knows != nil && v.outcome == api.OK {
-			known += r.knows[0][i]
+		if r.places != nil && v.outcome == api.OK {
+			known += r.places[0].Knows[i]
 		}
 	}
 	for i, v := range r.voters {
@@ -113,9 +113,12 @@ func (r *Round) votes(t tally) []api.Vote {
 		}
 		if v.outcome == api.OK {
 			if known > 0 {
-				out.Knows = r.knows[0][i] / known
+				out.Knows = r.places[0].Knows[i] / known
 			}
 			b := v.ballots[0]
+			if b.Unread > 0 {
+				out.Read = new(percent(1 - b.Unread))
+			}
 			prediction, text := said(r.Labels, b.Label, b.Number, b.Off)
 			if out.Label = text; len(r.Labels) == 0 {
 				out.Prediction = prediction
@@ -250,7 +253,7 @@ func said(labels []string, label int, number, off float64) (*float64, string) {
 
 // intervalOf returns the interval of a joint number. For own rows it ends at 0, if none of them is below.
 func (r *Round) intervalOf(t tally) []float64 {
-	ends := interval(t.Number, t.Off)
+	ends := interval(t.Number, t.Off, 0)
 	if own := r.Self.Number; ends != nil && t.Off != t.anyone.Off && own.Min >= 0 && own.Max > 0 && t.Number >= 0 {
 		ends[0] = max(ends[0], 0)
 	}
@@ -258,11 +261,11 @@ func (r *Round) intervalOf(t tally) []float64 {
 }
 
 // interval returns between which numbers the true one is in 9 of 10 cases, if that is known.
-func interval(number, off float64) []float64 {
+func interval(number, off, beyond float64) []float64 {
 	if off == 0 {
 		return nil
 	}
-	return []float64{number - off, number + off}
+	return []float64{number - off - beyond, number + off + beyond}
 }
 
 // milliseconds rounds a time to what people read.

@@ -19,6 +19,7 @@ import (
 	"caucus/node/rows"
 	"caucus/node/team"
 	"caucus/node/vote"
+	"caucus/node/weigh"
 )
 
 const (
@@ -36,7 +37,7 @@ type Options struct {
 	Why     bool          // also say which values decide; for one row
 	Quick   bool          // a question behind a question: leave out who answers few rows in a minute, and tell nobody
 	Here    bool          // the question stays on this machine: only models vote that are here
-	Owners  bool          // ask members, not the copies of their models: only they know which rows they have learnt from
+	Owners  bool          // ask members who are here, not their copies: only they know which rows they have learnt from
 	OnVote  func(api.Vote)
 }
 
@@ -50,11 +51,11 @@ type Round struct {
 	Consensus *api.Consensus // the joint answer, if there is one row; see Batch for many
 
 	options Options
-	voters  []voter     // as in the view
-	notes   []string    // about the question
-	knows   [][]float64 // for each row, how much each voter knows about rows like it; nil if that does not count
-	like    []float64   // how much each row is like those of this node
-	expert  string      // who is not here, and knows most rows like this one
+	voters  []voter  // as in the view
+	notes   []string // about the question
+	formula weigh.Formula
+	places  []weigh.Place // of each row; nil if that does not count
+	expert  string        // who is not here, and knows most rows like this one
 }
 
 // A voter is a member in a round, and what it answered.
@@ -82,6 +83,8 @@ func Ask(ctx context.Context, view *team.View, asked rows.Rows, o Options) *Roun
 	start := time.Now()
 	o.Method, o.For = cmp.Or(o.Method, api.Auto), cmp.Or(o.For, view.For)
 	r := &Round{View: view, ID: rand.Text()[:16], Rows: asked, options: o, voters: make([]voter, len(view.Voters))}
+	r.formula = view.Formula()
+	r.formula.ForMe = o.For == api.ForMe
 	limited, cancel := context.WithTimeout(ctx, cmp.Or(o.Timeout, view.Patience(len(asked.Values))))
 	defer cancel()
 	arrivals, usual := make(chan arrival, len(r.voters)), view.IsUsual(asked)
@@ -97,7 +100,7 @@ func Ask(ctx context.Context, view *team.View, asked rows.Rows, o Options) *Roun
 		r.notes = mistakes(view, asked)
 	}
 	if r.notes = append(r.notes, view.Notes...); o.Method == api.Auto {
-		if r.knows, r.like = view.Knows().Weights(asked); len(asked.Values) == 1 {
+		if r.places = view.Knows().Places(asked, nil); len(asked.Values) == 1 {
 			r.expert = view.Expert(asked)
 		}
 		r.notes = append(r.notes, r.ownNotes()...)
@@ -110,22 +113,6 @@ func Ask(ctx context.Context, view *team.View, asked rows.Rows, o Options) *Roun
 		}
 	}
 	return r
-}
-
-// Recount counts votes that are there already, for anyone: those of each voter of the view, or nil. It asks nobody.
-func Recount(view *team.View, asked rows.Rows, ballots [][]vote.Ballot) []vote.Result {
-	r := &Round{View: view, options: Options{Method: api.Auto, For: api.ForAnyone}, voters: make([]voter, len(ballots))}
-	for i, of := range ballots {
-		if r.voters[i].Member = view.Voters[i]; of != nil {
-			r.voters[i].outcome, r.voters[i].ballots = api.OK, of
-		}
-	}
-	r.knows, r.like = view.Knows().Weights(asked)
-	results := make([]vote.Result, asked.Len())
-	for row := range results {
-		results[row] = r.count(row).Result
-	}
-	return results
 }
 
 // collect waits for the votes. When none has come for a while, it looks whether the rest is needed.
@@ -171,7 +158,7 @@ func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []m
 		return voter{Member: m, outcome: api.NotAsked, reason: "because it answers few rows"}
 	case o.Here:
 		m = m.By(m.Lent)
-	case o.Owners:
+	case o.Owners && m.By(nil).CanVote():
 		m = m.By(nil)
 	}
 	v := voter{Member: m, outcome: api.OK}

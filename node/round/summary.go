@@ -124,8 +124,6 @@ func (r *Round) ownNotes() []string {
 	case r.options.For == api.ForAnyone || len(r.Voters) == 1:
 	case r.Own.Unheard || r.Own.State != api.Measured && !r.Measured:
 		return []string{"this answer is for anyone's rows: the team is not measured on yours yet"}
-	case r.Own.Swapped && r.options.For != api.ForMe:
-		return []string{r.Own.Text}
 	}
 	return nil
 }

@@ -114,7 +114,8 @@ func (s *Server) measured(c *gin.Context, o *round.Options) *team.View {
 	ctx, cancel := context.WithTimeout(c.Request.Context(), most)
 	defer cancel()
 	return s.Team.Await(ctx, func(v *team.View) bool {
-		return v.Measured || cmp.Or(o.For, v.For) == api.ForAnyone || cmp.Or(o.Method, api.Auto) != api.Auto
+		needsNoExam := cmp.Or(o.For, v.For) == api.ForAnyone && v.Labelled == 0
+		return v.Measured || needsNoExam || o.Method == api.Majority || o.Method == api.Soft
 	}).Asked
 }
 

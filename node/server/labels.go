@@ -12,15 +12,16 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/learn"
+	"caucus/node/labels"
 	"caucus/node/rows"
 )
 
-func (s *Server) labels(*gin.Context) (any, error) { return s.Learner.Labels(), nil }
+func (s *Server) labels(*gin.Context) (any, error) { return s.Labels.Labels(), nil }
 
 func (s *Server) weights(*gin.Context) (any, error) {
-	weights := s.Learner.Weights()
-	weights.Worth = s.Team.Now().Worth()
+	v := s.Team.Now()
+	weights := v.Weights
+	weights.Worth = v.Worth()
 	return weights, nil
 }
 
@@ -31,9 +32,9 @@ func (s *Server) addLabels(c *gin.Context) (any, error) {
 		return nil, bad(err)
 	}
 	v := s.Team.Now()
-	var rows []learn.Row
+	var rows []labels.Row
 	for i, l := range given {
-		row := learn.Row{Label: v.Self.Label(l.Label)}
+		row := labels.Row{Label: v.Self.Label(l.Label)}
 		switch {
 		case l.Label == "":
 			return nil, problem(http.StatusBadRequest, "row "+strconv.Itoa(i+1)+" has no label")
@@ -67,7 +68,7 @@ func (s *Server) addLabelTable(c *gin.Context) (any, error) {
 	if err != nil {
 		return nil, bad(err)
 	}
-	var rows []learn.Row
+	var rows []labels.Row
 	for {
 		part, err := table.Next()
 		if err == io.EOF {
@@ -78,16 +79,16 @@ func (s *Server) addLabelTable(c *gin.Context) (any, error) {
 		}
 		for i, right := range part.Right {
 			if right != "" {
-				rows = append(rows, learn.Row{Features: part.Known(i), Label: right})
+				rows = append(rows, labels.Row{Features: part.Known(i), Label: right})
 			}
 		}
 	}
 }
 
 // keepLabels leaves out answers that no model can give: perhaps they come from another column.
-func (s *Server) keepLabels(known []string, rows []learn.Row) (any, error) {
+func (s *Server) keepLabels(known []string, rows []labels.Row) (any, error) {
 	strange := ""
-	kept := slices.DeleteFunc(slices.Clone(rows), func(r learn.Row) bool {
+	kept := slices.DeleteFunc(slices.Clone(rows), func(r labels.Row) bool {
 		if _, isNumber := ml.ReadNumber(r.Label); ml.MatchLabel(known, r.Label) >= 0 || len(known) == 0 && isNumber {
 			return false
 		}
@@ -103,11 +104,11 @@ func (s *Server) keepLabels(known []string, rows []learn.Row) (any, error) {
 		return nil, problem(http.StatusBadRequest, fmt.Sprintf("no model can answer %.40q, only %s. In a file, name the column with the right answers: --label COLUMN",
 			strange, strings.Join(known[:min(8, len(known))], ", ")))
 	}
-	if err := s.Learner.Add(kept); err != nil {
+	if err := s.Labels.Add(kept); err != nil {
 		return nil, problem(http.StatusInsufficientStorage, err.Error())
 	}
 	s.Team.Refresh() // so that the next file waits until they are measured
-	reply := s.Learner.Labels()
+	reply := s.Labels.Labels()
 	if left := len(rows) - len(kept); left > 0 {
 		reply.Note = fmt.Sprintf("left out %d of %d rows: no model can answer %.40q", left, len(rows), strange)
 	}

@@ -91,7 +91,7 @@ func (s *state) Collect(values chan<- prometheus.Metric) {
 	for state, n := range count {
 		values <- prometheus.MustNewConstMetric(membersGauge, prometheus.GaugeValue, n, state)
 	}
-	for _, m := range s.Learner.Weights().Members {
+	for _, m := range s.Team.Now().Weights.Members {
 		values <- prometheus.MustNewConstMetric(weightGauge, prometheus.GaugeValue, m.Weight, m.Name)
 		if m.Error > 0 {
 			values <- prometheus.MustNewConstMetric(errorGauge, prometheus.GaugeValue, m.Error, m.Name)

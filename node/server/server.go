@@ -19,7 +19,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/node/api"
-	"caucus/node/learn"
+	"caucus/node/labels"
 	"caucus/node/round"
 	"caucus/node/team"
 	"caucus/node/web"
@@ -32,7 +32,7 @@ type Server struct {
 	Origins  []string // web pages of other sites that may ask, such as https://ana.github.io, or * for all
 	Team     *team.Team
 	Recent   *round.Recent
-	Learner  *learn.Learner
+	Labels   *labels.Store
 	Cluster  *cluster.Cluster
 	Members  func(context.Context) api.Members
 	Pack     func() (*api.Pack, error)

@@ -63,7 +63,12 @@ func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration)
 		if err != nil {
 			return nil, err
 		}
-		ballots[i].Abstain, ballots[i].Trained = p.Abstain, p.Trained
+		ballots[i].Abstain, ballots[i].Trained, ballots[i].Table = p.Abstain, p.Trained, m.Table
+		ballots[i].Unread = m.Needs.Unread(rows[i])
+		if m.Number != nil {
+			outside, _ := m.Needs.Beyond(rows[i])
+			ballots[i].Beyond = outside + max(0, m.OffAtMost(rows[i])-m.Number.Most) // the second is for later dates
+		}
 	}
 	return ballots, nil
 }

@@ -11,7 +11,9 @@ import (
 	"caucus/ml/fit"
 	"caucus/ml/groups"
 	"caucus/node/api"
+	"caucus/node/compare"
 	"caucus/node/rows"
+	"caucus/node/weigh"
 )
 
 // A Member is somebody of the team, with what it predicts.
@@ -19,10 +21,10 @@ type Member struct {
 	cluster.Member
 	*Profile         // nil while its card is not known
 	OtherTask string // why it does not vote here; else empty
-	Scale     string // what may be wrong with the scale of its columns; else empty
-	MixedUp   string // why its labels seem to be mixed up; else empty
 
-	Trust float64 // learnt from labels; 1 is the mean
+	Doubt compare.Doubt // that it means something else
+	Trust float64       // learnt from labels; 1 is the mean
+	Table int           // as in vote.Ballot
 
 	Lent     *Copy // of its model, perhaps of an older one; nil: there is none here
 	Answerer       // see By
@@ -62,7 +64,8 @@ func Fits(m ml.Model, card ml.Card) bool {
 type Profile struct {
 	Card
 	Names   rows.Names // of its columns
-	model   ml.Model   // the own one, or the way to a member; nil if its card was refused
+	Needs   weigh.Needs
+	model   ml.Model // the own one, or the way to a member; nil if its card was refused
 	version uint32
 	keys    []string // ml.LabelKey of each label
 }
@@ -89,6 +92,7 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 	maps.DeleteFunc(card.Credit, func(_ identity.ID, c Credit) bool { return !c.fits(card.Groups) })
 	card.Card = card.Usual()
 	p := &Profile{Card: card, model: model, version: version, Names: rows.NamesOf(card.Columns)}
+	p.Needs = weigh.NeedsOf(card.Card)
 	for _, label := range card.Labels {
 		p.keys = append(p.keys, ml.LabelKey(label))
 	}

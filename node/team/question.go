@@ -58,9 +58,9 @@ func (v *View) Expert(row rows.Rows) string {
 	if v.missed == nil {
 		return ""
 	}
-	weights, _ := v.whole().Weights(row)
+	place := v.whole().Places(row, nil)[0]
 	for i, m := range v.missed {
-		if weights[0][i] > 0.5 {
+		if place.Knows[i] > 0.5 {
 			return m.Name
 		}
 	}

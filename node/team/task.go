@@ -9,6 +9,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/fit"
+	"caucus/node/compare"
 	"caucus/node/rows"
 )
 
@@ -82,7 +83,7 @@ func codedOtherwise(a, b *Profile) (names []string) {
 	return names
 }
 
-// leaveOutMisfits finds members whose values are on another scale than those of the others.
+// leaveOutMisfits finds members whose values are on another scale than those of this node.
 func leaveOutMisfits(all []*Member) {
 	var voters []*Member
 	var cards []ml.Card
@@ -91,12 +92,8 @@ func leaveOutMisfits(all []*Member) {
 			voters, cards = append(voters, v), append(cards, v.Card.Card)
 		}
 	}
-	for _, m := range ml.Misfits(cards) {
-		v := voters[m.Card]
-		v.Scale = m.Why + ". Do both use the same unit?"
-		if m.Out && v != all[0] {
-			v.OtherTask = v.Scale
-		}
+	for i, why := range compare.Scales(cards) {
+		voters[i].OtherTask = why
 	}
 }
 

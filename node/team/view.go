@@ -20,19 +20,12 @@ type Facts struct {
 	Others, Away []cluster.Member         // as Members and Away of the cluster
 	Cards        map[identity.ID]*Profile // of all, with this node
 	Copies       map[identity.ID]*Copy
+	Labelled     int // counts how often the labelled rows have changed
 	Trust        Trust
+	Weights      api.Weights // the same for people
 	Own          Own
 	For          string   // whose row it is if a question does not say
 	Form         *Profile // as in View; nil: that of this node
-}
-
-// Trust is what was learnt from labelled rows.
-type Trust struct {
-	Reason string                  `json:"reason"` // in words
-	Power  float64                 `json:"power"`  // for vote.Sharpen
-	Off    float64                 `json:"off"`    // how far joint numbers are off at most, in 9 of 10 cases; 0 if that is not known
-	Best   identity.ID             `json:"best"`   // whom the reason praises
-	Of     map[identity.ID]float64 `json:"of"`     // 1 is the mean, and what a newcomer gets
 }
 
 // A View is the team at one moment, with all that does not depend on the question. Nobody may change it.
@@ -43,11 +36,13 @@ type View struct {
 	Away     []*Member // who was here in the last days, and is not now
 	Labels   []string  // of all voters, in the order in which answers count them
 	Notes    []string  // what each joint answer should say about the team
+	Labelled int       // as in Facts, and so are the next four
 	Trust    Trust
+	Weights  api.Weights
 	Own      Own
-	For      string                  // as in Facts
+	For      string
 	Measured bool                    // Own is about the team as it is now
-	Models   uint64                  // differs when the voters, their models or their weights do
+	Models   uint64                  // differs when the voters, their models or the labelled rows do
 	Knows    func() *knows.Knowledge // of the voters that can vote now; made at its first use, since most views get no question
 
 	Form  *Profile // has the columns of a question, in their order: those of this node, or of who packed its team
@@ -68,7 +63,8 @@ type Packed interface {
 
 // Build makes a view. It calls nobody, and reads no clock.
 func Build(f Facts) *View {
-	v := &View{Trust: f.Trust, Own: f.Own, For: f.For, replaced: make(chan struct{})}
+	v := &View{Labelled: f.Labelled, Trust: f.Trust, Weights: f.Weights, Own: f.Own, For: f.For}
+	v.replaced = make(chan struct{})
 	uses := map[string]int{} // of each name
 	for _, m := range append([]cluster.Member{f.Self}, f.withLenders()...) {
 		uses[m.Name]++
@@ -77,21 +73,23 @@ func Build(f Facts) *View {
 	v.Self = v.Members[0]
 	leaveOutMisfits(v.Members)
 	v.Labels = numberLabels(v.Members)
-	mixed := mixedUp(v.Members)
+	numberTables(v.Members)
+	addDoubts(v.Members, f.Own.Doubts)
 	var outdated []string
 	for _, m := range v.Members {
 		if uses[m.Name] > 1 {
 			m.Name += " (" + m.ID.Short() + ")"
 		}
-		if m.MixedUp = mixed[m.ID]; m.OtherTask != "" {
+		m.Trust = f.Trust.In(m.ID, m.Doubt)
+		if m.OtherTask != "" {
 			continue
 		}
 		v.Voters, v.wish = append(v.Voters, m), max(v.wish, m.wish)
 		if m.Online && m.Profile != nil && m.Format == 0 {
 			outdated = append(outdated, m.Name)
 		}
-		if m.MixedUp != "" && m.CanVote() {
-			v.Notes = append(v.Notes, m.Name+" "+m.MixedUp)
+		if (m.Doubt.Stops || m.Doubt.Coded) && m.CanVote() {
+			v.Notes = append(v.Notes, m.Name+" "+m.Doubt.Text)
 		}
 	}
 	if outdated != nil {
@@ -99,7 +97,7 @@ func Build(f Facts) *View {
 	}
 	v.Knows = sync.OnceValue(func() *knows.Knowledge { return Knowledge(v.Voters, (*Member).CanVote) })
 	v.Models = v.fingerprint()
-	v.Measured = v.Own.State != api.Measuring && (v.Own.Models == 0 && v.Self.News.Labels == 0 || v.Own.Models == v.Models)
+	v.Measured = v.Own.Models == 0 && v.Labelled == 0 || v.Own.Models == v.Models
 	v.addAway(f)
 	v.Asked, v.Form = v, cmp.Or(f.Form, v.Self.Profile)
 	if packed, ok := v.Self.Model.(Packed); ok {
@@ -125,7 +123,7 @@ func (f Facts) withLenders() []cluster.Member {
 
 // member puts together what is known of one member.
 func (f Facts) member(where cluster.Member) *Member {
-	m := &Member{Member: where, Trust: cmp.Or(f.Trust.Of[where.ID], 1)}
+	m := &Member{Member: where}
 	p := f.Cards[m.ID]
 	if m.ID == f.Self.ID {
 		m.Profile = p
@@ -172,7 +170,7 @@ func Knowledge(members []*Member, counts func(*Member) bool) *knows.Knowledge {
 	summaries := make([]*knows.Summary, len(members))
 	for i, m := range members {
 		if counts(m) {
-			summaries[i] = &knows.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Right: m.right(members, counts), MixedUp: m.MixedUp != ""}
+			summaries[i] = &knows.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Right: m.right(members, counts)}
 		}
 	}
 	return knows.NewKnowledge(summaries)

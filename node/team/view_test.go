@@ -62,8 +62,8 @@ func describe(m *team.Member) string {
 	switch {
 	case m == nil:
 		return "not invited"
-	case m.OtherTask != "" || m.MixedUp != "":
-		return m.OtherTask + m.MixedUp
+	case m.OtherTask != "" || m.Doubt.Stops:
+		return m.OtherTask + m.Doubt.Text
 	case !m.CanVote():
 		outcome, reason := m.Absence()
 		return outcome + ": " + reason

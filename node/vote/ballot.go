@@ -54,3 +54,12 @@ func FromLabel(label int, accuracy float64, labels int) []float64 {
 	p[label] = accuracy
 	return p
 }
+
+// NewNumber makes a ballot of a number, which may come from a stranger. off is as in Ballot.
+func NewNumber(number, off float64) (Ballot, error) {
+	const most = 1e100 // so that nothing becomes infinite
+	if !(math.Abs(number) < most) {
+		return Ballot{}, fmt.Errorf("the answer is %v: that cannot be right", number)
+	}
+	return Ballot{Number: number, Off: min(max(off, 0), most)}, nil
+}

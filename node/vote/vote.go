@@ -1,22 +1,24 @@
-// Package vote counts. It knows no network and no clock: the same ballots always give the
-// same result, whatever their order.
+// Package vote has ballots, and the plain ways to count them. It knows no network and no clock: the same
+// ballots always give the same result, whatever their order.
 package vote
 
-import (
-	"math"
-	"slices"
-)
+import "slices"
 
 // A Ballot is what one member says about one row. Ballots with a reason to abstain are not for counting.
 type Ballot struct {
 	Label         int       // index in the labels of the cluster
 	Probabilities []float64 // of each label; they add up to 1
-	Weight        float64   // of this member among all that were asked; ignored by Majority
-	Unseen        []int     // labels that this member has never seen; only Joint uses them
-	Mine          float64   // only of the node that is asked: how far the row counts as one of its own, from 0 to 1
+	Unseen        []int     // labels that this member has never seen
 
 	Number float64 // instead of a label
 	Off    float64 // how far the number is off at most, in 9 of 10 cases; 0 if that is not known
+	Beyond float64 // how much further, because the row lies outside all that the member has learnt from
+
+	Weight float64 // of this member among all that were asked; ignored by Majority
+	Unread float64 // which part of what its model needs was not in the row
+	Table  int     // the same for members that have learnt from the same rows; 0: nobody else has them
+	Mine   float64 // only of the node that is asked: how far the row counts as one of its own, from 0 to 1
+	Coded  bool    // its labels seem to be other codes for those of the node that is asked
 
 	Abstain   string // why the member does not vote; else empty
 	Trained   bool   // the member has learnt from this very row, so its vote proves nothing
@@ -35,7 +37,8 @@ type Result struct {
 	Number, Off float64 // as in Ballot
 	Close       bool    // no two numbers are further apart than the usual error
 
-	Own float64 // which part of the answer is the own vote alone: see Lean
+	Weights []float64 // which part of the answer each ballot is; they add up to 1
+	Own     float64   // which part of the answer is the own vote alone; the weights include it
 }
 
 // Scores this close are equal: the order in which they were added up makes small differences.
@@ -57,91 +60,44 @@ func Majority(ballots []Ballot, labels int) Result {
 			best = l
 		}
 	}
-	r := result(ballots, votes, best)
-	r.Agreement = share(ballots, r.Label)
-	return r
+	return result(ballots, slices.Repeat([]float64{1 / float64(len(ballots))}, len(ballots)), votes, best)
 }
 
-// Pool takes the weighted mean of the probabilities. If no ballot has a weight, all weigh 1.
-// Of equal labels wins the first.
+// Pool takes the weighted mean of the probabilities. Of equal labels wins the first.
 func Pool(ballots []Ballot, labels int) Result {
-	return result(ballots, sum(ballots, labels), -1)
-}
-
-// openMind is which part of a vote leaves room for labels that the member has never seen. Measured on
-// seven tables whose rows were shared out unequally; from 0.5 to 0.9 it makes no difference.
-const openMind = 0.7
-
-// Joint takes the weighted mean, too. But who has never seen a label cannot rule it out: most of its vote
-// leaves as much room for such labels as all members together give them.
-func Joint(ballots []Ballot, labels int) Result {
-	together := sum(ballots, labels)
-	total := 0.0
-	for _, p := range together {
-		total += p
-	}
-	scores := slices.Clone(together)
-	for _, b := range ballots {
-		room := 0.0
-		for _, l := range b.Unseen {
-			room += together[l] / total
-		}
-		if room == 0 {
-			continue
-		}
+	scores := make([]float64, labels)
+	weights, total := Weights(ballots)
+	for i, b := range ballots {
 		for l, p := range b.Probabilities {
-			scores[l] -= openMind * b.Weight * room * p
-		}
-		for _, l := range b.Unseen {
-			scores[l] += openMind * b.Weight * together[l] / total
+			scores[l] += total * weights[i] * p
 		}
 	}
-	return result(ballots, scores, -1)
+	return Winner(ballots, weights, scores)
 }
 
-// sum adds up the probabilities of each label, times the weights.
-func sum(ballots []Ballot, labels int) []float64 {
-	weighted := slices.ContainsFunc(ballots, func(b Ballot) bool { return b.Weight > 0 })
-	sums := make([]float64, labels)
+// Weights returns the share of each ballot, and the sum of their weights. If no ballot has a weight, all weigh 1.
+func Weights(ballots []Ballot) (shares []float64, total float64) {
 	for _, b := range ballots {
-		weight := b.Weight
-		if !weighted {
-			weight = 1
-		}
-		for l, p := range b.Probabilities {
-			sums[l] += weight * p
-		}
+		total += b.Weight
 	}
-	return sums
+	if total == 0 {
+		return slices.Repeat([]float64{1 / float64(len(ballots))}, len(ballots)), float64(len(ballots))
+	}
+	shares = make([]float64, len(ballots))
+	for i, b := range ballots {
+		shares[i] = b.Weight / total
+	}
+	return shares, total
 }
 
-// share returns which part of the members voted for a label.
-func share(ballots []Ballot, label int) float64 {
-	n := 0.0
-	for _, b := range ballots {
-		if b.Label == label {
-			n++
-		}
-	}
-	return n / max(float64(len(ballots)), 1)
+// Winner describes the victory of the label with the highest score. The scores become the shares. weights are the
+// shares of the ballots.
+func Winner(ballots []Ballot, weights, scores []float64) Result {
+	return result(ballots, weights, scores, -1)
 }
 
-// Sharpen makes shares surer, with a power above 1, or less sure. Their order stays the same.
-func Sharpen(shares []float64, power float64) []float64 {
-	out, sum := make([]float64, len(shares)), 0.0
-	for l, share := range shares {
-		out[l] = math.Pow(share, power)
-		sum += out[l]
-	}
-	for l := range out {
-		out[l] /= max(sum, math.SmallestNonzeroFloat64) // without votes all are 0
-	}
-	return out
-}
-
-// result describes the victory of the label with the highest score. Of equal ones wins best, or the first
-// if best is -1. The scores become the shares.
-func result(ballots []Ballot, scores []float64, best int) Result {
+// result is Winner. Of equal labels wins best, or the first if best is -1.
+func result(ballots []Ballot, weights, scores []float64, best int) Result {
 	if len(ballots) == 0 {
 		return Result{Label: -1, Shares: scores}
 	}
@@ -157,18 +113,13 @@ func result(ballots []Ballot, scores []float64, best int) Result {
 			next = max(next, score)
 		}
 	}
-	r := Result{Label: best, Shares: scores, Lead: max(0, scores[best]-next), Unanimous: true}
+	r := Result{Label: best, Shares: scores, Lead: max(0, scores[best]-next), Unanimous: true, Weights: weights}
 	r.Tie = r.Lead <= rounding
-	agree, all := 0.0, 0.0
-	for _, b := range ballots {
-		all += b.Weight
+	for i, b := range ballots {
 		if b.Label == best {
-			agree += b.Weight
+			r.Agreement += weights[i]
 		}
 		r.Unanimous = r.Unanimous && b.Label == best
-	}
-	if r.Agreement = agree / all; all == 0 {
-		r.Agreement = share(ballots, best)
 	}
 	for l := range scores {
 		scores[l] /= total

@@ -2,11 +2,9 @@ package vote_test
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"testing"
 
@@ -118,39 +116,6 @@ func checkDecided(t *testing.T, count func([]vote.Ballot, int) vote.Result, vote
 	}
 	if now.Decided(weight) == canChange {
 		t.Errorf("decided is %t for %v, but %v are still out", !canChange, voted, out)
-	}
-}
-
-// A program in Python computed these joint answers.
-func TestJoint(t *testing.T) {
-	var cases []struct {
-		P    [][]float64
-		Seen [][]bool
-		W    []float64
-		Want []float64
-	}
-	b, err := os.ReadFile("testdata/joint.json")
-	if err == nil {
-		err = json.Unmarshal(b, &cases)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	for n, c := range cases {
-		var ballots []vote.Ballot
-		for j, p := range c.P {
-			b := ballot(0, c.W[j], p...)
-			for label, seen := range c.Seen[j] {
-				if !seen {
-					b.Unseen = append(b.Unseen, label)
-				}
-			}
-			ballots = append(ballots, b)
-		}
-		got := vote.Joint(ballots, len(c.Want)).Shares
-		if !slices.EqualFunc(got, c.Want, func(x, y float64) bool { return math.Abs(x-y) < 1e-4 }) {
-			t.Errorf("case %d: got %.4f, want %.4f", n, got, c.Want)
-		}
 	}
 }
 

@@ -1,0 +1,147 @@
+package node_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"caucus/ml/fit"
+	"caucus/node"
+	"caucus/node/api"
+)
+
+// patients are made up. Most of those with high sugar are ill.
+func patients(n int, seed uint64, well, ill string) string {
+	random, csv := rand.New(rand.NewPCG(seed, 1)), "age,sugar,state\n"
+	for range n {
+		sugar, state := 4+5*random.Float64(), well
+		if sugar+0.5*random.NormFloat64() > 6.5 {
+			state = ill
+		}
+		csv += fmt.Sprintf("%d,%.3f,%s\n", 20+random.IntN(60), sugar, state)
+	}
+	return csv
+}
+
+func clientOf(n *node.Node) *api.Client { return api.NewClient(n.URL(), password(n)) }
+
+func onNewPatients(t *testing.T, n *node.Node, method string) api.Evaluation {
+	t.Helper()
+	e, err := clientOf(n).Evaluate(t.Context(), api.TestTable{CSV: patients(300, 99, "0", "1"), Method: method})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return e
+}
+
+func teach(t *testing.T, n *node.Node, csv string) {
+	t.Helper()
+	if _, err := clientOf(n).AddTable(t.Context(), api.TestTable{CSV: csv}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func reply(t *testing.T, n *node.Node, query string) (c api.Consensus) {
+	t.Helper()
+	if err := json.Unmarshal([]byte(get(n, "/consensus?wait=all&timeout=1m&"+query)), &c); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func TestLabelsCountAgainstACopyWhoseOwnerIsAway(t *testing.T) {
+	root, ana := t.TempDir(), owner(t, "ana", patients(40, 1, "0", "1"))
+	ana.Table, ana.For = nil, api.ForAnyone
+	nodes := runAll(t, root, ana, lending(t, owner(t, "bo", patients(400, 2, "1", "0"))))
+	teach(t, nodes[0], patients(200, 3, "0", "1"))
+	eventually(t, "1 copies, measured 0 times", lent(t, nodes[0]))
+	nodes[1].Close()
+	nodes[0].Close()
+	if e := onNewPatients(t, run(t, root, ana), ""); e.Joint.Correct < 260 || e.Members[1].Counted != 300 {
+		t.Errorf("%+v", e)
+	}
+}
+
+func TestWhoKnowsTheColdIsNotThrownOut(t *testing.T) {
+	days := func(name string, from int, weather string) node.Config {
+		csv := "temperature,weather\n"
+		for i := range 180 {
+			csv += fmt.Sprintf("%.1f,%s\n", float64(from)+float64(i)/10, weather)
+		}
+		return owner(t, name, csv)
+	}
+	n := runAll(t, t.TempDir(), days("ana", 10, "mild"), days("bo", 25, "hot"), days("cy", -8, "cold"))[0]
+	eventually(t, "cold ok 3/3: 1 of 3 says cold, and cy knows most rows like this one", consensus(n, "temperature=-5"))
+}
+
+func TestTheLabelsOfARemovedMemberTeachNoMore(t *testing.T) {
+	root := t.TempDir()
+	bo := start(t, root, "bo", passengers(0, "Age"))
+	teach(t, start(t, root, "ana", passengers(1, "Age"), bo), "Age,Survived\n1,yes\n2,yes\n")
+	labelled := func() string {
+		weights, _ := clientOf(bo).Weights(t.Context())
+		return fmt.Sprint(weights.Labels)
+	}
+	eventually(t, "2", labelled)
+	if _, err := clientOf(bo).Remove(t.Context(), "ana"); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "0", labelled)
+}
+
+func TestTheDefaultAnswerHasTheAskersLabels(t *testing.T) {
+	for name, c := range map[string]struct{ well, ill, note string }{
+		"sound":       {"0", "1", ""},
+		"reversed":    {"1", "0", "other way round"},
+		"other codes": {"1", "2", "bo has the labels 1, 2, and you have 0, 1"},
+		"minus one":   {"-1", "1", "bo has the labels -1, 1, and you have 0, 1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := runAll(t, t.TempDir(), owner(t, "ana", patients(60, 1, "0", "1")), owner(t, "bo", patients(200, 2, c.well, c.ill)))[0]
+			if e := onNewPatients(t, n, ""); e.Joint.Correct < 260 {
+				t.Errorf("%+v", e.Joint)
+			}
+			notes := strings.Join(reply(t, n, "sugar=8&for=anyone").Notes, " ")
+			if !strings.Contains(notes, c.note) || (notes == "") != (c.note == "") {
+				t.Errorf("got %q, want %q", notes, c.note)
+			}
+		})
+	}
+}
+
+func TestMembersWithTheSameRowsAreNoSurerTogether(t *testing.T) {
+	var configs []node.Config
+	for _, kind := range []string{"linear", "boost", "randforest"} {
+		c := owner(t, kind, patients(200, 1, "0", "1"))
+		var err error
+		if c.Model, err = fit.New(t.Context(), c.Table, fit.Options{Kind: kind}); err != nil {
+			t.Fatal(err)
+		}
+		configs = append(configs, c)
+	}
+	n := runAll(t, t.TempDir(), configs...)[0]
+	if got, mean := *onNewPatients(t, n, "").Joint.LogLoss, *onNewPatients(t, n, api.Soft).Joint.LogLoss; math.Abs(got-mean) > 1e-6 {
+		t.Errorf("the log loss is %v, and that of the plain mean %v", got, mean)
+	}
+}
+
+// Five people have 30 houses each, dealt out by chance.
+func TestWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer(t *testing.T) {
+	var configs []node.Config
+	for i := range 5 {
+		configs = append(configs, owner(t, fmt.Sprint("seller-", i), houseTable(houses(30, uint64(10+i)), 1)))
+	}
+	for _, n := range runAll(t, t.TempDir(), configs...) {
+		eventually(t, "5 measured", func() string { return fmt.Sprint(reply(t, n, "area=99").Counted, " ", n.Worth().State) })
+		c, worth, sum := reply(t, n, "area=120&year=1970&for=me"), n.Worth(), 0.0
+		for _, v := range c.Votes {
+			sum += v.Weight * *v.Prediction
+		}
+		if worth.Verdict == api.Worse || math.Abs(c.OwnPart-worth.Part) > 0.006 || math.Abs(sum-*c.Prediction) > 1e-6 {
+			t.Errorf("%s: %+v, and by the weights %v: %+v", n.Name(), worth, sum, c)
+		}
+	}
+}

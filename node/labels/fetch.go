@@ -1,0 +1,113 @@
+package labels
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"io"
+
+	"caucus/cluster"
+	"caucus/node/team"
+)
+
+// topicLabels is for the labelled rows of a member. They come as one JSON list. Instead of a row that the
+// other side has already, the list has the hash of its text. Members with 0.1.0 ask for the whole list.
+const topicLabels = "labels"
+
+type rowHash [8]byte
+
+func hashOf(row []byte) rowHash {
+	sum := sha256.Sum256(row)
+	return rowHash(sum[:])
+}
+
+// send writes the labelled rows of this node. have is the hashes of those that the other side has.
+func (s *Store) send(have []byte, w io.Writer) error {
+	known := map[rowHash]bool{}
+	for ; len(have) >= len(rowHash{}); have = have[len(rowHash{}):] {
+		known[rowHash(have)] = true
+	}
+	list := []json.RawMessage{}
+	for _, row := range s.Rows() {
+		text, err := json.Marshal(row)
+		if err != nil {
+			return err
+		}
+		if hash := hashOf(text); known[hash] {
+			text, _ = json.Marshal(hash[:]) // in base64
+		}
+		list = append(list, text)
+	}
+	return json.NewEncoder(w).Encode(list)
+}
+
+// fetched are the rows that came from one member. They stay when the line breaks, and when the member
+// gets more rows: then only the others are sent.
+type fetched map[rowHash]Row
+
+// read reads a list of rows.
+func (f fetched) read(r io.Reader) (rows []Row, err error) {
+	list := json.NewDecoder(r)
+	if _, err := list.Token(); err != nil {
+		return nil, err
+	}
+	for list.More() && len(rows) < MostRows {
+		var text json.RawMessage
+		if err := list.Decode(&text); err != nil {
+			return nil, err
+		}
+		var known []byte
+		if json.Unmarshal(text, &known) == nil && len(known) == len(rowHash{}) {
+			row, ok := f[rowHash(known)]
+			if !ok {
+				return nil, errors.New("the member left out a row that is not here")
+			}
+			rows = append(rows, row)
+			continue
+		}
+		var row Row
+		if err := json.Unmarshal(text, &row); err != nil {
+			return nil, err
+		}
+		f[hashOf(text)] = row
+		rows = append(rows, row)
+	}
+	_, err = list.Token() // if the list does not end, there is more
+	return rows, err
+}
+
+// fetch takes the labelled rows of a member that Hear wants.
+func (s *Store) fetch(ctx context.Context, c *cluster.Cluster, from *team.Member) error {
+	s.mu.Lock()
+	o := s.others[from.ID]
+	s.mu.Unlock()
+	if o == nil { // it has just been removed
+		return nil
+	}
+	f := o.came
+	if len(f) > maxFetched {
+		clear(f)
+	}
+	var have []byte
+	for hash := range f {
+		have = append(have, hash[:]...)
+	}
+	var rows []Row
+	answer, err := c.Fetch(ctx, from.ID, topicLabels, have)
+	if err == nil {
+		rows, err = f.read(io.LimitReader(answer, maxLabelBytes))
+		answer.Close()
+	}
+	if err != nil {
+		s.log.Warn("cannot fetch all labels of a member. This node tries again", "member", from.Name, "fetched", len(f), "error", err)
+		return err
+	}
+	s.Take(from.ID, from.News, rows)
+	return nil
+}
+
+const (
+	maxFetched    = 5000     // rows of one member, old ones included
+	maxLabelBytes = 64 << 20 // of a list
+)

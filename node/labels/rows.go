@@ -1,0 +1,107 @@
+package labels
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"maps"
+	"os"
+	"slices"
+
+	"caucus/cluster/identity"
+	"caucus/ml"
+)
+
+// A Row is a row with its right answer.
+type Row struct {
+	Features map[string]ml.Value `json:"features"` // every column that was given, by name
+	Label    string              `json:"label"`
+}
+
+const (
+	mostKept   = 20_000 // rows of one node
+	MostRows   = 1000   // of these teach it, and go to others
+	labelsFile = "labels.jsonl"
+)
+
+// Key is the same for rows with the same features.
+func (r Row) Key() string {
+	key, _ := json.Marshal(r.Features) // sorted by name
+	return string(key)
+}
+
+// add puts news behind rows. If a row is labelled twice, the last label counts.
+func add(rows, news []Row) []Row {
+	all := slices.Concat(rows, news)
+	kept, seen := []Row{}, map[string]bool{}
+	for i := len(all) - 1; i >= 0; i-- {
+		if key := all[i].Key(); !seen[key] && all[i].Label != "" {
+			seen[key] = true
+			kept = append(kept, all[i])
+		}
+	}
+	slices.Reverse(kept)
+	return kept
+}
+
+// fairSample returns n of some rows, whatever their order. It has each label, unless they are numbers or very many.
+// When rows are added, most of it stays the same, so members need not answer it all again.
+func fairSample(rows []Row, n int) []Row {
+	if len(rows) <= n {
+		return rows
+	}
+	lots := map[string]Row{}
+	for _, row := range rows {
+		lot := hashOf([]byte(row.Key()))
+		lots[string(lot[:])] = row
+	}
+	var all, firsts, rest []Row
+	seen := map[string]bool{}
+	for _, lot := range slices.Sorted(maps.Keys(lots)) {
+		row := lots[lot]
+		if all = append(all, row); seen[row.Label] {
+			rest = append(rest, row)
+		} else {
+			firsts, seen[row.Label] = append(firsts, row), true
+		}
+	}
+	if len(firsts) <= n/4 {
+		all = append(firsts, rest...)
+	}
+	return all[:min(n, len(all))]
+}
+
+// writeRows writes one line of JSON for each row.
+func writeRows(folder *identity.Folder, rows []Row) error {
+	var lines bytes.Buffer
+	encoder := json.NewEncoder(&lines)
+	for _, row := range rows {
+		if err := encoder.Encode(row); err != nil {
+			return err
+		}
+	}
+	return folder.Write(labelsFile, lines.Bytes())
+}
+
+func readRows(folder *identity.Folder, log *slog.Logger) ([]Row, error) {
+	path := folder.Path(labelsFile)
+	data, err := os.ReadFile(path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("cannot read the labels of this node: %w", err)
+	}
+	var rows []Row
+	line := 0
+	for text := range bytes.Lines(data) {
+		line++
+		var row Row
+		if err := json.Unmarshal(text, &row); err != nil || row.Label == "" {
+			log.Warn("a labelled row is damaged and does not count", "file", path, "line", line)
+			continue
+		}
+		rows = append(rows, row)
+	}
+	return add(nil, rows), nil
+}

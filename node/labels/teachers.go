@@ -1,0 +1,164 @@
+package labels
+
+import (
+	"encoding/json"
+	"fmt"
+	"hash/crc32"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/node/api"
+)
+
+// An owner is another node that has labels.
+type owner struct {
+	name    string
+	news    cluster.News
+	fetched cluster.News // what the news was when rows were fetched
+	came    fetched
+	rows    []Row
+}
+
+const (
+	maxOwners    = 256
+	maxTaught    = 5000 // rows to learn from, of all owners together
+	teachersFile = "teachers.json"
+)
+
+func newsOf(rows []Row) cluster.News {
+	text, _ := json.Marshal(rows)
+	return cluster.News{Labels: len(rows), Version: crc32.ChecksumIEEE(text)}
+}
+
+// Hear takes another node's news. It reports whether to fetch that node's Rows and give
+// them to Take: they are new, and this node learns from them.
+func (s *Store) Hear(id identity.ID, name string, news cluster.News) (fetch bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	o := s.others[id]
+	if o == nil {
+		if len(s.others) == maxOwners {
+			return false
+		}
+		o = &owner{came: fetched{}}
+		s.others[id] = o
+	}
+	o.name, o.news = name, news
+	s.meet(id, name)
+	return s.trusts(id) && o.fetched != news
+}
+
+// Take takes the rows that another node had when it told the news. They are kept until this node stops.
+func (s *Store) Take(id identity.ID, news cluster.News, rows []Row) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if o := s.others[id]; o != nil && s.trusts(id) {
+		o.rows, o.fetched = add(nil, rows), news
+		s.changed()
+	}
+}
+
+// trusts reports whether this node learns from the labels of another one.
+func (s *Store) trusts(id identity.ID) bool {
+	return slices.Contains(s.from, "members") || slices.Contains(s.from, string(id)) ||
+		slices.Contains(slices.Collect(maps.Values(s.teachers)), id)
+}
+
+// meet keeps which node a name in from means: the first one that has it. Anybody can call
+// their node ana later.
+func (s *Store) meet(id identity.ID, name string) {
+	if name == "me" || !slices.Contains(s.from, name) || s.teachers[name] != "" {
+		return
+	}
+	s.teachers[name] = id
+	text, err := json.Marshal(s.teachers)
+	if err == nil {
+		err = s.folder.Write(teachersFile, text)
+	}
+	if err != nil {
+		s.log.Warn("cannot write down whose labels teach this node", "error", err)
+	}
+}
+
+// readTeachers reads which nodes are meant by the names in from.
+func (s *Store) readTeachers() {
+	var known map[string]identity.ID
+	text, err := os.ReadFile(s.folder.Path(teachersFile))
+	if err == nil {
+		err = json.Unmarshal(text, &known)
+	}
+	if err != nil && !os.IsNotExist(err) {
+		s.log.Warn("cannot read which nodes teach this one: the next nodes with these names will", "error", err)
+	}
+	for _, name := range s.from {
+		if id := known[name]; id != "" {
+			s.teachers[name] = id
+		}
+	}
+}
+
+// Forget drops the rows of nodes that are no longer in the team.
+func (s *Store) Forget(isGone func(identity.ID) bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for id := range s.others {
+		if isGone(id) {
+			delete(s.others, id)
+			s.changed()
+		}
+	}
+}
+
+// Taught returns all rows to learn from: those of this node, and those of others. Every owner may give as many.
+func (s *Store) Taught() (own, others []Row) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.taught()
+}
+
+func (s *Store) taught() (own, others []Row) {
+	var teachers [][]Row
+	for _, id := range slices.Sorted(maps.Keys(s.others)) {
+		if rows := s.others[id].rows; len(rows) > 0 {
+			teachers = append(teachers, rows)
+		}
+	}
+	each := maxTaught / (1 + len(teachers))
+	for _, rows := range teachers {
+		others = append(others, fairSample(rows, each)...)
+	}
+	return fairSample(s.sample, each), others
+}
+
+// Labels says who has labels, and whose teach this node.
+func (s *Store) Labels() api.Labels {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	own, others := s.taught()
+	out := api.Labels{Node: s.folder.Name(), From: strings.Join(s.from, ", "), Given: map[string]int{}}
+	out.Used = len(own) + len(others)
+	if len(s.own) > 0 {
+		out.Given[s.folder.Name()] = len(s.own)
+	}
+	most := 0
+	for _, id := range slices.Sorted(maps.Keys(s.others)) {
+		o := s.others[id]
+		if o.news.Labels == 0 {
+			continue
+		}
+		name, flag := o.name, o.name
+		if _, taken := out.Given[name]; taken || s.teachers[name] != "" && s.teachers[name] != id {
+			name, flag = fmt.Sprintf("%s (%s)", name, id.Short()), string(id)
+		}
+		out.Given[name] = o.news.Labels
+		if out.Used == 0 && o.news.Labels > most {
+			most = o.news.Labels
+			out.Note = fmt.Sprintf("to learn from the %[2]d labelled rows of %[1]s, add --labels-from %[3]s", name, most, flag)
+		}
+	}
+	return out
+}

@@ -1,0 +1,147 @@
+package team
+
+import (
+	"cmp"
+	"fmt"
+	"hash/fnv"
+	"slices"
+
+	"caucus/cluster/identity"
+	"caucus/ml/groups"
+	"caucus/node/api"
+	"caucus/node/compare"
+	"caucus/node/weigh"
+)
+
+// Trust is what was learnt from labelled rows. A packed team keeps it.
+type Trust struct {
+	Reason string                  `json:"reason"` // in words
+	Power  float64                 `json:"power"`  // as in weigh.Formula
+	Off    float64                 `json:"off"`    // likewise
+	Best   identity.ID             `json:"best"`   // whom the reason praises
+	Of     map[identity.ID]float64 `json:"of"`     // 1 is the mean, and what a newcomer gets
+}
+
+// In returns the trust in a member, about which there may be a doubt.
+func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
+	if doubt.Stops {
+		return weigh.Hardly
+	}
+	return cmp.Or(t.Of[id], 1)
+}
+
+// Own is what the exam found on the rows of this node.
+type Own struct {
+	api.Worth
+	Spread  weigh.Spread                  `json:"spread,omitzero"`
+	Doubts  map[identity.ID]compare.Doubt `json:"doubts,omitempty"`
+	Unheard bool                          `json:"-"` // no teammate has answered yet
+	Models  uint64                        `json:"-"` // of the view that was examined; 0 if there are no rows for an exam
+}
+
+// Credit is how right a model is on the rows of a member. Nobody needs to type labels for that: the member has
+// learnt from these rows, and knows their answers.
+type Credit struct {
+	Right []float64 `json:"right"` // from 0 to 1, in each group of the member
+
+	// If labels are mixed up: the model says one label where the rows have another one.
+	Says  string `json:"says,omitempty"`
+	Where string `json:"where,omitempty"`
+}
+
+// fits reports whether a credit belongs to these groups. Both may come from another node.
+func (c Credit) fits(s *groups.Set) bool {
+	outside := func(x float64) bool { return !(x >= 0 && x <= 1) }
+	return s != nil && len(c.Right) == len(s.Rows) && !slices.ContainsFunc(c.Right, outside)
+}
+
+// right returns how right each member of a team is near each group of m. -1 means that this is not known.
+func (m *Member) right(team []*Member, counts func(*Member) bool) (right [][]float64) {
+	if len(m.Credit) == 0 || m.Doubt.Stops {
+		return nil
+	}
+	for g := range m.Groups.Rows {
+		right = append(right, slices.Repeat([]float64{-1}, len(team)))
+		for j, other := range team {
+			// Who does not lend is only measured by itself, and looks too good.
+			if c, ok := m.Credit[other.ID]; ok && counts(other) && other.Lends {
+				right[g][j] = c.Right[g]
+			}
+		}
+	}
+	return right
+}
+
+// SameRows reports whether two members have learnt from the same table. Then they cannot measure each other.
+func SameRows(a, b *groups.Set) bool {
+	return a != nil && b != nil && slices.Equal(a.Rows, b.Rows) && slices.EqualFunc(a.Means, b.Means, slices.Equal)
+}
+
+// numberTables gives members with the same rows the same Table.
+func numberTables(team []*Member) {
+	for i, m := range team {
+		for j := 0; j < i && m.Table == 0 && m.Profile != nil; j++ {
+			if other := team[j]; other.Profile != nil && SameRows(m.Groups, other.Groups) {
+				m.Table, other.Table = j+1, j+1
+			}
+		}
+	}
+}
+
+// addDoubts stops the members whose labels are mixed up: by the exam of this node, or by most exams of the others.
+func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
+	found, lead := map[identity.ID][]Credit{}, map[identity.ID]int{}
+	for _, m := range team {
+		if !m.CanVote() || own[m.ID].Stops {
+			continue
+		}
+		for id, c := range m.Credit {
+			if c.Says != "" {
+				found[id] = append(found[id], c)
+				lead[id]++
+			} else if id != m.ID {
+				lead[id]--
+			}
+		}
+	}
+	for _, m := range team {
+		m.Doubt = own[m.ID]
+		if c := found[m.ID]; len(c) >= 2 && lead[m.ID] > 0 && m.Doubt.Text == "" {
+			const text = "says %.40s where all others have %.40s. Are its labels the other way round?"
+			m.Doubt = compare.Doubt{Text: fmt.Sprintf(text, c[0].Says, c[0].Where), Stops: true}
+		}
+	}
+}
+
+// Formula returns what counts the votes of this team.
+func (v *View) Formula() weigh.Formula {
+	f := weigh.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Off: v.Trust.Off}
+	f.Part, f.Spread = v.Own.Part, v.Own.Spread
+	for _, m := range v.Voters {
+		if m.Profile != nil && m.Number != nil {
+			f.Width = max(f.Width, m.Number.Max-m.Number.Min)
+		}
+	}
+	return f
+}
+
+// Worth says what the team is worth on the rows of this node.
+func (v *View) Worth() api.Worth {
+	if v.Measured {
+		return v.Own.Worth
+	}
+	const text = "This node is measuring the team on your own rows."
+	return api.Worth{State: api.Measuring, Verdict: api.Unknown, Part: v.Own.Part, Text: text}
+}
+
+// fingerprint differs whenever an exam may have another result.
+func (v *View) fingerprint() uint64 {
+	h := fnv.New64()
+	fmt.Fprint(h, v.Labelled)
+	for _, m := range v.Voters {
+		if m.CanVote() {
+			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.Copy != nil, m.Lent != nil, m.Doubt.Stops)
+		}
+	}
+	return h.Sum64()
+}

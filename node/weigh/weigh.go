@@ -1,0 +1,145 @@
+// Package weigh decides how much each vote counts. It knows no network and no clock.
+//
+//	weight = knows x could read x trust
+//	team   = the weighted mean of the probabilities; of numbers, that of the middle fifth
+//	answer = part x own vote + (1 - part) x team
+//
+// A [Space] says who knows rows like one, and [Needs] who could read it. An [Exam] gives the trust, the own part and
+// the interval. A [Formula] makes one answer of the votes. constants.go has each constant, with what was measured.
+package weigh
+
+import (
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/floats"
+
+	"caucus/node/vote"
+)
+
+// A Formula has what counting needs to know beyond the ballots.
+type Formula struct {
+	Labels int     // how many the team has; 0 if it predicts a number
+	Power  float64 // makes the answer of independent members surer, see Exam.Power; 0 leaves their mean as it is
+	Off    float64 // how far the team's numbers are off at most, in 9 of 10 cases; 0: as the ballots say
+	Width  float64 // from the least to the greatest number that the members have learnt from; 0 if nobody knows
+
+	Part   float64 // the own part; see Exam.OwnPart
+	Spread Spread  // of the numbers for own rows
+	ForMe  bool    // the row is said to be an own one, so the own part does not fade for labels of others
+}
+
+// Team returns the answer for anyone's row.
+func (f Formula) Team(ballots []vote.Ballot) vote.Result {
+	weights, _ := vote.Weights(ballots)
+	switch {
+	case len(ballots) == 0:
+		return vote.Result{Label: -1, Shares: make([]float64, f.Labels)}
+	case f.Labels == 0:
+		return f.number(ballots, weights, middleFifth(ballots, weights), 0)
+	}
+	r := vote.Winner(ballots, weights, f.mean(ballots, weights))
+	Sharpen(r.Shares, f.power(ballots, weights))
+	return r
+}
+
+// Answer returns the answer for the node that is asked. team is what Team makes of the same ballots.
+func (f Formula) Answer(ballots []vote.Ballot, team vote.Result) vote.Result {
+	if slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Coded }) {
+		ballots = withoutCoded(ballots)
+		team = f.Team(ballots)
+	}
+	own := slices.IndexFunc(ballots, func(b vote.Ballot) bool { return b.Mine > 0 })
+	if own < 0 {
+		return team
+	}
+	mine := ballots[own].Mine
+	if !f.ForMe {
+		mine *= seen(ballots[own], team)
+	}
+	part := mine * f.Part
+	var r vote.Result
+	if f.Labels == 0 {
+		weights, _ := vote.Weights(ballots)
+		r = f.number(ballots, lean(weights, own, part), lean(team.Weights, own, part), mine)
+	} else {
+		shares := floats.ScaleTo(make([]float64, f.Labels), 1-part, team.Shares)
+		floats.AddScaled(shares, part, ballots[own].Probabilities)
+		r = vote.Winner(ballots, lean(team.Weights, own, part), shares)
+	}
+	r.Own = part
+	return r
+}
+
+func withoutCoded(ballots []vote.Ballot) []vote.Ballot {
+	ballots = slices.Clone(ballots)
+	for i := range ballots {
+		if ballots[i].Coded {
+			ballots[i].Weight *= Hardly
+		}
+	}
+	return ballots
+}
+
+// lean returns weights in which one ballot has a part of all for itself.
+func lean(weights []float64, own int, part float64) []float64 {
+	leaning := floats.ScaleTo(make([]float64, len(weights)), 1-part, weights)
+	leaning[own] += part
+	return leaning
+}
+
+// seen says how far the team's answer is about labels that a member has seen, from 0 to 1.
+func seen(b vote.Ballot, team vote.Result) float64 {
+	unseen := 0.0
+	for _, l := range b.Unseen {
+		unseen += team.Shares[l]
+	}
+	return min(max((unseenMuch-unseen)/(unseenMuch-unseenLittle), 0), 1)
+}
+
+// mean returns the weighted mean of the probabilities. Who has never seen a label cannot rule it out: most of its
+// vote leaves as much room for such labels as all members together give them.
+func (f Formula) mean(ballots []vote.Ballot, weights []float64) []float64 {
+	together := make([]float64, f.Labels)
+	for i, b := range ballots {
+		floats.AddScaled(together, weights[i], b.Probabilities)
+	}
+	shares := slices.Clone(together)
+	for i, b := range ballots {
+		room := 0.0
+		for _, l := range b.Unseen {
+			room += openMind * together[l]
+			shares[l] += weights[i] * openMind * together[l]
+		}
+		floats.AddScaled(shares, -weights[i]*room, b.Probabilities)
+	}
+	return shares
+}
+
+// power returns how much surer than their mean some ballots are together. Members with the same rows are no
+// independent witnesses, so UsualPower only counts for the pairs of ballots that come from different tables.
+func (f Formula) power(ballots []vote.Ballot, weights []float64) float64 {
+	pairs := 1 - floats.Dot(weights, weights)
+	if pairs <= 0 || f.Power == 0 { // a single model is as sure as it should be
+		return 1
+	}
+	same := 0.0
+	for i, a := range ballots {
+		for j := 0; j < i && a.Table != 0; j++ {
+			if ballots[j].Table == a.Table {
+				same += 2 * weights[i] * weights[j]
+			}
+		}
+	}
+	return f.Power / math.Pow(UsualPower, min(same/pairs, 1))
+}
+
+// Sharpen makes shares surer, with a power above 1, or less sure. Their order stays the same.
+func Sharpen(shares []float64, power float64) {
+	for l, share := range shares {
+		shares[l] = math.Pow(max(share, 0), power)
+	}
+	floats.Scale(1/max(floats.Sum(shares), tiny), shares)
+}
+
+const tiny = 1e-100 // in place of 0, to divide by
