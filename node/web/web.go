@@ -38,6 +38,7 @@ func Handler() http.Handler {
 		h.Set("Cache-Control", "no-cache")
 		if r.URL.Path == "/" {
 			h.Set("Content-Type", "text/html; charset=utf-8")
+			w.WriteHeader(http.StatusOK)              // the router has prepared a 404
 			_ = page.Execute(w, caucus.InstallLine()) // it fails only if the browser has gone
 			return
 		}
