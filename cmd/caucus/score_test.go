@@ -159,8 +159,57 @@ func TestWorkbook(t *testing.T) {
 		}
 		got = append(got, value)
 	}
-	if want := "'zip '12345 '00700 '1234567890123456789 '=1+1 '12E3 2.5 3  0.75 'yes 1"; strings.Join(got, " ") != want {
+	if want := "'zip '12345 '00700 '1234567890123456789 '=1+1 '12E3 2.50 3  0.75 'yes 1"; strings.Join(got, " ") != want {
 		t.Errorf("got %s, want %s, where ' means text", got, want)
+	}
+}
+
+func TestCellsOfAWorkbook(t *testing.T) {
+	caucus := playNode(t, "", sayYes)
+	cases := []struct{ cell, shown, stored string }{ // text has no stored number
+		{"2024-03-01", "2024-03-01", "45352"},
+		{"2024-03-01 12:00:00", "2024-03-01 12:00:00", "45352.5"},
+		{"06:00:00", "06:00:00", "0.25"},
+		{"1850-03-01", "1850-03-01", ""},
+		{"20%", "20%", "0.2"},
+		{"1.25%", "1.25%", "0.0125"},
+		{"3.10", "3.10", "3.1"},
+		{"0.30000000000000004", "0.3", "0.3"},
+		{"123456789012345.678", "123456789012345.678", ""},
+		{"a\x07b", "a\ufffdb", ""},
+	}
+	header, row := "id", "1"
+	for i, c := range cases {
+		header, row = fmt.Sprint(header, ",c", i), row+","+c.cell
+	}
+	putFile(t, "new.csv", header+"\n"+row+"\n"+row+"\n")
+	save := strings.Repeat("long", 55) + ".xlsx"
+	if out := caucus(0, "consensus new.csv --save "+save); !strings.Contains(out, "line 2 has a control character") {
+		t.Error(out)
+	}
+	book, err := excelize.OpenFile(save)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer book.Close()
+	for i, c := range cases {
+		place := string(rune('B'+i)) + "2"
+		shown, _ := book.GetCellValue("Sheet1", place)
+		stored, _ := book.GetCellValue("Sheet1", place, excelize.Options{RawCellValue: true})
+		if kind, _ := book.GetCellType("Sheet1", place); kind == excelize.CellTypeInlineString {
+			stored = ""
+		}
+		if shown != c.shown || stored != c.stored {
+			t.Errorf("%q is shown as %q and stored as %q, want %q and %q", c.cell, shown, stored, c.shown, c.stored)
+		}
+	}
+	if info, _ := os.Stat(save); info.Mode()&0o111 != 0 {
+		t.Error("the workbook is executable")
+	}
+
+	putFile(t, "new.csv", "id,note\n1,"+strings.Repeat("😀", 20000)+"\n")
+	if out := caucus(1, "consensus new.csv --save out.xlsx"); !strings.Contains(out, "out.xlsx.part has all answers") {
+		t.Error(out)
 	}
 }
 

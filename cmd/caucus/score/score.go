@@ -160,8 +160,12 @@ func (s *scoring) saveDoubts() error {
 		w.Write(d.cells)
 	}
 	w.Flush()
+	if err := cmp.Or(w.Error(), file.Close()); err != nil {
+		os.Remove(path)
+		return fmt.Errorf("the answers are saved, but not the rows to check: %w. Try again with --resume", err)
+	}
 	terminal.Say("To check: %s in %s, the least certain first.", terminal.Rows(len(doubts)), path)
-	return errors.Join(w.Error(), file.Close())
+	return nil
 }
 
 // ask asks about the next rows while the last ones are answered: that doubles the speed.
@@ -240,11 +244,14 @@ func (s *scoring) take(scored reply) (err error) {
 		}
 		rows = append(rows, slices.Clone(cells))
 	}
-	s.summary.hear(scored.ScoredTable, rows)
 	if s.sample != nil {
-		return s.sample.write(s.out, rows, first)
+		err = s.sample.write(s.out, rows, first)
+	} else {
+		_, err = s.out.WriteString(text)
 	}
-	_, err = s.out.WriteString(text)
+	if err == nil { // only rows that are written count
+		s.summary.hear(scored.ScoredTable, rows)
+	}
 	return err
 }
 

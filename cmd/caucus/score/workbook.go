@@ -1,47 +1,60 @@
 package score
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/xuri/excelize/v2"
 
-	"caucus/cmd/caucus/terminal"
 	"caucus/ml"
-	"caucus/ml/table"
 )
 
 func isWorkbook(path string) bool { return strings.EqualFold(filepath.Ext(path), ".xlsx") }
 
-// saveWorkbook makes a workbook of the finished answers. Nothing in it is a formula.
+// saveWorkbook makes a workbook of the finished answers. It gets its name when it is whole.
 func (s *scoring) saveWorkbook(ctx context.Context) error {
+	temp := s.csvPath() + ".new"
+	defer os.Remove(temp) // if it is still there
+	err := s.writeWorkbook(ctx, temp)
+	if err == nil {
+		err = os.Rename(temp, s.Save)
+	}
+	if err != nil {
+		const rest = "has all answers as CSV. To try again, run the same command with --resume"
+		return fmt.Errorf("%s cannot be written: %w. %s %s", s.Save, err, s.csvPath(), rest)
+	}
+	return os.Remove(s.csvPath())
+}
+
+// writeWorkbook writes the answers to path. Nothing in it is a formula.
+func (s *scoring) writeWorkbook(ctx context.Context, path string) error {
 	book := excelize.NewFile()
 	defer book.Close()
 	stream, err := book.NewStreamWriter("Sheet1")
 	if err != nil {
 		return err
 	}
-	sheet := sheet{StreamWriter: stream, columns: s.sheetColumns()}
+	sheet := &sheet{book: book, stream: stream, columns: s.sheetColumns(), styles: map[string]int{}}
 	for _, pass := range []func(int, []string) error{sheet.look, sheet.write} {
 		if err := s.eachAnswer(ctx, pass); err != nil {
-			return fmt.Errorf("%s cannot be written: %w. %s has all answers as CSV", s.Save, err, s.csvPath())
+			return err
 		}
 	}
 	if err := stream.Flush(); err != nil {
 		return err
 	}
-	if err := book.SaveAs(s.Save); err != nil {
+	file, err := os.Create(path) // SaveAs would refuse long paths, and make the file executable
+	if err != nil {
 		return err
 	}
-	return os.Remove(s.csvPath())
+	return cmp.Or(book.Write(file), file.Sync(), file.Close())
 }
 
 // eachAnswer reads the saved answers. Line 1 has the names.
@@ -90,61 +103,4 @@ func (s *scoring) sheetColumns() []sheetColumn {
 		wanted[i] = columns[k]
 	}
 	return wanted
-}
-
-type sheet struct {
-	*excelize.StreamWriter
-	columns []sheetColumn
-}
-
-type sheetColumn struct {
-	form   table.Form // in the file
-	answer bool       // it is not from the file
-	text   bool
-}
-
-// look finds the columns that must stay text. One cell is enough, so that postcodes are all alike.
-func (s sheet) look(line int, cells []string) error {
-	if line > excelize.TotalRows {
-		return fmt.Errorf("a sheet has at most %s", terminal.Rows(excelize.TotalRows))
-	}
-	for i, cell := range cells {
-		if utf8.RuneCountInString(cell) > excelize.TotalCellChars {
-			return fmt.Errorf("a text in line %d has more than %s characters", line, thousands(excelize.TotalCellChars))
-		}
-		if _, ok := s.columns[i].number(cell); !ok && line > 1 && !table.IsUnknown(cell) {
-			s.columns[i].text = true
-		}
-	}
-	return nil
-}
-
-func (s sheet) write(line int, cells []string) error {
-	row := make([]any, len(cells))
-	for i, cell := range cells {
-		switch x, ok := s.columns[i].number(cell); {
-		case cell == "":
-		case ok && line > 1:
-			row[i] = x
-		case s.columns[i].answer:
-			row[i] = withoutGuard(cell)
-		default:
-			row[i] = cell
-		}
-	}
-	return s.SetRow("A"+strconv.Itoa(line), row)
-}
-
-// plainNumber is what a spreadsheet can hold without loss: not 007, +49, 12E3, or an ID of 16 digits.
-var plainNumber = regexp.MustCompile(`^-?(0|[1-9]\d{0,14})([.,]\d+)*(e[-+]\d+)?$`)
-
-func (c sheetColumn) number(cell string) (float64, bool) {
-	if c.text || c.form.Text || c.form.Date != "" || !plainNumber.MatchString(cell) {
-		return 0, false
-	}
-	if c.answer {
-		x, err := strconv.ParseFloat(strings.Replace(cell, ",", ".", 1), 64)
-		return x, err == nil
-	}
-	return c.form.Number(cell)
 }
