@@ -45,6 +45,8 @@ type Wish struct {
 	Links  []identity.Link     // to join
 	Bare   bool                // a person has typed "caucus serve" and no more
 	TaskOf func(Settings) Task // says what a node with these settings predicts
+
+	InScript bool // no person waits at the terminal
 }
 
 // Choose says which of the nodes is meant, or nil for a new one. The newest comes first in nodes. It returns a node
@@ -56,12 +58,14 @@ func Choose(nodes []*Last, w Wish) *Last {
 	if w.Bare && !w.Given.hasAny(tableAndModel) && len(w.Links) == 0 && len(nodes) > 0 {
 		return nodes[0]
 	}
+	nodes = w.withoutHeld(nodes)
+	both := func(l *Last) bool { return w.invites(l) && w.started(l) }
 	fitting := slices.DeleteFunc(slices.Clone(nodes), func(l *Last) bool { return l.Runs || !w.fits(l) })
-	if l := first(fitting, w.invites, unnamed, anyNode); l != nil {
+	if l := first(fitting, both, w.invites, w.started, unnamed, anyNode); l != nil {
 		return l
 	}
 	changeable := slices.DeleteFunc(slices.Clone(nodes), func(l *Last) bool { return !unnamed(l) })
-	l := first(changeable, w.teamWaits, func(l *Last) bool { return !w.OtherTask(l) }, anyNode)
+	l := first(changeable, w.started, w.teamWaits, func(l *Last) bool { return !w.OtherTask(l) }, anyNode)
 	if l == nil || l.Runs || (l.Labelled || len(l.Teammates) > 0) && w.OtherTask(l) && !w.teamWaits(l) {
 		return nil
 	}

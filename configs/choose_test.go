@@ -78,6 +78,16 @@ func TestWhichNodeStarts(t *testing.T) {
 		{"a table after a file", "model-file=age labels", "data=wine", aNewOne},
 		{"a file after it joined with the flowers", "team=ship", "model-file=age", 0},
 		{"a teammate joined with the flowers", "data=ship team=iris", "data=iris", aNewOne},
+		{"the node of this line", "model=tree line, line", "script", 1},
+		{"but not for a person", "model=tree line, line", "", 0},
+		{"one node at a time goes on", "data=ship line", "script", 0},
+		{"and changes", "data=ship line", "script model=svm", 0},
+		{"a new line beside known ones", "model=tree line beside, line", "script model=svm", aNewOne},
+		{"\"serve\" alone begins no new node", "model=tree line beside, data=ship line", "script", 0},
+		{"a new line takes a node of no line", "model=tree line beside, line, model=knn", "script model=svm", 2},
+		{"a person may change it", "model=tree line beside, line", "model=svm", 0},
+		{"a new line that joins the node", "line", "script model=svm localhost:5001", aNewOne},
+		{"or another program", "line", "script model=svm localhost:5002", 0},
 	} {
 		var nodes []*configs.Last
 		for text := range strings.FieldsFuncSeq(c.nodes, func(r rune) bool { return r == ',' }) {
@@ -90,12 +100,20 @@ func TestWhichNodeStarts(t *testing.T) {
 			if strings.Contains(text, "invited") {
 				l.Token = token
 			}
+			if strings.Contains(text, "line") {
+				l.Port = "5001"
+				l.Script = l.Script.After(configs.Wish{Given: s, InScript: true}, strings.Contains(text, "beside"))
+			}
 			nodes = append(nodes, l)
 		}
 		w := configs.Wish{Given: settings(c.typed), Bare: strings.Contains(c.typed, "bare"), TaskOf: taskOf}
 		if strings.Contains(c.typed, "link") {
 			w.Links = []identity.Link{{Token: &token}}
 		}
+		if _, port, ok := strings.Cut(c.typed, "localhost:"); ok {
+			w.Links = []identity.Link{{URL: "http://localhost:" + port}}
+		}
+		w.InScript = strings.Contains(c.typed, "script")
 		if got := slices.Index(nodes, configs.Choose(nodes, w)); got != c.want {
 			t.Errorf("%s: of %q, %q starts number %d, want %d", c.why, c.nodes, c.typed, got, c.want)
 		}

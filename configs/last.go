@@ -31,6 +31,8 @@ type Last struct {
 	Teammates []Teammate
 	TeamTasks func() []Task // reads the cards of its teammates, which takes long in a large team
 	Runs      bool          // only who tries to open the folder knows it
+	Port      string
+	Script    Script
 
 	typed   Settings
 	kind    string // of its model, if nobody named one
@@ -51,12 +53,14 @@ const (
 // found is what a node has found out by itself when it started.
 type found struct {
 	Task
+	Script
 	Kind string `json:"kind,omitempty"` // of its model, if nobody named one
 }
 
 // Next is what a node keeps for the next day.
 type Next struct {
-	Settings        // what was typed, now or earlier
+	Settings // what was typed, now or earlier
+	Script   Script
 	kind     string // of its model, if nobody named one
 }
 
@@ -70,11 +74,11 @@ func (n Next) Write(folder *identity.Folder, task Task) error {
 	if err != nil {
 		return err
 	}
-	text, err := json.Marshal(found{task, n.kind})
+	text, err := json.Marshal(found{task, n.Script, n.kind})
 	if err != nil {
 		return err
 	}
-	return errors.Join(folder.Write(foundFile, text), folder.Write(lastFile, settings))
+	return errors.Join(folder.Keep(foundFile, text), folder.Keep(lastFile, settings))
 }
 
 // ReadAll returns the nodes in root that "caucus serve" has started, the newest first.
@@ -96,7 +100,11 @@ func ReadLast(folder string) *Last {
 	l := &Last{Folder: filepath.Base(folder), typed: Settings{}, TeamTasks: func() []Task { return nil }}
 	l.notes = leftOut("the file with the settings", l.readTyped(folder))
 	var f found
-	if readJSON(folder, foundFile, &f) != nil && l.typed["data"] != "" && l.typed["model-file"] == "" {
+	old := readJSON(folder, foundFile, &f) != nil
+	if old && !l.started.IsZero() {
+		f.Lines = []string{lineOf(l.typed, false)}
+	}
+	if old && l.typed["data"] != "" && l.typed["model-file"] == "" {
 		delete(l.typed, "feature-names") // releases before 0.3.0 kept them beside a table, but did not use them
 		delete(l.typed, "label-names")
 	}
@@ -109,7 +117,8 @@ func ReadLast(folder string) *Last {
 		file, err = readSettings(path)
 		l.notes = append(l.notes, leftOut("the settings file", err)...)
 	}
-	l.Had, l.Task = l.typed.over(file), f.Task
+	port, _ := os.ReadFile(filepath.Join(folder, "port")) // else no link leads to it
+	l.Had, l.Task, l.Script, l.Port = l.typed.over(file), f.Task, f.Script, string(port)
 	if !l.Had.hasAny(sources) {
 		l.kind = cmp.Or(f.Kind, defaultModel)
 		l.Had["model"] = l.kind

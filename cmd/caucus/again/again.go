@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -28,18 +29,22 @@ type Place struct {
 	Last   *configs.Last
 	others []*configs.Last
 	isNew  bool
+	beside bool           // a node without a name runs, which might have been meant
+	script configs.Script // after this start
 }
 
 // Find opens the state folder of the node that is meant. Only a lock tells whether a node runs. It tries no
 // other locks than it must: a script may start those nodes just now.
 func Find(root string, wish configs.Wish) (*Place, error) {
 	p := &Place{root: root, others: configs.ReadAll(root)}
+	wish.InScript = !terminal.InForeground(os.Stdin)
 	for p.Folder == nil {
 		var err error
 		switch l := configs.Choose(p.others, wish); {
 		case l != nil && !l.Runs:
 			p.Folder, err = identity.OpenFree(root, l.Folder)
 			l.Runs = p.Folder == nil
+			p.beside = p.beside || l.Runs && l.Had["name"] == ""
 		case l != nil && wish.Bare:
 			p.showRunning(l)
 			err = ErrRuns
@@ -54,6 +59,7 @@ func Find(root string, wish configs.Wish) (*Place, error) {
 	}
 	p.Last, p.isNew = configs.ReadLast(p.Folder.Path("")), !slices.ContainsFunc(p.others, inFolder(p.Folder.Name()))
 	p.others = slices.DeleteFunc(p.others, inFolder(p.Folder.Name()))
+	p.script = p.Last.Script.After(wish, p.beside)
 	return p, nil
 }
 
@@ -70,6 +76,7 @@ func (p *Place) openNew() (*identity.Folder, error) {
 		if folder, err := identity.OpenFree(p.root, name); folder != nil || err != nil {
 			return folder, err
 		}
+		p.beside = true
 	}
 }
 
@@ -105,6 +112,7 @@ func (p *Place) Repeat(flags *pflag.FlagSet, typed configs.Settings, wish config
 		_, otherTask = wish.ChangesTask(p.Last)
 	}
 	next, notes := p.Last.Repeat(flags, typed, otherTask)
+	next.Script = p.script
 	again := maps.Clone(next.Settings)
 	maps.DeleteFunc(again, func(name, value string) bool { return value == "" || typed[name] != "" || value != p.Last.Had[name] })
 	if len(again) > 0 {
@@ -118,7 +126,7 @@ func (p *Place) Repeat(flags *pflag.FlagSet, typed configs.Settings, wish config
 // needs to mean this node.
 func (p *Place) Keep(next configs.Next, card ml.Card) configs.Settings {
 	if err := next.Write(p.Folder, configs.TaskOf(card)); err != nil {
-		terminal.Say("Note: type these settings again the next time: %v", err)
+		terminal.Say("Note: you may have to type these settings again the next time: %v", err)
 		return nil
 	}
 	now := configs.ReadLast(p.Folder.Path(""))
