@@ -25,7 +25,7 @@
 //
 // In this folder: alive.go says who is offline, members.go who counts, news.go what they say about themselves.
 // join.go enters and leaves a team, find.go calls those that are missing, nearby.go looks for those that moved,
-// contacts.go knows their addresses, remove.go changes the token.
+// contacts.go knows their addresses, remove.go changes the token, gate.go is passed by all that features send.
 package cluster
 
 import (
@@ -70,6 +70,7 @@ type Cluster struct {
 	self     identity.ID
 	sessions *session.Manager
 	visitors visitors
+	gate     Gate
 	gossip   *gossip.Transport
 	list     *memberlist.Memberlist
 	started  time.Time
@@ -103,6 +104,7 @@ func New(config Config) (*Cluster, error) {
 	c := &Cluster{config: config, self: config.Folder.Key().ID(), started: time.Now(), saved: map[string]string{}}
 	c.state = state{alive: map[identity.ID]Member{}, known: map[identity.ID]*known{}, typed: map[string]bool{}, version: rand.Uint32()}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
+	c.gate = openGate
 	c.load()
 
 	c.sessions = session.New(session.Config{
@@ -114,13 +116,13 @@ func New(config Config) (*Cluster, error) {
 		Stream: func(_ identity.ID, stream net.Conn) { c.gossip.TakeStream(stream) },
 	})
 	c.gossip = gossip.New(c.self, c.sessions)
-	c.Handle(gossip.Topic, noAnswer(c.gossip.TakePacket))
-	c.Handle(topicBye, noAnswer(c.left))
-	c.Handle(topicNews, noAnswer(c.takeNews))
-	c.Handle(topicToken, func(_ context.Context, from identity.ID, body []byte) ([]byte, error) {
+	c.sessions.Handle(gossip.Topic, noAnswer(c.gossip.TakePacket))
+	c.sessions.Handle(topicBye, noAnswer(c.left))
+	c.sessions.Handle(topicNews, noAnswer(c.takeNews))
+	c.sessions.Handle(topicToken, func(_ context.Context, from identity.ID, body []byte) ([]byte, error) {
 		return nil, c.takeToken(from, body)
 	})
-	c.Handle(topicTeam, c.tellRoll)
+	c.sessions.Handle(topicTeam, c.tellRoll)
 	var err error
 	c.list, err = memberlist.Create(c.memberlistConfig())
 	return c, err
@@ -128,6 +130,13 @@ func New(config Config) (*Cluster, error) {
 
 // Ask asks a member and waits for its answer.
 func (c *Cluster) Ask(ctx context.Context, id identity.ID, topic string, body []byte) ([]byte, error) {
+	if err := c.sessions.Connect(ctx, id); err != nil { // the gate sees only what can leave
+		return nil, err
+	}
+	body, err := c.gate(ctx, Message{To: id, Topic: topic, Body: body})
+	if err != nil {
+		return nil, err
+	}
 	return c.sessions.Ask(ctx, id, topic, body)
 }
 
@@ -147,16 +156,31 @@ func (c *Cluster) Fetch(ctx context.Context, id identity.ID, topic string, have 
 // not here misses it.
 func (c *Cluster) Tell(topic string, news []byte) {
 	for id := range c.sessions.Peers() {
-		c.sessions.Tell(id, topic, news)
+		if body, err := c.gate(c.ctx, Message{To: id, Topic: topic, Body: news}); err == nil {
+			c.sessions.Tell(id, topic, body)
+		}
 	}
 }
 
 // Handle says what answers the other members' questions about a topic, a short word such as "predict".
 // Call it before Start.
-func (c *Cluster) Handle(topic string, h session.Handler) { c.sessions.Handle(topic, h) }
+func (c *Cluster) Handle(topic string, h session.Handler) {
+	c.sessions.Handle(topic, func(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
+		body, err := h(ctx, from, question)
+		if err != nil {
+			return nil, err
+		}
+		return c.gate(ctx, Message{To: from, Topic: topic, Answer: true, Body: body})
+	})
+}
 
-// HandleFetch says what writes the answer when a member calls Fetch with this topic. Call it before Start.
-func (c *Cluster) HandleFetch(topic string, h session.FetchHandler) { c.sessions.HandleFetch(topic, h) }
+// HandleFetch says what writes the answer when a member calls Fetch with this topic. It writes all with one
+// call. An error tells the other side that this is not all. Call it before Start.
+func (c *Cluster) HandleFetch(topic string, h func(have []byte, w io.Writer) error) {
+	c.sessions.HandleFetch(topic, func(from identity.ID, have []byte, w io.Writer) error {
+		return h(have, gatedWriter{w, c, from, topic})
+	})
+}
 
 func noAnswer(take func(from identity.ID, body []byte)) session.Handler {
 	return func(_ context.Context, from identity.ID, body []byte) ([]byte, error) {

@@ -84,7 +84,7 @@ func (c *Cluster) compareRolls(ctx context.Context, id identity.ID, before []ide
 	ctx, cancel := context.WithTimeout(ctx, session.Patience)
 	defer cancel()
 	var theirs roll // stays empty with 0.1.0 and 0.2.0
-	if answer, err := c.Ask(ctx, id, topicTeam, nil); err == nil && len(answer) < 64<<10 {
+	if answer, err := c.sessions.Ask(ctx, id, topicTeam, nil); err == nil && len(answer) < 64<<10 {
 		json.Unmarshal(answer, &theirs)
 	}
 	same := slices.ContainsFunc(before, func(old identity.ID) bool { return old == id || slices.Contains(theirs.Members, old) })

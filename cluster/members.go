@@ -135,6 +135,16 @@ func (c *Cluster) Knows(id identity.ID) bool {
 	return k != nil && !k.seen.IsZero()
 }
 
+// Name returns the name of a member, or "" if it is not known.
+func (c *Cluster) Name(id identity.ID) string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if k := c.known[id]; k != nil {
+		return k.Name
+	}
+	return ""
+}
+
 // met notes that a session begins.
 func (c *Cluster) met(id identity.ID, name, program string) {
 	c.mu.Lock()

@@ -43,7 +43,9 @@ func (c *Cluster) tellNews() func() time.Duration {
 		}
 		if now := c.metadata(); !bytes.Equal(now, told) {
 			told = now
-			c.Tell(topicNews, now)
+			for id := range c.sessions.Peers() {
+				c.sessions.Tell(id, topicNews, now)
+			}
 			c.list.UpdateNode(time.Nanosecond) // gossip goes on without anybody waiting
 		}
 		return atRest

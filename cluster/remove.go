@@ -43,7 +43,7 @@ func (c *Cluster) Remove(ctx context.Context, nameOrID string) (removed Member, 
 	var mu sync.Mutex
 	for _, m := range c.others(wasHere) {
 		asking.Go(func() {
-			if _, err := c.Ask(ctx, m.ID, topicToken, message); err != nil {
+			if _, err := c.sessions.Ask(ctx, m.ID, topicToken, message); err != nil {
 				mu.Lock()
 				defer mu.Unlock()
 				unconfirmed = append(unconfirmed, m.Name)

@@ -114,6 +114,8 @@ func (n *Node) Flags(fs *pflag.FlagSet) {
 	fs.StringVar(&c.Tunnel, "tunnel", "", "let the whole Internet reach this node through `SERVER`: ngrok, cloudflared, or an SSH server such as srv.us; \"\" ends it")
 	fs.StringVar(&c.For, "for", "", "`WHOSE` rows you ask about: me, anyone, or \"\" for yours as far as they are like yours")
 	fs.BoolVar(&c.Nearby, "nearby", true, "find teammates in the same network, and be found there")
+	fs.BoolVar(&c.Here, "here", false, "let no question and no labelled row leave: only your model and lent copies answer")
+	fs.BoolVar(&c.MembersOnly, "members-only", false, "answer nobody without a password, here and at teammates' nodes")
 	fs.StringSliceVar(&c.LabelsFrom, "labels-from", nil, "also learn from the labelled rows of these members: `NAMES`, or members for everyone")
 	fs.StringSliceVar(&c.Origins, "allow-origin", nil, "let web pages of other sites ask this node: `ORIGINS` such as https://ana.github.io, or * for all")
 	fs.String("config", "", "read settings from this `FILE.yaml`")

@@ -2,6 +2,7 @@ package ml
 
 import (
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -46,6 +47,33 @@ func (c Card) RareWords(least int) (rare []string) {
 		rare = append(rare, without(slices.Concat(column.Values, column.Unknown), isTold)...)
 	}
 	return rare
+}
+
+// Cleaner returns a function that takes the rare words and the exact numbers of c out of a text.
+func (c Card) Cleaner(least int) func(string) string {
+	secrets := c.RareWords(least)
+	for _, column := range c.Columns {
+		told := column.rounded()
+		for _, x := range []float64{column.Min, column.Max, column.Typical} {
+			if x != told.Min && x != told.Max && x != told.Typical {
+				secrets = append(secrets, Number(x).String())
+			}
+		}
+	}
+	if secrets == nil {
+		return strings.Clone
+	}
+	for i, secret := range secrets {
+		secrets[i] = regexp.QuoteMeta(strings.ToValidUTF8(secret, ""))
+	}
+	found, err := regexp.Compile(`(^|[^\pL\d])(?:` + strings.Join(secrets, "|") + `)($|[^\pL\d])`)
+	if err != nil { // there are too many
+		return func(string) string { return "its model cannot answer this row" }
+	}
+	found.Longest()
+	return func(text string) string { // twice, since neighbours share the sign between them
+		return found.ReplaceAllString(found.ReplaceAllString(text, "$1...$2"), "$1...$2")
+	}
 }
 
 // Rounded returns c with the numbers of its told card. It keeps all words, but not how many rows have them.

@@ -11,6 +11,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
 	"caucus/node/api"
+	"caucus/node/privacy"
 )
 
 // Config is what a node is made of. Model is required, the rest has defaults.
@@ -20,6 +21,7 @@ type Config struct {
 	Model      ml.Model         // what it votes with
 	Groups     *groups.Set      // of the rows that Model has learnt from, for the other members; nil: they are not told
 	Table      *dataset.Table   // that Model has learnt from, to measure lent models on it; it needs Groups
+	Least      int              // others are told no word that fewer rows have; Groups must be made with the same
 	Copy       []byte           // of Model, for the other members: see lend.Pack; nil: it is not lent
 	Listen     string           // host:port; without a port the first free one from 5001 on, without a host all interfaces
 	PublicURL  string           // where the Internet reaches it; by default it looks for an ngrok agent
@@ -34,6 +36,8 @@ type Config struct {
 	Origins    []string         // web pages of other sites that may ask it, such as https://ana.github.io; * for all
 	Version    string           // of the program
 	Log        *slog.Logger
+
+	privacy.Switches
 }
 
 // OpenFolder opens the state folder that the node gets: the first free one for its name.

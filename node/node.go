@@ -22,6 +22,7 @@ import (
 	"caucus/node/lend"
 	"caucus/node/names"
 	"caucus/node/pack"
+	"caucus/node/privacy"
 	"caucus/node/round"
 	"caucus/node/server"
 	"caucus/node/team"
@@ -37,6 +38,7 @@ type Node struct {
 	recent  *round.Recent
 	labels  *labels.Store
 	names   *names.Finder
+	sent    *privacy.Counter
 	cluster *cluster.Cluster
 	http    *http.Server
 	log     *slog.Logger
@@ -110,6 +112,8 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	if err != nil {
 		return nil, err
 	}
+	n.sent = privacy.OpenCounter(n.cluster, n.folder)
+	n.onClose(n.sent.Save)
 	n.onClose(n.cluster.Close)
 	n.public.cluster.Store(n.cluster)
 	if err := n.addFeatures(c); err != nil {
@@ -127,25 +131,28 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 
 // addFeatures makes the team and all that watches it. Each feature registers its own topics.
 func (n *Node) addFeatures(c Config) (err error) {
-	n.team = team.New(n.cluster, n.folder, n.log, c.Model, team.Card{Groups: c.Groups, Lends: c.Copy != nil})
+	n.team = team.New(n.cluster, n.folder, n.log, c.Model, c.card())
 	n.onClose(n.team.Close)
+	n.cluster.SetGate(n.sent.Gate(c.Switches, n.team))
 	n.recent = round.Remember(n.cluster)
 	n.names = names.Start(n.team)
 	if err := lend.Start(n.team, c.Copy); err != nil {
 		return err
 	}
-	if n.labels, err = labels.Start(n.team, c.LabelsFrom); err != nil {
+	if n.labels, err = labels.Start(n.team, c.LabelsFrom, c.Here); err != nil {
 		return err
 	}
 	_, notebook := c.Model.(*upstream.Server)
-	exam.Start(n.team, exam.Config{Table: c.Table, Labelled: n.labels.Taught, Credits: c.Copy != nil && !notebook, For: c.For})
+	exam.Start(n.team, exam.Config{Table: c.Table, Labelled: n.labels.Taught, Credits: c.Copy != nil && !notebook, For: c.For, Here: c.Here})
 	n.team.Refresh() // with all that is kept from yesterday
 	return nil
 }
 
 // serve begins to answer HTTP.
 func (n *Node) serve(c Config, listener net.Listener) error {
+	facts := c.Facts()
 	s := &server.Server{
+		Switches: c.Switches, Sent: n.sent, Sheet: func() api.Sheet { return n.sheet(facts) },
 		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Team: n.team, Recent: n.recent, Labels: n.labels, Cluster: n.cluster,
 		Members: n.Members, Doctor: n.doctor, Ready: n.ready, Log: n.log,
 		Pack: func() (*api.Pack, error) { return pack.Write(n.team.Now(), c.Copy) },

@@ -22,7 +22,7 @@ const (
 )
 
 // A FetchHandler answers a Fetch. An error tells the other side that this is not all.
-type FetchHandler = func(have []byte, w io.Writer) error
+type FetchHandler = func(from identity.ID, have []byte, w io.Writer) error
 
 // HandleFetch says what writes the large answers about a topic. Call it before there is a session.
 func (m *Manager) HandleFetch(topic string, h FetchHandler) { m.fetches[topic] = h }
@@ -108,7 +108,7 @@ func (m *Manager) send(peer identity.ID, stream net.Conn) {
 	request := make([]byte, length)
 	_, err = io.ReadFull(in, request)
 	topic, have, _ := bytes.Cut(request, []byte("\n"))
-	if handle := m.fetches[string(topic)]; err != nil || handle == nil || handle(have, &patient{Conn: stream}) != nil {
+	if handle := m.fetches[string(topic)]; err != nil || handle == nil || handle(peer, have, &patient{Conn: stream}) != nil {
 		reset(stream) // so that the other side knows that this is not all
 	}
 	stream.Close()

@@ -21,6 +21,7 @@ import (
 	"caucus/ml/table"
 	"caucus/node"
 	"caucus/node/lend"
+	"caucus/node/privacy"
 )
 
 // parentSends says which lines of JSON come on standard input, in this order.
@@ -84,11 +85,12 @@ func (p fromParent) addTo(ctx context.Context, config *node.Config, leastGroup i
 			say("Note: the team cannot be measured on your rows: %v", err)
 		}
 	}
+	started.RareLabels = privacy.RareLabels(config.Table, leastGroup)
 	if p.file != nil {
 		if err := lend.CheckFile(ctx, p.file, config.Model, p.rows); err != nil {
 			started.NotLent = err.Error()
 		} else {
-			config.Copy = p.file
+			config.Copy, started.InCopy = p.file, privacy.InCopy(card, leastGroup)
 		}
 	}
 	return started
@@ -99,6 +101,9 @@ type childStarted struct {
 	Page    string   `json:"page"`
 	Notes   []string `json:"notes"`
 	NotLent string   `json:"not_lent,omitempty"`
+
+	RareLabels string `json:"rare_labels,omitempty"`
+	InCopy     string `json:"in_copy,omitempty"`
 }
 
 // withStdin returns a context that ends when standard input does. If that is a pipe from another

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"bufio"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"os"
@@ -46,6 +48,7 @@ func labelCommand() *cobra.Command {
 	var a asker
 	var data answered
 	var answer string
+	var undo, all bool
 	cmd := &cobra.Command{
 		Use:     "label [FILE.csv | VALUES...]",
 		Aliases: []string{"feedback"},
@@ -53,8 +56,15 @@ func labelCommand() *cobra.Command {
 		Long: `Tell the node the right answers of some rows. It learns from them which votes should
 count more. Rows that a model was trained on don't count.`,
 		Example: `  caucus label labelled.csv
-  caucus label 5.1 3.5 1.4 0.2 --answer setosa`,
+  caucus label 5.1 3.5 1.4 0.2 --answer setosa
+  caucus label --undo`,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if undo || all {
+				if undo == all || len(args) > 0 || data.file+answer != "" {
+					return usageError("type --undo or --clear alone, without rows")
+				}
+				return takeBack(cmd, &a, all)
+			}
 			if data.file == "" && answer == "" && len(args) == 1 && isTableFile(args[0]) {
 				data.file = args[0]
 			}
@@ -80,7 +90,9 @@ count more. Rows that a model was trained on don't count.`,
 				if l.Used != kept {
 					fmt.Printf(" It learns from %s.", countRows(l.Used))
 				}
-				fmt.Println()
+				if fmt.Println(); !l.Here {
+					fmt.Printf("Members can read these rows. To take them back: %s label --undo\n", programName())
+				}
 				if l.Note != "" {
 					say("Note: %s", l.Note)
 				}
@@ -89,6 +101,27 @@ count more. Rows that a model was trained on don't count.`,
 	}
 	data.flags(cmd)
 	cmd.Flags().StringVar(&answer, "answer", "", "right `ANSWER` of the row that you type")
+	cmd.Flags().BoolVar(&undo, "undo", false, "take back the rows that were labelled last")
+	cmd.Flags().BoolVar(&all, "clear", false, "delete all labelled rows; it asks first")
 	a.flags(cmd)
 	return cmd
+}
+
+// takeBack takes back the last labelled rows, or all.
+func takeBack(cmd *cobra.Command, a *asker, all bool) error {
+	return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
+		change := c.UndoLabels
+		if all {
+			fmt.Fprintf(os.Stderr, "Delete all labelled rows of the node at %s, for good? Type yes or no: ", c.URL)
+			typed, _ := bufio.NewReader(os.Stdin).ReadString('\n')
+			if typed = strings.ToLower(strings.TrimSpace(typed)); typed != "yes" && typed != "y" {
+				return api.Labels{}, errors.New("nothing was deleted")
+			}
+			change = c.ClearLabels
+		}
+		l, err := change(ctx)
+		return l, tooOld(err)
+	}, func(l api.Labels) {
+		fmt.Printf("%s has %s with their right answers now. Teammates forget the others.\n", clean(l.Node), countRows(l.Given[l.Node]))
+	})
 }

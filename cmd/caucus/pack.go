@@ -75,7 +75,9 @@ func showPack(path string, p api.Pack) {
 	size := func(bytes int) string { return ml.Thousands(strconv.Itoa(bytes)) + " bytes" }
 	fmt.Printf("%s has %s:\n", path, size(len(p.File)))
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
+	rare := 0
 	for _, m := range p.Members {
+		rare += m.Rare
 		fmt.Fprintf(w, "  %s\t%s, %s\tits card, and the means of %d groups of its rows\n", clean(m.Name), clean(m.Model), size(m.Bytes), m.Groups)
 	}
 	w.Flush()
@@ -85,6 +87,7 @@ func showPack(path string, p api.Pack) {
 	for _, missing := range p.Missing {
 		fmt.Println("Not in it is", clean(missing))
 	}
-	fmt.Println("\nIt has no key, no token, no address and no labelled row. Ask the lenders before you give it to others.")
+	fmt.Printf("\nThe models have what they need, which can be exact ranges. Rare words in them: %d.\n", rare)
+	fmt.Println("It has no key, no token, no address and no labelled row. Ask the lenders before you give it to others.")
 	fmt.Printf("To use it: %s serve --model-file %s\n", programName(), quote(path))
 }

@@ -57,6 +57,7 @@ const foundWithin = 10 * time.Second
 // watch shows news until ctx or the node ends. Bad news that are over within half a second are not shown.
 func (s *screen) watch(ctx context.Context) error {
 	s.logged, s.notes = make(chan struct{}, 1), map[string]bool{}
+	fmt.Printf("To see what leaves this machine: %s privacy\n", programName())
 	log.SetFlags(log.Ltime)
 	log.SetOutput(s)
 	alone, look := time.After(foundWithin), time.After(0)

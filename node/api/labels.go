@@ -14,6 +14,7 @@ type Labels struct {
 	Used  int            `json:"used"`  // rows that it learns from
 	Given map[string]int `json:"given"` // by name of the member that has them
 	Note  string         `json:"note,omitempty"`
+	Here  bool           `json:"here,omitempty"` // members cannot read the rows of this node
 }
 
 // Weights is the reply of GET /weights: what was learnt from the labels.

@@ -17,8 +17,9 @@ type Pack struct {
 type PackedMember struct {
 	Name   string `json:"name"`
 	Model  string `json:"model"`
-	Bytes  int    `json:"bytes"`  // of the model
-	Groups int    `json:"groups"` // of its rows, whose means are inside
+	Bytes  int    `json:"bytes"`      // of the model
+	Groups int    `json:"groups"`     // of its rows, whose means are inside
+	Rare   int    `json:"rare_words"` // in the model, and not on its card
 }
 
 // Pack returns the team as a file.

@@ -50,6 +50,7 @@ type TestTable struct {
 	Label  string `json:"label,omitempty"`  // the column with the right answers; by default the one that the node predicts
 	Method string `json:"method,omitempty"` // as in Options
 	For    string `json:"for,omitempty"`    // as in Options
+	Here   bool   `json:"here,omitempty"`   // as in Options
 }
 
 // Evaluation says how often each member, and the joint answer, is right.

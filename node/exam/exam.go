@@ -38,6 +38,7 @@ type Config struct {
 	Labelled func() (own, others []labels.Row) // as labels.Store.Taught
 	Credits  bool                              // tell the others how right their lent models are
 	For      string                            // as in team.Facts
+	Here     bool                              // labelled rows stay on this machine
 }
 
 // An examiner examines one view after the other.

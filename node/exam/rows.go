@@ -34,8 +34,16 @@ func newRow(v *team.View, answer string, votes []vote.Ballot, place weigh.Place)
 }
 
 // ownerElseCopy prefers the member itself: its copy does not know which rows it has learnt from.
-func ownerElseCopy(m *team.Member) []*team.Member {
-	return []*team.Member{m.By(nil), m.By(m.Lent)}
+func (e *examiner) ownerElseCopy(v *team.View) func(*team.Member) []*team.Member {
+	return func(m *team.Member) []*team.Member {
+		if !e.Here && !v.IsShutOut(m) {
+			return []*team.Member{m.By(nil), m.By(m.Lent)}
+		}
+		if home, whyNot := v.AtHome(m); whyNot == "" {
+			return []*team.Member{home}
+		}
+		return nil
+	}
 }
 
 // onLabelled returns the exam on all labelled rows, and its part with those of this node. given is how many there
@@ -43,7 +51,7 @@ func ownerElseCopy(m *team.Member) []*team.Member {
 func (e *examiner) onLabelled(ctx context.Context, v *team.View) (all, own weigh.Exam, given int) {
 	mine, others := e.Labelled()
 	labelled := slices.Concat(others, mine)
-	p := paper{name: "labelled", by: ownerElseCopy}
+	p := paper{name: "labelled", by: e.ownerElseCopy(v)}
 	features := make([]api.Features, len(labelled))
 	for k, row := range labelled {
 		features[k].ByName = row.Features
@@ -54,7 +62,7 @@ func (e *examiner) onLabelled(ctx context.Context, v *team.View) (all, own weigh
 		return nil, nil, len(labelled)
 	}
 	places := v.Knows().Places(p.Rows, nil)
-	for k, votes := range e.votes.ask(ctx, v, p) {
+	for k, votes := range e.votes.ask(team.WithAbout(ctx, api.SentLabelled), v, p) {
 		if votes[0].Trained { // the others may have the same table, and not recognise the row in their form of it
 			continue
 		}
@@ -99,7 +107,7 @@ func (e *examiner) onTable(ctx context.Context, v *team.View, blurred bool) (s s
 	}
 	places, own := v.Knows().Places(p.Rows, inside), unseen.Answers
 	if blurred {
-		p, own = e.means(v), unseen.Blurred
+		p, own, ctx = e.means(v), unseen.Blurred, team.WithAbout(ctx, api.SentMadeUp)
 	}
 	for i := range p.Len() {
 		p.keys = append(p.keys, strconv.Itoa(i))
@@ -183,7 +191,8 @@ func onlyCopy(v *team.View) func(*team.Member) []*team.Member {
 
 // answersMeans reports whether a member can only be asked about means. A language model is not: it costs money.
 func answersMeans(v *team.View, m *team.Member) bool {
-	return m.CanVote() && m.Lent == nil && m.MaxRows == 0 && !hasOwnRows(v, m)
+	hidden := v.Self.MembersOnly && v.IsShutOut(m)
+	return m.CanVote() && m.Lent == nil && m.MaxRows == 0 && !hasOwnRows(v, m) && !hidden
 }
 
 // means returns the means of the own groups as a paper.

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"maps"
 
 	"caucus/cluster"
 	"caucus/node/team"
@@ -103,6 +104,11 @@ func (s *Store) fetch(ctx context.Context, c *cluster.Cluster, from *team.Member
 		s.log.Warn("cannot fetch all labels of a member. This node tries again", "member", from.Name, "fetched", len(f), "error", err)
 		return err
 	}
+	kept := map[string]bool{}
+	for _, row := range rows {
+		kept[row.Key()] = true
+	}
+	maps.DeleteFunc(f, func(_ rowHash, row Row) bool { return !kept[row.Key()] }) // the member has taken it back
 	s.Take(from.ID, from.News, rows)
 	return nil
 }

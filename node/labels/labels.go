@@ -7,8 +7,10 @@ package labels
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -43,7 +45,7 @@ func Open(folder *identity.Folder, labelsFrom []string, log *slog.Logger) (*Stor
 		s.from = append([]string{"me"}, s.from...)
 	}
 	var err error
-	if s.own, err = readRows(folder, log); err != nil {
+	if s.own, err = readRows(folder, labelsFile, log); err != nil {
 		return nil, err
 	}
 	s.sample = fairSample(s.own, MostRows)
@@ -52,12 +54,15 @@ func Open(folder *identity.Folder, labelsFrom []string, log *slog.Logger) (*Stor
 }
 
 // Start opens the store of a node, gives its rows to members who ask, and fetches those of the members in labelsFrom.
-func Start(t *team.Team, labelsFrom []string) (*Store, error) {
+// With here, members are not told that it has rows.
+func Start(t *team.Team, labelsFrom []string, here bool) (*Store, error) {
 	s, err := Open(t.Folder, labelsFrom, t.Log)
 	if err != nil {
 		return nil, err
 	}
-	s.tell = t.Cluster.SetNews
+	if !here {
+		s.tell = t.Cluster.SetNews
+	}
 	s.changed = func() { t.Update(func(f *team.Facts) { f.Labelled++ }) }
 	if len(s.own) > 0 {
 		s.tell(newsOf(s.own))
@@ -68,7 +73,7 @@ func Start(t *team.Team, labelsFrom []string) (*Store, error) {
 		return json.Marshal(s.Rows())
 	})
 	t.Collect(10*time.Second,
-		func(m *team.Member) bool { return s.Hear(m.ID, m.Name, m.News) },
+		func(m *team.Member) bool { return s.Hear(m.ID, m.Name, m.News) && !m.Awaited },
 		func(ctx context.Context, m *team.Member) error { return s.fetch(ctx, t.Cluster, m) })
 	t.Watch(func(context.Context, *team.View) {
 		s.Forget(func(id identity.ID) bool { return !t.Cluster.Knows(id) })
@@ -83,21 +88,80 @@ func (s *Store) Rows() []Row {
 	return s.sample
 }
 
-// Add keeps labelled rows of this node.
-func (s *Store) Add(rows []Row) error {
+// ErrFull and ErrNoUndo say why nothing has changed.
+var (
+	ErrFull = fmt.Errorf("this node has %d labelled rows, and keeps no more. "+
+		"To make room: caucus label --undo, or caucus label --clear", mostKept)
+	ErrNoUndo = errors.New("there is nothing to take back: that works once, for the last rows. " +
+		"To delete all labelled rows: caucus label --clear")
+)
+
+// Add keeps labelled rows of this node. If there is no room for all, it keeps a fair sample of the new ones, and
+// returns how many it has left out.
+func (s *Store) Add(rows []Row) (left int, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	own := add(s.own, rows)
-	if len(own) > mostKept {
-		return fmt.Errorf("a node keeps %d labelled rows, and this one has %d. None of these %d was added: send fewer", mostKept, len(s.own), len(rows))
+	had := map[string]bool{}
+	for _, row := range s.own {
+		had[row.Key()] = true
 	}
+	var again, fresh []Row
+	for _, row := range add(nil, rows) {
+		if had[row.Key()] {
+			again = append(again, row)
+		} else {
+			fresh = append(fresh, row)
+		}
+	}
+	if room := max(0, mostKept-len(s.own)); len(fresh) > room {
+		left, rows = len(fresh)-room, slices.Concat(again, fairSample(fresh, room))
+	}
+	if left > 0 && len(rows) == 0 {
+		return left, ErrFull
+	}
+	if err := writeRows(s.folder, undoFile, s.own); err != nil {
+		return 0, err
+	}
+	return left, s.replace(add(s.own, rows))
+}
+
+// Undo brings back the rows as they were before the last Add, also on another day.
+func (s *Store) Undo() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if _, err := os.Stat(s.folder.Path(undoFile)); err != nil {
+		return ErrNoUndo
+	}
+	rows, err := readRows(s.folder, undoFile, s.log)
+	if err != nil {
+		return err
+	}
+	return s.replaceForGood(rows)
+}
+
+// Clear deletes all labelled rows of this node.
+func (s *Store) Clear() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.replaceForGood([]Row{})
+}
+
+func (s *Store) replaceForGood(own []Row) error {
+	if err := s.replace(own); err != nil {
+		return err
+	}
+	return os.RemoveAll(s.folder.Path(undoFile))
+}
+
+// replace needs the lock.
+func (s *Store) replace(own []Row) error {
 	if len(own) > MostRows { // an earlier release would cut them
 		if err := s.folder.Upgrade(); err != nil {
 			return err
 		}
 	}
-	if err := writeRows(s.folder, own); err != nil {
-		return fmt.Errorf("the labels cannot be written down, so they don't count: %w", err)
+	if err := writeRows(s.folder, labelsFile, own); err != nil {
+		return err
 	}
 	s.own, s.sample = own, fairSample(own, MostRows)
 	s.tell(newsOf(own))

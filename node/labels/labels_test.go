@@ -45,7 +45,7 @@ func rows(from, to int) (rows []labels.Row) {
 func TestLabelsAreKept(t *testing.T) {
 	root := t.TempDir()
 	l, folder := open(t, root)
-	if err := errors.Join(l.Add(rows(0, 999)), l.Add([]labels.Row{row(5, "no"), row(2000, "no"), row(2001, "no")})); err != nil {
+	if err := errors.Join(add(l, rows(0, 999)), add(l, []labels.Row{row(5, "no"), row(2000, "no"), row(2001, "no")})); err != nil {
 		t.Fatal(err)
 	}
 	folder.Close()
@@ -113,11 +113,8 @@ func TestManyLabelsAreAllKept(t *testing.T) {
 	for x := range 3000 {
 		sorted = append(sorted, row(x, strconv.Itoa(x/1000)))
 	}
-	if err := errors.Join(l.Add([]labels.Row{row(-1, "typed")}), l.Add(sorted)); err != nil {
+	if err := errors.Join(add(l, []labels.Row{row(-1, "typed")}), add(l, sorted)); err != nil {
 		t.Fatal(err)
-	}
-	if err := l.Add(rows(5000, 23_000)); err == nil || !strings.Contains(err.Error(), "keeps 20000 labelled rows") {
-		t.Errorf("too many rows: %v", err)
 	}
 	folder.Close()
 	l, _ = open(t, root)
@@ -127,5 +124,53 @@ func TestManyLabelsAreAllKept(t *testing.T) {
 	}
 	if kept := l.Labels().Given["bo"]; kept != 3001 || count["typed"] != 1 || min(count["0"], count["1"], count["2"]) < 280 {
 		t.Errorf("it keeps %d rows, and learns from %v", kept, count)
+	}
+}
+
+func add(l *labels.Store, rows []labels.Row) error {
+	_, err := l.Add(rows)
+	return err
+}
+
+func TestMoreRowsThanRoom(t *testing.T) {
+	l, _ := open(t, t.TempDir())
+	var sorted []labels.Row
+	for x := range 30_000 {
+		sorted = append(sorted, row(x, strconv.Itoa(x/10_000)))
+	}
+	left, err := l.Add(sorted)
+	count := map[string]int{}
+	for _, r := range l.Rows() {
+		count[r.Label]++
+	}
+	if err != nil || left != 10_000 || min(count["0"], count["1"], count["2"]) < 280 {
+		t.Errorf("it leaves out %d rows, and learns from %v: %v", left, count, err)
+	}
+	if err := add(l, rows(-2, -1)); err == nil || !strings.Contains(err.Error(), "caucus label --clear") {
+		t.Errorf("a full node says %v", err)
+	}
+	known := l.Rows()[0]
+	known.Label = "corrected"
+	if err := add(l, []labels.Row{known}); err != nil || l.Labels().Given["bo"] != 20_000 {
+		t.Errorf("a full node takes no correction: %v", err)
+	}
+}
+
+func TestUndoBringsBackWhatWasOverwritten(t *testing.T) {
+	root := t.TempDir()
+	l, folder := open(t, root)
+	if err := errors.Join(add(l, []labels.Row{row(1, "yes")}), add(l, []labels.Row{row(1, "no"), row(2, "no")})); err != nil {
+		t.Fatal(err)
+	}
+	folder.Close()
+	l, _ = open(t, root) // the next day
+	if err := l.Undo(); err != nil || len(l.Rows()) != 1 || l.Rows()[0].Label != "yes" {
+		t.Errorf("it has %v: %v", l.Rows(), err)
+	}
+	if err := l.Undo(); !errors.Is(err, labels.ErrNoUndo) {
+		t.Errorf("a second time: %v", err)
+	}
+	if err := errors.Join(add(l, rows(5, 9)), l.Clear()); err != nil || len(l.Rows()) > 0 || l.Undo() == nil {
+		t.Errorf("after Clear it has %v: %v", l.Rows(), err)
 	}
 }

@@ -25,6 +25,7 @@ const (
 	mostKept   = 20_000 // rows of one node
 	MostRows   = 1000   // of these teach it, and go to others
 	labelsFile = "labels.jsonl"
+	undoFile   = "labels-before.jsonl" // the same before the last rows were added
 )
 
 // Key is the same for rows with the same features.
@@ -75,7 +76,7 @@ func fairSample(rows []Row, n int) []Row {
 }
 
 // writeRows writes one line of JSON for each row.
-func writeRows(folder *identity.Folder, rows []Row) error {
+func writeRows(folder *identity.Folder, file string, rows []Row) error {
 	var lines bytes.Buffer
 	encoder := json.NewEncoder(&lines)
 	for _, row := range rows {
@@ -83,11 +84,14 @@ func writeRows(folder *identity.Folder, rows []Row) error {
 			return err
 		}
 	}
-	return folder.Write(labelsFile, lines.Bytes())
+	if err := folder.Write(file, lines.Bytes()); err != nil {
+		return fmt.Errorf("the labels cannot be written down, so nothing has changed: %w", err)
+	}
+	return nil
 }
 
-func readRows(folder *identity.Folder, log *slog.Logger) ([]Row, error) {
-	path := folder.Path(labelsFile)
+func readRows(folder *identity.Folder, file string, log *slog.Logger) ([]Row, error) {
+	path := folder.Path(file)
 	data, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("cannot read the labels of this node: %w", err)

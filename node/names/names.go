@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/node/api"
 	"caucus/node/team"
 	"caucus/node/upstream"
 )
@@ -55,13 +56,13 @@ func (n *Finder) Adopt(ctx context.Context, v *team.View) {
 	cards := []*team.Profile{v.Self.Profile}
 	for _, m := range v.Members[1:] {
 		predict := func(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-			ctx, cancel := context.WithTimeout(ctx, patience)
+			ctx, cancel := context.WithTimeout(team.WithAbout(ctx, api.SentMadeUp), patience)
 			defer cancel()
 			predictions, err := m.Model.Predict(ctx, rows)
 			failed = failed || err != nil && m.MaxRows == 0
 			return predictions, err
 		}
-		if m.CanVote() {
+		if m.CanVote() && (!m.MembersOnly || v.Self.MembersOnly) { // its ranges would be on the own card
 			others, cards = append(others, upstream.Teammate{Name: m.Name, Card: m.Card.Card, Groups: m.Groups, Predict: predict}), append(cards, m.Profile)
 		}
 	}

@@ -69,6 +69,9 @@ func Write(v *team.View, own []byte) (*api.Pack, error) {
 		members = append(members, member{m.Name, m.Card, copied.Time, copied.File})
 		set := cmp.Or(m.Groups, &groups.Set{})
 		out.Members = append(out.Members, api.PackedMember{Name: m.Name, Model: m.Kind, Bytes: len(copied.File), Groups: len(set.Rows)})
+		for _, c := range m.Columns {
+			out.Members[len(out.Members)-1].Rare += c.Hidden
+		}
 	}
 	if members == nil {
 		return nil, fmt.Errorf("there is no model to pack. %s", strings.Join(out.Missing, ". "))
@@ -106,6 +109,8 @@ func copyOf(v *team.View, m *team.Member, own []byte) (c *team.Copy, err error) 
 		return nil, errors.New(m.OtherTask)
 	case m.Doubt.Stops || m.Doubt.Coded:
 		return nil, errors.New("it " + m.Doubt.Text)
+	case m != v.Self && m.Profile != nil && m.MembersOnly:
+		return nil, errors.New("it is for members only, and a pack answers anybody")
 	case m.Lent != nil:
 		return m.Lent, nil
 	case m != v.Self:

@@ -23,13 +23,19 @@ type One struct {
 
 // AskOne asks one member, or this node itself if id is empty. Labels are numbered as in the
 // joint answer, so that old scripts can compare the answers of several nodes.
-func AskOne(ctx context.Context, view *team.View, id string, asked rows.Rows) (*One, error) {
+func AskOne(ctx context.Context, view *team.View, id string, asked rows.Rows, here bool) (*One, error) {
 	m := view.Self
 	if id != "" {
 		if m = view.Member(identity.ID(id)); m == nil || m.Profile == nil {
 			return nil, fmt.Errorf("there is no member %.40q here", id)
 		}
 		m = m.By(nil)
+	}
+	if here {
+		var whyNot string
+		if m, whyNot = view.AtHome(m); whyNot != "" {
+			return nil, fmt.Errorf("here keeps a row on this machine, so %s is not asked: %s. Ask /consensus", m.Name, whyNot)
+		}
 	}
 	given, notes := asked.Values, []string(nil)
 	if m.OtherTask != "" || !view.IsUsual(asked) {

@@ -149,17 +149,20 @@ func (r *Round) collect(arrivals <-chan arrival, start time.Time) {
 // time limit of the round.
 func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []ml.Row) voter {
 	o := &r.options
-	switch {
-	case o.Here && m.Profile != nil && m.Asks != "":
-		return voter{Member: m, outcome: api.NotAsked, reason: "because it sends the rows to " + m.Asks}
-	case o.Here && m != r.Self && m.Lent == nil:
-		return voter{Member: m, outcome: api.NotAsked, reason: "because it has lent no copy"}
-	case o.Quick && m.Profile != nil && m.MaxRows > 0:
-		return voter{Member: m, outcome: api.NotAsked, reason: "because it answers few rows"}
-	case o.Here:
-		m = m.By(m.Lent)
-	case o.Owners && m.By(nil).CanVote():
+	whyNot := ""
+	if o.Here {
+		m, whyNot = r.AtHome(m)
+	} else if o.Owners && m.By(nil).CanVote() {
 		m = m.By(nil)
+	}
+	if o.Quick && m.Profile != nil && m.MaxRows > 0 {
+		whyNot = cmp.Or(whyNot, "it answers few rows")
+	}
+	if o.Quick && m.Copy == nil && r.IsShutOut(m) { // these rows have values from cards
+		whyNot = cmp.Or(whyNot, "it must update Caucus")
+	}
+	if whyNot != "" {
+		return voter{Member: m, outcome: api.NotAsked, reason: "because " + whyNot}
 	}
 	v := voter{Member: m, outcome: api.OK}
 	if !m.CanVote() {

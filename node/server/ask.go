@@ -59,14 +59,14 @@ func (s *Server) limit(c *gin.Context) {
 }
 
 func (s *Server) predict(c *gin.Context) (any, error) {
-	v := s.Team.Now()
+	v := s.view(c, s.Team.Now())
 	q, rows, err := s.question(c, v)
 	if err != nil {
 		return nil, bad(err)
 	}
-	one, err := round.AskOne(c.Request.Context(), v, c.Param("id"), rows)
+	one, err := s.askOne(c, v, rows, q.Here)
 	if err != nil {
-		return nil, problem(http.StatusBadGateway, err.Error())
+		return nil, err
 	}
 	if q.Features == nil {
 		return one.Predictions(), nil
@@ -74,13 +74,26 @@ func (s *Server) predict(c *gin.Context) (any, error) {
 	return one.Prediction(), nil
 }
 
+// askOne asks the member that the path names, else this node.
+func (s *Server) askOne(c *gin.Context, v *team.View, asked rows.Rows, here bool) (*round.One, error) {
+	one, err := round.AskOne(c.Request.Context(), v, c.Param("id"), asked, here)
+	switch {
+	case err != nil && here:
+		return nil, problem(http.StatusBadRequest, err.Error())
+	case err != nil:
+		return nil, problem(http.StatusBadGateway, err.Error())
+	}
+	s.count(c, api.SentVotes, asked.Len())
+	return one, nil
+}
+
 func (s *Server) consensus(c *gin.Context) (any, error) {
-	v := s.Team.Now().Asked
+	v := s.view(c, s.Team.Now()).Asked
 	q, rows, err := s.question(c, v)
 	if err != nil {
 		return nil, bad(err)
 	}
-	o, err := options(&q.Options, nil) // question has read the URL
+	o, err := s.options(&q.Options, nil) // question has read the URL
 	switch {
 	case err != nil:
 		return nil, bad(err)
@@ -91,7 +104,7 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 		return nil, nil
 	}
 	r := round.Ask(c.Request.Context(), v, rows, o)
-	if err := s.finish(r, q.Quorum); err != nil {
+	if err := s.finish(c, r, q.Quorum); err != nil {
 		return nil, bad(err)
 	}
 	if q.Features == nil {
@@ -113,10 +126,11 @@ func (s *Server) measured(c *gin.Context, o *round.Options) *team.View {
 	}
 	ctx, cancel := context.WithTimeout(c.Request.Context(), most)
 	defer cancel()
-	return s.Team.Await(ctx, func(v *team.View) bool {
+	v := s.Team.Await(ctx, func(v *team.View) bool {
 		needsNoExam := cmp.Or(o.For, v.For) == api.ForAnyone && v.Labelled == 0
 		return v.Measured || needsNoExam || o.Method == api.Majority || o.Method == api.Soft
-	}).Asked
+	})
+	return s.view(c, v).Asked
 }
 
 // readFile reads a file that the page sends as it is.
@@ -138,13 +152,13 @@ func (s *Server) scoreTable(c *gin.Context) (any, error) {
 			return nil, tooManyRows(rows)
 		}
 	}
-	o, err := options(&table.Options, c.Request.URL.Query())
+	o, err := s.options(&table.Options, c.Request.URL.Query())
 	if err != nil {
 		return nil, bad(err)
 	}
 	v := s.measured(c, &o)
 	scored, err := round.ScoreTable(c.Request.Context(), v, table, o, most, func(r *round.Round) error {
-		return s.finish(r, table.Quorum)
+		return s.finish(c, r, table.Quorum)
 	})
 	return scored, bad(err)
 }
@@ -155,7 +169,7 @@ func (s *Server) evaluate(c *gin.Context) (any, error) {
 	if err := decode(c, &table); err != nil {
 		return nil, bad(err)
 	}
-	o, err := options(&api.Options{Method: table.Method, For: table.For}, c.Request.URL.Query())
+	o, err := s.options(&api.Options{Method: table.Method, For: table.For, Here: table.Here}, c.Request.URL.Query())
 	if err != nil {
 		return nil, bad(err)
 	}
@@ -166,7 +180,8 @@ func (s *Server) evaluate(c *gin.Context) (any, error) {
 }
 
 // finish notes a round. The error is for those who want a certain number of votes.
-func (s *Server) finish(r *round.Round, quorum int) error {
+func (s *Server) finish(c *gin.Context, r *round.Round, quorum int) error {
+	s.count(c, api.SentVotes, r.Rows.Len())
 	s.metrics.round(r)
 	s.Recent.Note(r)
 	if quorum == 0 || r.Counted() >= quorum {

@@ -12,7 +12,7 @@ import (
 
 // card says what one can ask here.
 func (s *Server) card(c *gin.Context) (any, error) {
-	v := s.Team.Now()
+	v := s.view(c, s.Team.Now())
 	card, isOwner := v.Self.Card.Card, s.hasPassword(c.Request)
 	if v.Form != v.Self.Profile {
 		card.Columns, card.LeftOut = v.Form.Columns, v.Form.LeftOut
@@ -23,9 +23,11 @@ func (s *Server) card(c *gin.Context) (any, error) {
 		card = card.Rounded() // teammates before 0.4.0 tell exact ranges
 	}
 	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card, Classes: v.Labels}
+	reply.Here = s.Here
 	if isOwner { // strangers learn nothing of the groups, and of other members
 		reply.Others = othersColumns(v.Asked)
 	}
+	s.count(c, api.SentCards, 1)
 	return reply, nil
 }
 

@@ -25,7 +25,8 @@ func (s *Server) addDocs(g *gin.Engine) {
 	var mu sync.Mutex
 	var shown ml.Card
 	var document json.RawMessage // of that card: making it takes 20 ms
-	g.GET("/openapi.json", reply(func(*gin.Context) (any, error) {
+	g.GET("/openapi.json", reply(func(c *gin.Context) (any, error) {
+		s.count(c, api.SentCards, 1)
 		mu.Lock()
 		defer mu.Unlock()
 		card := s.Team.Now().Self.Card.Card

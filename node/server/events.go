@@ -17,7 +17,7 @@ import (
 func (s *Server) stream(c *gin.Context, v *team.View, asked rows.Rows, o round.Options, quorum int) {
 	o.OnVote = func(v api.Vote) { send(c, "vote", v) }
 	r := round.Ask(c.Request.Context(), v, asked, o)
-	if err := s.finish(r, quorum); err != nil {
+	if err := s.finish(c, r, quorum); err != nil {
 		send(c, "problem", err)
 		return
 	}

@@ -159,7 +159,8 @@ func (s *Server) modelInfo(c *gin.Context) (any, error) {
 	if err := s.knowsModel(c.Param("model")); err != nil {
 		return nil, err
 	}
-	v := s.Team.Now()
+	v := s.view(c, s.Team.Now())
+	s.count(c, api.SentCards, 1)
 	var inputs []tensorInfo
 	for _, column := range v.Form.Columns {
 		datatype := "FP64"
@@ -187,7 +188,7 @@ func (s *Server) infer(c *gin.Context) (any, error) {
 	if err := decode(c, &request); err != nil {
 		return nil, bad(err)
 	}
-	v := s.Team.Now()
+	v := s.view(c, s.Team.Now())
 	features, err := rowsOf(request.Inputs, v.Form.Columns)
 	if err != nil {
 		return nil, bad(err)
@@ -196,11 +197,15 @@ func (s *Server) infer(c *gin.Context) (any, error) {
 	if err != nil {
 		return nil, bad(err)
 	}
+	given := api.Options{Here: request.Parameters.Here, For: request.Parameters.For}
+	if err := s.addOptions(&given, c.Request.URL.Query()); err != nil {
+		return nil, bad(err)
+	}
 	var all []output
 	if model == consensusModel {
-		all, err = s.inferTogether(c, v.Asked, asked, api.Options{Here: request.Parameters.Here, For: request.Parameters.For})
+		all, err = s.inferTogether(c, v.Asked, asked, given)
 	} else {
-		all, err = s.inferAlone(c, v, asked)
+		all, err = s.inferAlone(c, v, asked, given.Here)
 	}
 	if err != nil {
 		return nil, bad(err)
@@ -213,7 +218,7 @@ func (s *Server) infer(c *gin.Context) (any, error) {
 }
 
 func (s *Server) inferTogether(c *gin.Context, v *team.View, asked rows.Rows, given api.Options) ([]output, error) {
-	o, err := options(&given, c.Request.URL.Query())
+	o, err := s.options(&given, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -226,13 +231,13 @@ func (s *Server) inferTogether(c *gin.Context, v *team.View, asked rows.Rows, gi
 	for i, result := range batch.Results {
 		labels[i], probabilities[i], numbers[i] = result.Label, result.Shares, result.Prediction
 	}
-	return outputsOf(numbers, labels, probabilities, len(batch.Classes)), s.finish(r, given.Quorum)
+	return outputsOf(numbers, labels, probabilities, len(batch.Classes)), s.finish(c, r, given.Quorum)
 }
 
-func (s *Server) inferAlone(c *gin.Context, v *team.View, asked rows.Rows) ([]output, error) {
-	one, err := round.AskOne(c.Request.Context(), v, "", asked)
+func (s *Server) inferAlone(c *gin.Context, v *team.View, asked rows.Rows, here bool) ([]output, error) {
+	one, err := s.askOne(c, v, asked, here)
 	if err != nil {
-		return nil, problem(http.StatusBadGateway, err.Error())
+		return nil, err
 	}
 	if b := one.Ballots[0]; b.Abstain != "" && asked.Len() == 1 {
 		return nil, errors.New(b.Abstain)

@@ -1,6 +1,8 @@
 package server
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -16,7 +18,35 @@ import (
 	"caucus/node/rows"
 )
 
-func (s *Server) labels(*gin.Context) (any, error) { return s.Labels.Labels(), nil }
+func (s *Server) labels(*gin.Context) (any, error) { return s.labelsNow(), nil }
+
+func (s *Server) labelsNow() api.Labels {
+	reply := s.Labels.Labels()
+	reply.Here = s.Here
+	return reply
+}
+
+// changeLabels returns a route that takes labelled rows back.
+func (s *Server) changeLabels(change func() error) func(*gin.Context) (any, error) {
+	return func(*gin.Context) (any, error) {
+		if err := change(); errors.Is(err, labels.ErrNoUndo) {
+			return nil, problem(http.StatusConflict, err.Error())
+		} else if err != nil {
+			return nil, problem(http.StatusInsufficientStorage, err.Error())
+		}
+		s.Team.Refresh()
+		return s.labelsNow(), nil
+	}
+}
+
+// checkHere refuses labelled rows that are meant to stay here, if members would get them.
+func (s *Server) checkHere(c *gin.Context, here bool) error {
+	o := api.Options{Here: here}
+	if err := s.addOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here {
+		return err
+	}
+	return errors.New("members can read labelled rows, so these were not saved. To keep them here: caucus serve --here")
+}
 
 func (s *Server) weights(*gin.Context) (any, error) {
 	v := s.Team.Now()
@@ -28,7 +58,7 @@ func (s *Server) weights(*gin.Context) (any, error) {
 // addLabels takes rows with their right answers: features, or a recent round of this node.
 func (s *Server) addLabels(c *gin.Context) (any, error) {
 	var given []api.Labelled
-	if err := decode(c, &given); err != nil {
+	if err := cmp.Or(decode(c, &given), s.checkHere(c, false)); err != nil {
 		return nil, bad(err)
 	}
 	v := s.Team.Now()
@@ -61,6 +91,9 @@ func (s *Server) addLabels(c *gin.Context) (any, error) {
 func (s *Server) addLabelTable(c *gin.Context) (any, error) {
 	var t api.TestTable
 	if err := decode(c, &t); err != nil {
+		return nil, bad(err)
+	}
+	if err := s.checkHere(c, t.Here); err != nil {
 		return nil, bad(err)
 	}
 	v := s.Team.Now()
@@ -104,13 +137,19 @@ func (s *Server) keepLabels(known []string, rows []labels.Row) (any, error) {
 		return nil, problem(http.StatusBadRequest, fmt.Sprintf("no model can answer %.40q, only %s. In a file, name the column with the right answers: --label COLUMN",
 			strange, strings.Join(known[:min(8, len(known))], ", ")))
 	}
-	if err := s.Labels.Add(kept); err != nil {
+	noRoom, err := s.Labels.Add(kept)
+	if err != nil {
 		return nil, problem(http.StatusInsufficientStorage, err.Error())
 	}
 	s.Team.Refresh() // so that the next file waits until they are measured
-	reply := s.Labels.Labels()
+	reply := s.labelsNow()
+	var notes []string
 	if left := len(rows) - len(kept); left > 0 {
-		reply.Note = fmt.Sprintf("left out %d of %d rows: no model can answer %.40q", left, len(rows), strange)
+		notes = append(notes, fmt.Sprintf("left out %d of %d rows: no model can answer %.40q", left, len(rows), strange))
 	}
+	if noRoom > 0 {
+		notes = append(notes, fmt.Sprintf("there was no room for %d of %d rows, so it took a fair sample", noRoom, len(kept)))
+	}
+	reply.Note = cmp.Or(strings.Join(notes, "; "), reply.Note)
 	return reply, nil
 }

@@ -23,11 +23,8 @@ import (
 
 // question reads a question and its rows.
 func (s *Server) question(c *gin.Context, v *team.View) (q api.Question, asked rows.Rows, err error) {
-	if q, err = readQuestion(c, v); err != nil {
+	if q, err = s.readQuestion(c, v); err != nil {
 		return q, asked, err
-	}
-	if id := c.Param("id"); q.Here && id != "" && id != string(v.Self.ID) {
-		return q, asked, errors.New("here=true keeps a row on this machine, and /via sends it to a member: ask /consensus")
 	}
 	features := q.Instances
 	switch {
@@ -46,7 +43,7 @@ func (s *Server) question(c *gin.Context, v *team.View) (q api.Question, asked r
 }
 
 // readQuestion finds the values in the URL, in a form, or in JSON. Settings may always be in the URL.
-func readQuestion(c *gin.Context, v *team.View) (q api.Question, err error) {
+func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err error) {
 	given := c.Request.URL.Query()
 	body, err := readBody(c)
 	if err != nil {
@@ -76,7 +73,7 @@ func readQuestion(c *gin.Context, v *team.View) (q api.Question, err error) {
 	if err != nil {
 		return q, err
 	}
-	return q, addOptions(&q.Options, given)
+	return q, s.addOptions(&q.Options, given)
 }
 
 // rows reads rows, and limits how many strangers can send.

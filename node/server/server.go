@@ -20,6 +20,7 @@ import (
 	"caucus/cluster"
 	"caucus/node/api"
 	"caucus/node/labels"
+	"caucus/node/privacy"
 	"caucus/node/round"
 	"caucus/node/team"
 	"caucus/node/web"
@@ -39,6 +40,10 @@ type Server struct {
 	Doctor   func() []api.Finding
 	Ready    func() error // says why the node is not ready yet
 	Log      *slog.Logger
+
+	privacy.Switches
+	Sent  *privacy.Counter
+	Sheet func() api.Sheet
 
 	metrics *metrics
 	large   chan struct{} // holds one item for each large question of a stranger
@@ -74,10 +79,13 @@ func (s *Server) routes() []route {
 		{"GET", "/labels", false, "Whose labelled rows teach this node.", nil, api.Labels{}, s.labels},
 		{"POST", "/labels", false, "Add rows with their right answers.", []api.Labelled{}, api.Labels{}, s.addLabels},
 		{"POST", "/labels/table", false, "The same for a CSV file in which one column has the right answers.", api.TestTable{}, api.Labels{}, s.addLabelTable},
+		{"POST", "/labels/undo", false, "Take back the rows that were added last.", nil, api.Labels{}, s.changeLabels(s.Labels.Undo)},
+		{"POST", "/labels/clear", false, "Delete all labelled rows of this node.", nil, api.Labels{}, s.changeLabels(s.Labels.Clear)},
 		{"POST", "/evaluate", false, "How often each member, and the joint answer, is right on a CSV file with the right answers.", api.TestTable{}, api.Evaluation{}, s.evaluate},
 		{"GET", "/weights", false, "What was learnt from the labels.", nil, api.Weights{}, s.weights},
 		{"GET", "/pack", false, "The models that members lend, as one model file.", nil, api.Pack{}, s.pack},
 		{"GET", "/phone", false, "Where phones can ask this node, also as a QR code.", nil, api.Phone{}, s.phone},
+		{"GET", "/privacy", false, "What leaves this node, and what has left.", nil, api.Sheet{}, s.sheet},
 		{"GET", "/doctor", false, "What does not work, and what to do.", nil, []api.Finding{}, s.doctor},
 	}
 }
@@ -89,7 +97,7 @@ func (s *Server) Handler() http.Handler {
 	gin.SetMode(gin.ReleaseMode)
 	g := gin.New()
 	g.HandleMethodNotAllowed = true
-	g.Use(s.metrics.count, gin.CustomRecovery(s.crashed), s.allowOrigin, s.limit)
+	g.Use(s.metrics.count, gin.CustomRecovery(s.crashed), s.allowOrigin, s.guard, s.limit)
 	for _, r := range s.routes() {
 		if r.open {
 			g.Handle(r.method, r.path, reply(r.handle, sendProblem))
@@ -110,7 +118,7 @@ func (s *Server) Handler() http.Handler {
 			page(c)
 			return
 		}
-		sendProblem(c, problem(http.StatusNotFound, fmt.Sprintf("there is no %.40q here: ask /predict or /consensus. The page /docs lists all", c.Request.URL.Path)))
+		sendProblem(c, problem(http.StatusNotFound, fmt.Sprintf("there is no %.40q here: ask /predict or /consensus. The page /docs lists more", c.Request.URL.Path)))
 	})
 	g.NoMethod(func(c *gin.Context) {
 		sendProblem(c, problem(http.StatusMethodNotAllowed, fmt.Sprintf("%.40q takes %s here", c.Request.URL.Path, c.Writer.Header().Get("Allow"))))
@@ -218,6 +226,33 @@ func (s *Server) hasPassword(r *http.Request) bool {
 	given, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	return ok && subtle.ConstantTimeCompare([]byte(given), []byte(s.Password)) == 1
 }
+
+// guard keeps strangers out of a node that is for members only.
+func (s *Server) guard(c *gin.Context) {
+	path := c.Request.URL.Path
+	isOpen := slices.Contains([]string{"/healthz", "/readyz", "/gossip"}, path) || c.FullPath() == "" && web.Has(path)
+	if s.MembersOnly && !isOpen && !s.hasPassword(c.Request) {
+		c.Header("WWW-Authenticate", "Bearer")
+		sendProblem(c, problem(http.StatusUnauthorized, "this node is for members only: join its team, and ask your own node"))
+	}
+}
+
+// view returns the team as it serves who asks.
+func (s *Server) view(c *gin.Context, v *team.View) *team.View {
+	if s.hasPassword(c.Request) {
+		return v
+	}
+	return v.Outside
+}
+
+// count counts what a stranger gets.
+func (s *Server) count(c *gin.Context, what string, n int) {
+	if !s.hasPassword(c.Request) {
+		s.Sent.Add(privacy.Strangers, what, n)
+	}
+}
+
+func (s *Server) sheet(*gin.Context) (any, error) { return s.Sheet(), nil }
 
 func (s *Server) healthy(*gin.Context) (any, error) { return api.Health{Status: "ok"}, nil }
 

@@ -22,8 +22,8 @@ var (
 )
 
 // options checks how somebody wants to ask, in the body or in the URL.
-func options(given *api.Options, query url.Values) (round.Options, error) {
-	if err := addOptions(given, query); err != nil {
+func (s *Server) options(given *api.Options, query url.Values) (round.Options, error) {
+	if err := s.addOptions(given, query); err != nil {
 		return round.Options{}, err
 	}
 	o := round.Options{Method: given.Method, For: given.For, WaitAll: given.Wait == "all" || given.Quorum > 0, Show: given.Show, Why: given.Why, Here: given.Here}
@@ -47,8 +47,9 @@ func options(given *api.Options, query url.Values) (round.Options, error) {
 	return o, nil
 }
 
-// addOptions takes what the body does not say from the URL.
-func addOptions(o *api.Options, query url.Values) error {
+// addOptions takes what the body does not say from the URL, and from the node. Each route that takes rows comes here.
+func (s *Server) addOptions(o *api.Options, query url.Values) error {
+	o.Here = o.Here || s.Here
 	o.Method = cmp.Or(o.Method, query.Get("method"))
 	o.Timeout = cmp.Or(o.Timeout, query.Get("timeout"))
 	o.Wait = cmp.Or(o.Wait, query.Get("wait"))

@@ -11,6 +11,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/fit"
 	"caucus/node/vote"
 )
 
@@ -50,6 +51,9 @@ func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration)
 	if len(predictions) != len(rows) {
 		return nil, fmt.Errorf("it answered %d of %d rows", len(predictions), len(rows))
 	}
+	if _, far := m.Model.(*remote); !far {
+		m.cleanReasons(m.Model, predictions)
+	}
 	ballots := make([]vote.Ballot, len(rows))
 	for i, p := range predictions {
 		switch b := &ballots[i]; {
@@ -71,6 +75,23 @@ func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration)
 		}
 	}
 	return ballots, nil
+}
+
+// cleanReasons takes out of the reasons of a model what its card does not tell: other programs say what they like.
+func (p *Profile) cleanReasons(model ml.Model, predictions []ml.Prediction) {
+	if _, ours := model.(*fit.Model); ours {
+		return
+	}
+	var clean func(string) string
+	for i, prediction := range predictions {
+		if prediction.Abstain == "" {
+			continue
+		}
+		if clean == nil {
+			clean = model.Card().Cleaner(p.Least)
+		}
+		predictions[i].Abstain = clean(prediction.Abstain)
+	}
 }
 
 func abstain(rows int, why string) []ml.Prediction {
@@ -118,6 +139,7 @@ func (t *Team) answerVote(countsHeads bool) func(context.Context, identity.ID, [
 		if err != nil {
 			predictions = abstain(len(rows), err.Error())
 		}
+		own.cleanReasons(own.model, predictions)
 		return encodePredictions(predictions), nil
 	}
 }

@@ -77,12 +77,16 @@ type Card struct {
 	Groups *groups.Set `json:"summary,omitempty"`
 	Lends  bool        `json:"lends,omitempty"` // teammates may fetch a copy of the model
 
+	// Since format 4: its vote, its copy and its ranges serve only who has the password of the node that is asked.
+	MembersOnly bool `json:"members_only,omitempty"`
+
 	// How right the lent models are on the rows of this member, and its own on rows that it has not seen.
 	Credit map[identity.ID]Credit `json:"credit,omitempty"`
 }
 
 // cardFormat is the newest format of cards. Those of 0.1.0 have none and no groups, those of 0.2.0 have 2.
-const cardFormat = 3
+// Since 4 they are told cards: see ml.Card.Told.
+const cardFormat = 4
 
 // NewProfile prepares a card, which may come from another node. model answers for the member.
 func NewProfile(card Card, version uint32, model ml.Model) *Profile {

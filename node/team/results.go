@@ -72,16 +72,11 @@ func (m *Member) right(team []*Member, counts func(*Member) bool) (right [][]flo
 	return right
 }
 
-// SameRows reports whether two members have learnt from the same table. Then they cannot measure each other.
-func SameRows(a, b *groups.Set) bool {
-	return a != nil && b != nil && slices.Equal(a.Rows, b.Rows) && slices.EqualFunc(a.Means, b.Means, slices.Equal)
-}
-
 // numberTables gives members with the same rows the same Table.
 func numberTables(team []*Member) {
 	for i, m := range team {
 		for j := 0; j < i && m.Table == 0 && m.Profile != nil; j++ {
-			if other := team[j]; other.Profile != nil && SameRows(m.Groups, other.Groups) {
+			if other := team[j]; other.Profile != nil && m.Groups.SameTable(other.Groups) {
 				m.Table, other.Table = j+1, j+1
 			}
 		}

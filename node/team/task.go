@@ -60,6 +60,9 @@ func shareLabel(a, b *Profile) bool {
 
 // Differences says what people should know about two members that vote together.
 func Differences(a, b *Profile) (notes []string) {
+	if a.MembersOnly && b.Format < 4 {
+		return []string{"it must update Caucus: it does not know --members-only, so it gets no vote, card or copy of yours"}
+	}
 	if m, ok := a.model.(*fit.Model); ok && a.Lends && m.Format() > b.Format {
 		notes = append(notes, "it must update Caucus to use the copy of your model. Until then, it asks your node")
 	}

@@ -48,6 +48,9 @@ type View struct {
 	Form  *Profile // has the columns of a question, in their order: those of this node, or of who packed its team
 	Asked *View    // for joint answers: this one, or that of a packed team which has no teammates
 
+	Outside *View // for who has no password: this one, or one without the teammates that are for members only
+	Guarded bool  // somebody of the team is for members only, perhaps this node
+
 	usual    []ml.Span               // see usualNumbers
 	wish     time.Duration           // the longest time that a voter asks for
 	missed   []*Member               // those of Away that would vote, and have no copy here
@@ -106,6 +109,7 @@ func Build(f Facts) *View {
 		}
 	}
 	v.usual = v.usualNumbers()
+	v.addOutside(f)
 	return v
 }
 

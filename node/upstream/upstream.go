@@ -3,6 +3,7 @@
 package upstream
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/url"
@@ -80,7 +81,7 @@ func (s *Server) cardOf(f *guess) ml.Card {
 	}
 	if c, ok := f.format.(caucus); ok {
 		card = c.card
-		card.Asks = s.given.Asks
+		card.Asks = cmp.Or(s.given.Asks, card.Asks) // a node on this machine may pass rows on
 	} else if f.columns != nil && !canName(card.Columns, f.columns) {
 		card.Columns = f.columns
 		if slices.Equal(ml.Names(f.columns), ml.Names(names.Columns)) {

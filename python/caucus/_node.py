@@ -23,7 +23,7 @@ shared = []  # the nodes of this notebook, the last one last
 
 def share(
     model, X, y=None, *, prepare=None, join=None, name=None, columns=None, labels=None, test=None, lend=False,
-    **settings,
+    here: bool | None = None, members_only: bool | None = None, **settings,
 ):
     """Let a fitted model vote from now on, until the notebook ends.
 
@@ -39,6 +39,8 @@ def share(
     test: (X_test, y_test), to show the others how often the model is right
     lend: leave a copy of the model with each teammate. It votes while this notebook is closed. This needs the
         package skl2onnx, but not for XGBoost
+    here: let no question and no labelled row leave this machine. The model still votes for others
+    members_only: answer nobody without a password, also at the nodes of teammates
     settings: other options of "caucus serve", such as public_url="https://...". Words of Python end in _:
         for_="me" or "anyone" says whose rows this node is asked about, as_="number" or "labels" what y is
     """
@@ -57,6 +59,7 @@ def share(
     threading.Thread(target=server.serve_forever, daemon=True).start()
     settings.update(upstream=f"http://127.0.0.1:{server.server_address[1]}", join=join, name=name)
     sent = {"rows": voter.sample, "answers": voter.sample_answers, "copy": base64.b64encode(copy).decode()}
+    settings.update(here=here, members_only=members_only)
     flags = [f"--{key.rstrip('_').replace('_', '-')}={value}" for key, value in settings.items() if value is not None]
     flags += [f"--child-{what}" for what, line in sent.items() if line]
     child = Child(flags)
@@ -86,12 +89,16 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], lend: bool, not_l
     print("The page of your team: node.page (if you wrote node=caucus.share(...))")
     print("Teammates join with:   caucus.share(model, X, y, join=LINK), where LINK is your node.join_link")
     print("Both links let people in. Keep them out of a notebook that you publish.")
+    print(f"To see what leaves this machine: !caucus privacy --node {node.url}")
+    if "rare_labels" in started:
+        print(started["rare_labels"])
     if "not_lent" in started:
         not_lent = f'{started["not_lent"]}. {CHOOSE}'
     if not_lent:
         warnings.warn(f"The model votes, but it is not lent: {not_lent}", stacklevel=3)
     elif lend:
         print("Your teammates get a copy of the model. It votes while you are away. They may keep it.")
+        print(started.get("in_copy", ""))
 
 
 class _Handler(http.server.BaseHTTPRequestHandler):

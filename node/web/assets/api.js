@@ -11,7 +11,12 @@ export const hasPassword = () => sessionStorage.getItem("password") !== null;
 export const keepPassword = (password) => sessionStorage.setItem("password", password);
 export const forgetPassword = () => sessionStorage.removeItem("password");
 
+/** staysHere says whether this browser asks the node to keep all rows on its machine. */
+export const staysHere = () => localStorage.getItem("here") === "true";
+export const keepHere = (on) => localStorage.setItem("here", on);
+
 async function request(path, body, accept) {
+  if (body && staysHere()) path += "?here=true";
   const headers = { Accept: accept };
   if (hasPassword()) headers.Authorization = `Bearer ${sessionStorage.getItem("password")}`;
   if (body) headers["Content-Type"] = "application/json";

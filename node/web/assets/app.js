@@ -7,6 +7,7 @@ import { makeFileBox } from "./file.js";
 import { know, makeForm, row } from "./form.js";
 import { showInvitation } from "./invite.js";
 import { offer, showMap } from "./map.js";
+import { makePrivacy, showLocked } from "./privacy.js";
 import { showTab } from "./tabs.js";
 import { makeTestBox } from "./test.js";
 
@@ -31,6 +32,7 @@ function start(card) {
   byId("node").textContent = `${card.name}${card.target ? ` predicts ${card.target}` : ""}`;
   knowTask(card);
   makeForm(card, ask);
+  makePrivacy(card, ask);
   makeFileBox();
   makeTestBox(card);
   offer();
@@ -75,6 +77,10 @@ for (let fields; ;) {
     if (!hasPassword()) break;
     for await (const [name, data] of stream("/events", {})) await show[name](data);
   } catch (problem) {
+    if (problem.status === 401 && !hasPassword()) {
+      showLocked();
+      break;
+    }
     console.error(problem);
     if (problem.status === 401) {
       forgetPassword(); // it is of another node

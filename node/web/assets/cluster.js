@@ -69,9 +69,12 @@ export function showRounds(rounds) {
 
 /** picker lets people give the right answer to a round that was asked here, and change it. */
 export function picker(round) {
+  const told = el("span", { class: "muted", role: "status" });
   const give = async (label) => {
     try {
-      await call("/labels", [{ round, label }]);
+      const { here } = await call("/labels", [{ round, label }]);
+      told.textContent = here ? "" : "Members can read this row now. To take it back, go to Privacy.";
+      place.after(told);
       for (const button of document.querySelectorAll(`[data-round="${round}"]`)) {
         button.setAttribute("aria-pressed", button.textContent === label);
       }

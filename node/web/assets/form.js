@@ -55,8 +55,8 @@ export function know({ columns: known, others = [] }) {
   columns.forEach((column, i) => {
     if (!inputs[i]) addField(column, i);
     byId(`hint-${i}`).textContent = hint(column);
-    const listed = Array.from(inputs[i].options ?? [], ({ value }) => value);
-    if (column.values) inputs[i].append(...column.values.filter((word) => !listed.includes(word)).map((word) => option(word)));
+    const list = inputs[i].list ?? inputs[i], listed = Array.from(list.options ?? [], ({ value }) => value);
+    if (column.values) list.append(...column.values.filter((word) => !listed.includes(word)).map((word) => option(word)));
   });
 }
 
@@ -80,7 +80,10 @@ function typical(column) {
 }
 
 function input(column, attributes) {
-  if (column.values) return el("select", attributes, el("option", { value: "" }, "unknown"), column.values.map((word) => option(word, typical(column))));
+  if (column.text && column.hidden) { // a word that is not listed can be typed
+    document.body.append(el("datalist", { id: `words-${attributes.id}` }, (column.values ?? []).map((word) => option(word))));
+    attributes = { ...attributes, list: `words-${attributes.id}` };
+  } else if (column.values) return el("select", attributes, el("option", { value: "" }, "unknown"), column.values.map((word) => option(word, typical(column))));
   return el("input", {
     ...attributes, type: column.text ? "text" : column.date ? (hasTime(column) ? "datetime-local" : "date") : "number", step: "any", placeholder: "unknown", value: typical(column),
   });

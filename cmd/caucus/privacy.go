@@ -1,0 +1,147 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"caucus/cluster/identity"
+	"caucus/configs"
+	"caucus/ml/groups"
+	"caucus/node/api"
+	"caucus/node/lend"
+	"caucus/node/privacy"
+)
+
+func privacyCommand() *cobra.Command {
+	var a asker
+	var s serving
+	var save string
+	cmd := &cobra.Command{
+		Use:   "privacy [FILE]",
+		Short: "See what leaves your machine, and how to stop it",
+		Long: `See what leaves your machine, with the real values, what has left so far, and how to stop it.
+
+With a table or a model file, it shows what would leave, and starts no node. Then it takes the
+settings of "caucus serve".`,
+		Example: `  caucus privacy
+  caucus privacy lab.csv --label diagnosis --groups 20 --save sheet.html`,
+		Args: takeWords,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if save != "" && !strings.HasSuffix(save, ".html") && !strings.HasSuffix(save, ".htm") {
+				return usageError("--save %s: the sheet is a web page. Name a file such as sheet.html", save)
+			}
+			get := a.sheet
+			if given := configs.Given(cmd.Flags()); given["data"]+given["model-file"]+given["config"] != "" {
+				get = func(ctx context.Context) (api.Sheet, error) { return s.preview(ctx, cmd) }
+			} else if cmd.Flags().NFlag() > countChanged(cmd, "node", "json", "save") {
+				return usageError(`these settings need a table, such as lab.csv. To change your node, type them behind "caucus serve"`)
+			}
+			sheet, err := get(cmd.Context())
+			switch {
+			case err != nil:
+				return err
+			case save != "":
+				return saveSheet(sheet, save)
+			case a.json:
+				return printJSON(sheet)
+			}
+			showSheet(sheet)
+			return nil
+		},
+	}
+	cmd.Flags().StringVar(&save, "save", "", "write the sheet to this `FILE.html`, to print it")
+	a.flags(cmd)
+	s.model.Flags(cmd.Flags())
+	s.node.Flags(cmd.Flags())
+	return cmd
+}
+
+func countChanged(cmd *cobra.Command, flags ...string) (n int) {
+	for _, name := range flags {
+		if cmd.Flags().Changed(name) {
+			n++
+		}
+	}
+	return n
+}
+
+func (a *asker) sheet(ctx context.Context) (api.Sheet, error) {
+	c, err := a.client()
+	if err != nil {
+		return api.Sheet{}, fmt.Errorf("%w. To see what would leave, name your table: caucus privacy lab.csv", err)
+	}
+	sheet, err := c.Privacy(ctx)
+	return sheet, tooOld(err)
+}
+
+// tooOld explains why a node does not have a route.
+func tooOld(err error) error {
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusNotFound {
+		return errors.New("this node is too old for that: start it again with this version of Caucus")
+	}
+	return err
+}
+
+// preview returns the sheet of a node with these settings. Nothing is sent for it.
+func (s *serving) preview(ctx context.Context, cmd *cobra.Command) (sheet api.Sheet, err error) {
+	if err := configs.Load(cmd.Flags()); err != nil {
+		return sheet, &exitError{exitUsage, err}
+	}
+	if s.model.Upstream != "" || s.model.LLM != "" {
+		return sheet, usageError(`another program must be asked what it predicts. Start the node, and then run "caucus privacy"`)
+	}
+	if !cmd.Flags().Changed("model") {
+		s.model.Kind = configs.Given(cmd.Flags()).DefaultKind()
+	}
+	config, err := configure(&s.node)
+	if err != nil {
+		return sheet, err
+	}
+	if config.Model, config.Table, err = openModel(ctx, s.model, false); err != nil {
+		return sheet, err
+	}
+	if s.model.Lend {
+		config.Copy, _ = lend.Pack(config.Model, s.model.File) // else the sheet says that nobody gets one
+	}
+	if config.Least = s.model.Groups; config.Table != nil && config.Least > 0 {
+		config.Groups = groups.Of(config.Table, config.Least, config.Model.Card())
+	}
+	return config.Facts().Sheet(nil), nil
+}
+
+func saveSheet(sheet api.Sheet, path string) error {
+	var page bytes.Buffer
+	if err := privacy.WritePage(&page, sheet); err != nil {
+		return err
+	}
+	if err := identity.Replace(path, page.Bytes()); err != nil {
+		return err
+	}
+	say("Saved %s. Open it in a browser to print it.", path)
+	return nil
+}
+
+func showSheet(sheet api.Sheet) {
+	const shown = 4 // rows of a long table, with the titles
+	fmt.Println(clean(sheet.Title))
+	for _, section := range sheet.Sections {
+		fmt.Printf("\n%s\n", paint(os.Stdout, cyan, clean(section.Title)))
+		for _, line := range section.Lines {
+			fmt.Println("-", clean(line.Text))
+			if more := len(line.Table) - shown; line.Long && more > 0 {
+				line.Table = append(line.Table[:shown], []string{"...", fmt.Sprint(more, " more with --save sheet.html")})
+			}
+			printTable(os.Stdout, line.Table)
+			if line.Stop != "" {
+				fmt.Println("  To stop it:", clean(line.Stop))
+			}
+		}
+	}
+}

@@ -1,0 +1,63 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"time"
+)
+
+// What can leave a node.
+const (
+	SentCards     = "cards"
+	SentCopies    = "copies"
+	SentLabelled  = "labelled rows"
+	SentQuestions = "rows of questions"
+	SentMadeUp    = "made-up rows" // from cards and groups alone
+	SentVotes     = "votes"
+	SentAnswers   = "answers of questions"
+)
+
+// Sheet is the reply of GET /privacy: what leaves a node, and what has left.
+type Sheet struct {
+	Title    string         `json:"title"`
+	Sections []SheetSection `json:"sections"`
+	Sent     []Sent         `json:"sent"` // a section has the same, for people
+}
+
+// A SheetSection is about those who get the same.
+type SheetSection struct {
+	Title string      `json:"title"`
+	Lines []SheetLine `json:"lines"`
+}
+
+// A SheetLine is one thing that they get.
+type SheetLine struct {
+	Text  string     `json:"text"`
+	Stop  string     `json:"stop,omitempty"`  // what to type
+	Table [][]string `json:"table,omitempty"` // the real values, below a row of titles
+	Long  bool       `json:"long,omitempty"`  // a screen shows only the first rows of the table
+}
+
+// Sent says how much of one thing has left for one member, or for all strangers.
+type Sent struct {
+	Node  string    `json:"node,omitempty"` // the id of the member
+	Name  string    `json:"name"`
+	What  string    `json:"what"`
+	Count int       `json:"count"`
+	Last  time.Time `json:"last"`
+}
+
+// Privacy says what leaves the node.
+func (c *Client) Privacy(ctx context.Context) (Sheet, error) {
+	return call[Sheet](ctx, c, http.MethodGet, "/privacy", nil)
+}
+
+// UndoLabels takes back the rows that were labelled last.
+func (c *Client) UndoLabels(ctx context.Context) (Labels, error) {
+	return call[Labels](ctx, c, http.MethodPost, "/labels/undo", nil)
+}
+
+// ClearLabels deletes all labelled rows of the node.
+func (c *Client) ClearLabels(ctx context.Context) (Labels, error) {
+	return call[Labels](ctx, c, http.MethodPost, "/labels/clear", nil)
+}

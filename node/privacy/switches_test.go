@@ -1,0 +1,85 @@
+package privacy_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"caucus/node/api"
+	"caucus/node/lend"
+	"caucus/node/privacy"
+)
+
+func TestMembersOnlyAnswersNoStranger(t *testing.T) {
+	config := lab(t, "ana", patients(1, 60))
+	config.MembersOnly = true
+	ana := start(t, config)
+	for reply := range strings.Lines(probe(ana)) {
+		if strings.HasPrefix(reply, "200 ") && reply != `200 {"status":"ok"}`+"\n" && reply != "200 <!doctype html>\n" {
+			t.Errorf("a stranger gets %s", reply)
+		}
+	}
+	has(t, ana.stranger("GET /predict?weight=70"), "401", "for members only")
+	for _, request := range []string{"GET /healthz", "GET /readyz", "GET /", "GET /app.js"} {
+		has(t, ana.stranger(request)[:3], "200")
+	}
+	has(t, ana.asOwner("GET /predict?weight=70"), "200")
+	has(t, fmt.Sprint(ana.sent("")), "map[]")
+}
+
+func TestMembersOnlyHoldsAtTeammates(t *testing.T) {
+	config := lab(t, "anabel", strings.ReplaceAll(patients(1, 210), "Dr Clark", "Dr Yew")+planted)
+	config.MembersOnly = true
+	config.Copy, _ = lend.Pack(config.Model, "")
+	anabel := start(t, config)
+	bo := start(t, lab(t, "bo", patients(2, 150)), anabel)
+	const question = "GET /consensus?weight=70&wait=all"
+	eventually(t, "copy", func() any { return bo.asOwner(question) })
+	members, err := anabel.owner.Members(t.Context())
+	check(t, err)
+	via := "GET /via/" + members.Self + "/predict?weight=70"
+	has(t, bo.asOwner(via), "200")
+	has(t, bo.asOwner("GET /card"), `"max":190`)
+
+	for _, away := range []bool{false, true} {
+		if away {
+			check(t, anabel.Close())
+			eventually(t, api.Offline, func() any { return bo.asOwner("GET /members") })
+		}
+		has(t, bo.asOwner(question), `"counted":2`)
+		has(t, bo.stranger(question), `"counted":1`)
+		has(t, bo.stranger(via), "there is no member")
+		lacks(t, probe(bo), `anabel|Dr Yew|\b190\b[,)]|`+members.Self)
+	}
+	packed, err := bo.owner.Pack(t.Context())
+	if err != nil || len(packed.Members) != 1 || !strings.Contains(packed.Missing[0], "members only") {
+		t.Errorf("the pack has %+v, and lacks %v: %v", packed.Members, packed.Missing, err)
+	}
+}
+
+func TestTeammatesForgetWhatIsTakenBack(t *testing.T) {
+	ana := start(t, lab(t, "ana", patients(1, 60)))
+	config := lab(t, "bo", patients(2, 60))
+	config.LabelsFrom = []string{"ana"}
+	bo := start(t, config, ana)
+	for _, step := range []struct{ request, learns string }{
+		{`POST /labels/table {"csv": "weight,diagnosis\n61,well\n99,ill\n"}`, `"labels":2`},
+		{`POST /labels/table {"csv": "weight,diagnosis\n62,well\n"}`, `"labels":3`},
+		{"POST /labels/undo", `"labels":2`},
+		{"POST /labels/clear", `"labels":0`},
+	} {
+		has(t, ana.stranger(step.request)[:3], "401")
+		has(t, ana.asOwner(step.request)[:3], "200")
+		eventually(t, step.learns, func() any { return bo.asOwner("GET /weights") })
+	}
+	has(t, ana.asOwner("POST /labels/undo"), "409", "nothing to take back")
+}
+
+func TestTheSavedSheetKeepsTextAsText(t *testing.T) {
+	const tag = "<img src=x onerror=alert(1)>"
+	rows := strings.NewReplacer("Dr Adams", tag, "well", "</p>"+tag).Replace(patients(1, 60))
+	var page strings.Builder
+	check(t, privacy.WritePage(&page, lab(t, "</title>"+tag, rows).Facts().Sheet(nil)))
+	has(t, page.String(), "&lt;img src=x onerror=alert(1)&gt;")
+	lacks(t, page.String(), "<img")
+}

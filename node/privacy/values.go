@@ -1,0 +1,97 @@
+package privacy
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/groups"
+)
+
+// describe says what a card has beside its columns.
+func describe(c ml.Card) string {
+	text := fmt.Sprintf("%s predicts %s from %d rows", c.Kind, cmp.Or(c.Target, "the answer"), c.Rows)
+	if n := c.Number; n != nil {
+		return text + fmt.Sprintf(": %s, off by %.3g", span(ml.Column{Min: n.Min, Max: n.Max, Typical: n.Typical}), n.Error)
+	}
+	return text + fmt.Sprintf(", with accuracy %.0f%%. The labels are %s", 100*c.Accuracy, strings.Join(c.Labels, ", "))
+}
+
+func columns(list []ml.Column) [][]string {
+	rows := [][]string{{"column", "hidden words", "explains", "values"}}
+	for _, c := range list {
+		values := append([]string{span(c)}, c.Unknown...)
+		if c.Text {
+			values = c.Values
+		}
+		rows = append(rows, []string{c.Name, strconv.Itoa(c.Hidden), fmt.Sprint(c.Tells, "%"), strings.Join(values, ", ")})
+	}
+	return rows
+}
+
+func span(c ml.Column) string {
+	if c.Min == c.Max {
+		return number(c, c.Min)
+	}
+	return fmt.Sprintf("%s to %s, middle %s", number(c, c.Min), number(c, c.Max), number(c, c.Typical))
+}
+
+// number writes x as people type it in this column.
+func number(c ml.Column, x float64) string {
+	c.Typical, _ = ml.ReadNumber(ml.Round(x, 0))
+	return c.Example()
+}
+
+// means lists each group with all that is told of it.
+func means(g *groups.Set, card ml.Card) [][]string {
+	rows := [][]string{{"rows", "means"}}
+	for i, means := range g.Means {
+		var parts []string
+		for _, c := range g.ColumnsOf(card) {
+			if !c.Text {
+				parts, means = append(parts, c.Name+" "+number(c, c.Min+means[0]*(c.Max-c.Min))), means[1:]
+			}
+			for _, word := range c.CommonWords() {
+				if means[0] > 0 {
+					parts = append(parts, fmt.Sprintf("%s %s %.0f%%", c.Name, word, 100*means[0]))
+				}
+				means = means[1:]
+			}
+		}
+		for _, c := range g.Cycles {
+			parts = append(parts, fmt.Sprintf("the mean %s of %s", c.Cycle, g.ColumnsOf(card)[c.Column].Name))
+		}
+		rows = append(rows, []string{strconv.Itoa(g.Rows[i]), strings.Join(parts, ", ")})
+	}
+	return rows
+}
+
+// RareLabels names the labels that fewer than least rows of a table have, or says nothing.
+func RareLabels(t *dataset.Table, least int) string {
+	if t == nil {
+		return ""
+	}
+	uses, least := make([]int, len(t.Labels)), max(least, ml.LeastRows)
+	for _, y := range t.Y {
+		uses[y]++
+	}
+	var rare []string
+	for i, n := range uses {
+		if n < least {
+			rare = append(rare, fmt.Sprintf("%s (%d)", t.Labels[i], n))
+		}
+	}
+	if rare == nil {
+		return ""
+	}
+	return fmt.Sprintf("Others see all labels, also those that fewer than %d rows have: %s", least, strings.Join(rare, ", "))
+}
+
+// InCopy says what a copy of a model has that its told card has not.
+func InCopy(whole ml.Card, least int) string {
+	return fmt.Sprintf("It has what the model needs, which can be exact ranges and words of free texts. "+
+		"Rare words in it: %d.", len(whole.RareWords(least)))
+}

@@ -1,0 +1,51 @@
+// What leaves this node: its sheet, and the switch that keeps questions on its machine.
+import { call, keepHere, staysHere } from "./api.js";
+import { byId, el, fill, rowCount, sentence, table } from "./dom.js";
+
+/** makePrivacy prepares the tab and the switch. A node with --here cannot be switched back. */
+export function makePrivacy(card, ask) {
+  Object.assign(byId("here"), { checked: Boolean(card.here) || staysHere(), disabled: Boolean(card.here) });
+  byId("here").onchange = () => {
+    keepHere(byId("here").checked);
+    ask();
+  };
+  byId("to-privacy").addEventListener("focus", showSheet);
+  byId("to-privacy").addEventListener("click", showSheet); // Safari gives a button no focus
+  byId("undo-labels").onclick = () => change("/labels/undo");
+  byId("clear-labels").onclick = () => confirm("Delete all labelled rows of this node? This cannot be taken back.") && change("/labels/clear");
+}
+
+/** showLocked is all that a guest sees of a node with --members-only. */
+export function showLocked() {
+  document.body.classList.replace("loading", "locked");
+  byId("node").textContent = "For members only";
+  byId("login-why").textContent = "This node answers nobody without its password.";
+  if (byId("join").hidden) byId("login").showModal();
+}
+
+async function change(path) {
+  try {
+    const { node, given } = await call(path, {});
+    byId("labels-changed").textContent = `Done. This node has ${rowCount(given[node] ?? 0)} with a right answer now.`;
+  } catch (problem) {
+    byId("labels-changed").textContent = sentence(problem.message);
+  }
+  showSheet();
+}
+
+async function showSheet() {
+  try {
+    const { sections } = await call("/privacy");
+    fill("sheet", sections.map(({ title, lines }) => el("section", { class: "stack" }, el("h2", null, title), lines.map(showLine))));
+  } catch (problem) {
+    fill("sheet", el("section", { class: "bad-text", role: "alert" }, sentence(problem.message)));
+  }
+}
+
+function showLine({ text, stop, table: rows, long }) {
+  const values = rows && el("div", { class: "list small" }, table(text, rows[0], rows.slice(1)));
+  return el("div", null,
+    el("p", null, text),
+    long ? el("details", null, el("summary", null, "Show all"), values) : values,
+    stop && el("p", { class: "muted small" }, "To stop it: ", el("code", null, stop)));
+}
