@@ -1,4 +1,4 @@
-// Package caucus has the version of the program.
+// Package caucus has the version of the program, and its example.
 package caucus
 
 import (

@@ -15,6 +15,9 @@ import (
 	"caucus/ml/onnx"
 )
 
+// Example is the folder with three tables that "caucus up" has built in.
+const Example = "flowers"
+
 // endings say which setting a file is for. With the models that only Python reads, the error says what to do.
 var endings = map[string][]string{
 	"data":       {".csv", ".tsv", ".txt", ".data", ".arff", ".xlsx", ".xls", ".ods", ".parquet", ".gz", ".zip"},
@@ -79,7 +82,7 @@ func settingFor(word string, inMessage bool) string {
 		return ""
 	case isModelFile(word):
 		return "model-file"
-	case word == Flowers || exists(word):
+	case word == Flowers || word == Example || exists(word):
 		return "data"
 	case slices.Contains(fit.Kinds(), word):
 		return "model"

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"caucus"
 	"caucus/cluster/identity"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
@@ -35,10 +37,10 @@ func upCommand() *cobra.Command {
 They learn from the Iris flowers, or from your own table.
 
 If --data names a folder, each file in it gets a node of its own: so you see how people answer
-together whose rows differ.`,
+together whose rows differ. The folder "flowers" is built in.`,
 		Example: `  caucus up
   caucus up titanic.csv --label Survived
-  caucus up --data docs/flowers`,
+  caucus up --data flowers`,
 		Args: takeWords,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := configs.Load(cmd.Flags()); err != nil {
@@ -65,14 +67,17 @@ type starter struct {
 // openTeam opens a table for three nodes, or one for each if they are in a folder.
 func openTeam(data configs.Data) (team []starter, err error) {
 	kinds := []string{"knn", "randforest", "svm"}
-	if info, err := os.Stat(data.File); err != nil || !info.IsDir() {
+	list, open := os.ReadDir, openTable
+	if data.File == configs.Example && !exists(data.File) {
+		data.File, list, open = "docs/flowers", caucus.Flowers.ReadDir, openExample
+	} else if info, err := os.Stat(data.File); err != nil || !info.IsDir() {
 		t, err := openTable(data)
 		for _, kind := range kinds {
 			team = append(team, starter{kind, kind, t})
 		}
 		return team, err
 	}
-	files, err := os.ReadDir(data.File)
+	files, err := list(data.File)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +92,7 @@ func openTeam(data configs.Data) (team []starter, err error) {
 		}
 		one := data
 		one.File = filepath.Join(data.File, file.Name())
-		t, err := openTable(one, said...)
+		t, err := open(one, said...)
 		if err != nil {
 			return nil, err
 		}
@@ -101,6 +106,15 @@ func openTeam(data configs.Data) (team []starter, err error) {
 }
 
 const mostStarted = 20
+
+// openExample is openTable for a file that is built in.
+func openExample(data configs.Data, _ ...string) (*dataset.Table, error) {
+	text, err := caucus.Flowers.ReadFile(filepath.ToSlash(data.File))
+	if err != nil {
+		return nil, err
+	}
+	return dataset.Read(bytes.NewReader(text), dataset.Options{Label: data.Label, As: data.As, Drop: data.Drop})
+}
 
 // up runs nodes until ctx ends.
 func up(ctx context.Context, team []starter, browser bool) error {
