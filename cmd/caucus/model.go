@@ -48,8 +48,7 @@ func openModel(ctx context.Context, m configs.Model, joins bool) (model ml.Model
 			say("Note: %s has other labels than --label-names, so only its columns are used", m.Data.File)
 			t = nil
 		}
-		o.Examples = examples(t, o.Columns)
-		model, err = openServer(ctx, m, o, joins)
+		model, err = openServer(ctx, m, o, t, joins)
 	default:
 		o := fit.Options{}
 		if m.Lend {

@@ -31,7 +31,7 @@ func serverOptions(m configs.Model, t *dataset.Table) (o upstream.Options) {
 		o.Number = &ml.NumberCard{}
 	}
 	if known := o.Columns; len(m.FeatureNames) > 0 {
-		o.Columns = make([]ml.Column, len(m.FeatureNames))
+		o.Columns, o.Ordered = make([]ml.Column, len(m.FeatureNames)), true
 		for i, name := range m.FeatureNames {
 			if k := placeOf(name, known); k >= 0 {
 				o.Columns[i] = known[k]
@@ -90,8 +90,21 @@ func examples(t *dataset.Table, columns []ml.Column) (list []upstream.Example) {
 	return list
 }
 
-// openServer connects to a model server or a language model.
-func openServer(ctx context.Context, m configs.Model, o upstream.Options, joins bool) (ml.Model, error) {
+// openPaired connects to a model server. If that has other names, the rows of t show which column is which.
+func openPaired(ctx context.Context, url string, o upstream.Options, t *dataset.Table) (*upstream.Server, error) {
+	server, err := upstream.Open(ctx, url, o)
+	if err != nil || t == nil {
+		return server, err
+	}
+	server, note := server.Pair(ctx, t)
+	if note != "" {
+		say("Note: %s", note)
+	}
+	return server, nil
+}
+
+// openServer connects to a model server or a language model. t is the table that it has learnt from, or nil.
+func openServer(ctx context.Context, m configs.Model, o upstream.Options, t *dataset.Table, joins bool) (ml.Model, error) {
 	var model upstream.Nameless
 	var err error
 	if m.LLM != "" {
@@ -103,9 +116,10 @@ func openServer(ctx context.Context, m configs.Model, o upstream.Options, joins 
 			}
 			key = strings.TrimSpace(string(b))
 		}
+		o.Examples = examples(t, o.Columns)
 		model, err = upstream.OpenLLM(m.LLM, m.LLMModel, key, o)
 	} else {
-		model, err = upstream.Open(ctx, m.Upstream, o)
+		model, err = openPaired(ctx, m.Upstream, o, t)
 	}
 	if err == nil && !joins && model.Card().Predicts() && len(model.Card().Columns) == 0 {
 		return nil, usageError("from what does this model predict? Name its columns, such as --feature-names text")

@@ -25,6 +25,7 @@ type answer struct {
 var (
 	labelKeys = []string{
 		"label", "classname", "predictedlabel", "predictedclass", "predictedspecies", "species", "flower", "class", "irisclass",
+		"scoredlabels", // of Azure's Designer
 		"prediction", "predictions", "predicted", "result", "results", "output", "outputs", "answer", "data",
 	}
 	scoreKeys = []string{"probabilities", "probability", "proba", "predictproba", "scores", "confidence"}

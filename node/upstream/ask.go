@@ -2,7 +2,6 @@ package upstream
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"golang.org/x/sync/errgroup"
@@ -87,9 +86,17 @@ func (s *Server) ask(ctx context.Context, f *guess, rows []ml.Row, answers []ml.
 	no := asRefusal(err)
 	if half := len(rows) / 2; no != nil && no.telling > notHere && !no.busy && half > 0 && *more > 1 {
 		*more -= 2
-		return errors.Join(
-			s.ask(ctx, f, rows[:half], answers[:half], more),
-			s.ask(ctx, f, rows[half:], answers[half:], more))
+		first := s.ask(ctx, f, rows[:half], answers[:half], more)
+		second := s.ask(ctx, f, rows[half:], answers[half:], more)
+		switch {
+		case first != nil && second != nil:
+			return first
+		case first != nil:
+			abstain(answers[:half], first)
+		case second != nil:
+			abstain(answers[half:], second)
+		}
+		return nil
 	}
 	if no == nil && err != nil {
 		return err

@@ -13,6 +13,22 @@ import (
 	"caucus/ml"
 )
 
+// A failure is a search in which the server was there, but understood nothing.
+type failure struct {
+	err       error
+	since, at time.Time // of the first such search, and of this one
+	picky     []guess   // the formats in which it may only dislike the made-up values
+	realRows  int       // how many were sent to find the format
+}
+
+// mostRealRows limits the rows that a server gets in all formats. The first may be odd, or have gaps.
+const mostRealRows = 3
+
+// isFresh reports whether it is too early to search again: that takes over 40 requests. The pause doubles.
+func (f *failure) isFresh() bool {
+	return time.Since(f.at) < min(max(f.at.Sub(f.since), 5*time.Second), time.Minute)
+}
+
 // find returns the format of the server. It tries all until the server has answered once.
 func (s *Server) find(ctx context.Context, question ml.Row) (*guess, error) {
 	if f := s.format.Load(); f != nil {
@@ -22,15 +38,10 @@ func (s *Server) find(ctx context.Context, question ml.Row) (*guess, error) {
 	found := s.search.DoChan("", func() (any, error) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Minute)
 		defer cancel()
-		columns := s.Card().Columns
-		f, err := s.try(ctx, samples(columns))
-		if len(question) == len(columns) && asRefusal(err) != nil && ctx.Err() == nil { // perhaps it wants a text where we took a number
-			f, err = s.try(ctx, []ml.Row{question})
-		}
+		f, err := s.searchFormat(ctx, question)
 		if err == nil {
 			s.format.Store(f)
 		}
-		s.refuses.Store(asRefusal(err) != nil)
 		return f, err
 	})
 	select {
@@ -41,36 +52,65 @@ func (s *Server) find(ctx context.Context, question ml.Row) (*guess, error) {
 	}
 }
 
+// searchFormat asks with made-up rows. If the server refuses their values, it asks with the question, which may be nil.
+func (s *Server) searchFormat(ctx context.Context, question ml.Row) (*guess, error) {
+	columns := s.Card().Columns
+	last := *cmp.Or(s.failed.Load(), &failure{since: time.Now()})
+	if !last.isFresh() {
+		f, picky, err := s.try(ctx, samples(columns))
+		if no := asRefusal(err); no == nil || no.busy || ctx.Err() != nil {
+			s.failed.Store(nil)
+			return f, err
+		}
+		last.err, last.at, last.picky = err, time.Now(), picky
+	}
+	defer s.failed.Store(&last)
+	if len(question) != len(columns) || last.picky == nil || last.realRows == mostRealRows {
+		return nil, last.err
+	}
+	f, _, no := s.choose(ctx, last.picky, []ml.Row{question}) // perhaps it wants a text where we took a number
+	if f != nil {
+		return f, nil
+	}
+	last.err, last.picky = s.notUnderstood(ctx, no), nil
+	last.realRows++
+	return nil, last.err
+}
+
 // try finds out what the server says about itself, and asks in each format.
-func (s *Server) try(ctx context.Context, rows []ml.Row) (*guess, error) {
+func (s *Server) try(ctx context.Context, rows []ml.Row) (_ *guess, picky []guess, _ error) {
 	switch c, err := findCard(ctx, s.base); {
 	case err == nil:
-		return &guess{format: c, columns: c.card.Columns, width: len(c.card.Columns)}, nil
+		return &guess{format: c, columns: c.card.Columns, width: len(c.card.Columns)}, nil, nil
 	case asRefusal(err) == nil || asRefusal(err).busy:
-		return nil, err // the server is away
+		return nil, nil, err // the server is away
 	}
 	columns := s.Card().Columns
 	all := append(findGradio(ctx, s.base), described(ctx, s.base, columns)...)
 	if m, err := findModel(ctx, s.base); err == nil {
 		all = append(all, guess{format: m, columns: m.columns()})
 	}
-	best, reason := s.choose(ctx, append(all, guesses(columns, findServing(ctx, s.base))...), rows)
+	best, picky, reason := s.choose(ctx, append(all, guesses(columns, findServing(ctx, s.base))...), rows)
 	if best != nil {
-		return best, nil
+		return best, nil, nil
 	}
-	return nil, fmt.Errorf("%s answers, but not like a model server: %w", s.base.Host, s.advise(ctx, reason))
+	return nil, picky, s.notUnderstood(ctx, reason)
 }
 
-// choose returns a format that works, or the most telling refusal. It prefers one with different answers to different
-// rows: a server that does not understand a question may answer for its default values.
-func (s *Server) choose(ctx context.Context, all []guess, rows []ml.Row) (best *guess, reason *refusal) {
+func (s *Server) notUnderstood(ctx context.Context, no *refusal) error {
+	return fmt.Errorf("%s answers, but not like a model server: %w", s.base.Host, s.advise(ctx, no))
+}
+
+// choose returns a format that works, or those that a route has refused and the most telling refusal. It prefers one
+// with different answers to different rows: a server that does not understand may answer for its default values.
+func (s *Server) choose(ctx context.Context, all []guess, rows []ml.Row) (best *guess, refused []guess, reason *refusal) {
 	var same, picky *guess
 	learnt := false
 	for i := 0; i < len(all); i++ {
 		g := all[i]
 		differ, err := s.test(ctx, &g, rows)
 		if err == nil && (differ || len(rows) == 1 || g.fields != nil) {
-			return &g, nil
+			return &g, nil, nil
 		}
 		if err == nil {
 			same = cmp.Or(same, &g)
@@ -79,7 +119,10 @@ func (s *Server) choose(ctx context.Context, all []guess, rows []ml.Row) (best *
 		// Some programs crash on a question that they do not expect, and go on.
 		no := cmp.Or(asRefusal(err), &refusal{reason: err.Error()})
 		if no.busy || ctx.Err() != nil {
-			return nil, no
+			return nil, nil, no
+		}
+		if no.telling != notHere || no.status == 0 {
+			refused = append(refused, all[i])
 		}
 		if g.wantsRealRows(no) {
 			picky = cmp.Or(picky, &g)
@@ -100,7 +143,7 @@ func (s *Server) choose(ctx context.Context, all []guess, rows []ml.Row) (best *
 			all = slices.Insert(all, i+1, byName(next, no.missing, s.Card().Columns))
 		}
 	}
-	return cmp.Or(picky, same), reason
+	return cmp.Or(picky, same), refused, reason
 }
 
 // wantsRealRows reports whether a server was asked as it describes, and may only dislike the made-up values.

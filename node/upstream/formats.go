@@ -187,6 +187,7 @@ func guesses(columns []ml.Column, server serving) []guess {
 			body{names: names, around: []string{"features"}},
 			body{path: azurePath, names: names, around: []string{"data", ""}},
 			body{path: azurePath, names: names, around: []string{"Inputs", "data", ""}},
+			body{path: azurePath, names: names, around: []string{"Inputs", "input1", ""}}, // made with its Designer
 			mlflow{names: names, azure: true},
 		} {
 			all = append(all, guess{format: f, columns: columnsOf(names)})

@@ -194,6 +194,7 @@ func TestFormats(t *testing.T) {
 		{"Triton behind Azure", triton, "/v2/models/flowers/infer?api-version=1", "open-inference", "pl"},
 		{"Azure ML's score.py", post("/score", "data.0.2", `"{\"result\": [%d]}"`), "", "flask", "feature2"},
 		{"Azure's AutoML", post("/score", "Inputs.data.0.petal_length", `{"Results":[%d]}`), "/score", "flask", "petal_length"},
+		{"Azure's Designer", post("/score", "Inputs.input1.0.petal_length", `{"Results":{"WebServiceOutput0":[{"petal_length":1,"Scored Labels":%d}]}}`), "", "flask", "petal_length"},
 		{"MLflow on Azure ML", post("/score", "input_data.data.0.2", `[%d]`), "", "mlflow", "feature2"},
 		{"Gradio 3", gradioServer("", post("/api/predict", "data.2", `{"data":[{"label":"%d","confidences":[{"label":"0","confidence":0.1}]}]}`)), "", "gradio", "Petal Length"},
 		{"Gradio 5, as in Querying Gradio Apps with Curl", gradioServer("/gradio_api", gradioQueue), "", "gradio", "Petal Length"},

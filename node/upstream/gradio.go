@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strings"
 
 	"caucus/ml"
 )
@@ -14,7 +15,7 @@ import (
 // gradio posts {"data":[5.1,3.5]} to a function of a Gradio app.
 type gradio struct {
 	address *url.URL
-	fields  fields
+	inputs  []gradioPart
 }
 
 // gradioApp is what matters of /config.
@@ -35,6 +36,7 @@ type gradioPart struct {
 		Label                   string
 		Choices                 []any // values, or pairs of a name and a value
 		Value, Minimum, Maximum any
+		TakesOthers             bool `json:"allow_custom_value"`
 	}
 }
 
@@ -48,14 +50,15 @@ func findGradio(ctx context.Context, base *url.URL) []guess {
 			continue
 		}
 		var list fields
+		var inputs []gradioPart
 		for _, id := range d.Inputs[:min(len(d.Inputs), 1000)] {
 			if i := slices.IndexFunc(app.Components, func(p gradioPart) bool { return p.ID == id }); i >= 0 {
-				list = append(list, app.Components[i].field())
+				list, inputs = append(list, app.Components[i].field()), append(inputs, app.Components[i])
 			}
 		}
 		return []guess{
-			{format: gradio{base.JoinPath(app.Prefix, "api", name), list}, columns: list.columns(), fields: list},
-			{format: gradio{base.JoinPath(app.Prefix, "call", name), list}, columns: list.columns(), fields: list},
+			{format: gradio{base.JoinPath(app.Prefix, "api", name), inputs}, columns: list.columns(), fields: list},
+			{format: gradio{base.JoinPath(app.Prefix, "call", name), inputs}, columns: list.columns(), fields: list},
 		}
 	}
 	return nil
@@ -64,23 +67,69 @@ func findGradio(ctx context.Context, base *url.URL) []guess {
 func (p gradioPart) field() field {
 	s := schema{Default: p.Props.Value, Minimum: p.Props.Minimum, Maximum: p.Props.Maximum}
 	s.Type = cmp.Or(map[string]string{"textbox": "string", "checkbox": "boolean"}[p.Type], "number")
-	for _, choice := range p.Props.Choices {
-		if pair, ok := choice.([]any); ok && len(pair) == 2 {
-			choice = pair[1]
-		}
-		s.Enum = append(s.Enum, choice)
-	}
+	_, s.Enum = p.choices()
 	return field{Name: p.Props.Label, Required: true, Schema: s}
+}
+
+// choices returns what a radio button or a dropdown shows, and the values that the app wants for it.
+func (p gradioPart) choices() (names []string, values []any) {
+	for _, choice := range p.Props.Choices {
+		name, value := choice, choice
+		if pair, ok := choice.([]any); ok && len(pair) == 2 {
+			name, value = pair[0], pair[1]
+		}
+		names, values = append(names, valueOf(name).String()), append(values, value)
+	}
+	return names, values
+}
+
+// ticked has the usual ways to write yes and no.
+var ticked = map[string]bool{
+	"1": true, "true": true, "t": true, "yes": true, "y": true, "on": true,
+	"0": false, "false": false, "f": false, "no": false, "n": false, "off": false,
+}
+
+// value returns v as the input takes it. Gradio passes on or refuses all else, and for Python the text False is true.
+func (p gradioPart) value(v ml.Value) (any, error) {
+	names, values := p.choices()
+	switch {
+	case p.Type == "checkbox" && v.IsUnknown():
+		return p.Props.Value == true, nil // as if nobody had touched it
+	case p.Type == "checkbox":
+		if yes, ok := ticked[ml.LabelKey(v.String())]; ok {
+			return yes, nil
+		}
+		return nil, refuse("%.100s takes yes or no, not %.100q", p.Props.Label, v)
+	case len(values) == 0 || v.IsUnknown():
+		return v, nil
+	}
+	var written []string
+	for _, value := range values {
+		written = append(written, valueOf(value).String())
+	}
+	for _, spellings := range [][]string{written, names} {
+		if i := ml.MatchLabel(spellings, v.String()); i >= 0 {
+			return values[i], nil
+		}
+	}
+	if p.Props.TakesOthers {
+		return v, nil
+	}
+	return nil, refuse("%.100s takes %.200s, not %.100q", p.Props.Label, strings.Join(names, ", "), v)
 }
 
 func (gradio) kind() string { return "gradio" }
 func (gradio) most() int    { return 1 }
 
 func (g gradio) ask(ctx context.Context, _ *url.URL, rows []ml.Row) ([]any, error) {
+	if len(rows[0]) != len(g.inputs) {
+		return nil, refuse("the Gradio app has %d inputs, not %d", len(g.inputs), len(rows[0]))
+	}
 	values := make([]any, len(rows[0]))
 	for i, v := range rows[0] {
-		if values[i] = v; i < len(g.fields) && g.fields[i].Schema.Type == "boolean" {
-			values[i] = meant([]string{"no", "yes"}, v.String()) == 1 // for Python, the text False is true
+		var err error
+		if values[i], err = g.inputs[i].value(v); err != nil {
+			return nil, err
 		}
 	}
 	var reply struct {

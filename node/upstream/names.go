@@ -31,21 +31,24 @@ type Teammate struct {
 // mostCompared limits the teammates with whom a model is compared.
 const mostCompared = 5
 
-const nameThem = "Name them in the order of your model, with --feature-names, or with columns= in caucus.share"
+const nameThem = "Name them in the order of your model, with --feature-names"
 
 // Adopt returns the model with the names of the first teammate whose names fit, or nil. The note says
 // whose names it took, or why it took none.
 //
-// With its columns in another order, a model gives wrong answers and no error. So it gets the
-// names of columns only if it then answers like their owner.
+// With its columns in another order, a model gives wrong answers and no error. So it is compared with their owner.
+// It gets no names for which another order is clearly better, and a warning if their order is not confirmed.
 func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model, note string) {
 	before, compared := own.Card(), 0
+	var unconfirmed []Teammate
+	wrong := map[string]bool{} // orders of columns
 	for _, mate := range mates {
 		if isNumbered(mate.Card.Columns) && isNumbered(before.Columns) && before.Predicts() {
 			continue // it waits for names, too
 		}
-		if named := asIris(ctx, own, mate.Card); named != nil {
-			return named, took(mate.Name, before, named.Card())
+		flowers, found := asIris(ctx, own, mate.Card)
+		if found == inPlace {
+			return flowers, took(mate.Name, before, flowers.Card())
 		}
 		named := own.Named(mate.Card)
 		after := named.Card()
@@ -58,14 +61,30 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 		if !isNumbered(before.Columns) || isNumbered(after.Columns) || !goesByPlace(ctx, named) {
 			return named, took(mate.Name, before, after)
 		}
-		if compared++; compared <= mostCompared && answersLike(ctx, named, mate) {
+		if compared++; compared <= mostCompared && (flowers == nil || !sameOrder(flowers.Card().Columns, after.Columns)) {
+			found = compare(ctx, named, mate)
+		}
+		switch found {
+		case inPlace:
 			return named, took(mate.Name, before, after)
+		case unsure:
+			unconfirmed = append(unconfirmed, mate)
+		case disorder:
+			wrong[listed(after)] = true
 		}
 		note = fmt.Sprintf("it does not vote: its columns have no names, and their order is not certain. %s. %s has %q",
-			nameThem, mate.Name, strings.Join(ml.Names(after.Columns), ","))
+			nameThem, mate.Name, listed(after))
+	}
+	for _, mate := range unconfirmed {
+		if named := own.Named(mate.Card); !wrong[listed(named.Card())] {
+			return named, took(mate.Name, before, named.Card()) +
+				". Warning: its answers do not confirm this order, and in another one its votes are wrong"
+		}
 	}
 	return nil, note
 }
+
+func listed(card ml.Card) string { return strings.Join(ml.Names(card.Columns), ",") }
 
 // goesByPlace reports whether a model tells its columns apart by their places alone.
 func goesByPlace(ctx context.Context, m ml.Model) bool {

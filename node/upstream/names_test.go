@@ -61,6 +61,8 @@ func TestNamesAreTakenOnlyInTheRightOrder(t *testing.T) {
 	first, second := func(x []float64) int { return above(x[0], x[1]) }, func(x []float64) int { return above(x[1], x[0]) }
 	ana, bo := mate("ana", "income,rent,age", first), mate("bo", "rent,income,age", second)
 	cy := mate("cy", "income,rent,age", func(x []float64) int { return above(3*x[0], x[1]+10) })
+	odd := mate("od", "income,rent,age", func(x []float64) int { return first(x) * (int(100*x[2]) % 3 % 2) })
+	mute := Teammate{Name: "mu", Card: ana.Card}
 	quiet := ana
 	quiet.Groups = nil
 	flowers := Teammate{Name: "di", Card: ml.Card{Target: "species", Labels: iris, Columns: dataset.Iris().Columns}}
@@ -81,6 +83,9 @@ func TestNamesAreTakenOnlyInTheRightOrder(t *testing.T) {
 		"another order":            {nameless(3, 2, second), []Teammate{ana}, ""},
 		"that of the second":       {nameless(3, 2, second), []Teammate{ana, bo}, "bo: rent, income, age"},
 		"two lesser ones swapped":  {nameless(3, 2, func(x []float64) int { return above(3*x[0], x[2]+10) }), []Teammate{cy}, ""},
+		"a teammate who is unlike": {nameless(3, 2, first), []Teammate{odd}, "Warning: its answers do not confirm"},
+		"and one who is alike":     {nameless(3, 2, first), []Teammate{odd, ana}, "ana: income, rent, age"},
+		"and one who refutes it":   {nameless(3, 2, second), []Teammate{mute, ana}, ""},
 		"one more column":          {nameless(4, 2, first), []Teammate{ana}, ""},
 		"flowers":                  {nameless(4, 3, func(x []float64) int { return classify(x[2]) }), []Teammate{flowers}, "di: sepal_length"},
 		"flowers in another order": {nameless(4, 3, func(x []float64) int { return classify(x[0]) }), []Teammate{flowers}, ""},

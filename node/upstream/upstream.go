@@ -23,15 +23,17 @@ type Options struct {
 	Labels  []string       // in the order of its class numbers
 	Number  *ml.NumberCard // in place of Labels, if it predicts a number
 	Columns []ml.Column    // in its order
+	Ordered bool           // its owner has said so; else they may be in that of a table
 
 	Examples []Example // a few rows, for the prompt of a language model
 }
 
 // Server is a model server of somebody else.
 type Server struct {
-	base  *url.URL
-	given ml.Card // what the options say
-	names ml.Card // of its cluster: only labels, columns and target
+	base    *url.URL
+	given   ml.Card // what the options say
+	names   ml.Card // of its cluster: only labels, columns and target
+	ordered bool    // the given columns are known to be in its order
 	*state
 }
 
@@ -39,7 +41,7 @@ type state struct {
 	format  atomic.Pointer[guess] // nil until the server has answered
 	search  singleflight.Group
 	problem atomic.Value // a string: why it does not answer just now
-	refuses atomic.Bool  // it is there, but understands nothing
+	failed  atomic.Pointer[failure]
 }
 
 // Open returns the model behind a URL such as http://localhost:5000. The error is about the URL
@@ -49,7 +51,7 @@ func Open(ctx context.Context, address string, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{base: base, state: &state{}}
+	s := &Server{base: base, ordered: o.Ordered, state: &state{}}
 	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: otherHost(base)}
 	if len(o.Columns) == 0 {
 		s.given.Columns = columnsOf(numbered("feature", 0, 4)) // most likely it is about Iris
@@ -60,7 +62,7 @@ func Open(ctx context.Context, address string, o Options) (*Server, error) {
 
 // Look asks a server that was away until now. Then Card may change.
 func (s *Server) Look(ctx context.Context, patience time.Duration) {
-	if s.format.Load() != nil || s.refuses.Load() {
+	if s.format.Load() != nil || s.failed.Load() != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
@@ -116,6 +118,9 @@ func sameOrder(a, b []ml.Column) bool {
 func (s *Server) Notes() []string {
 	if problem, _ := s.problem.Load().(string); problem != "" {
 		return []string{problem}
+	}
+	if pairing := s.pairing(); pairing != "" && !s.ordered {
+		return []string{pairing}
 	}
 	return nil
 }

@@ -109,9 +109,10 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         with self.server.lock:  # not every model can answer two questions at once
             model = self.server.model
             answer = {"predictions": model.predict(question["instances"])} if question else model.card
-        self.send_response(200)
-        self.end_headers()
-        self.wfile.write(json.dumps(answer).encode())
+        with contextlib.suppress(ConnectionError):  # the node no longer waits, which needs no traceback in the notebook
+            self.send_response(200)
+            self.end_headers()
+            self.wfile.write(json.dumps(answer).encode())
 
     do_GET = do_POST
     log_message = lambda *args: None  # else each question prints a line into the notebook
