@@ -67,6 +67,8 @@ type Card struct {
 
 	Number *NumberCard `json:"number,omitempty"` // only if it predicts a number
 
+	OwnCode bool `json:"own_code,omitempty"` // a function of its owner takes part, so two of one Kind may differ
+
 	// Since 0.4.0.
 	Tested int    `json:"tested,omitempty"` // on how many rows it was measured; those of one person count as one
 	Later  *Later `json:"later,omitempty"`  // only if it is clearly worse for later dates

@@ -11,8 +11,12 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
+	"caucus/cluster/identity"
 	"caucus/cluster/session"
 	"caucus/configs"
 	"caucus/ml"
@@ -20,6 +24,7 @@ import (
 	"caucus/ml/groups"
 	"caucus/ml/table"
 	"caucus/node"
+	"caucus/node/api"
 	"caucus/node/lend"
 	"caucus/node/privacy"
 )
@@ -104,6 +109,54 @@ type childStarted struct {
 
 	RareLabels string `json:"rare_labels,omitempty"`
 	InCopy     string `json:"in_copy,omitempty"`
+
+	Name       string   `json:"name"`
+	LeftBehind []string `json:"left_behind,omitempty"` // see openChildFolder
+}
+
+// shownName is a file in the state folder of a notebook. Without it, the others see the name of the folder.
+const shownName = "shown-name"
+
+// openChildFolder opens the state folder of a notebook. If that begins a new team, it returns the names that lead
+// back to the teams of earlier notebooks.
+func openChildFolder(config *node.Config, unnamed bool) (leftBehind []string, err error) {
+	if config.StateRoot == "" {
+		root, err := api.StateRoot()
+		if err != nil {
+			return nil, err
+		}
+		config.StateRoot = filepath.Join(root, "nodes")
+	}
+	before, _ := os.ReadDir(config.StateRoot) // the first time there is none
+	if config.Folder, err = config.OpenFolder(); err != nil {
+		return nil, err
+	}
+	folder := config.Folder
+	isNew := !slices.ContainsFunc(before, func(f os.DirEntry) bool { return strings.EqualFold(f.Name(), folder.Name()) })
+	if name := cmp.Or(config.Owner, "node") + "-" + folder.Name(); isNew && unnamed && len(name) <= 60 {
+		_ = folder.Write(shownName, []byte(name)) // else it has the name of its folder
+	}
+	if name, _ := os.ReadFile(folder.Path(shownName)); len(name) > 0 {
+		folder.Rename(string(name))
+	}
+	if !isNew || len(config.Join) > 0 || config.Token != nil {
+		return nil, nil
+	}
+	running, _ := api.FindRunning() // without the list, it may name one too many
+	ofTerminals := configs.ReadAll(config.StateRoot)
+	for _, f := range before {
+		path := filepath.Join(config.StateRoot, f.Name())
+		key, _, err := identity.Peek(path)
+		runs := func(r api.Running) bool { return r.Password == key.Password() }
+		isThis := func(l *configs.Last) bool { return l.Folder == f.Name() }
+		if err != nil || slices.ContainsFunc(running, runs) || slices.ContainsFunc(ofTerminals, isThis) {
+			continue
+		}
+		if len(configs.ReadLast(path).Teammates) > 0 {
+			leftBehind = append(leftBehind, f.Name())
+		}
+	}
+	return leftBehind, nil
 }
 
 // withStdin returns a context that ends when standard input does. If that is a pipe from another
@@ -122,7 +175,7 @@ func withStdin(ctx context.Context, stdin io.Reader) context.Context {
 // serveChild runs a node for the program that started this one, such as a notebook. It reads the rows that the model
 // was trained on, and a file that says the same as the model, if the program sends them. It prints one line of JSON
 // when the node has joined, or could not yet.
-func serveChild(ctx context.Context, config node.Config, model configs.Model, sends parentSends) error {
+func serveChild(ctx context.Context, config node.Config, model configs.Model, sends parentSends, leftBehind []string) error {
 	stdin := bufio.NewReader(os.Stdin)
 	sent, err := sends.read(stdin)
 	if err != nil {
@@ -155,7 +208,7 @@ func serveChild(ctx context.Context, config node.Config, model configs.Model, se
 	if note := n.TunnelNote(); note != "" {
 		started.Notes = append(started.Notes, note)
 	}
-	started.Page = n.PageLink()
+	started.Page, started.Name, started.LeftBehind = n.PageLink(), n.Name(), leftBehind
 	if err := printJSON(started); err != nil {
 		return err
 	}

@@ -35,6 +35,8 @@ type serving struct {
 	node  configs.Node
 	child bool
 	sends parentSends
+
+	unnamed bool // the name of a child is only that of its folder
 }
 
 func serveCommand() *cobra.Command {
@@ -69,7 +71,8 @@ line in the file that --config names (public-url: https://...).`,
 	cmd.Flags().BoolVar(&s.sends.rows, "child-rows", false, "with --child: the first line of standard input has the rows that the model was trained on")
 	cmd.Flags().BoolVar(&s.sends.answers, "child-answers", false, "with --child-rows: the next line has the right answer of each row")
 	cmd.Flags().BoolVar(&s.sends.file, "child-copy", false, "with --child-rows: the next line has a file that says the same as the model, to lend it")
-	for _, flag := range []string{"child", "child-rows", "child-answers", "child-copy"} {
+	cmd.Flags().BoolVar(&s.unnamed, "child-unnamed", false, "with --child: nobody chose --name, so a new node shows its owner, too")
+	for _, flag := range []string{"child", "child-unnamed", "child-rows", "child-answers", "child-copy"} {
 		_ = cmd.Flags().MarkHidden(flag) // it is there
 	}
 	return cmd
@@ -104,11 +107,12 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 		return err
 	}
 	if s.child {
-		if config.Folder, err = config.OpenFolder(); err != nil {
+		leftBehind, err := openChildFolder(&config, s.unnamed)
+		if err != nil {
 			return err
 		}
 		again.KeepMeaning(&config, flags)
-		return serveChild(ctx, config, s.model, s.sends)
+		return serveChild(ctx, config, s.model, s.sends, leftBehind)
 	}
 	root, err := api.StateRoot()
 	if err != nil {

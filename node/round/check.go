@@ -1,9 +1,11 @@
 package round
 
 import (
+	"fmt"
 	"slices"
 
 	"caucus/ml"
+	"caucus/ml/fit"
 	"caucus/node/rows"
 	"caucus/node/team"
 )
@@ -33,7 +35,40 @@ func mistakes(view *team.View, asked rows.Rows) (notes []string) {
 			notes = append(notes, view.Self.Card.Unknown(name))
 		}
 	}
+	notes = append(blind(view, asked), notes...)
 	return notes[:min(len(notes), maxNotes)]
+}
+
+// blind names the members whose columns a file lacks. Who types one row leaves values out on purpose.
+func blind(view *team.View, asked rows.Rows) (notes []string) {
+	if !asked.FromFile && asked.Len() < 2 {
+		return nil
+	}
+	var needs []string
+	who := map[string][]string{}
+	for _, m := range view.Voters {
+		if m.Profile == nil {
+			continue
+		}
+		need := asked.Needs(m.Card.Card, m.Names)
+		if who[need] = append(who[need], m.Name); len(who[need]) == 1 && need != "" {
+			needs = append(needs, need)
+		}
+	}
+	for _, need := range needs[:min(len(needs), maxNotes/2)] {
+		switch names := who[need]; {
+		case asked.FromFile && names[0] == view.Self.Name && slices.Contains(fit.Kinds(), view.Self.Kind):
+			// the file has a note of its own, which knows more
+		case len(names) == 1:
+			notes = append(notes, fmt.Sprintf("%s's model needs %s, which this file lacks", names[0], need))
+		default:
+			notes = append(notes, fmt.Sprintf("the models of %s need %s, which this file lacks", rows.ListNames(names), need))
+		}
+	}
+	if notes != nil {
+		notes[len(notes)-1] += ". If a notebook makes such columns, give that function to caucus.share as prepare="
+	}
+	return notes
 }
 
 // strange says what may be wrong with the first odd value of a column. A member that knows the like is enough.

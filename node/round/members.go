@@ -62,7 +62,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 // have two votes, but one opinion.
 func sameModel(m *team.Member, others []*team.Member) string {
 	for _, o := range others {
-		if m.Online && o.Online && o.Profile != nil && m.Rows > 0 && m.Rows == o.Rows &&
+		if m.Online && o.Online && o.Profile != nil && m.Rows > 0 && m.Rows == o.Rows && !m.OwnCode && !o.OwnCode &&
 			m.Kind == o.Kind && m.Target == o.Target && reflect.DeepEqual(m.Columns, o.Columns) {
 			return o.Name
 		}

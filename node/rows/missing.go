@@ -10,21 +10,52 @@ import (
 	"caucus/ml/fit"
 )
 
-// missingColumns is a note about the columns that a model has learnt from, and a file lacks. The new rows of many
-// contests do, and then the model is far worse than it was measured to be. It returns "" if none is missing.
-func missingColumns(own ml.Card, ownNames, file Names) string {
+// lacks returns the columns of a member for which there are no values, also not as dummies or their source.
+func (n Names) lacks(columns []ml.Column, member Names) (lacking []ml.Column) {
 	given := map[int]bool{}
-	for key := range file.alike {
-		for _, d := range ownNames.dummies[key] {
-			given[d.place] = ownNames.alike[key] == nil
+	for key := range n.alike {
+		for _, d := range member.dummies[key] {
+			given[d.place] = member.alike[key] == nil
 		}
+	}
+	for j, c := range columns {
+		isDummy := func(word string) bool { _, ok := n.places[c.Name+"_"+word]; return ok }
+		if !given[j] && n.Sources(c.Name, member) == nil && !slices.ContainsFunc(c.Values, isDummy) {
+			lacking = append(lacking, c)
+		}
+	}
+	return lacking
+}
+
+// Needs says what a member's model needs and these rows lack: columns, or numbers where they have words.
+func (r Rows) Needs(member ml.Card, names Names) string {
+	lacking := ml.Names(r.lacks(member.Columns, names))
+	for _, c := range member.Columns {
+		place := r.Of(names, c.Name)
+		if place < 0 || c.Text || c.Date != "" || c.Min == c.Max {
+			continue
+		}
+		isOdd := func(row ml.Row) bool { return !row[place].IsUnknown() && c.IsOdd(row[place]) }
+		isRead := func(row ml.Row) bool { return !row[place].IsUnknown() && !c.IsOdd(row[place]) }
+		if !slices.ContainsFunc(r.Values, isRead) && slices.ContainsFunc(r.Values, isOdd) {
+			lacking = append(lacking, c.Name+" as a number")
+		}
+	}
+	if last := len(lacking) - 1; last > 0 && last < 8 {
+		return ListNames(lacking[:last]) + " and " + ListNames(lacking[last:])
+	}
+	return ListNames(lacking)
+}
+
+// missingColumns is a note about the columns that a model of package fit has learnt from, and a file lacks. The new
+// rows of many contests do, and then the model is far worse than it was measured to be. It returns "" if none is missing.
+func missingColumns(own ml.Card, ownNames, file Names) string {
+	if !slices.Contains(fit.Kinds(), own.Kind) {
+		return ""
 	}
 	var names []string
 	var most ml.Column
-	for j, c := range own.Columns {
-		if given[j] || file.Sources(c.Name, ownNames) != nil {
-			continue
-		}
+	for _, c := range file.lacks(own.Columns, ownNames) {
 		if names = append(names, c.Name); c.Tells > most.Tells {
 			most = c
 		}
@@ -41,7 +72,7 @@ func missingColumns(own ml.Card, ownNames, file Names) string {
 	default:
 		note += fmt.Sprintf("%s alone explains %d%% of %s, so answers can be much worse than promised", most.Name, most.Tells, own.Target)
 	}
-	if len(names) == len(own.Columns) || !slices.Contains(fit.Kinds(), own.Kind) { // there is nothing to learn again
+	if len(names) == len(own.Columns) { // there is nothing to learn again
 		return note
 	}
 	return note + ". To learn without them, stop the node and add this to its command: caucus serve --drop " + forShell(strings.Join(names, ","))

@@ -34,7 +34,7 @@ def share(
         train.csv, and the team asks with such rows
     join: the link of a teammate, or the line that it stands in. Without it, the node goes back to its team of
         last time. The first time, a new team begins
-    name: what the others call this node
+    name: what the others call this node; by default you and the kind of model, such as ana-SVC
     columns, labels: their names, if X and y don't have them
     test: (X_test, y_test), to show the others how often the model is right
     lend: leave a copy of the model with each teammate. It votes while this notebook is closed. This needs the
@@ -51,7 +51,7 @@ def share(
             copy = voter.make_copy()
         except NotLentError as e:
             not_lent = str(e)
-    name = name or voter.card["kind"]
+    unnamed, name = not name, name or voter.card["kind"]
     for old in [node for node in shared if node._folder == name]:
         old.close()  # the cell ran again
     server = socketserver.ThreadingTCPServer(("127.0.0.1", 0), _Handler)
@@ -62,7 +62,7 @@ def share(
     settings.update(here=here, members_only=members_only)
     flags = [f"--{key.rstrip('_').replace('_', '-')}={value}" for key, value in settings.items() if value is not None]
     flags += [f"--child-{what}" for what, line in sent.items() if line]
-    child = Child(flags)
+    child = Child(flags + ["--child-unnamed"] * unnamed)
     node = Node("", "", name, voter.values, child, server)
     shared.append(node)
     try:
@@ -71,6 +71,7 @@ def share(
         node.close()
         raise
     node.url, _, node.password = started["page"].partition("/#password=")
+    node.name = started["name"]
     _tell(node, voter, started, lend, not_lent)
     return node
 
@@ -84,7 +85,7 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], lend: bool, not_l
         else:
             warnings.warn(note, stacklevel=3)
     if "left_behind" in started:
-        names = " or ".join(f'name="{name}"' for name in started["left_behind"])
+        names = " or ".join(f'name="{name}"' for name in started["left_behind"][:5])
         print(f"A new node begins, with a new team. To go back to your teammates with this model, add {names}.")
     print("The page of your team: node.page (if you wrote node=caucus.share(...))")
     print("Teammates join with:   caucus.share(model, X, y, join=LINK), where LINK is your node.join_link")

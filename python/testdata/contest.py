@@ -1,6 +1,7 @@
 """Notebooks with their own columns."""
 
 import contextlib
+import io
 import os
 import pathlib
 import re
@@ -160,6 +161,54 @@ class Contest(unittest.TestCase):
                 for _ in range(2):
                     team.predict(pandas.DataFrame({"Pclass": [1] * 1500, "Fare": 30, "Cabin": "C85"}))
             self.assertEqual(text(said).count("no model uses these columns: Cabin"), 1, text(said))
+
+    def test_who_is_blind_is_named(self) -> None:
+        link = None
+        for number, made in enumerate(
+            [
+                TRAIN[["Pclass"]].assign(Sex=TRAIN.Sex.map({"male": 0, "female": 1})),
+                pandas.get_dummies(TRAIN[["Pclass", "Sex"]]),
+                TRAIN[["Pclass"]].assign(Title=(title(TRAIN) == "Mr") * 1, Family=TRAIN.SibSp + TRAIN.Parch),
+            ]
+        ):
+            node = self.share(LogisticRegression().fit(made, Y), made, Y, name=f"node-{number + 1}", join=link)
+            link = node.join_link
+        wait_for(lambda: [m["state"] for m in node.members] == ["online"] * 3)
+        TEST.to_csv("test.csv", index=False)
+        command = ["caucus", "consensus", "test.csv", "--save", "out.csv"]
+        with warned() as said:
+            caucus.Classifier(node).predict(TEST)
+        for notes in [text(said), subprocess.run(command, capture_output=True, text=True).stderr]:
+            self.assertIn("node-3's model needs Title and Family, which this file lacks", notes)
+            self.assertIn("node-1's model needs Sex as a number, which this file lacks", notes)
+            self.assertEqual((notes.count("lacks"), notes.count("prepare=")), (2, 1), notes)
+
+    def test_two_functions_are_no_copies(self) -> None:
+        X = TRAIN[["Pclass", "Fare"]]
+        first = self.share(lambda rows: rows.Pclass // 3, X, Y, name="ana")
+        with warned() as said:
+            self.share(lambda rows: (rows.Fare > 30) * 1, X, Y, name="bo", join=first.join_link)
+            for name, column in [("cy", "Pclass"), ("di", "Fare")]:
+                model = LogisticRegression().fit(X[[column]], Y)
+                self.share(model, X, Y, prepare=lambda rows, c=column: rows[[c]], name=name, join=first.join_link)
+        wait_for(lambda: len(first.members) == 4)
+        self.assertEqual([m.get("copy_of") for m in first.members], [None] * 4, text(said))
+
+    def test_names_and_teams_of_last_time(self) -> None:
+        X = TRAIN[["Pclass", "Fare"]]
+        linear, tree = LogisticRegression().fit(X, Y), DecisionTreeClassifier().fit(X, Y)
+        with caucus.share(linear, X, Y, name="LogisticRegression") as old:  # as earlier releases start it
+            with caucus.share(tree, X, Y, join=old.join_link) as new:
+                self.assertRegex(new.name, r"^[\w-]+-DecisionTreeClassifier$")
+                wait_for(lambda: [m["name"] for m in old.members] == [old.name, new.name])
+        for model, before in [(linear, old), (tree, new)]:
+            with contextlib.redirect_stdout(io.StringIO()) as shown, caucus.share(model, X, Y) as node:
+                self.assertEqual((node.name, node.password), (before.name, before.password))
+                self.assertNotIn("A new node", shown.getvalue())
+        with contextlib.redirect_stdout(io.StringIO()) as shown, caucus.share(linear.predict, X, Y):
+            self.assertRegex(shown.getvalue(), 'A new node begins.* name="DecisionTreeClassifier"')
+        with caucus.share(linear.predict, X, Y, name="DecisionTreeClassifier") as node:
+            self.assertEqual((node.name, node.password), (new.name, new.password))
 
     def test_advice_is_python(self) -> None:
         with self.assertRaisesRegex(RuntimeError, 'write for_="me" or for_="anyone"'):
