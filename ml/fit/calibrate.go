@@ -62,7 +62,7 @@ func (c calibration) isSound() bool { return c.Even > 0 && c.Even < 1 && c.Power
 func (c calibration) apply(out, p []float64) {
 	sum := 0.0
 	for k, v := range p {
-		out[k] = math.Pow((1-c.Even)*v+c.Even/float64(len(p)), c.Power)
+		out[k] = math.Exp(c.Power * math.Log((1-c.Even)*v+c.Even/float64(len(p)))) // Pow takes longer
 		sum += out[k]
 	}
 	for k := range out {

@@ -55,6 +55,12 @@ func (e *evidence) see(cell string) {
 		}
 		return
 	}
+	if i := slices.Index(e.words, cell); i >= 0 { // most cells of a column of words
+		e.odd++
+		e.withWords++
+		e.wordUses[i]++
+		return
+	}
 	if whole, behind, ok := isPlain(cell, ','); ok && behind > 0 {
 		e.seeNumber(cell)
 		if isEither(cell, whole, behind) {
@@ -140,9 +146,6 @@ func (e *evidence) seeOdd(cell string) {
 	}
 	collect(&e.fewOdd, cell)
 	switch {
-	case slices.Contains(e.words, cell):
-		e.wordUses[slices.Index(e.words, cell)]++
-		e.withWords++
 	case len(e.words) < fewWords && len(cell) > 1 && len(cell) <= 40 && !strings.ContainsAny(cell, digits+"@"):
 		e.wordUses[len(e.words)] = 1
 		e.words = append(e.words, strings.Clone(cell))

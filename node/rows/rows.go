@@ -143,7 +143,7 @@ func (r Rows) Len() int { return len(r.Values) }
 // For returns the rows with the columns of a member, in its order. What is not there is unknown. names are those
 // of its columns.
 func (r Rows) For(member ml.Card, names Names) []ml.Row {
-	if r.cells == nil && slices.Equal(names.List, r.List) {
+	if slices.Equal(names.List, r.List) && (r.cells == nil || r.suit(member.Columns)) {
 		return member.ReadTexts(r.Values)
 	}
 	width := len(names.List)
@@ -166,6 +166,17 @@ func (r Rows) For(member ml.Card, names Names) []ml.Row {
 	}
 	r.toDummies(rows, member.Columns, names)
 	return member.ReadTexts(rows)
+}
+
+// suit reports whether the columns of a member take all values as they are. Then they need no copy.
+func (r *Rows) suit(columns []ml.Column) bool {
+	for j := range columns {
+		hasText := func(row ml.Row) bool { _, isText := row[j].Text(); return isText }
+		if columns[j].Text != r.forms[j].Text || !columns[j].Text && slices.ContainsFunc(r.Values, hasText) {
+			return false
+		}
+	}
+	return true
 }
 
 // valueFor returns a value for a column of a member. A column of words gets the cell of a file as it is written

@@ -63,12 +63,15 @@ func decodeRows(b []byte) ([]ml.Row, error) {
 		return nil, fmt.Errorf("%d rows with %d columns are too many: send fewer at once", n, columns)
 	}
 	rows, values := make([]ml.Row, n), make(ml.Row, n*columns)
+	texts := string(b) // one copy for all
 	for i := range values {
 		switch next(&r, protowire.ConsumeVarint) {
 		case 1:
 			values[i] = ml.Number(r.number())
 		case 2:
-			values[i] = ml.Text(next(&r, protowire.ConsumeString))
+			size := len(next(&r, protowire.ConsumeBytes))
+			end := len(b) - len(r.rest)
+			values[i] = ml.Text(texts[end-size : end])
 		}
 	}
 	for i := range rows {
