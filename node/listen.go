@@ -4,23 +4,23 @@ import (
 	"cmp"
 	"fmt"
 	"net"
+	"net/url"
 	"os"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
-	"caucus/cluster/identity"
 	"caucus/cluster/reach"
+	"caucus/node/upstream"
 )
 
 // listen opens an address. Without a port it takes the one of last time, so that the others and
 // a tunnel find the node again, else the first free one from 5001 on. But it never takes the port of
-// a node that it is to join on this machine, and that may start later.
-func (n *Node) listen(address string, join []identity.Link) (net.Listener, error) {
-	host, port, err := net.SplitHostPort(cmp.Or(address, ":"))
+// its model server or of a node that it is to join on this machine: those may start later.
+func (n *Node) listen(c Config) (net.Listener, error) {
+	host, port, err := net.SplitHostPort(cmp.Or(c.Listen, ":"))
 	if err != nil {
-		return nil, fmt.Errorf("--listen %s: it must be HOST:PORT, such as 127.0.0.1:5005 or :5005", address)
+		return nil, fmt.Errorf("--listen %s: it must be HOST:PORT, such as 127.0.0.1:5005 or :5005", c.Listen)
 	}
 	ports := []string{port}
 	if port == "" {
@@ -29,9 +29,8 @@ func (n *Node) listen(address string, join []identity.Link) (net.Listener, error
 		for next := 5001; next <= 5100; next++ {
 			ports = append(ports, strconv.Itoa(next))
 		}
-		ports = slices.DeleteFunc(ports, func(port string) bool {
-			return slices.ContainsFunc(join, func(l identity.Link) bool { return strings.HasSuffix(l.URL, ":"+port) && reach.IsHere(l.URL) })
-		})
+		called := c.portsCalled()
+		ports = slices.DeleteFunc(ports, func(port string) bool { return slices.Contains(called, port) })
 	}
 	for _, port := range ports {
 		// A Mac gives away a port of all interfaces although a program has it on this machine, such as a
@@ -50,6 +49,23 @@ func (n *Node) listen(address string, join []identity.Link) (net.Listener, error
 		}
 	}
 	return nil, fmt.Errorf("%w: choose another address with --listen, such as :5205", err)
+}
+
+// portsCalled returns the ports of this machine that a node calls.
+func (c Config) portsCalled() (ports []string) {
+	var addresses []string
+	if server, ok := c.Model.(*upstream.Server); ok {
+		addresses = append(addresses, server.URL())
+	}
+	for _, link := range c.Join {
+		addresses = append(addresses, link.URL)
+	}
+	for _, address := range addresses {
+		if u, err := url.Parse(address); err == nil && reach.IsHere(address) {
+			ports = append(ports, u.Port())
+		}
+	}
+	return ports
 }
 
 func isTaken(port string) bool {

@@ -82,7 +82,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		}
 	}
 
-	listener, err := n.listen(c.Listen, c.Join)
+	listener, err := n.listen(c)
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +93,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	background, stop := context.WithCancel(context.WithoutCancel(ctx))
 	n.onClose(func() error {
 		stop()
-		n.working.Wait() // it writes into the folder
+		started.working.Wait() // it writes into the folder
 		return nil
 	})
 	if n.public, err = n.findAddresses(background, c, listener.Addr()); err != nil {

@@ -120,7 +120,7 @@ func (k *kept) save(t *team.Team, own team.Own) {
 	}
 	k.Own = own
 	text, _ := json.Marshal(k)
-	if err := t.Folder.Write(resultsFile, text); err != nil {
+	if err := t.Folder.Keep(resultsFile, text); err != nil {
 		t.Log.Warn("cannot write down what the team is worth, so it is measured again", "error", err)
 	}
 }

@@ -77,7 +77,7 @@ func (s *Store) meet(id identity.ID, name string) {
 	s.teachers[name] = id
 	text, err := json.Marshal(s.teachers)
 	if err == nil {
-		err = s.folder.Write(teachersFile, text)
+		err = s.folder.Keep(teachersFile, text)
 	}
 	if err != nil {
 		s.log.Warn("cannot write down whose labels teach this node", "error", err)

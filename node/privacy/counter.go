@@ -103,7 +103,7 @@ func (c *Counter) Save() error {
 	}
 	text, err := json.Marshal(c.counts())
 	if err == nil {
-		err = c.folder.Write(sentFile, text)
+		err = c.folder.Keep(sentFile, text)
 	}
 	return err
 }

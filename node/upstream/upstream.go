@@ -164,3 +164,6 @@ func withNames(card, names ml.Card) ml.Card {
 	}
 	return card
 }
+
+// URL returns the address of the server.
+func (s *Server) URL() string { return s.base.Redacted() }

@@ -1,0 +1,159 @@
+package node_test
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+
+	"caucus/cluster/identity"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
+	"caucus/node"
+	"caucus/node/api"
+)
+
+// told is what a node tells its owner.
+type told struct {
+	mu   sync.Mutex
+	text bytes.Buffer
+}
+
+func (t *told) Write(p []byte) (int, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.text.Write(p)
+}
+
+func (t *told) String() string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.text.String()
+}
+
+// aDay starts a node in root that does all that writes: it joins a lender, learns from their labels, and gets its own.
+// It returns nil if the node does not start.
+func aDay(t *testing.T, root string, lender *node.Node, out *told) *node.Node {
+	t.Setenv("CAUCUS_STATE_DIR", root)
+	iris := dataset.Iris()
+	model, err := fit.New(t.Context(), iris, fit.Options{Kind: "bayes"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	link, err := identity.ParseLink(lender.JoinLink())
+	if err != nil {
+		t.Fatal(err)
+	}
+	n, err := node.Start(t.Context(), node.Config{
+		Name: "ana", Model: model, Table: iris, Groups: groups.Of(iris, 0, model.Card()), LabelsFrom: []string{"ben"},
+		Join: []identity.Link{link}, Listen: "127.0.0.1:0", Log: slog.New(slog.NewTextHandler(out, nil)),
+	})
+	if err != nil {
+		fmt.Fprintln(out, err)
+		return nil
+	}
+	t.Cleanup(func() { n.Close() })
+	fmt.Fprintln(out, <-n.Joined())
+	fmt.Fprintln(out, addFlower(t, n))
+	return n
+}
+
+func addFlower(t *testing.T, n *node.Node) error {
+	table := api.TestTable{CSV: "petal_length,species\n1.4,setosa\n"}
+	_, err := api.NewClient(n.URL(), password(n)).AddTable(t.Context(), table)
+	return err
+}
+
+// written lists the files and folders below root. It leaves out those whose names change.
+func written(root string) (paths []string) {
+	fs.WalkDir(os.DirFS(root), ".", func(path string, _ fs.DirEntry, _ error) error {
+		if path != "." && !strings.HasPrefix(path, "running/") && !strings.HasSuffix(path, ".tmp") {
+			paths = append(paths, path)
+		}
+		return nil
+	})
+	return paths
+}
+
+// Each thing that a node writes on a good day is blocked in turn: a folder has the name of a file, or the other
+// way round. That works for root, too. The node names it, and votes if it has started.
+func TestEachWriteFails(t *testing.T) {
+	newLender := func(t *testing.T) *node.Node {
+		ben := startLender(t, t.TempDir(), "ben", "tree", dataset.Iris())
+		if err := addFlower(t, ben); err != nil {
+			t.Fatal(err)
+		}
+		return ben
+	}
+	good, ben := t.TempDir(), newLender(t)
+	ana := aDay(t, good, ben, &told{})
+	for _, file := range []string{"/lent/", "cards.json", "members.json", "teachers.json", "labels.jsonl"} {
+		eventually(t, "true", func() string { return fmt.Sprint(strings.Contains(fmt.Sprint(written(good)), file)) })
+	}
+	ana.Close()
+	for _, path := range written(good) {
+		t.Run(path, func(t *testing.T) {
+			root, out := t.TempDir(), &told{}
+			block(t, filepath.Join(root, path), filepath.Join(good, path))
+			n := aDay(t, root, ben, out)
+			defer func() { t.Log(out) }()
+			if n != nil && !strings.HasPrefix(consensus(n, "petal_length=1.4&petal_width=0.2")(), "setosa") {
+				t.Error("the node does not vote")
+			}
+			if n != nil && filepath.Base(path) == "sent.json" { // it is written seldom, and at the end
+				fmt.Fprintln(out, n.Close())
+			}
+			named := regexp.MustCompile("cannot .*" + regexp.QuoteMeta(filepath.Base(path)) + "[^ ]*: ")
+			eventually(t, "true", func() string { return fmt.Sprint(named.MatchString(out.String())) })
+		})
+	}
+}
+
+// What a node knows of its team is written when there is room again, although nothing else has changed.
+func TestTheTeamIsWrittenDownLater(t *testing.T) {
+	root, out := t.TempDir(), &told{}
+	ana := run(t, root, node.Config{
+		Name: "ana", Model: passengers(0, "Age"), Listen: "127.0.0.1:0", Log: slog.New(slog.NewTextHandler(out, nil)),
+	})
+	files := []string{filepath.Join(root, "nodes", "ana", "members.json"), filepath.Join(root, "nodes", "ana", "cards.json")}
+	for _, file := range files {
+		eventually(t, "<nil>", func() string { return fmt.Sprint(os.Remove(file)) })
+		eventually(t, "<nil>", func() string { return fmt.Sprint(cmp.Or(os.RemoveAll(file), os.Mkdir(file, 0o700))) })
+	}
+	start(t, t.TempDir(), "ben", passengers(0, "Fare", "Age"), ana)
+	for i, news := range []string{`"ben"`, `"Fare"`} {
+		eventually(t, "true", func() string { return fmt.Sprint(strings.Contains(out.String(), filepath.Base(files[i]))) })
+		if err := os.Remove(files[i]); err != nil {
+			t.Fatal(err)
+		}
+		eventually(t, "true", func() string {
+			text, _ := os.ReadFile(files[i])
+			return fmt.Sprint(bytes.Contains(text, []byte(news)))
+		})
+	}
+}
+
+// block puts something at path that is not of the same kind as like.
+func block(t *testing.T, path, like string) {
+	info, err := os.Stat(like)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !info.IsDir() {
+		path = filepath.Join(path, "in the way")
+	}
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,21 @@
+package node_test
+
+import (
+	"testing"
+
+	"caucus/node/upstream"
+)
+
+// Yesterday's port is free, but the model server that is still starting will need it.
+func TestThePortOfTheModelServerStaysFree(t *testing.T) {
+	root := t.TempDir()
+	yesterday := start(t, root, "ana", passengers(0, "Age"))
+	yesterday.Close()
+	server, err := upstream.Open(t.Context(), "http://"+addressOf(yesterday)+"/score", upstream.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if today := startAt(t, "127.0.0.1:", root, "ana", server); today.URL() == yesterday.URL() {
+		t.Errorf("the node has taken %s, and asks itself", today.URL())
+	}
+}
