@@ -90,7 +90,7 @@ func (f Facts) members() section {
 		names = append(names, m.Name)
 	}
 	s := section{Title: "Members: " + cmp.Or(strings.Join(names, ", "), "none so far")}
-	s.add(stopAll, "All of the above, your votes, your node's name and address, and how many rows you have labelled.")
+	s.add(stopAll, "All of the above, your votes, and your node's name, version and address.")
 	if f.MembersOnly {
 		f.addCard(&s, stopAll)
 	}
@@ -115,6 +115,7 @@ func (f Facts) copy() section {
 	s := section{Title: "A copy of your model"}
 	if f.Card.Lends {
 		s.add("caucus serve --lend=false", "Each member gets one, and may keep it. %s", InCopy(f.Whole, f.Card.Least))
+		s.add("caucus serve --lend=false", "Members are also told how right each lent model is in each of your groups.")
 	} else {
 		s.add("", "Nobody gets one.")
 	}
@@ -162,7 +163,7 @@ func (f Facts) left(c counts) section {
 func (f Facts) unprotected() section {
 	s := section{Title: "What is not protected"}
 	s.add("", "A guessed word can show in an answer: the model knows its rare words, and answers otherwise for them.")
-	s.add("", "Who asks often enough can copy the model, and can find out whether it has learnt from a row.")
+	s.add("", "Who asks often enough can copy the model. A member who knows a row can ask whether it is in your table.")
 	if f.Card.Number != nil {
 		s.add("", "An answer can be the number of a single row.")
 	}

@@ -13,11 +13,18 @@ import (
 
 // describe says what a card has beside its columns.
 func describe(c ml.Card) string {
-	text := fmt.Sprintf("%s predicts %s from %d rows", c.Kind, cmp.Or(c.Target, "the answer"), c.Rows)
-	if n := c.Number; n != nil {
-		return text + fmt.Sprintf(": %s, off by %.3g", span(ml.Column{Min: n.Min, Max: n.Max, Typical: n.Typical}), n.Error)
+	text := c.Kind + " predicts " + cmp.Or(c.Target, "the answer")
+	if c.Rows > 0 {
+		text += fmt.Sprintf(" from %d rows", c.Rows)
 	}
-	return text + fmt.Sprintf(", with accuracy %.0f%%. The labels are %s", 100*c.Accuracy, strings.Join(c.Labels, ", "))
+	if c.Accuracy > 0 {
+		text += fmt.Sprintf(", with accuracy %.0f%%", 100*c.Accuracy)
+	}
+	if n := c.Number; n != nil {
+		numbers := span(ml.Column{Min: n.Min, Max: n.Max, Typical: n.Typical})
+		return text + fmt.Sprintf(", and how far off it is. Your numbers are %s", numbers)
+	}
+	return text + ". The labels are " + strings.Join(c.Labels, ", ")
 }
 
 func columns(list []ml.Column) [][]string {
@@ -39,10 +46,11 @@ func span(c ml.Column) string {
 	return fmt.Sprintf("%s to %s, middle %s", number(c, c.Min), number(c, c.Max), number(c, c.Typical))
 }
 
-// number writes x as people type it in this column.
 func number(c ml.Column, x float64) string {
-	c.Typical, _ = ml.ReadNumber(ml.Round(x, 0))
-	return c.Example()
+	if c.Typical = x; c.Date != "" {
+		return c.Example()
+	}
+	return strings.TrimSpace(ml.Round(x, 0) + " " + c.Form.Unit)
 }
 
 // means lists each group with all that is told of it.
