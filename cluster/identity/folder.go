@@ -39,8 +39,8 @@ type secret struct {
 
 const (
 	secretFile   = "secret.json"
-	folderFormat = 2 // until something needs the newest one
-	newestFormat = 3
+	folderFormat = 2 // until something needs a newer one
+	newestFormat = 4
 )
 
 // OpenFolder opens root/name, or root/name-2 and so on if a running node uses that one. At
@@ -158,11 +158,19 @@ func (f *Folder) SetToken(token Token, number uint64) error {
 	return f.save()
 }
 
-// Upgrade makes earlier releases refuse the folder. Call it before writing what they would spoil, or cannot use.
-func (f *Folder) Upgrade() error {
+// Upgrade makes releases before 0.3.0 refuse the folder. Call it before writing what they would spoil, or cannot use.
+func (f *Folder) Upgrade() error { return f.needFormat(3) }
+
+// Protect makes releases before 0.4.0 refuse the folder. They would ignore --here and --members-only.
+func (f *Folder) Protect() error { return f.needFormat(4) }
+
+func (f *Folder) needFormat(format int) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.secret.Format = newestFormat
+	if f.secret.Format >= format {
+		return nil
+	}
+	f.secret.Format = format
 	return f.save()
 }
 

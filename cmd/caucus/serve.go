@@ -27,6 +27,7 @@ import (
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/lend"
+	"caucus/node/privacy"
 )
 
 // serving has the settings of "caucus serve".
@@ -160,9 +161,19 @@ func openNode(ctx context.Context, config *node.Config, model configs.Model) (er
 			say("Note: %v", err)
 		} else {
 			say("Note: your teammates get a copy of your model. They may keep it, whatever you do later. To stop lending: --lend=false")
+			say("%s", privacy.InCopy(config.Model.Card(), model.Groups))
 		}
 	} else if m, ok := config.Model.(*fit.Model); ok && !m.KeepsRows() && cluster.HasMembers(config.Folder) && isNew(config.Folder, "lending-told") {
 		say("Note: while your node is off, your team misses its vote. With --lend, a copy of your model votes")
+	}
+	if config.Here || config.MembersOnly {
+		if err := config.Folder.Protect(); err != nil {
+			return err
+		}
+	}
+	config.Least = model.Groups
+	if note := privacy.RareLabels(config.Table, config.Least); note != "" {
+		say("Note: %s", note)
 	}
 	if config.Table != nil && model.Groups > 0 {
 		config.Groups = groups.Of(config.Table, model.Groups, config.Model.Card())

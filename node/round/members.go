@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 
+	"caucus/ml"
 	"caucus/ml/fit"
 	"caucus/node/api"
 	"caucus/node/team"
@@ -63,9 +64,14 @@ func (r *Recent) Members(view *team.View) []api.Member {
 func sameModel(m *team.Member, others []*team.Member) string {
 	for _, o := range others {
 		if m.Online && o.Online && o.Profile != nil && m.Rows > 0 && m.Rows == o.Rows && !m.OwnCode && !o.OwnCode &&
-			m.Kind == o.Kind && m.Target == o.Target && reflect.DeepEqual(m.Columns, o.Columns) {
+			m.Kind == o.Kind && m.Target == o.Target && (m.Groups.SameTable(o.Groups) || sameCard(m.Card.Card, o.Card.Card)) {
 			return o.Name
 		}
 	}
 	return ""
+}
+
+// sameCard also looks at how good the models are: the rounded columns of two tables can be the same.
+func sameCard(a, b ml.Card) bool {
+	return a.Accuracy == b.Accuracy && reflect.DeepEqual(a.Number, b.Number) && reflect.DeepEqual(a.Columns, b.Columns)
 }

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -269,7 +270,9 @@ func (s *Server) members(c *gin.Context) (any, error) {
 
 func (s *Server) remove(c *gin.Context) (any, error) {
 	removed, unconfirmed, err := s.Cluster.Remove(c.Request.Context(), c.Param("name"))
-	if err != nil {
+	if _, isDisk := errors.AsType[syscall.Errno](err); isDisk {
+		return nil, problem(http.StatusInternalServerError, "this node cannot use its own files: "+err.Error())
+	} else if err != nil {
 		return nil, bad(err)
 	}
 	s.Team.Refresh()
