@@ -4,12 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"net"
-	"net/url"
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
+	"caucus/cluster/identity"
 	"caucus/cluster/reach"
 	"caucus/node/upstream"
 )
@@ -29,8 +30,14 @@ func (n *Node) listen(c Config) (net.Listener, error) {
 		for next := 5001; next <= 5100; next++ {
 			ports = append(ports, strconv.Itoa(next))
 		}
-		called := c.portsCalled()
-		ports = slices.DeleteFunc(ports, func(port string) bool { return slices.Contains(called, port) })
+		called := slices.Clone(c.Join)
+		if server, ok := c.Model.(*upstream.Server); ok {
+			called = append(called, identity.Link{URL: server.Origin()})
+		}
+		ports = slices.DeleteFunc(ports, func(port string) bool {
+			hasPort := func(l identity.Link) bool { return strings.HasSuffix(l.URL, ":"+port) && reach.IsHere(l.URL) }
+			return slices.ContainsFunc(called, hasPort)
+		})
 	}
 	for _, port := range ports {
 		// A Mac gives away a port of all interfaces although a program has it on this machine, such as a
@@ -49,23 +56,6 @@ func (n *Node) listen(c Config) (net.Listener, error) {
 		}
 	}
 	return nil, fmt.Errorf("%w: choose another address with --listen, such as :5205", err)
-}
-
-// portsCalled returns the ports of this machine that a node calls.
-func (c Config) portsCalled() (ports []string) {
-	var addresses []string
-	if server, ok := c.Model.(*upstream.Server); ok {
-		addresses = append(addresses, server.URL())
-	}
-	for _, link := range c.Join {
-		addresses = append(addresses, link.URL)
-	}
-	for _, address := range addresses {
-		if u, err := url.Parse(address); err == nil && reach.IsHere(address) {
-			ports = append(ports, u.Port())
-		}
-	}
-	return ports
 }
 
 func isTaken(port string) bool {

@@ -63,7 +63,7 @@ func OpenFolder(root, name string) (*Folder, error) {
 
 // OpenFree opens root/folder. It returns nil if a running node uses it.
 func OpenFree(root, folder string) (*Folder, error) {
-	f := &Folder{name: folder, path: filepath.Join(root, folder)}
+	f := &Folder{name: folder, path: filepath.Join(root, folder), unwritten: map[string][]byte{}}
 	if err := os.MkdirAll(f.path, 0o700); err != nil {
 		return nil, CannotWrite(f.path, err)
 	}

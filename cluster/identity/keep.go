@@ -7,21 +7,17 @@ import (
 )
 
 // Write replaces a file in the folder, as Replace does. After an error, the file stays as it was.
-func (f *Folder) Write(file string, data []byte) error {
-	f.writing.Lock()
-	defer f.writing.Unlock()
-	return f.replace(file, data)
-}
+func (f *Folder) Write(file string, data []byte) error { return Replace(f.Path(file), data) }
 
 // Keep is Write for what counts whether or not it is on the disk. After an error, the folder tries again
 // from time to time, and when it is closed.
 func (f *Folder) Keep(file string, data []byte) error {
 	f.writing.Lock()
 	defer f.writing.Unlock()
-	err := f.replace(file, data)
+	delete(f.unwritten, file)
+	err := Replace(f.Path(file), data)
 	if err != nil {
 		if len(f.unwritten) == 0 {
-			f.unwritten = map[string][]byte{}
 			f.retryAfter(time.Second)
 		}
 		f.unwritten[file] = data
@@ -42,16 +38,8 @@ func (f *Folder) Close() error {
 	f.writing.Lock()
 	defer f.writing.Unlock()
 	f.retry()
-	f.unwritten = nil
+	clear(f.unwritten)
 	return f.lock.Close()
-}
-
-func (f *Folder) replace(file string, data []byte) error {
-	err := Replace(f.Path(file), data)
-	if err == nil {
-		delete(f.unwritten, file)
-	}
-	return err
 }
 
 // retryAfter waits longer each time: a lent model is large, and a disk may stay full.

@@ -165,5 +165,5 @@ func withNames(card, names ml.Card) ml.Card {
 	return card
 }
 
-// URL returns the address of the server.
-func (s *Server) URL() string { return s.base.Redacted() }
+// Origin returns the URL of the server without its path.
+func (s *Server) Origin() string { return s.base.Scheme + "://" + s.base.Host }
