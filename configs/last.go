@@ -33,6 +33,7 @@ type Last struct {
 	Runs      bool          // only who tries to open the folder knows it
 	Port      string
 	Script    Script
+	As        string // "labels" if it was of 0.1.0, which predicted no numbers
 
 	typed   Settings
 	kind    string // of its model, if nobody named one
@@ -140,7 +141,7 @@ func (l *Last) readTyped(folder string) error {
 	if err != nil {
 		return nil // it has never run
 	}
-	l.started = info.ModTime()
+	l.started, l.As = info.ModTime(), "labels"
 	var args []string
 	err = readJSON(folder, oldFile, &args)
 	for _, arg := range args {

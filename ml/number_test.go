@@ -41,6 +41,7 @@ func TestNumberOrLabels(t *testing.T) {
 	}
 	grades := column(func(i int) string { return fmt.Sprint(1 + i%6) })
 	prices := column(func(i int) string { return fmt.Sprintf(`"$%d,%03d"`, 100+i, i) })
+	tiny := strings.Join(strings.SplitAfter(column(func(i int) string { return fmt.Sprint(i % 14) }), "\n")[:27], "")
 	for _, c := range []struct {
 		name, csv, as string
 		number        bool
@@ -49,6 +50,8 @@ func TestNumberOrLabels(t *testing.T) {
 		{"grades", grades, "", false, "Each of the 6 different numbers in y counts as a label. To predict a number: --as number"},
 		{"grades", grades, dataset.AsNumber, true, ""},
 		{"prices", prices, "", true, ""},
+		{"14 in 26 rows", tiny, "", true, ""},
+		{"14 in 26 rows", tiny, dataset.AsLabels, false, ""},
 		{"prices", prices, dataset.AsLabels, false, "y cannot be predicted: it holds many different numbers"},
 		{"words", column(func(i int) string { return []string{"low", "high"}[i%2] }), dataset.AsNumber, false, "y cannot be predicted as a number: it holds texts"},
 		{"the same price", column(func(int) string { return "5" }), dataset.AsNumber, false, "at least two different numbers"},

@@ -166,3 +166,30 @@ func TestRollingUpdate(t *testing.T) {
 		}
 	}
 }
+
+// To 0.1.0, 14 whole numbers in 26 rows were labels. They stay so for who joins, and for who updates.
+func TestTinyTableBesideTheFirstRelease(t *testing.T) {
+	t.Parallel()
+	text := "size,rooms\n"
+	for i := range 26 {
+		text += fmt.Sprintf("%d,%d\n", 10*(i%14)+i/14, i%14)
+	}
+	table := filepath.Join(t.TempDir(), "tiny.csv")
+	if err := os.WriteFile(table, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	ana := newMachine(t).serveOld("--data", table)
+	ben := newMachine(t).serveOld("--data", table, "--join", ana.invite)
+	cy := newMachine(t).serve("--data", table, "--model", "knn", "--join", ana.invite)
+	for range 2 {
+		ben.stop(syscall.SIGINT)
+		ben = ben.machine.serve()
+		for _, n := range []*node{ana, ben, cy} {
+			waitFor(t, "all three vote at "+n.URL, func() bool {
+				size := api.Features{ByName: map[string]ml.Value{"size": ml.Number(50)}}
+				c, err := n.Consensus(t.Context(), size, api.Options{Wait: "all"})
+				return err == nil && c.Counted == 3
+			})
+		}
+	}
+}

@@ -132,7 +132,7 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 	if config, err = configure(&s.node); err != nil {
 		return err
 	}
-	config.Folder = p.Folder
+	config.Folder, s.model.Team = p.Folder, p.Last.As
 	again.KeepMeaning(&config, flags)
 	if err := openNode(ctx, &config, s.model); err != nil {
 		return err
@@ -150,7 +150,7 @@ func isBare(flags *pflag.FlagSet) bool {
 // openNode opens the model of a node, and its table.
 func openNode(ctx context.Context, config *node.Config, model configs.Model) (err error) {
 	if model.Data.File != "" && model.As == "" {
-		model.Team = teamsWay(ctx, config.Join)
+		model.Team = cmp.Or(teamsWay(ctx, config.Join), model.Team)
 	}
 	config.Model, config.Table, err = openModel(ctx, model, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
 	if err != nil {

@@ -35,12 +35,12 @@ func (f *file) labelColumn() (*table.Column, error) {
 		return nil, errors.New("most cells are empty")
 	}
 	first, last := full[0], full[len(full)-1]
-	_, why := labelsOf(last)
+	_, why := labelsOf(last, "")
 	if why == "" || why == manyNumbers {
 		f.note("It predicts %s, the last column. For another one: --label NAME", last.Name)
 		return last, nil
 	}
-	if _, no := labelsOf(first); last.Form.Text && no == "" {
+	if _, no := labelsOf(first, ""); last.Form.Text && no == "" {
 		f.note("It predicts %s, the first column. For another one: --label NAME", first.Name)
 		return first, nil
 	}
@@ -49,7 +49,7 @@ func (f *file) labelColumn() (*table.Column, error) {
 
 // labelsOf returns the labels in a column, and how many rows have each. If the column cannot be
 // predicted, it says why.
-func labelsOf(c *table.Column) (uses map[string]int, why string) {
+func labelsOf(c *table.Column, as string) (uses map[string]int, why string) {
 	uses = c.Count(1000)
 	if _, words := c.Unknown(); len(uses) <= 50 && 10*words > c.Known() && 2*len(uses) < c.Known() {
 		return uses, "" // such as the classes 1 to 30, and other
@@ -69,7 +69,9 @@ func labelsOf(c *table.Column) (uses map[string]int, why string) {
 		return nil, "has too many different texts"
 	case c.Form.Date != "":
 		return nil, "holds dates. Make a number of them, such as the days until then"
-	case !c.Form.Text && (n > 50 || n > 5 && amounts || n > 10 && (fraction || n > c.Known()/2)):
+	case !c.Form.Text && (n > 50 || n > 10 && fraction):
+		return nil, manyNumbers
+	case !c.Form.Text && as != AsLabels && (n > 5 && amounts || n > 10 && n > c.Known()/2): // labels to 0.1.0
 		return nil, manyNumbers
 	}
 	return uses, ""
@@ -80,7 +82,7 @@ const manyNumbers = "holds many different numbers. Make groups of them, such as 
 
 // answers puts what is to be predicted into t: labels, or numbers.
 func (f *file) answers(t *Table, c *table.Column) error {
-	uses, why := labelsOf(c)
+	uses, why := labelsOf(c, f.options.As)
 	switch as := f.options.As; {
 	case as != "" && as != AsNumber && as != AsLabels:
 		return fmt.Errorf("a column cannot be predicted as %q: choose %s or %s", as, AsNumber, AsLabels)

@@ -61,6 +61,8 @@ func AddNames(s configs.Settings, config node.Config, card ml.Card) {
 	labels := strings.Join(card.Labels, ",")
 	if card.Number != nil && s["data"] != "" { // perhaps only the team did so
 		s["as"] = dataset.AsNumber
+	} else if n := len(card.Labels); s["data"] != "" && n > 5 && n > card.Rows/2 && ml.AreNumbers(card.Labels) {
+		s["as"] = dataset.AsLabels // alone, it would predict a number
 	}
 	_, nameless := config.Model.(upstream.Nameless)
 	if card.Kind == "server" && card.IsIris() {
