@@ -37,7 +37,7 @@ var mayImport = map[string][]string{
 	"node/rows":           {"ml", "ml/fit", "ml/table", "node/api"},
 	"node/team":           {"ml", "ml/fit", "ml/groups", "cluster", "cluster/identity", "node/api", "node/knows", "node/rows", "node/vote", "node/compare", "node/weigh"},
 	"node/round":          {"ml", "ml/fit", "cluster", "cluster/identity", "node/api", "node/measure", "node/rows", "node/team", "node/vote", "node/weigh"},
-	"node/compare":        {"ml", "node/rows", "node/weigh"},
+	"node/compare":        {"ml", "node/api", "node/rows", "node/weigh"},
 	"node/exam":           {"cluster/identity", "ml", "ml/dataset", "ml/fit", "ml/groups", "node/api", "node/compare", "node/labels", "node/rows", "node/team", "node/vote", "node/weigh"},
 	"node/labels":         {"cluster", "cluster/identity", "ml", "node/api", "node/team"},
 	"node/weigh":          {"ml", "node/vote"},

@@ -99,10 +99,8 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 	if note, taken := n.names.Note(); note != "" && !taken {
 		wrong("Its columns have no names.", note)
 	}
-	for _, m := range members {
-		if m.State == api.OtherTask {
-			wrong("It does not vote with "+m.Name, m.Reason)
-		}
+	for _, d := range view.Findings()[:min(len(view.Findings()), 5)] {
+		wrong(d.Text, "To see your files side by side, run: caucus compare")
 	}
 	if other := members[0].CopyOf; other != "" {
 		wrong(fmt.Sprintf("It is a copy of %s: the same kind of model, from the same data.", other), "One of you should start again with another model, such as --model "+api.NewKind(members))

@@ -124,7 +124,7 @@ votes, and anyone can ask for the joint answer.`,
 	add("run", "Run nodes:", upCommand(), serveCommand(), joinCommand(), inviteCommand(), removeCommand(), leaveCommand())
 	add("ask", "Ask:", consensusCommand(), predictCommand(), aggregateCommand())
 	add("learn", "Measure and improve:", evaluateCommand(), labelCommand(), weightsCommand())
-	add("look", "See what is going on:", membersCommand(), privacyCommand(), doctorCommand())
+	add("look", "See what is going on:", membersCommand(), compareCommand(), privacyCommand(), doctorCommand())
 	add("more", "More:", trainCommand(), packCommand(), versionCommand(), healthcheckCommand())
 	root.SetHelpCommandGroupID("more")
 	root.SetCompletionCommandGroupID("more")

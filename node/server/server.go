@@ -74,6 +74,7 @@ func (s *Server) routes() []route {
 
 		{"POST", "/table", false, "A file with a table, as it was saved: .csv, .xlsx and others. It comes back as clean CSV.", nil, api.File{}, s.readFile},
 		{"GET", "/members", false, "Who is in the team.", nil, api.Members{}, s.members},
+		{"GET", "/compare", false, "The tables of all members side by side, and where they differ.", nil, api.Comparison{}, s.compare},
 		{"POST", "/members/:name/remove", false, "Remove a member for good. The others get a new token.", nil, api.Removed{}, s.remove},
 		{"POST", "/leave", false, "Leave the team for good. The others forget this node.", nil, api.Members{}, s.leave},
 		{"GET", "/rounds", false, "Recent questions of the whole team, without their features.", nil, []api.Round{}, s.rounds},
@@ -296,6 +297,8 @@ func (s *Server) pack(*gin.Context) (any, error) {
 	}
 	return packed, nil
 }
+
+func (s *Server) compare(*gin.Context) (any, error) { return s.Team.Now().Compare(), nil }
 
 func (s *Server) doctor(*gin.Context) (any, error) { return s.Doctor(), nil }
 

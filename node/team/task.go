@@ -66,24 +66,7 @@ func Differences(a, b *Profile) (notes []string) {
 	if m, ok := a.model.(*fit.Model); ok && a.Lends && m.Format() > b.Format {
 		notes = append(notes, "it must update Caucus to use the copy of your model. Until then, it asks your node")
 	}
-	if names := codedOtherwise(a, b); len(names) > 0 {
-		notes = append(notes, rows.ListNames(names)+": words in one file, numbers in the other. Use the same values in both")
-	}
-	if len(b.Labels) > 1 && len(a.Labels) == len(b.Labels) && !shareLabel(a, b) {
-		notes = append(notes, fmt.Sprintf("its labels are %s, and this node's are %s. If they mean the same, use the same words", rows.ListNames(b.Labels), rows.ListNames(a.Labels)))
-	}
 	return notes
-}
-
-// codedOtherwise names the columns that are words for one member, and numbers for the other. Of a question
-// with such a value, only one of them can make sense.
-func codedOtherwise(a, b *Profile) (names []string) {
-	for i, name := range a.Names.List {
-		if j := b.Names.Find(name); j >= 0 && a.Columns[i].Text != b.Columns[j].Text {
-			names = append(names, name)
-		}
-	}
-	return names
 }
 
 // leaveOutMisfits finds members whose values are on another scale than those of this node.

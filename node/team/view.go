@@ -10,6 +10,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/compare"
 	"caucus/node/knows"
 	"caucus/node/rows"
 )
@@ -44,6 +45,7 @@ type View struct {
 	Measured bool                    // Own is about the team as it is now
 	Models   uint64                  // differs when the voters, their models or the labelled rows do
 	Knows    func() *knows.Knowledge // of the voters that can vote now; made at its first use, since most views get no question
+	Findings func() []api.Difference // where the files of members differ; likewise
 
 	Form  *Profile // has the columns of a question, in their order: those of this node, or of who packed its team
 	Asked *View    // for joint answers: this one, or that of a packed team which has no teammates
@@ -91,14 +93,12 @@ func Build(f Facts) *View {
 		if m.Online && m.Profile != nil && m.Format == 0 {
 			outdated = append(outdated, m.Name)
 		}
-		if (m.Doubt.Stops || m.Doubt.Coded) && m.CanVote() {
-			v.Notes = append(v.Notes, m.Name+" "+m.Doubt.Text)
-		}
 	}
 	if outdated != nil {
 		v.Notes = append(v.Notes, rows.ListNames(outdated)+" should update Caucus: version 0.1.0 does not tell what rows a member knows")
 	}
 	v.Knows = sync.OnceValue(func() *knows.Knowledge { return Knowledge(v.Voters, (*Member).CanVote) })
+	v.Findings = sync.OnceValue(func() []api.Difference { return compare.Differences(v.files()) })
 	v.Models = v.fingerprint()
 	v.Measured = v.Own.Models == 0 && v.Labelled == 0 || v.Own.Models == v.Models
 	v.addAway(f)

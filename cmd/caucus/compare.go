@@ -1,0 +1,80 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"caucus/node/api"
+)
+
+func compareCommand() *cobra.Command {
+	var a asker
+	var all bool
+	cmd := &cobra.Command{
+		Use:   "compare",
+		Short: "Show where the files of the members differ",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return ask(cmd, &a, func(ctx context.Context, c *api.Client) (api.Comparison, error) {
+				return c.Compare(ctx)
+			}, func(c api.Comparison) { showComparison(c, all) })
+		},
+	}
+	cmd.Flags().BoolVar(&all, "all", false, "show all, also of a wide table")
+	a.flags(cmd)
+	return cmd
+}
+
+func showComparison(c api.Comparison, all bool) {
+	const most = 15
+	if len(c.Differences) == 0 {
+		fmt.Println("Nothing looks wrong.")
+	}
+	for i, d := range c.Differences {
+		if all || i < most {
+			fmt.Println(paint(os.Stdout, red, "!!"), clean(d.Text))
+		}
+	}
+	table, left := [][]string{{"COLUMN", "MEMBER", "VALUES"}}, 0
+	for i, column := range c.Columns {
+		if !all && len(c.Columns) > most && (i >= most || !column.Notable) {
+			left++
+			continue
+		}
+		for _, v := range column.Values {
+			table, column.Name = append(table, []string{column.Name, v.Who, v.Text}), ""
+		}
+	}
+	fmt.Println()
+	printTable(os.Stdout, table)
+	if left > 0 {
+		say("\nTo see the other %d columns, add --all", left)
+	}
+}
+
+// findingNotes says the first few differences, and where to see all. Who does not vote has its note already.
+func findingNotes(differences []api.Difference) (notes []string) {
+	for _, d := range differences {
+		if d.Kind != api.InTask && len(notes) < 5 {
+			notes = append(notes, d.Text)
+		}
+	}
+	if len(differences) > 0 {
+		notes = append(notes, "To see your files side by side, run: "+programName()+" compare")
+	}
+	return notes
+}
+
+// wasSaid reports whether the screen has had a difference, perhaps in other words, or with fewer of many members.
+func (s *screen) wasSaid(d api.Difference) bool {
+	key := fmt.Sprint(d.Kind, d.Columns, d.Members)
+	if len(d.Members) > 3 {
+		key = fmt.Sprint(d.Kind, d.Columns)
+	}
+	said := s.notes[key]
+	s.notes[key] = true
+	return said
+}

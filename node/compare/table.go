@@ -1,0 +1,104 @@
+package compare
+
+import (
+	"cmp"
+	"slices"
+
+	"caucus/ml"
+	"caucus/node/api"
+)
+
+// mostLines of one column. In a larger team, members that are alike share a line.
+const mostLines = 5
+
+// Table puts files side by side: their sizes, their answers, and their columns. What differs comes first.
+func Table(files []*File, differences []api.Difference) api.Comparison {
+	var keys, team []string
+	lines := map[string][]line{}
+	for _, f := range files {
+		if !f.isAbout(files[0]) {
+			continue
+		}
+		team = append(team, f.Name)
+		size := ml.Column{Name: "(rows)", Min: float64(f.Rows), Max: float64(f.Rows), Typical: float64(f.Rows)}
+		answer := ml.Column{Name: cmp.Or(f.Target, "(answer)"), Text: true, Values: f.Labels}
+		if n := f.Number; n != nil {
+			answer = ml.Column{Name: answer.Name, Min: n.Min, Max: n.Max, Typical: n.Typical, Form: n.Form}
+		}
+		for j, c := range append([]ml.Column{size, answer}, f.Columns...) {
+			key := f.Names.Key(c.Name)
+			if j < 2 {
+				key = who + string(rune(j))
+			}
+			if lines[key] == nil {
+				keys = append(keys, key)
+			}
+			lines[key] = addLine(lines[key], f.Name, c, len(files) > mostLines)
+		}
+	}
+	var first, differing, alike []api.SideBySide
+	for j, key := range keys {
+		c := sideBySide(lines[key], team)
+		isNamed := func(d api.Difference) bool { return slices.Contains(d.Columns, c.Name) }
+		switch {
+		case j < 2 || slices.ContainsFunc(differences, isNamed):
+			c.Notable = true
+			first = append(first, c)
+		case c.Notable:
+			differing = append(differing, c)
+		default:
+			alike = append(alike, c)
+		}
+	}
+	return api.Comparison{Differences: differences, Columns: slices.Concat(first, differing, alike)}
+}
+
+// A line has the members that are like its first one, and a column with the range of them all.
+type line struct {
+	first, all ml.Column
+	members    []string
+}
+
+// addLine adds a column to the lines. If they are shared, the last one is for all that fit no other.
+func addLine(lines []line, member string, c ml.Column, shared bool) []line {
+	for i := 0; shared && i < len(lines); i++ {
+		l := &lines[i]
+		if !isAlike(&l.first, &c) {
+			if i < mostLines-1 || l.first.Text != c.Text {
+				continue
+			}
+			l.all.Values = []string{"other words"}
+		}
+		l.members = append(l.members, member)
+		l.all.Min, l.all.Max = min(l.all.Min, c.Min), max(l.all.Max, c.Max)
+		l.all.Typical += (c.Typical - l.all.Typical) / float64(len(l.members))
+		return lines
+	}
+	return append(lines, line{c, c, []string{member}})
+}
+
+func isAlike(a, b *ml.Column) bool {
+	if a.Text != b.Text || !a.Text {
+		return a.Text == b.Text && (isNear(a, b) || a.Min == b.Min && a.Max == b.Max)
+	}
+	return missing(a.CommonWords(), b.Values) <= b.Hidden && missing(b.CommonWords(), a.Values) <= a.Hidden
+}
+
+func sideBySide(lines []line, team []string) api.SideBySide {
+	out, lacking := api.SideBySide{Name: lines[0].first.Name}, slices.Clone(team)
+	for _, l := range lines {
+		c := ml.Card{Columns: []ml.Column{l.all}}.Rounded().Columns[0]
+		v := api.Values{Who: someOf(l.members, 3), Text: values(&c)}
+		if hasRange(&c) {
+			v.Text += ", middle " + cell(&c, c.Typical)
+			v.Range = []float64{c.Min, c.Typical, c.Max}
+		}
+		out.Values = append(out.Values, v)
+		out.Notable = out.Notable || !isAlike(&lines[0].first, &l.first)
+		lacking = slices.DeleteFunc(lacking, func(member string) bool { return slices.Contains(l.members, member) })
+	}
+	if len(lacking) > 0 {
+		out.Values, out.Notable = append(out.Values, api.Values{Who: someOf(lacking, 3), Text: "not used"}), true
+	}
+	return out
+}

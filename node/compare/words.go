@@ -1,0 +1,128 @@
+package compare
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"caucus/ml"
+	"caucus/node/api"
+)
+
+// otherNames pairs columns that only one of two files has, if their values are similar. Of several that fit, it
+// takes the one at the same place, or none.
+func otherNames(files []*File, f *File) (found []api.Difference) {
+	own := files[0]
+	mine, its := onlyIn(own, f), onlyIn(f, own)
+	if len(mine)*len(its) > 200*200 || !f.isAbout(own) {
+		return nil
+	}
+	pairs, fitsMine, fitsIts := [][2]int{}, map[int]int{}, map[int]int{}
+	for _, i := range mine {
+		for _, j := range its {
+			if mayBeTheSame(&own.Columns[i], &f.Columns[j], i == j) {
+				pairs = append(pairs, [2]int{i, j})
+				fitsMine[i]++
+				fitsIts[j]++
+			}
+		}
+	}
+	for _, p := range pairs {
+		if fitsMine[p[0]] == 1 && fitsIts[p[1]] == 1 || p[0] == p[1] && len(own.Columns) == len(f.Columns) {
+			a, b := own.Columns[p[0]].Name, f.Columns[p[1]].Name
+			const text = who + " has %.60s, and you have %.60s, with similar values. If it is the same, give it one name."
+			found = append(found, api.Difference{Kind: api.InName, Columns: []string{a, b}, Text: fmt.Sprintf(text, b, a)})
+		}
+	}
+	return found
+}
+
+// onlyIn returns the places of the columns that the other file has in no spelling, and not as dummies.
+func onlyIn(f, other *File) (places []int) {
+	for j, c := range f.Columns {
+		if !other.Names.Has(c.Name) && !other.IsConstant(c.Name) {
+			places = append(places, j)
+		}
+	}
+	return places
+}
+
+// mayBeTheSame compares the values of two columns with other names. Yes and no are in many columns, so they must be
+// at the same place. pixel_3 and pixel_4, or city_Rome and city_Paris, are two of a series.
+func mayBeTheSame(a, b *ml.Column, samePlace bool) bool {
+	const digits = "0123456789_"
+	isFlag := a.Min == 0 && a.Max == 1 || len(a.Values) == 2
+	stem, _, _ := strings.Cut(a.Name, "_")
+	if strings.TrimRight(a.Name, digits) == strings.TrimRight(b.Name, digits) ||
+		isFlag && (!samePlace || strings.HasPrefix(b.Name, stem+"_")) {
+		return false
+	}
+	if a.Text && b.Text {
+		return len(a.Values) > 0 && len(b.Values) > 0 && 2*missing(a.CommonWords(), b.CommonWords()) < len(a.CommonWords())
+	}
+	return hasRange(a) && hasRange(b) && (a.Date == "") == (b.Date == "") && isSimilar(a, b)
+}
+
+// otherWords finds columns in which two files seem to write the same things in other ways.
+func otherWords(files []*File, f *File) (found []api.Difference) {
+	own := files[0]
+	if !f.isAbout(own) {
+		return nil
+	}
+	for j := range own.Columns {
+		switch a, b := &own.Columns[j], f.column(own.Columns[j].Name, own); {
+		case b == nil:
+		case a.Text != b.Text && !isOneWord(a) && !isOneWord(b):
+			found = append(found, inColumn(api.InWords, a, b, "Words in one file, numbers in the other. Use the same in both."))
+		case hasOtherCodes(a, b) || hasOtherCodes(b, a) || hasOtherWords(a, b):
+			found = append(found, inColumn(api.InWords, a, b, "If these mean the same, use the same values in both files."))
+		}
+	}
+	return found
+}
+
+// isOneWord reports whether all cells are a word such as 1Fam, which was read as a number with a unit.
+func isOneWord(c *ml.Column) bool { return c.Min == c.Max && c.Form.Unit != "" }
+
+// hasOtherCodes finds 1 and 2, or -1 and 1, beside 0 and 1.
+func hasOtherCodes(a, b *ml.Column) bool {
+	isPair := func(c *ml.Column, low, high float64) bool {
+		return c.Min == low && c.Max == high && (c.Typical == low || c.Typical == high)
+	}
+	return isPair(a, 0, 1) && (isPair(b, 1, 2) || isPair(b, -1, 1))
+}
+
+// hasOtherWords reports whether two columns have about as many words, and most of them are certainly not in the other.
+// A word that a card does not list may be one of its hidden ones.
+func hasOtherWords(a, b *ml.Column) bool {
+	const most = 12 // more are names of things
+	x, y := len(a.Values)+a.Hidden, len(b.Values)+b.Hidden
+	if min(len(a.Values), len(b.Values)) == 0 || max(x, y) > most || max(x-y, y-x) > 1 {
+		return false
+	}
+	lacking := min(missing(a.Values, b.Values)-b.Hidden, missing(b.Values, a.Values)-a.Hidden)
+	return 2*lacking > min(x, y) || lacking > 0 && x == y && x > 2 && a.Hidden+b.Hidden == 0
+}
+
+func inColumn(kind string, own, its *ml.Column, advice string) api.Difference {
+	text := fmt.Sprintf("%.60s: %s here, %s at %s. %s", own.Name, values(own), values(its), who, advice)
+	return api.Difference{Kind: kind, Columns: []string{own.Name}, Text: text}
+}
+
+// values writes the range of a column, or its common words.
+func values(c *ml.Column) string {
+	switch {
+	case c.Text:
+		return cmp.Or(someOf(c.Values, 5), "texts")
+	case c.Min == 0 && c.Max == 0:
+		return "unknown"
+	case c.Min == c.Max:
+		return cell(c, c.Min)
+	}
+	return strings.TrimSpace(fmt.Sprintf("%s to %s %.20s", cell(c, c.Min), cell(c, c.Max), c.Form.Unit))
+}
+
+// cell writes a number as the column has it.
+func cell(c *ml.Column, x float64) string {
+	return fmt.Sprintf("%.40s", ml.Column{Date: c.Date, Form: c.Form, Typical: x}.Example())
+}
