@@ -145,3 +145,37 @@ func TestWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer(t *testing.
 		}
 	}
 }
+
+// A model with one column has seen nearly each new row, but only by chance.
+func TestRowsThatAreEqualByChanceCount(t *testing.T) {
+	ages := "age,state\n"
+	for i := range 600 {
+		ages += fmt.Sprintf("%d,%d\n", 20+i%60, i/7%2)
+	}
+	nodes := runAll(t, t.TempDir(), owner(t, "ana", patients(100, 1, "0", "1")), owner(t, "bo", ages))
+	if e := onNewPatients(t, nodes[0], ""); e.Rows != 300 {
+		t.Errorf("only %d of 300 new rows count: %q", e.Rows, e.Notes)
+	}
+	e, err := clientOf(nodes[0]).Evaluate(t.Context(), api.TestTable{CSV: patients(100, 1, "0", "1")})
+	if err != nil || e.Rows > 0 {
+		t.Errorf("%d rows of ana's table count: %v", e.Rows, err)
+	}
+}
+
+// ana has only small children, and her model decides. It cannot know how much a tall one weighs.
+func TestARowOutsideTheRowsOfWhoDecides(t *testing.T) {
+	children := func(tallest int, more float64) string {
+		csv := "height,weight\n"
+		for i := range 120 {
+			height := 55 + i*(tallest-55)/120
+			csv += fmt.Sprintf("%d.%d,%.2f\n", height, i%10, more+0.2*float64(height-35)+float64(i%7)/10)
+		}
+		return csv
+	}
+	n := runAll(t, t.TempDir(), owner(t, "ana", children(92, 0)), owner(t, "bo", children(112, 1.2)))[0]
+	saysWorth(t, n, "The team does worse")
+	usual, tall := reply(t, n, "height=80"), reply(t, n, "height=110")
+	if usual.Notes != nil || tall.Clear || tall.Interval[1] < 15.3 || !strings.Contains(fmt.Sprint(tall.Notes), "height 110 is outside the rows of ana") {
+		t.Errorf("%+v\n%+v", usual, tall)
+	}
+}

@@ -22,6 +22,6 @@ func TestOneVoteCanCountMost(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, n := range []*node.Node{ana, bo} { // bo learns from ana's labels
-		eventually(t, "yes ok 3/3: 1 of 3 says yes, bo, cy say no, but ana did best on your 20 labelled rows", consensus(n, "Age=29"))
+		eventually(t, "yes ok 3/3: 1 of 3 says yes; bo and cy say no, but ana did best on your 20 labelled rows", consensus(n, "Age=29"))
 	}
 }

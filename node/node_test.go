@@ -244,7 +244,7 @@ func TestQuestionsInAllForms(t *testing.T) {
 		{"/consensus?Age=1&quorum=2", "", `"error":"only 1 voted, and you asked for 2: there are no other members.`},
 		{"/consensus?Age=1&method=luck", "", `"error":"there is no method \"luck\"`},
 		{"/consensus?Agee=1", "", `"notes":["unknown column \"Agee\": did you mean Age?"]`},
-		{"/consensus", `{"instances":[[1,2],[3,4]],"method":"soft"}`, `{"results":[{"prediction":1,"label":"yes","shares":[0,1],"counted":1,"unanimous":true,"agreement":1},`},
+		{"/consensus", `{"instances":[[1,2],[3,4]],"method":"soft"}`, `{"results":[{"prediction":1,"label":"yes","shares":[0,1],"counted":1,"unanimous":true,"agreement":1,"clear":true},`},
 		{"/consensus/table", `{"csv":"Age;Fare\n1;2\n"}`, `{"header":"Age;Fare;prediction;agreement;ana\n","rows":"1;2;yes;1;yes\n","members":["ana"],`},
 		{
 			"/v2/models/ana/infer", `{"id":"7","inputs":[{"name":"x","shape":[1,2],"datatype":"FP64","data":[[1,2]]}]}`,

@@ -33,6 +33,13 @@ type owner struct {
 	alone     float64 // the sum of the squared errors; for labels, those of the probabilities
 	together  [len(ways)]float64
 	intervals []interval // if nothing is said
+	words
+}
+
+// words counts what an owner was told, and how often that was true.
+type words struct {
+	labels, clear, clearAndRight int            // rows, if nothing is said
+	verdicts, confirmed          map[string]int // by the new rows
 }
 
 // An interval is that of one joint number.
@@ -72,6 +79,7 @@ func main() {
 	}
 	printErrors(tables)
 	printIntervals(tables)
+	printWords(tables)
 }
 
 // ownersOf gives each owner its rows. The column with the owner goes: people's own files don't have it.
@@ -82,7 +90,9 @@ func ownersOf(all teams.Rows) (owners []*owner) {
 		cells[row[k]] = append(cells[row[k]], without(row))
 	}
 	for _, name := range slices.Sorted(maps.Keys(cells)) {
-		owners = append(owners, &owner{name: name, rows: teams.Rows{Names: without(all.Names), Cells: cells[name]}})
+		o := &owner{name: name, rows: teams.Rows{Names: without(all.Names), Cells: cells[name]}}
+		o.verdicts, o.confirmed = map[string]int{}, map[string]int{}
+		owners = append(owners, o)
 	}
 	return owners
 }
@@ -104,6 +114,7 @@ func (t table) measure(setup teams.Setup, seed uint64) {
 func (o *owner) ask(n teams.Node, learnt, asked teams.Rows) {
 	own, err := n.PredictAll(context.Background(), asked.Questions())
 	teams.Check(err)
+	gainBefore := o.gain()
 	for i, prediction := range own.Predictions {
 		r := api.Result{Prediction: prediction}
 		if own.Probabilities != nil {
@@ -116,10 +127,37 @@ func (o *owner) ask(n teams.Node, learnt, asked teams.Rows) {
 		batch := n.Answers(asked, way)
 		for i, r := range batch.Results {
 			o.together[w] += squaredError(r, batch.Classes, asked.Answer(i), learnt)
+			if way == "" && len(batch.Classes) > 0 {
+				o.countLabel(r, batch.Classes, asked.Answer(i))
+			}
 			if way == "" && len(batch.Classes) == 0 && r.Prediction != nil {
 				o.intervals = append(o.intervals, interval{*r.Prediction, teams.Inside(r, right[i])})
 			}
 		}
+	}
+	weights, err := n.Weights(context.Background())
+	teams.Check(err)
+	o.countVerdict(weights.Worth.Verdict, o.gain()-gainBefore)
+}
+
+// gain is how much smaller the error of the answers for anyone is than that of the own model.
+func (o *owner) gain() float64 { return o.alone - o.together[slices.Index(ways[:], api.ForAnyone)] }
+
+func (w *words) countLabel(r api.Result, classes []string, right string) {
+	w.labels++
+	if r.Clear {
+		w.clear++
+	}
+	if r.Clear && ml.MatchLabel(classes, right) == int(*r.Prediction) {
+		w.clearAndRight++
+	}
+}
+
+// countVerdict counts a verdict. gain is that of its split.
+func (w *words) countVerdict(verdict string, gain float64) {
+	w.verdicts[verdict]++
+	if verdict == api.Better && gain > 0 || verdict == api.Worse && gain < 0 {
+		w.confirmed[verdict]++
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"gonum.org/v1/gonum/stat"
+
+	"caucus/node/api"
 )
 
 // printErrors prints geometric means over the owners of each table, and then over the tables.
@@ -66,4 +68,30 @@ func inside(intervals []interval) (percent float64) {
 		}
 	}
 	return percent
+}
+
+// printWords prints how often "clear" and the verdicts are said, and how often they are true.
+func printWords(tables []table) {
+	fmt.Println()
+	verdicts, confirmed := map[string]int{}, map[string]int{}
+	for _, t := range tables {
+		var all words
+		for _, o := range t.owners {
+			all.labels += o.labels
+			all.clear += o.clear
+			all.clearAndRight += o.clearAndRight
+			for verdict, n := range o.verdicts {
+				verdicts[verdict] += n
+				confirmed[verdict] += o.confirmed[verdict]
+			}
+		}
+		if all.labels > 0 {
+			fmt.Printf("%-10s %3d %% of the rows are clear, and of these %d, %d %% are right\n",
+				t.name, 100*all.clear/all.labels, all.clear, 100*all.clearAndRight/max(all.clear, 1))
+		}
+	}
+	for _, verdict := range []string{api.Better, api.Worse} {
+		fmt.Printf("%d nodes say %s, and the new rows agree for %d\n", verdicts[verdict], verdict, confirmed[verdict])
+	}
+	fmt.Println(verdicts[api.Unknown], "cannot tell yet")
 }

@@ -38,16 +38,15 @@ func TestWhoUpdates(t *testing.T) {
 }
 
 func TestWorthIsShownOnce(t *testing.T) {
-	shown := api.Worth{State: api.Measured, Text: "83 %", Together: 0.83}
+	shown := api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "83 %"}
 	for _, c := range []struct {
 		now, shown api.Worth
 		want       bool
 	}{
 		{api.Worth{State: api.Measuring, Text: "wait"}, api.Worth{}, false},
 		{shown, api.Worth{}, true},
-		{api.Worth{State: api.Measured, Text: "84 %", Together: 0.84}, shown, false},
-		{api.Worth{State: api.Measured, Text: "93 %", Together: 0.93}, shown, true},
-		{api.Worth{State: api.Measured, Text: "yours counts most", Together: 0.83, Part: 0.9}, shown, true},
+		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "84 %"}, shown, false},
+		{api.Worth{State: api.Measured, Verdict: api.Better, Text: "93 %"}, shown, true},
 	} {
 		if got := isNews(c.now, c.shown); got != c.want {
 			t.Errorf("%q after %q: %v", c.now.Text, c.shown.Text, got)

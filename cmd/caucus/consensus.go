@@ -80,7 +80,8 @@ A model file or a packed team answers without a running node.`,
 func fileFlags(cmd *cobra.Command, f *score.File) {
 	cmd.Flags().StringVar(&f.Data, "data", "", "`FILE.csv` with many rows")
 	cmd.Flags().StringVar(&f.Save, "save", "", "`OUT.csv` or OUT.xlsx: write its answers there (default: print them)")
-	cmd.Flags().BoolVar(&f.Check, "check", false, "also write OUT-to-check.csv: the rows on which a member disagrees whose vote matters")
+	cmd.Flags().BoolVar(&f.Check, "check", false, "also write OUT-to-check.csv: the rows whose answer is not clear")
+	cmd.Flags().BoolVar(&f.Sure, "sure", false, "add a column: how sure each answer is")
 	cmd.Flags().BoolVar(&f.Resume, "resume", false, "go on with OUT where the last run stopped")
 	cmd.Flags().StringVar(&f.Layout.Sheet, "sheet", "", "`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)")
 	cmd.Flags().StringVar(&f.Like, "like", "", "`SAMPLE.csv`: write exactly its columns, such as those of a sample submission; by default --for anyone")
@@ -96,8 +97,8 @@ func answerFile(ctx context.Context, f score.File, a *asker, o api.Options) erro
 		return usageError("--check and --resume need a file for the answers: --save out.csv")
 	case o.Why:
 		return usageError("--why explains one answer: type the values of the row, and leave out the file")
-	case f.Like != "" && f.Check:
-		return usageError("--like writes only the columns of the sample: leave out --check")
+	case f.Like != "" && (f.Check || f.Sure):
+		return usageError("--like writes only the columns of the sample: leave out --check and --sure")
 	}
 	connect := func() (*api.Client, error) {
 		c, err := a.client()
@@ -130,15 +131,26 @@ func showConsensus(c api.Consensus) {
 		case v.Outcome != api.OK:
 			rows[i][1] = v.Outcome + " " + v.Reason
 		case c.Method != api.Majority && c.Counted > 1:
-			rows[i] = append(rows[i], "counts "+percent(v.Weight))
+			rows[i] = append(rows[i], counts(v))
 		}
 	}
 	if c.Method != api.Majority && c.Counted > 1 { // else the shares only count votes
 		rows = append(rows, []string{"together", withTarget(c.Target, c.Label), percent(c.Shares[c.Label]) + " sure"})
 	}
 	printTable(os.Stderr, rows)
+	if c.Doubt != "" && c.Counted > 0 && c.Anyone == nil && c.Expert == "" { // else it is said above
+		say("Not clear: %s.", c.Doubt)
+	}
 	showWhy(c)
 	showNotes(c.Notes)
+}
+
+// counts says how much a vote counts, and if its model lacked much of what it needs.
+func counts(v api.Vote) string {
+	if v.Read != nil && *v.Read < 0.9 {
+		return fmt.Sprintf("counts %s, had %s of what it needs", percent(v.Weight), percent(*v.Read))
+	}
+	return "counts " + percent(v.Weight)
 }
 
 // showWhy prints how sure the answer would be without each value.

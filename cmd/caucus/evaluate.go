@@ -114,10 +114,11 @@ func showScores(e api.Evaluation, wanted contestScores) {
 	if len(e.Members) > 1 {
 		rows[0] = append(rows[0], "TOGETHER WITHOUT IT")
 	}
-	for _, s := range append(scoresOf(e), e.Always) {
-		if s.Name == "" { // a node of 0.1.0 does not say it
-			continue
-		}
+	scores := scoresOf(e)
+	if e.Always.Name != "" { // a node of 0.1.0 does not say it
+		scores = append(scores, e.Always)
+	}
+	for _, s := range scores {
 		row := append([]string{s.Name, "none"}, wanted.cells(scoreText(s.AUC), scoreText(s.LogLoss))...)
 		if s.Counted > 0 {
 			row[1] = fmt.Sprintf("%.1f%%", 100*s.Accuracy)
@@ -127,9 +128,20 @@ func showScores(e api.Evaluation, wanted contestScores) {
 		}
 		rows = append(rows, row)
 	}
-	fmt.Println()
-	printTable(os.Stdout, rows)
+	printScores(rows, scores)
 	if e.Nobody > 0 {
 		fmt.Printf("\nNo model is right on %d of %d rows.\n", e.Nobody, e.Rows)
 	}
+}
+
+// printScores prints a heading, and a line for each score. If they are of different numbers of rows, each says its own.
+func printScores(lines [][]string, scores []api.Score) {
+	if slices.ContainsFunc(scores, func(s api.Score) bool { return s.Counted != scores[0].Counted }) {
+		lines[0] = slices.Insert(lines[0], 1, "ROWS")
+		for i, s := range scores {
+			lines[i+1] = slices.Insert(lines[i+1], 1, fmt.Sprint(s.Counted))
+		}
+	}
+	fmt.Println()
+	printTable(os.Stdout, lines)
 }

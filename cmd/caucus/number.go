@@ -63,13 +63,14 @@ func showNumber(c api.Consensus) {
 		switch {
 		case v.Outcome != api.OK:
 			rows[i][2] = v.Outcome + " " + v.Reason
-		case c.OwnPart > 0:
-			rows[i] = append(rows[i], "counts "+percent(v.Weight))
-		case v.Knows > 0 && v.Knows < 0.5/float64(c.Counted):
-			rows[i] = append(rows[i], "hardly counts here")
+		case c.Counted > 1:
+			rows[i] = append(rows[i], counts(v))
 		}
 	}
 	printTable(os.Stderr, rows)
+	if c.Counted > 2 && slices.ContainsFunc(c.Votes, func(v api.Vote) bool { return v.Outcome == api.OK && v.Weight < 0.1*v.Knows }) {
+		say("Only the middle votes count, so that one wild number does no harm.")
+	}
 	if c.Because != "" {
 		say("\n%s", c.Because)
 		rows = nil
@@ -107,8 +108,7 @@ func showErrors(e api.Evaluation) {
 		}
 		rows = append(rows, row)
 	}
-	fmt.Println()
-	printTable(os.Stdout, rows)
+	printScores(rows, scoresOf(e))
 }
 
 // errorText writes how far off somebody usually is.

@@ -89,5 +89,5 @@ func showPack(path string, p api.Pack) {
 	}
 	fmt.Printf("\nThe models have what they need, which can be exact ranges. Rare words in them: %d.\n", rare)
 	fmt.Println("It has no key, no token, no address and no labelled row. Ask the lenders before you give it to others.")
-	fmt.Printf("To use it: %s serve --model-file %s\n", programName(), quote(path))
+	fmt.Printf("It answers for anyone's rows: no vote counts more for being your own.\nTo use it: %s serve --model-file %s\n", programName(), quote(path))
 }

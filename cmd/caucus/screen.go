@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log"
 	"maps"
-	"math"
 	"os"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"caucus/configs"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/rows"
 )
 
 // A screen shows what changes while a node runs. Its last line always says whether the node is in
@@ -34,6 +34,7 @@ type screen struct {
 	phone  string
 	last   string // line
 	notes  map[string]bool
+	here   map[string]bool // the other members at the last line; nil before the first one
 }
 
 // Write prints what the node logs.
@@ -99,7 +100,8 @@ func (s *screen) show(ctx context.Context, line string) {
 	s.showInvitation(ctx)
 	notes := s.newNotes(ctx)
 	if worth := s.Worth(); s.before != nil && isNews(worth, s.worth) {
-		fmt.Printf("\n%s\n", clean(worth.Text))
+		fmt.Println()
+		showWorth(worth)
 		s.worth, s.last = worth, ""
 	}
 	if line == s.last && len(notes) == 0 {
@@ -107,18 +109,34 @@ func (s *screen) show(ctx context.Context, line string) {
 	}
 	fmt.Println()
 	showNotes(notes)
-	fmt.Println(clean(line), "Page:", s.PageLink())
+	page := s.URL()
+	if s.here == nil { // the link with the password comes once
+		page = s.PageLink()
+	}
+	fmt.Println(clean(s.whoCame(ctx)+line), "Page:", page)
 	s.last = line
 }
 
-// isNews reports whether the team's worth is measured for the first time, or is far from what was shown.
-func isNews(now, shown api.Worth) bool {
-	much := 0.05
-	if now.Number {
-		much = 0.2 * shown.Together
+// whoCame names the members that are here, and were not the last time. The first time, nobody is new.
+func (s *screen) whoCame(ctx context.Context) string {
+	before := s.here
+	s.here = map[string]bool{}
+	var names []string
+	for _, m := range s.Members(ctx).Members[1:] {
+		s.here[m.ID] = m.State != api.Offline
+		if s.here[m.ID] && before != nil && !before[m.ID] {
+			names = append(names, m.Name)
+		}
 	}
-	return now.State == api.Measured && now.Text != shown.Text &&
-		(shown.State == "" || math.Abs(now.Part-shown.Part) > 0.3 || math.Abs(now.Together-shown.Together) > much)
+	if names == nil {
+		return ""
+	}
+	return rows.ListNames(names) + " came. "
+}
+
+// isNews reports whether the team's worth is measured for the first time, or has a new verdict.
+func isNews(now, shown api.Worth) bool {
+	return now.State == api.Measured && now.Verdict != shown.Verdict
 }
 
 // showInvitation shows what teammates paste and phones open, and again when it changes: a tunnel may start

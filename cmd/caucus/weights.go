@@ -43,7 +43,8 @@ labelled rows. With a row, also who knows rows like that one.`,
 // showWeights prints what the node has learnt about its team. votes are those for a row, if one was typed.
 func showWeights(w api.Weights, votes []api.Vote) {
 	if w.Worth.Text != "" {
-		fmt.Print(clean(w.Worth.Text), "\n\n")
+		showWorth(w.Worth)
+		fmt.Println()
 	}
 	fmt.Println(clean(w.Reason))
 	if len(w.Members) == 0 || w.Labels == 0 && votes == nil {
@@ -74,4 +75,11 @@ func showWeights(w api.Weights, votes []api.Vote) {
 		rows = append(rows, row)
 	}
 	printTable(os.Stdout, rows)
+}
+
+func showWorth(w api.Worth) {
+	fmt.Println(clean(w.Text))
+	if w.Choice != "" {
+		fmt.Println(clean(w.Choice))
+	}
 }

@@ -29,6 +29,18 @@ const (
 	StatusUnsure   = "unsure" // everybody abstained
 )
 
+// From where on an answer can be clear.
+const (
+	SureFrom  = 0.8  // the share of a label; docs/figures.md has how often such answers are right
+	CloseFrom = 0.75 // the agreement on a number
+)
+
+// The column that says how sure each answer in a file is.
+const (
+	SureColumn = "sure"       // the share of the label
+	OffColumn  = "plus_minus" // half of the interval of a number
+)
+
 // Ways to count.
 const (
 	Auto     = "auto"     // whoever knows rows like this one counts more, and so does who did well on labelled rows
@@ -89,7 +101,9 @@ type Consensus struct {
 	OwnPart    float64            `json:"own_part,omitempty"` // which part of the answer is the own vote alone; the weights include it
 	Anyone     *Anyone            `json:"anyone,omitempty"`   // only if it differs
 	Status     string             `json:"status"`
-	Summary    string             `json:"summary"` // one sentence
+	Clear      bool               `json:"clear"`           // it is sure, and no member who matters disagrees
+	Doubt      string             `json:"doubt,omitempty"` // why it is not clear
+	Summary    string             `json:"summary"`         // one sentence
 	Method     string             `json:"method"`
 	Reason     string             `json:"reason"` // why it was counted so
 	Invited    int                `json:"invited"`
@@ -159,6 +173,7 @@ type Result struct {
 	Unanimous  bool      `json:"unanimous"`
 	Agreement  float64   `json:"agreement"`        // as in Consensus
 	Anyone     *Anyone   `json:"anyone,omitempty"` // only if it differs
+	Clear      bool      `json:"clear"`            // as in Consensus
 }
 
 // BatchVote is what one member did with a batch.

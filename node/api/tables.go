@@ -11,6 +11,7 @@ type Table struct {
 	// Whether each label gets a column, too. The next parts name the labels that the first reply names.
 	Probabilities bool     `json:"probabilities,omitempty"`
 	Labels        []string `json:"labels,omitempty"`
+	Sure          bool     `json:"sure,omitempty"` // a column before the prediction says how sure it is
 	Options
 }
 
@@ -22,6 +23,7 @@ type ScoredTable struct {
 	Rows    string      `json:"rows"`             // the lines below it
 	Members []string    `json:"members"`          // names, in the order of their columns
 	Labels  []string    `json:"labels,omitempty"` // the same for the probabilities
+	Sure    string      `json:"sure,omitempty"`   // the name of that column, if it was asked for
 	Votes   []BatchVote `json:"votes"`            // without labels: who did not vote, and why
 	Notes   []string    `json:"notes,omitempty"`
 	Number  bool        `json:"number,omitempty"` // the prediction is a number, so there are no labels
@@ -55,11 +57,11 @@ type TestTable struct {
 
 // Evaluation says how often each member, and the joint answer, is right.
 type Evaluation struct {
-	Verdict   string   `json:"verdict"` // one sentence: do they need each other?
+	Verdict   string   `json:"verdict"` // this node alone and together, then the best member
 	Rows      int      `json:"rows"`    // with a right answer
 	Method    string   `json:"method"`
 	Joint     Score    `json:"joint"`
-	Anyone    *Score   `json:"anyone,omitempty"` // the joint answer for anyone, if that is another one
+	Anyone    *Score   `json:"anyone,omitempty"` // the joint answer for anyone, if that scores otherwise
 	Members   []Score  `json:"members"`
 	Always    Score    `json:"always"` // what always giving the most common answer would reach
 	Nobody    int      `json:"nobody"` // so many rows no member got right

@@ -48,8 +48,9 @@ type Member struct {
 type Card struct {
 	Name    string `json:"name"`
 	Version string `json:"version"`
-	For     string `json:"for,omitempty"`  // whose row it is if a question does not say; see Options
-	Here    bool   `json:"here,omitempty"` // no question leaves the machine of this node
+	For     string `json:"for,omitempty"`    // whose row it is if a question does not say; see Options
+	Here    bool   `json:"here,omitempty"`   // no question leaves the machine of this node
+	Choice  bool   `json:"choice,omitempty"` // it matters whose row it is
 	ml.Card
 	Classes []string `json:"classes"` // the labels of the whole cluster, in the order of "prediction"
 	// Columns that only the models of others use. They are the same in all rows of this node, or "empty" if it has none.

@@ -42,7 +42,7 @@ func TestVerdict(t *testing.T) {
 		want string
 	}{
 		{"each knows something else", map[string]int{"rrw": 20, "rwr": 20, "wrr": 20}, "Together, the models are right more often than the best of them, ana."},
-		{"a few rows", map[string]int{"rrw": 2, "rwr": 2, "wrr": 2}, "Too few rows to tell whether the models are better together than ana alone."},
+		{"a few rows", map[string]int{"rrw": 2, "rwr": 2, "wrr": 2}, "The best member is ana, and these rows cannot tell whether the team beats it."},
 		{"red wine, majority", map[string]int{"rrr": 972, "wrw": 100, "rwr": 53, "www": 474}, `ben alone is right more often than all models together. If its vote counts too little, "caucus label" helps.`},
 		{"red wine, learnt weights", map[string]int{"rrr": 1067, "wrw": 5, "rwr": 6, "www": 521}, "Together, the models are about as good as the best of them, ana."},
 		{"cy was lucky on a few rows", map[string]int{"rrr": 5, "rr-": 90, "ww-": 30}, "Together, the models are about as good as the best of them, ana."},

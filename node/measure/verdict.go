@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"caucus/ml"
 	"caucus/node/api"
 )
 
@@ -43,5 +44,66 @@ func verdict(right string, scores []api.Score, members []member) string {
 	case math.Abs(lead)+2*luck < small*float64(scores[best].Counted):
 		return fmt.Sprintf("Together, the models are about as good as the best of them, %s.", name)
 	}
-	return fmt.Sprintf("Too few rows to tell whether the models are better together than %s alone.", name)
+	return fmt.Sprintf("The best member is %s, and these rows cannot tell whether the team beats it.", name)
+}
+
+// AloneAndTogether compares one member with the joint answer, or says nothing if there is nothing to compare.
+func AloneAndTogether(e api.Evaluation, me int) string {
+	own, voters := e.Members[me], 0
+	for _, s := range e.Members {
+		voters += one(s.Counted > 0)
+	}
+	if own.Counted == 0 || voters < 2 || e.Joint.Number == nil && e.Always.Counted > 0 && e.Always.Correct == 0 {
+		return ""
+	}
+	number := own.Number != nil
+	return fmt.Sprintf("Alone you are %s. With the team: %s.", InWords(miss(own), number), figure(miss(e.Joint), number))
+}
+
+// miss returns how far off numbers are, or how often labels are wrong.
+func miss(s api.Score) float64 {
+	if s.Number != nil {
+		return s.Number.Error
+	}
+	return 1 - s.Accuracy
+}
+
+// InWords says how good somebody is who misses by so much.
+func InWords(miss float64, number bool) string {
+	if number {
+		return "off by " + figure(miss, number)
+	}
+	return "right in " + figure(miss, number) + " of the rows"
+}
+
+func figure(miss float64, number bool) string {
+	if number {
+		return ml.Thousands(ml.Round(miss, miss/10))
+	}
+	return fmt.Sprintf("%.0f %%", 100*(1-miss))
+}
+
+// Differ reports whether two scores differ by more than matters.
+func Differ(a, b api.Score) bool {
+	least := small
+	if a.Number != nil {
+		least *= miss(b)
+	}
+	return a.Counted > 0 && math.Abs(miss(a)-miss(b)) > least
+}
+
+// A Duel compares by how much two ways to answer miss, on the same rows.
+type Duel struct{ rows, second, gains, squares float64 }
+
+// Add counts one row.
+func (d *Duel) Add(first, second float64) {
+	d.rows++
+	d.second += second
+	d.gains += first - second
+	d.squares += (first - second) * (first - second)
+}
+
+// Second returns by how much the second way misses on average, and whether that is clearly less.
+func (d *Duel) Second() (miss float64, clearly bool) {
+	return d.second / d.rows, d.gains > 2*math.Sqrt(d.squares) && d.gains > small*d.second
 }

@@ -4,9 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
-	"reflect"
 	"slices"
+	"strings"
 
 	"caucus/ml"
 	"caucus/node/api"
@@ -35,6 +36,7 @@ func Evaluate(ctx context.Context, view *team.View, q api.TestTable, o Options) 
 	}
 	slices.Sort(members)
 	missing, counted := "", 0
+	duels := map[string]*measure.Duel{api.ForMe: {}, api.ForAnyone: {}}
 	for part, err := table.Next(); err != io.EOF; part, err = table.Next() {
 		if err != nil {
 			return nil, err
@@ -45,6 +47,8 @@ func Evaluate(ctx context.Context, view *team.View, q api.TestTable, o Options) 
 			mine, anyone = r.newMeter(members, r.countVotes), r.newMeter(members, r.forAnyone)
 		}
 		missing = cmp.Or(missing, r.Missing())
+		r.forgetChance(part.Right)
+		r.compareChoices(part.Right, duels)
 		counted += r.score(members, part.Right, mine)
 		if view.Own.Part > 0 {
 			r.score(members, part.Right, anyone)
@@ -57,11 +61,15 @@ func Evaluate(ctx context.Context, view *team.View, q api.TestTable, o Options) 
 		notes = append(notes, "not everybody voted on all rows: "+missing)
 	}
 	e := mine.Evaluation()
-	if view.Own.Part > 0 {
-		if other := anyone.Evaluation().Joint; !reflect.DeepEqual(other, e.Joint) {
-			e.Anyone = &other
-		}
+	if other := anyone.Evaluation().Joint; measure.Differ(other, e.Joint) {
+		e.Anyone = &other
 	}
+	mineFirst := ""
+	if view.Form == view.Self.Profile { // in a packed team, nobody is me
+		mineFirst = measure.AloneAndTogether(e, slices.Index(members, view.Self.Name))
+	}
+	sentences := []string{mineFirst, adviseChoice(duels, len(view.Labels) == 0), e.Verdict}
+	e.Verdict = strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
 	e.Method, e.Notes = o.Method, append(notes, e.Notes...)
 	return &e, nil
 }
@@ -99,4 +107,37 @@ func (r *Round) score(members, answers []string, m meter) (rows int) {
 		rows++
 	}
 	return rows
+}
+
+// forgetChance takes back that a member has learnt from a row, where its few columns are equal by chance. That is so
+// if different rows of the file are the same to it.
+func (r *Round) forgetChance(answers []string) {
+	for i := range r.voters {
+		v := &r.voters[i]
+		if v.outcome != api.OK {
+			continue
+		}
+		var given []ml.Row
+		same := map[string][]int{}
+		for row, b := range v.ballots {
+			if b.Trained && given == nil {
+				given = r.Rows.For(v.Card.Card, v.Names)
+			}
+			if b.Trained {
+				key := fmt.Sprintf("%q", given[row])
+				same[key] = append(same[key], row)
+			}
+		}
+		for _, rows := range same {
+			differs := func(row int) bool {
+				return answers[row] != answers[rows[0]] || !slices.Equal(r.Rows.Values[row], r.Rows.Values[rows[0]])
+			}
+			if !slices.ContainsFunc(rows, differs) {
+				continue
+			}
+			for _, row := range rows {
+				v.ballots[row].Trained = false
+			}
+		}
+	}
 }

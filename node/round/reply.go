@@ -87,10 +87,11 @@ func (r *Round) consensus() *api.Consensus {
 		c.Anyone.Text = r.anyoneInWords(c.Anyone.Label)
 	}
 	if result.Own >= 0.5 && result.counted > 1 {
-		c.Reason = "the team does worse than your own model on rows like yours"
+		c.Reason = "your own vote counts more on rows like yours"
 	}
 	c.Target, c.Close, c.OwnPart, c.Votes = r.Self.Target, result.Close, percent(result.Own), r.votes(result)
-	c.Summary = r.summary(c)
+	c.Summary, c.Doubt = r.summary(c), r.doubt(0, result)
+	c.Clear, c.Notes = c.Doubt == "", append(c.Notes, r.outsideNote(result)...)
 	return c
 }
 
@@ -155,6 +156,7 @@ func (r *Round) Batch() api.Batch {
 			b.Results[i].Prediction, b.Results[i].Label = said(r.Labels, result.Label, result.Number, result.Off)
 			b.Results[i].Interval = r.intervalOf(result)
 		}
+		b.Results[i].Clear = r.doubt(i, result) == ""
 		if result.Unanimous {
 			unanimous++
 		}

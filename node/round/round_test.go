@@ -43,7 +43,7 @@ func (s says) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, erro
 
 // teamOf has the members a, b, c and so on. All know rows near 10, and all but the first those near 90.
 func teamOf(part float64, models ...says) *team.View {
-	f := team.Facts{Cards: map[identity.ID]*team.Profile{}, Trust: team.Trust{Power: 1}}
+	f := team.Facts{Cards: map[identity.ID]*team.Profile{}}
 	f.Own.Part = part
 	for i, model := range models {
 		name := string(rune('a' + i))
@@ -65,13 +65,13 @@ func answer(t *testing.T, v *team.View, x float64, o round.Options) *api.Consens
 
 func TestSentences(t *testing.T) {
 	for want, v := range map[string]*team.View{
-		"2 of 3 say yes, c says no":                                                              teamOf(0, 0.9, 0.9, 0.1),
-		"2 of 3 say yes; c was not needed":                                                       teamOf(0, 1, 1, -1),
-		"2 of 3 say yes; c was too slow":                                                         teamOf(0, 0.6, 0.6, -1),
-		"2 of 3 say yes; a was too slow":                                                         teamOf(0.9, -1, 1, 1),
-		"1 of 3 says yes; b was not needed, c was not needed":                                    teamOf(0.9, 1, -1, -1),
-		"1 of 3 says yes, b, c say no, but your own model does better on rows like yours":        teamOf(0.9, 0.9, 0.1, 0.1),
-		"1 of 3 says yes, b, c say no. It is close: by how sure each vote is, yes is just ahead": teamOf(0, 0.7, 0.42, 0.42),
+		"2 of 3 say yes, c says no":                                                         teamOf(0, 0.9, 0.9, 0.1),
+		"2 of 3 say yes; c was not needed":                                                  teamOf(0, 1, 1, -1),
+		"2 of 3 say yes; c was too slow":                                                    teamOf(0, 0.6, 0.6, -1),
+		"2 of 3 say yes; a was too slow":                                                    teamOf(0.9, -1, 1, 1),
+		"1 of 3 says yes; b was not needed, c was not needed":                               teamOf(0.9, 1, -1, -1),
+		"1 of 3 says yes; b and c say no, but your own vote counts more on rows like yours": teamOf(0.9, 0.9, 0.1, 0.1),
+		"1 of 3 says yes; b and c say no, but by how sure each vote is, yes is ahead":       teamOf(0, 0.7, 0.42, 0.42),
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			if got := answer(t, v, 10, round.Options{}).Summary; got != want {
@@ -129,7 +129,7 @@ func score(t *testing.T, v *team.View, q api.Table) (*api.ScoredTable, error) {
 
 // One of five disagrees. That matters only where it knows such rows.
 func TestRowsToCheck(t *testing.T) {
-	got, err := score(t, teamOf(0, 0, 1, 1, 1, 1), api.Table{})
+	got, err := score(t, teamOf(0, 0.2, 1, 1, 1, 1), api.Table{})
 	if err != nil || len(got.Doubts) != 1 || got.Doubts[0].Row != 1 || got.Doubts[0].Why != "a says no" {
 		t.Errorf("%+v, %v", got, err)
 	}
@@ -142,6 +142,53 @@ func TestColumnsOfAnAnswerAreLimited(t *testing.T) {
 	for _, q := range []api.Table{{Labels: make([]string, 40_000)}, {Members: make([]string, 900)}} {
 		if _, err := score(t, teamOf(0, 1), q); err == nil || !strings.Contains(err.Error(), "more than this team has") {
 			t.Error(err)
+		}
+	}
+}
+
+func TestWhatIsClear(t *testing.T) {
+	for _, c := range []struct {
+		team *team.View
+		x    float64
+		want string
+	}{
+		{teamOf(0, 0.9, 0.85, 0.8), 10, ""},
+		{teamOf(0, 0.53, 0.53, 0.53), 10, "it is only 53 % sure"},
+		{teamOf(0, 0.45, 1, 1, 1), 10, "a says no"},
+		{teamOf(0, 0.2, 0.8, 0.8), 10, "it is only 60 % sure, and a says no"},
+		{teamOf(0, 0.45, 1, 1), 90, ""}, // there, a does not matter
+		{teamOf(0.95, 1, 0, 0), 10, "for anyone's row, the team says no"},
+		{teamOf(0, 1, -1, -1), 10, "too few members voted"},
+		{teamOf(0, 800, 880, 900), 10, ""},
+		{teamOf(0, 800, 235_000), 10, "the votes are far apart"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			if got := answer(t, c.team, c.x, round.Options{WaitAll: true}); got.Doubt != c.want || got.Clear != (c.want == "") {
+				t.Errorf("%s: got %q, want %q", got.Summary, got.Doubt, c.want)
+			}
+		})
+	}
+}
+
+func TestAColumnSaysHowSure(t *testing.T) {
+	for want, v := range map[string]*team.View{
+		"x,sure,prediction,agreement,a,b\n90,0.6,yes,1,yes,yes\n": teamOf(0, 0.6, 0.6),
+		"x,plus_minus,prediction,agreement,a\n90,500,800,1,800\n": teamOf(0, 800),
+	} {
+		if got, err := score(t, v, api.Table{Sure: true}); err != nil || !strings.HasPrefix(got.Header+got.Rows, want) {
+			t.Errorf("got %+v and %v, want %q", got, err, want)
+		}
+	}
+}
+
+func TestEvaluateBeginsWithMeAndAdvisesTheBetterChoice(t *testing.T) {
+	for right, want := range map[string]string{
+		"no":  "Alone you are right in 0 % of the rows. With the team: 0 %. For rows like these, add --for anyone: then the team is right in 100 % of the rows.",
+		"yes": "Alone you are right in 100 % of the rows. With the team: 100 %. Together",
+	} {
+		e, err := round.Evaluate(t.Context(), teamOf(0.95, 1, 0, 0), api.TestTable{CSV: "x,answer\n" + strings.Repeat("10,"+right+"\n", 200)}, round.Options{})
+		if err != nil || !strings.HasPrefix(e.Verdict, want) {
+			t.Errorf("got %+v and %v, want %q", e, err, want)
 		}
 	}
 }

@@ -65,9 +65,13 @@ func (r *Round) labelsInWords(c *api.Consensus, names map[string][]string) (text
 		weights[v.Label] += v.Weight
 	}
 	others, most := "", true // no other label has as many votes, or more weight
+	separator := ", "
+	if c.Counted-n > 1 { // else the first name of a list seems to belong to the label before it
+		separator = "; "
+	}
 	for _, label := range slices.Sorted(maps.Keys(names)) {
 		if label != c.Label {
-			others += fmt.Sprintf(", %s %s", rows.ListNames(names[label]), says(len(names[label]), label))
+			others += separator + withAnd(names[label]) + " " + says(len(names[label]), label)
 			most = most && len(names[label]) < n && weights[label] <= weights[c.Label]
 		}
 	}
@@ -99,16 +103,26 @@ func (r *Round) whyItWins(c *api.Consensus, others string) string {
 	}
 	switch v := c.Votes[heaviest]; {
 	case c.Anyone != nil:
-		return others + ", but your own model does better on rows like yours"
+		return others + ", but your own vote counts more on rows like yours"
 	case v.Label == c.Label && v.Knows > 0.5 && r.expert == "":
 		return fmt.Sprintf(", and %s knows most rows like this one", v.Name)
 	case v.Label == c.Label && r.voters[heaviest].Trust > 1.1*trust && r.voters[heaviest].ID == r.Trust.Best:
 		return others + ", but " + r.reason()
 	}
-	if c.Shares[c.Label] < 0.6 {
-		return others + ". It is close: by how sure each vote is, " + c.Label + " is just ahead"
+	return others + ", but by how sure each vote is, " + c.Label + " is ahead"
+}
+
+// withAnd lists a few names: ana, bo and cy.
+func withAnd(names []string) string {
+	const most = 4
+	switch n := len(names); {
+	case n == 1:
+		return names[0]
+	case n > most:
+		return fmt.Sprintf("%s and %d more", rows.ListNames(names[:most-1]), n-most+1)
+	default:
+		return rows.ListNames(names[:n-1]) + " and " + names[n-1]
 	}
-	return others + ". By how sure each vote is, " + c.Label + " is ahead"
 }
 
 func (r *Round) anyoneInWords(label string) string {
@@ -186,13 +200,13 @@ func (r *Round) byCopies() string {
 			}
 		}
 	}
-	switch n := len(names); n {
+	switch len(names) {
 	case 0:
 		return ""
 	case 1:
 		return fmt.Sprintf(" (%s by the copy that it lent %s)", names[0], day(oldest))
 	default:
-		return fmt.Sprintf(" (%s and %s by the copies that they lent %s)", rows.ListNames(names[:n-1]), names[n-1], day(oldest))
+		return fmt.Sprintf(" (%s by the copies that they lent %s)", withAnd(names), day(oldest))
 	}
 }
 

@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
 
+	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/rows"
 	"caucus/node/team"
@@ -71,6 +71,9 @@ func newColumns(view *team.View, q api.Table) (*api.ScoredTable, error) {
 		return nil, fmt.Errorf("%d members and %d labels are more than this team has: leave them out", len(q.Members), len(q.Labels))
 	}
 	out := &api.ScoredTable{Members: q.Members, Labels: q.Labels, Number: len(view.Labels) == 0, Doubts: []api.Doubt{}}
+	if q.Sure {
+		out.Sure = map[bool]string{false: api.SureColumn, true: api.OffColumn}[out.Number]
+	}
 	if out.Members == nil {
 		for _, v := range view.Voters {
 			out.Members = append(out.Members, v.Name)
@@ -81,29 +84,6 @@ func newColumns(view *team.View, q api.Table) (*api.ScoredTable, error) {
 		out.Labels = view.Labels
 	}
 	return out, nil
-}
-
-// doubt says why a person should check a row: a member disagrees that has at least half of an equal share there.
-func (r *Round) doubt(row int, t tally) (why string, sure float64) {
-	if t.counted == 0 {
-		return "nobody voted", 0
-	}
-	var others []string
-	for i := range r.voters {
-		if v := &r.voters[i]; t.weights[i] >= 0.5/float64(t.counted) {
-			if b := v.ballots[row]; b.Label != t.Label || t.Off > 0 && math.Abs(b.Number-t.Number) > t.Off {
-				_, text := said(r.Labels, b.Label, b.Number, b.Off)
-				others = append(others, v.Name+" says "+text)
-			}
-		}
-	}
-	switch {
-	case len(r.Labels) > 0:
-		return rows.ListNames(others), t.Shares[t.Label]
-	case others == nil && t.Agreement < 0.75:
-		return "the votes are far apart", t.Agreement
-	}
-	return rows.ListNames(others), t.Agreement
 }
 
 // answerWriter writes the rows of a file with their answers as new columns.
@@ -120,6 +100,9 @@ func (w *answerWriter) writeHeader(view *team.View, names []string) {
 	line := slices.Clone(names)
 	for _, label := range w.Labels {
 		line, w.places = append(line, "probability_"+label), append(w.places, slices.Index(view.Labels, label))
+	}
+	if w.Sure != "" {
+		line = append(line, w.Sure)
 	}
 	line = append(line, "prediction", "agreement")
 	for _, name := range w.Members {
@@ -141,6 +124,9 @@ func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 		}
 		cells = append(cells, cell)
 	}
+	if w.Sure != "" {
+		cells = append(cells, w.howSure(t))
+	}
 	if t.counted > 0 {
 		cells = append(cells, w.answer(r, t.Label, t.Number, t.Off), w.number(t.Agreement, 3))
 	} else {
@@ -156,12 +142,23 @@ func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 	}
 	w.line = cells
 	w.Write(cells)
-	if why, sure := r.doubt(row, t); why != "" {
-		w.Doubts = append(w.Doubts, api.Doubt{Row: w.written, Sure: sure, Why: why})
+	if why := r.doubt(row, t); why != "" {
+		w.Doubts = append(w.Doubts, api.Doubt{Row: w.written, Sure: t.sure(), Why: why})
 	}
 	if w.written++; r.anyone(t) != nil {
 		w.Differ++
 	}
+}
+
+// howSure writes the share of a label, or how far off a number is at most.
+func (w *answerWriter) howSure(t tally) string {
+	switch {
+	case t.counted == 0 || w.Number && t.Off == 0:
+		return ""
+	case w.Number:
+		return w.inFile(ml.Round(t.Off, t.Off))
+	}
+	return w.number(t.sure(), 3)
 }
 
 // answer writes a label, or a number in the way of the file.

@@ -23,7 +23,7 @@ func (s *Server) card(c *gin.Context) (any, error) {
 		card = card.Rounded() // teammates before 0.4.0 tell exact ranges
 	}
 	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card, Classes: v.Labels}
-	reply.Here = s.Here
+	reply.Here, reply.Choice = s.Here, v.Asked.Own.Choice != ""
 	if isOwner { // strangers learn nothing of the groups, and of other members
 		reply.Others = othersColumns(v.Asked)
 	}

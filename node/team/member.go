@@ -96,7 +96,7 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 	maps.DeleteFunc(card.Credit, func(_ identity.ID, c Credit) bool { return !c.fits(card.Groups) })
 	card.Card = card.Usual()
 	p := &Profile{Card: card, model: model, version: version, Names: rows.NamesOf(card.Columns)}
-	p.Needs = weigh.NeedsOf(card.Card)
+	p.Needs = weigh.NeedsOf(card.Rounded()) // an interval must not tell the exact range
 	for _, label := range card.Labels {
 		p.keys = append(p.keys, ml.LabelKey(label))
 	}

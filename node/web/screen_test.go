@@ -40,9 +40,9 @@ func TestThePageIsShort(t *testing.T) {
 			p.holds(`document.getElementById("` + tab + `-tab").checkVisibility()`)
 			p.holds(fmt.Sprintf(`document.documentElement.scrollHeight <= %d && document.documentElement.scrollWidth <= %d`, screen.most, screen.width))
 		}
-		p.holds(onScreen("#decided") + "&&" + onScreen("#votes"))
 	}
-	p.click("#ask") // a phone goes back up to the answer
+	p.holds(`document.getElementById("form").offsetTop < document.getElementById("answer").offsetTop`)
+	p.click("#ask") // a phone goes down to the answer
 	p.wait(onScreen("#decided"))
 	for _, url := range p.requests() {
 		if !strings.HasPrefix(url, n.URL()) {

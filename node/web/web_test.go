@@ -27,7 +27,7 @@ func TestAskingTeachingAndRemovingWithThePassword(t *testing.T) {
 	p.click("#ask")
 	p.see("#decided", "setosa")
 	p.wait(`document.querySelectorAll(".votes tbody tr").length === 3`)
-	p.see("#answer .banner", "All votes agree")
+	p.see("#answer .banner", "The answer is clear")
 
 	p.click("#truth button")
 	p.wait(`document.querySelector('#truth [aria-pressed="true"]')?.textContent === "setosa"`)
@@ -183,7 +183,7 @@ func TestAVoteThatIsNotNeededIsNoFault(t *testing.T) {
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 4`)
 	p.click("#ask")
 	p.see("#answer .votes", "not needed")
-	p.see("#answer .banner", "All votes agree")
+	p.see("#answer .banner", "The answer is clear")
 }
 
 func TestAWholeFileIsAnswered(t *testing.T) {

@@ -1,10 +1,13 @@
 package web_test
 
 import (
+	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
+	"caucus/ml"
 	"caucus/ml/fit"
 	"caucus/ml/groups"
 	"caucus/node"
@@ -40,11 +43,12 @@ func towns(t *testing.T, whose string, lent bool) *node.Node {
 
 func TestWhoseRowItIs(t *testing.T) {
 	p := open(t, towns(t, "", false).PageLink())
-	p.see("#worth", "much higher than yours")
+	p.see("#worth", "are higher than yours")
 	p.see("#worth", "your model alone")
 	p.holds(`!document.querySelector(".worth")`) // no figures, since no row was answered
 	p.click("#ask")
-	p.see("#anyone", "the team says 7")
+	p.see("#answer .banner", "the team says 7")
+	p.holds(`!document.getElementById("for").parentElement.hidden`)
 	p.see("#decided", "price: 15")
 	p.pick("#for", api.ForAnyone)
 	p.see("#decided", "price: 7")
@@ -62,8 +66,34 @@ func TestWhoseRowItIs(t *testing.T) {
 func TestAloneAndTogetherAtANodeForAnyone(t *testing.T) {
 	p := open(t, towns(t, api.ForAnyone, true).PageLink())
 	p.holds(`[...document.querySelectorAll(".whose")].every((list) => list.value === "anyone")`)
-	p.wait(`/^Aloneoff by 1,\d+Togetheroff by \d/.test(document.querySelector(".worth")?.textContent)`)
+	p.wait(`/^Aloneoff by 1,\d+Togetheroff by \d.*For anyone/.test(document.querySelector(".worth")?.textContent)`)
 	p.pick("#for", api.ForMe)
 	p.see("#decided", "price: 15")
 	p.clean()
+}
+
+// Three members are 53 % sure, and it does not matter whose row it is.
+func TestAnAnswerThatIsNotSureHasNoTick(t *testing.T) {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	var nodes []*node.Node
+	for range 3 {
+		nodes = append(nodes, startNode(t, node.Config{Model: unsure{}}, nodes))
+	}
+	p := open(t, nodes[0].PageLink())
+	p.click("#ask")
+	p.see("#answer .summary", "All 3 say well")
+	p.see("#answer .banner.warn", "Not clear: it is only 53")
+	p.holds(`document.querySelectorAll("#answer .banner p").length === 1 && !document.querySelector(".banner.good")`)
+	p.holds(`document.getElementById("for").parentElement.hidden`)
+	p.clean()
+}
+
+type unsure struct{}
+
+func (unsure) Card() ml.Card {
+	return ml.Card{Labels: []string{"ill", "well"}, Columns: []ml.Column{{Name: "age", Min: 20, Max: 80, Typical: 50}}}
+}
+
+func (unsure) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	return slices.Repeat([]ml.Prediction{{Label: 1, Probabilities: []float64{0.48, 0.52}}}, len(rows)), nil
 }

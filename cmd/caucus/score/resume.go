@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"caucus/ml/table"
+	"caucus/node/api"
 )
 
 const utf8Mark = "\ufeff"
@@ -94,7 +95,12 @@ func (s *scoring) takeHeader(header []string) (copied []int, ok bool) {
 	if end < own || len(header) < end+3 || !slices.Equal(header[:own], s.in.Header()) {
 		return nil, false
 	}
-	for _, name := range header[own:end] {
+	names := header[own:end]
+	s.Sure = len(names) > 0 && slices.Contains([]string{api.SureColumn, api.OffColumn}, names[len(names)-1])
+	if s.summary.hasSure = s.Sure; s.Sure {
+		names = names[:len(names)-1]
+	}
+	for _, name := range names {
 		s.labels = append(s.labels, strings.TrimPrefix(name, "probability_"))
 	}
 	for _, name := range header[end+2:] {

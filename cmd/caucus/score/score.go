@@ -25,6 +25,7 @@ type File struct {
 	Check         bool   // write the rows to check into another file
 	Resume        bool   // go on where the last run stopped
 	Probabilities bool   // write one for each label
+	Sure          bool   // write how sure each answer is
 	Like          string // a file that shows how the answers should look
 	Layout        table.Layout
 }
@@ -65,7 +66,7 @@ func (f File) Answer(ctx context.Context, connect func() (*api.Client, error), o
 	if s.card, err = s.client.Card(ctx); err != nil {
 		return err
 	}
-	s.summary = summary{keep: f.Check, number: s.card.Number != nil}
+	s.summary = summary{keep: f.Check, number: s.card.Number != nil, hasSure: f.Sure}
 	return s.score(ctx)
 }
 
@@ -179,7 +180,8 @@ func (s *scoring) ask(ctx context.Context) error {
 			return fmt.Errorf("%s: %w", s.Data, err)
 		}
 		next, question := make(chan reply, 1), api.Table{
-			CSV: text, Forms: s.forms, Members: s.summary.members, Labels: s.labels, Probabilities: s.Probabilities, Options: s.options,
+			CSV: text, Forms: s.forms, Members: s.summary.members, Labels: s.labels, Options: s.options,
+			Probabilities: s.Probabilities, Sure: s.Sure,
 		}
 		if rows > 0 {
 			go func() {
@@ -263,6 +265,8 @@ func (s *scoring) takeColumns(scored api.ScoredTable, header []string) error {
 		return errors.New("the team predicts a number, and that has no probabilities: leave out --probabilities")
 	case s.Probabilities && s.labels == nil && !scored.Number:
 		return errors.New("this node is too old for --probabilities and --like: update caucus there")
+	case s.Sure && scored.Sure == "":
+		return errors.New("this node is too old for --sure: update caucus there")
 	case s.sample != nil:
 		return s.sample.match(header, len(s.in.Header()), s.labels)
 	}

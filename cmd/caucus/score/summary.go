@@ -19,9 +19,11 @@ type summary struct {
 	notes   []string
 	keep    bool // the rows to check
 	number  bool // the team predicts one
+	hasSure bool // a column says how sure each answer is
 
 	rows, clear int
 	before      int            // more rows, from an earlier run that has not kept their votes
+	guessed     int            // rows that are called clear, although it is not known how sure they are
 	differ      int            // rows with another answer for anyone
 	asked       int            // rows of this run
 	silent      map[string]int // rows without a vote, by member
@@ -58,19 +60,26 @@ func (s *summary) add(cells []string, d *api.Doubt) {
 	}
 }
 
-// closeFrom is the agreement from which on a number need not be checked.
-const closeFrom = 0.75
-
 // guessDoubt goes by the cells alone, for rows of an earlier run or of an older node. A label is clear if all votes
-// against it have less than half of an equal share.
+// against it have less than half of an equal share, and if it is sure, as far as a column says that.
 func (s *summary) guessDoubt(cells []string) *api.Doubt {
 	votes := cells[len(cells)-len(s.members):]
 	voted := len(slices.DeleteFunc(slices.Clone(votes), func(vote string) bool { return vote == "" }))
-	agreement, _ := strconv.ParseFloat(strings.Replace(cells[len(cells)-len(votes)-1], ",", ".", 1), 64) // nobody voted: 0
-	if 2*voted > len(votes) && (s.number && agreement >= closeFrom || !s.number && 1-agreement < 0.5/float64(voted)) {
-		return nil
+	before := func(columns int) float64 { // the votes; 0 if nobody voted
+		x, _ := strconv.ParseFloat(strings.Replace(cells[len(cells)-len(votes)-columns], ",", ".", 1), 64)
+		return x
 	}
-	return &api.Doubt{Sure: agreement}
+	agreement := before(1)
+	switch {
+	case 2*voted <= len(votes) || s.number && agreement < api.CloseFrom || !s.number && 1-agreement >= 0.5/float64(voted):
+		return &api.Doubt{Sure: agreement}
+	case s.number:
+	case !s.hasSure:
+		s.guessed++
+	case before(3) < api.SureFrom:
+		return &api.Doubt{Sure: before(3)}
+	}
+	return nil
 }
 
 func (s *summary) leastCertain() []doubt {
@@ -93,6 +102,7 @@ func (s *summary) show() {
 	} else {
 		terminal.Say("%s: %s clear, %s to check.", terminal.Rows(s.rows), thousands(s.clear), thousands(s.rows-s.clear))
 	}
+	s.showSure()
 	if s.differ > 0 {
 		terminal.Say("These answers are for rows like your own. For anyone's, the team says something else on %s of %s (--for anyone).", thousands(s.differ), terminal.Rows(s.asked))
 	}
@@ -100,6 +110,20 @@ func (s *summary) show() {
 		if n := s.silent[name]; n > 0 {
 			terminal.Say("%s did not vote on %s: %s", name, terminal.Rows(n), cmp.Or(s.reasons[name], "it was not here, or these rows are too different from its data"))
 		}
+	}
+}
+
+// showSure says where to find how sure the answers are.
+func (s *summary) showSure() {
+	switch {
+	case s.hasSure && s.number:
+		terminal.Say("The column %s says how far off each number is at most, in 9 of 10 cases.", api.OffColumn)
+	case s.hasSure:
+		terminal.Say("The column %s says how sure each answer is.", api.SureColumn)
+	case s.guessed > 0:
+		terminal.Say("For %s, clear only means that the votes agree. With --sure, it also means sure.", terminal.Rows(s.guessed))
+	case s.clear < s.rows:
+		terminal.Say("--sure adds a column that says how sure each answer is.")
 	}
 }
 

@@ -81,6 +81,9 @@ func (s *scoring) eachAnswer(ctx context.Context, do func(line int, cells []stri
 func (s *scoring) sheetColumns() []sheetColumn {
 	own := len(s.in.Header())
 	prediction := own + len(s.labels)
+	if s.Sure {
+		prediction++
+	}
 	textLabels := slices.ContainsFunc(s.card.Classes, func(label string) bool { _, err := strconv.Atoi(label); return err != nil })
 	columns := make([]sheetColumn, len(s.header))
 	for i, name := range s.header {

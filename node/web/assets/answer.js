@@ -7,20 +7,8 @@ import { grouped, isNumber, numberLine } from "./number.js";
 import { offerPicture } from "./picture.js";
 import { silences, voteTable } from "./votes.js";
 
-// What each status means: how bad it is, in short, and in full.
-const statuses = {
-  ok: ["good", "All votes agree.", "That is a good sign, but models can also be wrong together."],
-  partial: ["warn", "Not everybody voted.", "Below you see why."],
-  minority: ["bad", "Too few members voted.", "Those who are missing could change the answer."],
-  single: ["warn", "This is the opinion of one model.", "Invite others for a second opinion."],
-  tie: ["bad", "It is a tie.", "Another label has just as many votes."],
-  unsure: ["bad", "Nobody voted.", "Below you see why."],
-};
-const split = ["warn", "The members do not agree.", "This row may be near a border."];
-const apart = ["warn", "The members do not agree.", "Their numbers are far apart."];
-
-/** An answer is clear if it has this part of the votes, by their weight. */
-export const clear = 0.75;
+/** A region of the map is faint below this part of the votes, by their weight. */
+export const agreed = 0.75;
 
 /** lost is how much less share the answer has without one of the values, or by which part of its interval a number moves. */
 function lost({ label, shares, prediction, interval }, reason) {
@@ -86,8 +74,7 @@ function show(answer, row) {
   voters = answer.votes;
   addLabels(Object.keys(answer.shares));
   keepNames(voters);
-  const votes = voteTable(voters, true), judgement = banner([...judge(answer), ...warnings(answer.notes)]);
-  const anyone = answer.anyone && `This is for rows like your own. For anyone\u2019s, the team says ${said(answer, answer.anyone.label)}.`;
+  const [first, ...others] = judge(answer), judgement = first && banner([first]);
   fill("answer",
     el("div", { class: "result" },
       asked(row),
@@ -96,13 +83,15 @@ function show(answer, row) {
         : "No answer"),
       answer.label && (isNumber(answer) ? numberLine(answer) : shares(answer)),
       el("p", { class: "summary" }, prose(sentence(answer.summary)))),
-    votes,
-    anyone && el("p", { class: "banner", id: "anyone" }, anyone),
-    judgement,
+    voteTable(voters, true),
+    judgement);
+  fill("more",
+    banner(others),
     silences(voters),
     answer.counted > 1 && el("p", { class: "muted small" }, prose(sentence(answer.reason)),
-      answer.own_part >= 0.1 && ` Your own model alone decides ${percent(answer.own_part)} of this answer.`));
-  fill("said", [`${byId("decided").textContent}.`, sentence(answer.summary), anyone, judgement.lastChild.textContent].join(" "));
+      answer.own_part >= 0.1 && ` Your own model alone decides ${percent(answer.own_part)} of this answer.`,
+      isNumber(answer) && answer.counted > 2 && " Only the middle votes count, so that one wild number does no harm."));
+  fill("said", [`${byId("decided").textContent}.`, sentence(answer.summary), judgement?.lastChild.textContent].join(" "));
   fill("truth", hasPassword() && answer.counted > 0 && [el("span", { class: "muted" }, "Know the right answer?"), picker(answer.round)]);
   offerPicture(true);
 }
@@ -126,33 +115,23 @@ function shares(answer) {
     el("ul", { class: "legend" }, sorted.slice(0, shownShares).map(([label, x]) => el("li", { class: "label" }, tag(label), el("span", { class: "muted figure" }, `(${percent(x)})`)))));
 }
 
-/** judge says how far to trust an answer. */
+/** judge says how far to trust an answer, the most important thing first. The node decides what is clear. */
 function judge(answer) {
-  if (answer.expert) return [["warn", "Who knows such rows is missing.", `Ask again when ${answer.expert} is back.`]];
-  if (!["ok", "partial"].includes(answer.status)) return [statuses[answer.status]];
-  const missing = answer.votes.some((vote) => vote.outcome !== "ok" && vote.needed !== false);
-  const verdict = isNumber(answer) ? judgeNumbers(answer) : judgeLabels(answer);
-  if (!missing) return [verdict];
-  return verdict[0] === "good" || answer.counted === 1 ? [statuses.partial] : [statuses.partial, verdict];
-}
-
-function judgeNumbers({ close, agreement }) {
-  if (close) return ["good", "The answer is clear.", "The votes are close together."];
-  return agreement < clear ? apart : ["warn", "The votes differ", "by more than the usual error."];
-}
-
-function judgeLabels({ agreement, unanimous, label }) {
-  if (agreement < clear) return split;
-  return unanimous ? statuses.ok : ["good", "The answer is clear.", `Those who say ${label} count ${percent(agreement)} together.`];
+  const { status, clear, doubt, close, notes } = answer, all = warnings(notes);
+  if (status === "unsure") return all;
+  if (status === "minority") return [["bad", "Not clear:", `${doubt}.`], ...all];
+  if (!clear) return [...all, ["warn", "Not clear:", `${doubt}.`]];
+  if (status === "single") return [...all, ["warn", "This is the opinion of one model.", ""]];
+  return all.length > 0 || (isNumber(answer) && !close) ? all : [["good", "The answer is clear.", ""]];
 }
 
 /** explain says which values decide, as soon as "Why this answer?" is open. */
 function explain(answer, body) {
   const mine = last;
-  byId("why").hidden = !answer.label;
+  byId("why").hidden = false;
   fill("reasons");
   byId("why").ontoggle = async () => {
-    if (!byId("why").open || byId("reasons").textContent) return;
+    if (!answer.label || !byId("why").open || byId("reasons").textContent) return;
     fill("reasons", el("p", { class: "muted" }, "Asking\u2026"));
     try {
       const { because, why = [] } = answer.why ? answer : await call("/consensus", { ...body, why: true });

@@ -4,7 +4,7 @@ import { call, forgetPassword, hasPassword, stream } from "./api.js";
 import { showMembers, showRounds, showWeights } from "./cluster.js";
 import { byId, knowTask } from "./dom.js";
 import { makeFileBox } from "./file.js";
-import { know, makeForm, row } from "./form.js";
+import { know, makeForm, offerChoice, row } from "./form.js";
 import { showInvitation } from "./invite.js";
 import { offer, showMap } from "./map.js";
 import { makePrivacy, showLocked } from "./privacy.js";
@@ -23,6 +23,7 @@ const show = {
   rounds: showRounds,
   async weights(news) {
     await showWeights(news);
+    if (news.worth?.state !== "measuring") offerChoice(Boolean(news.worth?.choice));
     showMap({ trust: [news.labels, news.method, news.worth?.own_part] });
   },
 };

@@ -90,21 +90,21 @@ export function picker(round) {
 
 /** showWorth shows what the team is worth on the own rows. It has figures only if they were measured on rows. */
 function showWorth(worth) {
-  fill("worth", el("p", null, prose(sentence(worth.text))), worth.rows > 0 ? compared(worth) : worth.state === "measured" && ownPart(worth.own_part));
+  fill("worth", el("p", null, prose(sentence(worth.text))), worth.rows > 0 && compared(worth), worth.choice && ownPart(worth.own_part));
 }
 
-function compared({ rows, alone = 0, together = 0, number }) {
-  const longest = number ? Math.max(alone, together) || 1 : 1;
+function compared({ rows, alone = 0, together = 0, anyone = 0, number, choice }) {
+  const longest = number ? Math.max(alone, together, choice ? anyone : 0) || 1 : 1;
   const line = (name, x, classes) =>
     [el("dt", null, name), el("dd", null, share(x / longest, classes, number ? `off by ${rounded(x, x / 10)}` : `${percent(x)} right`))];
   return [
-    el("dl", { class: "worth" }, line("Alone", alone, "grey"), line("Together", together, "accent")),
+    el("dl", { class: "worth" }, line("Alone", alone, "grey"), line("Together", together, "accent"), choice && line("For anyone", anyone, "grey")),
     el("p", { class: "muted small" }, `Measured on ${rowCount(rows)}.`, number && " Shorter is better."),
   ];
 }
 
 const ownPart = (part) => el("div", { class: "likely" },
-  el("h3", null, "Who decides if a row is yours"),
+  el("h3", null, "Who decides a row from the same place as your table"),
   bar([[part, "grey"], [1 - part, "accent"]]),
   el("ul", { class: "legend" },
     el("li", { class: "label" }, swatch("grey"), `your model alone (${percent(part)})`),

@@ -15,11 +15,12 @@ let ask; // asks about the row in the form
 /** makeForm shows the fields, filled with typical values. */
 export function makeForm(card, onAsk) {
   ask = onAsk;
-  know(card);
   offerWhose(card.for ?? "");
+  know(card);
   const submit = (value) => {
     if (value) inputs.forEach((field, i) => { field.value = value(columns[i]) ?? field.value; });
-    if (byId("answer").getBoundingClientRect().top < 0) scrollTo({ top: 0 }); // on a phone the answer is above the form
+    const answer = byId("answer").closest("section");
+    if (answer.offsetTop > byId("form").offsetTop) answer.scrollIntoView(); // on a phone it is below the form
     ask();
   };
   byId("typical").onclick = () => submit(typical);
@@ -34,14 +35,22 @@ export function makeForm(card, onAsk) {
 
 /** offerWhose lets people say whose rows they ask about. If they say nothing, the setting of the node counts. */
 function offerWhose(setting) {
-  const choices = Object.entries({ "": "Mine, if like my rows", me: "Mine", anyone: "Anyone\u2019s" }).slice(setting ? 1 : 0);
+  const choices = Object.entries({ "": "I don\u2019t know: guess", me: "The same place as my table", anyone: "Anywhere" }).slice(setting ? 1 : 0);
   for (const select of document.querySelectorAll(".whose")) {
     select.append(...choices.map(([value, text]) => el("option", { value, selected: value === setting }, text)));
   }
 }
 
+/** offerChoice shows that question only where the answer matters, or somebody has given one. */
+export function offerChoice(matters) {
+  for (const select of document.querySelectorAll(".whose")) {
+    select.parentElement.hidden = !matters && select.selectedOptions[0].defaultSelected;
+  }
+}
+
 /** know takes the card of the node again: who comes may know other values, and use more columns. What is typed stays. */
-export function know({ columns: known, others = [] }) {
+export function know({ columns: known, others = [], choice = false }) {
+  offerChoice(choice);
   own = known.length;
   columns.splice(0, own, ...known);
   for (const column of others) {

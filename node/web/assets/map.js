@@ -1,5 +1,5 @@
 // The map: two columns vary, and one question of many rows asks all members about every point.
-import { clear } from "./answer.js";
+import { agreed } from "./answer.js";
 import { call } from "./api.js";
 import { canBeAxis, makeAxis } from "./axis.js";
 import { addLabels, byId, colour, el, fill, inFull, labels, member, memberColour, percent, place, swatch, task } from "./dom.js";
@@ -77,7 +77,7 @@ async function choose() {
   const order = await telling(asked);
   const pairs = order.flatMap((y, k) => order.slice(0, k).map((x) => [x, y]));
   if (labels.length === 0) return { best: pairs[0], keep: true };
-  const add = (sum, result) => sum + (result.agreement >= clear ? 1 : 1 / 3); // a faint region shows less
+  const add = (sum, result) => sum + (result.agreement >= agreed ? 1 : 1 / 3); // a faint region shows less
   const sketch = async (best, keep) => {
     const { reply } = await askAll(best, keep, coarse);
     const said = reply.results.filter((result) => result.label);
@@ -122,7 +122,7 @@ function draw(map) {
   const { results, votes, classes } = map.reply;
   const voters = votes.filter((vote) => vote.outcome === "ok").sort((a, b) => a.name.localeCompare(b.name));
   const { kinds, joint, layerOf } = classes?.length ? inLabels(map.reply) : inSteps(map.reply);
-  const split = (i) => (classes?.length && results[i].counted > 1 ? clear - results[i].agreement : -1); // a faint number would look like another one
+  const split = (i) => (classes?.length && results[i].counted > 1 ? agreed - results[i].agreement : -1); // a faint number would look like another one
   const team = voters.map(({ name }) => ({ text: name, colour: memberColour(name) }));
   const weights = results.map((_, i) => voters.map((vote) => vote.weights[i]));
   const heaviest = { points: weights.map((all) => (all.some(Boolean) ? all.indexOf(Math.max(...all)) : -1)), score: (i, k) => weights[i][k] };

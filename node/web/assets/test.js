@@ -38,6 +38,8 @@ const together = ({ joint, anyone }) => (anyone
 function pictures(reply) {
   const { rows, members, always, nobody, classes, confusion, sure } = reply;
   addLabels(classes);
+  const score = ({ name, counted, accuracy, low, high, without }) => row(name, accuracy, [line(low, 0.5, high, 0.5)],
+    [counted !== rows && `on ${rowCount(counted)}`, without !== undefined && `all without it: ${percent(without, 1)}`].filter(Boolean).join("; "));
   return el("div", { class: "pictures" },
     el("div", null,
       el("h3", null, `How often is each right? (${rowCount(rows)})`),
@@ -58,17 +60,14 @@ function errors(reply) {
   return el("div", { class: "list" },
     el("h3", null, `How far off is each? (${rowCount(reply.rows)})`),
     table("Errors", ["Member", "Usual error", "RMSE", "R\u00b2", "All without it"],
-      [...together(reply), ...reply.members].filter((member) => member.number).map(({ name, number: n }) =>
-        [whole(name), text(n.error), text(n.rmse), n.r2.toFixed(2), n.without === undefined ? "" : text(n.without)])));
+      [...together(reply), ...reply.members].filter((member) => member.number).map(({ name, counted, number: n }) =>
+        [whole(counted === reply.rows ? name : `${name} (${rowCount(counted)})`), text(n.error), text(n.rmse), n.r2.toFixed(2), n.without === undefined ? "" : text(n.without)])));
 }
 
 const row = (name, accuracy, lines, more) => el("li", null,
   el("span", null, whole(name), el("small", { class: "muted" }, more)),
   bar([[accuracy, "accent"]], lines),
   el("span", { class: "figure" }, percent(accuracy, 1)));
-
-const score = ({ name, accuracy, low, high, without }) =>
-  row(name, accuracy, [line(low, 0.5, high, 0.5)], without !== undefined && `all without it: ${percent(without, 1)}`);
 
 /** matrix shows how often each label was taken for each other one. */
 function matrix(classes, confusion) {
