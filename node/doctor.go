@@ -10,7 +10,7 @@ import (
 	"caucus/cluster/reach"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/upstream"
+	"caucus/node/upstream/llm"
 )
 
 // The questions that doctor answers.
@@ -107,7 +107,7 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 	}
 	if err == nil { // else the notes say the same
 		for _, note := range members[0].Notes {
-			if llm, ok := model.(*upstream.LLM); ok && slices.Contains(llm.Notes(), note) {
+			if m, ok := model.(*llm.Model); ok && slices.Contains(m.Notes(), note) {
 				continue // it says what the model has used
 			}
 			wrong("Perhaps: "+note, "Compare your columns with those of a teammate.")

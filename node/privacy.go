@@ -9,6 +9,7 @@ import (
 	"caucus/node/privacy"
 	"caucus/node/team"
 	"caucus/node/upstream"
+	"caucus/node/upstream/llm"
 )
 
 // card returns what members are told.
@@ -21,7 +22,7 @@ func (c Config) card() team.Card {
 // Facts returns what is known of the sheet before the node starts.
 func (c Config) Facts() privacy.Facts {
 	_, isServer := c.Model.(*upstream.Server)
-	_, isLLM := c.Model.(*upstream.LLM)
+	_, isLLM := c.Model.(*llm.Model)
 	return privacy.Facts{
 		Switches: c.Switches, Name: cmp.Or(c.Name, "your node"), Card: c.card(), Whole: c.Model.Card(),
 		RareLabels: privacy.RareLabels(c.Table, c.Least), Server: isServer, LLM: isLLM,

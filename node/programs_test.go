@@ -12,6 +12,7 @@ import (
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/upstream"
+	"caucus/node/upstream/llm"
 )
 
 func TestDoctorFindsNoFaultInAHealthyLanguageModel(t *testing.T) {
@@ -19,7 +20,7 @@ func TestDoctorFindsNoFaultInAHealthyLanguageModel(t *testing.T) {
 		fmt.Fprint(w, `{"choices":[{"message":{"content":"setosa"}}],"usage":{"total_tokens":12}}`)
 	}))
 	defer server.Close()
-	model, err := upstream.OpenLLM(server.URL, "llama3.2", "", upstream.Options{Labels: dataset.Iris().Labels, Columns: dataset.Iris().Columns})
+	model, err := llm.Open(server.URL, "llama3.2", "", upstream.Options{Labels: dataset.Iris().Labels, Columns: dataset.Iris().Columns}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

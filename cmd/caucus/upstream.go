@@ -11,6 +11,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/upstream"
+	"caucus/node/upstream/llm"
 )
 
 // serverOptions says what a model server predicts. Names that were typed win over those of t, which may be nil.
@@ -71,7 +72,7 @@ func takesLabels(t *dataset.Table, names []string) bool {
 }
 
 // examples returns some rows of t, which may be nil, in these columns.
-func examples(t *dataset.Table, columns []ml.Column) (list []upstream.Example) {
+func examples(t *dataset.Table, columns []ml.Column) (list []llm.Example) {
 	for i := 0; t != nil && i < t.Len(); i += 1 + t.Len()/20 {
 		row := t.Row(i)
 		if !slices.Equal(ml.Names(columns), ml.Names(t.Columns)) {
@@ -85,7 +86,7 @@ func examples(t *dataset.Table, columns []ml.Column) (list []upstream.Example) {
 				row[j] = all[k]
 			}
 		}
-		list = append(list, upstream.Example{Row: row, Label: t.Answer(i)})
+		list = append(list, llm.Example{Row: row, Label: t.Answer(i)})
 	}
 	return list
 }
@@ -116,8 +117,7 @@ func openServer(ctx context.Context, m configs.Model, o upstream.Options, t *dat
 			}
 			key = strings.TrimSpace(string(b))
 		}
-		o.Examples = examples(t, o.Columns)
-		model, err = upstream.OpenLLM(m.LLM, m.LLMModel, key, o)
+		model, err = llm.Open(m.LLM, m.LLMModel, key, o, examples(t, o.Columns))
 	} else {
 		model, err = openPaired(ctx, m.Upstream, o, t)
 	}

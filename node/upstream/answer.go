@@ -35,6 +35,14 @@ var (
 // {"predictions":[[0.9,0.1]]} and the like.
 func read(said any, card ml.Card) (answer, error) { return readPart(said, card, false) }
 
+// LabelIn returns the label in a value of JSON, or "".
+func LabelIn(said any) string {
+	if a, err := read(said, ml.Card{}); err == nil {
+		return a.label
+	}
+	return ""
+}
+
 // readPart reads a part of what a server says. It may be scores only if they are certainly of a single row.
 func readPart(said any, card ml.Card, isRow bool) (a answer, err error) {
 	if x, ok := number(said); ok {

@@ -40,7 +40,7 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 	for i, place := range order {
 		sorted[i] = rows[place]
 	}
-	err = inParts(answers, format.most(), func(start, end int) error {
+	err = InParts(answers, format.most(), func(start, end int) error {
 		more := maxHalves
 		return s.ask(ctx, format, sorted[start:end], answers[start:end], &more)
 	})
@@ -51,9 +51,9 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 	return predictions, err
 }
 
-// inParts asks about a number of rows at a time. If the server fails in the middle, the answers that are there count.
+// InParts asks about a number of rows at a time. If the server fails in the middle, the answers that are there count.
 // It is an error if there are none.
-func inParts(answers []ml.Prediction, most int, ask func(start, end int) error) error {
+func InParts(answers []ml.Prediction, most int, ask func(start, end int) error) error {
 	var group errgroup.Group
 	group.SetLimit(atOnce)
 	for start := 0; start < len(answers); start += most {

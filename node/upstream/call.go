@@ -43,8 +43,8 @@ func dial(ctx context.Context, network, address string) (net.Conn, error) {
 	return d.DialContext(ctx, network, address)
 }
 
-// call sends a question as send does, and reads the answer in JSON.
-func call(ctx context.Context, address, key string, question, answer any) error {
+// Call sends a question as send does, and reads the answer in JSON.
+func Call(ctx context.Context, address, key string, question, answer any) error {
 	reply, err := send(ctx, address, key, question)
 	if err == nil && json.Unmarshal(withoutNaN(reply), answer) != nil {
 		return refuse("the server's answer is not JSON, or not what was asked: %.60q", withoutKey(reply, key))
@@ -160,14 +160,14 @@ func withoutNaN(reply []byte) []byte {
 	})
 }
 
-// endingIn returns a URL whose path has this end, once. What follows the path stays, such as Azure's ?api-version=.
-func endingIn(u url.URL, end string) string {
+// EndingIn returns a URL whose path has this end, once. What follows the path stays, such as Azure's ?api-version=.
+func EndingIn(u url.URL, end string) string {
 	u.Path = strings.TrimSuffix(strings.TrimSuffix(u.Path, "/"), end) + end
 	return u.String()
 }
 
-// parseURL reads a URL as people type it.
-func parseURL(text string) (*url.URL, error) {
+// ParseURL reads a URL as people type it.
+func ParseURL(text string) (*url.URL, error) {
 	text = strings.TrimSpace(text)
 	if !strings.Contains(text, "://") {
 		text = "http://" + text
@@ -183,8 +183,8 @@ func parseURL(text string) (*url.URL, error) {
 	return u, nil
 }
 
-// otherHost returns the host of a URL, or "" if it is this machine.
-func otherHost(u *url.URL) string {
+// OtherHost returns the host of a URL, or "" if it is this machine.
+func OtherHost(u *url.URL) string {
 	ip, _ := netip.ParseAddr(u.Hostname())
 	if u.Hostname() == "localhost" || ip.IsLoopback() {
 		return ""

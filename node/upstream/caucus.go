@@ -19,7 +19,7 @@ func findCard(ctx context.Context, base *url.URL) (caucus, error) {
 	if base.Path != "" {
 		return caucus{}, refuse("the URL has a path, so it is not that of a node")
 	}
-	if err := call(ctx, base.JoinPath("card").String(), "", nil, &card); err != nil {
+	if err := Call(ctx, base.JoinPath("card").String(), "", nil, &card); err != nil {
 		return caucus{}, err
 	}
 	if card.Classes != nil {

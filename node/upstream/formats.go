@@ -85,7 +85,7 @@ func findServing(ctx context.Context, base *url.URL) serving {
 		return s
 	}
 	var list struct{ Models []string }
-	err := call(ctx, base.JoinPath("/v1/models").String(), "", nil, &list)
+	err := Call(ctx, base.JoinPath("/v1/models").String(), "", nil, &list)
 	if no := asRefusal(err); no != nil && no.status == http.StatusBadRequest {
 		s.hint = fmt.Sprintf("TensorFlow Serving does not tell the names of its models; write the URL like %s/v1/models/NAME", base)
 	}
@@ -101,7 +101,7 @@ func (serving) most() int    { return 1000 }
 func (s serving) ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, error) {
 	address := at(base, "/v1/models/"+url.PathEscape(s.model)+":predict")
 	if strings.Contains(base.Path, "/v1/models/") {
-		address = endingIn(*base, ":predict")
+		address = EndingIn(*base, ":predict")
 	}
 	answer, err := ask(ctx, address, map[string]any{"instances": rows})
 	if no := asRefusal(err); no != nil && no.status == http.StatusNotFound && s.hint != "" {

@@ -43,7 +43,7 @@ type gradioPart struct {
 // findGradio returns the ways to ask the function of a Gradio app that predicts; none for another server.
 func findGradio(ctx context.Context, base *url.URL) []guess {
 	var app gradioApp
-	_ = call(ctx, base.JoinPath("config").String(), "", nil, &app) // else it has no functions
+	_ = Call(ctx, base.JoinPath("config").String(), "", nil, &app) // else it has no functions
 	for _, d := range app.Dependencies {
 		name, _ := d.Name.(string)
 		if name == "" || len(d.Inputs) == 0 || len(d.Outputs) == 0 || app.Mode != "interface" && !predicts.MatchString(name) {
@@ -136,7 +136,7 @@ func (g gradio) ask(ctx context.Context, _ *url.URL, rows []ml.Row) ([]any, erro
 		Data  []any
 		Event string `json:"event_id"`
 	}
-	err := call(ctx, g.address.String(), "", map[string]any{"data": values}, &reply)
+	err := Call(ctx, g.address.String(), "", map[string]any{"data": values}, &reply)
 	if err == nil && reply.Event != "" { // since version 4, questions wait in a queue
 		reply.Data, err = g.result(ctx, reply.Event)
 	}

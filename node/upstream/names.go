@@ -28,6 +28,9 @@ type Teammate struct {
 	Predict func(context.Context, []ml.Row) ([]ml.Prediction, error) // as in ml.Model
 }
 
+// LanguageModel is the kind of a model that reads the names of the columns.
+const LanguageModel = "llm"
+
 // mostCompared limits the teammates with whom a model is compared.
 const mostCompared = 5
 
@@ -88,10 +91,10 @@ func listed(card ml.Card) string { return strings.Join(ml.Names(card.Columns), "
 
 // goesByPlace reports whether a model tells its columns apart by their places alone.
 func goesByPlace(ctx context.Context, m ml.Model) bool {
-	switch m := m.(type) {
-	case *LLM:
+	if m.Card().Kind == LanguageModel {
 		return false
-	case *Server:
+	}
+	if m, ok := m.(*Server); ok {
 		m.Look(ctx, 20*time.Second)
 		if f := m.format.Load(); f == nil || !isNumbered(f.columns) {
 			return false // if it is away, the node needs the names to find out how to ask it

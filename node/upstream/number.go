@@ -2,7 +2,6 @@ package upstream
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -21,20 +20,4 @@ func (a answer) fitting(card ml.Card) ml.Prediction {
 		return ml.Prediction{Abstain: fmt.Sprintf("the server answers %.100q, and the team predicts a number", a.label)}
 	}
 	return ml.Prediction{Number: x, Trained: a.trained}
-}
-
-var digits = regexp.MustCompile(`-?\d[\d,]*(?:\.\d+)?(?:[eE][-+]?\d+)?`)
-
-// numberIn finds the one number that a language model names, also in the middle of chatter.
-func numberIn(text string) ml.Prediction {
-	if _, after, ok := strings.Cut(text, "</think>"); ok {
-		text = after
-	}
-	found := digits.FindAllString(text, 2)
-	if len(found) == 1 {
-		if x, err := strconv.ParseFloat(strings.ReplaceAll(found[0], ",", ""), 64); err == nil {
-			return ml.Prediction{Number: x}
-		}
-	}
-	return ml.Prediction{Abstain: fmt.Sprintf("the language model answers %.100q, which is not one number", text)}
 }

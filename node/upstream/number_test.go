@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"strings"
 	"testing"
 
 	"caucus/ml"
@@ -41,22 +40,6 @@ func TestServersThatAnswerWithANumber(t *testing.T) {
 		}
 		if c := m.Named(ml.Card{Target: "price", Number: &ml.NumberCard{Error: 5}}).Card(); c.Target != "price" || c.Number == nil || c.Number.Error != 0 {
 			t.Errorf("%s: the card is %+v", form, c)
-		}
-	}
-}
-
-func TestALanguageModelAnswersWithANumber(t *testing.T) {
-	for text, want := range map[string]float64{`{"label": 182000}`: 182_000, "I would say 182,000.5 dollars.": 182_000.5, "between 100 and 200": 0, "a lot": 0} {
-		var question string
-		_, ask := chat(t, prices, func(w http.ResponseWriter, r *http.Request) {
-			var all struct{ Messages []chatMessage }
-			json.NewDecoder(r.Body).Decode(&all)
-			question = all.Messages[0].Content
-			say(w, text)
-		})
-		p, err := ask("60")
-		if err != nil || p.Number != want || (p.Abstain == "") != (want > 0) || !strings.Contains(question, "LABEL is a number") {
-			t.Errorf("%s: %+v, %v after %s", text, p, err, question)
 		}
 	}
 }

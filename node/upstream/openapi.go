@@ -116,7 +116,7 @@ func described(ctx context.Context, base *url.URL, own []ml.Column) (all []guess
 	for _, file := range []string{"/openapi.json", "/docs.json"} { // of FastAPI, and of BentoML
 		var d description
 		at := url.URL{Scheme: base.Scheme, User: base.User, Host: base.Host, Path: file}
-		_ = call(ctx, at.String(), "", nil, &d) // else it describes nothing
+		_ = Call(ctx, at.String(), "", nil, &d) // else it describes nothing
 		for _, path := range slices.Sorted(maps.Keys(d.Paths)) {
 			if base.Path != path && (base.Path != "" || !predicts.MatchString(path)) {
 				continue

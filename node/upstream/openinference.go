@@ -28,7 +28,7 @@ func findModel(ctx context.Context, base *url.URL) (openInference, error) {
 	switch {
 	case base.Path == "":
 		var models []struct{ Name string }
-		if err := call(ctx, base.JoinPath("/v2/repository/index").String(), "", struct{}{}, &models); err != nil {
+		if err := Call(ctx, base.JoinPath("/v2/repository/index").String(), "", struct{}{}, &models); err != nil {
 			return m, err
 		}
 		if len(models) == 0 {
@@ -39,7 +39,7 @@ func findModel(ctx context.Context, base *url.URL) (openInference, error) {
 		return m, refuse("the URL names no model")
 	}
 	var about struct{ Inputs []tensor }
-	err := call(ctx, m.model.String(), "", nil, &about)
+	err := Call(ctx, m.model.String(), "", nil, &about)
 	if m.inputs = about.Inputs; len(m.inputs) == 0 { // MLServer often does not know
 		m.inputs = []tensor{{Name: "input-0", Datatype: "FP64"}}
 	}
@@ -90,7 +90,7 @@ func (m openInference) ask(ctx context.Context, _ *url.URL, rows []ml.Row) ([]an
 		}
 	}
 	var reply struct{ Outputs []tensor }
-	if err := call(ctx, endingIn(m.model, "/infer"), "", map[string]any{"inputs": inputs}, &reply); err != nil {
+	if err := Call(ctx, EndingIn(m.model, "/infer"), "", map[string]any{"inputs": inputs}, &reply); err != nil {
 		return nil, err
 	}
 	// An output has a label for each row, or a probability for each row and label.

@@ -44,6 +44,14 @@ func asRefusal(err error) *refusal {
 	return r
 }
 
+// Refused reports whether a server has replied, but with no answer. The status is 0 if it meant to give one.
+func Refused(err error) (status int, refused bool) {
+	if no := asRefusal(err); no != nil {
+		return no.status, true
+	}
+	return 0, false
+}
+
 func refuse(format string, values ...any) error {
 	return &refusal{reason: fmt.Sprintf(format, values...), telling: unclear}
 }

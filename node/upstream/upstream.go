@@ -1,5 +1,5 @@
-// Package upstream lets model servers vote: a Flask app, MLflow, TensorFlow Serving, Triton, a
-// notebook, or a language model.
+// Package upstream lets model servers vote: a Flask app, MLflow, TensorFlow Serving, Triton, or a
+// notebook. Language models have the room llm below it.
 package upstream
 
 import (
@@ -24,8 +24,6 @@ type Options struct {
 	Number  *ml.NumberCard // in place of Labels, if it predicts a number
 	Columns []ml.Column    // in its order
 	Ordered bool           // its owner has said so; else they may be in that of a table
-
-	Examples []Example // a few rows, for the prompt of a language model
 }
 
 // Server is a model server of somebody else.
@@ -47,12 +45,12 @@ type state struct {
 // Open returns the model behind a URL such as http://localhost:5000. The error is about the URL
 // and the options only: a server that is away now votes as soon as it is there. Notes says so.
 func Open(ctx context.Context, address string, o Options) (*Server, error) {
-	base, err := parseURL(address)
+	base, err := ParseURL(address)
 	if err != nil {
 		return nil, err
 	}
 	s := &Server{base: base, ordered: o.Ordered, state: &state{}}
-	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: otherHost(base)}
+	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: OtherHost(base)}
 	if len(o.Columns) == 0 {
 		s.given.Columns = columnsOf(numbered("feature", 0, 4)) // most likely it is about Iris
 	}
@@ -79,7 +77,7 @@ func (s *Server) Card() ml.Card { return s.cardOf(s.format.Load()) }
 func (s *Server) cardOf(f *guess) ml.Card {
 	card, names := s.given, s.names
 	if f == nil {
-		return withNames(card, names)
+		return WithNames(card, names)
 	}
 	if c, ok := f.format.(caucus); ok {
 		card = c.card
@@ -101,7 +99,7 @@ func (s *Server) cardOf(f *guess) ml.Card {
 	if !fit {
 		return card
 	}
-	return withNames(card, names)
+	return WithNames(card, names)
 }
 
 // canName reports whether these can be our names for the columns of a server. If only some are the same, the others may
@@ -140,7 +138,7 @@ func (s *Server) Named(team ml.Card) ml.Model {
 	if !s.Card().Predicts() {
 		named.names = ml.Card{} // those of before did not fit
 	}
-	named.names = withNames(named.names, team)
+	named.names = WithNames(named.names, team)
 	if s.format.Load() == nil {
 		named.state = &state{} // search again, with the new columns
 		named.problem.Store(strings.Join(s.Notes(), ""))
@@ -148,8 +146,8 @@ func (s *Server) Named(team ml.Card) ml.Model {
 	return &named
 }
 
-// withNames fills in what a card lacks.
-func withNames(card, names ml.Card) ml.Card {
+// WithNames fills in what a card lacks.
+func WithNames(card, names ml.Card) ml.Card {
 	if !card.Predicts() {
 		if card.Labels = names.Labels; names.Number != nil {
 			card.Number = &ml.NumberCard{} // nobody knows how good this model is

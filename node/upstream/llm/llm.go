@@ -1,4 +1,5 @@
-package upstream
+// Package llm lets a language model vote.
+package llm
 
 import (
 	"context"
@@ -7,7 +8,9 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -19,6 +22,7 @@ import (
 	"golang.org/x/text/message"
 
 	"caucus/ml"
+	"caucus/node/upstream"
 )
 
 const (
@@ -35,9 +39,9 @@ type Example struct {
 	Label string
 }
 
-// LLM votes with a language model behind any server that speaks OpenAI's chat completions API,
+// Model votes with a language model behind any server that speaks OpenAI's chat completions API,
 // such as Ollama, llama.cpp or OpenAI itself.
-type LLM struct {
+type Model struct {
 	chat     string // the URL
 	loadURL  string // where Ollama loads a model
 	model    string
@@ -56,10 +60,10 @@ type usage struct {
 	calls  []time.Time // in the last minute
 }
 
-// OpenLLM returns the language model at a URL such as http://localhost:11434/v1. The key may be
+// Open returns the language model at a URL such as http://localhost:11434/v1. The key may be
 // empty. Ollama begins to load the model.
-func OpenLLM(address, model, key string, o Options) (*LLM, error) {
-	base, err := parseURL(address)
+func Open(address, model, key string, o upstream.Options, examples []Example) (*Model, error) {
+	base, err := upstream.ParseURL(address)
 	if err != nil {
 		return nil, err
 	}
@@ -69,16 +73,16 @@ func OpenLLM(address, model, key string, o Options) (*LLM, error) {
 	if base.Path == "" {
 		base.Path = "/v1"
 	}
-	m := &LLM{
-		chat:    endingIn(*base, "/chat/completions"),
+	m := &Model{
+		chat:    upstream.EndingIn(*base, "/chat/completions"),
 		loadURL: (&url.URL{Scheme: base.Scheme, User: base.User, Host: base.Host, Path: "/api/generate"}).String(),
 		model:   model,
 		key:     func() string { return strings.TrimSpace(key) },
 		card: ml.Card{
-			Kind: "llm", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns,
-			Asks: otherHost(base), PatienceS: 15, MaxRows: perMinute,
+			Kind: upstream.LanguageModel, Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns,
+			Asks: upstream.OtherHost(base), PatienceS: 15, MaxRows: perMinute,
 		},
-		examples: inTurns(o.Examples[:min(len(o.Examples), maxExamples)]),
+		examples: inTurns(examples[:min(len(examples), maxExamples)]),
 		usage:    &usage{},
 	}
 	m.startLoading()
@@ -87,36 +91,37 @@ func OpenLLM(address, model, key string, o Options) (*LLM, error) {
 
 // startLoading makes Ollama load the model and keep it for an hour. That can take minutes, and Ollama gives up if the
 // request ends, so it does not end with a question. If the model is there, Ollama answers at once. Other servers refuse.
-func (m *LLM) startLoading() <-chan singleflight.Result {
+func (m *Model) startLoading() <-chan singleflight.Result {
 	return m.load.DoChan("", func() (any, error) {
 		if m.ready.Load() {
 			return nil, nil
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), 15*time.Minute)
 		defer cancel()
-		err := call(ctx, m.loadURL, "", map[string]any{"model": m.model, "keep_alive": "1h"}, &struct{}{})
-		m.ready.Store(asRefusal(err) != nil)
+		err := upstream.Call(ctx, m.loadURL, "", map[string]any{"model": m.model, "keep_alive": "1h"}, &struct{}{})
+		_, refused := upstream.Refused(err)
+		m.ready.Store(refused)
 		return nil, err
 	})
 }
 
 // Card describes the model.
-func (m *LLM) Card() ml.Card { return m.card }
+func (m *Model) Card() ml.Card { return m.card }
 
 // Notes says which model it is and what it has used.
-func (m *LLM) Notes() []string {
+func (m *Model) Notes() []string {
 	return []string{message.NewPrinter(language.English).Sprintf("%s, used %d tokens", m.model, m.tokens.Load())}
 }
 
-// Named implements Nameless.
-func (m *LLM) Named(team ml.Card) ml.Model {
+// Named implements upstream.Nameless.
+func (m *Model) Named(team ml.Card) ml.Model {
 	named := *m
-	named.card = withNames(m.card, team)
+	named.card = upstream.WithNames(m.card, team)
 	return &named
 }
 
 // Predict asks the language model about each row.
-func (m *LLM) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
 	if !m.card.Predicts() {
 		return nil, errors.New("the language model does not know the labels yet: join a team that has them, or use --label-names")
 	}
@@ -129,7 +134,7 @@ func (m *LLM) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, erro
 		return nil, err
 	}
 	answers := make([]ml.Prediction, len(rows))
-	err := inParts(answers, 1, func(i, _ int) error {
+	err := upstream.InParts(answers, 1, func(i, _ int) error {
 		question := m.encode(rows[i])
 		if len(question) > maxRowBytes {
 			answers[i].Abstain = fmt.Sprintf("the row is too long for a language model: %d bytes", len(question))
@@ -153,7 +158,7 @@ func (m *LLM) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, erro
 }
 
 // count refuses more calls than a minute may have.
-func (m *LLM) count(rows int) error {
+func (m *Model) count(rows int) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	now := time.Now()
@@ -167,7 +172,7 @@ func (m *LLM) count(rows int) error {
 }
 
 // ask returns what the language model says about a row.
-func (m *LLM) ask(ctx context.Context, row string) (string, error) {
+func (m *Model) ask(ctx context.Context, row string) (string, error) {
 	question := map[string]any{"model": m.model, "messages": m.messages(row)}
 	plain := m.plain.Load()
 	if !plain {
@@ -180,11 +185,11 @@ func (m *LLM) ask(ctx context.Context, row string) (string, error) {
 			Tokens int64 `json:"total_tokens"`
 		}
 	}
-	err := call(ctx, m.chat, m.key(), question, &reply)
-	if no := asRefusal(err); no != nil && !plain && (no.status == http.StatusBadRequest || no.status == http.StatusUnprocessableEntity) {
+	err := upstream.Call(ctx, m.chat, m.key(), question, &reply)
+	if status, _ := upstream.Refused(err); !plain && (status == http.StatusBadRequest || status == http.StatusUnprocessableEntity) {
 		delete(question, "temperature")
 		delete(question, "response_format")
-		if err = call(ctx, m.chat, m.key(), question, &reply); err == nil {
+		if err = upstream.Call(ctx, m.chat, m.key(), question, &reply); err == nil {
 			m.plain.Store(true)
 		}
 	}
@@ -199,8 +204,8 @@ func (m *LLM) ask(ctx context.Context, row string) (string, error) {
 }
 
 func explain(err error) error {
-	if no := asRefusal(err); no != nil {
-		switch no.status {
+	if status, refused := upstream.Refused(err); refused {
+		switch status {
 		case http.StatusUnauthorized:
 			return errors.New("the language model's server does not accept the key: check it")
 		case http.StatusTooManyRequests:
@@ -211,7 +216,7 @@ func explain(err error) error {
 }
 
 // schema makes the server allow nothing but {"label":"one of the labels"}, or a number there.
-func (m *LLM) schema() any {
+func (m *Model) schema() any {
 	type object map[string]any
 	label := object{"type": "string", "enum": m.card.Labels}
 	if m.card.Number != nil {
@@ -233,7 +238,7 @@ type chatMessage struct {
 // messages ask for the label of a row. Strangers type the values, so a text in them may give
 // orders. It stays inside a JSON string, apart from our instructions. The worst that it can do is
 // to choose the label of its own row.
-func (m *LLM) messages(row string) []chatMessage {
+func (m *Model) messages(row string) []chatMessage {
 	target := "the label"
 	if m.card.Target != "" {
 		target = fmt.Sprintf("the column %q", m.card.Target)
@@ -268,7 +273,7 @@ func inTurns(examples []Example) []Example {
 }
 
 // encode writes a row as JSON, by the names of the columns.
-func (m *LLM) encode(row ml.Row) string {
+func (m *Model) encode(row ml.Row) string {
 	named := map[string]ml.Value{}
 	for i, c := range m.card.Columns {
 		if i < len(row) && !row[i].IsUnknown() {
@@ -288,8 +293,8 @@ func mentioned(labels []string, text string) int {
 	if start, end := strings.Index(text, "{"), strings.LastIndex(text, "}"); start >= 0 && start < end {
 		var said any
 		if json.Unmarshal([]byte(text[start:end+1]), &said) == nil {
-			if a, err := read(said, ml.Card{}); err == nil && a.label != "" {
-				text = a.label
+			if label := upstream.LabelIn(said); label != "" {
+				text = label
 			}
 		}
 	}
@@ -316,4 +321,20 @@ func mentioned(labels []string, text string) int {
 func words(text string) string {
 	isOther := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	return " " + strings.Join(strings.FieldsFunc(strings.ToLower(text), isOther), " ") + " "
+}
+
+var digits = regexp.MustCompile(`-?\d[\d,]*(?:\.\d+)?(?:[eE][-+]?\d+)?`)
+
+// numberIn finds the one number that a language model names, also in the middle of chatter.
+func numberIn(text string) ml.Prediction {
+	if _, after, ok := strings.Cut(text, "</think>"); ok {
+		text = after
+	}
+	found := digits.FindAllString(text, 2)
+	if len(found) == 1 {
+		if x, err := strconv.ParseFloat(strings.ReplaceAll(found[0], ",", ""), 64); err == nil {
+			return ml.Prediction{Number: x}
+		}
+	}
+	return ml.Prediction{Abstain: fmt.Sprintf("the language model answers %.100q, which is not one number", text)}
 }

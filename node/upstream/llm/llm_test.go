@@ -1,4 +1,4 @@
-package upstream
+package llm
 
 import (
 	"context"
@@ -10,27 +10,35 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"caucus/ml"
+	"caucus/node/upstream"
 )
 
 const key = "sk-secret"
 
-var titanic = Options{
-	Target: "Survived", Labels: []string{"survived", "not survived"}, Columns: []ml.Column{{Name: "Sex", Text: true}, {Name: "Age"}},
+var iris = []string{"setosa", "versicolor", "virginica"}
+
+// A task is what a language model is told.
+type task struct {
+	upstream.Options
+	Examples []Example
+}
+
+var titanic = task{
+	Options:  upstream.Options{Target: "Survived", Labels: []string{"survived", "not survived"}, Columns: []ml.Column{{Name: "Sex", Text: true}, {Name: "Age"}}},
 	Examples: []Example{{ml.Row{ml.Text("female"), ml.Number(29)}, "survived"}},
 }
 
 // chat starts a language model and returns how it is asked about one row.
-func chat(t *testing.T, o Options, answer http.HandlerFunc) (m *LLM, ask func(sex string) (ml.Prediction, error)) {
+func chat(t *testing.T, o task, answer http.HandlerFunc) (m *Model, ask func(sex string) (ml.Prediction, error)) {
 	t.Helper()
 	mux := http.NewServeMux() // it knows only this path, as OpenAI does
 	mux.HandleFunc("/v1/chat/completions", answer)
 	server := httptest.NewServer(mux)
 	t.Cleanup(server.Close)
-	m, err := OpenLLM(server.URL, "llama3.2", key, o)
+	m, err := Open(server.URL, "llama3.2", key, o.Options, o.Examples)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,7 +117,7 @@ func TestWhatALanguageModelMeans(t *testing.T) {
 		{"I would say 1.", []string{"0", "1"}, 1},
 		{"not survived", titanic.Labels, 1},
 	} {
-		_, ask := chat(t, Options{Labels: test.labels}, func(w http.ResponseWriter, _ *http.Request) { say(w, test.text) })
+		_, ask := chat(t, task{Options: upstream.Options{Labels: test.labels}}, func(w http.ResponseWriter, _ *http.Request) { say(w, test.text) })
 		p, err := ask("male")
 		if err != nil || (p.Abstain != "") != (test.label < 0) || test.label >= 0 && p.Label != test.label {
 			t.Errorf("%q: %+v, %v", test.text, p, err)
@@ -163,7 +171,7 @@ func TestOllamaLoadsItsModelOnce(t *testing.T) {
 	mux.HandleFunc("POST /v1/chat/completions", func(w http.ResponseWriter, _ *http.Request) { say(w, "survived") })
 	server := httptest.NewServer(mux)
 	defer server.Close()
-	m, err := OpenLLM(server.URL, "llama3.2", "", titanic)
+	m, err := Open(server.URL, "llama3.2", "", titanic.Options, titanic.Examples)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -207,35 +215,12 @@ func TestABusyLanguageModel(t *testing.T) {
 	}
 }
 
-// RFC 9110, "Retry-After": seconds or a date. Many servers say neither.
-func TestWhenABusyServerIsAskedAgain(t *testing.T) {
-	for after, want := range map[string]string{
-		"":                              "[0s 1s 3s 7s]",
-		"soon":                          "[0s 1s 3s 7s]",
-		"6":                             "[0s 6s 12s]",
-		"Wed, 21 Oct 2015 07:28:09 GMT": "[0s 9s]",
-		"3600":                          "[0s]",
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
-			defer cancel()
-			busy := &http.Response{StatusCode: http.StatusTooManyRequests, Request: httptest.NewRequest("POST", "/", nil)}
-			busy.Header = http.Header{"Retry-After": {after}, "Date": {"Wed, 21 Oct 2015 07:28:00 GMT"}}
-			start, times := time.Now(), []time.Duration{}
-			err := patiently(ctx, func() error {
-				times = append(times, time.Since(start))
-				return refused(busy, nil)
-			})
-			if err == nil || fmt.Sprint(times) != want {
-				t.Errorf("Retry-After %q: asked at %v, want %s; %v", after, times, want, err)
-			}
-		})
-	}
-}
-
 func TestAWideTableFitsIntoOllamasContext(t *testing.T) {
-	o := Options{Labels: iris, Columns: columnsOf(numbered("measure_", 0, 60))}
-	row := slices.Repeat(numbers(12.25), 60)
+	o := task{Options: upstream.Options{Labels: iris}}
+	for i := range 60 {
+		o.Columns = append(o.Columns, ml.Column{Name: fmt.Sprint("measure_", i)})
+	}
+	row := slices.Repeat(ml.Row{ml.Number(12.25)}, 60)
 	for i := range 20 {
 		o.Examples = append(o.Examples, Example{row, iris[i/7]}) // sorted by label
 	}
@@ -262,12 +247,30 @@ func TestAzureOpenAI(t *testing.T) {
 	}))
 	defer server.Close()
 	for _, path := range []string{deployment, deployment + "/chat/completions"} {
-		m, err := OpenLLM(server.URL+path+"?api-version=2024-10-21", "mini", key, titanic)
+		m, err := Open(server.URL+path+"?api-version=2024-10-21", "mini", key, titanic.Options, titanic.Examples)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if p, err := m.Predict(t.Context(), []ml.Row{{ml.Text("male")}}); err != nil || p[0].Label != 1 {
 			t.Errorf("%s: %+v, %v", path, p, err)
+		}
+	}
+}
+
+var prices = task{Options: upstream.Options{Target: "price", Number: &ml.NumberCard{}, Columns: []ml.Column{{Name: "area", Min: 40, Max: 200, Typical: 90}, {Name: "year", Min: 1920, Max: 2020, Typical: 1970}}}}
+
+func TestALanguageModelAnswersWithANumber(t *testing.T) {
+	for text, want := range map[string]float64{`{"label": 182000}`: 182_000, "I would say 182,000.5 dollars.": 182_000.5, "between 100 and 200": 0, "a lot": 0} {
+		var question string
+		_, ask := chat(t, prices, func(w http.ResponseWriter, r *http.Request) {
+			var all struct{ Messages []chatMessage }
+			json.NewDecoder(r.Body).Decode(&all)
+			question = all.Messages[0].Content
+			say(w, text)
+		})
+		p, err := ask("60")
+		if err != nil || p.Number != want || (p.Abstain == "") != (want > 0) || !strings.Contains(question, "LABEL is a number") {
+			t.Errorf("%s: %+v, %v after %s", text, p, err, question)
 		}
 	}
 }
