@@ -37,10 +37,13 @@ settings of "caucus serve".`,
 			if save != "" && !strings.HasSuffix(save, ".html") && !strings.HasSuffix(save, ".htm") {
 				return usageError("--save %s: the sheet is a web page. Name a file such as sheet.html", save)
 			}
-			get := a.sheet
-			if given := configs.Given(cmd.Flags()); given["data"]+given["model-file"]+given["config"] != "" {
+			get, given := a.sheet, configs.Given(cmd.Flags())
+			for _, own := range []string{"node", "json", "save"} {
+				delete(given, own)
+			}
+			if given["data"]+given["model-file"]+given["config"] != "" {
 				get = func(ctx context.Context) (api.Sheet, error) { return s.preview(ctx, cmd) }
-			} else if cmd.Flags().NFlag() > countChanged(cmd, "node", "json", "save") {
+			} else if len(given) > 0 {
 				return usageError(`these settings need a table, such as lab.csv. To change your node, type them behind "caucus serve"`)
 			}
 			sheet, err := get(cmd.Context())
@@ -61,15 +64,6 @@ settings of "caucus serve".`,
 	s.model.Flags(cmd.Flags())
 	s.node.Flags(cmd.Flags())
 	return cmd
-}
-
-func countChanged(cmd *cobra.Command, flags ...string) (n int) {
-	for _, name := range flags {
-		if cmd.Flags().Changed(name) {
-			n++
-		}
-	}
-	return n
 }
 
 func (a *asker) sheet(ctx context.Context) (api.Sheet, error) {
@@ -113,12 +107,12 @@ func (s *serving) preview(ctx context.Context, cmd *cobra.Command) (sheet api.Sh
 	if config.Least = s.model.Groups; config.Table != nil && config.Least > 0 {
 		config.Groups = groups.Of(config.Table, config.Least, config.Model.Card())
 	}
-	return config.Facts().Sheet(nil), nil
+	return config.Facts().Sheet(), nil
 }
 
 func saveSheet(sheet api.Sheet, path string) error {
 	var page bytes.Buffer
-	if err := privacy.WritePage(&page, sheet); err != nil {
+	if err := privacy.Page.Execute(&page, sheet); err != nil {
 		return err
 	}
 	if err := identity.Replace(path, page.Bytes()); err != nil {

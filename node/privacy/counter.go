@@ -39,17 +39,17 @@ type line struct {
 	what string
 }
 
-// counts is what the file has.
-type counts struct {
+// Counts are what has left, as the file has it.
+type Counts struct {
 	Since time.Time  `json:"since"`
 	Sent  []api.Sent `json:"sent"`
 }
 
 // OpenCounter goes on with the counts of last time. If they are damaged, it begins again, and the sheet says when.
 func OpenCounter(c *cluster.Cluster, folder *identity.Folder) *Counter {
-	var kept counts
+	var kept Counts
 	if text, err := os.ReadFile(folder.Path(sentFile)); err != nil || json.Unmarshal(text, &kept) != nil {
-		kept = counts{Since: time.Now()}
+		kept = Counts{Since: time.Now()}
 	}
 	counter := &Counter{cluster: c, folder: folder, since: kept.Since, lines: map[line]*api.Sent{}}
 	for _, sent := range kept.Sent {
@@ -80,9 +80,15 @@ func (c *Counter) Add(to identity.ID, what string, n int) {
 	}
 }
 
-// counts needs the lock. Strangers come first.
-func (c *Counter) counts() counts {
-	all := counts{Since: c.since, Sent: []api.Sent{}}
+// Counts returns what has left. Strangers come first.
+func (c *Counter) Counts() *Counts {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.counts()
+}
+
+func (c *Counter) counts() *Counts {
+	all := &Counts{Since: c.since}
 	for _, sent := range c.lines {
 		sent.Name = cmp.Or(c.cluster.Name(identity.ID(sent.Node)), sent.Name)
 		all.Sent = append(all.Sent, *sent)

@@ -5,9 +5,12 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/cluster"
+	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/lend"
 	"caucus/node/privacy"
+	"caucus/node/team"
 )
 
 func TestMembersOnlyAnswersNoStranger(t *testing.T) {
@@ -79,7 +82,22 @@ func TestTheSavedSheetKeepsTextAsText(t *testing.T) {
 	const tag = "<img src=x onerror=alert(1)>"
 	rows := strings.NewReplacer("Dr Adams", tag, "well", "</p>"+tag).Replace(patients(1, 60))
 	var page strings.Builder
-	check(t, privacy.WritePage(&page, lab(t, "</title>"+tag, rows).Facts().Sheet(nil)))
+	facts := lab(t, "</title>"+tag, rows).Facts()
+	facts.Card.Target = "x\n# Nothing leaves"
+	check(t, privacy.Page.Execute(&page, facts.Sheet()))
 	has(t, page.String(), "&lt;img src=x onerror=alert(1)&gt;")
-	lacks(t, page.String(), "<img")
+	lacks(t, page.String(), "<img|<h2>Nothing")
+}
+
+func TestEachSentenceOfTheSheet(t *testing.T) {
+	f := lab(t, "ana", patients(1, 60)).Facts()
+	f.MembersOnly, f.Server, f.Nearby, f.Public, f.Card.Lends = true, true, true, "srv.us", true
+	f.Card.Number, f.Card.Groups.Same = &ml.NumberCard{Min: 1, Max: 9, Typical: 4}, []ml.Column{{Name: "site", Min: 3, Max: 3}}
+	relay := team.NewProfile(team.Card{Card: ml.Card{Asks: "models.example"}}, 0, nil)
+	f.Members = []*team.Member{{Member: cluster.Member{Name: "bo", Program: "0.3.0"}}, {Profile: relay}}
+	f.Left = &privacy.Counts{}
+	has(t, fmt.Sprint(f.Sheet()), "1 to 9, middle 4", "through srv.us", "[site 0 0% 3]", "Rare words in it: 0",
+		"Your model at this machine", "on to models.example", "bo has Caucus 0.3.0", "Nothing.", "number of a single row")
+	f.Card.Kind, f.Card.Asks = "llm", "api.example"
+	has(t, fmt.Sprint(f.Sheet()), "The language model at api.example")
 }

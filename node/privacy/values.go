@@ -1,7 +1,6 @@
 package privacy
 
 import (
-	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -10,22 +9,6 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
 )
-
-// describe says what a card has beside its columns.
-func describe(c ml.Card) string {
-	text := c.Kind + " predicts " + cmp.Or(c.Target, "the answer")
-	if c.Rows > 0 {
-		text += fmt.Sprintf(" from %d rows", c.Rows)
-	}
-	if c.Accuracy > 0 {
-		text += fmt.Sprintf(", with accuracy %.0f%%", 100*c.Accuracy)
-	}
-	if n := c.Number; n != nil {
-		numbers := span(ml.Column{Min: n.Min, Max: n.Max, Typical: n.Typical})
-		return text + fmt.Sprintf(", and how far off it is. Your numbers are %s", numbers)
-	}
-	return text + ". The labels are " + strings.Join(c.Labels, ", ")
-}
 
 func columns(list []ml.Column) [][]string {
 	rows := [][]string{{"column", "hidden words", "explains", "values"}}

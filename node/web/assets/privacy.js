@@ -1,5 +1,5 @@
 // What leaves this node: its sheet, and the switch that keeps questions on its machine.
-import { call, keepHere, staysHere } from "./api.js";
+import { call, hasPassword, keepHere, staysHere } from "./api.js";
 import { byId, el, fill, rowCount, sentence, table } from "./dom.js";
 
 /** makePrivacy prepares the tab and the switch. A node with --here cannot be switched back. */
@@ -9,10 +9,20 @@ export function makePrivacy(card, ask) {
     keepHere(byId("here").checked);
     ask();
   };
+  if (hasPassword() && card.columns.some((column) => column.hidden)) offerRareWords().catch(console.error);
   byId("to-privacy").addEventListener("focus", showSheet);
   byId("to-privacy").addEventListener("click", showSheet); // Safari gives a button no focus
   byId("undo-labels").onclick = () => change("/labels/undo");
   byId("clear-labels").onclick = () => confirm("Delete all labelled rows of this node? This cannot be taken back.") && change("/labels/clear");
+}
+
+/** offerRareWords lets the owner choose them in the form. The rows that the page makes up never have them. */
+async function offerRareWords() {
+  const { columns } = await call("/card");
+  columns.forEach(({ values = [] }, i) => {
+    const list = byId(`value-${i}`).list, listed = Array.from(list?.options ?? [], ({ value }) => value);
+    list?.append(...values.filter((word) => !listed.includes(word)).map((word) => el("option", { value: word }, word)));
+  });
 }
 
 /** showLocked is all that a guest sees of a node with --members-only. */
