@@ -7,20 +7,16 @@ import (
 	"strconv"
 )
 
-// endWithUs makes sure that a started program ends with this one, even if this one is killed.
-// Call release when the program has ended.
-//
-// A shell waits for the end of a pipe that only this program holds. macOS has no signal for a parent's death.
-func endWithUs(pid int) (release func(), err error) {
-	watcher := exec.Command("/bin/sh", "-c", `read -r line; kill -9 "$0"`, strconv.Itoa(pid))
-	if _, err := watcher.StdinPipe(); err != nil {
-		return nil, err
+// runChild runs a program that ends with this one, even if this one is killed: a tunnel that is left behind would
+// make the next node public. macOS has no signal for that, so a shell waits for the end of a pipe that we hold.
+func runChild(cmd *exec.Cmd) error {
+	if err := cmd.Start(); err != nil {
+		return err
 	}
-	if err := watcher.Start(); err != nil {
-		return nil, err
+	watcher := exec.Command("/bin/sh", "-c", `read -r line; kill -9 "$0"`, strconv.Itoa(cmd.Process.Pid))
+	if _, err := watcher.StdinPipe(); err == nil && watcher.Start() == nil { // a container may have no shell
+		defer watcher.Wait()
+		defer watcher.Process.Kill()
 	}
-	return func() {
-		watcher.Process.Kill()
-		watcher.Wait()
-	}, nil
+	return cmd.Wait()
 }

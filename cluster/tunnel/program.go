@@ -95,14 +95,3 @@ func (p program) hold(ctx context.Context, t *Tunnel) error {
 	}
 	return problem
 }
-
-// runChild runs a program that ends with this one. A tunnel that is left behind would make the next node public.
-func runChild(cmd *exec.Cmd) error {
-	if err := cmd.Start(); err != nil {
-		return err
-	}
-	if release, err := endWithUs(cmd.Process.Pid); err == nil { // it fails in a container without a shell
-		defer release()
-	}
-	return cmd.Wait()
-}

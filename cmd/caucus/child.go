@@ -120,13 +120,6 @@ const shownName = "shown-name"
 // openChildFolder opens the state folder of a notebook. If that begins a new team, it returns the names that lead
 // back to the teams of earlier notebooks.
 func openChildFolder(config *node.Config, unnamed bool) (leftBehind []string, err error) {
-	if config.StateRoot == "" {
-		root, err := api.StateRoot()
-		if err != nil {
-			return nil, err
-		}
-		config.StateRoot = filepath.Join(root, "nodes")
-	}
 	before, _ := os.ReadDir(config.StateRoot) // the first time there is none
 	if config.Folder, err = config.OpenFolder(); err != nil {
 		return nil, err

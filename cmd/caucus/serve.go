@@ -107,6 +107,11 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 	if err != nil {
 		return err
 	}
+	root, err := api.StateRoot()
+	if err != nil {
+		return err
+	}
+	config.StateRoot = cmp.Or(config.StateRoot, filepath.Join(root, "nodes"))
 	if s.child {
 		leftBehind, err := openChildFolder(&config, s.unnamed)
 		if err != nil {
@@ -115,13 +120,9 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 		again.KeepMeaning(&config, flags)
 		return serveChild(ctx, config, s.model, s.sends, leftBehind)
 	}
-	root, err := api.StateRoot()
-	if err != nil {
-		return err
-	}
 	wish := configs.Wish{Given: configs.Given(flags), Links: config.Join, Bare: bare, TaskOf: again.TaskReader(loadModel)}
 	done := sparing() // it may read tables
-	p, err := again.Find(cmp.Or(config.StateRoot, filepath.Join(root, "nodes")), wish)
+	p, err := again.Find(config.StateRoot, wish)
 	done()
 	if errors.Is(err, again.ErrRuns) {
 		return nil
