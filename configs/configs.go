@@ -38,6 +38,8 @@ type Data struct {
 	Team  string // how the team does it; counts if As is empty and the column allows it
 	Drop  []string
 	Sheet string
+
+	InTeam bool // as in dataset.Options
 }
 
 // Flags declares the settings of d.

@@ -91,7 +91,7 @@ func openTeam(data configs.Data) (team []starter, err error) {
 			return nil, fmt.Errorf("%s has more than %d files: each gets a node of its own, and so many are too much for one machine", data.File, mostStarted)
 		}
 		one := data
-		one.File = filepath.Join(data.File, file.Name())
+		one.File, one.InTeam = filepath.Join(data.File, file.Name()), true
 		t, err := open(one, said...)
 		if err != nil {
 			return nil, err

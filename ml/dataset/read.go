@@ -15,6 +15,7 @@ type Options struct {
 	As     string       // AsNumber or AsLabels: how to predict a column of numbers; by default, few whole numbers are labels
 	Drop   []string     // columns to leave out
 	Layout table.Layout // where the table is in its file
+	InTeam bool         // other tables come with it, so it is no problem if it has one label
 }
 
 // Open reads a table from a file.

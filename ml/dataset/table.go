@@ -85,7 +85,7 @@ func choose(rows *table.Table, o Options) (*Table, error) {
 	f.noteDates(t.Columns)
 	usual := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Usual()
 	t.Target, t.Labels, t.Columns = usual.Target, usual.Labels, usual.Columns
-	if len(t.Labels) == 1 {
+	if len(t.Labels) == 1 && !o.InTeam {
 		f.note("All your rows are %s. You need teammates who have others.", t.Labels[0])
 	}
 	t.Notes = f.Notes

@@ -21,7 +21,7 @@ const mostRows = 3000 // of a table: more would tell no more
 func newRow(v *team.View, answer string, votes []vote.Ballot, place weigh.Place) (row weigh.Row, ok bool) {
 	row = weigh.Row{Label: -1, Votes: votes, Near: place.Near}
 	for j := range votes {
-		votes[j].Weight = place.Knows[j] * (1 - votes[j].Unread)
+		votes[j].Weight = place.Weights[j] * (1 - votes[j].Unread)
 	}
 	if v.Self.Number != nil {
 		row.Number, ok = ml.ReadNumber(answer)

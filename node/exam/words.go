@@ -58,15 +58,16 @@ func (s sheet) worth(v *team.View, part float64, anyone, mine []vote.Result) api
 	if v.For == api.ForAnyone {
 		mine = anyone
 	}
+	score := func(answers []vote.Result) float64 { return stat.Mean(s.Scores(answers), nil) }
 	better := 0
 	if len(s.Exam) >= weigh.LeastRows {
-		better = s.Compare(anyone)
-	}
-	if s.sharp == nil && len(s.Exam) >= weigh.LeastRows {
-		score := func(answers []vote.Result) float64 { return stat.Mean(s.Scores(answers), nil) }
-		w.Rows, w.Number = len(s.Exam), v.Self.Number != nil
-		w.Alone, w.Together, w.Anyone = score(s.Own()), score(mine), score(anyone)
-		w.Text, better = figures(w, better)
+		scored := w
+		scored.Rows, scored.Number = len(s.Exam), v.Self.Number != nil
+		scored.Alone, scored.Together, scored.Anyone = score(s.Own()), score(mine), score(anyone)
+		scored.Text, better = figures(scored, s.Compare(anyone))
+		if s.sharp == nil { // figures of blurred rows are too low to be shown
+			w = scored
+		}
 	}
 	switch {
 	case better > 0:

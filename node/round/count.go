@@ -56,7 +56,7 @@ func (r *Round) ballots(row int) []vote.Ballot {
 func (r *Round) weight(row, member int) float64 {
 	switch r.options.Method {
 	case api.Auto:
-		return r.voters[member].Trust * r.places[row].Knows[member]
+		return r.voters[member].Trust * r.places[row].Weights[member]
 	case api.Learnt:
 		return r.voters[member].Trust
 	}

@@ -75,7 +75,7 @@ func (r *Round) labelsInWords(c *api.Consensus, names map[string][]string) (text
 			most = most && len(names[label]) < n && weights[label] <= weights[c.Label]
 		}
 	}
-	if most || c.Method == api.Majority {
+	if most || others == "" || c.Method == api.Majority {
 		return text + others
 	}
 	return text + r.whyItWins(c, others)
@@ -101,13 +101,21 @@ func (r *Round) whyItWins(c *api.Consensus, others string) string {
 		}
 		trust += r.voters[i].Trust / float64(len(r.voters))
 	}
+	counts := func(v voter) bool {
+		return v.voted(0) && r.Labels[v.ballots[0].Label] != c.Label && !v.Doubt.Stops && !(v.Doubt.Coded && r.isPersonal())
+	}
 	switch v := c.Votes[heaviest]; {
+	case !slices.ContainsFunc(r.voters, counts) && c.Method != api.Soft:
+		return others + ", but with labels that seem to mean something else"
 	case c.Anyone != nil:
 		return others + ", but your own vote counts more on rows like yours"
 	case v.Label == c.Label && v.Knows > 0.5 && r.expert == "":
 		return fmt.Sprintf(", and %s knows most rows like this one", v.Name)
 	case v.Label == c.Label && r.voters[heaviest].Trust > 1.1*trust && r.voters[heaviest].ID == r.Trust.Best:
 		return others + ", but " + r.reason()
+	}
+	if c.Agreement > 0.5 {
+		return others + ", but the votes for " + c.Label + " count more"
 	}
 	return others + ", but by how sure each vote is, " + c.Label + " is ahead"
 }

@@ -31,9 +31,10 @@ type Cell struct {
 
 // A Place is where a row lies among the rows of the members.
 type Place struct {
-	Knows []float64 // how much each member knows about the row; they add up to 1
-	Near  []float64 // each member's share of the rows near it, over its share of all rows; 1 if it has no groups
-	Like  float64   // how much the row is like those of the first member, from 0 to 1
+	Knows   []float64 // how much each member knows about the row; they add up to 1
+	Weights []float64 // that, times the square of how right its model is near the row; they add up to 1
+	Near    []float64 // each member's share of the rows near it, over its share of all rows; 1 if it has no groups
+	Like    float64   // how much the row is like those of the first member, from 0 to 1
 }
 
 // A Space is the groups of all members, ready for questions. All of its lists have a place for each group, those of
@@ -222,12 +223,15 @@ func (s *Space) place(distances []float64, row []Cell) Place {
 		}
 	}
 	fillWithMean(p.Knows)
-	if s.credit {
-		for j, right := range s.right(near) {
-			p.Knows[j] *= max(right*right, Hardly)
-		}
-	}
 	floats.Scale(1/floats.Sum(p.Knows), p.Knows)
+	p.Weights = p.Knows
+	if s.credit {
+		p.Weights = s.right(near)
+		for j, right := range p.Weights {
+			p.Weights[j] = p.Knows[j] * max(right*right, Hardly)
+		}
+		floats.Scale(1/floats.Sum(p.Weights), p.Weights)
+	}
 	p.Like = min(1, p.Near[0]/unlike)
 	return p
 }

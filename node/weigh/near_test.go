@@ -132,7 +132,7 @@ func TestGapsAndWords(t *testing.T) {
 		{"who was not measured counts like the mean", []weigh.Part{measured(0.8, -1), red}, []weigh.Cell{number(0.1), {}}, []float64{0.5, 0.5}},
 		{"nobody has groups", make([]weigh.Part, 2), []weigh.Cell{number(0.1), {}}, []float64{0.5, 0.5}},
 	} {
-		got := weigh.NewSpace([]int{0, 1}, c.team).Places([][]weigh.Cell{c.row}, nil)[0].Knows
+		got := weigh.NewSpace([]int{0, 1}, c.team).Places([][]weigh.Cell{c.row}, nil)[0].Weights
 		for j := range got {
 			got[j] = math.Round(10*got[j]) / 10
 		}
