@@ -105,8 +105,8 @@ func (s *Store) fetch(ctx context.Context, c *cluster.Cluster, from *team.Member
 		return err
 	}
 	kept := map[string]bool{}
-	for _, row := range rows {
-		kept[row.Key()] = true
+	for i, row := range rows {
+		kept[row.Key()], rows[i].Label = true, from.Answer(row.Label)
 	}
 	maps.DeleteFunc(f, func(_ rowHash, row Row) bool { return !kept[row.Key()] }) // the member has taken it back
 	s.Take(from.ID, from.News, rows)

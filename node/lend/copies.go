@@ -178,7 +178,7 @@ func (c *Copies) Fetch(m *team.Member, ask func(have []byte) (io.ReadCloser, err
 	if err := f.read(ask); err != nil {
 		return err
 	}
-	news := &borrowed{m.ID, m.Card.Card, team.Copy{Name: m.Name, Version: m.Version, Time: time.Now(), File: f.file}}
+	news := &borrowed{m.ID, m.Original().Card, team.Copy{Name: m.Name, Version: m.Version, Time: time.Now(), File: f.file}}
 	f.file, f.refused = nil, new(m.Version)
 	if len(news.File) <= maxSize && sha256.Sum256(news.File) != f.sum {
 		return errors.New("the copy is damaged")

@@ -27,7 +27,7 @@ import (
 const (
 	name    = "caucus team"  // in the header of gzip
 	format  = "caucus model" // so that earlier releases say that they are too old
-	version = 3
+	version = 4              // only for members with several units, which 0.3.0 would mix; else 3
 
 	// A file from a stranger must not need much memory.
 	maxSize   = 60 << 20 // bytes of JSON
@@ -57,6 +57,7 @@ func idOf(place int) identity.ID { return identity.ID(strconv.Itoa(place + 1)) }
 func Write(v *team.View, own []byte) (*api.Pack, error) {
 	out := &api.Pack{Learnt: len(v.Trust.Of) > 0}
 	var members []member
+	needs := 3
 	ids := map[identity.ID]identity.ID{}
 	away := slices.DeleteFunc(slices.Clone(v.Away), func(m *team.Member) bool { return v.Member(m.ID) != nil })
 	for _, m := range slices.Concat(v.Members, away) {
@@ -65,8 +66,11 @@ func Write(v *team.View, own []byte) (*api.Pack, error) {
 			out.Missing = append(out.Missing, m.Name+": "+err.Error())
 			continue
 		}
+		if m.IsConverted() {
+			needs = version
+		}
 		ids[m.ID] = idOf(len(members))
-		members = append(members, member{m.Name, m.Card, copied.Time, copied.File})
+		members = append(members, member{m.Name, m.Original(), copied.Time, copied.File})
 		set := cmp.Or(m.Groups, &groups.Set{})
 		out.Members = append(out.Members, api.PackedMember{Name: m.Name, Model: m.Kind, Bytes: len(copied.File), Groups: len(set.Rows)})
 		for _, c := range m.Columns {
@@ -76,7 +80,7 @@ func Write(v *team.View, own []byte) (*api.Pack, error) {
 	if members == nil {
 		return nil, fmt.Errorf("there is no model to pack. %s", strings.Join(out.Missing, ". "))
 	}
-	f := file{Format: format, Version: version, Trust: v.Trust, Columns: v.Form.Columns, LeftOut: v.Form.LeftOut}
+	f := file{Format: format, Version: needs, Trust: v.Trust, Columns: v.Form.Columns, LeftOut: v.Form.LeftOut}
 	if out.Learnt && len(members) < len(v.Voters) { // both were about more members
 		f.Trust.Reason, f.Trust.Off = "each vote counts as was learnt from labelled rows", 0
 	}

@@ -59,7 +59,7 @@ func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration)
 		switch b := &ballots[i]; {
 		case p.Abstain != "":
 		case m.Number != nil:
-			*b, err = vote.NewNumber(p.Number, m.Number.Most)
+			*b, err = vote.NewNumber(p.Number*m.factor, m.Number.Most)
 		default:
 			*b, err = vote.New(p.Label, p.Probabilities, m.Accuracy, m.Places, len(m.Classes))
 			b.Unseen = m.Unseen
@@ -124,7 +124,7 @@ func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 
 // answerVote returns the other end of a remote. Members with 0.1.0 count heads: all votes are the same to them.
 func (t *Team) answerVote(countsHeads bool) func(context.Context, identity.ID, []byte) ([]byte, error) {
-	return func(ctx context.Context, _ identity.ID, question []byte) ([]byte, error) {
+	return func(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 		own := t.view.Load().Self
 		rows, err := decodeRows(question)
 		switch {
@@ -140,6 +140,11 @@ func (t *Team) answerVote(countsHeads bool) func(context.Context, identity.ID, [
 			predictions = abstain(len(rows), err.Error())
 		}
 		own.cleanReasons(own.model, predictions)
+		if m := t.Now().Member(from); m != nil && m.IsConverted() && m.Format < 4 {
+			for i := range predictions {
+				predictions[i].Number /= m.factor // as cardFor has told it
+			}
+		}
 		return encodePredictions(predictions), nil
 	}
 }

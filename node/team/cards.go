@@ -42,7 +42,8 @@ func (t *Team) exchangeCards() {
 }
 
 // cardFor returns this node's card for a member. Earlier releases get some things back in their own words. Before 0.4.0
-// they know their own table only by its exact numbers. And to 0.1.0, 007 and 7 are different labels.
+// they know their own table only by its exact numbers. They convert no percentages.
+// And to 0.1.0, 007 and 7 are different labels.
 func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 	program := t.Cluster.Program(id)
 	if caucus.CompareVersions(program, "0.4.0") >= 0 {
@@ -57,6 +58,10 @@ func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 	}
 	if card.Groups.SameTable(m.Groups) && slices.Equal(ml.Names(card.Columns), ml.Names(m.Columns)) {
 		card.Columns, card.Groups = m.Columns, m.Groups
+	}
+	if m.IsConverted() { // a copy would vote in the wrong unit there
+		card.Lends = false
+		return NewProfile(card, 0, nil).inUnitOf(m.Original().Card).Card
 	}
 	if program != "0.1.0" {
 		return card

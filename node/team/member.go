@@ -68,6 +68,9 @@ type Profile struct {
 	model   ml.Model // the own one, or the way to a member; nil if its card was refused
 	version uint32
 	keys    []string // ml.LabelKey of each label
+
+	original *Profile // if this one is in another unit: see inUnitOf
+	factor   float64  // from the numbers of its model to those of its card
 }
 
 // A Card is what members tell each other. Outsiders see only the ml.Card.
@@ -95,7 +98,7 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 	}
 	maps.DeleteFunc(card.Credit, func(_ identity.ID, c Credit) bool { return !c.fits(card.Groups) })
 	card.Card = card.Usual()
-	p := &Profile{Card: card, model: model, version: version, Names: rows.NamesOf(card.Columns)}
+	p := &Profile{Card: card, model: model, version: version, factor: 1, Names: rows.NamesOf(card.Columns)}
 	p.Needs = weigh.NeedsOf(card.Rounded()) // an interval must not tell the exact range
 	for _, label := range card.Labels {
 		p.keys = append(p.keys, ml.LabelKey(label))

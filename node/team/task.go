@@ -84,7 +84,7 @@ func leaveOutMisfits(all []*Member) {
 }
 
 // numberLabels finds the labels of all who vote together, and where those of each member stand among them. A
-// label that people spell differently is one, unless a member has both spellings.
+// label that people spell differently is one, unless a member has both spellings. 0.1.0 kept all spellings apart.
 func numberLabels(all []*Member) (labels []string) {
 	uses, keys, twice := map[string]int{}, map[string]string{}, map[string]bool{}
 	for _, v := range all {
@@ -94,7 +94,7 @@ func numberLabels(all []*Member) (labels []string) {
 		seen := map[string]bool{}
 		for i, key := range v.keys {
 			uses[v.Labels[i]]++
-			twice[key], seen[key], keys[v.Labels[i]] = twice[key] || seen[key], true, key
+			twice[key], seen[key], keys[v.Labels[i]] = twice[key] || seen[key] && v.Format > 0, true, key
 		}
 	}
 	for label, key := range keys {
@@ -125,15 +125,18 @@ func numberLabels(all []*Member) (labels []string) {
 
 // placeLabels finds the labels of a member among some classes.
 func (m *Member) placeLabels(classes []string, key func(string) string) {
-	own := map[string]int{}
-	for i, label := range m.Labels {
-		own[key(label)] = i
-	}
-	m.Classes, m.Places = classes, make([]int, len(m.Labels))
+	places := map[string]int{}
 	for place, class := range classes {
-		if i, seen := own[key(class)]; seen {
-			m.Places[i] = place
-		} else {
+		places[key(class)] = place
+	}
+	seen := make([]bool, len(classes))
+	m.Classes, m.Places = classes, make([]int, len(m.Labels))
+	for i, label := range m.Labels {
+		m.Places[i] = places[key(label)]
+		seen[m.Places[i]] = true
+	}
+	for place := range classes {
+		if !seen[place] {
 			m.Unseen = append(m.Unseen, place)
 		}
 	}

@@ -143,7 +143,9 @@ func (f Facts) member(where cluster.Member) *Member {
 		m.Lent = nil
 		return m
 	}
-	m.Profile, m.OtherTask = p, otherTask(cmp.Or(f.Form, f.Cards[f.Self.ID]), p)
+	own := cmp.Or(f.Form, f.Cards[f.Self.ID])
+	m.Profile = p.inUnitOf(own.Card.Card)
+	m.OtherTask = otherTask(own, m.Profile)
 	return m.By(m.Copy)
 }
 
