@@ -85,6 +85,25 @@ func TestPercentagesBesideTheSecondRelease(t *testing.T) {
 	}
 }
 
+// Labelled rows of 0.2.0 have 0.2 for 20%, also after the update.
+func TestLabelledPercentagesAfterAnUpdate(t *testing.T) {
+	t.Parallel()
+	rebate := func(weeks float64) float64 { return 0.05 + weeks/100 }
+	m := newMachine(t)
+	ana := m.serveRelease("0.2.0", "--data", rebates(t, 80, rebate), "--model", "tree")
+	newMachine(t).serveRelease("0.2.0", "--data", rebates(t, 90, rebate), "--model", "tree", "--join", ana.invite)
+	if out, err := m.command(ana.program, "label", "--data", rebates(t, 37, rebate)).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	ana.program = program
+	ana.restart()
+	isOff := func(m api.MemberWeight) bool { return m.Counted < 30 || m.Error > 3 }
+	waitFor(t, "both are off by less than 3 points", func() bool {
+		w, err := ana.Weights(t.Context())
+		return err == nil && len(w.Members) == 2 && !slices.ContainsFunc(w.Members, isOff)
+	})
+}
+
 // To 0.1.0, yes and Yes are two labels. Who has updated is right on both.
 func TestSpellingsBesideTheFirstRelease(t *testing.T) {
 	t.Parallel()

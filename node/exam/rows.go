@@ -71,6 +71,9 @@ func (e *examiner) onLabelled(ctx context.Context, v *team.View) (all, own weigh
 				votes[j] = noVote
 			}
 		}
+		if v.Self.Number != nil { // 0.2.0 has kept 12% as 0.12
+			labelled[k].Label = v.Self.Label(labelled[k].Label)
+		}
 		row, ok := newRow(v, labelled[k].Label, votes, places[k])
 		if ok && slices.ContainsFunc(votes, func(b vote.Ballot) bool { return b.Abstain == "" }) {
 			all = append(all, row)
