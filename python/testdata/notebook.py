@@ -58,6 +58,24 @@ with caucus.share(KNeighborsClassifier().fit(X, y), X, y, join=teammate().join_l
     else:
         raise AssertionError("two labels are not three")
 
+
+# A word of one row stays at home, also in the error of a model. The switches are arguments.
+def by_doctor(rows):
+    if not set(rows.doctor) <= {"Adams", "Quill"}:
+        raise ValueError("the doctors are Adams, Quill")
+    return ["ill" if weight > 80 else "well" for weight in rows.weight]
+
+
+lab = pandas.DataFrame({"weight": [187.65, *range(50, 110)], "doctor": ["Quill"] + 60 * ["Adams"]})
+with caucus.share(by_doctor, lab, by_doctor(lab), name="lab") as node:
+    stranger = caucus.Node(node.url)
+    told = json.dumps([stranger.ask("/card"), stranger.ask("/predict", {"features": [70, "Baker"]})])
+    assert "the doctors are Adams" in told and "Quill" not in told and "187" not in told, told
+    assert node.ask("/predict", {"features": [90, "Quill"]})["label"] == "ill"
+with caucus.share(by_doctor, lab, by_doctor(lab), name="lab", here=True, members_only=True) as node:
+    sheet = subprocess.run(["caucus", "privacy", "--node", node.url], capture_output=True, text=True).stdout
+    assert "answers nobody without its password" in sheet and "no question and no labelled row" in sheet, sheet
+
 # Three people have one kind of flower each. Together they tell all three apart.
 table, kinds = load_iris(return_X_y=True, as_frame=True)
 link, nodes = None, []
