@@ -83,8 +83,8 @@ func (s server) login(conn net.Conn, c Config) (*ssh.Client, error) {
 	if _, broken := errors.AsType[*net.OpError](err); broken || errors.Is(err, io.EOF) {
 		return nil, s.broke()
 	}
-	return nil, refusal{fmt.Errorf("%s refuses the login of %s. Add this line to ~/.ssh/authorized_keys there, and start again:\n  %s",
-		s.host, config.User, authorizedLine(key.PublicKey(), c))}
+	return nil, refusal{fmt.Errorf("%s refuses the login of %s. Add this line to ~/.ssh/authorized_keys there, "+
+		"and start again:\n  %s", s.host, config.User, authorizedLine(key.PublicKey(), c))}
 }
 
 // authorizedLine lets a key open the tunnel's port, and nothing else. "restrict" alone would let it run commands,

@@ -48,7 +48,7 @@ func (r Rows) Needs(member ml.Card, names Names) string {
 }
 
 // missingColumns is a note about the columns that a model of package fit has learnt from, and a file lacks. The new
-// rows of many contests do, and then the model is far worse than it was measured to be. It returns "" if none is missing.
+// rows of many contests do, and then the model is far worse than it was measured to be. Else it returns "".
 func missingColumns(own ml.Card, ownNames, file Names) string {
 	if !slices.Contains(fit.Kinds(), own.Kind) {
 		return ""

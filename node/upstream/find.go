@@ -103,7 +103,7 @@ func (s *Server) notUnderstood(ctx context.Context, no *refusal) error {
 
 // choose returns a format that works, or those that a route has refused and the most telling refusal. It prefers one
 // with different answers to different rows: a server that does not understand may answer for its default values.
-func (s *Server) choose(ctx context.Context, all []guess, rows []ml.Row) (best *guess, refused []guess, reason *refusal) {
+func (s *Server) choose(ctx context.Context, all []guess, rows []ml.Row) (_ *guess, refused []guess, reason *refusal) {
 	var same, picky *guess
 	learnt := false
 	for i := 0; i < len(all); i++ {
