@@ -14,11 +14,15 @@ import (
 
 // Members returns the team, this node first.
 func (n *Node) Members(context.Context) api.Members {
-	members := n.recent.Members(n.team.Now())
+	view := n.team.Now()
+	members := n.recent.Members(view)
 	if note, _ := n.names.Note(); note != "" {
 		members[0].Notes = append(members[0].Notes, note)
 	}
-	return api.Members{Self: string(n.cluster.Self().ID), JoinLink: n.JoinLink(), Invitation: n.invitation(members), Members: members}
+	return api.Members{
+		Self: string(n.cluster.Self().ID), JoinLink: n.JoinLink(), Invitation: n.invitation(members), Members: members,
+		Differences: slices.Clone(view.Findings()),
+	}
 }
 
 // invitation returns what teammates type behind "caucus serve": the link, and settings with which their

@@ -94,7 +94,7 @@ func memberNotes(team api.Members) (notes []string) {
 			notes = append(notes, m.Name+": "+note)
 		}
 	}
-	return notes
+	return append(notes, findingNotes(team.Differences)...)
 }
 
 // whoUpdates says who should update if a member has another version than this node.

@@ -192,8 +192,9 @@ func (s *screen) newNotes(ctx context.Context) (news []string) {
 		if i := slices.IndexFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask && m.URL != "" }); i > 0 {
 			notes = append(notes, "Without a file, you can ask your team there: "+team.Members[i].URL)
 		}
-		team.Members = team.Members[:1]
+		team.Members, team.Differences = team.Members[:1], nil
 	}
+	team.Differences = slices.DeleteFunc(team.Differences, s.wasSaid)
 	notes = append(notes, memberNotes(team)...)
 	if s.joins() && team.Members[0].CopyOf != "" {
 		notes = append(notes, "For another model, press Ctrl-C and run: "+s.again("model", api.NewKind(team.Members)))

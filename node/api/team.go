@@ -18,6 +18,8 @@ type Members struct {
 	JoinLink   string   `json:"join_link"`
 	Invitation string   `json:"invitation"` // what teammates type behind "caucus serve"
 	Members    []Member `json:"members"`    // this node first
+
+	Differences []Difference `json:"differences,omitempty"` // between their files, as in Comparison
 }
 
 // Member is one node of the cluster.

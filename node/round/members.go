@@ -45,9 +45,6 @@ func (r *Recent) Members(view *team.View) []api.Member {
 				out.Measured++
 			}
 		}
-		if m.Doubt.Text != "" {
-			out.Notes = append(out.Notes, "it "+m.Doubt.Text)
-		}
 		if own, ok := view.Self.Model.(interface{ Notes() []string }); ok && i == 0 { // a model server says how it does
 			out.Notes = append(out.Notes, own.Notes()...)
 		}

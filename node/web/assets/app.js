@@ -2,6 +2,7 @@
 import { ask as askAll } from "./answer.js";
 import { call, forgetPassword, hasPassword, stream } from "./api.js";
 import { showMembers, showRounds, showWeights } from "./cluster.js";
+import { showComparison } from "./compare.js";
 import { byId, knowTask } from "./dom.js";
 import { makeFileBox } from "./file.js";
 import { know, makeForm, offerChoice, row } from "./form.js";
@@ -15,6 +16,7 @@ const show = {
   async members(news) {
     showInvitation(news);
     showMembers(news);
+    showComparison();
     const card = await call("/card");
     knowTask(card);
     know(card);

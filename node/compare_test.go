@@ -1,0 +1,88 @@
+package node_test
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"strings"
+	"testing"
+)
+
+// flats makes up 80 flats. write gets their area, heating and rent, and returns a line.
+func flats(seed uint64, names string, write func(area float64, heating int, rent float64) string) string {
+	random, csv := rand.New(rand.NewPCG(seed, 1)), names+"\n"
+	for range 80 {
+		area, heating := float64(30+random.IntN(90)), random.IntN(3)
+		rent := 200 + 9*area + 60*float64(heating) + 30*random.NormFloat64()
+		csv += fmt.Sprintf("%d,%s\n", 1950+random.IntN(70), write(area, heating, rent))
+	}
+	return csv
+}
+
+func TestBothHearWhereTheirFilesDiffer(t *testing.T) {
+	const names, whole = "built,area,heating,rent", "built=1990&area=70&heating=gas"
+	usual := func(area float64, heating int, rent float64) string {
+		return fmt.Sprintf("%.0f,%s,%.3f", area, []string{"gas", "oil", "wood"}[heating], rent)
+	}
+	for name, c := range map[string]struct {
+		names, want, untouched string
+		write                  func(float64, int, float64) string
+	}{
+		"nothing": {names, "", "", usual},
+		"a unit": {names, "Another unit?", "built=1990&heating=gas",
+			func(area float64, heating int, rent float64) string { return usual(10.76*area, heating, rent) }},
+		"a name": {"built,size,heating,rent", "give it one name", whole + "&size=70", usual},
+		"words": {names, "use the same values", "built=1990&area=70",
+			func(area float64, heating int, rent float64) string {
+				return fmt.Sprintf("%.0f,%c,%.3f", area, "GOW"[heating], rent)
+			}},
+		"a logarithm": {names, "logarithm", "",
+			func(area float64, heating int, rent float64) string { return usual(area, heating, math.Log(rent)) }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			nodes := runAll(t, t.TempDir(), owner(t, "ana", flats(1, names, usual)), owner(t, "bo", flats(2, c.names, c.write)))
+			check := func(where, got, want string) {
+				if want == "" && got != "" || want != "" && strings.Count(got, want) != 1 {
+					t.Errorf("%s: got %q, want %q", where, got, want)
+				}
+			}
+			for _, n := range nodes {
+				comparison, err := clientOf(n).Compare(t.Context())
+				found, doctor := "", ""
+				for _, d := range comparison.Differences {
+					found += d.Text
+				}
+				findings, _ := clientOf(n).Doctor(t.Context())
+				for _, f := range findings {
+					if strings.Contains(f.Do, "caucus compare") {
+						doctor += f.What
+					}
+				}
+				check(fmt.Sprint("compare ", err), found, c.want)
+				check("doctor", doctor, c.want)
+			}
+			check("the answer", strings.Join(reply(t, nodes[0], whole+"&for=anyone").Notes, " "), c.want)
+			if c.untouched != "" {
+				check("another answer", strings.Join(reply(t, nodes[0], c.untouched+"&for=anyone").Notes, " "), "")
+			}
+		})
+	}
+}
+
+func TestAFindingTellsAStrangerNoRareWordAndNoExactNumber(t *testing.T) {
+	ana := flats(1, "built,area,heating,rent", func(area float64, heating int, rent float64) string {
+		return fmt.Sprintf("%.0f,%s,%.0f", area, []string{"gas", "oil", "wood"}[heating], rent)
+	}) + "1990,123.456,peat,1300\n"
+	bo := flats(2, "built,area,heating,rent", func(area float64, heating int, rent float64) string {
+		return fmt.Sprintf("%.0f,%d,%.0f", 10.76*area, heating, rent)
+	})
+	n := runAll(t, t.TempDir(), owner(t, "ana", ana), owner(t, "bo", bo))[0]
+	got := get(n, "/consensus?area=70&heating=gas")
+	if !strings.Contains(got, "Another unit?") || !strings.Contains(got, "numbers in the other") ||
+		strings.Contains(got, "peat") || strings.Contains(got, "123.4") {
+		t.Error(got)
+	}
+	if got := get(n, "/compare"); !strings.Contains(got, "needs the password") {
+		t.Error(got)
+	}
+}

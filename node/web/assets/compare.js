@@ -1,0 +1,51 @@
+// The tables of all members side by side. Ranges are bars on one line.
+import { call } from "./api.js";
+import { banner, byId, el, fill, line, sentence, svg, warnings } from "./dom.js";
+
+const most = 15; // findings, and columns of a wide table
+let shown = "", all = false;
+
+/** showComparison asks for the comparison, if its tab is open. */
+export async function showComparison() {
+  if (byId("team-tab").hidden) return;
+  try {
+    const comparison = await call("/compare"), now = JSON.stringify([comparison, all]);
+    if (now !== shown) show(comparison);
+    shown = now;
+  } catch (problem) {
+    shown = "";
+    fill("compared", el("p", { class: "bad-text", role: "alert" }, sentence(problem.message)));
+  }
+}
+
+function show({ differences, columns }) {
+  const found = all ? differences : differences.slice(0, most);
+  const chosen = all || columns.length <= most ? columns : columns.filter((column) => column.notable).slice(0, most);
+  const showAll = () => {
+    all = true;
+    showComparison();
+  };
+  fill("compared",
+    banner(warnings(found.map((difference) => difference.text))) ?? el("p", null, "Nothing looks wrong."),
+    el("dl", null, chosen.map(showColumn)),
+    chosen.length + found.length < columns.length + differences.length &&
+      el("button", { type: "button", class: "chip", onclick: showAll }, "Show all"));
+}
+
+function showColumn({ name, values }) {
+  const ends = values.flatMap(({ range }) => range ?? []), low = Math.min(...ends), high = Math.max(...ends);
+  const place = (x) => 0.01 + (0.98 * (x - low)) / (high - low);
+  return el("div", null,
+    el("dt", null, name),
+    values.map(({ who, text, range }) => el("dd", null,
+      el("span", { class: "muted" }, who),
+      el("span", { class: range ? false : "words" }, text),
+      range && rangeBar(...range.map(place)))));
+}
+
+/** rangeBar draws a range with a line at its middle. 0 is left, and 1 is right. */
+const rangeBar = (low, middle, high) => svg("svg", { class: "bar", "aria-hidden": "true" },
+  svg("rect", { class: "fill accent", x: `${100 * low}%`, width: `${100 * (high - low)}%`, height: "100%" }),
+  line(middle, 0, middle, 1));
+
+new MutationObserver(showComparison).observe(byId("team-tab"), { attributeFilter: ["hidden"] });
