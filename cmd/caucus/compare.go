@@ -33,12 +33,14 @@ func showComparison(c api.Comparison, all bool) {
 	if len(c.Differences) == 0 {
 		fmt.Println("Nothing looks wrong.")
 	}
-	for i, d := range c.Differences {
-		if all || i < most {
-			fmt.Println(paint(os.Stdout, red, "!!"), clean(d.Text))
-		}
-	}
 	table, left := [][]string{{"COLUMN", "MEMBER", "VALUES"}}, 0
+	for i, d := range c.Differences {
+		if !all && i >= most {
+			left++
+			continue
+		}
+		fmt.Println(paint(os.Stdout, red, "!!"), clean(d.Text))
+	}
 	for i, column := range c.Columns {
 		if !all && len(c.Columns) > most && (i >= most || !column.Notable) {
 			left++
@@ -51,7 +53,7 @@ func showComparison(c api.Comparison, all bool) {
 	fmt.Println()
 	printTable(os.Stdout, table)
 	if left > 0 {
-		say("\nTo see the other %d columns, add --all", left)
+		say("\nTo see %d more, add --all", left)
 	}
 }
 
