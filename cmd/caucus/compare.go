@@ -65,7 +65,7 @@ func findingNotes(differences []api.Difference) (notes []string) {
 		}
 	}
 	if len(differences) > 0 {
-		notes = append(notes, "To see your files side by side, run: "+programName()+" compare")
+		notes = append(notes, "To see your files side by side, open the tab Team of the page, or run: "+programName()+" compare")
 	}
 	return notes
 }

@@ -87,14 +87,19 @@ func otherUnits(files []*File, f *File) (found []api.Difference) {
 	for j := range own.Columns {
 		a, b := &own.Columns[j], f.column(own.Columns[j].Name, own)
 		times := factor(a, b)
-		isBetween := func(third *File) bool {
-			c, low, high := third.column(a.Name, own), min(a.Typical, b.Typical), max(a.Typical, b.Typical)
-			gap := math.Pow(high/low, 0.3)
-			return hasRange(c) && c.Typical > low*gap && c.Typical < high/gap
-		}
-		if (times >= plainUnit || times > 0 && alike) && !slices.ContainsFunc(files, isBetween) {
+		if (times >= plainUnit || times > 0 && alike) && !liesBetween(files, a, b) {
 			found = append(found, inColumn(api.InUnit, a, b, "Another unit? Then one of you must convert it."))
 		}
 	}
 	return found
+}
+
+// liesBetween reports whether the middle of a third file is well between those of two columns.
+func liesBetween(files []*File, own, its *ml.Column) bool {
+	low, high := min(own.Typical, its.Typical), max(own.Typical, its.Typical)
+	gap := math.Pow(high/low, 0.3)
+	return slices.ContainsFunc(files, func(third *File) bool {
+		c := third.column(own.Name, files[0])
+		return hasRange(c) && c.Typical > low*gap && c.Typical < high/gap
+	})
 }

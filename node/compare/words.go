@@ -14,7 +14,7 @@ import (
 func otherNames(files []*File, f *File) (found []api.Difference) {
 	own := files[0]
 	mine, its := onlyIn(own, f), onlyIn(f, own)
-	if len(mine)*len(its) > 200*200 || !f.isAbout(own) {
+	if len(mine)*len(its) > 50*50 || !f.isAbout(own) { // among so many, values fit by chance
 		return nil
 	}
 	pairs, fitsMine, fitsIts := [][2]int{}, map[int]int{}, map[int]int{}
