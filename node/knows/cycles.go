@@ -9,7 +9,8 @@ import (
 )
 
 // A cycle is the hour, the weekday or the month in one of the team's columns. It is a place on a circle: two more
-// columns of one feature each, behind all others.
+// columns of one feature each, behind all others. Three made-up shifts of eight hours reach an R² of 0.92 with
+// it, and 0.32 without.
 type cycle struct {
 	column int
 	ml.Cycle

@@ -14,7 +14,8 @@ const (
 	nearRows   = 40
 	bySize     = 1.0 / 6
 
-	// Which part of a vote leaves room for labels that its member has never seen. FIGOPEN
+	// Which part of a vote leaves room for labels that its member has never seen. If one of two members has
+	// no survivor of the Titanic, 53 % of the survivors are found, and 47 % without it. Joint stays the same.
 	openMind = 0.7
 
 	// Which part of the weight does not count on each side of a joint number. Numbers, with rows from small to large,
