@@ -81,6 +81,9 @@ func TestNobodyLosesByJoining(t *testing.T) {
 			prepare(&ana, &bo, &cy)
 			n := runAll(t, t.TempDir(), ana, bo, cy)[0]
 			saysWorth(t, n, "The team does worse on your rows than your model alone: its numbers for price are higher than yours.")
+			if choice := n.Worth().Choice; !strings.Contains(choice, "--for me") || !strings.Contains(choice, "--for anyone") {
+				t.Errorf("the node does not say what to type: %q", choice)
+			}
 			e := evaluate(t, n)
 			if alone := e.Members[0].Number.Error; e.Joint.Number.Error > 1.1*alone || e.Anyone.Number.Error < 5*alone {
 				t.Errorf("off by %.0f alone, %+v together, %+v for anyone", alone, e.Joint.Number, e.Anyone.Number)

@@ -134,9 +134,9 @@ func (s *screen) whoCame(ctx context.Context) string {
 	return rows.ListNames(names) + " came. "
 }
 
-// isNews reports whether the team's worth is measured for the first time, or has a new verdict.
+// isNews reports whether the team's worth is measured for the first time, has a new verdict, or asks for a choice.
 func isNews(now, shown api.Worth) bool {
-	return now.State == api.Measured && now.Verdict != shown.Verdict
+	return now.State == api.Measured && (now.Verdict != shown.Verdict || now.Choice != "" && shown.Choice == "")
 }
 
 // showInvitation shows what teammates paste and phones open, and again when it changes: a tunnel may start

@@ -74,19 +74,22 @@ func (s sheet) worth(v *team.View, part float64, anyone, mine []vote.Result) api
 		w.Verdict = api.Better
 		w.Text += "The team does better on your rows than your model alone."
 	case better < 0:
-		w.Verdict, w.Choice = api.Worse, choice
+		w.Verdict = api.Worse
 		w.Text += s.whyWorse(v, anyone)
 	case s.sharp != nil:
 		w.Text += cannotTell + "It is easier to tell if all add --lend, or with labelled rows."
 	default:
 		w.Text += cannotTell + "More labelled rows would tell: caucus label"
 	}
+	if better < 0 || part >= 0.5 { // then the own vote decides
+		w.Choice = choice
+	}
 	return w
 }
 
 const (
 	cannotTell = "Caucus cannot tell yet whether the team does better on your rows than your model alone. "
-	choice     = "So it matters whose rows you ask about. For your own, add --for me. For anybody's, add --for anyone."
+	choice     = "It matters whose rows you ask about. For your own, add --for me. For anybody's, add --for anyone."
 )
 
 // figures shows the figures that a verdict is about. It takes back a verdict that they don't show.
