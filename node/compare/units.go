@@ -83,6 +83,9 @@ func otherUnits(files []*File, f *File) (found []api.Difference) {
 	if f.OtherTask != "" {
 		return nil
 	}
+	if len(own.Labels) == 1 && len(f.Labels) == 1 && missing(own.Labels, f.Labels) == 1 {
+		return nil // one kind of flower each: the petals of virginica are ten times as wide as those of setosa
+	}
 	alike := missing(own.Labels, f.Labels)+missing(f.Labels, own.Labels) == 0 && hasAlikeRows(own, f)
 	for j := range own.Columns {
 		a, b := &own.Columns[j], f.column(own.Columns[j].Name, own)
