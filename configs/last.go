@@ -90,6 +90,12 @@ func ReadAll(root string) (nodes []*Last) {
 			nodes = append(nodes, l)
 		}
 	}
+	for _, l := range nodes { // 0.3.0 kept no lines, but teammates on one machine have run side by side
+		isTeammate := func(other *Last) bool { return other != l && other.Token == l.Token && unnamed(other) }
+		if l.Script.Lines == nil && slices.ContainsFunc(nodes, isTeammate) {
+			l.Script.Lines = []string{lineOf(l.typed, false)}
+		}
+	}
 	slices.SortStableFunc(nodes, func(a, b *Last) int { return b.started.Compare(a.started) })
 	return nodes
 }

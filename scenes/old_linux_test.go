@@ -167,6 +167,24 @@ func TestRollingUpdate(t *testing.T) {
 	}
 }
 
+// A script with two lines starts the same two nodes after an update, and on the day after it.
+func TestAScriptAfterAnUpdate(t *testing.T) {
+	t.Parallel()
+	for _, release := range []string{"0.2.0", "0.3.0"} {
+		m, second := newMachine(t), []string{"--model", "randforest", "--join", "localhost:5001"}
+		nodes := []*node{m.serveRelease(release), m.serveRelease(release, second...)}
+		for range 2 {
+			nodes[0].stop(syscall.SIGINT)
+			nodes[1].stop(syscall.SIGINT)
+			nodes = []*node{m.serve(), m.serve(second...)}
+			answer(t, "ok 2/2", nodes...)
+			if card, err := nodes[0].Card(t.Context()); err != nil || card.Kind != "knn" {
+				t.Errorf("after %s, the first line starts %s: %v", release, card.Kind, err)
+			}
+		}
+	}
+}
+
 // To 0.1.0, 14 whole numbers in 26 rows were labels. They stay so for who joins, and for who updates.
 func TestTinyTableBesideTheFirstRelease(t *testing.T) {
 	t.Parallel()
