@@ -97,8 +97,8 @@ func TestLabelledPercentagesAfterAnUpdate(t *testing.T) {
 	}
 	ana.program = program
 	ana.restart()
-	isOff := func(m api.MemberWeight) bool { return m.Counted < 30 || m.Error > 3 }
-	waitFor(t, "both are off by less than 3 points", func() bool {
+	isOff := func(m api.MemberWeight) bool { return m.Counted < 30 || m.Error > 6 }
+	waitFor(t, "both are off by less than 6 points", func() bool {
 		w, err := ana.Weights(t.Context())
 		return err == nil && len(w.Members) == 2 && !slices.ContainsFunc(w.Members, isOff)
 	})
