@@ -129,12 +129,13 @@ func TestFaults(t *testing.T) {
 
 	heal := func() {}
 	away := map[int]syscall.Signal{} // who does not run, and why
-	comeBack := func(i int, settings ...string) {
+	link := map[int][]string{}       // for who may not know any more where the others are, until all are together again
+	comeBack := func(i int) {
 		machines[i].freeDisk()
 		if away[i] == syscall.SIGSTOP {
 			nodes[i].cmd.Process.Signal(syscall.SIGCONT)
 		} else {
-			nodes[i] = machines[i].run(nodes[i].program, settings...)
+			nodes[i] = machines[i].run(nodes[i].program, link[i]...)
 		}
 		delete(away, i)
 	}
@@ -147,10 +148,9 @@ func TestFaults(t *testing.T) {
 			case signal != 0:
 				if signal != syscall.SIGSTOP && fault < 2 {
 					machines[i].damage()
-					comeBack(i, "--join", nodes[0].invite) // it may not know any more where the others are, and says so
-				} else {
-					comeBack(i)
+					link[i] = []string{"--join", nodes[0].invite}
 				}
+				comeBack(i)
 			case fault == 0:
 				heal()
 				heal = cut(t, machines[:i], machines[i:])
@@ -180,6 +180,7 @@ func TestFaults(t *testing.T) {
 		}
 		start := time.Now()
 		answer(t, "ok 5/5", nodes...)
+		clear(link)
 		t.Logf("together again after %s; the first node has taken %d MB", time.Since(start).Round(time.Millisecond), nodes[0].memory())
 	}
 }
