@@ -16,7 +16,7 @@ func (s *Server) card(c *gin.Context) (any, error) {
 	card, isOwner := v.Self.Card.Card, s.hasPassword(c.Request)
 	if v.Form != v.Self.Profile {
 		card.Columns, card.LeftOut = v.Form.Columns, v.Form.LeftOut
-	} else if isOwner {
+	} else if isOwner && !c.Request.URL.Query().Has("told") { // the page makes up questions of it, and members get them
 		card = v.Self.Model.Card().Usual()
 	}
 	if card.Columns = v.Asked.Knows().Widen(card.Columns); !isOwner {

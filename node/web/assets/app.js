@@ -17,7 +17,7 @@ const show = {
     showInvitation(news);
     showMembers(news);
     showComparison();
-    const card = await call("/card");
+    const card = await call("/card?told");
     knowTask(card);
     know(card);
     showMap({ online: news.members.filter((m) => m.state === "online").map((m) => m.id) });
@@ -71,7 +71,7 @@ addEventListener("hashchange", () => location.reload()); // another link was ope
 // When the connection is lost, all begins again, but for what is already on the page.
 for (let fields; ;) {
   try {
-    const card = await call("/card");
+    const card = await call("/card?told");
     const now = JSON.stringify(card.columns.map(({ name, text }) => [name, text]));
     if (!fields) start(card);
     else if (fields !== now) location.reload(); // the node has another model
