@@ -29,15 +29,21 @@ func TestBothHearWhereTheirFilesDiffer(t *testing.T) {
 		write                  func(float64, int, float64) string
 	}{
 		"nothing": {names, "", "", usual},
-		"a unit": {names, "Another unit?", "built=1990&heating=gas",
-			func(area float64, heating int, rent float64) string { return usual(10.76*area, heating, rent) }},
+		"a unit": {
+			names, "Another unit?", "built=1990&heating=gas",
+			func(area float64, heating int, rent float64) string { return usual(10.76*area, heating, rent) },
+		},
 		"a name": {"built,size,heating,rent", "give it one name", whole + "&size=70", usual},
-		"words": {names, "use the same values", "built=1990&area=70",
+		"words": {
+			names, "use the same values", "built=1990&area=70",
 			func(area float64, heating int, rent float64) string {
 				return fmt.Sprintf("%.0f,%c,%.3f", area, "GOW"[heating], rent)
-			}},
-		"a logarithm": {names, "logarithm", "",
-			func(area float64, heating int, rent float64) string { return usual(area, heating, math.Log(rent)) }},
+			},
+		},
+		"a logarithm": {
+			names, "logarithm", "",
+			func(area float64, heating int, rent float64) string { return usual(area, heating, math.Log(rent)) },
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			nodes := runAll(t, t.TempDir(), owner(t, "ana", flats(1, names, usual)), owner(t, "bo", flats(2, c.names, c.write)))
