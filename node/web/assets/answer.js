@@ -122,7 +122,7 @@ function judge(answer) {
   if (status === "minority") return [["bad", "Not clear:", `${doubt}.`], ...all];
   if (!clear) return [...all, ["warn", "Not clear:", `${doubt}.`]];
   if (status === "single") return [...all, ["warn", "This is the opinion of one model.", ""]];
-  return all.length > 0 || (isNumber(answer) && !close) ? all : [["good", "The answer is clear.", ""]];
+  return all.length > 0 || (isNumber(answer) && !close) ? all : [["good", "The answer is clear.", close ? "The votes are close together." : ""]];
 }
 
 /** explain says which values decide, as soon as "Why this answer?" is open. */
