@@ -120,6 +120,9 @@ function judge(answer) {
   const { status, clear, doubt, close, notes } = answer, all = warnings(notes);
   if (status === "unsure") return all;
   if (status === "minority") return [["bad", "Not clear:", `${doubt}.`], ...all];
+  if (answer.votes.some((vote) => vote.outcome !== "ok" && vote.needed !== false)) {
+    return [["warn", "Not everybody voted.", clear ? "" : `It is not clear: ${doubt}.`], ...all];
+  }
   if (!clear) return [...all, ["warn", "Not clear:", `${doubt}.`]];
   if (status === "single") return [...all, ["warn", "This is the opinion of one model.", ""]];
   return all.length > 0 || (isNumber(answer) && !close) ? all : [["good", "The answer is clear.", close ? "The votes are close together." : ""]];
