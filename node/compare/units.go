@@ -50,6 +50,7 @@ func factor(a, b *ml.Column) float64 {
 			return plainUnit
 		}
 	case (a.Form.Percent || b.Form.Percent) && times > 50: // 12% and 0.12 are read as the same
+	case times >= plainUnit && b.Max-b.Min < leastUnit*(a.Max-a.Min): // such a unit would widen the range, too
 	case times >= plainUnit && b.Max > plainUnit/2*a.Max && isNear(converted(times, 0), b):
 		return times
 	case b.Typical <= a.Max || strings.HasPrefix(ml.ColumnKey(a.Name), "age"): // the old are three times as old
