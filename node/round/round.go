@@ -146,11 +146,9 @@ func (r *Round) collect(arrivals <-chan arrival, start time.Time) {
 	}
 }
 
-// askVoter asks a member or its copy about rows with its columns, or says why not. limited is ctx with the
-// time limit of the round.
-func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []ml.Row) voter {
+// answerer returns a member with what answers for it in this round, or says why it is not asked.
+func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	o := &r.options
-	whyNot := ""
 	if o.Here {
 		m, whyNot = r.AtHome(m)
 	} else if o.Owners && m.By(nil).CanVote() {
@@ -162,6 +160,12 @@ func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []m
 	if o.Quick && m.Copy == nil && r.IsShutOut(m) { // these rows have values from cards
 		whyNot = cmp.Or(whyNot, "it must update Caucus")
 	}
+	return m, whyNot
+}
+
+// askVoter asks a member or its copy about rows with its columns. limited is ctx with the time limit of the round.
+func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []ml.Row) voter {
+	m, whyNot := r.answerer(m)
 	if whyNot != "" {
 		return voter{Member: m, outcome: api.NotAsked, reason: "because " + whyNot}
 	}
@@ -174,7 +178,7 @@ func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []m
 		limited = ctx
 	}
 	start := time.Now()
-	ballots, err := m.Vote(limited, given, o.Timeout)
+	ballots, err := m.Vote(limited, given, r.options.Timeout)
 	switch v.ballots, v.took = ballots, time.Since(start); {
 	case errors.Is(err, context.DeadlineExceeded) || err != nil && limited.Err() != nil:
 		v.outcome, v.reason = api.Timeout, "no answer within "+v.took.Round(100*time.Millisecond).String()

@@ -54,7 +54,12 @@ func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration)
 	if _, far := m.Model.(*remote); !far {
 		m.cleanReasons(m.Model, predictions)
 	}
-	ballots := make([]vote.Ballot, len(rows))
+	return m.ballots(rows, predictions)
+}
+
+// ballots turns the predictions of a member into votes of the team: with its labels, or in its unit.
+func (m *Member) ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []vote.Ballot, err error) {
+	ballots = make([]vote.Ballot, len(rows))
 	for i, p := range predictions {
 		switch b := &ballots[i]; {
 		case p.Abstain != "":
