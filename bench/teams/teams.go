@@ -53,7 +53,7 @@ func (s Setup) Start(tables []Rows) (nodes []Node, stop func()) {
 		nodes = append(nodes, Node{api.NewClient(n.URL(), password), n})
 	}
 	for _, n := range nodes {
-		wait(func() bool { return n.sees(len(nodes), s.Lend) && n.hasMeasured() })
+		n.wait(func() bool { return n.sees(len(nodes), s.Lend) && n.hasMeasured() })
 	}
 	return nodes, func() {
 		for _, n := range nodes {
@@ -95,7 +95,7 @@ func (n Node) hasMeasured() bool { return n.node.Worth().State != api.Measuring 
 func (n Node) Teach(rows Rows) {
 	_, err := n.AddTable(context.Background(), rows.Test(""))
 	Check(err)
-	wait(func() bool {
+	n.wait(func() bool {
 		weights, err := n.Weights(context.Background())
 		return err == nil && weights.Labels > 0 && n.hasMeasured()
 	})
@@ -113,15 +113,14 @@ func Inside(r api.Result, right float64) bool {
 	return len(r.Interval) == 2 && r.Interval[0] <= right && right <= r.Interval[1]
 }
 
-// wait waits for a condition, at most ten minutes.
-func wait(condition func() bool) {
-	for range 30_000 {
-		if condition() {
-			return
+// wait waits for a condition, at most three minutes.
+func (n Node) wait(condition func() bool) {
+	for start := time.Now(); !condition(); time.Sleep(20 * time.Millisecond) {
+		if time.Since(start) > 3*time.Minute {
+			team, _ := n.Members(context.Background())
+			log.Fatalf("the nodes do not work together. %s It sees: %+v", n.node.Worth().Text, team.Members)
 		}
-		time.Sleep(20 * time.Millisecond)
 	}
-	log.Fatal("the nodes do not work together")
 }
 
 // Check ends the program with an error.
