@@ -199,6 +199,8 @@ func TestCodesForUnknownGetANote(t *testing.T) {
 		noted    bool
 	}{
 		{"999", 150, 190, true},
+		{"888", 150, 190, true},
+		{"999", 100, 420, true},
 		{"-9", 0, 400, true},
 		{"-999.9", -20, 30, true},
 		{"99", 1, 5, true},

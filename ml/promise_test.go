@@ -51,6 +51,7 @@ func TestTwinsAreHeldOutTogether(t *testing.T) {
 		"for a new patient":      {file: visits("patient", code)},
 		"for a new Proband":      {file: visits("Proband", code)},
 		"for a new subject#":     {file: visits("subject#", func(p, _ int) string { return fmt.Sprint(p) })},
+		"for a new tree":         {file: visits("tree", func(p, _ int) string { return fmt.Sprint(101 + p) })},
 		"for a new name":         {file: visits("name", func(p, v int) string { return fmt.Sprint("voice_S", p, "_", v) })},
 		"for a new user_id":      {visits("user_id", code), []string{"user_id"}},
 	} {
@@ -83,7 +84,11 @@ func TestRowsThatWillComeAgainAreNoTwins(t *testing.T) {
 		a, b := r.IntN(2), r.IntN(2)
 		return fmt.Sprintf("%d,%d,%d,%d", a, b, r.IntN(3), a^b)
 	})
-	for file, note := range map[string]string{byChance: "", visits("shop_id", code): "for a shop_id that it knows"} {
+	children := madeUp("age,height,weight,school", 240, func(i int, r *rand.Rand) string {
+		age := float64(i / 15)
+		return fmt.Sprintf("%v,%.1f,%.1f,%t", age, 60+7*age+r.Float64(), 5+3*age+r.Float64(), age > 5)
+	})
+	for file, note := range map[string]string{byChance: "", children: "", visits("shop_id", code): "for a shop_id that it knows"} {
 		table := read(t, file, dataset.Options{})
 		if got := fitted(t, table, "randforest").Card().Accuracy; got < 0.95 || !hasNote(table, note) || hasNote(table, "held out") {
 			t.Errorf("accuracy %.2f, and the notes %q", got, table.Notes)

@@ -3,13 +3,16 @@ package dataset
 import (
 	"math"
 	"regexp"
+	"slices"
+
+	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml"
 	"caucus/ml/internal/phrase"
 )
 
 // unknownCode matches what surveys and instruments write for an unknown number.
-var unknownCode = regexp.MustCompile(`^(-1|-9+(\.9+)?|99+(\.9+)?)$`)
+var unknownCode = regexp.MustCompile(`^(-1|-9+(\.9+)?|99+(\.9+)?|777+|888+)$`)
 
 // noteCodes tells of a number such as 999 or -9 that stands apart at one end of a column. It stays a number: only
 // the owner knows what it means.
@@ -18,17 +21,24 @@ func (f *file) noteCodes(name string, numbers []float64, ends ...float64) {
 		if !unknownCode.MatchString(ml.Number(code).String()) {
 			continue
 		}
-		rows, low, high := 0, math.Inf(1), math.Inf(-1)
+		rows, others := 0, []float64(nil)
 		for _, x := range numbers {
 			switch isSibling := x*code > 0 && math.Abs(x-code) <= 2; { // such as 998 for "refused"
 			case x == code:
 				rows++
 			case !isSibling && !math.IsNaN(x):
-				low, high = min(low, x), max(high, x)
+				others = append(others, x)
 			}
 		}
-		gap := max(low-code, code-high)
-		isFar := gap > 2*(high-low) // in Adult, 99,999 is a real gain, and 1.4 ranges above the others
+		if others == nil {
+			continue
+		}
+		low, high := slices.Min(others), slices.Max(others)
+		gap, width := max(low-code, code-high), high-low
+		if rows > 1 { // then only the side of the others counts on which it lies
+			width = math.Abs(code-stat.Mean(others, nil)) - gap
+		}
+		isFar := gap > 2*width // in Adult, 99,999 is a real gain, and 1.4 widths above the others
 		isOnlyNegative := code < 0 && low >= 0 && gap >= 9 && rows > 1
 		if low < high && (isFar || isOnlyNegative) {
 			f.note("%s is %v in %s, and else from %v to %v. If %[2]v means unknown, leave these cells empty.",

@@ -1,6 +1,7 @@
 package dataset
 
 import (
+	"cmp"
 	"math"
 	"math/rand/v2"
 	"regexp"
@@ -33,11 +34,15 @@ func (f *file) persons(t *Table, answers *table.Column) []int32 {
 	saidPlace := false
 	for _, c := range slices.Concat(f.dropped, f.Columns) {
 		isPlace := placeName.MatchString(ml.ColumnKey(c.Name))
-		if !isPerson(c) && !isPlace && c.Texts == nil && !IDName.MatchString(c.Name) {
+		isName := isPerson(c) || isPlace || c.Texts != nil || IDName.MatchString(c.Name)
+		if !isName && (c != f.Columns[0] || !isWhole(c)) { // a first column may number the persons under any name
 			continue
 		}
 		first, different := firstRows(namesIn(c))
 		if different < max(5, 2*len(t.Labels)) || 10*different > 6*t.Len() {
+			continue
+		}
+		if !isName && neighbours(c, first).areAlike(t.cells, c, 0.3) { // it measures something, as an age does
 			continue
 		}
 		pairs := newPairs(first)
@@ -47,13 +52,17 @@ func (f *file) persons(t *Table, answers *table.Column) []int32 {
 			saidPlace = true
 			f.note("It is measured for a %s that it knows. For a new one, it may be much worse.", c.Name)
 		case isPerson(c) && alike > 0.15,
-			!isPlace && different >= 8 && alike > 0.5 && pairs.areTwins(t.cells, c):
+			!isPlace && different >= 8 && alike > 0.5 && pairs.areAlike(t.cells, c, 0.6):
 			f.note("Rows with the same %s are alike. So they are held out together, and it is measured for a new %[1]s.",
 				c.Name)
 			return first
 		}
 	}
 	return nil
+}
+
+func isWhole(c *table.Column) bool {
+	return c.Form.Date == "" && !slices.ContainsFunc(c.Numbers, func(x float64) bool { return x != math.Trunc(x) })
 }
 
 // namesIn returns whom each row is about.
@@ -85,6 +94,16 @@ func newPairs(person []int32) (p pairs) {
 	return p
 }
 
+// neighbours pairs the first row of each number in a column with that of the next larger number.
+func neighbours(c *table.Column, first []int32) (p pairs) {
+	rows := slices.Compact(slices.Sorted(slices.Values(first)))
+	slices.SortFunc(rows, func(a, b int32) int { return cmp.Compare(c.Numbers[a], c.Numbers[b]) })
+	for i := 1; i < len(rows); i++ {
+		p = append(p, [2]int{int(rows[i-1]), int(rows[i])})
+	}
+	return p
+}
+
 // alike returns 1 if the two rows of a pair always have the same value, and 0 if they are as far apart as any two.
 func (p pairs) alike(c *table.Column) float64 {
 	const strangers = 7 // for each pair
@@ -101,14 +120,14 @@ func (p pairs) alike(c *table.Column) float64 {
 	return 1 - within/between
 }
 
-// areTwins reports whether the rows of a pair are alike in most columns beside the one that names them.
-func (p pairs) areTwins(columns []*table.Column, name *table.Column) bool {
+// areAlike reports whether the rows of a pair are more alike than least in most columns, beside the one that names them.
+func (p pairs) areAlike(columns []*table.Column, name *table.Column, least float64) bool {
 	alike, others := 0, 0
 	for _, c := range columns {
 		if c == name {
 			continue
 		}
-		if others++; p.alike(c) > 0.6 {
+		if others++; p.alike(c) > least {
 			alike++
 		}
 	}
