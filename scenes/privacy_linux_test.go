@@ -155,6 +155,10 @@ func TestMembersOnlyGivesAReleasedNodeNothing(t *testing.T) {
 		n.votes(3, usualPatient...)
 	}
 	old.votes(2, usualPatient...)
+	corners := []api.Features{secret, secret} // of a map on the page, which has the ranges of all cards
+	if b, err := bo.Batch(t.Context(), corners, api.Options{Show: true}); err != nil || b.Votes[2].Outcome != api.NotAsked {
+		t.Errorf("%+v, %v", b, err)
+	}
 	if found := planted.FindAllString(old.knowledge()+heard(), -1); found != nil {
 		t.Error("the member has got ", found)
 	}

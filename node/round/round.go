@@ -157,7 +157,8 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	if o.Quick && m.Profile != nil && m.MaxRows > 0 {
 		whyNot = cmp.Or(whyNot, "it answers few rows")
 	}
-	if o.Quick && m.Copy == nil && r.IsShutOut(m) { // these rows have values from cards
+	fromCards := o.Quick || o.Show && r.Rows.Len() > 1 // the values that why tries, and the maps of the page
+	if fromCards && m.Copy == nil && r.IsShutOut(m) {
 		whyNot = cmp.Or(whyNot, "it must update Caucus")
 	}
 	return m, whyNot
