@@ -19,6 +19,13 @@ func (n *Node) Members(context.Context) api.Members {
 	if note, _ := n.names.Note(); note != "" {
 		members[0].Notes = append(members[0].Notes, note)
 	}
+	for _, d := range view.Findings() { // programs that were written before 0.4.0 look for these here
+		for i, m := range members {
+			if (d.Kind == api.InLabels || d.Kind == api.InAnswer) && slices.Contains(d.Members, m.Name) {
+				members[i].Notes = append(m.Notes, d.Text)
+			}
+		}
+	}
 	return api.Members{
 		Self: string(n.cluster.Self().ID), JoinLink: n.JoinLink(), Invitation: n.invitation(members), Members: members,
 		Differences: slices.Clone(view.Findings()),

@@ -196,7 +196,8 @@ func serveChild(ctx context.Context, config node.Config, model configs.Model, se
 	case err != nil:
 		started.Notes = []string{"NOT joined: " + err.Error()}
 	default:
-		started.Notes = memberNotes(n.Members(ctx))
+		team := n.Members(ctx)
+		started.Notes = append(memberNotes(team), findingNotes(team.Differences)...)
 	}
 	if note := n.TunnelNote(); note != "" {
 		started.Notes = append(started.Notes, note)

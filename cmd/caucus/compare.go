@@ -65,7 +65,8 @@ func findingNotes(differences []api.Difference) (notes []string) {
 		}
 	}
 	if len(differences) > 0 {
-		notes = append(notes, "To see your files side by side, open the tab Team of the page, or run: "+programName()+" compare")
+		const where = "To see your files side by side, open the tab Team of the page, or run: "
+		notes = append(notes, where+programName()+" compare")
 	}
 	return notes
 }

@@ -64,10 +64,10 @@ func showMembers(team api.Members) {
 		rows = append(rows, row)
 	}
 	printTable(os.Stdout, rows)
-	showNotes(memberNotes(team))
+	showNotes(append(memberNotes(team), findingNotes(team.Differences)...))
 }
 
-// memberNotes says what people should know about the members.
+// memberNotes says what people should know about the members, beside where their files differ.
 func memberNotes(team api.Members) (notes []string) {
 	copyOf, named := map[string]string{}, map[string]bool{}
 	for _, m := range team.Members {
@@ -91,10 +91,12 @@ func memberNotes(team api.Members) (notes []string) {
 			notes = append(notes, m.Name+" sends the rows to "+m.Asks)
 		}
 		for _, note := range m.Notes {
-			notes = append(notes, m.Name+": "+note)
+			if !slices.ContainsFunc(team.Differences, func(d api.Difference) bool { return d.Text == note }) {
+				notes = append(notes, m.Name+": "+note)
+			}
 		}
 	}
-	return append(notes, findingNotes(team.Differences)...)
+	return notes
 }
 
 // whoUpdates says who should update if a member has another version than this node.

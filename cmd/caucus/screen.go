@@ -194,8 +194,8 @@ func (s *screen) newNotes(ctx context.Context) (news []string) {
 		}
 		team.Members, team.Differences = team.Members[:1], nil
 	}
-	team.Differences = slices.DeleteFunc(team.Differences, s.wasSaid)
 	notes = append(notes, memberNotes(team)...)
+	notes = append(notes, findingNotes(slices.DeleteFunc(team.Differences, s.wasSaid))...)
 	if s.joins() && team.Members[0].CopyOf != "" {
 		notes = append(notes, "For another model, press Ctrl-C and run: "+s.again("model", api.NewKind(team.Members)))
 	}
