@@ -108,6 +108,9 @@ func TestTheDefaultAnswerHasTheAskersLabels(t *testing.T) {
 			if !strings.Contains(notes, c.note) || (notes == "") != (c.note == "") {
 				t.Errorf("got %q, want %q", notes, c.note)
 			}
+			if bo := n.Members(t.Context()).Members[1]; !strings.Contains(fmt.Sprint(bo.Notes), c.note) { // where 0.3.0 looks
+				t.Errorf("the notes of bo are %q", bo.Notes)
+			}
 		})
 	}
 }
@@ -172,10 +175,14 @@ func TestARowOutsideTheRowsOfWhoDecides(t *testing.T) {
 		}
 		return csv
 	}
-	n := runAll(t, t.TempDir(), owner(t, "ana", children(92, 0)), owner(t, "bo", children(112, 1.2)))[0]
-	saysWorth(t, n, "The team does worse")
-	usual, tall := reply(t, n, "height=80"), reply(t, n, "height=110")
-	if usual.Notes != nil || tall.Clear || tall.Interval[1] < 15.3 || !strings.Contains(fmt.Sprint(tall.Notes), "height 110 is outside the rows of ana") {
-		t.Errorf("%+v\n%+v", usual, tall)
+	for _, more := range []float64{1.2, 12} { // votes that are far apart must not hide it
+		n := runAll(t, t.TempDir(), owner(t, "ana", children(92, 0)), owner(t, "bo", children(112, more)))[0]
+		saysWorth(t, n, "The team does worse")
+		usual, tall := reply(t, n, "height=80"), reply(t, n, "height=110")
+		const note = "height 110 is outside the rows of ana"
+		if strings.Contains(fmt.Sprint(usual.Notes), "outside") || tall.Clear || tall.Interval[1] < 15.3 ||
+			!strings.Contains(fmt.Sprint(tall.Notes), note) {
+			t.Errorf("%+v\n%+v", usual, tall)
+		}
 	}
 }

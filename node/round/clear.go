@@ -1,6 +1,7 @@
 package round
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -67,11 +68,14 @@ func (r *Round) against(row int, t tally, disagrees func(vote.Ballot) bool) stri
 	return rows.ListNames(others)
 }
 
-// outsider returns the member that decides most of a number, if the row lies so far outside its rows that this is
-// most of the interval. Mostly it is nil.
+// outsider returns the member that decides most of a number, if the row lies so far outside its rows that this may
+// move the answer by more than its model is usually off at most. Mostly it is nil.
 func (r *Round) outsider(row int, t tally) *voter {
 	v := &r.voters[slices.Index(t.weights, slices.Max(t.weights))]
-	if v.voted(row) && t.Off > 0 && v.ballots[row].Beyond*slices.Max(t.weights) > t.Off/2 {
+	if !v.voted(row) || t.Off == 0 {
+		return nil
+	}
+	if b := v.ballots[row]; b.Beyond*slices.Max(t.weights) > min(t.Off/2, cmp.Or(b.Off, t.Off)) {
 		return v
 	}
 	return nil

@@ -26,7 +26,11 @@ func (r *Round) isTouchedBy(d api.Difference) bool {
 		case api.InTask: // its vote is missing, unless it is about something else
 			return ml.ColumnKey(m.Target) == ml.ColumnKey(r.Self.Target)
 		case api.InAnswer:
-			return r.Rows.Len() != 1 || r.count(0).weights[slices.Index(r.Voters, m)] >= 0.1
+			if r.Rows.Len() != 1 {
+				return true
+			}
+			t := r.count(0)
+			return t.weights[slices.Index(r.Voters, m)] >= 0.1 || r.anyone(t) != nil
 		case api.InName:
 			return r.isGiven(d.Columns[0]) != r.isGiven(d.Columns[1])
 		}
