@@ -38,18 +38,20 @@ func TestWhoUpdates(t *testing.T) {
 }
 
 func TestWorthIsShownOnce(t *testing.T) {
-	shown := api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "83 %"}
+	var s screen
 	for _, c := range []struct {
-		now, shown api.Worth
-		want       bool
+		now  api.Worth
+		want string
 	}{
-		{api.Worth{State: api.Measuring, Text: "wait"}, api.Worth{}, false},
-		{shown, api.Worth{}, true},
-		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "84 %"}, shown, false},
-		{api.Worth{State: api.Measured, Verdict: api.Better, Text: "93 %"}, shown, true},
+		{api.Worth{State: api.Measuring, Text: "wait"}, ""},
+		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "83 %"}, "83 %"},
+		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "84 %"}, ""},
+		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "82 %", Choice: "choose"}, "choose"},
+		{api.Worth{State: api.Measured, Verdict: api.Better, Text: "93 %"}, "93 %"},
+		{api.Worth{State: api.Measured, Verdict: api.Worse, Text: "70 %", Choice: "choose"}, "70 %"},
 	} {
-		if got := isNews(c.now, c.shown); got != c.want {
-			t.Errorf("%q after %q: %v", c.now.Text, c.shown.Text, got)
+		if got := strings.Join(s.newWorth(c.now), " "); got != c.want {
+			t.Errorf("%q: got %q, want %q", c.now.Text, got, c.want)
 		}
 	}
 }

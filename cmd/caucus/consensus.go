@@ -49,6 +49,9 @@ A model file or a packed team answers without a running node.`,
 			if file.Data == "" && len(args) == 1 && isTableFile(args[0]) {
 				file.Data = args[0]
 			}
+			if file.Data == "" && file.Save != "" && len(args) > 1 && isTableFile(args[0]) {
+				return usageError("%s is one word too many: name one table, and the file for its answers with --save", args[1])
+			}
 			if file.Data != "" {
 				return answerFile(cmd.Context(), file, &a, o)
 			}

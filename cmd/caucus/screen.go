@@ -99,10 +99,12 @@ func (s *screen) show(ctx context.Context, line string) {
 	}
 	s.showInvitation(ctx)
 	notes := s.newNotes(ctx)
-	if worth := s.Worth(); s.before != nil && isNews(worth, s.worth) {
+	if news := s.newWorth(s.Worth()); news != nil && s.before != nil {
 		fmt.Println()
-		showWorth(worth)
-		s.worth, s.last = worth, ""
+		for _, line := range news {
+			fmt.Println(clean(line))
+		}
+		s.last = ""
 	}
 	if line == s.last && len(notes) == 0 {
 		return
@@ -134,9 +136,18 @@ func (s *screen) whoCame(ctx context.Context) string {
 	return rows.ListNames(names) + " came. "
 }
 
-// isNews reports whether the team's worth is measured for the first time, has a new verdict, or asks for a choice.
-func isNews(now, shown api.Worth) bool {
-	return now.State == api.Measured && (now.Verdict != shown.Verdict || now.Choice != "" && shown.Choice == "")
+// newWorth returns the verdict if it is new, and the choice the first time that it matters.
+func (s *screen) newWorth(now api.Worth) (news []string) {
+	if now.State != api.Measured {
+		return nil
+	}
+	if now.Verdict != s.worth.Verdict {
+		s.worth.Verdict, news = now.Verdict, append(news, now.Text)
+	}
+	if now.Choice != "" && s.worth.Choice == "" {
+		s.worth.Choice, news = now.Choice, append(news, now.Choice)
+	}
+	return news
 }
 
 // showInvitation shows what teammates paste and phones open, and again when it changes: a tunnel may start
