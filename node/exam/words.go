@@ -65,8 +65,10 @@ func (s sheet) worth(v *team.View, part float64, anyone, mine []vote.Result) api
 		scored.Rows, scored.Number = len(s.Exam), v.Self.Number != nil
 		scored.Alone, scored.Together, scored.Anyone = score(s.Own()), score(mine), score(anyone)
 		scored.Text, better = figures(scored, s.Compare(anyone))
-		if s.sharp == nil { // figures of blurred rows are too low to be shown
+		if s.sharp == nil {
 			w = scored
+		} else { // on means, figures are too low, and new rows agreed with only 19 of 44 real owners' "better"
+			better = min(better, 0)
 		}
 	}
 	switch {

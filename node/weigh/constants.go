@@ -58,12 +58,8 @@ const (
 	// labels loses 0.6. Half as many still show that numbers are far off, or that labels are mixed up.
 	LeastRows = 20
 
-	// So many standard errors make a verdict 95 % certain. Of 288 alike owners, 2 then hear that the team is worse.
+	// So many standard errors make a verdict 95 % certain. Of 288 alike owners, 1 then hears that the team is worse.
 	certain = 2
-
-	// The own model of an exam lacks a fifth of its rows, so the team must be better by this part of the error. Without
-	// it, 17 owners with 300 rows hear "better", and new rows show it for 9. With it, 3 hear it.
-	handicap = 0.02
 )
 
 // These are not tuned: they say what a word means.

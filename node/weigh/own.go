@@ -72,17 +72,16 @@ func posteriorMean(measured, variance, none float64) float64 {
 // Compare returns 1 if the team's answers are better than the own votes beyond chance, -1 if they are worse, and
 // else 0. It goes by the paired differences of the squared errors.
 func (e Exam) Compare(team []vote.Result) int {
-	gains, losses := make([]float64, len(e)), make([]float64, len(e))
+	gains := make([]float64, len(e))
 	for k, row := range e {
 		own := row.misses(row.Votes[0].Probabilities, row.Votes[0].Number)
 		all := row.misses(team[k].Shares, team[k].Number)
-		losses[k] = floats.Dot(all, all) - floats.Dot(own, own)
-		gains[k] = -losses[k] - handicap*floats.Dot(own, own)
+		gains[k] = floats.Dot(own, own) - floats.Dot(all, all)
 	}
-	switch {
-	case StandardErrors(gains) > certain:
+	switch gain := StandardErrors(gains); {
+	case gain > certain:
 		return 1
-	case StandardErrors(losses) > certain:
+	case gain < -certain:
 		return -1
 	}
 	return 0
