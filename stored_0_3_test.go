@@ -3,6 +3,7 @@ package caucus_test
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"math"
 	"net/http"
 	"net/http/httptest"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"caucus/configs"
+	"caucus/ml"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/pack"
@@ -62,6 +64,17 @@ func TestStoredPack(t *testing.T) {
 	got, want := predictStored(t, n.URL()), stored[api.Predictions](third+"team.json")
 	if !slices.Equal(got.Labels, want.Labels) || len(team.View().Voters) != 2 {
 		t.Errorf("%d members say %q, want 2 that say %q", len(team.View().Voters), got.Labels, want.Labels)
+	}
+
+	// The file does not say which words are rare, so only its owner sees them.
+	_, password, _ := strings.Cut(n.PageLink(), "#password=")
+	for password, sees := range map[string]bool{"": false, password: true} {
+		client := api.NewClient(n.URL(), password)
+		typo := api.Features{ByName: map[string]ml.Value{"km": ml.Number(3), "bike": ml.Text("carg")}}
+		card, answer := must(client.Card(t.Context())), must(client.Consensus(t.Context(), typo, api.Options{}))
+		if text := fmt.Sprint(card.Columns, answer.Notes); strings.Contains(text, "cargo") != sees {
+			t.Errorf("with the password %q: %s", password, text)
+		}
 	}
 }
 

@@ -31,6 +31,17 @@ func (c Card) Told(least int) Card {
 	return c.Rounded()
 }
 
+// Uncounted returns c for a file that does not say how many rows have each word. Any of them may be rare then.
+func (c Card) Uncounted() Card {
+	c.Columns = slices.Clone(c.Columns)
+	for i, column := range c.Columns {
+		if column.Uses == nil && len(column.Values)+len(column.Unknown) > 0 {
+			c.Columns[i].Uses = map[string]int{}
+		}
+	}
+	return c
+}
+
 func without(words []string, isRare func(string) bool) (kept []string) {
 	for _, word := range words {
 		if !isRare(word) {

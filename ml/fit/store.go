@@ -109,11 +109,7 @@ func Load(r io.Reader) (*Model, error) {
 	if len(f.Card) > maxCard || json.Unmarshal(f.Card, &card) != nil || slices.ContainsFunc(card.Columns, ml.Column.IsOverfull) {
 		return nil, errors.New("the model file is damaged: it has no proper card")
 	}
-	for i, c := range card.Columns {
-		if c.Uses == nil && len(c.Values)+len(c.Unknown) > 0 { // before 0.4.0, or a copy: any word may be rare
-			card.Columns[i].Uses = map[string]int{}
-		}
-	}
+	card = card.Uncounted() // of a copy, or from before 0.4.0
 	classifier, err := loadClassifier(card, f.Classifier)
 	if err != nil {
 		return nil, err

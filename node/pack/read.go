@@ -13,6 +13,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/lend"
 	"caucus/node/team"
@@ -61,6 +62,7 @@ func (f file) facts() (team.Facts, error) {
 			return facts, errors.New("its weights are out of range")
 		}
 	}
+	var form ml.Card
 	for i, text := range f.Members {
 		var m member
 		if err := cmp.Or(json.Unmarshal(text, &m), m.Card.Check()); err != nil {
@@ -73,18 +75,35 @@ func (f file) facts() (team.Facts, error) {
 		if err != nil {
 			return facts, fmt.Errorf("the model of %.40q: %w", m.Name, err)
 		}
-		if facts.Cards[idOf(i)] = team.NewProfile(m.Card, 0, lent); i == 0 {
+		if i == 0 {
+			form = m.Card.Card
+		}
+		if facts.Cards[idOf(i)] = team.NewProfile(told(m.Card), 0, lent); i == 0 {
 			facts.Self = cluster.Member{ID: idOf(i), Name: m.Name, Kind: m.Card.Kind, Online: true}
 		} else {
 			facts.Copies[idOf(i)] = &team.Copy{Name: m.Name, Time: m.Lent, Model: lent}
 		}
 	}
-	form := facts.Cards[facts.Self.ID].Card.Card
 	if form.Columns, form.LeftOut = f.Columns, f.LeftOut; len(f.Columns) == 0 {
 		return facts, errors.New("it has no columns")
 	}
+	if form.Least == 0 {
+		form = form.Uncounted()
+	}
 	facts.Form = team.NewProfile(team.Card{Card: form}, 0, nil)
 	return facts, cmp.Or(form.Check(), checkMeans(facts))
+}
+
+// told hides the words of a card from before 0.4.0, which has the rare ones, too. The means of its groups still need them.
+func told(card team.Card) team.Card {
+	if card.Least > 0 {
+		return card
+	}
+	if card.Groups != nil {
+		card.Groups.Columns = card.Groups.ColumnsOf(card.Card)
+	}
+	card.Card = card.Uncounted().Told(0)
+	return card
 }
 
 // checkMeans limits the table in which each group has a mean for each column and word of the team.

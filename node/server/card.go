@@ -14,10 +14,14 @@ import (
 func (s *Server) card(c *gin.Context) (any, error) {
 	v := s.view(c, s.Team.Now())
 	card, isOwner := v.Self.Card.Card, s.hasPassword(c.Request)
+	whole := isOwner && !c.Request.URL.Query().Has("told") // the page makes up questions of it, and members get them
 	if v.Form != v.Self.Profile {
 		card.Columns, card.LeftOut = v.Form.Columns, v.Form.LeftOut
-	} else if isOwner && !c.Request.URL.Query().Has("told") { // the page makes up questions of it, and members get them
+	} else if whole {
 		card = v.Self.Model.Card().Usual()
+	}
+	if !whole {
+		card = card.Told(card.Least)
 	}
 	if card.Columns = v.Asked.Knows().Widen(card.Columns); !isOwner {
 		card = card.Rounded() // teammates before 0.4.0 tell exact ranges
