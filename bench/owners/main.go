@@ -1,6 +1,6 @@
 // Command owners measures whether people are better off with their team than alone, with real nodes:
 //
-//	owners [-seeds 3] [-model auto] [-lend] [-tables heart,salary] FOLDER
+//	owners [-seeds 3] [-rows 300] [-alike] [-model auto] [-lend] [-tables heart,salary] FOLDER
 //
 // FOLDER has tables called NAME.labels.csv or NAME.number.csv, also with .gz. Each has the columns owner and answer.
 // Every owner learns from half of its rows, and asks its own node about the other half.
@@ -56,6 +56,8 @@ type table struct {
 func main() {
 	log.SetFlags(0)
 	seeds := flag.Uint64("seeds", 3, "how often the rows are split anew")
+	most := flag.Int("rows", 300, "each owner learns from at most so many")
+	alike := flag.Bool("alike", false, "first deal the rows out by chance")
 	kind := flag.String("model", "auto", "the kind of model that every owner has")
 	lend := flag.Bool("lend", false, "all lend their models")
 	only := flag.String("tables", "", "names of tables, with commas between")
@@ -67,10 +69,10 @@ func main() {
 		if *only != "" && !slices.Contains(strings.Split(*only, ","), parts[0]) {
 			continue
 		}
-		t := table{parts[0], ownersOf(teams.Read(file, "answer"))}
+		t := table{parts[0], ownersOf(teams.Read(file, "answer"), *alike)}
 		for seed := range *seeds {
 			log.Printf("%s, split %d", t.name, seed+1)
-			t.measure(teams.Setup{Kinds: []string{*kind}, As: parts[1], Lend: *lend}, seed)
+			t.measure(teams.Setup{Kinds: []string{*kind}, As: parts[1], Lend: *lend}, seed, *most)
 		}
 		tables = append(tables, t)
 	}
@@ -83,8 +85,11 @@ func main() {
 }
 
 // ownersOf gives each owner its rows. The column with the owner goes: people's own files don't have it.
-func ownersOf(all teams.Rows) (owners []*owner) {
+func ownersOf(all teams.Rows, alike bool) (owners []*owner) {
 	k, cells := all.Place("owner"), map[string][][]string{}
+	if rows := all.Cells; alike {
+		rand.New(rand.NewPCG(0, 0)).Shuffle(len(rows), func(i, j int) { rows[i][k], rows[j][k] = rows[j][k], rows[i][k] })
+	}
 	without := func(row []string) []string { return slices.Concat(row[:k], row[k+1:]) }
 	for _, row := range all.Cells {
 		cells[row[k]] = append(cells[row[k]], without(row))
@@ -97,12 +102,14 @@ func ownersOf(all teams.Rows) (owners []*owner) {
 	return owners
 }
 
-func (t table) measure(setup teams.Setup, seed uint64) {
+func (t table) measure(setup teams.Setup, seed uint64, most int) {
 	random := rand.New(rand.NewPCG(seed, 1))
 	var learnt, asked []teams.Rows
 	for _, o := range t.owners {
 		order := random.Perm(len(o.rows.Cells))
-		learnt, asked = append(learnt, o.rows.Pick(order[len(order)/2:])), append(asked, o.rows.Pick(order[:len(order)/2]))
+		half := len(order) / 2
+		learnt = append(learnt, o.rows.Pick(order[half:min(half+most, len(order))]))
+		asked = append(asked, o.rows.Pick(order[:half]))
 	}
 	nodes, stop := setup.Start(learnt)
 	defer stop()
