@@ -66,7 +66,7 @@ func (s sheet) results(v *team.View, trust team.Trust) (own team.Own) {
 	s.Exam = s.Trusting(weights)
 	f := weigh.Formula{Labels: len(v.Labels), Power: trust.Power}
 	if s.sharp != nil { // votes on means are too sure already: sharpened, alike owners hear "worse" three times as often
-		f.Power = 0
+		f.Power, own.Blurred = 0, heard
 	}
 	anyone := s.Answers(f)
 	if heard && (len(s.Exam) >= weigh.LeastRows || v.Self.Number != nil) {

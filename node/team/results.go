@@ -34,6 +34,7 @@ func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
 type Own struct {
 	api.Worth
 	Spread  weigh.Spread                  `json:"spread,omitzero"`
+	Blurred bool                          `json:"blurred,omitempty"` // the rows were the means of their groups
 	Doubts  map[identity.ID]compare.Doubt `json:"doubts,omitempty"`
 	Unheard bool                          `json:"-"` // no teammate has answered yet
 	Models  uint64                        `json:"-"` // of the view that was examined; 0 if there are no rows for an exam
@@ -111,7 +112,7 @@ func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 // Formula returns what counts the votes of this team.
 func (v *View) Formula() weigh.Formula {
 	f := weigh.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Off: v.Trust.Off}
-	f.Part, f.Spread = v.Own.Part, v.Own.Spread
+	f.Part, f.Spread, f.Blurred = v.Own.Part, v.Own.Spread, v.Own.Blurred
 	for _, m := range v.Voters {
 		if m.Profile != nil && m.Number != nil {
 			f.Width = max(f.Width, m.Number.Max-m.Number.Min)

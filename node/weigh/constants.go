@@ -54,6 +54,11 @@ const (
 	// two labels each has 84.6, and 72.0 without it.
 	unseenLittle, unseenMuch = 0.25, 0.5
 
+	// After an exam on means, the team moves the number for an own row at most so many times as far as the own model is
+	// off in 9 of 10 cases. In six splits, the worst owner with 300 rows has 1.07. It has 1.29 with 3, and 1.72 without
+	// a limit. Alike stays the same.
+	reach = 1.5
+
 	// LeastRows are needed for a figure, a verdict, and an own part for labels. With half as many, joint with unequal
 	// labels loses 0.6. Half as many still show that numbers are far off, or that labels are mixed up.
 	LeastRows = 20

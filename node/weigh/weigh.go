@@ -24,9 +24,10 @@ type Formula struct {
 	Off    float64 // how far the team's numbers are off at most, in 9 of 10 cases; 0: as the ballots say
 	Width  float64 // from the least to the greatest number that the members have learnt from; 0 if nobody knows
 
-	Part   float64 // the own part; see Exam.OwnPart
-	Spread Spread  // of the numbers for own rows
-	ForMe  bool    // the row is said to be an own one, so the own part does not fade for labels of others
+	Part    float64 // the own part; see Exam.OwnPart
+	Spread  Spread  // of the numbers for own rows
+	Blurred bool    // both come from the means of groups
+	ForMe   bool    // the row is said to be an own one, so the own part does not fade for labels of others
 }
 
 // Team returns the answer for anyone's row.
@@ -60,6 +61,9 @@ func (f Formula) Answer(ballots []vote.Ballot, team vote.Result) vote.Result {
 	part := mine * f.Part
 	var r vote.Result
 	if f.Labels == 0 {
+		if f.Blurred {
+			part = max(part, mine*leastPart(ballots[own], team))
+		}
 		weights, _ := vote.Weights(ballots)
 		r = f.number(ballots, lean(weights, own, part), lean(team.Weights, own, part), mine)
 	} else {
@@ -69,6 +73,16 @@ func (f Formula) Answer(ballots []vote.Ballot, team vote.Result) vote.Result {
 	}
 	r.Own = part
 	return r
+}
+
+// leastPart returns the own part that keeps a number within reach of the own vote. Mostly it is 0. Means hide the
+// rare rows on which the team is very wrong.
+func leastPart(own vote.Ballot, team vote.Result) float64 {
+	limit, apart := reach*(own.Off+own.Beyond), math.Abs(team.Number-own.Number)
+	if own.Off == 0 || apart <= limit {
+		return 0
+	}
+	return 1 - limit/apart
 }
 
 func withoutCoded(ballots []vote.Ballot) []vote.Ballot {

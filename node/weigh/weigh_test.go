@@ -64,9 +64,31 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
+func TestAfterAnExamOnMeansANumberStaysWithinReach(t *testing.T) {
+	for _, c := range []struct {
+		name               string
+		blurred            bool
+		mine, beyond, team float64
+		want               float64
+	}{
+		{"a usual difference", true, 1, 0, 110, 110},
+		{"a large one", true, 1, 0, 500, 115},
+		{"outside the own rows", true, 1, 90, 500, 250},
+		{"the row of somebody else", true, 0, 0, 500, 500},
+		{"real rows have shown the team's worth", false, 1, 0, 500, 500},
+	} {
+		own := vote.Ballot{Number: 100, Off: 10, Beyond: c.beyond, Mine: c.mine, Weight: 1}
+		got := answer(weigh.Formula{Blurred: c.blurred}, ballots{own, {Number: c.team, Weight: 9}}).Number
+		if math.Abs(got-c.want) > 1e-9 {
+			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
+		}
+	}
+}
+
 // randomTeam returns ballots of which the first is the own one, for labels or for a number.
 func randomTeam(random *rand.Rand) (weigh.Formula, ballots) {
 	f := weigh.Formula{Labels: []int{0, 2, 5}[random.IntN(3)], Power: 1 + random.Float64(), Part: random.Float64()}
+	f.Blurred = random.IntN(2) == 0
 	all := make(ballots, 1+random.IntN(6))
 	for i := range all {
 		b := vote.Ballot{Weight: random.ExpFloat64(), Table: random.IntN(3)}
