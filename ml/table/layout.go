@@ -64,12 +64,8 @@ func Open(r io.Reader, o Layout) (*Reader, error) {
 	start, _ := packed.Peek(2)
 	t := &Reader{layout: o, file: file, separator: ',', needsMark: slices.Contains([]string{"PK", "\xef\xbb", "\xff\xfe", "\xfe\xff"}, string(start))}
 	if string(start) == "PK" {
-		sheet, note, err := openSheet(packed, o.Sheet)
-		if err != nil {
+		if t.source, err = t.openSheet(packed); err != nil {
 			return nil, err
-		}
-		if t.source = sheet; note != "" {
-			t.note("%s", note)
 		}
 		return t, t.begin()
 	}

@@ -34,38 +34,36 @@ type sheetRows struct {
 	fractions map[int]bool     // the columns that show 0.12 as 12%
 }
 
-// openSheet finds the sheet with the table. It returns its rows and what people should know.
-func openSheet(r io.Reader, name string) (rows *sheetRows, note string, err error) {
+// openSheet finds the sheet with the table. It returns its rows.
+func (t *Reader) openSheet(r io.Reader) (*sheetRows, error) {
 	packed, err := io.ReadAll(io.LimitReader(r, maxPacked))
 	if err != nil {
-		return nil, "", err
+		return nil, err
 	}
 	limit := int64(min(maxUnpacked, mostPacked*len(packed)))
 	f, err := excelize.OpenReader(bytes.NewReader(packed), excelize.Options{UnzipSizeLimit: limit, UnzipXMLSizeLimit: limit})
 	if err != nil {
-		return nil, "", fmt.Errorf("this is no .xlsx file that can be read (%w): if it is a zip file, unpack it; else save the spreadsheet as CSV", err)
+		return nil, fmt.Errorf("this is no .xlsx file that can be read (%w): if it is a zip file, unpack it; else save the spreadsheet as CSV", err)
 	}
 	if err := plainFormats(f); err != nil {
-		return nil, "", err
+		return nil, err
 	}
 	sheets := f.GetSheetList()
-	if name != "" {
+	if name := t.layout.Sheet; name != "" {
 		i := slices.IndexFunc(sheets, func(s string) bool { return strings.EqualFold(s, strings.TrimSpace(name)) })
 		if i < 0 {
-			return nil, "", fmt.Errorf("there is no sheet %q: choose one of %s", name, strings.Join(sheets, ", "))
+			return nil, fmt.Errorf("there is no sheet %q: choose one of %s", name, strings.Join(sheets, ", "))
 		}
-		rows, err = newSheetRows(f, sheets[i])
-		return rows, "", err
+		return newSheetRows(f, sheets[i])
 	}
 	if len(sheets) == 0 {
-		return nil, "", errors.New("the spreadsheet has no sheet")
+		return nil, errors.New("the spreadsheet has no sheet")
 	}
 	i := findSheet(f, sheets)
 	if len(sheets) > 1 {
-		note = fmt.Sprintf("The table is in the sheet %s. For another one: --sheet NAME", sheets[i])
+		t.note("The table is in the sheet %s. For another one: --sheet NAME", sheets[i])
 	}
-	rows, err = newSheetRows(f, sheets[i])
-	return rows, note, err
+	return newSheetRows(f, sheets[i])
 }
 
 func newSheetRows(f *excelize.File, sheet string) (*sheetRows, error) {
