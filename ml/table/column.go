@@ -35,7 +35,7 @@ func (c *Column) Len() int { return max(len(c.Numbers), len(c.Texts)) }
 // Odd returns a cell that is no number, if most are numbers or dates, and yet too few of them.
 func (c *Column) Odd() string {
 	if e := &c.evidence; c.Form.Text && e.numbers+e.dates > e.known()/2 {
-		return cmp.Or(e.anOdd, append(e.few, "")[0])
+		return cmp.Or(slices.Concat(e.fewOdd, e.few)...)
 	}
 	return ""
 }

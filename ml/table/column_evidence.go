@@ -32,7 +32,7 @@ type evidence struct {
 	notations  [len(notations)]int // cells that each can read
 	fewNotated []string            // the first different ones
 
-	anEither, aDate, aBound, anOdd, anInfinite string // examples
+	anEither, aDate, aBound, anInfinite string // examples
 }
 
 func (e *evidence) known() int { return e.numbers + e.dates + e.odd + e.marks }
@@ -141,9 +141,7 @@ func collect(few *[]string, cell string) {
 }
 
 func (e *evidence) seeOdd(cell string) {
-	if e.odd++; e.odd == 1 {
-		e.anOdd = strings.Clone(cell)
-	}
+	e.odd++
 	collect(&e.fewOdd, cell)
 	switch {
 	case len(e.words) < fewWords && len(cell) > 1 && len(cell) <= 40 && !strings.ContainsAny(cell, digits+"@"):

@@ -147,9 +147,9 @@ func (c *Column) notes() (notes []string) {
 	if e.anInfinite != "" {
 		note(" has infinite values (%s). They count as unknown.", e.anInfinite)
 	}
-	kind, odd, example := "numbers", e.odd+e.dates, cmp.Or(e.anOdd, e.aDate)
+	kind, odd, example := "numbers", e.odd+e.dates, cmp.Or(cmp.Or(e.fewOdd...), e.aDate)
 	if c.Form.Date != "" {
-		kind, odd, example = "dates", e.odd+e.numbers, cmp.Or(e.anOdd, append(e.few, "")[0])
+		kind, odd, example = "dates", e.odd+e.numbers, cmp.Or(slices.Concat(e.fewOdd, e.few)...)
 	}
 	if n := c.Form.Notation; n != "" {
 		i := slices.IndexFunc(e.fewNotated, func(cell string) bool { _, ok := n.read(cell); return ok })

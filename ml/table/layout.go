@@ -35,12 +35,11 @@ type Reader struct {
 	width     int          // so many cells the line with the names has; behind the names they are empty
 	beside    int          // the place of an empty column with only remarks behind it, or 0
 	columns   []firstCells // what the first rows have
-	line      int
-	gap       bool // there was an empty row, and none of the table since
-	empty     int  // rows without any value since the last one of the table
-	between   int  // the same, of those between others
-	missing   int  // cells that short rows lack, less what all rows make up for
-	short     bool // there was such a row
+	gap       bool         // there was an empty row, and none of the table since
+	empty     int          // rows without any value since the last one of the table
+	between   int          // the same, of those between others
+	missing   int          // cells that short rows lack, less what all rows make up for
+	short     bool         // there was such a row
 	needsMark bool
 	skipped   []string // the first cell of each line between the names and the rows
 	notes     []string
@@ -123,7 +122,6 @@ func (t *Reader) Next() ([]string, error) {
 			}
 			return nil, r.err
 		}
-		t.line = r.line
 		if t.beside > 0 {
 			r.cells = r.cells[:min(len(r.cells), t.beside)]
 		}
@@ -145,7 +143,7 @@ func (t *Reader) Next() ([]string, error) {
 			continue
 		}
 		t.gap, t.between, t.empty = false, t.between+t.empty, 0
-		return t.fit(r.cells)
+		return t.fit(r.cells, r.line)
 	}
 }
 
@@ -197,16 +195,16 @@ func (t *Reader) look() row {
 }
 
 // fit returns one cell for each column. Empty ones at the end may be missing, or too many.
-func (t *Reader) fit(cells []string) ([]string, error) {
+func (t *Reader) fit(cells []string, line int) ([]string, error) {
 	n := len(t.names)
 	if t.missing += n - 20*len(cells); t.missing > 1_000_000 {
-		return nil, fmt.Errorf("most rows up to line %d have only a few of the %d cells: give each row all its cells", t.line, n)
+		return nil, fmt.Errorf("most rows up to line %d have only a few of the %d cells: give each row all its cells", line, n)
 	}
-	if len(cells) < t.named && !t.endsEarly(cells) {
-		return nil, rowError("line %d has %s, but there are %d columns: %s is missing. Leave a cell empty if its value is unknown", t.line, count(len(cells), "cell", "cells"), n, t.names[len(cells)])
+	if len(cells) < t.named && !t.endsEarly(cells, line) {
+		return nil, rowError("line %d has %s, but there are %d columns: %s is missing. Leave a cell empty if its value is unknown", line, count(len(cells), "cell", "cells"), n, t.names[len(cells)])
 	}
 	if len(cells) > t.width && !isEmpty(cells[t.width:]) {
-		return nil, rowError("line %d has %d cells, but there are only %d columns: a text with a %q in it needs quotes around it", t.line, len(cells), n, t.separator)
+		return nil, rowError("line %d has %d cells, but there are only %d columns: a text with a %q in it needs quotes around it", line, len(cells), n, t.separator)
 	}
 	for len(cells) < n {
 		cells = append(cells, "")
@@ -216,14 +214,14 @@ func (t *Reader) fit(cells []string) ([]string, error) {
 
 // endsEarly reports whether a short row lacks its last cells, as Excel writes it. If a word is among numbers,
 // another cell is missing.
-func (t *Reader) endsEarly(cells []string) bool {
+func (t *Reader) endsEarly(cells []string, line int) bool {
 	last := len(cells) - 1
 	if cell := strings.TrimSpace(cells[last]); last == 0 || last < len(t.columns) && t.columns[last].areNumbers() && !isNumber(cell) && !IsUnknown(cell) {
 		return false
 	}
 	if !t.short {
 		t.short = true
-		t.note("Line %d ends before the column %s. In such rows, the last cells count as unknown.", t.line, t.names[last+1])
+		t.note("Line %d ends before the column %s. In such rows, the last cells count as unknown.", line, t.names[last+1])
 	}
 	return true
 }

@@ -32,7 +32,6 @@ func (t *Reader) begin() error {
 	case len(first.cells) > maxColumns:
 		return fmt.Errorf("line %d has %d columns; there can be at most %d", first.line, len(first.cells), maxColumns)
 	}
-	t.line = first.line
 	if t.layout.Clean {
 		t.setNames(first.cells, nil)
 		return nil
