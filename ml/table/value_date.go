@@ -45,6 +45,17 @@ func parseDate(layout, s string) (days float64, ok bool) {
 	return float64(t.Unix()) / secondsOfDay, true
 }
 
+// isoDate writes a date as in 2006-01-02, with its time if it has one.
+func isoDate(t time.Time, onlyTime bool) string {
+	switch {
+	case onlyTime:
+		return t.Format(time.TimeOnly)
+	case t.Equal(t.Truncate(24 * time.Hour)):
+		return t.Format(time.DateOnly)
+	}
+	return t.Format(time.DateTime)
+}
+
 // isMonthFirst and isDayFirst tell the layouts apart that people mix up.
 func isMonthFirst(layout string) bool { return beginsWith(layout, "1/2", "1-2") }
 func isDayFirst(layout string) bool   { return beginsWith(layout, "2/1", "2-1", "2.1") }

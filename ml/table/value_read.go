@@ -33,7 +33,8 @@ func (f Form) Read(cell string) Value {
 		x, ok := f.Number(cell)
 		switch {
 		case ok && f.Date != "":
-			return Text(f.isoDate(x))
+			onlyTime := f.Date[0] == '3' || strings.HasPrefix(f.Date, "15")
+			return Text(isoDate(Date(x), onlyTime))
 		case ok:
 			return Number(x)
 		case IsUnknown(cell) && !IsInfinite(cell): // which is worth a note
@@ -75,17 +76,6 @@ func (f Form) point() byte {
 		return ','
 	}
 	return '.'
-}
-
-func (f Form) isoDate(days float64) string {
-	switch t := Date(days); {
-	case f.Date[0] == '3' || strings.HasPrefix(f.Date, "15"): // only a time
-		return t.Format("15:04:05")
-	case t.Equal(t.Truncate(24 * 60 * 60 * 1e9)):
-		return t.Format("2006-01-02")
-	default:
-		return t.Format("2006-01-02 15:04:05")
-	}
 }
 
 // marks are what programs and people write for a value that they don't know: true in any column,

@@ -214,14 +214,8 @@ func (s *sheetRows) date(cell string) string {
 		return cell
 	}
 	t, err := excelize.ExcelDateToTime(x, s.from1904)
-	t = t.Round(time.Second)
-	switch {
-	case err != nil:
+	if err != nil {
 		return cell
-	case x < 1:
-		return t.Format(time.TimeOnly)
-	case t.Equal(t.Truncate(24 * time.Hour)):
-		return t.Format(time.DateOnly)
 	}
-	return t.Format(time.DateTime)
+	return isoDate(t.Round(time.Second), x < 1)
 }
