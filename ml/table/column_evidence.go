@@ -204,11 +204,9 @@ func (e *evidence) seeDate(cell string) bool {
 		}
 	}
 	if len(left) == 0 {
-		if _, ok := (Form{Date: e.orders[0].layout}).days(cell); !ok {
-			return false
-		}
-	} else {
-		e.orders = left
+		_, ok := Form{Date: e.orders[0].layout}.days(cell)
+		return ok
 	}
+	e.orders = left
 	return true
 }

@@ -46,7 +46,7 @@ func decode(in *bufio.Reader) (io.Reader, error) {
 		return in, err
 	}
 	if bytes.IndexByte(start, '\n') < 0 && bytes.IndexByte(start, '\r') >= 0 {
-		return replacer{in, "\r", "\n"}, nil // of an old Mac program
+		return macLines{in}, nil // of an old Mac program
 	}
 	trimmed := bytes.ToLower(bytes.TrimSpace(start))
 	switch {

@@ -118,10 +118,5 @@ func filled(cells []string) (texts []string) {
 
 func isRepeated(names []string) bool {
 	names = slices.Sorted(slices.Values(filled(names)))
-	for i := range names[min(1, len(names)):] {
-		if names[i] == names[i+1] {
-			return true
-		}
-	}
-	return false
+	return len(slices.Compact(names)) < len(names)
 }

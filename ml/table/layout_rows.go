@@ -112,14 +112,11 @@ func (r *textRows) split(line string) (err error) {
 	}
 }
 
-// replacer replaces one character by another.
-type replacer struct {
-	io.Reader
-	old, new string
-}
+// macLines turns each \r into \n.
+type macLines struct{ io.Reader }
 
-func (r replacer) Read(b []byte) (int, error) {
+func (r macLines) Read(b []byte) (int, error) {
 	n, err := r.Reader.Read(b)
-	copy(b, bytes.ReplaceAll(b[:n], []byte(r.old), []byte(r.new)))
+	copy(b, bytes.ReplaceAll(b[:n], []byte("\r"), []byte("\n")))
 	return n, err
 }

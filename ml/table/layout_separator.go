@@ -58,14 +58,12 @@ func bestSeparator(lines []string) (best rune, even int) {
 
 // evenLines returns how many lines have the same count. Those with 0 are left out.
 func evenLines(lines []string, count func(string) int) int {
-	lengths := map[int]int{}
+	lengths, most := map[int]int{}, 0
 	for _, line := range lines {
-		lengths[count(line)]++
-	}
-	delete(lengths, 0)
-	most := 0
-	for _, n := range lengths {
-		most = max(most, n)
+		if n := count(line); n != 0 {
+			lengths[n]++
+			most = max(most, lengths[n])
+		}
 	}
 	return most
 }
