@@ -225,12 +225,7 @@ func describe(c *table.Column, free bool) ml.Column {
 
 // choices returns the different texts, the most common first, how many rows have each, and how many more there are.
 func choices(c *table.Column) (texts []string, rows map[string]int, more int) {
-	uses := make([]int, len(c.Words))
-	for _, place := range c.Texts {
-		if place > 0 {
-			uses[place-1]++
-		}
-	}
+	uses := c.Uses()
 	places := make([]int, 0, len(uses))
 	for i, n := range uses {
 		if n > 0 {

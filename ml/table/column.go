@@ -140,12 +140,7 @@ func (c *Column) joinSpellings() {
 	if len(c.Words) > 10_000 { // these are no categories
 		return
 	}
-	uses := make([]int, len(c.Words))
-	for _, place := range c.Texts {
-		if place > 0 {
-			uses[place-1]++
-		}
-	}
+	uses := c.Uses()
 	groups := map[string][]int{} // the places of words that are the same
 	for i, word := range c.Words {
 		groups[Key(word)] = append(groups[Key(word)], i)
@@ -174,6 +169,15 @@ func (c *Column) joinSpellings() {
 	for i, place := range c.Texts {
 		c.Texts[i] = places[place]
 	}
+}
+
+// Uses returns how many rows have each of Words.
+func (c *Column) Uses() []int {
+	uses := make([]int, 1+len(c.Words))
+	for _, place := range c.Texts {
+		uses[place]++
+	}
+	return uses[1:] // without the unknown ones
 }
 
 // Value returns the value of a row.
