@@ -110,17 +110,12 @@ func (s *Set) Check(card ml.Card) error {
 	if err := ml.CheckRanges(slices.Concat(columns, s.Same)); err != nil {
 		return err
 	}
-	features := 0
-	for _, c := range columns {
-		if features++; c.Text {
-			features += len(c.CommonWords()) - 1
-		}
-	}
+	width := len(features(columns, nil))
 	if len(s.Rows) != len(s.Means) || len(s.Means) > mostGroups || len(s.Same) > ml.MaxColumns {
 		return errors.New("the groups of rows don't fit together")
 	}
 	for i, means := range s.Means {
-		if len(means) != features || s.Rows[i] < LeastRows || s.Rows[i] > 1<<30 {
+		if len(means) != width || s.Rows[i] < LeastRows || s.Rows[i] > 1<<30 {
 			return errors.New("a group of rows does not fit to the columns")
 		}
 		for _, x := range means {
