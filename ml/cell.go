@@ -109,10 +109,7 @@ func (c Card) ReadTexts(rows []Row) []Row {
 		}
 		var column *Column // at its first text
 		for i, row := range rows {
-			if j >= len(row) {
-				continue
-			}
-			s, isText := row[j].Text()
+			s, isText := row.At(j).Text()
 			if !isText {
 				continue
 			}

@@ -52,10 +52,8 @@ func (c Card) Usual() Card {
 		if nameless {
 			c.Columns[i].Name = irisColumns[i]
 		}
-		for _, name := range irisColumns {
-			if ColumnKey(name) == ColumnKey(c.Columns[i].Name) {
-				c.Columns[i].Name = name
-			}
+		if k := FindName(irisColumns, c.Columns[i].Name); k >= 0 {
+			c.Columns[i].Name = irisColumns[k]
 		}
 	}
 	return c
