@@ -2,36 +2,24 @@ package onnx
 
 import "math"
 
-// A classifier gives each row a label and scores.
-type classifier struct {
-	labels []float64
-	scores int     // how many there are for each row; mostly one for each label
-	work   int     // that one row costs
-	trees  *forest // adds up scores for judge, if it is there
-	// judge fills in the scores of one row, and returns the place of its label.
-	judge func(row, scores []float64) int
-}
-
-// classifiers are set up only once, because they hold nearly all numbers of a model.
-var classifiers = map[string]func(n *node) *classifier{
-	"LinearClassifier":       linear,
-	"SVMClassifier":          supportVectors,
-	"TreeEnsembleClassifier": treeEnsemble,
-}
-
-func (m *classifier) operate(c *call) *tensor {
-	rows, width := c.in[0].shape[0], c.width(1)
-	labels := c.empty(rows)
-	c.second = c.empty(rows, m.scores)
-	c.spend(rows * m.work)
-	if m.trees != nil {
-		m.trees.add(c.in[0].nums, width, c.second.nums, m.scores)
+// classifier returns an operator that gives each row a label and some scores, mostly one for each label. work is what
+// a row costs. judge fills in the scores of one row, and returns the place of its label. If there are trees, they add
+// up the scores before that.
+func classifier(labels []float64, scores, work int, trees *forest, judge func(row, scores []float64) int) operator {
+	return func(c *call) *tensor {
+		rows, width := c.in[0].shape[0], c.width(1)
+		chosen := c.empty(rows)
+		c.second = c.empty(rows, scores)
+		c.spend(rows * work)
+		if trees != nil {
+			trees.add(c.in[0].nums, width, c.second.nums, scores)
+		}
+		for i := range rows {
+			own := c.second.nums[i*scores : (i+1)*scores]
+			chosen.nums[i] = labels[judge(c.in[0].nums[i*width:(i+1)*width], own)]
+		}
+		return chosen
 	}
-	for i := range rows {
-		scores := c.second.nums[i*m.scores : (i+1)*m.scores]
-		labels.nums[i] = m.labels[m.judge(c.in[0].nums[i*width:(i+1)*width], scores)]
-	}
-	return labels
 }
 
 func (n *node) labels() []float64 {
@@ -93,7 +81,7 @@ func checkOneScore(labels []float64) {
 	}
 }
 
-func linear(n *node) *classifier {
+func linear(n *node) operator {
 	labels, weights, start := n.labels(), n.list("coefficients"), n.list("intercepts")
 	transform := transforms[n.transform()]
 	if start == nil {
@@ -102,7 +90,7 @@ func linear(n *node) *classifier {
 	if len(start) == 1 {
 		checkOneScore(labels)
 	}
-	return &classifier{labels, len(labels), len(weights), nil, func(row, scores []float64) int {
+	return classifier(labels, len(labels), len(weights), nil, func(row, scores []float64) int {
 		checkWidth(len(weights) == len(start)*len(row))
 		for i := range start {
 			scores[i] = start[i] + dot(row, weights[i*len(row):])
@@ -113,11 +101,11 @@ func linear(n *node) *classifier {
 		best := largest(scores)
 		transform(scores)
 		return best
-	}}
+	})
 }
 
 // supportVectors is scikit-learn's SVC, and so LIBSVM: each pair of labels has a score, and votes for one of the two.
-func supportVectors(n *node) *classifier {
+func supportVectors(n *node) operator {
 	labels, counts, vectors := n.labels(), n.list("vectors_per_class"), n.list("support_vectors")
 	weights, start := n.list("coefficients"), n.list("rho")
 	a, b := n.list("prob_a"), n.list("prob_b")
@@ -165,7 +153,7 @@ func supportVectors(n *node) *classifier {
 		}
 		return largest(votes)
 	}
-	return &classifier{labels, scores, len(vectors) + len(weights) + 100*k*k, nil, judge}
+	return classifier(labels, scores, len(vectors)+len(weights)+100*k*k, nil, judge)
 }
 
 // kernel returns the function that tells how near two rows are.

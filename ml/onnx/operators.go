@@ -8,7 +8,18 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// operators are the steps that Caucus knows, besides the classifiers.
+// predictors give each row a label or a number. They are set up only once, because they hold nearly all numbers of
+// a model.
+var predictors = map[string]func(n *node) operator{
+	"LinearClassifier":       linear,
+	"LinearRegressor":        linearRegressor,
+	"SVMClassifier":          supportVectors,
+	"SVMRegressor":           supportVectorRegressor,
+	"TreeEnsembleClassifier": treeEnsemble,
+	"TreeEnsembleRegressor":  treeRegressor,
+}
+
+// operators are the other steps that Caucus knows.
 var operators = map[string]operator{
 	"Identity": func(c *call) *tensor { return c.in[0] },
 	"ZipMap":   func(c *call) *tensor { return c.in[0] }, // would put the labels to the probabilities

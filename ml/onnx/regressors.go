@@ -9,13 +9,6 @@ import (
 	"caucus/ml/dataset"
 )
 
-// regressors give each row a number. They are set up only once, as the classifiers are.
-var regressors = map[string]func(n *node) operator{
-	"LinearRegressor":       linearRegressor,
-	"SVMRegressor":          supportVectorRegressor,
-	"TreeEnsembleRegressor": treeRegressor,
-}
-
 // regressorOf returns an operator that computes one number for each row. work is what a row costs.
 func (n *node) regressorOf(work int, compute func(row []float64) float64) operator {
 	n.needNoTransform()

@@ -92,10 +92,8 @@ func (n *node) setUp(domain string) {
 		unsupported(n.op)
 	}
 	switch {
-	case classifiers[n.op] != nil:
-		n.operate = classifiers[n.op](n).operate
-	case regressors[n.op] != nil:
-		n.operate = regressors[n.op](n)
+	case predictors[n.op] != nil:
+		n.operate = predictors[n.op](n)
 	case operators[n.op] != nil:
 		n.operate = operators[n.op]
 	default:

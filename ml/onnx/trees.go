@@ -98,12 +98,12 @@ func below(x float64, equal bool) float32 {
 	return y
 }
 
-func treeEnsemble(n *node) *classifier {
+func treeEnsemble(n *node) operator {
 	return n.forest("class").classifier(n.labels(), n.list("base_values"), n.transform())
 }
 
 // classifier adds base to the scores of the trees, and turns them into probabilities.
-func (f *forest) classifier(labels, base []float64, transform string) *classifier {
+func (f *forest) classifier(labels, base []float64, transform string) operator {
 	if slices.ContainsFunc(f.leaves, func(s share) bool { return s.label < 0 || int(s.label) >= len(labels) }) {
 		panic(errMisfit)
 	}
@@ -112,7 +112,7 @@ func (f *forest) classifier(labels, base []float64, transform string) *classifie
 		checkOneScore(labels)
 	}
 	areProbabilities := transform == "NONE" && !slices.ContainsFunc(f.leaves, func(s share) bool { return s.score < 0 })
-	return &classifier{labels, len(labels), len(f.nodes), f, func(_, scores []float64) int {
+	return classifier(labels, len(labels), len(f.nodes), f, func(_, scores []float64) int {
 		if one && len(labels) == 2 { // the only score speaks for the second label, also where the file gives it to the first
 			score := scores[0] + scores[1]
 			if len(base) > 0 {
@@ -129,7 +129,7 @@ func (f *forest) classifier(labels, base []float64, transform string) *classifie
 		best := largest(scores)
 		transforms[transform](scores)
 		return best
-	}}
+	})
 }
 
 // forest reads the trees from the lists of a node: they have one entry for each tree node, and one for each share.

@@ -127,7 +127,7 @@ func parseXGBoost(b []byte) *file {
 	}
 	n := &node{op: "trees", in: []string{"X"}, out: []string{"label", "probabilities"}}
 	n.settings = map[string]*tensor{"classlabels_int64s": {nums: places}}
-	n.operate = f.classifier(places, base, transform).operate
+	n.operate = f.classifier(places, base, transform)
 	return l.file(n)
 }
 
