@@ -23,7 +23,7 @@ func classifier(labels []float64, scores, work int, trees *forest, judge func(ro
 }
 
 func (n *node) labels() []float64 {
-	return n.firstList("classlabels_strings", "classlabels_int64s", "classlabels_ints")
+	return n.list("classlabels_strings", "classlabels_int64s", "classlabels_ints")
 }
 
 // transforms turn scores into probabilities.

@@ -206,7 +206,7 @@ func (c *call) width(axes ...float64) int {
 // reduce makes one number out of all numbers along an axis, mostly out of each row.
 func reduce(f func(row []float64) float64) operator {
 	return func(c *call) *tensor {
-		axes, from := c.firstList("axes", "axis"), c.in[0]
+		axes, from := c.list("axes", "axis"), c.in[0]
 		if len(c.in) > 1 {
 			axes = c.in[1].nums
 		}

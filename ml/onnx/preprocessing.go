@@ -1,26 +1,17 @@
 package onnx
 
 import (
+	"cmp"
 	"math"
 	"slices"
 )
 
-// list returns a setting that is a list. Some exporters write numbers of 64 bits under another name.
-func (n *node) list(name string) []float64 {
-	if t := n.settings[name]; t != nil {
-		return t.nums
-	}
-	if t := n.settings[name+"_as_tensor"]; t != nil {
-		return t.nums
-	}
-	return nil
-}
-
-// firstList returns the first of these settings that the node has.
-func (n *node) firstList(names ...string) []float64 {
+// list returns the first of these settings that the node has. Some exporters write numbers of 64 bits under
+// another name.
+func (n *node) list(names ...string) []float64 {
 	for _, name := range names {
-		if l := n.list(name); l != nil {
-			return l
+		if t := cmp.Or(n.settings[name], n.settings[name+"_as_tensor"]); t != nil && t.nums != nil {
+			return t.nums
 		}
 	}
 	return nil
@@ -41,8 +32,8 @@ func (n *node) text(name, otherwise string) string {
 }
 
 func imputer(c *call) *tensor {
-	missing := c.firstList("replaced_value_float", "replaced_value_int64")
-	values := c.firstList("imputed_value_floats", "imputed_value_int64s")
+	missing := c.list("replaced_value_float", "replaced_value_int64")
+	values := c.list("imputed_value_floats", "imputed_value_int64s")
 	t := c.empty(c.in[0].shape...)
 	for i, x := range c.in[0].nums {
 		if t.nums[i] = x; math.IsNaN(x) || missing != nil && x == missing[0] {
@@ -89,9 +80,9 @@ func normalizer(c *call) *tensor {
 
 // labelEncoder replaces each word or number by another one.
 func labelEncoder(c *call) *tensor {
-	keys := c.firstList("keys_strings", "keys_int64s", "keys_floats")
-	values := c.firstList("values_strings", "values_int64s", "values_floats")
-	other := slices.Concat(c.firstList("default_string", "default_int64", "default_float"), []float64{-1})[0] // for all else
+	keys := c.list("keys_strings", "keys_int64s", "keys_floats")
+	values := c.list("values_strings", "values_int64s", "values_floats")
+	other := slices.Concat(c.list("default_string", "default_int64", "default_float"), []float64{-1})[0] // for all else
 	if len(keys) != len(values) || len(keys) == 0 {
 		panic(errMisfit)
 	}
@@ -107,7 +98,7 @@ func labelEncoder(c *call) *tensor {
 
 // oneHotEncoder turns each word or number into a row with a 1 in its place.
 func oneHotEncoder(c *call) *tensor {
-	words := c.firstList("cats_strings", "cats_int64s")
+	words := c.list("cats_strings", "cats_int64s")
 	t := c.empty(slices.Concat(c.in[0].shape, []int{len(words)})...)
 	for i, x := range c.in[0].nums {
 		switch place := c.find(words, x); {
