@@ -144,9 +144,7 @@ func (f *file) tensor(b []byte) *tensor {
 	for field, b := range fields(b) {
 		switch field {
 		case 1:
-			for _, d := range wholes(b) {
-				t.shape = append(t.shape, int(d))
-			}
+			t.shape = append(t.shape, convert[int](wholes(b))...)
 		case 4, 9, 10:
 			raw = append(raw, b...)
 		case 5, 7:

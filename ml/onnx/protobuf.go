@@ -93,9 +93,14 @@ func wholes(b []byte) []float64 {
 func fixed[T uint8 | int32 | int64 | float32 | float64](b []byte) []float64 {
 	list := make([]T, len(b)/binary.Size(T(0)))
 	binary.Decode(b, binary.LittleEndian, list)
-	nums := make([]float64, len(list))
+	return convert[float64](list)
+}
+
+// convert returns the same numbers in another type.
+func convert[To, From uint8 | int | int32 | int64 | float32 | float64](list []From) []To {
+	out := make([]To, len(list))
 	for i, x := range list {
-		nums[i] = float64(x)
+		out[i] = To(x)
 	}
-	return nums
+	return out
 }

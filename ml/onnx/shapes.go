@@ -76,20 +76,12 @@ func reshape(c *call) *tensor {
 }
 
 func shapeOf(c *call) *tensor {
-	t := &tensor{shape: []int{len(c.in[0].shape)}}
-	for _, length := range c.in[0].shape {
-		t.nums = append(t.nums, float64(length))
-	}
-	return t
+	return &tensor{shape: []int{len(c.in[0].shape)}, nums: convert[float64](c.in[0].shape)}
 }
 
 // constant returns a tensor in which all numbers are the same.
 func constant(c *call) *tensor {
-	var shape []int
-	for _, length := range c.in[0].nums {
-		shape = append(shape, int(length))
-	}
-	t, value := c.empty(shape...), c.number("value", 0)
+	t, value := c.empty(convert[int](c.in[0].nums)...), c.number("value", 0)
 	for i := range t.nums {
 		t.nums[i] = value
 	}
