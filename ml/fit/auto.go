@@ -118,9 +118,9 @@ func (c *contest) fit(ctx context.Context, k *candidate, d models.Data) (_ *with
 		k.options.Progress = func(part float64) { c.progress((float64(c.done) + part) / float64(c.fits)) }
 		k.options.Progress(0)
 	}
-	k.model, err = fitClassifier(ctx, k.Kind, d, k.options)
+	k.withWords, err = fitClassifier(ctx, k.Kind, d, k.options)
 	c.done++
-	return k.model, err
+	return k.withWords, err
 }
 
 // share moves the shares to where the squared error of the mix is least. Few rows can be luck, so they don't move
@@ -182,11 +182,11 @@ func differences(answers [][]float64, right models.Data) []float64 {
 // this table is left out.
 func (c *contest) mix(ctx context.Context) (m mix, err error) {
 	for _, k := range c.candidates {
-		if len(c.data.X) < veryLarge || k.model == nil {
+		if len(c.data.X) < veryLarge || k.withWords == nil {
 			_, err = c.fit(ctx, k, c.data)
 		}
 	}
-	c.candidates = slices.DeleteFunc(c.candidates, func(k *candidate) bool { return k.model == nil })
+	c.candidates = slices.DeleteFunc(c.candidates, func(k *candidate) bool { return k.withWords == nil })
 	if len(c.candidates) == 0 {
 		return nil, err
 	}
@@ -202,7 +202,7 @@ func (c *contest) again(ctx context.Context, d models.Data) (m mix, err error) {
 	for _, k := range c.candidates {
 		p, options := k.part, k.options
 		options.Progress = nil
-		if p.model, err = fitClassifier(ctx, k.Kind, d, options); err != nil {
+		if p.withWords, err = fitClassifier(ctx, k.Kind, d, options); err != nil {
 			return nil, err
 		}
 		m = append(m, p)

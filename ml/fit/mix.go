@@ -22,7 +22,7 @@ type part struct {
 	Kind        string       `json:"kind"`
 	Share       float64      `json:"share"`
 	Calibration *calibration `json:"calibration,omitempty"`
-	model       *withWords
+	*withWords               // nil until it is fitted
 }
 
 // MadeOf returns the parts of a model of the kind Auto, such as "70 % linear and 30 % boost". For others it is empty.
@@ -37,11 +37,11 @@ func (m *Model) MadeOf() string {
 	return phrase.List(words)
 }
 
-func (m mix) Size() (columns, labels int) { return m[0].model.Size() }
+func (m mix) Size() (columns, labels int) { return m[0].Size() }
 
 func (m mix) Predict(x [][]float64, words [][]string) (sums [][]float64) {
 	for _, p := range m {
-		sums = addShare(sums, p.Share, p.calibrated(p.model.Predict(x, words)))
+		sums = addShare(sums, p.Share, p.calibrated(p.Predict(x, words)))
 	}
 	return sums
 }
@@ -67,23 +67,11 @@ func addShare(sums [][]float64, share float64, answers [][]float64) [][]float64 
 	return sums
 }
 
-// savedPart is a part in a model file.
+// savedPart is a part as it is read from a model file. Its classifier must wait until the kind is known.
 type savedPart struct {
 	part
 	Vocabulary []string        `json:"vocabulary,omitempty"`
 	Classifier json.RawMessage `json:"classifier"`
-}
-
-func (m mix) MarshalJSON() ([]byte, error) {
-	var saved []savedPart
-	for _, p := range m {
-		b, err := json.Marshal(p.model.Classifier)
-		if err != nil {
-			return nil, err
-		}
-		saved = append(saved, savedPart{p, p.model.vocabulary, b})
-	}
-	return json.Marshal(saved)
 }
 
 // loadMix reads a mix that may come from a stranger.
@@ -103,7 +91,7 @@ func loadMix(b []byte) (mix, error) {
 		if err != nil {
 			return nil, err
 		}
-		s.model = newWithWords(c, s.Vocabulary)
+		s.withWords = newWithWords(c, s.Vocabulary)
 		m, sum = append(m, s.part), sum+s.Share
 		if !s.fits(m.Size()) {
 			return nil, damaged
@@ -117,7 +105,7 @@ func loadMix(b []byte) (mix, error) {
 
 // fits reports whether p can be a part of a mix of that size.
 func (p part) fits(columns, labels int) bool {
-	c, l := p.model.Size()
+	c, l := p.Size()
 	return c == columns && l == labels && p.Share > 0 && !(ml.Card{Kind: p.Kind}).KeepsRows() &&
 		(p.Calibration == nil || labels > 0 && p.Calibration.isSound())
 }

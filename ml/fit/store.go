@@ -70,7 +70,7 @@ func (m *Model) Save(w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	b, err := json.Marshal(modelFile{fileFormat, m.Format(), card, m.calibration, m.trained, m.classifier.vocabulary, classifier})
+	b, err := json.Marshal(modelFile{fileFormat, m.Format(), card, m.calibration, m.trained, m.classifier.Vocabulary, classifier})
 	if err != nil {
 		return err
 	}

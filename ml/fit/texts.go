@@ -15,13 +15,13 @@ const maxVocabulary = 100
 // withWords lets every kind of model learn from free texts: each word that tells the labels
 // apart becomes a column, which is 1 if the text has it.
 type withWords struct {
-	models.Classifier
-	vocabulary []string
-	places     map[string]int
+	Vocabulary        []string `json:"vocabulary,omitempty"`
+	models.Classifier `json:"classifier"`
+	places            map[string]int
 }
 
 func newWithWords(c models.Classifier, vocabulary []string) *withWords {
-	m := &withWords{c, vocabulary, map[string]int{}}
+	m := &withWords{vocabulary, c, map[string]int{}}
 	for i, w := range vocabulary {
 		m.places[w] = i
 	}
@@ -41,7 +41,7 @@ func fitClassifier(ctx context.Context, kind string, d models.Data, o models.Opt
 		m = newWithWords(nil, tellingWords(highAndLow(d)))
 	}
 	d.X = m.extend(d.X, d.Words)
-	d.Choices = append(slices.Clone(d.Choices), make([]int, len(m.vocabulary))...)
+	d.Choices = append(slices.Clone(d.Choices), make([]int, len(m.Vocabulary))...)
 	if len(d.Choices) == 0 && !models.ReadsWords(kind) {
 		return nil, errors.New("no word in these texts tells the labels apart: more rows are needed")
 	}
@@ -55,7 +55,7 @@ func fitClassifier(ctx context.Context, kind string, d models.Data, o models.Opt
 // Size does not count the columns that are made of words.
 func (m *withWords) Size() (columns, labels int) {
 	columns, labels = m.Classifier.Size()
-	return columns - len(m.vocabulary), labels
+	return columns - len(m.Vocabulary), labels
 }
 
 func (m *withWords) Predict(x [][]float64, words [][]string) [][]float64 {
@@ -63,12 +63,12 @@ func (m *withWords) Predict(x [][]float64, words [][]string) [][]float64 {
 }
 
 func (m *withWords) extend(x [][]float64, words [][]string) [][]float64 {
-	if len(m.vocabulary) == 0 {
+	if len(m.Vocabulary) == 0 {
 		return x
 	}
 	out := make([][]float64, len(x))
 	for i, row := range x {
-		out[i] = append(slices.Clone(row), make([]float64, len(m.vocabulary))...)
+		out[i] = append(slices.Clone(row), make([]float64, len(m.Vocabulary))...)
 		for _, w := range words[i] {
 			if k, ok := m.places[w]; ok {
 				out[i][len(row)+k] = 1
