@@ -95,16 +95,20 @@ func (c *contest) run(ctx context.Context) (heldOut, error) {
 	mixed := heldOut{rows: slices.Concat(c.folds...)}
 	right := only(c.data, mixed.rows)
 	for _, k := range c.candidates {
-		h, err := crossValidate(ctx, c.data, c.folds, func(d models.Data) (*withWords, error) { return c.fit(ctx, k, d) })
-		if err != nil {
+		fit := func(ctx context.Context, d models.Data) (models.Classifier, error) { return c.fit(ctx, k, d) }
+		for _, fold := range c.folds {
+			predict := fitOrGuess(ctx, without(c.data, fold), fit)
+			k.answers = append(k.answers, predict(only(c.data, fold))...)
+		}
+		if err := ctx.Err(); err != nil {
 			return heldOut{}, err
 		}
 		if k.Kind == "bayes" { // its probabilities are far from honest
-			k.Calibration = new(calibrate(h.answers, right.Y))
+			k.Calibration = new(calibrate(k.answers, right.Y))
 		} else if right.Labels > 2 { // the trees of a forest scatter their votes, so that it seems worse than it is
-			k.Calibration = new(calibrateGently(h.answers, right.Y))
+			k.Calibration = new(calibrateGently(k.answers, right.Y))
 		}
-		k.answers = k.calibrated(h.answers)
+		k.answers = k.calibrated(k.answers)
 	}
 	c.share(right)
 	for _, k := range c.candidates {

@@ -98,26 +98,24 @@ func newFolds(d models.Data, seed uint64) [][]int {
 	return folds
 }
 
-// crossValidate asks about the rows of each fold, with a model that has learnt from all other rows.
-func crossValidate(ctx context.Context, d models.Data, folds [][]int, fit func(models.Data) (*withWords, error)) (heldOut, error) {
-	h := heldOut{rows: slices.Concat(folds...)}
-	for _, fold := range folds {
-		rest := without(d, fold)
-		c, err := fit(rest)
-		if err != nil { // the other rows can be too few, or all have the same number
-			p := guess(rest)
-			for range fold {
-				h.answers = append(h.answers, slices.Clone(p))
-			}
-			continue
+// A fitter fits a model on some rows.
+type fitter func(context.Context, models.Data) (models.Classifier, error)
+
+// fitOrGuess fits a model on d, and returns a function that asks it. If the rows are too few for that, or all have the
+// same number, the function guesses. Its answers are of no use once ctx has ended.
+func fitOrGuess(ctx context.Context, d models.Data, fit fitter) (predict func(models.Data) [][]float64) {
+	c, err := fit(ctx, d)
+	return func(asked models.Data) (answers [][]float64) {
+		if err == nil {
+			answers, _ = predictAll(ctx, c, asked) // it fails only with ctx
+			return answers
 		}
-		p, err := predictAll(ctx, c, only(d, fold))
-		if err != nil {
-			return heldOut{}, err
+		p := guess(d)
+		for range asked.X {
+			answers = append(answers, slices.Clone(p))
 		}
-		h.answers = append(h.answers, p...)
+		return answers
 	}
-	return h, ctx.Err()
 }
 
 // guess returns the best answer that needs no column.

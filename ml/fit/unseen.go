@@ -32,7 +32,7 @@ func UnseenAnswers(ctx context.Context, t *dataset.Table, m ml.Model, blur func(
 	var held []int
 	var answers, blurred [][]float64
 	for _, fold := range newContest(d, models.Options{}).folds {
-		predict := f.refit(ctx, without(d, fold))
+		predict := fitOrGuess(ctx, without(d, fold), f.refit)
 		asked := only(d, fold)
 		held, answers = append(held, fold...), append(answers, predict(asked)...)
 		if blur != nil {
@@ -64,22 +64,12 @@ func blurRows(d models.Data, encoder *ml.Encoder, row func(int) ml.Row) {
 	}
 }
 
-// refit fits a model like m on other rows. If that fails, as with too few rows, it guesses.
-func (m *Model) refit(ctx context.Context, d models.Data) (predict func(models.Data) [][]float64) {
-	var c models.Classifier
-	var err error
+// refit fits a model like m on other rows.
+func (m *Model) refit(ctx context.Context, d models.Data) (models.Classifier, error) {
 	if m.card.Kind == Auto && d.Labels != 1 {
-		c, err = m.sameMix(d).mix(ctx)
-	} else {
-		c, err = fitClassifier(ctx, m.card.Kind, d, models.Options{Params: m.params})
+		return m.sameMix(d).mix(ctx)
 	}
-	return func(asked models.Data) [][]float64 {
-		if err != nil {
-			return slices.Repeat([][]float64{guess(d)}, len(asked.X))
-		}
-		answers, _ := predictAll(ctx, c, asked) // it fails only with ctx
-		return answers
-	}
+	return fitClassifier(ctx, m.card.Kind, d, models.Options{Params: m.params})
 }
 
 // sameMix returns a contest whose candidates have the shares of m's parts, or their usual ones if m has none.
