@@ -26,13 +26,13 @@ const (
 	maxBayesWords = 5000
 )
 
-func (m *bayes) fit(ctx context.Context, d Data, _ uint64, _ map[string]float64) error {
+func (m *bayes) fit(ctx context.Context, d Data, o Options) error {
 	if d.Numbers != nil {
 		return errors.New("it cannot learn a number, only labels")
 	}
 	rows := countLabels(d)
 	*m = bayes{newBins(d, maxBayesBins), make([]float64, d.Labels), make([][][]float64, len(d.Choices)), map[string][]float64{}}
-	for k, rare := range rareWeights(d) {
+	for k, rare := range rareWeights(d, o.Plain) {
 		m.Start[k] = math.Log(rare * (rows[k] + 1))
 	}
 	for j, codes := range m.Bins.columns(d.X) {

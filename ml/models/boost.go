@@ -26,20 +26,20 @@ const (
 	usualHessian = 0.25 // of a row whose label is hard to tell, and of each row if numbers are learned
 )
 
-func (m *boost) fit(ctx context.Context, d Data, _ uint64, params map[string]float64) error {
+func (m *boost) fit(ctx context.Context, d Data, o Options) error {
 	*m = boost{Bins: newBins(d, missing), Start: logs(countLabels(d)), Number: d.scale}
 	if d.Numbers != nil {
 		m.Start = []float64{0}
 	}
-	g := newBoostGrower(m.Bins.columns(d.X), params)
+	g := newBoostGrower(m.Bins.columns(d.X), o.Params)
 	scores := slices.Repeat(m.Start, len(d.X)) // of all rows, one after the other
 	p := make([]float64, 0, len(d.Y)*d.Labels) // likewise
 	// For each row, by how much its score is too low (the gradient of the log loss, or of the squared
 	// error), and how fast that changes with the score (the hessian).
 	rows := make([]sums, len(d.X))
-	for round := range int(params["max_iter"]) {
-		if d.progress != nil {
-			d.progress(float64(round) / params["max_iter"])
+	for round := range int(o.Params["max_iter"]) {
+		if o.Progress != nil {
+			o.Progress(float64(round) / o.Params["max_iter"])
 		}
 		p = p[:0]
 		for i := range d.Y {
@@ -63,7 +63,7 @@ func (m *boost) fit(ctx context.Context, d Data, _ uint64, params map[string]flo
 			m.Trees = append(m.Trees, g.grow(rows, func(row int32, value float64) { scores[int(row)*len(m.Start)+k] += value }))
 		}
 	}
-	for k, w := range logs(rareWeights(d)) {
+	for k, w := range logs(rareWeights(d, o.Plain)) {
 		m.Start[k] += w
 	}
 	return nil

@@ -24,17 +24,17 @@ type forest struct {
 // full is the share of the most common label in a leaf where all rows have it.
 const full = 10_000
 
-func (m *forest) fit(ctx context.Context, d Data, seed uint64, params map[string]float64) error {
-	*m = forest{Bins: newBins(d, missing), Weights: rareWeights(d), Number: d.scale}
-	m.Trees = make([]tree, int(params["n_estimators"]))
-	codes, minLeaf := m.Bins.columns(d.X), int(params["min_samples_leaf"])
+func (m *forest) fit(ctx context.Context, d Data, o Options) error {
+	*m = forest{Bins: newBins(d, missing), Weights: rareWeights(d, o.Plain), Number: d.scale}
+	m.Trees = make([]tree, int(o.Params["n_estimators"]))
+	codes, minLeaf := m.Bins.columns(d.X), int(o.Params["min_samples_leaf"])
 	if minLeaf > 0 {
-		return m.grow(ctx, d, codes, minLeaf, seed)
+		return m.grow(ctx, d, codes, minLeaf, o)
 	}
 	minLeaf = max(2, len(d.X)/100_000) // with more rows, smaller leaves make the trees large, and not better
 	d.X = nil                          // it can leave the memory
 	for {
-		err := m.grow(ctx, d, codes, minLeaf, seed)
+		err := m.grow(ctx, d, codes, minLeaf, o)
 		if !errors.Is(err, ErrTooLarge) || minLeaf > 100 {
 			return err
 		}
@@ -43,7 +43,7 @@ func (m *forest) fit(ctx context.Context, d Data, seed uint64, params map[string
 }
 
 // grow grows all trees, whose leaves have minLeaf rows or more.
-func (m *forest) grow(ctx context.Context, d Data, codes [][]uint8, minLeaf int, seed uint64) error {
+func (m *forest) grow(ctx context.Context, d Data, codes [][]uint8, minLeaf int, o Options) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(runtime.GOMAXPROCS(0))
 	for i := range m.Trees {
@@ -51,7 +51,7 @@ func (m *forest) grow(ctx context.Context, d Data, codes [][]uint8, minLeaf int,
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
-			random := rand.New(rand.NewPCG(seed, uint64(i)))
+			random := rand.New(rand.NewPCG(o.Seed, uint64(i)))
 			grower := forestGrower{bins: codes, minLeaf: minLeaf, random: random}
 			if d.Numbers != nil {
 				grower.few = (len(codes) + 1) / 2
@@ -62,7 +62,7 @@ func (m *forest) grow(ctx context.Context, d Data, codes [][]uint8, minLeaf int,
 			}
 			m.Trees[i] = slices.Clone(grower.grow(drawSamples(d, random))) // without room to grow
 			// The others are about as large.
-			if d.tooLarge(len(m.Trees) * len(m.Trees[i]) * len(node{})) {
+			if o.tooLarge(len(m.Trees) * len(m.Trees[i]) * len(node{})) {
 				return ErrTooLarge
 			}
 			return nil

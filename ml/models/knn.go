@@ -23,11 +23,12 @@ type knn struct {
 	finder *finder
 }
 
-func (m *knn) fit(_ context.Context, d Data, _ uint64, params map[string]float64) error {
-	if d.tooLarge(len(d.X) * (len(d.Choices) + 1)) {
+func (m *knn) fit(_ context.Context, d Data, o Options) error {
+	if o.tooLarge(len(d.X) * (len(d.Choices) + 1)) {
 		return ErrTooLarge
 	}
-	*m = knn{Places: newPlaces(d), Labels: d.Labels, Neighbors: int(params["n_neighbors"]), Y: d.Y, Number: d.scale, Numbers: d.Numbers}
+	*m = knn{Places: newPlaces(d), Labels: d.Labels, Y: d.Y, Number: d.scale, Numbers: d.Numbers}
+	m.Neighbors = int(o.Params["n_neighbors"])
 	d.X, d.Choices = m.Places.of(d.X), make([]int, len(d.Choices))
 	m.Points = newPoints(d)
 	m.X = m.Points.of(d.X)

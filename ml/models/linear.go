@@ -16,21 +16,21 @@ type linear struct {
 	Range   [2]float64  `json:"range,omitzero"` // of the number, on its scale
 }
 
-func (m *linear) fit(ctx context.Context, d Data, seed uint64, params map[string]float64) error {
+func (m *linear) fit(ctx context.Context, d Data, o Options) error {
 	// More rows would take time and memory, and hardly change the weights.
 	const leastRows, maxInputs, maxWork = 5000, 2_000_000, 10_000_000
-	bends, scores := int(params["n_knots"]), scoreCount(d.Labels)
+	bends, scores := int(o.Params["n_knots"]), scoreCount(d.Labels)
 	rows := min(maxInputs, maxWork/scores) / (1 + len(d.Choices)*(1+bends))
-	d = limitRows(d, max(leastRows, rows), rand.New(rand.NewPCG(seed, 0)))
+	d = limitRows(d, max(leastRows, rows), rand.New(rand.NewPCG(o.Seed, 0)))
 	*m = linear{Inputs: newInputs(d, bends), Number: d.scale}
-	if d.tooLarge(scores * m.Inputs.width()) {
+	if o.tooLarge(scores * m.Inputs.width()) {
 		return ErrTooLarge
 	}
 	if d.Numbers != nil {
 		m.Range = [2]float64{slices.Min(d.Numbers), slices.Max(d.Numbers)}
 	}
 	r := newRegression(d, m.Inputs)
-	if err := r.fit(ctx, params["C"]); err != nil {
+	if err := r.fit(ctx, o.Params["C"]); err != nil {
 		return err
 	}
 	for j, w := range r.weights {

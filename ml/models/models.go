@@ -26,10 +26,7 @@ type Data struct {
 	Words   [][]string  // for each row, the words of its free texts; nil if the table has none
 	Units   []int32     // rows with the same number are held out together; nil if each stands alone. No kind reads it
 
-	scale    *scale        // of Numbers, which Fit scales for the kinds
-	most     int           // as in Options
-	plain    bool          // likewise
-	progress func(float64) // likewise
+	scale *scale // of Numbers, which Fit scales for the kinds
 }
 
 // A Classifier is a fitted model. It is safe for use by several goroutines at once.
@@ -61,8 +58,8 @@ var ErrTooLarge = errors.New("this model is too large for a file: fit it on fewe
 // A model is what each kind implements.
 type model interface {
 	Classifier
-	// fit learns from data that is in order. params has a value for each parameter of the kind.
-	fit(ctx context.Context, d Data, seed uint64, params map[string]float64) error
+	// fit learns from data that is in order. o.Params has a value for each parameter of the kind.
+	fit(ctx context.Context, d Data, o Options) error
 	// check reports what is wrong with a model that came from a file. Afterwards, Predict must be safe.
 	check() error
 }
@@ -111,7 +108,7 @@ func ReadsWords(name string) bool {
 }
 
 // tooLarge reports whether a model with so many numbers has more than it may have.
-func (d Data) tooLarge(numbers int) bool { return d.most > 0 && numbers > d.most }
+func (o Options) tooLarge(numbers int) bool { return o.Most > 0 && numbers > o.Most }
 
 // Fit fits a model of that kind.
 func Fit(ctx context.Context, kind string, d Data, o Options) (Classifier, error) {
@@ -119,7 +116,7 @@ func Fit(ctx context.Context, kind string, d Data, o Options) (Classifier, error
 	if err != nil {
 		return nil, err
 	}
-	params, err := k.fill(o.Params)
+	o.Params, err = k.fill(o.Params)
 	if err != nil {
 		return nil, err
 	}
@@ -137,9 +134,8 @@ func Fit(ctx context.Context, kind string, d Data, o Options) (Classifier, error
 	if o.Rows > 0 && !k.words {
 		d = limitRows(d, o.Rows, rand.New(rand.NewPCG(o.Seed, 0)))
 	}
-	d.most, d.plain, d.progress = o.Most, o.Plain, o.Progress
 	m := k.empty()
-	if err := m.fit(ctx, d, o.Seed, params); err != nil {
+	if err := m.fit(ctx, d, o); err != nil {
 		return nil, fmt.Errorf("fit %s: %w", kind, err)
 	}
 	return m, nil

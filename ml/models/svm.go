@@ -25,8 +25,8 @@ type svm struct {
 // maxSVMRows limits the memory for fitting. More rows hardly change the borders.
 const maxSVMRows = 30_000
 
-func (m *svm) fit(ctx context.Context, d Data, seed uint64, params map[string]float64) error {
-	random := rand.New(rand.NewPCG(seed, 0))
+func (m *svm) fit(ctx context.Context, d Data, o Options) error {
+	random := rand.New(rand.NewPCG(o.Seed, 0))
 	d = limitRows(d, maxSVMRows, random)
 	*m = svm{Points: newPoints(d), Scale: 1, Borders: make([][]float64, scoreCount(d.Labels)), Number: d.scale}
 	squares := 0.0
@@ -46,21 +46,21 @@ func (m *svm) fit(ctx context.Context, d Data, seed uint64, params map[string]fl
 		}
 		m.Waves = append(m.Waves, wave)
 	}
-	inputs, rare := m.inputs(d.X), rareWeights(d)
+	inputs, rare := m.inputs(d.X), rareWeights(d, o.Plain)
 	each(len(m.Borders), 100*len(d.X), func(k int) {
 		goals := make([]goal, len(d.X))
 		for i, z := range d.Numbers {
-			goals[i] = goal{z, -params["C"], params["C"]}
+			goals[i] = goal{z, -o.Params["C"], o.Params["C"]}
 		}
 		for i, y := range d.Y {
-			most := params["C"] * rare[y]
+			most := o.Params["C"] * rare[y]
 			if y == scoreLabel(k, d.Labels) {
 				goals[i] = goal{1, 0, most}
 			} else {
 				goals[i] = goal{-1, -most, 0}
 			}
 		}
-		m.Borders[k] = draw(ctx, inputs, goals, rand.New(rand.NewPCG(seed, 1)))
+		m.Borders[k] = draw(ctx, inputs, goals, rand.New(rand.NewPCG(o.Seed, 1)))
 	})
 	return ctx.Err()
 }

@@ -22,19 +22,19 @@ type cart struct {
 	Number *scale      `json:"number,omitempty"`
 }
 
-func (m *cart) fit(ctx context.Context, d Data, seed uint64, params map[string]float64) error {
+func (m *cart) fit(ctx context.Context, d Data, o Options) error {
 	// golearn counts all rows anew for every cut that it tries, and cannot be interrupted. So it gets
 	// few rows and few different values, which keep it busy for a second or two.
 	const maxRows, maxCells, maxWork = 5000, 250_000, 8_000_000
 	columns := len(d.Choices)
-	few := limitRows(d, max(300, min(maxRows, maxCells/columns)), rand.New(rand.NewPCG(seed, 0)))
+	few := limitRows(d, max(300, min(maxRows, maxCells/columns)), rand.New(rand.NewPCG(o.Seed, 0)))
 	*m = cart{Bins: newBins(d, max(32, min(missing, maxWork/columns/len(few.X)))), Number: d.scale}
-	grown, order, err := m.grow(few, int64(params["max_depth"]))
+	grown, order, err := m.grow(few, int64(o.Params["max_depth"]))
 	if err != nil {
 		return err
 	}
 	m.copyNodes(grown, order)
-	m.fillLeaves(d)
+	m.fillLeaves(d, rareWeights(d, o.Plain))
 	return ctx.Err()
 }
 
@@ -122,8 +122,8 @@ func (m *cart) copyNodes(root *golearnNode, order []base.AttributeSpec) {
 	}
 }
 
-// fillLeaves counts the labels in each leaf, or adds up the numbers.
-func (m *cart) fillLeaves(d Data) {
+// fillLeaves counts the labels in each leaf, each with its weight in rare, or adds up the numbers.
+func (m *cart) fillLeaves(d Data, rare []float64) {
 	start := []float64{1, 0} // as if each leaf also had one usual row
 	if d.Numbers == nil {
 		start = slices.Repeat([]float64{1 / float64(d.Labels)}, d.Labels)
@@ -134,7 +134,6 @@ func (m *cart) fillLeaves(d Data) {
 			m.Counts = append(m.Counts, slices.Clone(start))
 		}
 	}
-	rare := rareWeights(d)
 	new(walker).walk([]tree{m.Tree}, m.knownRows(d.X), func(i, _ int, leaves []node) {
 		counts := m.Counts[leaves[0][cut]]
 		if d.Numbers != nil {
@@ -224,7 +223,7 @@ func limitRows(d Data, most int, random *rand.Rand) Data {
 	for _, i := range random.Perm(len(d.X)) {
 		rows[d.label(i)] = append(rows[d.label(i)], i)
 	}
-	s := Data{Labels: d.Labels, Choices: d.Choices, scale: d.scale, most: d.most, plain: d.plain}
+	s := Data{Labels: d.Labels, Choices: d.Choices, scale: d.scale}
 	for _, r := range rows {
 		for _, i := range r[:(len(r)*most+len(d.X)-1)/len(d.X)] {
 			s.X = append(s.X, d.X[i])
