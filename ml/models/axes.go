@@ -43,8 +43,11 @@ func mainAxes(x []float64, width int) axes {
 	return a
 }
 
-// along returns where points are along the axes.
+// along returns where points are along the axes. Without axes, they stay as they are.
 func (a axes) along(x []float64) []float64 {
+	if a.Cols == 0 {
+		return x
+	}
 	rows := len(x) / a.Rows
 	out := make([]float64, rows*a.Cols)
 	blas64.Gemm(blas.NoTrans, blas.NoTrans, 1, blas64.General{Rows: rows, Cols: a.Rows, Stride: a.Rows, Data: x}, blas64.General(a),

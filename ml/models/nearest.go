@@ -1,6 +1,7 @@
 package models
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"sync"
@@ -24,11 +25,7 @@ func newFinder(x []float64, width int) *finder {
 	if len(x)/width > boxRows && width >= narrow {
 		f.axes = mainAxes(x, width)
 	}
-	if f.axes.Cols > 0 {
-		f.quick = newBoxes(f.axes.along(x), f.axes.Cols, false)
-	} else {
-		f.quick = newBoxes(x, width, false)
-	}
+	f.quick = newBoxes(f.axes.along(x), cmp.Or(f.axes.Cols, width), false)
 	return f
 }
 
@@ -42,10 +39,7 @@ type search struct {
 
 // find returns the nearest rows of each point, and their squared distances. NaN is a missing value.
 func (f *finder) find(points []float64, neighbors int) [][]ranked {
-	var places []float64
-	if f.axes.Cols > 0 {
-		places = f.axes.along(points)
-	}
+	places, size := f.axes.along(points), cmp.Or(f.axes.Cols, f.width)
 	var inAll, inQuick []*search
 	out := make([][]ranked, len(points)/f.width)
 	for i := range out {
@@ -61,9 +55,7 @@ func (f *finder) find(points []float64, neighbors int) [][]ranked {
 			inAll = append(inAll, s)
 		} else {
 			inQuick = append(inQuick, s)
-			if places != nil {
-				s.at = places[i*f.axes.Cols:][:f.axes.Cols]
-			}
+			s.at = places[i*size:][:size]
 		}
 	}
 	if len(inAll) > 0 {
