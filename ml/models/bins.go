@@ -37,12 +37,7 @@ func newBins(d Data, most int) bins {
 
 // cuts returns where to cut sorted values into bins.
 func cuts(values []float64, most int) []float64 {
-	out, different := []float64{}, []float64{}
-	for i, v := range values {
-		if len(different) <= most && (i == 0 || v != values[i-1]) {
-			different = append(different, v)
-		}
-	}
+	out, different := []float64{}, slices.Compact(slices.Clone(values))
 	if len(different) <= most {
 		values, most = different, len(different)
 	}
