@@ -30,10 +30,7 @@ func unitsByLabel(d models.Data, seed uint64) [][]int {
 			}
 			seen[d.Units[i]] = true
 		}
-		y := 0
-		if d.Numbers == nil {
-			y = d.Y[i]
-		}
+		y := d.Label(i)
 		rows[y] = append(rows[y], i)
 	}
 	random := rand.New(rand.NewPCG(seed, 0))

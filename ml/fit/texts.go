@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 
+	"gonum.org/v1/gonum/floats"
+
 	"caucus/ml/models"
 )
 
@@ -94,10 +96,7 @@ func tellingWords(d models.Data) []string {
 	}
 	scores := map[string]float64{}
 	for w, with := range rows {
-		n, score := 0.0, 0.0
-		for _, x := range with {
-			n += x
-		}
+		n, score := floats.Sum(with), 0.0
 		for k, x := range with {
 			if expected := n * labels[k] / float64(len(d.Y)); expected > 0 {
 				score += (x - expected) * (x - expected) / expected

@@ -89,9 +89,8 @@ func (b *bins) rows(x [][]float64) [][]uint8 {
 
 // columns returns the bins of each column.
 func (b *bins) columns(x [][]float64) [][]uint8 {
-	out := make([][]uint8, len(b.Cuts))
+	out := grid[uint8](len(b.Cuts), len(x))
 	for j := range out {
-		out[j] = make([]uint8, len(x))
 		for i, row := range x {
 			out[j][i] = b.bin(j, row[j])
 		}

@@ -113,9 +113,7 @@ func newBoostGrower(bins [][]uint8, params map[string]float64) *boostGrower {
 	g := &boostGrower{bins: bins, rate: params["learning_rate"], leaves: leaves, rows: make([]boostRow, len(bins[0]))}
 	g.right = make([]boostRow, len(g.rows))
 	g.least = min(leastHessian, float64(len(g.rows))/40)
-	for range leaves {
-		g.histograms = append(g.histograms, make([]histogram, len(bins)))
-	}
+	g.histograms = grid[histogram](leaves, len(bins))
 	return g
 }
 

@@ -130,7 +130,7 @@ func drawSamples(d Data, random *rand.Rand) []sample {
 	samples := []sample{}
 	for i, n := range times {
 		if n > 0 {
-			samples = append(samples, sample{int32(i), uint16(d.label(i)), n})
+			samples = append(samples, sample{int32(i), uint16(d.Label(i)), n})
 		}
 	}
 	return samples

@@ -40,8 +40,8 @@ func softmax(p, scores []float64) []float64 {
 	return p
 }
 
-// label returns the label of a row; 0 if numbers are learned.
-func (d Data) label(row int) int {
+// Label returns the label of a row; 0 if numbers are learned.
+func (d Data) Label(row int) int {
 	if d.Numbers != nil {
 		return 0
 	}

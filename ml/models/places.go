@@ -76,9 +76,8 @@ func (p places) of(x [][]float64) [][]float64 {
 	if !slices.ContainsFunc(p, func(numbers []float64) bool { return numbers != nil }) {
 		return x
 	}
-	out := make([][]float64, len(x))
+	out := grid[float64](len(x), len(p))
 	for i, row := range x {
-		out[i] = make([]float64, len(row))
 		for j, v := range row {
 			out[i][j] = p.value(j, v)
 		}

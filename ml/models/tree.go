@@ -221,7 +221,7 @@ func limitRows(d Data, most int, random *rand.Rand) Data {
 	}
 	rows := make([][]int, max(1, d.Labels))
 	for _, i := range random.Perm(len(d.X)) {
-		rows[d.label(i)] = append(rows[d.label(i)], i)
+		rows[d.Label(i)] = append(rows[d.Label(i)], i)
 	}
 	s := Data{Labels: d.Labels, Choices: d.Choices, scale: d.scale}
 	for _, r := range rows {
