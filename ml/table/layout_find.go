@@ -62,6 +62,7 @@ func (t *Reader) lookAhead() {
 		}
 		if len(t.ahead) == 1 && r.err == nil && isEmpty(r.cells) { // there may be many above the table
 			t.ahead = nil
+			continue
 		}
 		for _, cell := range r.cells {
 			size += 16 + len(cell)

@@ -112,6 +112,14 @@ func TestCleanPart(t *testing.T) {
 	}
 }
 
+func TestManyEmptyRowsAboveTheTable(t *testing.T) {
+	file := strings.Repeat(",,,,\n", 60_000) + "a,b,c,d,label\n1,2,3,4,x\n"
+	lines, _, err := read(strings.NewReader(file), table.Layout{})
+	if want := "a|b|c|d|label 1|2|3|4|x"; err != nil || strings.Join(lines, " ") != want {
+		t.Errorf("got %q, %v", lines, err)
+	}
+}
+
 func TestErrorsNameTheLine(t *testing.T) {
 	r, err := table.Open(strings.NewReader("title\n\na,b,label\n1\n3,4,y\n5,\"6,\"x\"\n7,8,y\n"), table.Layout{})
 	if err != nil {
