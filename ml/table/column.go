@@ -151,10 +151,10 @@ func (c *Column) joinSpellings() {
 	places, words := make([]int32, 1+len(c.Words)), c.Words
 	c.Words = nil
 	for i, word := range words {
-		group := groups[Key(word)]
-		if group[0] != i {
+		if places[1+i] > 0 {
 			continue // it is in the new list already
 		}
+		group := groups[Key(word)]
 		slices.SortFunc(group, func(a, b int) int {
 			return cmp.Or(cmp.Compare(uses[b], uses[a]), cmp.Compare(words[b], words[a])) // yes before YES
 		})

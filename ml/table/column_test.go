@@ -160,6 +160,22 @@ func TestWhatAColumnAloneCannotDecide(t *testing.T) {
 	}
 }
 
+func TestSpellingsAreJoinedOnce(t *testing.T) {
+	reader, err := table.Open(strings.NewReader("label\nYES\nno\nyes\nyes\n"), table.Layout{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	read, err := table.Read(reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := read.Columns[0]
+	c.Read(c.Form)
+	if got, want := fmt.Sprint(c.Words, c.Joined, c.Texts), "[yes no] [YES] [1 2 1 1]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func lookAt(t *testing.T, file string) []table.Form {
 	t.Helper()
 	reader, err := table.Open(strings.NewReader(file), table.Layout{})
