@@ -30,6 +30,14 @@ func (a *asker) flags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&a.json, "json", false, "print the whole answer as JSON")
 }
 
+// asking makes a command that asks a running node, and adds the flags for that behind its own.
+func asking(command func(*asker) *cobra.Command) *cobra.Command {
+	var a asker
+	cmd := command(&a)
+	a.flags(cmd)
+	return cmd
+}
+
 // client returns a client of the node to ask, with its password if it runs on this machine.
 func (a *asker) client() (*api.Client, error) {
 	running, err := api.FindRunning()

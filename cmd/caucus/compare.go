@@ -10,21 +10,19 @@ import (
 	"caucus/node/api"
 )
 
-func compareCommand() *cobra.Command {
-	var a asker
+func compareCommand(a *asker) *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "compare",
 		Short: "Show where the files of the members differ",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return ask(cmd, &a, func(ctx context.Context, c *api.Client) (api.Comparison, error) {
+			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Comparison, error) {
 				return c.Compare(ctx)
 			}, func(c api.Comparison) { showComparison(c, all) })
 		},
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "show all, also of a wide table")
-	a.flags(cmd)
 	return cmd
 }
 

@@ -16,8 +16,7 @@ import (
 	"caucus/node/api"
 )
 
-func consensusCommand() *cobra.Command {
-	var a asker
+func consensusCommand(a *asker) *cobra.Command {
 	var o api.Options
 	var file score.File
 	cmd := &cobra.Command{
@@ -53,13 +52,13 @@ A model file or a packed team answers without a running node.`,
 				return usageError("%s is one word too many: name one table, and the file for its answers with --save", args[1])
 			}
 			if file.Data != "" {
-				return answerFile(cmd.Context(), file, &a, o)
+				return answerFile(cmd.Context(), file, a, o)
 			}
 			row, err := readRow(args)
 			if err != nil {
 				return err
 			}
-			return ask(cmd, &a, func(ctx context.Context, c *api.Client) (api.Consensus, error) {
+			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Consensus, error) {
 				if err := checkOptions(ctx, c, o); err != nil {
 					return api.Consensus{}, err
 				}
@@ -75,7 +74,6 @@ A model file or a packed team answers without a running node.`,
 	cmd.Flags().BoolVar(&o.Why, "why", false, "also say which values decide the answer")
 	cmd.Flags().IntVar(&o.Quorum, "quorum", 0, "fail if fewer than `N` members vote")
 	cmd.Flags().StringVar(&o.Timeout, "timeout", "", "how long to wait for votes, such as `2s`")
-	a.flags(cmd)
 	return cmd
 }
 
@@ -209,9 +207,8 @@ func quorumError(err error, o api.Options) error {
 	return err
 }
 
-func predictCommand() *cobra.Command {
-	var a asker
-	cmd := &cobra.Command{
+func predictCommand(a *asker) *cobra.Command {
+	return &cobra.Command{
 		Use:   "predict VALUES...",
 		Short: "Ask the model of one node only",
 		Example: `  caucus predict 5.1 3.5 1.4 0.2
@@ -222,7 +219,7 @@ func predictCommand() *cobra.Command {
 				return err
 			}
 			var card api.Card
-			return ask(cmd, &a, func(ctx context.Context, c *api.Client) (api.Prediction, error) {
+			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Prediction, error) {
 				if personReads() {
 					card, _ = c.Card(ctx) // without it, the answer stands alone
 				}
@@ -236,6 +233,4 @@ func predictCommand() *cobra.Command {
 			})
 		},
 	}
-	a.flags(cmd)
-	return cmd
 }

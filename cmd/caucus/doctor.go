@@ -13,9 +13,8 @@ import (
 	"caucus/node/api"
 )
 
-func doctorCommand() *cobra.Command {
-	var a asker
-	cmd := &cobra.Command{
+func doctorCommand(a *asker) *cobra.Command {
+	return &cobra.Command{
 		Use:   "doctor",
 		Short: "Find out what does not work, and what to do",
 		Args:  cobra.NoArgs,
@@ -49,8 +48,6 @@ func doctorCommand() *cobra.Command {
 			return nil
 		},
 	}
-	a.flags(cmd)
-	return cmd
 }
 
 // checkMachine looks for usual causes of trouble where no node runs.

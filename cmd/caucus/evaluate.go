@@ -11,8 +11,7 @@ import (
 	"caucus/node/api"
 )
 
-func evaluateCommand() *cobra.Command {
-	var a asker
+func evaluateCommand(a *asker) *cobra.Command {
 	var data answered
 	var o api.Options
 	var wanted contestScores
@@ -31,7 +30,7 @@ the right answers, and rows that no model was trained on.`,
 			if len(args) == 1 {
 				data.file = args[0]
 			}
-			return ask(cmd, &a, func(ctx context.Context, c *api.Client) (api.Evaluation, error) {
+			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Evaluation, error) {
 				table, err := data.table()
 				if err == nil {
 					err = checkOptions(ctx, c, o)
@@ -48,7 +47,6 @@ the right answers, and rows that no model was trained on.`,
 	countingFlags(cmd, &o)
 	cmd.Flags().BoolVar(&wanted.auc, "auc", false, "also show the AUC, as contests count: 1 is best, and 0.5 is guessing")
 	cmd.Flags().BoolVar(&wanted.logLoss, "log-loss", false, "also show the log loss, as contests count: 0 is best")
-	a.flags(cmd)
 	return cmd
 }
 

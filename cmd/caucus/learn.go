@@ -44,8 +44,7 @@ func (a *answered) table() (test api.TestTable, err error) {
 	return test, nil
 }
 
-func labelCommand() *cobra.Command {
-	var a asker
+func labelCommand(a *asker) *cobra.Command {
 	var data answered
 	var answer string
 	var undo, all bool
@@ -63,7 +62,7 @@ count more. Rows that a model was trained on don't count.`,
 				if undo == all || len(args) > 0 || data.file+answer != "" {
 					return usageError("type --undo or --clear alone, without rows")
 				}
-				return takeBack(cmd, &a, all)
+				return takeBack(cmd, a, all)
 			}
 			if data.file == "" && answer == "" && len(args) == 1 && isTableFile(args[0]) {
 				data.file = args[0]
@@ -71,7 +70,7 @@ count more. Rows that a model was trained on don't count.`,
 			if (data.file == "") == (answer == "") {
 				return usageError("name a file with --data, or type one row and its --answer")
 			}
-			return ask(cmd, &a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
+			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
 				if data.file != "" {
 					table, err := data.table()
 					if err != nil {
@@ -103,7 +102,6 @@ count more. Rows that a model was trained on don't count.`,
 	cmd.Flags().StringVar(&answer, "answer", "", "right `ANSWER` of the row that you type")
 	cmd.Flags().BoolVar(&undo, "undo", false, "take back the rows that were labelled last")
 	cmd.Flags().BoolVar(&all, "clear", false, "delete all labelled rows; it asks first")
-	a.flags(cmd)
 	return cmd
 }
 

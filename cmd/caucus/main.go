@@ -121,11 +121,13 @@ votes, and anyone can ask for the joint answer.`,
 			root.AddCommand(c)
 		}
 	}
-	add("run", "Run nodes:", upCommand(), serveCommand(), joinCommand(), inviteCommand(), removeCommand(), leaveCommand())
-	add("ask", "Ask:", consensusCommand(), predictCommand(), aggregateCommand())
-	add("learn", "Measure and improve:", evaluateCommand(), labelCommand(), weightsCommand())
-	add("look", "See what is going on:", membersCommand(), compareCommand(), privacyCommand(), doctorCommand())
-	add("more", "More:", trainCommand(), packCommand(), versionCommand(), healthcheckCommand())
+	add("run", "Run nodes:", upCommand(), serveCommand(), joinCommand(),
+		asking(inviteCommand), asking(removeCommand), leaveCommand())
+	add("ask", "Ask:", asking(consensusCommand), asking(predictCommand), aggregateCommand())
+	add("learn", "Measure and improve:", asking(evaluateCommand), asking(labelCommand), asking(weightsCommand))
+	add("look", "See what is going on:",
+		asking(membersCommand), asking(compareCommand), privacyCommand(), asking(doctorCommand))
+	add("more", "More:", trainCommand(), asking(packCommand), versionCommand(), healthcheckCommand())
 	root.SetHelpCommandGroupID("more")
 	root.SetCompletionCommandGroupID("more")
 	root.SetVersionTemplate(versionLine())

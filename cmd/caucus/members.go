@@ -14,20 +14,17 @@ import (
 	"caucus/node/api"
 )
 
-func membersCommand() *cobra.Command {
-	var a asker
-	cmd := &cobra.Command{
+func membersCommand(a *asker) *cobra.Command {
+	return &cobra.Command{
 		Use:   "members",
 		Short: "Show who is in the team",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return ask(cmd, &a, func(ctx context.Context, c *api.Client) (api.Members, error) {
+			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Members, error) {
 				return c.Members(ctx)
 			}, showMembers)
 		},
 	}
-	a.flags(cmd)
-	return cmd
 }
 
 func showMembers(team api.Members) {
@@ -111,8 +108,7 @@ func whoUpdates(self, m api.Member) string {
 	}
 }
 
-func inviteCommand() *cobra.Command {
-	var a asker
+func inviteCommand(a *asker) *cobra.Command {
 	var password, page bool
 	cmd := &cobra.Command{
 		Use:   "invite",
@@ -133,14 +129,13 @@ func inviteCommand() *cobra.Command {
 				}
 				return nil
 			}
-			return ask(cmd, &a, func(ctx context.Context, c *api.Client) (api.Members, error) {
+			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Members, error) {
 				return c.Members(ctx)
 			}, func(m api.Members) { fmt.Println(lineToPaste(m.Invitation)) })
 		},
 	}
 	cmd.Flags().BoolVar(&password, "password", false, "print the password of the node instead, for programs")
 	cmd.Flags().BoolVar(&page, "page", false, "print the link to the page of the node instead, for your own browser")
-	a.flags(cmd)
 	return cmd
 }
 
@@ -153,16 +148,15 @@ func lineToPaste(invitation string) string {
 	return program + " serve " + invitation
 }
 
-func removeCommand() *cobra.Command {
-	var a asker
-	cmd := &cobra.Command{
+func removeCommand(a *asker) *cobra.Command {
+	return &cobra.Command{
 		Use:     "remove NAME",
 		Short:   "Remove a member from the team",
 		Long:    "Remove a member from the team. It cannot come back with the old link.",
 		Example: `  caucus remove svm`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return ask(cmd, &a, func(ctx context.Context, c *api.Client) (api.Removed, error) {
+			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Removed, error) {
 				return c.Remove(ctx, args[0])
 			}, func(r api.Removed) {
 				fmt.Printf("%s is removed. The team has a new link:\n\n  %s\n", clean(r.Name), lineToPaste(r.Invitation))
@@ -172,8 +166,6 @@ func removeCommand() *cobra.Command {
 			})
 		},
 	}
-	a.flags(cmd)
-	return cmd
 }
 
 func leaveCommand() *cobra.Command {

@@ -17,9 +17,8 @@ import (
 	"caucus/node/pack"
 )
 
-func packCommand() *cobra.Command {
-	var a asker
-	cmd := &cobra.Command{
+func packCommand(a *asker) *cobra.Command {
+	return &cobra.Command{
 		Use:   "pack FILE",
 		Short: "Save the whole team as one model file",
 		Long: `Save the whole team as one model file, which answers without any network.
@@ -55,8 +54,6 @@ It has your own model and those that teammates lend (--lend). Your node must run
 			return nil
 		},
 	}
-	a.flags(cmd)
-	return cmd
 }
 
 // startOf returns the first bytes of a file, if there is one. The rest may be too large for the memory.

@@ -11,9 +11,8 @@ import (
 	"caucus/node/api"
 )
 
-func weightsCommand() *cobra.Command {
-	var a asker
-	cmd := &cobra.Command{
+func weightsCommand(a *asker) *cobra.Command {
+	return &cobra.Command{
 		Use:   "weights [VALUES...]",
 		Short: "Show what the team is worth to you, and how much each vote counts",
 		Long: `Show what the team is worth on your own rows, and how good each member was on your
@@ -22,7 +21,7 @@ labelled rows. With a row, also who knows rows like that one.`,
   caucus weights Sex=female Age=29 Pclass=1`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var about api.Consensus // the row
-			return ask(cmd, &a, func(ctx context.Context, c *api.Client) (api.Weights, error) {
+			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Weights, error) {
 				if len(args) > 0 {
 					row, err := readRow(args)
 					if err != nil {
@@ -36,8 +35,6 @@ labelled rows. With a row, also who knows rows like that one.`,
 			}, func(w api.Weights) { showWeights(w, about.Votes) })
 		},
 	}
-	a.flags(cmd)
-	return cmd
 }
 
 // showWeights prints what the node has learnt about its team. votes are those for a row, if one was typed.
