@@ -118,7 +118,7 @@ func takeBack(cmd *cobra.Command, a *asker, all bool) error {
 			change = c.ClearLabels
 		}
 		l, err := change(ctx)
-		return l, tooOld(err)
+		return l, tooOld(err, "for that")
 	}, func(l api.Labels) {
 		fmt.Printf("%s has %s with their right answers now. Teammates forget the others.\n", clean(l.Node), countRows(l.Given[l.Node]))
 	})

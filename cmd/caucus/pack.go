@@ -1,13 +1,10 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"strconv"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
@@ -38,10 +35,8 @@ It has your own model and those that teammates lend (--lend). Your node must run
 				return err
 			}
 			packed, err := c.Pack(cmd.Context())
-			if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusNotFound {
-				return errors.New("this node is too old to pack its team: start it again with this version of Caucus")
-			} else if err != nil {
-				return err
+			if err != nil {
+				return tooOld(err, "to pack its team")
 			}
 			if err := identity.Replace(args[0], packed.File); err != nil {
 				return err
@@ -71,13 +66,14 @@ func startOf(path string) []byte {
 func showPack(path string, p api.Pack) {
 	size := func(bytes int) string { return ml.Thousands(strconv.Itoa(bytes)) + " bytes" }
 	fmt.Printf("%s has %s:\n", path, size(len(p.File)))
-	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
+	var rows [][]string
 	rare := 0
 	for _, m := range p.Members {
 		rare += m.Rare
-		fmt.Fprintf(w, "  %s\t%s, %s\tits card, and the means of %d groups of its rows\n", clean(m.Name), clean(m.Model), size(m.Bytes), m.Groups)
+		told := fmt.Sprintf("its card, and the means of %d groups of its rows", m.Groups)
+		rows = append(rows, []string{m.Name, m.Model + ", " + size(m.Bytes), told})
 	}
-	w.Flush()
+	printTable(os.Stdout, rows)
 	if p.Learnt {
 		fmt.Println("  and the weights that were learnt from labels")
 	}

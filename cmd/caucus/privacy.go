@@ -72,13 +72,13 @@ func (a *asker) sheet(ctx context.Context) (api.Sheet, error) {
 		return api.Sheet{}, fmt.Errorf("%w. To see what would leave, name your table: caucus privacy lab.csv", err)
 	}
 	sheet, err := c.Privacy(ctx)
-	return sheet, tooOld(err)
+	return sheet, tooOld(err, "for that")
 }
 
 // tooOld explains why a node does not have a route.
-func tooOld(err error) error {
+func tooOld(err error, forWhat string) error {
 	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusNotFound {
-		return errors.New("this node is too old for that: start it again with this version of Caucus")
+		return fmt.Errorf("this node is too old %s: start it again with this version of Caucus", forWhat)
 	}
 	return err
 }
