@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
+	"caucus"
 	"caucus/node/api"
 )
 
@@ -31,14 +31,11 @@ func checkOptions(ctx context.Context, c *api.Client, o api.Options) error {
 	if err != nil {
 		return err
 	}
-	var major, minor int
-	_, _ = fmt.Sscanf(strings.TrimPrefix(card.Version, "v"), "%d.%d", &major, &minor) // 0.1.0 may call itself (devel)
 	const advice = "Update caucus there, and start the node again"
 	switch {
-	case major > 0:
-	case o.Here && minor < 2:
+	case o.Here && caucus.CompareVersions(card.Version, "0.2.0") < 0: // 0.1.0 may call itself (devel)
 		return fmt.Errorf("the node %s is too old for --here: it would send your question to all members. %s", card.Name, advice)
-	case o.For == api.ForMe && minor < 3:
+	case o.For == api.ForMe && caucus.CompareVersions(card.Version, "0.3.0") < 0:
 		return fmt.Errorf("the node %s is too old for --for me: it always answers for anyone. %s", card.Name, advice)
 	}
 	return nil
