@@ -25,7 +25,11 @@ func doctorCommand(a *asker) *cobra.Command {
 				findings, err = c.Doctor(cmd.Context())
 			}
 			if err != nil {
-				findings = append([]api.Finding{{What: err.Error()}}, checkMachine(cmd.Context())...)
+				findings = []api.Finding{{What: err.Error()}}
+				if isPython(cmd.Context(), "http://127.0.0.1:5000/") {
+					const do = "To let it vote: caucus serve --upstream http://localhost:5000"
+					findings = append(findings, api.Finding{OK: true, What: "a Python app runs on port 5000", Do: do})
+				}
 			}
 			if a.json {
 				return printJSON(findings)
@@ -48,15 +52,6 @@ func doctorCommand(a *asker) *cobra.Command {
 			return nil
 		},
 	}
-}
-
-// checkMachine looks for usual causes of trouble where no node runs.
-func checkMachine(ctx context.Context) []api.Finding {
-	var findings []api.Finding
-	if isPython(ctx, "http://127.0.0.1:5000/") {
-		findings = append(findings, api.Finding{OK: true, What: "a Python app runs on port 5000", Do: "To let it vote: caucus serve --upstream http://localhost:5000"})
-	}
-	return findings
 }
 
 // isPython reports whether a Python program answers there.
