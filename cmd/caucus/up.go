@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"caucus"
 	"caucus/cluster/identity"
@@ -122,7 +121,8 @@ func up(ctx context.Context, team []starter, browser bool) error {
 	if err != nil {
 		return err
 	}
-	var last *node.Node // the one that "caucus consensus" and the others ask
+	var last *node.Node      // the one that "caucus consensus" and the others ask
+	var join []identity.Link // to the last one
 	ports := freePorts(filepath.Join(root, "nodes"), len(team))
 	for i, s := range team {
 		m, err := fitModel(ctx, s.table, configs.Fit{Kind: s.kind}, fit.Options{})
@@ -130,13 +130,7 @@ func up(ctx context.Context, team []starter, browser bool) error {
 			return err
 		}
 		config := node.Config{Name: s.name, Model: m, For: api.ForAnyone, Table: s.table, Groups: groups.Of(s.table, 0, m.Card()), StateRoot: filepath.Join(root, "up"), Version: version()}
-		if last != nil {
-			link, err := identity.ParseLink(last.JoinLink())
-			if err != nil {
-				return err
-			}
-			config.Join = []identity.Link{{URL: last.URL(), Token: link.Token}}
-		}
+		config.Join = join
 		if config.Folder, err = config.OpenFolder(); err != nil {
 			return err
 		}
@@ -150,6 +144,8 @@ func up(ctx context.Context, team []starter, browser bool) error {
 		if err := <-last.Joined(); err != nil {
 			return err
 		}
+		token, _ := config.Folder.Token()
+		join = []identity.Link{{URL: last.URL(), Token: &token}}
 	}
 	if err := showExample(ctx, last, len(team)); err != nil {
 		return err
@@ -219,10 +215,7 @@ func install() string {
 
 // hasBrowser reports whether there is a person in front of a screen.
 func hasBrowser() bool {
-	if !term.IsTerminal(int(os.Stdout.Fd())) || os.Getenv("SSH_CONNECTION") != "" {
-		return false
-	}
-	if _, err := os.Stat("/.dockerenv"); err == nil {
+	if !personReads() || os.Getenv("SSH_CONNECTION") != "" || exists("/.dockerenv") {
 		return false
 	}
 	return runtime.GOOS == "windows" || runtime.GOOS == "darwin" || os.Getenv("DISPLAY") != "" || os.Getenv("WAYLAND_DISPLAY") != ""
