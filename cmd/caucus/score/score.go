@@ -67,6 +67,7 @@ func (f File) Answer(ctx context.Context, connect func() (*api.Client, error), o
 		return err
 	}
 	s.summary = summary{keep: f.Check, number: s.card.Number != nil, hasSure: f.Sure}
+	s.summary.reasons, s.summary.silent = map[string]string{}, map[string]int{}
 	return s.score(ctx)
 }
 
@@ -97,7 +98,7 @@ func (s *scoring) score(ctx context.Context) error {
 		return err
 	}
 	s.summary.show()
-	if !s.Check || len(s.summary.doubts) == 0 {
+	if len(s.summary.doubts) == 0 { // they are kept only for --check
 		return nil
 	}
 	return s.saveDoubts()

@@ -42,9 +42,6 @@ const maxDoubts = 100_000
 // add counts a row. It ends with the prediction, the agreement, and the votes. d is nil if its answer is clear.
 func (s *summary) add(cells []string, d *api.Doubt) {
 	s.rows++
-	if s.silent == nil {
-		s.silent = map[string]int{}
-	}
 	for i, vote := range cells[len(cells)-len(s.members):] {
 		if vote == "" {
 			s.silent[s.members[i]]++
@@ -141,9 +138,6 @@ func (s *summary) hear(reply api.ScoredTable, rows [][]string) {
 		}
 	}
 	s.differ, s.asked = s.differ+reply.Differ, s.asked+len(rows)
-	if s.reasons == nil {
-		s.reasons = map[string]string{}
-	}
 	for _, v := range reply.Votes {
 		s.reasons[v.Name] = cmp.Or(v.Reason, s.reasons[v.Name])
 	}
