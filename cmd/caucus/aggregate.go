@@ -27,8 +27,7 @@ func aggregateCommand() *cobra.Command {
 asks for their URLs, and works with the old Flask apps. It needs no node.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			// Reading a line cannot be cancelled, so Ctrl-C ends the whole program.
-			defer context.AfterFunc(cmd.Context(), func() { os.Exit(exitInterrupted) })()
+			defer exitOnInterrupt(cmd.Context())()
 			return aggregate(cmd.Context(), bufio.NewReader(os.Stdin))
 		},
 	}

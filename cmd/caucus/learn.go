@@ -110,6 +110,7 @@ func takeBack(cmd *cobra.Command, a *asker, all bool) error {
 	return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
 		change := c.UndoLabels
 		if all {
+			defer exitOnInterrupt(cmd.Context())()
 			fmt.Fprintf(os.Stderr, "Delete all labelled rows of the node at %s, for good? Type yes or no: ", c.URL)
 			typed, _ := bufio.NewReader(os.Stdin).ReadString('\n')
 			if typed = strings.ToLower(strings.TrimSpace(typed)); typed != "yes" && typed != "y" {

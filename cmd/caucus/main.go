@@ -153,3 +153,8 @@ func withAdvice(cmd *cobra.Command, err error) error {
 	}
 	return err
 }
+
+// exitOnInterrupt lets Ctrl-C end the whole program until stop is called. Reading a line cannot be cancelled.
+func exitOnInterrupt(ctx context.Context) (stop func() bool) {
+	return context.AfterFunc(ctx, func() { os.Exit(exitInterrupted) })
+}
