@@ -86,10 +86,7 @@ func (s *Server) try(ctx context.Context, rows []ml.Row) (_ *guess, picky []gues
 		return nil, nil, err // the server is away
 	}
 	columns := s.Card().Columns
-	all := append(findGradio(ctx, s.base), described(ctx, s.base, columns)...)
-	if m, err := findModel(ctx, s.base); err == nil {
-		all = append(all, guess{format: m, columns: m.columns()})
-	}
+	all := slices.Concat(findGradio(ctx, s.base), described(ctx, s.base, columns), findModel(ctx, s.base))
 	best, picky, reason := s.choose(ctx, append(all, guesses(columns, findServing(ctx, s.base))...), rows)
 	if best != nil {
 		return best, nil, nil

@@ -21,29 +21,30 @@ type tensor struct {
 	Data     []any  `json:"data,omitempty"`
 }
 
-// findModel asks a server for its first model, unless the URL names one, and what it takes.
-func findModel(ctx context.Context, base *url.URL) (openInference, error) {
+// findModel asks a server for its first model, unless the URL names one, and what it takes. It returns the way to ask
+// that model; none for another server.
+func findModel(ctx context.Context, base *url.URL) []guess {
 	m := openInference{model: *base}
 	m.model.Path = strings.TrimSuffix(base.Path, "/infer")
 	switch {
 	case base.Path == "":
 		var models []struct{ Name string }
-		if err := Call(ctx, base.JoinPath("/v2/repository/index").String(), "", struct{}{}, &models); err != nil {
-			return m, err
-		}
-		if len(models) == 0 {
-			return m, refuse("%s has no model", base.Host)
+		err := Call(ctx, base.JoinPath("/v2/repository/index").String(), "", struct{}{}, &models)
+		if err != nil || len(models) == 0 {
+			return nil
 		}
 		m.model = *base.JoinPath("/v2/models", models[0].Name)
 	case !strings.Contains(base.Path, "/v2/models/"):
-		return m, refuse("the URL names no model")
+		return nil
 	}
 	var about struct{ Inputs []tensor }
-	err := Call(ctx, m.model.String(), "", nil, &about)
+	if Call(ctx, m.model.String(), "", nil, &about) != nil {
+		return nil
+	}
 	if m.inputs = about.Inputs; len(m.inputs) == 0 { // MLServer often does not know
 		m.inputs = []tensor{{Name: "input-0", Datatype: "FP64"}}
 	}
-	return m, err
+	return []guess{{format: m, columns: m.columns()}}
 }
 
 // columns returns what the model tells about its columns; nil if nothing.
