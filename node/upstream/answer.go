@@ -37,10 +37,8 @@ func read(said any, card ml.Card) (answer, error) { return readPart(said, card, 
 
 // LabelIn returns the label in a value of JSON, or "".
 func LabelIn(said any) string {
-	if a, err := read(said, ml.Card{}); err == nil {
-		return a.label
-	}
-	return ""
+	a, _ := read(said, ml.Card{}) // else it has no label
+	return a.label
 }
 
 // readPart reads a part of what a server says. It may be scores only if they are certainly of a single row.

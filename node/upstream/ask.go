@@ -36,10 +36,7 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 			}
 		}
 	}
-	sorted, answers := make([]ml.Row, len(rows)), make([]ml.Prediction, len(rows))
-	for i, place := range order {
-		sorted[i] = rows[place]
-	}
+	sorted, answers := inOrder(rows, order), make([]ml.Prediction, len(rows))
 	err = InParts(answers, format.most(), func(start, end int) error {
 		more := maxHalves
 		return s.ask(ctx, format, sorted[start:end], answers[start:end], &more)

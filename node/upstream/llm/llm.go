@@ -18,8 +18,6 @@ import (
 	"unicode"
 
 	"golang.org/x/sync/singleflight"
-	"golang.org/x/text/language"
-	"golang.org/x/text/message"
 
 	"caucus/ml"
 	"caucus/node/upstream"
@@ -110,7 +108,7 @@ func (m *Model) Card() ml.Card { return m.card }
 
 // Notes says which model it is and what it has used.
 func (m *Model) Notes() []string {
-	return []string{message.NewPrinter(language.English).Sprintf("%s, used %d tokens", m.model, m.tokens.Load())}
+	return []string{fmt.Sprintf("%s, used %s tokens", m.model, ml.Thousands(fmt.Sprint(m.tokens.Load())))}
 }
 
 // Named implements upstream.Nameless.
@@ -204,13 +202,11 @@ func (m *Model) ask(ctx context.Context, row string) (string, error) {
 }
 
 func explain(err error) error {
-	if status, refused := upstream.Refused(err); refused {
-		switch status {
-		case http.StatusUnauthorized:
-			return errors.New("the language model's server does not accept the key: check it")
-		case http.StatusTooManyRequests:
-			return errors.New("the language model's server takes no more questions for now: there were too many, or no credit is left")
-		}
+	switch status, _ := upstream.Refused(err); status {
+	case http.StatusUnauthorized:
+		return errors.New("the language model's server does not accept the key: check it")
+	case http.StatusTooManyRequests:
+		return errors.New("the language model's server takes no more questions for now: there were too many, or no credit is left")
 	}
 	return err
 }
