@@ -1,14 +1,13 @@
 package server
 
 import (
-	"net/http"
+	"cmp"
 	"strconv"
 	"time"
 
 	"github.com/gin-gonic/gin"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"caucus/node/round"
 )
@@ -37,23 +36,17 @@ func newMetrics(s *Server) *metrics {
 	}
 	build := prometheus.NewGauge(prometheus.GaugeOpts{Name: "caucus_build_info", Help: "The version of this program.", ConstLabels: prometheus.Labels{"version": s.Version}})
 	build.Set(1)
-	m.registry.MustRegister(m.requests, m.durations, m.rounds, m.roundSeconds, m.votes, build, &state{s},
+	m.registry.MustRegister(m.requests, m.durations, m.rounds, m.roundSeconds, m.votes, build,
+		prometheus.CollectorFunc(s.gauges),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
-}
-
-func (m *metrics) handler() http.Handler {
-	return promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{})
 }
 
 // count counts each request, whatever becomes of it.
 func (m *metrics) count(c *gin.Context) {
 	start := time.Now()
 	c.Next()
-	route := c.FullPath()
-	if route == "" {
-		route = "other"
-	}
+	route := cmp.Or(c.FullPath(), "other")
 	m.requests.WithLabelValues(route, strconv.Itoa(c.Writer.Status())).Inc()
 	if route != "/events" && route != "/gossip" { // these stay open
 		m.durations.WithLabelValues(route).Observe(time.Since(start).Seconds())
@@ -68,22 +61,14 @@ func (m *metrics) round(r *round.Round) {
 	}
 }
 
-// state reads gauges when somebody asks for them.
-type state struct{ *Server }
-
 var (
 	membersGauge = prometheus.NewDesc("caucus_members", "Members by state.", []string{"state"}, nil)
 	errorGauge   = prometheus.NewDesc("caucus_member_error", "How far off a member's numbers are, on average, on labelled rows.", []string{"member"}, nil)
 	weightGauge  = prometheus.NewDesc("caucus_member_weight", "How much a member counts, learnt from labels.", []string{"member"}, nil)
 )
 
-func (s *state) Describe(descriptions chan<- *prometheus.Desc) {
-	descriptions <- membersGauge
-	descriptions <- weightGauge
-	descriptions <- errorGauge
-}
-
-func (s *state) Collect(values chan<- prometheus.Metric) {
+// gauges reads the gauges when somebody asks for them.
+func (s *Server) gauges(values chan<- prometheus.Metric) {
 	count := map[string]float64{}
 	for _, m := range s.Recent.Members(s.Team.Now()) {
 		count[m.State]++

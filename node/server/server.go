@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/gin-gonic/gin"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"caucus/cluster"
 	"caucus/node/api"
@@ -110,7 +111,7 @@ func (s *Server) Handler() http.Handler {
 	g.GET("/gossip", gin.WrapH(s.Cluster))
 	g.GET("/events", s.needPassword, s.events)
 	g.POST("/events", s.needPassword, s.events) // Cloudflare's quick tunnels hold back the events of a GET
-	g.GET("/metrics", s.needPassword, gin.WrapH(s.metrics.handler()))
+	g.GET("/metrics", s.needPassword, gin.WrapH(promhttp.HandlerFor(s.metrics.registry, promhttp.HandlerOpts{})))
 	s.addInference(g.Group("/v2"))
 	s.addDocs(g)
 	page := gin.WrapH(web.Handler())
