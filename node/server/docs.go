@@ -51,10 +51,7 @@ func (s *Server) document(card ml.Card) ([]byte, error) {
 		WithDescription("Ask this node alone with /predict, or all members with /consensus.")
 	r.Spec.SetHTTPBearerTokenSecurity("password", "", "The password of this node: caucus invite --password")
 	for _, route := range s.routes() {
-		path := route.path
-		for _, name := range []string{"id", "name"} {
-			path = strings.Replace(path, ":"+name, "{"+name+"}", 1)
-		}
+		path := strings.NewReplacer(":id", "{id}", ":name", "{name}").Replace(route.path)
 		o, err := r.NewOperationContext(route.method, path)
 		if err != nil {
 			return nil, err

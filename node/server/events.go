@@ -46,8 +46,7 @@ func (s *Server) events(c *gin.Context) {
 			send(c, name, body)
 		}
 	}
-	ticker := time.NewTicker(time.Second)
-	defer ticker.Stop()
+	tick := time.Tick(time.Second)
 	for quiet := 0; ; quiet++ {
 		if quiet%15 == 0 { // proxies close what is silent
 			if _, err := c.Writer.WriteString(": still here\n\n"); err != nil {
@@ -65,7 +64,7 @@ func (s *Server) events(c *gin.Context) {
 		select {
 		case <-c.Request.Context().Done():
 			return
-		case <-ticker.C:
+		case <-tick:
 		}
 	}
 }

@@ -24,12 +24,16 @@ import (
 
 const consensusModel = "consensus"
 
+type tensorInfo struct {
+	Name     string `json:"name"`
+	Datatype string `json:"datatype"`
+	Shape    []int  `json:"shape"`
+}
+
 // tensor is a list of values with a shape, such as 2 rows of 4 columns.
 type tensor struct {
-	Name     string `json:"name"`
-	Shape    []int  `json:"shape"`
-	Datatype string `json:"datatype"`
-	Data     values `json:"data"`
+	tensorInfo
+	Data values `json:"data"`
 }
 
 // values may come nested, [[1,2],[3,4]], and are always flat here.
@@ -117,12 +121,6 @@ func (r *inferenceRequest) choose(all []output) ([]output, error) {
 		}
 	}
 	return wanted, nil
-}
-
-type tensorInfo struct {
-	Name     string `json:"name"`
-	Datatype string `json:"datatype"`
-	Shape    []int  `json:"shape"`
 }
 
 func (s *Server) addInference(g *gin.RouterGroup) {
