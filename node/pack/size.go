@@ -1,11 +1,10 @@
 package pack
 
 import (
-	"bytes"
-	"compress/gzip"
 	"encoding/json"
 	"fmt"
-	"io"
+
+	"caucus/node/lend"
 )
 
 // A small file must not need much memory, so its models have a limit together.
@@ -21,12 +20,8 @@ func (f file) checkUnpacked(size int) error {
 	for _, text := range f.Members {
 		var m struct{ Model []byte }
 		_ = json.Unmarshal(text, &m) // who reads a damaged member finds that out
-		var model io.Reader = bytes.NewReader(m.Model)
-		if z, err := gzip.NewReader(bytes.NewReader(m.Model)); err == nil {
-			model = z
-		}
-		n, _ := io.Copy(io.Discard, io.LimitReader(model, left+1))
-		if left -= n; left < 0 {
+		left -= lend.Unpacked(m.Model, left)
+		if left < 0 {
 			return fmt.Errorf("the packed team is too large: in a file of this size, its models may have %d MB unpacked. "+
 				"Pack fewer or smaller ones, such as --model boost", limit>>20)
 		}
