@@ -112,12 +112,13 @@ func Try(m ml.Model, card ml.Card) error {
 	for i, c := range card.Columns {
 		row[i] = ml.Parse(c.Example())
 	}
-	start := time.Now()
-	if _, err := m.Predict(context.Background(), slices.Repeat([]ml.Row{row}, trialRows)); err != nil {
-		return err
+	var took time.Duration
+	for range 3 { // a busy laptop can stall once
+		start := time.Now()
+		_, err := m.Predict(context.Background(), slices.Repeat([]ml.Row{row}, trialRows))
+		if took = time.Since(start); err != nil || took <= trialTime {
+			return err
+		}
 	}
-	if took := time.Since(start); took > trialTime {
-		return fmt.Errorf("it takes %v for %d rows", took, trialRows)
-	}
-	return nil
+	return fmt.Errorf("it takes %v for %d rows", took, trialRows)
 }

@@ -3,12 +3,15 @@ package lend_test
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
 	"errors"
 	"io"
 	"log/slog"
 	"strings"
 	"testing"
 	"testing/iotest"
+	"testing/synctest"
+	"time"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
@@ -197,4 +200,29 @@ func TestALargeModelIsNotLent(t *testing.T) {
 	if file, err := lend.Pack(m, ""); err == nil || !strings.Contains(err.Error(), "more than 32 MB") {
 		t.Errorf("a file of %d bytes is lent: %v", len(file), err)
 	}
+}
+
+// stalling is a model whose first answers take long.
+type stalling struct {
+	ml.Model
+	times int
+}
+
+func (s *stalling) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	if s.times--; s.times >= 0 {
+		time.Sleep(5 * time.Second)
+	}
+	return s.Model.Predict(ctx, rows)
+}
+
+func TestOnlyACopyThatStaysSlowIsRefused(t *testing.T) {
+	m := fitted(t, "tree")
+	synctest.Test(t, func(t *testing.T) {
+		if err := lend.Try(&stalling{m, 1}, m.Card()); err != nil {
+			t.Error("after one stall: ", err)
+		}
+		if err := lend.Try(&stalling{m, 9}, m.Card()); err == nil || !strings.Contains(err.Error(), "it takes 5s") {
+			t.Error("a slow model: ", err)
+		}
+	})
 }
