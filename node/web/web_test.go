@@ -99,8 +99,9 @@ func TestWhoeverKnowsSuchRowsCountsMore(t *testing.T) {
 
 	p.enter("#value-0", "15") // is long for one, and short for those who only know 100 and more
 	p.click("#ask")
+	p.see("#answer .asked", "length\u00a015") // the answer before it had the same summary
 	p.see("#answer .summary", "1 of 3 says long")
-	p.see("#answer .banner", "The answer is clear")
+	p.see("#answer .banner", "it is only 78 % sure.") // and the two others do not matter
 	p.see("#answer .votes", "knows such rows")
 
 	// The map has the values of all.

@@ -124,6 +124,7 @@ function judge(answer) {
   if (answer.votes.some((vote) => vote.outcome !== "ok" && vote.needed !== false)) {
     return [["warn", "Not everybody voted.", clear ? "" : `It is not clear: ${doubt}.`], ...all];
   }
+  if (isNumber(answer) && answer.anyone && !clear) return [["warn", "Not clear:", `${doubt}.`], ...all];
   if (!clear) return [...all, ["warn", "Not clear:", `${doubt}.`]];
   if (status === "single") return [...all, ["warn", "This is the opinion of one model.", ""]];
   return all.length > 0 || (isNumber(answer) && !close) ? all : [["good", "The answer is clear.", close ? "The votes are close together." : ""]];
