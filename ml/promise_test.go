@@ -79,6 +79,16 @@ func TestTwinsAreHeldOutTogether(t *testing.T) {
 	}
 }
 
+func TestCopiesMakeNoPersonOfAnAge(t *testing.T) {
+	table := read(t, madeUp("age,pulse,sugar,ill", 96, func(i int, _ *rand.Rand) string {
+		r := rand.New(rand.NewPCG(uint64(i%24), 0))
+		return fmt.Sprintf("%d,%d,%.1f,%d", 20+i%24*2, 50+r.IntN(50), 3+5*r.Float64(), r.IntN(2))
+	}), dataset.Options{})
+	if !hasNote(table, "72 of 96 rows repeat") || hasNote(table, "for a new") {
+		t.Errorf("%q", table.Notes)
+	}
+}
+
 func TestRowsThatWillComeAgainAreNoTwins(t *testing.T) {
 	byChance := madeUp("a,b,c,answer", 300, func(_ int, r *rand.Rand) string {
 		a, b := r.IntN(2), r.IntN(2)

@@ -17,7 +17,8 @@ func (f *file) together(t *Table) []int32 {
 	for _, y := range t.Y {
 		answers.Texts = append(answers.Texts, int32(1+y))
 	}
-	units, persons := f.copies(t, answers), f.persons(t, answers)
+	units := f.copies(t, answers)
+	persons := f.persons(t, answers, units != nil)
 	if units == nil {
 		return persons
 	}
