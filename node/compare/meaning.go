@@ -85,7 +85,7 @@ func Labels(exam weigh.Exam, voter int, labels []string, known []int) Doubt {
 		translated = append(translated, wrong(slices.Contains(pairs, pair{said, row.Label})))
 	}
 	pairs = slices.DeleteFunc(pairs, func(p pair) bool { return p.said == p.right })
-	if !fitsBetter(asTheyAre, translated, follows(exam, voter, pairs)) {
+	if !isExchange(pairs) || !fitsBetter(asTheyAre, translated, follows(exam, voter, pairs)) {
 		return Doubt{}
 	}
 	says := []string{fmt.Sprintf("says %.40s where your rows have %.40s", labels[pairs[0].said], labels[pairs[0].right])}
@@ -94,6 +94,14 @@ func Labels(exam weigh.Exam, voter int, labels []string, known []int) Doubt {
 	}
 	text := strings.Join(says, ", and ") + ". Are its labels the other way round? Until you use the same ones, it does not count here."
 	return Doubt{Text: text, Stops: true, Says: labels[pairs[0].said], Where: labels[pairs[0].right]}
+}
+
+// isExchange reports whether some label is said for another one, and is itself called otherwise. Without that, a member
+// may only have other rows: who knows mostly very bad and very good wines says 3 for 5, and 8 for 7.
+func isExchange(pairs []pair) bool {
+	return slices.ContainsFunc(pairs, func(p pair) bool {
+		return slices.ContainsFunc(pairs, func(other pair) bool { return other.right == p.said })
+	})
 }
 
 func wrong(isRight bool) float64 {

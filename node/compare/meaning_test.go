@@ -42,9 +42,10 @@ func TestMixedUpLabels(t *testing.T) {
 		{"two of three swapped", examOf(1, 0, 2, 1), "says b where your rows have c, and c where they have b."},
 		{"it has no such rows", examOf(0.1, 1, 0), ""},
 		{"it always says the same", examOf(1, 1, 1), ""},
+		{"it mostly knows other labels", examOf(1, 2, 3), ""},
 		{"too few rows", examOf(1, 1, 0)[:8], ""},
 	} {
-		check(t, c.name, compare.Labels(c.exam, 1, []string{"a", "b", "c"}, []int{0, 1, 2}), c.want)
+		check(t, c.name, compare.Labels(c.exam, 1, []string{"a", "b", "c", "d"}, []int{0, 1, 2, 3}), c.want)
 	}
 }
 
