@@ -16,7 +16,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/upstream"
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 func aggregateCommand() *cobra.Command {

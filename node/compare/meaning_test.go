@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"caucus/node/compare"
-	"caucus/node/vote"
 	"caucus/node/weigh"
+	"caucus/node/weigh/vote"
 )
 
 // examOf has 60 rows, on which the second voter is right in 9 of 10 and then says what its file calls that label.

@@ -16,7 +16,7 @@ import (
 	"caucus/node/api"
 	"caucus/node/labels"
 	"caucus/node/team"
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 // A model is made up: it says how likely a row is "yes".

@@ -10,8 +10,8 @@ import (
 	"caucus/node/api"
 	"caucus/node/compare"
 	"caucus/node/team"
-	"caucus/node/vote"
 	"caucus/node/weigh"
+	"caucus/node/weigh/vote"
 )
 
 // measure examines the team on rows of this node: on its labelled rows if there are enough, since they are most like

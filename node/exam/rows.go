@@ -11,8 +11,8 @@ import (
 	"caucus/node/api"
 	"caucus/node/rows"
 	"caucus/node/team"
-	"caucus/node/vote"
 	"caucus/node/weigh"
+	"caucus/node/weigh/vote"
 )
 
 const mostRows = 3000 // of a table: more would tell no more

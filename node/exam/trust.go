@@ -11,8 +11,8 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/team"
-	"caucus/node/vote"
 	"caucus/node/weigh"
+	"caucus/node/weigh/vote"
 )
 
 // learn returns how far to trust each voter, for the view and for people. given is how many labelled rows there are.

@@ -11,7 +11,7 @@ import (
 	"caucus/ml"
 	"caucus/node/rows"
 	"caucus/node/team"
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 const (

@@ -11,8 +11,8 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/team"
-	"caucus/node/vote"
 	"caucus/node/weigh"
+	"caucus/node/weigh/vote"
 )
 
 // Why the team is not measured.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"caucus/node/measure"
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 // The AUC is compared with the slow and obvious way: look at each pair of rows.

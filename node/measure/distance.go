@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"caucus/node/api"
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 // Numbers measures how far off the numbers of each member are, and the joint ones. Rows that a member was

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"caucus/node/api"
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 // A Measure counts right answers, with all votes and with those that prove something.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"caucus/node/measure"
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 var members = []string{"ana", "ben", "cy"}

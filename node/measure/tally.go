@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"caucus/node/api"
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 // A tally holds the counts for an Evaluation: its shares are sums that are not divided yet.

@@ -10,7 +10,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/rows"
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 // doubt says why an answer is not clear, or nothing. All that calls an answer clear asks here.

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"caucus/node/api"
-	"caucus/node/vote"
 	"caucus/node/weigh"
+	"caucus/node/weigh/vote"
 )
 
 // A tally is the joint answer for one row.

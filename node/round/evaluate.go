@@ -14,7 +14,7 @@ import (
 	"caucus/node/measure"
 	"caucus/node/rows"
 	"caucus/node/team"
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 // Evaluate asks all members about a table, and compares their votes with its right answers.

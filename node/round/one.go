@@ -9,7 +9,7 @@ import (
 	"caucus/node/api"
 	"caucus/node/rows"
 	"caucus/node/team"
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 // One is what a single member answered.

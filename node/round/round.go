@@ -18,8 +18,8 @@ import (
 	"caucus/node/api"
 	"caucus/node/rows"
 	"caucus/node/team"
-	"caucus/node/vote"
 	"caucus/node/weigh"
+	"caucus/node/weigh/vote"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/rows"
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 // mostReasons is how many values of a question are tried: each is some more rows for every member.

@@ -12,7 +12,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/ml/fit"
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 // Topics of the questions that members ask each other.

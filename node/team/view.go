@@ -11,8 +11,8 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/compare"
-	"caucus/node/knows"
 	"caucus/node/rows"
+	"caucus/node/weigh/knows"
 )
 
 // Facts are all that a view is made of.

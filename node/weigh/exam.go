@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 // An Exam is rows with known answers, and what each voter says about them. The first voter is the node itself.

@@ -7,8 +7,8 @@ import (
 	"os"
 	"testing"
 
-	"caucus/node/vote"
 	"caucus/node/weigh"
+	"caucus/node/weigh/vote"
 )
 
 // TestTrust compares with what a program in Python computed.

@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml"
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 // middleFifth returns which part of the middle fifth of all weight each ballot has. So it hardly matters how wrong a

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"caucus/node/vote"
 	"caucus/node/weigh"
+	"caucus/node/weigh/vote"
 )
 
 // middle finds the joint number in the slow and obvious way: it writes down each number as often as its weight

@@ -7,7 +7,7 @@ import (
 	"gonum.org/v1/gonum/floats"
 	"gonum.org/v1/gonum/stat"
 
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 // misses returns by how much an answer misses the right one of a row: in each probability, or in the number.

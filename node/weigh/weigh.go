@@ -14,7 +14,7 @@ import (
 
 	"gonum.org/v1/gonum/floats"
 
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 // A Formula has what counting needs to know beyond the ballots.

@@ -12,8 +12,8 @@ import (
 	"gonum.org/v1/gonum/floats"
 
 	"caucus/ml"
-	"caucus/node/vote"
 	"caucus/node/weigh"
+	"caucus/node/weigh/vote"
 )
 
 type ballots = []vote.Ballot

@@ -10,8 +10,8 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
-	"caucus/node/knows"
 	"caucus/node/rows"
+	"caucus/node/weigh/knows"
 )
 
 // teamWith returns what members know who each write the cells of the column x in their way.

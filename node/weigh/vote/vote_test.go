@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"caucus/node/vote"
+	"caucus/node/weigh/vote"
 )
 
 func ballot(label int, weight float64, p ...float64) vote.Ballot {
