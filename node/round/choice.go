@@ -5,7 +5,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/measure"
+	"caucus/node/exam/measure"
 )
 
 // compareChoices counts for each other thing that one can say about whose rows these are whether it would be better.

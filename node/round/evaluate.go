@@ -11,7 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/measure"
+	"caucus/node/exam/measure"
 	"caucus/node/rows"
 	"caucus/node/team"
 	"caucus/node/weigh/vote"

@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"caucus/node/measure"
+	"caucus/node/exam/measure"
 	"caucus/node/weigh/vote"
 )
 

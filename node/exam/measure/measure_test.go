@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/node/measure"
+	"caucus/node/exam/measure"
 	"caucus/node/weigh/vote"
 )
 
