@@ -20,13 +20,13 @@ import (
 	"caucus/node/exam"
 	"caucus/node/labels"
 	"caucus/node/lend"
-	"caucus/node/names"
 	"caucus/node/pack"
 	"caucus/node/privacy"
 	"caucus/node/round"
 	"caucus/node/server"
 	"caucus/node/team"
 	"caucus/node/upstream"
+	"caucus/node/upstream/names"
 )
 
 // Node is one running node.
