@@ -51,4 +51,4 @@ bench: many ## measure the speed, as ratios against baselines of the same run
 	go test -tags bench -count=1 -timeout 30m -run 'TestLent$$' -v ./scenes | grep 'want\|FAIL'
 
 compose-scene: ## play docker-compose.yml as a user would (needs Docker with Compose v2)
-	go test -tags compose -count=1 -timeout 15m -run TestCompose -v .
+	go test -tags compose -count=1 -timeout 15m -run TestCompose -v ./tests

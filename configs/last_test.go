@@ -119,7 +119,7 @@ func TestTheNextDay(t *testing.T) {
 // What 0.1.0 wrote counts, and what cannot be used stops no start.
 func TestSettingsOfOtherVersions(t *testing.T) {
 	root := t.TempDir()
-	if err := os.CopyFS(root, os.DirFS("../testdata/0.1.0/state/nodes")); err != nil {
+	if err := os.CopyFS(root, os.DirFS("../tests/testdata/0.1.0/state/nodes")); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Rename(filepath.Join(root, "ana"), filepath.Join(root, "node")); err != nil {

@@ -1,4 +1,4 @@
-package caucus_test
+package tests
 
 import (
 	"bytes"
@@ -23,7 +23,7 @@ import (
 )
 
 // What 0.3.0 wrote and sent opens in every later release.
-const third = "testdata/0.3.0/"
+const third = "tests/testdata/0.3.0/"
 
 // predictStored asks a node the question that 0.3.0 was asked.
 func predictStored(t *testing.T, url string) (got api.Predictions) {

@@ -1,4 +1,4 @@
-package caucus_test
+package tests
 
 import (
 	"bytes"
@@ -21,7 +21,7 @@ import (
 )
 
 // What 0.2.0 wrote and sent opens in every later release.
-const second = "testdata/0.2.0/"
+const second = "tests/testdata/0.2.0/"
 
 func must[T any](value T, err error) T {
 	if err != nil {

@@ -1,5 +1,4 @@
-// Package caucus_test checks that imports go in one direction.
-package caucus_test
+package tests
 
 import (
 	"encoding/json"

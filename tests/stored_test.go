@@ -1,4 +1,4 @@
-package caucus_test
+package tests
 
 import (
 	"bytes"
@@ -19,7 +19,7 @@ import (
 // What 0.1.0 wrote is in testdata/0.1.0, and opens in every later release.
 
 func TestStoredModels(t *testing.T) {
-	files, _ := filepath.Glob("testdata/0.1.0/models/*.caucus")
+	files, _ := filepath.Glob("tests/testdata/0.1.0/models/*.caucus")
 	if len(files) != 6 {
 		t.Fatalf("there are %d model files, want one of each kind", len(files))
 	}
@@ -59,7 +59,7 @@ func TestStoredModels(t *testing.T) {
 
 func TestStoredFolder(t *testing.T) {
 	root := t.TempDir()
-	if err := os.CopyFS(root, os.DirFS("testdata/0.1.0/state/nodes")); err != nil {
+	if err := os.CopyFS(root, os.DirFS("tests/testdata/0.1.0/state/nodes")); err != nil {
 		t.Fatal(err)
 	}
 	folder, err := identity.OpenFolder(root, "ana")

@@ -1,6 +1,6 @@
 //go:build compose
 
-package caucus_test
+package tests
 
 import (
 	"context"

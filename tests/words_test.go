@@ -1,4 +1,4 @@
-package caucus_test
+package tests
 
 import (
 	"go/ast"
