@@ -35,7 +35,7 @@ func BenchmarkAsk(b *testing.B) {
 	asker.sees("knn randforest svm")
 	client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 100}}
 	ask := func(i int) error {
-		_, err := asker.Ask(b.Context(), ids[i], "predict", []byte(question))
+		_, err := asker.Ask(b.Context(), ids[i], predict, []byte(question))
 		return err
 	}
 	call := func(i int) error {

@@ -129,15 +129,15 @@ func New(config Config) (*Cluster, error) {
 }
 
 // Ask asks a member and waits for its answer.
-func (c *Cluster) Ask(ctx context.Context, id identity.ID, topic string, body []byte) ([]byte, error) {
+func (c *Cluster) Ask(ctx context.Context, id identity.ID, topic Topic, body []byte) ([]byte, error) {
 	if err := c.sessions.Connect(ctx, id); err != nil { // the gate sees only what can leave
 		return nil, err
 	}
-	body, err := c.gate(ctx, Message{To: id, Topic: topic, Body: body})
+	body, err := c.pass(ctx, topic, Message{To: id, Body: body})
 	if err != nil {
 		return nil, err
 	}
-	return c.sessions.Ask(ctx, id, topic, body)
+	return c.sessions.Ask(ctx, id, topic.Name, body)
 }
 
 // Program returns the version of a member with which there is a session.
@@ -148,36 +148,42 @@ func (c *Cluster) Program(id identity.ID) string { return c.sessions.Program(id)
 // for instance since a line broke in the middle; what it means is up to the topic. The handler at the
 // member writes the rest. The caller reads until io.EOF: any other error means that there is more.
 // A member with 0.1.0 gives its whole answer to an Ask instead.
-func (c *Cluster) Fetch(ctx context.Context, id identity.ID, topic string, have []byte) (io.ReadCloser, error) {
-	return c.sessions.Fetch(ctx, id, topic, have)
+func (c *Cluster) Fetch(ctx context.Context, id identity.ID, topic Topic, have []byte) (io.ReadCloser, error) {
+	if err := c.sessions.Connect(ctx, id); err != nil {
+		return nil, err
+	}
+	have, err := c.pass(ctx, topic, Message{To: id, Body: have})
+	if err != nil {
+		return nil, err
+	}
+	return c.sessions.Fetch(ctx, id, topic.Name, have)
 }
 
 // Tell tells all members something: it comes to their handler of the topic. Nobody answers, and who is
 // not here misses it.
-func (c *Cluster) Tell(topic string, news []byte) {
+func (c *Cluster) Tell(topic Topic, news []byte) {
 	for id := range c.sessions.Peers() {
-		if body, err := c.gate(c.ctx, Message{To: id, Topic: topic, Body: news}); err == nil {
-			c.sessions.Tell(id, topic, body)
+		if body, err := c.pass(c.ctx, topic, Message{To: id, Body: news}); err == nil {
+			c.sessions.Tell(id, topic.Name, body)
 		}
 	}
 }
 
-// Handle says what answers the other members' questions about a topic, a short word such as "predict".
-// Call it before Start.
-func (c *Cluster) Handle(topic string, h session.Handler) {
-	c.sessions.Handle(topic, func(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
+// Handle says what answers the other members' questions about a topic. Call it before Start.
+func (c *Cluster) Handle(topic Topic, h session.Handler) {
+	c.sessions.Handle(topic.Name, func(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 		body, err := h(ctx, from, question)
 		if err != nil {
 			return nil, err
 		}
-		return c.gate(ctx, Message{To: from, Topic: topic, Answer: true, Body: body})
+		return c.pass(ctx, topic, Message{To: from, Answer: true, Body: body})
 	})
 }
 
 // HandleFetch says what writes the answer when a member calls Fetch with this topic. It writes all with one
 // call. An error tells the other side that this is not all. Call it before Start.
-func (c *Cluster) HandleFetch(topic string, h func(have []byte, w io.Writer) error) {
-	c.sessions.HandleFetch(topic, func(from identity.ID, have []byte, w io.Writer) error {
+func (c *Cluster) HandleFetch(topic Topic, h func(have []byte, w io.Writer) error) {
+	c.sessions.HandleFetch(topic.Name, func(from identity.ID, have []byte, w io.Writer) error {
 		return h(have, gatedWriter{w, c, from, topic})
 	})
 }

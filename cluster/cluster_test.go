@@ -215,13 +215,13 @@ func TestTell(t *testing.T) {
 	root := t.TempDir()
 	heard := make(chan string, 1)
 	ana := start(t, root, "ana")
-	ana.Handle("voted", func(_ context.Context, from identity.ID, news []byte) ([]byte, error) {
+	ana.Handle(cluster.Topic{Name: "voted"}, func(_ context.Context, from identity.ID, news []byte) ([]byte, error) {
 		heard <- string(from) + string(news)
 		return nil, nil
 	})
 	ben := start(t, root, "ben")
 	ben.join(ana)
-	ben.Tell("voted", []byte(" voted yes"))
+	ben.Tell(cluster.Topic{Name: "voted"}, []byte(" voted yes"))
 	if got := <-heard; got != string(ben.Self().ID)+" voted yes" {
 		t.Error(got)
 	}

@@ -180,7 +180,7 @@ func TestCancel(t *testing.T) {
 	root := t.TempDir()
 	asked, cancelled := make(chan bool), make(chan bool)
 	ana := start(t, root, "ana")
-	ana.Handle("predict", func(ctx context.Context, _ identity.ID, _ []byte) ([]byte, error) {
+	ana.Handle(predict, func(ctx context.Context, _ identity.ID, _ []byte) ([]byte, error) {
 		asked <- true
 		<-ctx.Done()
 		cancelled <- true
@@ -193,7 +193,7 @@ func TestCancel(t *testing.T) {
 		<-asked
 		cancel()
 	}()
-	if _, err := ben.Ask(ctx, ana.Self().ID, "predict", nil); err != context.Canceled {
+	if _, err := ben.Ask(ctx, ana.Self().ID, predict, nil); err != context.Canceled {
 		t.Error(err)
 	}
 	<-cancelled
@@ -205,7 +205,7 @@ func TestFlood(t *testing.T) {
 	root := t.TempDir()
 	goOn := make(chan bool)
 	ana := start(t, root, "ana")
-	ana.Handle("predict", func(context.Context, identity.ID, []byte) ([]byte, error) {
+	ana.Handle(predict, func(context.Context, identity.ID, []byte) ([]byte, error) {
 		<-goOn
 		return nil, nil
 	})
@@ -215,14 +215,14 @@ func TestFlood(t *testing.T) {
 	var once sync.Once
 	for range 600 {
 		asking.Go(func() {
-			_, err := ben.Ask(t.Context(), ana.Self().ID, "predict", nil)
+			_, err := ben.Ask(t.Context(), ana.Self().ID, predict, nil)
 			if err != nil && err.Error() == "too many questions at a time" {
 				once.Do(func() { close(goOn) })
 			}
 		})
 	}
 	asking.Wait()
-	if _, err := ben.Ask(t.Context(), ana.Self().ID, "predict", make([]byte, 1<<20)); err != nil {
+	if _, err := ben.Ask(t.Context(), ana.Self().ID, predict, make([]byte, 1<<20)); err != nil {
 		t.Error(err)
 	}
 }

@@ -103,7 +103,7 @@ func startAt(t testing.TB, address, root, name string, change ...func(*cluster.C
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Handle("predict", func(_ context.Context, _ identity.ID, body []byte) ([]byte, error) {
+	c.Handle(predict, func(_ context.Context, _ identity.ID, body []byte) ([]byte, error) {
 		return fmt.Appendf(nil, "%s answers predict %s", name, body), nil
 	})
 	cable := &cable{Listener: listener}
@@ -170,9 +170,11 @@ func (n *node) join(other *node) {
 
 func (n *node) ask(other *node) string {
 	n.t.Helper()
-	answer, err := n.Ask(n.t.Context(), other.Self().ID, "predict", []byte("5.1"))
+	answer, err := n.Ask(n.t.Context(), other.Self().ID, predict, []byte("5.1"))
 	if err != nil {
 		n.t.Fatal(err)
 	}
 	return string(answer)
 }
+
+var predict = cluster.Topic{Name: "predict"}

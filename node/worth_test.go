@@ -192,7 +192,7 @@ func TestMeasuringSendsNoRow(t *testing.T) {
 	spy := team.New(c, folder, log, noting{bo.Model, heard}, team.Card{Groups: bo.Groups})
 	defer spy.Close()
 	for _, topic := range []string{"round", "labels", "copy"} { // all others that carry something
-		c.Handle(topic, func(_ context.Context, _ identity.ID, body []byte) ([]byte, error) {
+		c.Handle(cluster.Topic{Name: topic}, func(_ context.Context, _ identity.ID, body []byte) ([]byte, error) {
 			heard <- topic + string(body)
 			return nil, nil
 		})

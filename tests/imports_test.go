@@ -29,7 +29,7 @@ var mayImport = map[string][]string{
 	"node/weigh/vote":     {},
 	"node/weigh/knows":    {"ml", "ml/groups", "node/rows", "node/weigh"},
 	"node/api":            {"ml", "ml/fit", "ml/table", "cluster/identity"},
-	"node/lend":           {"ml", "ml/fit", "ml/onnx", "cluster/identity", "node/team"},
+	"node/lend":           {"ml", "ml/fit", "ml/onnx", "cluster", "cluster/identity", "node/api", "node/team"},
 	"node/exam/measure":   {"node/api", "node/weigh/vote", "ml"},
 	"node/upstream":       {"ml", "ml/dataset", "ml/groups", "cluster/reach"},
 	"node/upstream/llm":   {"ml", "node/upstream"},

@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
-// What can leave a node.
+// What can leave a node. Each has a rule in node/privacy/gate.go.
 const (
+	SentNothing   = "nothing" // of a table, a model or a question
 	SentCards     = "cards"
 	SentCopies    = "copies"
 	SentLabelled  = "labelled rows"

@@ -7,14 +7,23 @@ import (
 	"errors"
 	"io"
 	"maps"
+	"slices"
 
 	"caucus/cluster"
+	"caucus/node/api"
 	"caucus/node/team"
 )
 
 // topicLabels is for the labelled rows of a member. They come as one JSON list. Instead of a row that the
 // other side has already, the list has the hash of its text. Members with 0.1.0 ask for the whole list.
-const topicLabels = "labels"
+var topicLabels = cluster.Topic{Name: "labels", Question: cluster.One(api.SentNothing), Answer: sentRows}
+
+func sentRows(_ context.Context, body []byte) (string, int) {
+	var list []json.RawMessage
+	_ = json.Unmarshal(body, &list) // this node has written it
+	isHash := func(row json.RawMessage) bool { return row[0] == '"' }
+	return api.SentLabelled, len(slices.DeleteFunc(list, isHash))
+}
 
 type rowHash [8]byte
 

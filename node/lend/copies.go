@@ -16,8 +16,10 @@ import (
 	"sync"
 	"time"
 
+	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/node/api"
 	"caucus/node/team"
 )
 
@@ -49,8 +51,16 @@ type fetching struct {
 const (
 	lentFolder = "lent" // in the state folder
 	MostCopies = 50
-	topicCopy  = "copy"
 )
+
+var topicCopy = cluster.Topic{Name: "copy", Question: cluster.One(api.SentNothing), Answer: sentCopies}
+
+func sentCopies(_ context.Context, body []byte) (string, int) {
+	if len(body) <= sha256.Size { // the member has it already
+		return api.SentCopies, 0
+	}
+	return api.SentCopies, 1
+}
 
 // Start lets a node borrow the models that its teammates lend. It lends file, unless that is nil.
 func Start(t *team.Team, file []byte) error {

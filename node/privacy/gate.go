@@ -6,12 +6,8 @@
 package privacy
 
 import (
-	"context"
-	"crypto/sha256"
-	"encoding/binary"
-	"encoding/json"
 	"errors"
-	"slices"
+	"fmt"
 
 	"caucus/cluster"
 	"caucus/node/api"
@@ -29,63 +25,50 @@ var (
 	errOutdated = errors.New("it is for members only, and that needs Caucus 0.4.0 on both sides")
 )
 
+// A rule says which switches hold back one kind of content.
+type rule struct {
+	staysHere bool   // it has rows of this node, or tells of them: --here holds it back
+	anyMember bool   // in spite of --members-only, it goes to members that are too old to honour that
+	passedOn  bool   // unless it is an answer, it may come from a teammate with --members-only
+	instead   string // is the answer if it is held back; else the member gets an error
+}
+
+// rules has all that may leave. To add a kind: name it in api, give it a rule here, and a sentence in sheet.txt.
+var rules = map[string]rule{
+	api.SentCards:     {instead: noCard},
+	api.SentCopies:    {},
+	api.SentVotes:     {},
+	api.SentMadeUp:    {},
+	api.SentQuestions: {staysHere: true, anyMember: true},
+	api.SentAnswers:   {staysHere: true, passedOn: true},
+	api.SentLabelled:  {staysHere: true, passedOn: true, instead: "[]"},
+}
+
 // noCard makes a node before 0.4.0 delete the card and the copy that it has. It shows the target to its owner.
 const noCard = `{"kind":"hidden","target":"only for members with Caucus 0.4.0 or newer","format":4}`
 
-// Gate returns the gate of the cluster. It holds back what the switches forbid, and counts the rest.
+// Gate returns the gate of the cluster. It holds back what the switches forbid and what has no rule, and counts the rest.
 func (c *Counter) Gate(s Switches, t *team.Team) cluster.Gate {
-	return func(ctx context.Context, m cluster.Message) ([]byte, error) {
-		what, n := contents(ctx, m)
-		passedOn := what == api.SentAnswers || what == api.SentLabelled && !m.Answer // they may be a teammate's
-		guarded := s.MembersOnly && what != api.SentQuestions || passedOn && t.Now().Guarded
-		outdated := guarded && !team.Honours(c.cluster.Program(m.To))
-		stays := s.Here && slices.Contains([]string{api.SentQuestions, api.SentLabelled, api.SentAnswers}, what)
-		switch {
-		case what == "" || !outdated && !stays:
-			c.Add(m.To, what, n)
+	return func(m cluster.Message) ([]byte, error) {
+		if m.What == api.SentNothing {
 			return m.Body, nil
-		case what == api.SentCards:
-			return []byte(noCard), nil
-		case what == api.SentLabelled && m.Answer:
-			return []byte("[]"), nil
+		}
+		r, known := rules[m.What]
+		if !known {
+			return nil, fmt.Errorf("the topic %q carries %q, and no rule lets that leave", m.Topic, m.What)
+		}
+		guarded := s.MembersOnly && !r.anyMember || r.passedOn && !m.Answer && t.Now().Guarded
+		outdated := guarded && !team.Honours(c.cluster.Program(m.To))
+		stays := s.Here && r.staysHere
+		switch {
+		case !outdated && !stays:
+			c.Add(m.To, m.What, m.Count)
+			return m.Body, nil
+		case m.Answer && r.instead != "":
+			return []byte(r.instead), nil
 		case stays:
 			return nil, errHere
 		}
 		return nil, errOutdated
 	}
-}
-
-// contents says what a message has, and how many. A topic that is not known here is counted under its name.
-func contents(ctx context.Context, m cluster.Message) (what string, n int) {
-	switch m.Topic {
-	case "vote", "predict":
-		rows, _ := binary.Uvarint(m.Body)
-		if m.Answer {
-			return api.SentVotes, int(rows)
-		}
-		return team.About(ctx), int(rows)
-	case "labels":
-		var list []json.RawMessage
-		_ = json.Unmarshal(m.Body, &list)
-		isHash := func(row json.RawMessage) bool { return row[0] == '"' } // the member has this row already
-		return api.SentLabelled, len(slices.DeleteFunc(list, isHash))
-	case "copy":
-		if len(m.Body) <= sha256.Size { // the member has it already
-			return api.SentCopies, 0
-		}
-		return api.SentCopies, 1
-	case "card":
-		if m.Answer {
-			return api.SentCards, 1
-		}
-		return "", 0
-	case "round":
-		if !m.Answer {
-			return api.SentAnswers, 1
-		}
-		return "", 0
-	case "met": // how many members are online
-		return "", 0
-	}
-	return m.Topic, 1
 }

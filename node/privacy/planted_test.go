@@ -9,6 +9,7 @@ import (
 	"maps"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"caucus/cluster"
@@ -25,6 +26,7 @@ type witness struct {
 	ml.Model
 	team *team.Team
 	t    *testing.T
+	gate atomic.Pointer[cluster.Gate] // if it has one
 
 	mu     sync.Mutex
 	text   strings.Builder
@@ -43,13 +45,16 @@ func newWitness(t *testing.T, n running) *witness {
 	c, err := cluster.New(cluster.Config{Folder: folder, Local: nowhere, Public: nowhere, Log: bo.Log})
 	check(t, err)
 	t.Cleanup(func() { c.Close() })
-	c.SetGate(func(_ context.Context, m cluster.Message) ([]byte, error) {
+	c.SetGate(func(m cluster.Message) ([]byte, error) {
+		if gate := w.gate.Load(); gate != nil {
+			return (*gate)(m)
+		}
 		if m.Topic == "card" && !m.Answer {
 			w.note(api.SentCards, 1, nil)
 		}
 		return m.Body, nil
 	})
-	c.Handle("round", func(_ context.Context, _ identity.ID, news []byte) ([]byte, error) {
+	c.Handle(cluster.Topic{Name: "round"}, func(_ context.Context, _ identity.ID, news []byte) ([]byte, error) {
 		w.note(api.SentAnswers, 1, news)
 		return nil, nil
 	})
@@ -79,12 +84,12 @@ func (w *witness) askAll() string {
 	ctx, c, other := w.t.Context(), w.team.Cluster, w.team.Refresh().Members[1]
 	w.note("member", 0, fmt.Sprint(other.Member))
 	for _, topic := range []string{"card", "met", "labels"} {
-		answer, err := c.Ask(ctx, other.ID, topic, nil)
+		answer, err := c.Ask(ctx, other.ID, cluster.Topic{Name: topic}, nil)
 		check(w.t, err)
 		w.note(api.SentLabelled, strings.Count(string(answer), `"features"`), answer)
 	}
 	for _, topic := range []string{"labels", "copy"} {
-		stream, err := c.Fetch(ctx, other.ID, topic, nil)
+		stream, err := c.Fetch(ctx, other.ID, cluster.Topic{Name: topic}, nil)
 		check(w.t, err)
 		answer, _ := io.ReadAll(stream) // who does not lend breaks off
 		stream.Close()

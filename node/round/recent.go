@@ -17,7 +17,8 @@ import (
 	"caucus/node/team"
 )
 
-const topicRound = "round" // tells what came of a question; nobody answers
+// topicRound tells what came of a question. Nobody answers.
+var topicRound = cluster.Topic{Name: "round", Question: cluster.One(api.SentAnswers), Answer: cluster.One(api.SentNothing)}
 
 const (
 	keptRounds   = 200

@@ -3,6 +3,7 @@ package team
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,14 +13,25 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/ml/fit"
+	"caucus/node/api"
 	"caucus/node/weigh/vote"
 )
 
 // Topics of the questions that members ask each other.
-const (
-	topicVote    = "vote"    // the question is rows, the answer predictions; see wire.go
-	topicPredict = "predict" // the same, as 0.1.0 asks
+var (
+	topicVote    = cluster.Topic{Name: "vote", Question: askedRows, Answer: givenVotes}    // see wire.go
+	topicPredict = cluster.Topic{Name: "predict", Question: askedRows, Answer: givenVotes} // the same, as 0.1.0 asks
 )
+
+func askedRows(ctx context.Context, body []byte) (string, int) {
+	rows, _ := binary.Uvarint(body)
+	return About(ctx), int(rows)
+}
+
+func givenVotes(_ context.Context, body []byte) (string, int) {
+	votes, _ := binary.Uvarint(body)
+	return api.SentVotes, int(votes)
+}
 
 const (
 	patience = 1500 * time.Millisecond // for a member's answer, unless its card or the question asks for more

@@ -10,17 +10,21 @@ import (
 	"time"
 
 	"caucus"
+	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/node/api"
 )
 
 // cardsFile is in the state folder. It has the cards of the whole team, so that a node knows who is missing for a
 // question although that member has gone home.
 const cardsFile = "cards.json"
 
-const (
-	topicCard = "card" // the answer is a Card, in JSON
-	topicMet  = "met"  // the answer comes when the card of who asks is in the view: how many members are online, in JSON
+var (
+	// The answer is a Card, in JSON.
+	topicCard = cluster.Topic{Name: "card", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentCards)}
+	// The answer comes when the card of who asks is in the view: how many members are online, in JSON.
+	topicMet = cluster.Topic{Name: "met", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentNothing)}
 )
 
 // exchangeCards gives this node's card to who asks, fetches those of the others, and keeps them for the next day.

@@ -1,0 +1,26 @@
+package privacy_test
+
+import (
+	"fmt"
+	"testing"
+
+	"caucus/cluster"
+	"caucus/node/api"
+	"caucus/node/privacy"
+)
+
+func TestTheGateRefusesWhatItDoesNotKnow(t *testing.T) {
+	bo := newWitness(t, start(t, lab(t, "ana", patients(1, 60))))
+	c, ana := bo.team.Cluster, bo.team.Refresh().Members[1].ID
+	bo.gate.Store(new(privacy.OpenCounter(c, bo.team.Folder).Gate(privacy.Switches{}, bo.team)))
+
+	for _, content := range []cluster.Content{nil, cluster.One("secrets")} {
+		topic := cluster.Topic{Name: "labels", Question: content}
+		_, err := c.Ask(t.Context(), ana, topic, nil)
+		has(t, fmt.Sprint(err), "no rule lets that leave")
+		_, err = c.Fetch(t.Context(), ana, topic, nil)
+		has(t, fmt.Sprint(err), "no rule lets that leave")
+	}
+	_, err := c.Ask(t.Context(), ana, cluster.Topic{Name: "labels", Question: cluster.One(api.SentNothing)}, nil)
+	check(t, err)
+}
