@@ -98,10 +98,8 @@ func (a *asker) useFile(ctx context.Context, path string) (stop func(), err erro
 		return nil, identity.CannotWrite(os.TempDir(), err)
 	}
 	os.Setenv("CAUCUS_STATE_DIR", state)
-	n, err := node.Start(ctx, node.Config{
-		Owner: "file", Model: model, For: api.ForAnyone, Listen: "127.0.0.1:0",
-		Version: version(), Log: slog.New(slog.DiscardHandler),
-	})
+	config := node.Config{Owner: "file", For: api.ForAnyone, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
+	n, err := node.Start(ctx, assemble(config, source{model: model}, configs.Model{}))
 	if err != nil {
 		os.RemoveAll(state)
 		return nil, err

@@ -7,7 +7,6 @@ import (
 	"context"
 	"encoding/csv"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -17,11 +16,9 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
-	"caucus/cluster/session"
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/table"
 	"caucus/node"
 	"caucus/node/api"
@@ -78,27 +75,20 @@ func (p fromParent) table(card ml.Card) (*dataset.Table, error) {
 	return dataset.Read(&file, o)
 }
 
-// addTo gives a node what its parent has sent. It returns what the parent should know.
-func (p fromParent) addTo(ctx context.Context, config *node.Config, leastGroup int) (started childStarted) {
-	card := config.Model.Card()
-	if leastGroup > 0 && p.rows != nil {
-		config.Groups = groups.OfRows(card.Columns, len(p.rows), func(i int) ml.Row { return p.rows[i] }, leastGroup)
-	}
+// addTo adds what the parent has sent to the model of a node.
+func (p fromParent) addTo(ctx context.Context, s *source) {
+	s.rows = p.rows
 	if p.answers != nil {
 		var err error
-		if config.Table, err = p.table(card); err != nil {
+		if s.table, err = p.table(s.model.Card()); err != nil {
 			say("Note: the team cannot be measured on your rows: %v", err)
 		}
 	}
-	started.RareLabels = privacy.RareLabels(config.Table, leastGroup)
 	if p.file != nil {
-		if err := lend.CheckFile(ctx, p.file, config.Model, p.rows); err != nil {
-			started.NotLent = err.Error()
-		} else {
-			config.Copy, started.InCopy = p.file, privacy.InCopy(card, leastGroup)
+		if s.notLent = lend.CheckFile(ctx, p.file, s.model, p.rows); s.notLent == nil {
+			s.copy = p.file
 		}
 	}
-	return started
 }
 
 // childStarted is the line that the parent waits for.
@@ -175,26 +165,31 @@ func serveChild(ctx context.Context, config node.Config, model configs.Model, se
 		return err
 	}
 	ctx = withStdin(ctx, stdin)
-	if err := openNode(ctx, &config, model); err != nil {
+	own, err := openOwn(ctx, config, model)
+	if err != nil {
 		return err
 	}
-	started := sent.addTo(ctx, &config, model.Groups)
-	config.Version = version()
+	sent.addTo(ctx, &own)
+	config = assemble(config, own, model)
+	if !sends.rows { // else the parent tells it
+		showWhatLeaves(config, model, own.notLent)
+	}
+	started := childStarted{RareLabels: privacy.RareLabels(config.Table, config.Least)}
+	if own.notLent != nil {
+		started.NotLent = own.notLent.Error()
+	} else if config.Copy != nil {
+		started.InCopy = privacy.InCopy(config.Model.Card(), config.Least)
+	}
 	n, err := node.Start(ctx, config)
 	if err != nil {
 		return err
 	}
 	defer n.Close()
-	select {
-	case err = <-n.Joined():
-	case <-ctx.Done():
-		return nil
-	}
-	switch {
-	case errors.Is(err, session.ErrToken):
-		return &exitError{exitNotJoined, err}
-	case err != nil:
-		started.Notes = []string{"NOT joined: " + err.Error()}
+	switch problem, err := awaitJoin(ctx, n); {
+	case err != nil || ctx.Err() != nil:
+		return err
+	case problem != nil:
+		started.Notes = []string{"NOT joined: " + problem.Error()}
 	default:
 		team := n.Members(ctx)
 		started.Notes = append(memberNotes(team), findingNotes(team.Differences)...)

@@ -13,9 +13,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/configs"
-	"caucus/ml/groups"
 	"caucus/node/api"
-	"caucus/node/lend"
 	"caucus/node/privacy"
 )
 
@@ -98,16 +96,11 @@ func (s *serving) preview(ctx context.Context, cmd *cobra.Command) (sheet api.Sh
 	if err != nil {
 		return sheet, err
 	}
-	if config.Model, config.Table, err = openModel(ctx, s.model, false); err != nil {
+	own, err := openSource(ctx, s.model, false)
+	if err != nil {
 		return sheet, err
 	}
-	if s.model.Lend {
-		config.Copy, _ = lend.Pack(config.Model, s.model.File) // else the sheet says that nobody gets one
-	}
-	if config.Least = s.model.Groups; config.Table != nil && config.Least > 0 {
-		config.Groups = groups.Of(config.Table, config.Least, config.Model.Card())
-	}
-	return config.Facts().Sheet(), nil
+	return assemble(config, own, s.model).Facts().Sheet(), nil
 }
 
 func saveSheet(sheet api.Sheet, path string) error {

@@ -17,16 +17,13 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
-	"caucus/cluster/session"
 	"caucus/cmd/caucus/again"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/fit"
-	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/node/lend"
 	"caucus/node/privacy"
 )
 
@@ -135,9 +132,12 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 	}
 	config.Folder, s.model.Team = p.Folder, p.Last.As
 	again.KeepMeaning(&config, flags)
-	if err := openNode(ctx, &config, s.model); err != nil {
+	own, err := openOwn(ctx, config, s.model)
+	if err != nil {
 		return err
 	}
+	config = assemble(config, own, s.model)
+	showWhatLeaves(config, s.model, own.notLent)
 	return serve(ctx, config, p, next, configs.Given(flags).HasFlowers())
 }
 
@@ -148,41 +148,37 @@ func isBare(flags *pflag.FlagSet) bool {
 	return bare
 }
 
-// openNode opens the model of a node, and its table.
-func openNode(ctx context.Context, config *node.Config, model configs.Model) (err error) {
+// openOwn opens the model of a node with a state folder. It predicts in the way of its team.
+func openOwn(ctx context.Context, config node.Config, model configs.Model) (source, error) {
+	if config.Here || config.MembersOnly {
+		if err := config.Folder.Protect(); err != nil {
+			return source{}, err
+		}
+	}
 	if model.Data.File != "" && model.As == "" {
 		model.Team = cmp.Or(teamsWay(ctx, config.Join), model.Team)
 	}
-	config.Model, config.Table, err = openModel(ctx, model, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
-	if err != nil {
-		return err
-	}
-	if model.Lend {
-		if config.Copy, err = lend.Pack(config.Model, model.File); err != nil {
-			say("Note: %v", err)
-		} else {
-			say("Note: your teammates get a copy of your model. They may keep it, whatever you do later. To stop lending: --lend=false")
-			say("%s", privacy.InCopy(config.Model.Card(), model.Groups))
-		}
-	} else if m, ok := config.Model.(*fit.Model); ok && !m.KeepsRows() && cluster.HasMembers(config.Folder) && isNew(config.Folder, "lending-told") {
+	return openSource(ctx, model, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
+}
+
+// showWhatLeaves tells the owner of a node what teammates get.
+func showWhatLeaves(config node.Config, model configs.Model, notLent error) {
+	m, isOurs := config.Model.(*fit.Model)
+	switch {
+	case notLent != nil:
+		say("Note: %v", notLent)
+	case config.Copy != nil:
+		say("Note: your teammates get a copy of your model. They may keep it, whatever you do later. To stop lending: --lend=false")
+		say("%s", privacy.InCopy(config.Model.Card(), config.Least))
+	case isOurs && !m.KeepsRows() && cluster.HasMembers(config.Folder) && isNew(config.Folder, "lending-told"):
 		say("Note: while your node is off, your team misses its vote. With --lend, a copy of your model votes")
 	}
-	if config.Here || config.MembersOnly {
-		if err := config.Folder.Protect(); err != nil {
-			return err
-		}
-	}
-	config.Least = model.Groups
 	if note := privacy.RareLabels(config.Table, config.Least); note != "" {
 		say("Note: %s", note)
 	}
-	if config.Table != nil && model.Groups > 0 {
-		config.Groups = groups.Of(config.Table, model.Groups, config.Model.Card())
-		if model.Data.File != "" && config.Groups != nil && isNew(config.Folder, "groups-told") {
-			say("Note: teammates learn where your rows lie: the means of groups of at least %d rows, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
-		}
+	if model.Data.File != "" && config.Groups != nil && isNew(config.Folder, "groups-told") {
+		say("Note: teammates learn where your rows lie: the means of groups of at least %d rows, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
 	}
-	return nil
 }
 
 // isNew reports whether the owner of a node was not told something yet. file remembers it.
@@ -207,7 +203,6 @@ func configure(settings *configs.Node) (node.Config, error) {
 
 // serve runs a node until ctx ends. next are its settings for the next time.
 func serve(ctx context.Context, config node.Config, p *again.Place, next configs.Next, flowers bool) error {
-	config.Version = version()
 	n, err := node.Start(ctx, config)
 	if err != nil {
 		return err
@@ -216,13 +211,8 @@ func serve(ctx context.Context, config node.Config, p *again.Place, next configs
 	for _, link := range config.Join {
 		say("Joining %s ...", link.URL)
 	}
-	select {
-	case err = <-n.Joined():
-	case <-ctx.Done():
-		return nil
-	}
-	if errors.Is(err, session.ErrToken) {
-		return &exitError{exitNotJoined, err}
+	if _, err := awaitJoin(ctx, n); err != nil || ctx.Err() != nil {
+		return err
 	}
 	card := n.Card()
 	again.AddNames(next.Settings, config, card)

@@ -129,8 +129,8 @@ func up(ctx context.Context, team []starter, browser bool) error {
 		if err != nil {
 			return err
 		}
-		config := node.Config{Name: s.name, Model: m, For: api.ForAnyone, Table: s.table, Groups: groups.Of(s.table, 0, m.Card()), StateRoot: filepath.Join(root, "up"), Version: version()}
-		config.Join = join
+		config := node.Config{Name: s.name, For: api.ForAnyone, Join: join, StateRoot: filepath.Join(root, "up")}
+		config = assemble(config, source{model: m, table: s.table}, configs.Model{Groups: groups.LeastRows})
 		if config.Folder, err = config.OpenFolder(); err != nil {
 			return err
 		}

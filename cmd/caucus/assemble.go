@@ -1,0 +1,61 @@
+package main
+
+import (
+	"context"
+	"errors"
+
+	"caucus/cluster/session"
+	"caucus/configs"
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/groups"
+	"caucus/node"
+	"caucus/node/lend"
+)
+
+// A source is the model of a node, and what comes with it.
+type source struct {
+	model   ml.Model
+	table   *dataset.Table // that it has learnt from, if that is known
+	rows    []ml.Row       // the same from a notebook, with all columns of the model
+	copy    []byte         // to lend
+	notLent error          // why there is no copy, though one was asked for
+}
+
+// openSource fits, loads or connects to the model that the settings name. joins is as for openModel.
+func openSource(ctx context.Context, settings configs.Model, joins bool) (s source, err error) {
+	if s.model, s.table, err = openModel(ctx, settings, joins); err != nil {
+		return s, err
+	}
+	if settings.Lend {
+		s.copy, s.notLent = lend.Pack(s.model, settings.File)
+	}
+	return s, nil
+}
+
+// assemble puts a node together. Each command that starts a node comes here, and so does the sheet of a node that
+// has not started: it shows what the node would send.
+func assemble(config node.Config, s source, settings configs.Model) node.Config {
+	config.Model, config.Table, config.Copy = s.model, s.table, s.copy
+	config.Least, config.Version = settings.Groups, version()
+	switch card := s.model.Card(); {
+	case settings.Groups <= 0:
+	case s.rows != nil:
+		config.Groups = groups.OfRows(card.Columns, len(s.rows), func(i int) ml.Row { return s.rows[i] }, settings.Groups)
+	case s.table != nil:
+		config.Groups = groups.Of(s.table, settings.Groups, card)
+	}
+	return config
+}
+
+// awaitJoin waits for the first try of a node to join. If that fails and the node tries on, problem says why.
+func awaitJoin(ctx context.Context, n *node.Node) (problem, err error) {
+	select {
+	case problem = <-n.Joined():
+	case <-ctx.Done():
+	}
+	if errors.Is(problem, session.ErrToken) {
+		return nil, &exitError{exitNotJoined, problem}
+	}
+	return problem, nil
+}
