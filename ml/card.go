@@ -111,6 +111,8 @@ type Column struct {
 	// How many rows have each word of Values and Unknown. Only the owner has it. nil: they are from no table.
 	Uses map[string]int `json:"uses,omitempty"`
 
+	Picture bool `json:"picture,omitempty"` // since 0.5.0: it is a number of a picture's look, or as a text the file
+
 	hundredths bool // it is known to have 0.12 for 12%
 }
 

@@ -13,7 +13,8 @@ import (
 // mayImport says which rooms each room may import. docs/architecture.md draws it.
 var mayImport = map[string][]string{
 	"ml":                  {"ml/internal/phrase", "ml/table"},
-	"ml/dataset":          {"ml", "ml/internal/phrase", "ml/table"},
+	"ml/picture":          {"ml", "ml/table"},
+	"ml/dataset":          {"ml", "ml/picture", "ml/internal/phrase", "ml/table"},
 	"ml/fit":              {"ml", "ml/dataset", "ml/internal/phrase", "ml/models"},
 	"ml/groups":           {"ml", "ml/dataset"},
 	"ml/models":           {},

@@ -18,7 +18,7 @@ type Options struct {
 	InTeam bool         // other tables come with it, so it is no problem if it has one label
 }
 
-// Open reads a table from a file.
+// Open reads a table from a file, or from a folder of pictures.
 func Open(path string, o Options) (*Table, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -30,7 +30,7 @@ func Open(path string, o Options) (*Table, error) {
 		return nil, err
 	}
 	if info.IsDir() {
-		return nil, fmt.Errorf("%s is a folder: name a file in it", path)
+		return openFolder(path, o)
 	}
 	o.Layout.Size = info.Size()
 	t, err := Read(f, o)

@@ -1,0 +1,74 @@
+package dataset
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"gonum.org/v1/gonum/stat"
+
+	"caucus/ml"
+	"caucus/ml/picture"
+	"caucus/ml/table"
+)
+
+// openFolder reads a folder of pictures that has one folder for each label.
+func openFolder(path string, o Options) (*Table, error) {
+	files, notes, err := picture.Labelled(path, picture.Train)
+	if err != nil {
+		return nil, err
+	}
+	return ofPictures(files, notes, o)
+}
+
+// ofPictures makes a row of each picture that can be read: its look.
+func ofPictures(files []picture.File, notes []string, o Options) (*Table, error) {
+	if o.As == AsNumber {
+		return nil, errors.New("pictures have labels, and no numbers: leave out --as number")
+	}
+	looks := make([][]float64, len(files))
+	problems := picture.Each(len(files), o.Layout.Progress, func(i int) error {
+		content, err := picture.ReadFile(files[i].Path)
+		if err != nil {
+			return err
+		}
+		p, err := picture.Decode(context.Background(), content, false)
+		looks[i] = p.Look
+		return err
+	})
+	f := &file{Table: &table.Table{Notes: append(notes, picture.LeftOut(files, problems)...)}, options: o}
+	t := &Table{Target: ml.PictureTarget, Columns: picture.LookColumns()}
+	var answers []string
+	for i, look := range looks {
+		if look != nil {
+			answers = append(answers, files[i].Label)
+		}
+	}
+	t.Labels = ml.SortLabels(slices.Clone(answers))
+	switch {
+	case answers == nil:
+		return nil, withNotes(errors.New("no picture can be read"), f.Notes)
+	case len(t.Labels) > maxLabels:
+		return nil, fmt.Errorf("the pictures have %d labels, and %d are the most: take fewer", len(t.Labels), maxLabels)
+	case len(t.Labels) == 1 && !o.InTeam:
+		f.note("All your pictures are %s. You need teammates who have others.", t.Labels[0])
+	}
+	for _, answer := range answers {
+		t.Y = append(t.Y, slices.Index(t.Labels, answer))
+	}
+	t.addLooks(slices.DeleteFunc(looks, func(look []float64) bool { return look == nil }))
+	t.Units = f.together(t)
+	t.Notes = f.Notes
+	return t, nil
+}
+
+func (t *Table) addLooks(looks [][]float64) {
+	for j := range t.Columns {
+		cells := &table.Column{Name: t.Columns[j].Name, Numbers: make([]float64, len(looks))}
+		for i, look := range looks {
+			cells.Numbers[i] = look[j]
+		}
+		t.cells, t.Columns[j].Typical = append(t.cells, cells), stat.Mean(cells.Numbers, nil)
+	}
+}

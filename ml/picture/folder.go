@@ -1,0 +1,136 @@
+package picture
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A File is a picture on this machine.
+type File struct {
+	Path  string
+	Label string // empty if it has none
+}
+
+// endings are those of pictures. The last ones cannot be read, and people are told so.
+var endings = []string{".jpg", ".jpeg", ".png", ".gif", ".webp", ".bmp", ".jfif", ".heic", ".heif", ".avif", ".tif", ".tiff"}
+
+// HasEnding reports whether a file is named like a picture.
+func HasEnding(name string) bool {
+	return slices.Contains(endings, strings.ToLower(filepath.Ext(name)))
+}
+
+// isHidden also holds for what a Mac puts into zip files.
+func isHidden(name string) bool { return strings.HasPrefix(name, ".") || name == "__MACOSX" }
+
+// All returns the pictures in a folder and below it, sorted by their paths.
+func All(folder string) (files []File, err error) {
+	err = fs.WalkDir(os.DirFS(folder), ".", func(path string, entry fs.DirEntry, err error) error {
+		switch hidden := path != "." && isHidden(filepath.Base(path)); {
+		case err != nil:
+			return fmt.Errorf("%s: %w", folder, err)
+		case hidden && entry.IsDir():
+			return fs.SkipDir
+		case !hidden && !entry.IsDir() && HasEnding(path):
+			files = append(files, File{Path: filepath.Join(folder, path)})
+		}
+		return nil
+	})
+	return files, err
+}
+
+// A Split is the names of the folders above the labels that are for one purpose, the best first.
+type Split []*regexp.Regexp
+
+// The splits of a data set. They also match seg_train, Training and test_set.
+var (
+	Train = Split{regexp.MustCompile(`(?i)(^|[-_ ])train(ing)?($|[-_ ])`)}
+	Test  = Split{regexp.MustCompile(`(?i)(^|[-_ ])test(ing)?($|[-_ ])`), regexp.MustCompile(`(?i)(^|[-_ ])val(id|idation)?($|[-_ ])`)}
+)
+
+// Labelled returns the pictures of a folder that has one folder for each label, and what people should know.
+func Labelled(folder string, split Split) (files []File, notes []string, err error) {
+	root := labelRoot(folder, split)
+	if root != folder {
+		notes = append(notes, fmt.Sprintf("The labels are the folders in %s.", root))
+	}
+	for _, label := range subfolders(root) {
+		some, err := All(filepath.Join(root, label))
+		if err != nil {
+			return nil, nil, err
+		}
+		for _, file := range some {
+			files = append(files, File{file.Path, label})
+		}
+	}
+	if files == nil {
+		return nil, nil, fmt.Errorf("%s is a folder. Name a table in it, or put pictures into one folder for each label, such as %s",
+			folder, filepath.Join(folder, "rose", "1.jpg"))
+	}
+	entries, _ := os.ReadDir(root) // it was just read
+	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return HasEnding(e.Name()) && !isHidden(e.Name()) }) {
+		notes = append(notes, fmt.Sprintf("Pictures directly in %s have no label, and are left out.", root))
+	}
+	return files, notes, nil
+}
+
+// labelRoot goes down to the folder in which the labels are: into a split, or into the only folder, as a zip file
+// leaves it. A folder train without folders in it is a label, like bus and car.
+func labelRoot(folder string, split Split) string {
+	const deepest = 4 // links can lead in a circle
+	for range deepest {
+		names := subfolders(folder)
+		only := len(names) == 1
+		names = slices.DeleteFunc(names, func(name string) bool { return subfolders(filepath.Join(folder, name)) == nil })
+		next := -1
+		for _, pattern := range split {
+			if next < 0 {
+				next = slices.IndexFunc(names, pattern.MatchString)
+			}
+		}
+		if next < 0 && (!only || len(names) == 0) {
+			break
+		}
+		folder = filepath.Join(folder, names[max(next, 0)])
+	}
+	return folder
+}
+
+// subfolders returns the names of the folders in a folder, also of linked ones.
+func subfolders(folder string) (names []string) {
+	entries, _ := os.ReadDir(folder) // then there are none
+	for _, entry := range entries {
+		if !entry.Type().IsRegular() && !isHidden(entry.Name()) && IsFolder(filepath.Join(folder, entry.Name())) {
+			names = append(names, entry.Name())
+		}
+	}
+	return names
+}
+
+// IsFolder reports whether there is a folder with this path.
+func IsFolder(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
+
+// LeftOut says which pictures cannot be read, and why. problems has the error of each, or nil.
+func LeftOut(files []File, problems []error) (notes []string) {
+	const shown = 3
+	failed := 0
+	for i, err := range problems {
+		if err == nil {
+			continue
+		}
+		if failed++; failed <= shown {
+			notes = append(notes, fmt.Sprintf("%s is left out: %v.", files[i].Path, err))
+		}
+	}
+	if failed > shown {
+		notes = append(notes, fmt.Sprintf("In all, %d of %d pictures are left out.", failed, len(files)))
+	}
+	return notes
+}

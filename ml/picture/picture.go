@@ -1,0 +1,158 @@
+// Package picture reads pictures and makes rows of them. It knows nothing of teams.
+//
+//	file ──> limits ──> upright ─┬─> its look: 219 numbers, from which models learn as from any row
+//	                             └─> its pixels: at most 1,024 a side and no tags, for models that take the file
+package picture
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"image"
+	_ "image/gif" // image.Decode knows the formats that are imported
+	"image/jpeg"
+	"image/png"
+	"io"
+	"os"
+	"runtime/debug"
+
+	_ "golang.org/x/image/bmp"
+	"golang.org/x/image/draw"
+	_ "golang.org/x/image/webp"
+	"golang.org/x/sync/semaphore"
+)
+
+// The limits of one picture.
+const (
+	MaxBytes  = 20 << 20
+	maxPixels = 50_000_000
+	maxSide   = 1024 // of the pixels that are passed on
+)
+
+// ErrTooLarge says that a file has more than MaxBytes.
+var ErrTooLarge = fmt.Errorf("it has more than %d MB: save it smaller, or as JPEG", MaxBytes>>20)
+
+// decoding limits the pixels of all pictures that are in memory at the same time.
+var decoding = semaphore.NewWeighted(maxPixels)
+
+// A Picture is what is left of a file.
+type Picture struct {
+	Look   []float64
+	Pixels []byte // a JPEG or PNG file without tags; nil unless it was asked for
+}
+
+// ReadFile reads a file, unless it is too large for a picture.
+func ReadFile(path string) ([]byte, error) {
+	info, err := os.Stat(path)
+	switch {
+	case err != nil:
+		return nil, errors.Unwrap(err) // the caller names the file
+	case !info.Mode().IsRegular():
+		return nil, errors.New("it is no ordinary file")
+	case info.Size() > MaxBytes:
+		return nil, ErrTooLarge
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, errors.Unwrap(err)
+	}
+	defer file.Close()
+	content := make([]byte, info.Size())
+	_, err = io.ReadFull(file, content)
+	return content, err
+}
+
+// Decode reads a picture. The file may come from a stranger. It waits while other large pictures are read.
+func Decode(ctx context.Context, file []byte, withPixels bool) (Picture, error) {
+	pixels, err := measure(file)
+	if err != nil {
+		return Picture{}, err
+	}
+	if err := decoding.Acquire(ctx, pixels); err != nil {
+		return Picture{}, err
+	}
+	defer decoding.Release(pixels)
+	if pixels > maxPixels/3 { // else the next one would lie beside the garbage of this one
+		defer debug.FreeOSMemory()
+	}
+	return decode(file, withPixels)
+}
+
+// measure returns how many pixels a picture has, by its header.
+func measure(file []byte) (int64, error) {
+	if len(file) > MaxBytes {
+		return 0, ErrTooLarge
+	}
+	if len(file) > 12 && string(file[4:8]) == "ftyp" {
+		return 0, errors.New("it is a HEIC or AVIF file: export it as JPEG. An iPhone takes JPEG with Settings > Camera > Formats > Most Compatible")
+	}
+	size, _, err := image.DecodeConfig(bytes.NewReader(file))
+	pixels := int64(size.Width) * int64(size.Height)
+	switch {
+	case errors.Is(err, image.ErrFormat):
+		return 0, errors.New("it is no JPEG, PNG, GIF, WebP or BMP file: save it as one of these")
+	case err != nil:
+		return 0, damaged(err)
+	case pixels > maxPixels:
+		return 0, fmt.Errorf("it has %d x %d pixels, and %d million are the most: save it smaller", size.Width, size.Height, maxPixels/1_000_000)
+	}
+	return pixels, nil
+}
+
+func damaged(reason any) error {
+	return fmt.Errorf("it is damaged, or of a rare kind (%v): save it again as JPEG or PNG", reason)
+}
+
+func decode(file []byte, withPixels bool) (p Picture, err error) {
+	defer func() {
+		if reason := recover(); reason != nil { // a mistake in a decoder must not stop the node
+			err = damaged(reason)
+		}
+	}()
+	source, format, err := image.Decode(bytes.NewReader(file))
+	if err != nil {
+		return p, damaged(err)
+	}
+	if source.Bounds().Empty() {
+		return p, damaged("no pixels")
+	}
+	if format == "webp" {
+		widenRange(source)
+	}
+	orientation := orientationOf(file, format)
+	p.Look = lookOf(turn(resize(source, lookSide, lookSide), orientation))
+	if withPixels {
+		p.Pixels, err = clean(file, format, source, orientation)
+	}
+	return p, err
+}
+
+// clean returns a file that has nothing but pixels. Those of a small and upright picture stay exactly as they are.
+func clean(file []byte, format string, source image.Image, orientation int) ([]byte, error) {
+	size := source.Bounds().Size()
+	long := max(size.X, size.Y)
+	stays := long <= maxSide && orientation == upright
+	if stays && format == "jpeg" {
+		return withoutTags(file), nil
+	}
+	if long > maxSide {
+		size = size.Mul(maxSide).Div(long)
+	}
+	result := source
+	if _, isLossy := source.(*image.YCbCr); !stays || isLossy {
+		result = turn(resize(source, max(size.X, 1), max(size.Y, 1)), orientation)
+	}
+	if _, isGray := source.(*image.Gray); isGray { // a model may expect one channel
+		gray := image.NewGray(result.Bounds())
+		draw.Draw(gray, gray.Rect, result, gray.Rect.Min, draw.Src)
+		result = gray
+	}
+	var out bytes.Buffer
+	if format == "jpeg" {
+		err := jpeg.Encode(&out, result, &jpeg.Options{Quality: 92})
+		return out.Bytes(), err
+	}
+	err := (&png.Encoder{CompressionLevel: png.BestSpeed}).Encode(&out, result)
+	return out.Bytes(), err
+}
