@@ -1,6 +1,7 @@
 package ml
 
 import (
+	"cmp"
 	"math"
 	"regexp"
 	"slices"
@@ -14,12 +15,19 @@ import (
 const LeastRows = 5
 
 // Told returns what others are told of a card, and so of the table behind it. All that sends a card asks here.
-// It lists no word that fewer than least rows have, or fewer than LeastRows, and its numbers are rounded.
+// It has no word and no range from fewer than least rows, or fewer than LeastRows, and its numbers are rounded.
 // Labels are answers, and stay.
 func (c Card) Told(least int) Card {
 	c.Least, c.Columns = max(least, LeastRows), slices.Clone(c.Columns)
+	tooFew := func(rows int) bool { return rows > 0 && rows < c.Least } // 0: the card does not say it
+	if c.Number != nil && tooFew(c.Rows) {
+		c.Number = &NumberCard{Error: c.Number.Error, Most: c.Number.Most, Form: c.Number.Form}
+	}
 	for i := range c.Columns {
 		column := &c.Columns[i]
+		if tooFew(cmp.Or(column.Filled, c.Rows)) {
+			column.Min, column.Max, column.Typical = 0, 0, 0
+		}
 		if column.Uses == nil {
 			continue
 		}
@@ -29,6 +37,29 @@ func (c Card) Told(least int) Card {
 		column.Hidden += before - len(column.Values) - len(column.Unknown)
 	}
 	return c.Rounded()
+}
+
+// HasRange reports whether the card says where the numbers of a column lie.
+func (c *Column) HasRange() bool { return c.Min != 0 || c.Max != 0 }
+
+// Widen makes the range of a column take in that of another one.
+func (c *Column) Widen(other Column) {
+	switch {
+	case !c.HasRange():
+		c.Min, c.Max, c.Typical = other.Min, other.Max, other.Typical
+	case other.HasRange():
+		c.Min, c.Max = min(c.Min, other.Min), max(c.Max, other.Max)
+	}
+}
+
+// HiddenRanges returns the columns of c whose range is not on a card that was told of it.
+func (c Card) HiddenRanges(told Card) (hidden []Column) {
+	for i, column := range c.Columns[:min(len(c.Columns), len(told.Columns))] {
+		if column.HasRange() && !told.Columns[i].HasRange() {
+			hidden = append(hidden, column)
+		}
+	}
+	return hidden
 }
 
 // Uncounted returns c for a file that does not say how many rows have each word. Any of them may be rare then.
@@ -60,13 +91,17 @@ func (c Card) RareWords(least int) (rare []string) {
 	return rare
 }
 
-// Cleaner returns a function that takes the rare words and the exact numbers of c out of a text.
-func (c Card) Cleaner(least int) func(string) string {
-	secrets := c.RareWords(least)
+// Cleaner returns a function that takes out of a text the words and numbers of c that are not on its told card.
+func (c Card) Cleaner(told Card) func(string) string {
+	secrets := c.RareWords(told.Least)
+	for _, column := range c.HiddenRanges(told) {
+		r := column.rounded()
+		secrets = append(secrets, Number(r.Min).String(), Number(r.Max).String(), r.Example())
+	}
 	for _, column := range c.Columns {
-		told := column.rounded()
+		r := column.rounded()
 		for _, x := range []float64{column.Min, column.Max, column.Typical} {
-			if x != told.Min && x != told.Max && x != told.Typical {
+			if x != r.Min && x != r.Max && x != r.Typical {
 				secrets = append(secrets, Number(x).String())
 			}
 		}
@@ -87,12 +122,12 @@ func (c Card) Cleaner(least int) func(string) string {
 	}
 }
 
-// Rounded returns c with the numbers of its told card. It keeps all words, but not how many rows have them.
+// Rounded returns c with the numbers of its told card. It keeps all words, but no count of rows.
 func (c Card) Rounded() Card {
 	c.Columns = slices.Clone(c.Columns)
 	for i, column := range c.Columns {
 		c.Columns[i] = column.rounded()
-		c.Columns[i].Uses = nil
+		c.Columns[i].Uses, c.Columns[i].Filled = nil, 0
 	}
 	if c.Number != nil {
 		number := *c.Number

@@ -203,6 +203,7 @@ func describe(c *table.Column, free bool) ml.Column {
 			column.Uses[column.Unknown[i]] = n
 		}
 	}
+	column.Filled = known(c)
 	var sample []float64 // for the median: sorting a million numbers takes long
 	for i, x := range c.Numbers {
 		if math.IsNaN(x) {

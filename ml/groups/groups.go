@@ -2,17 +2,14 @@
 package groups
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 
 	"gonum.org/v1/gonum/floats"
 
 	"caucus/ml"
-	"caucus/ml/dataset"
 )
 
 // A Set of groups tells where the rows lie that a model has learnt from, without telling a row. So members
@@ -21,7 +18,8 @@ import (
 // The rows are divided into groups of similar ones. Of each group, they have the size and a
 // mean for each feature. A column of numbers is one feature, from 0 (its Min) to 1 (its Max). Each
 // common word of a text column is one: its mean is the share of rows that have it. Free texts have none.
-// The columns are those of a told card, with rounded ranges and without rare words.
+// The columns are those of a told card, with rounded ranges and without rare words. A group with too few filled
+// cells in a column has the column's middle value as its mean: empty cells would let others work out the rest.
 type Set struct {
 	Columns []ml.Column `json:"columns,omitempty"` // of the rows; nil: those of the card
 	Same    []ml.Column `json:"same,omitempty"`    // columns that are the same in every row: no model uses them, but they say whose rows these are
@@ -33,16 +31,18 @@ type Set struct {
 	least int
 	of    map[int]int // the group of each row
 	exact [][]float64 // the means in the columns as they are, which is what releases before 0.4.0 tell
+	plain [][]float64 // the means as 0.4.0 tells them: also those of a few cells
 }
 
-// SameTable reports whether two sets were made of the same table. If one is of a release before 0.4.0, the other must
+// SameTable reports whether two sets were made of the same table. If one is of a release before 0.5.0, the other must
 // be the own one.
 func (s *Set) SameTable(other *Set) bool {
 	if s == nil || other == nil || !slices.Equal(s.Rows, other.Rows) {
 		return false
 	}
 	same := func(a, b [][]float64) bool { return slices.EqualFunc(a, b, slices.Equal) }
-	return same(s.Means, other.Means) || same(s.exact, other.Means) || same(s.Means, other.exact)
+	toldBy := func(own, its *Set) bool { return same(own.exact, its.Means) || same(own.plain, its.Means) }
+	return same(s.Means, other.Means) || toldBy(s, other) || toldBy(other, s)
 }
 
 // Of returns the group into which a row was put. It returns -1 for the groups of another node, and for
@@ -139,182 +139,6 @@ func (s *Set) checkCycles(columns []ml.Column) error {
 
 // LeastRows is how many rows a group has at least, so that nobody learns about one of them.
 const LeastRows = ml.LeastRows
-
-const (
-	mostGroups  = 100
-	mostMeans   = 10_000 // of all groups together: about 60 KB
-	groupSample = 10_000 // so many rows are enough to find the groups
-)
-
-// personal are names of columns that say who somebody is. In a table about one person, each row has the same.
-var personal = regexp.MustCompile(`(?i)name|mail|phone|address|patient|birth|ticket|account|passport|number`)
-
-// Of divides the rows into groups of at least so many. It returns nil if there are too few. card is that
-// of the model that has learnt from them. The groups go with card.Told(least).
-func Of(t *dataset.Table, least int, card ml.Card) *Set {
-	s := OfRows(t.Columns, t.Len(), t.Row, least)
-	if s == nil {
-		return nil
-	}
-	for _, c := range t.Constant {
-		if !personal.MatchString(c.Name) && !dataset.IDName.MatchString(c.Name) {
-			s.Same = append(s.Same, c)
-		}
-	}
-	s.Same = told(s.Same, least)
-	columns := told(t.Columns, least)
-	if !slices.EqualFunc(columns, card.Told(least).Columns, func(a, b ml.Column) bool {
-		return a.Name == b.Name && a.Text == b.Text && a.Min == b.Min && a.Max == b.Max && slices.Equal(a.CommonWords(), b.CommonWords())
-	}) {
-		s.Columns = columns
-		for i, c := range columns {
-			columns[i].Values = c.CommonWords()
-			columns[i].Hidden += len(c.Values) - len(c.CommonWords())
-		}
-	}
-	return s
-}
-
-func told(columns []ml.Column, least int) []ml.Column {
-	return ml.Card{Columns: columns}.Told(least).Columns
-}
-
-// OfRows does the same for n rows with these columns.
-func OfRows(columns []ml.Column, n int, row func(int) ml.Row, least int) *Set {
-	least = max(least, LeastRows)
-	every := 1 + (n-1)/groupSample
-	if n < least {
-		return nil
-	}
-	s := &Set{Cycles: groupCycles(columns, n, row), least: least, of: map[int]int{}}
-	var rows []point
-	for i := 0; i < n; i += every {
-		rows = append(rows, point{i, s.features(columns, row(i))})
-	}
-	shown := told(columns, least)
-	if len(rows) < least || len(s.features(shown, row(0))) == 0 {
-		return nil
-	}
-	for _, group := range halve(rows, least, min(mostGroups, mostMeans/len(rows[0].features))) {
-		exact := roundedMeans(group)
-		s.exact = append(s.exact, exact[:len(exact)-2*len(s.Cycles)])
-		for i, p := range group {
-			s.of[p.row] = len(s.Rows)
-			group[i].features = s.features(shown, row(p.row))
-		}
-		means := roundedMeans(group)
-		for k := range slices.Backward(s.Cycles) {
-			last := len(means) - 2
-			s.Cycles[k].Means, means = append(s.Cycles[k].Means, [2]float64(means[last:])), means[:last]
-		}
-		s.Rows, s.Means = append(s.Rows, every*len(group)), append(s.Means, means)
-	}
-	return s
-}
-
-func roundedMeans(group []point) []float64 {
-	means, _ := spread(group)
-	for j, x := range means {
-		means[j] = math.Round(x*1000) / 1000
-	}
-	return means
-}
-
-// A point is a row as groups see it.
-type point struct {
-	row      int
-	features []float64
-}
-
-// features returns the features of the columns of a row, and behind them two for each cycle.
-func (s *Set) features(columns []ml.Column, row ml.Row) []float64 {
-	x := features(columns, row)
-	for _, c := range s.Cycles {
-		days, ok := columns[c.Column].Read(row.At(c.Column))
-		place := c.Cycle.Place(days)
-		if !ok || math.IsNaN(place[0]) {
-			place = [2]float64{0.5, 0.5}
-		}
-		x = append(x, place[:]...)
-	}
-	return x
-}
-
-// features returns the features of a row. An unknown number is the typical one.
-func features(columns []ml.Column, row ml.Row) []float64 {
-	var features []float64
-	for j := range columns {
-		c, v := &columns[j], row.At(j)
-		if !c.Text {
-			x, ok := c.Read(v)
-			if !ok {
-				x = c.Typical
-			}
-			features = append(features, min(max((x-c.Min)/max(c.Max-c.Min, math.SmallestNonzeroFloat64), 0), 1))
-			continue
-		}
-		for _, word := range c.CommonWords() {
-			if v.String() == word {
-				features = append(features, 1)
-			} else {
-				features = append(features, 0)
-			}
-		}
-	}
-	return features
-}
-
-// halve divides rows into groups. It takes the group with the most spread and cuts it at the median of
-// its widest feature, until the halves would be too small or there are enough groups.
-func halve(rows []point, least, most int) (groups [][]point) {
-	type group struct {
-		rows          []point
-		widest        int
-		width, spread float64
-	}
-	measure := func(rows []point) group {
-		g := group{rows: rows}
-		_, variances := spread(rows)
-		for j, v := range variances {
-			g.spread += v * float64(len(rows))
-			if v > g.width {
-				g.widest, g.width = j, v
-			}
-		}
-		return g
-	}
-	todo := []group{measure(rows)}
-	for len(todo) > 0 {
-		slices.SortStableFunc(todo, func(a, b group) int { return cmp.Compare(a.spread, b.spread) })
-		g := todo[len(todo)-1]
-		todo = todo[:len(todo)-1]
-		if len(g.rows) < 2*least || g.width == 0 || len(todo)+len(groups)+1 >= most {
-			groups = append(groups, g.rows)
-			continue
-		}
-		slices.SortStableFunc(g.rows, func(a, b point) int { return cmp.Compare(a.features[g.widest], b.features[g.widest]) })
-		half := len(g.rows) / 2
-		todo = append(todo, measure(g.rows[:half]), measure(g.rows[half:]))
-	}
-	return groups
-}
-
-// spread returns the mean and the variance of each feature.
-func spread(rows []point) (means, variances []float64) {
-	means, variances = make([]float64, len(rows[0].features)), make([]float64, len(rows[0].features))
-	n := float64(len(rows))
-	for _, row := range rows {
-		for j, x := range row.features {
-			means[j] += x / n
-		}
-	}
-	for _, row := range rows {
-		for j, x := range row.features {
-			variances[j] += (x - means[j]) * (x - means[j]) / n
-		}
-	}
-	return means, variances
-}
 
 // Nearest returns the group whose mean is nearest to a row. columns are those of the row.
 func (s *Set) Nearest(columns []ml.Column, row ml.Row) (group int) {

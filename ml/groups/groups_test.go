@@ -128,3 +128,47 @@ func TestGroupsGoWithTheToldCard(t *testing.T) {
 		t.Error("another table is taken for the same")
 	}
 }
+
+// sparse has a column with a number in each 15th of 300 rows.
+func sparse(t *testing.T) *dataset.Table {
+	csv := "weight,marker,label\n"
+	for i := range 300 {
+		marker := ""
+		if i%15 == 0 {
+			marker = fmt.Sprint(10 + float64(i*7%83)/2)
+		}
+		csv += fmt.Sprintf("%d.5,%s,%t\n", 50+i*13%61, marker, i%2 == 0)
+	}
+	return read(t, csv, dataset.Options{})
+}
+
+func TestAGroupTellsNoMeanOfAFewCells(t *testing.T) {
+	table := sparse(t)
+	card := ml.Card{Columns: table.Columns}
+	s, columns := groups.Of(table, 0, card), card.Told(0).Columns
+	filled := make([]int, len(s.Rows))
+	for i := range table.Len() {
+		if !table.Row(i)[1].IsUnknown() {
+			filled[s.Of(i)]++
+		}
+	}
+	if !slices.Contains(filled, 1) {
+		t.Fatalf("no group has a single cell: %v", filled)
+	}
+	for g, n := range filled {
+		if mean, _ := s.MeanRow(columns, g)[1].Number(); n < 5 && math.Abs(mean-columns[1].Typical) > 0.03 {
+			t.Errorf("a group with %d cells tells %v, and the middle is %v", n, mean, columns[1].Typical)
+		}
+	}
+}
+
+func TestAColumnWithoutARangeHasNoMeans(t *testing.T) {
+	table := sparse(t)
+	card := ml.Card{Columns: table.Columns}
+	for _, s := range []*groups.Set{groups.Of(table, 50, card), groups.OfRows(table.Columns, table.Len(), table.Row, 50)} {
+		row := s.MeanRow(s.ColumnsOf(card), 0)
+		if err := s.Check(card.Told(50)); err != nil || len(s.Means[0]) != 1 || row[0].IsUnknown() || !row[1].IsUnknown() {
+			t.Errorf("%v, %v: %v", s.Means, row, err)
+		}
+	}
+}

@@ -23,6 +23,9 @@ func columns(list []ml.Column) [][]string {
 }
 
 func span(c ml.Column) string {
+	if !c.HasRange() {
+		return "no range"
+	}
 	if c.Min == c.Max {
 		return number(c, c.Min)
 	}

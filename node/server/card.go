@@ -79,7 +79,7 @@ func addKnown(column *ml.Column, others []*team.Member) (used bool) {
 			continue
 		}
 		used = true
-		column.Min, column.Max = min(column.Min, m.Columns[i].Min), max(column.Max, m.Columns[i].Max)
+		column.Widen(m.Columns[i])
 		for _, word := range m.Columns[i].Values {
 			if !slices.Contains(column.Values, word) {
 				column.Values = append(column.Values, word)

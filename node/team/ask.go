@@ -94,18 +94,19 @@ func (m *Member) ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []
 	return ballots, nil
 }
 
-// cleanReasons takes out of the reasons of a model what its card does not tell: other programs say what they like.
+// cleanReasons takes out of the reasons of a model what its card does not tell. Other programs say what they like,
+// and our own models name rounded ranges.
 func (p *Profile) cleanReasons(model ml.Model, predictions []ml.Prediction) {
-	if _, ours := model.(*fit.Model); ours {
-		return
-	}
 	var clean func(string) string
 	for i, prediction := range predictions {
 		if prediction.Abstain == "" {
 			continue
 		}
 		if clean == nil {
-			clean = model.Card().Cleaner(p.Least)
+			if _, ours := model.(*fit.Model); ours && model.Card().HiddenRanges(p.Card.Card) == nil {
+				return
+			}
+			clean = model.Card().Cleaner(p.Card.Card)
 		}
 		predictions[i].Abstain = clean(prediction.Abstain)
 	}

@@ -215,7 +215,7 @@ func (k *Knowledge) Widen(columns []ml.Column) []ml.Column {
 	for i := range columns {
 		c := &columns[i]
 		if j := k.names.Find(c.Name); j >= 0 && !c.Text && !k.columns[j].Text {
-			c.Min, c.Max = min(c.Min, k.columns[j].Min), max(c.Max, k.columns[j].Max)
+			c.Widen(k.columns[j])
 		}
 	}
 	return columns

@@ -1,0 +1,247 @@
+package groups
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+)
+
+const (
+	mostGroups  = 100
+	mostMeans   = 10_000 // of all groups together: about 60 KB
+	groupSample = 10_000 // so many rows are enough to find the groups
+)
+
+// personal are names of columns that say who somebody is. In a table about one person, each row has the same.
+var personal = regexp.MustCompile(`(?i)name|mail|phone|address|patient|birth|ticket|account|passport|number`)
+
+// Of divides the rows into groups of at least so many. It returns nil if there are too few. card is that
+// of the model that has learnt from them. The groups go with card.Told(least).
+func Of(t *dataset.Table, least int, card ml.Card) *Set {
+	s := OfRows(t.Columns, t.Len(), t.Row, least)
+	if s == nil {
+		return nil
+	}
+	for _, c := range t.Constant {
+		if !personal.MatchString(c.Name) && !dataset.IDName.MatchString(c.Name) {
+			s.Same = append(s.Same, c)
+		}
+	}
+	s.Same = told(s.Same, least)
+	if columns := shown(t.Columns, least); !slices.EqualFunc(columns, card.Told(least).Columns, isAlike) {
+		s.setColumns(columns)
+	}
+	return s
+}
+
+func isAlike(a, b ml.Column) bool {
+	return a.Name == b.Name && a.Text == b.Text && a.Min == b.Min && a.Max == b.Max && slices.Equal(a.CommonWords(), b.CommonWords())
+}
+
+// setColumns gives the groups other columns than those of the card.
+func (s *Set) setColumns(columns []ml.Column) {
+	s.Columns = columns
+	for i, c := range columns {
+		columns[i].Values = c.CommonWords()
+		columns[i].Hidden += len(c.Values) - len(c.CommonWords())
+	}
+}
+
+func told(columns []ml.Column, least int) []ml.Column {
+	return ml.Card{Columns: columns}.Told(least).Columns
+}
+
+// shown returns the columns of the means. One without a range keeps its place as a free text that nobody else has.
+// So it has no mean, and no release takes its rows to lie at 0.
+func shown(columns []ml.Column, least int) []ml.Column {
+	list := told(columns, least)
+	for j, c := range columns {
+		if c.HasRange() && !list[j].HasRange() {
+			list[j] = ml.Column{Name: fmt.Sprintf("(column %d is not told)", j+1), Text: true}
+		}
+	}
+	return list
+}
+
+// OfRows does the same for n rows with these columns.
+func OfRows(columns []ml.Column, n int, row func(int) ml.Row, least int) *Set {
+	least = max(least, LeastRows)
+	every := 1 + (n-1)/groupSample
+	if n < least {
+		return nil
+	}
+	s := &Set{least: least, of: map[int]int{}}
+	visible := shown(columns, least)
+	if !slices.EqualFunc(visible, told(columns, least), isAlike) {
+		s.setColumns(visible)
+	}
+	s.Cycles = slices.DeleteFunc(groupCycles(columns, n, row), func(c Cycle) bool { return visible[c.Column].Text })
+	var rows []point
+	for i := 0; i < n; i += every {
+		rows = append(rows, point{i, s.features(columns, row(i))})
+	}
+	if len(rows) < least || len(s.features(visible, row(0))) == 0 {
+		return nil
+	}
+	ranged := slices.Clone(columns)
+	for j := range ranged {
+		ranged[j].Filled = 0
+	}
+	ranged = told(ranged, least)
+	for _, group := range halve(rows, least, min(mostGroups, mostMeans/len(rows[0].features))) {
+		var cells []ml.Row
+		for _, p := range group {
+			s.of[p.row], cells = len(s.Rows), append(cells, row(p.row))
+		}
+		exact := roundedMeans(group)
+		s.exact = append(s.exact, exact[:len(exact)-2*len(s.Cycles)])
+		plain := s.means(ranged, cells)
+		s.plain = append(s.plain, plain[:len(plain)-2*len(s.Cycles)])
+		means := s.means(visible, withoutFew(visible, cells, least))
+		for k := range slices.Backward(s.Cycles) {
+			last := len(means) - 2
+			s.Cycles[k].Means, means = append(s.Cycles[k].Means, [2]float64(means[last:])), means[:last]
+		}
+		s.Rows, s.Means = append(s.Rows, every*len(group)), append(s.Means, means)
+	}
+	return s
+}
+
+// withoutFew returns the rows of a group without the numbers of those columns that fewer than least of them have.
+func withoutFew(columns []ml.Column, rows []ml.Row, least int) []ml.Row {
+	kept := make([]ml.Row, len(rows))
+	for j := range columns {
+		filled := 0
+		for _, row := range rows {
+			if _, ok := columns[j].Read(row.At(j)); ok {
+				filled++
+			}
+		}
+		for i, row := range rows {
+			if columns[j].Text || filled >= least {
+				kept[i] = append(kept[i], row.At(j))
+			} else {
+				kept[i] = append(kept[i], ml.Value{})
+			}
+		}
+	}
+	return kept
+}
+
+// means returns the mean of each feature of some rows.
+func (s *Set) means(columns []ml.Column, rows []ml.Row) []float64 {
+	group := make([]point, len(rows))
+	for i, row := range rows {
+		group[i].features = s.features(columns, row)
+	}
+	return roundedMeans(group)
+}
+
+func roundedMeans(group []point) []float64 {
+	means, _ := spread(group)
+	for j, x := range means {
+		means[j] = math.Round(x*1000) / 1000
+	}
+	return means
+}
+
+// A point is a row as groups see it.
+type point struct {
+	row      int
+	features []float64
+}
+
+// features returns the features of the columns of a row, and behind them two for each cycle.
+func (s *Set) features(columns []ml.Column, row ml.Row) []float64 {
+	x := features(columns, row)
+	for _, c := range s.Cycles {
+		days, ok := columns[c.Column].Read(row.At(c.Column))
+		place := c.Cycle.Place(days)
+		if !ok || math.IsNaN(place[0]) {
+			place = [2]float64{0.5, 0.5}
+		}
+		x = append(x, place[:]...)
+	}
+	return x
+}
+
+// features returns the features of a row. An unknown number is the typical one.
+func features(columns []ml.Column, row ml.Row) []float64 {
+	var features []float64
+	for j := range columns {
+		c, v := &columns[j], row.At(j)
+		if !c.Text {
+			x, ok := c.Read(v)
+			if !ok {
+				x = c.Typical
+			}
+			features = append(features, min(max((x-c.Min)/max(c.Max-c.Min, math.SmallestNonzeroFloat64), 0), 1))
+			continue
+		}
+		for _, word := range c.CommonWords() {
+			if v.String() == word {
+				features = append(features, 1)
+			} else {
+				features = append(features, 0)
+			}
+		}
+	}
+	return features
+}
+
+// halve divides rows into groups. It takes the group with the most spread and cuts it at the median of
+// its widest feature, until the halves would be too small or there are enough groups.
+func halve(rows []point, least, most int) (groups [][]point) {
+	type group struct {
+		rows          []point
+		widest        int
+		width, spread float64
+	}
+	measure := func(rows []point) group {
+		g := group{rows: rows}
+		_, variances := spread(rows)
+		for j, v := range variances {
+			g.spread += v * float64(len(rows))
+			if v > g.width {
+				g.widest, g.width = j, v
+			}
+		}
+		return g
+	}
+	todo := []group{measure(rows)}
+	for len(todo) > 0 {
+		slices.SortStableFunc(todo, func(a, b group) int { return cmp.Compare(a.spread, b.spread) })
+		g := todo[len(todo)-1]
+		todo = todo[:len(todo)-1]
+		if len(g.rows) < 2*least || g.width == 0 || len(todo)+len(groups)+1 >= most {
+			groups = append(groups, g.rows)
+			continue
+		}
+		slices.SortStableFunc(g.rows, func(a, b point) int { return cmp.Compare(a.features[g.widest], b.features[g.widest]) })
+		half := len(g.rows) / 2
+		todo = append(todo, measure(g.rows[:half]), measure(g.rows[half:]))
+	}
+	return groups
+}
+
+// spread returns the mean and the variance of each feature.
+func spread(rows []point) (means, variances []float64) {
+	means, variances = make([]float64, len(rows[0].features)), make([]float64, len(rows[0].features))
+	n := float64(len(rows))
+	for _, row := range rows {
+		for j, x := range row.features {
+			means[j] += x / n
+		}
+	}
+	for _, row := range rows {
+		for j, x := range row.features {
+			variances[j] += (x - means[j]) * (x - means[j]) / n
+		}
+	}
+	return means, variances
+}
