@@ -53,6 +53,10 @@ type Prediction struct {
 	Number        float64   `json:"number,omitempty"`
 	Abstain       string    `json:"abstain,omitempty"` // why the model gives no answer; empty if it gives one
 	Trained       bool      `json:"trained,omitempty"` // the model was fitted on this very row
+
+	// Only in an exam.
+	HeldOut bool `json:"-"` // the model was fitted on this row, and this is its vote from a fold without it
+	Twins   bool `json:"-"` // other rows look the same to the model, so that vote may be one of theirs
 }
 
 // A Card says what a model predicts, and from what. Members of a cluster show it to each other.

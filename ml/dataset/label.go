@@ -129,6 +129,13 @@ func (f *file) keep(t *Table, c *table.Column, keep []bool) error {
 	if n := f.Rows - t.Len(); n > 0 {
 		f.note("%s left out: %s is unknown there.", phrase.Count(n, "row is", "rows are"), c.Name)
 	}
+	kept := t.hashes[:0]
+	for i, hash := range t.hashes {
+		if keep[i] {
+			kept = append(kept, hash)
+		}
+	}
+	t.hashes = kept
 	f.Columns = slices.DeleteFunc(f.Columns, func(other *table.Column) bool { return other == c })
 	var g errgroup.Group
 	g.SetLimit(runtime.GOMAXPROCS(0))

@@ -25,8 +25,9 @@ type Table struct {
 	Constant []ml.Column // columns that are the same in every row, and so not in Columns
 	Units    []int32     // rows with the same number must be held out together; nil if each stands alone
 
-	cells []*table.Column // of Columns
-	form  table.Form      // of Numbers
+	cells  []*table.Column // of Columns
+	form   table.Form      // of Numbers
+	hashes []uint64        // of each row as it is in the file; see Keys
 }
 
 // Len returns the number of rows.
@@ -67,7 +68,7 @@ func choose(rows *table.Table, o Options) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{Target: label.Name}
+	t := &Table{Target: label.Name, hashes: hashRows(f.Rows, all, label)}
 	if err := f.answers(t, label); err != nil {
 		return nil, err
 	}
