@@ -108,6 +108,11 @@ func (t Token) Tag(day time.Time) string {
 	return idEncoding.EncodeToString(derive(t[:], "caucus nearby "+day.UTC().Format(time.DateOnly), 10))
 }
 
+// Digest returns what members call a table with this hash. Other teams call the same table otherwise.
+func (t Token) Digest(hash []byte) string {
+	return idEncoding.EncodeToString(derive(t[:], "caucus table "+string(hash), 10))
+}
+
 // derive makes another secret of a secret. The first one cannot be found from it.
 func derive(secret []byte, purpose string, length int) []byte {
 	b, err := hkdf.Key(sha256.New, secret, nil, purpose, length)

@@ -15,6 +15,7 @@ const (
 	SentQuestions = "rows of questions"
 	SentMadeUp    = "made-up rows" // from cards and groups alone
 	SentVotes     = "votes"
+	SentHeldOut   = "held-out votes" // on the rows of a table that the other has, too
 	SentAnswers   = "answers of questions"
 )
 

@@ -57,6 +57,8 @@ func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration)
 	predictions, err := m.Model.Predict(ctx, rows)
 	if _, far := m.Model.(*remote); err != nil && (far || ctx.Err() != nil) {
 		return nil, cmp.Or(ctx.Err(), err)
+	} else if err != nil && m.inExam {
+		return nil, errDown
 	} else if err != nil {
 		predictions, err = abstain(len(rows), err.Error()), nil // for instance, its model server is down
 	}
@@ -66,11 +68,16 @@ func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration)
 	if _, far := m.Model.(*remote); !far {
 		m.cleanReasons(m.Model, predictions)
 	}
-	return m.ballots(rows, predictions)
+	if m.inExam && m.holdOut != nil {
+		m.holdOut(rows, predictions)
+	}
+	return m.Ballots(rows, predictions)
 }
 
-// ballots turns the predictions of a member into votes of the team: with its labels, or in its unit.
-func (m *Member) ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []vote.Ballot, err error) {
+var errDown = errors.New("its model does not answer")
+
+// Ballots turns the predictions of a member into votes of the team: with its labels, or in its unit.
+func (m *Member) Ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []vote.Ballot, err error) {
 	ballots = make([]vote.Ballot, len(rows))
 	for i, p := range predictions {
 		switch b := &ballots[i]; {
@@ -84,7 +91,8 @@ func (m *Member) ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []
 		if err != nil {
 			return nil, err
 		}
-		ballots[i].Abstain, ballots[i].Trained, ballots[i].Table = p.Abstain, p.Trained, m.Table
+		ballots[i].Abstain, ballots[i].Table, ballots[i].Pool = p.Abstain, m.Table, m.Pool
+		ballots[i].Trained, ballots[i].HeldOut, ballots[i].Twins = p.Trained, p.HeldOut, p.Twins
 		ballots[i].Unread = m.Needs.Unread(rows[i])
 		if m.Number != nil {
 			outside, _ := m.Needs.Beyond(rows[i])
@@ -121,6 +129,7 @@ type remote struct {
 	cluster *cluster.Cluster
 	id      identity.ID
 	card    Card
+	inExam  bool
 }
 
 func (r *remote) Card() ml.Card { return r.card.Card }
@@ -133,29 +142,34 @@ func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 	if r.card.Format == 0 {
 		topic = topicPredict
 	}
-	reply, err := r.cluster.Ask(ctx, r.id, topic, encodeRows(rows))
+	reply, err := r.cluster.Ask(ctx, r.id, topic, encodeRows(rows, r.inExam))
 	if err != nil {
 		return nil, err
 	}
-	return decodePredictions(reply, len(rows))
+	return DecodePredictions(reply, len(rows))
 }
 
 // answerVote returns the other end of a remote. Members with 0.1.0 count heads: all votes are the same to them.
 func (t *Team) answerVote(countsHeads bool) func(context.Context, identity.ID, []byte) ([]byte, error) {
 	return func(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 		own := t.view.Load().Self
-		rows, err := decodeRows(question)
+		rows, inExam, err := decodeRows(question)
 		switch {
 		case err != nil:
 			return nil, err
 		case len(rows) > 0 && len(rows[0]) != len(own.Columns):
 			return nil, fmt.Errorf("a row has %d values, and the model has %d columns", len(rows[0]), len(own.Columns))
 		case countsHeads && len(own.Labels) == 1:
-			return encodePredictions(abstain(len(rows), "it knows only "+own.Labels[0]+". Update your Caucus, and its vote counts where it should")), nil
+			return EncodePredictions(abstain(len(rows), "it knows only "+own.Labels[0]+". Update your Caucus, and its vote counts where it should")), nil
 		}
 		predictions, err := own.model.Predict(ctx, rows)
-		if err != nil {
+		switch {
+		case err != nil && inExam:
+			return nil, errDown
+		case err != nil:
 			predictions = abstain(len(rows), err.Error())
+		case inExam && own.holdOut != nil:
+			own.holdOut(rows, predictions)
 		}
 		own.cleanReasons(own.model, predictions)
 		if m := t.Now().Member(from); m != nil && m.IsConverted() && m.Format < 4 {
@@ -163,6 +177,6 @@ func (t *Team) answerVote(countsHeads bool) func(context.Context, identity.ID, [
 				predictions[i].Number /= m.factor // as cardFor has told it
 			}
 		}
-		return encodePredictions(predictions), nil
+		return EncodePredictions(predictions), nil
 	}
 }

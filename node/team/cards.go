@@ -91,7 +91,7 @@ func (t *Team) fetchCard(ctx context.Context, m *Member) error {
 	if err := cmp.Or(json.Unmarshal(answer, &card), card.Check()); err != nil {
 		t.Log.Debug("a card is refused", "member", m.Name, "error", err)
 	} else {
-		p = NewProfile(card, m.Version, &remote{t.Cluster, m.ID, card})
+		p = NewProfile(card, m.Version, &remote{cluster: t.Cluster, id: m.ID, card: card})
 	}
 	t.Update(func(f *Facts) { f.Cards[m.ID] = p })
 	return nil
@@ -160,7 +160,7 @@ func (t *Team) loadCards(model ml.Model, own Card) {
 	t.facts.Cards = map[identity.ID]*Profile{}
 	for id, k := range kept {
 		if k.Card.Check() == nil {
-			t.facts.Cards[id] = NewProfile(k.Card, k.Version, &remote{t.Cluster, id, k.Card})
+			t.facts.Cards[id] = NewProfile(k.Card, k.Version, &remote{cluster: t.Cluster, id: id, card: k.Card})
 		}
 	}
 	self := t.Folder.Key().ID()

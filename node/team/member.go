@@ -22,9 +22,9 @@ type Member struct {
 	*Profile         // nil while its card is not known
 	OtherTask string // why it does not vote here; else empty
 
-	Doubt compare.Doubt // that it means something else
-	Trust float64       // learnt from labels; 1 is the mean
-	Table int           // as in vote.Ballot
+	Doubt       compare.Doubt // that it means something else
+	Trust       float64       // learnt from labels; 1 is the mean
+	Table, Pool int           // as in vote.Ballot
 
 	Lent     *Copy // of its model, perhaps of an older one; nil: there is none here
 	Answerer       // see By
@@ -43,6 +43,8 @@ type Answerer struct {
 	CopyTime time.Time     // of that copy; else zero
 	Instant  bool          // the model runs in this node, and needs no time limit
 	wish     time.Duration // how long its card asks to wait; 0: as for all
+	inExam   bool
+	holdOut  HoldOut // only of this node
 }
 
 // A Copy is the model of a member, as it was at some time.
@@ -83,13 +85,17 @@ type Card struct {
 	// Since format 4: its vote, its copy and its ranges serve only who has the password of the node that is asked.
 	MembersOnly bool `json:"members_only,omitempty"`
 
+	// Since format 5.
+	Digest string `json:"digest,omitempty"` // the same for members of one team that have the same table
+	Folds  string `json:"folds,omitempty"`  // see FoldsReady
+
 	// How right the lent models are on the rows of this member, and its own on rows that it has not seen.
 	Credit map[identity.ID]Credit `json:"credit,omitempty"`
 }
 
 // cardFormat is the newest format of cards. Those of 0.1.0 have none and no groups, those of 0.2.0 have 2.
 // Since 4 they are told cards: see ml.Card.Told.
-const cardFormat = 4
+const cardFormat = 5
 
 // NewProfile prepares a card, which may come from another node. model answers for the member.
 func NewProfile(card Card, version uint32, model ml.Model) *Profile {
@@ -108,7 +114,7 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 
 // By returns the member with a copy that votes for it. With nil, it is asked itself.
 func (m Member) By(c *Copy) *Member {
-	switch m.Answerer = (Answerer{}); {
+	switch m.Answerer = (Answerer{holdOut: m.holdOut}); {
 	case m.Profile == nil:
 		return &m
 	case c != nil:

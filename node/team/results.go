@@ -13,7 +13,7 @@ import (
 	"caucus/node/weigh"
 )
 
-// Trust is what was learnt from labelled rows. A packed team keeps it.
+// Trust is what was learnt from labelled rows, and from a table that members share. A packed team keeps it.
 type Trust struct {
 	Reason string                  `json:"reason"` // in words
 	Power  float64                 `json:"power"`  // as in weigh.Formula
@@ -73,17 +73,6 @@ func (m *Member) right(team []*Member, counts func(*Member) bool) (right [][]flo
 	return right
 }
 
-// numberTables gives members with the same rows the same Table.
-func numberTables(team []*Member) {
-	for i, m := range team {
-		for j := 0; j < i && m.Table == 0 && m.Profile != nil; j++ {
-			if other := team[j]; other.Profile != nil && m.Groups.SameTable(other.Groups) {
-				m.Table, other.Table = j+1, j+1
-			}
-		}
-	}
-}
-
 // addDoubts stops the members whose labels are mixed up: by the exam of this node, or by most exams of the others.
 func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 	found, lead := map[identity.ID][]Credit{}, map[identity.ID]int{}
@@ -136,7 +125,7 @@ func (v *View) fingerprint() uint64 {
 	fmt.Fprint(h, v.Labelled)
 	for _, m := range v.Voters {
 		if m.CanVote() {
-			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.Copy != nil, m.Lent != nil, m.Doubt.Stops)
+			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.Copy != nil, m.Lent != nil, m.Doubt.Stops, m.Digest, m.Folds)
 		}
 	}
 	return h.Sum64()

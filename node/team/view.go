@@ -27,6 +27,7 @@ type Facts struct {
 	Own          Own
 	For          string   // whose row it is if a question does not say
 	Form         *Profile // as in View; nil: that of this node
+	HoldOut      HoldOut  // nil if the own model has no held-out votes
 }
 
 // A View is the team at one moment, with all that does not depend on the question. Nobody may change it.
@@ -100,7 +101,7 @@ func Build(f Facts) *View {
 	v.Knows = sync.OnceValue(func() *knows.Knowledge { return Knowledge(v.Voters, (*Member).CanVote) })
 	v.Findings = sync.OnceValue(func() []api.Difference { return compare.Differences(v.files()) })
 	v.Models = v.fingerprint()
-	v.Measured = v.Own.Models == 0 && v.Labelled == 0 || v.Own.Models == v.Models
+	v.Measured = v.Own.Models == 0 && v.Labelled == 0 || v.Own.Models == v.Models && !v.awaitsFolds()
 	v.addAway(f)
 	v.Asked, v.Form = v, cmp.Or(f.Form, v.Self.Profile)
 	if packed, ok := v.Self.Model.(Packed); ok {
@@ -130,7 +131,7 @@ func (f Facts) member(where cluster.Member) *Member {
 	m := &Member{Member: where}
 	p := f.Cards[m.ID]
 	if m.ID == f.Self.ID {
-		m.Profile = p
+		m.Profile, m.holdOut = p, f.HoldOut
 		return m.By(nil)
 	}
 	m.Awaited = m.Online && (p == nil || p.version != m.Version)

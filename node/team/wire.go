@@ -14,16 +14,19 @@ import (
 // them was a quarter of the work for a joint answer.
 //
 //	rows:        how many rows, how many columns, then each value: a byte (0 unknown, 1 number,
-//	             2 text), and the number or the text
-//	predictions: how many, then for each: the label, trained (0 or 1, and 2 more if there is a number),
-//	             why it abstains, how many probabilities, these, and the number
+//	             2 text), and the number or the text; in an exam, a 1 follows
+//	predictions: how many, then for each: the label, the sum of its flags, why it abstains,
+//	             how many probabilities, these, and the number
 //
 // Whole numbers are varints, other numbers take eight bytes, texts begin with their length: as in
-// protocol buffers.
+// protocol buffers. Releases before 0.5.0 ignore the 1 of an exam.
 
+// The flags of a prediction.
 const (
-	isTrained = 1
-	hasNumber = 2
+	isTrained = 1 << iota
+	hasNumber
+	isHeldOut
+	hasTwins
 )
 
 // mostValues is how many values a question may have. In memory, each takes more than in the message.
@@ -31,7 +34,7 @@ const mostValues = 4 << 20
 
 var errCut = errors.New("the message is damaged: it ends too early")
 
-func encodeRows(rows []ml.Row) []byte {
+func encodeRows(rows []ml.Row, inExam bool) []byte {
 	columns := 0
 	if len(rows) > 0 {
 		columns = len(rows[0])
@@ -50,17 +53,20 @@ func encodeRows(rows []ml.Row) []byte {
 			}
 		}
 	}
+	if inExam {
+		b = append(b, 1)
+	}
 	return b
 }
 
-func decodeRows(b []byte) ([]ml.Row, error) {
+func decodeRows(b []byte) (_ []ml.Row, inExam bool, _ error) {
 	r := reader{rest: b}
 	n, columns := r.count(1), r.count(1)
 	if columns == 0 || n > len(r.rest)/columns { // each value has a byte at least
-		return nil, errCut
+		return nil, false, errCut
 	}
 	if n > mostValues/columns {
-		return nil, fmt.Errorf("%d rows with %d columns are too many: send fewer at once", n, columns)
+		return nil, false, fmt.Errorf("%d rows with %d columns are too many: send fewer at once", n, columns)
 	}
 	rows, values := make([]ml.Row, n), make(ml.Row, n*columns)
 	texts := string(b) // one copy for all
@@ -77,20 +83,15 @@ func decodeRows(b []byte) ([]ml.Row, error) {
 	for i := range rows {
 		rows[i] = values[i*columns : (i+1)*columns]
 	}
-	return rows, r.err
+	return rows, len(r.rest) > 0, r.err
 }
 
-func encodePredictions(predictions []ml.Prediction) []byte {
+// EncodePredictions writes predictions for another member.
+func EncodePredictions(predictions []ml.Prediction) []byte {
 	b := protowire.AppendVarint(make([]byte, 0, 20*len(predictions)), uint64(len(predictions)))
 	for _, p := range predictions {
 		b = protowire.AppendVarint(b, uint64(p.Label))
-		flags := byte(0)
-		if p.Trained {
-			flags = isTrained
-		}
-		if p.Number != 0 {
-			flags |= hasNumber
-		}
+		flags := flag(p.Trained, isTrained) | flag(p.Number != 0, hasNumber) | flag(p.HeldOut, isHeldOut) | flag(p.Twins, hasTwins)
 		b = protowire.AppendString(append(b, flags), p.Abstain)
 		b = protowire.AppendVarint(b, uint64(len(p.Probabilities)))
 		for _, x := range p.Probabilities {
@@ -103,8 +104,15 @@ func encodePredictions(predictions []ml.Prediction) []byte {
 	return b
 }
 
-// decodePredictions reads the answers for some rows.
-func decodePredictions(b []byte, rows int) ([]ml.Prediction, error) {
+func flag(isSet bool, value byte) byte {
+	if isSet {
+		return value
+	}
+	return 0
+}
+
+// DecodePredictions reads the answers for some rows.
+func DecodePredictions(b []byte, rows int) ([]ml.Prediction, error) {
 	r := reader{rest: b}
 	if n := r.count(1); n != rows {
 		return nil, fmt.Errorf("it answered %d of %d rows", n, rows)
@@ -114,6 +122,7 @@ func decodePredictions(b []byte, rows int) ([]ml.Prediction, error) {
 		p := &predictions[i]
 		label, flags := next(&r, protowire.ConsumeVarint), next(&r, protowire.ConsumeVarint)
 		p.Label, p.Trained, p.Abstain = int(label), flags&isTrained != 0, next(&r, protowire.ConsumeString)
+		p.HeldOut, p.Twins = flags&isHeldOut != 0, flags&hasTwins != 0
 		if n := r.count(8); n > 0 {
 			p.Probabilities = make([]float64, n)
 			for j := range p.Probabilities {

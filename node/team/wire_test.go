@@ -14,15 +14,15 @@ func TestMessagesStayAsReleased(t *testing.T) {
 	const answer = "\x03" + "\x01\x01\x00\x02" + half + half + "\x00\x02\x00\x00" + half + "\x00\x00\x02no\x00"
 	rows := []ml.Row{{ml.Number(0.5), ml.Text("red"), {}}}
 	predictions := []ml.Prediction{{Label: 1, Trained: true, Probabilities: []float64{0.5, 0.5}}, {Number: 0.5}, {Abstain: "no"}}
-	if got, err := decodeRows([]byte(question)); string(encodeRows(rows)) != question || err != nil || !reflect.DeepEqual(got, rows) {
-		t.Errorf("rows are written as %q, and read as %v, %v", encodeRows(rows), got, err)
+	if got, inExam, err := decodeRows([]byte(question)); string(encodeRows(rows, false)) != question || inExam || err != nil || !reflect.DeepEqual(got, rows) {
+		t.Errorf("rows are written as %q, and read as %v, %v", encodeRows(rows, false), got, err)
 	}
-	if got, err := decodePredictions([]byte(answer), 3); string(encodePredictions(predictions)) != answer || err != nil || !reflect.DeepEqual(got, predictions) {
-		t.Errorf("predictions are written as %q, and read as %v, %v", encodePredictions(predictions), got, err)
+	if got, err := DecodePredictions([]byte(answer), 3); string(EncodePredictions(predictions)) != answer || err != nil || !reflect.DeepEqual(got, predictions) {
+		t.Errorf("predictions are written as %q, and read as %v, %v", EncodePredictions(predictions), got, err)
 	}
 	for end := range len(answer) {
-		_, errRows := decodeRows([]byte(question[:min(end, len(question)-1)]))
-		if _, err := decodePredictions([]byte(answer[:end]), 3); err == nil || errRows == nil {
+		_, _, errRows := decodeRows([]byte(question[:min(end, len(question)-1)]))
+		if _, err := DecodePredictions([]byte(answer[:end]), 3); err == nil || errRows == nil {
 			t.Errorf("a message that ends after %d bytes is taken", end)
 		}
 	}

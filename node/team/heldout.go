@@ -1,0 +1,67 @@
+package team
+
+import (
+	"cmp"
+	"slices"
+
+	"caucus/ml"
+)
+
+// What a card says about the held-out votes of its member. If it has none, the card says nothing.
+const (
+	FoldsSoon     = "soon"     // the folds are being fitted
+	FoldsReady    = "ready"    // they were fitted by Caucus
+	FoldsReported = "reported" // the owner has given the votes
+)
+
+// HasFolds reports whether the member can be tested on rows that it has learnt from. p may be nil.
+func (p *Profile) HasFolds() bool {
+	return p != nil && (p.Folds == FoldsReady || p.Folds == FoldsReported)
+}
+
+// SameDigest reports whether two members say that they have the same table, cell for cell. Either may be nil.
+func (p *Profile) SameDigest(other *Profile) bool {
+	return p != nil && other != nil && p.Digest != "" && p.Digest == other.Digest
+}
+
+// SetFolds tells the others which table this node has, and whether its model has held-out votes.
+func (t *Team) SetFolds(digest, folds string) {
+	t.changeCard(func(p *Profile) { p.Digest, p.Folds = digest, folds })
+}
+
+// InExam returns the member as an exam asks it. For a row that it has learnt from, it gives its held-out vote if it has
+// one. And if its model is down, that is an error and no abstention.
+func (m Member) InExam() *Member {
+	m.inExam = true
+	if r, far := m.Model.(*remote); far {
+		inExam := *r
+		inExam.inExam, m.Model = true, &inExam
+	}
+	return &m
+}
+
+// A HoldOut replaces the predictions for rows that the own model has learnt from with its held-out votes.
+type HoldOut func([]ml.Row, []ml.Prediction)
+
+// numberTables gives members with the same rows the same Table, and those whom an exam can compare the same Pool.
+func numberTables(team []*Member) {
+	for i, m := range team {
+		for j := 0; j < i && m.Profile != nil; j++ {
+			other := team[j]
+			if m.Table == 0 && (m.SameDigest(other.Profile) || other.Profile != nil && m.Groups.SameTable(other.Groups)) {
+				other.Table = cmp.Or(other.Table, j+1)
+				m.Table = other.Table
+			}
+			if m.Pool == 0 && m.SameDigest(other.Profile) && m.HasFolds() && other.HasFolds() {
+				m.Pool, other.Pool = j+1, j+1
+			}
+		}
+	}
+}
+
+// awaitsFolds reports whether held-out votes are on their way that will change the trust.
+func (v *View) awaitsFolds() bool {
+	shares := func(m *Member) bool { return m.Online && m.SameDigest(v.Self.Profile) && m.Folds != "" }
+	isSoon := func(m *Member) bool { return shares(m) && m.Folds == FoldsSoon }
+	return slices.ContainsFunc(v.Voters[1:], shares) && slices.ContainsFunc(v.Voters, isSoon)
+}
