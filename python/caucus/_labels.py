@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from ._model import word
+from ._cells import word
 
 FLOWERS = ["setosa", "versicolor", "virginica"]  # 0, 1 and 2 in scikit-learn
 

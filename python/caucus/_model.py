@@ -1,86 +1,18 @@
-"""Lets any fitted model answer like a Caucus node, and reads the tables that people have."""
+"""Lets any fitted model answer like a Caucus node."""
 
-import collections
 import functools
 import math
 import statistics
-import sys
 from typing import Any
 
 from ._answers import answers_of, as_list
+from ._cells import Column, cells_of, names_of, plain, rows_of, word
 from ._lend import NotLentError, make_copy
 from ._number import classes_of, errors_of, is_number, number_card, says_places
 from ._prepare import Prepare
+from ._proof import doubt
 from ._scores import Scores
-
-
-def names_of(X):
-    """Return the names of the columns, or None if X has none."""
-    names = [getattr(X, "name", None)] if hasattr(X, "to_frame") else list(getattr(X, "columns", []))
-    return names if names and all(isinstance(name, str) for name in names) else None
-
-
-def rows_of(X, infinite=lambda x: None):
-    """Return the rows of a table as lists of numbers, texts, True, False and None, which is unknown."""
-    if hasattr(X, "iloc"):  # pandas
-        X = X.astype(object).where(X.notna(), None).values
-    elif hasattr(X, "toarray"):  # SciPy's sparse tables
-        X = X.toarray()
-    elif hasattr(X, "rows"):  # polars
-        X = X.rows()
-    return [[_plain(v, infinite) for v in (row if isinstance(row, (list, tuple)) else [row])] for row in as_list(X)]
-
-
-def _plain(value, infinite):
-    value = value.item() if hasattr(value, "item") else value
-    if isinstance(value, complex):
-        raise ValueError(f"Complex data not supported: X has {value}. Make two columns of it")
-    if isinstance(value, float):
-        return value if math.isfinite(value) else None if math.isnan(value) else infinite(value)
-    return value if value is None or isinstance(value, (int, str)) else str(value)  # a date, for instance
-
-
-def word(value: Any) -> str:
-    """Return a label or a category as Caucus writes it, such as 1 for 1.0."""
-    return str(int(value)) if isinstance(value, float) and value.is_integer() else str(value)
-
-
-class Column:
-    """One feature, as it was in the training data."""
-
-    def __init__(self, name, values):
-        known = [v for v in values if v is not None]
-        self.names = []  # some values, if nearly each row has its own text: teammates may not see them
-        self.is_text = any(isinstance(v, str) for v in known)
-        self.is_bool = bool(known) and all(isinstance(v, bool) for v in known)  # words in a CSV file
-        self.card = {"name": name, "text": self.is_text or self.is_bool, "empty": 2 * len(known) < len(values)}
-        typical = math.nan
-        if self.card["text"]:
-            uses = dict(collections.Counter(map(word, known)).most_common())
-            common = list(uses)
-            typical = common[0] if self.is_text else float(common[0] == "True")
-            if len(common) <= min(100, len(known) / 2):  # else they are no categories, but names, say
-                self.card.update(values=common, uses=uses)  # the node hides the rare ones
-            elif len(common) > len(known) / 2:
-                self.names = common[:10]
-        elif known:
-            typical = float(statistics.median_low(known))
-            self.card.update(min=float(min(known)), max=float(max(known)), typical=typical)
-        self.typical = typical
-        # Many models fail if a value is missing where none was before.
-        self.missing = typical if len(known) == len(values) else math.nan
-
-    def read(self, value):
-        """Return a value as the model knows it."""
-        if value is None or value == "":
-            return self.missing
-        if self.is_text:
-            return word(value)
-        try:
-            return float({"True": 1, "False": 0}.get(value, value))
-        except ValueError:
-            kind = "True or False" if self.is_bool else "a number"
-            raise ValueError(f"{self.card['name']} must be {kind}, not '{value:.40}'") from None
+from ._table import Tables, count_of, step_of
 
 
 class Model:
@@ -95,21 +27,23 @@ class Model:
         self.label_of, self.shares_of = getattr(model, "predict", model), getattr(model, "predict_proba", None)
         if "keras" in type(model).__module__:
             self.label_of = functools.partial(self.label_of, verbose=0)  # else each vote prints a line
-        self.like = X[:0]
-        self.is_texts = not hasattr(X, "columns") and isinstance(next(iter(X)), str)
-        rows = rows_of(X[:: 1 + len(X) // 100_000])
+        X = X.tocsr() if hasattr(X, "tocsr") else X  # other sparse tables have no slices
+        count, every = count_of(X), step_of(X)
+        cells = cells_of(X[::every])
+        rows = [[plain(cell) for cell in row] for row in cells]
         names = names_of(X) if columns is None else list(columns)
         names = names or [f"feature{i}" for i in range(len(rows[0]))]
         if len(names) != len(rows[0]):
             raise ValueError(f"X has {len(rows[0])} columns, but there are {len(names)} names for them")
-        self.columns = [Column(name, values) for name, values in zip(names, zip(*rows))]
+        self.columns = [Column(name, values) for name, values in zip(names, zip(*cells))]
+        self.tables = Tables(X, self.columns)
         self.sample = rows[:: 1 + len(rows) // 10_000]
         self.trained = {hash(tuple(self.read(row))) for row in rows}
 
         truth, one_hot = answers_of([] if y is None else y)
-        right = truth[:: 1 + len(X) // 100_000] if len(truth) == len(X) else []  # else y only tells the labels
+        right = truth[::every] if len(truth) == count else []  # else y only tells the labels
         if truth and not right:
-            print(f"X has {len(X)} rows, but y has {len(truth)}. So the team is not measured on your rows.")
+            print(f"X has {count} rows, but y has {len(truth)}. So the team is not measured on your rows.")
         labels = [] if labels is None else as_list(labels)
         step = 1 + len(rows) // 100
         try:
@@ -136,7 +70,7 @@ class Model:
         model = getattr(model, "best_estimator_", model)
         model = model.steps[-1][1] if hasattr(model, "steps") else model
         kind = getattr(model, "__name__", type(model).__name__).strip("<>")
-        self.card = {"kind": kind, "target": target, "labels": self.labels, "columns": columns, "rows": len(X)}
+        self.card = {"kind": kind, "target": target, "labels": self.labels, "columns": columns, "rows": count}
         if self.number:
             self.card.update(labels=[], number=self.number)
         if self.prepare or not hasattr(model, "get_params"):
@@ -149,6 +83,8 @@ class Model:
         self.sample_answers = [x if math.isfinite(x) else None for x in sample] if self.number else self.named(sample)
         self.scores = None if self.number else self.find_scores(tried, right[::step])
         self.vote([self.read(rows[0])])  # if the model does not work, people should see it now
+        some = X[:: 1 + count // (10 if "patience_s" in self.card else 200)]
+        self.doubt = doubt(some, self.tables, lambda table: self.votes_on(self.prepared(table)))
         if test is not None:
             self.measure(self.predict(rows_of(test[0])), answers_of(test[1])[0])
 
@@ -203,35 +139,32 @@ class Model:
         return Scores([[x] for x in answers], [label == self.labels[1] for label in self.named(y)])
 
     def vote(self, rows):
-        table, votes = self.table(rows), []
+        votes = [None] * len(rows)
+        for places in self.tables.batches(rows):
+            for place, vote in zip(places, self.votes_on(self.table([rows[place] for place in places]))):
+                votes[place] = {**vote, "trained": hash(tuple(rows[place])) in self.trained}
+        return votes
+
+    def votes_on(self, table: Any) -> list[dict[str, Any]]:
+        """Return a vote for each row of a table that the model takes."""
+        answers, votes = self.answers(table), []
         if self.number:
-            numbers = [float(x) for x in self.answers(table)]
-            return [{"prediction": x, "trained": hash(tuple(row)) in self.trained} for row, x in zip(rows, numbers)]
-        shares = as_list(self.shares_of(table)) if self.shares_of else [None] * len(rows)
-        for row, answer, p in zip(rows, self.answers(table), shares):
+            return [{"prediction": float(x)} for x in answers]
+        shares = as_list(self.shares_of(table)) if self.shares_of else [None] * len(answers)
+        for answer, p in zip(answers, shares):
             if self.scores:
                 p = self.scores.probabilities(answer if isinstance(answer, list) else [answer])
                 answer = self.labels[p.index(max(p))]
             if answer not in self.meant:
                 raise ValueError(f"the model says {answer!r}, which is none of its labels: {self.labels[:20]}")
-            p = [round(x, 6) for x in p or []]
             label = self.says.get(answer, self.meant[answer])
-            votes.append({"label": label, "probabilities": p, "trained": hash(tuple(row)) in self.trained})
+            votes.append({"label": label, "probabilities": [round(x, 6) for x in p or []]})
         return votes
 
     def table(self, rows):
         """Return rows as a table of the kind that the model was fitted on."""
-        X = self.like
-        if self.is_texts:
-            return [row[0] for row in rows]
-        if hasattr(X, "iloc"):  # pandas; whole numbers may stay floats
-            table = type(X)(rows, columns=X.columns).astype({c: t for c, t in X.dtypes.items() if t.kind not in "iu"})
-            return self.prepare(table) if self.prepare else table
-        if hasattr(X, "rows"):  # polars
-            columns = [[None if v != v else v for v in column] for column in zip(*rows)]
-            return type(X)(columns, schema=X.schema, orient="col", strict=False)
-        if hasattr(X, "new_tensor"):  # PyTorch
-            return X.new_tensor(rows)
-        if hasattr(X, "dtype"):
-            return sys.modules["numpy"].array(rows, dtype=float if X.dtype.kind in "iub" else X.dtype)
-        return rows
+        return self.prepared(self.tables(rows))
+
+    def prepared(self, table: Any) -> Any:
+        """Return a table like X as the model takes it."""
+        return self.prepare(table.reset_index(drop=True)) if self.prepare else table

@@ -84,6 +84,8 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], lend: bool, not_l
             print(note)  # that it got names from its team is no fault
         else:
             warnings.warn(note, stacklevel=3)
+    if voter.doubt:
+        warnings.warn(voter.doubt, stacklevel=3)
     if "left_behind" in started:
         names = " or ".join(f'name="{name}"' for name in started["left_behind"][:5])
         print(f"A new node begins, with a new team. To go back to your teammates with this model, add {names}.")

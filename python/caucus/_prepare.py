@@ -11,6 +11,7 @@ from collections.abc import Callable
 from typing import Any
 
 from ._answers import answers_of
+from ._table import as_category
 
 SAMPLE = 1000  # rows. A smaller table is taken whole, so that its medians are those that the model has learnt with
 CATEGORIES = 100  # in a column with at most so many values, the sample has each of them
@@ -29,7 +30,7 @@ class Prepare:
         name = y.columns[0] if hasattr(y, "columns") else getattr(y, "name", None)
         right = [] if y is None else answers_of(y)[0]
         # train.csv has the column with the answers, and no question does.
-        self.answer = [c for c in train.columns if c == name or train[c].tolist() == right]
+        self.answer = [c for c in train.columns if c == name or train[c].notna().all() and train[c].tolist() == right]
         made = self._call(train)
         self.like = made[:1]  # for its columns, and the kind of table that the model takes
         self.is_sparse = hasattr(made, "toarray")  # then a fitted encoder made it, which takes each row by itself
@@ -56,10 +57,8 @@ class Prepare:
         columns = {}
         for name, known in self.sample.items():
             asked = known.iloc[[0] * len(rows)] if name in self.answer else rows[name]
-            if known.dtype.kind in "iu":
+            if known.dtype.kind in "iub" and asked.dtype != known.dtype:
                 asked = asked.round().astype(known.dtype)
-            elif self.pandas.api.types.infer_dtype(known) == "boolean":  # with gaps, its type is object
-                asked = asked.map(bool, na_action="ignore").astype(known.dtype)
             columns[name] = self.pandas.concat([known, asked], ignore_index=True)
         return self.pandas.DataFrame(columns)
 
@@ -115,7 +114,10 @@ class Prepare:
     def _as_made(self, made: Any) -> Any:
         """Return a DataFrame as the kind of table that the function gives."""
         if hasattr(self.like, "columns"):
-            return made.astype({name: kind for name, kind in self.like.dtypes.items() if kind.name == "category"})
+            for name, kind in self.like.dtypes.items():
+                if kind.name == "category":
+                    made[name] = as_category(made[name], kind)
+            return made
         if hasattr(self.like, "iloc"):  # one column, such as texts
             return made.iloc[:, 0]
         if hasattr(self.like, "new_tensor"):  # PyTorch

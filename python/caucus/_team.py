@@ -10,8 +10,8 @@ from typing import Any
 
 from ._advice import in_python, warn_once
 from ._answers import answers_of
+from ._cells import names_of, rows_of
 from ._child import program, sentence
-from ._model import names_of, rows_of
 from ._node import Node, shared
 
 SETTINGS = ["node", "for_", "here"]

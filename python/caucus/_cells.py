@@ -1,0 +1,171 @@
+"""Turns the cells of a table into what Caucus sends, and back into what a model has learnt from.
+
+Caucus sends numbers, texts and None. A model may have learnt from dates, intervals, whole numbers or True and False.
+"""
+
+import collections
+import datetime
+import decimal
+import math
+import statistics
+import sys
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from ._answers import as_list
+
+TRUTH = {"true": 1, "false": 0}
+
+
+def names_of(X: Any) -> list[Any] | None:
+    """Return the names of the columns, or None if X has none."""
+    names = [getattr(X, "name", None)] if hasattr(X, "to_frame") else list(getattr(X, "columns", []))
+    return names if names and all(isinstance(name, str) for name in names) else None
+
+
+def cells_of(X: Any) -> list[Sequence[Any]]:
+    """Return the rows of a table, with each cell as it is there."""
+    if hasattr(X, "iloc"):  # pandas
+        columns = [X.tolist()] if X.ndim == 1 else [column.tolist() for _, column in X.items()]
+        return list(zip(*columns)) if columns else [[]] * len(X)
+    if hasattr(X, "toarray"):  # SciPy's sparse tables
+        X = X.toarray()
+    elif hasattr(X, "rows"):  # polars
+        X = X.rows()
+    elif getattr(getattr(X, "dtype", None), "kind", "") in ("m", "M"):  # tolist would make numbers of numpy's dates
+        return [list(row) for row in X.reshape(len(X), -1)]
+    return [row if isinstance(row, (list, tuple)) else [row] for row in as_list(X)]
+
+
+def rows_of(X: Any, infinite: Callable[[float], None] = lambda x: None) -> list[Any]:
+    """Return the rows of a table as lists of numbers, texts, True, False and None, which is unknown."""
+    return [[plain(cell, infinite) for cell in row] for row in cells_of(X)]
+
+
+def plain(cell: Any, infinite: Callable[[float], None] = lambda x: None) -> Any:
+    """Return a cell as a number, a text, True, False or None."""
+    if type(cell) not in (float, int, str):
+        if type(cell).__name__ in ("NAType", "NaTType", "datetime64", "timedelta64"):
+            return None if str(cell) in ("<NA>", "NaT") else str(cell)
+        if isinstance(cell, decimal.Decimal):
+            cell = float(cell)
+        elif hasattr(cell, "item") and not getattr(cell, "ndim", 0):  # one of numpy's
+            cell = cell.item()
+    if isinstance(cell, complex):
+        raise ValueError(f"Complex data not supported: X has {cell}. Make two columns of it")
+    if isinstance(cell, float):
+        return cell if math.isfinite(cell) else None if math.isnan(cell) else infinite(cell)
+    return cell if cell is None or isinstance(cell, (int, str)) else str(cell)  # a date, for instance
+
+
+def as_asked(value: Any) -> Any:
+    """Return a plain value as it comes back from a node (see ml/table/value.go)."""
+    if isinstance(value, bool):
+        return str(value)
+    return float(value) if isinstance(value, int) else None if value == "" else value
+
+
+def word(value: Any) -> str:
+    """Return a label or a category as Caucus writes it, such as 1 for 1.0."""
+    return str(int(value)) if isinstance(value, float) and value.is_integer() else str(value)
+
+
+class Column:
+    """One feature, as it was in the training data."""
+
+    def __init__(self, name: str, cells: Sequence[Any]) -> None:
+        values = [plain(cell) for cell in cells]
+        known = [v for v in values if v is not None]
+        self.names: list[str] = []  # some values, if nearly each row has its own text: teammates may not see them
+        self.is_text = any(isinstance(v, str) for v in known)
+        self.is_bool = bool(known) and all(isinstance(v, bool) for v in known)  # words in a CSV file
+        self.card: dict[str, Any] = {"name": name, "text": self.is_text or self.is_bool}
+        self.card["empty"] = 2 * len(known) < len(values)
+        self.typical = self._describe(known)
+        # Many models fail if a value is missing where none was before. To Caucus, the empty text is missing, too.
+        self.missing = math.nan if len(known) < len(values) else "" if "" in known else self.typical
+        gaps = (cell for cell, value in zip(cells, values) if value is None and not _is_infinite(cell))
+        self._gap = next(gaps, math.nan)  # None, nan, pandas.NA or NaT
+
+        # What read returns for a cell of X, and that cell. Texts and floats need no entry, unless they are mixed.
+        filled = [cell for cell, value in zip(cells, values) if value is not None]
+        kinds = collections.Counter(map(type, filled))
+        self._example = next((cell for cell in filled if type(cell) is kinds.most_common(1)[0][0]), 0.0)
+        self._cells = {}
+        if set(kinds) not in ({float}, {str}, {int}):
+            self._cells = {word(v) if self.is_text else float(v): cell for v, cell in zip(known, filled)}
+        # A file gives 7 for the text 007, and has no spaces around a word.
+        words = dict.fromkeys(v for v in known if isinstance(v, str))
+        self._spellings = {other: w for w in words for other in _in_a_file(w) if word(other) not in words}
+
+    def _describe(self, known: list[Any]) -> Any:
+        """Write on the card what values there are, and return a typical one."""
+        if not known:
+            return math.nan
+        if not self.card["text"]:
+            typical = float(statistics.median_low(known))
+            self.card.update(min=float(min(known)), max=float(max(known)), typical=typical, filled=len(known))
+            return typical
+        uses = dict(collections.Counter(map(word, known)).most_common())
+        common = list(uses)
+        if len(common) <= min(100, len(known) / 2):  # else they are no categories, but names, say
+            self.card.update(values=common, uses=uses)  # the node hides the rare ones
+        elif len(common) > len(known) / 2:
+            self.names = common[:10]
+        return common[0] if self.is_text else float(common[0] == "True")
+
+    def read(self, value: Any) -> Any:
+        """Return a value of a question as a text or a float. Values that are the same to the model are equal."""
+        if value is None or value == "":
+            return self.missing
+        if self.is_text:
+            return self._spellings.get(value) or word(value)
+        try:
+            return float(TRUTH.get(value.lower(), value) if isinstance(value, str) else value)
+        except ValueError:
+            kind = "True or False" if self.is_bool else "a number"
+            raise ValueError(f"{self.card['name']} must be {kind}, not '{value:.40}'") from None
+
+    def cell(self, value: Any) -> Any:
+        """Return what read has returned as X would have it."""
+        if value != value:
+            return self._gap
+        if value in self._cells:
+            return self._cells[value]
+        example = self._example
+        if self.is_text:
+            return value if isinstance(example, (str, int, float)) else self._like_example(value)
+        if isinstance(example, decimal.Decimal):
+            return decimal.Decimal(word(value))
+        return int(value) if isinstance(plain(example), int) and value.is_integer() else value
+
+    def _like_example(self, text: str) -> Any:
+        """Read a date or the like that X does not have. What cannot be made of a text stays one."""
+        example: Any = self._example
+        kind: Any = type(example)
+        try:
+            if kind.__name__ == "Period":
+                return kind(text, freq=example.freq)
+            if kind.__name__ == "Timestamp":
+                time = kind(text)
+                return time.tz_convert(example.tz) if time.tz else time.tz_localize(example.tz)
+            if kind.__name__ in ("Timedelta", "datetime64", "UUID"):
+                return kind(text)
+            if kind is datetime.timedelta and "pandas" in sys.modules:
+                return sys.modules["pandas"].Timedelta(text).to_pytimedelta()
+            if kind is datetime.date:
+                return datetime.datetime.fromisoformat(text).date()
+            return kind.fromisoformat(text) if kind in (datetime.datetime, datetime.time) else text
+        except ValueError:
+            raise ValueError(f"{self.card['name']} must be a {kind.__name__}, not '{text:.40}'") from None
+
+
+def _is_infinite(cell: Any) -> bool:
+    return isinstance(cell, float) and math.isinf(cell)
+
+
+def _in_a_file(text: str) -> list[Any]:
+    try:
+        return [text.strip(), float(text)]
+    except ValueError:
+        return [text.strip()]

@@ -1,0 +1,49 @@
+"""Finds out whether a model votes as it predicts, although its rows go through Caucus."""
+
+import math
+from collections.abc import Callable
+from typing import Any
+
+from ._cells import as_asked, cells_of, rows_of
+from ._table import Tables
+
+ADVICE = "Give that column plain numbers or texts, and fit the model again"
+
+
+def doubt(X: Any, tables: Tables, votes: Callable[[Any], list[dict[str, Any]]]) -> str:
+    """Ask about some rows as they are, and as they come from a node. Return what differs, or "" if nothing does.
+
+    votes: what the model says for a table
+    """
+    try:
+        direct = votes(X)
+    except Exception:  # it takes the rows only as Caucus gives them, or cannot judge each of them
+        return ""
+    rows = [[column.read(as_asked(value)) for column, value in zip(tables.columns, row)] for row in rows_of(X)]
+    try:
+        asked = votes(tables(rows))
+        wrong = [place for place, pair in enumerate(zip(direct, asked)) if not _same(*pair)]
+        problem = f"The model votes differently than it predicts for {len(wrong)} of {len(rows)} rows of X."
+    except Exception as e:  # models raise what they like
+        wrong, problem = list(range(len(rows))), f"The model predicts rows of X, but cannot vote on them ({e})."
+    if not wrong:
+        return ""
+    cells = cells_of(X)
+    changes: dict[str, str] = {}
+    for place in wrong:
+        for column, cell, value in zip(tables.columns, cells[place], rows[place]):
+            before, after = repr(cell), repr(column.cell(value))
+            if before != after:
+                changes.setdefault(column.card["name"], f"{before:.40} arrives as {after:.40}")
+    if changes:
+        said = " ".join(f"In the column {name}, {change}." for name, change in list(changes.items())[:3])
+        return f"{problem} {said} {ADVICE}"
+    if not all(map(_same, direct, votes(X))):
+        return ""  # it answers by chance
+    return f"{problem} All cells arrive as they are. Does it use the index of X? Make a column of that"
+
+
+def _same(a: dict[str, Any], b: dict[str, Any]) -> bool:
+    numbers = zip(*([vote.get("prediction", 0), *vote.get("probabilities", [])] for vote in (a, b)))
+    close = all(math.isclose(x, y, rel_tol=1e-4, abs_tol=1e-4) or x != x and y != y for x, y in numbers)
+    return close and a.get("label") == b.get("label")
