@@ -176,6 +176,3 @@ func (c *Column) CommonWords() []string {
 	const most = 10
 	return c.Values[:min(len(c.Values), most)]
 }
-
-// KeepsRows reports whether a model of package fit keeps the rows that it was fitted on.
-func (c Card) KeepsRows() bool { return c.Kind == "knn" && len(c.Labels) != 1 }

@@ -200,3 +200,30 @@ func BenchmarkPredict(b *testing.B) {
 		}
 	}
 }
+
+func TestNamesFromScikitLearn(t *testing.T) {
+	for name, want := range map[string]string{
+		"rf": "randforest", "RandomForestClassifier": "randforest", "random_forest": "randforest", "logreg": "linear",
+		"LogisticRegression": "linear", "SVC": "svm", "KNeighborsRegressor": "knn", "GaussianNB": "bayes", "KNN": "knn",
+	} {
+		if m := fitted(t, dataset.Iris(), name); m.Card().Kind != want || m.KeepsRows() != (want == "knn") {
+			t.Errorf("%s is %s, and that it keeps rows is %t", name, m.Card().Kind, m.KeepsRows())
+		}
+	}
+}
+
+func TestDepthOfAForest(t *testing.T) {
+	crossed := read(t, madeUp("a,b,same", 200, func(_ int, r *rand.Rand) string {
+		a, b := r.IntN(2), r.IntN(2)
+		return fmt.Sprintf("%d,%d,%t", a, b, a == b)
+	}), dataset.Options{})
+	for depth, learns := range map[float64]bool{1: false, 2: true} {
+		m, err := fit.New(t.Context(), crossed, fit.Options{Kind: "rf", Params: map[string]float64{"max_depth": depth}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if accuracy := m.Card().Accuracy; accuracy > 0.9 != learns {
+			t.Errorf("with the depth %v, the accuracy is %v", depth, accuracy)
+		}
+	}
+}

@@ -8,8 +8,9 @@ import (
 // Later says how good a model is for dates after those that it has learnt from. It was fitted without the newest
 // rows, and measured on them.
 type Later struct {
-	Column   string  `json:"column"` // of the dates
-	Days     float64 `json:"days"`   // how far ahead these rows were at most
+	Column   string  `json:"column"`          // of the dates
+	Days     float64 `json:"days"`            // how far ahead these rows were at most
+	Until    float64 `json:"until,omitempty"` // no row is later; rounded up to whole weeks. Since 0.5.0
 	Accuracy float64 `json:"accuracy,omitempty"`
 	Error    float64 `json:"error,omitempty"` // as in NumberCard
 	Most     float64 `json:"most,omitempty"`
@@ -26,7 +27,7 @@ func (c *Card) OffAtMost(row Row) float64 {
 		if dates.Name != l.Column {
 			continue
 		}
-		last := dates.Max - math.Pow10(exponent(dates.Max-dates.Min)-1) // Max may have been rounded up by so much
+		last := min(dates.Max, cmp.Or(l.Until, dates.Max)) // Max may have been rounded up by months
 		if day, ok := dates.Read(row.At(j)); ok && day > last {
 			return max(c.Number.Most, l.Most*min(max(1, (day-last)/l.Days), 1000))
 		}
@@ -52,5 +53,5 @@ func (c *Card) AccuracyRange() []float64 {
 
 // IsSound reports whether all figures of l, which may be nil, are in range.
 func (l *Later) IsSound() bool {
-	return l == nil || l.Days > 0 && min(l.Accuracy, l.Most) >= 0 && l.Accuracy <= 1 && max(l.Error, l.Most) < mostNumber
+	return l == nil || l.Days > 0 && min(l.Accuracy, l.Most) >= 0 && l.Accuracy <= 1 && max(l.Error, l.Most, math.Abs(l.Until)) < mostNumber
 }

@@ -146,6 +146,21 @@ func TestLaterDates(t *testing.T) {
 	}
 }
 
+func TestOnlyLaterDatesAreLater(t *testing.T) {
+	const days = 1103 // until 10 January 2025
+	sales := read(t, madeUp("day,sales", days+1, func(i int, r *rand.Rand) string {
+		return fmt.Sprintf("%s,%.2f", day(i), float64(i)+r.NormFloat64())
+	}), dataset.Options{})
+	whole := fitted(t, sales, "boost").Card()
+	for _, card := range []ml.Card{whole, whole.Told(0)} {
+		for after, want := range map[int]bool{-21: false, 0: false, 15: true} {
+			if later := card.OffAtMost(ml.Row{ml.Text(day(days + after))}) > card.Number.Most; later != want {
+				t.Errorf("%d days after the last row: later is %t", after, later)
+			}
+		}
+	}
+}
+
 func TestFewRowsGiveARange(t *testing.T) {
 	for want, card := range map[string]ml.Card{
 		"[0.76 1.00]": {Accuracy: 1, Tested: 12, Rows: 40},

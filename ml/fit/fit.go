@@ -23,7 +23,7 @@ import (
 
 // Options say what to fit.
 type Options struct {
-	Kind   string             // one of Kinds
+	Kind   string             // one of Kinds, or its name in scikit-learn
 	Seed   uint64             // the same seed and table give the same model
 	Params map[string]float64 // of the kind; what is absent has a good default
 	Save   bool               // it will be saved: New soon fails with ErrTooLarge if the model would be too large
@@ -61,6 +61,7 @@ const veryLarge = 500_000
 
 // New fits a model. It measures and calibrates it on rows that it holds out, and then fits it again on all rows.
 func New(ctx context.Context, t *dataset.Table, o Options) (*Model, error) {
+	o.Kind = models.Name(o.Kind)
 	if err := o.check(); err != nil {
 		return nil, err
 	}
@@ -68,8 +69,7 @@ func New(ctx context.Context, t *dataset.Table, o Options) (*Model, error) {
 	m.card = ml.Card{Kind: o.Kind, Target: t.Target, Labels: t.Labels, Columns: t.Columns, Number: t.NumberCard(), Rows: t.Len(), LeftOut: t.LeftOut}
 	data := encode(m.encoder, t, sampleOf(t.Len(), t.Len()))
 	m.trained = fingerprints(data)
-	later := &laterTest{}
-	later.rows, later.card.Column, later.card.Days = t.Newest()
+	later := newLaterTest(t)
 	if len(data.X) >= veryLarge {
 		debug.FreeOSMemory() // the table is not needed any more
 	}

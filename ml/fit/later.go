@@ -7,6 +7,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/ml/models"
 )
 
@@ -16,6 +17,16 @@ type laterTest struct {
 	card   ml.Later
 	rows   []int     // the newest; nil if there are no dates, or too few
 	errors []float64 // of each
+}
+
+func newLaterTest(t *dataset.Table) *laterTest {
+	l := &laterTest{}
+	if l.rows, l.card.Column, l.card.Days = t.Newest(); l.rows != nil {
+		last := t.Columns[ml.FindName(ml.Names(t.Columns), l.card.Column)].Max
+		step := 7 * math.Ceil(l.card.Days/20/7) // others must not see the date of a single row
+		l.card.Until = step * math.Ceil(last/step)
+	}
+	return l
 }
 
 // run fits a model without the newest rows, and asks it about them. Without such a model there is no result.

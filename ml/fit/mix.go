@@ -10,7 +10,6 @@ import (
 
 	"gonum.org/v1/gonum/floats"
 
-	"caucus/ml"
 	"caucus/ml/internal/phrase"
 	"caucus/ml/models"
 )
@@ -106,6 +105,6 @@ func loadMix(b []byte) (mix, error) {
 // fits reports whether p can be a part of a mix of that size.
 func (p part) fits(columns, labels int) bool {
 	c, l := p.Size()
-	return c == columns && l == labels && p.Share > 0 && !(ml.Card{Kind: p.Kind}).KeepsRows() &&
+	return c == columns && l == labels && p.Share > 0 && !models.KeepsRows(p.Kind) &&
 		(p.Calibration == nil || labels > 0 && p.Calibration.isSound())
 }

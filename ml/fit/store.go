@@ -42,14 +42,21 @@ type modelFile struct {
 }
 
 // KeepsRows reports whether the rows that the model was fitted on can be read from its file.
-func (m *Model) KeepsRows() bool { return m.card.KeepsRows() }
+func (m *Model) KeepsRows() bool { return KeepsRows(m.card) }
+
+// KeepsRows reports the same of the model with this card.
+func KeepsRows(c ml.Card) bool { return models.KeepsRows(c.Kind) && len(c.Labels) != 1 }
 
 // Format returns the format in which Save writes the model: the oldest that has all it needs.
 func (m *Model) Format() int {
-	if newKind := m.card.Kind == Auto || m.card.Kind == "linear"; newKind && len(m.card.Labels) != 1 || m.card.NeedsFormat3() {
-		return 3
+	format := 2
+	if m.card.NeedsFormat3() || m.card.Kind == Auto && len(m.card.Labels) != 1 {
+		format = 3
 	}
-	return 2
+	if len(m.card.Labels) != 1 { // else the file has no model of its kind
+		format = max(format, models.Format(m.card.Kind))
+	}
+	return format
 }
 
 // WithoutMarks returns the same model, which does not know any more on which rows it was fitted. Its card is

@@ -52,7 +52,7 @@ func (m *forest) grow(ctx context.Context, d Data, codes [][]uint8, minLeaf int,
 				return ctx.Err()
 			}
 			random := rand.New(rand.NewPCG(o.Seed, uint64(i)))
-			grower := forestGrower{bins: codes, minLeaf: minLeaf, random: random}
+			grower := forestGrower{bins: codes, minLeaf: minLeaf, maxDepth: int(o.Params["max_depth"]), random: random}
 			if d.Numbers != nil {
 				grower.few = (len(codes) + 1) / 2
 				grower.criterion = &squaredError{minLeaf: minLeaf, numbers: d.Numbers}
@@ -75,6 +75,7 @@ func (m *forest) grow(ctx context.Context, d Data, codes [][]uint8, minLeaf int,
 type forestGrower struct {
 	bins      [][]uint8 // by column
 	minLeaf   int
+	maxDepth  int // 0: no limit
 	few       int // how many columns a node may choose from
 	random    *rand.Rand
 	criterion criterion
@@ -87,21 +88,22 @@ func (g *forestGrower) grow(samples []sample) tree {
 	}
 	type open struct {
 		at      int32
+		depth   int
 		samples []sample
 	}
 	t := tree{{leaf}}
-	for todo := []open{{0, samples}}; len(todo) > 0; {
+	for todo := []open{{0, 0, samples}}; len(todo) > 0; {
 		o := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
 		n, rows, alike := g.criterion.leaf(o.samples)
 		t[o.at] = n
-		if alike || rows < 2*g.minLeaf {
+		if alike || rows < 2*g.minLeaf || g.maxDepth > 0 && o.depth == g.maxDepth {
 			continue
 		}
 		if c := g.choose(o.samples); c.gain > 0 {
 			left := t.split(o.at, c)
 			middle := partition(o.samples, g.bins[c.column], c.cut)
-			todo = append(todo, open{left + 1, o.samples[middle:]}, open{left, o.samples[:middle]})
+			todo = append(todo, open{left + 1, o.depth + 1, o.samples[middle:]}, open{left, o.depth + 1, o.samples[:middle]})
 		}
 	}
 	return t

@@ -65,10 +65,13 @@ type model interface {
 }
 
 type kind struct {
-	name   string
-	empty  func() model
-	params []param
-	words  bool // it reads Data.Words; for the others, package fit makes columns of words
+	name     string
+	aliases  string // what else people call it, as Name writes it
+	empty    func() model
+	params   []param
+	words    bool // it reads Data.Words; for the others, package fit makes columns of words
+	lendable bool // its file has none of the rows that it has learnt from
+	format   int  // of the first model files that could hold it
 }
 
 type param struct {
@@ -77,13 +80,36 @@ type param struct {
 }
 
 var kinds = []kind{
-	{name: "knn", empty: func() model { return new(knn) }, params: []param{{"n_neighbors", 5, 1, maxNeighbors}}},
-	{name: "randforest", empty: func() model { return new(forest) }, params: []param{{"n_estimators", 100, 1, 10_000}, {"min_samples_leaf", 0, 1, 1000}}},
-	{name: "svm", empty: func() model { return new(svm) }, params: []param{{"C", 1, 0.001, 1000}}},
-	{name: "tree", empty: func() model { return new(cart) }, params: []param{{"max_depth", 8, 1, 100}}},
-	{name: "boost", empty: func() model { return new(boost) }, params: []param{{"max_iter", 100, 1, 10_000}, {"learning_rate", 0.1, 0.001, 1}, {"max_leaf_nodes", 31, 2, 1000}}},
-	{name: "bayes", empty: func() model { return new(bayes) }, words: true},
-	{name: "linear", empty: func() model { return new(linear) }, params: []param{{"C", 0, 0.0001, 10_000}, {"n_knots", 0, 0, 20}}},
+	{
+		name: "knn", aliases: "kneighbors", empty: func() model { return new(knn) }, format: 2,
+		params: []param{{"n_neighbors", 5, 1, maxNeighbors}},
+	},
+	{
+		name: "randforest", aliases: "rf forest randomforest", empty: func() model { return new(forest) }, lendable: true, format: 2,
+		params: []param{{"n_estimators", 100, 1, 10_000}, {"min_samples_leaf", 0, 1, 1000}, {"max_depth", 0, 1, 1000}},
+	},
+	{
+		name: "svm", aliases: "svc svr", empty: func() model { return new(svm) }, lendable: true, format: 2,
+		params: []param{{"C", 1, 0.001, 1000}},
+	},
+	{
+		name: "tree", aliases: "dt cart decisiontree", empty: func() model { return new(cart) }, lendable: true, format: 2,
+		params: []param{{"max_depth", 8, 1, 100}},
+	},
+	{
+		name: "boost", aliases: "gb gbm hgb boosting gradientboosting histgradientboosting",
+		empty: func() model { return new(boost) }, lendable: true, format: 2,
+		params: []param{{"max_iter", 100, 1, 10_000}, {"learning_rate", 0.1, 0.001, 1}, {"max_leaf_nodes", 31, 2, 1000}},
+	},
+	{
+		name: "bayes", aliases: "nb naivebayes gaussiannb multinomialnb",
+		empty: func() model { return new(bayes) }, words: true, lendable: true, format: 2,
+	},
+	{
+		name: "linear", aliases: "lr logreg logit logistic logisticregression linreg linearregression ridge",
+		empty: func() model { return new(linear) }, lendable: true, format: 3,
+		params: []param{{"C", 0, 0.0001, 10_000}, {"n_knots", 0, 0, 20}},
+	},
 }
 
 // The most that a table or a file may have.
@@ -99,6 +125,31 @@ func Kinds() []string {
 		names[i] = k.name
 	}
 	return names
+}
+
+var notOfName = strings.NewReplacer("classifier", "", "regressor", "", "_", "", "-", "", " ", "")
+
+// Name returns the kind that people mean by rf or RandomForestClassifier. Other words stay as they are.
+func Name(word string) string {
+	short := notOfName.Replace(strings.ToLower(word))
+	for _, k := range kinds {
+		if short == k.name || slices.Contains(strings.Fields(k.aliases), short) {
+			return k.name
+		}
+	}
+	return word
+}
+
+// KeepsRows reports whether rows that a kind has learnt from can be read from its file.
+func KeepsRows(name string) bool {
+	k, err := find(name)
+	return err == nil && !k.lendable
+}
+
+// Format returns the oldest format of model files that can hold a kind, or 0 if there is no such kind.
+func Format(name string) int {
+	k, _ := find(name)
+	return k.format
 }
 
 // ReadsWords reports whether a kind learns from Data.Words.

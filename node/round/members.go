@@ -30,7 +30,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 		switch {
 		case !m.Online:
 			out.State = api.Offline
-			lends := m.Copy != nil || m.Profile == nil || m.KeepsRows() || !slices.Contains(fit.Kinds(), m.Kind) // or cannot
+			lends := m.Copy != nil || m.Profile == nil || fit.KeepsRows(m.Card.Card) || !slices.Contains(fit.Kinds(), m.Kind) // or cannot
 			if n := r.since(m.Since); n >= oftenMissed && !lends {
 				out.Notes = append(out.Notes, fmt.Sprintf("its vote was missing in the last %d questions. With --lend, a copy of its model would vote", n))
 			}
