@@ -94,19 +94,16 @@ func (c *Column) Check(v Value) string {
 	}
 	if c.Text {
 		k, ok := NewEncoder([]Column{*c}).choice(0, v)
-		if ok && !math.IsNaN(k) || len(c.Values) == MaxChoices {
+		if ok && !math.IsNaN(k) || len(c.Values) == MaxChoices || c.Hidden > 0 { // it may be a word that is not listed
 			return ""
 		}
-		if c.Hidden > 0 {
-			return c.checkUnlisted(v.String())
-		}
-		return fmt.Sprintf("unknown word %.100q for %s%s", v, c.Name, suggest(v.String(), c.Values))
+		return fmt.Sprintf("unknown word %.100q for %s%s", v, c.Name, oneOf(c.Values))
 	}
 	switch x, ok := c.number(v); {
 	case math.IsNaN(x) && table.IsInfinite(v.String()):
 		return fmt.Sprintf("%s is infinite (%v), and counts as unknown", c.Name, v)
 	case !ok && c.Date != "":
-		return fmt.Sprintf("%s is a date, such as %s, not %.100q", c.Name, c.Example(), v)
+		return fmt.Sprintf("%s is a %s, such as %s, not %.100q", c.Name, table.DateWord(c.Date), c.Example(), v)
 	case c.Date != "" && c.isUnsure(v, x):
 		return fmt.Sprintf("%s: %v was read as %s. You can also write dates as in 2006-12-31", c.Name, v, table.Date(x).Format("2 January 2006"))
 	case !ok:
@@ -115,15 +112,6 @@ func (c *Column) Check(v Value) string {
 		return fmt.Sprintf("%s is usually from %v to %v, not %v", c.Name, Number(c.Min), Number(c.Max), v)
 	}
 	return ""
-}
-
-// checkUnlisted looks at a word that may be a hidden one. Codes such as A17 and A18 are alike without a mistake.
-func (c *Column) checkUnlisted(word string) string {
-	like := phrase.Similar(word, c.Values)
-	if like == "" || strings.ContainsAny(word, "0123456789") {
-		return ""
-	}
-	return fmt.Sprintf("%.100q is no common word for %s: did you mean %s?", word, c.Name, like)
 }
 
 // isUnsure reports whether v may mean another day than x: it has day and month in an order that the
@@ -140,6 +128,10 @@ func suggest(word string, words []string) string {
 	if like := phrase.Similar(word, words); like != "" {
 		return fmt.Sprintf(": did you mean %s?", like)
 	}
+	return oneOf(words)
+}
+
+func oneOf(words []string) string {
 	if len(words) <= 8 {
 		return ": choose one of " + strings.Join(words, ", ")
 	}

@@ -127,7 +127,7 @@ func (e *Encoder) value(column int, v Value) (x float64, problem string) {
 	x, ok := c.number(v)
 	switch {
 	case !ok && c.Date != "":
-		return math.NaN(), fmt.Sprintf("%s is no date here, such as %s", c.Name, c.rounded().Example())
+		return math.NaN(), fmt.Sprintf("%s is no %s here, such as %s", c.Name, table.DateWord(c.Date), c.rounded().Example())
 	case !ok:
 		return math.NaN(), c.Name + " is a text here, and this model reads it as a number"
 	case c.isFar(x):

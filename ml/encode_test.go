@@ -100,7 +100,7 @@ func TestNotesForTheAsker(t *testing.T) {
 		want   string
 	}{
 		{"sex", ml.Text("female"), ""},
-		{"Sex", ml.Text("femal"), `unknown word "femal" for Sex: did you mean female?`},
+		{"Sex", ml.Text("femal"), `unknown word "femal" for Sex: choose one of male, female`},
 		{"Sex", ml.Text("x"), `unknown word "x" for Sex: choose one of male, female`},
 		{"Sex", ml.Number(1), `unknown word "1" for Sex: choose one of male, female`},
 		{"Agee", ml.Number(1), `unknown column "Agee": did you mean Age?`},

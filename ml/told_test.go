@@ -69,7 +69,7 @@ func TestRareWordsAreHidden(t *testing.T) {
 	}
 	told := toldColumn(ward, 0)
 	for word, want := range map[string]string{
-		"attic": "", "atic": "", "south 2": "", "nort": `"nort" is no common word for ward: did you mean north?`,
+		"attic": "", "atic": "", "south 2": "", "nort": "",
 	} {
 		if got := told.Check(ml.Text(word)); got != want {
 			t.Errorf("%s has the note %q, want %q", word, got, want)

@@ -14,6 +14,18 @@ import (
 // unknownCode matches what surveys and instruments write for an unknown number.
 var unknownCode = regexp.MustCompile(`^(-1|-9+(\.9+)?|99+(\.9+)?|777+|888+)$`)
 
+// noteLabelCodes does what noteCodes does, for labels that are numbers.
+func (f *file) noteLabelCodes(t *Table) {
+	if len(t.Labels) == 0 || !ml.AreNumbers(t.Labels) {
+		return
+	}
+	numbers := make([]float64, len(t.Y))
+	for i, y := range t.Y {
+		numbers[i], _ = ml.ReadNumber(t.Labels[y])
+	}
+	f.noteCodes(t.Target, numbers, slices.Min(numbers), slices.Max(numbers))
+}
+
 // noteCodes tells of a number such as 999 or -9 that stands apart at one end of a column. It stays a number: only
 // the owner knows what it means.
 func (f *file) noteCodes(name string, numbers []float64, ends ...float64) {

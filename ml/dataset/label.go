@@ -7,6 +7,7 @@ import (
 	"math"
 	"runtime"
 	"slices"
+	"strings"
 
 	"golang.org/x/sync/errgroup"
 
@@ -34,17 +35,27 @@ func (f *file) labelColumn() (*table.Column, error) {
 	if len(full) == 0 {
 		return nil, errors.New("most cells are empty")
 	}
+	which := "the last column"
+	for len(full) > 2 && isBookkeeping(full[len(full)-1]) {
+		full, which = full[:len(full)-1], "the last column before "+full[len(full)-1].Name
+	}
 	first, last := full[0], full[len(full)-1]
 	_, why := labelsOf(last, "")
 	if why == "" || why == manyNumbers {
-		f.note("It predicts %s, the last column. For another one: --label NAME", last.Name)
+		f.note("It predicts %s, %s. For another one: --label NAME", last.Name, which)
 		return last, nil
 	}
 	if _, no := labelsOf(first, ""); last.Form.Text && no == "" {
 		f.note("It predicts %s, the first column. For another one: --label NAME", first.Name)
 		return first, nil
 	}
-	return nil, fmt.Errorf("%s, the last column, cannot be predicted: it %s. Choose another column with --label NAME", last.Name, why)
+	return nil, fmt.Errorf("%s, %s, cannot be predicted: it %s. Choose another column with --label NAME", last.Name, which, why)
+}
+
+// isBookkeeping reports whether the program that saved a table has added a column, such as _status or an id.
+func isBookkeeping(c *table.Column) bool {
+	isID := c.Unnamed || IDName.MatchString(c.Name) || rowName.MatchString(c.Name)
+	return strings.HasPrefix(c.Name, "_") || isID && len(c.Count(1000)) >= min(c.Known(), 1000)
 }
 
 // labelsOf returns the labels in a column, and how many rows have each. If the column cannot be
@@ -121,6 +132,7 @@ func (f *file) labels(t *Table, c *table.Column, uses map[string]int) error {
 			t.Y = append(t.Y, labels[place])
 		}
 	}
+	f.noteLabelCodes(t)
 	return f.keep(t, c, keep)
 }
 

@@ -4,6 +4,7 @@ package dataset
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -96,7 +97,7 @@ func choose(rows *table.Table, o Options) (*Table, error) {
 func (f *file) noteDates(columns []ml.Column) {
 	var dates []string
 	for _, c := range columns {
-		if c.Date == "" {
+		if c.Date == "" || table.IsClock(c.Date) {
 			continue
 		}
 		var parts []string
@@ -141,6 +142,8 @@ func (f *file) drop() error {
 	return nil
 }
 
+var listed = regexp.MustCompile(`\s*[,;+]\s*| and | `)
+
 // find finds a column by its name, in any spelling.
 func (f *file) find(name string) (*table.Column, error) {
 	names := make([]string, len(f.Columns))
@@ -152,6 +155,10 @@ func (f *file) find(name string) (*table.Column, error) {
 	}
 	if f.HasRow(name) {
 		return nil, fmt.Errorf("%q is a row here, not a column. Each sample needs a row: turn the table, with Transpose in a spreadsheet or .T in pandas", name)
+	}
+	isColumn := func(part string) bool { return ml.FindName(names, part) >= 0 }
+	if parts := listed.Split(name, -1); len(parts) > 1 && isColumn(parts[0]) && isColumn(parts[1]) && name == f.options.Label {
+		return nil, fmt.Errorf("a node predicts one column: choose --label %q --drop %q, and start another team for %[2]s", parts[0], strings.Join(parts[1:], ","))
 	}
 	if like := phrase.Similar(name, names); like != "" {
 		return nil, fmt.Errorf("there is no column %q: did you mean %q?", name, like)

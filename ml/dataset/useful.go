@@ -88,6 +88,8 @@ var numbersAndWords = regexp.MustCompile(`^\d+( ?\pL+\.?,? \d|[-/.]?\pL{3,}[-/.]
 func useless(c *table.Column, free bool) string {
 	n := known(c)
 	switch {
+	case n <= c.Len()/100 && c.Known() > 10*(n+1):
+		return "filled only in rows without an answer; if a record has several rows, join them into one"
 	case n <= c.Len()/100:
 		return "nearly empty"
 	case n == c.Len() && isConstant(c):
@@ -110,22 +112,37 @@ func useless(c *table.Column, free bool) string {
 	case c.Texts != nil || c.Form.Date != "" || n < 2:
 		return ""
 	}
-	seen, high, rising := map[float64]bool{}, 0.0, true
-	for i, x := range c.Numbers {
+	return numbering(c)
+}
+
+// rowName matches more names of such columns. People also give them to amounts, so they count only with other signs.
+var rowName = regexp.MustCompile(`(?i)^(row.?(names?|id|n|index)?|obs|case|serial|idx|key|#|level_0|s\.?no)$|(^|[ ._-])(no|nr|num|number)\.?$`)
+
+// numbering says why a column of numbers only names its rows, or returns "". Such numbers are whole and all differ.
+func numbering(c *table.Column) string {
+	var numbers []float64
+	seen := map[float64]bool{}
+	for _, x := range c.Numbers {
 		if math.IsNaN(x) {
 			continue
 		}
 		if x != math.Trunc(x) || x < 0 || seen[x] {
 			return ""
 		}
-		rising = rising && (i == 0 || x == c.Numbers[i-1]+1)
-		seen[x], high = true, max(high, x)
+		seen[x], numbers = true, append(numbers, x)
 	}
+	n, low, high := float64(len(numbers)), slices.Min(numbers), slices.Max(numbers)
+	rising := slices.IsSorted(numbers)
+	slices.Sort(numbers)
+	middle := numbers[len(numbers)/2]
+	// A sample of row numbers begins near 0, and is spread evenly, but not in equal steps.
+	isSample := n >= 20 && low <= 6*high/n && math.Abs(middle/high-0.5) < 1.5/math.Sqrt(n) && high-low != (n-1)*(numbers[1]-low)
 	switch {
 	case IDName.MatchString(c.Name):
 		return different
-	case c.Unnamed,
-		n >= 20 && high < 2*float64(n), n >= 10 && rising && c.Numbers[0] <= 1:
+	case c.Unnamed, n >= 20 && high < 2*n, n >= 10 && rising && low <= 1 && high-low == n-1,
+		n >= 10 && rowName.MatchString(c.Name) && (rising || isSample),
+		isSample && (rising || n*n/(2*high) > 7): // of amounts, about so many would be equal
 		return counting
 	}
 	return ""

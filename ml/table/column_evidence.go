@@ -32,7 +32,7 @@ type evidence struct {
 	notations  [len(notations)]int // cells that each can read
 	fewNotated []string            // the first different ones
 
-	anEither, aDate, aBound, anInfinite string // examples
+	anEither, aDate, aBound, anInfinite, aUnit string // examples
 }
 
 func (e *evidence) known() int { return e.numbers + e.dates + e.odd + e.marks }
@@ -112,7 +112,7 @@ func (e *evidence) seeOther(cell string) {
 	e.seeNumber(cell)
 	if n.unit != "" && len(e.units) < fewNumbers {
 		if e.units == nil {
-			e.units = map[string]int{}
+			e.units, e.aUnit = map[string]int{}, strings.Clone(cell)
 		}
 		e.units[unitKey(n.unit)]++
 		e.sumOfUnits += cmp.Or(x, y)

@@ -30,6 +30,8 @@ func (e *evidence) form() (f Form, sure bool) {
 	switch {
 	case e.dates > 0 && (e.odd+e.numbers)*10 <= e.dates, e.dates > fewNumbers && (e.odd-e.unanswered()+e.numbers)*10 <= e.dates:
 		return e.dateForm()
+	case len(e.few) == 1 && bare == 0 && !strings.Contains(e.aUnit, " "): // nothing shows that 1Fam or 5G is an amount
+		return Form{Text: true}, true
 	case numbers == 0, 2*e.bounds > numbers, odd*10 > max(numbers, e.numbers) && (odd > 1 || numbers < 5),
 		odd*50 > e.numbers && !varied && odd > max(1, len(e.fewOdd)): // odd cells that come again are categories, too
 		return Form{Text: true}, true
@@ -54,7 +56,7 @@ func (e *evidence) unanswered() int {
 }
 
 // unit returns the unit of the column, and how many numbers have none. If only a few cells name one and
-// their numbers are unlike the others, they name it because it is another one.
+// their numbers are unlike the others, they name it because it is another one. The A of 136A is none.
 func (e *evidence) unit() (unit string, bare int) {
 	bare = e.numbers
 	for u, n := range e.units {
@@ -64,6 +66,9 @@ func (e *evidence) unit() (unit string, bare int) {
 	}
 	if unit == "" || 2*bare <= e.numbers {
 		return unit, bare
+	}
+	if code.MatchString(e.aUnit) && len(e.units) > 1 {
+		return "", bare
 	}
 	low, high := math.Inf(1), math.Inf(-1)
 	for _, cell := range e.few {
@@ -137,6 +142,9 @@ func (e *evidence) order(dayFirst bool) string {
 	return e.orders[max(0, i)].layout
 }
 
+// tooSmall matches what labs write for a value below their limit.
+var tooSmall = regexp.MustCompile(`(?i)^(<|n[./]?[dq]\.?$|b\.?[dlq]\.?[dlq]\.?$|l?lo[dq]$|below |trace|neg(ative|\.)?$|(not?|non|un)[- ]?detect)`)
+
 // notes says what people should know about how the column was read.
 func (c *Column) notes() (notes []string) {
 	note := func(format string, a ...any) { notes = append(notes, c.Name+fmt.Sprintf(format, a...)) }
@@ -149,7 +157,7 @@ func (c *Column) notes() (notes []string) {
 	}
 	kind, odd, example := "numbers", e.odd+e.dates, cmp.Or(cmp.Or(e.fewOdd...), e.aDate)
 	if c.Form.Date != "" {
-		kind, odd, example = "dates", e.odd+e.numbers, cmp.Or(slices.Concat(e.fewOdd, e.few)...)
+		kind, odd, example = DateWord(c.Form.Date)+"s", e.odd+e.numbers, cmp.Or(slices.Concat(e.fewOdd, e.few)...)
 	}
 	if n := c.Form.Notation; n != "" {
 		i := slices.IndexFunc(e.fewNotated, func(cell string) bool { _, ok := n.read(cell); return ok })
@@ -161,11 +169,17 @@ func (c *Column) notes() (notes []string) {
 		}
 		return notes
 	}
-	if odd > 0 {
+	areCodes := c.Form.Date == "" && c.Form.Unit == "" && code.MatchString(e.aUnit)
+	if _, bare := e.unit(); areCodes {
+		odd, example = odd+e.numbers-bare, e.aUnit
+	}
+	if i := slices.IndexFunc(e.fewOdd, tooSmall.MatchString); i >= 0 && c.Form.Date == "" {
+		note(" has cells such as %.40q. They count as unknown. If that means too small to measure, write the limit, as in <1.", e.fewOdd[i])
+	} else if odd > 0 {
 		note(" holds %s, but %s none, such as %.40q. They count as unknown.", kind, count(odd, "cell is", "cells are"), example)
 	}
 	for _, unit := range slices.Sorted(maps.Keys(e.units)) {
-		if c.Form.Date == "" && unit != c.Form.Unit {
+		if c.Form.Date == "" && unit != c.Form.Unit && !areCodes {
 			note(" is in %s: cells in %s count as unknown.", cmp.Or(c.Form.Unit, "a unit that its cells don't name"), unit)
 			break
 		}

@@ -54,8 +54,6 @@ func decode(in *bufio.Reader) (io.Reader, error) {
 		return nil, errors.New("this is an old spreadsheet, or one with a password: save it as .xlsx or CSV")
 	case bytes.HasPrefix(trimmed, []byte("<!doctype")), bytes.HasPrefix(trimmed, []byte("<html")):
 		return nil, errors.New("this is a web page, not the table itself: look for a download or raw button on the page")
-	case bytes.HasPrefix(trimmed, []byte("{")), bytes.HasPrefix(trimmed, []byte("[")):
-		return nil, errors.New("this looks like JSON: save the table as CSV")
 	case bytes.IndexByte(start, 0) >= 0:
 		return nil, errors.New("this is not a text file: save the table as CSV")
 	}

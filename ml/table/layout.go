@@ -1,6 +1,8 @@
 package table
 
 import (
+	"bufio"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -55,27 +57,62 @@ func rowError(format string, a ...any) error { return RowError(fmt.Sprintf(forma
 // Open finds the table in a file: its encoding, what is between the cells, which line has the
 // names, and which lines are no rows.
 func Open(r io.Reader, o Layout) (*Reader, error) {
-	file := &counter{Reader: r}
-	packed, err := unpack(file)
-	if err != nil {
+	t := &Reader{layout: o, file: &counter{Reader: r}, separator: ','}
+	if err := t.open(r); err != nil {
 		return nil, err
 	}
-	start, _ := packed.Peek(2)
-	t := &Reader{layout: o, file: file, separator: ',', needsMark: slices.Contains([]string{"PK", "\xef\xbb", "\xff\xfe", "\xfe\xff"}, string(start))}
-	if string(start) == "PK" {
-		if t.source, err = t.openSheet(packed); err != nil {
-			return nil, err
+	return t, t.begin()
+}
+
+// open chooses the source of the rows by the first bytes of the file.
+func (t *Reader) open(file io.Reader) error {
+	in, err := unpack(t.file)
+	for inZip := false; err == nil && begins(in, "PK"); inZip = true {
+		var packed []byte
+		if packed, err = io.ReadAll(io.LimitReader(in, maxPacked)); err != nil {
+			return err
 		}
-		return t, t.begin()
+		if file, err = tableInZip(packed); err != nil {
+			return err
+		}
+		if file == nil || inZip {
+			t.needsMark = true
+			t.source, err = t.openSheet(packed)
+			return err
+		}
+		in = bufio.NewReaderSize(file, 64<<10)
 	}
-	text, err := decode(packed)
+	switch {
+	case err != nil:
+		return err
+	case begins(in, "PAR1\x15"):
+		return t.openParquet(file)
+	}
+	t.needsMark = begins(in, "\xef\xbb") || begins(in, "\xff\xfe") || begins(in, "\xfe\xff")
+	return t.openText(in)
+}
+
+func begins(in *bufio.Reader, with string) bool {
+	start, _ := in.Peek(len(with))
+	return string(start) == with
+}
+
+func (t *Reader) openText(in *bufio.Reader) error {
+	text, err := decode(in)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	rows := newTextRows(text)
+	switch start, _ := rows.buffer.Peek(64 << 10); {
+	case isJSONLines(start):
+		t.openJSON(rows)
+		return nil
+	case isJSON(start):
+		return errors.New("this looks like JSON: save the table as CSV, or as JSON Lines with one row in each line")
+	}
 	names, err := rows.wekaNames()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if names != nil {
 		t.ahead, t.layout.Clean = []row{{cells: names, line: rows.line}}, true
@@ -84,7 +121,7 @@ func Open(r io.Reader, o Layout) (*Reader, error) {
 		t.separator = rows.separator
 	}
 	t.source = rows
-	return t, t.begin()
+	return nil
 }
 
 // Header returns the line with the names as it is in the file. It has one for each column.

@@ -57,7 +57,7 @@ func (r *textRows) next() row {
 	return row{cells: r.cells, line: r.line}
 }
 
-var errLongRow = errors.New("the row is too long")
+var errLongRow = errors.New("a line is longer than 4 MB")
 
 // readLine returns the next line without its end.
 func (r *textRows) readLine() (string, error) {

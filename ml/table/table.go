@@ -46,6 +46,9 @@ func Read(r *Reader) (*Table, error) {
 	if t.Rows == 0 {
 		return nil, errors.New("the file has no rows below its first line")
 	}
+	if first, n := t.dropTotals(); n > 0 {
+		t.note("Left out (the sum of other rows): %s, such as %.100q.", count(n, "row", "rows"), strings.Join(filled(first), " "))
+	}
 	t.decide(r.Separator())
 	if sheet, ok := r.source.(*sheetRows); ok {
 		for i, c := range t.Columns {

@@ -56,6 +56,17 @@ func isoDate(t time.Time, onlyTime bool) string {
 	return t.Format(time.DateTime)
 }
 
+// IsClock reports whether a layout has a time of day, and no date.
+func IsClock(layout string) bool { return beginsWith(layout, "3:0", "15:") }
+
+// DateWord says what a cell with this layout is: a date or a time.
+func DateWord(layout string) string {
+	if IsClock(layout) {
+		return "time"
+	}
+	return "date"
+}
+
 // isMonthFirst and isDayFirst tell the layouts apart that people mix up.
 func isMonthFirst(layout string) bool { return beginsWith(layout, "1/2", "1-2") }
 func isDayFirst(layout string) bool   { return beginsWith(layout, "2/1", "2-1", "2.1") }

@@ -136,11 +136,12 @@ func endOfNumber(s string, start int) int {
 	}
 }
 
-// isUnit reports whether s can be a unit: kg, years, °C, km/h, m2. 3rd is no number.
+// isUnit reports whether s can be a unit: kg, years, °C, km/h, m2. 3rd and 4x4 are no numbers.
 func isUnit(s string) bool {
 	first, _ := utf8.DecodeRuneInString(s)
 	return len(s) <= 20 && (unicode.IsLetter(first) || strings.ContainsRune(`°"'`, first)) &&
-		!strings.ContainsAny(s[:len(s)-1], digits) && !slices.Contains([]string{"st", "nd", "rd", "th"}, s)
+		!strings.ContainsAny(s[:len(s)-1], digits) && !slices.Contains([]string{"st", "nd", "rd", "th"}, s) &&
+		!(unicode.ToLower(first) == 'x' && hasDigit(s))
 }
 
 // unitKey is the same for year and years.

@@ -33,8 +33,7 @@ func (f Form) Read(cell string) Value {
 		x, ok := f.Number(cell)
 		switch {
 		case ok && f.Date != "":
-			onlyTime := f.Date[0] == '3' || strings.HasPrefix(f.Date, "15")
-			return Text(isoDate(Date(x), onlyTime))
+			return Text(isoDate(Date(x), IsClock(f.Date)))
 		case ok:
 			return Number(x)
 		case IsUnknown(cell) && !IsInfinite(cell): // which is worth a note

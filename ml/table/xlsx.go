@@ -14,13 +14,6 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// A spreadsheet is unpacked in memory. A small hostile one must not need much of it.
-const (
-	maxPacked   = 200 << 20
-	maxUnpacked = 512 << 20
-	mostPacked  = 200 // times its size
-)
-
 // sheetRows reads the rows of one sheet.
 type sheetRows struct {
 	rows     *excelize.Rows
@@ -35,12 +28,8 @@ type sheetRows struct {
 }
 
 // openSheet finds the sheet with the table. It returns its rows.
-func (t *Reader) openSheet(r io.Reader) (*sheetRows, error) {
-	packed, err := io.ReadAll(io.LimitReader(r, maxPacked))
-	if err != nil {
-		return nil, err
-	}
-	limit := int64(min(maxUnpacked, mostPacked*len(packed)))
+func (t *Reader) openSheet(packed []byte) (*sheetRows, error) {
+	limit := unpackedLimit(len(packed))
 	f, err := excelize.OpenReader(bytes.NewReader(packed), excelize.Options{UnzipSizeLimit: limit, UnzipXMLSizeLimit: limit})
 	if err != nil {
 		return nil, fmt.Errorf("this is no .xlsx file that can be read (%w): if it is a zip file, unpack it; else save the spreadsheet as CSV", err)

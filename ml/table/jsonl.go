@@ -1,0 +1,85 @@
+package table
+
+import (
+	"bytes"
+	"encoding/json"
+	"regexp"
+	"strings"
+)
+
+// jsonRows reads JSON Lines: one object in each line. The keys of the first lines are the columns.
+type jsonRows struct {
+	lines  *textRows
+	names  []string
+	places map[string]int
+	ahead  []row
+	note   func(format string, a ...any) // nil while the first lines are read
+}
+
+var jsonStart = regexp.MustCompile(`^\s*(\{|\[\s*[{\["\d])`)
+
+func isJSON(start []byte) bool { return jsonStart.Match(start) }
+
+// isJSONLines reports whether a file begins with a line that is a whole object.
+func isJSONLines(start []byte) bool {
+	line, _, ends := bytes.Cut(start, []byte("\n"))
+	return ends && bytes.HasPrefix(line, []byte("{")) && json.Valid(line)
+}
+
+func (t *Reader) openJSON(lines *textRows) {
+	r := &jsonRows{lines: lines, places: map[string]int{}}
+	for size := 0; len(r.ahead) < firstRows && size < firstBytes; size += maxRowBytes - lines.left + 16*len(r.names) {
+		r.ahead = append(r.ahead, r.read())
+	}
+	r.note = t.note
+	t.source, t.ahead, t.layout.Clean = r, []row{{cells: r.names}}, true
+}
+
+func (r *jsonRows) next() (next row) {
+	if len(r.ahead) == 0 {
+		return r.read()
+	}
+	next, r.ahead = r.ahead[0], r.ahead[1:]
+	next.cells = append(next.cells, make([]string, len(r.names)-len(next.cells))...)
+	return next
+}
+
+// read reads one line. In the first lines, a new key becomes a column.
+func (r *jsonRows) read() row {
+	r.lines.left = maxRowBytes
+	line, err := r.lines.readLine()
+	for err == nil && !isFilled(line) {
+		line, err = r.lines.readLine()
+	}
+	if err != nil {
+		return row{err: err}
+	}
+	d := json.NewDecoder(strings.NewReader(line))
+	if first, _ := d.Token(); first != json.Delim('{') || !json.Valid([]byte(line)) {
+		return row{err: rowError("line %d is no whole object of JSON: each line needs one, such as {\"age\": 29}", r.lines.line)}
+	}
+	cells := make([]string, len(r.names))
+	for d.More() {
+		var value json.RawMessage
+		token, _ := d.Token() // the line is valid
+		_ = d.Decode(&value)
+		key := token.(string)
+		if place, known := r.places[key]; known {
+			cells[place] = jsonCell(value)
+		} else if r.note == nil {
+			r.places[key], r.names, cells = len(cells), append(r.names, key), append(cells, jsonCell(value))
+		} else {
+			r.note("Left out (not in the first lines): %.60q.", key)
+		}
+	}
+	return row{cells: cells, line: r.lines.line}
+}
+
+// jsonCell writes a value as pandas writes it into a CSV file. Numbers, lists and objects stay as they are.
+func jsonCell(value json.RawMessage) string {
+	var v Value
+	if strings.ContainsRune(`"tfn`, rune(value[0])) && v.UnmarshalJSON(value) == nil {
+		return v.String()
+	}
+	return string(value)
+}

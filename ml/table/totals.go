@@ -1,0 +1,120 @@
+package table
+
+import (
+	"math"
+	"slices"
+	"strings"
+)
+
+// dropTotals leaves out the rows that are sums of others, whatever they are called. It returns the first of them.
+func (t *Table) dropTotals() (first []string, n int) {
+	rows := t.amounts()
+	isTotal := findTotals(rows)
+	if isTotal == nil { // they may stand above their rows
+		slices.Reverse(rows)
+		isTotal = findTotals(rows)
+		slices.Reverse(isTotal)
+	}
+	if isTotal == nil {
+		return nil, 0
+	}
+	for j, old := range t.Columns {
+		c, row := &Column{Name: old.Name, Unnamed: old.Unnamed}, 0
+		for cell := range old.cells() {
+			if !isTotal[row] {
+				c.evidence.see(cell)
+				c.add(cell)
+			} else if len(first) == j {
+				first = append(first, strings.Clone(cell))
+			}
+			row++
+		}
+		t.Columns[j] = c
+	}
+	n, t.Rows = t.Rows-t.Columns[0].rows, t.Columns[0].rows
+	return first, n
+}
+
+// amounts returns the rows of the first columns of numbers, with 0 for what is unknown. Large tables come from
+// programs, which write no totals: for them it returns nil.
+func (t *Table) amounts() [][]float64 {
+	const mostRows, mostColumns = 50_000, 20
+	if t.Rows > mostRows {
+		return nil
+	}
+	rows := make([][]float64, t.Rows)
+	for _, c := range t.Columns {
+		form, _ := c.evidence.form()
+		if form.Text || form.Date != "" || t.Rows > 0 && len(rows[0]) == mostColumns {
+			continue
+		}
+		i := 0
+		for cell := range c.cells() {
+			x, _ := form.Number(cell)
+			rows[i] = append(rows[i], x)
+			i++
+		}
+	}
+	return rows
+}
+
+// A block adds up the rows since its beginning.
+type block struct {
+	rows    int
+	sums    []float64
+	largest []float64 // part of each sum
+}
+
+// findTotals says of each row whether it is the sum of those above it, back to the beginning or to another total.
+// Small numbers add up by chance, but not again and again: it returns nil unless most rows are part of a total.
+func findTotals(rows [][]float64) []bool {
+	const leastRows, mostBlocks = 8, 100
+	if len(rows) == 0 {
+		return nil
+	}
+	newBlock := func() *block {
+		return &block{sums: make([]float64, len(rows[0])), largest: make([]float64, len(rows[0]))}
+	}
+	isTotal, blocks := make([]bool, len(rows)), []*block{newBlock()}
+	totals, covered := 0, 0
+	for i, row := range rows {
+		if isTotal[i] = slices.ContainsFunc(blocks, func(b *block) bool { return b.addsUpTo(row) }); !isTotal[i] {
+			for _, b := range blocks {
+				b.add(row)
+			}
+			continue
+		}
+		totals, covered = totals+1, blocks[0].rows
+		if blocks = append(blocks, newBlock()); len(blocks) > mostBlocks {
+			blocks = slices.Delete(blocks, 1, 2)
+		}
+	}
+	if covered < leastRows || 2*covered < len(rows)-totals || 2*covered < 3*totals { // copies are no totals
+		return nil
+	}
+	return isTotal
+}
+
+func (b *block) add(row []float64) {
+	b.rows++
+	for j, x := range row {
+		b.sums[j], b.largest[j] = b.sums[j]+x, max(b.largest[j], math.Abs(x))
+	}
+}
+
+// addsUpTo reports whether a row has the sums in several columns. The others may have means, or a year.
+func (b *block) addsUpTo(row []float64) bool {
+	sums, rounding := 0, 0.005
+	if len(row) == 1 {
+		rounding = 1e-9
+	}
+	for j, x := range row {
+		if (b.rows == 1 || math.Abs(x) > b.largest[j]) && math.Abs(x-b.sums[j]) < rounding*math.Abs(x) {
+			sums++
+		}
+	}
+	if b.rows == 1 { // any row is like the one above it in some columns
+		return sums > 1 && 4*sums >= 3*len(row)
+	}
+	return sums > 0 && sums >= min(2, len(row)) && 4*sums >= len(row)
+}

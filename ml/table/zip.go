@@ -1,0 +1,51 @@
+package table
+
+import (
+	"archive/zip"
+	"bytes"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+)
+
+// What is unpacked in memory has limits, so that a small hostile file cannot fill it.
+const (
+	maxPacked   = 200 << 20
+	maxUnpacked = 512 << 20
+	mostPacked  = 200 // times its size
+)
+
+func unpackedLimit(packed int) int64 { return min(maxUnpacked, mostPacked*int64(packed)) }
+
+var tableEndings = []string{".csv", ".tsv", ".tab", ".data", ".arff", ".jsonl", ".ndjson", ".xlsx", ".parquet"}
+
+// tableInZip opens the one table of a zip file. It returns nil for a spreadsheet, which is a zip file, too.
+func tableInZip(packed []byte) (io.Reader, error) {
+	z, err := zip.NewReader(bytes.NewReader(packed), int64(len(packed)))
+	if err != nil || slices.ContainsFunc(z.File, func(f *zip.File) bool { return f.Name == "[Content_Types].xml" || f.Name == "mimetype" }) {
+		return nil, nil
+	}
+	files := slices.DeleteFunc(z.File, func(f *zip.File) bool { // a Mac adds hidden ones
+		return f.FileInfo().IsDir() || strings.HasPrefix(path.Base(f.Name), ".")
+	})
+	var names []string
+	var found *zip.File
+	for _, f := range files {
+		if len(files) == 1 || slices.Contains(tableEndings, strings.ToLower(path.Ext(f.Name))) {
+			names, found = append(names, f.Name), f
+		}
+	}
+	switch limit := unpackedLimit(len(packed)); {
+	case len(names) != 1:
+		return nil, fmt.Errorf("this zip file has %d tables %.60q: unpack it, and name one file", len(names), names[:min(len(names), 5)])
+	case found.UncompressedSize64 > uint64(limit): // package zip gives no more than this
+		return nil, fmt.Errorf("%.60q is too large to read from a zip file (%d MB): unpack it", found.Name, found.UncompressedSize64>>20)
+	}
+	r, err := found.Open()
+	if err != nil {
+		return nil, fmt.Errorf("%.60q cannot be read from this zip file (%w): unpack it", found.Name, err)
+	}
+	return r, nil
+}
