@@ -22,6 +22,7 @@ type Config struct {
 	Groups     *groups.Set      // of the rows that Model has learnt from, for the other members; nil: they are not told
 	Table      *dataset.Table   // that Model has learnt from, to measure lent models on it; it needs Groups
 	Least      int              // others are told no word that fewer rows have; Groups must be made with the same
+	Drop       []string         // columns that were left out of Table: labelled rows go without them
 	Copy       []byte           // of Model, for the other members: see lend.Pack; nil: it is not lent
 	Listen     string           // host:port; without a port the first free one from 5001 on, without a host all interfaces
 	PublicURL  string           // where the Internet reaches it; by default it looks for an ngrok agent
@@ -34,6 +35,7 @@ type Config struct {
 	Folder     *identity.Folder // the state folder, if it is open already; the node closes it
 	LabelsFrom []string         // whose labels teach this node: me, members, or names
 	Origins    []string         // web pages of other sites that may ask it, such as https://ana.github.io; * for all
+	Again      string           // the command that starts this node and no other again; empty if none does
 	Version    string           // of the program
 	Log        *slog.Logger
 

@@ -139,7 +139,7 @@ func (n *Node) addFeatures(c Config) (err error) {
 	if err := lend.Start(n.team, c.Copy); err != nil {
 		return err
 	}
-	if n.labels, err = labels.Start(n.team, c.LabelsFrom, c.Here); err != nil {
+	if n.labels, err = labels.Start(n.team, labels.Config{From: c.LabelsFrom, Drop: c.Drop, Here: c.Here}); err != nil {
 		return err
 	}
 	_, notebook := c.Model.(*upstream.Server)

@@ -27,10 +27,12 @@ type Store struct {
 	from    []string           // whose labels teach this node: me, members, names or ids
 	tell    func(cluster.News) // the others
 	changed func()             // is called when Taught has other rows
+	drop    []string           // columns that no row of this node is kept or sent with
+	canAsk  func([]Row) bool   // reports whether rows make one question
 
 	mu       sync.Mutex // for what follows
 	own      []Row
-	sample   []Row // of own
+	sample   []Row // of own, without the columns in drop
 	others   map[identity.ID]*owner
 	teachers map[string]identity.ID // which nodes the names in from mean
 }
@@ -39,6 +41,7 @@ type Store struct {
 func Open(folder *identity.Folder, labelsFrom []string, log *slog.Logger) (*Store, error) {
 	s := &Store{
 		folder: folder, log: log, from: labelsFrom, tell: func(cluster.News) {}, changed: func() {},
+		canAsk: func([]Row) bool { return true },
 		others: map[identity.ID]*owner{}, teachers: map[string]identity.ID{},
 	}
 	if !slices.Contains(s.from, "me") {
@@ -48,24 +51,33 @@ func Open(folder *identity.Folder, labelsFrom []string, log *slog.Logger) (*Stor
 	if s.own, err = readRows(folder, labelsFile, log); err != nil {
 		return nil, err
 	}
-	s.sample = fairSample(s.own, MostRows)
+	s.takeSample()
 	s.readTeachers()
 	return s, nil
 }
 
-// Start opens the store of a node, gives its rows to members who ask, and fetches those of the members in labelsFrom.
-// With here, members are not told that it has rows.
-func Start(t *team.Team, labelsFrom []string, here bool) (*Store, error) {
-	s, err := Open(t.Folder, labelsFrom, t.Log)
+// Config is what the owner of a node has said about labelled rows.
+type Config struct {
+	From []string // whose labels teach it: me, members, names or ids
+	Drop []string // columns to leave out of its own rows
+	Here bool     // members are not told that it has rows
+}
+
+// Start opens the store of a node, gives its rows to members who ask, and fetches those of its teachers.
+// A member that predicts something else teaches nothing.
+func Start(t *team.Team, c Config) (*Store, error) {
+	s, err := Open(t.Folder, c.From, t.Log)
 	if err != nil {
 		return nil, err
 	}
-	if !here {
+	s.drop, s.canAsk = c.Drop, func(rows []Row) bool { return canAsk(t.Now(), rows) }
+	s.takeSample()
+	if !c.Here {
 		s.tell = t.Cluster.SetNews
 	}
 	s.changed = func() { t.Update(func(f *team.Facts) { f.Labelled++ }) }
 	if len(s.own) > 0 {
-		s.tell(newsOf(s.own))
+		s.tell(s.news())
 		s.changed()
 	}
 	t.Cluster.HandleFetch(topicLabels, s.send)
@@ -73,10 +85,13 @@ func Start(t *team.Team, labelsFrom []string, here bool) (*Store, error) {
 		return json.Marshal(s.Rows())
 	})
 	t.Collect(10*time.Second,
-		func(m *team.Member) bool { return s.Hear(m.ID, m.Name, m.News) && !m.Awaited },
+		func(m *team.Member) bool { return m.SharesTask() && s.Hear(m.ID, m.Name, m.News) && !m.Awaited },
 		func(ctx context.Context, m *team.Member) error { return s.fetch(ctx, t.Cluster, m) })
-	t.Watch(func(context.Context, *team.View) {
-		s.Forget(func(id identity.ID) bool { return !t.Cluster.Knows(id) })
+	t.Watch(func(_ context.Context, v *team.View) {
+		s.Forget(func(id identity.ID) bool {
+			m := v.Member(id)
+			return !t.Cluster.Knows(id) || m != nil && m.OtherTask != ""
+		})
 	})
 	return s, nil
 }
@@ -101,6 +116,7 @@ var (
 func (s *Store) Add(rows []Row) (left int, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	rows = without(rows, s.drop)
 	had := map[string]bool{}
 	for _, row := range s.own {
 		had[row.Key()] = true
@@ -119,10 +135,19 @@ func (s *Store) Add(rows []Row) (left int, err error) {
 	if left > 0 && len(rows) == 0 {
 		return left, ErrFull
 	}
-	if err := writeRows(s.folder, undoFile, s.own); err != nil {
+	// If the disk is full, Undo must still take back the rows of the last time.
+	const next = undoFile + ".next"
+	defer os.Remove(s.folder.Path(next))
+	if err := writeRows(s.folder, next, s.own); err != nil {
 		return 0, err
 	}
-	return left, s.replace(add(s.own, rows))
+	if err := s.replace(add(s.own, rows)); err != nil {
+		return 0, err
+	}
+	if os.Rename(s.folder.Path(next), s.folder.Path(undoFile)) != nil {
+		os.Remove(s.folder.Path(undoFile)) // it would take back too much
+	}
+	return left, nil
 }
 
 // Undo brings back the rows as they were before the last Add, also on another day.
@@ -163,8 +188,12 @@ func (s *Store) replace(own []Row) error {
 	if err := writeRows(s.folder, labelsFile, own); err != nil {
 		return err
 	}
-	s.own, s.sample = own, fairSample(own, MostRows)
-	s.tell(newsOf(own))
+	s.own = own
+	s.takeSample()
+	s.tell(s.news())
 	s.changed()
 	return nil
 }
+
+// takeSample needs the lock. Rows from before a column was dropped still have it in the file.
+func (s *Store) takeSample() { s.sample = fairSample(add(nil, without(s.own, s.drop)), MostRows) }

@@ -174,3 +174,18 @@ func TestUndoBringsBackWhatWasOverwritten(t *testing.T) {
 		t.Errorf("after Clear it has %v: %v", l.Rows(), err)
 	}
 }
+
+func TestUndoAfterRowsThatCouldNotBeWritten(t *testing.T) {
+	l, folder := open(t, t.TempDir())
+	file := folder.Path("labels.jsonl")
+	// As on a disk with room for the old rows, and not for the new ones.
+	if err := errors.Join(add(l, rows(0, 2)), add(l, rows(2, 5)), os.Remove(file), os.MkdirAll(file+"/full", 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	if add(l, rows(5, 9)) == nil {
+		t.Fatal("it has written the rows")
+	}
+	if err := errors.Join(os.RemoveAll(file), l.Undo()); err != nil || len(l.Rows()) != 2 {
+		t.Errorf("it has %d rows, want 2: %v", len(l.Rows()), err)
+	}
+}

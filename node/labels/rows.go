@@ -48,6 +48,19 @@ func add(rows, news []Row) []Row {
 	return kept
 }
 
+// without returns rows without some columns, in any spelling.
+func without(rows []Row, columns []string) []Row {
+	if len(columns) == 0 {
+		return rows
+	}
+	rows = slices.Clone(rows)
+	for i, row := range rows {
+		rows[i].Features = maps.Clone(row.Features)
+		maps.DeleteFunc(rows[i].Features, func(name string, _ ml.Value) bool { return ml.FindName(columns, name) >= 0 })
+	}
+	return rows
+}
+
 // fairSample returns n of some rows, whatever their order. It has each label, unless they are numbers or very many.
 // When rows are added, most of it stays the same, so members need not answer it all again.
 func fairSample(rows []Row, n int) []Row {

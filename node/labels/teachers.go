@@ -29,9 +29,10 @@ const (
 	teachersFile = "teachers.json"
 )
 
-func newsOf(rows []Row) cluster.News {
-	text, _ := json.Marshal(rows)
-	return cluster.News{Labels: len(rows), Version: crc32.ChecksumIEEE(text)}
+// news needs the lock.
+func (s *Store) news() cluster.News {
+	text, _ := json.Marshal(s.sample)
+	return cluster.News{Labels: len(s.own), Version: crc32.ChecksumIEEE(text)}
 }
 
 // Hear takes another node's news. It reports whether to fetch that node's Rows and give
@@ -101,7 +102,7 @@ func (s *Store) readTeachers() {
 	}
 }
 
-// Forget drops the rows of nodes that are no longer in the team.
+// Forget drops the rows of nodes that teach no more.
 func (s *Store) Forget(isGone func(identity.ID) bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -114,10 +115,18 @@ func (s *Store) Forget(isGone func(identity.ID) bool) {
 }
 
 // Taught returns all rows to learn from: those of this node, and those of others. Every owner may give as many.
+// Together they make one question: rows that would spoil it are left out.
 func (s *Store) Taught() (own, others []Row) {
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.taught()
+	own, others = s.taught()
+	s.mu.Unlock()
+	all := slices.Concat(others, own)
+	if s.canAsk(all) {
+		return own, others
+	}
+	kept := askable(all, s.canAsk)
+	isLeft := func(r Row) bool { return !kept[r.Key()] }
+	return slices.DeleteFunc(slices.Clone(own), isLeft), slices.DeleteFunc(others, isLeft)
 }
 
 func (s *Store) taught() (own, others []Row) {

@@ -1,0 +1,55 @@
+package privacy_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestAMostlyEmptyColumnTellsNoCell(t *testing.T) {
+	rows := ""
+	for row := range strings.Lines(patients(1, 200)) {
+		cells := strings.Split(row, ",")
+		cells[3] = ""
+		rows += strings.Join(cells, ",")
+	}
+	for _, pulse := range []int{7300, 7700, 8100} {
+		rows += fmt.Sprintf("70.5,1980-01-01,Dr Adams,%d,well\n", pulse)
+	}
+	ana := start(t, lab(t, "ana", rows))
+	bo := newWitness(t, ana)
+	ana.waitUntilMeasured()
+	all := probe(ana) + ana.stranger("GET /predict?pulse=1e9") + bo.askAll() + ana.asOwner("GET /privacy")
+	has(t, all, "pulse 1000000000 is far outside", "no range")
+	lacks(t, all, `[^.\w:](7300|7700|8100)\b`)
+}
+
+func TestATableOfThreeRowsTellsNoValue(t *testing.T) {
+	const rows = "7300,1931-01-01,Dr Xu,5100,ill\n7700,1932-01-01,Dr Xu,5500,well\n8100,1933-01-01,Dr Yew,5900,well\n"
+	ana := start(t, lab(t, "ana", rows))
+	bo := newWitness(t, ana)
+	ana.waitUntilMeasured()
+	all := probe(ana) + ana.stranger("GET /predict?born=soon") + bo.askAll() + ana.asOwner("GET /privacy")
+	has(t, all, "is far outside", "is no date here", `"rows":3`)
+	lacks(t, all, `[^.\w:](7300|7700|8100|5100|5500|5900)\b|193[0-3]-|-1[34]\d\d\d\b|Dr Xu|Dr Yew`)
+}
+
+func TestLabelledRowsGoWithoutDroppedColumns(t *testing.T) {
+	config := lab(t, "ana", patients(1, 60))
+	yesterday := start(t, config)
+	has(t, yesterday.asOwner(`POST /labels/table {"csv": "Full name,weight,diagnosis\nZebulon,61,well\n"}`), "200")
+	check(t, yesterday.Close())
+
+	config.Drop = []string{"full_name"}
+	ana := start(t, config)
+	has(t, ana.asOwner(`POST /labels/table {"csv": "Full name,weight,diagnosis\nQuillfeather,99,ill\n"}`), "200")
+	member := newWitness(t, ana).askAll()
+	has(t, member, `{"weight":61}`, `{"weight":99}`)
+	lacks(t, member, secrets)
+	kept, err := os.ReadFile(filepath.Join(config.StateRoot, "ana", "labels.jsonl"))
+	check(t, err)
+	has(t, string(kept), "Zebulon") // what was stored stays whole
+	lacks(t, string(kept), "Quillfeather")
+}

@@ -1,0 +1,48 @@
+package privacy_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+)
+
+func TestLabelsOfAnotherTaskTeachNothing(t *testing.T) {
+	config := lab(t, "bo", patients(2, 60))
+	config.LabelsFrom = []string{"members"}
+	bo := start(t, config)
+
+	config = lab(t, "ana", patients(1, 60))
+	table, err := dataset.Read(strings.NewReader(strings.Replace(header, "diagnosis", "mood", 1)+patients(1, 60)), dataset.Options{Label: "mood"})
+	check(t, err)
+	config.Model, err = fit.New(t.Context(), table, fit.Options{Kind: "tree"})
+	check(t, err)
+	ana := start(t, config, bo)
+	has(t, ana.asOwner(`POST /labels/table {"csv": "weight,mood\n61,ill\n99,well\n"}`), "200")
+
+	cy := start(t, lab(t, "cy", patients(3, 60)), bo) // it comes later, and has the same task
+	has(t, cy.asOwner(`POST /labels/table {"csv": "weight,diagnosis\n62,well\n"}`), "200")
+	eventually(t, `"cy":1`, func() any { return bo.asOwner("GET /labels") })
+	eventually(t, `"labels":1,`, func() any { return bo.asOwner("GET /weights") })
+	lacks(t, bo.asOwner("GET /labels"), "ana")
+}
+
+func TestAFewWideRowsSwitchOffNoOthers(t *testing.T) {
+	config := lab(t, "bo", patients(2, 60))
+	config.LabelsFrom = []string{"ana"}
+	bo := start(t, config)
+	ana := start(t, lab(t, "ana", patients(1, 60)), bo)
+	for row := range 3 {
+		cells := ""
+		for j := range 900 {
+			cells += fmt.Sprintf(`, "c%d_%d": 1`, row, j)
+		}
+		has(t, ana.asOwner(`POST /labels [{"label": "ill", "features": {"weight": 99`+cells+`}}]`), "200")
+	}
+	has(t, bo.asOwner(fmt.Sprintf(`POST /labels/table {"csv": %q}`, header+patients(3, 1000))), "200")
+	eventually(t, `"used":1003`, func() any { return bo.asOwner("GET /labels") })
+	ana.Close() // so that bo measures again
+	eventually(t, `"labels":100`, func() any { return bo.asOwner("GET /weights") })
+}
