@@ -1,12 +1,14 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -17,7 +19,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"caucus": main})
+	testscript.Main(m, map[string]func(){"caucus": main, "background": background})
 }
 
 // The scripts in testdata show what people type, and what they get.
@@ -37,8 +39,61 @@ func TestScripts(t *testing.T) {
 			e.Setenv("GORACE", "atexit_sleep_ms=0")
 			return nil
 		},
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "answers": answers, "eventually": eventually, "keep": keep},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"exits": exits, "answers": answers, "eventually": eventually, "keep": keep, "ctrl-c": ctrlC, "numbered": numbered,
+		},
 	})
+}
+
+// exec background NAME ARGUMENT... [>LOG] [2>LOG|2>&1] &NAME&: run caucus until "ctrl-c NAME". Windows has no sh to
+// write the log, and no program can send another one an interrupt there.
+func background() {
+	name, args := os.Args[1], []string{}
+	for _, arg := range os.Args[2:] {
+		stream, path, isLog := strings.Cut(arg, ">")
+		if !isLog {
+			args = append(args, arg)
+			continue
+		}
+		if arg == "2>&1" {
+			os.Stderr = os.Stdout
+			continue
+		}
+		file, err := os.Create(path)
+		if err != nil {
+			panic(err)
+		}
+		if stream == "2" {
+			os.Stderr = file
+		} else {
+			os.Stdout = file
+		}
+	}
+	ctx, interrupt := context.WithCancel(context.Background())
+	go func() {
+		for os.Remove(filepath.Join(os.Getenv("WORK"), name+".ctrl-c")) != nil {
+			time.Sleep(20 * time.Millisecond)
+		}
+		interrupt()
+	}()
+	os.Args = append([]string{"caucus"}, args...)
+	os.Exit(run(ctx, args))
+}
+
+// ctrl-c NAME: interrupt what runs in the background.
+func ctrlC(ts *testscript.TestScript, _ bool, args []string) {
+	ts.Check(os.WriteFile(filepath.Join(ts.Getenv("WORK"), args[0]+".ctrl-c"), nil, 0o600))
+}
+
+// numbered FILE HEADER FORMAT COUNT: write a table whose rows have their numbers in them.
+func numbered(ts *testscript.TestScript, _ bool, args []string) {
+	count, err := strconv.Atoi(args[3])
+	ts.Check(err)
+	text := []byte(args[1] + "\n")
+	for i := range count {
+		text = fmt.Appendf(text, args[2]+"\n", i+1)
+	}
+	ts.Check(os.WriteFile(ts.MkAbs(args[0]), text, 0o600))
 }
 
 // flask answers as the old apps do.
@@ -74,8 +129,25 @@ func exits(ts *testscript.TestScript, _ bool, args []string) {
 }
 
 // eventually TEXT COMMAND...: run the command until it prints the text.
+// eventually [-last] TEXT FILE: wait until the file, or its last line, has the text. It then counts as printed.
 func eventually(ts *testscript.TestScript, _ bool, args []string) {
+	onlyLast := args[0] == "-last"
+	if onlyLast {
+		args = args[1:]
+	}
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(100 * time.Millisecond) {
+		if len(args) == 2 {
+			file, _ := os.ReadFile(ts.MkAbs(args[1])) // it is not there yet
+			text := string(file)
+			if onlyLast {
+				text = text[1+strings.LastIndex(strings.TrimSpace(text), "\n"):]
+			}
+			if strings.Contains(text, args[0]) {
+				fmt.Fprint(ts.Stdout(), text)
+				return
+			}
+			continue
+		}
 		_ = ts.Exec(args[1], args[2:]...) // no node runs yet
 		if strings.Contains(ts.ReadFile("stdout"), args[0]) {
 			return
