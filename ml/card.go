@@ -77,6 +77,8 @@ type Card struct {
 	Tested int    `json:"tested,omitempty"` // on how many rows it was measured; those of one person count as one
 	Later  *Later `json:"later,omitempty"`  // only if it is clearly worse for later dates
 
+	Facts *Facts `json:"facts,omitempty"` // of a model that was fitted here, since 0.5.0
+
 	// Places of the columns in the training file that the model does not use, without the label. People
 	// also give a row as it is in the file.
 	LeftOut []int `json:"left_out,omitempty"`

@@ -23,8 +23,10 @@ func (c Card) Check() error {
 		return fmt.Errorf("it has %d columns and %d labels: %d are the most", len(c.Columns), len(c.Labels), MaxColumns)
 	case c.Number != nil && len(c.Labels) > 0:
 		return errors.New("it predicts a number, and labels too")
-	case c.Number != nil && !(max(math.Abs(c.Number.Min), math.Abs(c.Number.Max), math.Abs(c.Number.Error), math.Abs(c.Number.Most)) < mostNumber):
+	case !c.Number.IsSound():
 		return errors.New("the numbers that it predicts are too large")
+	case !c.Facts.IsSound():
+		return errors.New("what it has measured about its model is out of range")
 	case !c.Later.IsSound():
 		return errors.New("its figures for later dates are out of range")
 	}

@@ -66,6 +66,9 @@ func (e *Encoder) Sizes() []int {
 	return sizes
 }
 
+// Inputs returns how many numbers a cell of c becomes.
+func (c Column) Inputs() int { return len((&Encoder{columns: []Column{c}}).Sizes()) }
+
 // IsFree reports whether c holds free texts, of which only the words count.
 func (c Column) IsFree() bool { return c.Text && len(c.Values) == 0 && c.Hidden == 0 }
 

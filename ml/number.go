@@ -1,10 +1,13 @@
 package ml
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
+
+	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml/table"
 )
@@ -20,6 +23,66 @@ type NumberCard struct {
 	Typical float64 `json:"typical,omitempty"`
 
 	Form table.Form `json:"form,omitzero"` // only of percentages, and numbers such as 2h 50m
+
+	Spread Spread `json:"spread,omitzero"` // Most for each number, if enough rows have measured it. Since 0.5.0
+}
+
+// Measure writes on the card how far off some numbers were.
+func (card *NumberCard) Measure(numbers, errors []float64) {
+	const leastRows = 20
+	card.Error, card.Most = stat.Mean(errors, nil), Most(errors)
+	if len(errors) >= leastRows && card.Most > 0 {
+		card.Spread = NewSpread(numbers, errors)
+	}
+}
+
+// MostAt returns how far off a number is at most, in 9 of 10 cases, or 0 if that is not known.
+func (card *NumberCard) MostAt(number float64) float64 {
+	return min(cmp.Or(card.Spread.At(number), card.Most), mostNumber)
+}
+
+// Clamp returns 0 for a negative number, if the model is known to have learnt none.
+func (card *NumberCard) Clamp(number float64) float64 {
+	if card.Min >= 0 && card.Max > 0 {
+		return max(number, 0)
+	}
+	return number
+}
+
+// IsSound reports whether all figures of the card, which may be nil, are in range.
+func (card *NumberCard) IsSound() bool {
+	if card == nil {
+		return true
+	}
+	all := []float64{card.Min, card.Max, card.Error, card.Most, card.Spread.Base, card.Spread.Slope, card.Spread.Least}
+	return card.Spread.Least >= 0 && !slices.ContainsFunc(all, func(x float64) bool { return !(math.Abs(x) < mostNumber) })
+}
+
+// A Spread says how far off a number is at most, in 9 of 10 rows. That may grow with the number.
+type Spread struct {
+	Base  float64 `json:"base"`
+	Slope float64 `json:"slope"`
+	Least float64 `json:"least"` // half of the mean spread
+}
+
+// At returns the spread for a number, or 0 if none was measured.
+func (s Spread) At(number float64) float64 { return max(s.Base+s.Slope*number, s.Least) }
+
+// NewSpread draws a line through the errors of some numbers, and stretches it until it is above 9 of 10. It is flat
+// if the errors grow with the number no more than by chance.
+func NewSpread(numbers, errors []float64) Spread {
+	const tiny, standardErrors = 1e-12, 2
+	usual := stat.Mean(errors, nil) + tiny
+	line := Spread{Base: usual, Least: usual / 2}
+	if r := stat.Correlation(numbers, errors, nil); math.Abs(r)*math.Sqrt(float64(len(errors))) > standardErrors {
+		line.Base, line.Slope = stat.LinearRegression(numbers, errors, nil, false)
+	}
+	above := slices.Clone(errors)
+	for k := range above {
+		above[k] /= line.At(numbers[k])
+	}
+	times := Most(above)
+	return Spread{Base: times * line.Base, Slope: times * line.Slope, Least: times * line.Least}
 }
 
 // Predicts reports whether the model knows already what it predicts. Some get the names of their labels

@@ -174,14 +174,6 @@ func TestOneLabel(t *testing.T) {
 	}
 }
 
-func TestColumnThatTellsTheAnswer(t *testing.T) {
-	table := read(t, "age,alive,survived\n"+strings.Repeat("20,yes,1\n31,no,0\n42,no,0\n31,yes,1\n", 6), dataset.Options{})
-	want := `alive alone tells survived. If you will not know it when you ask, leave it out: --drop "alive"`
-	if notes := strings.Join(table.Notes, "\n"); !strings.Contains(notes, want) || strings.Contains(notes, "age alone") {
-		t.Errorf("the notes are %s", notes)
-	}
-}
-
 func compress(s string) string {
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)

@@ -19,6 +19,7 @@ const LeastRows = 5
 // Labels are answers, and stay.
 func (c Card) Told(least int) Card {
 	c.Least, c.Columns = max(least, LeastRows), slices.Clone(c.Columns)
+	c.Facts = c.Facts.told(c.Least)
 	tooFew := func(rows int) bool { return rows > 0 && rows < c.Least } // 0: the card does not say it
 	if c.Number != nil && tooFew(c.Rows) {
 		c.Number = &NumberCard{Error: c.Number.Error, Most: c.Number.Most, Form: c.Number.Form}

@@ -1,6 +1,7 @@
 package dataset
 
 import (
+	"cmp"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -120,11 +121,30 @@ func (t *Table) weigh() {
 	}
 	for j := range t.Columns {
 		if c := &t.Columns[j]; !c.IsFree() {
-			part := s.told(s.bins(t.cells[j], 8))
-			for _, cycle := range c.Cycles {
-				part = max(part, s.told(s.steps(t.cells[j], cycle, 24)))
-			}
-			c.Tells = max(1, int(math.Round(100*part)))
+			c.Tells = max(1, int(math.Round(100*s.tells(t, j))))
 		}
 	}
+}
+
+// tells returns which part of the answer a column tells alone.
+func (s *sample) tells(t *Table, column int) float64 {
+	part := s.told(s.bins(t.cells[column], 8))
+	for _, cycle := range t.Columns[column].Cycles {
+		part = max(part, s.told(s.steps(t.cells[column], cycle, 24)))
+	}
+	return part
+}
+
+// MostTelling returns the places of at most n columns: those that tell most alone come first. A free text counts
+// as if it told a tenth.
+func (t *Table) MostTelling(n int) (places []int) {
+	s, parts := newSample(t), make([]float64, len(t.Columns))
+	for j, c := range t.Columns {
+		places, parts[j] = append(places, j), 0.1
+		if !c.IsFree() {
+			parts[j] = s.tells(t, j)
+		}
+	}
+	slices.SortStableFunc(places, func(a, b int) int { return cmp.Compare(parts[b], parts[a]) })
+	return places[:min(n, len(places))]
 }

@@ -56,24 +56,7 @@ func (f *file) useful(t *Table) {
 	}
 	for j, c := range t.cells {
 		f.noteCodes(c.Name, c.Numbers, t.Columns[j].Min, t.Columns[j].Max)
-		if tells(c, t) {
-			f.note("%s alone tells %s. If you will not know it when you ask, leave it out: --drop %q", c.Name, t.Target, c.Name)
-		}
 	}
-}
-
-// tells reports whether each label has its own value in a column, as in yes and no for 1 and 0.
-func tells(c *table.Column, t *Table) bool {
-	labels, values := map[ml.Value]int{}, make([]ml.Value, len(t.Labels))
-	for i, y := range t.Y {
-		v := c.Value(i)
-		label, seen := labels[v]
-		if v.IsUnknown() || seen && label != y || !values[y].IsUnknown() && values[y] != v {
-			return false
-		}
-		labels[v], values[y] = y, v
-	}
-	return len(t.Y) >= 20 && len(t.Labels) > 1
 }
 
 // IDName matches the names of columns that number the rows.

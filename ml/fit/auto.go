@@ -17,8 +17,11 @@ const Auto = "auto"
 type candidate struct {
 	part
 	options models.Options
-	answers [][]float64 // for the rows that were held out, calibrated
+	answers [][]float64  // for the rows that were held out, calibrated
+	folds   []*withWords // the model without each fold; nil if there is none
 }
+
+const manyLabels = 30 // with more, boost and bends take too long on any table
 
 // candidates returns the models that suit a table of this size. Each has the share that is best for most tables.
 func candidates(d models.Data, o models.Options) (all []*candidate) {
@@ -26,7 +29,6 @@ func candidates(d models.Data, o models.Options) (all []*candidate) {
 		forestRows = 50_000 // with more, a forest gets slow and large, and boost is better anyway
 		bentWidth  = 80     // of more columns, linear could not learn which bends matter
 		boostWidth = 2000   // boost searches each column for each label, which takes too long with more
-		manyLabels = 30     // with more, so do boost and bends on any table
 	)
 	add := func(kind string, share float64, rows int, params map[string]float64) {
 		options := models.Options{Seed: o.Seed, Params: params, Most: (o.Most + 1) / 2, Rows: rows, Plain: true}
@@ -80,6 +82,7 @@ func (m *Model) fitAuto(ctx context.Context, d models.Data, later *laterTest, o 
 		return err
 	}
 	m.unseen, m.card.Tested = h, countUnits(d, h.rows)
+	c.tryFolds(m.reliance)
 	mixed, err := c.mix(ctx)
 	if err != nil {
 		return err
@@ -99,6 +102,7 @@ func (c *contest) run(ctx context.Context) (heldOut, error) {
 		for _, fold := range c.folds {
 			predict := fitOrGuess(ctx, without(c.data, fold), fit)
 			k.answers = append(k.answers, predict(only(c.data, fold))...)
+			k.folds = append(k.folds, k.withWords)
 		}
 		if err := ctx.Err(); err != nil {
 			return heldOut{}, err
@@ -115,6 +119,20 @@ func (c *contest) run(ctx context.Context) (heldOut, error) {
 		mixed.answers = addShare(mixed.answers, k.Share, k.answers)
 	}
 	return mixed, nil
+}
+
+// tryFolds gives r the mix of each fold.
+func (c *contest) tryFolds(r *relianceTest) {
+	for i, fold := range c.folds {
+		var m mix
+		for _, k := range c.candidates {
+			m = append(m, part{k.Kind, k.Share, k.Calibration, k.folds[i]})
+			k.folds[i] = nil // it can leave the memory
+		}
+		if !slices.ContainsFunc(m, func(p part) bool { return p.withWords == nil }) {
+			r.try(m, only(c.data, fold))
+		}
+	}
 }
 
 func (c *contest) fit(ctx context.Context, k *candidate, d models.Data) (_ *withWords, err error) {

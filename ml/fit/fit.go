@@ -13,7 +13,6 @@ import (
 	"weak"
 
 	"golang.org/x/sync/errgroup"
-	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -51,6 +50,8 @@ type Model struct {
 	params map[string]float64          // as in Options
 	table  weak.Pointer[dataset.Table] // that it was fitted on
 	unseen heldOut                     // if New has asked about enough rows for UnseenAnswers
+
+	reliance *relianceTest // only while New runs
 }
 
 // Card returns what the model predicts, and how well.
@@ -70,6 +71,7 @@ func New(ctx context.Context, t *dataset.Table, o Options) (*Model, error) {
 	data := encode(m.encoder, t, sampleOf(t.Len(), t.Len()))
 	m.trained = fingerprints(data)
 	later := newLaterTest(t)
+	m.reliance = newRelianceTest(t, data)
 	if len(data.X) >= veryLarge {
 		debug.FreeOSMemory() // the table is not needed any more
 	}
@@ -87,10 +89,12 @@ func New(ctx context.Context, t *dataset.Table, o Options) (*Model, error) {
 	if err != nil {
 		return nil, err
 	}
+	m.reliance.result(ctx, m.card.Facts)
+	m.reliance = nil
 	if o.Progress != nil {
 		o.Progress(1)
 	}
-	return m, nil
+	return m, ctx.Err()
 }
 
 func (o Options) check() error {
@@ -125,6 +129,7 @@ func (m *Model) fitKind(ctx context.Context, data models.Data, later *laterTest,
 		if err != nil {
 			return err
 		}
+		m.reliance.try(m.classifier, test)
 		answers = append(answers, p...)
 		right.Y, right.Numbers = append(right.Y, test.Y...), append(right.Numbers, test.Numbers...)
 		if len(held) >= enoughRows/2 {
@@ -145,15 +150,20 @@ type calibrator func(probabilities [][]float64, y []int) calibration
 // measure calibrates the model with its answers for held-out rows, and writes on its card how good they are.
 func (m *Model) measure(answers [][]float64, right models.Data, later *laterTest, calibrate calibrator) {
 	m.calibration = calibration{Even: 0.05, Power: 1}
+	for i := range right.Numbers {
+		answers[i][0] = m.card.Number.Clamp(answers[i][0])
+	}
 	errors := errorsOf(answers, right)
 	m.card.Later = later.result(errors, m.card.Number != nil)
 	switch {
 	case len(answers) == 0:
 	case m.card.Number != nil:
-		m.card.Number.Error, m.card.Number.Most = stat.Mean(errors, nil), ml.Most(errors)
+		m.card.Number.Measure(slices.Concat(answers...), errors)
+		m.card.Facts = newFacts(answers, right, nil, m.card.Tested)
 	case len(m.card.Labels) > 1:
 		m.calibration = calibrate(answers, right.Y)
 		m.card.Accuracy, m.card.Balanced = score(answers, right.Y)
+		m.card.Facts = newFacts(answers, right, m.card.Labels, m.card.Tested)
 	}
 }
 
@@ -240,7 +250,7 @@ func (m *Model) predict(rows []ml.Row, out []ml.Prediction) {
 			continue
 		}
 		if m.card.Number != nil {
-			out[i].Number = p[0]
+			out[i].Number = m.card.Number.Clamp(p[0])
 			continue
 		}
 		out[i].Probabilities = p

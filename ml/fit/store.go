@@ -148,8 +148,8 @@ func (m *Model) check() error {
 	if columns != len(m.encoder.Sizes()) || labels != len(m.card.Labels) {
 		return errors.New("its card and its classifier don't fit together")
 	}
-	if !m.calibration.isSound() || !m.card.Later.IsSound() {
-		return errors.New("its calibration or its figure for later dates is out of range")
+	if !m.calibration.isSound() || !m.card.Later.IsSound() || !m.card.Facts.IsSound() || !m.card.Number.IsSound() {
+		return errors.New("its calibration or a figure on its card is out of range")
 	}
 	return nil
 }

@@ -116,16 +116,16 @@ func (m *Model) Measured(ctx context.Context, t *dataset.Table) (*Model, error) 
 	if err != nil {
 		return nil, err
 	}
-	var errors []float64
+	var numbers, errors []float64
 	number := t.NumberCard()
 	for i, p := range answers {
 		if p.Abstain == "" {
-			errors = append(errors, math.Abs(p.Number-t.Numbers[i]))
-			number.Error += errors[len(errors)-1]
+			x := number.Clamp(p.Number)
+			numbers, errors = append(numbers, x), append(errors, math.Abs(x-t.Numbers[i]))
 		}
 	}
 	if len(errors) > 0 {
-		number.Error, number.Most = number.Error/float64(len(errors)), ml.Most(errors)
+		number.Measure(numbers, errors)
 	}
 	named.card.Number = number
 	return named, nil

@@ -65,7 +65,7 @@ func (p *Profile) inUnitOf(other ml.Card) *Profile {
 	if f == 1 {
 		return p
 	}
-	card.Labels, card.Later = slices.Clone(card.Labels), nil
+	card.Labels, card.Later, card.Facts = slices.Clone(card.Labels), nil, nil
 	for i, label := range card.Labels {
 		card.Labels[i] = convertAnswer(label, f)
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"gonum.org/v1/gonum/floats"
-	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml"
 	"caucus/node/weigh/vote"
@@ -88,28 +87,8 @@ func widen(r vote.Result, ballots []vote.Ballot) float64 {
 	return r.Off + beyond
 }
 
-// A Spread says how far off a number is at most, in 9 of 10 own rows. That may grow with the number.
-type Spread struct {
-	Base  float64 `json:"base"`
-	Slope float64 `json:"slope"`
-	Least float64 `json:"least"` // half of the mean spread
-}
+// A Spread says how far off a number is at most, in 9 of 10 own rows.
+type Spread = ml.Spread
 
-// At returns the spread for a number, or 0 if none was measured.
-func (s Spread) At(number float64) float64 { return max(s.Base+s.Slope*number, s.Least) }
-
-// NewSpread draws a line through the errors of some numbers, and stretches it until it is above 9 of 10. It is flat
-// if the errors grow with the number no more than by chance.
-func NewSpread(numbers, errors []float64) Spread {
-	usual := stat.Mean(errors, nil) + tiny
-	line := Spread{Base: usual, Least: usual / 2}
-	if r := stat.Correlation(numbers, errors, nil); math.Abs(r)*math.Sqrt(float64(len(errors))) > certain {
-		line.Base, line.Slope = stat.LinearRegression(numbers, errors, nil, false)
-	}
-	above := slices.Clone(errors)
-	for k := range above {
-		above[k] /= line.At(numbers[k])
-	}
-	times := ml.Most(above)
-	return Spread{Base: times * line.Base, Slope: times * line.Slope, Least: times * line.Least}
-}
+// NewSpread measures it from the errors of some numbers.
+func NewSpread(numbers, errors []float64) Spread { return ml.NewSpread(numbers, errors) }
