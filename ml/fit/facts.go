@@ -13,6 +13,7 @@ import (
 
 // newFacts compares the answers for held-out rows with one fixed answer. So many of the rows are independent.
 func newFacts(answers [][]float64, right models.Data, labels []string, tested int) *ml.Facts {
+	right.Labels = len(labels)
 	f, fixed := &ml.Facts{}, guess(right)
 	if right.Numbers != nil {
 		fixed[0] = stat.Quantile(0.5, stat.Empirical, slices.Sorted(slices.Values(right.Numbers)), nil)
