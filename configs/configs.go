@@ -44,7 +44,7 @@ type Data struct {
 
 // Flags declares the settings of d.
 func (d *Data) Flags(fs *pflag.FlagSet) {
-	fs.StringVar(&d.File, "data", "", "learn from this `FILE`: .csv, .xlsx and others (default: iris, the flowers)")
+	fs.StringVar(&d.File, "data", "", "learn from this `FILE`: .csv, .xlsx and others, or a folder of pictures (default: iris, the flowers)")
 	fs.StringVar(&d.Label, "label", "", "predict this `COLUMN` (default: a good guess)")
 	fs.StringVar(&d.As, "as", "", "predict a column of numbers as `number` or as labels (default: up to 50 whole numbers are labels)")
 	fs.StringVar(&d.Sheet, "sheet", "", "`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)")
@@ -87,7 +87,7 @@ type Model struct {
 // Flags declares the settings of m.
 func (m *Model) Flags(fs *pflag.FlagSet) {
 	m.Fit.Flags(fs)
-	fs.Lookup("data").Usage = "learn from this `FILE`: .csv, .xlsx and others (default: that of last time, else iris, the flowers)"
+	fs.Lookup("data").Usage = "learn from this `FILE`: .csv, .xlsx and others, or a folder of pictures (default: that of last time, else iris, the flowers)"
 	fs.StringVar(&m.File, "model-file", "", "use a trained model: a `FILE` of \"caucus train\", an ONNX file, or XGBoost's JSON")
 	fs.StringVar(&m.Upstream, "upstream", "", "vote with a model server that already runs, such as a Flask app, at this `URL`")
 	fs.StringVar(&m.LLM, "llm", "", "vote with a language model that has OpenAI's API, at this `URL`; its key is in OPENAI_API_KEY")

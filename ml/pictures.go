@@ -6,6 +6,9 @@ package ml
 // PictureTarget is what all models of pictures predict: a folder has no name for it.
 const PictureTarget = "label"
 
+// FirstOfLook is the name of the first column of a look.
+const FirstOfLook = "(look 1)"
+
 // PictureColumn returns the column that has the file.
 func PictureColumn() Column { return Column{Name: "picture", Text: true, Picture: true} }
 
@@ -13,7 +16,9 @@ func PictureColumn() Column { return Column{Name: "picture", Text: true, Picture
 func (c Card) IsPictures() bool { return len(c.Columns) > 0 && c.Columns[0].Picture }
 
 // TakesFile reports whether the model gets the pixels of a picture, and not its look.
-func (c Card) TakesFile() bool { return c.IsPictures() && c.Columns[0].Text }
+func (c Card) TakesFile() bool { return c.IsPictures() && len(c.Columns) == 1 }
+
+func isFileColumn(c Column) bool { return ColumnKey(c.Name) == PictureColumn().Name }
 
 // Shown returns the card as people see it: a look is one column, the picture.
 func (c Card) Shown() Card {

@@ -10,6 +10,7 @@ import (
 	"caucus/cluster/reach"
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/upstream"
 	"caucus/node/upstream/llm"
 )
 
@@ -87,6 +88,9 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 	row := make(ml.Row, len(card.Columns))
 	for i, c := range card.Columns {
 		row[i] = ml.Parse(c.Example())
+	}
+	if card.TakesFile() {
+		row[0] = upstream.SamplePicture()
 	}
 	answers, err := model.Predict(ctx, []ml.Row{row})
 	switch {

@@ -40,7 +40,7 @@ type secret struct {
 const (
 	secretFile   = "secret.json"
 	folderFormat = 2 // until something needs a newer one
-	newestFormat = 4
+	newestFormat = 5
 )
 
 // OpenFolder opens root/name, or root/name-2 and so on if a running node uses that one. At
@@ -163,6 +163,9 @@ func (f *Folder) Upgrade() error { return f.needFormat(3) }
 
 // Protect makes releases before 0.4.0 refuse the folder. They would ignore --here and --members-only.
 func (f *Folder) Protect() error { return f.needFormat(4) }
+
+// ProtectPictures makes releases before 0.5.0 refuse the folder. They would give labelled pictures to members.
+func (f *Folder) ProtectPictures() error { return f.needFormat(5) }
 
 func (f *Folder) needFormat(format int) error {
 	f.mu.Lock()

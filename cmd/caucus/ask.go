@@ -44,6 +44,14 @@ func (a *asker) client() (*api.Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	c, err := a.find(running)
+	if err == nil {
+		c.IsLocal = slices.ContainsFunc(running, func(r api.Running) bool { return r.Password == c.Password })
+	}
+	return c, err
+}
+
+func (a *asker) find(running []api.Running) (*api.Client, error) {
 	if a.node == "" {
 		if len(running) == 0 {
 			return nil, errors.New(`no node runs on this machine. Start one with "caucus up" or "caucus serve", or name one with --node URL`)

@@ -46,6 +46,9 @@ func assemble(config node.Config, s source, settings configs.Model) node.Config 
 	case s.table != nil:
 		config.Groups = groups.Of(s.table, settings.Groups, card)
 	}
+	if s.model.Card().TakesFile() { // looks say where its pictures lie, and nothing about how good it is
+		config.Table = nil
+	}
 	return config
 }
 

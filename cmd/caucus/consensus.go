@@ -13,6 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"caucus/cmd/caucus/score"
+	"caucus/ml/picture"
 	"caucus/node/api"
 )
 
@@ -20,7 +21,7 @@ func consensusCommand(a *asker) *cobra.Command {
 	var o api.Options
 	var file score.File
 	cmd := &cobra.Command{
-		Use:     "consensus [MODEL] VALUES... | FILE.csv",
+		Use:     "consensus [MODEL] VALUES... | FILE.csv | PICTURE | FOLDER",
 		Aliases: []string{"ask"},
 		Short:   "Ask all models, and print the joint answer",
 		Long: `Ask all models about one row, and print the joint answer.
@@ -35,6 +36,7 @@ A model file or a packed team answers without a running node.`,
   caucus consensus Sex=female Age=29 Pclass=1
   caucus consensus --here 5.1 3.5 1.4 0.2
   caucus consensus new.csv --save out.csv
+  caucus consensus rose.jpg
   caucus consensus team.caucus new.csv --save out.csv`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if (len(args) > 1 || len(args) == 1 && file.Data != "") && namesModel(args[0]) {
@@ -48,6 +50,9 @@ A model file or a packed team answers without a running node.`,
 			if file.Data == "" && len(args) == 1 && isTableFile(args[0]) {
 				file.Data = args[0]
 			}
+			if file.Data == "" && (arePictures(args) || len(args) == 1 && file.Save != "" && picture.HasEnding(args[0])) {
+				file.Data, file.More = args[0], args[1:]
+			}
 			if file.Data == "" && file.Save != "" && len(args) > 1 && isTableFile(args[0]) {
 				return usageError("%s is one word too many: name one table, and the file for its answers with --save", args[1])
 			}
@@ -60,6 +65,10 @@ A model file or a packed team answers without a running node.`,
 			}
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Consensus, error) {
 				if err := checkOptions(ctx, c, o); err != nil {
+					return api.Consensus{}, err
+				}
+				row, err := withPicture(ctx, c, row, args)
+				if err != nil {
 					return api.Consensus{}, err
 				}
 				o.Show = !a.json
@@ -222,6 +231,10 @@ func predictCommand(a *asker) *cobra.Command {
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Prediction, error) {
 				if personReads() {
 					card, _ = c.Card(ctx) // without it, the answer stands alone
+				}
+				row, err := withPicture(ctx, c, row, args)
+				if err != nil {
+					return api.Prediction{}, err
 				}
 				return c.Predict(ctx, row)
 			}, func(p api.Prediction) {

@@ -16,7 +16,7 @@ func evaluateCommand(a *asker) *cobra.Command {
 	var o api.Options
 	var wanted contestScores
 	cmd := &cobra.Command{
-		Use:   "evaluate FILE.csv",
+		Use:   "evaluate FILE.csv | FOLDER",
 		Short: "Measure how often each model is right, and all together",
 		Long: `Measure how often each model is right, and all together. The file needs a column with
 the right answers, and rows that no model was trained on.`,
@@ -31,7 +31,7 @@ the right answers, and rows that no model was trained on.`,
 				data.file = args[0]
 			}
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Evaluation, error) {
-				table, err := data.table()
+				table, err := data.table(ctx, c)
 				if err == nil {
 					err = checkOptions(ctx, c, o)
 				}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"caucus/cmd/caucus/score"
 	"caucus/ml/table"
 	"caucus/node/api"
 )
@@ -25,8 +26,11 @@ func (a *answered) flags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&a.column, "label", "", "`COLUMN` with the right answers (default: the one that the node predicts)")
 }
 
-// table reads the file.
-func (a *answered) table() (test api.TestTable, err error) {
+// table reads the file as the node needs it.
+func (a *answered) table(ctx context.Context, c *api.Client) (test api.TestTable, err error) {
+	if card, err := c.Card(ctx); err == nil && card.IsPictures() { // an error comes again with the question
+		return score.TestTable(ctx, c, a.file, a.column)
+	}
 	file, err := os.Open(a.file)
 	if err != nil {
 		return test, err
@@ -64,7 +68,7 @@ count more. Rows that a model was trained on don't count.`,
 				}
 				return takeBack(cmd, a, all)
 			}
-			if data.file == "" && answer == "" && len(args) == 1 && isTableFile(args[0]) {
+			if data.file == "" && answer == "" && len(args) == 1 && (isTableFile(args[0]) || arePictures(args)) {
 				data.file = args[0]
 			}
 			if (data.file == "") == (answer == "") {
@@ -72,13 +76,16 @@ count more. Rows that a model was trained on don't count.`,
 			}
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
 				if data.file != "" {
-					table, err := data.table()
+					table, err := data.table(ctx, c)
 					if err != nil {
 						return api.Labels{}, err
 					}
 					return c.AddTable(ctx, table)
 				}
 				row, err := readRow(args)
+				if err == nil {
+					row, err = withPicture(ctx, c, row, args)
+				}
 				if err != nil {
 					return api.Labels{}, err
 				}

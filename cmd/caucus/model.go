@@ -233,6 +233,9 @@ func laterFigure(l *ml.Later) string {
 // describe says what a model predicts, and how well.
 func describe(c ml.Card) string {
 	what := cmp.Or(c.Target, strings.Join(c.Labels, ", "), "what its team predicts")
+	if c.IsPictures() {
+		what = "the label of a picture"
+	}
 	text := fmt.Sprintf("It predicts %s with %s", what, c.Kind)
 	if c.Number != nil && c.Number.Error > 0 {
 		text += fmt.Sprintf(": usually within %s of the true %s", errorText(c.Number.Error), cmp.Or(c.Target, "number"))

@@ -251,6 +251,9 @@ func owner() string {
 // columns only; the others are unknown.
 func exampleQuestion(card ml.Card) (command string, row []string) {
 	command = programName() + " consensus"
+	if card.IsPictures() {
+		return command + " PICTURE.jpg", nil
+	}
 	for _, c := range card.Columns[:min(4, len(card.Columns))] {
 		row = append(row, c.Name+"="+c.Example())
 		command += " " + quote(c.Name) + "=" + quote(c.Example())

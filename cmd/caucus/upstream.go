@@ -17,6 +17,8 @@ import (
 // serverOptions says what a model server predicts. Names that were typed win over those of t, which may be nil.
 func serverOptions(m configs.Model, t *dataset.Table) (o upstream.Options) {
 	switch iris := dataset.Iris().Columns; {
+	case t != nil && t.Columns[0].Picture:
+		o.Target, o.Labels, o.Columns = t.Target, t.Labels, []ml.Column{ml.PictureColumn()}
 	case t != nil:
 		o.Target, o.Labels, o.Number, o.Columns = t.Target, t.Labels, t.NumberCard(), t.Columns
 		if m.LLM == "" { // a language model sees the rows of the table as examples
@@ -94,7 +96,7 @@ func examples(t *dataset.Table, columns []ml.Column) (list []llm.Example) {
 // openPaired connects to a model server. If that has other names, the rows of t show which column is which.
 func openPaired(ctx context.Context, url string, o upstream.Options, t *dataset.Table) (*upstream.Server, error) {
 	server, err := upstream.Open(ctx, url, o)
-	if err != nil || t == nil {
+	if err != nil || t == nil || server.Card().IsPictures() {
 		return server, err
 	}
 	server, note := server.Pair(ctx, t)
@@ -108,6 +110,9 @@ func openPaired(ctx context.Context, url string, o upstream.Options, t *dataset.
 func openServer(ctx context.Context, m configs.Model, o upstream.Options, t *dataset.Table, joins bool) (ml.Model, error) {
 	var model upstream.Nameless
 	var err error
+	if m.LLM != "" && t != nil && t.Columns[0].Picture {
+		return nil, usageError("a language model reads rows, and no pictures: leave out --llm, or name a table")
+	}
 	if m.LLM != "" {
 		key := os.Getenv("OPENAI_API_KEY")
 		if m.LLMKeyFile != "" {

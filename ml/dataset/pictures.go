@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 
 	"gonum.org/v1/gonum/stat"
@@ -20,6 +21,36 @@ func openFolder(path string, o Options) (*Table, error) {
 		return nil, err
 	}
 	return ofPictures(files, notes, o)
+}
+
+// listedPictures returns the pictures of a table that has nothing to learn from but their names. Of any other table,
+// or if it cannot be read, it returns nil.
+func listedPictures(path string, o Options) []picture.File {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil
+	}
+	defer file.Close()
+	rows, err := table.Open(file, table.Layout{Clean: true})
+	if err != nil {
+		return nil
+	}
+	names := rows.Names()
+	label := picture.LabelColumn(names, o.Label)
+	var features []int
+	for j, name := range names {
+		if j != label && ml.FindName(o.Drop, name) < 0 && !IDName.MatchString(name) && rows.Header()[j] != "" {
+			features = append(features, j)
+		}
+	}
+	if len(features) > 1 || label < 0 {
+		return nil
+	}
+	files, column, _ := picture.Listed(path, rows, label)
+	if len(features) == 1 && features[0] != column {
+		return nil
+	}
+	return slices.DeleteFunc(files, func(f picture.File) bool { return f.Label == "" })
 }
 
 // ofPictures makes a row of each picture that can be read: its look.

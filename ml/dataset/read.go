@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"caucus/ml/table"
@@ -31,6 +32,11 @@ func Open(path string, o Options) (*Table, error) {
 	}
 	if info.IsDir() {
 		return openFolder(path, o)
+	}
+	if info.Mode().IsRegular() && strings.EqualFold(filepath.Ext(path), ".csv") {
+		if files := listedPictures(path, o); len(files) > 0 {
+			return ofPictures(files, []string{"It learns from the pictures that " + path + " names."}, o)
+		}
 	}
 	o.Layout.Size = info.Size()
 	t, err := Read(f, o)

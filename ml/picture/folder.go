@@ -27,20 +27,29 @@ func HasEnding(name string) bool {
 // isHidden also holds for what a Mac puts into zip files.
 func isHidden(name string) bool { return strings.HasPrefix(name, ".") || name == "__MACOSX" }
 
-// All returns the pictures in a folder and below it, sorted by their paths.
-func All(folder string) (files []File, err error) {
-	err = fs.WalkDir(os.DirFS(folder), ".", func(path string, entry fs.DirEntry, err error) error {
-		switch hidden := path != "." && isHidden(filepath.Base(path)); {
-		case err != nil:
-			return fmt.Errorf("%s: %w", folder, err)
-		case hidden && entry.IsDir():
-			return fs.SkipDir
-		case !hidden && !entry.IsDir() && HasEnding(path):
-			files = append(files, File{Path: filepath.Join(folder, path)})
+// All returns the pictures in some folders and below them. A path may also be that of a picture.
+func All(paths ...string) (files []File, err error) {
+	for _, root := range paths {
+		if !IsFolder(root) {
+			files = append(files, File{Path: root})
+			continue
 		}
-		return nil
-	})
-	return files, err
+		err := fs.WalkDir(os.DirFS(root), ".", func(path string, entry fs.DirEntry, err error) error {
+			switch hidden := path != "." && isHidden(filepath.Base(path)); {
+			case err != nil:
+				return err
+			case hidden && entry.IsDir():
+				return fs.SkipDir
+			case !hidden && !entry.IsDir() && HasEnding(path):
+				files = append(files, File{Path: filepath.Join(root, path)})
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", root, err)
+		}
+	}
+	return files, nil
 }
 
 // A Split is the names of the folders above the labels that are for one purpose, the best first.

@@ -21,6 +21,7 @@ const maxReply = 64 << 20
 type Client struct {
 	URL      string
 	Password string
+	IsLocal  bool // the node is known to run on this machine, so it can open the same files
 	http     http.Client
 }
 

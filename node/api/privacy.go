@@ -14,6 +14,7 @@ const (
 	SentLabelled  = "labelled rows"
 	SentQuestions = "rows of questions"
 	SentMadeUp    = "made-up rows" // from cards and groups alone
+	SentPictures  = "pictures"
 	SentVotes     = "votes"
 	SentHeldOut   = "held-out votes" // on the rows of a table that the other has, too
 	SentAnswers   = "answers of questions"

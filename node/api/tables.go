@@ -12,6 +12,8 @@ type Table struct {
 	Probabilities bool     `json:"probabilities,omitempty"`
 	Labels        []string `json:"labels,omitempty"`
 	Sure          bool     `json:"sure,omitempty"` // a column before the prediction says how sure it is
+	// If the team predicts from pictures: that of each row, in base64. The cells only come back.
+	Pictures []string `json:"pictures,omitempty"`
 	Options
 }
 
@@ -53,6 +55,8 @@ type TestTable struct {
 	Method string `json:"method,omitempty"` // as in Options
 	For    string `json:"for,omitempty"`    // as in Options
 	Here   bool   `json:"here,omitempty"`   // as in Options
+
+	Pictures []string `json:"pictures,omitempty"` // as in Table
 }
 
 // Evaluation says how often each member, and the joint answer, is right.

@@ -72,7 +72,7 @@ func Start(t *team.Team, c Config) (*Store, error) {
 	}
 	s.drop, s.canAsk = c.Drop, func(rows []Row) bool { return canAsk(t.Now(), rows) }
 	s.takeSample()
-	if !c.Here {
+	if !c.Here && !t.Now().Self.IsPictures() {
 		s.tell = t.Cluster.SetNews
 	}
 	s.changed = func() { t.Update(func(f *team.Facts) { f.Labelled++ }) }
@@ -97,10 +97,11 @@ func Start(t *team.Team, c Config) (*Store, error) {
 }
 
 // Rows returns the labelled rows of this node, for those who learn from them: of very many, a fair sample.
+// Pictures are only for this node.
 func (s *Store) Rows() []Row {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.sample
+	return slices.DeleteFunc(slices.Clone(s.sample), Row.isPicture)
 }
 
 // ErrFull and ErrNoUndo say why nothing has changed.
@@ -182,6 +183,11 @@ func (s *Store) replaceForGood(own []Row) error {
 func (s *Store) replace(own []Row) error {
 	if len(own) > MostRows { // an earlier release would cut them
 		if err := s.folder.Upgrade(); err != nil {
+			return err
+		}
+	}
+	if slices.ContainsFunc(own, Row.isPicture) {
+		if err := s.folder.ProtectPictures(); err != nil {
 			return err
 		}
 	}

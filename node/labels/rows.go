@@ -34,6 +34,8 @@ func (r Row) Key() string {
 	return string(key)
 }
 
+func (r Row) isPicture() bool { return !r.Features[ml.FirstOfLook].IsUnknown() }
+
 // add puts news behind rows. If a row is labelled twice, the last label counts.
 func add(rows, news []Row) []Row {
 	all := slices.Concat(rows, news)

@@ -27,7 +27,7 @@ import (
 const (
 	name    = "caucus team"  // in the header of gzip
 	format  = "caucus model" // so that earlier releases say that they are too old
-	version = 4              // only for members with several units, which 0.3.0 would mix; else 3
+	version = 5              // the newest: for pictures. 4 is for members with several units, which 0.3.0 would mix; else 3
 
 	// A file from a stranger must not need much memory.
 	maxSize   = 60 << 20 // bytes of JSON
@@ -67,7 +67,7 @@ func Write(v *team.View, own []byte) (*api.Pack, error) {
 			continue
 		}
 		if m.IsConverted() {
-			needs = version
+			needs = 4
 		}
 		ids[m.ID] = idOf(len(members))
 		members = append(members, member{m.Name, m.Original(), copied.Time, copied.File})
@@ -79,6 +79,9 @@ func Write(v *team.View, own []byte) (*api.Pack, error) {
 	}
 	if members == nil {
 		return nil, fmt.Errorf("there is no model to pack. %s", strings.Join(out.Missing, ". "))
+	}
+	if v.Form.IsPictures() {
+		needs = version
 	}
 	f := file{Format: format, Version: needs, Trust: v.Trust, Columns: v.Form.Columns, LeftOut: v.Form.LeftOut}
 	if out.Learnt && len(members) < len(v.Voters) { // both were about more members

@@ -40,6 +40,7 @@ var rules = map[string]rule{
 	api.SentVotes:     {},
 	api.SentMadeUp:    {},
 	api.SentQuestions: {staysHere: true, anyMember: true},
+	api.SentPictures:  {staysHere: true},
 	api.SentAnswers:   {staysHere: true, passedOn: true},
 	api.SentLabelled:  {staysHere: true, passedOn: true, instead: "[]"},
 }

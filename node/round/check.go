@@ -15,6 +15,9 @@ const maxNotes = 8
 // mistakes says what about a question may be a mistake: a column that no member has, or a value that is
 // strange to all.
 func mistakes(view *team.View, asked rows.Rows) (notes []string) {
+	if asked.ArePictures() {
+		return nil
+	}
 	var unused []string
 	for j, name := range asked.List {
 		switch {

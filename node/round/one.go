@@ -37,6 +37,9 @@ func AskOne(ctx context.Context, view *team.View, id string, asked rows.Rows, he
 			return nil, fmt.Errorf("here keeps a row on this machine, so %s is not asked: %s. Ask /consensus", m.Name, whyNot)
 		}
 	}
+	if m.OtherTask != "" && (asked.ArePictures() || m.IsPictures()) {
+		return nil, fmt.Errorf("%s is not asked: %s", m.Name, m.OtherTask)
+	}
 	given, notes := asked.Values, []string(nil)
 	if m.OtherTask != "" || !view.IsUsual(asked) {
 		given, notes = view.Knows().Read(m.Card.Card, m.Names, asked), mistakes(view, asked)

@@ -88,8 +88,9 @@ func (r *Recent) Note(round *Round) {
 	if c.Counted == 0 { // the reasons may have values of the question
 		k.Text = "nobody voted"
 	}
-	if r.rounds = keep(r.rounds, k); round.Rows.Size(0) <= maxKeptRow {
-		k.row, r.own = round.Rows, keep(r.own, k)
+	r.rounds = keep(r.rounds, k)
+	if row := round.Rows.WithoutPixels(); row.Size(0) <= maxKeptRow {
+		k.row, r.own = row, keep(r.own, k)
 	}
 	if round.options.Here || c.Invited == 1 || k.time.Sub(r.told) < time.Second {
 		return

@@ -27,7 +27,7 @@ func ScoreTable(ctx context.Context, view *team.View, q api.Table, o Options, mo
 	if err != nil {
 		return nil, err
 	}
-	o.WaitAll, out.Notes = true, table.Notes
+	o.WaitAll, table.Pictures = true, q.Pictures
 	var text strings.Builder
 	w := answerWriter{Writer: csv.NewWriter(&text), ScoredTable: out, decimalComma: table.DecimalComma()}
 	w.Comma = table.Separator()
@@ -57,7 +57,7 @@ func ScoreTable(ctx context.Context, view *team.View, q api.Table, o Options, mo
 		}
 	}
 	w.Flush()
-	out.Rows = text.String()
+	out.Rows, out.Notes = text.String(), slices.Concat(table.Notes, out.Notes)
 	return out, nil
 }
 

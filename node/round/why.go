@@ -20,6 +20,10 @@ const mostReasons = 100
 // one. So it works for every kind of model.
 func (r *Round) why(ctx context.Context) {
 	c, asked, o := r.Consensus, r.Rows.Values[0], r.options
+	if r.Rows.ArePictures() {
+		c.Because = "Why is for tables: a picture has no values that could be changed one by one."
+		return
+	}
 	// The first question is the same again: some members are left out this time.
 	questions, of := rows.Rows{Names: r.Rows.Names, Values: []ml.Row{asked}}, []int{-1} // the column of each
 	tried := 0

@@ -204,10 +204,10 @@ func (r Rows) Size(i int) int {
 	return n
 }
 
-// Known returns the columns of one row and their values, without what is unknown.
+// Known returns the columns of one row and their values, without what is unknown, and without pixels.
 func (r Rows) Known(i int) map[string]ml.Value {
 	known := make(map[string]ml.Value, len(r.List))
-	for j, value := range r.Values[i] {
+	for j, value := range (Rows{Names: r.Names, Values: r.Values[i : i+1]}).WithoutPixels().Values[0] {
 		if !value.IsUnknown() {
 			known[r.List[j]] = value
 		}

@@ -22,7 +22,8 @@ const (
 // A Table is the text of a CSV file, read in parts.
 type Table struct {
 	*table.Reader
-	Notes []string
+	Notes    []string // Next may add some
+	Pictures []string // of the rows that are still to come, if the team predicts from pictures
 
 	names    Names
 	forms    []table.Form
@@ -47,7 +48,7 @@ func (p *Part) Known(i int) map[string]ml.Value {
 	known := p.Rows.Known(i)
 	for j, name := range p.List {
 		x, isNumber := known[name].Number()
-		if !isNumber || p.table.forms[j].Unit == "" {
+		if !isNumber || p.ArePictures() || p.table.forms[j].Unit == "" {
 			continue
 		}
 		if k, cell := p.table.ownNames.Find(name), ml.Parse(p.Cells[i][j]); k >= 0 {
@@ -66,6 +67,7 @@ func OpenTest(own ml.Card, q api.TestTable) (*Table, error) {
 		return nil, err
 	}
 	names := table.Names()
+	table.Pictures = q.Pictures
 	if q.Label != "" {
 		table.answer = table.names.Find(q.Label)
 	} else if i := ml.LabelColumn(names); table.answer < 0 && i >= 0 && table.own.Find(names[i]) < 0 {
@@ -102,6 +104,11 @@ func Open(own ml.Card, text string, forms []table.Form) (*Table, error) {
 	reader, err := table.Open(strings.NewReader(text), table.Layout{Clean: true})
 	if err != nil {
 		return nil, err
+	}
+	if own.IsPictures() { // the cells only name them
+		names := NewNames(reader.Names())
+		forms = slices.Repeat([]table.Form{{Text: true}}, len(names.List))
+		return &Table{Reader: reader, names: names, forms: forms, own: own, answer: names.Find(own.Target), labels: map[string]string{}}, nil
 	}
 	var notes []string
 	if forms == nil {
@@ -193,7 +200,11 @@ const mostSpellings = 1000
 // Next returns the next rows. After the last one the error is io.EOF.
 func (t *Table) Next() (*Part, error) {
 	p := &Part{Rows: Rows{Names: t.names, FromFile: true, answer: t.answer}, table: t}
-	for most := min(partRows, 1+partCells/max(len(t.forms), len(t.own.Columns))); len(p.Cells) < most; {
+	most := min(partRows, 1+partCells/max(len(t.forms), len(t.own.Columns)))
+	if t.own.IsPictures() {
+		most = MostPictures
+	}
+	for len(p.Cells) < most {
 		cells, err := t.Reader.Next()
 		if err == io.EOF {
 			break
@@ -213,6 +224,9 @@ func (t *Table) Next() (*Part, error) {
 	}
 	if len(p.Cells) == 0 {
 		return nil, io.EOF
+	}
+	if t.own.IsPictures() {
+		return p, t.takePictures(p)
 	}
 	p.cells, p.forms = p.Cells, t.forms
 	p.signPercentages(t.own.Columns, t.ownNames)

@@ -30,19 +30,27 @@ const (
 	replyWithin     = 3 * time.Minute // with the time to ask all members
 )
 
-// limit bounds what people without the password can send, all together.
+// limit bounds what people without the password can send, all together, and how many pictures arrive at a time.
 func (s *Server) limit(c *gin.Context) {
 	size, most, within := c.Request.ContentLength, int64(maxBody), replyWithin
+	var places chan struct{} // nil: it needs none
+	wait := largeWithin
 	if !s.hasPassword(c.Request) {
 		most, within = strangersBody, bodyWithin
 		if size < 0 || size+int64(len(c.Request.URL.RawQuery)) > smallBody {
-			select {
-			case s.large <- struct{}{}:
-				defer func() { <-s.large }()
-			case <-time.After(largeWithin):
-				sendProblem(c, problem(http.StatusServiceUnavailable, "too many large questions from outside at the moment: try again in a second"))
-				return
-			}
+			places = s.large
+		}
+	}
+	if size != 0 && s.isUpload(c) {
+		most, within, wait, places = uploadBody, uploadWithin, uploadWithin, cmp.Or(places, s.uploads)
+	}
+	if places != nil {
+		select {
+		case places <- struct{}{}:
+			defer func() { <-places }()
+		case <-time.After(wait):
+			sendProblem(c, problem(http.StatusServiceUnavailable, "too many large questions from outside at the moment: try again in a second"))
+			return
 		}
 	}
 	if size == 0 {
@@ -144,6 +152,9 @@ func (s *Server) scoreTable(c *gin.Context) (any, error) {
 	var table api.Table
 	if err := decode(c, &table); err != nil {
 		return nil, bad(err)
+	}
+	if err := s.checkLinks(c, table.Pictures); err != nil {
+		return nil, err
 	}
 	most := maxAnswer
 	if !s.hasPassword(c.Request) {

@@ -26,9 +26,9 @@ func (s *Server) card(c *gin.Context) (any, error) {
 	if card.Columns = v.Asked.Knows().Widen(card.Columns); !isOwner {
 		card = card.Rounded() // teammates before 0.4.0 tell exact ranges
 	}
-	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card, Classes: v.Labels}
+	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card.Shown(), Classes: v.Labels}
 	reply.Here, reply.Choice = s.Here, v.Asked.Own.Choice != ""
-	if isOwner { // strangers learn nothing of the groups, and of other members
+	if isOwner && !card.IsPictures() { // strangers learn nothing of the groups, and of other members
 		reply.Others = othersColumns(v.Asked)
 	}
 	s.count(c, api.SentCards, 1)

@@ -22,7 +22,7 @@ func (s *Server) labels(*gin.Context) (any, error) { return s.labelsNow(), nil }
 
 func (s *Server) labelsNow() api.Labels {
 	reply := s.Labels.Labels()
-	reply.Here = s.Here
+	reply.Here = s.Here || s.Team.Now().Form.IsPictures()
 	return reply
 }
 
@@ -42,7 +42,7 @@ func (s *Server) changeLabels(change func() error) func(*gin.Context) (any, erro
 // checkHere refuses labelled rows that are meant to stay here, if members would get them.
 func (s *Server) checkHere(c *gin.Context, here bool) error {
 	o := api.Options{Here: here}
-	if err := s.addOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here {
+	if err := s.addOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here || s.Team.Now().Form.IsPictures() {
 		return err
 	}
 	return errors.New("members can read labelled rows, so these were not saved. To keep them here: caucus serve --here")
@@ -76,7 +76,7 @@ func (s *Server) addLabels(c *gin.Context) (any, error) {
 		case l.Features == nil:
 			return nil, problem(http.StatusBadRequest, "row "+strconv.Itoa(i+1)+" has neither features nor a round")
 		default:
-			one, err := v.Rows([]api.Features{*l.Features})
+			one, err := s.rows(c, v, []api.Features{*l.Features})
 			if err != nil {
 				return nil, bad(err)
 			}

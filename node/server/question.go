@@ -32,11 +32,13 @@ func (s *Server) question(c *gin.Context, v *team.View) (q api.Question, asked r
 		return q, asked, errors.New("send either features, for one row, or instances, for many")
 	case q.Features != nil:
 		features = []api.Features{*q.Features}
+	case len(q.Instances) == 0 && v.Form.IsPictures():
+		return q, asked, errors.New(howToAsk)
 	case len(q.Instances) == 0:
 		return q, asked, errors.New("the question has no values: " + example(v.Self.Card.Card))
 	}
 	asked, err = s.rows(c, v, features)
-	if err == nil && q.Why && asked.Size(0) > strangersWhy && !s.hasPassword(c.Request) {
+	if err == nil && q.Why && !asked.ArePictures() && asked.Size(0) > strangersWhy && !s.hasPassword(c.Request) {
 		err = fmt.Errorf("this row is too large for why without the password: send at most %d KB, or leave out why", strangersWhy>>10)
 	}
 	return q, asked, err
@@ -44,6 +46,9 @@ func (s *Server) question(c *gin.Context, v *team.View) (q api.Question, asked r
 
 // readQuestion finds the values in the URL, in a form, or in JSON. Settings may always be in the URL.
 func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err error) {
+	if s.isUpload(c) {
+		return s.readUpload(c)
+	}
 	given := c.Request.URL.Query()
 	body, err := readBody(c)
 	if err != nil {
@@ -78,6 +83,9 @@ func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err
 
 // rows reads rows, and limits how many strangers can send.
 func (s *Server) rows(c *gin.Context, v *team.View, features []api.Features) (rows.Rows, error) {
+	if v.Form.IsPictures() {
+		return s.pictureRows(c, v, features)
+	}
 	if len(features) > 1 && !s.hasPassword(c.Request) {
 		if err := checkSize(features, v.Self.Card.Card); err != nil {
 			return rows.Rows{}, err

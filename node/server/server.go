@@ -49,6 +49,7 @@ type Server struct {
 
 	metrics *metrics
 	large   chan struct{} // holds one item for each large question of a stranger
+	uploads chan struct{} // the same for the pictures of who has the password
 }
 
 // A route is one thing that a node does. The OpenAPI document is made from the same list.
@@ -65,7 +66,7 @@ func (s *Server) routes() []route {
 		{"GET", "/predict", true, "This node's own answer. Give values by the names of the columns, or as feature0, feature1, ...", nil, api.Prediction{}, s.predict},
 		{"POST", "/predict", true, "The same for features, or for many rows in instances.", api.Question{}, api.Prediction{}, s.predict},
 		{"GET", "/consensus", true, "The joint answer of all members, with every vote.", api.Options{}, api.Consensus{}, s.consensus},
-		{"POST", "/consensus", true, "The same for features, or for many rows in instances. With the header Accept: text/event-stream it sends the votes as they come.", api.Question{}, api.Consensus{}, s.consensus},
+		{"POST", "/consensus", true, "The same for features, or for many rows in instances. A picture is a file in a form. With the header Accept: text/event-stream it sends the votes as they come.", api.Question{}, api.Consensus{}, s.consensus},
 		{"POST", "/consensus/table", true, "The joint answer for each row of a CSV file, as new columns of the same rows.", api.Table{}, api.ScoredTable{}, s.scoreTable},
 		{"GET", "/card", true, "What one can ask here: columns, labels, accuracy.", nil, api.Card{}, s.card},
 		{"GET", "/via/:id/predict", true, "The answer of one member, asked through this node.", nil, api.Prediction{}, s.predict},
@@ -96,7 +97,7 @@ func (s *Server) routes() []route {
 // Handler returns all that the node serves on its port.
 func (s *Server) Handler() http.Handler {
 	s.metrics = newMetrics(s)
-	s.large = make(chan struct{}, largeQuestions)
+	s.large, s.uploads = make(chan struct{}, largeQuestions), make(chan struct{}, largeQuestions)
 	gin.SetMode(gin.ReleaseMode)
 	g := gin.New()
 	g.HandleMethodNotAllowed = true

@@ -40,6 +40,9 @@ const (
 
 // Patience returns how long the slowest voter may need for so many rows.
 func (v *View) Patience(rows int) time.Duration {
+	if v.Form.IsPictures() && v.NeedsPixels() {
+		return max(v.wish, patienceForFiles(rows))
+	}
 	return max(v.wish, patience+time.Duration(rows)*perRow)
 }
 
@@ -48,13 +51,18 @@ func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration)
 	if m.Model == nil {
 		return nil, errors.New("it has just started again")
 	}
+	predict := m.Model.Predict
+	if m.TakesFile() {
+		timeout = cmp.Or(timeout, max(m.wish, patienceForFiles(len(rows))))
+		predict = m.predictFiles
+	}
 	timeout = cmp.Or(timeout, m.wish, patience+time.Duration(len(rows))*perRow)
 	if end, ok := ctx.Deadline(); !m.Instant && (!ok || time.Until(end) > timeout) { // mostly, a round has one limit for all
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()
 	}
-	predictions, err := m.Model.Predict(ctx, rows)
+	predictions, err := predict(ctx, rows)
 	if _, far := m.Model.(*remote); err != nil && (far || ctx.Err() != nil) {
 		return nil, cmp.Or(ctx.Err(), err)
 	} else if err != nil && m.inExam {

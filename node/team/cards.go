@@ -50,6 +50,9 @@ func (t *Team) exchangeCards() {
 // And to 0.1.0, 007 and 7 are different labels.
 func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 	program := t.Cluster.Program(id)
+	if t.Now().Self.IsPictures() && caucus.CompareVersions(program, picturesSince) < 0 {
+		return updateForPictures
+	}
 	if caucus.CompareVersions(program, "0.4.0") >= 0 {
 		return t.Now().Self.Card
 	}

@@ -17,6 +17,9 @@ import (
 // common. If both know the name of the column that they predict, that must be the same, and each may have seen
 // other labels in it; else they need a label in common.
 func otherTask(a, b *Profile) string {
+	if why := otherInput(a, b); why != "" && a.Predicts() && b.Predicts() {
+		return why
+	}
 	x, y := a.Target, b.Target
 	if x != "" && y != "" && ml.ColumnKey(x) != ml.ColumnKey(y) {
 		return fmt.Sprintf("it predicts %s, and this node %s. Both need the same column to predict", y, x)

@@ -76,7 +76,7 @@ func TestAppsOfTutorialsVoteOrSayWhyNot(t *testing.T) {
 		"request_body": "", "list_of_rows": "", "embedded_body": "", "list_field": "", "query_list": "", "other_path /flower": "",
 		"json_values": "", "json_data": "", "plain_text": "", "form_values": "", "errors_as_text": "", "trailing_slash /predict/": "",
 		"other_path":          "Write the path of your app in the URL",
-		"request_files":       "file: ",
+		"request_files":       "its columns are picture",
 		"header_key":          "Invalid API key",
 		"crash":               "Its own terminal shows the error",
 		"template":            "answers with a web page",

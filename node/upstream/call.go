@@ -75,6 +75,8 @@ func request(ctx context.Context, address, key string, question any) (req *http.
 	switch question := question.(type) {
 	case nil:
 		method = http.MethodGet
+	case encoded:
+		kind, body = question.kind, question.body
 	case form:
 		kind, body = formType, []byte(question)
 	default:

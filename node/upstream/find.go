@@ -86,8 +86,14 @@ func (s *Server) try(ctx context.Context, rows []ml.Row) (_ *guess, picky []gues
 		return nil, nil, err // the server is away
 	}
 	columns := s.Card().Columns
+	if s.Card().TakesFile() {
+		return s.tryUploads(ctx, nil)
+	}
 	all := slices.Concat(findGradio(ctx, s.base), described(ctx, s.base, columns), findModel(ctx, s.base))
 	best, picky, reason := s.choose(ctx, append(all, guesses(columns, findServing(ctx, s.base))...), rows)
+	if best == nil && isNumbered(columns) && !reason.busy { // nobody has said that it is about a table
+		best, _, _ = s.tryUploads(ctx, nil)
+	}
 	if best != nil {
 		return best, nil, nil
 	}
@@ -213,6 +219,9 @@ func samples(columns []ml.Column) []ml.Row {
 	small, large := make(ml.Row, len(columns)), make(ml.Row, len(columns))
 	for i, c := range columns {
 		switch {
+		case c.Picture:
+			small[i] = SamplePicture()
+			large[i] = small[i]
 		case len(c.Values) > 0:
 			small[i], large[i] = ml.Text(c.Values[0]), ml.Text(c.Values[len(c.Values)-1])
 		case c.Text:

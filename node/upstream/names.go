@@ -46,6 +46,10 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 	var unconfirmed []Teammate
 	wrong := map[string]bool{} // orders of columns
 	for _, mate := range mates {
+		if _, isServer := own.(*Server); mate.Card.IsPictures() && !isServer {
+			continue
+		}
+		mate.Card = mate.Card.Shown() // a server takes the file, and no look
 		if isNumbered(mate.Card.Columns) && isNumbered(before.Columns) && before.Predicts() {
 			continue // it waits for names, too
 		}

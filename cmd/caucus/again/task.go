@@ -11,6 +11,7 @@ import (
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/picture"
 	"caucus/ml/table"
 	"caucus/node"
 	"caucus/node/api"
@@ -38,6 +39,9 @@ func TaskReader(load func(configs.Model) (ml.Model, error)) func(configs.Setting
 }
 
 func readTask(s configs.Settings, load func(configs.Model) (ml.Model, error)) configs.Task {
+	if picture.IsFolder(s["data"]) { // reading it takes long
+		return configs.Task{Target: ml.PictureTarget, Columns: ml.Names(append(picture.LookColumns(), ml.PictureColumn()))}
+	}
 	if info, err := os.Stat(s["data"]); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
 		o := dataset.Options{Label: s["label"], As: s["as"], Layout: table.Layout{Sheet: s["sheet"], Progress: terminal.Progress("reading")}}
 		o.Drop, _ = csv.NewReader(strings.NewReader(s["drop"])).Read()
@@ -70,7 +74,7 @@ func AddNames(s configs.Settings, config node.Config, card ml.Card) {
 	}
 	if nameless && config.Table == nil && s["label-names"] == "" && labels != "" && strings.Count(names+labels, ",") == len(card.Columns)+len(card.Labels)-2 {
 		s["label-names"] = labels
-		if card.Columns[0].Name != "feature0" { // else it has none yet
+		if card.Columns[0].Name != "feature0" && !card.IsPictures() { // else it has none yet
 			s["feature-names"] = names
 		}
 	}

@@ -14,19 +14,21 @@ import (
 	"strings"
 
 	"caucus/cmd/caucus/terminal"
+	"caucus/ml/picture"
 	"caucus/ml/table"
 	"caucus/node/api"
 )
 
 // A File says which file is asked, and how its answers are written.
 type File struct {
-	Data          string // the file
-	Save          string // the file for the answers; empty: standard output
-	Check         bool   // write the rows to check into another file
-	Resume        bool   // go on where the last run stopped
-	Probabilities bool   // write one for each label
-	Sure          bool   // write how sure each answer is
-	Like          string // a file that shows how the answers should look
+	Data          string   // the file, or a folder of pictures
+	More          []string // other pictures, if Data is one
+	Save          string   // the file for the answers; empty: standard output
+	Check         bool     // write the rows to check into another file
+	Resume        bool     // go on where the last run stopped
+	Probabilities bool     // write one for each label
+	Sure          bool     // write how sure each answer is
+	Like          string   // a file that shows how the answers should look
 	Layout        table.Layout
 }
 
@@ -45,6 +47,9 @@ type scoring struct {
 	labels  []string     // whose probabilities have a column
 	sample  *sample      // how the answers should look, or nil
 	summary summary
+
+	pictures []picture.File // of each row, if the team predicts from pictures
+	progress func(part float64)
 }
 
 // Answer asks a node about each row. connect finds the node.
@@ -77,8 +82,17 @@ func (s *scoring) score(ctx context.Context) error {
 		return err
 	}
 	defer file.Close()
-	if err := s.read(file); err != nil {
-		return fmt.Errorf("%s: %w", s.Data, err)
+	switch {
+	case s.card.IsPictures():
+		if err := s.readPictures(); err != nil {
+			return err
+		}
+	case picture.IsFolder(s.Data) || picture.HasEnding(s.Data):
+		return fmt.Errorf("%s predicts from a table, and %s is none. For pictures, start a node with a folder: caucus serve photos/", s.card.Name, s.Data)
+	default:
+		if err := s.read(file); err != nil {
+			return fmt.Errorf("%s: %w", s.Data, err)
+		}
 	}
 	if err := s.prepare(); err != nil {
 		return err
@@ -175,14 +189,22 @@ func (s *scoring) ask(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var last chan reply
+	most, done := 5000, s.summary.before+s.summary.rows
+	if s.pictures != nil {
+		most = picturesAtOnce
+	}
 	for {
-		text, rows, err := s.in.Part(5000, 1<<19)
+		text, rows, err := s.in.Part(most, 1<<19)
 		if err != nil {
 			return fmt.Errorf("%s: %w", s.Data, err)
 		}
 		next, question := make(chan reply, 1), api.Table{
 			CSV: text, Forms: s.forms, Members: s.summary.members, Labels: s.labels, Options: s.options,
 			Probabilities: s.Probabilities, Sure: s.Sure,
+		}
+		if s.pictures != nil {
+			question.Pictures = s.nextPictures(ctx, done, rows)
+			done += rows
 		}
 		if rows > 0 {
 			go func() {

@@ -1,0 +1,82 @@
+package team
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"caucus/ml"
+	"caucus/ml/picture"
+	"caucus/node/api"
+	"caucus/node/rows"
+)
+
+// picturesSince is the first release that knows pictures.
+const picturesSince = "0.5.0"
+
+// updateForPictures is the card that earlier releases get. They show its target to their owner.
+var updateForPictures = Card{Card: ml.Card{Kind: "pictures", Target: "from pictures (update to Caucus " + picturesSince + " for that)"}, Format: 4}
+
+// otherInput says why a model of pictures cannot vote with one of a table, or nothing.
+func otherInput(own, other *Profile) string {
+	switch {
+	case own.IsPictures() == other.IsPictures():
+		return ""
+	case other.IsPictures():
+		return "it predicts from pictures, and this node from a table"
+	case other.Format < 5:
+		return "it predicts from a table, and this node from pictures. For pictures, it must update Caucus"
+	}
+	return "it predicts from a table, and this node from pictures"
+}
+
+// NeedsPixels reports whether some voter takes the file of a picture.
+func (v *View) NeedsPixels() bool {
+	return slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.Profile != nil && m.TakesFile() })
+}
+
+// patienceForFiles is how long a model may need for so many pictures: it may be a large network on a laptop.
+func patienceForFiles(pictures int) time.Duration {
+	return 10*time.Second + time.Duration(pictures)*time.Second
+}
+
+// predictFiles asks a model that takes files, with a few in each message. Here links become pixels, so no path leaves.
+func (m *Member) predictFiles(ctx context.Context, asked []ml.Row) ([]ml.Prediction, error) {
+	const messageBytes = 1 << 20 // and one picture more
+	ctx = WithAbout(ctx, api.SentPictures)
+	predictions := abstain(len(asked), "it takes the file of a picture, and that is not here")
+	for next := 0; next < len(asked); {
+		var files []ml.Row
+		var places []int
+		for size := 0; next < len(asked) && size < messageBytes && len(files) < rows.MostPictures; next++ {
+			if cell := pixelsOf(ctx, asked[next].At(0).String()); cell != "" {
+				files, places, size = append(files, ml.Row{ml.Text(cell)}), append(places, next), size+len(cell)
+			}
+		}
+		if files == nil {
+			break
+		}
+		limited, cancel := context.WithTimeout(ctx, patienceForFiles(len(files)))
+		answers, err := m.Model.Predict(limited, files)
+		cancel()
+		if err != nil {
+			return nil, err
+		}
+		for i, answer := range answers {
+			predictions[places[i]] = answer
+		}
+	}
+	return predictions, ctx.Err()
+}
+
+// pixelsOf returns the cell with the pixels of a picture, or nothing if its file has gone.
+func pixelsOf(ctx context.Context, cell string) string {
+	if !picture.IsLink(cell) {
+		return cell
+	}
+	p, err := picture.Open(ctx, cell, true)
+	if err != nil {
+		return ""
+	}
+	return picture.Inline(p.Pixels)
+}
