@@ -21,6 +21,8 @@ func (c Card) Check() error {
 	switch {
 	case len(c.Columns) > MaxColumns || len(c.Labels) > MaxColumns:
 		return fmt.Errorf("it has %d columns and %d labels: %d are the most", len(c.Columns), len(c.Labels), MaxColumns)
+	case c.IsPictures() && !c.TakesFile() && slices.ContainsFunc(c.Columns, isFileColumn):
+		return errors.New("it wants the look of a picture, and its file too")
 	case c.Number != nil && len(c.Labels) > 0:
 		return errors.New("it predicts a number, and labels too")
 	case !c.Number.IsSound():

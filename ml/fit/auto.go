@@ -34,6 +34,11 @@ func candidates(d models.Data, o models.Options) (all []*candidate) {
 		options := models.Options{Seed: o.Seed, Params: params, Most: (o.Most + 1) / 2, Rows: rows, Plain: true}
 		all = append(all, &candidate{part: part{Kind: kind, Share: share}, options: options})
 	}
+	if d.Looks { // with boost and learnt priors, 2,000 photos take six times as long, for two points more
+		add("linear", 0.6, 0, map[string]float64{"n_knots": 0, "C": 0.05})
+		add("randforest", 0.4, forestRows, map[string]float64{"n_estimators": 60, "min_samples_leaf": 2})
+		return all
+	}
 	rows, columns, knots, trees := float64(len(d.X)), len(d.Choices), 0.0, 100.0
 	if columns <= bentWidth && d.Labels <= manyLabels {
 		knots = 3
@@ -76,6 +81,7 @@ func newContest(d models.Data, o models.Options) *contest {
 
 // fitAuto fits the kind Auto.
 func (m *Model) fitAuto(ctx context.Context, d models.Data, later *laterTest, o models.Options) error {
+	d.Looks = m.card.IsPictures()
 	c := newContest(d, o)
 	h, err := c.run(ctx)
 	if err != nil {

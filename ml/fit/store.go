@@ -15,7 +15,7 @@ import (
 
 const (
 	fileFormat  = "caucus model"
-	fileVersion = 3 // the newest; docs/operations.md says what each has brought
+	fileVersion = 5 // the newest; docs/operations.md says what each has brought
 
 	// A small hostile file must not need much memory.
 	MaxFile    = 100 << 20 // bytes, unpacked
@@ -52,6 +52,9 @@ func (m *Model) Format() int {
 	format := 2
 	if m.card.NeedsFormat3() || m.card.Kind == Auto && len(m.card.Labels) != 1 {
 		format = 3
+	}
+	if m.card.IsPictures() { // earlier releases would ask for the numbers of a look
+		format = 5
 	}
 	if len(m.card.Labels) != 1 { // else the file has no model of its kind
 		format = max(format, models.Format(m.card.Kind))

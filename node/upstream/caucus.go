@@ -25,7 +25,7 @@ func findCard(ctx context.Context, base *url.URL) (caucus, error) {
 	if card.Classes != nil {
 		card.Labels = card.Classes
 	}
-	if !card.Predicts() || len(card.Columns) == 0 {
+	if !card.Predicts() && !card.TakesFile() || len(card.Columns) == 0 {
 		return caucus{}, refuse("%s has no card", base.Host)
 	}
 	return caucus{card.Card}, nil

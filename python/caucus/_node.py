@@ -16,13 +16,14 @@ from ._advice import forget, in_python
 from ._child import Child
 from ._lend import CHOOSE, NotLentError
 from ._model import Model
+from ._pictures import PictureModel, are_pictures
 
 LOCAL = ("http://localhost:", "http://127.0.0.1:")  # no proxy can reach these
 shared = []  # the nodes of this notebook, the last one last
 
 
 def share(
-    model, X, y=None, *, prepare=None, join=None, name=None, columns=None, labels=None, test=None, lend=False,
+    model, X=None, y=None, *, prepare=None, join=None, name=None, columns=None, labels=None, test=None, lend=False,
     here: bool | None = None, members_only: bool | None = None, **settings,
 ):
     """Let a fitted model vote from now on, until the notebook ends.
@@ -30,6 +31,7 @@ def share(
     model: anything with predict, or a function that takes rows and returns labels or probabilities
     X, y: what it was fitted on. The rows stay here; the team sees what columns and labels there are, and
         the means of groups of rows, so that the model counts where it knows most (groups=0: no groups)
+        For pictures, model takes one PIL image, and X is a folder with one folder for each label, or is left out
     prepare: the function that makes the model's columns of a DataFrame like X. Then X has the raw rows, as in
         train.csv, and the team asks with such rows
     join: the link of a teammate, or the line that it stands in. Without it, the node goes back to its team of
@@ -44,7 +46,11 @@ def share(
     settings: other options of "caucus serve", such as public_url="https://...". Words of Python end in _:
         for_="me" or "anyone" says whose rows this node is asked about, as_="number" or "labels" what y is
     """
-    voter = Model(model, X, y, columns, labels, test, settings.pop("as_", None), prepare)
+    if are_pictures(X):
+        voter = PictureModel(model, X, labels, y=y, columns=columns, test=test, prepare=prepare)
+        settings["data"] = X
+    else:
+        voter = Model(model, X, y, columns, labels, test, settings.pop("as_", None), prepare)
     copy, not_lent = b"", ""
     if lend:
         try:

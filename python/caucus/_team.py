@@ -13,6 +13,7 @@ from ._answers import answers_of
 from ._cells import names_of, rows_of
 from ._child import program, sentence
 from ._node import Node, shared
+from ._pictures import questions_of
 
 SETTINGS = ["node", "for_", "here"]
 
@@ -54,13 +55,12 @@ class Team:
 
     def _replies(self, X: Any) -> Iterator[tuple[Node, dict[str, Any]]]:
         """Yield the node, and what it answers for some rows at a time."""
-        node, names, rows = self._find(), names_of(X), rows_of(X, infinite=_infinite)
+        node = self._find()
         card = node.ask("/card")
-        options, nameless = self._options(card), [f"feature{i}" for i in range(len(card["columns"]))]
-        if names and ([column["name"] for column in card["columns"]] != nameless or set(names) & set(nameless)):
-            rows = [dict(zip(names, row)) for row in rows]
-        for start in range(0, len(rows), 1000):
-            reply = node.ask("/consensus", {"instances": rows[start : start + 1000], **options})
+        options = self._options(card)
+        of_pictures = any(column.get("picture") for column in card["columns"])
+        for rows in questions_of(X, bool(node.password)) if of_pictures else _questions_of_table(X, card):
+            reply = node.ask("/consensus", {"instances": rows, **options})
             if all(vote["outcome"] != "ok" for vote in reply["votes"]):
                 reasons = "; ".join(v["name"] + ": " + v["reason"] for v in reply["votes"])
                 raise RuntimeError("nobody voted: " + in_python(reasons))
@@ -98,6 +98,15 @@ class Team:
     def __repr__(self) -> str:
         params = ", ".join(f"{name}={value!r}" for name, value in self.get_params().items() if value)
         return f"caucus.{type(self).__name__}({params})"
+
+
+def _questions_of_table(X: Any, card: dict[str, Any]) -> list[list[Any]]:
+    """Return the rows of a table, some at a time."""
+    names, rows = names_of(X), rows_of(X, infinite=_infinite)
+    nameless = [f"feature{i}" for i in range(len(card["columns"]))]
+    if names and ([column["name"] for column in card["columns"]] != nameless or set(names) & set(nameless)):
+        rows = [dict(zip(names, row)) for row in rows]
+    return [rows[start : start + 1000] for start in range(0, len(rows), 1000)]
 
 
 def _infinite(value: float) -> None:

@@ -100,6 +100,7 @@ const said = (answer, label) => (isNumber(answer) ? grouped(label) : label);
 
 /** asked begins the sentence that the answer ends. */
 function asked(row) {
+  if (columns[0].picture) return el("img", { class: "photo", src: row[0], alt: "The picture that was asked" });
   const values = row.flatMap((value, i) => (value === null ? [] : [[columns[i].name, String(value)]]));
   const first = (n, where) => el("p", { class: `asked muted ${where}` }, "For ",
     values.slice(0, n).map(([name, value], i) => [i > 0 && ", ", `${name}\u00a0`, el("b", null, value)]),

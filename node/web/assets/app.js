@@ -5,9 +5,10 @@ import { showMembers, showRounds, showWeights } from "./cluster.js";
 import { showComparison } from "./compare.js";
 import { byId, knowTask } from "./dom.js";
 import { makeFileBox } from "./file.js";
-import { know, makeForm, offerChoice, row } from "./form.js";
+import { columns, know, makeForm, offerChoice, row } from "./form.js";
 import { showInvitation } from "./invite.js";
 import { offer, showMap } from "./map.js";
+import { askAbout, makePhotoBox } from "./photo.js";
 import { makePrivacy, showLocked } from "./privacy.js";
 import { showTab } from "./tabs.js";
 import { makeTestBox } from "./test.js";
@@ -36,6 +37,7 @@ function start(card) {
   knowTask(card);
   makeForm(card, ask);
   makePrivacy(card, ask);
+  if (columns[0]?.picture) makePhotoBox();
   makeFileBox();
   makeTestBox(card);
   offer();
@@ -46,6 +48,7 @@ function start(card) {
 
 /** ask asks about the row in the form. Guests get no news: they learn from the votes that the team has changed. */
 async function ask() {
+  if (columns[0]?.picture && !row()[0]) return; // a setting has changed before the first picture
   const values = row(), answer = await askAll(values);
   if (answer) showMap({ voters: answer.votes.filter((vote) => vote.outcome !== "offline").map((vote) => vote.node) }, values);
 }
@@ -61,6 +64,11 @@ addEventListener("drop", (event) => {
   const { files } = event.dataTransfer;
   if (!files.length) return; // it is text
   event.preventDefault();
+  if (columns[0]?.picture) {
+    showTab(byId("to-ask"));
+    askAbout(files[0]);
+    return;
+  }
   const field = byId(byId("test-tab").hidden ? "file" : "test");
   showTab(byId(`to-${field.id}`));
   field.files = files;

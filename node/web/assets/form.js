@@ -89,6 +89,7 @@ function typical(column) {
 }
 
 function input(column, attributes) {
+  if (column.picture) return el("input", { ...attributes, type: "hidden" });
   if (column.text && column.hidden) { // a word that is not listed can be typed
     document.body.append(el("datalist", { id: `words-${attributes.id}` }, (column.values ?? []).map((word) => option(word))));
     attributes = { ...attributes, list: `words-${attributes.id}` };

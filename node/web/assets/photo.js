@@ -1,0 +1,52 @@
+// The question of a team of pictures: people choose, take, drop or paste one.
+import { byId, el, fill } from "./dom.js";
+import { setRow } from "./form.js";
+
+const mostBytes = 600_000; // without the password a node takes a megabyte, in base64
+const mostSide = 1024; // pixels; the node passes on no more
+
+let last = 0; // file; an older one is no longer asked
+
+/** makePhotoBox puts two buttons in the place of the fields. */
+export function makePhotoBox() {
+  const button = (id, text, classes, capture) => {
+    const field = el("input", { id, type: "file", accept: "image/*", capture, hidden: true, onchange: () => {
+      askAbout(field.files[0]);
+      field.value = ""; // so that the same file can be chosen again
+    } });
+    return [field, el("button", { type: "button", class: classes, onclick: () => field.click() }, text)];
+  };
+  document.body.classList.add("of-pictures");
+  byId("fields").before(el("div", { id: "photo-box", class: "stack" },
+    button("camera", "Take a picture", "primary camera", "environment"),
+    button("photo", "Choose a picture", "primary"),
+    el("p", { class: "muted small" }, "Or drop or paste one. No node keeps it, but a member\u2019s own app can.")));
+  fill("answer", el("p", { class: "muted" }, "Show the team a picture. Every member votes, and you see each vote here."));
+  addEventListener("paste", (event) => askAbout(event.clipboardData.files[0]));
+}
+
+/** askAbout asks the team about a file. */
+export async function askAbout(file) {
+  if (!file) return;
+  const mine = ++last;
+  const small = await shrink(file).catch(() => file.slice(0, mostBytes)); // then the node says what is wrong with it
+  const reader = new FileReader();
+  reader.onload = () => {
+    if (mine !== last) return;
+    const answer = byId("answer").closest("section");
+    if (answer.offsetTop > byId("form").offsetTop) answer.scrollIntoView(); // on a phone it is below the form
+    setRow([reader.result]);
+  };
+  reader.readAsDataURL(small);
+}
+
+/** shrink makes a large photo small and upright here, so that it arrives soon on a slow network. */
+async function shrink(file) {
+  if (file.size <= mostBytes) return file;
+  const photo = await createImageBitmap(file), part = Math.min(1, mostSide / Math.max(photo.width, photo.height));
+  const canvas = el("canvas", { width: Math.ceil(part * photo.width), height: Math.ceil(part * photo.height) });
+  const pen = Object.assign(canvas.getContext("2d"), { fillStyle: "white", imageSmoothingQuality: "high" });
+  pen.fillRect(0, 0, canvas.width, canvas.height);
+  pen.drawImage(photo, 0, 0, canvas.width, canvas.height);
+  return new Promise((done) => canvas.toBlob(done, "image/jpeg", 0.88));
+}

@@ -1,0 +1,144 @@
+"""Lets a model vote on pictures, and makes questions of them."""
+
+import base64
+import io
+import math
+import os
+import pathlib
+from collections.abc import Iterator
+from typing import Any
+
+from ._answers import as_list
+from ._lend import NotLentError
+
+MOST_SIDE, MOST_PICTURES = 1024, 16
+MOST_BYTES = 700_000  # in base64, a node takes that without its password
+
+
+def are_pictures(X: Any) -> bool:
+    """Report whether share was given a folder, or no rows at all."""
+    return X is None or isinstance(X, (str, os.PathLike))
+
+
+class PictureModel:
+    """A model that takes a PIL image. It stands in for a Model. The node reads its folder, and finds its labels."""
+
+    sample: list[Any] = []
+    sample_answers: list[Any] = []
+    doubt = ""
+
+    def __init__(self, model: Any, folder: Any, labels: Any, **for_tables: Any) -> None:
+        from PIL import Image
+
+        for name in (name for name, value in for_tables.items() if value is not None):
+            raise ValueError(f"{name} is for tables: leave it out, or give the rows of the model as X")
+        if folder is not None and not os.path.isdir(folder):
+            raise ValueError(f"there is no folder {folder}. X is a folder of pictures, or the rows of a table")
+        self.call = getattr(model, "predict", model)
+        try:
+            said = self.ask(Image.radial_gradient("L").convert("RGB"))
+        except Exception as e:  # models raise what they like
+            advice = "Share a function that takes a PIL image of any size. For a table, give its rows as X"
+            raise ValueError(f"the model cannot answer a picture: {e}. {advice}") from e
+        names = as_list(labels) if labels is not None else list(said) if isinstance(said, dict) and not folder else []
+        self.labels = [str(name) for name in names]
+        self.values = dict(zip(self.labels, names))
+        self.card: dict[str, Any] = {
+            "kind": getattr(model, "__name__", type(model).__name__).strip("<>"),
+            "target": "label",
+            "labels": self.labels,
+            "columns": [{"name": "picture", "text": True, "picture": True}],
+            "own_code": True,
+        }
+
+    def ask(self, image: Any) -> Any:
+        """Return what the model says. If it fails, it may have learnt from other channels."""
+        from PIL import Image
+
+        try:
+            return self.call(image)
+        except Exception:
+            if image.mode == "RGB":
+                return self.call(image.convert("L"))
+            white = Image.new("RGBA", image.size, "white")
+            return self.ask(Image.alpha_composite(white, image.convert("RGBA")).convert("RGB"))
+
+    def predict(self, rows: list[list[str]]) -> list[dict[str, Any]]:
+        """Return the vote for each picture, or an error if the model cannot judge it."""
+        from PIL import Image
+
+        votes = []
+        for (cell,) in rows:
+            try:
+                file = io.BytesIO(base64.b64decode(cell.partition(",")[2]))
+                votes.append(self.vote(self.ask(Image.open(file, formats=["JPEG", "PNG"]))))
+            except Exception as e:
+                votes.append({"error": str(e)})
+        return votes
+
+    def vote(self, said: Any) -> dict[str, Any]:
+        """Return a label, its number, or a score for each label as the node reads them."""
+        if isinstance(said, tuple) and isinstance(said[0], str):  # with how sure it is
+            said = said[0]
+        if isinstance(said, list) and isinstance(said[0], dict):  # from a pipeline of transformers
+            said = {one["label"]: one["score"] for one in said}
+        if isinstance(said, dict):
+            return {"probabilities": {str(label): float(x) for label, x in said.items()}}
+        said = said.tolist() if hasattr(said, "tolist") else list(said) if isinstance(said, tuple) else said
+        while isinstance(said, list) and len(said) == 1:  # a batch of one
+            said = said[0]
+        if isinstance(said, list):
+            return {"probabilities": probabilities([float(x) for x in said])}
+        is_place = isinstance(said, int) and str(said) not in self.labels and 0 <= said < len(self.labels)
+        return {"label": self.labels[said] if is_place else str(said)}
+
+    def make_copy(self) -> bytes:
+        raise NotLentError("Caucus runs no networks, so it votes only from this notebook. Leave that open")
+
+
+def probabilities(scores: list[float]) -> list[float]:
+    """Return scores that add up to 1. Others are taken for logits."""
+    if min(scores) >= 0 and abs(sum(scores) - 1) < 0.02:
+        return scores
+    most = max(scores)
+    powers = [math.exp(x - most) for x in scores]
+    total = sum(powers)
+    return [x / total for x in powers]
+
+
+def questions_of(X: Any, has_password: bool) -> Iterator[list[list[str]]]:
+    """Yield the rows of a few pictures at a time. X is a path or a PIL image, or several."""
+    if isinstance(X, (str, os.PathLike)) or hasattr(X, "getbands"):
+        X = [X]
+    rows: list[list[str]] = []
+    size = 0
+    for picture in X.iloc[:, 0] if hasattr(X, "columns") else X:
+        file = file_of(picture, has_password)
+        if rows and (len(rows) == MOST_PICTURES or size + len(file) > MOST_BYTES):
+            yield rows
+            rows, size = [], 0
+        rows.append([base64.b64encode(file).decode()])
+        size += len(file)
+    if rows:
+        yield rows
+
+
+def file_of(picture: Any, has_password: bool) -> bytes:
+    """Return a picture as a file that a node takes."""
+    is_path = isinstance(picture, (str, os.PathLike))
+    if is_path and os.path.isdir(picture):
+        raise ValueError(f'{picture} is a folder. Give its files: sorted(glob.glob("{os.path.join(picture, "*")}"))')
+    if is_path and (has_password or os.path.getsize(picture) <= MOST_BYTES):
+        return pathlib.Path(picture).read_bytes()
+    if not is_path and not hasattr(picture, "getbands"):
+        raise ValueError(f"the team predicts from pictures: give paths or PIL images, not {type(picture).__name__}")
+    from PIL import Image, ImageOps
+
+    image, file = ImageOps.exif_transpose(Image.open(picture) if is_path else picture), io.BytesIO()  # a copy
+    image.thumbnail((MOST_SIDE, MOST_SIDE))
+    image.info = {key: value for key, value in image.info.items() if key == "transparency"}
+    (image.convert("RGB") if image.mode in ("CMYK", "YCbCr", "F") else image).save(file, "PNG", compress_level=1)
+    if file.tell() > MOST_BYTES and not has_password:
+        file = io.BytesIO()
+        image.convert("RGB").save(file, "JPEG", quality=90)
+    return file.getvalue()
