@@ -22,7 +22,7 @@ type Facts struct {
 // MostNamed is how many columns a list of Facts has at most.
 const MostNamed = 3
 
-// Reliance says what a model loses if one column is empty.
+// Reliance says what a model loses without one column.
 type Reliance struct {
 	Column string  `json:"column"`
 	Loss   float64 `json:"loss"` // which part of its lead over a fixed answer, in squared error; at most 1
@@ -34,6 +34,14 @@ type Rare struct {
 	Rows  int    `json:"rows"`
 	Found int    `json:"found"`
 	Ranks bool   `json:"ranks,omitempty"` // these rows clearly get higher probabilities than the others
+}
+
+// Relied returns the names of the columns in Relies.
+func (f *Facts) Relied() (names []string) {
+	for _, r := range f.Relies {
+		names = append(names, r.Column)
+	}
+	return names
 }
 
 // IsSound reports whether all of f, which may be nil, is in range.

@@ -26,11 +26,11 @@ func newFacts(answers [][]float64, right models.Data, labels []string, tested in
 	return f
 }
 
-// isClearlyBetter reports whether errors are smaller than others for the same rows: by a twentieth, and by more than
-// chance gives in 1 of 20 tables.
+// isClearlyBetter reports whether errors are smaller than others for the same rows: by a twentieth, and by two
+// standard errors.
 func isClearlyBetter(errors, others []float64, tested int) bool {
 	gain, deviation := stat.MeanStdDev(floats.SubTo(make([]float64, len(errors)), others, errors), nil)
-	return gain > max(stat.Mean(others, nil)/20, 1.645*stat.StdErr(deviation, float64(tested)))
+	return gain > max(stat.Mean(others, nil)/20, 2*stat.StdErr(deviation, float64(tested)))
 }
 
 // rarest returns the rare label of which the smallest part is found, or nil. Rare is at most a fifth of the rows, and

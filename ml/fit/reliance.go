@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"math"
+	"math/rand/v2"
 	"slices"
 
 	"gonum.org/v1/gonum/floats"
@@ -15,20 +16,22 @@ import (
 )
 
 const (
-	triedColumns = 24   // those that tell most alone
-	triedRows    = 500  // held-out ones, which are asked again for each column
-	aloneRows    = 2000 // for models of a few columns
-	giveAwayFrom = 0.98 // accuracy or R²
+	triedColumns = 24    // those that tell most alone
+	triedRows    = 500   // held-out ones, which are asked again for each column
+	aloneRows    = 2000  // for models of a few columns
+	giveAwayFrom = 0.98  // accuracy or R²
+	formulaFrom  = 0.995 // R² of several columns: below it, the answer is hardly computed from them
 )
 
-// A relianceTest finds the columns that a model relies on: it asks about held-out rows again, with one column empty.
+// A relianceTest finds the columns that a model relies on: it asks about held-out rows again, with the cells of one
+// column taken from other rows (permutation importance). So it also counts whether a cell is filled.
 type relianceTest struct {
 	columns []ml.Column
 	tried   []int       // places of columns, the most telling first
 	sample  models.Data // of all rows
 
 	errors, fixed []float64 // squared, for each row that was tried: of the model, and of a guess
-	without       []float64 // for each tried column, the sum of the errors if it is empty
+	without       []float64 // for each tried column, the sum of the errors if it has the cells of other rows
 }
 
 func newRelianceTest(t *dataset.Table, d models.Data) *relianceTest {
@@ -44,17 +47,18 @@ func (r *relianceTest) try(c models.Classifier, unseen models.Data) {
 	}
 	r.errors = append(r.errors, squaredErrors(c.Predict(d.X, d.Words), d)...)
 	r.fixed = append(r.fixed, squaredErrors(slices.Repeat([][]float64{guess(r.sample)}, len(d.X)), d)...)
+	others := only(r.sample, rand.New(rand.NewPCG(uint64(len(r.errors)), 0)).Perm(len(r.sample.X)))
 	for k, column := range r.tried {
 		x, words := make([][]float64, len(d.X)), d.Words
 		inputs := r.inputs(column)
 		for i := range x {
 			x[i] = slices.Clone(d.X[i])
 			for _, j := range inputs {
-				x[i][j] = math.NaN()
+				x[i][j] = others.X[i][j]
 			}
 		}
 		if r.columns[column].IsFree() { // the words of all such columns are one list
-			words = make([][]string, len(x))
+			words = others.Words[:len(x)]
 		}
 		r.without[k] += floats.Sum(squaredErrors(c.Predict(x, words), d))
 	}
@@ -93,8 +97,8 @@ func (r *relianceTest) result(ctx context.Context, f *ml.Facts) {
 	var relied []int
 	hasLearnt := sum < fixed && (!f.NoBetter || isClearlyBetter(r.errors, r.fixed, len(r.errors)))
 	for _, k := range order[:min(len(order), ml.MostNamed)] {
-		loss := (r.without[k] - sum) / (fixed - sum)
-		if hasLearnt && loss >= 0.005 && r.without[k]-sum >= (r.without[order[0]]-sum)/20 {
+		loss := (r.without[k] - sum) / (fixed - sum) / 2 // a wrong value costs twice as much as none
+		if hasLearnt && loss >= 0.0025 && r.without[k]-sum >= (r.without[order[0]]-sum)/20 {
 			relied = append(relied, r.tried[k])
 			f.Relies = append(f.Relies, ml.Reliance{Column: r.columns[r.tried[k]].Name, Loss: math.Round(100*min(loss, 1)) / 100})
 		}
@@ -125,9 +129,12 @@ func (r *relianceTest) givesAway(ctx context.Context, few []int) (alone float64,
 		return alone, false
 	}
 	if len(few) > 1 {
+		if r.sample.Numbers != nil && alone < formulaFrom {
+			return alone, false
+		}
 		others := slices.DeleteFunc(slices.Clone(r.tried), func(j int) bool { return slices.Contains(few, j) })
 		_, lead = r.scoreWith(ctx, others)
-		return alone, lead < 0.5
+		return alone, lead < 0.75
 	}
 	return alone, true
 }

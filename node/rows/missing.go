@@ -41,10 +41,15 @@ func (r Rows) Needs(member ml.Card, names Names) string {
 			lacking = append(lacking, c.Name+" as a number")
 		}
 	}
-	if last := len(lacking) - 1; last > 0 && last < 8 {
-		return ListNames(lacking[:last]) + " and " + ListNames(lacking[last:])
+	return WithAnd(lacking)
+}
+
+// WithAnd lists a few columns: a, b and c.
+func WithAnd(names []string) string {
+	if last := len(names) - 1; last > 0 && last < 8 {
+		return ListNames(names[:last]) + " and " + ListNames(names[last:])
 	}
-	return ListNames(lacking)
+	return ListNames(names)
 }
 
 // missingColumns is a note about the columns that a model of package fit has learnt from, and a file lacks. The new
