@@ -1,6 +1,7 @@
 package configs
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -31,6 +32,9 @@ func TakeWords(fs *pflag.FlagSet, words []string, joins bool) error {
 	var rest []string
 	for _, word := range words {
 		name := settingFor(word, joins || fs.Changed("join"))
+		if info, err := os.Stat(word); err == nil && info.IsDir() && len(words) <= 2 { // a message has more words
+			name = cmp.Or(name, "data")
+		}
 		switch {
 		case name == "":
 			rest = append(rest, word)

@@ -112,6 +112,8 @@ func inColumn(kind string, own, its *ml.Column, advice string) api.Difference {
 // values writes the range of a column, or its common words.
 func values(c *ml.Column) string {
 	switch {
+	case c.Picture:
+		return "pictures"
 	case c.Text:
 		return cmp.Or(someOf(c.Values, 5), "texts")
 	case c.Min == 0 && c.Max == 0:
