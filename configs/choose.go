@@ -1,6 +1,7 @@
 package configs
 
 import (
+	"cmp"
 	"slices"
 
 	"caucus/cluster/identity"
@@ -46,16 +47,21 @@ type Wish struct {
 	Bare   bool                // a person has typed "caucus serve" and no more
 	TaskOf func(Settings) Task // says what a node with these settings predicts
 
-	InScript bool // no person waits at the terminal
+	InScript bool   // no person waits at the terminal
+	Node     string // of --node: this one is meant, and no new one
+	Closes   bool   // see the function
 }
 
 // Choose says which of the nodes is meant, or nil for a new one. The newest comes first in nodes. It returns a node
 // that runs only for its name, or for a bare wish.
 func Choose(nodes []*Last, w Wish) *Last {
+	if w.Node != "" {
+		return first(nodes, func(l *Last) bool { return l.Folder == w.Node }, func(l *Last) bool { return l.NameAmong(nodes) == w.Node })
+	}
 	if name := w.Given["name"]; name != "" {
 		return first(nodes, func(l *Last) bool { return l.Folder == name })
 	}
-	if w.Bare && !w.Given.hasAny(tableAndModel) && len(w.Links) == 0 && len(nodes) > 0 {
+	if w.Bare && !w.AsksForNew() && len(nodes) > 0 {
 		return nodes[0]
 	}
 	nodes = w.withoutHeld(nodes)
@@ -129,6 +135,17 @@ func (w Wish) teamWaits(l *Last) bool {
 	return mistaken && !l.Labelled && !after.HasFlowers() && w.OtherTask(l) && slices.ContainsFunc(team, mayFit)
 }
 
+// NameAmong returns what --node takes for this node: its name, or its folder if another node has that name, too.
+func (l *Last) NameAmong(all []*Last) string {
+	shares := func(other *Last) bool {
+		return other.Folder != l.Folder && (other.Name == l.Name || other.Folder == l.Name)
+	}
+	if l.Name == "" || slices.ContainsFunc(all, shares) {
+		return l.Folder
+	}
+	return l.Name
+}
+
 // CalledBy returns the settings that start this node, and none of the others.
 func (l *Last) CalledBy(all []*Last) Settings {
 	if path := l.Had["config"]; path != "" && !l.typed.hasAny(ofModel) && l.typed["name"] == "" { // else the file would undo them
@@ -172,11 +189,15 @@ func (l *Last) Changes(now *Last) (changed, back Settings) {
 			back[name] = l.Had.value(name)
 		}
 	}
-	for _, name := range l.Had.differences(back.over(now.Had), ofModel...) { // what going back would end, or leave
-		back[name] = l.Had[name]
+	if changed["label"] != "" {
+		back["label"] = cmp.Or(back["label"], l.Task.Target)
+		delete(changed, "as") // it goes with the column
 	}
-	if !unnamed(l) {
-		back["name"] = l.Had["name"]
+	for _, name := range l.Had.differences(back.over(now.Had), ofModel...) { // what going back would end, or leave
+		back[name] = cmp.Or(l.Had[name], back[name])
+	}
+	if value, ok := back["as"]; ok && value == "" { // a number would have been written down
+		back["as"] = "labels"
 	}
 	return changed, back
 }

@@ -88,6 +88,7 @@ type Model struct {
 func (m *Model) Flags(fs *pflag.FlagSet) {
 	m.Fit.Flags(fs)
 	fs.Lookup("data").Usage = "learn from this `FILE`: .csv, .xlsx and others, or a folder of pictures (default: that of last time, else iris, the flowers)"
+	fs.Lookup("drop").Usage += "; +COLUMNS adds to those of last time"
 	fs.StringVar(&m.File, "model-file", "", "use a trained model: a `FILE` of \"caucus train\", an ONNX file, or XGBoost's JSON")
 	fs.StringVar(&m.Upstream, "upstream", "", "vote with a model server that already runs, such as a Flask app, at this `URL`")
 	fs.StringVar(&m.LLM, "llm", "", "vote with a language model that has OpenAI's API, at this `URL`; its key is in OPENAI_API_KEY")
@@ -110,11 +111,11 @@ type Node struct {
 func (n *Node) Flags(fs *pflag.FlagSet) {
 	c := &n.config
 	fs.StringArrayVar(&n.join, "join", nil, "join a teammate: the `LINK` that their node prints; host:port is enough on this machine")
-	fs.StringVar(&c.Name, "name", "", "`NAME` that the others see (default: yours and the kind of model, such as ana-knn)")
+	fs.StringVar(&c.Name, "name", "", "`NAME` that the others see; a new name begins a new node (default: yours and the kind of model, such as ana-knn)")
 	fs.StringVar(&c.Listen, "listen", "", "answer at this `HOST:PORT`, or at a port alone (default: the first free port from 5001)")
 	fs.StringVar(&c.PublicURL, "public-url", "", "`URL` of this node for the Internet (default: that of ngrok, if it runs)")
-	fs.StringVar(&c.Tunnel, "tunnel", "", "let the whole Internet reach this node through `SERVER`: ngrok, cloudflared, or an SSH server such as srv.us; \"\" ends it")
-	fs.StringVar(&c.For, "for", "", "`WHOSE` rows you ask about: me, anyone, or \"\" for yours as far as they are like yours")
+	fs.StringVar(&c.Tunnel, "tunnel", "", "let the whole Internet reach this node through `SERVER`: ngrok, cloudflared, or an SSH server such as srv.us; --tunnel= ends it")
+	fs.StringVar(&c.For, "for", "", "`WHOSE` rows you ask about: me or anyone; with --for= a row is yours as far as it is like yours")
 	fs.BoolVar(&c.Nearby, "nearby", true, "find teammates in the same network, and be found there")
 	fs.BoolVar(&c.Here, "here", false, "let no question and no labelled row leave: only your model and lent copies answer")
 	fs.BoolVar(&c.MembersOnly, "members-only", false, "answer nobody without a password, here and at teammates' nodes")
@@ -131,7 +132,7 @@ type LinkError struct{ error }
 func (n *Node) Config() (node.Config, error) {
 	c := n.config
 	if c.For != "" && c.For != api.ForMe && c.For != api.ForAnyone {
-		return c, fmt.Errorf(`--for %s: write --for me or --for anyone. With --for "", a row is yours as far as it is like yours`, c.For)
+		return c, fmt.Errorf(`--for %s: write --for me or --for anyone. With --for= a row is yours as far as it is like yours`, c.For)
 	}
 	if err := tunnel.Check(c.Tunnel); err != nil && c.Tunnel != "" {
 		return c, fmt.Errorf("--tunnel: %w", err)

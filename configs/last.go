@@ -24,6 +24,7 @@ import (
 // Last is a node as it was last time.
 type Last struct {
 	Folder    string   // the name of its state folder
+	Name      string   // that the others saw; empty before 0.5.0
 	Had       Settings // all that counted: also from its settings file, and the kind of model that nobody named
 	Task      Task
 	Labelled  bool // it has labelled rows
@@ -56,13 +57,19 @@ type found struct {
 	Task
 	Script
 	Kind string `json:"kind,omitempty"` // of its model, if nobody named one
+
+	// Since 0.5.0.
+	Name  string   `json:"name,omitempty"`
+	Spare Settings `json:"spare"` // see mend
 }
 
 // Next is what a node keeps for the next day.
 type Next struct {
 	Settings // what was typed, now or earlier
 	Script   Script
-	kind     string // of its model, if nobody named one
+	Name     string   // that the others see
+	kind     string   // of its model, if nobody named one
+	all      Settings // that count today
 }
 
 // Write keeps the settings, and the task that came of them.
@@ -75,7 +82,7 @@ func (n Next) Write(folder *identity.Folder, task Task) error {
 	if err != nil {
 		return err
 	}
-	text, err := json.Marshal(found{task, n.Script, n.kind})
+	text, err := json.Marshal(found{task, n.Script, n.kind, n.Name, spareOf(n.all, n.Settings)})
 	if err != nil {
 		return err
 	}
@@ -105,9 +112,11 @@ var unnamedFolder = regexp.MustCompile(`^node(-\d+)?$`)
 // ReadLast reads a state folder, also that of a running node. The first time, nothing is in it.
 func ReadLast(folder string) *Last {
 	l := &Last{Folder: filepath.Base(folder), typed: Settings{}, TeamTasks: func() []Task { return nil }}
-	l.notes = leftOut("the file with the settings", l.readTyped(folder))
+	unread := l.readTyped(folder)
+	l.notes = leftOut("the file with the settings", unread)
 	var f found
 	old := readJSON(folder, foundFile, &f) != nil
+	damaged := unread != nil || !old && len(l.typed) == 0
 	if old && !l.started.IsZero() {
 		f.Lines = []string{lineOf(l.typed, false)}
 	}
@@ -119,13 +128,14 @@ func ReadLast(folder string) *Last {
 		delete(l.typed, "model")
 	}
 	var file Settings
+	var lost error
 	if path := l.typed["config"]; path != "" {
-		var err error
-		file, err = readSettings(path)
-		l.notes = append(l.notes, leftOut("the settings file", err)...)
+		file, lost = readSettings(path)
+		l.notes = append(l.notes, leftOut("the settings file", lost)...)
 	}
+	l.mend(f.Spare, damaged, lost != nil)
 	port, _ := os.ReadFile(filepath.Join(folder, "port")) // else no link leads to it
-	l.Had, l.Task, l.Script, l.Port = l.typed.over(file), f.Task, f.Script, string(port)
+	l.Had, l.Task, l.Script, l.Name, l.Port = l.typed.over(file), f.Task, f.Script, f.Name, string(port)
 	if !l.Had.hasAny(sources) {
 		l.kind = cmp.Or(f.Kind, defaultModel)
 		l.Had["model"] = l.kind
@@ -215,7 +225,11 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 		delete(earlier, "model")
 	}
 	next.Settings, notes = maps.Clone(typed), slices.Clone(l.notes)
-	// --drop "" ends it for good. Two are kept empty, since an earlier release or a file would bring them back.
+	if more, ok := strings.CutPrefix(typed["drop"], "+"); ok {
+		delete(given, "drop")
+		next.Settings["drop"] = dropMore(fs, given.over(earlier)["drop"], more)
+	}
+	// --drop= ends it for good. Two are kept empty, since an earlier release or a file would bring them back.
 	maps.DeleteFunc(next.Settings, func(name, value string) bool { return value == "" && name != "for" && name != "tunnel" })
 	all := given.over(earlier)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
@@ -227,11 +241,12 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 			notes = append(notes, fmt.Sprintf("--%s was for another table or model, so it is off now. Type it again if you want it", name))
 		} else if err := set(fs, name, all[name]); err != nil {
 			notes = append(notes, leftOut("the setting "+name, err)...)
-		} else if value, ok := l.typed[name]; ok {
-			next.Settings[name] = value
+		} else if _, ok := l.typed[name]; ok {
+			next.Settings[name] = all[name]
 		}
 	}
-	if now := Given(fs); !now.hasAny(sources) {
+	next.all = Given(fs)
+	if now := next.all; !now.hasAny(sources) {
 		if next.kind = now.DefaultKind(); l.kind == defaultModel && !l.Had.HasFlowers() && !otherTask {
 			next.kind = l.kind
 		}

@@ -35,7 +35,7 @@ func (w Wish) line() string { return lineOf(w.Given, len(w.Links) > 0) }
 
 // After returns what a node remembers when a wish has started it.
 func (s Script) After(w Wish, beside bool) Script {
-	if !w.InScript {
+	if !w.InScript || w.Node != "" {
 		return s
 	}
 	others := slices.DeleteFunc(slices.Clone(s.Lines), func(line string) bool { return line == w.line() })
@@ -46,11 +46,13 @@ func (s Script) After(w Wish, beside bool) Script {
 // started reports whether this line of a script has started a node before.
 func (w Wish) started(l *Last) bool { return w.InScript && slices.Contains(l.Script.Lines, w.line()) }
 
+// AsksForNew reports whether a table, a model or a link is given.
+func (w Wish) AsksForNew() bool { return w.Given.hasAny(tableAndModel) || len(w.Links) > 0 }
+
 // withoutHeld leaves out the nodes that other lines of the script may start just now. With one node at a time,
 // that is none. And "serve" alone, which asks for nothing new, goes on with the node of "serve x.csv".
 func (w Wish) withoutHeld(nodes []*Last) []*Last {
-	asksForNew := w.Given.hasAny(tableAndModel) || len(w.Links) > 0
-	several := asksForNew && slices.ContainsFunc(nodes, func(l *Last) bool { return l.Script.Beside })
+	several := w.AsksForNew() && slices.ContainsFunc(nodes, func(l *Last) bool { return l.Script.Beside })
 	return slices.DeleteFunc(slices.Clone(nodes), func(l *Last) bool {
 		return w.InScript && len(l.Script.Lines) > 0 && !w.started(l) && (several || w.joins(l))
 	})

@@ -61,7 +61,10 @@ func (s Settings) over(earlier Settings) Settings {
 		}
 	}
 	if value, ok := s["label"]; ok && value != earlier["label"] {
-		end("as", "drop")
+		end("as")
+		if left["drop"] = withoutColumn(left["drop"], value); left["drop"] == "" {
+			end("drop")
+		}
 	}
 	if value, ok := s["tunnel"]; ok && value != earlier["tunnel"] {
 		end("public-url")
@@ -129,7 +132,7 @@ func Given(fs *pflag.FlagSet) Settings {
 		if strings.HasSuffix(f.Value.Type(), "Slice") || f.Value.Type() == "stringToString" {
 			value = value[1 : len(value)-1] // [a,b]
 		}
-		if f.Name != "join" && f.Name != "child" {
+		if f.Name != "join" && f.Name != "child" && f.Name != "node" {
 			s[f.Name] = absolute(f.Name, value)
 		}
 	})

@@ -3,6 +3,7 @@ package node
 
 import (
 	"cmp"
+	"fmt"
 	"log/slog"
 	"path/filepath"
 
@@ -35,11 +36,29 @@ type Config struct {
 	Folder     *identity.Folder // the state folder, if it is open already; the node closes it
 	LabelsFrom []string         // whose labels teach this node: me, members, or names
 	Origins    []string         // web pages of other sites that may ask it, such as https://ana.github.io; * for all
-	Again      string           // the command that starts this node and no other again; empty if none does
 	Version    string           // of the program
 	Log        *slog.Logger
 
+	// Again returns the command that starts this node, and no other, with one new setting. It is nil if there is none.
+	Again func(setting, value string) string
+
 	privacy.Switches
+}
+
+// ShownName returns the name that the node gets. Its folder must be open.
+func (c Config) ShownName() string {
+	if c.Name == "" {
+		return cmp.Or(c.Owner, "node") + "-" + c.Model.Card().Kind
+	}
+	return c.Folder.Name()
+}
+
+// again is Again for all nodes.
+func (c Config) again(setting, value string) string {
+	if c.Again != nil {
+		return c.Again(setting, value)
+	}
+	return fmt.Sprintf("stop this node, and start one with --%s=%s", setting, value)
 }
 
 // OpenFolder opens the state folder that the node gets: the first free one for its name.

@@ -55,7 +55,7 @@ func (n *Node) checkAddress(ctx context.Context, here []string) api.Finding {
 		f.What = "Yes, from everywhere: " + url
 		if problem := reach.Check(ctx, url); problem != "" {
 			f.OK, f.What = false, fmt.Sprintf("No. %s does not lead here: %s.", url, problem)
-			f.Do = "Start your tunnel again. If it has a new address, add it once: " + n.public.serve + " --public-url NEW"
+			f.Do = "Start your tunnel again. If it has a new address, add it once: " + n.public.again("public-url", "NEW")
 			if n.public.tunnel != nil {
 				f.Do = "A new address may need a minute. Your own SSH server needs GatewayPorts clientspecified, and the port open in its firewall."
 			}
@@ -64,7 +64,7 @@ func (n *Node) checkAddress(ctx context.Context, here []string) api.Finding {
 		f.What = "Yes. Connected: " + someOf(here) + "."
 	case strings.HasPrefix(local, "http://127.0.0.1:"):
 		f.OK, f.What = false, "No. This node answers only programs on this machine."
-		f.Do = "To let others in, start it again with: " + n.public.serve + " --listen " + n.url[strings.LastIndex(n.url, ":"):]
+		f.Do = "To let others in, start it again with: " + n.public.again("listen", n.url[strings.LastIndex(n.url, ":"):])
 		if _, card := reach.Address(); card == nil {
 			f.What = "No. This machine is in no network."
 			f.Do = "Connect it, for example to a Wi-Fi. You need not start this node again."

@@ -15,7 +15,7 @@ func TestDoctorSaysWhyNobodyReachesANode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := `caucus serve --name "ana" --listen :`
+	want := `start one with --listen=:`
 	if _, card := reach.Address(); card == nil {
 		want = "Connect it"
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/url"
 	"strings"
 	"time"
@@ -136,7 +137,11 @@ func advise(link identity.Link, err error) error {
 	if older, ok := errors.AsType[session.VersionError](err); ok {
 		return advice{older.Error(), err}
 	}
-	return advice{err.Error() + ". Does that node run? From another network, it needs a tunnel, such as --tunnel srv.us. This node keeps trying.", err}
+	firewall := ""
+	if u, _ := url.Parse(link.URL); u != nil && net.ParseIP(u.Hostname()).IsPrivate() && !reach.IsHere(link.URL) {
+		firewall = `In the same Wi-Fi, its firewall must let Caucus in: on Windows, search for "Allow an app through Windows Firewall". `
+	}
+	return advice{err.Error() + ". Does that node run? " + firewall + "From another network, it needs a tunnel, such as --tunnel srv.us. This node keeps trying.", err}
 }
 
 func (n *Node) setProblem(err error) {

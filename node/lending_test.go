@@ -90,7 +90,7 @@ func TestTheTeamAnswersWhileOthersSleep(t *testing.T) {
 
 	bo.Close()
 	cy.Close()
-	eventually(t, "You are in: 1 member, only you so far.", func() string { _, line := ana.Standing(); return line })
+	eventually(t, "You are in: your node runs.", func() string { _, line := ana.Standing(); return line })
 	const flower = "sepal_length=5.1&sepal_width=3.5&petal_length=1.4&petal_width=0.2"
 	eventually(t, "setosa ok 3/3: all 3 say setosa (bo and cy by the copies that they lent today)", consensus(ana, flower))
 	if got := answers(t, ana, api.Options{}); got != all {

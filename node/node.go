@@ -43,6 +43,8 @@ type Node struct {
 	http    *http.Server
 	log     *slog.Logger
 
+	switches privacy.Switches
+
 	started time.Time
 	joined  chan error // gets one value: what came of the first try to join
 	failed  chan error // gets a value if the node takes no more questions
@@ -70,9 +72,8 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	}
 	n.onClose(n.folder.Close)
 	card := c.Model.Card()
-	if c.Name == "" {
-		n.folder.Rename(cmp.Or(c.Owner, "node") + "-" + card.Kind)
-	}
+	c.Folder, n.switches = n.folder, c.Switches
+	n.folder.Rename(c.ShownName())
 	if c.Token != nil {
 		// After a removal the cluster has a token with a higher number.
 		if token, number := n.folder.Token(); token != *c.Token && number == 0 {
@@ -115,6 +116,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	n.sent = privacy.OpenCounter(n.cluster, n.folder)
 	n.onClose(n.sent.Save)
 	n.onClose(n.cluster.Close)
+	n.countSentRows(c.Model)
 	n.public.cluster.Store(n.cluster)
 	if err := n.addFeatures(c); err != nil {
 		return nil, err

@@ -3,7 +3,10 @@ package node
 import (
 	"cmp"
 	"slices"
+	"strings"
 
+	"caucus/cluster/identity"
+	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/privacy"
 	"caucus/node/team"
@@ -24,6 +27,18 @@ func (c Config) Facts() privacy.Facts {
 		Switches: c.Switches, Name: cmp.Or(c.Name, "your node"), Card: c.card(), Whole: c.Model.Card(),
 		RareLabels: privacy.RareLabels(c.Table, c.Least), Server: isServer,
 		Nearby: c.Nearby, Public: cmp.Or(c.PublicURL, c.Tunnel),
+		Least: c.Least, Drop: c.Drop, Again: c.again,
+	}
+}
+
+// countSentRows counts the rows that a model on another host gets, also those that it was tried with.
+func (n *Node) countSentRows(model ml.Model) {
+	if far, ok := model.(upstream.Counted); ok {
+		far.OnSend(func(rows int) {
+			if host := model.Card().Asks; host != "" {
+				n.sent.Add(identity.ID(host), api.SentToModel, rows)
+			}
+		})
 	}
 }
 
@@ -34,6 +49,6 @@ func (n *Node) sheet(f privacy.Facts) api.Sheet {
 	f.Public, f.Labelled = cmp.Or(n.public.URL(), f.Public), n.labels.Labels().Given[n.Name()]
 	isListed := func(m *team.Member) bool { return v.Member(m.ID) != nil }
 	f.Members = slices.Concat(v.Members[1:], slices.DeleteFunc(slices.Clone(v.Away), isListed))
-	f.Left = n.sent.Counts()
+	f.Left, f.Address = n.sent.Counts(), strings.TrimPrefix(n.url, "http://")
 	return f.Sheet()
 }

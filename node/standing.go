@@ -26,10 +26,15 @@ func (n *Node) Members(context.Context) api.Members {
 			}
 		}
 	}
-	return api.Members{
+	reply := api.Members{
 		Self: string(n.cluster.Self().ID), JoinLink: n.JoinLink(), Invitation: n.invitation(members), Members: members,
 		Differences: slices.Clone(view.Findings()),
 	}
+	if n.switches.Here {
+		reply.InvitationNote = "Your questions stay here, so teammates can answer them only if they add --lend. " +
+			"That gives each member a copy of their model, which can have exact ranges and rare words of their table."
+	}
+	return reply
 }
 
 // invitation returns what teammates type behind "caucus serve": the link, and settings with which their
@@ -38,6 +43,9 @@ func (n *Node) invitation(members []api.Member) string {
 	settings := "--model " + api.NewKind(members)
 	if card := n.Card(); card.Target != "" && !card.IsIris() {
 		settings = "--data YOUR.csv" + api.LabelFlag(card.Target)
+	}
+	if n.switches.MembersOnly { // else strangers ask there
+		settings += " --members-only"
 	}
 	return fmt.Sprintf("%s --join %q", settings, n.JoinLink())
 }
@@ -64,7 +72,7 @@ func (n *Node) standing(here, missing []string) (in bool, text string) {
 	case members == 1 && len(missing) > 0:
 		return true, fmt.Sprintf("You are in: 1 of %d members. Waiting for %s.", 1+len(missing), someOf(missing))
 	case members == 1:
-		return true, "You are in: 1 member, only you so far."
+		return true, "You are in: your node runs."
 	case len(missing) > 0:
 		return true, fmt.Sprintf("You are in: %d of %d members. Offline: %s.", members, members+len(missing), someOf(missing))
 	default:

@@ -14,10 +14,10 @@ import (
 
 // addresses are the URLs at which others call this node.
 type addresses struct {
-	*reach.Public                                 // those that were typed or found
-	tunnel        *tunnel.Tunnel                  // that the node has opened, or nil
-	serve         string                          // the command that starts this node again
-	cluster       atomic.Pointer[cluster.Cluster] // hears when they change
+	*reach.Public                                    // those that were typed or found
+	tunnel        *tunnel.Tunnel                     // that the node has opened, or nil
+	again         func(setting, value string) string // as in Config
+	cluster       atomic.Pointer[cluster.Cluster]    // hears when they change
 }
 
 func (a *addresses) changed() {
@@ -38,10 +38,7 @@ func (a *addresses) URL() string {
 
 // findAddresses watches the URLs of a listener until ctx ends, and opens the tunnel if one is wanted.
 func (n *Node) findAddresses(ctx context.Context, c Config, listener net.Addr) (*addresses, error) {
-	a := &addresses{serve: "caucus serve"}
-	if c.Name != "" {
-		a.serve += fmt.Sprintf(" --name %q", c.Name)
-	}
+	a := &addresses{again: c.again}
 	given := c.PublicURL
 	if c.Tunnel != "" {
 		end := listener.(*net.TCPAddr).AddrPort()
@@ -69,7 +66,7 @@ func (a *addresses) problem() (err error) {
 }
 
 // withTunnel returns the command that starts this node with an address on the Internet.
-func (a *addresses) withTunnel() string { return a.serve + " --tunnel srv.us" }
+func (a *addresses) withTunnel() string { return a.again("tunnel", "srv.us") }
 
 // TunnelNote says that the tunnel is open, or why it is not. Without Config.Tunnel it says nothing.
 func (n *Node) TunnelNote() string {
@@ -79,5 +76,5 @@ func (n *Node) TunnelNote() string {
 	if problem := n.public.problem(); problem != nil {
 		return fmt.Sprintf("The tunnel is NOT open: %v\nThis node keeps trying.", problem)
 	}
-	return fmt.Sprintf("The tunnel is open: everybody on the Internet can ask at %s\nTo end that, start with --tunnel \"\".", n.public.URL())
+	return fmt.Sprintf("The tunnel is open: everybody on the Internet can ask at %s\nTo end that, press Ctrl-C and run: %s", n.public.URL(), n.public.again("tunnel", ""))
 }

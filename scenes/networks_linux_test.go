@@ -252,7 +252,7 @@ func TestGoodbye(t *testing.T) {
 	}
 	answer(t, "single 1/1", knn, forest)
 	knn.restart()
-	if standing := knn.output.find("(You are in.*)"); !strings.HasPrefix(standing, "You are in: 1 member, only you so far.") {
+	if standing := knn.output.find("(You are in.*)"); !strings.HasPrefix(standing, "You are in: your node runs.") {
 		t.Errorf("it waits for somebody: %s", standing)
 	}
 	members, err := knn.Members(t.Context())

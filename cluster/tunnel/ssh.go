@@ -75,7 +75,7 @@ func (s server) holdPort(client *ssh.Client, t *Tunnel) error {
 	if ok, _ := forward(client, host, port); !ok {
 		return fmt.Errorf(`%s does not pass on its port %d, which may be in use. Name another one in --public-url. `+
 			`In authorized_keys there, permitlisten must have the same port. `+
-			`If the server gives out addresses itself, start with --public-url ""`, s.host, port)
+			`If the server gives out addresses itself, start with --public-url=`, s.host, port)
 	}
 	t.opened(t.config.PublicURL)
 	client.Wait()

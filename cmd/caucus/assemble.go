@@ -38,7 +38,9 @@ func openSource(ctx context.Context, settings configs.Model, joins bool) (s sour
 func assemble(config node.Config, s source, settings configs.Model) node.Config {
 	config.Model, config.Table, config.Copy = s.model, s.table, s.copy
 	config.Least, config.Version = settings.Groups, version()
-	config.Drop = settings.Drop
+	if config.Drop = settings.Drop; s.table != nil {
+		config.Drop = s.table.Dropped // as the file spells them
+	}
 	switch card := s.model.Card(); {
 	case settings.Groups <= 0:
 	case s.rows != nil:

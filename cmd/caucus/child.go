@@ -172,7 +172,7 @@ func serveChild(ctx context.Context, config node.Config, model configs.Model, se
 	sent.addTo(ctx, &own)
 	config = assemble(config, own, model)
 	if !sends.rows { // else the parent tells it
-		showWhatLeaves(config, model, own.notLent)
+		showWhatLeaves(config, own.notLent)
 	}
 	started := childStarted{RareLabels: privacy.RareLabels(config.Table, config.Least)}
 	if own.notLent != nil {

@@ -74,8 +74,9 @@ count more. Rows that a model was trained on don't count.`,
 			if (data.file == "") == (answer == "") {
 				return usageError("name a file with --data, or type one row and its --answer")
 			}
+			var url string
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
-				if data.file != "" {
+				if url = c.URL; data.file != "" {
 					table, err := data.table(ctx, c)
 					if err != nil {
 						return api.Labels{}, err
@@ -97,7 +98,7 @@ count more. Rows that a model was trained on don't count.`,
 					fmt.Printf(" It learns from %s.", countRows(l.Used))
 				}
 				if fmt.Println(); !l.Here {
-					fmt.Printf("Members can read these rows. To take them back: %s label --undo\n", programName())
+					fmt.Printf("Members can read these rows. To take them back: %s label --undo%s\n", programName(), nodeFlag(url))
 				}
 				if l.Note != "" {
 					say("Note: %s", l.Note)

@@ -11,6 +11,7 @@ import (
 	"os/signal"
 	"regexp"
 	"runtime"
+	"strings"
 	"syscall"
 	"time"
 
@@ -56,6 +57,9 @@ func run(ctx context.Context, args []string) int {
 	}
 	if ctx.Err() != nil {
 		return exitInterrupted
+	}
+	if cmd == root && len(args) > 0 {
+		err = withCommand(args, err)
 	}
 	code := 1
 	if e, ok := errors.AsType[*exitError](err); ok {
@@ -150,6 +154,21 @@ func withAdvice(cmd *cobra.Command, err error) error {
 		return fmt.Errorf("%w. To choose where a node answers, type: %s serve --listen :8080", err, programName())
 	case "version", "v", "V":
 		return fmt.Errorf("%w. For the version, type: %s version", err, programName())
+	}
+	return err
+}
+
+// withCommand says what to type for a command line that has no command.
+func withCommand(args []string, err error) error {
+	words := make([]string, len(args))
+	for i, arg := range args {
+		words[i] = quote(arg)
+	}
+	switch first := args[0]; {
+	case first == "status":
+		return fmt.Errorf("there is no command status. To see who is here, type: %s members. If something is wrong: %[1]s doctor", programName())
+	case exists(first) || isTableFile(first) || strings.Contains(first, "#join="):
+		return fmt.Errorf("a command is missing. To start a node, type: %s serve %s", programName(), strings.Join(words, " "))
 	}
 	return err
 }

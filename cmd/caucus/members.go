@@ -131,7 +131,11 @@ func inviteCommand(a *asker) *cobra.Command {
 			}
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Members, error) {
 				return c.Members(ctx)
-			}, func(m api.Members) { fmt.Println(lineToPaste(m.Invitation)) })
+			}, func(m api.Members) {
+				if fmt.Println(lineToPaste(m.Invitation)); m.InvitationNote != "" {
+					say("Note: %s", m.InvitationNote)
+				}
+			})
 		},
 	}
 	cmd.Flags().BoolVar(&password, "password", false, "print the password of the node instead, for programs")

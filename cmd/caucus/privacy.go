@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"os"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/identity"
+	"caucus/cmd/caucus/again"
 	"caucus/configs"
 	"caucus/node/api"
 	"caucus/node/privacy"
@@ -36,7 +38,7 @@ settings of "caucus serve".`,
 				return usageError("--save %s: the sheet is a web page. Name a file such as sheet.html", save)
 			}
 			get, given := a.sheet, configs.Given(cmd.Flags())
-			for _, own := range []string{"node", "json", "save"} {
+			for _, own := range []string{"json", "save"} {
 				delete(given, own)
 			}
 			if given["data"]+given["model-file"]+given["config"] != "" {
@@ -99,6 +101,14 @@ func (s *serving) preview(ctx context.Context, cmd *cobra.Command) (sheet api.Sh
 	own, err := openSource(ctx, s.model, false)
 	if err != nil {
 		return sheet, err
+	}
+	typed := configs.Given(cmd.Flags())
+	delete(typed, "save")
+	delete(typed, "json")
+	config.Again = func(setting, value string) string {
+		settings := maps.Clone(typed)
+		settings[setting] = value
+		return again.Command(settings)
 	}
 	return assemble(config, own, s.model).Facts().Sheet(), nil
 }

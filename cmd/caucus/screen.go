@@ -4,14 +4,12 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"maps"
 	"os"
 	"slices"
 	"strings"
 	"time"
 
 	"caucus/cluster/identity"
-	"caucus/cmd/caucus/again"
 	"caucus/configs"
 	"caucus/node"
 	"caucus/node/api"
@@ -22,10 +20,11 @@ import (
 // its team.
 type screen struct {
 	*node.Node
-	called configs.Settings // that tell this node from the others of its owner
-	links  []identity.Link  // that it joins
-	before *configs.Last    // the node, as it was last time; nil with "caucus up"
-	noData bool             // was named, so the model has learnt from the Iris flowers
+	again  func(setting, value string) string // as in node.Config; nil with "caucus up"
+	links  []identity.Link                    // that it joins
+	before *configs.Last                      // the node, as it was last time; nil with "caucus up"
+	leaves string                             // what teammates learn, if its owner was not told yet
+	noData bool                               // was named, so the model has learnt from the Iris flowers
 
 	logged chan struct{} // holds an item if something else was printed
 	tunnel string
@@ -58,7 +57,10 @@ const foundWithin = 10 * time.Second
 // watch shows news until ctx or the node ends. Bad news that are over within half a second are not shown.
 func (s *screen) watch(ctx context.Context) error {
 	s.logged, s.notes = make(chan struct{}, 1), map[string]bool{}
-	fmt.Printf("To see what leaves this machine: %s privacy\n", programName())
+	fmt.Printf("To see what leaves this machine: %s privacy%s\n", programName(), nodeFlag(s.URL()))
+	if s.leaves != "" && s.joins() {
+		say("Note: %s", s.leaves)
+	}
 	log.SetFlags(log.Ltime)
 	log.SetOutput(s)
 	alone, look := time.After(foundWithin), time.After(0)
@@ -111,11 +113,7 @@ func (s *screen) show(ctx context.Context, line string) {
 	}
 	fmt.Println()
 	showNotes(notes)
-	page := s.URL()
-	if s.here == nil { // the link with the password comes once
-		page = s.PageLink()
-	}
-	fmt.Println(clean(s.whoCame(ctx)+line), "Page:", page)
+	fmt.Println(clean(s.whoCame(ctx)+line), "Page:", s.PageLink())
 	s.last = line
 }
 
@@ -164,6 +162,13 @@ func (s *screen) showInvitation(ctx context.Context) {
 			who = "To join from another terminal of this machine, paste this:"
 		}
 		showLine(who, lineToPaste(team.Invitation))
+		fmt.Println("Each can add --name NAME, to choose what the others see.")
+		if s.leaves != "" && !s.joins() && s.link == "" {
+			say("Note: %s", s.leaves)
+		}
+		if team.InvitationNote != "" {
+			say("Note: %s", team.InvitationNote)
+		}
 		if !strings.HasPrefix(link, "http://127.") {
 			showInstall()
 		}
@@ -188,7 +193,7 @@ func (s *screen) showInvitation(ctx context.Context) {
 // showWayOut says what a teammate in another network must do if their link leads nowhere.
 func (s *screen) showWayOut() {
 	if s.JoinProblem() != nil && len(s.links) > 0 && strings.HasPrefix(s.links[0].URL, "http://") {
-		showLine("If your teammate is in another network, they start again with a tunnel, and send you their new line:", "caucus serve --tunnel srv.us")
+		showLine("If your teammate is in another network, they press Ctrl-C, start again with a tunnel, and send you their new line:", "caucus serve --tunnel srv.us")
 		s.last = ""
 	}
 }
@@ -253,13 +258,8 @@ func (s *screen) neighbour() string {
 	return ""
 }
 
-// again is the command that starts this node with one other setting.
-func (s *screen) again(setting, value string) string {
-	settings := configs.Settings{}
-	maps.Copy(settings, s.called)
-	settings[setting] = value
-	return again.Command(settings)
-}
+// nodeFlag makes a command ask the node at a URL, also when others run.
+func nodeFlag(url string) string { return " --node " + quote(strings.TrimPrefix(url, "http://")) }
 
 // showLine puts what people copy on a line of its own.
 func showLine(what, text string) {

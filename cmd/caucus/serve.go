@@ -31,6 +31,7 @@ import (
 type serving struct {
 	model configs.Model
 	node  configs.Node
+	which string // of the nodes of this person
 	child bool
 	sends parentSends
 
@@ -65,6 +66,8 @@ line in the file that --config names (public-url: https://...).`,
 	}
 	s.model.Flags(cmd.Flags())
 	s.node.Flags(cmd.Flags())
+	cmd.Flags().StringVar(&s.which, "node", "", "start your node with this `NAME` again, and never a new one")
+	groupFlags(cmd)
 	cmd.Flags().BoolVar(&s.child, "child", false, "for programs: print where the node is as JSON, and stop when standard input ends")
 	cmd.Flags().BoolVar(&s.sends.rows, "child-rows", false, "with --child: the first line of standard input has the rows that the model was trained on")
 	cmd.Flags().BoolVar(&s.sends.answers, "child-answers", false, "with --child-rows: the next line has the right answer of each row")
@@ -96,7 +99,11 @@ func takeWords(cmd *cobra.Command, words []string) error {
 }
 
 func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
-	typed, bare := configs.Typed(flags), isBare(flags)
+	typed := configs.Typed(flags)
+	wish := configs.Wish{Node: s.which, Bare: isBare(flags), Closes: configs.Closes(flags), TaskOf: again.TaskReader(loadModel)}
+	if wish.Node != "" && flags.Changed("name") {
+		return usageError("--node starts a node that you have, with its name. Leave out --name, or --node")
+	}
 	if err := configs.Load(flags); err != nil {
 		return &exitError{exitUsage, err}
 	}
@@ -117,9 +124,9 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 		again.KeepMeaning(&config, flags)
 		return serveChild(ctx, config, s.model, s.sends, leftBehind)
 	}
-	wish := configs.Wish{Given: configs.Given(flags), Links: config.Join, Bare: bare, TaskOf: again.TaskReader(loadModel)}
+	wish.Given, wish.Links = configs.Given(flags), config.Join
 	done := sparing() // it may read tables
-	p, err := again.Find(config.StateRoot, wish)
+	p, err := again.Find(config.StateRoot, wish, typed)
 	done()
 	if errors.Is(err, again.ErrRuns) {
 		return nil
@@ -137,7 +144,9 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 		return err
 	}
 	config = assemble(config, own, s.model)
-	showWhatLeaves(config, s.model, own.notLent)
+	next.Name = config.ShownName()
+	config.Again = p.Again(next.Name)
+	showWhatLeaves(config, own.notLent)
 	return serve(ctx, config, p, next, configs.Given(flags).HasFlowers())
 }
 
@@ -161,8 +170,8 @@ func openOwn(ctx context.Context, config node.Config, model configs.Model) (sour
 	return openSource(ctx, model, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
 }
 
-// showWhatLeaves tells the owner of a node what teammates get.
-func showWhatLeaves(config node.Config, model configs.Model, notLent error) {
+// showWhatLeaves tells the owner of a node what others get.
+func showWhatLeaves(config node.Config, notLent error) {
 	m, isOurs := config.Model.(*fit.Model)
 	switch {
 	case notLent != nil:
@@ -175,9 +184,6 @@ func showWhatLeaves(config node.Config, model configs.Model, notLent error) {
 	}
 	if note := privacy.RareLabels(config.Table, config.Least); note != "" {
 		say("Note: %s", note)
-	}
-	if model.Data.File != "" && config.Groups != nil && isNew(config.Folder, "groups-told") {
-		say("Note: teammates learn where your rows lie: the means of groups of at least %d rows, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
 	}
 }
 
@@ -216,12 +222,15 @@ func serve(ctx context.Context, config node.Config, p *again.Place, next configs
 	}
 	card := n.Card()
 	again.AddNames(next.Settings, config, card)
-	called := p.Keep(next, card)
+	p.Keep(next, card, len(config.Join) > 0)
 	fmt.Printf("%s runs until you press Ctrl-C. %s\n", clean(n.Name()), describe(card))
 	showMix(config.Model)
 	question, _ := exampleQuestion(card)
-	showLine("Ask all models:", question)
-	s := screen{Node: n, called: called, links: config.Join, before: p.Last, noData: flowers}
+	showLine("To ask:", question)
+	s := screen{Node: n, again: config.Again, links: config.Join, before: p.Last, noData: flowers}
+	if !flowers && config.Groups != nil && isNew(config.Folder, "groups-told") {
+		s.leaves = fmt.Sprintf("teammates learn where your rows lie: the means of groups of at least %d rows, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
+	}
 	return s.watch(ctx)
 }
 
@@ -255,8 +264,12 @@ func exampleQuestion(card ml.Card) (command string, row []string) {
 		return command + " PICTURE.jpg", nil
 	}
 	for _, c := range card.Columns[:min(4, len(card.Columns))] {
-		row = append(row, c.Name+"="+c.Example())
-		command += " " + quote(c.Name) + "=" + quote(c.Example())
+		value := c.Example()
+		if card.Rows > 0 && !c.Text && !c.HasRange() { // too few rows have one
+			value = ""
+		}
+		row = append(row, c.Name+"="+value)
+		command += " " + quote(c.Name) + "=" + quote(value)
 	}
 	return command, row
 }

@@ -22,6 +22,7 @@ type Table struct {
 	Columns []ml.Column
 	Notes   []string // what people should know: what was left out, and why
 
+	Dropped  []string    // the columns of Options.Drop
 	LeftOut  []int       // as in Card
 	Constant []ml.Column // columns that are the same in every row, and so not in Columns
 	Units    []int32     // rows with the same number must be held out together; nil if each stands alone
@@ -53,8 +54,9 @@ func (t *Table) CopyRow(to ml.Row, i int) {
 // file is a table in which the columns are not chosen yet.
 type file struct {
 	*table.Table
-	options Options
-	dropped []*table.Column // those that name persons: they still tell which rows belong together
+	options  Options
+	unwanted []string        // the names of the columns of options.Drop
+	dropped  []*table.Column // those that name persons: they still tell which rows belong together
 }
 
 func (f *file) note(format string, a ...any) { f.Notes = append(f.Notes, fmt.Sprintf(format, a...)) }
@@ -69,7 +71,7 @@ func choose(rows *table.Table, o Options) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{Target: label.Name, hashes: hashRows(f.Rows, all, label)}
+	t := &Table{Target: label.Name, Dropped: f.unwanted, hashes: hashRows(f.Rows, all, label)}
 	if err := f.answers(t, label); err != nil {
 		return nil, err
 	}
@@ -138,6 +140,11 @@ func (f *file) drop() error {
 	}
 	isNeedless := func(c *table.Column) bool { return !unwanted[c] || !isPerson(c) }
 	f.dropped = slices.DeleteFunc(slices.Clone(f.Columns), isNeedless)
+	for _, c := range f.Columns {
+		if unwanted[c] {
+			f.unwanted = append(f.unwanted, c.Name)
+		}
+	}
 	f.Columns = slices.DeleteFunc(f.Columns, func(c *table.Column) bool { return unwanted[c] })
 	return nil
 }

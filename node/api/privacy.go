@@ -16,7 +16,8 @@ const (
 	SentMadeUp    = "made-up rows" // from cards and groups alone
 	SentPictures  = "pictures"
 	SentVotes     = "votes"
-	SentHeldOut   = "held-out votes" // on the rows of a table that the other has, too
+	SentHeldOut   = "held-out votes"      // on the rows of a table that the other has, too
+	SentToModel   = "rows for your model" // which is on another host; they pass no gate
 	SentAnswers   = "answers of questions"
 )
 

@@ -19,6 +19,8 @@ type Members struct {
 	Invitation string   `json:"invitation"` // what teammates type behind "caucus serve"
 	Members    []Member `json:"members"`    // this node first
 
+	InvitationNote string `json:"invitation_note,omitempty"` // what teammates should know before they paste it
+
 	Differences []Difference `json:"differences,omitempty"` // between their files, as in Comparison
 }
 

@@ -55,10 +55,14 @@ func without(rows []Row, columns []string) []Row {
 	if len(columns) == 0 {
 		return rows
 	}
+	keys := map[string]bool{}
+	for _, name := range columns {
+		keys[ml.ColumnKey(name)] = true
+	}
 	rows = slices.Clone(rows)
 	for i, row := range rows {
 		rows[i].Features = maps.Clone(row.Features)
-		maps.DeleteFunc(rows[i].Features, func(name string, _ ml.Value) bool { return ml.FindName(columns, name) >= 0 })
+		maps.DeleteFunc(rows[i].Features, func(name string, _ ml.Value) bool { return keys[ml.ColumnKey(name)] })
 	}
 	return rows
 }

@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"fmt"
 	html "html/template"
+	"slices"
 	"strconv"
 	"strings"
 	"text/template"
@@ -24,15 +25,38 @@ type Facts struct {
 	Nearby     bool
 	Public     string // its address on the Internet, or its tunnel
 	Members    []*team.Member
-	Labelled   int     // rows
-	Left       *Counts // nil if the node does not run
+	Least      int      // of --groups
+	Drop       []string // columns
+	Labelled   int      // rows
+	Left       *Counts  // nil if the node does not run
+	Address    string   // at which commands ask it; empty if it does not run
+
+	Again func(setting, value string) string // as in node.Config
 }
+
+// With returns the command that starts the node with a new setting.
+func (f Facts) With(setting, value string) string { return oneLine(f.Again(setting, value)) }
+
+// DropMore returns the command that leaves out one more column, and brings none back.
+func (f Facts) DropMore() string {
+	return f.With("drop", strings.Join(append(slices.Clone(f.Drop), "COLUMN"), ","))
+}
+
+// Ask returns a command for the running node.
+func (f Facts) Ask(command string) string {
+	if f.Address == "" {
+		return "caucus " + command
+	}
+	return "caucus " + command + " --node " + f.Address
+}
+
+var oneLine = strings.NewReplacer("\n", " ").Replace
 
 var (
 	//go:embed sheet.txt
 	sheetText string
 	sentences = template.Must(template.New("").Funcs(template.FuncMap{
-		"line": strings.NewReplacer("\n", " ").Replace, "join": strings.Join, "inCopy": InCopy, "honours": team.Honours,
+		"line": oneLine, "join": strings.Join, "inCopy": InCopy, "honours": team.Honours,
 		"percent": func(x float64) string { return fmt.Sprintf("%.0f%%", 100*x) },
 		"numbers": func(n ml.NumberCard) string { return span(ml.Column{Min: n.Min, Max: n.Max, Typical: n.Typical}) },
 	}).Parse(sheetText))

@@ -45,7 +45,7 @@ func (s *Server) checkHere(c *gin.Context, here bool) error {
 	if err := s.addOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here || s.Team.Now().Form.IsPictures() {
 		return err
 	}
-	return errors.New("members can read labelled rows, so these were not saved. To keep them here: caucus serve --here")
+	return errors.New("members can read labelled rows, so these were not saved. To keep them here, stop this node and start it with --here")
 }
 
 func (s *Server) weights(*gin.Context) (any, error) {

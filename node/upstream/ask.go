@@ -79,6 +79,7 @@ func abstain(answers []ml.Prediction, err error) {
 // ask asks about some rows. If the server refuses them all because of one, it goes on with halves until that row is
 // alone. more is how many questions that may still cost. An error means that the server is away, or crashed.
 func (s *Server) ask(ctx context.Context, f *guess, rows []ml.Row, answers []ml.Prediction, more *int) error {
+	s.Add(len(rows))
 	said, err := f.ask(ctx, s.base, rows)
 	no := asRefusal(err)
 	if half := len(rows) / 2; no != nil && no.telling > notHere && !no.busy && half > 0 && *more > 1 {

@@ -190,6 +190,7 @@ func (s *Server) test(ctx context.Context, g *guess, rows []ml.Row) (differ bool
 		for j, f := range g.fields {
 			row[j] = f.Schema.allowed(row[j], i > 0)
 		}
+		s.Add(1)
 		said, err := g.ask(ctx, s.base, []ml.Row{row})
 		if err != nil {
 			return false, err

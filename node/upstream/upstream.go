@@ -33,6 +33,7 @@ type Server struct {
 	names   ml.Card // of its cluster: only labels, columns and target
 	ordered bool    // the given columns are known to be in its order
 	*state
+	*Sent
 }
 
 type state struct {
@@ -49,7 +50,7 @@ func Open(ctx context.Context, address string, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{base: base, ordered: o.Ordered, state: &state{}}
+	s := &Server{base: base, ordered: o.Ordered, state: &state{}, Sent: &Sent{}}
 	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: OtherHost(base)}
 	if len(o.Columns) == 0 {
 		s.given.Columns = columnsOf(numbered("feature", 0, 4)) // most likely it is about Iris

@@ -2,11 +2,11 @@
 package again
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -16,7 +16,6 @@ import (
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml"
-	"caucus/node/api"
 )
 
 // ErrRuns means that nothing starts, because the node that is meant runs.
@@ -28,6 +27,7 @@ type Place struct {
 	Folder *identity.Folder
 	Last   *configs.Last
 	others []*configs.Last
+	name   string // for --node
 	isNew  bool
 	beside bool           // a node without a name runs, which might have been meant
 	script configs.Script // after this start
@@ -35,9 +35,14 @@ type Place struct {
 
 // Find opens the state folder of the node that is meant. Only a lock tells whether a node runs. It tries no
 // other locks than it must: a script may start those nodes just now.
-func Find(root string, wish configs.Wish) (*Place, error) {
+func Find(root string, wish configs.Wish, typed configs.Settings) (*Place, error) {
 	p := &Place{root: root, others: configs.ReadAll(root)}
 	wish.InScript = !terminal.InForeground(os.Stdin)
+	if wish.Closes = wish.Closes && !wish.AsksForNew(); wish.Closes {
+		if err := p.checkNoneRuns(wish, typed); err != nil {
+			return nil, err
+		}
+	}
 	for p.Folder == nil {
 		var err error
 		switch l := configs.Choose(p.others, wish); {
@@ -45,6 +50,11 @@ func Find(root string, wish configs.Wish) (*Place, error) {
 			p.Folder, err = identity.OpenFree(root, l.Folder)
 			l.Runs = p.Folder == nil
 			p.beside = p.beside || l.Runs && l.Had["name"] == ""
+			if l.Runs && (wish.Closes || wish.Node != "") {
+				err = errors.New("nothing has changed: " + p.stopFirst(l, typed))
+			}
+		case wish.Node != "":
+			err = p.noSuchNode(wish.Node)
 		case l != nil && wish.Bare:
 			p.showRunning(l)
 			err = ErrRuns
@@ -59,8 +69,20 @@ func Find(root string, wish configs.Wish) (*Place, error) {
 	}
 	p.Last, p.isNew = configs.ReadLast(p.Folder.Path("")), !slices.ContainsFunc(p.others, inFolder(p.Folder.Name()))
 	p.others = slices.DeleteFunc(p.others, inFolder(p.Folder.Name()))
+	if p.isNew && wish.Closes && p.beside { // the other one is still starting for the first time
+		p.Folder.Close()
+		return nil, errors.New("nothing has changed: your node is starting. Stop it first, with Ctrl-C in its terminal")
+	}
 	p.script = p.Last.Script.After(wish, p.beside)
 	return p, nil
+}
+
+func (p *Place) noSuchNode(name string) error {
+	names := []string{}
+	for _, l := range p.others {
+		names = append(names, l.NameAmong(p.others))
+	}
+	return fmt.Errorf("--node %s: you have no such node. Yours are: %s", name, cmp.Or(strings.Join(names, ", "), "none so far"))
 }
 
 func inFolder(name string) func(*configs.Last) bool {
@@ -78,22 +100,6 @@ func (p *Place) openNew() (*identity.Folder, error) {
 		}
 		p.beside = true
 	}
-}
-
-// showRunning shows the page of a node that runs, and how to start another one.
-func (p *Place) showRunning(l *configs.Last) {
-	where := "It is still starting."
-	running, _ := api.FindRunning() // without the list, the page is not known
-	for _, r := range running {
-		if key, _, err := identity.Peek(filepath.Join(p.root, l.Folder)); err == nil && key.Password() == r.Password {
-			where = "Page: " + r.URL + "/#password=" + r.Password
-		}
-	}
-	fmt.Println("Your node runs already.", where)
-	if others := slices.DeleteFunc(slices.Clone(p.others), inFolder(l.Folder)); len(others) > 0 {
-		terminal.Say("To start another one: %s", commands(others, p.others))
-	}
-	terminal.Say("To begin a new one: %s", Command(configs.Settings{"name": "NAME"}))
 }
 
 // commands start the first of these nodes, one each.
@@ -118,41 +124,48 @@ func (p *Place) Repeat(flags *pflag.FlagSet, typed configs.Settings, wish config
 	if len(again) > 0 {
 		terminal.Say("As last time:%s", asTyped(again))
 	}
+	if taken := p.Last.Inherit(flags, wish.Given, p.others); len(taken) > 0 {
+		maps.Copy(next.Settings, taken)
+		terminal.Say("As your other node with this table:%s", asTyped(taken))
+	}
 	terminal.Notes(notes)
 	return next
 }
 
-// Keep writes down how the node has started, and tells what is different now. It returns the settings that advice
-// needs to mean this node.
-func (p *Place) Keep(next configs.Next, card ml.Card) configs.Settings {
+// Again returns a node.Config.Again for this node, if it runs under this name.
+func (p *Place) Again(name string) func(setting, value string) string {
+	p.name = (&configs.Last{Folder: p.Folder.Name(), Name: name}).NameAmong(p.others)
+	return func(setting, value string) string { return restart(p.name, configs.Settings{setting: value}) }
+}
+
+// Keep writes down how the node has started, and tells what is different now. Call it after Again.
+func (p *Place) Keep(next configs.Next, card ml.Card, joins bool) {
 	if err := next.Write(p.Folder, configs.TaskOf(card)); err != nil {
 		terminal.Say("Note: you may have to type these settings again the next time: %v", err)
-		return nil
+		return
 	}
 	now := configs.ReadLast(p.Folder.Path(""))
 	if changed, back := p.Last.Changes(now); len(changed) > 0 {
-		if len(p.others) > 0 && back["name"] == "" && p.Last.Had["data"] != "" { // else it may mean another node
-			back["data"] = p.Last.Had["data"]
-		}
-		terminal.Say("Your node has changed:%s. To go back: %s", asTyped(changed), Command(back))
+		terminal.Say("Your node has changed:%s. To have it as before, press Ctrl-C and run:\n  %s", asTyped(changed), restart(p.name, back))
+	}
+	if back := p.Last.ComeBack(now, card); len(back) > 0 {
+		names := strings.Join(back, ",")
+		terminal.Say("Note: --drop no longer has %s, so others learn of it. To leave it out, press Ctrl-C and run:\n  %s",
+			names, restart(p.name, configs.Settings{"drop": strings.Trim(now.Had["drop"]+","+names, ",")}))
 	}
 	all := append(slices.Clone(p.others), now)
-	called := now.CalledBy(all)
-	switch {
+	inTeam := slices.IndexFunc(p.others, func(l *configs.Last) bool { return len(l.Teammates) > 0 && !l.Runs })
+	switch called := now.CalledBy(all); {
 	case len(p.others) == 0:
+	case p.isNew && now.Had["name"] != "" && !joins && inTeam >= 0:
+		terminal.Say("A new node begins, since the name is new. It is not in your team. To get back there, press Ctrl-C and run:\n  %s\n"+
+			"To join under the new name, paste the invitation again, with%s", restart(p.others[inTeam].NameAmong(all), nil), asTyped(configs.Settings{"name": now.Had["name"]}))
 	case p.isNew:
 		terminal.Say("A new node begins. To start it again: %s", Command(called))
 		terminal.Say("What you had stays as it is, with its team and its labels: %s", commands(p.others, all))
 	default:
 		terminal.Say("Starting your node:%s. To start another one: %s", asTyped(called), commands(p.others, all))
 	}
-	if name := now.Had["name"]; name != "" {
-		return configs.Settings{"name": name}
-	}
-	if len(p.others) == 0 {
-		return nil
-	}
-	return called
 }
 
 // Command is the command that starts a node with these settings, and the others as last time.
@@ -160,11 +173,14 @@ func Command(s configs.Settings) string { return terminal.Program() + " serve" +
 
 func asTyped(s configs.Settings) (text string) {
 	for _, name := range slices.Sorted(maps.Keys(s)) {
-		between := " "
-		if s[name] == "true" || s[name] == "false" || s[name] == "" { // a flag that is on, off or empty takes no word of its own
-			between = "="
+		switch value := s[name]; {
+		case value == "true" && (name == "here" || name == "members-only" || name == "lend"):
+			text += " --" + name
+		case value == "true" || value == "false" || value == "": // it takes no word of its own, and PowerShell drops ""
+			text += " --" + name + "=" + value
+		default:
+			text += " --" + name + " " + terminal.Quote(value)
 		}
-		text += " --" + name + between + terminal.Quote(s[name])
 	}
 	return text
 }

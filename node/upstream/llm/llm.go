@@ -50,6 +50,7 @@ type Model struct {
 }
 
 type usage struct {
+	upstream.Sent
 	tokens atomic.Int64
 	plain  atomic.Bool // the server refuses a schema for the answer
 	ready  atomic.Bool // the server is not Ollama, and loads nothing
@@ -183,10 +184,12 @@ func (m *Model) ask(ctx context.Context, row string) (string, error) {
 			Tokens int64 `json:"total_tokens"`
 		}
 	}
+	m.Add(1 + len(m.examples))
 	err := upstream.Call(ctx, m.chat, m.key(), question, &reply)
 	if status, _ := upstream.Refused(err); !plain && (status == http.StatusBadRequest || status == http.StatusUnprocessableEntity) {
 		delete(question, "temperature")
 		delete(question, "response_format")
+		m.Add(1 + len(m.examples))
 		if err = upstream.Call(ctx, m.chat, m.key(), question, &reply); err == nil {
 			m.plain.Store(true)
 		}

@@ -5,11 +5,11 @@ import { byId, copyBox, el, fill } from "./dom.js";
 const isLocal = (url) => url.startsWith("http://127.");
 
 /** showInvitation takes the reply of GET /members. */
-export function showInvitation({ join_link: link, invitation, members }) {
+export function showInvitation({ join_link: link, invitation, invitation_note: note, members }) {
   showPhone(members[0].url).catch(console.error); // the next news tries again
   const command = `caucus serve ${invitation}`;
   if (byId("invite-line").textContent.startsWith(command)) return; // perhaps somebody is copying it
-  fill("invite-line", copyBox(command));
+  fill("invite-line", copyBox(command), note && el("p", { class: "small" }, note));
   fill("reach", isLocal(link) ? "on this computer only" : "in your own network");
   byId("elsewhere").hidden = !link.startsWith("http:");
 }

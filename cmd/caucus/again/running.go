@@ -1,0 +1,72 @@
+package again
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"caucus/cluster/identity"
+	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
+	"caucus/node/api"
+)
+
+// isRunning reports whether r is the node in the folder of l.
+func (p *Place) isRunning(l *configs.Last, r api.Running) bool {
+	key, _, err := identity.Peek(filepath.Join(p.root, l.Folder))
+	return err == nil && key.Password() == r.Password
+}
+
+// showRunning shows the page of a node that runs, and how to start another one.
+func (p *Place) showRunning(l *configs.Last) {
+	where := "It is still starting."
+	running, _ := api.FindRunning() // without the list, the page is not known
+	for _, r := range running {
+		if p.isRunning(l, r) {
+			where = "Page: " + r.URL + "/#password=" + r.Password
+		}
+	}
+	fmt.Println("Your node runs already.", where)
+	if others := slices.DeleteFunc(slices.Clone(p.others), inFolder(l.Folder)); len(others) > 0 {
+		terminal.Say("To start another one: %s", commands(others, p.others))
+	}
+	terminal.Say("To begin a new one: %s", Command(configs.Settings{"name": "NAME"}))
+}
+
+// checkNoneRuns refuses a line of switches while a node runs that may be meant. It would protect another one.
+func (p *Place) checkNoneRuns(wish configs.Wish, typed configs.Settings) error {
+	running, err := api.FindRunning()
+	if err != nil {
+		return err
+	}
+	var advice []string
+	for _, r := range running {
+		i := slices.IndexFunc(p.others, func(l *configs.Last) bool { return p.isRunning(l, r) })
+		switch name := wish.Given["name"]; {
+		case name != "" && name != r.Name:
+		case i >= 0:
+			advice = append(advice, p.stopFirst(p.others[i], typed))
+		default: // of a notebook, or of "caucus up"
+			advice = append(advice, fmt.Sprintf("%s runs at %s. Stop it first, and start it again with the new settings", r.Name, r.URL))
+		}
+	}
+	if advice == nil {
+		return nil
+	}
+	return fmt.Errorf("nothing has changed: %s", strings.Join(advice, "\n"))
+}
+
+// stopFirst says how to give new settings to a node that runs.
+func (p *Place) stopFirst(l *configs.Last, typed configs.Settings) string {
+	settings := maps.Clone(typed)
+	delete(settings, "name")
+	return fmt.Sprintf("%s runs. Stop it first, with Ctrl-C in its terminal. Then run:\n  %s", cmp.Or(l.Name, l.Folder), restart(l.NameAmong(p.others), settings))
+}
+
+// restart is the command that starts the node with this name and no other, with new settings.
+func restart(node string, s configs.Settings) string {
+	return terminal.Program() + " serve --node " + terminal.Quote(node) + asTyped(s)
+}
