@@ -53,8 +53,8 @@ A model file or a packed team answers without a running node.`,
 			if file.Data == "" && (arePictures(args) || len(args) == 1 && file.Save != "" && picture.HasEnding(args[0])) {
 				file.Data, file.More = args[0], args[1:]
 			}
-			if file.Data == "" && file.Save != "" && len(args) > 1 && isTableFile(args[0]) {
-				return usageError("%s is one word too many: name one table, and the file for its answers with --save", args[1])
+			if file.Data == "" && len(args) > 1 && isTableFile(args[0]) && (file.Save != "" || isTableFile(args[1])) {
+				return usageError("%s is one word too many: name one table, and the file for its answers with --save.\n%s", args[1], noBlend)
 			}
 			if file.Data != "" {
 				return answerFile(cmd.Context(), file, a, o)
@@ -85,6 +85,9 @@ A model file or a packed team answers without a running node.`,
 	cmd.Flags().StringVar(&o.Timeout, "timeout", "", "how long to wait for votes, such as `2s`")
 	return cmd
 }
+
+const noBlend = `Caucus blends models, not files of their predictions: share each model with caucus.share, and ask about the test rows.
+For a plain mean of such files: pandas.concat(map(pandas.read_csv, files)).groupby("id").mean()`
 
 // fileFlags are the flags for a file with many rows.
 func fileFlags(cmd *cobra.Command, f *score.File) {

@@ -149,6 +149,9 @@ func fitModel(ctx context.Context, t *dataset.Table, f configs.Fit, o fit.Option
 	defer sparing()()
 	params := map[string]float64{}
 	for name, text := range f.Params {
+		if text == "None" { // the default, in scikit-learn
+			continue
+		}
 		x, err := strconv.ParseFloat(text, 64)
 		if err != nil {
 			return nil, usageError("--params %s=%s: the value must be a number", name, text)
@@ -249,12 +252,5 @@ func describe(c ml.Card) string {
 	if c.Later != nil {
 		text += fmt.Sprintf(". It is worse for later dates (%s): %s", c.Later.Column, laterFigure(c.Later))
 	}
-	return clean(text) + "."
-}
-
-// showMix says what a model is made of, if it is a mix of several.
-func showMix(model ml.Model) {
-	if m, ok := model.(*fit.Model); ok && m.MadeOf() != "" {
-		fmt.Printf("It is made of %s.\n", m.MadeOf())
-	}
+	return clean(text + "." + fixedAnswer(c))
 }

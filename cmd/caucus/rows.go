@@ -15,7 +15,7 @@ func isTableFile(arg string) bool {
 	switch strings.ToLower(filepath.Ext(arg)) {
 	case ".csv", ".tsv", ".xlsx": // also with a typo in the name
 		return exists(arg) || !strings.ContainsAny(arg, "= ") && !strings.Contains(arg, "://")
-	case ".txt", ".tab", ".dat", ".data", ".test", ".arff", ".gz", ".zip", ".xls", ".ods", ".json", ".parquet":
+	case ".txt", ".tab", ".dat", ".data", ".test", ".arff", ".gz", ".zip", ".xls", ".ods", ".json", ".jsonl", ".ndjson", ".parquet":
 		return exists(arg)
 	}
 	return false

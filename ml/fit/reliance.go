@@ -20,7 +20,7 @@ const (
 	triedRows    = 500   // held-out ones, which are asked again for each column
 	aloneRows    = 2000  // for models of a few columns
 	giveAwayFrom = 0.98  // accuracy or R²
-	formulaFrom  = 0.995 // R² of several columns: below it, the answer is hardly computed from them
+	exactFrom    = 0.998 // then the answer seems to be computed from them
 )
 
 // A relianceTest finds the columns that a model relies on: it asks about held-out rows again, with the cells of one
@@ -118,25 +118,23 @@ func (r *relianceTest) result(ctx context.Context, f *ml.Facts) {
 	}
 }
 
-// givesAway reports whether a few columns alone give nearly every answer, and returns their accuracy or R². Several
-// columns often do that in a table that is merely easy. But there, the others are good, too.
+// givesAway reports whether a few columns alone give nearly every answer, and returns their accuracy or R².
+//
+// Several columns often do that in a table that is merely easy. But there the other columns are good, too (their lead
+// is 0.5 for the sex of crabs, 0.7 for penguins, 0.96 for hawks), and some answers stay wrong.
 func (r *relianceTest) givesAway(ctx context.Context, few []int) (alone float64, ok bool) {
 	if len(r.sample.X) < leastUnits || len(few) == len(r.columns) {
 		return 0, false
 	}
 	alone, lead := r.scoreWith(ctx, few)
-	if alone < giveAwayFrom || lead < 0.8 {
-		return alone, false
+	if ok = alone >= giveAwayFrom && lead >= 0.8; !ok || len(few) == 1 {
+		return alone, ok
 	}
-	if len(few) > 1 {
-		if r.sample.Numbers != nil && alone < formulaFrom {
-			return alone, false
-		}
-		others := slices.DeleteFunc(slices.Clone(r.tried), func(j int) bool { return slices.Contains(few, j) })
-		_, lead = r.scoreWith(ctx, others)
-		return alone, lead < 0.75
+	_, others := r.scoreWith(ctx, slices.DeleteFunc(slices.Clone(r.tried), func(j int) bool { return slices.Contains(few, j) }))
+	if alone >= exactFrom && len(r.sample.X) >= 50 {
+		return alone, others < 0.8
 	}
-	return alone, true
+	return alone, others < 0.4 && r.sample.Numbers == nil // of sound tables of numbers, many have an R² of 0.98
 }
 
 // scoreWith returns the accuracy or R² of the better of two small models that have only some columns, out of fold.

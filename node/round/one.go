@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
+	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/rows"
 	"caucus/node/team"
@@ -19,6 +20,7 @@ type One struct {
 	Labels  []string
 	Ballots []vote.Ballot
 	notes   []string
+	learnt  *ml.NumberCard
 }
 
 // AskOne asks one member, or this node itself if id is empty. Labels are numbered as in the
@@ -48,7 +50,7 @@ func AskOne(ctx context.Context, view *team.View, id string, asked rows.Rows, he
 	if err != nil {
 		return nil, fmt.Errorf("%s does not answer: %w", m.Name, err)
 	}
-	return &One{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, notes: notes}, nil
+	return &One{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, notes: notes, learnt: m.Number}, nil
 }
 
 // Prediction is the reply to a question of one row.
@@ -57,7 +59,7 @@ func (o *One) Prediction() api.Prediction {
 	p := api.Prediction{Model: o.Model, Name: o.Name, Abstain: b.Abstain, Notes: o.notes}
 	if b.Abstain == "" {
 		p.Prediction, p.Label = said(o.Labels, b.Label, b.Number, b.Off)
-		if p.Interval = interval(b.Number, b.Off, b.Beyond); !b.LabelOnly {
+		if p.Interval = interval(b.Number, b.Off, b.Beyond, o.learnt); !b.LabelOnly {
 			p.Probabilities = named(o.Labels, b.Probabilities)
 		}
 	}

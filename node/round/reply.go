@@ -253,21 +253,24 @@ func said(labels []string, label int, number, off float64) (*float64, string) {
 	return &place, labels[label]
 }
 
-// intervalOf returns the interval of a joint number. For own rows it ends at 0, if none of them is below.
+// intervalOf returns the interval of a joint number.
 func (r *Round) intervalOf(t tally) []float64 {
-	ends := interval(t.Number, t.Off, 0)
-	if own := r.Self.Number; ends != nil && t.Off != t.anyone.Off && own.Min >= 0 && own.Max > 0 && t.Number >= 0 {
-		ends[0] = max(ends[0], 0)
+	var learnt ml.NumberCard // by all voters
+	for _, v := range r.voters {
+		if v.outcome == api.OK && v.Number != nil {
+			learnt.Min, learnt.Max = min(learnt.Min, v.Number.Min), max(learnt.Max, v.Number.Max)
+		}
 	}
-	return ends
+	return interval(t.Number, t.Off, 0, &learnt)
 }
 
-// interval returns between which numbers the true one is in 9 of 10 cases, if that is known.
-func interval(number, off, beyond float64) []float64 {
+// interval returns between which numbers the true one is in 9 of 10 cases, if that is known. It ends at 0 if no
+// learnt number is below.
+func interval(number, off, beyond float64, learnt *ml.NumberCard) []float64 {
 	if off == 0 {
 		return nil
 	}
-	return []float64{number - off - beyond, number + off + beyond}
+	return []float64{min(number, learnt.Clamp(number-off-beyond)), number + off + beyond}
 }
 
 // milliseconds rounds a time to what people read.

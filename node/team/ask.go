@@ -91,7 +91,8 @@ func (m *Member) Ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []
 		switch b := &ballots[i]; {
 		case p.Abstain != "":
 		case m.Number != nil:
-			*b, err = vote.NewNumber(p.Number*m.factor, m.Number.Most)
+			number := m.Number.Clamp(p.Number * m.factor) // older members and other programs don't
+			*b, err = vote.NewNumber(number, m.Number.MostAt(number))
 		default:
 			*b, err = vote.New(p.Label, p.Probabilities, m.Accuracy, m.Places, len(m.Classes))
 			b.Unseen = m.Unseen
