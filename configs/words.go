@@ -21,7 +21,7 @@ const Example = "flowers"
 
 // endings say which setting a file is for. With the models that only Python reads, the error says what to do.
 var endings = map[string][]string{
-	"data":       {".csv", ".tsv", ".txt", ".data", ".arff", ".xlsx", ".xls", ".ods", ".parquet", ".gz", ".zip"},
+	"data":       {".csv", ".tsv", ".txt", ".data", ".arff", ".xlsx", ".xls", ".ods", ".parquet", ".jsonl", ".ndjson", ".gz", ".zip"},
 	"model-file": {".model", ".caucus", ".onnx", ".json", ".ubj", ".pkl", ".pickle", ".joblib", ".pt", ".pth", ".h5", ".keras", ".cbm"},
 	"config":     {".yaml", ".yml"},
 }

@@ -36,8 +36,11 @@ type Rare struct {
 	Ranks bool   `json:"ranks,omitempty"` // these rows clearly get higher probabilities than the others
 }
 
-// Relied returns the names of the columns in Relies.
+// Relied returns the names of the columns in Relies. f may be nil.
 func (f *Facts) Relied() (names []string) {
+	if f == nil {
+		return nil
+	}
 	for _, r := range f.Relies {
 		names = append(names, r.Column)
 	}

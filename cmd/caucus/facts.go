@@ -24,8 +24,8 @@ func fixedAnswer(c ml.Card) string {
 	return text + "."
 }
 
-// showMix says what a model relies on, what it is made of, and how many rare cases it finds.
-func showMix(model ml.Model) {
+// showFacts says what a model relies on, what it is made of, and how many rare cases it finds.
+func showFacts(model ml.Model) {
 	m, ok := model.(*fit.Model)
 	if !ok {
 		return

@@ -187,7 +187,7 @@ func trainCommand() *cobra.Command {
 				return err
 			}
 			fmt.Println(describe(m.Card()))
-			showMix(m)
+			showFacts(m)
 			if save == "" {
 				return nil
 			}

@@ -224,7 +224,7 @@ func serve(ctx context.Context, config node.Config, p *again.Place, next configs
 	again.AddNames(next.Settings, config, card)
 	p.Keep(next, card, len(config.Join) > 0)
 	fmt.Printf("%s runs until you press Ctrl-C. %s\n", clean(n.Name()), describe(card))
-	showMix(config.Model)
+	showFacts(config.Model)
 	question, _ := exampleQuestion(card)
 	showLine("To ask:", question)
 	s := screen{Node: n, again: config.Again, links: config.Join, before: p.Last, noData: flowers}
@@ -257,13 +257,16 @@ func owner() string {
 }
 
 // exampleQuestion returns the command that asks all models about a typical row. It has the first
-// columns only; the others are unknown.
+// columns, and those that the model relies on; the others are unknown.
 func exampleQuestion(card ml.Card) (command string, row []string) {
 	command = programName() + " consensus"
 	if card.IsPictures() {
 		return command + " PICTURE.jpg", nil
 	}
-	for _, c := range card.Columns[:min(4, len(card.Columns))] {
+	for j, c := range card.Columns {
+		if j >= 4 && !slices.Contains(card.Facts.Relied(), c.Name) {
+			continue
+		}
 		value := c.Example()
 		if card.Rows > 0 && !c.Text && !c.HasRange() { // too few rows have one
 			value = ""

@@ -39,6 +39,7 @@ type Member struct {
 	Balanced float64   `json:"balanced_accuracy,omitempty"`
 	Range    []float64 `json:"accuracy_range,omitempty"` // where the true accuracy is, if few rows have measured it
 	Later    *ml.Later `json:"later,omitempty"`          // only if it is clearly worse for later dates
+	Facts    *ml.Facts `json:"facts,omitempty"`          // what a fixed answer scores, and what the model relies on
 	Error    float64   `json:"error,omitempty"`          // of the numbers that it predicts, on average
 	Asks     string    `json:"asks,omitempty"`           // a host to which it sends the rows
 	CopyOf   string    `json:"copy_of,omitempty"`        // a member with the same kind of model, from the same data

@@ -22,7 +22,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 		out := api.Member{ID: string(m.ID), Name: m.Name, Program: m.Program, Model: m.Kind, URL: m.URL, Via: m.Via, State: api.Online, Since: m.Since, Copy: m.CopyTime}
 		if m.Profile != nil {
 			out.Accuracy, out.Balanced, out.Asks = m.Accuracy, m.Balanced, m.Asks
-			out.Range, out.Later = m.AccuracyRange(), m.Later
+			out.Range, out.Later, out.Facts = m.AccuracyRange(), m.Later, m.Facts
 			if out.CopyOf = sameModel(m, all[i+1:]); m.Number != nil {
 				out.Error = m.Number.Error
 			}

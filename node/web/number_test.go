@@ -34,6 +34,8 @@ func TestANumber(t *testing.T) {
 	nodes := startNodes(t, houses(t), 3)
 	p := open(t, nodes[0].PageLink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 3`)
+	p.see("#facts", "Always the median would be within")
+	p.see("#facts", "It relies most on area and year.")
 	p.enter("#value-0", "100")
 	p.enter("#value-1", "1960")
 	p.click("#ask")

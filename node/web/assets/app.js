@@ -4,6 +4,7 @@ import { call, forgetPassword, hasPassword, stream } from "./api.js";
 import { showMembers, showRounds, showWeights } from "./cluster.js";
 import { showComparison } from "./compare.js";
 import { byId, knowTask } from "./dom.js";
+import { aboutModel } from "./facts.js";
 import { makeFileBox } from "./file.js";
 import { columns, know, makeForm, offerChoice, row } from "./form.js";
 import { showInvitation } from "./invite.js";
@@ -35,6 +36,7 @@ function start(card) {
   document.title = `${card.name} \u2013 Caucus`;
   byId("node").textContent = `${card.name}${card.target ? ` predicts ${card.target}` : ""}`;
   knowTask(card);
+  byId("facts").textContent = aboutModel(card);
   makeForm(card, ask);
   makePrivacy(card, ask);
   if (columns[0]?.picture) makePhotoBox();

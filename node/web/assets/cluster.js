@@ -1,6 +1,7 @@
 // What needs the password: the members, recent rounds, and what the labels teach.
 import { call } from "./api.js";
 import { bar, byId, el, fill, keepNames, labels, percent, prose, rowCount, sentence, share, swatch, table, tag, time, whole } from "./dom.js";
+import { factLines } from "./facts.js";
 import { askNumber, grouped, rounded } from "./number.js";
 
 /** showMembers shows the reply of GET /members. */
@@ -23,9 +24,10 @@ function accuracy(m) {
 }
 
 /** limits says where the accuracy of a member does not hold. */
-const limits = ({ accuracy_range: range, later }) => [
+const limits = ({ accuracy_range: range, later, facts }) => [
   range && `Likely ${Math.round(100 * range[0])} to ${percent(range[1])}`,
   later && `Later dates: ${later.error ? `within ${rounded(later.error, later.error)}` : percent(later.accuracy ?? 0)}`,
+  ...factLines(facts),
 ].filter(Boolean);
 
 const about = (m) => [
