@@ -7,6 +7,8 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -139,6 +141,44 @@ func TestResumeLikeASample(t *testing.T) {
 		putFile(t, "out.csv", want[:size])
 		caucus(0, "consensus new.csv --like sample.csv --save out.csv --resume")
 		wantFile(t, "out.csv", want)
+	}
+}
+
+// All votes agree, so only the node knows which rows are to check.
+func TestResumeKeepsTheRowsToCheck(t *testing.T) {
+	var broken atomic.Bool
+	caucus := playNode(t, "", func(q api.Table) any {
+		if strings.Contains(q.CSV, "\n5009,") && broken.Swap(false) {
+			return nil
+		}
+		scored := sayYes(q).(api.ScoredTable)
+		scored.Doubts = []api.Doubt{}
+		for i, line := range strings.Split(q.CSV, "\n")[1:] {
+			if id, _, _ := strings.Cut(line, ","); slices.Contains([]string{"3", "70", "4999", "5005"}, id) {
+				scored.Doubts = append(scored.Doubts, api.Doubt{Row: i, Sure: 1 / float64(len(id))})
+			}
+		}
+		return scored
+	})
+	rows := "id,x\n"
+	for i := range 5010 {
+		rows += fmt.Sprintf("%d,1\n", i)
+	}
+	putFile(t, "new.csv", rows)
+	for i, save := range []string{"out.csv", "out.xlsx"} {
+		command := fmt.Sprintf("consensus new.csv --check --save %d-", i)
+		caucus(0, command+"whole-"+save)
+		want, err := os.ReadFile(fmt.Sprint(i, "-whole-out-to-check.csv"))
+		if strings.Count(string(want), "\n") != 5 {
+			t.Fatalf("%s: %s, %v; want four rows to check", save, want, err)
+		}
+		broken.Store(true)
+		caucus(1, command+save)
+		caucus(0, command+save+" --resume")
+		wantFile(t, fmt.Sprint(i, "-out-to-check.csv"), string(want))
+	}
+	if left, _ := filepath.Glob("*.part"); left != nil {
+		t.Errorf("%s is left", left)
 	}
 }
 

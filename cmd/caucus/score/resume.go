@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/cmd/caucus/terminal"
 	"caucus/ml/table"
 	"caucus/node/api"
 )
@@ -39,9 +40,18 @@ func (s *scoring) prepare() error {
 	case !s.Resume:
 		return fmt.Errorf("%s is there already: delete it, or add --resume to go on with it", path)
 	}
+	if s.Check {
+		s.journal, _ = openJournal(s.journalPath(), 0) // there is none if the last run had no --check
+	}
 	end, err := s.takeOver(path)
 	if err != nil {
 		return err
+	}
+	if s.journal == nil {
+		s.removeJournal() // it would lack the rows of this run
+	}
+	if s.Check && s.journal == nil && end > 0 {
+		terminal.Say("Note: the last run has not kept its rows to check, so those are chosen by their votes. To get all, delete %s and begin again.", path)
 	}
 	if err := os.Truncate(path, end); err != nil || end == 0 {
 		return err
@@ -75,13 +85,22 @@ func (s *scoring) takeOver(path string) (end int64, err error) {
 		if asked, err := s.in.Next(); err != nil || !isCopy(last, asked, copied) {
 			return 0, fmt.Errorf("%s has changed since %s was begun: delete the answers, and begin again", s.Data, path)
 		}
-		if end = lastEnd; s.sample == nil {
-			s.summary.add(last, s.summary.guessDoubt(last))
-		} else {
-			s.summary.before++
-		}
+		end = lastEnd
+		s.countEarlier(last)
 	}
 	return end, nil
+}
+
+// countEarlier counts a row that the last run has answered.
+func (s *scoring) countEarlier(cells []string) {
+	switch {
+	case s.sample != nil: // the cells have no votes
+		s.summary.before++
+	case s.journal != nil:
+		s.summary.add(cells, s.journal.take(s.summary.rows))
+	default:
+		s.summary.add(cells, s.summary.guessDoubt(cells))
+	}
 }
 
 // takeHeader reports whether answers with these columns fit the question. For each of the first columns it returns

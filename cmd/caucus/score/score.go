@@ -46,6 +46,7 @@ type scoring struct {
 	header  []string     // of the answers
 	labels  []string     // whose probabilities have a column
 	sample  *sample      // how the answers should look, or nil
+	journal *journal     // nil without --check, or if the first rows were asked without it
 	summary summary
 
 	pictures []picture.File // of each row, if the team predicts from pictures
@@ -94,6 +95,7 @@ func (s *scoring) score(ctx context.Context) error {
 			return fmt.Errorf("%s: %w", s.Data, err)
 		}
 	}
+	defer s.closeJournal()
 	if err := s.prepare(); err != nil {
 		return err
 	}
@@ -112,10 +114,13 @@ func (s *scoring) score(ctx context.Context) error {
 		return err
 	}
 	s.summary.show()
-	if len(s.summary.doubts) == 0 { // they are kept only for --check
-		return nil
+	if len(s.summary.doubts) > 0 { // they are kept only for --check
+		if err := s.saveDoubts(); err != nil {
+			return err
+		}
 	}
-	return s.saveDoubts()
+	s.removeJournal()
+	return nil
 }
 
 // read looks through the whole file, so that all parts of it are read in the same way. Then it begins
@@ -151,7 +156,14 @@ func (s *scoring) read(file *os.File) error {
 func (s *scoring) create() (err error) {
 	if s.Save == "" {
 		s.out = os.Stdout
-	} else if s.out, err = os.Create(s.csvPath()); err == nil {
+		return nil
+	}
+	if s.removeJournal(); s.Check {
+		if s.journal, err = openJournal(s.journalPath(), os.O_CREATE); err != nil {
+			return err
+		}
+	}
+	if s.out, err = os.Create(s.csvPath()); err == nil {
 		_, err = s.out.WriteString(s.mark)
 	}
 	return err
@@ -268,6 +280,14 @@ func (s *scoring) take(scored reply) (err error) {
 			return err
 		}
 		rows = append(rows, slices.Clone(cells))
+	}
+	if scored.Doubts == nil { // an older node does not name them, so a later run guesses as well as this one
+		s.removeJournal()
+	}
+	if s.journal != nil { // first, so that it lacks no row that has its answer
+		if err := s.journal.add(s.summary.rows, scored.Doubts); err != nil {
+			return err
+		}
 	}
 	if s.sample != nil {
 		err = s.sample.write(s.out, rows, first)
