@@ -50,7 +50,7 @@ func Pack(m ml.Model, path string) (file []byte, err error) {
 	if err != nil && !errors.Is(err, fit.ErrTooLarge) {
 		return nil, err
 	}
-	if err != nil || Unpacked(file, maxSize) > maxSize {
+	if err != nil || isTooLarge(file) {
 		return nil, fmt.Errorf("the model has more than %d MB, so it is not lent. Fit a smaller one, such as --model boost", maxSize>>20)
 	}
 	return file, nil
@@ -83,7 +83,7 @@ func Read(file []byte, card ml.Card) (m ml.Model, err error) {
 		return nil, err
 	}
 	switch {
-	case Unpacked(file, maxSize) > maxSize:
+	case isTooLarge(file):
 		return nil, fmt.Errorf("it has more than %d MB", maxSize>>20)
 	case kind == "caucus":
 		m, err = fit.Load(bytes.NewReader(file))
@@ -96,14 +96,14 @@ func Read(file []byte, card ml.Card) (m ml.Model, err error) {
 	return m, err
 }
 
-// Unpacked returns the size of a copy in memory. It stops counting where that is over the limit.
-func Unpacked(file []byte, limit int64) int64 {
+// isTooLarge reports whether a copy has more than maxSize when it is unpacked.
+func isTooLarge(file []byte) bool {
 	z, err := gzip.NewReader(bytes.NewReader(file))
 	if err != nil {
-		return int64(len(file)) // it is not packed
+		return len(file) > maxSize // it is not packed
 	}
-	size, _ := io.Copy(io.Discard, io.LimitReader(z, limit+1)) // who reads a damaged file finds that out
-	return size
+	size, _ := io.Copy(io.Discard, io.LimitReader(z, maxSize+1)) // who reads a damaged file finds that out
+	return size > maxSize
 }
 
 // Try has a model answer a few usual rows: it must not keep people waiting.

@@ -41,7 +41,7 @@ func Read(packed []byte) (team.Packed, error) {
 	}
 	var facts team.Facts
 	if err == nil {
-		if err := f.checkUnpacked(len(packed)); err != nil {
+		if err := f.checkMemory(len(packed)); err != nil {
 			return nil, err
 		}
 		facts, err = f.facts()

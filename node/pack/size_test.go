@@ -26,7 +26,7 @@ func unzip(file []byte) []byte {
 	return text
 }
 
-// Each member is a sound model, and blanks bring it just under the limit for one copy.
+// Each member is a sound model with something behind it, which is compressed very well.
 func TestModelsHaveALimitTogether(t *testing.T) {
 	var file map[string]any
 	var old struct{ Members []struct{ Model []byte } }
@@ -36,17 +36,23 @@ func TestModelsHaveALimitTogether(t *testing.T) {
 		}
 	}
 	member := file["members"].([]any)[0].(map[string]any)
-	member["model"] = zip(append(unzip(old.Members[0].Model), bytes.Repeat([]byte(" "), 31<<20)...))
-	read := func(members int) error {
-		file["members"] = slices.Repeat([]any{member}, members)
+	model := bytes.TrimSuffix(unzip(old.Members[0].Model), []byte("}"))
+	for _, c := range []struct {
+		name    string
+		more    string
+		members int
+		opens   bool
+	}{
+		{"as large as ten models of texts with 240 labels", strings.Repeat(" ", 9<<20), 10, true},
+		{"each just under the limit for one copy", strings.Repeat(" ", 31<<20), 20, false},
+		{"short numbers, which are long in memory", `,"more":[0` + strings.Repeat(",0", 2<<20) + "]", 30, false},
+		{"short lists", `,"more":[[]` + strings.Repeat(",[]", 1<<20) + "]", 20, false},
+	} {
+		member["model"] = zip(slices.Concat(model, []byte(c.more+"}")))
+		file["members"] = slices.Repeat([]any{member}, c.members)
 		text, _ := json.Marshal(file)
-		_, err := pack.Read(zip(text))
-		return err
-	}
-	if err := read(1); err != nil {
-		t.Error("one member: ", err)
-	}
-	if err := read(20); err == nil || !strings.Contains(err.Error(), " MB unpacked") {
-		t.Error("20 members: ", err)
+		if _, err := pack.Read(zip(text)); c.opens != (err == nil) || !c.opens && !strings.Contains(err.Error(), " MB of memory") {
+			t.Errorf("%s: %v", c.name, err)
+		}
 	}
 }
