@@ -55,7 +55,7 @@ func (c *Cluster) load() {
 	}
 	for _, saved := range contacts {
 		seen, _ := time.Parse(time.DateOnly, saved.Seen)
-		if id, err := identity.ParseID(string(saved.ID)); err == nil && time.Since(seen) < contactsKept {
+		if id, err := identity.ParseID(string(saved.ID)); err == nil {
 			k := c.entry(id)
 			k.Name, k.urls, k.seen, k.Left = saved.Name, saved.URLs, seen, saved.Left
 			for _, url := range saved.Typed {
@@ -80,20 +80,29 @@ func (c *Cluster) saveOrWarn() {
 	}
 }
 
-// save writes the contacts if they changed.
+// KeepContacts names the members that are not forgotten, however long they are away. Call it before Start.
+func (c *Cluster) KeepContacts(of func(identity.ID) bool) { c.keeps = of }
+
+// save writes the contacts if they changed. It leaves out who was last here 30 days before the last one who was. The
+// clock does not decide that, so a team outlasts a summer, and a start with a wrong date.
 func (c *Cluster) save() error {
 	c.saving.Lock()
 	defer c.saving.Unlock()
-	contacts := []contact{}
+	contacts, newest := []contact{}, time.Time{}
 	c.mu.Lock()
 	for id, k := range c.known {
-		if !k.seen.IsZero() && time.Since(k.seen) < contactsKept {
+		if k.seen.After(newest) {
+			newest = k.seen
+		}
+		if !k.seen.IsZero() {
 			typed := slices.DeleteFunc(slices.Clone(k.urls), func(url string) bool { return !c.typed[url] })
 			contacts = append(contacts, contact{id, k.Name, k.urls, k.seen.Format(time.DateOnly), typed, k.Left})
 		}
 	}
 	removed := slices.Clone(c.removed)
 	c.mu.Unlock()
+	oldest := newest.Add(-contactsKept).Format(time.DateOnly)
+	contacts = slices.DeleteFunc(contacts, func(k contact) bool { return k.Seen < oldest && (c.keeps == nil || !c.keeps(k.ID)) })
 	slices.SortFunc(contacts, func(a, b contact) int { return cmp.Compare(a.ID, b.ID) })
 	return errors.Join(c.write(contactsFile, contacts), c.write(removedFile, removed))
 }

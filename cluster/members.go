@@ -34,9 +34,10 @@ const shownOffline = 10 * time.Minute
 type state struct {
 	alive     map[identity.ID]Member // a copy of what memberlist says
 	known     map[identity.ID]*known
-	removed   []identity.ID // from the team, the newest last
-	version   uint32        // of this node's model
-	news      News          // about its labels
+	keeps     func(identity.ID) bool // see KeepContacts
+	removed   []identity.ID          // from the team, the newest last
+	version   uint32                 // of this node's model
+	news      News                   // about its labels
 	observers []func()
 	woken     time.Time       // when all missing members were called at once
 	lists     int             // how many members have told this node about all others
@@ -106,7 +107,7 @@ func (c *Cluster) others(test func(m *Member, k *known, hasSession bool) bool) (
 	return members
 }
 
-// wasHere passes all members of the last 30 days, whether they are here or not.
+// wasHere passes all members that are not forgotten (see save), whether they are here or not.
 func wasHere(_ *Member, k *known, _ bool) bool { return !k.seen.IsZero() }
 
 // Members returns the others that count: who is online, and who is gone for less than 10
@@ -118,7 +119,7 @@ func (c *Cluster) Members() []Member {
 	return members[:min(len(members), session.MaxSessions)]
 }
 
-// Away returns the members of the last 30 days that are not here. Some of them said goodbye; the others
+// Away returns the members that are not here. Some of them said goodbye; the others
 // may come back at any moment.
 func (c *Cluster) Away() []Member {
 	return c.others(func(m *Member, k *known, hasSession bool) bool {
@@ -127,7 +128,7 @@ func (c *Cluster) Away() []Member {
 	})
 }
 
-// Knows reports whether a node was in the team in the last 30 days, and has not left for good.
+// Knows reports whether a node was in the team, and has neither left for good nor been forgotten.
 func (c *Cluster) Knows(id identity.ID) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -23,7 +23,7 @@ type newToken struct {
 }
 
 // Remove takes a member out of the cluster. All others get a new token, so the removed one
-// cannot come back. It returns the names of the members of the last 30 days that did not confirm
+// cannot come back. It returns the names of the members that did not confirm
 // the new token: they need a new link.
 func (c *Cluster) Remove(ctx context.Context, nameOrID string) (removed Member, unconfirmed []string, err error) {
 	removed, err = c.find(nameOrID)

@@ -71,6 +71,7 @@ func Start(t *team.Team, file []byte) error {
 	if file != nil {
 		t.Cluster.HandleFetch(topicCopy, func(have []byte, w io.Writer) error { return Send(w, file, have) })
 	}
+	t.Cluster.KeepContacts(func(id identity.ID) bool { return c.All()[id] != nil }) // else the copy would go, too
 	show := func(f *team.Facts) { f.Copies = c.All() }
 	t.Update(show)
 	t.Collect(10*time.Second, c.Lacks, func(ctx context.Context, m *team.Member) error {
