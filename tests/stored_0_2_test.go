@@ -93,7 +93,7 @@ func TestStoredTeam(t *testing.T) {
 	if err := os.CopyFS(root, os.DirFS(second+"state/nodes")); err != nil {
 		t.Fatal(err)
 	}
-	// Nodes forget members after a month, so it all happened today. No node is at ben's address.
+	// It all happened today. No node is at ben's address.
 	away := httptest.NewServer(http.NotFoundHandler())
 	defer away.Close()
 	today := strings.NewReplacer("2026-12-25", time.Now().Format(time.DateOnly), "http://127.0.0.1:5742", away.URL)

@@ -25,10 +25,10 @@ import (
 // What 0.3.0 wrote and sent opens in every later release.
 const third = "tests/testdata/0.3.0/"
 
-// predictStored asks a node the question that 0.3.0 was asked.
-func predictStored(t *testing.T, url string) (got api.Predictions) {
+// predictStored asks a node the question that a release was asked.
+func predictStored(t *testing.T, release, url string) (got api.Predictions) {
 	t.Helper()
-	question := bytes.NewReader(must(os.ReadFile(third + "question.json")))
+	question := bytes.NewReader(must(os.ReadFile(release + "question.json")))
 	reply := must(http.Post(url+"/predict", "application/json", question))
 	defer reply.Body.Close()
 	if err := json.NewDecoder(reply.Body).Decode(&got); err != nil {
@@ -37,15 +37,17 @@ func predictStored(t *testing.T, url string) (got api.Predictions) {
 	return got
 }
 
-func TestStoredModelsWithHours(t *testing.T) {
-	files := must(filepath.Glob(third + "models/*.caucus"))
+func TestStoredModelsWithHours(t *testing.T) { checkStoredModels(t, third) }
+
+func checkStoredModels(t *testing.T, release string) {
+	files := must(filepath.Glob(release + "models/*.caucus"))
 	if len(files) != 15 {
 		t.Fatalf("there are %d model files, want 8 for labels and 7 for a number", len(files))
 	}
 	near := func(a, b float64) bool { return math.Abs(a-b) < 1e-9 }
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
-			got := predictStored(t, startWith(t, file, t.TempDir()).URL)
+			got := predictStored(t, release, startWith(t, file, t.TempDir()).URL)
 			want := stored[api.Predictions](strings.TrimSuffix(file, "caucus") + "json")
 			if !slices.Equal(got.Labels, want.Labels) ||
 				!slices.EqualFunc(got.Predictions, want.Predictions, func(a, b *float64) bool { return near(*a, *b) }) ||
@@ -61,7 +63,7 @@ func TestStoredPack(t *testing.T) {
 	team := must(pack.Read(must(os.ReadFile(third + "team.caucus"))))
 	n := must(node.Start(t.Context(), node.Config{Model: team, Listen: "127.0.0.1:0"}))
 	defer n.Close()
-	got, want := predictStored(t, n.URL()), stored[api.Predictions](third+"team.json")
+	got, want := predictStored(t, third, n.URL()), stored[api.Predictions](third+"team.json")
 	if !slices.Equal(got.Labels, want.Labels) || len(team.View().Voters) != 2 {
 		t.Errorf("%d members say %q, want 2 that say %q", len(team.View().Voters), got.Labels, want.Labels)
 	}
@@ -101,8 +103,10 @@ func asJSON(value any) (plain any) {
 	return must(plain, err)
 }
 
-func TestStoredRepliesKeepTheirFields(t *testing.T) {
-	const replies = third + "replies/"
+func TestStoredRepliesKeepTheirFields(t *testing.T) { checkStoredReplies(t, third) }
+
+func checkStoredReplies(t *testing.T, release string) {
+	replies := release + "replies/"
 	for file, read := range map[string]any{
 		"card.json":      stored[api.Card](replies + "card.json"),
 		"consensus.json": stored[api.Consensus](replies + "consensus.json"),
@@ -129,7 +133,7 @@ func TestStoredTeamAfterARemoval(t *testing.T) {
 	if err := os.CopyFS(root, os.DirFS(third+"state/nodes")); err != nil {
 		t.Fatal(err)
 	}
-	// Nodes forget members after a month, so it all happened today. No node is at ben's address.
+	// It all happened today. No node is at ben's address.
 	away := httptest.NewServer(http.NotFoundHandler())
 	defer away.Close()
 	today := strings.NewReplacer("2026-12-25", time.Now().Format(time.DateOnly), "http://127.0.0.1:5742", away.URL)
