@@ -82,6 +82,10 @@ func TestTheNextDay(t *testing.T) {
 		{"--upstream http://m", "--data ants.csv", "data=ants.csv upstream=m", "data=ants.csv upstream=m"},
 
 		{"--data ants.csv --drop size", "--drop=", "data=ants.csv drop=", "data=ants.csv"},
+		{"--data ants.csv --drop size", "--drop +colour,size", "data=ants.csv drop=colour,size", "data=ants.csv drop=colour,size"},
+		{"--data ants.csv --drop size", "--drop +colour", "data=ants.csv drop=size,colour", "data=ants.csv drop=size,colour"},
+		{"--data ants.csv --drop size", "--data bees.csv --drop +colour", "data=bees.csv drop=colour", "data=bees.csv drop=colour"},
+		{"--data ants.csv --drop size,colour", "--label Size", "data=ants.csv drop=colour label=Size", "data=ants.csv drop=colour label=Size"},
 		{"--public-url https://a", "--tunnel ngrok", "tunnel=ngrok", "tunnel=ngrok"},
 		{"--tunnel ngrok --for me", "", "for=me tunnel=ngrok", "for=me tunnel=ngrok"},
 		{"--tunnel ngrok --for me", "--tunnel= --for=", "for= tunnel=", "for= tunnel="},

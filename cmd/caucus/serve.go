@@ -226,6 +226,9 @@ func serve(ctx context.Context, config node.Config, p *again.Place, next configs
 	fmt.Printf("%s runs until you press Ctrl-C. %s\n", clean(n.Name()), describe(card))
 	showFacts(config.Model)
 	question, _ := exampleQuestion(card)
+	if config.Here { // else it may go to a node that starts later
+		question += nodeFlag(n.URL())
+	}
 	showLine("To ask:", question)
 	s := screen{Node: n, again: config.Again, links: config.Join, before: p.Last, noData: flowers}
 	if !flowers && config.Groups != nil && isNew(config.Folder, "groups-told") {

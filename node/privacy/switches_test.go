@@ -7,10 +7,12 @@ import (
 
 	"caucus/cluster"
 	"caucus/ml"
+	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/lend"
 	"caucus/node/privacy"
 	"caucus/node/team"
+	"caucus/node/upstream"
 )
 
 func TestMembersOnlyAnswersNoStranger(t *testing.T) {
@@ -100,4 +102,48 @@ func TestEachSentenceOfTheSheet(t *testing.T) {
 		"Your model at this machine", "on to models.example", "bo has Caucus 0.3.0", "Nothing.", "number of a single row")
 	f.Card.Kind, f.Card.Asks = "llm", "api.example"
 	has(t, fmt.Sprint(f.Sheet()), "The language model at api.example")
+}
+
+func TestTheSheetBeginsWithFiveLines(t *testing.T) {
+	config := lab(t, "ana", patients(1, 60))
+	config.Least, config.Drop = 5, []string{"name"}
+	short := func() string {
+		first := config.Facts().Sheet().Sections[0]
+		if len(first.Lines) != 5 {
+			t.Errorf("%+v", first)
+		}
+		return fmt.Sprint(first)
+	}
+	has(t, short(), "No row of your table does. The rows of your questions go to members", "Everybody who reaches the address",
+		"TLS 1.3", "--drop name, --groups 5. Off: --members-only and --here.")
+	config.Here, config.MembersOnly, config.Model = true, true, elsewhere{config.Model, t}
+	has(t, short(), "Nor do your questions", "votes on goes to models.example", "Nobody else gets anything", "? --members-only, --here, --drop")
+	lacks(t, short(), "Off:")
+}
+
+func TestTheSheetCountsRowsForAModelElsewhere(t *testing.T) {
+	config := lab(t, "relay", patients(1, 60))
+	near := start(t, config)
+	config.Model, config.StateRoot = elsewhere{config.Model, t}, t.TempDir()
+	far := start(t, config)
+	for server, want := range map[string]int{near.URL(): 0, far.URL(): 3} {
+		model, err := upstream.Open(t.Context(), server, upstream.Options{})
+		check(t, err)
+		ana := start(t, node.Config{Name: "ana", Model: model, Listen: config.Listen, StateRoot: t.TempDir(), Log: config.Log})
+		before := ana.sent("models.example")[api.SentToModel]
+		has(t, ana.asOwner(`POST /predict {"instances": [{"weight": 60}, {"weight": 70}, {"weight": 80}]}`), "200")
+		if got := ana.sent("models.example")[api.SentToModel] - before; got != want {
+			t.Errorf("the sheet counts %d rows, want %d", got, want)
+		}
+	}
+}
+
+func TestTheInvitationHasTheSwitches(t *testing.T) {
+	config := lab(t, "ana", patients(1, 60))
+	open := start(t, config).Members(t.Context())
+	lacks(t, open.Invitation+open.InvitationNote, "members-only|lend")
+	config.Here, config.MembersOnly = true, true
+	closed := start(t, config).Members(t.Context())
+	has(t, closed.Invitation, " --members-only --join ")
+	has(t, closed.InvitationNote, "only if they add --lend", "a copy of their model")
 }

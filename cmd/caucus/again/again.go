@@ -154,7 +154,7 @@ func (p *Place) Keep(next configs.Next, card ml.Card, joins bool) {
 			names, restart(p.name, configs.Settings{"drop": strings.Trim(now.Had["drop"]+","+names, ",")}))
 	}
 	all := append(slices.Clone(p.others), now)
-	inTeam := slices.IndexFunc(p.others, func(l *configs.Last) bool { return len(l.Teammates) > 0 && !l.Runs })
+	inTeam := slices.IndexFunc(p.others, func(l *configs.Last) bool { return len(l.Teammates) > 0 && l.Had["name"] == "" && !l.Runs })
 	switch called := now.CalledBy(all); {
 	case len(p.others) == 0:
 	case p.isNew && now.Had["name"] != "" && !joins && inTeam >= 0:

@@ -1,0 +1,48 @@
+package configs_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestSwitchesOutliveDamagedSettings(t *testing.T) {
+	const (
+		monday = "--data a.csv --drop name --groups 50 --here --members-only"
+		asWas  = "data=a.csv drop=name groups=50 here=true members-only=true"
+		closed = "groups=0 here=true members-only=true"
+	)
+	for _, c := range []struct{ why, first, yaml, found, want, note string }{
+		{"no YAML", monday, "{{{\x00", "", asWas, "second copy"},
+		{"empty", monday, " ", "", asWas, "second copy"},
+		{"cut at the end of a line", monday, "drop: name\ngroups: \"50\"\n", "", asWas, "second copy"},
+		{"cut in a line", monday, "drop: name\ngroups: \"50\"\nhere: true\nmembers-only: tr", "", asWas, "second copy"},
+		{"it was open", "--data a.csv", "{{{", "", "data=a.csv", "second copy"},
+		{"both files", monday, "{{{", "{{{", closed, "cannot tell whether it was closed"},
+		{"of 0.4.0", monday, " ", `{"target":"sick"}`, closed, "cannot tell whether it was closed"},
+		{"of 0.4.0, cut in a line", monday, "here: tr", `{"target":"sick"}`, closed, "cannot tell whether it was closed"},
+		{"of 0.4.0, and whole", monday, "model: svm", `{"target":"sick"}`, "model=svm", ""},
+		{"its own file is gone", "--config closed.yaml", "config: gone.yaml", "", "members-only=true", "second copy"},
+		{"its own file has changed", "--config closed.yaml", "config: open.yaml", "", "model=svm", ""},
+	} {
+		root := t.TempDir()
+		t.Chdir(root)
+		write := func(name, text string) {
+			if err := os.WriteFile(filepath.Join(root, name), []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		write("closed.yaml", "members-only: true")
+		write("open.yaml", "model: svm")
+		start(t, root, c.first)
+		if write("node/serve.yaml", c.yaml); c.found != "" {
+			write("node/found.json", c.found)
+		}
+		today, notes := start(t, root, "")
+		tomorrow, _ := start(t, root, "")
+		if said := strings.Join(notes, "\n"); today != c.want || tomorrow != c.want || !strings.Contains(said, c.note) || c.note == "" && said != "" {
+			t.Errorf("%s: %s, then %s, want %s. Notes: %s", c.why, today, tomorrow, c.want, said)
+		}
+	}
+}
