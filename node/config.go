@@ -12,31 +12,34 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
 	"caucus/node/api"
+	"caucus/node/exam/heldout"
 	"caucus/node/privacy"
 )
 
 // Config is what a node is made of. Model is required, the rest has defaults.
 type Config struct {
-	Name       string           // what the others call it; by default ana-knn, after its owner and its model
-	Owner      string           // ana
-	Model      ml.Model         // what it votes with
-	Groups     *groups.Set      // of the rows that Model has learnt from, for the other members; nil: they are not told
-	Table      *dataset.Table   // that Model has learnt from, to measure lent models on it; it needs Groups
-	Least      int              // others are told no word that fewer rows have; Groups must be made with the same
-	Drop       []string         // columns that were left out of Table: labelled rows go without them
-	Copy       []byte           // of Model, for the other members: see lend.Pack; nil: it is not lent
-	Listen     string           // host:port; without a port the first free one from 5001 on, without a host all interfaces
-	PublicURL  string           // where the Internet reaches it; by default it looks for an ngrok agent
-	Tunnel     string           // that the node opens: ngrok, cloudflared, or the host of an SSH server; empty: none
-	For        string           // whose row it is if a question does not say: see api.ForMe
-	Nearby     bool             // find teammates in the local network, and be found there; never with a Listen of this machine only
-	Join       []identity.Link  // members to join; one that answers is enough
-	Token      *identity.Token  // of a cluster whose token is given from outside, as in Compose
-	StateRoot  string           // the folder that holds the state folders of all nodes; by default the user's
-	Folder     *identity.Folder // the state folder, if it is open already; the node closes it
-	LabelsFrom []string         // whose labels teach this node: me, members, or names
-	Origins    []string         // web pages of other sites that may ask it, such as https://ana.github.io; * for all
-	Version    string           // of the program
+	Name       string               // what the others call it; by default ana-knn, after its owner and its model
+	Owner      string               // ana
+	Model      ml.Model             // what it votes with
+	Groups     *groups.Set          // of the rows that Model has learnt from, for the other members; nil: they are not told
+	Table      *dataset.Table       // that Model has learnt from, to measure lent models on it; it needs Groups
+	Least      int                  // others are told no word that fewer rows have; Groups must be made with the same
+	File       string               // that has Table, for advice; may be empty
+	HeldOut    <-chan heldout.Given // brings the held-out votes of a Model that was fitted elsewhere; may be nil
+	Drop       []string             // columns that were left out of Table: labelled rows go without them
+	Copy       []byte               // of Model, for the other members: see lend.Pack; nil: it is not lent
+	Listen     string               // host:port; without a port the first free one from 5001 on, without a host all interfaces
+	PublicURL  string               // where the Internet reaches it; by default it looks for an ngrok agent
+	Tunnel     string               // that the node opens: ngrok, cloudflared, or the host of an SSH server; empty: none
+	For        string               // whose row it is if a question does not say: see api.ForMe
+	Nearby     bool                 // find teammates in the local network, and be found there; never with a Listen of this machine only
+	Join       []identity.Link      // members to join; one that answers is enough
+	Token      *identity.Token      // of a cluster whose token is given from outside, as in Compose
+	StateRoot  string               // the folder that holds the state folders of all nodes; by default the user's
+	Folder     *identity.Folder     // the state folder, if it is open already; the node closes it
+	LabelsFrom []string             // whose labels teach this node: me, members, or names
+	Origins    []string             // web pages of other sites that may ask it, such as https://ana.github.io; * for all
+	Version    string               // of the program
 	Log        *slog.Logger
 
 	// Again returns the command that starts this node, and no other, with one new setting. It is nil if there is none.

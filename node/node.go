@@ -37,6 +37,7 @@ type Node struct {
 	team    *team.Team
 	recent  *round.Recent
 	labels  *labels.Store
+	exam    *exam.Examiner
 	names   *names.Finder
 	sent    *privacy.Counter
 	cluster *cluster.Cluster
@@ -145,7 +146,9 @@ func (n *Node) addFeatures(c Config) (err error) {
 		return err
 	}
 	_, notebook := c.Model.(*upstream.Server)
-	exam.Start(n.team, exam.Config{Table: c.Table, Labelled: n.labels.Taught, Credits: c.Copy != nil && !notebook, For: c.For, Here: c.Here})
+	n.exam = exam.Start(n.team, exam.Config{
+		Table: c.Table, File: c.File, Given: c.HeldOut, Labelled: n.labels.Taught, Credits: c.Copy != nil && !notebook, For: c.For, Here: c.Here,
+	})
 	n.team.Refresh() // with all that is kept from yesterday
 	return nil
 }
@@ -155,7 +158,7 @@ func (n *Node) serve(c Config, listener net.Listener) error {
 	facts := c.Facts()
 	s := &server.Server{
 		Switches: c.Switches, Sent: n.sent, Sheet: func() api.Sheet { return n.sheet(facts) },
-		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Team: n.team, Recent: n.recent, Labels: n.labels, Cluster: n.cluster,
+		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Team: n.team, Recent: n.recent, Labels: n.labels, Exam: n.exam, Cluster: n.cluster,
 		Members: n.Members, Doctor: n.doctor, Ready: n.ready, Log: n.log,
 		Pack: func() (*api.Pack, error) { return pack.Write(n.team.Now(), c.Copy) },
 	}

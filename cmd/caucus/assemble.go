@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"path/filepath"
 
 	"caucus/cluster/session"
 	"caucus/configs"
@@ -10,16 +11,18 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
 	"caucus/node"
+	"caucus/node/exam/heldout"
 	"caucus/node/lend"
 )
 
 // A source is the model of a node, and what comes with it.
 type source struct {
 	model   ml.Model
-	table   *dataset.Table // that it has learnt from, if that is known
-	rows    []ml.Row       // the same from a notebook, with all columns of the model
-	copy    []byte         // to lend
-	notLent error          // why there is no copy, though one was asked for
+	table   *dataset.Table       // that it has learnt from, if that is known
+	rows    []ml.Row             // the same from a notebook, with all columns of the model
+	heldOut <-chan heldout.Given // a notebook sends its held-out votes when it has them
+	copy    []byte               // to lend
+	notLent error                // why there is no copy, though one was asked for
 }
 
 // openSource fits, loads or connects to the model that the settings name. joins is as for openModel.
@@ -37,7 +40,10 @@ func openSource(ctx context.Context, settings configs.Model, joins bool) (s sour
 // has not started: it shows what the node would send.
 func assemble(config node.Config, s source, settings configs.Model) node.Config {
 	config.Model, config.Table, config.Copy = s.model, s.table, s.copy
-	config.Least, config.Version = settings.Groups, version()
+	config.Least, config.Version, config.HeldOut = settings.Groups, version(), s.heldOut
+	if exists(settings.Data.File) {
+		config.File, _ = filepath.Abs(settings.Data.File) // else it has none
+	}
 	if config.Drop = settings.Drop; s.table != nil {
 		config.Drop = s.table.Dropped // as the file spells them
 	}

@@ -1,145 +1,131 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"caucus/cmd/caucus/scoreboard"
 	"caucus/node/api"
 )
 
+// evaluating has the settings of "caucus evaluate".
+type evaluating struct {
+	data    answered
+	options api.Options
+	columns scoreboard.Columns
+	save    string
+	url     string // of the node that has answered
+}
+
 func evaluateCommand(a *asker) *cobra.Command {
-	var data answered
-	var o api.Options
-	var wanted contestScores
+	var e evaluating
 	cmd := &cobra.Command{
-		Use:   "evaluate FILE.csv | FOLDER",
-		Short: "Measure how often each model is right, and all together",
-		Long: `Measure how often each model is right, and all together. The file needs a column with
-the right answers, and rows that no model was trained on.`,
-		Example: `  caucus evaluate test.csv
-  caucus evaluate test.csv --for anyone --auc --log-loss`,
+		Use:   "evaluate [FILE.csv | FOLDER]",
+		Short: "Show how good each model is, and all together",
+		Long: `Show how good each model is, and all together.
+
+Without a file, it takes the table and the labelled rows of your node. The table stays at home.
+A file needs a column with the right answers, and its other columns go to the members.
+A model answers a row that it has learnt from as it did while that row was held out.`,
+		Example: `  caucus evaluate
+  caucus evaluate --save report.html
+  caucus evaluate test.csv --for anyone --log-loss`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if (data.file == "") == (len(args) == 0) {
+			if len(args) == 1 && e.data.file != "" {
 				return usageError("name one file with rows and their right answers: caucus evaluate test.csv")
+			} else if len(args) == 1 {
+				e.data.file = args[0]
 			}
-			if len(args) == 1 {
-				data.file = args[0]
+			if e.data.file == "" && e.data.column+e.data.sheet != "" {
+				return usageError("--label and --sheet are about a file. Name one, or leave them out")
 			}
-			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Evaluation, error) {
-				table, err := data.table(ctx, c)
-				if err == nil {
-					err = checkOptions(ctx, c, o)
-				}
-				if err != nil {
-					return api.Evaluation{}, err
-				}
-				table.Method, table.For = o.Method, o.For
-				return c.Evaluate(ctx, table)
-			}, func(e api.Evaluation) { showEvaluation(e, wanted) })
+			if e.save != "" && !slices.Contains([]string{".html", ".htm"}, strings.ToLower(filepath.Ext(e.save))) {
+				return usageError("--save %s: the report is a web page. Name a file such as report.html", e.save)
+			}
+			return ask(cmd, a, e.request, func(reply api.Evaluation) { showEvaluation(reply, e.columns, e.url) })
 		},
 	}
-	data.flags(cmd)
-	countingFlags(cmd, &o)
-	cmd.Flags().BoolVar(&wanted.auc, "auc", false, "also show the AUC, as contests count: 1 is best, and 0.5 is guessing")
-	cmd.Flags().BoolVar(&wanted.logLoss, "log-loss", false, "also show the log loss, as contests count: 0 is best")
+	e.data.flags(cmd)
+	countingFlags(cmd, &e.options)
+	cmd.Flags().BoolVar(&e.columns.AUC, "auc", false, "show the AUC also with more than two labels: 1 is best, and 0.5 is guessing")
+	cmd.Flags().BoolVar(&e.columns.LogLoss, "log-loss", false, "also show the log loss, as contests count: 0 is best")
+	cmd.Flags().StringVar(&e.save, "save", "", "also write a report to this `FILE.html`, to print or send. It has no row of anybody")
 	return cmd
 }
 
-// contestScores says which more columns are wanted.
-type contestScores struct{ auc, logLoss bool }
-
-func (c contestScores) cells(auc, logLoss string) (cells []string) {
-	if c.auc {
-		cells = append(cells, auc)
+// request gets the scoreboard, and saves the report.
+func (e *evaluating) request(ctx context.Context, c *api.Client) (reply api.Evaluation, err error) {
+	e.url = c.URL
+	if err := checkOptions(ctx, c, e.options); err != nil {
+		return reply, err
 	}
-	if c.logLoss {
-		cells = append(cells, logLoss)
+	var table api.TestTable
+	if e.data.file != "" {
+		if table, err = e.data.table(ctx, c); err != nil {
+			return reply, err
+		}
 	}
-	return cells
+	slow := time.AfterFunc(3*time.Second, func() { say("Measuring. If a model has just started, it first fits its folds ...") })
+	defer slow.Stop()
+	if table.Method, table.For = e.options.Method, e.options.For; e.data.file != "" {
+		reply, err = c.Evaluate(ctx, table)
+	} else {
+		reply, err = c.Scoreboard(ctx, e.options)
+	}
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusMethodNotAllowed {
+		return reply, errors.New("this node is too old for a scoreboard without a file. Name a file, or start the node again with this version")
+	}
+	if err != nil || e.save == "" {
+		return reply, err
+	}
+	return reply, saveReport(reply, e.columns, e.save)
 }
 
-// explain says why a wanted score is missing.
-func (c contestScores) explain(joint api.Score) {
-	switch {
-	case !c.auc && !c.logLoss:
-	case joint.Number != nil:
-		say("Note: AUC and log loss are for labels, and the team predicts a number")
-	case joint.LogLoss == nil:
-		say("Note: this node is too old for AUC and log loss: update caucus there")
-	case c.auc && joint.AUC == nil:
-		say("Note: the AUC needs rows with different right answers")
+func saveReport(e api.Evaluation, columns scoreboard.Columns, path string) error {
+	if e.Joint.Counted == 0 {
+		say("Note: nothing was measured, so %s was not written", path)
+		return nil
 	}
+	page, err := scoreboard.Report(e, columns, version(), time.Now())
+	if err == nil {
+		err = os.WriteFile(path, page, 0o666)
+	}
+	if err == nil {
+		say("Saved %s. Open it in a browser to print it.", path)
+	}
+	return err
 }
 
-func scoreText(score *float64) string {
-	if score == nil {
-		return "-"
+// showEvaluation prints the scoreboard, and what follows from it.
+func showEvaluation(e api.Evaluation, columns scoreboard.Columns, nodeURL string) {
+	board := scoreboard.New(e, columns)
+	if e.About != "" {
+		fmt.Printf("%s\n\n", clean(e.About))
 	}
-	return fmt.Sprintf("%.3f", *score)
-}
-
-// scoresOf lists the members, and then the joint answers.
-func scoresOf(e api.Evaluation) []api.Score {
-	scores := append(slices.Clone(e.Members), e.Joint)
-	if e.Anyone != nil {
-		scores = append(scores, *e.Anyone)
-		scores[len(scores)-1].Name = "together, for anyone"
-	}
-	return scores
-}
-
-// showEvaluation prints what came out in one sentence, and then the figures.
-func showEvaluation(e api.Evaluation, wanted contestScores) {
-	fmt.Println(clean(e.Verdict))
 	if e.Joint.Counted > 0 {
-		showScores(e, wanted)
-		wanted.explain(e.Joint)
+		printTable(os.Stdout, board.Cells())
 	}
-	showNotes(e.Notes)
-}
-
-func showScores(e api.Evaluation, wanted contestScores) {
-	if e.Joint.Number != nil {
-		showErrors(e)
-		return
+	sentences := slices.DeleteFunc(append([]string{e.Verdict}, board.Remarks...), func(s string) bool { return s == "" })
+	if e.Unasked != nil {
+		command := programName() + " evaluate " + quote(cmp.Or(e.File, "FILE.csv")) + nodeFlag(nodeURL)
+		sentences = append(sentences, "To send them your rows, and measure them, too: "+command)
 	}
-	rows := [][]string{append([]string{"NAME", "RIGHT ANSWERS"}, wanted.cells("AUC", "LOG LOSS")...)}
-	if len(e.Members) > 1 {
-		rows[0] = append(rows[0], "TOGETHER WITHOUT IT")
+	if e.Joint.Counted > 0 && len(sentences) > 0 {
+		fmt.Println()
 	}
-	scores := scoresOf(e)
-	if e.Always.Name != "" { // a node of 0.1.0 does not say it
-		scores = append(scores, e.Always)
+	for _, sentence := range sentences {
+		fmt.Println(clean(sentence))
 	}
-	for _, s := range scores {
-		row := append([]string{s.Name, "none"}, wanted.cells(scoreText(s.AUC), scoreText(s.LogLoss))...)
-		if s.Counted > 0 {
-			row[1] = fmt.Sprintf("%.1f%%", 100*s.Accuracy)
-		}
-		if s.Without != nil {
-			row = append(row, fmt.Sprintf("%.1f%%", 100**s.Without))
-		}
-		rows = append(rows, row)
-	}
-	printScores(rows, scores)
-	if e.Nobody > 0 {
-		fmt.Printf("\nNo model is right on %d of %d rows.\n", e.Nobody, e.Rows)
-	}
-}
-
-// printScores prints a heading, and a line for each score. If they are of different numbers of rows, each says its own.
-func printScores(lines [][]string, scores []api.Score) {
-	if slices.ContainsFunc(scores, func(s api.Score) bool { return s.Counted != scores[0].Counted }) {
-		lines[0] = slices.Insert(lines[0], 1, "ROWS")
-		for i, s := range scores {
-			lines[i+1] = slices.Insert(lines[i+1], 1, fmt.Sprint(s.Counted))
-		}
-	}
-	fmt.Println()
-	printTable(os.Stdout, lines)
+	showNotes(append(board.Missing, e.Notes...))
 }

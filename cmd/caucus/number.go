@@ -91,25 +91,5 @@ func withInterval(text string, interval []float64) string {
 	return fmt.Sprintf("%s   (in 9 of 10 such cases between %s and %s)", ml.Thousands(text), end(interval[0]), end(interval[1]))
 }
 
-// showErrors prints how far off each member is, and all together.
-func showErrors(e api.Evaluation) {
-	rows := [][]string{{"NAME", "USUAL ERROR", "RMSE", "R²"}}
-	if len(e.Members) > 1 {
-		rows[0] = append(rows[0], "TOGETHER WITHOUT IT")
-	}
-	text := func(off float64) string { return ml.Thousands(ml.Round(off, e.Joint.Number.Error/10)) }
-	for _, s := range scoresOf(e) {
-		row := []string{s.Name, "none"}
-		if n := s.Number; n != nil {
-			row = []string{s.Name, text(n.Error), text(n.RMSE), fmt.Sprintf("%.2f", n.R2)}
-			if n.Without != nil {
-				row = append(row, text(*n.Without))
-			}
-		}
-		rows = append(rows, row)
-	}
-	printScores(rows, scoresOf(e))
-}
-
 // errorText writes how far off somebody usually is.
 func errorText(off float64) string { return ml.Thousands(ml.Round(off, off/10)) }

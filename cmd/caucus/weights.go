@@ -5,9 +5,11 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"caucus/cmd/caucus/scoreboard"
 	"caucus/node/api"
 )
 
@@ -15,12 +17,14 @@ func weightsCommand(a *asker) *cobra.Command {
 	return &cobra.Command{
 		Use:   "weights [VALUES...]",
 		Short: "Show what the team is worth to you, and how much each vote counts",
-		Long: `Show what the team is worth on your own rows, and how good each member was on your
-labelled rows. With a row, also who knows rows like that one.`,
+		Long: `Show what the team is worth on your own rows, and the scoreboard of "caucus evaluate".
+With a row, it shows who knows rows like that one, and how much each vote counts there.`,
 		Example: `  caucus weights
   caucus weights Sex=female Age=29 Pclass=1`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var about api.Consensus // the row
+			var board api.Evaluation
+			var nodeURL string
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Weights, error) {
 				if len(args) > 0 {
 					row, err := readRow(args)
@@ -31,42 +35,55 @@ labelled rows. With a row, also who knows rows like that one.`,
 						return api.Weights{}, err
 					}
 				}
-				return c.Weights(ctx)
-			}, func(w api.Weights) { showWeights(w, about.Votes) })
+				w, err := c.Weights(ctx)
+				if err != nil || len(args) > 0 || a.json || w.Worth.State == api.Measuring {
+					return w, err
+				}
+				nodeURL = c.URL
+				board, _ = c.Scoreboard(ctx, api.Options{}) // a node without rows has none, nor has an older one
+				return w, nil
+			}, func(w api.Weights) {
+				if saysNoMore := board.Joint.Counted > 0 && w.Worth.Rows > 0 && w.Worth.Verdict == api.Unknown && w.Worth.Choice == ""; !saysNoMore {
+					showWorth(w.Worth)
+				}
+				if fmt.Println(clean(w.Reason)); board.Joint.Counted > 0 {
+					fmt.Println()
+					showEvaluation(board, scoreboard.Columns{}, nodeURL)
+				} else {
+					showWeights(w, about.Votes)
+				}
+			})
 		},
 	}
 }
 
-// showWeights prints what the node has learnt about its team. votes are those for a row, if one was typed.
+// showWeights prints how the members did on the labelled rows. votes are those for a row, if one was typed.
 func showWeights(w api.Weights, votes []api.Vote) {
-	if w.Worth.Text != "" {
-		showWorth(w.Worth)
-		fmt.Println()
-	}
-	fmt.Println(clean(w.Reason))
 	if len(w.Members) == 0 || w.Labels == 0 && votes == nil {
 		return
 	}
-	rows := [][]string{{"NAME", "RIGHT ANSWERS"}}
-	if w.Method == api.Learnt { // else the weights are not used
-		rows[0] = append(rows[0], "ITS VOTE COUNTS")
+	rows := [][]string{{"NAME"}}
+	if w.Labels > 0 {
+		rows[0] = append(rows[0], "LABELLED ROWS")
 	}
-	if votes != nil {
+	if rows[0] = append(rows[0], "COUNTS"); votes != nil {
 		rows[0] = append(rows[0], "KNOWS ROWS LIKE THIS ONE")
 	}
 	for _, m := range w.Members {
-		row := []string{m.Name, "none counted yet"}
-		if m.Error > 0 {
-			row[1] = fmt.Sprintf("usually off by %s on %s", errorText(m.Error), countRows(m.Counted))
-		} else if m.Counted > 0 {
-			row[1] = fmt.Sprintf("%d of %d", m.Correct, m.Counted)
+		row := []string{m.Name}
+		switch {
+		case w.Labels == 0:
+		case m.Error > 0:
+			row = append(row, fmt.Sprintf("usually off by %s on %s", errorText(m.Error), countRows(m.Counted)))
+		default:
+			row = append(row, fmt.Sprintf("%d of %d", m.Correct, m.Counted))
 		}
-		if w.Method == api.Learnt {
-			row = append(row, percent(cmp.Or(m.Counts, m.Weight)))
+		if votes == nil {
+			row = append(row, percent(cmp.Or(m.Counts, m.Weight))) // 0.1.0 has only the second
 		}
 		for _, v := range votes {
 			if v.Node == m.Node && v.Outcome == api.OK {
-				row = append(row, percent(v.Knows))
+				row = append(row, percent(v.Weight), percent(v.Knows))
 			}
 		}
 		rows = append(rows, row)
@@ -75,8 +92,7 @@ func showWeights(w api.Weights, votes []api.Vote) {
 }
 
 func showWorth(w api.Worth) {
-	fmt.Println(clean(w.Text))
-	if w.Choice != "" {
-		fmt.Println(clean(w.Choice))
+	if w.Text != "" {
+		fmt.Printf("%s\n\n", clean(strings.TrimSpace(w.Text+"\n"+w.Choice)))
 	}
 }

@@ -69,6 +69,7 @@ func New(ctx context.Context, t *dataset.Table, o Options) (*Model, error) {
 	m := &Model{encoder: ml.NewEncoder(t.Columns), params: o.Params, table: weak.Make(t)}
 	m.card = ml.Card{Kind: o.Kind, Target: t.Target, Labels: t.Labels, Columns: t.Columns, Number: t.NumberCard(), Rows: t.Len(), LeftOut: t.LeftOut}
 	data := encode(m.encoder, t, sampleOf(t.Len(), t.Len()))
+	data.Keys = keysIfLarge(t)
 	m.trained = fingerprints(data)
 	later := newLaterTest(t)
 	m.reliance = newRelianceTest(t, data)
@@ -133,7 +134,7 @@ func (m *Model) fitKind(ctx context.Context, data models.Data, later *laterTest,
 		answers = append(answers, p...)
 		right.Y, right.Numbers = append(right.Y, test.Y...), append(right.Numbers, test.Numbers...)
 		if len(held) >= enoughRows/2 {
-			some := sampleOf(len(held), enoughRows)
+			some := leastKeys(sampleOf(len(held), len(held)), test.Keys, enoughRows)
 			m.unseen = heldOut{pick(held, some), pick(p, some)}
 		}
 	}

@@ -1,13 +1,16 @@
 package fit
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
 	"slices"
 
 	"gonum.org/v1/gonum/stat"
 
+	"caucus/ml/dataset"
 	"caucus/ml/models"
+	"caucus/ml/table"
 )
 
 // So many rows tell how good a model is, if they are of so many persons.
@@ -17,6 +20,24 @@ const enoughRows, leastUnits = 6000, 20
 type heldOut struct {
 	rows    []int
 	answers [][]float64
+}
+
+// keysIfLarge returns the keys of a table of which only some rows are held out. With them, all who have this table
+// hold out the same rows, in whatever order they have it.
+func keysIfLarge(t *dataset.Table) []uint64 {
+	if t.Len() <= enoughRows {
+		return nil
+	}
+	return t.Keys()
+}
+
+// leastKeys returns at most so many of some rows, in their order. If it must choose, it needs keys.
+func leastKeys(rows []int, keys []uint64, most int) []int {
+	if len(rows) <= most {
+		return rows
+	}
+	limit := slices.Sorted(slices.Values(pick(keys, rows)))[most]
+	return slices.DeleteFunc(rows, func(row int) bool { return keys[row] >= limit })
 }
 
 // unitsByLabel returns the first row of each unit, by its label and in a random order. A unit is what is held out
@@ -33,11 +54,33 @@ func unitsByLabel(d models.Data, seed uint64) [][]int {
 		y := d.Label(i)
 		rows[y] = append(rows[y], i)
 	}
-	random := rand.New(rand.NewPCG(seed, 0))
+	random, keys := rand.New(rand.NewPCG(seed, 0)), unitKeys(d, seed)
 	for _, r := range rows {
-		random.Shuffle(len(r), func(i, j int) { r[i], r[j] = r[j], r[i] })
+		if keys != nil {
+			slices.SortFunc(r, func(i, j int) int { return cmp.Compare(keys[i], keys[j]) })
+		} else {
+			random.Shuffle(len(r), func(i, j int) { r[i], r[j] = r[j], r[i] })
+		}
 	}
 	return rows
+}
+
+// unitKeys returns for each row the key of its unit. With the seed 0, that of a single row is its own.
+func unitKeys(d models.Data, seed uint64) []uint64 {
+	keys := slices.Clone(d.Keys)
+	if d.Units != nil {
+		sums := map[int32]uint64{}
+		for i, key := range keys {
+			sums[d.Units[i]] += key
+		}
+		for i := range keys {
+			keys[i] = sums[d.Units[i]]
+		}
+	}
+	for i := 0; i < len(keys) && seed != 0; i++ {
+		keys[i] = table.Mix(keys[i] + seed)
+	}
+	return keys
 }
 
 // wholeUnits returns all rows that are in a unit with one of these.
@@ -81,12 +124,23 @@ func holdOut(d models.Data, seed uint64) (held []int) {
 // newFolds deals the units into five folds, each with its share of each label. Of a large table it returns fewer
 // folds, which have about enoughRows together, or 20 units if that is more.
 func newFolds(d models.Data, seed uint64) [][]int {
-	n, units := len(d.X), slices.Concat(unitsByLabel(d, seed)...)
+	byLabel := unitsByLabel(d, seed)
+	n, units := len(d.X), slices.Concat(byLabel...)
 	all := min(max(5, (n+enoughRows-1)/enoughRows), len(units))
 	folds := make([][]int, min(all, max(all*enoughRows/n, (all*leastUnits+len(units)-1)/len(units))))
-	for at, i := range units {
-		if k := at % all; k < len(folds) {
-			folds[k] = append(folds[k], i)
+	dealt := 0
+	for _, ofLabel := range byLabel {
+		places := make([]int, len(ofLabel)) // the fold of each unit
+		for at := range places {
+			places[at] = (dealt + at) % all
+		}
+		if dealt += len(places); d.Keys != nil { // the least keys go into the first folds
+			slices.Sort(places)
+		}
+		for at, k := range places {
+			if k < len(folds) {
+				folds[k] = append(folds[k], ofLabel[at])
+			}
 		}
 	}
 	for k := range folds {
@@ -130,7 +184,7 @@ func guess(d models.Data) []float64 {
 // only returns some rows of d.
 func only(d models.Data, rows []int) models.Data {
 	d.X, d.Y, d.Numbers, d.Words = pick(d.X, rows), pick(d.Y, rows), pick(d.Numbers, rows), pick(d.Words, rows)
-	d.Units = pick(d.Units, rows)
+	d.Units, d.Keys = pick(d.Units, rows), pick(d.Keys, rows)
 	return d
 }
 

@@ -12,20 +12,28 @@ import (
 // Unseen is what a model would say about rows of its table if it had not learnt from them: out of fold.
 // Probabilities are in the order of the table's labels.
 type Unseen struct {
-	Rows    []int // all of a small table, and a fair sample of at most 6,000 of a large one
+	Rows    []int // all of a small table. Of a large one some thousands: those with the least keys
 	Answers []ml.Prediction
 	Blurred []ml.Prediction // for the rows that blur made of them
 }
+
+// LearntFrom reports whether New has fitted m on t. m may be nil.
+func (m *Model) LearntFrom(t *dataset.Table) bool { return m != nil && m.table.Value() == t }
+
+// HasFolds reports whether New has kept enough answers for UnseenAnswers, so that it fits no model.
+func (m *Model) HasFolds() bool { return m.unseen.rows != nil }
 
 // UnseenAnswers asks about rows of t with models like m that have not seen them. For a model that is not of one of
 // our kinds, Auto stands in. If blur is not nil, the same models also answer the row that it gives in place of each.
 func UnseenAnswers(ctx context.Context, t *dataset.Table, m ml.Model, blur func(row int) ml.Row) (Unseen, error) {
 	f, ours := m.(*Model)
-	if ours && blur == nil && f.table.Value() == t && f.unseen.rows != nil {
+	if blur == nil && f.LearntFrom(t) && f.HasFolds() {
 		return Unseen{Rows: f.unseen.rows, Answers: f.calibration.predictions(t, f.unseen.answers)}, nil
 	}
-	encoder, sample := ml.NewEncoder(t.Columns), sampleOf(t.Len(), 5*enoughRows)
+	keys := keysIfLarge(t)
+	encoder, sample := ml.NewEncoder(t.Columns), leastKeys(sampleOf(t.Len(), t.Len()), keys, 5*enoughRows)
 	d := encode(encoder, t, sample)
+	d.Keys = pick(keys, sample)
 	if ours = ours && len(f.card.Labels) == d.Labels; !ours {
 		f = &Model{card: ml.Card{Kind: Auto}, classifier: &withWords{}}
 	}

@@ -25,6 +25,7 @@ type Data struct {
 	Choices []int       // for each column: 0 if it is a number, else in how many categories it falls (0, 1, 2, ...)
 	Words   [][]string  // for each row, the words of its free texts; nil if the table has none
 	Units   []int32     // rows with the same number are held out together; nil if each stands alone. No kind reads it
+	Keys    []uint64    // rows with the least keys are held out first; nil: chance decides. No kind reads it
 	Looks   bool        // the rows are looks of pictures. No kind reads it
 
 	scale *scale // of Numbers, which Fit scales for the kinds

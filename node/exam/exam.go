@@ -1,14 +1,17 @@
 // Package exam asks the voters about rows whose answers are known. How much each vote counts follows from that alone.
 //
-//	labelled rows ──> trust
-//	own table ──────> credit, for the card
-//	either ─────────> own part, interval, verdict, doubts about teammates
+//	labelled rows, a table that members share ──> trust
+//	own table, lent models ─────────────────────> credit, for the card
+//	own table and own labelled rows ────────────> own part, interval, verdict, doubts about teammates, scoreboard
+//	a file ─────────────────────────────────────> scoreboard
 //
-// Labelled rows are asked as they are: of the owner of a model, or else of its copy. Rows of the own table stay at
-// home, so only copies answer them. If somebody lends none, each row is blurred into the mean of its group, which the
-// card tells anyway. To be fair, that is so for all voters, also for the own model.
+// For a row that it has learnt from, a model gives its held-out vote: see package heldout.
 //
-// This package asks and keeps. Package weigh calculates.
+// Labelled rows and files are asked as they are: of the owner of a model, or else of its copy. Rows of the own table stay
+// at home, so only copies and members with the same table answer them. If somebody else lends none, each row is blurred
+// into the mean of its group, which the card tells anyway. To be fair, that is so for all voters, also for the own model.
+//
+// This package asks and keeps. Package weigh calculates the weights, and package measure the scoreboard.
 package exam
 
 import (
@@ -17,6 +20,7 @@ import (
 	"hash/crc32"
 	"os"
 	"reflect"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -25,8 +29,10 @@ import (
 	"caucus/ml/fit"
 	"caucus/ml/groups"
 	"caucus/node/api"
+	"caucus/node/exam/heldout"
 	"caucus/node/labels"
 	"caucus/node/team"
+	"caucus/node/weigh"
 )
 
 // resultsFile is in the state folder. It has the last team.Own, which holds until the next exam is over.
@@ -35,19 +41,33 @@ const resultsFile = "worth.json"
 // Config says which rows a node has for an exam.
 type Config struct {
 	Table    *dataset.Table                    // that its model has learnt from; nil if that is not known
+	File     string                            // that has the table; may be empty
+	Given    <-chan heldout.Given              // held-out votes, if the model was fitted elsewhere; may be nil
 	Labelled func() (own, others []labels.Row) // as labels.Store.Taught
 	Credits  bool                              // tell the others how right their lent models are
 	For      string                            // as in team.Facts
 	Here     bool                              // labelled rows stay on this machine
 }
 
-// An examiner examines one view after the other.
-type examiner struct {
+// An Examiner examines one view after the other.
+type Examiner struct {
 	Config
-	first  ml.Card     // of the own model, which may get other names later
-	groups *groups.Set // of the table; nil if the others are not told
-	unseen fit.Unseen
-	votes  cache
+	first   ml.Card     // of the own model, which may get other names later
+	groups  *groups.Set // of the table; nil if the others are not told
+	heldOut *heldout.Votes
+	refit   fit.Unseen // see refitted
+	votes   cache
+	last    atomic.Pointer[results]
+}
+
+// results are what the scoreboard needs of an exam.
+type results struct {
+	view     *team.View
+	trust    team.Trust
+	own      team.Own
+	teaching weigh.Exam // that the trust was learnt from
+	ownRows  ownRows
+	counts   []float64 // the mean share of each voter in the answers for own rows
 }
 
 // kept is what resultsFile has.
@@ -56,66 +76,83 @@ type kept struct {
 	team.Own
 }
 
-// Start examines the team whenever its models or the labelled rows change.
-func Start(t *team.Team, c Config) {
+// Start examines the team whenever its models or the labelled rows change. Call it before the cluster starts.
+func Start(t *team.Team, c Config) *Examiner {
 	self := t.Now().Self
-	e := &examiner{Config: c, first: self.Model.Card(), groups: self.Groups}
+	e := &Examiner{Config: c, first: self.Model.Card(), groups: self.Groups}
 	last := e.load(t)
-	trust, weights := learn(t.Now(), nil, 0)
-	t.Update(func(f *team.Facts) { f.Trust, f.Weights, f.Own, f.For = trust, weights, last.Own, c.For })
-	t.Refresh() // so that the first view to examine has them
+	none := results{view: t.Now(), trust: learn(t.Now(), teaching{})}
+	e.last.Store(&none)
+	t.Update(func(f *team.Facts) { f.Trust, f.Weights, f.Own, f.For = none.trust, none.weights(nil), last.Own, c.For })
+	e.heldOut = heldout.Start(t, c.Table, c.Given)
+	t.Refresh() // so that the first view to examine has all that
 
 	var again atomic.Bool
 	timer := time.AfterFunc(time.Hour, func() { again.Store(true); t.Changed() })
 	timer.Stop()
 	var examined uint64
 	t.Watch(func(ctx context.Context, v *team.View) {
-		if !again.Swap(false) && v.Models == examined {
+		if !again.Swap(false) && v.Models == examined || awaitsOwnFolds(v) {
 			return
 		}
-		own := e.examine(ctx, t, v)
+		r, weights := e.examine(ctx, t, v)
 		if ctx.Err() != nil { // then some have not answered
 			return
 		}
 		examined = v.Models
-		t.Update(func(f *team.Facts) { f.Own = own })
-		last.save(t, own)
+		e.last.Store(r)
+		t.Update(func(f *team.Facts) { f.Own, f.Weights = r.own, weights })
+		last.save(t, r.own)
 		if wait := e.votes.end(); wait > 0 {
 			timer.Reset(wait)
 		}
 	})
+	return e
 }
 
 // examine puts the trust and the credit into the facts as soon as each is known, and returns the rest.
-func (e *examiner) examine(ctx context.Context, t *team.Team, v *team.View) team.Own {
+func (e *Examiner) examine(ctx context.Context, t *team.Team, v *team.View) (*results, api.Weights) {
 	e.votes.begin(v)
-	all, mine, given := e.onLabelled(ctx, v)
-	trust, weights := learn(v, all, given)
-	t.Update(func(f *team.Facts) { f.Trust, f.Weights = trust, weights })
-	own := e.measure(ctx, v, trust, mine)
-	if e.Table != nil || v.Labelled > 0 {
-		own.Models = v.Models
+	labelled := e.onLabelled(ctx, v)
+	table, problem := e.onTable(ctx, v)
+	r := &results{view: v, ownRows: ownRows{table: labelled.notAgain(table), labelled: labelled.own}}
+	taught := teaching{labelled: labelled.all, given: labelled.given, shared: amongSharers(v, r.ownRows.table)}
+	r.trust, r.teaching = learn(v, taught), slices.Concat(taught.labelled, taught.shared)
+	t.Update(func(f *team.Facts) { f.Trust = r.trust })
+
+	s := sheet{ownRows: r.ownRows}
+	if problem == nil && e.mustBlur(v) {
+		s.blurred, problem = e.onMeans(ctx, v)
+		s.blurred = labelled.notAgain(s.blurred)
 	}
-	if credit := e.credit(ctx, v, own.Doubts); ctx.Err() == nil && !reflect.DeepEqual(credit, v.Self.Credit) {
+	r.own = e.measure(v, r.trust, s, problem)
+	if e.Table != nil || v.Labelled > 0 {
+		r.own.Models = v.Models
+	}
+	r.counts = r.meanShares(s.all(), r.counting("", ""))
+	if credit := e.credit(v, table, r.own.Doubts); ctx.Err() == nil && !reflect.DeepEqual(credit, v.Self.Credit) {
 		t.SetCredit(credit)
 	}
-	return own
+	return r, r.weights(labelled.all)
 }
 
-func (e *examiner) load(t *team.Team) *kept {
+func (e *Examiner) load(t *team.Team) *kept {
 	card, _ := json.Marshal([]any{e.first, e.For, "verdict"}) // results without a verdict are too old
 	var k kept
 	text, _ := os.ReadFile(t.Folder.Path(resultsFile)) // there may be no last time
 	if json.Unmarshal(text, &k) != nil || k.Card != crc32.ChecksumIEEE(card) {
 		k = kept{Card: crc32.ChecksumIEEE(card)}
 	}
-	k.Models = 1 // those of another day
+	k.Models = 1 // matches no view, so the exam runs again
 	return &k
 }
 
+// save writes down what was measured. It deletes that when it no longer holds.
 func (k *kept) save(t *team.Team, own team.Own) {
-	own.Models = k.Models
-	if own.State != api.Measured || reflect.DeepEqual(own, k.Own) {
+	if own.State != api.Measured && k.State != api.Measured || own.Unheard {
+		return
+	}
+	if own.Models = k.Models; reflect.DeepEqual(own, k.Own) {
 		return
 	}
 	k.Own = own

@@ -54,7 +54,7 @@ func (m *model) Predict(_ context.Context, rows []ml.Row) (answers []ml.Predicti
 }
 
 // take examines some models on rows x = 0, 1, 2 and so on, which have these labels.
-func (e *examiner) take(t *testing.T, right []string, models ...*model) (api.Weights, *team.View) {
+func (e *Examiner) take(t *testing.T, right []string, models ...*model) (api.Weights, *team.View) {
 	f := team.Facts{Cards: map[identity.ID]*team.Profile{}, Copies: map[identity.ID]*team.Copy{}}
 	for i, m := range models {
 		id := identity.ID(strconv.Itoa(i))
@@ -73,9 +73,9 @@ func (e *examiner) take(t *testing.T, right []string, models ...*model) (api.Wei
 	}
 	v := team.Build(f)
 	e.votes.begin(v)
-	all, _, given := e.onLabelled(t.Context(), v)
-	f.Trust, f.Weights = learn(v, all, given)
-	return f.Weights, team.Build(f)
+	labelled := e.onLabelled(t.Context(), v)
+	f.Trust = learn(v, teaching{labelled: labelled.all, given: labelled.given})
+	return (&results{view: v, trust: f.Trust}).weights(labelled.all), team.Build(f)
 }
 
 var allYes = slices.Repeat([]string{"yes"}, 30)
@@ -104,7 +104,7 @@ func TestLearntWeights(t *testing.T) {
 	}
 	asked := func() []int { return []int{models[0].asked, models[1].asked, models[2].asked} }
 
-	var e examiner
+	var e Examiner
 	for _, c := range []struct {
 		labels int
 		reason string
@@ -167,7 +167,7 @@ func TestTheOwnerElseTheCopy(t *testing.T) {
 		"away":           {func(m *model) { m.away = true }, 0, 30, 0},
 		"does not reply": {func(m *model) { m.down = true }, 0, 30, 2 * time.Second},
 	} {
-		var e examiner
+		var e Examiner
 		bo := always("bo", 0.1)
 		bo.copy = always("bo", 0.1)
 		c.change(bo)
@@ -189,7 +189,7 @@ func TestReasons(t *testing.T) {
 		// Who is sure and mostly right earns most trust. But people see that another one is right more often.
 		"each vote counts by how much it helped the joint answer on your 30 labelled rows": {always("shy", 0.55), bold},
 	} {
-		if got, _ := new(examiner).take(t, append(allYes[:29:29], "YES"), models...); got.Reason != want {
+		if got, _ := new(Examiner).take(t, append(allYes[:29:29], "YES"), models...); got.Reason != want {
 			t.Errorf("got %q, want %q", got.Reason, want)
 		}
 	}

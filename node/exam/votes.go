@@ -2,7 +2,6 @@ package exam
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -23,17 +22,17 @@ const (
 // noVote stands where a voter has not answered.
 var noVote = vote.Ballot{Abstain: "it has not answered"}
 
-// A paper is rows to ask.
-type paper struct {
+// A questionSet is rows to ask.
+type questionSet struct {
 	rows.Rows
 	name string
 	keys []string                          // of each row
 	by   func(*team.Member) []*team.Member // who may answer for a voter, the first choice first
 }
 
-// A source is one model of a member on one paper: a copy, or the version that the member has itself.
+// A source is one model of a member on one set of questions: a copy, or the version that the member has itself.
 type source struct {
-	paper   string
+	set     string
 	id      identity.ID
 	copy    ml.Model
 	version uint32
@@ -60,12 +59,8 @@ func (c *cache) begin(v *team.View) {
 	c.failed, c.unfinished = false, false
 }
 
-// forget forgets all votes on a paper.
-func (c *cache) forget(paper string) {
-	for _, votes := range []map[source]map[string]vote.Ballot{c.last, c.now} {
-		maps.DeleteFunc(votes, func(s source, _ map[string]vote.Ballot) bool { return s.paper == paper })
-	}
-}
+// fail notes that somebody has not answered, if that is so.
+func (c *cache) fail(failed bool) { c.failed = c.failed || failed }
 
 // end returns when to ask for the votes that are missing, or 0 if none is.
 func (c *cache) end() time.Duration {
@@ -82,7 +77,7 @@ func (c *cache) end() time.Duration {
 }
 
 // ask returns the votes of all voters on each row.
-func (c *cache) ask(ctx context.Context, v *team.View, p paper) [][]vote.Ballot {
+func (c *cache) ask(ctx context.Context, v *team.View, p questionSet) [][]vote.Ballot {
 	votes := make([][]vote.Ballot, p.Len())
 	for k := range votes {
 		votes[k] = slices.Repeat([]vote.Ballot{noVote}, len(v.Voters))
@@ -102,8 +97,8 @@ func (c *cache) ask(ctx context.Context, v *team.View, p paper) [][]vote.Ballot 
 }
 
 // askOne fills in the votes of the voter in some place, and reports whether it has answered.
-func (c *cache) askOne(ctx context.Context, v *team.View, p paper, m *team.Member, place int, votes [][]vote.Ballot) bool {
-	from := source{paper: p.name, id: m.ID, version: m.Version}
+func (c *cache) askOne(ctx context.Context, v *team.View, p questionSet, m *team.Member, place int, votes [][]vote.Ballot) bool {
+	from := source{set: p.name, id: m.ID, version: m.Version}
 	if m.Copy != nil {
 		from.copy, from.version = m.Copy.Model, 0
 	}
@@ -123,7 +118,7 @@ func (c *cache) askOne(ctx context.Context, v *team.View, p paper, m *team.Membe
 	}
 	now := missing[:rowsAtOnce(m, len(missing), len(known))]
 	slices.Reverse(now)
-	ballots, answered := predict(ctx, v, m, place, p.Rows, now)
+	ballots, answered := predict(ctx, v, m, place, p.Rows, now, len(known) > 0)
 	for i, b := range ballots {
 		known[p.keys[now[i]]], votes[now[i]][place] = b, b
 	}
@@ -143,9 +138,9 @@ func rowsAtOnce(m *team.Member, missing, answered int) int {
 	return max(0, min(missing, limitedRows-answered, max(1, m.MaxRows/4)))
 }
 
-// predict asks a voter about some rows. Who abstains on all of them has not answered, unless its model runs here: its
-// model server may be down.
-func predict(ctx context.Context, v *team.View, m *team.Member, place int, all rows.Rows, some []int) ([]vote.Ballot, bool) {
+// predict asks a voter about some rows. If its model server is down, a release before 0.5.0 abstains on all. So that is
+// no answer from such a member, unless it has answered before.
+func predict(ctx context.Context, v *team.View, m *team.Member, place int, all rows.Rows, some []int, hasAnswered bool) ([]vote.Ballot, bool) {
 	if len(some) == 0 {
 		return nil, true
 	}
@@ -153,9 +148,9 @@ func predict(ctx context.Context, v *team.View, m *team.Member, place int, all r
 	for _, k := range some {
 		asked.Values = append(asked.Values, all.Values[k])
 	}
-	ballots, err := m.Vote(ctx, v.Knows().For(place, asked), max(patience, v.Patience(len(some))))
-	votes := func(b vote.Ballot) bool { return b.Abstain == "" }
-	if err != nil || m.Copy == nil && !m.Instant && !slices.ContainsFunc(ballots, votes) {
+	ballots, err := m.InExam().Vote(ctx, v.Knows().For(place, asked), max(patience, v.Patience(len(some))))
+	mayBeDown := m.Copy == nil && m.Format < 5 && !hasAnswered
+	if err != nil || mayBeDown && len(vote.Cast(ballots)) == 0 {
 		return nil, false
 	}
 	return ballots, true

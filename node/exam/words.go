@@ -27,7 +27,7 @@ func notMeasured(why string) team.Own {
 }
 
 // whyNobody says why no teammate has taken part in an exam.
-func (e *examiner) whyNobody(v *team.View, own team.Own) string {
+func (e *Examiner) whyNobody(v *team.View, own team.Own) string {
 	anybody := func(is func(*team.Member) bool) bool {
 		return slices.ContainsFunc(v.Voters[1:], func(m *team.Member) bool { return m.CanVote() && is(m) })
 	}
@@ -37,7 +37,7 @@ func (e *examiner) whyNobody(v *team.View, own team.Own) string {
 	case len(own.Doubts) > 0:
 		return "your teammates seem to mean something else by their labels."
 	case anybody(func(m *team.Member) bool { return hasOwnRows(v, m) }):
-		return "your teammates have learnt from the same ones."
+		return "your teammates have learnt from the same ones, and not all can be tested on those."
 	case anybody(func(m *team.Member) bool { return m.MaxRows > 0 }):
 		return "your teammates answer only few rows, as language models do."
 	case anybody(func(m *team.Member) bool { return m.Lent == nil && e.groups == nil }):
@@ -49,26 +49,26 @@ func (e *examiner) whyNobody(v *team.View, own team.Own) string {
 }
 
 // worth compares the own model with the team. anyone and mine are the answers without and with the own part.
-func (s sheet) worth(v *team.View, part float64, anyone, mine []vote.Result) api.Worth {
+func worth(v *team.View, exam weigh.Exam, part float64, anyone, mine []vote.Result, isBlurred bool) api.Worth {
 	w := api.Worth{State: api.Measured, Verdict: api.Unknown, Part: part}
-	if !slices.ContainsFunc(s.Exam, func(r weigh.Row) bool { return r.Label != s.Exam[0].Label }) && len(v.Self.Labels) == 1 {
+	if !slices.ContainsFunc(exam, func(r weigh.Row) bool { return r.Label != exam[0].Label }) && len(v.Self.Labels) == 1 {
 		w.Text = "Your rows have only one label, so they cannot show what the team is worth."
 		return w
 	}
 	if v.For == api.ForAnyone {
 		mine = anyone
 	}
-	score := func(answers []vote.Result) float64 { return stat.Mean(s.Scores(answers), nil) }
+	score := func(answers []vote.Result) float64 { return stat.Mean(exam.Scores(answers), nil) }
 	better := 0
-	if len(s.Exam) >= weigh.LeastRows {
+	if len(exam) >= weigh.LeastRows {
 		scored := w
-		scored.Rows, scored.Number = len(s.Exam), v.Self.Number != nil
-		scored.Alone, scored.Together, scored.Anyone = score(s.Own()), score(mine), score(anyone)
-		scored.Text, better = figures(scored, s.Compare(anyone))
-		if s.sharp == nil {
-			w = scored
-		} else { // on means, figures are too low, and new rows agreed with only 19 of 44 real owners' "better"
+		scored.Rows, scored.Number = len(exam), v.Self.Number != nil
+		scored.Alone, scored.Together, scored.Anyone = score(exam.Own()), score(mine), score(anyone)
+		scored.Text, better = figures(scored, exam.Compare(anyone))
+		if isBlurred { // on means, figures are too low, and new rows agreed with only 19 of 44 real owners' "better"
 			better = min(better, 0)
+		} else {
+			w = scored
 		}
 	}
 	switch {
@@ -77,11 +77,11 @@ func (s sheet) worth(v *team.View, part float64, anyone, mine []vote.Result) api
 		w.Text += "The team does better on your rows than your model alone."
 	case better < 0:
 		w.Verdict = api.Worse
-		w.Text += s.whyWorse(v, anyone)
-	case s.sharp != nil:
-		w.Text += cannotTell + "It is easier to tell if all add --lend, or with labelled rows."
+		w.Text += whyWorse(v, exam, anyone)
+	case isBlurred:
+		w.Text += cannotTell + " It is easier to tell if all add --lend, or with labelled rows."
 	default:
-		w.Text += cannotTell + "More labelled rows would tell: caucus label"
+		w.Text += cannotTell
 	}
 	if better < 0 || part >= 0.5 { // then the own vote decides
 		w.Choice = choice
@@ -90,7 +90,7 @@ func (s sheet) worth(v *team.View, part float64, anyone, mine []vote.Result) api
 }
 
 const (
-	cannotTell = "Caucus cannot tell yet whether the team does better on your rows than your model alone. "
+	cannotTell = "Caucus cannot tell yet whether the team does better on your rows than your model alone."
 	choice     = "It matters whose rows you ask about. For your own, add --for me. For anybody's, add --for anyone."
 )
 
@@ -113,9 +113,9 @@ func figures(w api.Worth, better int) (text string, verdict int) {
 }
 
 // whyWorse says that the team does worse, and names the cause if its numbers are mostly off in one direction.
-func (s sheet) whyWorse(v *team.View, anyone []vote.Result) string {
+func whyWorse(v *team.View, exam weigh.Exam, anyone []vote.Result) string {
 	high, off := 0.0, 0.0
-	for k, row := range s.Exam {
+	for k, row := range exam {
 		high += anyone[k].Number - row.Number
 		off += math.Abs(anyone[k].Number - row.Number)
 	}

@@ -37,6 +37,7 @@ type rule struct {
 var rules = map[string]rule{
 	api.SentCards:     {instead: noCard},
 	api.SentCopies:    {},
+	api.SentHeldOut:   {},
 	api.SentVotes:     {},
 	api.SentMadeUp:    {},
 	api.SentQuestions: {staysHere: true, anyMember: true},

@@ -35,21 +35,34 @@ func (r *Round) count(row int) tally {
 func (r *Round) ballots(row int) []vote.Ballot {
 	ballots := make([]vote.Ballot, 0, len(r.voters))
 	for i := range r.voters {
-		v := &r.voters[i]
-		if !v.voted(row) {
-			continue
+		if v := &r.voters[i]; v.voted(row) {
+			ballots = append(ballots, r.Weighed(row, i, v.ballots[row]))
 		}
-		b := v.ballots[row]
-		b.Weight, b.Coded = r.weight(row, i), v.Doubt.Coded && r.isPersonal()
-		if r.options.Method == api.Auto {
-			b.Weight *= 1 - b.Unread
-		}
-		if i == 0 {
-			b.Mine = r.mine(row)
-		}
-		ballots = append(ballots, b)
 	}
 	return ballots
+}
+
+// Votes returns the vote of each voter on a row, without a weight. Who has none abstains.
+func (r *Round) Votes(row int) []vote.Ballot {
+	votes := slices.Repeat([]vote.Ballot{{Abstain: "it did not vote"}}, len(r.voters))
+	for i := range r.voters {
+		if v := &r.voters[i]; v.voted(row) {
+			votes[i] = v.ballots[row]
+		}
+	}
+	return votes
+}
+
+// Weighed returns the vote of the voter in some place with all that says how much it counts.
+func (r *Round) Weighed(row, voter int, b vote.Ballot) vote.Ballot {
+	b.Weight, b.Coded = r.weight(row, voter), r.voters[voter].Doubt.Coded && r.isPersonal()
+	if r.options.Method == api.Auto {
+		b.Weight *= 1 - b.Unread
+	}
+	if voter == 0 {
+		b.Mine = r.mine(row)
+	}
+	return b
 }
 
 // weight weighs a vote on a row before it has come: how far the member is trusted, times how much it knows.
@@ -86,15 +99,20 @@ func (r *Round) countVotes(ballots []vote.Ballot) vote.Result {
 
 // forAnyone is the answer without an own part.
 func (r *Round) forAnyone(ballots []vote.Ballot) vote.Result {
-	switch method := r.options.Method; {
-	case len(r.Labels) == 0 || method == api.Auto:
-		return r.formula.Team(ballots)
+	return Count(r.options.Method, r.formula, ballots)
+}
+
+// Count counts weighed ballots by one of the methods of package api, without an own part.
+func Count(method string, f weigh.Formula, ballots []vote.Ballot) vote.Result {
+	switch {
+	case f.Labels == 0 || method == api.Auto:
+		return f.Team(ballots)
 	case method == api.Majority:
-		return vote.Majority(ballots, len(r.Labels))
+		return vote.Majority(ballots, f.Labels)
 	}
-	result := vote.Pool(ballots, len(r.Labels))
-	if r.options.Method == api.Learnt && len(ballots) > 1 {
-		weigh.Sharpen(result.Shares, r.Trust.Power)
+	result := vote.Pool(ballots, f.Labels)
+	if method == api.Learnt && len(ballots) > 1 {
+		f.Sharpen(result.Shares, ballots, result.Weights)
 	}
 	return result
 }

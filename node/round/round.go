@@ -2,7 +2,7 @@
 //
 //	round.go, count.go    ask all members, weigh and count their votes
 //	reply.go, summary.go  the answer as JSON, and in words
-//	table.go, evaluate.go questions with many rows
+//	table.go              questions with many rows
 //	recent.go             the last rounds of the whole team
 package round
 
@@ -37,7 +37,7 @@ type Options struct {
 	Why     bool          // also say which values decide; for one row
 	Quick   bool          // a question behind a question: leave out who answers few rows in a minute, and tell nobody
 	Here    bool          // the question stays on this machine: only models vote that are here
-	Owners  bool          // ask members who are here, not their copies: only they know which rows they have learnt from
+	Exam    bool          // ask for held-out votes, and so of the members who are here and not of their copies
 	OnVote  func(api.Vote)
 }
 
@@ -151,8 +151,11 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	o := &r.options
 	if o.Here {
 		m, whyNot = r.AtHome(m)
-	} else if o.Owners && m.By(nil).CanVote() {
+	} else if o.Exam && m.By(nil).CanVote() {
 		m = m.By(nil)
+	}
+	if o.Exam {
+		m = m.InExam()
 	}
 	if o.Quick && m.Profile != nil && m.MaxRows > 0 {
 		whyNot = cmp.Or(whyNot, "it answers few rows")
@@ -190,3 +193,6 @@ func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []m
 	}
 	return v
 }
+
+// Notes returns what may be wrong with the question.
+func (r *Round) Notes() []string { return r.notes }

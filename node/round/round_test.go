@@ -180,15 +180,3 @@ func TestAColumnSaysHowSure(t *testing.T) {
 		}
 	}
 }
-
-func TestEvaluateBeginsWithMeAndAdvisesTheBetterChoice(t *testing.T) {
-	for right, want := range map[string]string{
-		"no":  "Alone you are right in 0 % of the rows. With the team: 0 %. For rows like these, add --for anyone: then the team is right in 100 % of the rows.",
-		"yes": "Alone you are right in 100 % of the rows. With the team: 100 %. Together",
-	} {
-		e, err := round.Evaluate(t.Context(), teamOf(0.95, 1, 0, 0), api.TestTable{CSV: "x,answer\n" + strings.Repeat("10,"+right+"\n", 200)}, round.Options{})
-		if err != nil || !strings.HasPrefix(e.Verdict, want) {
-			t.Errorf("got %+v and %v, want %q", e, err, want)
-		}
-	}
-}

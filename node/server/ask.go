@@ -135,7 +135,7 @@ func (s *Server) measured(c *gin.Context, o *round.Options) *team.View {
 	ctx, cancel := context.WithTimeout(c.Request.Context(), most)
 	defer cancel()
 	v := s.Team.Await(ctx, func(v *team.View) bool {
-		needsNoExam := cmp.Or(o.For, v.For) == api.ForAnyone && v.Labelled == 0
+		needsNoExam := cmp.Or(o.For, v.For) == api.ForAnyone && v.Labelled == 0 && !v.SharesTable()
 		return v.Measured || needsNoExam || o.Method == api.Majority || o.Method == api.Soft
 	})
 	return s.view(c, v).Asked
@@ -172,22 +172,6 @@ func (s *Server) scoreTable(c *gin.Context) (any, error) {
 		return s.finish(c, r, table.Quorum)
 	})
 	return scored, bad(err)
-}
-
-// evaluate measures who is right on a CSV file.
-func (s *Server) evaluate(c *gin.Context) (any, error) {
-	var table api.TestTable
-	if err := decode(c, &table); err != nil {
-		return nil, bad(err)
-	}
-	o, err := s.options(&api.Options{Method: table.Method, For: table.For, Here: table.Here}, c.Request.URL.Query())
-	if err != nil {
-		return nil, bad(err)
-	}
-	_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Time{}) // many rows take their time
-	v := s.measured(c, &o)
-	evaluation, err := round.Evaluate(c.Request.Context(), v, table, o)
-	return evaluation, bad(err)
 }
 
 // finish notes a round. The error is for those who want a certain number of votes.

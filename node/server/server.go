@@ -21,6 +21,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/node/api"
+	"caucus/node/exam"
 	"caucus/node/labels"
 	"caucus/node/privacy"
 	"caucus/node/round"
@@ -36,6 +37,7 @@ type Server struct {
 	Team     *team.Team
 	Recent   *round.Recent
 	Labels   *labels.Store
+	Exam     *exam.Examiner
 	Cluster  *cluster.Cluster
 	Members  func(context.Context) api.Members
 	Pack     func() (*api.Pack, error)
@@ -85,8 +87,9 @@ func (s *Server) routes() []route {
 		{"POST", "/labels/table", false, "The same for a CSV file in which one column has the right answers.", api.TestTable{}, api.Labels{}, s.addLabelTable},
 		{"POST", "/labels/undo", false, "Take back the rows that were added last.", nil, api.Labels{}, s.changeLabels(s.Labels.Undo)},
 		{"POST", "/labels/clear", false, "Delete all labelled rows of this node.", nil, api.Labels{}, s.changeLabels(s.Labels.Clear)},
-		{"POST", "/evaluate", false, "How often each member, and the joint answer, is right on a CSV file with the right answers.", api.TestTable{}, api.Evaluation{}, s.evaluate},
-		{"GET", "/weights", false, "What was learnt from the labels.", nil, api.Weights{}, s.weights},
+		{"GET", "/evaluate", false, "How good each member is, and the joint answer, on the table and the labelled rows of this node.", nil, api.Evaluation{}, s.scoreboard},
+		{"POST", "/evaluate", false, "The same on a CSV file with the right answers. Its other columns go to the members.", api.TestTable{}, api.Evaluation{}, s.evaluate},
+		{"GET", "/weights", false, "How much each vote counts, and what the team is worth.", nil, api.Weights{}, s.weights},
 		{"GET", "/pack", false, "The models that members lend, as one model file.", nil, api.Pack{}, s.pack},
 		{"GET", "/phone", false, "Where phones can ask this node, also as a QR code.", nil, api.Phone{}, s.phone},
 		{"GET", "/privacy", false, "What leaves this node, and what has left.", nil, api.Sheet{}, s.sheet},

@@ -59,9 +59,18 @@ func numberTables(team []*Member) {
 	}
 }
 
+// IsFitting reports whether the member is here, and will have held-out votes soon.
+func (m *Member) IsFitting() bool { return m.Online && m.Profile != nil && m.Folds == FoldsSoon }
+
+// AnyIsFitting reports whether that is so for any voter.
+func (v *View) AnyIsFitting() bool { return slices.ContainsFunc(v.Voters, (*Member).IsFitting) }
+
+// SharesTable reports whether a teammate has the table of this node, and held-out votes now or soon.
+func (v *View) SharesTable() bool {
+	return slices.ContainsFunc(v.Voters[1:], func(m *Member) bool { return m.SameDigest(v.Self.Profile) && m.Folds != "" })
+}
+
 // awaitsFolds reports whether held-out votes are on their way that will change the trust.
 func (v *View) awaitsFolds() bool {
-	shares := func(m *Member) bool { return m.Online && m.SameDigest(v.Self.Profile) && m.Folds != "" }
-	isSoon := func(m *Member) bool { return shares(m) && m.Folds == FoldsSoon }
-	return slices.ContainsFunc(v.Voters[1:], shares) && slices.ContainsFunc(v.Voters, isSoon)
+	return v.SharesTable() && slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.IsFitting() && m.SameDigest(v.Self.Profile) })
 }

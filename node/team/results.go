@@ -15,11 +15,12 @@ import (
 
 // Trust is what was learnt from labelled rows, and from a table that members share. A packed team keeps it.
 type Trust struct {
-	Reason string                  `json:"reason"` // in words
-	Power  float64                 `json:"power"`  // as in weigh.Formula
-	Off    float64                 `json:"off"`    // likewise
-	Best   identity.ID             `json:"best"`   // whom the reason praises
-	Of     map[identity.ID]float64 `json:"of"`     // 1 is the mean, and what a newcomer gets
+	Reason string                  `json:"reason"`          // in words
+	Power  float64                 `json:"power"`           // as in weigh.Formula
+	Off    float64                 `json:"off"`             // likewise
+	Usual  []float64               `json:"usual,omitempty"` // likewise
+	Best   identity.ID             `json:"best"`            // whom the reason praises
+	Of     map[identity.ID]float64 `json:"of"`              // 1 is the mean, and what a newcomer gets
 }
 
 // In returns the trust in a member, about which there may be a doubt.
@@ -27,8 +28,11 @@ func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
 	if doubt.Stops {
 		return weigh.Hardly
 	}
-	return cmp.Or(t.Of[id], 1)
+	return t.Learnt(id)
 }
+
+// Learnt returns the trust in a member, whatever doubts there are.
+func (t Trust) Learnt(id identity.ID) float64 { return cmp.Or(t.Of[id], 1) }
 
 // Own is what the exam found on the rows of this node.
 type Own struct {
@@ -100,7 +104,7 @@ func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 
 // Formula returns what counts the votes of this team.
 func (v *View) Formula() weigh.Formula {
-	f := weigh.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Off: v.Trust.Off}
+	f := weigh.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Usual: v.Trust.Usual, Off: v.Trust.Off}
 	f.Part, f.Spread, f.Blurred = v.Own.Part, v.Own.Spread, v.Own.Blurred
 	for _, m := range v.Voters {
 		if m.Profile != nil && m.Number != nil {

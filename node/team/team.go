@@ -124,6 +124,9 @@ func (t *Team) Await(ctx context.Context, good func(*View) bool) *View {
 	}
 }
 
+// Go does some work of a feature in the background. Its context ends with Close.
+func (t *Team) Go(work func(context.Context)) { t.working.Go(func() { work(t.ctx) }) }
+
 // Watch calls a feature with the view of now, and with each new one. It may take its time: then it misses some
 // views, but never the newest.
 func (t *Team) Watch(look func(context.Context, *View)) {

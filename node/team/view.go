@@ -177,7 +177,7 @@ func Knowledge(members []*Member, counts func(*Member) bool) *knows.Knowledge {
 	summaries := make([]*knows.Summary, len(members))
 	for i, m := range members {
 		if counts(m) {
-			summaries[i] = &knows.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Right: m.right(members, counts)}
+			summaries[i] = &knows.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Table: m.Table, Right: m.right(members, counts)}
 		}
 	}
 	return knows.NewKnowledge(summaries)

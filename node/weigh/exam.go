@@ -16,13 +16,13 @@ type Row struct {
 	Number float64       // the right number
 	Votes  []vote.Ballot // of each voter, with its weight; who has no vote that counts abstains
 	Near   []float64     // as in Place
+	Index  int           // among the labelled rows, or in the own table
 	Group  int           // of an own row: the group that it belongs to
+	Blur   float64       // if all got the mean of that group: how far this has moved the own number
 }
 
 // Ballots returns the votes that count.
-func (r Row) Ballots() []vote.Ballot {
-	return slices.DeleteFunc(slices.Clone(r.Votes), func(b vote.Ballot) bool { return b.Abstain != "" })
-}
+func (r Row) Ballots() []vote.Ballot { return vote.Cast(r.Votes) }
 
 // Trusting returns the exam with each weight times the trust in its voter.
 func (e Exam) Trusting(trust []float64) Exam {
@@ -149,7 +149,7 @@ func (e Exam) Power(labels int) float64 {
 		loss := caution * math.Log(change) * math.Log(change)
 		for k := 0; k < len(e) && labels > 0; k++ {
 			shares := slices.Clone(answers[k].Shares)
-			Sharpen(shares, change)
+			sharpen(shares, change)
 			loss -= math.Log(max(shares[e[k].Label], leastProbability))
 		}
 		if loss < least {

@@ -12,6 +12,7 @@ import (
 type Part struct {
 	Has    []bool  // which of the team's columns it has
 	Groups []Group // none: it counts like the mean of the others
+	Table  int     // as in vote.Ballot
 }
 
 // A Group is some similar rows.
@@ -44,23 +45,27 @@ type Place struct {
 // far "near" reaches depends on the row: where rows are rare, it is further.
 type Space struct {
 	members []Part
-	first   []int       // group of each member, and the end
-	rows    []float64   // in each group
-	means   [][]float64 // of each feature
-	squares [][]float64 // of each column: the sum of the squares of its means
-	sums    []float64   // of the squares of all columns
-	share   []float64   // of each member: its part of all rows
-	radius  int         // how many groups tell how far "near" reaches
-	credit  bool        // some group knows how right the models are
-	lacks   bool        // the first member has groups, but not all columns
+	first   []int         // group of each member, and the end
+	rows    []float64     // in each group
+	means   [][]float64   // of each feature
+	squares [][]float64   // of each column: the sum of the squares of its means
+	sums    []float64     // of the squares of all columns
+	share   []float64     // of each member: its part of all rows
+	tables  map[int][]int // the members that have each table, if it is that of several
+	radius  int           // how many groups tell how far "near" reaches
+	credit  bool          // some group knows how right the models are
+	lacks   bool          // the first member has groups, but not all columns
 }
 
 // NewSpace makes a space. starts says for each column which feature is its first one. In a column that a member lacks, its
 // groups are as far from a question as those of the others are on average.
 func NewSpace(starts []int, members []Part) *Space {
-	s := &Space{members: members, share: make([]float64, len(members))}
+	s := &Space{members: members, share: make([]float64, len(members)), tables: map[int][]int{}}
 	features := 0
 	for j, m := range members {
+		if m.Table != 0 {
+			s.tables[m.Table] = append(s.tables[m.Table], j)
+		}
 		s.first = append(s.first, len(s.rows))
 		for _, g := range m.Groups {
 			s.rows, features = append(s.rows, g.Rows), len(g.Means)
@@ -223,6 +228,7 @@ func (s *Space) place(distances []float64, row []Cell) Place {
 		}
 	}
 	fillWithMean(p.Knows)
+	s.evenOut(p.Knows)
 	floats.Scale(1/floats.Sum(p.Knows), p.Knows)
 	p.Weights = p.Knows
 	if s.credit {
@@ -234,6 +240,19 @@ func (s *Space) place(distances []float64, row []Cell) Place {
 	}
 	p.Like = min(1, p.Near[0]/unlike)
 	return p
+}
+
+// evenOut lets members with the same rows know the same. Their groups differ with the order of their rows.
+func (s *Space) evenOut(knows []float64) {
+	for _, members := range s.tables {
+		mean := 0.0
+		for _, j := range members {
+			mean += knows[j] / float64(len(members))
+		}
+		for _, j := range members {
+			knows[j] = mean
+		}
+	}
 }
 
 // countNear turns the distance of each group into how many of its rows count as near, in the same list.

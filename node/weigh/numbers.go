@@ -11,6 +11,26 @@ import (
 	"caucus/node/weigh/vote"
 )
 
+// pooled returns the ballots with one number for all in a pool: their weighted mean. They have the same table, so
+// none of them has another unit, and an exam has shown how far to trust each.
+func pooled(ballots []vote.Ballot, weights []float64) []vote.Ballot {
+	if !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Pool != 0 }) {
+		return ballots
+	}
+	sums, totals := map[int]float64{}, map[int]float64{}
+	for i, b := range ballots {
+		sums[b.Pool] += weights[i] * b.Number
+		totals[b.Pool] += weights[i]
+	}
+	ballots = slices.Clone(ballots)
+	for i, b := range ballots {
+		if b.Pool != 0 && totals[b.Pool] > 0 {
+			ballots[i].Number = sums[b.Pool] / totals[b.Pool]
+		}
+	}
+	return ballots
+}
+
 // middleFifth returns which part of the middle fifth of all weight each ballot has. So it hardly matters how wrong a
 // single member is. Equal numbers share their part.
 func middleFifth(ballots []vote.Ballot, weights []float64) []float64 {

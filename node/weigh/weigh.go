@@ -19,10 +19,11 @@ import (
 
 // A Formula has what counting needs to know beyond the ballots.
 type Formula struct {
-	Labels int     // how many the team has; 0 if it predicts a number
-	Power  float64 // makes the answer of independent members surer, see Exam.Power; 0 leaves their mean as it is
-	Off    float64 // how far the team's numbers are off at most, in 9 of 10 cases; 0: as the ballots say
-	Width  float64 // from the least to the greatest number that the members have learnt from; 0 if nobody knows
+	Labels int       // how many the team has; 0 if it predicts a number
+	Power  float64   // makes the answer of independent members surer, see Exam.Power; 0 leaves their mean as it is
+	Usual  []float64 // the share of each label that the power leaves as it is; nil: all have the same
+	Off    float64   // how far the team's numbers are off at most, in 9 of 10 cases; 0: as the ballots say
+	Width  float64   // from the least to the greatest number that the members have learnt from; 0 if nobody knows
 
 	Part    float64 // the own part; see Exam.OwnPart
 	Spread  Spread  // of the numbers for own rows
@@ -37,10 +38,10 @@ func (f Formula) Team(ballots []vote.Ballot) vote.Result {
 	case len(ballots) == 0:
 		return vote.Result{Label: -1, Shares: make([]float64, f.Labels)}
 	case f.Labels == 0:
-		return f.number(ballots, weights, middleFifth(ballots, weights), 0)
+		return f.number(ballots, weights, middleFifth(pooled(ballots, weights), weights), 0)
 	}
 	r := vote.Winner(ballots, weights, f.mean(ballots, weights))
-	Sharpen(r.Shares, f.power(ballots, weights))
+	f.Sharpen(r.Shares, ballots, weights)
 	return r
 }
 
@@ -148,8 +149,13 @@ func (f Formula) power(ballots []vote.Ballot, weights []float64) float64 {
 	return f.Power / math.Pow(UsualPower, min(same/pairs, 1))
 }
 
-// Sharpen makes shares surer, with a power above 1, or less sure. Their order stays the same.
-func Sharpen(shares []float64, power float64) {
+// Sharpen makes the mean shares of some ballots as sure as these are together.
+func (f Formula) Sharpen(shares []float64, ballots []vote.Ballot, weights []float64) {
+	sharpen(shares, f.power(ballots, weights))
+}
+
+// sharpen makes shares surer, with a power above 1, or less sure. Their order stays the same.
+func sharpen(shares []float64, power float64) {
 	for l, share := range shares {
 		shares[l] = math.Pow(max(share, 0), power)
 	}

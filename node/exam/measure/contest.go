@@ -1,6 +1,10 @@
 package measure
 
-import "math"
+import (
+	"math"
+
+	"caucus/node/api"
+)
 
 // A contest judges somebody's probabilities as contests do: by AUC and log loss. For the AUC it counts them in
 // narrow bins, and two in the same bin are a tie.
@@ -57,11 +61,13 @@ func spread(p float64) float64 {
 	return (1 + odds/(4+math.Abs(odds))) / 2
 }
 
-// scores returns nil for what cannot be told. The AUC is the mean of each label against the rest.
-func (c *contest) scores() (auc, logLoss *float64) {
+// addTo adds the scores that can be told. The AUC is the mean of each label against the rest.
+func (c *contest) addTo(s *api.Score) {
 	sum, labels := 0.0, 0.0
+	var with, without float64
 	for _, bins := range c.bins {
-		var inOrder, with, without float64
+		inOrder := 0.0
+		with, without = 0, 0
 		for _, b := range bins {
 			inOrder += float64(b.with) * (without + float64(b.without)/2)
 			with, without = with+float64(b.with), without+float64(b.without)
@@ -71,10 +77,20 @@ func (c *contest) scores() (auc, logLoss *float64) {
 		}
 	}
 	if labels > 0 {
-		auc = new(sum / labels)
+		s.AUC = new(sum / labels)
+	}
+	if labels == 2 && len(c.bins) == 2 {
+		s.AUCRange = aucRange(*s.AUC, min(with, without), max(with, without))
 	}
 	if c.rows > 0 {
-		logLoss = new(c.loss / float64(c.rows))
+		s.LogLoss = new(c.loss / float64(c.rows))
 	}
-	return auc, logLoss
+}
+
+// aucRange returns where an AUC most likely is, if the two labels have so many rows. The variance is that of Hanley and
+// McNeil. Wilson's interval for as many rows as give that variance stays below 1, and is not empty at 1.
+func aucRange(auc, few, many float64) []float64 {
+	rows := few * many / (1 + (few-1)*(1-auc)/(2-auc) + (many-1)*auc/(1+auc))
+	low, high := wilson(auc, rows)
+	return []float64{low, high}
 }

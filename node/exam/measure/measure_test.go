@@ -31,9 +31,10 @@ func row(letters string) []vote.Ballot {
 	return votes
 }
 
-func majority(ballots []vote.Ballot) vote.Result { return vote.Majority(ballots, 2) }
-
-func soft(ballots []vote.Ballot) vote.Result { return vote.Pool(ballots, 2) }
+var (
+	majority = measure.Ways{Joint: func(votes []vote.Ballot) vote.Result { return vote.Majority(vote.Cast(votes), 2) }}
+	soft     = measure.Ways{Joint: func(votes []vote.Ballot) vote.Result { return vote.Pool(vote.Cast(votes), 2) }}
+)
 
 func TestVerdict(t *testing.T) {
 	for _, c := range []struct {
@@ -41,14 +42,15 @@ func TestVerdict(t *testing.T) {
 		rows map[string]int
 		want string
 	}{
-		{"each knows something else", map[string]int{"rrw": 20, "rwr": 20, "wrr": 20}, "Together, the models are right more often than the best of them, ana."},
-		{"a few rows", map[string]int{"rrw": 2, "rwr": 2, "wrr": 2}, "The best member is ana, and these rows cannot tell whether the team beats it."},
-		{"red wine, majority", map[string]int{"rrr": 972, "wrw": 100, "rwr": 53, "www": 474}, `ben alone is right more often than all models together. If its vote counts too little, "caucus label" helps.`},
-		{"red wine, learnt weights", map[string]int{"rrr": 1067, "wrw": 5, "rwr": 6, "www": 521}, "Together, the models are about as good as the best of them, ana."},
-		{"cy was lucky on a few rows", map[string]int{"rrr": 5, "rr-": 90, "ww-": 30}, "Together, the models are about as good as the best of them, ana."},
-		{"the others are silent", map[string]int{"-w-": 100}, "Only ben gave answers, so there is nothing to compare."},
-		{"all know the file", map[string]int{"ttt": 100}, "Nothing was measured. Take rows that no model has learnt from, with values that the models know."},
-		{"nothing", nil, "Nothing was measured. Take rows that no model has learnt from, with values that the models know."},
+		{"each knows something else", map[string]int{"rrw": 20, "rwr": 20, "wrr": 20}, "These rows cannot tell who is best. Together you are better than each alone."},
+		{"a few rows", map[string]int{"rrw": 2, "rwr": 2, "wrr": 2}, "These rows cannot tell who is best."},
+		{"red wine, majority", map[string]int{"rrr": 972, "wrw": 100, "rwr": 53, "www": 474}, "ben is the best member. ben alone is better than all together."},
+		{"red wine, learnt weights", map[string]int{"rrr": 1067, "wrw": 5, "rwr": 6, "www": 521}, "These rows cannot tell who is best."},
+		{"cy was lucky on a few rows", map[string]int{"rrr": 5, "rr-": 90, "rw-": 20, "ww-": 30}, "ana is the best member."},
+		{"ana knows the file", map[string]int{"trr": 50, "twr": 20}, "cy is the best member."},
+		{"the others are silent", map[string]int{"-w-": 100}, ""},
+		{"all know the file", map[string]int{"ttt": 100}, "Nothing was measured."},
+		{"nothing", nil, "Nothing was measured."},
 	} {
 		m := measure.New(members, []string{"yes", "no"}, majority)
 		for letters, n := range c.rows {
@@ -112,34 +114,80 @@ func TestRareLabel(t *testing.T) {
 		m.Add(map[bool]string{true: "yes", false: "no"}[i < 4], votes)
 	}
 	e := m.Evaluation()
-	if got := fmt.Sprint(e.Joint.Accuracy, e.Always.Name, e.Always.Accuracy, e.Notes); got != "0.97always no0.96 [yes is rare: 1 of 4 such rows were found]" {
+	if got := fmt.Sprint(e.Joint.Accuracy, e.Always.Name, e.Always.Accuracy, e.Notes); got != "0.97always no0.96 [yes is rare: 1 of 4 such rows were found, with 0 false alarms]" {
 		t.Errorf("got %s", got)
 	}
 }
 
-func TestRowsOfTheTraining(t *testing.T) {
+// Each member is right in 80 % of the rows, or one of them in more.
+func TestHowOftenSomebodyIsCalledBest(t *testing.T) {
 	for _, c := range []struct {
-		known int // of 100 rows, by ana
-		want  string
-	}{
-		{0, "ana 95 of 100 (0.89 to 0.98), trained on 0 []"},
-		{50, "ana 95 of 100 (0.89 to 0.98), trained on 50 [some rows are equal to rows of the training data, so the models may be worse than they look: ana 50]"},
-		{60, "ana 35 of 40 (0.74 to 0.95), trained on 60 [rows that a model was trained on don't count: ana 60]"},
-	} {
-		m := measure.New(members, []string{"yes", "no"}, soft)
-		for i := range 100 {
-			votes := row("rrr")
-			if i >= 95 {
-				votes = row("wrr")
+		members     int
+		first       float64
+		least, most int // of 300 files with 300 rows
+	}{{2, 0.8, 0, 18}, {3, 0.8, 0, 6}, {12, 0.8, 0, 2}, {3, 0.92, 270, 300}} {
+		random, called := rand.New(rand.NewPCG(1, 2)), 0
+		for range 300 {
+			m := measure.New(make([]string, c.members), []string{"yes", "no"}, soft)
+			for range 300 {
+				letters := []byte(strings.Repeat("r", c.members))
+				for j := range letters {
+					if j > 0 && random.Float64() > 0.8 || j == 0 && random.Float64() > c.first {
+						letters[j] = 'w'
+					}
+				}
+				m.Add("yes", row(string(letters)))
 			}
-			votes[0].Trained = i < c.known
-			m.Add("yes", votes)
+			if strings.Contains(m.Evaluation().Verdict, "is the best") {
+				called++
+			}
 		}
-		e := m.Evaluation()
-		ana := e.Members[0]
-		got := fmt.Sprintf("%s %d of %d (%.2f to %.2f), trained on %d %v", ana.Name, ana.Correct, ana.Counted, ana.Low, ana.High, ana.Trained, e.Notes)
-		if got != c.want {
-			t.Errorf("got  %s\nwant %s", got, c.want)
+		if t.Log(c, called); called < c.least || called > c.most {
+			t.Errorf("%+v: somebody is called best in %d files", c, called)
+		}
+	}
+}
+
+func TestAVoteOnALearntRowDoesNotCount(t *testing.T) {
+	m := measure.New(members, []string{"yes", "no"}, soft)
+	for i := range 100 {
+		m.Add("yes", row([]string{"tww", "twr", "rrr", "rrr"}[i%4]))
+	}
+	var got []string
+	for _, s := range m.Evaluation().Ranking() {
+		got = append(got, fmt.Sprintf("%d. %s %d of %d, learnt %d", s.Rank, s.Name, s.Correct, s.Counted, s.Trained))
+	}
+	want := []string{"1. cy 75 of 100, learnt 0", "2. ben 50 of 100, learnt 0", "0. ana 50 of 50, learnt 50"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestNumbers(t *testing.T) {
+	first := measure.Ways{Joint: func(votes []vote.Ballot) vote.Result { return vote.Result{Number: vote.Cast(votes)[0].Number} }}
+	m := measure.New(members[:2], nil, first)
+	for x := range 101 {
+		m.Add(fmt.Sprint(x), []vote.Ballot{{Number: float64(x + 10)}, {Number: float64(x - 2)}})
+	}
+	e := m.Evaluation()
+	got := fmt.Sprint(e.Joint.Number.Error, e.Mean.Number.Error, *e.Members[0].Number.Without, " ", e.Always.Name, " ", e.Verdict)
+	if got != "10 4 2 always 50 ben is the best member. ben alone is better than all together." {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestTheBetterChoiceIsAdvised(t *testing.T) {
+	own := func(votes []vote.Ballot) vote.Result { return majority.Joint(votes[:1]) }
+	for letters, want := range map[string]string{
+		"wrr": "These rows cannot tell who is best. ben alone is better than all together. For rows like these, add --for anyone: then the team is right in 100 % of the rows.",
+		"rww": "ana is the best member.",
+	} {
+		m := measure.New(members, []string{"yes", "no"}, measure.Ways{Joint: own, Mine: own, Anyone: majority.Joint})
+		for range 200 {
+			m.Add("yes", row(letters))
+		}
+		if e := m.Evaluation(); e.Verdict != want || e.Anyone == nil {
+			t.Errorf("got %q and %v, want %q", e.Verdict, e.Anyone, want)
 		}
 	}
 }

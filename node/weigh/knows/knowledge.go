@@ -17,6 +17,7 @@ type Summary struct {
 	ml.Card
 	Names  rows.Names // of its columns
 	Groups *groups.Set
+	Table  int         // as in vote.Ballot
 	Right  [][]float64 // for each group, as in Group; nil if it has measured nobody
 }
 
@@ -101,7 +102,10 @@ func (k *Knowledge) add(p *Summary, c ml.Column) {
 // member brings the means of a member into the team's order and scale.
 func (k *Knowledge) member(p *Summary, features int) weigh.Part {
 	m := weigh.Part{Has: make([]bool, len(k.first))}
-	if p == nil || p.Groups == nil {
+	if p == nil {
+		return m
+	}
+	if m.Table = p.Table; p.Groups == nil {
 		return m
 	}
 	columns := k.grouped(p)

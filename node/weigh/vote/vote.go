@@ -28,6 +28,11 @@ type Ballot struct {
 	LabelOnly bool   // the member gave no probabilities
 }
 
+// Cast returns the votes that don't abstain.
+func Cast(votes []Ballot) []Ballot {
+	return slices.DeleteFunc(slices.Clone(votes), func(b Ballot) bool { return b.Abstain != "" })
+}
+
 // A Result is the joint answer for one row.
 type Result struct {
 	Label     int       // -1 if there are no ballots

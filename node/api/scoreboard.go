@@ -1,0 +1,112 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+)
+
+// Evaluation is the scoreboard: how good each member is, and all together. It is the reply of GET and POST /evaluate.
+type Evaluation struct {
+	About     string   `json:"about"`   // on which rows it was measured
+	Verdict   string   `json:"verdict"` // who is best; empty for somebody alone
+	Target    string   `json:"target,omitempty"`
+	Rows      int      `json:"rows"` // with a right answer
+	Method    string   `json:"method"`
+	Joint     Score    `json:"joint"`
+	Anyone    *Score   `json:"anyone,omitempty"` // the joint answer for anyone, if that scores otherwise
+	Mean      *Score   `json:"mean,omitempty"`   // the plain mean of the votes, if there are several
+	Members   []Score  `json:"members"`          // by name
+	Always    Score    `json:"always"`           // the best fixed answer: the most common label, or the middle number
+	Nobody    int      `json:"nobody"`           // so many rows no member got right
+	Classes   []string `json:"classes"`
+	Confusion [][]int  `json:"confusion"` // how many rows, by the right answer and then by the joint answer
+	Sure      []Sure   `json:"sure"`      // how sure the joint answer was, and how often it was right
+	Notes     []string `json:"notes,omitempty"`
+
+	// Who could be measured if the rows of the table were sent, and the file that has them, if there is one.
+	Unasked []string `json:"unasked,omitempty"`
+	File    string   `json:"file,omitempty"`
+}
+
+// Score says how often somebody is right.
+type Score struct {
+	Name     string   `json:"name"`
+	Correct  int      `json:"correct"`
+	Counted  int      `json:"counted"` // rows that it answered
+	Accuracy float64  `json:"accuracy"`
+	Low      float64  `json:"low"` // with many more rows, the accuracy is most likely between Low and High
+	High     float64  `json:"high"`
+	Trained  int      `json:"trained,omitempty"` // rows that it was trained on
+	Without  *float64 `json:"without,omitempty"` // accuracy of the joint answer without this member
+
+	// Only of a member.
+	Model  string  `json:"model,omitempty"`
+	Rank   int     `json:"rank,omitempty"`   // 1 is the best; 0 if it cannot be compared with the others
+	Counts float64 `json:"counts,omitempty"` // its mean share in the joint answers for such rows
+	Note   string  `json:"note,omitempty"`   // such as why it is not measured
+
+	// As contests count. With more than two labels, AUC is the mean of each one against the rest.
+	AUC      *float64  `json:"auc,omitempty"`
+	AUCRange []float64 `json:"auc_range,omitempty"` // as Low and High; only with two labels
+	LogLoss  *float64  `json:"log_loss,omitempty"`
+
+	Number *NumberScore `json:"number,omitempty"` // in place of the accuracy, if the team predicts a number
+}
+
+// NumberScore says how far off somebody's numbers are. All but R2 is in the unit of the column.
+type NumberScore struct {
+	Error   float64  `json:"error"` // on average
+	Low     float64  `json:"low"`   // with many more rows, the error is most likely between Low and High
+	High    float64  `json:"high"`
+	RMSE    float64  `json:"rmse"`              // the same, but large errors count more: the root of the mean square
+	R2      float64  `json:"r2"`                // 1: always right; 0: as good as always saying the mean
+	Without *float64 `json:"without,omitempty"` // error of the joint number without this member
+}
+
+// Sure are the rows for which the joint answer was about equally sure.
+type Sure struct {
+	Share    float64 `json:"share"`    // of the joint answer, on average
+	Accuracy float64 `json:"accuracy"` // how often it was right
+	Rows     int     `json:"rows"`
+}
+
+// Ranking returns the members, the best first, and at the end those that have no rank.
+func (e Evaluation) Ranking() []Score {
+	place := func(s Score) int { return cmp.Or(s.Rank, len(e.Members)+1) }
+	return slices.SortedStableFunc(slices.Values(e.Members), func(a, b Score) int { return place(a) - place(b) })
+}
+
+// Rare says for some rare labels how many of their rows the joint answer has found. The accuracy hides that.
+func (e Evaluation) Rare() (lines []string) {
+	rows, said := make([]int, len(e.Classes)), make([]int, len(e.Classes))
+	for right, counts := range e.Confusion[:min(len(e.Confusion), len(rows))] {
+		for l, n := range counts[:min(len(counts), len(said))] {
+			rows[right] += n
+			said[l] += n
+		}
+	}
+	for l, n := range rows {
+		if n > 0 && 2*n*len(rows) < e.Joint.Counted && len(lines) < 3 && l < len(e.Confusion[l]) {
+			found := e.Confusion[l][l]
+			lines = append(lines, fmt.Sprintf("%s is rare: %d of %d such rows were found, with %s", e.Classes[l], found, n, falseAlarms(said[l]-found)))
+		}
+	}
+	return lines
+}
+
+func falseAlarms(n int) string {
+	if n == 1 {
+		return "1 false alarm"
+	}
+	return fmt.Sprintf("%d false alarms", n)
+}
+
+// Scoreboard measures the team on the table and the labelled rows of the node. Of the options, Method and For count.
+func (c *Client) Scoreboard(ctx context.Context, o Options) (Evaluation, error) {
+	query := url.Values{"method": {o.Method}, "for": {o.For}}
+	return call[Evaluation](ctx, c, http.MethodGet, "/evaluate?"+query.Encode(), nil)
+}
