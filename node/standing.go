@@ -41,7 +41,9 @@ func (n *Node) Members(context.Context) api.Members {
 // model votes here and is no copy of another one.
 func (n *Node) invitation(members []api.Member) string {
 	settings := "--model " + api.NewKind(members)
-	if card := n.Card(); card.Target != "" && !card.IsIris() {
+	if card := n.Card(); card.IsPictures() {
+		settings = "--data YOUR-PICTURES/"
+	} else if card.Target != "" && !card.IsIris() {
 		settings = "--data YOUR.csv" + api.LabelFlag(card.Target)
 	}
 	if n.switches.MembersOnly { // else strangers ask there

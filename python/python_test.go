@@ -17,12 +17,12 @@ import (
 func TestNotebook(t *testing.T) {
 	python := ""
 	for _, p := range []string{"python3", "/usr/bin/python3"} {
-		if exec.Command(p, "-c", "import sklearn, pandas, venv, ensurepip").Run() == nil {
+		if exec.Command(p, "-c", "import sklearn, pandas, venv, ensurepip, PIL, flask, fastapi, multipart, uvicorn").Run() == nil {
 			python = p
 		}
 	}
 	if python == "" && os.Getenv("CI") == "" {
-		t.Skip("needs Python with scikit-learn, pandas and venv")
+		t.Skip("needs Python with scikit-learn, pandas, venv, Pillow, Flask and FastAPI")
 	}
 	dir := t.TempDir()
 	run := func(name string, args ...string) {
@@ -53,7 +53,7 @@ assert wheel.oldest_macos(struct.pack("<16xI12x 2I64x 4I8x", 2, 0x19, 72, 0x32, 
 		cmd.Env = append(os.Environ(), "CAUCUS_STATE_DIR="+cmd.Dir, "CAUCUS_LISTEN=127.0.0.1:0", "CAUCUS_NEARBY=false")
 		return cmd
 	}
-	for _, file := range []string{"estimators.py", "contest.py", "cells.py"} {
+	for _, file := range []string{"estimators.py", "contest.py", "cells.py", "pictures.py"} {
 		if out, err := play(file).CombinedOutput(); err != nil {
 			t.Errorf("%s: %v\n%s", file, err, out)
 		}

@@ -47,11 +47,8 @@ A model file or a packed team answers without a running node.`,
 				defer stop()
 				args = args[1:]
 			}
-			if file.Data == "" && len(args) == 1 && isTableFile(args[0]) {
+			if file.Data == "" && len(args) == 1 && (isTableFile(args[0]) || hasPictures(args[0]) || file.Save != "" && picture.HasEnding(args[0])) {
 				file.Data = args[0]
-			}
-			if file.Data == "" && (arePictures(args) || len(args) == 1 && file.Save != "" && picture.HasEnding(args[0])) {
-				file.Data, file.More = args[0], args[1:]
 			}
 			if file.Data == "" && len(args) > 1 && isTableFile(args[0]) && (file.Save != "" || isTableFile(args[1])) {
 				return usageError("%s is one word too many: name one table, and the file for its answers with --save.\n%s", args[1], noBlend)

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cmd/caucus/score"
+	"caucus/ml/picture"
 	"caucus/ml/table"
 	"caucus/node/api"
 )
@@ -30,6 +31,8 @@ func (a *answered) flags(cmd *cobra.Command) {
 func (a *answered) table(ctx context.Context, c *api.Client) (test api.TestTable, err error) {
 	if card, err := c.Card(ctx); err == nil && card.IsPictures() { // an error comes again with the question
 		return score.TestTable(ctx, c, a.file, a.column)
+	} else if err == nil && picture.IsFolder(a.file) {
+		return test, score.ErrNoPictures
 	}
 	file, err := os.Open(a.file)
 	if err != nil {
@@ -68,7 +71,7 @@ count more. Rows that a model was trained on don't count.`,
 				}
 				return takeBack(cmd, a, all)
 			}
-			if data.file == "" && answer == "" && len(args) == 1 && (isTableFile(args[0]) || arePictures(args)) {
+			if data.file == "" && answer == "" && len(args) == 1 && (isTableFile(args[0]) || hasPictures(args[0])) {
 				data.file = args[0]
 			}
 			if (data.file == "") == (answer == "") {

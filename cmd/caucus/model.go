@@ -125,8 +125,8 @@ func openTable(d configs.Data, said ...string) (*dataset.Table, error) {
 		o.As = ""
 		t, err = dataset.Open(d.File, o)
 	}
-	if d.File == "YOUR.csv" && err != nil {
-		return nil, errors.New("write the name of your own file in place of YOUR.csv")
+	if (d.File == "YOUR.csv" || d.File == "YOUR-PICTURES/") && err != nil {
+		return nil, errors.New("write the name of your own file in place of " + d.File)
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("there is no file %s. Say where it is with --data, or take the flowers: --data iris", d.File)

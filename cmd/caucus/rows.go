@@ -1,12 +1,16 @@
 package main
 
 import (
+	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"caucus/cmd/caucus/score"
 	"caucus/ml"
+	"caucus/ml/picture"
 	"caucus/node/api"
 )
 
@@ -56,4 +60,31 @@ func readRow(args []string) (row api.Features, err error) {
 		return row, usageError("give all values with their names (Age=29), or none. Words with a blank between them need quotes: Education=\"Not Graduate\"")
 	}
 	return row, nil
+}
+
+// hasPictures reports whether what was typed is a folder with pictures, and no word of a row.
+func hasPictures(arg string) bool {
+	files, _ := picture.All(arg)
+	return picture.IsFolder(arg) && files != nil
+}
+
+// withPicture returns the row that was typed, or the picture that it names if the team predicts from pictures.
+func withPicture(ctx context.Context, c *api.Client, row api.Features, args []string) (api.Features, error) {
+	if len(args) != 1 || !picture.HasEnding(args[0]) && !exists(args[0]) {
+		return row, nil
+	}
+	card, err := c.Card(ctx)
+	switch {
+	case err != nil:
+		return row, err
+	case !card.IsPictures() && len(card.Columns) > 1 && exists(args[0]) && picture.HasEnding(args[0]):
+		return row, score.ErrNoPictures
+	case !card.IsPictures():
+		return row, nil
+	}
+	cell, err := score.Cell(ctx, c, args[0])
+	if err != nil {
+		return row, fmt.Errorf("%s: %w", args[0], err)
+	}
+	return api.Features{List: ml.Row{ml.Text(cell)}}, nil
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/gonum/stat"
 
@@ -14,50 +15,29 @@ import (
 	"caucus/ml/table"
 )
 
-// openFolder reads a folder of pictures that has one folder for each label.
-func openFolder(path string, o Options) (*Table, error) {
-	files, notes, err := picture.Labelled(path, picture.Train)
-	if err != nil {
-		return nil, err
-	}
-	return ofPictures(files, notes, o)
-}
-
-// listedPictures returns the pictures of a table that has nothing to learn from but their names. Of any other table,
-// or if it cannot be read, it returns nil.
-func listedPictures(path string, o Options) []picture.File {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil
-	}
-	defer file.Close()
-	rows, err := table.Open(file, table.Layout{Clean: true})
-	if err != nil {
-		return nil
-	}
-	names := rows.Names()
-	label := picture.LabelColumn(names, o.Label)
-	var features []int
-	for j, name := range names {
-		if j != label && ml.FindName(o.Drop, name) < 0 && !IDName.MatchString(name) && rows.Header()[j] != "" {
-			features = append(features, j)
+// openPictures reads a folder that has one folder for each label, or a table that has nothing to learn from but the
+// names of pictures. For any other file it returns nil.
+func openPictures(path string, info os.FileInfo, o Options) (*Table, error) {
+	if info.IsDir() {
+		files, notes, err := picture.Labelled(path, picture.Train)
+		if err != nil {
+			return nil, err
 		}
+		return ofPictures(files, notes, o)
 	}
-	if len(features) > 1 || label < 0 {
-		return nil
+	if !info.Mode().IsRegular() || !strings.HasSuffix(strings.ToLower(path), ".csv") {
+		return nil, nil
 	}
-	files, column, _ := picture.Listed(path, rows, label)
-	if len(features) == 1 && features[0] != column {
-		return nil
+	isFeature := func(name string) bool { return ml.FindName(o.Drop, name) < 0 && !IDName.MatchString(name) }
+	files, _ := picture.Listed(path, o.Label, isFeature) // reading it as a table says what is wrong
+	if files = slices.DeleteFunc(files, func(f picture.File) bool { return f.Label == "" }); len(files) == 0 {
+		return nil, nil
 	}
-	return slices.DeleteFunc(files, func(f picture.File) bool { return f.Label == "" })
+	return ofPictures(files, []string{"It learns from the pictures that " + path + " names."}, o)
 }
 
 // ofPictures makes a row of each picture that can be read: its look.
 func ofPictures(files []picture.File, notes []string, o Options) (*Table, error) {
-	if o.As == AsNumber {
-		return nil, errors.New("pictures have labels, and no numbers: leave out --as number")
-	}
 	looks := make([][]float64, len(files))
 	problems := picture.Each(len(files), o.Layout.Progress, func(i int) error {
 		content, err := picture.ReadFile(files[i].Path)
@@ -78,6 +58,8 @@ func ofPictures(files []picture.File, notes []string, o Options) (*Table, error)
 	}
 	t.Labels = ml.SortLabels(slices.Clone(answers))
 	switch {
+	case o.As == AsNumber:
+		return nil, errors.New("pictures have labels, and no numbers: leave out --as number")
 	case answers == nil:
 		return nil, withNotes(errors.New("no picture can be read"), f.Notes)
 	case len(t.Labels) > maxLabels:

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"caucus/ml/table"
@@ -30,13 +29,8 @@ func Open(path string, o Options) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	if info.IsDir() {
-		return openFolder(path, o)
-	}
-	if info.Mode().IsRegular() && strings.EqualFold(filepath.Ext(path), ".csv") {
-		if files := listedPictures(path, o); len(files) > 0 {
-			return ofPictures(files, []string{"It learns from the pictures that " + path + " names."}, o)
-		}
+	if t, err := openPictures(path, info, o); t != nil || err != nil {
+		return t, err
 	}
 	o.Layout.Size = info.Size()
 	t, err := Read(f, o)

@@ -27,42 +27,32 @@ func HasEnding(name string) bool {
 // isHidden also holds for what a Mac puts into zip files.
 func isHidden(name string) bool { return strings.HasPrefix(name, ".") || name == "__MACOSX" }
 
-// All returns the pictures in some folders and below them. A path may also be that of a picture.
-func All(paths ...string) (files []File, err error) {
-	for _, root := range paths {
-		if !IsFolder(root) {
-			files = append(files, File{Path: root})
-			continue
-		}
-		err := fs.WalkDir(os.DirFS(root), ".", func(path string, entry fs.DirEntry, err error) error {
-			switch hidden := path != "." && isHidden(filepath.Base(path)); {
-			case err != nil:
-				return err
-			case hidden && entry.IsDir():
-				return fs.SkipDir
-			case !hidden && !entry.IsDir() && HasEnding(path):
-				files = append(files, File{Path: filepath.Join(root, path)})
-			}
-			return nil
-		})
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", root, err)
-		}
+// All returns the pictures in a folder and below it. Of a file, it returns that.
+func All(root string) (files []File, err error) {
+	if !IsFolder(root) {
+		return []File{{Path: root}}, nil
 	}
-	return files, nil
+	// With the separator at its end, root may be a link.
+	err = filepath.WalkDir(root+string(filepath.Separator), func(path string, entry fs.DirEntry, err error) error {
+		switch hidden := err == nil && isHidden(entry.Name()); {
+		case hidden && entry.IsDir() && filepath.Clean(path) != filepath.Clean(root):
+			return fs.SkipDir
+		case err == nil && !hidden && !entry.IsDir() && HasEnding(path):
+			files = append(files, File{Path: path})
+		}
+		return err
+	})
+	return files, err
 }
 
-// A Split is the names of the folders above the labels that are for one purpose, the best first.
-type Split []*regexp.Regexp
-
-// The splits of a data set. They also match seg_train, Training and test_set.
+// Train and Test match the folders above the labels that are for one purpose, also seg_train and test_set.
 var (
-	Train = Split{regexp.MustCompile(`(?i)(^|[-_ ])train(ing)?($|[-_ ])`)}
-	Test  = Split{regexp.MustCompile(`(?i)(^|[-_ ])test(ing)?($|[-_ ])`), regexp.MustCompile(`(?i)(^|[-_ ])val(id|idation)?($|[-_ ])`)}
+	Train = regexp.MustCompile(`(?i)(^|[-_ ])train(ing)?($|[-_ ])`)
+	Test  = regexp.MustCompile(`(?i)(^|[-_ ])(test(ing)?|val(id|idation)?)($|[-_ ])`)
 )
 
 // Labelled returns the pictures of a folder that has one folder for each label, and what people should know.
-func Labelled(folder string, split Split) (files []File, notes []string, err error) {
+func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string, err error) {
 	root := labelRoot(folder, split)
 	if root != folder {
 		notes = append(notes, fmt.Sprintf("The labels are the folders in %s.", root))
@@ -89,18 +79,13 @@ func Labelled(folder string, split Split) (files []File, notes []string, err err
 
 // labelRoot goes down to the folder in which the labels are: into a split, or into the only folder, as a zip file
 // leaves it. A folder train without folders in it is a label, like bus and car.
-func labelRoot(folder string, split Split) string {
+func labelRoot(folder string, split *regexp.Regexp) string {
 	const deepest = 4 // links can lead in a circle
 	for range deepest {
 		names := subfolders(folder)
 		only := len(names) == 1
 		names = slices.DeleteFunc(names, func(name string) bool { return subfolders(filepath.Join(folder, name)) == nil })
-		next := -1
-		for _, pattern := range split {
-			if next < 0 {
-				next = slices.IndexFunc(names, pattern.MatchString)
-			}
-		}
+		next := slices.IndexFunc(names, split.MatchString)
 		if next < 0 && (!only || len(names) == 0) {
 			break
 		}

@@ -1,7 +1,6 @@
 package picture
 
 import (
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -13,100 +12,77 @@ import (
 	"caucus/ml/table"
 )
 
-// Listed returns the picture of each row of a table that has their names in a column, as contests have it, and the
-// place of that column. If there is none, files is nil. label is the place of the column with the labels, or -1.
-func Listed(path string, rows *table.Reader, label int) (files []File, column int, err error) {
-	const tried = 10 // rows; most of them must name a file
-	var all [][]string
-	var find func(name string) string
-	for {
+// Listed returns the picture of each row of a table that has their names in a column, as contests have it. Of any
+// other table it returns nil. label names the column with the labels; by default it has a usual name, or is the last.
+// isFeature, if not nil, reports the columns from which a model could learn in place of the pictures.
+func Listed(path, label string, isFeature func(name string) bool) (files []File, err error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	rows, err := table.Open(file, table.Layout{Clean: true})
+	if err != nil {
+		return nil, err
+	}
+	names := rows.Names()
+	answer := ml.FindName(names, label)
+	if label == "" {
+		if answer = ml.LabelColumn(names); answer < 0 {
+			answer = len(names) - 1
+		}
+	}
+	var features []int
+	for j, name := range names {
+		if j != answer && isFeature != nil && rows.Header()[j] != "" && isFeature(name) {
+			features = append(features, j)
+		}
+	}
+	var column int
+	var pathOf func(name string) string
+	for len(features) <= 1 {
 		cells, err := rows.Next()
-		if err != nil && err != io.EOF {
-			return nil, -1, fmt.Errorf("%s: %w", path, err)
-		}
-		if err == nil {
-			all = append(all, slices.Clone(cells))
-		}
-		if find == nil && (err == io.EOF || len(all) == tried) {
-			if column, find = locate(path, all); find == nil {
-				return nil, -1, nil
-			}
-		}
 		if err == io.EOF {
 			break
+		} else if err != nil {
+			return nil, err
 		}
-	}
-	for _, cells := range all {
-		file := File{Path: find(cells[column])}
-		if label >= 0 && label != column {
-			file.Label = strings.TrimSpace(cells[label])
-		}
-		files = append(files, file)
-	}
-	return files, column, nil
-}
-
-// LabelColumn returns the place of the column with this name, else of the one that most likely has the labels, or -1.
-func LabelColumn(names []string, name string) int {
-	if name != "" {
-		return ml.FindName(names, name)
-	}
-	if i := ml.LabelColumn(names); i >= 0 || len(names) == 1 {
-		return i
-	}
-	return len(names) - 1
-}
-
-// locate finds the column that names pictures, and how a name becomes a path. The ending may be left out.
-func locate(path string, rows [][]string) (column int, find func(name string) string) {
-	for _, folder := range foldersBeside(path) {
-		for _, ending := range []string{"", ".jpg", ".png", ".jpeg"} {
-			find = func(name string) string {
-				if name = strings.TrimSpace(name) + ending; filepath.IsAbs(name) {
-					return name
-				}
-				return filepath.Join(folder, name)
-			}
-			found := map[int]int{}
-			for _, cells := range rows {
-				for j, cell := range cells {
-					if _, err := os.Stat(find(cell)); err == nil && HasEnding(find(cell)) {
-						found[j]++
-					}
-					if 2*found[j] > len(rows) {
-						return j, find
-					}
-				}
+		if pathOf == nil {
+			if column, pathOf = locate(path, cells); pathOf == nil || features != nil && features[0] != column {
+				break
 			}
 		}
+		if files = append(files, File{Path: pathOf(cells[column])}); answer >= 0 && answer != column {
+			files[len(files)-1].Label = strings.TrimSpace(cells[answer])
+		}
 	}
-	return -1, nil
+	return files, nil
 }
 
 var pictureFolder = regexp.MustCompile(`(?i)image|img|photo|picture|train|test|val`)
 
-// foldersBeside returns where the pictures of a table may be. For test.csv, test/ comes first: train/ may have the
-// same names.
-func foldersBeside(path string) []string {
-	stem := strings.ToLower(strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)))
-	var named, others []string
-	parents := []string{filepath.Dir(path)}
-	for range 2 {
-		var found []string
-		for _, parent := range parents {
-			for _, name := range subfolders(parent) {
-				folder, word := filepath.Join(parent, name), strings.ToLower(pictureFolder.FindString(name))
-				if word == "" {
-					continue
-				}
-				if found = append(found, folder); strings.Contains(stem, word) || strings.Contains(strings.ToLower(name), stem) {
-					named = append(named, folder)
-				} else {
-					others = append(others, folder)
+// locate finds the cell of a row that names a picture, and how such a name becomes a path. Its ending may be left out.
+// For test.csv, it looks in test/ first: train/ may have the same names.
+func locate(path string, cells []string) (column int, pathOf func(name string) string) {
+	folders, purpose := []string{filepath.Dir(path), ""}, strings.ToLower(pictureFolder.FindString(filepath.Base(path)))
+	for _, name := range subfolders(folders[0]) {
+		folder, place := filepath.Join(filepath.Dir(path), name), len(folders)
+		if purpose != "" && strings.Contains(strings.ToLower(name), purpose) {
+			place = 0
+		}
+		if pictureFolder.MatchString(name) {
+			folders = slices.Insert(folders, place, folder, filepath.Join(folder, name)) // a zip file leaves train/train
+		}
+	}
+	for _, folder := range folders {
+		for _, ending := range []string{"", ".jpg", ".png", ".jpeg"} {
+			pathOf = func(name string) string { return filepath.Join(folder, strings.TrimSpace(name)+ending) }
+			for j, cell := range cells {
+				if _, err := os.Stat(pathOf(cell)); err == nil && HasEnding(pathOf(cell)) {
+					return j, pathOf
 				}
 			}
 		}
-		parents = found
 	}
-	return slices.Concat(named, []string{filepath.Dir(path)}, others)
+	return 0, nil
 }

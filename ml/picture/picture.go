@@ -13,7 +13,6 @@ import (
 	_ "image/gif" // image.Decode knows the formats that are imported
 	"image/jpeg"
 	"image/png"
-	"io"
 	"os"
 	"runtime/debug"
 
@@ -53,14 +52,7 @@ func ReadFile(path string) ([]byte, error) {
 	case info.Size() > MaxBytes:
 		return nil, ErrTooLarge
 	}
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, errors.Unwrap(err)
-	}
-	defer file.Close()
-	content := make([]byte, info.Size())
-	_, err = io.ReadFull(file, content)
-	return content, err
+	return os.ReadFile(path)
 }
 
 // Decode reads a picture. The file may come from a stranger. It waits while other large pictures are read.
@@ -94,6 +86,8 @@ func measure(file []byte) (int64, error) {
 		return 0, errors.New("it is no JPEG, PNG, GIF, WebP or BMP file: save it as one of these")
 	case err != nil:
 		return 0, damaged(err)
+	case pixels <= 0:
+		return 0, damaged("no pixels")
 	case pixels > maxPixels:
 		return 0, fmt.Errorf("it has %d x %d pixels, and %d million are the most: save it smaller", size.Width, size.Height, maxPixels/1_000_000)
 	}
@@ -114,14 +108,11 @@ func decode(file []byte, withPixels bool) (p Picture, err error) {
 	if err != nil {
 		return p, damaged(err)
 	}
-	if source.Bounds().Empty() {
-		return p, damaged("no pixels")
-	}
 	if format == "webp" {
 		widenRange(source)
 	}
 	orientation := orientationOf(file, format)
-	p.Look = lookOf(turn(resize(source, lookSide, lookSide), orientation))
+	p.Look = lookOf(turn(resize(source, lookSide, lookSide, 2), orientation))
 	if withPixels {
 		p.Pixels, err = clean(file, format, source, orientation)
 	}
@@ -141,7 +132,7 @@ func clean(file []byte, format string, source image.Image, orientation int) ([]b
 	}
 	result := source
 	if _, isLossy := source.(*image.YCbCr); !stays || isLossy {
-		result = turn(resize(source, max(size.X, 1), max(size.Y, 1)), orientation)
+		result = turn(resize(source, max(size.X, 1), max(size.Y, 1), 1), orientation)
 	}
 	if _, isGray := source.(*image.Gray); isGray { // a model may expect one channel
 		gray := image.NewGray(result.Bounds())

@@ -1,10 +1,12 @@
 package server
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
+	"mime/multipart"
 	"net/http"
 	"slices"
 	"strings"
@@ -22,54 +24,44 @@ import (
 const (
 	uploadBody   = picture.MaxBytes + 64<<10 // with the rest of its form
 	uploadWithin = time.Minute               // to wait for a place, and again to arrive: phones are slow
+	mostParts    = 100                       // of a form
 )
 
 const howToAsk = "this team predicts from pictures. Send one: caucus consensus rose.jpg, or curl -F file=@rose.jpg"
 
-// isUpload reports whether a question brings the files of pictures.
+// isUpload reports whether a question is a form with the files of pictures.
 func (s *Server) isUpload(c *gin.Context) bool {
-	kind, route := c.ContentType(), c.FullPath()
-	isFile := kind == gin.MIMEMultipartPOSTForm || kind == "application/octet-stream" || strings.HasPrefix(kind, "image/")
-	return isFile && (route == "/consensus" || strings.HasSuffix(route, "/predict")) && s.Team.Now().Form.IsPictures()
+	isQuestion := c.FullPath() == "/consensus" || strings.HasSuffix(c.FullPath(), "/predict")
+	return c.ContentType() == gin.MIMEMultipartPOSTForm && isQuestion && s.Team.Now().Form.IsPictures()
 }
 
-// readUpload reads a question whose body is a picture, or a form with pictures. No file is written.
+// readUpload reads such a form. Unlike ParseMultipartForm, it never writes a file.
 func (s *Server) readUpload(c *gin.Context) (q api.Question, err error) {
 	if c.Request.ContentLength > uploadBody {
 		return q, problem(http.StatusRequestEntityTooLarge, "the picture is refused: "+picture.ErrTooLarge.Error())
 	}
-	add := func(file []byte) {
-		if len(file) > 0 {
-			q.Instances = append(q.Instances, api.Features{List: ml.Row{ml.Text(picture.Inline(file))}})
+	given := c.Request.URL.Query()
+	form, err := c.Request.MultipartReader()
+	for parts := 0; err == nil && parts < mostParts; parts++ {
+		var part *multipart.Part
+		if part, err = form.NextPart(); err != nil {
+			break
+		}
+		var content []byte
+		if content, err = io.ReadAll(part); part.FileName() != "" {
+			q.Instances = append(q.Instances, api.Features{List: ml.Row{ml.Text(picture.Inline(content))}})
+		} else {
+			given.Add(part.FormName(), string(content))
 		}
 	}
-	given := c.Request.URL.Query()
-	if form, notForm := c.Request.MultipartReader(); notForm != nil {
-		file, err := readBody(c)
-		if add(file); err != nil {
-			return q, err
-		}
-	} else {
-		for part, err := form.NextPart(); err != io.EOF && len(q.Instances) <= rows.MostPictures; part, err = form.NextPart() {
-			var content []byte
-			if err == nil {
-				content, err = io.ReadAll(part)
-			}
-			switch {
-			case err != nil:
-				return q, fmt.Errorf("the form cannot be read: %w", err)
-			case part.FileName() != "":
-				add(content)
-			case slices.Contains(slices.Concat(settings, rowSettings), part.FormName()):
-				given.Add(part.FormName(), string(content))
-			}
-		}
-		_, _ = readBody(c) // what follows the form; this ends the time limit
+	if err != io.EOF {
+		return q, fmt.Errorf("the form cannot be read: %w", cmp.Or(err, errors.New("it has too many fields")))
 	}
 	if len(q.Instances) == 1 {
 		q.Features, q.Instances = &q.Instances[0], nil
 	}
-	return q, s.addOptions(&q.Options, given)
+	_, err = readBody(c) // nothing is left, but this ends the time limit
+	return q, cmp.Or(err, s.addOptions(&q.Options, given))
 }
 
 // pictureRows reads rows that have one value each, the picture.
@@ -89,14 +81,10 @@ func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Featur
 		return rows.Rows{}, err
 	}
 	asked, problems := rows.OfPictures(c.Request.Context(), cells, v.NeedsPixels())
-	switch i := slices.IndexFunc(problems, func(err error) bool { return err != nil }); {
-	case i < 0:
-		return asked, nil
-	case len(cells) == 1:
-		return asked, fmt.Errorf("the picture is refused: %w", problems[i])
-	default:
+	if i := slices.IndexFunc(problems, func(err error) bool { return err != nil }); i >= 0 {
 		return asked, fmt.Errorf("picture %d is refused: %w", i+1, problems[i])
 	}
+	return asked, nil
 }
 
 // checkLinks keeps strangers from the files of this machine.

@@ -81,6 +81,9 @@ func (s *Server) searchFormat(ctx context.Context, question ml.Row) (*guess, err
 func (s *Server) try(ctx context.Context, rows []ml.Row) (_ *guess, picky []guess, _ error) {
 	switch c, err := findCard(ctx, s.base); {
 	case err == nil:
+		if !c.card.Predicts() { // a notebook leaves the labels of its pictures to the node
+			c.card.Labels = s.given.Labels
+		}
 		return &guess{format: c, columns: c.card.Columns, width: len(c.card.Columns)}, nil, nil
 	case asRefusal(err) == nil || asRefusal(err).busy:
 		return nil, nil, err // the server is away

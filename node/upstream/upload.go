@@ -7,7 +7,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"image"
-	"image/png"
+	"image/jpeg"
 	"mime/multipart"
 	"net/http"
 	"net/textproto"
@@ -72,15 +72,9 @@ func (s *Server) tryUploads(ctx context.Context, wanted fields) (_ *guess, picky
 		s.base.Host, cmp.Or(s.base.Path, "/predict"), no)
 }
 
-// SamplePicture returns a made-up picture with all colours.
+// SamplePicture returns a made-up picture of one colour.
 func SamplePicture() ml.Value {
-	sample := image.NewRGBA(image.Rect(0, 0, 64, 64))
-	for i := range sample.Pix {
-		if sample.Pix[i] = uint8(i * 7); i%4 == 3 {
-			sample.Pix[i] = 255 // opaque
-		}
-	}
 	var file bytes.Buffer
-	_ = png.Encode(&file, sample) // a Buffer takes all
+	_ = jpeg.Encode(&file, image.NewYCbCr(image.Rect(0, 0, 64, 64), image.YCbCrSubsampleRatio420), nil) // a Buffer takes all
 	return ml.Text(picture.Inline(file.Bytes()))
 }

@@ -1,9 +1,11 @@
 package score
 
 import (
+	"cmp"
 	"context"
 	"encoding/csv"
-	"fmt"
+	"errors"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -18,6 +20,9 @@ import (
 // picturesAtOnce is how many pictures one question has: few enough for a progress bar, and for a slow network.
 const picturesAtOnce = 16
 
+// ErrNoPictures says that the team predicts from a table.
+var ErrNoPictures = errors.New("the team predicts from a table. For pictures, start a node with a folder: caucus serve photos/")
+
 // Cell returns a picture as a node gets it. A node on this machine gets a link. Another one gets only the pixels.
 func Cell(ctx context.Context, c *api.Client, path string) (string, error) {
 	if c.IsLocal {
@@ -28,17 +33,17 @@ func Cell(ctx context.Context, c *api.Client, path string) (string, error) {
 		return "", err
 	}
 	p, err := picture.Decode(ctx, file, true)
-	return picture.Inline(p.Pixels), err
+	if err != nil {
+		return "", err
+	}
+	return picture.Inline(p.Pixels), nil
 }
 
 // cells returns the Cell of each file. That of a file which cannot be read is empty.
 func cells(ctx context.Context, c *api.Client, files []picture.File) (cells, notes []string) {
 	cells = make([]string, len(files))
-	problems := picture.Each(len(files), nil, func(i int) error {
-		cell, err := Cell(ctx, c, files[i].Path)
-		if err == nil {
-			cells[i] = cell
-		}
+	problems := picture.Each(len(files), nil, func(i int) (err error) {
+		cells[i], err = Cell(ctx, c, files[i].Path)
 		return err
 	})
 	return cells, picture.LeftOut(files, problems)
@@ -56,7 +61,7 @@ func TestTable(ctx context.Context, c *api.Client, path, column string) (test ap
 	if err != nil {
 		return test, err
 	}
-	test.CSV = namesOf(files, true)
+	test.CSV = namesOf(files, 2)
 	test.Pictures, leftOut = cells(ctx, c, files)
 	terminal.Notes(append(notes, leftOut...))
 	return test, nil
@@ -64,61 +69,41 @@ func TestTable(ctx context.Context, c *api.Client, path, column string) (test ap
 
 // listed returns the pictures that a table names.
 func listed(path, label string) ([]picture.File, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-	rows, err := table.Open(file, table.Layout{Clean: true})
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	files, _, err := picture.Listed(path, rows, picture.LabelColumn(rows.Names(), label))
+	files, err := picture.Listed(path, label, nil)
 	if files == nil && err == nil {
-		err = fmt.Errorf("this team predicts from pictures, and %s names none that are beside it. Name a folder of pictures", path)
+		err = errors.New("the team predicts from pictures, and this table names none that are beside it. Name a folder of pictures")
 	}
 	return files, err
 }
 
-// namesOf returns a table with the path of each picture, and perhaps its label.
-func namesOf(files []picture.File, labelled bool) string {
-	lines := [][]string{{ml.PictureColumn().Name, ml.PictureTarget}}
+// namesOf returns a table with the path of each picture, and its label if there are two columns.
+func namesOf(files []picture.File, columns int) string {
+	lines := [][]string{[]string{ml.PictureColumn().Name, ml.PictureTarget}[:columns]}
 	for _, file := range files {
 		if strings.IndexAny(file.Path, "=+-@") == 0 { // a spreadsheet would take it for a formula
 			file.Path = "./" + file.Path
 		}
-		lines = append(lines, []string{file.Path, file.Label})
-	}
-	for i := 0; !labelled && i < len(lines); i++ {
-		lines[i] = lines[i][:1]
+		lines = append(lines, []string{file.Path, file.Label}[:columns])
 	}
 	var text strings.Builder
 	_ = csv.NewWriter(&text).WriteAll(lines) // a Builder takes all
 	return text.String()
 }
 
-// readPictures is read for a team of pictures. The rows are those of a table, or the names of the files.
-func (s *scoring) readPictures() (err error) {
-	s.progress = terminal.Progress("asking")
-	var text []byte
-	if !picture.IsFolder(s.Data) && !picture.HasEnding(s.Data) {
-		if s.pictures, err = listed(s.Data, ""); err != nil {
-			return err
-		}
-		if text, err = os.ReadFile(s.Data); err != nil {
-			return err
-		}
+// readPictures is as read, for a team of pictures. The rows are those of a table, or the names of the files.
+func (s *scoring) readPictures(file *os.File) (err error) {
+	var rows io.Reader = file
+	if picture.IsFolder(s.Data) || picture.HasEnding(s.Data) {
+		s.pictures, err = picture.All(s.Data)
+		rows = strings.NewReader(namesOf(s.pictures, 1))
 	} else {
-		if s.pictures, err = picture.All(slices.Insert(s.More, 0, s.Data)...); err != nil {
-			return err
-		}
-		text = []byte(namesOf(s.pictures, false))
+		s.pictures, err = listed(s.Data, "")
 	}
-	if s.pictures == nil {
-		return fmt.Errorf("there is no picture in %s", s.Data)
+	if s.pictures == nil || err != nil {
+		return cmp.Or(err, errors.New("there is no picture in it"))
 	}
-	if s.in, err = table.Open(strings.NewReader(string(text)), table.Layout{Clean: true}); err == nil {
-		s.forms = slices.Repeat([]table.Form{{Text: true}}, len(s.in.Header()))
+	if s.in, err = table.Open(rows, table.Layout{Clean: true}); err == nil {
+		s.forms, s.progress = slices.Repeat([]table.Form{{Text: true}}, len(s.in.Header())), terminal.Progress("asking")
 	}
 	return err
 }

@@ -21,14 +21,13 @@ import (
 
 // A File says which file is asked, and how its answers are written.
 type File struct {
-	Data          string   // the file, or a folder of pictures
-	More          []string // other pictures, if Data is one
-	Save          string   // the file for the answers; empty: standard output
-	Check         bool     // write the rows to check into another file
-	Resume        bool     // go on where the last run stopped
-	Probabilities bool     // write one for each label
-	Sure          bool     // write how sure each answer is
-	Like          string   // a file that shows how the answers should look
+	Data          string // the file, or a folder of pictures
+	Save          string // the file for the answers; empty: standard output
+	Check         bool   // write the rows to check into another file
+	Resume        bool   // go on where the last run stopped
+	Probabilities bool   // write one for each label
+	Sure          bool   // write how sure each answer is
+	Like          string // a file that shows how the answers should look
 	Layout        table.Layout
 }
 
@@ -83,17 +82,8 @@ func (s *scoring) score(ctx context.Context) error {
 		return err
 	}
 	defer file.Close()
-	switch {
-	case s.card.IsPictures():
-		if err := s.readPictures(); err != nil {
-			return err
-		}
-	case picture.IsFolder(s.Data) || picture.HasEnding(s.Data):
-		return fmt.Errorf("%s predicts from a table, and %s is none. For pictures, start a node with a folder: caucus serve photos/", s.card.Name, s.Data)
-	default:
-		if err := s.read(file); err != nil {
-			return fmt.Errorf("%s: %w", s.Data, err)
-		}
+	if err := s.read(file); err != nil {
+		return fmt.Errorf("%s: %w", s.Data, err)
 	}
 	defer s.closeJournal()
 	if err := s.prepare(); err != nil {
@@ -126,6 +116,12 @@ func (s *scoring) score(ctx context.Context) error {
 // read looks through the whole file, so that all parts of it are read in the same way. Then it begins
 // to read it again.
 func (s *scoring) read(file *os.File) error {
+	if s.card.IsPictures() {
+		return s.readPictures(file)
+	}
+	if picture.IsFolder(s.Data) || picture.HasEnding(s.Data) {
+		return ErrNoPictures
+	}
 	info, err := file.Stat()
 	if err != nil {
 		return err

@@ -1,0 +1,92 @@
+package picture
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// inFolder makes empty files in a new working directory.
+func inFolder(t *testing.T, names string) {
+	t.Chdir(t.TempDir())
+	for name := range strings.FieldsSeq(names) {
+		if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		write(t, name, "")
+	}
+}
+
+func write(t *testing.T, name, content string) {
+	if err := os.WriteFile(name, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func show(files []File) string {
+	var words []string
+	for _, file := range files {
+		words = append(words, file.Label+"="+filepath.ToSlash(file.Path))
+	}
+	return strings.Join(words, " ")
+}
+
+func TestFoldersAsPeopleHaveThem(t *testing.T) {
+	for _, c := range []struct {
+		files string
+		split *regexp.Regexp
+		want  string
+	}{
+		{"a/1.JPG a/.DS_Store a/._1.JPG a/Thumbs.db b/2.WebP b/notes.txt .cache/3.png __MACOSX/a/1.jpg 4.png", Train, "a=a/1.JPG b=b/2.WebP"},
+		{"a/monday/1.png a/.ipynb_checkpoints/1.png b/2.heic", Train, "a=a/monday/1.png b=b/2.heic"},
+		{"train/a/1.png test/a/2.png val/a/3.png", Train, "a=train/a/1.png"},
+		{"train/a/1.png test/a/2.png val/a/3.png", Test, "a=test/a/2.png"},
+		{"Training/a/1.png valid/a/3.png", Test, "a=valid/a/3.png"},
+		{"zip/seg_train/seg_train/a/1.png zip/seg_test/seg_test/a/2.png", Train, "a=zip/seg_train/seg_train/a/1.png"},
+		{"bus/1.png train/2.png", Train, "bus=bus/1.png train=train/2.png"},
+		{"rose/1.png", Train, "rose=rose/1.png"},
+		{"1.png 2.png", Train, ""},
+	} {
+		inFolder(t, c.files)
+		if files, _, err := Labelled(".", c.split); show(files) != c.want || (err != nil) != (c.want == "") {
+			t.Errorf("%s: got %s, %v; want %s", c.files, show(files), err, c.want)
+		}
+	}
+}
+
+func TestTablesThatNamePictures(t *testing.T) {
+	inFolder(t, "train_images/1.png train_images/2.png test_images/1.png images/a.jpg")
+	isFeature := func(name string) bool { return name != "id" }
+	for _, c := range []struct{ name, table, want string }{
+		{"train.csv", "id,breed\n1,pug\n2,lab\n", "pug=train_images/1.png lab=train_images/2.png"},
+		{"test.csv", "id\n1\n", "=test_images/1.png"},
+		{"labels.csv", "label,file\npug,a.jpg\n", "pug=images/a.jpg"},
+		{"labels.csv", "id,path,label\n7,images/a.jpg,pug\n", "pug=images/a.jpg"},
+		{"pets.csv", "file,age,label\na.jpg,3,pug\n", ""},
+		{"pets.csv", "id,age,label\n1,3,pug\n", ""},
+		{"gone.csv", "file,label\nb.jpg,pug\n", ""},
+	} {
+		write(t, c.name, c.table)
+		if files, err := Listed(c.name, "", isFeature); show(files) != c.want || err != nil {
+			t.Errorf("%q: got %s, %v; want %s", c.table, show(files), err, c.want)
+		}
+	}
+}
+
+func TestALinkOpensOnlyTheFileThatItWasMadeOf(t *testing.T) {
+	inFolder(t, "")
+	write(t, "a.png", string(encode(t, "png", flag(8, 8))))
+	link, _ := Link("a.png")
+	if _, err := Open(t.Context(), link, false); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Content(link); err == nil {
+		t.Error("Content follows a link")
+	}
+	write(t, "a.png", string(encode(t, "png", flag(16, 16))))
+	if _, err := Open(t.Context(), link, false); err == nil {
+		t.Error("it opens another picture")
+	}
+}
