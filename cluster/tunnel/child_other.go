@@ -1,7 +1,0 @@
-//go:build !unix
-
-package tunnel
-
-import "os/exec"
-
-func runChild(cmd *exec.Cmd) error { return cmd.Run() }

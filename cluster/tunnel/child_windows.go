@@ -1,0 +1,37 @@
+package tunnel
+
+import (
+	"fmt"
+	"os/exec"
+	"unsafe"
+
+	"golang.org/x/sys/windows"
+)
+
+// runChild runs a program that ends with this one, even if this one is killed: a tunnel that is left behind would
+// make the next node public. Windows ends all programs of a job when the last handle to it is closed.
+func runChild(cmd *exec.Cmd) error {
+	job, err := windows.CreateJobObject(nil, nil)
+	if err != nil {
+		return err
+	}
+	defer windows.CloseHandle(job)
+	var limits windows.JOBOBJECT_EXTENDED_LIMIT_INFORMATION
+	limits.BasicLimitInformation.LimitFlags = windows.JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE
+	_, err = windows.SetInformationJobObject(job, windows.JobObjectExtendedLimitInformation,
+		uintptr(unsafe.Pointer(&limits)), uint32(unsafe.Sizeof(limits)))
+	if err != nil {
+		return err
+	}
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	cmd.Process.WithHandle(func(process uintptr) { // each process has one on Windows
+		err = windows.AssignProcessToJobObject(job, windows.Handle(process))
+	})
+	if err != nil {
+		cmd.Process.Kill()
+		return fmt.Errorf("it cannot be tied to this node: %w (%v)", err, cmd.Wait())
+	}
+	return cmd.Wait()
+}

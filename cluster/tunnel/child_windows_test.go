@@ -1,0 +1,46 @@
+package tunnel
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"testing"
+	"time"
+)
+
+// The test starts itself as a node, which starts it as the program. Both hold a pipe, which ends with them.
+func TestTheProgramEndsWithAKilledNode(t *testing.T) {
+	self := func(role string) *exec.Cmd {
+		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		cmd.Env = append(os.Environ(), "ROLE="+role)
+		return cmd
+	}
+	switch os.Getenv("ROLE") {
+	case "node":
+		program := self("program")
+		program.Stdout = os.Stdout
+		t.Fatal(runChild(program))
+	case "program":
+		fmt.Println("open")
+		time.Sleep(2 * time.Minute)
+		return
+	}
+	node := self("node")
+	printed, err := node.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := node.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer node.Wait()
+	line, _ := bufio.NewReader(printed).ReadString('\n')
+	node.Process.Kill()
+	killed := time.Now()
+	io.Copy(io.Discard, printed)
+	if line != "open\n" || time.Since(killed) > time.Minute {
+		t.Errorf("the program said %q, and lived %v longer than its node", line, time.Since(killed))
+	}
+}
