@@ -13,7 +13,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # some tests build earlier releases
           persist-credentials: false
@@ -34,13 +34,14 @@ jobs:
         shell: bash
     steps:
       - run: git config --global core.autocrlf false # test data must keep their bytes
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version: "1.26"
+          check-latest: true
       - run: go build ./...
       # Without CI, a test is skipped if a program that it needs is missing. On Linux, none is.
       - run: CI='' go test -timeout 30m ./...

@@ -13,13 +13,14 @@ jobs:
     permissions:
       contents: write # to attach the files
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version: "1.26"
+          check-latest: true
           cache: false # all that people download is built here
       - run: make release
       - name: The tag is the number in version.go
