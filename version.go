@@ -15,8 +15,14 @@ const Version = "0.5.0"
 // See python/wheel.py.
 var Repository string
 
-// InstallLine returns the command that installs the program, or "" without a Repository.
+// Wheels is the address of the list of this release's wheels, if the program is a release on GitHub.
+var Wheels string
+
+// InstallLine returns the command that installs the program, or "" without a Repository. It suits any system.
 func InstallLine() string {
+	if Wheels != "" {
+		return "pip install -r " + Wheels
+	}
 	if Repository == "" {
 		return ""
 	}

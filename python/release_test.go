@@ -5,12 +5,15 @@ package python_test
 import (
 	"archive/zip"
 	"bufio"
+	"bytes"
 	"crypto/sha256"
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -65,8 +68,12 @@ func TestOnlyAPublicAddressIsKept(t *testing.T) {
 }
 
 func TestReleaseOfATaggedClone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it builds a release")
+	}
 	needs(t, "python3", "git", "make")
-	const password, address = "made-up-password", "https://forge.example/ana/caucus.git"
+	const password, address = "made-up-password", "https://github.com/ana/caucus.git" // nothing calls it
+	const downloads = "https://github.com/ana/caucus/releases/download/v" + caucus.Version + "/"
 	const makeClone = `set -e
 tar -C .. -c Makefile LICENSE go.mod go.sum $(cd ..; ls *.go; ls -d */ | grep -v -e ^dist -e ^bin) | tar -x -C "$1"
 cd "$1"
@@ -86,7 +93,7 @@ make release PLATFORMS="$4"`
 	}
 	sums, _ := os.ReadFile(filepath.Join(dist, "SHA256SUMS"))
 	var all strings.Builder
-	for _, file := range []string{program, wheels[0], filepath.Join(dist, "licenses.txt")} {
+	for _, file := range []string{program, wheels[0], filepath.Join(dist, "licenses.txt"), filepath.Join(dist, "wheels.txt")} {
 		content, err := os.ReadFile(file)
 		line := fmt.Sprintf("%x  %s\n", sha256.Sum256(content), filepath.Base(file))
 		if err != nil || !strings.Contains(string(sums), line) {
@@ -102,11 +109,46 @@ make release PLATFORMS="$4"`
 	}
 
 	terminal, page := invitations(t, program)
-	if !strings.Contains(terminal, "\n  pip install git+"+address+"\n") {
+	if !strings.Contains(terminal, "\n  pip install -r "+downloads+"wheels.txt\n") {
 		t.Errorf("the terminal does not say how to install it:\n%s", terminal)
 	}
-	if n := strings.Count(page, "<code>pip install git&#43;"+address+"</code>"); n != 2 {
+	if n := strings.Count(page, "<code>pip install -r "+downloads+"wheels.txt</code>"); n != 2 {
 		t.Errorf("the page says %d times how to install it, want once for the owner and once for who is invited", n)
+	}
+	installFrom(t, dist, downloads)
+}
+
+// installFrom plays the line that a release prints, without git and Go. A server here stands in for the downloads.
+func installFrom(t *testing.T, dist, downloads string) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		file, _ := os.ReadFile(filepath.Join(dist, path.Base(r.URL.Path))) // else pip complains
+		if r.URL.Path == "/wheels.txt" {
+			file = bytes.ReplaceAll(file, []byte(downloads), []byte("http://"+r.Host+"/"))
+			file = append(file, `caucus @ http://`+r.Host+`/caucus-1-py3-none-win_amd64.whl ; sys_platform == "win32"`...)
+		}
+		w.Header().Set("Content-Type", "application/octet-stream")
+		w.Write(file)
+	}))
+	defer server.Close()
+	venv := t.TempDir()
+	output(t, "python3", "-m", "venv", venv)
+	t.Setenv("PATH", filepath.Join(venv, "bin"))
+	t.Setenv("NO_PROXY", "127.0.0.1")
+	output(t, "pip", "install", "--no-index", "-r", server.URL+"/wheels.txt")
+	if version := output(t, "caucus", "version"); !strings.HasPrefix(version, "caucus "+caucus.Version+" ") {
+		t.Errorf("pip has installed %s", version)
+	}
+}
+
+func TestOnlyAReleaseOnGitHubHasWheels(t *testing.T) {
+	needs(t, "python3")
+	const script = `import sys, wheel
+wheel.repository, wheel.commit = lambda: sys.argv[1], lambda: sys.argv[2]
+print(wheel.downloads())`
+	for _, c := range [][2]string{{"https://github.com/ana/caucus", "g1a2b3c4"}, {"https://forge.example/ana/caucus", ""}, {"", ""}} {
+		if got := output(t, "python3", "-Bc", script, c[0], c[1]); got != "" {
+			t.Errorf("%q: %s", c, got)
+		}
 	}
 }
 

@@ -21,8 +21,16 @@ TAGS = {  # The programs need no C library, so those for Linux run on Alpine, to
     "linux/arm64": "manylinux_2_17_aarch64.musllinux_1_1_aarch64",
     "darwin/amd64": "macosx_{macos}_0_x86_64",
     "darwin/arm64": "macosx_{macos}_0_arm64",
-    "windows/amd64": "win_amd64",
+    "windows/amd64": "win_amd64.win_arm64",  # see MARKERS
     "windows/arm64": "win_arm64",
+}
+MARKERS = {  # by which pip chooses among the wheels of a release
+    "linux/amd64": 'sys_platform == "linux" and platform_machine == "x86_64"',
+    "linux/arm64": 'sys_platform == "linux" and platform_machine == "aarch64"',
+    "darwin/amd64": 'sys_platform == "darwin" and platform_machine == "x86_64"',
+    "darwin/arm64": 'sys_platform == "darwin" and platform_machine == "arm64"',
+    # On ARM, no marker tells whether Python itself is for ARM. Windows runs this program there, too.
+    "windows/amd64": 'sys_platform == "win32"',
 }
 root = pathlib.Path(__file__).parent.parent
 
@@ -82,6 +90,13 @@ def public(origin: str) -> str:
     return ""
 
 
+def downloads() -> str:
+    """Return the address under which the files of this release are, or nothing. The workflow puts them on GitHub."""
+    address = repository().removesuffix(".git")
+    is_release = address.startswith("https://github.com/") and not commit()
+    return f"{address}/releases/download/v{number()}/" if is_release else ""
+
+
 def number() -> str:
     found = re.search('Version = "(.+)"', (root / "version.go").read_text("utf-8"))
     assert found, "version.go has no number"
@@ -93,6 +108,8 @@ def build(platform: str, folder: pathlib.Path) -> pathlib.Path:
     system, processor = platform.split("/")
     program = folder.absolute() / f"caucus-{system}-{processor}{'.exe' if system == 'windows' else ''}"
     known = f"-X main.commit={commit()} -X caucus.Repository={repository()}"
+    if downloads():
+        known += f" -X caucus.Wheels={downloads()}wheels.txt"
     flags = ["-buildvcs=false", "-tags=nomsgpack", "-trimpath", f"-ldflags=-s -w {known}"]
     run("go", "build", *flags, "-o", str(program), "./cmd/caucus", GOOS=system, GOARCH=processor)
     return program
@@ -147,10 +164,17 @@ def pack(program: pathlib.Path, platform: str, folder: pathlib.Path) -> str:
 
 
 def release(platforms: list[str], dist: pathlib.Path) -> None:
-    """Write the programs, the wheels, the licences and the checksums of them all."""
+    """Write the programs, the wheels with their list for pip, the licences and the checksums of them all."""
     dist.mkdir(exist_ok=True)
+    wheels = ""
     for platform in platforms:
-        print(pack(build(platform, dist), platform, dist))
+        name = pack(build(platform, dist), platform, dist)
+        print(name)
+        if platform in MARKERS:
+            digest = hashlib.sha256((dist / name).read_bytes()).hexdigest()
+            wheels += f"caucus @ {downloads()}{name}#sha256={digest} ; {MARKERS[platform]}\n"
+    if downloads():
+        (dist / "wheels.txt").write_bytes(wheels.encode())
     (dist / "licenses.txt").write_text(licences(*platforms), "utf-8")
     files = sorted(file for file in dist.iterdir() if file.name != "SHA256SUMS")
     sums = "".join(f"{hashlib.sha256(file.read_bytes()).hexdigest()}  {file.name}\n" for file in files)
