@@ -24,11 +24,11 @@ func Replace(path string, data []byte) error {
 	if err = cmp.Or(err, temp.Sync(), temp.Close()); err != nil {
 		return CannotWrite(path, err)
 	}
-	return CannotWrite(path, rename(temp.Name(), path))
+	return CannotWrite(path, Rename(temp.Name(), path))
 }
 
-// rename tries for a second on Windows, where it fails while a command or a virus scanner reads one of the files.
-func rename(from, to string) error {
+// Rename renames a file. It tries for a second on Windows, where it fails while a command or a virus scanner reads one of the files.
+func Rename(from, to string) error {
 	err := os.Rename(from, to)
 	for tries := 0; err != nil && runtime.GOOS == "windows" && tries < 20; tries++ {
 		time.Sleep(50 * time.Millisecond)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"caucus/cluster/identity"
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -209,7 +210,7 @@ func saveModel(m *fit.Model, path string) error {
 	if err := errors.Join(m.Save(file), file.Close()); err != nil {
 		return err
 	}
-	return os.Rename(file.Name(), path)
+	return identity.Rename(file.Name(), path)
 }
 
 // accuracies shows how often a model is right, and between which values that is if few rows have measured it. If it

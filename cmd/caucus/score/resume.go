@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/cluster/identity"
 	"caucus/cmd/caucus/terminal"
 	"caucus/ml/table"
 	"caucus/node/api"
@@ -28,7 +29,7 @@ func (s *scoring) csvPath() string {
 func (s *scoring) prepare() error {
 	path := s.csvPath()
 	if s.Resume && exists(path+".before") { // an earlier release was stopped while it copied them
-		if err := os.Rename(path+".before", path); err != nil {
+		if err := identity.Rename(path+".before", path); err != nil {
 			return err
 		}
 	}

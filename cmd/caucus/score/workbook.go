@@ -13,6 +13,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"caucus/cluster/identity"
 	"caucus/ml"
 )
 
@@ -24,7 +25,7 @@ func (s *scoring) saveWorkbook(ctx context.Context) error {
 	defer os.Remove(temp) // if it is still there
 	err := s.writeWorkbook(ctx, temp)
 	if err == nil {
-		err = os.Rename(temp, s.Save)
+		err = identity.Rename(temp, s.Save)
 	}
 	if err != nil {
 		const rest = "has all answers as CSV. To try again, run the same command with --resume"
