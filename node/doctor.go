@@ -9,8 +9,8 @@ import (
 
 	"caucus/cluster/reach"
 	"caucus/ml"
+	"caucus/ml/picture"
 	"caucus/node/api"
-	"caucus/node/upstream"
 	"caucus/node/upstream/llm"
 )
 
@@ -90,7 +90,7 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 		row[i] = ml.Parse(c.Example())
 	}
 	if card.TakesFile() {
-		row[0] = upstream.SamplePicture()
+		row[0] = picture.Sample()
 	}
 	answers, err := model.Predict(ctx, []ml.Row{row})
 	switch {

@@ -82,7 +82,7 @@ func withPicture(ctx context.Context, c *api.Client, row api.Features, args []st
 	case !card.IsPictures():
 		return row, nil
 	}
-	cell, err := score.Cell(ctx, c, args[0])
+	cell, err := picture.Cell(ctx, args[0], c.IsLocal)
 	if err != nil {
 		return row, fmt.Errorf("%s: %w", args[0], err)
 	}

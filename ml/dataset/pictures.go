@@ -1,7 +1,6 @@
 package dataset
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -38,17 +37,8 @@ func openPictures(path string, info os.FileInfo, o Options) (*Table, error) {
 
 // ofPictures makes a row of each picture that can be read: its look.
 func ofPictures(files []picture.File, notes []string, o Options) (*Table, error) {
-	looks := make([][]float64, len(files))
-	problems := picture.Each(len(files), o.Layout.Progress, func(i int) error {
-		content, err := picture.ReadFile(files[i].Path)
-		if err != nil {
-			return err
-		}
-		p, err := picture.Decode(context.Background(), content, false)
-		looks[i] = p.Look
-		return err
-	})
-	f := &file{Table: &table.Table{Notes: append(notes, picture.LeftOut(files, problems)...)}, options: o}
+	looks, leftOut := picture.Each(files, o.Layout.Progress, picture.Look)
+	f := &file{Table: &table.Table{Notes: append(notes, leftOut...)}, options: o}
 	t := &Table{Target: ml.PictureTarget, Columns: picture.LookColumns()}
 	var answers []string
 	for i, look := range looks {

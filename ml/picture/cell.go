@@ -1,18 +1,19 @@
 package picture
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"image"
+	"image/jpeg"
 	"net/http"
 	"path/filepath"
-	"runtime"
 	"strings"
-	"sync"
 
-	"golang.org/x/sync/errgroup"
+	"caucus/ml"
 )
 
 // In a row, a picture is a text:
@@ -28,14 +29,56 @@ func Inline(file []byte) string {
 	return "data:" + http.DetectContentType(file) + ";base64," + base64.StdEncoding.EncodeToString(file)
 }
 
-// Link returns the cell that links to a file.
-func Link(path string) (string, error) {
-	file, err := ReadFile(path)
+// Cell returns the cell of a file. A node on this machine gets a link. Another one gets only the pixels.
+func Cell(ctx context.Context, path string, isLocal bool) (string, error) {
+	file, err := readFile(path)
 	if err != nil {
 		return "", err
 	}
-	path, err = filepath.Abs(path)
-	return fmt.Sprintf("%s%x:%s", linkPrefix, sha256.Sum256(file), path), err
+	path, _ = filepath.Abs(path) // it could be read, so there is a working directory
+	link := fmt.Sprintf("%s%x:%s", linkPrefix, sha256.Sum256(file), path)
+	if isLocal {
+		return link, nil
+	}
+	return Pixels(ctx, link)
+}
+
+// Pixels returns a cell that may leave this machine. A link becomes the pixels of its file.
+func Pixels(ctx context.Context, cell string) (string, error) {
+	if !IsLink(cell) {
+		return cell, nil
+	}
+	p, err := open(ctx, cell, true)
+	if err != nil {
+		return "", err
+	}
+	return Inline(p.pixels), nil
+}
+
+// Row returns the look of a picture, and behind it its cell: the link, or the pixels if they are needed.
+// If the picture cannot be read, all values are unknown.
+func Row(ctx context.Context, cell string, withPixels bool) (ml.Row, error) {
+	row := make(ml.Row, lookSize+1)
+	p, err := open(ctx, cell, withPixels && !IsLink(cell))
+	if err != nil {
+		return row, err
+	}
+	for j, x := range p.look {
+		row[j] = ml.Number(x)
+	}
+	if IsLink(cell) {
+		row[lookSize] = ml.Text(cell)
+	} else if withPixels {
+		row[lookSize] = ml.Text(Inline(p.pixels))
+	}
+	return row, nil
+}
+
+// Sample returns a made-up picture of one colour, with which a model can be tried.
+func Sample() ml.Value {
+	var file bytes.Buffer
+	_ = jpeg.Encode(&file, image.NewYCbCr(image.Rect(0, 0, 64, 64), image.YCbCrSubsampleRatio420), nil) // a Buffer takes all
+	return ml.Text(Inline(file.Bytes()))
 }
 
 // IsLink reports whether a cell is a link.
@@ -50,45 +93,19 @@ func Content(cell string) ([]byte, error) {
 	return file, nil
 }
 
-// Open reads the picture that a cell holds, or links to.
-func Open(ctx context.Context, cell string, withPixels bool) (Picture, error) {
-	read := Content
-	if IsLink(cell) {
-		read = follow
+// open reads the picture that a cell holds, or links to.
+func open(ctx context.Context, cell string, withPixels bool) (decoded, error) {
+	if !IsLink(cell) {
+		file, err := Content(cell)
+		if err != nil {
+			return decoded{}, err
+		}
+		return decode(ctx, file, withPixels)
 	}
-	file, err := read(cell)
-	if err != nil {
-		return Picture{}, err
-	}
-	return Decode(ctx, file, withPixels)
-}
-
-func follow(link string) ([]byte, error) {
-	sum, path, _ := strings.Cut(strings.TrimPrefix(link, linkPrefix), ":")
-	file, err := ReadFile(path)
+	sum, path, _ := strings.Cut(strings.TrimPrefix(cell, linkPrefix), ":")
+	file, err := readFile(path)
 	if err != nil || fmt.Sprintf("%x", sha256.Sum256(file)) != sum {
-		return nil, errors.New("its file was moved or changed")
+		return decoded{}, errors.New("its file was moved or changed")
 	}
-	return file, nil
-}
-
-// Each calls read for n pictures on all cores, and returns the error of each. progress may be nil.
-func Each(n int, progress func(part float64), read func(i int) error) []error {
-	var group errgroup.Group
-	var mu sync.Mutex
-	group.SetLimit(runtime.GOMAXPROCS(0))
-	problems, done := make([]error, n), 0
-	for i := range n {
-		group.Go(func() error {
-			problems[i] = read(i)
-			mu.Lock()
-			defer mu.Unlock()
-			if done++; progress != nil {
-				progress(float64(done) / float64(n))
-			}
-			return nil
-		})
-	}
-	_ = group.Wait() // the errors are in problems
-	return problems
+	return decode(ctx, file, withPixels)
 }

@@ -6,8 +6,12 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // A File is a picture on this machine.
@@ -111,20 +115,30 @@ func IsFolder(path string) bool {
 	return err == nil && info.IsDir()
 }
 
-// LeftOut says which pictures cannot be read, and why. problems has the error of each, or nil.
-func LeftOut(files []File, problems []error) (notes []string) {
+// Each calls read for each file on all cores. The notes say which cannot be read, and why. progress may be nil.
+func Each[T any](files []File, progress func(part float64), read func(path string) (T, error)) (all []T, notes []string) {
 	const shown = 3
-	failed := 0
-	for i, err := range problems {
-		if err == nil {
-			continue
-		}
-		if failed++; failed <= shown {
-			notes = append(notes, fmt.Sprintf("%s is left out: %v.", files[i].Path, err))
-		}
+	var group errgroup.Group
+	var mu sync.Mutex
+	group.SetLimit(runtime.GOMAXPROCS(0))
+	all, done := make([]T, len(files)), 0
+	for i, file := range files {
+		group.Go(func() (err error) {
+			all[i], err = read(file.Path)
+			mu.Lock()
+			defer mu.Unlock()
+			if err != nil {
+				notes = append(notes, fmt.Sprintf("%s is left out: %v.", file.Path, err))
+			}
+			if done++; progress != nil {
+				progress(float64(done) / float64(len(files)))
+			}
+			return nil
+		})
 	}
-	if failed > shown {
-		notes = append(notes, fmt.Sprintf("In all, %d of %d pictures are left out.", failed, len(files)))
+	_ = group.Wait() // the errors are in the notes
+	if slices.Sort(notes); len(notes) > shown {
+		notes = append(notes[:shown], fmt.Sprintf("In all, %d of %d pictures are left out.", len(notes), len(files)))
 	}
-	return notes
+	return all, notes
 }

@@ -78,15 +78,15 @@ func TestTablesThatNamePictures(t *testing.T) {
 func TestALinkOpensOnlyTheFileThatItWasMadeOf(t *testing.T) {
 	inFolder(t, "")
 	write(t, "a.png", string(encode(t, "png", flag(8, 8))))
-	link, _ := Link("a.png")
-	if _, err := Open(t.Context(), link, false); err != nil {
+	link, _ := Cell(t.Context(), "a.png", true)
+	if _, err := open(t.Context(), link, false); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Content(link); err == nil {
 		t.Error("Content follows a link")
 	}
 	write(t, "a.png", string(encode(t, "png", flag(16, 16))))
-	if _, err := Open(t.Context(), link, false); err == nil {
+	if _, err := open(t.Context(), link, false); err == nil {
 		t.Error("it opens another picture")
 	}
 }

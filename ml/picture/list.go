@@ -1,6 +1,7 @@
 package picture
 
 import (
+	"encoding/csv"
 	"io"
 	"os"
 	"path/filepath"
@@ -85,4 +86,18 @@ func locate(path string, cells []string) (column int, pathOf func(name string) s
 		}
 	}
 	return 0, nil
+}
+
+// Names returns a table with the path of each picture, and its label if there are two columns.
+func Names(files []File, columns int) string {
+	lines := [][]string{[]string{ml.PictureColumn().Name, ml.PictureTarget}[:columns]}
+	for _, file := range files {
+		if strings.IndexAny(file.Path, "=+-@") == 0 { // a spreadsheet would take it for a formula
+			file.Path = "./" + file.Path
+		}
+		lines = append(lines, []string{file.Path, file.Label}[:columns])
+	}
+	var text strings.Builder
+	_ = csv.NewWriter(&text).WriteAll(lines) // a Builder takes all
+	return text.String()
 }

@@ -35,14 +35,14 @@ var ErrTooLarge = fmt.Errorf("it has more than %d MB: save it smaller, or as JPE
 // decoding limits the pixels of all pictures that are in memory at the same time.
 var decoding = semaphore.NewWeighted(maxPixels)
 
-// A Picture is what is left of a file.
-type Picture struct {
-	Look   []float64
-	Pixels []byte // a JPEG or PNG file without tags; nil unless it was asked for
+// decoded is what is left of a file.
+type decoded struct {
+	look   []float64
+	pixels []byte // a JPEG or PNG file without tags; nil unless it was asked for
 }
 
-// ReadFile reads a file, unless it is too large for a picture.
-func ReadFile(path string) ([]byte, error) {
+// readFile reads a file, unless it is too large for a picture.
+func readFile(path string) ([]byte, error) {
 	info, err := os.Stat(path)
 	switch {
 	case err != nil:
@@ -55,20 +55,30 @@ func ReadFile(path string) ([]byte, error) {
 	return os.ReadFile(path)
 }
 
-// Decode reads a picture. The file may come from a stranger. It waits while other large pictures are read.
-func Decode(ctx context.Context, file []byte, withPixels bool) (Picture, error) {
+// decode reads a picture. The file may come from a stranger. It waits while other large pictures are read.
+func decode(ctx context.Context, file []byte, withPixels bool) (decoded, error) {
 	pixels, err := measure(file)
 	if err != nil {
-		return Picture{}, err
+		return decoded{}, err
 	}
 	if err := decoding.Acquire(ctx, pixels); err != nil {
-		return Picture{}, err
+		return decoded{}, err
 	}
 	defer decoding.Release(pixels)
 	if pixels > maxPixels/3 { // else the next one would lie beside the garbage of this one
 		defer debug.FreeOSMemory()
 	}
-	return decode(file, withPixels)
+	return decodeNow(file, withPixels)
+}
+
+// Look returns the look of a file.
+func Look(path string) ([]float64, error) {
+	file, err := readFile(path)
+	if err != nil {
+		return nil, err
+	}
+	p, err := decode(context.Background(), file, false)
+	return p.look, err
 }
 
 // measure returns how many pixels a picture has, by its header.
@@ -98,7 +108,7 @@ func damaged(reason any) error {
 	return fmt.Errorf("it is damaged, or of a rare kind (%v): save it again as JPEG or PNG", reason)
 }
 
-func decode(file []byte, withPixels bool) (p Picture, err error) {
+func decodeNow(file []byte, withPixels bool) (p decoded, err error) {
 	defer func() {
 		if reason := recover(); reason != nil { // a mistake in a decoder must not stop the node
 			err = damaged(reason)
@@ -112,9 +122,9 @@ func decode(file []byte, withPixels bool) (p Picture, err error) {
 		widenRange(source)
 	}
 	orientation := orientationOf(file, format)
-	p.Look = lookOf(turn(resize(source, lookSide, lookSide, 2), orientation))
+	p.look = lookOf(turn(resize(source, lookSide, lookSide, 2), orientation))
 	if withPixels {
-		p.Pixels, err = clean(file, format, source, orientation)
+		p.pixels, err = clean(file, format, source, orientation)
 	}
 	return p, err
 }

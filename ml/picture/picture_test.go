@@ -70,17 +70,17 @@ func chunk(kind string, content []byte) []byte {
 
 func read(t *testing.T, file []byte) (look []float64, pixels image.Image) {
 	t.Helper()
-	p, err := Decode(t.Context(), file, true)
+	p, err := decode(t.Context(), file, true)
 	if err == nil {
-		pixels, _, err = image.Decode(bytes.NewReader(p.Pixels))
+		pixels, _, err = image.Decode(bytes.NewReader(p.pixels))
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	if bytes.Contains(p.Pixels, []byte(place)) {
+	if bytes.Contains(p.pixels, []byte(place)) {
 		t.Error("the place is passed on")
 	}
-	return p.Look, pixels
+	return p.look, pixels
 }
 
 // Model files have learnt from looks, and members of other releases compute them.
@@ -134,7 +134,7 @@ func TestAPictureIsTurnedAsItsTagSays(t *testing.T) {
 func TestSmallPicturesKeepTheirPixelsAndLargeOnesShrink(t *testing.T) {
 	for _, format := range []string{"jpeg", "png"} {
 		file := encode(t, format, flag(1024, 30))
-		if p, _ := Decode(t.Context(), tagged(file, upright), true); format == "jpeg" && !bytes.Equal(p.Pixels, file) {
+		if p, _ := decode(t.Context(), tagged(file, upright), true); format == "jpeg" && !bytes.Equal(p.pixels, file) {
 			t.Error("the JPEG file is not as it was without tags")
 		}
 		before, _, _ := image.Decode(bytes.NewReader(file))
@@ -158,7 +158,7 @@ func TestWhatIsRefusedSaysWhatToDo(t *testing.T) {
 		"it is damaged":       good[:len(good)/2],
 		"it is no JPEG":       []byte("<html>"),
 	} {
-		if _, err := Decode(t.Context(), file, true); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := decode(t.Context(), file, true); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}

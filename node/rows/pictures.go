@@ -5,8 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"sync"
+
+	"golang.org/x/sync/errgroup"
 
 	"caucus/ml"
 	"caucus/ml/picture"
@@ -20,27 +23,19 @@ var pictureNames = sync.OnceValue(func() Names {
 	return NewNames(ml.Names(append(picture.LookColumns(), ml.PictureColumn())))
 })
 
-// OfPictures makes a row of each cell, and returns why some cannot be read. All values of these are unknown.
-// A link stays one until a member needs the pixels. Other pictures keep theirs, cleaned, if withPixels is true.
+// OfPictures makes a picture.Row of each cell, and returns why some cannot be read.
 func OfPictures(ctx context.Context, cells []string, withPixels bool) (Rows, []error) {
-	r := Rows{Names: pictureNames(), Values: make([]ml.Row, len(cells))}
-	return r, picture.Each(len(cells), nil, func(i int) error {
-		row, isLink := make(ml.Row, len(r.List)), picture.IsLink(cells[i])
-		r.Values[i] = row
-		p, err := picture.Open(ctx, cells[i], withPixels && !isLink)
-		if err != nil {
-			return err
-		}
-		for j, x := range p.Look {
-			row[j] = ml.Number(x)
-		}
-		if isLink {
-			row[len(p.Look)] = ml.Text(cells[i])
-		} else if withPixels {
-			row[len(p.Look)] = ml.Text(picture.Inline(p.Pixels))
-		}
-		return nil
-	})
+	r, problems := Rows{Names: pictureNames(), Values: make([]ml.Row, len(cells))}, make([]error, len(cells))
+	var group errgroup.Group
+	group.SetLimit(runtime.GOMAXPROCS(0))
+	for i, cell := range cells {
+		group.Go(func() error {
+			r.Values[i], problems[i] = picture.Row(ctx, cell, withPixels)
+			return nil
+		})
+	}
+	_ = group.Wait() // the errors are in problems
+	return r, problems
 }
 
 // ArePictures reports whether OfPictures has made the rows.

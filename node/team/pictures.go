@@ -24,10 +24,8 @@ func otherInput(own, other *Profile) string {
 		return ""
 	case other.IsPictures():
 		return "it predicts from pictures, and this node from a table"
-	case other.Format < 5:
-		return "it predicts from a table, and this node from pictures. For pictures, it must update Caucus"
 	}
-	return "it predicts from a table, and this node from pictures"
+	return "it predicts from a table, and this node from pictures. They need Caucus " + picturesSince + " or newer, and a folder"
 }
 
 // NeedsPixels reports whether some voter takes the file of a picture.
@@ -49,7 +47,7 @@ func (m *Member) predictFiles(ctx context.Context, asked []ml.Row) ([]ml.Predict
 		var files []ml.Row
 		var places []int
 		for size := 0; next < len(asked) && size < messageBytes && len(files) < rows.MostPictures; next++ {
-			if cell := pixelsOf(ctx, asked[next].At(0).String()); cell != "" {
+			if cell, _ := picture.Pixels(ctx, asked[next].At(0).String()); cell != "" { // else its file has gone
 				files, places, size = append(files, ml.Row{ml.Text(cell)}), append(places, next), size+len(cell)
 			}
 		}
@@ -67,16 +65,4 @@ func (m *Member) predictFiles(ctx context.Context, asked []ml.Row) ([]ml.Predict
 		}
 	}
 	return predictions, ctx.Err()
-}
-
-// pixelsOf returns the cell with the pixels of a picture, or nothing if its file has gone.
-func pixelsOf(ctx context.Context, cell string) string {
-	if !picture.IsLink(cell) {
-		return cell
-	}
-	p, err := picture.Open(ctx, cell, true)
-	if err != nil {
-		return ""
-	}
-	return picture.Inline(p.Pixels)
 }

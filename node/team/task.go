@@ -51,7 +51,7 @@ func differentKinds(a, b *Profile) string {
 }
 
 func otherColumns(a, b *Profile) string {
-	if !a.Names.Shares(b.Names) {
+	if !a.Names.Shares(b.Names) && !(a.IsPictures() && b.IsPictures()) { // one may take the look, and one the file
 		return "it has no column in common with this node. Give the same columns the same names in both files"
 	}
 	return ""

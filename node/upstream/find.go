@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/ml/picture"
 )
 
 // A failure is a search in which the server was there, but understood nothing.
@@ -224,8 +225,7 @@ func samples(columns []ml.Column) []ml.Row {
 	for i, c := range columns {
 		switch {
 		case c.Picture:
-			small[i] = SamplePicture()
-			large[i] = small[i]
+			small[i], large[i] = picture.Sample(), picture.Sample()
 		case len(c.Values) > 0:
 			small[i], large[i] = ml.Text(c.Values[0]), ml.Text(c.Values[len(c.Values)-1])
 		case c.Text:

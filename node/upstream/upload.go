@@ -6,8 +6,6 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
-	"image"
-	"image/jpeg"
 	"mime/multipart"
 	"net/http"
 	"net/textproto"
@@ -70,11 +68,4 @@ func (s *Server) tryUploads(ctx context.Context, wanted fields) (_ *guess, picky
 	}
 	return nil, picky, fmt.Errorf("%s takes no picture at %s: %w. Write the path of your app in the URL, and call the field file",
 		s.base.Host, cmp.Or(s.base.Path, "/predict"), no)
-}
-
-// SamplePicture returns a made-up picture of one colour.
-func SamplePicture() ml.Value {
-	var file bytes.Buffer
-	_ = jpeg.Encode(&file, image.NewYCbCr(image.Rect(0, 0, 64, 64), image.YCbCrSubsampleRatio420), nil) // a Buffer takes all
-	return ml.Text(picture.Inline(file.Bytes()))
 }

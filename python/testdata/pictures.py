@@ -92,7 +92,7 @@ notebook = caucus.share(colours, "photos/", name="notebook")
 children = [
     serve("flask", "--upstream", f"127.0.0.1:{small_server.server_port}"),  # it takes the labels of its team
     serve("fastapi", "--upstream", f"127.0.0.1:{fast_port.getsockname()[1]}", "photos/"),
-    serve("own", "photos/", "--lend"),
+    serve("own", "photos/", "--model", "auto", "--lend"),
 ]
 own = ["--node", children[-1][1]]
 

@@ -3,7 +3,6 @@ package score
 import (
 	"cmp"
 	"context"
-	"encoding/csv"
 	"errors"
 	"io"
 	"os"
@@ -11,7 +10,6 @@ import (
 	"strings"
 
 	"caucus/cmd/caucus/terminal"
-	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/ml/table"
 	"caucus/node/api"
@@ -23,30 +21,9 @@ const picturesAtOnce = 16
 // ErrNoPictures says that the team predicts from a table.
 var ErrNoPictures = errors.New("the team predicts from a table. For pictures, start a node with a folder: caucus serve photos/")
 
-// Cell returns a picture as a node gets it. A node on this machine gets a link. Another one gets only the pixels.
-func Cell(ctx context.Context, c *api.Client, path string) (string, error) {
-	if c.IsLocal {
-		return picture.Link(path)
-	}
-	file, err := picture.ReadFile(path)
-	if err != nil {
-		return "", err
-	}
-	p, err := picture.Decode(ctx, file, true)
-	if err != nil {
-		return "", err
-	}
-	return picture.Inline(p.Pixels), nil
-}
-
-// cells returns the Cell of each file. That of a file which cannot be read is empty.
+// cells returns each picture as the node gets it. One that cannot be read is empty.
 func cells(ctx context.Context, c *api.Client, files []picture.File) (cells, notes []string) {
-	cells = make([]string, len(files))
-	problems := picture.Each(len(files), nil, func(i int) (err error) {
-		cells[i], err = Cell(ctx, c, files[i].Path)
-		return err
-	})
-	return cells, picture.LeftOut(files, problems)
+	return picture.Each(files, nil, func(path string) (string, error) { return picture.Cell(ctx, path, c.IsLocal) })
 }
 
 // TestTable returns the pictures of a folder or of a table with their right answers. column is as --label.
@@ -61,7 +38,7 @@ func TestTable(ctx context.Context, c *api.Client, path, column string) (test ap
 	if err != nil {
 		return test, err
 	}
-	test.CSV = namesOf(files, 2)
+	test.CSV = picture.Names(files, 2)
 	test.Pictures, leftOut = cells(ctx, c, files)
 	terminal.Notes(append(notes, leftOut...))
 	return test, nil
@@ -76,26 +53,12 @@ func listed(path, label string) ([]picture.File, error) {
 	return files, err
 }
 
-// namesOf returns a table with the path of each picture, and its label if there are two columns.
-func namesOf(files []picture.File, columns int) string {
-	lines := [][]string{[]string{ml.PictureColumn().Name, ml.PictureTarget}[:columns]}
-	for _, file := range files {
-		if strings.IndexAny(file.Path, "=+-@") == 0 { // a spreadsheet would take it for a formula
-			file.Path = "./" + file.Path
-		}
-		lines = append(lines, []string{file.Path, file.Label}[:columns])
-	}
-	var text strings.Builder
-	_ = csv.NewWriter(&text).WriteAll(lines) // a Builder takes all
-	return text.String()
-}
-
 // readPictures is as read, for a team of pictures. The rows are those of a table, or the names of the files.
 func (s *scoring) readPictures(file *os.File) (err error) {
 	var rows io.Reader = file
 	if picture.IsFolder(s.Data) || picture.HasEnding(s.Data) {
 		s.pictures, err = picture.All(s.Data)
-		rows = strings.NewReader(namesOf(s.pictures, 1))
+		rows = strings.NewReader(picture.Names(s.pictures, 1))
 	} else {
 		s.pictures, err = listed(s.Data, "")
 	}
