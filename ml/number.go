@@ -58,33 +58,6 @@ func (card *NumberCard) IsSound() bool {
 	return card.Spread.Least >= 0 && !slices.ContainsFunc(all, func(x float64) bool { return !(math.Abs(x) < mostNumber) })
 }
 
-// A Spread says how far off a number is at most, in 9 of 10 rows. That may grow with the number.
-type Spread struct {
-	Base  float64 `json:"base"`
-	Slope float64 `json:"slope"`
-	Least float64 `json:"least"` // half of the mean spread
-}
-
-// At returns the spread for a number, or 0 if none was measured.
-func (s Spread) At(number float64) float64 { return max(s.Base+s.Slope*number, s.Least) }
-
-// NewSpread draws a line through the errors of some numbers, and stretches it until it is above 9 of 10. It is flat
-// if the errors grow with the number no more than by chance.
-func NewSpread(numbers, errors []float64) Spread {
-	const tiny, standardErrors = 1e-12, 2
-	usual := stat.Mean(errors, nil) + tiny
-	line := Spread{Base: usual, Least: usual / 2}
-	if r := stat.Correlation(numbers, errors, nil); math.Abs(r)*math.Sqrt(float64(len(errors))) > standardErrors {
-		line.Base, line.Slope = stat.LinearRegression(numbers, errors, nil, false)
-	}
-	above := slices.Clone(errors)
-	for k := range above {
-		above[k] /= line.At(numbers[k])
-	}
-	times := Most(above)
-	return Spread{Base: times * line.Base, Slope: times * line.Slope, Least: times * line.Least}
-}
-
 // Predicts reports whether the model knows already what it predicts. Some get the names of their labels
 // from the team.
 func (c Card) Predicts() bool { return c.Number != nil || len(c.Labels) > 0 }

@@ -155,10 +155,10 @@ func showConsensus(c api.Consensus) {
 	showNotes(c.Notes)
 }
 
-// counts says how much a vote counts, and if its model lacked much of what it needs.
+// counts says how much a vote counts, and what its model lacked.
 func counts(v api.Vote) string {
-	if v.Read != nil && *v.Read < 0.9 {
-		return fmt.Sprintf("counts %s, had %s of what it needs", percent(v.Weight), percent(*v.Read))
+	if v.Lacks != nil {
+		return fmt.Sprintf("counts %s, lacked %s", percent(v.Weight), strings.Join(v.Lacks, ", "))
 	}
 	return "counts " + percent(v.Weight)
 }

@@ -71,6 +71,9 @@ func showNumber(c api.Consensus) {
 	if c.Counted > 2 && slices.ContainsFunc(c.Votes, func(v api.Vote) bool { return v.Outcome == api.OK && v.Weight < 0.1*v.Knows }) {
 		say("Only the middle votes count, so that one wild number does no harm.")
 	}
+	if slices.ContainsFunc(c.Votes, func(v api.Vote) bool { return v.Lacks != nil }) && c.Doubt != "" && c.Anyone == nil {
+		say("Not clear: %s.", c.Doubt)
+	}
 	if c.Because != "" {
 		say("\n%s", c.Because)
 		rows = nil

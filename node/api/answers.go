@@ -143,6 +143,7 @@ type Vote struct {
 	Weight        float64            `json:"weight,omitempty"` // how much it counted: those of all votes add up to 1
 	Knows         float64            `json:"knows,omitempty"`  // which part of the rows like this one it has learnt from, among the voters
 	Read          *float64           `json:"read,omitempty"`   // which part of what its model needs was in the row, if not all
+	Lacks         []string           `json:"lacks,omitempty"`  // if that matters: up to three columns without a known value, the most needed first
 	Needed        *bool              `json:"needed,omitempty"` // false: its vote came too late, and could not change the answer
 	Copy          time.Time          `json:"copy,omitzero"`    // a copy of its model voted, which is as the model was then
 	MS            float64            `json:"ms,omitempty"`

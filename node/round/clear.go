@@ -15,11 +15,13 @@ import (
 
 // doubt says why an answer is not clear, or nothing. All that calls an answer clear asks here.
 func (r *Round) doubt(row int, t tally) string {
-	switch {
+	switch blind := r.blindDoubt(t); {
 	case t.counted == 0:
 		return "nobody voted"
 	case r.status(false, t.counted) == api.StatusMinority:
 		return "too few members voted"
+	case blind != "":
+		return blind
 	case r.expert != "":
 		return "who knows such rows is missing"
 	case len(r.Labels) == 0:

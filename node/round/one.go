@@ -50,6 +50,9 @@ func AskOne(ctx context.Context, view *team.View, id string, asked rows.Rows, he
 	if err != nil {
 		return nil, fmt.Errorf("%s does not answer: %w", m.Name, err)
 	}
+	if lacks, isBlind := m.Needs.Lacks(given); isBlind && ballots[0].Abstain == "" {
+		notes = append(notes, blindText(lacks[:1]))
+	}
 	return &One{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, notes: notes, learnt: m.Number}, nil
 }
 

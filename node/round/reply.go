@@ -120,6 +120,9 @@ func (r *Round) votes(t tally) []api.Vote {
 			if b.Unread > 0 {
 				out.Read = new(percent(1 - b.Unread))
 			}
+			if b.Unread > 0.1 || v.isBlind {
+				out.Lacks = v.lacks
+			}
 			prediction, text := said(r.Labels, b.Label, b.Number, b.Off)
 			if out.Label = text; len(r.Labels) == 0 {
 				out.Prediction = prediction

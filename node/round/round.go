@@ -66,6 +66,8 @@ type voter struct {
 	needless bool          // it came too late, and could not change the label
 	ballots  []vote.Ballot // of each row, if the outcome is ok
 	took     time.Duration
+	lacks    []string // columns of its model that no row has, the most needed first
+	isBlind  bool     // it relies on them
 }
 
 // voted reports whether there is a vote on a row.
@@ -106,7 +108,7 @@ func Ask(ctx context.Context, view *team.View, asked rows.Rows, o Options) *Roun
 		r.notes = append(r.notes, r.ownNotes()...)
 	}
 	r.collect(arrivals, start)
-	r.notes = append(r.findingNotes(), r.notes...)
+	r.notes = slices.Concat(r.blindNotes(), r.findingNotes(), r.notes)
 	r.Elapsed = time.Since(start)
 	if len(asked.Values) == 1 && !o.Quick {
 		if r.Consensus = r.consensus(); o.Why {
@@ -190,6 +192,8 @@ func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []m
 		v.outcome, v.reason = api.Error, err.Error()
 	case !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Abstain == "" }):
 		v.outcome, v.reason = api.Abstain, ballots[0].Abstain
+	default:
+		v.lacks, v.isBlind = m.Needs.Lacks(given)
 	}
 	return v
 }

@@ -1,6 +1,7 @@
 package weigh
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -12,6 +13,7 @@ type Needs struct {
 	columns []ml.Column
 	shares  []float64 // they add up to 1
 	width   float64   // of the numbers that it has learnt to predict
+	losses  []float64 // as in ml.Reliance, for each column
 }
 
 // NeedsOf goes by how much each column tells about the answer. If the card does not say that, all count the same.
@@ -23,6 +25,14 @@ func NeedsOf(card ml.Card) Needs {
 	}
 	for _, c := range card.Columns {
 		n.shares = append(n.shares, tells(c)/total)
+	}
+	n.losses = make([]float64, len(card.Columns))
+	for j, c := range card.Columns {
+		if card.Facts == nil && c.Tells >= 20 && n.shares[j] > 0.5 { // nothing was measured, but no other column can do
+			n.losses[j] = n.shares[j]
+		} else if k := slices.Index(card.Facts.Relied(), c.Name); k >= 0 {
+			n.losses[j] = card.Facts.Relies[k].Loss
+		}
 	}
 	if card.Number != nil {
 		n.width = card.Number.Max - card.Number.Min
@@ -38,6 +48,32 @@ func (n Needs) Unread(row ml.Row) (part float64) {
 		}
 	}
 	return min(part, 1-Hardly)
+}
+
+// blindFrom is which part of its lead over a fixed answer a model must lose, so that its answers are not clear.
+const blindFrom = 0.3
+
+// Lacks names a few columns that no row has a known value for, the most needed first, and says whether the model is
+// blind without them.
+func (n Needs) Lacks(rows []ml.Row) (names []string, isBlind bool) {
+	var lacking []int
+	loss := 0.0
+	for j := range n.columns {
+		isRead := func(row ml.Row) bool {
+			_, isNumber := row.At(j).Number()
+			return isNumber || canRead(&n.columns[j], row.At(j))
+		}
+		if !slices.ContainsFunc(rows, isRead) {
+			lacking, loss = append(lacking, j), loss+n.losses[j]
+		}
+	}
+	slices.SortStableFunc(lacking, func(a, b int) int {
+		return cmp.Or(cmp.Compare(n.losses[b], n.losses[a]), cmp.Compare(n.shares[b], n.shares[a]))
+	})
+	for _, j := range lacking[:min(len(lacking), ml.MostNamed)] {
+		names = append(names, n.columns[j].Name)
+	}
+	return names, loss >= blindFrom
 }
 
 func canRead(c *ml.Column, v ml.Value) bool {

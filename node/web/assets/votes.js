@@ -14,7 +14,7 @@ export function voteTable(votes, counted) {
     says(vote),
     counted && vote.outcome === "ok" && [
       share(vote.weight ?? 0, memberColour(vote.name)),
-      vote.read < 0.9 ? below(`had ${percent(vote.read)} of what it needs`)
+      vote.lacks ? below(`lacked ${vote.lacks.join(", ")}`)
         : vote.knows >= 1.5 / votes.length && below("knows such rows"), // clearly more than the others
     ],
   ])));

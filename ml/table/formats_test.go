@@ -1,0 +1,104 @@
+package table_test
+
+import (
+	"archive/zip"
+	"bytes"
+	"compress/gzip"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/parquet-go/parquet-go"
+
+	"caucus/ml/table"
+)
+
+// zipped takes the name and the content of each file.
+func zipped(files ...string) string {
+	var b bytes.Buffer
+	z := zip.NewWriter(&b)
+	for i := 0; i < len(files); i += 2 {
+		w, _ := z.Create(files[i])
+		io.WriteString(w, files[i+1])
+	}
+	z.Close()
+	return b.String()
+}
+
+func gzipped(text string) string {
+	var b bytes.Buffer
+	z := gzip.NewWriter(&b)
+	io.WriteString(z, text)
+	z.Close()
+	return b.String()
+}
+
+func asParquet[Row any](t *testing.T, rows ...Row) string {
+	var b bytes.Buffer
+	if err := parquet.Write(&b, rows, parquet.Compression(&parquet.Zstd)); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+// asCSV saves a file, and returns its table, or what is wrong with it.
+func asCSV(t *testing.T, content string) string {
+	path := filepath.Join(t.TempDir(), "table")
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	reader, err := table.Open(file, table.Layout{})
+	if err != nil {
+		return err.Error()
+	}
+	text, _, err := reader.Part(5000, 1<<20)
+	if err != nil {
+		return err.Error()
+	}
+	return fmt.Sprint(text, reader.Notes())
+}
+
+func TestOtherFormats(t *testing.T) {
+	type fruit struct {
+		Grams float64   `parquet:"grams"`
+		Ripe  bool      `parquet:"ripe"`
+		Day   time.Time `parquet:"day,timestamp(microsecond)"`
+		Kind  *string   `parquet:"kind,optional"`
+	}
+	const csv = "grams,ripe,day,kind\n1.1250,True,2024-03-01,\n70,False,2024-03-02,plum\n"
+	const lines = `{"grams": 1.1250, "ripe": true, "day": "2024-03-01"}` + "\r\n\n" + `{"kind": "plum", "day": "2024-03-02", "ripe": false, "grams": 70}`
+	day := time.Date(2024, 3, 1, 0, 0, 0, 0, time.UTC)
+	columns := asParquet(t, fruit{1.125, true, day, nil}, fruit{70, false, day.AddDate(0, 0, 1), new("plum")})
+	for name, test := range map[string]struct{ file, want string }{
+		"Parquet":         {columns, csv + "[]"},
+		"JSON Lines":      {lines, csv + "[]"},
+		"with gzip":       {gzipped(lines), csv + "[]"},
+		"zip":             {zipped("README.txt", "Hello", "data/fruit.csv", csv, "__MACOSX/data/._fruit.csv", "\x00"), csv + "[]"},
+		"two tables":      {zipped("train.csv", csv, "test.csv", csv), `2 tables ["train.csv" "test.csv"]: unpack it`},
+		"zip bomb":        {zipped("a.csv", strings.Repeat("1,2\n", 1<<20)), "too large"},
+		"zip in a zip":    {zipped("a.zip", zipped("a.csv", csv)), "unpack it"},
+		"Parquet in zip":  {zipped("a.parquet", columns), "unpacked"},
+		"half of Parquet": {columns[:len(columns)/2], "damaged"},
+		"Parquet bomb":    {asParquet(t, make([]struct{ Zero int64 }, 300_000)...), "too large"},
+		"lists":           {asParquet(t, struct{ Tags []string }{}), `"Tags" has several values`},
+		"a broken line":   {lines + "\n{\"grams\": \n", "line 4 is no whole object"},
+		"a late key":      {strings.Repeat(`{"a":1,"b":2}`+"\n", 1001) + `{"c":3}`, `not in the first lines): "c"`},
+		"JSON":            {"[\n" + lines + "]", "JSON Lines"},
+	} {
+		if got := asCSV(t, test.file); !strings.Contains(got, test.want) {
+			t.Errorf("%s: got %.300q, want %q", name, got, test.want)
+		}
+	}
+	if _, err := table.Open(strings.NewReader(columns), table.Layout{}); err == nil {
+		t.Error("Parquet from the network is read")
+	}
+}
