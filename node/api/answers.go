@@ -158,6 +158,7 @@ type Batch struct {
 	Method    string      `json:"method"`
 	Reason    string      `json:"reason"`
 	Invited   int         `json:"invited"`
+	Trained   int         `json:"trained,omitempty"` // rows that some member has learnt from; only with the password
 	Votes     []BatchVote `json:"votes"`
 	Notes     []string    `json:"notes,omitempty"`
 	Round     string      `json:"round"`

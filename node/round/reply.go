@@ -193,6 +193,16 @@ func (r *Round) Batch() api.Batch {
 	return b
 }
 
+// Trained counts the rows that some member has learnt from.
+func (r *Round) Trained() (rows int) {
+	for row := range r.Rows.Len() {
+		if slices.ContainsFunc(r.voters, func(v voter) bool { return v.voted(row) && v.ballots[row].Trained }) {
+			rows++
+		}
+	}
+	return rows
+}
+
 // countAll counts the votes for each row.
 func (r *Round) countAll() []tally {
 	tallies := make([]tally, r.Rows.Len())

@@ -116,7 +116,11 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 		return nil, bad(err)
 	}
 	if q.Features == nil {
-		return r.Batch(), nil
+		batch := r.Batch()
+		if s.hasPassword(c.Request) { // else strangers could find out who is in a table
+			batch.Trained = r.Trained()
+		}
+		return batch, nil
 	}
 	return r.Consensus, nil
 }

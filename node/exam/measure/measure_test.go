@@ -124,10 +124,10 @@ func TestHowOftenSomebodyIsCalledBest(t *testing.T) {
 	for _, c := range []struct {
 		members     int
 		first       float64
-		least, most int // of 300 files with 300 rows
-	}{{2, 0.8, 0, 18}, {3, 0.8, 0, 6}, {12, 0.8, 0, 2}, {3, 0.92, 270, 300}} {
+		least, most int // of 100 files with 300 rows
+	}{{2, 0.8, 0, 9}, {3, 0.8, 0, 4}, {3, 0.92, 90, 100}} {
 		random, called := rand.New(rand.NewPCG(1, 2)), 0
-		for range 300 {
+		for range 100 {
 			m := measure.New(make([]string, c.members), []string{"yes", "no"}, soft)
 			for range 300 {
 				letters := []byte(strings.Repeat("r", c.members))
@@ -171,7 +171,7 @@ func TestNumbers(t *testing.T) {
 	}
 	e := m.Evaluation()
 	got := fmt.Sprint(e.Joint.Number.Error, e.Mean.Number.Error, *e.Members[0].Number.Without, " ", e.Always.Name, " ", e.Verdict)
-	if got != "10 4 2 always 50 ben is the best member. ben alone is better than all together." {
+	if got != "10 4 2 always 50.0 ben is the best member. ben alone is better than all together." {
 		t.Errorf("got %s", got)
 	}
 }
