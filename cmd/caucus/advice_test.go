@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -24,7 +25,9 @@ type typist struct {
 }
 
 func (o typist) command(line string) *exec.Cmd {
-	cmd := exec.CommandContext(o.t.Context(), "caucus", strings.Fields(line)[1:]...)
+	ctx, cancel := context.WithTimeout(o.t.Context(), 3*time.Minute) // a line that should be refused may start a node
+	o.t.Cleanup(cancel)
+	cmd := exec.CommandContext(ctx, "caucus", strings.Fields(line)[1:]...)
 	cmd.Dir = o.dir
 	cmd.Env = append(os.Environ(), "CAUCUS_STATE_DIR="+filepath.Join(o.dir, "state"), "CAUCUS_NEARBY=false", "CAUCUS_LISTEN=127.0.0.1:0")
 	return cmd

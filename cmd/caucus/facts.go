@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"caucus/ml"
@@ -24,8 +25,9 @@ func fixedAnswer(c ml.Card) string {
 	return text + "."
 }
 
-// showFacts says what a model relies on, what it is made of, and how many rare cases it finds.
-func showFacts(model ml.Model) {
+// showFacts says what a model relies on, what it is made of, and how many rare cases it finds. dropped are the
+// columns that its table was read without.
+func showFacts(model ml.Model, dropped []string) {
 	m, ok := model.(*fit.Model)
 	if !ok {
 		return
@@ -39,7 +41,7 @@ func showFacts(model ml.Model) {
 	case f == nil:
 		lines = []string{madeOf}
 	case f.GiveAway != nil:
-		lines = []string{giveAway(card), rareCases(f.Rare), madeOf}
+		lines = []string{giveAway(card, dropped), rareCases(f.Rare), madeOf}
 	default:
 		lines = []string{relies(f) + madeOf, rareCases(f.Rare)}
 	}
@@ -57,7 +59,7 @@ func relies(f *ml.Facts) string {
 	return "It relies most on " + rows.WithAnd(f.Relied()) + ". "
 }
 
-func giveAway(c ml.Card) string {
+func giveAway(c ml.Card, dropped []string) string {
 	f := c.Facts
 	names, score, gives, that := rows.WithAnd(f.GiveAway), percent(f.Alone), "gives", "that"
 	if c.Number != nil {
@@ -70,7 +72,7 @@ func giveAway(c ml.Card) string {
 	if f.Relies != nil && f.Relies[0].Column == f.GiveAway[0] {
 		text = fmt.Sprintf("It relies most on %s, which alone %s %s", names, gives, score)
 	}
-	return fmt.Sprintf("%s. If you won't know %s when you ask: --drop %s", text, that, quote(strings.Join(f.GiveAway, ",")))
+	return fmt.Sprintf("%s. If you won't know %s when you ask: --drop %s", text, that, quote(strings.Join(slices.Concat(dropped, f.GiveAway), ",")))
 }
 
 func rareCases(r *ml.Rare) string {

@@ -188,7 +188,7 @@ func trainCommand() *cobra.Command {
 				return err
 			}
 			fmt.Println(describe(m.Card()))
-			showFacts(m)
+			showFacts(m, t.Dropped)
 			if save == "" {
 				return nil
 			}

@@ -224,7 +224,7 @@ func serve(ctx context.Context, config node.Config, p *again.Place, next configs
 	again.AddNames(next.Settings, config, card)
 	p.Keep(next, card, len(config.Join) > 0)
 	fmt.Printf("%s runs until you press Ctrl-C. %s\n", clean(n.Name()), describe(card))
-	showFacts(config.Model)
+	showFacts(config.Model, config.Drop)
 	question, _ := exampleQuestion(card)
 	if config.Here { // else it may go to a node that starts later
 		question += nodeFlag(n.URL())

@@ -80,10 +80,10 @@ func missingColumns(own ml.Card, ownNames, file Names) string {
 	if len(names) == len(own.Columns) { // there is nothing to learn again
 		return note
 	}
-	return note + ". To learn without them, stop the node and add this to its command: caucus serve --drop " + forShell(strings.Join(names, ","))
+	return note + ". To learn without them, stop the node and add this to its command: --drop " + forShell("+"+strings.Join(names, ","))
 }
 
-var plainWord = regexp.MustCompile(`^[\pL\d_.,-]+$`)
+var plainWord = regexp.MustCompile(`^[\pL\d_.,+-]+$`)
 
 // forShell writes a text so that people can paste it into a terminal.
 func forShell(s string) string {
