@@ -22,12 +22,16 @@ import (
 	"caucus/ml/table"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/exam/heldout"
 	"caucus/node/lend"
 	"caucus/node/privacy"
 )
 
 // parentSends says which lines of JSON come on standard input, in this order.
-type parentSends struct{ rows, answers, file bool }
+type parentSends struct {
+	rows, answers, file bool
+	heldOut             bool // this one comes when the node runs
+}
 
 // fromParent is what these lines say.
 type fromParent struct {
@@ -100,6 +104,8 @@ type childStarted struct {
 	RareLabels string `json:"rare_labels,omitempty"`
 	InCopy     string `json:"in_copy,omitempty"`
 
+	Units []int32 `json:"units,omitempty"` // as in dataset.Table, for the folds
+
 	Name       string   `json:"name"`
 	LeftBehind []string `json:"left_behind,omitempty"` // see openChildFolder
 }
@@ -144,9 +150,17 @@ func openChildFolder(config *node.Config, unnamed bool) (leftBehind []string, er
 
 // withStdin returns a context that ends when standard input does. If that is a pipe from another
 // program, it ends with that program, even if that is killed.
-func withStdin(ctx context.Context, stdin io.Reader) context.Context {
+// If heldOut is not nil, it gets the next line.
+func withStdin(ctx context.Context, stdin *bufio.Reader, heldOut chan<- heldout.Given) context.Context {
 	ctx, stop := context.WithCancel(ctx)
 	go func() {
+		if heldOut != nil {
+			var given heldout.Given
+			if line, err := stdin.ReadBytes('\n'); err != nil || json.Unmarshal(line, &given) != nil {
+				given.Votes = nil
+			}
+			heldOut <- given
+		}
 		_, _ = io.Copy(io.Discard, stdin) // any error is an end, too
 		stop()
 		time.Sleep(3 * time.Second)
@@ -164,17 +178,25 @@ func serveChild(ctx context.Context, config node.Config, model configs.Model, se
 	if err != nil {
 		return err
 	}
-	ctx = withStdin(ctx, stdin)
+	var heldOut chan heldout.Given
+	if sends.heldOut {
+		heldOut = make(chan heldout.Given, 1)
+	}
+	ctx = withStdin(ctx, stdin, heldOut)
 	own, err := openOwn(ctx, config, model)
 	if err != nil {
 		return err
 	}
 	sent.addTo(ctx, &own)
+	own.heldOut = heldOut
 	config = assemble(config, own, model)
 	if !sends.rows { // else the parent tells it
 		showWhatLeaves(config, own.notLent)
 	}
 	started := childStarted{RareLabels: privacy.RareLabels(config.Table, config.Least)}
+	if sends.heldOut && own.table != nil {
+		started.Units = own.table.Units
+	}
 	if own.notLent != nil {
 		started.NotLent = own.notLent.Error()
 	} else if config.Copy != nil {

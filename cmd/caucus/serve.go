@@ -72,8 +72,9 @@ line in the file that --config names (public-url: https://...).`,
 	cmd.Flags().BoolVar(&s.sends.rows, "child-rows", false, "with --child: the first line of standard input has the rows that the model was trained on")
 	cmd.Flags().BoolVar(&s.sends.answers, "child-answers", false, "with --child-rows: the next line has the right answer of each row")
 	cmd.Flags().BoolVar(&s.sends.file, "child-copy", false, "with --child-rows: the next line has a file that says the same as the model, to lend it")
+	cmd.Flags().BoolVar(&s.sends.heldOut, "child-held-out", false, "with --child-answers: a later line has the held-out votes of the model")
 	cmd.Flags().BoolVar(&s.unnamed, "child-unnamed", false, "with --child: nobody chose --name, so a new node shows its owner, too")
-	for _, flag := range []string{"child", "child-unnamed", "child-rows", "child-answers", "child-copy"} {
+	for _, flag := range []string{"child", "child-unnamed", "child-rows", "child-answers", "child-copy", "child-held-out"} {
 		_ = cmd.Flags().MarkHidden(flag) // it is there
 	}
 	return cmd
