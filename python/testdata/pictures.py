@@ -6,6 +6,7 @@ import json
 import logging
 import os
 import random
+import re
 import socket
 import subprocess
 import threading
@@ -28,7 +29,8 @@ random.seed(1)
 
 def draw(label, side=64):
     image, at = Image.new("RGB", (side, side), "white"), random.uniform(0, 0.3) * side
-    ImageDraw.Draw(image).ellipse([at, random.uniform(0, 0.3) * side, at + 0.6 * side, 0.9 * side], label)
+    bottom = random.uniform(0.7, 1) * side
+    ImageDraw.Draw(image).ellipse([at, random.uniform(0, 0.3) * side, at + 0.6 * side, bottom], label)
     return image
 
 
@@ -134,7 +136,8 @@ assert not any(PLACE in file for file in uploads)
 
 # Folders, and tables that name pictures.
 said = run("evaluate", "photos/", *own)
-assert said.count("100.0%") >= 5 and "broken.jpg is left out: it is damaged" in said, said
+assert all(re.search(rf"{name} +100%", said) for name in everybody), said
+assert "15 rows" in said and "broken.jpg is left out: it is damaged" in said, said
 run("consensus", "new/", "--save", "out.csv", *own)
 with open("out.csv") as file:
     rows = list(csv.DictReader(file))
