@@ -7,6 +7,7 @@ import shutil
 import subprocess
 import sysconfig
 import tempfile
+import threading
 from typing import Any
 
 from ._advice import in_python
@@ -16,6 +17,7 @@ class Child:
     """A running "caucus serve"."""
 
     def __init__(self, flags: list[str], environment: dict[str, str] | None = None) -> None:
+        self.writing = threading.Lock()
         self.log = tempfile.TemporaryFile("w+", encoding="utf-8")
         self.process: Any = subprocess.Popen(
             [program(), "serve", "--child", *flags],
@@ -41,8 +43,15 @@ class Child:
             raise RuntimeError(sentence(self.log.read()))
         return json.loads(said)
 
+    def send(self, line: Any) -> None:
+        """Send one more line, from any thread. It has no buffer, which a new process would inherit."""
+        rest = memoryview(json.dumps(line).encode() + b"\n")
+        with self.writing, contextlib.suppress(OSError, ValueError):  # the node has ended
+            while rest:
+                rest = rest[os.write(self.process.stdin.fileno(), rest) :]
+
     def close(self) -> None:
-        with contextlib.suppress(OSError):  # it may have ended
+        with self.writing, contextlib.suppress(OSError):  # it may have ended
             self.process.stdin.close()
         self.process.wait()
         self.process.stdout.close()

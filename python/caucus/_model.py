@@ -14,6 +14,8 @@ from ._proof import doubt
 from ._scores import Scores
 from ._table import Tables, count_of, step_of
 
+SAMPLE_CELLS = 1_000_000
+
 
 class Model:
     """A fitted model with its card, which says what it predicts and from what (see ml/card.go)."""
@@ -37,7 +39,9 @@ class Model:
             raise ValueError(f"X has {len(rows[0])} columns, but there are {len(names)} names for them")
         self.columns = [Column(name, values) for name, values in zip(names, zip(*cells))]
         self.tables = Tables(X, self.columns)
-        self.sample = rows[:: 1 + len(rows) // 10_000]
+        # The node gets all rows if that is quick: then it finds the members with the same table, in any order.
+        self.every, self.sample_step = every, 1 + len(rows) // max(10_000, SAMPLE_CELLS // len(names))
+        self.sample = rows[:: self.sample_step]
         self.trained = {hash(tuple(self.read(row))) for row in rows}
 
         truth, one_hot = answers_of([] if y is None else y)
@@ -79,14 +83,20 @@ class Model:
             self.card["patience_s"] = 60
             print("prepare computes each row from all others, as a scaler does. So it gets one row at a time.")
             print("That is slow for large files: move such steps into a Pipeline with your model.")
-        sample = right[:: 1 + len(rows) // 10_000]
+        self.right, sample = right, right[:: self.sample_step]
         self.sample_answers = [x if math.isfinite(x) else None for x in sample] if self.number else self.named(sample)
         self.scores = None if self.number else self.find_scores(tried, right[::step])
         self.vote([self.read(rows[0])])  # if the model does not work, people should see it now
-        some = X[:: 1 + count // (10 if "patience_s" in self.card else 200)]
-        self.doubt = doubt(some, self.tables, lambda table: self.votes_on(self.prepared(table)))
+        self.own_step = 1 + len(rows) // (10 if "patience_s" in self.card else 200)
+        self.own_votes = []
+        self.doubt = doubt(X[:: every * self.own_step], self.tables, self.try_on)
         if test is not None:
             self.measure(self.predict(rows_of(test[0])), answers_of(test[1])[0])
+
+    def try_on(self, table: Any) -> list[dict[str, Any]]:
+        """Return the votes for each own_step-th row of X, and keep them to compare held-out votes with."""
+        self.own_votes = self.votes_on(self.prepared(table))
+        return self.own_votes
 
     def measure(self, votes: list[Any], y: list[Any]) -> None:
         """Write on the card how good these votes are."""

@@ -14,6 +14,7 @@ from typing import Any
 
 from ._advice import forget, in_python
 from ._child import Child
+from ._held_out import HeldOut
 from ._lend import CHOOSE, NotLentError
 from ._model import Model
 from ._pictures import PictureModel, are_pictures
@@ -24,7 +25,7 @@ shared = []  # the nodes of this notebook, the last one last
 
 def share(
     model, X=None, y=None, *, prepare=None, join=None, name=None, columns=None, labels=None, test=None, lend=False,
-    here: bool | None = None, members_only: bool | None = None, **settings,
+    here: bool | None = None, members_only: bool | None = None, held_out: Any = None, **settings,
 ):
     """Let a fitted model vote from now on, until the notebook ends.
 
@@ -39,6 +40,8 @@ def share(
     name: what the others call this node; by default you and the kind of model, such as ana-SVC
     columns, labels: their names, if X and y don't have them
     test: (X_test, y_test), to show the others how often the model is right
+    held_out: out-of-fold predictions for X, so that the model can be measured on its own rows: labels, numbers or
+        probabilities. By default, clones of the model are fitted in the background. With False, nothing is
     lend: leave a copy of the model with each teammate. It votes while this notebook is closed. This needs the
         package skl2onnx, but not for XGBoost
     here: let no question and no labelled row leave this machine. The model still votes for others
@@ -51,6 +54,7 @@ def share(
         settings["data"] = X
     else:
         voter = Model(model, X, y, columns, labels, test, settings.pop("as_", None), prepare)
+    folds = HeldOut(voter, X, y, held_out)
     copy, not_lent = b"", ""
     if lend:
         try:
@@ -62,13 +66,14 @@ def share(
         old.close()  # the cell ran again
     server = socketserver.ThreadingTCPServer(("127.0.0.1", 0), _Handler)
     server.daemon_threads, server.model, server.lock = True, voter, threading.Lock()
+    server.folds = folds
     threading.Thread(target=server.serve_forever, daemon=True).start()
     settings.update(upstream=f"http://127.0.0.1:{server.server_address[1]}", join=join, name=name)
     sent = {"rows": voter.sample, "answers": voter.sample_answers, "copy": base64.b64encode(copy).decode()}
     settings.update(here=here, members_only=members_only)
     flags = [f"--{key.rstrip('_').replace('_', '-')}={value}" for key, value in settings.items() if value is not None]
     flags += [f"--child-{what}" for what, line in sent.items() if line]
-    child = Child(flags + ["--child-unnamed"] * unnamed)
+    child = Child(flags + ["--child-unnamed"] * unnamed + ["--child-held-out"] * bool(folds))
     node = Node("", "", name, voter.values, child, server)
     shared.append(node)
     try:
@@ -78,6 +83,8 @@ def share(
         raise
     node.url, _, node.password = started["page"].partition("/#password=")
     node.name = started["name"]
+    if folds:
+        folds.start(child.send, started.get("units"))
     _tell(node, voter, started, lend, not_lent)
     return node
 
@@ -98,6 +105,7 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], lend: bool, not_l
     print("The page of your team: node.page (if you wrote node=caucus.share(...))")
     print("Teammates join with:   caucus.share(model, X, y, join=LINK), where LINK is your node.join_link")
     print("Both links let people in. Keep them out of a notebook that you publish.")
+    print(f"To see how good it is: !caucus evaluate --node {node.url}")
     print(f"To see what leaves this machine: !caucus privacy --node {node.url}")
     if "rare_labels" in started:
         print(started["rare_labels"])
@@ -164,6 +172,7 @@ class Node(contextlib.AbstractContextManager):
         if self in shared:
             shared.remove(self)
             forget(self.url)
+            self._server.folds.close()
             self._child.close()
             self._server.shutdown()
             self._server.server_close()

@@ -31,7 +31,7 @@ class Prepare:
         right = [] if y is None else answers_of(y)[0]
         # train.csv has the column with the answers, and no question does.
         self.answer = [c for c in train.columns if c == name or train[c].notna().all() and train[c].tolist() == right]
-        made = self._call(train)
+        made = self.made = self._call(train)
         self.like = made[:1]  # for its columns, and the kind of table that the model takes
         self.is_sparse = hasattr(made, "toarray")  # then a fitted encoder made it, which takes each row by itself
         self.sample = train.iloc[_telling([train] if self.is_sparse else [train, self.pandas.DataFrame(made)])]

@@ -1,5 +1,6 @@
 """Makes the team one regressor for scikit-learn's tools, without importing them."""
 
+import copy
 import math
 from typing import Any
 
@@ -37,7 +38,8 @@ class Regressor(Team):
         """Return R²: 1 if all numbers are right, 0 if they are as good as always saying the mean."""
         truth: list[float] = answers_of(y)[0]
         mean = sum(truth) / len(truth)
-        errors = sum((a - b) ** 2 for a, b in zip(as_list(self.predict(X)), truth))
+        said = copy.copy(self).fit(X, y).predict(X)
+        errors = sum((a - b) ** 2 for a, b in zip(as_list(said), truth))
         return float(1 - errors / sum((x - mean) ** 2 for x in truth))
 
     def __sklearn_tags__(self) -> Any:  # from version 1.6 on

@@ -16,6 +16,10 @@ from ._node import Node, shared
 from ._pictures import questions_of
 
 SETTINGS = ["node", "for_", "here"]
+TOO_GOOD = (
+    "The members have learnt from these rows, and fit does not change that. So a score on them is too good. "
+    "For a true one: !caucus evaluate"
+)
 
 
 class Team:
@@ -65,6 +69,9 @@ class Team:
                 reasons = "; ".join(v["name"] + ": " + v["reason"] for v in reply["votes"])
                 raise RuntimeError("nobody voted: " + in_python(reasons))
             warn_once(node.url, reply.get("notes", []))
+            is_fitted = hasattr(self, "n_features_in_")  # as by cross_val_score and score
+            if is_fitted and len(rows) >= 5 and reply.get("trained", 0) >= 0.95 * len(rows):
+                warnings.warn(TOO_GOOD)
             yield node, reply
 
     def _find(self) -> Node:

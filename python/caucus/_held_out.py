@@ -1,0 +1,218 @@
+"""Gets the votes that a model gives for its own rows while they are held out (see node/exam/heldout)."""
+
+import copy
+import importlib
+import math
+import pickle
+import random
+import statistics
+import subprocess
+import sys
+import threading
+from collections.abc import Callable
+from typing import Any
+
+from . import _folds
+from ._answers import as_list
+
+FOLDS = 5
+FIRST_FOLD = 15.0  # seconds. If the first fold takes longer, it is stopped
+NO_VOTE = {"abstain": "it has no held-out vote for this row"}
+ADVICE = "If you have out-of-fold predictions, give them as held_out=. To fit nothing: held_out=False"
+
+Vote = dict[str, Any]  # as ml.Prediction
+
+
+class HeldOut:
+    """The held-out votes of a Model: those that its owner gives, or those of clones."""
+
+    def __init__(self, voter: Any, X: Any, y: Any, given: Any) -> None:
+        self.voter, self.closed, self.too_slow = voter, False, False
+        self.process: Any = None
+        self.reported = None if given is None or isinstance(given, bool) else read_reported(voter, given)
+        self.task = _pack(voter, X, y) if given is None or given is True else b""
+
+    def __bool__(self) -> bool:
+        return bool(self.reported or self.task)
+
+    def start(self, send: Callable[[dict[str, Any]], None], units: list[int] | None) -> None:
+        """Send the votes when they are there. units has the same number for rows that must be held out together."""
+        threading.Thread(target=lambda: send(self._get(units)), daemon=True).start()
+
+    def close(self) -> None:
+        self.closed = True
+        if self.process:
+            self.process.kill()
+
+    def _get(self, units: list[int] | None) -> dict[str, Any]:
+        if self.reported:
+            return {"votes": _for_node(self.voter, self.reported), "reported": True}
+        try:
+            votes = self._fit(_deal(self.voter, units))
+            if not _is_another_model(self.voter, votes):
+                return {"votes": _for_node(self.voter, votes)}
+            why = "a clone that learns from X and y does much better than it, as if it had learnt other values"
+        except Exception as e:  # models raise what they like
+            why = f"one fold takes over {FIRST_FOLD:.0f} s" if self.too_slow else f"a clone fails ({e!s:.200})"
+        if not self.closed:
+            print(f"The model votes, but cannot be tested on its own rows: {why}. {ADVICE}")
+        return {}
+
+    def _fit(self, folds: list[list[int]]) -> list[Vote]:
+        votes: list[Vote] = [NO_VOTE] * len(self.voter.right)
+        timer = threading.Timer(FIRST_FOLD, self._stop_slow)
+        timer.daemon = True
+        run = f"import runpy; runpy.run_path({_folds.__file__!r}, run_name='__main__')"
+        process: Any = subprocess.Popen(
+            [sys.executable, "-c", run], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
+            start_new_session=True, creationflags=getattr(subprocess, "CREATE_NO_WINDOW", 0),
+        )
+        with process as self.process:
+            try:
+                self.process.stdin.write(pickle.dumps(sys.path) + self.task + pickle.dumps(folds))
+                self.process.stdin.close()
+                self.task = b""
+                self._receive()
+                timer.start()
+                for fold in folds:
+                    for place, vote in zip(fold, _votes_of(self.voter, *self._receive())):
+                        votes[place] = vote
+                    timer.cancel()
+            finally:
+                timer.cancel()
+                self.process.kill()
+        return votes
+
+    def _stop_slow(self) -> None:
+        self.too_slow = True
+        self.process.kill()
+
+    def _receive(self) -> Any:
+        said = pickle.load(self.process.stdout)
+        if isinstance(said, str) or self.closed:
+            raise RuntimeError(said)
+        return said
+
+
+def _pack(voter: Any, X: Any, y: Any) -> bytes:
+    """Return a clone of the model with its rows as they are now, or nothing if it has none."""
+    if not voter.sample_answers or "sklearn.base" not in sys.modules or not hasattr(voter.model, "fit"):
+        return b""
+    places = list(range(0, voter.card["rows"], voter.every))
+    for pickler in "cloudpickle", "joblib.externals.cloudpickle", "pickle":  # the last one fails on a lambda
+        try:
+            fresh = sys.modules["sklearn.base"].clone(getattr(voter.model, "best_estimator_", voter.model))
+            rows = _folds.take(voter.prepare.made if voter.prepare else X, places)
+            return bytes(importlib.import_module(pickler).dumps((fresh, rows, _folds.take(y, places))))
+        except Exception:  # the pickler is not installed, or this is no model of scikit-learn's kind
+            continue
+    return b""
+
+
+def _deal(voter: Any, units: list[int] | None) -> list[list[int]]:
+    """Return the places of the rows in each fold. Each has its share of each label."""
+    together: dict[int, list[int]] = {}
+    for place, unit in enumerate(units if units and len(units) == len(voter.right) else range(len(voter.right))):
+        together.setdefault(unit, []).append(place)
+    dealt = list(together.values())
+    random.Random(0).shuffle(dealt)
+    if not voter.number:
+        dealt.sort(key=lambda places: str(voter.right[places[0]]))
+    return [[place for places in dealt[k::FOLDS] for place in places] for k in range(min(FOLDS, len(dealt)))]
+
+
+def _votes_of(voter: Any, answers: list[Any], shares: list[Any] | None, classes: list[Any]) -> list[Vote]:
+    """Read what a clone says, in the way of the model itself."""
+    clone = copy.copy(voter)
+    clone.label_of, clone.shares_of = lambda _: answers, voter.shares_of and (lambda _: shares)
+    labels = [] if voter.number or not voter.shares_of else voter.named(classes)  # it may lack a rare one
+    return [_as_vote(voter, vote, labels or voter.labels) for vote in clone.votes_on(None)]
+
+
+def _as_vote(voter: Any, said: dict[str, Any], labels: list[str]) -> Vote:
+    """Write what Model.votes_on says as the node reads it. labels are those of its probabilities."""
+    if voter.number:
+        return {"number": said["prediction"]} if math.isfinite(said["prediction"]) else NO_VOTE
+    shares = dict(zip(labels, said["probabilities"]))
+    if not all(map(math.isfinite, shares.values())):
+        return NO_VOTE
+    probabilities = [shares.get(label, 0) for label in voter.labels] if shares else []
+    return {"label": voter.labels.index(said["label"]), "probabilities": probabilities}
+
+
+def _for_node(voter: Any, votes: list[Vote]) -> list[Vote]:
+    """Return the votes for the rows that the node has in its table."""
+    sample = votes[:: voter.sample_step]
+    return [vote for vote, answer in zip(sample, voter.sample_answers) if answer is not None]
+
+
+def _own_votes(voter: Any) -> list[Vote]:
+    """Return what the model itself says about each own_step-th of its rows."""
+    return [_as_vote(voter, said, voter.labels) for said in voter.own_votes]
+
+
+def _loss(voter: Any, vote: Vote, right: Any) -> float:
+    if voter.number:
+        return float(abs(vote["number"] - right))
+    return float(voter.labels[vote["label"]] != voter.meant.get(right))
+
+
+def _is_another_model(voter: Any, votes: list[Vote]) -> bool:
+    """Return whether the model is far worse on rows that it knows than its clones are on new ones."""
+    rows = zip(_own_votes(voter), votes[:: voter.own_step], voter.right[:: voter.own_step])
+    losses = [[_loss(voter, vote, right) for vote in both] for *both, right in rows if NO_VOTE not in both]
+    if not losses:
+        return False
+    own, clones = map(statistics.fmean, zip(*losses))
+    return own > 2 * clones + (0 if voter.number else 0.1)
+
+
+def read_reported(voter: Any, held_out: Any) -> list[Vote]:
+    """Read out-of-fold predictions: a label, a number, or probabilities for each row of X."""
+    if not voter.sample_answers:
+        raise ValueError("held_out needs X and y, with one answer for each row")
+    if isinstance(held_out, (str, int, float)):
+        raise ValueError(f"held_out is {held_out!r}: give out-of-fold predictions, or False")
+    said = as_list(held_out.to_numpy() if hasattr(held_out, "to_numpy") else held_out)
+    if len(said) != voter.card["rows"]:
+        raise ValueError(f"held_out has {len(said)} predictions, but X has {voter.card['rows']} rows")
+    said = [x[0] if isinstance(x, list) and len(x) == 1 else x for x in said[:: voter.every]]
+    are_labels = all(not isinstance(x, (list, tuple)) and (x != x or x in voter.meant) for x in said)
+    votes = [_read(voter, x, are_labels) for x in said]
+    advice = "Each must come from a model that has not seen its row, as with cross_val_predict(method='predict_proba')"
+    given = [(vote, right) for vote, right in zip(votes, voter.right) if vote is not NO_VOTE]
+    alike = len({max(vote.get("probabilities") or [1]) for vote, _ in given}) == 1
+    if not given or alike and all(_loss(voter, vote, right) == 0 for vote, right in given):
+        raise ValueError(f"held_out has {'the right answers, y' if given else 'no prediction'}. {advice}")
+    if voter.own_votes and all(map(_is_same, votes[:: voter.own_step], _own_votes(voter))):
+        raise ValueError(f"held_out has what the model itself says about X. {advice}")
+    return votes
+
+
+def _read(voter: Any, said: Any, is_label: bool) -> Vote:
+    if said is None or said != said:  # some ways to split leave rows out
+        return NO_VOTE
+    if is_label and not voter.number:
+        return {"label": voter.labels.index(voter.says.get(said, voter.meant[said])), "probabilities": []}
+    try:
+        if voter.number:
+            return _as_vote(voter, {"prediction": float(said)}, [])
+        shares = [float(x) for x in said] if isinstance(said, (list, tuple)) else [1 - float(said), float(said)]
+    except (TypeError, ValueError):
+        shares = []
+    if any(map(math.isnan, shares)):
+        return NO_VOTE
+    if voter.number or len(shares) != len(voter.labels) or min(shares) < 0 or abs(sum(shares) - 1) > 0.01:
+        wanted = "a number" if voter.number else f"a label, or a probability for each of {voter.labels[:20]}"
+        raise ValueError(f"held_out has {said!r:.60}. Each row needs {wanted}")
+    return {"label": shares.index(max(shares)), "probabilities": shares}
+
+
+def _is_same(given: Vote, own: Vote) -> bool:
+    """Return whether two votes differ by no more than rounding."""
+    if given is NO_VOTE or own is NO_VOTE:
+        return True
+    if "number" in given:
+        return math.isclose(given["number"], own["number"], rel_tol=1e-4, abs_tol=1e-9)
+    close = all(abs(a - b) < 0.001 for a, b in zip(given["probabilities"], own["probabilities"]))
+    return close and bool(given["label"] == own["label"])
