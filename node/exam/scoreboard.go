@@ -2,7 +2,6 @@ package exam
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -94,11 +93,11 @@ func (e *Examiner) IsReady(v *team.View) bool {
 }
 
 // Scoreboard says how good the members are on the table and the labelled rows of this node, by the last exam.
-func (e *Examiner) Scoreboard(o round.Options) (*api.Evaluation, error) {
+func (e *Examiner) Scoreboard(o round.Options) *api.Evaluation {
 	r := e.last.Load()
 	v, exam, c := r.view, r.ownRows.fairest(), r.counting(o.Method, o.For)
 	if e.Table == nil && len(exam) == 0 {
-		return nil, errors.New("this node has no rows with their answers. Name a file that has some: caucus evaluate FILE")
+		return &api.Evaluation{Verdict: "This node has no rows with their answers. Measure with a file that has some."}
 	}
 	votes := make([][]vote.Ballot, len(exam))
 	for k, row := range exam {
@@ -132,7 +131,7 @@ func (e *Examiner) Scoreboard(o round.Options) (*api.Evaluation, error) {
 		evaluation.Unasked = nil
 	}
 	byCopy := func(m *team.Member) bool { return m.Lent != nil && !sharesTable(v, m) && len(r.ownRows.table) > 0 }
-	return finish(evaluation, v, c, counts, byCopy), nil
+	return finish(evaluation, v, c, counts, byCopy)
 }
 
 // about says on which own rows a scoreboard was measured.

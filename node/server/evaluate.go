@@ -22,11 +22,7 @@ func (s *Server) scoreboard(c *gin.Context) (any, error) {
 		return nil, bad(err)
 	}
 	s.await(c, s.Exam.IsReady)
-	evaluation, err := s.Exam.Scoreboard(o)
-	if err != nil {
-		return nil, problem(http.StatusConflict, err.Error())
-	}
-	return evaluation, nil
+	return s.Exam.Scoreboard(o), nil
 }
 
 // evaluate measures who is right on a CSV file.

@@ -53,12 +53,12 @@ func TestANumber(t *testing.T) {
 	p.enter("#truth input", "140000")
 	p.click("#truth button")
 	p.see("#truth", "Saved.")
-	p.see("#learning", "off by")
+	p.see("#learning", "Labels given")
 
 	p.drop("area,year\n100,1960\n60,2000\n")
 	p.see("#scored .headline", "2 rows: ")
 	p.choose("#test", "area,year,price\n"+strings.Repeat("101,1961,140000\n61,2001,110000\n", 10))
-	p.see("#tested tbody", "All together")
+	p.see("#tested tbody", "Together")
 	p.clean()
 }
 

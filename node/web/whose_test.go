@@ -45,7 +45,6 @@ func TestWhoseRowItIs(t *testing.T) {
 	p := open(t, towns(t, "", false).PageLink())
 	p.see("#worth", "are higher than yours")
 	p.see("#worth", "your model alone")
-	p.holds(`!document.querySelector(".worth")`) // no figures, since no row was answered
 	p.click("#ask")
 	p.see("#answer .banner", "the team says 7")
 	p.holds(`!document.getElementById("for").parentElement.hidden`)
@@ -59,14 +58,14 @@ func TestWhoseRowItIs(t *testing.T) {
 	p.see("#scored .headline", "2 rows")
 	p.holds(`!document.getElementById("scored").textContent.includes("something else")`)
 	p.choose("#test", "area,price\n"+strings.Repeat("100,102000\n120,123000\n", 10))
-	p.see("#tested tbody", "All together, for anyone")
+	p.see("#tested tbody", "Together, for anyone")
 	p.clean()
 }
 
 func TestAloneAndTogetherAtANodeForAnyone(t *testing.T) {
 	p := open(t, towns(t, api.ForAnyone, true).PageLink())
 	p.holds(`[...document.querySelectorAll(".whose")].every((list) => list.value === "anyone")`)
-	p.wait(`/^Aloneoff by 1,\d+Togetheroff by \d.*For anyone/.test(document.querySelector(".worth")?.textContent)`)
+	p.see("#worth", "On your own rows: off by 1,")
 	p.pick("#for", api.ForMe)
 	p.see("#decided", "price: 15")
 	p.clean()

@@ -11,6 +11,7 @@ import { showInvitation } from "./invite.js";
 import { offer, showMap } from "./map.js";
 import { askAbout, makePhotoBox } from "./photo.js";
 import { makePrivacy, showLocked } from "./privacy.js";
+import { showOwnScoreboard } from "./scoreboard.js";
 import { showTab } from "./tabs.js";
 import { makeTestBox } from "./test.js";
 
@@ -26,6 +27,7 @@ const show = {
   },
   rounds: showRounds,
   async weights(news) {
+    if (news.worth?.state !== "measuring") showOwnScoreboard();
     await showWeights(news);
     if (news.worth?.state !== "measuring") offerChoice(Boolean(news.worth?.choice));
     showMap({ trust: [news.labels, news.method, news.worth?.own_part] });
@@ -42,6 +44,7 @@ function start(card) {
   if (columns[0]?.picture) makePhotoBox();
   makeFileBox();
   makeTestBox(card);
+  new MutationObserver(showOwnScoreboard).observe(byId("test-tab"), { attributeFilter: ["hidden"] });
   offer();
   document.body.classList.remove("loading");
   if (row().some((value) => value !== null)) ask();

@@ -1,6 +1,6 @@
 // What needs the password: the members, recent rounds, and what the labels teach.
 import { call } from "./api.js";
-import { bar, byId, el, fill, keepNames, labels, percent, prose, rowCount, sentence, share, swatch, table, tag, time, whole } from "./dom.js";
+import { bar, byId, el, fill, keepNames, labels, percent, prose, sentence, swatch, table, tag, time, whole } from "./dom.js";
 import { factLines } from "./facts.js";
 import { askNumber, grouped, rounded } from "./number.js";
 
@@ -90,19 +90,10 @@ export function picker(round) {
   return place;
 }
 
-/** showWorth shows what the team is worth on the own rows. It has figures only if they were measured on rows. */
-function showWorth(worth) {
-  fill("worth", el("p", null, prose(sentence(worth.text))), worth.rows > 0 && compared(worth), worth.choice && ownPart(worth.own_part));
-}
-
-function compared({ rows, alone = 0, together = 0, anyone = 0, number, choice }) {
-  const longest = number ? Math.max(alone, together, choice ? anyone : 0) || 1 : 1;
-  const line = (name, x, classes) =>
-    [el("dt", null, name), el("dd", null, share(x / longest, classes, number ? `off by ${rounded(x, x / 10)}` : `${percent(x)} right`))];
-  return [
-    el("dl", { class: "worth" }, line("Alone", alone, "grey"), line("Together", together, "accent"), choice && line("For anyone", anyone, "grey")),
-    el("p", { class: "muted small" }, `Measured on ${rowCount(rows)}.`, number && " Shorter is better."),
-  ];
+/** showWorth shows what the team is worth on the own rows, if that says more than the scoreboard. */
+function showWorth(worth, isTeam) {
+  byId("worth").parentElement.hidden = !isTeam || (worth.rows > 0 && worth.verdict === "unknown" && !worth.choice);
+  fill("worth", el("p", null, prose(sentence(worth.text))), worth.choice && ownPart(worth.own_part));
 }
 
 const ownPart = (part) => el("div", { class: "likely" },
@@ -114,17 +105,12 @@ const ownPart = (part) => el("div", { class: "likely" },
 
 /** showWeights shows the reply of GET /weights, and who gave labels. */
 export async function showWeights({ labels: used, reason, members, worth }) {
-  if (worth) showWorth(worth);
+  if (worth) showWorth(worth, members.length > 1);
   const { given, note } = await call("/labels");
   const givers = Object.entries(given).map(([name, n]) => `${name} ${n}`);
   fill("learning",
-    el("p", null, prose(sentence(reason))),
-    used === 0 && el("p", null, "When you know the right answer to a question, click it. The node learns from it whom to trust."),
+    members.length > 1 && el("p", null, prose(sentence(reason))),
+    used === 0 && el("p", null, "When you know the right answer to a question, click it. The node is measured on it, and learns whom to trust."),
     note && el("p", null, `${note} (an option of caucus serve)`),
-    used > 0 && table("Weights", ["Member", "Weight", "Right"], members.map((m) => [
-      whole(m.name),
-      share(m.counts, "accent"),
-      m.error ? `off by ${rounded(m.error, m.error)}` : `${m.correct}\u00a0of\u00a0${m.counted}`,
-    ])),
     givers.length > 0 && el("p", { class: "muted small" }, `Labels given: ${givers.join(", ")}.`));
 }
