@@ -15,6 +15,9 @@ import (
 )
 
 func TestNotebook(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it builds a wheel, and plays notebooks")
+	}
 	python := ""
 	for _, p := range []string{"python3", "/usr/bin/python3"} {
 		if exec.Command(p, "-c", "import sklearn, pandas, venv, ensurepip, PIL, flask, fastapi, multipart, uvicorn").Run() == nil {

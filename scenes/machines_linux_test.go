@@ -6,6 +6,7 @@ package scenes
 import (
 	"bytes"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -30,6 +31,10 @@ var program = os.Getenv("CAUCUS_SCENES_PROGRAM")
 func TestMain(m *testing.M) {
 	if program != "" {
 		os.Exit(m.Run())
+	}
+	flag.Parse()
+	if testing.Short() {
+		return
 	}
 	private := []string{"--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-ec", `
 		ip link set lo up

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 )
@@ -48,8 +49,11 @@ go() { shift 2; caucus "$@"; } # go run ./cmd/caucus: the program is built alrea
 `
 
 func TestCommandsInTheHandbook(t *testing.T) {
-	if _, err := exec.LookPath("bash"); err != nil {
-		t.Skip("the commands need bash")
+	if testing.Short() {
+		t.Skip("it builds the program")
+	}
+	if _, err := exec.LookPath("bash"); err != nil || runtime.GOOS == "windows" {
+		t.Skip("the commands need bash, and signals")
 	}
 	programs := t.TempDir()
 	if out, err := exec.Command("go", "build", "-o", programs, "./cmd/caucus").CombinedOutput(); err != nil {
