@@ -115,7 +115,7 @@ func TestTheDefaultAnswerHasTheAskersLabels(t *testing.T) {
 	}
 }
 
-func TestMembersWithTheSameRowsAreNoSurerTogether(t *testing.T) {
+func TestMembersWithTheSameRowsAreNoWorseThanTheirMean(t *testing.T) {
 	var configs []node.Config
 	for _, kind := range []string{"linear", "boost", "randforest"} {
 		c := owner(t, kind, patients(200, 1, "0", "1"))
@@ -126,7 +126,7 @@ func TestMembersWithTheSameRowsAreNoSurerTogether(t *testing.T) {
 		configs = append(configs, c)
 	}
 	n := runAll(t, t.TempDir(), configs...)[0]
-	if got, mean := *onNewPatients(t, n, "").Joint.LogLoss, *onNewPatients(t, n, api.Soft).Joint.LogLoss; math.Abs(got-mean) > 1e-6 {
+	if got, mean := *onNewPatients(t, n, "").Joint.LogLoss, *onNewPatients(t, n, api.Soft).Joint.LogLoss; got > mean {
 		t.Errorf("the log loss is %v, and that of the plain mean %v", got, mean)
 	}
 }
@@ -160,8 +160,8 @@ func TestRowsThatAreEqualByChanceCount(t *testing.T) {
 		t.Errorf("only %d of 300 new rows count: %q", e.Rows, e.Notes)
 	}
 	e, err := clientOf(nodes[0]).Evaluate(t.Context(), api.TestTable{CSV: patients(100, 1, "0", "1")})
-	if err != nil || e.Rows > 0 {
-		t.Errorf("%d rows of ana's table count: %v", e.Rows, err)
+	if err != nil || e.Rows != 100 || e.Members[0].Trained != 100 {
+		t.Errorf("ana's own table: %+v, %v", e, err)
 	}
 }
 

@@ -83,7 +83,7 @@ func evaluate(t *testing.T, n *node.Node) api.Evaluation {
 func TestWhoeverKnowsSuchHousesCountsMore(t *testing.T) {
 	nodes := sellers(t, -1, 1)
 	e := evaluate(t, nodes[0])
-	if e.Joint.Number.R2 < 0.9 || !strings.HasPrefix(e.Verdict, "Alone you are off by") || !strings.Contains(e.Verdict, "Together, the models are closer more often") {
+	if e.Joint.Number.R2 < 0.9 || !strings.Contains(e.Verdict, "Together you are better than each alone") {
 		t.Errorf("R² is %.2f: %s", e.Joint.Number.R2, e.Verdict)
 	}
 	for _, m := range e.Members {

@@ -119,6 +119,8 @@ func TestWhatANodeSaysOfItsTeam(t *testing.T) {
 	}
 	bare, silent := town(t, "ana", 1), town(t, "ana", 1)
 	bare.Table, silent.Groups = nil, nil
+	untestable := town(t, "al", 1)
+	untestable.Table = nil
 	for want, configs := range map[string][]node.Config{
 		"100 % right alone, 100 % together. Caucus cannot tell yet": {berries("ana", "good", "bad"), lending(t, berries("bo", "good", "bad"))},
 		"seem to mean something else":                               {berries("ana", "bad", "good"), berries("bo", "good", "bad"), berries("cy", "good", "bad")},
@@ -129,7 +131,7 @@ func TestWhatANodeSaysOfItsTeam(t *testing.T) {
 		"Give it your table":                                        {bare, town(t, "bo", 4)},
 		"without groups":                                            {silent, town(t, "bo", 4)},
 		"too few to tell":                                           {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},
-		"have learnt from the same ones":                            {town(t, "ana", 1), town(t, "al", 1)},
+		"have learnt from the same ones":                            {town(t, "ana", 1), untestable},
 	} {
 		t.Run(want, func(t *testing.T) { saysWorth(t, runAll(t, t.TempDir(), configs...)[0], want) })
 	}
@@ -141,7 +143,7 @@ func TestLabelledRowsAreMeasuredAndTheWorthIsKept(t *testing.T) {
 	if _, err := api.NewClient(nodes[0].URL(), password(nodes[0])).AddTable(t.Context(), api.TestTable{CSV: houseTable(houses(30, 3), 1)}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "28", func() string { return fmt.Sprint(nodes[0].Worth().Rows) }) // it has learnt from two equal houses
+	eventually(t, "30", func() string { return fmt.Sprint(nodes[0].Worth().Rows) })
 	nodes[0].Close()
 	nodes[1].Close()
 	saysWorth(t, run(t, root, ana), "On your own rows: off by")

@@ -70,12 +70,12 @@ func (f *fileExam) add(ctx context.Context, part *rows.Part) {
 		votes[k] = r.Votes(k)
 	}
 	f.holdOut(ctx, v, part.Rows, f.finder.Find(v.Knows().For(0, part.Rows), part.Right), votes)
-	for k, isOutside := range outsideFolds(votes) {
+	for k, isLeftOut := range leftOut(votes) {
 		right := part.Right[k]
 		if right == "" {
 			continue
 		}
-		if f.answered++; isOutside {
+		if f.answered++; isLeftOut {
 			continue
 		}
 		if l := ml.MatchLabel(v.Labels, right); l >= 0 { // perhaps only a teammate has it

@@ -85,7 +85,7 @@ func (e *Examiner) measure(v *team.View, trust team.Trust, s sheet, problem erro
 // keepLastResult returns the results of an exam in which teammates were missing. What was found with them goes on
 // holding, until they have left the team.
 func (e *Examiner) keepLastResult(v *team.View, own team.Own) team.Own {
-	areAway := !slices.ContainsFunc(v.Voters[1:], (*team.Member).CanVote) && len(v.Members)+len(v.Away) > 1
+	areAway := !slices.ContainsFunc(v.Voters[1:], (*team.Member).CanVote) && !v.IsAlone
 	if v.Own.State == api.Measured && (areAway || e.votes.failed || v.Self.Folds == team.FoldsSoon) {
 		own.Worth = v.Own.Worth
 		return own

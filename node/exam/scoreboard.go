@@ -103,12 +103,12 @@ func (e *Examiner) Scoreboard(o round.Options) *api.Evaluation {
 	for k, row := range exam {
 		votes[k] = row.Votes
 	}
-	board, outside := c.newBoard(v), outsideFolds(votes)
+	board, left := c.newBoard(v), leftOut(votes)
 	for fold := range trustFolds {
 		inFold := func(row weigh.Row) bool { return row.Index%trustFolds == fold }
 		trust := trustFrom(v, slices.DeleteFunc(slices.Clone(r.teaching), inFold))
 		for k, row := range exam {
-			if inFold(row) && !outside[k] {
+			if inFold(row) && !left[k] {
 				board.Add(answerOf(v, row), r.weighed(c, row.Votes, trust))
 			}
 		}
@@ -163,22 +163,29 @@ func answerOf(v *team.View, row weigh.Row) string {
 	return v.Labels[row.Label]
 }
 
-// outsideFolds says for each row whether a voter with held-out votes has none for it. Of a large table, only some rows
-// are held out. The others are left out for all, so that members are compared on the same rows.
-func outsideFolds(votes [][]vote.Ballot) []bool {
-	hasFolds, outside := map[int]bool{}, make([]bool, len(votes))
+// leftOut says for each row whether it is left out for all, so that members are compared on the same rows. That is so
+// if a voter has learnt from it, and has held-out votes only for others, as with a large table. It is also so if a voter
+// without such votes knows only a few rows. One that knows many is left out itself.
+func leftOut(votes [][]vote.Ballot) []bool {
+	hasFolds, trained := map[int]bool{}, map[int]float64{}
 	for _, row := range votes {
 		for j, b := range row {
-			hasFolds[j] = hasFolds[j] || b.HeldOut
+			if hasFolds[j] = hasFolds[j] || b.HeldOut; b.Trained {
+				trained[j] += 1 / float64(len(votes))
+			}
 		}
 	}
+	left := make([]bool, len(votes))
 	for k, row := range votes {
 		for j, b := range row {
-			outside[k] = outside[k] || b.Trained && hasFolds[j]
+			left[k] = left[k] || b.Trained && (hasFolds[j] || trained[j] <= fewKnown)
 		}
 	}
-	return outside
+	return left
 }
+
+// fewKnown is just above the share of new red wines that are equal to old ones: 370 of 1,599, in five folds.
+const fewKnown = 0.3
 
 const untestable = "cannot be tested on rows that it has learnt from"
 

@@ -90,6 +90,9 @@ func Write(v *team.View, own []byte) (*api.Pack, error) {
 	f.Trust.Of, f.Trust.Best = renamed(v.Trust.Of, ids), ids[v.Trust.Best]
 	for _, m := range members {
 		m.Card.Credit, m.Card.Asks = renamed(m.Card.Credit, ids), ""
+		if digest := m.Card.Digest; digest != "" { // it is for members only. The pack needs to know whose are the same
+			m.Card.Digest = string(idOf(slices.IndexFunc(members, func(o member) bool { return o.Card.Digest == digest })))
+		}
 		text, _ := json.Marshal(m) // cards travel as JSON
 		f.Members = append(f.Members, text)
 	}

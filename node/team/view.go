@@ -52,6 +52,7 @@ type View struct {
 	Asked *View    // for joint answers: this one, or that of a packed team which has no teammates
 
 	Outside *View // for who has no password: this one, or one without the teammates that are for members only
+	IsAlone bool  // no teammate is known, here or away
 	Guarded bool  // somebody of the team is for members only, perhaps this node
 
 	usual    []ml.Span               // see usualNumbers
@@ -70,7 +71,7 @@ type Packed interface {
 // Build makes a view. It calls nobody, and reads no clock.
 func Build(f Facts) *View {
 	v := &View{Labelled: f.Labelled, Trust: f.Trust, Weights: f.Weights, Own: f.Own, For: f.For}
-	v.replaced = make(chan struct{})
+	v.replaced, v.IsAlone = make(chan struct{}), len(f.Cards) <= 1
 	uses := map[string]int{} // of each name
 	for _, m := range append([]cluster.Member{f.Self}, f.withLenders()...) {
 		uses[m.Name]++
@@ -177,7 +178,7 @@ func Knowledge(members []*Member, counts func(*Member) bool) *knows.Knowledge {
 	summaries := make([]*knows.Summary, len(members))
 	for i, m := range members {
 		if counts(m) {
-			summaries[i] = &knows.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Table: m.Table, Right: m.right(members, counts)}
+			summaries[i] = &knows.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Digest: m.Digest, Right: m.right(members, counts)}
 		}
 	}
 	return knows.NewKnowledge(summaries)

@@ -1,6 +1,7 @@
 package weigh
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"sync"
@@ -12,7 +13,7 @@ import (
 type Part struct {
 	Has    []bool  // which of the team's columns it has
 	Groups []Group // none: it counts like the mean of the others
-	Table  int     // as in vote.Ballot
+	Digest string  // the same for members with the same table; may be empty
 }
 
 // A Group is some similar rows.
@@ -45,26 +46,26 @@ type Place struct {
 // far "near" reaches depends on the row: where rows are rare, it is further.
 type Space struct {
 	members []Part
-	first   []int         // group of each member, and the end
-	rows    []float64     // in each group
-	means   [][]float64   // of each feature
-	squares [][]float64   // of each column: the sum of the squares of its means
-	sums    []float64     // of the squares of all columns
-	share   []float64     // of each member: its part of all rows
-	tables  map[int][]int // the members that have each table, if it is that of several
-	radius  int           // how many groups tell how far "near" reaches
-	credit  bool          // some group knows how right the models are
-	lacks   bool          // the first member has groups, but not all columns
+	first   []int            // group of each member, and the end
+	rows    []float64        // in each group
+	means   [][]float64      // of each feature
+	squares [][]float64      // of each column: the sum of the squares of its means
+	sums    []float64        // of the squares of all columns
+	share   []float64        // of each member: its part of all rows
+	tables  map[string][]int // the members with each digest, if there are several
+	radius  int              // how many groups tell how far "near" reaches
+	credit  bool             // some group knows how right the models are
+	lacks   bool             // the first member has groups, but not all columns
 }
 
 // NewSpace makes a space. starts says for each column which feature is its first one. In a column that a member lacks, its
 // groups are as far from a question as those of the others are on average.
 func NewSpace(starts []int, members []Part) *Space {
-	s := &Space{members: members, share: make([]float64, len(members)), tables: map[int][]int{}}
+	s := &Space{members: members, share: make([]float64, len(members)), tables: map[string][]int{}}
 	features := 0
 	for j, m := range members {
-		if m.Table != 0 {
-			s.tables[m.Table] = append(s.tables[m.Table], j)
+		if m.Digest != "" {
+			s.tables[m.Digest] = append(s.tables[m.Digest], j)
 		}
 		s.first = append(s.first, len(s.rows))
 		for _, g := range m.Groups {
@@ -73,6 +74,7 @@ func NewSpace(starts []int, members []Part) *Space {
 			s.credit = s.credit || g.Right != nil
 		}
 	}
+	maps.DeleteFunc(s.tables, func(_ string, members []int) bool { return len(members) < 2 })
 	n := len(s.rows)
 	s.first, s.sums, s.radius = append(s.first, n), make([]float64, n), min(nearGroups, n/5)
 	total := floats.Sum(s.rows)

@@ -17,7 +17,7 @@ type Summary struct {
 	ml.Card
 	Names  rows.Names // of its columns
 	Groups *groups.Set
-	Table  int         // as in vote.Ballot
+	Digest string      // as in team.Card
 	Right  [][]float64 // for each group, as in Group; nil if it has measured nobody
 }
 
@@ -105,7 +105,7 @@ func (k *Knowledge) member(p *Summary, features int) weigh.Part {
 	if p == nil {
 		return m
 	}
-	if m.Table = p.Table; p.Groups == nil {
+	if m.Digest = p.Digest; p.Groups == nil {
 		return m
 	}
 	columns := k.grouped(p)
