@@ -29,7 +29,8 @@ func (c *Card) OffAtMost(row Row) float64 {
 		}
 		last := min(dates.Max, cmp.Or(l.Until, dates.Max)) // Max may have been rounded up by months
 		if day, ok := dates.Read(row.At(j)); ok && day > last {
-			return max(c.Number.Most, l.Most*min(max(1, (day-last)/l.Days), 1000))
+			ahead := (day - last) / (0.9 * l.Days) // a missed trend reached l.Most after nine tenths of the days
+			return max(c.Number.Most, l.Most*min(max(1, ahead), 1000))
 		}
 	}
 	return c.Number.Most
