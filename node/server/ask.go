@@ -42,7 +42,7 @@ func (s *Server) limit(c *gin.Context) {
 		}
 	}
 	if size != 0 && s.isUpload(c) {
-		most, within, wait, places = uploadBody, uploadWithin, uploadWithin, cmp.Or(places, s.uploads)
+		most, within, wait, places = uploadBody, uploadWithin, replyWithin, cmp.Or(places, s.uploads)
 	}
 	if places != nil {
 		select {

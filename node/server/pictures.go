@@ -23,7 +23,7 @@ import (
 
 const (
 	uploadBody   = picture.MaxBytes + 64<<10 // with the rest of its form
-	uploadWithin = time.Minute               // to wait for a place, and again to arrive: phones are slow
+	uploadWithin = time.Minute               // phones are slow
 	mostParts    = 100                       // of a form
 )
 

@@ -1,0 +1,64 @@
+package web_test
+
+import (
+	"bytes"
+	"fmt"
+	"image"
+	"image/color"
+	"image/png"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"caucus/ml/dataset"
+)
+
+// shade returns a PNG file of one grey. Without compression, a wide one is larger than the page sends.
+func shade(t *testing.T, grey uint8, width int) string {
+	var file bytes.Buffer
+	plain := image.NewPaletted(image.Rect(0, 0, width, width/2), color.Palette{color.Gray{grey}})
+	if err := (&png.Encoder{CompressionLevel: png.NoCompression}).Encode(&file, plain); err != nil {
+		t.Fatal(err)
+	}
+	return file.String()
+}
+
+func TestAskingAboutAPictureOnAPhone(t *testing.T) {
+	folder := t.TempDir()
+	for i := range 20 {
+		path := filepath.Join(folder, []string{"night", "day"}[i/10], fmt.Sprint(i, ".png"))
+		os.MkdirAll(filepath.Dir(path), 0o700)
+		os.WriteFile(path, []byte(shade(t, uint8(i*5+i/10*120), 40)), 0o600) // else Open fails
+	}
+	table, err := dataset.Open(folder, dataset.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := open(t, startNodes(t, table, 2)[0].URL())
+	p.do(chromedp.EmulateViewport(375, 700))
+	decided := func(label string) string {
+		return fmt.Sprintf(`document.getElementById("decided")?.textContent.endsWith(%q)`, label)
+	}
+
+	p.choose("#camera", shade(t, 230, 5000))
+	p.wait(decided("day") + ` && document.querySelector(".photo").naturalWidth === 1024`)
+	p.holds(`document.getElementById("map").hidden && document.documentElement.scrollWidth <= 375`)
+	p.drop(shade(t, 20, 40))
+	p.wait(decided("night") + ` && document.querySelector(".photo").naturalWidth === 40`)
+	p.eval(`Object.assign(document.createElement("canvas"), { width: 50 }).toBlob((transparent) => {
+		const clipboardData = new DataTransfer();
+		clipboardData.items.add(new File([transparent], "image.png"));
+		dispatchEvent(new ClipboardEvent("paste", { clipboardData }));
+	}), ""`)
+	p.wait(decided("day") + ` && document.querySelector(".photo").naturalWidth === 50`)
+	if text := p.eval(`document.body.textContent`); strings.Contains(text, "(look") {
+		t.Errorf("the page shows a look: %s", text)
+	}
+	p.clean()
+
+	p.choose("#photo", "\x00\x00\x00\x18ftypheic"+strings.Repeat("\x00", 1<<20))
+	p.wait(`document.getElementById("answer").textContent.includes("export it as JPEG")`)
+}
