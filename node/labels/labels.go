@@ -136,19 +136,16 @@ func (s *Store) Add(rows []Row) (left int, err error) {
 	if left > 0 && len(rows) == 0 {
 		return left, ErrFull
 	}
-	// If the disk is full, Undo must still take back the rows of the last time.
-	const next = undoFile + ".next"
-	defer os.Remove(s.folder.Path(next))
-	if err := writeRows(s.folder, next, s.own); err != nil {
+	lastUndo, noUndo := os.ReadFile(s.folder.Path(undoFile))
+	if err := writeRows(s.folder, undoFile, s.own); err != nil {
 		return 0, err
 	}
-	if err := s.replace(add(s.own, rows)); err != nil {
-		return 0, err
+	if err = s.replace(add(s.own, rows)); err != nil { // Undo must take back the rows of the last time, or say that it cannot
+		if noUndo != nil || s.folder.Write(undoFile, lastUndo) != nil {
+			os.Remove(s.folder.Path(undoFile))
+		}
 	}
-	if os.Rename(s.folder.Path(next), s.folder.Path(undoFile)) != nil {
-		os.Remove(s.folder.Path(undoFile)) // it would take back too much
-	}
-	return left, nil
+	return left, err
 }
 
 // Undo brings back the rows as they were before the last Add, also on another day.
