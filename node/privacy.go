@@ -8,6 +8,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/compare"
 	"caucus/node/privacy"
 	"caucus/node/team"
 	"caucus/node/upstream"
@@ -15,9 +16,11 @@ import (
 
 // card returns what members are told.
 func (c Config) card() team.Card {
-	return team.Card{
-		Card: c.Model.Card().Told(c.Least), Groups: c.Groups, Lends: c.Copy != nil, MembersOnly: c.MembersOnly,
+	card := team.Card{Card: c.Model.Card().Told(c.Least), Groups: c.Groups, Lends: c.Copy != nil, MembersOnly: c.MembersOnly}
+	if t := c.Table; t != nil && !card.IsPictures() {
+		card.Standard = compare.Standardised(t.Columns, t.Len(), t.Row)
 	}
+	return card
 }
 
 // Facts returns what is known of the sheet before the node starts.
@@ -25,7 +28,7 @@ func (c Config) Facts() privacy.Facts {
 	_, isServer := c.Model.(*upstream.Server)
 	return privacy.Facts{
 		Switches: c.Switches, Name: cmp.Or(c.Name, "your node"), Card: c.card(), Whole: c.Model.Card(),
-		RareLabels: privacy.RareLabels(c.Table, c.Least), Server: isServer,
+		RareLabels: privacy.RareLabels(c.Table, c.Least), Server: isServer, HasTable: c.Table != nil,
 		Nearby: c.Nearby, Public: cmp.Or(c.PublicURL, c.Tunnel),
 		Least: c.Least, Drop: c.Drop, Again: c.again,
 	}

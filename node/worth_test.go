@@ -177,33 +177,9 @@ func TestTheIntervalGrowsWithThePrice(t *testing.T) {
 
 // A member that notes all that it is sent gets nothing from measuring but what the card has told it.
 func TestMeasuringSendsNoRow(t *testing.T) {
-	root, ana, bo := t.TempDir(), town(t, "ana", 1), town(t, "bo", 4)
-	n := run(t, root, ana)
-	folder, err := identity.OpenFolder(root, "bo")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer folder.Close()
-	log, nowhere := slog.New(slog.DiscardHandler), func() string { return "" }
-	c, err := cluster.New(cluster.Config{Folder: folder, Local: nowhere, Public: nowhere, Log: log})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	heard := make(chan string, 1000)
-	spy := team.New(c, folder, log, noting{bo.Model, heard}, team.Card{Groups: bo.Groups})
-	defer spy.Close()
-	for _, topic := range []string{"round", "labels", "copy"} { // all others that carry something
-		c.Handle(cluster.Topic{Name: topic}, func(_ context.Context, _ identity.ID, body []byte) ([]byte, error) {
-			heard <- topic + string(body)
-			return nil, nil
-		})
-	}
-	link, _ := identity.ParseLink(n.JoinLink())
-	if err := cmp.Or(c.Start(t.Context()), c.Join(t.Context(), link)); err != nil {
-		t.Fatal(err)
-	}
-	spy.Meet(t.Context())
+	root := t.TempDir()
+	n := run(t, root, town(t, "ana", 1))
+	spy, heard := spyOn(t, root, n, town(t, "bo", 4))
 	saysWorth(t, n, "are higher than yours")
 	told := spy.Refresh().Members[1]
 	for g := range told.Groups.Rows {
@@ -214,6 +190,36 @@ func TestMeasuringSendsNoRow(t *testing.T) {
 	if len(heard) > 0 || told.Credit != nil || told.News.Labels > 0 || get(n, "/rounds", password(n)) != "[]" {
 		t.Errorf("it was sent %d more things, and the card %+v", len(heard), told.Card)
 	}
+}
+
+// spyOn joins a node with a member that notes all that it is sent.
+func spyOn(t *testing.T, root string, n *node.Node, bo node.Config) (*team.Team, chan string) {
+	folder, err := identity.OpenFolder(root, "bo")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { folder.Close() })
+	log, nowhere := slog.New(slog.DiscardHandler), func() string { return "" }
+	c, err := cluster.New(cluster.Config{Folder: folder, Local: nowhere, Public: nowhere, Log: log})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { c.Close() })
+	heard := make(chan string, 1000)
+	spy := team.New(c, folder, log, noting{bo.Model, heard}, team.Card{Groups: bo.Groups})
+	t.Cleanup(func() { spy.Close() })
+	for _, topic := range []string{"round", "labels", "copy", "held-out"} { // all others that carry something
+		c.Handle(cluster.Topic{Name: topic}, func(_ context.Context, _ identity.ID, body []byte) ([]byte, error) {
+			heard <- topic + string(body)
+			return nil, nil
+		})
+	}
+	link, _ := identity.ParseLink(n.JoinLink())
+	if err := cmp.Or(c.Start(t.Context()), c.Join(t.Context(), link)); err != nil {
+		t.Fatal(err)
+	}
+	spy.Meet(t.Context())
+	return spy, heard
 }
 
 type noting struct {

@@ -4,14 +4,10 @@ import (
 	"fmt"
 	"slices"
 
+	"caucus/ml"
 	"caucus/node/rows"
 	"caucus/node/weigh"
 )
-
-// samePlaces is how much of their usual share others must have near the own rows. Members with two kinds of flower,
-// wine or digit each have at most 0.55 near the kind that they lack, and mostly under 0.35. Those with the same kind
-// of rows mostly have 0.5 to 0.95.
-const samePlaces = 0.5
 
 // Codes finds the voters that have other codes for the labels of the first one: as many labels, not the same ones, on
 // rows that lie in the same places. known has the labels of each voter, as places in labels. A team with more than two
@@ -40,7 +36,7 @@ func Codes(exam weigh.Exam, labels []string, known [][]int) (voters []int, doubt
 		near += min(nearest, 1)
 		lacking++
 	}
-	if lacking < 5 || near < samePlaces*lacking { // they may lack a rare label by chance
+	if lacking < ml.LeastRows || near < samePlaces*lacking { // they may lack a rare label by chance
 		return nil, Doubt{}
 	}
 	names := func(places []int) (names []string) {

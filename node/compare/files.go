@@ -17,6 +17,9 @@ type File struct {
 	Name       string
 	Names      rows.Names               // of its columns
 	IsConstant func(column string) bool // it has that column, too, with one value
+	Same       []ml.Column              // these columns
+	HasTable   bool                     // so it has measured the next one
+	Standard   []string                 // see Standardised
 	OtherTask  string                   // why it does not vote
 	Doubt      Doubt
 }
@@ -41,7 +44,7 @@ const who = "\x00"
 // Members that differ in the same way share a line, which has the values of the first of them.
 func Differences(files []*File) []api.Difference {
 	list, places := []api.Difference{}, map[string]int{}
-	for _, find := range []func([]*File, *File) []api.Difference{otherMeaning, otherUnits, otherNames, otherWords} {
+	for _, find := range []func([]*File, *File) []api.Difference{otherMeaning, otherScales, otherUnits, otherNames, otherWords} {
 		for _, f := range files {
 			for _, d := range find(files, f) {
 				key := d.Kind + cmp.Or(strings.Join(d.Columns, who), d.Text)

@@ -24,13 +24,6 @@ type Doubt struct {
 	Says, Where string `json:",omitempty"` // if it stops: one label that it says where the rows have another one
 }
 
-// Of 2,000 pairs of sound members in "make joint", none loses its vote with these, and 1 or 2 do with 3 standard errors
-// or with rows from 0.5 on. They find 8 of its 14 members that mix up their labels, and 10 if models are lent.
-const (
-	nearEnough = 0.6 // of its usual share of the rows near one: then a member has rows there
-	clearly    = 3.2 // standard errors
-)
-
 // A smaller factor between the numbers of two members is not worth a word.
 const leastFactor = 1.5
 
@@ -45,7 +38,7 @@ func whereItHasRows(exam weigh.Exam, voter int) weigh.Exam {
 // are translated, and then they follow the right ones. follows says by how many standard errors they do.
 func fitsBetter(asTheyAre, translated []float64, follows float64) bool {
 	gains := floats.SubTo(make([]float64, len(translated)), asTheyAre, translated)
-	return len(gains) >= weigh.LeastRows/2 && floats.Sum(translated) < floats.Sum(asTheyAre)/2 &&
+	return len(gains) >= weigh.LeastRows/2 && floats.Sum(translated) < errorLeft*floats.Sum(asTheyAre) &&
 		weigh.StandardErrors(gains) > clearly && follows > clearly
 }
 

@@ -1,7 +1,8 @@
 // Package compare finds where the files of members differ in what they mean: from their cards, and from the exam.
 // It knows no network and no clock.
 //
-// Different is not wrong: young and old patients are what a team is for. So only what cannot be other rows costs a vote.
+// Different is not wrong: young and old patients are what a team is for. Where the rows lie apart, the answers may, too.
+// So only evidence stops a vote, with the limits in limits.go. All else is a question.
 package compare
 
 import (
@@ -9,98 +10,139 @@ import (
 	"math"
 	"slices"
 
+	"gonum.org/v1/gonum/stat"
+
 	"caucus/ml"
+	"caucus/node/api"
 )
 
-// ranges has the columns of a card that have a range of numbers, by ml.ColumnKey. The answer has the key "".
-type ranges map[string]*ml.Column
+// OtherScale says why the votes of a file cannot count beside those of the own one, or nothing. That is so for rows in
+// the same place with answers on another scale, and if just one of the owners has standardised its columns.
+func OtherScale(own, f *File) string {
+	const text = "%s is %s there, and %s here. %s Both need the same scale"
+	if a, b := own.answers(), f.answers(); askAboutAnswers(a, b) != "" && liesInSamePlace(own, f) {
+		return fmt.Sprintf(text, a.Name, "from "+values(b), "from "+values(a), askAboutAnswers(a, b))
+	}
+	isStandard := func(in *File, c *ml.Column) bool { return slices.Contains(in.Standard, c.Name) }
+	if a, b := mostlyStandardised(own, f, isStandard); a != nil {
+		return fmt.Sprintf(text, a.Name, "from "+values(b), "from "+values(a), askAboutColumns)
+	}
+	return ""
+}
 
-func rangesOf(card ml.Card) ranges {
-	r := ranges{}
-	for j, c := range card.Columns {
-		if !c.Text && c.Date == "" && c.Max > c.Min {
-			r["column "+ml.ColumnKey(c.Name)] = &card.Columns[j]
+// otherScales asks about what only the ranges suggest.
+func otherScales(files []*File, f *File) (found []api.Difference) {
+	own := files[0]
+	if f.OtherTask != "" {
+		return nil
+	}
+	if a, b := own.answers(), f.answers(); askAboutAnswers(a, b) != "" {
+		found = append(found, inColumn(api.InUnit, a, b, askAboutAnswers(a, b)+" If only your rows differ, all is well."))
+	}
+	mayBeStandard := func(in *File, c *ml.Column) bool { // its owner has no table to measure that on
+		return !in.HasTable && c.Min < 0 && c.Max > 0 && math.Abs(c.Typical) < 1 && min(-c.Min, c.Max) < 5
+	}
+	if a, b := mostlyStandardised(own, f, mayBeStandard); a != nil {
+		found = append(found, inColumn(api.InUnit, a, b, askAboutColumns+" Then both need the same scale."))
+	}
+	return found
+}
+
+// answers returns the range of the numbers that a file has as its answers, or nil.
+func (f *File) answers() *ml.Column {
+	if f.Number == nil {
+		return nil
+	}
+	return &ml.Column{Name: f.Target, Min: f.Number.Min, Max: f.Number.Max, Typical: f.Number.Typical}
+}
+
+// askAboutAnswers returns a question if two ranges of answers seem to be on different scales.
+func askAboutAnswers(small, large *ml.Column) string {
+	if !hasRange(small) || !hasRange(large) {
+		return ""
+	}
+	if small.Max > large.Max {
+		small, large = large, small
+	}
+	isLogarithm := func(base float64) bool {
+		return isWithin(math.Log(large.Typical)/math.Log(base), small) && isWithin(math.Pow(base, small.Typical), large)
+	}
+	switch middle := large.Typical; {
+	case middle > logarithmFrom*small.Max && (isLogarithm(math.E) || isLogarithm(10)):
+		return "Is one the logarithm of the other?"
+	case small.Typical > 0 && middle > thousandFrom*small.Typical && middle > small.Max:
+		return "Do both use the same unit?"
+	}
+	return ""
+}
+
+func isWithin(x float64, c *ml.Column) bool { return c.Min <= x && x <= c.Max }
+
+// liesInSamePlace reports whether each file has the typical value of the other, in all columns that both have. A
+// column that is the same in all rows counts, too. Dates don't: they always go on.
+func liesInSamePlace(own, f *File) bool {
+	has := func(c, other *ml.Column) bool {
+		if c.Text {
+			return len(other.Values) == 0 || len(c.Values) == 0 || missing(other.Values[:1], c.Values) == 0
+		}
+		return isWithin(other.Typical, c)
+	}
+	others := slices.Concat(f.Columns, f.Same)
+	for _, a := range slices.Concat(own.Columns, own.Same) {
+		j := slices.IndexFunc(others, func(b ml.Column) bool { return ml.ColumnKey(a.Name) == ml.ColumnKey(b.Name) })
+		if j >= 0 && a.Date == "" && a.Text == others[j].Text && !(has(&a, &others[j]) && has(&others[j], &a)) {
+			return false
 		}
 	}
-	if n := card.Number; n != nil && n.Max > n.Min {
-		r[""] = &ml.Column{Name: card.Target, Min: n.Min, Max: n.Max, Typical: n.Typical}
-	}
-	return r
+	return true
 }
 
-// Scales says for each card why its votes cannot count beside those of the first one, or nothing. That is so for a
-// factor near 1,000, the logarithm of the answer, and standardised columns. If a third card lies between the two,
-// they merely have other rows.
-func Scales(cards []ml.Card) []string {
-	all, why := make([]ranges, len(cards)), make([]string, len(cards))
-	for i, card := range cards {
-		all[i] = rangesOf(card)
-	}
-	for i, its := range all {
-		key, question := otherScale(all[0], its)
-		between := func(third ranges) bool { return third[key] != nil && fit(all[0], third) && fit(third, its) }
-		if question != "" && !slices.ContainsFunc(all, between) {
-			own, c := all[0][key], its[key]
-			why[i] = fmt.Sprintf("%s is from %v to %v there, and from %v to %v here. %s",
-				own.Name, ml.Number(c.Min), ml.Number(c.Max), ml.Number(own.Min), ml.Number(own.Max), question)
-		}
-	}
-	return why
-}
+const askAboutColumns = "Are the columns of one file standardised?"
 
-func fit(a, b ranges) bool {
-	_, question := otherScale(a, b)
-	return question == ""
-}
-
-// otherScale returns a column that two members have on different scales, and what to ask them. Else it returns no question.
-func otherScale(a, b ranges) (key, question string) {
-	if x, y := a[""], b[""]; x != nil && y != nil && (isLogarithm(x, y) || isLogarithm(y, x)) {
-		return "", "Is one the logarithm of the other? Both need the same scale"
-	}
-	var thousand, standardised []string
-	shared := 0
-	for key, x := range a {
-		y := b[key]
-		if y == nil {
+// mostlyStandardised returns a column of both files, if most are standardised in one of them and have no negative value
+// in the other.
+func mostlyStandardised(own, f *File, isStandard func(*File, *ml.Column) bool) (ownColumn, its *ml.Column) {
+	shared, standardised := 0, 0
+	for j := range own.Columns {
+		a, b := &own.Columns[j], f.column(own.Columns[j].Name, own)
+		if !hasRange(a) || !hasRange(b) {
 			continue
 		}
-		shared++
-		if isThousandTimes(x, y) {
-			thousand = append(thousand, key)
-		}
-		if isStandardised(x) && isRaw(y) || isStandardised(y) && isRaw(x) {
-			standardised = append(standardised, key)
+		if shared++; isStandard(own, a) && b.Min >= 0 || isStandard(f, b) && a.Min >= 0 {
+			ownColumn, its = a, b
+			standardised++
 		}
 	}
-	switch {
-	case thousand != nil:
-		return slices.Min(thousand), "Do both use the same unit?"
-	case len(standardised) >= 2 && 2*len(standardised) > shared:
-		return slices.Max(standardised), "Are the columns of one file standardised? Both need the same scale"
+	if 2*standardised <= shared {
+		return nil, nil
 	}
-	return "", ""
+	return ownColumn, its
 }
 
-// isThousandTimes reports whether one column has values about a thousand times as large as the other, and none in common.
-func isThousandTimes(a, b *ml.Column) bool {
-	power := math.Abs(math.Log10(a.Typical / b.Typical))
-	return min(a.Min, b.Min) > 0 && (a.Min > b.Max || b.Min > a.Max) && power > 2.5 && power < 3.5
-}
-
-// isLogarithm reports whether a has the logarithms of values like those of b, to the base e or 10.
-func isLogarithm(a, b *ml.Column) bool {
-	near := func(base float64) bool {
-		middle := math.Log(b.Typical) / math.Log(base)
-		return a.Min <= middle && middle <= a.Max && a.Max < 1.5*math.Log(b.Max)/math.Log(base)
+// Standardised names the columns that have the mean 0 and the standard deviation 1 in the n rows of their owner.
+func Standardised(columns []ml.Column, n int, row func(int) ml.Row) (names []string) {
+	const enough = 5000 // rows
+	values := map[int][]float64{}
+	for j, c := range columns {
+		if !c.Text && c.Min < 0 && c.Max > 0 {
+			values[j] = nil
+		}
 	}
-	return b.Typical > 5*a.Max && (near(math.E) || near(10))
+	for i := 0; i < n && len(values) > 0; i += 1 + n/enough {
+		cells := row(i)
+		for j := range values {
+			if x, ok := cells[j].Number(); ok {
+				values[j] = append(values[j], x)
+			}
+		}
+	}
+	for j, c := range columns {
+		if len(values[j]) < ml.LeastRows {
+			continue
+		}
+		if mean, deviation := stat.PopMeanStdDev(values[j], nil); max(math.Abs(mean), math.Abs(deviation-1)) <= standardOff {
+			names = append(names, c.Name)
+		}
+	}
+	return names
 }
-
-// isStandardised reports whether a column can have the mean 0 and the standard deviation 1.
-func isStandardised(c *ml.Column) bool {
-	return c.Min < 0 && c.Max > 0 && math.Abs(c.Typical) < 1.2 && min(-c.Min, c.Max) < 4.5 && c.Max-c.Min >= 2
-}
-
-// isRaw reports whether a column is certainly not standardised.
-func isRaw(c *ml.Column) bool { return c.Min >= 0 }

@@ -1,48 +1,95 @@
 package compare_test
 
 import (
+	"fmt"
+	"math"
+	"math/rand/v2"
 	"strings"
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/node/compare"
+	"caucus/node/rows"
 )
 
-func TestScales(t *testing.T) {
-	card := func(ranges ...float64) (c ml.Card) { // the lowest and the highest value of each column
-		for i := 0; i < len(ranges); i += 2 {
-			name := []string{"height", "weight", "age"}[i/2]
-			c.Columns = append(c.Columns, ml.Column{Name: name, Min: ranges[i], Max: ranges[i+1], Typical: (ranges[i] + ranges[i+1]) / 2})
-		}
-		return c
+// A shop has made-up days. Its functions change the two columns, and the answer.
+type shop struct {
+	town           string
+	columns, sales func(float64) float64
+}
+
+func same(x float64) float64 { return x }
+
+func times(factor, plus float64) func(float64) float64 {
+	return func(x float64) float64 { return factor*x + plus }
+}
+
+func (s shop) file(t *testing.T, random *rand.Rand) *compare.File {
+	csv := "town,visitors,warmth,sales\n"
+	for range 300 {
+		visitors, warmth := 10+60*random.Float64(), 10+60*random.Float64() // their deviation is 17.3
+		sales := 60 + 4*visitors + 40*random.Float64()
+		csv += fmt.Sprintf("%s,%.4f,%.4f,%.4f\n", s.town, s.columns(visitors), s.columns(warmth), s.sales(sales))
 	}
-	price := func(low, typical, high float64) ml.Card {
-		return ml.Card{Target: "price", Number: &ml.NumberCard{Min: low, Typical: typical, Max: high}}
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
+	if err != nil {
+		t.Fatal(err)
 	}
-	adults := card(150, 200, 50, 100, 18, 80)
-	for _, c := range []struct {
-		name  string
-		cards []ml.Card
-		want  string // about the last one
+	card := ml.Card{Target: table.Target, Columns: table.Columns, Number: table.NumberCard()}.Told(0)
+	return &compare.File{
+		Card: card, Name: "bo", Names: rows.NamesOf(card.Columns), Same: table.Constant, IsConstant: func(string) bool { return false },
+		HasTable: true, Standard: compare.Standardised(table.Columns, table.Len(), table.Row),
+	}
+}
+
+func TestOnlyEvidenceStopsAVote(t *testing.T) {
+	random, standard := rand.New(rand.NewPCG(1, 1)), times(1/17.3, -40/17.3)
+	own := shop{"Ely", same, same}.file(t, random)
+	for name, c := range map[string]struct {
+		shop
+		stops, asks string
 	}{
-		{"alike", []ml.Card{adults, card(155, 205, 45, 110, 30, 60)}, ""},
-		{"children", []ml.Card{adults, card(50, 120, 3, 40, 0, 12)}, ""},
-		{"grams", []ml.Card{adults, card(155, 205, 45000, 110000)}, "weight is from 45000 to 110000 there, and from 50 to 100 here. Do both"},
-		{"two in grams", []ml.Card{adults, card(155, 205, 50000, 90000), card(155, 205, 45000, 110000)}, "same unit"},
-		{"mice, dogs and cows", []ml.Card{card(1, 2, 0.1, 0.9), card(1, 2, 1, 50), card(1, 2, 300, 700)}, ""},
-		{"standardised", []ml.Card{adults, card(-2.1, 2.3, -1.9, 3.1, -1.5, 2.8)}, "standardised"},
-		{"one column around 0", []ml.Card{adults, card(150, 200, 50, 100, -1, 1)}, ""},
-		{"a cold place", []ml.Card{card(11, 20), card(21, 35), card(-8, 10)}, ""},
-		{"its days and nights", []ml.Card{card(11, 20, 5, 12), card(-8, 10, -9, 8)}, ""},
-		{"unknown ranges", []ml.Card{adults, card(0, 0, 0, 0)}, ""},
-		{"a logarithm", []ml.Card{price(9e4, 22e4, 4e5), price(11.3, 12.3, 12.9)}, "logarithm"},
-		{"to the base 10", []ml.Card{price(4.9, 5.3, 5.6), price(9e4, 22e4, 4e5)}, "logarithm"},
-		{"salaries in two countries", []ml.Card{price(1000, 9000, 4e4), price(3e4, 97e3, 2e5)}, ""},
-		{"small and large counts", []ml.Card{price(0, 4, 30), price(40, 200, 900)}, ""},
+		"alike":                      {shop{"Ely", same, same}, "", ""},
+		"a logarithm":                {shop{"Ely", same, math.Log}, "logarithm", ""},
+		"to the base 10":             {shop{"Ely", same, math.Log10}, "logarithm", ""},
+		"in cents":                   {shop{"Ely", same, times(1000, 0)}, "same unit", ""},
+		"nine times as much":         {shop{"Ely", same, times(9, 0)}, "", ""},
+		"a kiosk":                    {shop{"Ely", times(0.2, 0), times(0.02, 0)}, "", "logarithm"},
+		"a kiosk in another town":    {shop{"Rye", same, times(0.02, 0)}, "", "logarithm"},
+		"columns in another unit":    {shop{"Ely", times(1000, 0), same}, "", "Another unit"},
+		"standardised":               {shop{"Ely", standard, same}, "standardised", ""},
+		"from -3.5 to 4.5 by nature": {shop{"Ely", times(8.0/60, -4.8), same}, "", "Another unit"},
 	} {
-		why := compare.Scales(c.cards)
-		if got := why[len(why)-1]; why[0] != "" || !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
-			t.Errorf("%s: got %q, want %q", c.name, why, c.want)
+		other := c.file(t, random)
+		for _, pair := range [][]*compare.File{{own, other}, {other, own}} {
+			why := compare.OtherScale(pair[0], pair[1])
+			if !strings.Contains(why, c.stops) || (why == "") != (c.stops == "") {
+				t.Errorf("%s: got %q, want %q", name, why, c.stops)
+			}
+			if asked := fmt.Sprint(compare.Differences(pair)); why == "" && (!strings.Contains(asked, c.asks) || (asked == "[]") != (c.asks == "")) {
+				t.Errorf("%s: it asks %s, want %q", name, asked, c.asks)
+			}
+		}
+	}
+	modelFile := shop{"Ely", standard, same}.file(t, random)
+	modelFile.HasTable, modelFile.Standard = false, nil
+	if asked := fmt.Sprint(compare.Differences([]*compare.File{own, modelFile})); compare.OtherScale(own, modelFile) != "" || !strings.Contains(asked, "standardised") {
+		t.Errorf("without its table, that is only a question: %s", asked)
+	}
+}
+
+func TestWhoseRowsAreMovedOrLargerKeepsItsVote(t *testing.T) {
+	random := rand.New(rand.NewPCG(2, 2))
+	own := shop{"Ely", same, same}.file(t, random)
+	for range 60 {
+		factor := math.Pow(10, 8*random.Float64()-4)
+		moved := (61 + 500*random.Float64()) * float64(2*random.IntN(2)-1)
+		for _, s := range []shop{{"Ely", times(factor, 0), times(factor, 0)}, {"Ely", times(1, moved), times(factor, 0)}} {
+			other := s.file(t, random)
+			if why := compare.OtherScale(own, other) + compare.OtherScale(other, own); why != "" {
+				t.Fatalf("%v times as large, or moved by %v: %s", factor, moved, why)
+			}
 		}
 	}
 }

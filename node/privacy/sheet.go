@@ -21,6 +21,7 @@ type Facts struct {
 	Card       team.Card // as members get it
 	Whole      ml.Card   // as the model has it
 	RareLabels string    // see the function
+	HasTable   bool      // that its model has learnt from
 	Server     bool      // the model is a model server
 	Nearby     bool
 	Public     string // its address on the Internet, or its tunnel

@@ -95,7 +95,9 @@ func (m *Member) Ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []
 			*b, err = vote.NewNumber(number, m.Number.MostAt(number))
 		default:
 			*b, err = vote.New(p.Label, p.Probabilities, m.Accuracy, m.Places, len(m.Classes))
-			b.Unseen = m.Unseen
+			if b.Unseen = m.Unseen; err == nil && m.hasFewRows() {
+				b.Humble(m.Rows)
+			}
 		}
 		if err != nil {
 			return nil, err

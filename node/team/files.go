@@ -9,18 +9,24 @@ import (
 // files returns what the members have told of their tables. The own one is first, and has only what others are told.
 func (v *View) files() (files []*compare.File) {
 	for _, m := range v.Members {
-		if m.Profile == nil {
-			continue
+		if m.Profile != nil {
+			files = append(files, m.file())
 		}
-		f := &compare.File{Card: m.Card.Card, Name: m.Name, Names: m.Names, OtherTask: m.OtherTask, Doubt: m.Doubt}
-		if m.IsPictures() {
-			f.Card = f.Shown()
-			f.Names = rows.NamesOf(f.Columns)
-		}
-		f.IsConstant = m.isSame
-		files = append(files, f)
 	}
 	return files
+}
+
+func (m *Member) file() *compare.File {
+	f := &compare.File{Card: m.Card.Card, Name: m.Name, Names: m.Names, OtherTask: m.OtherTask, Doubt: m.Doubt}
+	f.IsConstant, f.HasTable, f.Standard = m.isSame, m.Digest != "", m.Standard
+	if m.Groups != nil {
+		f.Same = m.Groups.Same
+	}
+	if m.IsPictures() {
+		f.Card = f.Shown()
+		f.Names = rows.NamesOf(f.Columns)
+	}
+	return f
 }
 
 // Compare puts the tables of all members side by side.

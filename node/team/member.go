@@ -86,8 +86,9 @@ type Card struct {
 	MembersOnly bool `json:"members_only,omitempty"`
 
 	// Since format 5.
-	Digest string `json:"digest,omitempty"` // the same for members of one team that have the same table
-	Folds  string `json:"folds,omitempty"`  // see FoldsReady
+	Digest   string   `json:"digest,omitempty"`   // the same for members of one team that have the same table
+	Folds    string   `json:"folds,omitempty"`    // see FoldsReady
+	Standard []string `json:"standard,omitempty"` // its columns that have the mean 0 and the standard deviation 1
 
 	// How right the lent models are on the rows of this member, and its own on rows that it has not seen.
 	Credit map[identity.ID]Credit `json:"credit,omitempty"`
@@ -146,6 +147,11 @@ func (m *Member) Absence() (outcome, reason string) {
 		return api.Offline, "only its copy is here"
 	}
 	return api.Offline, "since " + m.Since.Format("15:04")
+}
+
+// hasFewRows reports whether a model of our kinds has learnt from too few rows to measure how sure it may be.
+func (p *Profile) hasFewRows() bool {
+	return p.Rows > 0 && p.Rows < weigh.LeastRows && slices.Contains(fit.Kinds(), p.Kind)
 }
 
 // isSame reports whether a column was the same in all rows of the member. Its model does not use the column, but that

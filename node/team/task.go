@@ -74,15 +74,11 @@ func Differences(a, b *Profile) (notes []string) {
 
 // leaveOutMisfits finds members whose values are on another scale than those of this node.
 func leaveOutMisfits(all []*Member) {
-	var voters []*Member
-	var cards []ml.Card
-	for _, v := range all {
-		if v.SharesTask() {
-			voters, cards = append(voters, v), append(cards, v.Card.Card)
+	own := all[0].file()
+	for _, m := range all[1:] {
+		if m.SharesTask() {
+			m.OtherTask = compare.OtherScale(own, m.file())
 		}
-	}
-	for i, why := range compare.Scales(cards) {
-		voters[i].OtherTask = why
 	}
 }
 

@@ -93,7 +93,7 @@ func TestWhatBecomesOfAMember(t *testing.T) {
 		{"another target", "it predicts price", func(_, _, cy *mate) { cy.card.Target = "price" }},
 		{"other columns", "it has no column in common", func(_, _, cy *mate) { cy.card.Columns[0].Name = "size" }},
 		{"another spelling", "votes with", func(_, _, cy *mate) { cy.card.Columns[0].Name = "Weight" }},
-		{"grams", "weight is from 40000 to 90000", func(_, _, cy *mate) { cy.card.Columns[0] = ml.Column{Name: "weight", Min: 4e4, Max: 9e4, Typical: 6e4} }},
+		{"grams are only a question", "votes with", func(_, _, cy *mate) { cy.card.Columns[0] = ml.Column{Name: "weight", Min: 4e4, Max: 9e4, Typical: 6e4} }},
 		{"mixed-up labels", "says no where all others have yes", func(ana, bo, _ *mate) { ana.card.Credit, bo.card.Credit = mixed, mixed }},
 		{"only one says so", "votes with", func(ana, _, _ *mate) { ana.card.Credit = mixed }},
 		{"a copy", "its copy votes", func(_, _, cy *mate) { cy.copied = true }},

@@ -12,7 +12,8 @@ import (
 // A Part is what is known about the rows of one member.
 type Part struct {
 	Has    []bool  // which of the team's columns it has
-	Groups []Group // none: it counts like the mean of the others
+	Groups []Group // none: it counts by its rows
+	Rows   float64 // 0 if that is not known; without groups, it then counts like the mean of the others
 	Digest string  // the same for members with the same table; may be empty
 }
 
@@ -51,6 +52,7 @@ type Space struct {
 	means   [][]float64      // of each feature
 	squares [][]float64      // of each column: the sum of the squares of its means
 	sums    []float64        // of the squares of all columns
+	total   float64          // rows in all groups
 	share   []float64        // of each member: its part of all rows
 	tables  map[string][]int // the members with each digest, if there are several
 	radius  int              // how many groups tell how far "near" reaches
@@ -77,9 +79,9 @@ func NewSpace(starts []int, members []Part) *Space {
 	maps.DeleteFunc(s.tables, func(_ string, members []int) bool { return len(members) < 2 })
 	n := len(s.rows)
 	s.first, s.sums, s.radius = append(s.first, n), make([]float64, n), min(nearGroups, n/5)
-	total := floats.Sum(s.rows)
+	s.total = floats.Sum(s.rows)
 	for j := range s.share {
-		s.share[j] /= max(total, 1)
+		s.share[j] /= max(s.total, 1)
 	}
 	if n == 0 {
 		return s
@@ -213,9 +215,11 @@ func (s *Space) place(distances []float64, row []Cell) Place {
 	n := len(s.members)
 	lists := make([]float64, 2*n)
 	p := Place{Knows: lists[:n:n], Near: lists[n:]}
-	placed := make([]bool, n)
+	placed, placedRows := make([]bool, n), 0.0
 	for j := range placed {
-		placed[j] = s.shares(j, row)
+		if placed[j] = s.shares(j, row); placed[j] {
+			placedRows += s.share[j] * s.total
+		}
 		for i := s.first[j]; i < s.first[j+1] && !placed[j]; i++ {
 			distances[i] = math.Inf(1)
 		}
@@ -224,7 +228,9 @@ func (s *Space) place(distances []float64, row []Cell) Place {
 	all := floats.Sum(near)
 	for j := range placed {
 		p.Knows[j], p.Near[j] = math.NaN(), 1
-		if placed[j] {
+		if rows := s.members[j].Rows; rows > 0 && !placed[j] {
+			p.Knows[j] = rows / max(placedRows, 1)
+		} else if placed[j] {
 			share := floats.Sum(near[s.first[j]:s.first[j+1]]) / all
 			p.Knows[j], p.Near[j] = (1-bySize)*share+bySize*s.share[j], share/s.share[j]
 		}

@@ -3,6 +3,7 @@ package weigh_test
 import (
 	"encoding/json"
 	"math"
+	"math/rand/v2"
 	"os"
 	"slices"
 	"testing"
@@ -164,5 +165,37 @@ func TestAnOwnRowIsPlacedAsIfItWereNew(t *testing.T) {
 	}
 	if got, want := place(0.66, []int{0}), place(0.7, nil); !equal(got, want) || equal(got, place(0.66, nil)) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestAHundredthOfTheRowsHasLittleWeight(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	member := func(rows int) weigh.Part { // all have their rows in the same place
+		p := weigh.Part{Has: []bool{true, true}, Rows: float64(rows)}
+		for range rows / 5 {
+			p.Groups = append(p.Groups, weigh.Group{Rows: 5, Means: []float64{random.Float64(), random.Float64()}})
+		}
+		return p
+	}
+	for range 100 {
+		few := 1 + random.IntN(10)
+		team := []weigh.Part{member(few)}
+		for others := 1 + random.IntN(4); len(team) <= others; {
+			team = append(team, member(100*few/others))
+		}
+		if random.IntN(3) == 0 {
+			team[1].Groups = nil // it tells none
+		}
+		rows := make([][]weigh.Cell, 50)
+		for k := range rows {
+			rows[k] = []weigh.Cell{{Known: true, X: random.Float64()}, {Known: true, Feature: 1, X: random.Float64()}}
+		}
+		weight := 0.0
+		for _, place := range weigh.NewSpace([]int{0, 1}, team).Places(rows, nil) {
+			weight += place.Weights[0] / float64(len(rows))
+		}
+		if weight >= 0.1 {
+			t.Fatalf("among %d members, %d rows have the weight %.2f", len(team), few, weight)
+		}
 	}
 }

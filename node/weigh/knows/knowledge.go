@@ -105,7 +105,7 @@ func (k *Knowledge) member(p *Summary, features int) weigh.Part {
 	if p == nil {
 		return m
 	}
-	if m.Digest = p.Digest; p.Groups == nil {
+	if m.Digest, m.Rows = p.Digest, float64(p.Rows); p.Groups == nil {
 		return m
 	}
 	columns := k.grouped(p)

@@ -3,6 +3,7 @@ package vote
 import (
 	"fmt"
 	"math"
+	"slices"
 )
 
 // New makes a ballot of an answer in a member's own labels: places says where each of them
@@ -62,4 +63,16 @@ func NewNumber(number, off float64) (Ballot, error) {
 		return Ballot{}, fmt.Errorf("the answer is %v: that cannot be right", number)
 	}
 	return Ballot{Number: number, Off: min(max(off, 0), most)}, nil
+}
+
+// Humble makes a ballot no surer than so many rows can make anybody: after n rows with one label, the next one has it with
+// a chance of (n+1)/(n+2). That is Laplace's rule of succession.
+func (b *Ballot) Humble(rows int) {
+	even, most := 1/float64(len(b.Probabilities)), float64(rows+1)/float64(rows+2)
+	if sure := slices.Max(b.Probabilities); sure > most && even < most {
+		kept := (most - even) / (sure - even)
+		for l, p := range b.Probabilities {
+			b.Probabilities[l] = even + kept*(p-even)
+		}
+	}
 }

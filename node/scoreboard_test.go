@@ -1,0 +1,244 @@
+package node_test
+
+import (
+	"bytes"
+	"compress/gzip"
+	"fmt"
+	"io"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"caucus/cluster"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
+	"caucus/node"
+	"caucus/node/api"
+	"caucus/node/team"
+)
+
+// student has learnt one kind of model from a table, in an order of its own.
+func student(t *testing.T, kind, csv string, drop ...string) node.Config {
+	t.Helper()
+	lines := strings.Split(strings.TrimSpace(csv), "\n")
+	rows := lines[1:]
+	rand.New(rand.NewPCG(uint64(kind[0]), 1)).Shuffle(len(rows), func(i, j int) { rows[i], rows[j] = rows[j], rows[i] })
+	table, err := dataset.Read(strings.NewReader(strings.Join(lines, "\n")), dataset.Options{Drop: drop})
+	if err != nil {
+		t.Fatal(err)
+	}
+	model, err := fit.New(t.Context(), table, fit.Options{Kind: kind})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return node.Config{Name: kind, Model: model, Table: table, Groups: groups.Of(table, 0, model.Card())}
+}
+
+// scoreboard waits until it has so many members.
+func scoreboard(t *testing.T, n *node.Node, members int) (e api.Evaluation) {
+	t.Helper()
+	eventually(t, fmt.Sprint(members, nil), func() string {
+		var err error
+		e, err = clientOf(n).Scoreboard(t.Context(), api.Options{})
+		return fmt.Sprint(len(e.Members), err)
+	})
+	return e
+}
+
+func onFile(t *testing.T, n *node.Node, csv string) api.Evaluation {
+	t.Helper()
+	e, err := clientOf(n).Evaluate(t.Context(), api.TestTable{CSV: csv})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return e
+}
+
+func sent(t *testing.T, n *node.Node) map[string]int {
+	t.Helper()
+	sheet, err := clientOf(n).Privacy(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	counts := map[string]int{}
+	for _, s := range sheet.Sent {
+		counts[s.What] += s.Count
+	}
+	return counts
+}
+
+func TestMembersWithTheSameRowsAreExaminedByThemselves(t *testing.T) {
+	for _, rows := range []int{400, 9000} { // of the second table, only some rows are held out
+		csv := patients(rows, 1, "0", "1")
+		nodes := runAll(t, t.TempDir(), student(t, "knn", csv, "sugar"), student(t, "linear", csv), student(t, "tree", csv))
+		e, fresh := scoreboard(t, nodes[0], 3), onFile(t, nodes[0], patients(3000, 2, "0", "1"))
+		weights, _ := clientOf(nodes[0]).Weights(t.Context())
+		counts := 0.0
+		for j, s := range append(e.Members, e.Joint) {
+			if later := append(fresh.Members, fresh.Joint)[j]; s.Counted != e.Rows || j > 0 && math.Abs(s.Accuracy-later.Accuracy) > 0.04 {
+				t.Errorf("%s is right in %d of %d rows, and later in %.2f", s.Name, s.Correct, s.Counted, later.Accuracy)
+			}
+			if counts += s.Counts; j < 3 && s.Counts != weights.Members[j].Counts {
+				t.Errorf("%s counts %v, and %v in the weights", s.Name, s.Counts, weights.Members[j].Counts)
+			}
+		}
+		if blind := e.Members[0]; e.Rows < min(rows, 2900) || blind.Rank != 3 || blind.Counts > 0.1 || math.Abs(counts-1) > 1e-4 {
+			t.Errorf("%d rows: %+v", rows, e)
+		}
+		if w := weights.Worth; w.Part != 0 || w.Choice != "" {
+			t.Errorf("all have the same rows, and yet: %+v", w)
+		}
+		if left := sent(t, nodes[1]); left[api.SentHeldOut] < e.Rows || left[api.SentQuestions]+left[api.SentMadeUp]+left[api.SentLabelled] > 0 {
+			t.Errorf("this has left: %v", left)
+		}
+	}
+}
+
+// With these two columns, most rows are equal to others.
+func passengerTable(rows int, seed uint64) string {
+	random, csv := rand.New(rand.NewPCG(seed, 1)), "class,age,survived\n"
+	for range rows {
+		class := 1 + random.IntN(3)
+		csv += fmt.Sprintf("%d,%d,%v\n", class, random.IntN(70), random.Float64() < 1.1-0.3*float64(class))
+	}
+	return csv
+}
+
+func TestTheOwnTableIsAsGoodAsNewRows(t *testing.T) {
+	csv := passengerTable(1000, 1)
+	n := run(t, t.TempDir(), student(t, "randforest", csv))
+	own, asFile, fresh := scoreboard(t, n, 1).Joint, onFile(t, n, csv).Joint, onFile(t, n, passengerTable(5000, 2)).Joint
+	if own.Counted != 1000 || asFile.Correct != own.Correct || fresh.Counted != 5000 || math.Abs(own.Accuracy-fresh.Accuracy) > 0.03 {
+		t.Errorf("the table gives %+v\nas a file %+v\nand new rows %+v", own, asFile, fresh)
+	}
+}
+
+func TestTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *testing.T) {
+	mine := patients(200, 1, "0", "1")
+	half := strings.Join(strings.Split(mine, "\n")[:101], "\n")
+	ana, untestable := student(t, "linear", mine), student(t, "boost", mine)
+	ana.File, untestable.Table = "patients.csv", nil
+	lender := lending(t, student(t, "svm", patients(200, 3, "0", "1")))
+	n := runAll(t, t.TempDir(), ana, student(t, "tree", half), lender, untestable)[0]
+	show := func(e api.Evaluation) (lines []string) {
+		for _, s := range e.Members {
+			lines = append(lines, fmt.Sprint(s.Name, " ", s.Counted, " ", s.Trained, " ", s.Note))
+		}
+		return lines
+	}
+	const cannot = "cannot be tested on rows that it has learnt from"
+	want := []string{"boost 0 200 " + cannot, "linear 200 200 ", "svm 200 0 voted by its copy, which " + cannot, "tree 0 0 has other rows, and lends no copy"}
+	eventually(t, fmt.Sprint(want, "[tree] patients.csv"), func() string {
+		e := scoreboard(t, n, 4)
+		return fmt.Sprint(show(e), fmt.Sprint(e.Unasked, " ", e.File))
+	})
+	want = []string{"boost 0 200 " + cannot, "linear 200 200 ", "svm 200 1 ", "tree 200 100 "} // one row of svm is equal by chance
+	if e := onFile(t, n, mine); !slices.Equal(show(e), want) || e.Members[3].Accuracy > 0.97 {
+		t.Errorf("got %q, and %+v", show(e), e.Members[3])
+	}
+	teach(t, n, mine) // each row is in both, and counts once
+	eventually(t, "200 200", func() string {
+		e := scoreboard(t, n, 4)
+		return fmt.Sprint(e.Rows, e.Members[3].Counted)
+	})
+}
+
+func TestWhoOnlyClaimsToHaveTheTableGetsNothing(t *testing.T) {
+	root := t.TempDir()
+	n := run(t, root, town(t, "ana", 1))
+	bo := town(t, "bo", 1)
+	bo.Groups = nil
+	spy, heard := spyOn(t, root, n, bo)
+	saysWorth(t, n, "easier to tell")
+	for len(heard) > 0 { // the means of groups, which the card has
+		<-heard
+	}
+	ana := spy.Await(t.Context(), func(v *team.View) bool { return v.Members[1].HasFolds() }).Members[1]
+	spy.SetFolds(ana.Digest, team.FoldsReady)
+	if got := <-heard; !strings.HasPrefix(got, `held-out{"proof":`) || !strings.Contains(got, `"places":[0,1,2,3,`) {
+		t.Errorf("it was sent %.200s", got)
+	} else if reply, err := spy.Cluster.Ask(t.Context(), ana.ID, heldOutTopic, []byte(got[len("held-out"):])); err == nil {
+		t.Errorf("with the proof of another node, it gets %q", reply)
+	}
+	if e := scoreboard(t, n, 2); e.Members[1].Counted > 0 || strings.Contains(get(n, "/card"), ana.Digest) {
+		t.Errorf("it is measured, or strangers get the digest: %+v", e.Members[1])
+	}
+	packed, err := clientOf(n).Pack(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	unpacked, _ := gzip.NewReader(bytes.NewReader(packed.File))
+	if text, _ := io.ReadAll(unpacked); bytes.Contains(text, []byte(ana.Digest)) {
+		t.Error("a pack has the digest")
+	}
+}
+
+var heldOutTopic = cluster.Topic{Name: "held-out"}
+
+func TestAVerdictEndsWithTheOnlyTeammate(t *testing.T) {
+	root, ana := t.TempDir(), town(t, "ana", 1)
+	nodes := runAll(t, root, ana, town(t, "bo", 4))
+	saysWorth(t, nodes[0], "The team does worse")
+	if _, err := clientOf(nodes[0]).Remove(t.Context(), "bo"); err != nil {
+		t.Fatal(err)
+	}
+	saysWorth(t, nodes[0], "no teammate votes")
+	nodes[0].Close()
+	saysWorth(t, run(t, root, ana), "no teammate votes")
+}
+
+func TestARowOnWhichAMemberAbstainsIsSentOnce(t *testing.T) {
+	n := runAll(t, t.TempDir(), town(t, "ana", 1), town(t, "bo", 1))[0]
+	scoreboard(t, n, 2)
+	for _, area := range []int{1e8, 100, 101} { // each makes a new exam
+		teach(t, n, fmt.Sprintf("area,year,price\n%d,1990,150000\n", area))
+		scoreboard(t, n, 2)
+	}
+	if left := sent(t, n); left[api.SentLabelled] != 3 {
+		t.Errorf("this has left: %v", left)
+	}
+}
+
+func TestMoreRightLabelsNeverRaiseAReversedMember(t *testing.T) {
+	n := runAll(t, t.TempDir(), owner(t, "ana", patients(300, 1, "0", "1")), owner(t, "bo", patients(300, 2, "1", "0")))[0]
+	for draw := range uint64(10) {
+		if _, err := clientOf(n).ClearLabels(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		for more := range uint64(3) {
+			teach(t, n, patients(10, 10*draw+more+100, "0", "1"))
+			if bo := scoreboard(t, n, 2).Members[1]; bo.Counts > 0.001 {
+				t.Fatalf("after %d labels of draw %d, bo counts %v", 10+10*more, draw, bo.Counts)
+			}
+		}
+	}
+}
+
+func TestThreePatientsDontOutvoteFourHundred(t *testing.T) {
+	few := owner(t, "bo", "age,sugar,state\n30,4.1,1\n50,4.5,1\n70,8.5,1\n")
+	n := runAll(t, t.TempDir(), owner(t, "ana", patients(413, 1, "0", "1")), few)[0]
+	c := reply(t, n, "age=50&sugar=5&for=anyone")
+	if bo := c.Votes[1]; c.Label != "0" || bo.Label != "1" || bo.Weight > 0.01 || bo.Probabilities["1"] > 0.8 {
+		t.Errorf("%+v", c)
+	}
+}
+
+func TestAKioskKeepsItsAnswerBesideAMarket(t *testing.T) {
+	shop := func(name string, size float64) node.Config {
+		random, csv := rand.New(rand.NewPCG(1, 1)), "visitors,sales\n"
+		for range 200 {
+			visitors := size * (10 + 60*random.Float64())
+			csv += fmt.Sprintf("%.1f,%.2f\n", visitors, visitors/10+size*random.Float64())
+		}
+		return owner(t, name, csv)
+	}
+	for _, n := range runAll(t, t.TempDir(), shop("kiosk", 1), shop("market", 50)) {
+		scoreboard(t, n, 2)
+		if c := reply(t, n, "visitors=35"); c.Counted != 2 || math.Abs(*c.Prediction-4) > 1 {
+			t.Errorf("%s: %+v", n.Name(), c)
+		}
+	}
+}
