@@ -2,7 +2,12 @@ package tests
 
 import (
 	"archive/zip"
+	"bytes"
+	"cmp"
 	"fmt"
+	"image"
+	"image/color"
+	"image/jpeg"
 	"io"
 	"math"
 	"math/rand/v2"
@@ -79,6 +84,7 @@ func TestCommandsInTheHandbook(t *testing.T) {
 			t.Parallel()
 			files := t.TempDir()
 			writeFiles(t, files)
+			drawFlowers(t, files)
 			script := aroundCommands + commands.String()
 			run := exec.Command("bash", "-c", script)
 			if exec.Command("unshare", "-rn", "true").Run() == nil { // a network of its own has all ports free
@@ -95,6 +101,26 @@ func TestCommandsInTheHandbook(t *testing.T) {
 }
 
 func quoted(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }
+
+// drawFlowers draws the pictures that the commands name: roses are red, and tulips yellow.
+func drawFlowers(t *testing.T, folder string) {
+	paths := []string{"rose.jpg", "new/rose.jpg", "test/rose/1.jpg", "test/tulip/1.jpg"}
+	for i := range 10 {
+		paths = append(paths, fmt.Sprintf("photos/rose/%d.jpg", i), fmt.Sprintf("photos/tulip/%d.jpg", i))
+	}
+	for i, path := range paths {
+		shade := color.RGBA{uint8(255 - 4*i), 0, 0, 255}
+		if strings.Contains(path, "tulip") {
+			shade.G = shade.R
+		}
+		var file bytes.Buffer
+		path = filepath.Join(folder, path)
+		flower := image.NewPaletted(image.Rect(0, 0, 32, 32), color.Palette{shade})
+		if err := cmp.Or(jpeg.Encode(&file, flower, nil), os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, file.Bytes(), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
 
 // writeFiles writes the files that the commands name: made-up passengers and houses, and two models.
 func writeFiles(t *testing.T, folder string) {

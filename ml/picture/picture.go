@@ -65,7 +65,8 @@ func decode(ctx context.Context, file []byte, withPixels bool) (decoded, error) 
 		return decoded{}, err
 	}
 	defer decoding.Release(pixels)
-	if pixels > maxPixels/3 { // else the next one would lie beside the garbage of this one
+	if pixels > maxPixels/3 { // it must not lie beside the garbage of others, nor they beside its
+		debug.FreeOSMemory()
 		defer debug.FreeOSMemory()
 	}
 	return decodeNow(file, withPixels)
