@@ -23,6 +23,9 @@ import (
 )
 
 func needs(t *testing.T, programs ...string) {
+	if testing.Short() {
+		t.Skip("it starts Python")
+	}
 	for _, program := range programs {
 		if _, err := exec.LookPath(program); err != nil && os.Getenv("CI") == "" {
 			t.Skip("needs", program)
@@ -68,9 +71,6 @@ func TestOnlyAPublicAddressIsKept(t *testing.T) {
 }
 
 func TestReleaseOfATaggedClone(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it builds a release")
-	}
 	needs(t, "python3", "git", "make")
 	const password, address = "made-up-password", "https://github.com/ana/caucus.git" // nothing calls it
 	const downloads = "https://github.com/ana/caucus/releases/download/v" + caucus.Version + "/"

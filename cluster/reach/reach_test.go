@@ -13,6 +13,9 @@ import (
 )
 
 func TestNgrokAgentStartsLater(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it lets time pass")
+	}
 	var started atomic.Bool
 	agent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		if !started.Load() {

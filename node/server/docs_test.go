@@ -16,6 +16,9 @@ import (
 
 // The examples at /docs work as they are.
 func TestDocsCanBeTried(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts a browser")
+	}
 	program, err := exec.LookPath("chromium")
 	if err != nil && os.Getenv("CI") == "" {
 		t.Skip("there is no Chromium here")

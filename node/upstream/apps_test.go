@@ -56,6 +56,9 @@ func says(t *testing.T, m ml.Model, values string) string {
 }
 
 func TestAppsOfTutorialsVoteOrSayWhyNot(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts Python")
+	}
 	urls := startApps(t)
 	open := func(app string, o Options) *Server {
 		name, path, _ := strings.Cut(app, " ")

@@ -16,6 +16,9 @@ import (
 )
 
 func TestAServerThatIsNotUnderstoodGetsFewRequests(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it lets time pass")
+	}
 	var requests, withRow atomic.Int32
 	var mended atomic.Bool
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

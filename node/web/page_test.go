@@ -43,6 +43,9 @@ func TestMain(m *testing.M) {
 
 func startBrowser(t *testing.T) {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("it starts a browser")
+	}
 	program, err := exec.LookPath("chromium")
 	if err != nil {
 		program, err = exec.LookPath("google-chrome")

@@ -1,0 +1,16 @@
+package node_test
+
+import (
+	"flag"
+	"fmt"
+	"testing"
+)
+
+func TestMain(m *testing.M) {
+	flag.Parse()
+	if testing.Short() {
+		fmt.Println("-short skips these tests: they start real nodes")
+		return
+	}
+	m.Run()
+}
