@@ -35,6 +35,8 @@ func TestTotalsAreNoRows(t *testing.T) {
 	for name, rows := range map[string][]string{
 		"": plain, "last": slices.Concat(plain, grand), "first": slices.Concat(grand, plain),
 		"below groups": below, "above groups": above, "both": slices.Concat(below, grand),
+		"of totals, too": slices.Concat(below, []string{fmt.Sprintf("all,2024,%d,%d", 2*all[0], 2*all[1])}),
+		"with commas":    slices.Concat(plain, []string{fmt.Sprintf("all,2024,%q,%q", ml.Thousands(fmt.Sprint(all[0])), ml.Thousands(fmt.Sprint(all[1])))}),
 	} {
 		table := read(t, "group,year,a,b\n"+strings.Join(rows, "\n"), dataset.Options{})
 		if table.Len() != len(plain) || hasNote(table, "the sum of other rows") != (name != "") {

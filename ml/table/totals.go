@@ -44,7 +44,10 @@ func (t *Table) amounts() [][]float64 {
 	}
 	rows := make([][]float64, t.Rows)
 	for _, c := range t.Columns {
-		form, _ := c.evidence.form()
+		form, sure := c.evidence.form()
+		if !sure { // totals are large, so 3.546 is thousands
+			form.Comma = strings.Contains(c.evidence.anEither, ".")
+		}
 		if form.Text || form.Date != "" || t.Rows > 0 && len(rows[0]) == mostColumns {
 			continue
 		}
@@ -76,9 +79,11 @@ func findTotals(rows [][]float64) []bool {
 		return &block{sums: make([]float64, len(rows[0])), largest: make([]float64, len(rows[0]))}
 	}
 	isTotal, blocks := make([]bool, len(rows)), []*block{newBlock()}
-	totals, covered := 0, 0
+	withTotals, totals, covered := newBlock(), 0, 0 // a SUM over a whole column counts the other totals, too
 	for i, row := range rows {
-		if isTotal[i] = slices.ContainsFunc(blocks, func(b *block) bool { return b.addsUpTo(row) }); !isTotal[i] {
+		isTotal[i] = withTotals.addsUpTo(row) || slices.ContainsFunc(blocks, func(b *block) bool { return b.addsUpTo(row) })
+		withTotals.add(row)
+		if !isTotal[i] {
 			for _, b := range blocks {
 				b.add(row)
 			}
