@@ -69,7 +69,7 @@ seen, uploads = [], []
 for label in LABELS:
     for i, ending in enumerate(["JPG", "png", "gif", "webp", "bmp"] * 4):
         save(draw(label), f"photos/{'test' if i >= 15 else 'train'}/{label}/{i}.{ending}")
-for name, content in {"test/red/.DS_Store": b"", "test/red/broken.jpg": b"\xff\xd8\xff", "train/red/cut.png": b""}.items():
+for name, content in ("test/red/.DS_Store", b""), ("test/red/broken.jpg", b"\xff\xd8\xff"), ("train/red/cut.png", b""):
     with open("photos/" + name, "wb") as file:
         file.write(content)
 
@@ -124,7 +124,8 @@ assert seen[-1].size == (1024, 1024)
 for path, off in ("new/progressive.jpeg", 1e-6), ("new/lossless.webp", 1e-6), ("photos/test/red/18.webp", 0.02):
     powers = np.exp(colours(Image.open(path)))
     (vote,) = [vote for vote in votes(path)[1]["votes"] if vote["name"] == "notebook"]
-    assert np.allclose([vote["probabilities"][label] for label in LABELS], powers / powers.sum(), atol=off), (path, vote)
+    shares = [vote["probabilities"][label] for label in LABELS]
+    assert np.allclose(shares, powers / powers.sum(), atol=off), (path, vote)
 
 # Apps get a picture upright, and without its place.
 tags = Image.Exif()
