@@ -149,22 +149,16 @@ func TestTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *testing.T) {
 func TestWhoOnlyClaimsToHaveTheTableGetsNothing(t *testing.T) {
 	root := t.TempDir()
 	n := run(t, root, town(t, "ana", 1))
-	bo := town(t, "bo", 1)
-	bo.Groups = nil
-	spy, heard := spyOn(t, root, n, bo)
-	saysWorth(t, n, "easier to tell")
-	for len(heard) > 0 { // the means of groups, which the card has
-		<-heard
-	}
-	ana := spy.Await(t.Context(), func(v *team.View) bool { return v.Members[1].HasFolds() }).Members[1]
-	spy.SetFolds(ana.Digest, team.FoldsReady)
+	reader, _ := spyOn(t, root, n, town(t, "bo", 1), team.Card{})
+	ana := reader.Await(t.Context(), func(v *team.View) bool { return v.Members[1].HasFolds() }).Members[1]
+	spy, heard := spyOn(t, root, n, town(t, "cy", 1), team.Card{Digest: ana.Digest, Folds: team.FoldsReady})
 	if got := <-heard; !strings.HasPrefix(got, `held-out{"proof":`) || !strings.Contains(got, `"places":[0,1,2,3,`) {
 		t.Errorf("it was sent %.200s", got)
 	} else if reply, err := spy.Cluster.Ask(t.Context(), ana.ID, heldOutTopic, []byte(got[len("held-out"):])); err == nil {
 		t.Errorf("with the proof of another node, it gets %q", reply)
 	}
-	if e := scoreboard(t, n, 2); e.Members[1].Counted > 0 || strings.Contains(get(n, "/card"), ana.Digest) {
-		t.Errorf("it is measured, or strangers get the digest: %+v", e.Members[1])
+	if e := scoreboard(t, n, 3); e.Members[2].Counted > 0 || strings.Contains(get(n, "/card"), ana.Digest) {
+		t.Errorf("it is measured, or strangers get the digest: %+v", e.Members[2])
 	}
 	packed, err := clientOf(n).Pack(t.Context())
 	if err != nil {

@@ -177,9 +177,9 @@ func TestTheIntervalGrowsWithThePrice(t *testing.T) {
 
 // A member that notes all that it is sent gets nothing from measuring but what the card has told it.
 func TestMeasuringSendsNoRow(t *testing.T) {
-	root := t.TempDir()
+	root, bo := t.TempDir(), town(t, "bo", 4)
 	n := run(t, root, town(t, "ana", 1))
-	spy, heard := spyOn(t, root, n, town(t, "bo", 4))
+	spy, heard := spyOn(t, root, n, bo, team.Card{Groups: bo.Groups})
 	saysWorth(t, n, "are higher than yours")
 	told := spy.Refresh().Members[1]
 	for g := range told.Groups.Rows {
@@ -193,8 +193,8 @@ func TestMeasuringSendsNoRow(t *testing.T) {
 }
 
 // spyOn joins a node with a member that notes all that it is sent.
-func spyOn(t *testing.T, root string, n *node.Node, bo node.Config) (*team.Team, chan string) {
-	folder, err := identity.OpenFolder(root, "bo")
+func spyOn(t *testing.T, root string, n *node.Node, bo node.Config, card team.Card) (*team.Team, chan string) {
+	folder, err := identity.OpenFolder(root, bo.Name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -206,7 +206,7 @@ func spyOn(t *testing.T, root string, n *node.Node, bo node.Config) (*team.Team,
 	}
 	t.Cleanup(func() { c.Close() })
 	heard := make(chan string, 1000)
-	spy := team.New(c, folder, log, noting{bo.Model, heard}, team.Card{Groups: bo.Groups})
+	spy := team.New(c, folder, log, noting{bo.Model, heard}, card)
 	t.Cleanup(func() { spy.Close() })
 	for _, topic := range []string{"round", "labels", "copy", "held-out"} { // all others that carry something
 		c.Handle(cluster.Topic{Name: topic}, func(_ context.Context, _ identity.ID, body []byte) ([]byte, error) {

@@ -54,7 +54,7 @@ func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 		return updateForPictures
 	}
 	if caucus.CompareVersions(program, "0.4.0") >= 0 {
-		return t.Now().Self.Card
+		return t.ownCard()
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()

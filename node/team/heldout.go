@@ -24,9 +24,37 @@ func (p *Profile) SameDigest(other *Profile) bool {
 	return p != nil && other != nil && p.Digest != "" && p.Digest == other.Digest
 }
 
-// SetFolds tells the others which table this node has, and whether its model has held-out votes.
-func (t *Team) SetFolds(digest, folds string) {
-	t.changeCard(func(p *Profile) { p.Digest, p.Folds = digest, folds })
+// SetFolds tells the others whether the model of this node has held-out votes.
+func (t *Team) SetFolds(folds string) { t.changeCard(func(p *Profile) { p.Folds = folds }) }
+
+// SetTable puts the digest of the table with this hash on the own card. Call it before the cluster starts.
+func (t *Team) SetTable(hash []byte) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.tableHash = hash
+}
+
+// renewDigest keeps the own digest true. It changes with the token, when this node joins a team or somebody is removed.
+// It needs the lock.
+func (t *Team) renewDigest() {
+	if t.tableHash == nil {
+		return
+	}
+	self := t.Folder.Key().ID()
+	token, _ := t.Folder.Token()
+	if own, digest := *t.facts.Cards[self], token.Digest(t.tableHash); own.Digest != digest {
+		own.Digest = digest
+		t.facts.Cards[self] = &own
+		t.Cluster.ModelChanged()
+	}
+}
+
+// ownCard returns the card of this node. Its digest is that for the token of now, also before the view knows of that.
+func (t *Team) ownCard() Card {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.renewDigest()
+	return t.facts.Cards[t.Folder.Key().ID()].Card
 }
 
 // InExam returns the member as an exam asks it. For a row that it has learnt from, it gives its held-out vote if it has

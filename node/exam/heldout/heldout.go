@@ -9,7 +9,9 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
+	"slices"
 	"sync"
+	"sync/atomic"
 
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -31,11 +33,8 @@ type Votes struct {
 	hash  []byte        // of the whole table; nil if it has so few rows that they could be guessed
 	index func() *index // made at its first use: that takes a second for a large table
 
-	done  chan struct{} // closed when the next two are final
-	own   map[int]ml.Prediction
-	state string // as team.Card.Folds
-
-	byLook  func() map[uint64]ml.Prediction // the own votes, for Replace
+	own     atomic.Pointer[map[int]ml.Prediction] // by row; nil while there are none
+	byLook  func() map[uint64]ml.Prediction       // the own votes, for Replace
 	fetched fetched
 }
 
@@ -47,11 +46,12 @@ func Start(t *team.Team, table *dataset.Table, given <-chan Given) *Votes {
 	}
 	self := t.Now().Self
 	card := self.Model.Card()
-	h := &Votes{team: t, table: table, done: make(chan struct{})}
+	h := &Votes{team: t, table: table}
 	h.index = sync.OnceValue(func() *index { return newIndex(table, card) })
 	h.byLook = sync.OnceValue(h.sortByLook)
 	if table.Len() >= max(weigh.LeastRows, self.Least) {
 		h.hash = hashOf(table.Keys())
+		t.SetTable(h.hash)
 	}
 	t.Cluster.Handle(topic, h.answer)
 	t.Update(func(f *team.Facts) { f.HoldOut = h.replace })
@@ -60,14 +60,12 @@ func Start(t *team.Team, table *dataset.Table, given <-chan Given) *Votes {
 	case model.LearntFrom(table) && model.HasFolds():
 		h.fitFolds(context.Background(), model) // that takes no time
 	case model.LearntFrom(table):
+		t.SetFolds(team.FoldsSoon)
 		t.Go(func(ctx context.Context) { h.fitFolds(ctx, model) })
 	case given != nil:
+		t.SetFolds(team.FoldsSoon)
 		t.Go(func(ctx context.Context) { h.receive(ctx, given) })
-	default:
-		h.finish("")
 	}
-	h.tell(context.Background(), t.Now())
-	t.Watch(h.tell)
 	return h
 }
 
@@ -84,19 +82,18 @@ func hashOf(keys []uint64) []byte {
 func (h *Votes) fitFolds(ctx context.Context, model *fit.Model) {
 	unseen, err := fit.UnseenAnswers(ctx, h.table, model, nil)
 	if err != nil { // the node stops
-		h.finish("")
 		return
 	}
-	h.own = map[int]ml.Prediction{}
-	number := model.Card().Number
+	own, number := map[int]ml.Prediction{}, model.Card().Number
 	for k, row := range unseen.Rows {
 		p := unseen.Answers[k]
 		if number != nil {
 			p.Number = number.Clamp(p.Number)
 		}
-		h.own[row] = p
+		own[row] = p
 	}
-	h.finish(team.FoldsReady)
+	h.own.Store(&own)
+	h.team.SetFolds(team.FoldsReady)
 }
 
 func (h *Votes) receive(ctx context.Context, from <-chan Given) {
@@ -104,71 +101,38 @@ func (h *Votes) receive(ctx context.Context, from <-chan Given) {
 	select {
 	case given = <-from:
 	case <-ctx.Done():
-	}
-	if len(given.Votes) != h.table.Len() {
-		h.finish("")
 		return
 	}
-	h.own = map[int]ml.Prediction{}
+	if len(given.Votes) != h.table.Len() {
+		h.team.SetFolds("")
+		return
+	}
+	own := map[int]ml.Prediction{}
 	for row, p := range given.Votes {
 		if p.Abstain == "" {
-			h.own[row] = p
+			own[row] = p
 		}
 	}
-	if given.Reported {
-		h.finish(team.FoldsReported)
+	if h.own.Store(&own); given.Reported {
+		h.team.SetFolds(team.FoldsReported)
 	} else {
-		h.finish(team.FoldsReady)
-	}
-}
-
-func (h *Votes) finish(state string) {
-	h.state = state
-	close(h.done)
-	h.team.Changed()
-}
-
-func (h *Votes) isDone() bool {
-	select {
-	case <-h.done:
-		return true
-	default:
-		return false
-	}
-}
-
-// tell keeps the own card true. The digest changes with the token, when this node joins a team or somebody is removed.
-func (h *Votes) tell(_ context.Context, v *team.View) {
-	digest, state := "", team.FoldsSoon
-	if token, _ := h.team.Folder.Token(); h.hash != nil {
-		digest = token.Digest(h.hash)
-	}
-	if h.isDone() {
-		state = h.state
-	}
-	if digest != v.Self.Digest || state != v.Self.Folds {
-		h.team.SetFolds(digest, state)
+		h.team.SetFolds(team.FoldsReady)
 	}
 }
 
 // Rows returns the rows of the table that have an own vote, in the order of their places. Of a large table, members
 // hold out the first places, so they have most of these in common.
 func (h *Votes) Rows() (rows []int) {
-	if !h.isDone() {
+	if h.own.Load() == nil {
 		return nil
 	}
-	for _, row := range h.index().rows {
-		if _, ok := h.own[row]; ok {
-			rows = append(rows, row)
-		}
-	}
-	return rows
+	return slices.DeleteFunc(slices.Clone(h.index().rows), func(row int) bool { return !h.ownVote(row).HeldOut })
 }
 
 // ownVote returns the held-out vote for a row of the table, or says that there is none.
 func (h *Votes) ownVote(row int) ml.Prediction {
-	if h.isDone() {
-		if p, ok := h.own[row]; ok {
+	if own := h.own.Load(); own != nil {
+		if p, ok := (*own)[row]; ok {
 			p.HeldOut, p.Trained = true, false
 			return p
 		}

@@ -82,7 +82,7 @@ func (h *Votes) sortByLook() map[uint64]ml.Prediction {
 // replace is the team.HoldOut of this node.
 func (h *Votes) replace(asked []ml.Row, predictions []ml.Prediction) {
 	isTrained := func(p ml.Prediction) bool { return p.Trained }
-	if !h.isDone() || h.own == nil || len(asked) != len(predictions) || !slices.ContainsFunc(predictions, isTrained) {
+	if h.own.Load() == nil || len(asked) != len(predictions) || !slices.ContainsFunc(predictions, isTrained) {
 		return
 	}
 	x := h.index()
