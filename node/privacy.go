@@ -12,13 +12,17 @@ import (
 	"caucus/node/privacy"
 	"caucus/node/team"
 	"caucus/node/upstream"
+	"caucus/node/weigh"
 )
 
 // card returns what members are told.
 func (c Config) card() team.Card {
 	card := team.Card{Card: c.Model.Card().Told(c.Least), Groups: c.Groups, Lends: c.Copy != nil, MembersOnly: c.MembersOnly}
-	if t := c.Table; t != nil && !card.IsPictures() {
-		card.Standard = compare.Standardised(t.Columns, t.Len(), t.Row)
+	if t := c.Table; t != nil && t.Len() >= c.Least {
+		card.Skew = weigh.Skew(t.Y, len(t.Labels))
+		if !card.IsPictures() {
+			card.Standard = compare.Standardised(t.Columns, t.Len(), t.Row)
+		}
 	}
 	return card
 }

@@ -236,3 +236,25 @@ func TestAKioskKeepsItsAnswerBesideAMarket(t *testing.T) {
 		}
 	}
 }
+
+func TestATeamDoesNotUnderstateARareRisk(t *testing.T) {
+	loans := func(rows int, seed uint64) string { // 6 % are bad
+		random, csv := rand.New(rand.NewPCG(seed, 1)), "debt,state\n"
+		for range rows {
+			debt := random.Float64()
+			csv += fmt.Sprintf("%.4f,%s\n", debt, map[bool]string{true: "bad", false: "good"}[random.Float64() < 0.12*debt])
+		}
+		return csv
+	}
+	var configs []node.Config
+	for seed := range uint64(3) {
+		c := student(t, fit.Auto, loans(800, seed))
+		c.Name = fmt.Sprint("bank-", seed)
+		configs = append(configs, c)
+	}
+	n := runAll(t, t.TempDir(), configs...)[0]
+	scoreboard(t, n, 3)
+	if risk := reply(t, n, "debt=0.5&for=anyone").Shares["bad"]; risk < 0.045 || risk > 0.08 {
+		t.Errorf("the risk is 0.06, and the team says %v", risk)
+	}
+}

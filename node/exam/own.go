@@ -111,7 +111,7 @@ func (s sheet) results(v *team.View, trust team.Trust) (own team.Own) {
 	}
 	exam, isBlurred := s.forFigures()
 	all, exam = all.Trusting(weights), exam.Trusting(weights)
-	f := weigh.Formula{Labels: len(v.Labels), Power: trust.Power, Usual: trust.Usual}
+	f := weigh.Formula{Labels: len(v.Labels), Power: trust.Power, Skew: v.Formula().Skew}
 	if isBlurred { // votes on means are too sure already: sharpened, alike owners hear "worse" three times as often
 		f.Power, own.Blurred = 0, otherRows
 	}

@@ -65,7 +65,7 @@ func (c counting) newBoard(v *team.View) *measure.Board {
 
 func (r *results) counting(method, whose string) counting {
 	f := r.view.Formula()
-	f.Power, f.Usual, f.Part, f.Blurred = r.trust.Power, r.trust.Usual, r.own.Part, r.own.Blurred
+	f.Power, f.Part, f.Blurred = r.trust.Power, r.own.Part, r.own.Blurred
 	return counting{cmp.Or(method, api.Auto), cmp.Or(whose, r.view.For), f}
 }
 

@@ -46,7 +46,7 @@ func learn(v *team.View, t teaching) team.Trust {
 		whole = all
 	}
 	whole = whole.Trusting(counted(v, trust))
-	trust.Power = whole.Power(len(v.Labels))
+	trust.Power = whole.Power(len(v.Labels), v.Formula().Skew)
 	if v.Self.Number != nil && len(whole) >= weigh.LeastRows {
 		trust.Off = ml.Most(whole.Scores(whole.Answers(weigh.Formula{})))
 	}

@@ -88,6 +88,7 @@ type Card struct {
 	// Since format 5.
 	Digest   string   `json:"digest,omitempty"`   // the same for members of one team that have the same table
 	Folds    string   `json:"folds,omitempty"`    // see FoldsReady
+	Skew     float64  `json:"skew,omitempty"`     // of the labels in its table: see weigh.Skew
 	Standard []string `json:"standard,omitempty"` // its columns that have the mean 0 and the standard deviation 1
 
 	// How right the lent models are on the rows of this member, and its own on rows that it has not seen.

@@ -15,12 +15,11 @@ import (
 
 // Trust is what was learnt from labelled rows, and from a table that members share. A packed team keeps it.
 type Trust struct {
-	Reason string                  `json:"reason"`          // in words
-	Power  float64                 `json:"power"`           // as in weigh.Formula
-	Off    float64                 `json:"off"`             // likewise
-	Usual  []float64               `json:"usual,omitempty"` // likewise
-	Best   identity.ID             `json:"best"`            // whom the reason praises
-	Of     map[identity.ID]float64 `json:"of"`              // 1 is the mean, and what a newcomer gets
+	Reason string                  `json:"reason"` // in words
+	Power  float64                 `json:"power"`  // as in weigh.Formula
+	Off    float64                 `json:"off"`    // likewise
+	Best   identity.ID             `json:"best"`   // whom the reason praises
+	Of     map[identity.ID]float64 `json:"of"`     // 1 is the mean, and what a newcomer gets
 }
 
 // In returns the trust in a member, about which there may be a doubt.
@@ -104,7 +103,7 @@ func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 
 // Formula returns what counts the votes of this team.
 func (v *View) Formula() weigh.Formula {
-	f := weigh.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Usual: v.Trust.Usual, Off: v.Trust.Off}
+	f := weigh.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Skew: v.skew, Off: v.Trust.Off}
 	f.Part, f.Spread, f.Blurred = v.Own.Part, v.Own.Spread, v.Own.Blurred
 	for _, m := range v.Voters {
 		if m.Profile != nil && m.Number != nil {
@@ -112,6 +111,21 @@ func (v *View) Formula() weigh.Formula {
 		}
 	}
 	return f
+}
+
+// meanSkew returns that of the voters who tell theirs, by their rows. Who lacks some labels of the team cannot know how
+// rare they are, and counts with 0.
+func meanSkew(voters []*Member) float64 {
+	sum, rows := 0.0, 0.0
+	for _, m := range voters {
+		if m.Profile == nil || m.Digest == "" || m.Rows <= 0 {
+			continue
+		}
+		if rows += float64(m.Rows); m.Unseen == nil {
+			sum += float64(m.Rows) * min(max(m.Skew, 0), 1)
+		}
+	}
+	return sum / max(rows, 1)
 }
 
 // Worth says what the team is worth on the rows of this node.

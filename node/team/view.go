@@ -57,6 +57,7 @@ type View struct {
 
 	usual    []ml.Span               // see usualNumbers
 	wish     time.Duration           // the longest time that a voter asks for
+	skew     float64                 // as in weigh.Formula
 	missed   []*Member               // those of Away that would vote, and have no copy here
 	whole    func() *knows.Knowledge // of those, and then of the voters
 	replaced chan struct{}
@@ -101,7 +102,7 @@ func Build(f Facts) *View {
 	}
 	v.Knows = sync.OnceValue(func() *knows.Knowledge { return Knowledge(v.Voters, (*Member).CanVote) })
 	v.Findings = sync.OnceValue(func() []api.Difference { return compare.Differences(v.files()) })
-	v.Models = v.fingerprint()
+	v.Models, v.skew = v.fingerprint(), meanSkew(v.Voters)
 	v.Measured = v.Own.Models == 0 && v.Labelled == 0 || v.Own.Models == v.Models && !v.awaitsFolds()
 	v.addAway(f)
 	v.Asked, v.Form = v, cmp.Or(f.Form, v.Self.Profile)

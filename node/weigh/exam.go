@@ -141,8 +141,8 @@ func (e Exam) Answers(f Formula) []vote.Result {
 }
 
 // Power finds how to sharpen the team's answers, so that they are right in 80 % of the rows for which they say 80 %.
-func (e Exam) Power(labels int) float64 {
-	answers := e.Answers(Formula{Labels: labels, Power: UsualPower})
+func (e Exam) Power(labels int, skew float64) float64 {
+	answers := e.Answers(Formula{Labels: labels, Power: UsualPower, Skew: skew})
 	best, least := UsualPower, math.Inf(1)
 	for step := -15.0; step <= 15; step++ {
 		change := math.Pow(1.05, step)

@@ -1,11 +1,19 @@
 // Package weigh decides how much each vote counts. It knows no network and no clock.
 //
-//	weight = knows x could read x trust
-//	team   = the weighted mean of the probabilities; of numbers, that of the middle fifth
+//	weight = knows x credit² x could read x trust
+//	team   = the weighted mean of the probabilities, made surer by a power; of numbers, that of the middle fifth
 //	answer = part x own vote + (1 - part) x team
 //
-// A [Space] says who knows rows like one, and [Needs] who could read it. An [Exam] gives the trust, the own part and
-// the interval. A [Formula] makes one answer of the votes. constants.go has each constant, with what was measured.
+// These are all factors of a weight:
+//
+//	knows       its share of the rows near this one, and for a sixth of all rows. Without groups, only of all: [Space]
+//	credit      how right its lent model is on the teammates' rows near this one; the same for all if none lends
+//	could read  which part of what its model needs is in the row: [Needs]
+//	trust       what it has earned on labelled rows and on a shared table: [Exam.Trust]. It is Hardly if its labels are
+//	            mixed up, and unless the answer is for anyone, if they are other codes
+//
+// An [Exam] also gives the own part and the interval. A [Formula] makes one answer of the votes. constants.go has each
+// constant, with what was measured. Package vote has the ballots, and package knows makes a Space of the members' cards.
 package weigh
 
 import (
@@ -19,11 +27,11 @@ import (
 
 // A Formula has what counting needs to know beyond the ballots.
 type Formula struct {
-	Labels int       // how many the team has; 0 if it predicts a number
-	Power  float64   // makes the answer of independent members surer, see Exam.Power; 0 leaves their mean as it is
-	Usual  []float64 // the share of each label that the power leaves as it is; nil: all have the same
-	Off    float64   // how far the team's numbers are off at most, in 9 of 10 cases; 0: as the ballots say
-	Width  float64   // from the least to the greatest number that the members have learnt from; 0 if nobody knows
+	Labels int     // how many the team has; 0 if it predicts a number
+	Power  float64 // makes the answer of independent members surer, see Exam.Power; 0 leaves their mean as it is
+	Skew   float64 // of the labels: see [Skew]
+	Off    float64 // how far the team's numbers are off at most, in 9 of 10 cases; 0: as the ballots say
+	Width  float64 // from the least to the greatest number that the members have learnt from; 0 if nobody knows
 
 	Part    float64 // the own part; see Exam.OwnPart
 	Spread  Spread  // of the numbers for own rows
@@ -132,7 +140,8 @@ func (f Formula) mean(ballots []vote.Ballot, weights []float64) []float64 {
 }
 
 // power returns how much surer than their mean some ballots are together. Members with the same rows are no
-// independent witnesses, so UsualPower only counts for the pairs of ballots that come from different tables.
+// independent witnesses, so UsualPower only counts for the pairs of ballots that come from different tables. And it
+// counts less where a label is rare: it would push every answer towards the common one.
 func (f Formula) power(ballots []vote.Ballot, weights []float64) float64 {
 	pairs := 1 - floats.Dot(weights, weights)
 	if pairs <= 0 || f.Power == 0 { // a single model is as sure as it should be
@@ -146,7 +155,22 @@ func (f Formula) power(ballots []vote.Ballot, weights []float64) float64 {
 			}
 		}
 	}
-	return f.Power / math.Pow(UsualPower, min(same/pairs, 1))
+	usual := 1 + (UsualPower-1)*(1-f.Skew)
+	return f.Power / UsualPower * math.Pow(usual, 1-min(same/pairs, 1))
+}
+
+// Skew says how unequal the labels of some rows are: 0 if all have the same share, and near 1 if one has nearly all rows.
+// It is 1 minus the square of their Gini impurity, as a part of the greatest one. It has two digits.
+func Skew(y []int, labels int) float64 {
+	if labels < 2 {
+		return 0
+	}
+	shares := make([]float64, labels)
+	for _, l := range y {
+		shares[l] += 1 / float64(len(y))
+	}
+	even := (1 - floats.Dot(shares, shares)) / (1 - 1/float64(labels))
+	return math.Round(100*(1-even*even)) / 100
 }
 
 // Sharpen makes the mean shares of some ballots as sure as these are together.
