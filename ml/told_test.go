@@ -82,8 +82,13 @@ func TestNoRangeIsToldOfTooFewCells(t *testing.T) {
 		rows, filled, least int
 		told                bool
 	}{
-		{300, 4, 0, false}, {300, 5, 0, true}, {300, 49, 50, false}, {300, 50, 50, true},
-		{3, 0, 0, false}, {30, 0, 50, false}, {30, 0, 0, true}, // a file from before 0.5.0 has only its number of rows
+		{300, 4, 0, false},
+		{300, 5, 0, true},
+		{300, 49, 50, false},
+		{300, 50, 50, true},
+		{3, 0, 0, false},
+		{30, 0, 50, false},
+		{30, 0, 0, true}, // a file from before 0.5.0 has only its number of rows
 		{0, 0, 50, true}, // the range is from no table
 	} {
 		age := ml.Column{Name: "age", Min: 34, Typical: 58, Max: 71, Filled: c.filled}
