@@ -81,7 +81,6 @@ func newContest(d models.Data, o models.Options) *contest {
 
 // fitAuto fits the kind Auto.
 func (m *Model) fitAuto(ctx context.Context, d models.Data, later *laterTest, o models.Options) error {
-	d.Looks = m.card.IsPictures()
 	c := newContest(d, o)
 	h, err := c.run(ctx)
 	if err != nil {

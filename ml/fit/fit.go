@@ -183,7 +183,7 @@ func predictAll(ctx context.Context, c models.Classifier, d models.Data) ([][]fl
 // encode turns rows of a table into numbers.
 func encode(e *ml.Encoder, t *dataset.Table, rows []int) models.Data {
 	d := models.Data{Y: pick(t.Y, rows), Numbers: pick(t.Numbers, rows), Labels: len(t.Labels), Choices: e.Sizes()}
-	d.Units = pick(t.Units, rows)
+	d.Units, d.Looks = pick(t.Units, rows), ml.Card{Columns: t.Columns}.IsPictures()
 	hasWords := slices.ContainsFunc(t.Columns, ml.Column.IsFree)
 	d.X = make([][]float64, 0, len(rows))
 	row := make(ml.Row, len(t.Columns)) // a new one each time would need a third more memory
