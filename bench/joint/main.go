@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"caucus/bench/teams"
+	"caucus/ml"
 	"caucus/node/api"
 )
 
@@ -39,7 +40,7 @@ func main() {
 			train, taught, asked := all.parts(rand.New(rand.NewPCG(seed, 1)))
 			found := map[string]float64{}
 			accuracy := func(line string) func(teams.Node) {
-				return func(n teams.Node) { found[line] = 100 * evaluate(n, asked, api.Auto).Joint.Accuracy }
+				return func(n teams.Node) { found[line] = ask(n, asked, api.Auto).joint }
 			}
 			d.Ask([]teams.Rows{train.Rows}, 0, false, accuracy("a forest on all rows"))
 			for _, split := range splits {
@@ -60,30 +61,34 @@ func main() {
 
 // measure has a team answer in all ways.
 func measure(found map[string]float64, n teams.Node, taught, asked teams.Rows) {
-	majority := evaluate(n, asked, api.Majority)
-	alone := 0.0
-	for _, m := range majority.Members {
-		alone += m.Accuracy / float64(len(majority.Members))
-	}
-	found["one member, on average"], found["majority"] = 100*alone, 100*majority.Joint.Accuracy
-	auto := evaluate(n, asked, api.Auto)
-	found["auto"], found["sure minus right, auto"] = 100*auto.Joint.Accuracy, 100*surer(auto)
+	majority := ask(n, asked, api.Majority)
+	found["one member, on average"], found["majority"] = majority.alone, majority.joint
+	auto := ask(n, asked, api.Auto)
+	found["auto"], found["sure minus right, auto"] = auto.joint, auto.sure-auto.joint
 	n.Teach(taught)
-	auto = evaluate(n, asked, api.Auto)
-	found["auto, with labelled rows"], found["sure minus right, labelled"] = 100*auto.Joint.Accuracy, 100*surer(auto)
+	auto = ask(n, asked, api.Auto)
+	found["auto, with labelled rows"], found["sure minus right, labelled"] = auto.joint, auto.sure-auto.joint
 }
 
-// surer says how much surer the joint answer is than it is often right.
-func surer(e api.Evaluation) float64 {
-	off, n := 0.0, 0.0
-	for _, s := range e.Sure {
-		off, n = off+float64(s.Rows)*(s.Share-s.Accuracy), n+float64(s.Rows)
-	}
-	return off / n
-}
+// figures say in percent how often the joint answer is right, how often a member is, and how sure the joint answer is.
+type figures struct{ joint, alone, sure float64 }
 
-func evaluate(n teams.Node, asked teams.Rows, method string) api.Evaluation {
-	e, err := n.Evaluate(context.Background(), asked.Test(method))
+// ask asks questions. An exam would get held-out votes for rows that are equal to learnt ones.
+func ask(n teams.Node, asked teams.Rows, method string) (f figures) {
+	batch, err := n.Batch(context.Background(), asked.Questions(), api.Options{Method: method, Timeout: "1m"})
 	teams.Check(err)
-	return e
+	each := 100 / float64(len(batch.Results))
+	for i, r := range batch.Results {
+		right := ml.MatchLabel(batch.Classes, asked.Answer(i))
+		if r.Prediction != nil && int(*r.Prediction) == right {
+			f.joint += each
+		}
+		f.sure += each * slices.Max(r.Shares)
+		for _, v := range batch.Votes {
+			if v.Labels != nil && v.Labels[i] == right && right >= 0 {
+				f.alone += each / float64(len(batch.Votes))
+			}
+		}
+	}
+	return f
 }

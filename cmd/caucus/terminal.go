@@ -29,11 +29,15 @@ func say(format string, args ...any) { terminal.Say(format, args...) } // a func
 
 // printTable prints rows with their columns below each other.
 func printTable(w io.Writer, rows [][]string) {
-	t := tabwriter.NewWriter(w, 0, 0, 3, ' ', 0)
+	var padded strings.Builder
+	t := tabwriter.NewWriter(&padded, 0, 0, 3, ' ', 0)
 	for _, row := range rows {
 		fmt.Fprintln(t, "  "+clean(strings.Join(row, "\t")))
 	}
 	t.Flush()
+	for line := range strings.Lines(padded.String()) {
+		fmt.Fprintln(w, strings.TrimRight(line, " \n"))
+	}
 }
 
 func printJSON(v any) error { return json.NewEncoder(os.Stdout).Encode(v) }

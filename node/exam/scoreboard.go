@@ -87,9 +87,10 @@ func (r *results) weighed(c counting, votes []vote.Ballot, trust team.Trust) []v
 	return votes
 }
 
-// IsReady reports whether the exam of a view is over, and no voter is still fitting its folds.
+// IsReady reports whether the exam of a view is over, and no card or held-out vote is on its way.
 func (e *Examiner) IsReady(v *team.View) bool {
-	return e.last.Load().view.Models == v.Models && v.Measured && !v.AnyIsFitting()
+	isAwaited := func(m *team.Member) bool { return m.Awaited }
+	return e.last.Load().view.Models == v.Models && v.Measured && !v.AnyIsFitting() && !slices.ContainsFunc(v.Voters, isAwaited)
 }
 
 // Scoreboard says how good the members are on the table and the labelled rows of this node, by the last exam.
