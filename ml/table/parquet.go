@@ -17,7 +17,7 @@ import (
 
 // parquetRows reads the rows of a Parquet file.
 type parquetRows struct {
-	reader *parquet.Reader
+	reader *parquet.GenericReader[any]
 	types  []*format.LogicalType // of each column
 	row    [1]parquet.Row
 	line   int
@@ -44,7 +44,7 @@ func (t *Reader) openParquet(r io.Reader) (err error) {
 	if unpacked > unpackedLimit(int(info.Size())) {
 		return fmt.Errorf("this Parquet file is too large when it is unpacked (%d MB): save it as CSV", unpacked>>20)
 	}
-	rows, names := &parquetRows{reader: parquet.NewReader(f)}, []string{}
+	rows, names := &parquetRows{reader: parquet.NewGenericReader[any](f)}, []string{}
 	for _, field := range f.Schema().Fields() {
 		if !field.Leaf() || field.Repeated() {
 			return fmt.Errorf("the column %.60q has several values in a cell: leave it out, or make a column of each", field.Name())
