@@ -60,7 +60,8 @@ func labelCommand(a *asker) *cobra.Command {
 		Aliases: []string{"feedback"},
 		Short:   "Tell the node the right answers of some rows",
 		Long: `Tell the node the right answers of some rows. It learns from them which votes should
-count more. Rows that a model was trained on don't count.`,
+count more. The rows go to the members. A model answers a row that it has learnt from as it
+did while that row was held out.`,
 		Example: `  caucus label labelled.csv
   caucus label 5.1 3.5 1.4 0.2 --answer setosa
   caucus label --undo`,

@@ -23,7 +23,10 @@ func OtherScale(own, f *File) string {
 	if a, b := own.answers(), f.answers(); askAboutAnswers(a, b) != "" && liesInSamePlace(own, f) {
 		return fmt.Sprintf(text, a.Name, "from "+values(b), "from "+values(a), askAboutAnswers(a, b))
 	}
-	isStandard := func(in *File, c *ml.Column) bool { return slices.Contains(in.Standard, c.Name) }
+	if own.Standard == nil && f.Standard == nil {
+		return ""
+	}
+	isStandard := func(in *File, c *ml.Column) bool { _, is := slices.BinarySearch(in.Standard, c.Name); return is }
 	if a, b := mostlyStandardised(own, f, isStandard); a != nil {
 		return fmt.Sprintf(text, a.Name, "from "+values(b), "from "+values(a), askAboutColumns)
 	}
@@ -87,10 +90,13 @@ func liesInSamePlace(own, f *File) bool {
 		}
 		return isWithin(other.Typical, c)
 	}
-	others := slices.Concat(f.Columns, f.Same)
+	others := map[string]ml.Column{}
+	for _, c := range slices.Concat(f.Columns, f.Same) {
+		others[ml.ColumnKey(c.Name)] = c
+	}
 	for _, a := range slices.Concat(own.Columns, own.Same) {
-		j := slices.IndexFunc(others, func(b ml.Column) bool { return ml.ColumnKey(a.Name) == ml.ColumnKey(b.Name) })
-		if j >= 0 && a.Date == "" && a.Text == others[j].Text && !(has(&a, &others[j]) && has(&others[j], &a)) {
+		b, ok := others[ml.ColumnKey(a.Name)]
+		if ok && a.Date == "" && a.Text == b.Text && !(has(&a, &b) && has(&b, &a)) {
 			return false
 		}
 	}
@@ -119,7 +125,7 @@ func mostlyStandardised(own, f *File, isStandard func(*File, *ml.Column) bool) (
 	return ownColumn, its
 }
 
-// Standardised names the columns that have the mean 0 and the standard deviation 1 in the n rows of their owner.
+// Standardised names the columns that have the mean 0 and the standard deviation 1 in the n rows of their owner, sorted.
 func Standardised(columns []ml.Column, n int, row func(int) ml.Row) (names []string) {
 	const enough = 5000 // rows
 	values := map[int][]float64{}
@@ -144,5 +150,6 @@ func Standardised(columns []ml.Column, n int, row func(int) ml.Row) (names []str
 			names = append(names, c.Name)
 		}
 	}
+	slices.Sort(names)
 	return names
 }

@@ -105,7 +105,7 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 		card.Groups = nil
 	}
 	maps.DeleteFunc(card.Credit, func(_ identity.ID, c Credit) bool { return !c.fits(card.Groups) })
-	card.Card = card.Usual()
+	card.Card, card.Digest = card.Usual(), card.Digest[:min(len(card.Digest), 32)]
 	p := &Profile{Card: card, model: model, version: version, factor: 1, Names: rows.NamesOf(card.Columns)}
 	p.Needs = weigh.NeedsOf(card.Rounded()) // an interval must not tell the exact range
 	for _, label := range card.Labels {
