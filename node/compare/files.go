@@ -41,10 +41,15 @@ func (f *File) isAbout(own *File) bool {
 const who = "\x00"
 
 // Differences lists where files seem to mean something else than the first one. What costs a vote comes first.
-// Members that differ in the same way share a line, which has the values of the first of them.
 func Differences(files []*File) []api.Difference {
+	return collect(files, otherMeaning, otherScales, otherUnits, otherNames, otherWords)
+}
+
+// collect lists what the finders say of each file. Members that differ in the same way share a line, which has the
+// values of the first of them.
+func collect(files []*File, finders ...func([]*File, *File) []api.Difference) []api.Difference {
 	list, places := []api.Difference{}, map[string]int{}
-	for _, find := range []func([]*File, *File) []api.Difference{otherMeaning, otherScales, otherUnits, otherNames, otherWords} {
+	for _, find := range finders {
 		for _, f := range files {
 			for _, d := range find(files, f) {
 				key := d.Kind + cmp.Or(strings.Join(d.Columns, who), d.Text)

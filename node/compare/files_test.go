@@ -91,6 +91,28 @@ func TestFindingsInOneColumn(t *testing.T) {
 	}
 }
 
+func TestOnlyTheTableAsksAboutOneOddColumnOfEach(t *testing.T) {
+	sex, gender, age := words("sex", "male female", 0), words("gender", "M F", 0), numbers("age", 18, 45, 80)
+	for _, c := range []struct {
+		name, want string
+		told       int
+		bo         *compare.File
+	}{
+		{"other words", "bo has gender (M, F), and you have sex (male, female). The same column?", 0, file("bo", gender)},
+		{"numbers", "bo has gender (0 to 1), and you have sex", 0, file("bo", numbers("gender", 0, 1, 1))},
+		{"the same words", "with similar values", 1, file("bo", words("gender", "male female", 0))},
+		{"two odd ones", "", 0, file("bo", gender, age)},
+		{"one more", "", 0, file("bo", sex, age)},
+	} {
+		files := []*compare.File{file("ana", sex), c.bo}
+		told := compare.Differences(files)
+		shown := compare.Table(files, told).Differences
+		if len(told) != c.told || len(shown) != min(len(c.want), 1) || !strings.Contains(fmt.Sprint(shown), c.want) {
+			t.Errorf("%s: told %v, shown %v, want %q", c.name, told, shown, c.want)
+		}
+	}
+}
+
 func TestFindingsInATeam(t *testing.T) {
 	kg, lb := numbers("weight", 45, 75, 120), numbers("weight", 104, 160, 270)
 	with := func(f *compare.File, labels, task, doubt string) *compare.File {

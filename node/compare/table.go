@@ -12,7 +12,9 @@ import (
 const mostLines = 5
 
 // Table puts files side by side: their sizes, their answers, and their columns. What differs comes first.
+// It adds the differences that are too weak to be told unasked.
 func Table(files []*File, differences []api.Difference) api.Comparison {
+	differences = append(slices.Clip(differences), collect(files, oddColumns)...)
 	var keys, team []string
 	lines := map[string][]line{}
 	for _, f := range files {

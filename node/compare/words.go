@@ -37,6 +37,18 @@ func otherNames(files []*File, f *File) (found []api.Difference) {
 	return found
 }
 
+// oddColumns pairs the columns of two files if each has one that the other lacks, and otherNames does not find them.
+func oddColumns(files []*File, f *File) []api.Difference {
+	own := files[0]
+	mine, its := onlyIn(own, f), onlyIn(f, own)
+	if len(mine) != 1 || len(its) != 1 || !f.isAbout(own) || otherNames(files, f) != nil {
+		return nil
+	}
+	a, b := &own.Columns[mine[0]], &f.Columns[its[0]]
+	const text = who + " has %.60s (%s), and you have %.60s (%s). The same column? Then give it one name, and the same values."
+	return []api.Difference{{Kind: api.InName, Columns: []string{a.Name, b.Name}, Text: fmt.Sprintf(text, b.Name, values(b), a.Name, values(a))}}
+}
+
 // onlyIn returns the places of the columns that the other file has in no spelling, and not as dummies.
 func onlyIn(f, other *File) (places []int) {
 	for j, c := range f.Columns {
