@@ -106,9 +106,6 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 	for _, d := range view.Findings()[:min(len(view.Findings()), 5)] {
 		wrong(d.Text, "To see your files side by side, run: caucus compare")
 	}
-	if other := members[0].CopyOf; other != "" {
-		wrong(fmt.Sprintf("It is a copy of %s: the same kind of model, from the same data.", other), "One of you should start again with another model, such as --model "+api.NewKind(members))
-	}
 	if err == nil { // else the notes say the same
 		for _, note := range members[0].Notes {
 			if m, ok := model.(*llm.Model); ok && slices.Contains(m.Notes(), note) {

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"caucus/cmd/caucus/score"
+	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/node/api"
 )
@@ -128,7 +129,10 @@ func showConsensus(c api.Consensus) {
 	}
 	showAnswer(c.Target, c.Label)
 	showAnyone(c)
-	say("\n%s", c.Summary)
+	say("")
+	if c.Invited > 1 || c.Counted == 0 {
+		say("%s", c.Summary)
+	}
 	rows := make([][]string, len(c.Votes))
 	for i, v := range c.Votes {
 		rows[i] = []string{v.Name, withTarget(c.Target, v.Label), ""}
@@ -163,19 +167,24 @@ func counts(v api.Vote) string {
 	return "counts " + percent(v.Weight)
 }
 
-// showWhy prints how sure the answer would be without each value.
+// showWhy prints what the answer would be if each value were another one.
 func showWhy(c api.Consensus) {
 	if c.Because == "" {
 		return
 	}
 	say("\n%s", c.Because)
-	rows := make([][]string, min(len(c.Why), 10))
-	for i, r := range c.Why[:len(rows)] {
-		without := "with others, " + c.Label + " " + percent(r.Share)
-		if r.Label != c.Label {
-			without += ", and " + r.Label + " wins"
+	var rows [][]string
+	for _, r := range c.Why[:min(len(c.Why), 10)] {
+		row, then := []string{r.Column + "=" + r.Value.String()}, "the answer would be "+r.Label
+		if isNumber(c) {
+			then = "the answer would be about " + ml.Thousands(r.Label)
+		} else {
+			row = append(row, bar(c.Shares[c.Label]-r.Share))
 		}
-		rows[i] = []string{r.Column + "=" + r.Value.String(), bar(c.Shares[c.Label] - r.Share), without}
+		if !isNumber(c) && r.Label == c.Label {
+			then = "the answer would stay, " + percent(r.Share) + " sure"
+		}
+		rows = append(rows, append(row, "if it were different, "+then))
 	}
 	printTable(os.Stderr, rows)
 }

@@ -66,23 +66,12 @@ func showMembers(team api.Members) {
 
 // memberNotes says what people should know about the members, beside where their files differ.
 func memberNotes(team api.Members) (notes []string) {
-	copyOf, named := map[string]string{}, map[string]bool{}
-	for _, m := range team.Members {
-		copyOf[m.Name], named[m.CopyOf] = m.CopyOf, true
-	}
 	for _, m := range team.Members {
 		if m.State == api.OtherTask {
 			notes = append(notes, m.Name+" does not vote here: "+m.Reason)
 		}
 		if note := whoUpdates(team.Members[0], m); note != "" {
 			notes = append(notes, note)
-		}
-		if m.CopyOf != "" && !named[m.Name] { // each names the next one, so this is the first
-			who, advice := m.Name+" and "+m.CopyOf, "One of them"
-			if copyOf[m.CopyOf] != "" {
-				who, advice = m.Name+", "+m.CopyOf+" and others", "All but one"
-			}
-			notes = append(notes, fmt.Sprintf("%s are copies: the same kind of model, from the same data. %s should use another model", who, advice))
 		}
 		if m.Asks != "" {
 			notes = append(notes, m.Name+" sends the rows to "+m.Asks)

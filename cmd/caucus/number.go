@@ -74,14 +74,7 @@ func showNumber(c api.Consensus) {
 	if slices.ContainsFunc(c.Votes, func(v api.Vote) bool { return v.Lacks != nil }) && c.Doubt != "" && c.Anyone == nil {
 		say("Not clear: %s.", c.Doubt)
 	}
-	if c.Because != "" {
-		say("\n%s", c.Because)
-		rows = nil
-		for _, r := range c.Why[:min(len(c.Why), 10)] {
-			rows = append(rows, []string{r.Column + "=" + r.Value.String(), "with others, " + ml.Thousands(r.Label)})
-		}
-		printTable(os.Stderr, rows)
-	}
+	showWhy(c)
 	showNotes(c.Notes)
 }
 

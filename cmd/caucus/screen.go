@@ -57,6 +57,7 @@ const foundWithin = 10 * time.Second
 // watch shows news until ctx or the node ends. Bad news that are over within half a second are not shown.
 func (s *screen) watch(ctx context.Context) error {
 	s.logged, s.notes = make(chan struct{}, 1), map[string]bool{}
+	fmt.Printf("To see how good it is: %s evaluate%s\n", programName(), nodeFlag(s.URL()))
 	fmt.Printf("To see what leaves this machine: %s privacy%s\n", programName(), nodeFlag(s.URL()))
 	if s.leaves != "" && s.joins() {
 		say("Note: %s", s.leaves)
@@ -134,12 +135,12 @@ func (s *screen) whoCame(ctx context.Context) string {
 	return rows.ListNames(names) + " came. "
 }
 
-// newWorth returns the verdict if it is new, and the choice the first time that it matters.
+// newWorth returns a new verdict of better or worse, and the choice the first time that it matters.
 func (s *screen) newWorth(now api.Worth) (news []string) {
 	if now.State != api.Measured {
 		return nil
 	}
-	if now.Verdict != s.worth.Verdict {
+	if now.Verdict != s.worth.Verdict && now.Verdict != api.Unknown {
 		s.worth.Verdict, news = now.Verdict, append(news, now.Text)
 	}
 	if now.Choice != "" && s.worth.Choice == "" {
@@ -212,9 +213,6 @@ func (s *screen) newNotes(ctx context.Context) (news []string) {
 	}
 	notes = append(notes, memberNotes(team)...)
 	notes = append(notes, findingNotes(slices.DeleteFunc(team.Differences, s.wasSaid))...)
-	if s.joins() && team.Members[0].CopyOf != "" {
-		notes = append(notes, "For another model, press Ctrl-C and run: "+s.again("model", api.NewKind(team.Members)))
-	}
 	if !s.joins() && len(team.Members) == 1 {
 		if other := s.neighbour(); other != "" {
 			notes = append(notes, "Another node runs on this machine. To join it, press Ctrl-C and run: "+s.again("join", other))

@@ -43,11 +43,18 @@ With a row, it shows who knows rows like that one, and how much each vote counts
 				board, _ = c.Scoreboard(ctx, api.Options{}) // a node without rows has none, nor has an older one
 				return w, nil
 			}, func(w api.Weights) {
-				if saysNoMore := board.Joint.Counted > 0 && w.Worth.Rows > 0 && w.Worth.Verdict == api.Unknown && w.Worth.Choice == ""; !saysNoMore {
+				isAlone := len(w.Members) == 1
+				saysNoMore := board.Joint.Counted > 0 && w.Worth.Rows > 0 && w.Worth.Verdict == api.Unknown && w.Worth.Choice == ""
+				if !isAlone && !saysNoMore {
 					showWorth(w.Worth)
 				}
-				if fmt.Println(clean(w.Reason)); board.Joint.Counted > 0 {
-					fmt.Println()
+				switch {
+				case !isAlone:
+					fmt.Printf("%s\n\n", clean(w.Reason))
+				case board.Joint.Counted == 0:
+					fmt.Println("Your model decides alone.")
+				}
+				if board.Joint.Counted > 0 {
 					showEvaluation(board, scoreboard.Columns{}, nodeURL)
 				} else {
 					showWeights(w, about.Votes)

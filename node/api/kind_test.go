@@ -1,17 +1,20 @@
 package api_test
 
 import (
+	"strings"
 	"testing"
 
 	"caucus/node/api"
 )
 
-// Each of two equal members is sent to another good model.
-func TestAdviceForCopies(t *testing.T) {
-	for kind, want := range map[string]string{"knn": "auto randforest", "randforest": "auto boost", "auto": "randforest boost"} {
-		ana, ben := api.Member{ID: "a", Model: kind, CopyOf: "ben"}, api.Member{ID: "b", Model: kind, CopyOf: "ana"}
-		if got := api.NewKind([]api.Member{ana, ben}) + " " + api.NewKind([]api.Member{ben, ana}); got != want {
-			t.Errorf("two with %s: %s, want %s", kind, got, want)
+func TestAnInvitationNamesTheRarestKind(t *testing.T) {
+	for kinds, want := range map[string]string{"knn": "randforest", "randforest knn": "boost", "randforest boost auto linear randforest": "boost"} {
+		var members []api.Member
+		for kind := range strings.FieldsSeq(kinds) {
+			members = append(members, api.Member{Model: kind})
+		}
+		if got := api.NewKind(members); got != want {
+			t.Errorf("beside %s: %s, want %s", kinds, got, want)
 		}
 	}
 }

@@ -36,10 +36,12 @@ func (r *Round) votesInWords(c *api.Consensus) string {
 	switch {
 	case c.Counted == 0:
 		return nobody(silent)
+	case c.Invited == 1 && len(r.Labels) == 0:
+		return c.Votes[0].Name + " says " + ml.Thousands(c.Label)
+	case c.Invited == 1:
+		return c.Votes[0].Name + " says " + c.Label
 	case len(r.Labels) == 0:
 		text = numbersInWords(c)
-	case c.Invited == 1:
-		return "only this node voted: " + c.Label
 	default:
 		text = r.labelsInWords(c, names)
 	}

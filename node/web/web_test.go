@@ -62,7 +62,7 @@ func TestAskingWithoutThePassword(t *testing.T) {
 	p.enter("#value-3", "2.2")
 	p.click("#ask")
 	p.see("#decided", "virginica")
-	p.see("#answer .banner", "the opinion of one model")
+	p.wait(`!/team|member|only this/i.test(document.getElementById("ask-tab").innerText)`)
 	p.see("#answer .likely", "virginica")
 	p.wait(`document.querySelector(".plot")`)
 	for _, part := range []string{"#invite", "#to-team", "#to-recent", "#truth button"} {

@@ -94,11 +94,7 @@ func (s *summary) show() {
 			terminal.Say("Note: %s came later. Its votes count, but have no column.", name)
 		}
 	}
-	if len(s.members) == 1 && len(s.reasons) < 2 {
-		terminal.Say("%s: %s answered. There is only one model.", terminal.Rows(s.rows), thousands(s.rows-s.silent[s.members[0]]))
-	} else {
-		terminal.Say("%s: %s clear, %s to check.", terminal.Rows(s.rows), thousands(s.clear), thousands(s.rows-s.clear))
-	}
+	terminal.Say("%s: %s clear, %s to check.", terminal.Rows(s.rows), thousands(s.clear), thousands(s.rows-s.clear))
 	s.showSure()
 	if s.differ > 0 {
 		terminal.Say("These answers are for rows like your own. For anyone's, the team says something else on %s of %s (--for anyone).", thousands(s.differ), terminal.Rows(s.asked))

@@ -72,6 +72,7 @@ function fail(why) {
 
 function show(answer, row) {
   voters = answer.votes;
+  if (!hasPassword()) document.body.classList.toggle("alone", answer.invited === 1); // guests get no news of the members
   addLabels(Object.keys(answer.shares));
   keepNames(voters);
   const [first, ...others] = judge(answer), judgement = first && banner([first]);
@@ -82,7 +83,7 @@ function show(answer, row) {
         ? [task.target && el("span", { class: "muted" }, `${task.target}: `), el("span", { class: colour(answer.label) }, prose(said(answer, answer.label)))]
         : "No answer"),
       answer.label && (isNumber(answer) ? numberLine(answer) : shares(answer)),
-      el("p", { class: "summary" }, prose(sentence(answer.summary)))),
+      (answer.invited > 1 || !answer.label) && el("p", { class: "summary" }, prose(sentence(answer.summary)))),
     voteTable(voters, true),
     judgement);
   fill("more",
@@ -104,7 +105,7 @@ function asked(row) {
   const values = row.flatMap((value, i) => (value === null ? [] : [[columns[i].name, String(value)]]));
   const first = (n, where) => el("p", { class: `asked muted ${where}` }, "For ",
     values.slice(0, n).map(([name, value], i) => [i > 0 && ", ", `${name}\u00a0`, el("b", null, value)]),
-    values.length > n && ` and ${values.length - n} more`, ", the team says");
+    values.length > n && ` and ${values.length - n} more`, ", the answer is");
   return values.length > 0 && [first(shownValues, "on-page"), first(mostValues, "on-poster")];
 }
 
@@ -127,7 +128,7 @@ function judge(answer) {
   }
   if (isNumber(answer) && answer.anyone && !clear) return [["warn", "Not clear:", `${doubt}.`], ...all];
   if (!clear) return [...all, ["warn", "Not clear:", `${doubt}.`]];
-  if (status === "single") return [...all, ["warn", "This is the opinion of one model.", ""]];
+  if (status === "single") return all;
   return all.length > 0 || (isNumber(answer) && !close) ? all : [["good", "The answer is clear.", close ? "The votes are close together." : ""]];
 }
 
@@ -149,7 +150,7 @@ function explain(answer, body) {
   byId("why").ontoggle();
 }
 
-const reasonTable = (answer, why) => why.length > 0 && table("Why this answer", ["Value", "With others", "Matters"],
+const reasonTable = (answer, why) => why.length > 0 && table("Why this answer", ["Value", "If it were different", "Matters"],
   why.slice(0, shownReasons).map((reason) => [
     [whole(`${reason.column} `), el("small", { class: "muted" }, String(reason.value))],
     reason.prediction === undefined ? tag(reason.label) : grouped(reason.label),

@@ -17,6 +17,7 @@ import { makeTestBox } from "./test.js";
 
 const show = {
   async members(news) {
+    document.body.classList.toggle("alone", news.members.length === 1);
     showInvitation(news);
     showMembers(news);
     showComparison();

@@ -139,10 +139,11 @@ function draw(map) {
   const each = voters.length > 1 && el("figure", null, caption("What each says", note),
     el("div", { class: "smalls" }, voters.slice(0, mostMembers).map((vote) => el("div", null, member(vote.name),
       plot(vote.name, layerOf(vote), kinds, (i) => little - vote.weights[i])))));
+  const title = votes.length > 1 ? "What we say" : "What it says";
 
   fill("map-area",
-    el("figure", null, caption(rest.checked ? "What we say" : "What we say from these two", results.some((_, i) => split(i) > 0) && "Faint: we disagree"),
-      large("say", plot("What we say", joint, kinds, split), names(joint.points, kinds), map, tell),
+    el("figure", null, caption(rest.checked ? title : `${title} from these two`, results.some((_, i) => split(i) > 0) && "Faint: we disagree"),
+      large("say", plot(title, joint, kinds, split), names(joint.points, kinds), map, tell),
       legend(kinds.filter((_, k) => joint.points.includes(k)), !classes?.length)),
     !varies ? each : el("figure", null, caption("Who counts most", leaders.includes(-1) && "Faint: all count about the same"),
       large("who", plot("Who counts most", heaviest, team, even), leaderNames, map, tell)));

@@ -21,7 +21,7 @@ export function makePhotoBox() {
     button("camera", "Take a picture", "primary camera", "environment"),
     button("photo", "Choose a picture", "primary"),
     el("p", { class: "muted small" }, "Or drop or paste one. No node keeps it, but a member\u2019s own app can.")));
-  fill("answer", el("p", { class: "muted" }, "Show the team a picture. Every member votes, and you see each vote here."));
+  fill("answer", el("p", { class: "muted" }, "Choose a picture.", el("span", { class: "in-team" }, " Every member votes, and you see each vote here.")));
   addEventListener("paste", (event) => askAbout(event.clipboardData.files[0]));
 }
 

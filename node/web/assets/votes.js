@@ -9,10 +9,10 @@ const few = 5; // members keep their places; of more, those who count most come 
 export function voteTable(votes, counted) {
   const sorted = votes.toSorted((a, b) => a.name.localeCompare(b.name));
   if (votes.length > few) sorted.sort((a, b) => (b.weight ?? 0) - (a.weight ?? 0));
-  return el("div", { class: votes.some((vote) => vote.name.length > longName) ? "votes long" : "votes", id: "votes" }, table("Votes", ["Member", "Says", "Counts"], sorted.map((vote) => [
+  return el("div", { class: votes.some((vote) => vote.name.length > longName) ? "votes long" : "votes", id: "votes" }, table("Votes", votes.length === 1 ? ["Model", "Says", ""] : ["Member", "Says", "Counts"], sorted.map((vote) => [
     [member(vote.name), !vote.name.includes(vote.model) && below(vote.model)],
     says(vote),
-    counted && vote.outcome === "ok" && [
+    counted && votes.length > 1 && vote.outcome === "ok" && [
       share(vote.weight ?? 0, memberColour(vote.name)),
       vote.lacks ? below(`lacked ${vote.lacks.join(", ")}`)
         : vote.knows >= 1.5 / votes.length && below("knows such rows"), // clearly more than the others
