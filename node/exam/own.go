@@ -110,6 +110,9 @@ func (s sheet) results(v *team.View, trust team.Trust) (own team.Own) {
 		}
 	}
 	exam, isBlurred := s.forFigures()
+	if len(s.labelled) >= weigh.LeastRows && s.labelled.LiesElsewhere(all[:len(all)-len(s.labelled)]) {
+		all, exam = s.labelled, s.labelled // people ask about such rows, and not about those of the table
+	}
 	all, exam = all.Trusting(weights), exam.Trusting(weights)
 	f := weigh.Formula{Labels: len(v.Labels), Power: trust.Power, Skew: v.Formula().Skew}
 	if isBlurred { // votes on means are too sure already: sharpened, alike owners hear "worse" three times as often

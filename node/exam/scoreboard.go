@@ -131,6 +131,10 @@ func (e *Examiner) Scoreboard(o round.Options) *api.Evaluation {
 	} else {
 		evaluation.Unasked = nil
 	}
+	if e.Table != nil && e.Table.Units != nil && v.Self.HasFolds() {
+		const text = "copies of a row, and the rows of one person, were held out together. A plain cross-validation would give too much"
+		evaluation.Notes = append(evaluation.Notes, text)
+	}
 	byCopy := func(m *team.Member) bool { return m.Lent != nil && !sharesTable(v, m) && len(r.ownRows.table) > 0 }
 	return finish(evaluation, v, c, counts, byCopy)
 }

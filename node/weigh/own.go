@@ -55,6 +55,19 @@ func (e Exam) priorNone() float64 {
 	return priorNone
 }
 
+// LiesElsewhere reports whether the rows of an exam are clearly less like the own groups than those of the own table.
+// Without that, joint with labelled rows and unequal labels loses 0.8.
+func (e Exam) LiesElsewhere(table Exam) bool {
+	usual, further := 0.0, make([]float64, len(e))
+	for _, row := range table {
+		usual += row.Near[0] / float64(len(table))
+	}
+	for k, row := range e {
+		further[k] = usual - row.Near[0]
+	}
+	return StandardErrors(further) > certain
+}
+
 // posteriorMean returns the mean of all parts from 0 to 1, each by how likely it is after a measurement. none is the
 // prior of 0.
 func posteriorMean(measured, variance, none float64) float64 {

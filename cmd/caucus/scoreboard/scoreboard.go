@@ -81,7 +81,7 @@ func New(e api.Evaluation, wanted Columns) Board {
 // joint returns the scores of the joint answer. Somebody alone has none.
 func joint(e api.Evaluation) []api.Score {
 	switch {
-	case len(e.Members) < 2:
+	case len(e.Members) == 1:
 		return nil
 	case e.Anyone == nil:
 		return []api.Score{e.Joint}
