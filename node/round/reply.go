@@ -170,9 +170,6 @@ func (r *Round) Batch() api.Batch {
 		b.Status = api.StatusUnsure
 	}
 	b.Summary = fmt.Sprintf("%d of %d members voted on %d rows, and all agree on %d", voted, b.Invited, len(b.Results), unanimous)
-	if b.Invited == 1 && voted == 1 {
-		b.Summary = fmt.Sprintf("%s was asked about %d rows", r.voters[0].Name, len(b.Results))
-	}
 	b.Votes = r.batchVotes(nil, tallies)
 	for i, v := range r.voters {
 		out := &b.Votes[i]
