@@ -20,9 +20,9 @@ import (
 	"testing"
 )
 
-// The handbook shows commands in blocks that begin with ```sh. Each document is a script: all its
-// commands run one after the other, as they stand there, in a folder with the files that they name.
-// A node goes on in the background.
+// The handbook shows commands in blocks that begin with ```sh, and behind a $ in those with ```console.
+// Each document is a script: all its commands run one after the other, as they stand there, in a folder
+// with the files that they name. A node goes on in the background.
 const aroundCommands = `
 set -eu
 cd "$FILES"
@@ -72,9 +72,11 @@ func TestCommandsInTheHandbook(t *testing.T) {
 			t.Fatal(err)
 		}
 		var commands strings.Builder
-		for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(string(text), -1) {
-			for line := range strings.Lines(block[1]) {
-				fmt.Fprintf(&commands, "echo %s\n%s", quoted("> "+strings.TrimSpace(line)), line)
+		for _, block := range regexp.MustCompile("(?s)```(sh|console)\n(.*?)```").FindAllStringSubmatch(string(text), -1) {
+			for line := range strings.Lines(block[2]) {
+				if line, isTyped := strings.CutPrefix(line, "$ "); isTyped || block[1] == "sh" {
+					fmt.Fprintf(&commands, "echo %s\n%s", quoted("> "+strings.TrimSpace(line)), line)
+				}
 			}
 		}
 		if commands.Len() == 0 {
@@ -122,7 +124,7 @@ func drawFlowers(t *testing.T, folder string) {
 	}
 }
 
-// writeFiles writes the files that the commands name: made-up passengers and houses, and two models.
+// writeFiles writes the files that the commands name: made-up passengers, patients and houses, and two models.
 func writeFiles(t *testing.T, folder string) {
 	var titanic strings.Builder
 	random := rand.New(rand.NewPCG(1, 1))
@@ -138,17 +140,18 @@ func writeFiles(t *testing.T, folder string) {
 	}
 	var houses strings.Builder
 	for i := range 600 {
-		area, quality, year := 600+random.IntN(2400), 1+random.IntN(10), 1900+random.IntN(110)
-		price := 20_000 + 55*float64(area)*(1+0.05*float64(quality)) + 300*float64(year-1900) + 12_000*random.NormFloat64()
-		fmt.Fprintf(&houses, "%d,%d,%d,%.0f\n", area, quality, year, math.Round(price/100)*100)
+		area, rooms, town := 30+random.IntN(130), 1+random.IntN(5), []string{"north", "south"}[i%2]
+		price := 40_000 + 900*float64(area) + 2_000*float64(rooms) + 8_000*random.NormFloat64()
+		fmt.Fprintf(&houses, "%d,%d,%s,%.0f\n", area, rooms, town, math.Round(price/100)*100)
 		if i == 299 {
 			houses.WriteByte(0) // here the second file begins
 		}
 	}
-	sold, more, _ := strings.Cut("GrLivArea,OverallQual,YearBuilt,SalePrice\n"+houses.String(), "\x00")
+	sold, more, _ := strings.Cut("area,rooms,town,price\n"+houses.String(), "\x00")
 	const header = "PassengerId,Survived,Pclass,Sex,Age,Fare\n"
 	rows := titanic.String()
 	half := strings.Index(rows[len(rows)/2:], "\n") + len(rows)/2 + 1
+	const patients = "patient,diagnosis,ward,sex,age,birthday\n"
 	models, err := zip.OpenReader("ml/onnx/testdata/models.zip")
 	if err != nil {
 		t.Fatal(err)
@@ -170,11 +173,26 @@ func writeFiles(t *testing.T, folder string) {
 	}
 	for name, content := range map[string]string{
 		"titanic.csv": header + rows[:half], "new.csv": header + rows[half:], "test.csv": header + rows[half:],
-		"houses.csv": sold, "sold.csv": "GrLivArea,OverallQual,YearBuilt,SalePrice\n" + more,
+		"patients.csv": patients + rows[:half], "new-patients.csv": patients + rows[half:],
+		"houses.csv": sold, "sold.csv": "area,rooms,town,price\n" + more,
 		"labelled.csv": header + rows[half:], "forest.onnx": model("iris_forest.onnx"), "wines.json": model("xgboost_wine.json"),
 	} {
 		if err := os.WriteFile(filepath.Join(folder, name), []byte(content), 0o600); err != nil {
 			t.Fatal(err)
+		}
+	}
+}
+
+func TestLinksInTheHandbook(t *testing.T) {
+	documents, _ := filepath.Glob("docs/*.md")
+	for _, document := range append(documents, "README.md", "CHANGELOG.md") {
+		for _, link := range regexp.MustCompile(`\]\(([\w./-]*)(?:#([\w-]+))?\)`).FindAllStringSubmatch(string(must(os.ReadFile(document))), -1) {
+			path := filepath.Join(filepath.Dir(document), cmp.Or(link[1], filepath.Base(document)))
+			text, err := os.ReadFile(path)
+			heading := regexp.MustCompile(`(?im)^#+ ` + strings.ReplaceAll(link[2], "-", `\W+`) + `\W*$`)
+			if err != nil || link[2] != "" && !heading.Match(text) {
+				t.Errorf("%s has a link that leads nowhere: %s", document, link[0])
+			}
 		}
 	}
 }
