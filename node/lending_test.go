@@ -97,8 +97,8 @@ func TestTheTeamAnswersWhileOthersSleep(t *testing.T) {
 		t.Errorf("without the others:\n%s\nwith them:\n%s", got, all)
 	}
 	evaluation, err := api.NewClient(ana.URL(), password(ana)).Evaluate(t.Context(), api.TestTable{CSV: "petal_length,petal_width,species\n1.4,0.2,setosa\n"})
-	if err != nil || !strings.Contains(strings.Join(evaluation.Notes, "\n"), "looks too good on them: bo, cy") {
-		t.Errorf("%v: %q", err, evaluation.Notes)
+	if err != nil || !strings.HasPrefix(evaluation.Members[1].Note, "voted by its copy, which cannot be tested") {
+		t.Errorf("%v: %+v", err, evaluation.Members)
 	}
 	ana.Close()
 	ana = startLender(t, root, "ana", "randforest", flowers(t, 0))

@@ -117,13 +117,16 @@ func TestWhoeverKnowsSuchHousesCountsMore(t *testing.T) {
 }
 
 func TestPricesInThousands(t *testing.T) {
-	nodes := sellers(t, 2, 0.001)
-	members := nodes[0].Members(t.Context()).Members
-	if m := members[2]; m.Name != "seller-3" || m.State != api.OtherTask || !strings.Contains(m.Reason, "price is from") {
-		t.Errorf("seller-3: %+v", m)
+	n := runAll(t, t.TempDir(), town(t, "ana", 1), town(t, "bo", 0.001))[0]
+	if m := n.Members(t.Context()).Members[1]; m.State != api.OtherTask || !strings.Contains(m.Reason, "price is from") {
+		t.Errorf("bo has the same kind of houses: %+v", m)
 	}
-	if e := evaluate(t, nodes[0]); e.Joint.Number.R2 < 0.8 {
-		t.Errorf("R² is %.2f", e.Joint.Number.R2)
+	// seller-3 alone has houses of this size. So its prices may be true, and that is only a question.
+	n = sellers(t, 2, 0.001)[0]
+	for area, notes := range map[int]int{50: 0, 140: 1} {
+		if c := reply(t, n, fmt.Sprint("year=1970&area=", area)); strings.Count(fmt.Sprint(c.Notes), "the same unit?") != notes || c.Counted != 5 {
+			t.Errorf("area %d: %+v", area, c)
+		}
 	}
 }
 

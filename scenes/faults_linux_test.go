@@ -149,6 +149,9 @@ func TestFaults(t *testing.T) {
 				if signal != syscall.SIGSTOP && fault < 2 {
 					machines[i].damage()
 					link[i] = []string{"--join", nodes[0].invite}
+					if nodes[i].program == nodes[0].program { // it cannot tell whether it was closed, and asks for this
+						link[i] = append(link[i], "--groups=5", "--here=false", "--members-only=false")
+					}
 				}
 				comeBack(i)
 			case fault == 0:

@@ -86,7 +86,7 @@ func (e *evaluating) request(ctx context.Context, c *api.Client) (reply api.Eval
 	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusMethodNotAllowed {
 		return reply, errors.New("this node is too old for a scoreboard without a file. Name a file, or start the node again with this version")
 	}
-	if err == nil && reply.Members == nil {
+	if err == nil && e.data.file == "" && reply.Members == nil {
 		return reply, usageError("this node has no rows with their answers. Name a file that has some: caucus evaluate test.csv")
 	}
 	if err != nil || e.save == "" {

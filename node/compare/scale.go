@@ -40,7 +40,11 @@ func otherScales(files []*File, f *File) (found []api.Difference) {
 		return nil
 	}
 	if a, b := own.answers(), f.answers(); askAboutAnswers(a, b) != "" {
-		found = append(found, inColumn(api.InUnit, a, b, askAboutAnswers(a, b)+" If only your rows differ, all is well."))
+		kind, question := api.InUnit, askAboutAnswers(a, b)
+		if question == askAboutUnit { // other rows hardly explain that, so the answers that it touches get a note
+			kind = api.InAnswer
+		}
+		found = append(found, inColumn(kind, a, b, question+" If only your rows differ, all is well."))
 	}
 	mayBeStandard := func(in *File, c *ml.Column) bool { // its owner has no table to measure that on
 		return !in.HasTable && c.Min < 0 && c.Max > 0 && math.Abs(c.Typical) < 1 && min(-c.Min, c.Max) < 5
@@ -74,7 +78,7 @@ func askAboutAnswers(small, large *ml.Column) string {
 	case middle > logarithmFrom*small.Max && (isLogarithm(math.E) || isLogarithm(10)):
 		return "Is one the logarithm of the other?"
 	case small.Typical > 0 && middle > thousandFrom*small.Typical && middle > small.Max:
-		return "Do both use the same unit?"
+		return askAboutUnit
 	}
 	return ""
 }
@@ -103,7 +107,10 @@ func liesInSamePlace(own, f *File) bool {
 	return true
 }
 
-const askAboutColumns = "Are the columns of one file standardised?"
+const (
+	askAboutUnit    = "Do both use the same unit?"
+	askAboutColumns = "Are the columns of one file standardised?"
+)
 
 // mostlyStandardised returns a column of both files, if most are standardised in one of them and have no negative value
 // in the other.
