@@ -44,7 +44,7 @@ func TestWorthIsShownOnce(t *testing.T) {
 		want string
 	}{
 		{api.Worth{State: api.Measuring, Text: "wait"}, ""},
-		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "83 %"}, "83 %"},
+		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "83 %"}, ""},
 		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "84 %"}, ""},
 		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "82 %", Choice: "choose"}, "choose"},
 		{api.Worth{State: api.Measured, Verdict: api.Better, Text: "93 %"}, "93 %"},

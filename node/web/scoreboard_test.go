@@ -35,5 +35,6 @@ func TestAClassFitsOnAProjector(t *testing.T) {
 	p.wait(`document.querySelectorAll("#scoreboard tbody line").length === 14`) // with the joint answer
 	p.see("#scoreboard tbody tr:last-child", "always setosa")
 	p.holds(onScreen("#scoreboard"))
+	p.holds(`[...document.querySelectorAll("#scoreboard rect")].every((bar) => bar.getBoundingClientRect().width > 100)`)
 	p.clean()
 }

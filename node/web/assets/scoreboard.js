@@ -41,8 +41,8 @@ function scores(reply, members) {
   const { joint, anyone, mean, always } = reply, isTeam = members.length > 1;
   const { heads, cells, ends } = joint.number ? ofNumbers(reply) : ofLabels(reply);
   const lines = [
-    isTeam && [{ ...joint, name: anyone ? "Together, for your rows" : "Together" }, "accent joint"],
-    isTeam && anyone && [{ ...anyone, name: "Together, for anyone\u2019s" }, "accent joint"],
+    isTeam && [{ ...joint, name: anyone ? "Together, for your rows" : "Together" }, "accent all"],
+    isTeam && anyone && [{ ...anyone, name: "Together, for anyone\u2019s" }, "accent all"],
     ...members.map((member) => [member, "accent"]),
     mean && cells(mean)[0] !== cells(joint)[0] && [mean, "grey"],
     always.counted > 0 && [always, "grey"],
