@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"caucus/ml"
 	"caucus/ml/fit"
@@ -122,7 +123,7 @@ func (e *Examiner) Scoreboard(o round.Options) *api.Evaluation {
 	evaluation.About = e.about(evaluation.Rows, len(r.ownRows.labelled), len(exam) == len(r.ownRows.labelled))
 	for j, m := range v.Voters {
 		if s := &evaluation.Members[j]; s.Counted == 0 && m.CanVote() && m.HasFolds() && j > 0 && len(exam) > 0 && !sharesTable(v, m) {
-			s.Note = "has other rows, and lends no copy"
+			s.Note = "not measured, with other rows and no lent copy"
 			evaluation.Unasked = append(evaluation.Unasked, m.Name)
 		}
 	}
@@ -196,7 +197,7 @@ const untestable = "cannot be tested on rows that it has learnt from"
 
 // finish adds to a scoreboard what it does not know of the voters, and sorts them by name. counts may be nil.
 func finish(e api.Evaluation, v *team.View, c counting, counts []float64, byCopy func(*team.Member) bool) *api.Evaluation {
-	allUnseen := e.Joint.Counted > 0
+	allUnseen, canVote, measured := e.Joint.Counted > 0, 0, 0
 	for j, m := range v.Voters {
 		s := &e.Members[j]
 		if s.Model = m.Kind; counts != nil {
@@ -207,22 +208,31 @@ func finish(e api.Evaluation, v *team.View, c counting, counts []float64, byCopy
 		switch {
 		case s.Note != "":
 		case !m.CanVote():
-			s.Note = "is offline"
+			s.Note = "offline"
 		case m.Folds == team.FoldsSoon && s.Rank == 0:
-			s.Note = "is still fitting its folds"
+			s.Note = "still fitting the folds"
 		case mayKnowRows && byCopy(m):
 			s.Note = "voted by its copy, which " + untestable
 		case mayKnowRows || s.Rank == 0 && s.Trained > 0:
 			s.Note = untestable
 		case s.Counted == 0:
-			s.Note = "has answered none of the rows"
+			s.Note = "no answer to any row"
 		case m.Folds == team.FoldsReported && s.Trained > 0:
-			s.Note = "has held-out votes as reported by its owner"
+			s.Note = "held-out votes as reported by its owner"
 		}
 		allUnseen = allUnseen && (s.Counted == 0 || s.Note == "")
+		if m.CanVote() {
+			canVote++
+		}
+		if s.Counted > 0 {
+			measured++
+		}
 	}
 	if allUnseen {
 		e.About += " No model had seen the row that it answered."
+	}
+	if measured > 0 && measured < canVote {
+		e.Verdict = strings.TrimSpace(fmt.Sprintf(`%s "Together" has only %d of the %d members.`, e.Verdict, measured, canVote))
 	}
 	slices.SortFunc(e.Members, func(a, b api.Score) int { return cmp.Compare(a.Name, b.Name) })
 	e.Method, e.Target = c.method, v.Self.Target

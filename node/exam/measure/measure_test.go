@@ -48,7 +48,7 @@ func TestVerdict(t *testing.T) {
 		{"red wine, learnt weights", map[string]int{"rrr": 1067, "wrw": 5, "rwr": 6, "www": 521}, "These rows cannot tell who is best."},
 		{"cy was lucky on a few rows", map[string]int{"rrr": 5, "rr-": 90, "rw-": 20, "ww-": 30}, "ana is the best member."},
 		{"ana knows the file", map[string]int{"trr": 50, "twr": 20}, "cy is the best member."},
-		{"the others are silent", map[string]int{"-w-": 100}, ""},
+		{"the others are silent", map[string]int{"-w-": 100}, "All these rows have the same answer, so they prove little."},
 		{"all know the file", map[string]int{"ttt": 100}, "Nothing was measured."},
 		{"nothing", nil, "Nothing was measured."},
 	} {

@@ -45,6 +45,8 @@ func (b *Board) verdict(ranked []*player) string {
 		return "The models don't know most of these answers: is this the right column?"
 	case b.joint.rows == 0:
 		return "Nothing was measured."
+	case len(b.classes) > 0 && b.always().Accuracy == 1 && len(ranked) < 2:
+		return "All these rows have the same answer, so they prove little."
 	case len(ranked) < 2:
 		return b.adviseChoice()
 	}
