@@ -80,9 +80,12 @@ func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) ([]ml.Predic
 		}
 		return votes, nil
 	}
-	known, err := h.fetch(ctx, m, rows)
+	isOutside := func(row int) bool { return h.own.Load() != nil && !h.ownVote(row).HeldOut } // so nobody is measured on it
+	known, err := h.fetch(ctx, m, slices.DeleteFunc(slices.Clone(rows), isOutside))
 	for k, row := range rows {
-		votes[k] = known[row]
+		if votes[k] = known[row]; isOutside(row) {
+			votes[k] = notHeldOut
+		}
 	}
 	return votes, err
 }

@@ -137,5 +137,7 @@ func (h *Votes) ownVote(row int) ml.Prediction {
 			return p
 		}
 	}
-	return ml.Prediction{Abstain: "it has learnt from this row", Trained: true}
+	return notHeldOut
 }
+
+var notHeldOut = ml.Prediction{Abstain: "it has learnt from this row", Trained: true}
