@@ -52,7 +52,7 @@ func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration)
 		return nil, errors.New("it has just started again")
 	}
 	predict := m.Model.Predict
-	if m.TakesFile() {
+	if len(m.Columns) == 1 && m.Columns[0].Picture { // as TakesFile, whose copy of the card makes the stack of each vote grow
 		timeout = cmp.Or(timeout, max(m.wish, patienceForFiles(len(rows))))
 		predict = m.predictFiles
 	}
