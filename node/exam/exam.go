@@ -95,6 +95,7 @@ func Start(t *team.Team, c Config) *Examiner {
 		if !again.Swap(false) && v.Models == examined || awaitsOwnFolds(v) {
 			return
 		}
+		v = awaitCalm(ctx, t, v)
 		r, weights := e.examine(ctx, t, v)
 		if ctx.Err() != nil { // then some have not answered
 			return
@@ -108,6 +109,21 @@ func Start(t *team.Team, c Config) *Examiner {
 		}
 	})
 	return e
+}
+
+// awaitCalm returns the newest view when a team with one table has stopped changing, or after a minute. Each of its
+// members asks each other one, so a hundred that come at once would be busy with exams that are out of date.
+func awaitCalm(ctx context.Context, t *team.Team, v *team.View) *team.View {
+	for end := time.Now().Add(time.Minute); v.SharesTable() && time.Now().Before(end); {
+		n := len(v.Voters)
+		calm, cancel := context.WithTimeout(ctx, time.Duration(2*n*n)*time.Millisecond)
+		next := t.Await(calm, func(next *team.View) bool { return next.Models != v.Models })
+		if cancel(); next.Models == v.Models {
+			return next
+		}
+		v = next
+	}
+	return v
 }
 
 // examine puts the trust and the credit into the facts as soon as each is known, and returns the rest.
