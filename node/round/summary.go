@@ -146,7 +146,8 @@ func (r *Round) anyoneInWords(label string) string {
 func (r *Round) ownNotes() []string {
 	switch {
 	case r.options.For == api.ForAnyone || len(r.Voters) == 1:
-	case r.Own.Unheard || r.Own.State != api.Measured && !r.Measured:
+	case !r.Own.Unheard && (r.Own.State == api.Measured || r.Measured):
+	case slices.ContainsFunc(r.voters, func(v voter) bool { return v.Table == 0 || v.Table != r.Self.Table }): // other rows
 		return []string{"this answer is for anyone's rows: the team is not measured on yours yet"}
 	}
 	return nil
