@@ -93,6 +93,7 @@ func (m *Member) Ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []
 		case m.Number != nil:
 			number := m.Number.Clamp(p.Number * m.factor) // older members and other programs don't
 			*b, err = vote.NewNumber(number, m.Number.MostAt(number))
+			b.Usual = m.Number.Most
 		default:
 			*b, err = vote.New(p.Label, p.Probabilities, m.Accuracy, m.Places, len(m.Classes))
 			if b.Unseen = m.Unseen; err == nil && m.hasFewRows() {

@@ -17,6 +17,7 @@
 package weigh
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -85,9 +86,9 @@ func (f Formula) Answer(ballots []vote.Ballot, team vote.Result) vote.Result {
 }
 
 // leastPart returns the own part that keeps a number within reach of the own vote. Mostly it is 0. Means hide the
-// rare rows on which the team is very wrong.
+// rare rows on which the team is very wrong. These often have large numbers, so the reach does not grow with them.
 func leastPart(own vote.Ballot, team vote.Result) float64 {
-	limit, apart := reach*(own.Off+own.Beyond), math.Abs(team.Number-own.Number)
+	limit, apart := reach*(cmp.Or(own.Usual, own.Off)+own.Beyond), math.Abs(team.Number-own.Number)
 	if own.Off == 0 || apart <= limit {
 		return 0
 	}

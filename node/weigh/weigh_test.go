@@ -85,6 +85,14 @@ func TestAfterAnExamOnMeansANumberStaysWithinReach(t *testing.T) {
 	}
 }
 
+func TestAWideIntervalOfALargeNumberGivesTheTeamNoMoreReach(t *testing.T) {
+	own := vote.Ballot{Number: 100, Off: 200, Usual: 10, Mine: 1, Weight: 1}
+	got := answer(weigh.Formula{Blurred: true}, ballots{own, {Number: 500, Weight: 9}}).Number
+	if math.Abs(got-115) > 1e-9 {
+		t.Errorf("got %v, want 115", got)
+	}
+}
+
 // randomTeam returns ballots of which the first is the own one, for labels or for a number.
 func randomTeam(random *rand.Rand) (weigh.Formula, ballots) {
 	f := weigh.Formula{Labels: []int{0, 2, 5}[random.IntN(3)], Power: 1 + random.Float64(), Part: random.Float64()}

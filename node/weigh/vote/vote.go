@@ -12,6 +12,7 @@ type Ballot struct {
 
 	Number float64 // instead of a label
 	Off    float64 // how far the number is off at most, in 9 of 10 cases; 0 if that is not known
+	Usual  float64 // the same for all its numbers together, if Off grows with the number
 	Beyond float64 // how much further, because the row lies outside all that the member has learnt from
 
 	Weight float64 // of this member among all that were asked; ignored by Majority
