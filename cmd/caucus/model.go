@@ -183,12 +183,13 @@ func trainCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			dropped := t.Dropped // so that the memory of a large table is free while the model learns
 			m, err := fitModel(cmd.Context(), t, f, fit.Options{Save: save != ""})
 			if err != nil {
 				return err
 			}
 			fmt.Println(describe(m.Card()))
-			showFacts(m, t.Dropped)
+			showFacts(m, dropped)
 			if save == "" {
 				return nil
 			}
