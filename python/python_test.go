@@ -65,6 +65,11 @@ assert wheel.oldest_macos(struct.pack("<16xI12x 2I64x 4I8x", 2, 0x19, 72, 0x32, 
 }
 
 func playUntilKilled(t *testing.T, notebook *exec.Cmd) {
+	t.Cleanup(func() { // the node outlives the notebook for a moment, and still writes its state
+		for end := time.Now().Add(10 * time.Second); os.RemoveAll(notebook.Dir) != nil && time.Now().Before(end); {
+			time.Sleep(100 * time.Millisecond)
+		}
+	})
 	notebook.Stderr = os.Stderr
 	stdin, err := notebook.StdinPipe()
 	if err != nil {
