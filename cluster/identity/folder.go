@@ -40,7 +40,7 @@ type secret struct {
 const (
 	secretFile   = "secret.json"
 	folderFormat = 2 // until something needs a newer one
-	newestFormat = 5
+	newestFormat = 6
 )
 
 // OpenFolder opens root/name, or root/name-2 and so on if a running node uses that one. At

@@ -29,7 +29,7 @@ type Table struct {
 
 	cells  []*table.Column // of Columns
 	form   table.Form      // of Numbers
-	hashes []uint64        // of each row as it is in the file; see Keys
+	hashes []uint64        // of each row as it is in the file, without the dropped columns; see Keys
 }
 
 // Len returns the number of rows.
@@ -67,11 +67,12 @@ func choose(rows *table.Table, o Options) (*Table, error) {
 	if err := f.drop(); err != nil {
 		return nil, err
 	}
+	kept := slices.Clone(f.Columns)
 	label, err := f.labelColumn()
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{Target: label.Name, Dropped: f.unwanted, hashes: hashRows(f.Rows, all, label)}
+	t := &Table{Target: label.Name, Dropped: f.unwanted, hashes: hashRows(f.Rows, kept, label)}
 	if err := f.answers(t, label); err != nil {
 		return nil, err
 	}

@@ -15,7 +15,7 @@ import (
 
 const (
 	fileFormat  = "caucus model"
-	fileVersion = 5 // the newest; docs/operations.md says what each has brought
+	fileVersion = 6 // the newest; docs/operations.md says what each has brought
 
 	// A small hostile file must not need much memory.
 	MaxFile    = 100 << 20 // bytes, unpacked

@@ -49,7 +49,7 @@ func TestBadFilesAreRefused(t *testing.T) {
 	}
 	for want, bad := range map[string][]byte{
 		"damaged: unexpected EOF":  file[:len(file)/2],
-		"update caucus":            with(`"version":3`, `"version":6`),
+		"update caucus":            with(`"version":3`, `"version":7`),
 		"weights are out of range": with(`"power":`, `"power":-`),
 		"the model of":             with(`"model":"H4sI`, `"model":"AAAA`),
 		"predicts something else":  with(`"setosa"`, `"rose"`),
