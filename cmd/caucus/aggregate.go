@@ -19,32 +19,49 @@ import (
 	"caucus/node/weigh/vote"
 )
 
+const irisFeatures = 4
+
 func aggregateCommand() *cobra.Command {
 	return &cobra.Command{
-		Use:   "aggregate",
-		Short: "Ask three model servers by their URLs, as the old script did",
-		Long: `Ask three model servers about an Iris flower, and print what most of them say. It
-asks for their URLs, and works with the old Flask apps. It needs no node.`,
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
+		Use:   "aggregate [URL...] [NUMBER...]",
+		Short: "Ask model servers by their URLs, as the old script did",
+		Long: `Ask model servers about an Iris flower, and print what most of them say. It works
+with the old Flask apps, and needs no node. It asks for what you leave out: three
+URLs, and the four numbers.`,
+		Example: "  caucus aggregate localhost:5001 localhost:5002 localhost:5003 5.1 3.5 1.4 0.2",
+		RunE: func(cmd *cobra.Command, args []string) error {
 			defer exitOnInterrupt(cmd.Context())()
-			return aggregate(cmd.Context(), bufio.NewReader(os.Stdin))
+			return aggregate(cmd.Context(), args, bufio.NewReader(os.Stdin))
 		},
 	}
 }
 
-// aggregate asks the questions of the old script, word for word.
-func aggregate(ctx context.Context, in *bufio.Reader) error {
-	names := []string{"KNN", "RandForest", "SVM"}
-	urls := make([]string, len(names))
-	for i, name := range names {
-		var err error
-		if urls[i], err = prompt(in, "Enter the base URL for the "+name+" model: "); err != nil {
-			return err
+// aggregate asks the questions of the old script, word for word, as far as args don't answer them.
+func aggregate(ctx context.Context, args []string, in *bufio.Reader) error {
+	var urls []string
+	var row ml.Row
+	for _, arg := range args {
+		if x, err := strconv.ParseFloat(arg, 64); err == nil {
+			row = append(row, ml.Number(x))
+		} else {
+			urls = append(urls, arg)
 		}
 	}
-	var row ml.Row
-	for len(row) < 4 {
+	if len(row) != 0 && len(row) != irisFeatures {
+		return fmt.Errorf("an Iris flower has 4 numbers, not %d: write them like 5.1 3.5 1.4 0.2", len(row))
+	}
+	names := urls
+	if urls == nil {
+		names = []string{"KNN", "RandForest", "SVM"}
+		for _, name := range names {
+			url, err := prompt(in, "Enter the base URL for the "+name+" model: ")
+			if err != nil {
+				return err
+			}
+			urls = append(urls, url)
+		}
+	}
+	for len(row) < irisFeatures {
 		text, err := prompt(in, fmt.Sprintf("Enter the value of feature %d: ", len(row)+1))
 		if err != nil {
 			return err
@@ -55,7 +72,11 @@ func aggregate(ctx context.Context, in *bufio.Reader) error {
 			fmt.Println("Invalid input. Please enter a numerical value.")
 		}
 	}
+	return printMajority(ctx, names, urls, row)
+}
 
+// printMajority asks all servers at once. Only the result goes to standard output, where scripts read it.
+func printMajority(ctx context.Context, names, urls []string, row ml.Row) error {
 	iris := dataset.Iris()
 	options := upstream.Options{Target: iris.Target, Labels: iris.Labels, Columns: iris.Columns}
 	predictions, problems := make([]ml.Prediction, len(urls)), make([]error, len(urls))
@@ -70,13 +91,18 @@ func aggregate(ctx context.Context, in *bufio.Reader) error {
 		if problems[i] != nil {
 			say("%s does not vote: %v", names[i], problems[i])
 		} else {
+			say("%s says %d (%s)", names[i], p.Label, iris.Labels[p.Label])
 			ballots = append(ballots, vote.Ballot{Label: p.Label, Probabilities: p.Probabilities})
 		}
 	}
 	if len(ballots) == 0 {
 		return errors.New("none of the servers gave an answer")
 	}
-	fmt.Println("Consensus Prediction:", vote.Majority(ballots, len(iris.Labels)).Label)
+	result := vote.Majority(ballots, len(iris.Labels))
+	fmt.Println("Consensus Prediction:", result.Label)
+	if result.Tie {
+		say("This is a tie: another label has as many votes as %d.", result.Label)
+	}
 	return nil
 }
 
