@@ -30,6 +30,8 @@ type Evaluation struct {
 	// Who could be measured if the rows of the table were sent, and the file that has them, if there is one.
 	Unasked []string `json:"unasked,omitempty"`
 	File    string   `json:"file,omitempty"`
+
+	Least int `json:"least,omitempty"` // of --groups: a report for others tells no smaller number of rows
 }
 
 // Score says how often somebody is right.
@@ -81,6 +83,7 @@ func (e Evaluation) Ranking() []Score {
 }
 
 // Rare says for some rare labels how many of their rows the joint answer has found. The accuracy hides that.
+// It tells no number of rows that is smaller than Least.
 func (e Evaluation) Rare() (lines []string) {
 	rows, said := make([]int, len(e.Classes)), make([]int, len(e.Classes))
 	for right, counts := range e.Confusion[:min(len(e.Confusion), len(rows))] {
@@ -92,17 +95,29 @@ func (e Evaluation) Rare() (lines []string) {
 	for l, n := range rows {
 		if n > 0 && 2*n*len(rows) < e.Joint.Counted && len(lines) < 3 && l < len(e.Confusion[l]) {
 			found := e.Confusion[l][l]
-			lines = append(lines, fmt.Sprintf("%s is rare: %d of %d such rows were found, with %s", e.Classes[l], found, n, falseAlarms(said[l]-found)))
+			lines = append(lines, e.Classes[l]+" is rare: "+e.found(found, n, said[l]-found))
 		}
 	}
 	return lines
 }
 
-func falseAlarms(n int) string {
-	if n == 1 {
-		return "1 false alarm"
+func (e Evaluation) found(found, rows, falseAlarms int) string {
+	if rows < e.Least {
+		return e.Count(rows) + " rows have it, so they get no figures"
 	}
-	return fmt.Sprintf("%d false alarms", n)
+	alarms := e.Count(falseAlarms) + " false alarms"
+	if falseAlarms == 1 && e.Least <= 1 {
+		alarms = "1 false alarm"
+	}
+	return fmt.Sprintf("%s of %d such rows were found, with %s", e.Count(found), rows, alarms)
+}
+
+// Count writes a number of rows, or only that it is smaller than Least. A 0 is about all rows, so it stays.
+func (e Evaluation) Count(rows int) string {
+	if rows > 0 && rows < e.Least {
+		return fmt.Sprint("fewer than ", e.Least)
+	}
+	return fmt.Sprint(rows)
 }
 
 // Scoreboard measures the team on the table and the labelled rows of the node. Of the options, Method and For count.

@@ -53,3 +53,11 @@ func TestLabelledRowsGoWithoutDroppedColumns(t *testing.T) {
 	has(t, string(kept), "Zebulon") // what was stored stays whole
 	lacks(t, string(kept), "Quillfeather")
 }
+
+func TestAnEvaluationSaysHowFewRowsAReportMayTell(t *testing.T) {
+	config := lab(t, "ana", patients(1, 60))
+	config.Least, config.Groups = 20, nil
+	ana := start(t, config)
+	has(t, ana.asOwner("GET /evaluate"), `"least":20`)
+	has(t, ana.asOwner(`POST /evaluate {"csv": "weight,diagnosis\n61,well\n"}`), `"least":20`)
+}

@@ -22,7 +22,9 @@ func (s *Server) scoreboard(c *gin.Context) (any, error) {
 		return nil, bad(err)
 	}
 	s.await(c, s.Exam.IsReady)
-	return s.Exam.Scoreboard(o), nil
+	evaluation := s.Exam.Scoreboard(o)
+	evaluation.Least = s.Team.Now().Self.Least
+	return evaluation, nil
 }
 
 // evaluate measures who is right on a CSV file.
@@ -38,7 +40,11 @@ func (s *Server) evaluate(c *gin.Context) (any, error) {
 	_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Time{}) // many rows take their time
 	s.await(c, func(v *team.View) bool { return !isFitting(v, o) })
 	evaluation, err := s.Exam.Evaluate(c.Request.Context(), s.measured(c, &o), table, o)
-	return evaluation, bad(err)
+	if err != nil {
+		return nil, bad(err)
+	}
+	evaluation.Least = s.Team.Now().Self.Least
+	return evaluation, nil
 }
 
 // isFitting reports whether a voter that gets the rows is still fitting its folds.

@@ -5,8 +5,10 @@ import (
 	_ "embed"
 	"fmt"
 	"html/template"
+	"slices"
 	"time"
 
+	"caucus/ml"
 	"caucus/node/api"
 )
 
@@ -18,7 +20,9 @@ var report = template.Must(template.New("report").Funcs(template.FuncMap{
 }).Parse(reportText))
 
 // Report returns a page to print or send. It leaves out the notes of the evaluation, which can name values of rows.
+// And it tells no number of rows that is smaller than --groups.
 func Report(e api.Evaluation, wanted Columns, version string, now time.Time) ([]byte, error) {
+	e = withoutFewRows(e)
 	var page bytes.Buffer
 	err := report.Execute(&page, struct {
 		api.Evaluation
@@ -27,4 +31,18 @@ func Report(e api.Evaluation, wanted Columns, version string, now time.Time) ([]
 		Now     time.Time
 	}{e, New(e, wanted), version, now})
 	return page.Bytes(), err
+}
+
+func withoutFewRows(e api.Evaluation) api.Evaluation {
+	e.Least = max(e.Least, ml.LeastRows) // a node before 0.6.0 does not say it
+	if e.Joint.Counted < e.Least {
+		e.About = "Measured on " + e.Count(e.Joint.Counted) + " rows."
+	}
+	e.Members = slices.Clone(e.Members)
+	for i, s := range e.Members {
+		if s.Counted > 0 && s.Counted < min(e.Least, e.Joint.Counted) {
+			e.Members[i] = api.Score{Name: s.Name, Model: s.Model, Note: "answered " + e.Count(s.Counted) + " rows"}
+		}
+	}
+	return e
 }

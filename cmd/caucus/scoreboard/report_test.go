@@ -1,6 +1,8 @@
 package scoreboard_test
 
 import (
+	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -26,6 +28,32 @@ func TestAReportHasNoRowAndNamesStayText(t *testing.T) {
 	} {
 		if strings.Contains(string(page), text) != wanted {
 			t.Errorf("it has %q: %v", text, !wanted)
+		}
+	}
+}
+
+func TestAReportTellsNoSmallNumberOfRows(t *testing.T) {
+	for _, c := range []struct {
+		least, rows, answered int
+		confusion             [][]int
+		want                  string
+	}{
+		{20, 400, 400, [][]int{{399, 0}, {1, 0}}, "ill is rare: fewer than 20 rows have it"},
+		{0, 400, 400, [][]int{{399, 0}, {1, 0}}, "ill is rare: fewer than 5 rows have it"},
+		{20, 400, 400, [][]int{{368, 1}, {28, 3}}, "fewer than 20 of 31 such rows were found, with fewer than 20 false alarms"},
+		{20, 400, 400, [][]int{{369, 0}, {31, 0}}, "0 of 31 such rows were found, with 0 false alarms"},
+		{20, 400, 3, nil, "bo: answered fewer than 20 rows"},
+		{20, 12, 3, nil, "Measured on fewer than 20 rows"},
+	} {
+		all := api.Score{Name: "ana", Counted: c.rows}
+		e := api.Evaluation{
+			About: fmt.Sprintf("Measured on your %d rows.", c.rows), Joint: all, Members: []api.Score{all, {Name: "bo", Counted: c.answered}},
+			Classes: []string{"well", "ill"}, Confusion: c.confusion, Least: c.least,
+		}
+		page, err := scoreboard.Report(e, scoreboard.Columns{}, "", time.Time{})
+		small := regexp.MustCompile(`\b(1|3|12)( of| such| rows| false|</td>)`).Find(page)
+		if err != nil || small != nil || !strings.Contains(string(page), c.want) {
+			t.Errorf("it lacks %q, or has %q: %v", c.want, small, err)
 		}
 	}
 }
