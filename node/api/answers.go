@@ -112,6 +112,7 @@ type Consensus struct {
 	Shares     map[string]float64 `json:"shares"`
 	Agreement  float64            `json:"agreement"` // which part of the votes the label has, by their weight
 	Votes      []Vote             `json:"votes"`
+	Missing    []string           `json:"missing,omitempty"` // teammates that are offline, and whose votes the answer lacks
 	Expert     string             `json:"expert,omitempty"`  // a member who is not here, and knows most rows like this one
 	Because    string             `json:"because,omitempty"` // the same as Why, in one sentence
 	Why        []Reason           `json:"why,omitempty"`     // if that was asked: the value that matters most comes first
@@ -160,6 +161,7 @@ type Batch struct {
 	Invited   int         `json:"invited"`
 	Trained   int         `json:"trained,omitempty"` // rows that some member has learnt from; only with the password
 	Votes     []BatchVote `json:"votes"`
+	Missing   []string    `json:"missing,omitempty"` // as in Consensus
 	Notes     []string    `json:"notes,omitempty"`
 	Round     string      `json:"round"`
 	ElapsedMS float64     `json:"elapsed_ms"`

@@ -11,7 +11,8 @@ type Table struct {
 	// Whether each label gets a column, too. The next parts name the labels that the first reply names.
 	Probabilities bool     `json:"probabilities,omitempty"`
 	Labels        []string `json:"labels,omitempty"`
-	Sure          bool     `json:"sure,omitempty"` // a column before the prediction says how sure it is
+	Sure          bool     `json:"sure,omitempty"`  // a column before the prediction says how sure it is
+	Exact         bool     `json:"exact,omitempty"` // predictions and probabilities have all their digits
 	// If the team predicts from pictures: that of each row, in base64. The cells only come back.
 	Pictures []string `json:"pictures,omitempty"`
 	Options
@@ -21,12 +22,13 @@ type Table struct {
 // the prediction, the agreement (which part of the members that voted chose it, from 0 to 1), and the
 // vote of each member.
 type ScoredTable struct {
-	Header  string      `json:"header"`           // the first line
-	Rows    string      `json:"rows"`             // the lines below it
-	Members []string    `json:"members"`          // names, in the order of their columns
-	Labels  []string    `json:"labels,omitempty"` // the same for the probabilities
-	Sure    string      `json:"sure,omitempty"`   // the name of that column, if it was asked for
-	Votes   []BatchVote `json:"votes"`            // without labels: who did not vote, and why
+	Header  string      `json:"header"`            // the first line
+	Rows    string      `json:"rows"`              // the lines below it
+	Members []string    `json:"members"`           // names, in the order of their columns
+	Labels  []string    `json:"labels,omitempty"`  // the same for the probabilities
+	Sure    string      `json:"sure,omitempty"`    // the name of that column, if it was asked for
+	Votes   []BatchVote `json:"votes"`             // without labels: who did not vote, and why
+	Missing []string    `json:"missing,omitempty"` // as in Consensus
 	Notes   []string    `json:"notes,omitempty"`
 	Number  bool        `json:"number,omitempty"` // the prediction is a number, so there are no labels
 	Doubts  []Doubt     `json:"doubts"`           // the rows to check, in the order of the table; nil from nodes before 0.3.0

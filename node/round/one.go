@@ -53,6 +53,11 @@ func AskOne(ctx context.Context, view *team.View, id string, asked rows.Rows, he
 	if lacks, isBlind := m.Needs.Lacks(given); isBlind && ballots[0].Abstain == "" {
 		notes = append(notes, blindText(lacks[:1]))
 	}
+	answer := ""
+	if len(ballots) == 1 && ballots[0].Abstain == "" {
+		_, answer = said(m.Classes, ballots[0].Label, ballots[0].Number, ballots[0].Off)
+	}
+	notes = append(notes, missedRareCases([]*team.Member{m}, answer)...)
 	return &One{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, notes: notes, learnt: m.Number}, nil
 }
 

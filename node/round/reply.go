@@ -78,6 +78,7 @@ func (r *Round) consensus() *api.Consensus {
 		Status: r.status(result.Tie, result.counted), Method: r.options.Method, Reason: r.reason(),
 		Invited: len(r.voters), Counted: result.counted, Unanimous: result.Unanimous && result.counted > 0,
 		Shares: named(r.Labels, result.Shares), Agreement: percent(result.Agreement), Expert: r.expert, Notes: r.notes, Round: r.ID, ElapsedMS: milliseconds(r.Elapsed),
+		Missing: r.offline(),
 	}
 	if result.Label >= 0 {
 		c.Prediction, c.Label = said(r.Labels, result.Label, result.Number, result.Off)
@@ -91,7 +92,7 @@ func (r *Round) consensus() *api.Consensus {
 	}
 	c.Target, c.Close, c.OwnPart, c.Votes = r.Self.Target, result.Close, percent(result.Own), r.votes(result)
 	c.Summary, c.Doubt = r.summary(c), r.doubt(0, result)
-	c.Clear, c.Notes = c.Doubt == "", append(c.Notes, r.outsideNote(result)...)
+	c.Clear, c.Notes = c.Doubt == "", slices.Concat(c.Notes, r.outsideNote(result), r.rareNote(c.Label))
 	return c
 }
 
@@ -150,7 +151,8 @@ func percent(x float64) float64 { return math.Round(x*100) / 100 }
 func (r *Round) Batch() api.Batch {
 	b := api.Batch{
 		Results: make([]api.Result, r.Rows.Len()), Classes: r.Labels, Method: r.options.Method, Reason: r.reason(),
-		Invited: len(r.voters), Notes: r.notes, Round: r.ID, ElapsedMS: milliseconds(r.Elapsed),
+		Invited: len(r.voters), Missing: r.offline(), Notes: slices.Concat(r.notes, r.rareNote("")),
+		Round: r.ID, ElapsedMS: milliseconds(r.Elapsed),
 	}
 	unanimous, tallies := 0, r.countAll()
 	for i, result := range tallies {

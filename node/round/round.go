@@ -108,7 +108,7 @@ func Ask(ctx context.Context, view *team.View, asked rows.Rows, o Options) *Roun
 		r.notes = append(r.notes, r.ownNotes()...)
 	}
 	r.collect(arrivals, start)
-	r.notes = slices.Concat(r.blindNotes(), r.findingNotes(), r.notes)
+	r.notes = slices.Concat(r.awayNote(), r.blindNotes(), r.findingNotes(), r.notes)
 	r.Elapsed = time.Since(start)
 	if len(asked.Values) == 1 && !o.Quick {
 		if r.Consensus = r.consensus(); o.Why {

@@ -29,7 +29,7 @@ func ScoreTable(ctx context.Context, view *team.View, q api.Table, o Options, mo
 	}
 	o.WaitAll, table.Pictures = true, q.Pictures
 	var text strings.Builder
-	w := answerWriter{Writer: csv.NewWriter(&text), ScoredTable: out, decimalComma: table.DecimalComma()}
+	w := answerWriter{Writer: csv.NewWriter(&text), ScoredTable: out, decimalComma: table.DecimalComma(), exact: q.Exact}
 	w.Comma = table.Separator()
 	w.writeHeader(view, table.Header())
 	out.Header = text.String()
@@ -49,8 +49,8 @@ func ScoreTable(ctx context.Context, view *team.View, q api.Table, o Options, mo
 				return nil, errors.New("the answer is too long: send fewer rows at once")
 			}
 		}
-		out.Votes = r.batchVotes(out.Votes, tallies)
-		for _, note := range r.notes {
+		out.Votes, out.Missing = r.batchVotes(out.Votes, tallies), r.offline()
+		for _, note := range slices.Concat(r.rareNote(""), r.notes) {
 			if len(out.Notes) < maxNotes && !slices.Contains(out.Notes, note) {
 				out.Notes = append(out.Notes, note)
 			}
@@ -91,6 +91,7 @@ type answerWriter struct {
 	*csv.Writer
 	*api.ScoredTable          // has the members and labels that get a column
 	decimalComma     bool     // as in the file: a spreadsheet reads the new numbers like the others
+	exact            bool     // as in api.Table
 	voters, places   []int    // of those members and labels in the view, or -1
 	written          int      // rows
 	line             []string // of the last row, to use its memory again
@@ -164,13 +165,19 @@ func (w *answerWriter) howSure(t tally) string {
 // answer writes a label, or a number in the way of the file.
 func (w *answerWriter) answer(r *Round, label int, number, off float64) string {
 	_, text := said(r.Labels, label, number, off)
-	if len(r.Labels) == 0 {
-		return w.inFile(text)
+	switch {
+	case len(r.Labels) > 0:
+		return noFormula(text)
+	case w.exact:
+		return w.inFile(strconv.FormatFloat(number, 'f', -1, 64))
 	}
-	return noFormula(text)
+	return w.inFile(text)
 }
 
 func (w *answerWriter) number(x float64, digits int) string {
+	if w.exact {
+		digits = -1
+	}
 	return w.inFile(strconv.FormatFloat(x, 'g', digits, 64))
 }
 

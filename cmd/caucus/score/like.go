@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 
+	"gonum.org/v1/gonum/floats"
+
 	"caucus/cmd/caucus/terminal"
 	"caucus/ml"
 	"caucus/ml/table"
@@ -24,7 +26,11 @@ type sample struct {
 	source          []int             // for each column, the one of the answers that it gets
 	own, prediction int               // in the answers: how many columns are from the file, and which has the prediction
 	spelling        map[string]string // of the predictions
+	numbers         []float64         // the first predictions, as far as they are numbers
 }
+
+// sampleRows is how many rows are looked at. The rest looks the same.
+const sampleRows = 10_000
 
 func readSample(path string) (*sample, error) {
 	file, err := os.Open(path)
@@ -37,7 +43,7 @@ func readSample(path string) (*sample, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	s := &sample{file: path, names: rows.Header(), values: make([][]string, len(rows.Names())), separator: rows.Separator()}
-	for range 10_000 { // the rest looks the same
+	for range sampleRows {
 		cells, err := rows.Next()
 		if err == io.EOF {
 			break
@@ -180,11 +186,14 @@ func (s *sample) write(out io.Writer, rows [][]string, first bool) error {
 		row := make([]string, len(s.source))
 		for i, k := range s.source {
 			switch row[i] = cells[k]; {
-			case k == s.prediction:
+			case k == s.prediction && s.spelling != nil:
 				row[i] = cmp.Or(s.spelling[cells[k]], cells[k])
-			case k >= s.own: // a probability, which may have the decimal comma of the file
+			case k >= s.own: // a number or a probability, which may have the decimal comma of the file
 				row[i] = strings.Replace(cells[k], ",", ".", 1)
 			}
+		}
+		if x, err := parseNumber(cells[s.prediction]); err == nil && len(s.numbers) < sampleRows {
+			s.numbers = append(s.numbers, x)
 		}
 		if len(row) == 1 && row[0] == "" { // readers skip an empty line, and the next answers would move up
 			row[0] = "NA"
@@ -193,4 +202,29 @@ func (s *sample) write(out io.Writer, rows [][]string, first bool) error {
 	}
 	w.Flush()
 	return w.Error()
+}
+
+func parseNumber(cell string) (float64, error) {
+	return strconv.ParseFloat(strings.Replace(cell, ",", ".", 1), 64)
+}
+
+// compareSize says if the predicted numbers are a hundred times larger or smaller than those of the sample. Numbers
+// with one digit that counts, such as 0, 0.5 or 100, only fill a sample, and say nothing.
+func (s *sample) compareSize() {
+	column := slices.Index(s.source, s.prediction)
+	var wanted []float64
+	for _, cell := range s.values[column] {
+		if x, err := parseNumber(cell); err == nil && strings.Contains(strconv.FormatFloat(x, 'e', -1, 64), ".") {
+			wanted = append(wanted, x)
+		}
+	}
+	if wanted == nil || s.numbers == nil {
+		return
+	}
+	want, got := floats.Norm(wanted, 1)/float64(len(wanted)), floats.Norm(s.numbers, 1)/float64(len(s.numbers))
+	areAround := slices.Min(s.numbers) <= want && want <= slices.Max(s.numbers) // as around a mean of nearly 0
+	if max(want, got) >= 100*min(want, got) && !areAround {
+		const text = "Note: the answers are around %s, but %s has numbers around %s. Has the team learnt a logarithm, or another unit?"
+		terminal.Say(text, ml.Thousands(ml.Round(got, got)), s.file, ml.Thousands(ml.Round(want, want)))
+	}
 }

@@ -104,6 +104,9 @@ func (s *scoring) score(ctx context.Context) error {
 		return err
 	}
 	s.summary.show()
+	if s.sample != nil && s.summary.number {
+		s.sample.compareSize()
+	}
 	if len(s.summary.doubts) > 0 { // they are kept only for --check
 		if err := s.saveDoubts(); err != nil {
 			return err
@@ -208,7 +211,7 @@ func (s *scoring) ask(ctx context.Context) error {
 		}
 		next, question := make(chan reply, 1), api.Table{
 			CSV: text, Forms: s.forms, Members: s.summary.members, Labels: s.labels, Options: s.options,
-			Probabilities: s.Probabilities, Sure: s.Sure,
+			Probabilities: s.Probabilities, Sure: s.Sure, Exact: s.sample != nil,
 		}
 		if s.pictures != nil {
 			question.Pictures = s.nextPictures(ctx, done, rows)

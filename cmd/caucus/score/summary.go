@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 
 	"caucus/cmd/caucus/terminal"
 	"caucus/ml"
@@ -63,7 +62,7 @@ func (s *summary) guessDoubt(cells []string) *api.Doubt {
 	votes := cells[len(cells)-len(s.members):]
 	voted := len(slices.DeleteFunc(slices.Clone(votes), func(vote string) bool { return vote == "" }))
 	before := func(columns int) float64 { // the votes; 0 if nobody voted
-		x, _ := strconv.ParseFloat(strings.Replace(cells[len(cells)-len(votes)-columns], ",", ".", 1), 64)
+		x, _ := parseNumber(cells[len(cells)-len(votes)-columns])
 		return x
 	}
 	agreement := before(1)
