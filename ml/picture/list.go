@@ -2,6 +2,7 @@ package picture
 
 import (
 	"encoding/csv"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -86,6 +87,27 @@ func locate(path string, cells []string) (column int, pathOf func(name string) s
 		}
 	}
 	return 0, nil
+}
+
+// CheckInside refuses a list that names a picture outside its own folder. Somebody else may have written it.
+func CheckInside(list string, files []File) error {
+	folder := realPath(filepath.Dir(list))
+	for _, file := range files {
+		target := realPath(file.Path)
+		if below, _ := filepath.Rel(folder, target); !filepath.IsLocal(below) {
+			return fmt.Errorf("the list names %q, which is outside its folder, so no picture is sent. If you mean it, move the list to a folder above its pictures", target)
+		}
+	}
+	return nil
+}
+
+// realPath returns an absolute path without links. Its end need not exist.
+func realPath(path string) string {
+	path, _ = filepath.Abs(path)
+	if target, err := filepath.EvalSymlinks(path); err == nil || path == filepath.Dir(path) {
+		return target
+	}
+	return filepath.Join(realPath(filepath.Dir(path)), filepath.Base(path))
 }
 
 // Names returns a table with the path of each picture, and its label if there are two columns.

@@ -44,13 +44,13 @@ func TestTable(ctx context.Context, c *api.Client, path, column string) (test ap
 	return test, nil
 }
 
-// listed returns the pictures that a table names.
+// listed returns the pictures that a table names, to be sent to the team.
 func listed(path, label string) ([]picture.File, error) {
 	files, err := picture.Listed(path, label, nil)
 	if files == nil && err == nil {
 		err = errors.New("the team predicts from pictures, and this table names none that are beside it. Name a folder of pictures")
 	}
-	return files, err
+	return files, cmp.Or(err, picture.CheckInside(path, files))
 }
 
 // readPictures is as read, for a team of pictures. The rows are those of a table, or the names of the files.
