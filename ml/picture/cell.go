@@ -48,6 +48,11 @@ func Pixels(ctx context.Context, cell string) (string, error) {
 	if !IsLink(cell) {
 		return cell, nil
 	}
+	return Shrink(ctx, cell)
+}
+
+// Shrink returns a cell with the pixels of any other: upright, small and without tags.
+func Shrink(ctx context.Context, cell string) (string, error) {
 	p, err := open(ctx, cell, true)
 	if err != nil {
 		return "", err

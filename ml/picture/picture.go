@@ -14,26 +14,14 @@ import (
 	"image/jpeg"
 	"image/png"
 	"os"
-	"runtime/debug"
 
 	_ "golang.org/x/image/bmp"
 	"golang.org/x/image/draw"
 	_ "golang.org/x/image/webp"
-	"golang.org/x/sync/semaphore"
 )
 
-// The limits of one picture.
-const (
-	MaxBytes  = 20 << 20
-	maxPixels = 50_000_000
-	maxSide   = 1024 // of the pixels that are passed on
-)
-
-// ErrTooLarge says that a file has more than MaxBytes.
-var ErrTooLarge = fmt.Errorf("it has more than %d MB: save it smaller, or as JPEG", MaxBytes>>20)
-
-// decoding limits the pixels of all pictures that are in memory at the same time.
-var decoding = semaphore.NewWeighted(maxPixels)
+// maxSide limits the pixels that are passed on.
+const maxSide = 1024
 
 // decoded is what is left of a file.
 type decoded struct {
@@ -55,23 +43,6 @@ func readFile(path string) ([]byte, error) {
 	return os.ReadFile(path)
 }
 
-// decode reads a picture. The file may come from a stranger. It waits while other large pictures are read.
-func decode(ctx context.Context, file []byte, withPixels bool) (decoded, error) {
-	pixels, err := measure(file)
-	if err != nil {
-		return decoded{}, err
-	}
-	if err := decoding.Acquire(ctx, pixels); err != nil {
-		return decoded{}, err
-	}
-	defer decoding.Release(pixels)
-	if pixels > maxPixels/3 { // it must not lie beside the garbage of others, nor they beside its
-		debug.FreeOSMemory()
-		defer debug.FreeOSMemory()
-	}
-	return decodeNow(file, withPixels)
-}
-
 // Look returns the look of a file.
 func Look(path string) ([]float64, error) {
 	file, err := readFile(path)
@@ -80,29 +51,6 @@ func Look(path string) ([]float64, error) {
 	}
 	p, err := decode(context.Background(), file, false)
 	return p.look, err
-}
-
-// measure returns how many pixels a picture has, by its header.
-func measure(file []byte) (int64, error) {
-	if len(file) > MaxBytes {
-		return 0, ErrTooLarge
-	}
-	if len(file) > 12 && string(file[4:8]) == "ftyp" {
-		return 0, errors.New("it is a HEIC or AVIF file: export it as JPEG. An iPhone takes JPEG with Settings > Camera > Formats > Most Compatible")
-	}
-	size, _, err := image.DecodeConfig(bytes.NewReader(file))
-	pixels := int64(size.Width) * int64(size.Height)
-	switch {
-	case errors.Is(err, image.ErrFormat):
-		return 0, errors.New("it is no JPEG, PNG, GIF, WebP or BMP file: save it as one of these")
-	case err != nil:
-		return 0, damaged(err)
-	case pixels <= 0:
-		return 0, damaged("no pixels")
-	case pixels > maxPixels:
-		return 0, fmt.Errorf("it has %d x %d pixels, and %d million are the most: save it smaller", size.Width, size.Height, maxPixels/1_000_000)
-	}
-	return pixels, nil
 }
 
 func damaged(reason any) error {

@@ -150,9 +150,9 @@ func TestSmallPicturesKeepTheirPixelsAndLargeOnesShrink(t *testing.T) {
 
 func TestWhatIsRefusedSaysWhatToDo(t *testing.T) {
 	good := encode(t, "png", flag(64, 64))
-	huge := slices.Concat(good[:8], chunk("IHDR", []byte{0, 0, 0x27, 0x10, 0, 0, 0x13, 0x89, 8, 2, 0, 0, 0})) // only a header
+	huge := slices.Concat(good[:8], chunk("IHDR", []byte{0, 0, 0x27, 0x10, 0, 0, 0x19, 0x65, 8, 2, 0, 0, 0})) // only a header
 	for want, file := range map[string][]byte{
-		"10000 x 5001 pixels": huge,
+		"10000 x 6501 pixels": huge,
 		"more than 20 MB":     append(good, make([]byte, MaxBytes)...),
 		"export it as JPEG":   []byte("\x00\x00\x00\x18ftypheic\x00\x00\x00\x00"),
 		"it is damaged":       good[:len(good)/2],

@@ -8,12 +8,13 @@ import (
 
 // Markers of the segments of a JPEG file.
 const (
-	firstFrame  = 0xc0 // from here to firstApp, segments say how to make the pixels
-	endOfImage  = 0xd9
-	startOfScan = 0xda
-	firstApp    = 0xe0 // from here on, they are tags and comments
-	exifApp     = 0xe1
-	adobeApp    = 0xee // says whether the colours are RGB, YCbCr or CMYK
+	firstFrame       = 0xc0 // from here to firstApp, segments say how to make the pixels
+	progressiveFrame = 0xc2
+	endOfImage       = 0xd9
+	startOfScan      = 0xda
+	firstApp         = 0xe0 // from here on, they are tags and comments
+	exifApp          = 0xe1
+	adobeApp         = 0xee // says whether the colours are RGB, YCbCr or CMYK
 )
 
 // segments yields the segments of a JPEG file with their markers. A scan comes with its data. What follows the end
@@ -43,6 +44,16 @@ func nextMarker(file []byte, from int) int {
 		}
 	}
 	return len(file)
+}
+
+// count returns how many segments of a JPEG file have a marker.
+func count(file []byte, marker byte) (n int) {
+	for found := range segments(file) {
+		if found == marker {
+			n++
+		}
+	}
+	return n
 }
 
 // withoutTags copies those parts of a JPEG file that make its pixels.

@@ -37,7 +37,8 @@ func (s *Server) limit(c *gin.Context) {
 	wait := largeWithin
 	if !s.hasPassword(c.Request) {
 		most, within = strangersBody, bodyWithin
-		if size < 0 || size+int64(len(c.Request.URL.RawQuery)) > smallBody {
+		mayBePicture := (size > 0 || isQuestion(c)) && s.Team.Now().Form.IsPictures() // forty bytes can be millions of pixels
+		if size < 0 || size+int64(len(c.Request.URL.RawQuery)) > smallBody || mayBePicture {
 			places = s.large
 		}
 	}
@@ -159,6 +160,9 @@ func (s *Server) scoreTable(c *gin.Context) (any, error) {
 	}
 	if err := s.checkLinks(c, table.Pictures); err != nil {
 		return nil, err
+	}
+	if err := s.shrinkPictures(c, table.Pictures); err != nil {
+		return nil, bad(err)
 	}
 	most := maxAnswer
 	if !s.hasPassword(c.Request) {

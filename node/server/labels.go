@@ -84,7 +84,7 @@ func (s *Server) addLabels(c *gin.Context) (any, error) {
 		}
 		rows = append(rows, row)
 	}
-	return s.keepLabels(v.Labels, rows)
+	return s.keepLabels(v.Labels, rows, 0)
 }
 
 // addLabelTable takes the rows of a CSV file in which one column has the right answers.
@@ -96,7 +96,7 @@ func (s *Server) addLabelTable(c *gin.Context) (any, error) {
 	if err := s.checkHere(c, t.Here); err != nil {
 		return nil, bad(err)
 	}
-	v := s.Team.Now()
+	v, noRoom := s.Team.Now(), samplePictures(t.Pictures)
 	table, err := rows.OpenTest(v.Form.Card.Card, t)
 	if err != nil {
 		return nil, bad(err)
@@ -105,7 +105,7 @@ func (s *Server) addLabelTable(c *gin.Context) (any, error) {
 	for {
 		part, err := table.Next()
 		if err == io.EOF {
-			return s.keepLabels(v.Labels, rows)
+			return s.keepLabels(v.Labels, rows, noRoom)
 		}
 		if err != nil {
 			return nil, bad(err)
@@ -119,7 +119,8 @@ func (s *Server) addLabelTable(c *gin.Context) (any, error) {
 }
 
 // keepLabels leaves out answers that no model can give: perhaps they come from another column.
-func (s *Server) keepLabels(known []string, rows []labels.Row) (any, error) {
+// skipped counts further rows, for which there was no room.
+func (s *Server) keepLabels(known []string, rows []labels.Row, skipped int) (any, error) {
 	strange := ""
 	kept := slices.DeleteFunc(slices.Clone(rows), func(r labels.Row) bool {
 		if _, isNumber := ml.ReadNumber(r.Label); ml.MatchLabel(known, r.Label) >= 0 || len(known) == 0 && isNumber {
@@ -147,8 +148,8 @@ func (s *Server) keepLabels(known []string, rows []labels.Row) (any, error) {
 	if left := len(rows) - len(kept); left > 0 {
 		notes = append(notes, fmt.Sprintf("left out %d of %d rows: no model can answer %.40q", left, len(rows), strange))
 	}
-	if noRoom > 0 {
-		notes = append(notes, fmt.Sprintf("there was no room for %d of %d rows, so it took a fair sample", noRoom, len(kept)))
+	if noRoom+skipped > 0 {
+		notes = append(notes, fmt.Sprintf("there was no room for %d of %d rows, so it took a fair sample", noRoom+skipped, len(kept)+skipped))
 	}
 	reply.Note = cmp.Or(strings.Join(notes, "; "), reply.Note)
 	return reply, nil

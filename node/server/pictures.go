@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"maps"
 	"mime/multipart"
@@ -25,14 +26,18 @@ const (
 	uploadBody   = picture.MaxBytes + 64<<10 // with the rest of its form
 	uploadWithin = time.Minute               // phones are slow
 	mostParts    = 100                       // of a form
+	mostLabelled = 3000                      // pictures of one table; each takes 20 KB as a labelled row
 )
 
 const howToAsk = "this team predicts from pictures. Send one: caucus consensus rose.jpg, or curl -F file=@rose.jpg"
 
+func isQuestion(c *gin.Context) bool {
+	return c.FullPath() == "/consensus" || strings.HasSuffix(c.FullPath(), "/predict")
+}
+
 // isUpload reports whether a question is a form with the files of pictures.
 func (s *Server) isUpload(c *gin.Context) bool {
-	isQuestion := c.FullPath() == "/consensus" || strings.HasSuffix(c.FullPath(), "/predict")
-	return c.ContentType() == gin.MIMEMultipartPOSTForm && isQuestion && s.Team.Now().Form.IsPictures()
+	return c.ContentType() == gin.MIMEMultipartPOSTForm && isQuestion(c) && s.Team.Now().Form.IsPictures()
 }
 
 // readUpload reads such a form. Unlike ParseMultipartForm, it never writes a file.
@@ -80,7 +85,11 @@ func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Featur
 	if err := s.checkLinks(c, cells); err != nil {
 		return rows.Rows{}, err
 	}
-	asked, problems := rows.OfPictures(c.Request.Context(), cells, v.NeedsPixels())
+	ctx := c.Request.Context()
+	if !s.hasPassword(c.Request) {
+		ctx = picture.FromStranger(ctx)
+	}
+	asked, problems := rows.OfPictures(ctx, cells, v.NeedsPixels())
 	if i := slices.IndexFunc(problems, func(err error) bool { return err != nil }); i >= 0 {
 		return asked, fmt.Errorf("picture %d is refused: %w", i+1, problems[i])
 	}
@@ -93,4 +102,43 @@ func (s *Server) checkLinks(c *gin.Context, cells []string) error {
 		return problem(http.StatusUnauthorized, "a link to a file needs the password: send the picture itself")
 	}
 	return nil
+}
+
+// shrinkPictures reads the pictures of a stranger's table within the limits of strangers. What is left is quick to read.
+func (s *Server) shrinkPictures(c *gin.Context, cells []string) (err error) {
+	if s.hasPassword(c.Request) {
+		return nil
+	}
+	ctx, size := picture.FromStranger(c.Request.Context()), 0
+	for i, cell := range cells {
+		if cell == "" { // its sender has left it out
+			continue
+		}
+		if cells[i], err = picture.Shrink(ctx, cell); err != nil {
+			return fmt.Errorf("picture %d is refused: %w", i+1, err)
+		}
+		if size += len(cells[i]); size > picture.MaxBytes {
+			return fmt.Errorf("these pictures are too large without the password: send at most %d at once", max(1, i))
+		}
+	}
+	return nil
+}
+
+// samplePictures empties all cells but mostLabelled, which it chooses by their content. It returns how many it emptied.
+func samplePictures(cells []string) (emptied int) {
+	if len(cells) <= mostLabelled {
+		return 0
+	}
+	lots := make([]uint32, len(cells))
+	for i, cell := range cells {
+		lots[i] = crc32.ChecksumIEEE([]byte(cell))
+	}
+	last := slices.Sorted(slices.Values(lots))[mostLabelled-1]
+	for i, lot := range lots {
+		if lot > last {
+			cells[i] = ""
+			emptied++
+		}
+	}
+	return emptied
 }

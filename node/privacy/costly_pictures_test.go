@@ -1,0 +1,33 @@
+package privacy_test
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"caucus/ml/picture"
+	"caucus/node/api"
+)
+
+func TestEachRouteRefusesTheCostlyPictureOfAStranger(t *testing.T) {
+	ana := start(t, photographer(t, "ana"))
+	file := []byte("RIFF\x12\x00\x00\x00WEBPVP8L\x05\x00\x00\x00\x2f\x57\xdb\xd5\x06\x00") // 7000 x 7000 pixels
+	cells, _ := json.Marshal([]string{picture.Inline(file)})
+	has(t, ana.upload("/predict", file), "400 ", "without the password")
+	has(t, ana.stranger("POST /consensus "+string(cells)), "400 ", "without the password")
+	has(t, ana.stranger(`POST /consensus/table {"csv":"picture\na\n","pictures":`+string(cells)+"}"), "400 ", "without the password")
+	cells, _ = json.Marshal([]string{picture.Inline(photo(t, 240, 40, 1)), ""})
+	has(t, ana.stranger(`POST /consensus/table {"csv":"picture\na\nb\n","pictures":`+string(cells)+"}"), "200 ", "a,day")
+}
+
+func TestOfVeryManyLabelledPicturesASampleIsRead(t *testing.T) {
+	ana := start(t, photographer(t, "ana"))
+	test := api.TestTable{CSV: "picture,label\n" + strings.Repeat("a.jpg,day\n", 3500)}
+	file := photo(t, 240, 8, 1)
+	for i := range 3500 {
+		test.Pictures = append(test.Pictures, picture.Inline(append(file, byte(i), byte(i>>8))))
+	}
+	labels, err := ana.owner.AddTable(t.Context(), test)
+	check(t, err)
+	has(t, labels.Note, "no room for 500 of 3500 rows")
+}
