@@ -1,12 +1,13 @@
 """Gets the votes that a model gives for its own rows while they are held out (see node/exam/heldout)."""
 
+import contextlib
 import copy
 import importlib
 import math
+import os
 import pickle
 import random
 import statistics
-import subprocess
 import sys
 import threading
 from collections.abc import Callable
@@ -17,6 +18,10 @@ from ._answers import as_list
 
 FOLDS = 5
 FIRST_FOLD = 15.0  # seconds. If the first fold takes longer, it is stopped
+LATER_FOLD = 60.0  # a busy moment must not waste the folds that are done
+LIBRARIES = {"sklearn", "xgboost", "lightgbm", "catboost"}  # the fit of others may write files, or fill a GPU
+# Through these parameters, a clone would write to the files of the model itself.
+NO_FILES = {"callbacks": None, "memory": None, "train_dir": ".", "save_snapshot": False}
 NO_VOTE = {"abstain": "it has no held-out vote for this row"}
 ADVICE = "If you have out-of-fold predictions, give them as held_out=. To fit nothing: held_out=False"
 
@@ -30,7 +35,7 @@ class HeldOut:
         self.voter, self.closed, self.too_slow = voter, False, False
         self.process: Any = None
         self.reported = None if given is None or isinstance(given, bool) else read_reported(voter, given)
-        self.task = _pack(voter, X, y) if given is None or given is True else b""
+        self.task = _pack(voter, X, y, given is True) if given is None or given is True else b""
 
     def __bool__(self) -> bool:
         return bool(self.reported or self.task)
@@ -41,8 +46,7 @@ class HeldOut:
 
     def close(self) -> None:
         self.closed = True
-        if self.process:
-            self.process.kill()
+        self._stop()
 
     def _get(self, units: list[int] | None) -> dict[str, Any]:
         if self.reported:
@@ -60,53 +64,79 @@ class HeldOut:
 
     def _fit(self, folds: list[list[int]]) -> list[Vote]:
         votes: list[Vote] = [NO_VOTE] * len(self.voter.right)
-        timer = threading.Timer(FIRST_FOLD, self._stop_slow)
-        timer.daemon = True
-        run = f"import runpy; runpy.run_path({_folds.__file__!r}, run_name='__main__')"
-        process: Any = subprocess.Popen(
-            [sys.executable, "-c", run], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
-            start_new_session=True, creationflags=getattr(subprocess, "CREATE_NO_WINDOW", 0),
-        )
-        with process as self.process:
-            try:
-                self.process.stdin.write(pickle.dumps(sys.path) + self.task + pickle.dumps(folds))
-                self.process.stdin.close()
-                self.task = b""
-                self._receive()
-                timer.start()
-                for fold in folds:
-                    for place, vote in zip(fold, _votes_of(self.voter, *self._receive())):
-                        votes[place] = vote
-                    timer.cancel()
-            finally:
-                timer.cancel()
-                self.process.kill()
+        self.process = _folds.start()
+        try:
+            paths = [os.path.abspath(path) for path in sys.path]  # the clones run in another folder
+            pickle.dump(pickle.dumps(paths) + self.task + pickle.dumps(folds), self.process.stdin)
+            self.process.stdin.flush()
+            self.task = b""
+            self._receive_within(LATER_FOLD)  # it has loaded the model
+            for fold, limit in zip(folds, [FIRST_FOLD] + [LATER_FOLD] * FOLDS):
+                for place, vote in zip(fold, _votes_of(self.voter, *self._receive_within(limit))):
+                    votes[place] = vote
+        finally:
+            self._stop()
+            self.process.stdout.close()
+            threading.Thread(target=self.process.wait, daemon=True).start()
         return votes
+
+    def _stop(self) -> None:
+        if self.process:
+            with contextlib.suppress(OSError):  # it has ended already
+                self.process.stdin.close()
 
     def _stop_slow(self) -> None:
         self.too_slow = True
-        self.process.kill()
+        self._stop()
 
-    def _receive(self) -> Any:
-        said = pickle.load(self.process.stdout)
+    def _receive_within(self, seconds: float) -> Any:
+        timer = threading.Timer(seconds, self._stop_slow)
+        timer.daemon = True
+        timer.start()
+        try:
+            said = pickle.load(self.process.stdout)
+        finally:
+            timer.cancel()
         if isinstance(said, str) or self.closed:
             raise RuntimeError(said)
         return said
 
 
-def _pack(voter: Any, X: Any, y: Any) -> bytes:
+def _pack(voter: Any, X: Any, y: Any, clone_any: bool) -> bytes:
     """Return a clone of the model with its rows as they are now, or nothing if it has none."""
     if not voter.sample_answers or "sklearn.base" not in sys.modules or not hasattr(voter.model, "fit"):
         return b""
+    model = getattr(voter.model, "best_estimator_", voter.model)
+    try:
+        params = model.get_params(deep=True)
+    except Exception:  # this is no model of scikit-learn's kind
+        return b""
+    foreign = [part for part in (model, *params.values()) if _is_foreign_estimator(part)]
+    if foreign and not clone_any:
+        name = type(foreign[0]).__name__
+        print(f"The model votes, but is not tested on its own rows: fitting {name} again might overwrite your files.")
+        print(f"If it does not, add held_out=True. {ADVICE}")
+        return b""
+    last_names = {name: name.rpartition("__")[2] for name, value in params.items() if value is not None}
+    no_files = {name: NO_FILES[last] for name, last in last_names.items() if last in NO_FILES}
     places = list(range(0, voter.card["rows"], voter.every))
     for pickler in "cloudpickle", "joblib.externals.cloudpickle", "pickle":  # the last one fails on a lambda
         try:
-            fresh = sys.modules["sklearn.base"].clone(getattr(voter.model, "best_estimator_", voter.model))
+            fresh = sys.modules["sklearn.base"].clone(model)
+            if no_files:
+                fresh.set_params(**no_files)
             rows = _folds.take(voter.prepare.made if voter.prepare else X, places)
-            return bytes(importlib.import_module(pickler).dumps((fresh, rows, _folds.take(y, places))))
-        except Exception:  # the pickler is not installed, or this is no model of scikit-learn's kind
+            task = sys.modules["sklearn"].get_config(), fresh, rows, _folds.take(y, places)
+            return bytes(importlib.import_module(pickler).dumps(task))
+        except Exception:  # the pickler is not installed, or the model cannot be cloned
             continue
     return b""
+
+
+def _is_foreign_estimator(part: Any) -> bool:
+    """Return whether this predicts, and is from none of LIBRARIES. A pipeline counts as its steps."""
+    is_estimator = hasattr(part, "fit") and hasattr(part, "predict") and not hasattr(part, "named_steps")
+    return is_estimator and type(part).__module__.partition(".")[0] not in LIBRARIES
 
 
 def _deal(voter: Any, units: list[int] | None) -> list[list[int]]:

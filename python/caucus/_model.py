@@ -42,6 +42,7 @@ class Model:
         # The node gets all rows if that is quick: then it finds the members with the same table, in any order.
         self.every, self.sample_step = every, 1 + len(rows) // max(10_000, SAMPLE_CELLS // len(names))
         self.sample = rows[:: self.sample_step]
+        self.trial_rows = rows[:: 1 + len(rows) // 10]
         self.trained = {hash(tuple(self.read(row))) for row in rows}
 
         truth, one_hot = answers_of([] if y is None else y)

@@ -18,6 +18,7 @@ from ._held_out import HeldOut
 from ._lend import CHOOSE, NotLentError
 from ._model import Model
 from ._pictures import PictureModel, are_pictures
+from ._thread import copy_settings, doubt_in_thread
 
 LOCAL = ("http://localhost:", "http://127.0.0.1:")  # no proxy can reach these
 shared = []  # the nodes of this notebook, the last one last
@@ -41,7 +42,8 @@ def share(
     columns, labels: their names, if X and y don't have them
     test: (X_test, y_test), to show the others how often the model is right
     held_out: out-of-fold predictions for X, so that the model can be measured on its own rows: labels, numbers or
-        probabilities. By default, clones of the model are fitted in the background. With False, nothing is
+        probabilities. By default, clones are fitted in the background if the model is from scikit-learn, XGBoost,
+        LightGBM or CatBoost. With True, any model is cloned. With False, nothing is
     lend: leave a copy of the model with each teammate. It votes while this notebook is closed. This needs the
         package skl2onnx, but not for XGBoost
     here: let no question and no labelled row leave this machine. The model still votes for others
@@ -54,6 +56,8 @@ def share(
         settings["data"] = X
     else:
         voter = Model(model, X, y, columns, labels, test, settings.pop("as_", None), prepare)
+    apply_settings = copy_settings()
+    voter.doubt = doubt_in_thread(voter, apply_settings) or voter.doubt
     folds = HeldOut(voter, X, y, held_out)
     copy, not_lent = b"", ""
     if lend:
@@ -66,7 +70,7 @@ def share(
         old.close()  # the cell ran again
     server = socketserver.ThreadingTCPServer(("127.0.0.1", 0), _Handler)
     server.daemon_threads, server.model, server.lock = True, voter, threading.Lock()
-    server.folds = folds
+    server.folds, server.apply_settings = folds, apply_settings
     threading.Thread(target=server.serve_forever, daemon=True).start()
     settings.update(upstream=f"http://127.0.0.1:{server.server_address[1]}", join=join, name=name)
     sent = {"rows": voter.sample, "answers": voter.sample_answers, "copy": base64.b64encode(copy).decode()}
@@ -123,6 +127,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
     def do_POST(self):
         question = json.loads(self.rfile.read(int(self.headers.get("Content-Length", 0))) or "null")
+        self.server.apply_settings()  # each question has a new thread
         with self.server.lock:  # not every model can answer two questions at once
             model = self.server.model
             answer = {"predictions": model.predict(question["instances"])} if question else model.card

@@ -35,8 +35,10 @@ class PictureModel:
         if folder is not None and not os.path.isdir(folder):
             raise ValueError(f"there is no folder {folder}. X is a folder of pictures, or the rows of a table")
         self.call = getattr(model, "predict", model)
+        made_up = Image.radial_gradient("L").convert("RGB")
+        self.trial_rows = [["data:," + base64.b64encode(file_of(made_up, True)).decode()]]
         try:
-            said = self.ask(Image.radial_gradient("L").convert("RGB"))
+            said = self.ask(made_up)
         except Exception as e:  # models raise what they like
             advice = "Share a function that takes a PIL image of any size. For a table, give its rows as X"
             raise ValueError(f"the model cannot answer a picture: {e}. {advice}") from e

@@ -22,7 +22,7 @@ def doubt(X: Any, tables: Tables, votes: Callable[[Any], list[dict[str, Any]]]) 
     rows = [[column.read(as_asked(value)) for column, value in zip(tables.columns, row)] for row in rows_of(X)]
     try:
         asked = votes(tables(rows))
-        wrong = [place for place, pair in enumerate(zip(direct, asked)) if not _same(*pair)]
+        wrong = [place for place, pair in enumerate(zip(direct, asked)) if not is_same_vote(*pair)]
         problem = f"The model votes differently than it predicts for {len(wrong)} of {len(rows)} rows of X."
     except Exception as e:  # models raise what they like
         wrong, problem = list(range(len(rows))), f"The model predicts rows of X, but cannot vote on them ({e})."
@@ -38,12 +38,18 @@ def doubt(X: Any, tables: Tables, votes: Callable[[Any], list[dict[str, Any]]]) 
     if changes:
         said = " ".join(f"In the column {name}, {change}." for name, change in list(changes.items())[:3])
         return f"{problem} {said} {ADVICE}"
-    if not all(map(_same, direct, votes(X))):
+    if not all(map(is_same_vote, direct, votes(X))):
         return ""  # it answers by chance
     return f"{problem} All cells arrive as they are. Does it use the index of X? Make a column of that"
 
 
-def _same(a: dict[str, Any], b: dict[str, Any]) -> bool:
-    numbers = zip(*([vote.get("prediction", 0), *vote.get("probabilities", [])] for vote in (a, b)))
+def is_same_vote(a: dict[str, Any], b: dict[str, Any]) -> bool:
+    """Return whether two votes differ by no more than rounding."""
+    numbers = zip(_numbers_of(a), _numbers_of(b))
     close = all(math.isclose(x, y, rel_tol=1e-4, abs_tol=1e-4) or x != x and y != y for x, y in numbers)
     return close and a.get("label") == b.get("label")
+
+
+def _numbers_of(vote: dict[str, Any]) -> list[float]:
+    shares = vote.get("probabilities", [])
+    return [vote.get("prediction", 0), *(shares.values() if isinstance(shares, dict) else shares)]
