@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/charmap"
@@ -16,8 +17,8 @@ import (
 )
 
 // unpack reads what gzip has packed.
-func unpack(r io.Reader) (*bufio.Reader, error) {
-	in := bufio.NewReaderSize(r, 64<<10)
+func unpack(file *counter) (*bufio.Reader, error) {
+	in := bufio.NewReaderSize(file, 64<<10)
 	start, err := in.Peek(2)
 	if len(start) == 0 {
 		if err != io.EOF {
@@ -32,7 +33,27 @@ func unpack(r io.Reader) (*bufio.Reader, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the compressed file is damaged: %w", err)
 	}
-	return bufio.NewReaderSize(z, 64<<10), nil
+	return bufio.NewReaderSize(&limitedGzip{counter{Reader: z}, file}, 64<<10), nil
+}
+
+var errLargeGzip = errors.New("the table is too large to read from a .gz file: unpack it")
+
+// limitedGzip has the limits of a zip file. Only a file of this machine may unpack to over maxUnpacked: a command
+// answers it in parts, however large it is.
+type limitedGzip struct {
+	unpacked counter
+	packed   *counter
+}
+
+func (z *limitedGzip) Read(b []byte) (int, error) {
+	limit := unpackedLimit(z.packed.read)
+	if _, isLocal := z.packed.Reader.(*os.File); isLocal {
+		limit = mostPacked * z.packed.read
+	}
+	if z.unpacked.read > limit {
+		return 0, errLargeGzip
+	}
+	return z.unpacked.Read(b)
 }
 
 // decode turns UTF-16 into UTF-8 and ends each line with \n. It refuses what is no table at all.

@@ -72,7 +72,7 @@ func (t *Reader) open(file io.Reader) error {
 		if packed, err = io.ReadAll(io.LimitReader(in, maxPacked)); err != nil {
 			return err
 		}
-		if file, err = tableInZip(packed); err != nil {
+		if file, err = tableInZip(packed, unpackedLimit(t.file.read)); err != nil {
 			return err
 		}
 		if file == nil || inZip {

@@ -71,7 +71,7 @@ func (r *textRows) readLine() (string, error) {
 		case err == nil, err == io.EOF && line.Len() > 0:
 			r.line++
 			return strings.TrimRight(line.String(), "\r\n"), nil
-		case err == io.EOF:
+		case err == io.EOF, err == errLargeGzip:
 			return "", err
 		case err != bufio.ErrBufferFull:
 			return "", fmt.Errorf("the file cannot be read to its end, it is damaged: %w", err)

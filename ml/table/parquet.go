@@ -41,7 +41,7 @@ func (t *Reader) openParquet(r io.Reader) (err error) {
 	for _, group := range f.Metadata().RowGroups {
 		unpacked += group.TotalByteSize
 	}
-	if unpacked > unpackedLimit(int(info.Size())) {
+	if unpacked > unpackedLimit(info.Size()) {
 		return fmt.Errorf("this Parquet file is too large when it is unpacked (%d MB): save it as CSV", unpacked>>20)
 	}
 	rows, names := &parquetRows{reader: parquet.NewGenericReader[any](f)}, []string{}

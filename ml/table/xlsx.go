@@ -29,7 +29,7 @@ type sheetRows struct {
 
 // openSheet finds the sheet with the table. It returns its rows.
 func (t *Reader) openSheet(packed []byte) (*sheetRows, error) {
-	limit := unpackedLimit(len(packed))
+	limit := unpackedLimit(t.file.read)
 	f, err := excelize.OpenReader(bytes.NewReader(packed), excelize.Options{UnzipSizeLimit: limit, UnzipXMLSizeLimit: limit})
 	if err != nil {
 		return nil, fmt.Errorf("this is no .xlsx file that can be read (%w): if it is a zip file, unpack it; else save the spreadsheet as CSV", err)

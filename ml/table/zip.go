@@ -17,12 +17,13 @@ const (
 	mostPacked  = 200 // times its size
 )
 
-func unpackedLimit(packed int) int64 { return min(maxUnpacked, mostPacked*int64(packed)) }
+// unpackedLimit takes the size of the outermost file, so that one which is packed twice gets no more.
+func unpackedLimit(packed int64) int64 { return min(maxUnpacked, mostPacked*packed) }
 
 var tableEndings = []string{".csv", ".tsv", ".tab", ".data", ".arff", ".jsonl", ".ndjson", ".xlsx", ".parquet"}
 
 // tableInZip opens the one table of a zip file. It returns nil for a spreadsheet, which is a zip file, too.
-func tableInZip(packed []byte) (io.Reader, error) {
+func tableInZip(packed []byte, limit int64) (io.Reader, error) {
 	z, err := zip.NewReader(bytes.NewReader(packed), int64(len(packed)))
 	if err != nil || slices.ContainsFunc(z.File, func(f *zip.File) bool { return f.Name == "[Content_Types].xml" || f.Name == "mimetype" }) {
 		return nil, nil
@@ -37,7 +38,7 @@ func tableInZip(packed []byte) (io.Reader, error) {
 			names, found = append(names, f.Name), f
 		}
 	}
-	switch limit := unpackedLimit(len(packed)); {
+	switch {
 	case len(names) != 1:
 		return nil, fmt.Errorf("this zip file has %d tables %.60q: unpack it, and name one file", len(names), names[:min(len(names), 5)])
 	case found.UncompressedSize64 > uint64(limit): // package zip gives no more than this
