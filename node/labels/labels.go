@@ -28,6 +28,7 @@ type Store struct {
 	tell    func(cluster.News) // the others
 	changed func()             // is called when Taught has other rows
 	drop    []string           // columns that no row of this node is kept or sent with
+	idKey   []byte             // see newID
 	canAsk  func([]Row) bool   // reports whether rows make one question
 
 	mu       sync.Mutex // for what follows
@@ -41,7 +42,7 @@ type Store struct {
 func Open(folder *identity.Folder, labelsFrom []string, log *slog.Logger) (*Store, error) {
 	s := &Store{
 		folder: folder, log: log, from: labelsFrom, tell: func(cluster.News) {}, changed: func() {},
-		canAsk: func([]Row) bool { return true },
+		canAsk: func([]Row) bool { return true }, idKey: []byte(folder.Key().Password()),
 		others: map[identity.ID]*owner{}, teachers: map[string]identity.ID{},
 	}
 	if !slices.Contains(s.from, "me") {
@@ -117,14 +118,14 @@ var (
 func (s *Store) Add(rows []Row) (left int, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	rows = without(rows, s.drop)
+	rows = s.toKeep(rows)
 	had := map[string]bool{}
 	for _, row := range s.own {
-		had[row.Key()] = true
+		had[s.id(row)] = true
 	}
 	var again, fresh []Row
-	for _, row := range add(nil, rows) {
-		if had[row.Key()] {
+	for _, row := range distinct(rows, s.id) {
+		if had[s.id(row)] {
 			again = append(again, row)
 		} else {
 			fresh = append(fresh, row)
@@ -140,7 +141,8 @@ func (s *Store) Add(rows []Row) (left int, err error) {
 	if err := writeRows(s.folder, undoFile, s.own); err != nil {
 		return 0, err
 	}
-	if err = s.replace(add(s.own, rows)); err != nil { // Undo must take back the rows of the last time, or say that it cannot
+	err = s.replace(distinct(slices.Concat(s.own, rows), s.id))
+	if err != nil { // Undo must take back the rows of the last time, or say that it cannot
 		if noUndo != nil || s.folder.Write(undoFile, lastUndo) != nil {
 			os.Remove(s.folder.Path(undoFile))
 		}
@@ -198,5 +200,5 @@ func (s *Store) replace(own []Row) error {
 	return nil
 }
 
-// takeSample needs the lock. Rows from before a column was dropped still have it in the file.
-func (s *Store) takeSample() { s.sample = fairSample(add(nil, without(s.own, s.drop)), MostRows) }
+// takeSample needs the lock.
+func (s *Store) takeSample() { s.sample = fairSample(s.toTell(s.own), MostRows) }

@@ -28,7 +28,7 @@ const (
 	undoFile   = "labels-before.jsonl" // the same before the last rows were added
 )
 
-// Key is the same for rows with the same features.
+// Key is the same for rows with the same features. Rows that differed before a drop have different ones: see apartColumn.
 func (r Row) Key() string {
 	key, _ := json.Marshal(r.Features) // sorted by name
 	return string(key)
@@ -36,35 +36,17 @@ func (r Row) Key() string {
 
 func (r Row) isPicture() bool { return !r.Features[ml.FirstOfLook].IsUnknown() }
 
-// add puts news behind rows. If a row is labelled twice, the last label counts.
-func add(rows, news []Row) []Row {
-	all := slices.Concat(rows, news)
+// distinct returns one row for each key. If a row is labelled twice, the last label counts.
+func distinct(all []Row, keyOf func(Row) string) []Row {
 	kept, seen := []Row{}, map[string]bool{}
 	for i := len(all) - 1; i >= 0; i-- {
-		if key := all[i].Key(); !seen[key] && all[i].Label != "" {
+		if key := keyOf(all[i]); !seen[key] && all[i].Label != "" {
 			seen[key] = true
 			kept = append(kept, all[i])
 		}
 	}
 	slices.Reverse(kept)
 	return kept
-}
-
-// without returns rows without some columns, in any spelling.
-func without(rows []Row, columns []string) []Row {
-	if len(columns) == 0 {
-		return rows
-	}
-	keys := map[string]bool{}
-	for _, name := range columns {
-		keys[ml.ColumnKey(name)] = true
-	}
-	rows = slices.Clone(rows)
-	for i, row := range rows {
-		rows[i].Features = maps.Clone(row.Features)
-		maps.DeleteFunc(rows[i].Features, func(name string, _ ml.Value) bool { return keys[ml.ColumnKey(name)] })
-	}
-	return rows
 }
 
 // fairSample returns n of some rows, whatever their order. It has each label, unless they are numbers or very many.
@@ -126,5 +108,5 @@ func readRows(folder *identity.Folder, file string, log *slog.Logger) ([]Row, er
 		}
 		rows = append(rows, row)
 	}
-	return add(nil, rows), nil
+	return distinct(rows, Row.Key), nil
 }

@@ -58,7 +58,7 @@ func (s *Store) Take(id identity.ID, news cluster.News, rows []Row) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if o := s.others[id]; o != nil && s.trusts(id) {
-		o.rows, o.fetched = add(nil, rows), news
+		o.rows, o.fetched = distinct(rows, Row.Key), news
 		s.changed()
 	}
 }

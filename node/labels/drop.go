@@ -1,0 +1,75 @@
+package labels
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"slices"
+
+	"caucus/ml"
+)
+
+// apartColumn keeps rows apart that differ only in dropped columns. It is a column, so earlier releases keep them
+// apart, too. In the file it has the row's id. Teammates get only 2, 3, ... for the second and third of equal rows.
+const apartColumn = "(which of equal rows)"
+
+// id is the same for an own row and for its correction, whichever columns were dropped in between.
+func (s *Store) id(row Row) string {
+	if id, ok := row.Features[apartColumn]; ok {
+		return id.String()
+	}
+	return s.newID(row.Key(), 1)
+}
+
+// newID names the nth of the rows that have a key. Without the password of this node, nobody can try out a cell with it.
+func (s *Store) newID(key string, nth int) string {
+	mac := hmac.New(sha256.New, s.idKey)
+	fmt.Fprint(mac, key, nth)
+	return fmt.Sprintf("id%x", mac.Sum(nil)[:12])
+}
+
+// toKeep returns new rows as they go into the file: with an id in place of the dropped columns. Then equal rows
+// stay apart, too. Else their number would tell teammates whether their dropped cells differ.
+func (s *Store) toKeep(rows []Row) []Row {
+	kept, seen := without(rows, s.drop), map[string]int{}
+	if slices.EqualFunc(kept, rows, func(a, b Row) bool { return len(a.Features) == len(b.Features) }) {
+		return kept
+	}
+	for i, row := range rows {
+		key := row.Key()
+		seen[key]++
+		kept[i].Features[apartColumn] = ml.Text(s.newID(key, seen[key]))
+	}
+	return kept
+}
+
+// toTell returns own rows without dropped columns and ids. Rows from before a column was dropped still have it in the file.
+func (s *Store) toTell(rows []Row) []Row {
+	told, seen := without(rows, s.drop), map[string]int{}
+	for _, row := range told {
+		key := row.Key()
+		seen[key]++
+		if n := seen[key]; n > 1 {
+			row.Features[apartColumn] = ml.Number(float64(n))
+		}
+	}
+	return told
+}
+
+// without returns copies of rows without apartColumn and some others, in any spelling.
+func without(rows []Row, columns []string) []Row {
+	keys := map[string]bool{}
+	for _, name := range columns {
+		keys[ml.ColumnKey(name)] = true
+	}
+	rows = slices.Clone(rows)
+	for i, row := range rows {
+		rows[i].Features = make(map[string]ml.Value, len(row.Features))
+		maps.Copy(rows[i].Features, row.Features)
+		maps.DeleteFunc(rows[i].Features, func(name string, _ ml.Value) bool {
+			return name == apartColumn || len(keys) > 0 && keys[ml.ColumnKey(name)]
+		})
+	}
+	return rows
+}

@@ -1,0 +1,105 @@
+package privacy_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
+	"caucus/node/api"
+	"caucus/node/lend"
+	"caucus/node/team"
+)
+
+// people returns a file of 500 people. Without their names, it has 12 different rows.
+func people() api.TestTable {
+	csv := "name,weight,diagnosis\n"
+	for i := range 500 {
+		csv += fmt.Sprintf("Zebulon %d,%d,%s\n", i, 50+5*(i%12), []string{"well", "ill"}[i%12/6])
+	}
+	return api.TestTable{CSV: csv}
+}
+
+func TestRowsStayApartWithoutADroppedColumn(t *testing.T) {
+	for name, dropYesterday := range map[string][]string{"labelled before the drop": nil, "labelled after it": {"name"}} {
+		t.Run(name, func(t *testing.T) {
+			config := lab(t, "ana", patients(1, 60))
+			config.Drop = dropYesterday
+			yesterday := start(t, config)
+			_, err := yesterday.owner.AddTable(t.Context(), people())
+			check(t, err)
+			check(t, yesterday.Close())
+
+			config.Drop = []string{"name", "pulse"}
+			ana, pupil := start(t, config), lab(t, "bo", patients(2, 60))
+			pupil.LabelsFrom = []string{"ana"}
+			bo := start(t, pupil, ana)
+			for _, n := range []running{ana, bo} {
+				eventually(t, `"labels":500`, func() any { return n.asOwner("GET /weights") })
+			}
+
+			// The same person again is a correction, and another one is new.
+			const again, other = `"name": "Zebulon 0", "weight": 50`, `"name": "Quillfeather", "weight": 50`
+			has(t, ana.asOwner(`POST /labels [{"label": "ill", "features": {`+again+`}}]`), `"ana":500`, `"used":500`)
+			has(t, ana.asOwner(`POST /labels [{"label": "ill", "features": {`+other+`}}]`), `"ana":501`, `"used":501`)
+			check(t, bo.Close())
+			lacks(t, newWitness(t, ana).askAll(), `Zebulon|Quillfeather|"id[0-9a-f]`)
+		})
+	}
+}
+
+// allThatIsTold returns what a member and a stranger get from a node with this table, of which it has labelled the
+// first rows. Each such node is in a team with the same token, since the digest depends on that.
+func allThatIsTold(t *testing.T, csv string, token identity.Token) string {
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "diagnosis", Drop: []string{"hiv"}})
+	check(t, err)
+	c := lab(t, "ana", patients(1, 20))
+	c.Model, err = fit.New(t.Context(), table, fit.Options{Kind: "tree"})
+	check(t, err)
+	c.Table, c.Groups, c.Drop, c.Token = table, groups.Of(table, 0, c.Model.Card()), table.Dropped, &token
+	c.Copy, err = lend.Pack(c.Model, "")
+	check(t, err)
+	ana := start(t, c)
+	_, err = ana.owner.AddTable(t.Context(), api.TestTable{CSV: strings.Join(strings.SplitAfter(csv, "\n")[:1200], "")})
+	check(t, err)
+	eventually(t, "Measured on", func() any { return ana.asOwner("GET /evaluate") }) // it waits for the folds
+	all := ana.stranger("GET /card") + ana.stranger("GET /predict?weight=70") + ana.stranger("GET /openapi.json")
+
+	bo := newWitness(t, ana)
+	other := bo.team.Await(t.Context(), func(v *team.View) bool { return v.Members[1].HasFolds() && v.Members[1].News.Labels > 0 }).Members[1]
+	card, err := json.Marshal(other.Card)
+	check(t, err)
+	all += fmt.Sprint(string(card), other.News)
+	for _, topic := range []string{"labels", "copy"} {
+		stream, err := bo.team.Cluster.Fetch(t.Context(), other.ID, cluster.Topic{Name: topic}, nil)
+		check(t, err)
+		answer, err := io.ReadAll(stream)
+		check(t, err)
+		stream.Close()
+		all += string(answer)
+	}
+	return all
+}
+
+func TestADroppedCellChangesNoToldByte(t *testing.T) {
+	// The table is so large that its keys choose the held-out rows, and the labelled rows are so many that a sample goes.
+	// The patient whose cell changes has a twin.
+	rows := patients(1, 1) + patients(1, 3100) + patients(2, 3100)
+	csv := "hiv," + header + "no," + strings.ReplaceAll(strings.TrimSpace(rows), "\n", "\nno,") + "\n"
+	token := identity.NewToken()
+	healthy := allThatIsTold(t, csv, token)
+	has(t, healthy, `"digest"`, `"summary"`, `"features"`)
+	if ill := allThatIsTold(t, strings.Replace(csv, "\nno,", "\nyes,", 1), token); ill != healthy {
+		at := 0
+		for at < min(len(ill), len(healthy)) && ill[at] == healthy[at] {
+			at++
+		}
+		t.Errorf("one cell changes %.200q\nto %.200q", healthy[max(0, at-100):], ill[max(0, at-100):])
+	}
+}
