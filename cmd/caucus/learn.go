@@ -102,7 +102,8 @@ did while that row was held out.`,
 					fmt.Printf(" It learns from %s.", countRows(l.Used))
 				}
 				if fmt.Println(); !l.Here {
-					fmt.Printf("Members can read these rows. To take them back: %s label --undo%s\n", programName(), nodeFlag(url))
+					leaves := cmp.Or(l.Leaves, "Members can read these rows.")
+					fmt.Printf("%s To take them back: %s label --undo%s\n", clean(leaves), programName(), nodeFlag(url))
 				}
 				if l.Note != "" {
 					say("Note: %s", l.Note)

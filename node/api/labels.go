@@ -14,7 +14,9 @@ type Labels struct {
 	Used  int            `json:"used"`  // rows that it learns from
 	Given map[string]int `json:"given"` // by name of the member that has them
 	Note  string         `json:"note,omitempty"`
-	Here  bool           `json:"here,omitempty"` // members cannot read the rows of this node
+	Here  bool           `json:"here,omitempty"` // members get no labelled row or picture of this node
+
+	Leaves string `json:"leaves,omitempty"` // what they get otherwise, in words. Since 0.6.0
 }
 
 // Weights is the reply of GET /weights: what was learnt from the labels.

@@ -199,3 +199,30 @@ func TestWhatANodeOfPicturesRefuses(t *testing.T) {
 	has(t, ana.upload("/via/"+members.Members[1].ID+"/predict", photo(t, 240, 40, 1)), "bo is not asked")
 	eventually(t, "it predicts from pictures, and this node from a table", func() any { return table.asOwner("GET /members") })
 }
+
+func TestLabelledPicturesStayHereOrItSaysSo(t *testing.T) {
+	config := photographer(t, "ana")
+	ana := start(t, config)
+	app, cy, _ := startApp(t, ana)
+	path := filepath.Join(t.TempDir(), "private.jpg")
+	check(t, os.WriteFile(path, photo(t, 230, 40, 1), 0o600))
+	link, err := picture.Cell(t.Context(), path, true)
+	check(t, err)
+	links, _ := json.Marshal([]string{link})
+	one, file := ` [{"label": "day", "features": `+string(links)+`}]`, ` {"csv": "picture,label\na,day\n", "pictures": `+string(links)+`}`
+	has(t, ana.asOwner("POST /labels?here=true"+one), "400 ", "were not saved", "--here")
+	has(t, ana.asOwner("POST /labels/table?here=true"+file), "400 ", "were not saved")
+
+	config = photographer(t, "bo")
+	config.Here = true
+	bo := start(t, config, cy)
+	has(t, bo.asOwner("POST /labels?here=true"+one), "200 ", `"here":true`)
+	bo.waitUntilMeasured()
+	if got := app.uploads(); len(got) > 0 {
+		t.Errorf("%d pictures have left", len(got))
+	}
+
+	reply := ana.asOwner("POST /labels" + one)
+	has(t, reply, "200 ", "apps get the pixels")
+	lacks(t, reply, `"here"`)
+}

@@ -16,14 +16,26 @@ import (
 	"caucus/node/api"
 	"caucus/node/labels"
 	"caucus/node/rows"
+	"caucus/node/team"
 )
 
 func (s *Server) labels(*gin.Context) (any, error) { return s.labelsNow(), nil }
 
 func (s *Server) labelsNow() api.Labels {
 	reply := s.Labels.Labels()
-	reply.Here = s.Here || s.Team.Now().Form.IsPictures()
+	reply.Here = s.Here
+	if !s.Here {
+		reply.Leaves = whatLeaves(s.Team.Now())
+	}
 	return reply
+}
+
+// whatLeaves says what members get of labelled rows. Of pictures they get no label, but their models are measured on them.
+func whatLeaves(v *team.View) string {
+	if !v.Form.IsPictures() {
+		return "Members can read these rows."
+	}
+	return "These pictures go to the members, to measure their models. Notebooks and apps get the pixels, also if they join later."
 }
 
 // changeLabels returns a route that takes labelled rows back.
@@ -42,10 +54,10 @@ func (s *Server) changeLabels(change func() error) func(*gin.Context) (any, erro
 // checkHere refuses labelled rows that are meant to stay here, if members would get them.
 func (s *Server) checkHere(c *gin.Context, here bool) error {
 	o := api.Options{Here: here}
-	if err := s.addOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here || s.Team.Now().Form.IsPictures() {
+	if err := s.addOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here {
 		return err
 	}
-	return errors.New("members can read labelled rows, so these were not saved. To keep them here, stop this node and start it with --here")
+	return errors.New("labelled rows and pictures go to the members, so these were not saved. To keep them here, stop this node and start it with --here")
 }
 
 func (s *Server) weights(*gin.Context) (any, error) {

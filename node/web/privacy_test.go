@@ -42,7 +42,7 @@ func TestTheSheetAndTakingLabelsBack(t *testing.T) {
 	p.see("#map-area", "Adams")
 	p.holds(`!document.getElementById("map-area").textContent.includes("Quill")`)
 	p.click("#truth button")
-	p.see("#truth", "Members can read this row now")
+	p.see("#truth", "Members can read these rows")
 	p.click("#to-privacy")
 	p.see("#sheet", "You have 1.")
 	p.see("#sheet", "<b>Baker")

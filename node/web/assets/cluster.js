@@ -74,8 +74,8 @@ export function picker(round) {
   const told = el("span", { class: "muted", role: "status" });
   const give = async (label) => {
     try {
-      const { here } = await call("/labels", [{ round, label }]);
-      told.textContent = here ? "" : "Members can read this row now. To take it back, go to Privacy.";
+      const { leaves } = await call("/labels", [{ round, label }]);
+      told.textContent = leaves ? `${leaves} To take them back, go to Privacy.` : "";
       place.after(told);
       for (const button of document.querySelectorAll(`[data-round="${round}"]`)) {
         button.setAttribute("aria-pressed", button.textContent === label);
