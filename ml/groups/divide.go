@@ -68,9 +68,34 @@ func shown(columns []ml.Column, least int) []ml.Column {
 	return list
 }
 
-// OfRows does the same for n rows with these columns.
+// OfRows does the same for n rows with these columns. A hidden word counts as the commonest one of its column:
+// else a share of 97% for "no" would tell that somebody has the other word.
 func OfRows(columns []ml.Column, n int, row func(int) ml.Row, least int) *Set {
 	least = max(least, LeastRows)
+	plain, visible := divide(columns, n, row, least), told(columns, least)
+	if plain == nil || !slices.ContainsFunc(visible, hidesWords) {
+		return plain
+	}
+	s := divide(columns, n, func(i int) ml.Row { return withCommonWords(visible, row(i)) }, least)
+	s.unmasked = plain
+	return s
+}
+
+func hidesWords(c ml.Column) bool { return c.Hidden > 0 && len(c.Values) > 0 }
+
+// withCommonWords returns a row in which the commonest word of a told column stands for each hidden one.
+func withCommonWords(columns []ml.Column, row ml.Row) ml.Row {
+	row = slices.Clone(row)
+	for j, c := range columns {
+		if v := row.At(j); hidesWords(c) && !v.IsUnknown() && !slices.Contains(c.Values, v.String()) {
+			row[j] = ml.Text(c.Values[0])
+		}
+	}
+	return row
+}
+
+// divide makes the groups of rows as they are given.
+func divide(columns []ml.Column, n int, row func(int) ml.Row, least int) *Set {
 	every := 1 + (n-1)/groupSample
 	if n < least {
 		return nil

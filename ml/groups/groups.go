@@ -32,12 +32,18 @@ type Set struct {
 	of    map[int]int // the group of each row
 	exact [][]float64 // the means in the columns as they are, which is what releases before 0.4.0 tell
 	plain [][]float64 // the means as 0.4.0 tells them: also those of a few cells
+
+	unmasked *Set // with the hidden words, as releases before 0.6.0 make it; nil if there are none
 }
 
-// SameTable reports whether two sets were made of the same table. If one is of a release before 0.5.0, the other must
+// SameTable reports whether two sets were made of the same table. If one is of a release before 0.6.0, the other must
 // be the own one.
 func (s *Set) SameTable(other *Set) bool {
-	if s == nil || other == nil || !slices.Equal(s.Rows, other.Rows) {
+	return s != nil && other != nil && (s.sameGroups(other) || s.sameGroups(other.unmasked) || other.sameGroups(s.unmasked))
+}
+
+func (s *Set) sameGroups(other *Set) bool {
+	if other == nil || !slices.Equal(s.Rows, other.Rows) {
 		return false
 	}
 	same := func(a, b [][]float64) bool { return slices.EqualFunc(a, b, slices.Equal) }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -172,3 +173,30 @@ func TestAColumnWithoutARangeHasNoMeans(t *testing.T) {
 		}
 	}
 }
+
+func TestAHiddenWordCountsAsTheCommonestOne(t *testing.T) {
+	// Each table has one patient with the word.
+	groupsWith := func(patient int) (*groups.Set, *dataset.Table) {
+		csv := "age,hiv,label\n"
+		for i := range 240 {
+			csv += fmt.Sprintf("%d.5,%s,%t\n", 20+i*13%61, map[bool]string{true: "yes", false: "no"}[i == patient], i%2 == 0)
+		}
+		table := read(t, csv, dataset.Options{})
+		return groups.Of(table, 20, ml.Card{Columns: table.Columns}), table
+	}
+	first, table := groupsWith(3)
+	for _, means := range first.Means {
+		if len(means) != 2 || means[1] != 1 {
+			t.Fatalf("a group has the means %v, want all to have the word no", means)
+		}
+	}
+	if other, _ := groupsWith(200); !reflect.DeepEqual(first.Means, other.Means) || !slices.Equal(first.Rows, other.Rows) {
+		t.Errorf("the groups show who has the word: %v and %v", first.Means, other.Means)
+	}
+	var released groups.Set
+	if err := json.Unmarshal([]byte(toldBy050), &released); err != nil || !first.SameTable(&released) || !released.SameTable(first) {
+		t.Errorf("it does not know its own table of %d rows at a node with 0.5.0: %v", table.Len(), err)
+	}
+}
+
+const toldBy050 = `{"rows":[30,30,30,30,30,30,30,30],"means":[[0.563,0.967],[0.814,1],[0.187,1],[0.688,1],[0.311,1],[0.062,1],[0.439,1],[0.938,1]]}`
