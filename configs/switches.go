@@ -71,24 +71,23 @@ func (l *Last) mend(spare Settings, damaged, configLost bool) {
 	}
 }
 
-// Inherit gives a node the switches of the other nodes that have its table, if that table is new to it. For another
-// column to predict, it also leaves out what they do. What was given stays. It returns what it has set.
+// Inherit gives a node the switches of the other nodes that have its table, if that table is new to it. It also
+// leaves out what they do, but for the column that it predicts. What was given stays. It returns what it has set.
 func (l *Last) Inherit(fs *pflag.FlagSet, given Settings, others []*Last) Settings {
 	taken, now := Settings{}, Given(fs)
 	for _, other := range others {
 		if !other.Had.hasTableOf(now) || l.Had.hasTableOf(now) {
 			continue
 		}
-		offered := Settings{}
+		typed, hasDrop := given["drop"]
+		takesMore := !hasDrop || strings.HasPrefix(typed, "+")
+		if more := withoutColumn(other.Had["drop"], now["label"]); more != "" && takesMore && now["sheet"] == other.Had["sheet"] {
+			now["drop"] = dropMore(fs, now["drop"], more)
+			taken["drop"] = now["drop"]
+		}
 		for name := range closed {
-			offered[name] = other.Had[name]
-		}
-		if label := now["label"]; label != "" && ml.ColumnKey(label) != ml.ColumnKey(other.Task.Target) && now["sheet"] == other.Had["sheet"] {
-			offered["drop"] = withoutColumn(other.Had["drop"], label)
-		}
-		for name, value := range offered {
 			_, isGiven := given[name]
-			f := fs.Lookup(name)
+			f, value := fs.Lookup(name), other.Had[name]
 			isOff := now[name] == "" || now[name] == f.DefValue
 			if !isGiven && isOff && value != "" && value != f.DefValue && fs.Set(name, value) == nil {
 				taken[name], now[name] = value, value
