@@ -1,9 +1,6 @@
 package ml
 
-import (
-	"math"
-	"slices"
-)
+import "slices"
 
 // Facts say what a model is worth. All were measured on rows that it had not learnt from.
 type Facts struct {
@@ -57,15 +54,20 @@ func (f *Facts) IsSound() bool {
 
 // told returns f without what counts fewer than least rows.
 func (f *Facts) told(least int) *Facts {
+	if f == nil || f.Rare == nil || f.Rare.Rows >= least {
+		return f
+	}
+	told := *f
+	told.Rare = nil
+	return &told
+}
+
+// rounded returns f, which may be nil, with two digits. Who knows all other rows could compute one from an exact error.
+func (f *Facts) rounded() *Facts {
 	if f == nil {
 		return nil
 	}
-	told := *f
-	if f.Always != "" {
-		told.Fixed = math.Round(100*f.Fixed) / 100
-	}
-	if f.Rare != nil && f.Rare.Rows < least {
-		told.Rare = nil
-	}
-	return &told
+	r := *f
+	r.Fixed, r.Alone = twoDigits(f.Fixed), twoDigits(f.Alone)
+	return &r
 }

@@ -23,6 +23,7 @@ func (c Card) Told(least int) Card {
 	tooFew := func(rows int) bool { return rows > 0 && rows < c.Least } // 0: the card does not say it
 	if c.Number != nil && tooFew(c.Rows) {
 		c.Number = &NumberCard{Error: c.Number.Error, Most: c.Number.Most, Form: c.Number.Form}
+		c.Facts = nil // Fixed says how far these few numbers are apart
 	}
 	for i := range c.Columns {
 		column := &c.Columns[i]
@@ -134,10 +135,26 @@ func (c Card) Rounded() Card {
 		number := *c.Number
 		r := Column{Min: number.Min, Max: number.Max, Typical: number.Typical}.rounded()
 		number.Min, number.Max, number.Typical = r.Min, r.Max, r.Typical
+		number.Error, number.Most = twoDigits(number.Error), twoDigits(number.Most)
+		number.Spread = number.Spread.rounded(number.Typical)
 		c.Number = &number
 	}
+	if c.Later != nil {
+		later := *c.Later
+		later.Days, later.Error, later.Most = twoDigits(later.Days), twoDigits(later.Error), twoDigits(later.Most)
+		c.Later = &later
+	}
+	c.Facts = c.Facts.rounded()
 	return c
 }
+
+// rounded keeps two digits of the slope, and of the spread at a typical number. Base alone may be far from that.
+func (s Spread) rounded(typical float64) Spread {
+	slope := twoDigits(s.Slope)
+	return Spread{Base: twoDigits(s.Base+s.Slope*typical) - slope*typical, Slope: slope, Least: twoDigits(s.Least)}
+}
+
+func twoDigits(x float64) float64 { return roundAt(x, exponent(x)-1, math.Round) }
 
 // rounded keeps two digits of the range: 17.3 to 92.8 becomes 17 to 93. A second time changes nothing.
 func (c Column) rounded() Column {

@@ -17,7 +17,7 @@ func fixedAnswer(c ml.Card) string {
 	}
 	text := fmt.Sprintf(" Always %q would give %s", c.Facts.Always, percent(c.Facts.Fixed))
 	if c.Number != nil {
-		text = " Always the median would be within " + errorText(c.Facts.Fixed)
+		text = " Always the median would be within " + cardError(c.Facts.Fixed)
 	}
 	if c.Facts.NoBetter {
 		text += ": the model is not clearly better than one fixed answer"

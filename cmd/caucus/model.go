@@ -230,7 +230,7 @@ func accuracies(all, balanced float64, between []float64) string {
 // laterFigure says how good a model is for later dates.
 func laterFigure(l *ml.Later) string {
 	if l.Error > 0 {
-		return "within " + errorText(l.Error)
+		return "within " + cardError(l.Error)
 	}
 	return percent(l.Accuracy) + " right"
 }
@@ -243,7 +243,7 @@ func describe(c ml.Card) string {
 	}
 	text := fmt.Sprintf("It predicts %s with %s", what, c.Kind)
 	if c.Number != nil && c.Number.Error > 0 {
-		text += fmt.Sprintf(": usually within %s of the true %s", errorText(c.Number.Error), cmp.Or(c.Target, "number"))
+		text += fmt.Sprintf(": usually within %s of the true %s", cardError(c.Number.Error), cmp.Or(c.Target, "number"))
 		if c.Tested > 0 && c.Tested < 20 { // chance is then over a third of the error
 			text += fmt.Sprintf(" (a rough figure, from %d cases)", c.Tested)
 		}

@@ -9,7 +9,7 @@ export function factLines(facts) {
   if (!facts) return [];
   const { always, fixed, no_better: noBetter, relies, give_away: giveAway, alone, rare } = facts;
   return [
-    always ? `Always \u201c${always}\u201d would give ${percent(fixed)}.` : `Always the median would be within ${rounded(fixed, fixed / 10)}.`,
+    always ? `Always \u201c${always}\u201d would give ${percent(fixed)}.` : `Always the median would be within ${rounded(fixed, fixed)}.`,
     noBetter && "The model is not clearly better than that.",
     relies && `It relies most on ${list(relies.map(({ column }) => column))}.`,
     giveAway && `With only ${list(giveAway)}, ${always ? `it gets ${percent(alone)}` : `R\u00b2 is ${alone.toFixed(2)}`}: will you know that when you ask?`,
@@ -20,6 +20,6 @@ export function factLines(facts) {
 /** aboutModel says what the model of this node is worth, or nothing. */
 export function aboutModel({ facts, accuracy = 0, number }) {
   if (!facts) return "";
-  const figure = number ? `is usually within ${rounded(number.error, number.error / 10)}` : `has an accuracy of ${percent(accuracy)}`;
+  const figure = number ? `is usually within ${rounded(number.error, number.error)}` : `has an accuracy of ${percent(accuracy)}`;
   return [`The model of this node ${figure}.`, ...factLines(facts)].join(" ");
 }

@@ -1,0 +1,187 @@
+package privacy_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"math"
+	"reflect"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"caucus/cluster"
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
+	"caucus/node/api"
+	"caucus/node/labels"
+	"caucus/node/team"
+)
+
+// A rule says why a number or a text may leave. It reports whether a value keeps to that.
+type rule func(value any) bool
+
+func always(any) bool { return true }
+
+var (
+	setting rule = always // chosen by the owner or by the program, and not from a cell
+	name    rule = always // of a column or a member, or how a column is written
+	label   rule = always // labels are answers, so all are told
+	ofAll   rule = always // a count or a share of all rows, or of at least --groups
+	answer  rule = always // of a model, to a question
+	given   rule = always // the owner has labelled or asked it: --here holds it back
+	digest  rule = always // of what is not dropped: see TestADroppedCellChangesNoToldByte
+
+	common rule = func(word any) bool { return !regexp.MustCompile(secrets).MatchString(word.(string)) }
+	never  rule = func(value any) bool { return reflect.ValueOf(value).IsZero() }
+)
+
+// digits is the rule for a number that was computed from cells.
+func digits(most int) rule {
+	return func(value any) bool {
+		x := value.(float64)
+		rounded, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'g', most, 64), 64)
+		return math.Abs(x-rounded) <= 1e-12*math.Abs(x)
+	}
+}
+
+// rules has a line for each number and text that is told. A new field needs one, and a sentence in sheet.txt.
+var rules = map[string]map[string]rule{
+	"team.Card": {
+		"Format": setting, "Folds": setting, "Digest": digest, "Skew": digits(2), "Standard": name, "Credit": name,
+	},
+	"api.Card": {"Name": name, "Version": setting, "For": setting, "Classes": label},
+	"ml.Card": {
+		"Kind": setting, "Asks": setting, "PatienceS": setting, "MaxRows": setting, "Least": setting,
+		"Target": name, "LeftOut": name, "Labels": label,
+		"Rows": ofAll, "Tested": ofAll, "Accuracy": ofAll, "Balanced": ofAll,
+	},
+	"ml.Column": { // a range has two digits, so its ends have more if they are far from 0, as dates are
+		"Name": name, "Date": name, "Cycles": name, "Values": common, "Unknown": common, "Hidden": ofAll, "Tells": ofAll,
+		"Min": digits(3), "Max": digits(3), "Typical": digits(3), "Uses": never, "Filled": never,
+	},
+	"table.Form":    {"Unit": name, "Date": name, "Notation": name},
+	"ml.NumberCard": {"Error": digits(2), "Most": digits(2), "Min": digits(3), "Max": digits(3), "Typical": digits(3)},
+	"ml.Spread":     {"Base": digits(6), "Slope": digits(2), "Least": digits(2)}, // Base is made of three rounded numbers
+	"ml.Later":      {"Column": name, "Days": digits(2), "Until": inWeeks, "Accuracy": ofAll, "Error": digits(2), "Most": digits(2)},
+	"ml.Facts":      {"Always": label, "Fixed": digits(2), "GiveAway": name, "Alone": digits(2)},
+	"ml.Reliance":   {"Column": name, "Loss": digits(2)},
+	"ml.Rare":       {"Label": label, "Rows": ofAll, "Found": ofAll},
+	"groups.Set":    {"Rows": atLeastFive, "Means": digits(3)},
+	"groups.Cycle":  {"Column": name, "Cycle": name, "Means": digits(3)},
+	"team.Credit":   {"Right": digits(3), "Says": label, "Where": label},
+	"ml.Prediction": {"Label": answer, "Probabilities": answer, "Number": answer, "Abstain": common},
+	"labels.Row":    {"Features": given, "Label": given},
+	"cluster.News":  {"Labels": given, "Version": digest},
+
+	// The type of this message is not exported, so these are the names in its JSON.
+	"round": {"id": setting, "asked": name, "label": given, "status": given, "text": given, "votes": given, "number": setting},
+}
+
+func inWeeks(days any) bool     { return math.Mod(days.(float64), 7) == 0 }
+func atLeastFive(rows any) bool { return rows.(int) >= ml.LeastRows }
+
+// walk visits all numbers and texts in v, with the struct and the field that have them. In place of what is empty
+// it walks a zero value, so that it misses no field.
+func walk(v reflect.Value, owner, field string, isReal bool, visit func(owner, field string, value any, isReal bool)) {
+	inside := func(t reflect.Type) { walk(reflect.Zero(t), owner, field, false, visit) }
+	switch v.Kind() {
+	case reflect.Bool:
+	case reflect.Struct:
+		for f, value := range v.Fields() {
+			if f.IsExported() && f.Tag.Get("json") != "-" {
+				walk(value, v.Type().String(), f.Name, isReal, visit)
+			}
+		}
+	case reflect.Pointer:
+		if v.IsNil() {
+			inside(v.Type().Elem())
+		} else {
+			walk(v.Elem(), owner, field, isReal, visit)
+		}
+	case reflect.Slice, reflect.Array:
+		inside(v.Type().Elem())
+		for _, item := range v.Seq2() {
+			walk(item, owner, field, isReal, visit)
+		}
+	case reflect.Map:
+		inside(v.Type().Key())
+		inside(v.Type().Elem())
+		for key, item := range v.Seq2() {
+			walk(key, owner, field, isReal, visit)
+			walk(item, owner, field, isReal, visit)
+		}
+	default:
+		visit(owner, field, v.Interface(), isReal)
+	}
+}
+
+func checkRules(t *testing.T, told ...any) {
+	t.Helper()
+	said := map[string]bool{}
+	for _, thing := range told {
+		walk(reflect.ValueOf(thing), "", "", true, func(owner, field string, value any, isReal bool) {
+			switch keeps, place := rules[owner][field], owner+"."+field; {
+			case said[place]:
+			case keeps == nil:
+				said[place] = true
+				t.Errorf("%s is told, and has no rule. Round or hide it in ml.Card.Told, and add it to rules", place)
+			case isReal && !keeps(value):
+				said[place] = true
+				t.Errorf("%s is told as %v, against its rule", place, value)
+			}
+		})
+	}
+}
+
+func TestAllThatIsToldHasARule(t *testing.T) {
+	checkRules(t, team.Card{}, api.Card{}, ml.Prediction{}, labels.Row{}, cluster.News{})
+}
+
+func TestAllThatIsToldKeepsItsRule(t *testing.T) {
+	for _, target := range []string{"diagnosis", "weight"} {
+		t.Run(target, func(t *testing.T) {
+			c := lab(t, "ana", patients(1, 20))
+			table, err := dataset.Read(strings.NewReader(header+patients(1, 210)+planted), dataset.Options{Label: target})
+			check(t, err)
+			c.Model, err = fit.New(t.Context(), table, fit.Options{Kind: "tree"})
+			check(t, err)
+			c.Table, c.Groups = table, groups.Of(table, 0, c.Model.Card())
+			ana := start(t, c)
+			stranger, err := api.NewClient(ana.URL(), "").Card(t.Context())
+			check(t, err)
+			lent := c.Model.(*fit.Model).WithoutMarks().Card()
+			checkRules(t, stranger, newWitness(t, ana).team.Refresh().Members[1].Card, lent.Number, lent.Facts)
+		})
+	}
+
+	// These tables give no such figures.
+	const exact = 0.123456789
+	rare := ml.Card{
+		Later:  &ml.Later{Days: exact, Error: exact, Most: exact},
+		Facts:  &ml.Facts{Fixed: exact, Alone: exact},
+		Number: &ml.NumberCard{Min: 1, Typical: 5 + exact, Max: 9, Spread: ml.Spread{Base: exact, Slope: exact, Least: exact}},
+	}
+	checkRules(t, rare.Told(0))
+	if once := rare.Told(0); !reflect.DeepEqual(once, once.Told(0)) {
+		t.Errorf("%v changes when it is told again", fmt.Sprint(once.Number, once.Later))
+	}
+}
+
+func TestAllThatIsToldOfARoundHasARule(t *testing.T) {
+	ana := start(t, lab(t, "ana", patients(1, 60)))
+	bo := newWitness(t, ana)
+	ana.asOwner("GET /consensus?weight=90&wait=all")
+	const before = api.SentAnswers + ": "
+	eventually(t, before, func() any { return bo.askAll() })
+	_, message, _ := strings.Cut(bo.askAll(), before)
+	var fields map[string]any
+	check(t, json.NewDecoder(strings.NewReader(message)).Decode(&fields))
+	for field := range fields {
+		if rules["round"][field] == nil {
+			t.Errorf("%s is told of a round, and has no rule", field)
+		}
+	}
+}
