@@ -38,7 +38,7 @@ func doctorCommand(a *asker) *cobra.Command {
 			for _, f := range findings {
 				if f.Question != question {
 					question = f.Question
-					fmt.Println(question)
+					fmt.Println(clean(question))
 				}
 				mark := paint(os.Stdout, red, "!!")
 				if f.OK {

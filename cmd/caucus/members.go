@@ -138,7 +138,7 @@ func lineToPaste(invitation string) string {
 	if programName() == terminal.GoRun { // so that it works in a second terminal, too
 		program = terminal.GoRun
 	}
-	return program + " serve " + invitation
+	return program + " serve " + clean(invitation)
 }
 
 func removeCommand(a *asker) *cobra.Command {

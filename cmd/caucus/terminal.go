@@ -40,6 +40,6 @@ func printTable(w io.Writer, rows [][]string) {
 	}
 }
 
-func printJSON(v any) error { return json.NewEncoder(os.Stdout).Encode(v) }
+func printJSON(v any) error { return json.NewEncoder(terminal.Data(os.Stdout)).Encode(v) }
 
 func percent(share float64) string { return fmt.Sprintf("%.0f%%", 100*share) }

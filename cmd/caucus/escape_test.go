@@ -1,0 +1,63 @@
+package main
+
+import (
+	"bytes"
+	"log/slog"
+	"os/exec"
+	"strings"
+	"testing"
+	"unicode"
+
+	"caucus/cluster/identity"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
+	"caucus/node"
+)
+
+// codes clear the screen in two ways, and begin a title for the window.
+const codes = "\x1b[2J\u009b2J\x1b]title\a"
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func startNode(t *testing.T, name string, table *dataset.Table, join ...identity.Link) *node.Node {
+	model := must(fit.New(t.Context(), table, fit.Options{Kind: "tree"}))
+	n := must(node.Start(t.Context(), node.Config{
+		Name: name, Model: model, Table: table, Groups: groups.Of(table, 0, model.Card()), Join: join,
+		Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler),
+	}))
+	t.Cleanup(func() { n.Close() })
+	if err := <-n.Joined(); err != nil {
+		t.Fatal(err)
+	}
+	return n
+}
+
+// printsNoCodes runs commands. Each must show the text around the codes.
+func printsNoCodes(t *testing.T, commands ...string) {
+	for _, command := range commands {
+		out, _ := exec.Command("caucus", append(strings.Fields(command), "--node", "ana")...).CombinedOutput()
+		isCode := func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\t' }
+		if bytes.ContainsFunc(out, isCode) || !bytes.Contains(out, []byte("title")) {
+			t.Errorf("caucus %s prints %q", command, out)
+		}
+	}
+}
+
+func TestNoEscapeCodeOfATeammateIsPrinted(t *testing.T) {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	t.Chdir(t.TempDir())
+	read := func(header, rows string) *dataset.Table {
+		return must(dataset.Read(strings.NewReader(header+strings.Repeat(rows, 10)), dataset.Options{Label: "kind"}))
+	}
+	ana := startNode(t, "ana", read("size,colour,kind\n", "1,red,small\n2,blue,small\n5,red,middle\n6,blue,middle\n"))
+	odd := strings.ReplaceAll("1,red,3,small\n5,blue,4,middle\n90,pink*,5,large*\n95,pink*,6,large*\n", "*", codes)
+	startNode(t, "bo", read("size,colour,age"+codes+",kind\n", odd), must(identity.ParseLink(ana.JoinLink())))
+	printsNoCodes(t, "consensus size=92 --why", "consensus size=92 --json", "compare", "compare --json",
+		"label size=1 --answer none")
+}
