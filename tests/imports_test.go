@@ -50,7 +50,7 @@ var mayImport = map[string][]string{
 	"node/pack":             {"ml", "ml/groups", "ml/onnx", "cluster", "cluster/identity", "node/api", "node/lend", "node/round", "node/rows", "node/team"},
 	"node/upstream/names":   {"ml", "node/team", "node/upstream", "node/api"},
 	"node/privacy":          {"ml", "ml/dataset", "ml/groups", "cluster", "cluster/identity", "node/api", "node/team"},
-	"node/server":           {"ml/picture", "ml", "cluster", "node/api", "node/round", "node/rows", "node/team", "node/web", "node/labels", "node/privacy", "node/exam"},
+	"node/server":           {"ml/picture", "ml", "ml/table", "cluster", "node/api", "node/round", "node/rows", "node/team", "node/web", "node/labels", "node/privacy", "node/exam"},
 	"node":                  {"node/weigh", "node/compare", "ml", "ml/picture", "ml/dataset", "ml/groups", "cluster", "cluster/identity", "cluster/nearby", "cluster/reach", "cluster/session", "cluster/tunnel", "node/api", "node/lend", "node/upstream/names", "node/round", "node/server", "node/team", "node/upstream", "node/upstream/llm", "node/pack", "node/exam", "node/labels", "node/privacy", "node/exam/heldout"},
 	"configs":               {"ml", "ml/fit", "ml/groups", "ml/onnx", "cluster/identity", "cluster/tunnel", "node", "node/api"},
 	"cmd/caucus":            {"ml/picture", "ml", "ml/dataset", "ml/fit", "ml/groups", "ml/table", "ml/onnx", "cluster", "cluster/identity", "cluster/session", "configs", "node", "node/api", "node/lend", "node/pack", "node/upstream", "node/upstream/llm", "node/weigh/vote", "cmd/caucus/again", "cmd/caucus/score", "cmd/caucus/terminal", "node/privacy", "node/rows", "node/exam/heldout", "cmd/caucus/scoreboard"},

@@ -31,7 +31,7 @@ func (a *answered) flags(cmd *cobra.Command) {
 func (a *answered) table(ctx context.Context, c *api.Client) (test api.TestTable, err error) {
 	if card, err := c.Card(ctx); err == nil && card.IsPictures() { // an error comes again with the question
 		return score.TestTable(ctx, c, a.file, a.column)
-	} else if err == nil && picture.IsFolder(a.file) {
+	} else if err == nil && picture.IsFolder(a.file) && table.Parts(a.file) == nil {
 		return test, score.ErrNoPictures
 	}
 	file, err := os.Open(a.file)

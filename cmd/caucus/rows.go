@@ -11,6 +11,7 @@ import (
 	"caucus/cmd/caucus/score"
 	"caucus/ml"
 	"caucus/ml/picture"
+	"caucus/ml/table"
 	"caucus/node/api"
 )
 
@@ -22,7 +23,7 @@ func isTableFile(arg string) bool {
 	case ".txt", ".tab", ".dat", ".data", ".test", ".arff", ".gz", ".zip", ".xls", ".ods", ".json", ".jsonl", ".ndjson", ".parquet":
 		return exists(arg)
 	}
-	return false
+	return table.Parts(arg) != nil
 }
 
 func exists(path string) bool {

@@ -13,8 +13,10 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/parquet-go/parquet-go"
 	"github.com/xuri/excelize/v2"
 
+	"caucus/ml/dataset"
 	"caucus/node/api"
 )
 
@@ -272,5 +274,27 @@ func TestBothAnswersAreShown(t *testing.T) {
 		if got := strings.Join(strings.Fields(caucus(0, c.command)), " "); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.command, got, c.want)
 		}
+	}
+}
+
+func TestAFolderOfPartsIsOneTable(t *testing.T) {
+	caucus := playNode(t, "", sayYes)
+	type row struct {
+		X   int
+		Ill string
+	}
+	if err := os.Mkdir("parts", 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for i, ill := range []string{"no", "yes"} {
+		if err := parquet.WriteFile(fmt.Sprintf("parts/part-%d.parquet", i), []row{{i, ill}}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if out := caucus(0, "consensus parts"); !strings.Contains(out, "0,no,0.25,0.75,yes,1,yes\n1,yes,0.25") {
+		t.Error(out)
+	}
+	if table, err := dataset.Open("parts", dataset.Options{}); err != nil || table.Len() != 2 {
+		t.Error(err)
 	}
 }

@@ -69,7 +69,7 @@ func openTeam(data configs.Data) (team []starter, err error) {
 	list, open := os.ReadDir, openTable
 	if data.File == configs.Example && !exists(data.File) {
 		data.File, list, open = "docs/flowers", caucus.Flowers.ReadDir, openExample
-	} else if info, err := os.Stat(data.File); err != nil || !info.IsDir() {
+	} else if info, err := os.Stat(data.File); err != nil || !info.IsDir() || exists(filepath.Join(data.File, "_SUCCESS")) { // Spark marks the parts of one table
 		t, err := openTable(data)
 		for _, kind := range kinds {
 			team = append(team, starter{kind, kind, t})

@@ -55,7 +55,15 @@ func (f *file) labelColumn() (*table.Column, error) {
 // isBookkeeping reports whether the program that saved a table has added a column, such as _status or an id.
 func isBookkeeping(c *table.Column) bool {
 	isID := c.Unnamed || IDName.MatchString(c.Name) || rowName.MatchString(c.Name)
-	return strings.HasPrefix(c.Name, "_") || isID && len(c.Count(1000)) >= min(c.Known(), 1000)
+	return strings.HasPrefix(c.Name, "_") || isFormState(c) || isID && len(c.Count(1000)) >= min(c.Known(), 1000)
+}
+
+// isFormState reports whether a column says how far a form of REDCap is filled in. An answer such as booking_complete
+// has 0 and 1, but no 2.
+func isFormState(c *table.Column) bool {
+	uses := c.Count(1000)
+	hasName := strings.HasSuffix(c.Name, "_complete") || strings.HasPrefix(c.Name, "Complete?")
+	return hasName && len(uses) <= 3 && (len(uses) == 1 || uses["2"]+uses["Complete"] > 0)
 }
 
 // labelsOf returns the labels in a column, and how many rows have each. If the column cannot be

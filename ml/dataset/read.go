@@ -29,8 +29,10 @@ func Open(path string, o Options) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	if t, err := openPictures(path, info, o); t != nil || err != nil {
-		return t, err
+	if table.Parts(path) == nil {
+		if t, err := openPictures(path, info, o); t != nil || err != nil {
+			return t, err
+		}
 	}
 	o.Layout.Size = info.Size()
 	t, err := Read(f, o)

@@ -51,6 +51,10 @@ func asCSV(t *testing.T, content string) string {
 	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	return pathAsCSV(t, path)
+}
+
+func pathAsCSV(t *testing.T, path string) string {
 	file, err := os.Open(path)
 	if err != nil {
 		t.Fatal(err)
@@ -89,9 +93,12 @@ func TestOtherFormats(t *testing.T) {
 		"Parquet in zip":  {zipped("a.parquet", columns), "unpacked"},
 		"half of Parquet": {columns[:len(columns)/2], "damaged"},
 		"Parquet bomb":    {asParquet(t, make([]struct{ Zero int64 }, 300_000)...), "too large"},
-		"lists":           {asParquet(t, struct{ Tags []string }{}), `"Tags" has several values`},
+		"lists":           {asParquet(t, struct{ Tags []string }{}), "Left out (several values in a cell): Tags."},
 		"a broken line":   {lines + "\n{\"grams\": \n", "line 4 is no whole object"},
 		"a late key":      {strings.Repeat(`{"a":1,"b":2}`+"\n", 1001) + `{"c":3}`, `not in the first lines): "c"`},
+		"NaN":             {`{"a": NaN, "b": "NaN or Infinity"}` + "\n" + `{"a": 1, "b": -Infinity}`, "a,b\n,NaN or Infinity\n1,-Infinity\n[]"},
+		"a long line":     {`{"b": "` + strings.Repeat("x", 70_000) + `", "a": 1}` + "\n" + `{"a": 2}`, "x,1\n,2\n[]"},
+		"pandas' JSON":    {`{"a":{"0":"` + strings.Repeat("x", 70_000) + `"}}` + "\n", "looks like JSON"},
 		"JSON":            {"[\n" + lines + "]", "JSON Lines"},
 	} {
 		if got := asCSV(t, test.file); !strings.Contains(got, test.want) {

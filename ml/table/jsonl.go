@@ -3,6 +3,8 @@ package table
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"regexp"
 	"strings"
 )
@@ -18,21 +20,36 @@ type jsonRows struct {
 
 var jsonStart = regexp.MustCompile(`^\s*(\{|\[\s*[{\["\d])`)
 
-func isJSON(start []byte) bool { return jsonStart.Match(start) }
+var textOrNotANumber = regexp.MustCompile(`"(?:[^"\\]|\\.)*"?|NaN|-?Infinity`)
 
-// isJSONLines reports whether a file begins with a line that is a whole object.
-func isJSONLines(start []byte) bool {
-	line, _, ends := bytes.Cut(start, []byte("\n"))
-	return ends && bytes.HasPrefix(line, []byte("{")) && json.Valid(line)
+// StrictJSON mends what Python writes, and JSON does not have: NaN is unknown, and Infinity becomes a text.
+func StrictJSON(body []byte) []byte {
+	if !bytes.Contains(body, []byte("NaN")) && !bytes.Contains(body, []byte("Infinity")) || json.Valid(body) {
+		return body
+	}
+	return textOrNotANumber.ReplaceAllFunc(body, func(found []byte) []byte {
+		switch found[0] {
+		case '"':
+			return found
+		case 'N':
+			return []byte("null")
+		}
+		return fmt.Appendf(nil, "%q", found)
+	})
 }
 
-func (t *Reader) openJSON(lines *textRows) {
+// openJSON refuses other JSON than lines. That may be one long line, too, as pandas writes it without lines=True.
+func (t *Reader) openJSON(lines *textRows, beginsShort bool) error {
 	r := &jsonRows{lines: lines, places: map[string]int{}}
 	for size := 0; len(r.ahead) < firstRows && size < firstBytes; size += maxRowBytes - lines.left + 16*len(r.names) {
 		r.ahead = append(r.ahead, r.read())
 	}
+	if r.ahead[0].err != nil || !beginsShort && lines.line == 1 {
+		return errors.New("this looks like JSON: save the table as CSV, or as JSON Lines with one row in each line")
+	}
 	r.note = t.note
 	t.source, t.ahead, t.layout.Clean = r, []row{{cells: r.names}}, true
+	return nil
 }
 
 func (r *jsonRows) next() (next row) {
@@ -54,8 +71,9 @@ func (r *jsonRows) read() row {
 	if err != nil {
 		return row{err: err}
 	}
-	d := json.NewDecoder(strings.NewReader(line))
-	if first, _ := d.Token(); first != json.Delim('{') || !json.Valid([]byte(line)) {
+	object := StrictJSON([]byte(line))
+	d := json.NewDecoder(bytes.NewReader(object))
+	if first, _ := d.Token(); first != json.Delim('{') || !json.Valid(object) {
 		return row{err: rowError("line %d is no whole object of JSON: each line needs one, such as {\"age\": 29}", r.lines.line)}
 	}
 	cells := make([]string, len(r.names))

@@ -2,9 +2,10 @@ package table
 
 import (
 	"bufio"
-	"errors"
+	"bytes"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 )
@@ -66,6 +67,9 @@ func Open(r io.Reader, o Layout) (*Reader, error) {
 
 // open chooses the source of the rows by the first bytes of the file.
 func (t *Reader) open(file io.Reader) error {
+	if folder, ok := file.(*os.File); ok && Parts(folder.Name()) != nil {
+		return t.openParts(folder.Name())
+	}
 	in, err := unpack(t.file)
 	for inZip := false; err == nil && begins(in, "PK"); inZip = true {
 		var packed []byte
@@ -103,12 +107,8 @@ func (t *Reader) openText(in *bufio.Reader) error {
 		return err
 	}
 	rows := newTextRows(text)
-	switch start, _ := rows.buffer.Peek(64 << 10); {
-	case isJSONLines(start):
-		t.openJSON(rows)
-		return nil
-	case isJSON(start):
-		return errors.New("this looks like JSON: save the table as CSV, or as JSON Lines with one row in each line")
+	if start, _ := rows.buffer.Peek(64 << 10); jsonStart.Match(start) {
+		return t.openJSON(rows, bytes.ContainsRune(start, '\n'))
 	}
 	names, err := rows.wekaNames()
 	if err != nil {

@@ -1,62 +1,168 @@
 package table
 
 import (
+	"bytes"
+	"encoding/base64"
+	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"math"
 	"math/big"
 	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
+	flatbuffers "github.com/google/flatbuffers/go"
+	"github.com/google/uuid"
 	"github.com/parquet-go/parquet-go"
+	"github.com/parquet-go/parquet-go/deprecated"
 	"github.com/parquet-go/parquet-go/format"
+	"github.com/x448/float16"
 )
 
-// parquetRows reads the rows of a Parquet file.
+// parquetRows reads the rows of a Parquet file, or of the parts in a folder.
 type parquetRows struct {
-	reader *parquet.GenericReader[any]
-	types  []*format.LogicalType // of each column
-	row    [1]parquet.Row
-	line   int
-	bytes  int // of all cells until now
+	readers []*parquet.GenericReader[any] // of the parts that are not read yet
+	columns map[int]parquetColumn         // by their index in the file; lists and groups are not among them
+	width   int                           // of a row
+	row     [1]parquet.Row
+	line    int
+	bytes   int // of all cells until now
+
+	packed, unpacked int64 // as the parts say
+}
+
+var partNumber = regexp.MustCompile(`[-0-9a-f]*\d[-0-9a-f]*`)
+
+// Parts names the files of a folder that is one Parquet table, as Spark and Dask write it. Their names differ only in
+// their numbers, so train and test are no parts. Of any other folder or file it returns nil.
+func Parts(folder string) []string {
+	names, _ := fs.Glob(os.DirFS(folder), "[^._]*") // without _SUCCESS and checksums
+	stem := func(name string) string { return partNumber.ReplaceAllString(name, "") }
+	if slices.ContainsFunc(names, func(name string) bool { return filepath.Ext(name) != ".parquet" || stem(name) != stem(names[0]) }) {
+		return nil
+	}
+	return names
+}
+
+func (t *Reader) openParts(folder string) error {
+	for _, name := range Parts(folder) {
+		part, err := os.ReadFile(filepath.Join(folder, name))
+		if err == nil {
+			err = t.addParquet(bytes.NewReader(part), int64(len(part)))
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	return nil
 }
 
 // openParquet takes only a file of this machine. The library believes the sizes that a page of the file claims, so
 // one from the network could fill the memory of a node.
-func (t *Reader) openParquet(r io.Reader) (err error) {
-	defer damagedParquet(&err)
+func (t *Reader) openParquet(r io.Reader) error {
 	file, ok := r.(*os.File)
 	if !ok {
 		return errors.New("a Parquet file can only be read in the terminal, and unpacked: name it there, or save it as CSV")
 	}
 	info, _ := file.Stat() // it was read just now
-	f, err := parquet.OpenFile(file, info.Size(), parquet.SkipPageIndex(true), parquet.SkipBloomFilters(true))
+	return t.addParquet(file, info.Size())
+}
+
+// addParquet puts the rows of a file behind those of the earlier parts.
+func (t *Reader) addParquet(file io.ReaderAt, size int64) (err error) {
+	defer damagedParquet(&err)
+	f, err := parquet.OpenFile(file, size, parquet.SkipPageIndex(true), parquet.SkipBloomFilters(true))
 	if err != nil {
 		return fmt.Errorf("this Parquet file is damaged (%w): download it again, or save it as CSV", err)
 	}
-	var unpacked int64
+	if t.source == nil {
+		t.takeParquetColumns(f)
+	}
+	rows := t.source.(*parquetRows)
+	rows.readers, rows.packed = append(rows.readers, parquet.NewGenericReader[any](f)), rows.packed+size
 	for _, group := range f.Metadata().RowGroups {
-		unpacked += group.TotalByteSize
+		rows.unpacked += group.TotalByteSize
 	}
-	if unpacked > unpackedLimit(info.Size()) {
-		return fmt.Errorf("this Parquet file is too large when it is unpacked (%d MB): save it as CSV", unpacked>>20)
+	switch {
+	case rows.unpacked > unpackedLimit(rows.packed):
+		return fmt.Errorf("this Parquet file is too large when it is unpacked (%d MB): save it as CSV", rows.unpacked>>20)
+	case f.Schema().String() != rows.readers[0].Schema().String():
+		return errors.New("it has other columns than the first part: name one file, or save all as one table")
 	}
-	rows, names := &parquetRows{reader: parquet.NewGenericReader[any](f)}, []string{}
-	for _, field := range f.Schema().Fields() {
-		if !field.Leaf() || field.Repeated() {
-			return fmt.Errorf("the column %.60q has several values in a cell: leave it out, or make a column of each", field.Name())
-		}
-		name := field.Name()
+	return nil
+}
+
+func (t *Reader) takeParquetColumns(f *parquet.File) {
+	rows, names := &parquetRows{columns: map[int]parquetColumn{}}, []string{}
+	durations := arrowDurations(f)
+	for place, c := range indexFirst(f) {
+		name := c.Name()
 		if strings.HasPrefix(name, "__index_level_") { // pandas has no name for it
 			name = ""
 		}
-		names, rows.types = append(names, name), append(rows.types, field.Type().LogicalType())
+		names = append(names, name)
+		if c.Leaf() && !c.Repeated() {
+			rows.columns[c.Index()] = parquetColumn{place, c.Type(), durations[name]}
+		} else { // it stays, empty, so that --drop finds it
+			t.note("Left out (several values in a cell): %.60s.", name)
+		}
 	}
+	rows.width = len(names)
 	t.source, t.ahead, t.layout.Clean = rows, []row{{cells: names}}, true
-	return nil
+}
+
+// indexFirst returns the columns in the order of to_csv. pandas writes its index last, where it would be predicted.
+func indexFirst(f *parquet.File) []*parquet.Column {
+	var pandas struct {
+		Index []any `json:"index_columns"` // names, or an object for a range that has no column
+	}
+	text, _ := f.Lookup("pandas")
+	_ = json.Unmarshal([]byte(text), &pandas) // other programs write none
+	var index, others []*parquet.Column
+	for _, c := range f.Root().Columns() {
+		if slices.Contains(pandas.Index, any(c.Name())) {
+			index = append(index, c)
+		} else {
+			others = append(others, c)
+		}
+	}
+	return append(index, others...)
+}
+
+// arrowDurations returns the unit of each column of durations. Parquet has them as bare numbers: only the schema
+// that Arrow adds says what they are. Its layout is in Message.fbs and Schema.fbs of Arrow's format.
+func arrowDurations(f *parquet.File) map[string]time.Duration {
+	const header, fields, name, kind, details, unit = 8, 6, 4, 8, 10, 4 // slots in their tables
+	const duration, millisecond = 18, 1
+	text, _ := f.Lookup("ARROW:schema")
+	b, _ := base64.StdEncoding.DecodeString(text)
+	b, found := bytes.CutPrefix(b, []byte("\xff\xff\xff\xff"))
+	if !found {
+		return nil
+	}
+	follow := func(at flatbuffers.UOffsetT) *flatbuffers.Table {
+		return &flatbuffers.Table{Bytes: b, Pos: at + flatbuffers.GetUOffsetT(b[at:])}
+	}
+	message, units := follow(4), map[string]time.Duration{} // behind its length
+	schema := follow(message.Pos + flatbuffers.UOffsetT(message.Offset(header)))
+	list := flatbuffers.UOffsetT(schema.Offset(fields))
+	for i := range flatbuffers.UOffsetT(schema.VectorLen(list)) {
+		if field := follow(schema.Vector(list) + 4*i); field.GetByteSlot(kind, 0) == duration {
+			k := follow(field.Pos+flatbuffers.UOffsetT(field.Offset(details))).GetInt16Slot(unit, millisecond)
+			column := field.String(field.Pos + flatbuffers.UOffsetT(field.Offset(name)))
+			units[column] = []time.Duration{time.Second, time.Millisecond, time.Microsecond, time.Nanosecond}[k]
+		}
+	}
+	return units
 }
 
 func damagedParquet(err *error) {
@@ -67,16 +173,22 @@ func damagedParquet(err *error) {
 
 func (p *parquetRows) next() (r row) {
 	defer damagedParquet(&r.err)
-	if n, err := p.reader.ReadRows(p.row[:]); n == 0 && (err == nil || err == io.EOF) {
+	if n, err := p.readers[0].ReadRows(p.row[:]); n == 0 && err == io.EOF && len(p.readers) > 1 {
+		p.readers = p.readers[1:]
+		return p.next()
+	} else if n == 0 && (err == nil || err == io.EOF) {
 		return row{err: io.EOF}
 	} else if n == 0 {
 		return row{err: fmt.Errorf("the Parquet file cannot be read to its end, it is damaged: %w", err)}
 	}
 	p.line++
-	r = row{cells: make([]string, len(p.types)), line: p.line}
-	for j, v := range p.row[0] {
-		r.cells[j] = parquetCell(v, p.types[j])
-		p.bytes += 1 + len(r.cells[j])
+	r = row{cells: make([]string, p.width), line: p.line}
+	p.bytes += len(p.row[0])
+	for _, v := range p.row[0] {
+		if c, ok := p.columns[v.Column()]; ok {
+			r.cells[c.place] = c.cell(v)
+			p.bytes += len(r.cells[c.place])
+		}
 	}
 	if p.bytes > maxUnpacked {
 		return row{err: fmt.Errorf("this Parquet file has over %d MB when it is unpacked: save it as CSV", maxUnpacked>>20)}
@@ -84,8 +196,15 @@ func (p *parquetRows) next() (r row) {
 	return r
 }
 
-// parquetCell writes a value as pandas writes it into a CSV file.
-func parquetCell(v parquet.Value, logical *format.LogicalType) string {
+type parquetColumn struct {
+	place    int // in a row
+	kind     parquet.Type
+	duration time.Duration // the unit, if its numbers are durations
+}
+
+// cell writes a value as pandas writes it into a CSV file. Durations are minutes.
+func (c parquetColumn) cell(v parquet.Value) string {
+	logical, older := c.kind.LogicalType(), c.kind.ConvertedType()
 	switch {
 	case v.IsNull():
 		return ""
@@ -98,20 +217,49 @@ func parquetCell(v parquet.Value, logical *format.LogicalType) string {
 	case v.Kind() == parquet.Float || v.Kind() == parquet.Double:
 		x, _ := strconv.ParseFloat(v.String(), 64)
 		return decimal(x)
+	case c.duration != 0:
+		return decimal(float64(v.Int64())*float64(c.duration)/float64(time.Minute)) + " minutes"
+	case older != nil && *older == deprecated.Interval:
+		part := func(i int) float64 { return float64(binary.LittleEndian.Uint32(v.ByteArray()[4*i:])) }
+		months, days, milliseconds := part(0), part(1), part(2)
+		return decimal((30*months+days)*24*60+milliseconds/60_000) + " minutes"
 	case logical == nil:
-		return v.String()
+		return textOrHex(v)
 	}
 	switch kind := logical.Value.(type) {
 	case *format.DateType:
-		return isoDate(Date(float64(v.Int64())), false)
+		return isoDate(Date(float64(v.Int32())), false)
 	case *format.TimestampType:
 		return isoDate(time.Unix(v.Int64()/int64(time.Second/kind.Unit.Value.Duration()), 0).UTC(), false)
 	case *format.TimeType:
 		return isoDate(time.Unix(v.Int64()/int64(time.Second/kind.Unit.Value.Duration()), 0).UTC(), true)
 	case *format.DecimalType:
-		return decimal(Shift(unscaled(v), -int(kind.Scale)))
+		if kind.Scale == 0 { // an id keeps all its digits
+			return wholeNumber(v).String()
+		}
+		x, _ := wholeNumber(v).Float64()
+		return decimal(Shift(x, -int(kind.Scale)))
+	case *format.IntType:
+		if !kind.IsSigned && v.Kind() == parquet.Int32 {
+			return fmt.Sprint(v.Uint32())
+		} else if !kind.IsSigned {
+			return fmt.Sprint(v.Uint64())
+		}
+	case *format.Float16Type:
+		return decimal(float64(float16.Frombits(binary.LittleEndian.Uint16(v.ByteArray())).Float32()))
+	case *format.UUIDType:
+		return uuid.UUID(v.ByteArray()).String()
 	}
-	return v.String()
+	return textOrHex(v)
+}
+
+// textOrHex writes bytes that are no text, such as those of a geometry, in hexadecimal digits.
+func textOrHex(v parquet.Value) string {
+	s := v.String()
+	if !utf8.ValidString(s) || strings.Contains(s, "\x00") {
+		return fmt.Sprintf("%#x", s)
+	}
+	return s
 }
 
 // decimal writes a number so that it can be read in one way only: 1.125 might be over a thousand.
@@ -123,16 +271,18 @@ func decimal(x float64) string {
 	return s
 }
 
-// unscaled returns the digits of a decimal as a whole number.
-func unscaled(v parquet.Value) float64 {
-	if v.Kind() == parquet.Int32 || v.Kind() == parquet.Int64 {
-		return float64(v.Int64())
+// wholeNumber returns the digits of a decimal.
+func wholeNumber(v parquet.Value) *big.Int {
+	switch v.Kind() {
+	case parquet.Int32: // from a dictionary, Int64 would lose its sign
+		return big.NewInt(int64(v.Int32()))
+	case parquet.Int64:
+		return big.NewInt(v.Int64())
 	}
 	b := v.ByteArray()
 	n := new(big.Int).SetBytes(b)
 	if len(b) > 0 && b[0] > math.MaxInt8 { // two's complement
 		n.Sub(n, new(big.Int).Lsh(big.NewInt(1), uint(8*len(b))))
 	}
-	x, _ := n.Float64()
-	return x
+	return n
 }

@@ -2,13 +2,11 @@ package server
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +14,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/ml"
+	"caucus/ml/table"
 	"caucus/node/api"
 	"caucus/node/rows"
 	"caucus/node/team"
@@ -66,7 +65,7 @@ func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err
 	if len(body) == 0 {
 		q.Features, err = fromQuery(given, v.Self.Card.Card)
 	} else {
-		q, bare, err = api.ParseQuestion(strictJSON(body))
+		q, bare, err = api.ParseQuestion(table.StrictJSON(body))
 	}
 	switch {
 	case err != nil || !bare:
@@ -115,31 +114,13 @@ func readBody(c *gin.Context) ([]byte, error) {
 	return body, nil
 }
 
-var textOrNotANumber = regexp.MustCompile(`"(?:[^"\\]|\\.)*"?|NaN|-?Infinity`)
-
-// strictJSON mends what Python writes, and JSON does not have: NaN is unknown, and Infinity becomes a text.
-func strictJSON(body []byte) []byte {
-	if !bytes.Contains(body, []byte("NaN")) && !bytes.Contains(body, []byte("Infinity")) || json.Valid(body) {
-		return body
-	}
-	return textOrNotANumber.ReplaceAllFunc(body, func(found []byte) []byte {
-		switch found[0] {
-		case '"':
-			return found
-		case 'N':
-			return []byte("null")
-		}
-		return fmt.Appendf(nil, "%q", found)
-	})
-}
-
 // decode reads a JSON body.
 func decode(c *gin.Context, into any) error {
 	body, err := readBody(c)
 	if err != nil {
 		return err
 	}
-	return api.ParseJSON(strictJSON(body), into)
+	return api.ParseJSON(table.StrictJSON(body), into)
 }
 
 // fromQuery reads one row: ?Sex=female&Age=29, or ?features=5.1,3.5,1.4,0.2. What it takes by name leaves the query.

@@ -122,7 +122,7 @@ func (s *scoring) read(file *os.File) error {
 	if s.card.IsPictures() {
 		return s.readPictures(file)
 	}
-	if picture.IsFolder(s.Data) || picture.HasEnding(s.Data) {
+	if picture.IsFolder(s.Data) && table.Parts(s.Data) == nil || picture.HasEnding(s.Data) {
 		return ErrNoPictures
 	}
 	info, err := file.Stat()
@@ -130,7 +130,7 @@ func (s *scoring) read(file *os.File) error {
 		return err
 	}
 	s.Layout.Size = info.Size()
-	if info.Mode().IsRegular() {
+	if info.Mode().IsRegular() || info.IsDir() {
 		s.Layout.Progress = terminal.Progress("looking through the file")
 		whole, err := table.Open(file, s.Layout)
 		if err != nil {

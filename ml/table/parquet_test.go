@@ -1,0 +1,118 @@
+package table_test
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/parquet-go/parquet-go"
+
+	"caucus/ml/table"
+)
+
+// oneCell returns a file with one value, in a dictionary as pyarrow writes it.
+func oneCell(t *testing.T, kind parquet.Node, v parquet.Value) string {
+	var b bytes.Buffer
+	w := parquet.NewWriter(&b, parquet.NewSchema("", parquet.Group{"a": parquet.Encoded(kind, &parquet.RLEDictionary)}))
+	if _, err := w.WriteRows([]parquet.Row{{v.Level(0, 0, 0)}}); err != nil || w.Close() != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func TestTypesOfParquet(t *testing.T) {
+	int32s, int64s := parquet.Int32Value, parquet.Int64Value
+	text := func(s string) parquet.Value { return parquet.ByteArrayValue([]byte(s)) }
+	fixed := func(s string) parquet.Value { return parquet.FixedLenByteArrayValue([]byte(s)) }
+	for _, c := range []struct {
+		kind  parquet.Node
+		value parquet.Value
+		want  string
+	}{
+		{parquet.String(), text("Müller"), "Müller"},
+		{parquet.Enum(), text("red"), "red"},
+		{parquet.JSON(), text("[1]"), "[1]"},
+		{parquet.BSON(), text("\x05\x00\x00\x00\x00"), "0x0500000000"},
+		{parquet.Geometry(""), text("\x01\x01\x00"), "0x010100"},
+		{parquet.Leaf(parquet.ByteArrayType), text("plain"), "plain"},
+		{parquet.Leaf(parquet.ByteArrayType), text("\xff\xd8"), "0xffd8"},
+		{parquet.UUID(), fixed("0123456789abcde\x00"), "30313233-3435-3637-3839-616263646500"},
+		{parquet.Int(8), int32s(-5), "-5"},
+		{parquet.Int(64), int64s(-1 << 63), "-9223372036854775808"},
+		{parquet.Uint(16), int32s(65535), "65535"},
+		{parquet.Uint(32), int32s(-294_967_296), "4000000000"},
+		{parquet.Uint(64), int64s(-1), "18446744073709551615"},
+		{parquet.Decimal(2, 9, parquet.Int32Type), int32s(-1250), "-12.5"},
+		{parquet.Decimal(3, 18, parquet.Int64Type), int64s(-1125), "-1.1250"},
+		{parquet.Decimal(0, 18, parquet.Int64Type), int64s(123456789012345679), "123456789012345679"},
+		{parquet.Decimal(2, 4, parquet.FixedLenByteArrayType(2)), fixed("\xfb\x1e"), "-12.5"},
+		{parquet.Decimal(1, 4, parquet.ByteArrayType), text("\x00\xff"), "25.5"},
+		{parquet.Date(), int32s(-7246), "1950-03-01"},
+		{parquet.Time(parquet.Millisecond), int32s(3_723_000), "01:02:03"},
+		{parquet.Time(parquet.Nanosecond), int64s(3723e9), "01:02:03"},
+		{parquet.Timestamp(parquet.Millisecond), int64s(-3600e3), "1969-12-31 23:00:00"},
+		{parquet.Timestamp(parquet.Nanosecond), int64s(86400e9), "1970-01-02"},
+		{parquet.IntervalNode(), fixed("\x00\x00\x00\x00\x01\x00\x00\x00\x60\xea\x00\x00"), "1441 minutes"},
+	} {
+		if got := asCSV(t, oneCell(t, c.kind, c.value)); got != "a\n"+c.want+"\n[]" {
+			t.Errorf("%v: got %q, want %q", c.kind.Type(), got, c.want)
+		}
+	}
+}
+
+// This file has made-up rows, and is written by pyarrow. Only its own schema says that waited is a duration.
+func TestTypesOfArrow(t *testing.T) {
+	file, err := os.ReadFile("testdata/types.parquet")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const first = "1950-03-01,-12.5,3232235777,9223372036854775813,-5,1.5,00010203-0405-0607-0809-0a0b0c0d0e0f,90 minutes,"
+	if lines := strings.Split(asCSV(t, string(file)), "\n"); len(lines) < 4 || !strings.HasPrefix(lines[1], first) || !strings.HasPrefix(lines[3], ",,,,,,,,") {
+		t.Error(lines)
+	}
+}
+
+func TestColumnsOfParquet(t *testing.T) {
+	type sale struct {
+		Tags  []string `parquet:"tags,list"`
+		Where struct{ X, Y int }
+		Names map[string]int
+		Churn string
+		Store int
+	}
+	var b bytes.Buffer
+	sales := []sale{{Tags: []string{"a", "b"}, Names: map[string]int{"c": 1}, Churn: "no", Store: 7}, {Churn: "yes", Store: 8}}
+	if err := parquet.Write(&b, sales, parquet.KeyValueMetadata("pandas", `{"index_columns": [{"kind": "range"}, "Store"]}`)); err != nil {
+		t.Fatal(err)
+	}
+	if got := asCSV(t, b.String()); !strings.HasPrefix(got, "Store,tags,Where,Names,Churn\n7,,,,no\n8,,,,yes\n[Left out (several values in a cell): tags.") {
+		t.Error(got)
+	}
+}
+
+func TestAFolderOfParts(t *testing.T) {
+	type row struct{ A, B int }
+	one, two, none := asParquet(t, row{1, 2}), asParquet(t, row{3, 4}), asParquet[row](t)
+	for _, c := range []struct {
+		files map[string]string
+		want  string // empty: it is not one table
+	}{
+		{map[string]string{"_SUCCESS": "", ".part-0.crc": "", "part-0-3fa.parquet": one, "part-1-b7.parquet": none, "part-2-c0.parquet": two}, "A,B\n1,2\n3,4\n"},
+		{map[string]string{"part.0.parquet": one, "part.1.parquet": asParquet(t, struct{ B, A int }{})}, "part.1.parquet: it has other columns"},
+		{map[string]string{"part.0.parquet": one, "part.1.parquet": two[:30]}, "part.1.parquet: this Parquet file is damaged"},
+		{map[string]string{"train-0.parquet": one, "test-0.parquet": two}, ""},
+		{map[string]string{"labels.parquet": one, "cat.jpg": ""}, ""},
+	} {
+		folder := t.TempDir()
+		for name, content := range c.files {
+			if err := os.WriteFile(filepath.Join(folder, name), []byte(content), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got := pathAsCSV(t, folder); (table.Parts(folder) == nil) != (c.want == "") || !strings.HasPrefix(got, c.want) {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}
