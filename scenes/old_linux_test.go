@@ -16,7 +16,7 @@ import (
 )
 
 // releases have these commits. Their nodes must work in a team with new ones.
-var releases = map[string]string{"0.1.0": "012c680", "0.2.0": "b1f4d12", "0.3.0": "a0f57b5", "0.4.0": "41b3dda"}
+var releases = map[string]string{"0.1.0": "012c680", "0.2.0": "b1f4d12", "0.3.0": "a0f57b5", "0.4.0": "41b3dda", "0.5.0": "e0d821b"}
 
 // oldProgram is the path of a released program without its version. It is set inside the private network only.
 var oldProgram = os.Getenv("CAUCUS_SCENES_OLD_PROGRAM")
@@ -52,11 +52,12 @@ func (m *machine) serveOld(args ...string) *node {
 func TestOldNodes(t *testing.T) {
 	t.Parallel()
 	for _, versions := range [][]string{
-		{"new", "0.1.0", "0.2.0", "0.3.0", "0.4.0"},
-		{"0.1.0", "new", "0.3.0", "0.4.0", "0.2.0"},
-		{"0.2.0", "0.3.0", "new", "0.1.0", "0.4.0"},
-		{"0.3.0", "new", "0.4.0", "0.2.0", "0.1.0"},
-		{"0.4.0", "new", "0.1.0", "0.2.0", "0.3.0"},
+		{"new", "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"},
+		{"0.1.0", "new", "0.3.0", "0.5.0", "0.4.0", "0.2.0"},
+		{"0.2.0", "0.3.0", "new", "0.1.0", "0.4.0", "0.5.0"},
+		{"0.3.0", "new", "0.4.0", "0.5.0", "0.2.0", "0.1.0"},
+		{"0.4.0", "new", "0.5.0", "0.1.0", "0.2.0", "0.3.0"},
+		{"0.5.0", "new", "0.1.0", "0.2.0", "0.3.0", "0.4.0"},
 	} {
 		t.Run(versions[0]+" invites", func(t *testing.T) {
 			t.Parallel()
@@ -70,9 +71,9 @@ func TestOldNodes(t *testing.T) {
 				}
 				join = []string{"--join", nodes[0].invite}
 			}
-			answer(t, "ok 5/5", nodes...)
+			answer(t, "ok 6/6", nodes...)
 			nodes[2].restart()
-			answer(t, "ok 5/5", nodes...)
+			answer(t, "ok 6/6", nodes...)
 		})
 	}
 }
@@ -171,7 +172,7 @@ func TestRollingUpdate(t *testing.T) {
 // A script with two lines starts the same two nodes after an update, and on the day after it.
 func TestAScriptAfterAnUpdate(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"0.2.0", "0.3.0", "0.4.0"} {
+	for _, release := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0"} {
 		m, second := newMachine(t), []string{"--model", "randforest", "--join", "localhost:5001"}
 		nodes := []*node{m.serveRelease(release), m.serveRelease(release, second...)}
 		for range 2 {

@@ -3,79 +3,208 @@ package tests
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"math"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"caucus/cluster/identity"
+	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/fit"
+	"caucus/ml/picture"
+	"caucus/node"
 	"caucus/node/api"
-	"caucus/node/labels"
+	"caucus/node/pack"
 )
 
-// What 0.1.0 wrote is in testdata/0.1.0, and opens in every later release.
+// A release has its files in testdata. What it wrote and sent opens in every later one.
+type release struct {
+	version string
+	models  int // files
 
-func TestStoredModels(t *testing.T) {
-	files, _ := filepath.Glob("tests/testdata/0.1.0/models/*.caucus")
-	if len(files) != 6 {
-		t.Fatalf("there are %d model files, want one of each kind", len(files))
-	}
-	weight := []ml.Value{ml.Number(20), ml.Number(5.5), {}}
-	colour := []ml.Value{ml.Text("white"), ml.Text("black"), ml.Text("brown")}
-	born := []ml.Value{{}, ml.Text("2019-03-01"), ml.Text("2014-07-09")}
-	for _, file := range files {
-		b, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		model, err := fit.Load(bytes.NewReader(b))
-		if err != nil {
-			t.Errorf("%s: %v", file, err)
-			continue
-		}
-		var want api.Predictions
-		if b, err = os.ReadFile(file[:len(file)-len("caucus")] + "json"); err != nil || json.Unmarshal(b, &want) != nil {
-			t.Fatal("no expected answers: ", err)
-		}
-		rows := make([]ml.Row, 3)
-		for i := range rows {
-			rows[i] = ml.Row{weight[i], colour[i], born[i]}
-		}
-		got, err := model.Predict(t.Context(), rows)
-		if err != nil {
-			t.Errorf("%s: %v", file, err)
-			continue
-		}
-		for i, p := range got {
-			if float64(p.Label) != *want.Predictions[i] || math.Abs(p.Probabilities[1]-want.Probabilities[i][1]) > 1e-9 {
-				t.Errorf("%s, row %d: got %v, want %v", file, i, p, want.Probabilities[i])
-			}
+	// Of ana, whose state folder is there.
+	model         string
+	settings      configs.Settings
+	row           string // that she was asked, in JSON
+	labelled      int    // rows
+	tested, right int    // of these, on which her model file is measured, and right
+
+	// Only if there is a packed team.
+	hidden string // a word that strangers don't see
+	told   string // one that they see
+}
+
+var releases = []release{
+	{
+		version: "0.2.0", models: 11, model: "depot-knn", settings: configs.Settings{"model": "knn", "drop": "price"},
+		row: `{"weight": 14, "discount": 10, "wrap": "box"}`, labelled: 24, tested: 24, right: 22,
+	},
+	{
+		version: "0.3.0", models: 15, model: "zone-linear", settings: configs.Settings{"model": "linear", "drop": "fare"},
+		row: `[14, "10%", "2024-03-05 12:30", "city"]`, labelled: 24, tested: 24, right: 22,
+		hidden: "cargo", // the file does not say which words are rare
+	},
+	{
+		version: "0.4.0", models: 15, model: "shape-linear", settings: configs.Settings{"here": "true", "groups": "6", "drop": "minutes"},
+		row: `{"grams": 610, "flour": "rye", "baked": "2025-09-30"}`, labelled: 24, tested: 24, right: 21, hidden: "einkorn", told: "wheat",
+	},
+	{
+		version: "0.5.0", models: 15, model: "taste-linear", settings: configs.Settings{"groups": "6", "drop": "taster,minutes"},
+		row: `{"heat": 83, "leaf": "green"}`, labelled: 20, tested: 10, right: 8, // it has learnt from the others
+		hidden: "jasmine", told: "green",
+	},
+}
+
+func (r release) path(file string) string { return "tests/testdata/" + r.version + "/" + file }
+
+func (r release) features() (row api.Features) {
+	err := json.Unmarshal([]byte(r.row), &row)
+	return must(row, err)
+}
+
+func TestWhatReleasesHaveStored(t *testing.T) {
+	for _, r := range releases {
+		t.Run(r.version+" models", r.checkModels)
+		t.Run(r.version+" replies", r.checkReplies)
+		t.Run(r.version+" settings", r.checkSettings)
+		t.Run(r.version+" team", r.checkTeam)
+		if r.hidden != "" {
+			t.Run(r.version+" pack", r.checkPack)
 		}
 	}
 }
 
-func TestStoredFolder(t *testing.T) {
-	root := t.TempDir()
-	if err := os.CopyFS(root, os.DirFS("tests/testdata/0.1.0/state/nodes")); err != nil {
-		t.Fatal(err)
+func (r release) checkModels(t *testing.T) {
+	files := must(filepath.Glob(r.path("models/*.caucus")))
+	if len(files) != r.models {
+		t.Fatalf("there are %d model files, want %d", len(files), r.models)
 	}
-	folder, err := identity.OpenFolder(root, "ana")
-	if err != nil {
-		t.Fatal(err)
+	near := func(a, b float64) bool { return math.Abs(a-b) < 1e-9 }
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			got := r.predict(t, startWith(t, file, node.Config{StateRoot: t.TempDir()}).URL)
+			want := stored[api.Predictions](strings.TrimSuffix(file, "caucus") + "json")
+			if !slices.Equal(got.Labels, want.Labels) ||
+				!slices.EqualFunc(got.Predictions, want.Predictions, func(a, b *float64) bool { return near(*a, *b) }) ||
+				!slices.EqualFunc(slices.Concat(got.Probabilities...), slices.Concat(want.Probabilities...), near) {
+				t.Errorf("got %s\nwant %s", must(json.Marshal(got)), must(json.Marshal(want)))
+			}
+		})
 	}
-	defer folder.Close()
-	if id := folder.Key().ID(); id != "dx4x52qni7svxtfrizue564cgjdc73zs" {
-		t.Errorf("the node is %s now", id)
+}
+
+func (r release) checkReplies(t *testing.T) {
+	types := map[string]any{
+		"card.json": &api.Card{}, "consensus.json": &api.Consensus{}, "labels.json": &api.Labels{},
+		"members.json": &api.Members{}, "weights.json": &api.Weights{},
 	}
-	store, err := labels.Open(folder, nil, nil)
-	if err != nil {
-		t.Fatal(err)
+	for _, file := range must(os.ReadDir(r.path("replies"))) {
+		path, reply := r.path("replies/"+file.Name()), types[file.Name()]
+		if err := json.Unmarshal(must(os.ReadFile(path)), reply); err != nil || !contains(asJSON(reply), stored[any](path)) {
+			t.Errorf("%s has lost a field: %s, %v", path, must(json.Marshal(reply)), err)
+		}
 	}
-	if n := len(store.Rows()); n != 24 {
-		t.Errorf("it has %d labelled rows, want 24", n)
+}
+
+func (r release) checkSettings(t *testing.T) {
+	l := configs.ReadLast(r.path("state/nodes/ana"))
+	target, _, _ := strings.Cut(r.model, "-")
+	if !contains(asJSON(l.Had), asJSON(r.settings)) || l.Task.Target != target || !l.Labelled || len(l.Teammates) != 1 || len(l.TeamTasks()) != 1 {
+		t.Errorf("got %+v", l)
+	}
+}
+
+func (r release) checkTeam(t *testing.T) {
+	ana := r.startAna(t, r.copyState(t, time.Now().Format(time.DateOnly), nil))
+	card := stored[map[string]any](r.path("replies/card.json"))
+	for _, other := range []string{"version", "here", "choice"} { // these are of the node, and not of its model
+		delete(card, other)
+	}
+	if r.version == "0.4.0" { // it rounded the last date for the owner, too
+		delete(card, "columns")
+	}
+	if got := must(ana.Card(t.Context())); !contains(asJSON(got), card) {
+		t.Errorf("the card is %s", must(json.Marshal(got)))
+	}
+	if r.version != "0.2.0" { // which has no such reply here
+		_, token, _ := strings.Cut(stored[api.Members](r.path("replies/members.json")).JoinLink, "#join=")
+		if link := must(ana.Members(t.Context())).JoinLink; !strings.HasSuffix(link, token) {
+			t.Errorf("the link is %s now", link)
+		}
+	}
+	r.checkAnswer(t, ana)
+	awaitRight(t, ana, "ana", r.right, r.tested)
+	one := []api.Labelled{{Features: new(r.features()), Label: stored[api.Consensus](r.path("replies/consensus.json")).Label}}
+	if got := must(ana.AddLabels(t.Context(), one)); got.Used != r.labelled+1 || got.Given["ana"] != r.labelled+1 {
+		t.Errorf("with one more she has %+v, and had %d labelled rows", got, r.labelled)
+	}
+}
+
+func (r release) checkPack(t *testing.T) {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	team := must(pack.Read(must(os.ReadFile(r.path("team.caucus")))))
+	n := must(node.Start(t.Context(), node.Config{Model: team, Listen: "127.0.0.1:0"}))
+	defer n.Close()
+	got, want := r.predict(t, n.URL()), stored[api.Predictions](r.path("team.json"))
+	if !slices.Equal(got.Labels, want.Labels) || len(team.View().Voters) != 2 {
+		t.Errorf("%d members say %q, want 2 that say %q", len(team.View().Voters), got.Labels, want.Labels)
+	}
+	if card := fmt.Sprint(must(api.NewClient(n.URL(), "").Card(t.Context()))); !strings.Contains(card, r.told) || strings.Contains(card, r.hidden) {
+		t.Errorf("a stranger should see only the common words: %s", card)
+	}
+}
+
+// A pack of 0.3.0 does not say which words are rare, so only its owner sees them.
+func TestStoredPackWithUncountedWords(t *testing.T) {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	team := must(pack.Read(must(os.ReadFile("tests/testdata/0.3.0/team.caucus"))))
+	n := must(node.Start(t.Context(), node.Config{Model: team, Listen: "127.0.0.1:0"}))
+	defer n.Close()
+	_, password, _ := strings.Cut(n.PageLink(), "#password=")
+	for password, sees := range map[string]bool{"": false, password: true} {
+		client := api.NewClient(n.URL(), password)
+		typo := api.Features{ByName: map[string]ml.Value{"km": ml.Number(3), "bike": ml.Text("carg")}}
+		card, answer := must(client.Card(t.Context())), must(client.Consensus(t.Context(), typo, api.Options{}))
+		if text := fmt.Sprint(card.Columns, answer.Notes); strings.Contains(text, "cargo") != sees {
+			t.Errorf("with the password %q: %s", password, text)
+		}
+	}
+}
+
+func TestStoredPictures(t *testing.T) {
+	r := release{version: "0.5.0"}
+	cy := startWith(t, r.path("cups.caucus"), node.Config{Name: "cy", StateRoot: r.copyState(t, "2026-12-26", nil)})
+	dark := api.Features{List: ml.Row{ml.Text(picture.Inline(must(os.ReadFile(r.path("dark.png")))))}}
+	if got := must(cy.Consensus(t.Context(), dark, api.Options{})); got.Label != "dark" {
+		t.Errorf("got %+v", got)
+	}
+	awaitRight(t, cy, "cy", 2, 2)
+}
+
+// For this node, years have passed, or its clock is wrong.
+func TestALentCopyOutlastsAnyTime(t *testing.T) {
+	r := releases[len(releases)-1]
+	root := r.copyState(t, "2019-01-01", map[string]string{"cy": "2020-06-30", "di": "2020-06-10", "eve": "2020-05-01"})
+	for _, start := range []string{"first start", "second start"} {
+		t.Run(start, func(t *testing.T) { r.checkAnswer(t, r.startAna(t, root)) })
+	}
+	if copies := must(filepath.Glob(root + "/ana/lent/*")); len(copies) != 1 {
+		t.Errorf("the copies on the disk are %q", copies)
+	}
+	var names []string
+	for _, contact := range stored[[]struct{ Name string }](root + "/ana/members.json") {
+		names = append(names, contact.Name)
+	}
+	if !slices.Equal(slices.Sorted(slices.Values(names)), []string{"ben", "cy", "di"}) {
+		t.Errorf("ana knows %q. She should forget only eve, who has lent nothing, and was gone a month before the others", names)
 	}
 }
 
@@ -93,4 +222,110 @@ func TestFolderOfALaterRelease(t *testing.T) {
 	if _, err := identity.OpenFolder(root, "node"); err == nil || !strings.Contains(err.Error(), "a newer Caucus has written the folder") {
 		t.Errorf("got %v", err)
 	}
+}
+
+// copyState copies the state folders. Ana has last seen ben, who has lent his model, on one day, and further
+// members on other days. No node is at their address.
+func (r release) copyState(t *testing.T, ben string, others map[string]string) (root string) {
+	root = t.TempDir()
+	if err := os.CopyFS(root, os.DirFS(r.path("state/nodes"))); err != nil {
+		t.Fatal(err)
+	}
+	away := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(away.Close)
+	contacts := stored[[]map[string]any](root + "/ana/members.json")
+	contacts[0]["seen"], contacts[0]["urls"] = ben, []string{away.URL}
+	for name, seen := range others {
+		contacts = append(contacts, map[string]any{"id": strings.Repeat(name[:1], 32), "name": name, "seen": seen})
+	}
+	if err := os.WriteFile(root+"/ana/members.json", must(json.Marshal(contacts)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return root
+}
+
+func (r release) startAna(t *testing.T, root string) *api.Client {
+	config := node.Config{Name: "ana", StateRoot: root, Drop: strings.Split(r.settings["drop"], ",")}
+	return startWith(t, r.path("models/"+r.model+".caucus"), config)
+}
+
+// startWith starts a node with a model file.
+func startWith(t *testing.T, file string, c node.Config) *api.Client {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	c.Model, c.Listen, c.For = must(fit.Load(bytes.NewReader(must(os.ReadFile(file))))), "127.0.0.1:0", api.ForAnyone
+	n := must(node.Start(t.Context(), c))
+	t.Cleanup(func() { n.Close() })
+	_, password, _ := strings.Cut(n.PageLink(), "#password=")
+	return api.NewClient(n.URL(), password)
+}
+
+// predict asks a node the question that the release was asked.
+func (r release) predict(t *testing.T, url string) (got api.Predictions) {
+	t.Helper()
+	reply := must(http.Post(url+"/predict", "application/json", bytes.NewReader(must(os.ReadFile(r.path("question.json"))))))
+	defer reply.Body.Close()
+	if err := json.NewDecoder(reply.Body).Decode(&got); err != nil {
+		t.Fatal(err)
+	}
+	return got
+}
+
+// checkAnswer compares the votes of ana, and of the copy that ben lent, with those of that day.
+func (r release) checkAnswer(t *testing.T, ana *api.Client) {
+	t.Helper()
+	got, want := must(ana.Consensus(t.Context(), r.features(), api.Options{Wait: "all"})), stored[api.Consensus](r.path("replies/consensus.json"))
+	if got.Label != want.Label || !slices.EqualFunc(got.Votes, want.Votes, func(a, b api.Vote) bool {
+		return a.Node == b.Node && a.Probabilities[want.Label] == b.Probabilities[want.Label]
+	}) {
+		t.Errorf("got %+v\nwant %+v", got, want)
+	}
+}
+
+// awaitRight waits until a member is measured on all labelled rows of a node.
+func awaitRight(t *testing.T, n *api.Client, name string, right, labelled int) {
+	t.Helper()
+	var weights api.Weights
+	isRight := func(m api.MemberWeight) bool { return m.Name == name && m.Correct == right }
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+		weights = must(n.Weights(t.Context()))
+		if weights.Labels == labelled && slices.ContainsFunc(weights.Members, isRight) {
+			return
+		}
+	}
+	t.Errorf("%s should be right on %d of %d labelled rows: %+v", name, right, labelled, weights)
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func stored[T any](file string) (value T) {
+	err := json.Unmarshal(must(os.ReadFile(file)), &value)
+	return must(value, err)
+}
+
+// contains reports whether JSON has all that the older one has.
+func contains(now, old any) bool {
+	switch old := old.(type) {
+	case map[string]any:
+		fields, _ := now.(map[string]any)
+		for name, value := range old {
+			if !contains(fields[name], value) {
+				return false
+			}
+		}
+		return true
+	case []any:
+		items, _ := now.([]any)
+		return slices.EqualFunc(items, old, contains)
+	}
+	return reflect.DeepEqual(now, old)
+}
+
+func asJSON(value any) (plain any) {
+	err := json.Unmarshal(must(json.Marshal(value)), &plain)
+	return must(plain, err)
 }

@@ -1,0 +1,79 @@
+package tests
+
+import (
+	"bytes"
+	"encoding/json"
+	"math"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/ml/fit"
+	"caucus/node/api"
+	"caucus/node/labels"
+)
+
+// What 0.1.0 wrote is in testdata/0.1.0, and opens in every later release.
+
+func TestStoredModels(t *testing.T) {
+	files, _ := filepath.Glob("tests/testdata/0.1.0/models/*.caucus")
+	if len(files) != 6 {
+		t.Fatalf("there are %d model files, want one of each kind", len(files))
+	}
+	weight := []ml.Value{ml.Number(20), ml.Number(5.5), {}}
+	colour := []ml.Value{ml.Text("white"), ml.Text("black"), ml.Text("brown")}
+	born := []ml.Value{{}, ml.Text("2019-03-01"), ml.Text("2014-07-09")}
+	for _, file := range files {
+		b, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		model, err := fit.Load(bytes.NewReader(b))
+		if err != nil {
+			t.Errorf("%s: %v", file, err)
+			continue
+		}
+		var want api.Predictions
+		if b, err = os.ReadFile(file[:len(file)-len("caucus")] + "json"); err != nil || json.Unmarshal(b, &want) != nil {
+			t.Fatal("no expected answers: ", err)
+		}
+		rows := make([]ml.Row, 3)
+		for i := range rows {
+			rows[i] = ml.Row{weight[i], colour[i], born[i]}
+		}
+		got, err := model.Predict(t.Context(), rows)
+		if err != nil {
+			t.Errorf("%s: %v", file, err)
+			continue
+		}
+		for i, p := range got {
+			if float64(p.Label) != *want.Predictions[i] || math.Abs(p.Probabilities[1]-want.Probabilities[i][1]) > 1e-9 {
+				t.Errorf("%s, row %d: got %v, want %v", file, i, p, want.Probabilities[i])
+			}
+		}
+	}
+}
+
+func TestStoredFolder(t *testing.T) {
+	root := t.TempDir()
+	if err := os.CopyFS(root, os.DirFS("tests/testdata/0.1.0/state/nodes")); err != nil {
+		t.Fatal(err)
+	}
+	folder, err := identity.OpenFolder(root, "ana")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer folder.Close()
+	if id := folder.Key().ID(); id != "dx4x52qni7svxtfrizue564cgjdc73zs" {
+		t.Errorf("the node is %s now", id)
+	}
+	store, err := labels.Open(folder, nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if n := len(store.Rows()); n != 24 {
+		t.Errorf("it has %d labelled rows, want 24", n)
+	}
+}
