@@ -42,7 +42,7 @@ const who = "\x00"
 
 // Differences lists where files seem to mean something else than the first one. What costs a vote comes first.
 func Differences(files []*File) []api.Difference {
-	return collect(files, otherMeaning, otherScales, otherUnits, otherNames, otherWords)
+	return collect(files, otherMeaning, otherSpellings, otherScales, otherUnits, otherNames, otherWords)
 }
 
 // collect lists what the finders say of each file. Members that differ in the same way share a line, which has the

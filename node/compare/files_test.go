@@ -188,3 +188,20 @@ func BenchmarkTable(b *testing.B) {
 		compare.Table(files, nil)
 	}
 }
+
+func TestLabelsThatLookAlike(t *testing.T) {
+	for _, c := range []struct{ ana, bo, want string }{
+		{"paper,rock,scissors", "Paper,Rock,Scissor", `bo has the label "Scissor", and you have "scissors". They count as two.`},
+		{"bean,tomato", "bean,Tomatoes", `"Tomatoes", and you have "tomato"`},
+		{"fist,thumbs_up", "fist,Thumbs up", `"Thumbs up", and you have "thumbs_up"`},
+		{"cup,glass,glasses", "cup,glasses", ""},
+		{"cup,glass", "cup,glass,glasses", ""},
+		{"none,typical,Austria,stage II,A,-100", "none,atypical,Australia,stage III,AS,100", ""},
+	} {
+		ana, bo := file("ana"), file("bo")
+		ana.Labels, bo.Labels = strings.Split(c.ana, ","), strings.Split(c.bo, ",")
+		if got := said(ana, bo); !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}

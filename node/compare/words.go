@@ -3,6 +3,7 @@ package compare
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"caucus/ml"
@@ -91,6 +92,33 @@ func otherWords(files []*File, f *File) (found []api.Difference) {
 		}
 	}
 	return found
+}
+
+// otherSpellings pairs labels that only one of two files has, if they differ only in a plural, or in what stands between
+// their words. Labels that differ in another letter are too often different things.
+func otherSpellings(files []*File, f *File) (found []api.Difference) {
+	own, byForm := files[0], map[string]string{}
+	for _, mine := range own.Labels {
+		for _, form := range wordForms(mine) {
+			byForm[form] = mine
+		}
+	}
+	for _, its := range f.Labels {
+		mine, ok := byForm[wordForms(its)[0]]
+		if ok && len(mine) >= 3 && ml.MatchLabel(own.Labels, its) < 0 && ml.MatchLabel(f.Labels, mine) < 0 && f.OtherTask == "" {
+			const text = who + " has the label %.60q, and you have %.60q. They count as two. The same label? Then give it one name."
+			found = append(found, api.Difference{Kind: api.InLabels, Text: fmt.Sprintf(text, its, mine)})
+		}
+	}
+	return found
+}
+
+var betweenWords = regexp.MustCompile(`(\pL)[ _-]+(\pL)`)
+
+// wordForms returns a label as one word, and what may be its plural or its singular.
+func wordForms(label string) []string {
+	w := betweenWords.ReplaceAllString(strings.ToLower(label), "$1$2")
+	return []string{w, w + "s", w + "es", strings.TrimSuffix(w, "s"), strings.TrimSuffix(w, "es")}
 }
 
 // isOneWord reports whether all cells are a word such as 1Fam, which was read as a number with a unit.
