@@ -33,6 +33,7 @@ func showFacts(model ml.Model, dropped []string) {
 		return
 	}
 	madeOf, card := "", m.Card()
+	card.Facts = m.Facts()
 	if m.MadeOf() != "" {
 		madeOf = "It is made of " + m.MadeOf() + "."
 	}

@@ -2,6 +2,7 @@
 package fit
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -50,12 +51,16 @@ type Model struct {
 	params map[string]float64          // as in Options
 	table  weak.Pointer[dataset.Table] // that it was fitted on
 	unseen heldOut                     // if New has asked about enough rows for UnseenAnswers
+	facts  *ml.Facts                   // see Facts
 
 	reliance *relianceTest // only while New runs
 }
 
 // Card returns what the model predicts, and how well.
 func (m *Model) Card() ml.Card { return m.card }
+
+// Facts returns those of the card. Right after fitting, they may name more columns that give the answer away.
+func (m *Model) Facts() *ml.Facts { return cmp.Or(m.facts, m.card.Facts) }
 
 // veryLarge is the number of rows from which a model does not miss those that are held out. So it is fitted only once.
 const veryLarge = 500_000
@@ -90,7 +95,7 @@ func New(ctx context.Context, t *dataset.Table, o Options) (*Model, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.reliance.result(ctx, m.card.Facts)
+	m.facts = m.reliance.result(ctx, m.card.Facts)
 	m.reliance = nil
 	if o.Progress != nil {
 		o.Progress(1)

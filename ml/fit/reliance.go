@@ -19,6 +19,7 @@ const (
 	triedColumns = 24    // those that tell most alone
 	triedRows    = 500   // held-out ones, which are asked again for each column
 	aloneRows    = 2000  // for models of a few columns
+	mostLeaking  = 6     // columns that give the answer away together
 	giveAwayFrom = 0.98  // accuracy or R²
 	exactFrom    = 0.998 // then the answer seems to be computed from them
 )
@@ -86,10 +87,11 @@ func squaredErrors(answers [][]float64, right models.Data) (errors []float64) {
 	return errors
 }
 
-// result adds to the facts what the model relies on. A model that has learnt nothing relies on nothing.
-func (r *relianceTest) result(ctx context.Context, f *ml.Facts) {
+// result adds to the facts what the model relies on. A model that has learnt nothing relies on nothing. It returns
+// f, or a copy in which more columns give the answer away than a card may name.
+func (r *relianceTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 	if f == nil || len(r.errors) == 0 {
-		return
+		return f
 	}
 	sum, fixed := floats.Sum(r.errors), floats.Sum(r.fixed)
 	order := sampleOf(len(r.tried), len(r.tried))
@@ -110,12 +112,24 @@ func (r *relianceTest) result(ctx context.Context, f *ml.Facts) {
 	for n := 1; n <= len(relied) && sum < fixed/3; n++ {
 		suspects = append(suspects, relied[:n])
 	}
-	for _, few := range slices.CompactFunc(suspects, slices.Equal) {
-		if alone, ok := r.givesAway(ctx, few); ok {
-			f.GiveAway, f.Alone = ml.Names(pick(r.columns, few)), alone
-			return
-		}
+	for n := ml.MostNamed + 1; n <= min(mostLeaking, len(order)) && len(relied) == ml.MostNamed && sum < fixed/5; n++ {
+		suspects = append(suspects, pick(r.tried, order[:n]))
 	}
+	named := f
+	for _, few := range slices.CompactFunc(suspects, slices.Equal) {
+		if named.GiveAway != nil && (len(named.GiveAway) < ml.MostNamed || named.Alone == 1) {
+			break
+		}
+		alone, ok := r.givesAway(ctx, few)
+		if !ok || 1-alone > (1-named.Alone)/2 { // one more column must halve the errors
+			continue
+		}
+		if len(few) > ml.MostNamed {
+			named = new(*f)
+		}
+		named.GiveAway, named.Alone = ml.Names(pick(r.columns, few)), alone
+	}
+	return named
 }
 
 // givesAway reports whether a few columns alone give nearly every answer, and returns their accuracy or R².
