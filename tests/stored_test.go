@@ -142,7 +142,9 @@ func (r release) checkTeam(t *testing.T) {
 	}
 	r.checkAnswer(t, ana)
 	awaitRight(t, ana, "ana", r.right, r.tested)
-	one := []api.Labelled{{Features: new(r.features()), Label: stored[api.Consensus](r.path("replies/consensus.json")).Label}}
+	own := must(ana.Card(t.Context()))
+	fresh := api.Features{ByName: map[string]ml.Value{own.Columns[0].Name: ml.Number(70)}}
+	one := []api.Labelled{{Features: &fresh, Label: own.Labels[0]}}
 	if got := must(ana.AddLabels(t.Context(), one)); got.Used != r.labelled+1 || got.Given["ana"] != r.labelled+1 {
 		t.Errorf("with one more she has %+v, and had %d labelled rows", got, r.labelled)
 	}
