@@ -10,6 +10,7 @@ import (
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/picture"
 	"caucus/node/upstream"
 	"caucus/node/upstream/llm"
 )
@@ -19,6 +20,7 @@ func serverOptions(m configs.Model, t *dataset.Table) (o upstream.Options) {
 	switch iris := dataset.Iris().Columns; {
 	case t != nil && t.Columns[0].Picture:
 		o.Target, o.Labels, o.Columns = t.Target, t.Labels, []ml.Column{ml.PictureColumn()}
+		o.Pictures, _, _ = picture.Labelled(m.Data.File, picture.Train) // none if t is from a list
 	case t != nil:
 		o.Target, o.Labels, o.Number, o.Columns = t.Target, t.Labels, t.NumberCard(), t.Columns
 		if m.LLM == "" { // a language model sees the rows of the table as examples

@@ -1,6 +1,7 @@
 package upstream
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -58,8 +59,11 @@ func readPart(said any, card ml.Card, isRow bool) (a answer, err error) {
 	case bool:
 		return answer{label: map[bool]string{true: "True", false: "False"}[said]}, nil
 	case []any:
-		if len(said) == 1 {
+		if len(said) == 1 || len(said) > 1 && startsWithLabel(said, card) {
 			return readPart(said[0], card, true)
+		}
+		if scores := ranked(said); len(scores) > 0 {
+			return answer{named: scores}, nil
 		}
 		if !isRow && !slices.ContainsFunc(said, func(x any) bool { return !isWhole(x) }) && len(said) > 0 {
 			return a, refuse("the server answers with %d labels for one row: %.100s", len(said), show(said))
@@ -76,6 +80,33 @@ func readPart(said any, card ml.Card, isRow bool) (a answer, err error) {
 		return readObject(said, card)
 	}
 	return answer{}, refuse("the server answers without a prediction: %.100s", show(said))
+}
+
+// startsWithLabel reports whether a list is like ["cat",0.9] or [1,0.9], or ranks the labels of a picture.
+func startsWithLabel(list []any, card ml.Card) bool {
+	name, isName := list[0].(string)
+	score, isScore := number(list[1])
+	isIndex := isWhole(list[0]) && !isWhole(list[1]) && score > 0.02 // JavaScript writes two scores as [1,2e-9]
+	isLabel := isName && (!card.Predicts() || labelIndex(card.Labels, name) >= 0)
+	return len(list) == 2 && isScore && (isName || isIndex) || card.TakesFile() && isLabel
+}
+
+// ranked returns the scores in a list of ["cat",0.9] or of {"label":"cat","score":0.9}, or nil.
+func ranked(list []any) map[string]float64 {
+	scores := map[string]float64{}
+	for _, item := range list {
+		object, _ := item.(map[string]any)
+		score, ok := number(cmp.Or(object["score"], object["probability"], object["confidence"], object["prob"]))
+		if pair, _ := item.([]any); len(pair) == 2 {
+			score, ok = number(pair[1])
+		}
+		label := cmp.Or(LabelIn(item), LabelIn(object["name"]))
+		if _, isTwice := scores[label]; !ok || label == "" || isTwice { // then these may be several rows
+			return nil
+		}
+		scores[label] = score
+	}
+	return scores
 }
 
 // pythonList matches the text of a Python list with one value: [2], ['setosa'] or [np.int64(2)].

@@ -16,12 +16,12 @@ import (
 func startApps(t *testing.T) (urls map[string]string) {
 	python := ""
 	for _, p := range []string{"/usr/bin/python3", "python3"} {
-		if python == "" && exec.Command(p, "-c", "import fastapi, flask, multipart, uvicorn").Run() == nil {
+		if python == "" && exec.Command(p, "-c", "import fastapi, flask, multipart, uvicorn, PIL").Run() == nil {
 			python = p
 		}
 	}
 	if python == "" && os.Getenv("CI") == "" {
-		t.Skip("needs Python with FastAPI, Flask, python-multipart and uvicorn")
+		t.Skip("needs Python with FastAPI, Flask, Pillow, python-multipart and uvicorn")
 	}
 	apps := exec.CommandContext(t.Context(), python, "testdata/apps.py")
 	apps.Stderr = os.Stderr

@@ -108,7 +108,7 @@ func (s *Server) ask(ctx context.Context, f *guess, rows []ml.Row, answers []ml.
 		if a, err := read(said[i], card); err != nil {
 			answers[i].Abstain = err.Error()
 		} else {
-			answers[i] = a.fitting(card)
+			answers[i] = f.numbering.named(a).fitting(card)
 		}
 	}
 	return nil

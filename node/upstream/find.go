@@ -41,6 +41,7 @@ func (s *Server) find(ctx context.Context, question ml.Row) (*guess, error) {
 		defer cancel()
 		f, err := s.searchFormat(ctx, question)
 		if err == nil {
+			f.numbering, f.misfit = s.tryPictures(ctx, f)
 			s.format.Store(f)
 		}
 		return f, err
@@ -95,8 +96,10 @@ func (s *Server) try(ctx context.Context, rows []ml.Row) (_ *guess, picky []gues
 	}
 	all := slices.Concat(findGradio(ctx, s.base), described(ctx, s.base, columns), findModel(ctx, s.base))
 	best, picky, reason := s.choose(ctx, append(all, guesses(columns, findServing(ctx, s.base))...), rows)
-	if best == nil && isNumbered(columns) && !reason.busy { // nobody has said that it is about a table
-		best, _, _ = s.tryUploads(ctx, nil)
+	wantsPicture := best != nil && len(best.fields) == 1 && isPictureField(best.fields[0].Name)
+	if isNumbered(columns) && (wantsPicture || best == nil && !reason.busy) { // nobody has said that it is about a table
+		forPictures, _, _ := s.tryUploads(ctx, nil)
+		best = cmp.Or(forPictures, best)
 	}
 	if best != nil {
 		return best, nil, nil
@@ -112,7 +115,7 @@ func (s *Server) notUnderstood(ctx context.Context, no *refusal) error {
 // with different answers to different rows: a server that does not understand may answer for its default values.
 func (s *Server) choose(ctx context.Context, all []guess, rows []ml.Row) (_ *guess, refused []guess, reason *refusal) {
 	var same, picky *guess
-	learnt := false
+	learnt := s.Card().TakesFile() // then no columns are to be learnt
 	for i := 0; i < len(all); i++ {
 		g := all[i]
 		differ, err := s.test(ctx, &g, rows)
@@ -203,7 +206,8 @@ func (s *Server) test(ctx context.Context, g *guess, rows []ml.Row) (differ bool
 		if err != nil {
 			return false, err
 		}
-		if p := a.fitting(card); p.Abstain != "" && card.Predicts() {
+		anyIndex := numbering{card.Labels, card.TakesFile()} // tryPictures finds the right one
+		if p := anyIndex.named(a).fitting(card); p.Abstain != "" && card.Predicts() {
 			return false, &refusal{reason: p.Abstain, telling: wrongName}
 		}
 		if i == 0 {

@@ -131,9 +131,11 @@ func each(answer any, err error, n int) ([]any, error) {
 // A guess is a format that a server may have.
 type guess struct {
 	format
-	columns []ml.Column // as the server names them; nil if this format does not tell
-	fields  fields      // what the server allows in each column, if it says so
-	width   int         // how many values a row has, once the server has answered
+	columns   []ml.Column // as the server names them; nil if this format does not tell
+	fields    fields      // what the server allows in each column, if it says so
+	width     int         // how many values a row has, once the server has answered
+	numbering numbering
+	misfit    string // the note of tryPictures
 }
 
 // Most small servers were written for a course about Iris.

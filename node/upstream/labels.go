@@ -21,6 +21,9 @@ func (a answer) prediction(labels []string) ml.Prediction {
 	if x, err := strconv.ParseFloat(a.label, 64); err == nil && x > 0 && x < 1 && len(labels) == 2 {
 		a = answer{scores: []float64{1 - x, x}} // Keras gives only the probability of the second label
 	}
+	if whole, ok := strings.CutSuffix(a.label, ".0"); ok && !slices.Contains(labels, a.label) {
+		a.label = whole // the text 1.0 is as that number in JSON
+	}
 	p := ml.Prediction{Label: meant(labels, a.label), Trained: a.trained}
 	if scores := a.inOrder(labels); scores != nil {
 		p.Probabilities = shares(scores)

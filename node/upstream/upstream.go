@@ -15,23 +15,26 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"caucus/ml"
+	"caucus/ml/picture"
 )
 
 // Options say what the server cannot tell.
 type Options struct {
-	Target  string         // the name of the column that it predicts
-	Labels  []string       // in the order of its class numbers
-	Number  *ml.NumberCard // in place of Labels, if it predicts a number
-	Columns []ml.Column    // in its order
-	Ordered bool           // its owner has said so; else they may be in that of a table
+	Target   string         // the name of the column that it predicts
+	Labels   []string       // in the order of its class numbers
+	Number   *ml.NumberCard // in place of Labels, if it predicts a number
+	Columns  []ml.Column    // in its order
+	Ordered  bool           // its owner has said so; else they may be in that of a table
+	Pictures []picture.File // that it has learnt from
 }
 
 // Server is a model server of somebody else.
 type Server struct {
-	base    *url.URL
-	given   ml.Card // what the options say
-	names   ml.Card // of its cluster: only labels, columns and target
-	ordered bool    // the given columns are known to be in its order
+	base     *url.URL
+	given    ml.Card // what the options say
+	names    ml.Card // of its cluster: only labels, columns and target
+	ordered  bool    // the given columns are known to be in its order
+	pictures []picture.File
 	*state
 	*Sent
 }
@@ -50,7 +53,7 @@ func Open(ctx context.Context, address string, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{base: base, ordered: o.Ordered, state: &state{}, Sent: &Sent{}}
+	s := &Server{base: base, ordered: o.Ordered, pictures: o.Pictures, state: &state{}, Sent: &Sent{}}
 	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: OtherHost(base)}
 	if len(o.Columns) == 0 {
 		s.given.Columns = columnsOf(numbered("feature", 0, 4)) // most likely it is about Iris
@@ -117,6 +120,9 @@ func sameOrder(a, b []ml.Column) bool {
 func (s *Server) Notes() []string {
 	if problem, _ := s.problem.Load().(string); problem != "" {
 		return []string{problem}
+	}
+	if f := s.format.Load(); f != nil && f.misfit != "" {
+		return []string{f.misfit}
 	}
 	if pairing := s.pairing(); pairing != "" && !s.ordered {
 		return []string{pairing}

@@ -13,6 +13,10 @@ from ._lend import NotLentError
 
 MOST_SIDE, MOST_PICTURES = 1024, 16
 MOST_BYTES = 700_000  # in base64, a node takes that without its password
+BY_NAME = (
+    "The model answers with a number, and its labels are numbers, too: 1 is taken for the label 1. "
+    "If it means labels[1], return that, or give the folder of its pictures as X"
+)
 
 
 def are_pictures(X: Any) -> bool:
@@ -45,6 +49,12 @@ class PictureModel:
         names = as_list(labels) if labels is not None else list(said) if isinstance(said, dict) and not folder else []
         self.labels = [str(name) for name in names]
         self.values = dict(zip(self.labels, names))
+        # With the labels 1, 2 and 3, is the answer 1 a label or an index? The node finds out with the folder.
+        indexes = [str(i) for i in range(len(names))]
+        is_ambiguous = self.labels != indexes and not set(self.labels).isdisjoint(indexes)
+        self.node_numbers = is_ambiguous and folder is not None
+        if is_ambiguous and folder is None and isinstance(names[0], str) and isinstance(_plain(said), int):
+            self.doubt = BY_NAME
         self.card: dict[str, Any] = {
             "kind": getattr(model, "__name__", type(model).__name__).strip("<>"),
             "target": "label",
@@ -80,22 +90,37 @@ class PictureModel:
 
     def vote(self, said: Any) -> dict[str, Any]:
         """Return a label, its number, or a score for each label as the node reads them."""
-        if isinstance(said, tuple) and isinstance(said[0], str):  # with how sure it is
-            said = said[0]
-        if isinstance(said, list) and isinstance(said[0], dict):  # from a pipeline of transformers
-            said = {one["label"]: one["score"] for one in said}
+        said = _plain(said)
         if isinstance(said, dict):
             return {"probabilities": {str(label): float(x) for label, x in said.items()}}
-        said = said.tolist() if hasattr(said, "tolist") else list(said) if isinstance(said, tuple) else said
-        while isinstance(said, list) and len(said) == 1:  # a batch of one
-            said = said[0]
         if isinstance(said, list):
             return {"probabilities": probabilities([float(x) for x in said])}
+        if isinstance(said, float) and 0 <= said <= 1 and len(self.labels) == 2 and said not in self.values.values():
+            return {"probabilities": [1 - said, said]}
         is_place = isinstance(said, int) and str(said) not in self.labels and 0 <= said < len(self.labels)
-        return {"label": self.labels[said] if is_place else str(said)}
+        return {"label": self.labels[said] if is_place and not self.node_numbers else str(said)}
 
     def make_copy(self) -> bytes:
         raise NotLentError("Caucus runs no networks, so it votes only from this notebook. Leave that open")
+
+
+def _plain(said: Any) -> Any:
+    """Return an answer as a label, a number, a list of scores, or a dict of them."""
+    said = said.tolist() if hasattr(said, "tolist") else said
+    if not isinstance(said, (list, tuple)):
+        return said
+    if all(isinstance(one, dict) and "score" in one for one in said):  # from a pipeline of transformers
+        return {one["label"]: one["score"] for one in said}
+    if len(said) > 1 and all(isinstance(one, (list, tuple)) and len(one) == 2 for one in said):  # ranked
+        return {label: score for label, score in said}
+    parts = [_plain(one) for one in said]
+    if len(parts) == 1 or isinstance(parts[0], str):  # a batch of one, or the likeliest label first
+        return parts[0]
+    if len(parts) == 2 and {type(part) for part in parts} == {int, float}:
+        index, score = sorted(parts, key=lambda part: isinstance(part, float))  # torch.max has the score first
+        if isinstance(said, tuple) or 0 <= score <= 1:
+            return index
+    return parts
 
 
 def probabilities(scores: list[float]) -> list[float]:

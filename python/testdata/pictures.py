@@ -7,6 +7,7 @@ import logging
 import os
 import random
 import re
+import shutil
 import socket
 import subprocess
 import threading
@@ -156,6 +157,46 @@ assert run("consensus", "team.caucus", "new/cmyk.jpg").startswith("green")
 assert "for tables" in run("consensus", "new/cmyk.jpg", "--why", *own)
 for command in "compare", "members", "privacy", "doctor", "weights":
     run(command, *own)
+
+
+# What a function may return, with folders that are numbers. The shade of grey tells the folder.
+def shaded(folder, names):
+    for name in names:
+        for i in range(6):
+            save(Image.new("RGB", (16, 16 + i), (20 * int(name),) * 3), f"{folder}/{name}/{i}.png")
+    return sorted(names), [f"{folder}/{name}/0.png" for name in names]
+
+
+def check(function, folder, paths, expected, **settings):
+    with warnings.catch_warnings(record=True) as told:
+        warnings.simplefilter("always")
+        with caucus.share(function, folder, name=f"shades{random.getrandbits(32)}", **settings) as node:
+            got = [str(label) for label in caucus.Classifier(node).predict(paths)]
+    assert expected is None or got == expected, (got, expected)
+    return " ".join(str(warning.message) for warning in told)
+
+
+shade = lambda image: str(image.getpixel((0, 0))[0] // 20)
+for names in [str(i) for i in range(1, 13)], ["1", "2", "3"]:
+    as_text, paths = shaded(f"shades{len(names)}", names)
+    index = lambda image: as_text.index(shade(image)) if shade(image) in names else 0
+    for function, labels in [
+        (lambda image: np.eye(len(names))[index(image)], None),
+        (index, None),
+        (index, as_text),
+        (lambda image: int(shade(image)), names),
+        (lambda image: (np.int64(index(image)), np.float32(0.93)), None),
+        (lambda image: [(shade(image), 0.9), (as_text[index(image) - 1], 0.1)], None),
+    ]:
+        assert "don't fit" not in check(function, f"shades{len(names)}", paths, names, labels=labels)
+said = check(lambda image: str(int(shade(image)) % 3 + 1), "shades3", paths, None)
+assert "don't fit its folders" in said and "labels=" in said, said
+assert "labels[1]" in check(lambda image: 1, None, paths, None, labels=names)
+for name, number in ("cat", "1"), ("dog", "2"):
+    shutil.copytree(f"shades3/{number}", f"pets/{name}")
+for folder, labels in ("pets", None), (None, ["cat", "dog"]):
+    check(lambda image: np.float32([[shade(image) == "2"]]), folder, paths[:2], ["cat", "dog"], labels=labels)
+    check(lambda image: (int(shade(image) == "2"), 0.93), folder, paths[:2], ["cat", "dog"], labels=labels)
 
 # The team as a classifier, also without a password.
 with warnings.catch_warnings():

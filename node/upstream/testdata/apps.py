@@ -1,6 +1,8 @@
 """Small apps of FastAPI and Flask, as tutorials teach them. It prints the URL of each, and ends with its input."""
 
+import base64
 import enum
+import io
 import json
 import logging
 import socket
@@ -13,6 +15,7 @@ import flask
 import uvicorn
 from fastapi import Body, FastAPI, Form, Header, HTTPException, Query, UploadFile
 from flask import request
+from PIL import Image
 from pydantic import BaseModel, Field
 from werkzeug.serving import make_server
 
@@ -222,6 +225,55 @@ def own_names() -> Any:
 @with_flask("/predict/")
 def trailing_slash() -> Any:
     return {"prediction": kind(request.get_json(force=True)["petal_length"])}
+
+
+class Photo(BaseModel):
+    leaf_photo: str
+
+
+def scores_of(file: bytes) -> dict[str, float]:
+    red, green, blue, *_ = Image.open(io.BytesIO(file)).convert("RGB").getpixel((0, 0))
+    return {name: (x + 1) / (red + green + blue + 3) for name, x in [("red", red), ("green", green), ("blue", blue)]}
+
+
+def ranking(file: bytes) -> list[tuple[str, float]]:
+    return sorted(scores_of(file).items(), key=lambda pair: -pair[1])
+
+
+@with_flask()
+def base64_json() -> Any:
+    return {"label": ranking(base64.b64decode(request.get_json()["image"]))[0][0]}
+
+
+@with_flask()
+def data_url() -> Any:
+    return {"label": ranking(base64.b64decode(request.get_json()["img"].split(",")[1]))[0][0]}
+
+
+@with_fastapi()
+def base64_model(photo: Photo) -> Any:
+    return ranking(base64.b64decode(photo.leaf_photo))
+
+
+@with_flask()
+def my_image() -> Any:
+    return ranking(request.files["my_image"].read())[0][0]
+
+
+@with_flask()
+def top_two() -> Any:
+    best = ranking(request.files["image"].read())[:2]
+    return {"success": True, "predictions": [{"label": name, "probability": p} for name, p in best]}
+
+
+@with_fastapi()
+def unsorted_scores(file: UploadFile) -> Any:
+    return [{"name": name, "score": p} for name, p in scores_of(file.file.read()).items()]
+
+
+@with_fastapi()
+def ranked_names(file: UploadFile) -> Any:
+    return {"top3": [name for name, _ in ranking(file.file.read())]}
 
 
 print(json.dumps(urls), flush=True)

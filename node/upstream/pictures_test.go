@@ -1,0 +1,143 @@
+package upstream
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"image"
+	"image/color"
+	"image/png"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"caucus/ml"
+	"caucus/ml/picture"
+)
+
+func plainPicture(c color.Color) []byte {
+	var file bytes.Buffer
+	png.Encode(&file, image.NewPaletted(image.Rect(0, 0, 16, 16), color.Palette{c}))
+	return file.Bytes()
+}
+
+func labelOf(t *testing.T, m ml.Model, c color.Color) string {
+	p, err := m.Predict(t.Context(), []ml.Row{{ml.Text(picture.Inline(plainPicture(c)))}})
+	if err != nil || p[0].Abstain != "" {
+		return fmt.Sprint(p, err)
+	}
+	if shares := p[0].Probabilities; shares != nil && shares[p[0].Label] < slices.Max(shares) {
+		return "another label than its scores"
+	}
+	return m.Card().Labels[p[0].Label]
+}
+
+func TestAppsForPicturesVote(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts Python")
+	}
+	urls := startApps(t)
+	team := ml.Card{Labels: []string{"blue", "green", "red"}, Columns: []ml.Column{ml.PictureColumn()}}
+	for _, app := range []string{"base64_json", "data_url", "base64_model", "my_image", "top_two", "unsorted_scores", "ranked_names"} {
+		for _, o := range []Options{{Labels: team.Labels, Columns: team.Columns}, {}} { // with a folder, and with only a team
+			server, err := Open(t.Context(), urls[app], o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			m := server.Named(team)
+			got := labelOf(t, m, color.RGBA{G: 200, A: 255}) + " " + labelOf(t, m, color.RGBA{R: 200, A: 255})
+			if got != "green red" || server.Notes() != nil {
+				t.Errorf("%s with the labels %v: %s, notes %q", app, o.Labels, got, server.Notes())
+			}
+		}
+	}
+}
+
+// numberedFolders returns the folders 1 to 12. The shade of a picture is 20 times its folder.
+func numberedFolders(t *testing.T) Options {
+	o, folder := Options{Columns: []ml.Column{ml.PictureColumn()}}, t.TempDir()
+	for n := 1; n <= 12; n++ {
+		file := picture.File{Path: filepath.Join(folder, strconv.Itoa(n)+".png"), Label: strconv.Itoa(n)}
+		if err := os.WriteFile(file.Path, plainPicture(color.Gray{Y: uint8(20 * n)}), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		o.Labels, o.Pictures = append(o.Labels, file.Label), append(o.Pictures, file)
+	}
+	return o
+}
+
+// shadeApp answers with what say makes of the folder of an upload.
+func shadeApp(say func(folder int) any) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		file, _, err := r.FormFile("file")
+		if err != nil {
+			http.NotFound(w, r)
+			return
+		}
+		shown, _, _ := image.Decode(file)
+		red, _, _, _ := shown.At(0, 0).RGBA()
+		json.NewEncoder(w).Encode(say(max(1, int(red>>8)/20)))
+	}
+}
+
+func TestAnAppIsTriedOnItsOwnPictures(t *testing.T) {
+	o := numberedFolders(t)
+	textIndex := func(n int) int { return slices.Index(slices.Sorted(slices.Values(o.Labels)), strconv.Itoa(n)) }
+	scores := func(best int) []float64 {
+		all := slices.Repeat([]float64{0.01}, 12)
+		all[best] = 0.89
+		return all
+	}
+	for name, say := range map[string]func(int) any{
+		"name":              func(n int) any { return n },
+		"index":             func(n int) any { return n - 1 },
+		"scores":            func(n int) any { return scores(n - 1) },
+		"index as text":     func(n int) any { return textIndex(n) },
+		"scores as text":    func(n int) any { return scores(textIndex(n)) },
+		"name, with scores": func(n int) any { return map[string]any{"label": n, "scores": scores(textIndex(n))} },
+		"misfit":            func(n int) any { return (n+4)%12 + 1 },
+	} {
+		var isAway atomic.Bool
+		isAway.Store(true) // as if it starts after its node
+		app := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if isAway.Load() {
+				panic(http.ErrAbortHandler)
+			}
+			shadeApp(say)(w, r)
+		}))
+		defer app.Close()
+		m, err := Open(t.Context(), app.URL, o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		isAway.Store(false)
+		var got []string
+		for n := 1; n <= 12; n++ {
+			got = append(got, labelOf(t, m, color.Gray{Y: uint8(20 * n)}))
+		}
+		notes := strings.Join(m.Notes(), "")
+		if name == "misfit" && !strings.Contains(notes, "don't fit its folders") || name != "misfit" && (notes != "" || !slices.Equal(got, o.Labels)) {
+			t.Errorf("%s: %v, notes %q", name, got, notes)
+		}
+	}
+}
+
+func TestOwnPicturesStayOnThisMachine(t *testing.T) {
+	o := numberedFolders(t)
+	relay := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/card" {
+			t.Error("it was asked at", r.URL.Path)
+		}
+		json.NewEncoder(w).Encode(ml.Card{Labels: o.Labels, Columns: o.Columns, Asks: "other.example"})
+	}))
+	defer relay.Close()
+	if _, err := Open(t.Context(), relay.URL, o); err != nil {
+		t.Fatal(err)
+	}
+}
