@@ -62,7 +62,7 @@ func isBookkeeping(c *table.Column) bool {
 // has 0 and 1, but no 2.
 func isFormState(c *table.Column) bool {
 	uses := c.Count(1000)
-	hasName := strings.HasSuffix(c.Name, "_complete") || strings.HasPrefix(c.Name, "Complete?")
+	hasName := strings.HasSuffix(ml.ColumnKey(c.Name), "complete") || strings.HasPrefix(c.Name, "Complete?")
 	return hasName && len(uses) <= 3 && (len(uses) == 1 || uses["2"]+uses["Complete"] > 0)
 }
 
