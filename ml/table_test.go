@@ -213,8 +213,10 @@ func TestBrokenFiles(t *testing.T) {
 		{"too many columns", strings.Repeat("a,", 20_000) + "a\n" + strings.Repeat("1,", 20_000) + "1\n", "20001 columns"},
 		{"ten million cells", "a,b,label\n" + strings.Repeat("1,", 10_000_000), "line 2 is longer than 4 MB"},
 		{"unclosed quote in a large file", "a,b,label\n1,2,\"x\n" + strings.Repeat("1,2,x\n", 1_000_000), "line 2 is longer"},
-		{"decompression bomb", compress(strings.Repeat("0", 5_000_000)), "line 1 is longer"},
-		{"bomb of empty lines", compress(strings.Repeat("\n", 5_000_000)), "longer than 4 MB"},
+		{"decompression bomb", compress(strings.Repeat("0", 5_000_000)), "too large to read from a .gz"},
+		{"bomb of empty lines", compress(strings.Repeat("\n", 5_000_000)), "too large to read from a .gz"},
+		{"one long line", strings.Repeat("0", 5_000_000), "line 1 is longer"},
+		{"only empty lines", strings.Repeat("\n", 5_000_000), "longer than 4 MB"},
 		{"half a character", "\xff\xfe\x00", "only one column"},
 	} {
 		_, err := dataset.Read(strings.NewReader(test.file), dataset.Options{})
