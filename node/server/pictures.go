@@ -65,6 +65,7 @@ func (s *Server) readUpload(c *gin.Context) (q api.Question, err error) {
 	if len(q.Instances) == 1 {
 		q.Features, q.Instances = &q.Instances[0], nil
 	}
+	q.Show, q.Why = given.Get("show") == "true", given.Get("why") == "true"
 	_, err = readBody(c) // nothing is left, but this ends the time limit
 	return q, cmp.Or(err, s.addOptions(&q.Options, given))
 }

@@ -16,7 +16,7 @@ import (
 	"caucus/ml/dataset"
 )
 
-// shade returns a PNG file of one grey. Without compression, a wide one is larger than the page sends.
+// shade returns a PNG file of one grey. Without compression, a wide one has more than a megabyte.
 func shade(t *testing.T, grey uint8, width int) string {
 	var file bytes.Buffer
 	plain := image.NewPaletted(image.Rect(0, 0, width, width/2), color.Palette{color.Gray{grey}})
@@ -44,8 +44,13 @@ func TestAskingAboutAPictureOnAPhone(t *testing.T) {
 	}
 
 	p.choose("#camera", shade(t, 230, 5000))
-	p.wait(decided("day") + ` && document.querySelector(".photo").naturalWidth === 1024`)
+	p.wait(decided("day") + ` && document.querySelector(".photo").naturalWidth === 5000`)
+	p.eval(`document.getElementById("why").open = true, ""`)
+	p.wait(`document.querySelector("#reasons p:not(.muted)") !== null`)
+	p.holds(`document.querySelector("#reasons .bad-text") === null`)
 	p.holds(`document.getElementById("map").hidden && document.documentElement.scrollWidth <= 375`)
+	p.choose("#camera", shade(t, 20, 2000)+strings.Repeat("\x00", 20<<20)) // more than a node takes
+	p.wait(decided("night") + ` && document.querySelector(".photo").naturalWidth === 1024`)
 	p.drop(shade(t, 20, 40))
 	p.wait(decided("night") + ` && document.querySelector(".photo").naturalWidth === 40`)
 	p.eval(`Object.assign(document.createElement("canvas"), { width: 50 }).toBlob((transparent) => {

@@ -4,6 +4,7 @@ import { picker } from "./cluster.js";
 import { addLabels, banner, bar, byId, colour, el, fill, keepNames, percent, prose, sentence, share, table, tag, task, warnings, whole } from "./dom.js";
 import { columns, question } from "./form.js";
 import { grouped, isNumber, numberLine } from "./number.js";
+import { asSent } from "./photo.js";
 import { offerPicture } from "./picture.js";
 import { silences, voteTable } from "./votes.js";
 
@@ -42,7 +43,7 @@ export async function ask(row) {
   if (!byId("votes")) fill("answer", el("div", { class: "result muted" }, "Asking\u2026"), voteTable([]));
   byId("answer").ariaBusy = byId("truth").inert = true;
   try {
-    for await (const [name, data] of stream("/consensus", body)) {
+    for await (const [name, data] of stream("/consensus", asSent(body))) {
       if (mine !== last) return;
       if (name === "problem") throw new Error(data.error);
       if (name === "answer") {
@@ -141,7 +142,7 @@ function explain(answer, body) {
     if (!answer.label || !byId("why").open || byId("reasons").textContent) return;
     fill("reasons", el("p", { class: "muted" }, "Asking\u2026"));
     try {
-      const { because, why = [] } = answer.why ? answer : await call("/consensus", { ...body, why: true });
+      const { because, why = [] } = answer.why ? answer : await call("/consensus", asSent({ ...body, why: true }));
       if (mine === last) fill("reasons", el("p", null, because ?? "With other values, nobody votes."), reasonTable(answer, why));
     } catch (problem) {
       if (mine === last) fill("reasons", el("p", { class: "bad-text", role: "alert" }, sentence(problem.message)));

@@ -19,10 +19,11 @@ async function request(path, body, accept) {
   if (body && staysHere()) path += "?here=true";
   const headers = { Accept: accept };
   if (hasPassword()) headers.Authorization = `Bearer ${sessionStorage.getItem("password")}`;
-  if (body) headers["Content-Type"] = "application/json";
+  const isForm = body instanceof FormData;
+  if (body && !isForm) headers["Content-Type"] = "application/json";
   let reply;
   try {
-    reply = await fetch(path, { headers, method: body ? "POST" : "GET", body: body instanceof Blob ? body : body && JSON.stringify(body) });
+    reply = await fetch(path, { headers, method: body ? "POST" : "GET", body: isForm || body instanceof Blob ? body : body && JSON.stringify(body) });
   } catch {
     throw new Error("This node does not answer. Is it still running?");
   }

@@ -2,10 +2,13 @@
 import { byId, el, fill } from "./dom.js";
 import { setRow } from "./form.js";
 
-const mostBytes = 600_000; // without the password a node takes a megabyte, in base64
+const mostBytes = 20 << 20; // that a node takes
+const unreadable = /heic|heif|avif|tiff/; // types that only a browser may know
 const mostSide = 1024; // pixels; the node passes on no more
 
 let last = 0; // file; an older one is no longer asked
+/** @type {Blob | undefined} */
+let chosen;
 
 /** makePhotoBox puts two buttons in the place of the fields. */
 export function makePhotoBox() {
@@ -29,21 +32,40 @@ export function makePhotoBox() {
 export async function askAbout(file) {
   if (!file) return;
   const mine = ++last;
-  const small = await shrink(file).catch(() => file.slice(0, mostBytes)); // then the node says what is wrong with it
+  const sent = await convert(file).catch(() => file.slice(0, mostBytes)); // then the node says what is wrong with it
   const reader = new FileReader();
   reader.onload = () => {
     if (mine !== last) return;
     const answer = byId("answer").closest("section");
     if (answer.offsetTop > byId("form").offsetTop) answer.scrollIntoView(); // on a phone it is below the form
+    chosen = sent;
     setRow([reader.result]);
   };
-  reader.readAsDataURL(small);
+  reader.readAsDataURL(sent);
 }
 
-/** shrink makes a large photo small and upright here, so that it arrives soon on a slow network. */
-async function shrink(file) {
-  if (file.size <= mostBytes) return file;
-  const photo = await createImageBitmap(file), part = Math.min(1, mostSide / Math.max(photo.width, photo.height));
+/**
+ * asSent returns a question as the node gets it. About a picture, that is a form with its file.
+ * @param {{for: string, show: boolean, why: boolean}} question
+ * @returns {object | FormData}
+ */
+export function asSent(question) {
+  if (!chosen) return question;
+  const form = new FormData();
+  form.set("file", chosen, "picture");
+  for (const setting of ["for", "show", "why"]) form.set(setting, question[setting]);
+  return form;
+}
+
+/**
+ * convert makes a JPEG file of one that a node would refuse. Others stay as they are: only the node shrinks them,
+ * so the page and the terminal get the same answer.
+ * @param {File} file
+ * @returns {Promise<Blob>}
+ */
+async function convert(file) {
+  if (file.size <= mostBytes && !unreadable.test(file.type)) return file;
+  const photo = await createImageBitmap(file, { colorSpaceConversion: "none" }), part = Math.min(1, mostSide / Math.max(photo.width, photo.height));
   const canvas = el("canvas", { width: Math.ceil(part * photo.width), height: Math.ceil(part * photo.height) });
   const pen = Object.assign(canvas.getContext("2d"), { fillStyle: "white", imageSmoothingQuality: "high" });
   pen.fillRect(0, 0, canvas.width, canvas.height);
