@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml"
+	"caucus/ml/internal/phrase"
 	"caucus/ml/picture"
 	"caucus/ml/table"
 )
@@ -17,32 +18,40 @@ import (
 // openPictures reads a folder that has one folder for each label, or a table that has nothing to learn from but the
 // names of pictures. For any other file it returns nil.
 func openPictures(path string, info os.FileInfo, o Options) (*Table, error) {
-	if info.IsDir() {
+	if picture.IsFolder(path) {
 		files, notes, err := picture.Labelled(path, picture.Train)
 		if err != nil {
 			return nil, err
 		}
 		return ofPictures(files, notes, o)
 	}
-	if !info.Mode().IsRegular() || !strings.HasSuffix(strings.ToLower(path), ".csv") {
+	if !mayBeList(path, info) {
 		return nil, nil
 	}
 	isFeature := func(name string) bool { return ml.FindName(o.Drop, name) < 0 && !IDName.MatchString(name) }
 	files, _ := picture.Listed(path, o.Label, isFeature) // reading it as a table says what is wrong
-	if files = slices.DeleteFunc(files, func(f picture.File) bool { return f.Label == "" }); len(files) == 0 {
+	if !slices.ContainsFunc(files, func(f picture.File) bool { return f.Label != "" }) {
 		return nil, nil
 	}
 	return ofPictures(files, []string{"It learns from the pictures that " + path + " names."}, o)
 }
 
+func mayBeList(path string, info os.FileInfo) bool {
+	return info.Mode().IsRegular() && strings.HasSuffix(strings.ToLower(path), ".csv")
+}
+
 // ofPictures makes a row of each picture that can be read: its look.
 func ofPictures(files []picture.File, notes []string, o Options) (*Table, error) {
-	looks, leftOut := picture.Each(files, o.Layout.Progress, picture.Look)
+	all := len(files)
+	if files = slices.DeleteFunc(files, func(f picture.File) bool { return f.Label == "" }); len(files) < all {
+		notes = append(notes, fmt.Sprintf("%d of %d pictures have no label, or several, and are left out.", all-len(files), all))
+	}
+	pictures, leftOut := picture.Each(files, o.Layout.Progress, picture.Read)
 	f := &file{Table: &table.Table{Notes: append(notes, leftOut...)}, options: o}
 	t := &Table{Target: ml.PictureTarget, Columns: picture.LookColumns()}
 	var answers []string
-	for i, look := range looks {
-		if look != nil {
+	for i, p := range pictures {
+		if p != nil {
 			answers = append(answers, files[i].Label)
 		}
 	}
@@ -60,18 +69,66 @@ func ofPictures(files []picture.File, notes []string, o Options) (*Table, error)
 	for _, answer := range answers {
 		t.Y = append(t.Y, slices.Index(t.Labels, answer))
 	}
-	t.addLooks(slices.DeleteFunc(looks, func(look []float64) bool { return look == nil }))
-	t.Units = f.together(t)
+	pictures = slices.DeleteFunc(pictures, func(p *picture.Likeness) bool { return p == nil })
+	t.addLooks(pictures)
+	if t.Units = f.nearCopies(t, pictures); t.Units == nil {
+		t.Units = f.together(t)
+	}
 	t.Notes = f.Notes
 	return t, nil
 }
 
-func (t *Table) addLooks(looks [][]float64) {
+func (t *Table) addLooks(pictures []*picture.Likeness) {
 	for j := range t.Columns {
-		cells := &table.Column{Name: t.Columns[j].Name, Numbers: make([]float64, len(looks))}
-		for i, look := range looks {
-			cells.Numbers[i] = look[j]
+		cells := &table.Column{Name: t.Columns[j].Name, Numbers: make([]float64, len(pictures))}
+		for i, p := range pictures {
+			cells.Numbers[i] = p.Look[j]
 		}
 		t.cells, t.Columns[j].Typical = append(t.cells, cells), stat.Mean(cells.Numbers, nil)
 	}
+}
+
+// nearCopies is as together, for pictures that are almost the same. It returns nil if few are.
+func (f *file) nearCopies(t *Table, pictures []*picture.Likeness) []int32 {
+	atOnce := max(200, min(512, 3_000_000/t.Len())) // a large set is searched less closely
+	rows := make([][]int, len(t.Labels))
+	for row, y := range t.Y {
+		rows[y] = append(rows[y], row)
+	}
+	units, copies := make([]int32, t.Len()), 0
+	var fewScenes []string
+	for y, ofLabel := range rows {
+		some := make([]*picture.Likeness, len(ofLabel))
+		for i, row := range ofLabel {
+			some[i] = pictures[row]
+		}
+		scenes, sizes := picture.Scenes(some, atOnce), make([]int, len(some))
+		for _, first := range scenes {
+			sizes[first]++
+		}
+		most := len(some) * 3 / 4
+		for i, first := range scenes {
+			if sizes[first] > most { // without this scene, too little of the label would be left to learn from
+				first = i
+			}
+			if first != i {
+				copies++
+			}
+			units[ofLabel[i]] = int32(ofLabel[first])
+		}
+		slices.Sort(sizes)
+		if n := len(some); n >= 6 && sizes[n-1]+sizes[n-2] > most {
+			fewScenes = append(fewScenes, t.Labels[y])
+		}
+	}
+	if copies >= max(3, t.Len()/20) {
+		f.note("%d of %d pictures are near copies of others, such as turned ones or frames of one clip. "+
+			"They are held out together when the model is measured.", copies, t.Len())
+	} else {
+		units = nil
+	}
+	if fewScenes != nil {
+		f.note("The pictures of %s show only one or two scenes. Nothing can be promised for another person, place or light: add more scenes.", phrase.List(fewScenes))
+	}
+	return units
 }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"strings"
 
+	"caucus/ml/picture"
 	"caucus/ml/table"
 )
 
@@ -38,6 +39,9 @@ func Open(path string, o Options) (*Table, error) {
 	t, err := Read(f, o)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	if mayBeList(path, info) {
+		t.Notes = append(t.Notes, picture.HowToLearn(path, t.Target)...)
 	}
 	return t, nil
 }

@@ -1,9 +1,9 @@
 package picture
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -36,45 +36,66 @@ func All(root string) (files []File, err error) {
 	if !IsFolder(root) {
 		return []File{{Path: root}}, nil
 	}
-	// With the separator at its end, root may be a link.
-	err = filepath.WalkDir(root+string(filepath.Separator), func(path string, entry fs.DirEntry, err error) error {
-		switch hidden := err == nil && isHidden(entry.Name()); {
-		case hidden && entry.IsDir() && filepath.Clean(path) != filepath.Clean(root):
-			return fs.SkipDir
-		case err == nil && !hidden && !entry.IsDir() && HasEnding(path):
-			files = append(files, File{Path: path})
-		}
-		return err
-	})
+	err = walk(root, func(path string) { files = append(files, File{Path: path}) })
 	return files, err
+}
+
+func walk(folder string, visit func(path string)) error {
+	entries, err := fs.ReadDir(within(folder))
+	for _, entry := range entries {
+		switch path := filepath.Join(folder, entry.Name()); {
+		case isHidden(entry.Name()):
+		case entry.IsDir():
+			err = cmp.Or(err, walk(path, visit))
+		case HasEnding(path):
+			visit(path)
+		}
+	}
+	return err
 }
 
 // Train and Test match the folders above the labels that are for one purpose, also seg_train and test_set.
 var (
 	Train = regexp.MustCompile(`(?i)(^|[-_ ])train(ing)?($|[-_ ])`)
-	Test  = regexp.MustCompile(`(?i)(^|[-_ ])(test(ing)?|val(id|idation)?)($|[-_ ])`)
+	Test  = regexp.MustCompile(`(?i)(^|[-_ ])(test(ing)?|val(id|idation)?)\d?($|[-_ ])`)
+
+	otherSplit = regexp.MustCompile(`(?i)(^|[-_ ])(dev|eval\w*|pred(ict\w*)?|unlabell?ed)$`)
 )
 
-// Labelled returns the pictures of a folder that has one folder for each label, and what people should know.
+// classesFile has the labels of the pictures beside it, as Roboflow exports them.
+const classesFile = "_classes.csv"
+
+// Labelled returns the pictures of a folder with their labels, and what people should know. The labels are the names
+// of its folders, or are in a classesFile, or in the names of the files.
 func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string, err error) {
 	root := labelRoot(folder, split)
+	if list := filepath.Join(root, classesFile); hasClasses(root) {
+		files, err = Listed(list, "", nil)
+		return files, []string{"The labels are in " + list + "."}, cmp.Or(err, CheckInside(list, files))
+	}
 	if root != folder {
 		notes = append(notes, fmt.Sprintf("The labels are the folders in %s.", root))
 	}
 	for _, label := range subfolders(root) {
-		some, err := All(filepath.Join(root, label))
-		if err != nil {
+		path := filepath.Join(root, label)
+		if err := walk(path, func(path string) { files = append(files, File{path, label}) }); err != nil {
 			return nil, nil, err
 		}
-		for _, file := range some {
-			files = append(files, File{file.Path, label})
+		if Train.MatchString(label) && hasLabels(path) {
+			notes = append(notes, fmt.Sprintf("%s is a label, like the folders beside it. If the labels are in it, name %s.", label, path))
 		}
 	}
 	if files == nil {
+		if files = byName(root); files != nil {
+			return files, []string{fmt.Sprintf("The labels are in the names of the files, such as %s in %s.", files[0].Label, files[0].Path)}, nil
+		}
+		if root != folder {
+			return nil, nil, fmt.Errorf("the pictures in %s have no labels. Name a table that has them, or a folder with one folder for each label", root)
+		}
 		return nil, nil, fmt.Errorf("%s is a folder. Name a table in it, or put pictures into one folder for each label, such as %s",
 			folder, filepath.Join(folder, "rose", "1.jpg"))
 	}
-	entries, _ := os.ReadDir(root) // it was just read
+	entries, _ := fs.ReadDir(within(root)) // it was just read
 	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return HasEnding(e.Name()) && !isHidden(e.Name()) }) {
 		notes = append(notes, fmt.Sprintf("Pictures directly in %s have no label, and are left out.", root))
 	}
@@ -82,25 +103,71 @@ func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string
 }
 
 // labelRoot goes down to the folder in which the labels are: into a split, or into the only folder, as a zip file
-// leaves it. A folder train without folders in it is a label, like bus and car.
+// leaves it. Beside bus and car, train is a label.
 func labelRoot(folder string, split *regexp.Regexp) string {
 	const deepest = 4 // links can lead in a circle
 	for range deepest {
-		names := subfolders(folder)
-		only := len(names) == 1
-		names = slices.DeleteFunc(names, func(name string) bool { return subfolders(filepath.Join(folder, name)) == nil })
-		next := slices.IndexFunc(names, split.MatchString)
-		if next < 0 && (!only || len(names) == 0) {
-			break
+		var names, labelled []string // of the folders that are not empty
+		for _, name := range subfolders(folder) {
+			path := filepath.Join(folder, name)
+			if files, _ := All(path); files != nil || subfolders(path) != nil {
+				names = append(names, name)
+			}
+			if hasLabels(path) {
+				labelled = append(labelled, name)
+			}
 		}
-		folder = filepath.Join(folder, names[max(next, 0)])
+		isLabel := func(name string) bool {
+			return !Train.MatchString(name) && !Test.MatchString(name) && !otherSplit.MatchString(name)
+		}
+		allSplits := len(names) > 1 && !slices.ContainsFunc(names, isLabel)
+		switch {
+		case len(names) == 1 && len(labelled) > 0:
+		case allSplits, slices.ContainsFunc(labelled, Train.MatchString) && slices.ContainsFunc(names, Test.MatchString):
+			names = append(labelled, names...)
+		default:
+			return folder
+		}
+		folder = filepath.Join(folder, names[max(0, slices.IndexFunc(names, split.MatchString))])
 	}
 	return folder
 }
 
+// hasLabels reports whether the pictures in a folder have labels of their own. Their names count only in a split.
+func hasLabels(folder string) bool {
+	isSplit := Train.MatchString(filepath.Base(folder)) || Test.MatchString(filepath.Base(folder))
+	return subfolders(folder) != nil || hasClasses(folder) || isSplit && byName(folder) != nil
+}
+
+func hasClasses(folder string) bool {
+	info, err := fs.Stat(within(filepath.Join(folder, classesFile)))
+	return err == nil && uint64(info.Size()) <= MaxBytes
+}
+
+var (
+	labelAndNumber = regexp.MustCompile(`^(\pL[\pL_ -]*?)[-_. (]*\d+\)?\.\w+$`)
+	cameraName     = regexp.MustCompile(`(?i)^(img|image|dsc[fn]?|pxl|p|pic|photo|frame|screenshot)$`)
+)
+
+// byName returns the pictures of a folder if all are named like cat.0.jpg or dog_12.png, with two labels or more.
+func byName(folder string) []File {
+	files, _ := All(folder)
+	for i, file := range files {
+		parts := labelAndNumber.FindStringSubmatch(filepath.Base(file.Path))
+		if parts == nil || cameraName.MatchString(parts[1]) {
+			return nil
+		}
+		files[i].Label = parts[1]
+	}
+	if !slices.ContainsFunc(files, func(f File) bool { return f.Label != files[0].Label }) {
+		return nil
+	}
+	return files
+}
+
 // subfolders returns the names of the folders in a folder, also of linked ones.
 func subfolders(folder string) (names []string) {
-	entries, _ := os.ReadDir(folder) // then there are none
+	entries, _ := fs.ReadDir(within(folder)) // then there are none
 	for _, entry := range entries {
 		if !entry.Type().IsRegular() && !isHidden(entry.Name()) && IsFolder(filepath.Join(folder, entry.Name())) {
 			names = append(names, entry.Name())
@@ -109,9 +176,9 @@ func subfolders(folder string) (names []string) {
 	return names
 }
 
-// IsFolder reports whether there is a folder with this path.
+// IsFolder reports whether there is a folder with this path, or a zip file of pictures.
 func IsFolder(path string) bool {
-	info, err := os.Stat(path)
+	info, err := fs.Stat(within(path))
 	return err == nil && info.IsDir()
 }
 

@@ -48,6 +48,17 @@ func TestFoldersAsPeopleHaveThem(t *testing.T) {
 		{"bus/1.png train/2.png", Train, "bus=bus/1.png train=train/2.png"},
 		{"rose/1.png", Train, "rose=rose/1.png"},
 		{"1.png 2.png", Train, ""},
+		{"train/1.png", Train, "train=train/1.png"},
+		{"bus/1.png train/steam/2.png", Train, "bus=bus/1.png train=train/steam/2.png"},
+		{"train/a/1.png test/a/2.png samples/3.png", Train, "a=train/a/1.png"},
+		{"train/a/1.png seg_pred/2.png models/net.h5", Train, "a=train/a/1.png"},
+		{"train/cat.0.jpg train/dog.0.jpg test1/1.jpg", Train, "cat=train/cat.0.jpg dog=train/dog.0.jpg"},
+		{"train/cat.0.jpg train/dog.0.jpg test/1.jpg", Test, ""},
+		{"train/a/1.png test/1.jpg valid/cat_1.jpg valid/dog_1.jpg", Test, "cat=valid/cat_1.jpg dog=valid/dog_1.jpg"},
+		{"great_dane_1.jpg pug(12).png", Train, "great_dane=great_dane_1.jpg pug=pug(12).png"},
+		{"rose/red_1.jpg rose/white_1.jpg", Train, "rose=rose/red_1.jpg rose=rose/white_1.jpg"},
+		{"IMG_1.jpg DSC_2.jpg", Train, ""},
+		{"train/1.png test/2.png", Train, ""},
 	} {
 		inFolder(t, c.files)
 		if files, _, err := Labelled(".", c.split); show(files) != c.want || (err != nil) != (c.want == "") {
@@ -66,6 +77,8 @@ func TestTablesThatNamePictures(t *testing.T) {
 		{"labels.csv", "id,path,label\n7,images/a.jpg,pug\n", "pug=images/a.jpg"},
 		{"pets.csv", "file,age,label\na.jpg,3,pug\n", ""},
 		{"pets.csv", "id,age,label\n1,3,pug\n", ""},
+		{"train.csv", "id,pug,lab\n1,1.0,0.0\n2,0.0,1.0\n", "pug=train_images/1.png lab=train_images/2.png"},
+		{"pets.csv", "id,old,ill\n1,1,1\n2,0,1\n", ""},
 		{"gone.csv", "file,label\nb.jpg,pug\n", ""},
 	} {
 		write(t, c.name, c.table)

@@ -4,7 +4,7 @@ import (
 	"encoding/csv"
 	"fmt"
 	"io"
-	"os"
+	"io/fs"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -14,11 +14,20 @@ import (
 	"caucus/ml/table"
 )
 
-// Listed returns the picture of each row of a table that has their names in a column, as contests have it. Of any
-// other table it returns nil. label names the column with the labels; by default it has a usual name, or is the last.
-// isFeature, if not nil, reports the columns from which a model could learn in place of the pictures.
-func Listed(path, label string, isFeature func(name string) bool) (files []File, err error) {
-	file, err := os.Open(path)
+// A list is a table that has the names of pictures in a column, as contests have it.
+type list struct {
+	names  []string // of the columns
+	header []string // as it is in the file: the index of pandas has no name
+	rows   [][]string
+	column int // with the pictures
+	pathOf func(name string) string
+}
+
+// readList returns nil if the first row names no picture.
+func readList(path string) (*list, error) {
+	const searched = 100 // columns
+	files, name := within(path)
+	file, err := files.Open(name)
 	if err != nil {
 		return nil, err
 	}
@@ -27,39 +36,99 @@ func Listed(path, label string, isFeature func(name string) bool) (files []File,
 	if err != nil {
 		return nil, err
 	}
-	names := rows.Names()
-	answer := ml.FindName(names, label)
-	if label == "" {
-		if answer = ml.LabelColumn(names); answer < 0 {
-			answer = len(names) - 1
-		}
-	}
-	var features []int
-	for j, name := range names {
-		if j != answer && isFeature != nil && rows.Header()[j] != "" && isFeature(name) {
-			features = append(features, j)
-		}
-	}
-	var column int
-	var pathOf func(name string) string
-	for len(features) <= 1 {
-		cells, err := rows.Next()
-		if err == io.EOF {
-			break
-		} else if err != nil {
+	var l *list
+	for cells, err := rows.Next(); err != io.EOF; cells, err = rows.Next() {
+		if err != nil {
 			return nil, err
 		}
-		if pathOf == nil {
-			if column, pathOf = locate(path, cells); pathOf == nil || features != nil && features[0] != column {
-				break
+		if l == nil {
+			l = &list{names: rows.Names(), header: rows.Header()}
+			if l.column, l.pathOf = locate(path, cells[:min(len(cells), searched)]); l.pathOf == nil {
+				return nil, nil
 			}
 		}
-		if files = append(files, File{Path: pathOf(cells[column])}); answer >= 0 && answer != column {
-			files[len(files)-1].Label = strings.TrimSpace(cells[answer])
+		l.rows = append(l.rows, slices.Clone(cells))
+	}
+	return l, nil
+}
+
+// others returns the names of the columns, but for that of the pictures and one more.
+func (l *list) others(but int) (names []string) {
+	for j, name := range l.names {
+		if j != l.column && j != but && l.header[j] != "" {
+			names = append(names, name)
 		}
+	}
+	return names
+}
+
+// oneHot returns the label of each row if each label has a column of 0 and 1, and how many rows have exactly one.
+func (l *list) oneHot() (labels []string, found int) {
+	labels = make([]string, len(l.rows))
+	for i, cells := range l.rows {
+		var ones []string
+		for j, cell := range cells {
+			switch cell = strings.TrimSuffix(strings.TrimSpace(cell), ".0"); {
+			case j == l.column || cell == "0" || l.header[j] == "":
+			case cell == "1":
+				ones = append(ones, strings.TrimSpace(l.names[j]))
+			default:
+				return nil, 0
+			}
+		}
+		if len(ones) == 1 {
+			labels[i] = ones[0]
+			found++
+		}
+	}
+	return labels, found
+}
+
+// Listed returns the picture of each row of a list. Of any other table it returns nil. label names the column with the
+// labels; by default it has a usual name, or is the last, or each label has one.
+// isFeature, if not nil, reports the columns from which a model could learn in place of the pictures.
+func Listed(path, label string, isFeature func(name string) bool) (files []File, err error) {
+	l, err := readList(path)
+	if l == nil {
+		return nil, err
+	}
+	answer := ml.FindName(l.names, label)
+	if label == "" {
+		if answer = ml.LabelColumn(l.names); answer < 0 {
+			answer = len(l.names) - 1
+		}
+	}
+	labels, found := l.oneHot()
+	isOneHot := found > 0 && filepath.Base(path) == classesFile || len(l.others(-1)) > 1 && 10*found > 9*len(l.rows)
+	if !isOneHot && isFeature != nil && slices.ContainsFunc(l.others(answer), isFeature) {
+		return nil, nil
+	}
+	for i, cells := range l.rows {
+		file := File{Path: l.pathOf(cells[l.column])}
+		if isOneHot && label == "" {
+			file.Label = labels[i]
+		} else if answer >= 0 && answer != l.column {
+			file.Label = strings.TrimSpace(cells[answer])
+		}
+		files = append(files, file)
 	}
 	return files, nil
 }
+
+// HowToLearn returns a note for a list with more columns, from which the label is learnt. For other tables it returns nil.
+func HowToLearn(path, label string) []string {
+	l, _ := readList(path)
+	if l == nil {
+		return nil
+	}
+	flags := []string{"--label", label, "--drop", strings.Join(l.others(ml.FindName(l.names, label)), ",")}
+	for i, word := range flags { // names are found in any spelling
+		flags[i] = needsQuotes.ReplaceAllString(word, "_")
+	}
+	return []string{l.names[l.column] + " names pictures, and it does not look at them. To learn from the pictures alone: " + strings.Join(flags, " ")}
+}
+
+var needsQuotes = regexp.MustCompile(`[^\pL\pN,.-]+`)
 
 var pictureFolder = regexp.MustCompile(`(?i)image|img|photo|picture|train|test|val`)
 
@@ -80,7 +149,7 @@ func locate(path string, cells []string) (column int, pathOf func(name string) s
 		for _, ending := range []string{"", ".jpg", ".png", ".jpeg"} {
 			pathOf = func(name string) string { return filepath.Join(folder, strings.TrimSpace(name)+ending) }
 			for j, cell := range cells {
-				if _, err := os.Stat(pathOf(cell)); err == nil && HasEnding(pathOf(cell)) {
+				if _, err := fs.Stat(within(pathOf(cell))); err == nil && HasEnding(pathOf(cell)) {
 					return j, pathOf
 				}
 			}

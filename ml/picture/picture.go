@@ -13,7 +13,10 @@ import (
 	_ "image/gif" // image.Decode knows the formats that are imported
 	"image/jpeg"
 	"image/png"
-	"os"
+	"io"
+	"io/fs"
+	"slices"
+	"sync"
 
 	_ "golang.org/x/image/bmp"
 	"golang.org/x/image/draw"
@@ -26,31 +29,35 @@ const maxSide = 1024
 // decoded is what is left of a file.
 type decoded struct {
 	look   []float64
-	pixels []byte // a JPEG or PNG file without tags; nil unless it was asked for
+	small  *image.RGBA // of which it is made
+	pixels []byte      // a JPEG or PNG file without tags; nil unless it was asked for
 }
 
 // readFile reads a file, unless it is too large for a picture.
 func readFile(path string) ([]byte, error) {
-	info, err := os.Stat(path)
+	info, err := fs.Stat(within(path))
 	switch {
 	case err != nil:
 		return nil, errors.Unwrap(err) // the caller names the file
 	case !info.Mode().IsRegular():
 		return nil, errors.New("it is no ordinary file")
-	case info.Size() > MaxBytes:
+	case uint64(info.Size()) > MaxBytes:
 		return nil, ErrTooLarge
 	}
-	return os.ReadFile(path)
+	return fs.ReadFile(within(path))
 }
 
-// Look returns the look of a file.
-func Look(path string) ([]float64, error) {
+// Read returns the likeness of a file.
+func Read(path string) (*Likeness, error) {
 	file, err := readFile(path)
 	if err != nil {
 		return nil, err
 	}
 	p, err := decode(context.Background(), file, false)
-	return p.look, err
+	if err != nil {
+		return nil, err
+	}
+	return &Likeness{p.look, ringsOf(p.small)}, nil
 }
 
 func damaged(reason any) error {
@@ -63,20 +70,43 @@ func decodeNow(file []byte, withPixels bool) (p decoded, err error) {
 			err = damaged(reason)
 		}
 	}()
-	source, format, err := image.Decode(bytes.NewReader(file))
-	if err != nil {
+	source, format, err := image.Decode(completed(file))
+	switch {
+	case err == nil:
+	case format == "webp" && string(file[12:16]) == "VP8X" && file[20]&2 != 0:
+		return p, errors.New("it is an animated WebP file: save one frame as JPEG or PNG")
+	case format == "jpeg" && count(file, progressiveFrame) > 0 && count(file, restartInterval) > 0:
+		return p, errors.New("it is a progressive JPEG file with restart markers: save it as one that is not progressive")
+	default:
 		return p, damaged(err)
 	}
 	if format == "webp" {
 		widenRange(source)
 	}
 	orientation := orientationOf(file, format)
-	p.look = lookOf(turn(resize(source, lookSide, lookSide, 2), orientation))
+	p.small = turn(resize(source, lookSide, lookSide, 2), orientation)
+	p.look = lookOf(p.small)
 	if withPixels {
 		p.pixels, err = clean(file, format, source, orientation)
 	}
 	return p, err
 }
+
+// completed adds what a JPEG file may lack: webcams leave out the standard Huffman tables, and some panoramas the end.
+// Its own tables and its own end count, if it has them.
+func completed(file []byte) io.Reader {
+	if file[0] != 0xff {
+		return bytes.NewReader(file)
+	}
+	return io.MultiReader(bytes.NewReader(standardStart()), bytes.NewReader(file[2:]), bytes.NewReader([]byte{0xff, endOfImage}))
+}
+
+// standardStart is the first marker of a JPEG file, and the standard Huffman tables as package jpeg writes them.
+var standardStart = sync.OnceValue(func() []byte {
+	file, _ := Content(Sample().String())
+	at := bytes.Index(file, []byte{0xff, huffmanTables})
+	return slices.Concat(file[:2], file[at:bytes.Index(file, []byte{0xff, startOfScan})])
+})
 
 // clean returns a file that has nothing but pixels. Those of a small and upright picture stay exactly as they are.
 func clean(file []byte, format string, source image.Image, orientation int) ([]byte, error) {

@@ -152,11 +152,13 @@ func TestWhatIsRefusedSaysWhatToDo(t *testing.T) {
 	good := encode(t, "png", flag(64, 64))
 	huge := slices.Concat(good[:8], chunk("IHDR", []byte{0, 0, 0x27, 0x10, 0, 0, 0x19, 0x65, 8, 2, 0, 0, 0})) // only a header
 	for want, file := range map[string][]byte{
-		"10000 x 6501 pixels": huge,
-		"more than 20 MB":     append(good, make([]byte, MaxBytes)...),
-		"export it as JPEG":   []byte("\x00\x00\x00\x18ftypheic\x00\x00\x00\x00"),
-		"it is damaged":       good[:len(good)/2],
-		"it is no JPEG":       []byte("<html>"),
+		"10000 x 6501 pixels":  huge,
+		"more than 20 MB":      append(good, make([]byte, MaxBytes)...),
+		"export it as JPEG":    []byte("\x00\x00\x00\x18ftypheic\x00\x00\x00\x00"),
+		"it is damaged":        good[:len(good)/2],
+		"animated WebP":        []byte("RIFF\x16\x00\x00\x00WEBPVP8X\x0a\x00\x00\x00\x02\x00\x00\x00\x07\x00\x00\x07\x00\x00"),
+		"with restart markers": slices.Insert(greyJPEG(64, 1, 0x11), 2, segment(0xdd, 0, 1)...),
+		"it is no JPEG":        []byte("<html>"),
 	} {
 		if _, err := decode(t.Context(), file, true); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
@@ -177,4 +179,31 @@ func FuzzTags(f *testing.F) {
 			t.Error("the file has grown")
 		}
 	})
+}
+
+func TestFinePatternsAreAveraged(t *testing.T) {
+	stripes, plain := image.NewRGBA(image.Rect(0, 0, 1536, 1536)), image.NewGray(image.Rect(0, 0, 48, 48))
+	for i := range stripes.Pix {
+		if x := i / 4 % 8; x == 3 || x == 4 || i%4 == 3 {
+			stripes.Pix[i] = 255
+		}
+	}
+	plain.Pix = bytes.Repeat([]byte{64}, len(plain.Pix))
+	want, _ := read(t, encode(t, "png", plain))
+	for _, format := range []string{"jpeg", "bmp"} {
+		if got, _ := read(t, encode(t, format, stripes)); floats.Distance(got, want, 2) > 0.1 {
+			t.Errorf("%s: its look is %.2f away from that of its mean", format, floats.Distance(got, want, 2))
+		}
+	}
+}
+
+func TestAJPEGNeedsNeitherItsEndNorTheStandardTables(t *testing.T) {
+	file := encode(t, "jpeg", flag(64, 64))
+	want, _ := read(t, file)
+	tables, scan := bytes.Index(file, []byte{0xff, 0xc4}), bytes.Index(file, []byte{0xff, 0xda})
+	for _, lacking := range [][]byte{file[:len(file)-2], slices.Concat(file[:tables], file[scan:])} {
+		if got, err := decode(t.Context(), lacking, true); err != nil || !slices.Equal(got.look, want) {
+			t.Errorf("it has another look; %v", err)
+		}
+	}
 }

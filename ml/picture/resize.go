@@ -7,16 +7,64 @@ import (
 	"golang.org/x/image/math/f64"
 )
 
-// resize returns a picture of another size. What is transparent becomes white. A large one is sampled at twice or
+// resize returns a picture of another size. What is transparent becomes white. A large one is averaged to twice or
 // four times that size, and then halved: the kernels of package draw would take 200 MB more.
 func resize(source image.Image, width, height, halvings int) *image.RGBA {
-	if size := source.Bounds().Size(); halvings > 0 && (size.X > 2*width || size.Y > 2*height) {
+	switch size := source.Bounds().Size(); {
+	case size.X <= 2*width && size.Y <= 2*height: // the four nearest pixels leave none out
+	case halvings > 0:
 		source = resize(source, 2*width, 2*height, halvings-1)
+	default:
+		source = average(source, image.Rect(0, 0, width, height))
 	}
 	out := image.NewRGBA(image.Rect(0, 0, width, height))
 	draw.Draw(out, out.Rect, image.White, image.Point{}, draw.Src)
 	draw.ApproxBiLinear.Scale(out, out.Rect, source, source.Bounds(), draw.Over, nil)
 	return out
+}
+
+// average returns a picture in which each pixel is the mean of those that it covers.
+func average(source image.Image, to image.Rectangle) image.Image {
+	from := source.Bounds()
+	if photo, ok := source.(*image.YCbCr); ok { // it is quicker to convert the colours afterwards
+		out, last := image.NewYCbCr(to, image.YCbCrSubsampleRatio444), from.Dx()-1
+		boxFilter(out.Y, to, 1, from.Dy(), func(y int) []uint8 { return photo.Y[photo.YOffset(0, y) : photo.YOffset(last, y)+1] })
+		boxFilter(out.Cb, to, 1, from.Dy(), func(y int) []uint8 { return photo.Cb[photo.COffset(0, y) : photo.COffset(last, y)+1] })
+		boxFilter(out.Cr, to, 1, from.Dy(), func(y int) []uint8 { return photo.Cr[photo.COffset(0, y) : photo.COffset(last, y)+1] })
+		return out
+	}
+	out, row := image.NewRGBA(to), image.NewRGBA(image.Rect(0, 0, from.Dx(), 1))
+	boxFilter(out.Pix, to, 4, from.Dy(), func(y int) []uint8 {
+		draw.Draw(row, row.Rect, source, from.Min.Add(image.Pt(0, y)), draw.Src)
+		return row.Pix
+	})
+	return out
+}
+
+// boxFilter fills out with the means of so many rows, whose pixels have a byte for each channel.
+func boxFilter(out []uint8, to image.Rectangle, channels, rows int, row func(y int) []uint8) {
+	span := func(i, from, to int) (start, end int) { return i * from / to, max((i+1)*from/to, i*from/to+1) }
+	columns := make([]uint32, len(row(0)))
+	for y := range to.Dy() {
+		top, bottom := span(y, rows, to.Dy())
+		clear(columns)
+		for y := top; y < bottom; y++ {
+			for i, value := range row(y) {
+				columns[i] += uint32(value)
+			}
+		}
+		for x := range to.Dx() {
+			left, right := span(x, len(columns)/channels, to.Dx())
+			area := uint32((right - left) * (bottom - top))
+			for c := range channels {
+				sum := area / 2 // rounds
+				for i := left; i < right; i++ {
+					sum += columns[i*channels+c]
+				}
+				out[(y*to.Dx()+x)*channels+c] = uint8(sum / area)
+			}
+		}
+	}
 }
 
 // turn returns a picture upright.

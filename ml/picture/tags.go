@@ -10,8 +10,10 @@ import (
 const (
 	firstFrame       = 0xc0 // from here to firstApp, segments say how to make the pixels
 	progressiveFrame = 0xc2
+	huffmanTables    = 0xc4
 	endOfImage       = 0xd9
 	startOfScan      = 0xda
+	restartInterval  = 0xdd
 	firstApp         = 0xe0 // from here on, they are tags and comments
 	exifApp          = 0xe1
 	adobeApp         = 0xee // says whether the colours are RGB, YCbCr or CMYK

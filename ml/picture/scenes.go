@@ -1,0 +1,156 @@
+package picture
+
+import (
+	"cmp"
+	"image"
+	"math"
+	"math/cmplx"
+	"math/rand/v2"
+	"slices"
+
+	"gonum.org/v1/gonum/floats"
+)
+
+// A Likeness is what pictures are compared by. It never leaves the machine.
+type Likeness struct {
+	Look  []float64 // hardly changes when a picture is shifted, or something in it moves
+	rings []float64 // hardly changes when it is turned, mirrored or made brighter
+}
+
+// ringsOf returns the first Fourier magnitudes of each colour along some rings around the centre.
+func ringsOf(small *image.RGBA) []float64 {
+	const rings, harmonics, radius, centre = 5, 4, 22, (lookSide - 1) / 2.0
+	var sums [rings][3][harmonics]complex128
+	var area [rings]float64
+	brightness := 1.0
+	for i := range lookSide * lookSide {
+		x, y := float64(i%lookSide)-centre, float64(i/lookSide)-centre
+		distance := math.Sqrt(x*x + y*y)
+		ring := int(distance * rings / radius)
+		if ring >= rings {
+			continue
+		}
+		area[ring]++
+		for c, value := range small.Pix[4*i:][:3] {
+			brightness += float64(value)
+			wave := complex(float64(value), 0)
+			for h := range harmonics {
+				sums[ring][c][h] += wave
+				wave *= complex(x/distance, y/distance)
+			}
+		}
+	}
+	out := make([]float64, 0, rings*3*harmonics)
+	for ring, colours := range sums {
+		for _, sum := range slices.Concat(colours[0][:], colours[1][:], colours[2][:]) {
+			out = append(out, cmplx.Abs(sum)/area[ring]/brightness)
+		}
+	}
+	return out
+}
+
+// A pair of pictures has a distance. Its ratio is that distance divided by the one to their 30th nearest neighbours.
+type pair struct {
+	a, b            int
+	distance, ratio float64
+}
+
+// Scenes returns for each picture of one label the first of its near copies: turned, mirrored or shifted ones, or
+// frames of one clip. It compares at most atOnce pictures with each other. docs/figures.md says how well it works.
+func Scenes(pictures []*Likeness, atOnce int) []int {
+	const (
+		copyByLook, copyByRings, stillClose = 0.35, 0.25, 0.8 // ratios
+		sameLook, nextFrame                 = 0.35, 0.65      // distances of looks
+	)
+	var scenes []int
+	var looks, rings [][]float64
+	for i, p := range pictures {
+		scenes, looks, rings = append(scenes, i), append(looks, p.Look), append(rings, p.rings)
+	}
+	join := func(p pair) {
+		a, b := firstOf(scenes, p.a), firstOf(scenes, p.b)
+		scenes[max(a, b)] = min(a, b)
+	}
+	hasCopy := map[int]bool{}
+	likely := slices.Repeat([]pair{{ratio: stillClose}}, len(pictures)) // the closest pair of each, and then further ones
+	judge := func(p pair, isCopy bool) {
+		if isCopy {
+			join(p)
+			hasCopy[p.a] = true
+		}
+		if p.ratio < likely[p.a].ratio {
+			likely[p.a] = p
+		}
+	}
+	neighbours(rings, atOnce, func(p pair) { judge(p, p.ratio < copyByRings) })
+	neighbours(looks, atOnce, func(p pair) {
+		judge(p, p.ratio < copyByLook || p.distance < sameLook)
+		if p.distance < nextFrame {
+			likely = append(likely, p)
+		}
+	})
+	if len(hasCopy) > 4+len(pictures)/4 { // where copies are that common, less evidence will do
+		for _, p := range likely {
+			join(p)
+		}
+	}
+	for i := range scenes {
+		scenes[i] = firstOf(scenes, i)
+	}
+	return scenes
+}
+
+// neighbours visits each point with its nearest ones. It searches the leaves of two random projection trees.
+func neighbours(points [][]float64, leafSize int, visit func(pair)) {
+	random := rand.New(rand.NewPCG(0, 0))
+	var search func(part []int)
+	along := make([]float64, len(points))
+	search = func(part []int) {
+		if len(part) <= leafSize {
+			compareAll(points, part, visit)
+			return
+		}
+		from, to := points[part[random.IntN(len(part))]], points[part[random.IntN(len(part))]]
+		for _, i := range part {
+			along[i] = floats.Dot(points[i], to) - floats.Dot(points[i], from)
+		}
+		slices.SortFunc(part, func(a, b int) int { return cmp.Compare(along[a], along[b]) })
+		search(part[:len(part)/2])
+		search(part[len(part)/2:])
+	}
+	search(random.Perm(len(points)))
+	if len(points) > leafSize {
+		search(random.Perm(len(points)))
+	}
+}
+
+func compareAll(points [][]float64, part []int, visit func(pair)) {
+	const nearest = 30
+	squares, reach, distances := make([]float64, len(part)), make([]float64, len(part)), make([][]float64, len(part))
+	for i, a := range part {
+		squares[i] = floats.Dot(points[a], points[a])
+	}
+	for i, a := range part {
+		distances[i] = make([]float64, len(part))
+		for j, b := range part {
+			distances[i][j] = math.Sqrt(max(0, squares[i]+squares[j]-2*floats.Dot(points[a], points[b])))
+		}
+		reach[i] = slices.Sorted(slices.Values(distances[i]))[min(nearest, (len(part)+1)/3)]
+	}
+	for i, a := range part {
+		for j, distance := range distances[i] {
+			if i != j && distance <= reach[i] {
+				visit(pair{a, part[j], distance, distance / min(reach[i], reach[j])})
+			}
+		}
+	}
+}
+
+// firstOf finds a picture's scene in a disjoint-set forest: each points to an earlier one of its scene, or to itself.
+func firstOf(scenes []int, i int) int {
+	for scenes[i] != i {
+		scenes[i] = scenes[scenes[i]]
+		i = scenes[i]
+	}
+	return i
+}
