@@ -50,6 +50,7 @@ caucus() {
 	cat "node$nodes"
 	return 1
 }
+curl() { command curl --fail --silent --show-error "$@"; }
 go() { shift 2; caucus "$@"; } # go run ./cmd/caucus: the program is built already
 `
 
