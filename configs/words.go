@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -76,6 +77,9 @@ func oneTooMany(word string) error {
 
 // settingFor returns the setting that a word is a value of, or nothing. In a message, only endings count.
 func settingFor(word string, inMessage bool) string {
+	if strings.EqualFold(filepath.Ext(word), ".json") && jsonLines.Match(startOf(word, 4<<20)) {
+		return "data"
+	}
 	for name, list := range endings {
 		if slices.Contains(list, strings.ToLower(filepath.Ext(word))) && !strings.Contains(word, "#join=") && !isSite(word) {
 			return name
@@ -100,18 +104,26 @@ func isSite(word string) bool {
 	return ok && !strings.Contains(rest, "/")
 }
 
+// jsonLines finds the second row of a table. A model in JSON is one object.
+var jsonLines = regexp.MustCompile(`\}\s*\n\{`)
+
 func isModelFile(path string) bool {
+	_, err := onnx.Kind(startOf(path, 100))
+	return err == nil
+}
+
+// startOf returns the first bytes of a file, as far as it can be read.
+func startOf(path string, size int64) []byte {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
-		return false
+		return nil
 	}
 	file, err := os.Open(path)
 	if err != nil {
-		return false
+		return nil
 	}
 	defer file.Close()
-	start, _ := io.ReadAll(io.LimitReader(file, 100)) // without a start, it is no model
-	_, err = onnx.Kind(start)
-	return err == nil
+	start, _ := io.ReadAll(io.LimitReader(file, size))
+	return start
 }
 
 // OtherNames gives flags the names that they have in other programs.
