@@ -2,8 +2,14 @@ package main
 
 import (
 	"bytes"
+	"errors"
+	"image"
+	"image/png"
 	"log/slog"
+	"os"
 	"os/exec"
+	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"unicode"
@@ -58,6 +64,26 @@ func TestNoEscapeCodeOfATeammateIsPrinted(t *testing.T) {
 	ana := startNode(t, "ana", read("size,colour,kind\n", "1,red,small\n2,blue,small\n5,red,middle\n6,blue,middle\n"))
 	odd := strings.ReplaceAll("1,red,3,small\n5,blue,4,middle\n90,pink*,5,large*\n95,pink*,6,large*\n", "*", codes)
 	startNode(t, "bo", read("size,colour,age"+codes+",kind\n", odd), must(identity.ParseLink(ana.JoinLink())))
+	if err := os.WriteFile("new.csv", []byte("size,colour\n92,\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	printsNoCodes(t, "consensus size=92 --why", "consensus size=92 --json", "compare", "compare --json",
-		"label size=1 --answer none")
+		"label size=1 --answer none", "consensus new.csv --probabilities")
+}
+
+func TestNoEscapeCodeInTheNameOfAPictureIsPrinted(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("no file can have such a name")
+	}
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	t.Chdir(t.TempDir())
+	for i, path := range []string{"photos/day/1.png", "photos/day/2.png", "photos/night/1.png", "photos/night/2.png", "new/" + codes + ".png"} {
+		shade, file := image.NewGray(image.Rect(0, 0, 32, 32)), new(bytes.Buffer)
+		shade.Pix = bytes.Repeat([]byte{byte(250 - 50*i)}, len(shade.Pix))
+		if err := errors.Join(png.Encode(file, shade), os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, file.Bytes(), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	startNode(t, "ana", must(dataset.Open("photos", dataset.Options{})))
+	printsNoCodes(t, "consensus new")
 }

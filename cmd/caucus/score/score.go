@@ -289,9 +289,9 @@ func (s *scoring) take(scored reply) (err error) {
 		}
 	}
 	if s.sample != nil {
-		err = s.sample.write(s.out, rows, first)
+		err = s.sample.write(terminal.Data(s.out), rows, first)
 	} else {
-		_, err = s.out.WriteString(text)
+		_, err = io.WriteString(terminal.Data(s.out), text)
 	}
 	if err == nil { // only rows that are written count
 		s.summary.hear(scored.ScoredTable, rows)
