@@ -116,6 +116,16 @@ make release PLATFORMS="$4"`
 		t.Errorf("the page says %d times how to install it, want once for the owner and once for who is invited", n)
 	}
 	installFrom(t, dist, downloads)
+
+	// On a processor without a wheel, one line fits all the same: that of the source.
+	const fitting = `import sys
+from pip._vendor.packaging.requirements import Requirement
+for line in map(Requirement, open(sys.argv[1]).read().splitlines()):
+    if line.marker.evaluate({"platform_machine": "riscv64"}): print(line.url)`
+	source := output(t, "python", "-c", fitting, filepath.Join(dist, "wheels.txt"))
+	if source != "https://github.com/ana/caucus/archive/refs/tags/v"+caucus.Version+".tar.gz" {
+		t.Errorf("on RISC-V, pip installs %q", source)
+	}
 }
 
 // installFrom plays the line that a release prints, without git and Go. A server here stands in for the downloads.

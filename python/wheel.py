@@ -163,6 +163,13 @@ def pack(program: pathlib.Path, platform: str, folder: pathlib.Path) -> str:
     return name
 
 
+def source_line(markers: list[str]) -> str:
+    """Return the line for all machines without a wheel. Without it, pip would install nothing there, and succeed."""
+    opposites = [f"({marker.replace('==', '!=').replace(' and ', ' or ')})" for marker in markers]
+    source = f"{repository().removesuffix('.git')}/archive/refs/tags/v{number()}.tar.gz"
+    return f"caucus @ {source} ; {' and '.join(opposites)}\n" if markers else f"caucus @ {source}\n"
+
+
 def release(platforms: list[str], dist: pathlib.Path) -> None:
     """Write the programs, the wheels with their list for pip, the licences and the checksums of them all."""
     dist.mkdir(exist_ok=True)
@@ -174,6 +181,7 @@ def release(platforms: list[str], dist: pathlib.Path) -> None:
             digest = hashlib.sha256((dist / name).read_bytes()).hexdigest()
             wheels += f"caucus @ {downloads()}{name}#sha256={digest} ; {MARKERS[platform]}\n"
     if downloads():
+        wheels += source_line([MARKERS[platform] for platform in platforms if platform in MARKERS])
         (dist / "wheels.txt").write_bytes(wheels.encode())
     (dist / "licenses.txt").write_text(licences(*platforms), "utf-8")
     files = sorted(file for file in dist.iterdir() if file.name != "SHA256SUMS")
