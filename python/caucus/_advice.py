@@ -1,7 +1,9 @@
 """Says what the program says in the words of a notebook: arguments, and no flags."""
 
+import inspect
 import re
 import warnings
+from typing import Any
 
 PLAIN = {"--lend": "lend=True", "--feature-names": "columns=", "--label-names": "labels=", "--data": "X and y"}
 WITH_VALUE = "for|as|tunnel|public-url|listen|groups|labels-from|name"
@@ -24,12 +26,23 @@ def _argument(flag: re.Match[str]) -> str:
     return f"{name}={value}" if is_python else f'{name}="{value}"'
 
 
-def warn_once(url: str, notes: list[str]) -> None:
-    """Show the notes of a reply that this node has not given before."""
+def warn_about(url: str, reply: dict[str, Any], own_notes: list[str]) -> None:
+    """Show the notes of a reply that this node has not given before. While votes are missing, show all each time."""
+    lost = [vote for vote in reply["votes"] if vote["outcome"] in ("offline", "timeout", "error")]
+    notes = [f"the vote of {vote['name']} is missing: {vote.get('reason', vote['outcome'])}" for vote in lost]
+    notes += reply.get("notes", []) + own_notes  # one of these names who was not invited
     for note in notes:
-        if (url, note) not in told:
+        if lost or reply.get("missing") or (url, note) not in told:
             told.add((url, note))
-            warnings.warn(in_python(note))
+            warnings.warn(in_python(note), stacklevel=_level_of_user())
+
+
+def _level_of_user() -> int:
+    """Return the stacklevel of the line that called this package. Python shows a warning once for each line."""
+    level, frame = 0, inspect.currentframe()
+    while frame and frame.f_globals.get("__package__") == __package__:
+        level, frame = level + 1, frame.f_back
+    return level
 
 
 def forget(url: str) -> None:

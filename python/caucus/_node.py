@@ -18,6 +18,7 @@ from ._held_out import HeldOut
 from ._lend import CHOOSE, NotLentError
 from ._model import Model
 from ._pictures import PictureModel, are_pictures
+from ._rare import missed_rare
 from ._thread import copy_settings, doubt_in_thread
 
 LOCAL = ("http://localhost:", "http://127.0.0.1:")  # no proxy can reach these
@@ -56,6 +57,7 @@ def share(
         settings["data"] = X
     else:
         voter = Model(model, X, y, columns, labels, test, settings.pop("as_", None), prepare)
+    rare_note = missed_rare(voter)
     apply_settings = copy_settings()
     voter.doubt = doubt_in_thread(voter, apply_settings) or voter.doubt
     folds = HeldOut(voter, X, y, held_out)
@@ -79,6 +81,7 @@ def share(
     flags += [f"--child-{what}" for what, line in sent.items() if line]
     child = Child(flags + ["--child-unnamed"] * unnamed + ["--child-held-out"] * bool(folds))
     node = Node("", "", name, voter.values, child, server)
+    node._notes = list(filter(None, [rare_note]))
     shared.append(node)
     try:
         started = child.started(*filter(None, sent.values()))
@@ -142,6 +145,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
 class Node(contextlib.AbstractContextManager):
     """A running node. caucus.share starts one."""
+
+    _notes: list[str] = []  # what only the notebook knows of its model, for who asks this node
 
     def __init__(self, url, password="", name="", labels={}, child=None, server=None):
         self.url, self.password, self.name, self.labels = url.rstrip("/"), password, name, labels

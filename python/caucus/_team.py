@@ -8,7 +8,7 @@ import warnings
 from collections.abc import Iterator
 from typing import Any
 
-from ._advice import in_python, warn_once
+from ._advice import in_python, warn_about
 from ._answers import answers_of
 from ._cells import names_of, rows_of
 from ._child import program, sentence
@@ -68,7 +68,7 @@ class Team:
             if all(vote["outcome"] != "ok" for vote in reply["votes"]):
                 reasons = "; ".join(v["name"] + ": " + v["reason"] for v in reply["votes"])
                 raise RuntimeError("nobody voted: " + in_python(reasons))
-            warn_once(node.url, reply.get("notes", []))
+            warn_about(node.url, reply, node._notes)
             is_fitted = hasattr(self, "n_features_in_")  # as by cross_val_score and score
             if is_fitted and len(rows) >= 5 and reply.get("trained", 0) >= 0.95 * len(rows):
                 warnings.warn(TOO_GOOD)

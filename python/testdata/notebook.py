@@ -32,6 +32,7 @@ def teammate(*flags):
 
 children = []
 warnings.filterwarnings("ignore", ".*not measured")  # a question may come before the node has measured its team
+warnings.filterwarnings("ignore", ".*too good")  # it asks about the rows of its models
 
 # scikit-learn's flowers have no column names here, and the labels 0, 1 and 2.
 X, y = load_iris(return_X_y=True)
@@ -191,5 +192,5 @@ except RuntimeError as e:
 else:
     raise AssertionError("a wrong token let a node in")
 
-print("node", node.url, flush=True)
+print("waiting at", caucus.share(tree, X_train, y_train, name="last").url, flush=True)
 sys.stdin.read()

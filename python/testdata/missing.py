@@ -1,0 +1,67 @@
+"""Who asks the team in Python reads whose vote is missing, and which rare cases a model misses."""
+
+import contextlib
+import io
+import json
+import subprocess
+import time
+import unittest
+import warnings
+from collections.abc import Callable
+from typing import Any
+
+import numpy
+import pandas
+from sklearn.linear_model import LinearRegression, LogisticRegression
+
+import caucus
+
+RANDOM = numpy.random.default_rng(1)
+X = pandas.DataFrame(RANDOM.normal(size=(600, 2)).round(3), columns=["a", "b"])
+PRICE = (100 + 10 * X.a + RANDOM.normal(size=600)).rename("price")
+STATE = pandas.Series(["ill"] * 31 + ["well"] * 569, name="state")
+
+
+def warned(ask: Callable[[], Any]) -> str:
+    with warnings.catch_warnings(record=True) as said:
+        warnings.simplefilter("default")
+        ask()
+    return "\n".join(str(warning.message) for warning in said)
+
+
+class Missing(unittest.TestCase):
+    def share(self, model: Any, y: Any, **settings: Any) -> Any:
+        with contextlib.redirect_stdout(io.StringIO()):
+            return self.enterContext(caucus.share(model, X, y, **settings))
+
+    def wait_for(self, ask: Callable[[], Any], pattern: str) -> None:
+        end = time.time() + 60
+        while pattern not in (said := warned(ask)):
+            self.assertLess(time.time(), end, said)
+
+    def test_closed_notebooks_are_named_each_time(self) -> None:
+        for model, y in (LinearRegression(), PRICE), (LogisticRegression(), STATE):
+            node = self.share(model.fit(X, y), y, name=f"ana-{y.name}", held_out=False)
+            names = [f"bo-{y.name}", f"cy-{y.name}"]
+            others = [self.share(model, y, name=name, join=node.join_link, held_out=False) for name in names]
+            team = caucus.Regressor(node) if y is PRICE else caucus.Classifier(node)
+            self.assertNotIn("missing", warned(lambda: team.predict(X[:3])))
+            for other in others:
+                other.close()
+            self.wait_for(lambda: team.predict(X[:3]), " and ".join(names) + " are offline")
+            for ask in team.predict, getattr(team, "predict_proba", team.predict), lambda rows: team.score(rows, y):
+                self.assertIn(" and ".join(names), warned(lambda: ask(X)))
+
+    def test_a_model_that_finds_no_ill_patient(self) -> None:
+        X.assign(state=STATE).to_csv("patients.csv", index=False)
+        command = ["caucus", "serve", "--child", "--name", "lab", "--model", "logistic", "patients.csv"]
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as lab:
+            url = json.loads(lab.stdout.readline())["page"].partition("/#")[0]
+            self.assertIn("lab finds 0 of ", warned(lambda: caucus.Classifier(url).predict(X[:14])))
+        for weights, is_missed in (None, True), ({"ill": 100}, False):
+            node = self.share(LogisticRegression(class_weight=weights).fit(X, STATE), STATE, held_out=False)
+            said = warned(lambda: caucus.Classifier(node).predict(X[:14]))
+            self.assertEqual('your model finds 0 of 31 ("ill")' in said, is_missed, said)
+
+
+unittest.main()
