@@ -20,7 +20,9 @@ func serverOptions(m configs.Model, t *dataset.Table) (o upstream.Options) {
 	switch iris := dataset.Iris().Columns; {
 	case t != nil && t.Columns[0].Picture:
 		o.Target, o.Labels, o.Columns = t.Target, t.Labels, []ml.Column{ml.PictureColumn()}
-		o.Pictures, _, _ = picture.Labelled(m.Data.File, picture.Train) // none if t is from a list
+		if files, _, err := picture.Labelled(m.Data.File, picture.Train); err == nil { // else t is from a list
+			o.Pictures = files
+		}
 	case t != nil:
 		o.Target, o.Labels, o.Number, o.Columns = t.Target, t.Labels, t.NumberCard(), t.Columns
 		if m.LLM == "" { // a language model sees the rows of the table as examples
