@@ -123,7 +123,7 @@ func TestUnseenAnswers(t *testing.T) {
 		"a forest":      {small, forest, 300},
 		"auto":          {small, fitted(t, small, fit.Auto), 300},
 		"foreign":       {small, foreign{forest}, 300},
-		"a large table": {large, fitted(t, large, "bayes"), 6000},
+		"a large table": {large, fitted(t, large, "bayes"), 5000},
 		"another table": {small, fitted(t, large, "bayes"), 300},
 		"a larger one":  {large, fitted(t, small, "bayes"), 5000},
 	} {
@@ -141,6 +141,23 @@ func TestUnseenAnswers(t *testing.T) {
 		}
 		if right < 0.65 || right > 0.82 || math.Abs(sure-right) > 0.06 {
 			t.Errorf("%s: %.2f are right, and it is %.2f sure", name, right, sure)
+		}
+	}
+}
+
+func TestAModelHasOneAccuracy(t *testing.T) {
+	table := byRule(t, 200, func(a, _, luck float64) any { return a > luck })
+	for _, kind := range fit.Kinds() {
+		m := fitted(t, table, kind)
+		unseen, err := fit.UnseenAnswers(t.Context(), table, m, nil)
+		right := 0.0
+		for k, a := range unseen.Answers {
+			if a.Label == table.Y[unseen.Rows[k]] {
+				right++
+			}
+		}
+		if card := m.Card(); err != nil || card.Tested != 200 || math.Abs(card.Accuracy-right/200) > 1e-9 {
+			t.Errorf("%s: the card has %v of %d rows, and the folds %v of 200: %v", kind, card.Accuracy, card.Tested, right, err)
 		}
 	}
 }

@@ -68,10 +68,6 @@ type contest struct {
 
 func newContest(d models.Data, o models.Options) *contest {
 	c := &contest{data: d, folds: newFolds(d, o.Seed), candidates: candidates(d, o), progress: o.Progress}
-	const heavy, leastRows = 3_000_000, 1000 // where each fit takes seconds, fewer held-out rows must do
-	if len(d.X)*len(d.Choices) > heavy/max(1, d.Labels) {
-		c.folds = c.folds[:min(len(c.folds), 1+(leastRows-1)/len(c.folds[0]))]
-	}
 	c.fits = len(c.candidates) * len(c.folds)
 	if len(d.X) < veryLarge {
 		c.fits += len(c.candidates)

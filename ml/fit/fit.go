@@ -4,6 +4,7 @@ package fit
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -50,7 +51,7 @@ type Model struct {
 	// A file does not have these.
 	params map[string]float64          // as in Options
 	table  weak.Pointer[dataset.Table] // that it was fitted on
-	unseen heldOut                     // if New has asked about enough rows for UnseenAnswers
+	unseen heldOut                     // the answers that the card was measured with
 	facts  *ml.Facts                   // see Facts
 
 	reliance *relianceTest // only while New runs
@@ -113,37 +114,33 @@ func (o Options) check() error {
 	return nil
 }
 
-// fitKind fits one of the kinds of package models. Of a small table it can hold out few rows, so it does that several times.
+// fitKind fits one of the kinds of package models, and measures it with the same folds as Auto.
 func (m *Model) fitKind(ctx context.Context, data models.Data, later *laterTest, o models.Options) (err error) {
 	later.run(ctx, data, func(d models.Data) (models.Classifier, error) { return fitClassifier(ctx, m.card.Kind, d, o) })
-	once := len(data.X) >= veryLarge
-	var answers [][]float64
-	var right models.Data // the rows to which they belong
-	var tested []int
-	for i := range min(5, 1+500/countUnits(data, sampleOf(len(data.X), len(data.X)))) {
-		held := holdOut(data, o.Seed+uint64(i))
-		train, test := without(data, held), only(data, held)
-		tested = append(tested, held...)
-		m.card.Tested = countUnits(data, tested)
+	once, folds := len(data.X) >= veryLarge, newFolds(data, o.Seed)
+	m.unseen.rows = slices.Concat(folds...)
+	m.card.Tested = countUnits(data, m.unseen.rows)
+	right := only(data, m.unseen.rows)
+	for _, fold := range folds {
+		train, test := without(data, fold), only(data, fold)
 		if once {
 			data = models.Data{} // so that it can leave the memory
 		}
-		if m.classifier, err = fitClassifier(ctx, m.card.Kind, train, o); err != nil {
+		predict := fitOrGuess(ctx, train, func(ctx context.Context, d models.Data) (models.Classifier, error) {
+			m.classifier, err = fitClassifier(ctx, m.card.Kind, d, o)
+			return m.classifier, err
+		})
+		m.unseen.answers = append(m.unseen.answers, predict(test)...)
+		switch {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case err == nil:
+			m.reliance.try(m.classifier, test)
+		case once || errors.Is(err, ErrTooLarge):
 			return err
-		}
-		p, err := predictAll(ctx, m.classifier, test)
-		if err != nil {
-			return err
-		}
-		m.reliance.try(m.classifier, test)
-		answers = append(answers, p...)
-		right.Y, right.Numbers = append(right.Y, test.Y...), append(right.Numbers, test.Numbers...)
-		if len(held) >= enoughRows/2 {
-			some := leastKeys(sampleOf(len(held), len(held)), test.Keys, enoughRows)
-			m.unseen = heldOut{pick(held, some), pick(p, some)}
 		}
 	}
-	m.measure(answers, right, later, calibrate)
+	m.measure(m.unseen.answers, right, later, calibrate)
 	if !once {
 		m.classifier = nil // likewise
 		m.classifier, err = fitClassifier(ctx, m.card.Kind, data, o)
@@ -202,6 +199,9 @@ func encode(e *ml.Encoder, t *dataset.Table, rows []int) models.Data {
 	}
 	return d
 }
+
+// DistinctRows returns how many of the rows that it was fitted on it can tell apart. It is 0 for a lent copy.
+func (m *Model) DistinctRows() int { return len(m.trained) }
 
 // Predict predicts a label or a number for each row.
 func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {

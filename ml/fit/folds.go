@@ -108,19 +108,6 @@ func countUnits(d models.Data, rows []int) int {
 	return len(slices.Compact(slices.Sorted(slices.Values(rows))))
 }
 
-// holdOut returns 30 % of the units of each label, or about 10,000 rows if that is less and has 20 units. It never
-// returns all units of a label.
-func holdOut(d models.Data, seed uint64) (held []int) {
-	units := unitsByLabel(d, seed)
-	part := min(0.3, max(10_000/float64(len(d.X)), leastUnits/float64(len(slices.Concat(units...)))))
-	for _, r := range units {
-		n := min(max(1, int(float64(len(r))*part)), len(r)-1)
-		held = append(held, r[:max(0, n)]...)
-	}
-	slices.Sort(held)
-	return wholeUnits(d, held)
-}
-
 // newFolds deals the units into five folds, each with its share of each label. Of a large table it returns fewer
 // folds, which have about enoughRows together, or 20 units if that is more.
 func newFolds(d models.Data, seed uint64) [][]int {
@@ -145,6 +132,10 @@ func newFolds(d models.Data, seed uint64) [][]int {
 	}
 	for k := range folds {
 		folds[k] = wholeUnits(d, folds[k])
+	}
+	const heavy, leastRows = 3_000_000, 1000 // where each fit takes seconds, fewer held-out rows must do
+	if n*len(d.Choices) > heavy/max(1, d.Labels) {
+		return folds[:min(len(folds), 1+(leastRows-1)/len(folds[0]))]
 	}
 	return folds
 }

@@ -20,14 +20,12 @@ type Unseen struct {
 // LearntFrom reports whether New has fitted m on t. m may be nil.
 func (m *Model) LearntFrom(t *dataset.Table) bool { return m != nil && m.table.Value() == t }
 
-// HasFolds reports whether New has kept enough answers for UnseenAnswers, so that it fits no model.
-func (m *Model) HasFolds() bool { return m.unseen.rows != nil }
-
-// UnseenAnswers asks about rows of t with models like m that have not seen them. For a model that is not of one of
-// our kinds, Auto stands in. If blur is not nil, the same models also answer the row that it gives in place of each.
+// UnseenAnswers asks about rows of t with models like m that have not seen them. If m was fitted on t, these are the
+// answers that its card was measured with. For nil, or a model that is not of one of our kinds, Auto stands in.
+// If blur is not nil, the same models also answer the row that it gives in place of each.
 func UnseenAnswers(ctx context.Context, t *dataset.Table, m ml.Model, blur func(row int) ml.Row) (Unseen, error) {
 	f, ours := m.(*Model)
-	if blur == nil && f.LearntFrom(t) && f.HasFolds() {
+	if blur == nil && f.LearntFrom(t) {
 		return Unseen{Rows: f.unseen.rows, Answers: f.calibration.predictions(t, f.unseen.answers)}, nil
 	}
 	keys := keysIfLarge(t)
@@ -39,7 +37,7 @@ func UnseenAnswers(ctx context.Context, t *dataset.Table, m ml.Model, blur func(
 	}
 	var held []int
 	var answers, blurred [][]float64
-	for _, fold := range newContest(d, models.Options{}).folds {
+	for _, fold := range newFolds(d, 0) {
 		predict := fitOrGuess(ctx, without(d, fold), f.refit)
 		asked := only(d, fold)
 		held, answers = append(held, fold...), append(answers, predict(asked)...)

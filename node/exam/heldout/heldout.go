@@ -57,11 +57,8 @@ func Start(t *team.Team, table *dataset.Table, given <-chan Given) *Votes {
 	t.Update(func(f *team.Facts) { f.HoldOut = h.replace })
 
 	switch model, _ := self.Model.(*fit.Model); {
-	case model.LearntFrom(table) && model.HasFolds():
-		h.fitFolds(context.Background(), model) // that takes no time
 	case model.LearntFrom(table):
-		t.SetFolds(team.FoldsSoon)
-		t.Go(func(ctx context.Context) { h.fitFolds(ctx, model) })
+		h.fitFolds(context.Background(), model) // that takes no time
 	case given != nil:
 		t.SetFolds(team.FoldsSoon)
 		t.Go(func(ctx context.Context) { h.receive(ctx, given) })
