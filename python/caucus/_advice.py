@@ -8,13 +8,14 @@ from typing import Any
 PLAIN = {"--lend": "lend=True", "--feature-names": "columns=", "--label-names": "labels=", "--data": "X and y"}
 WITH_VALUE = "for|as|tunnel|public-url|listen|groups|labels-from|name"
 FLAG = re.compile(rf'(?<![\w-])(?:{"|".join(PLAIN)}|--({WITH_VALUE})(?: ("[^"]*"|[\w:/.@-]*\w))?)(?![\w-])')
+CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 
 told: set[tuple[str, str]] = set()  # the URL of a node, and a note of it
 
 
 def in_python(text: str) -> str:
-    """Write for_="me" in place of --for me."""
-    return FLAG.sub(_argument, text)
+    """Write for_="me" in place of --for me. A text may come from a teammate, so it loses its escape codes."""
+    return FLAG.sub(_argument, CONTROL.sub("", text))
 
 
 def _argument(flag: re.Match[str]) -> str:

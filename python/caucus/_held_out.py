@@ -7,13 +7,14 @@ import math
 import os
 import pickle
 import random
-import statistics
 import sys
 import threading
+import warnings
 from collections.abc import Callable
 from typing import Any
 
 from . import _folds
+from ._agreement import Trial, Vote, loss, orders_of, why_too_good, why_unrelated, with_labels_in_order
 from ._answers import as_list
 
 FOLDS = 5
@@ -24,8 +25,7 @@ LIBRARIES = {"sklearn", "xgboost", "lightgbm", "catboost"}  # the fit of others 
 NO_FILES = {"callbacks": None, "memory": None, "train_dir": ".", "save_snapshot": False}
 NO_VOTE = {"abstain": "it has no held-out vote for this row"}
 ADVICE = "If you have out-of-fold predictions, give them as held_out=. To fit nothing: held_out=False"
-
-Vote = dict[str, Any]  # as ml.Prediction
+TRIED_ROWS = 1000  # the model answers so many of its own, to compare held-out votes with
 
 
 class HeldOut:
@@ -34,8 +34,20 @@ class HeldOut:
     def __init__(self, voter: Any, X: Any, y: Any, given: Any) -> None:
         self.voter, self.closed, self.too_slow = voter, False, False
         self.process: Any = None
-        self.reported = None if given is None or isinstance(given, bool) else read_reported(voter, given)
+        self.reported: list[Vote] = []
         self.task = _pack(voter, X, y, given is True) if given is None or given is True else b""
+        is_reported = given is not None and not isinstance(given, bool)
+        ways = [read_reported(voter, way) for way in orders_of(given, X)] if is_reported else []
+        self.own = _own_votes(voter) if ways or self.task else {}
+        objections = [why_unrelated(voter, t) or why_too_good(voter, t) for t in map(self._trials, ways)]
+        if "" in objections:
+            self.reported = ways[objections.index("")]
+        elif objections:
+            warnings.warn(f"The model votes, but the predictions in held_out are not used: {objections[-1]}", stacklevel=3)
+
+    def _trials(self, votes: list[Vote]) -> list[Trial]:
+        rows = [(votes[place], own, self.voter.right[place]) for place, own in self.own.items()]
+        return [(vote, own, right) for vote, own, right in rows if NO_VOTE not in (vote, own) and right == right]
 
     def __bool__(self) -> bool:
         return bool(self.reported or self.task)
@@ -53,9 +65,13 @@ class HeldOut:
             return {"votes": _for_node(self.voter, self.reported), "reported": True}
         try:
             votes = self._fit(_deal(self.voter, units))
-            if not _is_another_model(self.voter, votes):
+            objection = why_too_good(self.voter, self._trials(votes))
+            if not objection:
                 return {"votes": _for_node(self.voter, votes)}
-            why = "a clone that learns from X and y does much better than it, as if it had learnt other values"
+            warnings.warn(f"The model votes, but its clones do not count: {objection} {ADVICE}")
+            return {}
+        except Warning as e:  # this notebook makes errors of them
+            why = str(e)
         except Exception as e:  # models raise what they like
             why = f"one fold takes over {FIRST_FOLD:.0f} s" if self.too_slow else f"a clone fails ({e!s:.200})"
         if not self.closed:
@@ -176,25 +192,12 @@ def _for_node(voter: Any, votes: list[Vote]) -> list[Vote]:
     return [vote for vote, answer in zip(sample, voter.sample_answers) if answer is not None]
 
 
-def _own_votes(voter: Any) -> list[Vote]:
-    """Return what the model itself says about each own_step-th of its rows."""
-    return [_as_vote(voter, said, voter.labels) for said in voter.own_votes]
-
-
-def _loss(voter: Any, vote: Vote, right: Any) -> float:
-    if voter.number:
-        return float(abs(vote["number"] - right))
-    return float(voter.labels[vote["label"]] != voter.meant.get(right))
-
-
-def _is_another_model(voter: Any, votes: list[Vote]) -> bool:
-    """Return whether the model is far worse on rows that it knows than its clones are on new ones."""
-    rows = zip(_own_votes(voter), votes[:: voter.own_step], voter.right[:: voter.own_step])
-    losses = [[_loss(voter, vote, right) for vote in both] for *both, right in rows if NO_VOTE not in both]
-    if not losses:
-        return False
-    own, clones = map(statistics.fmean, zip(*losses))
-    return own > 2 * clones + (0 if voter.number else 0.1)
+def _own_votes(voter: Any) -> dict[int, Vote]:
+    """Return what the model itself says about some of its rows, by their places."""
+    step = 1 + len(voter.sample) // (10 if "patience_s" in voter.card else TRIED_ROWS)
+    places = range(0, len(voter.right), step * voter.sample_step)
+    said = zip(places, voter.predict(voter.sample[::step]))
+    return {place: _as_vote(voter, vote, voter.labels) for place, vote in said if "error" not in vote}
 
 
 def read_reported(voter: Any, held_out: Any) -> list[Vote]:
@@ -203,6 +206,8 @@ def read_reported(voter: Any, held_out: Any) -> list[Vote]:
         raise ValueError("held_out needs X and y, with one answer for each row")
     if isinstance(held_out, (str, int, float)):
         raise ValueError(f"held_out is {held_out!r}: give out-of-fold predictions, or False")
+    if not voter.number:
+        held_out = with_labels_in_order(held_out, voter.labels, list(voter.values.values()))
     said = as_list(held_out.to_numpy() if hasattr(held_out, "to_numpy") else held_out)
     if len(said) != voter.card["rows"]:
         raise ValueError(f"held_out has {len(said)} predictions, but X has {voter.card['rows']} rows")
@@ -212,9 +217,10 @@ def read_reported(voter: Any, held_out: Any) -> list[Vote]:
     advice = "Each must come from a model that has not seen its row, as with cross_val_predict(method='predict_proba')"
     given = [(vote, right) for vote, right in zip(votes, voter.right) if vote is not NO_VOTE]
     alike = len({max(vote.get("probabilities") or [1]) for vote, _ in given}) == 1
-    if not given or alike and all(_loss(voter, vote, right) == 0 for vote, right in given):
+    if not given or alike and all(loss(voter, vote, right) == 0 for vote, right in given):
         raise ValueError(f"held_out has {'the right answers, y' if given else 'no prediction'}. {advice}")
-    if voter.own_votes and all(map(_is_same, votes[:: voter.own_step], _own_votes(voter))):
+    own = [_as_vote(voter, said, voter.labels) for said in voter.own_votes]
+    if own and all(map(_is_same, votes[:: voter.own_step], own)):
         raise ValueError(f"held_out has what the model itself says about X. {advice}")
     return votes
 

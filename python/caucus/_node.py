@@ -7,6 +7,7 @@ import json
 import socketserver
 import threading
 import urllib.error
+import urllib.parse
 import urllib.request
 import warnings
 from html import escape
@@ -19,6 +20,7 @@ from ._lend import CHOOSE, NotLentError
 from ._model import Model
 from ._pictures import PictureModel, are_pictures
 from ._rare import missed_rare
+from ._scoreboard import Scoreboard, question_of
 from ._thread import copy_settings, doubt_in_thread
 
 LOCAL = ("http://localhost:", "http://127.0.0.1:")  # no proxy can reach these
@@ -43,8 +45,8 @@ def share(
     columns, labels: their names, if X and y don't have them
     test: (X_test, y_test), to show the others how often the model is right
     held_out: out-of-fold predictions for X, so that the model can be measured on its own rows: labels, numbers or
-        probabilities. By default, clones are fitted in the background if the model is from scikit-learn, XGBoost,
-        LightGBM or CatBoost. With True, any model is cloned. With False, nothing is
+        probabilities, which a DataFrame may have in any order. By default, clones are fitted in the background if the
+        model is from scikit-learn, XGBoost, LightGBM or CatBoost. With True, any model is cloned. With False, none is
     lend: leave a copy of the model with each teammate. It votes while this notebook is closed. This needs the
         package skl2onnx, but not for XGBoost
     here: let no question and no labelled row leave this machine. The model still votes for others
@@ -112,7 +114,7 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], lend: bool, not_l
     print("The page of your team: node.page (if you wrote node=caucus.share(...))")
     print("Teammates join with:   caucus.share(model, X, y, join=LINK), where LINK is your node.join_link")
     print("Both links let people in. Keep them out of a notebook that you publish.")
-    print(f"To see how good it is: !caucus evaluate --node {node.url}")
+    print("To see how good it is: node.evaluate()")
     print(f"To see what leaves this machine: !caucus privacy --node {node.url}")
     if "rare_labels" in started:
         print(started["rare_labels"])
@@ -176,6 +178,14 @@ class Node(contextlib.AbstractContextManager):
     def members(self):
         """Who is in the team."""
         return Members(self.ask("/members")["members"])
+
+    def evaluate(self, X: Any = None, y: Any = None, *, for_: str | None = None) -> Scoreboard:
+        """Return how good each member is, and all together. A notebook shows it as a table.
+
+        Without X and y, it takes the rows that this node has, and none leaves. Else the rows of X go to the members.
+        """
+        question = None if X is None and y is None else question_of(X, y, self.ask("/card"))
+        return Scoreboard(self.ask("/evaluate?" + urllib.parse.urlencode({"for": for_ or ""}), question))
 
     def close(self):
         """Leave the team."""

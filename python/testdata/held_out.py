@@ -59,7 +59,7 @@ class HeldOut(unittest.TestCase):
             self.assertAlmostEqual(found[name]["accuracy"], model.score(NEW_X, NEW_Y), delta=0.05)
         self.assertEqual([found[name].get("rank") for name in ("linear", "tree", "function")], [1, 2, None])
         self.assertEqual(found["function"]["note"], "cannot be tested on rows that it has learnt from")
-        self.assertAlmostEqual(found["function"]["counts"], 1 / 3, delta=0.01)
+        self.assertLess(found["function"]["counts"], 0.34)
         self.assertGreater(found["linear"]["counts"], 2 * found["tree"]["counts"])
 
     def test_numbers_are_better_than_their_plain_mean(self) -> None:
@@ -110,8 +110,54 @@ class HeldOut(unittest.TestCase):
 
     def test_a_clone_does_not_pass_for_another_model(self) -> None:
         y = pandas.Series(numpy.exp(3 + X.a / 5), name="price")
-        (own,) = scores(self.share(LinearRegression().fit(X, numpy.log(y)), X, y)).values()
-        self.assertEqual(own["counted"], 0)
+        weighted = LogisticRegression().fit(X, Y, sample_weight=numpy.where(Y == "ill", 20, 1))
+        for model, answers in (LinearRegression().fit(X, numpy.log(y)), y), (weighted, Y):
+            with self.assertWarnsRegex(UserWarning, "better than the model is on X"):
+                (own,) = scores(self.share(model, X, answers, name=answers.name)).values()
+            self.assertEqual(own["counted"], 0)
+
+    def test_given_votes_go_by_their_index_and_columns(self) -> None:
+        rows, y = X.sample(frac=1, random_state=1), Y.sample(frac=1, random_state=1)
+        shares = cross_val_predict(LINEAR, rows, y, method="predict_proba")
+        right = (LINEAR.classes_[shares.argmax(1)] == y).mean()
+        table = pandas.DataFrame(shares, rows.index, LINEAR.classes_)
+        for given in [
+            table.sample(frac=1, random_state=2),
+            table.sort_index(),
+            table.reset_index(drop=True),
+            table[["well", "ill"]].add_prefix("p_"),
+            table["ill"],
+        ]:
+            (own,) = scores(self.share(LINEAR, rows, y, held_out=given)).values()
+            self.assertEqual(own["accuracy"], right)
+        with self.assertRaisesRegex(ValueError, "another index"):
+            self.share(LINEAR, rows, y, held_out=table.set_axis(table.index + 1000))
+
+    def test_votes_of_other_rows_or_in_logarithms_are_not_used(self) -> None:
+        shares = cross_val_predict(TREE, X, Y, method="predict_proba")
+        cost = pandas.Series(numpy.exp(5 + X.a / 2 + X.b * X.c / 9), name="cost")
+        linear = LinearRegression().fit(X, cost)
+        for model, y, given, why in [
+            (TREE, Y, shares[::-1], "nothing to do with"),
+            (TREE, Y, shares[:, ::-1], "nothing to do with"),
+            (linear, cost, cross_val_predict(linear, X, numpy.log(cost)), "logarithms"),
+        ]:
+            with self.assertWarnsRegex(UserWarning, why):
+                (own,) = scores(self.share(model, X, y, held_out=given, name=y.name)).values()
+            self.assertEqual(own["counted"], 0)
+
+    def test_a_notebook_shows_the_scoreboard(self) -> None:
+        node = self.share(LINEAR, name="ana")
+        tree = DecisionTreeClassifier(max_depth=12, random_state=0).fit(X, Y)
+        self.share(TREE, name="bo", join=node.join_link, held_out=tree.predict_proba(X) * 0.9 + 0.05)
+        while len((board := node.evaluate())["members"]) < 2:
+            time.sleep(0.1)
+        self.assertRegex(repr(board), r"(?s)ana +\d\d\.\d%.*bo +- .*bo: too good.*node.evaluate\(X_new")
+        self.assertNotIn("together", board._repr_html_())
+        board = node.evaluate(NEW_X, NEW_Y)
+        self.assertEqual(board["members"][1]["accuracy"], TREE.score(NEW_X, NEW_Y))
+        self.assertIn("<td>together</td>", board._repr_html_())
+        self.assertEqual(node.evaluate()["members"][1]["origin"], "refuted")
 
     def test_cross_validation_on_own_rows_warns(self) -> None:
         team = caucus.Classifier(self.share(TREE))

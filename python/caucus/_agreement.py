@@ -1,0 +1,100 @@
+"""Checks that held-out votes belong to a model, by what the model itself says about the same rows."""
+
+import math
+import statistics
+from collections.abc import Sequence
+from typing import Any
+
+from ._cells import word
+
+CLEARLY = 2  # standard errors
+
+Vote = dict[str, Any]  # as ml.Prediction
+Trial = tuple[Vote, Vote, Any]  # on one row: the held-out vote, that of the model itself, and the right answer
+
+
+def orders_of(held_out: Any, X: Any) -> list[Any]:
+    """Return predictions in the order of X, by their index. If that may also just count them, there are two ways."""
+    if not hasattr(held_out, "iloc"):
+        return [held_out]
+    index, places = held_out.index, list(range(len(held_out)))
+    wanted = list(X.index) if hasattr(X, "iloc") else places
+    only_counts = list(index) == places
+    if list(index) == wanted or len(index) != len(wanted):
+        return [held_out]
+    if index.is_unique and set(index) == set(wanted):
+        return [held_out] * only_counts + [held_out.loc[wanted]]
+    if only_counts or not hasattr(X, "iloc"):
+        return [held_out]
+    raise ValueError("held_out has another index than X. If its rows are in the same order, give held_out.to_numpy()")
+
+
+def with_labels_in_order(held_out: Any, labels: list[str], values: list[Any]) -> Any:
+    """Return probabilities in the order of the labels, if the names of their columns say which is which."""
+    names = list(getattr(held_out, "columns", [getattr(held_out, "name", None)]))
+    if names == list(range(len(names))):  # pandas has numbered them
+        return held_out
+
+    def label_of(name: Any) -> int | None:
+        spellings = [{label, word(value)} for label, value in zip(labels, values)]
+        whole = [k for k, words in enumerate(spellings) if word(name) in words]
+        ends = [k for k, words in enumerate(spellings) if word(name).endswith(tuple(f"_{w}" for w in words))]
+        return (whole or ends)[0] if len(whole or ends) == 1 else None
+
+    places = [label_of(name) for name in names]
+    if len(names) > 1 and set(places) == set(range(len(labels))):
+        return held_out.iloc[:, [places.index(k) for k in range(len(labels))]]
+    is_share = hasattr(held_out, "to_numpy") and held_out.to_numpy().dtype.kind == "f"
+    return 1 - held_out if len(labels) == 2 and places == [0] and is_share else held_out
+
+
+def loss(voter: Any, vote: Vote, right: Any) -> float:
+    """Return how far off a number is, or 1 for a wrong label."""
+    if voter.number:
+        return float(abs(vote["number"] - right))
+    return float(voter.labels[vote["label"]] != voter.meant.get(right))
+
+
+def why_too_good(voter: Any, trials: list[Trial]) -> str:
+    """Say that votes on unseen rows are clearly better than the model is on rows that it knows, or nothing."""
+    own = [loss(voter, vote, right) for _, vote, right in trials]
+    gains = [x - loss(voter, vote, right) for x, (vote, _, right) in zip(own, trials)]
+    if _standard_errors(gains) > CLEARLY and sum(gains) > sum(own) / 20:
+        return "they are better than the model is on X, which it has seen. Was it fitted with weights, or on another y?"
+    return ""
+
+
+def why_unrelated(voter: Any, trials: list[Trial]) -> str:
+    """Say that votes have nothing to do with those of the model, or nothing."""
+    if len(trials) < 4:
+        return ""
+    given, own = ([_numbers(voter, trial[side]) for trial in trials] for side in (0, 1))
+    correlations = [r for a, b in zip(zip(*given), zip(*own)) if (r := _correlation(a, b)) is not None]
+    if not correlations:
+        return ""  # one of them always says the same
+    noise = CLEARLY / math.sqrt(len(trials))
+    if statistics.fmean(correlations) < min(noise, 0.5 - noise) or min(correlations) < -1.5 * noise:
+        return "they have nothing to do with what the model says of X. Are their rows and columns in its order?"
+    if not voter.number or min(right for *_, right in trials) < 0:
+        return ""
+    means = [statistics.fmean(row[0] for row in side) for side in (given, own)]
+    if abs(_standard_errors([a[0] - b[0] for a, b in zip(given, own)])) > CLEARLY and max(means) > 2 * min(means):
+        return "they are {:.3g} on average, and the model says {:.3g} of X. Are they logarithms?".format(*means)
+    return ""
+
+
+def _numbers(voter: Any, vote: Vote) -> list[float]:
+    if voter.number:
+        return [vote["number"]]
+    return list(vote["probabilities"]) or [float(k == vote["label"]) for k in range(len(voter.labels))]
+
+
+def _correlation(a: Sequence[float], b: Sequence[float]) -> float | None:
+    return statistics.correlation(a, b) if len(set(a)) > 1 and len(set(b)) > 1 else None
+
+
+def _standard_errors(values: list[float]) -> float:
+    """Return by how many standard errors the mean of some values is above 0."""
+    if len(values) < 2:
+        return 0.0
+    return statistics.fmean(values) * math.sqrt(len(values)) / max(statistics.stdev(values), 1e-100)

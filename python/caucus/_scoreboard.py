@@ -1,0 +1,73 @@
+"""Gets the scoreboard of a node, and shows it as a table."""
+
+import csv
+import io
+from html import escape
+from typing import Any
+
+from ._advice import CONTROL, in_python
+from ._answers import answers_of
+from ._cells import names_of, rows_of, word
+
+NEEDS_NEW_ROWS = {"too_good", "lacks_column", "other_values", "knows_part", "not_asked"}  # codes of findings
+NEW_ROWS = "To measure with new rows here: node.evaluate(X_new, y_new)"
+ANSWER = "the right answer"
+
+
+class Scoreboard(dict[str, Any]):
+    """The reply of /evaluate. A notebook shows a table, and pandas.DataFrame(board["members"]) has all figures."""
+
+    def _table(self) -> list[list[str]]:
+        members = sorted(self["members"] or [], key=lambda member: member.get("rank", len(self["members"]) + 1))
+        measured = sum(member["counted"] > 0 for member in members)
+        if not measured:
+            return []
+        lines = [self["joint"]] * (measured > 1) + members + [self["always"]]
+        titles = ["name", "usually off by" if "number" in self["joint"] else "right", "likely", "counts"]
+        counts = {id(member): f"{member.get('counts', 0):.0%}" for member in members}
+        table = [titles] + [[line["name"], *_figures(line), counts.get(id(line), "")] for line in lines]
+        return table if len(members) > 1 else [row[:-1] for row in table]
+
+    def _sentences(self) -> list[str]:
+        notes = [f"{member['name']}: {member['note']}." for member in self["members"] or [] if "note" in member]
+        needs_rows = any(finding["code"] in NEEDS_NEW_ROWS for finding in self.get("findings", []))
+        said = [self.get("about"), self["verdict"], *notes, *(f"Note: {note}" for note in self.get("notes", []))]
+        return [in_python(sentence) for sentence in said if sentence] + [NEW_ROWS] * needs_rows
+
+    def __repr__(self) -> str:
+        table = self._table()
+        widths = [max(map(len, column)) for column in zip(*table)]
+        lines = ["   ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in table]
+        return "\n".join([CONTROL.sub("", line) for line in lines] + self._sentences())
+
+    def _repr_html_(self) -> str:
+        rows = [
+            "<tr>" + "".join(f"<{tag}>{escape(cell)}</{tag}>" for cell in row) + "</tr>"
+            for tag, row in zip(["th"] + ["td"] * len(self._table()), self._table())
+        ]
+        return f"<table>{''.join(rows)}</table>" + "".join(f"<p>{escape(text)}</p>" for text in self._sentences())
+
+
+def _figures(score: dict[str, Any]) -> list[str]:
+    if not score["counted"]:
+        return ["-", ""]
+    if "number" not in score:
+        return [f"{score['accuracy']:.1%}", f"{100 * score['low']:.0f} to {score['high']:.0%}"]
+    error, low, high = (f"{float(format(score['number'][key], '.3g')):,g}" for key in ("error", "low", "high"))
+    return [error, f"{low} to {high}"]
+
+
+def question_of(X: Any, y: Any, card: dict[str, Any]) -> dict[str, Any]:
+    """Return the body of POST /evaluate for some rows and their answers."""
+    if X is None or y is None:
+        raise ValueError("give rows and their right answers, or nothing: node.evaluate(X_new, y_new)")
+    if any(column.get("picture") for column in card["columns"]):
+        raise ValueError("for pictures, name a folder in a terminal: !caucus evaluate FOLDER")
+    rows, answers = rows_of(X), answers_of(y)[0]
+    if len(rows) != len(answers):
+        raise ValueError(f"X has {len(rows)} rows, but y has {len(answers)}")
+    text = io.StringIO()
+    writer = csv.writer(text)
+    writer.writerow([*(names_of(X) or [column["name"] for column in card["columns"]]), ANSWER])
+    writer.writerows([*row, word(answer)] for row, answer in zip(rows, answers))
+    return {"csv": text.getvalue(), "label": ANSWER}
