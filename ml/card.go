@@ -55,8 +55,9 @@ type Prediction struct {
 	Trained       bool      `json:"trained,omitempty"` // the model was fitted on this very row
 
 	// Only in an exam.
-	HeldOut bool `json:"-"` // the model was fitted on this row, and this is its vote from a fold without it
-	Twins   bool `json:"-"` // other rows look the same to the model, so that vote may be one of theirs
+	KnowsPart bool `json:"-"` // the model was fitted on rows nearly like some of those asked. Trained is set on all
+	HeldOut   bool `json:"-"` // the model was fitted on this row, and this is its vote from a fold without it
+	Twins     bool `json:"-"` // other rows look the same to the model, so that vote may be one of theirs
 }
 
 // A Card says what a model predicts, and from what. Members of a cluster show it to each other.

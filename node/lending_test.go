@@ -97,7 +97,7 @@ func TestTheTeamAnswersWhileOthersSleep(t *testing.T) {
 		t.Errorf("without the others:\n%s\nwith them:\n%s", got, all)
 	}
 	evaluation, err := api.NewClient(ana.URL(), password(ana)).Evaluate(t.Context(), api.TestTable{CSV: "petal_length,petal_width,species\n1.4,0.2,setosa\n"})
-	if err != nil || !strings.HasPrefix(evaluation.Members[1].Note, "voted by its copy, which cannot be tested") {
+	if err != nil || !strings.HasPrefix(evaluation.Members[1].Note, "voted by its copy, which cannot tell") {
 		t.Errorf("%v: %+v", err, evaluation.Members)
 	}
 	ana.Close()

@@ -18,6 +18,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/exam"
+	"caucus/node/exam/heldout"
 	"caucus/node/labels"
 	"caucus/node/lend"
 	"caucus/node/pack"
@@ -146,8 +147,10 @@ func (n *Node) addFeatures(c Config) (err error) {
 		return err
 	}
 	_, notebook := c.Model.(*upstream.Server)
+	countHeldOut := func(to identity.ID, votes int) { n.sent.Add(to, api.SentHeldOut, votes) }
 	n.exam = exam.Start(n.team, exam.Config{
-		Table: c.Table, File: c.File, Given: c.HeldOut, Labelled: n.labels.Taught, Credits: c.Copy != nil && !notebook, For: c.For, Here: c.Here,
+		Config: heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countHeldOut},
+		File:   c.File, Labelled: n.labels.Taught, Credits: c.Copy != nil && !notebook, For: c.For, Here: c.Here,
 	})
 	n.team.Refresh() // with all that is kept from yesterday
 	return nil

@@ -9,6 +9,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/compare"
+	"caucus/node/exam/heldout"
 	"caucus/node/privacy"
 	"caucus/node/team"
 	"caucus/node/upstream"
@@ -21,6 +22,7 @@ func (c Config) card() team.Card {
 	if t := c.Table; t != nil && t.Len() >= c.Least {
 		card.Skew = weigh.Skew(t.Y, len(t.Labels))
 		if !card.IsPictures() {
+			card.Spare = heldout.Spare(c.Model.Card(), t)
 			card.Standard = compare.Standardised(t.Columns, t.Len(), t.Row)
 		}
 	}

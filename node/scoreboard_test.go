@@ -21,12 +21,18 @@ import (
 )
 
 // student has learnt one kind of model from a table, in an order of its own.
-func student(t *testing.T, kind, csv string, drop ...string) node.Config {
+func student(t *testing.T, kind, csv string) node.Config {
 	t.Helper()
 	lines := strings.Split(strings.TrimSpace(csv), "\n")
 	rows := lines[1:]
 	rand.New(rand.NewPCG(uint64(kind[0]), 1)).Shuffle(len(rows), func(i, j int) { rows[i], rows[j] = rows[j], rows[i] })
-	table, err := dataset.Read(strings.NewReader(strings.Join(lines, "\n")), dataset.Options{Drop: drop})
+	return learner(t, kind, strings.Join(lines, "\n"))
+}
+
+// learner has learnt one kind of model from a table as it is.
+func learner(t *testing.T, kind, csv string, drop ...string) node.Config {
+	t.Helper()
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Drop: drop})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +79,7 @@ func sent(t *testing.T, n *node.Node) map[string]int {
 func TestMembersWithTheSameRowsAreExaminedByThemselves(t *testing.T) {
 	for _, rows := range []int{400, 9000} { // of the second table, only some rows are held out
 		csv := patients(rows, 1, "0", "1")
-		nodes := runAll(t, t.TempDir(), student(t, "knn", csv, "sugar"), student(t, "linear", csv), student(t, "tree", csv))
+		nodes := runAll(t, t.TempDir(), learner(t, "linear", csv), learner(t, "knn", csv, "sugar"), student(t, "tree", csv))
 		e, fresh := scoreboard(t, nodes[0], 3), onFile(t, nodes[0], patients(3000, 2, "0", "1"))
 		weights, _ := clientOf(nodes[0]).Weights(t.Context())
 		counts := 0.0
@@ -81,17 +87,17 @@ func TestMembersWithTheSameRowsAreExaminedByThemselves(t *testing.T) {
 			if later := append(fresh.Members, fresh.Joint)[j]; s.Counted != e.Rows || j > 0 && math.Abs(s.Accuracy-later.Accuracy) > 0.04 {
 				t.Errorf("%s is right in %d of %d rows, and later in %.2f", s.Name, s.Correct, s.Counted, later.Accuracy)
 			}
-			if counts += s.Counts; j < 3 && s.Counts != weights.Members[j].Counts {
-				t.Errorf("%s counts %v, and %v in the weights", s.Name, s.Counts, weights.Members[j].Counts)
+			if counts += s.Counts; j < 3 && s.Counts != weights.Members[[]int{1, 0, 2}[j]].Counts { // there, this node is first
+				t.Errorf("%s counts %v, and otherwise in the weights: %+v", s.Name, s.Counts, weights.Members)
 			}
 		}
-		if blind := e.Members[0]; e.Rows < min(rows, 2900) || blind.Rank != 3 || blind.Counts > 0.1 || math.Abs(counts-1) > 1e-4 {
+		if blind := e.Members[0]; e.Rows < min(rows, 1000) || blind.Rank != 3 || blind.Counts > 0.1 || math.Abs(counts-1) > 1e-4 {
 			t.Errorf("%d rows: %+v", rows, e)
 		}
 		if w := weights.Worth; w.Part != 0 || w.Choice != "" {
 			t.Errorf("all have the same rows, and yet: %+v", w)
 		}
-		if left := sent(t, nodes[1]); left[api.SentHeldOut] < e.Rows || left[api.SentQuestions]+left[api.SentMadeUp]+left[api.SentLabelled] > 0 {
+		if left := sent(t, nodes[2]); left[api.SentHeldOut] < e.Rows || left[api.SentQuestions]+left[api.SentLabelled]+sent(t, nodes[0])[api.SentMadeUp] > 0 {
 			t.Errorf("this has left: %v", left)
 		}
 	}
@@ -130,12 +136,13 @@ func TestTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *testing.T) {
 		return lines
 	}
 	const cannot = "cannot be tested on rows that it has learnt from"
-	want := []string{"boost 0 200 " + cannot, "linear 200 200 ", "svm 200 0 voted by its copy, which " + cannot, "tree 0 0 not measured, with other rows and no lent copy"}
+	want := []string{"boost 0 200 " + cannot, "linear 200 200 ", "svm 200 0 voted by its copy, which cannot tell whether it has learnt from these rows", "tree 0 0 not measured, with other rows and no lent copy"}
 	eventually(t, fmt.Sprint(want, "[tree] patients.csv"), func() string {
 		e := scoreboard(t, n, 4)
 		return fmt.Sprint(show(e), fmt.Sprint(e.Unasked, " ", e.File))
 	})
-	want = []string{"boost 0 200 " + cannot, "linear 200 200 ", "svm 200 1 ", "tree 200 100 "} // one row of svm is equal by chance
+	const marked = "has another table. If that has some of your rows in another form, it looks too good here"
+	want = []string{"boost 0 200 " + cannot, "linear 200 200 ", "svm 200 1 " + marked, "tree 200 100 " + marked} // one row of svm is equal by chance
 	if e := onFile(t, n, mine); !slices.Equal(show(e), want) || e.Members[3].Accuracy > 0.97 {
 		t.Errorf("got %q, and %+v", show(e), e.Members[3])
 	}

@@ -109,6 +109,15 @@ func noisy(rows int, seed uint64) string {
 	return csv.String()
 }
 
+// fewRows is a model that answers few rows, so that it is not asked about means.
+type fewRows struct{ ml.Model }
+
+func (m fewRows) Card() ml.Card {
+	card := m.Model.Card()
+	card.MaxRows = 10
+	return card
+}
+
 func TestWhatANodeSaysOfItsTeam(t *testing.T) {
 	berries := func(name, small, large string) node.Config {
 		csv := "size,kind\n"
@@ -120,7 +129,7 @@ func TestWhatANodeSaysOfItsTeam(t *testing.T) {
 	bare, silent := town(t, "ana", 1), town(t, "ana", 1)
 	bare.Table, silent.Groups = nil, nil
 	untestable := town(t, "al", 1)
-	untestable.Table = nil
+	untestable.Table, untestable.Model = nil, fewRows{untestable.Model}
 	for want, configs := range map[string][]node.Config{
 		"100 % right alone, 100 % together. Caucus cannot tell yet": {berries("ana", "good", "bad"), lending(t, berries("bo", "good", "bad"))},
 		"seem to mean something else":                               {berries("ana", "bad", "good"), berries("bo", "good", "bad"), berries("cy", "good", "bad")},

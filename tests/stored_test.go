@@ -58,7 +58,7 @@ var releases = []release{
 	},
 	{
 		version: "0.5.0", models: 15, model: "taste-linear", settings: configs.Settings{"groups": "6", "drop": "taster,minutes"},
-		row: `{"heat": 83, "leaf": "green"}`, labelled: 20, tested: 10, right: 8, // it has learnt from the others
+		row: `{"heat": 83, "leaf": "green"}`, labelled: 20, tested: 20, right: 17, // ten are equal to rows of its table, by chance
 		hidden: "jasmine", told: "green",
 	},
 }

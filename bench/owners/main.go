@@ -40,6 +40,7 @@ type owner struct {
 type words struct {
 	labels, clear, clearAndRight int            // rows, if nothing is said
 	verdicts, confirmed          map[string]int // by the new rows
+	teammates, tooGood           int            // all of them are honest
 }
 
 // An interval is that of one joint number.
@@ -144,6 +145,7 @@ func (o *owner) ask(n teams.Node, learnt, asked teams.Rows) {
 	}
 	weights, err := n.Weights(context.Background())
 	teams.Check(err)
+	o.teammates, o.tooGood = o.teammates+len(weights.Members)-1, o.tooGood+len(n.TooGood())
 	o.countVerdict(weights.Worth.Verdict, o.gain()-gainBefore)
 }
 

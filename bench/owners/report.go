@@ -74,9 +74,11 @@ func inside(intervals []interval) (percent float64) {
 func printWords(tables []table) {
 	fmt.Println()
 	verdicts, confirmed := map[string]int{}, map[string]int{}
+	teammates, tooGood := 0, 0
 	for _, t := range tables {
 		var all words
 		for _, o := range t.owners {
+			teammates, tooGood = teammates+o.teammates, tooGood+o.tooGood
 			all.labels += o.labels
 			all.clear += o.clear
 			all.clearAndRight += o.clearAndRight
@@ -94,4 +96,5 @@ func printWords(tables []table) {
 		fmt.Printf("%d nodes say %s, and the new rows agree for %d\n", verdicts[verdict], verdict, confirmed[verdict])
 	}
 	fmt.Println(verdicts[api.Unknown], "cannot tell yet")
+	fmt.Println(tooGood, "of", teammates, "teammates are called too good")
 }

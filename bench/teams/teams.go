@@ -52,8 +52,17 @@ func (s Setup) Start(tables []Rows) (nodes []Node, stop func()) {
 		_, password, _ := strings.Cut(n.PageLink(), "#password=")
 		nodes = append(nodes, Node{api.NewClient(n.URL(), password), n})
 	}
+	uncredited := map[string]int{} // by so many nodes, to which the member is too good
 	for _, n := range nodes {
-		n.wait(func() bool { return n.sees(len(nodes), s.Lend) && n.hasMeasured() })
+		n.wait(func() bool {
+			return n.sees(len(nodes), func(m api.Member) bool { return !s.Lend || !m.Copy.IsZero() }) && n.hasMeasured()
+		})
+		for _, name := range n.TooGood() {
+			uncredited[name]++
+		}
+	}
+	for _, n := range nodes {
+		n.wait(func() bool { return (!s.Lend || n.hasCredits(uncredited)) && n.hasMeasured() })
 	}
 	return nodes, func() {
 		for _, n := range nodes {
@@ -79,14 +88,34 @@ func (s Setup) config(i int, rows Rows) node.Config {
 	return c
 }
 
-// sees reports whether the node knows so many members. If they lend, each must have measured the copies.
-func (n Node) sees(members int, lent bool) bool {
-	team, err := n.Members(context.Background())
-	if err != nil || len(team.Members) < members {
-		return false
+// voters returns the members that the node knows, and those of them that vote there.
+func (n Node) voters() (members int, voters []api.Member) {
+	team, _ := n.Members(context.Background()) // else it knows none
+	return len(team.Members), slices.DeleteFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask })
+}
+
+// sees reports whether the node knows so many members, and all teammates that vote are ready.
+func (n Node) sees(members int, isReady func(api.Member) bool) bool {
+	known, voters := n.voters()
+	return known >= members && !slices.ContainsFunc(voters[1:], func(m api.Member) bool { return !isReady(m) })
+}
+
+// hasCredits reports whether the node has heard from all voters how right each copy is.
+func (n Node) hasCredits(uncredited map[string]int) bool {
+	_, voters := n.voters()
+	return len(voters) == 1 || !slices.ContainsFunc(voters, func(m api.Member) bool { return m.Measured+uncredited[m.Name] < len(voters) })
+}
+
+// TooGood names the members that the node calls too good to be true.
+func (n Node) TooGood() (names []string) {
+	board, err := n.Scoreboard(context.Background(), api.Options{})
+	Check(err)
+	for _, s := range board.Members {
+		if s.Origin == "too_good" {
+			names = append(names, s.Name)
+		}
 	}
-	voters := slices.DeleteFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask }) // its unit is another one
-	return !lent || len(voters) == 1 || !slices.ContainsFunc(voters, func(m api.Member) bool { return m.Measured < len(voters) })
+	return names
 }
 
 func (n Node) hasMeasured() bool { return n.node.Worth().State != api.Measuring }

@@ -24,7 +24,7 @@ func (m *Model) LearntFrom(t *dataset.Table) bool { return m != nil && m.table.V
 // answers that its card was measured with. For nil, or a model that is not of one of our kinds, Auto stands in.
 // If blur is not nil, the same models also answer the row that it gives in place of each.
 func UnseenAnswers(ctx context.Context, t *dataset.Table, m ml.Model, blur func(row int) ml.Row) (Unseen, error) {
-	f, ours := m.(*Model)
+	f, _ := m.(*Model)
 	if blur == nil && f.LearntFrom(t) {
 		return Unseen{Rows: f.unseen.rows, Answers: f.calibration.predictions(t, f.unseen.answers)}, nil
 	}
@@ -32,7 +32,8 @@ func UnseenAnswers(ctx context.Context, t *dataset.Table, m ml.Model, blur func(
 	encoder, sample := ml.NewEncoder(t.Columns), leastKeys(sampleOf(t.Len(), t.Len()), keys, 5*enoughRows)
 	d := encode(encoder, t, sample)
 	d.Keys = pick(keys, sample)
-	if ours = ours && len(f.card.Labels) == d.Labels; !ours {
+	ours := f != nil && len(f.card.Labels) == d.Labels
+	if !ours {
 		f = &Model{card: ml.Card{Kind: Auto}, classifier: &withWords{}}
 	}
 	var held []int

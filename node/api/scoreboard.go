@@ -27,11 +27,20 @@ type Evaluation struct {
 	Sure      []Sure   `json:"sure"`      // how sure the joint answer was, and how often it was right
 	Notes     []string `json:"notes,omitempty"`
 
+	Findings []ExamFinding `json:"findings,omitempty"` // since 0.6.0: what the sentences about the scoreboard say, for programs
+
 	// Who could be measured if the rows of the table were sent, and the file that has them, if there is one.
 	Unasked []string `json:"unasked,omitempty"`
 	File    string   `json:"file,omitempty"`
 
 	Least int `json:"least,omitempty"` // of --groups: a report for others tells no smaller number of rows
+}
+
+// An ExamFinding is something that an exam has found. Programs go by its code and values: the words may change.
+type ExamFinding struct {
+	Code   string         `json:"code"`
+	Values map[string]any `json:"values,omitempty"` // one about a member has its name in "member"
+	Text   string         `json:"text"`
 }
 
 // Score says how often somebody is right.
@@ -50,6 +59,7 @@ type Score struct {
 	Rank   int     `json:"rank,omitempty"`   // 1 is the best; 0 if it cannot be compared with the others
 	Counts float64 `json:"counts,omitempty"` // its mean share in the joint answers for such rows
 	Note   string  `json:"note,omitempty"`   // such as why it is not measured
+	Origin string  `json:"origin,omitempty"` // since 0.6.0: of most of its votes, such as held_out, new_row or too_good
 
 	// As contests count. With more than two labels, AUC is the mean of each one against the rest.
 	AUC      *float64  `json:"auc,omitempty"`
@@ -82,34 +92,9 @@ func (e Evaluation) Ranking() []Score {
 	return slices.SortedStableFunc(slices.Values(e.Members), func(a, b Score) int { return place(a) - place(b) })
 }
 
-// Rare says for some rare labels how many of their rows the joint answer has found. The accuracy hides that.
-// It tells no number of rows that is smaller than Least.
-func (e Evaluation) Rare() (lines []string) {
-	rows, said := make([]int, len(e.Classes)), make([]int, len(e.Classes))
-	for right, counts := range e.Confusion[:min(len(e.Confusion), len(rows))] {
-		for l, n := range counts[:min(len(counts), len(said))] {
-			rows[right] += n
-			said[l] += n
-		}
-	}
-	for l, n := range rows {
-		if n > 0 && 2*n*len(rows) < e.Joint.Counted && len(lines) < 3 && l < len(e.Confusion[l]) {
-			found := e.Confusion[l][l]
-			lines = append(lines, e.Classes[l]+" is rare: "+e.found(found, n, said[l]-found))
-		}
-	}
-	return lines
-}
-
-func (e Evaluation) found(found, rows, falseAlarms int) string {
-	if rows < e.Least {
-		return e.Count(rows) + " rows have it, so they get no figures"
-	}
-	alarms := e.Count(falseAlarms) + " false alarms"
-	if falseAlarms == 1 && e.Least <= 1 {
-		alarms = "1 false alarm"
-	}
-	return fmt.Sprintf("%s of %d such rows were found, with %s", e.Count(found), rows, alarms)
+// HasTeam reports whether the joint answer is of several members. Else it is only that of the one who was measured.
+func (e Evaluation) HasTeam() bool {
+	return len(slices.DeleteFunc(slices.Clone(e.Members), func(s Score) bool { return s.Counted == 0 })) != 1
 }
 
 // Count writes a number of rows, or only that it is smaller than Least. A 0 is about all rows, so it stays.

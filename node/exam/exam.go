@@ -1,50 +1,48 @@
 // Package exam asks the voters about rows whose answers are known. How much each vote counts follows from that alone.
 //
-//	labelled rows, a table that members share ──> trust
-//	own table, lent models ─────────────────────> credit, for the card
-//	own table and own labelled rows ────────────> own part, interval, verdict, doubts about teammates, scoreboard
-//	a file ─────────────────────────────────────> scoreboard
-//
-// For a row that it has learnt from, a model gives its held-out vote: see package heldout.
+//	collect.go, file.go ──> judge.Evidence ──> package judge ──> trust, own part, scoreboard ──> package finding
+//	all asking              votes with origins   pure              with codes                      words
 //
 // Labelled rows and files are asked as they are: of the owner of a model, or else of its copy. Rows of the own table stay
-// at home, so only copies and members with the same table answer them. If somebody else lends none, each row is blurred
-// into the mean of its group, which the card tells anyway. To be fair, that is so for all voters, also for the own model.
-//
-// This package asks and keeps. Package weigh calculates the weights, and package measure the scoreboard.
+// at home, so only copies and members with the same table answer them: see package heldout. If somebody else has no vote
+// on them, each row is replaced by the mean of its group, which the card tells anyway. To be fair, that is so for all
+// voters, also for the own model.
 package exam
 
 import (
 	"context"
 	"encoding/json"
 	"hash/crc32"
+	"maps"
 	"os"
 	"reflect"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
+	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/dataset"
 	"caucus/ml/fit"
 	"caucus/ml/groups"
 	"caucus/node/api"
+	"caucus/node/exam/finding"
 	"caucus/node/exam/heldout"
+	"caucus/node/exam/judge"
 	"caucus/node/labels"
+	"caucus/node/round"
 	"caucus/node/team"
-	"caucus/node/weigh"
 )
 
-// resultsFile is in the state folder. It has the last team.Own, which holds until the next exam is over.
+// resultsFile is in the state folder. It has the last results, which hold until the next exam is over.
 const resultsFile = "worth.json"
 
 // Config says which rows a node has for an exam.
 type Config struct {
-	Table    *dataset.Table                    // that its model has learnt from; nil if that is not known
+	heldout.Config
 	File     string                            // that has the table; may be empty
-	Given    <-chan heldout.Given              // held-out votes, if the model was fitted elsewhere; may be nil
 	Labelled func() (own, others []labels.Row) // as labels.Store.Taught
-	Credits  bool                              // tell the others how right their lent models are
+	Credits  bool                              // tell the others how right their lent models are; that can tell of single rows
 	For      string                            // as in team.Facts
 	Here     bool                              // labelled rows stay on this machine
 }
@@ -52,39 +50,35 @@ type Config struct {
 // An Examiner examines one view after the other.
 type Examiner struct {
 	Config
+	team    *team.Team
 	first   ml.Card     // of the own model, which may get other names later
 	groups  *groups.Set // of the table; nil if the others are not told
 	heldOut *heldout.Votes
-	refit   fit.Unseen // see refitted
-	votes   cache
-	last    atomic.Pointer[results]
+	votes   store
+	last    atomic.Pointer[judge.Result]
+
+	mu      sync.Mutex
+	results results
+
+	fitting sync.Mutex
+	refits  map[*fit.Model]fit.Unseen // see outOfFold
 }
 
-// results are what the scoreboard needs of an exam.
+// results are what resultsFile has.
 type results struct {
-	view     *team.View
-	trust    team.Trust
-	own      team.Own
-	teaching weigh.Exam // that the trust was learnt from
-	ownRows  ownRows
-	counts   []float64 // the mean share of each voter in the answers for own rows
-}
-
-// kept is what resultsFile has.
-type kept struct {
-	Card uint32 `json:"card"` // a checksum of the own one and of For: with others, the results don't hold
+	Card uint32 `json:"card"` // a checksum of the own one and of For: with others, they don't hold
 	team.Own
+	Trust team.Trust                 `json:"trust"`
+	Tests map[identity.ID]judge.Test `json:"tests,omitempty"`
 }
 
 // Start examines the team whenever its models or the labelled rows change. Call it before the cluster starts.
 func Start(t *team.Team, c Config) *Examiner {
 	self := t.Now().Self
-	e := &Examiner{Config: c, first: self.Model.Card(), groups: self.Groups}
-	last := e.load(t)
-	none := results{view: t.Now(), trust: learn(t.Now(), teaching{})}
-	e.last.Store(&none)
-	t.Update(func(f *team.Facts) { f.Trust, f.Weights, f.Own, f.For = none.trust, none.weights(nil), last.Own, c.For })
-	e.heldOut = heldout.Start(t, c.Table, c.Given)
+	e := &Examiner{Config: c, team: t, first: self.Model.Card(), groups: self.Groups, refits: map[*fit.Model]fit.Unseen{}}
+	e.load()
+	e.heldOut = heldout.Start(t, c.Config)
+	e.votes.open(t.Folder, c.Table)
 	t.Refresh() // so that the first view to examine has all that
 
 	var again atomic.Bool
@@ -92,19 +86,13 @@ func Start(t *team.Team, c Config) *Examiner {
 	timer.Stop()
 	var examined uint64
 	t.Watch(func(ctx context.Context, v *team.View) {
-		if !again.Swap(false) && v.Models == examined || awaitsOwnFolds(v) {
+		if !again.Swap(false) && v.Models == examined {
 			return
 		}
 		v = awaitCalm(ctx, t, v)
-		r, weights := e.examine(ctx, t, v)
-		if ctx.Err() != nil { // then some have not answered
-			return
-		}
+		e.examine(ctx, v)
 		examined = v.Models
-		e.last.Store(r)
-		t.Update(func(f *team.Facts) { f.Own, f.Weights = r.own, weights })
-		last.save(t, r.own)
-		if wait := e.votes.end(); wait > 0 {
+		if wait := e.votes.retryAfter(); wait > 0 {
 			timer.Reset(wait)
 		}
 	})
@@ -126,54 +114,87 @@ func awaitCalm(ctx context.Context, t *team.Team, v *team.View) *team.View {
 	return v
 }
 
-// examine puts the trust and the credit into the facts as soon as each is known, and returns the rest.
-func (e *Examiner) examine(ctx context.Context, t *team.Team, v *team.View) (*results, api.Weights) {
-	e.votes.begin(v)
-	labelled := e.onLabelled(ctx, v)
-	table, problem := e.onTable(ctx, v)
-	r := &results{view: v, ownRows: ownRows{table: labelled.notAgain(table), labelled: labelled.own}}
-	taught := teaching{labelled: labelled.all, given: labelled.given, shared: amongSharers(v, r.ownRows.table)}
-	r.trust, r.teaching = learn(v, taught), slices.Concat(taught.labelled, taught.shared)
-	t.Update(func(f *team.Facts) { f.Trust = r.trust })
-
-	s := sheet{ownRows: r.ownRows}
-	if problem == nil && e.mustBlur(v) {
-		s.blurred, problem = e.onMeans(ctx, v)
-		s.blurred = labelled.notAgain(s.blurred)
+// examine collects the evidence of a view, has it judged, and puts the results into the facts.
+func (e *Examiner) examine(ctx context.Context, v *team.View) {
+	evidence := e.collect(ctx, v)
+	if ctx.Err() != nil { // then some have not answered
+		return
 	}
-	r.own = e.measure(v, r.trust, s, problem)
+	r := judge.Judge(evidence)
 	if e.Table != nil || v.Labelled > 0 {
-		r.own.Models = v.Models
+		r.Own.Models = v.Models
 	}
-	r.counts = r.meanShares(s.all(), r.counting("", ""))
-	if credit := e.credit(v, table, r.own.Doubts); ctx.Err() == nil && !reflect.DeepEqual(credit, v.Self.Credit) {
-		t.SetCredit(credit)
+	if credit := r.Credit(); e.Credits && !reflect.DeepEqual(credit, v.Self.Credit) {
+		e.team.SetCredit(credit)
 	}
-	return r, r.weights(labelled.all)
+	e.last.Store(r)
+	trust := r.Trust
+	if v.AreAway() || v.Self.IsFitting() && v.SharesTable() { // the votes that it was learnt from will be back
+		trust.Of = v.Trust.Of
+	}
+	e.team.Update(func(f *team.Facts) { f.Trust, f.Own, f.Weights = trust, r.Own, r.Weights })
+	e.change(func(kept *results) {
+		if kept.Trust = trust; !r.Own.Unheard {
+			kept.Own = r.Own
+		}
+	})
+	if err := e.votes.save(e.team.Cluster.Knows); err != nil {
+		e.team.Log.Warn("cannot write down the votes of the exam, so they are asked for again", "error", err)
+	}
 }
 
-func (e *Examiner) load(t *team.Team) *kept {
+// load begins with the results of last time.
+func (e *Examiner) load() {
 	card, _ := json.Marshal([]any{e.first, e.For, "verdict"}) // results without a verdict are too old
-	var k kept
-	text, _ := os.ReadFile(t.Folder.Path(resultsFile)) // there may be no last time
-	if json.Unmarshal(text, &k) != nil || k.Card != crc32.ChecksumIEEE(card) {
-		k = kept{Card: crc32.ChecksumIEEE(card)}
+	text, _ := os.ReadFile(e.team.Folder.Path(resultsFile))   // there may be no last time
+	if json.Unmarshal(text, &e.results) != nil || e.results.Card != crc32.ChecksumIEEE(card) {
+		e.results = results{Card: crc32.ChecksumIEEE(card)}
 	}
-	k.Models = 1 // matches no view, so the exam runs again
-	return &k
+	none := judge.Judge(judge.Evidence{View: e.team.Now()})
+	e.last.Store(none)
+	e.team.Update(func(f *team.Facts) {
+		f.Trust, f.Own, f.Weights, f.For = none.Trust, e.results.Own, none.Weights, e.For
+		if e.results.Trust.Of != nil {
+			f.Trust = e.results.Trust
+		}
+		f.Own.Models = 1 // matches no view, so the exam runs again
+	})
 }
 
-// save writes down what was measured. It deletes that when it no longer holds.
-func (k *kept) save(t *team.Team, own team.Own) {
-	if own.State != api.Measured && k.State != api.Measured || own.Unheard {
-		return
+// change changes the results, and writes them down if that makes a difference.
+func (e *Examiner) change(change func(*results)) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	before, _ := json.Marshal(e.results)
+	change(&e.results)
+	maps.DeleteFunc(e.results.Tests, func(id identity.ID, _ judge.Test) bool {
+		return id != e.team.Now().Self.ID && !e.team.Cluster.Knows(id)
+	})
+	if text, _ := json.Marshal(e.results); !slices.Equal(text, before) {
+		if err := e.team.Folder.Keep(resultsFile, text); err != nil {
+			e.team.Log.Warn("cannot write down what the team is worth, so it is measured again", "error", err)
+		}
 	}
-	if own.Models = k.Models; reflect.DeepEqual(own, k.Own) {
-		return
+}
+
+// IsReady reports whether the exam of a view is over, and no card or held-out vote is on its way.
+func (e *Examiner) IsReady(v *team.View) bool {
+	isAwaited := func(m *team.Member) bool { return m.Awaited }
+	return e.last.Load().View.Models == v.Models && v.Measured && !v.AnyIsFitting() && !slices.ContainsFunc(v.Voters, isAwaited)
+}
+
+// Scoreboard says how good the members are on the table and the labelled rows of this node, by the last exam.
+func (e *Examiner) Scoreboard(o round.Options) *api.Evaluation {
+	r := e.last.Load()
+	var notes []api.ExamFinding
+	if e.Table != nil && e.Table.Units != nil && r.View.Self.HasFolds() {
+		notes = append(notes, finding.HeldTogether.With())
 	}
-	k.Own = own
-	text, _ := json.Marshal(k)
-	if err := t.Folder.Keep(resultsFile, text); err != nil {
-		t.Log.Warn("cannot write down what the team is worth, so it is measured again", "error", err)
+	board := r.Scoreboard(o.Method, o.For, notes...)
+	if e.Here {
+		board.Unasked = nil
+	} else if board.Unasked != nil {
+		board.File = e.File
 	}
+	return board
 }

@@ -14,6 +14,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/exam/judge"
 	"caucus/node/labels"
 	"caucus/node/team"
 	"caucus/node/weigh/vote"
@@ -71,11 +72,12 @@ func (e *Examiner) take(t *testing.T, right []string, models ...*model) (api.Wei
 		}
 		return own, nil
 	}
-	v := team.Build(f)
-	e.votes.begin(v)
-	labelled := e.onLabelled(t.Context(), v)
-	f.Trust = learn(v, teaching{labelled: labelled.all, given: labelled.given})
-	return (&results{view: v, trust: f.Trust}).weights(labelled.all), team.Build(f)
+	if e.votes.records == nil {
+		e.votes.records = map[source]record{}
+	}
+	r := judge.Judge(e.collect(t.Context(), team.Build(f)))
+	f.Trust = r.Trust
+	return r.Weights, team.Build(f)
 }
 
 var allYes = slices.Repeat([]string{"yes"}, 30)
@@ -152,7 +154,7 @@ func TestLearntWeights(t *testing.T) {
 	// A new model is asked again; one with a limit gets a few rows at a time.
 	models[0].version, models[1].version, models[1].maxRows = 2, 2, 40
 	e.take(t, truth[:200], models...)
-	if !slices.Equal(asked(), []int{400, 210, 200}) || e.votes.end() != time.Minute {
+	if !slices.Equal(asked(), []int{400, 210, 200}) || e.votes.retryAfter() != time.Minute {
 		t.Errorf("after a change, the members were asked about %v rows in all", asked())
 	}
 }
@@ -172,7 +174,7 @@ func TestTheOwnerElseTheCopy(t *testing.T) {
 		bo.copy = always("bo", 0.1)
 		c.change(bo)
 		weights, _ := e.take(t, allYes, always("ana", 0.9), bo)
-		if bo.asked != c.owner || bo.copy.asked != c.copy || weights.Members[1].Weight > 0.1 || e.votes.end() != c.again {
+		if bo.asked != c.owner || bo.copy.asked != c.copy || weights.Members[1].Weight > 0.1 || e.votes.retryAfter() != c.again {
 			t.Errorf("%s: bo got %d rows, and its copy %d: %+v", name, bo.asked, bo.copy.asked, weights)
 		}
 	}

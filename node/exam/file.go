@@ -4,34 +4,23 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
+	"maps"
 	"slices"
 
-	"caucus/ml"
+	"caucus/cluster/identity"
 	"caucus/node/api"
+	"caucus/node/exam/finding"
 	"caucus/node/exam/heldout"
-	"caucus/node/exam/measure"
+	"caucus/node/exam/judge"
 	"caucus/node/round"
 	"caucus/node/rows"
 	"caucus/node/team"
 	"caucus/node/weigh/vote"
 )
 
-// A fileExam adds up the parts of one file.
-type fileExam struct {
-	*Examiner
-	view     *team.View
-	options  round.Options
-	counting counting
-	finder   *heldout.Finder
-	board    *measure.Board
-
-	shares   []float64 // of each voter in the answers, added up
-	answered int       // rows with a right answer
-	notes    []string  // about the first part
-	missing  string    // who has not voted on some part
-}
+// judgedAtOnce is how many rows of a file are held in memory: enough to tell who is too good.
+const judgedAtOnce = 5000
 
 // Evaluate asks all members about a file, and compares their votes with its right answers.
 func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, o round.Options) (*api.Evaluation, error) {
@@ -40,71 +29,76 @@ func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, 
 		return nil, err
 	}
 	o.WaitAll, o.Exam = true, true
-	f := &fileExam{Examiner: e, view: v, options: o, finder: &heldout.Finder{}, shares: make([]float64, len(v.Voters))}
-	if v.Form == v.Self.Profile { // a packed team has no own table
-		f.finder = e.heldOut.NewFinder()
+	board, finder, isOwn := e.resultFor(v).NewBoard(o.Method, o.For), &heldout.Finder{}, v.Form == v.Self.Profile
+	if isOwn { // a packed team has no own table
+		finder = e.heldOut.NewFinder()
 	}
-	f.counting = counting{cmp.Or(o.Method, api.Auto), cmp.Or(o.For, v.For), v.Formula()}
-	f.board = f.counting.newBoard(v)
+	var waiting []judge.Row
+	var answered int // rows with a right answer
+	var notes []string
+	var missing string // who has not voted on some part
 	for part, err := table.Next(); err != io.EOF; part, err = table.Next() {
 		if err != nil {
 			return nil, err
 		}
-		f.add(ctx, part)
+		r, votes := round.Ask(ctx, v, part.Rows, o), make([][]vote.Ballot, part.Len())
+		for k := range votes {
+			votes[k] = r.Votes(k)
+		}
+		if missing = cmp.Or(missing, r.Missing()); answered == 0 {
+			notes = r.Notes()
+		}
+		if len(waiting) >= judgedAtOnce {
+			e.addFile(ctx, board, waiting)
+			waiting = nil
+		}
+		more := e.sentRows(&board.Evidence, finder, part.Rows, part.Right, votes)
+		more = slices.DeleteFunc(more, func(row judge.Row) bool { return row.Answer == "" })
+		waiting, answered = append(waiting, more...), answered+len(more)
 	}
-	if f.answered == 0 {
+	if answered == 0 {
 		return nil, errors.New("the table has no row with a right answer")
 	}
-	return f.evaluation(table.Notes), nil
+	e.addFile(ctx, board, waiting)
+	var found []api.ExamFinding
+	if missing != "" {
+		found = append(found, finding.MissingVotes.With("who", missing))
+	}
+	if isOwn && !o.Here && slices.ContainsFunc(v.Voters[1:], func(m *team.Member) bool { return m.CanVote() && m.Online }) {
+		found = append(found, finding.RowsSent.With())
+	}
+	evaluation := board.OfFile(answered, o.Here, found...)
+	evaluation.Notes = slices.Insert(evaluation.Notes, len(evaluation.Notes)-len(found), slices.Concat(table.Notes, notes)...)
+	return evaluation, nil
 }
 
-// add asks about one part of the file.
-func (f *fileExam) add(ctx context.Context, part *rows.Part) {
-	v, r := f.view, round.Ask(ctx, f.view, part.Rows, f.options)
-	if f.answered == 0 {
-		f.notes = r.Notes()
+// resultFor returns the last result if it is about the same models, and else one with no evidence. It has the weights
+// that questions have now.
+func (e *Examiner) resultFor(v *team.View) *judge.Result {
+	r := *e.last.Load()
+	isSame := func(a, b *team.Member) bool { return a.ID == b.ID }
+	if r.View.Models != v.Models || !slices.EqualFunc(r.View.Voters, v.Voters, isSame) || !slices.Equal(r.View.Labels, v.Labels) {
+		r = *judge.Judge(judge.Evidence{View: v})
 	}
-	f.missing = cmp.Or(f.missing, r.Missing())
-	votes := make([][]vote.Ballot, part.Len())
-	for k := range votes {
-		votes[k] = r.Votes(k)
+	if e.Table != nil && v.Form == v.Self.Profile {
+		r.TableRows = e.Table.Len()
 	}
-	f.holdOut(ctx, v, part.Rows, f.finder.Find(v.Knows().For(0, part.Rows), part.Right), votes)
-	for k, isLeftOut := range leftOut(votes) {
-		right := part.Right[k]
-		if right == "" {
-			continue
-		}
-		if f.answered++; isLeftOut {
-			continue
-		}
-		if l := ml.MatchLabel(v.Labels, right); l >= 0 { // perhaps only a teammate has it
-			right = v.Labels[l]
-		}
-		for j, b := range votes[k] {
-			votes[k][j] = r.Weighed(k, j, b)
-		}
-		f.counting.addShares(f.shares, votes[k])
-		f.board.Add(right, votes[k])
-	}
+	r.View, r.Trust, r.Own = v, v.Trust, v.Own
+	return &r
 }
 
-func (f *fileExam) evaluation(notes []string) *api.Evaluation {
-	e := f.board.Evaluation()
-	switch all := countRows(f.answered, ""); {
-	case e.Joint.Counted == f.answered:
-		e.About = fmt.Sprintf("Measured on the %s of your file.", all)
-	case e.Joint.Counted > 0:
-		e.About = fmt.Sprintf("Measured on %s of the %s of your file.", ml.Thousands(fmt.Sprint(e.Joint.Counted)), all)
+// addFile counts rows of a file. If they settle something about a member, the team is examined again.
+func (e *Examiner) addFile(ctx context.Context, board *judge.Board, rows []judge.Row) {
+	if board.NeedsBaseline(rows) {
+		board.Baseline, _ = e.baseline(ctx, board.View) // without it, the own model alone says what to expect
 	}
-	e.Notes = slices.Concat(e.Notes, notes, f.notes)
-	if f.missing != "" {
-		e.Notes = append(e.Notes, "not everybody voted on all rows: "+f.missing)
-	}
-	byCopy := func(m *team.Member) bool { return m.Lent != nil && (!m.Online || f.options.Here) }
-	isSent := func(m *team.Member) bool { return m.CanVote() && m.Online && !f.options.Here }
-	if v := f.view; v.Form == v.Self.Profile && slices.ContainsFunc(v.Voters[1:], isSent) {
-		e.Notes = append(e.Notes, "the rows went to the members, without their answers")
-	}
-	return finish(e, f.view, f.counting, rounded(f.shares), byCopy)
+	settled := board.AddFile(rows)
+	e.change(func(kept *results) {
+		tests := map[identity.ID]judge.Test{}
+		maps.Copy(tests, kept.Tests)
+		if maps.Copy(tests, settled); !maps.Equal(tests, kept.Tests) {
+			kept.Tests = tests
+			e.team.Update(func(f *team.Facts) { f.Labelled++ })
+		}
+	})
 }

@@ -3,167 +3,116 @@ package exam
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
-	"strconv"
-	"sync"
-	"sync/atomic"
 
 	"caucus/ml"
 	"caucus/ml/fit"
+	"caucus/node/api"
+	"caucus/node/exam/judge"
 	"caucus/node/rows"
 	"caucus/node/team"
-	"caucus/node/weigh"
 	"caucus/node/weigh/vote"
 )
 
 const mostRows = 3000 // of a table: more would tell no more
 
-// onTable returns the exam on rows of the own table, as they are. A vote that is only a stand-in for that of its member
-// is marked as Trained: it can take part in an answer, but says nothing about the member.
-func (e *Examiner) onTable(ctx context.Context, v *team.View) (weigh.Exam, error) {
-	if e.Table == nil || !v.Self.HasFolds() && !needsTable(v) {
+// onTable asks about rows of the own table: the members who have it, too, and the copies of those who have another one.
+func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, error) {
+	var inTable []int
+	switch {
+	case v.Self.HasFolds():
+		inTable = e.heldOut.Rows()
+	case !needsTable(v):
 		return nil, nil
-	}
-	var standIn fit.Unseen
-	inTable := e.heldOut.Rows()
-	if !v.Self.HasFolds() {
-		var err error
-		if standIn, err = e.refitted(ctx, v, e.mustBlur(v)); err != nil {
+	default:
+		baseline, err := e.outOfFold(ctx, e.standIn(v))
+		if err != nil {
 			return nil, err
 		}
-		inTable = standIn.Rows
+		inTable = e.heldOut.ByPlace(baseline.Rows)
 	}
 	inTable = inTable[:min(len(inTable), mostRows)]
-	p := questionSet{name: "table", by: onlyCopy(v), Rows: e.tableRows(v, inTable)}
+	q := questionSet{name: "table", Rows: e.tableRows(v, inTable)}
 	for _, row := range inTable {
-		p.keys = append(p.keys, strconv.Itoa(row))
+		q.keys = append(q.keys, uint64(row))
 	}
-	votes := e.votes.ask(ctx, v, p)
-	e.votes.fail(e.holdOut(ctx, v, p.Rows, inTable, votes))
-	for k := range votes {
-		own, err := votes[k][0], error(nil)
-		if !v.Self.HasFolds() {
-			if own, err = e.refittedVote(v, standIn.Answers[k]); err != nil {
-				return nil, err
-			}
+	q.heldOut = func(ctx context.Context, m *team.Member) ([]ml.Prediction, error) {
+		return e.heldOut.Of(ctx, m, inTable)
+	}
+	q.by = func(m *team.Member) []*team.Member {
+		if judge.AskByPlace(m) {
+			return []*team.Member{m.By(nil)}
+		} else if m.Lent != nil && judge.OnTable(m) == vote.OtherRows {
+			return []*team.Member{m.By(m.Lent)}
 		}
-		standInForSameRows(v, votes[k], own)
+		return nil
 	}
-	return e.newExam(v, p.Rows, inTable, votes), nil
-}
-
-// awaitsOwnFolds reports whether answers should wait for folds that this node is fitting. For those of a notebook, which
-// may take a minute, auto stands in.
-func awaitsOwnFolds(v *team.View) bool {
-	_, ours := v.Self.Model.(*fit.Model)
-	return ours && v.Self.Folds == team.FoldsSoon && needsTable(v)
-}
-
-// needsTable reports whether answers depend on an exam on the table: for the interval of a number, or for teammates.
-func needsTable(v *team.View) bool {
-	canAnswer := func(m *team.Member) bool {
-		return m.CanVote() && (!hasOwnRows(v, m) || m.HasFolds() && v.Self.Folds != team.FoldsSoon)
-	}
-	return v.Self.Number != nil || slices.ContainsFunc(v.Voters[1:], canAnswer)
-}
-
-// holdOut puts in held-out votes for the rows that are in the own table, of all members who have that table. Of the
-// other votes on such a row, it marks those as Trained whose members may know it by heart. inTable has -1 for the other
-// rows. It reports whether somebody has not answered.
-func (e *Examiner) holdOut(ctx context.Context, v *team.View, asked rows.Rows, inTable []int, votes [][]vote.Ballot) bool {
-	found := rows.Rows{Names: asked.Names}
-	var places, ownRows []int
-	for k, row := range inTable {
-		if row >= 0 {
-			places, ownRows, found.Values = append(places, k), append(ownRows, row), append(found.Values, asked.Values[k])
-		}
-	}
-	var failed atomic.Bool
-	var asking sync.WaitGroup
+	votes := e.votes.ask(ctx, v, q)
 	for j, m := range v.Voters {
-		if ownRows == nil || !m.CanVote() {
-			continue
+		for k := 0; k < len(votes) && m.CanVote(); k++ {
+			votes[k][j].Origin = judge.OriginOf(m, votes[k][j].Origin, true)
 		}
-		asking.Go(func() {
-			ballots, err := e.askByPlace(ctx, v, j, found, ownRows)
-			if err != nil && m.Online {
-				failed.Store(true)
-			}
-			for i, k := range places {
-				b := &votes[k][j]
-				if ballots != nil {
-					*b = ballots[i]
-				}
-				b.Trained = b.Trained || !b.HeldOut && (!m.HasFolds() || hasOwnRows(v, m))
-			}
-		})
 	}
-	asking.Wait()
-	return failed.Load()
+	return e.ownRows(v, q.Rows, inTable, votes), nil
 }
 
-// askByPlace returns the held-out votes of a voter on rows of the own table, or nil if it does not share that table.
-func (e *Examiner) askByPlace(ctx context.Context, v *team.View, voter int, asked rows.Rows, inTable []int) ([]vote.Ballot, error) {
-	m := v.Voters[voter]
-	if !sharesTable(v, m) {
+// needsTable reports whether answers depend on an exam on the table, although the own model has no held-out votes: for
+// the interval of a number, or for teammates.
+func needsTable(v *team.View) bool {
+	isExamined := func(m *team.Member) bool { return m.CanVote() && (m.Match < team.SameOrder || !v.Self.IsFitting()) }
+	return v.Self.Number != nil || slices.ContainsFunc(v.Voters[1:], isExamined)
+}
+
+// onMeans has all voters answer the mean of its group in place of each row of the own table, if some can only be asked
+// so. A language model is not: it costs money.
+func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool) ([]judge.Row, error) {
+	answerers := func(m *team.Member) []*team.Member {
+		switch {
+		case m.Lent != nil && (needs[m] || judge.OnTable(m) == vote.OtherRows):
+			return []*team.Member{m.By(m.Lent)}
+		case needs[m] && m.MaxRows == 0 && !m.TakesFile() && !(v.Self.MembersOnly && v.IsShutOut(m)):
+			return []*team.Member{m}
+		}
+		return nil
+	}
+	if e.groups == nil || !slices.ContainsFunc(v.Voters, func(m *team.Member) bool { return needs[m] && answerers(m) != nil }) {
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	predictions, err := e.heldOut.Of(ctx, m, inTable)
+	model, _ := v.Self.Model.(*fit.Model)
+	unseen, err := e.outOfFold(ctx, model)
 	if err != nil {
 		return nil, err
 	}
-	return m.Ballots(v.Knows().For(voter, asked), predictions)
-}
-
-// sharesTable reports whether a member has held-out votes for the own table. This node may be that member.
-func sharesTable(v *team.View, m *team.Member) bool {
-	return m.HasFolds() && (m.ID == v.Self.ID || m.SameDigest(v.Self.Profile))
-}
-
-// hasOwnRows reports whether a member is this node, or has learnt from the same rows. Its file may have more columns.
-func hasOwnRows(v *team.View, m *team.Member) bool {
-	return m.ID == v.Self.ID || m.Table != 0 && m.Table == v.Self.Table
-}
-
-// standInForSameRows gives the own vote to who has the same rows and no vote: on new rows, it is like the own model.
-func standInForSameRows(v *team.View, votes []vote.Ballot, own vote.Ballot) {
-	own.Trained, own.HeldOut = true, false
-	for j, m := range v.Voters {
-		if m.CanVote() && hasOwnRows(v, m) && votes[j].Abstain != "" {
-			votes[j], votes[j].Pool = own, m.Pool
-		}
+	q := questionSet{name: "means", by: answerers}
+	q.Rows = e.asQuestions(v, e.groups.ColumnsOf(e.first), e.groups.Same, len(e.groups.Rows), e.meanOf)
+	for _, mean := range q.Values {
+		q.keys = append(q.keys, checksum(mean))
 	}
-}
-
-func onlyCopy(v *team.View) func(*team.Member) []*team.Member {
-	return func(m *team.Member) []*team.Member {
-		if m.Lent == nil || hasOwnRows(v, m) {
-			return nil
-		}
-		return []*team.Member{m.By(m.Lent)}
+	byGroup, at := e.votes.ask(team.WithAbout(ctx, api.SentMadeUp), v, q), map[int]int{}
+	for k, row := range unseen.Rows {
+		at[row] = k
 	}
-}
-
-// newExam makes an exam of the votes on rows of the table. Each is weighed as if it were not in its group.
-func (e *Examiner) newExam(v *team.View, asked rows.Rows, inTable []int, votes [][]vote.Ballot) (exam weigh.Exam) {
-	for k, place := range v.Knows().Places(asked, e.groupsOf(inTable)) {
-		row, ok := newRow(v, e.Table.Answer(inTable[k]), votes[k], place)
-		if ok && votes[k][0].Abstain == "" {
-			row.Index, row.Group = inTable[k], e.groupOf(inTable[k])
-			exam = append(exam, row)
-		}
-	}
-	return exam
-}
-
-func (e *Examiner) groupsOf(inTable []int) []int {
-	groups := make([]int, len(inTable))
+	inTable := e.heldOut.ByPlace(unseen.Rows)[:min(len(unseen.Rows), mostRows)]
+	votes := make([][]vote.Ballot, len(inTable))
 	for k, row := range inTable {
-		groups[k] = e.groups.Of(row)
+		votes[k] = slices.Clone(byGroup[e.groupOf(row)])
+		if votes[k][0], err = e.ownBallot(v, unseen.Blurred[at[row]]); err != nil {
+			return nil, err
+		}
+		for j := range votes[k] {
+			votes[k][j].Origin = vote.GroupMean
+		}
 	}
-	return groups
+	means := e.ownRows(v, e.tableRows(v, inTable), inTable, votes)
+	for k, row := range means {
+		means[k].Blur = unseen.Blurred[at[row.TableRow]].Number - unseen.Answers[at[row.TableRow]].Number
+	}
+	return means, nil
+}
+
+func (e *Examiner) meanOf(group int) ml.Row {
+	return e.groups.MeanRow(e.groups.ColumnsOf(e.first), group)
 }
 
 // groupOf returns the group of a row of the table, or the nearest one.
@@ -174,32 +123,61 @@ func (e *Examiner) groupOf(row int) int {
 	return e.groups.Nearest(e.groups.ColumnsOf(e.first), e.Table.Row(row))
 }
 
-// refitted returns what models like the own one say about rows that they have not learnt from, and if asked, about the
-// means of their groups. For a model that was fitted elsewhere, auto stands in. That takes long, so it is kept.
-func (e *Examiner) refitted(ctx context.Context, v *team.View, blurred bool) (fit.Unseen, error) {
-	if e.refit.Rows != nil && (!blurred || e.refit.Blurred != nil) {
-		return e.refit, nil
+// ownRows makes evidence of the votes on rows of the table.
+func (e *Examiner) ownRows(v *team.View, asked rows.Rows, inTable []int, votes [][]vote.Ballot) []judge.Row {
+	answers := make([]string, len(inTable))
+	for k, row := range inTable {
+		answers[k] = e.Table.Answer(row)
+	}
+	all := e.newRows(v, asked, answers, inTable, votes)
+	for k, row := range inTable {
+		all[k].Group = e.groupOf(row)
+	}
+	return slices.DeleteFunc(all, func(row judge.Row) bool { return math.IsNaN(row.Number) })
+}
+
+// standIn returns the model whose kind gives the baseline: a model file itself, and else auto, for which it is nil.
+func (e *Examiner) standIn(v *team.View) *fit.Model {
+	if model, ok := v.Self.Model.(*fit.Model); ok && (model.Card().Kind == fit.Auto || !model.LearntFrom(e.Table)) {
+		return model
+	}
+	return nil
+}
+
+// baseline returns judge.Evidence.Baseline.
+func (e *Examiner) baseline(ctx context.Context, v *team.View) (map[int]vote.Ballot, error) {
+	unseen, err := e.outOfFold(ctx, e.standIn(v))
+	votes := map[int]vote.Ballot{}
+	for k := 0; k < len(unseen.Rows) && err == nil; k++ {
+		votes[unseen.Rows[k]], err = e.ownBallot(v, unseen.Answers[k])
+	}
+	if err != nil {
+		return nil, err
+	}
+	return votes, nil
+}
+
+// outOfFold returns what models like this one, or auto for nil, say about rows that they have not learnt from, and about
+// the means of their groups. That takes long, so it is kept.
+func (e *Examiner) outOfFold(ctx context.Context, model *fit.Model) (fit.Unseen, error) {
+	e.fitting.Lock()
+	defer e.fitting.Unlock()
+	if unseen, ok := e.refits[model]; ok {
+		return unseen, nil
 	}
 	var blur func(int) ml.Row
-	if blurred {
-		blur = func(row int) ml.Row { return e.groups.MeanRow(e.groups.ColumnsOf(e.first), e.groupOf(row)) }
+	if e.groups != nil {
+		blur = func(row int) ml.Row { return e.meanOf(e.groupOf(row)) }
 	}
-	all, err := fit.UnseenAnswers(ctx, e.Table, v.Self.Model, blur)
-	step := 1 + (len(all.Rows)-1)/mostRows
-	e.refit = fit.Unseen{Rows: every(step, all.Rows), Answers: every(step, all.Answers), Blurred: every(step, all.Blurred)}
-	return e.refit, err
+	unseen, err := fit.UnseenAnswers(ctx, e.Table, model, blur)
+	if err == nil {
+		e.refits[model] = unseen
+	}
+	return unseen, err
 }
 
-// every returns the first of some values, and then one after each step.
-func every[T any](step int, values []T) (some []T) {
-	for i := 0; i < len(values); i += step {
-		some = append(some, values[i])
-	}
-	return some
-}
-
-// refittedVote makes a vote of an answer of refitted, which has the labels of the table.
-func (e *Examiner) refittedVote(v *team.View, p ml.Prediction) (own vote.Ballot, err error) {
+// ownBallot makes a vote of an answer of outOfFold, which has the labels of the table.
+func (e *Examiner) ownBallot(v *team.View, p ml.Prediction) (own vote.Ballot, err error) {
 	if v.Self.Number != nil {
 		own, err = vote.NewNumber(p.Number, v.Self.Number.Most)
 	} else {
@@ -211,7 +189,7 @@ func (e *Examiner) refittedVote(v *team.View, p ml.Prediction) (own vote.Ballot,
 		}
 		own, err = vote.New(p.Label, p.Probabilities, 0, places, len(v.Labels))
 	}
-	own.Unseen, own.Table = v.Self.Unseen, v.Self.Table
+	own.Unseen, own.Table, own.Pool = v.Self.Unseen, v.Self.Table, v.Self.Pool
 	return own, err
 }
 

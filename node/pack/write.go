@@ -88,10 +88,17 @@ func Write(v *team.View, own []byte) (*api.Pack, error) {
 		f.Trust.Reason, f.Trust.Off = "each vote counts as was learnt from labelled rows", 0
 	}
 	f.Trust.Of, f.Trust.Best = renamed(v.Trust.Of, ids), ids[v.Trust.Best]
+	f.Trust.Disbelieved = nil
+	for _, id := range v.Trust.Disbelieved {
+		f.Trust.Disbelieved = append(f.Trust.Disbelieved, ids[id])
+	}
 	for _, m := range members {
 		m.Card.Credit, m.Card.Asks = renamed(m.Card.Credit, ids), ""
 		if digest := m.Card.Digest; digest != "" { // it is for members only. The pack needs to know whose are the same
 			m.Card.Digest = string(idOf(slices.IndexFunc(members, func(o member) bool { return o.Card.Digest == digest })))
+		}
+		if order := m.Card.Order; order != "" {
+			m.Card.Order = string(idOf(slices.IndexFunc(members, func(o member) bool { return o.Card.Order == order })))
 		}
 		text, _ := json.Marshal(m) // cards travel as JSON
 		f.Members = append(f.Members, text)

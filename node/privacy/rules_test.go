@@ -51,6 +51,7 @@ func digits(most int) rule {
 var rules = map[string]map[string]rule{
 	"team.Card": {
 		"Format": setting, "Folds": setting, "Digest": digest, "Skew": digits(2), "Standard": name, "Credit": name,
+		"Order": digest, "Spare": name,
 	},
 	"api.Card": {"Name": name, "Version": setting, "For": setting, "Classes": label},
 	"ml.Card": {

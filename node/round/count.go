@@ -19,8 +19,8 @@ type tally struct {
 // count counts the votes for one row.
 func (r *Round) count(row int) tally {
 	ballots := r.ballots(row)
-	t := tally{anyone: r.forAnyone(ballots), counted: len(ballots), weights: make([]float64, len(r.voters))}
-	t.Result = r.formula.Answer(ballots, t.anyone)
+	t := tally{anyone: r.counting.Anyone(ballots), counted: len(ballots), weights: make([]float64, len(r.voters))}
+	t.Result = r.counting.Personal(ballots, t.anyone)
 	next := 0
 	for i := range r.voters {
 		if r.voters[i].voted(row) {
@@ -36,7 +36,7 @@ func (r *Round) ballots(row int) []vote.Ballot {
 	ballots := make([]vote.Ballot, 0, len(r.voters))
 	for i := range r.voters {
 		if v := &r.voters[i]; v.voted(row) {
-			ballots = append(ballots, r.Weighed(row, i, v.ballots[row]))
+			ballots = append(ballots, r.weighed(row, i, v.ballots[row]))
 		}
 	}
 	return ballots
@@ -53,38 +53,25 @@ func (r *Round) Votes(row int) []vote.Ballot {
 	return votes
 }
 
-// Weighed returns the vote of the voter in some place with all that says how much it counts.
-func (r *Round) Weighed(row, voter int, b vote.Ballot) vote.Ballot {
-	b.Weight, b.Coded = r.weight(row, voter), r.voters[voter].Doubt.Coded && r.isPersonal()
-	if r.options.Method == api.Auto {
-		b.Weight *= 1 - b.Unread
+// weighed returns the vote of the voter in some place with all that says how much it counts.
+func (r *Round) weighed(row, voter int, b vote.Ballot) vote.Ballot {
+	f := weigh.Factors{Trust: r.voters[voter].Trust, Coded: r.voters[voter].Doubt.Coded}
+	if r.places != nil {
+		f.Knows = r.places[row].Weights[voter]
 	}
 	if voter == 0 {
-		b.Mine = r.mine(row)
+		f.Mine = r.mine(row)
 	}
-	return b
+	return weigh.Weigh(r.options.Method, b, f)
 }
 
-// weight weighs a vote on a row before it has come: how far the member is trusted, times how much it knows.
-func (r *Round) weight(row, member int) float64 {
-	switch r.options.Method {
-	case api.Auto:
-		return r.voters[member].Trust * r.places[row].Weights[member]
-	case api.Learnt:
-		return r.voters[member].Trust
-	}
-	return 1
-}
-
-// isPersonal reports whether the answer may be another one than that for anyone.
-func (r *Round) isPersonal() bool {
-	return r.options.Method == api.Auto && r.options.For != api.ForAnyone
-}
+// weight weighs a vote on a row before it has come.
+func (r *Round) weight(row, voter int) float64 { return r.weighed(row, voter, vote.Ballot{}).Weight }
 
 // mine says how far a row counts as one of this node, from 0 to 1.
 func (r *Round) mine(row int) float64 {
 	switch {
-	case !r.isPersonal():
+	case !r.counting.IsPersonal():
 		return 0
 	case r.options.For == api.ForMe:
 		return 1
@@ -94,39 +81,23 @@ func (r *Round) mine(row int) float64 {
 
 // countVotes makes one answer of the votes for a row.
 func (r *Round) countVotes(ballots []vote.Ballot) vote.Result {
-	return r.formula.Answer(ballots, r.forAnyone(ballots))
-}
-
-// forAnyone is the answer without an own part.
-func (r *Round) forAnyone(ballots []vote.Ballot) vote.Result {
-	return Count(r.options.Method, r.formula, ballots)
-}
-
-// Count counts weighed ballots by one of the methods of package api, without an own part.
-func Count(method string, f weigh.Formula, ballots []vote.Ballot) vote.Result {
-	switch {
-	case f.Labels == 0 || method == api.Auto:
-		return f.Team(ballots)
-	case method == api.Majority:
-		return vote.Majority(ballots, f.Labels)
-	}
-	result := vote.Pool(ballots, f.Labels)
-	if method == api.Learnt && len(ballots) > 1 {
-		f.Sharpen(result.Shares, ballots, result.Weights)
-	}
-	return result
+	return r.counting.Personal(ballots, r.counting.Anyone(ballots))
 }
 
 // decided reports whether the missing votes cannot change the label of a single row.
 func (r *Round) decided() bool {
-	if r.Rows.Len() != 1 || len(r.Labels) == 0 || r.voters[0].outcome == "" && r.mine(0)*r.Own.Part > 0 {
+	if r.Rows.Len() != 1 || len(r.Labels) == 0 {
 		return false
 	}
 	out := 0.0
 	for i, v := range r.voters {
-		if v.outcome == "" {
-			out += r.weight(0, i)
+		if v.outcome != "" {
+			continue
 		}
+		if isOwnSide := i == 0 || v.Pool != 0 && v.Pool == r.Self.Pool; isOwnSide && r.mine(0)*r.Own.Part > 0 {
+			return false
+		}
+		out += r.weight(0, i)
 	}
 	ballots := r.ballots(0)
 	result := r.countVotes(ballots)

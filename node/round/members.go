@@ -61,7 +61,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 func sameModel(m *team.Member, others []*team.Member) string {
 	for _, o := range others {
 		if m.Online && o.Online && o.Profile != nil && m.Rows > 0 && m.Rows == o.Rows && !m.OwnCode && !o.OwnCode &&
-			m.Kind == o.Kind && m.Target == o.Target && (m.Groups.SameTable(o.Groups) || sameCard(m.Card.Card, o.Card.Card)) {
+			m.Kind == o.Kind && m.Target == o.Target && (m.Table != 0 && m.Table == o.Table || sameCard(m.Card.Card, o.Card.Card)) {
 			return o.Name
 		}
 	}

@@ -198,7 +198,7 @@ func (r *Round) Batch() api.Batch {
 // Trained counts the rows that some member has learnt from.
 func (r *Round) Trained() (rows int) {
 	for row := range r.Rows.Len() {
-		if slices.ContainsFunc(r.voters, func(v voter) bool { return v.voted(row) && v.ballots[row].Trained }) {
+		if slices.ContainsFunc(r.voters, func(v voter) bool { return v.voted(row) && v.ballots[row].Origin.IsLearnt() }) {
 			rows++
 		}
 	}

@@ -50,12 +50,12 @@ type Round struct {
 
 	Consensus *api.Consensus // the joint answer, if there is one row; see Batch for many
 
-	options Options
-	voters  []voter  // as in the view
-	notes   []string // about the question
-	formula weigh.Formula
-	places  []weigh.Place // of each row; nil if that does not count
-	expert  string        // who is not here, and knows most rows like this one
+	options  Options
+	voters   []voter  // as in the view
+	notes    []string // about the question
+	counting weigh.Counting
+	places   []weigh.Place // of each row; nil if that does not count
+	expert   string        // who is not here, and knows most rows like this one
 }
 
 // A voter is a member in a round, and what it answered.
@@ -85,8 +85,7 @@ func Ask(ctx context.Context, view *team.View, asked rows.Rows, o Options) *Roun
 	start := time.Now()
 	o.Method, o.For = cmp.Or(o.Method, api.Auto), cmp.Or(o.For, view.For)
 	r := &Round{View: view, ID: rand.Text()[:16], Rows: asked, options: o, voters: make([]voter, len(view.Voters))}
-	r.formula = view.Formula()
-	r.formula.ForMe = o.For == api.ForMe
+	r.counting = weigh.Counting{Formula: view.Formula(), Method: o.Method, For: o.For}
 	limited, cancel := context.WithTimeout(ctx, cmp.Or(o.Timeout, view.Patience(len(asked.Values))))
 	defer cancel()
 	arrivals, usual := make(chan arrival, len(r.voters)), view.IsUsual(asked)

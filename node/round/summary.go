@@ -11,6 +11,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/rows"
+	"caucus/node/team"
 )
 
 // summary says in one sentence who voted for what, why the label won, and who is missing.
@@ -104,7 +105,7 @@ func (r *Round) whyItWins(c *api.Consensus, others string) string {
 		trust += r.voters[i].Trust / float64(len(r.voters))
 	}
 	counts := func(v voter) bool {
-		return v.voted(0) && r.Labels[v.ballots[0].Label] != c.Label && !v.Doubt.Stops && !(v.Doubt.Coded && r.isPersonal())
+		return v.voted(0) && r.Labels[v.ballots[0].Label] != c.Label && !v.Doubt.Stops && !(v.Doubt.Coded && r.counting.IsPersonal())
 	}
 	switch v := c.Votes[heaviest]; {
 	case !slices.ContainsFunc(r.voters, counts) && c.Method != api.Soft:
@@ -147,7 +148,7 @@ func (r *Round) ownNotes() []string {
 	switch {
 	case r.options.For == api.ForAnyone || len(r.Voters) == 1:
 	case !r.Own.Unheard && (r.Own.State == api.Measured || r.Measured):
-	case slices.ContainsFunc(r.voters, func(v voter) bool { return v.Table == 0 || v.Table != r.Self.Table }): // other rows
+	case slices.ContainsFunc(r.voters, func(v voter) bool { return v.Match < team.SameGroups }):
 		return []string{"this answer is for anyone's rows: the team is not measured on yours yet"}
 	}
 	return nil

@@ -194,6 +194,17 @@ func (r *Rows) valueFor(c *ml.Column, row, place int) ml.Value {
 	return v
 }
 
+// Filled returns the names of the columns in which some row has a value.
+func (r Rows) Filled() Names {
+	filled := NewNames(nil)
+	for j, name := range r.List {
+		if slices.ContainsFunc(r.Values, func(row ml.Row) bool { return !row[j].IsUnknown() }) {
+			filled.Add(name)
+		}
+	}
+	return filled
+}
+
 // Size is about how many bytes one row has.
 func (r Rows) Size(i int) int {
 	n := 0

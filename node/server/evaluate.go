@@ -39,7 +39,8 @@ func (s *Server) evaluate(c *gin.Context) (any, error) {
 	}
 	_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Time{}) // many rows take their time
 	s.await(c, func(v *team.View) bool { return !isFitting(v, o) })
-	evaluation, err := s.Exam.Evaluate(c.Request.Context(), s.measured(c, &o), table, o)
+	v := s.measured(c, &round.Options{For: api.ForMe, Here: o.Here}) // each way to count needs the exam on the own table
+	evaluation, err := s.Exam.Evaluate(c.Request.Context(), v, table, o)
 	if err != nil {
 		return nil, bad(err)
 	}

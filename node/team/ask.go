@@ -48,6 +48,15 @@ func (v *View) Patience(rows int) time.Duration {
 
 // Vote has a member predict rows, which have its columns. A timeout of 0 means: as long as it needs.
 func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration) ([]vote.Ballot, error) {
+	predictions, err := m.Predict(ctx, rows, timeout)
+	if err != nil {
+		return nil, err
+	}
+	return m.Ballots(rows, predictions)
+}
+
+// Predict is Vote, with the answers as the member gives them: in its own labels and unit.
+func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Duration) ([]ml.Prediction, error) {
 	if m.Model == nil {
 		return nil, errors.New("it has just started again")
 	}
@@ -76,10 +85,10 @@ func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration)
 	if _, far := m.Model.(*remote); !far {
 		m.cleanReasons(m.Model, predictions)
 	}
-	if m.inExam && m.holdOut != nil {
-		m.holdOut(rows, predictions)
+	if m.inExam && m.lookUp != nil {
+		m.lookUp(m.ID, rows, predictions)
 	}
-	return m.Ballots(rows, predictions)
+	return predictions, nil
 }
 
 var errDown = errors.New("its model does not answer")
@@ -104,7 +113,7 @@ func (m *Member) Ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []
 			return nil, err
 		}
 		ballots[i].Abstain, ballots[i].Table, ballots[i].Pool = p.Abstain, m.Table, m.Pool
-		ballots[i].Trained, ballots[i].HeldOut, ballots[i].Twins = p.Trained, p.HeldOut, p.Twins
+		ballots[i].Origin, ballots[i].Twins = originOf(p), p.Twins
 		ballots[i].Unread = m.Needs.Unread(rows[i])
 		if m.Number != nil {
 			outside, _ := m.Needs.Beyond(rows[i])
@@ -112,6 +121,19 @@ func (m *Member) Ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []
 		}
 	}
 	return ballots, nil
+}
+
+// originOf returns the origin of a vote as its member tells it.
+func originOf(p ml.Prediction) vote.Origin {
+	switch {
+	case p.HeldOut:
+		return vote.HeldOut
+	case p.KnowsPart:
+		return vote.KnowsPart
+	case p.Trained:
+		return vote.Learnt
+	}
+	return vote.NewRow
 }
 
 // cleanReasons takes out of the reasons of a model what its card does not tell. Other programs say what they like,
@@ -180,8 +202,8 @@ func (t *Team) answerVote(countsHeads bool) func(context.Context, identity.ID, [
 			return nil, errDown
 		case err != nil:
 			predictions = abstain(len(rows), err.Error())
-		case inExam && own.holdOut != nil:
-			own.holdOut(rows, predictions)
+		case inExam && own.lookUp != nil:
+			own.lookUp(from, rows, predictions)
 		}
 		own.cleanReasons(own.model, predictions)
 		if m := t.Now().Member(from); m != nil && m.IsConverted() && m.Format < 4 {

@@ -1,9 +1,9 @@
 package team
 
 import (
-	"cmp"
 	"slices"
 
+	"caucus/cluster/identity"
 	"caucus/ml"
 )
 
@@ -19,46 +19,57 @@ func (p *Profile) HasFolds() bool {
 	return p != nil && (p.Folds == FoldsReady || p.Folds == FoldsReported)
 }
 
-// SameDigest reports whether two members say that they have the same table, cell for cell. Either may be nil.
-func (p *Profile) SameDigest(other *Profile) bool {
-	return p != nil && other != nil && p.Digest != "" && p.Digest == other.Digest
-}
-
 // SetFolds tells the others whether the model of this node has held-out votes.
 func (t *Team) SetFolds(folds string) { t.changeCard(func(p *Profile) { p.Folds = folds }) }
 
-// SetTable puts the digest of the table with this hash on the own card. Call it before the cluster starts.
-func (t *Team) SetTable(hash []byte) {
+// TableHashes are what the digests on the own card are made of. Each is nil if it could be guessed.
+type TableHashes struct{ Cells, Order []byte }
+
+// SetTable puts the digests of the own table on the card. Call it before the cluster starts.
+func (t *Team) SetTable(hashes TableHashes) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.tableHash = hash
+	t.table = hashes
 }
 
-// renewDigest keeps the own digest true. It changes with the token, when this node joins a team or somebody is removed.
-// It needs the lock.
-func (t *Team) renewDigest() {
-	if t.tableHash == nil {
+// renewDigests keeps the own digests true. They change with the token, when this node joins a team or somebody is
+// removed. A member who had the same table still has it, though it may be away and cannot say so. It needs the lock.
+func (t *Team) renewDigests() {
+	if t.table.Cells == nil {
 		return
 	}
 	self := t.Folder.Key().ID()
 	token, _ := t.Folder.Token()
-	if own, digest := *t.facts.Cards[self], token.Digest(t.tableHash); own.Digest != digest {
-		own.Digest = digest
-		t.facts.Cards[self] = &own
-		t.Cluster.ModelChanged()
+	old, cells, order := t.facts.Cards[self], token.Digest(t.table.Cells), ""
+	if old.Digest == cells {
+		return
 	}
+	if t.table.Order != nil {
+		order = token.Digest(t.table.Order)
+	}
+	for id, p := range t.facts.Cards {
+		renewed := *p
+		if id == self || isSameDigest(p.Digest, old.Digest) {
+			renewed.Digest = cells
+		}
+		if id == self || isSameDigest(p.Order, old.Order) {
+			renewed.Order = order
+		}
+		t.facts.Cards[id] = &renewed
+	}
+	t.Cluster.ModelChanged()
 }
 
-// ownCard returns the card of this node. Its digest is that for the token of now, also before the view knows of that.
+// ownCard returns the card of this node. Its digests are those for the token of now, also before the view knows of that.
 func (t *Team) ownCard() Card {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.renewDigest()
+	t.renewDigests()
 	return t.facts.Cards[t.Folder.Key().ID()].Card
 }
 
-// InExam returns the member as an exam asks it. For a row that it has learnt from, it gives its held-out vote if it has
-// one. And if its model is down, that is an error and no abstention.
+// InExam returns the member as an exam asks it. It looks the rows up in its table: see LookUp. And if its model is down,
+// that is an error and no abstention.
 func (m Member) InExam() *Member {
 	m.inExam = true
 	if r, far := m.Model.(*remote); far {
@@ -68,24 +79,8 @@ func (m Member) InExam() *Member {
 	return &m
 }
 
-// A HoldOut replaces the predictions for rows that the own model has learnt from with its held-out votes.
-type HoldOut func([]ml.Row, []ml.Prediction)
-
-// numberTables gives members with the same rows the same Table, and those whom an exam can compare the same Pool.
-func numberTables(team []*Member) {
-	for i, m := range team {
-		for j := 0; j < i && m.Profile != nil; j++ {
-			other := team[j]
-			if m.Table == 0 && (m.SameDigest(other.Profile) || other.Profile != nil && m.Groups.SameTable(other.Groups)) {
-				other.Table = cmp.Or(other.Table, j+1)
-				m.Table = other.Table
-			}
-			if m.Pool == 0 && m.SameDigest(other.Profile) && m.HasFolds() && other.HasFolds() {
-				m.Pool, other.Pool = j+1, j+1
-			}
-		}
-	}
-}
+// A LookUp says in the own model's predictions for an exam what it knows of the rows, and puts in its held-out votes.
+type LookUp func(asker identity.ID, rows []ml.Row, predictions []ml.Prediction)
 
 // IsFitting reports whether the member is here, and will have held-out votes soon.
 func (m *Member) IsFitting() bool { return m.Online && m.Profile != nil && m.Folds == FoldsSoon }
@@ -95,10 +90,10 @@ func (v *View) AnyIsFitting() bool { return slices.ContainsFunc(v.Voters, (*Memb
 
 // SharesTable reports whether a teammate has the table of this node, and held-out votes now or soon.
 func (v *View) SharesTable() bool {
-	return slices.ContainsFunc(v.Voters[1:], func(m *Member) bool { return m.SameDigest(v.Self.Profile) && m.Folds != "" })
+	return slices.ContainsFunc(v.Voters[1:], func(m *Member) bool { return m.Match >= SameOrder && m.Folds != "" })
 }
 
 // awaitsFolds reports whether held-out votes are on their way that will change the trust.
 func (v *View) awaitsFolds() bool {
-	return v.SharesTable() && slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.IsFitting() && m.SameDigest(v.Self.Profile) })
+	return v.SharesTable() && slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.IsFitting() && m.Match >= SameOrder })
 }

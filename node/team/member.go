@@ -24,6 +24,7 @@ type Member struct {
 
 	Doubt       compare.Doubt // that it means something else
 	Trust       float64       // learnt from labels; 1 is the mean
+	Match       Match         // of its rows with those of this node
 	Table, Pool int           // as in vote.Ballot
 
 	Lent     *Copy // of its model, perhaps of an older one; nil: there is none here
@@ -44,7 +45,7 @@ type Answerer struct {
 	Instant  bool          // the model runs in this node, and needs no time limit
 	wish     time.Duration // how long its card asks to wait; 0: as for all
 	inExam   bool
-	holdOut  HoldOut // only of this node
+	lookUp   LookUp // only of this node
 }
 
 // A Copy is the model of a member, as it was at some time.
@@ -91,6 +92,10 @@ type Card struct {
 	Skew     float64  `json:"skew,omitempty"`     // of the labels in its table: see weigh.Skew
 	Standard []string `json:"standard,omitempty"` // its columns that have the mean 0 and the standard deviation 1
 
+	// Since format 6.
+	Order string `json:"order,omitempty"` // as Digest, but only of the answers, in the order of the file
+	Spare []int  `json:"spare,omitempty"` // the places of the columns that its model does not rely on, sorted
+
 	// How right the lent models are on the rows of this member, and its own on rows that it has not seen.
 	Credit map[identity.ID]Credit `json:"credit,omitempty"`
 }
@@ -106,6 +111,7 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 	}
 	maps.DeleteFunc(card.Credit, func(_ identity.ID, c Credit) bool { return !c.fits(card.Groups) })
 	card.Card, card.Digest = card.Usual(), card.Digest[:min(len(card.Digest), 32)]
+	card.Order = card.Order[:min(len(card.Order), 32)]
 	p := &Profile{Card: card, model: model, version: version, factor: 1, Names: rows.NamesOf(card.Columns)}
 	p.Needs = weigh.NeedsOf(card.Rounded()) // an interval must not tell the exact range
 	for _, label := range card.Labels {
@@ -116,7 +122,7 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 
 // By returns the member with a copy that votes for it. With nil, it is asked itself.
 func (m Member) By(c *Copy) *Member {
-	switch m.Answerer = (Answerer{holdOut: m.holdOut}); {
+	switch m.Answerer = (Answerer{lookUp: m.lookUp}); {
 	case m.Profile == nil:
 		return &m
 	case c != nil:
@@ -151,9 +157,10 @@ func (m *Member) Absence() (outcome, reason string) {
 }
 
 // hasFewRows reports whether a model of our kinds has learnt from too few rows to measure how sure it may be.
-func (p *Profile) hasFewRows() bool {
-	return p.Rows > 0 && p.Rows < weigh.LeastRows && slices.Contains(fit.Kinds(), p.Kind)
-}
+func (p *Profile) hasFewRows() bool { return p.Rows > 0 && p.Rows < weigh.LeastRows && p.IsBuiltIn() }
+
+// IsBuiltIn reports whether the model is of one of our kinds. Then Caucus has measured the figures on its card.
+func (p *Profile) IsBuiltIn() bool { return !p.OwnCode && slices.Contains(fit.Kinds(), p.Kind) }
 
 // isSame reports whether a column was the same in all rows of the member. Its model does not use the column, but that
 // says whose rows these are.

@@ -20,6 +20,8 @@ type Trust struct {
 	Off    float64                 `json:"off"`    // likewise
 	Best   identity.ID             `json:"best"`   // whom the reason praises
 	Of     map[identity.ID]float64 `json:"of"`     // 1 is the mean, and what a newcomer gets
+
+	Disbelieved []identity.ID `json:"disbelieved,omitempty"` // their held-out votes are too good, or refuted
 }
 
 // In returns the trust in a member, about which there may be a doubt.
@@ -143,7 +145,7 @@ func (v *View) fingerprint() uint64 {
 	fmt.Fprint(h, v.Labelled)
 	for _, m := range v.Voters {
 		if m.CanVote() {
-			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.Copy != nil, m.Lent != nil, m.Doubt.Stops, m.Digest, m.Folds)
+			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.Copy != nil, m.Lent != nil, m.Doubt.Stops, m.Match, m.Folds, m.Pool != 0)
 		}
 	}
 	return h.Sum64()

@@ -34,9 +34,9 @@ type Team struct {
 	working sync.WaitGroup
 	written map[identity.ID]*Profile // only for keepCards
 
-	mu        sync.Mutex
-	facts     Facts
-	tableHash []byte // see SetTable
+	mu    sync.Mutex
+	facts Facts
+	table TableHashes
 }
 
 // New makes the team of a node that votes with this model. Call it before the cluster starts.
@@ -102,7 +102,7 @@ func (t *Team) Changed() {
 func (t *Team) Refresh() *View {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.renewDigest()
+	t.renewDigests()
 	t.facts.Self, t.facts.Others, t.facts.Away = t.Cluster.Self(), t.Cluster.Members(), t.Cluster.Away()
 	maps.DeleteFunc(t.facts.Cards, func(id identity.ID, _ *Profile) bool { return id != t.facts.Self.ID && !t.Cluster.Knows(id) })
 	v := Build(t.facts)

@@ -21,13 +21,13 @@ type Facts struct {
 	Others, Away []cluster.Member         // as Members and Away of the cluster
 	Cards        map[identity.ID]*Profile // of all, with this node
 	Copies       map[identity.ID]*Copy
-	Labelled     int // counts how often the labelled rows have changed
+	Labelled     int // counts how often the labelled rows have changed, or a file has settled something
 	Trust        Trust
 	Weights      api.Weights // the same for people
 	Own          Own
 	For          string   // whose row it is if a question does not say
 	Form         *Profile // as in View; nil: that of this node
-	HoldOut      HoldOut  // nil if the own model has no held-out votes
+	LookUp       LookUp   // nil if this node cannot look rows up
 }
 
 // A View is the team at one moment, with all that does not depend on the question. Nobody may change it.
@@ -81,7 +81,7 @@ func Build(f Facts) *View {
 	v.Self = v.Members[0]
 	leaveOutMisfits(v.Members)
 	v.Labels = numberLabels(v.Members)
-	numberTables(v.Members)
+	matchTables(v.Members, f.Trust)
 	addDoubts(v.Members, f.Own.Doubts)
 	var outdated []string
 	for _, m := range v.Members {
@@ -133,7 +133,7 @@ func (f Facts) member(where cluster.Member) *Member {
 	m := &Member{Member: where}
 	p := f.Cards[m.ID]
 	if m.ID == f.Self.ID {
-		m.Profile, m.holdOut = p, f.HoldOut
+		m.Profile, m.lookUp = p, f.LookUp
 		return m.By(nil)
 	}
 	m.Awaited = m.Online && (p == nil || p.version != m.Version)
@@ -183,6 +183,11 @@ func Knowledge(members []*Member, counts func(*Member) bool) *knows.Knowledge {
 		}
 	}
 	return knows.NewKnowledge(summaries)
+}
+
+// AreAway reports whether this node has teammates, and none of them can vote now.
+func (v *View) AreAway() bool {
+	return !v.IsAlone && !slices.ContainsFunc(v.Voters[1:], (*Member).CanVote)
 }
 
 // Replaced is closed when there is a newer view.

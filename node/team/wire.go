@@ -27,6 +27,7 @@ const (
 	hasNumber
 	isHeldOut
 	hasTwins
+	knowsPart
 )
 
 // mostValues is how many values a question may have. In memory, each takes more than in the message.
@@ -91,7 +92,8 @@ func EncodePredictions(predictions []ml.Prediction) []byte {
 	b := protowire.AppendVarint(make([]byte, 0, 20*len(predictions)), uint64(len(predictions)))
 	for _, p := range predictions {
 		b = protowire.AppendVarint(b, uint64(p.Label))
-		flags := flag(p.Trained, isTrained) | flag(p.Number != 0, hasNumber) | flag(p.HeldOut, isHeldOut) | flag(p.Twins, hasTwins)
+		flags := flag(p.Trained, isTrained) | flag(p.Number != 0, hasNumber)
+		flags |= flag(p.HeldOut, isHeldOut) | flag(p.Twins, hasTwins) | flag(p.KnowsPart, knowsPart)
 		b = protowire.AppendString(append(b, flags), p.Abstain)
 		b = protowire.AppendVarint(b, uint64(len(p.Probabilities)))
 		for _, x := range p.Probabilities {
@@ -122,7 +124,7 @@ func DecodePredictions(b []byte, rows int) ([]ml.Prediction, error) {
 		p := &predictions[i]
 		label, flags := next(&r, protowire.ConsumeVarint), next(&r, protowire.ConsumeVarint)
 		p.Label, p.Trained, p.Abstain = int(label), flags&isTrained != 0, next(&r, protowire.ConsumeString)
-		p.HeldOut, p.Twins = flags&isHeldOut != 0, flags&hasTwins != 0
+		p.HeldOut, p.Twins, p.KnowsPart = flags&isHeldOut != 0, flags&hasTwins != 0, flags&knowsPart != 0
 		if n := r.count(8); n > 0 {
 			p.Probabilities = make([]float64, n)
 			for j := range p.Probabilities {

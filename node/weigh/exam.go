@@ -24,18 +24,6 @@ type Row struct {
 // Ballots returns the votes that count.
 func (r Row) Ballots() []vote.Ballot { return vote.Cast(r.Votes) }
 
-// Trusting returns the exam with each weight times the trust in its voter.
-func (e Exam) Trusting(trust []float64) Exam {
-	e = slices.Clone(e)
-	for k := range e {
-		e[k].Votes = slices.Clone(e[k].Votes)
-		for j := range trust {
-			e[k].Votes[j].Weight *= trust[j]
-		}
-	}
-	return e
-}
-
 // right says for each row how right each voter is, from 0 to 1, or NaN if it abstains. That is its probability of the
 // right label. A number is half right if it is as far off as the middle one of all.
 func (e Exam) right() [][]float64 {

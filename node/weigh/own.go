@@ -26,8 +26,13 @@ func (e Exam) OwnPart(team []vote.Result) float64 {
 	misses, ways := make([][]float64, len(e)), make([][]float64, len(e))
 	gain, squares := 0.0, tiny
 	for k, row := range e {
-		own := row.misses(row.Votes[0].Probabilities, row.Votes[0].Number)
 		misses[k] = row.misses(team[k].Shares, team[k].Number)
+		own, ballots := make([]float64, len(misses[k])), row.Ballots()
+		for i, share := range ownSide(ballots, 0) {
+			if share > 0 {
+				floats.AddScaled(own, share, row.misses(ballots[i].Probabilities, ballots[i].Number))
+			}
+		}
 		ways[k] = floats.SubTo(own, misses[k], own)
 		gain += floats.Dot(misses[k], ways[k])
 		squares += floats.Dot(ways[k], ways[k])

@@ -4,6 +4,8 @@
 //	team   = the weighted mean of the probabilities, made surer by a power; of numbers, that of the middle fifth
 //	answer = part x own vote + (1 - part) x team
 //
+// If teammates have proven themselves on the same table, the own vote is the weighted mean of theirs and this node's.
+//
 // These are all factors of a weight:
 //
 //	knows       its share of the rows near this one, and for a sixth of all rows. Without groups, only of all: [Space]
@@ -68,18 +70,20 @@ func (f Formula) Answer(ballots []vote.Ballot, team vote.Result) vote.Result {
 	if !f.ForMe {
 		mine *= seen(ballots[own], team)
 	}
-	part := mine * f.Part
+	part, side := mine*f.Part, ownSide(ballots, own)
 	var r vote.Result
 	if f.Labels == 0 {
 		if f.Blurred {
 			part = max(part, mine*leastPart(ballots[own], team))
 		}
 		weights, _ := vote.Weights(ballots)
-		r = f.number(ballots, lean(weights, own, part), lean(team.Weights, own, part), mine)
+		r = f.number(ballots, lean(weights, side, part), lean(team.Weights, side, part), mine)
 	} else {
 		shares := floats.ScaleTo(make([]float64, f.Labels), 1-part, team.Shares)
-		floats.AddScaled(shares, part, ballots[own].Probabilities)
-		r = vote.Winner(ballots, lean(team.Weights, own, part), shares)
+		for i, b := range ballots {
+			floats.AddScaled(shares, part*side[i], b.Probabilities)
+		}
+		r = vote.Winner(ballots, lean(team.Weights, side, part), shares)
 	}
 	r.Own = part
 	return r
@@ -105,10 +109,23 @@ func withoutCoded(ballots []vote.Ballot) []vote.Ballot {
 	return ballots
 }
 
-// lean returns weights in which one ballot has a part of all for itself.
-func lean(weights []float64, own int, part float64) []float64 {
+// ownSide returns how the own part is shared out: all of it goes to the own ballot, or by weight to those of its pool.
+// Else one poor teammate with other rows would also silence the good ones with the same rows.
+func ownSide(ballots []vote.Ballot, own int) []float64 {
+	side := make([]float64, len(ballots))
+	for i, b := range ballots {
+		if i == own || b.Pool != 0 && b.Pool == ballots[own].Pool {
+			side[i] = max(b.Weight, tiny)
+		}
+	}
+	floats.Scale(1/floats.Sum(side), side)
+	return side
+}
+
+// lean returns weights in which one side has a part of all for itself.
+func lean(weights, side []float64, part float64) []float64 {
 	leaning := floats.ScaleTo(make([]float64, len(weights)), 1-part, weights)
-	leaning[own] += part
+	floats.AddScaled(leaning, part, side)
 	return leaning
 }
 

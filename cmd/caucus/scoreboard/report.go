@@ -10,6 +10,8 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/exam/finding"
+	"caucus/node/exam/measure"
 )
 
 //go:embed report.html
@@ -27,9 +29,10 @@ func Report(e api.Evaluation, wanted Columns, version string, now time.Time) ([]
 	err := report.Execute(&page, struct {
 		api.Evaluation
 		Board
+		Rare    []string
 		Version string
 		Now     time.Time
-	}{e, New(e, wanted), version, now})
+	}{e, New(e, wanted), finding.Texts(measure.Rare(e, e.Least)), version, now})
 	return page.Bytes(), err
 }
 

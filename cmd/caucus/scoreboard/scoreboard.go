@@ -78,10 +78,10 @@ func New(e api.Evaluation, wanted Columns) Board {
 	return b
 }
 
-// joint returns the scores of the joint answer. Somebody alone has none.
+// joint returns the scores of the joint answer. There are none if only one member was measured.
 func joint(e api.Evaluation) []api.Score {
 	switch {
-	case len(e.Members) == 1:
+	case !e.HasTeam():
 		return nil
 	case e.Anyone == nil:
 		return []api.Score{e.Joint}

@@ -8,9 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"sync"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
@@ -19,7 +17,8 @@ import (
 	"caucus/node/team"
 )
 
-// The question is a request in JSON, and the answer one prediction for each of its places.
+// The question is a request in JSON, and the answer one prediction for each of its places. A node always asks for the
+// same places, whatever it labels or tests, so the question tells nothing of those rows.
 var topic = cluster.Topic{Name: "held-out", Question: cluster.One(api.SentNothing), Answer: countVotes}
 
 func countVotes(_ context.Context, body []byte) (string, int) {
@@ -28,12 +27,21 @@ func countVotes(_ context.Context, body []byte) (string, int) {
 }
 
 type request struct {
-	Proof  []byte `json:"proof"` // that who asks has the table. Any member can copy a digest
-	Places []int  `json:"places"`
+	Proof   []byte `json:"proof"` // that who asks has the table. Any member can copy a digest
+	Places  []int  `json:"places"`
+	InOrder bool   `json:"in_order,omitempty"` // the proof is of the answers alone, and the places are those in the file
 }
 
-func (h *Votes) proof(asker identity.ID) []byte {
-	mac := hmac.New(sha256.New, h.hash)
+// proof returns what a request of some member must have, or nil if none is good enough.
+func (h *Votes) proof(asker identity.ID, inOrder bool) []byte {
+	hash := h.hashes.Cells
+	if inOrder {
+		hash = h.hashes.Order
+	}
+	if hash == nil {
+		return nil
+	}
+	mac := hmac.New(sha256.New, hash)
 	mac.Write([]byte(asker))
 	return mac.Sum(nil)
 }
@@ -41,71 +49,54 @@ func (h *Votes) proof(asker identity.ID) []byte {
 // mostAtOnce is how many votes one message may have, if the model has so many labels.
 func mostAtOnce(labels int) int { return 1 + 100_000/(1+labels) }
 
-func (h *Votes) answer(_ context.Context, from identity.ID, question []byte) ([]byte, error) {
+func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 	var r request
 	most := mostAtOnce(len(h.team.Now().Self.Labels))
 	if len(question) > 20*most+100 || json.Unmarshal(question, &r) != nil || len(r.Places) > most {
 		return nil, fmt.Errorf("ask for the held-out votes at up to %d places", most)
 	}
-	if h.hash == nil || !hmac.Equal(r.Proof, h.proof(from)) {
+	proof := h.proof(from, r.InOrder)
+	if proof == nil || !hmac.Equal(r.Proof, proof) || r.InOrder && !h.hasColumns(ctx, from) {
 		return nil, errors.New("you don't have the table of this node")
 	}
-	rows, votes := h.index().rows, make([]ml.Prediction, len(r.Places))
-	for k, place := range r.Places {
-		if place < 0 || place >= len(rows) {
-			return nil, fmt.Errorf("the table has no place %d", place)
+	votes := make([]ml.Prediction, len(r.Places))
+	for k, row := range r.Places {
+		if row < 0 || row >= h.Table.Len() {
+			return nil, fmt.Errorf("the table has no place %d", row)
 		}
-		votes[k] = h.ownVote(rows[place])
+		if !r.InOrder {
+			row = h.places().rows[row]
+		}
+		votes[k] = h.ownVote(row)
 	}
 	return team.EncodePredictions(votes), nil
 }
 
-// fetched has the votes of other members, so that each is asked for once, and holds while its member is away.
-type fetched struct {
-	mu sync.Mutex
-	of map[identity.ID]memberVotes
+// hasColumns reports whether a member has the columns that the own model relies on. Else the votes would tell of them.
+func (h *Votes) hasColumns(ctx context.Context, id identity.ID) bool {
+	v := h.team.Await(ctx, func(v *team.View) bool { return v.Member(id) == nil || !v.Member(id).Awaited })
+	m := v.Member(id)
+	return m != nil && m.MatchOf(v.Self.Profile) >= team.SameOrder
 }
 
-type memberVotes struct {
-	version uint32
-	byRow   map[int]ml.Prediction // never changed once it is stored
-}
-
-// Of returns the held-out votes of this node, or of a member with the same digest, for some rows of the table.
-func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) ([]ml.Prediction, error) {
-	votes := make([]ml.Prediction, len(rows))
-	if m.ID == h.team.Now().Self.ID {
-		for k, row := range rows {
-			votes[k] = h.ownVote(row)
+// Of returns the held-out votes of this node, or of a member with the same table, for some rows of the own one.
+func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Prediction, err error) {
+	self := h.team.Now().Self.ID
+	if m.ID == self {
+		for _, row := range rows {
+			all = append(all, h.ownVote(row))
 		}
-		return votes, nil
+		return all, nil
 	}
-	isOutside := func(row int) bool { return h.own.Load() != nil && !h.ownVote(row).HeldOut } // so nobody is measured on it
-	known, err := h.fetch(ctx, m, slices.DeleteFunc(slices.Clone(rows), isOutside))
-	for k, row := range rows {
-		if votes[k] = known[row]; isOutside(row) {
-			votes[k] = notHeldOut
-		}
-	}
-	return votes, err
-}
-
-// fetch returns the votes of a member, with those for some rows among them.
-func (h *Votes) fetch(ctx context.Context, m *team.Member, rows []int) (map[int]ml.Prediction, error) {
-	known := h.fetched.load(m)
-	missing := slices.DeleteFunc(slices.Clone(rows), func(row int) bool { _, ok := known[row]; return ok })
-	if len(missing) == 0 {
-		return known, nil
-	}
-	if !m.Online || m.Awaited {
-		return nil, errors.New("it is not here")
-	}
-	all := map[int]ml.Prediction{}
-	maps.Copy(all, known)
-	for part := range slices.Chunk(missing, mostAtOnce(len(m.Labels))) {
-		r := request{Proof: h.proof(h.team.Now().Self.ID)}
-		for _, row := range part {
-			r.Places = append(r.Places, h.index().places[row])
+	isUnfit := func(p ml.Prediction) bool { return len(p.Probabilities) > len(m.Labels) || len(p.Abstain) > 100 }
+	for part := range slices.Chunk(rows, mostAtOnce(len(m.Labels))) {
+		r := request{InOrder: m.Match == team.SameOrder}
+		r.Proof = h.proof(self, r.InOrder)
+		for _, place := range part {
+			if !r.InOrder {
+				place = h.places().of[place]
+			}
+			r.Places = append(r.Places, place)
 		}
 		question, _ := json.Marshal(r) // bytes and numbers
 		reply, err := h.team.Cluster.Ask(ctx, m.ID, topic, question)
@@ -113,36 +104,10 @@ func (h *Votes) fetch(ctx context.Context, m *team.Member, rows []int) (map[int]
 			return nil, err
 		}
 		votes, err := team.DecodePredictions(reply, len(part))
-		if err != nil {
-			return nil, err
+		if err != nil || slices.ContainsFunc(votes, isUnfit) {
+			return nil, errors.New("its votes don't fit to its card")
 		}
-		for k, row := range part {
-			if len(votes[k].Probabilities) > len(m.Labels) || len(votes[k].Abstain) > 100 {
-				return nil, errors.New("its votes don't fit to its card")
-			}
-			all[row] = votes[k]
-		}
+		all = append(all, votes...)
 	}
-	h.fetched.store(m, all, h.team.Cluster.Knows)
 	return all, nil
-}
-
-func (f *fetched) load(m *team.Member) map[int]ml.Prediction {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if votes := f.of[m.ID]; votes.version == m.Version || !m.Online {
-		return votes.byRow
-	}
-	return nil
-}
-
-// store keeps the votes of a member, and forgets those of all who are no longer known.
-func (f *fetched) store(m *team.Member, byRow map[int]ml.Prediction, isKnown func(identity.ID) bool) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.of == nil {
-		f.of = map[identity.ID]memberVotes{}
-	}
-	f.of[m.ID] = memberVotes{m.Version, byRow}
-	maps.DeleteFunc(f.of, func(id identity.ID, _ memberVotes) bool { return !isKnown(id) })
 }

@@ -1,18 +1,19 @@
 // Package heldout lets a model be tested on rows that it has learnt from. For such a row, an exam takes the vote that
-// the model gave while the row was held out in a fold.
+// the model gave while the row was held out in a fold. For that, members must know which rows they have in common:
 //
-//	by place  Members with the same table number its rows alike, so they ask for votes without sending a row.
-//	by row    Other members get the row, and look it up. Rows that look the same to a model get one vote.
+//	by place  Members with the same table number its rows alike, so they ask for votes without sending a row: place.go
+//	by row    A member that gets the rows of a file, or labelled ones, looks them up in its table: lookup.go
 package heldout
 
 import (
+	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/binary"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
 
+	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/fit"
@@ -26,81 +27,71 @@ type Given struct {
 	Reported bool            `json:"reported"` // its owner has made them
 }
 
-// Votes has the held-out votes of this node, and those that it has fetched from members with the same table.
-type Votes struct {
-	team  *team.Team
-	table *dataset.Table
-	hash  []byte        // of the whole table; nil if it has so few rows that they could be guessed
-	index func() *index // made at its first use: that takes a second for a large table
-
-	own     atomic.Pointer[map[int]ml.Prediction] // by row; nil while there are none
-	byLook  func() map[uint64]ml.Prediction       // the own votes, for Replace
-	fetched fetched
+// Config says what a node has. Without a table, the rest is not needed.
+type Config struct {
+	Table *dataset.Table                  // that its model has learnt from; nil if that is not known
+	Given <-chan Given                    // brings the votes of a model that was fitted elsewhere; may be nil
+	Sent  func(to identity.ID, votes int) // counts the held-out votes that leave among other votes
 }
 
-// Start tells the team which table this node has, and gets its held-out votes in the background. For a model that was
-// fitted elsewhere, they come from given, which may be nil. Without a table, it returns nil.
-func Start(t *team.Team, table *dataset.Table, given <-chan Given) *Votes {
-	if table == nil {
+// Votes has the held-out votes of this node.
+type Votes struct {
+	Config
+	team   *team.Team
+	hashes team.TableHashes
+	own    atomic.Pointer[map[int]ml.Prediction] // by row; nil while there are none
+
+	// These are made at their first use: that takes a second for a large table.
+	places func() places
+	index  func() *index
+	byLook func() map[uint64]ml.Prediction
+}
+
+// Start tells the team which table this node has, and gets its held-out votes. Without a table, it returns nil.
+func Start(t *team.Team, c Config) *Votes {
+	self := t.Now().Self
+	model, _ := self.Model.(*fit.Model)
+	if c.Table == nil {
+		if model != nil {
+			t.Update(func(f *team.Facts) { f.LookUp = lookUpInFile(model) })
+		}
 		return nil
 	}
-	self := t.Now().Self
-	card := self.Model.Card()
-	h := &Votes{team: t, table: table}
-	h.index = sync.OnceValue(func() *index { return newIndex(table, card) })
+	h, card := &Votes{Config: c, team: t}, self.Model.Card()
+	h.places = sync.OnceValue(func() places { return newPlaces(c.Table) })
+	h.index = sync.OnceValue(func() *index { return newIndex(c.Table, card) })
 	h.byLook = sync.OnceValue(h.sortByLook)
-	if table.Len() >= max(weigh.LeastRows, self.Least) {
-		h.hash = hashOf(table.Keys())
-		t.SetTable(h.hash)
+	if c.Table.Len() >= max(weigh.LeastRows, self.Least) { // fewer rows could be guessed
+		h.hashes = team.TableHashes{Cells: hashOfCells(c.Table), Order: hashOfOrder(c.Table)}
+		t.SetTable(h.hashes)
 	}
 	t.Cluster.Handle(topic, h.answer)
-	t.Update(func(f *team.Facts) { f.HoldOut = h.replace })
+	t.Update(func(f *team.Facts) { f.LookUp = h.lookUp })
 
-	switch model, _ := self.Model.(*fit.Model); {
-	case model.LearntFrom(table):
-		h.fitFolds(context.Background(), model) // that takes no time
-	case given != nil:
+	switch {
+	case model.LearntFrom(c.Table):
+		unseen, _ := fit.UnseenAnswers(context.Background(), c.Table, model, nil) // it has them already
+		own := map[int]ml.Prediction{}
+		for k, row := range unseen.Rows {
+			own[row] = unseen.Answers[k]
+		}
+		h.own.Store(&own)
+		t.SetFolds(team.FoldsReady)
+	case c.Given != nil:
 		t.SetFolds(team.FoldsSoon)
-		t.Go(func(ctx context.Context) { h.receive(ctx, given) })
+		t.Go(h.receive)
 	}
 	return h
 }
 
-// hashOf returns a hash of all keys, whatever their order.
-func hashOf(keys []uint64) []byte {
-	var sum, xor uint64
-	for _, key := range keys {
-		sum, xor = sum+key, xor^key
-	}
-	hash := sha256.Sum256(binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(nil, sum), xor))
-	return hash[:]
-}
-
-func (h *Votes) fitFolds(ctx context.Context, model *fit.Model) {
-	unseen, err := fit.UnseenAnswers(ctx, h.table, model, nil)
-	if err != nil { // the node stops
-		return
-	}
-	own, number := map[int]ml.Prediction{}, model.Card().Number
-	for k, row := range unseen.Rows {
-		p := unseen.Answers[k]
-		if number != nil {
-			p.Number = number.Clamp(p.Number)
-		}
-		own[row] = p
-	}
-	h.own.Store(&own)
-	h.team.SetFolds(team.FoldsReady)
-}
-
-func (h *Votes) receive(ctx context.Context, from <-chan Given) {
+func (h *Votes) receive(ctx context.Context) {
 	var given Given
 	select {
-	case given = <-from:
+	case given = <-h.Given:
 	case <-ctx.Done():
 		return
 	}
-	if len(given.Votes) != h.table.Len() {
+	if len(given.Votes) != h.Table.Len() {
 		h.team.SetFolds("")
 		return
 	}
@@ -110,20 +101,21 @@ func (h *Votes) receive(ctx context.Context, from <-chan Given) {
 			own[row] = p
 		}
 	}
-	if h.own.Store(&own); given.Reported {
+	h.own.Store(&own)
+	if given.Reported {
 		h.team.SetFolds(team.FoldsReported)
 	} else {
 		h.team.SetFolds(team.FoldsReady)
 	}
 }
 
-// Rows returns the rows of the table that have an own vote, in the order of their places. Of a large table, members
-// hold out the first places, so they have most of these in common.
-func (h *Votes) Rows() (rows []int) {
-	if h.own.Load() == nil {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(h.index().rows), func(row int) bool { return !h.ownVote(row).HeldOut })
+// Rows returns the rows of the table that have an own vote, by their places. It needs such votes.
+func (h *Votes) Rows() []int { return h.ByPlace(slices.Collect(maps.Keys(*h.own.Load()))) }
+
+// ByPlace sorts rows by their places. Of a large table, members hold out the first places, so they have these in common.
+func (h *Votes) ByPlace(rows []int) []int {
+	of := h.places().of
+	return slices.SortedFunc(slices.Values(rows), func(a, b int) int { return cmp.Compare(of[a], of[b]) })
 }
 
 // ownVote returns the held-out vote for a row of the table, or says that there is none.
@@ -134,7 +126,5 @@ func (h *Votes) ownVote(row int) ml.Prediction {
 			return p
 		}
 	}
-	return notHeldOut
+	return ml.Prediction{Abstain: "it has learnt from this row", Trained: true}
 }
-
-var notHeldOut = ml.Prediction{Abstain: "it has learnt from this row", Trained: true}

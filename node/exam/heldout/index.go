@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strconv"
+	"strings"
 	"sync"
 
 	"caucus/ml"
@@ -12,150 +14,164 @@ import (
 	"caucus/node/rows"
 )
 
-// An index finds rows of the own table: by their place, and by how they look to the model.
+// An index finds rows in the own table by their looks: hashes of what the model sees of them. It has only the columns
+// that both the model and the table have, and so no dropped one.
 type index struct {
-	table  *dataset.Table
-	rows   []int // at each place
-	places []int // of each row
-
-	modelNames, tableNames, names rows.Names
-	card                          ml.Card // has the columns that both the model and the table have
+	table                         *dataset.Table
+	card                          ml.Card // has these columns
 	encoder                       *ml.Encoder
-	looks                         func() []uint64 // of each row
+	modelNames, tableNames, names rows.Names
+	own                           grid // of the table
+
+	mu   sync.Mutex
+	last *catalog // the parts of a file mostly have one grid
+}
+
+// An encoded row is what the model sees. It is empty if the model cannot read the row.
+type encoded struct {
+	numbers []float64
+	words   []string
+}
+
+// A grid says how exactly rows are compared. The zero grid compares all as it is.
+type grid struct {
+	steps   []float64 // to which each number is rounded; +Inf leaves it out
+	noWords bool
+}
+
+// A catalog has the looks of all rows of the table on one grid.
+type catalog struct {
+	grid
+	entries []entry // sorted by look
+
+	// The chance that a new row looks like one of the table, and that it also has the same answer.
+	chance, chanceWithAnswer float64
+}
+
+type entry struct {
+	look uint64
+	row  int
 }
 
 func newIndex(t *dataset.Table, model ml.Card) *index {
-	x := &index{table: t, rows: make([]int, t.Len()), places: make([]int, t.Len())}
-	keys := t.Keys()
-	for row := range x.rows {
-		x.rows[row] = row
-	}
-	slices.SortFunc(x.rows, func(a, b int) int { return cmp.Compare(keys[a], keys[b]) })
-	for place, row := range x.rows {
-		x.places[row] = place
-	}
-	x.modelNames, x.tableNames = rows.NamesOf(model.Columns), rows.NamesOf(t.Columns)
+	x := &index{table: t, modelNames: rows.NamesOf(model.Columns), tableNames: rows.NamesOf(t.Columns)}
 	for _, c := range t.Columns {
 		if x.modelNames.Has(c.Name) {
 			x.card.Columns = append(x.card.Columns, c)
 		}
 	}
 	x.names, x.encoder = rows.NamesOf(x.card.Columns), ml.NewEncoder(x.card.Columns)
-	x.looks = sync.OnceValue(func() (looks []uint64) {
-		for row := range t.Len() {
-			looks = append(looks, x.looksOf(x.tableNames, []ml.Row{t.Row(row)})...)
-		}
-		return looks
-	})
+	var sample []encoded
+	for row := 0; row < t.Len(); row += 1 + t.Len()/1000 {
+		sample = append(sample, x.encodeOwn(row))
+	}
+	x.own = x.gridOf(sample)
 	return x
 }
 
-// looksOf returns a number for each row. It is the same for rows that the model cannot tell apart.
-func (x *index) looksOf(names rows.Names, values []ml.Row) []uint64 {
-	looks := make([]uint64, len(values))
+func (x *index) encode(names rows.Names, values []ml.Row) []encoded {
+	all := make([]encoded, len(values))
 	for k, row := range (rows.Rows{Names: names, Values: values}).For(x.card, x.names) {
-		numbers, words, _ := x.encoder.Encode(row) // a row that it cannot read looks like none of the table
-		for _, number := range numbers {
-			looks[k] = table.Mix(looks[k] ^ math.Float64bits(number+0)) // -0 is 0
+		all[k].numbers, all[k].words, _ = x.encoder.Encode(row)
+	}
+	return all
+}
+
+func (x *index) encodeOwn(row int) encoded {
+	return x.encode(x.tableNames, []ml.Row{x.table.Row(row)})[0]
+}
+
+// gridOf returns the finest grid on which some rows are known: without the columns that none of them has, and with
+// the digits that they have, or the first six.
+func (x *index) gridOf(some []encoded) grid {
+	g := grid{noWords: !slices.ContainsFunc(some, func(row encoded) bool { return row.words != nil })}
+	for j := range x.encoder.Sizes() {
+		step, largest := math.Inf(1), 0.0
+		for _, row := range some {
+			if row.numbers != nil && !math.IsNaN(row.numbers[j]) {
+				_, decimals, _ := strings.Cut(strconv.FormatFloat(row.numbers[j], 'f', -1, 64), ".")
+				step, largest = min(step, math.Pow10(-len(decimals))), max(largest, math.Abs(row.numbers[j]))
+			}
 		}
-		for _, word := range words {
-			looks[k] = table.Hash(looks[k], word)
+		g.steps = append(g.steps, max(step, math.Pow10(int(math.Log10(largest+1e-300))-5)))
+	}
+	return g
+}
+
+func (g grid) look(row encoded) (look uint64) {
+	for j, number := range row.numbers {
+		if g.steps != nil && math.IsInf(g.steps[j], 1) {
+			continue
+		} else if g.steps != nil {
+			number = math.Round(number / g.steps[j])
 		}
+		look = table.Mix(look ^ math.Float64bits(number+0)) // -0 is 0
 	}
-	return looks
+	for i := 0; i < len(row.words) && !g.noWords; i++ {
+		look = table.Hash(look, row.words[i])
+	}
+	return look
 }
 
-// sortByLook returns one held-out vote for each look: that of the first row that has it.
-func (h *Votes) sortByLook() map[uint64]ml.Prediction {
-	votes, looks := map[uint64]ml.Prediction{}, h.index().looks()
-	for _, row := range h.Rows() {
-		p := h.ownVote(row)
-		if first, ok := votes[looks[row]]; ok {
-			first.Twins = first.Twins || first.Number != p.Number || !slices.Equal(first.Probabilities, p.Probabilities)
-			p = first
-		}
-		votes[looks[row]] = p
+// search returns for each row those of the table that are equal to it, as far as both are known. The rows have the
+// columns of the model.
+func (x *index) search(values []ml.Row) (equals [][]entry, _ *catalog) {
+	asked := x.encode(x.modelNames, values)
+	g := x.gridOf(asked)
+	for j, step := range x.own.steps {
+		g.steps[j] = max(g.steps[j], step)
 	}
-	return votes
-}
-
-// replace is the team.HoldOut of this node.
-func (h *Votes) replace(asked []ml.Row, predictions []ml.Prediction) {
-	isTrained := func(p ml.Prediction) bool { return p.Trained }
-	if h.own.Load() == nil || len(asked) != len(predictions) || !slices.ContainsFunc(predictions, isTrained) {
-		return
-	}
-	x := h.index()
-	for k, look := range x.looksOf(x.modelNames, asked) {
-		if p, ok := h.byLook()[look]; ok && predictions[k].Trained {
-			predictions[k] = p
-		}
-	}
-}
-
-// A Finder finds the rows of one file in the own table.
-type Finder struct {
-	index  *index
-	equals map[answered][]int // the rows of the table, the one that was found longest ago first
-	chance float64            // that a new row is equal to one of the table
-}
-
-// answered is how a row looks, with its answer.
-type answered struct {
-	look   uint64
-	answer string
-}
-
-// NewFinder returns a Finder for one file. If h is nil, it finds nothing.
-func (h *Votes) NewFinder() *Finder {
-	if h == nil || h.index().card.Columns == nil {
-		return &Finder{}
-	}
-	f := &Finder{index: h.index(), equals: map[answered][]int{}}
-	looks := f.index.looks()
-	for _, row := range f.index.rows {
-		key := answered{looks[row], h.table.Answer(row)}
-		f.equals[key] = append(f.equals[key], row)
-	}
-	for _, rows := range f.equals {
-		if len(rows) > 1 {
-			f.chance += float64(len(rows)) / float64(h.table.Len())
+	c := x.catalog(g)
+	equals = make([][]entry, len(asked))
+	for k, row := range asked {
+		if row.numbers != nil {
+			equals[k] = c.equalTo(g.look(row))
 		}
 	}
-	return f
+	return equals, c
 }
 
-// Find returns for each row which one of the table it is, or -1. The rows have the columns of the own model. Of equal
-// rows of the table, each takes its turn.
-//
-// With few columns, new rows are often equal to old ones. The vote of such an old row would be too bad for the new one,
-// since its fold has lacked just one row with the right answer. So rows are only found if chance does not explain them.
-func (f *Finder) Find(values []ml.Row, answers []string) []int {
-	none := slices.Repeat([]int{-1}, len(values))
-	if f.index == nil {
-		return none
+func (c *catalog) equalTo(look uint64) []entry {
+	byLook := func(e entry, look uint64) int { return cmp.Compare(e.look, look) }
+	start, _ := slices.BinarySearchFunc(c.entries, look, byLook)
+	end, _ := slices.BinarySearchFunc(c.entries, look+1, byLook)
+	return c.entries[start:max(start, end)]
+}
+
+func (x *index) catalog(g grid) *catalog {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.last != nil && x.last.noWords == g.noWords && slices.Equal(x.last.steps, g.steps) {
+		return x.last
 	}
-	found, count := slices.Clone(none), 0.0
-	for k, look := range f.index.looksOf(f.index.modelNames, values) {
-		key := answered{look, f.asInTable(answers[k])}
-		if rows := f.equals[key]; rows != nil {
-			found[k], f.equals[key] = rows[0], append(rows[1:], rows[0])
-			count++
+	c := &catalog{grid: g, entries: make([]entry, x.table.Len())}
+	for row := range c.entries {
+		c.entries[row] = entry{g.look(x.encodeOwn(row)), row}
+	}
+	slices.SortFunc(c.entries, func(a, b entry) int { return cmp.Or(cmp.Compare(a.look, b.look), a.row-b.row) })
+	for rest := c.entries; len(rest) > 0; {
+		equals := rest[:max(1, len(c.equalTo(rest[0].look)))]
+		if rest = rest[len(equals):]; len(equals) > 1 {
+			c.chance += x.shareOfTwins(equals, func(int) string { return "" })
+			c.chanceWithAnswer += x.shareOfTwins(equals, x.table.Answer)
 		}
 	}
-	if count/float64(len(values)) <= min(2*f.chance, (1+f.chance)/2) {
-		return none
-	}
-	return found
+	x.last = c
+	return c
 }
 
-func (f *Finder) asInTable(answer string) string {
-	t := f.index.table
-	if x, ok := ml.ReadNumber(answer); ok && t.Numbers != nil {
-		return ml.Number(x).String()
+// shareOfTwins returns which share of the table the rows are that have the same key as another one of equals. Copies,
+// which are held out together, are not equal by chance.
+func (x *index) shareOfTwins(equals []entry, key func(row int) string) (share float64) {
+	byKey := map[string][]int{}
+	for _, e := range equals {
+		byKey[key(e.row)] = append(byKey[key(e.row)], e.row)
 	}
-	if l := ml.MatchLabel(t.Labels, answer); l >= 0 {
-		return t.Labels[l]
+	for _, twins := range byKey {
+		isApart := func(row int) bool { return x.table.Units == nil || x.table.Units[row] != x.table.Units[twins[0]] }
+		if slices.ContainsFunc(twins[1:], isApart) {
+			share += float64(len(twins)) / float64(x.table.Len())
+		}
 	}
-	return ""
+	return share
 }

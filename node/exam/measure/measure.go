@@ -4,7 +4,6 @@ package measure
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 
@@ -12,6 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/exam/finding"
 	"caucus/node/weigh/vote"
 )
 
@@ -72,8 +72,7 @@ func one(yes bool) int {
 	return 0
 }
 
-// Add counts one row: its right answer, and the vote of each member. A vote on a row that its member has learnt from
-// counts neither alone nor together.
+// Add counts one row: its right answer, and the vote of each member. Who has none that may be scored abstains.
 func (b *Board) Add(answer string, votes []vote.Ballot) {
 	right, known := b.read(answer)
 	if !known {
@@ -86,12 +85,8 @@ func (b *Board) Add(answer string, votes []vote.Ballot) {
 	votes = slices.Clone(votes)
 	var voters []*player
 	for j, v := range votes {
-		m := b.members[j]
-		m.learnt += one(v.Trained || v.HeldOut)
-		m.twins += one(v.Twins)
-		if v.Trained {
-			votes[j].Abstain = "it has learnt from this row"
-		} else if v.Abstain == "" {
+		if v.Abstain == "" {
+			m := b.members[j]
 			m.add(right, v.Label, v.Number, probabilities(v))
 			voters = append(voters, m)
 		}
@@ -214,7 +209,8 @@ func (b *Board) Evaluation() api.Evaluation {
 			e.Sure = append(e.Sure, api.Sure{Share: s.Share / n, Accuracy: s.Accuracy / n, Rows: s.Rows})
 		}
 	}
-	e.Verdict, e.Notes = b.verdict(ranked), append(e.Rare(), b.notes()...)
+	verdict, notes := b.verdict(ranked), append(Rare(e, 0), b.notes()...)
+	e.Verdict, e.Notes, e.Findings = finding.Join(verdict...), finding.Texts(notes), append(verdict, notes...)
 	return e
 }
 
@@ -241,18 +237,12 @@ func (b *Board) always() api.Score {
 	return withAccuracy(s)
 }
 
-func (b *Board) notes() (notes []string) {
-	for _, m := range b.members {
-		if 2*m.twins > b.rows && m.learnt == b.rows {
-			notes = append(notes, fmt.Sprintf("to %s, most rows look the same as others. So it may look a little too good", m.name))
-		}
-	}
+func (b *Board) notes() []api.ExamFinding {
 	switch {
 	case b.unknown == 0:
+		return nil
 	case len(b.classes) == 0:
-		notes = append(notes, fmt.Sprintf("the right answer of %d rows is no number", b.unknown))
-	default:
-		notes = append(notes, fmt.Sprintf("no model knows the right answer of %d rows, such as %.40s", b.unknown, b.example))
+		return []api.ExamFinding{finding.NoNumber.With("rows", b.unknown)}
 	}
-	return notes
+	return []api.ExamFinding{finding.UnknownAnswer.With("rows", b.unknown, "example", b.example)}
 }

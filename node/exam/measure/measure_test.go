@@ -14,13 +14,12 @@ import (
 
 var members = []string{"ana", "ben", "cy"}
 
-// row has a letter for each member: is it right (r) or wrong (w), does it abstain (-), or was it
-// trained on this row (t)? The right answer is yes.
+// row has a letter for each member: is it right (r) or wrong (w), or does it abstain (-)? The right answer is yes.
 func row(letters string) []vote.Ballot {
 	votes := make([]vote.Ballot, len(letters))
 	for i, letter := range letters {
 		v := &votes[i]
-		if v.Trained = letter == 't'; letter == '-' {
+		if letter == '-' {
 			v.Abstain = "it does not know"
 		}
 		v.Probabilities = []float64{0.9, 0.1}
@@ -47,9 +46,9 @@ func TestVerdict(t *testing.T) {
 		{"red wine, majority", map[string]int{"rrr": 972, "wrw": 100, "rwr": 53, "www": 474}, "ben is the best member. ben alone is better than all together."},
 		{"red wine, learnt weights", map[string]int{"rrr": 1067, "wrw": 5, "rwr": 6, "www": 521}, "These rows cannot tell who is best."},
 		{"cy was lucky on a few rows", map[string]int{"rrr": 5, "rr-": 90, "rw-": 20, "ww-": 30}, "ana is the best member."},
-		{"ana knows the file", map[string]int{"trr": 50, "twr": 20}, "cy is the best member."},
+		{"ana has no votes", map[string]int{"-rr": 50, "-wr": 20}, "cy is the best member."},
 		{"the others are silent", map[string]int{"-w-": 100}, "All these rows have the same answer, so they prove little."},
-		{"all know the file", map[string]int{"ttt": 100}, "Nothing was measured."},
+		{"nobody has votes", map[string]int{"---": 100}, "Nothing was measured."},
 		{"nothing", nil, "Nothing was measured."},
 	} {
 		m := measure.New(members, []string{"yes", "no"}, majority)
@@ -148,16 +147,16 @@ func TestHowOftenSomebodyIsCalledBest(t *testing.T) {
 	}
 }
 
-func TestAVoteOnALearntRowDoesNotCount(t *testing.T) {
+func TestWhoAnswersFewRowsHasNoRank(t *testing.T) {
 	m := measure.New(members, []string{"yes", "no"}, soft)
 	for i := range 100 {
-		m.Add("yes", row([]string{"tww", "twr", "rrr", "rrr"}[i%4]))
+		m.Add("yes", row([]string{"-ww", "-wr", "rrr", "rrr"}[i%4]))
 	}
 	var got []string
 	for _, s := range m.Evaluation().Ranking() {
-		got = append(got, fmt.Sprintf("%d. %s %d of %d, learnt %d", s.Rank, s.Name, s.Correct, s.Counted, s.Trained))
+		got = append(got, fmt.Sprintf("%d. %s %d of %d", s.Rank, s.Name, s.Correct, s.Counted))
 	}
-	want := []string{"1. cy 75 of 100, learnt 0", "2. ben 50 of 100, learnt 0", "0. ana 50 of 50, learnt 50"}
+	want := []string{"1. cy 75 of 100", "2. ben 50 of 100", "0. ana 50 of 50"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}

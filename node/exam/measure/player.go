@@ -19,7 +19,6 @@ type player struct {
 	duels               map[*player]*duel
 
 	// Only of a member.
-	learnt, twins            int     // rows; see vote.Ballot
 	withoutRows, withoutLoss float64 // of the joint answer without it
 }
 
@@ -71,7 +70,7 @@ func (p *player) lead(other *player) float64 {
 }
 
 func (b *Board) score(p *player) api.Score {
-	s := api.Score{Name: p.name, Counted: int(p.rows), Trained: p.learnt}
+	s := api.Score{Name: p.name, Counted: int(p.rows)}
 	if len(b.classes) > 0 {
 		s.Correct = int(p.rows - p.loss)
 		p.contest.addTo(&s)

@@ -2,13 +2,12 @@ package measure
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/exam/finding"
 )
 
 const (
@@ -39,42 +38,65 @@ func (b *Board) matters(difference float64) bool {
 }
 
 // verdict says who is best, and what else is beyond chance. It is empty for somebody alone.
-func (b *Board) verdict(ranked []*player) string {
+func (b *Board) verdict(ranked []*player) []api.ExamFinding {
 	switch {
 	case 2*b.unknown > b.rows:
-		return "The models don't know most of these answers: is this the right column?"
+		return []api.ExamFinding{finding.WrongColumn.With()}
 	case b.joint.rows == 0:
-		return "Nothing was measured."
+		return []api.ExamFinding{finding.Nothing.With()}
 	case len(b.classes) > 0 && b.always().Accuracy == 1 && len(ranked) < 2:
-		return "All these rows have the same answer, so they prove little."
+		return []api.ExamFinding{finding.OneAnswer.With()}
 	case len(ranked) < 2:
 		return b.adviseChoice()
 	}
 	best := ranked[0]
-	sentences := []string{best.name + " is the best member."}
+	found := []api.ExamFinding{finding.Best.With("member", best.name)}
 	if slices.ContainsFunc(ranked[1:], func(m *player) bool { return best.lead(m) <= clearly }) {
-		sentences[0] = "These rows cannot tell who is best."
+		found[0] = finding.NoBest.With()
 	}
 	if !slices.ContainsFunc(ranked, func(m *player) bool { return m.lead(b.joint) >= -clearly }) {
-		sentences = append(sentences, "Together you are better than each alone.")
+		found = append(found, finding.TeamIsBest.With())
 	} else if best.lead(b.joint) > clearlyAlone {
-		sentences = append(sentences, best.name+" alone is better than all together.")
+		found = append(found, finding.AloneIsBest.With("member", best.name))
 	}
-	return strings.TrimSpace(strings.Join(append(sentences, b.adviseChoice()), " "))
+	return append(found, b.adviseChoice()...)
 }
 
 // adviseChoice names the flag that is clearly better on these rows, or nothing.
-func (b *Board) adviseChoice() string {
+func (b *Board) adviseChoice() []api.ExamFinding {
 	whose, way := api.ForMe, b.mine
 	if b.anyone.loss < b.mine.loss {
 		whose, way = api.ForAnyone, b.anyone
 	}
 	if way.lead(b.joint) <= clearly || way.gain(b.joint) <= small*way.mean() {
-		return ""
+		return nil
 	}
-	then := fmt.Sprintf("right in %.0f %% of the rows", 100*(1-way.mean()))
-	if len(b.classes) == 0 {
-		then = "off by " + ml.Thousands(ml.Round(way.mean(), way.mean()/10))
+	score := way.mean()
+	if len(b.classes) > 0 {
+		score = 1 - score
 	}
-	return fmt.Sprintf("For rows like these, add --for %s: then the team is %s.", whose, then)
+	return []api.ExamFinding{finding.ChooseFor.With("for", whose, "number", len(b.classes) == 0, "score", score)}
+}
+
+// Rare says for some rare labels how many of their rows the joint answer has found. The accuracy hides that. Its words
+// have no number of rows that is smaller than least.
+func Rare(e api.Evaluation, least int) (found []api.ExamFinding) {
+	rows, said := make([]int, len(e.Classes)), make([]int, len(e.Classes))
+	for right, counts := range e.Confusion[:min(len(e.Confusion), len(rows))] {
+		for l, n := range counts[:min(len(counts), len(said))] {
+			rows[right] += n
+			said[l] += n
+		}
+	}
+	for l, n := range rows {
+		switch {
+		case n == 0 || 2*n*len(rows) >= e.Joint.Counted || len(found) == ml.MostNamed || l >= len(e.Confusion[l]):
+		case n < least:
+			found = append(found, finding.TooRare.With("label", e.Classes[l], "least", least))
+		default:
+			right := e.Confusion[l][l]
+			found = append(found, finding.RareLabel.With("label", e.Classes[l], "rows", n, "found", right, "false_alarms", said[l]-right, "least", least))
+		}
+	}
+	return found
 }

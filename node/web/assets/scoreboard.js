@@ -18,10 +18,15 @@ export async function showOwnScoreboard() {
   }
 }
 
-const isAboutRare = (reply) => (note) => reply.classes?.some((label) => note.startsWith(`${label} is rare: `));
+/**
+ * rareNotes returns the notes about rare labels.
+ * @param {{findings?: {code: string, text: string}[]}} reply
+ * @returns {string[]}
+ */
+const rareNotes = (reply) => (reply.findings ?? []).filter((found) => found.code === "rare_label").map((found) => found.text);
 
 /** otherNotes returns the notes that the scoreboard does not show by itself. */
-export const otherNotes = (reply) => (reply.notes ?? []).filter((note) => !isAboutRare(reply)(note));
+export const otherNotes = (reply) => (reply.notes ?? []).filter((note) => !rareNotes(reply).includes(note));
 
 /** scoreboard draws a reply of /evaluate. */
 export function scoreboard(reply) {
@@ -30,7 +35,7 @@ export function scoreboard(reply) {
     reply.verdict && el("p", { class: "headline", role: "status" }, prose(sentence(reply.verdict))),
     reply.joint.counted > 0 && scores(reply, members),
     el("p", { class: "muted small" }, reply.about, reply.joint.counted > 0 && " With many more rows, a bar would likely end within its line."),
-    (reply.notes ?? []).filter(isAboutRare(reply)).map((note) => el("p", null, `${note}.`)),
+    rareNotes(reply).map((note) => el("p", null, `${note}.`)),
     [...Map.groupBy(members.filter((m) => m.note), (m) => m.note)].map(([note, who]) =>
       el("p", { class: "small" }, prose(`${who.map((m) => m.name).join(", ")}: ${note}.`))),
     reply.unasked && el("p", { class: "small" }, "To send them your rows, and measure them, too, choose your table below."),
@@ -39,10 +44,11 @@ export function scoreboard(reply) {
 
 function scores(reply, members) {
   const { joint, anyone, mean, always } = reply, isTeam = members.length > 1;
+  const hasJoint = members.filter((member) => member.counted > 0).length > 1; // else it is the one who was measured
   const { heads, cells, ends } = joint.number ? ofNumbers(reply) : ofLabels(reply);
   const lines = [
-    isTeam && [{ ...joint, name: anyone ? "Together, for your rows" : "Together" }, "accent all"],
-    isTeam && anyone && [{ ...anyone, name: "Together, for anyone\u2019s" }, "accent all"],
+    hasJoint && [{ ...joint, name: anyone ? "Together, for your rows" : "Together" }, "accent all"],
+    hasJoint && anyone && [{ ...anyone, name: "Together, for anyone\u2019s" }, "accent all"],
     ...members.map((member) => [member, "accent"]),
     mean && cells(mean)[0] !== cells(joint)[0] && [mean, "grey"],
     always.counted > 0 && [always, "grey"],

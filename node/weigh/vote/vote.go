@@ -18,13 +18,12 @@ type Ballot struct {
 	Weight float64 // of this member among all that were asked; ignored by Majority
 	Unread float64 // which part of what its model needs was not in the row
 	Table  int     // the same for members that have learnt from the same rows; 0: nobody else has them
-	Pool   int     // the same for those of them that have held-out votes; likewise
+	Pool   int     // the same for those of them whose held-out votes count; likewise
 	Mine   float64 // only of the node that is asked: how far the row counts as one of its own, from 0 to 1
 	Coded  bool    // its labels seem to be other codes for those of the node that is asked
 
 	Abstain   string // why the member does not vote; else empty
-	Trained   bool   // the member has learnt from this very row, so its vote proves nothing
-	HeldOut   bool   // it has, and this is its vote from a fold without the row
+	Origin    Origin // what the vote can prove
 	Twins     bool   // as in ml.Prediction
 	LabelOnly bool   // the member gave no probabilities
 }

@@ -1,0 +1,147 @@
+// Package finding has all that an exam can say. A finding is a code with values, and becomes words here alone.
+package finding
+
+import (
+	"strconv"
+	"strings"
+	"text/template"
+
+	"caucus/ml"
+	"caucus/node/api"
+)
+
+// A Kind is a code, and its sentence as a template.
+type Kind struct{ code, sentence string }
+
+// On which rows a scoreboard was measured, and what follows from it.
+var (
+	OnTable     = Kind{"on_table", `Measured on {{if lt .rows .of}}{{count .rows}} of your {{rows .of ""}}{{else}}your {{rows .rows ""}}{{end}}.`}
+	OnLabelled  = Kind{"on_labelled", `Measured on your {{rows .rows "labelled "}}.`}
+	OnBoth      = Kind{"on_both", `Measured on {{rows .rows ""}} of your table and your labelled ones.`}
+	OnFile      = Kind{"on_file", `Measured on {{if lt .rows .of}}{{count .rows}} of {{end}}the {{rows .of ""}} of your file.`}
+	AllUnseen   = Kind{"all_unseen", "No model had seen the row that it answered."}
+	NoRows      = Kind{"no_rows", "This node has no rows with their answers. Measure with a file that has some."}
+	WrongColumn = Kind{"wrong_column", "The models don't know most of these answers: is this the right column?"}
+	Nothing     = Kind{"nothing_measured", "Nothing was measured."}
+	OneAnswer   = Kind{"one_answer", "All these rows have the same answer, so they prove little."}
+	Best        = Kind{"best_member", "{{.member}} is the best member."}
+	NoBest      = Kind{"no_best_member", "These rows cannot tell who is best."}
+	TeamIsBest  = Kind{"team_is_best", "Together you are better than each alone."}
+	AloneIsBest = Kind{"alone_is_best", "{{.member}} alone is better than all together."}
+	ChooseFor   = Kind{"choose_for", "For rows like these, add --for {{.for}}: then the team is {{if .number}}off by {{off .score}}{{else}}right in {{percent .score}} of the rows{{end}}."}
+	PartOfTeam  = Kind{"part_of_team", `"Together" has only {{.members}} of the {{.of}} members.`}
+)
+
+// Notes on a scoreboard.
+var (
+	RareLabel = Kind{"rare_label", `{{.label}} is rare: {{few .found .least}} of {{.rows}} such rows were found, with ` +
+		`{{few .false_alarms .least}} false alarm{{if or (ne .false_alarms 1) (gt .least 1)}}s{{end}}`}
+	TooRare       = Kind{"too_rare", "{{.label}} is rare: fewer than {{.least}} rows have it, so they get no figures"}
+	Twins         = Kind{"twins", "to {{.member}}, most rows look the same as others. So it may look a little too good"}
+	NoNumber      = Kind{"no_number", "the right answer of {{.rows}} rows is no number"}
+	UnknownAnswer = Kind{"unknown_answer", `no model knows the right answer of {{.rows}} rows, such as {{printf "%.40s" .example}}`}
+	HeldTogether  = Kind{"held_together", "copies of a row, and the rows of one person, were held out together. A plain cross-validation would give too much"}
+	MissingVotes  = Kind{"missing_votes", "not everybody voted on all rows: {{.who}}"}
+	RowsSent      = Kind{"rows_sent", "the rows went to the members, without their answers"}
+)
+
+// Notes on one member. They follow its name.
+var (
+	Offline     = Kind{"offline", "offline"}
+	Fitting     = Kind{"fitting", "still fitting the folds"}
+	NotAsked    = Kind{"not_asked", "not measured, with other rows and no lent copy"}
+	NoAnswer    = Kind{"no_answer", "no answer to any row"}
+	Untestable  = Kind{"untestable", "cannot be tested on rows that it has learnt from"}
+	ByCopy      = Kind{"by_copy", "voted by its copy, which cannot tell whether it has learnt from these rows"}
+	OtherRows   = Kind{"other_rows", "has another table. If that has some of your rows in another form, it looks too good here"}
+	Reported    = Kind{"reported", "held-out votes as reported by its owner"}
+	KnowsPart   = Kind{"knows_part", "has learnt from some of these rows, with other columns or digits. It takes new rows to measure it"}
+	LacksColumn = Kind{"lacks_column", `not measured: it may rely on {{printf "%.40s" .column}}, which your rows lack. ` + newRows}
+	OtherValues = Kind{"other_values", `not measured: it has your rows with other values in {{printf "%.40s" .column}}. ` + newRows}
+	TooGood     = Kind{"too_good", "too good to be true: it may know the answers of these rows. " + newRows}
+	Refuted     = Kind{"refuted", "much worse on new rows than on your table, so only new rows measure it"}
+)
+
+const newRows = "To settle it, give 50 or more rows that nobody has learnt from to caucus label or caucus evaluate"
+
+// What the team is worth on the own rows.
+var (
+	NoTable     = Kind{"no_table", notMeasured + "this node has none. Give it your table with --data, or 20 rows with: caucus label"}
+	FewRows     = Kind{"few_rows", notMeasured + "there are too few to tell. It takes 20 rows with their answers."}
+	Problem     = Kind{"problem", notMeasured + "{{.problem}}."}
+	Unanswered  = Kind{"unanswered", notMeasured + "no teammate has answered. This node tries again."}
+	OtherLabels = Kind{"other_labels", notMeasured + "your teammates seem to mean something else by their labels."}
+	SameRows    = Kind{"same_rows", notMeasured + "your teammates have learnt from the same ones, and not all can be tested on those."}
+	FewVotes    = Kind{"few_votes", notMeasured + "your teammates answer only few rows, as language models do."}
+	NoGroups    = Kind{"no_groups", notMeasured + "without groups (--groups 0), that takes teammates who lend their models."}
+	AllAbstain  = Kind{"all_abstain", notMeasured + "your teammates abstain on all of them."}
+	NoTeammate  = Kind{"no_teammate", notMeasured + "no teammate votes just now."}
+	OneLabel    = Kind{"one_label", "Your rows have only one label, so they cannot show what the team is worth."}
+	Figures     = Kind{"figures", "On your own rows: {{if .number}}off by {{off .alone}} alone, by {{off .team}}{{else}}{{percent .alone}} right alone, {{percent .team}}{{end}} " +
+		"{{if .anyone}}if your vote counts like the others{{else}}together{{end}}."}
+	Better     = Kind{"better", "The team does better on your rows than your model alone."}
+	Worse      = Kind{"worse", "The team does worse on your rows than your model alone{{with .way}}: its numbers for {{$.target}} are {{.}} than yours{{end}}."}
+	CannotTell = Kind{"cannot_tell", "Caucus cannot tell yet whether the team does better on your rows than your model alone." +
+		"{{if .on_means}} It is easier to tell if all add --lend, or with labelled rows.{{end}}"}
+	Choice = Kind{"choice", "It matters whose rows you ask about. For your own, add --for me. For anybody's, add --for anyone."}
+)
+
+const notMeasured = "The team is not measured on your own rows: "
+
+// Why votes count as they do.
+var (
+	Untaught    = Kind{"untaught", similar + "{{with .labelled}}: the models were trained on your {{.}} labelled rows, or cannot answer them{{end}}"}
+	NobodyRight = Kind{"nobody_right", "No model is right on any labelled row: are these the right answers?"}
+	EqualTrust  = Kind{"equal_trust", similar + ", and no model is much better than the others on " + taught}
+	ByHelp      = Kind{"by_help", "each vote counts by how much it helped the joint answer on " + taught}
+	MostTrusted = Kind{"most_trusted", "{{.member}} did best on " + taught}
+)
+
+const (
+	similar = "whoever knows rows like yours counts more"
+	taught  = "{{if .shared}}the rows that you share{{else if eq .rows 1}}your labelled row{{else}}your {{.rows}} labelled rows{{end}}"
+)
+
+// With returns a finding of this kind. It takes the name of each value, followed by that value.
+func (k Kind) With(namesAndValues ...any) api.ExamFinding {
+	f := api.ExamFinding{Code: k.code, Values: map[string]any{}}
+	for i := 0; i < len(namesAndValues); i += 2 {
+		f.Values[namesAndValues[i].(string)] = namesAndValues[i+1]
+	}
+	var text strings.Builder
+	_ = template.Must(template.New("").Funcs(formats).Parse(k.sentence)).Execute(&text, f.Values) // tests see each sentence
+	f.Text = text.String()
+	return f
+}
+
+var formats = template.FuncMap{
+	"count": count, "percent": Percent, "off": Off,
+	"few": func(rows, least int) string { return api.Evaluation{Least: least}.Count(rows) },
+	"rows": func(n int, kind string) string {
+		if n == 1 {
+			return "1 " + kind + "row"
+		}
+		return count(n) + " " + kind + "rows"
+	},
+}
+
+func count(n int) string { return ml.Thousands(strconv.Itoa(n)) }
+
+// Percent writes an accuracy as sentences have it.
+func Percent(share float64) string { return strconv.FormatFloat(100*share, 'f', 0, 64) + " %" }
+
+// Off writes an error as sentences have it.
+func Off(x float64) string { return ml.Thousands(ml.Round(x, x/10)) }
+
+// Texts returns the words of some findings.
+func Texts(findings []api.ExamFinding) (texts []string) {
+	for _, f := range findings {
+		texts = append(texts, f.Text)
+	}
+	return texts
+}
+
+// Join returns the sentences of some findings as one text.
+func Join(findings ...api.ExamFinding) string {
+	return strings.TrimSpace(strings.Join(Texts(findings), " "))
+}

@@ -1,0 +1,44 @@
+package heldout
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"caucus/ml/dataset"
+)
+
+func TestOnlyAnIrregularOrderHasAHash(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	for name, c := range map[string]struct {
+		rows      int
+		label     func(row int) int
+		irregular bool
+	}{
+		"shuffled":            {120, func(int) int { return random.IntN(2) }, true},
+		"a rare label":        {1000, func(int) int { return random.IntN(20) / 19 }, true},
+		"many labels":         {80, func(int) int { return random.IntN(100) }, true},
+		"few rows":            {30, func(int) int { return random.IntN(2) }, false},
+		"sorted":              {150, func(row int) int { return row / 50 }, false},
+		"sorted, many labels": {1000, func(row int) int { return row / 10 }, false},
+		"in turn":             {1000, func(row int) int { return row % 7 }, false},
+		"in blocks":           {3000, func(row int) int { return row / 60 % 3 }, false},
+		"sorted twice":        {2000, func(row int) int { return row % 1000 / 100 }, false},
+	} {
+		table := &dataset.Table{Labels: make([]string, 100)}
+		for row := range c.rows {
+			table.Y = append(table.Y, c.label(row))
+		}
+		if got := hashOfOrder(table) != nil; got != c.irregular {
+			t.Errorf("%s: it has a hash: %v", name, got)
+		}
+	}
+	long, short := &dataset.Table{}, &dataset.Table{}
+	for range 100 {
+		x := random.Float64()
+		long.Numbers, short.Numbers = append(long.Numbers, x), append(short.Numbers, float64(float32(x)))
+	}
+	if hashOfOrder(long) == nil || !slices.Equal(hashOfOrder(long), hashOfOrder(short)) {
+		t.Error("the digits of the numbers matter")
+	}
+}
