@@ -162,3 +162,15 @@ func TestAPoorOutsiderDoesNotSilenceAGoodTeammate(t *testing.T) {
 		t.Errorf("the own part is %v: %+v", n.Worth().Part, e.Members)
 	}
 }
+
+func TestHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn(t *testing.T) {
+	csv := cells(400, 1, "mass,bill,kind", func(_ int, x [4]float64) []any { return []any{x[0], x[0] - x[3], kind(x)} })
+	n := runAll(t, t.TempDir(), learner(t, "boost", csv), learner(t, "linear", csv, "bill"))[0]
+	eventually(t, "[held_out held_out]", func() string { return fmt.Sprint(origins(t, n, 2)) })
+	if with, without := reply(t, n, "mass=0.9&bill=0.2").Votes[0], reply(t, n, "mass=0.9").Votes[0]; with.Weight < 0.9 || without.Weight > 0.5 {
+		t.Errorf("it counts %v with the bill, and %v without", with.Weight, without.Weight)
+	}
+	if e := onFile(t, n, seeds(1000, 2)); e.Joint.Accuracy < e.Members[1].Accuracy-0.03 {
+		t.Errorf("%+v", e)
+	}
+}

@@ -55,7 +55,7 @@ func (r *Round) Votes(row int) []vote.Ballot {
 
 // weighed returns the vote of the voter in some place with all that says how much it counts.
 func (r *Round) weighed(row, voter int, b vote.Ballot) vote.Ballot {
-	f := weigh.Factors{Trust: r.voters[voter].Trust, Coded: r.voters[voter].Doubt.Coded}
+	f := r.voters[voter].Factors
 	if r.places != nil {
 		f.Knows = r.places[row].Weights[voter]
 	}

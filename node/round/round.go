@@ -193,6 +193,9 @@ func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []m
 		v.outcome, v.reason = api.Abstain, ballots[0].Abstain
 	default:
 		v.lacks, v.isBlind = m.Needs.Lacks(given)
+		for k := range ballots {
+			ballots[k].Blind = v.isBlind
+		}
 	}
 	return v
 }

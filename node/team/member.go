@@ -22,10 +22,10 @@ type Member struct {
 	*Profile         // nil while its card is not known
 	OtherTask string // why it does not vote here; else empty
 
-	Doubt       compare.Doubt // that it means something else
-	Trust       float64       // learnt from labels; 1 is the mean
-	Match       Match         // of its rows with those of this node
-	Table, Pool int           // as in vote.Ballot
+	Doubt         compare.Doubt // that it means something else
+	weigh.Factors               // those that are the same for all rows
+	Match         Match         // of its rows with those of this node
+	Table, Pool   int           // as in vote.Ballot
 
 	Lent     *Copy // of its model, perhaps of an older one; nil: there is none here
 	Answerer       // see By

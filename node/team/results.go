@@ -32,6 +32,18 @@ func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
 	return t.Learnt(id)
 }
 
+// Factors returns what weighs the votes of a member, whatever the row. Without a column that it relies on, it has no
+// more trust than the least trusted of those with its table.
+func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weigh.Factors {
+	f := weigh.Factors{Trust: t.In(m.ID, doubt), IfBlind: t.Learnt(m.ID), Coded: doubt.Coded}
+	for _, other := range team {
+		if m.Pool != 0 && other.Pool == m.Pool {
+			f.IfBlind = min(f.IfBlind, t.Learnt(other.ID))
+		}
+	}
+	return f
+}
+
 // Learnt returns the trust in a member, whatever doubts there are.
 func (t Trust) Learnt(id identity.ID) float64 { return cmp.Or(t.Of[id], 1) }
 

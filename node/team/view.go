@@ -88,7 +88,7 @@ func Build(f Facts) *View {
 		if uses[m.Name] > 1 {
 			m.Name += " (" + m.ID.Short() + ")"
 		}
-		m.Trust = f.Trust.In(m.ID, m.Doubt)
+		m.Factors = f.Trust.Factors(m, m.Doubt, v.Members)
 		if m.OtherTask != "" {
 			continue
 		}

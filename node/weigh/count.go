@@ -7,15 +7,19 @@ import (
 
 // Factors say how much one member counts for one row.
 type Factors struct {
-	Knows float64 // rows like this one, credit included: see Place
-	Trust float64
-	Mine  float64 // as in vote.Ballot, and so is Coded
-	Coded bool
+	Knows   float64 // rows like this one, credit included: see Place
+	Trust   float64
+	IfBlind float64 // the most trust for a blind vote, about which held-out votes prove nothing; 0: no limit
+	Mine    float64 // as in vote.Ballot, and so is Coded
+	Coded   bool
 }
 
 // Weigh gives a vote its weight by one of the methods of package api. Questions and exams both weigh here.
 func Weigh(method string, b vote.Ballot, f Factors) vote.Ballot {
 	b.Weight, b.Mine, b.Coded = 1, f.Mine, f.Coded
+	if b.Blind && f.IfBlind > 0 {
+		f.Trust = min(f.Trust, f.IfBlind)
+	}
 	switch method {
 	case api.Auto:
 		b.Weight = f.Trust * f.Knows * (1 - b.Unread)

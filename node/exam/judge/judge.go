@@ -120,8 +120,7 @@ func (r *Result) equalTrust() []weigh.Factors {
 // factors returns those that questions will have with some trust.
 func (r *Result) factors(trust team.Trust) (factors []weigh.Factors) {
 	for _, m := range r.View.Voters {
-		doubt := cmp.Or(r.Own.Doubts[m.ID], m.Doubt)
-		factors = append(factors, weigh.Factors{Trust: trust.In(m.ID, doubt), Coded: doubt.Coded})
+		factors = append(factors, trust.Factors(m, cmp.Or(r.Own.Doubts[m.ID], m.Doubt), r.View.Voters))
 	}
 	return factors
 }

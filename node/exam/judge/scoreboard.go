@@ -163,7 +163,7 @@ func (b *Board) finish(about finding.Kind, of int, onTable bool, byCopy func(*te
 	e.About, e.Notes = finding.Join(abouts...), append(e.Notes, finding.Texts(notes)...)
 	e.Findings = slices.Concat(abouts, e.Findings, notes)
 	slices.SortFunc(e.Members, func(a, b api.Score) int { return cmp.Compare(a.Name, b.Name) })
-	e.Method, e.Target, e.Least = b.counting.Method, v.Self.Target, v.Self.Least
+	e.Method, e.Target = b.counting.Method, v.Self.Target
 	return &e
 }
 
