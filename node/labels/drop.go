@@ -10,7 +10,7 @@ import (
 	"caucus/ml"
 )
 
-// apartColumn keeps rows apart that differ only in dropped columns. It is a column, so earlier releases keep them
+// apartColumn keeps rows apart that are equal, perhaps after a drop. It is a column, so earlier releases keep them
 // apart, too. In the file it has the row's id. Teammates get only 2, 3, ... for the second and third of equal rows.
 const apartColumn = "(which of equal rows)"
 
@@ -29,17 +29,16 @@ func (s *Store) newID(key string, nth int) string {
 	return fmt.Sprintf("id%x", mac.Sum(nil)[:12])
 }
 
-// toKeep returns new rows as they go into the file: with an id in place of the dropped columns. Then equal rows
-// stay apart, too. Else their number would tell teammates whether their dropped cells differ.
+// toKeep returns new rows as they go into the file: with an id in place of the dropped columns. Equal rows that
+// come together are several cases, so they stay apart, too.
 func (s *Store) toKeep(rows []Row) []Row {
 	kept, seen := without(rows, s.drop), map[string]int{}
-	if slices.EqualFunc(kept, rows, func(a, b Row) bool { return len(a.Features) == len(b.Features) }) {
-		return kept
-	}
 	for i, row := range rows {
 		key := row.Key()
 		seen[key]++
-		kept[i].Features[apartColumn] = ml.Text(s.newID(key, seen[key]))
+		if seen[key] > 1 || len(kept[i].Features) < len(row.Features) {
+			kept[i].Features[apartColumn] = ml.Text(s.newID(key, seen[key]))
+		}
 	}
 	return kept
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -52,6 +53,17 @@ func TestRowsStayApartWithoutADroppedColumn(t *testing.T) {
 			lacks(t, newWitness(t, ana).askAll(), `Zebulon|Quillfeather|"id[0-9a-f]`)
 		})
 	}
+}
+
+func TestEqualRowsOfOneFileStayApart(t *testing.T) {
+	nameless := api.TestTable{CSV: regexp.MustCompile(`(?m)^[^,]*,`).ReplaceAllString(people().CSV, "")}
+	ana := start(t, lab(t, "ana", patients(1, 60)))
+	for range 2 { // the second time adds nothing
+		_, err := ana.owner.AddTable(t.Context(), nameless)
+		check(t, err)
+		eventually(t, `"labels":500`, func() any { return ana.asOwner("GET /weights") })
+	}
+	lacks(t, newWitness(t, ana).askAll(), `"id[0-9a-f]`)
 }
 
 // allThatIsTold returns what a member and a stranger get from a node with this table, of which it has labelled the
