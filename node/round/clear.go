@@ -18,7 +18,7 @@ func (r *Round) doubt(row int, t tally) string {
 	switch blind := r.blindDoubt(t); {
 	case t.counted == 0:
 		return "nobody voted"
-	case r.status(false, t.counted) == api.StatusMinority:
+	case r.isMinorityOf(len(r.voters) + r.justGone):
 		return "too few members voted"
 	case blind != "":
 		return blind

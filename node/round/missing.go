@@ -12,21 +12,30 @@ import (
 )
 
 // away names the teammates that would vote, but are gone and were not invited. Who said goodbye before yesterday is
-// left out. So is who has the name of a member: that is its node of an earlier day.
-func (r *Round) away() (names []string) {
+// left out. So is who has the name of a member: that is its node of an earlier day. justGone counts those who were
+// here today or yesterday.
+func (r *Round) away() (names []string, justGone int) {
+	if r.options.Here { // they would not be asked
+		return nil, 0
+	}
 	yesterday := time.Now().AddDate(0, 0, -1).Format(time.DateOnly) // a node that has started again knows only the day
 	for _, m := range r.Away {
 		isListed := slices.ContainsFunc(r.Members, func(other *team.Member) bool { return other.ID == m.ID || other.Name == m.Name })
-		if m.SharesTask() && !isListed && (!m.Left || m.Since.Format(time.DateOnly) >= yesterday) {
-			names = append(names, m.Name)
+		isRecent := m.Since.Format(time.DateOnly) >= yesterday
+		if !m.SharesTask() || isListed || slices.Contains(names, m.Name) || m.Left && !isRecent {
+			continue
+		}
+		names = append(names, m.Name)
+		if isRecent {
+			justGone++
 		}
 	}
-	return slices.Compact(names)
+	return names, justGone
 }
 
 // offline names all teammates whose votes are missing because they are not here.
 func (r *Round) offline() []string {
-	names := r.away()
+	names, _ := r.away()
 	for _, v := range r.voters {
 		if v.outcome == api.Offline {
 			names = append(names, v.Name)
@@ -38,7 +47,7 @@ func (r *Round) offline() []string {
 
 // awayNote names those whom the votes of a reply don't show.
 func (r *Round) awayNote() []string {
-	switch names := r.away(); len(names) {
+	switch names, _ := r.away(); len(names) {
 	case 0:
 		return nil
 	case 1:

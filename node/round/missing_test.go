@@ -55,6 +55,36 @@ func TestWhoIsMissing(t *testing.T) {
 	}
 }
 
+func TestNothingIsClearWhileHalfOfTheTeamHasJustLeft(t *testing.T) {
+	left := func(name string, hours time.Duration, goodbye bool) cluster.Member {
+		return cluster.Member{ID: identity.ID(name), Name: name, Left: goodbye, Since: time.Now().Add(-hours * time.Hour)}
+	}
+	for name, c := range map[string]struct {
+		away  []cluster.Member
+		here  bool
+		clear bool
+	}{
+		"alone":                {clear: true},
+		"said goodbye":         {away: []cluster.Member{left("b", 1, true), left("c", 20, true)}},
+		"closed the laptop":    {away: []cluster.Member{left("b", 1, false)}},
+		"gone for a week":      {away: []cluster.Member{left("b", 170, false), left("c", 170, true)}, clear: true},
+		"would not have voted": {away: []cluster.Member{left("b", 1, true)}, here: true, clear: true},
+	} {
+		f := team.Facts{Self: cluster.Member{ID: "a", Name: "ana", Online: true}, Away: c.away, Cards: map[identity.ID]*team.Profile{}}
+		for _, id := range []identity.ID{"a", "b", "c"} {
+			f.Cards[id] = team.NewProfile(team.Card{Card: says(1).Card(), Format: 3}, 0, says(1))
+		}
+		v := team.Build(f)
+		one := answer(t, v, 10, round.Options{Here: c.here})
+		if one.Clear != c.clear || c.here && one.Missing != nil {
+			t.Errorf("%s: %+v", name, one)
+		}
+		if table, err := score(t, v, api.Table{}); !c.here && (err != nil || (len(table.Doubts) == 0) != c.clear) {
+			t.Errorf("%s, a table: %+v, %v", name, table, err)
+		}
+	}
+}
+
 func TestAnswersSayThatRareCasesAreMissed(t *testing.T) {
 	const note = `even a clear answer can miss a rare case: b finds 0 of 31 ("yes")`
 	for _, c := range []struct {

@@ -25,25 +25,33 @@ func (r *Round) Counted() (counted int) {
 
 // status says how far to trust the answer. voted is how many members voted on it.
 func (r *Round) status(tie bool, voted int) string {
-	answered := 0
-	for _, v := range r.voters {
-		if v.outcome == api.OK || v.outcome == api.Abstain {
-			answered++
-		}
-	}
 	switch invited := len(r.voters); {
 	case voted == 0:
 		return api.StatusUnsure
 	case invited == 1:
 		return api.StatusSingle
-	case 2*answered <= invited && !slices.ContainsFunc(r.voters, func(v voter) bool { return v.needless }):
+	case r.isMinorityOf(invited):
 		return api.StatusMinority
 	case tie:
 		return api.StatusTie
-	case answered < invited:
+	case r.answered() < invited:
 		return api.StatusPartial
 	}
 	return api.StatusOK
+}
+
+func (r *Round) answered() (n int) {
+	for _, v := range r.voters {
+		if v.outcome == api.OK || v.outcome == api.Abstain {
+			n++
+		}
+	}
+	return n
+}
+
+// isMinorityOf reports whether at most half of so many members answered, although all were waited for.
+func (r *Round) isMinorityOf(members int) bool {
+	return 2*r.answered() <= members && !slices.ContainsFunc(r.voters, func(v voter) bool { return v.needless })
 }
 
 // Status says how far to trust the answers, for metrics.

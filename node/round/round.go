@@ -56,6 +56,7 @@ type Round struct {
 	counting weigh.Counting
 	places   []weigh.Place // of each row; nil if that does not count
 	expert   string        // who is not here, and knows most rows like this one
+	justGone int           // teammates who are not invited, but were here today or yesterday
 }
 
 // A voter is a member in a round, and what it answered.
@@ -107,6 +108,7 @@ func Ask(ctx context.Context, view *team.View, asked rows.Rows, o Options) *Roun
 		r.notes = append(r.notes, r.ownNotes()...)
 	}
 	r.collect(arrivals, start)
+	_, r.justGone = r.away()
 	r.notes = slices.Concat(r.awayNote(), r.blindNotes(), r.findingNotes(), r.notes)
 	r.Elapsed = time.Since(start)
 	if len(asked.Values) == 1 && !o.Quick {
