@@ -2,7 +2,8 @@ package ml
 
 import "slices"
 
-// Facts say what a model is worth. All were measured on rows that it had not learnt from.
+// Facts say what a model is worth. All were measured on rows that it had not learnt from. Only a notebook counts rare
+// cases in its own rows, and tells that if it misses most even there.
 type Facts struct {
 	Always   string  `json:"always,omitempty"`    // the most common label; for numbers, the median is meant
 	Fixed    float64 `json:"fixed"`               // the accuracy of that one answer for all rows, or its error

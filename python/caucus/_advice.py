@@ -27,11 +27,11 @@ def _argument(flag: re.Match[str]) -> str:
     return f"{name}={value}" if is_python else f'{name}="{value}"'
 
 
-def warn_about(url: str, reply: dict[str, Any], own_notes: list[str]) -> None:
+def warn_about(url: str, reply: dict[str, Any]) -> None:
     """Show the notes of a reply that this node has not given before. While votes are missing, show all each time."""
     lost = [vote for vote in reply["votes"] if vote["outcome"] in ("offline", "timeout", "error")]
     notes = [f"the vote of {vote['name']} is missing: {vote.get('reason', vote['outcome'])}" for vote in lost]
-    notes += reply.get("notes", []) + own_notes  # one of these names who was not invited
+    notes += reply.get("notes", [])  # one of these names who was not invited
     for note in notes:
         if lost or reply.get("missing") or (url, note) not in told:
             told.add((url, note))

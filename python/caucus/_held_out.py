@@ -43,7 +43,8 @@ class HeldOut:
         if "" in objections:
             self.reported = ways[objections.index("")]
         elif objections:
-            warnings.warn(f"The model votes, but the predictions in held_out are not used: {objections[-1]}", stacklevel=3)
+            text = f"The model votes, but the predictions in held_out are not used: {objections[-1]}"
+            warnings.warn(text, stacklevel=3)
 
     def _trials(self, votes: list[Vote]) -> list[Trial]:
         rows = [(votes[place], own, self.voter.right[place]) for place, own in self.own.items()]

@@ -19,7 +19,7 @@ from ._held_out import HeldOut
 from ._lend import CHOOSE, NotLentError
 from ._model import Model
 from ._pictures import PictureModel, are_pictures
-from ._rare import missed_rare
+from ._rare import facts_if_missed
 from ._scoreboard import Scoreboard, question_of
 from ._thread import copy_settings, doubt_in_thread
 
@@ -59,7 +59,7 @@ def share(
         settings["data"] = X
     else:
         voter = Model(model, X, y, columns, labels, test, settings.pop("as_", None), prepare)
-    rare_note = missed_rare(voter)
+    voter.card["facts"] = facts_if_missed(voter)
     apply_settings = copy_settings()
     voter.doubt = doubt_in_thread(voter, apply_settings) or voter.doubt
     folds = HeldOut(voter, X, y, held_out)
@@ -83,7 +83,6 @@ def share(
     flags += [f"--child-{what}" for what, line in sent.items() if line]
     child = Child(flags + ["--child-unnamed"] * unnamed + ["--child-held-out"] * bool(folds))
     node = Node("", "", name, voter.values, child, server)
-    node._notes = list(filter(None, [rare_note]))
     shared.append(node)
     try:
         started = child.started(*filter(None, sent.values()))
@@ -108,6 +107,8 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], lend: bool, not_l
             warnings.warn(note, stacklevel=3)
     if voter.doubt:
         warnings.warn(voter.doubt, stacklevel=3)
+    if voter.card["facts"]:
+        print('It finds {found} of {rows} rare cases ("{label}") in its rows.'.format(**voter.card["facts"]["rare"]))
     if "left_behind" in started:
         names = " or ".join(f'name="{name}"' for name in started["left_behind"][:5])
         print(f"A new node begins, with a new team. To go back to your teammates with this model, add {names}.")
@@ -147,8 +148,6 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
 class Node(contextlib.AbstractContextManager):
     """A running node. caucus.share starts one."""
-
-    _notes: list[str] = []  # what only the notebook knows of its model, for who asks this node
 
     def __init__(self, url, password="", name="", labels={}, child=None, server=None):
         self.url, self.password, self.name, self.labels = url.rstrip("/"), password, name, labels

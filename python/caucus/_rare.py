@@ -6,18 +6,23 @@ from typing import Any
 FEWEST, MOST = 5, 100  # rows with that label
 
 
-def missed_rare(voter: Any) -> str:
-    """Say so if the model finds less than half of its own rows with the rarest label. Rare is as in ml/fit/facts.go."""
+def facts_if_missed(voter: Any) -> dict[str, Any] | None:
+    """Return the facts for the card if the model finds less than half of its own rows with the rarest label.
+
+    They are as in ml/facts.go, and rare is as in ml/fit/facts.go. Of new rows it hardly finds more.
+    """
     if not voter.sample_answers or voter.number or "patience_s" in voter.card:  # that one takes each row by itself
-        return ""
-    counts = collections.Counter(voter.sample_answers)
+        return None
+    counts = collections.Counter(label for label in voter.sample_answers if label is not None)
     most = counts.total() / max(5, 2 * len(counts))
-    rare = [label for label, count in counts.items() if label is not None and FEWEST <= count <= most]
+    rare = [label for label, count in counts.items() if FEWEST <= count <= most]
     if not rare:
-        return ""
+        return None
     label = min(rare, key=counts.__getitem__)
     rows = [row for row, answer in zip(voter.sample, voter.sample_answers) if answer == label][:MOST]
     found = sum(vote.get("label") == label for vote in voter.predict(rows))
     if 2 * found >= len(rows):
-        return ""
-    return f'even a clear answer can miss a rare case: your model finds {found} of {len(rows)} ("{label}") in its rows'
+        return None
+    always, count = counts.most_common(1)[0]
+    missed = {"label": label, "rows": len(rows), "found": found}
+    return {"always": always, "fixed": count / counts.total(), "rare": missed}

@@ -68,7 +68,7 @@ class Team:
             if all(vote["outcome"] != "ok" for vote in reply["votes"]):
                 reasons = "; ".join(v["name"] + ": " + v["reason"] for v in reply["votes"])
                 raise RuntimeError("nobody voted: " + in_python(reasons))
-            warn_about(node.url, reply, node._notes)
+            warn_about(node.url, reply)
             is_fitted = hasattr(self, "n_features_in_")  # as by cross_val_score and score
             if is_fitted and len(rows) >= 5 and reply.get("trained", 0) >= 0.95 * len(rows):
                 warnings.warn(TOO_GOOD)

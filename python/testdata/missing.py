@@ -59,9 +59,13 @@ class Missing(unittest.TestCase):
             url = json.loads(lab.stdout.readline())["page"].partition("/#")[0]
             self.assertIn("lab finds 0 of ", warned(lambda: caucus.Classifier(url).predict(X[:14])))
         for weights, is_missed in (None, True), ({"ill": 100}, False):
-            node = self.share(LogisticRegression(class_weight=weights).fit(X, STATE), STATE, held_out=False)
-            said = warned(lambda: caucus.Classifier(node).predict(X[:14]))
-            self.assertEqual('your model finds 0 of 31 ("ill")' in said, is_missed, said)
+            model = LogisticRegression(class_weight=weights).fit(X, STATE)
+            node = self.share(model, STATE, name=f"ana-{is_missed}", held_out=False)
+            model = LogisticRegression(class_weight={"ill": 100}).fit(X, STATE)
+            teammate = self.share(model, STATE, name=f"bo-{is_missed}", join=node.join_link, held_out=False)
+            for asked in node, teammate:
+                said = warned(lambda: caucus.Classifier(asked).predict(X[:14]))
+                self.assertEqual(f'{node.name} finds 0 of 31 ("ill")' in said, is_missed, said)
 
 
 unittest.main()

@@ -19,7 +19,7 @@ export function factLines(facts) {
 
 /** aboutModel says what the model of this node is worth, or nothing. */
 export function aboutModel({ facts, accuracy = 0, number }) {
-  if (!facts) return "";
+  if (!facts || !(accuracy || number)) return factLines(facts).join(" "); // a notebook may have facts, and no accuracy
   const figure = number ? `is usually within ${rounded(number.error, number.error)}` : `has an accuracy of ${percent(accuracy)}`;
   return [`The model of this node ${figure}.`, ...factLines(facts)].join(" ");
 }
