@@ -41,7 +41,7 @@ func aggregate(ctx context.Context, args []string, in *bufio.Reader) error {
 	var urls []string
 	var row ml.Row
 	for _, arg := range args {
-		if x, err := strconv.ParseFloat(arg, 64); err == nil {
+		if x, err := strconv.ParseFloat(strings.TrimSpace(arg), 64); err == nil { // see tidy
 			row = append(row, ml.Number(x))
 		} else {
 			urls = append(urls, arg)
