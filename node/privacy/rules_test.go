@@ -77,8 +77,39 @@ var rules = map[string]map[string]rule{
 	"labels.Row":    {"Features": given, "Label": given},
 	"cluster.News":  {"Labels": given, "Version": digest},
 
+	"api.Prediction":  ofReply("Prediction Label Interval Probabilities"),
+	"api.Predictions": ofReply("Predictions Labels Classes Probabilities"),
+	"api.Consensus":   ofReply("Prediction Label Interval OwnPart Counted Shares Agreement Expert Because"),
+	"api.Batch":       ofReply("Classes Trained"),
+	"api.ScoredTable": ofReply("Header Rows Labels Sure Differ"),
+	"api.Result":      ofReply("Prediction Label Interval Shares Counted Agreement"),
+	"api.Vote":        ofReply("Prediction Label Probabilities Weight Knows Read"),
+	"api.BatchVote":   ofReply("Predictions Labels Weight Weights"),
+	"api.Anyone":      ofReply("Prediction Label"),
+	"api.Reason":      ofReply("Value Label Share Prediction"),
+	"api.Doubt":       ofReply("Row Sure"),
+
 	// The type of this message is not exported, so these are the names in its JSON.
 	"round": {"id": setting, "asked": name, "label": given, "status": given, "text": given, "votes": given, "number": setting},
+}
+
+// ofReply returns the rules for a reply to a question: answer for some fields, and those for what many replies have.
+func ofReply(answers string) map[string]rule {
+	fields := map[string]rule{}
+	for _, kind := range []struct {
+		names string
+		rule  rule
+	}{
+		{answers, answer},
+		{"Node Name Model Members Missing Target Column Lacks", name},
+		{"Round Method Status Outcome Invited MS ElapsedMS", setting},
+		{"Notes Summary Reason Doubt Why Abstain Text", common}, // sentences
+	} {
+		for _, field := range strings.Fields(kind.names) {
+			fields[field] = kind.rule
+		}
+	}
+	return fields
 }
 
 func inWeeks(days any) bool     { return math.Mod(days.(float64), 7) == 0 }
@@ -139,6 +170,7 @@ func checkRules(t *testing.T, told ...any) {
 
 func TestAllThatIsToldHasARule(t *testing.T) {
 	checkRules(t, team.Card{}, api.Card{}, ml.Prediction{}, labels.Row{}, cluster.News{})
+	checkRules(t, api.Prediction{}, api.Predictions{}, api.Consensus{}, api.Batch{}, api.ScoredTable{})
 }
 
 func TestAllThatIsToldKeepsItsRule(t *testing.T) {
@@ -155,6 +187,14 @@ func TestAllThatIsToldKeepsItsRule(t *testing.T) {
 			check(t, err)
 			lent := c.Model.(*fit.Model).WithoutMarks().Card()
 			checkRules(t, stranger, newWitness(t, ana).team.Refresh().Members[1].Card, lent.Number, lent.Facts)
+
+			var one api.Consensus
+			var many api.Predictions
+			const row = `{"weight": 500, "diagnosis": "no such word"}`
+			for request, reply := range map[string]any{"/consensus?why=true " + row: &one, `/predict {"instances": [` + row + `]}`: &many} {
+				check(t, json.Unmarshal([]byte(strings.TrimPrefix(ana.stranger("POST "+request), "200 ")), reply))
+			}
+			checkRules(t, one, many)
 		})
 	}
 
