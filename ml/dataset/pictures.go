@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -33,7 +34,27 @@ func openPictures(path string, info os.FileInfo, o Options) (*Table, error) {
 	if !slices.ContainsFunc(files, func(f picture.File) bool { return f.Label != "" }) {
 		return nil, nil
 	}
-	return ofPictures(files, []string{"It learns from the pictures that " + path + " names."}, o)
+	notes := []string{"It learns from the pictures that " + path + " names."}
+	_, others := picture.Columns(path, o.Label)
+	for _, name := range others {
+		if key := ml.ColumnKey(name); key != "id" && personName.MatchString(key) {
+			notes = append(notes, fmt.Sprintf("Pictures with the same %s are not held out together. For a new one, it may be much worse.", name))
+		}
+	}
+	return ofPictures(files, notes, o)
+}
+
+var needsQuotes = regexp.MustCompile(`[^\pL\pN,.-]+`)
+
+// howToLearn returns a note if a table that is learnt from its other columns names pictures.
+func howToLearn(path, label string) []string {
+	pictures, others := picture.Columns(path, label)
+	if pictures == "" {
+		return nil
+	}
+	label = needsQuotes.ReplaceAllString(label, "_") // names are found in any spelling
+	drop := needsQuotes.ReplaceAllString(strings.Join(others, ","), "_")
+	return []string{fmt.Sprintf("%s names pictures, and it does not look at them. To learn from the pictures alone: --label %s --drop %s", pictures, label, drop)}
 }
 
 func mayBeList(path string, info os.FileInfo) bool {
@@ -122,7 +143,7 @@ func (f *file) nearCopies(t *Table, pictures []*picture.Likeness) []int32 {
 		}
 	}
 	if copies >= max(3, t.Len()/20) {
-		f.note("%d of %d pictures are near copies of others, such as turned ones or frames of one clip. "+
+		f.note("%d of %d pictures seem to be near copies of others, such as turned ones or frames of one clip. "+
 			"They are held out together when the model is measured.", copies, t.Len())
 	} else {
 		units = nil

@@ -78,7 +78,7 @@ func TestNearCopiesAreHeldOutTogether(t *testing.T) {
 		note   string
 	}{
 		"no copies":  {80, []shot{{}}, ""},
-		"turned":     {30, []shot{{}, {angle: 0.3}, {angle: -0.5}, {angle: math.Pi / 2}}, "90 of 120 pictures are near copies"},
+		"turned":     {30, []shot{{}, {angle: 0.3}, {angle: -0.5}, {angle: math.Pi / 2}}, "90 of 120 pictures seem to be near copies"},
 		"mirrored":   {30, []shot{{}, {mirrored: true}}, "30 of 60 pictures"},
 		"darker":     {30, []shot{{}, {darker: 0.3}, {darker: 0.5, angle: 0.2, mirrored: true}}, "60 of 90 pictures"},
 		"shifted":    {30, []shot{{}, {shift: 2}, {shift: -2}}, "60 of 90 pictures"},
@@ -115,6 +115,9 @@ func TestSetsOfPicturesAsTheyAreExported(t *testing.T) {
 		"train/_classes.csv": text("filename, acorn, bean\n1.png, 1, 0\n2.png, 0, 1\n3.png, 1, 1\n"),
 	}
 	folders := fstest.MapFS{"nuts/acorn/1.png": a, "nuts/bean/2.png": b, "__MACOSX/nuts/._1.png": text("")}
+	blanks := fstest.MapFS{"1.png": a, "2.png": b, "_classes.csv": text("filename,acorn,bean\n1.png,1,\n,,\n2.png,0,1\n")}
+	powerShell := fstest.MapFS{`acorn\1.png`: a, `bean\2.png`: b}
+	patients := fstest.MapFS{"1.png": a, "2.png": b, "list.csv": text("file,patient_id,label\n1.png,P1,acorn\n2.png,P1,bean\n")}
 	flat := fstest.MapFS{"train/acorn.0.png": a, "train/bean.1.png": b, "test/1.png": c}
 	for _, c := range []struct {
 		files      fstest.MapFS
@@ -126,6 +129,9 @@ func TestSetsOfPicturesAsTheyAreExported(t *testing.T) {
 		{flat, "set", "in the names of the files"},
 		{flat, "set.zip", "in the names of the files"},
 		{folders, "set.zip", "the folders in"},
+		{blanks, "set", "_classes.csv"},
+		{powerShell, "set.zip", ""},
+		{patients, "set/list.csv", "the same patient_id are not held out together"},
 	} {
 		table, notes := openPictures(t, c.files, c.path, dataset.Options{})
 		if !slices.Equal(table.Labels, []string{"acorn", "bean"}) || table.Len() != 2 || !table.Columns[0].Picture || !strings.Contains(notes, c.note) {

@@ -6,7 +6,6 @@ import (
 	"os"
 	"strings"
 
-	"caucus/ml/picture"
 	"caucus/ml/table"
 )
 
@@ -41,7 +40,7 @@ func Open(path string, o Options) (*Table, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	if mayBeList(path, info) {
-		t.Notes = append(t.Notes, picture.HowToLearn(path, t.Target)...)
+		t.Notes = append(t.Notes, howToLearn(path, t.Target)...)
 	}
 	return t, nil
 }

@@ -36,30 +36,30 @@ func All(root string) (files []File, err error) {
 	if !IsFolder(root) {
 		return []File{{Path: root}}, nil
 	}
-	err = walk(root, func(path string) { files = append(files, File{Path: path}) })
-	return files, err
+	return walk(nil, root, "")
 }
 
-func walk(folder string, visit func(path string)) error {
+// walk appends the pictures in a folder and below it.
+func walk(files []File, folder, label string) ([]File, error) {
 	entries, err := fs.ReadDir(within(folder))
 	for _, entry := range entries {
 		switch path := filepath.Join(folder, entry.Name()); {
-		case isHidden(entry.Name()):
+		case isHidden(entry.Name()), err != nil:
 		case entry.IsDir():
-			err = cmp.Or(err, walk(path, visit))
+			files, err = walk(files, path, label)
 		case HasEnding(path):
-			visit(path)
+			files = append(files, File{path, label})
 		}
 	}
-	return err
+	return files, err
 }
 
-// Train and Test match the folders above the labels that are for one purpose, also seg_train and test_set.
+// Train and Test match the folders above the labels that are for one purpose, also seg_train and TestData.
 var (
-	Train = regexp.MustCompile(`(?i)(^|[-_ ])train(ing)?($|[-_ ])`)
-	Test  = regexp.MustCompile(`(?i)(^|[-_ ])(test(ing)?|val(id|idation)?)\d?($|[-_ ])`)
+	Train = regexp.MustCompile(`(?i)(^|[-_ ])train(ing)?(set|data|images)?\d?($|[-_ ])`)
+	Test  = regexp.MustCompile(`(?i)(^|[-_ ])(test(ing)?|val(id|idation)?)(set|data|images)?\d?($|[-_ ])`)
 
-	otherSplit = regexp.MustCompile(`(?i)(^|[-_ ])(dev|eval\w*|pred(ict\w*)?|unlabell?ed)$`)
+	otherSplit = regexp.MustCompile(`(?i)(^|[-_ ])(dev|eval\w*|pred(ict\w*)?|unlabell?ed|hold-?out|samples?)$`)
 )
 
 // classesFile has the labels of the pictures beside it, as Roboflow exports them.
@@ -78,7 +78,7 @@ func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string
 	}
 	for _, label := range subfolders(root) {
 		path := filepath.Join(root, label)
-		if err := walk(path, func(path string) { files = append(files, File{path, label}) }); err != nil {
+		if files, err = walk(files, path, label); err != nil {
 			return nil, nil, err
 		}
 		if Train.MatchString(label) && hasLabels(path) {
@@ -103,7 +103,7 @@ func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string
 }
 
 // labelRoot goes down to the folder in which the labels are: into a split, or into the only folder, as a zip file
-// leaves it. Beside bus and car, train is a label.
+// leaves it. Beside bus and car, train is a label, and so is positive_test beside negative_test.
 func labelRoot(folder string, split *regexp.Regexp) string {
 	const deepest = 4 // links can lead in a circle
 	for range deepest {
@@ -120,7 +120,9 @@ func labelRoot(folder string, split *regexp.Regexp) string {
 		isLabel := func(name string) bool {
 			return !Train.MatchString(name) && !Test.MatchString(name) && !otherSplit.MatchString(name)
 		}
-		allSplits := len(names) > 1 && !slices.ContainsFunc(names, isLabel)
+		others := slices.DeleteFunc(slices.Clone(names), Train.MatchString)
+		hasTrainAndOthers := len(others) > 0 && len(others) < len(names)
+		allSplits := !slices.ContainsFunc(names, isLabel) && (labelled != nil || hasTrainAndOthers)
 		switch {
 		case len(names) == 1 && len(labelled) > 0:
 		case allSplits, slices.ContainsFunc(labelled, Train.MatchString) && slices.ContainsFunc(names, Test.MatchString):
@@ -146,7 +148,7 @@ func hasClasses(folder string) bool {
 
 var (
 	labelAndNumber = regexp.MustCompile(`^(\pL[\pL_ -]*?)[-_. (]*\d+\)?\.\w+$`)
-	cameraName     = regexp.MustCompile(`(?i)^(img|image|dsc[fn]?|pxl|p|pic|photo|frame|screenshot)$`)
+	cameraName     = regexp.MustCompile(`(?i)^(img|image|dsc[fn]?|pxl|p|pic|photo|frame|screenshot|train|test|val)$`)
 )
 
 // byName returns the pictures of a folder if all are named like cat.0.jpg or dog_12.png, with two labels or more.

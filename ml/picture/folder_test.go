@@ -59,6 +59,15 @@ func TestFoldersAsPeopleHaveThem(t *testing.T) {
 		{"rose/red_1.jpg rose/white_1.jpg", Train, "rose=rose/red_1.jpg rose=rose/white_1.jpg"},
 		{"IMG_1.jpg DSC_2.jpg", Train, ""},
 		{"train/1.png test/2.png", Train, ""},
+		{"train/1.png test/2.png sample/3.png", Train, ""},
+		{"Train_1.jpg Test_1.jpg", Train, ""},
+		{"TrainingData/a/1.png TestData/a/2.png", Train, "a=TrainingData/a/1.png"},
+		{"trainset/a/1.png testset/a/2.png", Test, "a=testset/a/2.png"},
+		{"train1/cat.0.jpg train1/dog.0.jpg test1/1.jpg", Train, "cat=train1/cat.0.jpg dog=train1/dog.0.jpg"},
+		{"train/a/1.png holdout/a/2.png", Train, "a=train/a/1.png"},
+		{"test/a/1.png val/a/2.png", Test, "a=test/a/1.png"},
+		{"negative_test/1.png positive_test/2.png", Train, "negative_test=negative_test/1.png positive_test=positive_test/2.png"},
+		{"cat_train/1.png dog_train/2.png", Train, "cat_train=cat_train/1.png dog_train=dog_train/2.png"},
 	} {
 		inFolder(t, c.files)
 		if files, _, err := Labelled(".", c.split); show(files) != c.want || (err != nil) != (c.want == "") {

@@ -69,7 +69,7 @@ func (l *list) oneHot() (labels []string, found int) {
 		var ones []string
 		for j, cell := range cells {
 			switch cell = strings.TrimSuffix(strings.TrimSpace(cell), ".0"); {
-			case j == l.column || cell == "0" || l.header[j] == "":
+			case j == l.column || cell == "0" || cell == "" || l.header[j] == "":
 			case cell == "1":
 				ones = append(ones, strings.TrimSpace(l.names[j]))
 			default:
@@ -115,20 +115,14 @@ func Listed(path, label string, isFeature func(name string) bool) (files []File,
 	return files, nil
 }
 
-// HowToLearn returns a note for a list with more columns, from which the label is learnt. For other tables it returns nil.
-func HowToLearn(path, label string) []string {
+// Columns returns the name of a list's column with the pictures, and those of all others but the label.
+func Columns(path, label string) (pictures string, others []string) {
 	l, _ := readList(path)
 	if l == nil {
-		return nil
+		return "", nil
 	}
-	flags := []string{"--label", label, "--drop", strings.Join(l.others(ml.FindName(l.names, label)), ",")}
-	for i, word := range flags { // names are found in any spelling
-		flags[i] = needsQuotes.ReplaceAllString(word, "_")
-	}
-	return []string{l.names[l.column] + " names pictures, and it does not look at them. To learn from the pictures alone: " + strings.Join(flags, " ")}
+	return l.names[l.column], l.others(ml.FindName(l.names, label))
 }
-
-var needsQuotes = regexp.MustCompile(`[^\pL\pN,.-]+`)
 
 var pictureFolder = regexp.MustCompile(`(?i)image|img|photo|picture|train|test|val`)
 

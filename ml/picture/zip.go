@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 )
 
@@ -58,6 +59,9 @@ func openZip(name string) fs.FS {
 	if slices.ContainsFunc(z.File, isTable) || !slices.ContainsFunc(z.File, func(f *zip.File) bool { return HasEnding(f.Name) }) {
 		z.Close()
 		return nil
+	}
+	for _, f := range z.File {
+		f.Name = strings.ReplaceAll(f.Name, `\`, "/") // as PowerShell writes it
 	}
 	lastZip.info, lastZip.files = info, z
 	return z
