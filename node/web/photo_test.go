@@ -51,6 +51,10 @@ func TestAskingAboutAPictureOnAPhone(t *testing.T) {
 	p.holds(`document.getElementById("map").hidden && document.documentElement.scrollWidth <= 375`)
 	p.choose("#camera", shade(t, 20, 2000)+strings.Repeat("\x00", 20<<20)) // more than a node takes
 	p.wait(decided("night") + ` && document.querySelector(".photo").naturalWidth === 1024`)
+	var huge bytes.Buffer // a small file with more pixels than a node decodes
+	png.Encode(&huge, image.NewPaletted(image.Rect(0, 0, 12000, 6000), color.Palette{color.Gray{230}}))
+	p.choose("#camera", huge.String())
+	p.wait(decided("day") + ` && document.querySelector(".photo").naturalWidth === 1024`)
 	p.drop(shade(t, 20, 40))
 	p.wait(decided("night") + ` && document.querySelector(".photo").naturalWidth === 40`)
 	p.eval(`Object.assign(document.createElement("canvas"), { width: 50 }).toBlob((transparent) => {

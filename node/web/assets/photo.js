@@ -3,6 +3,7 @@ import { byId, el, fill } from "./dom.js";
 import { setRow } from "./form.js";
 
 const mostBytes = 20 << 20; // that a node takes
+const mostPixels = 65e6; // that it decodes
 const unreadable = /heic|heif|avif|tiff/; // types that only a browser may know
 const mostSide = 1024; // pixels; the node passes on no more
 
@@ -64,8 +65,9 @@ export function asSent(question) {
  * @returns {Promise<Blob>}
  */
 async function convert(file) {
-  if (file.size <= mostBytes && !unreadable.test(file.type)) return file;
-  const photo = await createImageBitmap(file, { colorSpaceConversion: "none" }), part = Math.min(1, mostSide / Math.max(photo.width, photo.height));
+  const photo = await createImageBitmap(file, { colorSpaceConversion: "none" });
+  if (file.size <= mostBytes && photo.width * photo.height <= mostPixels && !unreadable.test(file.type)) return file;
+  const part = Math.min(1, mostSide / Math.max(photo.width, photo.height));
   const canvas = el("canvas", { width: Math.ceil(part * photo.width), height: Math.ceil(part * photo.height) });
   const pen = Object.assign(canvas.getContext("2d"), { fillStyle: "white", imageSmoothingQuality: "high" });
   pen.fillRect(0, 0, canvas.width, canvas.height);
