@@ -180,7 +180,11 @@ func (s *Server) advise(ctx context.Context, no *refusal) error {
 		return refuse("it takes no row at %s. Write the path of your app in the URL, such as %s://%s/api/iris",
 			cmp.Or(s.base.Path, "/predict"), home.Scheme, home.Host)
 	}
-	return fmt.Errorf("%w. If it wants other columns, name them with --feature-names or --data", no)
+	const advice = "If it wants other columns, name them with --feature-names or --data"
+	if isNumbered(s.Card().Columns) { // nobody has said that it is about a table
+		return fmt.Errorf("%w. If it takes a picture, call its field file or image. %s", no, advice)
+	}
+	return fmt.Errorf("%w. %s", no, advice)
 }
 
 // test reports whether the server gives different answers to the rows. It is an error if one

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"caucus/ml"
@@ -63,7 +64,7 @@ func (s *Server) tryPictures(ctx context.Context, g *guess) (_ numbering, note s
 
 // named returns the answer with names in place of indexes.
 func (n numbering) named(a answer) answer {
-	if i, err := strconv.Atoi(a.label); err == nil && n.saysIndex && i >= 0 && i < len(n.labels) {
+	if i, err := strconv.Atoi(strings.TrimSuffix(a.label, ".0")); err == nil && n.saysIndex && i >= 0 && i < len(n.labels) {
 		a.label = n.labels[i]
 	}
 	if len(a.scores) > 0 && len(a.scores) == len(n.labels) {

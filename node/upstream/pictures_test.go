@@ -59,6 +59,21 @@ func TestAppsForPicturesVote(t *testing.T) {
 	}
 }
 
+func TestAnAppWithAnUnknownFieldIsToldOfPictures(t *testing.T) {
+	app := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/predict" {
+			w.WriteHeader(http.StatusBadRequest)
+		} else {
+			w.WriteHeader(http.StatusNotFound)
+		}
+	}))
+	defer app.Close()
+	m, err := Open(t.Context(), app.URL, Options{})
+	if err != nil || !strings.Contains(fmt.Sprint(m.Notes()), "call its field file") {
+		t.Errorf("%v, notes %q", err, m.Notes())
+	}
+}
+
 // numberedFolders returns the folders 1 to 12. The shade of a picture is 20 times its folder.
 func numberedFolders(t *testing.T) Options {
 	o, folder := Options{Columns: []ml.Column{ml.PictureColumn()}}, t.TempDir()

@@ -5,6 +5,7 @@ import io
 import math
 import os
 import pathlib
+import zipfile
 from collections.abc import Iterator
 from typing import Any
 
@@ -36,8 +37,8 @@ class PictureModel:
 
         for name in (name for name, value in for_tables.items() if value is not None):
             raise ValueError(f"{name} is for tables: leave it out, or give the rows of the model as X")
-        if folder is not None and not os.path.isdir(folder):
-            raise ValueError(f"there is no folder {folder}. X is a folder of pictures, or the rows of a table")
+        if folder is not None and not os.path.isdir(folder) and not zipfile.is_zipfile(folder):
+            raise ValueError(f"there is no folder {folder}. X is a folder or zip file of pictures, or the rows of a table")
         self.call = getattr(model, "predict", model)
         made_up = Image.radial_gradient("L").convert("RGB")
         self.trial_rows = [["data:," + base64.b64encode(file_of(made_up, True)).decode()]]
@@ -53,7 +54,9 @@ class PictureModel:
         indexes = [str(i) for i in range(len(names))]
         is_ambiguous = self.labels != indexes and not set(self.labels).isdisjoint(indexes)
         self.node_numbers = is_ambiguous and folder is not None
-        if is_ambiguous and folder is None and isinstance(names[0], str) and isinstance(_plain(said), int):
+        first = _plain(said)
+        self.gives_score = isinstance(first, float) and 0 <= first <= 1 and first not in names
+        if is_ambiguous and folder is None and not self.gives_score and first in range(len(names)):
             self.doubt = BY_NAME
         self.card: dict[str, Any] = {
             "kind": getattr(model, "__name__", type(model).__name__).strip("<>"),
@@ -95,7 +98,8 @@ class PictureModel:
             return {"probabilities": {str(label): float(x) for label, x in said.items()}}
         if isinstance(said, list):
             return {"probabilities": probabilities([float(x) for x in said])}
-        if isinstance(said, float) and 0 <= said <= 1 and len(self.labels) == 2 and said not in self.values.values():
+        is_score = isinstance(said, float) and 0 <= said <= 1 and (self.gives_score or said not in self.values.values())
+        if is_score and len(self.labels) == 2:
             return {"probabilities": [1 - said, said]}
         is_place = isinstance(said, int) and str(said) not in self.labels and 0 <= said < len(self.labels)
         return {"label": self.labels[said] if is_place and not self.node_numbers else str(said)}
