@@ -19,7 +19,10 @@ import (
 )
 
 // answered is a file of rows with their right answers.
-type answered struct{ file, column, sheet string }
+type answered struct {
+	file, column, sheet string
+	isKept              bool // by the node
+}
 
 func (a *answered) flags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&a.file, "data", "", "`FILE.csv` with rows and their right answers")
@@ -30,7 +33,7 @@ func (a *answered) flags(cmd *cobra.Command) {
 // table reads the file as the node needs it.
 func (a *answered) table(ctx context.Context, c *api.Client) (test api.TestTable, err error) {
 	if card, err := c.Card(ctx); err == nil && card.IsPictures() { // an error comes again with the question
-		return score.TestTable(ctx, c, a.file, a.column)
+		return score.TestTable(ctx, c, a.file, a.column, a.isKept)
 	} else if err == nil && picture.IsFolder(a.file) && table.Parts(a.file) == nil {
 		return test, score.ErrNoPictures
 	}
@@ -52,7 +55,7 @@ func (a *answered) table(ctx context.Context, c *api.Client) (test api.TestTable
 }
 
 func labelCommand(a *asker) *cobra.Command {
-	var data answered
+	data := answered{isKept: true}
 	var answer string
 	var undo, all bool
 	cmd := &cobra.Command{

@@ -151,6 +151,14 @@ with open("train.csv", "w") as file:
         save(draw(LABELS[i % 3]), f"train_images/p{i}.png")
 assert "the label of a picture" in run("train", "train.csv", "--save", "contest.model")
 assert "p4,green,green" in run("consensus", "contest.model", "train.csv")
+os.mkdir("lists")
+with open("lists/outside.csv", "w") as file:
+    file.write("picture,colour\n../train_images/p4.png,green\n")
+assert "p4.png,green,green" in run("consensus", "contest.model", "lists/outside.csv")
+assert "p4.png,green,green" in run("consensus", "--here", "lists/outside.csv", *own)
+for command in "consensus", "evaluate", "label":
+    refused = subprocess.run(["caucus", command, "lists/outside.csv", *own], capture_output=True, text=True)
+    assert "outside its folder" in refused.stderr, refused
 assert "15 rows" in run("label", "photos/test", *own)
 run("pack", "team.caucus", *own)
 assert run("consensus", "team.caucus", "new/cmyk.jpg").startswith("green")
@@ -191,7 +199,13 @@ for names in [str(i) for i in range(1, 13)], ["1", "2", "3"]:
         assert "don't fit" not in check(function, f"shades{len(names)}", paths, names, labels=labels)
 said = check(lambda image: str(int(shade(image)) % 3 + 1), "shades3", paths, None)
 assert "don't fit its folders" in said and "labels=" in said, said
-assert "labels[1]" in check(lambda image: 1, None, paths, None, labels=names)
+for labels in names, [1, 2, 3]:
+    assert "labels[1]" in check(lambda image: 1, None, paths, None, labels=labels)
+assert "labels[1]" not in check(lambda image: 3, None, paths, ["3"] * 3, labels=[1, 2, 3])
+check(index, shutil.make_archive("shades3", "zip", "shades3"), paths, names)
+_, paths = shaded("shades2", ["1", "2"])
+for folder, labels in ("shades2", None), ("shades2", [1, 2]), (None, [1, 2]):
+    check(lambda image: float(shade(image) == "2"), folder, paths, ["1", "2"], labels=labels)
 for name, number in ("cat", "1"), ("dog", "2"):
     shutil.copytree(f"shades3/{number}", f"pets/{name}")
 for folder, labels in ("pets", None), (None, ["cat", "dog"]):

@@ -27,13 +27,15 @@ func cells(ctx context.Context, c *api.Client, files []picture.File) (cells, not
 }
 
 // TestTable returns the pictures of a folder or of a table with their right answers. column is as --label.
-func TestTable(ctx context.Context, c *api.Client, path, column string) (test api.TestTable, err error) {
+// Pictures that the node keeps may go to members who join later.
+func TestTable(ctx context.Context, c *api.Client, path, column string, areKept bool) (test api.TestTable, err error) {
 	var files []picture.File
 	var notes, leftOut []string
 	if picture.IsFolder(path) {
 		files, notes, err = picture.Labelled(path, picture.Test)
 	} else {
-		files, err = listed(path, column)
+		test.Here = !areKept && asksNobody(ctx, c)
+		files, err = listed(path, column, test.Here)
 	}
 	if err != nil {
 		return test, err
@@ -44,23 +46,37 @@ func TestTable(ctx context.Context, c *api.Client, path, column string) (test ap
 	return test, nil
 }
 
-// listed returns the pictures that a table names, to be sent to the team.
-func listed(path, label string) ([]picture.File, error) {
+// asksNobody reports whether a node is on this machine, and has --here or no teammates.
+func asksNobody(ctx context.Context, c *api.Client) bool {
+	if !c.IsLocal {
+		return false
+	}
+	card, _ := c.Card(ctx) // an error comes again with the question
+	team, _ := c.Members(ctx)
+	return card.Here || card.Asks == "" && len(team.Members) == 1
+}
+
+// listed returns the pictures that a table names. Unless they stay here, they must be in its folder.
+func listed(path, label string, stayHere bool) ([]picture.File, error) {
 	files, err := picture.Listed(path, label, nil)
 	if files == nil && err == nil {
 		err = errors.New("the team predicts from pictures, and this table names none that are beside it. Name a folder of pictures")
 	}
-	return files, cmp.Or(err, picture.CheckInside(path, files))
+	if err != nil || stayHere {
+		return files, err
+	}
+	return files, picture.CheckInside(path, files)
 }
 
 // readPictures is as read, for a team of pictures. The rows are those of a table, or the names of the files.
-func (s *scoring) readPictures(file *os.File) (err error) {
+func (s *scoring) readPictures(ctx context.Context, file *os.File) (err error) {
 	var rows io.Reader = file
 	if picture.IsFolder(s.Data) || picture.HasEnding(s.Data) {
 		s.pictures, err = picture.All(s.Data)
 		rows = strings.NewReader(picture.Names(s.pictures, 1))
 	} else {
-		s.pictures, err = listed(s.Data, "")
+		s.options.Here = s.options.Here || asksNobody(ctx, s.client) // also if somebody joins meanwhile
+		s.pictures, err = listed(s.Data, "", s.options.Here && s.client.IsLocal)
 	}
 	if s.pictures == nil || err != nil {
 		return cmp.Or(err, errors.New("there is no picture in it"))

@@ -27,7 +27,7 @@ func TestAListSendsNoPictureFromOutsideItsFolder(t *testing.T) {
 		if err := os.WriteFile("contest/list.csv", []byte("file,label\n"+strings.ReplaceAll(names+" ", ".jpg ", ".jpg,rose\n")), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		_, err := score.TestTable(t.Context(), &api.Client{IsLocal: true}, "contest/list.csv", "")
+		_, err := score.TestTable(t.Context(), &api.Client{IsLocal: true}, "contest/list.csv", "", true)
 		if (err == nil) != isSent || err != nil && !strings.Contains(err.Error(), "outside its folder") {
 			t.Errorf("%s: got %v", names, err)
 		}

@@ -82,7 +82,7 @@ func (s *scoring) score(ctx context.Context) error {
 		return err
 	}
 	defer file.Close()
-	if err := s.read(file); err != nil {
+	if err := s.read(ctx, file); err != nil {
 		return fmt.Errorf("%s: %w", s.Data, err)
 	}
 	defer s.closeJournal()
@@ -118,9 +118,9 @@ func (s *scoring) score(ctx context.Context) error {
 
 // read looks through the whole file, so that all parts of it are read in the same way. Then it begins
 // to read it again.
-func (s *scoring) read(file *os.File) error {
+func (s *scoring) read(ctx context.Context, file *os.File) error {
 	if s.card.IsPictures() {
-		return s.readPictures(file)
+		return s.readPictures(ctx, file)
 	}
 	if picture.IsFolder(s.Data) && table.Parts(s.Data) == nil || picture.HasEnding(s.Data) {
 		return ErrNoPictures
