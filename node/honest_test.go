@@ -49,6 +49,7 @@ func TestTheSameRowsSavedOtherwise(t *testing.T) {
 		"numbered, with fewer digits": {"id,mass,depth,width,kind", func(row int, x [4]float64) []any { return []any{row, float32(x[0]), x[1], x[2], kind(x)} }, "held_out"},
 		"fewer columns":               {"mass,kind", func(_ int, x [4]float64) []any { return []any{x[0], kind(x)} }, "held_out"},
 		"a column that tells more":    {"mass,bill,kind", func(_ int, x [4]float64) []any { return []any{x[0], x[0] - x[3], kind(x)} }, "other_columns"},
+		"an edited column":            {"mass,depth,kind", func(_ int, x [4]float64) []any { return []any{x[0], (1 + x[0] - x[3]) / 2 * 1.1, kind(x)} }, "other_columns"},
 		"another unit":                {"mass,depth,kind", func(_ int, x [4]float64) []any { return []any{2.2 * x[0], x[1], kind(x)} }, "other_columns"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -71,12 +72,22 @@ func TestAMemberKnowsThatItHasLearntFromAFile(t *testing.T) {
 	short := func(_ int, x [4]float64) []any {
 		return []any{math.Round(1000*x[0]) / 1000, math.Round(1000*x[1]) / 1000, math.Round(1000*x[2]) / 1000, kind(x)}
 	}
+	gaps := func(row int, x [4]float64) []any {
+		values := []any{x[0], x[1], x[2], kind(x)}
+		values[1+row%2] = "NA"
+		return values
+	}
+	twoDigits := func(_ int, x [4]float64) []any {
+		return []any{fmt.Sprintf("%.2g", x[0]), fmt.Sprintf("%.2g", x[1]), fmt.Sprintf("%.2g", x[2]), kind(x)}
+	}
 	withNew := func(known int) string {
 		return cells(100, 3, "mass,depth,kind", narrow) + strings.TrimPrefix(cells(known, 2, "", narrow), "\n")
 	}
 	for name, c := range map[string]struct{ csv, want string }{
 		"less a column":         {cells(300, 2, "mass,depth,kind", narrow), "knows_part 0"},
 		"with fewer digits":     {cells(300, 2, "mass,depth,width,kind", short), "knows_part 0"},
+		"with gaps":             {cells(300, 2, "mass,depth,width,kind", gaps), "knows_part 0"},
+		"with two digits":       {cells(300, 2, "mass,depth,width,kind", twoDigits), "knows_part 0"},
 		"a part of the file":    {withNew(30), "knows_part 0"},
 		"too few rows to tell":  {withNew(4), "new_row 104"},
 		"new rows, less digits": {cells(300, 3, "mass,depth,width,kind", short), "new_row 300"},
@@ -136,6 +147,11 @@ func TestTheWeightsOutlastARestartAndARemoval(t *testing.T) {
 	nodes[0].Close()
 	n := run(t, root, ana)
 	eventually(t, before, func() string { return shown(n) })
+	n.Close()
+	sorted := student(t, "linear", csv) // the same cells, in another order
+	if boost := scoreboard(t, run(t, root, sorted), 3).Members[0]; boost.Counted != 300 {
+		t.Errorf("its votes are lost: %+v", boost)
+	}
 }
 
 func TestATeammateCannotTellWhichRowsAreLabelled(t *testing.T) {
@@ -172,5 +188,20 @@ func TestHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn(t *testing.T) {
 	}
 	if e := onFile(t, n, seeds(1000, 2)); e.Joint.Accuracy < e.Members[1].Accuracy-0.03 {
 		t.Errorf("%+v", e)
+	}
+}
+
+func TestNoHeldOutVoteTellsOfAColumnThatTheAskerLacks(t *testing.T) {
+	measured := func(hivOfFirst float64) string {
+		csv := cells(300, 1, "mass,hiv,kind", func(row int, x [4]float64) []any {
+			return []any{x[0], map[bool]float64{true: hivOfFirst, false: x[1]}[row == 0], kind(x)}
+		})
+		n := runAll(t, t.TempDir(), learner(t, "bayes", csv, "hiv"), learner(t, "linear", csv))[0]
+		eventually(t, "[held_out held_out]", func() string { return fmt.Sprint(origins(t, n, 2)) })
+		first := onFile(t, n, cells(1, 1, "mass,kind", func(_ int, x [4]float64) []any { return []any{x[0], kind(x)} })).Members[1]
+		return fmt.Sprint(first.Origin, *first.LogLoss)
+	}
+	if low, high := measured(0.01), measured(0.99); low != high || !strings.HasPrefix(low, "held_out") {
+		t.Errorf("the vote on one row is %s, and with another cell %s", low, high)
 	}
 }

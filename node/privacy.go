@@ -22,7 +22,7 @@ func (c Config) card() team.Card {
 	if t := c.Table; t != nil && t.Len() >= c.Least {
 		card.Skew = weigh.Skew(t.Y, len(t.Labels))
 		if !card.IsPictures() {
-			card.Spare = heldout.Spare(c.Model.Card(), t)
+			card.Spare = heldout.Spare(c.Model, t)
 			card.Standard = compare.Standardised(t.Columns, t.Len(), t.Row)
 		}
 	}

@@ -41,7 +41,7 @@ var mayImport = map[string][]string{
 	"node/team":             {"ml/picture", "ml", "ml/fit", "ml/groups", "cluster", "cluster/identity", "node/api", "node/weigh/knows", "node/rows", "node/weigh/vote", "node/compare", "node/weigh"},
 	"node/round":            {"ml", "ml/fit", "cluster", "cluster/identity", "node/api", "node/rows", "node/team", "node/weigh/vote", "node/weigh"},
 	"node/compare":          {"ml", "node/api", "node/rows", "node/weigh"},
-	"node/exam":             {"cluster/identity", "ml", "ml/dataset", "ml/fit", "ml/groups", "ml/table", "node/api", "node/labels", "node/rows", "node/team", "node/weigh/vote", "node/weigh", "node/exam/heldout", "node/exam/finding", "node/exam/judge", "node/round"},
+	"node/exam":             {"cluster/identity", "ml", "ml/fit", "ml/groups", "node/api", "node/labels", "node/rows", "node/team", "node/weigh/vote", "node/weigh", "node/exam/heldout", "node/exam/finding", "node/exam/judge", "node/round"},
 	"node/exam/heldout":     {"cluster", "cluster/identity", "ml", "ml/dataset", "ml/fit", "ml/table", "node/api", "node/rows", "node/team", "node/weigh"},
 	"cmd/caucus/scoreboard": {"node/exam/finding", "node/exam/measure", "ml", "node/api"},
 	"node/labels":           {"cluster", "cluster/identity", "ml", "node/api", "node/team"},

@@ -103,7 +103,7 @@ func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked ro
 				b.Origin = vote.NewRow
 			}
 			if j == 0 { // a model file knows its rows, too
-				isOwnRow[k] = row >= 0 || b.Origin == vote.Learnt || b.Origin == vote.KnowsPart
+				isOwnRow[k] = row >= 0 || b.Origin != vote.NewRow
 			}
 			if byPlace && examined[row] != nil && examined[row][j].Abstain == "" {
 				*b = examined[row][j]

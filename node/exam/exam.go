@@ -78,7 +78,7 @@ func Start(t *team.Team, c Config) *Examiner {
 	e := &Examiner{Config: c, team: t, first: self.Model.Card(), groups: self.Groups, refits: map[*fit.Model]fit.Unseen{}}
 	e.load()
 	e.heldOut = heldout.Start(t, c.Config)
-	e.votes.open(t.Folder, c.Table)
+	e.votes.open(t.Folder)
 	t.Refresh() // so that the first view to examine has all that
 
 	var again atomic.Bool

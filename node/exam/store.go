@@ -15,8 +15,6 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/dataset"
-	"caucus/ml/table"
 	"caucus/node/exam/judge"
 	"caucus/node/rows"
 	"caucus/node/team"
@@ -49,17 +47,16 @@ type source struct {
 
 // A record has what one model has said. The team's token has no part in it: a removal changes that.
 type record struct {
-	Model   uint64 // a checksum of its card, and of the own table and columns. With others, the votes don't fit
-	Version uint32 // of the member, or a checksum of the copy. With another one it is asked again, if it is here
-	Votes   map[uint64]ml.Prediction
+	Model   uint64                   // a checksum of its card, and of the own columns. With others, the votes don't fit
+	Version uint32                   // of the member, or a checksum of the copy. With another one it is asked again, if it is here
+	Votes   map[uint64]ml.Prediction // by a hash of the row
 }
 
 // A store has the votes of all members, so that each model is asked about each row once. Those of teammates stay in
 // the state folder, and count while their copies vote.
 type store struct {
 	folder   *identity.Folder
-	table    uint64 // a checksum of the own one
-	failures int    // exams in a row in which somebody has not answered
+	failures int // exams in a row in which somebody has not answered
 
 	mu         sync.Mutex
 	records    map[source]record
@@ -68,13 +65,8 @@ type store struct {
 	unfinished bool // somebody answers only a few rows at a time
 }
 
-func (s *store) open(folder *identity.Folder, t *dataset.Table) {
+func (s *store) open(folder *identity.Folder) {
 	s.folder, s.records = folder, map[source]record{}
-	if t != nil {
-		for _, key := range t.Keys() {
-			s.table = table.Mix(s.table ^ key)
-		}
-	}
 	file, _ := os.ReadFile(folder.Path(votesFile)) // there may be no last time
 	if gob.NewDecoder(bytes.NewReader(file)).Decode(&s.records) != nil {
 		clear(s.records)
@@ -161,7 +153,7 @@ func (s *store) keepOnly(q questionSet) {
 // stored nor done. If it does not answer, its earlier votes stay.
 func (s *store) predictions(ctx context.Context, v *team.View, q questionSet, m *team.Member, given []ml.Row, done []bool) map[uint64]ml.Prediction {
 	from := source{m.ID, q.name, m.Copy != nil}
-	now := record{Model: checksum(m.Card.Card, v.Self.Names.List, s.table), Version: m.Version, Votes: map[uint64]ml.Prediction{}}
+	now := record{Model: checksum(m.Card.Card, v.Self.Names.List), Version: m.Version, Votes: map[uint64]ml.Prediction{}}
 	if from.Copy {
 		now.Version = crc32.ChecksumIEEE(m.Copy.File)
 	}

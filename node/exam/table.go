@@ -35,7 +35,7 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, erro
 	inTable = inTable[:min(len(inTable), mostRows)]
 	q := questionSet{name: "table", Rows: e.tableRows(v, inTable)}
 	for _, row := range inTable {
-		q.keys = append(q.keys, uint64(row))
+		q.keys = append(q.keys, e.heldOut.Key(row))
 	}
 	q.heldOut = func(ctx context.Context, m *team.Member) ([]ml.Prediction, error) {
 		return e.heldOut.Of(ctx, m, inTable)

@@ -50,7 +50,7 @@ func AskOne(ctx context.Context, view *team.View, id string, asked rows.Rows, he
 	if err != nil {
 		return nil, fmt.Errorf("%s does not answer: %w", m.Name, err)
 	}
-	if lacks, isBlind := m.Needs.Lacks(given); isBlind && ballots[0].Abstain == "" {
+	if lacks, blind := m.Needs.Lacks(given); blind > 0 && ballots[0].Abstain == "" {
 		notes = append(notes, blindText(lacks[:1]))
 	}
 	answer := ""

@@ -194,9 +194,11 @@ func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []m
 	case !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Abstain == "" }):
 		v.outcome, v.reason = api.Abstain, ballots[0].Abstain
 	default:
-		v.lacks, v.isBlind = m.Needs.Lacks(given)
+		var blind float64
+		v.lacks, blind = m.Needs.Lacks(given)
+		v.isBlind = blind > 0
 		for k := range ballots {
-			ballots[k].Blind = v.isBlind
+			ballots[k].Blind = blind
 		}
 	}
 	return v

@@ -68,26 +68,34 @@ func (p *Profile) Misfit(other *Profile) (column string, lacks bool) {
 // Lacks names a column that the member may rely on, and that questions with these columns don't have.
 func (p *Profile) Lacks(asked rows.Names) string {
 	const mostSpare = 10 // many columns that each tell little can tell much together
-	lacking := 0
-	for j, c := range p.Columns {
-		isDummyOf := func(name string) bool {
-			return strings.HasPrefix(ml.ColumnKey(c.Name), ml.ColumnKey(name)) && p.Names.Find(name) < 0 && p.Names.Has(name)
-		}
-		if asked.Has(c.Name) || slices.ContainsFunc(asked.List, isDummyOf) {
-			continue
-		}
-		lacking++
-		if _, isSpare := slices.BinarySearch(p.Spare, j); !isSpare || lacking > mostSpare {
-			return c.Name
+	for n, j := range p.Lacking(asked) {
+		if _, isSpare := slices.BinarySearch(p.Spare, j); !isSpare || n == mostSpare {
+			return p.Columns[j].Name
 		}
 	}
 	return ""
 }
 
+// Lacking returns the places of all columns of the member that questions with these columns don't have.
+func (p *Profile) Lacking(asked rows.Names) (places []int) {
+	for j, c := range p.Columns {
+		isDummyOf := func(name string) bool {
+			return strings.HasPrefix(ml.ColumnKey(c.Name), ml.ColumnKey(name)) && p.Names.Find(name) < 0 && p.Names.Has(name)
+		}
+		if !asked.Has(c.Name) && !slices.ContainsFunc(asked.List, isDummyOf) {
+			places = append(places, j)
+		}
+	}
+	return places
+}
+
 // differ reports whether the told cards of two members have other values in a column, although their rows correspond.
 func differ(a, b ml.Column) bool {
 	const rounding = 0.15 // of a range: a told card has two digits of it
+	const mostTells = 5   // percent: a column that tells so much more or less of the answer was edited
 	switch {
+	case a.Tells > 0 && b.Tells > 0 && max(a.Tells-b.Tells, b.Tells-a.Tells) > mostTells:
+		return true
 	case a.Text != b.Text:
 		return a.Date == "" && b.Date == "" // a notebook has its dates as texts
 	case a.Text:

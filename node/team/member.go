@@ -138,6 +138,9 @@ func (m Member) By(c *Copy) *Member {
 // SharesTask reports whether the member is known to predict the same as this node.
 func (m *Member) SharesTask() bool { return m.Profile != nil && m.OtherTask == "" }
 
+// HasRestartedSince reports whether the member's node has started again. Versions begin at random and count up.
+func (m *Member) HasRestartedSince(version uint32) bool { return m.Version-version > 1000 }
+
 // CanVote reports whether the member, or its copy, can vote now.
 func (m *Member) CanVote() bool {
 	return m.Model != nil && (m.Online || m.Copy != nil)

@@ -126,6 +126,9 @@ func (t *Team) Await(ctx context.Context, good func(*View) bool) *View {
 	}
 }
 
+// Context ends with Close.
+func (t *Team) Context() context.Context { return t.ctx }
+
 // Go does some work of a feature in the background. Its context ends with Close.
 func (t *Team) Go(work func(context.Context)) { t.working.Go(func() { work(t.ctx) }) }
 

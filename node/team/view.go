@@ -141,8 +141,8 @@ func (f Facts) member(where cluster.Member) *Member {
 		return m
 	}
 	m.chooseLentModel(f.Copies[m.ID], p)
-	// Versions begin at random and count up. A node that has started again may have other columns and labels.
-	if m.restarted = m.Awaited && m.Version-p.version > 1000; m.restarted && m.Copy == nil {
+	m.restarted = m.Awaited && m.HasRestartedSince(p.version) // then it may have other columns and labels
+	if m.restarted && m.Copy == nil {
 		m.Lent = nil
 		return m
 	}

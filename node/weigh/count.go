@@ -17,12 +17,12 @@ type Factors struct {
 // Weigh gives a vote its weight by one of the methods of package api. Questions and exams both weigh here.
 func Weigh(method string, b vote.Ballot, f Factors) vote.Ballot {
 	b.Weight, b.Mine, b.Coded = 1, f.Mine, f.Coded
-	if b.Blind && f.IfBlind > 0 {
+	if b.Blind > 0 && f.IfBlind > 0 {
 		f.Trust = min(f.Trust, f.IfBlind)
 	}
 	switch method {
 	case api.Auto:
-		b.Weight = f.Trust * f.Knows * (1 - b.Unread)
+		b.Weight = f.Trust * f.Knows * (1 - max(b.Unread, b.Blind))
 	case api.Learnt:
 		b.Weight = f.Trust
 	}

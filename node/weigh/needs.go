@@ -53,9 +53,9 @@ func (n Needs) Unread(row ml.Row) (part float64) {
 // blindFrom is which part of its lead over a fixed answer a model must lose, so that its answers are not clear.
 const blindFrom = 0.3
 
-// Lacks names a few columns that no row has a known value for, the most needed first, and says whether the model is
-// blind without them.
-func (n Needs) Lacks(rows []ml.Row) (names []string, isBlind bool) {
+// Lacks names a few columns that no row has a known value for, the most needed first. If the model is blind without
+// them, it also returns which part of its lead it loses.
+func (n Needs) Lacks(rows []ml.Row) (names []string, blind float64) {
 	var lacking []int
 	loss := 0.0
 	for j := range n.columns {
@@ -73,7 +73,10 @@ func (n Needs) Lacks(rows []ml.Row) (names []string, isBlind bool) {
 	for _, j := range lacking[:min(len(lacking), ml.MostNamed)] {
 		names = append(names, n.columns[j].Name)
 	}
-	return names, loss >= blindFrom
+	if loss < blindFrom {
+		return names, 0
+	}
+	return names, min(loss, 1-Hardly)
 }
 
 func canRead(c *ml.Column, v ml.Value) bool {

@@ -9,7 +9,7 @@ from ._advice import CONTROL, in_python
 from ._answers import answers_of
 from ._cells import names_of, rows_of, word
 
-NEEDS_NEW_ROWS = {"too_good", "lacks_column", "other_values", "knows_part", "not_asked"}  # codes of findings
+NEEDS_NEW_ROWS = {"too_good", "lacks_column", "other_values", "knows_part", "not_asked", "few_in_common"}  # codes
 NEW_ROWS = "To measure with new rows here: node.evaluate(X_new, y_new)"
 ANSWER = "the right answer"
 

@@ -49,20 +49,21 @@ var (
 var (
 	Offline     = Kind{"offline", "offline"}
 	Fitting     = Kind{"fitting", "still fitting the folds"}
-	NotAsked    = Kind{"not_asked", "not measured, with other rows and no lent copy"}
+	NotAsked    = Kind{"not_asked", "not measured: has other rows than you, and has lent no copy"}
 	NoAnswer    = Kind{"no_answer", "no answer to any row"}
 	Untestable  = Kind{"untestable", "cannot be tested on rows that it has learnt from"}
 	ByCopy      = Kind{"by_copy", "voted by its copy, which cannot tell whether it has learnt from these rows"}
 	OtherRows   = Kind{"other_rows", "has another table. If that has some of your rows in another form, it looks too good here"}
-	Reported    = Kind{"reported", "held-out votes as reported by its owner"}
-	KnowsPart   = Kind{"knows_part", "has learnt from some of these rows, with other columns or digits. It takes new rows to measure it"}
-	LacksColumn = Kind{"lacks_column", `not measured: it may rely on {{printf "%.40s" .column}}, which your rows lack. ` + newRows}
-	OtherValues = Kind{"other_values", `not measured: it has your rows with other values in {{printf "%.40s" .column}}. ` + newRows}
-	TooGood     = Kind{"too_good", "too good to be true: it may know the answers of these rows. " + newRows}
+	FewInCommon = Kind{"few_in_common", "no rank: of this large table, only a few rows were held out both there and here. " + newRows}
+	Reported    = Kind{"reported", "held-out votes as reported by its owner. They earn no extra weight until new rows confirm them"}
+	KnowsPart   = Kind{"knows_part", "has learnt from some of these rows, with other columns or digits. " + newRows}
+	LacksColumn = Kind{"lacks_column", `not measured: may rely on {{printf "%.40s" .column}}, which your rows lack. ` + newRows}
+	OtherValues = Kind{"other_values", `not measured: has your rows, with other values in {{printf "%.40s" .column}}. ` + newRows}
+	TooGood     = Kind{"too_good", "too good to be true, and may know the answers of these rows. " + newRows}
 	Refuted     = Kind{"refuted", "much worse on new rows than on your table, so only new rows measure it"}
 )
 
-const newRows = "To settle it, give 50 or more rows that nobody has learnt from to caucus label or caucus evaluate"
+const newRows = "To settle this, measure with a file of 50 or more new rows"
 
 // What the team is worth on the own rows.
 var (

@@ -13,6 +13,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/fit"
 	"caucus/node/api"
 	"caucus/node/team"
 )
@@ -56,8 +57,15 @@ func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) (
 		return nil, fmt.Errorf("ask for the held-out votes at up to %d places", most)
 	}
 	proof := h.proof(from, r.InOrder)
-	if proof == nil || !hmac.Equal(r.Proof, proof) || r.InOrder && !h.hasColumns(ctx, from) {
-		return nil, errors.New("you don't have the table of this node")
+	if proof == nil || !hmac.Equal(r.Proof, proof) {
+		return nil, errOtherTable
+	}
+	own := h.own.Load()
+	if r.InOrder {
+		var err error
+		if own, err = h.votesFor(ctx, from); err != nil {
+			return nil, err
+		}
 	}
 	votes := make([]ml.Prediction, len(r.Places))
 	for k, row := range r.Places {
@@ -67,16 +75,48 @@ func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) (
 		if !r.InOrder {
 			row = h.places().rows[row]
 		}
-		votes[k] = h.ownVote(row)
+		votes[k] = own.of(row)
 	}
 	return team.EncodePredictions(votes), nil
 }
 
-// hasColumns reports whether a member has the columns that the own model relies on. Else the votes would tell of them.
-func (h *Votes) hasColumns(ctx context.Context, id identity.ID) bool {
+var errOtherTable = errors.New("you don't have the table of this node")
+
+// votesFor returns the held-out votes for a member with the same answers. If it lacks spare columns, the folds are fitted
+// again, and answer without these. Else it could work out their cells from the votes.
+func (h *Votes) votesFor(ctx context.Context, id identity.ID) (*byRow, error) {
 	v := h.team.Await(ctx, func(v *team.View) bool { return v.Member(id) == nil || !v.Member(id).Awaited })
 	m := v.Member(id)
-	return m != nil && m.MatchOf(v.Self.Profile) >= team.SameOrder
+	if m == nil || m.MatchOf(v.Self.Profile) < team.SameOrder {
+		return nil, errOtherTable
+	}
+	lacking := v.Self.Lacking(m.Names)
+	model, _ := v.Self.Model.(*fit.Model)
+	if lacking == nil || !model.LearntFrom(h.Table) { // a notebook's spare columns are not in its table
+		return h.own.Load(), nil
+	}
+	h.refitting.Lock()
+	defer h.refitting.Unlock()
+	const mostKept = 30
+	key := fmt.Sprint(lacking)
+	if votes := h.refitted[key]; votes != nil {
+		return votes, nil
+	} else if len(h.refitted) == mostKept {
+		clear(h.refitted)
+	}
+	without := func(row int) ml.Row {
+		values := h.Table.Row(row)
+		for _, j := range lacking {
+			values[j] = ml.Value{}
+		}
+		return values
+	}
+	unseen, err := fit.UnseenAnswers(h.team.Context(), h.Table, model, without) // it may take longer than the member waits
+	if err != nil {
+		return nil, err
+	}
+	h.refitted[key] = newByRow(unseen.Rows, unseen.Blurred)
+	return h.refitted[key], nil
 }
 
 // Of returns the held-out votes of this node, or of a member with the same table, for some rows of the own one.
@@ -84,7 +124,7 @@ func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Pr
 	self := h.team.Now().Self.ID
 	if m.ID == self {
 		for _, row := range rows {
-			all = append(all, h.ownVote(row))
+			all = append(all, h.own.Load().of(row))
 		}
 		return all, nil
 	}

@@ -39,7 +39,10 @@ type Votes struct {
 	Config
 	team   *team.Team
 	hashes team.TableHashes
-	own    atomic.Pointer[map[int]ml.Prediction] // by row; nil while there are none
+	own    atomic.Pointer[byRow] // nil while there are none
+
+	refitting sync.Mutex
+	refitted  map[string]*byRow // by the columns that they lack: see votesFor
 
 	// These are made at their first use: that takes a second for a large table.
 	places func() places
@@ -57,7 +60,7 @@ func Start(t *team.Team, c Config) *Votes {
 		}
 		return nil
 	}
-	h, card := &Votes{Config: c, team: t}, self.Model.Card()
+	h, card := &Votes{Config: c, team: t, refitted: map[string]*byRow{}}, self.Model.Card()
 	h.places = sync.OnceValue(func() places { return newPlaces(c.Table) })
 	h.index = sync.OnceValue(func() *index { return newIndex(c.Table, card) })
 	h.byLook = sync.OnceValue(h.sortByLook)
@@ -71,11 +74,7 @@ func Start(t *team.Team, c Config) *Votes {
 	switch {
 	case model.LearntFrom(c.Table):
 		unseen, _ := fit.UnseenAnswers(context.Background(), c.Table, model, nil) // it has them already
-		own := map[int]ml.Prediction{}
-		for k, row := range unseen.Rows {
-			own[row] = unseen.Answers[k]
-		}
-		h.own.Store(&own)
+		h.own.Store(newByRow(unseen.Rows, unseen.Answers))
 		t.SetFolds(team.FoldsReady)
 	case c.Given != nil:
 		t.SetFolds(team.FoldsSoon)
@@ -95,7 +94,7 @@ func (h *Votes) receive(ctx context.Context) {
 		h.team.SetFolds("")
 		return
 	}
-	own := map[int]ml.Prediction{}
+	own := byRow{}
 	for row, p := range given.Votes {
 		if p.Abstain == "" {
 			own[row] = p
@@ -118,10 +117,24 @@ func (h *Votes) ByPlace(rows []int) []int {
 	return slices.SortedFunc(slices.Values(rows), func(a, b int) int { return cmp.Compare(of[a], of[b]) })
 }
 
-// ownVote returns the held-out vote for a row of the table, or says that there is none.
-func (h *Votes) ownVote(row int) ml.Prediction {
-	if own := h.own.Load(); own != nil {
-		if p, ok := (*own)[row]; ok {
+// Key returns a number for a row of the table that does not depend on the order of the file.
+func (h *Votes) Key(row int) uint64 { return h.places().keys[row] }
+
+// byRow has held-out votes by the row of the table.
+type byRow map[int]ml.Prediction
+
+func newByRow(rows []int, votes []ml.Prediction) *byRow {
+	all := byRow{}
+	for k, row := range rows {
+		all[row] = votes[k]
+	}
+	return &all
+}
+
+// of returns the vote for a row, or says that there is none. votes may be nil.
+func (votes *byRow) of(row int) ml.Prediction {
+	if votes != nil {
+		if p, ok := (*votes)[row]; ok {
 			p.HeldOut, p.Trained = true, false
 			return p
 		}

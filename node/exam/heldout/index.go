@@ -21,7 +21,8 @@ type index struct {
 	card                          ml.Card // has these columns
 	encoder                       *ml.Encoder
 	modelNames, tableNames, names rows.Names
-	own                           grid // of the table
+	own                           grid           // of the table
+	chance                        func() float64 // that a new row is equal to one of the table
 
 	mu   sync.Mutex
 	last *catalog // the parts of a file mostly have one grid
@@ -36,6 +37,7 @@ type encoded struct {
 // A grid says how exactly rows are compared. The zero grid compares all as it is.
 type grid struct {
 	steps   []float64 // to which each number is rounded; +Inf leaves it out
+	hasGaps []bool    // of each number, in the rows that the grid was made of
 	noWords bool
 }
 
@@ -66,6 +68,7 @@ func newIndex(t *dataset.Table, model ml.Card) *index {
 		sample = append(sample, x.encodeOwn(row))
 	}
 	x.own = x.gridOf(sample)
+	x.chance = sync.OnceValue(func() float64 { return x.catalog(x.own).chance })
 	return x
 }
 
@@ -81,21 +84,37 @@ func (x *index) encodeOwn(row int) encoded {
 	return x.encode(x.tableNames, []ml.Row{x.table.Row(row)})[0]
 }
 
-// gridOf returns the finest grid on which some rows are known: without the columns that none of them has, and with
-// the digits that they have, or the first six.
+// gridOf returns the grid on which most of some rows are known: with the digits that they have, up to the first six, and
+// without the columns that they lack.
 func (x *index) gridOf(some []encoded) grid {
+	some = slices.DeleteFunc(slices.Clone(some), func(row encoded) bool { return row.numbers == nil })
 	g := grid{noWords: !slices.ContainsFunc(some, func(row encoded) bool { return row.words != nil })}
 	for j := range x.encoder.Sizes() {
-		step, largest := math.Inf(1), 0.0
+		steps, largest, gaps := []float64{}, 0.0, 0
 		for _, row := range some {
-			if row.numbers != nil && !math.IsNaN(row.numbers[j]) {
-				_, decimals, _ := strings.Cut(strconv.FormatFloat(row.numbers[j], 'f', -1, 64), ".")
-				step, largest = min(step, math.Pow10(-len(decimals))), max(largest, math.Abs(row.numbers[j]))
+			if number := math.Abs(row.numbers[j]); math.IsNaN(number) {
+				gaps++
+			} else if number > 0 {
+				steps, largest = append(steps, lastDigit(number)), max(largest, number)
 			}
 		}
-		g.steps = append(g.steps, max(step, math.Pow10(int(math.Log10(largest+1e-300))-5)))
+		slices.Sort(steps)
+		step := 1.0 // if all are 0
+		if 2*gaps > len(some) {
+			step = math.Inf(1)
+		} else if len(steps) > 0 {
+			step = max(steps[len(steps)/2], math.Pow10(int(math.Log10(largest))-5))
+		}
+		g.steps, g.hasGaps = append(g.steps, step), append(g.hasGaps, gaps > 0)
 	}
 	return g
+}
+
+// lastDigit returns what the last digit of a number is worth: 10 for 210, and 0.01 for 6.71.
+func lastDigit(number float64) float64 {
+	digits, exponent, _ := strings.Cut(strconv.FormatFloat(number, 'e', -1, 64), "e")
+	power, _ := strconv.Atoi(exponent)
+	return math.Pow10(power - max(0, len(digits)-len("6.")))
 }
 
 func (g grid) look(row encoded) (look uint64) {
@@ -120,6 +139,9 @@ func (x *index) search(values []ml.Row) (equals [][]entry, _ *catalog) {
 	g := x.gridOf(asked)
 	for j, step := range x.own.steps {
 		g.steps[j] = max(g.steps[j], step)
+		if g.hasGaps[j] != x.own.hasGaps[j] { // one of the two may have filled them
+			g.steps[j] = math.Inf(1)
+		}
 	}
 	c := x.catalog(g)
 	equals = make([][]entry, len(asked))

@@ -60,7 +60,7 @@ func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Predi
 			similar[equals[k][0].look] = true
 		}
 	}
-	rest := len(asked) - unmarkChance(predictions, c.chance)
+	rest := len(asked) - unmarkChance(predictions, x.chance())
 	const unseenTwins = 4 // a small table may have none by luck
 	knowsPart := len(similar) >= max(self.Least, rest/50) && isBeyondChance(len(similar), rest, c.chance+unseenTwins/float64(h.Table.Len()))
 	sent := 0
@@ -83,7 +83,7 @@ func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Predi
 func (h *Votes) sortByLook() map[uint64]ml.Prediction {
 	votes := map[uint64]ml.Prediction{}
 	for _, row := range h.Rows() {
-		p, look := h.ownVote(row), grid{}.look(h.index().encodeOwn(row))
+		p, look := h.own.Load().of(row), grid{}.look(h.index().encodeOwn(row))
 		if first, ok := votes[look]; ok {
 			first.Twins = first.Twins || first.Number != p.Number || !slices.Equal(first.Probabilities, p.Probabilities)
 			p = first

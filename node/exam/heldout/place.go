@@ -9,20 +9,22 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/fit"
 )
 
 // places number the rows of a table by their keys, so that the order of the file does not matter.
 type places struct {
-	rows []int // at each place
-	of   []int // each row
+	rows []int    // at each place
+	of   []int    // each row
+	keys []uint64 // of each row
 }
 
 func newPlaces(t *dataset.Table) places {
-	p, keys := places{make([]int, t.Len()), make([]int, t.Len())}, t.Keys()
+	p := places{make([]int, t.Len()), make([]int, t.Len()), t.Keys()}
 	for row := range p.rows {
 		p.rows[row] = row
 	}
-	slices.SortFunc(p.rows, func(a, b int) int { return cmp.Compare(keys[a], keys[b]) })
+	slices.SortFunc(p.rows, func(a, b int) int { return cmp.Compare(p.keys[a], p.keys[b]) })
 	for place, row := range p.rows {
 		p.of[row] = place
 	}
@@ -97,21 +99,20 @@ func isIrregular(steps []byte) bool {
 	return true
 }
 
-// Spare returns the columns of a model that it is known not to rely on, as team.Card has them: they tell little in its
-// table, and if that was measured, it loses little without them.
-func Spare(model ml.Card, t *dataset.Table) (spare []int) {
+// Spare returns the columns that a model is known not to rely on, as team.Card has them. These are the ones that its
+// table has left out. If it can be fitted again, they are also those that tell little, and without which it loses little.
+func Spare(model ml.Model, t *dataset.Table) (spare []int) {
 	const little = 0.1
-	tells := map[string]int{} // in percent. A column that the table has left out tells nothing
+	card, relies := model.Card(), map[string]bool{}
+	fitted, _ := model.(*fit.Model)
 	for _, c := range t.Columns {
-		tells[c.Name] = cmp.Or(c.Tells, 100) // 0: it was not measured
+		relies[c.Name] = !fitted.LearntFrom(t) || c.Tells == 0 || c.Tells >= 100*little // 0: it was not measured
 	}
-	for k, name := range model.Facts.Relied() {
-		if model.Facts.Relies[k].Loss >= little {
-			tells[name] = 100
-		}
+	for k, name := range card.Facts.Relied() {
+		relies[name] = relies[name] || card.Facts.Relies[k].Loss >= little
 	}
-	for j, c := range model.Columns {
-		if tells[c.Name] < 100*little {
+	for j, c := range card.Columns {
+		if !relies[c.Name] {
 			spare = append(spare, j)
 		}
 	}

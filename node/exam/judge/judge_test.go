@@ -174,7 +174,9 @@ func TestWhatEachOriginMayDo(t *testing.T) {
 		{"a copy that knows my rows", lender("bo", 0.8, 1), 0, "too_good", false, equal, true},
 		{"a model of unknown rows", member{"bo", 0.8, 1, card("onnx", "", "")}, 0, "untestable", false, equal, true},
 		{"my rows without folds", member{"bo", 0.8, 1, card("onnx", "same", "")}, 0, "untestable", false, equal, true},
-		{"a spare column", builtIn("bo", 0.95).with(byOrder(x, ml.Column{Name: "spare"})), 0, "", true, higher, false},
+		{"a cell that gives the answer away", member{"bo", 0.5, 0.99, builtIn("bo", 0.99).card}.with(byOrder(x)), 0, "too_good", false, equal, true},
+		{"reported votes that new rows bear out", reporter("bo", 0.85, 0), 600, "", true, higher, false},
+		{"a spare column", builtIn("bo", 0.85).with(byOrder(x, ml.Column{Name: "spare"})), 0, "", true, higher, false},
 		{"a column that I lack", builtIn("bo", 0.99).with(byOrder(ml.Column{Name: "bill"}, x)), 0, "lacks_column", false, equal, true},
 		{"another unit", builtIn("bo", 0.95).with(byOrder(ml.Column{Name: "x", Min: 2.2, Max: 22})), 0, "other_values", false, equal, true},
 		{"folds that new rows refute", member{"bo", 0.5, 0.99, builtIn("bo", 0.99).card}, 200, "", true, lower, true},
@@ -265,7 +267,11 @@ func TestAFileSettlesItUntilTheVotesChange(t *testing.T) {
 	if onFile, after := board.OfFile(200, false).Members[1], scores(judge.Judge(e))[1]; onFile.Rank != 1 || after.Rank != 1 || after.Counted != 600 {
 		t.Errorf("on the file: %+v\nthen on the table: %+v", onFile, after)
 	}
-	c.members[1].onTable = 1
+	c.view.Voters[1].Version += 1 << 20
+	if s := scores(judge.Judge(e))[1]; s.Origin != "too_good" {
+		t.Errorf("bo has started again, perhaps with another model: %+v", s)
+	}
+	c.view.Voters[1].Version, c.members[1].onTable = 0, 1
 	other := c.evidence(0)
 	if other.Tests = e.Tests; scores(judge.Judge(other))[1].Origin != "too_good" {
 		t.Error("another model of bo is believed, too")

@@ -26,13 +26,10 @@ func OnTable(m *team.Member) vote.Origin {
 func AskByPlace(m *team.Member) bool { return m.Match >= team.SameOrder && m.HasFolds() }
 
 func heldOutBy(m *team.Member) vote.Origin {
-	switch {
-	case m.Folds == team.FoldsReported:
+	if m.Folds == team.FoldsReported {
 		return vote.Reported
-	case m.IsBuiltIn():
-		return vote.HeldOut
 	}
-	return vote.Cloned
+	return vote.HeldOut
 }
 
 // OriginOf returns the origin of a vote. told is the one that its member has given it.

@@ -8,6 +8,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/cluster/identity"
+	"caucus/node/team"
 	"caucus/node/weigh"
 	"caucus/node/weigh/vote"
 )
@@ -37,7 +38,7 @@ func (s Standing) origin(o vote.Origin) vote.Origin {
 	case s == refuted && isClaim(o):
 		return vote.Refuted
 	case s == confirmed && o == vote.Reported:
-		return vote.Cloned
+		return vote.Confirmed
 	}
 	return o
 }
@@ -46,10 +47,17 @@ func (s Standing) origin(o vote.Origin) vote.Origin {
 func isClaim(o vote.Origin) bool { return o != vote.NewRow && o.May(vote.Rank) }
 func isNew(o vote.Origin) bool   { return o == vote.NewRow }
 
-// A Test is what the new rows of a file have settled. It holds while the member has the same error on the own table.
+// A Test is what the new rows of a file have settled about a member.
 type Test struct {
 	Standing Standing `json:"standing"`
-	Loss     float64  `json:"loss"`
+	Loss     float64  `json:"loss"`    // on the own table: with another one, these are other votes
+	Version  uint32   `json:"version"` // of the member
+}
+
+// holds reports whether a test is about the votes of now. A member that has started again may have the old votes and
+// a new model, so it is no longer confirmed.
+func (t Test) holds(m *team.Member, loss float64) bool {
+	return math.Abs(t.Loss-loss) <= 1e-9*loss && (t.Standing == refuted || !m.Online || !m.HasRestartedSince(t.Version))
 }
 
 // losses has for some rows whether a label is wrong (1 or 0), or how far off a number is. It is NaN without a vote.
@@ -111,7 +119,7 @@ type claim struct {
 	rows      []Row
 	losses    losses
 	reference losses  // of the own model out of fold, or else of the baseline
-	expected  float64 // the lesser of the reference and the member's own figure
+	expected  float64 // the loss of the reference. If it is too good, its own figure may be less
 	isTooGood bool
 }
 
@@ -133,22 +141,35 @@ func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 		}
 		c.reference = append(c.reference, row.lossOf(b))
 	}
-	m, gain := e.View.Voters[voter], c.reference.minus(c.losses).sample()
-	here := c.reference.sample().mean - gain.mean
-	c.expected = c.reference.sample().mean
-	switch {
-	case !c.has(voter, vote.Doubt):
-		return c
-	case m.IsBuiltIn() && m.Number != nil && m.Number.Error > 0:
-		c.expected = min(c.expected, m.Number.Error)
-	case m.IsBuiltIn() && m.Accuracy > 0:
-		c.expected = min(c.expected, 1-m.Accuracy)
-	case baseline.sample().rows > 0: // the figure of a notebook would come from the same clones
-		c.expected = min(c.expected, baseline.sample().mean)
+	gain, reference := c.reference.minus(c.losses).sample(), c.reference.sample().mean
+	expected := reference
+	if own, ok := ownFigure(e.View.Voters[voter]); ok {
+		expected = min(expected, own)
+	} else if auto := baseline.sample(); auto.rows > 0 {
+		expected = min(expected, auto.mean)
 	}
-	matters := c.expected-here > gain.mean/20 // else nearly all of its lead is explained
-	c.isTooGood = here < farBetter*c.expected && gain.isAboveZero() && matters
+	here := reference - gain.mean
+	matters := expected-here > gain.mean/20 // else nearly all of its lead is explained
+	c.isTooGood = c.has(voter, vote.Doubt) && here < farBetter*expected && gain.isAboveZero() && matters
+	c.expected = reference
+	if c.isTooGood {
+		c.expected = expected
+	}
 	return c
+}
+
+// ownFigure returns the loss on the card of a member, if that shows what to expect. That of a notebook comes from the
+// votes that are in doubt. So does that of who has the own answers in other cells, which may give them away.
+func ownFigure(m *team.Member) (loss float64, ok bool) {
+	switch {
+	case m.Profile == nil || !m.IsBuiltIn() || m.Match == team.SameOrder:
+		return 0, false
+	case m.Match == team.SameCells: // the folds of Caucus on the very same cells: any loss can be true
+		return 0, true
+	case m.Number != nil:
+		return m.Number.Error, m.Number.Error > 0
+	}
+	return 1 - m.Accuracy, m.Accuracy > 0
 }
 
 // NeedsBaseline reports whether auto must be fitted on the own table: to stand in for the own model, or to show what to
@@ -159,11 +180,12 @@ func (e *Evidence) NeedsBaseline(file []Row) bool {
 		return false
 	}
 	for j, c := range e.claims(file) {
-		if c.isTooGood && !e.View.Voters[j].IsBuiltIn() {
+		if _, ok := ownFigure(e.View.Voters[j]); c.isTooGood && !ok {
 			return true
 		}
 	}
-	return OnTable(e.View.Self) != vote.HeldOut
+	self := e.View.Self
+	return !self.HasFolds() || !self.IsBuiltIn() && len(e.View.Voters) > 1 // alone, a notebook fools nobody else
 }
 
 // review returns the standing of each voter. file has the rows of a file that is being measured, or is nil.
@@ -173,8 +195,9 @@ func (e *Evidence) review(file []Row) []Standing {
 		if c.isTooGood {
 			standings[j] = tooGood
 		}
-		if test := e.Tests[e.View.Voters[j].ID]; math.Abs(test.Loss-e.lossOnTable(j)) <= 1e-9*test.Loss {
-			standings[j] = cmp.Or(test.Standing, standings[j])
+		m := e.View.Voters[j]
+		if test, ok := e.Tests[m.ID]; ok && test.holds(m, e.lossOnTable(j)) {
+			standings[j] = test.Standing
 		}
 	}
 	for _, rows := range [][]Row{slices.Concat(e.Taught, e.Labelled), file} {
@@ -203,7 +226,7 @@ func (e *Evidence) settledBy(file []Row) map[identity.ID]Test {
 	tests := map[identity.ID]Test{}
 	for j, standing := range settle(e.claims(file), file) {
 		if onTable := e.lossOnTable(j); standing != "" && !math.IsNaN(onTable) {
-			tests[e.View.Voters[j].ID] = Test{standing, onTable}
+			tests[e.View.Voters[j].ID] = Test{standing, onTable, e.View.Voters[j].Version}
 		}
 	}
 	return tests
@@ -226,7 +249,7 @@ func settle(claims []claim, rows []Row) []Standing {
 		case onNew[j].sample().rows < weigh.LeastRows || !c.isTooGood && !c.has(j, vote.LowerTrust):
 		case w >= 0 && isRefuted(lossesOf(c.rows, witnesses[w], isClaim).minus(c.losses), onNew[witnesses[w]].minus(onNew[j])):
 			settled[j] = refuted
-		case c.has(j, vote.Doubt) && c.holdsFor(onNew[j], onNew[0]):
+		case (c.isTooGood || !c.has(j, vote.RaiseTrust)) && c.holdsFor(onNew[j], onNew[0]):
 			settled[j] = confirmed
 		}
 	}
@@ -253,6 +276,9 @@ func (c claim) holdsFor(its, own losses) bool {
 		harder = ratio
 	}
 	fits := onNew.mean <= harder*(claimed.mean+surely*claimed.noise(onNew.rows))
+	if claimed.mean >= c.expected || math.IsNaN(c.expected) { // it claims no lead
+		return fits
+	}
 	isWorseThanOwn := own.minus(its).sample().mean < 0
 	return fits && !isWorseThanOwn && onNew.mean < min((claimed.mean+c.expected)/2, c.expected-reference.noise(onNew.rows))
 }

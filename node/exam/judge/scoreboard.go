@@ -146,7 +146,7 @@ func (b *Board) finish(about finding.Kind, of int, onTable bool, byCopy func(*te
 		}
 		if s.Counted > 0 {
 			measured++
-			allUnseen = allUnseen && s.Note == "" && (m.IsBuiltIn() || m.Digest != "") // others cannot tell
+			allUnseen = allUnseen && s.Note == "" && b.origins[j][vote.NewRow] == 0 // a member may have such rows in another form
 		}
 	}
 	var abouts []api.ExamFinding
@@ -191,6 +191,8 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 		return finding.ByCopy, nil
 	case counts[vote.Reported] > 0 && s.Rank > 0:
 		return finding.Reported, nil
+	case origin == vote.Learnt && s.Counted > 0 && AskByPlace(m):
+		return finding.FewInCommon, nil
 	case len(counts) > 0:
 		return notesOn[origin], nil
 	case OnTable(m) == vote.OtherRows && onTable && m.Lent == nil:

@@ -6,9 +6,9 @@ type Origin uint8
 // The origins. A member itself says only NewRow, HeldOut, Learnt or KnowsPart. An exam finds the others.
 const (
 	NewRow       Origin = iota // the row is not in the asker's table, and the member does not know it
-	HeldOut                    // out of fold, by the folds of Caucus
-	Cloned                     // out of fold, by clones of a notebook's model
+	HeldOut                    // out of fold, by the folds of Caucus or by checked clones in a notebook
 	Reported                   // out of fold, as its owner says
+	Confirmed                  // the same, and new rows bear that out
 	SharedRow                  // out of fold on a row of the asker's table, by a member whose other rows differ
 	OtherRows                  // on a row of the asker's table, by a member with another table, or by its copy
 	GroupMean                  // on the mean of a group, in place of the row
@@ -40,9 +40,9 @@ var origins = [...]struct {
 	learnt bool
 }{
 	NewRow:       {"new_row", Rank | RaiseTrust | LowerTrust | Answer, false},
-	HeldOut:      {"held_out", Rank | RaiseTrust | LowerTrust | Answer, true},
-	Cloned:       {"cloned", Rank | RaiseTrust | LowerTrust | Answer | Doubt, true},
+	HeldOut:      {"held_out", Rank | RaiseTrust | LowerTrust | Answer | Doubt, true},
 	Reported:     {"reported", Rank | LowerTrust | Answer | Doubt, true},
+	Confirmed:    {"confirmed", Rank | RaiseTrust | LowerTrust | Answer, true},
 	SharedRow:    {"shared_row", Rank | Answer | Doubt, true},
 	OtherRows:    {"other_rows", Rank | Answer | Doubt, false},
 	GroupMean:    {"group_mean", Answer, false},

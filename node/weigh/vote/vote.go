@@ -17,7 +17,7 @@ type Ballot struct {
 
 	Weight float64 // of this member among all that were asked; ignored by Majority
 	Unread float64 // which part of what its model needs was not in the row
-	Blind  bool    // no row of the question has a column on which its model relies
+	Blind  float64 // which part of its lead is lost, if no row of the question has a column that its model relies on
 	Table  int     // the same for members that have learnt from the same rows; 0: nobody else has them
 	Pool   int     // the same for those of them whose held-out votes count; likewise
 	Mine   float64 // only of the node that is asked: how far the row counts as one of its own, from 0 to 1
