@@ -112,17 +112,13 @@ func (t *Table) addLooks(pictures []*picture.Likeness) {
 // nearCopies is as together, for pictures that are almost the same. It returns nil if few are.
 func (f *file) nearCopies(t *Table, pictures []*picture.Likeness) []int32 {
 	atOnce := max(200, min(512, 3_000_000/t.Len())) // a large set is searched less closely
-	rows := make([][]int, len(t.Labels))
+	rows, byLabel := make([][]int32, len(t.Labels)), make([][]*picture.Likeness, len(t.Labels))
 	for row, y := range t.Y {
-		rows[y] = append(rows[y], row)
+		rows[y], byLabel[y] = append(rows[y], int32(row)), append(byLabel[y], pictures[row])
 	}
 	units, copies := make([]int32, t.Len()), 0
 	var fewScenes []string
-	for y, ofLabel := range rows {
-		some := make([]*picture.Likeness, len(ofLabel))
-		for i, row := range ofLabel {
-			some[i] = pictures[row]
-		}
+	for y, some := range byLabel {
 		scenes, sizes := picture.Scenes(some, atOnce), make([]int, len(some))
 		for _, first := range scenes {
 			sizes[first]++
@@ -135,7 +131,7 @@ func (f *file) nearCopies(t *Table, pictures []*picture.Likeness) []int32 {
 			if first != i {
 				copies++
 			}
-			units[ofLabel[i]] = int32(ofLabel[first])
+			units[rows[y][i]] = rows[y][first]
 		}
 		slices.Sort(sizes)
 		if n := len(some); n >= 6 && sizes[n-1]+sizes[n-2] > most {

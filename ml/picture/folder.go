@@ -32,7 +32,7 @@ func HasEnding(name string) bool {
 func isHidden(name string) bool { return strings.HasPrefix(name, ".") || name == "__MACOSX" }
 
 // All returns the pictures in a folder and below it. Of a file, it returns that.
-func All(root string) (files []File, err error) {
+func All(root string) ([]File, error) {
 	if !IsFolder(root) {
 		return []File{{Path: root}}, nil
 	}

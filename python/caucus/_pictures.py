@@ -38,7 +38,7 @@ class PictureModel:
         for name in (name for name, value in for_tables.items() if value is not None):
             raise ValueError(f"{name} is for tables: leave it out, or give the rows of the model as X")
         if folder is not None and not os.path.isdir(folder) and not zipfile.is_zipfile(folder):
-            raise ValueError(f"there is no folder {folder}. X is a folder or zip file of pictures, or the rows of a table")
+            raise ValueError(f"there is no folder {folder}. X is a folder or zip of pictures, or the rows of a table")
         self.call = getattr(model, "predict", model)
         made_up = Image.radial_gradient("L").convert("RGB")
         self.trial_rows = [["data:," + base64.b64encode(file_of(made_up, True)).decode()]]
