@@ -22,6 +22,11 @@ func (p *Profile) HasFolds() bool {
 // SetFolds tells the others whether the model of this node has held-out votes.
 func (t *Team) SetFolds(folds string) { t.changeCard(func(p *Profile) { p.Folds = folds }) }
 
+// SetFacts puts on the own card what held-out votes have shown, as far as that may be told.
+func (t *Team) SetFacts(facts *ml.Facts) {
+	t.changeCard(func(p *Profile) { p.Facts = ml.Card{Facts: facts}.Told(p.Least).Facts })
+}
+
 // TableHashes are what the digests on the own card are made of. Each is nil if it could be guessed.
 type TableHashes struct{ Cells, Order []byte }
 

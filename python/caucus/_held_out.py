@@ -16,6 +16,7 @@ from typing import Any
 from . import _folds
 from ._agreement import Trial, Vote, loss, orders_of, why_too_good, why_unrelated, with_labels_in_order
 from ._answers import as_list
+from ._rare import facts_if_missed
 
 FOLDS = 5
 FIRST_FOLD = 15.0  # seconds. If the first fold takes longer, it is stopped
@@ -63,12 +64,12 @@ class HeldOut:
 
     def _get(self, units: list[int] | None) -> dict[str, Any]:
         if self.reported:
-            return {"votes": _for_node(self.voter, self.reported), "reported": True}
+            return {**self._message(self.reported), "reported": True}
         try:
             votes = self._fit(_deal(self.voter, units))
             objection = why_too_good(self.voter, self._trials(votes))
             if not objection:
-                return {"votes": _for_node(self.voter, votes)}
+                return self._message(votes)
             warnings.warn(f"The model votes, but its clones do not count: {objection} {ADVICE}")
             return {}
         except Warning as e:  # this notebook makes errors of them
@@ -78,6 +79,9 @@ class HeldOut:
         if not self.closed:
             print(f"The model votes, but cannot be tested on its own rows: {why}. {ADVICE}")
         return {}
+
+    def _message(self, votes: list[Vote]) -> dict[str, Any]:
+        return {"votes": _for_node(self.voter, votes), "facts": facts_if_missed(self.voter, votes)}
 
     def _fit(self, folds: list[list[int]]) -> list[Vote]:
         votes: list[Vote] = [NO_VOTE] * len(self.voter.right)

@@ -12,6 +12,7 @@ from typing import Any
 
 import numpy
 import pandas
+from sklearn.ensemble import RandomForestClassifier
 from sklearn.linear_model import LinearRegression, LogisticRegression
 
 import caucus
@@ -66,6 +67,12 @@ class Missing(unittest.TestCase):
             for asked in node, teammate:
                 said = warned(lambda: caucus.Classifier(asked).predict(X[:14]))
                 self.assertEqual(f'{node.name} finds 0 of 31 ("ill")' in said, is_missed, said)
+
+    def test_a_forest_that_finds_only_the_patients_that_it_has_learnt(self) -> None:
+        node = self.share(RandomForestClassifier(30, random_state=0).fit(X, STATE), STATE, name="forest")
+        model = LogisticRegression(class_weight={"ill": 100}).fit(X, STATE)
+        teammate = self.share(model, STATE, name="bo", join=node.join_link, held_out=False)
+        self.wait_for(lambda: caucus.Classifier(teammate).predict(X[:14]), 'of 31 ("ill")')
 
 
 unittest.main()

@@ -25,6 +25,7 @@ import (
 type Given struct {
 	Votes    []ml.Prediction `json:"votes"`    // one for each row of its table; nil if there are none
 	Reported bool            `json:"reported"` // its owner has made them
+	Facts    *ml.Facts       `json:"facts"`    // only if they miss most rare cases
 }
 
 // Config says what a node has. Without a table, the rest is not needed.
@@ -101,6 +102,9 @@ func (h *Votes) receive(ctx context.Context) {
 		}
 	}
 	h.own.Store(&own)
+	if given.Facts != nil && given.Facts.IsSound() {
+		h.team.SetFacts(given.Facts)
+	}
 	if given.Reported {
 		h.team.SetFolds(team.FoldsReported)
 	} else {
