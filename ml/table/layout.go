@@ -107,8 +107,12 @@ func (t *Reader) openText(in *bufio.Reader) error {
 		return err
 	}
 	rows := newTextRows(text)
-	if start, _ := rows.buffer.Peek(64 << 10); jsonStart.Match(start) {
+	start, _ := rows.buffer.Peek(64 << 10)
+	if jsonStart.Match(start) {
 		return t.openJSON(rows, bytes.ContainsRune(start, '\n'))
+	}
+	if first, _, _ := bytes.Cut(start, []byte("\n")); t.layout.Clean && !bytes.ContainsAny(first, string(rows.separator)+`"`) {
+		rows.separator = ',' // one column, whose cells may have any sign
 	}
 	names, err := rows.wekaNames()
 	if err != nil {

@@ -158,3 +158,10 @@ func TestNoFileFillsTheMemory(t *testing.T) {
 		t.Errorf("a zip file: %v", err)
 	}
 }
+
+func TestTheCellsOfOneCleanColumnMayHaveAnySign(t *testing.T) {
+	lines, _, err := read(strings.NewReader("picture\na;b.jpg\nc|d.jpg\ne;f.jpg\n"), table.Layout{Clean: true})
+	if err != nil || len(lines) != 4 || lines[1] != "a;b.jpg" {
+		t.Errorf("got %q, %v", lines, err)
+	}
+}

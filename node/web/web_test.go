@@ -101,7 +101,7 @@ func TestWhoeverKnowsSuchRowsCountsMore(t *testing.T) {
 	p.click("#ask")
 	p.see("#answer .asked", "length\u00a015") // the answer before it had the same summary
 	p.see("#answer .summary", "1 of 3 says long")
-	p.see("#answer .banner", "it is only 78 % sure.") // and the two others do not matter
+	p.see("#answer .banner", "The answer is clear.") // the two others do not matter
 	p.see("#answer .votes", "knows such rows")
 
 	// The map has the values of all.
