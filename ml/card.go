@@ -120,6 +120,8 @@ type Column struct {
 
 	Picture bool `json:"picture,omitempty"` // since 0.5.0: it is a number of a picture's look, or as a text the file
 
+	Averaged bool `json:"averaged,omitempty"` // since 0.6.0, of the first number of a look: see picture.For
+
 	Filled int `json:"filled,omitempty"` // since 0.5.0: how many rows have a number. Only the owner has it
 
 	hundredths bool // it is known to have 0.12 for 12%

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"image"
+	"image/png"
 	"math"
 	"net/http"
 	"net/http/httptest"
@@ -189,6 +191,24 @@ func TestStoredPictures(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 	awaitRight(t, cy, "cy", 2, 2)
+}
+
+func TestAStoredModelStillSeesAFineGrain(t *testing.T) {
+	n := startWith(t, release{version: "0.5.0"}.path("grain.caucus"), node.Config{StateRoot: t.TempDir()})
+	stripes := image.NewGray(image.Rect(0, 0, 1536, 1536))
+	for i := range stripes.Pix {
+		if x := i % 8; x == 3 || x == 4 {
+			stripes.Pix[i] = 255
+		}
+	}
+	var file bytes.Buffer
+	if err := png.Encode(&file, stripes); err != nil {
+		t.Fatal(err)
+	}
+	asked := api.Features{List: ml.Row{ml.Text(picture.Inline(file.Bytes()))}}
+	if got := must(n.Consensus(t.Context(), asked, api.Options{})); got.Label != "stripes" {
+		t.Errorf("got %+v", got)
+	}
 }
 
 // For this node, years have passed, or its clock is wrong.

@@ -70,6 +70,7 @@ func ofPictures(files []picture.File, notes []string, o Options) (*Table, error)
 	pictures, leftOut := picture.Each(files, o.Layout.Progress, picture.Read)
 	f := &file{Table: &table.Table{Notes: append(notes, leftOut...)}, options: o}
 	t := &Table{Target: ml.PictureTarget, Columns: picture.LookColumns()}
+	t.Columns[0].Averaged = true
 	var answers []string
 	for i, p := range pictures {
 		if p != nil {

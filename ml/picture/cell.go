@@ -60,6 +60,17 @@ func Shrink(ctx context.Context, cell string) (string, error) {
 	return Inline(p.pixels), nil
 }
 
+type sampledKey struct{}
+
+// For returns a context in which looks are made as a model has learnt them. Release 0.5.0 did not average the pixels
+// of a large picture, so its models may know labels by a grain that the mean lacks.
+func For(ctx context.Context, model ml.Card) context.Context {
+	if len(model.Columns) == lookSize && !model.Columns[0].Averaged {
+		return context.WithValue(ctx, sampledKey{}, true)
+	}
+	return ctx
+}
+
 // Row returns the look of a picture, and behind it its cell: the link, or the pixels if they are needed.
 // If the picture cannot be read, all values are unknown.
 func Row(ctx context.Context, cell string, withPixels bool) (ml.Row, error) {

@@ -57,7 +57,7 @@ func decode(ctx context.Context, file []byte, withPixels bool) (decoded, error) 
 		debug.FreeOSMemory()
 		defer debug.FreeOSMemory()
 	}
-	return decodeNow(file, withPixels)
+	return decodeNow(file, withPixels, ctx.Value(sampledKey{}) != nil)
 }
 
 // measure returns how many pixels a picture has, and how many bytes its decoder needs. It reads only headers.

@@ -64,7 +64,7 @@ func damaged(reason any) error {
 	return fmt.Errorf("it is damaged, or of a rare kind (%v): save it again as JPEG or PNG", reason)
 }
 
-func decodeNow(file []byte, withPixels bool) (p decoded, err error) {
+func decodeNow(file []byte, withPixels, sampled bool) (p decoded, err error) {
 	defer func() {
 		if reason := recover(); reason != nil { // a mistake in a decoder must not stop the node
 			err = damaged(reason)
@@ -84,7 +84,7 @@ func decodeNow(file []byte, withPixels bool) (p decoded, err error) {
 		widenRange(source)
 	}
 	orientation := orientationOf(file, format)
-	p.small = turn(resize(source, lookSide, lookSide, 2), orientation)
+	p.small = turn(resize(source, lookSide, lookSide, 2, sampled), orientation)
 	p.look = lookOf(p.small)
 	if withPixels {
 		p.pixels, err = clean(file, format, source, orientation)
@@ -121,7 +121,7 @@ func clean(file []byte, format string, source image.Image, orientation int) ([]b
 	}
 	result := source
 	if _, isLossy := source.(*image.YCbCr); !stays || isLossy {
-		result = turn(resize(source, max(size.X, 1), max(size.Y, 1), 1), orientation)
+		result = turn(resize(source, max(size.X, 1), max(size.Y, 1), 1, false), orientation)
 	}
 	if _, isGray := source.(*image.Gray); isGray { // a model may expect one channel
 		gray := image.NewGray(result.Bounds())

@@ -9,12 +9,13 @@ import (
 
 // resize returns a picture of another size. What is transparent becomes white. A large one is averaged to twice or
 // four times that size, and then halved: the kernels of package draw would take 200 MB more.
-func resize(source image.Image, width, height, halvings int) *image.RGBA {
+// With sampled, it takes some of the pixels in place of their mean.
+func resize(source image.Image, width, height, halvings int, sampled bool) *image.RGBA {
 	switch size := source.Bounds().Size(); {
 	case size.X <= 2*width && size.Y <= 2*height: // the four nearest pixels leave none out
 	case halvings > 0:
-		source = resize(source, 2*width, 2*height, halvings-1)
-	default:
+		source = resize(source, 2*width, 2*height, halvings-1, sampled)
+	case !sampled:
 		source = average(source, image.Rect(0, 0, width, height))
 	}
 	out := image.NewRGBA(image.Rect(0, 0, width, height))

@@ -65,7 +65,7 @@ func (t *Table) takePictures(p *Part) error {
 	cells := t.Pictures[:p.Len()]
 	t.Pictures = t.Pictures[p.Len():]
 	var problems []error
-	p.Rows, problems = OfPictures(context.Background(), cells, true)
+	p.Rows, problems = OfPictures(picture.For(context.Background(), t.own), cells, true)
 	for i, err := range problems {
 		if err == nil {
 			continue

@@ -86,7 +86,7 @@ func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Featur
 	if err := s.checkLinks(c, cells); err != nil {
 		return rows.Rows{}, err
 	}
-	ctx := c.Request.Context()
+	ctx := picture.For(c.Request.Context(), v.Form.Card.Card)
 	if !s.hasPassword(c.Request) {
 		ctx = picture.FromStranger(ctx)
 	}
