@@ -138,8 +138,13 @@ func TestWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer(t *testing.
 		configs = append(configs, owner(t, fmt.Sprint("seller-", i), houseTable(houses(30, uint64(10+i)), 1)))
 	}
 	for _, n := range runAll(t, t.TempDir(), configs...) {
-		eventually(t, "5 measured", func() string { return fmt.Sprint(reply(t, n, "area=99").Counted, " ", n.Worth().State) })
-		c, worth, sum := reply(t, n, "area=120&year=1970&for=me"), n.Worth(), 0.0
+		var c api.Consensus
+		var worth api.Worth
+		eventually(t, "measured 5 true", func() string {
+			worth, c = n.Worth(), reply(t, n, "area=120&year=1970&for=me")
+			return fmt.Sprint(worth.State, " ", c.Counted, " ", worth == n.Worth())
+		})
+		sum := 0.0
 		for _, v := range c.Votes {
 			sum += v.Weight * *v.Prediction
 		}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -125,13 +126,15 @@ func TestTheSameTableIsKnownAcrossReleases(t *testing.T) {
 	table := clinic(t, 200, plantedRow)
 	ana := newMachine(t).serve(table, "--model", "tree")
 	old := newMachine(t).serveRelease("0.3.0", table, "--model", "tree", "--join", ana.invite)
-	for _, n := range []*node{ana, old} {
-		waitFor(t, n.machine.name+" knows its table", func() bool {
-			team, err := n.Members(t.Context())
-			weights, _ := n.Weights(t.Context())
-			return err == nil && team.Members[0].CopyOf != "" && strings.Contains(weights.Worth.Text, "same")
-		})
-	}
+	waitFor(t, "the old node knows its table", func() bool {
+		team, err := old.Members(t.Context())
+		weights, _ := old.Weights(t.Context())
+		return err == nil && team.Members[0].CopyOf != "" && strings.Contains(weights.Worth.Text, "same")
+	})
+	waitFor(t, "ana knows her table", func() bool {
+		board, _ := ana.Scoreboard(t.Context(), api.Options{})
+		return slices.ContainsFunc(board.Members, func(s api.Score) bool { return s.Origin == "learnt" })
+	})
 }
 
 func TestMembersOnlyGivesAReleasedNodeNothing(t *testing.T) {

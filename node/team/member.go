@@ -138,8 +138,11 @@ func (m Member) By(c *Copy) *Member {
 // SharesTask reports whether the member is known to predict the same as this node.
 func (m *Member) SharesTask() bool { return m.Profile != nil && m.OtherTask == "" }
 
-// HasRestartedSince reports whether the member's node has started again. Versions begin at random and count up.
-func (m *Member) HasRestartedSince(version uint32) bool { return m.Version-version > 1000 }
+// HasRestartedSince reports whether the member's node has started again. Versions begin at random and count up, but news
+// of one may come after that of a later one.
+func (m *Member) HasRestartedSince(version uint32) bool {
+	return min(m.Version-version, version-m.Version) > 1000
+}
 
 // CanVote reports whether the member, or its copy, can vote now.
 func (m *Member) CanVote() bool {
