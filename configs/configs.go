@@ -80,8 +80,10 @@ type Model struct {
 	LLMKeyFile   string
 	FeatureNames []string
 	LabelNames   []string
-	Lend         bool // leave a copy of the model with each teammate
-	Groups       int  // teammates learn where the rows lie, in groups of at least so many; 0: no groups
+	Lend         bool   // leave a copy of the model with each teammate
+	Groups       int    // teammates learn where the rows lie, in groups of at least so many; 0: no groups
+	Test         string // a file or folder with rows on which each member is measured
+	HandOut      bool   // members get the table, but for a hidden test
 }
 
 // Flags declares the settings of m.
@@ -96,6 +98,8 @@ func (m *Model) Flags(fs *pflag.FlagSet) {
 	fs.StringVar(&m.LLMKeyFile, "llm-key-file", "", "`FILE` with the key of the language model (default: OPENAI_API_KEY)")
 	fs.IntVar(&m.Groups, "groups", groups.LeastRows, "teammates learn where your rows lie, in groups of at least `N` rows; 0: no groups")
 	fs.BoolVar(&m.Lend, "lend", false, "leave a copy of your model with each teammate: it votes while you are away")
+	fs.BoolVar(&m.HandOut, "hand-out", false, "give your table to members who have none, but hide 30 % of its rows as a test")
+	fs.StringVar(&m.Test, "test", "", "measure each member on this `FILE` or folder: its rows go to them, and its answers stay here")
 	fs.StringSliceVar(&m.FeatureNames, "feature-names", nil, "`NAMES` of the columns, if the model does not have them")
 	fs.StringSliceVar(&m.LabelNames, "label-names", nil, "`NAMES` of the labels, if the model does not have them")
 }

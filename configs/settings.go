@@ -148,5 +148,5 @@ func absolute(name, value string) string {
 }
 
 func isFile(name string) bool {
-	return slices.Contains([]string{"data", "model-file", "config", "token-file", "llm-key-file"}, name)
+	return slices.Contains([]string{"data", "test", "model-file", "config", "token-file", "llm-key-file"}, name)
 }

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"path/filepath"
 
+	"caucus/cluster"
 	"caucus/cluster/session"
 	"caucus/configs"
 	"caucus/ml"
@@ -23,6 +25,19 @@ type source struct {
 	heldOut <-chan heldout.Given // a notebook sends its held-out votes when it has them
 	copy    []byte               // to lend
 	notLent error                // why there is no copy, though one was asked for
+}
+
+// openOwn opens the model of a node with a state folder. It predicts in the way of its team.
+func openOwn(ctx context.Context, config node.Config, model configs.Model) (source, error) {
+	if config.Here || config.MembersOnly {
+		if err := config.Folder.Protect(); err != nil {
+			return source{}, err
+		}
+	}
+	if model.Data.File != "" && model.As == "" {
+		model.Team = cmp.Or(teamsWay(ctx, config.Join), model.Team)
+	}
+	return openSource(ctx, model, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
 }
 
 // openSource fits, loads or connects to the model that the settings name. joins is as for openModel.

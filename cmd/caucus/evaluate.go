@@ -14,15 +14,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cmd/caucus/scoreboard"
 	"caucus/node/api"
+	"caucus/node/report"
 )
 
 // evaluating has the settings of "caucus evaluate".
 type evaluating struct {
 	data    answered
 	options api.Options
-	columns scoreboard.Columns
+	columns report.Columns
 	save    string
 	url     string // of the node that has answered
 }
@@ -95,12 +95,12 @@ func (e *evaluating) request(ctx context.Context, c *api.Client) (reply api.Eval
 	return reply, saveReport(reply, e.columns, e.save)
 }
 
-func saveReport(e api.Evaluation, columns scoreboard.Columns, path string) error {
+func saveReport(e api.Evaluation, columns report.Columns, path string) error {
 	if e.Joint.Counted == 0 {
 		say("Note: nothing was measured, so %s was not written", path)
 		return nil
 	}
-	page, err := scoreboard.Report(e, columns, version(), time.Now())
+	page, err := report.Page(e, columns, version(), time.Now())
 	if err == nil {
 		err = os.WriteFile(path, page, 0o666)
 	}
@@ -111,8 +111,8 @@ func saveReport(e api.Evaluation, columns scoreboard.Columns, path string) error
 }
 
 // showEvaluation prints the scoreboard, and what follows from it.
-func showEvaluation(e api.Evaluation, columns scoreboard.Columns, nodeURL string) {
-	board := scoreboard.New(e, columns)
+func showEvaluation(e api.Evaluation, columns report.Columns, nodeURL string) {
+	board := report.New(e, columns)
 	if e.About != "" {
 		fmt.Printf("%s\n\n", clean(e.About))
 	}

@@ -158,19 +158,6 @@ func isBare(flags *pflag.FlagSet) bool {
 	return bare
 }
 
-// openOwn opens the model of a node with a state folder. It predicts in the way of its team.
-func openOwn(ctx context.Context, config node.Config, model configs.Model) (source, error) {
-	if config.Here || config.MembersOnly {
-		if err := config.Folder.Protect(); err != nil {
-			return source{}, err
-		}
-	}
-	if model.Data.File != "" && model.As == "" {
-		model.Team = cmp.Or(teamsWay(ctx, config.Join), model.Team)
-	}
-	return openSource(ctx, model, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
-}
-
 // showWhatLeaves tells the owner of a node what others get.
 func showWhatLeaves(config node.Config, notLent error) {
 	m, isOurs := config.Model.(*fit.Model)

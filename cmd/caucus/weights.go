@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cmd/caucus/scoreboard"
 	"caucus/node/api"
+	"caucus/node/report"
 )
 
 func weightsCommand(a *asker) *cobra.Command {
@@ -55,7 +55,7 @@ With a row, it shows who knows rows like that one, and how much each vote counts
 					fmt.Println("Your model decides alone.")
 				}
 				if board.Joint.Counted > 0 {
-					showEvaluation(board, scoreboard.Columns{}, nodeURL)
+					showEvaluation(board, report.Columns{}, nodeURL)
 				} else {
 					showWeights(w, about.Votes)
 				}

@@ -174,7 +174,7 @@ func Command(s configs.Settings) string { return terminal.Program() + " serve" +
 func asTyped(s configs.Settings) (text string) {
 	for _, name := range slices.Sorted(maps.Keys(s)) {
 		switch value := s[name]; {
-		case value == "true" && (name == "here" || name == "members-only" || name == "lend"):
+		case value == "true" && (name == "here" || name == "members-only" || name == "lend" || name == "hand-out"):
 			text += " --" + name
 		case value == "true" || value == "false" || value == "": // it takes no word of its own, and PowerShell drops ""
 			text += " --" + name + "=" + value

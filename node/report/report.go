@@ -1,4 +1,4 @@
-package scoreboard
+package report
 
 import (
 	"bytes"
@@ -17,16 +17,16 @@ import (
 //go:embed report.html
 var reportText string
 
-var report = template.Must(template.New("report").Funcs(template.FuncMap{
+var pages = template.Must(template.New("report").Funcs(template.FuncMap{
 	"percent": func(share float64) string { return fmt.Sprintf("%.1f%%", 100*share) },
 }).Parse(reportText))
 
-// Report returns a page to print or send. It leaves out the notes of the evaluation, which can name values of rows.
+// Page returns a page to print or send. It leaves out the notes of the evaluation, which can name values of rows.
 // And it tells no number of rows that is smaller than --groups.
-func Report(e api.Evaluation, wanted Columns, version string, now time.Time) ([]byte, error) {
+func Page(e api.Evaluation, wanted Columns, version string, now time.Time) ([]byte, error) {
 	e = withoutFewRows(e)
 	var page bytes.Buffer
-	err := report.Execute(&page, struct {
+	err := pages.Execute(&page, struct {
 		api.Evaluation
 		Board
 		Rare    []string

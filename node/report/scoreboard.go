@@ -1,5 +1,5 @@
-// Package scoreboard lays out an api.Evaluation for people: as a table for the terminal, and as a page to print.
-package scoreboard
+// Package report lays out an api.Evaluation for people: as a table for the terminal, and as a page to print.
+package report
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package scoreboard_test
+package report_test
 
 import (
 	"fmt"
@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"caucus/cmd/caucus/scoreboard"
 	"caucus/node/api"
+	"caucus/node/report"
 )
 
 func TestAReportHasNoRowAndNamesStayText(t *testing.T) {
@@ -18,7 +18,7 @@ func TestAReportHasNoRowAndNamesStayText(t *testing.T) {
 		About: "Measured on your 100 rows.", Verdict: evil, Target: evil, Method: evil, Joint: score, Members: []api.Score{score, score},
 		Classes: []string{"well", evil}, Confusion: [][]int{{85, 5}, {5, 5}}, Notes: []string{"age 104 is far outside"}, File: "/home/ana/a.csv",
 	}
-	page, err := scoreboard.Report(e, scoreboard.Columns{}, "0.5.0", time.Now())
+	page, err := report.Page(e, report.Columns{}, "0.5.0", time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func TestAReportTellsNoSmallNumberOfRows(t *testing.T) {
 			About: fmt.Sprintf("Measured on your %d rows.", c.rows), Joint: all, Members: []api.Score{all, {Name: "bo", Counted: c.answered}},
 			Classes: []string{"well", "ill"}, Confusion: c.confusion, Least: c.least,
 		}
-		page, err := scoreboard.Report(e, scoreboard.Columns{}, "", time.Time{})
+		page, err := report.Page(e, report.Columns{}, "", time.Time{})
 		small := regexp.MustCompile(`\b(1|3|12)( of| such| rows| false|</td>)`).Find(page)
 		if err != nil || small != nil || !strings.Contains(string(page), c.want) {
 			t.Errorf("it lacks %q, or has %q: %v", c.want, small, err)

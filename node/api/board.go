@@ -1,0 +1,24 @@
+package api
+
+// A Board says how good each member is on a test that one of them keeps.
+type Board struct {
+	Keeper   string  `json:"keeper"` // the member with the test
+	Target   string  `json:"target"`
+	Rows     int     `json:"rows"`      // of the test
+	IsNumber bool    `json:"is_number"` // then a small figure is a good one
+	Entries  []Entry `json:"entries"`   // the best first, and last those without a rank
+}
+
+// An Entry is one member on a Board, with its last model.
+type Entry struct {
+	Node   string  `json:"node"` // its id
+	Name   string  `json:"name"` // no two entries have the same
+	Model  string  `json:"model"`
+	Rank   int     `json:"rank,omitempty"`
+	Tries  int     `json:"tries"`            // how many of its models were measured
+	Figure float64 `json:"figure"`           // the accuracy, or the mean absolute error. Only the keeper gets over two digits
+	Text   string  `json:"text"`             // the figure for people, such as 81%
+	Reason string  `json:"reason,omitempty"` // why it has no rank
+	Away   bool    `json:"away,omitempty"`
+	Own    bool    `json:"own,omitempty"` // it is the node that answers
+}

@@ -1,0 +1,1 @@
+// The tab "My node": data, team, model and switches.
