@@ -3,6 +3,7 @@ package configs
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"caucus/cluster/identity"
 	"caucus/ml"
@@ -118,7 +119,7 @@ func (w Wish) ChangesTask(l *Last) (certainly, perhaps bool) {
 	if len(after.differences(l.Had, "data", "label", "sheet", "model-file", "upstream", "llm")) == 0 {
 		return false, false
 	}
-	old, wanted := l.Task, w.TaskOf(after)
+	old, wanted := l.Task, w.TaskOf(after.inTeamOf(l))
 	if old.Target == "" {
 		old = w.TaskOf(l.Had)
 	}
@@ -126,12 +127,19 @@ func (w Wish) ChangesTask(l *Last) (certainly, perhaps bool) {
 	return certainly, certainly || old.Target == "" && l.Had["data"] == "" || wanted.Target == "" && after["data"] == ""
 }
 
+// TeamLabels is no flag. It tells Wish.TaskOf what Last.TeamLabels returns, one on each line.
+const TeamLabels = "team labels"
+
+func (s Settings) inTeamOf(l *Last) Settings {
+	return Settings{TeamLabels: strings.Join(l.TeamLabels(), "\n")}.over(s)
+}
+
 // teamWaits reports whether a node has joined with the flowers or a wrong column, and now gets its team's task.
 func (w Wish) teamWaits(l *Last) bool {
 	team := l.TeamTasks()
 	mistaken := l.Had.HasFlowers() || !slices.ContainsFunc(team, l.Task.is)
 	after := w.Given.over(l.Had)
-	mayFit := func(t Task) bool { return t.Target != "" && !t.differs(w.TaskOf(after)) }
+	mayFit := func(t Task) bool { return t.Target != "" && !t.differs(w.TaskOf(after.inTeamOf(l))) }
 	return mistaken && !l.Labelled && !after.HasFlowers() && w.OtherTask(l) && slices.ContainsFunc(team, mayFit)
 }
 

@@ -39,7 +39,9 @@ type Data struct {
 	Drop  []string
 	Sheet string
 
-	InTeam bool // as in dataset.Options
+	InTeam     bool // as in dataset.Options, and so is the next
+	TeamLabels []string
+	IsQuiet    bool // its notes were said
 }
 
 // Flags declares the settings of d.
@@ -84,6 +86,8 @@ type Model struct {
 	Groups       int    // teammates learn where the rows lie, in groups of at least so many; 0: no groups
 	Test         string // a file or folder with rows on which each member is measured
 	HandOut      bool   // members get the table, but for a hidden test
+	HandOutTyped bool   // that was asked for now, and is not only repeated from last time
+	DefaultKind  bool   // nobody has named the Kind
 }
 
 // Flags declares the settings of m.

@@ -186,6 +186,21 @@ func (l *Last) readTeam(folder string) {
 	}
 }
 
+// TeamLabels returns the columns that a node and its teammates predicted last time, the most common one first. Of
+// two, its own comes first. Without teammates there are none.
+func (l *Last) TeamLabels() (labels []string) {
+	uses := map[string]int{l.Task.Target: 1}
+	for _, task := range l.TeamTasks() {
+		uses[task.Target]++
+		labels = append(labels, task.Target)
+	}
+	if slices.Sort(labels); labels != nil {
+		labels = slices.Insert(slices.Compact(labels), 0, l.Task.Target)
+	}
+	slices.SortStableFunc(labels, func(a, b string) int { return uses[b] - uses[a] })
+	return slices.DeleteFunc(labels, func(label string) bool { return label == "" })
+}
+
 // readTasks returns what a node and its teammates predicted last time.
 func readTasks(folder string) map[identity.ID]Task {
 	var cards map[identity.ID]struct{ Card ml.Card }

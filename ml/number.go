@@ -82,7 +82,7 @@ func Most(errors []float64) float64 {
 // error is not known, that is 0, it writes six digits.
 func Round(x, off float64) string {
 	if off <= 0 {
-		x, _ = strconv.ParseFloat(strconv.FormatFloat(x, 'g', 6, 64), 64)
+		x = Digits(x, 6)
 		return strconv.FormatFloat(x, 'f', -1, 64)
 	}
 	place := max(-15, int(math.Floor(math.Log10(off)))-1)
@@ -96,4 +96,10 @@ func Thousands(number string) string {
 		number = number[:i] + "," + number[i:]
 	}
 	return number
+}
+
+// Digits rounds a number to so many significant digits.
+func Digits(x float64, digits int) float64 {
+	x, _ = strconv.ParseFloat(strconv.FormatFloat(x, 'g', digits, 64), 64)
+	return x
 }

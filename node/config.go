@@ -12,6 +12,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
 	"caucus/node/api"
+	"caucus/node/contest"
 	"caucus/node/exam/heldout"
 	"caucus/node/privacy"
 )
@@ -39,10 +40,11 @@ type Config struct {
 	Folder     *identity.Folder     // the state folder, if it is open already; the node closes it
 	LabelsFrom []string             // whose labels teach this node: me, members, or names
 	Origins    []string             // web pages of other sites that may ask it, such as https://ana.github.io; * for all
+	Contest    contest.Config       // the test that it keeps, and the table that it hands out or has taken
 	Version    string               // of the program
 	Log        *slog.Logger
 
-	// Again returns the command that starts this node, and no other, with one new setting. It is nil if there is none.
+	// Again returns the command that starts this node, and no other, with one new setting or none. It is nil if there is none.
 	Again func(setting, value string) string
 
 	privacy.Switches

@@ -88,6 +88,17 @@ func (n *Node) call(ctx context.Context, link identity.Link) error {
 	return err
 }
 
+// Meanings returns the links that call would try.
+func Meanings(ctx context.Context, link identity.Link) []identity.Link {
+	if link.Token == nil && reach.IsHere(link.URL) {
+		link.Token = localToken(ctx, link.URL)
+	}
+	if other := otherScheme(link.URL); other != "" {
+		return []identity.Link{link, {URL: other, Token: link.Token}}
+	}
+	return []identity.Link{link}
+}
+
 // localToken asks a node of the same user for its token, or returns nil.
 func localToken(ctx context.Context, address string) *identity.Token {
 	running, _ := api.SavedRunning() // if this fails, joining says that the token is missing

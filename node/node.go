@@ -17,6 +17,7 @@ import (
 	"caucus/cluster/nearby"
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/contest"
 	"caucus/node/exam"
 	"caucus/node/exam/heldout"
 	"caucus/node/labels"
@@ -39,6 +40,7 @@ type Node struct {
 	recent  *round.Recent
 	labels  *labels.Store
 	exam    *exam.Examiner
+	contest *contest.Contest
 	names   *names.Finder
 	sent    *privacy.Counter
 	cluster *cluster.Cluster
@@ -146,11 +148,15 @@ func (n *Node) addFeatures(c Config) (err error) {
 	if n.labels, err = labels.Start(n.team, labels.Config{From: c.LabelsFrom, Drop: c.Drop, Here: c.Here}); err != nil {
 		return err
 	}
+	countTable := func() { n.sent.Add("who has the link", api.SentTables, 1) }
+	if n.contest, err = contest.Start(n.team, c.Contest, c.Here, countTable); err != nil {
+		return err
+	}
 	_, notebook := c.Model.(*upstream.Server)
 	countHeldOut := func(to identity.ID, votes int) { n.sent.Add(to, api.SentHeldOut, votes) }
 	n.exam = exam.Start(n.team, exam.Config{
 		Config: heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countHeldOut},
-		File:   c.File, Labelled: n.labels.Taught, Credits: c.Copy != nil && !notebook, For: c.For, Here: c.Here,
+		File:   c.File, Labelled: n.labels.Taught, Credits: c.Copy != nil && !notebook, For: c.For, Here: c.Here, Test: n.contest.Evidence,
 	})
 	n.team.Refresh() // with all that is kept from yesterday
 	return nil
@@ -161,7 +167,7 @@ func (n *Node) serve(c Config, listener net.Listener) error {
 	facts := c.Facts()
 	s := &server.Server{
 		Switches: c.Switches, Sent: n.sent, Sheet: func() api.Sheet { return n.sheet(facts) },
-		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Team: n.team, Recent: n.recent, Labels: n.labels, Exam: n.exam, Cluster: n.cluster,
+		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Team: n.team, Recent: n.recent, Labels: n.labels, Exam: n.exam, Contest: n.contest, Cluster: n.cluster,
 		Members: n.Members, Doctor: n.doctor, Ready: n.ready, Log: n.log,
 		Pack: func() (*api.Pack, error) { return pack.Write(n.team.Now(), c.Copy) },
 	}

@@ -19,6 +19,9 @@ import (
 // card returns what members are told.
 func (c Config) card() team.Card {
 	card := team.Card{Card: c.Model.Card().Told(c.Least), Groups: c.Groups, Lends: c.Copy != nil, MembersOnly: c.MembersOnly}
+	if card.KeepsTest = c.Contest.Test != nil; c.Contest.Offered != nil {
+		card.HandsOut = c.Contest.Offered.Digest
+	}
 	if t := c.Table; t != nil && t.Len() >= c.Least {
 		card.Skew = weigh.Skew(t.Y, len(t.Labels))
 		if !card.IsPictures() {
@@ -32,12 +35,19 @@ func (c Config) card() team.Card {
 // Facts returns what is known of the sheet before the node starts.
 func (c Config) Facts() privacy.Facts {
 	_, isServer := c.Model.(*upstream.Server)
-	return privacy.Facts{
+	f := privacy.Facts{
 		Switches: c.Switches, Name: cmp.Or(c.Name, "your node"), Card: c.card(), Whole: c.Model.Card(),
 		RareLabels: privacy.RareLabels(c.Table, c.Least), Server: isServer, HasTable: c.Table != nil,
 		Nearby: c.Nearby, Public: cmp.Or(c.PublicURL, c.Tunnel),
 		Least: c.Least, Drop: c.Drop, Again: c.again,
 	}
+	if c.Contest.Test != nil {
+		f.Tested = c.Contest.Test.Len()
+	}
+	if t := c.Contest.Offered; t != nil {
+		f.HandedOut, f.IsSplit = t.Rows, c.Contest.Test.IsHidden
+	}
+	return f
 }
 
 // countSentRows counts the rows that a model on another host gets, also those that it was tried with.

@@ -28,7 +28,7 @@ func (n *Node) Members(context.Context) api.Members {
 	}
 	reply := api.Members{
 		Self: string(n.cluster.Self().ID), JoinLink: n.JoinLink(), Invitation: n.invitation(members), Members: members,
-		Differences: slices.Clone(view.Findings()),
+		Differences: slices.Clone(view.Findings()), NewTable: n.contest.News(),
 	}
 	if n.switches.Here {
 		reply.InvitationNote = "Your questions stay here, so teammates can answer them only if they add --lend. " +
@@ -41,7 +41,9 @@ func (n *Node) Members(context.Context) api.Members {
 // model votes here and is no copy of another one.
 func (n *Node) invitation(members []api.Member) string {
 	settings := "--model " + api.NewKind(members)
-	if card := n.Card(); card.IsPictures() {
+	if card := n.Card(); n.contest.IsHandedOut() {
+		settings = "" // each chooses a model later
+	} else if card.IsPictures() {
 		settings = "--data YOUR-PICTURES/"
 	} else if card.Target != "" && !card.IsIris() {
 		settings = "--data YOUR.csv" + api.LabelFlag(card.Target)
@@ -49,7 +51,7 @@ func (n *Node) invitation(members []api.Member) string {
 	if n.switches.MembersOnly { // else strangers ask there
 		settings += " --members-only"
 	}
-	return fmt.Sprintf("%s --join %q", settings, n.JoinLink())
+	return strings.TrimSpace(fmt.Sprintf("%s --join %q", settings, n.JoinLink()))
 }
 
 // JoinLink lets a node in.

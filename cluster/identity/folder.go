@@ -167,6 +167,9 @@ func (f *Folder) Protect() error { return f.needFormat(4) }
 // ProtectPictures makes releases before 0.5.0 refuse the folder. They would give labelled pictures to members.
 func (f *Folder) ProtectPictures() error { return f.needFormat(5) }
 
+// ProtectTest makes releases before 0.6.0 refuse the folder. Their model would learn the hidden rows.
+func (f *Folder) ProtectTest() error { return f.needFormat(6) }
+
 func (f *Folder) needFormat(format int) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

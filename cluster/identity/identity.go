@@ -8,6 +8,8 @@
 package identity
 
 import (
+	"crypto/aes"
+	"crypto/cipher"
 	"crypto/ed25519"
 	"crypto/hkdf"
 	"crypto/rand"
@@ -111,6 +113,20 @@ func (t Token) Tag(day time.Time) string {
 // Digest returns what members call a table with this hash. Other teams call the same table otherwise.
 func (t Token) Digest(hash []byte) string {
 	return idEncoding.EncodeToString(derive(t[:], "caucus table "+string(hash), 10))
+}
+
+// Seal encrypts something for all who know the token.
+func (t Token) Seal(plain []byte) []byte { return t.cipher().Seal(nil, nil, plain, nil) }
+
+// Open returns what Seal has encrypted. It fails if a byte is missing or changed. sealed is overwritten.
+func (t Token) Open(sealed []byte) ([]byte, error) {
+	return t.cipher().Open(sealed[:0], nil, sealed, nil)
+}
+
+func (t Token) cipher() cipher.AEAD {
+	block, _ := aes.NewCipher(derive(t[:], "caucus seal", 32)) // the length is right
+	gcm, _ := cipher.NewGCMWithRandomNonce(block)              // and so is the block
+	return gcm
 }
 
 // derive makes another secret of a secret. The first one cannot be found from it.

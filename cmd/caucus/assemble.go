@@ -13,6 +13,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
 	"caucus/node"
+	"caucus/node/contest"
 	"caucus/node/exam/heldout"
 	"caucus/node/lend"
 )
@@ -25,6 +26,10 @@ type source struct {
 	heldOut <-chan heldout.Given // a notebook sends its held-out votes when it has them
 	copy    []byte               // to lend
 	notLent error                // why there is no copy, though one was asked for
+
+	contest contest.Config
+	file    string // that has table; empty: that of the settings
+	taken   string // the name of the member who has handed it out
 }
 
 // openOwn opens the model of a node with a state folder. It predicts in the way of its team.
@@ -34,10 +39,21 @@ func openOwn(ctx context.Context, config node.Config, model configs.Model) (sour
 			return source{}, err
 		}
 	}
-	if model.Data.File != "" && model.As == "" {
-		model.Team = cmp.Or(teamsWay(ctx, config.Join), model.Team)
+	taken, err := followTeam(ctx, config, &model)
+	if err != nil {
+		return source{}, err
 	}
-	return openSource(ctx, model, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
+	if taken.Taken != nil && model.HandOut {
+		return source{}, usageError("only %s can hand out this table. To hand out one of your own, name its file", taken.Taken.KeeperName)
+	}
+	s, err := openKeeper(ctx, config, model, config.Folder.Path(contest.Dir), len(config.Join) > 0 || cluster.HasMembers(config.Folder))
+	if s.contest.Takes, s.contest.Taken = taken.Takes, taken.Taken; taken.Taken != nil {
+		s.taken = taken.Taken.KeeperName
+	}
+	if err == nil {
+		showContest(s.contest, config.Here)
+	}
+	return s, err
 }
 
 // openSource fits, loads or connects to the model that the settings name. joins is as for openModel.
@@ -54,10 +70,10 @@ func openSource(ctx context.Context, settings configs.Model, joins bool) (s sour
 // assemble puts a node together. Each command that starts a node comes here, and so does the sheet of a node that
 // has not started: it shows what the node would send.
 func assemble(config node.Config, s source, settings configs.Model) node.Config {
-	config.Model, config.Table, config.Copy = s.model, s.table, s.copy
+	config.Model, config.Table, config.Copy, config.Contest = s.model, s.table, s.copy, s.contest
 	config.Least, config.Version, config.HeldOut = settings.Groups, version(), s.heldOut
-	if exists(settings.Data.File) {
-		config.File, _ = filepath.Abs(settings.Data.File) // else it has none
+	if file := cmp.Or(s.file, settings.Data.File); exists(file) {
+		config.File, _ = filepath.Abs(file) // else it has none
 	}
 	if config.Drop = settings.Drop; s.table != nil {
 		config.Drop = s.table.Dropped // as the file spells them

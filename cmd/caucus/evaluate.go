@@ -35,10 +35,12 @@ func evaluateCommand(a *asker) *cobra.Command {
 		Long: `Show how good each model is, and all together.
 
 Without a file, it takes the table and the labelled rows of your node. The table stays at home.
+If your team has a test (--test or --hand-out), it shows the board of that.
 A file needs a column with the right answers, and its other columns go to the members.
 A model answers a row that it has learnt from as it did while that row was held out.`,
 		Example: `  caucus evaluate
   caucus evaluate --save report.html
+  caucus evaluate --save marks.csv
   caucus evaluate test.csv --for anyone --log-loss`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -50,17 +52,17 @@ A model answers a row that it has learnt from as it did while that row was held 
 			if e.data.file == "" && e.data.column+e.data.sheet != "" {
 				return usageError("--label and --sheet are about a file. Name one, or leave them out")
 			}
-			if e.save != "" && !slices.Contains([]string{".html", ".htm"}, strings.ToLower(filepath.Ext(e.save))) {
-				return usageError("--save %s: the report is a web page. Name a file such as report.html", e.save)
+			if e.save != "" && !slices.Contains([]string{".html", ".htm", ".csv"}, strings.ToLower(filepath.Ext(e.save))) {
+				return usageError("--save %s: the report is a web page, or CSV for a board. Name a file such as report.html", e.save)
 			}
-			return ask(cmd, a, e.request, func(reply api.Evaluation) { showEvaluation(reply, e.columns, e.url) })
+			return ask(cmd, a, e.request, e.show)
 		},
 	}
 	e.data.flags(cmd)
 	countingFlags(cmd, &e.options)
 	cmd.Flags().BoolVar(&e.columns.AUC, "auc", false, "show the AUC also with more than two labels: 1 is best, and 0.5 is guessing")
 	cmd.Flags().BoolVar(&e.columns.LogLoss, "log-loss", false, "also show the log loss, as contests count: 0 is best")
-	cmd.Flags().StringVar(&e.save, "save", "", "also write a report to this `FILE.html`, to print or send. It has no row of anybody")
+	cmd.Flags().StringVar(&e.save, "save", "", "also write a report to this `FILE.html`, to print or send. It has no row of anybody. A board can be FILE.csv")
 	return cmd
 }
 
@@ -86,7 +88,7 @@ func (e *evaluating) request(ctx context.Context, c *api.Client) (reply api.Eval
 	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusMethodNotAllowed {
 		return reply, errors.New("this node is too old for a scoreboard without a file. Name a file, or start the node again with this version")
 	}
-	if err == nil && e.data.file == "" && reply.Members == nil {
+	if err == nil && e.data.file == "" && reply.Members == nil && reply.Board == nil {
 		return reply, usageError("this node has no rows with their answers. Name a file that has some: caucus evaluate test.csv")
 	}
 	if err != nil || e.save == "" {
@@ -96,18 +98,34 @@ func (e *evaluating) request(ctx context.Context, c *api.Client) (reply api.Eval
 }
 
 func saveReport(e api.Evaluation, columns report.Columns, path string) error {
-	if e.Joint.Counted == 0 {
+	ending := strings.ToLower(filepath.Ext(path))
+	page, err := report.File(e, columns, ending, version(), time.Now())
+	if errors.Is(err, report.ErrNothing) {
 		say("Note: nothing was measured, so %s was not written", path)
 		return nil
 	}
-	page, err := report.Page(e, columns, version(), time.Now())
 	if err == nil {
 		err = os.WriteFile(path, page, 0o666)
 	}
-	if err == nil {
+	if err == nil && ending == ".csv" {
+		say("Saved %s.", path)
+	} else if err == nil {
 		say("Saved %s. Open it in a browser to print it.", path)
 	}
 	return err
+}
+
+// show prints the board of the team's test. The scoreboard follows if there is none, or if a flag is about it.
+func (e *evaluating) show(reply api.Evaluation) {
+	if b := reply.Board; b != nil {
+		fmt.Printf("%s:\n\n", clean(report.Title(b)))
+		printTable(os.Stdout, report.Entries(b))
+		if e.columns == (report.Columns{}) && e.options.Method+e.options.For == "" {
+			return
+		}
+		fmt.Println()
+	}
+	showEvaluation(reply, e.columns, e.url)
 }
 
 // showEvaluation prints the scoreboard, and what follows from it.

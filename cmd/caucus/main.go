@@ -131,7 +131,7 @@ votes, and anyone can ask for the joint answer.`,
 	add("learn", "Measure and improve:", asking(evaluateCommand), asking(labelCommand), asking(weightsCommand))
 	add("look", "See what is going on:",
 		asking(membersCommand), asking(compareCommand), privacyCommand(), asking(doctorCommand))
-	add("more", "More:", trainCommand(), asking(packCommand), versionCommand(), healthcheckCommand())
+	add("more", "More:", trainCommand(), tableCommand(), asking(packCommand), versionCommand(), healthcheckCommand())
 	root.SetHelpCommandGroupID("more")
 	root.SetCompletionCommandGroupID("more")
 	root.SetVersionTemplate(versionLine())

@@ -120,7 +120,7 @@ func openTable(d configs.Data, said ...string) (*dataset.Table, error) {
 	}
 	defer sparing()()
 	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.Team), Drop: d.Drop, Layout: table.Layout{Sheet: d.Sheet, Progress: progressBar("reading")}}
-	o.InTeam = d.InTeam
+	o.InTeam, o.TeamLabels = d.InTeam, d.TeamLabels
 	t, err := dataset.Open(d.File, o)
 	if err != nil && o.As != d.As { // the column is not like that of the team
 		o.As = ""
@@ -132,7 +132,7 @@ func openTable(d configs.Data, said ...string) (*dataset.Table, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("there is no file %s. Say where it is with --data, or take the flowers: --data iris", d.File)
 	}
-	if err == nil {
+	if err == nil && !d.IsQuiet {
 		showNotes(slices.DeleteFunc(slices.Clone(t.Notes), func(note string) bool { return slices.Contains(said, note) }))
 	}
 	return t, err

@@ -1,34 +1,13 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"slices"
-	"time"
 
-	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/dataset"
 	"caucus/node/api"
 )
-
-// teamsWay asks a team how it predicts a column of numbers: who joins does the same. It returns nothing if
-// nobody answers.
-func teamsWay(ctx context.Context, links []identity.Link) string {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
-	for _, link := range links {
-		switch card, err := api.NewClient(link.URL, "").Card(ctx); {
-		case err != nil || !card.Predicts():
-		case card.Number != nil:
-			return dataset.AsNumber
-		default:
-			return dataset.AsLabels
-		}
-	}
-	return ""
-}
 
 // isNumber reports whether a joint answer is a number. It has no labels then.
 func isNumber(c api.Consensus) bool { return c.Prediction != nil && len(c.Shares) == 0 }

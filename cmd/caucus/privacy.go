@@ -98,7 +98,13 @@ func (s *serving) preview(ctx context.Context, cmd *cobra.Command) (sheet api.Sh
 	if err != nil {
 		return sheet, err
 	}
-	own, err := openSource(ctx, s.model, false)
+	dir, err := os.MkdirTemp("", "caucus-")
+	if err != nil {
+		return sheet, err
+	}
+	defer os.RemoveAll(dir)
+	s.model.HandOutTyped = true
+	own, err := openKeeper(ctx, config, s.model, dir, false)
 	if err != nil {
 		return sheet, err
 	}

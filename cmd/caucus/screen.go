@@ -203,7 +203,10 @@ func (s *screen) showWayOut() {
 func (s *screen) newNotes(ctx context.Context) (news []string) {
 	team := s.Members(ctx)
 	notes := s.teamLeft(team)
-	if target := s.OthersPredict(ctx); target != "" && s.noData {
+	if team.NewTable != "" {
+		notes = append(notes, team.NewTable+" Press Ctrl-C and run:\n  "+s.again("", ""))
+		team.Members, team.Differences = team.Members[:1], nil
+	} else if target := s.OthersPredict(ctx); target != "" && s.noData {
 		notes = append(notes, fmt.Sprintf("Your model does not vote here. It knows only Iris flowers, and your team predicts %s.\n"+
 			"To vote, press Ctrl-C and run this with your own file:\n  %s", target, s.again("data", "YOUR.csv")+api.LabelFlag(target)))
 		if i := slices.IndexFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask && m.URL != "" }); i > 0 {

@@ -139,6 +139,7 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 		return err
 	}
 	config.Folder, s.model.Team = p.Folder, p.Last.As
+	s.model.HandOutTyped, s.model.DefaultKind = wish.Given["hand-out"] != "", !flags.Changed("model")
 	again.KeepMeaning(&config, flags)
 	own, err := openOwn(ctx, config, s.model)
 	if err != nil {
@@ -148,7 +149,7 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 	next.Name = config.ShownName()
 	config.Again = p.Again(next.Name)
 	showWhatLeaves(config, own.notLent)
-	return serve(ctx, config, p, next, configs.Given(flags).HasFlowers())
+	return serve(ctx, config, p, next, configs.Given(flags).HasFlowers() && own.taken == "")
 }
 
 // isBare reports whether a person has typed the command, with nothing that asks for a second node.
@@ -219,7 +220,7 @@ func serve(ctx context.Context, config node.Config, p *again.Place, next configs
 	}
 	showLine("To ask:", question)
 	s := screen{Node: n, again: config.Again, links: config.Join, before: p.Last, noData: flowers}
-	if !flowers && config.Groups != nil && isNew(config.Folder, "groups-told") {
+	if !flowers && config.Groups != nil && config.Contest.Offered == nil && config.Contest.Taken == nil && isNew(config.Folder, "groups-told") {
 		s.leaves = fmt.Sprintf("teammates learn where your rows lie: the means of groups of at least %d rows, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
 	}
 	return s.watch(ctx)

@@ -27,6 +27,12 @@ func (f *file) labelColumn() (*table.Column, error) {
 	for i, c := range f.Columns {
 		names[i] = c.Name
 	}
+	for _, name := range f.options.TeamLabels {
+		if i := ml.FindName(names, name); i >= 0 {
+			f.note("It predicts %s, as your team does. For another column: --label NAME", names[i])
+			return f.Columns[i], nil
+		}
+	}
 	if i := ml.LabelColumn(names); i >= 0 {
 		f.note("It predicts %s. For another column: --label NAME", names[i])
 		return f.Columns[i], nil
@@ -149,13 +155,7 @@ func (f *file) keep(t *Table, c *table.Column, keep []bool) error {
 	if n := f.Rows - t.Len(); n > 0 {
 		f.note("%s left out: %s is unknown there.", phrase.Count(n, "row is", "rows are"), c.Name)
 	}
-	kept := t.hashes[:0]
-	for i, hash := range t.hashes {
-		if keep[i] {
-			kept = append(kept, hash)
-		}
-	}
-	t.hashes = kept
+	t.hashes, t.InFile = only(t.hashes, keep), only(t.InFile, keep)
 	f.Columns = slices.DeleteFunc(f.Columns, func(other *table.Column) bool { return other == c })
 	var g errgroup.Group
 	g.SetLimit(runtime.GOMAXPROCS(0))
@@ -169,4 +169,15 @@ func (f *file) keep(t *Table, c *table.Column, keep []bool) error {
 		})
 	}
 	return g.Wait()
+}
+
+// only returns the values to keep, in the memory of all.
+func only[T any](values []T, keep []bool) []T {
+	kept := values[:0]
+	for i, value := range values {
+		if keep[i] {
+			kept = append(kept, value)
+		}
+	}
+	return kept
 }

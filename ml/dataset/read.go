@@ -16,6 +16,8 @@ type Options struct {
 	Drop   []string     // columns to leave out
 	Layout table.Layout // where the table is in its file
 	InTeam bool         // other tables come with it, so it is no problem if it has one label
+
+	TeamLabels []string // without Label, the first of these columns that the table has is predicted
 }
 
 // Open reads a table from a file, or from a folder of pictures.

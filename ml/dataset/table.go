@@ -27,6 +27,10 @@ type Table struct {
 	Constant []ml.Column // columns that are the same in every row, and so not in Columns
 	Units    []int32     // rows with the same number must be held out together; nil if each stands alone
 
+	// Where it is in its file. Pictures have neither.
+	AnswerName string // as the file spells Target
+	InFile     []int  // for each row, which one of its table.Reader it is
+
 	cells  []*table.Column // of Columns
 	form   table.Form      // of Numbers
 	hashes []uint64        // of each row as it is in the file, without the dropped columns; see Keys
@@ -72,7 +76,12 @@ func choose(rows *table.Table, o Options) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{Target: label.Name, Dropped: f.unwanted, hashes: hashRows(f.Rows, kept, label)}
+	t := &Table{Target: label.Name, AnswerName: label.Name, Dropped: f.unwanted, hashes: hashRows(f.Rows, kept, label)}
+	for i := 0; len(t.InFile) < f.Rows; i++ {
+		if f.Totals == nil || !f.Totals[i] {
+			t.InFile = append(t.InFile, i)
+		}
+	}
 	if err := f.answers(t, label); err != nil {
 		return nil, err
 	}

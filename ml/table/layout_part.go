@@ -3,6 +3,7 @@ package table
 import (
 	"encoding/csv"
 	"io"
+	"strconv"
 	"strings"
 )
 
@@ -27,4 +28,14 @@ func (t *Reader) Part(most, bytes int) (text string, rows int, err error) {
 	}
 	w.Flush()
 	return b.String(), rows, nil
+}
+
+// NoFormula keeps a spreadsheet from reading a name or a label as a formula.
+func NoFormula(s string) string {
+	if len(s) > 1 && strings.ContainsRune("=+-@", rune(s[0])) {
+		if _, err := strconv.ParseFloat(s, 64); err != nil {
+			return "'" + s
+		}
+	}
+	return s
 }

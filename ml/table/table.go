@@ -21,6 +21,7 @@ type Table struct {
 	Columns []*Column
 	Rows    int
 	Notes   []string // what people should know about the file
+	Totals  []bool   // for each row of the Reader, whether it was left out as a sum; nil if none was
 
 	skipped []string // as in Reader
 }

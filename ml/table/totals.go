@@ -31,7 +31,7 @@ func (t *Table) dropTotals() (first []string, n int) {
 		}
 		t.Columns[j] = c
 	}
-	n, t.Rows = t.Rows-t.Columns[0].rows, t.Columns[0].rows
+	n, t.Rows, t.Totals = t.Rows-t.Columns[0].rows, t.Columns[0].rows, isTotal
 	return first, n
 }
 

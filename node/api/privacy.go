@@ -18,6 +18,9 @@ const (
 	SentVotes     = "votes"
 	SentHeldOut   = "held-out votes"      // on the rows of a table that the other has, too
 	SentToModel   = "rows for your model" // which is on another host; they pass no gate
+	SentTables    = "tables"              // that are handed out
+	SentTestRows  = "rows of your test"
+	SentBoards    = "boards"
 	SentAnswers   = "answers of questions"
 )
 

@@ -33,6 +33,8 @@ type Evaluation struct {
 	Unasked []string `json:"unasked,omitempty"`
 	File    string   `json:"file,omitempty"`
 
+	Board *Board `json:"board,omitempty"` // since 0.6.0: of the test that this node or a teammate keeps
+
 	Least int `json:"least,omitempty"` // of --groups: a report for others tells no smaller number of rows
 }
 

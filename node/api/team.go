@@ -21,6 +21,8 @@ type Members struct {
 
 	InvitationNote string `json:"invitation_note,omitempty"` // what teammates should know before they paste it
 
+	NewTable string `json:"new_table,omitempty"` // since 0.6.0: says that a handed-out table waits for the next start
+
 	Differences []Difference `json:"differences,omitempty"` // between their files, as in Comparison
 }
 

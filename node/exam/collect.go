@@ -26,6 +26,10 @@ func (e *Examiner) collect(ctx context.Context, v *team.View) (ev judge.Evidence
 		ev.Table, ev.Problem = e.onTable(ctx, v)
 	}
 	e.onLabelled(ctx, &ev)
+	if e.Test != nil {
+		asked, answers, votes := e.Test(v)
+		ev.Test = e.sentRows(&ev, e.heldOut.NewFinder(), asked, answers, votes)
+	}
 	if ev.NeedsBaseline(nil) {
 		ev.Baseline, ev.Problem = e.baseline(ctx, v)
 	}
@@ -128,7 +132,7 @@ func (e *Examiner) newRows(v *team.View, asked rows.Rows, answers []string, inTa
 		answer, mine := answers[k], 1.0
 		if v.Self.Number != nil {
 			row.Number, known = ml.ReadNumber(answer)
-		} else if row.Label = labelOf(v, answer); row.Label >= 0 {
+		} else if row.Label = v.LabelOf(answer); row.Label >= 0 {
 			answer, known = v.Labels[row.Label], true
 		}
 		if !known {
@@ -140,12 +144,4 @@ func (e *Examiner) newRows(v *team.View, asked rows.Rows, answers []string, inTa
 		all[k] = judge.Row{Row: row, Answer: answer, Knows: place.Weights, Mine: mine, TableRow: inTable[k]}
 	}
 	return all
-}
-
-// labelOf returns the index of an answer among the labels of the team, or -1.
-func labelOf(v *team.View, answer string) int {
-	if label := slices.Index(v.Labels, answer); label >= 0 || answer == "" {
-		return label
-	}
-	return ml.MatchLabel(v.Labels, v.Self.Label(answer))
 }

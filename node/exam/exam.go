@@ -31,7 +31,9 @@ import (
 	"caucus/node/exam/judge"
 	"caucus/node/labels"
 	"caucus/node/round"
+	"caucus/node/rows"
 	"caucus/node/team"
+	"caucus/node/weigh/vote"
 )
 
 // resultsFile is in the state folder. It has the last results, which hold until the next exam is over.
@@ -45,6 +47,9 @@ type Config struct {
 	Credits  bool                              // tell the others how right their lent models are; that can tell of single rows
 	For      string                            // as in team.Facts
 	Here     bool                              // labelled rows stay on this machine
+
+	// Test returns the rows of a test that this node keeps, their answers, and the votes so far. It may be nil.
+	Test func(*team.View) (rows.Rows, []string, [][]vote.Ballot)
 }
 
 // An Examiner examines one view after the other.

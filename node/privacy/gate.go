@@ -42,6 +42,9 @@ var rules = map[string]rule{
 	api.SentMadeUp:    {},
 	api.SentQuestions: {staysHere: true, anyMember: true},
 	api.SentPictures:  {staysHere: true},
+	api.SentTables:    {staysHere: true},
+	api.SentTestRows:  {staysHere: true, anyMember: true},
+	api.SentBoards:    {staysHere: true, instead: "null"},
 	api.SentAnswers:   {staysHere: true, passedOn: true},
 	api.SentLabelled:  {staysHere: true, passedOn: true, instead: "[]"},
 }

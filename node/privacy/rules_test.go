@@ -51,7 +51,7 @@ func digits(most int) rule {
 var rules = map[string]map[string]rule{
 	"team.Card": {
 		"Format": setting, "Folds": setting, "Digest": digest, "Skew": digits(2), "Standard": name, "Credit": name,
-		"Order": digest, "Spare": name,
+		"Order": digest, "Spare": name, "HandsOut": digest,
 	},
 	"api.Card": {"Name": name, "Version": setting, "For": setting, "Classes": label},
 	"ml.Card": {

@@ -29,6 +29,9 @@ type Facts struct {
 	Least      int      // of --groups
 	Drop       []string // columns
 	Labelled   int      // rows
+	HandedOut  int      // rows of its table
+	Tested     int      // rows of its test
+	IsSplit    bool     // these are the rest of its table
 	Left       *Counts  // nil if the node does not run
 	Address    string   // at which commands ask it; empty if it does not run
 

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"caucus/ml"
+	"caucus/ml/table"
 	"caucus/node/api"
 	"caucus/node/rows"
 	"caucus/node/team"
@@ -107,7 +108,7 @@ func (w *answerWriter) writeHeader(view *team.View, names []string) {
 	}
 	line = append(line, "prediction", "agreement")
 	for _, name := range w.Members {
-		line = append(line, noFormula(name))
+		line = append(line, table.NoFormula(name))
 		w.voters = append(w.voters, slices.IndexFunc(view.Voters, func(m *team.Member) bool { return m.Name == name }))
 	}
 	w.Write(line)
@@ -167,7 +168,7 @@ func (w *answerWriter) answer(r *Round, label int, number, off float64) string {
 	_, text := said(r.Labels, label, number, off)
 	switch {
 	case len(r.Labels) > 0:
-		return noFormula(text)
+		return table.NoFormula(text)
 	case w.exact:
 		return w.inFile(strconv.FormatFloat(number, 'f', -1, 64))
 	}
@@ -184,16 +185,6 @@ func (w *answerWriter) number(x float64, digits int) string {
 func (w *answerWriter) inFile(s string) string {
 	if w.decimalComma {
 		s = strings.Replace(s, ".", ",", 1)
-	}
-	return s
-}
-
-// noFormula keeps a spreadsheet from reading a name or a label as a formula.
-func noFormula(s string) string {
-	if len(s) > 1 && strings.ContainsRune("=+-@", rune(s[0])) {
-		if _, err := strconv.ParseFloat(s, 64); err != nil {
-			return "'" + s
-		}
 	}
 	return s
 }

@@ -60,6 +60,19 @@ func (p *Part) Known(i int) map[string]ml.Value {
 	return known
 }
 
+// Pick returns some of the rows, with their right answers.
+func (p *Part) Pick(places []int) (picked Rows, right []string) {
+	picked = p.Rows
+	picked.Values, picked.cells = nil, nil
+	for _, i := range places {
+		picked.Values, right = append(picked.Values, p.Values[i]), append(right, p.Right[i])
+		if p.cells != nil {
+			picked.cells = append(picked.cells, p.cells[i])
+		}
+	}
+	return picked, right
+}
+
 // OpenTest begins to read a table in which one column has the right answers.
 func OpenTest(own ml.Card, q api.TestTable) (*Table, error) {
 	table, err := Open(own, q.CSV, nil)
@@ -199,11 +212,15 @@ const mostSpellings = 1000
 
 // Next returns the next rows. After the last one the error is io.EOF.
 func (t *Table) Next() (*Part, error) {
-	p := &Part{Rows: Rows{Names: t.names, FromFile: true, answer: t.answer}, table: t}
-	most := min(partRows, 1+partCells/max(len(t.forms), len(t.own.Columns)))
 	if t.own.IsPictures() {
-		most = MostPictures
+		return t.Take(MostPictures)
 	}
+	return t.Take(min(partRows, 1+partCells/max(len(t.forms), len(t.own.Columns))))
+}
+
+// Take is Next, with up to so many rows.
+func (t *Table) Take(most int) (*Part, error) {
+	p := &Part{Rows: Rows{Names: t.names, FromFile: true, answer: t.answer}, table: t}
 	for len(p.Cells) < most {
 		cells, err := t.Reader.Next()
 		if err == io.EOF {

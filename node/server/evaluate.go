@@ -8,6 +8,8 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/node/api"
+	"caucus/node/contest"
+	"caucus/node/report"
 	"caucus/node/round"
 	"caucus/node/team"
 )
@@ -15,16 +17,57 @@ import (
 // foldsWithin is how long a scoreboard waits for members that are fitting their folds.
 const foldsWithin = 90 * time.Second
 
+// boardWithin is the same if there is a board: in a class, somebody has always just started.
+const boardWithin = 3 * time.Second
+
 // scoreboard measures who is right on the rows of this node.
-func (s *Server) scoreboard(c *gin.Context) (any, error) {
+func (s *Server) scoreboard(c *gin.Context) (any, error) { return s.evaluation(c) }
+
+func (s *Server) evaluation(c *gin.Context) (*api.Evaluation, error) {
 	o, err := s.options(&api.Options{}, c.Request.URL.Query())
 	if err != nil {
 		return nil, bad(err)
 	}
-	s.await(c, s.Exam.IsReady)
+	s.await(c, foldsWithin, s.Contest.IsReady)
+	within := foldsWithin
+	if s.Contest.HasBoard() {
+		within = boardWithin
+	}
+	s.await(c, within, s.Exam.IsReady)
 	evaluation := s.Exam.Scoreboard(o)
-	evaluation.Least = s.Team.Now().Self.Least
+	evaluation.Least, evaluation.Board = s.Team.Now().Self.Least, s.Contest.Board(c.Request.Context(), contest.Owner)
 	return evaluation, nil
+}
+
+// board has two digits also for the owner of the test: it may be on a projector.
+func (s *Server) board(c *gin.Context) (any, error) {
+	if s.hasPassword(c.Request) {
+		return s.Contest.Board(c.Request.Context(), contest.Members), nil
+	}
+	board := s.Contest.Board(c.Request.Context(), contest.Guests)
+	if board != nil {
+		s.count(c, api.SentBoards, 1)
+	}
+	return board, nil
+}
+
+// report replies with the file of "caucus evaluate --save".
+func (s *Server) report(c *gin.Context) (any, error) {
+	e, err := s.evaluation(c)
+	if err != nil {
+		return nil, err
+	}
+	ending, kind := ".html", "text/html; charset=utf-8"
+	if c.FullPath() == "/report.csv" {
+		ending, kind = ".csv", "text/csv; charset=utf-8"
+	}
+	file, err := report.File(*e, report.Columns{}, ending, s.Version, time.Now())
+	if err != nil {
+		return nil, problem(http.StatusConflict, err.Error())
+	}
+	c.Header("Content-Disposition", "attachment; filename=report"+ending)
+	c.Data(http.StatusOK, kind, file)
+	return nil, nil
 }
 
 // evaluate measures who is right on a CSV file.
@@ -38,7 +81,7 @@ func (s *Server) evaluate(c *gin.Context) (any, error) {
 		return nil, bad(err)
 	}
 	_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Time{}) // many rows take their time
-	s.await(c, func(v *team.View) bool { return !isFitting(v, o) })
+	s.await(c, foldsWithin, func(v *team.View) bool { return !isFitting(v, o) })
 	v := s.measured(c, &round.Options{For: api.ForMe, Here: o.Here}) // each way to count needs the exam on the own table
 	evaluation, err := s.Exam.Evaluate(c.Request.Context(), v, table, o)
 	if err != nil {
@@ -53,8 +96,8 @@ func isFitting(v *team.View, o round.Options) bool {
 	return v.Self.IsFitting() || !o.Here && v.AnyIsFitting()
 }
 
-func (s *Server) await(c *gin.Context, isReady func(*team.View) bool) {
-	ctx, cancel := context.WithTimeout(c.Request.Context(), foldsWithin)
+func (s *Server) await(c *gin.Context, within time.Duration, isReady func(*team.View) bool) {
+	ctx, cancel := context.WithTimeout(c.Request.Context(), within)
 	defer cancel()
 	s.Team.Await(ctx, isReady)
 }

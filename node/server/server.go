@@ -21,6 +21,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/node/api"
+	"caucus/node/contest"
 	"caucus/node/exam"
 	"caucus/node/labels"
 	"caucus/node/privacy"
@@ -38,6 +39,7 @@ type Server struct {
 	Recent   *round.Recent
 	Labels   *labels.Store
 	Exam     *exam.Examiner
+	Contest  *contest.Contest
 	Cluster  *cluster.Cluster
 	Members  func(context.Context) api.Members
 	Pack     func() (*api.Pack, error)
@@ -71,6 +73,7 @@ func (s *Server) routes() []route {
 		{"POST", "/consensus", true, "The same for features, or for many rows in instances. A picture is a file in a form. With the header Accept: text/event-stream it sends the votes as they come.", api.Question{}, api.Consensus{}, s.consensus},
 		{"POST", "/consensus/table", true, "The joint answer for each row of a CSV file, as new columns of the same rows.", api.Table{}, api.ScoredTable{}, s.scoreTable},
 		{"GET", "/card", true, "What one can ask here: columns, labels, accuracy.", nil, api.Card{}, s.card},
+		{"GET", "/board", true, "How good each member is on the test that one of them keeps. It is null if nobody does.", nil, api.Board{}, s.board},
 		{"GET", "/via/:id/predict", true, "The answer of one member, asked through this node.", nil, api.Prediction{}, s.predict},
 		{"POST", "/via/:id/predict", true, "The same with a body.", api.Question{}, api.Prediction{}, s.predict},
 		{"GET", "/healthz", true, "The node runs.", nil, api.Health{}, s.healthy},
@@ -89,6 +92,8 @@ func (s *Server) routes() []route {
 		{"POST", "/labels/clear", false, "Delete all labelled rows of this node.", nil, api.Labels{}, s.changeLabels(s.Labels.Clear)},
 		{"GET", "/evaluate", false, "How good each member is, and the joint answer, on the table and the labelled rows of this node.", nil, api.Evaluation{}, s.scoreboard},
 		{"POST", "/evaluate", false, "The same on a CSV file with the right answers. Its other columns go to the members.", api.TestTable{}, api.Evaluation{}, s.evaluate},
+		{"GET", "/report", false, "The board, or else the scoreboard, as a web page to print.", nil, "", s.report},
+		{"GET", "/report.csv", false, "The board as a table, for marks.", nil, "", s.report},
 		{"GET", "/weights", false, "How much each vote counts, and what the team is worth.", nil, api.Weights{}, s.weights},
 		{"GET", "/pack", false, "The models that members lend, as one model file.", nil, api.Pack{}, s.pack},
 		{"GET", "/phone", false, "Where phones can ask this node, also as a QR code.", nil, api.Phone{}, s.phone},
@@ -113,6 +118,7 @@ func (s *Server) Handler() http.Handler {
 		}
 	}
 	g.GET("/gossip", gin.WrapH(s.Cluster))
+	g.GET("/hand-out", gin.WrapH(s.Contest))
 	g.GET("/events", s.needPassword, s.events)
 	g.POST("/events", s.needPassword, s.events) // Cloudflare's quick tunnels hold back the events of a GET
 	g.GET("/metrics", s.needPassword, gin.WrapH(promhttp.HandlerFor(s.metrics.registry, promhttp.HandlerOpts{})))
@@ -237,7 +243,7 @@ func (s *Server) hasPassword(r *http.Request) bool {
 // guard keeps strangers out of a node that is for members only.
 func (s *Server) guard(c *gin.Context) {
 	path := c.Request.URL.Path
-	isOpen := slices.Contains([]string{"/healthz", "/readyz", "/gossip"}, path) || c.FullPath() == "" && web.Has(path)
+	isOpen := slices.Contains([]string{"/healthz", "/readyz", "/gossip", "/hand-out"}, path) || c.FullPath() == "" && web.Has(path)
 	if s.MembersOnly && !isOpen && !s.hasPassword(c.Request) {
 		c.Header("WWW-Authenticate", "Bearer")
 		sendProblem(c, problem(http.StatusUnauthorized, "this node is for members only: join its team, and ask your own node"))
@@ -281,6 +287,7 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 	} else if err != nil {
 		return nil, bad(err)
 	}
+	s.Contest.Forget(removed.ID)
 	s.Team.Refresh()
 	return api.Removed{Name: removed.Name, Unconfirmed: unconfirmed, Invitation: s.Members(c.Request.Context()).Invitation}, nil
 }

@@ -96,6 +96,9 @@ type Card struct {
 	Order string `json:"order,omitempty"` // as Digest, but only of the answers, in the order of the file
 	Spare []int  `json:"spare,omitempty"` // the places of the columns that its model does not rely on, sorted
 
+	KeepsTest bool   `json:"keeps_test,omitempty"` // and so has a board
+	HandsOut  string `json:"hands_out,omitempty"`  // a digest of the table that members get
+
 	// How right the lent models are on the rows of this member, and its own on rows that it has not seen.
 	Credit map[identity.ID]Credit `json:"credit,omitempty"`
 }

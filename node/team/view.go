@@ -200,3 +200,11 @@ func (v *View) Member(id identity.ID) *Member {
 	}
 	return nil
 }
+
+// LabelOf returns the index of an answer among the labels of the team, or -1.
+func (v *View) LabelOf(answer string) int {
+	if label := slices.Index(v.Labels, answer); label >= 0 || answer == "" {
+		return label
+	}
+	return ml.MatchLabel(v.Labels, v.Self.Label(answer))
+}

@@ -135,7 +135,12 @@ func (p *Place) Repeat(flags *pflag.FlagSet, typed configs.Settings, wish config
 // Again returns a node.Config.Again for this node, if it runs under this name.
 func (p *Place) Again(name string) func(setting, value string) string {
 	p.name = (&configs.Last{Folder: p.Folder.Name(), Name: name}).NameAmong(p.others)
-	return func(setting, value string) string { return restart(p.name, configs.Settings{setting: value}) }
+	return func(setting, value string) string {
+		if setting == "" {
+			return restart(p.name, nil)
+		}
+		return restart(p.name, configs.Settings{setting: value})
+	}
 }
 
 // Keep writes down how the node has started, and tells what is different now. Call it after Again.

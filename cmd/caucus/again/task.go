@@ -21,12 +21,12 @@ import (
 // TaskReader returns a function that says what a node with some settings would predict. It reads each table once.
 // If a file cannot be read, the start says so. load opens a model file.
 func TaskReader(load func(configs.Model) (ml.Model, error)) func(configs.Settings) configs.Task {
-	known := map[[4]string]configs.Task{}
+	known := map[[5]string]configs.Task{}
 	return func(s configs.Settings) configs.Task {
 		if s.HasFlowers() {
 			return taskOfTable(dataset.Iris())
 		}
-		key := [4]string{s["data"], s["label"], s["sheet"], s["model-file"]}
+		key := [5]string{s["data"], s["label"], s["sheet"], s["model-file"], s[configs.TeamLabels]}
 		if _, ok := known[key]; !ok {
 			known[key] = readTask(s, load)
 		}
@@ -45,6 +45,7 @@ func readTask(s configs.Settings, load func(configs.Model) (ml.Model, error)) co
 	if info, err := os.Stat(s["data"]); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
 		o := dataset.Options{Label: s["label"], As: s["as"], Layout: table.Layout{Sheet: s["sheet"], Progress: terminal.Progress("reading")}}
 		o.Drop, _ = csv.NewReader(strings.NewReader(s["drop"])).Read()
+		o.TeamLabels = strings.FieldsFunc(s[configs.TeamLabels], func(r rune) bool { return r == '\n' })
 		if t, err := dataset.Open(s["data"], o); err == nil {
 			return taskOfTable(t)
 		}

@@ -17,6 +17,7 @@ type Kind struct{ code, sentence string }
 var (
 	OnTable     = Kind{"on_table", `Measured on {{if lt .rows .of}}{{count .rows}} of your {{rows .of ""}}{{else}}your {{rows .rows ""}}{{end}}.`}
 	OnLabelled  = Kind{"on_labelled", `Measured on your {{rows .rows "labelled "}}.`}
+	OnTest      = Kind{"on_test", `Measured on {{rows .rows ""}} of your test.`}
 	OnBoth      = Kind{"on_both", `Measured on {{rows .rows ""}} of your table and your labelled ones.`}
 	OnFile      = Kind{"on_file", `Measured on {{if lt .rows .of}}{{count .rows}} of {{end}}the {{rows .of ""}} of your file.`}
 	AllUnseen   = Kind{"all_unseen", "No model had seen the row that it answered."}

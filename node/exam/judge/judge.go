@@ -30,6 +30,7 @@ type Evidence struct {
 	Means    []Row // the same once more, with the mean of its group in place of each row: see NeedsMeans
 	Labelled []Row // that were given to this node
 	Taught   []Row // labelled rows of its teachers
+	Test     []Row // that it keeps. They teach the trust, but not the own part: all digits of that can be seen
 
 	Baseline map[int]vote.Ballot  // by the row of the table: what auto says out of fold. See NeedsBaseline
 	Tests    map[identity.ID]Test // what files have settled
@@ -64,7 +65,9 @@ type Result struct {
 func Judge(e Evidence) *Result {
 	r := &Result{Evidence: e, standings: e.review(nil)}
 	r.table, r.Means = e.notLabelled(e.Table), e.notLabelled(e.Means)
-	r.Trust = r.learn()
+	if r.Trust = r.learn(); e.Test != nil {
+		r.Trust = withTwoDigits(r.Trust)
+	}
 	r.Own = r.measure()
 	r.Weights = r.weights()
 	return r

@@ -200,7 +200,7 @@ func (e *Evidence) review(file []Row) []Standing {
 			standings[j] = test.Standing
 		}
 	}
-	for _, rows := range [][]Row{slices.Concat(e.Taught, e.Labelled), file} {
+	for _, rows := range [][]Row{e.labelled(), file} {
 		for j, settled := range settle(claims, rows) {
 			standings[j] = cmp.Or(settled, standings[j])
 		}

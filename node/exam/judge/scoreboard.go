@@ -74,6 +74,9 @@ func (b *Board) comparable(rows []Row) []Row {
 func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api.Evaluation {
 	const folds = 5
 	rows, onlyLabelled := r.fairest()
+	if r.Test != nil {
+		rows, onlyLabelled = r.Test, true
+	}
 	if r.TableRows == 0 && len(rows) == 0 {
 		none := finding.NoRows.With()
 		return &api.Evaluation{Verdict: none.Text, Findings: []api.ExamFinding{none}}
@@ -91,9 +94,12 @@ func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api
 	}
 	b.shares = r.meanShares(r.ownRows(), b.counting)
 	about := finding.OnTable
-	if onlyLabelled {
+	switch {
+	case r.Test != nil:
+		about = finding.OnTest
+	case onlyLabelled:
 		about = finding.OnLabelled
-	} else if len(r.Labelled) > 0 {
+	case len(r.Labelled) > 0:
 		about = finding.OnBoth
 	}
 	byCopy := func(m *team.Member) bool { return m.Lent != nil && (!onlyLabelled || !m.Online) }

@@ -15,8 +15,21 @@ import (
 	"caucus/node/weigh/vote"
 )
 
-// labelled returns the labelled rows of this node and of its teachers.
-func (r *Result) labelled() []Row { return slices.Concat(r.Taught, r.Labelled) }
+// labelled returns the labelled rows of this node and of its teachers, and those of its test that a model can get right.
+func (e *Evidence) labelled() []Row {
+	test := slices.DeleteFunc(slices.Clone(e.Test), func(row Row) bool { return math.IsNaN(row.Number) })
+	return slices.Concat(test, e.Taught, e.Labelled)
+}
+
+// withTwoDigits rounds what a test has taught. Each joint answer shows the trust, and all its digits would tell of
+// single answers of the test.
+func withTwoDigits(t team.Trust) team.Trust {
+	t.Power, t.Off = ml.Digits(t.Power, 2), ml.Digits(t.Off, 2)
+	for id, trust := range t.Of {
+		t.Of[id] = ml.Digits(trust, 2)
+	}
+	return t
+}
 
 // learn returns how far to trust each voter, and how sure their joint answer may be.
 func (r *Result) learn() team.Trust {

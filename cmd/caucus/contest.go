@@ -1,0 +1,146 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"caucus/cluster/identity"
+	"caucus/configs"
+	"caucus/ml/fit"
+	"caucus/node"
+	"caucus/node/contest"
+)
+
+// askTeam asks the first link that answers what its team predicts and hands out. The link is nil if none does.
+func askTeam(ctx context.Context, links []identity.Link) (_ *identity.Link, _ contest.Offer, err error) {
+	for _, link := range links {
+		for _, link := range node.Meanings(ctx, link) {
+			offer, problem := contest.Ask(ctx, link)
+			if err = cmp.Or(err, problem); problem == nil {
+				return &link, offer, nil
+			}
+		}
+	}
+	return nil, contest.Offer{}, err
+}
+
+// followTeam gives a model what its team has chosen: a table if it has none, else the column to predict.
+func followTeam(ctx context.Context, config node.Config, model *configs.Model) (c contest.Config, err error) {
+	dir := config.Folder.Path(contest.Dir)
+	c.Takes = model.Data.File+model.File+model.Upstream+model.LLM == ""
+	if !c.Takes && (model.Data.File == "" || model.Label != "" && model.As != "") {
+		return c, nil
+	}
+	link, offer, _ := askTeam(ctx, config.Join) // joining says what is wrong
+	token, _ := config.Folder.Token()
+	if staysInTeam := link == nil || link.Token == nil || *link.Token == token; staysInTeam && c.Takes {
+		c.Taken = contest.Taken(dir)
+	} else if staysInTeam {
+		model.TeamLabels = configs.ReadLast(config.Folder.Path("")).TeamLabels()
+	}
+	if !c.Takes {
+		if offer.Target != "" {
+			model.TeamLabels = slices.Insert(model.TeamLabels, 0, offer.Target)
+		}
+		model.Team = cmp.Or(offer.As, model.Team)
+		return c, nil
+	}
+	if offer.Digest != "" && (c.Taken == nil || c.Taken.Digest != offer.Digest) {
+		say("Getting the table of %s ...", offer.KeeperName)
+		if t, err := contest.Take(ctx, *link); err == nil {
+			c.Taken = t
+		} else {
+			say("Note: the table has not come: %v. Your node tries again when it runs", err)
+		}
+	}
+	if c.Taken == nil {
+		return c, nil
+	}
+	if model.DefaultKind && len(model.Params) == 0 {
+		model.Kind = fit.Auto
+	}
+	say("It learns from the table that %s has handed out.", c.Taken.KeeperName)
+	return c, learnFrom(c.Taken, dir, model)
+}
+
+// learnFrom makes a handed-out table that of a model.
+func learnFrom(t *contest.Table, dir string, model *configs.Model) (err error) {
+	if model.Label == "" {
+		model.Label, model.Team = t.Target, t.As
+	}
+	model.Data.File, err = t.Save(dir)
+	return err
+}
+
+// openKeeper is openSource with --hand-out and --test. dir is for package contest.
+func openKeeper(ctx context.Context, config node.Config, model configs.Model, dir string, joins bool) (s source, err error) {
+	var c contest.Config
+	var dropped []string
+	if model.HandOut {
+		if c.Offered, c.Test, dropped, err = split(config, model, dir); err != nil {
+			return s, err
+		}
+		model.Data = configs.Data{IsQuiet: true}
+		if err := learnFrom(c.Offered, dir, &model); err != nil {
+			return s, err
+		}
+	}
+	if s, err = openSource(ctx, model, joins); err != nil {
+		return s, err
+	}
+	if s.table != nil {
+		s.table.Dropped = append(s.table.Dropped, dropped...)
+		model.Drop = s.table.Dropped
+	}
+	if c.Test != nil {
+		err = c.Test.Prepare(s.model.Card())
+	} else if model.Test != "" {
+		c.Test, err = contest.OpenTest(ctx, model.Test, s.model.Card(), model.Drop)
+	}
+	if err != nil {
+		return s, fmt.Errorf("the test cannot be used: %w", err)
+	}
+	s.contest, s.file = c, model.Data.File
+	return s, nil
+}
+
+// split divides the table of a model.
+func split(config node.Config, model configs.Model, dir string) (_ *contest.Table, hidden *contest.Test, dropped []string, err error) {
+	switch {
+	case config.Here:
+		return nil, nil, nil, usageError("--hand-out gives rows to members, and --here keeps all rows on this machine. Switch one off: --here=false, or --hand-out=false")
+	case model.Data.File == "" || model.Data.File == configs.Flowers:
+		return nil, nil, nil, usageError("--hand-out needs a table of your own, such as: caucus serve credit.csv --label Status --hand-out")
+	case model.File+model.Upstream+model.LLM != "" && model.Test == "":
+		return nil, nil, nil, usageError("your model may have learnt from the rows that --hand-out would hide. Name a test that it has not seen: --test FILE")
+	}
+	whole, err := openTable(model.Data)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	out, hidden, err := contest.Split(dir, contest.Source{File: model.Data.File, Sheet: model.Sheet, Whole: whole, Test: model.Test, IsWanted: model.HandOutTyped})
+	return out, hidden, whole.Dropped, err
+}
+
+// showContest says which rows leave a node that keeps a test.
+func showContest(c contest.Config, here bool) {
+	if c.Test == nil {
+		return
+	}
+	if showNotes(c.Test.Notes); c.Offered != nil {
+		say("Note: rows leave this machine. Who has your link gets %s of your table, with their answers", countRows(c.Offered.Rows))
+	}
+	switch n := countRows(c.Test.Len()); {
+	case c.Test.IsHidden:
+		say("Note: the other %s are the hidden test. Each member is asked about them, and their answers stay here", n)
+	case here:
+		say("Note: the %s of your test stay here, so only your model and lent copies are measured", n)
+	default:
+		say("Note: each member is asked about the %s of your test, and their answers stay here", n)
+	}
+	if t := c.Offered; t != nil && t.Hidden > 0 && !c.Test.IsHidden {
+		say("Note: your test has %s of your table, too. They are not handed out", countRows(t.Hidden))
+	}
+}

@@ -1,0 +1,80 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/csv"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"caucus/cluster/identity"
+	"caucus/cmd/caucus/terminal"
+	"caucus/ml/table"
+	"caucus/node/contest"
+)
+
+func tableCommand() *cobra.Command {
+	var save string
+	cmd := &cobra.Command{
+		Use:   "table LINK",
+		Short: "Get the table that a teammate hands out",
+		Long: `Get the table that a teammate hands out, as CSV. Paste the link, or the whole line that they sent.
+
+It needs no node. A node that joins without a table of its own gets it by itself.`,
+		Example: `  caucus table "https://ab12.ngrok-free.app/#join=..." --save credit.csv`,
+		Args:    cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, words []string) error {
+			links, err := identity.FindLinks(strings.Join(words, " "))
+			if err != nil {
+				return &exitError{exitUsage, err}
+			}
+			if save != "" && !strings.EqualFold(filepath.Ext(save), ".csv") {
+				return usageError("--save %s: the table is CSV. Name a file such as table.csv", save)
+			}
+			link, _, err := askTeam(cmd.Context(), links)
+			if link == nil {
+				return cmp.Or(err, usageError("there is no link in it"))
+			}
+			t, err := contest.Take(cmd.Context(), *link)
+			if err != nil {
+				return err
+			}
+			if save == "" {
+				_, err = terminal.Data(os.Stdout).Write(t.CSV)
+				return err
+			}
+			return saveTable(t, save)
+		},
+	}
+	cmd.Flags().StringVar(&save, "save", "", "write it to this `FILE.csv`, which must be new (default: print it)")
+	return cmd
+}
+
+// saveTable writes a table for a spreadsheet, which must find no formula in it. It replaces no other table.
+func saveTable(t *contest.Table, path string) error {
+	rows, err := csv.NewReader(bytes.NewReader(t.CSV)).ReadAll()
+	if err != nil {
+		return err
+	}
+	for _, row := range rows {
+		for j, cell := range row {
+			if strings.HasPrefix(cell, "=") || strings.ContainsAny(cell, "(|") { // -5 kg is harmless, and must stay a number
+				row[j] = table.NoFormula(cell)
+			}
+		}
+	}
+	var text bytes.Buffer
+	_ = csv.NewWriter(&text).WriteAll(rows) // a buffer takes all
+	if old, err := os.ReadFile(path); err == nil && !bytes.Equal(old, text.Bytes()) {
+		return fmt.Errorf("%s is there already, and has other rows. Choose another name, or delete it", path)
+	}
+	if err := identity.Replace(path, text.Bytes()); err != nil {
+		return err
+	}
+	say("Saved %s: %s of %s. The column to predict is %s.", path, countRows(max(0, len(rows)-1)), t.KeeperName, t.Target)
+	return nil
+}

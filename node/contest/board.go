@@ -1,0 +1,136 @@
+package contest
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/node/api"
+)
+
+// The question is an Audience, and the answer an api.Board in JSON, or null.
+var topicBoard = cluster.Topic{Name: "board", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentBoards)}
+
+// An Audience says who looks at a board.
+type Audience string
+
+// Only the owner of a test gets all digits: they would tell of single answers.
+const (
+	Owner   Audience = "owner"
+	Members Audience = "members"
+	Guests  Audience = "guests"
+)
+
+// Board returns the board of the own test, else that of a teammate. It is nil if there is none for this audience.
+func (c *Contest) Board(ctx context.Context, to Audience) *api.Board {
+	m := c.keeperOf(c.team.Now())
+	if m == nil {
+		return nil
+	}
+	var board *api.Board
+	if c.keeper != nil {
+		board = c.keeper.board(to)
+	} else {
+		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+		defer cancel()
+		answer, err := c.team.Cluster.Ask(ctx, m.ID, topicBoard, []byte(to))
+		if err != nil || json.Unmarshal(answer, &board) != nil {
+			return nil
+		}
+	}
+	for i := 0; board != nil && i < len(board.Entries); i++ {
+		board.Entries[i].Own = board.Entries[i].Node == string(c.team.Folder.Key().ID()) && to != Guests
+	}
+	return board
+}
+
+// HasBoard reports whether this node or a teammate keeps a test.
+func (c *Contest) HasBoard() bool { return c.keeperOf(c.team.Now()) != nil }
+
+func (c *Contest) tellBoard(_ context.Context, _ identity.ID, to []byte) ([]byte, error) {
+	switch {
+	case c.keeper == nil:
+		return []byte("null"), nil
+	case Audience(to) == Guests:
+		return json.Marshal(c.keeper.board(Guests))
+	}
+	return json.Marshal(c.keeper.board(Members))
+}
+
+// Forget takes a member off the own board.
+func (c *Contest) Forget(id identity.ID) {
+	if k := c.keeper; k != nil {
+		k.mu.Lock()
+		defer k.mu.Unlock()
+		delete(k.results, id)
+		k.save()
+	}
+}
+
+func (k *keeper) board(to Audience) *api.Board {
+	v := k.team.Now()
+	if to == Guests && (v.Self.MembersOnly || k.here) {
+		return nil
+	}
+	board := &api.Board{Keeper: k.nameOf(v.Self), Target: v.Self.Target, Rows: k.test.Len(), IsNumber: v.Self.Number != nil, Entries: []api.Entry{}}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for id, r := range k.results {
+		m := v.Member(id)
+		if to != Guests || !r.MembersOnly && (m == nil || m.Profile == nil || !m.MembersOnly) {
+			board.Entries = append(board.Entries, api.Entry{
+				Node: string(id), Name: r.Name, Model: r.Model, Tries: r.Tries, Figure: r.Figure, Reason: r.Reason, Away: m == nil || !m.Online,
+			})
+		}
+	}
+	rank(board, to == Owner)
+	return board
+}
+
+// rank sorts a board, and writes its figures for people. Equal figures have the same rank.
+func rank(board *api.Board, isExact bool) {
+	loss := func(e api.Entry) float64 {
+		if board.IsNumber {
+			return e.Figure
+		}
+		return -e.Figure
+	}
+	entries, names := board.Entries, map[string]int{}
+	slices.SortFunc(entries, func(a, b api.Entry) int {
+		return cmp.Or(cmp.Compare(a.Reason, b.Reason), cmp.Compare(loss(a), loss(b)), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Node, b.Node))
+	})
+	for i, e := range entries {
+		if names[e.Name]++; e.Reason != "" {
+			continue
+		}
+		if entries[i].Rank = i + 1; i > 0 && e.Figure == entries[i-1].Figure {
+			entries[i].Rank = entries[i-1].Rank
+		}
+	}
+	for i := range entries {
+		e := &entries[i]
+		if names[e.Name] > 1 {
+			e.Name += " (" + identity.ID(e.Node).Short() + ")"
+		}
+		switch {
+		case e.Rank == 0:
+		case board.IsNumber && isExact:
+			e.Text = ml.Thousands(ml.Number(ml.Digits(e.Figure, 4)).String())
+		case board.IsNumber:
+			e.Figure = ml.Digits(e.Figure, 2)
+			e.Text = ml.Thousands(ml.Number(e.Figure).String())
+		case isExact:
+			e.Text = fmt.Sprintf("%.1f%%", 100*e.Figure)
+		default:
+			e.Figure, _ = strconv.ParseFloat(fmt.Sprintf("%.2f", e.Figure), 64)
+			e.Text = fmt.Sprintf("%.0f%%", 100*e.Figure)
+		}
+	}
+}

@@ -1,0 +1,135 @@
+package contest
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/csv"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/ml/table"
+)
+
+// maxBytes is the size of the largest table that is handed out or taken, and of a test.
+const maxBytes = 100 << 20
+
+// A sheet is a table as the texts of its cells. Unlike a dataset.Table, it has all columns.
+type sheet struct {
+	header []string // as in the file
+	names  []string // as people call the columns
+	rows   [][]string
+}
+
+// readSheet reads a file. Numbers lose their decimal commas, so that pandas reads them, too.
+func readSheet(path string, layout table.Layout) (*sheet, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	r, err := table.Open(file, layout)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	s, size := &sheet{header: slices.Clone(r.Header()), names: r.Names()}, 0
+	for cells, err := r.Next(); err != io.EOF; cells, err = r.Next() {
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", path, err)
+		}
+		row := make([]string, len(cells))
+		for j, cell := range cells {
+			row[j], size = strings.Clone(strings.TrimSpace(cell)), size+len(cell)+1
+		}
+		if s.rows = append(s.rows, row); size > maxBytes {
+			return nil, fmt.Errorf("%s has over %d MB as text, which is too much to send. Take its first %d rows", path, maxBytes>>20, len(s.rows)-1)
+		}
+	}
+	if r, err = table.Open(bytes.NewReader(s.text(r.Separator())), table.Layout{Clean: true}); err != nil {
+		return nil, err
+	}
+	forms, err := table.Look(r)
+	for j, form := range forms {
+		for i := 0; i < len(s.rows) && form == (table.Form{Comma: true}); i++ {
+			s.rows[i][j] = form.Read(s.rows[i][j]).String()
+		}
+	}
+	return s, err
+}
+
+// text returns the sheet as CSV.
+func (s *sheet) text(separator rune) []byte {
+	var text bytes.Buffer
+	w := csv.NewWriter(&text)
+	w.Comma = separator
+	_ = w.WriteAll(append([][]string{s.header}, s.rows...)) // a buffer takes all
+	return text.Bytes()
+}
+
+// pick returns a sheet with some of the rows.
+func (s *sheet) pick(places []int) *sheet {
+	picked := &sheet{header: s.header, names: s.names}
+	for _, i := range places {
+		picked.rows = append(picked.rows, s.rows[i])
+	}
+	return picked
+}
+
+// without returns a sheet that lacks these columns, however it spells them.
+func (s *sheet) without(columns []string) *sheet {
+	out := &sheet{rows: make([][]string, len(s.rows))}
+	for j, name := range s.names {
+		if slices.ContainsFunc(columns, func(other string) bool { return ml.FindName(s.names, other) == j }) {
+			continue
+		}
+		out.header, out.names = append(out.header, s.header[j]), append(out.names, name)
+		for i, row := range s.rows {
+			out.rows[i] = append(out.rows[i], row[j])
+		}
+	}
+	return out
+}
+
+// hashes returns a number for each cell, column by column. 7.50 has the same one as 7.5.
+func (s *sheet) hashes() [][]uint32 {
+	columns := make([][]uint32, len(s.names))
+	for j := range columns {
+		for _, row := range s.rows {
+			columns[j] = append(columns[j], uint32(table.Hash(0, ml.Parse(row[j]).String())))
+		}
+	}
+	return columns
+}
+
+// rowKeys returns a number for each of so many rows, which depends on its cells in these columns.
+func rowKeys(rows int, columns ...[]uint32) []uint64 {
+	keys := make([]uint64, rows)
+	for _, column := range columns {
+		for i, cell := range column {
+			keys[i] = table.Mix(keys[i] + uint64(cell))
+		}
+	}
+	return keys
+}
+
+// count returns how often each key is there.
+func count(keys []uint64) map[uint64]int {
+	counts := map[uint64]int{}
+	for _, key := range keys {
+		counts[key]++
+	}
+	return counts
+}
+
+// byKey returns the places of the keys, from the lowest one on.
+func byKey(keys []uint64) []int {
+	places := make([]int, len(keys))
+	for i := range places {
+		places[i] = i
+	}
+	slices.SortStableFunc(places, func(a, b int) int { return cmp.Compare(keys[a], keys[b]) })
+	return places
+}
