@@ -10,9 +10,9 @@ import { columns, know, makeForm, offerChoice, row } from "./form.js";
 import { showInvitation } from "./invite.js";
 import { offer, showMap } from "./map.js";
 import { askAbout, makePhotoBox } from "./photo.js";
-import { makePrivacy, showLocked } from "./privacy.js";
+import { makePrivacy, showLocked, showPrivacy } from "./privacy.js";
 import { showOwnScoreboard } from "./scoreboard.js";
-import { showTab } from "./tabs.js";
+import { showTab, whenShown } from "./tabs.js";
 import { makeTestBox } from "./test.js";
 
 const show = {
@@ -35,17 +35,25 @@ const show = {
   },
 };
 
-function start(card) {
+/**
+ * showNode shows what can change when the node starts again with the same columns.
+ * @param {{name: string, target?: string}} card
+ */
+function showNode(card) {
   document.title = `${card.name} \u2013 Caucus`;
   byId("node").textContent = `${card.name}${card.target ? ` predicts ${card.target}` : ""}`;
   knowTask(card);
   byId("facts").textContent = aboutModel(card);
+  showPrivacy(card);
+}
+
+function start(card) {
   makeForm(card, ask);
   makePrivacy(card, ask);
   if (columns[0]?.picture) makePhotoBox();
   makeFileBox();
   makeTestBox(card);
-  new MutationObserver(showOwnScoreboard).observe(byId("test-tab"), { attributeFilter: ["hidden"] });
+  whenShown("test-tab", showOwnScoreboard);
   offer();
   document.body.classList.remove("loading");
   if (row().some((value) => value !== null)) ask();
@@ -70,6 +78,7 @@ addEventListener("drop", (event) => {
   const { files } = event.dataTransfer;
   if (!files.length) return; // it is text
   event.preventDefault();
+  if (!dispatchEvent(new CustomEvent("dropped", { cancelable: true, detail: event.dataTransfer }))) return; // another part has taken them
   if (columns[0]?.picture) {
     showTab(byId("to-ask"));
     askAbout(files[0]);
@@ -82,17 +91,27 @@ addEventListener("drop", (event) => {
 });
 addEventListener("hashchange", () => location.reload()); // another link was opened in this tab
 
+const grace = 5000; // ms; a node with new settings is back sooner
+
 // When the connection is lost, all begins again, but for what is already on the page.
-for (let fields; ;) {
+for (let fields, lostAt; ;) {
   try {
     const card = await call("/card?told");
-    const now = JSON.stringify(card.columns.map(({ name, text }) => [name, text]));
+    const now = JSON.stringify([card.target, card.labels, card.columns.map(({ name, text }) => [name, text])]);
+    if (fields && fields !== now) { // the node has other data
+      location.reload();
+      break;
+    }
+    showNode(card);
     if (!fields) start(card);
-    else if (fields !== now) location.reload(); // the node has another model
+    else if (row().some((value) => value !== null)) ask(); // it may have another model
     fields = now;
     trouble("");
     if (!hasPassword()) break;
-    for await (const [name, data] of stream("/events", {})) await show[name](data);
+    for await (const [name, data] of stream("/events", {})) {
+      await show[name](data);
+      lostAt = undefined;
+    }
   } catch (problem) {
     if (problem.status === 401 && !hasPassword()) {
       showLocked();
@@ -104,6 +123,8 @@ for (let fields; ;) {
       location.reload();
     }
   }
-  trouble("There is no connection to this node. What you see may be old. Trying again\u2026");
-  await new Promise((done) => setTimeout(done, 2000));
+  lostAt ??= Date.now();
+  const isAway = Date.now() - lostAt > grace;
+  if (isAway) trouble("There is no connection to this node. What you see may be old. Trying again\u2026");
+  await new Promise((done) => setTimeout(done, isAway ? 2000 : 250));
 }

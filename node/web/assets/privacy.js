@@ -1,19 +1,27 @@
 // What leaves this node: its sheet, and the switch that keeps questions on its machine.
 import { call, hasPassword, keepHere, staysHere } from "./api.js";
 import { byId, el, fill, rowCount, sentence, table } from "./dom.js";
+import { whenShown } from "./tabs.js";
 
-/** makePrivacy prepares the tab and the switch. A node with --here cannot be switched back. */
+/** makePrivacy prepares the tab and the switch. */
 export function makePrivacy(card, ask) {
-  Object.assign(byId("here"), { checked: Boolean(card.here) || staysHere(), disabled: Boolean(card.here) });
   byId("here").onchange = () => {
     keepHere(byId("here").checked);
     ask();
   };
   if (hasPassword() && card.columns.some((column) => column.hidden)) offerRareWords().catch(console.error);
-  byId("to-privacy").addEventListener("focus", showSheet);
-  byId("to-privacy").addEventListener("click", showSheet); // Safari gives a button no focus
+  whenShown("privacy-tab", showSheet);
   byId("undo-labels").onclick = () => change("/labels/undo");
   byId("clear-labels").onclick = () => confirm("Delete all labelled rows of this node? This cannot be taken back.") && change("/labels/clear");
+}
+
+/**
+ * showPrivacy takes the card of a node that may have new settings. With --here, its questions always stay.
+ * @param {{here?: boolean}} card
+ */
+export function showPrivacy(card) {
+  Object.assign(byId("here"), { checked: Boolean(card.here) || staysHere(), disabled: Boolean(card.here) });
+  if (!byId("privacy-tab").hidden) showSheet();
 }
 
 /** offerRareWords lets the owner choose them in the form. The rows that the page makes up never have them. */

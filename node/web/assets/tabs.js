@@ -1,4 +1,5 @@
 // The parts of the page: one is shown at a time.
+import { hasPassword } from "./api.js";
 import { byId } from "./dom.js";
 
 const tabs = [...byId("tabs").children];
@@ -10,6 +11,18 @@ export function showTab(chosen) {
     tab.tabIndex = tab === chosen ? 0 : -1;
     byId(tab.getAttribute("aria-controls")).hidden = tab !== chosen;
   }
+  sessionStorage.setItem("tab", chosen.id);
+}
+
+/**
+ * whenShown calls back whenever a part of the page is opened, and at once if it is open.
+ * @param {string} id
+ * @param {() => void} callback
+ */
+export function whenShown(id, callback) {
+  const check = () => byId(id).hidden || callback();
+  new MutationObserver(check).observe(byId(id), { attributeFilter: ["hidden"] });
+  check();
 }
 
 for (const tab of tabs) {
@@ -23,4 +36,5 @@ for (const tab of tabs) {
     shown.at(to).focus();
   };
 }
-showTab(tabs[0]);
+const kept = tabs.find((tab) => tab.id === sessionStorage.getItem("tab")); // over a reload
+showTab(kept && (hasPassword() || !kept.classList.contains("private")) ? kept : tabs[0]);

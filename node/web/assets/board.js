@@ -1,0 +1,46 @@
+// The board: how good each member is on a test that one of them keeps.
+import { call } from "./api.js";
+
+/**
+ * An Entry is one member on a board, as in node/api/board.go.
+ * @typedef {object} Entry
+ * @property {string} node its id
+ * @property {string} name
+ * @property {string} model
+ * @property {number} [rank]
+ * @property {number} tries
+ * @property {number} figure the accuracy, or the mean absolute error
+ * @property {string} text the figure for people
+ * @property {string} [reason] why it has no rank
+ * @property {boolean} [away]
+ * @property {boolean} [own]
+ */
+
+/** @typedef {{keeper: string, target: string, rows: number, is_number: boolean, entries: Entry[] | null}} Board */
+/** @typedef {(board: Board | null) => void} Watcher */
+
+const pause = 2000; // ms between two requests
+
+/** @type {Watcher[]} */
+const watchers = [];
+/** @type {Board | null | undefined} */
+let current; // undefined until the first reply
+
+/**
+ * watchBoard calls back with the board as soon as it is known, and whenever it changes. It gives null if there is none.
+ * @param {Watcher} callback
+ */
+export function watchBoard(callback) {
+  watchers.push(callback);
+  if (watchers.length === 1) poll();
+  else if (current !== undefined) callback(current);
+}
+
+async function poll() {
+  /** @type {Board | null} */
+  const board = document.hidden ? current : await call("/board").catch(() => current); // app.js says when the node is away
+  setTimeout(poll, pause);
+  if (JSON.stringify(board) === JSON.stringify(current)) return;
+  current = board;
+  for (const watcher of watchers) watcher(board);
+}
