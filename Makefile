@@ -1,7 +1,7 @@
 # Everything here also works without make: each target is a line or two.
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
 
-.PHONY: help up build wheel release test faults many lint joint owners bench compose-scene
+.PHONY: help up build wheel release test faults many lint lint-page joint owners bench compose-scene
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -39,6 +39,9 @@ lint: ## check format, vet, staticcheck, Windows and macOS, go.mod, the workflow
 	GOOS=darwin CGO_ENABLED=0 go build -gcflags='all=-N -l' ./...
 	go mod tidy -diff
 	go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 -shellcheck= -pyflakes= .github/workflows/*.yml
+
+lint-page: ## check the JavaScript of the page; needs eslint and tsc, as in .ci/packages
+	.ci/lint-page
 
 joint: ## measure joint answers of people whose rows differ, with the tables of a folder: make joint TABLES=FOLDER [FOR=anyone] [LEND=1]
 	go run ./bench/joint -for=$(FOR) -lend=$(or $(LEND),0) $(TABLES)
