@@ -25,10 +25,11 @@ test: ## run the tests
 faults: ## play random faults for half an hour: kills, splits, new addresses; needs Linux and root
 	CAUCUS_FAULTS=50 go test -count=1 -timeout 2h -run TestFaults -v ./scenes
 
-many: ## start 60 and 100 nodes at once, and kill some; needs Linux, root and an idle machine
+many: ## start 60 and 100 nodes at once, and kill some, and hand a table to 30; needs Linux, root and an idle machine
 	go test -tags bench -count=1 -run TestMany -v ./cluster | grep 'want\|FAIL'
 	CAUCUS_MANY=60 go test -tags bench -count=1 -run TestMany -v ./scenes | grep 'want\|FAIL'
 	CAUCUS_MANY=100 go test -tags bench -count=1 -run TestMany -v ./scenes | grep 'want\|FAIL'
+	go test -tags bench -count=1 -timeout 30m -run TestClass -v ./scenes | grep 'want\|FAIL'
 
 lint: ## check format, vet, staticcheck, Windows and macOS, go.mod, the workflows
 	@out=$$(go run mvdan.cc/gofumpt@v0.12.0 -l .); test -z "$$out" || { echo "run gofumpt -w on: $$out"; exit 1; }

@@ -103,6 +103,8 @@ func saveReport(e api.Evaluation, columns report.Columns, path string) error {
 	if errors.Is(err, report.ErrNothing) {
 		say("Note: nothing was measured, so %s was not written", path)
 		return nil
+	} else if errors.Is(err, report.ErrNoBoard) {
+		return &exitError{exitUsage, err}
 	}
 	if err == nil {
 		err = os.WriteFile(path, page, 0o666)

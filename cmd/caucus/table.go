@@ -45,9 +45,13 @@ It needs no node. A node that joins without a table of its own gets it by itself
 			}
 			if save == "" {
 				_, err = terminal.Data(os.Stdout).Write(t.CSV)
-				return err
+			} else if err = saveTable(t, save); err == nil {
+				say("Saved %s.", save)
 			}
-			return saveTable(t, save)
+			if err == nil {
+				say("This is the table of %s. The column to predict is %s.", t.KeeperName, t.Target)
+			}
+			return err
 		},
 	}
 	cmd.Flags().StringVar(&save, "save", "", "write it to this `FILE.csv`, which must be new (default: print it)")
@@ -72,9 +76,5 @@ func saveTable(t *contest.Table, path string) error {
 	if old, err := os.ReadFile(path); err == nil && !bytes.Equal(old, text.Bytes()) {
 		return fmt.Errorf("%s is there already, and has other rows. Choose another name, or delete it", path)
 	}
-	if err := identity.Replace(path, text.Bytes()); err != nil {
-		return err
-	}
-	say("Saved %s: %s of %s. The column to predict is %s.", path, countRows(max(0, len(rows)-1)), t.KeeperName, t.Target)
-	return nil
+	return identity.Replace(path, text.Bytes())
 }

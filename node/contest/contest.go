@@ -10,10 +10,8 @@
 package contest
 
 import (
-	"bytes"
 	"context"
 	"crypto/subtle"
-	"encoding/gob"
 	"errors"
 	"fmt"
 	"io"
@@ -121,9 +119,7 @@ func (c *Contest) seal() ([]byte, error) {
 		return nil, errors.New("this node hands out no table")
 	}
 	if c.sealed == nil {
-		var text bytes.Buffer
-		_ = gob.NewEncoder(&text).Encode(c.Offered.record) // a buffer takes all
-		if err := write(filepath.Join(c.dir, c.Offered.Digest+recordEnding), text.Bytes()); err != nil {
+		if err := c.Offered.writeRecord(c.dir); err != nil {
 			c.team.Log.Warn("the table is not handed out", "error", err)
 			return nil, err
 		}

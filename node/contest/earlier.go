@@ -22,6 +22,13 @@ type record struct {
 	Hidden []bool     // for each row
 }
 
+// writeRecord writes down that the rows of a table are handed out.
+func (t *Table) writeRecord(dir string) error {
+	var text bytes.Buffer
+	_ = gob.NewEncoder(&text).Encode(t.record) // a buffer takes all
+	return write(filepath.Join(dir, t.Digest+recordEnding), text.Bytes())
+}
+
 // A past is what has happened to a row. Of two, the larger one counts.
 type past int
 

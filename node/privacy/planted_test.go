@@ -15,6 +15,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/lend"
 	"caucus/node/privacy"
@@ -36,7 +37,10 @@ type witness struct {
 const askedRows = "rows that it is asked" // a member cannot tell what they are
 
 func newWitness(t *testing.T, n running) *witness {
-	bo := lab(t, "bo", patients(2, 150))
+	return witnessOf(t, lab(t, "bo", patients(2, 150)), n)
+}
+
+func witnessOf(t *testing.T, bo node.Config, n running) *witness {
 	w := &witness{Model: bo.Model, t: t, counts: map[string]int{}}
 	folder, err := identity.OpenFolder(bo.StateRoot, "bo")
 	check(t, err)
@@ -100,6 +104,9 @@ func (w *witness) askAll() string {
 		}
 	}
 	odd := []ml.Row{row("1e9", "1980-01-01", "Dr Adams", "70").List, row("70", "soon", "7", "fast").List}
+	for i := range odd {
+		odd[i] = odd[i][:len(other.Columns)]
+	}
 	votes, err := other.Vote(ctx, odd, 0)
 	check(w.t, err)
 	w.note(api.SentVotes, len(votes), fmt.Sprint(votes))

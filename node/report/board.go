@@ -20,15 +20,18 @@ var boardText string
 
 var boardPage = template.Must(template.New("board").Parse(boardText))
 
-// ErrNothing says that there is no figure to report.
-var ErrNothing = errors.New("nothing was measured")
+// Why there is no report.
+var (
+	ErrNothing = errors.New("nothing was measured")
+	ErrNoBoard = errors.New("only the board of a test can be saved as CSV, and your team has none. Name a file such as report.html")
+)
 
 // File returns the report of an evaluation, or of its board if it has one. ending is .html, or .csv for a board.
 func File(e api.Evaluation, wanted Columns, ending, version string, now time.Time) ([]byte, error) {
 	var file bytes.Buffer
 	switch {
 	case e.Board == nil && ending == ".csv":
-		return nil, errors.New("only the board of a test can be saved as CSV, and your team has none. Name a file such as report.html")
+		return nil, ErrNoBoard
 	case e.Board == nil && e.Joint.Counted == 0:
 		return nil, ErrNothing
 	case e.Board == nil:

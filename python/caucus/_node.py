@@ -182,6 +182,7 @@ class Node(contextlib.AbstractContextManager):
         """Return how good each member is, and all together. A notebook shows it as a table.
 
         Without X and y, it takes the rows that this node has, and none leaves. Else the rows of X go to the members.
+        If a teammate keeps a test, it shows the board of that, which is also in ["board"].
         """
         question = None if X is None and y is None else question_of(X, y, self.ask("/card"))
         return Scoreboard(self.ask("/evaluate?" + urllib.parse.urlencode({"for": for_ or ""}), question))

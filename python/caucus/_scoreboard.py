@@ -18,6 +18,8 @@ class Scoreboard(dict[str, Any]):
     """The reply of /evaluate. A notebook shows a table, and pandas.DataFrame(board["members"]) has all figures."""
 
     def _table(self) -> list[list[str]]:
+        if "board" in self:
+            return _entries(self["board"])
         members = sorted(self["members"] or [], key=lambda member: member.get("rank", len(self["members"]) + 1))
         measured = sum(member["counted"] > 0 for member in members)
         if not measured:
@@ -29,6 +31,8 @@ class Scoreboard(dict[str, Any]):
         return table if len(members) > 1 else [row[:-1] for row in table]
 
     def _sentences(self) -> list[str]:
+        if "board" in self:
+            return [in_python("{target} on the {rows:,} rows that {keeper} keeps as a test.".format(**self["board"]))]
         notes = [f"{member['name']}: {member['note']}." for member in self["members"] or [] if "note" in member]
         needs_rows = any(finding["code"] in NEEDS_NEW_ROWS for finding in self.get("findings", []))
         said = [self.get("about"), self["verdict"], *notes, *(f"Note: {note}" for note in self.get("notes", []))]
@@ -46,6 +50,14 @@ class Scoreboard(dict[str, Any]):
             for tag, row in zip(["th"] + ["td"] * len(self._table()), self._table())
         ]
         return f"<table>{''.join(rows)}</table>" + "".join(f"<p>{escape(text)}</p>" for text in self._sentences())
+
+
+def _entries(board: dict[str, Any]) -> list[list[str]]:
+    table = [["rank", "name", "model", "usually off by" if board["is_number"] else "right", "tries", ""]]
+    for e in board["entries"]:
+        note = in_python(e.get("reason", "away" if e.get("away") else ""))
+        table.append([str(e.get("rank", "-")), e["name"], e["model"], e["text"] or "-", str(e["tries"]), note])
+    return table
 
 
 def _figures(score: dict[str, Any]) -> list[str]:

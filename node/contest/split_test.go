@@ -1,0 +1,246 @@
+package contest_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"caucus/ml/dataset"
+	"caucus/node/contest"
+)
+
+// A loan is a made-up row. Its id tells the tests which one it is.
+type loan struct {
+	id, age int
+	amount  float64
+	job     string
+	status  string
+}
+
+func loans(from, n int) (rows []loan) {
+	for id := from; id < from+n; id++ {
+		random := rand.New(rand.NewPCG(uint64(id), 1))
+		l := loan{id, 20 + random.IntN(50), float64(random.IntN(1e6)) / 100, []string{"cook", "nurse", "pilot"}[random.IntN(3)], "good"}
+		if l.amount+float64(random.IntN(4000)) > 8000 {
+			l.status = "bad"
+		}
+		rows = append(rows, l)
+	}
+	return rows
+}
+
+const header = "id,age,amount,job,Status"
+
+func usual(l loan) string {
+	return fmt.Sprintf("%d,%d,%.2f,%s,%s", l.id, l.age, l.amount, l.job, l.status)
+}
+
+func text(header string, rows []loan, line func(loan) string) string {
+	lines := []string{header}
+	for _, l := range rows {
+		lines = append(lines, line(l))
+	}
+	return strings.Join(lines, "\n") + "\n"
+}
+
+func split(t *testing.T, dir, text string, o dataset.Options) (*contest.Table, error) {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "loans.csv")
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	whole, err := dataset.Open(file, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, _, err := contest.Split(dir, contest.Source{File: file, Whole: whole, IsWanted: true})
+	return out, err
+}
+
+// handOut hands a table out, and returns the first cell of each row that members get.
+func handOut(t *testing.T, dir, text string, o dataset.Options) (ids []string) {
+	t.Helper()
+	out, err := split(t, dir, text, o)
+	if err == nil {
+		err = out.HandOut(dir)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(out.CSV)) {
+		id, _, _ := strings.Cut(line, ",")
+		ids = append(ids, id)
+	}
+	return ids[1:]
+}
+
+func TestHowManyRowsAreHidden(t *testing.T) {
+	for rows, want := range map[int]int{40: 12, 1000: 300, 10_000: 2000} {
+		if got := rows - len(handOut(t, t.TempDir(), text(header, loans(0, rows), usual), dataset.Options{})); got != want {
+			t.Errorf("%d of %d rows are hidden, want %d", got, rows, want)
+		}
+	}
+	if _, err := split(t, t.TempDir(), text(header, loans(0, 30), usual), dataset.Options{}); err == nil || !strings.Contains(err.Error(), "only 9 of the 30 rows") {
+		t.Errorf("30 rows: %v", err)
+	}
+}
+
+// Else a member could try out with which answer a row of the test would have been hidden.
+func TestTheAnswersDoNotChooseTheRows(t *testing.T) {
+	rows := loans(0, 300)
+	before := handOut(t, t.TempDir(), text(header, rows, usual), dataset.Options{})
+	for i := range rows {
+		rows[i].status = []string{"good", "bad"}[i%2]
+	}
+	if after := handOut(t, t.TempDir(), text(header, rows, usual), dataset.Options{}); !slices.Equal(before, after) {
+		t.Error("other answers hide other rows")
+	}
+}
+
+func TestARowThatWasHandedOutIsNeverHidden(t *testing.T) {
+	rows := loans(0, 1000)
+	shuffled := slices.Clone(rows)
+	rand.New(rand.NewPCG(1, 2)).Shuffle(len(rows), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
+	edit := func(change func(*loan)) func(loan) string {
+		return func(l loan) string { change(&l); return usual(l) }
+	}
+	for _, c := range []struct {
+		name, header string
+		rows         []loan
+		line         func(loan) string
+		options      dataset.Options
+	}{
+		{name: "the same"},
+		{name: "shuffled", rows: shuffled},
+		{name: "a few more rows", rows: loans(0, 1100)},
+		{name: "many more rows", rows: loans(0, 5000)},
+		{name: "fewer rows", rows: rows[:300]},
+		{name: "some fewer and some more", rows: loans(400, 1000)},
+		{name: "another column to predict", options: dataset.Options{Label: "job"}},
+		{name: "a dropped column", options: dataset.Options{Drop: []string{"amount"}}},
+		{name: "a year later", line: edit(func(l *loan) { l.age++ })},
+		{name: "rounded, and another word", line: edit(func(l *loan) { l.amount, l.job = float64(int(l.amount)), l.job+"s" })},
+		{name: "some cells mended", line: edit(func(l *loan) { l.age += min(1, l.id%20) - 1 })},
+		{name: "some answers mended", line: edit(func(l *loan) { l.status = []string{l.status, l.status, "bad"}[l.id%3] })},
+		{name: "a renamed column", header: "id,years,amount,job,Status"},
+		{name: "a new column", header: "id,age,amount,job,Status,town", options: dataset.Options{Label: "Status"}, line: func(l loan) string { return fmt.Sprint(usual(l), ",t", l.id%7) }},
+		{name: "saved by Excel in Germany", header: strings.ReplaceAll(header, ",", ";"), line: func(l loan) string {
+			return strings.NewReplacer(",", ";", ".", ",").Replace(usual(l))
+		}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			dir := t.TempDir()
+			first := handOut(t, dir, text(header, rows, usual), dataset.Options{})
+			if c.header == "" {
+				c.header = header
+			}
+			if c.rows == nil {
+				c.rows = rows
+			}
+			if c.line == nil {
+				c.line = usual
+			}
+			second, hidden := handOut(t, dir, text(c.header, c.rows, c.line), c.options), 0
+			for _, l := range c.rows {
+				if id := fmt.Sprint(l.id); !slices.Contains(second, id) {
+					if hidden++; slices.Contains(first, id) {
+						t.Fatalf("row %s was handed out, and is hidden now", id)
+					}
+				}
+			}
+			if hidden < len(c.rows)*15/100 {
+				t.Errorf("only %d of %d rows are hidden", hidden, len(c.rows))
+			}
+			if again := handOut(t, dir, text(c.header, c.rows, c.line), c.options); !slices.Equal(again, second) {
+				t.Error("a restart hides other rows")
+			}
+		})
+	}
+}
+
+func TestTheHandedOutRowsAloneCannotBeSplit(t *testing.T) {
+	dir := t.TempDir()
+	out, _ := split(t, dir, text(header, loans(0, 500), usual), dataset.Options{})
+	if err := out.HandOut(dir); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := split(t, dir, string(out.CSV), dataset.Options{}); err == nil || !strings.Contains(err.Error(), "handed out the others before") {
+		t.Error(err)
+	}
+	if other := handOut(t, dir, text("key,size,price,kind,Sold", loans(0, 500), usual), dataset.Options{}); len(other) != 350 {
+		t.Errorf("of another table, %d of 500 rows are handed out", len(other))
+	}
+}
+
+func TestRowsThatBelongTogetherAreHiddenTogether(t *testing.T) {
+	people := loans(0, 200)
+	for name, c := range map[string]struct {
+		header string
+		rows   []loan
+		line   func(loan) string
+	}{
+		"many copies": {header, slices.Concat(people, people, people), usual},
+		"one copy":    {header, append(loans(0, 400), people[:3]...), usual},
+		"visits": {"patient,age,amount,job,Status", slices.Concat(people, people, people), func(l loan) string {
+			l.amount += rand.Float64()
+			return "P" + usual(l)
+		}},
+	} {
+		got, all := map[string]int{}, map[string]int{}
+		for _, id := range handOut(t, t.TempDir(), text(c.header, c.rows, c.line), dataset.Options{}) {
+			got[strings.TrimPrefix(id, "P")]++
+		}
+		for _, l := range c.rows {
+			all[fmt.Sprint(l.id)]++
+		}
+		for id, n := range got {
+			if n != all[id] {
+				t.Errorf("%s: %d of the %d rows of %s are handed out", name, n, all[id], id)
+			}
+		}
+		if len(got) > len(all)*3/4 {
+			t.Errorf("%s: %d of %d are handed out", name, len(got), len(all))
+		}
+	}
+}
+
+// With few values, most rows are equal. To hide all of a kind would test what nobody can have learnt.
+func TestRowsThatAreEqualByChanceAreSplit(t *testing.T) {
+	dir := t.TempDir()
+	file := text("kind,old,Status", loans(0, 600), func(l loan) string { return fmt.Sprint(l.job, ",", l.age/45, ",", l.status) })
+	first, _ := split(t, dir, file, dataset.Options{})
+	for _, kind := range []string{"cook,0", "cook,1", "nurse,0", "nurse,1", "pilot,0", "pilot,1"} {
+		if got, all := strings.Count(string(first.CSV), kind), strings.Count(file, kind); got < all/2 || got == all {
+			t.Errorf("%d of %d rows %s are handed out", got, all, kind)
+		}
+	}
+	if err := first.HandOut(dir); err != nil {
+		t.Fatal(err)
+	}
+	if second, err := split(t, dir, file, dataset.Options{}); err != nil || second.Digest != first.Digest {
+		t.Errorf("a restart hands out another table: %v", err)
+	}
+}
+
+func TestWhatMembersGetIsPlainCSV(t *testing.T) {
+	file := "Loans of 2024\n\n" + text("id;secret;amount;job;Status", loans(0, 100), func(l loan) string {
+		return strings.ReplaceAll(fmt.Sprintf("%d;s%d;%.2f;%s;%s", l.id, l.age, l.amount, l.job, l.status), ".", ",")
+	}) + "100;s1;1,5;cook;\n"
+	out, err := split(t, t.TempDir(), file, dataset.Options{Drop: []string{"Secret"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := strings.Split(strings.TrimSpace(string(out.CSV)), "\n")
+	if lines[0] != "id,amount,job,Status" || len(lines) != 71 || out.Target != "Status" || out.As != dataset.AsLabels {
+		t.Fatalf("%d lines below %s, to predict %s as %s", len(lines)-1, lines[0], out.Target, out.As)
+	}
+	for _, line := range lines[1:] {
+		if !slices.ContainsFunc(loans(0, 100), func(l loan) bool { return line == fmt.Sprint(l.id, ",", l.amount, ",", l.job, ",", l.status) }) {
+			t.Errorf("%s is no row of the table", line)
+		}
+	}
+}

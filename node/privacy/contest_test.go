@@ -1,0 +1,207 @@
+package privacy_test
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"caucus/cluster"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+	"caucus/ml/groups"
+	"caucus/node"
+	"caucus/node/api"
+	"caucus/node/contest"
+	"caucus/node/lend"
+)
+
+// learning returns a node that has learnt a column from a table.
+func learning(t *testing.T, name, text, label string) node.Config {
+	t.Helper()
+	config := lab(t, name, patients(1, 30))
+	table, err := dataset.Read(strings.NewReader(text), dataset.Options{Label: label})
+	check(t, err)
+	model, err := fit.New(t.Context(), table, fit.Options{Kind: "tree"})
+	check(t, err)
+	config.Model, config.Table, config.Groups = model, table, groups.Of(table, 0, model.Card())
+	return config
+}
+
+// teacher returns a node that hands out these rows, without the doctor.
+func teacher(t *testing.T, rows, label string) node.Config {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "all.csv")
+	check(t, os.WriteFile(file, []byte(header+rows), 0o600))
+	whole, err := dataset.Open(file, dataset.Options{Label: label, Drop: []string{"doctor"}})
+	check(t, err)
+	out, hidden, err := contest.Split(t.TempDir(), contest.Source{File: file, Whole: whole, IsWanted: true})
+	check(t, err)
+	config := learning(t, "teacher", string(out.CSV), label)
+	check(t, hidden.Prepare(config.Model.Card()))
+	config.Contest, config.Drop = contest.Config{Offered: out, Test: hidden}, whole.Dropped
+	return config
+}
+
+func TestNoHiddenAnswerAndNoDroppedCellLeaves(t *testing.T) {
+	for label, answer := range map[string]string{"diagnosis": "Zebulonitis", "weight": "187.6543"} {
+		rows := strings.ReplaceAll(patients(1, 200), "Dr Clark", "Dr Quillfeather")
+		handedOut := string(teacher(t, rows, label).Contest.Offered.CSV)
+		lines := strings.Split(rows, "\n")
+		for i, line := range lines {
+			if cells := strings.Split(line, ","); !strings.Contains(handedOut, cells[1]) { // it is hidden
+				cells[map[string]int{"diagnosis": 4, "weight": 0}[label]] = answer
+				lines[i] = strings.Join(cells, ",")
+				break
+			}
+		}
+		ana := start(t, teacher(t, strings.Join(lines, "\n"), label))
+		bo := witnessOf(t, learning(t, "bo", header+patients(2, 150), label), ana) // his model asks for the doctor
+		eventually(t, `"name":"bo","model":"","rank"`, func() any { return ana.stranger("GET /board") })
+		ana.waitUntilMeasured()
+		has(t, ana.asOwner("GET /report.csv"), "200", "bo")
+
+		taken, err := contest.Take(t.Context(), ana.link())
+		check(t, err)
+		board, err := bo.team.Cluster.Ask(t.Context(), bo.team.Refresh().Members[1].ID, cluster.Topic{Name: "board"}, []byte(contest.Owner))
+		check(t, err)
+		has(t, string(board), `"tries":1`)
+		lacks(t, string(board), `"figure":0\.0*[1-9]\d\d|"figure":[1-9][\d.]{3}`)
+		has(t, fmt.Sprint(ana.sent("bo")), "rows of your test:60")
+		lacks(t, probe(ana)+bo.askAll()+string(board)+string(taken.CSV), secrets)
+		if string(taken.CSV) != handedOut {
+			t.Error("a hidden answer has changed what is handed out")
+		}
+	}
+}
+
+// through returns a tunnel to a node. change sees each reply on its way.
+func through(t *testing.T, n running, change func([]byte) []byte) string {
+	to, _ := url.Parse(n.URL())
+	proxy := httputil.NewSingleHostReverseProxy(to)
+	proxy.ModifyResponse = func(r *http.Response) error {
+		body, err := io.ReadAll(r.Body)
+		r.Body = io.NopCloser(bytes.NewReader(change(body)))
+		r.Header.Del("Content-Length")
+		return err
+	}
+	server := httptest.NewServer(proxy)
+	t.Cleanup(server.Close)
+	return server.URL
+}
+
+func TestOnlyMembersGetTheTable(t *testing.T) {
+	config := teacher(t, patients(1, 200), "diagnosis")
+	config.MembersOnly = true
+	ana := start(t, config)
+	bo, cy := start(t, lab(t, "bo", patients(2, 50)), ana), start(t, lab(t, "cy", patients(3, 50)), ana)
+	take := func(from running, change func([]byte) []byte) string {
+		link := from.link()
+		link.URL = through(t, from, change)
+		table, err := contest.Take(t.Context(), link)
+		if err != nil {
+			return err.Error()
+		}
+		return string(table.CSV)
+	}
+	for _, from := range []running{ana, bo} { // a link may lead to any member
+		has(t, take(from, func(reply []byte) []byte {
+			if _, err := from.link().Token.Open(bytes.Clone(reply)); err != nil {
+				t.Errorf("the tunnel sees more than a sealed table: %.100q", reply)
+			}
+			return reply
+		}), string(config.Contest.Offered.CSV))
+		has(t, take(from, func(reply []byte) []byte { return reply[:len(reply)/2] }), "the table broke off")
+		has(t, from.stranger("GET /hand-out"), "403")
+		has(t, from.asOwner("GET /hand-out"), "403")
+	}
+
+	eventually(t, `"name":"cy"`, func() any { return bo.asOwner("GET /board") })
+	old := cy.link()
+	_, err := ana.owner.Remove(t.Context(), "cy")
+	check(t, err)
+	for _, from := range []running{ana, bo} {
+		old.URL = from.URL()
+		_, err = contest.Take(t.Context(), old)
+		has(t, fmt.Sprint(err), "this link is not valid any more")
+		has(t, take(from, bytes.Clone), string(config.Contest.Offered.CSV))
+	}
+	lacks(t, bo.asOwner("GET /board"), `"cy"`)
+	has(t, ana.stranger("GET /board"), "401")
+	has(t, bo.stranger("GET /board"), "200 null")
+}
+
+func TestGuestsDoNotSeeAMemberWithMembersOnly(t *testing.T) {
+	ana := start(t, teacher(t, patients(1, 200), "diagnosis"))
+	shy := lab(t, "shy", patients(3, 150))
+	shy.MembersOnly = true
+	bo, cy := start(t, lab(t, "bo", patients(2, 150)), ana), start(t, shy, ana)
+	eventually(t, `"name":"shy"`, func() any { return bo.asOwner("GET /board") })
+	check(t, cy.Close())
+	eventually(t, `"away":true`, func() any { return bo.asOwner("GET /board") })
+	for _, at := range []running{ana, bo} {
+		eventually(t, `"name":"bo"`, func() any { return at.stranger("GET /board") })
+		lacks(t, at.stranger("GET /board"), `shy|"rank":3`)
+	}
+}
+
+func TestWithHereOnlyCopiesGetTheTest(t *testing.T) {
+	config := lab(t, "ana", patients(1, 200))
+	file := filepath.Join(t.TempDir(), "test.csv")
+	check(t, os.WriteFile(file, []byte(header+patients(5, 50)+planted), 0o600))
+	test, err := contest.OpenTest(t.Context(), file, config.Model.Card(), nil)
+	check(t, err)
+	config.Contest.Test, config.Here = test, true
+	ana := start(t, config)
+	bo := newWitness(t, ana)
+	cy := start(t, lending(t, lab(t, "cy", patients(3, 150))), ana)
+	eventually(t, `"name":"cy","model":"tree","rank"`, func() any { return ana.asOwner("GET /board") })
+	eventually(t, "it has lent no copy", func() any { return ana.asOwner("GET /board") })
+	bo.mu.Lock()
+	lacks(t, bo.text.String(), secrets)
+	bo.mu.Unlock()
+	lacks(t, fmt.Sprint(ana.sent("bo"), ana.sent("cy")), api.SentTestRows)
+	has(t, cy.asOwner("GET /board")+ana.stranger("GET /board"), "200 null200 null")
+}
+
+func lending(t *testing.T, c node.Config) node.Config {
+	var err error
+	c.Copy, err = lend.Pack(c.Model, "")
+	check(t, err)
+	return c
+}
+
+// Files are often sorted by their answer, and so are the folders of pictures.
+func TestTheOrderOfTheTestTellsNothing(t *testing.T) {
+	config, rows := lab(t, "ana", patients(1, 200)), header
+	for i := range 100 {
+		rows += fmt.Sprintf("%d.25,1980-01-01,Dr Adams,70,%s\n", i+10, []string{"well", "ill"}[i/50])
+	}
+	file := filepath.Join(t.TempDir(), "test.csv")
+	check(t, os.WriteFile(file, []byte(rows), 0o600))
+	var err error
+	config.Contest.Test, err = contest.OpenTest(t.Context(), file, config.Model.Card(), nil)
+	check(t, err)
+	ana := start(t, config)
+	bo := newWitness(t, ana)
+	eventually(t, `"name":"bo"`, func() any { return ana.asOwner("GET /board") })
+	weights := regexp.MustCompile(`(\d+)\.25 `).FindAllStringSubmatch(bo.askAll(), 50)
+	well := 0
+	for _, weight := range weights {
+		if x, _ := strconv.Atoi(weight[1]); x < 60 {
+			well++
+		}
+	}
+	if len(weights) != 50 || well < 15 || well > 35 {
+		t.Errorf("%d of the first %d rows have the first answer", well, len(weights))
+	}
+}
