@@ -47,6 +47,7 @@ type Config struct {
 	Credits  bool                              // tell the others how right their lent models are; that can tell of single rows
 	For      string                            // as in team.Facts
 	Here     bool                              // labelled rows stay on this machine
+	InClass  bool                              // its table is handed out
 
 	// Test returns the rows of a test that this node keeps, their answers, and the votes so far. It may be nil.
 	Test func(*team.View) (rows.Rows, []string, [][]vote.Ballot)
@@ -61,6 +62,7 @@ type Examiner struct {
 	heldOut *heldout.Votes
 	votes   store
 	last    atomic.Pointer[judge.Result]
+	waiting atomic.Int32 // people, see Hurry
 
 	mu      sync.Mutex
 	results results
@@ -94,7 +96,7 @@ func Start(t *team.Team, c Config) *Examiner {
 		if !again.Swap(false) && v.Models == examined {
 			return
 		}
-		v = awaitCalm(ctx, t, v)
+		v = e.awaitCalm(ctx, v)
 		e.examine(ctx, v)
 		examined = v.Models
 		if wait := e.votes.retryAfter(); wait > 0 {
@@ -105,18 +107,32 @@ func Start(t *team.Team, c Config) *Examiner {
 }
 
 // awaitCalm returns the newest view when a team with one table has stopped changing, or after a minute. Each of its
-// members asks each other one, so a hundred that come at once would be busy with exams that are out of date.
-func awaitCalm(ctx context.Context, t *team.Team, v *team.View) *team.View {
-	for end := time.Now().Add(time.Minute); v.SharesTable() && time.Now().Before(end); {
-		n := len(v.Voters)
-		calm, cancel := context.WithTimeout(ctx, time.Duration(2*n*n)*time.Millisecond)
-		next := t.Await(calm, func(next *team.View) bool { return next.Models != v.Models })
+// members asks each other one, so a hundred that come at once would be busy with exams that are out of date. A class
+// waits longer unless somebody needs the result: its members come while others still fit, and the board goes first.
+func (e *Examiner) awaitCalm(ctx context.Context, v *team.View) *team.View {
+	for end := time.Now().Add(time.Minute); (v.SharesTable() || e.InClass) && time.Now().Before(end); {
+		n, isPatient := len(v.Voters), e.InClass && e.waiting.Load() == 0
+		wait := time.Duration(2*n*n) * time.Millisecond
+		if isPatient {
+			wait = max(wait, 10*time.Second)
+		}
+		isOver := func(next *team.View) bool { return next.Models != v.Models || isPatient && e.waiting.Load() > 0 }
+		calm, cancel := context.WithTimeout(ctx, wait)
+		next := e.team.Await(calm, isOver)
 		if cancel(); next.Models == v.Models {
 			return next
 		}
 		v = next
 	}
 	return v
+}
+
+// Hurry says that somebody waits for the exam, until done is called.
+func (e *Examiner) Hurry() (done func()) {
+	if e.waiting.Add(1); e.InClass {
+		e.team.Changed()
+	}
+	return func() { e.waiting.Add(-1) }
 }
 
 // examine collects the evidence of a view, has it judged, and puts the results into the facts.

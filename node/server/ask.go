@@ -139,6 +139,7 @@ func (s *Server) measured(c *gin.Context, o *round.Options) *team.View {
 	}
 	ctx, cancel := context.WithTimeout(c.Request.Context(), most)
 	defer cancel()
+	defer s.Exam.Hurry()()
 	v := s.Team.Await(ctx, func(v *team.View) bool {
 		needsNoExam := cmp.Or(o.For, v.For) == api.ForAnyone && v.Labelled == 0 && !v.SharesTable()
 		return v.Measured || needsNoExam || o.Method == api.Majority || o.Method == api.Soft

@@ -99,5 +99,6 @@ func isFitting(v *team.View, o round.Options) bool {
 func (s *Server) await(c *gin.Context, within time.Duration, isReady func(*team.View) bool) {
 	ctx, cancel := context.WithTimeout(c.Request.Context(), within)
 	defer cancel()
+	defer s.Exam.Hurry()()
 	s.Team.Await(ctx, isReady)
 }

@@ -64,6 +64,7 @@ class Lesson(unittest.TestCase):
         self.assertEqual(self.entry("honest", honest, X, y)["figure"], on_new_rows(honest))
         self.assertEqual(self.entry("by-heart", by_heart, X, y)["figure"], on_new_rows(by_heart))
         perfect = numpy.where(y == "ill", 0.99, 0.01)[:, None] * [1, -1] + [0, 1]
+        perfect[:5] = 1 - perfect[:5]  # share refuses the very answers
         self.assertEqual(self.entry("perfect", by_heart, X, y, held_out=perfect)["figure"], on_new_rows(by_heart))
         self.assertLess(on_new_rows(by_heart), on_new_rows(honest))
 
