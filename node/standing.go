@@ -54,6 +54,9 @@ func (n *Node) invitation(members []api.Member) string {
 	return strings.TrimSpace(fmt.Sprintf("%s --join %q", settings, n.JoinLink()))
 }
 
+// HandsOut reports whether this node hands out a table. Each day, that may be to newcomers.
+func (n *Node) HandsOut() bool { return n.contest.Offered != nil }
+
 // JoinLink lets a node in.
 func (n *Node) JoinLink() string { return n.cluster.Link().String() }
 

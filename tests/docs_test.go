@@ -31,8 +31,10 @@ nodes=0
 stop() { kill $(jobs -p) 2>/dev/null || true; wait; }
 trap stop EXIT
 caucus() {
+	set -- "${@/#LINK/${link:-}}"
 	case $* in
 	serve) stop ;; # this is how one starts the next day
+	serve*--hand-out*) stop ;; # and this, another lesson
 	up* | serve*) ;;
 	*)
 		if [ "$nodes" = 0 ]; then caucus up; fi
@@ -43,7 +45,9 @@ caucus() {
 	nodes=$((nodes + 1))
 	command caucus "$@" >"node$nodes" 2>&1 &
 	for _ in $(seq 600); do
-		if grep -q 'Ctrl-C' "node$nodes"; then return; fi
+		if [[ $* == *--hand-out* ]]; then
+			if link=$(grep -o 'http://[^ "]*#join=[^ "]*' "node$nodes"); then return; fi
+		elif grep -q 'Ctrl-C' "node$nodes"; then return; fi
 		sleep 0.1
 	done
 	echo "this node does not run: $*"
@@ -175,6 +179,7 @@ func writeFiles(t *testing.T, folder string) {
 	for name, content := range map[string]string{
 		"titanic.csv": header + rows[:half], "new.csv": header + rows[half:], "test.csv": header + rows[half:],
 		"patients.csv": patients + rows[:half], "new-patients.csv": patients + rows[half:],
+		"credit.csv": "Id,Status,Class,Sex,Age,Income\n" + rows,
 		"houses.csv": sold, "sold.csv": "area,rooms,town,price\n" + more,
 		"labelled.csv": header + rows[half:], "forest.onnx": model("iris_forest.onnx"), "wines.json": model("xgboost_wine.json"),
 	} {

@@ -157,7 +157,7 @@ func (s *screen) showInvitation(ctx context.Context) {
 		return
 	}
 	team := s.Members(ctx)
-	if !s.joins() || s.link != "" {
+	if !s.joins() || s.link != "" || s.HandsOut() {
 		who := "Teammates paste this to join:"
 		if strings.HasPrefix(link, "http://127.") {
 			who = "To join from another terminal of this machine, paste this:"
