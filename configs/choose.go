@@ -60,7 +60,7 @@ func Choose(nodes []*Last, w Wish) *Last {
 		return first(nodes, func(l *Last) bool { return l.Folder == w.Node }, func(l *Last) bool { return l.NameAmong(nodes) == w.Node })
 	}
 	if name := w.Given["name"]; name != "" {
-		return first(nodes, func(l *Last) bool { return l.Folder == name })
+		return first(nodes, func(l *Last) bool { return l.Folder == name }, func(l *Last) bool { return l.KeepsName && l.Name == name })
 	}
 	if w.Bare && !w.AsksForNew() && len(nodes) > 0 {
 		return nodes[0]
@@ -73,7 +73,7 @@ func Choose(nodes []*Last, w Wish) *Last {
 	}
 	changeable := slices.DeleteFunc(slices.Clone(nodes), func(l *Last) bool { return !unnamed(l) })
 	l := first(changeable, w.started, w.teamWaits, func(l *Last) bool { return !w.OtherTask(l) }, anyNode)
-	if l == nil || l.Runs || (l.Labelled || len(l.Teammates) > 0) && w.OtherTask(l) && !w.teamWaits(l) {
+	if l == nil || l.Runs || (l.Labelled || len(l.Teammates) > 0) && w.LeavesTask(l) {
 		return nil
 	}
 	return l
@@ -112,6 +112,9 @@ func (w Wish) OtherTask(l *Last) bool {
 	certainly, _ := w.ChangesTask(l)
 	return certainly
 }
+
+// LeavesTask is OtherTask, unless the other column is the one that the team of the node waits for.
+func (w Wish) LeavesTask(l *Last) bool { return w.OtherTask(l) && !w.teamWaits(l) }
 
 // ChangesTask is OtherTask with its doubt: a model file or a server may not say what it predicts.
 func (w Wish) ChangesTask(l *Last) (certainly, perhaps bool) {
@@ -189,7 +192,7 @@ func (l *Last) Changes(now *Last) (changed, back Settings) {
 		return nil, nil
 	}
 	changed, back = Settings{}, Settings{}
-	for _, name := range l.Had.differences(now.Had, slices.Concat(ofModel, []string{"lend", "tunnel"})...) {
+	for _, name := range l.Had.differences(now.Had, slices.Concat(ofModel, []string{"lend", "tunnel", "hand-out", "test"})...) {
 		if now.Had[name] != "" {
 			changed[name] = now.Had[name]
 		}

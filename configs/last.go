@@ -25,6 +25,7 @@ import (
 type Last struct {
 	Folder    string   // the name of its state folder
 	Name      string   // that the others saw; empty before 0.5.0
+	KeepsName bool     // as in Next
 	Had       Settings // all that counted: also from its settings file, and the kind of model that nobody named
 	Task      Task
 	Labelled  bool // it has labelled rows
@@ -61,19 +62,36 @@ type found struct {
 	// Since 0.5.0.
 	Name  string   `json:"name,omitempty"`
 	Spare Settings `json:"spare"` // see mend
+
+	KeepsName bool `json:"keeps_name,omitempty"` // since 0.6.0
 }
 
 // Next is what a node keeps for the next day.
 type Next struct {
-	Settings // what was typed, now or earlier
-	Script   Script
-	Name     string   // that the others see
-	kind     string   // of its model, if nobody named one
-	all      Settings // that count today
+	Settings  // what was typed, now or earlier
+	Script    Script
+	Name      string   // that the others see
+	KeepsName bool     // Name stays, whatever its model: the page has changed this node
+	kind      string   // of its model, if nobody named one
+	all       Settings // that count today
 }
 
 // Write keeps the settings, and the task that came of them.
-func (n Next) Write(folder *identity.Folder, task Task) error {
+func (n Next) Write(folder *identity.Folder, task Task) error { return n.write(folder.Keep, task) }
+
+// Stage is Write in two steps. The first one needs room on the disk, and changes nothing. Then keep renames.
+// Call clean in any case.
+func (n Next) Stage(folder *identity.Folder, task Task) (keep func() error, clean func(), err error) {
+	const staged = ".0.tmp" // the next start deletes such files
+	rename := func(file string) error {
+		return identity.CannotWrite(folder.Path(file), identity.Rename(folder.Path(file+staged), folder.Path(file)))
+	}
+	keep = func() error { return errors.Join(rename(foundFile), rename(lastFile)) }
+	clean = func() { _, _ = folder.Remove(foundFile+staged), folder.Remove(lastFile+staged) } // if they are still there
+	return keep, clean, n.write(func(file string, text []byte) error { return folder.Write(file+staged, text) }, task)
+}
+
+func (n Next) write(file func(name string, text []byte) error, task Task) error {
 	all := maps.Clone(n.Settings)
 	if n.kind != "" {
 		all["model"] = n.kind
@@ -82,11 +100,26 @@ func (n Next) Write(folder *identity.Folder, task Task) error {
 	if err != nil {
 		return err
 	}
-	text, err := json.Marshal(found{task, n.Script, n.kind, n.Name, spareOf(n.all, n.Settings)})
+	text, err := json.Marshal(found{task, n.Script, n.kind, n.Name, spareOf(n.all, n.Settings), n.KeepsName})
 	if err != nil {
 		return err
 	}
-	return errors.Join(folder.Keep(foundFile, text), folder.Keep(lastFile, settings))
+	return cmp.Or(file(foundFile, text), file(lastFile, settings))
+}
+
+// Now returns the settings that count today, also those of the environment.
+func (n Next) Now() Settings { return n.all }
+
+// AsLast returns a node that runs with these settings, for a change that comes without an environment.
+func (n Next) AsLast(folder *identity.Folder) *Last {
+	l := ReadLast(folder.Path(""))
+	l.typed, l.Had, l.kind, l.notes = n.Settings, maps.Clone(n.all), n.kind, nil
+	maps.DeleteFunc(l.Had, func(_, value string) bool { return value == "" })
+	maps.Copy(l.Had, n.Settings)
+	if n.kind != "" {
+		l.Had["model"] = n.kind
+	}
+	return l
 }
 
 // ReadAll returns the nodes in root that "caucus serve" has started, the newest first.
@@ -136,6 +169,7 @@ func ReadLast(folder string) *Last {
 	l.mend(f.Spare, damaged, lost != nil)
 	port, _ := os.ReadFile(filepath.Join(folder, "port")) // else no link leads to it
 	l.Had, l.Task, l.Script, l.Name, l.Port = l.typed.over(file), f.Task, f.Script, f.Name, string(port)
+	l.KeepsName = f.KeepsName && identity.CheckName(f.Name) == nil
 	if !l.Had.hasAny(sources) {
 		l.kind = cmp.Or(f.Kind, defaultModel)
 		l.Had["model"] = l.kind
@@ -240,6 +274,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 		delete(earlier, "model")
 	}
 	next.Settings, notes = maps.Clone(typed), slices.Clone(l.notes)
+	next.Name, next.KeepsName = l.Name, l.KeepsName
 	if more, ok := strings.CutPrefix(typed["drop"], "+"); ok {
 		delete(given, "drop")
 		next.Settings["drop"] = dropMore(fs, given.over(earlier)["drop"], more)
@@ -247,6 +282,11 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	// --drop= ends it for good. Two are kept empty, since an earlier release or a file would bring them back.
 	maps.DeleteFunc(next.Settings, func(name, value string) bool { return value == "" && name != "for" && name != "tunnel" })
 	all := given.over(earlier)
+	for _, name := range []string{"hand-out", "test"} {
+		if _, stays := all[name]; !stays && earlier[name] != "" && earlier[name] != "false" {
+			notes = append(notes, fmt.Sprintf("--%s was for another table, so it is off now. Type it again if you want it", name))
+		}
+	}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		if fs.Changed(name) {
 			continue

@@ -43,7 +43,7 @@ func (s Settings) over(earlier Settings) Settings {
 		if value != earlier[source] {
 			end("params")
 			if source == "model-file" {
-				end("data", "label", "as", "drop", "sheet")
+				end("data", "label", "as", "drop", "sheet", "hand-out")
 			}
 		}
 		// Without an old value, these may belong to the same server: a settings file may name it each day.
@@ -54,7 +54,7 @@ func (s Settings) over(earlier Settings) Settings {
 	if value, ok := s["data"]; ok {
 		end("model-file")
 		if value != earlier["data"] {
-			end("label", "as", "drop", "params", "sheet")
+			end("label", "as", "drop", "params", "sheet", "hand-out", "test")
 			if s["model-file"] == "" {
 				end("feature-names", "label-names") // the table has them
 			}

@@ -15,11 +15,13 @@ import (
 	"caucus/node/contest"
 	"caucus/node/exam/heldout"
 	"caucus/node/privacy"
+	"caucus/node/server"
 )
 
 // Config is what a node is made of. Model is required, the rest has defaults.
 type Config struct {
 	Name       string               // what the others call it; by default ana-knn, after its owner and its model
+	Shown      string               // what the others call it, if that has nothing to do with its folder or its model
 	Owner      string               // ana
 	Model      ml.Model             // what it votes with
 	Groups     *groups.Set          // of the rows that Model has learnt from, for the other members; nil: they are not told
@@ -38,6 +40,8 @@ type Config struct {
 	Token      *identity.Token      // of a cluster whose token is given from outside, as in Compose
 	StateRoot  string               // the folder that holds the state folders of all nodes; by default the user's
 	Folder     *identity.Folder     // the state folder, if it is open already; the node closes it
+	Port       *Port                // if it is open already; then the node closes neither it nor Folder
+	Setup      Setup                // lets the page change it
 	LabelsFrom []string             // whose labels teach this node: me, members, or names
 	Origins    []string             // web pages of other sites that may ask it, such as https://ana.github.io; * for all
 	Contest    contest.Config       // the test that it keeps, and the table that it hands out or has taken
@@ -50,8 +54,14 @@ type Config struct {
 	privacy.Switches
 }
 
+// Setup is what the routes /settings and /files work with.
+type Setup = server.Setup
+
 // ShownName returns the name that the node gets. Its folder must be open.
 func (c Config) ShownName() string {
+	if c.Shown != "" {
+		return c.Shown
+	}
 	if c.Name == "" {
 		return cmp.Or(c.Owner, "node") + "-" + c.Model.Card().Kind
 	}

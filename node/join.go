@@ -136,6 +136,9 @@ type advice struct {
 func (a advice) Error() string { return a.text }
 func (a advice) Unwrap() error { return a.error }
 
+// KeepsTrying ends the problem of a node whose link leads nowhere.
+const KeepsTrying = " This node keeps trying."
+
 const askForLink = `Ask a teammate for a new link: "caucus invite" prints it.`
 
 func advise(link identity.Link, err error) error {
@@ -152,7 +155,7 @@ func advise(link identity.Link, err error) error {
 	if u, _ := url.Parse(link.URL); u != nil && net.ParseIP(u.Hostname()).IsPrivate() && !reach.IsHere(link.URL) {
 		firewall = `In the same Wi-Fi, its firewall must let Caucus in: on Windows, search for "Allow an app through Windows Firewall". `
 	}
-	return advice{err.Error() + ". Does that node run? " + firewall + "From another network, it needs a tunnel, such as --tunnel srv.us. This node keeps trying.", err}
+	return advice{err.Error() + ". Does that node run? " + firewall + "From another network, it needs a tunnel, such as --tunnel srv.us." + KeepsTrying, err}
 }
 
 func (n *Node) setProblem(err error) {

@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"fmt"
+	"log/slog"
 	"net"
 	"os"
 	"slices"
@@ -18,14 +19,14 @@ import (
 // listen opens an address. Without a port it takes the one of last time, so that the others and
 // a tunnel find the node again, else the first free one from 5001 on. But it never takes the port of
 // its model server or of a node that it is to join on this machine: those may start later.
-func (n *Node) listen(c Config) (net.Listener, error) {
+func listen(c Config) (net.Listener, error) {
 	host, port, err := net.SplitHostPort(cmp.Or(c.Listen, ":"))
 	if err != nil {
 		return nil, fmt.Errorf("--listen %s: it must be HOST:PORT, such as 127.0.0.1:5005 or :5005", c.Listen)
 	}
 	ports := []string{port}
 	if port == "" {
-		last, _ := os.ReadFile(n.folder.Path(portFile)) // the first time there is none
+		last, _ := os.ReadFile(c.Folder.Path(portFile)) // the first time there is none
 		ports[0] = cmp.Or(string(last), "5001")
 		for next := 5001; next <= 5100; next++ {
 			ports = append(ports, strconv.Itoa(next))
@@ -49,8 +50,8 @@ func (n *Node) listen(c Config) (net.Listener, error) {
 		var l net.Listener
 		if l, err = net.Listen("tcp", net.JoinHostPort(host, port)); err == nil {
 			_, port, _ := net.SplitHostPort(l.Addr().String())
-			if err := n.folder.Keep(portFile, []byte(port)); err != nil {
-				n.log.Warn("cannot write down the port, so it may change", "error", err)
+			if err := c.Folder.Keep(portFile, []byte(port)); err != nil {
+				cmp.Or(c.Log, slog.Default()).Warn("cannot write down the port, so it may change", "error", err)
 			}
 			return l, nil
 		}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"net/http"
 	"strconv"
 	"sync"
 	"time"
@@ -44,14 +43,13 @@ type Node struct {
 	names   *names.Finder
 	sent    *privacy.Counter
 	cluster *cluster.Cluster
-	http    *http.Server
+	port    *Port
 	log     *slog.Logger
 
 	switches privacy.Switches
 
 	started time.Time
 	joined  chan error // gets one value: what came of the first try to join
-	failed  chan error // gets a value if the node takes no more questions
 	mu      sync.Mutex // for what follows
 	problem error      // why the node has not joined yet
 
@@ -62,7 +60,7 @@ type Node struct {
 
 // Start starts a node. When it returns, the node answers questions; joining goes on.
 func Start(ctx context.Context, c Config) (n *Node, err error) {
-	n = &Node{log: cmp.Or(c.Log, slog.Default()), started: time.Now(), joined: make(chan error, 1), failed: make(chan error, 1)}
+	n = &Node{log: cmp.Or(c.Log, slog.Default()), started: time.Now(), joined: make(chan error, 1)}
 	started := n // what is returned with an error is nil
 	defer func() {
 		if err != nil {
@@ -74,7 +72,9 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 			return nil, err
 		}
 	}
-	n.onClose(n.folder.Close)
+	if c.Port == nil {
+		n.onClose(n.folder.Close)
+	}
 	card := c.Model.Card()
 	c.Folder, n.switches = n.folder, c.Switches
 	n.folder.Rename(c.ShownName())
@@ -87,12 +87,13 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		}
 	}
 
-	listener, err := n.listen(c)
-	if err != nil {
-		return nil, err
+	if n.port = c.Port; n.port == nil {
+		if n.port, err = OpenPort(c); err != nil {
+			return nil, err
+		}
+		n.onClose(n.port.Close)
 	}
-	n.onClose(listener.Close)
-	port := listener.Addr().(*net.TCPAddr).Port
+	port := n.port.address().Port
 	n.url = "http://localhost:" + strconv.Itoa(port)
 
 	background, stop := context.WithCancel(context.WithoutCancel(ctx))
@@ -101,12 +102,12 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		started.working.Wait() // it writes into the folder
 		return nil
 	})
-	if n.public, err = n.findAddresses(background, c, listener.Addr()); err != nil {
+	if n.public, err = n.findAddresses(background, c); err != nil {
 		return nil, err
 	}
 
 	var network *nearby.Network
-	if ip := listener.Addr().(*net.TCPAddr).IP; c.Nearby && !ip.IsLoopback() {
+	if ip := n.port.address().IP; c.Nearby && !ip.IsLoopback() {
 		network = nearby.New(port, func() identity.Token { token, _ := n.folder.Token(); return token })
 		n.onClose(network.Close)
 	}
@@ -125,7 +126,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	if err := n.addFeatures(c); err != nil {
 		return nil, err
 	}
-	if err := n.serve(c, listener); err != nil {
+	if err := n.serve(c); err != nil {
 		return nil, err
 	}
 	if err := n.cluster.Start(background); err != nil {
@@ -164,28 +165,27 @@ func (n *Node) addFeatures(c Config) (err error) {
 }
 
 // serve begins to answer HTTP.
-func (n *Node) serve(c Config, listener net.Listener) error {
+func (n *Node) serve(c Config) error {
 	facts := c.Facts()
 	s := &server.Server{
 		Switches: c.Switches, Sent: n.sent, Sheet: func() api.Sheet { return n.sheet(facts) },
 		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Team: n.team, Recent: n.recent, Labels: n.labels, Exam: n.exam, Contest: n.contest, Cluster: n.cluster,
-		Members: n.Members, Doctor: n.doctor, Ready: n.ready, Log: n.log,
+		Members: n.Members, Doctor: n.doctor, Ready: n.ready, Log: n.log, Setup: c.Setup, Port: n.port.address().Port,
 		Pack: func() (*api.Pack, error) { return pack.Write(n.team.Now(), c.Copy) },
 	}
 	// This comes before it answers: who joins it from the same machine looks there for the token.
 	running := api.Running{Name: n.Name(), URL: n.url, Password: s.Password, Started: time.Now()}
-	forget, err := running.Save()
-	if err != nil {
+	if forget, err := running.Save(); err == nil {
+		n.port.forget = forget
+	} else if n.port.forget == nil { // else the node before it has written the same address and password
 		return fmt.Errorf("cannot write down where this node runs, so that the commands find it: %w", err)
 	}
-	n.http = server.NewHTTP(s.Handler())
-	n.onClose(n.stopHTTP)                            // before the cluster: without the others there would be wrong answers
-	n.onClose(func() error { forget(); return nil }) // first of all
-	go func() {
-		if err := n.http.Serve(listener); !errors.Is(err, http.ErrServerClosed) && !errors.Is(err, net.ErrClosed) {
-			n.failed <- fmt.Errorf("nobody can reach this node any more: %w. Start it again", err)
-		}
-	}()
+	n.port.begin(s.Handler())
+	if c.Port == nil {
+		n.onClose(n.port.Close)
+	} else {
+		n.onClose(n.port.release)
+	}
 	return nil
 }
 
@@ -201,16 +201,6 @@ func (n *Node) Close() (err error) {
 		}
 	})
 	return err
-}
-
-// stopHTTP lets questions that are being answered finish, for a moment.
-func (n *Node) stopHTTP() error {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-	defer cancel()
-	if n.http.Shutdown(ctx) != nil {
-		return n.http.Close()
-	}
-	return nil
 }
 
 // Name returns the name of the node.
@@ -235,4 +225,4 @@ func (n *Node) PageLink() string { return n.url + "/#password=" + n.folder.Key()
 func (n *Node) Joined() <-chan error { return n.joined }
 
 // Failed gets a value if the node takes no more questions, although nobody closed it.
-func (n *Node) Failed() <-chan error { return n.failed }
+func (n *Node) Failed() <-chan error { return n.port.failed }

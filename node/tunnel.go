@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"net/netip"
 	"sync/atomic"
 
 	"caucus/cluster"
@@ -36,24 +35,29 @@ func (a *addresses) URL() string {
 	return a.Public.URL()
 }
 
-// findAddresses watches the URLs of a listener until ctx ends, and opens the tunnel if one is wanted.
-func (n *Node) findAddresses(ctx context.Context, c Config, listener net.Addr) (*addresses, error) {
+// findAddresses watches the URLs of the port until ctx ends, and opens the tunnel if one is wanted.
+func (n *Node) findAddresses(ctx context.Context, c Config) (*addresses, error) {
 	a := &addresses{again: c.again}
 	given := c.PublicURL
 	if c.Tunnel != "" {
-		end := listener.(*net.TCPAddr).AddrPort()
-		ip := end.Addr().Unmap()
-		if ip.IsUnspecified() {
-			ip = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+		// Visitors can send any header. That they come in at a port of their own tells them from the owner.
+		entrance, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			return nil, fmt.Errorf("there is no port for the tunnel: %w. Start with --tunnel=", err)
 		}
-		t, err := tunnel.Open(ctx, tunnel.Config{Server: c.Tunnel, Node: netip.AddrPortFrom(ip, end.Port()), PublicURL: given, Folder: n.folder, Changed: a.changed})
+		n.onClose(entrance.Close)
+		go n.port.http.Serve(entrance) // until it is closed
+		t, err := tunnel.Open(ctx, tunnel.Config{
+			Server: c.Tunnel, Node: entrance.Addr().(*net.TCPAddr).AddrPort(), Port: n.port.address().Port,
+			PublicURL: given, Folder: n.folder, Changed: a.changed,
+		})
 		if err != nil {
 			return nil, err
 		}
 		n.onClose(t.Close)
 		a.tunnel, given = t, ""
 	}
-	a.Public = reach.Watch(ctx, listener, given, n.log, a.changed)
+	a.Public = reach.Watch(ctx, n.port.address(), given, n.log, a.changed)
 	return a, nil
 }
 

@@ -46,7 +46,7 @@ const (
 // OpenFolder opens root/name, or root/name-2 and so on if a running node uses that one. At
 // the first start it makes a key and a token.
 func OpenFolder(root, name string) (*Folder, error) {
-	if err := checkName(name); err != nil {
+	if err := CheckName(name); err != nil {
 		return nil, err
 	}
 	for n := 1; n <= 100; n++ {
@@ -83,8 +83,8 @@ func OpenFree(root, folder string) (*Folder, error) {
 	return f, nil
 }
 
-// checkName allows what is a folder on every system and fits into memberlist's metadata.
-func checkName(name string) error {
+// CheckName allows what is a folder on every system and fits into memberlist's metadata.
+func CheckName(name string) error {
 	odd := func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(" -_.", r)
 	}

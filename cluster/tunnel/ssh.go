@@ -1,6 +1,7 @@
 package tunnel
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -66,7 +67,7 @@ func (c Config) farEnd() (host string, port int) {
 		port, _ = strconv.Atoi(u.Port()) // Parse has checked it
 		return "", port                  // all of its addresses
 	}
-	return "localhost", int(c.Node.Port())
+	return "localhost", cmp.Or(c.Port, int(c.Node.Port()))
 }
 
 // holdPort asks a plain sshd for the port of the public URL.

@@ -21,6 +21,7 @@ import (
 type Config struct {
 	Server    string           // ngrok, cloudflared, or [user@]host[:port] of an SSH server
 	Node      netip.AddrPort   // where the tunnel ends
+	Port      int              // that the owner knows as that of the node; by default that of Node
 	PublicURL string           // for an SSH server that prints no address; it has the port to ask for
 	Folder    *identity.Folder // for the keys of both sides
 	Changed   func()           // is called when State may return something else; it must not block

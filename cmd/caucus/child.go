@@ -190,6 +190,7 @@ func serveChild(ctx context.Context, config node.Config, model configs.Model, se
 	sent.addTo(ctx, &own)
 	own.heldOut = heldOut
 	config = assemble(config, own, model)
+	config.Setup.Fixed = "A notebook or a script has started this node. Change it there, in caucus.share."
 	if !sends.rows { // else the parent tells it
 		showWhatLeaves(config, own.notLent)
 	}

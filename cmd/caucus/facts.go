@@ -28,9 +28,15 @@ func fixedAnswer(c ml.Card) string {
 // showFacts says what a model relies on, what it is made of, and how many rare cases it finds. dropped are the
 // columns that its table was read without.
 func showFacts(model ml.Model, dropped []string) {
+	for _, line := range factLines(model, dropped) {
+		fmt.Println(line)
+	}
+}
+
+func factLines(model ml.Model, dropped []string) (facts []string) {
 	m, ok := model.(*fit.Model)
 	if !ok {
-		return
+		return nil
 	}
 	madeOf, card := "", m.Card()
 	card.Facts = m.Facts()
@@ -48,9 +54,10 @@ func showFacts(model ml.Model, dropped []string) {
 	}
 	for _, line := range lines {
 		if line != "" {
-			fmt.Println(clean(strings.TrimSpace(line)))
+			facts = append(facts, clean(strings.TrimSpace(line)))
 		}
 	}
+	return facts
 }
 
 func relies(f *ml.Facts) string {

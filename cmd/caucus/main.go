@@ -4,6 +4,7 @@
 package main
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/inconshreveable/mousetrap"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -43,7 +45,25 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), ends...)
 	// A second Ctrl-C ends the program at once. Some programs send the first one twice.
 	context.AfterFunc(ctx, func() { time.AfterFunc(time.Second, stop) })
+	if len(os.Args) == 1 && mousetrap.StartedByExplorer() {
+		os.Exit(doubleClick(ctx, openBrowser))
+	}
 	os.Exit(run(ctx, os.Args[1:]))
+}
+
+// openPage is not nil after a double click. Then "caucus serve" opens the page of its node.
+var openPage func(link string)
+
+// doubleClick is "caucus serve" for who has no terminal. Its window closes when the program ends, so an error waits.
+func doubleClick(ctx context.Context, browser func(link string)) int {
+	cobra.MousetrapHelpText, openPage = "", browser
+	code := run(ctx, []string{"serve"})
+	if code != 0 && code != exitInterrupted {
+		defer exitOnInterrupt(ctx)()
+		say("Press Enter to close this window.")
+		_, _ = bufio.NewReader(os.Stdin).ReadString('\n') // an end is as good
+	}
+	return code
 }
 
 func run(ctx context.Context, args []string) int {

@@ -160,6 +160,7 @@ func fitModel(ctx context.Context, t *dataset.Table, f configs.Fit, o fit.Option
 		params[name] = x
 	}
 	o.Kind, o.Params, o.Progress = f.Kind, params, progressBar("learning")
+	o.Progress(0)
 	return fit.New(ctx, t, o)
 }
 

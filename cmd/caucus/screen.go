@@ -26,7 +26,8 @@ type screen struct {
 	leaves string                             // what teammates learn, if its owner was not told yet
 	noData bool                               // was named, so the model has learnt from the Iris flowers
 
-	logged chan struct{} // holds an item if something else was printed
+	alone  <-chan time.Time // when it is time to say what to do if the link leads nowhere
+	logged chan struct{}    // holds an item if something else was printed
 	tunnel string
 	worth  api.Worth
 	link   string
@@ -54,9 +55,9 @@ func (s *screen) joins() bool {
 // foundWithin is how long finding the others takes where it works.
 const foundWithin = 10 * time.Second
 
-// watch shows news until ctx or the node ends. Bad news that are over within half a second are not shown.
-func (s *screen) watch(ctx context.Context) error {
-	s.logged, s.notes = make(chan struct{}, 1), map[string]bool{}
+// begin says what one can do with a node that has started.
+func (s *screen) begin() *screen {
+	s.logged, s.notes, s.alone = make(chan struct{}, 1), map[string]bool{}, time.After(foundWithin)
 	fmt.Printf("To see how good it is: %s evaluate%s\n", programName(), nodeFlag(s.URL()))
 	fmt.Printf("To see what leaves this machine: %s privacy%s\n", programName(), nodeFlag(s.URL()))
 	if s.leaves != "" && s.joins() {
@@ -64,15 +65,24 @@ func (s *screen) watch(ctx context.Context) error {
 	}
 	log.SetFlags(log.Ltime)
 	log.SetOutput(s)
-	alone, look := time.After(foundWithin), time.After(0)
+	return s
+}
+
+// watch shows news until ctx or the node ends, or a change comes. Bad news that are over within half a second are
+// not shown.
+func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, error) {
+	look := time.After(0)
 	changed, before := s.Changed(), ""
 	for {
 		select {
 		case <-ctx.Done():
-			return nil
+			return nil, nil
 		case err := <-s.Failed():
-			return err
-		case <-alone:
+			return nil, err
+		case c := <-changes:
+			s.last = ""
+			return &c, nil
+		case <-s.alone:
 			s.showWayOut()
 		case <-changed:
 			changed = s.Changed()

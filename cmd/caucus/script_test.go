@@ -19,7 +19,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"caucus": main, "background": background})
+	testscript.Main(m, map[string]func(){"caucus": main, "background": background, "clicked": clicked})
 }
 
 // The scripts in testdata show what people type, and what they get.

@@ -24,6 +24,7 @@ import (
 	"caucus/ml/fit"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/files"
 	"caucus/node/privacy"
 )
 
@@ -101,7 +102,7 @@ func takeWords(cmd *cobra.Command, words []string) error {
 
 func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 	typed := configs.Typed(flags)
-	wish := configs.Wish{Node: s.which, Bare: isBare(flags), Closes: configs.Closes(flags), TaskOf: again.TaskReader(loadModel)}
+	wish := configs.Wish{Node: s.which, Bare: isBare(flags) || openPage != nil, Closes: configs.Closes(flags), TaskOf: again.TaskReader(loadModel)}
 	if wish.Node != "" && flags.Changed("name") {
 		return usageError("--node starts a node that you have, with its name. Leave out --name, or --node")
 	}
@@ -129,27 +130,69 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 	done := sparing() // it may read tables
 	p, err := again.Find(config.StateRoot, wish, typed)
 	done()
-	if errors.Is(err, again.ErrRuns) {
+	if runs, ok := errors.AsType[again.RunsError](err); ok && (openPage == nil || runs.Page != "") {
+		if openPage != nil {
+			openPage(runs.Page)
+		}
 		return nil
 	} else if err != nil {
 		return err
 	}
-	next := p.Repeat(flags, typed, wish)
-	if config, err = configure(&s.node); err != nil {
-		return err
-	}
-	config.Folder, s.model.Team = p.Folder, p.Last.As
-	s.model.HandOutTyped, s.model.DefaultKind = wish.Given["hand-out"] != "", !flags.Changed("model")
-	again.KeepMeaning(&config, flags)
-	own, err := openOwn(ctx, config, s.model)
+	defer p.Folder.Close()
+	h := &host{place: p, files: files.Open(p.Folder.Path("files")), changes: make(chan change)}
+	next, notes := p.Repeat(flags, typed, wish)
+	first, err := h.makePlan(ctx, s, flags, next, wish.Given, notes)
 	if err != nil {
 		return err
 	}
-	config = assemble(config, own, s.model)
-	next.Name = config.ShownName()
-	config.Again = p.Again(next.Name)
-	showWhatLeaves(config, own.notLent)
-	return serve(ctx, config, p, next, configs.Given(flags).HasFlowers() && own.taken == "")
+	return h.serve(ctx, first)
+}
+
+// A plan is a node that is ready to start: its model has learnt.
+type plan struct {
+	config node.Config
+	model  configs.Model
+	next   configs.Next // its settings, for the next time
+	taken  string       // as in source
+	label  string       // the column to predict, as its file spells it; may be empty
+	notes  []string     // what the terminal has said meanwhile
+}
+
+func (p *plan) hasFlowers() bool { return p.next.Now().HasFlowers() && p.taken == "" }
+
+// files returns the paths of its data and its test.
+func (p *plan) files() []string { return []string{p.next.Now()["data"], p.next.Now()["test"]} }
+
+// makePlan opens the model that the flags name. given are those that were asked for now, and not only repeated.
+func (h *host) makePlan(ctx context.Context, s *serving, flags *pflag.FlagSet, next configs.Next, given configs.Settings, notes []string) (*plan, error) {
+	p := &plan{next: next, notes: []string{}}
+	defer terminal.Listen(nil)
+	terminal.Listen(&terminal.Listener{Progress: h.setProgress, Said: func(message string) {
+		p.notes = append(p.notes, h.files.Short(strings.TrimPrefix(message, "Note: ")))
+	}})
+	showNotes(notes)
+	config, err := configure(&s.node)
+	if err != nil {
+		return nil, err
+	}
+	config.Folder, s.model.Team = h.place.Folder, h.place.Last.As
+	if next.KeepsName {
+		config.Shown = next.Name
+	}
+	s.model.HandOutTyped, s.model.DefaultKind = given["hand-out"] != "", next.Now()["model"] == ""
+	again.KeepMeaning(&config, flags)
+	own, err := openOwn(ctx, config, s.model)
+	if err != nil {
+		return nil, err
+	}
+	p.config, p.model, p.taken = assemble(config, own, s.model), s.model, own.taken
+	if own.table != nil {
+		p.label = own.table.AnswerName
+	}
+	p.next.Name = p.config.ShownName()
+	p.config.Again = h.place.Again(p.next.Name)
+	showWhatLeaves(p.config, own.notLent)
+	return p, nil
 }
 
 // isBare reports whether a person has typed the command, with nothing that asks for a second node.
@@ -196,22 +239,53 @@ func configure(settings *configs.Node) (node.Config, error) {
 	return config, nil
 }
 
-// serve runs a node until ctx ends. next are its settings for the next time.
-func serve(ctx context.Context, config node.Config, p *again.Place, next configs.Next, flowers bool) error {
-	n, err := node.Start(ctx, config)
-	if err != nil {
+// serve runs a node until ctx ends.
+func (h *host) serve(ctx context.Context, first *plan) (err error) {
+	if h.port, err = node.OpenPort(first.config); err != nil {
 		return err
 	}
-	defer n.Close()
+	defer func() {
+		if h.port.Close(); h.node != nil {
+			h.node.Close()
+		}
+	}()
+	h.progress.Store(nil)
+	h.files.Use(first.files()...)
+	h.show(first)
+	if err := h.start(ctx, first); err != nil {
+		return err
+	}
+	if _, err := awaitJoin(ctx, h.node); err != nil || ctx.Err() != nil {
+		return err
+	}
+	again.AddNames(first.next.Settings, first.config, h.node.Card())
+	h.place.Keep(first.next, h.node.Card(), len(first.config.Join) > 0)
+	h.announce()
+	if openPage != nil {
+		openPage(h.node.PageLink())
+	}
+	return h.watch(ctx)
+}
+
+// start starts a node at the port. After an error, h.node is nil.
+func (h *host) start(ctx context.Context, p *plan) (err error) {
+	config := p.config
+	config.Port, config.Setup = h.port, h.setup(ctx)
+	if os.Getpid() == 1 || config.Token != nil {
+		config.Setup = node.Setup{Fixed: "This node runs in a container, or starts together with others. Change it where it is started, such as in compose.yaml."}
+	}
+	if h.node, err = node.Start(ctx, config); err != nil {
+		return err
+	}
 	for _, link := range config.Join {
 		say("Joining %s ...", link.URL)
 	}
-	if _, err := awaitJoin(ctx, n); err != nil || ctx.Err() != nil {
-		return err
-	}
-	card := n.Card()
-	again.AddNames(next.Settings, config, card)
-	p.Keep(next, card, len(config.Join) > 0)
+	return nil
+}
+
+// announce says which node runs now, and gives it a screen.
+func (h *host) announce() {
+	n, card, config := h.node, h.node.Card(), h.plan.config
 	fmt.Printf("%s runs until you press Ctrl-C. %s\n", clean(n.Name()), describe(card))
 	showFacts(config.Model, config.Drop)
 	question, _ := exampleQuestion(card)
@@ -219,11 +293,11 @@ func serve(ctx context.Context, config node.Config, p *again.Place, next configs
 		question += nodeFlag(n.URL())
 	}
 	showLine("To ask:", question)
-	s := screen{Node: n, again: config.Again, links: config.Join, before: p.Last, noData: flowers}
-	if !flowers && config.Groups != nil && config.Contest.Offered == nil && config.Contest.Taken == nil && isNew(config.Folder, "groups-told") {
+	s := &screen{Node: n, again: config.Again, links: config.Join, before: h.place.Last, noData: h.plan.hasFlowers()}
+	if !s.noData && config.Groups != nil && config.Contest.Offered == nil && config.Contest.Taken == nil && isNew(config.Folder, "groups-told") {
 		s.leaves = fmt.Sprintf("teammates learn where your rows lie: the means of groups of at least %d rows, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
 	}
-	return s.watch(ctx)
+	h.screen = s.begin()
 }
 
 // shared are names of users that say nothing about the person.

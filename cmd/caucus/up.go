@@ -17,6 +17,7 @@ import (
 
 	"caucus"
 	"caucus/cluster/identity"
+	"caucus/cmd/caucus/again"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml/dataset"
@@ -130,6 +131,7 @@ func up(ctx context.Context, team []starter, browser bool) error {
 			return err
 		}
 		config := node.Config{Name: s.name, For: api.ForAnyone, Join: join, StateRoot: filepath.Join(root, "up")}
+		config.Setup.Fixed = `"caucus up" only shows how a team works. For a node of your own, press Ctrl-C and run: ` + again.Command(nil)
 		config = assemble(config, source{model: m, table: s.table}, configs.Model{Groups: groups.LeastRows})
 		if config.Folder, err = config.OpenFolder(); err != nil {
 			return err
@@ -153,7 +155,8 @@ func up(ctx context.Context, team []starter, browser bool) error {
 	if browser {
 		openBrowser(last.PageLink())
 	}
-	return (&screen{Node: last}).watch(ctx)
+	_, err = (&screen{Node: last}).begin().watch(ctx, nil)
+	return err
 }
 
 // freePorts returns 5001, which all examples have, and then ports that no node of "caucus serve" had last time: its team looks for it there.

@@ -68,6 +68,7 @@ type model interface {
 
 type kind struct {
 	name     string
+	about    string // in a few words
 	aliases  string // what else people call it, as Name writes it
 	empty    func() model
 	params   []param
@@ -83,33 +84,40 @@ type param struct {
 
 var kinds = []kind{
 	{
-		name: "knn", aliases: "kneighbors", empty: func() model { return new(knn) }, format: 2,
+		name: "knn", about: "nearest neighbours; it keeps its rows, so it cannot be lent",
+		aliases: "kneighbors", empty: func() model { return new(knn) }, format: 2,
 		params: []param{{"n_neighbors", 5, 1, maxNeighbors}},
 	},
 	{
-		name: "randforest", aliases: "rf forest randomforest", empty: func() model { return new(forest) }, lendable: true, format: 2,
+		name: "randforest", about: "random forest",
+		aliases: "rf forest randomforest", empty: func() model { return new(forest) }, lendable: true, format: 2,
 		params: []param{{"n_estimators", 100, 1, 10_000}, {"min_samples_leaf", 0, 1, 1000}, {"max_depth", 0, 1, 1000}},
 	},
 	{
-		name: "svm", aliases: "svc svr", empty: func() model { return new(svm) }, lendable: true, format: 2,
+		name: "svm", about: "support vector machine",
+		aliases: "svc svr", empty: func() model { return new(svm) }, lendable: true, format: 2,
 		params: []param{{"C", 1, 0.001, 1000}},
 	},
 	{
-		name: "tree", aliases: "dt cart decisiontree", empty: func() model { return new(cart) }, lendable: true, format: 2,
+		name: "tree", about: "one decision tree",
+		aliases: "dt cart decisiontree", empty: func() model { return new(cart) }, lendable: true, format: 2,
 		params: []param{{"max_depth", 8, 1, 100}},
 	},
 	{
-		name: "boost", aliases: "gb gbm hgb boosting gradientboosting histgradientboosting",
-		empty: func() model { return new(boost) }, lendable: true, format: 2,
+		name: "boost", about: "gradient boosting; often best on large tables",
+		aliases: "gb gbm hgb boosting gradientboosting histgradientboosting",
+		empty:   func() model { return new(boost) }, lendable: true, format: 2,
 		params: []param{{"max_iter", 100, 1, 10_000}, {"learning_rate", 0.1, 0.001, 1}, {"max_leaf_nodes", 31, 2, 1000}},
 	},
 	{
-		name: "bayes", aliases: "nb naivebayes gaussiannb multinomialnb",
-		empty: func() model { return new(bayes) }, words: true, lendable: true, format: 2,
+		name: "bayes", about: "naive Bayes, good for free texts; only for labels",
+		aliases: "nb naivebayes gaussiannb multinomialnb",
+		empty:   func() model { return new(bayes) }, words: true, lendable: true, format: 2,
 	},
 	{
-		name: "linear", aliases: "lr logreg logit logistic logisticregression linreg linearregression ridge",
-		empty: func() model { return new(linear) }, lendable: true, format: 3,
+		name: "linear", about: "logistic or ridge regression; often best on small tables",
+		aliases: "lr logreg logit logistic logisticregression linreg linearregression ridge",
+		empty:   func() model { return new(linear) }, lendable: true, format: 3,
 		params: []param{{"C", 0, 0.0001, 10_000}, {"n_knots", 0, 0, 20}},
 	},
 }
@@ -127,6 +135,19 @@ func Kinds() []string {
 		names[i] = k.name
 	}
 	return names
+}
+
+// About says what a kind is, and returns its parameters with their defaults. One that depends on the table is empty.
+func About(name string) (about string, defaults map[string]string) {
+	k, _ := find(name)
+	defaults = map[string]string{}
+	for _, p := range k.params {
+		defaults[p.name] = ""
+		if p.usual >= p.low {
+			defaults[p.name] = fmt.Sprint(p.usual)
+		}
+	}
+	return k.about, defaults
 }
 
 var notOfName = strings.NewReplacer("classifier", "", "regressor", "", "_", "", "-", "", " ", "")

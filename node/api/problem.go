@@ -1,5 +1,7 @@
 package api
 
+import "net/http"
+
 // Problem is the body of every reply that is an error (RFC 9457), of type
 // application/problem+json.
 type Problem struct {
@@ -8,6 +10,11 @@ type Problem struct {
 	Detail string `json:"detail"` // what is wrong and what to do
 	Err    string `json:"error"`  // the same, for programs that look for this
 	Votes  []Vote `json:"votes,omitempty"`
+}
+
+// NewProblem returns an error that has its HTTP status.
+func NewProblem(status int, text string) *Problem {
+	return &Problem{Title: http.StatusText(status), Status: status, Detail: text, Err: text}
 }
 
 func (p *Problem) Error() string { return p.Err }

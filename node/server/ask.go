@@ -11,6 +11,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/node/api"
+	"caucus/node/files"
 	"caucus/node/round"
 	"caucus/node/rows"
 	"caucus/node/team"
@@ -41,6 +42,8 @@ func (s *Server) limit(c *gin.Context) {
 		if size < 0 || size+int64(len(c.Request.URL.RawQuery)) > smallBody || mayBePicture {
 			places = s.large
 		}
+	} else if c.FullPath() == "/files/:name" {
+		most, within = files.MaxBytes, time.Hour
 	}
 	if size != 0 && s.isUpload(c) {
 		most, within, wait, places = uploadBody, uploadWithin, replyWithin, cmp.Or(places, s.uploads)

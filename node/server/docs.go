@@ -125,6 +125,8 @@ func exampleBody(kind any, card ml.Card) any {
 		return api.Table{CSV: table.String()}
 	case api.TestTable:
 		return api.TestTable{CSV: table.String()}
+	case api.Settings:
+		return api.Settings{Model: new("tree")}
 	case []api.Labelled:
 		return []api.Labelled{{Features: &row, Label: cells[0]}}
 	}

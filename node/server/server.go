@@ -46,6 +46,8 @@ type Server struct {
 	Doctor   func() []api.Finding
 	Ready    func() error // says why the node is not ready yet
 	Log      *slog.Logger
+	Setup    Setup
+	Port     int // of the node; its tunnel has another one
 
 	privacy.Switches
 	Sent  *privacy.Counter
@@ -99,6 +101,13 @@ func (s *Server) routes() []route {
 		{"GET", "/phone", false, "Where phones can ask this node, also as a QR code.", nil, api.Phone{}, s.phone},
 		{"GET", "/privacy", false, "What leaves this node, and what has left.", nil, api.Sheet{}, s.sheet},
 		{"GET", "/doctor", false, "What does not work, and what to do.", nil, []api.Finding{}, s.doctor},
+
+		{"GET", "/settings", false, "The settings of this node, or why they cannot be changed. This and the next routes work only on its own machine.", nil, api.Setup{}, s.setup},
+		{"PATCH", "/settings", false, "Start this node again with other settings. If it asks first, with status 409, add ?confirm=true.", api.Settings{}, api.Setup{}, s.changing(s.changeSetup)},
+		{"GET", "/files", false, "The uploads in the folder of this node.", nil, []api.Upload{}, s.changing(s.listFiles)},
+		{"PUT", "/files/:name", false, "Upload a file as the body, or a folder as a form whose fields are named like cat/1.jpg.", nil, api.Upload{}, s.changing(s.putFile)},
+		{"GET", "/files/:name", false, "How Caucus reads an upload. It takes ?label=, as, sheet and drop.", nil, api.Preview{}, s.changing(s.previewFile)},
+		{"DELETE", "/files/:name", false, "Delete an upload that is not in use.", nil, []api.Upload{}, s.changing(s.deleteFile)},
 	}
 }
 
@@ -217,9 +226,7 @@ func asProblem(err error) *api.Problem {
 	return p
 }
 
-func problem(status int, text string) *api.Problem {
-	return &api.Problem{Title: http.StatusText(status), Status: status, Detail: text, Err: text}
-}
+var problem = api.NewProblem
 
 func (s *Server) crashed(c *gin.Context, reason any) {
 	s.Log.Error("a request crashed; please report this", "path", c.Request.URL.Path, "reason", reason)

@@ -18,8 +18,12 @@ import (
 	"caucus/ml"
 )
 
-// ErrRuns means that nothing starts, because the node that is meant runs.
-var ErrRuns = errors.New("the node runs already")
+// RunsError means that nothing starts, because the node that is meant runs.
+type RunsError struct {
+	Page string // its link; empty while it starts
+}
+
+func (RunsError) Error() string { return "your node is still starting in another window" }
 
 // A Place is the node that "caucus serve" starts, among all of this person.
 type Place struct {
@@ -56,8 +60,7 @@ func Find(root string, wish configs.Wish, typed configs.Settings) (*Place, error
 		case wish.Node != "":
 			err = p.noSuchNode(wish.Node)
 		case l != nil && wish.Bare:
-			p.showRunning(l)
-			err = ErrRuns
+			err = RunsError{p.showRunning(l)}
 		case wish.Given["name"] != "":
 			p.Folder, err = identity.OpenFolder(root, wish.Given["name"])
 		default:
@@ -111,8 +114,8 @@ func commands(nodes, all []*configs.Last) string {
 	return strings.Join(slices.Compact(list), ", or ")
 }
 
-// Repeat takes the settings of last time that have no value yet. It returns those for the next time.
-func (p *Place) Repeat(flags *pflag.FlagSet, typed configs.Settings, wish configs.Wish) configs.Next {
+// Repeat takes the settings of last time that have no value yet. It returns those for the next time, and notes.
+func (p *Place) Repeat(flags *pflag.FlagSet, typed configs.Settings, wish configs.Wish) (configs.Next, []string) {
 	otherTask := false
 	if !p.isNew {
 		_, otherTask = wish.ChangesTask(p.Last)
@@ -122,26 +125,29 @@ func (p *Place) Repeat(flags *pflag.FlagSet, typed configs.Settings, wish config
 	again := maps.Clone(next.Settings)
 	maps.DeleteFunc(again, func(name, value string) bool { return value == "" || typed[name] != "" || value != p.Last.Had[name] })
 	if len(again) > 0 {
-		terminal.Say("As last time:%s", asTyped(again))
+		terminal.Say("As last time:%s", AsTyped(again))
 	}
 	if taken := p.Last.Inherit(flags, wish.Given, p.others); len(taken) > 0 {
 		maps.Copy(next.Settings, taken)
-		terminal.Say("As your other node with this table:%s", asTyped(taken))
+		terminal.Say("As your other node with this table:%s", AsTyped(taken))
 	}
-	terminal.Notes(notes)
-	return next
+	return next, notes
 }
 
 // Again returns a node.Config.Again for this node, if it runs under this name.
 func (p *Place) Again(name string) func(setting, value string) string {
-	p.name = (&configs.Last{Folder: p.Folder.Name(), Name: name}).NameAmong(p.others)
+	node := (&configs.Last{Folder: p.Last.Folder, Name: name}).NameAmong(p.others)
+	p.name = node
 	return func(setting, value string) string {
 		if setting == "" {
-			return restart(p.name, nil)
+			return Restart(node, nil)
 		}
-		return restart(p.name, configs.Settings{setting: value})
+		return Restart(node, configs.Settings{setting: value})
 	}
 }
+
+// Name returns what --node takes for this node. Call it after Again.
+func (p *Place) Name() string { return p.name }
 
 // Keep writes down how the node has started, and tells what is different now. Call it after Again.
 func (p *Place) Keep(next configs.Next, card ml.Card, joins bool) {
@@ -151,12 +157,12 @@ func (p *Place) Keep(next configs.Next, card ml.Card, joins bool) {
 	}
 	now := configs.ReadLast(p.Folder.Path(""))
 	if changed, back := p.Last.Changes(now); len(changed) > 0 {
-		terminal.Say("Your node has changed:%s. To have it as before, press Ctrl-C and run:\n  %s", asTyped(changed), restart(p.name, back))
+		terminal.Say("Your node has changed:%s. To have it as before, press Ctrl-C and run:\n  %s", AsTyped(changed), Restart(p.name, back))
 	}
 	if back := p.Last.ComeBack(now, card); len(back) > 0 {
 		names := strings.Join(back, ",")
 		terminal.Say("Note: --drop no longer has %s, so others learn of it. To leave it out, press Ctrl-C and run:\n  %s",
-			names, restart(p.name, configs.Settings{"drop": strings.Trim(now.Had["drop"]+","+names, ",")}))
+			names, Restart(p.name, configs.Settings{"drop": strings.Trim(now.Had["drop"]+","+names, ",")}))
 	}
 	all := append(slices.Clone(p.others), now)
 	inTeam := slices.IndexFunc(p.others, func(l *configs.Last) bool { return len(l.Teammates) > 0 && l.Had["name"] == "" && !l.Runs })
@@ -164,19 +170,20 @@ func (p *Place) Keep(next configs.Next, card ml.Card, joins bool) {
 	case len(p.others) == 0:
 	case p.isNew && now.Had["name"] != "" && !joins && inTeam >= 0:
 		terminal.Say("A new node begins, since the name is new. It is not in your team. To get back there, press Ctrl-C and run:\n  %s\n"+
-			"To join under the new name, paste the invitation again, with%s", restart(p.others[inTeam].NameAmong(all), nil), asTyped(configs.Settings{"name": now.Had["name"]}))
+			"To join under the new name, paste the invitation again, with%s", Restart(p.others[inTeam].NameAmong(all), nil), AsTyped(configs.Settings{"name": now.Had["name"]}))
 	case p.isNew:
 		terminal.Say("A new node begins. To start it again: %s", Command(called))
 		terminal.Say("What you had stays as it is, with its team and its labels: %s", commands(p.others, all))
 	default:
-		terminal.Say("Starting your node:%s. To start another one: %s", asTyped(called), commands(p.others, all))
+		terminal.Say("Starting your node:%s. To start another one: %s", AsTyped(called), commands(p.others, all))
 	}
 }
 
 // Command is the command that starts a node with these settings, and the others as last time.
-func Command(s configs.Settings) string { return terminal.Program() + " serve" + asTyped(s) }
+func Command(s configs.Settings) string { return terminal.Program() + " serve" + AsTyped(s) }
 
-func asTyped(s configs.Settings) (text string) {
+// AsTyped writes settings as flags, each with a space before it.
+func AsTyped(s configs.Settings) (text string) {
 	for _, name := range slices.Sorted(maps.Keys(s)) {
 		switch value := s[name]; {
 		case value == "true" && (name == "here" || name == "members-only" || name == "lend" || name == "hand-out"):

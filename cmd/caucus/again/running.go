@@ -20,13 +20,14 @@ func (p *Place) isRunning(l *configs.Last, r api.Running) bool {
 	return err == nil && key.Password() == r.Password
 }
 
-// showRunning shows the page of a node that runs, and how to start another one.
-func (p *Place) showRunning(l *configs.Last) {
+// showRunning shows the page of a node that runs, and how to start another one. It returns the link of that page.
+func (p *Place) showRunning(l *configs.Last) (page string) {
 	where := "It is still starting."
 	running, _ := api.FindRunning() // without the list, the page is not known
 	for _, r := range running {
 		if p.isRunning(l, r) {
-			where = "Page: " + r.URL + "/#password=" + r.Password
+			page = r.URL + "/#password=" + r.Password
+			where = "Page: " + page
 		}
 	}
 	fmt.Println("Your node runs already.", where)
@@ -34,6 +35,7 @@ func (p *Place) showRunning(l *configs.Last) {
 		terminal.Say("To start another one: %s", commands(others, p.others))
 	}
 	terminal.Say("To begin a new one: %s", Command(configs.Settings{"name": "NAME"}))
+	return page
 }
 
 // checkNoneRuns refuses a line of switches while a node runs that may be meant. It would protect another one.
@@ -63,10 +65,10 @@ func (p *Place) checkNoneRuns(wish configs.Wish, typed configs.Settings) error {
 func (p *Place) stopFirst(l *configs.Last, typed configs.Settings) string {
 	settings := maps.Clone(typed)
 	delete(settings, "name")
-	return fmt.Sprintf("%s runs. Stop it first, with Ctrl-C in its terminal. Then run:\n  %s", cmp.Or(l.Name, l.Folder), restart(l.NameAmong(p.others), settings))
+	return fmt.Sprintf("%s runs. Stop it first, with Ctrl-C in its terminal. Then run:\n  %s", cmp.Or(l.Name, l.Folder), Restart(l.NameAmong(p.others), settings))
 }
 
-// restart is the command that starts the node with this name and no other, with new settings.
-func restart(node string, s configs.Settings) string {
-	return terminal.Program() + " serve --node " + terminal.Quote(node) + asTyped(s)
+// Restart is the command that starts the node with this name and no other, with new settings.
+func Restart(node string, s configs.Settings) string {
+	return terminal.Program() + " serve --node " + terminal.Quote(node) + AsTyped(s)
 }

@@ -31,7 +31,13 @@ func Paint(f *os.File, color, text string) string {
 }
 
 // Say prints a message. Messages go to standard error, so that they don't mix with data.
-func Say(format string, args ...any) { fmt.Fprintln(os.Stderr, Clean(fmt.Sprintf(format, args...))) }
+func Say(format string, args ...any) {
+	message := Clean(fmt.Sprintf(format, args...))
+	fmt.Fprintln(os.Stderr, message)
+	if l := listener.Load(); l != nil && l.Said != nil {
+		l.Said(message)
+	}
+}
 
 // Clean removes what could change the terminal from a text that another machine sent.
 func Clean(text string) string {
@@ -55,6 +61,9 @@ func Progress(what string) func(part float64) {
 	start := time.Now()
 	var bar *progressbar.ProgressBar
 	return func(part float64) {
+		if l := listener.Load(); l != nil {
+			l.Progress(what, part)
+		}
 		if bar == nil && time.Since(start) > time.Second && term.IsTerminal(int(os.Stderr.Fd())) {
 			bar = progressbar.NewOptions(100, progressbar.OptionSetDescription(what), progressbar.OptionSetWriter(os.Stderr),
 				progressbar.OptionFullWidth(), progressbar.OptionOnCompletion(func() { fmt.Fprintln(os.Stderr) }))

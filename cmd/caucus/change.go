@@ -1,0 +1,201 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/spf13/pflag"
+
+	"caucus/cluster/identity"
+	"caucus/cmd/caucus/again"
+	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
+	"caucus/node"
+	"caucus/node/api"
+	"caucus/node/files"
+)
+
+// A host runs the node of "caucus serve", and starts it again whenever the page changes its settings. The port and
+// the state folder stay open meanwhile. Only one goroutine starts nodes and prints.
+type host struct {
+	place *again.Place
+	port  *node.Port
+	files *files.Store
+
+	plan   *plan // of the node that runs
+	node   *node.Node
+	screen *screen
+
+	changing sync.Mutex
+	changes  chan change
+	shown    atomic.Pointer[api.Setup]
+	progress atomic.Pointer[api.Progress]
+}
+
+// A change is what the page asks for.
+type change struct {
+	to        api.Settings
+	confirmed bool
+	done      chan error
+}
+
+// setup returns what the routes of the page need. They stop waiting when ctx ends.
+func (h *host) setup(ctx context.Context) node.Setup {
+	now := func() api.Setup {
+		shown := *h.shown.Load()
+		shown.Progress = h.progress.Load()
+		return shown
+	}
+	ask := func(to api.Settings, confirmed bool) error {
+		if !h.changing.TryLock() {
+			return api.NewProblem(http.StatusLocked, "your node is busy with another change. Try again when that is done")
+		}
+		defer h.changing.Unlock()
+		c := change{to, confirmed, make(chan error, 1)}
+		select {
+		case h.changes <- c:
+			return <-c.done
+		case <-ctx.Done():
+			return api.NewProblem(http.StatusServiceUnavailable, "your node is stopping. Start it again, and then change it")
+		}
+	}
+	return node.Setup{Files: h.files, Now: now, Change: ask}
+}
+
+// watch shows news and makes changes, until ctx or the node ends.
+func (h *host) watch(ctx context.Context) error {
+	for {
+		c, err := h.screen.watch(ctx, h.changes)
+		if c == nil {
+			return err
+		}
+		h.progress.Store(&api.Progress{What: "reading"})
+		err = h.change(ctx, *c)
+		h.progress.Store(nil)
+		h.files.Use(h.plan.files()...)
+		if _, hasStatus := errors.AsType[*api.Problem](err); err != nil && !hasStatus {
+			say("\nNothing has changed: %v", err)
+			err = api.NewProblem(http.StatusBadRequest, h.files.Short(err.Error()))
+		}
+		if c.done <- err; h.node == nil {
+			return err
+		}
+	}
+}
+
+// change starts the node with other settings. The old one runs until the new model is ready, and again if the new
+// node fails. If that fails, too, h.node is nil.
+func (h *host) change(ctx context.Context, c change) error {
+	old := h.plan
+	next, err := h.prepare(ctx, c)
+	if err != nil {
+		return err
+	}
+	card := next.config.Model.Card()
+	again.AddNames(next.next.Settings, next.config, card)
+	keep, clean, err := next.next.Stage(h.place.Folder, configs.TaskOf(card))
+	defer clean()
+	if err != nil {
+		return err
+	}
+	if h.node.JoinProblem() == nil { // else it goes on trying
+		old.config.Join = nil
+	}
+	if c.to.Join == nil {
+		next.config.Join = old.config.Join
+	}
+	h.node.Close()
+	if err = h.start(ctx, next); err == nil && c.to.Join != nil {
+		err = h.awaitTeam(ctx)
+	}
+	if err == nil {
+		err = keep()
+	}
+	if err != nil {
+		if h.node != nil {
+			h.node.Close()
+		}
+		err = errors.Join(err, h.start(ctx, old))
+		h.screen.Node = h.node
+		return err
+	}
+	h.show(next)
+	h.announce()
+	return nil
+}
+
+// awaitTeam waits for the first try to join. Unlike a terminal, the page does not go on trying.
+func (h *host) awaitTeam(ctx context.Context) error {
+	problem, err := awaitJoin(ctx, h.node)
+	if problem != nil {
+		return errors.New(strings.ReplaceAll(problem.Error(), node.KeepsTrying, ""))
+	}
+	return errors.Join(err, ctx.Err())
+}
+
+// prepare does for a change what "caucus serve" does for a command line, up to the start.
+func (h *host) prepare(ctx context.Context, c change) (*plan, error) {
+	var s serving
+	flags := pflag.NewFlagSet("serve", pflag.ContinueOnError)
+	s.model.Flags(flags)
+	s.node.Flags(flags)
+	if err := h.setFlags(flags, c.to); err != nil {
+		return nil, err
+	}
+	asked, err := configure(&s.node)
+	if err != nil {
+		return nil, err
+	}
+	typed, last := configs.Given(flags), h.plan.next.AsLast(h.place.Folder)
+	h.files.Use(append(h.plan.files(), typed["data"], typed["test"])...)
+	defer terminal.Listen(nil)
+	terminal.Listen(&terminal.Listener{Progress: h.setProgress})
+	wish := configs.Wish{Given: typed, TaskOf: again.TaskReader(loadModel)}
+	if question := leftBehind(ctx, wish, asked.Join, last); question != "" && !c.confirmed {
+		return nil, api.NewProblem(http.StatusConflict, question)
+	}
+	say("\nThe page asks for a change:%s", again.AsTyped(typed))
+	_, otherTask := wish.ChangesTask(last)
+	next, notes := last.Repeat(flags, typed, otherTask)
+	next.Script, next.Name, next.KeepsName = last.Script, h.node.Name(), true
+	if c.to.Name != nil && *c.to.Name != "" {
+		next.Name = *c.to.Name
+	}
+	h.place.Last = last
+	return h.makePlan(ctx, &s, flags, next, typed, notes)
+}
+
+func (h *host) setProgress(what string, part float64) {
+	h.progress.Store(&api.Progress{What: what, Part: part})
+}
+
+// leftBehind returns the question to ask if a change would leave teammates or labelled rows behind.
+func leftBehind(ctx context.Context, wish configs.Wish, links []identity.Link, last *configs.Last) string {
+	var left []string
+	if n := len(last.Teammates); n == 1 {
+		left = append(left, "your teammate "+last.Teammates[0].Name)
+	} else if n > 1 {
+		left = append(left, fmt.Sprintf("your %d teammates", n))
+	}
+	if last.Labelled {
+		left = append(left, "your labelled rows")
+	}
+	leadsAway := func(link identity.Link) bool {
+		token := node.Meanings(ctx, link)[0].Token
+		return token != nil && *token != last.Token
+	}
+	switch what := strings.Join(left, " and "); {
+	case left == nil:
+	case slices.ContainsFunc(links, leadsAway):
+		return "This link leads to another team. That may leave " + what + " behind. Join it anyway?"
+	case wish.LeavesTask(last):
+		return fmt.Sprintf("Your node would no longer predict %s from the same columns. That leaves %s behind. Change it anyway?", last.Task.Target, what)
+	}
+	return ""
+}

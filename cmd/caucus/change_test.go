@@ -1,0 +1,443 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"image"
+	"image/png"
+	"io"
+	"mime/multipart"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/cluster/tunnel/tunneltest"
+	"caucus/node/api"
+)
+
+// clicked is the program after a double click. Its browser prints the link, and its tunnel is a stand-in.
+func clicked() {
+	pageTunnel = os.Getenv("STAND_IN")
+	os.Exit(doubleClick(context.Background(), func(link string) { fmt.Println("Browser:", link) }))
+}
+
+// A laptop has a state folder, and runs one program at a time.
+type laptop struct {
+	*testing.T
+	home, url, password string
+	env                 []string
+	program             *exec.Cmd
+}
+
+func newLaptop(t *testing.T, env ...string) *laptop {
+	if testing.Short() {
+		t.Skip("it starts real programs")
+	}
+	l := &laptop{T: t, home: t.TempDir()}
+	l.env = slices.Concat(os.Environ(), []string{
+		"HOME=" + l.home, "CAUCUS_STATE_DIR=" + l.home, "CAUCUS_NEARBY=false", "CAUCUS_LISTEN=127.0.0.1:0", "STAND_IN=127.0.0.1:1",
+	}, env)
+	t.Cleanup(l.kill)
+	return l
+}
+
+// start runs a program until it shows its page.
+func (l *laptop) start(command ...string) *laptop {
+	l.Helper()
+	log, err := os.Create(filepath.Join(l.home, "terminal"))
+	l.check(err)
+	defer log.Close()
+	l.program = exec.Command(command[0], command[1:]...)
+	l.program.Env, l.program.Dir, l.program.Stdout, l.program.Stderr = l.env, l.home, log, log
+	l.check(l.program.Start())
+	page := l.shows(`Page: (http://localhost:\d+)/#password=(\S+)\n`)
+	l.url, l.password = page[1], page[2]
+	return l
+}
+
+func (l *laptop) kill() {
+	if l.program != nil {
+		l.program.Process.Kill()
+		l.program.Wait()
+	}
+}
+
+func (l *laptop) check(err error) {
+	l.Helper()
+	if err != nil {
+		l.Fatal(err)
+	}
+}
+
+func (l *laptop) until(what string, isSo func() bool) {
+	l.Helper()
+	for end := time.Now().Add(time.Minute); !isSo(); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(end) {
+			text, _ := os.ReadFile(filepath.Join(l.home, "terminal"))
+			l.Fatalf("it never came: %s\n%s", what, text)
+		}
+	}
+}
+
+// shows waits until the terminal has a text.
+func (l *laptop) shows(pattern string) (found []string) {
+	l.Helper()
+	l.until(pattern, func() bool {
+		text, _ := os.ReadFile(filepath.Join(l.home, "terminal"))
+		found = regexp.MustCompile(pattern).FindStringSubmatch(string(text))
+		return found != nil
+	})
+	return found
+}
+
+// send sends a request such as "GET /settings" with the password. headers are pairs of a name and a value.
+func (l *laptop) send(request string, body io.Reader, headers ...string) (status int, reply string) {
+	method, path, _ := strings.Cut(request, " ")
+	r, _ := http.NewRequest(method, l.url+path, body)
+	r.Header.Set("Authorization", "Bearer "+l.password)
+	for pair := range slices.Chunk(headers, 2) {
+		r.Header.Set(pair[0], pair[1])
+	}
+	r.Host = cmp.Or(r.Header.Get("Host"), r.Host)
+	got, err := http.DefaultClient.Do(r)
+	if err != nil {
+		return 0, err.Error()
+	}
+	defer got.Body.Close()
+	text, _ := io.ReadAll(got.Body)
+	return got.StatusCode, string(text)
+}
+
+// want sends a request, and checks the status and some words of its reply.
+func (l *laptop) want(status int, words, request, body string, headers ...string) string {
+	l.Helper()
+	got, reply := l.send(request, strings.NewReader(body), headers...)
+	if got != status || !strings.Contains(reply, words) {
+		l.Fatalf("%s %.100s %v: got %d %s, want %d %s", request, body, headers, got, reply, status, words)
+	}
+	return reply
+}
+
+func replyOf[T any](l *laptop, request, body string) (reply T) {
+	l.Helper()
+	l.check(json.Unmarshal([]byte(l.want(200, "", request, body)), &reply))
+	return reply
+}
+
+func (l *laptop) settings() api.Settings { return replyOf[api.Setup](l, "GET /settings", "").Settings }
+func (l *laptop) members() api.Members   { return replyOf[api.Members](l, "GET /members", "") }
+
+// joining is the body that pastes the line of a teammate.
+func joining(teammate *laptop, name string) string {
+	body, _ := json.Marshal(api.Settings{Join: new("caucus serve " + teammate.members().Invitation), Name: &name})
+	return string(body)
+}
+
+func ship(rows int) string {
+	text := []byte("id,Age,Fare,Secret,Survived\n")
+	for i := range rows {
+		age := i * 37 % 71
+		text = fmt.Appendf(text, "%d,%d,%d,%d,%s\n", i+1, age, i*i%97, i%5, map[bool]string{true: "yes", false: "no"}[age+i%7 < 30])
+	}
+	return string(text)
+}
+
+func TestALessonNeedsOnlyThePage(t *testing.T) {
+	teacher, ana := newLaptop(t).start("clicked"), newLaptop(t).start("caucus", "serve")
+	teacher.want(200, `"flowers":true`, "GET /settings", "")
+	teacher.want(200, `"name":"ship.csv"`, "PUT /files/ship.csv", ship(200))
+	seen := replyOf[api.Preview](teacher, "GET /files/ship.csv?drop=Secret", "")
+	if seen.Count != 200 || len(seen.Rows) != 8 || seen.Label != "Survived" || len(seen.Labels) != 2 || !slices.Equal(seen.Unused, []string{"id"}) {
+		t.Errorf("%+v", seen)
+	}
+	teacher.want(200, `"problem":"ship.csv: `, "GET /files/ship.csv?label=Nothing", "")
+	name := *teacher.settings().Name
+	teacher.want(200, "It predicts Survived with tree", "PATCH /settings", `{"data":"ship.csv","label":"Survived","drop":["Secret"],"model":"tree"}`)
+	teacher.want(200, "rows leave this machine", "PATCH /settings", `{"hand-out":true}`)
+	teacher.shows("The page asks for a change: --hand-out")
+	if now := teacher.members().Members[0].Name; now != name {
+		t.Errorf("%s has become %s", name, now)
+	}
+
+	joined := replyOf[api.Setup](ana, "PATCH /settings", joining(teacher, "ana"))
+	if joined.Taken != name || joined.Flowers || *joined.Settings.Model != "auto" || *joined.Settings.Name != "ana" {
+		t.Errorf("%+v", joined)
+	}
+	ana.want(200, "--node ana --model tree --params max_depth=2", "PATCH /settings", `{"model":"tree","params":{"max_depth":"2"},"label":"Survived"}`)
+	teacher.until("ana's tree", func() bool {
+		return slices.ContainsFunc(teacher.members().Members, func(m api.Member) bool { return m.Name == "ana" && m.Model == "tree" })
+	})
+
+	for _, again := range [][]string{{"caucus", "serve"}, {"caucus", "serve", "--name", "ana"}} {
+		for _, l := range []*laptop{teacher, ana}[len(again)/4:] {
+			before, password := l.settings(), l.password
+			l.kill()
+			if now := l.start(again...).settings(); !reflect.DeepEqual(now, before) || l.password != password {
+				t.Errorf("%v starts another node: %s", again, l.want(200, "", "GET /settings", ""))
+			}
+		}
+	}
+
+	teacher.want(200, `"name":"ship-2.csv"`, "PUT /files/ship.csv", ship(100))
+	teacher.want(409, "uses ship.csv", "DELETE /files/ship.csv", "")
+	teacher.want(200, `"hand-out":false`, "PATCH /settings", `{"data":"ship-2.csv"}`)
+	teacher.shows("--hand-out was for another table")
+	teacher.want(200, `[{"name":"ship-2.csv","bytes":`+strconv.Itoa(len(ship(100)))+`,"in_use":true}]`, "DELETE /files/ship.csv", "")
+
+	teacher.want(409, "your teammate ana", "PATCH /settings", `{"label":"Fare"}`)
+	teacher.want(200, "It predicts Fare", "PATCH /settings?confirm=true", `{"label":"Fare"}`)
+	other := newLaptop(t).start("caucus", "serve")
+	ana.want(409, "another team", "PATCH /settings", joining(other, ""))
+	ana.want(200, `"flowers":true`, "PATCH /settings?confirm=true", joining(other, ""))
+}
+
+func TestLabelledRowsAreNotLeftWithoutAWord(t *testing.T) {
+	l := newLaptop(t).start("caucus", "serve")
+	l.want(200, "", "POST /labels", `[{"features":[5.1,3.5,1.4,0.2],"label":"setosa"}]`)
+	l.want(200, "", "PUT /files/ship.csv", ship(50))
+	l.want(409, "your labelled rows", "PATCH /settings", `{"data":"ship.csv"}`)
+	l.want(200, `"model":"svm"`, "PATCH /settings", `{"model":"svm"}`)
+}
+
+func TestAFailedChangeLeavesAll(t *testing.T) {
+	l := newLaptop(t).start("caucus", "serve")
+	l.want(200, "", "PUT /files/ship.csv", ship(100))
+	l.want(200, "", "PUT /files/other.csv", "a,b\n1,2\n3,4\n")
+	l.want(200, "", "PATCH /settings", `{"data":"ship.csv","model":"tree"}`)
+	folder := filepath.Join(l.home, "nodes", "node")
+	state := func() string {
+		kept, _ := os.ReadFile(filepath.Join(folder, "serve.yaml"))
+		found, _ := os.ReadFile(filepath.Join(folder, "found.json"))
+		team := l.members()
+		return l.want(200, "", "GET /settings", "") + string(kept) + string(found) + team.JoinLink + team.Members[0].Name + team.Members[0].Model
+	}
+	before, dead := state(), httptest.NewServer(nil)
+	dead.Close()
+	token, stranger := "/#join="+strings.Repeat("A", 43), newLaptop(t).start("caucus", "serve")
+	path, _ := json.Marshal(filepath.Join(folder, "files", "other.csv"))
+	for body, words := range map[string]string{
+		`{"label":"Nothing"}`:                       `"error":"ship.csv: `,
+		`{"model":"magic"}`:                         "there is no model of the kind",
+		`{"params":{"max_depth":"deep"}}`:           "must be a number",
+		`{"test":"other.csv"}`:                      "the test cannot be used",
+		`{"hand-out":true,"here":true}`:             "Switch one off",
+		`{"name":"bo"}`:                             "only when it joins",
+		`{"join":" "}`:                              "no link",
+		`{"join":"` + dead.URL + `","name":"../x"}`: "cannot be the name",
+		`{"join":"` + dead.URL + token + `","name":"bo","model":"svm"}`: "Does that node run?",
+		`{"join":"` + stranger.url + token + `"}`:                       "not valid any more",
+		`{"data":` + string(path) + `}`:                                 "cannot be the name",
+		`{"test":"../serve.yaml"}`:                                      "cannot be the name",
+		`{"upstream":"` + dead.URL + `"}`:                               "unknown field",
+		`{"model-file":"ship.csv"}`:                                     "unknown field",
+		`{"tunnel":"ngrok"}`:                                            "cannot be read",
+	} {
+		if l.want(400, words, "PATCH /settings", body); state() != before {
+			t.Fatalf("after %s:\n%s\nbefore:\n%s", body, state(), before)
+		}
+	}
+	l.want(404, "no upload", "PATCH /settings", `{"data":"terminal"}`)
+
+	l.check(os.Mkdir(filepath.Join(folder, "serve.yaml.0.tmp"), 0o700)) // as on a full disk, it cannot be written
+	if l.want(400, "cannot write", "PATCH /settings", `{"model":"svm"}`); state() != before {
+		t.Errorf("settings that were not written count: %s", state())
+	}
+}
+
+func TestTheOldModelVotesMeanwhile(t *testing.T) {
+	l := newLaptop(t).start("caucus", "serve")
+	l.want(200, "", "PUT /files/ship.csv", ship(5000))
+	go l.send("PATCH /settings", strings.NewReader(`{"data":"ship.csv","model":"boost","params":{"max_iter":"10000","learning_rate":"0.001"}}`))
+	l.until("progress", func() bool { return strings.Contains(l.want(200, "", "GET /settings", ""), `"what":"learning"`) })
+	l.want(200, "setosa", "GET /consensus?features=5.1,3.5,1.4,0.2", "")
+	l.want(423, "another change", "PATCH /settings", `{"model":"svm"}`)
+	l.want(409, "uses ship.csv", "DELETE /files/ship.csv", "")
+	l.kill()
+	l.start("caucus", "serve").want(200, `"flowers":true`, "GET /settings", "")
+}
+
+func TestOnlyThisMachineChangesANode(t *testing.T) {
+	standIn := tunneltest.Server{Address: "127.0.0.1:0"}
+	standIn.Start(t)
+	l := newLaptop(t, "STAND_IN="+standIn.Address, "CAUCUS_ALLOW_ORIGIN=*").start("clicked")
+	l.want(200, "", "PUT /files/ship.csv", ship(50), "Origin", l.url)
+	refused := func(l *laptop, headers ...string) {
+		t.Helper()
+		if reply := l.want(200, `"settings":{},"fixed":"A node can be changed only`, "GET /settings", "", headers...); strings.Contains(reply, "caucus serve") {
+			t.Error(reply)
+		}
+		for _, request := range []string{"PATCH /settings", "GET /files", "PUT /files/a.csv", "GET /files/ship.csv", "DELETE /files/ship.csv"} {
+			l.want(403, "only on its own machine", request, "{}", headers...)
+			l.want(401, "password", request, "{}", append(headers, "Authorization", "")...)
+		}
+	}
+	for _, header := range [][]string{
+		{"Host", "ana.test"}, {"Host", "localhost.ana.test"}, {"Origin", "http://ana.test"}, {"Origin", "http://localhost:1"}, {"Origin", "null"},
+		{"Forwarded", "for=a"}, {"X-Forwarded-For", "127.0.0.1"}, {"X-Real-IP", "127.0.0.1"}, {"CF-Ray", "1"}, {"Via", "1.1 a"},
+	} {
+		refused(l, header...)
+	}
+	l.want(401, "password", "GET /settings", "", "Authorization", "")
+
+	l.want(200, `"tunnel":true`, "PATCH /settings", `{"tunnel":true}`)
+	visitor := &laptop{T: t, url: l.shows(`can ask at (\S+)`)[1], password: l.password}
+	visitor.want(200, "setosa", "GET /card", "")
+	refused(visitor, "Host", strings.TrimPrefix(l.url, "http://"), "Origin", l.url)
+	l.want(200, `"tunnel":false`, "PATCH /settings", `{"tunnel":false}`)
+	if status, reply := visitor.send("GET /card", nil); status != 0 {
+		t.Errorf("the tunnel is still open: %s", reply)
+	}
+}
+
+func TestSomeNodesCannotBeChanged(t *testing.T) {
+	for words, command := range map[string][]string{"caucus up": {"caucus", "up", "--no-browser"}, "compose.yaml": {"caucus", "serve", "--token-file", "token"}} {
+		l := newLaptop(t).start(command...)
+		l.want(200, words, "GET /settings", "")
+		l.want(403, words, "PATCH /settings", `{"model":"svm"}`)
+		l.kill()
+	}
+}
+
+// folderForm returns a folder with small pictures at these paths, and its header.
+func folderForm(paths ...string) (body string, header []string) {
+	var text bytes.Buffer
+	form := multipart.NewWriter(&text)
+	for i, path := range paths {
+		file, _ := form.CreateFormFile(path, "x")
+		picture := image.NewGray(image.Rect(0, 0, 16, 16))
+		for j := range picture.Pix {
+			picture.Pix[j] = byte(j * j * (i + 1))
+		}
+		png.Encode(file, picture)
+	}
+	form.Close()
+	return text.String(), []string{"Content-Type", form.FormDataContentType()}
+}
+
+func TestUploadsAreWholeAndStayInTheirFolder(t *testing.T) {
+	l := newLaptop(t).start("caucus", "serve")
+	for _, name := range []string{"..", ".unfinished", "..%5Cx.csv", "C:x.csv", "ship.csv.", "a%00"} {
+		l.want(400, "cannot be the name", "PUT /files/"+name, "a,b")
+		l.want(400, "cannot be the name", "DELETE /files/"+name, "")
+	}
+	for _, path := range []string{"../1.png", "/1.png", `cat\..\..\1.png`, "cat/../../1.png", "", "cat/1.png"} {
+		body, header := folderForm("cat/1.png", path)
+		l.want(400, "", "PUT /files/pets", body, header...)
+	}
+	var paths []string
+	for i := range 12 {
+		paths = append(paths, fmt.Sprintf("cat/%d.png", i), fmt.Sprintf("dog/%d.png", i))
+	}
+	pets, header := folderForm(paths...)
+	for _, cut := range []int{len(pets) / 2, strings.LastIndex(pets, "\r\n--")} {
+		l.want(400, "again", "PUT /files/pets", pets[:cut], header...)
+	}
+	l.check(os.WriteFile(filepath.Join(l.home, "private.png"), nil, 0o600))
+	l.want(400, "no uploads", "PUT /files/list.csv", "file,label\n../../../private.png,cat\n")
+
+	slow, more := io.Pipe()
+	defer more.Close()
+	go l.send("PUT /files/ship.csv", slow)
+	io.WriteString(more, ship(5000))
+	halves := func() []string {
+		found, _ := filepath.Glob(filepath.Join(l.home, "nodes", "node", "files", "*", "*", "ship.csv"))
+		return found
+	}
+	l.until("half a file", func() bool { return halves() != nil })
+	l.kill()
+	if l.start("caucus", "serve").want(200, "[]", "GET /files", ""); halves() != nil {
+		t.Errorf("%v is left", halves())
+	}
+
+	l.want(200, "", "PUT /files/pets", pets, header...)
+	l.want(200, `"labels":[{"name":"cat","rows":12},{"name":"dog","rows":12}],"pictures":true`, "GET /files/pets", "")
+	l.want(200, "the label of a picture", "PATCH /settings", `{"data":"pets","model":"knn"}`)
+	l.want(200, `"name":"PETS-2"`, "PUT /files/PETS", pets, header...)
+	l.want(200, `"test":"PETS-2"`, "PATCH /settings", `{"test":"PETS-2"}`)
+}
+
+func TestFiftyChangesLeaveNothingBehind(t *testing.T) {
+	l := newLaptop(t).start("caucus", "serve")
+	teammate := newLaptop(t).start("caucus", "serve", "--join", l.members().JoinLink)
+	asking, stop := context.WithCancel(t.Context())
+	asked := make(chan string)
+	go func() {
+		for ; asking.Err() == nil; time.Sleep(10 * time.Millisecond) {
+			if status, reply := l.send("POST /predict", strings.NewReader(`{"features":[5.1,3.5,1.4,0.2]}`)); status != 200 {
+				asked <- reply
+				return
+			}
+		}
+		close(asked)
+	}()
+	used := func() (now [4]float64) {
+		metrics := l.want(200, "", "GET /metrics", "")
+		for i, name := range []string{"go_goroutines", "process_open_fds", "go_memstats_next_gc_bytes"} {
+			if found := regexp.MustCompile(`\n` + name + ` (\S+)`).FindStringSubmatch(metrics); found != nil { // not each system counts files
+				now[i], _ = strconv.ParseFloat(found[1], 64)
+			}
+		}
+		kept, _ := os.ReadDir(filepath.Join(l.home, "nodes", "node"))
+		now[3] = float64(len(kept))
+		return now
+	}
+	var before [4]float64
+	for i := range 55 {
+		if i == 5 {
+			before = used()
+		}
+		l.want(200, "", "PATCH /settings", fmt.Sprintf(`{"params":{"n_neighbors":"%d"}}`, i+1))
+	}
+	stop()
+	if problem := <-asked; problem != "" {
+		t.Errorf("a question has failed: %s", problem)
+	}
+	l.until("the team", func() bool { return teammate.members().Members[1].State != api.Offline })
+	t.Log("goroutines, open files, memory and kept files:", before, used())
+	l.until("as much as before", func() bool {
+		now := used()
+		return now[0] < before[0]+25 && now[1] < before[1]+10 && now[2] < before[2]+8e6 && now[3] < before[3]+5
+	})
+}
+
+func TestADoubleClickOpensThePage(t *testing.T) {
+	l := newLaptop(t).start("clicked")
+	link := "Browser: " + l.url + "/#password=" + l.password
+	l.shows(regexp.QuoteMeta(link))
+	second := exec.Command("clicked")
+	second.Env = l.env
+	if said, err := second.CombinedOutput(); err != nil || !strings.Contains(string(said), link) {
+		t.Errorf("the second click: %v\n%s", err, said)
+	}
+
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	l.check(err)
+	defer taken.Close()
+	failing := exec.Command("clicked")
+	failing.Env = newLaptop(t, "CAUCUS_LISTEN="+taken.Addr().String()).env
+	enter, _ := failing.StdinPipe()
+	said, _ := failing.StderrPipe()
+	l.check(failing.Start())
+	var text []byte
+	for chunk := make([]byte, 1000); !bytes.Contains(text, []byte("Press Enter")); {
+		n, err := said.Read(chunk)
+		l.check(err)
+		text = append(text, chunk[:n]...)
+	}
+	if _, err := io.WriteString(enter, "\n"); err != nil || failing.Wait() == nil || !bytes.Contains(text, []byte("Error:")) {
+		t.Errorf("%s: %v", text, err)
+	}
+}

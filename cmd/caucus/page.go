@@ -1,0 +1,142 @@
+package main
+
+import (
+	"cmp"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"caucus/cluster/identity"
+	"caucus/cmd/caucus/again"
+	"caucus/configs"
+	"caucus/ml/fit"
+	"caucus/ml/models"
+	"caucus/node/api"
+)
+
+// pageTunnel is the tunnel that the page opens. It needs no account.
+var pageTunnel = "srv.us"
+
+// switches say what leaves when each is on.
+var switches = map[string]string{
+	"lend":         "Each teammate gets a copy of your model, which votes while you are away, and they may keep it.",
+	"here":         "No question and no labelled row leaves this machine: only your model and lent copies answer you.",
+	"members-only": "Only members of your team get answers from your model, and no guest or phone without the password.",
+	"hand-out":     "Who has your link gets the rows of your table with their answers, but for those of a hidden test.",
+	"tunnel":       "Everybody on the Internet can reach this node through srv.us, which sees the questions of guests and their answers.",
+}
+
+// setFlags types the settings of the page. Files are uploads, so nothing else on this machine can be named.
+func (h *host) setFlags(flags *pflag.FlagSet, to api.Settings) error {
+	now, typed := h.shown.Load().Settings, configs.Settings{}
+	for name, text := range map[string]*string{"data": to.Data, "label": to.Label, "as": to.As, "sheet": to.Sheet, "model": to.Model, "test": to.Test, "join": to.Join} {
+		if text != nil {
+			typed[name] = *text
+		}
+	}
+	if strings.Contains(typed["join"], " --members-only") { // the team asks for it
+		typed["members-only"] = "true"
+	}
+	for name, on := range map[string]*bool{"lend": to.Lend, "here": to.Here, "members-only": to.MembersOnly, "hand-out": to.HandOut} {
+		if on != nil {
+			typed[name] = strconv.FormatBool(*on)
+		}
+	}
+	if to.Tunnel != nil {
+		typed["tunnel"] = map[bool]string{true: cmp.Or(h.plan.config.Tunnel, pageTunnel)}[*to.Tunnel]
+	}
+	if to.Drop != nil {
+		typed["drop"] = withCommas(*to.Drop)
+	}
+	if to.Params != nil {
+		var pairs []string
+		for name, value := range *to.Params {
+			pairs = append(pairs, name+"="+cmp.Or(value, "None"))
+		}
+		typed["params"] = withCommas(pairs)
+	}
+	if typed["label"] == *now.Label && typed["data"]+*now.Data == "" { // a handed-out table brings its own
+		delete(typed, "label")
+	}
+	for name, text := range typed {
+		var err error
+		if (name == "data" || name == "test") && text != "" {
+			text, err = h.files.Path(text)
+		}
+		if err = cmp.Or(err, flags.Set(name, text)); err != nil {
+			return err
+		}
+	}
+	return checkJoin(to, *now.Name)
+}
+
+// checkJoin checks what only the page has: a name that comes with a link.
+func checkJoin(to api.Settings, name string) error {
+	switch {
+	case to.Join != nil && strings.Trim(*to.Join, " ,\r\n\t") == "":
+		return errors.New("there is no link to join: paste the line that a teammate has sent")
+	case to.Name == nil || *to.Name == "" || *to.Name == name:
+		return nil
+	case to.Join == nil:
+		return fmt.Errorf("this node is called %s. It gets another name only when it joins a team", name)
+	}
+	return identity.CheckName(*to.Name)
+}
+
+func withCommas(items []string) string {
+	var line strings.Builder
+	_ = csv.NewWriter(&line).WriteAll([][]string{items}) // a Builder takes all
+	return strings.TrimSuffix(line.String(), "\n")
+}
+
+// show makes a plan that of the node, for the page.
+func (h *host) show(p *plan) {
+	c, m, card := p.config, p.model, p.config.Model.Card()
+	name := func(path string) *string {
+		if !filepath.IsAbs(path) {
+			return new("")
+		}
+		return new(filepath.Base(path))
+	}
+	kind, params := "", map[string]string{}
+	if m.File+m.Upstream+m.LLM == "" {
+		kind = card.Kind
+		maps.Copy(params, m.Params)
+	}
+	command := maps.Clone(p.next.Settings)
+	delete(command, "name")
+	if len(c.Join) > 0 {
+		command["join"] = c.Join[0].String()
+	}
+	shown := &api.Setup{
+		Settings: api.Settings{
+			Data: name(p.files()[0]), Test: name(p.files()[1]), Label: new(cmp.Or(p.label, card.Target)), As: &m.As, Sheet: &m.Sheet,
+			Drop: new(append([]string{}, c.Drop...)), Model: &kind, Params: &params, Name: &p.next.Name,
+			Lend: &m.Lend, Here: &c.Here, MembersOnly: &c.MembersOnly, HandOut: &m.HandOut, Tunnel: new(c.Tunnel != ""),
+		},
+		Flowers: p.hasFlowers(), Taken: p.taken, Command: again.Restart(h.place.Name(), command),
+		About: append([]string{describe(card)}, factLines(c.Model, c.Drop)...), Notes: p.notes, Kinds: modelKinds(), Switches: switches,
+	}
+	h.plan = p
+	h.shown.Store(shown)
+}
+
+func modelKinds() []api.ModelKind {
+	kinds := []api.ModelKind{{Name: fit.Auto, About: "a mix of linear, randforest and boost", Params: []api.ModelParam{}}}
+	for _, name := range models.Kinds() {
+		about, defaults := models.About(name)
+		kind := api.ModelKind{Name: name, About: about, Params: []api.ModelParam{}}
+		for _, param := range slices.Sorted(maps.Keys(defaults)) {
+			kind.Params = append(kind.Params, api.ModelParam{Name: param, Default: defaults[param]})
+		}
+		kinds = append(kinds, kind)
+	}
+	return kinds
+}

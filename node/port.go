@@ -1,0 +1,125 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"caucus/node/server"
+)
+
+// A Port is where a node answers HTTP. One node after another can use it: between two, requests wait.
+type Port struct {
+	listener net.Listener
+	http     *http.Server
+	failed   chan error // gets a value if it takes no more connections
+	forget   func()     // takes the node out of the list of those that run; nil before the first one
+
+	mu   sync.Mutex
+	turn *turn
+}
+
+// A turn is the time in which one node has a port.
+type turn struct {
+	handler   http.Handler
+	begun     chan struct{} // is closed when there is a handler
+	answering sync.WaitGroup
+	ended     context.Context
+	end       context.CancelFunc
+}
+
+func newTurn() *turn {
+	t := &turn{begun: make(chan struct{})}
+	t.ended, t.end = context.WithCancel(context.Background())
+	return t
+}
+
+type connKey struct{}
+
+// finishWithin is how long a node that stops waits for the questions that it is answering.
+const finishWithin = time.Second
+
+// OpenPort opens the port that a node with this Config gets. Its folder must be open.
+func OpenPort(c Config) (*Port, error) {
+	listener, err := listen(c)
+	if err != nil {
+		return nil, err
+	}
+	p := &Port{listener: listener, failed: make(chan error, 1), turn: newTurn()}
+	p.http = server.NewHTTP(http.HandlerFunc(p.answer))
+	p.http.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
+		return context.WithValue(ctx, connKey{}, conn)
+	}
+	go func() {
+		if err := p.http.Serve(listener); !errors.Is(err, http.ErrServerClosed) && !errors.Is(err, net.ErrClosed) {
+			p.failed <- fmt.Errorf("nobody can reach this node any more: %w. Start it again", err)
+		}
+	}()
+	return p, nil
+}
+
+func (p *Port) address() *net.TCPAddr { return p.listener.Addr().(*net.TCPAddr) }
+
+// answer passes a request to the node whose turn it is. Changes and uploads outlast that node, and sessions end with
+// its cluster. All else is cut off when it stops, and /events without a wait.
+func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
+	path := r.URL.Path
+	outlasts := path == "/settings" || strings.HasPrefix(path, "/files") || path == "/gossip"
+	p.mu.Lock()
+	t := p.turn
+	if !outlasts && path != "/events" {
+		t.answering.Add(1)
+		defer t.answering.Done()
+	}
+	p.mu.Unlock()
+	if !outlasts {
+		defer context.AfterFunc(t.ended, func() { r.Context().Value(connKey{}).(net.Conn).Close() })()
+	}
+	select {
+	case <-t.begun:
+		t.handler.ServeHTTP(w, r)
+	case <-r.Context().Done():
+	}
+}
+
+// begin lets a node answer, until it calls release.
+func (p *Port) begin(handler http.Handler) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.turn.handler = handler
+	close(p.turn.begun)
+}
+
+func (p *Port) release() error {
+	p.mu.Lock()
+	t := p.turn
+	p.turn = newTurn()
+	p.mu.Unlock()
+	defer time.AfterFunc(finishWithin, t.end).Stop()
+	go func() {
+		t.answering.Wait()
+		t.end()
+	}()
+	<-t.ended.Done()
+	return nil
+}
+
+// Close closes the port. Call it before the node stops: without the others there would be wrong answers.
+func (p *Port) Close() error {
+	if p.forget != nil { // first of all: a later node on this port has the same file
+		p.forget()
+		p.forget = nil
+	}
+	defer p.listener.Close() // it may not be served yet
+	ctx, cancel := context.WithTimeout(context.Background(), finishWithin)
+	defer cancel()
+	if p.http.Shutdown(ctx) != nil {
+		return p.http.Close()
+	}
+	return nil
+}

@@ -1,0 +1,126 @@
+package server
+
+import (
+	"cmp"
+	"encoding/csv"
+	"encoding/json"
+	"fmt"
+	"net"
+	"net/http"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"caucus/ml/dataset"
+	"caucus/ml/table"
+	"caucus/node/api"
+	"caucus/node/files"
+)
+
+// Setup lets the owner of a node change it on its page.
+type Setup struct {
+	Fixed  string // why that is not possible; then it needs nothing else
+	Files  *files.Store
+	Now    func() api.Setup
+	Change func(to api.Settings, confirmed bool) error // returns when the new node runs
+}
+
+var (
+	localHost  = regexp.MustCompile(`^(?i:localhost|127\.0\.0\.1|\[::1\])(:\d+)?$`)
+	forwarding = regexp.MustCompile(`^(?i:forwarded|via|x-forwarded.*|x-original-.*|cf-.*|ngrok-.*|tailscale-.*|.*-(real|client)-ip)$`)
+)
+
+// fixed says why a request cannot change this node, or nothing.
+func (s *Server) fixed(r *http.Request) string {
+	if s.Setup.Change == nil {
+		return cmp.Or(s.Setup.Fixed, "A program has started this node, so its settings are in that program.")
+	}
+	if !s.isFromHere(r) {
+		return fmt.Sprintf("A node can be changed only on its own machine. There, open the link that its terminal shows: http://localhost:%d/...", s.Port)
+	}
+	return ""
+}
+
+// isFromHere reports whether a request comes from this machine, and neither through a tunnel nor from another site.
+// The node's own tunnel ends at another port. Those of other programs call from 127.0.0.1, so only headers tell.
+func (s *Server) isFromHere(r *http.Request) bool {
+	for name := range r.Header {
+		if forwarding.MatchString(name) {
+			return false
+		}
+	}
+	peer, _, _ := net.SplitHostPort(r.RemoteAddr)
+	local, isTCP := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
+	origin := r.Header.Get("Origin")
+	return net.ParseIP(peer).IsLoopback() && isTCP && local.Port == s.Port &&
+		localHost.MatchString(r.Host) && (origin == "" || strings.EqualFold(origin, "http://"+r.Host))
+}
+
+// changing guards a route that changes the node, or shows its uploads. Reading and learning take their time.
+func (s *Server) changing(handle func(*gin.Context) (any, error)) func(*gin.Context) (any, error) {
+	return func(c *gin.Context) (any, error) {
+		if reason := s.fixed(c.Request); reason != "" {
+			return nil, problem(http.StatusForbidden, reason)
+		}
+		_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Time{})
+		body, err := handle(c)
+		return body, bad(err)
+	}
+}
+
+func (s *Server) setup(c *gin.Context) (any, error) {
+	c.Header("Cache-Control", "no-store")
+	if reason := s.fixed(c.Request); reason != "" {
+		return api.Setup{Fixed: reason}, nil
+	}
+	return s.Setup.Now(), nil
+}
+
+func (s *Server) changeSetup(c *gin.Context) (any, error) {
+	var to api.Settings
+	body := json.NewDecoder(c.Request.Body)
+	body.DisallowUnknownFields()
+	if err := body.Decode(&to); err != nil {
+		return nil, fmt.Errorf(`these settings cannot be read: %w. Send JSON such as {"model": "tree"}. GET /settings has all that can be changed here`, err)
+	}
+	if err := s.Setup.Change(to, c.Query("confirm") == "true"); err != nil {
+		return nil, err
+	}
+	return s.Setup.Now(), nil
+}
+
+func (s *Server) listFiles(*gin.Context) (any, error) { return s.Setup.Files.List(), nil }
+
+func (s *Server) deleteFile(c *gin.Context) (any, error) {
+	err := s.Setup.Files.Delete(c.Param("name"))
+	return s.Setup.Files.List(), err
+}
+
+func (s *Server) putFile(c *gin.Context) (any, error) {
+	if c.Request.ContentLength > files.MaxBytes {
+		return nil, problem(http.StatusRequestEntityTooLarge, fmt.Sprintf("an upload can have %d GB at most. Take a part, or name it in a terminal: caucus serve FILE", files.MaxBytes>>30))
+	}
+	if form, err := c.Request.MultipartReader(); err == nil {
+		return s.Setup.Files.PutFolder(c.Param("name"), form)
+	}
+	return s.Setup.Files.PutFile(c.Param("name"), c.Request.Body)
+}
+
+func (s *Server) previewFile(c *gin.Context) (any, error) {
+	path, err := s.Setup.Files.Path(c.Param("name"))
+	if err != nil {
+		return nil, err
+	}
+	o := dataset.Options{Label: c.Query("label"), As: c.Query("as"), Layout: table.Layout{Sheet: c.Query("sheet")}}
+	names := csv.NewReader(strings.NewReader(c.Query("drop")))
+	names.LazyQuotes = true
+	o.Drop, _ = names.Read() // it may have none
+	for _, m := range s.Team.Now().Members[1:] {
+		if m.Profile != nil && m.Target != "" {
+			o.TeamLabels = append(o.TeamLabels, m.Target)
+		}
+	}
+	return s.Setup.Files.Preview(path, o)
+}
