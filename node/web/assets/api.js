@@ -15,31 +15,92 @@ export const forgetPassword = () => sessionStorage.removeItem("password");
 export const staysHere = () => localStorage.getItem("here") === "true";
 export const keepHere = (on) => localStorage.setItem("here", on);
 
-async function request(path, body, accept) {
-  if (body && staysHere()) path += "?here=true";
-  const headers = { Accept: accept };
-  if (hasPassword()) headers.Authorization = `Bearer ${sessionStorage.getItem("password")}`;
+const noAnswer = "This node does not answer. Is it still running?";
+
+/** @returns {Record<string, string>} */
+const authorization = () => (hasPassword() ? { Authorization: `Bearer ${sessionStorage.getItem("password")}` } : {});
+
+/**
+ * refusal makes an error of a reply that is one. The error has its status.
+ * @param {number} status
+ * @param {{error?: string} | null} problem
+ */
+const refusal = (status, problem) => Object.assign(new Error(problem?.error ?? `The node answered with status ${status}.`), { status });
+
+/**
+ * @param {string} method
+ * @param {string} path
+ * @param {object | undefined} body a form, a file, or what becomes JSON
+ * @param {string} accept
+ */
+async function request(method, path, body, accept) {
+  const headers = new Headers({ Accept: accept, ...authorization() });
   const isForm = body instanceof FormData;
-  if (body && !isForm) headers["Content-Type"] = "application/json";
+  if (body && !isForm) headers.set("Content-Type", "application/json");
   let reply;
   try {
-    reply = await fetch(path, { headers, method: body ? "POST" : "GET", body: isForm || body instanceof Blob ? body : body && JSON.stringify(body) });
+    reply = await fetch(path, { headers, method, body: isForm || body instanceof Blob ? body : body && JSON.stringify(body) });
   } catch {
-    throw new Error("This node does not answer. Is it still running?");
+    throw new Error(noAnswer);
   }
   if (reply.ok) return reply;
-  const problem = await reply.json().catch(() => ({}));
-  throw Object.assign(new Error(problem.error ?? `The node answered with status ${reply.status}.`), { status: reply.status });
+  throw refusal(reply.status, await reply.json().catch(() => null));
 }
 
-/** call asks for JSON: with a body it is a POST. */
-export const call = async (path, body) => (await request(path, body, "application/json")).json();
+/**
+ * ask is a GET, or with a body a POST. Its rows stay on the node's machine if this browser wants that.
+ * @param {string} path
+ * @param {object | undefined} body
+ * @param {string} accept
+ */
+const ask = (path, body, accept) => request(body ? "POST" : "GET", body && staysHere() ? `${path}?here=true` : path, body, accept);
+
+/**
+ * call asks for JSON: with a body it is a POST.
+ * @param {string} path
+ * @param {object} [body]
+ */
+export const call = async (path, body) => (await ask(path, body, "application/json")).json();
+
+/**
+ * patch changes something, and returns the JSON of the reply.
+ * @param {string} path
+ * @param {object} body
+ */
+export const patch = async (path, body) => (await request("PATCH", path, body, "application/json")).json();
+
+/**
+ * remove deletes something.
+ * @param {string} path
+ */
+export const remove = (path) => request("DELETE", path, undefined, "application/json");
+
+/**
+ * put sends a file or a form, and returns the JSON of the reply. Unlike fetch, it can tell how much is sent.
+ * @param {string} path
+ * @param {Blob | FormData} body
+ * @param {(part: number) => void} onProgress gets 0 to 1
+ * @returns {Promise<any>}
+ */
+export function put(path, body, onProgress) {
+  return new Promise((resolve, reject) => {
+    const sending = new XMLHttpRequest();
+    sending.open("PUT", path);
+    sending.responseType = "json";
+    for (const [name, value] of Object.entries(authorization())) sending.setRequestHeader(name, value);
+    if (body instanceof Blob) sending.setRequestHeader("Content-Type", "application/octet-stream");
+    sending.upload.onprogress = ({ loaded, total }) => total && onProgress(loaded / total);
+    sending.onerror = () => reject(new Error(noAnswer));
+    sending.onload = () => (sending.status < 300 ? resolve(sending.response) : reject(refusal(sending.status, sending.response)));
+    sending.send(body);
+  });
+}
 
 const silence = 40_000; // ms; the node sends something every 15 s
 
 /** stream yields server-sent events as [name, data]. EventSource can send neither a body nor a password. */
 export async function* stream(path, body) {
-  const reply = await request(path, body, "text/event-stream");
+  const reply = await ask(path, body, "text/event-stream");
   const reader = reply.body.pipeThrough(new TextDecoderStream()).getReader();
   let text = "";
   for (;;) {

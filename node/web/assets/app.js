@@ -12,6 +12,7 @@ import { offer, showMap } from "./map.js";
 import { askAbout, makePhotoBox } from "./photo.js";
 import { makePrivacy, showLocked, showPrivacy } from "./privacy.js";
 import { showOwnScoreboard } from "./scoreboard.js";
+import { changeEnded } from "./settings.js";
 import { showTab, whenShown } from "./tabs.js";
 import { makeTestBox } from "./test.js";
 
@@ -96,6 +97,7 @@ const grace = 5000; // ms; a node with new settings is back sooner
 // When the connection is lost, all begins again, but for what is already on the page.
 for (let fields, lostAt; ;) {
   try {
+    await changeEnded(); // a reload would cut off its reply
     const card = await call("/card?told");
     const now = JSON.stringify([card.target, card.labels, card.columns.map(({ name, text }) => [name, text])]);
     if (fields && fields !== now) { // the node has other data

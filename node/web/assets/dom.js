@@ -1,5 +1,6 @@
 // Helpers to build the page. What comes from a node is always inserted as text, never as HTML.
 
+/** @type {(id: string) => HTMLElement} */
 export const byId = (id) => document.getElementById(id);
 
 /** el makes an element. Attributes that begin with "on" are listeners. Children are elements or text. */

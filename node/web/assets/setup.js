@@ -1,1 +1,74 @@
-// The tab "My node": data, team, model and switches.
+// Puts together what changes the node: the welcome, the tab "My node", and the switches of the tab "Privacy".
+import { call, hasPassword } from "./api.js";
+import { bringData, dataPart, offerData } from "./data.js";
+import { byId, el, fill, prose, sentence } from "./dom.js";
+import { offerJoining, teamPart } from "./join.js";
+import { modelPart } from "./model.js";
+import { outcome, showLastDone, showProblem } from "./outcome.js";
+import { previewPart } from "./preview.js";
+import { refresh, watchSetup } from "./settings.js";
+import { switchesPart } from "./switches.js";
+import { showTab, whenShown } from "./tabs.js";
+import { dropped } from "./upload.js";
+import { bringTest, testPart, uploadsPart } from "./uploads.js";
+
+const welcome = () => [
+  el("p", null, el("strong", null, "Welcome."), " Your node runs. For now it knows only an example: the Iris flowers."),
+  el("div", { class: "actions" },
+    el("button", { id: "welcome-data", class: "primary", onclick: offerData }, "Use my own data"),
+    el("button", { id: "welcome-join", "aria-haspopup": "dialog", onclick: offerJoining }, "Join a team")),
+];
+
+/** takeDrops takes what is dropped on the tab, or beside the welcome. On the part for the test, it is the test. */
+function takeDrops() {
+  let isOverTest = false;
+  const isOurs = () => byId("setup-tab").offsetParent !== null || byId("welcome").offsetParent !== null;
+  /** @param {string} [id] */
+  const mark = (id) => ["my-data", "my-test"].forEach((part) => byId(part).classList.toggle("dropping", part === id));
+  addEventListener("dragover", ({ target, dataTransfer }) => {
+    isOverTest = target instanceof Node && byId("my-test").contains(target);
+    if (dataTransfer?.types.includes("Files")) mark(isOverTest ? "my-test" : "my-data");
+  });
+  addEventListener("dragleave", ({ relatedTarget }) => relatedTarget || mark());
+  addEventListener("dropped", (event) => {
+    mark();
+    if (!isOurs()) return;
+    event.preventDefault();
+    showTab(byId("to-setup"));
+    (isOverTest ? bringTest : bringData)(dropped(/** @type {CustomEvent<DataTransfer>} */ (event).detail));
+  });
+}
+
+/** pageShown waits until app.js shows the page: before that, nothing can have the focus. */
+const pageShown = () => new Promise((done) => {
+  const check = () => document.body.classList.contains("loading") || done(undefined);
+  new MutationObserver(check).observe(document.body, { attributeFilter: ["class"] });
+  check();
+});
+
+async function start() {
+  const { fixed } = await call("/settings");
+  if (fixed) {
+    fill("setup-tab", el("section", { class: "stack" }, el("h2", null, "This page cannot change your node"), el("p", null, prose(sentence(fixed)))));
+    return;
+  }
+  fill("welcome", welcome());
+  fill("setup-tab", previewPart(), dataPart(), modelPart(), teamPart(), testPart(), uploadsPart());
+  fill("switches", switchesPart());
+  watchSetup(({ flowers }) => {
+    byId("welcome").hidden = !flowers;
+    byId("switches").hidden = false;
+  });
+  await refresh();
+  takeDrops();
+  for (const tab of ["setup-tab", "privacy-tab"]) whenShown(tab, () => refresh().catch(console.error)); // another window may have changed them
+  await pageShown();
+  showLastDone();
+}
+
+if (hasPassword()) {
+  start().catch((problem) => {
+    fill("setup-tab", el("section", null, outcome("setup-outcome")));
+    showProblem("setup-outcome", problem);
+  });
+}

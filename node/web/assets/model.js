@@ -1,0 +1,75 @@
+// The model of the node: what it is worth, its place on the board, and its kind and settings.
+import { watchBoard } from "./board.js";
+import { byId, el, fill, sentence } from "./dom.js";
+import { outcome } from "./outcome.js";
+import { change, watchSetup } from "./settings.js";
+import { showTab } from "./tabs.js";
+
+/** @type {import("./settings.js").Setup} */
+let setup;
+let inForm = ""; // the model and settings with which the form was filled, as JSON
+
+const kind = el("select", { id: "kind", "aria-describedby": "kind-about", onchange: showKind });
+
+export function modelPart() {
+  watchSetup(show);
+  return el("section", { id: "my-model", class: "stack" },
+    el("h2", null, "Your model"),
+    el("div", { id: "model-about" }),
+    el("div", { id: "model-place", role: "status" }),
+    el("form", { class: "stack", onsubmit: train, oninput: () => byId("train").classList.add("primary") },
+      el("div", { class: "inline" }, el("label", { class: "inline" }, el("strong", null, "Kind"), kind), el("span", { id: "kind-about", class: "muted small" })),
+      el("div", { id: "params" }),
+      el("button", { id: "train" }, "Train this model")),
+    outcome("model-outcome"));
+}
+
+/** @type {import("./settings.js").Watcher} */
+function show(now) {
+  if (!setup) watchBoard(showPlace);
+  setup = now;
+  fill("model-about", setup.about?.map((line, i) => el("p", { class: i > 0 && "muted" }, line)));
+  const model = JSON.stringify([setup.settings.model, setup.settings.params]);
+  if (model === inForm) return; // what was typed stays
+  inForm = model;
+  kind.replaceChildren(...setup.kinds.map(({ name }) => el("option", { value: name, selected: name === setup.settings.model }, name)));
+  byId("train").classList.remove("primary");
+  showKind();
+}
+
+/** showKind shows the settings of the chosen kind. An empty field means the default. */
+function showKind() {
+  const { name, about, params } = setup.kinds[kind.selectedIndex];
+  const values = name === setup.settings.model ? setup.settings.params : undefined;
+  fill("kind-about", sentence(about));
+  fill("params", params?.map((param) => el("label", { class: "small" }, el("code", null, param.name),
+    el("input", { id: `param-${param.name}`, name: param.name, inputmode: "decimal", autocomplete: "off", placeholder: param.default || "automatic", value: values?.[param.name] }))));
+}
+
+/** @param {Event} event */
+function train(event) {
+  event.preventDefault();
+  const typed = Array.from(byId("params").querySelectorAll("input"), ({ name, value }) => [name, value.trim()]);
+  const model = kind.value, params = Object.fromEntries(typed.filter(([, value]) => value));
+  change({ model, params }, "model-outcome", () => ({ outcome: "model-outcome", text: `Your model is now ${model}.` }));
+}
+
+/** @param {import("./board.js").Board | null} board */
+function showPlace(board) {
+  const entries = board?.entries ?? [], own = entries.find((entry) => entry.own);
+  if (!board || !own) {
+    fill("model-place");
+    return;
+  }
+  const ranked = entries.filter(({ rank }) => rank).length;
+  const place = own.rank
+    ? [el("p", { class: "headline" }, `Place ${own.rank} of ${ranked}`),
+      el("p", { class: "small" }, `${own.model}: ${board.is_number ? "error" : "accuracy"} ${own.text} on the test of ${board.keeper}`)]
+    : [el("p", { class: "headline" }, "No place yet"), el("p", { class: "small" }, own.reason && sentence(own.reason))];
+  fill("model-place", el("div", { class: "banner" }, el("div", null, place), el("button", { id: "model-board", class: "chip", onclick: goToBoard }, "See the board")));
+}
+
+function goToBoard() {
+  showTab(byId("to-test"));
+  byId("to-test").focus();
+}

@@ -1,0 +1,80 @@
+// How a change goes: its progress, its problem or its result, each beside the place where it was made.
+import { byId, copyBox, el, fill, prose, sentence } from "./dom.js";
+
+/**
+ * @typedef {object} Done
+ * @property {string} outcome the id of the element that says it
+ * @property {string} text
+ * @property {string} [focus] the id of the next step
+ */
+
+/**
+ * outcome makes the place for such news. Screen readers say what comes there.
+ * @param {string} id
+ */
+export const outcome = (id) => el("div", { id, class: "outcome", role: "status", tabindex: "-1" });
+
+/** @param {string} id */
+export const clearOutcome = (id) => fill(id);
+
+/**
+ * @param {string} id
+ * @param {string} what
+ * @param {number} [part] from 0 to 1, if it is known
+ */
+export function showProgress(id, what, part) {
+  const text = `${what}\u2026`;
+  if (byId(id).textContent !== text) { // else it is said again and again
+    fill(id, el("label", { class: "working" }, el("span", null, text), el("progress", { "aria-hidden": "true" })));
+    byId(id).scrollIntoView({ block: "nearest" });
+  }
+  const bar = byId(id).querySelector("progress");
+  if (part) bar?.setAttribute("value", String(part));
+  else bar?.removeAttribute("value");
+}
+
+/**
+ * @param {string} id
+ * @param {unknown} problem
+ */
+export function showProblem(id, problem) {
+  fill(id, message("bad", sentence(problem instanceof Error ? problem.message : String(problem))));
+  byId(id).scrollIntoView({ block: "nearest" });
+}
+
+/**
+ * showDone says that a change has worked, in place of all older news. It outlasts the reload that new data brings.
+ * @param {Done} done
+ * @param {string} command that does the same
+ */
+export function showDone(done, command) {
+  sessionStorage.setItem("done", JSON.stringify([done, command]));
+  for (const other of document.querySelectorAll(".outcome")) other.replaceChildren();
+  fill(done.outcome, message("good", done.text),
+    el("div", { class: "same small" }, el("p", { class: "muted" }, "The same in a terminal:"), copyBox(command)));
+  const hasLostFocus = document.activeElement === document.body || !document.activeElement?.getClientRects().length;
+  if (done.focus || hasLostFocus) byId(done.focus ?? done.outcome).focus();
+  byId(done.outcome).scrollIntoView({ block: "nearest" });
+}
+
+/** showLastDone shows what was said before the page was loaded again, once. */
+export function showLastDone() {
+  const last = JSON.parse(sessionStorage.getItem("done") ?? "null");
+  if (last) showDone(last[0], last[1]);
+  sessionStorage.removeItem("done");
+}
+
+/**
+ * @param {"good" | "bad"} level
+ * @param {string} text
+ */
+export const message = (level, text) => el("div", { class: `banner ${level}` },
+  el("span", { class: "icon", "aria-hidden": "true" }, level === "good" ? "\u2713" : "!"),
+  el("div", null, el("p", null, prose(text))));
+
+/**
+ * noteList shows the notes of the terminal. They may end with a command, so they get no full stop.
+ * @param {string[] | null} notes
+ */
+export const noteList = (notes) => Boolean(notes?.length) && el("ul", { class: "notes muted small", "aria-label": "Notes" },
+  notes?.map((note) => el("li", null, note.slice(0, 1).toUpperCase(), note.slice(1))));

@@ -1,0 +1,199 @@
+// An upload as Caucus reads it. Here people choose the column to predict, and what to leave out.
+import { call } from "./api.js";
+import { byId, count, el, fill, rowCount, sentence, share } from "./dom.js";
+import { clearOutcome, message, noteList, outcome, showProblem, showProgress } from "./outcome.js";
+import { change } from "./settings.js";
+import { pathOf } from "./upload.js";
+
+/**
+ * A Preview is the reply of GET /files/NAME.
+ * @typedef {object} Preview
+ * @property {string[] | null} columns
+ * @property {string[][] | null} rows
+ * @property {number} count
+ * @property {string} label
+ * @property {{name: string, rows: number}[] | null} labels
+ * @property {boolean} pictures
+ * @property {string[] | null} unused
+ * @property {string[] | null} notes
+ * @property {string} problem
+ */
+
+/** @typedef {{data: string, label: string, as: string, sheet: string, drop: string[], "hand-out"?: boolean}} Reading */
+
+const mostLabels = 6; // in the line beside the column
+
+/** @type {Reading} */
+let reading; // what the person has chosen
+let requests = 0;
+let shownCells = ""; // the columns and first rows, as JSON
+/** @type {HTMLElement | undefined} */
+let opener;
+
+const label = el("select", { id: "preview-label", onchange: () => read({ label: label.value, as: "", drop: reading.drop.filter((name) => name !== label.value) }) });
+const as = el("select", { id: "preview-as", onchange: () => read({ as: as.value }) },
+  el("option", { value: "" }, "Caucus decides"), el("option", { value: "labels" }, "Labels"), el("option", { value: "number" }, "A number"));
+const sheet = el("input", { id: "preview-sheet", placeholder: "The first one", onchange: () => read({ sheet: sheet.value, label: "", drop: [] }) });
+
+/** previewPart makes the part of the page. While it shows, the others of its tab are hidden. */
+export const previewPart = () => el("section", { id: "preview", hidden: true, "aria-labelledby": "preview-title" },
+  el("form", { class: "stack", onsubmit: learn },
+    el("div", { class: "inline" }, el("h2", { id: "preview-title", class: "whole", tabindex: "-1" }), el("span", { id: "preview-count", class: "muted" })),
+    el("div", { class: "inline of-table" },
+      el("label", { class: "inline" }, el("strong", null, "Column to predict"), label),
+      el("span", { id: "preview-labels", class: "muted small" })),
+    el("p", { class: "of-table" }, el("strong", null, "Tick what to leave out,"), " such as a column that you won\u2019t know when you ask."),
+    el("div", { id: "preview-rows", class: "of-table small" }),
+    el("ul", { id: "preview-pictures", "aria-label": "Pictures of each label" }),
+    el("div", { id: "preview-notes" }),
+    el("details", { class: "small" }, el("summary", null, "Not read as you meant it?"),
+      el("div", { class: "inline" },
+        el("label", { class: "inline" }, "The answers are", as),
+        el("label", { class: "inline" }, "Sheet of an Excel file", sheet))),
+    el("div", { id: "preview-problem", role: "status" }),
+    el("div", { class: "actions" },
+      el("button", { id: "learn", class: "primary" }, "Learn from it"),
+      el("button", { id: "preview-cancel", type: "button", onclick: cancel }, "Cancel"),
+      el("span", { id: "preview-stays", class: "muted small" })),
+    outcome("preview-outcome")));
+
+/**
+ * openPreview shows an upload. If the node learns from it already, its settings are the start.
+ * @param {string} name
+ * @param {import("./settings.js").Settings} settings of the node
+ */
+export async function openPreview(name, settings) {
+  /** @type {import("./settings.js").Settings} */
+  const from = name === settings.data ? settings : {};
+  reading = { data: name, label: from.label ?? "", as: from.as ?? "", sheet: from.sheet ?? "", drop: from.drop ?? [] };
+  if (settings["hand-out"]) reading["hand-out"] = name === settings.data; // nobody has agreed to hand out another file
+  if (byId("preview").hidden && document.activeElement instanceof HTMLElement) opener = document.activeElement;
+  byId("preview").hidden = true;
+  showProgress("data-outcome", `Reading ${name}`);
+  if (!await read({}, "data-outcome")) return;
+  clearOutcome("data-outcome");
+  fill("preview-title", name);
+  fill("preview-stays", whereItStays(reading), reading["hand-out"] === false && " Handing out will be switched off.");
+  byId("preview").hidden = false;
+  byId("preview-title").focus({ preventScroll: true });
+  scrollTo(0, 0);
+}
+
+/**
+ * whereItStays says who gets the data of a node.
+ * @param {import("./settings.js").Settings} settings
+ */
+export const whereItStays = (settings) =>
+  (settings["hand-out"] ? "You hand out this table: your team gets its rows." : "Your data stays on this machine.");
+
+/**
+ * read asks the node how it reads the upload after one more choice. It reports whether the reply is shown.
+ * @param {Partial<Reading>} choice
+ * @param {string} [problems] the id of the element for them
+ */
+async function read(choice, problems = "preview-outcome") {
+  reading = { ...reading, ...choice };
+  const mine = ++requests;
+  const query = new URLSearchParams({ label: reading.label, as: reading.as, sheet: reading.sheet, drop: reading.drop.map(quoted).join(",") });
+  byId("preview-rows").ariaBusy = "true";
+  try {
+    /** @type {Preview} */
+    const preview = await call(`${pathOf(reading.data)}?${query}`);
+    if (mine === requests) show(preview);
+    return mine === requests;
+  } catch (problem) {
+    if (mine === requests) showProblem(problems, problem);
+    return false;
+  } finally {
+    if (mine === requests) byId("preview-rows").ariaBusy = "false";
+  }
+}
+
+/**
+ * quoted writes a name as in a line of CSV.
+ * @param {string} name
+ */
+const quoted = (name) => (/[",\n]/.test(name) ? `"${name.replaceAll('"', '""')}"` : name);
+
+/** @param {Preview} preview */
+function show(preview) {
+  const columns = preview.columns ?? [], labels = preview.labels ?? [];
+  const isTable = !preview.pictures && columns.length > 0;
+  if (isTable) reading.label ||= preview.label;
+  byId("preview").classList.toggle("no-table", !isTable);
+  fill("preview-count", preview.count > 0 && (preview.pictures ? `${count(preview.count)} pictures` : rowCount(preview.count)));
+  const cells = JSON.stringify([columns, preview.rows]);
+  if (cells !== shownCells) { // else a click that is under way would be lost
+    shownCells = cells;
+    label.replaceChildren(...columns.map((name) => el("option", { value: name }, name)));
+    fill("preview-rows", firstRows(columns, preview.rows ?? []));
+  }
+  markColumns(columns, preview.unused ?? []);
+  label.value = reading.label;
+  as.value = reading.as;
+  sheet.value = reading.sheet;
+  fill("preview-labels", !preview.problem && labelLine(labels));
+  const most = Math.max(...labels.map(({ rows }) => rows));
+  fill("preview-pictures", preview.pictures && labels.map(({ name, rows }) =>
+    el("li", null, el("span", { class: "whole" }, name), share(rows / most, "accent", count(rows)))));
+  fill("preview-notes", noteList(preview.notes));
+  fill("preview-problem", preview.problem && message("bad", sentence(preview.problem)));
+  clearOutcome("preview-outcome");
+}
+
+/** @param {{name: string, rows: number}[]} labels */
+function labelLine(labels) {
+  if (!labels.length) return "It is a number.";
+  const first = labels.slice(0, mostLabels).map(({ name, rows }) => el("span", { class: "pill whole" }, el("strong", null, `${name}:`), ` ${rowCount(rows)}`));
+  return [first, labels.length > mostLabels && ` and ${labels.length - mostLabels} more`];
+}
+
+/**
+ * @param {string[]} columns
+ * @param {string[][]} rows
+ */
+function firstRows(columns, rows) {
+  const heads = columns.map((name, i) => {
+    const box = el("input", { id: `drop-${i}`, type: "checkbox", "aria-label": `Leave out ${name}`, onchange: () =>
+      read({ drop: box.checked ? [...reading.drop, name] : reading.drop.filter((other) => other !== name) }) });
+    return el("th", { scope: "col" }, el("span", { class: "whole", title: name }, name), el("label", null, box, " leave out"), el("small", null));
+  });
+  return el("table", null,
+    el("caption", { class: "visually-hidden" }, "The first rows"),
+    el("thead", null, el("tr", null, heads)),
+    el("tbody", null, rows.map((row) => el("tr", null, row.map((cell) => el("td", null, el("span", { class: "whole" }, cell)))))));
+}
+
+/**
+ * markColumns shows what becomes of each column. Only those that Caucus would use can be ticked.
+ * @param {string[]} columns
+ * @param {string[]} unused
+ */
+function markColumns(columns, unused) {
+  const uses = columns.map((name) => {
+    if (name === reading.label) return "predicted";
+    if (reading.drop.includes(name)) return "dropped";
+    return unused.includes(name) ? "unused" : "used";
+  });
+  const rows = byId("preview-rows");
+  for (const { cells } of rows.querySelectorAll("tr")) {
+    for (const cell of cells) cell.className = uses[cell.cellIndex];
+  }
+  rows.querySelectorAll("input").forEach((box, i) => { box.checked = uses[i] === "dropped"; });
+  rows.querySelectorAll("small").forEach((text, i) => { text.textContent = { predicted: "to predict", unused: "not used", dropped: "", used: "" }[uses[i]]; });
+}
+
+/** @param {Event} event */
+function learn(event) {
+  event.preventDefault();
+  const { data } = reading;
+  change(reading, "preview-outcome", () => {
+    byId("preview").hidden = true;
+    return { outcome: "data-outcome", text: `Your model has learnt from ${data}.`, focus: "data-outcome" };
+  });
+}
+
+function cancel() {
+  byId("preview").hidden = true;
+  (opener?.isConnected ? opener : byId("to-setup")).focus();
+}

@@ -1,0 +1,142 @@
+// The settings of the node: one place reads them, changes them, and tells the parts of the page.
+import { call, patch } from "./api.js";
+import { el, sentence } from "./dom.js";
+import { clearOutcome, showDone, showProblem, showProgress } from "./outcome.js";
+
+/**
+ * These types are those of node/api/settings.go.
+ * @typedef {"lend" | "here" | "members-only" | "hand-out" | "tunnel"} Switch
+ * @typedef {Record<"data" | "label" | "as" | "sheet" | "model" | "test" | "join" | "name", string>} Texts
+ * @typedef {Partial<Texts & Record<Switch, boolean> & {drop: string[], params: Record<string, string>}>} Settings
+ * @typedef {{name: string, about: string, params: {name: string, default: string}[] | null}} Kind
+ * @typedef {{name: string, bytes: number, in_use: boolean}} Upload
+ *
+ * @typedef {object} Setup
+ * @property {Settings} settings
+ * @property {string} fixed why the node cannot be changed from here; then there is nothing else
+ * @property {boolean} flowers
+ * @property {string} taken the member whose handed-out table it uses
+ * @property {string} command
+ * @property {string[] | null} about
+ * @property {string[] | null} notes
+ * @property {Kind[]} kinds
+ * @property {Record<Switch, string>} switches
+ * @property {{what: string, part: number}} [progress]
+ */
+
+/** @typedef {(setup: Setup, uploads: Upload[]) => void} Watcher */
+
+const pause = 300; // ms between two looks at the progress
+
+/** @type {Watcher[]} */
+const watchers = [];
+let shown = ""; // what the watchers have got last, as JSON
+let requests = 0;
+/** @type {{outcome: string, ended: Promise<boolean>} | undefined} */
+let running;
+
+/**
+ * watchSetup calls back whenever the settings or the uploads are other ones.
+ * @param {Watcher} callback
+ */
+export const watchSetup = (callback) => watchers.push(callback);
+
+/** refresh asks the node for its settings and uploads. */
+export async function refresh() {
+  const mine = ++requests;
+  /** @type {Setup} */
+  const setup = await call("/settings");
+  /** @type {Upload[]} */
+  const uploads = await call("/files") ?? [];
+  const now = JSON.stringify([{ ...setup, progress: undefined }, uploads]);
+  if (mine !== requests || now === shown) return;
+  shown = now;
+  for (const watcher of watchers) watcher(setup, uploads);
+}
+
+/** changeEnded waits until no change from this page is under way. */
+export const changeEnded = () => running?.ended;
+
+/**
+ * change gives the node new settings, and shows how that goes. It reports whether they hold now.
+ * @param {Settings} settings
+ * @param {string} outcome the id of the element for the progress, or for a problem
+ * @param {(setup: Setup) => import("./outcome.js").Done} describe what to say when it has worked
+ * @returns {Promise<boolean>}
+ */
+export async function change(settings, outcome, describe) {
+  if (running) {
+    if (running.outcome !== outcome) showProblem(outcome, new Error("Your node is busy with another change. Try again when it is done."));
+    return false;
+  }
+  const ended = apply(settings, outcome, describe);
+  running = { outcome, ended };
+  return ended.finally(() => { running = undefined; });
+}
+
+/** @type {typeof change} */
+async function apply(settings, outcome, describe) {
+  try {
+    const setup = await send("/settings", settings, outcome).catch(async (problem) => {
+      if (problem.status !== 409) throw problem;
+      clearOutcome(outcome);
+      return await agrees(problem.message) && send("/settings?confirm=true", settings, outcome);
+    });
+    if (!setup) return false;
+    await refresh();
+    showDone(describe(setup), setup.command);
+    return true;
+  } catch (problem) {
+    showProblem(outcome, problem);
+    return false;
+  }
+}
+
+/**
+ * send is one PATCH, with a progress bar until its reply comes.
+ * @param {string} path
+ * @param {Settings} settings
+ * @param {string} outcome
+ * @returns {Promise<Setup>}
+ */
+async function send(path, settings, outcome) {
+  const waiting = settings.join ? "Joining" : "Changing your node";
+  let isWaiting = true;
+  const look = async () => {
+    /** @type {Partial<Setup>} */
+    const { progress } = await call("/settings").catch(() => ({})); // the node is away for a moment when it starts again
+    if (!isWaiting) return;
+    showProgress(outcome, progress ? sentence(progress.what).slice(0, -1) : waiting, progress?.part);
+    timer = setTimeout(look, pause);
+  };
+  let timer = setTimeout(look, pause);
+  showProgress(outcome, waiting);
+  try {
+    return await patch(path, settings);
+  } finally {
+    isWaiting = false;
+    clearTimeout(timer);
+  }
+}
+
+/**
+ * agrees asks the person a question of the node. Escape means no.
+ * @param {string} question
+ * @returns {Promise<boolean>}
+ */
+function agrees(question) {
+  const dialog = el("dialog", { id: "confirm", class: "stack narrow", role: "alertdialog", "aria-labelledby": "confirm-title", "aria-describedby": "confirm-text" },
+    el("h2", { id: "confirm-title" }, "Are you sure?"),
+    el("p", { id: "confirm-text" }, sentence(question)),
+    el("form", { method: "dialog", class: "actions" },
+      el("button", { class: "primary", value: "yes" }, "Yes, change it"),
+      el("button", { autofocus: true }, "Cancel")));
+  document.body.append(dialog);
+  dialog.showModal();
+  return new Promise((answer) => {
+    dialog.onclose = () => {
+      dialog.remove();
+      answer(dialog.returnValue === "yes");
+    };
+  });
+}

@@ -1,0 +1,46 @@
+// The switches that decide what leaves the node. The node has the sentence for each.
+import { byId, el, sentence } from "./dom.js";
+import { outcome } from "./outcome.js";
+import { change, watchSetup } from "./settings.js";
+
+/** @typedef {import("./settings.js").Switch} Switch */
+
+/** @type {Record<Switch, string>} */
+const titles = {
+  "hand-out": "Hand out my table",
+  lend: "Lend my model",
+  here: "Keep all questions here",
+  "members-only": "Answer members only",
+  tunnel: "Open a tunnel to the Internet",
+};
+
+export const switchesPart = () => [
+  el("h2", null, "What may leave your node"),
+  el("div", { class: "switches" }, /** @type {Switch[]} */ (Object.keys(titles)).map((name) => switchFor(name, "switch"))),
+];
+
+/**
+ * switchFor makes a switch with the id PLACE-NAME. It moves only when the node has changed.
+ * @param {Switch} name
+ * @param {string} place
+ */
+export function switchFor(name, place) {
+  const id = `${place}-${name}`, about = el("p", { id: `${id}-about`, class: "muted small" });
+  const box = el("input", { type: "checkbox", role: "switch", "aria-describedby": about.id, onclick: flip });
+  const invite = name === "hand-out" && el("button", { id: `${id}-invite`, class: "primary", "aria-haspopup": "dialog", onclick: () => byId("invite").click() }, "Invite your class");
+
+  /** @param {Event} event */
+  function flip(event) {
+    event.preventDefault();
+    const on = box.checked; // until the event ends
+    change({ [name]: on }, `${id}-outcome`, () =>
+      ({ outcome: `${id}-outcome`, text: `\u201c${titles[name]}\u201d is ${on ? "on" : "off"}.`, focus: on && invite ? invite.id : undefined }));
+  }
+
+  watchSetup(({ settings, switches }) => {
+    box.checked = Boolean(settings[name]);
+    about.textContent = sentence(switches[name]);
+    if (invite) invite.hidden = !box.checked;
+  });
+  return el("div", { id, class: "switch stack" }, el("div", null, el("label", null, box, titles[name]), about), invite, outcome(`${id}-outcome`));
+}

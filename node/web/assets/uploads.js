@@ -1,0 +1,69 @@
+// The test of the node, and the list of all that was uploaded.
+import { remove } from "./api.js";
+import { byId, el, fill, number } from "./dom.js";
+import { outcome, showProblem } from "./outcome.js";
+import { openPreview } from "./preview.js";
+import { change, refresh, watchSetup } from "./settings.js";
+import { chooser, pathOf, upload } from "./upload.js";
+
+export function testPart() {
+  watchSetup(({ settings: { test, "hand-out": handsOut } }) => {
+    fill("test-now", test
+      ? el("div", { class: "actions" }, el("p", { class: "headline" }, test), el("button", { id: "test-stop", class: "chip", onclick: () => useTest("") }, "Stop using it"))
+      : handsOut && el("p", null, "A hidden part of your table is the test. You can choose another one."));
+  });
+  return el("section", { id: "my-test", class: "stack" },
+    el("h2", null, "A test for the team"),
+    el("div", { id: "test-now" }),
+    el("p", { class: "muted" }, "Each member is asked about its rows or pictures, and gets a place on the board. The right answers stay on this machine."),
+    el("div", { class: "actions" }, chooser("test", ["Choose a test file", "Choose a test folder"], bringTest)),
+    outcome("test-outcome"));
+}
+
+/**
+ * bringTest uploads a file or a folder, and makes it the test.
+ * @param {import("./upload.js").Choice | Promise<import("./upload.js").Choice>} choice
+ */
+export async function bringTest(choice) {
+  const name = await upload(choice, "test-outcome");
+  if (name) await useTest(name);
+}
+
+/** @param {string} test the name of an upload, or nothing */
+const useTest = (test) => change({ test }, "test-outcome", () =>
+  ({ outcome: "test-outcome", text: test ? `Your team is now measured on ${test}.` : "This test is no longer used." }));
+
+export function uploadsPart() {
+  watchSetup(({ settings }, uploads) => {
+    byId("my-uploads").hidden = !uploads.length;
+    fill("uploads", uploads.map(({ name, bytes, in_use: isInUse }) => el("li", null,
+      el("span", { class: "whole", title: name }, name),
+      el("span", { class: "figure muted" }, size(bytes)),
+      el("span", { class: "actions" }, isInUse ? el("span", { class: "muted small" }, "In use") : [
+        el("button", { class: "chip", "aria-label": `Use ${name}`, onclick: () => openPreview(name, settings) }, "Use"),
+        el("button", { class: "chip", "aria-label": `Delete ${name}`, onclick: () => deleteUpload(name) }, "Delete")]))));
+  });
+  return el("section", { id: "my-uploads", class: "stack" },
+    el("h2", { id: "uploads-title", tabindex: "-1" }, "Your files"),
+    el("p", { class: "muted small" }, "These are copies that your node keeps. If you delete one, your original stays."),
+    el("ul", { id: "uploads" }),
+    outcome("uploads-outcome"));
+}
+
+/** @param {string} name */
+async function deleteUpload(name) {
+  try {
+    await remove(pathOf(name));
+    await refresh();
+    fill("uploads-outcome", el("p", { class: "small" }, `${name} is deleted.`));
+    byId(byId("my-uploads").hidden ? "to-setup" : "uploads-title").focus();
+  } catch (problem) {
+    showProblem("uploads-outcome", problem);
+  }
+}
+
+/** @param {number} bytes */
+function size(bytes) {
+  const [unit, name] = bytes < 1e6 ? [1e3, "kB"] : bytes < 1e9 ? [1e6, "MB"] : [1e9, "GB"];
+  return `${number(Number((bytes / unit).toPrecision(2)))}\u00a0${name}`;
+}
