@@ -27,7 +27,7 @@ func byRule(t *testing.T, rows int, rule func(a, b, luck float64) any) *dataset.
 
 func TestAutoChooses(t *testing.T) {
 	m := fitted(t, byRule(t, 200, func(a, b, _ float64) any { return 3*a - b }), fit.Auto)
-	if off := m.Card().Number.Error; m.MadeOf() != "100 % linear" || off > 0.02 {
+	if off := m.Card().Number.Error; m.MadeOf() != "one linear model" || off > 0.02 {
 		t.Errorf("a line: %s is off by %.3f", m.MadeOf(), off)
 	}
 	m = fitted(t, byRule(t, 200, func(a, b, _ float64) any { return a*b > 0 }), fit.Auto)

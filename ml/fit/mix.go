@@ -24,16 +24,23 @@ type part struct {
 	*withWords               // nil until it is fitted
 }
 
-// MadeOf returns the parts of a model of the kind Auto, such as "70 % linear and 30 % boost". For others it is empty.
+// MadeOf returns the parts of a model of the kind Auto, such as "one linear model" or
+// "2 models: linear (70%) and boost (30%)". For others it is empty.
 func (m *Model) MadeOf() string {
 	parts, _ := m.classifier.Classifier.(mix)
+	switch len(parts) {
+	case 0:
+		return ""
+	case 1:
+		return "one " + parts[0].Kind + " model"
+	}
 	var words []string
 	sum := 0.0 // it is rounded in place of each share, so that they add up to 100
 	for _, p := range slices.SortedStableFunc(slices.Values(parts), func(a, b part) int { return cmp.Compare(b.Share, a.Share) }) {
-		words = append(words, fmt.Sprintf("%.0f %% %s", math.Round(sum+100*p.Share)-math.Round(sum), p.Kind))
+		words = append(words, fmt.Sprintf("%s (%.0f%%)", p.Kind, math.Round(sum+100*p.Share)-math.Round(sum)))
 		sum += 100 * p.Share
 	}
-	return phrase.List(words)
+	return fmt.Sprintf("%d models: %s", len(parts), phrase.List(words))
 }
 
 func (m mix) Size() (columns, labels int) { return m[0].Size() }
