@@ -35,7 +35,7 @@ func TestThePageIsShort(t *testing.T) {
 	for _, screen := range []struct{ width, most int64 }{{1280, 1600}, {1920, 1600}, {390, 3500}} {
 		p.do(chromedp.EmulateViewport(screen.width, 800))
 		p.click("#to-ask")
-		for _, tab := range []string{"file", "test", "team", "recent", "privacy", "ask"} {
+		for _, tab := range []string{"file", "test", "team", "setup", "recent", "privacy", "ask"} {
 			p.do(chromedp.KeyEvent(kb.ArrowRight))
 			p.holds(`document.getElementById("` + tab + `-tab").checkVisibility()`)
 			p.holds(fmt.Sprintf(`document.documentElement.scrollHeight <= %d && document.documentElement.scrollWidth <= %d`, screen.most, screen.width))

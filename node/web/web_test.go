@@ -41,7 +41,7 @@ func TestAskingTeachingAndRemovingWithThePassword(t *testing.T) {
 
 	p.eval(`window.confirm = () => true`)
 	p.click("#to-team")
-	p.click("#members button")
+	p.eval(`document.querySelector("#members button").click()`) // in one step: news of the members replace it
 	p.see("#removed", "is removed")
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.clean()

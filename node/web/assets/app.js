@@ -1,7 +1,7 @@
 // The page: asks the node what it is, shows the parts, and listens for news.
 import { ask as askAll } from "./answer.js";
 import { call, forgetPassword, hasPassword, stream } from "./api.js";
-import { showMembers, showRounds, showWeights } from "./cluster.js";
+import { hideRound, showMembers, showRounds, showWeights } from "./cluster.js";
 import { showComparison } from "./compare.js";
 import { byId, knowTask } from "./dom.js";
 import { aboutModel } from "./facts.js";
@@ -11,10 +11,14 @@ import { showInvitation } from "./invite.js";
 import { offer, showMap } from "./map.js";
 import { askAbout, makePhotoBox } from "./photo.js";
 import { makePrivacy, showLocked, showPrivacy } from "./privacy.js";
+import { makeRanking } from "./ranking.js";
+import { offerReports } from "./report.js";
 import { showOwnScoreboard } from "./scoreboard.js";
 import { changeEnded } from "./settings.js";
 import { showTab, whenShown } from "./tabs.js";
 import { makeTestBox } from "./test.js";
+
+let ownName; // of this node
 
 const show = {
   async members(news) {
@@ -41,6 +45,7 @@ const show = {
  * @param {{name: string, target?: string}} card
  */
 function showNode(card) {
+  ownName = card.name;
   document.title = `${card.name} \u2013 Caucus`;
   byId("node").textContent = `${card.name}${card.target ? ` predicts ${card.target}` : ""}`;
   knowTask(card);
@@ -54,10 +59,12 @@ function start(card) {
   if (columns[0]?.picture) makePhotoBox();
   makeFileBox();
   makeTestBox(card);
-  whenShown("test-tab", showOwnScoreboard);
+  makeRanking(() => ownName);
+  offerReports();
+  if (hasPassword()) whenShown("test-tab", showOwnScoreboard);
   offer();
   document.body.classList.remove("loading");
-  if (row().some((value) => value !== null)) ask();
+  if (row().some((value) => value !== null)) askByItself();
   else showMap({}, row());
 }
 
@@ -66,6 +73,13 @@ async function ask() {
   if (columns[0]?.picture && !row()[0]) return; // a setting has changed before the first picture
   const values = row(), answer = await askAll(values);
   if (answer) showMap({ voters: answer.votes.filter((vote) => vote.outcome !== "offline").map((vote) => vote.node) }, values);
+  return answer;
+}
+
+/** askByItself shows an answer that nobody has asked for, so it is no recent question. */
+async function askByItself() {
+  const answer = await ask();
+  if (answer) hideRound(answer.round);
 }
 
 function trouble(text) {
@@ -85,7 +99,7 @@ addEventListener("drop", (event) => {
     askAbout(files[0]);
     return;
   }
-  const field = byId(byId("test-tab").hidden ? "file" : "test");
+  const field = byId(byId("test-tab").hidden || !hasPassword() ? "file" : "test");
   showTab(byId(`to-${field.id}`));
   field.files = files;
   field.dispatchEvent(new Event("change"));
@@ -106,7 +120,7 @@ for (let fields, lostAt; ;) {
     }
     showNode(card);
     if (!fields) start(card);
-    else if (row().some((value) => value !== null)) ask(); // it may have another model
+    else if (row().some((value) => value !== null)) askByItself(); // it may have another model
     fields = now;
     trouble("");
     if (!hasPassword()) break;

@@ -16,7 +16,7 @@ import { call } from "./api.js";
  * @property {boolean} [own]
  */
 
-/** @typedef {{keeper: string, target: string, rows: number, is_number: boolean, entries: Entry[] | null}} Board */
+/** @typedef {{keeper: string, target: string, rows: number, is_number: boolean, entries: Entry[]}} Board */
 /** @typedef {(board: Board | null) => void} Watcher */
 
 const pause = 2000; // ms between two requests
@@ -36,9 +36,15 @@ export function watchBoard(callback) {
   else if (current !== undefined) callback(current);
 }
 
+/**
+ * afterFailure returns the last board while the node is away, and none if it is for members only by now.
+ * @param {{status?: number}} problem
+ */
+const afterFailure = (problem) => (problem.status === 401 ? null : current);
+
 async function poll() {
   /** @type {Board | null} */
-  const board = document.hidden ? current : await call("/board").catch(() => current); // app.js says when the node is away
+  const board = document.hidden && current !== undefined ? current : await call("/board").catch(afterFailure);
   setTimeout(poll, pause);
   if (JSON.stringify(board) === JSON.stringify(current)) return;
   current = board;

@@ -53,12 +53,25 @@ async function remove(member) {
 
 const shownRounds = 10;
 const shownValues = 6; // of a question
+const mostChips = 10; // labels; of more, people choose from a list
+
+/** hiddenRounds returns the ids of the questions that pages of this node have asked by themselves, in this browser. */
+const hiddenRounds = () => localStorage.getItem("hidden rounds")?.split(" ") ?? [];
+
+/**
+ * hideRound keeps a round out of the list, also after a reload.
+ * @param {string} id
+ */
+export function hideRound(id) {
+  localStorage.setItem("hidden rounds", [id, ...hiddenRounds().slice(0, 50)].join(" "));
+  byId(`round-${id}`)?.remove();
+}
 
 /** showRounds adds the rounds that are new. The list has the newest first. */
 export function showRounds(rounds) {
-  byId("no-rounds").hidden = true;
+  const hidden = hiddenRounds();
   const list = byId("rounds");
-  for (const round of rounds.slice(0, shownRounds).reverse()) {
+  for (const round of rounds.filter(({ id }) => !hidden.includes(id)).slice(0, shownRounds).reverse()) {
     if (byId(`round-${round.id}`)) continue;
     list.prepend(el("li", { id: `round-${round.id}` },
       el("time", { datetime: round.time, class: "muted" }, time(round.time)),
@@ -85,9 +98,25 @@ export function picker(round) {
       place.append(el("span", { class: "bad-text", role: "alert" }, sentence(problem.message)));
     }
   };
-  const place = el("div", { class: "picker", role: "group", "aria-label": "Right answer" }, labels.length === 0 && askNumber(give), labels.map((label) =>
-    el("button", { type: "button", class: "chip", "data-round": round, "aria-pressed": "false", onclick: () => give(label) }, tag(label, label))));
+  const chip = (label) => el("button", { type: "button", class: "chip", "data-round": round, "aria-pressed": "false", onclick: () => give(label) }, tag(label, label));
+  const place = el("div", { class: "picker", role: "group", "aria-label": "Right answer" },
+    labels.length === 0 && askNumber(give), labels.length > mostChips ? askLabel(give) : labels.map(chip));
   return place;
+}
+
+/**
+ * askLabel lets people choose the right label from a list.
+ * @param {(label: string) => Promise<boolean | undefined>} give
+ */
+function askLabel(give) {
+  const list = el("select", { required: true, "aria-label": "Right answer" },
+    el("option", { value: "" }, "Choose\u2026"), labels.toSorted().map((label) => el("option", { value: label }, label)));
+  const button = el("button", { class: "chip", "aria-live": "polite" }, "Save");
+  list.onchange = () => { button.textContent = "Save"; };
+  return el("form", { class: "copy", onsubmit: async (event) => {
+    event.preventDefault();
+    if (await give(list.value)) button.textContent = "Saved";
+  } }, list, button);
 }
 
 /** showWorth shows what the team is worth on the own rows, if that says more than the scoreboard. */

@@ -134,7 +134,7 @@ export function copyBox(command) {
 
 const digits = new Intl.NumberFormat("en", { maximumSignificantDigits: 4, useGrouping: false });
 export const number = (x) => (Number.isInteger(x) ? String(x) : digits.format(x));
-export const percent = (x, decimals = 0) => `${Number((100 * x).toFixed(decimals))}\u00a0%`;
+export const percent = (x, decimals = 0) => `${Number((100 * x).toFixed(decimals))}%`;
 export const count = (n) => n.toLocaleString("en");
 export const rowCount = (n) => `${count(n)} ${n === 1 ? "row" : "rows"}`;
 export const time = (date) => new Date(date).toLocaleTimeString("en", { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });

@@ -69,7 +69,8 @@ function show(result, file) {
     el("p", { class: "headline", role: "status" }, `${rowCount(rows)}: ${count(rows - toCheck)} clear, ${count(toCheck)} to check`),
     bar([[1 - toCheck / rows, "accent"]]),
     differ > 0 && el("p", { class: "banner" }, `These answers are for rows like your own. For anyone\u2019s, the team says something else in ${rowCount(differ)}.`),
-    silent.size > 0 && el("p", null, `Rows without a vote: ${[...silent].map(([member, n]) => `${member} ${count(n)}`).join(", ")}.`),
+    silent.size > 0 && el("p", null, [...silent].map(([member, n]) => `${member} did not vote on ${rowCount(n)}. `),
+      "A member does not vote while it is away, or on rows that are too different from its data."),
     Object.entries(reasons).map(([member, reason]) => el("p", null, `${member} did not answer: ${reason}.`)),
     el("p", null, el("a", { class: "primary", download: file.replace(/(\.\w+)?$/, "-answers.csv"), href: URL.createObjectURL(new Blob(result.parts)) }, "Download the answers")),
     doubts.length > 0 && [el("h3", null, doubts.length < toCheck ? `The ${shownRows} least certain rows to check` : "Rows to check"), doubtTable(result)]);

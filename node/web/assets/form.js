@@ -10,6 +10,7 @@ const few = 12; // words; of more, the most common one is no good guess
 export const columns = [];
 const inputs = [];
 let own; // columns
+let showsAll = false; // fields, also if there are many
 let ask; // asks about the row in the form
 
 /** makeForm shows the fields, filled with typical values. */
@@ -20,11 +21,18 @@ export function makeForm(card, onAsk) {
   const submit = (value) => {
     if (value) inputs.forEach((field, i) => { field.value = value(columns[i]) ?? field.value; });
     const answer = byId("answer").closest("section");
-    if (answer.offsetTop > byId("form").offsetTop) answer.scrollIntoView(); // on a phone it is below the form
+    const isBelow = answer.offsetTop > byId("form").offsetTop; // on a phone
+    if (isBelow || byId("answer").getBoundingClientRect().top < 0) answer.scrollIntoView();
     ask();
   };
   byId("typical").onclick = () => submit(typical);
   byId("random").onclick = () => submit((column) => random(column, Math.random()));
+  byId("all-fields").onclick = () => {
+    const next = inputs.find((field) => !field.offsetParent);
+    showsAll = true;
+    foldFields();
+    next?.focus();
+  };
   byId("clear").onclick = () => inputs.forEach((field) => { field.value = ""; });
   byId("for").onchange = () => submit();
   byId("form").onsubmit = (event) => {
@@ -67,6 +75,15 @@ export function know({ columns: known, others = [], choice = false }) {
     const list = inputs[i].list ?? inputs[i], listed = Array.from(list.options ?? [], ({ value }) => value);
     if (column.values) list.append(...column.values.filter((word) => !listed.includes(word)).map((word) => option(word)));
   });
+  foldFields();
+}
+
+/** foldFields keeps a long form as short as the screen, until people ask for all of it. */
+function foldFields() {
+  const fit = byId("fields").classList.contains("roomy") ? 6 : 12;
+  const isFolded = !showsAll && columns.length > fit + 4;
+  inputs.forEach((field, i) => { field.parentElement.hidden = isFolded && i >= fit; });
+  Object.assign(byId("all-fields"), { hidden: !isFolded, textContent: `Show all ${columns.length} columns` });
 }
 
 function addField(column, i) {

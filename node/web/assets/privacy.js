@@ -1,7 +1,9 @@
 // What leaves this node: its sheet, and the switch that keeps questions on its machine.
 import { call, hasPassword, keepHere, staysHere } from "./api.js";
-import { byId, el, fill, rowCount, sentence, table } from "./dom.js";
+import { byId, el, fill, prose, rowCount, sentence, table } from "./dom.js";
 import { whenShown } from "./tabs.js";
+
+const mostRows = 13; // of a table that is not folded, with its titles
 
 /** makePrivacy prepares the tab and the switch. */
 export function makePrivacy(card, ask) {
@@ -43,27 +45,70 @@ export function showLocked() {
 
 async function change(path) {
   try {
-    const { node, given } = await call(path, {});
-    byId("labels-changed").textContent = `Done. This node has ${rowCount(given[node] ?? 0)} with a right answer now.`;
+    await call(path, {});
+    await showSheet(true);
   } catch (problem) {
     byId("labels-changed").textContent = sentence(problem.message);
   }
-  showSheet();
 }
 
-async function showSheet() {
+/**
+ * showLabelled offers to take labelled rows back, if there are some.
+ * @param {{node: string, given: Record<string, number>}} labels the reply of GET /labels
+ * @param {boolean} hasChanged people have just taken some back
+ */
+function showLabelled({ node, given }, hasChanged) {
+  const rows = given[node] ?? 0;
+  byId("labelled").hidden = rows === 0 && !hasChanged;
+  byId("undo-labels").hidden = byId("clear-labels").hidden = rows === 0;
+  fill("labels-changed", hasChanged && "Done. ", `You have given the right answer for ${rowCount(rows)}.`);
+}
+
+async function showSheet(hasChanged = false) {
   try {
-    const { sections } = await call("/privacy");
-    fill("sheet", sections.map(({ title, lines }) => el("section", { class: "stack" }, el("h2", null, title), lines.map(showLine))));
+    const [{ sections: [inShort, ...sections] }, labels] = await Promise.all([call("/privacy"), call("/labels")]);
+    const section = ({ title, lines }, show) => el("section", { class: "stack" }, el("h2", null, title), lines.map(show));
+    fill("in-short", section(inShort, showAnswer));
+    fill("sheet", sections.map((each) => section(each, showLine)));
+    showLabelled(labels, hasChanged);
   } catch (problem) {
-    fill("sheet", el("section", { class: "bad-text", role: "alert" }, sentence(problem.message)));
+    fill("sheet");
+    fill("in-short", el("section", { class: "bad-text", role: "alert" }, sentence(problem.message)));
   }
+}
+
+/**
+ * showAnswer shows a line that begins with a question.
+ * @param {{text: string}} line
+ */
+function showAnswer({ text }) {
+  const end = text.indexOf("? ") + 1;
+  return el("p", null, el("strong", null, text.slice(0, end)), prose(text.slice(end)));
+}
+
+/** What the page has in place of a command, by a flag or a word of that command. */
+const pageWays = [
+  [/ --(members-only|here|lend|hand-out|tunnel)\b/, "Use its switch at the top of this tab.", "needs-switches"],
+  [/ --(drop|model|test)\b/, "Change it in the tab \u201cMy node\u201d.", "needs-switches"],
+  [/^caucus remove /, "Press \u201cRemove\u201d in the tab \u201cTeam\u201d."],
+  [/^caucus label --clear/, "Press \u201cDelete all labelled rows\u201d above. It is there if you have some."],
+];
+
+/**
+ * howToStop folds away what stops a line of the sheet, the way of the page first.
+ * @param {string} stop a command, or advice
+ */
+function howToStop(stop) {
+  const [, way, needs] = pageWays.find(([command]) => command.test(stop)) ?? [];
+  return el("details", { class: "small stop" }, el("summary", null, "How to stop this"),
+    way && el("p", { class: needs }, way),
+    /^caucus | --/.test(stop) ? el("p", { class: "muted" }, "In a terminal: ", el("code", null, stop)) : el("p", null, sentence(stop)));
 }
 
 function showLine({ text, stop, table: rows, long }) {
   const values = rows && el("div", { class: "list small" }, table(text, rows[0], rows.slice(1)));
   return el("div", null,
-    el("p", null, text),
-    long ? el("details", null, el("summary", null, "Show all"), values) : values,
-    stop && el("p", { class: "muted small" }, "To stop it: ", el("code", null, stop)));
+    el("p", null, prose(text)),
+    long || rows?.length > mostRows ? el("details", null, el("summary", { class: "small" }, "Show the table"), values) : values,
+    stop && howToStop(stop));
 }

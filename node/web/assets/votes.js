@@ -4,20 +4,38 @@ import { grouped } from "./number.js";
 
 const longName = 15; // letters; a longer one gets a line of its own
 const few = 5; // members keep their places; of more, those who count most come first
+const mostShown = 12; // votes, until people ask for all
+
+let showsAll = false;
 
 /** voteTable shows votes. One without an outcome is still on its way. Weights are final only when all are counted. */
 export function voteTable(votes, counted) {
   const sorted = votes.toSorted((a, b) => a.name.localeCompare(b.name));
   if (votes.length > few) sorted.sort((a, b) => (b.weight ?? 0) - (a.weight ?? 0));
-  return el("div", { class: votes.some((vote) => vote.name.length > longName) ? "votes long" : "votes", id: "votes" }, table("Votes", votes.length === 1 ? ["Model", "Says", ""] : ["Member", "Says", "Counts"], sorted.map((vote) => [
-    [member(vote.name), !vote.name.includes(vote.model) && below(vote.model)],
+  const layout = votes.length > few ? "dense" : votes.some((vote) => vote.name.length > longName) ? "long" : "";
+  const isFolded = votes.length > mostShown && !showsAll;
+  return el("div", { class: `votes ${layout} ${isFolded ? "folded" : ""}`, id: "votes" }, table("Votes", votes.length === 1 ? ["Model", "Says", ""] : ["Member", "Says", "Counts"], sorted.map((vote) => [
+    [member(vote.name), !vote.name.includes(vote.model) && (layout !== "dense" || vote.name.length <= longName) && below(vote.model)],
     says(vote),
     counted && votes.length > 1 && vote.outcome === "ok" && [
       share(vote.weight ?? 0, memberColour(vote.name)),
-      vote.lacks ? below(`lacked ${vote.lacks.join(", ")}`)
+      vote.lacks ? below(`did not get ${vote.lacks.join(", ")}`)
         : vote.knows >= 1.5 / votes.length && below("knows such rows"), // clearly more than the others
     ],
-  ])));
+  ])), votes.length > mostShown && foldButton(votes.length));
+}
+
+/**
+ * foldButton shows all votes, or only those that count most.
+ * @param {number} count of the votes
+ */
+function foldButton(count) {
+  const text = () => (showsAll ? "Show fewer" : `Show all ${count} votes`);
+  return el("button", { type: "button", class: "chip on-page", onclick: ({ target }) => {
+    showsAll = !showsAll;
+    target.parentElement.classList.toggle("folded", !showsAll);
+    target.textContent = text();
+  } }, text());
 }
 
 const below = (text) => el("small", { class: "muted whole", title: text }, text);

@@ -1,0 +1,132 @@
+// The board on the page: a ranking for a projector, which moves as members change their models.
+import { hasPassword } from "./api.js";
+import { watchBoard } from "./board.js";
+import { bar, byId, el, fill, rowCount, sentence, whole } from "./dom.js";
+import { showTab } from "./tabs.js";
+
+/** @typedef {import("./board.js").Board} Board */
+/** @typedef {import("./board.js").Entry} Entry */
+
+const perColumn = 10; // entries, until there are mostColumns
+const mostColumns = 3;
+const longName = 16; // letters; a longer one is written smaller
+const glide = { duration: 900, easing: "ease-in-out" };
+const glow = { duration: 4000, easing: "ease-in" };
+
+const section = /** @type {HTMLElement} */ (byId("board"));
+const list = /** @type {HTMLElement} */ (byId("ranking"));
+const scores = /** @type {HTMLDetailsElement} */ (byId("scores"));
+
+/** @type {Map<string, {entry: Entry, row: HTMLElement}>} */
+let shown = new Map(); // by the id of the member
+
+/**
+ * makeRanking shows the board whenever there is one.
+ * @param {() => string} ownName returns the name of this node
+ */
+export function makeRanking(ownName) {
+  const button = /** @type {HTMLButtonElement} */ (byId("full-screen"));
+  button.hidden = !document.fullscreenEnabled;
+  button.onclick = () => (document.fullscreenElement ? document.exitFullscreen() : section.requestFullscreen());
+  section.onfullscreenchange = () => fill("full-screen", document.fullscreenElement ? "Leave full screen" : "Full screen");
+
+  watchBoard((board) => {
+    document.body.classList.toggle("has-board", board !== null);
+    section.hidden = board === null;
+    showScoresHeading(board?.keeper === ownName());
+    if (board) showBoard(board);
+    else if (document.fullscreenElement === section) document.exitFullscreen();
+    if (!board && !hasPassword() && !byId("test-tab")?.hidden) showTab(byId("to-ask"));
+  });
+}
+
+/**
+ * showScoresHeading names the scoreboard below the board. That of the keeper tells more of the test than the
+ * class may see, so it begins folded.
+ * @param {boolean} isKeeper
+ */
+function showScoresHeading(isKeeper) {
+  const heading = isKeeper ? "Exact figures of your test (only for you)" : "On your own table";
+  if (section.hidden || byId("scores-title")?.textContent !== heading) scores.open = !isKeeper;
+  fill("scores-title", heading);
+}
+
+/** @param {Board} board */
+function showBoard({ keeper, rows, target, is_number: isNumber, entries }) {
+  const ranked = entries.filter((entry) => entry.rank);
+  const reasons = Map.groupBy(entries.filter((entry) => !entry.rank), (entry) => entry.reason);
+  fill("board-title", [`${keeper}\u2019s hidden test`, rowCount(rows), target].filter(Boolean).join(" \u00b7 "));
+  fill("board-about", explain(ranked, isNumber));
+  fill("unranked", [...reasons].map(([reason, same]) =>
+    el("li", null, el("strong", null, same.map(({ name, own }) => (own ? `${name} (you)` : name)).join(", ")), " \u2013 no rank. ", sentence(reason ?? ""))));
+
+  const before = shown;
+  const places = new Map([...before].map(([id, { row }]) => [id, row.getBoundingClientRect()]));
+  const longest = isNumber ? Math.max(...ranked.map(({ figure }) => figure)) || 1 : 1;
+  shown = new Map(ranked.map((entry) => [entry.node, { entry, row: drawRow(entry, entry.figure / longest, before.get(entry.node)?.row) }]));
+  list.replaceChildren(...Array.from(shown.values(), ({ row }) => row));
+
+  const columns = Math.min(Math.ceil(ranked.length / perColumn), mostColumns) || 1;
+  section.style.setProperty("--columns", String(columns));
+  section.style.setProperty("--rows", String(Math.ceil(ranked.length / columns) || 1));
+  section.style.setProperty("--notes", String(reasons.size));
+
+  for (const [id, { entry, row }] of shown) {
+    moveFrom(places.get(id), row);
+    const last = before.get(id)?.entry;
+    const isNews = last?.tries !== entry.tries || last.text !== entry.text;
+    if (isNews && before.size > 0) row.animate({ backgroundColor: getComputedStyle(row).outlineColor, offset: 0 }, glow);
+  }
+}
+
+/**
+ * explain says how to read the ranking.
+ * @param {Entry[]} ranked
+ * @param {boolean} isNumber
+ */
+function explain(ranked, isNumber) {
+  if (ranked.length === 0) return "Nobody has a rank yet. Each model is measured when it joins.";
+  const figure = isNumber ? "How far off each model is, on average. Less is better." : "How many of these rows each model gets right.";
+  const looksLikeTie = ranked.some(({ text, rank }, i) => i > 0 && text === ranked[i - 1].text && rank !== ranked[i - 1].rank);
+  return looksLikeTie ? `${figure} The figures are rounded, and the ranks are exact.` : figure;
+}
+
+/**
+ * drawName cuts a name that has no room, but not the end that tells two members of one name apart.
+ * @param {string} name
+ */
+function drawName(name) {
+  const [start, end] = name.split(/(?= \(\w+\)$)/);
+  return [whole(start), end && el("small", null, end)];
+}
+
+/**
+ * drawRow fills the row of an entry. A row that was there before goes on glowing.
+ * @param {Entry} entry
+ * @param {number} length of its bar, from 0 to 1
+ * @param {HTMLElement} row
+ */
+function drawRow({ rank, name, model, tries, text, own, away }, length, row = el("li")) {
+  row.classList.toggle("own", Boolean(own));
+  row.classList.toggle("away", Boolean(away));
+  row.classList.toggle("first", rank === 1);
+  row.replaceChildren(
+    el("span", { class: "rank" }, String(rank)),
+    el("span", { class: name.length > longName ? "who long-name" : "who" }, drawName(name),
+      own && el("span", { class: "pill" }, "you"), away && el("span", { class: "pill" }, "away")),
+    el("span", { class: "how" }, whole(model), el("span", null, `\u00a0\u00b7 ${tries} ${tries === 1 ? "try" : "tries"}`)),
+    bar([[length, away ? "grey" : "accent"]]),
+    el("strong", { class: "figure" }, text));
+  return row;
+}
+
+/**
+ * moveFrom lets a row glide from where it was to where it is.
+ * @param {DOMRect | undefined} from
+ * @param {HTMLElement} row
+ */
+function moveFrom(from, row) {
+  if (!from?.width || matchMedia("(prefers-reduced-motion: reduce)").matches) return;
+  const to = row.getBoundingClientRect();
+  if (from.x !== to.x || from.y !== to.y) row.animate({ translate: [`${from.x - to.x}px ${from.y - to.y}px`, "0 0"] }, glide);
+}

@@ -1,0 +1,43 @@
+// Saving the board, or the scoreboard, as a file.
+import { el, fill, sentence } from "./dom.js";
+
+/**
+ * fetchReport returns the file of a route. A link could not send the password.
+ * @param {string} path
+ */
+async function fetchReport(path) {
+  const reply = await fetch(path, { headers: { Authorization: `Bearer ${sessionStorage.getItem("password")}` } })
+    .catch(() => Promise.reject(new Error("This node does not answer. Is it still running?")));
+  if (reply.ok) return reply.blob();
+  const problem = await reply.json().catch(() => ({}));
+  throw new Error(problem.error ?? `The node answered with status ${reply.status}.`);
+}
+
+/**
+ * offerReport lets a button save a file.
+ * @param {string} id of the button
+ * @param {string} path of the route
+ * @param {string} name of the file
+ */
+function offerReport(id, path, name) {
+  const button = /** @type {HTMLButtonElement} */ (document.getElementById(id));
+  const text = button.textContent;
+  button.onclick = async () => {
+    if (button.textContent !== text) return; // it is at work
+    button.textContent = "Saving\u2026";
+    fill("not-saved");
+    try {
+      el("a", { download: name, href: URL.createObjectURL(await fetchReport(path)) }).click();
+    } catch (problem) {
+      fill("not-saved", el("p", { class: "banner bad" }, `Nothing was saved. ${sentence(/** @type {Error} */ (problem).message)}`));
+    }
+    button.textContent = text;
+  };
+}
+
+/** offerReports prepares the buttons that save. */
+export function offerReports() {
+  offerReport("save-board", "/report", "board.html");
+  offerReport("save-marks", "/report.csv", "board.csv");
+  offerReport("save-report", "/report", "report.html");
+}

@@ -1,0 +1,92 @@
+package web_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"caucus/ml/dataset"
+)
+
+// nothingScrollsInside is JavaScript: only the page itself scrolls up and down.
+const nothingScrollsInside = `[...document.querySelectorAll("main *")].every((part) =>
+	!/auto|scroll/.test(getComputedStyle(part).overflowY) || part.scrollHeight <= part.clientHeight + 1)`
+
+func TestElevenVotesAndWhyAreInView(t *testing.T) {
+	nodes := startNodes(t, dataset.Iris(), 11)
+	p := open(t, nodes[0].PageLink())
+	p.do(chromedp.EmulateViewport(1280, 720))
+	p.wait(`document.querySelectorAll("#members tbody tr").length === 11`)
+	p.click("#ask")
+	p.wait(`document.querySelectorAll("#votes .sure").length === 11`)
+	p.ready()
+	for _, part := range []string{"#ask", "#votes tbody tr:last-child", "#why", "#map-area"} {
+		p.holds(onScreen(part))
+	}
+	p.holds(nothingScrollsInside)
+
+	for i := range 2 {
+		startNode(t, contestant(t, fmt.Sprint("late-", i), 5), nodes)
+	}
+	p.wait(`document.querySelectorAll("#members tbody tr").length === 13`)
+	p.click("#ask")
+	p.see("#votes button", "Show all 13 votes")
+	p.ready()
+	p.holds(onScreen("#why"))
+	p.click("#votes button")
+	p.holds(`document.querySelector("#votes tbody tr:last-child").checkVisibility() && ` + nothingScrollsInside)
+}
+
+func TestManyColumnsAndLabelsNeedNoScrollingInside(t *testing.T) {
+	var csv strings.Builder
+	for column := range 40 {
+		fmt.Fprintf(&csv, "c%d,", column)
+	}
+	csv.WriteString("kind\n")
+	for row := range 200 {
+		for column := range 40 {
+			fmt.Fprintf(&csv, "%d.5,", row%20*10+row*(column+1)%7)
+		}
+		fmt.Fprintf(&csv, "kind-%d\n", row%20)
+	}
+	p := open(t, startNodes(t, tableOf(t, csv.String()), 1)[0].PageLink())
+	p.do(chromedp.EmulateViewport(1280, 720))
+	p.ready()
+	p.holds(onScreen("#all-fields") + " && " + onScreen("#ask"))
+	p.click("#all-fields")
+	p.holds(`document.getElementById("value-39").checkVisibility() && ` + onScreen("#ask") + " && " + nothingScrollsInside)
+	p.pick("#truth select", "kind-7")
+	p.click("#truth button")
+	p.see("#truth button", "Saved")
+	p.clean()
+}
+
+func TestAReloadKeepsTheTabAndAddsNoRecentQuestion(t *testing.T) {
+	n := startNodes(t, dataset.Iris(), 1)[0]
+	p := open(t, n.PageLink())
+	p.ready()
+	p.click("#to-privacy")
+	p.do(chromedp.Navigate(n.URL()))
+	p.wait(`document.querySelector("#in-short section")?.checkVisibility()`)
+	p.ready()
+	p.click("#to-ask")
+	p.enter("#value-2", "1.4")
+	p.click("#ask")
+	p.see("#rounds", "petal_length 1.4")
+	p.holds(`document.querySelectorAll("#rounds li").length === 1`)
+	p.clean()
+}
+
+func TestTheMapShowsThatItWorks(t *testing.T) {
+	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
+	p.ready()
+	const isShown = `document.getElementById("map-busy").checkVisibility({visibilityProperty: true})`
+	p.holds("!" + isShown)
+	p.eval(`((real, held = new Promise((go) => { window.release = go; })) => { window.fetch = (...how) => held.then(() => real(...how)); })(fetch)`)
+	p.pick("#map-x", "0")
+	p.wait(isShown)
+	p.eval("release()")
+	p.wait("!" + isShown)
+}
