@@ -79,7 +79,7 @@ func (k *keeper) board(to Audience) *api.Board {
 	if to == Guests && (v.Self.MembersOnly || k.here) {
 		return nil
 	}
-	board := &api.Board{Keeper: k.nameOf(v.Self), Target: v.Self.Target, Rows: k.test.Len(), IsNumber: v.Self.Number != nil, Entries: []api.Entry{}}
+	board := &api.Board{Keeper: nameOf(v.Self), Target: v.Self.Target, Rows: k.test.Len(), IsNumber: v.Self.Number != nil, Entries: []api.Entry{}}
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for id, r := range k.results {

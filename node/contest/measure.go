@@ -1,6 +1,7 @@
 package contest
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -128,6 +129,7 @@ func (k *keeper) isDue(v *team.View, m *team.Member) bool {
 	return !ok || last.model != modelOf(by)
 }
 
+// measure asks a member. If that fails, it is due again after a moment.
 func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	by, whyNot := k.answerer(v, m)
 	now, r := reply{model: modelOf(by)}, result{Reason: whyNot}
@@ -137,32 +139,12 @@ func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	}
 	if err != nil {
 		r.Reason = "it has not answered yet"
+		time.AfterFunc(retry, func() { k.forgetReply(m.ID) })
 	}
 	k.mu.Lock()
-	old, isKnown := k.results[m.ID]
-	isStandIn := by.Copy != nil && !k.here || err != nil // what the member itself has said last is better
-	if isKnown && !isStandIn || !isKnown && len(k.results) < mostResults {
-		r.Name, r.Model, r.MembersOnly, r.Tries = k.nameOf(m), m.Kind, m.MembersOnly, old.Tries
-		if r.Answers == 0 {
-			r.Answers = old.Answers
-		} else if r.Answers != old.Answers {
-			r.Tries++
-		}
-		k.results[m.ID] = r
-		k.save()
-	}
-	if err == nil {
-		k.replies[m.ID] = now
-	}
-	k.mu.Unlock()
-	if err != nil {
-		select {
-		case <-ctx.Done():
-		case <-time.After(retry):
-		}
-	}
-	k.mu.Lock()
+	k.replies[m.ID] = now
 	delete(k.busy, m.ID)
+	k.keep(m, r, err != nil || by.Copy != nil && !k.here)
 	k.mu.Unlock()
 	k.team.Update(func(f *team.Facts) {
 		if now.predictions != nil {
@@ -171,8 +153,29 @@ func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	})
 }
 
+func (k *keeper) forgetReply(id identity.ID) {
+	k.mu.Lock()
+	delete(k.replies, id)
+	k.mu.Unlock()
+	k.team.Changed()
+}
+
+// keep puts a result on the board. A stand-in, such as that of a copy, replaces nothing that the member has said itself.
+func (k *keeper) keep(m *team.Member, r result, isStandIn bool) {
+	old, isKnown := k.results[m.ID]
+	if isStandIn && old.Tries > 0 || !isKnown && len(k.results) >= mostResults || !k.team.Cluster.Knows(m.ID) && m.ID != k.team.Now().Self.ID {
+		return
+	}
+	r.Name, r.Model, r.MembersOnly, r.Tries = nameOf(m), m.Kind, m.MembersOnly, old.Tries
+	if r.Answers = cmp.Or(r.Answers, old.Answers); r.Answers != old.Answers {
+		r.Tries++
+	}
+	k.results[m.ID] = r
+	k.save()
+}
+
 // nameOf returns the name of a member without what tells it from another one in the view.
-func (k *keeper) nameOf(m *team.Member) string {
+func nameOf(m *team.Member) string {
 	return strings.TrimSuffix(m.Name, " ("+m.ID.Short()+")")
 }
 

@@ -28,7 +28,7 @@ func (s *Server) evaluation(c *gin.Context) (*api.Evaluation, error) {
 	if err != nil {
 		return nil, bad(err)
 	}
-	s.await(c, foldsWithin, s.Contest.IsReady)
+	s.await(c, 5*boardWithin, s.Contest.IsReady)
 	within := foldsWithin
 	if s.Contest.HasBoard() {
 		within = boardWithin
