@@ -67,8 +67,8 @@ func TestNoHiddenAnswerAndNoDroppedCellLeaves(t *testing.T) {
 		ana := start(t, teacher(t, strings.Join(lines, "\n"), label))
 		bo := witnessOf(t, learning(t, "bo", header+patients(2, 150), label), ana) // his model asks for the doctor
 		eventually(t, `"name":"bo","model":"","rank"`, func() any { return ana.stranger("GET /board") })
-		ana.waitUntilMeasured()
 		has(t, ana.asOwner("GET /report.csv"), "200", "bo")
+		ana.waitUntilMeasured()
 
 		taken, err := contest.Take(t.Context(), ana.link())
 		check(t, err)
