@@ -19,6 +19,7 @@ import (
 	"caucus/node/contest"
 	"caucus/node/exam"
 	"caucus/node/exam/heldout"
+	"caucus/node/files"
 	"caucus/node/labels"
 	"caucus/node/lend"
 	"caucus/node/pack"
@@ -167,6 +168,9 @@ func (n *Node) addFeatures(c Config) (err error) {
 // serve begins to answer HTTP.
 func (n *Node) serve(c Config) error {
 	facts := c.Facts()
+	if c.Setup.Files == nil {
+		c.Setup.Files = files.Open(n.folder.Path(files.Dir))
+	}
 	s := &server.Server{
 		Switches: c.Switches, Sent: n.sent, Sheet: func() api.Sheet { return n.sheet(facts) },
 		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Team: n.team, Recent: n.recent, Labels: n.labels, Exam: n.exam, Contest: n.contest, Cluster: n.cluster,

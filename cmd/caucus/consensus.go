@@ -12,15 +12,16 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"caucus/cmd/caucus/score"
+	"caucus/cmd/caucus/terminal"
 	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/node/api"
+	"caucus/node/score"
 )
 
 func consensusCommand(a *asker) *cobra.Command {
 	var o api.Options
-	var file score.File
+	file := score.File{Screen: score.Screen{Say: say, Progress: progressBar, Escaped: terminal.Data}}
 	cmd := &cobra.Command{
 		Use:     "consensus [MODEL] VALUES... | FILE.csv | PICTURE | FOLDER",
 		Aliases: []string{"ask"},

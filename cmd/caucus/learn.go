@@ -6,16 +6,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"caucus/cmd/caucus/score"
-	"caucus/ml/picture"
-	"caucus/ml/table"
 	"caucus/node/api"
+	"caucus/node/score"
 )
 
 // answered is a file of rows with their right answers.
@@ -32,26 +29,13 @@ func (a *answered) flags(cmd *cobra.Command) {
 
 // table reads the file as the node needs it.
 func (a *answered) table(ctx context.Context, c *api.Client) (test api.TestTable, err error) {
-	if card, err := c.Card(ctx); err == nil && card.IsPictures() { // an error comes again with the question
-		return score.TestTable(ctx, c, a.file, a.column, a.isKept)
-	} else if err == nil && picture.IsFolder(a.file) && table.Parts(a.file) == nil {
-		return test, score.ErrNoPictures
-	}
-	file, err := os.Open(a.file)
+	card, err := c.Card(ctx)
 	if err != nil {
 		return test, err
 	}
-	defer file.Close()
-	test.Label = a.column
-	rows, err := table.Open(file, table.Layout{Sheet: a.sheet})
-	if err == nil {
-		test.CSV, _, err = rows.Part(math.MaxInt, math.MaxInt) // all
-	}
-	if err != nil {
-		return test, fmt.Errorf("%s: %w", a.file, err)
-	}
-	showNotes(rows.Notes())
-	return test, nil
+	test, notes, err := score.Test{Path: a.file, Column: a.column, Sheet: a.sheet, IsKept: a.isKept}.Read(ctx, c, card)
+	showNotes(notes)
+	return test, err
 }
 
 func labelCommand(a *asker) *cobra.Command {

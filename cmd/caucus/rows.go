@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"caucus/cmd/caucus/score"
 	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/ml/table"
 	"caucus/node/api"
+	"caucus/node/score"
 )
 
 // isTableFile reports whether what was typed names a table, and is no value of a row.

@@ -139,7 +139,7 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 		return err
 	}
 	defer p.Folder.Close()
-	h := &host{place: p, files: files.Open(p.Folder.Path("files")), changes: make(chan change)}
+	h := &host{place: p, files: files.Open(p.Folder.Path(files.Dir)), changes: make(chan change)}
 	next, notes := p.Repeat(flags, typed, wish)
 	first, err := h.makePlan(ctx, s, flags, next, wish.Given, notes)
 	if err != nil {
@@ -272,7 +272,7 @@ func (h *host) start(ctx context.Context, p *plan) (err error) {
 	config := p.config
 	config.Port, config.Setup = h.port, h.setup(ctx)
 	if os.Getpid() == 1 || config.Token != nil {
-		config.Setup = node.Setup{Fixed: "This node runs in a container, or starts together with others. Change it where it is started, such as in compose.yaml."}
+		config.Setup = node.Setup{Files: h.files, Fixed: "This node runs in a container, or starts together with others. Change it where it is started, such as in compose.yaml."}
 	}
 	if h.node, err = node.Start(ctx, config); err != nil {
 		return err

@@ -48,6 +48,8 @@ type File struct {
 	Forms []table.Form `json:"forms"`          // for Table, if its parts are sent one by one
 	Mark  bool         `json:"mark,omitempty"` // the answers need the mark of UTF-8 at their beginning, so that Excel reads them
 	Notes []string     `json:"notes,omitempty"`
+
+	Pictures []string `json:"pictures,omitempty"` // as in Table
 }
 
 // TestTable is the body of POST /evaluate: rows with their right answers.

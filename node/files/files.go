@@ -9,9 +9,10 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"mime/multipart"
+	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -25,11 +26,16 @@ import (
 // MaxBytes is the most that one upload may have. What reads it later has limits of its own.
 const MaxBytes = 2 << 30
 
+// Dir is the name of the folder with the uploads, in the state folder of a node.
+const Dir = "files"
+
 const unfinished = ".unfinished" // the folder of uploads that are on their way
 
 // A Store is the uploads of one node.
 type Store struct {
-	dir  string
+	dir    string
+	prefix *regexp.Regexp // of the paths of uploads
+
 	mu   sync.Mutex
 	used []string // paths, also of files that were typed in a terminal
 }
@@ -37,7 +43,7 @@ type Store struct {
 // Open returns the uploads in a folder, and deletes what a killed node has left of one.
 func Open(dir string) *Store {
 	_ = os.RemoveAll(filepath.Join(dir, unfinished)) // else the next start does it
-	return &Store{dir: dir}
+	return &Store{dir: dir, prefix: regexp.MustCompile(regexp.QuoteMeta(strings.ToValidUTF8(dir, "")) + `.(` + unfinished + `.\d+.)?`)}
 }
 
 // Use says which files the node needs. They are neither replaced nor deleted.
@@ -81,15 +87,13 @@ func (s *Store) find(name string) (string, error) {
 	}
 	path := filepath.Join(s.dir, name)
 	if _, err := os.Stat(path); err != nil {
-		return "", api.NewProblem(404, fmt.Sprintf("there is no upload %q: upload it first", name))
+		return "", api.NewProblem(http.StatusNotFound, fmt.Sprintf("there is no upload %q: upload it first", name))
 	}
 	return path, nil
 }
 
-// Short takes the folder of the uploads out of a message: on the page, they have only names.
-func (s *Store) Short(text string) string {
-	return strings.ReplaceAll(text, s.dir+string(filepath.Separator), "")
-}
+// Short takes the folder of the uploads out of a text: on the page, they have only names.
+func (s *Store) Short(text string) string { return s.prefix.ReplaceAllString(text, "") }
 
 // List returns the uploads, by name.
 func (s *Store) List() []api.Upload {
@@ -124,36 +128,35 @@ func (s *Store) Delete(name string) error {
 		return err
 	}
 	if s.inUse(name) {
-		return api.NewProblem(409, fmt.Sprintf("your node uses %s. Choose other data or another test first", name))
+		return api.NewProblem(http.StatusConflict, fmt.Sprintf("your node uses %s. Choose other data or another test first", name))
 	}
 	return os.RemoveAll(path)
 }
 
-// PutFile keeps a file. If its name is in use it gets another one, such as ship-2.csv.
-func (s *Store) PutFile(name string, content io.Reader) (api.Upload, error) {
-	return s.put(name, func(path string) error { return write(path, content) })
-}
-
-// PutFolder is PutFile for a folder. The name of each field of the form is the path of a file in it, such as cat/1.jpg.
-func (s *Store) PutFolder(name string, form *multipart.Reader) (api.Upload, error) {
-	return s.put(name, func(folder string) error {
-		for {
-			part, err := form.NextPart()
-			if err == io.EOF { // an error that only wraps it is a form that broke off
-				return nil
-			} else if err != nil {
-				return fmt.Errorf("the form cannot be read: %w. Upload the folder again", err)
-			}
-			inside, err := filepath.Localize(part.FormName())
-			if err != nil || inside == "." || strings.Contains(part.FormName(), `\`) {
-				return fmt.Errorf("%.100q is no path inside a folder: name each field like cat/1.jpg", part.FormName())
-			}
-			path := filepath.Join(folder, inside)
-			if err := cmp.Or(identity.CannotWrite(name, os.MkdirAll(filepath.Dir(path), 0o700)), write(path, part)); err != nil {
-				return err
-			}
+// writeBody writes the body of a request: a file, or a form that is a folder. There the name of each field is the
+// path of a file, such as cat/1.jpg.
+func writeBody(path string, r *http.Request) error {
+	form, err := r.MultipartReader()
+	if err != nil {
+		return write(path, r.Body)
+	}
+	for {
+		part, err := form.NextPart()
+		if err == io.EOF { // an error that only wraps it is a form that broke off
+			return nil
+		} else if err != nil {
+			return fmt.Errorf("the form cannot be read: %w. Upload the folder again", err)
 		}
-	})
+		inside, err := filepath.Localize(part.FormName())
+		if err != nil || inside == "." || strings.Contains(part.FormName(), `\`) {
+			return fmt.Errorf("%.100q is no path inside a folder: name each field like cat/1.jpg", part.FormName())
+		}
+		file := filepath.Join(path, inside)
+		_ = os.MkdirAll(filepath.Dir(file), 0o700) // else the next line fails
+		if err := write(file, part); err != nil {
+			return err
+		}
+	}
 }
 
 func write(path string, content io.Reader) error {
@@ -172,35 +175,49 @@ func write(path string, content io.Reader) error {
 	return nil
 }
 
-func (s *Store) put(name string, fill func(path string) error) (upload api.Upload, err error) {
-	if err := checkName(name); err != nil {
-		return upload, err
+// Borrow writes the body of a request as Put does, lets use read it, and deletes it.
+func (s *Store) Borrow(name string, r *http.Request, use func(path string) error) error {
+	if checkName(name) != nil {
+		name = "file"
 	}
 	_ = os.MkdirAll(filepath.Join(s.dir, unfinished), 0o700) // else the next line fails
 	temp, err := os.MkdirTemp(filepath.Join(s.dir, unfinished), "")
 	if err != nil {
-		return upload, identity.CannotWrite(s.dir, err)
+		return identity.CannotWrite(s.dir, err)
 	}
 	defer os.RemoveAll(temp)
-	whole := filepath.Join(temp, name)
-	if err := fill(whole); err != nil {
+	path := filepath.Join(temp, name)
+	if err := writeBody(path, r); err != nil {
+		return err
+	}
+	if size(path) == 0 {
+		return fmt.Errorf("%s is empty: choose a table, or a folder with pictures", name)
+	}
+	return use(path)
+}
+
+// Put keeps the body of a request. If its name is in use it gets another one, such as ship-2.csv.
+func (s *Store) Put(name string, r *http.Request) (upload api.Upload, err error) {
+	if err := checkName(name); err != nil {
 		return upload, err
 	}
-	if upload.Bytes = size(whole); upload.Bytes == 0 {
-		return upload, fmt.Errorf("%s is empty: choose a table, or a folder with pictures", name)
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	upload.Name = s.freeName(name)
-	path := filepath.Join(s.dir, upload.Name)
-	_ = identity.Rename(path, filepath.Join(temp, ".old")) // mostly there is none
-	if err := identity.Rename(whole, path); err != nil {
-		return upload, identity.CannotWrite(path, err)
-	}
-	if listed, _ := picture.Listed(path, "", nil); picture.CheckInside(path, listed) != nil { // most tables name no pictures
-		return upload, errors.Join(fmt.Errorf("%s names pictures that are no uploads. Upload the folder that has them", name), os.Remove(path))
-	}
-	return upload, nil
+	err = s.Borrow(name, r, func(whole string) error {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		upload = api.Upload{Name: s.freeName(name), Bytes: size(whole)}
+		path := filepath.Join(s.dir, upload.Name)
+		if _, err := os.Stat(path); err == nil { // a folder cannot be replaced in one step
+			_ = identity.Rename(path, whole+".old") // else the next line fails
+		}
+		if err := identity.Rename(whole, path); err != nil {
+			return identity.CannotWrite(path, err)
+		}
+		if listed, _ := picture.Listed(path, "", nil); picture.CheckInside(path, listed) != nil { // most tables name no pictures
+			return errors.Join(fmt.Errorf("%s names pictures that are no uploads. Upload the folder that has them", name), os.Remove(path))
+		}
+		return nil
+	})
+	return upload, err
 }
 
 // freeName returns the name itself unless that is in use, else one that no upload has.

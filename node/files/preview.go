@@ -1,6 +1,7 @@
 package files
 
 import (
+	"errors"
 	"os"
 	"slices"
 
@@ -18,7 +19,7 @@ func (s *Store) Preview(path string, o dataset.Options) (api.Preview, error) {
 	unread := firstRows(&p, path, o.Layout)
 	t, err := dataset.Open(path, o)
 	if err != nil && unread != nil {
-		return p, api.NewProblem(400, s.Short(err.Error()))
+		return p, errors.New(s.Short(err.Error()))
 	} else if err != nil {
 		p.Problem = s.Short(err.Error())
 		return p, nil

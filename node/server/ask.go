@@ -42,7 +42,7 @@ func (s *Server) limit(c *gin.Context) {
 		if size < 0 || size+int64(len(c.Request.URL.RawQuery)) > smallBody || mayBePicture {
 			places = s.large
 		}
-	} else if c.FullPath() == "/files/:name" {
+	} else if strings.HasSuffix(c.FullPath(), "/:name") && s.isFromHere(c.Request) { // a file, which goes to the disk
 		most, within = files.MaxBytes, time.Hour
 	}
 	if size != 0 && s.isUpload(c) {
@@ -148,12 +148,6 @@ func (s *Server) measured(c *gin.Context, o *round.Options) *team.View {
 		return v.Measured || needsNoExam || o.Method == api.Majority || o.Method == api.Soft
 	})
 	return s.view(c, v).Asked
-}
-
-// readFile reads a file that the page sends as it is.
-func (s *Server) readFile(c *gin.Context) (any, error) {
-	file, err := rows.ReadFile(c.Request.Body)
-	return file, bad(err)
 }
 
 // scoreTable answers for each row of a CSV file.

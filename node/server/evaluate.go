@@ -76,6 +76,10 @@ func (s *Server) evaluate(c *gin.Context) (any, error) {
 	if err := decode(c, &table); err != nil {
 		return nil, bad(err)
 	}
+	return s.evaluateTable(c, table)
+}
+
+func (s *Server) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evaluation, error) {
 	o, err := s.options(&api.Options{Method: table.Method, For: table.For, Here: table.Here}, c.Request.URL.Query())
 	if err != nil {
 		return nil, bad(err)

@@ -82,6 +82,7 @@ func (s *Server) routes() []route {
 		{"GET", "/readyz", true, "The node has joined and can answer.", nil, api.Health{}, s.ready},
 
 		{"POST", "/table", false, "A file with a table, as it was saved: .csv, .xlsx and others. It comes back as clean CSV.", nil, api.File{}, s.readFile},
+		{"POST", "/table/:name", false, "The same for all that the terminal reads, if it comes from this machine: Parquet, and folders as for PUT /files.", nil, api.File{}, s.readSent},
 		{"GET", "/members", false, "Who is in the team.", nil, api.Members{}, s.members},
 		{"GET", "/compare", false, "The tables of all members side by side, and where they differ.", nil, api.Comparison{}, s.compare},
 		{"POST", "/members/:name/remove", false, "Remove a member for good. The others get a new token.", nil, api.Removed{}, s.remove},
@@ -94,6 +95,7 @@ func (s *Server) routes() []route {
 		{"POST", "/labels/clear", false, "Delete all labelled rows of this node.", nil, api.Labels{}, s.changeLabels(s.Labels.Clear)},
 		{"GET", "/evaluate", false, "How good each member is, and the joint answer, on the table and the labelled rows of this node.", nil, api.Evaluation{}, s.scoreboard},
 		{"POST", "/evaluate", false, "The same on a CSV file with the right answers. Its other columns go to the members.", api.TestTable{}, api.Evaluation{}, s.evaluate},
+		{"POST", "/evaluate/:name", false, "The same for a file or folder as it was saved. It takes ?label= and sheet.", nil, api.Evaluation{}, s.evaluateSent},
 		{"GET", "/report", false, "The board, or else the scoreboard, as a web page to print.", nil, "", s.report},
 		{"GET", "/report.csv", false, "The board as a table, for marks.", nil, "", s.report},
 		{"GET", "/weights", false, "How much each vote counts, and what the team is worth.", nil, api.Weights{}, s.weights},

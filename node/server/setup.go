@@ -21,8 +21,8 @@ import (
 
 // Setup lets the owner of a node change it on its page.
 type Setup struct {
-	Fixed  string // why that is not possible; then it needs nothing else
 	Files  *files.Store
+	Fixed  string // why that is not possible; then it needs nothing more
 	Now    func() api.Setup
 	Change func(to api.Settings, confirmed bool) error // returns when the new node runs
 }
@@ -102,10 +102,7 @@ func (s *Server) putFile(c *gin.Context) (any, error) {
 	if c.Request.ContentLength > files.MaxBytes {
 		return nil, problem(http.StatusRequestEntityTooLarge, fmt.Sprintf("an upload can have %d GB at most. Take a part, or name it in a terminal: caucus serve FILE", files.MaxBytes>>30))
 	}
-	if form, err := c.Request.MultipartReader(); err == nil {
-		return s.Setup.Files.PutFolder(c.Param("name"), form)
-	}
-	return s.Setup.Files.PutFile(c.Param("name"), c.Request.Body)
+	return s.Setup.Files.Put(c.Param("name"), c.Request)
 }
 
 func (s *Server) previewFile(c *gin.Context) (any, error) {

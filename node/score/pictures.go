@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"caucus/cmd/caucus/terminal"
 	"caucus/ml/picture"
 	"caucus/ml/table"
 	"caucus/node/api"
@@ -26,11 +25,10 @@ func cells(ctx context.Context, c *api.Client, files []picture.File) (cells, not
 	return picture.Each(files, nil, func(path string) (string, error) { return picture.Cell(ctx, path, c.IsLocal) })
 }
 
-// TestTable returns the pictures of a folder or of a table with their right answers. column is as --label.
-// Pictures that the node keeps may go to members who join later.
-func TestTable(ctx context.Context, c *api.Client, path, column string, areKept bool) (test api.TestTable, err error) {
+// testPictures returns the pictures of a folder or of a table with their right answers.
+func testPictures(ctx context.Context, c *api.Client, path, column string, areKept bool) (test api.TestTable, notes []string, err error) {
 	var files []picture.File
-	var notes, leftOut []string
+	var leftOut []string
 	if picture.IsFolder(path) {
 		files, notes, err = picture.Labelled(path, picture.Test)
 	} else {
@@ -38,12 +36,11 @@ func TestTable(ctx context.Context, c *api.Client, path, column string, areKept 
 		files, err = listed(path, column, test.Here)
 	}
 	if err != nil {
-		return test, err
+		return test, nil, err
 	}
 	test.CSV = picture.Names(files, 2)
 	test.Pictures, leftOut = cells(ctx, c, files)
-	terminal.Notes(append(notes, leftOut...))
-	return test, nil
+	return test, append(notes, leftOut...), nil
 }
 
 // asksNobody reports whether a node is on this machine, and has --here or no teammates.
@@ -82,7 +79,7 @@ func (s *scoring) readPictures(ctx context.Context, file *os.File) (err error) {
 		return cmp.Or(err, errors.New("there is no picture in it"))
 	}
 	if s.in, err = table.Open(rows, table.Layout{Clean: true}); err == nil {
-		s.forms, s.progress = slices.Repeat([]table.Form{{Text: true}}, len(s.in.Header())), terminal.Progress("asking")
+		s.forms, s.progress = slices.Repeat([]table.Form{{Text: true}}, len(s.in.Header())), s.Progress("asking")
 	}
 	return err
 }

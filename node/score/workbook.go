@@ -42,7 +42,7 @@ func (s *scoring) writeWorkbook(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
-	sheet := &sheet{book: book, stream: stream, columns: s.sheetColumns(), styles: map[string]int{}}
+	sheet := &sheet{Screen: s.Screen, book: book, stream: stream, columns: s.sheetColumns(), styles: map[string]int{}}
 	for _, pass := range []func(int, []string) error{sheet.look, sheet.write} {
 		if err := s.eachAnswer(ctx, pass); err != nil {
 			return err

@@ -1,4 +1,5 @@
 // Package score answers every row of a file, and writes the answers as a CSV file or a workbook.
+// It also reads the files that the page sends, so that the page takes what the terminal takes.
 package score
 
 import (
@@ -13,7 +14,6 @@ import (
 	"slices"
 	"strings"
 
-	"caucus/cmd/caucus/terminal"
 	"caucus/ml/picture"
 	"caucus/ml/table"
 	"caucus/node/api"
@@ -29,6 +29,14 @@ type File struct {
 	Sure          bool   // write how sure each answer is
 	Like          string // a file that shows how the answers should look
 	Layout        table.Layout
+	Screen
+}
+
+// A Screen shows what happens to a file.
+type Screen struct {
+	Say      func(format string, args ...any)
+	Progress func(what string) func(part float64)
+	Escaped  func(*os.File) io.Writer // for answers that may reach a terminal
 }
 
 // scoring answers every row of a file. The node gets some rows at a time, so the file may be larger
@@ -59,11 +67,12 @@ func (f File) Answer(ctx context.Context, connect func() (*api.Client, error), o
 		if s.sample, err = readSample(f.Like); err != nil {
 			return err
 		}
+		s.sample.Screen = f.Screen
 		s.Probabilities, s.options.For = true, cmp.Or(o.For, api.ForAnyone) // a contest asks about everybody
 	}
 	noWorkbooks := []string{".xls", ".ods", ".json", ".parquet", ".gz", ".zip"}
 	if slices.Contains(noWorkbooks, strings.ToLower(filepath.Ext(f.Save))) {
-		terminal.Say("Note: %s will be a CSV file, in spite of its name. For a workbook, end the name with .xlsx", f.Save)
+		s.Say("Note: %s will be a CSV file, in spite of its name. For a workbook, end the name with .xlsx", f.Save)
 	}
 	if s.client, err = connect(); err != nil {
 		return err
@@ -71,7 +80,7 @@ func (f File) Answer(ctx context.Context, connect func() (*api.Client, error), o
 	if s.card, err = s.client.Card(ctx); err != nil {
 		return err
 	}
-	s.summary = summary{keep: f.Check, number: s.card.Number != nil, hasSure: f.Sure}
+	s.summary = summary{Screen: f.Screen, keep: f.Check, number: s.card.Number != nil, hasSure: f.Sure}
 	s.summary.reasons, s.summary.silent = map[string]string{}, map[string]int{}
 	return s.score(ctx)
 }
@@ -93,9 +102,11 @@ func (s *scoring) score(ctx context.Context) error {
 	if s.Save != "" && s.out != nil {
 		err = errors.Join(err, s.out.Close())
 	}
-	terminal.Notes(s.summary.notes) // also before an error: they may explain it
+	for _, note := range s.summary.notes { // also before an error: they may explain it
+		s.Say("Note: %s", note)
+	}
 	if done := s.summary.before + s.summary.rows; err != nil && s.Save != "" && done > 0 {
-		terminal.Say("\n%s has the answers for %s. To go on, run the same command with --resume.", s.csvPath(), terminal.Rows(done))
+		s.Say("\n%s has the answers for %s. To go on, run the same command with --resume.", s.csvPath(), countRows(done))
 	}
 	if err == nil && isWorkbook(s.Save) {
 		err = s.saveWorkbook(ctx)
@@ -131,7 +142,7 @@ func (s *scoring) read(ctx context.Context, file *os.File) error {
 	}
 	s.Layout.Size = info.Size()
 	if info.Mode().IsRegular() || info.IsDir() {
-		s.Layout.Progress = terminal.Progress("looking through the file")
+		s.Layout.Progress = s.Progress("looking through the file")
 		whole, err := table.Open(file, s.Layout)
 		if err != nil {
 			return err
@@ -145,7 +156,7 @@ func (s *scoring) read(ctx context.Context, file *os.File) error {
 		if _, err := file.Seek(0, io.SeekStart); err != nil {
 			return err
 		}
-		s.Layout.Progress = terminal.Progress("asking")
+		s.Layout.Progress = s.Progress("asking")
 	}
 	s.in, err = table.Open(file, s.Layout)
 	return err
@@ -191,7 +202,7 @@ func (s *scoring) saveDoubts() error {
 		os.Remove(path)
 		return fmt.Errorf("the answers are saved, but not the rows to check: %w. Try again with --resume", err)
 	}
-	terminal.Say("To check: %s in %s, the least certain first.", terminal.Rows(len(doubts)), path)
+	s.Say("To check: %s in %s, the least certain first.", countRows(len(doubts)), path)
 	return nil
 }
 
@@ -289,9 +300,9 @@ func (s *scoring) take(scored reply) (err error) {
 		}
 	}
 	if s.sample != nil {
-		err = s.sample.write(terminal.Data(s.out), rows, first)
+		err = s.sample.write(s.Escaped(s.out), rows, first)
 	} else {
-		_, err = io.WriteString(terminal.Data(s.out), text)
+		_, err = io.WriteString(s.Escaped(s.out), text)
 	}
 	if err == nil { // only rows that are written count
 		s.summary.hear(scored.ScoredTable, rows)

@@ -7,8 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/cmd/caucus/score"
+	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/score"
 )
 
 func TestAListSendsNoPictureFromOutsideItsFolder(t *testing.T) {
@@ -19,6 +20,7 @@ func TestAListSendsNoPictureFromOutsideItsFolder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	ofPictures := api.Card{Card: ml.Card{Columns: []ml.Column{ml.PictureColumn()}}}
 	for names, isSent := range map[string]bool{
 		"a.jpg b.jpg gone.jpg": true, "contest/images/a.jpg": true, filepath.Join(home, "contest/images/a.jpg"): true,
 		"a.jpg ../../private.jpg": false, "../private.jpg": false, "private.jpg": false, filepath.Join(home, "private.jpg"): false,
@@ -27,7 +29,7 @@ func TestAListSendsNoPictureFromOutsideItsFolder(t *testing.T) {
 		if err := os.WriteFile("contest/list.csv", []byte("file,label\n"+strings.ReplaceAll(names+" ", ".jpg ", ".jpg,rose\n")), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		_, err := score.TestTable(t.Context(), &api.Client{IsLocal: true}, "contest/list.csv", "", true)
+		_, _, err := score.Test{Path: "contest/list.csv", IsKept: true}.Read(t.Context(), &api.Client{IsLocal: true}, ofPictures)
 		if (err == nil) != isSent || err != nil && !strings.Contains(err.Error(), "outside its folder") {
 			t.Errorf("%s: got %v", names, err)
 		}

@@ -12,13 +12,13 @@ import (
 
 	"gonum.org/v1/gonum/floats"
 
-	"caucus/cmd/caucus/terminal"
 	"caucus/ml"
 	"caucus/ml/table"
 )
 
 // A sample is a file that shows how answers should look, such as the sample submission of a contest.
 type sample struct {
+	Screen
 	file            string
 	names           []string
 	values          [][]string // the different ones in each column
@@ -126,14 +126,14 @@ func (s *sample) match(header []string, own int, labels []string) error {
 // a label, else the prediction. It returns its place behind the columns of the file.
 func (s *sample) answer(name string, values, labels []string) (int, error) {
 	if len(labels) == 0 { // the team predicts a number
-		terminal.Say("%s has the prediction.", name)
+		s.Say("%s has the prediction.", name)
 		return 0, nil
 	}
 	if slices.ContainsFunc(values, func(v string) bool { return isFraction(v) && (len(labels) == 2 || !slices.Contains(labels, v)) }) {
 		if len(labels) != 2 {
 			return 0, fmt.Errorf("%s has fractions in %s, but there are %d labels: it needs a column for each of them", s.file, name, len(labels))
 		}
-		terminal.Say("%s has the probability of %s.", name, labels[1])
+		s.Say("%s has the probability of %s.", name, labels[1])
 		return 1, nil
 	}
 	s.spelling = map[string]string{}
@@ -148,14 +148,14 @@ func (s *sample) answer(name string, values, labels []string) (int, error) {
 		s.spelling[label] = restyle(label)
 		if !known && len(labels) == 2 && !slices.ContainsFunc(values, func(v string) bool { return v != "0" && v != "1" }) {
 			s.spelling[label] = strconv.Itoa(i)
-			terminal.Say("In %s, %d means %s.", name, i, label)
+			s.Say("In %s, %d means %s.", name, i, label)
 			known = i == 1
 		}
 	}
 	if !known && len(values) > 0 && values[0] != "" {
 		return 0, fmt.Errorf("%s has %q in %s, but the labels are %s", s.file, values[0], name, strings.Join(labels, ", "))
 	}
-	terminal.Say("%s has the prediction.", name)
+	s.Say("%s has the prediction.", name)
 	return len(labels), nil
 }
 
@@ -225,6 +225,6 @@ func (s *sample) compareSize() {
 	areAround := slices.Min(s.numbers) <= want && want <= slices.Max(s.numbers) // as around a mean of nearly 0
 	if max(want, got) >= 100*min(want, got) && !areAround {
 		const text = "Note: the answers are around %s, but %s has numbers around %s. Has the team learnt a logarithm, or another unit?"
-		terminal.Say(text, ml.Thousands(ml.Round(got, got)), s.file, ml.Thousands(ml.Round(want, want)))
+		s.Say(text, ml.Thousands(ml.Round(got, got)), s.file, ml.Thousands(ml.Round(want, want)))
 	}
 }

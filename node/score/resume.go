@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"caucus/cluster/identity"
-	"caucus/cmd/caucus/terminal"
 	"caucus/ml/table"
 	"caucus/node/api"
 )
@@ -52,7 +51,7 @@ func (s *scoring) prepare() error {
 		s.removeJournal() // it would lack the rows of this run
 	}
 	if s.Check && s.journal == nil && end > 0 {
-		terminal.Say("Note: the last run has not kept its rows to check, so those are chosen by their votes. To get all, delete %s and begin again.", path)
+		s.Say("Note: the last run has not kept its rows to check, so those are chosen by their votes. To get all, delete %s and begin again.", path)
 	}
 	if err := os.Truncate(path, end); err != nil || end == 0 {
 		return err

@@ -10,12 +10,12 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"caucus/cmd/caucus/terminal"
 	"caucus/ml/table"
 )
 
 // A sheet turns the cells of the answers into those of a workbook.
 type sheet struct {
+	Screen
 	book    *excelize.File
 	stream  *excelize.StreamWriter
 	columns []sheetColumn
@@ -32,14 +32,14 @@ type sheetColumn struct {
 // look finds the columns that must stay text. One cell is enough, so that postcodes are all alike.
 func (s *sheet) look(line int, cells []string) error {
 	if line > excelize.TotalRows {
-		return fmt.Errorf("a sheet has at most %s", terminal.Rows(excelize.TotalRows))
+		return fmt.Errorf("a sheet has at most %s", countRows(excelize.TotalRows))
 	}
 	for i, cell := range cells {
 		if len(cell) > excelize.TotalCellChars && len(utf16.Encode([]rune(cell))) > excelize.TotalCellChars {
 			return fmt.Errorf("a text in line %d has more than %s characters", line, thousands(excelize.TotalCellChars))
 		}
 		if !s.warned && strings.ContainsFunc(cell, isControl) {
-			terminal.Say("Note: line %d has a control character. A workbook cannot keep those, a CSV file can.", line)
+			s.Say("Note: line %d has a control character. A workbook cannot keep those, a CSV file can.", line)
 			s.warned = true
 		}
 		if _, _, ok := s.columns[i].number(cell); !ok && line > 1 && !table.IsUnknown(cell) {

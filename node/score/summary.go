@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strconv"
 
-	"caucus/cmd/caucus/terminal"
 	"caucus/ml"
 	"caucus/node/api"
 )
 
 // summary counts the answers for the rows of a file.
 type summary struct {
+	Screen
 	members []string          // whose votes have a column
 	reasons map[string]string // why a member did not vote, the last time
 	notes   []string
@@ -86,21 +86,21 @@ func (s *summary) leastCertain() []doubt {
 // show says what came out.
 func (s *summary) show() {
 	if s.before > 0 {
-		terminal.Say("The last run has answered %s.", terminal.Rows(s.before))
+		s.Say("The last run has answered %s.", countRows(s.before))
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.reasons)) {
 		if !slices.Contains(s.members, name) {
-			terminal.Say("Note: %s came later. Its votes count, but have no column.", name)
+			s.Say("Note: %s came later. Its votes count, but have no column.", name)
 		}
 	}
-	terminal.Say("%s: %s clear, %s to check.", terminal.Rows(s.rows), thousands(s.clear), thousands(s.rows-s.clear))
+	s.Say("%s: %s clear, %s to check.", countRows(s.rows), thousands(s.clear), thousands(s.rows-s.clear))
 	s.showSure()
 	if s.differ > 0 {
-		terminal.Say("These answers are for rows like your own. For anyone's, the team says something else on %s of %s (--for anyone).", thousands(s.differ), terminal.Rows(s.asked))
+		s.Say("These answers are for rows like your own. For anyone's, the team says something else on %s of %s (--for anyone).", thousands(s.differ), countRows(s.asked))
 	}
 	for _, name := range s.members {
 		if n := s.silent[name]; n > 0 {
-			terminal.Say("%s did not vote on %s: %s", name, terminal.Rows(n), cmp.Or(s.reasons[name], "it was not here, or these rows are too different from its data"))
+			s.Say("%s did not vote on %s: %s", name, countRows(n), cmp.Or(s.reasons[name], "it was not here, or these rows are too different from its data"))
 		}
 	}
 }
@@ -109,13 +109,13 @@ func (s *summary) show() {
 func (s *summary) showSure() {
 	switch {
 	case s.hasSure && s.number:
-		terminal.Say("The column %s says how far off each number is at most, in 9 of 10 cases.", api.OffColumn)
+		s.Say("The column %s says how far off each number is at most, in 9 of 10 cases.", api.OffColumn)
 	case s.hasSure:
-		terminal.Say("The column %s says how sure each answer is.", api.SureColumn)
+		s.Say("The column %s says how sure each answer is.", api.SureColumn)
 	case s.guessed > 0:
-		terminal.Say("For %s, clear only means that the votes agree. With --sure, it also means sure.", terminal.Rows(s.guessed))
+		s.Say("For %s, clear only means that the votes agree. With --sure, it also means sure.", countRows(s.guessed))
 	case s.clear < s.rows:
-		terminal.Say("--sure adds a column that says how sure each answer is.")
+		s.Say("--sure adds a column that says how sure each answer is.")
 	}
 }
 
@@ -145,3 +145,10 @@ func (s *summary) hear(reply api.ScoredTable, rows [][]string) {
 
 // thousands writes 1200 as 1,200.
 func thousands(n int) string { return ml.Thousands(strconv.Itoa(n)) }
+
+func countRows(n int) string {
+	if n == 1 {
+		return "1 row"
+	}
+	return thousands(n) + " rows"
+}
