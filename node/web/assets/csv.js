@@ -7,9 +7,9 @@ const mostText = 200_000;
 /** read returns a table as clean CSV, with what the node found out about the whole file. */
 export async function read(file) {
   try {
-    if (hasPassword()) return await call("/table", file);
+    if (hasPassword()) return await call(`/table/${encodeURIComponent(file.name)}`, file);
   } catch (problem) {
-    if (problem.status !== 413) throw problem; // too large
+    if (problem.status !== 413 || !/\.(csv|tsv|txt)$/i.test(file.name)) throw problem; // only a text can be cut here
   }
   return { csv: await decode(file) }; // the node reads each piece on its own
 }
