@@ -125,6 +125,11 @@ func (h *host) change(ctx context.Context, c change) error {
 		h.screen.Node = h.node
 		return err
 	}
+	if back := h.place.Last.ComeBack(next.next.AsLast(h.place.Folder), card); back != nil {
+		note := fmt.Sprintf("%s is no longer left out, so others learn of it", strings.Join(back, ", "))
+		say("Note: %s", note)
+		next.notes = append(next.notes, note)
+	}
 	h.show(next)
 	h.announce()
 	return nil

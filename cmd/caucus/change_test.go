@@ -24,6 +24,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/parquet-go/parquet-go"
+
 	"caucus/cluster/tunnel/tunneltest"
 	"caucus/node/api"
 )
@@ -72,6 +74,9 @@ func (l *laptop) kill() {
 	if l.program != nil {
 		l.program.Process.Kill()
 		l.program.Wait()
+	}
+	if text, _ := os.ReadFile(filepath.Join(l.home, "terminal")); bytes.Contains(text, []byte("DATA RACE")) {
+		l.Errorf("%s", text[bytes.Index(text, []byte("DATA RACE")):])
 	}
 }
 
@@ -195,6 +200,7 @@ func TestALessonNeedsOnlyThePage(t *testing.T) {
 	teacher.want(409, "uses ship.csv", "DELETE /files/ship.csv", "")
 	teacher.want(200, `"hand-out":false`, "PATCH /settings", `{"data":"ship-2.csv"}`)
 	teacher.shows("--hand-out was for another table")
+	teacher.want(200, "Secret is no longer left out", "GET /settings", "")
 	teacher.want(200, `[{"name":"ship-2.csv","bytes":`+strconv.Itoa(len(ship(100)))+`,"in_use":true}]`, "DELETE /files/ship.csv", "")
 
 	teacher.want(409, "your teammate ana", "PATCH /settings", `{"label":"Fare"}`)
@@ -367,6 +373,9 @@ func TestUploadsAreWholeAndStayInTheirFolder(t *testing.T) {
 	l.want(200, "the label of a picture", "PATCH /settings", `{"data":"pets","model":"knn"}`)
 	l.want(200, `"name":"PETS-2"`, "PUT /files/PETS", pets, header...)
 	l.want(200, `"test":"PETS-2"`, "PATCH /settings", `{"test":"PETS-2"}`)
+	l.want(200, `\npets`, "POST /table/pets", pets, header...)
+	l.want(200, `"rows":24`, "POST /evaluate/pets", pets, header...)
+	l.want(403, "only on the machine", "POST /table/pets", pets, append(header, "Via", "1.1 a")...)
 }
 
 func TestFiftyChangesLeaveNothingBehind(t *testing.T) {
@@ -405,7 +414,10 @@ func TestFiftyChangesLeaveNothingBehind(t *testing.T) {
 	if problem := <-asked; problem != "" {
 		t.Errorf("a question has failed: %s", problem)
 	}
-	l.until("the team", func() bool { return teammate.members().Members[1].State != api.Offline })
+	l.until("the team", func() bool {
+		team := teammate.members().Members
+		return len(team) == 2 && team[1].State != api.Offline
+	})
 	t.Log("goroutines, open files, memory and kept files:", before, used())
 	l.until("as much as before", func() bool {
 		now := used()
@@ -439,5 +451,39 @@ func TestADoubleClickOpensThePage(t *testing.T) {
 	}
 	if _, err := io.WriteString(enter, "\n"); err != nil || failing.Wait() == nil || !bytes.Contains(text, []byte("Error:")) {
 		t.Errorf("%s: %v", text, err)
+	}
+}
+
+func TestOtherDataEndsHandingOutInATerminal(t *testing.T) {
+	l := newLaptop(t)
+	for name, rows := range map[string]int{"a.csv": 100, "b.csv": 120, "test.csv": 20} {
+		l.check(os.WriteFile(filepath.Join(l.home, name), []byte(ship(rows)), 0o600))
+	}
+	l.start("caucus", "serve", "a.csv", "--model", "tree", "--hand-out", "--test", "test.csv").kill()
+	l.start("caucus", "serve", "a.csv").want(200, `"test":"test.csv","lend":false,"here":false,"members-only":false,"hand-out":true`, "GET /settings", "")
+	l.want(200, `"count":100`, "GET /files/a.csv", "")
+	l.want(404, "no upload", "DELETE /files/a.csv", "")
+	l.kill()
+	l.start("caucus", "serve", "b.csv").want(200, `"test":"","lend":false,"here":false,"members-only":false,"hand-out":false`, "GET /settings", "")
+	l.shows("--test was for another table")
+}
+
+func TestThePageReadsWhatTheTerminalReads(t *testing.T) {
+	type flower struct {
+		Length  float64 `parquet:"petal_length"`
+		Species string  `parquet:"species"`
+	}
+	var file bytes.Buffer
+	l := newLaptop(t).start("caucus", "serve", "--token-file", "token") // also a node that cannot be changed
+	l.check(parquet.Write(&file, []flower{{1.4, "setosa"}, {6, "virginica"}}))
+	l.want(200, `"csv":"petal_length,species\n1.4,setosa\n6,virginica\n"`, "POST /table/a:b.parquet", file.String())
+	l.want(200, `"rows":2`, "POST /evaluate/a.parquet?label=species", file.String())
+	for _, route := range []string{"POST /table/", "POST /evaluate/"} {
+		l.want(400, "page of your own node", route+"a.parquet", file.String(), "Host", "ana.test")
+		l.want(200, "setosa", route+"a.csv", "petal_length;species\n1,4;setosa\n", "Host", "ana.test")
+		l.want(401, "password", route+"a.csv", "a,b", "Authorization", "")
+	}
+	if left, _ := filepath.Glob(filepath.Join(l.home, "nodes", "node", "files", "*", "*")); left != nil {
+		t.Errorf("%v is left", left)
 	}
 }
