@@ -177,6 +177,7 @@ func TestALessonNeedsOnlyThePage(t *testing.T) {
 		t.Errorf("%s has become %s", name, now)
 	}
 
+	teacher.want(400, "not valid", "PATCH /settings", `{"join":"`+ana.url+"/#join="+strings.Repeat("A", 43)+`"}`) // her old node starts again
 	joined := replyOf[api.Setup](ana, "PATCH /settings", joining(teacher, "ana"))
 	if joined.Taken != name || joined.Flowers || *joined.Settings.Model != "auto" || *joined.Settings.Name != "ana" {
 		t.Errorf("%+v", joined)
@@ -186,15 +187,17 @@ func TestALessonNeedsOnlyThePage(t *testing.T) {
 		return slices.ContainsFunc(teacher.members().Members, func(m api.Member) bool { return m.Name == "ana" && m.Model == "tree" })
 	})
 
-	for _, again := range [][]string{{"caucus", "serve"}, {"caucus", "serve", "--name", "ana"}} {
-		for _, l := range []*laptop{teacher, ana}[len(again)/4:] {
-			before, password := l.settings(), l.password
-			l.kill()
-			if now := l.start(again...).settings(); !reflect.DeepEqual(now, before) || l.password != password {
-				t.Errorf("%v starts another node: %s", again, l.want(200, "", "GET /settings", ""))
-			}
+	startsAgain := func(l *laptop, command ...string) {
+		before, password := l.settings(), l.password
+		l.kill()
+		if now := l.start(command...).settings(); !reflect.DeepEqual(now, before) || l.password != password {
+			t.Errorf("%v starts another node: %s", command, l.want(200, "", "GET /settings", ""))
 		}
 	}
+	startsAgain(teacher, "caucus", "serve")
+	startsAgain(ana, "caucus", "serve")
+	startsAgain(ana, "caucus", "serve", "--name", "ana")
+	startsAgain(ana, strings.Fields(replyOf[api.Setup](ana, "GET /settings", "").Command)...)
 
 	teacher.want(200, `"name":"ship-2.csv"`, "PUT /files/ship.csv", ship(100))
 	teacher.want(409, "uses ship.csv", "DELETE /files/ship.csv", "")

@@ -2,8 +2,12 @@ package web_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/parquet-go/parquet-go"
 
 	"caucus/ml/dataset"
 )
@@ -32,5 +36,54 @@ func TestAFileSaysWhatItLacksAndWhichRowsToCheck(t *testing.T) {
 	p.see("#scored .warn", "--drop +sepal_length,sepal_width")
 	p.holds(onScreen("#scored .warn"))
 	p.holds(`/^5,002.* says .*between/.test(document.querySelector(".doubts tbody").textContent)`)
+	p.clean()
+}
+
+func TestAParquetFileIsAnsweredAndMeasured(t *testing.T) {
+	type flower struct {
+		Length  float64 `parquet:"petal_length"`
+		Species string  `parquet:"species"`
+	}
+	var file strings.Builder
+	if err := parquet.Write(&file, []flower{{1.4, "setosa"}, {6, "virginica"}, {1.3, "setosa"}}); err != nil {
+		t.Fatal(err)
+	}
+	p := open(t, flowers(t)[0].PageLink())
+	p.drop(file.String())
+	p.see("#scored .headline", "3 rows: ")
+	p.eval(`localStorage.setItem("here", true), ""`)
+	p.click("#to-test")
+	p.drop(file.String())
+	p.see("#tested", "3 rows")
+	p.holds(`performance.getEntriesByType("resource").some(({ name }) => /evaluate\/rows.csv\?.*&here=true$/.test(name))`)
+	p.clean()
+}
+
+func TestAFolderOfPicturesIsAnsweredAndMeasured(t *testing.T) {
+	skies := func(lighter int) string {
+		folder := filepath.Join(t.TempDir(), "sky")
+		for i := range 20 { // more than one question takes
+			path := filepath.Join(folder, []string{"night", "day"}[i/10], fmt.Sprint(i, ".png"))
+			os.MkdirAll(filepath.Dir(path), 0o700)
+			os.WriteFile(path, []byte(shade(t, uint8(lighter+i*5+i/10*120), 40)), 0o600) // else Open fails
+		}
+		return folder
+	}
+	folder := skies(2)
+	table, err := dataset.Open(skies(0), dataset.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := open(t, startNodes(t, table, 2)[0].PageLink())
+	p.click("#to-file")
+	p.dropPath(folder)
+	p.see("#scored .headline", "20 rows: ")
+	answers := filepath.ToSlash(p.download("#scored a", "sky-answers.csv"))
+	if !strings.Contains(answers, "\nsky/day/10.png,day,") || !strings.Contains(answers, "\nsky/night/9.png,night,") {
+		t.Errorf("the answers are %s", answers)
+	}
+	p.click("#to-test")
+	p.dropPath(folder)
+	p.see("#tested .matrix", "night")
 	p.clean()
 }

@@ -132,9 +132,11 @@ func (p *page) choose(field, text string) {
 }
 
 // drop lets a file fall on the page, in the top left corner.
-func (p *page) drop(text string) {
+func (p *page) drop(text string) { p.t.Helper(); p.dropPath(p.file(text)) }
+
+func (p *page) dropPath(path string) {
 	p.t.Helper()
-	data := &input.DragData{Items: []*input.DragDataItem{}, Files: []string{p.file(text)}, DragOperationsMask: 1}
+	data := &input.DragData{Items: []*input.DragDataItem{}, Files: []string{path}, DragOperationsMask: 1}
 	for _, step := range []input.DispatchDragEventType{input.DispatchDragEventTypeDragEnter, input.DispatchDragEventTypeDragOver, input.DispatchDragEventTypeDrop} {
 		if _, err := chromedp.Call(p.ctx, input.DispatchDragEvent, input.DispatchDragEventParams{Type: step, X: 10, Y: 10, Data: data}); err != nil {
 			p.t.Fatal(err)

@@ -53,7 +53,7 @@ async function request(method, path, body, accept) {
  * @param {object | undefined} body
  * @param {string} accept
  */
-const ask = (path, body, accept) => request(body ? "POST" : "GET", body && staysHere() ? `${path}?here=true` : path, body, accept);
+const ask = (path, body, accept) => request(body ? "POST" : "GET", body && staysHere() ? `${path}${path.includes("?") ? "&" : "?"}here=true` : path, body, accept);
 
 /**
  * call asks for JSON: with a body it is a POST.

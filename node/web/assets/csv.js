@@ -1,13 +1,43 @@
-// CSV files as people have them.
+// Files as people have them.
 import { call, hasPassword } from "./api.js";
+import { byId, el } from "./dom.js";
+import { asForm, chooser, dropped } from "./upload.js";
 
 const mostRows = 5000; // in a piece
 const mostText = 200_000;
 
+/**
+ * takeChoices calls use with each file that a field gets. With the password it takes folders, too, as upload.js has them.
+ * It returns a function that calls use again with the last choice.
+ */
+export function takeChoices(id, use) {
+  let last;
+  const take = (choice) => choice && use(last = choice);
+  const field = byId(id);
+  field.onchange = () => take(field.files[0]);
+  field.after(el("p", { class: "private" }, chooser(id, ["", "Choose a folder"], (folder) => {
+    field.value = "";
+    take(folder);
+  })[1]));
+  addEventListener("dropped", (event) => {
+    const isFolder = event.detail.items[0].webkitGetAsEntry()?.isDirectory;
+    if (event.defaultPrevented || !hasPassword() || !field.offsetParent) return;
+    if (!isFolder && !document.body.classList.contains("of-pictures")) return; // app.js puts a table into the field
+    event.preventDefault();
+    field.value = "";
+    dropped(event.detail).then(take);
+  });
+  return () => take(last);
+}
+
+/** send posts a file or a folder as it is. The node reads it as the terminal would. */
+export const send = (route, choice, query = "") =>
+  call(`${route}/${encodeURIComponent(choice.name)}${query}`, choice instanceof File ? choice : asForm(choice.files));
+
 /** read returns a table as clean CSV, with what the node found out about the whole file. */
 export async function read(file) {
   try {
-    if (hasPassword()) return await call(`/table/${encodeURIComponent(file.name)}`, file);
+    if (hasPassword()) return await send("/table", file);
   } catch (problem) {
     if (problem.status !== 413 || !/\.(csv|tsv|txt)$/i.test(file.name)) throw problem; // only a text can be cut here
   }
@@ -28,7 +58,7 @@ async function decode(file) {
 }
 
 /** pieces cuts a table into smaller ones, and says after each how much of the text is done, from 0 to 1. */
-export function* pieces(text) {
+export function* pieces(text, most = mostRows) {
   // A line break in quotes does not end a row. With tabs, a quote is just a character.
   const row = text.slice(0, text.indexOf("\n")).includes("\t") ? /[^\n]*\n?/y : /(?:[^"\n]+|"[^"]*"?)*\n?/y;
   const next = () => row.exec(text)[0];
@@ -36,7 +66,7 @@ export function* pieces(text) {
   if (!text.slice(row.lastIndex).trim()) yield [header, 1]; // the node says what is wrong with it
   while (row.lastIndex < text.length) {
     const start = row.lastIndex;
-    for (let rows = 0; rows < mostRows && row.lastIndex < Math.min(start + mostText, text.length); rows++) next();
+    for (let rows = 0; rows < most && row.lastIndex < Math.min(start + mostText, text.length); rows++) next();
     const piece = text.slice(start, row.lastIndex);
     if (piece.trim()) yield [header + piece, row.lastIndex / text.length];
   }

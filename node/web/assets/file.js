@@ -1,10 +1,11 @@
 // A whole file: every row gets the joint answer.
 import { call } from "./api.js";
-import { parse, pieces, read } from "./csv.js";
+import { parse, pieces, read, takeChoices } from "./csv.js";
 import { banner, bar, byId, count, el, fill, labels, prose, rowCount, sentence, table, tag, warnings, whole } from "./dom.js";
 import { grouped } from "./number.js";
 
 const large = 50e6; // bytes; with 60 MB, the browser needed 500 MB of memory
+const picturesAtOnce = 16;
 const shownRows = 10;
 const shownNotes = 12;
 
@@ -12,19 +13,20 @@ let last = 0; // file; an older one is no longer shown
 
 /** makeFileBox scores the file that people choose, or drop on the field. */
 export function makeFileBox() {
-  byId("file").onchange = byId("file-for").onchange = () => byId("file").files[0] && score(byId("file").files[0]);
+  byId("file-for").onchange = takeChoices("file", score);
 }
 
 async function score(file) {
-  byId("large").hidden = file.size < large;
+  byId("large").hidden = !(file.size >= large); // a folder has no size
   const mine = ++last;
   const result = { parts: [], rows: 0, toCheck: 0, differ: 0, doubts: [], silent: new Map(), reasons: {} };
   fill("scored", el("p", { class: "muted" }, "Asking\u2026"));
   try {
-    const { csv: text, forms, mark, notes } = await read(file);
+    const { csv: text, forms, mark, notes, pictures } = await read(file);
     Object.assign(result, { notes: notes ?? [], parts: mark ? ["\ufeff"] : [] });
-    for (const [csv, done] of pieces(text)) {
-      const reply = await call("/consensus/table", { csv, forms, members: result.members, for: byId("file-for").value });
+    for (const [csv, done] of pieces(text, pictures && picturesAtOnce)) {
+      const theirs = pictures?.slice(result.rows, result.rows + picturesAtOnce);
+      const reply = await call("/consensus/table", { csv, forms, pictures: theirs, members: result.members, for: byId("file-for").value });
       if (mine !== last) return;
       if (reply.rows) add(result, reply);
       fill("scored", el("p", null, el("progress", { value: done, "aria-label": "Progress" }), ` ${rowCount(result.rows)}`));

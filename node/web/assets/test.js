@@ -1,6 +1,5 @@
 // How good the members are, on a file with right answers.
-import { call } from "./api.js";
-import { read } from "./csv.js";
+import { send, takeChoices } from "./csv.js";
 import { addLabels, banner, bar, byId, count, el, fill, line, percent, rowCount, sentence, table, tag, warnings } from "./dom.js";
 import { otherNotes, scoreboard } from "./scoreboard.js";
 
@@ -9,20 +8,18 @@ let last = 0; // question; an older one is no longer shown
 /** makeTestBox measures the members with the file that people choose, or drop on the field. */
 export function makeTestBox(card) {
   byId("column").placeholder = card.target ?? "";
-  byId("test").onchange = byId("column").onchange = byId("test-for").onchange = () => measure(byId("test").files[0], byId("column").value);
+  byId("column").onchange = byId("test-for").onchange = takeChoices("test", measure);
 }
 
-async function measure(file, label) {
-  if (!file) return;
+async function measure(file) {
   const mine = ++last;
   fill("tested", el("p", { class: "muted" }, "Asking\u2026"));
   try {
-    const { csv, notes = [] } = await read(file);
-    const reply = await call("/evaluate", { csv, label, for: byId("test-for").value });
+    const reply = await send("/evaluate", file, `?${new URLSearchParams({ label: byId("column").value, for: byId("test-for").value })}`);
     if (mine !== last) return;
     fill("tested",
       scoreboard(reply),
-      banner(warnings([...notes, ...otherNotes(reply)])),
+      banner(warnings(otherNotes(reply))),
       !reply.joint.number && reply.joint.counted > 0 && pictures(reply));
   } catch (problem) {
     if (mine === last) fill("tested", el("p", { class: "banner bad", role: "alert" }, sentence(problem.message)));

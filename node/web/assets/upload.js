@@ -96,7 +96,7 @@ export async function upload(chosen, outcome) {
  * asForm leaves out what people don't see in their folder, such as .DS_Store.
  * @param {[string, File][]} files
  */
-function asForm(files) {
+export function asForm(files) {
   const visible = files.filter(([path]) => !/(^|\/)\./.test(path)), form = new FormData();
   if (!visible.length) throw new Error("This folder is empty.");
   for (const [path, file] of visible) form.append(path, file);
