@@ -294,8 +294,16 @@ func TestOnlyThisMachineChangesANode(t *testing.T) {
 		}
 	}
 	for _, header := range [][]string{
-		{"Host", "ana.test"}, {"Host", "localhost.ana.test"}, {"Origin", "http://ana.test"}, {"Origin", "http://localhost:1"}, {"Origin", "null"},
-		{"Forwarded", "for=a"}, {"X-Forwarded-For", "127.0.0.1"}, {"X-Real-IP", "127.0.0.1"}, {"CF-Ray", "1"}, {"Via", "1.1 a"},
+		{"Host", "ana.test"},
+		{"Host", "localhost.ana.test"},
+		{"Origin", "http://ana.test"},
+		{"Origin", "http://localhost:1"},
+		{"Origin", "null"},
+		{"Forwarded", "for=a"},
+		{"X-Forwarded-For", "127.0.0.1"},
+		{"X-Real-IP", "127.0.0.1"},
+		{"CF-Ray", "1"},
+		{"Via", "1.1 a"},
 	} {
 		refused(l, header...)
 	}
