@@ -80,7 +80,7 @@ export function know({ columns: known, others = [], choice = false }) {
 
 /** foldFields keeps a long form as short as the screen, until people ask for all of it. */
 function foldFields() {
-  const fit = byId("fields").classList.contains("roomy") ? 6 : 12;
+  const fit = byId("fields").classList.contains("roomy") ? 6 : 8;
   const isFolded = !showsAll && columns.length > fit + 4;
   inputs.forEach((field, i) => { field.parentElement.hidden = isFolded && i >= fit; });
   Object.assign(byId("all-fields"), { hidden: !isFolded, textContent: `Show all ${columns.length} columns` });

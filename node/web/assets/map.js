@@ -135,17 +135,17 @@ function draw(map) {
   ].filter(Boolean);
   const little = 0.5 / voters.length;
   const varies = leaderNames.length > 0 && new Set(leaders).size > 1; // else a map of the leaders would have one colour
-  const note = weights.flat().some((weight) => weight < little) ? "Pale: its vote counts little there" : leaders.every((k) => k < 0) && "All count about the same";
+  const note = weights.flat().some((weight) => weight < little) ? "Faded: its vote counts little there" : leaders.every((k) => k < 0) && "All count about the same";
   const each = voters.length > 1 && el("figure", null, caption("What each says", note),
     el("div", { class: voters.length > 6 ? "smalls many" : "smalls" }, voters.slice(0, mostMembers).map((vote) => el("div", null, member(vote.name),
       plot(vote.name, layerOf(vote), kinds, (i) => little - vote.weights[i])))));
   const title = votes.length > 1 ? "What we say" : "What it says";
 
   fill("map-area",
-    el("figure", null, caption(rest.checked ? title : `${title} from two columns`, results.some((_, i) => split(i) > 0) && "Pale: we disagree"),
+    el("figure", null, caption(rest.checked ? title : `${title} from two columns`, results.some((_, i) => split(i) > 0) && "Faded: we disagree"),
       large("say", plot(title, joint, kinds, split), names(joint.points, kinds), map, tell),
       legend(kinds.filter((_, k) => joint.points.includes(k)), !classes?.length)),
-    !varies ? each : el("figure", null, caption("Who counts most", leaders.includes(-1) && "Pale: all count the same"),
+    !varies ? each : el("figure", null, caption("Who counts most", leaders.includes(-1) && "Faded: all count the same"),
       large("who", plot("Who counts most", heaviest, team, even), leaderNames, map, tell)));
   byId("each").hidden = !varies;
   fill("each-area", varies && each);
