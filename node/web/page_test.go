@@ -39,6 +39,7 @@ var (
 func TestMain(m *testing.M) {
 	m.Run()
 	stopBrowser()
+	os.RemoveAll(programs) // if there is one
 }
 
 func startBrowser(t *testing.T) {
@@ -136,9 +137,25 @@ func (p *page) drop(text string) { p.t.Helper(); p.dropPath(p.file(text)) }
 
 func (p *page) dropPath(path string) {
 	p.t.Helper()
-	data := &input.DragData{Items: []*input.DragDataItem{}, Files: []string{path}, DragOperationsMask: 1}
+	p.dropAt(10, 10, path)
+}
+
+// dropOn lets files or folders fall on an element.
+func (p *page) dropOn(element string, paths ...string) {
+	p.t.Helper()
+	var x, y float64
+	p.eval(fmt.Sprintf(`document.querySelector(%q).scrollIntoView()`, element))
+	if _, err := fmt.Sscan(p.eval(fmt.Sprintf(`(({x, y}) => x + " " + y)(document.querySelector(%q).getBoundingClientRect())`, element)), &x, &y); err != nil {
+		p.t.Fatal(err)
+	}
+	p.dropAt(x+20, y+20, paths...)
+}
+
+func (p *page) dropAt(x, y float64, paths ...string) {
+	p.t.Helper()
+	data := &input.DragData{Items: []*input.DragDataItem{}, Files: paths, DragOperationsMask: 1}
 	for _, step := range []input.DispatchDragEventType{input.DispatchDragEventTypeDragEnter, input.DispatchDragEventTypeDragOver, input.DispatchDragEventTypeDrop} {
-		if _, err := chromedp.Call(p.ctx, input.DispatchDragEvent, input.DispatchDragEventParams{Type: step, X: 10, Y: 10, Data: data}); err != nil {
+		if _, err := chromedp.Call(p.ctx, input.DispatchDragEvent, input.DispatchDragEventParams{Type: step, X: x, Y: y, Data: data}); err != nil {
 			p.t.Fatal(err)
 		}
 	}
@@ -210,9 +227,7 @@ func (p *page) pick(list, value string) {
 func (p *page) paste(property string) string {
 	p.t.Helper()
 	p.eval(`document.onpaste = (event) => { window.pasted = event.clipboardData.` + property + `; }`)
-	if _, err := chromedp.Call(p.ctx, input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: "keyDown", Commands: []string{"paste"}}); err != nil {
-		p.t.Fatal(err)
-	}
+	p.pasteHere()
 	p.wait("window.pasted")
 	return p.eval("window.pasted")
 }

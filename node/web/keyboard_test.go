@@ -1,0 +1,116 @@
+package web_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/chromedp/cdproto/dom"
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/cdproto/input"
+	cdppage "github.com/chromedp/cdproto/page"
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+)
+
+// hasFocus is JavaScript.
+func hasFocus(element string) string {
+	return fmt.Sprintf(`document.activeElement.matches(%q)`, element)
+}
+
+// keepInFront makes a page behave as if it were alone on a screen, also when other tabs open.
+func (p *page) keepInFront() {
+	p.t.Helper()
+	if _, err := chromedp.Call(p.ctx, emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true}); err != nil {
+		p.t.Fatal(err)
+	}
+}
+
+func (p *page) keys(keys string) { p.t.Helper(); p.do(chromedp.KeyEvent(keys)) }
+
+// repeat presses a key until a condition in JavaScript holds.
+func (p *page) repeat(key, condition string) {
+	p.t.Helper()
+	for presses := 0; p.eval(condition) != "true"; presses++ {
+		if presses == 100 {
+			p.t.Fatalf("the key %q does not lead to %s; the page says: %s", key, condition, p.eval("document.body.innerText"))
+		}
+		p.keys(key)
+	}
+}
+
+// press goes to an element with Tab, and presses keys there.
+func (p *page) press(element, keys string) {
+	p.t.Helper()
+	p.wait(fmt.Sprintf(`document.querySelector(%q)?.checkVisibility()`, element))
+	p.repeat(kb.Tab, hasFocus(element))
+	p.keys(keys)
+}
+
+// arrowTo chooses a value from a list with the arrow keys.
+func (p *page) arrowTo(list, value string) {
+	p.t.Helper()
+	p.press(list, kb.Home)
+	p.repeat(kb.ArrowDown, fmt.Sprintf(`document.activeElement.value === %q`, value))
+}
+
+// openTab goes to a part of the page with the arrow keys.
+func (p *page) openTab(tab string) {
+	p.t.Helper()
+	p.press(`#tabs [aria-selected="true"]`, kb.Home)
+	p.repeat(kb.ArrowRight, hasFocus(tab))
+}
+
+// pasteHere is Ctrl+V.
+func (p *page) pasteHere() {
+	p.t.Helper()
+	if _, err := chromedp.Call(p.ctx, input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: "keyDown", Commands: []string{"paste"}}); err != nil {
+		p.t.Fatal(err)
+	}
+}
+
+// pressAndChoose presses a button, and chooses a file or a folder in the window that it opens.
+func (p *page) pressAndChoose(button, path string) {
+	p.t.Helper()
+	opened := make(chan *cdppage.EventFileChooserOpened, 1)
+	if err := chromedp.Listen(p.ctx, func(event any) {
+		if e, ok := event.(*cdppage.EventFileChooserOpened); ok && len(opened) == 0 {
+			opened <- e
+		}
+	}); err != nil {
+		p.t.Fatal(err)
+	}
+	if _, err := chromedp.Call(p.ctx, cdppage.SetInterceptFileChooserDialog, cdppage.SetInterceptFileChooserDialogParams{Enabled: true}); err != nil {
+		p.t.Fatal(err)
+	}
+	p.press(button, kb.Enter)
+	select {
+	case e := <-opened:
+		if _, err := chromedp.Call(p.ctx, dom.SetFileInputFiles, dom.SetFileInputFilesParams{Files: []string{path}, BackendNodeID: e.BackendNodeID}); err != nil {
+			p.t.Fatal(err)
+		}
+	case <-p.ctx.Done():
+		p.t.Fatalf("%s opens no window to choose a file", button)
+	}
+}
+
+// look checks that a step fits the width of a laptop and of a phone. If CAUCUS_SCREENSHOTS names a folder, it
+// saves a picture of both there.
+func (p *page) look(step string) {
+	p.t.Helper()
+	for _, size := range [][2]int64{{390, 844}, {1280, 720}} {
+		p.do(chromedp.EmulateViewport(size[0], size[1]))
+		p.holds(`document.documentElement.scrollWidth <= innerWidth`)
+		folder := os.Getenv("CAUCUS_SCREENSHOTS")
+		if folder == "" {
+			continue
+		}
+		picture, err := chromedp.Run(p.ctx, chromedp.FullScreenshot(100))
+		if err == nil {
+			err = os.WriteFile(filepath.Join(folder, fmt.Sprintf("%s-%d.png", step, size[0])), picture, 0o600)
+		}
+		if err != nil {
+			p.t.Fatal(err)
+		}
+	}
+}

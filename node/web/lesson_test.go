@@ -1,0 +1,179 @@
+package web_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp/kb"
+)
+
+func TestALessonWithATableAndTheKeyboardAlone(t *testing.T) {
+	teacher, ana, bo := newPerson(t), newPerson(t), newPerson(t)
+	teacher.ready()
+	teacher.look("table-1-welcome")
+	teacher.press("#welcome-data", kb.Enter)
+	teacher.look("table-2-my-node")
+	teacher.pressAndChoose("#data-table", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()))
+	teacher.wait(hasFocus("#preview-title"))
+	teacher.see("#preview-rows tbody", "Passenger 1")
+	teacher.see("#preview-stays", "stays on this machine")
+	teacher.arrowTo("#preview-label", "Survived")
+	teacher.see("#preview-rows th.predicted", "Survived")
+	teacher.press(`[aria-label="Leave out Boat"]`, " ") // it tells who has survived
+	teacher.see("#preview-rows th.dropped", "Boat")
+	teacher.holds(hasFocus(`[aria-label="Leave out Boat"]:checked`))
+	teacher.look("table-3-first-rows")
+	teacher.press("#learn", kb.Enter)
+	teacher.seeAfterReload("predicts Survived")
+	teacher.wait(hasFocus("#data-outcome"))
+	teacher.see("#data-outcome code", "--drop Boat")
+	teacher.see("#model-about", "accuracy")
+	teacher.see("#data-now .notes", "Name")
+	teacher.look("table-4-learnt")
+
+	teacher.press("#team-hand-out input", " ")
+	teacher.wait(hasFocus("#team-hand-out-invite"))
+	teacher.see("#team-hand-out-outcome code", "--hand-out")
+	teacher.holds(`!document.getElementById("data-now").textContent.includes("stays on this machine")`)
+	teacher.look("table-5-handed-out")
+	teacher.copyInvitation()
+
+	for name, student := range map[string]*person{"ana": ana, "bo": bo} {
+		student.join("#welcome-join", name)
+		student.seeAfterReload(name + " predicts Survived")
+		student.wait(hasFocus("#data-outcome"))
+		student.see("#data-outcome", "has arrived")
+	}
+	ana.see("#model-place", "Place 1 of 3") // all have the same model
+	ana.look("table-7-joined")
+	teacher.openTab("#to-test")
+	teacher.wait(boardHas("ana", "auto"))
+
+	ana.arrowTo("#kind", "tree")
+	ana.press("#param-max_depth", "1"+kb.Enter) // too simple for these passengers
+	ana.see("#model-outcome code", "--params max_depth=1")
+	ana.see("#model-place", "Place 3 of 3")
+	ana.look("table-8-other-model")
+	teacher.wait(boardHas("ana", "tree"))
+	teacher.look("table-9-board")
+
+	bo.openTab("#to-privacy")
+	bo.press("#switch-lend input", " ")
+	bo.see("#switch-lend-outcome code", "--lend")
+	bo.holds(hasFocus("#switch-lend input:checked"))
+	bo.look("table-10-switches")
+
+	nextDay(t, teacher, ana, bo)
+	teacher.wait(`document.querySelector("#switch-hand-out input")?.checked`)
+	teacher.see("#data-now", "ship.csv")
+	ana.see("#node", "ana predicts Survived")
+	ana.wait(`document.getElementById("param-max_depth")?.value === "1"`)
+	bo.see("#node", "bo predicts Survived")
+	bo.wait(`document.querySelector("#switch-lend input")?.checked`)
+	ana.see("#model-place", "Place 3 of 3")
+}
+
+func TestALessonWithPicturesAndTheKeyboardAlone(t *testing.T) {
+	teacher, ana, bo := newPerson(t), newPerson(t), newPerson(t)
+	for i, p := range []*person{teacher, ana, bo} {
+		p.press("#welcome-data", kb.Enter)
+		p.pressAndChoose("#data-folder", skies(t, "photos", 10, 2*i))
+		p.wait(hasFocus("#preview-title"))
+		p.see("#preview-pictures", "night10")
+		p.look("pictures-1-labels")
+		p.press("#learn", kb.Enter)
+		p.seeAfterReload("predicts label")
+		p.wait(hasFocus("#data-outcome"))
+	}
+	teacher.pressAndChoose("#test-folder", skies(t, "exam", 10, 7))
+	teacher.see("#test-outcome code", "--test")
+	teacher.see("#uploads", "exam")
+	teacher.look("pictures-2-test")
+	teacher.press("#invite", "")
+	teacher.copyInvitation()
+
+	for name, student := range map[string]*person{"ana": ana, "bo": bo} {
+		student.join("#team-join", name)
+		student.see("#team-outcome", "You are in the team")
+		student.see("#node", name)
+		student.see("#data-now", "stays on this machine")
+	}
+	ana.see("#model-place", "of 3")
+	ana.look("pictures-3-joined")
+	teacher.openTab("#to-test")
+	ana.arrowTo("#kind", "knn")
+	ana.press("#param-n_neighbors", "3"+kb.Enter)
+	ana.see("#model-place", "knn")
+	teacher.wait(boardHas("ana", "knn"))
+	teacher.look("pictures-4-board")
+
+	nextDay(t, teacher, ana, bo)
+	teacher.see("#test-now", "exam")
+	ana.see("#node", "ana predicts label")
+	ana.wait(`document.getElementById("param-n_neighbors")?.value === "3"`)
+	bo.see("#node", "bo predicts label")
+	bo.see("#model-place", "of 3")
+}
+
+// copyInvitation presses the button that has the focus, which copies the line, and closes what it opens.
+func (p *person) copyInvitation() {
+	p.t.Helper()
+	p.keys(kb.Enter)
+	p.see("#invite-line button", "Copied")
+	p.press("#invitation form button", kb.Enter)
+}
+
+// join pastes the line that was copied.
+func (p *person) join(button, name string) {
+	p.t.Helper()
+	p.press(button, kb.Enter)
+	p.wait(hasFocus("#join-line"))
+	p.pasteHere()
+	p.press("#join-name", name)
+	p.look("table-6-join")
+	p.keys(kb.Enter)
+}
+
+// boardHas is JavaScript: the board shows a member with this model.
+func boardHas(name, model string) string {
+	return fmt.Sprintf(`[...document.querySelectorAll("#ranking li")].some(({innerText}) => innerText.includes(%q) && innerText.includes(%q))`, name, model)
+}
+
+// passengers makes up a table in which women survive unless they are in the third class, and so do children.
+func passengers() string {
+	random := rand.New(rand.NewPCG(1, 1))
+	var table strings.Builder
+	table.WriteString("Name,Survived,Pclass,Sex,Age,Fare,Boat,Embarked\n")
+	for i := range 300 {
+		class, sex, age := 1+random.IntN(3), []string{"female", "male"}[random.IntN(2)], 1+random.IntN(60)
+		survived, boat := 0, "none"
+		if (sex == "female" && class < 3 || age < 15) != (random.IntN(20) == 0) {
+			survived, boat = 1, "ABCD"[i%4:][:1]
+		}
+		fmt.Fprintf(&table, "Passenger %d,%d,%d,%s,%d,%.2f,%s,%c\n", i+1, survived, class, sex, age, (10+80*random.Float64())/float64(class), boat, "SCQ"[random.IntN(3)])
+	}
+	return table.String()
+}
+
+// skies makes a folder with so many dark and so many light pictures. They are all lighter by shift.
+func skies(t *testing.T, name string, count, shift int) string {
+	folder := filepath.Join(t.TempDir(), name)
+	for i := range count {
+		write(t, filepath.Join(folder, "night", fmt.Sprint(i, ".png")), shade(t, uint8(shift+i*80/count), 40))
+		write(t, filepath.Join(folder, "day", fmt.Sprint(i, ".png")), shade(t, uint8(shift+160+i*80/count), 40))
+	}
+	return folder
+}
+
+func write(t *testing.T, path, content string) string {
+	t.Helper()
+	os.MkdirAll(filepath.Dir(path), 0o700) // else the next line fails
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}

@@ -1,0 +1,129 @@
+package web_test
+
+import (
+	"bufio"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+)
+
+// programs is the folder with caucus: only the real program can change its node. TestMain deletes it.
+var programs string
+
+var build = sync.OnceValue(func() error {
+	folder, err := os.MkdirTemp("", "caucus-web")
+	if err != nil {
+		return err
+	}
+	programs = folder
+	if out, err := exec.Command("go", "build", "-race=false", "-o", programs, "caucus/cmd/caucus").CombinedOutput(); err != nil {
+		return fmt.Errorf("%w: %s", err, out)
+	}
+	return nil
+})
+
+// A person has a computer on which "caucus serve" runs, and its page.
+type person struct {
+	*page
+	home string
+	stop func()
+}
+
+func newPerson(t *testing.T) *person {
+	t.Helper()
+	if chromium == nil {
+		startBrowser(t)
+	}
+	if err := build(); err != nil {
+		t.Fatal(err)
+	}
+	p := &person{home: t.TempDir()}
+	p.serve(t)
+	return p
+}
+
+// serve starts the node, with no setting but where it listens, and opens the link that it prints.
+func (p *person) serve(t *testing.T) {
+	t.Helper()
+	cmd := exec.Command(filepath.Join(programs, "caucus"), "serve")
+	cmd.Dir = p.home
+	cmd.Env = append(os.Environ(), "PATH="+programs, "HOME="+p.home, "CAUCUS_STATE_DIR="+p.home, "CAUCUS_LISTEN=127.0.0.1:0", "CAUCUS_NEARBY=false")
+	out, err := cmd.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd.Stderr = cmd.Stdout
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	var terminal strings.Builder
+	links, ended := make(chan string, 1), make(chan struct{})
+	go func() {
+		defer close(ended)
+		for lines := bufio.NewScanner(out); lines.Scan(); {
+			fmt.Fprintln(&terminal, lines.Text())
+			if link := pageLink.FindString(lines.Text()); link != "" && len(links) == 0 {
+				links <- link
+			}
+		}
+	}()
+	p.stop = sync.OnceFunc(func() {
+		if runtime.GOOS == "windows" {
+			cmd.Process.Kill()
+		}
+		cmd.Process.Signal(os.Interrupt)
+		<-ended
+		cmd.Wait()
+		if t.Failed() {
+			t.Logf("the terminal says:\n%s", &terminal)
+		}
+	})
+	t.Cleanup(p.stop)
+	select {
+	case link := <-links:
+		p.page = open(t, link)
+		p.keepInFront()
+	case <-ended:
+		t.Fatal("the node has ended")
+	case <-time.After(patience):
+		t.Fatal("the node prints no link to its page")
+	}
+}
+
+var pageLink = regexp.MustCompile(`http://\S+#password=\S+`)
+
+// nextDay stops all nodes, and starts them again.
+func nextDay(t *testing.T, people ...*person) {
+	t.Helper()
+	for _, p := range people {
+		p.clean()
+		p.do(chromedp.Navigate("about:blank"))
+	}
+	for _, p := range people {
+		p.stop()
+	}
+	for _, p := range people {
+		p.serve(t)
+	}
+}
+
+// seeAfterReload waits until the top of the page says what the node now predicts. For that, it is loaded again.
+func (p *person) seeAfterReload(text string) {
+	p.t.Helper()
+	condition := fmt.Sprintf(`document.getElementById("node")?.textContent.includes(%q)`, text)
+	for end := time.Now().Add(patience); time.Now().Before(end); { // each try fails while the page loads
+		if _, err := chromedp.Run(p.ctx, chromedp.Poll[any](condition, chromedp.WithPollingTimeout(patience))); err == nil {
+			return
+		}
+	}
+	p.t.Fatalf("the page is not loaded again with %q; it says: %s", text, p.eval("document.body.innerText"))
+}

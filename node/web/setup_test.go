@@ -1,0 +1,105 @@
+package web_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp/kb"
+
+	"caucus/ml/dataset"
+)
+
+func TestWhatIsDroppedBecomesTheDataOrTheTest(t *testing.T) {
+	p := newPerson(t)
+	p.see("#welcome", "Use my own data")
+	folder := skies(t, "photos", 120, 0) // a browser lists 100 files at a time
+	write(t, filepath.Join(folder, ".DS_Store"), "not a picture")
+	p.dropOn("#welcome", folder)
+	p.see("#preview-count", "240 pictures")
+	p.dropOn("#preview", filepath.Join(folder, "day"), filepath.Join(folder, "night"))
+	p.see("#preview-title", "pictures")
+	p.see("#preview-pictures", "day120")
+
+	const evil = "<img src=x onerror=alert(1)>, or not"
+	table := strings.Replace(passengers(), "Fare", `"`+evil+`"`, 1)
+	p.dropOn("#preview", write(t, filepath.Join(t.TempDir(), "100% #1 ship?.csv"), table))
+	p.see("#data-outcome", "cannot be the name")
+	p.dropOn("#my-data", write(t, filepath.Join(t.TempDir(), "100% #1 ship.csv"), table))
+	p.see("#preview-rows", evil)
+	p.press("#drop-5", " ")
+	p.see("#preview-rows th.dropped", evil)
+	p.click("#learn")
+	p.seeAfterReload("predicts Survived")
+	p.holds(`!document.getElementById("fields").textContent.includes("onerror")`)
+
+	p.wait(hasFocus("#data-outcome"))
+	p.dropOn("#my-test", write(t, filepath.Join(t.TempDir(), "exam.csv"), table))
+	p.see("#test-now", "exam.csv")
+	p.see("#data-now", "100% #1 ship.csv")
+	p.see("#uploads li:last-child", "kB")
+	p.press(`[aria-label="Delete pictures"]`, kb.Enter)
+	p.see("#uploads-outcome", "pictures is deleted")
+	p.holds(`document.querySelectorAll("#uploads li").length === 3 && document.querySelectorAll("#uploads button").length === 2`)
+}
+
+func TestARefusedChangeSaysWhyAndChangesNothing(t *testing.T) {
+	p := newPerson(t)
+	p.click("#welcome-join")
+	p.enter("#join-line", "hello"+kb.Enter)
+	p.see("#join-outcome .bad", "hello")
+	p.look("refused-1-join")
+	p.keys(kb.Escape)
+	p.holds(hasFocus("#welcome-join"))
+
+	p.openTab("#to-setup")
+	p.press("#param-n_neighbors", "many"+kb.Enter)
+	p.see("#model-outcome .bad", "n_neighbors")
+	p.holds(hasFocus("#param-n_neighbors") + ` && document.activeElement.value === "many"`)
+	p.dropOn("#my-data", write(t, filepath.Join(t.TempDir(), "short.csv"), "size,kind\n1,\n2,\n3,\n"))
+	p.arrowTo("#preview-label", "kind")
+	p.see("#preview-problem .bad", "kind")
+	p.look("refused-2-table")
+
+	p.openTab("#to-privacy")
+	p.press("#switch-hand-out input", " ")
+	p.see("#switch-hand-out-outcome .bad", "table of your own")
+	p.holds(hasFocus("#switch-hand-out input:not(:checked)"))
+	p.look("refused-3-switch")
+}
+
+func TestAnotherTableAsksFirstAndIsNotHandedOut(t *testing.T) {
+	teacher, ana := newPerson(t), newPerson(t)
+	teacher.see("#welcome", "Use my own data")
+	teacher.dropOn("#welcome", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()))
+	teacher.click("#learn")
+	teacher.seeAfterReload("predicts Survived")
+	teacher.click("#team-hand-out input")
+	teacher.wait(hasFocus("#team-hand-out-invite"))
+	teacher.copyInvitation()
+	ana.join("#welcome-join", "ana")
+	teacher.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
+
+	teacher.dropOn("#my-data", write(t, filepath.Join(t.TempDir(), "secret.csv"), "pay,kind\n"+strings.Repeat("1,low\n2,low\n8,high\n9,high\n", 10)))
+	teacher.see("#preview-stays", "stays on this machine")
+	teacher.press("#learn", kb.Enter)
+	teacher.see("#confirm", "ana")
+	teacher.look("refused-4-question")
+	teacher.keys(kb.Enter) // the safe answer has the focus
+	teacher.wait(`!document.getElementById("confirm") && ` + hasFocus("#learn"))
+	teacher.see("#data-now", "ship.csv")
+
+	teacher.keys(kb.Enter)
+	teacher.press("#confirm .primary", kb.Enter)
+	teacher.seeAfterReload("predicts kind")
+	teacher.see("#data-now", "stays on this machine")
+	teacher.holds(`!document.querySelector("#switch-hand-out input").checked`)
+}
+
+func TestANodeThatCannotBeChangedSaysWhy(t *testing.T) {
+	p := open(t, startNodes(t, dataset.Iris(), 1)[0].PageLink())
+	p.click("#to-setup")
+	p.see("#setup-tab", "A program has started this node")
+	p.holds(`document.getElementById("welcome").hidden && document.getElementById("switches").hidden`)
+	p.clean()
+}
