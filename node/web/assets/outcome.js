@@ -38,7 +38,7 @@ export function showProgress(id, what, part) {
  * @param {unknown} problem
  */
 export function showProblem(id, problem) {
-  fill(id, message("bad", sentence(problem instanceof Error ? problem.message : String(problem))));
+  fill(id, message("bad", problem instanceof Error ? problem.message : String(problem)));
   byId(id).scrollIntoView({ block: "nearest" });
 }
 
@@ -70,11 +70,17 @@ export function showLastDone() {
  */
 export const message = (level, text) => el("div", { class: `banner ${level}` },
   el("span", { class: "icon", "aria-hidden": "true" }, level === "good" ? "\u2713" : "!"),
-  el("div", null, el("p", null, prose(text))));
+  el("div", null, text.split("\n").map((line) => el("p", null, prose(capitalised(line))))));
 
 /**
- * noteList shows the notes of the terminal. They may end with a command, so they get no full stop.
+ * noteList shows the notes of the terminal.
  * @param {string[] | null} notes
  */
 export const noteList = (notes) => Boolean(notes?.length) && el("ul", { class: "notes muted small", "aria-label": "Notes" },
-  notes?.map((note) => el("li", null, note.slice(0, 1).toUpperCase(), note.slice(1))));
+  notes?.map((note) => el("li", null, capitalised(note))));
+
+/**
+ * capitalised begins a text of the node as a sentence. It may end with a command, so it gets no full stop.
+ * @param {string} text
+ */
+export const capitalised = (text) => sentence(text).slice(0, text.length);

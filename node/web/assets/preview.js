@@ -1,6 +1,6 @@
 // An upload as Caucus reads it. Here people choose the column to predict, and what to leave out.
 import { call } from "./api.js";
-import { byId, count, el, fill, rowCount, sentence, share } from "./dom.js";
+import { byId, count, el, fill, rowCount, share } from "./dom.js";
 import { clearOutcome, message, noteList, outcome, showProblem, showProgress } from "./outcome.js";
 import { change } from "./settings.js";
 import { pathOf } from "./upload.js";
@@ -33,7 +33,11 @@ let opener;
 const label = el("select", { id: "preview-label", onchange: () => read({ label: label.value, as: "", drop: reading.drop.filter((name) => name !== label.value) }) });
 const as = el("select", { id: "preview-as", onchange: () => read({ as: as.value }) },
   el("option", { value: "" }, "Caucus decides"), el("option", { value: "labels" }, "Labels"), el("option", { value: "number" }, "A number"));
-const sheet = el("input", { id: "preview-sheet", placeholder: "The first one", onchange: () => read({ sheet: sheet.value, label: "", drop: [] }) });
+const sheet = el("input", { id: "preview-sheet", placeholder: "The first one", onchange: readSheet, onkeydown: (/** @type {KeyboardEvent} */ event) => {
+  if (event.key !== "Enter") return;
+  event.preventDefault(); // people want to see the sheet, and not yet learn from it
+  readSheet();
+} });
 
 /** previewPart makes the part of the page. While it shows, the others of its tab are hidden. */
 export const previewPart = () => el("section", { id: "preview", hidden: true, "aria-labelledby": "preview-title" },
@@ -109,6 +113,10 @@ async function read(choice, problems = "preview-outcome") {
   }
 }
 
+function readSheet() {
+  if (sheet.value !== reading.sheet) read({ sheet: sheet.value, label: "", drop: [] });
+}
+
 /**
  * quoted writes a name as in a line of CSV.
  * @param {string} name
@@ -137,7 +145,7 @@ function show(preview) {
   fill("preview-pictures", preview.pictures && labels.map(({ name, rows }) =>
     el("li", null, el("span", { class: "whole" }, name), share(rows / most, "accent", count(rows)))));
   fill("preview-notes", noteList(preview.notes));
-  fill("preview-problem", preview.problem && message("bad", sentence(preview.problem)));
+  fill("preview-problem", preview.problem && message("bad", preview.problem));
   clearOutcome("preview-outcome");
 }
 

@@ -1,7 +1,7 @@
 // The settings of the node: one place reads them, changes them, and tells the parts of the page.
 import { call, patch } from "./api.js";
-import { el, sentence } from "./dom.js";
-import { clearOutcome, showDone, showProblem, showProgress } from "./outcome.js";
+import { el, keepNames, sentence } from "./dom.js";
+import { capitalised, clearOutcome, showDone, showProblem, showProgress } from "./outcome.js";
 
 /**
  * These types are those of node/api/settings.go.
@@ -51,6 +51,7 @@ export async function refresh() {
   const now = JSON.stringify([{ ...setup, progress: undefined }, uploads]);
   if (mine !== requests || now === shown) return;
   shown = now;
+  keepNames(uploads);
   for (const watcher of watchers) watcher(setup, uploads);
 }
 
@@ -106,7 +107,7 @@ async function send(path, settings, outcome) {
     /** @type {Partial<Setup>} */
     const { progress } = await call("/settings").catch(() => ({})); // the node is away for a moment when it starts again
     if (!isWaiting) return;
-    showProgress(outcome, progress ? sentence(progress.what).slice(0, -1) : waiting, progress?.part);
+    showProgress(outcome, progress ? capitalised(progress.what) : waiting, progress?.part);
     timer = setTimeout(look, pause);
   };
   let timer = setTimeout(look, pause);
