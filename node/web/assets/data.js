@@ -55,7 +55,7 @@ function show(setup, uploads) {
     noteList(setup.notes),
     el("div", { class: "actions" },
       el("button", { id: "data-ask", class: setup.taken || settings["hand-out"] ? "chip" : "primary", onclick: goToQuestion }, "Ask a question"),
-      uploads.some(({ name }) => name === data) && el("button", { id: "data-edit", class: "chip", onclick: () => openPreview(data, settings) }, "Look at it"),
+      uploads.some(({ name }) => name === data) && el("button", { id: "data-edit", class: "chip", onclick: () => openPreview(data, settings) }, "Choose columns"),
       el("button", { id: "data-other", class: "chip", onclick: offerData }, "Use other data"),
       !setup.taken && el("button", { id: "data-stop", class: "chip", onclick: stop }, "Stop using it")));
 }

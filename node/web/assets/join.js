@@ -15,7 +15,7 @@ const dialog = el("dialog", { id: "joining", class: "narrow", "aria-labelledby":
     el("label", { class: "above" }, "Your name, as the others will see it", name),
     el("div", { class: "actions" },
       el("button", { id: "join-now", class: "primary" }, "Join"),
-      el("button", { type: "button", onclick: () => dialog.close() }, "Cancel")),
+      el("button", { type: "button", class: "cancel", onclick: () => dialog.close() }, "Cancel")),
     outcome("join-outcome")));
 
 export function teamPart() {

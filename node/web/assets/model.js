@@ -51,7 +51,7 @@ function train(event) {
   event.preventDefault();
   const typed = Array.from(byId("params").querySelectorAll("input"), ({ name, value }) => [name, value.trim()]);
   const model = kind.value, params = Object.fromEntries(typed.filter(([, value]) => value));
-  change({ model, params }, "model-outcome", () => ({ outcome: "model-outcome", text: `Your model is now ${model}.` }));
+  change({ model, params }, "model-outcome", ({ about }) => ({ outcome: "model-outcome", text: `Your model is now ${model}.`, spoken: about?.[0] }));
 }
 
 /** @param {import("./board.js").Board | null} board */

@@ -5,6 +5,7 @@ import { byId, copyBox, el, fill, prose, sentence } from "./dom.js";
  * @typedef {object} Done
  * @property {string} outcome the id of the element that says it
  * @property {string} text
+ * @property {string} [spoken] more for screen readers: what others see beside it
  * @property {string} [focus] the id of the next step
  */
 
@@ -50,11 +51,20 @@ export function showProblem(id, problem) {
 export function showDone(done, command) {
   sessionStorage.setItem("done", JSON.stringify([done, command]));
   for (const other of document.querySelectorAll(".outcome")) other.replaceChildren();
-  fill(done.outcome, message("good", done.text),
-    el("div", { class: "same small" }, el("p", { class: "muted" }, "The same in a terminal:"), copyBox(command)));
+  fill(done.outcome, message("good", done.text), done.spoken && el("p", { class: "visually-hidden" }, done.spoken), sameCommand(command));
   const hasLostFocus = document.activeElement === document.body || !document.activeElement?.getClientRects().length;
   if (done.focus || hasLostFocus) byId(done.focus ?? done.outcome).focus();
   byId(done.outcome).scrollIntoView({ block: "nearest" });
+}
+
+/**
+ * sameCommand shows a command whose flags don't break at their hyphens.
+ * @param {string} command
+ */
+function sameCommand(command) {
+  const box = copyBox(command);
+  box.querySelector("code").replaceChildren(...command.split(/(--[\w-]+)/).map((part, i) => (i % 2 ? el("span", null, part) : part)));
+  return el("div", { class: "same small" }, el("p", { class: "muted" }, "The same in a terminal:"), box);
 }
 
 /** showLastDone shows what was said before the page was loaded again, once. */
@@ -77,7 +87,7 @@ export const message = (level, text) => el("div", { class: `banner ${level}` },
  * @param {string[] | null} notes
  */
 export const noteList = (notes) => Boolean(notes?.length) && el("ul", { class: "notes muted small", "aria-label": "Notes" },
-  notes?.map((note) => el("li", null, capitalised(note))));
+  notes?.map((note) => el("li", null, prose(capitalised(note)))));
 
 /**
  * capitalised begins a text of the node as a sentence. It may end with a command, so it gets no full stop.

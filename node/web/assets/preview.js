@@ -30,7 +30,8 @@ let shownCells = ""; // the columns and first rows, as JSON
 /** @type {HTMLElement | undefined} */
 let opener;
 
-const label = el("select", { id: "preview-label", onchange: () => read({ label: label.value, as: "", drop: reading.drop.filter((name) => name !== label.value) }) });
+const label = el("select", { id: "preview-label", onchange: () =>
+  read({ label: label.value, as: "", drop: reading.drop.filter((name) => name !== label.value) }).then(revealLabel) });
 const as = el("select", { id: "preview-as", onchange: () => read({ as: as.value }) },
   el("option", { value: "" }, "Caucus decides"), el("option", { value: "labels" }, "Labels"), el("option", { value: "number" }, "A number"));
 const sheet = el("input", { id: "preview-sheet", placeholder: "The first one", onchange: readSheet, onkeydown: (/** @type {KeyboardEvent} */ event) => {
@@ -57,7 +58,7 @@ export const previewPart = () => el("section", { id: "preview", hidden: true, "a
     el("div", { id: "preview-problem", role: "status" }),
     el("div", { class: "actions" },
       el("button", { id: "learn", class: "primary" }, "Learn from it"),
-      el("button", { id: "preview-cancel", type: "button", onclick: cancel }, "Cancel"),
+      el("button", { type: "button", class: "cancel", onclick: cancel }, "Cancel"),
       el("span", { id: "preview-stays", class: "muted small" })),
     outcome("preview-outcome")));
 
@@ -74,13 +75,22 @@ export async function openPreview(name, settings) {
   if (byId("preview").hidden && document.activeElement instanceof HTMLElement) opener = document.activeElement;
   byId("preview").hidden = true;
   showProgress("data-outcome", `Reading ${name}`);
+  const named = reading.label;
   if (!await read({}, "data-outcome")) return;
+  if (reading.label !== named && !await read({}, "data-outcome")) return; // the notes of a guess tell how to name a column in a terminal
   clearOutcome("data-outcome");
   fill("preview-title", name);
   fill("preview-stays", whereItStays(reading), reading["hand-out"] === false && " Handing out will be switched off.");
   byId("preview").hidden = false;
   byId("preview-title").focus({ preventScroll: true });
   scrollTo(0, 0);
+  revealLabel();
+}
+
+/** revealLabel scrolls a wide table to the column to predict. */
+function revealLabel() {
+  const rows = byId("preview-rows"), head = rows.querySelector("th.predicted");
+  if (head instanceof HTMLElement) rows.scrollLeft = head.offsetLeft + head.offsetWidth - rows.clientWidth;
 }
 
 /**
@@ -173,7 +183,7 @@ function firstRows(columns, rows) {
 }
 
 /**
- * markColumns shows what becomes of each column. Only those that Caucus would use can be ticked.
+ * markColumns shows what becomes of each column. One that is not used can be ticked, too: else it would be handed out.
  * @param {string[]} columns
  * @param {string[]} unused
  */
@@ -195,9 +205,9 @@ function markColumns(columns, unused) {
 function learn(event) {
   event.preventDefault();
   const { data } = reading;
-  change(reading, "preview-outcome", () => {
+  change(reading, "preview-outcome", ({ about }) => {
     byId("preview").hidden = true;
-    return { outcome: "data-outcome", text: `Your model has learnt from ${data}.`, focus: "data-outcome" };
+    return { outcome: "data-outcome", text: `Your model has learnt from ${data}.`, spoken: about?.[0], focus: "data-outcome" };
   });
 }
 
