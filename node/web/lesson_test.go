@@ -26,6 +26,7 @@ func TestALessonWithATableAndTheKeyboardAlone(t *testing.T) {
 	teacher.press(`[aria-label="Leave out Boat"]`, " ") // it tells who has survived
 	teacher.see("#preview-rows th.dropped", "Boat")
 	teacher.holds(hasFocus(`[aria-label="Leave out Boat"]:checked`))
+	teacher.holds(`document.querySelector('th.unused [aria-label="Leave out Name"]').checkVisibility()`)
 	teacher.look("table-3-first-rows")
 	teacher.press("#learn", kb.Enter)
 	teacher.seeAfterReload("predicts Survived")

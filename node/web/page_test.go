@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -102,13 +103,15 @@ func (p *page) requests() []string {
 	return slices.Clone(p.urls)
 }
 
-// clean checks that the browser found nothing wrong with the page.
-func (p *page) clean() {
+// clean checks that the browser found nothing wrong with the page, but for problems that have an expected text.
+func (p *page) clean(expected ...string) {
 	p.t.Helper()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, problem := range p.problems {
-		p.t.Error(problem)
+		if !slices.ContainsFunc(expected, func(text string) bool { return strings.Contains(problem, text) }) {
+			p.t.Error(problem)
+		}
 	}
 }
 

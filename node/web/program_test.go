@@ -35,6 +35,7 @@ var build = sync.OnceValue(func() error {
 type person struct {
 	*page
 	home string
+	port string // teammates look for it at the same one the next day
 	stop func()
 }
 
@@ -46,7 +47,7 @@ func newPerson(t *testing.T) *person {
 	if err := build(); err != nil {
 		t.Fatal(err)
 	}
-	p := &person{home: t.TempDir()}
+	p := &person{home: t.TempDir(), port: "0"}
 	p.serve(t)
 	return p
 }
@@ -56,7 +57,7 @@ func (p *person) serve(t *testing.T) {
 	t.Helper()
 	cmd := exec.Command(filepath.Join(programs, "caucus"), "serve")
 	cmd.Dir = p.home
-	cmd.Env = append(os.Environ(), "PATH="+programs, "HOME="+p.home, "CAUCUS_STATE_DIR="+p.home, "CAUCUS_LISTEN=127.0.0.1:0", "CAUCUS_NEARBY=false")
+	cmd.Env = append(os.Environ(), "PATH="+programs, "HOME="+p.home, "CAUCUS_STATE_DIR="+p.home, "CAUCUS_LISTEN=127.0.0.1:"+p.port, "CAUCUS_NEARBY=false")
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -90,7 +91,7 @@ func (p *person) serve(t *testing.T) {
 	t.Cleanup(p.stop)
 	select {
 	case link := <-links:
-		p.page = open(t, link)
+		p.page, p.port = open(t, link), pageLink.FindStringSubmatch(link)[1]
 		p.keepInFront()
 	case <-ended:
 		t.Fatal("the node has ended")
@@ -99,16 +100,14 @@ func (p *person) serve(t *testing.T) {
 	}
 }
 
-var pageLink = regexp.MustCompile(`http://\S+#password=\S+`)
+var pageLink = regexp.MustCompile(`http://localhost:(\d+)/#password=\S+`)
 
 // nextDay stops all nodes, and starts them again.
 func nextDay(t *testing.T, people ...*person) {
 	t.Helper()
 	for _, p := range people {
-		p.clean()
+		p.clean("net::ERR_") // each change has cut the connection
 		p.do(chromedp.Navigate("about:blank"))
-	}
-	for _, p := range people {
 		p.stop()
 	}
 	for _, p := range people {
