@@ -71,7 +71,7 @@ func (t *Reader) openParts(folder string) error {
 func (t *Reader) openParquet(r io.Reader) error {
 	file, ok := r.(*os.File)
 	if !ok {
-		return errors.New("a Parquet file must be unpacked, and is read only in the terminal or on the page of your own node: name it there, or save it as CSV")
+		return errors.New("a Parquet file must be unpacked, and is read only in the terminal or on the page of your own node. Name it there, or save it as CSV")
 	}
 	info, _ := file.Stat() // it was read just now
 	return t.addParquet(file, info.Size())
