@@ -87,6 +87,7 @@ type Model struct {
 	Test         string // a file or folder with rows on which each member is measured
 	HandOut      bool   // members get the table, but for a hidden test
 	HandOutTyped bool   // that was asked for now, and is not only repeated from last time
+	DropTyped    bool   // the same for Drop, which may be empty
 	DefaultKind  bool   // nobody has named the Kind
 }
 

@@ -45,7 +45,7 @@ func (c Config) Facts() privacy.Facts {
 		f.Tested = c.Contest.Test.Len()
 	}
 	if t := c.Contest.Offered; t != nil {
-		f.HandedOut, f.IsSplit = t.Rows, c.Contest.Test.IsHidden
+		f.HandedOut, f.HandedColumns, f.IsSplit = t.Rows, t.Columns, c.Contest.Test.IsHidden
 	}
 	return f
 }

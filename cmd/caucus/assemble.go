@@ -51,7 +51,7 @@ func openOwn(ctx context.Context, config node.Config, model configs.Model) (sour
 		s.taken = taken.Taken.KeeperName
 	}
 	if err == nil {
-		showContest(s.contest, config.Here)
+		showContest(s.contest, config.Folder.Path(contest.Dir), config.Here)
 	}
 	return s, err
 }

@@ -5,9 +5,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"caucus/cluster/identity"
 	"caucus/configs"
+	"caucus/ml/dataset"
 	"caucus/ml/fit"
 	"caucus/node"
 	"caucus/node/contest"
@@ -77,9 +79,9 @@ func learnFrom(t *contest.Table, dir string, model *configs.Model) (err error) {
 // openKeeper is openSource with --hand-out and --test. dir is for package contest.
 func openKeeper(ctx context.Context, config node.Config, model configs.Model, dir string, joins bool) (s source, err error) {
 	var c contest.Config
-	var dropped []string
+	whole := &dataset.Table{}
 	if model.HandOut {
-		if c.Offered, c.Test, dropped, err = split(config, model, dir); err != nil {
+		if c.Offered, c.Test, whole, err = split(config, model, dir); err != nil {
 			return s, err
 		}
 		model.Data = configs.Data{IsQuiet: true}
@@ -91,8 +93,10 @@ func openKeeper(ctx context.Context, config node.Config, model configs.Model, di
 		return s, err
 	}
 	if s.table != nil {
-		s.table.Dropped = append(s.table.Dropped, dropped...)
-		model.Drop = s.table.Dropped
+		s.table.Dropped = append(s.table.Dropped, whole.Dropped...)
+		if model.Drop = s.table.Dropped; whole.Units != nil && s.table.Units == nil {
+			say("Note: without the dropped columns, no model can tell which rows belong together. So each accuracy looks too good, but for that on the board")
+		}
 	}
 	if c.Test != nil {
 		err = c.Test.Prepare(s.model.Card())
@@ -107,7 +111,7 @@ func openKeeper(ctx context.Context, config node.Config, model configs.Model, di
 }
 
 // split divides the table of a model.
-func split(config node.Config, model configs.Model, dir string) (_ *contest.Table, hidden *contest.Test, dropped []string, err error) {
+func split(config node.Config, model configs.Model, dir string) (_ *contest.Table, hidden *contest.Test, whole *dataset.Table, err error) {
 	switch {
 	case config.Here:
 		return nil, nil, nil, usageError("--hand-out gives rows to members, and --here keeps all rows on this machine. Switch one off: --here=false, or --hand-out=false")
@@ -116,21 +120,27 @@ func split(config node.Config, model configs.Model, dir string) (_ *contest.Tabl
 	case model.File+model.Upstream+model.LLM != "" && model.Test == "":
 		return nil, nil, nil, usageError("your model may have learnt from the rows that --hand-out would hide. Name a test that it has not seen: --test FILE")
 	}
-	whole, err := openTable(model.Data)
-	if err != nil {
+	if whole, err = openTable(model.Data); err != nil {
 		return nil, nil, nil, err
 	}
-	out, hidden, err := contest.Split(dir, contest.Source{File: model.Data.File, Sheet: model.Sheet, Whole: whole, Test: model.Test, IsWanted: model.HandOutTyped})
-	return out, hidden, whole.Dropped, err
+	out, hidden, err := contest.Split(dir, contest.Source{
+		File: model.Data.File, Sheet: model.Sheet, Whole: whole, Test: model.Test,
+		HandOutTyped: model.HandOutTyped, DropTyped: model.DropTyped,
+	})
+	return out, hidden, whole, err
 }
 
 // showContest says which rows leave a node that keeps a test.
-func showContest(c contest.Config, here bool) {
+func showContest(c contest.Config, dir string, here bool) {
 	if c.Test == nil {
 		return
 	}
 	if showNotes(c.Test.Notes); c.Offered != nil {
 		say("Note: rows leave this machine. Who has your link gets %s of your table, with their answers", countRows(c.Offered.Rows))
+		say("Note: they get these columns, also those that your model leaves out: %s. To keep some here: --drop", strings.Join(c.Offered.Columns[:min(50, len(c.Offered.Columns))], ", "))
+	}
+	if c.Test.EndsABoard(dir) {
+		say("Note: this is another test than before, so its board begins empty")
 	}
 	switch n := countRows(c.Test.Len()); {
 	case c.Test.IsHidden:

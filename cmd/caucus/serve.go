@@ -179,6 +179,7 @@ func (h *host) makePlan(ctx context.Context, s *serving, flags *pflag.FlagSet, n
 	if next.KeepsName {
 		config.Shown = next.Name
 	}
+	_, s.model.DropTyped = given["drop"]
 	s.model.HandOutTyped, s.model.DefaultKind = given["hand-out"] != "", next.Now()["model"] == ""
 	again.KeepMeaning(&config, flags)
 	own, err := openOwn(ctx, config, s.model)

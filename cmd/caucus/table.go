@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/identity"
 	"caucus/cmd/caucus/terminal"
-	"caucus/ml/table"
 	"caucus/node/contest"
 )
 
@@ -58,18 +58,25 @@ It needs no node. A node that joins without a table of its own gets it by itself
 	return cmd
 }
 
+// formula matches what can call a function or a program. -5 kg and - (none) cannot, and must stay as they are.
+var formula = regexp.MustCompile(`(?s)^=.|^[-+@].*(\w\s*\(|\|)`)
+
 // saveTable writes a table for a spreadsheet, which must find no formula in it. It replaces no other table.
 func saveTable(t *contest.Table, path string) error {
 	rows, err := csv.NewReader(bytes.NewReader(t.CSV)).ReadAll()
 	if err != nil {
 		return err
 	}
+	guarded := ""
 	for _, row := range rows {
 		for j, cell := range row {
-			if strings.HasPrefix(cell, "=") || strings.ContainsAny(cell, "(|") { // -5 kg is harmless, and must stay a number
-				row[j] = table.NoFormula(cell)
+			if formula.MatchString(cell) {
+				row[j], guarded = "'"+cell, cell
 			}
 		}
+	}
+	if guarded != "" {
+		say("Note: a spreadsheet would run cells such as %.40q, so they begin with ' in this file. Without --save, they stay as they are", guarded)
 	}
 	var text bytes.Buffer
 	_ = csv.NewWriter(&text).WriteAll(rows) // a buffer takes all

@@ -30,14 +30,10 @@ const (
 
 // Board returns the board of the own test, else that of a teammate. It is nil if there is none for this audience.
 func (c *Contest) Board(ctx context.Context, to Audience) *api.Board {
-	m := c.keeperOf(c.team.Now())
-	if m == nil {
-		return nil
-	}
 	var board *api.Board
 	if c.keeper != nil {
 		board = c.keeper.board(to)
-	} else {
+	} else if m := c.keeperOf(c.team.Now()); m != nil {
 		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 		defer cancel()
 		answer, err := c.team.Cluster.Ask(ctx, m.ID, topicBoard, []byte(to))
@@ -52,7 +48,7 @@ func (c *Contest) Board(ctx context.Context, to Audience) *api.Board {
 }
 
 // HasBoard reports whether this node or a teammate keeps a test.
-func (c *Contest) HasBoard() bool { return c.keeperOf(c.team.Now()) != nil }
+func (c *Contest) HasBoard() bool { return c.keeper != nil || c.keeperOf(c.team.Now()) != nil }
 
 func (c *Contest) tellBoard(_ context.Context, _ identity.ID, to []byte) ([]byte, error) {
 	switch {
@@ -64,14 +60,21 @@ func (c *Contest) tellBoard(_ context.Context, _ identity.ID, to []byte) ([]byte
 	return json.Marshal(c.keeper.board(Members))
 }
 
-// Forget takes a member off the own board.
-func (c *Contest) Forget(id identity.ID) {
-	if k := c.keeper; k != nil {
+// Forget takes a member off the own board, by its id or its name there. It reports whether it was on it.
+func (c *Contest) Forget(idOrName string) bool {
+	k := c.keeper
+	if k == nil {
+		return false
+	}
+	entries := k.board(Owner).Entries
+	i := slices.IndexFunc(entries, func(e api.Entry) bool { return e.Node == idOrName || e.Name == idOrName && e.Away })
+	if i >= 0 {
 		k.mu.Lock()
 		defer k.mu.Unlock()
-		delete(k.results, id)
+		delete(k.results, identity.ID(entries[i].Node))
 		k.save()
 	}
+	return i >= 0
 }
 
 func (k *keeper) board(to Audience) *api.Board {

@@ -12,6 +12,7 @@ package contest
 import (
 	"context"
 	"crypto/subtle"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -46,10 +47,12 @@ type Contest struct {
 	sent   func() // counts a table that leaves by HTTP
 	keeper *keeper
 
-	mu     sync.Mutex
-	sealed []byte         // Offered, and
-	token  identity.Token // for whom
-	next   Offer          // of the table for the next start
+	sealing sync.Mutex
+	sealed  []byte         // Offered, and
+	token   identity.Token // for whom
+
+	mu   sync.Mutex
+	next Offer // of the table for the next start
 }
 
 // Start begins to hand out, to take and to measure. With here, only copies get the rows of the test. Call it before the
@@ -57,9 +60,13 @@ type Contest struct {
 func Start(t *team.Team, config Config, here bool, sent func()) (*Contest, error) {
 	c := &Contest{Config: config, team: t, dir: t.Folder.Path(Dir), sent: sent}
 	var err error
+	if c.Offered == nil {
+		_ = os.Remove(filepath.Join(c.dir, lastFile)) // most nodes have none
+	}
 	switch {
 	case c.Offered != nil:
-		err = errors.Join(t.Folder.ProtectTest(), write(filepath.Join(c.dir, contentFile), []byte(c.Offered.content)))
+		agreed, _ := json.Marshal(c.Offered.terms) // it has only texts
+		err = errors.Join(t.Folder.ProtectTest(), write(filepath.Join(c.dir, lastFile), agreed))
 	case c.Taken != nil:
 		c.next, err = c.Taken.Offer, c.Taken.keep(c.dir)
 	case c.Takes:
@@ -79,15 +86,12 @@ func Start(t *team.Team, config Config, here bool, sent func()) (*Contest, error
 	return c, nil
 }
 
-// keeperOf returns the member of a view whose table and test count here, or nil. Who has handed out its table stays
+// keeperOf returns the member of a view whose table and test count for the team, or nil. Who has handed out its table stays
 // that, also while it is away: a classmate cannot take its place.
 func (c *Contest) keeperOf(v *team.View) (found *team.Member) {
 	c.mu.Lock()
 	last := c.next.Keeper
 	c.mu.Unlock()
-	if c.Test != nil {
-		return v.Self
-	}
 	for _, m := range v.Members {
 		switch {
 		case m.Profile == nil || !m.KeepsTest || !m.Online:
@@ -113,8 +117,8 @@ func (c *Contest) send(w io.Writer) error {
 }
 
 func (c *Contest) seal() ([]byte, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	c.sealing.Lock()
+	defer c.sealing.Unlock()
 	if c.Offered == nil {
 		return nil, errors.New("this node hands out no table")
 	}

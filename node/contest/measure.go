@@ -70,7 +70,7 @@ type keeper struct {
 
 func startKeeper(t *team.Team, test *Test, dir string, here bool) *keeper {
 	k := &keeper{team: t, test: test, here: here, results: map[identity.ID]result{}, replies: map[identity.ID]reply{}, busy: map[identity.ID]bool{}}
-	k.file = filepath.Join(Dir, fmt.Sprintf("board-%x.json", test.key))
+	k.file = filepath.Join(Dir, test.boardFile())
 	_ = os.MkdirAll(dir, 0o700)                   // else writing the results says why
 	text, _ := os.ReadFile(t.Folder.Path(k.file)) // the first time there is none
 	_ = json.Unmarshal(text, &k.results)
@@ -109,12 +109,14 @@ func otherTask(self, m *team.Member) string {
 	switch hasFlowers := m.IsIris() && !self.IsIris(); {
 	case hasFlowers && self.HandsOut != "" && caucus.CompareVersions(m.Program, "0.6.0") < 0:
 		return "it must update Caucus to get the table, or bring it as a file"
+	case hasFlowers && self.HandsOut != "":
+		return "it has only the Iris flowers, and must start again to take the table"
 	case hasFlowers:
 		return "it knows only the Iris flowers"
 	case m.Target != "" && self.Target != "" && ml.ColumnKey(m.Target) != ml.ColumnKey(self.Target):
 		return fmt.Sprintf("it predicts %.60s, and not %s", m.Target, self.Target)
 	}
-	return strings.ReplaceAll(m.OtherTask, "this node", self.Name)
+	return fmt.Sprintf("its table does not fit that of %s. Its own node says why", self.Name)
 }
 
 func modelOf(m *team.Member) model { return model{m.Version, m.Copy, m.OtherTask} }
@@ -200,13 +202,17 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 	if err != nil {
 		return nil, r, err
 	}
-	return predictions, score(v, m, votes, k.test.answers), nil
+	r = score(v, m, votes, k.test.answers)
+	for _, p := range predictions { // also the probabilities, since the trust follows them
+		r.Answers = table.Hash(r.Answers, fmt.Sprintf("%s %d %.6g %.4f", m.Kind, p.Label, p.Number, p.Probabilities))
+	}
+	return predictions, r, nil
 }
 
 // score returns the accuracy of some votes, or their mean absolute error. All members are measured on all rows, so that
 // nobody gains by leaving out the hard ones: a missing label is wrong, and a missing number is the median of the keeper.
 func score(v *team.View, m *team.Member, votes []vote.Ballot, answers []string) result {
-	r, voted, learnt := result{Answers: table.Hash(0, m.Kind)}, 0, 0
+	r, voted, learnt := result{}, 0, 0
 	for i, b := range votes {
 		if b.Abstain == "" {
 			voted++
@@ -214,19 +220,15 @@ func score(v *team.View, m *team.Member, votes []vote.Ballot, answers []string) 
 		if b.Origin.IsLearnt() && (b.Origin != vote.HeldOut || m.Folds == team.FoldsReported) {
 			learnt++
 		}
-		said := ""
 		if number := v.Self.Number; number != nil {
 			if b.Abstain != "" {
 				b.Number = number.Typical
 			}
 			right, _ := ml.ReadNumber(answers[i])
-			r.Figure, said = r.Figure+math.Abs(b.Number-right), fmt.Sprintf("%.4g", b.Number)
-		} else if b.Abstain == "" {
-			if said = v.Labels[b.Label]; b.Label == v.LabelOf(answers[i]) {
-				r.Figure++
-			}
+			r.Figure += math.Abs(b.Number - right)
+		} else if b.Abstain == "" && b.Label == v.LabelOf(answers[i]) {
+			r.Figure++
 		}
-		r.Answers = table.Hash(r.Answers, said)
 	}
 	switch r.Figure /= float64(len(votes)); {
 	case voted == 0 || math.IsInf(r.Figure, 0):

@@ -93,6 +93,32 @@ func (s *sheet) without(columns []string) *sheet {
 	return out
 }
 
+// counters returns the columns that go up by one from each row to the next.
+func (s *sheet) counters() (names []string) {
+	for j, name := range s.names {
+		steps := 0
+		for i := 1; i < len(s.rows) && steps == i-1; i++ {
+			before, _ := ml.Parse(s.rows[i-1][j]).Number()
+			if x, ok := ml.Parse(s.rows[i][j]).Number(); ok && x == before+1 {
+				steps++
+			}
+		}
+		if steps == len(s.rows)-1 {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// key returns a number that tells these rows, in any order and with this answer, from others.
+func (s *sheet) key(answer string) uint64 {
+	sum := table.Hash(0, answer)
+	for _, key := range rowKeys(len(s.rows), s.hashes()...) {
+		sum += key
+	}
+	return sum
+}
+
 // hashes returns a number for each cell, column by column. 7.50 has the same one as 7.5.
 func (s *sheet) hashes() [][]uint32 {
 	columns := make([][]uint32, len(s.names))
@@ -116,8 +142,8 @@ func rowKeys(rows int, columns ...[]uint32) []uint64 {
 }
 
 // count returns how often each key is there.
-func count(keys []uint64) map[uint64]int {
-	counts := map[uint64]int{}
+func count[Key comparable](keys []Key) map[Key]int {
+	counts := map[Key]int{}
 	for _, key := range keys {
 		counts[key]++
 	}

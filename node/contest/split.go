@@ -2,12 +2,14 @@ package contest
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -21,15 +23,24 @@ const (
 	leastHidden   = 10
 )
 
-// contentFile has a digest of the file that was handed out last.
-const contentFile = "content"
+// lastFile has the terms on which a table was handed out at the last start. It is gone if none was.
+const lastFile = "last.json"
+
+// terms are what the owner of a table has agreed to.
+type terms struct {
+	Content string   `json:"content"` // a digest
+	HasTest bool     `json:"has_test"`
+	Dropped []string `json:"dropped"`
+}
 
 // A Source is the table of who hands out.
 type Source struct {
 	File, Sheet string
 	Whole       *dataset.Table // of that file
 	Test        string         // the file of --test; empty: some rows are hidden
-	IsWanted    bool           // its owner has said so today, and not only some time ago
+
+	// What its owner has typed now, and not only some time ago.
+	HandOutTyped, DropTyped bool
 }
 
 // Split divides a table into the rows to hand out and those to hide. dir has the files of this package.
@@ -41,19 +52,21 @@ func Split(dir string, from Source) (out *Table, hidden *Test, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	content := digest(all.text(','))
-	if last, _ := os.ReadFile(filepath.Join(dir, contentFile)); !from.IsWanted && string(last) != content {
-		return nil, nil, fmt.Errorf("%s has changed since you handed it out. To hand out the new one, add --hand-out. To keep it to yourself, add --hand-out=false", from.File)
-	}
 	whole := from.Whole
+	agreed := terms{digest(all.text(',')), from.Test != "", whole.Dropped}
+	if err := from.check(dir, agreed, all.names); err != nil {
+		return nil, nil, err
+	}
+	numberless := all.without(all.counters()).pick(whole.InFile)
+	rows := recordOf(numberless)
 	all = all.pick(whole.InFile)
-	answer := slices.Index(all.names, whole.AnswerName)
-	all.header[answer] = whole.AnswerName // else it may have none
-	kept, rows := all.without(whole.Dropped), &record{Names: all.names, Cells: all.hashes(), Hidden: make([]bool, whole.Len())}
-	if from.Test != "" {
-		err = rows.hideThoseOf(from.Test)
-	} else {
-		err = rows.hide(dir, whole, rowKeys(whole.Len(), kept.without([]string{whole.AnswerName}).hashes()...))
+	all.header[slices.Index(all.names, whole.AnswerName)] = whole.AnswerName // else it may have none
+	kept := all.without(whole.Dropped)
+	earlier, err := readRecords(dir, rows)
+	if err == nil && from.Test != "" {
+		err = rows.hideThoseOf(from.Test, whole, earlier)
+	} else if err == nil {
+		err = rows.hide(whole, rowKeys(whole.Len(), kept.without([]string{whole.AnswerName}).hashes()...), earlier)
 	}
 	if err != nil {
 		return nil, nil, err
@@ -66,38 +79,53 @@ func Split(dir string, from Source) (out *Table, hidden *Test, err error) {
 		return nil, nil, fmt.Errorf("all rows of %s are in the test, so none is left to hand out. Leave out --test: then Caucus hides some", from.File)
 	}
 	out = &Table{Offer: Offer{Target: whole.AnswerName, As: asOf(whole.Numbers != nil)}, CSV: kept.pick(places[false]).text(',')}
-	out.Digest, out.Rows, out.Hidden, out.record, out.content = out.digest(), len(places[false]), len(places[true]), rows, content
+	out.Digest, out.Rows, out.Hidden, out.Columns = out.digest(), len(places[false]), len(places[true]), kept.names
+	out.record, out.terms = rows, agreed
 	if from.Test == "" {
 		hidden = &Test{IsHidden: true, file: kept.pick(places[true]), label: whole.AnswerName}
+		hidden.key = numberless.pick(places[true]).key(whole.AnswerName)
 	}
 	return out, hidden, nil
 }
 
+// check refuses to hand out more than its owner has agreed to. Nodes that run would fetch it at once.
+func (from Source) check(dir string, now terms, columns []string) error {
+	var last terms
+	text, _ := os.ReadFile(filepath.Join(dir, lastFile)) // the first time there is none
+	_ = json.Unmarshal(text, &last)
+	isBack := func(name string) bool { return ml.FindName(columns, name) >= 0 && ml.FindName(now.Dropped, name) < 0 }
+	const again = "add --hand-out, or switch handing out off and on again"
+	switch back := slices.IndexFunc(last.Dropped, isBack); {
+	case !from.HandOutTyped && now.Content != last.Content:
+		return fmt.Errorf("%s has changed since you handed it out. To hand out the new one, %s. To keep it to yourself, add --hand-out=false", from.File, again)
+	case !from.HandOutTyped && now.HasTest && !last.HasTest:
+		return fmt.Errorf("with a test of your own, members get your hidden rows, too. If you want that, %s", again)
+	case !from.DropTyped && back >= 0:
+		return fmt.Errorf("members would get the column %s, which you have kept to yourself so far. Add --drop %q, or --drop= to hand out all columns", last.Dropped[back], strings.Join(last.Dropped, ","))
+	}
+	return nil
+}
+
 // hide chooses the hidden rows. keys must not depend on the answers: else a member could try out with which answer a
 // row would have been hidden.
-func (r *record) hide(dir string, whole *dataset.Table, keys []uint64) error {
+func (r *record) hide(whole *dataset.Table, keys []uint64, earlier []*record) error {
 	seen := map[uint64]uint64{}
 	for i, key := range keys {
 		keys[i] = table.Mix(key + seen[key]) // equal rows get different ones
 		seen[key]++
 	}
-	order := byKey(keys)
-	pasts, err := pastOf(dir, r, order)
-	if err != nil {
-		return err
+	order, pasts := byKey(keys), make([]past, len(keys))
+	for _, old := range earlier {
+		old.mark(pasts, r, order)
 	}
-	units := unitsOf(whole)
+	units, _ := unitsOf(whole)
 	rowsOf, pastOfUnit := map[int32][]int{}, map[int32]past{}
 	for i, unit := range units {
 		rowsOf[unit], pastOfUnit[unit] = append(rowsOf[unit], i), max(pastOfUnit[unit], pasts[i])
 	}
 	candidates := slices.SortedFunc(maps.Keys(rowsOf), func(a, b int32) int { return cmp.Compare(keys[rowsOf[a][0]], keys[rowsOf[b][0]]) })
 	wanted, hidden := min(mostHidden, len(keys)*hiddenPercent/100), 0
-	// If enough rows were hidden before, no other one is: it may be an edited row that was handed out.
-	for _, allowed := range []past{wasHidden, unknown} {
-		if hidden >= max(leastHidden, wanted/2) {
-			break
-		}
+	for _, allowed := range []past{wasHidden, isNew} {
 		for _, unit := range candidates {
 			if pastOfUnit[unit] == allowed && hidden+len(rowsOf[unit]) <= wanted {
 				for _, i := range rowsOf[unit] {
@@ -110,17 +138,18 @@ func (r *record) hide(dir string, whole *dataset.Table, keys []uint64) error {
 	switch {
 	case hidden >= leastHidden:
 		return nil
-	case slices.Contains(pasts, wasHandedOut):
-		return fmt.Errorf("only %d rows can be hidden, because you have handed out the others before. Add new rows, or name a test of your own: --test FILE", hidden)
+	case earlier != nil:
+		return fmt.Errorf("only %d rows can be hidden: the others may be rows that you have handed out before. "+
+			"Name a test of your own: --test FILE. For another class, begin a new node: --name NAME", hidden)
 	}
 	return fmt.Errorf("only %d of the %d rows can be hidden, and a test needs %d. Take a larger table, or name a test of your own: --test FILE", hidden, len(keys), leastHidden)
 }
 
 // unitsOf returns the same number for rows that are hidden together: those of one person, and copies. If equal rows
 // are common, and the table has not taken them for copies, they are equal by chance.
-func unitsOf(t *dataset.Table) []int32 {
+func unitsOf(t *dataset.Table) (units []int32, areEqualByChance bool) {
 	if t.Units != nil {
-		return t.Units
+		return t.Units, false
 	}
 	units, first := make([]int32, t.Len()), map[string]int32{}
 	for i := range units {
@@ -130,31 +159,26 @@ func unitsOf(t *dataset.Table) []int32 {
 		}
 		units[i] = first[row]
 	}
-	if 10*len(first) < 9*len(units) {
-		for i := range units {
-			units[i] = int32(i)
-		}
+	areEqualByChance = 10*len(first) < 9*len(units)
+	for i := 0; i < len(units) && areEqualByChance; i++ {
+		units[i] = int32(i)
 	}
-	return units
+	return units, areEqualByChance
 }
 
 // hideThoseOf hides the rows that a test file has, too: they would give its answers away.
-func (r *record) hideThoseOf(path string) error {
-	test, err := readSheet(path, table.Layout{})
-	if err != nil {
+func (r *record) hideThoseOf(path string, whole *dataset.Table, earlier []*record) error {
+	file, err := readSheet(path, table.Layout{})
+	if _, byChance := unitsOf(whole); err != nil || byChance {
 		return err
 	}
-	var own, other [][]uint32
-	for j, column := range test.hashes() {
-		if k := ml.FindName(r.Names, test.names[j]); k >= 0 && test.header[j] != "" { // a column without a name numbers the rows
-			own, other = append(own, r.Cells[k]), append(other, column)
+	test := recordOf(file.without(file.counters()))
+	for _, old := range earlier {
+		if known := count(test.found(old, true))[true]; 10*known > len(file.rows) {
+			return fmt.Errorf("you have handed out %d of the %d rows of %s before, so members have their answers. Name a test with other rows", known, len(file.rows), path)
 		}
 	}
-	left := count(rowKeys(len(test.rows), other...))
-	for i, key := range rowKeys(len(r.Hidden), own...) {
-		r.Hidden[i] = left[key] > 0 && len(own) > 1
-		left[key]--
-	}
+	r.Hidden = r.found(test, false)
 	return nil
 }
 

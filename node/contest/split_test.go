@@ -1,6 +1,7 @@
 package contest_test
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -39,6 +40,12 @@ func usual(l loan) string {
 	return fmt.Sprintf("%d,%d,%.2f,%s,%s", l.id, l.age, l.amount, l.job, l.status)
 }
 
+// numbered adds a column that counts the rows, as pandas does.
+func numbered() func(loan) string {
+	n := -1
+	return func(l loan) string { n++; return fmt.Sprint(usual(l), ",", n) }
+}
+
 func text(header string, rows []loan, line func(loan) string) string {
 	lines := []string{header}
 	for _, l := range rows {
@@ -57,7 +64,7 @@ func split(t *testing.T, dir, text string, o dataset.Options) (*contest.Table, e
 	if err != nil {
 		t.Fatal(err)
 	}
-	out, _, err := contest.Split(dir, contest.Source{File: file, Whole: whole, IsWanted: true})
+	out, _, err := contest.Split(dir, contest.Source{File: file, Whole: whole, HandOutTyped: true})
 	return out, err
 }
 
@@ -123,9 +130,12 @@ func TestARowThatWasHandedOutIsNeverHidden(t *testing.T) {
 		{name: "another column to predict", options: dataset.Options{Label: "job"}},
 		{name: "a dropped column", options: dataset.Options{Drop: []string{"amount"}}},
 		{name: "a year later", line: edit(func(l *loan) { l.age++ })},
-		{name: "rounded, and another word", line: edit(func(l *loan) { l.amount, l.job = float64(int(l.amount)), l.job+"s" })},
+		{name: "rounded, and another word", rows: shuffled, line: edit(func(l *loan) { l.amount, l.job = float64(int(l.amount)), l.job+"s" })},
 		{name: "some cells mended", line: edit(func(l *loan) { l.age += min(1, l.id%20) - 1 })},
 		{name: "some answers mended", line: edit(func(l *loan) { l.status = []string{l.status, l.status, "bad"}[l.id%3] })},
+		{name: "numbered anew", header: "id,age,amount,job,Status,n", rows: shuffled[1:], options: dataset.Options{Label: "Status"}, line: numbered()},
+		{name: "numbered anew, with many new rows", header: "id,age,amount,job,Status,n", rows: loans(750, 1000), options: dataset.Options{Label: "Status"}, line: numbered()},
+		{name: "edited, with many new rows", rows: loans(0, 4000), line: edit(func(l *loan) { l.age += min(1, l.id%20) - 1 })},
 		{name: "a renamed column", header: "id,years,amount,job,Status"},
 		{name: "a new column", header: "id,age,amount,job,Status,town", options: dataset.Options{Label: "Status"}, line: func(l loan) string { return fmt.Sprint(usual(l), ",t", l.id%7) }},
 		{name: "saved by Excel in Germany", header: strings.ReplaceAll(header, ",", ";"), line: func(l loan) string {
@@ -134,7 +144,7 @@ func TestARowThatWasHandedOutIsNeverHidden(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()
-			first := handOut(t, dir, text(header, rows, usual), dataset.Options{})
+			first := handOut(t, dir, text(header+",n", shuffled, numbered()), dataset.Options{Label: "Status"})
 			if c.header == "" {
 				c.header = header
 			}
@@ -144,7 +154,8 @@ func TestARowThatWasHandedOutIsNeverHidden(t *testing.T) {
 			if c.line == nil {
 				c.line = usual
 			}
-			second, hidden := handOut(t, dir, text(c.header, c.rows, c.line), c.options), 0
+			file := text(c.header, c.rows, c.line)
+			second, hidden := handOut(t, dir, file, c.options), 0
 			for _, l := range c.rows {
 				if id := fmt.Sprint(l.id); !slices.Contains(second, id) {
 					if hidden++; slices.Contains(first, id) {
@@ -152,10 +163,10 @@ func TestARowThatWasHandedOutIsNeverHidden(t *testing.T) {
 					}
 				}
 			}
-			if hidden < len(c.rows)*15/100 {
+			if hidden < 60 {
 				t.Errorf("only %d of %d rows are hidden", hidden, len(c.rows))
 			}
-			if again := handOut(t, dir, text(c.header, c.rows, c.line), c.options); !slices.Equal(again, second) {
+			if again := handOut(t, dir, file, c.options); !slices.Equal(again, second) {
 				t.Error("a restart hides other rows")
 			}
 		})
@@ -168,7 +179,7 @@ func TestTheHandedOutRowsAloneCannotBeSplit(t *testing.T) {
 	if err := out.HandOut(dir); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := split(t, dir, string(out.CSV), dataset.Options{}); err == nil || !strings.Contains(err.Error(), "handed out the others before") {
+	if _, err := split(t, dir, string(out.CSV), dataset.Options{}); err == nil || !strings.Contains(err.Error(), "you have handed out before") {
 		t.Error(err)
 	}
 	if other := handOut(t, dir, text("key,size,price,kind,Sold", loans(0, 500), usual), dataset.Options{}); len(other) != 350 {
@@ -242,5 +253,57 @@ func TestWhatMembersGetIsPlainCSV(t *testing.T) {
 		if !slices.ContainsFunc(loans(0, 100), func(l loan) bool { return line == fmt.Sprint(l.id, ",", l.amount, ",", l.job, ",", l.status) }) {
 			t.Errorf("%s is no row of the table", line)
 		}
+	}
+}
+
+// Whatever is edited, either no handed-out row is hidden, or nothing is handed out.
+func TestRandomEdits(t *testing.T) {
+	done := 0
+	for seed := range uint64(200) {
+		random, dir := rand.New(rand.NewPCG(seed, 7)), t.TempDir()
+		first := handOut(t, dir, text(header, loans(0, 300), usual), dataset.Options{})
+		rows, edits, every := loans(random.IntN(300), 100+random.IntN(500)), random.IntN(16), 1+random.IntN(4)
+		random.Shuffle(len(rows), func(i, j int) { rows[i], rows[j] = rows[j], rows[i] })
+		out, err := split(t, dir, text(header, rows, func(l loan) string {
+			if l.id%every == 0 {
+				l.age += edits & 1
+				l.amount += float64(edits & 2)
+				l.job += strings.Repeat("s", edits&4)
+				l.status = []string{l.status, "bad"}[edits&8/8*(l.id%2)]
+			}
+			return usual(l)
+		}), dataset.Options{})
+		if err != nil {
+			continue
+		}
+		done++
+		for _, l := range rows {
+			if id := fmt.Sprint(l.id); slices.Contains(first, id) && !strings.Contains(string(out.CSV), "\n"+id+",") {
+				t.Fatalf("seed %d: row %s was handed out, and is hidden now", seed, id)
+			}
+		}
+	}
+	if done < 60 {
+		t.Errorf("only %d of 200 edited tables can be handed out", done)
+	}
+}
+
+func TestATestOfOnesOwnIsNotHandedOut(t *testing.T) {
+	dir, rows := t.TempDir(), loans(0, 400)
+	with := func(table, test []loan) (*contest.Table, error) {
+		from := contest.Source{File: filepath.Join(t.TempDir(), "table.csv"), Test: filepath.Join(t.TempDir(), "test.csv"), HandOutTyped: true}
+		err := errors.Join(os.WriteFile(from.File, []byte(text(header, table, usual)), 0o600), os.WriteFile(from.Test, []byte(text(header, test, usual)), 0o600))
+		if from.Whole, _ = dataset.Open(from.File, dataset.Options{}); err != nil {
+			t.Fatal(err)
+		}
+		out, _, err := contest.Split(dir, from)
+		return out, err
+	}
+	out, err := with(append(rows, rows[:20]...), rows[:50]) // some are twice in the table
+	if err != nil || out.Rows != 350 || out.HandOut(dir) != nil {
+		t.Fatal(out, err)
+	}
+	if _, err := with(rows, rows[100:200]); err == nil || !strings.Contains(err.Error(), "you have handed out 100 of the 100 rows") {
+		t.Error(err)
 	}
 }

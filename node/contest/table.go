@@ -42,8 +42,9 @@ type Table struct {
 
 	// Only for its keeper.
 	Rows, Hidden int
+	Columns      []string
 	record       *record
-	content      string // see contentFile
+	terms        terms
 }
 
 func digest(text []byte) string {

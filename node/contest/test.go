@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
 	"slices"
 
 	"caucus/ml"
@@ -42,7 +44,10 @@ func OpenTest(ctx context.Context, path string, own ml.Card, drop []string) (t *
 		err = t.readPictures(ctx, path, isFolder)
 	default:
 		if t.file, err = readSheet(path, table.Layout{}); err == nil {
-			t.file = t.file.without(drop)
+			t.key, t.file = t.file.key(own.Target), t.file.without(drop)
+		}
+		if err == nil && ml.FindName(t.file.names, own.Target) < 0 && ml.LabelColumn(t.file.names) < 0 {
+			err = fmt.Errorf("%s has no column %s with the right answers. Name a file that has them, or let --hand-out hide some of your rows", path, own.Target)
 		}
 	}
 	if err != nil {
@@ -85,9 +90,9 @@ func (t *Test) Prepare(own ml.Card) error {
 	for i, row := range all.Values {
 		if own.IsPictures() {
 			row = row[:len(row)-1] // the link has the label, and changes with the folder
+			t.key += table.Hash(0, fmt.Sprint(row, all.Right[i]))
 		}
 		keys[i] = table.Hash(0, fmt.Sprint(row))
-		t.key += table.Hash(keys[i], all.Right[i])
 	}
 	places := slices.DeleteFunc(byKey(keys), func(i int) bool {
 		_, isNumber := ml.ReadNumber(all.Right[i])
@@ -106,3 +111,11 @@ func (t *Test) Prepare(own ml.Card) error {
 
 // Len returns how many rows are asked.
 func (t *Test) Len() int { return len(t.answers) }
+
+func (t *Test) boardFile() string { return fmt.Sprintf("board-%x.json", t.key) }
+
+// EndsABoard reports whether a folder has the boards of other tests, and none of this one.
+func (t *Test) EndsABoard(dir string) bool {
+	boards, _ := fs.Glob(os.DirFS(dir), "board-*.json") // the pattern is sound
+	return boards != nil && !slices.Contains(boards, t.boardFile())
+}

@@ -44,7 +44,7 @@ func teacher(t *testing.T, rows, label string) node.Config {
 	check(t, os.WriteFile(file, []byte(header+rows), 0o600))
 	whole, err := dataset.Open(file, dataset.Options{Label: label, Drop: []string{"doctor"}})
 	check(t, err)
-	out, hidden, err := contest.Split(t.TempDir(), contest.Source{File: file, Whole: whole, IsWanted: true})
+	out, hidden, err := contest.Split(t.TempDir(), contest.Source{File: file, Whole: whole, HandOutTyped: true})
 	check(t, err)
 	config := learning(t, "teacher", string(out.CSV), label)
 	check(t, hidden.Prepare(config.Model.Card()))
@@ -136,6 +136,12 @@ func TestOnlyMembersGetTheTable(t *testing.T) {
 		has(t, take(from, bytes.Clone), string(config.Contest.Offered.CSV))
 	}
 	lacks(t, bo.asOwner("GET /board"), `"cy"`)
+	di := start(t, lab(t, "di", patients(4, 50)), ana)
+	eventually(t, `"name":"di"`, func() any { return bo.asOwner("GET /board") })
+	has(t, di.asOwner("POST /leave"), "200")
+	eventually(t, `"away":true`, func() any { return bo.asOwner("GET /board") })
+	has(t, ana.asOwner("POST /members/di/remove"), "200")
+	lacks(t, bo.asOwner("GET /board"), `"di"`)
 	has(t, ana.stranger("GET /board"), "401")
 	has(t, bo.stranger("GET /board"), "200 null")
 }

@@ -17,23 +17,24 @@ import (
 // Facts are all that a sheet is made of.
 type Facts struct {
 	Switches
-	Name       string
-	Card       team.Card // as members get it
-	Whole      ml.Card   // as the model has it
-	RareLabels string    // see the function
-	HasTable   bool      // that its model has learnt from
-	Server     bool      // the model is a model server
-	Nearby     bool
-	Public     string // its address on the Internet, or its tunnel
-	Members    []*team.Member
-	Least      int      // of --groups
-	Drop       []string // columns
-	Labelled   int      // rows
-	HandedOut  int      // rows of its table
-	Tested     int      // rows of its test
-	IsSplit    bool     // these are the rest of its table
-	Left       *Counts  // nil if the node does not run
-	Address    string   // at which commands ask it; empty if it does not run
+	Name          string
+	Card          team.Card // as members get it
+	Whole         ml.Card   // as the model has it
+	RareLabels    string    // see the function
+	HasTable      bool      // that its model has learnt from
+	Server        bool      // the model is a model server
+	Nearby        bool
+	Public        string // its address on the Internet, or its tunnel
+	Members       []*team.Member
+	Least         int      // of --groups
+	Drop          []string // columns
+	Labelled      int      // rows
+	HandedOut     int      // rows of its table
+	HandedColumns []string
+	Tested        int     // rows of its test
+	IsSplit       bool    // these are the rest of its table
+	Left          *Counts // nil if the node does not run
+	Address       string  // at which commands ask it; empty if it does not run
 
 	Again func(setting, value string) string // as in node.Config
 }

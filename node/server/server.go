@@ -293,10 +293,12 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 	removed, unconfirmed, err := s.Cluster.Remove(c.Request.Context(), c.Param("name"))
 	if _, isDisk := errors.AsType[syscall.Errno](err); isDisk {
 		return nil, problem(http.StatusInternalServerError, "this node cannot use its own files: "+err.Error())
+	} else if err != nil && s.Contest.Forget(c.Param("name")) { // it has left the team, and was still on the board
+		removed.Name = c.Param("name")
 	} else if err != nil {
 		return nil, bad(err)
 	}
-	s.Contest.Forget(removed.ID)
+	s.Contest.Forget(string(removed.ID))
 	s.Team.Refresh()
 	return api.Removed{Name: removed.Name, Unconfirmed: unconfirmed, Invitation: s.Members(c.Request.Context()).Invitation}, nil
 }
