@@ -41,7 +41,7 @@ func TestALessonWithATableAndTheKeyboardAlone(t *testing.T) {
 	teacher.see("#team-hand-out-outcome code", "--hand-out")
 	teacher.holds(`!document.getElementById("data-now").textContent.includes("stays on this machine")`)
 	teacher.look("table-5-handed-out")
-	teacher.copyInvitation()
+	teacher.copyInvitation("#team-hand-out-invite")
 
 	for name, student := range map[string]*person{"ana": ana, "bo": bo} {
 		student.join("#welcome-join", name)
@@ -50,7 +50,7 @@ func TestALessonWithATableAndTheKeyboardAlone(t *testing.T) {
 		student.see("#data-outcome", "has arrived")
 	}
 	ana.see("#model-place", "Place 1 of 3") // all have the same model
-	ana.look("table-7-joined")
+	ana.look("table-6-joined")
 	teacher.openTab("#to-test")
 	teacher.wait(boardHas("ana", "auto"))
 
@@ -58,15 +58,15 @@ func TestALessonWithATableAndTheKeyboardAlone(t *testing.T) {
 	ana.press("#param-max_depth", "1"+kb.Enter) // too simple for these passengers
 	ana.see("#model-outcome code", "--params max_depth=1")
 	ana.see("#model-place", "Place 3 of 3")
-	ana.look("table-8-other-model")
+	ana.look("table-7-other-model")
 	teacher.wait(boardHas("ana", "tree"))
-	teacher.look("table-9-board")
+	teacher.look("table-8-board")
 
 	bo.openTab("#to-privacy")
 	bo.press("#switch-lend input", " ")
 	bo.see("#switch-lend-outcome code", "--lend")
 	bo.holds(hasFocus("#switch-lend input:checked"))
-	bo.look("table-10-switches")
+	bo.look("table-9-switches")
 
 	nextDay(t, teacher, ana, bo)
 	teacher.wait(`document.querySelector("#switch-hand-out input")?.checked`)
@@ -94,8 +94,7 @@ func TestALessonWithPicturesAndTheKeyboardAlone(t *testing.T) {
 	teacher.see("#test-outcome code", "--test")
 	teacher.see("#uploads", "exam")
 	teacher.look("pictures-2-test")
-	teacher.press("#invite", "")
-	teacher.copyInvitation()
+	teacher.copyInvitation("#team-invite")
 
 	for name, student := range map[string]*person{"ana": ana, "bo": bo} {
 		student.join("#team-join", name)
@@ -120,10 +119,10 @@ func TestALessonWithPicturesAndTheKeyboardAlone(t *testing.T) {
 	bo.see("#model-place", "of 3")
 }
 
-// copyInvitation presses the button that has the focus, which copies the line, and closes what it opens.
-func (p *person) copyInvitation() {
+// copyInvitation presses a button that copies the line, and closes what it opens.
+func (p *person) copyInvitation(button string) {
 	p.t.Helper()
-	p.keys(kb.Enter)
+	p.press(button, kb.Enter)
 	p.see("#invite-line button", "Copied")
 	p.press("#invitation form button", kb.Enter)
 }
@@ -135,7 +134,7 @@ func (p *person) join(button, name string) {
 	p.wait(hasFocus("#join-line"))
 	p.pasteHere()
 	p.press("#join-name", name)
-	p.look("table-6-join")
+	p.look("join-as-" + name)
 	p.keys(kb.Enter)
 }
 

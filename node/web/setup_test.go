@@ -76,7 +76,7 @@ func TestAnotherTableAsksFirstAndIsNotHandedOut(t *testing.T) {
 	teacher.seeAfterReload("predicts Survived")
 	teacher.click("#team-hand-out input")
 	teacher.wait(hasFocus("#team-hand-out-invite"))
-	teacher.copyInvitation()
+	teacher.copyInvitation("#team-hand-out-invite")
 	ana.join("#welcome-join", "ana")
 	teacher.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 

@@ -28,7 +28,8 @@ export function teamPart() {
     el("h2", null, "Your team"),
     el("div", { class: "actions" },
       el("p", { class: "muted" }, el("span", { class: "if-alone" }, "Your node works alone."), el("span", { class: "in-team" }, "Your node is in a team.")),
-      el("button", { id: "team-join", "aria-haspopup": "dialog", onclick: offerJoining }, "Join ", el("span", { class: "if-alone" }, "a"), el("span", { class: "in-team" }, "another"), " team")),
+      el("button", { id: "team-join", "aria-haspopup": "dialog", onclick: offerJoining }, "Join ", el("span", { class: "if-alone" }, "a"), el("span", { class: "in-team" }, "another"), " team"),
+      el("button", { id: "team-invite", "aria-haspopup": "dialog", onclick: () => byId("invite").click() }, "Invite")),
     switchFor("hand-out", "team"),
     outcome("team-outcome"));
 }

@@ -32,8 +32,9 @@ function show(now) {
   const model = JSON.stringify([setup.settings.model, setup.settings.params]);
   if (model === inForm) return; // what was typed stays
   inForm = model;
-  kind.replaceChildren(...setup.kinds.map(({ name }) => el("option", { value: name, selected: name === setup.settings.model }, name)));
   byId("train").classList.remove("primary");
+  if (kind.value && model === JSON.stringify([kind.value, typedParams()])) return; // and so does the cursor
+  kind.replaceChildren(...setup.kinds.map(({ name }) => el("option", { value: name, selected: name === setup.settings.model }, name)));
   showKind();
 }
 
@@ -46,11 +47,16 @@ function showKind() {
     el("input", { id: `param-${param.name}`, name: param.name, inputmode: "decimal", autocomplete: "off", placeholder: param.default || "automatic", value: values?.[param.name] }))));
 }
 
+/** @returns {Record<string, string>} */
+function typedParams() {
+  const fields = Array.from(byId("params").querySelectorAll("input"), ({ name, value }) => [name, value.trim()]);
+  return Object.fromEntries(fields.filter(([, value]) => value));
+}
+
 /** @param {Event} event */
 function train(event) {
   event.preventDefault();
-  const typed = Array.from(byId("params").querySelectorAll("input"), ({ name, value }) => [name, value.trim()]);
-  const model = kind.value, params = Object.fromEntries(typed.filter(([, value]) => value));
+  const model = kind.value, params = typedParams();
   change({ model, params }, "model-outcome", ({ about }) => ({ outcome: "model-outcome", text: `Your model is now ${model}.`, spoken: about?.[0] }));
 }
 

@@ -15,7 +15,7 @@ export function testPart() {
   return el("section", { id: "my-test", class: "stack" },
     el("h2", null, "A test for the team"),
     el("div", { id: "test-now" }),
-    el("p", { class: "muted" }, "Each member is asked about its rows or pictures, and gets a place on the board. The right answers stay on this machine."),
+    el("p", { class: "muted" }, "A test gives each member a place on the board. Its rows or pictures go to the members. Its right answers stay on this machine."),
     el("div", { class: "actions" }, chooser("test", ["Choose a test file", "Choose a test folder"], bringTest)),
     outcome("test-outcome"));
 }
