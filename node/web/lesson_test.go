@@ -90,7 +90,7 @@ func TestALessonWithPicturesAndTheKeyboardAlone(t *testing.T) {
 		p.seeAfterReload("predicts label")
 		p.wait(hasFocus("#data-outcome"))
 	}
-	teacher.pressAndChoose("#test-folder", skies(t, "exam", 10, 7))
+	teacher.pressAndChoose("#own-test-folder", skies(t, "exam", 10, 7))
 	teacher.see("#test-outcome code", "--test")
 	teacher.see("#uploads", "exam")
 	teacher.look("pictures-2-test")

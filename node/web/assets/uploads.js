@@ -16,7 +16,7 @@ export function testPart() {
     el("h2", null, "A test for the team"),
     el("div", { id: "test-now" }),
     el("p", { class: "muted" }, "A test gives each member a place on the board. Its rows or pictures go to the members. Its right answers stay on this machine."),
-    el("div", { class: "actions" }, chooser("test", ["Choose a test file", "Choose a test folder"], bringTest)),
+    el("div", { class: "actions" }, chooser("own-test", ["Choose a test file", "Choose a test folder"], bringTest)),
     outcome("test-outcome"));
 }
 
