@@ -21,7 +21,7 @@ var closed = Settings{"members-only": "true", "here": "true", "groups": "0"}
 func Closes(fs *pflag.FlagSet) bool {
 	switches, others := 0, 0
 	fs.Visit(func(f *pflag.Flag) {
-		ends := (f.Name == "tunnel" || f.Name == "lend") && f.Value.String() == f.DefValue
+		ends := slices.Contains([]string{"tunnel", "lend", "hand-out", "test"}, f.Name) && f.Value.String() == f.DefValue
 		if closed[f.Name] != "" || f.Name == "drop" || ends {
 			switches++
 		} else if f.Name != "name" && f.Name != "nearby" {
@@ -34,7 +34,7 @@ func Closes(fs *pflag.FlagSet) bool {
 // spareOf returns the settings that a node writes down twice: its switches, and the table that they protect.
 func spareOf(all, kept Settings) Settings {
 	spare := Settings{}
-	for _, name := range []string{"members-only", "here", "groups", "data", "label", "sheet", "drop"} {
+	for _, name := range []string{"members-only", "here", "groups", "data", "label", "sheet", "drop", "hand-out", "test"} {
 		if value := cmp.Or(kept[name], all[name]); value != "" && kept[name]+kept["config"] != "" { // else it is from the environment
 			spare[name] = value
 		}
@@ -56,7 +56,7 @@ func (l *Last) mend(spare Settings, damaged, configLost bool) {
 		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(closed)), func(name string) bool { return l.typed[name] != "" && !has(name) })
 	} else if l.typed["config"] == "" { // else the owner may have taken a switch out of that file
 		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(spare)), func(name string) bool {
-			return (closed[name] != "" || name == "drop") && !has(name)
+			return (closed[name] != "" || name == "drop" || name == "hand-out") && !has(name)
 		})
 	}
 	mended := ""

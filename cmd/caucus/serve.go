@@ -118,7 +118,9 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 		return err
 	}
 	config.StateRoot = cmp.Or(config.StateRoot, filepath.Join(root, "nodes"))
-	if s.child {
+	if s.child && (s.model.HandOut || s.model.Test != "") {
+		return usageError("a notebook cannot hand out a table. Start a node for that in a terminal: caucus serve FILE --hand-out")
+	} else if s.child {
 		leftBehind, err := openChildFolder(&config, s.unnamed)
 		if err != nil {
 			return err
@@ -141,6 +143,9 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 	defer p.Folder.Close()
 	h := &host{place: p, files: files.Open(p.Folder.Path(files.Dir)), changes: make(chan change)}
 	next, notes := p.Repeat(flags, typed, wish)
+	if openPage != nil && next.Name == "" && owner() != "" { // on the page, its kind of model will change
+		next.Name, next.KeepsName = owner(), true
+	}
 	first, err := h.makePlan(ctx, s, flags, next, wish.Given, notes)
 	if err != nil {
 		return err

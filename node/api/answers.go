@@ -66,6 +66,8 @@ type Options struct {
 	Why     bool   `json:"why,omitempty"`                                                                      // also say which values decide
 	Here    bool   `json:"here,omitempty" query:"here" description:"the row stays on the machine of the node"` // ask nobody else: only models vote that are on the machine of the node
 	Show    bool   `json:"show,omitempty"`                                                                     // a person looks at the votes: say how much each counted, and wait a moment for those that cannot change the label
+
+	Unlisted bool `json:"unlisted,omitempty"` // since 0.6.0: no node lists it among the recent questions
 }
 
 // Prediction is the answer of one model for one row.

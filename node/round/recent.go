@@ -88,11 +88,13 @@ func (r *Recent) Note(round *Round) {
 	if c.Counted == 0 { // the reasons may have values of the question
 		k.Text = "nobody voted"
 	}
-	r.rounds = keep(r.rounds, k)
+	if !round.options.Unlisted {
+		r.rounds = keep(r.rounds, k)
+	}
 	if row := round.Rows.WithoutPixels(); row.Size(0) <= maxKeptRow {
 		k.row, r.own = row, keep(r.own, k)
 	}
-	if round.options.Here || c.Invited == 1 || k.time.Sub(r.told) < time.Second {
+	if round.options.Here || round.options.Unlisted || c.Invited == 1 || k.time.Sub(r.told) < time.Second {
 		return
 	}
 	r.told = k.time

@@ -29,16 +29,17 @@ const (
 
 // Options say how to ask and count.
 type Options struct {
-	Method  string        // see package api; empty is auto
-	For     string        // whose row it is: see package api; empty is as the view says
-	Timeout time.Duration // for all members; 0: as long as each of them needs
-	WaitAll bool          // don't answer early
-	Show    bool          // a person looks at the votes
-	Why     bool          // also say which values decide; for one row
-	Quick   bool          // a question behind a question: leave out who answers few rows in a minute, and tell nobody
-	Here    bool          // the question stays on this machine: only models vote that are here
-	Exam    bool          // ask for held-out votes, and so of the members who are here and not of their copies
-	OnVote  func(api.Vote)
+	Method   string        // see package api; empty is auto
+	For      string        // whose row it is: see package api; empty is as the view says
+	Timeout  time.Duration // for all members; 0: as long as each of them needs
+	WaitAll  bool          // don't answer early
+	Show     bool          // a person looks at the votes
+	Why      bool          // also say which values decide; for one row
+	Quick    bool          // a question behind a question: leave out who answers few rows in a minute, and tell nobody
+	Here     bool          // the question stays on this machine: only models vote that are here
+	Exam     bool          // ask for held-out votes, and so of the members who are here and not of their copies
+	Unlisted bool          // as in api.Options
+	OnVote   func(api.Vote)
 }
 
 // A Round is one question to all members, and what they answered.

@@ -26,7 +26,7 @@ func (s *Server) options(given *api.Options, query url.Values) (round.Options, e
 	if err := s.addOptions(given, query); err != nil {
 		return round.Options{}, err
 	}
-	o := round.Options{Method: given.Method, For: given.For, WaitAll: given.Wait == "all" || given.Quorum > 0, Show: given.Show, Why: given.Why, Here: given.Here}
+	o := round.Options{Method: given.Method, For: given.For, WaitAll: given.Wait == "all" || given.Quorum > 0, Show: given.Show, Why: given.Why, Here: given.Here, Unlisted: given.Unlisted}
 	switch given.Method {
 	case "", api.Auto, api.Majority, api.Soft, api.Learnt:
 	default:

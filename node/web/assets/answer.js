@@ -28,9 +28,9 @@ let last = 0; // question; an older one is no longer shown
 let voters = []; // of the last answer
 
 /** ask asks all members about a row, shows what they say, and returns it. The last answer keeps its room until then. */
-export async function ask(row) {
+export async function ask(row, unlisted) {
   const mine = ++last;
-  const body = { features: question(row), show: true, why: byId("why").open, for: byId("for").value };
+  const body = { features: question(row), show: true, why: byId("why").open, for: byId("for").value, unlisted };
   const votes = new Map(voters.map(({ node, name, model, weight }) => [node, { name, model, weight }]));
   let slow = false;
   const showVotes = () => {

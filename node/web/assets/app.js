@@ -1,7 +1,7 @@
 // The page: asks the node what it is, shows the parts, and listens for news.
 import { ask as askAll } from "./answer.js";
 import { call, forgetPassword, hasPassword, stream } from "./api.js";
-import { hideRound, showMembers, showRounds, showWeights } from "./cluster.js";
+import { showMembers, showRounds, showWeights } from "./cluster.js";
 import { showComparison } from "./compare.js";
 import { byId, knowTask } from "./dom.js";
 import { aboutModel } from "./facts.js";
@@ -9,6 +9,7 @@ import { makeFileBox } from "./file.js";
 import { columns, know, makeForm, offerChoice, row } from "./form.js";
 import { showInvitation } from "./invite.js";
 import { offer, showMap } from "./map.js";
+import { tellOfTable } from "./newtable.js";
 import { askAbout, makePhotoBox } from "./photo.js";
 import { makePrivacy, showLocked, showPrivacy } from "./privacy.js";
 import { makeRanking } from "./ranking.js";
@@ -25,6 +26,7 @@ const show = {
     document.body.classList.toggle("alone", news.members.length === 1);
     showInvitation(news);
     showMembers(news);
+    tellOfTable(news.new_table);
     showComparison();
     const card = await call("/card?told");
     knowTask(card);
@@ -64,22 +66,20 @@ function start(card) {
   if (hasPassword()) whenShown("test-tab", showOwnScoreboard);
   offer();
   document.body.classList.remove("loading");
-  if (row().some((value) => value !== null)) askByItself();
+  if (row().some((value) => value !== null)) askRow(true);
   else showMap({}, row());
 }
 
-/** ask asks about the row in the form. Guests get no news: they learn from the votes that the team has changed. */
-async function ask() {
-  if (columns[0]?.picture && !row()[0]) return; // a setting has changed before the first picture
-  const values = row(), answer = await askAll(values);
-  if (answer) showMap({ voters: answer.votes.filter((vote) => vote.outcome !== "offline").map((vote) => vote.node) }, values);
-  return answer;
-}
+const ask = () => askRow(false);
 
-/** askByItself shows an answer that nobody has asked for, so it is no recent question. */
-async function askByItself() {
-  const answer = await ask();
-  if (answer) hideRound(answer.round);
+/**
+ * askRow asks about the row in the form. Guests get no news: they learn from the votes that the team has changed.
+ * @param {boolean} unlisted nobody has asked for it, so it is no recent question
+ */
+async function askRow(unlisted) {
+  if (columns[0]?.picture && !row()[0]) return; // a setting has changed before the first picture
+  const values = row(), answer = await askAll(values, unlisted);
+  if (answer) showMap({ voters: answer.votes.filter((vote) => vote.outcome !== "offline").map((vote) => vote.node) }, values);
 }
 
 function trouble(text) {
@@ -120,7 +120,7 @@ for (let fields, lostAt; ;) {
     }
     showNode(card);
     if (!fields) start(card);
-    else if (row().some((value) => value !== null)) askByItself(); // it may have another model
+    else if (row().some((value) => value !== null)) askRow(true); // it may have another model
     fields = now;
     trouble("");
     if (!hasPassword()) break;

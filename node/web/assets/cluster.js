@@ -55,23 +55,10 @@ const shownRounds = 10;
 const shownValues = 6; // of a question
 const mostChips = 10; // labels; of more, people choose from a list
 
-/** hiddenRounds returns the ids of the questions that pages of this node have asked by themselves, in this browser. */
-const hiddenRounds = () => localStorage.getItem("hidden rounds")?.split(" ") ?? [];
-
-/**
- * hideRound keeps a round out of the list, also after a reload.
- * @param {string} id
- */
-export function hideRound(id) {
-  localStorage.setItem("hidden rounds", [id, ...hiddenRounds().slice(0, 50)].join(" "));
-  byId(`round-${id}`)?.remove();
-}
-
 /** showRounds adds the rounds that are new. The list has the newest first. */
 export function showRounds(rounds) {
-  const hidden = hiddenRounds();
   const list = byId("rounds");
-  for (const round of rounds.filter(({ id }) => !hidden.includes(id)).slice(0, shownRounds).reverse()) {
+  for (const round of rounds.slice(0, shownRounds).reverse()) {
     if (byId(`round-${round.id}`)) continue;
     list.prepend(el("li", { id: `round-${round.id}` },
       el("time", { datetime: round.time, class: "muted" }, time(round.time)),

@@ -4,6 +4,7 @@ import { bringData, dataPart, offerData } from "./data.js";
 import { byId, el, fill, prose, sentence } from "./dom.js";
 import { offerJoining, teamPart } from "./join.js";
 import { modelPart } from "./model.js";
+import { offerNewTables } from "./newtable.js";
 import { outcome, showLastDone, showProblem } from "./outcome.js";
 import { previewPart } from "./preview.js";
 import { refresh, watchSetup } from "./settings.js";
@@ -59,6 +60,7 @@ async function start() {
     byId("welcome").hidden = !flowers;
     byId("switches").hidden = false;
   });
+  offerNewTables();
   await refresh();
   takeDrops();
   for (const tab of ["setup-tab", "privacy-tab"]) whenShown(tab, () => refresh().catch(console.error)); // another window may have changed them

@@ -1,0 +1,46 @@
+// A table that a teammate has handed out while this node runs.
+import { byId, el } from "./dom.js";
+import { outcome } from "./outcome.js";
+import { change, watchSetup } from "./settings.js";
+import { showTab } from "./tabs.js";
+
+const text = el("p", { role: "status" });
+const offer = el("section", { id: "new-table", class: "stack", hidden: true },
+  el("div", { class: "actions" }, text, el("button", { id: "take-table", class: "primary", onclick: take }, "Take it now")),
+  outcome("new-table-outcome"));
+
+let news = "";
+let hasFlowers = false;
+let hasTried = false;
+
+/** offerNewTables offers each table that waits. A node with only the flowers has nothing to lose, and takes it at once. */
+export function offerNewTables() {
+  byId("welcome").before(offer);
+  watchSetup(({ flowers }) => {
+    hasFlowers = flowers;
+    show();
+  });
+}
+
+/**
+ * tellOfTable takes what the node says about a table that waits.
+ * @param {string} [said]
+ */
+export function tellOfTable(said = "") {
+  news = said;
+  show();
+}
+
+function show() {
+  text.textContent = news;
+  offer.hidden = !news;
+  if (news && hasFlowers && !hasTried) take();
+}
+
+function take() {
+  hasTried = true;
+  change({}, "new-table-outcome", ({ taken }) => {
+    showTab(byId("to-setup"));
+    return { outcome: "data-outcome", focus: "data-outcome", text: `The table of ${taken} has arrived, and your model has learnt from it.` };
+  });
+}
