@@ -1,6 +1,6 @@
 // An upload as Caucus reads it. Here people choose the column to predict, and what to leave out.
 import { call } from "./api.js";
-import { byId, count, el, fill, rowCount, share } from "./dom.js";
+import { byId, count, el, fill, keepNames, rowCount, share } from "./dom.js";
 import { clearOutcome, message, noteList, outcome, showProblem, showProgress } from "./outcome.js";
 import { change } from "./settings.js";
 import { pathOf } from "./upload.js";
@@ -47,7 +47,7 @@ export const previewPart = () => el("section", { id: "preview", hidden: true, "a
     el("div", { class: "inline of-table" },
       el("label", { class: "inline" }, el("strong", null, "Column to predict"), label),
       el("span", { id: "preview-labels", class: "muted small" })),
-    el("p", { class: "of-table" }, el("strong", null, "Tick what to leave out,"), " such as a column that you won\u2019t know when you ask."),
+    el("p", { class: "of-table" }, el("strong", null, "Tick what to leave out,"), " such as people\u2019s names, or a column that you won\u2019t know when you ask."),
     el("div", { id: "preview-rows", class: "of-table small" }),
     el("ul", { id: "preview-pictures", "aria-label": "Pictures of each label" }),
     el("div", { id: "preview-notes" }),
@@ -98,7 +98,7 @@ function revealLabel() {
  * @param {import("./settings.js").Settings} settings
  */
 export const whereItStays = (settings) =>
-  (settings["hand-out"] ? "You hand out this table: your team gets its rows." : "Your data stays on this machine.");
+  (settings["hand-out"] ? "You hand out this table: your team gets its rows, with each column that you have not ticked." : "Your data stays on this machine.");
 
 /**
  * read asks the node how it reads the upload after one more choice. It reports whether the reply is shown.
@@ -143,6 +143,7 @@ function show(preview) {
   const cells = JSON.stringify([columns, preview.rows]);
   if (cells !== shownCells) { // else a click that is under way would be lost
     shownCells = cells;
+    keepNames(columns.map((name) => ({ name })));
     label.replaceChildren(...columns.map((name) => el("option", { value: name }, name)));
     fill("preview-rows", firstRows(columns, preview.rows ?? []));
   }
