@@ -11,8 +11,7 @@ import (
 func TestATableThatIsHandedOutLaterArrives(t *testing.T) {
 	teacher, ana := newPerson(t), newPerson(t)
 	teacher.ready()
-	teacher.press("#invite", "")
-	teacher.copyInvitation()
+	teacher.copyInvitation("#invite")
 	ana.join("#welcome-join", "ana")
 	ana.see("#data-outcome", "No table was handed out")
 
