@@ -23,6 +23,7 @@ export function teamPart() {
   watchSetup(({ settings, flowers, taken }) => {
     name.placeholder = settings.name ?? "";
     byId("team-hand-out").hidden = flowers || Boolean(taken);
+    byId("team-invite").hidden = Boolean(settings["hand-out"]); // that switch has its own button
   });
   return el("section", { id: "my-team", class: "stack" },
     el("h2", null, "Your team"),
