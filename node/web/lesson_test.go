@@ -66,6 +66,7 @@ func TestALessonWithATableAndTheKeyboardAlone(t *testing.T) {
 	bo.press("#switch-lend input", " ")
 	bo.see("#switch-lend-outcome code", "--lend")
 	bo.holds(hasFocus("#switch-lend input:checked"))
+	bo.wait(`/switched on\?[^.]*--lend/.test(document.getElementById("privacy-tab").innerText)`)
 	bo.look("table-9-switches")
 
 	nextDay(t, teacher, ana, bo)
