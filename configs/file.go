@@ -59,7 +59,7 @@ func readFile(path string) (map[string]entry, error) {
 // fromFolder finds a file that a settings file names: if it is not here, it may be beside the settings file.
 func fromFolder(settings, name, value string) string {
 	beside := filepath.Join(filepath.Dir(settings), value)
-	if !isFile(name) || filepath.IsAbs(value) || exists(value) || !exists(beside) {
+	if !isFile(name) || value == "" || filepath.IsAbs(value) || exists(value) || !exists(beside) {
 		return value
 	}
 	return beside

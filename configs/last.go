@@ -279,9 +279,11 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 		delete(given, "drop")
 		next.Settings["drop"] = dropMore(fs, given.over(earlier)["drop"], more)
 	}
-	// --drop= ends it for good. Two are kept empty, since an earlier release or a file would bring them back.
-	maps.DeleteFunc(next.Settings, func(name, value string) bool { return value == "" && name != "for" && name != "tunnel" })
+	// --drop= ends it for good. Some are kept empty, since an earlier release or a file would bring them back.
 	all := given.over(earlier)
+	maps.DeleteFunc(next.Settings, func(name, value string) bool {
+		return value == "" && name != "for" && name != "tunnel" && all["config"] == ""
+	})
 	for _, name := range []string{"hand-out", "test"} {
 		if _, stays := all[name]; !stays && earlier[name] != "" && earlier[name] != "false" {
 			notes = append(notes, fmt.Sprintf("--%s was for another table, so it is off now. Type it again if you want it", name))

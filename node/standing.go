@@ -30,6 +30,9 @@ func (n *Node) Members(context.Context) api.Members {
 		Self: string(n.cluster.Self().ID), JoinLink: n.JoinLink(), Invitation: n.invitation(members), Members: members,
 		Differences: slices.Clone(view.Findings()), NewTable: n.contest.News(),
 	}
+	if problem := n.public.problem(); problem != nil {
+		reply.TunnelProblem = problem.Error()
+	}
 	if n.switches.Here {
 		reply.InvitationNote = "Your questions stay here, so teammates can answer them only if they add --lend. " +
 			"That gives each member a copy of their model, which can have exact ranges and rare words of their table."
@@ -56,6 +59,9 @@ func (n *Node) invitation(members []api.Member) string {
 
 // HandsOut reports whether this node hands out a table. Each day, that may be to newcomers.
 func (n *Node) HandsOut() bool { return n.contest.Offered != nil }
+
+// CanTakeTable reports whether a teammate hands out a table.
+func (n *Node) CanTakeTable() bool { return !n.HandsOut() && n.contest.IsHandedOut() }
 
 // JoinLink lets a node in.
 func (n *Node) JoinLink() string { return n.cluster.Link().String() }

@@ -84,8 +84,8 @@ func TestTeamBehindTunnel(t *testing.T) {
 	svm := machines[2].serve("--name", "svm", "--model", "svm", "--join", knn.invite)
 	forest := machines[3].serve("--model", "randforest", "--join", knn.invite)
 	answer(t, "ok 3/3", knn, svm, forest)
-	if n := first.requests.Load(); n != 2 {
-		t.Errorf("the tunnel saw %d requests, want one for each node that joined", n)
+	if n := first.requests.Load(); n != 4 {
+		t.Errorf("the tunnel saw %d requests, want two for each node that joined: for a table, and for its session", n)
 	}
 	waitFor(t, "nobody calls the tunnel at rest", func() bool {
 		before := first.requests.Load()

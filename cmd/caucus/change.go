@@ -154,7 +154,9 @@ func (h *host) prepare(ctx context.Context, c change) (*plan, error) {
 		return nil, err
 	}
 	asked, err := configure(&s.node)
-	if err != nil {
+	if err != nil && c.to.Join != nil && !strings.Contains(*c.to.Join, "#join=") {
+		return nil, fmt.Errorf("%.60q is no invitation. Paste the whole line that you were sent: it has #join= in it", *c.to.Join)
+	} else if err != nil {
 		return nil, err
 	}
 	typed, last := configs.Given(flags), h.plan.next.AsLast(h.place.Folder)
@@ -162,10 +164,14 @@ func (h *host) prepare(ctx context.Context, c change) (*plan, error) {
 	defer terminal.Listen(nil)
 	terminal.Listen(&terminal.Listener{Progress: h.setProgress})
 	wish := configs.Wish{Given: typed, TaskOf: again.TaskReader(loadModel)}
-	if question := leftBehind(ctx, wish, asked.Join, last); question != "" && !c.confirmed {
+	data, isTyped := typed["data"]
+	takesTable := isTyped && data == "" && h.node.CanTakeTable()
+	if question := leftBehind(ctx, wish, asked.Join, last); question != "" && !c.confirmed && !takesTable {
 		return nil, api.NewProblem(http.StatusConflict, question)
 	}
-	say("\nThe page asks for a change:%s", again.AsTyped(typed))
+	if len(typed) > 0 { // else the next lines say what happens: it joins, or takes a table
+		say("\nThe page asks for a change:%s", again.AsTyped(typed))
+	}
 	_, otherTask := wish.ChangesTask(last)
 	next, notes := last.Repeat(flags, typed, otherTask)
 	next.Script, next.Name, next.KeepsName = last.Script, h.node.Name(), true
@@ -173,7 +179,11 @@ func (h *host) prepare(ctx context.Context, c change) (*plan, error) {
 		next.Name = *c.to.Name
 	}
 	h.place.Last = last
-	return h.makePlan(ctx, &s, flags, next, typed, notes)
+	p, err := h.makePlan(ctx, &s, flags, next, typed, notes)
+	if err == nil {
+		p.typed = typed
+	}
+	return p, err
 }
 
 func (h *host) setProgress(what string, part float64) {

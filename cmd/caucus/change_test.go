@@ -498,3 +498,32 @@ func TestThePageReadsWhatTheTerminalReads(t *testing.T) {
 		t.Errorf("%v is left", left)
 	}
 }
+
+func TestWhatThePageEndsStaysEnded(t *testing.T) {
+	l := newLaptop(t)
+	l.check(os.WriteFile(filepath.Join(l.home, "ship.csv"), []byte(ship(100)), 0o600))
+	l.check(os.WriteFile(filepath.Join(l.home, "my.yaml"), []byte("data: ship.csv\ntest: ship.csv\ndrop: Secret\nmodel: tree\nparams: max_depth=1\n"), 0o600))
+	l.start("caucus", "serve", "my.yaml")
+	l.want(200, "--drop= --params= --test=", "PATCH /settings", `{"drop":[],"params":{},"test":""}`)
+	before := l.settings()
+	l.kill()
+	if now := l.start("caucus", "serve").settings(); !reflect.DeepEqual(now, before) || *now.Test != "" {
+		t.Errorf("the next day it has %s", l.want(200, "", "GET /settings", ""))
+	}
+	l.want(400, "is no invitation", "PATCH /settings", `{"join":"hello"}`)
+}
+
+func TestATestOfOnesOwnDoesNotGiveAwayTheHiddenOne(t *testing.T) {
+	teacher, ana := newLaptop(t).start("caucus", "serve"), newLaptop(t).start("caucus", "serve")
+	for _, l := range []*laptop{teacher, ana} {
+		l.want(200, "", "PUT /files/ship.csv", ship(200))
+		l.want(200, "", "PATCH /settings", `{"data":"ship.csv","model":"tree"}`)
+	}
+	teacher.want(200, "", "PATCH /settings", `{"hand-out":true}`)
+	teacher.want(400, "members get your hidden rows, too", "PATCH /settings", `{"test":"ship.csv"}`)
+
+	ana.want(200, `"taken":""`, "PATCH /settings", joining(teacher, "ana"))
+	ana.want(200, "", "PATCH /settings", `{"data":""}`) // she leaves nobody behind
+	ana.until("the table", func() bool { return ana.members().NewTable != "" })
+	ana.want(200, "It predicts Survived", "PATCH /settings", `{}`)
+}

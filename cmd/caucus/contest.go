@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -50,7 +51,7 @@ func followTeam(ctx context.Context, config node.Config, model *configs.Model) (
 		return c, nil
 	}
 	if offer.Digest != "" && (c.Taken == nil || c.Taken.Digest != offer.Digest) {
-		say("Getting the table of %s ...", offer.KeeperName)
+		fmt.Fprintf(os.Stderr, "Getting the table of %s ...\n", clean(offer.KeeperName)) // it is no note for the page
 		if t, err := contest.Take(ctx, *link); err == nil {
 			c.Taken = t
 		} else {
@@ -114,7 +115,7 @@ func openKeeper(ctx context.Context, config node.Config, model configs.Model, di
 func split(config node.Config, model configs.Model, dir string) (_ *contest.Table, hidden *contest.Test, whole *dataset.Table, err error) {
 	switch {
 	case config.Here:
-		return nil, nil, nil, usageError("--hand-out gives rows to members, and --here keeps all rows on this machine. Switch one off: --here=false, or --hand-out=false")
+		return nil, nil, nil, usageError("handing out gives rows to members, so it cannot go with keeping all rows here. Switch one off (--hand-out=false or --here=false)")
 	case model.Data.File == "" || model.Data.File == configs.Flowers:
 		return nil, nil, nil, usageError("--hand-out needs a table of your own, such as: caucus serve credit.csv --label Status --hand-out")
 	case model.File+model.Upstream+model.LLM != "" && model.Test == "":

@@ -29,7 +29,7 @@ var switches = map[string]string{
 	"lend":         "Each teammate gets a copy of your model, which votes while you are away, and they may keep it.",
 	"here":         "No question and no labelled row leaves this machine: only your model and lent copies answer you.",
 	"members-only": "Only members of your team get answers from your model, and no guest or phone without the password.",
-	"hand-out":     "Who has your link gets the rows of your table with their answers, but for those of a hidden test.",
+	"hand-out":     "Everybody with your link gets your table with its answers, except the rows of a hidden test and the columns that you have ticked.",
 	"tunnel":       "Everybody on the Internet can reach this node through srv.us, which sees the questions of guests and their answers.",
 }
 
@@ -111,6 +111,11 @@ func (h *host) show(p *plan) {
 		maps.Copy(params, m.Params)
 	}
 	command := maps.Clone(p.next.Settings)
+	for name, value := range p.typed {
+		if value == "" && h.plan.next.Now()[name] != "" { // else the command would repeat what has ended
+			command[name] = ""
+		}
+	}
 	delete(command, "name")
 	if len(c.Join) > 0 {
 		command["join"] = c.Join[0].String()

@@ -157,10 +157,11 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 type plan struct {
 	config node.Config
 	model  configs.Model
-	next   configs.Next // its settings, for the next time
-	taken  string       // as in source
-	label  string       // the column to predict, as its file spells it; may be empty
-	notes  []string     // what the terminal has said meanwhile
+	next   configs.Next     // its settings, for the next time
+	typed  configs.Settings // on the page, for this plan
+	taken  string           // as in source
+	label  string           // the column to predict, as its file spells it; may be empty
+	notes  []string         // what the terminal has said meanwhile
 }
 
 func (p *plan) hasFlowers() bool { return p.next.Now().HasFlowers() && p.taken == "" }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -126,6 +127,24 @@ func TestGzipHasTheLimitsOfZip(t *testing.T) {
 		}
 		if err == nil || !strings.Contains(err.Error(), "too large to read from a") {
 			t.Errorf("%s of %d bytes: %v", name, len(file), err)
+		}
+	}
+}
+
+func TestAWorkbookWithoutFormats(t *testing.T) {
+	const relations = `<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships"><Relationship Id="r" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/%s" Target="%s"/></Relationships>`
+	parts := []string{
+		"[Content_Types].xml", `<Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types"/>`, "_rels/.rels", fmt.Sprintf(relations, "officeDocument", "xl/workbook.xml"),
+		"xl/workbook.xml", `<workbook xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main" xmlns:r="http://schemas.openxmlformats.org/officeDocument/2006/relationships"><sheets><sheet name="a" sheetId="1" r:id="r"/></sheets></workbook>`,
+		"xl/_rels/workbook.xml.rels", fmt.Sprintf(relations, "worksheet", "worksheets/sheet1.xml"),
+		"xl/worksheets/sheet1.xml", `<worksheet xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"><sheetData><row><c t="str"><v>age</v></c><c t="str"><v>ill</v></c></row><row><c><v>41</v></c><c><v>1</v></c></row></sheetData></worksheet>`,
+	}
+	if got := asCSV(t, zipped(parts...)); !strings.Contains(got, "age,ill\n41,1") {
+		t.Error(got)
+	}
+	for i := 0; i < len(parts); i += 2 { // without another part, it says something and does not crash
+		if asCSV(t, zipped(slices.Delete(slices.Clone(parts), i, i+2)...)) == "" {
+			t.Error("nothing comes without", parts[i])
 		}
 	}
 }

@@ -28,7 +28,12 @@ type sheetRows struct {
 }
 
 // openSheet finds the sheet with the table. It returns its rows.
-func (t *Reader) openSheet(packed []byte) (*sheetRows, error) {
+func (t *Reader) openSheet(packed []byte) (_ *sheetRows, err error) {
+	defer func() {
+		if problem := recover(); problem != nil { // the library believes that a workbook has all its parts
+			err = fmt.Errorf("this .xlsx file lacks a part (%v): open it in a spreadsheet and save it again, or as CSV", problem)
+		}
+	}()
 	limit := unpackedLimit(t.file.read)
 	f, err := excelize.OpenReader(bytes.NewReader(packed), excelize.Options{UnzipSizeLimit: limit, UnzipXMLSizeLimit: limit})
 	if err != nil {
@@ -172,6 +177,9 @@ const dateMark, percentMark = "\u2063", "\u2064"
 // plainFormats makes the cells come as they are stored, without the rounding of their formats, and
 // marks dates and percentages.
 func plainFormats(f *excelize.File) error {
+	if f.Styles == nil || f.Styles.CellXfs == nil { // small programs write no formats
+		return nil
+	}
 	date, err := f.NewStyle(&excelize.Style{CustomNumFmt: new(`0.00000000"` + dateMark + `"`)})
 	if err != nil {
 		return err

@@ -21,7 +21,8 @@ type Members struct {
 
 	InvitationNote string `json:"invitation_note,omitempty"` // what teammates should know before they paste it
 
-	NewTable string `json:"new_table,omitempty"` // since 0.6.0: says that a handed-out table waits for the next start
+	NewTable      string `json:"new_table,omitempty"`      // since 0.6.0: says that a handed-out table waits for the next start
+	TunnelProblem string `json:"tunnel_problem,omitempty"` // since 0.6.0: why the tunnel of this node is not open
 
 	Differences []Difference `json:"differences,omitempty"` // between their files, as in Comparison
 }

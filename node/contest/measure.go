@@ -204,7 +204,7 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 	}
 	r = score(v, m, votes, k.test.answers)
 	for _, p := range predictions { // also the probabilities, since the trust follows them
-		r.Answers = table.Hash(r.Answers, fmt.Sprintf("%s %d %.6g %.4f", m.Kind, p.Label, p.Number, p.Probabilities))
+		r.Answers = table.Hash(r.Answers, fmt.Sprintf("%d %.6g %.4f", p.Label, p.Number, p.Probabilities))
 	}
 	return predictions, r, nil
 }

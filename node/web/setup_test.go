@@ -1,6 +1,7 @@
 package web_test
 
 import (
+	"net/http/httptest"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -103,4 +104,33 @@ func TestANodeThatCannotBeChangedSaysWhy(t *testing.T) {
 	p.see("#setup-tab", "A program has started this node")
 	p.holds(`document.getElementById("welcome").hidden && document.getElementById("switches").hidden`)
 	p.clean()
+}
+
+func TestTicksStayInANewFile(t *testing.T) {
+	p := newPerson(t)
+	p.press("#welcome-data", kb.Enter)
+	p.pressAndChoose("#data-table", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()))
+	p.wait(hasFocus("#preview-title"))
+	p.press(`[aria-label="Leave out Name"]`, " ")
+	p.see("#preview-rows th.dropped", "Name")
+	p.press("#learn", kb.Enter)
+	p.seeAfterReload("predicts Survived")
+	p.wait(hasFocus("#data-outcome"))
+	p.press("#data-other", kb.Enter)
+	p.pressAndChoose("#data-table", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()))
+	p.see("#preview-title", "ship-2.csv")
+	p.see("#preview-rows th.dropped", "Name")
+}
+
+func TestTheSwitchesShowHowItIs(t *testing.T) {
+	closed := httptest.NewServer(nil)
+	closed.Close()
+	t.Setenv("CAUCUS_TUNNEL", closed.Listener.Addr().String())
+	p := newPerson(t)
+	p.ready()
+	p.openTab("#to-privacy")
+	p.see("#tunnel-closed", "The tunnel is not open")
+
+	p.eval(`void import("./api.js").then(({ patch }) => patch("/settings", { "members-only": true }))`) // as another window would
+	p.wait(`document.querySelector("#switch-members-only input").checked`)
 }

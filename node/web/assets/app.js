@@ -16,6 +16,7 @@ import { makeRanking } from "./ranking.js";
 import { offerReports } from "./report.js";
 import { showOwnScoreboard } from "./scoreboard.js";
 import { changeEnded } from "./settings.js";
+import { showTunnel } from "./switches.js";
 import { showTab, whenShown } from "./tabs.js";
 import { makeTestBox } from "./test.js";
 
@@ -26,6 +27,7 @@ const show = {
     document.body.classList.toggle("alone", news.members.length === 1);
     showInvitation(news);
     showMembers(news);
+    showTunnel(news.tunnel_problem);
     tellOfTable(news.new_table);
     showComparison();
     const card = await call("/card?told");
@@ -119,6 +121,7 @@ for (let fields, lostAt; ;) {
       break;
     }
     showNode(card);
+    if (fields) dispatchEvent(new Event("restarted"));
     if (!fields) start(card);
     else if (row().some((value) => value !== null)) askRow(true); // it may have another model
     fields = now;

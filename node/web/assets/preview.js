@@ -26,6 +26,8 @@ const mostLabels = 6; // in the line beside the column
 /** @type {Reading} */
 let reading; // what the person has chosen
 let requests = 0;
+/** @type {string[]} */
+let shownColumns = [];
 let shownCells = ""; // the columns and first rows, as JSON
 /** @type {HTMLElement | undefined} */
 let opener;
@@ -71,16 +73,18 @@ export async function openPreview(name, settings) {
   /** @type {import("./settings.js").Settings} */
   const from = name === settings.data ? settings : {};
   reading = { data: name, label: from.label ?? "", as: from.as ?? "", sheet: from.sheet ?? "", drop: from.drop ?? [] };
-  if (settings["hand-out"]) reading["hand-out"] = name === settings.data; // nobody has agreed to hand out another file
+  if (settings["hand-out"] && name !== settings.data) reading["hand-out"] = false; // nobody has agreed to hand out another file
   if (byId("preview").hidden && document.activeElement instanceof HTMLElement) opener = document.activeElement;
   byId("preview").hidden = true;
   showProgress("data-outcome", `Reading ${name}`);
   const named = reading.label;
   if (!await read({}, "data-outcome")) return;
-  if (reading.label !== named && !await read({}, "data-outcome")) return; // the notes of a guess tell how to name a column in a terminal
+  const drop = (settings.drop ?? []).filter((column) => shownColumns.includes(column) && column !== reading.label); // ticks stay in a new file
+  const isNew = reading.label !== named || drop.length > reading.drop.length; // the notes of a guess tell how to name a column in a terminal
+  if (isNew && !await read({ drop }, "data-outcome")) return;
   clearOutcome("data-outcome");
   fill("preview-title", name);
-  fill("preview-stays", whereItStays(reading), reading["hand-out"] === false && " Handing out will be switched off.");
+  fill("preview-stays", whereItStays({ ...settings, ...reading }), reading["hand-out"] === false && " Handing out will be switched off.");
   byId("preview").hidden = false;
   byId("preview-title").focus({ preventScroll: true });
   scrollTo(0, 0);
@@ -137,6 +141,7 @@ const quoted = (name) => (/[",\n]/.test(name) ? `"${name.replaceAll('"', '""')}"
 function show(preview) {
   const columns = preview.columns ?? [], labels = preview.labels ?? [];
   const isTable = !preview.pictures && columns.length > 0;
+  shownColumns = columns;
   if (isTable) reading.label ||= preview.label;
   byId("preview").classList.toggle("no-table", !isTable);
   fill("preview-count", preview.count > 0 && (preview.pictures ? `${count(preview.count)} pictures` : rowCount(preview.count)));

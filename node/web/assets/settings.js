@@ -55,6 +55,21 @@ export async function refresh() {
   for (const watcher of watchers) watcher(setup, uploads);
 }
 
+/**
+ * followChange shows the progress of a change that began before this page was loaded.
+ * @param {string} outcome
+ */
+export async function followChange(outcome) {
+  for (let isShown = false; !running; isShown = true) {
+    /** @type {Setup} */
+    const { progress } = await call("/settings");
+    if (running || !progress && !isShown) return;
+    if (!progress) return clearOutcome(outcome);
+    showProgress(outcome, capitalised(progress.what), progress.part);
+    await new Promise((done) => setTimeout(done, pause));
+  }
+}
+
 /** changeEnded waits until no change from this page is under way. */
 export const changeEnded = () => running?.ended;
 

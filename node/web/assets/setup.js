@@ -7,7 +7,7 @@ import { modelPart } from "./model.js";
 import { offerNewTables } from "./newtable.js";
 import { outcome, showLastDone, showProblem } from "./outcome.js";
 import { previewPart } from "./preview.js";
-import { refresh, watchSetup } from "./settings.js";
+import { followChange, refresh, watchSetup } from "./settings.js";
 import { switchesPart } from "./switches.js";
 import { showTab, whenShown } from "./tabs.js";
 import { dropped } from "./upload.js";
@@ -64,7 +64,9 @@ async function start() {
   await refresh();
   takeDrops();
   for (const tab of ["setup-tab", "privacy-tab"]) whenShown(tab, () => refresh().catch(console.error)); // another window may have changed them
+  addEventListener("restarted", () => refresh().catch(console.error));
   await pageShown();
+  followChange("data-outcome").catch(console.error);
   showLastDone();
 }
 

@@ -1,6 +1,6 @@
 // The switches that decide what leaves the node. The node has the sentence for each.
 import { byId, el, sentence } from "./dom.js";
-import { outcome } from "./outcome.js";
+import { message, outcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
 
 /** @typedef {import("./settings.js").Switch} Switch */
@@ -13,6 +13,15 @@ const titles = {
   "members-only": "Answer members only",
   tunnel: "Open a tunnel to the Internet",
 };
+
+const closed = el("div", { id: "tunnel-closed", role: "status" });
+
+/**
+ * showTunnel says why the tunnel is not open, although it is switched on.
+ * @param {string} [problem]
+ */
+export const showTunnel = (problem) =>
+  closed.replaceChildren(problem ? message("bad", `The tunnel is not open: ${problem}\nYour node keeps trying.`) : "");
 
 export const switchesPart = () => [
   el("h2", null, "What may leave your node"),
@@ -34,7 +43,7 @@ export function switchFor(name, place) {
     event.preventDefault();
     const on = box.checked; // until the event ends
     change({ [name]: on }, `${id}-outcome`, () =>
-      ({ outcome: `${id}-outcome`, text: `\u201c${titles[name]}\u201d is ${on ? "on" : "off"}.`, focus: on && invite ? invite.id : undefined }));
+      ({ outcome: `${id}-outcome`, text: `\u201c${titles[name]}\u201d is switched ${on ? "on" : "off"}.`, focus: on && invite ? invite.id : undefined }));
   }
 
   watchSetup(({ settings, switches }) => {
@@ -42,5 +51,5 @@ export function switchFor(name, place) {
     about.textContent = sentence(switches[name]);
     if (invite) invite.hidden = !box.checked;
   });
-  return el("div", { id, class: "switch stack" }, el("div", null, el("label", null, box, titles[name]), about), invite, outcome(`${id}-outcome`));
+  return el("div", { id, class: "switch stack" }, el("div", null, el("label", null, box, titles[name]), about), invite, name === "tunnel" && closed, outcome(`${id}-outcome`));
 }
