@@ -94,12 +94,12 @@ func (from Source) check(dir string, now terms, columns []string) error {
 	text, _ := os.ReadFile(filepath.Join(dir, lastFile)) // the first time there is none
 	_ = json.Unmarshal(text, &last)
 	isBack := func(name string) bool { return ml.FindName(columns, name) >= 0 && ml.FindName(now.Dropped, name) < 0 }
-	const again = "add --hand-out, or switch handing out off and on again"
 	switch back := slices.IndexFunc(last.Dropped, isBack); {
 	case !from.HandOutTyped && now.Content != last.Content:
-		return fmt.Errorf("%s has changed since you handed it out. To hand out the new one, %s. To keep it to yourself, add --hand-out=false", from.File, again)
+		return fmt.Errorf("%s has changed since you handed it out. To hand out the new one, add --hand-out. To keep it to yourself, add --hand-out=false", from.File)
 	case !from.HandOutTyped && now.HasTest && !last.HasTest:
-		return fmt.Errorf("with a test of your own, members get your hidden rows, too. If you want that, %s", again)
+		return errors.New("with a test of your own, members get your hidden rows, too. If you want that, add --hand-out. " +
+			"On the page, switch handing out off, choose the test, and switch it on again")
 	case !from.DropTyped && back >= 0:
 		return fmt.Errorf("members would get the column %s, which you have kept to yourself so far. Add --drop %q, or --drop= to hand out all columns", last.Dropped[back], strings.Join(last.Dropped, ","))
 	}

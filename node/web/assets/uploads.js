@@ -10,7 +10,7 @@ export function testPart() {
   watchSetup(({ settings: { test, "hand-out": handsOut } }) => {
     fill("test-now", test
       ? el("div", { class: "actions" }, el("p", { class: "headline" }, test), el("button", { id: "test-stop", class: "chip", onclick: () => useTest("") }, "Stop using it"))
-      : handsOut && el("p", null, "A hidden part of your table is the test. You can choose another one."));
+      : handsOut && el("p", null, "A hidden part of your table is the test. For another one, switch handing out off first."));
   });
   return el("section", { id: "my-test", class: "stack" },
     el("h2", null, "A test for the team"),
