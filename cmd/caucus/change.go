@@ -7,8 +7,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 
 	"github.com/spf13/pflag"
 
@@ -18,25 +16,7 @@ import (
 	"caucus/configs"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/node/files"
 )
-
-// A host runs the node of "caucus serve", and starts it again whenever the page changes its settings. The port and
-// the state folder stay open meanwhile. Only one goroutine starts nodes and prints.
-type host struct {
-	place *again.Place
-	port  *node.Port
-	files *files.Store
-
-	plan   *plan // of the node that runs
-	node   *node.Node
-	screen *screen
-
-	changing sync.Mutex
-	changes  chan change
-	shown    atomic.Pointer[api.Setup]
-	progress atomic.Pointer[api.Progress]
-}
 
 // A change is what the page asks for.
 type change struct {

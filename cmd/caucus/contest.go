@@ -96,7 +96,7 @@ func openKeeper(ctx context.Context, config node.Config, model configs.Model, di
 	if s.table != nil {
 		s.table.Dropped = append(s.table.Dropped, whole.Dropped...)
 		if model.Drop = s.table.Dropped; whole.Units != nil && s.table.Units == nil {
-			say("Note: without the dropped columns, no model can tell which rows belong together. So each accuracy looks too good, but for that on the board")
+			say("Note: without the dropped columns, no model can tell which rows belong together. So believe only the board: the other figures look too good")
 		}
 	}
 	if c.Test != nil {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"os/user"
 	"path/filepath"
@@ -153,55 +152,6 @@ func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
 	return h.serve(ctx, first)
 }
 
-// A plan is a node that is ready to start: its model has learnt.
-type plan struct {
-	config node.Config
-	model  configs.Model
-	next   configs.Next     // its settings, for the next time
-	typed  configs.Settings // on the page, for this plan
-	taken  string           // as in source
-	label  string           // the column to predict, as its file spells it; may be empty
-	notes  []string         // what the terminal has said meanwhile
-}
-
-func (p *plan) hasFlowers() bool { return p.next.Now().HasFlowers() && p.taken == "" }
-
-// files returns the paths of its data and its test.
-func (p *plan) files() []string { return []string{p.next.Now()["data"], p.next.Now()["test"]} }
-
-// makePlan opens the model that the flags name. given are those that were asked for now, and not only repeated.
-func (h *host) makePlan(ctx context.Context, s *serving, flags *pflag.FlagSet, next configs.Next, given configs.Settings, notes []string) (*plan, error) {
-	p := &plan{next: next, notes: []string{}}
-	defer terminal.Listen(nil)
-	terminal.Listen(&terminal.Listener{Progress: h.setProgress, Said: func(message string) {
-		p.notes = append(p.notes, h.files.Short(strings.TrimPrefix(message, "Note: ")))
-	}})
-	showNotes(notes)
-	config, err := configure(&s.node)
-	if err != nil {
-		return nil, err
-	}
-	config.Folder, s.model.Team = h.place.Folder, h.place.Last.As
-	if next.KeepsName {
-		config.Shown = next.Name
-	}
-	_, s.model.DropTyped = given["drop"]
-	s.model.HandOutTyped, s.model.DefaultKind = given["hand-out"] != "", next.Now()["model"] == ""
-	again.KeepMeaning(&config, flags)
-	own, err := openOwn(ctx, config, s.model)
-	if err != nil {
-		return nil, err
-	}
-	p.config, p.model, p.taken = assemble(config, own, s.model), s.model, own.taken
-	if own.table != nil {
-		p.label = own.table.AnswerName
-	}
-	p.next.Name = p.config.ShownName()
-	p.config.Again = h.place.Again(p.next.Name)
-	showWhatLeaves(p.config, own.notLent)
-	return p, nil
-}
-
 // isBare reports whether a person has typed the command, with nothing that asks for a second node.
 func isBare(flags *pflag.FlagSet) bool {
 	bare := terminal.InForeground(os.Stdin)
@@ -244,67 +194,6 @@ func configure(settings *configs.Node) (node.Config, error) {
 		return config, &exitError{exitUsage, err}
 	}
 	return config, nil
-}
-
-// serve runs a node until ctx ends.
-func (h *host) serve(ctx context.Context, first *plan) (err error) {
-	if h.port, err = node.OpenPort(first.config); err != nil {
-		return err
-	}
-	defer func() {
-		if h.port.Close(); h.node != nil {
-			h.node.Close()
-		}
-	}()
-	h.progress.Store(nil)
-	h.files.Use(first.files()...)
-	h.show(first)
-	if err := h.start(ctx, first); err != nil {
-		return err
-	}
-	if _, err := awaitJoin(ctx, h.node); err != nil || ctx.Err() != nil {
-		return err
-	}
-	again.AddNames(first.next.Settings, first.config, h.node.Card())
-	h.place.Keep(first.next, h.node.Card(), len(first.config.Join) > 0)
-	h.announce()
-	if openPage != nil {
-		openPage(h.node.PageLink())
-	}
-	return h.watch(ctx)
-}
-
-// start starts a node at the port. After an error, h.node is nil.
-func (h *host) start(ctx context.Context, p *plan) (err error) {
-	config := p.config
-	config.Port, config.Setup = h.port, h.setup(ctx)
-	if os.Getpid() == 1 || config.Token != nil {
-		config.Setup = node.Setup{Files: h.files, Fixed: "This node runs in a container, or starts together with others. Change it where it is started, such as in compose.yaml."}
-	}
-	if h.node, err = node.Start(ctx, config); err != nil {
-		return err
-	}
-	for _, link := range config.Join {
-		say("Joining %s ...", link.URL)
-	}
-	return nil
-}
-
-// announce says which node runs now, and gives it a screen.
-func (h *host) announce() {
-	n, card, config := h.node, h.node.Card(), h.plan.config
-	fmt.Printf("%s runs until you press Ctrl-C. %s\n", clean(n.Name()), describe(card))
-	showFacts(config.Model, config.Drop)
-	question, _ := exampleQuestion(card)
-	if config.Here { // else it may go to a node that starts later
-		question += nodeFlag(n.URL())
-	}
-	showLine("To ask:", question)
-	s := &screen{Node: n, again: config.Again, links: config.Join, before: h.place.Last, noData: h.plan.hasFlowers()}
-	if !s.noData && config.Groups != nil && config.Contest.Offered == nil && config.Contest.Taken == nil && isNew(config.Folder, "groups-told") {
-		s.leaves = fmt.Sprintf("teammates learn where your rows lie: the means of groups of at least %d rows, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
-	}
-	h.screen = s.begin()
 }
 
 // shared are names of users that say nothing about the person.

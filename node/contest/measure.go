@@ -203,8 +203,8 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 		return nil, r, err
 	}
 	r = score(v, m, votes, k.test.answers)
-	for _, p := range predictions { // also the probabilities, since the trust follows them
-		r.Answers = table.Hash(r.Answers, fmt.Sprintf("%d %.6g %.4f", p.Label, p.Number, p.Probabilities))
+	for i, p := range predictions { // also the probabilities, since the trust follows them
+		r.Answers += table.Hash(k.test.ids[i], fmt.Sprintf("%d %.6g %.4f", p.Label, p.Number, p.Probabilities))
 	}
 	return predictions, r, nil
 }

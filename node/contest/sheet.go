@@ -110,14 +110,8 @@ func (s *sheet) counters() (names []string) {
 	return names
 }
 
-// key returns a number that tells these rows, in any order and with this answer, from others.
-func (s *sheet) key(answer string) uint64 {
-	sum := table.Hash(0, answer)
-	for _, key := range rowKeys(len(s.rows), s.hashes()...) {
-		sum += key
-	}
-	return sum
-}
+// keys returns a number for each row.
+func (s *sheet) keys() []uint64 { return rowKeys(len(s.rows), s.hashes()...) }
 
 // hashes returns a number for each cell, column by column. 7.50 has the same one as 7.5.
 func (s *sheet) hashes() [][]uint32 {

@@ -66,7 +66,7 @@ func Split(dir string, from Source) (out *Table, hidden *Test, err error) {
 	if err == nil && from.Test != "" {
 		err = rows.hideThoseOf(from.Test, whole, earlier)
 	} else if err == nil {
-		err = rows.hide(whole, rowKeys(whole.Len(), kept.without([]string{whole.AnswerName}).hashes()...), earlier)
+		err = rows.hide(whole, kept.without([]string{whole.AnswerName}).keys(), earlier)
 	}
 	if err != nil {
 		return nil, nil, err
@@ -83,7 +83,7 @@ func Split(dir string, from Source) (out *Table, hidden *Test, err error) {
 	out.record, out.terms = rows, agreed
 	if from.Test == "" {
 		hidden = &Test{IsHidden: true, file: kept.pick(places[true]), label: whole.AnswerName}
-		hidden.key = numberless.pick(places[true]).key(whole.AnswerName)
+		hidden.ids = numberless.pick(places[true]).keys()
 	}
 	return out, hidden, nil
 }

@@ -27,6 +27,7 @@ type Test struct {
 	file     *sheet
 	label    string   // the column with the answers; empty: as for "caucus evaluate"
 	pictures []string // a link for each row, if it is about pictures
+	ids      []uint64 // of the rows, with their dropped cells: so --drop makes no other test, and no new try. They never leave
 
 	// After Prepare.
 	asked   rows.Rows
@@ -44,7 +45,7 @@ func OpenTest(ctx context.Context, path string, own ml.Card, drop []string) (t *
 		err = t.readPictures(ctx, path, isFolder)
 	default:
 		if t.file, err = readSheet(path, table.Layout{}); err == nil {
-			t.key, t.file = t.file.key(own.Target), t.file.without(drop)
+			t.ids, t.file = t.file.keys(), t.file.without(drop)
 		}
 		if err == nil && ml.FindName(t.file.names, own.Target) < 0 && ml.LabelColumn(t.file.names) < 0 {
 			err = fmt.Errorf("%s has no column %s with the right answers. Name a file that has them, or let --hand-out hide some of your rows", path, own.Target)
@@ -90,7 +91,7 @@ func (t *Test) Prepare(own ml.Card) error {
 	for i, row := range all.Values {
 		if own.IsPictures() {
 			row = row[:len(row)-1] // the link has the label, and changes with the folder
-			t.key += table.Hash(0, fmt.Sprint(row, all.Right[i]))
+			t.ids = append(t.ids, table.Hash(0, fmt.Sprint(row, all.Right[i])))
 		}
 		keys[i] = table.Hash(0, fmt.Sprint(row))
 	}
@@ -101,8 +102,14 @@ func (t *Test) Prepare(own ml.Card) error {
 	if t.Notes = append(t.Notes, file.Notes...); len(places) > mostTested {
 		t.Notes = append(t.Notes, fmt.Sprintf("the test takes %d of its %d rows", mostTested, len(places)))
 	}
-	t.asked, t.answers = all.Pick(places[:min(len(places), mostTested)])
-	t.file = nil
+	places = places[:min(len(places), mostTested)]
+	t.asked, t.answers = all.Pick(places)
+	ids := make([]uint64, len(places))
+	for k, i := range places {
+		ids[k] = t.ids[i]
+		t.key += table.Hash(ids[k], own.Target)
+	}
+	t.ids, t.file = ids, nil
 	if own.Number == nil && !slices.ContainsFunc(t.answers, func(answer string) bool { return ml.MatchLabel(own.Labels, answer) >= 0 }) || len(t.answers) == 0 {
 		return fmt.Errorf("no row of the test has an answer that this node can give. It needs them in the column %s", own.Target)
 	}

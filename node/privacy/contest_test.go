@@ -211,3 +211,28 @@ func TestTheOrderOfTheTestTellsNothing(t *testing.T) {
 		t.Errorf("%d of the first %d rows have the first answer", well, len(weights))
 	}
 }
+
+// The rows are then asked in another order.
+func TestDroppingAColumnIsNoTryOfTheOthers(t *testing.T) {
+	config, student := lab(t, "ana", patients(1, 200)), lab(t, "bo", patients(2, 150))
+	rows := "room," + header
+	for line := range strings.Lines(patients(5, 60)) {
+		rows += fmt.Sprint(len(rows)%7, ",", line)
+	}
+	file := filepath.Join(t.TempDir(), "test.csv")
+	check(t, os.WriteFile(file, []byte(rows), 0o600))
+	for _, drop := range [][]string{nil, {"room"}} {
+		var err error
+		config.Contest.Test, err = contest.OpenTest(t.Context(), file, config.Model.Card(), drop)
+		check(t, err)
+		ana := start(t, config)
+		bo := start(t, student, ana)
+		eventually(t, `"name":"bo"`, func() any { return ana.asOwner("GET /board") })
+		board := ana.asOwner("GET /report.csv") // it waits until all are asked
+		if !regexp.MustCompile(`,bo,tree,0\.\d+,1,`).MatchString(board) {
+			t.Errorf("without %v: %s", drop, board)
+		}
+		check(t, bo.Close())
+		check(t, ana.Close())
+	}
+}
