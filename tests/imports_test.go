@@ -60,8 +60,7 @@ var mayImport = map[string][]string{
 	"cmd/caucus":          {"node/files", "ml/models", "node/contest", "ml/picture", "ml", "ml/dataset", "ml/fit", "ml/groups", "ml/table", "ml/onnx", "cluster", "cluster/identity", "cluster/session", "configs", "node", "node/api", "node/lend", "node/pack", "node/upstream", "node/upstream/llm", "node/weigh/vote", "cmd/caucus/again", "node/score", "cmd/caucus/terminal", "node/privacy", "node/rows", "node/exam/heldout", "node/report"},
 	"bench/models":        {"ml/models"},
 	"bench/teams":         {"ml", "ml/dataset", "ml/fit", "ml/groups", "cluster/identity", "node", "node/api", "node/lend"},
-	"bench/joint":         {"ml", "node/api", "bench/teams"},
-	"bench/numbers":       {"ml/dataset", "bench/teams"},
+	"bench/joint":         {"ml", "ml/dataset", "node/api", "bench/teams"},
 	"bench/owners":        {"ml", "node/api", "bench/teams"},
 }
 

@@ -1,94 +1,147 @@
-// Command joint measures how often the joint answer is right if the rows of people differ, with real nodes:
-//
-//	joint [-members 5] [-seeds 2] [-tables iris.csv,wine.csv] [-lend] [-for anyone] FOLDER
-//
-// FOLDER has the tables as people download them: titanic.csv, adult.csv.gz, winequality-red.csv, iris.csv,
-// wine.csv, breast_cancer.csv, and digits.csv of scikit-learn. Those that are not there are left out.
+// Command joint measures how good the joint answer is if the rows of five people differ, with real nodes.
 package main
 
 import (
-	"context"
 	"flag"
+	"fmt"
 	"log"
-	"math/rand/v2"
-	"os"
-	"path/filepath"
 	"slices"
-	"strings"
+
+	"gonum.org/v1/gonum/stat"
 
 	"caucus/bench/teams"
-	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/node/api"
 )
 
+const usage = `joint [-numbers] [-lend] [-for anyone] FOLDER
+
+FOLDER has the tables as people download them: titanic.csv, adult.csv.gz, winequality-red.csv, iris.csv,
+wine.csv, breast_cancer.csv, and digits.csv of scikit-learn. Those that are not there are left out.
+With -numbers it has CSV files in which the last column is the number to predict. tables.py writes some.
+`
+
+const (
+	members = 5 // share the rows of a table
+	seeds   = 2 // how often the rows are shared out anew
+)
+
+// A sample is a table, divided by chance.
+type sample struct {
+	file          string
+	seed          uint64
+	train         teams.Rows
+	taught, asked teams.Rows                      // get a typed label; are asked about
+	deal          func(split string) []teams.Rows // shares out train; nil if the table does not suit the split
+}
+
+// A study measures labels or numbers.
+type study struct {
+	title  string
+	splits []string                             // the ways in which the rows of people can differ
+	joint  func(teams.Node, teams.Rows) float64 // scores the joint answers
+	plain  func(teams.Node, teams.Rows) []figure
+
+	setup teams.Setup
+	lines []string                // of the result, in the order in which they were measured
+	found map[[2]string][]float64 // by line and split
+}
+
+// A figure belongs in one line of the result.
+type figure struct {
+	line  string
+	value float64
+}
+
 func main() {
-	only := flag.String("tables", "", "files of FOLDER, with commas between")
-	onlySplits := flag.String("splits", strings.Join(splits, ","), "ways to share out the rows, with commas between")
-	d := teams.Dealt{Digits: 1, Lines: []string{
-		"one member, on average", "majority", "auto", "auto, models lent", "auto, with labelled rows", "a forest on all rows",
-		"sure minus right, auto", "sure minus right, labelled",
-	}}
-	folder := d.ParseFlags()
-	for _, t := range tables {
-		path := filepath.Join(folder, t.file)
-		if _, err := os.Stat(path); err != nil || *only != "" && !slices.Contains(strings.Split(*only, ","), t.file) {
-			log.Println("left out:", path)
+	log.SetFlags(0)
+	numbers := flag.Bool("numbers", false, "predict numbers, and no labels")
+	lend := flag.Bool("lend", false, "also measure with models that are lent; then a tree takes the place of knn, which cannot be lent")
+	whose := flag.String("for", "", "whose rows are asked about: anyone or me; by default nothing is said")
+	flag.Usage = func() {
+		log.Print(usage)
+		flag.PrintDefaults()
+	}
+	flag.Parse()
+	if flag.NArg() != 1 || !slices.Contains([]string{"", api.ForAnyone, api.ForMe}, *whose) {
+		log.Fatal(usage)
+	}
+	s, read := study{title: "accuracy in %", splits: labelSplits, joint: accuracy, plain: plainAccuracy}, labelSamples
+	if *numbers {
+		s, read = study{title: "R²", splits: numberSplits, joint: rSquared, plain: plainRSquared}, numberSamples
+		s.setup.As = dataset.AsNumber
+	}
+	s.setup.For, s.setup.Kinds = *whose, []string{"randforest", "boost", "knn", "svm"}
+	if *lend {
+		s.setup.Kinds[2] = "tree"
+	}
+	s.found = map[[2]string][]float64{}
+	for _, sample := range read(flag.Arg(0)) {
+		s.measure(sample, *lend)
+	}
+	s.print()
+}
+
+// measure has a team answer for each split.
+func (s *study) measure(x sample, lend bool) {
+	nodes, stop := s.setup.Start([]teams.Rows{x.train})
+	forest := figure{"a forest on all rows", s.joint(nodes[0], x.asked)}
+	stop()
+
+	setup, first := s.setup, int(x.seed)%len(s.setup.Kinds) // the seed says who has which kind of model
+	setup.Kinds = slices.Concat(setup.Kinds[first:], setup.Kinds[:first])
+	lending := setup
+	lending.Lend = true
+	for _, split := range s.splits {
+		dealt := x.deal(split)
+		if dealt == nil {
 			continue
 		}
-		all := rows{teams.Read(path, t.label)}
-		for seed := range d.Seeds {
-			train, taught, asked := all.parts(rand.New(rand.NewPCG(seed, 1)))
-			found := map[string]float64{}
-			accuracy := func(line string) func(teams.Node) {
-				return func(n teams.Node) { found[line] = ask(n, asked, api.Auto).joint }
-			}
-			d.Ask([]teams.Rows{train.Rows}, 0, false, accuracy("a forest on all rows"))
-			for _, split := range splits {
-				dealt := train.deal(split, t.by, d.Members, rand.New(rand.NewPCG(seed, 2)))
-				if dealt == nil || !slices.Contains(strings.Split(*onlySplits, ","), split) {
-					continue
-				}
-				d.Ask(dealt, seed, false, func(n teams.Node) { measure(found, n, taught, asked) })
-				if d.Lend {
-					d.Ask(dealt, seed, true, accuracy("auto, models lent"))
-				}
-				d.Add(t.file, split, found)
-			}
+		nodes, stop := setup.Start(dealt)
+		figures := append(s.plain(nodes[0], x.asked), figure{"joint", s.joint(nodes[0], x.asked)})
+		nodes[0].Teach(x.taught)
+		figures = append(figures, figure{"joint, with labelled rows", s.joint(nodes[0], x.asked)})
+		stop()
+		if lend {
+			nodes, stop := lending.Start(dealt)
+			figures = append(figures, figure{"joint, models lent", s.joint(nodes[0], x.asked)})
+			stop()
 		}
+		s.add(x.file, split, append(figures, forest))
 	}
-	d.Print("accuracy in %", splits)
 }
 
-// measure has a team answer in all ways.
-func measure(found map[string]float64, n teams.Node, taught, asked teams.Rows) {
-	majority := ask(n, asked, api.Majority)
-	found["one member, on average"], found["majority"] = majority.alone, majority.joint
-	auto := ask(n, asked, api.Auto)
-	found["auto"], found["sure minus right, auto"] = auto.joint, auto.sure-auto.joint
-	n.Teach(taught)
-	auto = ask(n, asked, api.Auto)
-	found["auto, with labelled rows"], found["sure minus right, labelled"] = auto.joint, auto.sure-auto.joint
+// add keeps the figures of one team, and logs them.
+func (s *study) add(file, split string, figures []figure) {
+	text := fmt.Sprintf("%-20s %-30s", file, split)
+	s.lines = nil
+	for _, f := range figures {
+		key := [2]string{f.line, split}
+		s.found[key] = append(s.found[key], f.value)
+		s.lines = append(s.lines, f.line)
+		text += fmt.Sprintf(" %6.2f", f.value)
+	}
+	log.Print(text)
 }
 
-// figures say in percent how often the joint answer is right, how often a member is, and how sure the joint answer is.
-type figures struct{ joint, alone, sure float64 }
-
-// ask asks questions. An exam would get held-out votes for rows that are equal to learnt ones.
-func ask(n teams.Node, asked teams.Rows, method string) (f figures) {
-	batch, err := n.Batch(context.Background(), asked.Questions(), api.Options{Method: method, Timeout: "1m"})
-	teams.Check(err)
-	each := 100 / float64(len(batch.Results))
-	for i, r := range batch.Results {
-		right := ml.MatchLabel(batch.Classes, asked.Answer(i))
-		if r.Prediction != nil && int(*r.Prediction) == right {
-			f.joint += each
-		}
-		f.sure += each * slices.Max(r.Shares)
-		for _, v := range batch.Votes {
-			if v.Labels != nil && v.Labels[i] == right && right >= 0 {
-				f.alone += each / float64(len(batch.Votes))
-			}
-		}
+// print prints the means over all teams.
+func (s *study) print() {
+	if s.lines == nil {
+		log.Fatal("the folder has no table: see -h")
 	}
-	return f
+	splits := slices.DeleteFunc(s.splits, func(split string) bool { return s.found[[2]string{s.lines[0], split}] == nil })
+	fmt.Printf("%-26s", s.title)
+	for _, split := range splits {
+		fmt.Print("   ", split)
+	}
+	fmt.Println("    mean")
+	for _, line := range s.lines {
+		fmt.Printf("%-26s", line)
+		means := make([]float64, len(splits))
+		for i, split := range splits {
+			means[i] = stat.Mean(s.found[[2]string{line, split}], nil)
+			fmt.Printf("%*.2f", len(split)+3, means[i])
+		}
+		fmt.Printf("%8.2f\n", stat.Mean(means, nil))
+	}
 }

@@ -2,7 +2,7 @@
 
 // Command models fits one model on a table and tests it on another, for ../models.py:
 //
-//	models KIND SEED TRAIN.csv TEST.csv [parameter=value ...]
+//	models KIND SEED TRAIN.csv TEST.csv
 //
 // The first line of a table has the number of categories of each column (0: it is a number),
 // with the number of labels in front (0: they are numbers); each other line has the label of a row and
@@ -13,12 +13,10 @@ import (
 	"context"
 	"encoding/csv"
 	"encoding/json"
-	"fmt"
 	"log"
 	"os"
 	"runtime"
 	"strconv"
-	"strings"
 	"syscall"
 	"time"
 
@@ -27,31 +25,22 @@ import (
 
 func main() {
 	log.SetFlags(0)
-	if len(os.Args) < 5 {
-		log.Fatal("usage: models KIND SEED TRAIN.csv TEST.csv [parameter=value ...]")
+	if len(os.Args) != 5 {
+		log.Fatal("usage: models KIND SEED TRAIN.csv TEST.csv")
 	}
 	seed, err := strconv.ParseUint(os.Args[2], 10, 64)
 	check(err)
-	o := models.Options{Seed: seed, Params: map[string]float64{}}
-	for _, arg := range os.Args[5:] {
-		name, value, _ := strings.Cut(arg, "=")
-		o.Params[name], err = strconv.ParseFloat(value, 64)
-		check(err)
-	}
 	train, test := read(os.Args[3]), read(os.Args[4])
 
 	runtime.GC() // of what reading the tables left behind
 	start := cpu()
-	m, err := models.Fit(context.Background(), os.Args[1], train, o)
+	m, err := models.Fit(context.Background(), os.Args[1], train, models.Options{Seed: seed})
 	check(err)
 	fitted := cpu()
 	predictions := m.Predict(test.X, test.Words)
 	predicted := cpu()
-	file, err := json.Marshal(m)
-	check(err)
 	check(json.NewEncoder(os.Stdout).Encode(map[string]any{
-		"fit": (fitted - start).Seconds(), "predict": (predicted - fitted).Seconds(),
-		"bytes": len(file), "predictions": predictions,
+		"fit": (fitted - start).Seconds(), "predict": (predicted - fitted).Seconds(), "predictions": predictions,
 	}))
 }
 
@@ -94,7 +83,6 @@ func read(path string) models.Data {
 
 func check(err error) {
 	if err != nil {
-		fmt.Fprintln(os.Stderr, "models:", err)
-		os.Exit(1)
+		log.Fatal("models: ", err)
 	}
 }

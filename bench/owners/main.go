@@ -1,14 +1,16 @@
 // Command owners measures whether people are better off with their team than alone, with real nodes:
 //
-//	owners [-seeds 3] [-rows 300] [-alike] [-model auto] [-lend] [-tables heart,salary] FOLDER
+//	owners [-rows 300] [-alike] [-lend] FOLDER
 //
 // FOLDER has tables called NAME.labels.csv or NAME.number.csv, also with .gz. Each has the columns owner and answer.
 // Every owner learns from half of its rows, and asks its own node about the other half.
 package main
 
 import (
+	"cmp"
 	"context"
 	"flag"
+	"fmt"
 	"log"
 	"maps"
 	"math/rand/v2"
@@ -26,21 +28,23 @@ import (
 // ways are what an owner can say about whose rows these are.
 var ways = [...]string{"", api.ForMe, api.ForAnyone}
 
+// splits is how often the rows are split anew.
+const splits = 3
+
 // An owner has rows, and what came of asking about them in all splits.
 type owner struct {
-	name      string
-	rows      teams.Rows
-	alone     float64 // the sum of the squared errors; for labels, those of the probabilities
-	together  [len(ways)]float64
-	intervals []interval // if nothing is said
-	words
+	name     string
+	rows     teams.Rows
+	alone    float64 // the sum of the squared errors; for labels, those of the probabilities
+	together [len(ways)]float64
 }
 
-// words counts what an owner was told, and how often that was true.
-type words struct {
-	labels, clear, clearAndRight int            // rows, if nothing is said
-	verdicts, confirmed          map[string]int // by the new rows
-	teammates, tooGood           int            // all of them are honest
+// A table has owners, and counts how true the words about their rows were, if nothing is said.
+type table struct {
+	name                         string
+	owners                       []*owner
+	labels, clear, clearAndRight int
+	intervals                    []interval
 }
 
 // An interval is that of one joint number.
@@ -49,40 +53,42 @@ type interval struct {
 	holds      bool
 }
 
-type table struct {
-	name   string
-	owners []*owner
+// verdicts counts what all nodes have said about their teams.
+type verdicts struct {
+	said, confirmed    map[string]int // by the new rows
+	teammates, tooGood int            // all of them are honest
 }
 
 func main() {
 	log.SetFlags(0)
-	seeds := flag.Uint64("seeds", 3, "how often the rows are split anew")
 	most := flag.Int("rows", 300, "each owner learns from at most so many")
 	alike := flag.Bool("alike", false, "first deal the rows out by chance")
-	kind := flag.String("model", "auto", "the kind of model that every owner has")
 	lend := flag.Bool("lend", false, "all lend their models")
-	only := flag.String("tables", "", "names of tables, with commas between")
 	flag.Parse()
 	files, _ := filepath.Glob(filepath.Join(flag.Arg(0), "*.*.csv*"))
-	var tables []table
+	if len(files) == 0 {
+		log.Fatal("usage: owners [flags] FOLDER, which has tables called NAME.labels.csv or NAME.number.csv")
+	}
+	var tables []*table
+	v := &verdicts{said: map[string]int{}, confirmed: map[string]int{}}
 	for _, file := range files {
 		parts := strings.Split(filepath.Base(file), ".")
-		if *only != "" && !slices.Contains(strings.Split(*only, ","), parts[0]) {
-			continue
-		}
-		t := table{parts[0], ownersOf(teams.Read(file, "answer"), *alike)}
-		for seed := range *seeds {
+		t := &table{name: parts[0], owners: ownersOf(teams.Read(file, "answer"), *alike)}
+		for seed := range uint64(splits) {
 			log.Printf("%s, split %d", t.name, seed+1)
-			t.measure(teams.Setup{Kinds: []string{*kind}, As: parts[1], Lend: *lend}, seed, *most)
+			t.measure(teams.Setup{Kinds: []string{"auto"}, As: parts[1], Lend: *lend}, seed, *most, v)
 		}
 		tables = append(tables, t)
 	}
-	if len(tables) == 0 {
-		log.Fatal("usage: owners [flags] FOLDER, which has tables called NAME.labels.csv or NAME.number.csv")
-	}
 	printErrors(tables)
-	printIntervals(tables)
-	printWords(tables)
+	for _, t := range tables {
+		t.printWords()
+	}
+	for _, verdict := range []string{api.Better, api.Worse} {
+		fmt.Printf("%d nodes say %s, and the new rows agree for %d\n", v.said[verdict], verdict, v.confirmed[verdict])
+	}
+	fmt.Println(v.said[api.Unknown], "cannot tell yet")
+	fmt.Println(v.tooGood, "of", v.teammates, "teammates are called too good")
 }
 
 // ownersOf gives each owner its rows. The column with the owner goes: people's own files don't have it.
@@ -96,14 +102,12 @@ func ownersOf(all teams.Rows, alike bool) (owners []*owner) {
 		cells[row[k]] = append(cells[row[k]], without(row))
 	}
 	for _, name := range slices.Sorted(maps.Keys(cells)) {
-		o := &owner{name: name, rows: teams.Rows{Names: without(all.Names), Cells: cells[name]}}
-		o.verdicts, o.confirmed = map[string]int{}, map[string]int{}
-		owners = append(owners, o)
+		owners = append(owners, &owner{name: name, rows: teams.Rows{Names: without(all.Names), Cells: cells[name]}})
 	}
 	return owners
 }
 
-func (t table) measure(setup teams.Setup, seed uint64, most int) {
+func (t *table) measure(setup teams.Setup, seed uint64, most int, v *verdicts) {
 	random := rand.New(rand.NewPCG(seed, 1))
 	var learnt, asked []teams.Rows
 	for _, o := range t.owners {
@@ -115,14 +119,15 @@ func (t table) measure(setup teams.Setup, seed uint64, most int) {
 	nodes, stop := setup.Start(learnt)
 	defer stop()
 	for i, o := range t.owners {
-		o.ask(nodes[i], learnt[i], asked[i])
+		before := o.gain()
+		t.ask(o, nodes[i], learnt[i], asked[i])
+		v.count(nodes[i], o.gain()-before)
 	}
 }
 
-func (o *owner) ask(n teams.Node, learnt, asked teams.Rows) {
+func (t *table) ask(o *owner, n teams.Node, learnt, asked teams.Rows) {
 	own, err := n.PredictAll(context.Background(), asked.Questions())
 	teams.Check(err)
-	gainBefore := o.gain()
 	for i, prediction := range own.Predictions {
 		r := api.Result{Prediction: prediction}
 		if own.Probabilities != nil {
@@ -130,43 +135,46 @@ func (o *owner) ask(n teams.Node, learnt, asked teams.Rows) {
 		}
 		o.alone += squaredError(r, own.Classes, asked.Answer(i), learnt)
 	}
-	right := asked.Numbers("answer")
 	for w, way := range ways {
-		batch := n.Answers(asked, way)
+		batch := n.Answers(asked, api.Options{For: way, Wait: "all"})
 		for i, r := range batch.Results {
 			o.together[w] += squaredError(r, batch.Classes, asked.Answer(i), learnt)
-			if way == "" && len(batch.Classes) > 0 {
-				o.countLabel(r, batch.Classes, asked.Answer(i))
-			}
-			if way == "" && len(batch.Classes) == 0 && r.Prediction != nil {
-				o.intervals = append(o.intervals, interval{*r.Prediction, teams.Inside(r, right[i])})
+			if way == "" {
+				t.countWords(r, batch.Classes, asked.Answer(i))
 			}
 		}
 	}
-	weights, err := n.Weights(context.Background())
-	teams.Check(err)
-	o.teammates, o.tooGood = o.teammates+len(weights.Members)-1, o.tooGood+len(n.TooGood())
-	o.countVerdict(weights.Worth.Verdict, o.gain()-gainBefore)
 }
 
 // gain is how much smaller the error of the answers for anyone is than that of the own model.
 func (o *owner) gain() float64 { return o.alone - o.together[slices.Index(ways[:], api.ForAnyone)] }
 
-func (w *words) countLabel(r api.Result, classes []string, right string) {
-	w.labels++
-	if r.Clear {
-		w.clear++
-	}
-	if r.Clear && ml.MatchLabel(classes, right) == int(*r.Prediction) {
-		w.clearAndRight++
+func (t *table) countWords(r api.Result, classes []string, right string) {
+	if len(classes) > 0 {
+		t.labels++
+		if r.Clear {
+			t.clear++
+		}
+		if r.Clear && ml.MatchLabel(classes, right) == int(*r.Prediction) {
+			t.clearAndRight++
+		}
+	} else if r.Prediction != nil {
+		x, _ := ml.ReadNumber(right)
+		holds := len(r.Interval) == 2 && r.Interval[0] <= x && x <= r.Interval[1]
+		t.intervals = append(t.intervals, interval{*r.Prediction, holds})
 	}
 }
 
-// countVerdict counts a verdict. gain is that of its split.
-func (w *words) countVerdict(verdict string, gain float64) {
-	w.verdicts[verdict]++
+// count counts the verdict of a node. gain is that of its split.
+func (v *verdicts) count(n teams.Node, gain float64) {
+	weights, err := n.Weights(context.Background())
+	teams.Check(err)
+	v.teammates += len(weights.Members) - 1
+	v.tooGood += len(n.TooGood())
+	verdict := weights.Worth.Verdict
+	v.said[verdict]++
 	if verdict == api.Better && gain > 0 || verdict == api.Worse && gain < 0 {
-		w.confirmed[verdict]++
+		v.confirmed[verdict]++
 	}
 }
 
@@ -194,4 +202,46 @@ func squaredError(r api.Result, classes []string, right string, learnt teams.Row
 		sum += x * x
 	}
 	return sum
+}
+
+// printErrors prints geometric means over the owners of each table, and then over the tables.
+func printErrors(tables []*table) {
+	fmt.Println("squared error, alone = 1     all    worst   over 10 % worse")
+	for w, way := range ways {
+		var means, all []float64
+		var worse []string
+		for _, t := range tables {
+			for _, o := range t.owners {
+				const tiny = 1e-9 // an owner with one label makes no error
+				ratio := (o.together[w] + tiny) / (o.alone + tiny)
+				all = append(all, ratio)
+				if ratio > 1.1 {
+					worse = append(worse, fmt.Sprintf("%s/%s %.2f", t.name, o.name, ratio))
+				}
+			}
+			means = append(means, stat.GeometricMean(all[len(all)-len(t.owners):], nil))
+		}
+		fmt.Printf("%-24s%8.2f %8.2f   %d of %d  %s\n",
+			cmp.Or(way, "nothing said"), stat.GeometricMean(means, nil), slices.Max(all), len(worse), len(all), strings.Join(worse, ", "))
+	}
+}
+
+// printWords prints how often "clear" is said and true, or how often the interval holds.
+func (t *table) printWords() {
+	if t.labels > 0 {
+		fmt.Printf("%-10s %3d %% of the rows are clear, and of these %d, %d %% are right\n",
+			t.name, 100*t.clear/t.labels, t.clear, 100*t.clearAndRight/max(t.clear, 1))
+		return
+	}
+	slices.SortFunc(t.intervals, func(a, b interval) int { return cmp.Compare(a.prediction, b.prediction) })
+	var inside [4]float64
+	for q := range inside {
+		quarter := t.intervals[q*len(t.intervals)/4 : (q+1)*len(t.intervals)/4]
+		for _, i := range quarter {
+			if i.holds {
+				inside[q] += 100 / float64(len(quarter))
+			}
+		}
+	}
+	fmt.Printf("%-10s %.0f %% are inside the interval, by quarter of the prediction\n", t.name, inside)
 }

@@ -77,11 +77,14 @@ func (r Rows) Pick(places []int) Rows {
 	return picked
 }
 
+// Part returns the rows from one place up to another.
+func (r Rows) Part(from, to int) Rows { return Rows{r.Names, r.Cells[from:to]} }
+
 // Test returns the rows with their answers, as a node takes them.
-func (r Rows) Test(method string) api.TestTable {
+func (r Rows) Test() api.TestTable {
 	var text strings.Builder
 	Check(csv.NewWriter(&text).WriteAll(append([][]string{r.Names}, r.Cells...)))
-	return api.TestTable{CSV: text.String(), Label: r.Target(), Method: method}
+	return api.TestTable{CSV: text.String(), Label: r.Target()}
 }
 
 // Questions returns the rows without their answers.

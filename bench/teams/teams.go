@@ -55,7 +55,9 @@ func (s Setup) Start(tables []Rows) (nodes []Node, stop func()) {
 	uncredited := map[string]int{} // by so many nodes, to which the member is too good
 	for _, n := range nodes {
 		n.wait(func() bool {
-			return n.sees(len(nodes), func(m api.Member) bool { return !s.Lend || !m.Copy.IsZero() }) && n.hasMeasured()
+			known, voters := n.voters()
+			lacksCopy := func(m api.Member) bool { return s.Lend && m.Copy.IsZero() }
+			return known >= len(nodes) && !slices.ContainsFunc(voters[1:], lacksCopy) && n.hasMeasured()
 		})
 		for _, name := range n.TooGood() {
 			uncredited[name]++
@@ -73,7 +75,7 @@ func (s Setup) Start(tables []Rows) (nodes []Node, stop func()) {
 }
 
 func (s Setup) config(i int, rows Rows) node.Config {
-	table, err := dataset.Read(strings.NewReader(rows.Test("").CSV), dataset.Options{Label: rows.Target(), As: s.As})
+	table, err := dataset.Read(strings.NewReader(rows.Test().CSV), dataset.Options{Label: rows.Target(), As: s.As})
 	Check(err)
 	model, err := fit.New(context.Background(), table, fit.Options{Kind: s.Kinds[i%len(s.Kinds)]})
 	Check(err)
@@ -92,12 +94,6 @@ func (s Setup) config(i int, rows Rows) node.Config {
 func (n Node) voters() (members int, voters []api.Member) {
 	team, _ := n.Members(context.Background()) // else it knows none
 	return len(team.Members), slices.DeleteFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask })
-}
-
-// sees reports whether the node knows so many members, and all teammates that vote are ready.
-func (n Node) sees(members int, isReady func(api.Member) bool) bool {
-	known, voters := n.voters()
-	return known >= members && !slices.ContainsFunc(voters[1:], func(m api.Member) bool { return !isReady(m) })
 }
 
 // hasCredits reports whether the node has heard from all voters how right each copy is.
@@ -122,7 +118,7 @@ func (n Node) hasMeasured() bool { return n.node.Worth().State != api.Measuring 
 
 // Teach gives the node labelled rows, and waits until it has learnt from them.
 func (n Node) Teach(rows Rows) {
-	_, err := n.AddTable(context.Background(), rows.Test(""))
+	_, err := n.AddTable(context.Background(), rows.Test())
 	Check(err)
 	n.wait(func() bool {
 		weights, err := n.Weights(context.Background())
@@ -130,16 +126,12 @@ func (n Node) Teach(rows Rows) {
 	})
 }
 
-// Answers returns what the whole team says about somebody's rows.
-func (n Node) Answers(rows Rows, whose string) api.Batch {
-	batch, err := n.Batch(context.Background(), rows.Questions(), api.Options{For: whose, Wait: "all", Timeout: "1m"})
+// Answers returns what the team says about some rows.
+func (n Node) Answers(rows Rows, o api.Options) api.Batch {
+	o.Timeout = "1m"
+	batch, err := n.Batch(context.Background(), rows.Questions(), o)
 	Check(err)
 	return batch
-}
-
-// Inside reports whether the right number is in the interval of an answer.
-func Inside(r api.Result, right float64) bool {
-	return len(r.Interval) == 2 && r.Interval[0] <= right && right <= r.Interval[1]
 }
 
 // wait waits for a condition, at most three minutes.
