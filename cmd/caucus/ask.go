@@ -106,8 +106,8 @@ func (a *asker) useFile(ctx context.Context, path string) (stop func(), err erro
 		return nil, identity.CannotWrite(os.TempDir(), err)
 	}
 	os.Setenv("CAUCUS_STATE_DIR", state)
-	config := node.Config{Owner: "file", For: api.ForAnyone, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
-	n, err := node.Start(ctx, assemble(config, source{model: model}, configs.Model{}))
+	config := node.Config{Owner: "file", Model: model, For: api.ForAnyone, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
+	n, err := node.Start(ctx, draft{Config: config}.assemble(configs.Model{}))
 	if err != nil {
 		os.RemoveAll(state)
 		return nil, err

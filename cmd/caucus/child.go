@@ -80,17 +80,17 @@ func (p fromParent) table(card ml.Card) (*dataset.Table, error) {
 }
 
 // addTo adds what the parent has sent to the model of a node.
-func (p fromParent) addTo(ctx context.Context, s *source) {
-	s.rows = p.rows
+func (p fromParent) addTo(ctx context.Context, d *draft) {
+	d.rows = p.rows
 	if p.answers != nil {
 		var err error
-		if s.table, err = p.table(s.model.Card()); err != nil {
+		if d.Table, err = p.table(d.Model.Card()); err != nil {
 			say("Note: the team cannot be measured on your rows: %v", err)
 		}
 	}
 	if p.file != nil {
-		if s.notLent = lend.CheckFile(ctx, p.file, s.model, p.rows); s.notLent == nil {
-			s.copy = p.file
+		if d.notLent = lend.CheckFile(ctx, p.file, d.Model, p.rows); d.notLent == nil {
+			d.Copy = p.file
 		}
 	}
 }
@@ -188,15 +188,15 @@ func serveChild(ctx context.Context, config node.Config, model configs.Model, se
 		return err
 	}
 	sent.addTo(ctx, &own)
-	own.heldOut = heldOut
-	config = assemble(config, own, model)
+	own.HeldOut = heldOut
+	config = own.assemble(model)
 	config.Setup.Fixed = "A notebook or a script has started this node. Change it there, in caucus.share."
 	if !sends.rows { // else the parent tells it
 		showWhatLeaves(config, own.notLent)
 	}
 	started := childStarted{RareLabels: privacy.RareLabels(config.Table, config.Least)}
-	if sends.heldOut && own.table != nil {
-		started.Units = own.table.Units
+	if sends.heldOut && own.Table != nil {
+		started.Units = own.Table.Units
 	}
 	if own.notLent != nil {
 		started.NotLent = own.notLent.Error()

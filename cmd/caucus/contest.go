@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -14,6 +15,7 @@ import (
 	"caucus/ml/fit"
 	"caucus/node"
 	"caucus/node/contest"
+	"caucus/node/lend"
 )
 
 // askTeam asks the first link that answers what its team predicts and hands out. The link is nil if none does.
@@ -77,38 +79,44 @@ func learnFrom(t *contest.Table, dir string, model *configs.Model) (err error) {
 	return err
 }
 
-// openKeeper is openSource with --hand-out and --test. dir is for package contest.
-func openKeeper(ctx context.Context, config node.Config, model configs.Model, dir string, joins bool) (s source, err error) {
-	var c contest.Config
-	whole := &dataset.Table{}
+// openKeeper opens the model of a node, and with --hand-out or --test its test. dir is for package contest. joins is
+// as for openModel.
+func openKeeper(ctx context.Context, config node.Config, model configs.Model, dir string, joins bool) (d draft, err error) {
+	d.Config = config
+	c, whole := &d.Contest, &dataset.Table{}
 	if model.HandOut {
 		if c.Offered, c.Test, whole, err = split(config, model, dir); err != nil {
-			return s, err
+			return d, err
 		}
 		model.Data = configs.Data{IsQuiet: true}
 		if err := learnFrom(c.Offered, dir, &model); err != nil {
-			return s, err
+			return d, err
 		}
 	}
-	if s, err = openSource(ctx, model, joins); err != nil {
-		return s, err
+	if d.Model, d.Table, err = openModel(ctx, model, joins); err != nil {
+		return d, err
 	}
-	if s.table != nil {
-		s.table.Dropped = append(s.table.Dropped, whole.Dropped...)
-		if model.Drop = s.table.Dropped; whole.Units != nil && s.table.Units == nil {
+	if model.Lend {
+		d.Copy, d.notLent = lend.Pack(d.Model, model.File)
+	}
+	if exists(model.Data.File) {
+		d.File, _ = filepath.Abs(model.Data.File) // else it has none
+	}
+	if d.Table != nil {
+		d.Table.Dropped = append(d.Table.Dropped, whole.Dropped...)
+		if model.Drop = d.Table.Dropped; whole.Units != nil && d.Table.Units == nil {
 			say("Note: without the dropped columns, no model can tell which rows belong together. So believe only the board: the other figures look too good")
 		}
 	}
 	if c.Test != nil {
-		err = c.Test.Prepare(s.model.Card())
+		err = c.Test.Prepare(d.Model.Card())
 	} else if model.Test != "" {
-		c.Test, err = contest.OpenTest(ctx, model.Test, s.model.Card(), model.Drop)
+		c.Test, err = contest.OpenTest(ctx, model.Test, d.Model.Card(), model.Drop)
 	}
 	if err != nil {
-		return s, fmt.Errorf("the test cannot be used: %w", err)
+		return d, fmt.Errorf("the test cannot be used: %w", err)
 	}
-	s.contest, s.file = c, model.Data.File
-	return s, nil
+	return d, nil
 }
 
 // split divides the table of a model.

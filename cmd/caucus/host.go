@@ -42,12 +42,11 @@ type plan struct {
 	model  configs.Model
 	next   configs.Next     // its settings, for the next time
 	typed  configs.Settings // on the page, for this plan
-	taken  string           // as in source
 	label  string           // the column to predict, as its file spells it; may be empty
 	notes  []string         // what the terminal has said meanwhile
 }
 
-func (p *plan) hasFlowers() bool { return p.next.Now().HasFlowers() && p.taken == "" }
+func (p *plan) hasFlowers() bool { return p.next.Now().HasFlowers() && p.config.Contest.Taken == nil }
 
 // files returns the paths of its data and its test.
 func (p *plan) files() []string { return []string{p.next.Now()["data"], p.next.Now()["test"]} }
@@ -75,9 +74,9 @@ func (h *host) makePlan(ctx context.Context, s *serving, flags *pflag.FlagSet, n
 	if err != nil {
 		return nil, err
 	}
-	p.config, p.model, p.taken = assemble(config, own, s.model), s.model, own.taken
-	if own.table != nil {
-		p.label = own.table.AnswerName
+	p.config, p.model = own.assemble(s.model), s.model
+	if own.Table != nil {
+		p.label = own.Table.AnswerName
 	}
 	p.next.Name = p.config.ShownName()
 	p.config.Again = h.place.Again(p.next.Name)

@@ -126,8 +126,11 @@ func (h *host) show(p *plan) {
 			Drop: new(append([]string{}, c.Drop...)), Model: &kind, Params: &params, Name: &p.next.Name,
 			Lend: &m.Lend, Here: &c.Here, MembersOnly: &c.MembersOnly, HandOut: &m.HandOut, Tunnel: new(c.Tunnel != ""),
 		},
-		Flowers: p.hasFlowers(), Taken: p.taken, Command: again.Restart(h.place.Name(), command),
+		Flowers: p.hasFlowers(), Command: again.Restart(h.place.Name(), command),
 		About: append([]string{describe(card)}, factLines(c.Model, c.Drop)...), Notes: p.notes, Kinds: modelKinds(), Switches: switches,
+	}
+	if t := c.Contest.Taken; t != nil {
+		shown.Taken = t.KeeperName
 	}
 	h.plan = p
 	h.shown.Store(shown)

@@ -111,12 +111,12 @@ func (s *serving) preview(ctx context.Context, cmd *cobra.Command) (sheet api.Sh
 	typed := configs.Given(cmd.Flags())
 	delete(typed, "save")
 	delete(typed, "json")
-	config.Again = func(setting, value string) string {
+	own.Again = func(setting, value string) string {
 		settings := maps.Clone(typed)
 		settings[setting] = value
 		return again.Command(settings)
 	}
-	return assemble(config, own, s.model).Facts().Sheet(), nil
+	return own.assemble(s.model).Facts().Sheet(), nil
 }
 
 func saveSheet(sheet api.Sheet, path string) error {

@@ -130,9 +130,9 @@ func up(ctx context.Context, team []starter, browser bool) error {
 		if err != nil {
 			return err
 		}
-		config := node.Config{Name: s.name, For: api.ForAnyone, Join: join, StateRoot: filepath.Join(root, "up")}
+		config := node.Config{Name: s.name, Model: m, Table: s.table, For: api.ForAnyone, Join: join, StateRoot: filepath.Join(root, "up")}
 		config.Setup.Fixed = `"caucus up" only shows how a team works. For a node of your own, press Ctrl-C and run: ` + again.Command(nil)
-		config = assemble(config, source{model: m, table: s.table}, configs.Model{Groups: groups.LeastRows})
+		config = draft{Config: config}.assemble(configs.Model{Groups: groups.LeastRows})
 		if config.Folder, err = config.OpenFolder(); err != nil {
 			return err
 		}
