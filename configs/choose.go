@@ -188,7 +188,7 @@ func (l *Last) CalledBy(all []*Last) Settings {
 
 // Changes returns what is new about the table and the model of a node, and the settings that undo it.
 func (l *Last) Changes(now *Last) (changed, back Settings) {
-	if l.started.IsZero() || len(l.Had.differences(now.Had, tableAndModel...)) == 0 && (l.Task.Target == "" || l.Task.is(now.Task)) {
+	if !l.WasServed() || len(l.Had.differences(now.Had, tableAndModel...)) == 0 && (l.Task.Target == "" || l.Task.is(now.Task)) {
 		return nil, nil
 	}
 	changed, back = Settings{}, Settings{}

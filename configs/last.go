@@ -30,6 +30,7 @@ type Last struct {
 	Task      Task
 	Labelled  bool // it has labelled rows
 	Token     identity.Token
+	Password  string // of its page: this tells which of the running nodes it is
 	Teammates []Teammate
 	TeamTasks func() []Task // reads the cards of its teammates, which takes long in a large team
 	Runs      bool          // only who tries to open the folder knows it
@@ -42,6 +43,9 @@ type Last struct {
 	started time.Time
 	notes   []string // on what cannot be read
 }
+
+// WasServed reports whether "caucus serve" has started the node, and no notebook.
+func (l *Last) WasServed() bool { return !l.started.IsZero() }
 
 // A Teammate is a member that a node has met.
 type Teammate struct{ ID, Name string }
@@ -72,8 +76,8 @@ type Next struct {
 	Script    Script
 	Name      string   // that the others see
 	KeepsName bool     // Name stays, whatever its model: the page has changed this node
+	Now       Settings // all that count today, also those of the environment
 	kind      string   // of its model, if nobody named one
-	all       Settings // that count today
 }
 
 // Write keeps the settings, and the task that came of them.
@@ -100,20 +104,17 @@ func (n Next) write(file func(name string, text []byte) error, task Task) error 
 	if err != nil {
 		return err
 	}
-	text, err := json.Marshal(found{task, n.Script, n.kind, n.Name, spareOf(n.all, n.Settings), n.KeepsName})
+	text, err := json.Marshal(found{task, n.Script, n.kind, n.Name, spareOf(n.Now, n.Settings), n.KeepsName})
 	if err != nil {
 		return err
 	}
 	return cmp.Or(file(foundFile, text), file(lastFile, settings))
 }
 
-// Now returns the settings that count today, also those of the environment.
-func (n Next) Now() Settings { return n.all }
-
 // AsLast returns a node that runs with these settings, for a change that comes without an environment.
 func (n Next) AsLast(folder *identity.Folder) *Last {
 	l := ReadLast(folder.Path(""))
-	l.typed, l.Had, l.kind, l.notes = n.Settings, maps.Clone(n.all), n.kind, nil
+	l.typed, l.Had, l.kind, l.notes = n.Settings, maps.Clone(n.Now), n.kind, nil
 	maps.DeleteFunc(l.Had, func(_, value string) bool { return value == "" })
 	maps.Copy(l.Had, n.Settings)
 	if n.kind != "" {
@@ -126,7 +127,7 @@ func (n Next) AsLast(folder *identity.Folder) *Last {
 func ReadAll(root string) (nodes []*Last) {
 	folders, _ := os.ReadDir(root) // the first time there is none
 	for _, f := range folders {
-		if l := ReadLast(filepath.Join(root, f.Name())); !l.started.IsZero() {
+		if l := ReadLast(filepath.Join(root, f.Name())); l.WasServed() {
 			nodes = append(nodes, l)
 		}
 	}
@@ -150,7 +151,7 @@ func ReadLast(folder string) *Last {
 	var f found
 	old := readJSON(folder, foundFile, &f) != nil
 	damaged := unread != nil || !old && len(l.typed) == 0
-	if old && !l.started.IsZero() {
+	if old && l.WasServed() {
 		f.Lines = []string{lineOf(l.typed, false)}
 	}
 	if old && l.typed["data"] != "" && l.typed["model-file"] == "" {
@@ -208,7 +209,7 @@ func (l *Last) readTeam(folder string) {
 		return
 	}
 	info, err := os.Stat(filepath.Join(folder, "labels.jsonl"))
-	l.Token, l.Labelled = token, err == nil && info.Size() > 0
+	l.Token, l.Password, l.Labelled = token, key.Password(), err == nil && info.Size() > 0
 	_ = readJSON(folder, "members.json", &l.Teammates)
 	l.TeamTasks = func() []Task {
 		tasks := readTasks(folder)
@@ -302,8 +303,8 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 			next.Settings[name] = all[name]
 		}
 	}
-	next.all = Given(fs)
-	if now := next.all; !now.hasAny(sources) {
+	next.Now = Given(fs)
+	if now := next.Now; !now.hasAny(sources) {
 		if next.kind = now.DefaultKind(); l.kind == defaultModel && !l.Had.HasFlowers() && !otherTask {
 			next.kind = l.kind
 		}

@@ -77,7 +77,7 @@ func oneTooMany(word string) error {
 
 // settingFor returns the setting that a word is a value of, or nothing. In a message, only endings count.
 func settingFor(word string, inMessage bool) string {
-	if strings.EqualFold(filepath.Ext(word), ".json") && jsonLines.Match(startOf(word, 4<<20)) {
+	if strings.EqualFold(filepath.Ext(word), ".json") && jsonLines.Match(StartOf(word, 4<<20)) {
 		return "data"
 	}
 	for name, list := range endings {
@@ -108,12 +108,12 @@ func isSite(word string) bool {
 var jsonLines = regexp.MustCompile(`\}\s*\n\{`)
 
 func isModelFile(path string) bool {
-	_, err := onnx.Kind(startOf(path, 100))
+	_, err := onnx.Kind(StartOf(path, 100))
 	return err == nil
 }
 
-// startOf returns the first bytes of a file, as far as it can be read.
-func startOf(path string, size int64) []byte {
+// StartOf returns the first bytes of a file, as far as it can be read.
+func StartOf(path string, size int64) []byte {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
 		return nil
 	}

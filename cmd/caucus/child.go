@@ -15,7 +15,6 @@ import (
 	"strings"
 	"time"
 
-	"caucus/cluster/identity"
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -132,16 +131,10 @@ func openChildFolder(config *node.Config, unnamed bool) (leftBehind []string, er
 		return nil, nil
 	}
 	running, _ := api.FindRunning() // without the list, it may name one too many
-	ofTerminals := configs.ReadAll(config.StateRoot)
 	for _, f := range before {
-		path := filepath.Join(config.StateRoot, f.Name())
-		key, _, err := identity.Peek(path)
-		runs := func(r api.Running) bool { return r.Password == key.Password() }
-		isThis := func(l *configs.Last) bool { return l.Folder == f.Name() }
-		if err != nil || slices.ContainsFunc(running, runs) || slices.ContainsFunc(ofTerminals, isThis) {
-			continue
-		}
-		if len(configs.ReadLast(path).Teammates) > 0 {
+		l := configs.ReadLast(filepath.Join(config.StateRoot, f.Name()))
+		runs := func(r api.Running) bool { return r.Password == l.Password }
+		if len(l.Teammates) > 0 && !l.WasServed() && !slices.ContainsFunc(running, runs) {
 			leftBehind = append(leftBehind, f.Name())
 		}
 	}

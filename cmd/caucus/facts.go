@@ -25,20 +25,15 @@ func fixedAnswer(c ml.Card) string {
 	return text + "."
 }
 
-// showFacts says what a model relies on, what it is made of, and how many rare cases it finds. dropped are the
-// columns that its table was read without.
-func showFacts(model ml.Model, dropped []string) {
-	for _, line := range factLines(model, dropped) {
-		fmt.Println(line)
-	}
-}
-
-func factLines(model ml.Model, dropped []string) (facts []string) {
+// about says what a model predicts and how well, what it relies on, what it is made of, and how many rare cases it
+// finds. dropped are the columns that its table was read without.
+func about(card ml.Card, model ml.Model, dropped []string) []string {
+	facts := []string{describe(card)}
 	m, ok := model.(*fit.Model)
 	if !ok {
-		return nil
+		return facts
 	}
-	madeOf, card := "", m.Card()
+	madeOf := ""
 	card.Facts = m.Facts()
 	if m.MadeOf() != "" {
 		madeOf = "It is made of " + m.MadeOf() + "."

@@ -46,10 +46,10 @@ type plan struct {
 	notes  []string         // what the terminal has said meanwhile
 }
 
-func (p *plan) hasFlowers() bool { return p.next.Now().HasFlowers() && p.config.Contest.Taken == nil }
+func (p *plan) hasFlowers() bool { return p.next.Now.HasFlowers() && p.config.Contest.Taken == nil }
 
 // files returns the paths of its data and its test.
-func (p *plan) files() []string { return []string{p.next.Now()["data"], p.next.Now()["test"]} }
+func (p *plan) files() []string { return []string{p.next.Now["data"], p.next.Now["test"]} }
 
 // makePlan opens the model that the flags name. given are those that were asked for now, and not only repeated.
 func (h *host) makePlan(ctx context.Context, s *serving, flags *pflag.FlagSet, next configs.Next, given configs.Settings, notes []string) (*plan, error) {
@@ -68,7 +68,7 @@ func (h *host) makePlan(ctx context.Context, s *serving, flags *pflag.FlagSet, n
 		config.Shown = next.Name
 	}
 	_, s.model.DropTyped = given["drop"]
-	s.model.HandOutTyped, s.model.DefaultKind = given["hand-out"] != "", next.Now()["model"] == ""
+	s.model.HandOutTyped, s.model.DefaultKind = given["hand-out"] != "", next.Now["model"] == ""
 	again.KeepMeaning(&config, flags)
 	own, err := openOwn(ctx, config, s.model)
 	if err != nil {
@@ -131,8 +131,7 @@ func (h *host) start(ctx context.Context, p *plan) (err error) {
 // announce says which node runs now, and gives it a screen.
 func (h *host) announce() {
 	n, card, config := h.node, h.node.Card(), h.plan.config
-	fmt.Printf("%s runs until you press Ctrl-C. %s\n", clean(n.Name()), describe(card))
-	showFacts(config.Model, config.Drop)
+	fmt.Printf("%s runs until you press Ctrl-C. %s\n", clean(n.Name()), strings.Join(about(card, config.Model, config.Drop), "\n"))
 	question, _ := exampleQuestion(card)
 	if config.Here { // else it may go to a node that starts later
 		question += nodeFlag(n.URL())

@@ -189,8 +189,7 @@ func trainCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			fmt.Println(describe(m.Card()))
-			showFacts(m, dropped)
+			fmt.Println(strings.Join(about(m.Card(), m, dropped), "\n"))
 			if save == "" {
 				return nil
 			}

@@ -2,13 +2,13 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"os"
 	"strconv"
 
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/identity"
+	"caucus/configs"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/pack"
@@ -27,7 +27,7 @@ It has your own model and those that teammates lend (--lend). Your node must run
 			if len(args) != 1 {
 				return usageError("name one file to write, such as: caucus pack team.caucus")
 			}
-			if old := startOf(args[0]); len(old) > 0 && !pack.Is(old) {
+			if old := configs.StartOf(args[0], 1024); len(old) > 0 && !pack.Is(old) {
 				return fmt.Errorf("%s is there already, and is no packed team: choose another name", args[0])
 			}
 			c, err := a.client()
@@ -49,17 +49,6 @@ It has your own model and those that teammates lend (--lend). Your node must run
 			return nil
 		},
 	}
-}
-
-// startOf returns the first bytes of a file, if there is one. The rest may be too large for the memory.
-func startOf(path string) []byte {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil
-	}
-	defer file.Close()
-	start, _ := io.ReadAll(io.LimitReader(file, 1024))
-	return start
 }
 
 // showPack says what is in a file, for somebody who must agree to it.

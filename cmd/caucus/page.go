@@ -112,7 +112,7 @@ func (h *host) show(p *plan) {
 	}
 	command := maps.Clone(p.next.Settings)
 	for name, value := range p.typed {
-		if value == "" && h.plan.next.Now()[name] != "" { // else the command would repeat what has ended
+		if value == "" && h.plan.next.Now[name] != "" { // else the command would repeat what has ended
 			command[name] = ""
 		}
 	}
@@ -126,8 +126,8 @@ func (h *host) show(p *plan) {
 			Drop: new(append([]string{}, c.Drop...)), Model: &kind, Params: &params, Name: &p.next.Name,
 			Lend: &m.Lend, Here: &c.Here, MembersOnly: &c.MembersOnly, HandOut: &m.HandOut, Tunnel: new(c.Tunnel != ""),
 		},
-		Flowers: p.hasFlowers(), Command: again.Restart(h.place.Name(), command),
-		About: append([]string{describe(card)}, factLines(c.Model, c.Drop)...), Notes: p.notes, Kinds: modelKinds(), Switches: switches,
+		Flowers: p.hasFlowers(), Command: again.Restart(h.place.Name, command),
+		About: about(card, c.Model, c.Drop), Notes: p.notes, Kinds: modelKinds(), Switches: switches,
 	}
 	if t := c.Contest.Taken; t != nil {
 		shown.Taken = t.KeeperName

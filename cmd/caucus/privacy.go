@@ -38,9 +38,8 @@ settings of "caucus serve".`,
 				return usageError("--save %s: the sheet is a web page. Name a file such as sheet.html", save)
 			}
 			get, given := a.sheet, configs.Given(cmd.Flags())
-			for _, own := range []string{"json", "save"} {
-				delete(given, own)
-			}
+			delete(given, "json")
+			delete(given, "save")
 			if given["data"]+given["model-file"]+given["config"] != "" {
 				get = func(ctx context.Context) (api.Sheet, error) { return s.preview(ctx, cmd) }
 			} else if len(given) > 0 {

@@ -40,17 +40,13 @@ func serverOptions(m configs.Model, t *dataset.Table) (o upstream.Options) {
 	if known := o.Columns; len(m.FeatureNames) > 0 {
 		o.Columns, o.Ordered = make([]ml.Column, len(m.FeatureNames)), true
 		for i, name := range m.FeatureNames {
-			if k := placeOf(name, known); k >= 0 {
+			if k := ml.FindName(ml.Names(known), name); k >= 0 {
 				o.Columns[i] = known[k]
 			}
 			o.Columns[i].Name = name
 		}
 	}
 	return o
-}
-
-func placeOf(name string, columns []ml.Column) int {
-	return slices.IndexFunc(columns, func(c ml.Column) bool { return ml.ColumnKey(c.Name) == ml.ColumnKey(name) })
 }
 
 // takesLabels gives the labels of a table these names, if it is certain which is which: 0 is the first one.
@@ -80,17 +76,13 @@ func takesLabels(t *dataset.Table, names []string) bool {
 // examples returns some rows of t, which may be nil, in these columns.
 func examples(t *dataset.Table, columns []ml.Column) (list []llm.Example) {
 	for i := 0; t != nil && i < t.Len(); i += 1 + t.Len()/20 {
-		row := t.Row(i)
-		if !slices.Equal(ml.Names(columns), ml.Names(t.Columns)) {
-			all := row
-			row = make(ml.Row, len(columns))
-			for j, c := range columns {
-				k := placeOf(c.Name, t.Columns)
-				if k < 0 {
-					return nil
-				}
-				row[j] = all[k]
+		all, names, row := t.Row(i), ml.Names(t.Columns), make(ml.Row, len(columns))
+		for j, c := range columns {
+			k := ml.FindName(names, c.Name)
+			if k < 0 {
+				return nil
 			}
+			row[j] = all[k]
 		}
 		list = append(list, llm.Example{Row: row, Label: t.Answer(i)})
 	}

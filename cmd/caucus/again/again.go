@@ -31,7 +31,7 @@ type Place struct {
 	Folder *identity.Folder
 	Last   *configs.Last
 	others []*configs.Last
-	name   string // for --node
+	Name   string // for --node; Again sets it
 	isNew  bool
 	beside bool           // a node without a name runs, which might have been meant
 	script configs.Script // after this start
@@ -137,7 +137,7 @@ func (p *Place) Repeat(flags *pflag.FlagSet, typed configs.Settings, wish config
 // Again returns a node.Config.Again for this node, if it runs under this name.
 func (p *Place) Again(name string) func(setting, value string) string {
 	node := (&configs.Last{Folder: p.Last.Folder, Name: name}).NameAmong(p.others)
-	p.name = node
+	p.Name = node
 	return func(setting, value string) string {
 		if setting == "" {
 			return Restart(node, nil)
@@ -145,9 +145,6 @@ func (p *Place) Again(name string) func(setting, value string) string {
 		return Restart(node, configs.Settings{setting: value})
 	}
 }
-
-// Name returns what --node takes for this node. Call it after Again.
-func (p *Place) Name() string { return p.name }
 
 // Keep writes down how the node has started, and tells what is different now. Call it after Again.
 func (p *Place) Keep(next configs.Next, card ml.Card, joins bool) {
@@ -157,12 +154,12 @@ func (p *Place) Keep(next configs.Next, card ml.Card, joins bool) {
 	}
 	now := configs.ReadLast(p.Folder.Path(""))
 	if changed, back := p.Last.Changes(now); len(changed) > 0 {
-		terminal.Say("Your node has changed:%s. To have it as before, press Ctrl-C and run:\n  %s", AsTyped(changed), Restart(p.name, back))
+		terminal.Say("Your node has changed:%s. To have it as before, press Ctrl-C and run:\n  %s", AsTyped(changed), Restart(p.Name, back))
 	}
 	if back := p.Last.ComeBack(now, card); len(back) > 0 {
 		names := strings.Join(back, ",")
 		terminal.Say("Note: --drop no longer has %s, so others learn of it. To leave it out, press Ctrl-C and run:\n  %s",
-			names, Restart(p.name, configs.Settings{"drop": strings.Trim(now.Had["drop"]+","+names, ",")}))
+			names, Restart(p.Name, configs.Settings{"drop": strings.Trim(now.Had["drop"]+","+names, ",")}))
 	}
 	all := append(slices.Clone(p.others), now)
 	inTeam := slices.IndexFunc(p.others, func(l *configs.Last) bool { return len(l.Teammates) > 0 && l.Had["name"] == "" && !l.Runs })

@@ -4,28 +4,20 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"caucus/cluster/identity"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/node/api"
 )
-
-// isRunning reports whether r is the node in the folder of l.
-func (p *Place) isRunning(l *configs.Last, r api.Running) bool {
-	key, _, err := identity.Peek(filepath.Join(p.root, l.Folder))
-	return err == nil && key.Password() == r.Password
-}
 
 // showRunning shows the page of a node that runs, and how to start another one. It returns the link of that page.
 func (p *Place) showRunning(l *configs.Last) (page string) {
 	where := "It is still starting."
 	running, _ := api.FindRunning() // without the list, the page is not known
 	for _, r := range running {
-		if p.isRunning(l, r) {
+		if l.Password == r.Password {
 			page = r.URL + "/#password=" + r.Password
 			where = "Page: " + page
 		}
@@ -46,7 +38,7 @@ func (p *Place) checkNoneRuns(wish configs.Wish, typed configs.Settings) error {
 	}
 	var advice []string
 	for _, r := range running {
-		i := slices.IndexFunc(p.others, func(l *configs.Last) bool { return p.isRunning(l, r) })
+		i := slices.IndexFunc(p.others, func(l *configs.Last) bool { return l.Password == r.Password })
 		switch name := wish.Given["name"]; {
 		case name != "" && name != r.Name:
 		case i >= 0:
