@@ -74,12 +74,10 @@ func NetworkProblem(err error) string {
 		return "the URL must start with http://, not https://"
 	}
 	// What Go puts around an error repeats the whole URL, features included.
-	var inURL *url.Error
-	if errors.As(err, &inURL) {
+	if inURL, ok := errors.AsType[*url.Error](err); ok {
 		err = inURL.Err
 	}
-	var inCall *net.OpError
-	if errors.As(err, &inCall) {
+	if inCall, ok := errors.AsType[*net.OpError](err); ok {
 		err = inCall.Err
 	}
 	return Printable(err.Error(), 300) // it may repeat what the other side said

@@ -11,7 +11,6 @@ import (
 	"net/http"
 	"net/netip"
 	"os"
-	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -56,13 +55,11 @@ func Watch(ctx context.Context, listener net.Addr, given string, log *slog.Logge
 	}
 	look() // now, so that the first join link has the URL
 	go func() {
-		ticker := time.NewTicker(3 * time.Second)
-		defer ticker.Stop()
 		for {
 			select {
 			case <-ctx.Done():
 				return
-			case <-ticker.C:
+			case <-time.After(3 * time.Second):
 				look()
 			}
 		}
@@ -113,16 +110,9 @@ func ngrokURL(ctx context.Context, port int) string {
 func leadsHere(target string, port int) bool {
 	target = strings.TrimRight(target, "/")
 	host, p, _ := net.SplitHostPort(target[strings.LastIndex(target, "/")+1:])
-	if p != strconv.Itoa(port) {
-		return false
-	}
-	ip, err := netip.ParseAddr(host)
-	if err != nil {
-		name, _ := os.Hostname()
-		return host == "localhost" || host == "host.docker.internal" || strings.EqualFold(host, name)
-	}
-	own, _ := net.InterfaceAddrs()
-	return ip.IsLoopback() || slices.ContainsFunc(own, func(a net.Addr) bool { return strings.HasPrefix(a.String(), ip.String()+"/") })
+	name, _ := os.Hostname()
+	isHere := IsHere("http://"+net.JoinHostPort(host, p)) || host == "host.docker.internal" || strings.EqualFold(host, name)
+	return isHere && p == strconv.Itoa(port)
 }
 
 // localURL returns the URL at which nodes of the same network reach a listener.
