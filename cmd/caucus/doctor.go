@@ -1,12 +1,8 @@
 package main
 
 import (
-	"context"
 	"fmt"
-	"net/http"
 	"os"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -26,10 +22,6 @@ func doctorCommand(a *asker) *cobra.Command {
 			}
 			if err != nil {
 				findings = []api.Finding{{What: err.Error()}}
-				if isPython(cmd.Context(), "http://127.0.0.1:5000/") {
-					const do = "To let it vote: caucus serve --upstream http://localhost:5000"
-					findings = append(findings, api.Finding{OK: true, What: "a Python app runs on port 5000", Do: do})
-				}
 			}
 			if a.json {
 				return printJSON(findings)
@@ -52,20 +44,4 @@ func doctorCommand(a *asker) *cobra.Command {
 			return nil
 		},
 	}
-}
-
-// isPython reports whether a Python program answers there.
-func isPython(ctx context.Context, url string) bool {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return false
-	}
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return false
-	}
-	resp.Body.Close()
-	return strings.Contains(resp.Header.Get("Server"), "Python")
 }

@@ -26,7 +26,7 @@ type screen struct {
 	leaves string                             // what teammates learn, if its owner was not told yet
 	noData bool                               // was named, so the model has learnt from the Iris flowers
 
-	alone  <-chan time.Time // when it is time to say what to do if the link leads nowhere
+	alone  <-chan time.Time // when it is time to say what to do if nobody was found
 	logged chan struct{}    // holds an item if something else was printed
 	tunnel string
 	worth  api.Worth
@@ -83,7 +83,6 @@ func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, err
 			s.last = ""
 			return &c, nil
 		case <-s.alone:
-			s.showWayOut()
 		case <-changed:
 			changed = s.Changed()
 		case <-s.logged:
@@ -199,14 +198,6 @@ func (s *screen) showInvitation(ctx context.Context) {
 		s.phone, s.last = phone, ""
 	}
 	s.link = link
-}
-
-// showWayOut says what a teammate in another network must do if their link leads nowhere.
-func (s *screen) showWayOut() {
-	if s.JoinProblem() != nil && len(s.links) > 0 && strings.HasPrefix(s.links[0].URL, "http://") {
-		showLine("If your teammate is in another network, they press Ctrl-C, start again with a tunnel, and send you their new line:", "caucus serve --tunnel srv.us")
-		s.last = ""
-	}
 }
 
 // newNotes returns what is new about the members.

@@ -2,8 +2,6 @@ package main
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"runtime"
 
 	"github.com/spf13/cobra"
@@ -44,11 +42,4 @@ func versionCommand() *cobra.Command {
 			fmt.Print(versionLine())
 		},
 	}
-}
-
-// On Windows, cobra shows this to who starts the program with a double click, until they press Enter.
-func init() {
-	cobra.MousetrapDisplayDuration = 0
-	cobra.MousetrapHelpText = "Caucus runs in a terminal. Open PowerShell in the folder of this file, and type:\n\n" +
-		"  .\\" + filepath.Base(os.Args[0]) + " up\n\n"
 }
