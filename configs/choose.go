@@ -3,7 +3,6 @@ package configs
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"caucus/cluster/identity"
 	"caucus/ml"
@@ -43,10 +42,10 @@ func (t Task) differs(other Task) bool {
 
 // A Wish is what somebody asks of "caucus serve".
 type Wish struct {
-	Given  Settings            // on the command line, in the environment or with --config
-	Links  []identity.Link     // to join
-	Bare   bool                // a person has typed "caucus serve" and no more
-	TaskOf func(Settings) Task // says what a node with these settings predicts
+	Given  Settings                                   // on the command line, in the environment or with --config
+	Links  []identity.Link                            // to join
+	Bare   bool                                       // a person has typed "caucus serve" and no more
+	TaskOf func(s Settings, teamLabels []string) Task // says what a node with these settings predicts
 
 	InScript bool   // no person waits at the terminal
 	Node     string // of --node: this one is meant, and no new one
@@ -122,19 +121,12 @@ func (w Wish) ChangesTask(l *Last) (certainly, perhaps bool) {
 	if len(after.differences(l.Had, "data", "label", "sheet", "model-file", "upstream", "llm")) == 0 {
 		return false, false
 	}
-	old, wanted := l.Task, w.TaskOf(after.inTeamOf(l))
+	old, wanted := l.Task, w.TaskOf(after, l.TeamLabels())
 	if old.Target == "" {
-		old = w.TaskOf(l.Had)
+		old = w.TaskOf(l.Had, nil)
 	}
 	certainly = old.differs(wanted)
 	return certainly, certainly || old.Target == "" && l.Had["data"] == "" || wanted.Target == "" && after["data"] == ""
-}
-
-// TeamLabels is no flag. It tells Wish.TaskOf what Last.TeamLabels returns, one on each line.
-const TeamLabels = "team labels"
-
-func (s Settings) inTeamOf(l *Last) Settings {
-	return Settings{TeamLabels: strings.Join(l.TeamLabels(), "\n")}.over(s)
 }
 
 // teamWaits reports whether a node has joined with the flowers or a wrong column, and now gets its team's task.
@@ -142,7 +134,7 @@ func (w Wish) teamWaits(l *Last) bool {
 	team := l.TeamTasks()
 	mistaken := l.Had.HasFlowers() || !slices.ContainsFunc(team, l.Task.is)
 	after := w.Given.over(l.Had)
-	mayFit := func(t Task) bool { return t.Target != "" && !t.differs(w.TaskOf(after.inTeamOf(l))) }
+	mayFit := func(t Task) bool { return t.Target != "" && !t.differs(w.TaskOf(after, l.TeamLabels())) }
 	return mistaken && !l.Labelled && !after.HasFlowers() && w.OtherTask(l) && slices.ContainsFunc(team, mayFit)
 }
 

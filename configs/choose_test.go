@@ -21,7 +21,7 @@ func settings(text string) configs.Settings {
 	return s
 }
 
-func taskOf(s configs.Settings) configs.Task {
+func taskOf(s configs.Settings, _ []string) configs.Task {
 	task := map[string]configs.Task{
 		"iris":  {Target: "species", Columns: []string{"petal"}},
 		"ship":  {Target: "Survived", Columns: []string{"Age"}},
@@ -92,10 +92,10 @@ func TestWhichNodeStarts(t *testing.T) {
 		var nodes []*configs.Last
 		for text := range strings.FieldsFuncSeq(c.nodes, func(r rune) bool { return r == ',' }) {
 			s := settings(text)
-			l := &configs.Last{Folder: s["name"], Had: s, Task: taskOf(s), Runs: strings.Contains(text, "runs"), Labelled: strings.Contains(text, "labels")}
+			l := &configs.Last{Folder: s["name"], Had: s, Task: taskOf(s, nil), Runs: strings.Contains(text, "runs"), Labelled: strings.Contains(text, "labels")}
 			var team []configs.Task
 			if l.TeamTasks = func() []configs.Task { return team }; s["team"] != "" {
-				l.Teammates, team = []configs.Teammate{{Name: "ben"}}, []configs.Task{taskOf(configs.Settings{"data": s["team"]})}
+				l.Teammates, team = []configs.Teammate{{Name: "ben"}}, []configs.Task{taskOf(configs.Settings{"data": s["team"]}, nil)}
 			}
 			if strings.Contains(text, "invited") {
 				l.Token = token
