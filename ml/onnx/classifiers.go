@@ -1,6 +1,10 @@
 package onnx
 
-import "math"
+import (
+	"math"
+
+	"gonum.org/v1/gonum/floats"
+)
 
 // classifier returns an operator that gives each row a label and some scores, mostly one for each label. work is what
 // a row costs. judge fills in the scores of one row, and returns the place of its label. If there are trees, they add
@@ -49,30 +53,14 @@ func logisticAll(scores []float64) {
 }
 
 func softmax(scores []float64) {
-	total := logSumExp(scores)
+	total := floats.LogSumExp(scores)
 	for i, s := range scores {
 		scores[i] = math.Exp(s - total)
 	}
 }
 
-// largest returns the place of the largest number, the first of equals.
-func largest(nums []float64) int {
-	best := 0
-	for i, x := range nums {
-		if x > nums[best] {
-			best = i
-		}
-	}
-	return best
-}
-
-func dot(a, b []float64) float64 {
-	sum := 0.0
-	for i, x := range a {
-		sum += x * b[i]
-	}
-	return sum
-}
+// dot multiplies a with as many numbers of b.
+func dot(a, b []float64) float64 { return floats.Dot(a, b[:len(a)]) }
 
 // checkOneScore refuses a model with a single score that has to choose among more than two labels.
 func checkOneScore(labels []float64) {
@@ -98,7 +86,7 @@ func linear(n *node) operator {
 		if len(start) == 1 { // one score that speaks for the second label
 			scores[0], scores[1] = -scores[0], scores[0]
 		}
-		best := largest(scores)
+		best := floats.MaxIdx(scores)
 		transform(scores)
 		return best
 	})
@@ -151,7 +139,7 @@ func supportVectors(n *node) operator {
 		if a != nil {
 			couple(chances, scores)
 		}
-		return largest(votes)
+		return floats.MaxIdx(votes)
 	}
 	return classifier(labels, scores, len(vectors)+len(weights)+100*k*k, nil, judge)
 }

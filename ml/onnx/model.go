@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"golang.org/x/sync/errgroup"
+	"gonum.org/v1/gonum/floats"
 
 	"caucus/ml"
 )
@@ -174,7 +175,7 @@ func (m *Model) answer(outputs []*tensor, row, rows int) (p ml.Prediction) {
 		return p
 	}
 	scores := outputs[1].nums[row*n : (row+1)*n]
-	total := sum(scores)
+	total := floats.Sum(scores)
 	if math.IsNaN(total) {
 		return ml.Prediction{Abstain: missingValue}
 	}

@@ -49,12 +49,12 @@ var operators = map[string]operator{
 	"Sum":     pairs(func(a, b float64) float64 { return a + b }),
 	"Where":   where,
 
-	"ArgMax":          reduce(func(row []float64) float64 { return float64(largest(row)) }),
+	"ArgMax":          reduce(func(row []float64) float64 { return float64(floats.MaxIdx(row)) }),
 	"ArgMin":          reduce(func(row []float64) float64 { return float64(smallest(row)) }),
-	"ReduceLogSumExp": reduce(logSumExp),
-	"ReduceMean":      reduce(func(row []float64) float64 { return sum(row) / float64(len(row)) }),
+	"ReduceLogSumExp": reduce(floats.LogSumExp),
+	"ReduceMean":      reduce(func(row []float64) float64 { return floats.Sum(row) / float64(len(row)) }),
 	"ReduceProd":      reduce(floats.Prod),
-	"ReduceSum":       reduce(sum),
+	"ReduceSum":       reduce(floats.Sum),
 	"Softmax":         softmaxRows,
 
 	"ArrayFeatureExtractor": extractColumns,
@@ -238,21 +238,6 @@ func smallest(row []float64) int {
 	return floats.MinIdx(row)
 }
 
-func sum(row []float64) (sum float64) {
-	for _, x := range row {
-		sum += x
-	}
-	return sum
-}
-
-func logSumExp(row []float64) float64 {
-	top, sum := slices.Max(row), 0.0
-	for _, x := range row {
-		sum += math.Exp(x - top)
-	}
-	return top + math.Log(sum)
-}
-
 func softmaxRows(c *call) *tensor {
 	width, t := c.width(c.number("axis", -1)), c.empty(c.in[0].shape...)
 	copy(t.nums, c.in[0].nums)
@@ -273,9 +258,7 @@ func matMul(c *call) *tensor {
 	for i := range rows {
 		out := t.nums[i*columns : (i+1)*columns]
 		for j, x := range a.nums[i*inner : (i+1)*inner] {
-			for k, y := range b.nums[j*columns : (j+1)*columns] {
-				out[k] += x * y
-			}
+			floats.AddScaled(out, x, b.nums[j*columns:(j+1)*columns])
 		}
 		for k := range out {
 			out[k] = c.round(out[k])

@@ -9,21 +9,28 @@ import (
 	"caucus/ml/dataset"
 )
 
-// regressorOf returns an operator that computes one number for each row. work is what a row costs.
-func (n *node) regressorOf(work int, compute func(row []float64) float64) operator {
-	n.needNoTransform()
+// regressor returns an operator that computes one number for each row. work is what a row costs. If there are trees,
+// compute also gets the sum of their scores.
+func regressor(work int, trees *forest, compute func(row []float64, sum float64) float64) operator {
 	return func(c *call) *tensor {
 		rows, width := c.in[0].shape[0], c.width(1)
 		numbers := c.empty(rows, 1)
 		c.spend(rows * work)
-		for i := range rows {
-			numbers.nums[i] = c.round(compute(c.in[0].nums[i*width : (i+1)*width]))
+		if trees != nil {
+			trees.add(c.in[0].nums, width, numbers.nums, 1)
+		}
+		for i, sum := range numbers.nums {
+			numbers.nums[i] = c.round(compute(c.in[0].nums[i*width:(i+1)*width], sum))
 		}
 		return numbers
 	}
 }
 
-func (n *node) needNoTransform() {
+// checkPlainNumber refuses a regressor that predicts several numbers, or transforms its number.
+func (n *node) checkPlainNumber() {
+	if targets := int(n.number("targets", n.number("n_targets", 1))); targets != 1 {
+		fail("This model predicts %d columns at once. Caucus needs one that predicts a single number", targets)
+	}
 	if name := n.text("post_transform", "NONE"); name != "NONE" {
 		unsupported(n.op + " with " + name)
 	}
@@ -31,8 +38,8 @@ func (n *node) needNoTransform() {
 
 func linearRegressor(n *node) operator {
 	weights, start := n.list("coefficients"), n.number("intercepts", 0)
-	checkOneNumber(int(n.number("targets", 1)))
-	return n.regressorOf(len(weights), func(row []float64) float64 {
+	n.checkPlainNumber()
+	return regressor(len(weights), nil, func(row []float64, _ float64) float64 {
 		checkWidth(len(weights) == len(row))
 		return start + dot(row, weights)
 	})
@@ -44,7 +51,8 @@ func supportVectorRegressor(n *node) operator {
 	if n.number("n_supports", 0) == 0 || n.number("one_class", 0) != 0 {
 		unsupported(n.op + " without support vectors")
 	}
-	return n.regressorOf(len(vectors)+len(weights), func(row []float64) float64 {
+	n.checkPlainNumber()
+	return regressor(len(vectors)+len(weights), nil, func(row []float64, _ float64) float64 {
 		checkWidth(len(vectors) == len(weights)*len(row))
 		sum := start
 		for i, weight := range weights {
@@ -55,8 +63,7 @@ func supportVectorRegressor(n *node) operator {
 }
 
 func treeRegressor(n *node) operator {
-	checkOneNumber(int(n.number("n_targets", 1)))
-	n.needNoTransform()
+	n.checkPlainNumber()
 	f, count := n.forest("target"), 1.0
 	switch how := n.text("aggregate_function", "SUM"); how {
 	case "SUM":
@@ -67,12 +74,6 @@ func treeRegressor(n *node) operator {
 	}
 	start := n.number("base_values", 0)
 	return f.regressor(func(sum float64) float64 { return start + sum/count })
-}
-
-func checkOneNumber(targets int) {
-	if targets != 1 {
-		fail("This model predicts %d columns at once. Caucus needs one that predicts a single number", targets)
-	}
 }
 
 // counted returns the model with how many rows of a table have each of its words.
@@ -163,14 +164,5 @@ func (f *forest) regressor(final func(sum float64) float64) operator {
 	if slices.ContainsFunc(f.leaves, func(s share) bool { return s.label != 0 }) {
 		panic(errMisfit)
 	}
-	return func(c *call) *tensor {
-		rows, width := c.in[0].shape[0], c.width(1)
-		numbers := c.empty(rows, 1)
-		c.spend(rows * len(f.nodes))
-		f.add(c.in[0].nums, width, numbers.nums, 1)
-		for i, sum := range numbers.nums {
-			numbers.nums[i] = c.round(final(sum))
-		}
-		return numbers
-	}
+	return regressor(len(f.nodes), f, func(_ []float64, sum float64) float64 { return final(sum) })
 }

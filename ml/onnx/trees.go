@@ -3,6 +3,8 @@ package onnx
 import (
 	"math"
 	"slices"
+
+	"gonum.org/v1/gonum/floats"
 )
 
 // A forest is the trees of one model in flat arrays, which is what makes it fast.
@@ -126,7 +128,7 @@ func (f *forest) classifier(labels, base []float64, transform string) operator {
 				scores[i] += x
 			}
 		}
-		best := largest(scores)
+		best := floats.MaxIdx(scores)
 		transforms[transform](scores)
 		return best
 	})
@@ -175,27 +177,20 @@ func (n *node) forest(shares string) *forest {
 func (f *forest) addShares(n *node, shares string, place func(tree, id float64) int32) {
 	trees, ids := n.list(shares+"_treeids"), n.list(shares+"_nodeids")
 	labels, scores := n.list(shares+"_ids"), n.list(shares+"_weights")
-	leaves := make([]*treeNode, len(ids))
+	ofLeaf := make([][]share, len(f.nodes))
 	for i, id := range ids {
-		leaves[i] = &f.nodes[place(trees[i], id)]
-		if leaves[i].feature >= 0 {
+		leaf := place(trees[i], id)
+		if f.nodes[leaf].feature >= 0 {
 			panic(errMisfit)
 		}
 		if scores[i] != 0 {
-			leaves[i].no++
+			ofLeaf[leaf] = append(ofLeaf[leaf], share{int32(labels[i]), float32(scores[i])})
 		}
 	}
-	start := int32(0)
-	for i := range f.nodes {
+	for i, own := range ofLeaf {
 		if t := &f.nodes[i]; t.feature < 0 {
-			t.yes, t.no, start = start, start, start+t.no
-		}
-	}
-	f.leaves = make([]share, start)
-	for i, t := range leaves {
-		if scores[i] != 0 {
-			f.leaves[t.no] = share{int32(labels[i]), float32(scores[i])}
-			t.no++
+			t.yes, t.no = int32(len(f.leaves)), int32(len(f.leaves)+len(own))
+			f.leaves = append(f.leaves, own...)
 		}
 	}
 }
