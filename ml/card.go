@@ -164,16 +164,7 @@ func (c Column) Example() string {
 	case c.Form.Fractions:
 		return Percent(c.Typical).String()
 	}
-	return typed(c.Typical)
-}
-
-// typed writes a number so that Parse reads it as one: 1.125 can be read in two ways, and 1.1250 cannot.
-func typed(x float64) string {
-	s := Number(x).String()
-	if _, isText := Parse(s).Text(); isText {
-		s += "0"
-	}
-	return s
+	return table.Decimal(c.Typical)
 }
 
 // CommonWords returns the words of a text column that are features of groups.

@@ -85,15 +85,16 @@ func Names(columns []Column) []string {
 
 // Unknown is a note about a column that c does not have.
 func (c Card) Unknown(name string) string {
-	return fmt.Sprintf("unknown column %.100q%s", name, suggest(name, Names(c.Columns)))
+	names := Names(c.Columns)
+	if like := phrase.Similar(name, names); like != "" {
+		return fmt.Sprintf("unknown column %.100q: did you mean %s?", name, like)
+	}
+	return fmt.Sprintf("unknown column %.100q%s", name, oneOf(names))
 }
 
 // Check returns a note for the person who asks, if a value looks like a mistake, else "".
 func (c *Column) Check(v Value) string {
-	if v.IsUnknown() || c.IsFree() {
-		return ""
-	}
-	if c.Text && slices.Contains(c.Values, v.String()) {
+	if v.IsUnknown() || c.IsFree() || c.Text && slices.Contains(c.Values, v.String()) {
 		return ""
 	}
 	if c.Text {
@@ -126,13 +127,6 @@ func (c *Column) isUnsure(v Value, x float64) bool {
 		return c.Max > c.Min && (x < c.Min-years || x > c.Max+years)
 	}
 	return table.Form{Date: c.Date}.IsUnsure(v.String())
-}
-
-func suggest(word string, words []string) string {
-	if like := phrase.Similar(word, words); like != "" {
-		return fmt.Sprintf(": did you mean %s?", like)
-	}
-	return oneOf(words)
 }
 
 func oneOf(words []string) string {

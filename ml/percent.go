@@ -14,7 +14,7 @@ import (
 func isPercent(s string) bool { return strings.HasSuffix(s, "%") }
 
 // Percent returns x with its sign, so that nobody takes it for a fraction.
-func Percent(x float64) Value { return Text(typed(x) + "%") }
+func Percent(x float64) Value { return Text(table.Decimal(x) + "%") }
 
 func (c *Column) largest() float64 { return max(math.Abs(c.Min), math.Abs(c.Max)) }
 

@@ -93,10 +93,8 @@ var labelNames = []string{"label", "target", "class", "species", "outcome", "dia
 // name, or -1.
 func LabelColumn(names []string) int {
 	for _, usual := range labelNames {
-		for i, name := range names {
-			if ColumnKey(name) == usual {
-				return i
-			}
+		if i := slices.IndexFunc(names, func(name string) bool { return ColumnKey(name) == usual }); i >= 0 {
+			return i
 		}
 	}
 	return -1

@@ -18,7 +18,7 @@ var mayImport = map[string][]string{
 	"ml/fit":              {"ml", "ml/dataset", "ml/internal/phrase", "ml/models", "ml/table"},
 	"ml/groups":           {"ml", "ml/dataset"},
 	"ml/models":           {},
-	"ml/table":            {},
+	"ml/table":            {"ml/internal/phrase"},
 	"ml/onnx":             {"ml", "ml/dataset"},
 	"cluster/identity":    {},
 	"cluster/session":     {"cluster/identity"},

@@ -23,10 +23,7 @@ func (f *file) labelColumn() (*table.Column, error) {
 	if f.options.Label != "" {
 		return f.find(f.options.Label)
 	}
-	names := make([]string, len(f.Columns))
-	for i, c := range f.Columns {
-		names[i] = c.Name
-	}
+	names := f.names()
 	for _, name := range f.options.TeamLabels {
 		if i := ml.FindName(names, name); i >= 0 {
 			f.note("It predicts %s, as your team does. For another column: --label NAME", names[i])
@@ -155,29 +152,16 @@ func (f *file) keep(t *Table, c *table.Column, keep []bool) error {
 	if n := f.Rows - t.Len(); n > 0 {
 		f.note("%s left out: %s is unknown there.", phrase.Count(n, "row is", "rows are"), c.Name)
 	}
-	t.hashes, t.InFile = only(t.hashes, keep), only(t.InFile, keep)
+	t.hashes, t.InFile = table.Keep(t.hashes, keep), table.Keep(t.InFile, keep)
 	f.Columns = slices.DeleteFunc(f.Columns, func(other *table.Column) bool { return other == c })
 	var g errgroup.Group
 	g.SetLimit(runtime.GOMAXPROCS(0))
 	for _, other := range slices.Concat(f.Columns, f.dropped) {
 		g.Go(func() error {
 			other.Read(other.Form)
-			if len(t.Y) < f.Rows {
-				other.Keep(keep)
-			}
+			other.Numbers, other.Texts = table.Keep(other.Numbers, keep), table.Keep(other.Texts, keep)
 			return nil
 		})
 	}
 	return g.Wait()
-}
-
-// only returns the values to keep, in the memory of all.
-func only[T any](values []T, keep []bool) []T {
-	kept := values[:0]
-	for i, value := range values {
-		if keep[i] {
-			kept = append(kept, value)
-		}
-	}
-	return kept
 }

@@ -65,6 +65,13 @@ type file struct {
 
 func (f *file) note(format string, a ...any) { f.Notes = append(f.Notes, fmt.Sprintf(format, a...)) }
 
+func (f *file) names() (names []string) {
+	for _, c := range f.Columns {
+		names = append(names, c.Name)
+	}
+	return names
+}
+
 // choose finds out which column to predict, and which of the others are useful.
 func choose(rows *table.Table, o Options) (*Table, error) {
 	f, all := &file{Table: rows, options: o}, slices.Clone(rows.Columns)
@@ -163,10 +170,7 @@ var listed = regexp.MustCompile(`\s*[,;+]\s*| and | `)
 
 // find finds a column by its name, in any spelling.
 func (f *file) find(name string) (*table.Column, error) {
-	names := make([]string, len(f.Columns))
-	for i, c := range f.Columns {
-		names[i] = c.Name
-	}
+	names := f.names()
 	if i := ml.FindName(names, name); i >= 0 {
 		return f.Columns[i], nil
 	}

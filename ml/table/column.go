@@ -191,19 +191,13 @@ func (c *Column) Value(row int) Value {
 	return Value{}
 }
 
-// Keep keeps only the rows for which keep is true.
-func (c *Column) Keep(keep []bool) {
-	n := 0
-	for i, k := range keep {
-		switch {
-		case !k:
-			continue
-		case c.Texts == nil:
-			c.Numbers[n] = c.Numbers[i]
-		default:
-			c.Texts[n] = c.Texts[i]
+// Keep returns the values for which keep is true, in the memory of all. nil stays nil.
+func Keep[T any](values []T, keep []bool) []T {
+	kept := values[:0]
+	for i, value := range values {
+		if keep[i] {
+			kept = append(kept, value)
 		}
-		n++
 	}
-	c.Numbers, c.Texts = c.Numbers[:min(n, len(c.Numbers))], c.Texts[:min(n, len(c.Texts))]
+	return kept
 }

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"caucus/ml/internal/phrase"
 )
 
 // form decides what the column holds. sure is false if a decimal mark or the order of day and month
@@ -165,7 +167,7 @@ func (c *Column) notes() (notes []string) {
 		note(" is read as %s: %s counts as %v.", n, cell, c.Form.Read(cell))
 		_, bare := e.unit()
 		if odd += e.numbers - bare - slices.Max(e.notations[:]); odd > 0 {
-			note(": %s written in another way, and unknown.", count(odd, "cell is", "cells are"))
+			note(": %s written in another way, and unknown.", phrase.Count(odd, "cell is", "cells are"))
 		}
 		return notes
 	}
@@ -176,7 +178,7 @@ func (c *Column) notes() (notes []string) {
 	if i := slices.IndexFunc(e.fewOdd, tooSmall.MatchString); i >= 0 && c.Form.Date == "" {
 		note(" has cells such as %.40q. They count as unknown. If that means too small to measure, write the limit, as in <1.", e.fewOdd[i])
 	} else if odd > 0 {
-		note(" holds %s, but %s none, such as %.40q. They count as unknown.", kind, count(odd, "cell is", "cells are"), example)
+		note(" holds %s, but %s none, such as %.40q. They count as unknown.", kind, phrase.Count(odd, "cell is", "cells are"), example)
 	}
 	for _, unit := range slices.Sorted(maps.Keys(e.units)) {
 		if c.Form.Date == "" && unit != c.Form.Unit && !areCodes {

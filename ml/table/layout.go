@@ -8,6 +8,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"caucus/ml/internal/phrase"
 )
 
 // What a file may have at most, so that none fills the memory.
@@ -242,7 +244,7 @@ func (t *Reader) fit(cells []string, line int) ([]string, error) {
 		return nil, fmt.Errorf("most rows up to line %d have only a few of the %d cells: give each row all its cells", line, n)
 	}
 	if len(cells) < t.named && !t.endsEarly(cells, line) {
-		return nil, rowError("line %d has %s, but there are %d columns: %s is missing. Leave a cell empty if its value is unknown", line, count(len(cells), "cell", "cells"), n, t.names[len(cells)])
+		return nil, rowError("line %d has %s, but there are %d columns: %s is missing. Leave a cell empty if its value is unknown", line, phrase.Count(len(cells), "cell", "cells"), n, t.names[len(cells)])
 	}
 	if len(cells) > t.width && !isEmpty(cells[t.width:]) {
 		return nil, rowError("line %d has %d cells, but there are only %d columns: a text with a %q in it needs quotes around it", line, len(cells), n, t.separator)
@@ -277,11 +279,4 @@ func (c *counter) Read(b []byte) (int, error) {
 	n, err := c.Reader.Read(b)
 	c.read += int64(n)
 	return n, err
-}
-
-func count(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
 }

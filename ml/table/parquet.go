@@ -216,13 +216,13 @@ func (c parquetColumn) cell(v parquet.Value) string {
 		return isoDate(time.Unix((int64(t[2])-day1970)*secondsOfDay, int64(t[1])<<32|int64(t[0])).UTC(), false)
 	case v.Kind() == parquet.Float || v.Kind() == parquet.Double:
 		x, _ := strconv.ParseFloat(v.String(), 64)
-		return decimal(x)
+		return Decimal(x)
 	case c.duration != 0:
-		return decimal(float64(v.Int64())*float64(c.duration)/float64(time.Minute)) + " minutes"
+		return Decimal(float64(v.Int64())*float64(c.duration)/float64(time.Minute)) + " minutes"
 	case older != nil && *older == deprecated.Interval:
 		part := func(i int) float64 { return float64(binary.LittleEndian.Uint32(v.ByteArray()[4*i:])) }
 		months, days, milliseconds := part(0), part(1), part(2)
-		return decimal((30*months+days)*24*60+milliseconds/60_000) + " minutes"
+		return Decimal((30*months+days)*24*60+milliseconds/60_000) + " minutes"
 	case logical == nil:
 		return textOrHex(v)
 	}
@@ -238,7 +238,7 @@ func (c parquetColumn) cell(v parquet.Value) string {
 			return wholeNumber(v).String()
 		}
 		x, _ := wholeNumber(v).Float64()
-		return decimal(Shift(x, -int(kind.Scale)))
+		return Decimal(Shift(x, -int(kind.Scale)))
 	case *format.IntType:
 		if !kind.IsSigned && v.Kind() == parquet.Int32 {
 			return fmt.Sprint(v.Uint32())
@@ -246,7 +246,7 @@ func (c parquetColumn) cell(v parquet.Value) string {
 			return fmt.Sprint(v.Uint64())
 		}
 	case *format.Float16Type:
-		return decimal(float64(float16.Frombits(binary.LittleEndian.Uint16(v.ByteArray())).Float32()))
+		return Decimal(float64(float16.Frombits(binary.LittleEndian.Uint16(v.ByteArray())).Float32()))
 	case *format.UUIDType:
 		return uuid.UUID(v.ByteArray()).String()
 	}
@@ -258,15 +258,6 @@ func textOrHex(v parquet.Value) string {
 	s := v.String()
 	if !utf8.ValidString(s) || strings.Contains(s, "\x00") {
 		return fmt.Sprintf("%#x", s)
-	}
-	return s
-}
-
-// decimal writes a number so that it can be read in one way only: 1.125 might be over a thousand.
-func decimal(x float64) string {
-	s := Number(x).String()
-	if _, isText := Parse(s).Text(); isText {
-		s += "0"
 	}
 	return s
 }

@@ -7,6 +7,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"caucus/ml/internal/phrase"
 )
 
 // What a table may have at most, so that no file fills the memory.
@@ -48,7 +50,7 @@ func Read(r *Reader) (*Table, error) {
 		return nil, errors.New("the file has no rows below its first line")
 	}
 	if first, n := t.dropTotals(); n > 0 {
-		t.note("Left out (the sum of other rows): %s, such as %.100q.", count(n, "row", "rows"), strings.Join(filled(first), " "))
+		t.note("Left out (the sum of other rows): %s, such as %.100q.", phrase.Count(n, "row", "rows"), strings.Join(filled(first), " "))
 	}
 	t.decide(r.Separator())
 	if sheet, ok := r.source.(*sheetRows); ok {

@@ -109,3 +109,12 @@ func Parse(s string) Value {
 	}
 	return Number(x)
 }
+
+// Decimal writes a number so that Parse reads it as one: 1.125 might be over a thousand, and 1.1250 cannot.
+func Decimal(x float64) string {
+	s := Number(x).String()
+	if _, isText := Parse(s).Text(); isText {
+		s += "0"
+	}
+	return s
+}

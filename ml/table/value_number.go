@@ -14,12 +14,7 @@ import (
 const digits = "0123456789"
 
 func hasDigit(s string) bool {
-	for i := range len(s) {
-		if s[i] >= '0' && s[i] <= '9' {
-			return true
-		}
-	}
-	return false
+	return strings.ContainsFunc(s, func(r rune) bool { return '0' <= r && r <= '9' })
 }
 
 // isPlain reports whether s is a number as most programs write it, such as -12.5. point is the decimal

@@ -120,9 +120,7 @@ func IsUnknown(s string) bool {
 
 // IsInfinite reports whether a cell is an infinite number, with which no model can count.
 func IsInfinite(s string) bool {
-	for s != "" && (s[0] == '+' || s[0] == '-') {
-		s = s[1:]
-	}
+	s = strings.TrimLeft(s, "+-")
 	return strings.EqualFold(s, "inf") || strings.EqualFold(s, "infinity") || s == "∞"
 }
 
