@@ -13,11 +13,11 @@ import (
 // mayImport says which rooms each room may import. docs/architecture.md draws it.
 var mayImport = map[string][]string{
 	"ml":                  {"ml/internal/phrase", "ml/table"},
-	"ml/picture":          {"ml", "ml/table"},
-	"ml/dataset":          {"ml", "ml/picture", "ml/internal/phrase", "ml/table"},
-	"ml/fit":              {"ml", "ml/dataset", "ml/internal/phrase", "ml/models", "ml/table"},
+	"ml/picture":          {"ml", "ml/internal/parallel", "ml/table"},
+	"ml/dataset":          {"ml", "ml/picture", "ml/internal/parallel", "ml/internal/phrase", "ml/table"},
+	"ml/fit":              {"ml", "ml/dataset", "ml/internal/parallel", "ml/internal/phrase", "ml/models", "ml/table"},
 	"ml/groups":           {"ml", "ml/dataset"},
-	"ml/models":           {},
+	"ml/models":           {"ml/internal/parallel"},
 	"ml/table":            {"ml/internal/phrase"},
 	"ml/onnx":             {"ml", "ml/dataset"},
 	"cluster/identity":    {},

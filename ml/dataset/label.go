@@ -5,13 +5,11 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"runtime"
 	"slices"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
-
 	"caucus/ml"
+	"caucus/ml/internal/parallel"
 	"caucus/ml/internal/phrase"
 	"caucus/ml/table"
 )
@@ -115,11 +113,12 @@ func (f *file) answers(t *Table, c *table.Column) error {
 	case as == "" && !c.Form.Text && len(uses) >= 5:
 		f.note("Each of the %d different numbers in %s counts as a label. To predict a number: --as number", len(uses), c.Name)
 	}
-	return f.labels(t, c, uses)
+	f.labels(t, c, uses)
+	return nil
 }
 
 // labels puts the labels into t, and leaves out rows without one.
-func (f *file) labels(t *Table, c *table.Column, uses map[string]int) error {
+func (f *file) labels(t *Table, c *table.Column, uses map[string]int) {
 	form := c.Form
 	c.Read(table.Form{Text: true})
 	for i, word := range c.Words {
@@ -144,24 +143,20 @@ func (f *file) labels(t *Table, c *table.Column, uses map[string]int) error {
 		}
 	}
 	f.noteLabelCodes(t)
-	return f.keep(t, c, keep)
+	f.keep(t, c, keep)
 }
 
 // keep leaves out the rows without an answer, which is in column c, and reads the other columns.
-func (f *file) keep(t *Table, c *table.Column, keep []bool) error {
+func (f *file) keep(t *Table, c *table.Column, keep []bool) {
 	if n := f.Rows - t.Len(); n > 0 {
 		f.note("%s left out: %s is unknown there.", phrase.Count(n, "row is", "rows are"), c.Name)
 	}
 	t.hashes, t.InFile = table.Keep(t.hashes, keep), table.Keep(t.InFile, keep)
 	f.Columns = slices.DeleteFunc(f.Columns, func(other *table.Column) bool { return other == c })
-	var g errgroup.Group
-	g.SetLimit(runtime.GOMAXPROCS(0))
-	for _, other := range slices.Concat(f.Columns, f.dropped) {
-		g.Go(func() error {
-			other.Read(other.Form)
-			other.Numbers, other.Texts = table.Keep(other.Numbers, keep), table.Keep(other.Texts, keep)
-			return nil
-		})
-	}
-	return g.Wait()
+	others := slices.Concat(f.Columns, f.dropped)
+	parallel.For(len(others), func(j int) {
+		other := others[j]
+		other.Read(other.Form)
+		other.Numbers, other.Texts = table.Keep(other.Numbers, keep), table.Keep(other.Texts, keep)
+	})
 }

@@ -31,7 +31,8 @@ func (f *file) numbers(t *Table, c *table.Column) error {
 	if len(t.Numbers) < 2 || slices.Min(t.Numbers) == slices.Max(t.Numbers) {
 		return fmt.Errorf("%s cannot be predicted: at least two different numbers are needed", c.Name)
 	}
-	return f.keep(t, c, keep)
+	f.keep(t, c, keep)
+	return nil
 }
 
 // NumberCard describes the numbers of a table. It is nil if the table has labels.

@@ -8,16 +8,14 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
 	"weak"
 
-	"golang.org/x/sync/errgroup"
-
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/internal/parallel"
 	"caucus/ml/internal/phrase"
 	"caucus/ml/models"
 )
@@ -217,15 +215,11 @@ func inParts(ctx context.Context, n int, do func(start, end int)) error {
 		do(0, n)
 		return ctx.Err()
 	}
-	var g errgroup.Group
-	g.SetLimit(runtime.GOMAXPROCS(0))
-	for start := 0; start < n && ctx.Err() == nil; start += part {
-		g.Go(func() error {
-			do(start, min(start+part, n))
-			return nil
-		})
-	}
-	_ = g.Wait()
+	parallel.For((n+part-1)/part, func(i int) {
+		if ctx.Err() == nil {
+			do(i*part, min((i+1)*part, n))
+		}
+	})
 	return ctx.Err()
 }
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"math"
-	"runtime"
 	"slices"
-	"sync"
+
+	"caucus/ml/internal/parallel"
 )
 
 // boost adds up small trees. Each learns what the ones before it got wrong.
@@ -261,22 +261,13 @@ func bestCut(column int32, h []sums, unknown, all sums, ridge, least float64) ch
 
 // each calls f for 0 to n-1, on all cores if there are many rows.
 func each(n, rows int, f func(i int)) {
-	if n*rows <= 100_000 {
-		for i := range n {
-			f(i)
-		}
+	if n*rows > 100_000 {
+		parallel.For(n, f)
 		return
 	}
-	workers := runtime.GOMAXPROCS(0)
-	var wg sync.WaitGroup
-	for w := range workers {
-		wg.Go(func() {
-			for i := w; i < n; i += workers {
-				f(i)
-			}
-		})
+	for i := range n {
+		f(i)
 	}
-	wg.Wait()
 }
 
 func (m *boost) Size() (columns, labels int) {

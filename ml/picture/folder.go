@@ -6,12 +6,11 @@ import (
 	"io/fs"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
 
-	"golang.org/x/sync/errgroup"
+	"caucus/ml/internal/parallel"
 )
 
 // A File is a picture on this machine.
@@ -187,25 +186,20 @@ func IsFolder(path string) bool {
 // Each calls read for each file on all cores. The notes say which cannot be read, and why. progress may be nil.
 func Each[T any](files []File, progress func(part float64), read func(path string) (T, error)) (all []T, notes []string) {
 	const shown = 3
-	var group errgroup.Group
 	var mu sync.Mutex
-	group.SetLimit(runtime.GOMAXPROCS(0))
 	all, done := make([]T, len(files)), 0
-	for i, file := range files {
-		group.Go(func() (err error) {
-			all[i], err = read(file.Path)
-			mu.Lock()
-			defer mu.Unlock()
-			if err != nil {
-				notes = append(notes, fmt.Sprintf("%s is left out: %v.", file.Path, err))
-			}
-			if done++; progress != nil {
-				progress(float64(done) / float64(len(files)))
-			}
-			return nil
-		})
-	}
-	_ = group.Wait() // the errors are in the notes
+	parallel.For(len(files), func(i int) {
+		var err error
+		all[i], err = read(files[i].Path)
+		mu.Lock()
+		defer mu.Unlock()
+		if err != nil {
+			notes = append(notes, fmt.Sprintf("%s is left out: %v.", files[i].Path, err))
+		}
+		if done++; progress != nil {
+			progress(float64(done) / float64(len(files)))
+		}
+	})
 	if slices.Sort(notes); len(notes) > shown {
 		notes = append(notes[:shown], fmt.Sprintf("In all, %d of %d pictures are left out.", len(notes), len(files)))
 	}
