@@ -30,15 +30,15 @@ func checkSize(file []byte) error {
 	return nil
 }
 
-// modelFile is what a model file holds, as compressed JSON.
-type modelFile struct {
-	Format      string          `json:"format"`
-	Version     int             `json:"version"`
-	Card        json.RawMessage `json:"card"`
-	Calibration calibration     `json:"calibration"`
-	Trained     []uint32        `json:"trained"`
-	Vocabulary  []string        `json:"vocabulary,omitempty"`
-	Classifier  json.RawMessage `json:"classifier"`
+// modelFile is what a model file holds, as compressed JSON. Load leaves the card and the classifier raw at first.
+type modelFile[Card, Classifier any] struct {
+	Format      string      `json:"format"`
+	Version     int         `json:"version"`
+	Card        Card        `json:"card"`
+	Calibration calibration `json:"calibration"`
+	Trained     []uint32    `json:"trained"`
+	Vocabulary  []string    `json:"vocabulary,omitempty"`
+	Classifier  Classifier  `json:"classifier"`
 }
 
 // KeepsRows reports whether the rows that the model was fitted on can be read from its file.
@@ -72,15 +72,8 @@ func (m *Model) WithoutMarks() *Model {
 
 // Save writes the model as a file that Load reads.
 func (m *Model) Save(w io.Writer) error {
-	classifier, err := json.Marshal(m.classifier.Classifier)
-	if err != nil {
-		return err
-	}
-	card, err := json.Marshal(m.card)
-	if err != nil {
-		return err
-	}
-	b, err := json.Marshal(modelFile{fileFormat, m.Format(), card, m.calibration, m.trained, m.classifier.Vocabulary, classifier})
+	f := modelFile[ml.Card, models.Classifier]{fileFormat, m.Format(), m.card, m.calibration, m.trained, m.classifier.Vocabulary, m.classifier.Classifier}
+	b, err := json.Marshal(f)
 	if err != nil {
 		return err
 	}
@@ -105,7 +98,7 @@ func Load(r io.Reader) (*Model, error) {
 	if err := checkSize(b); err != nil {
 		return nil, err
 	}
-	var f modelFile
+	var f modelFile[json.RawMessage, json.RawMessage]
 	if err := json.Unmarshal(b, &f); err != nil {
 		return nil, fmt.Errorf("the model file is damaged: %w", err)
 	}

@@ -222,7 +222,9 @@ func (g *boostGrower) bestCut(column int, l *boostLeaf) choice {
 		return choice{}
 	}
 	var h [256]sums
-	l.histogram[column].unpack(g.unit, &h)
+	for b, p := range &l.histogram[column] {
+		h[b] = g.unit.unpack(p)
+	}
 	return bestCut(int32(column), h[:missing], h[missing], l.sums, ridge, g.least)
 }
 

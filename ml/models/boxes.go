@@ -76,11 +76,7 @@ func extent(x []float64, width int, rows []ranked) (low, high []float64) {
 	low, high = slices.Clone(rows[0].of(x, width)), slices.Clone(rows[0].of(x, width))
 	for _, r := range rows {
 		for j, v := range r.of(x, width) {
-			if v < low[j] {
-				low[j] = v
-			} else if v > high[j] {
-				high[j] = v
-			}
+			low[j], high[j] = min(low[j], v), max(high[j], v)
 		}
 	}
 	return low, high

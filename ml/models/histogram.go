@@ -61,10 +61,3 @@ func (h *histogram) fill(bins []uint8, rows []boostRow) {
 		h[bins[r.row]] += r.sums
 	}
 }
-
-// unpack writes the sums of each bin to another histogram.
-func (h *histogram) unpack(u unit, to *[256]sums) {
-	for b, p := range h {
-		to[b] = u.unpack(p)
-	}
-}

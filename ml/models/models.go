@@ -20,7 +20,7 @@ import (
 type Data struct {
 	X       [][]float64 // one slice for each row; NaN is a missing value
 	Y       []int       // the label of each row, from 0; nil to learn numbers
-	Labels  int         // how many labels there are; 0 to learn numbers
+	Labels  int         // how many labels there are, two or more; 0 to learn numbers
 	Numbers []float64   // the number of each row; nil to learn labels
 	Choices []int       // for each column: 0 if it is a number, else in how many categories it falls (0, 1, 2, ...)
 	Words   [][]string  // for each row, the words of its free texts; nil if the table has none
@@ -268,8 +268,6 @@ func (d Data) check() error {
 		return errors.New("there are no rows to learn from")
 	case d.Numbers != nil && (d.Y != nil || d.Labels != 0):
 		return errors.New("a model learns labels or numbers, not both")
-	case len(d.Y)+len(d.Numbers) != len(d.X) || d.Words != nil && len(d.Words) != len(d.X):
-		return fmt.Errorf("%d rows have %d labels, %d numbers and %d lists of words", len(d.X), len(d.Y), len(d.Numbers), len(d.Words))
 	}
 	for i, row := range d.X {
 		if len(row) != len(d.Choices) {
@@ -278,17 +276,11 @@ func (d Data) check() error {
 		if d.Numbers != nil && !(math.Abs(d.Numbers[i]) < 1e100) {
 			return fmt.Errorf("row %d has the number %v to learn", i, d.Numbers[i])
 		}
-		if d.Numbers == nil && (d.Y[i] < 0 || d.Y[i] >= d.Labels) {
-			return fmt.Errorf("row %d has label %d of %d", i, d.Y[i], d.Labels)
-		}
 		for j, v := range row {
 			if math.IsInf(v, 0) {
 				return fmt.Errorf("row %d has an infinite value in column %d", i, j)
 			}
 		}
-	}
-	if d.Numbers == nil && d.Labels < 2 {
-		return errors.New("there must be at least two labels")
 	}
 	if d.Words != nil && len(d.Choices) == 0 {
 		return checkSize([]int{0}, max(1, d.Labels)) // the words are enough

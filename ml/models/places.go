@@ -25,10 +25,7 @@ func newPlaces(d Data) places {
 func placeCategories(d Data, column int) []float64 {
 	const prior = 10 // rows; it keeps rare categories near the mean
 	rows := make([]float64, d.Choices[column])
-	counts := make([][]float64, max(1, d.Labels)) // of each label in each category, or the sums of the numbers
-	for k := range counts {
-		counts[k] = make([]float64, len(rows))
-	}
+	counts := grid[float64](max(1, d.Labels), len(rows)) // of each label in each category, or the sums of the numbers
 	known := 0.0
 	for i, row := range d.X {
 		if v := row[column]; v >= 0 && v < float64(len(rows)) {
