@@ -13,14 +13,7 @@ import (
 	"caucus/ml"
 )
 
-// xgboost is what XGBoost's save_model writes into a JSON file. It writes most numbers as texts.
-type xgboost struct {
-	Learner *learner `json:"learner"`
-
-	CatBoost json.RawMessage `json:"features_info"` // only in files of CatBoost
-	LightGBM json.RawMessage `json:"tree_info"`     // only in files of LightGBM
-}
-
+// A learner is what XGBoost's save_model writes into a JSON file. It writes most numbers as texts.
 type learner struct {
 	Attributes struct {
 		BestIteration string `json:"best_iteration"`
@@ -93,15 +86,10 @@ func withoutNaN(b []byte) []byte {
 
 // parseXGBoost makes a file with a single node out of the trees.
 func parseXGBoost(b []byte) *file {
-	var x xgboost
+	var x struct{ Learner *learner }
 	check(json.Unmarshal(withoutNaN(b), &x))
 	l := x.Learner
-	switch {
-	case x.CatBoost != nil:
-		refuse("This is a model of CatBoost")
-	case x.LightGBM != nil:
-		refuse("This is a model of LightGBM")
-	case l == nil:
+	if l == nil {
 		refuse("This JSON file is not a model of XGBoost")
 	}
 	labels, base, transform := atoi(l.Param.Labels, 0), l.base(), "SOFTMAX"
