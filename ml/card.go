@@ -29,23 +29,6 @@ func (r Row) At(place int) Value {
 	return r[place]
 }
 
-// MarshalJSON does what encoding/json would do by itself, but with one call for each row and not
-// for each value: files have many rows.
-func (r Row) MarshalJSON() ([]byte, error) {
-	b := append(make([]byte, 0, 8*len(r)+2), '[')
-	for i, v := range r {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		value, err := v.MarshalJSON()
-		if err != nil {
-			return nil, err
-		}
-		b = append(b, value...)
-	}
-	return append(b, ']'), nil
-}
-
 // A Prediction is a model's answer for one row: a label, or a number if the card has a NumberCard.
 type Prediction struct {
 	Label         int       `json:"label"`                   // index in the card's labels; not always the most likely one

@@ -21,7 +21,7 @@ func (f Features) MarshalJSON() ([]byte, error) {
 	if f.ByName != nil {
 		return json.Marshal(f.ByName)
 	}
-	return f.List.MarshalJSON()
+	return json.Marshal(append(ml.Row{}, f.List...)) // never null
 }
 
 // UnmarshalJSON reads a list or an object.
