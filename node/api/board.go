@@ -1,10 +1,5 @@
 package api
 
-import (
-	"context"
-	"net/http"
-)
-
 // A Board says how good each member is on a test that one of them keeps.
 type Board struct {
 	Keeper   string  `json:"keeper"` // the member with the test
@@ -26,9 +21,4 @@ type Entry struct {
 	Reason string  `json:"reason,omitempty"` // why it has no rank
 	Away   bool    `json:"away,omitempty"`
 	Own    bool    `json:"own,omitempty"` // it is the node that answers
-}
-
-// Board returns the board of the team's test, or nil if it has none.
-func (c *Client) Board(ctx context.Context) (*Board, error) {
-	return call[*Board](ctx, c, http.MethodGet, "/board", nil)
 }

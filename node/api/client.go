@@ -91,6 +91,16 @@ func (c *Client) AddTable(ctx context.Context, t TestTable) (Labels, error) {
 	return call[Labels](ctx, c, http.MethodPost, "/labels/table", t)
 }
 
+// UndoLabels takes back the rows that were labelled last.
+func (c *Client) UndoLabels(ctx context.Context) (Labels, error) {
+	return call[Labels](ctx, c, http.MethodPost, "/labels/undo", nil)
+}
+
+// ClearLabels deletes all labelled rows of the node.
+func (c *Client) ClearLabels(ctx context.Context) (Labels, error) {
+	return call[Labels](ctx, c, http.MethodPost, "/labels/clear", nil)
+}
+
 // Evaluate measures who is right on a table. That may take longer than other questions.
 func (c *Client) Evaluate(ctx context.Context, t TestTable) (Evaluation, error) {
 	return call[Evaluation](ctx, &Client{URL: c.URL, Password: c.Password}, http.MethodPost, "/evaluate", t)
@@ -104,6 +114,38 @@ func (c *Client) Weights(ctx context.Context) (Weights, error) {
 // Doctor returns what the node finds when it checks itself.
 func (c *Client) Doctor(ctx context.Context) ([]Finding, error) {
 	return call[[]Finding](ctx, c, http.MethodGet, "/doctor", nil)
+}
+
+// Board returns the board of the team's test, or nil if it has none.
+func (c *Client) Board(ctx context.Context) (*Board, error) {
+	return call[*Board](ctx, c, http.MethodGet, "/board", nil)
+}
+
+// Compare returns the tables of all members side by side.
+func (c *Client) Compare(ctx context.Context) (Comparison, error) {
+	return call[Comparison](ctx, c, http.MethodGet, "/compare", nil)
+}
+
+// Leave takes the node out of its team for good.
+func (c *Client) Leave(ctx context.Context) error {
+	_, err := c.do(ctx, http.MethodPost, "/leave", nil)
+	return err
+}
+
+// Pack returns the team as a file.
+func (c *Client) Pack(ctx context.Context) (Pack, error) {
+	return call[Pack](ctx, c, http.MethodGet, "/pack", nil)
+}
+
+// Privacy says what leaves the node.
+func (c *Client) Privacy(ctx context.Context) (Sheet, error) {
+	return call[Sheet](ctx, c, http.MethodGet, "/privacy", nil)
+}
+
+// Scoreboard measures the team on the table and the labelled rows of the node. Of the options, Method and For count.
+func (c *Client) Scoreboard(ctx context.Context, o Options) (Evaluation, error) {
+	query := url.Values{"method": {o.Method}, "for": {o.For}}
+	return call[Evaluation](ctx, c, http.MethodGet, "/evaluate?"+query.Encode(), nil)
 }
 
 // call sends one request and reads its reply.
@@ -167,8 +209,7 @@ func (c *Client) foreignError(resp *http.Response, sent int) string {
 }
 
 func (c *Client) unreachable(ctx context.Context, err error) error {
-	var wrapped *url.Error
-	if errors.As(err, &wrapped) {
+	if wrapped, ok := errors.AsType[*url.Error](err); ok {
 		err = wrapped.Err // without the method and the URL
 	}
 	switch {

@@ -1,10 +1,5 @@
 package api
 
-import (
-	"context"
-	"net/http"
-)
-
 // Kinds of a Difference.
 const (
 	InTask   = "task"   // the member does not vote here
@@ -41,9 +36,4 @@ type Values struct {
 	Who   string    `json:"who"`
 	Text  string    `json:"text"`
 	Range []float64 `json:"range,omitempty"` // lowest, middle and highest; dates are days since 1970
-}
-
-// Compare returns the tables of all members side by side.
-func (c *Client) Compare(ctx context.Context) (Comparison, error) {
-	return call[Comparison](ctx, c, http.MethodGet, "/compare", nil)
 }

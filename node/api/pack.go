@@ -1,10 +1,5 @@
 package api
 
-import (
-	"context"
-	"net/http"
-)
-
 // Pack is the reply of GET /pack: a team as a file, and what is in it.
 type Pack struct {
 	File    []byte         `json:"file,omitempty"` // in base64
@@ -20,9 +15,4 @@ type PackedMember struct {
 	Bytes  int    `json:"bytes"`      // of the model
 	Groups int    `json:"groups"`     // of its rows, whose means are inside
 	Rare   int    `json:"rare_words"` // in the model, and not on its card
-}
-
-// Pack returns the team as a file.
-func (c *Client) Pack(ctx context.Context) (Pack, error) {
-	return call[Pack](ctx, c, http.MethodGet, "/pack", nil)
 }

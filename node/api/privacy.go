@@ -1,10 +1,6 @@
 package api
 
-import (
-	"context"
-	"net/http"
-	"time"
-)
+import "time"
 
 // What can leave a node. Each has a rule in node/privacy/gate.go.
 const (
@@ -52,19 +48,4 @@ type Sent struct {
 	What  string    `json:"what"`
 	Count int       `json:"count"`
 	Last  time.Time `json:"last"`
-}
-
-// Privacy says what leaves the node.
-func (c *Client) Privacy(ctx context.Context) (Sheet, error) {
-	return call[Sheet](ctx, c, http.MethodGet, "/privacy", nil)
-}
-
-// UndoLabels takes back the rows that were labelled last.
-func (c *Client) UndoLabels(ctx context.Context) (Labels, error) {
-	return call[Labels](ctx, c, http.MethodPost, "/labels/undo", nil)
-}
-
-// ClearLabels deletes all labelled rows of the node.
-func (c *Client) ClearLabels(ctx context.Context) (Labels, error) {
-	return call[Labels](ctx, c, http.MethodPost, "/labels/clear", nil)
 }

@@ -2,10 +2,7 @@ package api
 
 import (
 	"cmp"
-	"context"
 	"fmt"
-	"net/http"
-	"net/url"
 	"slices"
 )
 
@@ -105,10 +102,4 @@ func (e Evaluation) Count(rows int) string {
 		return fmt.Sprint("fewer than ", e.Least)
 	}
 	return fmt.Sprint(rows)
-}
-
-// Scoreboard measures the team on the table and the labelled rows of the node. Of the options, Method and For count.
-func (c *Client) Scoreboard(ctx context.Context, o Options) (Evaluation, error) {
-	query := url.Values{"method": {o.Method}, "for": {o.For}}
-	return call[Evaluation](ctx, c, http.MethodGet, "/evaluate?"+query.Encode(), nil)
 }
