@@ -2,7 +2,6 @@ package server
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"net/http"
 	"strings"
@@ -74,7 +73,7 @@ func (s *Server) predict(c *gin.Context) (any, error) {
 	v := s.view(c, s.Team.Now())
 	q, rows, err := s.question(c, v)
 	if err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	one, err := s.askOne(c, v, rows, q.Here)
 	if err != nil {
@@ -103,12 +102,12 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 	v := s.view(c, s.Team.Now()).Asked
 	q, rows, err := s.question(c, v)
 	if err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	o, err := s.options(&q.Options, nil) // question has read the URL
 	switch {
 	case err != nil:
-		return nil, bad(err)
+		return nil, err
 	case q.Features == nil:
 		v = s.measured(c, &o)
 	case c.GetHeader("Accept") == "text/event-stream":
@@ -117,7 +116,7 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 	}
 	r := round.Ask(c.Request.Context(), v, rows, o)
 	if err := s.finish(c, r, q.Quorum); err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	if q.Features == nil {
 		batch := r.Batch()
@@ -140,10 +139,7 @@ func (s *Server) measured(c *gin.Context, o *round.Options) *team.View {
 	if o.Here { // a teammate who hangs must not hold it up
 		most = min(most, 3*time.Second)
 	}
-	ctx, cancel := context.WithTimeout(c.Request.Context(), most)
-	defer cancel()
-	defer s.Exam.Hurry()()
-	v := s.Team.Await(ctx, func(v *team.View) bool {
+	v := s.await(c, most, func(v *team.View) bool {
 		needsNoExam := cmp.Or(o.For, v.For) == api.ForAnyone && v.Labelled == 0 && !v.SharesTable()
 		return v.Measured || needsNoExam || o.Method == api.Majority || o.Method == api.Soft
 	})
@@ -154,30 +150,29 @@ func (s *Server) measured(c *gin.Context, o *round.Options) *team.View {
 func (s *Server) scoreTable(c *gin.Context) (any, error) {
 	var table api.Table
 	if err := decode(c, &table); err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	if err := s.checkLinks(c, table.Pictures); err != nil {
 		return nil, err
 	}
 	if err := s.shrinkPictures(c, table.Pictures); err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	most := maxAnswer
 	if !s.hasPassword(c.Request) {
 		most = strangersAnswer
 		if rows := max(strings.Count(table.CSV, "\n"), strings.Count(table.CSV, "\r")); rows > strangersRows+1 {
-			return nil, tooManyRows(rows)
+			return nil, tooManyRows(rows, strangersRows)
 		}
 	}
 	o, err := s.options(&table.Options, c.Request.URL.Query())
 	if err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	v := s.measured(c, &o)
-	scored, err := round.ScoreTable(c.Request.Context(), v, table, o, most, func(r *round.Round) error {
+	return round.ScoreTable(c.Request.Context(), v, table, o, most, func(r *round.Round) error {
 		return s.finish(c, r, table.Quorum)
 	})
-	return scored, bad(err)
 }
 
 // finish notes a round. The error is for those who want a certain number of votes.

@@ -26,7 +26,7 @@ func (s *Server) scoreboard(c *gin.Context) (any, error) { return s.evaluation(c
 func (s *Server) evaluation(c *gin.Context) (*api.Evaluation, error) {
 	o, err := s.options(&api.Options{}, c.Request.URL.Query())
 	if err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	s.await(c, 5*boardWithin, s.Contest.IsReady)
 	within := foldsWithin
@@ -74,7 +74,7 @@ func (s *Server) report(c *gin.Context) (any, error) {
 func (s *Server) evaluate(c *gin.Context) (any, error) {
 	var table api.TestTable
 	if err := decode(c, &table); err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	return s.evaluateTable(c, table)
 }
@@ -82,14 +82,14 @@ func (s *Server) evaluate(c *gin.Context) (any, error) {
 func (s *Server) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evaluation, error) {
 	o, err := s.options(&api.Options{Method: table.Method, For: table.For, Here: table.Here}, c.Request.URL.Query())
 	if err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Time{}) // many rows take their time
 	s.await(c, foldsWithin, func(v *team.View) bool { return !isFitting(v, o) })
 	v := s.measured(c, &round.Options{For: api.ForMe, Here: o.Here}) // each way to count needs the exam on the own table
 	evaluation, err := s.Exam.Evaluate(c.Request.Context(), v, table, o)
 	if err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	evaluation.Least = s.Team.Now().Self.Least
 	return evaluation, nil
@@ -100,9 +100,10 @@ func isFitting(v *team.View, o round.Options) bool {
 	return v.Self.IsFitting() || !o.Here && v.AnyIsFitting()
 }
 
-func (s *Server) await(c *gin.Context, within time.Duration, isReady func(*team.View) bool) {
+// await returns the first view that is ready, or that of now when the time is over.
+func (s *Server) await(c *gin.Context, within time.Duration, isReady func(*team.View) bool) *team.View {
 	ctx, cancel := context.WithTimeout(c.Request.Context(), within)
 	defer cancel()
 	defer s.Exam.Hurry()()
-	s.Team.Await(ctx, isReady)
+	return s.Team.Await(ctx, isReady)
 }

@@ -13,10 +13,7 @@ import (
 )
 
 // readFile reads a file that is sent as it was saved.
-func (s *Server) readFile(c *gin.Context) (any, error) {
-	file, err := rows.ReadFile(c.Request.Body)
-	return file, bad(err)
-}
+func (s *Server) readFile(c *gin.Context) (any, error) { return rows.ReadFile(c.Request.Body) }
 
 // readSent is readFile by the code of the terminal, which also takes Parquet and folders. What reads those believes
 // the sizes that a file claims, so they must come from this machine.
@@ -65,8 +62,7 @@ func (s *Server) readFromAfar(c *gin.Context) (*api.File, error) {
 	if c.ContentType() == gin.MIMEMultipartPOSTForm || s.Team.Now().Form.IsPictures() {
 		return nil, problem(http.StatusForbidden, "folders and pictures are read only on the machine of this node. From here, use a terminal: caucus consensus FOLDER")
 	}
-	file, err := rows.ReadFile(c.Request.Body)
-	return file, bad(err)
+	return rows.ReadFile(c.Request.Body)
 }
 
 // borrow has the body of a request as a file while use runs.

@@ -71,7 +71,7 @@ type inferenceReply struct {
 func (r inferenceReply) send(c *gin.Context) error {
 	text, err := json.Marshal(r)
 	if err != nil {
-		return err
+		return ownMistake(err)
 	}
 	if _, isNumber := r.Outputs[0].Data.([]*float64); isNumber { // the only output, so its data come last
 		data := bytes.LastIndexByte(text, '[')
@@ -177,27 +177,27 @@ func (s *Server) modelInfo(c *gin.Context) (any, error) {
 func (s *Server) infer(c *gin.Context) (any, error) {
 	model := c.Param("model")
 	if err := s.knowsModel(model); err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	if c.GetHeader("Inference-Header-Content-Length") != "" {
 		return nil, problem(http.StatusBadRequest, "binary data is not understood here: in tritonclient, use set_data_from_numpy(rows, binary_data=False)")
 	}
 	var request inferenceRequest
 	if err := decode(c, &request); err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	v := s.view(c, s.Team.Now())
 	features, err := rowsOf(request.Inputs, v.Form.Columns)
 	if err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	asked, err := s.rows(c, v, features)
 	if err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	given := api.Options{Here: request.Parameters.Here, For: request.Parameters.For}
 	if err := s.addOptions(&given, c.Request.URL.Query()); err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	var all []output
 	if model == consensusModel {
@@ -206,11 +206,11 @@ func (s *Server) infer(c *gin.Context) (any, error) {
 		all, err = s.inferAlone(c, v, asked, given.Here)
 	}
 	if err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	wanted, err := request.choose(all)
 	if err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	return nil, inferenceReply{ModelName: model, ID: request.ID, Outputs: wanted}.send(c)
 }

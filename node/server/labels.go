@@ -71,7 +71,7 @@ func (s *Server) weights(*gin.Context) (any, error) {
 func (s *Server) addLabels(c *gin.Context) (any, error) {
 	var given []api.Labelled
 	if err := cmp.Or(decode(c, &given), s.checkHere(c, false)); err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	v := s.Team.Now()
 	var rows []labels.Row
@@ -90,7 +90,7 @@ func (s *Server) addLabels(c *gin.Context) (any, error) {
 		default:
 			one, err := s.rows(c, v, []api.Features{*l.Features})
 			if err != nil {
-				return nil, bad(err)
+				return nil, err
 			}
 			row.Features = one.Known(0)
 		}
@@ -103,24 +103,20 @@ func (s *Server) addLabels(c *gin.Context) (any, error) {
 func (s *Server) addLabelTable(c *gin.Context) (any, error) {
 	var t api.TestTable
 	if err := decode(c, &t); err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	if err := s.checkHere(c, t.Here); err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	v, noRoom := s.Team.Now(), samplePictures(t.Pictures)
 	table, err := rows.OpenTest(v.Form.Card.Card, t)
 	if err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	var rows []labels.Row
-	for {
-		part, err := table.Next()
-		if err == io.EOF {
-			return s.keepLabels(v.Labels, rows, noRoom)
-		}
+	for part, err := table.Next(); err != io.EOF; part, err = table.Next() {
 		if err != nil {
-			return nil, bad(err)
+			return nil, err
 		}
 		for i, right := range part.Right {
 			if right != "" {
@@ -128,6 +124,7 @@ func (s *Server) addLabelTable(c *gin.Context) (any, error) {
 			}
 		}
 	}
+	return s.keepLabels(v.Labels, rows, noRoom)
 }
 
 // keepLabels leaves out answers that no model can give: perhaps they come from another column.

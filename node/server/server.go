@@ -171,15 +171,16 @@ func (s *Server) allowOrigin(c *gin.Context) {
 func reply(handle func(*gin.Context) (any, error), sendError func(*gin.Context, error)) gin.HandlerFunc {
 	return func(c *gin.Context) {
 		body, err := handle(c)
-		if err == nil && body == nil { // the handler has replied
-			return
-		}
-		var text []byte
-		if err == nil {
-			text, err = json.Marshal(body)
-		}
 		if err != nil {
 			sendError(c, err)
+			return
+		}
+		if body == nil { // the handler has replied
+			return
+		}
+		text, err := json.Marshal(body)
+		if err != nil {
+			sendError(c, ownMistake(err))
 			return
 		}
 		c.Data(http.StatusOK, "application/json; charset=utf-8", text)
@@ -195,37 +196,26 @@ func sendProblem(c *gin.Context, err error) {
 	c.AbortWithStatusJSON(problem.Status, problem)
 }
 
-// badQuestion is the fault of who asks.
-type badQuestion struct{ error }
-
-func (b badQuestion) Unwrap() error { return b.error }
-
-// bad says that an error is the fault of who asks, unless it has a reason of its own.
-func bad(err error) error {
-	if err == nil {
-		return nil
+// asProblem makes a reply of any error. It is the fault of who asks, unless it has a reason of its own.
+func asProblem(err error) *api.Problem {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
+		return p
 	}
-	return badQuestion{err}
+	if _, ok := errors.AsType[*fs.PathError](err); ok {
+		return diskProblem(err)
+	}
+	if tooLarge, ok := errors.AsType[*http.MaxBytesError](err); ok {
+		return problem(http.StatusRequestEntityTooLarge, fmt.Sprintf("the question is larger than %d MB: send fewer rows at once", tooLarge.Limit>>20))
+	}
+	return problem(http.StatusBadRequest, err.Error())
 }
 
-// asProblem makes a reply of any error.
-func asProblem(err error) *api.Problem {
-	var p *api.Problem
-	var tooLarge *http.MaxBytesError
-	var file *fs.PathError
-	var question badQuestion
-	switch {
-	case errors.As(err, &p):
-	case errors.As(err, &file):
-		p = problem(http.StatusInternalServerError, "this node cannot use its own files: "+err.Error())
-	case errors.As(err, &tooLarge):
-		p = problem(http.StatusRequestEntityTooLarge, fmt.Sprintf("the question is larger than %d MB: send fewer rows at once", tooLarge.Limit>>20))
-	case errors.As(err, &question):
-		p = problem(http.StatusBadRequest, err.Error())
-	default:
-		p = problem(http.StatusInternalServerError, "this node made a mistake: "+err.Error())
-	}
-	return p
+func diskProblem(err error) *api.Problem {
+	return problem(http.StatusInternalServerError, "this node cannot use its own files: "+err.Error())
+}
+
+func ownMistake(err error) *api.Problem {
+	return problem(http.StatusInternalServerError, "this node made a mistake: "+err.Error())
 }
 
 var problem = api.NewProblem
@@ -292,11 +282,11 @@ func (s *Server) members(c *gin.Context) (any, error) {
 func (s *Server) remove(c *gin.Context) (any, error) {
 	removed, unconfirmed, err := s.Cluster.Remove(c.Request.Context(), c.Param("name"))
 	if _, isDisk := errors.AsType[syscall.Errno](err); isDisk {
-		return nil, problem(http.StatusInternalServerError, "this node cannot use its own files: "+err.Error())
+		return nil, diskProblem(err)
 	} else if err != nil && s.Contest.Forget(c.Param("name")) { // it has left the team, and was still on the board
 		removed.Name = c.Param("name")
 	} else if err != nil {
-		return nil, bad(err)
+		return nil, err
 	}
 	s.Contest.Forget(string(removed.ID))
 	s.Team.Refresh()
@@ -305,7 +295,7 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 
 func (s *Server) leave(c *gin.Context) (any, error) {
 	if err := s.Cluster.Leave(); err != nil {
-		return nil, err
+		return nil, diskProblem(err)
 	}
 	s.Team.Refresh()
 	return s.Members(c.Request.Context()), nil

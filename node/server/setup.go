@@ -65,8 +65,7 @@ func (s *Server) changing(handle func(*gin.Context) (any, error)) func(*gin.Cont
 			return nil, problem(http.StatusForbidden, reason)
 		}
 		_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Time{})
-		body, err := handle(c)
-		return body, bad(err)
+		return handle(c)
 	}
 }
 
