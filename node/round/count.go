@@ -65,9 +65,6 @@ func (r *Round) weighed(row, voter int, b vote.Ballot) vote.Ballot {
 	return weigh.Weigh(r.options.Method, b, f)
 }
 
-// weight weighs a vote on a row before it has come.
-func (r *Round) weight(row, voter int) float64 { return r.weighed(row, voter, vote.Ballot{}).Weight }
-
 // mine says how far a row counts as one of this node, from 0 to 1.
 func (r *Round) mine(row int) float64 {
 	switch {
@@ -97,7 +94,7 @@ func (r *Round) decided() bool {
 		if isOwnSide := i == 0 || v.Pool != 0 && v.Pool == r.Self.Pool; isOwnSide && r.mine(0)*r.Own.Part > 0 {
 			return false
 		}
-		out += r.weight(0, i)
+		out += r.weighed(0, i, vote.Ballot{}).Weight
 	}
 	ballots := r.ballots(0)
 	result := r.countVotes(ballots)

@@ -1,18 +1,12 @@
 package round
 
 import (
-	"fmt"
 	"reflect"
-	"slices"
 
 	"caucus/ml"
-	"caucus/ml/fit"
 	"caucus/node/api"
 	"caucus/node/team"
 )
-
-// oftenMissed is after how many questions without a member's vote its owner hears about --lend.
-const oftenMissed = 5
 
 // Members lists this node first, then the others by name.
 func (r *Recent) Members(view *team.View) []api.Member {
@@ -30,15 +24,11 @@ func (r *Recent) Members(view *team.View) []api.Member {
 		switch {
 		case !m.Online:
 			out.State = api.Offline
-			lends := m.Copy != nil || m.Profile == nil || fit.KeepsRows(m.Card.Card) || !slices.Contains(fit.Kinds(), m.Kind) // or cannot
-			if n := r.since(m.Since); n >= oftenMissed && !lends {
-				out.Notes = append(out.Notes, fmt.Sprintf("its vote was missing in the last %d questions. With --lend, a copy of its model would vote", n))
-			}
 		case m.OtherTask != "":
 			out.State, out.Reason = api.OtherTask, m.OtherTask
 		}
 		if i > 0 && m.SharesTask() {
-			out.Notes = append(out.Notes, team.Differences(all[0].Profile, m.Profile)...)
+			out.Notes = team.Differences(all[0].Profile, m.Profile)
 		}
 		for _, other := range all {
 			if other.Profile != nil && other.Credit[m.ID].Right != nil {

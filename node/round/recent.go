@@ -159,15 +159,3 @@ func (r *Recent) List(view *team.View) []api.Round {
 	slices.Reverse(list)
 	return list
 }
-
-// since counts the questions that were asked since a time.
-func (r *Recent) since(t time.Time) (n int) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, k := range r.rounds {
-		if k.time.After(t) {
-			n++
-		}
-	}
-	return n
-}

@@ -14,13 +14,17 @@ import (
 )
 
 // Counted is how many members voted, on at least one row.
-func (r *Round) Counted() (counted int) {
+func (r *Round) Counted() int { return r.countOutcome(api.OK) }
+
+func (r *Round) answered() int { return r.countOutcome(api.OK) + r.countOutcome(api.Abstain) }
+
+func (r *Round) countOutcome(outcome string) (n int) {
 	for _, v := range r.voters {
-		if v.outcome == api.OK {
-			counted++
+		if v.outcome == outcome {
+			n++
 		}
 	}
-	return counted
+	return n
 }
 
 // status says how far to trust the answer. voted is how many members voted on it.
@@ -38,15 +42,6 @@ func (r *Round) status(tie bool, voted int) string {
 		return api.StatusPartial
 	}
 	return api.StatusOK
-}
-
-func (r *Round) answered() (n int) {
-	for _, v := range r.voters {
-		if v.outcome == api.OK || v.outcome == api.Abstain {
-			n++
-		}
-	}
-	return n
 }
 
 // isMinorityOf reports whether at most half of so many members answered, although all were waited for.

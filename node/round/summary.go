@@ -173,23 +173,21 @@ func nobody(silent []api.Vote) string {
 	return who + ": " + silent[0].Reason
 }
 
+var silenceInWords = map[string]string{
+	api.Offline:  "is offline",
+	api.Timeout:  "was too slow",
+	api.Abstain:  "abstains",
+	api.NotAsked: "was not asked",
+}
+
 // silences says of a few members why they did not vote.
 func silences(silent []api.Vote) string {
 	const most = 3
 	var parts []string
 	for _, v := range silent[:min(most, len(silent))] {
-		why := "failed"
-		switch v.Outcome {
-		case api.Offline:
-			why = "is offline"
-		case api.Timeout:
-			if why = "was too slow"; v.Needed != nil {
-				why = "was not needed"
-			}
-		case api.Abstain:
-			why = "abstains"
-		case api.NotAsked:
-			why = "was not asked"
+		why := cmp.Or(silenceInWords[v.Outcome], "failed")
+		if v.Needed != nil {
+			why = "was not needed"
 		}
 		parts = append(parts, v.Name+" "+why)
 	}
