@@ -45,7 +45,6 @@ type fetching struct {
 	sum     [sha256.Size]byte
 	file    []byte
 	refused *uint32 // this version cannot be used, and is not asked for again
-	noRoom  bool    // it is asked for when another copy has gone
 }
 
 const (
@@ -163,26 +162,22 @@ func (c *Copies) state(id identity.ID) (*team.Copy, *fetching) {
 	return c.of[id], c.fetching[id]
 }
 
-// Lacks reports whether a member lends a model that is new here.
+// Lacks reports whether a member lends a model that is new here, and for which there is room.
 func (c *Copies) Lacks(m *team.Member) bool {
-	if m.Profile == nil || m.Awaited || !m.Lends {
+	if m.Profile == nil || m.Awaited || !m.Lends || !c.hasRoom(m.ID) {
 		return false
 	}
 	old, f := c.state(m.ID)
-	if f.noRoom {
-		return c.hasRoom(m.ID)
-	}
 	return (old == nil || old.Version != m.Version) && (f.refused == nil || *f.refused != m.Version)
 }
 
 // Fetch fetches the model of a member, and goes on where the line broke the last time. ask asks
 // the member for its file, and says what is here. For one member, only one call may run at a time.
 func (c *Copies) Fetch(m *team.Member, ask func(have []byte) (io.ReadCloser, error)) (err error) {
-	old, f := c.state(m.ID)
-	f.noRoom = !c.hasRoom(m.ID)
-	if f.noRoom {
+	if !c.hasRoom(m.ID) {
 		return errNoRoom
 	}
+	old, f := c.state(m.ID)
 	if f.file == nil && old != nil { // mostly, the model is the same
 		f.sum, f.file = sha256.Sum256(old.File), old.File
 	}
@@ -201,14 +196,13 @@ func (c *Copies) Fetch(m *team.Member, ask func(have []byte) (io.ReadCloser, err
 	if news.Model, err = Read(news.File, news.Card); err == nil {
 		err = Try(news.Model, news.Card)
 	}
-	if err == nil {
-		err = c.add(m.ID, &news.Copy)
-	}
-	f.noRoom = err == errNoRoom // others were quicker
 	if err != nil {
 		return fmt.Errorf("the copy cannot be used: %w", err)
 	}
 	f.refused = nil
+	if err := c.add(m.ID, &news.Copy); err != nil { // others were quicker
+		return err
+	}
 	text, err := json.Marshal(news)
 	if err != nil {
 		return err
