@@ -63,20 +63,12 @@ func readSample(path string) (*sample, error) {
 // copied returns for each column of the sample which one of the file it gets, or -1 if it gets an answer.
 func (s *sample) copied(header []string) (places []int) {
 	for _, name := range s.names {
-		places = append(places, findColumn(header, name))
+		places = append(places, ml.FindName(header, name))
 	}
 	if !slices.Contains(places, -1) { // the last one is what people should find out, also if their file has it
 		places[len(places)-1] = -1
 	}
 	return places
-}
-
-// findColumn prefers the same text to another spelling: C++ is not C.
-func findColumn(names []string, name string) int {
-	if k := slices.Index(names, name); k >= 0 {
-		return k
-	}
-	return slices.IndexFunc(names, func(other string) bool { return ml.ColumnKey(other) == ml.ColumnKey(name) })
 }
 
 // prefix returns what stands before the labels, if several columns have one: Status_ in Status_C and Status_D.
@@ -105,7 +97,7 @@ func (s *sample) match(header []string, own int, labels []string) error {
 			continue
 		}
 		answers++
-		if k := findColumn(labels, strings.TrimPrefix(name, prefix)); k >= 0 {
+		if k := ml.FindName(labels, strings.TrimPrefix(name, prefix)); k >= 0 {
 			s.source[i] = own + k
 			continue
 		}

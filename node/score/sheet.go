@@ -88,7 +88,7 @@ func (c sheetColumn) number(cell string) (x float64, format string, ok bool) {
 	case !plainNumber.MatchString(bare):
 		return 0, "", false
 	case c.answer:
-		x, err := strconv.ParseFloat(strings.Replace(cell, ",", ".", 1), 64)
+		x, err := parseNumber(cell)
 		return x, "", err == nil
 	}
 	x, ok = c.form.Number(bare)
