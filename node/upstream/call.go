@@ -77,8 +77,6 @@ func request(ctx context.Context, address, key string, question any) (req *http.
 		method = http.MethodGet
 	case encoded:
 		kind, body = question.kind, question.body
-	case form:
-		kind, body = formType, []byte(question)
 	default:
 		if body, err = json.Marshal(question); err != nil {
 			return nil, err

@@ -144,13 +144,7 @@ func (g gradio) ask(ctx context.Context, _ *url.URL, rows []ml.Row) ([]any, erro
 		return nil, cmp.Or(err, refuse("the Gradio app answers without a prediction"))
 	}
 	if label, ok := reply.Data[0].(map[string]any); ok && label["confidences"] != nil { // of gr.Label
-		list, _ := label["confidences"].([]any)
-		scores := map[string]any{}
-		for _, one := range list {
-			one, _ := one.(map[string]any)
-			scores[valueOf(one["label"]).String()] = one["confidence"]
-		}
-		label["probabilities"] = scores
+		label["probabilities"] = label["confidences"]
 	}
 	return reply.Data[:1], nil
 }

@@ -8,10 +8,24 @@ import (
 	"strconv"
 	"strings"
 
+	"gonum.org/v1/gonum/floats"
+
 	"caucus/ml"
 )
 
-// This file says the answer of a server with the labels of its card.
+// This file says the answer of a server with the labels of its card, or as a number.
+
+// fitting says the answer as the card of the model wants it.
+func (a answer) fitting(card ml.Card) ml.Prediction {
+	if card.Number == nil {
+		return a.prediction(card.Labels)
+	}
+	x, err := strconv.ParseFloat(strings.TrimSpace(a.label), 64)
+	if err != nil || ml.Number(x).IsUnknown() {
+		return ml.Prediction{Abstain: fmt.Sprintf("the server answers %.100q, and the team predicts a number", a.label)}
+	}
+	return ml.Prediction{Number: x, Trained: a.trained}
+}
 
 // prediction says the answer with these labels.
 func (a answer) prediction(labels []string) ml.Prediction {
@@ -65,10 +79,7 @@ func (a answer) inOrder(labels []string) []float64 {
 // shares returns probabilities that add up to 1, or nil if the scores are none. Rounded ones and
 // percentages are fine.
 func shares(scores []float64) []float64 {
-	sum := 0.0
-	for _, x := range scores {
-		sum += x
-	}
+	sum := floats.Sum(scores)
 	if slices.Min(scores) < 0 || math.Abs(sum-1) > 0.02 && math.Abs(sum-100) > 2 {
 		return nil
 	}

@@ -40,9 +40,9 @@ func (q query) ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, er
 		names, row = []string{"features"}, ml.Row{ml.Text(strings.Join(list, ","))}
 	}
 	return askNamed(names, row, func(r record) (any, error) {
-		u, question := *base, any(r.form())
+		u, question := *base, any(encoded{formType, []byte(r.form())})
 		if !q.form {
-			u.RawQuery, question = strings.TrimPrefix(u.RawQuery+"&"+string(r.form()), "&"), nil
+			u.RawQuery, question = strings.TrimPrefix(u.RawQuery+"&"+r.form(), "&"), nil
 		}
 		if q.post {
 			question = struct{}{}
@@ -110,15 +110,13 @@ func (r record) MarshalJSON() ([]byte, error) {
 	return slices.Concat([]byte("{"), bytes.Join(pairs, []byte(",")), []byte("}")), nil
 }
 
-// A form is a record as in a URL: a=1&b=2.
-type form string
-
 const formType = "application/x-www-form-urlencoded"
 
-func (r record) form() form {
+// form writes a record as in a URL: a=1&b=2.
+func (r record) form() string {
 	var pairs []string
 	for _, c := range r {
 		pairs = append(pairs, url.QueryEscape(c.name)+"="+url.QueryEscape(c.value.String()))
 	}
-	return form(strings.Join(pairs, "&"))
+	return strings.Join(pairs, "&")
 }

@@ -170,7 +170,7 @@ func (m *Model) count(rows int) error {
 	return nil
 }
 
-// ask returns what the language model says about a row.
+// ask returns what the language model says about a row, without its thoughts.
 func (m *Model) ask(ctx context.Context, row string) (string, error) {
 	question := map[string]any{"model": m.model, "messages": m.messages(row)}
 	plain := m.plain.Load()
@@ -201,7 +201,11 @@ func (m *Model) ask(ctx context.Context, row string) (string, error) {
 	if len(reply.Choices) == 0 {
 		return "", nil
 	}
-	return reply.Choices[0].Message.Content, nil
+	text := reply.Choices[0].Message.Content
+	if _, answer, hasThought := strings.Cut(text, "</think>"); hasThought {
+		return answer, nil
+	}
+	return text, nil
 }
 
 func explain(err error) error {
@@ -286,9 +290,6 @@ func (m *Model) encode(row ml.Row) string {
 // mentioned finds the one label that an answer names, also in the middle of chatter. It returns
 // -1 if there is none, or several.
 func mentioned(labels []string, text string) int {
-	if _, after, ok := strings.Cut(text, "</think>"); ok {
-		text = after
-	}
 	if start, end := strings.Index(text, "{"), strings.LastIndex(text, "}"); start >= 0 && start < end {
 		var said any
 		if json.Unmarshal([]byte(text[start:end+1]), &said) == nil {
@@ -326,9 +327,6 @@ var digits = regexp.MustCompile(`-?\d[\d,]*(?:\.\d+)?(?:[eE][-+]?\d+)?`)
 
 // numberIn finds the one number that a language model names, also in the middle of chatter.
 func numberIn(text string) ml.Prediction {
-	if _, after, ok := strings.Cut(text, "</think>"); ok {
-		text = after
-	}
 	found := digits.FindAllString(text, 2)
 	if len(found) == 1 {
 		if x, err := strconv.ParseFloat(strings.ReplaceAll(found[0], ",", ""), 64); err == nil {
