@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -84,9 +83,6 @@ func (e *evaluating) request(ctx context.Context, c *api.Client) (reply api.Eval
 		reply, err = c.Evaluate(ctx, table)
 	} else {
 		reply, err = c.Scoreboard(ctx, e.options)
-	}
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusMethodNotAllowed {
-		return reply, errors.New("this node is too old for a scoreboard without a file. Name a file, or start the node again with this version")
 	}
 	if err == nil && e.data.file == "" && reply.Members == nil && reply.Board == nil {
 		return reply, usageError("this node has no rows with their answers. Name a file that has some: caucus evaluate test.csv")

@@ -108,18 +108,16 @@ did while that row was held out.`,
 // takeBack takes back the last labelled rows, or all.
 func takeBack(cmd *cobra.Command, a *asker, all bool) error {
 	return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
-		change := c.UndoLabels
-		if all {
-			defer exitOnInterrupt(cmd.Context())()
-			fmt.Fprintf(os.Stderr, "Delete all labelled rows of the node at %s, for good? Type yes or no: ", c.URL)
-			typed, _ := bufio.NewReader(os.Stdin).ReadString('\n')
-			if typed = strings.ToLower(strings.TrimSpace(typed)); typed != "yes" && typed != "y" {
-				return api.Labels{}, errors.New("nothing was deleted")
-			}
-			change = c.ClearLabels
+		if !all {
+			return c.UndoLabels(ctx)
 		}
-		l, err := change(ctx)
-		return l, tooOld(err, "for that")
+		defer exitOnInterrupt(cmd.Context())()
+		fmt.Fprintf(os.Stderr, "Delete all labelled rows of the node at %s, for good? Type yes or no: ", c.URL)
+		typed, _ := bufio.NewReader(os.Stdin).ReadString('\n')
+		if typed = strings.ToLower(strings.TrimSpace(typed)); typed != "yes" && typed != "y" {
+			return api.Labels{}, errors.New("nothing was deleted")
+		}
+		return c.ClearLabels(ctx)
 	}, func(l api.Labels) {
 		fmt.Printf("%s has %s with their right answers now. Teammates forget the others.\n", clean(l.Node), countRows(l.Given[l.Node]))
 	})

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"os/signal"
 	"regexp"
@@ -21,6 +22,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/configs"
+	"caucus/node/api"
 )
 
 // Exit codes. 1 is any other failure.
@@ -80,6 +82,9 @@ func run(ctx context.Context, args []string) int {
 	}
 	if cmd == root && len(args) > 0 {
 		err = withCommand(args, err)
+	}
+	if p, ok := errors.AsType[*api.Problem](err); ok && (p.Status == http.StatusNotFound || p.Status == http.StatusMethodNotAllowed) {
+		err = fmt.Errorf("%w\nThe node may be too old for that. Then start it again with this version of Caucus", err)
 	}
 	code := 1
 	if e, ok := errors.AsType[*exitError](err); ok {

@@ -36,7 +36,7 @@ It has your own model and those that teammates lend (--lend). Your node must run
 			}
 			packed, err := c.Pack(cmd.Context())
 			if err != nil {
-				return tooOld(err, "to pack its team")
+				return err
 			}
 			if err := identity.Replace(args[0], packed.File); err != nil {
 				return err

@@ -3,10 +3,8 @@ package main
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
-	"net/http"
 	"os"
 	"strings"
 
@@ -70,16 +68,7 @@ func (a *asker) sheet(ctx context.Context) (api.Sheet, error) {
 	if err != nil {
 		return api.Sheet{}, fmt.Errorf("%w. To see what would leave, name your table: caucus privacy lab.csv", err)
 	}
-	sheet, err := c.Privacy(ctx)
-	return sheet, tooOld(err, "for that")
-}
-
-// tooOld explains why a node does not have a route.
-func tooOld(err error, forWhat string) error {
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusNotFound {
-		return fmt.Errorf("this node is too old %s: start it again with this version of Caucus", forWhat)
-	}
-	return err
+	return c.Privacy(ctx)
 }
 
 // preview returns the sheet of a node with these settings. Nothing is sent for it.
