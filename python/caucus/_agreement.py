@@ -29,11 +29,16 @@ def orders_of(held_out: Any, X: Any) -> list[Any]:
     raise ValueError("held_out has another index than X. If its rows are in the same order, give held_out.to_numpy()")
 
 
-def with_labels_in_order(held_out: Any, labels: list[str], values: list[Any]) -> Any:
-    """Return probabilities in the order of the labels, if the names of their columns say which is which."""
+def label_orders_of(held_out: Any, labels: list[str], values: list[Any]) -> list[Any]:
+    """Return probabilities in the order of the labels, by the names of their columns.
+
+    A single column such as model_0 may be about the label 0, or just be the first of several. Then there are two ways.
+    """
     names = list(getattr(held_out, "columns", [getattr(held_out, "name", None)]))
+    if hasattr(held_out, "to_numpy"):
+        held_out = _as_array(held_out)
     if names == list(range(len(names))):  # pandas has numbered them
-        return held_out
+        return [held_out]
 
     def label_of(name: Any) -> int | None:
         spellings = [{label, word(value)} for label, value in zip(labels, values)]
@@ -43,9 +48,16 @@ def with_labels_in_order(held_out: Any, labels: list[str], values: list[Any]) ->
 
     places = [label_of(name) for name in names]
     if len(names) > 1 and set(places) == set(range(len(labels))):
-        return held_out.iloc[:, [places.index(k) for k in range(len(labels))]]
-    is_share = hasattr(held_out, "to_numpy") and held_out.to_numpy().dtype.kind == "f"
-    return 1 - held_out if len(labels) == 2 and places == [0] and is_share else held_out
+        return [held_out[:, [places.index(k) for k in range(len(labels))]]]
+    is_share = hasattr(held_out, "dtype") and held_out.dtype.kind == "f"
+    return [1 - held_out, held_out] if len(labels) == 2 and places == [0] and is_share else [held_out]
+
+
+def _as_array(table: Any) -> Any:
+    """Return a table or column of pandas or polars as an array, in which a missing value is NaN."""
+    if hasattr(table, "iloc"):  # pandas.NA cannot even be compared
+        table = table.astype(object).where(table.notna(), math.nan).infer_objects()
+    return table.to_numpy()
 
 
 def loss(voter: Any, vote: Vote, right: Any) -> float:

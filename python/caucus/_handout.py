@@ -11,12 +11,14 @@ from ._child import program, sentence
 def table(link: str) -> Any:
     """Return the table that a teammate hands out, as a DataFrame. It needs no node.
 
+    Numbers are read as the nodes read them: 4,9% is 4.9, and ? is NaN.
+
     link: the link of a teammate, or the line that it stands in
     """
     import pandas
 
     done = subprocess.run(
-        [program(), "table", "--", link],
+        [program(), "table", "--plain", "--", link],
         stdin=subprocess.DEVNULL,
         capture_output=True,
         creationflags=getattr(subprocess, "CREATE_NO_WINDOW", 0),
@@ -25,4 +27,4 @@ def table(link: str) -> Any:
     if done.returncode != 0:
         raise RuntimeError(sentence(said))
     print(CONTROL.sub("", said).strip())
-    return pandas.read_csv(io.BytesIO(done.stdout), low_memory=False)
+    return pandas.read_csv(io.BytesIO(done.stdout), low_memory=False, keep_default_na=False, na_values=[""])

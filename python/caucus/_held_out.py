@@ -14,7 +14,7 @@ from collections.abc import Callable
 from typing import Any
 
 from . import _folds
-from ._agreement import Trial, Vote, loss, orders_of, why_too_good, why_unrelated, with_labels_in_order
+from ._agreement import Trial, Vote, label_orders_of, loss, orders_of, why_too_good, why_unrelated
 from ._answers import as_list
 from ._rare import facts_if_missed
 
@@ -24,6 +24,7 @@ LATER_FOLD = 60.0  # a busy moment must not waste the folds that are done
 LIBRARIES = {"sklearn", "xgboost", "lightgbm", "catboost"}  # the fit of others may write files, or fill a GPU
 # Through these parameters, a clone would write to the files of the model itself.
 NO_FILES = {"callbacks": None, "memory": None, "train_dir": ".", "save_snapshot": False}
+ROUNDS = {"n_estimators", "iterations", "num_iterations", "num_boost_round", "num_trees"}  # of boosting
 NO_VOTE = {"abstain": "it has no held-out vote for this row"}
 ADVICE = "If you have out-of-fold predictions, give them as held_out=. To fit nothing: held_out=False"
 TRIED_ROWS = 1000  # the model answers so many of its own, to compare held-out votes with
@@ -38,7 +39,7 @@ class HeldOut:
         self.reported: list[Vote] = []
         self.task = _pack(voter, X, y, given is True) if given is None or given is True else b""
         is_reported = given is not None and not isinstance(given, bool)
-        ways = [read_reported(voter, way) for way in orders_of(given, X)] if is_reported else []
+        ways = [read_reported(voter, way) for way in _ways_to_read(voter, given, X)] if is_reported else []
         self.own = _own_votes(voter) if ways or self.task else {}
         objections = [why_unrelated(voter, t) or why_too_good(voter, t) for t in map(self._trials, ways)]
         if "" in objections:
@@ -139,19 +140,37 @@ def _pack(voter: Any, X: Any, y: Any, clone_any: bool) -> bytes:
         print(f"If it does not, add held_out=True. {ADVICE}")
         return b""
     last_names = {name: name.rpartition("__")[2] for name, value in params.items() if value is not None}
-    no_files = {name: NO_FILES[last] for name, last in last_names.items() if last in NO_FILES}
+    changes = {name: NO_FILES[last] for name, last in last_names.items() if last in NO_FILES}
+    for prefix, part in [("", model), *((f"{name}__", value) for name, value in params.items())]:
+        changes.update({prefix + name: value for name, value in _in_place_of_early_stopping(part).items()})
     places = list(range(0, voter.card["rows"], voter.every))
     for pickler in "cloudpickle", "joblib.externals.cloudpickle", "pickle":  # the last one fails on a lambda
         try:
             fresh = sys.modules["sklearn.base"].clone(model)
-            if no_files:
-                fresh.set_params(**no_files)
+            if changes:
+                fresh.set_params(**changes)
             rows = _folds.take(voter.prepare.made if voter.prepare else X, places)
             task = sys.modules["sklearn"].get_config(), fresh, rows, _folds.take(y, places)
             return bytes(importlib.import_module(pickler).dumps(task))
         except Exception:  # the pickler is not installed, or the model cannot be cloned
             continue
     return b""
+
+
+def _in_place_of_early_stopping(part: Any) -> dict[str, Any]:
+    """Return the parameters with which a clone grows as many trees as the model uses. It has no rows to stop by."""
+    library = type(part).__module__.partition(".")[0]
+    if library == "xgboost" and hasattr(part, "best_score"):  # it has that only after early stopping
+        rounds = part.best_iteration + 1
+    elif library == "lightgbm" and getattr(part, "best_iteration_", None):
+        rounds = part.best_iteration_
+    elif library == "catboost" and getattr(part, "best_iteration_", None) is not None:
+        rounds = part.tree_count_
+    else:
+        return {}
+    params = part.get_params(deep=False)
+    no_stop = {name: None for name, value in params.items() if name.startswith("early_stopping") and value}
+    return {**no_stop, **dict.fromkeys(ROUNDS.intersection(params) or ["iterations"], rounds)}
 
 
 def _is_foreign_estimator(part: Any) -> bool:
@@ -205,15 +224,18 @@ def _own_votes(voter: Any) -> dict[int, Vote]:
     return {place: _as_vote(voter, vote, voter.labels) for place, vote in said if "error" not in vote}
 
 
+def _ways_to_read(voter: Any, held_out: Any, X: Any) -> list[Any]:
+    labels, values = ([], []) if voter.number else (voter.labels, list(voter.values.values()))
+    return [way for rows in orders_of(held_out, X) for way in label_orders_of(rows, labels, values)]
+
+
 def read_reported(voter: Any, held_out: Any) -> list[Vote]:
     """Read out-of-fold predictions: a label, a number, or probabilities for each row of X."""
     if not voter.sample_answers:
         raise ValueError("held_out needs X and y, with one answer for each row")
     if isinstance(held_out, (str, int, float)):
         raise ValueError(f"held_out is {held_out!r}: give out-of-fold predictions, or False")
-    if not voter.number:
-        held_out = with_labels_in_order(held_out, voter.labels, list(voter.values.values()))
-    said = as_list(held_out.to_numpy() if hasattr(held_out, "to_numpy") else held_out)
+    said = as_list(held_out)
     if len(said) != voter.card["rows"]:
         raise ValueError(f"held_out has {len(said)} predictions, but X has {voter.card['rows']} rows")
     said = [x[0] if isinstance(x, list) and len(x) == 1 else x for x in said[:: voter.every]]

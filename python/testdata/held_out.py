@@ -127,9 +127,15 @@ class HeldOut(unittest.TestCase):
             table.reset_index(drop=True),
             table[["well", "ill"]].add_prefix("p_"),
             table["ill"],
+            table["well"].rename("model_ill"),  # the name only seems to end in a label
+            table["well"].astype("Float64"),
+            mock.Mock(["columns", "to_numpy"], columns=["well", "ill"], to_numpy=lambda: shares[:, ::-1]),  # polars
         ]:
             (own,) = scores(self.share(LINEAR, rows, y, held_out=given)).values()
             self.assertEqual(own["accuracy"], right)
+        with_gaps = table["well"].astype("Float64").mask(rows.index < 50)
+        (own,) = scores(self.share(LINEAR, rows, y, held_out=with_gaps)).values()
+        self.assertEqual(own["counted"], 450)
         with self.assertRaisesRegex(ValueError, "another index"):
             self.share(LINEAR, rows, y, held_out=table.set_axis(table.index + 1000))
 
