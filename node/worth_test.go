@@ -133,7 +133,7 @@ func TestWhatANodeSaysOfItsTeam(t *testing.T) {
 	for want, configs := range map[string][]node.Config{
 		"100 % right alone, 100 % together. Caucus cannot tell yet": {berries("ana", "good", "bad"), lending(t, berries("bo", "good", "bad"))},
 		"seem to mean something else":                               {berries("ana", "bad", "good"), berries("bo", "good", "bad"), berries("cy", "good", "bad")},
-		"easier to tell if all add --lend":                          {town(t, "ana", 1), town(t, "bo", 1)},
+		"Ask your teammates to add --lend":                          {town(t, "ana", 1), town(t, "bo", 1)},
 		"only one label":                                            {berries("ana", "good", "good"), berries("bo", "bad", "bad")},
 		"together. The team does better":                            {owner(t, "ana", noisy(25, 1)), lending(t, owner(t, "bo", noisy(2000, 2)))},
 		"or with labelled rows":                                     {owner(t, "ana", noisy(25, 1)), owner(t, "bo", noisy(2000, 2))},

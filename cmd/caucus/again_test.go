@@ -47,6 +47,8 @@ func TestWorthIsShownOnce(t *testing.T) {
 		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "83 %"}, ""},
 		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "84 %"}, ""},
 		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "82 %", Choice: "choose"}, "choose"},
+		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "82 %, so lend", Advice: "lend"}, "lend"},
+		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "81 %, so lend", Advice: "lend"}, ""},
 		{api.Worth{State: api.Measured, Verdict: api.Better, Text: "93 %"}, "93 %"},
 		{api.Worth{State: api.Measured, Verdict: api.Worse, Text: "70 %", Choice: "choose"}, "70 %"},
 	} {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log"
@@ -144,14 +145,17 @@ func (s *screen) whoCame(ctx context.Context) string {
 	return rows.ListNames(names) + " came. "
 }
 
-// newWorth returns a new verdict of better or worse, and the choice the first time that it matters.
+// newWorth returns a new verdict of better or worse, and the advice and the choice the first time that they matter.
 func (s *screen) newWorth(now api.Worth) (news []string) {
 	if now.State != api.Measured {
 		return nil
 	}
 	if now.Verdict != s.worth.Verdict && now.Verdict != api.Unknown {
-		s.worth.Verdict, news = now.Verdict, append(news, now.Text)
+		s.worth.Verdict, news = now.Verdict, append(news, now.Text) // it has the advice
+	} else if now.Advice != "" && s.worth.Advice == "" {
+		news = append(news, now.Advice)
 	}
+	s.worth.Advice = cmp.Or(now.Advice, s.worth.Advice)
 	if now.Choice != "" && s.worth.Choice == "" {
 		s.worth.Choice, news = now.Choice, append(news, now.Choice)
 	}

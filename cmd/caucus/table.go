@@ -19,6 +19,7 @@ import (
 
 func tableCommand() *cobra.Command {
 	var save string
+	var plain bool
 	cmd := &cobra.Command{
 		Use:   "table LINK",
 		Short: "Get the table that a teammate hands out",
@@ -40,6 +41,9 @@ It needs no node. A node that joins without a table of its own gets it by itself
 				return cmp.Or(err, usageError("there is no link in it"))
 			}
 			t, err := contest.Take(cmd.Context(), *link)
+			if err == nil && plain {
+				t.CSV, err = t.Plain()
+			}
 			if err != nil {
 				return err
 			}
@@ -55,6 +59,7 @@ It needs no node. A node that joins without a table of its own gets it by itself
 		},
 	}
 	cmd.Flags().StringVar(&save, "save", "", "write it to this `FILE.csv`, which must be new (default: print it)")
+	cmd.Flags().BoolVar(&plain, "plain", false, "write numbers without units, and unknown values as empty cells")
 	return cmd
 }
 

@@ -33,6 +33,7 @@ type Worth struct {
 	State   string  `json:"state"`
 	Verdict string  `json:"verdict,omitempty"`
 	Choice  string  `json:"choice,omitempty"` // only if it matters whose row it is: says what to type
+	Advice  string  `json:"advice,omitempty"` // only if teammates should lend their models: says why
 	Text    string  `json:"text"`             // all of it in words
 	Part    float64 `json:"own_part"`         // which part of an answer is the own vote alone, from 0 to 1
 

@@ -8,9 +8,11 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/ml/table"
 )
 
@@ -48,16 +50,59 @@ func readSheet(path string, layout table.Layout) (*sheet, error) {
 			return nil, fmt.Errorf("%s has over %d MB as text, which is too much to send. Take its first %d rows", path, maxBytes>>20, len(s.rows)-1)
 		}
 	}
-	if r, err = table.Open(bytes.NewReader(s.text(r.Separator())), table.Layout{Clean: true}); err != nil {
-		return nil, err
-	}
-	forms, err := table.Look(r)
+	forms, err := s.forms(r.Separator())
 	for j, form := range forms {
 		for i := 0; i < len(s.rows) && form == (table.Form{Comma: true}); i++ {
 			s.rows[i][j] = form.Read(s.rows[i][j]).String()
 		}
 	}
 	return s, err
+}
+
+// forms says how the cells of each column are written. The separator of the file can decide that.
+func (s *sheet) forms(separator rune) ([]table.Form, error) {
+	r, err := table.Open(bytes.NewReader(s.text(separator)), table.Layout{Clean: true})
+	if err != nil {
+		return nil, err
+	}
+	return table.Look(r)
+}
+
+// Plain returns the rows as CSV for a program that is to read them as a node does: a number has no unit, and an unknown
+// value is empty. Labels and dates stay as they are.
+func (t *Table) Plain() ([]byte, error) {
+	lines, err := csv.NewReader(bytes.NewReader(t.CSV)).ReadAll()
+	if err != nil || len(lines) == 0 {
+		return t.CSV, err
+	}
+	s := &sheet{header: lines[0], rows: lines[1:]}
+	forms, err := s.forms(',')
+	if err != nil || len(forms) != len(s.header) {
+		return t.CSV, err
+	}
+	for j, form := range forms {
+		if s.header[j] == t.Target && t.As == dataset.AsLabels {
+			continue
+		}
+		for _, row := range s.rows {
+			row[j] = plainCell(form, row[j])
+		}
+	}
+	return s.text(','), nil
+}
+
+func plainCell(form table.Form, cell string) string {
+	value := form.Read(cell)
+	x, isNumber := value.Number()
+	switch asTyped, _ := strconv.ParseFloat(cell, 64); {
+	case value.IsUnknown():
+		return ""
+	case form.Text || form.Date != "" || isNumber && x == asTyped && x != 0: // a long id keeps all its digits
+		return cell
+	case isNumber:
+		return value.String()
+	}
+	return "" // such as "about 5"
 }
 
 // text returns the sheet as CSV.

@@ -307,3 +307,16 @@ func TestATestOfOnesOwnIsNotHandedOut(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestAProgramGetsTheCellsAsANodeReadsThem(t *testing.T) {
+	handed, want := "id,share,income,age,day,code,state\n", "id,share,income,age,day,code,state\n"
+	for i := range 30 {
+		handed += fmt.Sprintf("90071992547409931%02d,%d.5%%,\"$1,%d00\",%d,1.3.2023,None,0%d\n", i, i, i%9+1, 20+i, i%2)
+		want += fmt.Sprintf("90071992547409931%02d,%d.5,1%d00,%d,1.3.2023,None,0%d\n", i, i, i%9+1, 20+i, i%2)
+	}
+	handed, want = handed+"1,-,?,about 5,NA,?,00\n", want+"1,,,,,,00\n"
+	table := contest.Table{Offer: contest.Offer{Target: "state", As: dataset.AsLabels}, CSV: []byte(handed)}
+	if got, err := table.Plain(); err != nil || string(got) != want {
+		t.Errorf("%v\n%s", err, got)
+	}
+}

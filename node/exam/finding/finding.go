@@ -85,6 +85,8 @@ var (
 	Worse      = Kind{"worse", "The team does worse on your rows than your model alone{{with .way}}: its numbers for {{$.target}} are {{.}} than yours{{end}}."}
 	CannotTell = Kind{"cannot_tell", "Caucus cannot tell yet whether the team does better on your rows than your model alone." +
 		"{{if .on_means}} It is easier to tell if all add --lend, or with labelled rows.{{end}}"}
+	AskToLend = Kind{"ask_to_lend", "Ask your teammates to add --lend. Without a copy of their models, your node cannot check their numbers " +
+		"on your rows, and they can make your answers worse."}
 	Choice = Kind{"choice", "It matters whose rows you ask about. For your own, add --for me. For anybody's, add --for anyone."}
 )
 

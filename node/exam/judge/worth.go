@@ -64,14 +64,19 @@ func worth(v *team.View, exam weigh.Exam, part float64, anyone, mine []vote.Resu
 			w, found, better = scored, append(found, shown), verdict
 		}
 	}
+	couldLend := func(m *team.Member) bool { return m.CanVote() && m.Lent == nil && m.Match == team.OtherTable }
+	needsCopies, isNumber := onMeans && slices.ContainsFunc(v.Voters, couldLend), v.Self.Number != nil
 	switch {
 	case better > 0:
 		w.Verdict, found = api.Better, append(found, finding.Better.With())
 	case better < 0:
 		w.Verdict, found = api.Worse, append(found, finding.Worse.With("way", bias(exam, anyone), "target", cmp.Or(v.Self.Target, "such rows")))
 	default:
-		couldLend := func(m *team.Member) bool { return m.CanVote() && m.Lent == nil && m.Match == team.OtherTable }
-		found = append(found, finding.CannotTell.With("on_means", onMeans && slices.ContainsFunc(v.Voters, couldLend)))
+		found = append(found, finding.CannotTell.With("on_means", needsCopies && !isNumber))
+	}
+	if needsCopies && isNumber { // means hide what is special about the own rows, so the own part is too small
+		advice := finding.AskToLend.With()
+		w.Advice, found = advice.Text, append(found, advice)
 	}
 	if better < 0 || part >= 0.5 { // then the own vote decides
 		w.Choice = finding.Choice.With().Text
