@@ -277,3 +277,11 @@ func TestAFileSettlesItUntilTheVotesChange(t *testing.T) {
 		t.Error("another model of bo is believed, too")
 	}
 }
+
+func TestHeldOutVotesAreNeverSurelyWorseThanChance(t *testing.T) {
+	c := newClass(1, builtIn("ana", 0.4))
+	onTable, onNew := scores(judge.Judge(c.evidence(0)))[0], scores(judge.Judge(judge.Evidence{View: c.view, Labelled: c.rows(600, false)}))[0]
+	if onTable.High != 0.5 || onTable.AUCRange[1] < 0.5 || onNew.High >= 0.5 {
+		t.Errorf("held-out votes reach %v and an AUC of %v, and new rows %v", onTable.High, onTable.AUCRange, onNew.High)
+	}
+}

@@ -137,6 +137,9 @@ func (b *Board) finish(about finding.Kind, of int, onTable bool, byCopy func(*te
 			s.Counts = b.shares[j]
 		}
 		kind, values := b.noteOn(j, s, onTable, byCopy(m))
+		if s.Origin == vote.HeldOut.String() {
+			reachChance(s, len(v.Labels))
+		}
 		if kind != (finding.Kind{}) {
 			note := kind.With(append(values, "member", m.Name)...)
 			s.Note, e.Findings = note.Text, append(e.Findings, note)
@@ -171,6 +174,17 @@ func (b *Board) finish(about finding.Kind, of int, onTable bool, byCopy func(*te
 	slices.SortFunc(e.Members, func(a, b api.Score) int { return cmp.Compare(a.Name, b.Name) })
 	e.Method, e.Target = b.counting.Method, v.Self.Target
 	return &e
+}
+
+// reachChance lets the ranges of held-out votes go up to what guessing gives. If the columns say nothing about the answer,
+// what four folds show by luck is the other way round in the fifth, so a model seems to be worse than chance.
+func reachChance(s *api.Score, labels int) {
+	if s.AUCRange != nil {
+		s.AUCRange[1] = max(s.AUCRange[1], 0.5)
+	}
+	if labels > 0 {
+		s.High = max(s.High, 1/float64(labels))
+	}
 }
 
 // noteOn writes into the score of a voter where its votes come from, and returns what people must know about them.
