@@ -14,6 +14,7 @@ from typing import Any
 
 from ._answers import as_list
 
+MISSING = {"", "?", "na", "n/a", "nan", "null", "#n/a"}  # the common ones of ml/table
 TRUTH = {"true": 1, "false": 0}
 
 
@@ -82,8 +83,9 @@ class Column:
         self.card: dict[str, Any] = {"name": name, "text": self.is_text or self.is_bool}
         self.card["empty"] = 2 * len(known) < len(values)
         self.typical = self._describe(known)
-        # Many models fail if a value is missing where none was before. To Caucus, the empty text is missing, too.
-        self.missing = math.nan if len(known) < len(values) else "" if "" in known else self.typical
+        # Many models fail if a value is missing where none was before. To Caucus, a text such as ? is missing, too.
+        marks = (v for v in known if isinstance(v, str) and v.strip().lower() in MISSING)
+        self.missing = math.nan if len(known) < len(values) else next(marks, self.typical)
         gaps = (cell for cell, value in zip(cells, values) if value is None and not _is_infinite(cell))
         self._gap = next(gaps, math.nan)  # None, nan, pandas.NA or NaT
 
@@ -96,7 +98,7 @@ class Column:
             self._cells = {word(v) if self.is_text else float(v): cell for v, cell in zip(known, filled)}
         # A file gives 7 for the text 007, and has no spaces around a word.
         words = dict.fromkeys(v for v in known if isinstance(v, str))
-        self._spellings = {other: w for w in words for other in _in_a_file(w) if word(other) not in words}
+        self._spellings = {word(other): w for w in words for other in _in_a_file(w) if word(other) not in words}
 
     def _describe(self, known: list[Any]) -> Any:
         """Write on the card what values there are, and return a typical one."""
@@ -119,7 +121,7 @@ class Column:
         if value is None or value == "":
             return self.missing
         if self.is_text:
-            return self._spellings.get(value) or word(value)
+            return self._spellings.get(word(value)) or word(value)
         try:
             return float(TRUTH.get(value.lower(), value) if isinstance(value, str) else value)
         except ValueError:

@@ -47,6 +47,8 @@ COLUMNS = {
     "text with NA": column(["a", pandas.NA, "b"], object),
     "empty text": column(["a", "", "a"]),
     "digits": column(["007", "1.50", " 2"]),
+    "codes": column(["250", "251.00", "V45"]),
+    "a mark for missing": column(["1.0", "?", "1.0"]),
     "mixed": column(["a", 3, True], object),
     "decimal": column([decimal.Decimal(x) for x in ["1.50", "2", "0.1"]]),
     "enum": column(list(Size)),
