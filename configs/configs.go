@@ -39,7 +39,8 @@ type Data struct {
 	Drop  []string
 	Sheet string
 
-	InTeam     bool // as in dataset.Options, and so is the next
+	InTeam     bool // as in dataset.Options, and so are the next two
+	IsForeign  bool
 	TeamLabels []string
 	IsQuiet    bool // its notes were said
 }

@@ -147,7 +147,7 @@ func (n *Node) addFeatures(c Config) (err error) {
 	if err := lend.Start(n.team, c.Copy); err != nil {
 		return err
 	}
-	if n.labels, err = labels.Start(n.team, labels.Config{From: c.LabelsFrom, Drop: c.Drop, Here: c.Here}); err != nil {
+	if n.labels, err = labels.Start(n.team, labels.Config{From: c.LabelsFrom, Drop: c.Drop, Here: c.Here, KeepsTest: c.Contest.Test != nil}); err != nil {
 		return err
 	}
 	countTable := func() { n.sent.Add("who has the link", api.SentTables, 1) }
@@ -162,6 +162,7 @@ func (n *Node) addFeatures(c Config) (err error) {
 		Test: n.contest.Evidence, InClass: c.Contest.Offered != nil || c.Contest.Taken != nil,
 	})
 	n.team.Refresh() // with all that is kept from yesterday
+	n.contest.Measure()
 	return nil
 }
 

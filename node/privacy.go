@@ -19,7 +19,7 @@ import (
 // card returns what members are told.
 func (c Config) card() team.Card {
 	card := team.Card{Card: c.Model.Card().Told(c.Least), Groups: c.Groups, Lends: c.Copy != nil, MembersOnly: c.MembersOnly}
-	if card.KeepsTest = c.Contest.Test != nil; c.Contest.Offered != nil {
+	if card.KeepsTest = c.Contest.Test != nil && !c.Here; c.Contest.Offered != nil {
 		card.HandsOut = c.Contest.Offered.Digest
 	}
 	if t := c.Table; t != nil && t.Len() >= c.Least {

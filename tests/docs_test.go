@@ -111,9 +111,10 @@ func quoted(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) +
 
 // drawFlowers draws the pictures that the commands name: roses are red, and tulips yellow.
 func drawFlowers(t *testing.T, folder string) {
-	paths := []string{"rose.jpg", "new/rose.jpg", "test/rose/1.jpg", "test/tulip/1.jpg"}
+	paths := []string{"rose.jpg", "new/rose.jpg"}
 	for i := range 10 {
 		paths = append(paths, fmt.Sprintf("photos/rose/%d.jpg", i), fmt.Sprintf("photos/tulip/%d.jpg", i))
+		paths = append(paths, fmt.Sprintf("test/rose/%d.jpg", i), fmt.Sprintf("test/tulip/%d.jpg", i))
 	}
 	for i, path := range paths {
 		shade := color.RGBA{uint8(255 - 4*i), 0, 0, 255}

@@ -44,7 +44,7 @@ var mayImport = map[string][]string{
 	"node/exam":           {"cluster/identity", "ml", "ml/fit", "ml/groups", "node/api", "node/labels", "node/rows", "node/team", "node/weigh/vote", "node/weigh", "node/exam/heldout", "node/exam/finding", "node/exam/judge", "node/round"},
 	"node/exam/heldout":   {"cluster", "cluster/identity", "ml", "ml/dataset", "ml/fit", "ml/table", "node/api", "node/rows", "node/team", "node/weigh"},
 	"node/report":         {"node/exam/finding", "node/exam/measure", "ml", "ml/table", "node/api"},
-	"node/contest":        {"cluster", "cluster/identity", "cluster/reach", "cluster/session", "ml", "ml/dataset", "ml/picture", "ml/table", "node/api", "node/rows", "node/team", "node/weigh/vote"},
+	"node/contest":        {"cluster", "cluster/identity", "cluster/reach", "cluster/session", "ml", "ml/dataset", "ml/picture", "ml/table", "node/api", "node/exam/heldout", "node/rows", "node/team", "node/weigh/vote"},
 	"node/files":          {"cluster/identity", "ml", "ml/dataset", "ml/picture", "ml/table", "node/api"},
 	"node/labels":         {"cluster", "cluster/identity", "ml", "node/api", "node/team"},
 	"node/weigh":          {"node/api", "ml", "node/weigh/vote"},

@@ -11,6 +11,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/configs"
+	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/fit"
 	"caucus/node"
@@ -40,17 +41,19 @@ func followTeam(ctx context.Context, config node.Config, model *configs.Model) (
 	}
 	link, offer, _ := askTeam(ctx, config.Join) // joining says what is wrong
 	token, _ := config.Folder.Token()
-	if staysInTeam := link == nil || link.Token == nil || *link.Token == token; staysInTeam && c.Takes {
-		c.Taken = contest.Taken(dir)
-	} else if staysInTeam {
-		model.TeamLabels = configs.ReadLast(config.Folder.Path("")).TeamLabels()
-	}
+	staysInTeam := link == nil || link.Token == nil || *link.Token == token
 	if !c.Takes {
+		if staysInTeam {
+			model.TeamLabels = configs.ReadLast(config.Folder.Path("")).TeamLabels()
+		}
 		if offer.Target != "" {
 			model.TeamLabels = slices.Insert(model.TeamLabels, 0, offer.Target)
 		}
 		model.Team = cmp.Or(offer.As, model.Team)
 		return c, nil
+	}
+	if old := contest.Taken(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") { // a removal changes the token
+		c.Taken = old
 	}
 	if offer.Digest != "" && (c.Taken == nil || c.Taken.Digest != offer.Digest) {
 		fmt.Fprintf(os.Stderr, "Getting the table of %s ...\n", clean(offer.KeeperName)) // it is no note for the page
@@ -72,9 +75,10 @@ func followTeam(ctx context.Context, config node.Config, model *configs.Model) (
 
 // learnFrom makes a handed-out table that of a model.
 func learnFrom(t *contest.Table, dir string, model *configs.Model) (err error) {
-	if model.Label == "" {
+	if model.Label == "" || ml.ColumnKey(model.Label) == ml.ColumnKey(t.Target) {
 		model.Label, model.Team = t.Target, t.As
 	}
+	model.IsForeign = true
 	model.Data.File, err = t.Save(dir)
 	return err
 }
@@ -111,7 +115,10 @@ func openKeeper(ctx context.Context, config node.Config, model configs.Model, di
 	if c.Test != nil {
 		err = c.Test.Prepare(d.Model.Card())
 	} else if model.Test != "" {
-		c.Test, err = contest.OpenTest(ctx, model.Test, d.Model.Card(), model.Drop)
+		c.Test, err = contest.OpenTest(ctx, model.Test, d.Model.Card(), model.Drop, c.Offered)
+	}
+	if least := max(contest.LeastRows, model.Groups); err == nil && c.Test != nil && c.Test.Len() < least {
+		err = fmt.Errorf("it has only %s, so its board would give their answers away. It needs %d", countRows(c.Test.Len()), least)
 	}
 	if err != nil {
 		return d, fmt.Errorf("the test cannot be used: %w", err)
@@ -141,15 +148,18 @@ func split(config node.Config, model configs.Model, dir string) (_ *contest.Tabl
 
 // showContest says which rows leave a node that keeps a test.
 func showContest(c contest.Config, dir string, here bool) {
+	if c.Offered == nil && contest.HasHandedOut(dir) {
+		say("Note: your node no longer hands out, so no row is hidden from your own model. With --hand-out, the same test and its board come back")
+	}
 	if c.Test == nil {
 		return
 	}
 	if showNotes(c.Test.Notes); c.Offered != nil {
-		say("Note: rows leave this machine. Who has your link gets %s of your table, with their answers", countRows(c.Offered.Rows))
+		say("Note: rows leave this machine. Everybody who has your link gets %s of your table, with their answers", countRows(c.Offered.Rows))
 		say("Note: they get these columns, also those that your model leaves out: %s. To keep some here: --drop", strings.Join(c.Offered.Columns[:min(50, len(c.Offered.Columns))], ", "))
 	}
 	if c.Test.EndsABoard(dir) {
-		say("Note: this is another test than before, so its board begins empty")
+		say("Note: this is another test than before, so its board begins empty. The earlier marks are in %s, and come back with their test", dir)
 	}
 	switch n := countRows(c.Test.Len()); {
 	case c.Test.IsHidden:

@@ -77,7 +77,7 @@ func (e *evaluating) request(ctx context.Context, c *api.Client) (reply api.Eval
 			return reply, err
 		}
 	}
-	slow := time.AfterFunc(3*time.Second, func() { say("Measuring. If a model has just started, it first fits its folds ...") })
+	slow := time.AfterFunc(3*time.Second, func() { say("Measuring. If a model has just started, it first tests itself on its own rows ...") })
 	defer slow.Stop()
 	if table.Method, table.For = e.options.Method, e.options.For; e.data.file != "" {
 		reply, err = c.Evaluate(ctx, table)
@@ -90,7 +90,17 @@ func (e *evaluating) request(ctx context.Context, c *api.Client) (reply api.Eval
 	if err != nil || e.save == "" {
 		return reply, err
 	}
-	return reply, saveReport(reply, e.columns, e.save)
+	saved := reply
+	if !e.showsOnlyBoard(reply) && !strings.EqualFold(filepath.Ext(e.save), ".csv") {
+		saved.Board = nil
+	}
+	return reply, saveReport(saved, e.columns, e.save)
+}
+
+// showsOnlyBoard is false if a flag is about the scoreboard, or if the test is just that of some teammate.
+func (e *evaluating) showsOnlyBoard(reply api.Evaluation) bool {
+	hasFlag := e.columns != (report.Columns{}) || e.options.Method+e.options.For != ""
+	return reply.Board != nil && !hasFlag && (reply.Board.IsMain || reply.Joint.Counted == 0)
 }
 
 func saveReport(e api.Evaluation, columns report.Columns, path string) error {
@@ -113,12 +123,12 @@ func saveReport(e api.Evaluation, columns report.Columns, path string) error {
 	return err
 }
 
-// show prints the board of the team's test. The scoreboard follows if there is none, or if a flag is about it.
+// show prints the board of the team's test, and the scoreboard.
 func (e *evaluating) show(reply api.Evaluation) {
 	if b := reply.Board; b != nil {
 		fmt.Printf("%s:\n\n", clean(report.Title(b)))
 		printTable(os.Stdout, report.Entries(b))
-		if e.columns == (report.Columns{}) && e.options.Method+e.options.For == "" {
+		if e.showsOnlyBoard(reply) {
 			return
 		}
 		fmt.Println()

@@ -120,7 +120,7 @@ func openTable(d configs.Data, said ...string) (*dataset.Table, error) {
 	}
 	defer sparing()()
 	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.Team), Drop: d.Drop, Layout: table.Layout{Sheet: d.Sheet, Progress: progressBar("reading")}}
-	o.InTeam, o.TeamLabels = d.InTeam, d.TeamLabels
+	o.InTeam, o.IsForeign, o.TeamLabels = d.InTeam, d.IsForeign, d.TeamLabels
 	t, err := dataset.Open(d.File, o)
 	if err != nil && o.As != d.As { // the column is not like that of the team
 		o.As = ""

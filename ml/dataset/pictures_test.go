@@ -149,4 +149,8 @@ func TestSetsOfPicturesAsTheyAreExported(t *testing.T) {
 	if table, _ := openPictures(t, details, "set/list.csv", dataset.Options{Label: "kind", Drop: []string{"weight_g_", "light"}}); !table.Columns[0].Picture {
 		t.Error("the advice does not get the pictures")
 	}
+	foreign := dataset.Options{Label: "kind", Drop: []string{"weight_g_", "light"}, IsForeign: true}
+	if table, notes := openPictures(t, details, "set/list.csv", foreign); table.Columns[0].Picture || strings.Contains(notes, "pictures") {
+		t.Errorf("a teammate's table has opened pictures of this machine. The notes are %q", notes)
+	}
 }

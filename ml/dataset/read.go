@@ -17,6 +17,7 @@ type Options struct {
 	Layout table.Layout // where the table is in its file
 	InTeam bool         // other tables come with it, so it is no problem if it has one label
 
+	IsForeign  bool     // a teammate has written it, so its cells name no picture on this machine
 	TeamLabels []string // without Label, the first of these columns that the table has is predicted
 }
 
@@ -31,7 +32,7 @@ func Open(path string, o Options) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	if table.Parts(path) == nil {
+	if table.Parts(path) == nil && !o.IsForeign {
 		if t, err := openPictures(path, info, o); t != nil || err != nil {
 			return t, err
 		}
@@ -41,7 +42,7 @@ func Open(path string, o Options) (*Table, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	if mayBeList(path, info) {
+	if mayBeList(path, info) && !o.IsForeign {
 		t.Notes = append(t.Notes, howToLearn(path, t.Target)...)
 	}
 	return t, nil

@@ -56,7 +56,12 @@ func Read(r *Reader) (*Table, error) {
 
 // Look reads a whole file and returns the forms of its columns, with which each part of it can be
 // read. A column that can be read in two ways keeps its texts: the model's own column decides.
-func Look(r *Reader) (forms []Form, err error) {
+func Look(r *Reader) ([]Form, error) { return look(r, false) }
+
+// Guess is Look, but reads each column as a model that learns from the file would.
+func Guess(r *Reader) ([]Form, error) { return look(r, true) }
+
+func look(r *Reader, guesses bool) (forms []Form, err error) {
 	t := &Table{}
 	problems, err := t.read(r, false)
 	if err != nil {
@@ -67,7 +72,7 @@ func Look(r *Reader) (forms []Form, err error) {
 	}
 	t.decide(r.Separator())
 	for _, c := range t.Columns {
-		if c.unsure {
+		if c.unsure && !guesses {
 			c.Form = Form{Text: true}
 		}
 		forms = append(forms, c.Form)

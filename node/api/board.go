@@ -6,6 +6,7 @@ type Board struct {
 	Target   string  `json:"target"`
 	Rows     int     `json:"rows"`      // of the test
 	IsNumber bool    `json:"is_number"` // then a small figure is a good one
+	IsMain   bool    `json:"is_main"`   // the test is of this node or of its class, so the board is shown in place of the scoreboard
 	Entries  []Entry `json:"entries"`   // the best first, and last those without a rank
 }
 
@@ -19,6 +20,7 @@ type Entry struct {
 	Figure float64 `json:"figure"`           // the accuracy, or the mean absolute error. Only the keeper gets over two digits
 	Text   string  `json:"text"`             // the figure for people, such as 81%
 	Reason string  `json:"reason,omitempty"` // why it has no rank
+	Note   string  `json:"note,omitempty"`   // what to know about its figure
 	Away   bool    `json:"away,omitempty"`
 	Own    bool    `json:"own,omitempty"` // it is the node that answers
 }

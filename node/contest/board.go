@@ -83,22 +83,29 @@ func (k *keeper) board(to Audience) *api.Board {
 		return nil
 	}
 	board := &api.Board{Keeper: nameOf(v.Self), Target: v.Self.Target, Rows: k.test.Len(), IsNumber: v.Self.Number != nil, Entries: []api.Entry{}}
+	board.IsMain = to == Owner || v.Self.HandsOut != ""
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for id, r := range k.results {
 		m := v.Member(id)
-		if to != Guests || !r.MembersOnly && (m == nil || m.Profile == nil || !m.MembersOnly) {
-			board.Entries = append(board.Entries, api.Entry{
-				Node: string(id), Name: r.Name, Model: r.Model, Tries: r.Tries, Figure: r.Figure, Reason: r.Reason, Away: m == nil || !m.Online,
-			})
+		isShy := r.MembersOnly || m != nil && m.Profile != nil && m.MembersOnly
+		if to == Guests && isShy || to != Owner && r.IsEarlier {
+			continue
 		}
+		if column := k.test.lacks(r.Columns); column != "" {
+			r.Figure, r.Reason, r.Note = 0, "it was measured while the test still had the column "+column, ""
+		}
+		board.Entries = append(board.Entries, api.Entry{
+			Node: string(id), Name: r.Name, Model: r.Model, Tries: r.Tries, Figure: r.Figure, Reason: r.Reason, Note: r.Note, Away: m == nil || !m.Online,
+		})
 	}
-	rank(board, to == Owner)
+	rank(board, string(v.Self.ID), to == Owner)
 	return board
 }
 
-// rank sorts a board, and writes its figures for people. Equal figures have the same rank.
-func rank(board *api.Board, isExact bool) {
+// rank sorts a board, and writes its figures for people. Equal figures have the same rank. Only the keeper is
+// sure to have its name to itself.
+func rank(board *api.Board, keeper string, isExact bool) {
 	loss := func(e api.Entry) float64 {
 		if board.IsNumber {
 			return e.Figure
@@ -119,7 +126,7 @@ func rank(board *api.Board, isExact bool) {
 	}
 	for i := range entries {
 		e := &entries[i]
-		if names[e.Name] > 1 {
+		if names[e.Name] > 1 && e.Node != keeper {
 			e.Name += " (" + identity.ID(e.Node).Short() + ")"
 		}
 		switch {

@@ -16,6 +16,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -51,14 +52,19 @@ type Contest struct {
 	sealed  []byte         // Offered, and
 	token   identity.Token // for whom
 
-	mu   sync.Mutex
-	next Offer // of the table for the next start
+	mu    sync.Mutex
+	next  Offer       // of the table for the next start
+	first identity.ID // see keeperOf
 }
 
 // Start begins to hand out, to take and to measure. With here, only copies get the rows of the test. Call it before the
 // cluster starts.
 func Start(t *team.Team, config Config, here bool, sent func()) (*Contest, error) {
 	c := &Contest{Config: config, team: t, dir: t.Folder.Path(Dir), sent: sent}
+	halfWritten, _ := fs.Glob(os.DirFS(c.dir), "*.tmp") // by a node that was killed; it may have columns that are dropped now
+	for _, name := range halfWritten {
+		_ = os.Remove(filepath.Join(c.dir, name))
+	}
 	var err error
 	if c.Offered == nil {
 		_ = os.Remove(filepath.Join(c.dir, lastFile)) // most nodes have none
@@ -76,33 +82,44 @@ func Start(t *team.Team, config Config, here bool, sent func()) (*Contest, error
 		return nil, err
 	}
 	if c.Test != nil {
-		c.keeper = startKeeper(t, c.Test, c.dir, here)
+		c.keeper = newKeeper(t, c.Test, c.dir, here)
 	}
 	t.Cluster.Handle(topicBoard, c.tellBoard)
 	t.Cluster.HandleFetch(topicTable, func(_ []byte, w io.Writer) error { return c.send(w) })
+	t.Watch(func(_ context.Context, v *team.View) { c.keeperOf(v) })
 	if c.Takes {
 		t.Collect(5*time.Second, c.hasNewTable, c.fetch)
 	}
 	return c, nil
 }
 
+// Measure begins to ask the members about the own test, if there is one. Call it when the own model can look rows up.
+func (c *Contest) Measure() {
+	if c.keeper != nil {
+		c.team.Watch(c.keeper.look)
+	}
+}
+
 // keeperOf returns the member of a view whose table and test count for the team, or nil. Who has handed out its table stays
-// that, also while it is away: a classmate cannot take its place.
+// that, also while it is away: a classmate cannot take its place. Of others, the one that was seen first stays.
 func (c *Contest) keeperOf(v *team.View) (found *team.Member) {
 	c.mu.Lock()
+	defer c.mu.Unlock()
 	last := c.next.Keeper
-	c.mu.Unlock()
 	for _, m := range v.Members {
 		switch {
 		case m.Profile == nil || !m.KeepsTest || !m.Online:
 		case m.ID == last:
 			return m
-		case found == nil || found.HandsOut == "" && m.HandsOut != "":
+		case found == nil || found.HandsOut == "" && (m.HandsOut != "" || m.ID == c.first):
 			found = m
 		}
 	}
 	if m := v.Member(last); c.team.Cluster.Knows(last) && (m == nil || !m.Online || m.Awaited) {
 		return nil
+	}
+	if found != nil && !c.team.Cluster.Knows(c.first) {
+		c.first = found.ID
 	}
 	return found
 }
@@ -160,8 +177,9 @@ func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case offer.Digest == "" || r.URL.Query().Get("rows") == "false":
 		_, err = w.Write((&Table{Offer: offer}).seal(token))
 	case m == v.Self:
-		c.sent()
-		err = c.send(w)
+		if err = c.send(w); err == nil {
+			c.sent()
+		}
 	default:
 		var sealed io.ReadCloser
 		if sealed, err = c.team.Cluster.Fetch(r.Context(), m.ID, topicTable, nil); err == nil {

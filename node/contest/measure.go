@@ -1,7 +1,6 @@
 package contest
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -16,6 +15,7 @@ import (
 
 	"caucus"
 	"caucus/cluster/identity"
+	"caucus/cluster/reach"
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/api"
@@ -33,13 +33,16 @@ const (
 
 // A result is how good the last model of a member is. Results stay in a file, one for each test.
 type result struct {
-	Name        string  `json:"name"`
-	Model       string  `json:"model"`
-	Figure      float64 `json:"figure"`           // as in api.Entry
-	Reason      string  `json:"reason,omitempty"` // why it has none
-	Tries       int     `json:"tries"`
-	Answers     uint64  `json:"answers"` // a hash of them: a model that answers the same is no new try
-	MembersOnly bool    `json:"members_only,omitempty"`
+	Name        string   `json:"name"`
+	Model       string   `json:"model"`
+	Figure      float64  `json:"figure"`           // as in api.Entry
+	Reason      string   `json:"reason,omitempty"` // why it has none
+	Note        string   `json:"note,omitempty"`   // on a figure
+	Tries       int      `json:"tries"`
+	Answers     uint64   `json:"answers"`           // a hash of them: a model that answers the same is no new try
+	Columns     []string `json:"columns,omitempty"` // of the test, that its model has got
+	MembersOnly bool     `json:"members_only,omitempty"`
+	IsEarlier   bool     `json:"earlier,omitempty"` // it is of a team that the keeper has left, so only the keeper sees it
 }
 
 // A model is what has answered for a member. With another one, the member is asked again.
@@ -68,40 +71,51 @@ type keeper struct {
 	busy    map[identity.ID]bool
 }
 
-func startKeeper(t *team.Team, test *Test, dir string, here bool) *keeper {
+func newKeeper(t *team.Team, test *Test, dir string, here bool) *keeper {
 	k := &keeper{team: t, test: test, here: here, results: map[identity.ID]result{}, replies: map[identity.ID]reply{}, busy: map[identity.ID]bool{}}
 	k.file = filepath.Join(Dir, test.boardFile())
 	_ = os.MkdirAll(dir, 0o700)                   // else writing the results says why
 	text, _ := os.ReadFile(t.Folder.Path(k.file)) // the first time there is none
-	_ = json.Unmarshal(text, &k.results)
-	t.Watch(func(_ context.Context, v *team.View) {
-		k.mu.Lock()
-		defer k.mu.Unlock()
-		maps.DeleteFunc(k.replies, func(id identity.ID, _ reply) bool { return v.Member(id) == nil })
-		for _, m := range v.Members {
-			if k.isDue(v, m) && !k.busy[m.ID] {
-				k.busy[m.ID] = true
-				t.Go(func(ctx context.Context) { k.measure(ctx, v, m) })
-			}
-		}
-	})
+	if err := json.Unmarshal(text, &k.results); err != nil && text != nil {
+		aside := t.Folder.Path(k.file + ".damaged")
+		_ = os.Rename(t.Folder.Path(k.file), aside) // else writing the results says why
+		t.Log.Warn("the board is damaged, so it begins empty. The old one is kept", "file", aside, "error", err)
+	}
 	return k
 }
 
-// answerer returns what gets the rows for a member, or why nothing does. The member itself comes before its copy, which
-// does not know what it has learnt from.
+// look begins to measure the members of a view that are due.
+func (k *keeper) look(_ context.Context, v *team.View) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	maps.DeleteFunc(k.replies, func(id identity.ID, _ reply) bool { return v.Member(id) == nil })
+	for _, m := range v.Members {
+		if k.isDue(v, m) && !k.busy[m.ID] {
+			k.busy[m.ID] = true
+			k.team.Go(func(ctx context.Context) { k.measure(ctx, v, m) })
+		}
+	}
+	for id, r := range k.results {
+		if hasNoTeam := len(v.Members)+len(v.Away) == 1; hasNoTeam && id != v.Self.ID && !r.IsEarlier {
+			r.IsEarlier = true
+			k.results[id] = r
+			k.save()
+		}
+	}
+}
+
+// answerer returns what gets the rows for a member, or why nothing does. A copy gets them only if they must stay here:
+// it does not know what it has learnt from.
 func (k *keeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot string) {
 	switch {
 	case m.OtherTask != "":
 		return m, otherTask(v.Self, m)
 	case m.MaxRows > 0:
 		return m, "it answers too few rows in a minute"
-	case k.here || v.IsShutOut(m):
+	case k.here:
 		return v.AtHome(m)
-	case m.Online:
-		return m.By(nil), ""
 	}
-	return m, ""
+	return m.By(nil), ""
 }
 
 // otherTask says why a member does not take part, in words that hold on each node.
@@ -114,16 +128,19 @@ func otherTask(self, m *team.Member) string {
 	case hasFlowers:
 		return "it knows only the Iris flowers"
 	case m.Target != "" && self.Target != "" && ml.ColumnKey(m.Target) != ml.ColumnKey(self.Target):
-		return fmt.Sprintf("it predicts %.60s, and not %s", m.Target, self.Target)
+		return fmt.Sprintf("it predicts %s, and not %s", reach.Printable(m.Target, 60), self.Target)
 	}
-	return fmt.Sprintf("its table does not fit that of %s. Its own node says why", self.Name)
+	if m.Labels != nil && self.Labels != nil {
+		return fmt.Sprintf("its labels or columns are not those of the test, whose labels are %s", rows.ListNames(self.Labels))
+	}
+	return fmt.Sprintf(`its table does not fit that of %s: "caucus compare" shows where`, self.Name)
 }
 
 func modelOf(m *team.Member) model { return model{m.Version, m.Copy, m.OtherTask} }
 
 // isDue reports whether a member can be measured, and was not as it is now.
 func (k *keeper) isDue(v *team.View, m *team.Member) bool {
-	if m.Awaited || !m.CanVote() {
+	if m.Awaited || !m.CanVote() || !m.Online && !k.here {
 		return false
 	}
 	by, _ := k.answerer(v, m)
@@ -146,7 +163,7 @@ func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	k.mu.Lock()
 	k.replies[m.ID] = now
 	delete(k.busy, m.ID)
-	k.keep(m, r, err != nil || by.Copy != nil && !k.here)
+	k.keep(m, r, now.predictions != nil)
 	k.mu.Unlock()
 	k.team.Update(func(f *team.Facts) {
 		if now.predictions != nil {
@@ -162,16 +179,21 @@ func (k *keeper) forgetReply(id identity.ID) {
 	k.team.Changed()
 }
 
-// keep puts a result on the board. A stand-in, such as that of a copy, replaces nothing that the member has said itself.
-func (k *keeper) keep(m *team.Member, r result, isStandIn bool) {
+// keep puts a result on the board. A member that has not answered keeps the figure of its last model.
+func (k *keeper) keep(m *team.Member, r result, hasAnswered bool) {
 	old, isKnown := k.results[m.ID]
-	if isStandIn && old.Tries > 0 || !isKnown && len(k.results) >= mostResults || !k.team.Cluster.Knows(m.ID) && m.ID != k.team.Now().Self.ID {
+	if !isKnown && len(k.results) >= mostResults || !k.team.Cluster.Knows(m.ID) && m.ID != k.team.Now().Self.ID {
 		return
 	}
-	r.Name, r.Model, r.MembersOnly, r.Tries = nameOf(m), m.Kind, m.MembersOnly, old.Tries
-	if r.Answers = cmp.Or(r.Answers, old.Answers); r.Answers != old.Answers {
+	r.Model, r.Tries = m.Kind, old.Tries
+	switch {
+	case !hasAnswered && old.Tries > 0:
+		old.Note = "the figure is that of its last try. Now " + r.Reason
+		r = old
+	case hasAnswered && r.Answers != old.Answers && k.test.lacks(old.Columns) == "": // else the keeper has changed them
 		r.Tries++
 	}
+	r.Name, r.MembersOnly, r.IsEarlier = nameOf(m), m.MembersOnly, false
 	k.results[m.ID] = r
 	k.save()
 }
@@ -203,6 +225,10 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 		return nil, r, err
 	}
 	r = score(v, m, votes, k.test.answers)
+	r.Columns = slices.DeleteFunc(ml.Names(m.Columns), func(name string) bool { return m.IsPictures() || !k.test.asked.Has(name) })
+	if m.Copy != nil {
+		r.Note = "its copy has answered, which cannot tell whether it has learnt from the test"
+	}
 	for i, p := range predictions { // also the probabilities, since the trust follows them
 		r.Answers += table.Hash(k.test.ids[i], fmt.Sprintf("%d %.6g %.4f", p.Label, p.Number, p.Probabilities))
 	}
@@ -230,13 +256,31 @@ func score(v *team.View, m *team.Member, votes []vote.Ballot, answers []string) 
 			r.Figure++
 		}
 	}
+	mostLearnt := len(votes) / 20
+	if m.Format < 6 { // it also takes a row for learnt that is equal to one of its own by chance
+		mostLearnt = len(votes) / 2
+	}
 	switch r.Figure /= float64(len(votes)); {
 	case voted == 0 || math.IsInf(r.Figure, 0):
 		r.Figure, r.Reason = 0, "it has no answer to any row"
-	case 20*learnt > len(votes):
+	case learnt > mostLearnt:
 		r.Figure, r.Reason = 0, "it has learnt from rows of the test"
+	case isTooGood(m, r.Figure, len(votes)):
+		r.Note = "it is far better on the test than on its own rows. Has it seen the answers?"
 	}
 	return r
+}
+
+// isTooGood reports whether a model has less than half of the error that is on its card, and by more than chance. It may
+// have learnt the rows of the test in a form that it does not recognise.
+func isTooGood(m *team.Member, figure float64, rows int) bool {
+	const surely = 3 // standard errors
+	loss, usual, variance := 1-figure, 1-m.Accuracy, m.Accuracy*(1-m.Accuracy)
+	if m.Number != nil {
+		loss, usual, variance = figure, m.Number.Error, m.Number.Error*m.Number.Error
+	}
+	noise := math.Sqrt(variance/float64(rows) + variance/float64(m.Rows))
+	return variance > 0 && loss < usual/2 && usual-loss > surely*noise
 }
 
 // Evidence returns the test for an exam: its rows, their answers, and the vote of each voter on each row. Without a

@@ -26,7 +26,8 @@ type sheet struct {
 	rows   [][]string
 }
 
-// readSheet reads a file. Numbers lose their decimal commas, so that pandas reads them, too.
+// readSheet reads a file. Numbers lose their decimal commas: a part of the file may be too small to tell them from
+// the commas of thousands, and pandas cannot read them.
 func readSheet(path string, layout table.Layout) (*sheet, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -52,11 +53,31 @@ func readSheet(path string, layout table.Layout) (*sheet, error) {
 	}
 	forms, err := s.forms(r.Separator())
 	for j, form := range forms {
-		for i := 0; i < len(s.rows) && form == (table.Form{Comma: true}); i++ {
-			s.rows[i][j] = form.Read(s.rows[i][j]).String()
+		for i := 0; i < len(s.rows) && form.Comma; i++ {
+			s.rows[i][j] = withPoint(form, s.rows[i][j])
 		}
 	}
 	return s, err
+}
+
+// readTest reads the file of a test. Of a workbook, it takes the sheet "test" if there is one.
+func readTest(path string) (*sheet, error) {
+	if s, err := readSheet(path, table.Layout{Sheet: "test"}); err == nil {
+		return s, nil
+	}
+	return readSheet(path, table.Layout{})
+}
+
+// withPoint writes a cell of a column with decimal commas as programs do. It keeps its unit.
+func withPoint(form table.Form, cell string) string {
+	value := form.Read(cell)
+	switch _, isNumber := value.Number(); {
+	case !isNumber:
+		return cell
+	case form.Percent:
+		return value.String() + "%"
+	}
+	return strings.TrimSpace(value.String() + " " + form.Unit)
 }
 
 // forms says how the cells of each column are written. The separator of the file can decide that.
@@ -65,7 +86,7 @@ func (s *sheet) forms(separator rune) ([]table.Form, error) {
 	if err != nil {
 		return nil, err
 	}
-	return table.Look(r)
+	return table.Guess(r)
 }
 
 // Plain returns the rows as CSV for a program that is to read them as a node does: a number has no unit, and an unknown
@@ -116,9 +137,12 @@ func (s *sheet) text(separator rune) []byte {
 
 // pick returns a sheet with some of the rows.
 func (s *sheet) pick(places []int) *sheet {
-	picked := &sheet{header: s.header, names: s.names}
+	return &sheet{header: s.header, names: s.names, rows: pick(s.rows, places)}
+}
+
+func pick[T any](values []T, places []int) (picked []T) {
 	for _, i := range places {
-		picked.rows = append(picked.rows, s.rows[i])
+		picked = append(picked, values[i])
 	}
 	return picked
 }

@@ -14,14 +14,18 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
+	"caucus/node/exam/heldout"
+	"caucus/node/rows"
 )
 
 // How many rows are hidden.
 const (
 	hiddenPercent = 30
 	mostHidden    = 2000
-	leastHidden   = 10
 )
+
+// LeastRows are needed for a test: the figure of fewer would tell of single answers.
+const LeastRows = 10
 
 // lastFile has the terms on which a table was handed out at the last start. It is gone if none was.
 const lastFile = "last.json"
@@ -31,6 +35,12 @@ type terms struct {
 	Content string   `json:"content"` // a digest
 	HasTest bool     `json:"has_test"`
 	Dropped []string `json:"dropped"`
+}
+
+// HasHandedOut reports whether a node has handed out a table at its last start.
+func HasHandedOut(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, lastFile))
+	return err == nil
 }
 
 // A Source is the table of who hands out.
@@ -58,21 +68,21 @@ func Split(dir string, from Source) (out *Table, hidden *Test, err error) {
 		return nil, nil, err
 	}
 	numberless := all.without(all.counters()).pick(whole.InFile)
-	rows := recordOf(numberless)
+	now := recordOf(numberless)
 	all = all.pick(whole.InFile)
 	all.header[slices.Index(all.names, whole.AnswerName)] = whole.AnswerName // else it may have none
 	kept := all.without(whole.Dropped)
-	earlier, err := readRecords(dir, rows)
+	earlier, err := readRecords(dir, now)
 	if err == nil && from.Test != "" {
-		err = rows.hideThoseOf(from.Test, whole, earlier)
+		err = now.hideThoseOf(from.Test, whole, earlier)
 	} else if err == nil {
-		err = rows.hide(whole, kept.without([]string{whole.AnswerName}).keys(), earlier)
+		err = now.hide(whole, kept.without([]string{whole.AnswerName}).keys(), earlier)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
 	places := map[bool][]int{}
-	for i, isHidden := range rows.Hidden {
+	for i, isHidden := range now.Hidden {
 		places[isHidden] = append(places[isHidden], i)
 	}
 	if places[false] == nil {
@@ -80,7 +90,7 @@ func Split(dir string, from Source) (out *Table, hidden *Test, err error) {
 	}
 	out = &Table{Offer: Offer{Target: whole.AnswerName, As: asOf(whole.Numbers != nil)}, CSV: kept.pick(places[false]).text(',')}
 	out.Digest, out.Rows, out.Hidden, out.Columns = out.digest(), len(places[false]), len(places[true]), kept.names
-	out.record, out.terms = rows, agreed
+	out.record, out.terms = now, agreed
 	if from.Test == "" {
 		hidden = &Test{IsHidden: true, file: kept.pick(places[true]), label: whole.AnswerName}
 		hidden.ids = numberless.pick(places[true]).keys()
@@ -96,7 +106,7 @@ func (from Source) check(dir string, now terms, columns []string) error {
 	isBack := func(name string) bool { return ml.FindName(columns, name) >= 0 && ml.FindName(now.Dropped, name) < 0 }
 	switch back := slices.IndexFunc(last.Dropped, isBack); {
 	case !from.HandOutTyped && now.Content != last.Content:
-		return fmt.Errorf("%s has changed since you handed it out. To hand out the new one, add --hand-out. To keep it to yourself, add --hand-out=false", from.File)
+		return fmt.Errorf("%s has changed since you handed it out. To hand out the new one, add --hand-out. That may begin a new board. To keep it to yourself, add --hand-out=false", from.File)
 	case !from.HandOutTyped && now.HasTest && !last.HasTest:
 		return errors.New("with a test of your own, members get your hidden rows, too. If you want that, add --hand-out. " +
 			"On the page, switch handing out off, choose the test, and switch it on again")
@@ -118,7 +128,7 @@ func (r *record) hide(whole *dataset.Table, keys []uint64, earlier []*record) er
 	for _, old := range earlier {
 		old.mark(pasts, r, order)
 	}
-	units, _ := unitsOf(whole)
+	units := unitsOf(whole)
 	rowsOf, pastOfUnit := map[int32][]int{}, map[int32]past{}
 	for i, unit := range units {
 		rowsOf[unit], pastOfUnit[unit] = append(rowsOf[unit], i), max(pastOfUnit[unit], pasts[i])
@@ -136,49 +146,64 @@ func (r *record) hide(whole *dataset.Table, keys []uint64, earlier []*record) er
 		}
 	}
 	switch {
-	case hidden >= leastHidden:
+	case hidden >= LeastRows:
 		return nil
 	case earlier != nil:
 		return fmt.Errorf("only %d rows can be hidden: the others may be rows that you have handed out before. "+
 			"Name a test of your own: --test FILE. For another class, begin a new node: --name NAME", hidden)
 	}
-	return fmt.Errorf("only %d of the %d rows can be hidden, and a test needs %d. Take a larger table, or name a test of your own: --test FILE", hidden, len(keys), leastHidden)
+	return fmt.Errorf("only %d of the %d rows can be hidden, and a test needs %d. Take a larger table, or name a test of your own: --test FILE", hidden, len(keys), LeastRows)
 }
 
-// unitsOf returns the same number for rows that are hidden together: those of one person, and copies. If equal rows
-// are common, and the table has not taken them for copies, they are equal by chance.
-func unitsOf(t *dataset.Table) (units []int32, areEqualByChance bool) {
+// unitsOf returns the same number for rows that are hidden together: those of one person, and copies.
+func unitsOf(t *dataset.Table) []int32 {
 	if t.Units != nil {
-		return t.Units, false
+		return t.Units
 	}
-	units, first := make([]int32, t.Len()), map[string]int32{}
-	for i := range units {
-		row := fmt.Sprint(t.Row(i))
-		if _, ok := first[row]; !ok {
-			first[row] = int32(i)
+	keys := make([]uint64, t.Len())
+	for i := range keys {
+		keys[i] = table.Hash(0, fmt.Sprint(t.Row(i)))
+	}
+	units, first, byChance := make([]int32, t.Len()), map[uint64]int32{}, areEqualByChance(keys)
+	for i, key := range keys {
+		if _, ok := first[key]; !ok || byChance {
+			first[key] = int32(i)
 		}
-		units[i] = first[row]
+		units[i] = first[key]
 	}
-	areEqualByChance = 10*len(first) < 9*len(units)
-	for i := 0; i < len(units) && areEqualByChance; i++ {
-		units[i] = int32(i)
-	}
-	return units, areEqualByChance
+	return units
 }
 
-// hideThoseOf hides the rows that a test file has, too: they would give its answers away.
+// areEqualByChance reports whether equal rows are common. Then they are no copies, unless the table says so.
+func areEqualByChance(keys []uint64) bool { return 10*len(count(keys)) < 9*len(keys) }
+
+// hideThoseOf hides the rows that a test file has, too: they would give its answers away. They are equal in all cells,
+// or a model would take them for the same, though the test was saved in another way.
 func (r *record) hideThoseOf(path string, whole *dataset.Table, earlier []*record) error {
-	file, err := readSheet(path, table.Layout{})
-	if _, byChance := unitsOf(whole); err != nil || byChance {
+	file, err := readTest(path)
+	if err != nil {
 		return err
 	}
-	test := recordOf(file.without(file.counters()))
+	card, test := ml.Card{Target: whole.Target, Labels: whole.Labels, Columns: whole.Columns, Number: whole.NumberCard()}, &Test{file: file, ids: file.keys()}
+	if err := test.Prepare(card); err != nil {
+		return fmt.Errorf("the test cannot be used: %w", err)
+	}
+	for _, row := range heldout.RowsOf(whole, test.asked.For(card, rows.NamesOf(card.Columns)), test.answers) {
+		r.Hidden[row] = true
+	}
+	cells := recordOf(file.without(file.counters()))
+	common, _ := r.commonWith(cells)
+	if whole.Units == nil && areEqualByChance(rowKeys(len(r.Hidden), common...)) {
+		return nil
+	}
 	for _, old := range earlier {
-		if known := count(test.found(old, true))[true]; 10*known > len(file.rows) {
+		if known := count(cells.found(old, true))[true]; 10*known > len(file.rows) {
 			return fmt.Errorf("you have handed out %d of the %d rows of %s before, so members have their answers. Name a test with other rows", known, len(file.rows), path)
 		}
 	}
-	r.Hidden = r.found(test, false)
+	for row, isFound := range r.found(cells, false) {
+		r.Hidden[row] = r.Hidden[row] || isFound
+	}
 	return nil
 }
 

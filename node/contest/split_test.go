@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -318,5 +319,48 @@ func TestAProgramGetsTheCellsAsANodeReadsThem(t *testing.T) {
 	table := contest.Table{Offer: contest.Offer{Target: "state", As: dataset.AsLabels}, CSV: []byte(handed)}
 	if got, err := table.Plain(); err != nil || string(got) != want {
 		t.Errorf("%v\n%s", err, got)
+	}
+}
+
+func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
+	rows := loans(0, 400)
+	named := func(l loan) string { return fmt.Sprintf("Person no. %d,%d,%s,%s", l.id*7, l.age/10, l.job, l.status) }
+	for name, c := range map[string]struct {
+		header      string
+		table, test func(loan) string
+	}{
+		"only the names tell rows apart": {"name,age,job,Status", named, named},
+		"fewer digits, and another spelling": {
+			"age,amount,job,Status",
+			func(l loan) string { return fmt.Sprintf("%d,%v,%s,%s", l.age, l.amount/7, l.job, l.status) },
+			func(l loan) string { return fmt.Sprintf("%d,%.6f,%s,%s.", l.age, l.amount/7, l.job, l.status) },
+		},
+		"another format of dates": {
+			"day,amount,Status",
+			func(l loan) string { return fmt.Sprintf("2024-03-%02d,%v,%s", 1+l.age%28, l.amount, l.status) },
+			func(l loan) string { return fmt.Sprintf("%d/3/2024,%v,%s", 1+l.age%28, l.amount, l.status) },
+		},
+	} {
+		from := contest.Source{File: filepath.Join(t.TempDir(), "table.csv"), Test: filepath.Join(t.TempDir(), "test.csv"), HandOutTyped: true}
+		err := errors.Join(os.WriteFile(from.File, []byte(text(c.header, rows, c.table)), 0o600), os.WriteFile(from.Test, []byte(text(c.header, rows[:50], c.test)), 0o600))
+		if from.Whole, _ = dataset.Open(from.File, dataset.Options{}); err != nil {
+			t.Fatal(err)
+		}
+		if out, _, err := contest.Split(t.TempDir(), from); err != nil || out.Rows != 350 {
+			t.Errorf("%s: %v, %v", name, err, out.Rows)
+		}
+	}
+}
+
+func TestDecimalCommasAreReadAsInTheWholeFile(t *testing.T) {
+	file := text("km;share;weight;price", loans(0, 100), func(l loan) string {
+		return fmt.Sprintf("%d;3,%d%%;2,%d kg;1,%d", l.age, 100+l.id, 100+l.id, 800+l.id)
+	})
+	out, err := split(t, t.TempDir(), file, dataset.Options{Label: "price"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !regexp.MustCompile(`^km.*\n(\d+,3\.\d+%,2\.\d+ kg,1\.\d+\n)+$`).Match(out.CSV) {
+		t.Errorf("%.200s", out.CSV)
 	}
 }

@@ -35,8 +35,9 @@ type Test struct {
 	key     uint64 // tells it from other tests
 }
 
-// OpenTest reads a file or a folder of pictures. The columns of drop are left out. own is the card of this node.
-func OpenTest(ctx context.Context, path string, own ml.Card, drop []string) (t *Test, err error) {
+// OpenTest reads a file or a folder of pictures. The columns of drop are left out. own is the card of this node, and
+// offered the table that it hands out, or nil.
+func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offered *Table) (t *Test, err error) {
 	t = &Test{}
 	switch isFolder := picture.IsFolder(path) && table.Parts(path) == nil; {
 	case isFolder && !own.IsPictures():
@@ -44,8 +45,9 @@ func OpenTest(ctx context.Context, path string, own ml.Card, drop []string) (t *
 	case own.IsPictures():
 		err = t.readPictures(ctx, path, isFolder)
 	default:
-		if t.file, err = readSheet(path, table.Layout{}); err == nil {
+		if t.file, err = readTest(path); err == nil {
 			t.ids, t.file = t.file.keys(), t.file.without(drop)
+			t.keepColumns(own, offered)
 		}
 		if err == nil && ml.FindName(t.file.names, own.Target) < 0 && ml.LabelColumn(t.file.names) < 0 {
 			err = fmt.Errorf("%s has no column %s with the right answers. Name a file that has them, or let --hand-out hide some of your rows", path, own.Target)
@@ -55,6 +57,25 @@ func OpenTest(ctx context.Context, path string, own ml.Card, drop []string) (t *
 		return nil, err
 	}
 	return t, t.Prepare(own)
+}
+
+// keepColumns leaves out the columns that members don't know from the card or the handed-out table. The owner has agreed
+// to no others.
+func (t *Test) keepColumns(own ml.Card, offered *Table) {
+	known, answer := rows.NamesOf(own.Columns), ml.FindName(t.file.names, own.Target)
+	if answer < 0 {
+		answer = ml.LabelColumn(t.file.names)
+	}
+	var others []string
+	for j, name := range t.file.names {
+		if j != answer && !known.Shares(rows.NewNames([]string{name})) && (offered == nil || ml.FindName(offered.Columns, name) < 0) {
+			others = append(others, name)
+		}
+	}
+	if others != nil {
+		t.file = t.file.without(others)
+		t.Notes = append(t.Notes, "these columns of the test stay here, since your model does not use them: "+rows.ListNames(others))
+	}
 }
 
 func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (err error) {
@@ -77,6 +98,11 @@ func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (er
 
 // Prepare makes questions of the rows that have an answer. They are shuffled, since many files are sorted by it.
 func (t *Test) Prepare(own ml.Card) error {
+	total := len(t.file.rows)
+	if t.pictures == nil && total > 2*mostTested { // reading all would take much memory
+		places := byKey(t.ids)[:2*mostTested]
+		t.file, t.ids = t.file.pick(places), pick(t.ids, places)
+	}
 	file, err := rows.OpenTest(own, api.TestTable{CSV: string(t.file.text(',')), Label: t.label, Pictures: t.pictures})
 	if err != nil {
 		return err
@@ -100,18 +126,19 @@ func (t *Test) Prepare(own ml.Card) error {
 		return all.Right[i] == "" || own.Number != nil && !isNumber
 	})
 	if t.Notes = append(t.Notes, file.Notes...); len(places) > mostTested {
-		t.Notes = append(t.Notes, fmt.Sprintf("the test takes %d of its %d rows", mostTested, len(places)))
+		t.Notes = append(t.Notes, fmt.Sprintf("the test takes %d of its %d rows", mostTested, total))
 	}
 	places = places[:min(len(places), mostTested)]
 	t.asked, t.answers = all.Pick(places)
-	ids := make([]uint64, len(places))
-	for k, i := range places {
-		ids[k] = t.ids[i]
-		t.key += table.Hash(ids[k], own.Target)
+	t.ids, t.file = pick(t.ids, places), nil
+	for _, id := range t.ids {
+		t.key += table.Hash(id, own.Target+asOf(own.Number != nil))
 	}
-	t.ids, t.file = ids, nil
-	if own.Number == nil && !slices.ContainsFunc(t.answers, func(answer string) bool { return ml.MatchLabel(own.Labels, answer) >= 0 }) || len(t.answers) == 0 {
+	if len(t.answers) == 0 {
 		return fmt.Errorf("no row of the test has an answer that this node can give. It needs them in the column %s", own.Target)
+	}
+	if own.Number == nil && !slices.ContainsFunc(t.answers, func(answer string) bool { return ml.MatchLabel(own.Labels, answer) >= 0 }) {
+		return fmt.Errorf("the test has answers such as %.40q, and this node's labels are %s. Use the same words in both files", t.answers[0], rows.ListNames(own.Labels))
 	}
 	return nil
 }
@@ -125,4 +152,14 @@ func (t *Test) boardFile() string { return fmt.Sprintf("board-%x.json", t.key) }
 func (t *Test) EndsABoard(dir string) bool {
 	boards, _ := fs.Glob(os.DirFS(dir), "board-*.json") // the pattern is sound
 	return boards != nil && !slices.Contains(boards, t.boardFile())
+}
+
+// lacks names one of some columns that the test no longer has, or nothing.
+func (t *Test) lacks(columns []string) string {
+	for _, name := range columns {
+		if !t.asked.Has(name) {
+			return name
+		}
+	}
+	return ""
 }

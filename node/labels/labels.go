@@ -31,6 +31,8 @@ type Store struct {
 	idKey   []byte             // see newID
 	canAsk  func([]Row) bool   // reports whether rows make one question
 
+	keepsTest bool // as in Config
+
 	mu       sync.Mutex // for what follows
 	own      []Row
 	sample   []Row // of own, without the columns in drop
@@ -62,6 +64,8 @@ type Config struct {
 	From []string // whose labels teach it: me, members, names or ids
 	Drop []string // columns to leave out of its own rows
 	Here bool     // members are not told that it has rows
+
+	KeepsTest bool // its rows may be those of the test, so members don't get them
 }
 
 // Start opens the store of a node, gives its rows to members who ask, and fetches those of its teachers.
@@ -72,8 +76,9 @@ func Start(t *team.Team, c Config) (*Store, error) {
 		return nil, err
 	}
 	s.drop, s.canAsk = c.Drop, func(rows []Row) bool { return canAsk(t.Now(), rows) }
+	s.keepsTest = c.KeepsTest
 	s.takeSample()
-	if !c.Here && !t.Now().Self.IsPictures() {
+	if !c.Here && !c.KeepsTest && !t.Now().Self.IsPictures() {
 		s.tell = t.Cluster.SetNews
 	}
 	s.changed = func() { t.Update(func(f *team.Facts) { f.Labelled++ }) }
@@ -98,8 +103,11 @@ func Start(t *team.Team, c Config) (*Store, error) {
 }
 
 // Rows returns the labelled rows of this node, for those who learn from them: of very many, a fair sample.
-// Pictures are only for this node.
+// Pictures are only for this node, and so is all if it keeps a test.
 func (s *Store) Rows() []Row {
+	if s.keepsTest {
+		return []Row{}
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(s.sample), Row.isPicture)

@@ -164,7 +164,7 @@ func TestWithHereOnlyCopiesGetTheTest(t *testing.T) {
 	config := lab(t, "ana", patients(1, 200))
 	file := filepath.Join(t.TempDir(), "test.csv")
 	check(t, os.WriteFile(file, []byte(header+patients(5, 50)+planted), 0o600))
-	test, err := contest.OpenTest(t.Context(), file, config.Model.Card(), nil)
+	test, err := contest.OpenTest(t.Context(), file, config.Model.Card(), nil, nil)
 	check(t, err)
 	config.Contest.Test, config.Here = test, true
 	ana := start(t, config)
@@ -195,7 +195,7 @@ func TestTheOrderOfTheTestTellsNothing(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "test.csv")
 	check(t, os.WriteFile(file, []byte(rows), 0o600))
 	var err error
-	config.Contest.Test, err = contest.OpenTest(t.Context(), file, config.Model.Card(), nil)
+	config.Contest.Test, err = contest.OpenTest(t.Context(), file, config.Model.Card(), nil, nil)
 	check(t, err)
 	ana := start(t, config)
 	bo := newWitness(t, ana)
@@ -223,7 +223,7 @@ func TestDroppingAColumnIsNoTryOfTheOthers(t *testing.T) {
 	check(t, os.WriteFile(file, []byte(rows), 0o600))
 	for _, drop := range [][]string{nil, {"room"}} {
 		var err error
-		config.Contest.Test, err = contest.OpenTest(t.Context(), file, config.Model.Card(), drop)
+		config.Contest.Test, err = contest.OpenTest(t.Context(), file, config.Model.Card(), drop, nil)
 		check(t, err)
 		ana := start(t, config)
 		bo := start(t, student, ana)

@@ -2,6 +2,7 @@ package report
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"encoding/csv"
 	"errors"
@@ -46,7 +47,7 @@ func File(e api.Evaluation, wanted Columns, ending, version string, now time.Tim
 		if entry.Rank > 0 {
 			rank, figure = strconv.Itoa(entry.Rank), ml.Number(ml.Digits(entry.Figure, 6)).String()
 		}
-		rows = append(rows, []string{rank, table.NoFormula(entry.Name), table.NoFormula(entry.Model), figure, strconv.Itoa(entry.Tries), table.NoFormula(entry.Reason)})
+		rows = append(rows, []string{rank, table.NoFormula(entry.Name), table.NoFormula(entry.Model), figure, strconv.Itoa(entry.Tries), table.NoFormula(cmp.Or(entry.Reason, entry.Note))})
 	}
 	file.WriteString("\ufeff") // else Excel shows the accents in names wrongly
 	err := csv.NewWriter(&file).WriteAll(rows)
@@ -62,7 +63,7 @@ func Title(b *api.Board) string {
 func Entries(b *api.Board) [][]string {
 	rows := [][]string{{"RANK", "NAME", "MODEL", map[bool]string{false: "RIGHT", true: "USUALLY OFF BY"}[b.IsNumber], "TRIES", ""}}
 	for _, e := range b.Entries {
-		rank, figure, note := "-", "-", e.Reason
+		rank, figure, note := "-", "-", cmp.Or(e.Reason, e.Note)
 		if e.Rank > 0 {
 			rank, figure = strconv.Itoa(e.Rank), e.Text
 		}

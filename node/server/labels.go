@@ -32,10 +32,13 @@ func (s *Server) labelsNow() api.Labels {
 
 // whatLeaves says what members get of labelled rows. Of pictures they get no label, but their models are measured on them.
 func whatLeaves(v *team.View) string {
-	if !v.Form.IsPictures() {
-		return "Members can read these rows."
+	switch {
+	case v.Form.IsPictures():
+		return "These pictures go to the members, to measure their models. Notebooks and apps get the pixels, also if they join later."
+	case v.Self.KeepsTest:
+		return "Members are asked about these rows. The answers stay here, as long as this node keeps a test."
 	}
-	return "These pictures go to the members, to measure their models. Notebooks and apps get the pixels, also if they join later."
+	return "Members can read these rows."
 }
 
 // changeLabels returns a route that takes labelled rows back.

@@ -43,7 +43,7 @@ func hiddenTest(t *testing.T, card ml.Card) *contest.Test {
 	if err := os.WriteFile(path, []byte(csv), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	test, err := contest.OpenTest(t.Context(), path, card, nil)
+	test, err := contest.OpenTest(t.Context(), path, card, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

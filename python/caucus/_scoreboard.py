@@ -17,8 +17,12 @@ ANSWER = "the right answer"
 class Scoreboard(dict[str, Any]):
     """The reply of /evaluate. A notebook shows a table, and pandas.DataFrame(board["members"]) has all figures."""
 
+    def _shows_board(self) -> bool:
+        """Return whether the team has a test, and that is not just the file of some teammate."""
+        return "board" in self and bool(self["board"].get("is_main") or not self["joint"].get("counted"))
+
     def _table(self) -> list[list[str]]:
-        if "board" in self:
+        if self._shows_board():
             return _entries(self["board"])
         members = sorted(self["members"] or [], key=lambda member: member.get("rank", len(self["members"]) + 1))
         measured = sum(member["counted"] > 0 for member in members)
@@ -31,7 +35,7 @@ class Scoreboard(dict[str, Any]):
         return table if len(members) > 1 else [row[:-1] for row in table]
 
     def _sentences(self) -> list[str]:
-        if "board" in self:
+        if self._shows_board():
             return [in_python("{target} on the {rows:,} rows that {keeper} keeps as a test.".format(**self["board"]))]
         notes = [f"{member['name']}: {member['note']}." for member in self["members"] or [] if "note" in member]
         needs_rows = any(finding["code"] in NEEDS_NEW_ROWS for finding in self.get("findings", []))
@@ -55,7 +59,7 @@ class Scoreboard(dict[str, Any]):
 def _entries(board: dict[str, Any]) -> list[list[str]]:
     table = [["rank", "name", "model", "usually off by" if board["is_number"] else "right", "tries", ""]]
     for e in board["entries"]:
-        note = in_python(e.get("reason", "away" if e.get("away") else ""))
+        note = in_python(e.get("reason") or e.get("note") or ("away" if e.get("away") else ""))
         table.append([str(e.get("rank", "-")), e["name"], e["model"], e["text"] or "-", str(e["tries"]), note])
     return table
 

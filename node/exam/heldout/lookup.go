@@ -6,14 +6,16 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/ml/fit"
 	"caucus/node/team"
 )
 
+const certain = 0.98 // from this chance on, a match means nothing
+
 // isBeyondChance reports whether more of some rows are found in a table than new rows would be. With few columns, nearly
 // all new rows are. The held-out vote of the old row would be too bad for them: its fold lacked a row with their answer.
 func isBeyondChance(found, rows int, chance float64) bool {
-	const certain = 0.98 // from this chance on, a match means nothing
 	share, n := float64(found)/float64(rows), float64(rows)
 	return chance < certain && share > min(2*chance, (1+chance)/2) && share-chance > 2*math.Sqrt(chance*(1-chance)/n)
 }
@@ -114,7 +116,7 @@ func (f *Finder) Find(values []ml.Row, answers []string) []int {
 	for k := range values {
 		const mostTried = 1000 // of so many equal rows, any will do
 		for _, e := range equals[k][:min(len(equals[k]), mostTried)] {
-			if (found[k] < 0 || f.turns[e.row] < f.turns[found[k]]) && f.hasAnswer(e.row, answers[k]) {
+			if (found[k] < 0 || f.turns[e.row] < f.turns[found[k]]) && hasAnswer(f.votes.Table, e.row, answers[k]) {
 				found[k] = e.row
 			}
 		}
@@ -129,9 +131,31 @@ func (f *Finder) Find(values []ml.Row, answers []string) []int {
 	return found
 }
 
+// RowsOf returns all rows of a table that may be one of some others, which have its columns. It returns none if chance
+// explains them.
+func RowsOf(t *dataset.Table, values []ml.Row, answers []string) (rows []int) {
+	equals, c := newIndex(t, ml.Card{Columns: t.Columns}).search(values)
+	if c.chanceWithAnswer >= certain { // and each row would be equal to thousands
+		return nil
+	}
+	found := 0
+	for k := range values {
+		before := len(rows)
+		for _, e := range equals[k] {
+			if hasAnswer(t, e.row, answers[k]) {
+				rows = append(rows, e.row)
+			}
+		}
+		found += min(len(rows)-before, 1)
+	}
+	if !isBeyondChance(found, len(values), c.chanceWithAnswer) {
+		return nil
+	}
+	return rows
+}
+
 // hasAnswer reports whether a row of the table has an answer, in any spelling, or rounded.
-func (f *Finder) hasAnswer(row int, answer string) bool {
-	t := f.votes.Table
+func hasAnswer(t *dataset.Table, row int, answer string) bool {
 	if t.Numbers == nil {
 		return t.Answer(row) == answer || ml.MatchLabel(t.Labels, answer) == t.Y[row]
 	}

@@ -12,6 +12,7 @@ import { call } from "./api.js";
  * @property {number} figure the accuracy, or the mean absolute error
  * @property {string} text the figure for people
  * @property {string} [reason] why it has no rank
+ * @property {string} [note] on its figure
  * @property {boolean} [away]
  * @property {boolean} [own]
  */

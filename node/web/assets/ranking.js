@@ -54,11 +54,12 @@ function showScoresHeading(isKeeper) {
 /** @param {Board} board */
 function showBoard({ keeper, rows, target, is_number: isNumber, entries }) {
   const ranked = entries.filter((entry) => entry.rank);
-  const reasons = Map.groupBy(entries.filter((entry) => !entry.rank), (entry) => entry.reason);
+  const remarks = Map.groupBy(entries.filter((entry) => !entry.rank || entry.note),
+    (entry) => (entry.rank ? sentence(entry.note ?? "") : `no rank. ${sentence(entry.reason ?? "")}`));
   fill("board-title", [`${keeper}\u2019s hidden test`, rowCount(rows), target].filter(Boolean).join(" \u00b7 "));
   fill("board-about", explain(ranked, isNumber));
-  fill("unranked", [...reasons].map(([reason, same]) =>
-    el("li", null, el("strong", null, same.map(({ name, own }) => (own ? `${name} (you)` : name)).join(", ")), " \u2013 no rank. ", sentence(reason ?? ""))));
+  fill("unranked", [...remarks].map(([remark, same]) =>
+    el("li", null, el("strong", null, same.map(({ name, own }) => (own ? `${name} (you)` : name)).join(", ")), " \u2013 ", remark)));
 
   const before = shown;
   const places = new Map([...before].map(([id, { row }]) => [id, row.getBoundingClientRect()]));

@@ -1,0 +1,126 @@
+package privacy_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"caucus/ml/fit"
+	"caucus/ml/table"
+	"caucus/node"
+	"caucus/node/api"
+	"caucus/node/contest"
+)
+
+// keeping returns a node that keeps a table as its test.
+func keeping(t *testing.T, c node.Config, test string, drop ...string) node.Config {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "test.csv")
+	check(t, os.WriteFile(file, []byte(test), 0o600))
+	var err error
+	c.Contest.Test, err = contest.OpenTest(t.Context(), file, c.Model.Card(), drop, nil)
+	check(t, err)
+	return c
+}
+
+// measured starts a keeper and a student, and returns them when the student has a rank.
+func measured(t *testing.T, keeper, student node.Config) (ana, bo running) {
+	t.Helper()
+	ana = start(t, keeper)
+	bo = start(t, student, ana)
+	eventually(t, `"name":"bo","model":"tree","rank"`, func() any { return ana.asOwner("GET /board") })
+	return ana, bo
+}
+
+// markOfBo returns his line of the marks, from the figure on.
+func markOfBo(keeper running) string {
+	return strings.TrimPrefix(regexp.MustCompile(`,bo,tree,.*`).FindString(keeper.asOwner("GET /report.csv")), ",bo,tree,")
+}
+
+func TestAMarkOutlastsWhatTheKeeperChanges(t *testing.T) {
+	test, student := header+patients(5, 60), lab(t, "bo", patients(2, 150))
+	keeper := keeping(t, lab(t, "ana", patients(1, 200)), test)
+	ana, bo := measured(t, keeper, student)
+	mark := markOfBo(ana)
+	check(t, ana.Close())
+
+	here := keeper
+	here.Here = true
+	ana = start(t, here, bo)
+	eventually(t, "its last try. Now it has lent no copy", func() any { return markOfBo(ana) })
+	has(t, markOfBo(ana), mark)
+	check(t, bo.Close())
+	check(t, ana.Close())
+
+	ana = start(t, keeping(t, keeper, test, "weight"))
+	has(t, markOfBo(ana), ",1,it was measured while the test still had the column weight")
+	check(t, ana.Close())
+
+	boards, _ := filepath.Glob(filepath.Join(keeper.StateRoot, "*", contest.Dir, "board-*.json"))
+	check(t, os.WriteFile(boards[0], []byte(`{"damaged`), 0o600))
+	start(t, keeper).asOwner("GET /report.csv")
+	kept, err := os.ReadFile(boards[0] + ".damaged")
+	check(t, err)
+	has(t, string(kept), "damaged")
+}
+
+func TestACopyThatHasLearntTheTestIsNotAsked(t *testing.T) {
+	test := patients(5, 100)
+	ana, bo := measured(t, keeping(t, lab(t, "ana", patients(1, 200)), header+test), lending(t, lab(t, "bo", test)))
+	eventually(t, `"copy"`, func() any { return ana.asOwner("GET /consensus?weight=70") })
+	ana.waitUntilMeasured()
+	weight := func() string { return regexp.MustCompile(`"weight":[\d.]+`).FindString(ana.asOwner("GET /weights")) }
+	mark, trust := markOfBo(ana), weight()
+	check(t, bo.Close())
+	eventually(t, `"away":true`, func() any { return ana.asOwner("GET /board") })
+	if now := markOfBo(ana); now != mark || weight() != trust {
+		t.Errorf("bo had %s and %s, and now has %s and %s", mark, trust, now, weight())
+	}
+}
+
+func TestTheNextClassDoesNotSeeTheLastOne(t *testing.T) {
+	ana, _ := measured(t, keeping(t, lab(t, "ana", patients(1, 200)), header+patients(5, 60)), lab(t, "bo", patients(2, 150)))
+	has(t, ana.asOwner("POST /leave"), "200")
+	eventually(t, "false", func() any { return strings.Contains(ana.stranger("GET /board"), `"bo"`) })
+	has(t, markOfBo(ana), "0.")
+}
+
+func TestASecondTestDoesNotReplaceTheBoard(t *testing.T) {
+	teacher, bo := measured(t, keeping(t, lab(t, "teacher", patients(1, 200)), header+patients(5, 60)), lab(t, "bo", patients(2, 150)))
+	eventually(t, `"keeper":"teacher"`, func() any { return bo.asOwner("GET /board") })
+	start(t, keeping(t, lab(t, "al", patients(3, 150)), header+patients(6, 30)), teacher)
+	eventually(t, `"name":"al"`, func() any { return bo.asOwner("GET /consensus?weight=70") })
+	has(t, bo.asOwner("GET /board"), `"keeper":"teacher"`, `"is_main":false`)
+}
+
+func TestAKeeperGivesOutNoLabelledRowAndNoFurtherColumn(t *testing.T) {
+	config := learning(t, "ana", "weight,diagnosis\n"+regexp.MustCompile(`,.*,`).ReplaceAllString(patients(1, 200), ","), "diagnosis")
+	ana := start(t, keeping(t, config, header+strings.ReplaceAll(patients(5, 60), "Dr Clark", "Dr Quillfeather")))
+	_, err := ana.owner.AddTable(t.Context(), api.TestTable{CSV: "weight,diagnosis\n70.5,well\n99.5,ill\n"})
+	check(t, err)
+	bo := newWitness(t, ana) // his model asks for the doctor
+	eventually(t, `"name":"bo"`, func() any { return ana.asOwner("GET /board") })
+	lacks(t, bo.askAll(), `Quillfeather|"label":"ill"`)
+	has(t, fmt.Sprint(ana.sent("bo")), api.SentTestRows)
+}
+
+func TestAModelThatIsFarBetterOnTheTestGetsANote(t *testing.T) {
+	rows := func(shift, from, to int) (text string) { // the answers are chance
+		for i := from; i < to; i++ {
+			text += fmt.Sprintf("%v,%v,%s\n", i%20*7+shift, i/20*7+shift, []string{"ill", "well"}[table.Hash(0, fmt.Sprint(i))>>8%2])
+		}
+		return text
+	}
+	const names = "a,b,diagnosis\n"
+	keeper := keeping(t, learning(t, "ana", names+rows(0, 200, 400), "diagnosis"), names+rows(0, 0, 200))
+	cheat := learning(t, "bo", names+rows(1, 0, 200), "diagnosis")
+	var err error
+	cheat.Model, err = fit.New(t.Context(), cheat.Table, fit.Options{Kind: "tree", Params: map[string]float64{"max_depth": 30}})
+	check(t, err)
+	ana, _ := measured(t, keeper, cheat)
+	has(t, markOfBo(ana), "Has it seen the answers?")
+	lacks(t, ana.asOwner("GET /report.csv"), ",ana,.*seen")
+}
