@@ -39,6 +39,8 @@ type Last struct {
 	As        string // "labels" if it was of 0.1.0, which predicted no numbers
 
 	typed   Settings
+	file    Settings // what its settings file has now
+	ended   []string // as in found
 	kind    string // of its model, if nobody named one
 	started time.Time
 	notes   []string // on what cannot be read
@@ -67,7 +69,9 @@ type found struct {
 	Name  string   `json:"name,omitempty"`
 	Spare Settings `json:"spare"` // see mend
 
-	KeepsName bool `json:"keeps_name,omitempty"` // since 0.6.0
+	// Since 0.6.0.
+	KeepsName bool     `json:"keeps_name,omitempty"`
+	Ended     []string `json:"ended"` // the settings of its settings file that another table or model has ended
 }
 
 // Next is what a node keeps for the next day.
@@ -78,6 +82,7 @@ type Next struct {
 	KeepsName bool     // Name stays, whatever its model: the page has changed this node
 	Now       Settings // all that count today, also those of the environment
 	kind      string   // of its model, if nobody named one
+	ended     []string // as in found
 }
 
 // Write keeps the settings, and the task that came of them.
@@ -104,7 +109,7 @@ func (n Next) write(file func(name string, text []byte) error, task Task) error 
 	if err != nil {
 		return err
 	}
-	text, err := json.Marshal(found{task, n.Script, n.kind, n.Name, spareOf(n.Now, n.Settings), n.KeepsName})
+	text, err := json.Marshal(found{task, n.Script, n.kind, n.Name, spareOf(n.Now, n.Settings), n.KeepsName, n.ended})
 	if err != nil {
 		return err
 	}
@@ -161,15 +166,15 @@ func ReadLast(folder string) *Last {
 	if l.typed["model"] == f.Kind {
 		delete(l.typed, "model")
 	}
-	var file Settings
 	var lost error
 	if path := l.typed["config"]; path != "" {
-		file, lost = readSettings(path)
+		l.file, lost = readSettings(path)
 		l.notes = append(l.notes, leftOut("the settings file", lost)...)
 	}
 	l.mend(f.Spare, damaged, lost != nil)
 	port, _ := os.ReadFile(filepath.Join(folder, "port")) // else no link leads to it
-	l.Had, l.Task, l.Script, l.Name, l.Port = l.typed.over(file), f.Task, f.Script, f.Name, string(port)
+	l.Had, l.Task, l.Script, l.Name, l.Port = f.merge(l.typed, l.file), f.Task, f.Script, f.Name, string(port)
+	l.ended = f.Ended
 	l.KeepsName = f.KeepsName && identity.CheckName(f.Name) == nil
 	if !l.Had.hasAny(sources) {
 		l.kind = cmp.Or(f.Kind, defaultModel)
@@ -180,6 +185,33 @@ func ReadLast(folder string) *Last {
 	}
 	l.readTeam(folder)
 	return l
+}
+
+// merge returns what counts of a settings file, with the typed settings over it.
+func (f found) merge(typed, file Settings) Settings {
+	if f.Ended == nil { // releases before 0.6.0 did not write down whether the table came with the file, or later
+		all := typed.over(file)
+		if _, has := all["drop"]; !has && file["drop"] != "" && f.Spare["drop"] != "" {
+			all["drop"] = f.Spare["drop"]
+		}
+		return all
+	}
+	all := Settings{}
+	maps.Copy(all, file)
+	maps.DeleteFunc(all, func(name, _ string) bool { return slices.Contains(f.Ended, name) })
+	maps.Copy(all, typed)
+	return all
+}
+
+// endedBy returns the settings of the settings file that no longer count. all are those that do.
+func (l *Last) endedBy(all Settings) []string {
+	ended := []string{} // nil stands for an earlier release
+	for _, name := range slices.Concat(l.ended, slices.Sorted(maps.Keys(l.file))) {
+		if _, counts := all[name]; !counts && !slices.Contains(ended, name) {
+			ended = append(ended, name)
+		}
+	}
+	return ended
 }
 
 func (l *Last) readTyped(folder string) error {
@@ -269,7 +301,7 @@ func readSettings(path string) (Settings, error) {
 func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next Next, notes []string) {
 	given, earlier := Given(fs), maps.Clone(l.Had)
 	if given["config"] != "" { // in place of the old file
-		earlier = maps.Clone(l.typed)
+		earlier, l.file, l.ended = maps.Clone(l.typed), nil, nil
 	}
 	if l.kind != "" && given["model"] == "" {
 		delete(earlier, "model")
@@ -282,6 +314,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	}
 	// --drop= ends it for good. Some are kept empty, since an earlier release or a file would bring them back.
 	all := given.over(earlier)
+	next.ended = l.endedBy(all)
 	maps.DeleteFunc(next.Settings, func(name, value string) bool {
 		return value == "" && name != "for" && name != "tunnel" && all["config"] == ""
 	})
@@ -290,6 +323,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 			notes = append(notes, fmt.Sprintf("--%s was for another table, so it is off now. Type it again if you want it", name))
 		}
 	}
+	lostAColumn := l.file["drop"] != "" && l.file["drop"] != all["drop"] // it is the one to predict now
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		if fs.Changed(name) {
 			continue
@@ -299,7 +333,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 			notes = append(notes, fmt.Sprintf("--%s was for another table or model, so it is off now. Type it again if you want it", name))
 		} else if err := set(fs, name, all[name]); err != nil {
 			notes = append(notes, leftOut("the setting "+name, err)...)
-		} else if _, ok := l.typed[name]; ok {
+		} else if _, ok := l.typed[name]; ok || name == "drop" && lostAColumn {
 			next.Settings[name] = all[name]
 		}
 	}

@@ -1,6 +1,7 @@
 package configs_test
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"os"
@@ -55,6 +56,7 @@ func TestTheNextDay(t *testing.T) {
 		"svm.yaml":    "model: svm\nparams: C=3\n",
 		"ants.yaml":   "data: ants.csv\ndrop: [size, colour]\n",
 		"server.yaml": "upstream: http://m\n",
+		"class.yaml":  "drop: [size, colour]\nhand-out: false\n",
 		"ants.csv":    "", "bees.csv": "",
 	} {
 		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
@@ -97,6 +99,9 @@ func TestTheNextDay(t *testing.T) {
 		{"--model tree", "--config svm.yaml", "model=svm params=C=3", "model=svm params=C=3"},
 		{"--config ants.yaml", "--model tree", "data=ants.csv drop=size,colour model=tree", "data=ants.csv drop=size,colour model=tree"},
 		{"--config ants.yaml --label kind", "--data bees.csv", "data=bees.csv", "data=bees.csv"},
+		{"--config ants.yaml --data bees.csv", "", "data=bees.csv drop=size,colour", "data=bees.csv drop=size,colour"},
+		{"--config class.yaml --data ants.csv", "--data bees.csv", "data=bees.csv", "data=bees.csv"},
+		{"--config class.yaml --data ants.csv", "--label size", "data=ants.csv drop=colour hand-out=false label=size", "data=ants.csv drop=colour hand-out=false label=size"},
 		{"--name ana --model svm", "--config ants.yaml", "data=ants.csv drop=size,colour model=svm name=ana", "data=ants.csv drop=size,colour model=svm name=ana"},
 
 		{"--config server.yaml --label-names no,yes", "--config server.yaml", "label-names=no,yes upstream=m", "label-names=no,yes upstream=m"},
@@ -118,6 +123,28 @@ func TestTheNextDay(t *testing.T) {
 		}
 		t.Chdir(dir)
 	}
+}
+
+func TestEachSettingOfAFileCountsOnAllDays(t *testing.T) {
+	t.Chdir(t.TempDir())
+	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
+	new(configs.Model).Flags(fs)
+	new(configs.Node).Flags(fs)
+	values := map[string]string{"bool": "true", "int": "7", "stringToString": "C=3"}
+	fs.VisitAll(func(f *pflag.Flag) {
+		if err := os.WriteFile("c.yaml", []byte(f.Name+": "+cmp.Or(values[f.Value.Type()], "x")), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		for _, typed := range []string{"--data t.csv --label ill --model tree --tunnel ngrok", "--model-file f.onnx"} {
+			folder := t.TempDir()
+			first, _ := start(t, folder, "--config c.yaml "+typed)
+			for range 2 {
+				if later, notes := start(t, folder, ""); later != first || len(notes) > 0 {
+					t.Errorf("%s in the file, and %s: first %s, later %s %v", f.Name, typed, first, later, notes)
+				}
+			}
+		}
+	})
 }
 
 // What 0.1.0 wrote counts, and what cannot be used stops no start.

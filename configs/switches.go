@@ -61,7 +61,7 @@ func (l *Last) mend(spare Settings, damaged, configLost bool) {
 	}
 	mended := ""
 	for _, name := range slices.Sorted(maps.Keys(spare)) {
-		if !has(name) && (damaged || configLost && closed[name] != "") {
+		if !has(name) && (damaged || configLost && (closed[name] != "" || name == "drop")) {
 			l.typed[name] = spare[name]
 			mended += fmt.Sprintf(" --%s=%s", name, spare[name])
 		}
