@@ -62,7 +62,9 @@ type Examiner struct {
 	heldOut *heldout.Votes
 	votes   store
 	last    atomic.Pointer[judge.Result]
-	waiting atomic.Int32 // people, see Hurry
+
+	waiting  atomic.Int32 // people, see Hurry
+	isPutOff atomic.Bool  // see awaitCalm
 
 	mu      sync.Mutex
 	results results
@@ -107,18 +109,20 @@ func Start(t *team.Team, c Config) *Examiner {
 }
 
 // awaitCalm returns the newest view when a team with one table has stopped changing, or after a minute. Each of its
-// members asks each other one, so a hundred that come at once would be busy with exams that are out of date. A class
-// waits longer unless somebody needs the result: its members come while others still fit, and the board goes first.
+// members asks each other one, so a hundred that come at once would be busy with exams that are out of date. In a class,
+// members come while others still fit, and the board goes first. The wait ends when somebody needs the result.
 func (e *Examiner) awaitCalm(ctx context.Context, v *team.View) *team.View {
-	for end := time.Now().Add(time.Minute); (v.SharesTable() || e.InClass) && time.Now().Before(end); {
-		n, isPatient := len(v.Voters), e.InClass && e.waiting.Load() == 0
-		wait := time.Duration(2*n*n) * time.Millisecond
-		if isPatient {
+	e.isPutOff.Store(true)
+	defer e.isPutOff.Store(false)
+	isNeeded := func() bool { return e.waiting.Load() > 0 || !e.isPutOff.Load() }
+	for end := time.Now().Add(time.Minute); (v.SharesTable() || e.InClass) && time.Now().Before(end) && !isNeeded(); {
+		n := len(v.Voters)
+		wait := time.Duration(n*n*n) * time.Millisecond / 10 // 0.1 s for ten, and 12 s for fifty
+		if e.InClass {
 			wait = max(wait, 10*time.Second)
 		}
-		isOver := func(next *team.View) bool { return next.Models != v.Models || isPatient && e.waiting.Load() > 0 }
-		calm, cancel := context.WithTimeout(ctx, wait)
-		next := e.team.Await(calm, isOver)
+		calm, cancel := context.WithTimeout(ctx, min(wait, time.Minute))
+		next := e.team.Await(calm, func(next *team.View) bool { return next.Models != v.Models || isNeeded() })
 		if cancel(); next.Models == v.Models {
 			return next
 		}
@@ -127,11 +131,17 @@ func (e *Examiner) awaitCalm(ctx context.Context, v *team.View) *team.View {
 	return v
 }
 
-// Hurry says that somebody waits for the exam, until done is called.
-func (e *Examiner) Hurry() (done func()) {
-	if e.waiting.Add(1); e.InClass {
+// Begin starts an exam that was put off, because somebody asks the team.
+func (e *Examiner) Begin() {
+	if e.isPutOff.CompareAndSwap(true, false) {
 		e.team.Changed()
 	}
+}
+
+// Hurry says that somebody waits for the exam, until done is called.
+func (e *Examiner) Hurry() (done func()) {
+	e.waiting.Add(1)
+	e.Begin()
 	return func() { e.waiting.Add(-1) }
 }
 

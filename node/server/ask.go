@@ -180,6 +180,7 @@ func (s *Server) finish(c *gin.Context, r *round.Round, quorum int) error {
 	s.count(c, api.SentVotes, r.Rows.Len())
 	s.metrics.round(r)
 	s.Recent.Note(r)
+	s.Exam.Begin()
 	if quorum == 0 || r.Counted() >= quorum {
 		return nil
 	}

@@ -21,8 +21,16 @@ type Row struct {
 	Blur   float64       // if all got the mean of that group: how far this has moved the own number
 }
 
-// Ballots returns the votes that count.
-func (r Row) Ballots() []vote.Ballot { return vote.Cast(r.Votes) }
+// Ballots returns the votes that count. The caller must not change them: mostly they are no copy, since that would be
+// half of the memory that an exam takes.
+func (r Row) Ballots() []vote.Ballot {
+	for i := range r.Votes {
+		if r.Votes[i].Abstain != "" {
+			return vote.Cast(r.Votes)
+		}
+	}
+	return r.Votes
+}
 
 // right says for each row how right each voter is, from 0 to 1, or NaN if it abstains. That is its probability of the
 // right label. A number is half right if it is as far off as the middle one of all.

@@ -128,7 +128,7 @@ func (e Exam) Mine(f Formula, team []vote.Result) []vote.Result {
 	f.ForMe = true
 	answers := make([]vote.Result, len(e))
 	for k, row := range e {
-		ballots := row.Ballots()
+		ballots := vote.Cast(row.Votes)
 		ballots[0].Mine = 1
 		answers[k] = f.Answer(ballots, team[k])
 	}

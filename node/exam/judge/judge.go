@@ -108,7 +108,8 @@ func (r *Result) votes(use vote.Use, row Row, method string, factors []weigh.Fac
 // exam returns those of some rows that have at least so many votes with a use.
 func (r *Result) exam(use vote.Use, rows []Row, least int, factors []weigh.Factors) (exam weigh.Exam) {
 	for _, row := range rows {
-		if row.Votes = r.votes(use, row, api.Auto, factors); len(row.Ballots()) >= least {
+		row.Votes = r.votes(use, row, api.Auto, factors)
+		if len(row.Ballots()) >= least {
 			exam = append(exam, row.Row)
 		}
 	}
