@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -122,6 +123,7 @@ func (h *host) start(ctx context.Context, p *plan) (err error) {
 	if h.node, err = node.Start(ctx, config); err != nil {
 		return err
 	}
+	debug.FreeOSMemory() // a node may rest for hours now, with the garbage of its start
 	for _, link := range config.Join {
 		say("Joining %s ...", link.URL)
 	}
