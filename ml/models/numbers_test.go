@@ -49,6 +49,19 @@ func TestNumbers(t *testing.T) {
 	}
 }
 
+func TestSmallLeavesOfATreeStayNearTheirRows(t *testing.T) {
+	var line models.Data
+	for i := range 100 {
+		line.X, line.Numbers = append(line.X, []float64{float64(i)}), append(line.Numbers, float64(i))
+	}
+	line.Choices = []int{0}
+	for i, p := range fit(t, "tree", line).Predict(line.X, nil) {
+		if math.Abs(p[0]-float64(i)) > 2 {
+			t.Errorf("got %.1f, want %d", p[0], i)
+		}
+	}
+}
+
 func TestNumbersThatCannotBeLearned(t *testing.T) {
 	same, missing, both := houses(10, 1), houses(10, 1), houses(10, 1)
 	for i := range same.Numbers {

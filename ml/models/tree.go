@@ -124,7 +124,7 @@ func (m *cart) copyNodes(root *golearnNode, order []base.AttributeSpec) {
 
 // fillLeaves counts the labels in each leaf, each with its weight in rare, or adds up the numbers.
 func (m *cart) fillLeaves(d Data, rare []float64) {
-	start := []float64{1, 0} // as if each leaf also had one usual row
+	start := []float64{0, 0}
 	if d.Numbers == nil {
 		start = slices.Repeat([]float64{1 / float64(d.Labels)}, d.Labels)
 	}
@@ -143,9 +143,34 @@ func (m *cart) fillLeaves(d Data, rare []float64) {
 			counts[d.Y[i]] += rare[d.Y[i]]
 		}
 	})
+	if d.Numbers != nil {
+		m.shrinkLeaves()
+	}
 	for _, counts := range m.Counts {
 		for k, n := range counts {
 			counts[k] = round(n)
+		}
+	}
+}
+
+// shrinkLeaves adds one row to each leaf of numbers, so that a small one does not follow its noise. That row has
+// the mean of the leaf's parent, which is shrunk in the same way.
+func (m *cart) shrinkLeaves() {
+	rows, sums := make([]float64, len(m.Tree)), make([]float64, len(m.Tree))
+	for i, n := range slices.Backward(m.Tree) { // children come after their parent
+		if left := n[next]; n[column] > leaf {
+			rows[i], sums[i] = rows[left]+rows[left+1], sums[left]+sums[left+1]
+		} else {
+			rows[i], sums[i] = m.Counts[n[cut]][0], m.Counts[n[cut]][1]
+		}
+	}
+	parentMean := make([]float64, len(m.Tree))
+	for i, n := range m.Tree {
+		count, sum := rows[i]+1, sums[i]+parentMean[i]
+		if left := n[next]; n[column] > leaf {
+			parentMean[left], parentMean[left+1] = sum/count, sum/count
+		} else {
+			m.Counts[n[cut]] = []float64{count, sum}
 		}
 	}
 }
