@@ -89,11 +89,11 @@ func TestOtherFormats(t *testing.T) {
 		"with gzip":       {gzipped(lines), csv + "[]"},
 		"zip":             {zipped("README.txt", "Hello", "data/fruit.csv", csv, "__MACOSX/data/._fruit.csv", "\x00"), csv + "[]"},
 		"two tables":      {zipped("train.csv", csv, "test.csv", csv), `2 tables ["train.csv" "test.csv"]: unpack it`},
-		"zip bomb":        {zipped("a.csv", strings.Repeat("1,2\n", 1<<20)), "too large"},
+		"zip bomb":        {zipped("a.csv", strings.Repeat("1,2\n", 9<<20)), "too large"},
 		"zip in a zip":    {zipped("a.zip", zipped("a.csv", csv)), "unpack it"},
 		"Parquet in zip":  {zipped("a.parquet", columns), "unpacked"},
 		"half of Parquet": {columns[:len(columns)/2], "damaged"},
-		"Parquet bomb":    {asParquet(t, make([]struct{ Zero int64 }, 300_000)...), "too large"},
+		"Parquet bomb":    {asParquet(t, make([]struct{ Zero int64 }, 4_500_000)...), "too large"},
 		"lists":           {asParquet(t, struct{ Tags []string }{}), "Left out (several values in a cell): Tags."},
 		"a broken line":   {lines + "\n{\"grams\": \n", "line 4 is no whole object"},
 		"a late key":      {strings.Repeat(`{"a":1,"b":2}`+"\n", 1001) + `{"c":3}`, `not in the first lines): "c"`},
@@ -113,12 +113,12 @@ func TestOtherFormats(t *testing.T) {
 
 func TestGzipHasTheLimitsOfZip(t *testing.T) {
 	var rows strings.Builder
-	for i := range 1 << 15 { // a zip file packs these a hundred times, and gzip packs that again
+	for i := range 1 << 17 { // a zip file packs these a hundred times, and gzip packs that again
 		fmt.Fprintf(&rows, "%d,%s\n", i%100, strings.Repeat("a", 300))
 	}
 	for name, file := range map[string]string{
-		"CSV":         gzipped("a,b\n" + strings.Repeat("1,"+strings.Repeat("a", 100)+"\n", 1<<15)),
-		"JSON Lines":  gzipped(strings.Repeat(`{"a":1,"b":"`+strings.Repeat("a", 200)+"\"}\n", 1<<14)),
+		"CSV":         gzipped("a,b\n" + strings.Repeat("1,"+strings.Repeat("a", 1100)+"\n", 1<<15)),
+		"JSON Lines":  gzipped(strings.Repeat(`{"a":1,"b":"`+strings.Repeat("a", 2200)+"\"}\n", 1<<14)),
 		"zip in gzip": gzipped(zipped("a.csv", "a,b\n"+rows.String())),
 	} {
 		reader, err := table.Open(strings.NewReader(file), table.Layout{})
@@ -127,6 +127,15 @@ func TestGzipHasTheLimitsOfZip(t *testing.T) {
 		}
 		if err == nil || !strings.Contains(err.Error(), "too large to read from a") {
 			t.Errorf("%s of %d bytes: %v", name, len(file), err)
+		}
+	}
+}
+
+func TestASmallTableMayPackVeryWell(t *testing.T) {
+	file := "a,b\n" + strings.Repeat("False,False\n", 10_000)
+	for _, packed := range []string{gzipped(file), zipped("a.csv", file)} {
+		if got := asCSV(t, packed); !strings.HasPrefix(got, "a,b\nFalse,False\n") {
+			t.Errorf("got %.100q", got)
 		}
 	}
 }

@@ -54,6 +54,9 @@ func Parts(folder string) []string {
 }
 
 func (t *Reader) openParts(folder string) error {
+	if _, err := os.Stat(filepath.Join(folder, "_delta_log")); err == nil {
+		return errors.New("this is a Delta table, whose files also have deleted rows. Save it as one file, in Python: DeltaTable(FOLDER).to_pandas().to_parquet(FILE)")
+	}
 	for _, name := range Parts(folder) {
 		part, err := os.ReadFile(filepath.Join(folder, name))
 		if err == nil {

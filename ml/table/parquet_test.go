@@ -102,6 +102,7 @@ func TestAFolderOfParts(t *testing.T) {
 		{map[string]string{"_SUCCESS": "", ".part-0.crc": "", "part-0-3fa.parquet": one, "part-1-b7.parquet": none, "part-2-c0.parquet": two}, "A,B\n1,2\n3,4\n"},
 		{map[string]string{"part.0.parquet": one, "part.1.parquet": asParquet(t, struct{ B, A int }{})}, "part.1.parquet: it has other columns"},
 		{map[string]string{"part.0.parquet": one, "part.1.parquet": two[:30]}, "part.1.parquet: this Parquet file is damaged"},
+		{map[string]string{"part.0.parquet": one, "_delta_log": ""}, "this is a Delta table"},
 		{map[string]string{"train-0.parquet": one, "test-0.parquet": two}, ""},
 		{map[string]string{"labels.parquet": one, "cat.jpg": ""}, ""},
 	} {

@@ -14,11 +14,12 @@ import (
 const (
 	maxPacked   = 200 << 20
 	maxUnpacked = 512 << 20
-	mostPacked  = 200 // times its size
+	mostPacked  = 200      // times its size
+	anyUnpacked = 32 << 20 // however small the file is: a one-hot table packs 500 times
 )
 
 // unpackedLimit takes the size of the outermost file, so that one which is packed twice gets no more.
-func unpackedLimit(packed int64) int64 { return min(maxUnpacked, mostPacked*packed) }
+func unpackedLimit(packed int64) int64 { return min(maxUnpacked, max(anyUnpacked, mostPacked*packed)) }
 
 var tableEndings = []string{".csv", ".tsv", ".tab", ".data", ".arff", ".jsonl", ".ndjson", ".xlsx", ".parquet"}
 
