@@ -70,7 +70,8 @@ func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string
 	root := labelRoot(folder, split)
 	if list := filepath.Join(root, classesFile); hasClasses(root) {
 		files, err = Listed(list, "", nil)
-		return files, []string{"The labels are in " + list + "."}, cmp.Or(err, CheckInside(list, files))
+		files, notes = WithLabel(files)
+		return files, append([]string{"The labels are in " + list + "."}, notes...), cmp.Or(err, CheckInside(list, files))
 	}
 	if root != folder {
 		notes = append(notes, fmt.Sprintf("The labels are the folders in %s.", root))
@@ -99,6 +100,15 @@ func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string
 		notes = append(notes, fmt.Sprintf("Pictures directly in %s have no label, and are left out.", root))
 	}
 	return files, notes, nil
+}
+
+// WithLabel leaves out the pictures that have no label, and says so.
+func WithLabel(all []File) (files []File, notes []string) {
+	files = slices.DeleteFunc(all, func(f File) bool { return f.Label == "" })
+	if len(files) < len(all) {
+		notes = append(notes, fmt.Sprintf("%d of %d pictures have no label, or several, and are left out.", len(all)-len(files), len(all)))
+	}
+	return files, notes
 }
 
 // labelRoot goes down to the folder in which the labels are: into a split, or into the only folder, as a zip file

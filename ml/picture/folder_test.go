@@ -1,11 +1,14 @@
 package picture
 
 import (
+	"archive/zip"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 // inFolder makes empty files in a new working directory.
@@ -93,6 +96,66 @@ func TestTablesThatNamePictures(t *testing.T) {
 		write(t, c.name, c.table)
 		if files, err := Listed(c.name, "", isFeature); show(files) != c.want || err != nil {
 			t.Errorf("%q: got %s, %v; want %s", c.table, show(files), err, c.want)
+		}
+	}
+}
+
+func TestACellNamesNoPathOnTheNetwork(t *testing.T) {
+	inFolder(t, "a.jpg")
+	here, _ := os.Getwd()
+	for _, cell := range []string{"/" + here + "/a.jpg", ` \\host\share\a.jpg`, `/\host/share/a.jpg`, `\??\UNC\host\share\a.jpg`} {
+		write(t, "first.csv", "file,label\n"+cell+",pug\n")
+		if files, _ := Listed("first.csv", "", nil); files != nil {
+			t.Errorf("%s: got %s", cell, show(files))
+		}
+		write(t, "second.csv", "file,label\n"+filepath.Join(here, "a.jpg")+",pug\n"+cell+",pug\n")
+		if files, _ := Listed("second.csv", "", nil); len(files) != 2 || strings.IndexAny(files[1].Path, `/\`) == 0 {
+			t.Errorf("%s: got %s", cell, show(files))
+		}
+	}
+}
+
+func TestPicturesWithSeveralLabelsAreLeftOutWithANote(t *testing.T) {
+	inFolder(t, "1.jpg 2.jpg 3.jpg")
+	write(t, classesFile, "filename,a,b\n1.jpg,1,0\n2.jpg,1,1\n3.jpg,0,1\n")
+	if files, notes, _ := Labelled(".", Test); show(files) != "a=1.jpg b=3.jpg" || !strings.Contains(strings.Join(notes, " "), "1 of 3 pictures") {
+		t.Errorf("got %s, %q", show(files), notes)
+	}
+}
+
+func TestZipFilesAsProgramsWriteThem(t *testing.T) {
+	for names, want := range map[string]string{
+		"a/1.jpg V\x94gel/1.jpg Erkl\x84rung.txt":           "Vögel=x.zip/Vögel/1.jpg a=x.zip/a/1.jpg",
+		"./ / .. ./a/ ./a/1.jpg a/1.jpg b\\2.jpg":           "a=x.zip/a/1.jpg b=x.zip/b/2.jpg",
+		"a/1.jpg " + strings.Repeat("d/", 30_000) + "1.jpg": "",
+	} {
+		inFolder(t, "")
+		var packed strings.Builder
+		z := zip.NewWriter(&packed)
+		for name := range strings.FieldsSeq(names) {
+			z.Create(name)
+		}
+		z.Close()
+		write(t, "x.zip", packed.String())
+		if files, _, err := Labelled("x.zip", Train); show(files) != want {
+			t.Errorf("%.60q: got %.100s, %v", names, show(files), err)
+		}
+		open, _ := filepath.Glob("/proc/self/fd/*") // Windows tells by the next removal
+		for _, link := range open {
+			if target, _ := os.Readlink(link); strings.HasSuffix(target, "x.zip") {
+				t.Error("it stays open")
+			}
+		}
+		if err := os.Remove("x.zip"); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestAFileOfOneDriveIsAFile(t *testing.T) {
+	for mode, want := range map[fs.FileMode]bool{0: true, fs.ModeIrregular: true, fs.ModeDir | fs.ModeIrregular: false, fs.ModeNamedPipe: false} {
+		if info, _ := (fstest.MapFS{"a": {Mode: mode}}).Stat("a"); IsFile(info) != want {
+			t.Errorf("%v: want %v", mode, want)
 		}
 	}
 }

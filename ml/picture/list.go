@@ -124,7 +124,12 @@ func Columns(path, label string) (pictures string, others []string) {
 	return l.names[l.column], l.others(ml.FindName(l.names, label))
 }
 
-var pictureFolder = regexp.MustCompile(`(?i)image|img|photo|picture|train|test|val`)
+var (
+	pictureFolder = regexp.MustCompile(`(?i)image|img|photo|picture|train|test|val`)
+
+	// onNetwork matches the start of //host/share and \??\UNC\host. To look at such a path, Windows logs in at that host.
+	onNetwork = regexp.MustCompile(`^[/\\][/\\?]+`)
+)
 
 // locate finds the cell of a row that names a picture, and how such a name becomes a path. Its ending may be left out.
 // For test.csv, it looks in test/ first: train/ may have the same names.
@@ -141,8 +146,13 @@ func locate(path string, cells []string) (column int, pathOf func(name string) s
 	}
 	for _, folder := range folders {
 		for _, ending := range []string{"", ".jpg", ".png", ".jpeg"} {
-			pathOf = func(name string) string { return filepath.Join(folder, strings.TrimSpace(name)+ending) }
+			pathOf = func(name string) string {
+				return filepath.Join(folder, onNetwork.ReplaceAllString(strings.TrimSpace(name), "")+ending)
+			}
 			for j, cell := range cells {
+				if onNetwork.MatchString(strings.TrimSpace(cell)) {
+					continue
+				}
 				if _, err := fs.Stat(within(pathOf(cell))); err == nil && HasEnding(pathOf(cell)) {
 					return j, pathOf
 				}

@@ -33,13 +33,17 @@ type decoded struct {
 	pixels []byte      // a JPEG or PNG file without tags; nil unless it was asked for
 }
 
+// IsFile reports whether something is no folder, pipe, socket or device. Unlike IsRegular, it holds for the files
+// of OneDrive, which Go calls irregular.
+func IsFile(info fs.FileInfo) bool { return info.Mode().Type()&^fs.ModeIrregular == 0 }
+
 // readFile reads a file, unless it is too large for a picture.
 func readFile(path string) ([]byte, error) {
 	info, err := fs.Stat(within(path))
 	switch {
 	case err != nil:
 		return nil, errors.Unwrap(err) // the caller names the file
-	case !info.Mode().IsRegular():
+	case !IsFile(info):
 		return nil, errors.New("it is no ordinary file")
 	case uint64(info.Size()) > MaxBytes:
 		return nil, ErrTooLarge

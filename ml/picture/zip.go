@@ -2,7 +2,11 @@ package picture
 
 import (
 	"archive/zip"
+	"bufio"
+	"compress/flate"
+	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -10,7 +14,13 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/charmap"
 )
+
+// deepestInZip limits the folders in a name. Memory grows with the square of their number.
+const deepestInZip = 32
 
 var (
 	intoZip   = regexp.MustCompile(`(?i)^(.*?\.zip)(/.*)?$`)
@@ -33,36 +43,69 @@ type disk struct{}
 func (disk) Open(name string) (fs.File, error)     { return os.Open(name) }
 func (disk) Stat(name string) (fs.FileInfo, error) { return os.Stat(name) }
 
-// lastZip stays open: else its whole directory would be read for each picture.
+// reopened is a file that is open only during a read. Windows can neither delete nor replace an open file.
+type reopened string
+
+func (name reopened) ReadAt(b []byte, offset int64) (int, error) {
+	file, err := os.Open(string(name))
+	if err != nil {
+		return 0, err
+	}
+	defer file.Close()
+	return file.ReadAt(b, offset)
+}
+
+// lastZip keeps the directory of a zip file: else it would be read for each picture.
 var lastZip struct {
 	sync.Mutex
+	name  string
 	info  fs.FileInfo
 	files fs.FS
 }
 
 // openZip returns nil unless this is a zip file with pictures and without a table.
 func openZip(name string) fs.FS {
+	name, _ = filepath.Abs(name) // else the next line fails
 	info, err := os.Stat(name)
-	if err != nil || !info.Mode().IsRegular() {
+	if err != nil || !IsFile(info) {
 		return nil
 	}
 	lastZip.Lock()
 	defer lastZip.Unlock()
-	if os.SameFile(info, lastZip.info) && info.ModTime().Equal(lastZip.info.ModTime()) {
+	if name == lastZip.name && os.SameFile(info, lastZip.info) && info.ModTime().Equal(lastZip.info.ModTime()) {
 		return lastZip.files
 	}
-	z, err := zip.OpenReader(name) // the garbage collector closes it, when nobody reads it any more
+	z, err := zip.NewReader(reopened(name), info.Size())
 	if err != nil {
 		return nil
 	}
-	isTable := func(f *zip.File) bool { return tableName.MatchString(path.Base(f.Name)) }
-	if slices.ContainsFunc(z.File, isTable) || !slices.ContainsFunc(z.File, func(f *zip.File) bool { return HasEnding(f.Name) }) {
-		z.Close()
+	z.File = mendNames(z.File)
+	isRefused := func(f *zip.File) bool {
+		return tableName.MatchString(path.Base(f.Name)) || strings.Count(f.Name, "/") > deepestInZip
+	}
+	if slices.ContainsFunc(z.File, isRefused) || !slices.ContainsFunc(z.File, func(f *zip.File) bool { return HasEnding(f.Name) }) {
 		return nil
 	}
-	for _, f := range z.File {
-		f.Name = strings.ReplaceAll(f.Name, `\`, "/") // as PowerShell writes it
-	}
-	lastZip.info, lastZip.files = info, z
+	z.RegisterDecompressor(zip.Deflate, func(r io.Reader) io.ReadCloser {
+		return flate.NewReader(bufio.NewReaderSize(r, 256<<10)) // else the file is opened for each 4 KB
+	})
+	lastZip.name, lastZip.info, lastZip.files = name, info, z
 	return z
+}
+
+// mendNames returns the files of a zip file with names that package zip can list. One other name would spoil its
+// whole folder. Of two files with one name, the later one counts. Folders need no entry.
+func mendNames(entries []*zip.File) []*zip.File {
+	byName := map[string]*zip.File{}
+	for _, f := range entries {
+		if !utf8.ValidString(f.Name) {
+			f.Name, _ = charmap.CodePage850.NewDecoder().String(f.Name) // as Explorer writes it in western Europe
+		}
+		name := strings.ReplaceAll(f.Name, `\`, "/") // as PowerShell writes it
+		f.Name = path.Clean("/" + name)[1:]
+		if f.Name != "" && !strings.HasSuffix(name, "/") {
+			byName[f.Name] = f
+		}
+	}
+	return slices.Collect(maps.Values(byName))
 }
