@@ -49,7 +49,7 @@ var mayImport = map[string][]string{
 	"node/labels":         {"cluster", "cluster/identity", "ml", "node/api", "node/team"},
 	"node/weigh":          {"node/api", "ml", "node/weigh/vote"},
 	"cmd/caucus/again":    {"ml/picture", "cluster/identity", "cmd/caucus/terminal", "configs", "ml", "ml/dataset", "ml/table", "node", "node/api", "node/upstream"},
-	"node/score":          {"cluster/identity", "ml/picture", "ml", "ml/table", "node/api"},
+	"node/score":          {"cluster/identity", "ml/picture", "ml", "ml/dataset", "ml/table", "node/api"},
 	"cmd/caucus/terminal": {"ml"},
 	"node/pack":           {"ml", "ml/groups", "ml/onnx", "cluster", "cluster/identity", "node/api", "node/lend", "node/round", "node/rows", "node/team"},
 	"node/upstream/names": {"ml", "node/team", "node/upstream", "node/api"},

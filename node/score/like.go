@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +14,8 @@ import (
 	"gonum.org/v1/gonum/floats"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/picture"
 	"caucus/ml/table"
 )
 
@@ -26,7 +29,10 @@ type sample struct {
 	source          []int             // for each column, the one of the answers that it gets
 	own, prediction int               // in the answers: how many columns are from the file, and which has the prediction
 	spelling        map[string]string // of the predictions
-	numbers         []float64         // the first predictions, as far as they are numbers
+	card            ml.Card
+	folder          []picture.File           // if a folder is asked
+	pictureName     func(path string) string // if a column names its pictures
+	numbers         []float64                // the first predictions, as far as they are numbers
 }
 
 // sampleRows is how many rows are looked at. The rest looks the same.
@@ -60,23 +66,40 @@ func readSample(path string) (*sample, error) {
 	return s, nil
 }
 
-// copied returns for each column of the sample which one of the file it gets, or -1 if it gets an answer.
-func (s *sample) copied(header []string) (places []int) {
-	for _, name := range s.names {
-		places = append(places, ml.FindName(header, name))
+// copied returns for each column of the sample which one of the file it gets, or -1. The file may have the columns
+// for the answers, too, with placeholders: those are never copied.
+func (s *sample) copied(header, labels []string) (places []int) {
+	target, ofLabels := ml.FindName(s.names, s.card.Target), s.labelColumns(labels)
+	for i, name := range s.names {
+		place := ml.FindName(header, name)
+		if _, isLabel := ofLabels[i]; i == target || isLabel && len(ofLabels) > 1 { // one alone may be id, for Indonesian
+			place = -1
+		}
+		places = append(places, place)
 	}
-	if !slices.Contains(places, -1) { // the last one is what people should find out, also if their file has it
-		places[len(places)-1] = -1
+	if !slices.Contains(places, -1) {
+		places[s.answerColumn(func(int) bool { return true })] = -1
 	}
 	return places
 }
 
+// labelColumns returns the label of each column that is named like one, also behind a prefix.
+func (s *sample) labelColumns(labels []string) map[int]int {
+	columns, prefix := map[int]int{}, s.prefix(labels)
+	for i, name := range s.names {
+		if k := ml.FindName(labels, strings.TrimPrefix(name, prefix)); k >= 0 {
+			columns[i] = k
+		}
+	}
+	return columns
+}
+
 // prefix returns what stands before the labels, if several columns have one: Status_ in Status_C and Status_D.
 func (s *sample) prefix(labels []string) string {
-	seen := map[string]bool{}
-	for i, name := range s.names {
+	seen, features := map[string]bool{}, ml.Names(s.card.Columns)
+	for _, name := range s.names {
 		for _, label := range labels {
-			if prefix, ok := strings.CutSuffix(name, label); ok && s.source[i] < 0 {
+			if prefix, ok := strings.CutSuffix(name, label); ok && ml.FindName(features, name) < 0 {
 				if seen[prefix] {
 					return prefix
 				}
@@ -87,31 +110,63 @@ func (s *sample) prefix(labels []string) string {
 	return ""
 }
 
-// match finds out what each column of the sample wants: a column of the file, the prediction, or the
-// probability of a label. own is how many columns the file has. The others of header are answers.
-func (s *sample) match(header []string, own int, labels []string) error {
-	s.source = s.copied(header[:own])
-	answers, prefix := 0, s.prefix(labels)
-	for i, name := range s.names {
-		if s.source[i] >= 0 {
-			continue
-		}
-		answers++
-		if k := ml.FindName(labels, strings.TrimPrefix(name, prefix)); k >= 0 {
-			s.source[i] = own + k
-			continue
-		}
-		if answers > 1 {
-			return fmt.Errorf("%s wants a column %q, which is neither in your file nor a label: %s", s.file, name, strings.Join(labels, ", "))
-		}
-		k, err := s.answer(name, s.values[i], labels)
-		if err != nil {
-			return err
-		}
-		s.source[i] = own + k
+// answerColumn returns the free column that is named like the target, else the last free one, or -1. An id comes last.
+func (s *sample) answerColumn(isFree func(column int) bool) int {
+	if i := ml.FindName(s.names, s.card.Target); i >= 0 && isFree(i) {
+		return i
 	}
-	s.own, s.prediction = own, own+len(labels)
+	found := -1
+	for i := range s.names {
+		if isFree(i) && (found < 0 || s.isID(found) || !s.isID(i)) {
+			found = i
+		}
+	}
+	return found
+}
+
+func (s *sample) isID(column int) bool {
+	return s.names[column] == "" || dataset.IDName.MatchString(s.names[column]) || s.pictureNamer(column) != nil
+}
+
+// pictureNamer returns how a column names the pictures of the folder, with or without their ending, or nil.
+func (s *sample) pictureNamer(column int) func(path string) string {
+	stem := func(path string) string { return strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)) }
+	for _, nameOf := range []func(string) string{filepath.Base, stem} {
+		if slices.ContainsFunc(s.folder, func(f picture.File) bool { return slices.Contains(s.values[column], nameOf(f.Path)) }) {
+			return nameOf
+		}
+	}
 	return nil
+}
+
+// match finds out what each column of the sample wants: a column of the file, the name of a picture, the prediction,
+// or the probability of a label. header has the columns of the file. The answers come behind them.
+func (s *sample) match(header, labels []string) error {
+	s.source, s.own, s.prediction = s.copied(header, labels), len(header), len(header)+len(labels)
+	hasLabels := false
+	for i, k := range s.labelColumns(labels) {
+		if s.source[i] < 0 {
+			s.source[i], hasLabels = s.own+k, true
+		}
+	}
+	answer := s.answerColumn(func(i int) bool { return s.source[i] < 0 && (!hasLabels || !s.isID(i)) })
+	for i, name := range s.names {
+		switch {
+		case s.source[i] >= 0 || i == answer:
+		case s.pictureName == nil && s.pictureNamer(i) != nil:
+			s.source[i], s.pictureName = 0, s.pictureNamer(i)
+		case name == "":
+			return fmt.Errorf("%s has a column without a name, and your file has none. In pandas, save it with index=False", s.file)
+		default:
+			return fmt.Errorf("%s wants a column %q, which is neither in your file nor a label. Give it the same name in both files", s.file, name)
+		}
+	}
+	if answer < 0 {
+		return nil
+	}
+	k, err := s.answer(s.names[answer], s.values[answer], labels)
+	s.source[answer] = s.own + k
+	return err
 }
 
 // answer chooses what the column for the answers gets: with fractions in the sample the probability of
@@ -178,6 +233,8 @@ func (s *sample) write(out io.Writer, rows [][]string, first bool) error {
 		row := make([]string, len(s.source))
 		for i, k := range s.source {
 			switch row[i] = cells[k]; {
+			case k == 0 && s.pictureName != nil:
+				row[i] = s.pictureName(cells[k])
 			case k == s.prediction && s.spelling != nil:
 				row[i] = cmp.Or(s.spelling[cells[k]], cells[k])
 			case k >= s.own: // a number or a probability, which may have the decimal comma of the file

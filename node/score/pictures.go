@@ -34,6 +34,7 @@ func testPictures(ctx context.Context, c *api.Client, path, column string, areKe
 	} else {
 		test.Here = !areKept && asksNobody(ctx, c)
 		files, err = listed(path, column, test.Here)
+		files, notes = picture.WithLabel(files)
 	}
 	if err != nil {
 		return test, nil, err
@@ -71,6 +72,9 @@ func (s *scoring) readPictures(ctx context.Context, file *os.File) (err error) {
 	if picture.IsFolder(s.Data) || picture.HasEnding(s.Data) {
 		s.pictures, err = picture.All(s.Data)
 		rows = strings.NewReader(picture.Names(s.pictures, 1))
+		if s.sample != nil {
+			s.sample.folder = s.pictures
+		}
 	} else {
 		s.options.Here = s.options.Here || asksNobody(ctx, s.client) // also if somebody joins meanwhile
 		s.pictures, err = listed(s.Data, "", s.options.Here && s.client.IsLocal)

@@ -107,7 +107,7 @@ func (s *scoring) countEarlier(cells []string) {
 // which one of the file it has, or -1.
 func (s *scoring) takeHeader(header []string) (copied []int, ok bool) {
 	if s.sample != nil {
-		return s.sample.copied(s.in.Header()), slices.Equal(header, s.sample.names)
+		return s.sample.copied(s.in.Header(), s.card.Classes), slices.Equal(header, s.sample.names)
 	}
 	own := len(s.in.Header())
 	end := own + slices.Index(header[min(own, len(header)):], "prediction")

@@ -80,6 +80,9 @@ func (f File) Answer(ctx context.Context, connect func() (*api.Client, error), o
 	if s.card, err = s.client.Card(ctx); err != nil {
 		return err
 	}
+	if s.sample != nil {
+		s.sample.card = s.card.Card
+	}
 	s.summary = summary{Screen: f.Screen, keep: f.Check, number: s.card.Number != nil, hasSure: f.Sure}
 	s.summary.reasons, s.summary.silent = map[string]string{}, map[string]int{}
 	return s.score(ctx)
@@ -141,7 +144,7 @@ func (s *scoring) read(ctx context.Context, file *os.File) error {
 		return err
 	}
 	s.Layout.Size = info.Size()
-	if info.Mode().IsRegular() || info.IsDir() {
+	if picture.IsFile(info) || info.IsDir() {
 		s.Layout.Progress = s.Progress("looking through the file")
 		whole, err := table.Open(file, s.Layout)
 		if err != nil {
@@ -321,7 +324,7 @@ func (s *scoring) takeColumns(scored api.ScoredTable, header []string) error {
 	case s.Sure && scored.Sure == "":
 		return errors.New("this node is too old for --sure: update caucus there")
 	case s.sample != nil:
-		return s.sample.match(header, len(s.in.Header()), s.labels)
+		return s.sample.match(header[:len(s.in.Header())], s.labels)
 	}
 	return nil
 }
