@@ -363,7 +363,18 @@ func TestUploadsAreWholeAndStayInTheirFolder(t *testing.T) {
 		l.want(400, "again", "PUT /files/pets", pets[:cut], header...)
 	}
 	l.check(os.WriteFile(filepath.Join(l.home, "private.png"), nil, 0o600))
+	l.want(200, "", "PUT /files/list.csv", "a,b\n1,2\n")
 	l.want(400, "no uploads", "PUT /files/list.csv", "file,label\n../../../private.png,cat\n")
+	l.want(200, `"columns":["a","b"]`, "GET /files/list.csv", "")
+	l.want(200, "", "DELETE /files/list.csv", "")
+	pipes, pipesHeader := folderForm("12%22 pipe/1.png", "12%22 pipe/2.png", "5%2522/1.png", "5%2522/2.png")
+	l.want(200, "", "PUT /files/pipes", pipes, pipesHeader...)
+	l.want(200, `{"name":"12\" pipe","rows":2},{"name":"5%22","rows":2}`, "GET /files/pipes", "")
+	l.want(200, "", "DELETE /files/pipes", "")
+	large := strings.NewReader(strings.Repeat("1,2\n", 8<<20))
+	if l.send("PUT /files/10:30.csv", large); large.Len() > 0 {
+		t.Error("a refused upload is not read to its end, so Firefox does not show why")
+	}
 
 	slow, more := io.Pipe()
 	defer more.Close()

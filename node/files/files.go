@@ -133,6 +133,9 @@ func (s *Store) Delete(name string) error {
 	return os.RemoveAll(path)
 }
 
+// fieldEscapes undoes what browsers and curl make of a quote in the name of a field, and the page of a percent sign.
+var fieldEscapes = strings.NewReplacer("%22", `"`, "%25", "%")
+
 // writeBody writes the body of a request: a file, or a form that is a folder. There the name of each field is the
 // path of a file, such as cat/1.jpg.
 func writeBody(path string, r *http.Request) error {
@@ -147,7 +150,7 @@ func writeBody(path string, r *http.Request) error {
 		} else if err != nil {
 			return fmt.Errorf("the form cannot be read: %w. Upload the folder again", err)
 		}
-		inside, err := filepath.Localize(part.FormName())
+		inside, err := filepath.Localize(fieldEscapes.Replace(part.FormName()))
 		if err != nil || inside == "." || strings.Contains(part.FormName(), `\`) {
 			return fmt.Errorf("%.100q is no path inside a folder: name each field like cat/1.jpg", part.FormName())
 		}
@@ -209,15 +212,24 @@ func (s *Store) Put(name string, r *http.Request) (upload api.Upload, err error)
 		if _, err := os.Stat(path); err == nil { // a folder cannot be replaced in one step
 			_ = identity.Rename(path, whole+".old") // else the next line fails
 		}
-		if err := identity.Rename(whole, path); err != nil {
-			return identity.CannotWrite(path, err)
+		err := place(whole, path)
+		if err != nil {
+			_ = identity.Rename(whole+".old", path) // there may be none
 		}
-		if listed, _ := picture.Listed(path, "", nil); picture.CheckInside(path, listed) != nil { // most tables name no pictures
-			return errors.Join(fmt.Errorf("%s names pictures that are no uploads. Upload the folder that has them", name), os.Remove(path))
-		}
-		return nil
+		return err
 	})
 	return upload, err
+}
+
+// place moves a whole upload to the others. Only there can a list be checked, since it may name their pictures.
+func place(whole, path string) error {
+	if err := identity.Rename(whole, path); err != nil {
+		return identity.CannotWrite(path, err)
+	}
+	if listed, _ := picture.Listed(path, "", nil); picture.CheckInside(path, listed) != nil { // most tables name no pictures
+		return errors.Join(fmt.Errorf("%s names pictures that are no uploads. Upload the folder that has them", filepath.Base(whole)), os.Remove(path))
+	}
+	return nil
 }
 
 // freeName returns the name itself unless that is in use, else one that no upload has.

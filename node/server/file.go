@@ -2,6 +2,7 @@ package server
 
 import (
 	"errors"
+	"io"
 	"net/http"
 	"time"
 
@@ -18,6 +19,7 @@ func (s *Server) readFile(c *gin.Context) (any, error) { return rows.ReadFile(c.
 // readSent is readFile by the code of the terminal, which also takes Parquet and folders. What reads those believes
 // the sizes that a file claims, so they must come from this machine.
 func (s *Server) readSent(c *gin.Context) (any, error) {
+	defer discardBody(c)
 	if !s.isFromHere(c.Request) {
 		return s.readFromAfar(c)
 	}
@@ -33,6 +35,7 @@ func (s *Server) readSent(c *gin.Context) (any, error) {
 
 // evaluateSent is evaluate for a file as readSent takes it.
 func (s *Server) evaluateSent(c *gin.Context) (any, error) {
+	defer discardBody(c)
 	var reply *api.Evaluation
 	measure := func(table api.TestTable, notes []string) (err error) {
 		if reply, err = s.evaluateTable(c, table); err == nil {
@@ -75,6 +78,9 @@ func (s *Server) borrow(c *gin.Context, use func(path string, card api.Card) err
 	}
 	return problem(http.StatusBadRequest, s.Setup.Files.Short(err.Error()))
 }
+
+// discardBody reads what is left of a refused file. Else Firefox and Safari show a broken connection, and not the reason.
+func discardBody(c *gin.Context) { _, _ = io.Copy(io.Discard, c.Request.Body) }
 
 func (s *Server) short(notes []string) (short []string) {
 	for _, note := range notes {

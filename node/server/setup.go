@@ -101,6 +101,7 @@ func (s *Server) putFile(c *gin.Context) (any, error) {
 	if c.Request.ContentLength > files.MaxBytes {
 		return nil, problem(http.StatusRequestEntityTooLarge, fmt.Sprintf("an upload can have %d GB at most. Take a part, or name it in a terminal: caucus serve FILE", files.MaxBytes>>30))
 	}
+	defer discardBody(c)
 	return s.Setup.Files.Put(c.Param("name"), c.Request)
 }
 

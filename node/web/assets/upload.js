@@ -9,6 +9,10 @@ import { refresh } from "./settings.js";
  * @typedef {File | {name: string, files: [string, File][]}} Choice
  */
 
+// The node refuses more without reading it, and then some browsers don't show its reason.
+const mostBytes = 2 * 2 ** 30;
+const tooLarge = "An upload can have 2 GB at most. Take a part, or name it in a terminal: caucus serve FILE";
+
 /** @param {string} name of an upload */
 export const pathOf = (name) => `/files/${encodeURIComponent(name)}`;
 
@@ -81,6 +85,8 @@ export async function upload(chosen, outcome) {
   try {
     showProgress(outcome, "Opening");
     const choice = await chosen;
+    const files = choice instanceof File ? [choice] : choice.files.map(([, file]) => file);
+    if (files.reduce((bytes, file) => bytes + file.size, 0) > mostBytes) throw new Error(tooLarge);
     const { name } = await put(pathOf(choice.name), choice instanceof File ? choice : asForm(choice.files),
       (part) => showProgress(outcome, `Opening ${choice.name}`, part));
     await refresh();
@@ -99,6 +105,6 @@ export async function upload(chosen, outcome) {
 export function asForm(files) {
   const visible = files.filter(([path]) => !/(^|\/)\./.test(path)), form = new FormData();
   if (!visible.length) throw new Error("This folder is empty.");
-  for (const [path, file] of visible) form.append(path, file);
+  for (const [path, file] of visible) form.append(path.replaceAll("%", "%25"), file); // the browser makes %22 of a quote
   return form;
 }
