@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -104,7 +105,11 @@ func (s *serving) preview(ctx context.Context, cmd *cobra.Command) (sheet api.Sh
 		settings[setting] = value
 		return again.Command(settings)
 	}
-	return own.assemble(s.model).Facts().Sheet(), nil
+	facts := own.assemble(s.model).Facts()
+	if s.model.HandOut {
+		facts.File = filepath.Base(s.model.Data.File) // the node knows only the part that it hands out
+	}
+	return facts.Sheet(), nil
 }
 
 func saveSheet(sheet api.Sheet, path string) error {

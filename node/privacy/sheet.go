@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"text/template"
+	"time"
 
 	"caucus/ml"
 	"caucus/node/api"
@@ -18,6 +19,8 @@ import (
 type Facts struct {
 	Switches
 	Name          string
+	Version       string    // of the program
+	File          string    // the name of its table or folder; may be empty
 	Card          team.Card // as members get it
 	Whole         ml.Card   // as the model has it
 	RareLabels    string    // see the function
@@ -62,6 +65,7 @@ var (
 	sheetText string
 	sentences = template.Must(template.New("").Funcs(template.FuncMap{
 		"line": oneLine, "join": strings.Join, "inCopy": InCopy, "honours": team.Honours,
+		"today":   func() string { return time.Now().Format("2 January 2006") },
 		"percent": func(x float64) string { return fmt.Sprintf("%.0f%%", 100*x) },
 		"numbers": func(n ml.NumberCard) string { return span(ml.Column{Min: n.Min, Max: n.Max, Typical: n.Typical}) },
 	}).Parse(sheetText))
@@ -69,7 +73,7 @@ var (
 	//go:embed page.html
 	pageText string
 	// Page writes an api.Sheet as one HTML page that needs no other file.
-	Page = html.Must(html.New("").Parse(pageText))
+	Page = html.Must(html.New("").Funcs(html.FuncMap{"split": strings.Split}).Parse(pageText))
 )
 
 // Sheet says what leaves a node.

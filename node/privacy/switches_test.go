@@ -98,18 +98,18 @@ func TestEachSentenceOfTheSheet(t *testing.T) {
 	relay := team.NewProfile(team.Card{Card: ml.Card{Asks: "models.example"}}, 0, nil)
 	f.Members = []*team.Member{{Member: cluster.Member{Name: "bo", Program: "0.3.0"}}, {Profile: relay}}
 	f.Left = &privacy.Counts{}
-	has(t, fmt.Sprint(f.Sheet()), "1 to 9, middle 4", "through srv.us", "[site 0 0% 3]", "Rare words in it: 0",
+	has(t, fmt.Sprint(f.Sheet()), "1 to 9, middle 4", "through srv.us", "[site 0 0% 3]", "(your table has 0)",
 		"Your model at this machine", "on to models.example", "bo has Caucus 0.3.0", "Nothing.", "number of a single row")
 	f.Card.Kind, f.Card.Asks = "llm", "api.example"
 	has(t, fmt.Sprint(f.Sheet()), "The language model at api.example")
 }
 
-func TestTheSheetBeginsWithFiveLines(t *testing.T) {
+func TestTheSheetBeginsWithSixLines(t *testing.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.Least, config.Drop = 5, []string{"name"}
 	short := func() string {
 		first := config.Facts().Sheet().Sections[0]
-		if len(first.Lines) != 5 {
+		if len(first.Lines) != 6 {
 			t.Errorf("%+v", first)
 		}
 		return fmt.Sprint(first)

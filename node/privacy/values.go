@@ -11,7 +11,7 @@ import (
 )
 
 func columns(list []ml.Column) [][]string {
-	rows := [][]string{{"column", "hidden words", "explains", "values"}}
+	rows := [][]string{{"column", "rare words", "predicts alone", "values"}}
 	for _, c := range list {
 		values := append([]string{span(c)}, c.Unknown...)
 		if c.Text {
@@ -86,6 +86,6 @@ func RareLabels(t *dataset.Table, least int) string {
 
 // InCopy says what a copy of a model has that its told card has not.
 func InCopy(whole ml.Card, least int) string {
-	return fmt.Sprintf("It has what the model needs, which can be exact ranges and words of free texts. "+
-		"Rare words in it: %d.", len(whole.RareWords(least)))
+	return fmt.Sprintf("The copy can show exact ranges and words of free texts. It also shows the words "+
+		"that fewer than %d rows have (your table has %d).", max(least, ml.LeastRows), len(whole.RareWords(least)))
 }
