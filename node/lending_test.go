@@ -92,12 +92,12 @@ func TestTheTeamAnswersWhileOthersSleep(t *testing.T) {
 	cy.Close()
 	eventually(t, "You are in: your node runs.", func() string { _, line := ana.Standing(); return line })
 	const flower = "sepal_length=5.1&sepal_width=3.5&petal_length=1.4&petal_width=0.2"
-	eventually(t, "setosa ok 3/3: all 3 say setosa (bo and cy by the copies that they lent today)", consensus(ana, flower))
+	eventually(t, "setosa ok 3/3: all 3 say setosa (bo and cy voted through copies of their models, lent today)", consensus(ana, flower))
 	if got := answers(t, ana, api.Options{}); got != all {
 		t.Errorf("without the others:\n%s\nwith them:\n%s", got, all)
 	}
 	evaluation, err := api.NewClient(ana.URL(), password(ana)).Evaluate(t.Context(), api.TestTable{CSV: "petal_length,petal_width,species\n1.4,0.2,setosa\n"})
-	if err != nil || !strings.HasPrefix(evaluation.Members[1].Note, "voted by its copy, which cannot tell") {
+	if err != nil || !strings.HasPrefix(evaluation.Members[1].Note, "a copy of its model voted") {
 		t.Errorf("%v: %+v", err, evaluation.Members)
 	}
 	ana.Close()
@@ -138,7 +138,7 @@ func TestTheQuestionStaysHere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := "2 of 3 say setosa; cy was not asked (bo by the copy that it lent today)"; c.Summary != want {
+	if want := "2 of 3 say setosa; cy was not asked (bo voted through a copy of its model, lent today)"; c.Summary != want {
 		t.Errorf("got %s, want %s", c.Summary, want)
 	}
 	if rounds := get(other, "/rounds", password(other)); cy.asked.Load() != 0 || strings.Contains(rounds, "setosa") {

@@ -136,7 +136,7 @@ func TestTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *testing.T) {
 		return lines
 	}
 	const cannot = "cannot be tested on rows that it has learnt from"
-	want := []string{"boost 0 200 " + cannot, "linear 200 200 ", "svm 200 0 voted by its copy, which cannot tell whether it has learnt from these rows", "tree 0 0 not measured: has other rows than you, and has lent no copy"}
+	want := []string{"boost 0 200 " + cannot, "linear 200 200 ", "svm 200 0 a copy of its model voted. If that has learnt from these rows, it looks too good here", "tree 0 0 not measured: has other rows than you, and has lent no copy"}
 	eventually(t, fmt.Sprint(want, "[tree] patients.csv"), func() string {
 		e := scoreboard(t, n, 4)
 		return fmt.Sprint(show(e), fmt.Sprint(e.Unasked, " ", e.File))

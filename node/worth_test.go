@@ -131,7 +131,7 @@ func TestWhatANodeSaysOfItsTeam(t *testing.T) {
 	untestable := town(t, "al", 1)
 	untestable.Table, untestable.Model = nil, fewRows{untestable.Model}
 	for want, configs := range map[string][]node.Config{
-		"100 % right alone, 100 % together. Caucus cannot tell yet": {berries("ana", "good", "bad"), lending(t, berries("bo", "good", "bad"))},
+		"100% right alone, 100% together. Caucus cannot tell yet": {berries("ana", "good", "bad"), lending(t, berries("bo", "good", "bad"))},
 		"seem to mean something else":                               {berries("ana", "bad", "good"), berries("bo", "good", "bad"), berries("cy", "good", "bad")},
 		"Ask your teammates to add --lend":                          {town(t, "ana", 1), town(t, "bo", 1)},
 		"only one label":                                            {berries("ana", "good", "good"), berries("bo", "bad", "bad")},

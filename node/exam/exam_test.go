@@ -189,7 +189,7 @@ func TestReasons(t *testing.T) {
 		// Rows of the training prove nothing.
 		"whoever knows rows like yours counts more, and no model is much better than the others on your 30 labelled rows": {always("honest", 0.6), byHeart},
 		// Who is sure and mostly right earns most trust. But people see that another one is right more often.
-		"each vote counts by how much it helped the joint answer on your 30 labelled rows": {always("shy", 0.55), bold},
+		"a member counts more if its votes helped the team on your 30 labelled rows": {always("shy", 0.55), bold},
 	} {
 		if got, _ := new(Examiner).take(t, append(allYes[:29:29], "YES"), models...); got.Reason != want {
 			t.Errorf("got %q, want %q", got.Reason, want)

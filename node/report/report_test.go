@@ -24,7 +24,7 @@ func TestAReportHasNoRowAndNamesStayText(t *testing.T) {
 	}
 	for text, wanted := range map[string]bool{
 		"<script": false, "age 104": false, "/home/ana": false, "&lt;script&gt;": true, `<rect width="90.0%"`: true,
-		"5 of 10 such rows were found, with 5 false alarms": true, "Wilson interval": true,
+		"found 5 of the 10 measured rows that have it, with 5 false alarms": true, "Wilson interval": true,
 	} {
 		if strings.Contains(string(page), text) != wanted {
 			t.Errorf("it has %q: %v", text, !wanted)
@@ -40,8 +40,8 @@ func TestAReportTellsNoSmallNumberOfRows(t *testing.T) {
 	}{
 		{20, 400, 400, [][]int{{399, 0}, {1, 0}}, "ill is rare: fewer than 20 rows have it"},
 		{0, 400, 400, [][]int{{399, 0}, {1, 0}}, "ill is rare: fewer than 5 rows have it"},
-		{20, 400, 400, [][]int{{368, 1}, {28, 3}}, "fewer than 20 of 31 such rows were found, with fewer than 20 false alarms"},
-		{20, 400, 400, [][]int{{369, 0}, {31, 0}}, "0 of 31 such rows were found, with 0 false alarms"},
+		{20, 400, 400, [][]int{{368, 1}, {28, 3}}, "found fewer than 20 of the 31 measured rows that have it, with fewer than 20 false alarms"},
+		{20, 400, 400, [][]int{{369, 0}, {31, 0}}, "found 0 of the 31 measured rows that have it, with 0 false alarms"},
 		{20, 400, 3, nil, "bo: answered fewer than 20 rows"},
 		{20, 12, 3, nil, "Measured on fewer than 20 rows"},
 	} {

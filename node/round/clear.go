@@ -23,7 +23,7 @@ func (r *Round) doubt(row int, t tally) string {
 	case blind != "":
 		return blind
 	case r.expert != "":
-		return "who knows such rows is missing"
+		return "the member that knows such rows is missing"
 	case len(r.Labels) == 0:
 		return r.doubtAboutNumber(row, t)
 	case t.Label != t.anyone.Label:
@@ -33,7 +33,7 @@ func (r *Round) doubt(row int, t tally) string {
 	}
 	against := r.against(row, t, func(b vote.Ballot) bool { return b.Label != t.Label })
 	if sure := percent(t.sure()); sure < api.SureFrom {
-		return strings.TrimSuffix(fmt.Sprintf("it is only %.0f %% sure, and %s", 100*sure, against), ", and ")
+		return strings.TrimSuffix(fmt.Sprintf("it is only %.0f%% sure, and %s", 100*sure, against), ", and ")
 	}
 	return against
 }

@@ -65,13 +65,13 @@ func answer(t *testing.T, v *team.View, x float64, o round.Options) *api.Consens
 
 func TestSentences(t *testing.T) {
 	for want, v := range map[string]*team.View{
-		"2 of 3 say yes, c says no":                                                         teamOf(0, 0.9, 0.9, 0.1),
-		"2 of 3 say yes; c was not needed":                                                  teamOf(0, 1, 1, -1),
-		"2 of 3 say yes; c was too slow":                                                    teamOf(0, 0.6, 0.6, -1),
-		"2 of 3 say yes; a was too slow":                                                    teamOf(0.9, -1, 1, 1),
-		"1 of 3 says yes; b was not needed, c was not needed":                               teamOf(0.9, 1, -1, -1),
-		"1 of 3 says yes; b and c say no, but your own vote counts more on rows like yours": teamOf(0.9, 0.9, 0.1, 0.1),
-		"1 of 3 says yes; b and c say no, but by how sure each vote is, yes is ahead":       teamOf(0, 0.7, 0.42, 0.42),
+		"2 of 3 say yes, c says no":                                                                        teamOf(0, 0.9, 0.9, 0.1),
+		"2 of 3 say yes; c was not needed":                                                                 teamOf(0, 1, 1, -1),
+		"2 of 3 say yes; c was too slow":                                                                   teamOf(0, 0.6, 0.6, -1),
+		"2 of 3 say yes; a was too slow":                                                                   teamOf(0.9, -1, 1, 1),
+		"1 of 3 says yes; b was not needed, c was not needed":                                              teamOf(0.9, 1, -1, -1),
+		"1 of 3 says yes; b and c say no, but your own vote counts more on rows like yours":                teamOf(0.9, 0.9, 0.1, 0.1),
+		"1 of 3 says yes; b and c say no, but yes has the highest probability when all votes are added up": teamOf(0, 0.7, 0.42, 0.42),
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			if got := answer(t, v, 10, round.Options{}).Summary; got != want {
@@ -153,9 +153,9 @@ func TestWhatIsClear(t *testing.T) {
 		want string
 	}{
 		{teamOf(0, 0.9, 0.85, 0.8), 10, ""},
-		{teamOf(0, 0.53, 0.53, 0.53), 10, "it is only 53 % sure"},
+		{teamOf(0, 0.53, 0.53, 0.53), 10, "it is only 53% sure"},
 		{teamOf(0, 0.45, 1, 1, 1), 10, "a says no"},
-		{teamOf(0, 0.2, 0.8, 0.8), 10, "it is only 60 % sure, and a says no"},
+		{teamOf(0, 0.2, 0.8, 0.8), 10, "it is only 60% sure, and a says no"},
 		{teamOf(0, 0.45, 1, 1), 90, ""}, // there, a does not matter
 		{teamOf(0.95, 1, 0, 0), 10, "for anyone's row, the team says no"},
 		{teamOf(0, 1, -1, -1), 10, "too few members voted"},

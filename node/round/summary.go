@@ -120,7 +120,7 @@ func (r *Round) whyItWins(c *api.Consensus, others string) string {
 	if c.Agreement > 0.5 {
 		return others + ", but the votes for " + c.Label + " count more"
 	}
-	return others + ", but by how sure each vote is, " + c.Label + " is ahead"
+	return others + ", but " + c.Label + " has the highest probability when all votes are added up"
 }
 
 // withAnd lists a few names: ana, bo and cy.
@@ -198,7 +198,7 @@ func silences(silent []api.Vote) string {
 	return text
 }
 
-// byCopies says whose copies voted, and from when: " (ana and bo by the copies that they lent on Tuesday)".
+// byCopies says whose copies voted, and from when: " (bo voted through a copy of its model, lent on Tuesday)".
 func (r *Round) byCopies() string {
 	var names []string
 	oldest := time.Now()
@@ -214,9 +214,9 @@ func (r *Round) byCopies() string {
 	case 0:
 		return ""
 	case 1:
-		return fmt.Sprintf(" (%s by the copy that it lent %s)", names[0], day(oldest))
+		return fmt.Sprintf(" (%s voted through a copy of its model, lent %s)", names[0], day(oldest))
 	default:
-		return fmt.Sprintf(" (%s by the copies that they lent %s)", withAnd(names), day(oldest))
+		return fmt.Sprintf(" (%s voted through copies of their models, lent %s)", withAnd(names), day(oldest))
 	}
 }
 

@@ -26,7 +26,7 @@ var (
 	Nothing     = Kind{"nothing_measured", "Nothing was measured."}
 	OneAnswer   = Kind{"one_answer", "All these rows have the same answer, so they prove little."}
 	Best        = Kind{"best_member", "{{.member}} is the best member."}
-	NoBest      = Kind{"no_best_member", "These rows cannot tell who is best."}
+	NoBest      = Kind{"no_best_member", "These rows cannot tell which member is best."}
 	TeamIsBest  = Kind{"team_is_best", "Together you are better than each alone."}
 	AloneIsBest = Kind{"alone_is_best", "{{.member}} alone is better than all together."}
 	ChooseFor   = Kind{"choose_for", "For rows like these, add --for {{.for}}: then the team is {{if .number}}off by {{off .score}}{{else}}right in {{percent .score}} of the rows{{end}}."}
@@ -35,7 +35,7 @@ var (
 
 // Notes on a scoreboard.
 var (
-	RareLabel = Kind{"rare_label", `{{.label}} is rare: {{few .found .least}} of {{.rows}} such rows were found, with ` +
+	RareLabel = Kind{"rare_label", `{{.label}} is rare: the joint answer found {{few .found .least}} of the {{.rows}} measured rows that have it, with ` +
 		`{{few .false_alarms .least}} false alarm{{if or (ne .false_alarms 1) (gt .least 1)}}s{{end}}`}
 	TooRare       = Kind{"too_rare", "{{.label}} is rare: fewer than {{.least}} rows have it, so they get no figures"}
 	Twins         = Kind{"twins", "to {{.member}}, most rows look the same as others. So it may look a little too good"}
@@ -49,11 +49,11 @@ var (
 // Notes on one member. They follow its name.
 var (
 	Offline     = Kind{"offline", "offline"}
-	Fitting     = Kind{"fitting", "still fitting the folds"}
+	Fitting     = Kind{"fitting", "not measured yet: it is still testing its model on its own rows"}
 	NotAsked    = Kind{"not_asked", "not measured: has other rows than you, and has lent no copy"}
 	NoAnswer    = Kind{"no_answer", "no answer to any row"}
 	Untestable  = Kind{"untestable", "cannot be tested on rows that it has learnt from"}
-	ByCopy      = Kind{"by_copy", "voted by its copy, which cannot tell whether it has learnt from these rows"}
+	ByCopy      = Kind{"by_copy", "a copy of its model voted. If that has learnt from these rows, it looks too good here"}
 	OtherRows   = Kind{"other_rows", "has another table. If that has some of your rows in another form, it looks too good here"}
 	FewInCommon = Kind{"few_in_common", "no rank: of this large table, only a few rows were held out both there and here. " + newRows}
 	Reported    = Kind{"reported", "held-out votes as reported by its owner. They earn no extra weight until new rows confirm them"}
@@ -80,7 +80,7 @@ var (
 	NoTeammate  = Kind{"no_teammate", notMeasured + "no teammate votes just now."}
 	OneLabel    = Kind{"one_label", "Your rows have only one label, so they cannot show what the team is worth."}
 	Figures     = Kind{"figures", "On your own rows: {{if .number}}off by {{off .alone}} alone, by {{off .team}}{{else}}{{percent .alone}} right alone, {{percent .team}}{{end}} " +
-		"{{if .anyone}}if your vote counts like the others{{else}}together{{end}}."}
+		"together{{if .anyone}}, if your own vote gets no extra weight{{end}}."}
 	Better     = Kind{"better", "The team does better on your rows than your model alone."}
 	Worse      = Kind{"worse", "The team does worse on your rows than your model alone{{with .way}}: its numbers for {{$.target}} are {{.}} than yours{{end}}."}
 	CannotTell = Kind{"cannot_tell", "Caucus cannot tell yet whether the team does better on your rows than your model alone." +
@@ -97,13 +97,13 @@ var (
 	Untaught    = Kind{"untaught", similar + "{{with .labelled}}: the models were trained on your {{.}} labelled rows, or cannot answer them{{end}}"}
 	NobodyRight = Kind{"nobody_right", "No model is right on any labelled row: are these the right answers?"}
 	EqualTrust  = Kind{"equal_trust", similar + ", and no model is much better than the others on " + taught}
-	ByHelp      = Kind{"by_help", "each vote counts by how much it helped the joint answer on " + taught}
+	ByHelp      = Kind{"by_help", "a member counts more if its votes helped the team on " + taught}
 	MostTrusted = Kind{"most_trusted", "{{.member}} did best on " + taught}
 )
 
 const (
 	similar = "whoever knows rows like yours counts more"
-	taught  = "{{if .shared}}the rows that you share{{else if eq .rows 1}}your labelled row{{else}}your {{.rows}} labelled rows{{end}}"
+	taught  = "{{if .shared}}the rows whose answers this node knows{{else if eq .rows 1}}your labelled row{{else}}your {{.rows}} labelled rows{{end}}"
 )
 
 // With returns a finding of this kind. It takes the name of each value, followed by that value.
@@ -132,7 +132,7 @@ var formats = template.FuncMap{
 func count(n int) string { return ml.Thousands(strconv.Itoa(n)) }
 
 // Percent writes an accuracy as sentences have it.
-func Percent(share float64) string { return strconv.FormatFloat(100*share, 'f', 0, 64) + " %" }
+func Percent(share float64) string { return strconv.FormatFloat(100*share, 'f', 0, 64) + "%" }
 
 // Off writes an error as sentences have it.
 func Off(x float64) string { return ml.Thousands(ml.Round(x, x/10)) }

@@ -41,10 +41,10 @@ func TestVerdict(t *testing.T) {
 		rows map[string]int
 		want string
 	}{
-		{"each knows something else", map[string]int{"rrw": 20, "rwr": 20, "wrr": 20}, "These rows cannot tell who is best. Together you are better than each alone."},
-		{"a few rows", map[string]int{"rrw": 2, "rwr": 2, "wrr": 2}, "These rows cannot tell who is best."},
+		{"each knows something else", map[string]int{"rrw": 20, "rwr": 20, "wrr": 20}, "These rows cannot tell which member is best. Together you are better than each alone."},
+		{"a few rows", map[string]int{"rrw": 2, "rwr": 2, "wrr": 2}, "These rows cannot tell which member is best."},
 		{"red wine, majority", map[string]int{"rrr": 972, "wrw": 100, "rwr": 53, "www": 474}, "ben is the best member. ben alone is better than all together."},
-		{"red wine, learnt weights", map[string]int{"rrr": 1067, "wrw": 5, "rwr": 6, "www": 521}, "These rows cannot tell who is best."},
+		{"red wine, learnt weights", map[string]int{"rrr": 1067, "wrw": 5, "rwr": 6, "www": 521}, "These rows cannot tell which member is best."},
 		{"cy was lucky on a few rows", map[string]int{"rrr": 5, "rr-": 90, "rw-": 20, "ww-": 30}, "ana is the best member."},
 		{"ana has no votes", map[string]int{"-rr": 50, "-wr": 20}, "cy is the best member."},
 		{"the others are silent", map[string]int{"-w-": 100}, "All these rows have the same answer, so they prove little."},
@@ -113,7 +113,7 @@ func TestRareLabel(t *testing.T) {
 		m.Add(map[bool]string{true: "yes", false: "no"}[i < 4], votes)
 	}
 	e := m.Evaluation()
-	if got := fmt.Sprint(e.Joint.Accuracy, e.Always.Name, e.Always.Accuracy, e.Notes); got != "0.97always no0.96 [yes is rare: 1 of 4 such rows were found, with 0 false alarms]" {
+	if got := fmt.Sprint(e.Joint.Accuracy, e.Always.Name, e.Always.Accuracy, e.Notes); got != "0.97always no0.96 [yes is rare: the joint answer found 1 of the 4 measured rows that have it, with 0 false alarms]" {
 		t.Errorf("got %s", got)
 	}
 }
@@ -178,7 +178,7 @@ func TestNumbers(t *testing.T) {
 func TestTheBetterChoiceIsAdvised(t *testing.T) {
 	own := func(votes []vote.Ballot) vote.Result { return majority.Joint(votes[:1]) }
 	for letters, want := range map[string]string{
-		"wrr": "These rows cannot tell who is best. ben alone is better than all together. For rows like these, add --for anyone: then the team is right in 100 % of the rows.",
+		"wrr": "These rows cannot tell which member is best. ben alone is better than all together. For rows like these, add --for anyone: then the team is right in 100% of the rows.",
 		"rww": "ana is the best member.",
 	} {
 		m := measure.New(members, []string{"yes", "no"}, measure.Ways{Joint: own, Mine: own, Anyone: majority.Joint})
