@@ -90,7 +90,8 @@ func (c Column) AsSeen() Column {
 // answer returns a right answer in the way of the numbers that were learnt.
 func (card *NumberCard) answer(text string) string {
 	c := Column{Min: card.Min, Max: card.Max, Form: card.Form}
-	if _, plain := ReadNumber(text); plain && !card.Form.Fractions && !card.Form.Comma && !isPercent(text) {
+	hasDecimalComma := card.Form.Comma && strings.Contains(text, ",")
+	if _, plain := ReadNumber(text); plain && !card.Form.Fractions && !hasDecimalComma && !isPercent(text) {
 		return text
 	}
 	if x, ok := c.Read(Parse(text)); ok {

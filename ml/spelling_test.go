@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/table"
 )
 
 func TestMatchLabel(t *testing.T) {
@@ -36,6 +37,15 @@ func TestMatchLabel(t *testing.T) {
 	} {
 		if got := ml.MatchLabel(strings.Fields(test.labels), test.label); got != test.want {
 			t.Errorf("%q among %s is at %d, want %d", test.label, test.labels, got, test.want)
+		}
+	}
+}
+
+func TestAnAnswerIsReadWithTheDecimalCommasOfTheTable(t *testing.T) {
+	card := ml.Card{Number: &ml.NumberCard{Min: 1.5, Max: 2.1, Form: table.Form{Comma: true}}}
+	for _, answer := range []string{"1,882", "1.882"} { // the second is how a node has stored the first
+		if got := card.Label(answer); got != "1.882" {
+			t.Errorf("%s is %s", answer, got)
 		}
 	}
 }
