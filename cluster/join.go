@@ -98,8 +98,13 @@ func (c *Cluster) compareRolls(ctx context.Context, id identity.ID, before []ide
 	for _, removed := range gone {
 		c.remove(removed)
 	}
-	for _, k := range c.known {
-		k.Problem, k.next = nil, time.Time{} // they have refused the old token
+	c.forgetRefusals()
+}
+
+// forgetRefusals is for a new token: members may have refused the old one, so all are called again.
+func (s *state) forgetRefusals() {
+	for _, k := range s.known {
+		k.Problem, k.next = nil, time.Time{}
 	}
 }
 

@@ -1,10 +1,15 @@
 package cluster_test
 
 import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 
 	"caucus/cluster"
+	"caucus/cluster/session"
 )
 
 // Cy is away while ben is removed, and dan still is when cy gets the new link.
@@ -34,6 +39,29 @@ func TestNewLink(t *testing.T) {
 			t.Errorf("with the link of %s, cy knows ben: %t, dan: %t", from, knowsBen, knowsDan)
 		}
 	}
+}
+
+// Ben is away while cy is removed. Then ana and ben refuse each other, and both know who is behind.
+func TestWhoHasTheOldLink(t *testing.T) {
+	t.Parallel()
+	root := t.TempDir()
+	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy")
+	ben.join(ana)
+	cy.join(ana)
+	ana.sees("ben cy")
+	address := ben.address()
+	ben.stop(ben.Close)
+	if _, _, err := ana.Remove(t.Context(), "cy"); err != nil {
+		t.Fatal(err)
+	}
+	ben = startAt(t, address, root, "ben")
+	waitFor(t, "ben knows that ana has a newer token", func() bool {
+		return slices.ContainsFunc(ben.Away(), func(m cluster.Member) bool { return m.Name == "ana" && errors.Is(m.Problem, session.ErrNewer) })
+	})
+	waitFor(t, "ana knows that ben has an older one", func() bool {
+		problem := ana.Away()[0].Problem
+		return !errors.Is(problem, session.ErrToken) && strings.Contains(fmt.Sprint(problem), "an old link")
+	})
 }
 
 // Who looks only when OnChange says so misses nothing.

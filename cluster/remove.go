@@ -119,6 +119,7 @@ func (c *Cluster) changeToken(token identity.Token, number uint64, removed ident
 	c.mu.Lock()
 	defer c.unlockChanged()
 	c.remove(removed)
+	c.forgetRefusals()
 	return err
 }
 

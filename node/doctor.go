@@ -29,7 +29,9 @@ func (n *Node) doctor() []api.Finding {
 	in, standing := n.standing(here, missing)
 	found := []api.Finding{n.checkAddress(ctx, here), {Question: amIIn, OK: in, What: standing}}
 	if len(here) == 0 {
-		found[1].Do = "Teammates join with: caucus serve " + n.Members(ctx).Invitation
+		if in { // else its link leads to a team of its own
+			found[1].Do = "Teammates join with: caucus serve " + n.Members(ctx).Invitation
+		}
 		if help := n.searchHelp(here, missing); help != "" {
 			found[1].Do = help
 		}

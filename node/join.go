@@ -176,12 +176,13 @@ func (n *Node) joinProblem(here []string) error {
 	n.mu.Lock()
 	problem := n.problem
 	n.mu.Unlock()
-	if problem != nil || len(here) > 0 {
+	if problem != nil {
 		return problem
 	}
-	for _, m := range n.cluster.Away() {
-		if errors.Is(m.Problem, session.ErrToken) {
-			return advice{"your team has a new link, perhaps because somebody was removed. " + askForLink, m.Problem}
+	for _, m := range n.cluster.Away() { // those who are here may have missed the new token, too
+		if errors.Is(m.Problem, session.ErrNewer) || errors.Is(m.Problem, session.ErrToken) && len(here) == 0 {
+			const text = `your team has a new link, perhaps because somebody was removed. Ask %s for it: "caucus invite" prints it there.`
+			return advice{fmt.Sprintf(text, m.Name), m.Problem}
 		}
 	}
 	return nil

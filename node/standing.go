@@ -33,6 +33,9 @@ func (n *Node) Members(context.Context) api.Members {
 	if problem := n.public.problem(); problem != nil {
 		reply.TunnelProblem = problem.Error()
 	}
+	if problem := n.JoinProblem(); problem != nil {
+		reply.JoinProblem = problem.Error()
+	}
 	if n.switches.Here {
 		reply.InvitationNote = "Your questions stay here, so teammates can answer them only if they add --lend. " +
 			"That gives each member a copy of their model, which can have exact ranges and rare words of their table."

@@ -23,6 +23,7 @@ import (
 	"fmt"
 	"io"
 	"math/big"
+	"strconv"
 	"time"
 )
 
@@ -75,9 +76,9 @@ func (k *Key) ForTunnel() ed25519.PrivateKey {
 // id, because TLS checks that, and somebody who knows the token has signed it. Dates
 // mean nothing here, so wrong clocks do no harm. serial tells apart two running nodes that have
 // the same key; it is not 0. The name of the node and the version of its program are in it, so that
-// nobody else can change them.
-func (k *Key) Certificate(token Token, name, program string, serial uint32) (tls.Certificate, error) {
-	subject := pkix.Name{CommonName: name, Organization: []string{program}}
+// nobody else can change them. So is the number of its token, since 0.6.0.
+func (k *Key) Certificate(token Token, number uint64, name, program string, serial uint32) (tls.Certificate, error) {
+	subject := pkix.Name{CommonName: name, Organization: []string{program}, SerialNumber: strconv.FormatUint(number, 10)}
 	template := &x509.Certificate{SerialNumber: big.NewInt(int64(serial)), Subject: subject}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, k.private.Public(), token.signer())
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: k.private}, err

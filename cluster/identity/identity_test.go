@@ -92,7 +92,7 @@ func TestFolder(t *testing.T) {
 
 func TestCertificate(t *testing.T) {
 	key, token := identity.Generate(), identity.NewToken()
-	certificate, err := key.Certificate(token, "ana", "0.2.0", 42)
+	certificate, err := key.Certificate(token, 0, "ana", "0.2.0", 42)
 	if err != nil {
 		t.Fatal(err)
 	}

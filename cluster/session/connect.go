@@ -97,8 +97,8 @@ func (m *Manager) Call(ctx context.Context, peer identity.ID) error {
 		if err == nil && met != peer {
 			err = fmt.Errorf("another node answers at %s", url)
 		}
-		if err == nil {
-			return nil
+		if err == nil || errors.Is(err, ErrToken) { // it has answered, so its other URLs are no better
+			return err
 		}
 	}
 	return err

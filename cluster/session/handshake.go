@@ -3,11 +3,13 @@ package session
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"strconv"
 	"time"
 
 	"github.com/libp2p/go-yamux/v5"
@@ -20,6 +22,7 @@ import (
 // Why there is no session.
 var (
 	ErrToken   = identity.ErrToken
+	ErrNewer   = fmt.Errorf("%w: it has got a new one", ErrToken)
 	ErrSelf    = errors.New("this is the address of the node itself")
 	ErrSameKey = errors.New("another running node has the same key: it uses a copy of this node's state folder. Start one of the two with another name")
 )
@@ -98,19 +101,35 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 // certificate returns this node's certificate for a token. It keeps the last one, since making it is a fifth of
 // a handshake.
 func (m *Manager) certificate(token identity.Token) (tls.Certificate, error) {
-	if last := m.signed.Load(); last != nil && last.token == token {
+	_, number := m.config.Folder.Token()
+	if last := m.signed.Load(); last != nil && last.token == token && last.number == number {
 		return last.certificate, nil
 	}
-	certificate, err := m.config.Folder.Key().Certificate(token, m.config.Folder.Name(), caucus.Version, m.process)
+	certificate, err := m.config.Folder.Key().Certificate(token, number, m.config.Folder.Name(), caucus.Version, m.process)
 	if err == nil {
-		m.signed.Store(&signed{token, certificate})
+		m.signed.Store(&signed{token, number, certificate})
 	}
 	return certificate, err
 }
 
 type signed struct {
 	token       identity.Token
+	number      uint64
 	certificate tls.Certificate
+}
+
+// otherToken says who has missed a removal, if a known member shows a certificate with another token. It is ErrToken
+// if nobody can tell: the member may be in another team now, or have a release before 0.6.0.
+func (m *Manager) otherToken(c *x509.Certificate) error {
+	_, own := m.config.Folder.Token()
+	theirs, err := strconv.ParseUint(c.Subject.SerialNumber, 10, 64)
+	switch {
+	case err != nil || theirs == own:
+		return ErrToken
+	case theirs > own:
+		return ErrNewer
+	}
+	return errors.New(`it has an old link, or is in another team now. "caucus invite" prints the new link`)
 }
 
 // secure encrypts the connection and learns who is at the other end.
@@ -131,6 +150,8 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 			switch {
 			case err != nil && s.peer != "" && s.peer != peer:
 				return errors.New("a node of another team has this address now")
+			case err != nil && s.peer != "":
+				return m.otherToken(state.PeerCertificates[0])
 			case err != nil:
 				return err
 			case peer == m.self && process == m.process:

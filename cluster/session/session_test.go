@@ -28,7 +28,7 @@ func TestNothingInCommon(t *testing.T) {
 		here, there := net.Pipe()
 		m := session.New(session.Config{Folder: folder, Dial: func(context.Context, string) (net.Conn, error) { return here, nil }})
 		defer m.Close()
-		certificate, err := identity.Generate().Certificate(token, "ana", program, 1)
+		certificate, err := identity.Generate().Certificate(token, 0, "ana", program, 1)
 		if err != nil {
 			t.Fatal(err)
 		}

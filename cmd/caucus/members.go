@@ -62,6 +62,9 @@ func showMembers(team api.Members) {
 	}
 	printTable(os.Stdout, rows)
 	showNotes(append(memberNotes(team), findingNotes(team.Differences)...))
+	if team.JoinProblem != "" {
+		say("NOT joined: %s", team.JoinProblem)
+	}
 }
 
 // memberNotes says what people should know about the members, beside where their files differ.

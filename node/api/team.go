@@ -23,6 +23,7 @@ type Members struct {
 
 	NewTable      string `json:"new_table,omitempty"`      // since 0.6.0: says that a handed-out table waits for the next start
 	TunnelProblem string `json:"tunnel_problem,omitempty"` // since 0.6.0: why the tunnel of this node is not open
+	JoinProblem   string `json:"join_problem,omitempty"`   // since 0.6.0: why this node is not in its team
 
 	Differences []Difference `json:"differences,omitempty"` // between their files, as in Comparison
 }
