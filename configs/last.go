@@ -41,7 +41,7 @@ type Last struct {
 	typed   Settings
 	file    Settings // what its settings file has now
 	ended   []string // as in found
-	kind    string // of its model, if nobody named one
+	kind    string   // of its model, if nobody named one
 	started time.Time
 	notes   []string // on what cannot be read
 }

@@ -10,6 +10,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/reach"
 	"caucus/node/api"
+	"caucus/node/shell"
 )
 
 // Members returns the team, this node first.
@@ -52,7 +53,7 @@ func (n *Node) invitation(members []api.Member) string {
 	} else if card.IsPictures() {
 		settings = "--data YOUR-PICTURES/"
 	} else if card.Target != "" && !card.IsIris() {
-		settings = "--data YOUR.csv" + api.LabelFlag(card.Target)
+		settings = "--data YOUR.csv" + shell.Flag("label", card.Target)
 	}
 	if n.switches.MembersOnly { // else strangers ask there
 		settings += " --members-only"

@@ -15,6 +15,7 @@ import (
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/rows"
+	"caucus/node/shell"
 )
 
 // A screen shows what changes while a node runs. Its last line always says whether the node is in
@@ -213,7 +214,7 @@ func (s *screen) newNotes(ctx context.Context) (news []string) {
 		team.Members, team.Differences = team.Members[:1], nil
 	} else if target := s.OthersPredict(ctx); target != "" && s.noData {
 		notes = append(notes, fmt.Sprintf("Your model does not vote here. It knows only Iris flowers, and your team predicts %s.\n"+
-			"To vote, press Ctrl-C and run this with your own file:\n  %s", target, s.again("data", "YOUR.csv")+api.LabelFlag(target)))
+			"To vote, press Ctrl-C and run this with your own file:\n  %s", target, s.again("data", "YOUR.csv")+shell.Flag("label", target)))
 		if i := slices.IndexFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask && m.URL != "" }); i > 0 {
 			notes = append(notes, "Without a file, you can ask your team there: "+team.Members[i].URL)
 		}

@@ -9,6 +9,7 @@ import (
 	"text/tabwriter"
 
 	"caucus/cmd/caucus/terminal"
+	"caucus/node/shell"
 )
 
 // Short names for what nearly every command uses.
@@ -21,7 +22,7 @@ var (
 	showNotes   = terminal.Notes
 	progressBar = terminal.Progress
 	countRows   = terminal.Rows
-	quote       = terminal.Quote
+	quote       = shell.Quote
 	programName = terminal.Program
 )
 

@@ -2,12 +2,12 @@ package rows
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"caucus/ml"
 	"caucus/ml/fit"
+	"caucus/node/shell"
 )
 
 // lacks returns the columns of a member for which there are no values, also not as dummies or their source.
@@ -80,18 +80,5 @@ func missingColumns(own ml.Card, ownNames, file Names) string {
 	if len(names) == len(own.Columns) { // there is nothing to learn again
 		return note
 	}
-	return note + ". To learn without them, stop the node and add this to its command: --drop " + forShell("+"+strings.Join(names, ","))
-}
-
-var plainWord = regexp.MustCompile(`^[\pL\d_.,+-]+$`)
-
-// forShell writes a text so that people can paste it into a terminal.
-func forShell(s string) string {
-	switch {
-	case plainWord.MatchString(s):
-		return s
-	case strings.ContainsAny(s, "\"$`\\!"):
-		return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-	}
-	return `"` + s + `"`
+	return note + ". To learn without them, stop the node and add this to its command: --drop " + shell.Quote("+"+strings.Join(names, ","))
 }

@@ -16,6 +16,7 @@ import (
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml"
+	"caucus/node/shell"
 )
 
 // RunsError means that nothing starts, because the node that is meant runs.
@@ -188,7 +189,7 @@ func AsTyped(s configs.Settings) (text string) {
 		case value == "true" || value == "false" || value == "": // it takes no word of its own, and PowerShell drops ""
 			text += " --" + name + "=" + value
 		default:
-			text += " --" + name + " " + terminal.Quote(value)
+			text += " --" + name + " " + shell.Quote(value)
 		}
 	}
 	return text

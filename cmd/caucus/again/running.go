@@ -10,6 +10,7 @@ import (
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/node/api"
+	"caucus/node/shell"
 )
 
 // showRunning shows the page of a node that runs, and how to start another one. It returns the link of that page.
@@ -62,5 +63,5 @@ func (p *Place) stopFirst(l *configs.Last, typed configs.Settings) string {
 
 // Restart is the command that starts the node with this name and no other, with new settings.
 func Restart(node string, s configs.Settings) string {
-	return terminal.Program() + " serve --node " + terminal.Quote(node) + AsTyped(s)
+	return terminal.Program() + " serve --node " + shell.Quote(node) + AsTyped(s)
 }

@@ -1,0 +1,74 @@
+// Package shell writes words so that people can paste them into a terminal.
+package shell
+
+import (
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+)
+
+// expanded has the characters that some shell acts on, even between double quotes.
+const expanded = "$!\"\\`"
+
+// A shell is what the person types into.
+type shell int
+
+const (
+	unixShell shell = iota
+	gitBash
+	cmdExe
+	powerShell
+)
+
+func findShell() shell {
+	switch {
+	case runtime.GOOS != "windows":
+		return unixShell
+	case os.Getenv("MSYSTEM") != "":
+		return gitBash
+	case os.Getenv("PROMPT") != "":
+		return cmdExe
+	}
+	return powerShell
+}
+
+// Quote puts a word in quotes if the shell needs them. The word may come from anybody's table.
+func Quote(word string) string { return findShell().quote(word) }
+
+func (s shell) quote(word string) string {
+	special := " ()&;<>|$*?!'\"#`%^~{}[]\n\t"
+	if s == unixShell || s == gitBash {
+		special += `\`
+	}
+	switch {
+	case !strings.ContainsAny(word, special):
+		return word
+	case s == cmdExe || !strings.ContainsAny(word, expanded):
+		return `"` + strings.ReplaceAll(word, `"`, "") + `"`
+	case s == powerShell: // it runs $(...) between double quotes
+		return "'" + powerShellQuotes.Replace(word) + "'"
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
+
+var powerShellQuotes = strings.NewReplacer("'", "''", "‘", "‘‘", "’", "’’", "‚", "‚‚", "‛", "‛‛")
+
+// Call writes the path of a program as the start of a command.
+func Call(path string) string { return findShell().call(path) }
+
+func (s shell) call(path string) string {
+	if s == powerShell && s.quote(path) != path { // else it is only a text
+		return "& " + s.quote(path)
+	}
+	return s.quote(path)
+}
+
+// Flag returns a flag for a line that goes to another person, whose shell is not known: --label "Survived", with a
+// space before it. It is empty without a value, and for a value in which a shell would run something.
+func Flag(name, value string) string {
+	if value == "" || strings.ContainsAny(value, expanded) {
+		return ""
+	}
+	return fmt.Sprintf(" --%s %q", name, value)
+}
