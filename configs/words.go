@@ -49,8 +49,8 @@ func TakeWords(fs *pflag.FlagSet, words []string, joins bool) error {
 			_ = fs.Set(name, word) // any text will do
 		}
 	}
-	if len(rest) == 0 {
-		return nil
+	if err := checkOneModel(fs); err != nil || len(rest) == 0 {
+		return err
 	}
 	return takeLink(fs, rest, joins)
 }
@@ -72,7 +72,7 @@ func takeLink(fs *pflag.FlagSet, words []string, joins bool) error {
 }
 
 func oneTooMany(word string) error {
-	return fmt.Errorf(`%s is one word too many. A file name with a blank needs quotes: "my data.csv". The column to predict needs --label`, word)
+	return fmt.Errorf(`%s is one word too many. A name with a blank needs quotes, such as "my data.csv" or --name "Ana Lee". The column to predict needs --label`, word)
 }
 
 // settingFor returns the setting that a word is a value of, or nothing. In a message, only endings count.
@@ -148,6 +148,37 @@ func (c columnNames) Set(text string) error {
 		return nil
 	}
 	return c.Value.Set(`"` + strings.NewReplacer(`"`, `""`, `,`, `","`).Replace(text) + `"`)
+}
+
+// onlyOnce makes flags refuse a second value, where people would think that both count.
+func onlyOnce(fs *pflag.FlagSet, advice string, names ...string) {
+	for _, name := range names {
+		fs.Lookup(name).Value = single{fs.Lookup(name).Value, advice}
+	}
+}
+
+type single struct {
+	pflag.Value
+	advice string
+}
+
+func (s single) Set(text string) error {
+	if first := s.String(); first != "" && text != "" && text != first {
+		return fmt.Errorf("it takes one value, and has %q already. %s", first, s.advice)
+	}
+	return s.Value.Set(text)
+}
+
+const oneModel = "A node has one model. Start one node for each, with its own --name, and let them join the first"
+
+// checkOneModel refuses a command line that names two models.
+func checkOneModel(fs *pflag.FlagSet) error {
+	given := Given(fs)
+	named := slices.DeleteFunc([]string{"model-file", "upstream", "llm"}, func(name string) bool { return given[name] == "" })
+	if len(named) > 1 {
+		return fmt.Errorf("--%s and --%s each name a model. %s", named[0], named[1], oneModel)
+	}
+	return nil
 }
 
 // orNothing also takes the empty text, which ends a setting of last time.
