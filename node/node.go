@@ -47,7 +47,8 @@ type Node struct {
 	port    *Port
 	log     *slog.Logger
 
-	switches privacy.Switches
+	switches    privacy.Switches
+	protections string // for the invitation
 
 	started time.Time
 	joined  chan error // gets one value: what came of the first try to join
@@ -77,7 +78,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		n.onClose(n.folder.Close)
 	}
 	card := c.Model.Card()
-	c.Folder, n.switches = n.folder, c.Switches
+	c.Folder, n.switches, n.protections = n.folder, c.Switches, c.protections()
 	n.folder.Rename(c.ShownName())
 	if c.Token != nil {
 		// After a removal the cluster has a token with a higher number.

@@ -9,6 +9,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/reach"
+	"caucus/ml/groups"
 	"caucus/node/api"
 	"caucus/node/shell"
 )
@@ -55,10 +56,27 @@ func (n *Node) invitation(members []api.Member) string {
 	} else if card.Target != "" && !card.IsIris() {
 		settings = "--data YOUR.csv" + shell.Flag("label", card.Target)
 	}
+	if strings.HasPrefix(settings, "--data") {
+		settings += n.protections
+	}
 	if n.switches.MembersOnly { // else strangers ask there
 		settings += " --members-only"
 	}
 	return strings.TrimSpace(fmt.Sprintf("%s --join %q", settings, n.JoinLink()))
+}
+
+// protections returns the flags with which a teammate's table is as well protected as that of this node.
+func (c Config) protections() (flags string) {
+	if len(c.Drop) > 0 { // with +, the teammate's own dropped columns stay out, too
+		flags = " --drop " + shell.Quote("+"+strings.Join(c.Drop, ","))
+	}
+	if c.Least > groups.LeastRows || c.Least == 0 {
+		flags += fmt.Sprint(" --groups ", c.Least)
+	}
+	if c.Here {
+		flags += " --here"
+	}
+	return flags
 }
 
 // HandsOut reports whether this node hands out a table. Each day, that may be to newcomers.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -154,6 +155,9 @@ func (h *host) prepare(ctx context.Context, c change) (*plan, error) {
 	}
 	_, otherTask := wish.ChangesTask(last)
 	next, notes := last.Repeat(flags, typed, otherTask)
+	if drop := pastedDrop.FindStringSubmatch(*cmp.Or(c.to.Join, new(""))); drop != nil && typed["drop"] == "" {
+		notes = append(notes, "your team leaves out these columns. Tick them when you bring your table: "+drop[1][1:])
+	}
 	next.Script, next.Name, next.KeepsName = last.Script, h.node.Name(), true
 	if c.to.Name != nil && *c.to.Name != "" {
 		next.Name = *c.to.Name

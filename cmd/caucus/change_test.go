@@ -213,6 +213,20 @@ func TestALessonNeedsOnlyThePage(t *testing.T) {
 	ana.want(200, `"flowers":true`, "PATCH /settings?confirm=true", joining(other, ""))
 }
 
+func TestAPastedLineBringsTheProtectionsOfItsTeam(t *testing.T) {
+	ana, bo := newLaptop(t), newLaptop(t)
+	for _, l := range []*laptop{ana, bo} {
+		l.check(os.WriteFile(filepath.Join(l.home, "ship.csv"), []byte(strings.Replace(ship(100), "Secret", "A Secret", 1)), 0o600))
+	}
+	ana.start("caucus", "serve", "ship.csv", "tree", "--drop", "A Secret", "--groups", "20", "--here", "--members-only")
+	bo.start("caucus", "serve", "ship.csv", "tree", "--drop", "Fare")
+	bo.want(200, "", "PATCH /settings", joining(ana, "bo"))
+	if line := bo.members().Invitation; !strings.Contains(line, ` --drop "+Fare,A Secret" --groups 20 --here --members-only `) {
+		t.Error(line)
+	}
+	newLaptop(t).start("caucus", "serve").want(200, "bring your table: A Secret", "PATCH /settings", joining(ana, "cy"))
+}
+
 func TestLabelledRowsAreNotLeftWithoutAWord(t *testing.T) {
 	l := newLaptop(t).start("caucus", "serve")
 	l.want(200, "", "POST /labels", `[{"features":[5.1,3.5,1.4,0.2],"label":"setosa"}]`)

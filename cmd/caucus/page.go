@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,9 +42,7 @@ func (h *host) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 			typed[name] = *text
 		}
 	}
-	if strings.Contains(typed["join"], " --members-only") { // the team asks for it
-		typed["members-only"] = "true"
-	}
+	h.takeProtections(typed)
 	for name, on := range map[string]*bool{"lend": to.Lend, "here": to.Here, "members-only": to.MembersOnly, "hand-out": to.HandOut} {
 		if on != nil {
 			typed[name] = strconv.FormatBool(*on)
@@ -75,6 +74,30 @@ func (h *host) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 		}
 	}
 	return checkJoin(to, *now.Name)
+}
+
+// Parts of an invitation. Chat programs change its quotes.
+var (
+	pastedGroups = regexp.MustCompile(` --groups (\d+)`)
+	pastedDrop   = regexp.MustCompile(` --drop ["'“]?(\+.+?)["'”]? --`)
+)
+
+// takeProtections types what the pasted line of a team asks for, but only where less leaves with it.
+func (h *host) takeProtections(typed configs.Settings) {
+	line, least := typed["join"], h.plan.model.Groups
+	for _, name := range []string{"members-only", "here"} {
+		if strings.Contains(line, " --"+name) {
+			typed[name] = "true"
+		}
+	}
+	if found := pastedGroups.FindStringSubmatch(line); found != nil && least > 0 {
+		if asked, err := strconv.Atoi(found[1]); err == nil && (asked == 0 || asked > least) {
+			typed["groups"] = found[1]
+		}
+	}
+	if found := pastedDrop.FindStringSubmatch(line); found != nil && h.plan.files()[0] != "" {
+		typed["drop"] = found[1]
+	}
 }
 
 // checkJoin checks what only the page has: a name that comes with a link.
