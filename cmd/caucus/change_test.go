@@ -236,19 +236,21 @@ func TestLabelledRowsAreNotLeftWithoutAWord(t *testing.T) {
 }
 
 func TestAFailedChangeLeavesAll(t *testing.T) {
-	l := newLaptop(t).start("caucus", "serve")
+	l, dead := newLaptop(t).start("caucus", "serve", "--name", "ana"), httptest.NewServer(nil)
+	dead.Close()
+	l.want(400, "Does that node run?", "PATCH /settings", `{"join":"`+dead.URL+`","name":"bo"}`)
+	l.want(200, `"name":"ana"`, "GET /members", "")
 	l.want(200, "", "PUT /files/ship.csv", ship(100))
 	l.want(200, "", "PUT /files/other.csv", "a,b\n1,2\n3,4\n")
 	l.want(200, "", "PATCH /settings", `{"data":"ship.csv","model":"tree"}`)
-	folder := filepath.Join(l.home, "nodes", "node")
+	folder := filepath.Join(l.home, "nodes", "ana")
 	state := func() string {
 		kept, _ := os.ReadFile(filepath.Join(folder, "serve.yaml"))
 		found, _ := os.ReadFile(filepath.Join(folder, "found.json"))
 		team := l.members()
 		return l.want(200, "", "GET /settings", "") + string(kept) + string(found) + team.JoinLink + team.Members[0].Name + team.Members[0].Model
 	}
-	before, dead := state(), httptest.NewServer(nil)
-	dead.Close()
+	before := state()
 	token, stranger := "/#join="+strings.Repeat("A", 43), newLaptop(t).start("caucus", "serve")
 	path, _ := json.Marshal(filepath.Join(folder, "files", "other.csv"))
 	for body, words := range map[string]string{

@@ -80,6 +80,7 @@ func (h *host) makePlan(ctx context.Context, s *serving, flags *pflag.FlagSet, n
 		p.label = own.Table.AnswerName
 	}
 	p.next.Name = p.config.ShownName()
+	p.config.Shown = p.next.Name // a failed change renames the folder, and then this plan starts again
 	p.config.Again = h.place.Again(p.next.Name)
 	showWhatLeaves(p.config, own.notLent)
 	return p, nil
