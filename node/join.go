@@ -151,8 +151,11 @@ func advise(link identity.Link, err error) error {
 	if older, ok := errors.AsType[session.VersionError](err); ok {
 		return advice{older.Error(), err}
 	}
+	if reach.IsHere(link.URL) {
+		return advice{err.Error() + ". Does that node run? Its terminal shows its link. To vote with a Flask app, use --upstream in place of --join." + KeepsTrying, err}
+	}
 	firewall := ""
-	if u, _ := url.Parse(link.URL); u != nil && net.ParseIP(u.Hostname()).IsPrivate() && !reach.IsHere(link.URL) {
+	if u, _ := url.Parse(link.URL); u != nil && net.ParseIP(u.Hostname()).IsPrivate() {
 		firewall = `In the same Wi-Fi, its firewall must let Caucus in: on Windows, search for "Allow an app through Windows Firewall". `
 	}
 	return advice{err.Error() + ". Does that node run? " + firewall + "From another network, it needs a tunnel, such as --tunnel srv.us." + KeepsTrying, err}

@@ -51,7 +51,7 @@ var mayImport = map[string][]string{
 	"cmd/caucus/again":    {"node/shell", "ml/picture", "cluster/identity", "cmd/caucus/terminal", "configs", "ml", "ml/dataset", "ml/table", "node", "node/api", "node/upstream"},
 	"node/score":          {"cluster/identity", "ml/picture", "ml", "ml/dataset", "ml/table", "node/api"},
 	"cmd/caucus/terminal": {"node/shell", "ml"},
-	"node/pack":           {"ml", "ml/groups", "ml/onnx", "cluster", "cluster/identity", "node/api", "node/lend", "node/round", "node/rows", "node/team"},
+	"node/pack":           {"ml", "ml/fit", "ml/groups", "ml/onnx", "cluster", "cluster/identity", "node/api", "node/lend", "node/round", "node/rows", "node/team"},
 	"node/upstream/names": {"ml", "node/team", "node/upstream", "node/api"},
 	"node/privacy":        {"ml", "ml/dataset", "ml/groups", "cluster", "cluster/identity", "node/api", "node/team"},
 	"node/server":         {"node/score", "node/files", "ml/dataset", "node/contest", "node/report", "ml/picture", "ml", "ml/table", "cluster", "node/api", "node/round", "node/rows", "node/team", "node/web", "node/labels", "node/privacy", "node/exam"},

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/ml"
 	"caucus/node/api"
 )
 
@@ -21,6 +22,24 @@ func TestPortsOfUp(t *testing.T) {
 	}
 	if ports := strings.Join(freePorts(nodes, 3), " "); ports != "5001 5002 5004" {
 		t.Error(ports)
+	}
+}
+
+func TestNoColumnBecomesAFlag(t *testing.T) {
+	card := ml.Card{Columns: []ml.Column{{Name: "--save"}, {Name: "—node"}, {Name: "-h"}, {Name: "a-b"}}}
+	if command, _ := exampleQuestion(card); !strings.HasSuffix(command, " consensus a-b=0") {
+		t.Error(command)
+	}
+}
+
+func TestOneNoteIfNoTeammateFits(t *testing.T) {
+	other := func(name string) api.Member { return api.Member{Name: name, State: api.OtherTask, Reason: "why"} }
+	self, fits := api.Member{State: api.Online}, api.Member{State: api.Online}
+	if notes := memberNotes(api.Members{Members: []api.Member{self, other("ana"), other("bo")}}); len(notes) != 1 || !strings.Contains(notes[0], "your own table") {
+		t.Error(notes)
+	}
+	if notes := memberNotes(api.Members{Members: []api.Member{self, other("ana"), other("bo"), fits}}); len(notes) != 2 {
+		t.Error(notes)
 	}
 }
 

@@ -21,6 +21,8 @@ import (
 
 const irisFeatures = 4
 
+const howToAggregate = "Write the URLs and the numbers like this: localhost:5001 localhost:5002 5.1 3.5 1.4 0.2"
+
 func aggregateCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "aggregate [URL...] [NUMBER...]",
@@ -43,12 +45,14 @@ func aggregate(ctx context.Context, args []string, in *bufio.Reader) error {
 	for _, arg := range args {
 		if x, err := strconv.ParseFloat(strings.TrimSpace(arg), 64); err == nil { // see tidy
 			row = append(row, ml.Number(x))
+		} else if strings.ContainsAny(arg, ",=") && !strings.Contains(arg, "/") {
+			return fmt.Errorf("%q is no URL and no number. %s", arg, howToAggregate)
 		} else {
 			urls = append(urls, arg)
 		}
 	}
 	if len(row) != 0 && len(row) != irisFeatures {
-		return fmt.Errorf("an Iris flower has 4 numbers, not %d: write them like 5.1 3.5 1.4 0.2", len(row))
+		return fmt.Errorf("an Iris flower has 4 numbers, not %d. %s", len(row), howToAggregate)
 	}
 	names := urls
 	if urls == nil {

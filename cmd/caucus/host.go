@@ -135,6 +135,9 @@ func (h *host) start(ctx context.Context, p *plan) (err error) {
 func (h *host) announce() {
 	n, card, config := h.node, h.node.Card(), h.plan.config
 	fmt.Printf("%s runs until you press Ctrl-C. %s\n", clean(n.Name()), strings.Join(about(card, config.Model, config.Drop), "\n"))
+	if app := h.plan.model.Upstream; app != "" {
+		fmt.Printf("Its votes come from the program at %s.\n", clean(app))
+	}
 	question, _ := exampleQuestion(card)
 	if config.Here { // else it may go to a node that starts later
 		question += nodeFlag(n.URL())

@@ -179,6 +179,8 @@ func withAdvice(cmd *cobra.Command, err error) error {
 		return fmt.Errorf("%w. To choose where a node answers, type: %s serve --listen :8080", err, programName())
 	case "version", "v", "V":
 		return fmt.Errorf("%w. For the version, type: %s version", err, programName())
+	case "upstream", "llm", "model", "model-file", "join":
+		return fmt.Errorf("%w. It is a setting of your own node: %s serve --%s", err, programName(), unknown.GetSpecifiedName())
 	}
 	return err
 }

@@ -69,10 +69,8 @@ func showMembers(team api.Members) {
 
 // memberNotes says what people should know about the members, beside where their files differ.
 func memberNotes(team api.Members) (notes []string) {
+	notes = misfitNotes(team.Members)
 	for _, m := range team.Members {
-		if m.State == api.OtherTask {
-			notes = append(notes, m.Name+" does not vote here: "+m.Reason)
-		}
 		if note := whoUpdates(team.Members[0], m); note != "" {
 			notes = append(notes, note)
 		}
@@ -84,6 +82,22 @@ func memberNotes(team api.Members) (notes []string) {
 				notes = append(notes, m.Name+": "+note)
 			}
 		}
+	}
+	return notes
+}
+
+// misfitNotes says who does not vote here. If that is everybody, the fault is more likely at this node.
+func misfitNotes(members []api.Member) (notes []string) {
+	online := 0 // this node is one
+	for _, m := range members {
+		if m.State == api.OtherTask {
+			notes = append(notes, m.Name+" does not vote here: "+m.Reason)
+		} else if m.State == api.Online {
+			online++
+		}
+	}
+	if len(notes) > 1 && online == 1 {
+		return []string{"no teammate's model fits yours, so check your own table. For example, " + notes[0]}
 	}
 	return notes
 }

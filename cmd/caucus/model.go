@@ -116,6 +116,9 @@ func readModelFile(path string) ([]byte, error) {
 // openTable reads a table, and shows those of its notes that were not said before.
 func openTable(d configs.Data, said ...string) (*dataset.Table, error) {
 	if d.File == "" || d.File == configs.Flowers {
+		if len(d.Drop) > 0 || d.Sheet != "" || d.Label != "" && ml.ColumnKey(d.Label) != ml.ColumnKey(dataset.Iris().Target) {
+			say("Note: the model learns from the Iris flowers, so --drop, --label and --sheet do nothing. Name your table with --data FILE")
+		}
 		return dataset.Iris(), nil
 	}
 	defer sparing()()

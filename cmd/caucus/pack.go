@@ -54,7 +54,7 @@ It has your own model and those that teammates lend (--lend). Your node must run
 // showPack says what is in a file, for somebody who must agree to it.
 func showPack(path string, p api.Pack) {
 	size := func(bytes int) string { return ml.Thousands(strconv.Itoa(bytes)) + " bytes" }
-	fmt.Printf("%s has %s:\n", path, size(len(p.File)))
+	fmt.Printf("%s has %s. It is compressed, and holds:\n", path, size(len(p.File)))
 	var rows [][]string
 	rare := 0
 	for _, m := range p.Members {
@@ -69,7 +69,7 @@ func showPack(path string, p api.Pack) {
 	for _, missing := range p.Missing {
 		fmt.Println("Not in it is", clean(missing))
 	}
-	fmt.Printf("\nThe models have what they need, which can be exact ranges. Rare words in them: %d.\n", rare)
+	fmt.Printf("\nThe models can hold exact ranges of their tables. The number of rare words that they hold is %d.\n", rare)
 	fmt.Println("It has no key, no token, no address and no labelled row. Ask the lenders before you give it to others.")
 	fmt.Printf("It answers for anyone's rows: no vote counts more for being your own.\nTo use it: %s serve --model-file %s\n", programName(), quote(path))
 }

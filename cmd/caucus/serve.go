@@ -226,7 +226,8 @@ func exampleQuestion(card ml.Card) (command string, row []string) {
 		return command + " PICTURE.jpg", nil
 	}
 	for j, c := range card.Columns {
-		if j >= 4 && !slices.Contains(card.Facts.Relied(), c.Name) {
+		looksLikeFlag := strings.TrimLeft(c.Name, "-—–") != c.Name // see tidy
+		if looksLikeFlag || j >= 4 && !slices.Contains(card.Facts.Relied(), c.Name) {
 			continue
 		}
 		value := c.Example()

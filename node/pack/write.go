@@ -17,6 +17,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/fit"
 	"caucus/ml/groups"
 	"caucus/ml/onnx"
 	"caucus/node/api"
@@ -133,8 +134,12 @@ func copyOf(v *team.View, m *team.Member, own []byte) (c *team.Copy, err error) 
 	case m != v.Self:
 		return nil, errors.New("it has lent no copy. For that, its owner adds --lend")
 	case own == nil:
-		if _, inFile := m.Model.(*onnx.Model); inFile {
+		switch m.Model.(type) {
+		case *onnx.Model:
 			return nil, errors.New("its model file is not lent. Add --lend")
+		case *fit.Model, team.Packed:
+		default:
+			return nil, errors.New("its model runs in another program. In a notebook, share it with lend=True")
 		}
 		own, err = lend.Pack(m.Model, "")
 	}
