@@ -103,9 +103,9 @@ func (m *Model) Flags(fs *pflag.FlagSet) {
 	fs.StringVar(&m.LLM, "llm", "", "vote with a language model that has OpenAI's API, at this `URL`; its key is in OPENAI_API_KEY")
 	fs.StringVar(&m.LLMModel, "llm-model", "", "`NAME` of the language model, such as llama3.2")
 	fs.StringVar(&m.LLMKeyFile, "llm-key-file", "", "`FILE` with the key of the language model (default: OPENAI_API_KEY)")
-	fs.IntVar(&m.Groups, "groups", groups.LeastRows, "teammates learn where your rows lie, in groups of at least `N` rows; 0: no groups")
+	fs.IntVar(&m.Groups, "groups", groups.LeastRows, "teammates get the averages of groups of your rows; each group has at least `N` rows; 0: no groups")
 	fs.BoolVar(&m.Lend, "lend", false, "leave a copy of your model with each teammate: it votes while you are away")
-	fs.BoolVar(&m.HandOut, "hand-out", false, "give your table to members who have none, but hide 30 % of its rows as a test")
+	fs.BoolVar(&m.HandOut, "hand-out", false, "give your table to members who have none, but hide 30% of its rows as a test")
 	fs.StringVar(&m.Test, "test", "", "measure each member on this `FILE` or folder: its rows go to them, and its answers stay here")
 	fs.StringSliceVar(&m.FeatureNames, "feature-names", nil, "`NAMES` of the columns, if the model does not have them")
 	fs.StringSliceVar(&m.LabelNames, "label-names", nil, "`NAMES` of the labels, if the model does not have them")
@@ -128,7 +128,7 @@ func (n *Node) Flags(fs *pflag.FlagSet) {
 	fs.StringVar(&c.Listen, "listen", "", "answer at this `HOST:PORT`, or at a port alone (default: the first free port from 5001)")
 	fs.StringVar(&c.PublicURL, "public-url", "", "`URL` of this node for the Internet (default: that of ngrok, if it runs)")
 	fs.StringVar(&c.Tunnel, "tunnel", "", "let the whole Internet reach this node through `SERVER`: ngrok, cloudflared, or an SSH server such as srv.us; --tunnel= ends it")
-	fs.StringVar(&c.For, "for", "", "`WHOSE` rows you ask about: me or anyone; with --for= a row is yours as far as it is like yours")
+	fs.StringVar(&c.For, "for", "", "`WHOSE` rows you ask about: me or anyone (default, and with --for=: the more a row is like those of your table, the more it counts as yours)")
 	fs.BoolVar(&c.Nearby, "nearby", true, "find teammates in the same network, and be found there")
 	fs.BoolVar(&c.Here, "here", false, "let no question and no labelled row leave: only your model and lent copies answer")
 	fs.BoolVar(&c.MembersOnly, "members-only", false, "answer nobody without a password, here and at teammates' nodes")
@@ -146,7 +146,7 @@ type LinkError struct{ error }
 func (n *Node) Config() (node.Config, error) {
 	c := n.config
 	if c.For != "" && c.For != api.ForMe && c.For != api.ForAnyone {
-		return c, fmt.Errorf(`--for %s: write --for me or --for anyone. With --for= a row is yours as far as it is like yours`, c.For)
+		return c, fmt.Errorf(`--for %s: write --for me or --for anyone. With --for= the node decides it for each row`, c.For)
 	}
 	if err := tunnel.Check(c.Tunnel); err != nil && c.Tunnel != "" {
 		return c, fmt.Errorf("--tunnel: %w", err)

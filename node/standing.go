@@ -105,11 +105,11 @@ func (n *Node) standing(here, missing []string) (in bool, text string) {
 	}
 	switch members := 1 + len(here); {
 	case members == 1 && len(missing) > 0:
-		return true, fmt.Sprintf("You are in: 1 of %d members. Waiting for %s.", 1+len(missing), someOf(missing))
+		return true, fmt.Sprintf("You are in: 1 of %d members is online. Waiting for %s.", 1+len(missing), someOf(missing))
 	case members == 1:
 		return true, "You are in: your node runs."
 	case len(missing) > 0:
-		return true, fmt.Sprintf("You are in: %d of %d members. Offline: %s.", members, members+len(missing), someOf(missing))
+		return true, fmt.Sprintf("You are in: %d of %d members are online. Offline: %s.", members, members+len(missing), someOf(missing))
 	default:
 		return true, fmt.Sprintf("You are in: %d members.", members)
 	}

@@ -26,10 +26,12 @@ const howToAggregate = "Write the URLs and the numbers like this: localhost:5001
 func aggregateCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "aggregate [URL...] [NUMBER...]",
-		Short: "Ask model servers by their URLs, as the old script did",
+		Short: "Ask model servers about an Iris flower, without a node",
 		Long: `Ask model servers about an Iris flower, and print what most of them say. It works
-with the old Flask apps, and needs no node. It asks for what you leave out: three
-URLs, and the four numbers.`,
+with apps that answer at /predict, such as Flask apps, and needs no node. It asks for
+what you leave out: three URLs, and the four numbers.
+
+For other data, start one node for each app: caucus serve --upstream URL`,
 		Example: "  caucus aggregate localhost:5001 localhost:5002 localhost:5003 5.1 3.5 1.4 0.2",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			defer exitOnInterrupt(cmd.Context())()

@@ -15,9 +15,9 @@ func fixedAnswer(c ml.Card) string {
 	if c.Facts == nil {
 		return ""
 	}
-	text := fmt.Sprintf(" Always %q would give %s", c.Facts.Always, percent(c.Facts.Fixed))
+	text := fmt.Sprintf(" Answering %q for every row would be right in %s of them", c.Facts.Always, percent(c.Facts.Fixed))
 	if c.Number != nil {
-		text = " Always the median would be within " + cardError(c.Facts.Fixed)
+		text = " Answering the median for every row would be " + offBy(c.Facts.Fixed)
 	}
 	if c.Facts.NoBetter {
 		text += ": the model is not clearly better than one fixed answer"

@@ -145,7 +145,7 @@ func (h *host) announce() {
 	showLine("To ask:", question)
 	s := &screen{Node: n, again: config.Again, links: config.Join, before: h.place.Last, noData: h.plan.hasFlowers()}
 	if !s.noData && config.Groups != nil && config.Contest.Offered == nil && config.Contest.Taken == nil && isNew(config.Folder, "groups-told") {
-		s.leaves = fmt.Sprintf("teammates learn where your rows lie: the means of groups of at least %d rows, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
+		s.leaves = fmt.Sprintf("your rows are put into groups of at least %d. Teammates get the averages of each group, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
 	}
 	h.screen = s.begin()
 }

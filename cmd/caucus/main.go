@@ -56,7 +56,7 @@ func main() {
 // openPage is not nil after a double click. Then "caucus serve" opens the page of its node.
 var openPage func(link string)
 
-// doubleClick is "caucus serve" for who has no terminal. Its window closes when the program ends, so an error waits.
+// doubleClick is "caucus serve" for anyone who has no terminal. Its window closes when the program ends, so an error waits.
 func doubleClick(ctx context.Context, browser func(link string)) int {
 	cobra.MousetrapHelpText, openPage = "", browser
 	code := run(ctx, []string{"serve"})

@@ -39,7 +39,7 @@ func showMembers(team api.Members) {
 		if m.Accuracy > 0 {
 			accuracy = accuracies(m.Accuracy, m.Balanced, m.Range)
 		} else if m.Error > 0 {
-			accuracy = "within " + cardError(m.Error)
+			accuracy = offBy(m.Error)
 		}
 		if m.Later != nil {
 			accuracy += "; later dates: " + laterFigure(m.Later)

@@ -225,7 +225,7 @@ func accuracies(all, balanced float64, between []float64) string {
 		text += fmt.Sprintf(", likely %.0f to %s", 100*between[0], percent(between[1]))
 	}
 	if balanced > 0 && all-balanced >= 0.05 {
-		text += ", balanced " + percent(balanced)
+		text += "; " + percent(balanced) + " if each label counts the same"
 	}
 	return text
 }
@@ -233,20 +233,23 @@ func accuracies(all, balanced float64, between []float64) string {
 // laterFigure says how good a model is for later dates.
 func laterFigure(l *ml.Later) string {
 	if l.Error > 0 {
-		return "within " + cardError(l.Error)
+		return offBy(l.Error)
 	}
 	return percent(l.Accuracy) + " right"
 }
 
 // describe says what a model predicts, and how well.
 func describe(c ml.Card) string {
-	what := cmp.Or(c.Target, strings.Join(c.Labels, ", "), "what its team predicts")
+	what := cmp.Or(c.Target, strings.Join(c.Labels, ", "), "the same as its team")
 	if c.IsPictures() {
 		what = "the label of a picture"
 	}
 	text := fmt.Sprintf("It predicts %s with %s", what, c.Kind)
+	if c.Kind == fit.Auto {
+		text += ", an automatic choice of models"
+	}
 	if c.Number != nil && c.Number.Error > 0 {
-		text += fmt.Sprintf(": usually within %s of the true %s", cardError(c.Number.Error), cmp.Or(c.Target, "number"))
+		text += ": it is " + offBy(c.Number.Error)
 		if c.Tested > 0 && c.Tested < 20 { // chance is then over a third of the error
 			text += fmt.Sprintf(" (a rough figure, from %d cases)", c.Tested)
 		}

@@ -69,5 +69,5 @@ func withInterval(text string, interval []float64) string {
 // errorText writes how far off somebody usually is.
 func errorText(off float64) string { return ml.Thousands(ml.Round(off, off/10)) }
 
-// cardError is errorText for a figure of a card, of which others are told two digits.
-func cardError(off float64) string { return ml.Thousands(ml.Round(off, off)) }
+// offBy writes the mean error of a card, of which others are told two digits.
+func offBy(off float64) string { return "off by " + ml.Thousands(ml.Round(off, off)) + " on average" }

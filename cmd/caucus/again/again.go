@@ -171,7 +171,7 @@ func (p *Place) Keep(next configs.Next, card ml.Card, joins bool) {
 			"To join under the new name, paste the invitation again, with%s", Restart(p.others[inTeam].NameAmong(all), nil), AsTyped(configs.Settings{"name": now.Had["name"]}))
 	case p.isNew:
 		terminal.Say("A new node begins. To start it again: %s", Command(called))
-		terminal.Say("What you had stays as it is, with its team and its labels: %s", commands(p.others, all))
+		terminal.Say("Your earlier nodes are kept, with their teams and labelled rows. To start one: %s", commands(p.others, all))
 	default:
 		terminal.Say("Starting your node:%s. To start another one: %s", AsTyped(called), commands(p.others, all))
 	}
