@@ -43,7 +43,7 @@ func TestTheSheetAndTakingLabelsBack(t *testing.T) {
 	p.holds(`!document.getElementById("map-area").textContent.includes("Quill")`)
 	p.click("#to-privacy")
 	p.see("#privacy-tab > :first-child", "Do rows leave?")
-	p.holds(`!/Delete all|Take back|In a terminal/.test(document.body.innerText)`)
+	p.holds(`!/Delete all|Take back|caucus serve/.test(document.body.innerText)`)
 	p.click("#to-ask")
 	p.click("#truth button")
 	p.see("#truth", "Members can read these rows")

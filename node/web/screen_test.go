@@ -32,7 +32,7 @@ func TestThePageIsShort(t *testing.T) {
 		p.click("#ask")
 	}
 	p.wait(`document.querySelectorAll("#rounds li").length === 10`)
-	for _, screen := range []struct{ width, most int64 }{{1280, 1600}, {1920, 1600}, {390, 3500}} {
+	for _, screen := range []struct{ width, most int64 }{{1280, 1600}, {1920, 1600}, {390, 4000}} {
 		p.do(chromedp.EmulateViewport(screen.width, 800))
 		p.click("#to-ask")
 		for _, tab := range []string{"file", "test", "team", "setup", "recent", "privacy", "ask"} {

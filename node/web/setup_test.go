@@ -1,6 +1,7 @@
 package web_test
 
 import (
+	"fmt"
 	"net/http/httptest"
 	"path/filepath"
 	"strings"
@@ -68,6 +69,33 @@ func TestARefusedChangeSaysWhyAndChangesNothing(t *testing.T) {
 	p.see("#switch-hand-out-outcome .bad", "table of your own")
 	p.holds(hasFocus("#switch-hand-out input:not(:checked)"))
 	p.look("refused-3-switch")
+}
+
+func TestAWideTableOfNumbers(t *testing.T) {
+	table := "name"
+	for j := range 30 {
+		table += fmt.Sprint(",column", j)
+	}
+	table += ",price\n"
+	for i := range 60 {
+		table += fmt.Sprintf("House %d%s,%d.5\n", i, strings.Repeat(fmt.Sprint(",", i%17), 30), 1000+i%17*50+i)
+	}
+	p := newPerson(t)
+	p.see("#welcome", "Use my own data")
+	p.dropOn("#welcome", write(t, filepath.Join(t.TempDir(), "wide.csv"), table))
+	p.wait(hasFocus("#preview-title"))
+	p.holds(`["th:first-child", "th.predicted"].every((head) => { // both ends are in sight
+		const {left, right} = document.querySelector("#preview-rows " + head).getBoundingClientRect();
+		return left >= 0 && right <= innerWidth;
+	})`)
+	p.look("wide-first-rows")
+	p.click("#learn")
+	p.seeAfterReload("predicts price")
+	p.wait(hasFocus("#data-outcome"))
+	p.holds(`document.querySelector("#kind [value=bayes]").disabled`)
+	p.arrowTo("#kind", "boost")
+	p.press("#param-learning_rate", "0,05"+kb.Enter)
+	p.see("#model-outcome code", "learning_rate=0.05")
 }
 
 func TestAnotherTableAsksFirstAndIsNotHandedOut(t *testing.T) {

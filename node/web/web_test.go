@@ -148,7 +148,7 @@ func TestWhoKnowsSuchRowsIsMissing(t *testing.T) {
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 1`)
 	p.enter("#value-0", "115")
 	p.click("#ask")
-	p.see("#answer .banner", "Who knows such rows is missing")
+	p.see("#answer .banner", "The member that knows such rows is missing")
 }
 
 // lengths is a table of 40 rows. Those of usual length are long.

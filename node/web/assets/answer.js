@@ -121,7 +121,7 @@ function shares(answer) {
 /** judge says how far to trust an answer, the most important thing first. The node decides what is clear. */
 function judge(answer) {
   const { status, clear, doubt, close, notes } = answer, all = warnings(notes);
-  if (answer.expert) return [["warn", "Who knows such rows is missing.", `Ask again when ${answer.expert} is back.`], ...all];
+  if (answer.expert) return [["warn", "The member that knows such rows is missing.", `Ask again when ${answer.expert} is back.`], ...all];
   if (status === "unsure") return all;
   if (status === "minority") return [["bad", "Not clear:", `${doubt}.`], ...all];
   if (answer.votes.some((vote) => vote.outcome !== "ok" && vote.needed !== false)) {

@@ -9,6 +9,7 @@ import { makeFileBox } from "./file.js";
 import { columns, know, makeForm, offerChoice, row } from "./form.js";
 import { showInvitation } from "./invite.js";
 import { offer, showMap } from "./map.js";
+import { disableUnfitKinds } from "./model.js";
 import { tellOfTable } from "./newtable.js";
 import { askAbout, makePhotoBox } from "./photo.js";
 import { makePrivacy, showLocked, showPrivacy } from "./privacy.js";
@@ -53,6 +54,7 @@ function showNode(card) {
   document.title = `${card.name} \u2013 Caucus`;
   byId("node").textContent = `${card.name}${card.target ? ` predicts ${card.target}` : ""}`;
   knowTask(card);
+  disableUnfitKinds();
   byId("facts").textContent = aboutModel(card);
   showPrivacy(card);
 }

@@ -1,13 +1,13 @@
 // What needs the password: the members, recent rounds, and what the labels teach.
 import { call } from "./api.js";
-import { bar, byId, el, fill, keepNames, labels, percent, prose, sentence, swatch, table, tag, time, whole } from "./dom.js";
-import { factLines } from "./facts.js";
-import { askNumber, grouped, rounded } from "./number.js";
+import { bar, byId, el, fill, keepNames, labels, percent, prose, sentence, swatch, table, tag, task, time, whole } from "./dom.js";
+import { factLines, offBy } from "./facts.js";
+import { askNumber, grouped } from "./number.js";
 
 /** showMembers shows the reply of GET /members. */
 export function showMembers({ self, members }) {
   keepNames(members);
-  fill("members", table("Members", ["Member", "Model", "State", "Accuracy", el("span", { class: "visually-hidden" }, "Remove")], members.map((m) => [
+  fill("members", table("Members", ["Member", "Model", "State", task.isNumber ? "Error" : "Accuracy", el("span", { class: "visually-hidden" }, "Remove")], members.map((m) => [
     [whole(m.name), m.id === self && el("span", { class: "pill" }, "this node")],
     whole(m.model),
     [el("span", { class: `state ${m.state === "online" ? "is-on" : ""}` }, m.state), about(m).map((text) => el("small", { class: "muted" }, sentence(text)))],
@@ -17,7 +17,7 @@ export function showMembers({ self, members }) {
 }
 
 function accuracy(m) {
-  if (m.error) return `within ${rounded(m.error, m.error)}`;
+  if (m.error) return offBy(m.error);
   if (!m.accuracy) return "unknown";
   const balanced = m.balanced_accuracy < m.accuracy - 0.05 ? ` (balanced ${percent(m.balanced_accuracy, 1)})` : "";
   return percent(m.accuracy, m.accuracy_range ? 0 : 1) + balanced;
@@ -26,7 +26,7 @@ function accuracy(m) {
 /** limits says where the accuracy of a member does not hold. */
 const limits = ({ accuracy_range: range, later, facts }) => [
   range && `Likely ${Math.round(100 * range[0])} to ${percent(range[1])}`,
-  later && `Later dates: ${later.error ? `within ${rounded(later.error, later.error)}` : percent(later.accuracy ?? 0)}`,
+  later && `Later dates: ${later.error ? offBy(later.error) : percent(later.accuracy ?? 0)}`,
   ...factLines(facts),
 ].filter(Boolean);
 
@@ -126,7 +126,7 @@ export async function showWeights({ labels: used, reason, members, worth }) {
   const givers = Object.entries(given).map(([name, n]) => `${name} ${n}`);
   fill("learning",
     members.length > 1 && el("p", null, prose(sentence(reason))),
-    used === 0 && el("p", null, "When you know the right answer to a question, click it. The node is measured on it.", members.length > 1 && " It also learns whom to trust."),
+    used === 0 && el("p", null, "When you know the right answer to a question, give it below that question. Your node then checks how often the models are right.", members.length > 1 && " It also learns whom to trust."),
     note && el("p", null, `${note} (an option of caucus serve)`),
     givers.length > 0 && el("p", { class: "muted small" }, `Labels given: ${givers.join(", ")}.`));
 }

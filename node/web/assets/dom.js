@@ -32,13 +32,16 @@ export const labels = [];
 /** addLabels adds those that are new, at the end, so that the others keep their colours. */
 export const addLabels = (more) => labels.push(...more.filter((label) => !labels.includes(label)));
 
-/** task has the column that the team predicts, and whether this node knows only a part of its labels. */
+/**
+ * task has the column that the team predicts, whether that is a number, and whether this node knows only a part of its labels.
+ * @type {{target?: string, isNumber?: boolean, partly?: boolean}}
+ */
 export const task = {};
 
 /** knowTask takes the card of the node. */
 export function knowTask(card) {
   addLabels(card.classes ?? []); // a number has none
-  Object.assign(task, { target: card.target, partly: card.labels?.length < card.classes?.length });
+  Object.assign(task, { target: card.target, isNumber: Boolean(card.number), partly: card.labels?.length < card.classes?.length });
 }
 
 /** colour is the class of a label's colour; labels of another task have none. */
@@ -81,7 +84,7 @@ export function banner(judgements) {
 }
 
 /** warnings makes judgements of the node's notes. They may end with a command, so they get no full stop. */
-export const warnings = (notes) => [...new Set(notes)].map((note) => ["warn", "Please check:", note]);
+export const warnings = (notes) => [...new Set(notes)].map((note) => ["warn", "Note:", note]);
 
 /** place puts an element over a drawing: 0 is left and top, 1 is right and bottom. */
 export function place(element, x, y) {

@@ -4,12 +4,18 @@ import { rounded } from "./number.js";
 
 const list = (names) => new Intl.ListFormat("en-GB").format(names);
 
+/**
+ * offBy writes a mean absolute error.
+ * @param {number} error
+ */
+export const offBy = (error) => `off by ${rounded(error, error)} on average`;
+
 /** factLines returns one short sentence for each fact of a card. Only a model of labels has "always". */
 export function factLines(facts) {
   if (!facts) return [];
   const { always, fixed, no_better: noBetter, relies, give_away: giveAway, alone, rare } = facts;
   return [
-    always ? `Always \u201c${always}\u201d would give ${percent(fixed)}.` : `Always the median would be within ${rounded(fixed, fixed)}.`,
+    always ? `Always answering \u201c${always}\u201d would be right in ${percent(fixed)} of the rows.` : `Always answering the median would be ${offBy(fixed)}.`,
     noBetter && "The model is not clearly better than that.",
     relies && `It relies most on ${list(relies.map(({ column }) => column))}.`,
     giveAway && `With only ${list(giveAway)}, ${always ? `it gets ${percent(alone)}` : `R\u00b2 is ${alone.toFixed(2)}`}: will you know that when you ask?`,
@@ -20,6 +26,6 @@ export function factLines(facts) {
 /** aboutModel says what the model of this node is worth, or nothing. */
 export function aboutModel({ facts, accuracy = 0, number }) {
   if (!facts || !(accuracy || number)) return factLines(facts).join(" "); // a notebook may have facts, and no accuracy
-  const figure = number ? `is usually within ${rounded(number.error, number.error)}` : `has an accuracy of ${percent(accuracy)}`;
+  const figure = number ? `is ${offBy(number.error)}` : `has an accuracy of ${percent(accuracy)}`;
   return [`The model of this node ${figure}.`, ...factLines(facts)].join(" ");
 }

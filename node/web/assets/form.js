@@ -43,7 +43,7 @@ export function makeForm(card, onAsk) {
 
 /** offerWhose lets people say whose rows they ask about. If they say nothing, the setting of the node counts. */
 function offerWhose(setting) {
-  const choices = Object.entries({ "": "I don\u2019t know: guess", me: "The same place as my table", anyone: "Anywhere" }).slice(setting ? 1 : 0);
+  const choices = Object.entries({ "": "Not sure: Caucus decides", me: "Yes, from the same place", anyone: "No, from anywhere" }).slice(setting ? 1 : 0);
   for (const select of document.querySelectorAll(".whose")) {
     select.append(...choices.map(([value, text]) => el("option", { value, selected: value === setting }, text)));
   }

@@ -1,6 +1,6 @@
 // The model of the node: what it is worth, its place on the board, and its kind and settings.
 import { watchBoard } from "./board.js";
-import { byId, el, fill, sentence } from "./dom.js";
+import { byId, el, fill, sentence, task } from "./dom.js";
 import { outcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
 import { showTab } from "./tabs.js";
@@ -8,6 +8,8 @@ import { showTab } from "./tabs.js";
 /** @type {import("./settings.js").Setup} */
 let setup;
 let inForm = ""; // the model and settings with which the form was filled, as JSON
+
+const onlyForLabels = ["bayes"];
 
 const kind = el("select", { id: "kind", "aria-describedby": "kind-about", onchange: showKind });
 
@@ -35,7 +37,13 @@ function show(now) {
   byId("train").classList.remove("primary");
   if (kind.value && model === JSON.stringify([kind.value, typedParams()])) return; // and so does the cursor
   kind.replaceChildren(...setup.kinds.map(({ name }) => el("option", { value: name, selected: name === setup.settings.model }, name)));
+  disableUnfitKinds();
   showKind();
+}
+
+/** disableUnfitKinds lets nobody choose a kind that cannot learn what the node predicts. */
+export function disableUnfitKinds() {
+  for (const option of kind.options) option.disabled = Boolean(task.isNumber) && onlyForLabels.includes(option.value);
 }
 
 /** showKind shows the settings of the chosen kind. An empty field means the default. */
@@ -47,9 +55,15 @@ function showKind() {
     el("input", { id: `param-${param.name}`, name: param.name, inputmode: "decimal", autocomplete: "off", placeholder: param.default || "automatic", value: values?.[param.name] }))));
 }
 
+/**
+ * withPoint writes 0,05 as 0.05. It leaves 1,000 for the node to refuse, since that can be one or a thousand.
+ * @param {string} text
+ */
+const withPoint = (text) => (/^[1-9]\d*,\d{3}$/.test(text) ? text : text.replace(/^(\d+),(\d+)$/, "$1.$2"));
+
 /** @returns {Record<string, string>} */
 function typedParams() {
-  const fields = Array.from(byId("params").querySelectorAll("input"), ({ name, value }) => [name, value.trim()]);
+  const fields = Array.from(byId("params").querySelectorAll("input"), ({ name, value }) => [name, withPoint(value.trim())]);
   return Object.fromEntries(fields.filter(([, value]) => value));
 }
 

@@ -33,7 +33,7 @@ let shownCells = ""; // the columns and first rows, as JSON
 let opener;
 
 const label = el("select", { id: "preview-label", onchange: () =>
-  read({ label: label.value, as: "", drop: reading.drop.filter((name) => name !== label.value) }).then(revealLabel) });
+  read({ label: label.value, as: "", drop: reading.drop.filter((name) => name !== label.value) }) });
 const as = el("select", { id: "preview-as", onchange: () => read({ as: as.value }) },
   el("option", { value: "" }, "Caucus decides"), el("option", { value: "labels" }, "Labels"), el("option", { value: "number" }, "A number"));
 const sheet = el("input", { id: "preview-sheet", placeholder: "The first one", onchange: readSheet, onkeydown: (/** @type {KeyboardEvent} */ event) => {
@@ -88,13 +88,6 @@ export async function openPreview(name, settings) {
   byId("preview").hidden = false;
   byId("preview-title").focus({ preventScroll: true });
   scrollTo(0, 0);
-  revealLabel();
-}
-
-/** revealLabel scrolls a wide table to the column to predict. */
-function revealLabel() {
-  const rows = byId("preview-rows"), head = rows.querySelector("th.predicted");
-  if (head instanceof HTMLElement) rows.scrollLeft = head.offsetLeft + head.offsetWidth - rows.clientWidth;
 }
 
 /**

@@ -86,24 +86,13 @@ function showAnswer({ text }) {
   return el("p", null, el("strong", null, text.slice(0, end)), prose(text.slice(end)));
 }
 
-/** What the page has in place of a command, by a flag or a word of that command. */
-const pageWays = [
-  [/ --(members-only|here|lend|hand-out|tunnel)\b/, "Use its switch at the top of this tab.", "needs-switches"],
-  [/ --(drop|model|test)\b/, "Change it in the tab \u201cMy node\u201d.", "needs-switches"],
-  [/^caucus remove /, "Press \u201cRemove\u201d in the tab \u201cTeam\u201d."],
-  [/^caucus label --clear/, "Press \u201cDelete all labelled rows\u201d above. It is there if you have some."],
-];
-
 /**
- * howToStop folds away what stops a line of the sheet, the way of the page first.
- * @param {string} stop a command, or advice
+ * howToStop folds away the command that stops a line of the sheet.
+ * @param {string} command
  */
-function howToStop(stop) {
-  const [, way, needs] = pageWays.find(([command]) => command.test(stop)) ?? [];
-  return el("details", { class: "small stop" }, el("summary", null, "How to stop this"),
-    way && el("p", { class: needs }, way),
-    /^caucus | --/.test(stop) ? el("p", { class: "muted" }, "In a terminal: ", el("code", null, stop)) : el("p", null, sentence(stop)));
-}
+const howToStop = (command) => el("details", { class: "small stop" },
+  el("summary", null, "How to stop this in a terminal"),
+  el("p", null, el("code", null, command)));
 
 function showLine({ text, stop, table: rows, long }) {
   const values = rows && el("div", { class: "list small" }, table(text, rows[0], rows.slice(1)));

@@ -66,7 +66,7 @@ function scores(reply, members) {
       ...(isTeam ? [members.includes(score) ? percent(score.counts ?? 0) : ""] : []),
     ];
   };
-  const titles = ["Name", joint.number ? "Shorter is better" : "", ...heads, ...(isTeam ? ["Counts"] : [])];
+  const titles = ["Name", joint.number ? "Less is better" : "", ...heads, ...(isTeam ? ["Counts"] : [])];
   return el("div", { class: "scores" }, table("Scoreboard", titles, lines.map(row)));
 }
 
