@@ -54,7 +54,6 @@ func (d *Data) Flags(fs *pflag.FlagSet) {
 	fs.StringSliceVar(&d.Drop, "drop", nil, "leave out these `COLUMNS`, with commas between")
 	drop := fs.Lookup("drop")
 	drop.Value, drop.DefValue = columnNames{drop.Value, drop.Value.(pflag.SliceValue)}, ""
-	onlyOnce(fs, "A model learns from one table. Put the rows into one file, or start one node for each", "data")
 }
 
 // Fit says which model to fit.
@@ -109,8 +108,8 @@ func (m *Model) Flags(fs *pflag.FlagSet) {
 	fs.StringVar(&m.Test, "test", "", "measure each member on this `FILE` or folder: its rows go to them, and its answers stay here")
 	fs.StringSliceVar(&m.FeatureNames, "feature-names", nil, "`NAMES` of the columns, if the model does not have them")
 	fs.StringSliceVar(&m.LabelNames, "label-names", nil, "`NAMES` of the labels, if the model does not have them")
-	onlyOnce(fs, oneModel, "model-file", "upstream", "llm")
-	onlyOnce(fs, "Put all rows of the test into one file", "test")
+	onlyOnce(fs, "upstream", oneModel)
+	onlyOnce(fs, "test", "Put all rows of the test into one file")
 }
 
 // Node says how a node runs.
@@ -136,7 +135,6 @@ func (n *Node) Flags(fs *pflag.FlagSet) {
 	fs.StringSliceVar(&c.Origins, "allow-origin", nil, "let web pages of other sites ask this node: `ORIGINS` such as https://ana.github.io, or * for all")
 	fs.String("config", "", "read settings from this `FILE.yaml`")
 	fs.StringVar(&n.tokenFile, "token-file", "", "`FILE` with a token for nodes that start together; the first one makes it")
-	onlyOnce(fs, "Put all settings into one file", "config")
 }
 
 // LinkError says what is wrong with a link of --join.

@@ -150,11 +150,10 @@ func (c columnNames) Set(text string) error {
 	return c.Value.Set(`"` + strings.NewReplacer(`"`, `""`, `,`, `","`).Replace(text) + `"`)
 }
 
-// onlyOnce makes flags refuse a second value, where people would think that both count.
-func onlyOnce(fs *pflag.FlagSet, advice string, names ...string) {
-	for _, name := range names {
-		fs.Lookup(name).Value = single{fs.Lookup(name).Value, advice}
-	}
+// onlyOnce makes a flag refuse a second value, where people would think that both count. Of other flags the last value
+// counts: scripts override settings so.
+func onlyOnce(fs *pflag.FlagSet, name, advice string) {
+	fs.Lookup(name).Value = single{fs.Lookup(name).Value, advice}
 }
 
 type single struct {
