@@ -70,7 +70,7 @@ function showBoard({ keeper, rows, target, is_number: isNumber, entries }) {
   const columns = Math.min(Math.ceil(ranked.length / perColumn), mostColumns) || 1;
   section.style.setProperty("--columns", String(columns));
   section.style.setProperty("--rows", String(Math.ceil(ranked.length / columns) || 1));
-  section.style.setProperty("--notes", String(reasons.size));
+  section.style.setProperty("--notes", String(remarks.size));
 
   for (const [id, { entry, row }] of shown) {
     moveFrom(places.get(id), row);
