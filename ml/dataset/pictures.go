@@ -58,15 +58,13 @@ func howToLearn(path, label string) []string {
 }
 
 func mayBeList(path string, info os.FileInfo) bool {
-	return info.Mode().IsRegular() && strings.HasSuffix(strings.ToLower(path), ".csv")
+	return picture.IsFile(info) && strings.HasSuffix(strings.ToLower(path), ".csv")
 }
 
 // ofPictures makes a row of each picture that can be read: its look.
 func ofPictures(files []picture.File, notes []string, o Options) (*Table, error) {
-	all := len(files)
-	if files = slices.DeleteFunc(files, func(f picture.File) bool { return f.Label == "" }); len(files) < all {
-		notes = append(notes, fmt.Sprintf("%d of %d pictures have no label, or several, and are left out.", all-len(files), all))
-	}
+	files, unlabelled := picture.WithLabel(files)
+	notes = append(notes, unlabelled...)
 	pictures, leftOut := picture.Each(files, o.Layout.Progress, picture.Read)
 	f := &file{Table: &table.Table{Notes: append(notes, leftOut...)}, options: o}
 	t := &Table{Target: ml.PictureTarget, Columns: picture.LookColumns()}

@@ -84,6 +84,7 @@ func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (er
 		files, t.Notes, err = picture.Labelled(path, picture.Test)
 	} else if files, err = picture.Listed(path, "", nil); err == nil {
 		err = picture.CheckInside(path, files)
+		files, t.Notes = picture.WithLabel(files)
 	}
 	if err == nil && files == nil {
 		return fmt.Errorf("this node predicts from pictures, and %s has none. Name a folder that has one folder for each label", path)

@@ -20,8 +20,9 @@ func mistakes(view *team.View, asked rows.Rows) (notes []string) {
 	}
 	var unused []string
 	for j, name := range asked.List {
+		isEmpty := !slices.ContainsFunc(asked.Values, func(row ml.Row) bool { return !row[j].IsUnknown() })
 		switch {
-		case !slices.ContainsFunc(asked.Values, func(row ml.Row) bool { return !row[j].IsUnknown() }):
+		case isEmpty && (view.HasColumn(name) || !asked.FromFile): // each part of a file must name the same unused columns
 		case view.HasColumn(name):
 			if note := strange(view.Voters, asked, j); note != "" {
 				notes = append(notes, note)

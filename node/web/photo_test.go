@@ -68,6 +68,11 @@ func TestAskingAboutAPictureOnAPhone(t *testing.T) {
 	}
 	p.clean()
 
+	damaged := []byte(shade(t, 20, 60))
+	damaged[len(damaged)-1]++ // its last checksum, which a browser ignores
+	p.choose("#photo", string(damaged))
+	p.wait(decided("night") + ` && document.querySelector(".photo").naturalWidth === 60`)
+
 	p.choose("#photo", "\x00\x00\x00\x18ftypheic"+strings.Repeat("\x00", 1<<20))
 	p.wait(`document.getElementById("answer").textContent.includes("export it as JPEG")`)
 }

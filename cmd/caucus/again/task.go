@@ -42,7 +42,7 @@ func readTask(s configs.Settings, teamLabels []string, load func(configs.Model) 
 	if picture.IsFolder(s["data"]) { // reading it takes long
 		return configs.Task{Target: ml.PictureTarget, Columns: ml.Names(append(picture.LookColumns(), ml.PictureColumn()))}
 	}
-	if info, err := os.Stat(s["data"]); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
+	if info, err := os.Stat(s["data"]); err == nil && picture.IsFile(info) { // a pipe can be read only once
 		o := dataset.Options{Label: s["label"], As: s["as"], TeamLabels: teamLabels, Layout: table.Layout{Sheet: s["sheet"], Progress: terminal.Progress("reading")}}
 		o.Drop, _ = csv.NewReader(strings.NewReader(s["drop"])).Read()
 		if t, err := dataset.Open(s["data"], o); err == nil {

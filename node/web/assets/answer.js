@@ -4,7 +4,7 @@ import { picker } from "./cluster.js";
 import { addLabels, banner, bar, byId, colour, el, fill, keepNames, percent, prose, sentence, share, table, tag, task, warnings, whole } from "./dom.js";
 import { columns, question } from "./form.js";
 import { grouped, isNumber, numberLine } from "./number.js";
-import { asSent } from "./photo.js";
+import { askAgain, asSent } from "./photo.js";
 import { offerPicture } from "./picture.js";
 import { silences, voteTable } from "./votes.js";
 
@@ -56,6 +56,7 @@ export async function ask(row, unlisted) {
     }
     throw new Error("The node stopped before it had an answer. Ask again.");
   } catch (problem) {
+    if (mine === last && problem.status === 400 && await askAgain()) return;
     if (mine === last) fail(sentence(problem.message));
   } finally {
     clearTimeout(timer);

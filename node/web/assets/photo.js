@@ -45,6 +45,14 @@ export async function askAbout(file) {
   reader.readAsDataURL(sent);
 }
 
+/** askAgain asks about a copy of a picture that the node has refused. It returns false if the browser can make none. */
+export async function askAgain() {
+  const mine = last;
+  const copy = chosen instanceof File && await convert(chosen, true).catch(() => false); // a copy is no File
+  if (copy && mine === last) askAbout(copy);
+  return Boolean(copy);
+}
+
 /**
  * asSent returns a question as the node gets it. About a picture, that is a form with its file.
  * @param {{for: string, show: boolean, why: boolean}} question
@@ -62,11 +70,12 @@ export function asSent(question) {
  * convert makes a JPEG file of one that a node would refuse. Others stay as they are: only the node shrinks them,
  * so the page and the terminal get the same answer.
  * @param {File} file
+ * @param {boolean} [isRefused] the node has refused it already
  * @returns {Promise<Blob>}
  */
-async function convert(file) {
+async function convert(file, isRefused) {
   const photo = await createImageBitmap(file, { colorSpaceConversion: "none" });
-  if (file.size <= mostBytes && photo.width * photo.height <= mostPixels && !unreadable.test(file.type)) return file;
+  if (!isRefused && file.size <= mostBytes && photo.width * photo.height <= mostPixels && !unreadable.test(file.type)) return file;
   const part = Math.min(1, mostSide / Math.max(photo.width, photo.height));
   const canvas = el("canvas", { width: Math.ceil(part * photo.width), height: Math.ceil(part * photo.height) });
   const pen = Object.assign(canvas.getContext("2d"), { fillStyle: "white", imageSmoothingQuality: "high" });
