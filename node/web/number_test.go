@@ -34,7 +34,7 @@ func TestANumber(t *testing.T) {
 	nodes := startNodes(t, houses(t), 3)
 	p := open(t, nodes[0].PageLink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 3`)
-	p.see("#facts", "on average. Always answering the median would be off by")
+	p.see("#facts", "on average. Answering the median for every row would be off by")
 	p.see("#members", "on average")
 	p.see("#facts", "It relies most on area and year.")
 	p.enter("#value-0", "100")

@@ -15,7 +15,7 @@ export function factLines(facts) {
   if (!facts) return [];
   const { always, fixed, no_better: noBetter, relies, give_away: giveAway, alone, rare } = facts;
   return [
-    always ? `Always answering \u201c${always}\u201d would be right in ${percent(fixed)} of the rows.` : `Always answering the median would be ${offBy(fixed)}.`,
+    always ? `Answering \u201c${always}\u201d for every row would be right in ${percent(fixed)} of them.` : `Answering the median for every row would be ${offBy(fixed)}.`,
     noBetter && "The model is not clearly better than that.",
     relies && `It relies most on ${list(relies.map(({ column }) => column))}.`,
     giveAway && `With only ${list(giveAway)}, ${always ? `it gets ${percent(alone)}` : `R\u00b2 is ${alone.toFixed(2)}`}: will you know that when you ask?`,
