@@ -136,7 +136,7 @@ func TestWhatANodeSaysOfItsTeam(t *testing.T) {
 		"Ask your teammates to add --lend":                          {town(t, "ana", 1), town(t, "bo", 1)},
 		"only one label":                                            {berries("ana", "good", "good"), berries("bo", "bad", "bad")},
 		"together. The team does better":                            {owner(t, "ana", noisy(25, 1)), lending(t, owner(t, "bo", noisy(2000, 2)))},
-		"or with labelled rows":                                     {owner(t, "ana", noisy(25, 1)), owner(t, "bo", noisy(2000, 2))},
+		"or with labelled rows":                                     {berries("ana", "good", "bad"), berries("bo", "good", "bad")},
 		"Give it your table":                                        {bare, town(t, "bo", 4)},
 		"without groups":                                            {silent, town(t, "bo", 4)},
 		"too few to tell":                                           {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},

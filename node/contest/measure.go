@@ -96,7 +96,7 @@ func (k *keeper) look(_ context.Context, v *team.View) {
 		}
 	}
 	for id, r := range k.results {
-		if hasNoTeam := len(v.Members)+len(v.Away) == 1; hasNoTeam && id != v.Self.ID && !r.IsEarlier {
+		if v.IsAlone && id != v.Self.ID && !k.team.Cluster.Knows(id) && !r.IsEarlier {
 			r.IsEarlier = true
 			k.results[id] = r
 			k.save()
