@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"log/slog"
 	"net"
@@ -48,7 +49,8 @@ func listen(c Config) (net.Listener, error) {
 			continue
 		}
 		var l net.Listener
-		if l, err = net.Listen("tcp", net.JoinHostPort(host, port)); err == nil {
+		config := net.ListenConfig{KeepAliveConfig: reach.KeepAlive}
+		if l, err = config.Listen(context.Background(), "tcp", net.JoinHostPort(host, port)); err == nil {
 			_, port, _ := net.SplitHostPort(l.Addr().String())
 			if err := c.Folder.Keep(portFile, []byte(port)); err != nil {
 				cmp.Or(c.Log, slog.Default()).Warn("cannot write down the port, so it may change", "error", err)

@@ -34,12 +34,16 @@ func allowed(_, address string, _ syscall.RawConn) error {
 	return nil
 }
 
+// KeepAlive is for connections between nodes. A session pings every 50 s, so TCP need not. With Go's usual 15 s, its
+// probes were half of what a large team sends at rest.
+var KeepAlive = net.KeepAliveConfig{Enable: true, Idle: time.Minute}
+
 // Client calls URLs that other members told this node. It follows no redirects.
 var Client = &http.Client{
 	Transport: &http.Transport{
 		// Control runs after a name was resolved, so a name cannot hide an address. There is
 		// no proxy, which would connect without asking us.
-		DialContext:            (&net.Dialer{Timeout: 5 * time.Second, Control: allowed}).DialContext,
+		DialContext:            (&net.Dialer{Timeout: 5 * time.Second, Control: allowed, KeepAliveConfig: KeepAlive}).DialContext,
 		TLSHandshakeTimeout:    5 * time.Second,
 		MaxResponseHeaderBytes: 16 << 10,
 		IdleConnTimeout:        30 * time.Second,

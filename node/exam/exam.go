@@ -108,14 +108,14 @@ func Start(t *team.Team, c Config) *Examiner {
 	return e
 }
 
-// awaitCalm returns the newest view when a team with one table has stopped changing, or after a minute. Each of its
+// awaitCalm returns the newest view when the team has stopped changing, or after a minute. Each of its
 // members asks each other one, so a hundred that come at once would be busy with exams that are out of date. In a class,
 // members come while others still fit, and the board goes first. The wait ends when somebody needs the result.
 func (e *Examiner) awaitCalm(ctx context.Context, v *team.View) *team.View {
 	e.isPutOff.Store(true)
 	defer e.isPutOff.Store(false)
 	isNeeded := func() bool { return e.waiting.Load() > 0 || !e.isPutOff.Load() }
-	for end := time.Now().Add(time.Minute); (v.SharesTable() || e.InClass) && time.Now().Before(end) && !isNeeded(); {
+	for end := time.Now().Add(time.Minute); time.Now().Before(end) && !isNeeded(); {
 		n := len(v.Voters)
 		wait := time.Duration(n*n*n) * time.Millisecond / 10 // 0.1 s for ten, and 12 s for fifty
 		if e.InClass {
