@@ -127,7 +127,7 @@ func (n *Node) Flags(fs *pflag.FlagSet) {
 	fs.StringVar(&c.Listen, "listen", "", "answer at this `HOST:PORT`, or at a port alone (default: the first free port from 5001)")
 	fs.StringVar(&c.PublicURL, "public-url", "", "`URL` of this node for the Internet (default: that of ngrok, if it runs)")
 	fs.StringVar(&c.Tunnel, "tunnel", "", "let the whole Internet reach this node through `SERVER`: ngrok, cloudflared, or an SSH server such as srv.us; --tunnel= ends it")
-	fs.StringVar(&c.For, "for", "", "`WHOSE` rows you ask about: me or anyone (default, and with --for=: the more a row is like those of your table, the more it counts as yours)")
+	fs.StringVar(&c.For, "for", "", "`WHOSE` rows you ask about: me or anyone. Without it, or with --for=, a row counts as yours if it is like those of your table")
 	fs.BoolVar(&c.Nearby, "nearby", true, "find teammates in the same network, and be found there")
 	fs.BoolVar(&c.Here, "here", false, "let no question and no labelled row leave: only your model and lent copies answer")
 	fs.BoolVar(&c.MembersOnly, "members-only", false, "answer nobody without a password, here and at teammates' nodes")

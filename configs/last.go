@@ -309,6 +309,10 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	next.Settings, notes = maps.Clone(typed), slices.Clone(l.notes)
 	next.Name, next.KeepsName = l.Name, l.KeepsName
 	if more, ok := strings.CutPrefix(typed["drop"], "+"); ok {
+		file, _ := readSettings(given["config"]) // mostly there is none
+		if today := cmp.Or(os.Getenv(variableOf("drop")), file["drop"]); today != "" {
+			more = today + "," + more
+		}
 		delete(given, "drop")
 		next.Settings["drop"] = dropMore(fs, given.over(earlier)["drop"], more)
 	}

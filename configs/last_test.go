@@ -102,6 +102,8 @@ func TestTheNextDay(t *testing.T) {
 		{"--config ants.yaml --data bees.csv", "", "data=bees.csv drop=size,colour", "data=bees.csv drop=size,colour"},
 		{"--config class.yaml --data ants.csv", "--data bees.csv", "data=bees.csv", "data=bees.csv"},
 		{"--config class.yaml --data ants.csv", "--label size", "data=ants.csv drop=colour hand-out=false label=size", "data=ants.csv drop=colour hand-out=false label=size"},
+		{"--config ants.yaml --drop +legs", "", "data=ants.csv drop=size,colour,legs", "data=ants.csv drop=size,colour,legs"},
+		{"--config ants.yaml", "--config ants.yaml --drop +legs", "data=ants.csv drop=size,colour,legs", "data=ants.csv drop=size,colour,legs"},
 		{"--name ana --model svm", "--config ants.yaml", "data=ants.csv drop=size,colour model=svm name=ana", "data=ants.csv drop=size,colour model=svm name=ana"},
 
 		{"--config server.yaml --label-names no,yes", "--config server.yaml", "label-names=no,yes upstream=m", "label-names=no,yes upstream=m"},

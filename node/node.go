@@ -148,7 +148,8 @@ func (n *Node) addFeatures(c Config) (err error) {
 	if err := lend.Start(n.team, c.Copy); err != nil {
 		return err
 	}
-	if n.labels, err = labels.Start(n.team, labels.Config{From: c.LabelsFrom, Drop: c.Drop, Here: c.Here, KeepsTest: c.Contest.Test != nil}); err != nil {
+	keepsTest := c.Contest.Test != nil || contest.HasKeptATest(n.folder.Path(contest.Dir)) // it may come back
+	if n.labels, err = labels.Start(n.team, labels.Config{From: c.LabelsFrom, Drop: c.Drop, Here: c.Here, KeepsTest: keepsTest}); err != nil {
 		return err
 	}
 	countTable := func() { n.sent.Add("who has the link", api.SentTables, 1) }

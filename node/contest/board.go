@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"caucus/cluster"
@@ -93,14 +94,32 @@ func (k *keeper) board(to Audience) *api.Board {
 			continue
 		}
 		if column := k.test.lacks(r.Columns); column != "" {
-			r.Figure, r.Reason, r.Note = 0, "it was measured while the test still had the column "+column, ""
+			r.Figure, r.Reason = 0, "it was measured while the test still had the column "+column
 		}
 		board.Entries = append(board.Entries, api.Entry{
-			Node: string(id), Name: r.Name, Model: r.Model, Tries: r.Tries, Figure: r.Figure, Reason: r.Reason, Note: r.Note, Away: m == nil || !m.Online,
+			Node: string(id), Name: r.Name, Model: r.Model, Tries: r.Tries, Figure: r.Figure, Reason: r.Reason, Note: r.note(), Away: m == nil || !m.Online,
 		})
 	}
 	rank(board, string(v.Self.ID), to == Owner)
 	return board
+}
+
+// note says what to know about a figure, or nothing.
+func (r result) note() string {
+	if r.Reason != "" {
+		return ""
+	}
+	var notes []string
+	if r.IsTooGood {
+		notes = append(notes, "it is far better on the test than on its own rows, and may have seen the answers")
+	}
+	if r.ByCopy {
+		notes = append(notes, "its copy has answered, which cannot tell whether it has learnt from the test")
+	}
+	if r.NotNow != "" {
+		notes = append(notes, "the figure is that of its last try, since now "+r.NotNow)
+	}
+	return strings.Join(notes, "; ")
 }
 
 // rank sorts a board, and writes its figures for people. Equal figures have the same rank. Only the keeper is

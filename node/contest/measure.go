@@ -37,12 +37,16 @@ type result struct {
 	Model       string   `json:"model"`
 	Figure      float64  `json:"figure"`           // as in api.Entry
 	Reason      string   `json:"reason,omitempty"` // why it has none
-	Note        string   `json:"note,omitempty"`   // on a figure
 	Tries       int      `json:"tries"`
 	Answers     uint64   `json:"answers"`           // a hash of them: a model that answers the same is no new try
 	Columns     []string `json:"columns,omitempty"` // of the test, that its model has got
 	MembersOnly bool     `json:"members_only,omitempty"`
 	IsEarlier   bool     `json:"earlier,omitempty"` // it is of a team that the keeper has left, so only the keeper sees it
+
+	// What to know about the figure.
+	IsTooGood bool   `json:"too_good,omitempty"`
+	ByCopy    bool   `json:"by_copy,omitempty"`
+	NotNow    string `json:"not_now,omitempty"` // why the model of now has no figure
 }
 
 // A model is what has answered for a member. With another one, the member is asked again.
@@ -95,8 +99,11 @@ func (k *keeper) look(_ context.Context, v *team.View) {
 			k.team.Go(func(ctx context.Context) { k.measure(ctx, v, m) })
 		}
 	}
-	for id, r := range k.results {
-		if v.IsAlone && id != v.Self.ID && !k.team.Cluster.Knows(id) && !r.IsEarlier {
+	if slices.ContainsFunc(slices.Collect(maps.Keys(k.results)), k.team.Cluster.Knows) {
+		return
+	}
+	for id, r := range k.results { // none of them is in the team any more
+		if id != v.Self.ID && !r.IsEarlier {
 			r.IsEarlier = true
 			k.results[id] = r
 			k.save()
@@ -156,8 +163,8 @@ func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	if whyNot == "" {
 		now.predictions, r, err = k.ask(ctx, v, by)
 	}
-	if err != nil {
-		r.Reason = "it has not answered yet"
+	if same := k.team.Refresh().Member(m.ID); err != nil || same == nil || same.Version != m.Version { // another model may have answered
+		now.predictions, r = nil, result{Reason: "it has not answered yet"}
 		time.AfterFunc(retry, func() { k.forgetReply(m.ID) })
 	}
 	k.mu.Lock()
@@ -179,7 +186,7 @@ func (k *keeper) forgetReply(id identity.ID) {
 	k.team.Changed()
 }
 
-// keep puts a result on the board. A member that has not answered keeps the figure of its last model.
+// keep puts a result on the board. A member that has not answered itself keeps the figure of its last model.
 func (k *keeper) keep(m *team.Member, r result, hasAnswered bool) {
 	old, isKnown := k.results[m.ID]
 	if !isKnown && len(k.results) >= mostResults || !k.team.Cluster.Knows(m.ID) && m.ID != k.team.Now().Self.ID {
@@ -187,8 +194,8 @@ func (k *keeper) keep(m *team.Member, r result, hasAnswered bool) {
 	}
 	r.Model, r.Tries = m.Kind, old.Tries
 	switch {
-	case !hasAnswered && old.Tries > 0:
-		old.Note = "the figure is that of its last try. Now " + r.Reason
+	case old.Tries > 0 && (!hasAnswered || r.ByCopy && !old.ByCopy):
+		old.NotNow = r.Reason
 		r = old
 	case hasAnswered && r.Answers != old.Answers && k.test.lacks(old.Columns) == "": // else the keeper has changed them
 		r.Tries++
@@ -226,9 +233,7 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 	}
 	r = score(v, m, votes, k.test.answers)
 	r.Columns = slices.DeleteFunc(ml.Names(m.Columns), func(name string) bool { return m.IsPictures() || !k.test.asked.Has(name) })
-	if m.Copy != nil {
-		r.Note = "its copy has answered, which cannot tell whether it has learnt from the test"
-	}
+	r.ByCopy = m.Copy != nil
 	for i, p := range predictions { // also the probabilities, since the trust follows them
 		r.Answers += table.Hash(k.test.ids[i], fmt.Sprintf("%d %.6g %.4f", p.Label, p.Number, p.Probabilities))
 	}
@@ -265,8 +270,8 @@ func score(v *team.View, m *team.Member, votes []vote.Ballot, answers []string) 
 		r.Figure, r.Reason = 0, "it has no answer to any row"
 	case learnt > mostLearnt:
 		r.Figure, r.Reason = 0, "it has learnt from rows of the test"
-	case isTooGood(m, r.Figure, len(votes)):
-		r.Note = "it is far better on the test than on its own rows. Has it seen the answers?"
+	case v.Self.HandsOut != "": // else its own rows may just be harder
+		r.IsTooGood = isTooGood(m, r.Figure, len(votes))
 	}
 	return r
 }

@@ -177,34 +177,47 @@ func unitsOf(t *dataset.Table) []int32 {
 // areEqualByChance reports whether equal rows are common. Then they are no copies, unless the table says so.
 func areEqualByChance(keys []uint64) bool { return 10*len(count(keys)) < 9*len(keys) }
 
-// hideThoseOf hides the rows that a test file has, too: they would give its answers away. They are equal in all cells,
-// or a model would take them for the same, though the test was saved in another way.
+// hideThoseOf hides the rows that a test file has, too: they would give its answers away.
 func (r *record) hideThoseOf(path string, whole *dataset.Table, earlier []*record) error {
 	file, err := readTest(path)
 	if err != nil {
 		return err
 	}
-	card, test := ml.Card{Target: whole.Target, Labels: whole.Labels, Columns: whole.Columns, Number: whole.NumberCard()}, &Test{file: file, ids: file.keys()}
-	if err := test.Prepare(card); err != nil {
-		return fmt.Errorf("the test cannot be used: %w", err)
-	}
-	for _, row := range heldout.RowsOf(whole, test.asked.For(card, rows.NamesOf(card.Columns)), test.answers) {
-		r.Hidden[row] = true
-	}
-	cells := recordOf(file.without(file.counters()))
-	common, _ := r.commonWith(cells)
-	if whole.Units == nil && areEqualByChance(rowKeys(len(r.Hidden), common...)) {
+	test := recordOf(file.without(file.counters()))
+	if common, _ := r.commonWith(test); whole.Units == nil && areEqualByChance(rowKeys(len(r.Hidden), common...)) {
+		for _, equal := range similarRows(whole, file) { // any will do. If all went, the rest would tell their answers
+			if i := slices.IndexFunc(equal, func(row int) bool { return !r.Hidden[row] }); i >= 0 {
+				r.Hidden[equal[i]] = true
+			}
+		}
 		return nil
 	}
 	for _, old := range earlier {
-		if known := count(cells.found(old, true))[true]; 10*known > len(file.rows) {
+		if known := count(test.found(old, true))[true]; 10*known > len(file.rows) {
 			return fmt.Errorf("you have handed out %d of the %d rows of %s before, so members have their answers. Name a test with other rows", known, len(file.rows), path)
 		}
 	}
-	for row, isFound := range r.found(cells, false) {
-		r.Hidden[row] = r.Hidden[row] || isFound
+	r.Hidden = r.found(test, false)
+	var notFound []int
+	for i, isFound := range test.found(r, false) {
+		if !isFound {
+			notFound = append(notFound, i)
+		}
+	}
+	for _, row := range slices.Concat(similarRows(whole, file.pick(notFound))...) {
+		r.Hidden[row] = true
 	}
 	return nil
+}
+
+// similarRows finds the rows of a test in a table as a model would, though the test was saved in another way.
+func similarRows(whole *dataset.Table, file *sheet) [][]int {
+	card := ml.Card{Target: whole.Target, Labels: whole.Labels, Columns: whole.Columns, Number: whole.NumberCard()}
+	test := &Test{file: file, ids: file.keys()}
+	if test.Prepare(card) != nil { // no row is left, or OpenTest will refuse the file
+		return nil
+	}
+	return heldout.RowsOf(whole, test.asked.For(card, rows.NamesOf(card.Columns)), test.answers)
 }
 
 func asOf(isNumber bool) string {

@@ -335,6 +335,16 @@ func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
 			func(l loan) string { return fmt.Sprintf("%d,%v,%s,%s", l.age, l.amount/7, l.job, l.status) },
 			func(l loan) string { return fmt.Sprintf("%d,%.6f,%s,%s.", l.age, l.amount/7, l.job, l.status) },
 		},
+		"a survey with ids, in which most answers are equal": {
+			"id,age,job,Status",
+			func(l loan) string { return fmt.Sprintf("%d,%d,%s,%s", l.id*l.id, l.age/20, l.job, l.status) },
+			func(l loan) string { return fmt.Sprintf("%d,%d,%s,%s", l.id*l.id, l.age/20, l.job, l.status) },
+		},
+		"a rounded number to predict": {
+			"age,amount,price",
+			func(l loan) string { return fmt.Sprintf("%d,%v,%v", l.age, l.amount, l.amount/7000) },
+			func(l loan) string { return fmt.Sprintf("%d,%v,%.2f", l.age, l.amount, l.amount/7000) },
+		},
 		"another format of dates": {
 			"day,amount,Status",
 			func(l loan) string { return fmt.Sprintf("2024-03-%02d,%v,%s", 1+l.age%28, l.amount, l.status) },

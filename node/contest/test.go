@@ -151,8 +151,15 @@ func (t *Test) boardFile() string { return fmt.Sprintf("board-%x.json", t.key) }
 
 // EndsABoard reports whether a folder has the boards of other tests, and none of this one.
 func (t *Test) EndsABoard(dir string) bool {
+	return HasKeptATest(dir) && !slices.Contains(boardsIn(dir), t.boardFile())
+}
+
+// HasKeptATest reports whether a folder has the board of any test.
+func HasKeptATest(dir string) bool { return boardsIn(dir) != nil }
+
+func boardsIn(dir string) []string {
 	boards, _ := fs.Glob(os.DirFS(dir), "board-*.json") // the pattern is sound
-	return boards != nil && !slices.Contains(boards, t.boardFile())
+	return boards
 }
 
 // lacks names one of some columns that the test no longer has, or nothing.

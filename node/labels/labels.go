@@ -113,6 +113,9 @@ func (s *Store) Rows() []Row {
 	return slices.DeleteFunc(slices.Clone(s.sample), Row.isPicture)
 }
 
+// KeepsTest is as in Config.
+func (s *Store) KeepsTest() bool { return s.keepsTest }
+
 // ErrFull and ErrNoUndo say why nothing has changed.
 var (
 	ErrFull = fmt.Errorf("this node has %d labelled rows, and keeps no more. "+

@@ -50,7 +50,7 @@ func TestAMarkOutlastsWhatTheKeeperChanges(t *testing.T) {
 	here := keeper
 	here.Here = true
 	ana = start(t, here, bo)
-	eventually(t, "its last try. Now it has lent no copy", func() any { return markOfBo(ana) })
+	eventually(t, "its last try, since now it has lent no copy", func() any { return markOfBo(ana) })
 	has(t, markOfBo(ana), mark)
 	check(t, bo.Close())
 	check(t, ana.Close())
@@ -82,9 +82,14 @@ func TestACopyThatHasLearntTheTestIsNotAsked(t *testing.T) {
 }
 
 func TestTheNextClassDoesNotSeeTheLastOne(t *testing.T) {
-	ana, _ := measured(t, keeping(t, lab(t, "ana", patients(1, 200)), header+patients(5, 60)), lab(t, "bo", patients(2, 150)))
+	keeper := keeping(t, lab(t, "ana", patients(1, 200)), header+patients(5, 60))
+	ana, _ := measured(t, keeper, lab(t, "bo", patients(2, 150)))
+	check(t, ana.Close())
+	ana = start(t, keeper, start(t, lab(t, "cy", patients(3, 150))))
+	eventually(t, `"name":"cy"`, func() any { return ana.stranger("GET /board") })
+	lacks(t, ana.stranger("GET /board"), `"bo"`)
 	has(t, ana.asOwner("POST /leave"), "200")
-	eventually(t, "false", func() any { return strings.Contains(ana.stranger("GET /board"), `"bo"`) })
+	eventually(t, "false", func() any { return strings.Contains(ana.stranger("GET /board"), `"cy"`) })
 	has(t, markOfBo(ana), "0.")
 }
 
@@ -105,6 +110,9 @@ func TestAKeeperGivesOutNoLabelledRowAndNoFurtherColumn(t *testing.T) {
 	eventually(t, `"name":"bo"`, func() any { return ana.asOwner("GET /board") })
 	lacks(t, bo.askAll(), `Quillfeather|"label":"ill"`)
 	has(t, fmt.Sprint(ana.sent("bo")), api.SentTestRows)
+
+	check(t, ana.Close())
+	lacks(t, newWitness(t, start(t, config)).askAll(), `"label":"ill"`) // without the test, which may come back
 }
 
 func TestAModelThatIsFarBetterOnTheTestGetsANote(t *testing.T) {
@@ -116,11 +124,12 @@ func TestAModelThatIsFarBetterOnTheTestGetsANote(t *testing.T) {
 	}
 	const names = "a,b,diagnosis\n"
 	keeper := keeping(t, learning(t, "ana", names+rows(0, 200, 400), "diagnosis"), names+rows(0, 0, 200))
+	keeper.Contest.Offered = &contest.Table{Offer: contest.Offer{Digest: "handed-out"}}
 	cheat := learning(t, "bo", names+rows(1, 0, 200), "diagnosis")
 	var err error
 	cheat.Model, err = fit.New(t.Context(), cheat.Table, fit.Options{Kind: "tree", Params: map[string]float64{"max_depth": 30}})
 	check(t, err)
 	ana, _ := measured(t, keeper, cheat)
-	has(t, markOfBo(ana), "Has it seen the answers?")
+	has(t, markOfBo(ana), "may have seen the answers")
 	lacks(t, ana.asOwner("GET /report.csv"), ",ana,.*seen")
 }

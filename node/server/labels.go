@@ -16,7 +16,6 @@ import (
 	"caucus/node/api"
 	"caucus/node/labels"
 	"caucus/node/rows"
-	"caucus/node/team"
 )
 
 func (s *Server) labels(*gin.Context) (any, error) { return s.labelsNow(), nil }
@@ -25,18 +24,18 @@ func (s *Server) labelsNow() api.Labels {
 	reply := s.Labels.Labels()
 	reply.Here = s.Here
 	if !s.Here {
-		reply.Leaves = whatLeaves(s.Team.Now())
+		reply.Leaves = s.whatLeaves()
 	}
 	return reply
 }
 
 // whatLeaves says what members get of labelled rows. Of pictures they get no label, but their models are measured on them.
-func whatLeaves(v *team.View) string {
+func (s *Server) whatLeaves() string {
 	switch {
-	case v.Form.IsPictures():
+	case s.Team.Now().Form.IsPictures():
 		return "These pictures go to the members, to measure their models. Notebooks and apps get the pixels, also if they join later."
-	case v.Self.KeepsTest:
-		return "Members are asked about these rows. The answers stay here, as long as this node keeps a test."
+	case s.Labels.KeepsTest():
+		return "Members are asked about these rows. The answers stay here, since this node keeps a test, or has kept one."
 	}
 	return "Members can read these rows."
 }

@@ -162,6 +162,8 @@ def _in_place_of_early_stopping(part: Any) -> dict[str, Any]:
     library = type(part).__module__.partition(".")[0]
     if library == "xgboost" and hasattr(part, "best_score"):  # it has that only after early stopping
         rounds = part.best_iteration + 1
+    elif library == "xgboost" and getattr(part, "callbacks", None) and hasattr(part, "_Booster"):
+        rounds = part.get_booster().num_boosted_rounds()  # with save_best, it has cut off the others
     elif library == "lightgbm" and getattr(part, "best_iteration_", None):
         rounds = part.best_iteration_
     elif library == "catboost" and getattr(part, "best_iteration_", None) is not None:

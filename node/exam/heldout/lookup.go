@@ -131,24 +131,26 @@ func (f *Finder) Find(values []ml.Row, answers []string) []int {
 	return found
 }
 
-// RowsOf returns all rows of a table that may be one of some others, which have its columns. It returns none if chance
-// explains them.
-func RowsOf(t *dataset.Table, values []ml.Row, answers []string) (rows []int) {
+// RowsOf looks up some rows in a table whose columns they have. For each that it finds, it returns the rows that it may
+// be. It returns nil if chance explains them.
+func RowsOf(t *dataset.Table, values []ml.Row, answers []string) (rows [][]int) {
+	const rare = 0.02 // if fewer rows are equal by chance, an equal one is the same, however its answer was rounded
 	equals, c := newIndex(t, ml.Card{Columns: t.Columns}).search(values)
 	if c.chanceWithAnswer >= certain { // and each row would be equal to thousands
 		return nil
 	}
-	found := 0
 	for k := range values {
-		before := len(rows)
+		var same []int
 		for _, e := range equals[k] {
-			if hasAnswer(t, e.row, answers[k]) {
-				rows = append(rows, e.row)
+			if c.chance < rare && t.Numbers != nil || hasAnswer(t, e.row, answers[k]) {
+				same = append(same, e.row)
 			}
 		}
-		found += min(len(rows)-before, 1)
+		if same != nil {
+			rows = append(rows, same)
+		}
 	}
-	if !isBeyondChance(found, len(values), c.chanceWithAnswer) {
+	if !isBeyondChance(len(rows), len(values), c.chanceWithAnswer) {
 		return nil
 	}
 	return rows
