@@ -132,15 +132,15 @@ func TestWhatANodeSaysOfItsTeam(t *testing.T) {
 	untestable.Table, untestable.Model = nil, fewRows{untestable.Model}
 	for want, configs := range map[string][]node.Config{
 		"100% right alone, 100% together. Caucus cannot tell yet": {berries("ana", "good", "bad"), lending(t, berries("bo", "good", "bad"))},
-		"seem to mean something else":                               {berries("ana", "bad", "good"), berries("bo", "good", "bad"), berries("cy", "good", "bad")},
-		"Ask your teammates to add --lend":                          {town(t, "ana", 1), town(t, "bo", 1)},
-		"only one label":                                            {berries("ana", "good", "good"), berries("bo", "bad", "bad")},
-		"together. The team does better":                            {owner(t, "ana", noisy(25, 1)), lending(t, owner(t, "bo", noisy(2000, 2)))},
-		"or with labelled rows":                                     {berries("ana", "good", "bad"), berries("bo", "good", "bad")},
-		"Give it your table":                                        {bare, town(t, "bo", 4)},
-		"without groups":                                            {silent, town(t, "bo", 4)},
-		"too few to tell":                                           {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},
-		"have learnt from the same ones":                            {town(t, "ana", 1), untestable},
+		"seem to mean something else":                             {berries("ana", "bad", "good"), berries("bo", "good", "bad"), berries("cy", "good", "bad")},
+		"Ask your teammates to add --lend":                        {town(t, "ana", 1), town(t, "bo", 1)},
+		"only one label":                                          {berries("ana", "good", "good"), berries("bo", "bad", "bad")},
+		"together. The team does better":                          {owner(t, "ana", noisy(25, 1)), lending(t, owner(t, "bo", noisy(2000, 2)))},
+		"or with labelled rows":                                   {berries("ana", "good", "bad"), berries("bo", "good", "bad")},
+		"Give it your table":                                      {bare, town(t, "bo", 4)},
+		"without groups":                                          {silent, town(t, "bo", 4)},
+		"too few to tell":                                         {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},
+		"have learnt from the same ones":                          {town(t, "ana", 1), untestable},
 	} {
 		t.Run(want, func(t *testing.T) { saysWorth(t, runAll(t, t.TempDir(), configs...)[0], want) })
 	}

@@ -163,7 +163,7 @@ func showContest(c contest.Config, dir string, here bool) {
 	}
 	switch n := countRows(c.Test.Len()); {
 	case c.Test.IsHidden:
-		say("Note: the other %s are the hidden test. Each member is asked about them, and their answers stay here", n)
+		say("Note: the other %s are the hidden test. Members get them with the same columns, but their answers stay here", n)
 	case here:
 		say("Note: the %s of your test stay here, so only your model and lent copies are measured", n)
 	default:
