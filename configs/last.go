@@ -40,7 +40,7 @@ type Last struct {
 
 	typed   Settings
 	file    Settings // what its settings file has now
-	ended   []string // as in found
+	ended   Settings // as in found
 	kind    string   // of its model, if nobody named one
 	started time.Time
 	notes   []string // on what cannot be read
@@ -71,7 +71,7 @@ type found struct {
 
 	// Since 0.6.0.
 	KeepsName bool     `json:"keeps_name,omitempty"`
-	Ended     []string `json:"ended"` // the settings of its settings file that another table or model has ended
+	Ended     Settings `json:"ended"` // those of its settings file that another table or model has ended. An edited one counts again
 }
 
 // Next is what a node keeps for the next day.
@@ -82,7 +82,7 @@ type Next struct {
 	KeepsName bool     // Name stays, whatever its model: the page has changed this node
 	Now       Settings // all that count today, also those of the environment
 	kind      string   // of its model, if nobody named one
-	ended     []string // as in found
+	ended     Settings // as in found
 }
 
 // Write keeps the settings, and the task that came of them.
@@ -198,19 +198,17 @@ func (f found) merge(typed, file Settings) Settings {
 	}
 	all := Settings{}
 	maps.Copy(all, file)
-	maps.DeleteFunc(all, func(name, _ string) bool { return slices.Contains(f.Ended, name) })
+	maps.DeleteFunc(all, func(name, value string) bool { return f.Ended[name] == value && value != "" })
 	maps.Copy(all, typed)
 	return all
 }
 
 // endedBy returns the settings of the settings file that no longer count. all are those that do.
-func (l *Last) endedBy(all Settings) []string {
-	ended := []string{} // nil stands for an earlier release
-	for _, name := range slices.Concat(l.ended, slices.Sorted(maps.Keys(l.file))) {
-		if _, counts := all[name]; !counts && !slices.Contains(ended, name) {
-			ended = append(ended, name)
-		}
-	}
+func (l *Last) endedBy(all Settings) Settings {
+	ended := Settings{} // nil stands for an earlier release
+	maps.Copy(ended, l.ended)
+	maps.Copy(ended, l.file)
+	maps.DeleteFunc(ended, func(name, _ string) bool { _, counts := all[name]; return counts })
 	return ended
 }
 
@@ -308,9 +306,14 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	}
 	next.Settings, notes = maps.Clone(typed), slices.Clone(l.notes)
 	next.Name, next.KeepsName = l.Name, l.KeepsName
+	file, _ := readSettings(given["config"]) // mostly there is none
+	untyped := func(name string) string { return cmp.Or(os.Getenv(variableOf(name)), file[name]) }
+	if own := cmp.Or(untyped("groups"), earlier["groups"]); outweighsLine(fs, own) && fs.Set("groups", own) == nil {
+		next.Settings["groups"] = own
+		notes = append(notes, fmt.Sprintf("your own --groups %s stays, since it tells less. To change it, type --groups without --join", own))
+	}
 	if more, ok := strings.CutPrefix(typed["drop"], "+"); ok {
-		file, _ := readSettings(given["config"]) // mostly there is none
-		if today := cmp.Or(os.Getenv(variableOf("drop")), file["drop"]); today != "" {
+		if today := untyped("drop"); today != "" {
 			more = today + "," + more
 		}
 		delete(given, "drop")

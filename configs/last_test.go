@@ -127,6 +127,51 @@ func TestTheNextDay(t *testing.T) {
 	}
 }
 
+func TestAPastedLineLetsNoMoreOut(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("lab.yaml", []byte("groups: 50\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ monday, tuesday, want string }{
+		{"--groups 50", "--groups 20 --join http://a:1", "groups=50"},
+		{"--groups 0", "--groups 20 --join http://a:1", "groups=0"},
+		{"--config lab.yaml", "--groups 20 --join http://a:1", "groups=50"},
+		{"", "--config lab.yaml --groups 20 --join http://a:1", "groups=50"},
+		{"--groups 10", "--groups 20 --join http://a:1", "groups=20"},
+		{"--groups 50", "--groups 0 --join http://a:1", "groups=0"},
+		{"--groups 50", "--groups 5 --join http://a:1", "groups=5"},
+		{"--groups 50", "--groups 20", "groups=20"},
+	} {
+		folder := t.TempDir()
+		start(t, folder, c.monday)
+		today, notes := start(t, folder, c.tuesday)
+		tomorrow, _ := start(t, folder, "")
+		isAsTyped := strings.Contains(c.tuesday, strings.Replace(c.want, "=", " ", 1))
+		if today != c.want || tomorrow != c.want || (len(notes) == 0) != isAsTyped {
+			t.Errorf("serve %s, then serve %s: got %s, then %s, want %s. Notes: %v", c.monday, c.tuesday, today, tomorrow, c.want, notes)
+		}
+	}
+}
+
+func TestAnEndedSettingOfAFileCountsAgainWhenItIsEdited(t *testing.T) {
+	t.Chdir(t.TempDir())
+	folder := t.TempDir()
+	for _, day := range []struct{ file, command, want string }{
+		{"drop: size", "--config c.yaml --data ants.csv", "data=ants.csv drop=size"},
+		{"drop: size", "--data bees.csv", "data=bees.csv"},
+		{"drop: size", "", "data=bees.csv"},
+		{"drop: wings", "", "data=bees.csv drop=wings"},
+		{"drop: size", "", "data=bees.csv drop=size"},
+	} {
+		if err := os.WriteFile("c.yaml", []byte(day.file), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := start(t, folder, day.command); got != day.want {
+			t.Errorf("%+v: got %s", day, got)
+		}
+	}
+}
+
 func TestEachSettingOfAFileCountsOnAllDays(t *testing.T) {
 	t.Chdir(t.TempDir())
 	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/ml"
+	"caucus/ml/groups"
 )
 
 // closed has the switches that limit what leaves a node, as they are if it cannot tell how they were.
@@ -89,12 +90,21 @@ func (l *Last) Inherit(fs *pflag.FlagSet, given Settings, others []*Last) Settin
 			_, isGiven := given[name]
 			f, value := fs.Lookup(name), other.Had[name]
 			isOff := now[name] == "" || now[name] == f.DefValue
-			if !isGiven && isOff && value != "" && value != f.DefValue && fs.Set(name, value) == nil {
+			takesIt := !isGiven && isOff && value != "" && value != f.DefValue || name == "groups" && outweighsLine(fs, value)
+			if takesIt && fs.Set(name, value) == nil {
 				taken[name], now[name] = value, value
 			}
 		}
 	}
 	return taken
+}
+
+// outweighsLine reports whether a person's own --groups tells less than that of a teammate's line, which they have
+// pasted. Such a line has it only if it tells less than the default.
+func outweighsLine(fs *pflag.FlagSet, own string) bool {
+	pasted, _ := fs.GetInt("groups")
+	least, err := strconv.Atoi(own)
+	return fs.Changed("join") && pasted > groups.LeastRows && err == nil && (least == 0 || least > pasted)
 }
 
 // ComeBack returns the columns that a node has left out last time, and does not now. card is that of its model now.
