@@ -28,6 +28,8 @@ type contact struct {
 	// Since 0.2.0:
 	Typed []string `json:"typed,omitempty"` // those of the URLs that a person typed
 	Left  bool     `json:"left,omitempty"`  // it said goodbye
+
+	Missed bool `json:"missed,omitempty"` // as in known; since 0.6.0
 }
 
 // HasMembers reports whether the node with this folder was in a team.
@@ -57,7 +59,7 @@ func (c *Cluster) load() {
 		seen, _ := time.Parse(time.DateOnly, saved.Seen)
 		if id, err := identity.ParseID(string(saved.ID)); err == nil {
 			k := c.entry(id)
-			k.Name, k.urls, k.seen, k.Left = saved.Name, saved.URLs, seen, saved.Left
+			k.Name, k.urls, k.seen, k.Left, k.missed = saved.Name, saved.URLs, seen, saved.Left, saved.Missed
 			for _, url := range saved.Typed {
 				c.typed[url] = true
 			}
@@ -96,7 +98,7 @@ func (c *Cluster) save() error {
 		}
 		if !k.seen.IsZero() {
 			typed := slices.DeleteFunc(slices.Clone(k.urls), func(url string) bool { return !c.typed[url] })
-			contacts = append(contacts, contact{id, k.Name, k.urls, k.seen.Format(time.DateOnly), typed, k.Left})
+			contacts = append(contacts, contact{id, k.Name, k.urls, k.seen.Format(time.DateOnly), typed, k.Left, k.missed})
 		}
 	}
 	removed := slices.Clone(c.removed)

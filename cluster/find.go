@@ -93,7 +93,7 @@ func (c *Cluster) callMissing() time.Duration {
 	for id, k := range c.known {
 		relay, here := connected[id]
 		if here && k.met { // else it has just left
-			k.seen = now
+			k.seen, k.missed = now, false
 		}
 		_, alive := c.alive[id]
 		// The longer it is away, the longer is the pause: from 10 s to 5 minutes.
@@ -147,7 +147,10 @@ func (c *Cluster) connect(id identity.ID) {
 	}
 	c.mu.Lock()
 	k := c.entry(id)
-	if k.Problem != nil && k.Problem.Error() == err.Error() {
+	if k.missed && errors.Is(err, session.ErrToken) && !errors.Is(err, session.ErrNewer) {
+		err = session.ErrOlder
+	}
+	if errors.Is(k.Problem, session.ErrNewer) || k.Problem != nil && k.Problem.Error() == err.Error() { // a new token stays new while its member is off
 		c.mu.Unlock()
 		return
 	}

@@ -104,7 +104,7 @@ func (c *Cluster) compareRolls(ctx context.Context, id identity.ID, before []ide
 // forgetRefusals is for a new token: members may have refused the old one, so all are called again.
 func (s *state) forgetRefusals() {
 	for _, k := range s.known {
-		k.Problem, k.next = nil, time.Time{}
+		k.Problem, k.next, k.missed = nil, time.Time{}, true
 	}
 }
 

@@ -62,6 +62,20 @@ func TestWhoHasTheOldLink(t *testing.T) {
 		problem := ana.Away()[0].Problem
 		return !errors.Is(problem, session.ErrToken) && strings.Contains(fmt.Sprint(problem), "an old link")
 	})
+
+	// Ben leaves for a team that has had as many removals, so his certificate says as little as one of 0.5.0.
+	dan, eva := start(t, root, "dan"), start(t, root, "eva")
+	eva.join(dan)
+	if _, _, err := dan.Remove(t.Context(), "eva"); err != nil {
+		t.Fatal(err)
+	}
+	ana.stop(ana.Close)
+	ben.join(dan)
+	ana = start(t, root, "ana")
+	waitFor(t, "ana has called ben", func() bool { return ana.Away()[0].Problem != nil })
+	if problem := ana.Away()[0].Problem; !errors.Is(problem, session.ErrOlder) {
+		t.Errorf("ana has the newest link, and says of ben: %v", problem)
+	}
 }
 
 // Who looks only when OnChange says so misses nothing.

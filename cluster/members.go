@@ -52,6 +52,7 @@ type known struct {
 	nearby string    // where it was found in the local network; "" when the session has ended
 	seen   time.Time // with a session, at least that day; zero if others only talked about it
 	next   time.Time // to call it, if it is not here then
+	missed bool      // this node has got a new token since their last session
 }
 
 // hear takes what memberlist says. The rest comes from the sessions.
@@ -156,7 +157,7 @@ func (c *Cluster) met(id identity.ID, name, program string) {
 	}
 	k.Name, k.Program, k.Left, k.Problem = printable(name), printable(program), false, nil
 	c.removed = slices.DeleteFunc(c.removed, func(other identity.ID) bool { return other == id }) // it has got a new link
-	k.met, k.seen = true, time.Now()
+	k.met, k.missed, k.seen = true, false, time.Now()
 	k.next = k.seen.Add(2 * c.config.Pace) // memberlist needs a moment to hear of it
 	if c.lists == 0 {
 		k.next = k.seen

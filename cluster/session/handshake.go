@@ -23,6 +23,7 @@ import (
 var (
 	ErrToken   = identity.ErrToken
 	ErrNewer   = fmt.Errorf("%w: it has got a new one", ErrToken)
+	ErrOlder   = errors.New(`it has an old link, or is in another team now. "caucus invite" prints the new link`)
 	ErrSelf    = errors.New("this is the address of the node itself")
 	ErrSameKey = errors.New("another running node has the same key: it uses a copy of this node's state folder. Start one of the two with another name")
 )
@@ -129,7 +130,7 @@ func (m *Manager) otherToken(c *x509.Certificate) error {
 	case theirs > own:
 		return ErrNewer
 	}
-	return errors.New(`it has an old link, or is in another team now. "caucus invite" prints the new link`)
+	return ErrOlder
 }
 
 // secure encrypts the connection and learns who is at the other end.
