@@ -77,8 +77,9 @@ func (s *sample) copied(header, labels []string) (places []int) {
 		}
 		places = append(places, place)
 	}
-	if !slices.Contains(places, -1) {
-		places[s.answerColumn(func(int) bool { return true })] = -1
+	free, best := s.answerColumn(func(i int) bool { return places[i] < 0 }), s.answerColumn(func(int) bool { return true })
+	if free < 0 || s.isID(free) && len(s.values[free]) > 1 && len(s.values[best]) == 1 {
+		places[best] = -1
 	}
 	return places
 }
@@ -110,14 +111,24 @@ func (s *sample) prefix(labels []string) string {
 	return ""
 }
 
-// answerColumn returns the free column that is named like the target, else the last free one, or -1. An id comes last.
+// answerColumn returns the free column that is named like the target, else the last free one, or -1. A column with one
+// value throughout comes first, and an id last.
 func (s *sample) answerColumn(isFree func(column int) bool) int {
 	if i := ml.FindName(s.names, s.card.Target); i >= 0 && isFree(i) {
 		return i
 	}
+	fit := func(i int) int {
+		switch {
+		case s.isID(i):
+			return 0
+		case len(s.values[i]) == 1:
+			return 2
+		}
+		return 1
+	}
 	found := -1
 	for i := range s.names {
-		if isFree(i) && (found < 0 || s.isID(found) || !s.isID(i)) {
+		if isFree(i) && (found < 0 || fit(i) >= fit(found)) {
 			found = i
 		}
 	}

@@ -1,6 +1,7 @@
 package score
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -29,6 +30,32 @@ func TestASampleGetsTheNamesOfAFolder(t *testing.T) {
 		}
 		if !strings.Contains(got.String(), want) || strings.Contains(got.String(), "test/") {
 			t.Errorf("%s: got %s, want %s", text, &got, want)
+		}
+	}
+}
+
+func TestTheAnswersGoIntoNoId(t *testing.T) {
+	for _, c := range []struct{ sample, file, want string }{
+		{"Income,Key 0,a 0,b", "Key,age,Income a,30,0", "52.5,a"},
+		{"Key,Income a,0 b,0", "Key,age,Income a,30,0", "a,52.5"},
+		{"Id,Income 1,0 2,0", "age,Income 30,0", `wants a column "Id"`},
+		{"Store,Sales 1,70.1 1,80.2", "Store,age 1,30", "1,52.5"},
+		{"Store,Day,Sales 1,5,0 1,6,0", "Store,Day,Sales 1,5,0", "1,5,52.5"},
+	} {
+		lines, file := strings.Fields(c.sample), strings.Fields(c.file)
+		s := sample{names: strings.Split(lines[0], ","), separator: ','}
+		s.Say, s.card.Target = func(string, ...any) {}, "answer"
+		for j := range s.names {
+			s.values = append(s.values, slices.Compact([]string{strings.Split(lines[1], ",")[j], strings.Split(lines[2], ",")[j]}))
+		}
+		var got strings.Builder
+		if err := s.match(strings.Split(file[0], ","), nil); err != nil {
+			got.WriteString(err.Error())
+		} else {
+			s.write(&got, [][]string{strings.Split(file[1]+",52.5", ",")}, false)
+		}
+		if !strings.Contains(got.String(), c.want) {
+			t.Errorf("%+v: got %s", c, &got)
 		}
 	}
 }
