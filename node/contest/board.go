@@ -73,6 +73,7 @@ func (c *Contest) Forget(idOrName string) bool {
 		k.mu.Lock()
 		defer k.mu.Unlock()
 		delete(k.results, identity.ID(entries[i].Node))
+		_ = k.team.Folder.Remove(votesFile(identity.ID(entries[i].Node))) // only a lender has one
 		k.save()
 	}
 	return i >= 0

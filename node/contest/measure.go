@@ -56,10 +56,10 @@ type model struct {
 	otherTask string
 }
 
-// A reply is what a model has said about the rows of the test.
+// A reply has the votes of one model.
 type reply struct {
 	model
-	predictions []ml.Prediction // nil if it was not asked
+	votes
 }
 
 // A keeper asks each member about a test when it comes, or has a new model. No member waits for another one.
@@ -161,19 +161,23 @@ func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	now, r := reply{model: modelOf(by)}, result{Reason: whyNot}
 	var err error
 	if whyNot == "" {
-		now.predictions, r, err = k.ask(ctx, v, by)
+		now.Predictions, r, err = k.ask(ctx, v, by)
 	}
 	if same := k.team.Refresh().Member(m.ID); err != nil || same == nil || same.Version != m.Version { // another model may have answered
-		now.predictions, r = nil, result{Reason: "it has not answered yet"}
+		now.Predictions, r = nil, result{Reason: "it has not answered yet"}
 		time.AfterFunc(retry, func() { k.forgetReply(m.ID) })
+	}
+	now.IsTooGood, now.Version, now.Questions = r.IsTooGood, m.Version, k.test.questions
+	if now.Predictions != nil && m.Lends && by.Copy == nil && m.ID != v.Self.ID {
+		k.writeVotes(m.ID, now.votes)
 	}
 	k.mu.Lock()
 	k.replies[m.ID] = now
 	delete(k.busy, m.ID)
-	k.keep(m, r, now.predictions != nil)
+	k.keep(m, r, now.Predictions != nil)
 	k.mu.Unlock()
 	k.team.Update(func(f *team.Facts) {
-		if now.predictions != nil {
+		if now.Predictions != nil {
 			f.Labelled++ // so that the exam takes the new votes
 		}
 	})
@@ -227,11 +231,11 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 		}
 		predictions = append(predictions, more...)
 	}
-	votes, err := m.Ballots(given, predictions)
+	ballots, err := m.Ballots(given, predictions)
 	if err != nil {
 		return nil, r, err
 	}
-	r = score(v, m, votes, k.test.answers)
+	r = score(v, m, ballots, k.test.answers)
 	r.Columns = slices.DeleteFunc(ml.Names(m.Columns), func(name string) bool { return m.IsPictures() || !k.test.asked.Has(name) })
 	r.ByCopy = m.Copy != nil
 	for i, p := range predictions { // also the probabilities, since the trust follows them
@@ -242,9 +246,9 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 
 // score returns the accuracy of some votes, or their mean absolute error. All members are measured on all rows, so that
 // nobody gains by leaving out the hard ones: a missing label is wrong, and a missing number is the median of the keeper.
-func score(v *team.View, m *team.Member, votes []vote.Ballot, answers []string) result {
+func score(v *team.View, m *team.Member, ballots []vote.Ballot, answers []string) result {
 	r, voted, learnt := result{}, 0, 0
-	for i, b := range votes {
+	for i, b := range ballots {
 		if b.Abstain == "" {
 			voted++
 		}
@@ -261,17 +265,17 @@ func score(v *team.View, m *team.Member, votes []vote.Ballot, answers []string) 
 			r.Figure++
 		}
 	}
-	mostLearnt := len(votes) / 20
+	mostLearnt := len(ballots) / 20
 	if m.Format < 6 { // it also takes a row for learnt that is equal to one of its own by chance
-		mostLearnt = len(votes) / 2
+		mostLearnt = len(ballots) / 2
 	}
-	switch r.Figure /= float64(len(votes)); {
+	switch r.Figure /= float64(len(ballots)); {
 	case voted == 0 || math.IsInf(r.Figure, 0):
 		r.Figure, r.Reason = 0, "it has no answer to any row"
 	case learnt > mostLearnt:
 		r.Figure, r.Reason = 0, "it has learnt from rows of the test"
-	case v.Self.HandsOut != "": // else its own rows may just be harder
-		r.IsTooGood = isTooGood(m, r.Figure, len(votes))
+	case v.Self.HandsOut != "" || m.Copy != nil: // else it looks rows up, and its own ones may just be harder
+		r.IsTooGood = isTooGood(m, r.Figure, len(ballots))
 	}
 	return r
 }
@@ -286,39 +290,4 @@ func isTooGood(m *team.Member, figure float64, rows int) bool {
 	}
 	noise := math.Sqrt(variance/float64(rows) + variance/float64(m.Rows))
 	return variance > 0 && loss < usual/2 && usual-loss > surely*noise
-}
-
-// Evidence returns the test for an exam: its rows, their answers, and the vote of each voter on each row. Without a
-// test, there are no rows.
-func (c *Contest) Evidence(v *team.View) (asked rows.Rows, answers []string, votes [][]vote.Ballot) {
-	k := c.keeper
-	if k == nil {
-		return asked, nil, nil
-	}
-	for range k.test.answers {
-		votes = append(votes, slices.Repeat([]vote.Ballot{{Abstain: "it has not answered"}}, len(v.Voters)))
-	}
-	for j, m := range v.Voters {
-		k.mu.Lock()
-		r, isStale := k.replies[m.ID], m.Awaited || !m.CanVote() || k.isDue(v, m)
-		k.mu.Unlock()
-		if isStale || r.predictions == nil {
-			continue
-		}
-		ballots, _ := m.Ballots(k.test.asked.For(m.Card.Card, m.Names), r.predictions) // they were scored, so they fit
-		for i, b := range ballots {
-			votes[i][j] = b
-		}
-	}
-	return k.test.asked, k.test.answers, votes
-}
-
-// IsReady reports whether each member of a view has been asked about the own test.
-func (c *Contest) IsReady(v *team.View) bool {
-	if c.keeper == nil {
-		return true
-	}
-	c.keeper.mu.Lock()
-	defer c.keeper.mu.Unlock()
-	return !slices.ContainsFunc(v.Members, func(m *team.Member) bool { return m.Awaited || c.keeper.isDue(v, m) })
 }

@@ -30,9 +30,10 @@ type Test struct {
 	ids      []uint64 // of the rows, with their dropped cells: so --drop makes no other test, and no new try. They never leave
 
 	// After Prepare.
-	asked   rows.Rows
-	answers []string
-	key     uint64 // tells it from other tests
+	asked     rows.Rows
+	answers   []string
+	key       uint64 // tells it from other tests
+	questions uint64 // a hash of asked, in its order: that changes with --drop
 }
 
 // OpenTest reads a file or a folder of pictures. The columns of drop are left out. own is the card of this node, and
@@ -132,8 +133,9 @@ func (t *Test) Prepare(own ml.Card) error {
 	places = places[:min(len(places), mostTested)]
 	t.asked, t.answers = all.Pick(places)
 	t.ids, t.file = pick(t.ids, places), nil
-	for _, id := range t.ids {
+	for i, id := range t.ids {
 		t.key += table.Hash(id, own.Target+asOf(own.Number != nil))
+		t.questions = table.Mix(t.questions + keys[places[i]])
 	}
 	if len(t.answers) == 0 {
 		return fmt.Errorf("no row of the test has an answer that this node can give. It needs them in the column %s", own.Target)

@@ -69,7 +69,8 @@ func TestAMarkOutlastsWhatTheKeeperChanges(t *testing.T) {
 
 func TestACopyThatHasLearntTheTestIsNotAsked(t *testing.T) {
 	test := patients(5, 100)
-	ana, bo := measured(t, keeping(t, lab(t, "ana", patients(1, 200)), header+test), lending(t, lab(t, "bo", test)))
+	keeper := keeping(t, lab(t, "ana", patients(1, 200)), header+test)
+	ana, bo := measured(t, keeper, lending(t, lab(t, "bo", test)))
 	eventually(t, `"copy"`, func() any { return ana.asOwner("GET /consensus?weight=70") })
 	ana.waitUntilMeasured()
 	weight := func() string { return regexp.MustCompile(`"weight":[\d.]+`).FindString(ana.asOwner("GET /weights")) }
@@ -78,6 +79,11 @@ func TestACopyThatHasLearntTheTestIsNotAsked(t *testing.T) {
 	eventually(t, `"away":true`, func() any { return ana.asOwner("GET /board") })
 	if now := markOfBo(ana); now != mark || weight() != trust {
 		t.Errorf("bo had %s and %s, and now has %s and %s", mark, trust, now, weight())
+	}
+	check(t, ana.Close())
+	ana = start(t, keeper)
+	if ana.waitUntilMeasured(); weight() != trust {
+		t.Errorf("ana had %s, and has %s the next day", trust, weight())
 	}
 }
 
@@ -115,7 +121,7 @@ func TestAKeeperGivesOutNoLabelledRowAndNoFurtherColumn(t *testing.T) {
 	lacks(t, newWitness(t, start(t, config)).askAll(), `"label":"ill"`) // without the test, which may come back
 }
 
-func TestAModelThatIsFarBetterOnTheTestGetsANote(t *testing.T) {
+func TestAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust(t *testing.T) {
 	rows := func(shift, from, to int) (text string) { // the answers are chance
 		for i := from; i < to; i++ {
 			text += fmt.Sprintf("%v,%v,%s\n", i%20*7+shift, i/20*7+shift, []string{"ill", "well"}[table.Hash(0, fmt.Sprint(i))>>8%2])
@@ -129,7 +135,14 @@ func TestAModelThatIsFarBetterOnTheTestGetsANote(t *testing.T) {
 	var err error
 	cheat.Model, err = fit.New(t.Context(), cheat.Table, fit.Options{Kind: "tree", Params: map[string]float64{"max_depth": 30}})
 	check(t, err)
-	ana, _ := measured(t, keeper, cheat)
-	has(t, markOfBo(ana), "may have seen the answers")
-	lacks(t, ana.asOwner("GET /report.csv"), ",ana,.*seen")
+	copyOnly := keeper
+	copyOnly.Here, copyOnly.Contest.Offered, copyOnly.StateRoot = true, nil, t.TempDir()
+	for _, keeper := range []node.Config{keeper, copyOnly} {
+		ana, bo := measured(t, keeper, lending(t, cheat))
+		has(t, markOfBo(ana), "may have seen the answers")
+		lacks(t, ana.asOwner("GET /report.csv"), ",ana,.*seen")
+		ana.waitUntilMeasured()
+		lacks(t, ana.asOwner("GET /weights"), `"weight":0\.[6-9]`)
+		check(t, bo.Close())
+	}
 }
