@@ -43,6 +43,8 @@ func said(files ...*compare.File) string {
 
 func TestFindingsInOneColumn(t *testing.T) {
 	const unit, name, same = "Another unit?", "give it one name", "If these mean the same"
+	dates := numbers("day", 19000, 19400, 19800)
+	dates.Date = "2.1.2006"
 	for _, c := range []struct {
 		name, want string
 		ana, bo    ml.Column
@@ -73,6 +75,9 @@ func TestFindingsInOneColumn(t *testing.T) {
 		{"other words", "sex: male, female here, M, F at bo. " + same, words("sex", "male female", 0), words("sex", "M F", 0)},
 		{"one other word", same, words("pain", "rest effort none", 0), words("pain", "rest effort no", 0)},
 		{"words and numbers", "numbers in the other", words("sex", "male female", 0), numbers("sex", 0, 1, 1)},
+		{"dates, as texts in a notebook", "", words("day", "", 200), dates},
+		{"a few dates as texts", "", words("day", "1.2.2024 8.2.2024", 0), dates},
+		{"dates and days of the week", "numbers in the other", words("day", "Monday Friday", 0), dates},
 		{"other codes", "0 to 1 here, 1 to 2 at bo", numbers("sex", 0, 1, 1), numbers("sex", 1, 1, 2)},
 		{"capital letters", "", words("sex", "male female", 0), words("sex", "Female Male", 0)},
 		{"one word more", "", words("pain", "rest effort", 0), words("pain", "rest effort none", 0)},

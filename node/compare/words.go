@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"caucus/ml"
@@ -84,7 +85,7 @@ func otherWords(files []*File, f *File) (found []api.Difference) {
 	}
 	for j := range own.Columns {
 		switch a, b := &own.Columns[j], f.column(own.Columns[j].Name, own); {
-		case b == nil:
+		case b == nil || areDates(a, b) || areDates(b, a):
 		case a.Text != b.Text && !isOneWord(a) && !isOneWord(b):
 			found = append(found, inColumn(api.InWords, a, b, "Words in one file, numbers in the other. Use the same in both."))
 		case hasOtherCodes(a, b) || hasOtherCodes(b, a) || hasOtherWords(a, b):
@@ -92,6 +93,12 @@ func otherWords(files []*File, f *File) (found []api.Difference) {
 		}
 	}
 	return found
+}
+
+// areDates reports whether the texts of a column may be the dates of another one. A notebook keeps them as texts.
+func areDates(texts, dates *ml.Column) bool {
+	isWord := func(value string) bool { return !strings.ContainsAny(value, "0123456789") }
+	return texts.Text && dates.Date != "" && !slices.ContainsFunc(texts.Values, isWord)
 }
 
 // otherSpellings pairs labels that only one of two files has, if they differ only in a plural, or in what stands between
