@@ -3,6 +3,7 @@ package contest_test
 import (
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -334,6 +335,11 @@ func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
 			"age,amount,job,Status",
 			func(l loan) string { return fmt.Sprintf("%d,%v,%s,%s", l.age, l.amount/7, l.job, l.status) },
 			func(l loan) string { return fmt.Sprintf("%d,%.6f,%s,%s.", l.age, l.amount/7, l.job, l.status) },
+		},
+		"one digit more than is compared": {
+			"age,share,job,Status",
+			func(l loan) string { return fmt.Sprintf("%d,%v,%s,%s", l.age, math.Sin(l.amount), l.job, l.status) },
+			func(l loan) string { return fmt.Sprintf("%d,%.6f,%s,%s", l.age, math.Sin(l.amount), l.job, l.status) },
 		},
 		"a survey with ids, in which most answers are equal": {
 			"id,age,job,Status",

@@ -55,7 +55,7 @@ func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Predi
 	if x.card.Columns == nil {
 		return
 	}
-	equals, c := x.search(asked)
+	equals, c := x.search(asked, 0)
 	similar := map[uint64]bool{} // the looks of rows that are in the table, though the model does not recognise them
 	for k, p := range predictions {
 		if !p.Trained && len(equals[k]) > 0 {
@@ -111,7 +111,7 @@ func (f *Finder) Find(values []ml.Row, answers []string) []int {
 	if f.votes == nil || f.votes.index().card.Columns == nil {
 		return none
 	}
-	equals, c := f.votes.index().search(values)
+	equals, c := f.votes.index().search(values, 0)
 	found, count := slices.Clone(none), 0
 	for k := range values {
 		const mostTried = 1000 // of so many equal rows, any will do
@@ -135,12 +135,17 @@ func (f *Finder) Find(values []ml.Row, answers []string) []int {
 // be. It returns nil if chance explains them.
 func RowsOf(t *dataset.Table, values []ml.Row, answers []string) (rows [][]int) {
 	const rare = 0.02 // if fewer rows are equal by chance, an equal one is the same, however its answer was rounded
-	equals, c := newIndex(t, ml.Card{Columns: t.Columns}).search(values)
+	x := newIndex(t, ml.Card{Columns: t.Columns})
+	equals, c := x.search(values, 0)
 	if c.chanceWithAnswer >= certain { // and each row would be equal to thousands
 		return nil
 	}
+	shifted, _ := x.search(values, 0.05) // 0.146 rounds to 0.1, but to 0.2 once it was saved as 0.15
 	for k := range values {
 		var same []int
+		if len(equals[k]) == 0 {
+			equals[k] = shifted[k]
+		}
 		for _, e := range equals[k] {
 			if c.chance < rare && t.Numbers != nil || hasAnswer(t, e.row, answers[k]) {
 				same = append(same, e.row)
