@@ -121,7 +121,10 @@ func (n *Node) searchHelp(here, names []string) string {
 		return ""
 	}
 	for _, m := range n.cluster.Away() {
-		if m.Left && m.Program == "" { // it left before this node started, perhaps in the evening
+		switch {
+		case m.Left && m.Program != "": // it was here, so this node can be found
+			return ""
+		case m.Left: // before this node started, perhaps in the evening
 			names = append(names, m.Name)
 		}
 	}
