@@ -98,7 +98,8 @@ class Clones(unittest.TestCase):
 
     def test_a_clone_grows_as_many_trees_as_early_stopping_has_kept(self) -> None:
         for model in Stopped(n_estimators=400), make_pipeline(StandardScaler(), Stopped(n_estimators=400)):
-            voter = types.SimpleNamespace(model=model, sample_answers=["ill"], card={"rows": 200}, every=1, prepare=None)
+            voter = types.SimpleNamespace(model=model, sample_answers=["ill"], card={"rows": 200}, every=1)
+            voter.prepare = None
             with mock.patch.dict(sys.modules, cloudpickle=mock.Mock(dumps=mock.Mock(return_value=b"task"))):
                 _held_out._pack(voter, X, Y, False)
                 _, clone, _, _ = sys.modules["cloudpickle"].dumps.call_args.args[0]
