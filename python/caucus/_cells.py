@@ -85,7 +85,8 @@ class Column:
         self.typical = self._describe(known)
         # Many models fail if a value is missing where none was before. To Caucus, a text such as ? is missing, too.
         marks = (v for v in known if isinstance(v, str) and v.strip().lower() in MISSING)
-        self.missing = math.nan if len(known) < len(values) else next(marks, self.typical)
+        mark = next(marks, self.typical)
+        self.missing = math.nan if len(known) < len(values) else mark
         gaps = (cell for cell, value in zip(cells, values) if value is None and not _is_infinite(cell))
         self._gap = next(gaps, math.nan)  # None, nan, pandas.NA or NaT
 
