@@ -71,7 +71,7 @@ type found struct {
 
 	// Since 0.6.0.
 	KeepsName bool     `json:"keeps_name,omitempty"`
-	Ended     Settings `json:"ended"` // those of its settings file that another table or model has ended. An edited one counts again
+	Ended     Settings `json:"ended"` // those of its settings file that did not count: see endedBy. An edited one counts again
 }
 
 // Next is what a node keeps for the next day.
@@ -199,16 +199,28 @@ func (f found) merge(typed, file Settings) Settings {
 	all := Settings{}
 	maps.Copy(all, file)
 	maps.DeleteFunc(all, func(name, value string) bool { return f.Ended[name] == value && value != "" })
+	drop, least := all["drop"], all["groups"]
 	maps.Copy(all, typed)
+	if drop != "" { // an edit that lets less out also counts over what was typed before it
+		all["drop"] = withColumns(drop, all["drop"])
+	}
+	if tellsLess(least, all["groups"]) {
+		all["groups"] = least
+	}
 	return all
 }
 
-// endedBy returns the settings of the settings file that no longer count. all are those that do.
-func (l *Last) endedBy(all Settings) Settings {
+// endedBy returns the settings of a settings file that another table or model has ended, and drop and groups if they
+// are overruled. all are the settings that count.
+func (l *Last) endedBy(all, newFile Settings) Settings {
 	ended := Settings{} // nil stands for an earlier release
 	maps.Copy(ended, l.ended)
 	maps.Copy(ended, l.file)
-	maps.DeleteFunc(ended, func(name, _ string) bool { _, counts := all[name]; return counts })
+	maps.Copy(ended, newFile)
+	maps.DeleteFunc(ended, func(name, value string) bool {
+		now, counts := all[name]
+		return counts && (now == value || name != "drop" && name != "groups")
+	})
 	return ended
 }
 
@@ -308,7 +320,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	next.Name, next.KeepsName = l.Name, l.KeepsName
 	file, _ := readSettings(given["config"]) // mostly there is none
 	untyped := func(name string) string { return cmp.Or(os.Getenv(variableOf(name)), file[name]) }
-	if own := cmp.Or(untyped("groups"), earlier["groups"]); outweighsLine(fs, own) && fs.Set("groups", own) == nil {
+	if own := cmp.Or(untyped("groups"), earlier["groups"]); untyped("join") == "" && outweighsLine(fs, own) && fs.Set("groups", own) == nil {
 		next.Settings["groups"] = own
 		notes = append(notes, fmt.Sprintf("your own --groups %s stays, since it tells less. To change it, type --groups without --join", own))
 	}
@@ -321,7 +333,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	}
 	// --drop= ends it for good. Some are kept empty, since an earlier release or a file would bring them back.
 	all := given.over(earlier)
-	next.ended = l.endedBy(all)
+	next.ended = l.endedBy(all, file)
 	maps.DeleteFunc(next.Settings, func(name, value string) bool {
 		return value == "" && name != "for" && name != "tunnel" && all["config"] == ""
 	})

@@ -153,7 +153,7 @@ func TestAPastedLineLetsNoMoreOut(t *testing.T) {
 	}
 }
 
-func TestAnEndedSettingOfAFileCountsAgainWhenItIsEdited(t *testing.T) {
+func TestASettingOfAFileCountsAgainWhenItIsEdited(t *testing.T) {
 	t.Chdir(t.TempDir())
 	folder := t.TempDir()
 	for _, day := range []struct{ file, command, want string }{
@@ -162,6 +162,13 @@ func TestAnEndedSettingOfAFileCountsAgainWhenItIsEdited(t *testing.T) {
 		{"drop: size", "", "data=bees.csv"},
 		{"drop: wings", "", "data=bees.csv drop=wings"},
 		{"drop: size", "", "data=bees.csv drop=size"},
+		{"drop: size\ngroups: 10", "--groups 20 --drop +age --join http://a:1", "data=bees.csv drop=size,age groups=20"},
+		{"drop: size\ngroups: 10", "", "data=bees.csv drop=size,age groups=20"},
+		{"drop: [size, legs]\ngroups: 50", "", "data=bees.csv drop=legs,size,age groups=50"},
+		{"drop: [size, legs]\ngroups: 50", "--config c.yaml --drop age --groups 7", "data=bees.csv drop=age groups=7"},
+		{"drop: [size, legs]\ngroups: 50", "", "data=bees.csv drop=age groups=7"},
+		{"drop: [size, legs]\ngroups: 50", "", "data=bees.csv drop=age groups=7"},
+		{"join: http://a:1", "--config c.yaml --groups 6", "data=bees.csv drop=age groups=6"},
 	} {
 		if err := os.WriteFile("c.yaml", []byte(day.file), 0o600); err != nil {
 			t.Fatal(err)

@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/ml"
-	"caucus/ml/groups"
 )
 
 // closed has the switches that limit what leaves a node, as they are if it cannot tell how they were.
@@ -102,9 +101,15 @@ func (l *Last) Inherit(fs *pflag.FlagSet, given Settings, others []*Last) Settin
 // outweighsLine reports whether a person's own --groups tells less than that of a teammate's line, which they have
 // pasted. Such a line has it only if it tells less than the default.
 func outweighsLine(fs *pflag.FlagSet, own string) bool {
-	pasted, _ := fs.GetInt("groups")
-	least, err := strconv.Atoi(own)
-	return fs.Changed("join") && pasted > groups.LeastRows && err == nil && (least == 0 || least > pasted)
+	pasted := fs.Lookup("groups")
+	return fs.Changed("join") && tellsLess(pasted.Value.String(), pasted.DefValue) && tellsLess(own, pasted.Value.String())
+}
+
+// tellsLess reports whether one value of --groups tells less than another one.
+func tellsLess(value, other string) bool {
+	a, errA := strconv.Atoi(value)
+	b, errB := strconv.Atoi(other)
+	return errA == nil && errB == nil && b > 0 && (a == 0 || a > b)
 }
 
 // ComeBack returns the columns that a node has left out last time, and does not now. card is that of its model now.
@@ -127,13 +132,18 @@ func (s Settings) hasTableOf(other Settings) bool {
 
 // dropMore makes --drop +MORE leave out the columns of last time, too. It returns all.
 func dropMore(fs *pflag.FlagSet, before, more string) string {
-	for name := range strings.SplitSeq(more, ",") {
-		before = withoutColumn(before, name)
-	}
-	all := strings.TrimPrefix(before+","+more, ",")
+	all := withColumns(before, more)
 	_ = fs.Lookup("drop").Value.(pflag.SliceValue).Replace(nil) // fails only for lists of numbers
 	_ = fs.Set("drop", all)                                     // any text will do
 	return all
+}
+
+// withColumns adds names to a list with commas.
+func withColumns(list, more string) string {
+	for name := range strings.SplitSeq(more, ",") {
+		list = withoutColumn(list, name)
+	}
+	return strings.Trim(list+","+more, ",")
 }
 
 // withoutColumn takes a name out of a list with commas.
