@@ -62,19 +62,23 @@ func TestWhoHasTheOldLink(t *testing.T) {
 		problem := ana.Away()[0].Problem
 		return !errors.Is(problem, session.ErrToken) && strings.Contains(fmt.Sprint(problem), "an old link")
 	})
+}
 
-	// Ben leaves for a team that has had as many removals, so his certificate says as little as one of 0.5.0.
-	dan, eva := start(t, root, "dan"), start(t, root, "eva")
-	eva.join(dan)
-	if _, _, err := dan.Remove(t.Context(), "eva"); err != nil {
+// Ben leaves while ana is away. That gives her team no new link.
+func TestWhoHasLeftHasNoNewLink(t *testing.T) {
+	t.Parallel()
+	root := t.TempDir()
+	ana, ben := start(t, root, "ana"), start(t, root, "ben")
+	ben.join(ana)
+	ana.sees("ben")
+	ana.stop(ana.Close)
+	if err := ben.Leave(); err != nil {
 		t.Fatal(err)
 	}
-	ana.stop(ana.Close)
-	ben.join(dan)
 	ana = start(t, root, "ana")
 	waitFor(t, "ana has called ben", func() bool { return ana.Away()[0].Problem != nil })
 	if problem := ana.Away()[0].Problem; !errors.Is(problem, session.ErrOlder) {
-		t.Errorf("ana has the newest link, and says of ben: %v", problem)
+		t.Errorf("ana says of ben: %v", problem)
 	}
 }
 

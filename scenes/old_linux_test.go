@@ -78,6 +78,25 @@ func TestOldNodes(t *testing.T) {
 	}
 }
 
+// A release does not say which of two tokens is the newer one. Who has removed somebody knows it, also the next day.
+func TestAnOldNodeThatMissedARemoval(t *testing.T) {
+	t.Parallel()
+	ana := newMachine(t).serve("--name", "ana")
+	old := newMachine(t).serveRelease("0.5.0", "--join", ana.invite)
+	cy := newMachine(t).serve("--name", "cy", "--join", ana.invite)
+	answer(t, "ok 3/3", ana, old, cy)
+	old.stop(syscall.SIGINT)
+	if _, err := ana.Remove(t.Context(), "cy"); err != nil {
+		t.Fatal(err)
+	}
+	old.restart()
+	ana.restart("--name", "ana")
+	waitFor(t, "ana says who has the old link", func() bool {
+		found, err := ana.Doctor(t.Context())
+		return err == nil && strings.Contains(fmt.Sprint(found), "it has an old link")
+	})
+}
+
 // parcels writes a table with labels like 007, which any model gets right. Tables of other sizes have other rows.
 func parcels(t *testing.T, rows int) string {
 	text := "weight,box,depot\n"

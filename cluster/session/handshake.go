@@ -120,12 +120,12 @@ type signed struct {
 }
 
 // otherToken says who has missed a removal, if a known member shows a certificate with another token. It is ErrToken
-// if nobody can tell: the member may be in another team now, or have a release before 0.6.0.
+// if the member has a release before 0.6.0, which does not tell.
 func (m *Manager) otherToken(c *x509.Certificate) error {
 	_, own := m.config.Folder.Token()
 	theirs, err := strconv.ParseUint(c.Subject.SerialNumber, 10, 64)
 	switch {
-	case err != nil || theirs == own:
+	case err != nil:
 		return ErrToken
 	case theirs > own:
 		return ErrNewer
