@@ -25,6 +25,7 @@ type sample struct {
 	file            string
 	names           []string
 	values          [][]string // the different ones in each column
+	rows            int
 	separator       rune
 	source          []int             // for each column, the one of the answers that it gets
 	own, prediction int               // in the answers: how many columns are from the file, and which has the prediction
@@ -35,8 +36,10 @@ type sample struct {
 	numbers         []float64                // the first predictions, as far as they are numbers
 }
 
-// sampleRows is how many rows are looked at. The rest looks the same.
-const sampleRows = 10_000
+const (
+	sampleRows = 10_000 // are looked at. The rest looks the same
+	mostValues = 100    // are kept of a column
+)
 
 func readSample(path string) (*sample, error) {
 	file, err := os.Open(path)
@@ -49,7 +52,7 @@ func readSample(path string) (*sample, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	s := &sample{file: path, names: rows.Header(), values: make([][]string, len(rows.Names())), separator: rows.Separator()}
-	for range sampleRows {
+	for ; s.rows < sampleRows; s.rows++ {
 		cells, err := rows.Next()
 		if err == io.EOF {
 			break
@@ -58,7 +61,7 @@ func readSample(path string) (*sample, error) {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
 		for i, cell := range cells {
-			if len(s.values[i]) < 100 && !slices.Contains(s.values[i], cell) {
+			if len(s.values[i]) < mostValues && !slices.Contains(s.values[i], cell) {
 				s.values[i] = append(s.values[i], strings.Clone(cell))
 			}
 		}
@@ -77,9 +80,12 @@ func (s *sample) copied(header, labels []string) (places []int) {
 		}
 		places = append(places, place)
 	}
-	free, best := s.answerColumn(func(i int) bool { return places[i] < 0 }), s.answerColumn(func(int) bool { return true })
-	if free < 0 || s.isID(free) && len(s.values[free]) > 1 && len(s.values[best]) == 1 {
-		places[best] = -1
+	free, last := s.answerColumn(func(i int) bool { return places[i] < 0 }), len(places)-1
+	switch {
+	case free < 0:
+		places[s.answerColumn(func(int) bool { return true })] = -1
+	case free == 0 && target < 0 && !s.isID(last) && (s.isID(0) || s.isKey(0) && !s.isKey(last)): // the file lacks the id
+		places[last] = -1
 	}
 	return places
 }
@@ -111,28 +117,27 @@ func (s *sample) prefix(labels []string) string {
 	return ""
 }
 
-// answerColumn returns the free column that is named like the target, else the last free one, or -1. A column with one
-// value throughout comes first, and an id last.
+// answerColumn returns the free column that is named like the target, else the last free one, or -1. An id comes last.
 func (s *sample) answerColumn(isFree func(column int) bool) int {
 	if i := ml.FindName(s.names, s.card.Target); i >= 0 && isFree(i) {
 		return i
 	}
-	fit := func(i int) int {
-		switch {
-		case s.isID(i):
-			return 0
-		case len(s.values[i]) == 1:
-			return 2
-		}
-		return 1
-	}
 	found := -1
 	for i := range s.names {
-		if isFree(i) && (found < 0 || fit(i) >= fit(found)) {
+		if isFree(i) && (found < 0 || s.isID(found) || !s.isID(i)) {
 			found = i
 		}
 	}
+	if found > 0 && s.isKey(found) && isFree(0) && (len(s.values[0]) == 1 || slices.ContainsFunc(s.values[0], isFraction)) {
+		return 0 // the answers come first here
+	}
 	return found
+}
+
+// isKey reports whether a column tells the rows of the sample apart, as an id with any name does.
+func (s *sample) isKey(column int) bool {
+	values := s.values[column]
+	return s.rows > 1 && len(values) == min(s.rows, mostValues) && !slices.ContainsFunc(values, isFraction)
 }
 
 func (s *sample) isID(column int) bool {

@@ -39,11 +39,18 @@ func TestTheAnswersGoIntoNoId(t *testing.T) {
 		{"Income,Key 0,a 0,b", "Key,age,Income a,30,0", "52.5,a"},
 		{"Key,Income a,0 b,0", "Key,age,Income a,30,0", "a,52.5"},
 		{"Id,Income 1,0 2,0", "age,Income 30,0", `wants a column "Id"`},
+		{"Id,Income 1,70.1 2,80.2", "age,Income 30,0", `wants a column "Id"`},
+		{"row,Income 1,70.1 2,80.2", "age,Income 30,0", `wants a column "row"`},
+		{"Income,Key 70.1,a 80.2,b", "Key,age,Income a,30,0", "52.5,a"},
+		{"Income,Key 70,a 80,b", "Key,age a,30", "52.5,a"},
+		{"Id,fold,Pred 1,3,70.1 2,3,80.2", "Id,fold,Pred 1,3,0", "1,3,52.5"},
+		{"Id,fold,class_id 1,3,7 2,3,8", "Id,fold 1,3", "1,3,52.5"},
+		{"Store,Sales 1,70.1 1,80.2", "Store,Sales 1,0", "1,52.5"},
 		{"Store,Sales 1,70.1 1,80.2", "Store,age 1,30", "1,52.5"},
 		{"Store,Day,Sales 1,5,0 1,6,0", "Store,Day,Sales 1,5,0", "1,5,52.5"},
 	} {
 		lines, file := strings.Fields(c.sample), strings.Fields(c.file)
-		s := sample{names: strings.Split(lines[0], ","), separator: ','}
+		s := sample{names: strings.Split(lines[0], ","), separator: ',', rows: 2}
 		s.Say, s.card.Target = func(string, ...any) {}, "answer"
 		for j := range s.names {
 			s.values = append(s.values, slices.Compact([]string{strings.Split(lines[1], ",")[j], strings.Split(lines[2], ",")[j]}))
