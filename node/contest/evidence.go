@@ -3,12 +3,14 @@ package contest
 import (
 	"bytes"
 	"encoding/gob"
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/table"
 	"caucus/node/rows"
 	"caucus/node/team"
 	"caucus/node/weigh/vote"
@@ -19,8 +21,13 @@ import (
 type votes struct {
 	Predictions []ml.Prediction // nil if it was not asked
 	IsTooGood   bool            // then they earn none
-	Version     uint32          // of the member
-	Questions   uint64          // as in Test
+	Key         uint64          // see keyOf
+}
+
+// keyOf tells votes from those on other rows, and from those of another model.
+func (k *keeper) keyOf(m *team.Member) uint64 {
+	card, _ := json.Marshal(m.Card.Card) // it has come as JSON
+	return table.Hash(k.test.questions, string(card))
 }
 
 func votesFile(id identity.ID) string { return filepath.Join(Dir, "votes-"+string(id)+".gob") }
@@ -45,7 +52,7 @@ func (k *keeper) votesOf(v *team.View, m *team.Member) (kept votes) {
 		return r.votes
 	}
 	file, _ := os.ReadFile(k.team.Folder.Path(votesFile(m.ID))) // else it has not been here with this test
-	if gob.NewDecoder(bytes.NewReader(file)).Decode(&kept) != nil || kept.Questions != k.test.questions || m.HasRestartedSince(kept.Version) {
+	if gob.NewDecoder(bytes.NewReader(file)).Decode(&kept) != nil || kept.Key != k.keyOf(m) {
 		return votes{}
 	}
 	return kept

@@ -167,8 +167,10 @@ func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 		now.Predictions, r = nil, result{Reason: "it has not answered yet"}
 		time.AfterFunc(retry, func() { k.forgetReply(m.ID) })
 	}
-	now.IsTooGood, now.Version, now.Questions = r.IsTooGood, m.Version, k.test.questions
-	if now.Predictions != nil && m.Lends && by.Copy == nil && m.ID != v.Self.ID {
+	now.IsTooGood, now.Key = r.IsTooGood, k.keyOf(m)
+	if !m.Lends {
+		_ = k.team.Folder.Remove(votesFile(m.ID)) // mostly there is none
+	} else if now.Predictions != nil && by.Copy == nil && m.ID != v.Self.ID {
 		k.writeVotes(m.ID, now.votes)
 	}
 	k.mu.Lock()

@@ -70,7 +70,8 @@ func TestAMarkOutlastsWhatTheKeeperChanges(t *testing.T) {
 func TestACopyThatHasLearntTheTestIsNotAsked(t *testing.T) {
 	test := patients(5, 100)
 	keeper := keeping(t, lab(t, "ana", patients(1, 200)), header+test)
-	ana, bo := measured(t, keeper, lending(t, lab(t, "bo", test)))
+	lender := lending(t, lab(t, "bo", test))
+	ana, bo := measured(t, keeper, lender)
 	eventually(t, `"copy"`, func() any { return ana.asOwner("GET /consensus?weight=70") })
 	ana.waitUntilMeasured()
 	weight := func() string { return regexp.MustCompile(`"weight":[\d.]+`).FindString(ana.asOwner("GET /weights")) }
@@ -80,6 +81,10 @@ func TestACopyThatHasLearntTheTestIsNotAsked(t *testing.T) {
 	if now := markOfBo(ana); now != mark || weight() != trust {
 		t.Errorf("bo had %s and %s, and now has %s and %s", mark, trust, now, weight())
 	}
+	bo = start(t, lender, ana)
+	eventually(t, "false", func() any { return strings.Contains(ana.asOwner("GET /board"), `"away":true`) })
+	ana.waitUntilMeasured()
+	check(t, bo.Close())
 	check(t, ana.Close())
 	ana = start(t, keeper)
 	if ana.waitUntilMeasured(); weight() != trust {
