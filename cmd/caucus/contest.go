@@ -171,5 +171,7 @@ func showContest(c contest.Config, dir string, here bool) {
 	}
 	if t := c.Offered; t != nil && t.Hidden > 0 && !c.Test.IsHidden {
 		say("Note: your test has %s of your table, too. They are not handed out", countRows(t.Hidden))
+	} else if t != nil && !c.Test.IsHidden {
+		say("Note: no row of your test was found in your table. If it has some, take them out: members would get their answers")
 	}
 }

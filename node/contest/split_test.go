@@ -341,6 +341,11 @@ func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
 			func(l loan) string { return fmt.Sprintf("%d,%v,%s,%s", l.age, math.Sin(l.amount), l.job, l.status) },
 			func(l loan) string { return fmt.Sprintf("%d,%.6f,%s,%s", l.age, math.Sin(l.amount), l.job, l.status) },
 		},
+		"halves that were rounded down": {
+			"age,amount,job,Status",
+			func(l loan) string { return fmt.Sprintf("%d,%d.25,%s,%s", l.age, l.id*37, l.job, l.status) },
+			func(l loan) string { return fmt.Sprintf("%d,%d.2,%s,%s", l.age, l.id*37, l.job, l.status) },
+		},
 		"a survey with ids, in which most answers are equal": {
 			"id,age,job,Status",
 			func(l loan) string { return fmt.Sprintf("%d,%d,%s,%s", l.id*l.id, l.age/20, l.job, l.status) },

@@ -123,7 +123,7 @@ func (g grid) look(row encoded) (look uint64) {
 		if g.steps != nil && math.IsInf(g.steps[j], 1) {
 			continue
 		} else if g.steps != nil {
-			number = math.Round(number/g.steps[j] + math.Copysign(g.shift, number))
+			number = math.Round(number/g.steps[j] + g.shift*math.Copysign(1, number))
 		}
 		look = table.Mix(look ^ math.Float64bits(number+0)) // -0 is 0
 	}

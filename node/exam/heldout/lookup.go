@@ -135,28 +135,30 @@ func (f *Finder) Find(values []ml.Row, answers []string) []int {
 // be. It returns nil if chance explains them.
 func RowsOf(t *dataset.Table, values []ml.Row, answers []string) (rows [][]int) {
 	const rare = 0.02 // if fewer rows are equal by chance, an equal one is the same, however its answer was rounded
-	x := newIndex(t, ml.Card{Columns: t.Columns})
-	equals, c := x.search(values, 0)
-	if c.chanceWithAnswer >= certain { // and each row would be equal to thousands
-		return nil
-	}
-	shifted, _ := x.search(values, 0.05) // 0.146 rounds to 0.1, but to 0.2 once it was saved as 0.15
-	for k := range values {
-		var same []int
-		if len(equals[k]) == 0 {
-			equals[k] = shifted[k]
+	x, found := newIndex(t, ml.Card{Columns: t.Columns}), make([][]int, len(values))
+	// The shifts are for those that are left: 0.146 rounds to 0.1, but to 0.2 once it was saved as 0.15. And some
+	// programs round 0.25 down.
+	for _, shift := range []float64{0, 0.05, -0.001} {
+		equals, c := x.search(values, shift)
+		if c.chanceWithAnswer >= certain { // and each row would be equal to thousands
+			break
 		}
-		for _, e := range equals[k] {
-			if c.chance < rare && t.Numbers != nil || hasAnswer(t, e.row, answers[k]) {
-				same = append(same, e.row)
+		for k := range values {
+			if found[k] != nil {
+				continue
+			}
+			for _, e := range equals[k] {
+				if c.chance < rare && t.Numbers != nil || hasAnswer(t, e.row, answers[k]) {
+					found[k] = append(found[k], e.row)
+				}
+			}
+			if found[k] != nil {
+				rows = append(rows, found[k])
 			}
 		}
-		if same != nil {
-			rows = append(rows, same)
+		if shift == 0 && c.chance >= rare && !isBeyondChance(len(rows), len(values), c.chanceWithAnswer) {
+			return nil
 		}
-	}
-	if !isBeyondChance(len(rows), len(values), c.chanceWithAnswer) {
-		return nil
 	}
 	return rows
 }
