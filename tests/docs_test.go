@@ -203,3 +203,15 @@ func TestLinksInTheHandbook(t *testing.T) {
 		}
 	}
 }
+
+func TestTheReadmeBeginsWithTheWaysToUseIt(t *testing.T) {
+	lines := strings.SplitAfter(string(must(os.ReadFile("README.md"))), "\n")
+	beginning := strings.Join(lines[:min(60, len(lines))], "")
+	for _, way := range []string{
+		"go run ./cmd/caucus up", "go test ./...", "docker compose up", "--join", "curl", "/consensus", "ngrok", "Flask", "caucus aggregate",
+	} {
+		if !strings.Contains(beginning, way) {
+			t.Errorf("its first 60 lines do not say %q", way)
+		}
+	}
+}
