@@ -1,7 +1,10 @@
 package privacy_test
 
 import (
+	"bufio"
 	"encoding/json"
+	"fmt"
+	"net"
 	"strings"
 	"testing"
 
@@ -30,4 +33,21 @@ func TestOfVeryManyLabelledPicturesASampleIsRead(t *testing.T) {
 	labels, err := ana.owner.AddTable(t.Context(), test)
 	check(t, err)
 	has(t, labels.Note, "no room for 500 of 3500 rows")
+}
+
+// A few bytes can be a large picture, so small questions of strangers take turns, too.
+func TestFewStrangersAskAboutPicturesAtOnce(t *testing.T) {
+	ana := start(t, photographer(t, "ana"))
+	for range 2 { // the node waits for their questions
+		stranger, err := net.Dial("tcp", strings.TrimPrefix(ana.URL(), "http://"))
+		check(t, err)
+		defer stranger.Close()
+		fmt.Fprint(stranger, "POST /consensus HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\nExpect: 100-continue\r\n\r\n")
+		status, err := bufio.NewReader(stranger).ReadString('\n')
+		check(t, err)
+		has(t, status, "100 Continue")
+	}
+	has(t, ana.stranger(`POST /consensus ["a"]`), "503 ", "try again")
+	cells, _ := json.Marshal([]string{picture.Inline(photo(t, 240, 40, 1))})
+	has(t, ana.asOwner("POST /consensus "+string(cells)), "200 ", `"label":"day"`)
 }
