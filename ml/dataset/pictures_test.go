@@ -154,3 +154,14 @@ func TestSetsOfPicturesAsTheyAreExported(t *testing.T) {
 		t.Errorf("a teammate's table has opened pictures of this machine. The notes are %q", notes)
 	}
 }
+
+// Learning sends no picture, so they may be anywhere.
+func TestItLearnsFromAListOfPicturesOutsideItsFolder(t *testing.T) {
+	files := fstest.MapFS{
+		"1.png": scene(1, shot{}), "2.png": scene(2, shot{}),
+		"lists/train.csv": {Data: []byte("file,label\n../1.png,acorn\n../2.png,bean\n")},
+	}
+	if table, notes := openPictures(t, files, "set/lists/train.csv", dataset.Options{}); table.Len() != 2 || !strings.Contains(notes, "It learns from the pictures") {
+		t.Errorf("it has %d rows, and the notes are %q", table.Len(), notes)
+	}
+}

@@ -115,3 +115,13 @@ func TestADroppedCellChangesNoToldByte(t *testing.T) {
 		t.Errorf("one cell changes %.200q\nto %.200q", healthy[max(0, at-100):], ill[max(0, at-100):])
 	}
 }
+
+func TestWithoutADropTheDigestIsThatOf050(t *testing.T) {
+	config := lab(t, "ana", patients(1, 60))
+	config.Token = &identity.Token{1}
+	bo := newWitness(t, start(t, config))
+	other := bo.team.Await(t.Context(), func(v *team.View) bool { return v.Members[1].HasFolds() }).Members[1]
+	if want := "4zul463ikmovydca"; other.Digest != want {
+		t.Errorf("it is %s, and a node with 0.5.0 calls this table %s", other.Digest, want)
+	}
+}
