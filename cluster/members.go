@@ -129,6 +129,11 @@ func (c *Cluster) Away() []Member {
 	})
 }
 
+// Coming returns how many nodes this one has heard of, and is about to meet.
+func (c *Cluster) Coming() int {
+	return len(c.others(func(_ *Member, k *known, _ bool) bool { return k.seen.IsZero() }))
+}
+
 // Knows reports whether a node was in the team, and has neither left for good nor been forgotten.
 func (c *Cluster) Knows(id identity.ID) bool {
 	c.mu.Lock()

@@ -115,15 +115,18 @@ func (e *Examiner) awaitCalm(ctx context.Context, v *team.View) *team.View {
 	e.isPutOff.Store(true)
 	defer e.isPutOff.Store(false)
 	isNeeded := func() bool { return e.waiting.Load() > 0 || !e.isPutOff.Load() }
-	for end := time.Now().Add(time.Minute); time.Now().Before(end) && !isNeeded(); {
-		n := len(v.Voters)
+	// Those that are still on their way count, too.
+	size := func() int { return 1 + len(e.team.Cluster.Members()) + e.team.Cluster.Coming() }
+	for end := time.Now().Add(time.Minute); time.Now().Before(end) && !isNeeded() && ctx.Err() == nil; {
+		n := size()
 		wait := time.Duration(n*n*n) * time.Millisecond / 10 // 0.1 s for ten, and 12 s for fifty
 		if e.InClass {
 			wait = max(wait, 10*time.Second)
 		}
 		calm, cancel := context.WithTimeout(ctx, min(wait, time.Minute))
 		next := e.team.Await(calm, func(next *team.View) bool { return next.Models != v.Models || isNeeded() })
-		if cancel(); next.Models == v.Models {
+		cancel()
+		if next.Models == v.Models && size() <= n {
 			return next
 		}
 		v = next
