@@ -74,7 +74,7 @@ func Split(dir string, from Source) (out *Table, hidden *Test, err error) {
 	kept := all.without(whole.Dropped)
 	earlier, err := readRecords(dir, now)
 	if err == nil && from.Test != "" {
-		err = now.hideThoseOf(from.Test, whole, earlier)
+		err = now.hideThoseOf(from.Test, all, whole, earlier)
 	} else if err == nil {
 		err = now.hide(whole, kept.without([]string{whole.AnswerName}).keys(), earlier)
 	}
@@ -177,14 +177,19 @@ func unitsOf(t *dataset.Table) []int32 {
 // areEqualByChance reports whether equal rows are common. Then they are no copies, unless the table says so.
 func areEqualByChance(keys []uint64) bool { return 10*len(count(keys)) < 9*len(keys) }
 
-// hideThoseOf hides the rows that a test file has, too: they would give its answers away.
-func (r *record) hideThoseOf(path string, whole *dataset.Table, earlier []*record) error {
+// hideThoseOf hides the rows that a test file has, too: they would give its answers away. all has the rows of r,
+// with the columns that count them.
+func (r *record) hideThoseOf(path string, all *sheet, whole *dataset.Table, earlier []*record) error {
 	file, err := readTest(path)
 	if err != nil {
 		return err
 	}
 	test := recordOf(file.without(file.counters()))
 	if common, _ := r.commonWith(test); whole.Units == nil && areEqualByChance(rowKeys(len(r.Hidden), common...)) {
+		numbered := recordOf(all)
+		if common, _ := numbered.commonWith(recordOf(file)); !areEqualByChance(rowKeys(len(r.Hidden), common...)) {
+			r.Hidden, file = numbered.findIn(file, recordOf(file)) // their number tells which of the equal rows they are
+		}
 		for _, equal := range similarRows(whole, file) { // any will do. If all went, the rest would tell their answers
 			if i := slices.IndexFunc(equal, func(row int) bool { return !r.Hidden[row] }); i >= 0 {
 				r.Hidden[equal[i]] = true
@@ -197,17 +202,22 @@ func (r *record) hideThoseOf(path string, whole *dataset.Table, earlier []*recor
 			return fmt.Errorf("you have handed out %d of the %d rows of %s before, so members have their answers. Name a test with other rows", known, len(file.rows), path)
 		}
 	}
-	r.Hidden = r.found(test, false)
+	r.Hidden, file = r.findIn(file, test)
+	for _, row := range slices.Concat(similarRows(whole, file)...) {
+		r.Hidden[row] = true
+	}
+	return nil
+}
+
+// findIn returns for each row whether a file has it, too, and the other rows of that file. cells is its record.
+func (r *record) findIn(file *sheet, cells *record) (found []bool, rest *sheet) {
 	var notFound []int
-	for i, isFound := range test.found(r, false) {
+	for i, isFound := range cells.found(r, false) {
 		if !isFound {
 			notFound = append(notFound, i)
 		}
 	}
-	for _, row := range slices.Concat(similarRows(whole, file.pick(notFound))...) {
-		r.Hidden[row] = true
-	}
-	return nil
+	return r.found(cells, false), file.pick(notFound)
 }
 
 // similarRows finds the rows of a test in a table as a model would, though the test was saved in another way.

@@ -346,6 +346,21 @@ func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
 			func(l loan) string { return fmt.Sprintf("%d,%d.25,%s,%s", l.age, l.id*37, l.job, l.status) },
 			func(l loan) string { return fmt.Sprintf("%d,%d.2,%s,%s", l.age, l.id*37, l.job, l.status) },
 		},
+		"halves that were rounded up and down": {
+			"age,amount,job,Status",
+			func(l loan) string { return fmt.Sprintf("%d.35,%d.25,%s,%s", l.age, l.id*37, l.job, l.status) },
+			func(l loan) string { return fmt.Sprintf("%d.4,%d.2,%s,%s", l.age, l.id*37, l.job, l.status) },
+		},
+		"digits that were cut off": {
+			"age,amount,job,Status",
+			func(l loan) string { return fmt.Sprintf("%d,%d.1789,%s,%s", l.age, l.id*37, l.job, l.status) },
+			func(l loan) string { return fmt.Sprintf("%d,%d.17,%s,%s", l.age, l.id*37, l.job, l.status) },
+		},
+		"four significant digits": {
+			"age,share,job,Status",
+			func(l loan) string { return fmt.Sprintf("%d,%v,%s,%s", l.age, math.Tan(l.amount), l.job, l.status) },
+			func(l loan) string { return fmt.Sprintf("%d,%.4g,%s,%s", l.age, math.Tan(l.amount), l.job, l.status) },
+		},
 		"a survey with ids, in which most answers are equal": {
 			"id,age,job,Status",
 			func(l loan) string { return fmt.Sprintf("%d,%d,%s,%s", l.id*l.id, l.age/20, l.job, l.status) },
@@ -355,6 +370,11 @@ func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
 			"age,amount,price",
 			func(l loan) string { return fmt.Sprintf("%d,%v,%v", l.age, l.amount, l.amount/7000) },
 			func(l loan) string { return fmt.Sprintf("%d,%v,%.2f", l.age, l.amount, l.amount/7000) },
+		},
+		"three digits of the number to predict, and rows that are alike": {
+			"age,amount,price",
+			func(l loan) string { return fmt.Sprintf("%d,%d,%v", l.age/25, l.id/4, 1000+l.amount) },
+			func(l loan) string { return fmt.Sprintf("%d,%d,%.3g", l.age/25, l.id/4, 1000+l.amount) },
 		},
 		"another format of dates": {
 			"day,amount,Status",
@@ -369,6 +389,28 @@ func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
 		}
 		if out, _, err := contest.Split(t.TempDir(), from); err != nil || out.Rows != 350 {
 			t.Errorf("%s: %v, %v", name, err, out.Rows)
+		}
+	}
+}
+
+func TestOfEqualRowsTheOneWithTheNumberOfTheTestStays(t *testing.T) {
+	const header = "id,age,job,Status"
+	rows := loans(1, 400)
+	line := func(l loan) string { return fmt.Sprintf("%d,%d,%s,%s", l.id, l.age/10, l.job, l.status) }
+	everyFifth := slices.DeleteFunc(slices.Clone(rows), func(l loan) bool { return l.id%5 != 0 })
+	for name, test := range map[string][]loan{"every fifth": everyFifth, "the last": rows[320:]} {
+		from := contest.Source{File: filepath.Join(t.TempDir(), "table.csv"), Test: filepath.Join(t.TempDir(), "test.csv"), HandOutTyped: true}
+		err := errors.Join(os.WriteFile(from.File, []byte(text(header, rows, line)), 0o600), os.WriteFile(from.Test, []byte(text(header, test, line)), 0o600))
+		if from.Whole, _ = dataset.Open(from.File, dataset.Options{}); err != nil {
+			t.Fatal(err)
+		}
+		out, _, err := contest.Split(t.TempDir(), from)
+		if err != nil {
+			t.Fatal(err)
+		}
+		hasLeft := func(l loan) bool { return strings.Contains(string(out.CSV), "\n"+line(l)+"\n") }
+		if i := slices.IndexFunc(test, hasLeft); i >= 0 || out.Rows != 320 {
+			t.Errorf("%s: %d rows are handed out, and row %d of the test is among them", name, out.Rows, i)
 		}
 	}
 }

@@ -39,7 +39,6 @@ type grid struct {
 	steps   []float64 // to which each number is rounded; +Inf leaves it out
 	hasGaps []bool    // of each number, in the rows that the grid was made of
 	noWords bool
-	shift   float64 // by which part of a step the numbers are moved before they are rounded
 }
 
 // A catalog has the looks of all rows of the table on one grid.
@@ -123,7 +122,7 @@ func (g grid) look(row encoded) (look uint64) {
 		if g.steps != nil && math.IsInf(g.steps[j], 1) {
 			continue
 		} else if g.steps != nil {
-			number = math.Round(number/g.steps[j] + g.shift*math.Copysign(1, number))
+			number = math.Round(number / g.steps[j])
 		}
 		look = table.Mix(look ^ math.Float64bits(number+0)) // -0 is 0
 	}
@@ -134,11 +133,10 @@ func (g grid) look(row encoded) (look uint64) {
 }
 
 // search returns for each row those of the table that are equal to it, as far as both are known. The rows have the
-// columns of the model, and shift is that of the grid.
-func (x *index) search(values []ml.Row, shift float64) (equals [][]entry, _ *catalog) {
+// columns of the model.
+func (x *index) search(values []ml.Row) (equals [][]entry, _ *catalog) {
 	asked := x.encode(x.modelNames, values)
 	g := x.gridOf(asked)
-	g.shift = shift
 	for j, step := range x.own.steps {
 		g.steps[j] = max(g.steps[j], step)
 		if g.hasGaps[j] != x.own.hasGaps[j] { // one of the two may have filled them
@@ -165,7 +163,7 @@ func (c *catalog) equalTo(look uint64) []entry {
 func (x *index) catalog(g grid) *catalog {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.last != nil && x.last.noWords == g.noWords && x.last.shift == g.shift && slices.Equal(x.last.steps, g.steps) {
+	if x.last != nil && x.last.noWords == g.noWords && slices.Equal(x.last.steps, g.steps) {
 		return x.last
 	}
 	c := &catalog{grid: g, entries: make([]entry, x.table.Len())}

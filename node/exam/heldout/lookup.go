@@ -55,7 +55,7 @@ func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Predi
 	if x.card.Columns == nil {
 		return
 	}
-	equals, c := x.search(asked, 0)
+	equals, c := x.search(asked)
 	similar := map[uint64]bool{} // the looks of rows that are in the table, though the model does not recognise them
 	for k, p := range predictions {
 		if !p.Trained && len(equals[k]) > 0 {
@@ -111,7 +111,7 @@ func (f *Finder) Find(values []ml.Row, answers []string) []int {
 	if f.votes == nil || f.votes.index().card.Columns == nil {
 		return none
 	}
-	equals, c := f.votes.index().search(values, 0)
+	equals, c := f.votes.index().search(values)
 	found, count := slices.Clone(none), 0
 	for k := range values {
 		const mostTried = 1000 // of so many equal rows, any will do
@@ -129,38 +129,6 @@ func (f *Finder) Find(values []ml.Row, answers []string) []int {
 		return none
 	}
 	return found
-}
-
-// RowsOf looks up some rows in a table whose columns they have. For each that it finds, it returns the rows that it may
-// be. It returns nil if chance explains them.
-func RowsOf(t *dataset.Table, values []ml.Row, answers []string) (rows [][]int) {
-	const rare = 0.02 // if fewer rows are equal by chance, an equal one is the same, however its answer was rounded
-	x, found := newIndex(t, ml.Card{Columns: t.Columns}), make([][]int, len(values))
-	// The shifts are for those that are left: 0.146 rounds to 0.1, but to 0.2 once it was saved as 0.15. And some
-	// programs round 0.25 down.
-	for _, shift := range []float64{0, 0.05, -0.001} {
-		equals, c := x.search(values, shift)
-		if c.chanceWithAnswer >= certain { // and each row would be equal to thousands
-			break
-		}
-		for k := range values {
-			if found[k] != nil {
-				continue
-			}
-			for _, e := range equals[k] {
-				if c.chance < rare && t.Numbers != nil || hasAnswer(t, e.row, answers[k]) {
-					found[k] = append(found[k], e.row)
-				}
-			}
-			if found[k] != nil {
-				rows = append(rows, found[k])
-			}
-		}
-		if shift == 0 && c.chance >= rare && !isBeyondChance(len(rows), len(values), c.chanceWithAnswer) {
-			return nil
-		}
-	}
-	return rows
 }
 
 // hasAnswer reports whether a row of the table has an answer, in any spelling, or rounded.

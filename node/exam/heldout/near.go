@@ -1,0 +1,157 @@
+package heldout
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+)
+
+// RowsOf looks up some rows in a table whose columns they have. For each that it finds, it returns the rows that it may
+// be. It returns nil if chance explains them.
+func RowsOf(t *dataset.Table, values []ml.Row, answers []string) [][]int {
+	const rare = 0.02 // if fewer rows are equal by chance, an equal one is the same, however its answer was rounded
+	x, found := newIndex(t, ml.Card{Columns: t.Columns}), make([][]int, len(values))
+	equals, c := x.search(values)
+	if c.chanceWithAnswer >= certain { // and each row would be equal to thousands
+		return nil
+	}
+	numbers := make([]float64, len(answers))
+	for k, answer := range answers {
+		numbers[k], _ = ml.ReadNumber(answer) // labels are not compared so
+	}
+	answerError := roundingErrorOf(numbers)
+	take := func(k, row int) {
+		isSame := t.Numbers != nil && (c.chance < rare || math.Abs(numbers[k]-t.Numbers[row]) < answerError.at(numbers[k]))
+		if isSame || hasAnswer(t, row, answers[k]) {
+			found[k] = append(found[k], row)
+		}
+	}
+	rest := x.encode(x.modelNames, values)
+	errors, count := roundingErrors(rest, c.grid), 0
+	for k := range values {
+		for _, e := range equals[k] {
+			take(k, e.row)
+		}
+		if found[k] != nil {
+			rest[k] = encoded{}
+			count++
+		}
+	}
+	if c.chance >= rare && !isBeyondChance(count, len(values), c.chanceWithAnswer) {
+		return nil
+	}
+	x.searchNear(rest, errors, c.noWords, take)
+	return slices.DeleteFunc(found, func(rows []int) bool { return rows == nil })
+}
+
+// A roundingError says how far the numbers of a column may be from the true ones. Programs round to decimals or to
+// significant digits, round halves up or down, or cut digits off. All that costs less than one in the last digit.
+type roundingError struct{ absolute, relative float64 }
+
+func (e roundingError) at(number float64) float64 {
+	if math.IsNaN(number) {
+		return e.absolute
+	}
+	const float32Error = 1e-6
+	const justUnder = 1 - 1e-7 // 0.3 - 0.2 is a little less than 0.1
+	return justUnder * max(e.absolute, max(e.relative, float32Error)*magnitude(number))
+}
+
+// magnitude returns what the first digit of a number is worth: 100 for 210.
+func magnitude(number float64) float64 { return math.Pow(10, math.Floor(math.Log10(math.Abs(number)))) }
+
+func roundingErrorOf(column []float64) roundingError {
+	e := roundingError{1, 1}
+	for _, number := range column {
+		if size := math.Abs(number); size > 0 {
+			e = roundingError{min(e.absolute, lastDigit(size)), min(e.relative, lastDigit(size)/magnitude(size))}
+		}
+	}
+	return e
+}
+
+// column returns one of the numbers of each row that the model can read.
+func column(some []encoded, j int) (numbers []float64) {
+	for _, row := range some {
+		if row.numbers != nil {
+			numbers = append(numbers, row.numbers[j])
+		}
+	}
+	return numbers
+}
+
+// roundingErrors returns them for each number of some rows. They are infinite for those that a grid leaves out.
+func roundingErrors(some []encoded, g grid) (errors []roundingError) {
+	for j, step := range g.steps {
+		e := roundingErrorOf(column(some, j))
+		if math.IsInf(step, 1) {
+			e.absolute = step
+		}
+		errors = append(errors, e)
+	}
+	return errors
+}
+
+// searchNear calls take for each asked row and each row of the table that may be it before rounding. A grid misses
+// those that were rounded in another way than its own.
+func (x *index) searchNear(asked []encoded, errors []roundingError, noWords bool, take func(k, row int)) {
+	key := mostVaried(asked, errors)
+	if key < 0 {
+		return
+	}
+	var order []int
+	leeways, reach := make([][]float64, len(asked)), errors[key].at(0)
+	for k, row := range asked {
+		for j, number := range row.numbers {
+			leeways[k] = append(leeways[k], errors[j].at(number))
+		}
+		if row.numbers != nil {
+			order, reach = append(order, k), max(reach, leeways[k][key])
+		}
+	}
+	byKey := func(k int, number float64) int { return cmp.Compare(asked[k].numbers[key], number) }
+	slices.SortFunc(order, func(a, b int) int { return byKey(a, asked[b].numbers[key]) })
+	for row := range x.table.Len() {
+		own := x.encodeOwn(row)
+		if own.numbers == nil {
+			continue
+		}
+		number := own.numbers[key]
+		start, _ := slices.BinarySearchFunc(order, number-reach, byKey)
+		for _, k := range order[start:] {
+			if byKey(k, number+reach) > 0 {
+				break
+			}
+			if areNear(asked[k].numbers, own.numbers, leeways[k]) && (noWords || slices.Equal(asked[k].words, own.words)) {
+				take(k, row)
+			}
+		}
+	}
+}
+
+// mostVaried returns which of the compared numbers has the most different values in some rows, or -1.
+func mostVaried(some []encoded, errors []roundingError) int {
+	best, most := -1, 0
+	for j, e := range errors {
+		values := slices.Compact(slices.Sorted(slices.Values(column(some, j))))
+		values = slices.DeleteFunc(values, math.IsNaN)
+		if len(values) > most && !math.IsInf(e.absolute, 1) {
+			best, most = j, len(values)
+		}
+	}
+	return best
+}
+
+// areNear reports whether each number is within its leeway of the other one. Two gaps are equal.
+func areNear(rounded, exact, leeways []float64) bool {
+	for j, leeway := range leeways {
+		isNear := math.Abs(rounded[j]-exact[j]) < leeway || cmp.Compare(rounded[j], exact[j]) == 0 || math.IsInf(leeway, 1)
+		if !isNear {
+			return false
+		}
+	}
+	return true
+}
