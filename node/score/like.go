@@ -31,6 +31,7 @@ type sample struct {
 	own, prediction int               // in the answers: how many columns are from the file, and which has the prediction
 	spelling        map[string]string // of the predictions
 	card            ml.Card
+	labels          []string                 // none if the team predicts a number
 	folder          []picture.File           // if a folder is asked
 	pictureName     func(path string) string // if a column names its pictures
 	numbers         []float64                // the first predictions, as far as they are numbers
@@ -72,20 +73,20 @@ func readSample(path string) (*sample, error) {
 // copied returns for each column of the sample which one of the file it gets, or -1. The file may have the columns
 // for the answers, too, with placeholders: those are never copied.
 func (s *sample) copied(header, labels []string) (places []int) {
+	s.labels = labels
 	target, ofLabels := ml.FindName(s.names, s.card.Target), s.labelColumns(labels)
+	hasID := false
 	for i, name := range s.names {
 		place := ml.FindName(header, name)
 		if _, isLabel := ofLabels[i]; i == target || isLabel && len(ofLabels) > 1 { // one alone may be id, for Indonesian
 			place = -1
 		}
-		places = append(places, place)
+		places, hasID = append(places, place), hasID || place >= 0 && s.isID(i)
 	}
-	free, last := s.answerColumn(func(i int) bool { return places[i] < 0 }), len(places)-1
-	switch {
-	case free < 0:
-		places[s.answerColumn(func(int) bool { return true })] = -1
-	case free == 0 && target < 0 && !s.isID(last) && (s.isID(0) || s.isKey(0) && !s.isKey(last)): // the file lacks the id
-		places[last] = -1
+	free, best := s.answerColumn(func(i int) bool { return places[i] < 0 }), s.answerColumn(func(int) bool { return true })
+	lacksID := free >= 0 && s.isID(free) && (!hasID || !s.hasAnswers(free))
+	if free < 0 || lacksID && target < 0 && len(ofLabels) < 2 && !s.isID(best) && s.hasAnswers(best) {
+		places[best] = -1
 	}
 	return places
 }
@@ -128,20 +129,42 @@ func (s *sample) answerColumn(isFree func(column int) bool) int {
 			found = i
 		}
 	}
-	if found > 0 && s.isKey(found) && isFree(0) && (len(s.values[0]) == 1 || slices.ContainsFunc(s.values[0], isFraction)) {
-		return 0 // the answers come first here
-	}
 	return found
 }
 
-// isKey reports whether a column tells the rows of the sample apart, as an id with any name does.
-func (s *sample) isKey(column int) bool {
-	values := s.values[column]
-	return s.rows > 1 && len(values) == min(s.rows, mostValues) && !slices.ContainsFunc(values, isFraction)
+// isID reports whether a column names the rows of the sample: its name says so, it counts them, or it has no answers.
+// A column with one value is a placeholder, whatever its name.
+func (s *sample) isID(column int) bool {
+	name, varies := s.names[column], s.rows < 2 || len(s.values[column]) > 1
+	return name == "" || s.pictureNamer(column) != nil || varies && (dataset.IDName.MatchString(name) || s.counts(column) || !s.hasAnswers(column))
 }
 
-func (s *sample) isID(column int) bool {
-	return s.names[column] == "" || dataset.IDName.MatchString(s.names[column]) || s.pictureNamer(column) != nil
+// hasAnswers reports whether half of the values of a column could be answers, or stand in for them.
+func (s *sample) hasAnswers(column int) bool {
+	answers := 0
+	for _, value := range s.values[column] {
+		x, err := parseNumber(value)
+		if value == "" || err == nil && (len(s.labels) == 0 || 0 <= x && x <= 1) || ml.MatchLabel(s.labels, value) >= 0 {
+			answers++
+		}
+	}
+	return 2*answers >= len(s.values[column])
+}
+
+// counts reports whether a column goes up by one from each row to the next.
+func (s *sample) counts(column int) bool {
+	const leastRows = 5 // fewer may be made-up answers
+	values := s.values[column]
+	if len(values) < max(leastRows, min(s.rows, mostValues)) {
+		return false
+	}
+	first, _ := parseNumber(values[0])
+	for i, value := range values {
+		if x, err := parseNumber(value); err != nil || x != first+float64(i) {
+			return false
+		}
+	}
+	return true
 }
 
 // pictureNamer returns how a column names the pictures of the folder, with or without their ending, or nil.

@@ -40,20 +40,30 @@ func TestTheAnswersGoIntoNoId(t *testing.T) {
 		{"Key,Income a,0 b,0", "Key,age,Income a,30,0", "a,52.5"},
 		{"Id,Income 1,0 2,0", "age,Income 30,0", `wants a column "Id"`},
 		{"Id,Income 1,70.1 2,80.2", "age,Income 30,0", `wants a column "Id"`},
-		{"row,Income 1,70.1 2,80.2", "age,Income 30,0", `wants a column "row"`},
+		{"row,Income 1,70 2,80 3,60 4,75 5,90", "age,Income 30,0", `wants a column "row"`},
 		{"Income,Key 70.1,a 80.2,b", "Key,age,Income a,30,0", "52.5,a"},
 		{"Income,Key 70,a 80,b", "Key,age a,30", "52.5,a"},
 		{"Id,fold,Pred 1,3,70.1 2,3,80.2", "Id,fold,Pred 1,3,0", "1,3,52.5"},
 		{"Id,fold,class_id 1,3,7 2,3,8", "Id,fold 1,3", "1,3,52.5"},
+		{"Store,Week,Sales 1,1,70 1,2,80", "Store,Week,Sales 1,1,0", "1,1,52.5"},
+		{"Time,Sales 0.5,70 1.5,80", "Time,Sales 0.5,0", "0.5,52.5"},
+		{"AMOUNT_PAID,House 0,a 0,b", "House a", "52.5,a"},
+		{"Income,Town 70,a 80,a", "Town a", "52.5,a"},
+		{"Income,House 0,a 0,b", "Income 0", `wants a column "House"`},
+		{"Town,House,Income x,a,70 x,b,80", "Town,Income x,0", `wants a column "House"`},
 		{"Store,Sales 1,70.1 1,80.2", "Store,Sales 1,0", "1,52.5"},
 		{"Store,Sales 1,70.1 1,80.2", "Store,age 1,30", "1,52.5"},
 		{"Store,Day,Sales 1,5,0 1,6,0", "Store,Day,Sales 1,5,0", "1,5,52.5"},
 	} {
 		lines, file := strings.Fields(c.sample), strings.Fields(c.file)
-		s := sample{names: strings.Split(lines[0], ","), separator: ',', rows: 2}
+		s := sample{names: strings.Split(lines[0], ","), separator: ',', rows: len(lines) - 1}
 		s.Say, s.card.Target = func(string, ...any) {}, "answer"
 		for j := range s.names {
-			s.values = append(s.values, slices.Compact([]string{strings.Split(lines[1], ",")[j], strings.Split(lines[2], ",")[j]}))
+			var values []string
+			for _, line := range lines[1:] {
+				values = append(values, strings.Split(line, ",")[j])
+			}
+			s.values = append(s.values, slices.Compact(values))
 		}
 		var got strings.Builder
 		if err := s.match(strings.Split(file[0], ","), nil); err != nil {
