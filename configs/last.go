@@ -199,6 +199,9 @@ func (f found) merge(typed, file Settings) Settings {
 	all := Settings{}
 	maps.Copy(all, file)
 	maps.DeleteFunc(all, func(name, value string) bool { return f.Ended[name] == value && value != "" })
+	if all["drop"] != "" && typed["label"] != "" {
+		all["drop"] = withoutColumn(all["drop"], typed["label"])
+	}
 	drop, least := all["drop"], all["groups"]
 	maps.Copy(all, typed)
 	if drop != "" { // an edit that lets less out also counts over what was typed before it
@@ -322,7 +325,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	untyped := func(name string) string { return cmp.Or(os.Getenv(variableOf(name)), file[name]) }
 	if own := cmp.Or(untyped("groups"), earlier["groups"]); untyped("join") == "" && outweighsLine(fs, own) && fs.Set("groups", own) == nil {
 		next.Settings["groups"] = own
-		notes = append(notes, fmt.Sprintf("your own --groups %s stays, since it tells less. To change it, type --groups without --join", own))
+		notes = append(notes, staysNote(own))
 	}
 	if more, ok := strings.CutPrefix(typed["drop"], "+"); ok {
 		if today := untyped("drop"); today != "" {

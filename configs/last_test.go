@@ -138,7 +138,9 @@ func TestAPastedLineLetsNoMoreOut(t *testing.T) {
 		{"--config lab.yaml", "--groups 20 --join http://a:1", "groups=50"},
 		{"", "--config lab.yaml --groups 20 --join http://a:1", "groups=50"},
 		{"--groups 10", "--groups 20 --join http://a:1", "groups=20"},
-		{"--groups 50", "--groups 0 --join http://a:1", "groups=0"},
+		{"--groups 50", "--groups 0 --join http://a:1", "groups=50"},
+		{"--groups 5", "--groups 0 --join http://a:1", "groups=0"},
+		{"--groups 0", "--groups 0 --join http://a:1", "groups=0"},
 		{"--groups 50", "--groups 5 --join http://a:1", "groups=5"},
 		{"--groups 50", "--groups 20", "groups=20"},
 	} {
@@ -169,6 +171,24 @@ func TestASettingOfAFileCountsAgainWhenItIsEdited(t *testing.T) {
 		{"drop: [size, legs]\ngroups: 50", "", "data=bees.csv drop=age groups=7"},
 		{"drop: [size, legs]\ngroups: 50", "", "data=bees.csv drop=age groups=7"},
 		{"join: http://a:1", "--config c.yaml --groups 6", "data=bees.csv drop=age groups=6"},
+	} {
+		if err := os.WriteFile("c.yaml", []byte(day.file), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := start(t, folder, day.command); got != day.want {
+			t.Errorf("%+v: got %s", day, got)
+		}
+	}
+}
+
+func TestAnEditOfAFileDropsNoColumnThatIsPredicted(t *testing.T) {
+	t.Chdir(t.TempDir())
+	folder := t.TempDir()
+	for _, day := range []struct{ file, command, want string }{
+		{"drop: size", "--config c.yaml --data ants.csv", "data=ants.csv drop=size"},
+		{"drop: size", "--label size", "data=ants.csv label=size"},
+		{"drop: [size, legs]", "", "data=ants.csv drop=legs label=size"},
+		{"drop: [size, legs]", "", "data=ants.csv drop=legs label=size"},
 	} {
 		if err := os.WriteFile("c.yaml", []byte(day.file), 0o600); err != nil {
 			t.Fatal(err)

@@ -98,11 +98,24 @@ func (l *Last) Inherit(fs *pflag.FlagSet, given Settings, others []*Last) Settin
 	return taken
 }
 
-// outweighsLine reports whether a person's own --groups tells less than that of a teammate's line, which they have
-// pasted. Such a line has it only if it tells less than the default.
+// outweighsLine reports whether the --groups of a teammate's line, which a person has pasted, would let something out
+// that their own one does not. Such a line has it only if it tells less than the default.
 func outweighsLine(fs *pflag.FlagSet, own string) bool {
-	pasted := fs.Lookup("groups")
-	return fs.Changed("join") && tellsLess(pasted.Value.String(), pasted.DefValue) && tellsLess(own, pasted.Value.String())
+	flag := fs.Lookup("groups")
+	pasted, words := flag.Value.String(), flag.Value.String()
+	if pasted == "0" { // no groups leave, but the same words as by default
+		words = flag.DefValue
+	}
+	return fs.Changed("join") && tellsLess(pasted, flag.DefValue) && own != pasted && tellsLess(own, words)
+}
+
+// staysNote says that a person's own --groups counts, and not that of a pasted line.
+func staysNote(own string) string {
+	effect := "others see no group or word of fewer rows"
+	if own == "0" {
+		effect = fmt.Sprintf("others see no groups, but they do see words that only %d rows have", ml.LeastRows)
+	}
+	return fmt.Sprintf("your own --groups %s stays: %s. To change it, type --groups without --join", own, effect)
 }
 
 // tellsLess reports whether one value of --groups tells less than another one.
