@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"caucus/ml"
 	"caucus/node/api"
@@ -97,8 +98,12 @@ func otherWords(files []*File, f *File) (found []api.Difference) {
 
 // areDates reports whether the texts of a column may be the dates of another one. A notebook keeps them as texts.
 func areDates(texts, dates *ml.Column) bool {
-	isWord := func(value string) bool { return !strings.ContainsAny(value, "0123456789") }
-	return texts.Text && dates.Date != "" && !slices.ContainsFunc(texts.Values, isWord)
+	isDate := func(value string) bool {
+		_, asInFile := time.Parse(dates.Date, value)
+		_, asSent := time.Parse(time.DateOnly, value[:min(len(value), len(time.DateOnly))])
+		return asInFile == nil || asSent == nil
+	}
+	return texts.Text && dates.Date != "" && (len(texts.Values) == 0 || slices.ContainsFunc(texts.Values, isDate))
 }
 
 // otherSpellings pairs labels that only one of two files has, if they differ only in a plural, or in what stands between
