@@ -18,6 +18,9 @@ func (c *Cluster) Start(ctx context.Context) error {
 		return fmt.Errorf("cannot write into the state folder: %w", err)
 	}
 	context.AfterFunc(ctx, c.cancel)
+	c.mu.Lock()
+	c.isKnown = true
+	c.mu.Unlock()
 	c.wake()
 	c.watch(c.tellNews())
 	c.watch(c.callMissing)

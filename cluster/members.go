@@ -37,6 +37,7 @@ type state struct {
 	keeps     func(identity.ID) bool // see KeepContacts
 	removed   []identity.ID          // from the team, the newest last
 	version   uint32                 // of this node's model
+	isKnown   bool                   // the cluster has started or had a session, so somebody may have seen that version
 	news      News                   // about its labels
 	observers []func()
 	woken     time.Time       // when all missing members were called at once
@@ -162,7 +163,7 @@ func (c *Cluster) met(id identity.ID, name, program string) {
 	}
 	k.Name, k.Program, k.Left, k.Problem = printable(name), printable(program), false, nil
 	c.removed = slices.DeleteFunc(c.removed, func(other identity.ID) bool { return other == id }) // it has got a new link
-	k.met, k.missed, k.seen = true, false, time.Now()
+	k.met, k.missed, k.seen, c.isKnown = true, false, time.Now(), true
 	k.next = k.seen.Add(2 * c.config.Pace) // memberlist needs a moment to hear of it
 	if c.lists == 0 {
 		k.next = k.seen

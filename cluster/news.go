@@ -20,7 +20,9 @@ type News struct {
 // ModelChanged tells the others that this node's model is another one now.
 func (c *Cluster) ModelChanged() {
 	c.mu.Lock()
-	c.version++
+	if c.isKnown { // else gossip would tell everybody of this node twice
+		c.version++
+	}
 	c.unlockChanged()
 }
 
