@@ -20,7 +20,7 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-const patience = time.Minute // for a busy machine
+const patience = 3 * time.Minute // a map of eleven nodes takes over one, on a busy machine with the race detector
 
 // A page is open in a tab of its own.
 type page struct {
