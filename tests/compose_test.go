@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -17,7 +18,7 @@ import (
 
 // TestCompose plays docker-compose.yml as users have it: the same files, on free ports.
 func TestCompose(t *testing.T) {
-	ports := map[string]string{"knn": freePort(t), "randforest": freePort(t), "svm": freePort(t)}
+	ports := freePorts(t, "knn", "randforest", "svm")
 	environment := append(os.Environ(), "COMPOSE_PROJECT_NAME=caucus-scene",
 		"KNN_PORT="+ports["knn"], "RANDFOREST_PORT="+ports["randforest"], "SVM_PORT="+ports["svm"])
 	compose := func(args ...string) {
@@ -78,12 +79,19 @@ func TestCompose(t *testing.T) {
 	}
 }
 
-func freePort(t *testing.T) string {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
+// freePorts returns a port for each service. They are below those that systems choose by themselves, so no
+// connection takes one while the image is built or a service is stopped.
+func freePorts(t *testing.T, services ...string) map[string]string {
+	const first, last = 20001, 32767
+	ports := map[string]string{}
+	for port := first; len(ports) < len(services); port++ {
+		l, err := net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(port))
+		if err == nil {
+			_ = l.Close()
+			ports[services[len(ports)]] = strconv.Itoa(port)
+		} else if port >= last {
+			t.Fatalf("too few free ports from %d to %d: %v", first, last, err)
+		}
 	}
-	defer l.Close()
-	_, port, _ := net.SplitHostPort(l.Addr().String())
-	return port
+	return ports
 }
