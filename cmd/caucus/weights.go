@@ -43,6 +43,10 @@ With a row, it shows who knows rows like that one, and how much each vote counts
 				board, _ = c.Scoreboard(ctx, api.Options{}) // a node without rows has none, nor has an older one
 				return w, nil
 			}, func(w api.Weights) {
+				if w.Worth.State == api.Measuring && len(w.Members) == 1 { // the weights are from before the others came
+					showWorth(w.Worth)
+					return
+				}
 				isAlone := len(w.Members) == 1
 				saysNoMore := board.Joint.Counted > 0 && w.Worth.Rows > 0 && w.Worth.Verdict == api.Unknown && w.Worth.Choice == ""
 				if !isAlone && !saysNoMore {

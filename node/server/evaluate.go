@@ -20,6 +20,9 @@ const foldsWithin = 90 * time.Second
 // boardWithin is the same if there is a board: in a class, somebody has always just started.
 const boardWithin = 3 * time.Second
 
+// weightsWithin is how long the weights wait for an exam. After that, the reply says that the node is measuring.
+const weightsWithin = 3 * time.Second
+
 // scoreboard measures who is right on the rows of this node.
 func (s *Server) scoreboard(c *gin.Context) (any, error) { return s.evaluation(c) }
 

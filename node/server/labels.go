@@ -16,6 +16,7 @@ import (
 	"caucus/node/api"
 	"caucus/node/labels"
 	"caucus/node/rows"
+	"caucus/node/team"
 )
 
 func (s *Server) labels(*gin.Context) (any, error) { return s.labelsNow(), nil }
@@ -62,8 +63,8 @@ func (s *Server) checkHere(c *gin.Context, here bool) error {
 	return errors.New("labelled rows and pictures go to the members, so these were not saved. To keep them here, stop this node and start it with --here")
 }
 
-func (s *Server) weights(*gin.Context) (any, error) {
-	v := s.Team.Now()
+func (s *Server) weights(c *gin.Context) (any, error) {
+	v := s.await(c, weightsWithin, func(v *team.View) bool { return v.Measured })
 	weights := v.Weights
 	weights.Worth = v.Worth()
 	return weights, nil
