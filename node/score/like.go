@@ -33,6 +33,7 @@ type sample struct {
 	card            ml.Card
 	labels          []string                 // none if the team predicts a number
 	folder          []picture.File           // if a folder is asked
+	emptyInFile     []string                 // the columns of the asked file that have no values
 	pictureName     func(path string) string // if a column names its pictures
 	numbers         []float64                // the first predictions, as far as they are numbers
 }
@@ -42,13 +43,13 @@ const (
 	mostValues = 100    // are kept of a column
 )
 
-func readSample(path string) (*sample, error) {
+func readSample(path string, layout table.Layout) (*sample, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
-	rows, err := table.Open(file, table.Layout{})
+	rows, err := table.Open(file, layout)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
@@ -70,6 +71,20 @@ func readSample(path string) (*sample, error) {
 	return s, nil
 }
 
+// emptyColumns returns the columns of a file that have no value in its first rows.
+func emptyColumns(path string, layout table.Layout) (names []string) {
+	file, err := readSample(path, layout)
+	if err != nil { // reading it whole says why
+		return nil
+	}
+	for i, name := range file.names {
+		if !slices.ContainsFunc(file.values[i], func(cell string) bool { return !table.IsMissing(cell) }) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // copied returns for each column of the sample which one of the file it gets, or -1. The file may have the columns
 // for the answers, too, with placeholders: those are never copied.
 func (s *sample) copied(header, labels []string) (places []int) {
@@ -83,9 +98,18 @@ func (s *sample) copied(header, labels []string) (places []int) {
 		}
 		places, hasID = append(places, place), hasID || place >= 0 && s.isID(i)
 	}
-	free, best := s.answerColumn(func(i int) bool { return places[i] < 0 }), s.answerColumn(func(int) bool { return true })
-	lacksID := free >= 0 && s.isID(free) && (!hasID || !s.hasAnswers(free))
-	if free < 0 || lacksID && target < 0 && len(ofLabels) < 2 && !s.isID(best) && s.hasAnswers(best) {
+	free := s.answerColumn(func(i int) bool { return places[i] < 0 })
+	if target >= 0 || len(ofLabels) > 1 || free >= 0 && (!s.isID(free) || hasID && s.hasAnswers(free)) {
+		return places
+	}
+	// The file has all columns, or lacks only one that may be an id. If it looks like answers and comes last, it is none.
+	empty := s.answerColumn(func(i int) bool { return ml.FindName(s.emptyInFile, s.names[i]) >= 0 })
+	best := s.answerColumn(func(int) bool { return true })
+	switch isLast := free == len(s.names)-1; {
+	case empty >= 0:
+		places[empty] = -1
+	case isLast && s.hasAnswers(free) && len(s.values[best]) > 1:
+	case free < 0 || !s.isID(best) && s.hasAnswers(best):
 		places[best] = -1
 	}
 	return places
@@ -144,7 +168,10 @@ func (s *sample) hasAnswers(column int) bool {
 	answers := 0
 	for _, value := range s.values[column] {
 		x, err := parseNumber(value)
-		if value == "" || err == nil && (len(s.labels) == 0 || 0 <= x && x <= 1) || ml.MatchLabel(s.labels, value) >= 0 {
+		if err != nil {
+			x, err = parseNumber(table.Form{}.Read(value).String()) // such as $1,200
+		}
+		if table.IsMissing(value) || err == nil && (len(s.labels) == 0 || 0 <= x && x <= 1) || ml.MatchLabel(s.labels, value) >= 0 {
 			answers++
 		}
 	}

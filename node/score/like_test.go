@@ -1,11 +1,14 @@
 package score
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"caucus/ml/picture"
+	"caucus/ml/table"
 )
 
 func TestASampleGetsTheNamesOfAFolder(t *testing.T) {
@@ -54,6 +57,12 @@ func TestTheAnswersGoIntoNoId(t *testing.T) {
 		{"Store,Sales 1,70.1 1,80.2", "Store,Sales 1,0", "1,52.5"},
 		{"Store,Sales 1,70.1 1,80.2", "Store,age 1,30", "1,52.5"},
 		{"Store,Day,Sales 1,5,0 1,6,0", "Store,Day,Sales 1,5,0", "1,5,52.5"},
+		{"parcel,AMOUNT_PAID 17,70 31,80", "parcel,age 17,30", "17,52.5"},
+		{"parcel,AMOUNT_PAID 17,70 31,80", "parcel,AMOUNT_PAID 17,", "17,52.5"},
+		{"parcel,price 17,$70 31,$80", "parcel,age 17,30", "17,52.5"},
+		{"parcel,price 17,0 31,1 40,2 52,3 77,4", "parcel,age 17,30", "17,52.5"},
+		{"Id,Pred,fold 1,0,3 2,0,4", "Id,Pred,fold 1,,3", "1,52.5,3"},
+		{"Id,Pred 1,? 2,?", "age,Pred 30,?", `wants a column "Id"`},
 	} {
 		lines, file := strings.Fields(c.sample), strings.Fields(c.file)
 		s := sample{names: strings.Split(lines[0], ","), separator: ',', rows: len(lines) - 1}
@@ -65,6 +74,11 @@ func TestTheAnswersGoIntoNoId(t *testing.T) {
 			}
 			s.values = append(s.values, slices.Compact(values))
 		}
+		path := filepath.Join(t.TempDir(), "file.csv")
+		if err := os.WriteFile(path, []byte(strings.Join(file, "\n")), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		s.emptyInFile = emptyColumns(path, table.Layout{})
 		var got strings.Builder
 		if err := s.match(strings.Split(file[0], ","), nil); err != nil {
 			got.WriteString(err.Error())

@@ -64,7 +64,7 @@ type scoring struct {
 func (f File) Answer(ctx context.Context, connect func() (*api.Client, error), o api.Options) (err error) {
 	s := scoring{File: f, options: o}
 	if f.Like != "" {
-		if s.sample, err = readSample(f.Like); err != nil {
+		if s.sample, err = readSample(f.Like, table.Layout{}); err != nil {
 			return err
 		}
 		s.sample.Screen = f.Screen
@@ -145,6 +145,9 @@ func (s *scoring) read(ctx context.Context, file *os.File) error {
 	}
 	s.Layout.Size = info.Size()
 	if picture.IsFile(info) || info.IsDir() {
+		if s.sample != nil {
+			s.sample.emptyInFile = emptyColumns(s.Data, s.Layout)
+		}
 		s.Layout.Progress = s.Progress("looking through the file")
 		whole, err := table.Open(file, s.Layout)
 		if err != nil {
