@@ -189,6 +189,10 @@ func TestAnEditOfAFileDropsNoColumnThatIsPredicted(t *testing.T) {
 		{"drop: size", "--label size", "data=ants.csv label=size"},
 		{"drop: [size, legs]", "", "data=ants.csv drop=legs label=size"},
 		{"drop: [size, legs]", "", "data=ants.csv drop=legs label=size"},
+		{"drop: [size, legs]", "--label age", "data=ants.csv drop=legs,size label=age"},
+		{"drop: [size, legs]", "", "data=ants.csv drop=legs,size label=age"},
+		{"drop: [size, legs]", "--label legs", "data=ants.csv drop=size label=legs"},
+		{"drop: [size, legs]", "--data bees.csv --label age", "data=bees.csv label=age"},
 	} {
 		if err := os.WriteFile("c.yaml", []byte(day.file), 0o600); err != nil {
 			t.Fatal(err)

@@ -81,6 +81,10 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	if l.kind != "" && given["model"] == "" {
 		delete(earlier, "model")
 	}
+	old, dropped := earlier["label"], l.file["drop"]
+	if given["label"] != "" && given["label"] != old && withoutColumn(dropped, old) != dropped {
+		earlier["drop"] = withColumns(earlier["drop"], old) // the file's drop has only paused while it was predicted
+	}
 	next.Settings, notes = maps.Clone(typed), slices.Clone(l.notes)
 	next.Name, next.KeepsName = l.Name, l.KeepsName
 	file, _ := readSettings(given["config"]) // mostly there is none
