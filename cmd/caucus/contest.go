@@ -169,9 +169,13 @@ func showContest(c contest.Config, dir string, here bool) {
 	default:
 		say("Note: each member is asked about the %s of your test, and their answers stay here", n)
 	}
-	if t := c.Offered; t != nil && t.Hidden > 0 && !c.Test.IsHidden {
-		say("Note: your test has %s of your table, too. They are not handed out", countRows(t.Hidden))
-	} else if t != nil && !c.Test.IsHidden {
+	switch t := c.Offered; {
+	case t == nil || c.Test.IsHidden:
+	case t.Hidden == 0:
 		say("Note: no row of your test was found in your table. If it has some, take them out: members would get their answers")
+	case t.Hidden < c.Test.Len():
+		say("Note: your test has %s, and only %d like them were found in your table and kept back. If it has more, take them out: members would get their answers", countRows(c.Test.Len()), t.Hidden)
+	default:
+		say("Note: %s of your table look like rows of your test. They are not handed out", countRows(t.Hidden))
 	}
 }

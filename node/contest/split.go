@@ -14,8 +14,6 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
-	"caucus/node/exam/heldout"
-	"caucus/node/rows"
 )
 
 // How many rows are hidden.
@@ -176,59 +174,6 @@ func unitsOf(t *dataset.Table) []int32 {
 
 // areEqualByChance reports whether equal rows are common. Then they are no copies, unless the table says so.
 func areEqualByChance(keys []uint64) bool { return 10*len(count(keys)) < 9*len(keys) }
-
-// hideThoseOf hides the rows that a test file has, too: they would give its answers away. all has the rows of r,
-// with the columns that count them.
-func (r *record) hideThoseOf(path string, all *sheet, whole *dataset.Table, earlier []*record) error {
-	file, err := readTest(path)
-	if err != nil {
-		return err
-	}
-	test := recordOf(file.without(file.counters()))
-	if common, _ := r.commonWith(test); whole.Units == nil && areEqualByChance(rowKeys(len(r.Hidden), common...)) {
-		numbered := recordOf(all)
-		if common, _ := numbered.commonWith(recordOf(file)); !areEqualByChance(rowKeys(len(r.Hidden), common...)) {
-			r.Hidden, file = numbered.findIn(file, recordOf(file)) // their number tells which of the equal rows they are
-		}
-		for _, equal := range similarRows(whole, file) { // any will do. If all went, the rest would tell their answers
-			if i := slices.IndexFunc(equal, func(row int) bool { return !r.Hidden[row] }); i >= 0 {
-				r.Hidden[equal[i]] = true
-			}
-		}
-		return nil
-	}
-	for _, old := range earlier {
-		if known := count(test.found(old, true))[true]; 10*known > len(file.rows) {
-			return fmt.Errorf("you have handed out %d of the %d rows of %s before, so members have their answers. Name a test with other rows", known, len(file.rows), path)
-		}
-	}
-	r.Hidden, file = r.findIn(file, test)
-	for _, row := range slices.Concat(similarRows(whole, file)...) {
-		r.Hidden[row] = true
-	}
-	return nil
-}
-
-// findIn returns for each row whether a file has it, too, and the other rows of that file. cells is its record.
-func (r *record) findIn(file *sheet, cells *record) (found []bool, rest *sheet) {
-	var notFound []int
-	for i, isFound := range cells.found(r, false) {
-		if !isFound {
-			notFound = append(notFound, i)
-		}
-	}
-	return r.found(cells, false), file.pick(notFound)
-}
-
-// similarRows finds the rows of a test in a table as a model would, though the test was saved in another way.
-func similarRows(whole *dataset.Table, file *sheet) [][]int {
-	card := ml.Card{Target: whole.Target, Labels: whole.Labels, Columns: whole.Columns, Number: whole.NumberCard()}
-	test := &Test{file: file, ids: file.keys()}
-	if test.Prepare(card) != nil { // no row is left, or OpenTest will refuse the file
-		return nil
-	}
-	return heldout.RowsOf(whole, test.asked.For(card, rows.NamesOf(card.Columns)), test.answers)
-}
 
 func asOf(isNumber bool) string {
 	if isNumber {

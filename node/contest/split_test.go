@@ -366,6 +366,18 @@ func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
 			func(l loan) string { return fmt.Sprintf("%d,%d,%s,%s", l.id*l.id, l.age/20, l.job, l.status) },
 			func(l loan) string { return fmt.Sprintf("%d,%d,%s,%s", l.id*l.id, l.age/20, l.job, l.status) },
 		},
+		"a table with fewer digits than the test": {
+			"age,amount,job,Status",
+			func(l loan) string { return fmt.Sprintf("%d.3,%d.17,%s,%s", l.age, l.id*37, l.job, l.status) },
+			func(l loan) string { return fmt.Sprintf("%d.35,%d.1789,%s,%s", l.age, l.id*37, l.job, l.status) },
+		},
+		"edited columns, and an id": {
+			"id,age,amount,job,Status",
+			func(l loan) string { return fmt.Sprintf("%d,%d,%v,%s,%s", l.id, l.age, l.amount, l.job, l.status) },
+			func(l loan) string {
+				return fmt.Sprintf("%d,%d,%v,any,%s", l.id, 12*l.age, math.Log(l.amount), l.status)
+			},
+		},
 		"a rounded number to predict": {
 			"age,amount,price",
 			func(l loan) string { return fmt.Sprintf("%d,%v,%v", l.age, l.amount, l.amount/7000) },
@@ -390,6 +402,21 @@ func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
 		if out, _, err := contest.Split(t.TempDir(), from); err != nil || out.Rows != 350 {
 			t.Errorf("%s: %v, %v", name, err, out.Rows)
 		}
+	}
+}
+
+func TestRowsAreNotTheSameBecauseBothFilesCountFromOne(t *testing.T) {
+	rows, others := loans(1, 400), loans(1000, 100)
+	for i := range others {
+		others[i].id = i + 1
+	}
+	from := contest.Source{File: filepath.Join(t.TempDir(), "table.csv"), Test: filepath.Join(t.TempDir(), "test.csv"), HandOutTyped: true}
+	err := errors.Join(os.WriteFile(from.File, []byte(text(header, rows, usual)), 0o600), os.WriteFile(from.Test, []byte(text(header, others, usual)), 0o600))
+	if from.Whole, _ = dataset.Open(from.File, dataset.Options{}); err != nil {
+		t.Fatal(err)
+	}
+	if out, _, err := contest.Split(t.TempDir(), from); err != nil || out.Hidden != 0 {
+		t.Errorf("%v, %+v", err, out.Hidden)
 	}
 }
 

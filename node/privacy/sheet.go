@@ -45,6 +45,14 @@ type Facts struct {
 // With returns the command that starts the node with a new setting.
 func (f Facts) With(setting, value string) string { return oneLine(f.Again(setting, value)) }
 
+// StayHere returns the command that keeps all rows on this machine.
+func (f Facts) StayHere() string {
+	if f.HandedOut > 0 {
+		return f.With("here", "true") + " --hand-out=false"
+	}
+	return f.With("here", "true")
+}
+
 // DropMore returns the command that leaves out one more column, and brings none back.
 func (f Facts) DropMore() string {
 	return f.With("drop", strings.Join(append(slices.Clone(f.Drop), "COLUMN"), ","))

@@ -63,13 +63,17 @@ func newIndex(t *dataset.Table, model ml.Card) *index {
 		}
 	}
 	x.names, x.encoder = rows.NamesOf(x.card.Columns), ml.NewEncoder(x.card.Columns)
-	var sample []encoded
-	for row := 0; row < t.Len(); row += 1 + t.Len()/1000 {
-		sample = append(sample, x.encodeOwn(row))
-	}
-	x.own = x.gridOf(sample)
+	x.own = x.gridOf(x.sample())
 	x.chance = sync.OnceValue(func() float64 { return x.catalog(x.own).chance })
 	return x
+}
+
+// sample returns up to a thousand rows from all over the table.
+func (x *index) sample() (some []encoded) {
+	for row := 0; row < x.table.Len(); row += 1 + x.table.Len()/1000 {
+		some = append(some, x.encodeOwn(row))
+	}
+	return some
 }
 
 func (x *index) encode(names rows.Names, values []ml.Row) []encoded {

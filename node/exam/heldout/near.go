@@ -22,7 +22,7 @@ func RowsOf(t *dataset.Table, values []ml.Row, answers []string) [][]int {
 	for k, answer := range answers {
 		numbers[k], _ = ml.ReadNumber(answer) // labels are not compared so
 	}
-	answerError := roundingErrorOf(numbers)
+	answerError := roundingErrorOf(numbers).or(roundingErrorOf(t.Numbers))
 	take := func(k, row int) {
 		isSame := t.Numbers != nil && (c.chance < rare || math.Abs(numbers[k]-t.Numbers[row]) < answerError.at(numbers[k]))
 		if isSame || hasAnswer(t, row, answers[k]) {
@@ -30,7 +30,7 @@ func RowsOf(t *dataset.Table, values []ml.Row, answers []string) [][]int {
 		}
 	}
 	rest := x.encode(x.modelNames, values)
-	errors, count := roundingErrors(rest, c.grid), 0
+	errors, count := roundingErrors(rest, x.sample(), c.grid), 0
 	for k := range values {
 		for _, e := range equals[k] {
 			take(k, e.row)
@@ -60,6 +60,11 @@ func (e roundingError) at(number float64) float64 {
 	return justUnder * max(e.absolute, max(e.relative, float32Error)*magnitude(number))
 }
 
+// or returns the error between two columns, of which either may be rounded.
+func (e roundingError) or(other roundingError) roundingError {
+	return roundingError{max(e.absolute, other.absolute), max(e.relative, other.relative)}
+}
+
 // magnitude returns what the first digit of a number is worth: 100 for 210.
 func magnitude(number float64) float64 { return math.Pow(10, math.Floor(math.Log10(math.Abs(number)))) }
 
@@ -83,10 +88,10 @@ func column(some []encoded, j int) (numbers []float64) {
 	return numbers
 }
 
-// roundingErrors returns them for each number of some rows. They are infinite for those that a grid leaves out.
-func roundingErrors(some []encoded, g grid) (errors []roundingError) {
+// roundingErrors returns them for each number of the rows of two files. They are infinite for those that a grid leaves out.
+func roundingErrors(some, others []encoded, g grid) (errors []roundingError) {
 	for j, step := range g.steps {
-		e := roundingErrorOf(column(some, j))
+		e := roundingErrorOf(column(some, j)).or(roundingErrorOf(column(others, j)))
 		if math.IsInf(step, 1) {
 			e.absolute = step
 		}
