@@ -22,7 +22,7 @@ func (e *Examiner) collect(ctx context.Context, v *team.View) (ev judge.Evidence
 	ev.View, ev.Tests = v, maps.Clone(e.results.Tests)
 	e.mu.Unlock()
 	if e.Table != nil {
-		ev.TableRows = e.Table.Len()
+		ev.TableRows, ev.Units = e.Table.Len(), e.Table.Units
 		ev.Table, ev.Problem = e.onTable(ctx, v)
 	}
 	e.onLabelled(ctx, &ev)

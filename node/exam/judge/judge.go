@@ -35,6 +35,8 @@ type Evidence struct {
 	Baseline map[int]vote.Ballot  // by the row of the table: what auto says out of fold. See NeedsBaseline
 	Tests    map[identity.ID]Test // what files have settled
 
+	Units []int32 // for each row of the whole table, as in dataset.Table
+
 	Given     int   // labelled rows, also those that nobody can answer
 	TableRows int   // of the whole table; 0 if the node has none
 	Failed    bool  // somebody has not answered, and is asked again later

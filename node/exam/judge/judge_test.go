@@ -6,6 +6,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"caucus/cluster"
@@ -275,6 +276,22 @@ func TestAFileSettlesItUntilTheVotesChange(t *testing.T) {
 	other := c.evidence(0)
 	if other.Tests = e.Tests; scores(judge.Judge(other))[1].Origin != "too_good" {
 		t.Error("another model of bo is believed, too")
+	}
+}
+
+func TestCopiesOfARowProveNoMoreThanOne(t *testing.T) {
+	evidence := newClass(1, builtIn("ana", 0.7), builtIn("bo", 0.8)).evidence(0)
+	apart := judge.Judge(evidence).Scoreboard("", "")
+	for row := range evidence.TableRows {
+		evidence.Units = append(evidence.Units, int32(row/25))
+	}
+	copies := judge.Judge(evidence).Scoreboard("", "")
+	width := func(e *api.Evaluation) float64 { return e.Members[0].High - e.Members[0].Low }
+	if times := width(copies) / width(apart); times < 4 || times > 5 {
+		t.Errorf("with 25 copies of each row, the range is %.1f times as wide", times)
+	}
+	if !strings.HasPrefix(apart.Verdict, "bo is the best") || !strings.Contains(copies.Verdict, "cannot tell") {
+		t.Errorf("rows: %s\ncopies: %s", apart.Verdict, copies.Verdict)
 	}
 }
 

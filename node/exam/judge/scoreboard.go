@@ -82,6 +82,9 @@ func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api
 		return &api.Evaluation{Verdict: none.Text, Findings: []api.ExamFinding{none}}
 	}
 	b := r.NewBoard(method, whose)
+	if !onlyLabelled {
+		b.sums.RowsPerCase = r.rowsPerCase()
+	}
 	rows = b.comparable(rows)
 	for fold := range folds {
 		inFold := func(row Row) bool { return row.Index%folds == fold }
@@ -104,6 +107,18 @@ func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api
 	}
 	byCopy := func(m *team.Member) bool { return m.Lent != nil && (!onlyLabelled || !m.Online) }
 	return b.finish(about, r.TableRows, !onlyLabelled, byCopy, notes)
+}
+
+// rowsPerCase returns how many of the examined rows there are for each independent one.
+func (r *Result) rowsPerCase() float64 {
+	if r.Units == nil {
+		return 1
+	}
+	cases := map[int32]bool{}
+	for _, row := range r.table {
+		cases[r.Units[row.Index]] = true
+	}
+	return float64(len(r.table)+len(r.Labelled)) / float64(len(cases)+len(r.Labelled))
 }
 
 // AddFile counts some rows of a file, with the trust that questions have. It returns what they settle.

@@ -178,17 +178,9 @@ func score(exam weigh.Exam, voter int) (w api.MemberWeight) {
 
 // reason says why votes count as they do. best has the most trust, and leads says whether that is clearly more.
 func (r *Result) reason(best int, leads bool) api.ExamFinding {
-	shared := r.exam(vote.LowerTrust, r.table, 2, r.equalTrust())
-	all := slices.Concat(r.exam(vote.LowerTrust, r.labelled(), 1, r.equalTrust()), shared)
-	var scores []api.MemberWeight
-	for j := range r.View.Voters {
-		scores = append(scores, score(all, j))
-	}
-	isRight := func(m api.MemberWeight) bool { return m.Correct > 0 }
-	// Trust also goes by how sure a member was, and where. People only see these figures.
-	looksBetter := func(m api.MemberWeight) bool {
-		return m.Counted > 0 && (m.Correct*scores[best].Counted > scores[best].Correct*m.Counted || m.Error < scores[best].Error)
-	}
+	shared, labelled := r.exam(vote.LowerTrust, r.table, 2, r.equalTrust()), r.exam(vote.LowerTrust, r.labelled(), 1, r.equalTrust())
+	all := slices.Concat(labelled, shared)
+	scores, isRight := r.scores(all), func(m api.MemberWeight) bool { return m.Correct > 0 }
 	kind := finding.MostTrusted
 	switch {
 	case len(all) == 0:
@@ -197,8 +189,23 @@ func (r *Result) reason(best int, leads bool) api.ExamFinding {
 		kind = finding.NobodyRight
 	case !leads:
 		kind = finding.EqualTrust
-	case slices.ContainsFunc(scores, looksBetter):
+	case isBeaten(scores, best) || isBeaten(r.scores(labelled), best): // trust also goes by how sure a member was, and where
 		kind = finding.ByHelp
 	}
 	return kind.With("member", r.View.Voters[best].Name, "rows", len(all), "shared", shared != nil)
+}
+
+func (r *Result) scores(exam weigh.Exam) (scores []api.MemberWeight) {
+	for j := range r.View.Voters {
+		scores = append(scores, score(exam, j))
+	}
+	return scores
+}
+
+// isBeaten reports whether somebody has a better figure than a voter.
+func isBeaten(scores []api.MemberWeight, voter int) bool {
+	its := scores[voter]
+	return slices.ContainsFunc(scores, func(m api.MemberWeight) bool {
+		return m.Counted > 0 && (m.Correct*its.Counted > its.Correct*m.Counted || m.Error < its.Error)
+	})
 }

@@ -23,6 +23,9 @@ type Ways struct{ Joint, Anyone, Mine Count }
 
 // A Board adds up rows.
 type Board struct {
+	// RowsPerCase is above 1 if some rows are copies, or of one person. They then prove as much as one row.
+	RowsPerCase float64
+
 	classes []string // none if the answers are numbers
 	ways    Ways
 
@@ -39,7 +42,7 @@ type Board struct {
 
 // New returns a Board for members whose votes have labels from classes, or numbers if there are none.
 func New(members, classes []string, ways Ways) *Board {
-	b := &Board{classes: classes, ways: ways}
+	b := &Board{RowsPerCase: 1, classes: classes, ways: ways}
 	for _, name := range members {
 		b.members = append(b.members, newPlayer(name, len(classes), allBins/len(members)))
 	}
@@ -234,7 +237,7 @@ func (b *Board) always() api.Score {
 			s.Name, s.Correct = "always "+label, n
 		}
 	}
-	return withAccuracy(s)
+	return b.withAccuracy(s)
 }
 
 func (b *Board) notes() []api.ExamFinding {

@@ -60,27 +60,27 @@ func (p *player) meet(other *player) {
 // gain returns how much less its loss is than that of the other, on average.
 func (p *player) gain(other *player) float64 { return p.duels[other].gains / p.duels[other].rows }
 
-// lead returns by how many standard errors it is better than the other. For labels, that is McNemar's test.
-func (p *player) lead(other *player) float64 {
+// lead returns by how many standard errors one player is better than the other. For labels, that is McNemar's test.
+func (b *Board) lead(p, other *player) float64 {
 	d := p.duels[other]
 	if d == nil || d.squares == 0 {
 		return 0
 	}
-	return d.gains / math.Sqrt(d.squares)
+	return d.gains / math.Sqrt(d.squares*b.RowsPerCase)
 }
 
 func (b *Board) score(p *player) api.Score {
 	s := api.Score{Name: p.name, Counted: int(p.rows)}
 	if len(b.classes) > 0 {
 		s.Correct = int(p.rows - p.loss)
-		p.contest.addTo(&s)
-		return withAccuracy(s)
+		p.contest.addTo(&s, b.RowsPerCase)
+		return b.withAccuracy(s)
 	}
 	if p.rows == 0 {
 		return s
 	}
 	usual := p.mean()
-	margin := z * math.Sqrt(max(0, p.squares/p.rows-usual*usual)/max(1, p.rows-1))
+	margin := z * math.Sqrt(max(0, p.squares/p.rows-usual*usual)/max(1, p.rows/b.RowsPerCase-1))
 	s.Number = &api.NumberScore{Error: usual, Low: max(0, usual-margin), High: usual + margin, RMSE: math.Sqrt(p.squares / p.rows)}
 	if p.spread > 0 {
 		s.Number.R2 = 1 - p.squares/p.spread
@@ -89,13 +89,13 @@ func (b *Board) score(p *player) api.Score {
 }
 
 // withAccuracy adds the accuracy, and where it most likely is.
-func withAccuracy(s api.Score) api.Score {
+func (b *Board) withAccuracy(s api.Score) api.Score {
 	if s.Counted == 0 {
 		s.High = 1
 		return s
 	}
 	s.Accuracy = float64(s.Correct) / float64(s.Counted)
-	s.Low, s.High = wilson(s.Accuracy, float64(s.Counted))
+	s.Low, s.High = wilson(s.Accuracy, float64(s.Counted)/b.RowsPerCase)
 	return s
 }
 
