@@ -3,9 +3,11 @@ package configs
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/fit"
 )
 
 // A Task is what a model predicts, and from what. What is not known is empty.
@@ -178,8 +180,26 @@ func (l *Last) CalledBy(all []*Last) Settings {
 	return s
 }
 
+// tookTable reports whether a node has learnt from a table that was handed out.
+func (l *Last) tookTable() bool {
+	isOfIris := func(column string) bool {
+		return strings.HasPrefix(column, "sepal_") || strings.HasPrefix(column, "petal_")
+	}
+	return l.Had.HasFlowers() && l.Task.Target != "" && !slices.ContainsFunc(l.Task.Columns, isOfIris)
+}
+
+// withKindUsed returns l with the kind of model that it had. With a handed-out table, that is not the one for flowers.
+func (l *Last) withKindUsed() *Last {
+	used := *l
+	if l.tookTable() && l.kind != "" && l.Had["params"] == "" {
+		used.Had = Settings{"model": fit.Auto}.over(l.Had)
+	}
+	return &used
+}
+
 // Changes returns what is new about the table and the model of a node, and the settings that undo it.
 func (l *Last) Changes(now *Last) (changed, back Settings) {
+	l, now = l.withKindUsed(), now.withKindUsed()
 	if !l.WasServed() || len(l.Had.differences(now.Had, tableAndModel...)) == 0 && (l.Task.Target == "" || l.Task.is(now.Task)) {
 		return nil, nil
 	}
@@ -188,7 +208,7 @@ func (l *Last) Changes(now *Last) (changed, back Settings) {
 		if now.Had[name] != "" {
 			changed[name] = now.Had[name]
 		}
-		if old := l.Had[name]; old != "" || name == "data" && l.Had.HasFlowers() {
+		if old := l.Had[name]; old != "" || name == "data" && l.Had.HasFlowers() && !l.tookTable() {
 			back[name] = l.Had.value(name)
 		}
 	}

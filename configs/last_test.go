@@ -279,3 +279,31 @@ func TestKindThatNobodyNames(t *testing.T) {
 		}
 	}
 }
+
+func TestAStudentGetsBackToTheTableThatWasHandedOut(t *testing.T) {
+	credit := configs.Task{Target: "Status", Columns: []string{"Income"}}
+	started := func(next configs.Settings, task configs.Task) *configs.Last {
+		folder, err := identity.OpenFolder(t.TempDir(), "ana")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer folder.Close()
+		if err := (configs.Next{Settings: next}).Write(folder, task); err != nil {
+			t.Fatal(err)
+		}
+		return configs.ReadLast(folder.Path(""))
+	}
+	student := started(configs.Settings{"name": "ana"}, credit)
+	for _, c := range []struct {
+		now  *configs.Last
+		back configs.Settings
+	}{
+		{student, nil},
+		{started(configs.Settings{"name": "ana", "model": "tree"}, credit), configs.Settings{"model": "auto"}},
+		{started(configs.Settings{"name": "ana", "model": "auto", "data": "/photos"}, configs.Task{Target: "label"}), configs.Settings{"data": ""}},
+	} {
+		if _, back := student.Changes(c.now); !maps.Equal(back, c.back) {
+			t.Errorf("back from %v: got %v, want %v", c.now.Had, back, c.back)
+		}
+	}
+}
