@@ -7,6 +7,7 @@ import collections
 import datetime
 import decimal
 import math
+import re
 import statistics
 import sys
 from collections.abc import Callable, Sequence
@@ -14,6 +15,7 @@ from typing import Any
 
 from ._answers import as_list
 
+DAY_FIRST = re.compile(r"^(\d\d?)\.(0?[1-9]|1[0-2])\.(\d{4})")  # pandas would take 11.05.2023 for November
 MISSING = {"", "?", "na", "n/a", "nan", "null", "#n/a"}  # the common ones of ml/table
 TRUTH = {"true": 1, "false": 0}
 
@@ -150,7 +152,7 @@ class Column:
             if kind.__name__ == "Period":
                 return kind(text, freq=example.freq)
             if kind.__name__ == "Timestamp":
-                time = kind(text)
+                time = kind(DAY_FIRST.sub(r"\3-\2-\1", text))
                 return time.tz_convert(example.tz) if time.tz else time.tz_localize(example.tz)
             if kind.__name__ in ("Timedelta", "datetime64", "UUID"):
                 return kind(text)
