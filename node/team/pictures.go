@@ -25,7 +25,7 @@ func otherInput(own, other *Profile) string {
 	case other.IsPictures():
 		return "it predicts from pictures, and this node from a table"
 	}
-	return "it predicts from a table, and this node from pictures. Pictures need Caucus " + picturesSince + " or newer"
+	return "it predicts from a table, and this node from pictures"
 }
 
 // NeedsPixels reports whether some voter takes the file of a picture.
