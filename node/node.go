@@ -161,7 +161,7 @@ func (n *Node) addFeatures(c Config) (err error) {
 	n.exam = exam.Start(n.team, exam.Config{
 		Config: heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countHeldOut},
 		File:   c.File, Labelled: n.labels.Taught, Credits: c.Copy != nil && !notebook, For: c.For, Here: c.Here,
-		Test: n.contest.Evidence, InClass: c.Contest.Offered != nil || c.Contest.Taken != nil,
+		Test: n.contest.Evidence, TestUnits: n.contest.TestUnits(), InClass: c.Contest.Offered != nil || c.Contest.Taken != nil,
 	})
 	n.team.Refresh() // with all that is kept from yesterday
 	n.contest.Measure()

@@ -84,6 +84,14 @@ func (c *Contest) Evidence(v *team.View) (asked rows.Rows, answers []string, all
 	return k.test.asked, k.test.answers, all
 }
 
+// TestUnits returns the same number for rows of the test that belong together, or nil.
+func (c *Contest) TestUnits() []int32 {
+	if c.keeper == nil {
+		return nil
+	}
+	return c.keeper.test.units
+}
+
 // IsReady reports whether each member of a view has been asked about the own test.
 func (c *Contest) IsReady(v *team.View) bool {
 	if c.keeper == nil {

@@ -92,6 +92,9 @@ func Split(dir string, from Source) (out *Table, hidden *Test, err error) {
 	if from.Test == "" {
 		hidden = &Test{IsHidden: true, file: kept.pick(places[true]), label: whole.AnswerName}
 		hidden.ids = numberless.pick(places[true]).keys()
+		if whole.Units != nil {
+			hidden.units = pick(whole.Units, places[true])
+		}
 	}
 	return out, hidden, nil
 }

@@ -28,6 +28,7 @@ type Test struct {
 	label    string   // the column with the answers; empty: as for "caucus evaluate"
 	pictures []string // a link for each row, if it is about pictures
 	ids      []uint64 // of the rows, with their dropped cells: so --drop makes no other test, and no new try. They never leave
+	units    []int32  // of hidden rows, as in dataset.Table
 
 	// After Prepare.
 	asked     rows.Rows
@@ -133,6 +134,9 @@ func (t *Test) Prepare(own ml.Card) error {
 	places = places[:min(len(places), mostTested)]
 	t.asked, t.answers = all.Pick(places)
 	t.ids, t.file = pick(t.ids, places), nil
+	if t.units != nil {
+		t.units = pick(t.units, places)
+	}
 	for i, id := range t.ids {
 		t.key += table.Hash(id, own.Target+asOf(own.Number != nil))
 		t.questions = table.Mix(t.questions + keys[places[i]])

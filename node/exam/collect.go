@@ -22,13 +22,16 @@ func (e *Examiner) collect(ctx context.Context, v *team.View) (ev judge.Evidence
 	ev.View, ev.Tests = v, maps.Clone(e.results.Tests)
 	e.mu.Unlock()
 	if e.Table != nil {
-		ev.TableRows, ev.Units = e.Table.Len(), e.Table.Units
+		ev.TableRows = e.Table.Len()
 		ev.Table, ev.Problem = e.onTable(ctx, v)
 	}
 	e.onLabelled(ctx, &ev)
 	if e.Test != nil {
 		asked, answers, votes := e.Test(v)
 		ev.Test = e.sentRows(&ev, e.heldOut.NewFinder(), asked, answers, votes)
+		for k, unit := range e.TestUnits {
+			ev.Test[k].Case = 1 + int(unit) // its scoreboard has no rows of the table
+		}
 	}
 	if ev.NeedsBaseline(nil) {
 		ev.Baseline, ev.Problem = e.baseline(ctx, v)
@@ -142,6 +145,9 @@ func (e *Examiner) newRows(v *team.View, asked rows.Rows, answers []string, inTa
 			mine = place.Like * v.Knows().Within(asked, k)
 		}
 		all[k] = judge.Row{Row: row, Answer: answer, Knows: place.Weights, Mine: mine, TableRow: inTable[k]}
+		if inTable[k] >= 0 && e.Table.Units != nil {
+			all[k].Case = 1 + int(e.Table.Units[inTable[k]])
+		}
 	}
 	return all
 }

@@ -50,7 +50,8 @@ type Config struct {
 	InClass  bool                              // its table is handed out
 
 	// Test returns the rows of a test that this node keeps, their answers, and the votes so far. It may be nil.
-	Test func(*team.View) (rows.Rows, []string, [][]vote.Ballot)
+	Test      func(*team.View) (rows.Rows, []string, [][]vote.Ballot)
+	TestUnits []int32 // for each of these rows, as in dataset.Table; nil if they are independent
 }
 
 // An Examiner examines one view after the other.

@@ -35,8 +35,6 @@ type Evidence struct {
 	Baseline map[int]vote.Ballot  // by the row of the table: what auto says out of fold. See NeedsBaseline
 	Tests    map[identity.ID]Test // what files have settled
 
-	Units []int32 // for each row of the whole table, as in dataset.Table
-
 	Given     int   // labelled rows, also those that nobody can answer
 	TableRows int   // of the whole table; 0 if the node has none
 	Failed    bool  // somebody has not answered, and is asked again later
@@ -50,6 +48,7 @@ type Row struct {
 	Knows    []float64 // of each voter, and so is Mine of the own one, as in weigh.Factors
 	Mine     float64
 	TableRow int // which row of the own table it is, or -1
+	Case     int // the same for copies, and for the rows of one person; 0 if no other row belongs to it
 }
 
 // A Result is what follows from evidence.

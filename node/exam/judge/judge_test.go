@@ -282,16 +282,22 @@ func TestAFileSettlesItUntilTheVotesChange(t *testing.T) {
 func TestCopiesOfARowProveNoMoreThanOne(t *testing.T) {
 	evidence := newClass(1, builtIn("ana", 0.7), builtIn("bo", 0.8)).evidence(0)
 	apart := judge.Judge(evidence).Scoreboard("", "")
-	for row := range evidence.TableRows {
-		evidence.Units = append(evidence.Units, int32(row/25))
+	timesAsWide := func(e *api.Evaluation) float64 {
+		return (e.Members[0].High - e.Members[0].Low) / (apart.Members[0].High - apart.Members[0].Low)
+	}
+	for k := range evidence.Table {
+		evidence.Table[k].Case = 1 + k%24
+	}
+	persons := judge.Judge(evidence).Scoreboard("", "")
+	if times := timesAsWide(persons); times > 1.3 || !strings.HasPrefix(persons.Verdict, "bo is the best") {
+		t.Errorf("the errors of a person have nothing in common, but the range is %.1f times as wide. %s", times, persons.Verdict)
+	}
+	for k := range evidence.Table {
+		evidence.Table[k] = evidence.Table[k%24]
 	}
 	copies := judge.Judge(evidence).Scoreboard("", "")
-	width := func(e *api.Evaluation) float64 { return e.Members[0].High - e.Members[0].Low }
-	if times := width(copies) / width(apart); times < 4 || times > 5 {
-		t.Errorf("with 25 copies of each row, the range is %.1f times as wide", times)
-	}
-	if !strings.HasPrefix(apart.Verdict, "bo is the best") || !strings.Contains(copies.Verdict, "cannot tell") {
-		t.Errorf("rows: %s\ncopies: %s", apart.Verdict, copies.Verdict)
+	if times := timesAsWide(copies); times < 4 || times > 6 || !strings.Contains(copies.Verdict, "cannot tell") {
+		t.Errorf("with 25 copies of each row, the range is %.1f times as wide. %s", times, copies.Verdict)
 	}
 }
 

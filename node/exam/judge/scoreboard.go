@@ -22,6 +22,7 @@ type Board struct {
 	shares   []float64             // of each voter in the answers
 	origins  []map[vote.Origin]int // how many votes of each voter have each
 	twins    []int                 // votes of each voter: see vote.Ballot
+	lastCase int                   // of the newest row
 }
 
 // NewBoard returns an empty scoreboard. Empty settings are the usual ones.
@@ -48,7 +49,12 @@ func (b *Board) add(row Row, factors []weigh.Factors) {
 			b.twins[j]++
 		}
 	}
-	b.sums.Add(row.Answer, b.votes(vote.Rank, row, b.counting.Method, factors))
+	add := b.sums.Add
+	if row.Case != 0 && row.Case == b.lastCase {
+		add = b.sums.AddToCase
+	}
+	add(row.Answer, b.votes(vote.Rank, row, b.counting.Method, factors))
+	b.lastCase = row.Case
 }
 
 // comparable returns the rows on which members are compared. Rows that one of them has learnt from, and has no held-out
@@ -82,18 +88,14 @@ func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api
 		return &api.Evaluation{Verdict: none.Text, Findings: []api.ExamFinding{none}}
 	}
 	b := r.NewBoard(method, whose)
-	if !onlyLabelled {
-		b.sums.RowsPerCase = r.rowsPerCase()
-	}
-	rows = b.comparable(rows)
+	var factors [folds][]weigh.Factors
 	for fold := range folds {
 		inFold := func(row Row) bool { return row.Index%folds == fold }
-		factors := r.factors(r.trustFrom(slices.DeleteFunc(slices.Concat(r.labelled(), r.table), inFold)))
-		for _, row := range rows {
-			if inFold(row) {
-				b.add(row, factors)
-			}
-		}
+		factors[fold] = r.factors(r.trustFrom(slices.DeleteFunc(slices.Concat(r.labelled(), r.table), inFold)))
+	}
+	byCase := func(a, b Row) int { return cmp.Compare(a.Case, b.Case) }
+	for _, row := range slices.SortedStableFunc(slices.Values(b.comparable(rows)), byCase) {
+		b.add(row, factors[row.Index%folds])
 	}
 	b.shares = r.meanShares(r.ownRows(), b.counting)
 	about := finding.OnTable
@@ -107,18 +109,6 @@ func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api
 	}
 	byCopy := func(m *team.Member) bool { return m.Lent != nil && (!onlyLabelled || !m.Online) }
 	return b.finish(about, r.TableRows, !onlyLabelled, byCopy, notes)
-}
-
-// rowsPerCase returns how many of the examined rows there are for each independent one.
-func (r *Result) rowsPerCase() float64 {
-	if r.Units == nil {
-		return 1
-	}
-	cases := map[int32]bool{}
-	for _, row := range r.table {
-		cases[r.Units[row.Index]] = true
-	}
-	return float64(len(r.table)+len(r.Labelled)) / float64(len(cases)+len(r.Labelled))
 }
 
 // AddFile counts some rows of a file, with the trust that questions have. It returns what they settle.

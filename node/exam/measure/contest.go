@@ -62,7 +62,7 @@ func spread(p float64) float64 {
 }
 
 // addTo adds the scores that can be told. The AUC is the mean of each label against the rest.
-func (c *contest) addTo(s *api.Score, rowsPerCase float64) {
+func (c *contest) addTo(s *api.Score, designEffect float64) {
 	sum, labels := 0.0, 0.0
 	var with, without float64
 	for _, bins := range c.bins {
@@ -80,7 +80,7 @@ func (c *contest) addTo(s *api.Score, rowsPerCase float64) {
 		s.AUC = new(sum / labels)
 	}
 	if labels == 2 && len(c.bins) == 2 {
-		s.AUCRange = aucRange(*s.AUC, max(1, min(with, without)/rowsPerCase), max(1, max(with, without)/rowsPerCase))
+		s.AUCRange = aucRange(*s.AUC, max(1, min(with, without)/designEffect), max(1, max(with, without)/designEffect))
 	}
 	if c.rows > 0 {
 		s.LogLoss = new(c.loss / float64(c.rows))

@@ -23,9 +23,6 @@ type Ways struct{ Joint, Anyone, Mine Count }
 
 // A Board adds up rows.
 type Board struct {
-	// RowsPerCase is above 1 if some rows are copies, or of one person. They then prove as much as one row.
-	RowsPerCase float64
-
 	classes []string // none if the answers are numbers
 	ways    Ways
 
@@ -33,6 +30,7 @@ type Board struct {
 	joint, anyone, mine, mean *player
 
 	rows, nobody int
+	cases        int
 	confusion    [][]int
 	sure         [10]api.Sure // sums, by how sure the joint answer is
 	numbers      []float64    // the right ones
@@ -42,7 +40,7 @@ type Board struct {
 
 // New returns a Board for members whose votes have labels from classes, or numbers if there are none.
 func New(members, classes []string, ways Ways) *Board {
-	b := &Board{RowsPerCase: 1, classes: classes, ways: ways}
+	b := &Board{classes: classes, ways: ways}
 	for _, name := range members {
 		b.members = append(b.members, newPlayer(name, len(classes), allBins/len(members)))
 	}
@@ -58,6 +56,7 @@ func New(members, classes []string, ways Ways) *Board {
 type truth struct {
 	label  int // an index in the classes, or behind them; -1 for a number
 	number float64
+	caseID int
 }
 
 // loss is how far off a number is, or 1 for a wrong label.
@@ -77,7 +76,14 @@ func one(yes bool) int {
 
 // Add counts one row: its right answer, and the vote of each member. Who has none that may be scored abstains.
 func (b *Board) Add(answer string, votes []vote.Ballot) {
+	b.cases++
+	b.AddToCase(answer, votes)
+}
+
+// AddToCase is Add for a row that is a copy of the last one, or is of the same person. It proves less than a new one.
+func (b *Board) AddToCase(answer string, votes []vote.Ballot) {
 	right, known := b.read(answer)
+	right.caseID = b.cases
 	if !known {
 		b.unknown, b.example = b.unknown+1, answer
 		if len(b.classes) == 0 {
@@ -118,7 +124,7 @@ func probabilities(v vote.Ballot) []float64 {
 func (b *Board) read(answer string) (_ truth, known bool) {
 	if len(b.classes) == 0 {
 		x, ok := ml.ReadNumber(answer)
-		return truth{-1, x}, ok
+		return truth{label: -1, number: x}, ok
 	}
 	if l := slices.Index(b.classes, answer); l >= 0 {
 		return truth{label: l}, true
@@ -222,8 +228,8 @@ func (b *Board) always() api.Score {
 	if b.numbers != nil {
 		middle := stat.Quantile(0.5, stat.Empirical, slices.Sorted(slices.Values(b.numbers)), nil)
 		p := newPlayer("always "+ml.Thousands(ml.Round(middle, cmp.Or(b.joint.mean(), middle)/10)), 0, 0)
-		for _, x := range b.numbers {
-			p.add(truth{-1, x}, 0, middle, nil)
+		for i, x := range b.numbers {
+			p.add(truth{-1, x, i}, 0, middle, nil)
 		}
 		return b.score(p)
 	}
@@ -237,7 +243,7 @@ func (b *Board) always() api.Score {
 			s.Name, s.Correct = "always "+label, n
 		}
 	}
-	return b.withAccuracy(s)
+	return withAccuracy(s, 1)
 }
 
 func (b *Board) notes() []api.ExamFinding {

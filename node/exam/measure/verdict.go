@@ -51,12 +51,12 @@ func (b *Board) verdict(ranked []*player) []api.ExamFinding {
 	}
 	best := ranked[0]
 	found := []api.ExamFinding{finding.Best.With("member", best.name)}
-	if slices.ContainsFunc(ranked[1:], func(m *player) bool { return b.lead(best, m) <= clearly }) {
+	if slices.ContainsFunc(ranked[1:], func(m *player) bool { return best.lead(m) <= clearly }) {
 		found[0] = finding.NoBest.With()
 	}
-	if !slices.ContainsFunc(ranked, func(m *player) bool { return b.lead(m, b.joint) >= -clearly }) {
+	if !slices.ContainsFunc(ranked, func(m *player) bool { return m.lead(b.joint) >= -clearly }) {
 		found = append(found, finding.TeamIsBest.With())
-	} else if b.lead(best, b.joint) > clearlyAlone {
+	} else if best.lead(b.joint) > clearlyAlone {
 		found = append(found, finding.AloneIsBest.With("member", best.name))
 	}
 	return append(found, b.adviseChoice()...)
@@ -68,7 +68,7 @@ func (b *Board) adviseChoice() []api.ExamFinding {
 	if b.anyone.loss < b.mine.loss {
 		whose, way = api.ForAnyone, b.anyone
 	}
-	if b.lead(way, b.joint) <= clearly || way.gain(b.joint) <= small*way.mean() {
+	if way.lead(b.joint) <= clearly || way.gain(b.joint) <= small*way.mean() {
 		return nil
 	}
 	score := way.mean()
