@@ -173,9 +173,7 @@ func showContest(c contest.Config, dir string, here bool) {
 	case t == nil || c.Test.IsHidden:
 	case t.Hidden == 0:
 		say("Note: no row of your test was found in your table. If it has some, take them out: members would get their answers")
-	case t.Hidden < c.Test.Len():
-		say("Note: your test has %s, and only %d like them were found in your table and kept back. If it has more, take them out: members would get their answers", countRows(c.Test.Len()), t.Hidden)
 	default:
-		say("Note: %s of your table look like rows of your test. They are not handed out", countRows(t.Hidden))
+		say("Note: %s of your table look like rows of your test, and are not handed out. Edited rows can be missed", countRows(t.Hidden))
 	}
 }

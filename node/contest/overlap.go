@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
+	"strings"
 
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -18,7 +20,7 @@ func (r *record) hideThoseOf(path string, all *sheet, whole *dataset.Table, earl
 	if err != nil {
 		return err
 	}
-	restore(file, all, whole)
+	restore(file, all, whole.AnswerName)
 	test := recordOf(file.without(file.counters()))
 	if common, _ := r.commonWith(test); whole.Units == nil && areEqualByChance(rowKeys(len(r.Hidden), common...)) {
 		numbered := recordOf(all)
@@ -65,69 +67,86 @@ func similarRows(whole *dataset.Table, file *sheet) [][]int {
 	return heldout.RowsOf(whole, test.asked.For(card, rows.NamesOf(card.Columns)), test.answers)
 }
 
-// restore gives the rows of a test their cells from the table, if both files share an id. So they are found, however
-// they were edited.
-func restore(test, all *sheet, whole *dataset.Table) {
-	answer := ml.FindName(test.names, whole.AnswerName)
-	for id, name := range test.names {
-		own := ml.FindName(all.names, name)
-		if answer < 0 || id == answer || own < 0 {
+// restore gives the rows of a test their cells from the table, if both files share an id. So they are found, though some
+// columns were edited. An id counts if the answers and one more column agree. They do not if each file just counts its own
+// rows from 1, or if both have the same days.
+func restore(test, all *sheet, answerName string) {
+	inTable := make([]int, len(test.names)) // of each column
+	for j, name := range test.names {
+		inTable[j] = ml.FindName(all.names, name)
+	}
+	answer := ml.FindName(test.names, answerName)
+	for id, own := range inTable {
+		if own < 0 || answer < 0 || id == answer {
 			continue
 		}
-		pairs := pairsOf(test, all, id, own)
-		if 2*len(pairs) < len(test.rows) || !answersAgree(pairs, answer, whole) {
+		pairs, agreeing := pairsOf(test, all, id, own), 0
+		if len(pairs) < LeastRows || !agree(pairs, answer, inTable[answer]) {
 			continue
 		}
-		for j, name := range test.names {
-			if k := ml.FindName(all.names, name); k >= 0 {
-				for _, p := range pairs {
-					p.cells[j] = all.rows[p.row][k]
-				}
+		for j, k := range inTable {
+			if k >= 0 && j != id && j != answer && agree(pairs, j, k) {
+				agreeing++
 			}
 		}
-		return
+		for j, k := range inTable {
+			for i := 0; i < len(pairs) && k >= 0 && agreeing > 0; i++ {
+				pairs[i].inTest[j] = pairs[i].inTable[k]
+			}
+		}
 	}
 }
 
-// A pair is the cells of a row of a test, and the row of the table that has the same id.
-type pair struct {
-	cells []string
-	row   int
-}
+// A pair is the cells of two rows that have the same id.
+type pair struct{ inTest, inTable []string }
 
-// pairsOf joins two sheets by a column of each. It returns nil if two rows of the table have the same value there.
+// pairsOf joins two sheets by a column of each, if that tells nearly all rows of the table apart.
 func pairsOf(test, all *sheet, inTest, inTable int) (pairs []pair) {
-	rowOf := map[string]int{}
-	for row, cells := range all.rows {
-		if rowOf[cells[inTable]] = row; len(rowOf) <= row {
+	rowOf, repeated := map[string][]string{}, 0
+	for _, cells := range all.rows {
+		id := cells[inTable]
+		if earlier, ok := rowOf[id]; ok && !slices.Equal(earlier, cells) {
+			cells = nil // it names no row
+			repeated++
+		}
+		if rowOf[id] = cells; 10*repeated > len(all.rows) {
 			return nil
 		}
 	}
 	for _, cells := range test.rows {
-		if row, ok := rowOf[cells[inTest]]; ok {
+		if row := rowOf[cells[inTest]]; row != nil {
 			pairs = append(pairs, pair{cells, row})
 		}
 	}
 	return pairs
 }
 
-// answersAgree reports whether the answers within pairs are far nearer to each other than those of different pairs.
-// They are not if each file just counts its own rows from 1.
-func answersAgree(pairs []pair, answer int, whole *dataset.Table) bool {
-	const timesNearer = 5
-	distance := func(cell string, row int) float64 {
-		if x, ok := ml.ReadNumber(cell); ok && whole.Numbers != nil {
-			return math.Abs(x - whole.Numbers[row])
-		} else if whole.Numbers == nil && ml.MatchLabel(whole.Labels, cell) == whole.Y[row] {
-			return 0
-		}
-		return 1
-	}
-	within, between := 0.0, 0.0
+// agree reports whether a column differs within pairs less than half as often as between them.
+func agree(pairs []pair, inTest, inTable int) bool {
+	within, between := 0, 0
 	for i, p := range pairs {
 		other := pairs[(i+len(pairs)/2)%len(pairs)]
-		within += distance(p.cells[answer], p.row)
-		between += distance(p.cells[answer], other.row)
+		if !mayBeEqual(p.inTest[inTest], p.inTable[inTable]) {
+			within++
+		}
+		if !mayBeEqual(p.inTest[inTest], other.inTable[inTable]) {
+			between++
+		}
 	}
-	return timesNearer*within < between
+	return 2*within < between
+}
+
+// mayBeEqual reports whether two cells are equal, or one is the other with fewer decimals.
+func mayBeEqual(a, b string) bool {
+	x, xOK := ml.ReadNumber(a)
+	y, yOK := ml.ReadNumber(b)
+	if !xOK || !yOK {
+		return strings.EqualFold(a, b)
+	}
+	decimals := func(number float64) int {
+		_, behind, _ := strings.Cut(strconv.FormatFloat(number, 'f', -1, 64), ".")
+		return len(behind)
+	}
+	const justUnder = 0.999 // 0.3 - 0.2 is a little less than 0.1
+	return math.Abs(x-y) < justUnder*math.Pow10(-min(decimals(x), decimals(y)))
 }

@@ -375,7 +375,7 @@ func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
 			"id,age,amount,job,Status",
 			func(l loan) string { return fmt.Sprintf("%d,%d,%v,%s,%s", l.id, l.age, l.amount, l.job, l.status) },
 			func(l loan) string {
-				return fmt.Sprintf("%d,%d,%v,any,%s", l.id, 12*l.age, math.Log(l.amount), l.status)
+				return fmt.Sprintf("%d,%d,%v,%s,%s", l.id, 12*l.age, math.Log(l.amount), l.job, l.status)
 			},
 		},
 		"a rounded number to predict": {
@@ -406,17 +406,23 @@ func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
 }
 
 func TestRowsAreNotTheSameBecauseBothFilesCountFromOne(t *testing.T) {
+	priced := func(l loan) string {
+		return fmt.Sprintf("%d,%d,%v,%s,%.2f", l.id, l.age, l.amount, l.job, float64(l.id)+l.amount/1000)
+	}
+	sorted := func(l loan) string { l.status = []string{"bad", "good"}[min(1, l.id/50)]; return usual(l) }
 	rows, others := loans(1, 400), loans(1000, 100)
 	for i := range others {
 		others[i].id = i + 1
 	}
-	from := contest.Source{File: filepath.Join(t.TempDir(), "table.csv"), Test: filepath.Join(t.TempDir(), "test.csv"), HandOutTyped: true}
-	err := errors.Join(os.WriteFile(from.File, []byte(text(header, rows, usual)), 0o600), os.WriteFile(from.Test, []byte(text(header, others, usual)), 0o600))
-	if from.Whole, _ = dataset.Open(from.File, dataset.Options{}); err != nil {
-		t.Fatal(err)
-	}
-	if out, _, err := contest.Split(t.TempDir(), from); err != nil || out.Hidden != 0 {
-		t.Errorf("%v, %+v", err, out.Hidden)
+	for name, line := range map[string]func(loan) string{"in any order": usual, "sorted by the answer": sorted, "a number that grows": priced} {
+		from := contest.Source{File: filepath.Join(t.TempDir(), "table.csv"), Test: filepath.Join(t.TempDir(), "test.csv"), HandOutTyped: true}
+		err := errors.Join(os.WriteFile(from.File, []byte(text(header, rows, line)), 0o600), os.WriteFile(from.Test, []byte(text(header, others, line)), 0o600))
+		if from.Whole, _ = dataset.Open(from.File, dataset.Options{}); err != nil {
+			t.Fatal(err)
+		}
+		if out, _, err := contest.Split(t.TempDir(), from); err != nil || out.Hidden != 0 {
+			t.Errorf("%s: %v, %+v", name, err, out.Hidden)
+		}
 	}
 }
 
