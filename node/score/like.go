@@ -33,7 +33,7 @@ type sample struct {
 	card            ml.Card
 	labels          []string                 // none if the team predicts a number
 	folder          []picture.File           // if a folder is asked
-	emptyInFile     []string                 // the columns of the asked file that have no values
+	asked           *sample                  // the first rows of the file; nil if it can be read only once
 	pictureName     func(path string) string // if a column names its pictures
 	numbers         []float64                // the first predictions, as far as they are numbers
 }
@@ -71,18 +71,17 @@ func readSample(path string, layout table.Layout) (*sample, error) {
 	return s, nil
 }
 
-// emptyColumns returns the columns of a file that have no value in its first rows.
-func emptyColumns(path string, layout table.Layout) (names []string) {
-	file, err := readSample(path, layout)
-	if err != nil { // reading it whole says why
-		return nil
+// isPlaceholder reports whether a column has answers in the sample, and just one other value in the asked file, or none.
+func (s *sample) isPlaceholder(column int) bool {
+	if s.asked == nil || !s.hasAnswers(column) {
+		return false
 	}
-	for i, name := range file.names {
-		if !slices.ContainsFunc(file.values[i], func(cell string) bool { return !table.IsMissing(cell) }) {
-			names = append(names, name)
-		}
+	i := ml.FindName(s.asked.names, s.names[column])
+	if i < 0 || len(s.asked.values[i]) != 1 {
+		return false
 	}
-	return names
+	filler := ml.Parse(s.asked.values[i][0]).String()
+	return !slices.ContainsFunc(s.values[column], func(cell string) bool { return ml.Parse(cell).String() == filler })
 }
 
 // copied returns for each column of the sample which one of the file it gets, or -1. The file may have the columns
@@ -103,11 +102,11 @@ func (s *sample) copied(header, labels []string) (places []int) {
 		return places
 	}
 	// The file has all columns, or lacks only one that may be an id. If it looks like answers and comes last, it is none.
-	empty := s.answerColumn(func(i int) bool { return ml.FindName(s.emptyInFile, s.names[i]) >= 0 })
+	placeholder := s.answerColumn(s.isPlaceholder)
 	best := s.answerColumn(func(int) bool { return true })
 	switch isLast := free == len(s.names)-1; {
-	case empty >= 0:
-		places[empty] = -1
+	case placeholder >= 0:
+		places[placeholder] = -1
 	case isLast && s.hasAnswers(free) && len(s.values[best]) > 1:
 	case free < 0 || !s.isID(best) && s.hasAnswers(best):
 		places[best] = -1

@@ -62,6 +62,9 @@ func TestTheAnswersGoIntoNoId(t *testing.T) {
 		{"parcel,price 17,$70 31,$80", "parcel,age 17,30", "17,52.5"},
 		{"parcel,price 17,0 31,1 40,2 52,3 77,4", "parcel,age 17,30", "17,52.5"},
 		{"Id,Pred,fold 1,0,3 2,0,4", "Id,Pred,fold 1,,3", "1,52.5,3"},
+		{"parcel,AMOUNT_PAID 17,70 31,80", "parcel,AMOUNT_PAID 17,0", "17,52.5"},
+		{"Id,comment,Pred 1,,0 2,,0", "Id,comment,Pred 1,,0", "1,,52.5"},
+		{"price,Id 70,1 80,2", "price,age 0,30", `wants a column "Id"`},
 		{"Id,Pred 1,? 2,?", "age,Pred 30,?", `wants a column "Id"`},
 	} {
 		lines, file := strings.Fields(c.sample), strings.Fields(c.file)
@@ -78,7 +81,7 @@ func TestTheAnswersGoIntoNoId(t *testing.T) {
 		if err := os.WriteFile(path, []byte(strings.Join(file, "\n")), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		s.emptyInFile = emptyColumns(path, table.Layout{})
+		s.asked, _ = readSample(path, table.Layout{})
 		var got strings.Builder
 		if err := s.match(strings.Split(file[0], ","), nil); err != nil {
 			got.WriteString(err.Error())

@@ -146,7 +146,7 @@ func (s *scoring) read(ctx context.Context, file *os.File) error {
 	s.Layout.Size = info.Size()
 	if picture.IsFile(info) || info.IsDir() {
 		if s.sample != nil {
-			s.sample.emptyInFile = emptyColumns(s.Data, s.Layout)
+			s.sample.asked, _ = readSample(s.Data, s.Layout) // reading it whole says what is wrong
 		}
 		s.Layout.Progress = s.Progress("looking through the file")
 		whole, err := table.Open(file, s.Layout)
