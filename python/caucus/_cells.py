@@ -15,7 +15,7 @@ from typing import Any
 
 from ._answers import as_list
 
-DAY_FIRST = re.compile(r"^(\d\d?)\.(0?[1-9]|1[0-2])\.(\d{4})")  # pandas would take 11.05.2023 for November
+DAY_FIRST = re.compile(r"^(\d\d?)\. ?(0?[1-9]|1[0-2])\. ?(\d{4})")  # pandas would take 11.05.2023 for November
 MISSING = {"", "?", "na", "n/a", "nan", "null", "#n/a"}  # the common ones of ml/table
 TRUTH = {"true": 1, "false": 0}
 
@@ -148,19 +148,20 @@ class Column:
         """Read a date or the like that X does not have. What cannot be made of a text stays one."""
         example: Any = self._example
         kind: Any = type(example)
+        iso = DAY_FIRST.sub(lambda date: f"{date[3]}-{date[2]:0>2}-{date[1]:0>2}", text)
         try:
             if kind.__name__ == "Period":
-                return kind(text, freq=example.freq)
+                return kind(iso, freq=example.freq)
             if kind.__name__ == "Timestamp":
-                time = kind(DAY_FIRST.sub(r"\3-\2-\1", text))
+                time = kind(iso)
                 return time.tz_convert(example.tz) if time.tz else time.tz_localize(example.tz)
             if kind.__name__ in ("Timedelta", "datetime64", "UUID"):
                 return kind(text)
             if kind is datetime.timedelta and "pandas" in sys.modules:
                 return sys.modules["pandas"].Timedelta(text).to_pytimedelta()
             if kind is datetime.date:
-                return datetime.datetime.fromisoformat(text).date()
-            return kind.fromisoformat(text) if kind in (datetime.datetime, datetime.time) else text
+                return datetime.datetime.fromisoformat(iso).date()
+            return kind.fromisoformat(iso) if kind in (datetime.datetime, datetime.time) else text
         except ValueError:
             raise ValueError(f"{self.card['name']} must be a {kind.__name__}, not '{text:.40}'") from None
 

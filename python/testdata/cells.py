@@ -118,8 +118,9 @@ class Cells(unittest.TestCase):
         self.assertTrue(got.ordered.isna().all())
 
     def test_a_date_with_points_begins_with_its_day(self) -> None:
-        got = given(pandas.DataFrame(COLUMNS)[["time zone"]], [["11.05.2025 10:00"], ["1.2.2025"]])
-        self.assertEqual([(time.day, time.month) for time in got["time zone"]], [(11, 5), (1, 2)])
+        X = pandas.DataFrame(COLUMNS)[["time zone", "date", "period"]]
+        got = given(X, [["11.05.2025 10:00", "11.5.2025", "11. 5. 2025"]])
+        self.assertEqual([cell.month for cell in got.iloc[0]], [5, 5, 5])
 
     def test_a_fraction_changes_no_other_cell(self) -> None:
         X = pandas.DataFrame({"class": COLUMNS["int64"], "age": 30})
