@@ -211,6 +211,7 @@ func (n *node) move(host int) {
 			ip -n NAME route add default via ROUTER`, "NAME", m.name, "ADDRESS", m.address, "ROUTER", m.router)
 	}
 	n.URL = strings.Replace(n.URL, old, m.address, 1)
+	http.DefaultClient.CloseIdleConnections() // it may have had this address before, and has started again since
 }
 
 func (m *machine) fillDisk() {
