@@ -87,9 +87,7 @@ func TestACopyThatHasLearntTheTestIsNotAsked(t *testing.T) {
 	check(t, bo.Close())
 	check(t, ana.Close())
 	ana = start(t, keeper)
-	if ana.waitUntilMeasured(); weight() != trust {
-		t.Errorf("ana had %s, and has %s the next day", trust, weight())
-	}
+	eventually(t, trust, func() any { return weight() }) // when her own model has answered the test again
 }
 
 func TestTheNextClassDoesNotSeeTheLastOne(t *testing.T) {

@@ -64,7 +64,7 @@ func (s *Server) checkHere(c *gin.Context, here bool) error {
 }
 
 func (s *Server) weights(c *gin.Context) (any, error) {
-	v := s.await(c, weightsWithin, func(v *team.View) bool { return v.Measured })
+	v := s.await(c, weightsWithin, func(v *team.View) bool { return v.Measured && s.Contest.IsReady(v) })
 	weights := v.Weights
 	weights.Worth = v.Worth()
 	return weights, nil
