@@ -17,6 +17,7 @@ type Row struct {
 	Votes  []vote.Ballot // of each voter, with its weight; who has no vote that counts abstains
 	Near   []float64     // as in Place
 	Index  int           // among the labelled rows, or in the own table
+	Case   int           // the same for copies, and for the rows of one person; 0 if no other row belongs to it
 	Group  int           // of an own row: the group that it belongs to
 	Blur   float64       // if all got the mean of that group: how far this has moved the own number
 }

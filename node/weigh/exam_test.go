@@ -98,3 +98,31 @@ func TestTheOwnPartAndTheVerdict(t *testing.T) {
 		}
 	}
 }
+
+func TestSeveralRowsOfAPersonMakeNoVerdict(t *testing.T) {
+	const persons, rowsOfEach, teams = 60, 10, 200
+	verdicts := func(teamOff float64) (said int) {
+		for seed := range uint64(teams) {
+			random := rand.New(rand.NewPCG(seed, 1))
+			var exam weigh.Exam
+			var team []vote.Result
+			for person := range persons {
+				own, joint := vote.Ballot{Number: random.NormFloat64()}, vote.Result{Number: teamOff * random.NormFloat64()}
+				for range rowsOfEach {
+					exam = append(exam, weigh.Row{Label: -1, Number: 0.1 * random.NormFloat64(), Votes: ballots{own}, Case: 1 + person})
+					team = append(team, joint)
+				}
+			}
+			if exam.Compare(team) != 0 {
+				said++
+			}
+		}
+		return said
+	}
+	if said := verdicts(1); said > teams/10 {
+		t.Errorf("the team is as good as the own model, but %d of %d have a verdict", said, teams)
+	}
+	if said := verdicts(0.5); said < teams*9/10 {
+		t.Errorf("the team is off half as far, but only %d of %d have a verdict", said, teams)
+	}
+}

@@ -88,13 +88,22 @@ func posteriorMean(measured, variance, none float64) float64 {
 }
 
 // Compare returns 1 if the team's answers are better than the own votes beyond chance, -1 if they are worse, and
-// else 0. It goes by the paired differences of the squared errors.
+// else 0. It goes by the paired differences of the squared errors. The rows of a case are no independent proof,
+// so their differences are added up.
 func (e Exam) Compare(team []vote.Result) int {
-	gains := make([]float64, len(e))
+	gains, placeOfCase := make([]float64, 0, len(e)), map[int]int{}
 	for k, row := range e {
 		own := row.misses(row.Votes[0].Probabilities, row.Votes[0].Number)
 		all := row.misses(team[k].Shares, team[k].Number)
-		gains[k] = floats.Dot(own, own) - floats.Dot(all, all)
+		gain := floats.Dot(own, own) - floats.Dot(all, all)
+		if place, ok := placeOfCase[row.Case]; ok {
+			gains[place] += gain
+			continue
+		}
+		if row.Case != 0 {
+			placeOfCase[row.Case] = len(gains)
+		}
+		gains = append(gains, gain)
 	}
 	switch gain := StandardErrors(gains); {
 	case gain > certain:

@@ -48,7 +48,6 @@ type Row struct {
 	Knows    []float64 // of each voter, and so is Mine of the own one, as in weigh.Factors
 	Mine     float64
 	TableRow int // which row of the own table it is, or -1
-	Case     int // the same for copies, and for the rows of one person; 0 if no other row belongs to it
 }
 
 // A Result is what follows from evidence.
