@@ -79,6 +79,19 @@ func TestTwinsAreHeldOutTogether(t *testing.T) {
 	}
 }
 
+func TestItAdvisesToDropThePersonIfThatKeepsItsRowsTogether(t *testing.T) {
+	file := visits("Patient (ID)", code)
+	if table := read(t, file, dataset.Options{}); !hasNote(table, "Try --drop Patient_ID_") {
+		t.Errorf("no advice: %q", table.Notes)
+	}
+	if table := read(t, file, dataset.Options{Drop: []string{"Patient_ID_"}}); hasNote(table, "--drop") || table.Units == nil {
+		t.Errorf("after following the advice: units %v, notes %q", table.Units, table.Notes)
+	}
+	if table := read(t, visits("Proband", code), dataset.Options{}); hasNote(table, "--drop") {
+		t.Errorf("without that column, the accuracy would be too good: %q", table.Notes)
+	}
+}
+
 func TestCopiesMakeNoPersonOfAnAge(t *testing.T) {
 	table := read(t, madeUp("age,pulse,sugar,ill", 96, func(i int, _ *rand.Rand) string {
 		r := rand.New(rand.NewPCG(uint64(i%24), 0))

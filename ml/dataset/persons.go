@@ -56,6 +56,10 @@ func (f *file) persons(t *Table, answers *table.Column, hasCopies bool) []int32 
 			!isPlace && different >= 8 && alike > 0.5 && pairs.areAlike(t.cells, c, 0.6):
 			f.note("Rows with the same %s are alike. So they are held out together, and it is measured for a new %[1]s.",
 				c.Name)
+			if isPerson(c) && slices.Contains(t.cells, c) { // only these still tell who is who when they are dropped
+				f.note("A model may learn each %s by heart, and then fail on new ones. Try --drop %s",
+					c.Name, needsQuotes.ReplaceAllString(c.Name, "_"))
+			}
 			return first
 		}
 	}
