@@ -109,6 +109,21 @@ func TestRowsToCheck(t *testing.T) {
 	}
 }
 
+func TestASampleOfZerosGetsProbabilitiesIfTheyAreAskedFor(t *testing.T) {
+	caucus := playNode(t, "", sayYes)
+	putFile(t, "new.csv", "id,x\n7,1\n")
+	for _, c := range []struct{ second, flag, want string }{
+		{"0", "", "1"},
+		{"0", "--probabilities", "0.75"},
+		{"1", "--probabilities", "1"},
+	} {
+		putFile(t, "sample.csv", "id,sold\n7,0\n8,"+c.second+"\n")
+		caucus(0, "consensus new.csv --like sample.csv --save out.csv "+c.flag)
+		wantFile(t, "out.csv", "id,sold\n7,"+c.want+"\n")
+		os.Remove("out.csv")
+	}
+}
+
 func TestResumeLikeASample(t *testing.T) {
 	var broken atomic.Bool
 	var asked atomic.Int64

@@ -31,6 +31,7 @@ type sample struct {
 	own, prediction int               // in the answers: how many columns are from the file, and which has the prediction
 	spelling        map[string]string // of the predictions
 	card            ml.Card
+	probabilities   bool                     // were asked for
 	labels          []string                 // none if the team predicts a number
 	folder          []picture.File           // if a folder is asked
 	asked           *sample                  // the first rows of the file; nil if it can be read only once
@@ -234,14 +235,15 @@ func (s *sample) match(header, labels []string) error {
 	return err
 }
 
-// answer chooses what the column for the answers gets: with fractions in the sample the probability of
-// a label, else the prediction. It returns its place behind the columns of the file.
+// answer chooses what the column for the answers gets: with fractions in the sample the probability of a label, else
+// the prediction. A 0 in each row may stand for either. It returns the place behind the columns of the file.
 func (s *sample) answer(name string, values, labels []string) (int, error) {
 	if len(labels) == 0 { // the team predicts a number
 		s.Say("%s has the prediction.", name)
 		return 0, nil
 	}
-	if slices.ContainsFunc(values, func(v string) bool { return isFraction(v) && (len(labels) == 2 || !slices.Contains(labels, v)) }) {
+	hasFractions := slices.ContainsFunc(values, func(v string) bool { return isFraction(v) && (len(labels) == 2 || !slices.Contains(labels, v)) })
+	if hasFractions || s.probabilities && len(labels) == 2 && len(values) == 1 {
 		if len(labels) != 2 {
 			return 0, fmt.Errorf("%s has fractions in %s, but there are %d labels: it needs a column for each of them", s.file, name, len(labels))
 		}

@@ -67,7 +67,7 @@ func (f File) Answer(ctx context.Context, connect func() (*api.Client, error), o
 		if s.sample, err = readSample(f.Like, table.Layout{}); err != nil {
 			return err
 		}
-		s.sample.Screen = f.Screen
+		s.sample.Screen, s.sample.probabilities = f.Screen, f.Probabilities
 		s.Probabilities, s.options.For = true, cmp.Or(o.For, api.ForAnyone) // a contest asks about everybody
 	}
 	noWorkbooks := []string{".xls", ".ods", ".json", ".parquet", ".gz", ".zip"}
@@ -83,7 +83,7 @@ func (f File) Answer(ctx context.Context, connect func() (*api.Client, error), o
 	if s.sample != nil {
 		s.sample.card = s.card.Card
 	}
-	s.summary = summary{Screen: f.Screen, keep: f.Check, number: s.card.Number != nil, hasSure: f.Sure}
+	s.summary = summary{Screen: f.Screen, keep: f.Check, number: s.card.Number != nil, hasSure: f.Sure, isLike: f.Like != ""}
 	s.summary.reasons, s.summary.silent = map[string]string{}, map[string]int{}
 	return s.score(ctx)
 }

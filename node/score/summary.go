@@ -19,6 +19,7 @@ type summary struct {
 	keep    bool // the rows to check
 	number  bool // the team predicts one
 	hasSure bool // a column says how sure each answer is
+	isLike  bool // the columns are those of a sample
 
 	rows, clear int
 	before      int            // more rows, from an earlier run that has not kept their votes
@@ -108,6 +109,7 @@ func (s *summary) show() {
 // showSure says where to find how sure the answers are.
 func (s *summary) showSure() {
 	switch {
+	case s.isLike: // --sure is refused
 	case s.hasSure && s.number:
 		s.Say("The column %s says how far off each number is at most, in 9 of 10 cases.", api.OffColumn)
 	case s.hasSure:
