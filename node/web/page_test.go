@@ -91,7 +91,10 @@ func (p *page) note(event any) {
 	case *runtime.EventExceptionThrown:
 		p.problems = append(p.problems, e.ExceptionDetails.Exception.Description)
 	case *cdplog.EventEntryAdded:
-		p.problems = append(p.problems, e.Entry.Text+" "+e.Entry.URL)
+		// Chromium says this if something has the focus before the page is first drawn. A dialog still gets it when it opens.
+		if !strings.HasPrefix(e.Entry.Text, "Autofocus processing was blocked") {
+			p.problems = append(p.problems, e.Entry.Text+" "+e.Entry.URL)
+		}
 	case *network.EventRequestWillBeSent:
 		p.urls = append(p.urls, e.Request.URL)
 	}
