@@ -58,6 +58,11 @@ type known struct {
 
 // hear takes what memberlist says. The rest comes from the sessions.
 func (k *known) hear(m Member) {
+	// News come by gossip and directly, so older ones may come last. Versions count up, and begin at random with each start.
+	if behind := k.Version - m.Version; 0 < behind && behind < 100 {
+		k.Since = m.Since
+		return
+	}
 	if k.URL != "" && k.URL != m.URL { // perhaps its tunnel has opened, and it needs no relay any more
 		k.next = time.Time{}
 	}
