@@ -43,7 +43,7 @@ func TestWhatIsDroppedBecomesTheDataOrTheTest(t *testing.T) {
 	p.press(`[aria-label="Delete pictures"]`, kb.Enter)
 	p.see("#uploads-outcome", "pictures is deleted")
 	p.holds(`((ids) => new Set(ids).size === ids.length)(Array.from(document.querySelectorAll("[id]"), ({id}) => id))`)
-	p.holds(`document.querySelectorAll("#uploads li").length === 3 && document.querySelectorAll("#uploads button").length === 2`)
+	p.wait(`document.querySelectorAll("#uploads li").length === 3 && document.querySelectorAll("#uploads button").length === 2`)
 }
 
 func TestARefusedChangeSaysWhyAndChangesNothing(t *testing.T) {
