@@ -88,7 +88,7 @@ func TestWhichColumnsAreTaken(t *testing.T) {
 		{"petal_count,stem_cm,sick\n5,1.5,0\n6,2.5,1\n", "", "", "petal_count stem_cm: sick [0 1]"},
 		{"petal length (cm),target\n1.5,0\n4.5,1\n", "", "", "petal_length: species [setosa versicolor]"},
 		{"x,version\n1.5,1.1\n2.5,1.10\n", "", "", "x: version [1.1 1.10]"},
-		{"gene,p1,p2\nill,no,yes\ng1,1,2\n", "ill", "", `there is no column "ill": there are gene, p1 and p2`},
+		{"gene,p1,p2\nill,no,yes\ng1,1,2\n", "ill", "", `"ill" is a row here`},
 	} {
 		drop := strings.FieldsFunc(test.drop, func(r rune) bool { return r == ',' })
 		table, err := dataset.Read(strings.NewReader(test.file), dataset.Options{Label: test.label, Drop: drop})

@@ -99,7 +99,7 @@ func TestNotesNameTheCause(t *testing.T) {
 		{"x,y,booking_complete", "", "It predicts booking_complete", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%3, ",", i%2) }},
 		{"x,thirsty,_status,_index", "", "It predicts thirsty", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%2, ",sent,", i+1) }},
 		{"x,kind_id", "", "It predicts kind_id", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%3) }},
-		{"x,mould,rust", "mould,rust", `there is no column "mould,rust": there are x, mould and rust`, func(i int, _ *rand.Rand) string { return fmt.Sprint(i%7, ",", i%2, ",", i%3) }},
+		{"x,mould,rust", "mould,rust", "a node predicts one column", func(i int, _ *rand.Rand) string { return fmt.Sprint(i%7, ",", i%2, ",", i%3) }},
 	} {
 		table, err := dataset.Read(strings.NewReader(madeUp(test.names, 60, test.line)), dataset.Options{Label: test.label})
 		if err != nil && !strings.Contains(err.Error(), test.want) || err == nil && !hasNote(table, test.want) {

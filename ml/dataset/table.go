@@ -4,6 +4,7 @@ package dataset
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -165,11 +166,20 @@ func (f *file) drop() error {
 	return nil
 }
 
+var listed = regexp.MustCompile(`\s*[,;+]\s*| and | `)
+
 // find finds a column by its name, in any spelling.
 func (f *file) find(name string) (*table.Column, error) {
 	names := f.names()
 	if i := ml.FindName(names, name); i >= 0 {
 		return f.Columns[i], nil
+	}
+	if f.HasRow(name) {
+		return nil, fmt.Errorf("%q is a row here, not a column. Each sample needs a row: turn the table, with Transpose in a spreadsheet or .T in pandas", name)
+	}
+	isColumn := func(part string) bool { return ml.FindName(names, part) >= 0 }
+	if parts := listed.Split(name, -1); len(parts) > 1 && isColumn(parts[0]) && isColumn(parts[1]) && name == f.options.Label {
+		return nil, fmt.Errorf("a node predicts one column: choose --label %q --drop %q, and start another team for %[2]s", parts[0], strings.Join(parts[1:], ","))
 	}
 	if like := phrase.Similar(name, names); like != "" {
 		return nil, fmt.Errorf("there is no column %q: did you mean %q?", name, like)

@@ -81,8 +81,12 @@ func useless(c *table.Column, free bool) string {
 		if odd := c.Odd(); odd != "" {
 			return fmt.Sprintf("neither words nor all numbers, such as %.40q", odd)
 		}
-		if cell := c.Words[0]; severalNumbers.MatchString(cell) || numbersAndWords.MatchString(cell) && !IDName.MatchString(c.Name) {
-			return fmt.Sprintf("cells such as %.40q are not one number or date; write a number as in 3.5, and a date as in 2006-12-31 08:15", cell)
+		if severalNumbers.MatchString(c.Words[0]) {
+			return fmt.Sprintf("cells such as %.40q are not one number; write one number in each cell, and add columns for the others", c.Words[0])
+		}
+		if numbersAndWords.MatchString(c.Words[0]) && !IDName.MatchString(c.Name) {
+			const how = "write a number as in 3.5, and a date as in 2006-12-31 08:15"
+			return fmt.Sprintf("cells such as %.40q are no number and no date; %s", c.Words[0], how)
 		}
 		if 2*n < c.Len() {
 			return "mostly empty, and different in the other rows"

@@ -24,6 +24,8 @@ var others = []struct{ start, problem string }{
 	{"[", `This is a list of trees, not the whole model. XGBoost saves it so: model.save_model("model.json")`},
 	{"<", "This is a web page, not a model. Download the file itself"},
 	{"\x80", "This is a pickle, which only Python can read. " + shareIt},
+	{"CBM1", "This is a model of CatBoost. " + shareIt},
+	{"tree\n", "This is a model of LightGBM. " + shareIt},
 	{"", "This is not a model file that Caucus knows. " + shareIt},
 }
 

@@ -156,7 +156,7 @@ func TestRefused(t *testing.T) {
 		}
 	}
 	for start, want := range map[string]string{
-		"\x80\x04\x95": "pickle", "{L\x00": "save_model", "[\n  {": "save_model", "CBM1": "caucus.share", "tree\nversion=v4": "caucus.share", "": "caucus.share",
+		"\x80\x04\x95": "pickle", "{L\x00": "save_model", "[\n  {": "save_model", "CBM1": "CatBoost", "tree\nversion=v4": "LightGBM", "": "caucus.share",
 	} {
 		if _, err := onnx.Kind([]byte(start)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", start, err, want)
@@ -193,8 +193,8 @@ func TestJSON(t *testing.T) {
 		{"DART of 3.3", strings.Replace(file, `"tree_info":`, `"weight_drop":[1,0.5],"tree_info":`, 1), "the booster dart"},
 		{"3.4", strings.Replace(file, `"size_leaf_vector":"0"`, `"size_leaf_vector":"3"`, -1), "several values in a leaf"},
 		{"two columns to predict", strings.Replace(file, `"num_target":"1"`, `"num_target":"2"`, 1), "predicts 2 columns"},
-		{"CatBoost", `{ "features_info": {}, "oblivious_trees": [] }`, "not a model of XGBoost. Share it from Python"},
-		{"LightGBM", `{"name": "tree", "tree_info": []}`, "not a model of XGBoost. Share it from Python"},
+		{"CatBoost", `{ "features_info": {}, "oblivious_trees": [] }`, "This is a model of CatBoost. Share it from Python"},
+		{"LightGBM", `{"name": "tree", "tree_info": []}`, "This is a model of LightGBM. Share it from Python"},
 		{"something else", `{"name": "Ana"}`, "not a model of XGBoost"},
 	} {
 		_, err := onnx.Load([]byte(test.file), onnx.Options{})

@@ -13,7 +13,14 @@ import (
 	"caucus/ml"
 )
 
-// A learner is what XGBoost's save_model writes into a JSON file. It writes most numbers as texts.
+// xgboost is what XGBoost's save_model writes into a JSON file. It writes most numbers as texts.
+type xgboost struct {
+	Learner *learner `json:"learner"`
+
+	CatBoost json.RawMessage `json:"features_info"` // only in files of CatBoost
+	LightGBM json.RawMessage `json:"tree_info"`     // only in files of LightGBM
+}
+
 type learner struct {
 	Attributes struct {
 		BestIteration string `json:"best_iteration"`
@@ -86,10 +93,15 @@ func withoutNaN(b []byte) []byte {
 
 // parseXGBoost makes a file with a single node out of the trees.
 func parseXGBoost(b []byte) *file {
-	var x struct{ Learner *learner }
+	var x xgboost
 	check(json.Unmarshal(withoutNaN(b), &x))
 	l := x.Learner
-	if l == nil {
+	switch {
+	case x.CatBoost != nil:
+		refuse("This is a model of CatBoost")
+	case x.LightGBM != nil:
+		refuse("This is a model of LightGBM")
+	case l == nil:
 		refuse("This JSON file is not a model of XGBoost")
 	}
 	labels, base, transform := atoi(l.Param.Labels, 0), l.base(), "SOFTMAX"

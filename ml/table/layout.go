@@ -46,6 +46,7 @@ type Reader struct {
 	missing   int          // cells that short rows lack, less what all rows make up for
 	short     bool         // there was such a row
 	needsMark bool
+	skipped   []string // the first cell of each line between the names and the rows
 	notes     []string
 }
 

@@ -146,6 +146,7 @@ func (t *Reader) belowNames(above, names []string) []string {
 			above, names = names, next
 		} else {
 			t.leftOut("below the names", next)
+			t.skipped = append(t.skipped, next[:min(1, len(next))]...)
 		}
 	}
 	if !isRepeated(names) || len(filled(above)) < 2 {

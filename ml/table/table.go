@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"caucus/ml/internal/phrase"
@@ -23,11 +24,18 @@ type Table struct {
 	Rows    int
 	Notes   []string // what people should know about the file
 	Totals  []bool   // for each row of the Reader, whether it was left out as a sum; nil if none was
+
+	skipped []string // as in Reader
+}
+
+// HasRow reports whether one line of the file begins with this name.
+func (t *Table) HasRow(name string) bool {
+	return slices.Contains(t.skipped, name) || len(t.Columns) > 0 && t.Columns[0].Form.Text && t.Columns[0].Count(100_000)[name] == 1
 }
 
 // Read reads all rows. The error lists all problems of the file, one a line.
 func Read(r *Reader) (*Table, error) {
-	t := &Table{}
+	t := &Table{skipped: r.skipped}
 	problems, err := t.read(r, true)
 	if err != nil {
 		problems = append(problems, err.Error())
