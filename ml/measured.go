@@ -8,7 +8,7 @@ import (
 // Later says how good a model is for dates after those that it has learnt from. It was fitted without the newest
 // rows, and measured on them.
 type Later struct {
-	Column   string  `json:"column"`          // of the dates
+	Column   string  `json:"column"`          // of the dates, or the Name of a Period
 	Days     float64 `json:"days"`            // how far ahead these rows were at most
 	Until    float64 `json:"until,omitempty"` // no row is later; rounded up to whole weeks. Since 0.5.0
 	Accuracy float64 `json:"accuracy,omitempty"`
@@ -22,18 +22,32 @@ func (c *Card) OffAtMost(row Row) float64 {
 	if c.Number == nil {
 		return 0
 	}
-	for j := 0; c.Later != nil && j < len(c.Columns); j++ {
-		l, dates := c.Later, &c.Columns[j]
-		if dates.Name != l.Column {
-			continue
-		}
-		last := min(dates.Max, cmp.Or(l.Until, dates.Max)) // Max may have been rounded up by months
-		if day, ok := dates.Read(row.At(j)); ok && day > last {
-			ahead := (day - last) / (0.9 * l.Days) // a missed trend reached l.Most after nine tenths of the days
-			return max(c.Number.Most, l.Most*min(max(1, ahead), 1000))
-		}
+	if days := c.daysAhead(row); days > 0 {
+		ahead := days / (0.9 * c.Later.Days) // a missed trend reached Later.Most after nine tenths of the days
+		return max(c.Number.Most, c.Later.Most*min(max(1, ahead), 1000))
 	}
 	return c.Number.Most
+}
+
+// daysAhead returns how many days a row is later than the last one of the table. It is not positive if that is not
+// known, or if the model is as good for later dates.
+func (c *Card) daysAhead(row Row) float64 {
+	if c.Later == nil {
+		return 0
+	}
+	for j := range c.Columns {
+		if dates := &c.Columns[j]; dates.Name == c.Later.Column {
+			day, ok := dates.Read(row.At(j))
+			if !ok {
+				return 0
+			}
+			return day - min(dates.Max, cmp.Or(c.Later.Until, dates.Max)) // Max may have been rounded up by months
+		}
+	}
+	if p, ok := FindPeriod(c.Columns); ok && p.Name == c.Later.Column {
+		return p.Day(row.At(p.Year), row.At(p.Part)) - c.Later.Until
+	}
+	return 0
 }
 
 // AccuracyRange returns between which values the true accuracy is (Wilson's interval for 95 %), if it was measured

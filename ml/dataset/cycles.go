@@ -64,31 +64,3 @@ func (s *sample) isTrend(dates *table.Column, c *ml.Column) bool {
 	}
 	return s.told(bins) < 0.85*apart
 }
-
-// Newest returns about a fifth of the rows, which have later dates than all others, and over how many days they
-// go. Of several columns of dates, the one with the latest counts: others may be birthdays. There are no rows
-// without dates, or if they would be too few to measure a model on.
-func (t *Table) Newest() (rows []int, name string, days float64) {
-	column := -1
-	for j, c := range t.Columns {
-		if c.Date != "" && !c.Empty && (column < 0 || c.Typical > t.Columns[column].Typical) {
-			column = j
-		}
-	}
-	if column < 0 {
-		return nil, "", 0
-	}
-	dates := t.cells[column].Numbers
-	sorted := slices.DeleteFunc(slices.Clone(dates), math.IsNaN)
-	slices.Sort(sorted)
-	last, _ := slices.BinarySearch(sorted, sorted[len(sorted)*4/5])
-	if last < len(sorted)/2 || len(sorted)-last < 6 {
-		return nil, "", 0
-	}
-	for i, date := range dates {
-		if date >= sorted[last] {
-			rows = append(rows, i)
-		}
-	}
-	return rows, t.Columns[column].Name, sorted[len(sorted)-1] - sorted[last-1]
-}

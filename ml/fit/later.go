@@ -1,8 +1,10 @@
 package fit
 
 import (
+	"cmp"
 	"context"
 	"math"
+	"slices"
 
 	"gonum.org/v1/gonum/stat"
 
@@ -21,10 +23,14 @@ type laterTest struct {
 
 func newLaterTest(t *dataset.Table) *laterTest {
 	l := &laterTest{}
-	if l.rows, l.card.Column, l.card.Days = t.Newest(); l.rows != nil {
-		last := t.Columns[ml.FindName(ml.Names(t.Columns), l.card.Column)].Max
+	if l.rows, l.card.Column, l.card.Days = t.Newest(); l.rows == nil {
+		return l
+	}
+	dates, _ := t.Dates()
+	l.card.Until = dates[slices.MaxFunc(l.rows, func(a, b int) int { return cmp.Compare(dates[a], dates[b]) })]
+	if isColumn := slices.Contains(ml.Names(t.Columns), l.card.Column); isColumn { // a period is coarse already
 		step := 7 * math.Ceil(l.card.Days/20/7) // others must not see the date of a single row
-		l.card.Until = step * math.Ceil(last/step)
+		l.card.Until = step * math.Ceil(l.card.Until/step)
 	}
 	return l
 }
