@@ -1,7 +1,7 @@
 # Everything here also works without make: each target is a line or two.
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
 
-.PHONY: help up build wheel release test faults many lint lint-page joint owners bench compose-scene
+.PHONY: help up build wheel release test test-all faults many lint lint-page joint owners bench compose-scene
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -19,11 +19,15 @@ release: ## build the programs and Python packages for Linux, macOS and Windows 
 	rm -rf dist
 	python3 python/wheel.py $(PLATFORMS)
 
-test: ## run the tests
+test: ## run the tests that need only Go
 	go test ./...
+	@echo "make test-all also runs the tests that need a browser, Python or root."
+
+test-all: ## run all tests; needs Linux, root, Chromium, Python and more: see CONTRIBUTING.md
+	go test -tags full -timeout 30m ./...
 
 faults: ## play random faults for half an hour: kills, splits, new addresses; needs Linux and root
-	CAUCUS_FAULTS=50 go test -count=1 -timeout 2h -run TestFaults -v ./scenes
+	CAUCUS_FAULTS=50 go test -tags full -count=1 -timeout 2h -run TestFaults -v ./scenes
 
 many: ## start 60 and 100 nodes at once, and kill some, and hand a table to 30; needs Linux, root and an idle machine
 	go test -tags bench -count=1 -run TestMany -v ./cluster | grep 'want\|FAIL'
@@ -34,8 +38,8 @@ many: ## start 60 and 100 nodes at once, and kill some, and hand a table to 30; 
 lint: ## check format, vet, staticcheck, Windows and macOS, go.mod, the workflows
 	@out=$$(go run mvdan.cc/gofumpt@v0.12.0 -l .); test -z "$$out" || { echo "run gofumpt -w on: $$out"; exit 1; }
 	go vet ./...
-	go vet -tags compose,bench ./...
-	go run honnef.co/go/tools/cmd/staticcheck@v0.8.2 ./...
+	go vet -tags full,compose,bench ./...
+	go run honnef.co/go/tools/cmd/staticcheck@v0.8.2 -tags full ./...
 	GOOS=windows CGO_ENABLED=0 go build -gcflags='all=-N -l' ./...
 	GOOS=darwin CGO_ENABLED=0 go build -gcflags='all=-N -l' ./...
 	go mod tidy -diff

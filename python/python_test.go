@@ -1,3 +1,5 @@
+//go:build full
+
 // Package python_test plays what people do in a notebook, with the wheel that pip builds.
 package python_test
 
@@ -15,17 +17,14 @@ import (
 )
 
 func TestNotebook(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it builds a wheel, and plays notebooks")
-	}
 	python := ""
 	for _, p := range []string{"python3", "/usr/bin/python3"} {
 		if exec.Command(p, "-c", "import sklearn, pandas, venv, ensurepip, PIL, flask, fastapi, multipart, uvicorn").Run() == nil {
 			python = p
 		}
 	}
-	if python == "" && os.Getenv("CI") == "" {
-		t.Skip("needs Python with scikit-learn, pandas, venv, Pillow, Flask and FastAPI")
+	if python == "" {
+		t.Fatal("this test needs Python with venv, and some packages: pip install scikit-learn pandas pillow flask fastapi python-multipart uvicorn")
 	}
 	dir := t.TempDir()
 	run := func(name string, args ...string) {

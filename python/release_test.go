@@ -1,4 +1,4 @@
-//go:build unix
+//go:build full && unix
 
 package python_test
 
@@ -23,12 +23,9 @@ import (
 )
 
 func needs(t *testing.T, programs ...string) {
-	if testing.Short() {
-		t.Skip("it starts Python")
-	}
 	for _, program := range programs {
-		if _, err := exec.LookPath(program); err != nil && os.Getenv("CI") == "" {
-			t.Skip("needs", program)
+		if _, err := exec.LookPath(program); err != nil {
+			t.Fatalf("this test needs %s: install it", program)
 		}
 	}
 }

@@ -1,3 +1,5 @@
+//go:build full || bench
+
 // Package scenes plays with the real program what teams meet: tunnels, split networks, the next
 // day, a proxy with wrong settings. Each node runs on a machine of its own, which is a network
 // namespace.
@@ -6,7 +8,6 @@ package scenes
 import (
 	"bytes"
 	"errors"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -32,10 +33,6 @@ func TestMain(m *testing.M) {
 	if program != "" {
 		os.Exit(m.Run())
 	}
-	flag.Parse()
-	if testing.Short() {
-		return
-	}
 	private := []string{"--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-ec", `
 		ip link set lo up
 		echo 1 > /proc/sys/net/ipv4/ip_forward
@@ -43,11 +40,8 @@ func TestMain(m *testing.M) {
 		mount -t tmpfs scenes /run/netns
 		exec "$@"`, "sh"}
 	if out, err := exec.Command("unshare", append(private, "true")...).CombinedOutput(); err != nil {
-		fmt.Printf("The scenes are skipped: they need Linux, root, and the commands ip and unshare: %v %s\n", err, out)
-		if os.Getenv("CI") != "" {
-			os.Exit(1)
-		}
-		return
+		fmt.Printf("The scenes need root, and the commands ip and unshare (packages iproute2 and util-linux): %v %s\n", err, out)
+		os.Exit(1)
 	}
 	os.Exit(runIn(private))
 }
@@ -65,10 +59,8 @@ func runIn(private []string) int {
 	}
 	old, err := buildOld(dir)
 	if err != nil {
-		fmt.Println("A release cannot be built, so the scenes with old nodes are skipped:", err)
-		if os.Getenv("CI") != "" {
-			return 1
-		}
+		fmt.Println("The scenes build earlier releases, so they need the whole history (git fetch --unshallow):", err)
+		return 1
 	}
 	cmd := exec.Command("unshare", append(private, os.Args...)...)
 	cmd.Env = append(os.Environ(), "CAUCUS_SCENES_PROGRAM="+program, "CAUCUS_SCENES_OLD_PROGRAM="+old)

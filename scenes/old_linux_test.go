@@ -1,3 +1,5 @@
+//go:build full || bench
+
 package scenes
 
 import (
@@ -36,9 +38,6 @@ func buildOld(dir string) (program string, err error) {
 // serveRelease runs "caucus serve" of a release.
 func (m *machine) serveRelease(version string, args ...string) *node {
 	m.t.Helper()
-	if oldProgram == "" {
-		m.t.Skip("this needs the history of the project: git fetch --unshallow")
-	}
 	return m.run(oldProgram+version, args...)
 }
 

@@ -1,3 +1,5 @@
+//go:build full || bench
+
 package scenes
 
 import (
@@ -153,8 +155,8 @@ func TestNextDay(t *testing.T) {
 // Behind nginx, every request seems to come from this machine.
 func TestNginx(t *testing.T) {
 	t.Parallel()
-	if _, err := exec.LookPath("nginx"); err != nil && os.Getenv("CI") == "" {
-		t.Skip("this needs nginx")
+	if _, err := exec.LookPath("nginx"); err != nil {
+		t.Fatal("this test needs nginx: install the package nginx-light")
 	}
 	manual, err := os.ReadFile("../docs/operations.md")
 	documented := regexp.MustCompile("`(proxy_http_version.*?)`").FindSubmatch(manual)

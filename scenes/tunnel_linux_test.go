@@ -1,3 +1,5 @@
+//go:build full || bench
+
 package scenes
 
 import (
@@ -112,8 +114,8 @@ func TestTunnelGoesSilent(t *testing.T) {
 func TestTunnelWithOpenSSH(t *testing.T) {
 	t.Parallel()
 	sshd, err := exec.LookPath("sshd")
-	if err != nil && os.Getenv("CI") == "" {
-		t.Skip("this needs openssh-server")
+	if err != nil {
+		t.Fatal("this test needs sshd: install the package openssh-server")
 	}
 	lab, dir := newMachine(t), t.TempDir()
 	keys := filepath.Join(dir, "authorized_keys")

@@ -59,9 +59,6 @@ go() { shift 2; caucus "$@"; } # go run ./cmd/caucus: the program is built alrea
 `
 
 func TestCommandsInTheHandbook(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it builds the program")
-	}
 	if _, err := exec.LookPath("bash"); err != nil || runtime.GOOS == "windows" {
 		t.Skip("the commands need bash, and signals")
 	}

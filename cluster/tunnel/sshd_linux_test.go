@@ -1,3 +1,5 @@
+//go:build full
+
 package tunnel_test
 
 import (
@@ -23,8 +25,8 @@ type lab struct{ dir, address, user string }
 // newLab starts one sshd for each connection, as inetd does. So each sees the files as they are then.
 func newLab(t *testing.T, options ...string) lab {
 	const sshd = "/usr/sbin/sshd"
-	if _, err := os.Stat(sshd); err != nil && os.Getenv("CI") == "" {
-		t.Skip("this needs openssh-server")
+	if _, err := os.Stat(sshd); err != nil {
+		t.Fatal("this test needs sshd: install the package openssh-server")
 	}
 	os.MkdirAll("/run/sshd", 0o755) // sshd wants it if it runs as root
 	me, err := user.Current()

@@ -92,9 +92,6 @@ func strangerGets(t *testing.T, url string) string {
 }
 
 func TestTheCommandsOfTheSheetDoWhatTheySay(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it starts real programs")
-	}
 	t.Parallel()
 	o, table := typist{t, t.TempDir()}, "doctor,ward,age,sick\n"
 	for i := range 60 {

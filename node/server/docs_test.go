@@ -1,8 +1,9 @@
+//go:build full
+
 package server_test
 
 import (
 	"context"
-	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -16,12 +17,9 @@ import (
 
 // The examples at /docs work as they are.
 func TestDocsCanBeTried(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it starts a browser")
-	}
 	program, err := exec.LookPath("chromium")
-	if err != nil && os.Getenv("CI") == "" {
-		t.Skip("there is no Chromium here")
+	if err != nil {
+		t.Fatal("this test needs a browser: install the package chromium")
 	}
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	n := start(t, node.Config{})

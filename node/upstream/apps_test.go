@@ -1,8 +1,11 @@
+//go:build full
+
 package upstream
 
 import (
 	"cmp"
 	"encoding/json"
+	"image/color"
 	"os"
 	"os/exec"
 	"strings"
@@ -20,8 +23,8 @@ func startApps(t *testing.T) (urls map[string]string) {
 			python = p
 		}
 	}
-	if python == "" && os.Getenv("CI") == "" {
-		t.Skip("needs Python with FastAPI, Flask, Pillow, python-multipart and uvicorn")
+	if python == "" {
+		t.Fatal("this test needs Python and some packages: pip install fastapi flask pillow python-multipart uvicorn")
 	}
 	apps := exec.CommandContext(t.Context(), python, "testdata/apps.py")
 	apps.Stderr = os.Stderr
@@ -37,28 +40,7 @@ func startApps(t *testing.T) (urls map[string]string) {
 	return urls
 }
 
-// says returns the label for a row such as "Sex=male Age=3", or why there is none.
-func says(t *testing.T, m ml.Model, values string) string {
-	card := m.Card()
-	row := make(ml.Row, len(card.Columns))
-	for pair := range strings.FieldsSeq(values) {
-		name, value, _ := strings.Cut(pair, "=")
-		if card.Find(name) < 0 {
-			return "its columns are " + strings.Join(ml.Names(card.Columns), ", ")
-		}
-		row[card.Find(name)] = ml.Parse(value)
-	}
-	p, err := m.Predict(t.Context(), []ml.Row{row})
-	if err != nil {
-		return err.Error()
-	}
-	return cmp.Or(p[0].Abstain, card.Labels[p[0].Label])
-}
-
 func TestAppsOfTutorialsVoteOrSayWhyNot(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it starts Python")
-	}
 	urls := startApps(t)
 	open := func(app string, o Options) *Server {
 		name, path, _ := strings.Cut(app, " ")
@@ -109,4 +91,22 @@ func TestAppsOfTutorialsVoteOrSayWhyNot(t *testing.T) {
 		check("handling_errors", open("handling_errors", o), "Pclass=1 Sex=f", "", "Sex is male or female")
 	}
 	check("json_defaults", open("json_defaults", table), "Sex=female", "1", "")
+}
+
+func TestAppsForPicturesVote(t *testing.T) {
+	urls := startApps(t)
+	team := ml.Card{Labels: []string{"blue", "green", "red"}, Columns: []ml.Column{ml.PictureColumn()}}
+	for _, app := range []string{"base64_json", "data_url", "base64_model", "my_image", "top_two", "unsorted_scores", "ranked_names"} {
+		for _, o := range []Options{{Labels: team.Labels, Columns: team.Columns}, {}} { // with a folder, and with only a team
+			server, err := Open(t.Context(), urls[app], o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			m := server.Named(team)
+			got := labelOf(t, m, color.RGBA{G: 200, A: 255}) + " " + labelOf(t, m, color.RGBA{R: 200, A: 255})
+			if got != "green red" || server.Notes() != nil {
+				t.Errorf("%s with the labels %v: %s, notes %q", app, o.Labels, got, server.Notes())
+			}
+		}
+	}
 }

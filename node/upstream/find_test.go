@@ -1,6 +1,7 @@
 package upstream
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -16,9 +17,6 @@ import (
 )
 
 func TestAServerThatIsNotUnderstoodGetsFewRequests(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it lets time pass")
-	}
 	var requests, withRow atomic.Int32
 	var mended atomic.Bool
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -99,4 +97,22 @@ func TestACrashInOneHalfKeepsTheOther(t *testing.T) {
 	if err != nil || p[0].Abstain != "" || p[0].Label != 2 || p[1].Abstain == "" || p[3].Abstain == "" {
 		t.Errorf("%+v, %v", p, err)
 	}
+}
+
+// says returns the label for a row such as "Sex=male Age=3", or why there is none.
+func says(t *testing.T, m ml.Model, values string) string {
+	card := m.Card()
+	row := make(ml.Row, len(card.Columns))
+	for pair := range strings.FieldsSeq(values) {
+		name, value, _ := strings.Cut(pair, "=")
+		if card.Find(name) < 0 {
+			return "its columns are " + strings.Join(ml.Names(card.Columns), ", ")
+		}
+		row[card.Find(name)] = ml.Parse(value)
+	}
+	p, err := m.Predict(t.Context(), []ml.Row{row})
+	if err != nil {
+		return err.Error()
+	}
+	return cmp.Or(p[0].Abstain, card.Labels[p[0].Label])
 }

@@ -38,27 +38,6 @@ func labelOf(t *testing.T, m ml.Model, c color.Color) string {
 	return m.Card().Labels[p[0].Label]
 }
 
-func TestAppsForPicturesVote(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it starts Python")
-	}
-	urls := startApps(t)
-	team := ml.Card{Labels: []string{"blue", "green", "red"}, Columns: []ml.Column{ml.PictureColumn()}}
-	for _, app := range []string{"base64_json", "data_url", "base64_model", "my_image", "top_two", "unsorted_scores", "ranked_names"} {
-		for _, o := range []Options{{Labels: team.Labels, Columns: team.Columns}, {}} { // with a folder, and with only a team
-			server, err := Open(t.Context(), urls[app], o)
-			if err != nil {
-				t.Fatal(err)
-			}
-			m := server.Named(team)
-			got := labelOf(t, m, color.RGBA{G: 200, A: 255}) + " " + labelOf(t, m, color.RGBA{R: 200, A: 255})
-			if got != "green red" || server.Notes() != nil {
-				t.Errorf("%s with the labels %v: %s, notes %q", app, o.Labels, got, server.Notes())
-			}
-		}
-	}
-}
-
 func TestAnAppWithAnUnknownFieldIsToldOfPictures(t *testing.T) {
 	app := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/predict" {

@@ -1,3 +1,5 @@
+//go:build full
+
 package web_test
 
 import (
@@ -45,17 +47,12 @@ func TestMain(m *testing.M) {
 
 func startBrowser(t *testing.T) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("it starts a browser")
-	}
 	program, err := exec.LookPath("chromium")
 	if err != nil {
 		program, err = exec.LookPath("google-chrome")
 	}
-	if err != nil && os.Getenv("CI") == "" {
-		t.Skip("there is no Chromium here")
-	} else if err != nil {
-		t.Fatal("there is no Chromium here, and the page must be tested: install the package chromium")
+	if err != nil {
+		t.Fatal("this test needs a browser: install the package chromium, or Google Chrome")
 	}
 	options := append(slices.Clone(chromedp.DefaultExecAllocatorOptions[:]), chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.DisableGPU)
 	chromium, stopBrowser = chromedp.NewExecAllocator(context.Background(), options...)

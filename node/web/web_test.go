@@ -1,3 +1,5 @@
+//go:build full
+
 package web_test
 
 import (
@@ -243,9 +245,6 @@ func TestTextFromTablesIsNeverHTML(t *testing.T) {
 // startNodes starts nodes that know each other: so many with the same table, and one for each other table.
 func startNodes(t *testing.T, table *dataset.Table, count int, others ...*dataset.Table) (nodes []*node.Node) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("it starts real nodes")
-	}
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	for i, table := range append(slices.Repeat([]*dataset.Table{table}, count), others...) {
 		model, err := fit.New(t.Context(), table, fit.Options{Kind: "knn", Params: map[string]float64{"n_neighbors": float64(3 + 4*i)}})
