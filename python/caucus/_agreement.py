@@ -14,19 +14,20 @@ Trial = tuple[Vote, Vote, Any]  # on one row: the held-out vote, that of the mod
 
 
 def orders_of(held_out: Any, X: Any) -> list[Any]:
-    """Return predictions in the order of X, by their index. If that may also just count them, there are two ways."""
-    if not hasattr(held_out, "iloc"):
+    """Return the ways to put predictions into the order of X, the most likely first.
+
+    Their index may be that of X, a column of X, or ids that X does not have. So they may always be in order already.
+    """
+    if not hasattr(held_out, "iloc") or not held_out.index.is_unique:
         return [held_out]
-    index, places = held_out.index, list(range(len(held_out)))
-    wanted = list(X.index) if hasattr(X, "iloc") else places
-    only_counts = list(index) == places
-    if list(index) == wanted or len(index) != len(wanted):
+    index, places = list(held_out.index), list(range(len(held_out)))
+    ids = [list(X.index) if hasattr(X, "iloc") else places]
+    if hasattr(X, "iloc") and list(getattr(X, "columns", [])).count(held_out.index.name) == 1:
+        ids.insert(0, list(X[held_out.index.name]))
+    if index == ids[0]:
         return [held_out]
-    if index.is_unique and set(index) == set(wanted):
-        return [held_out] * only_counts + [held_out.loc[wanted]]
-    if only_counts or not hasattr(X, "iloc"):
-        return [held_out]
-    raise ValueError("held_out has another index than X. If its rows are in the same order, give held_out.to_numpy()")
+    by_index = [held_out.loc[wanted] for wanted in ids if len(wanted) == len(index) and set(wanted) == set(index)]
+    return [held_out, *by_index] if index == places else [*by_index, held_out]
 
 
 def label_orders_of(held_out: Any, labels: list[str], values: list[Any]) -> list[Any]:

@@ -125,6 +125,9 @@ class HeldOut(unittest.TestCase):
             table.sample(frac=1, random_state=2),
             table.sort_index(),
             table.reset_index(drop=True),
+            table.set_axis(table.index + 1000),  # in the order of X, and indexed by an id
+            table.set_axis([f"patient {n}" for n in range(500)]),
+            table.set_axis(table.index[::-1]),  # these ids only look like the index of X
             table[["well", "ill"]].add_prefix("p_"),
             table["ill"],
             table["well"].rename("model_ill"),  # the name only seems to end in a label
@@ -136,8 +139,8 @@ class HeldOut(unittest.TestCase):
         with_gaps = table["well"].astype("Float64").mask(rows.index < 50)
         (own,) = scores(self.share(LINEAR, rows, y, held_out=with_gaps)).values()
         self.assertEqual(own["counted"], 450)
-        with self.assertRaisesRegex(ValueError, "another index"):
-            self.share(LINEAR, rows, y, held_out=table.set_axis(table.index + 1000))
+        with self.assertWarnsRegex(UserWarning, "nothing to do with"):
+            self.share(LINEAR, rows, y, held_out=table.set_axis(table.index + 1000).sort_index())
 
     def test_votes_of_other_rows_or_in_logarithms_are_not_used(self) -> None:
         shares = cross_val_predict(TREE, X, Y, method="predict_proba")
