@@ -108,7 +108,9 @@ func (m *Model) Flags(fs *pflag.FlagSet) {
 	fs.StringVar(&m.Test, "test", "", "measure each member on this `FILE` or folder: its rows go to them, and its answers stay here")
 	fs.StringSliceVar(&m.FeatureNames, "feature-names", nil, "`NAMES` of the columns, if the model does not have them")
 	fs.StringSliceVar(&m.LabelNames, "label-names", nil, "`NAMES` of the labels, if the model does not have them")
-	onlyOnce(fs, "upstream", oneModel)
+	for _, name := range modelFlags {
+		noteRepeats(fs, name)
+	}
 	onlyOnce(fs, "test", "Put all rows of the test into one file")
 }
 

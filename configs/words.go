@@ -43,14 +43,16 @@ func TakeWords(fs *pflag.FlagSet, words []string, joins bool) error {
 			return fmt.Errorf("%s is not on this machine. Download it, and type the name of the file", word)
 		case fs.Lookup(name) == nil:
 			return fmt.Errorf("this command takes a table, and %s is none. Try: caucus serve --%s %[1]q", word, name)
+		case name == "data" && fs.Changed(name) && exists(Given(fs)[name]) && exists(word):
+			return fmt.Errorf(twoTables, word)
 		case fs.Changed(name):
 			return oneTooMany(word)
 		default:
 			_ = fs.Set(name, word) // any text will do
 		}
 	}
-	if err := checkOneModel(fs); err != nil || len(rest) == 0 {
-		return err
+	if len(rest) == 0 {
+		return nil
 	}
 	return takeLink(fs, rest, joins)
 }
@@ -70,6 +72,11 @@ func takeLink(fs *pflag.FlagSet, words []string, joins bool) error {
 	_ = fs.Lookup("join").Value.(pflag.SliceValue).Replace(nil) // fails only for lists of numbers
 	return fs.Set("join", text)
 }
+
+const twoTables = `%s is a second table, but a model learns from one table. Make one file of the two. In pandas:
+  the answers or more columns are in the second:  first.merge(second, on="THE_ID_COLUMN")
+  more rows are in the second:                    pandas.concat([first, second])
+If the second is a test, start with: caucus serve FIRST --test SECOND`
 
 func oneTooMany(word string) error {
 	return fmt.Errorf(`%s is one word too many. A name with a blank needs quotes, such as "my data.csv" or --name "Ana Lee". The column to predict needs --label`, word)
@@ -168,17 +175,44 @@ func (s single) Set(text string) error {
 	return s.Value.Set(text)
 }
 
-const oneModel = "A node has one model. Start one node for each, with its own --name, and let them join the first"
-
-// checkOneModel refuses a command line that names two models.
-func checkOneModel(fs *pflag.FlagSet) error {
-	given := Given(fs)
-	named := slices.DeleteFunc([]string{"model-file", "upstream", "llm"}, func(name string) bool { return given[name] == "" })
-	if len(named) > 1 {
-		return fmt.Errorf("--%s and --%s each name a model. %s", named[0], named[1], oneModel)
-	}
-	return nil
+// noteRepeats makes a flag remember that a second value has taken the place of the first.
+func noteRepeats(fs *pflag.FlagSet, name string) {
+	fs.Lookup(name).Value = &repeated{Value: fs.Lookup(name).Value}
 }
+
+type repeated struct {
+	pflag.Value
+	overruled bool
+}
+
+func (r *repeated) Set(text string) error {
+	if first := r.String(); first != "" && text != "" && text != first {
+		r.overruled = true
+	}
+	return r.Value.Set(text)
+}
+
+// SeveralModels returns a warning if a command line names more than one model, else "". Such a line starts a node
+// with one of them, as it always has.
+func SeveralModels(fs *pflag.FlagSet) string {
+	given := Given(fs)
+	var named []string
+	isRepeated := false
+	for _, name := range modelFlags {
+		if given[name] != "" {
+			named = append(named, name)
+			isRepeated = isRepeated || fs.Lookup(name).Value.(*repeated).overruled
+		}
+	}
+	if len(named) < 2 && !isRepeated {
+		return ""
+	}
+	const text = "a node has one model, so only --%s %s votes. For each other one, start a node with its own --name, and let it join this one"
+	return fmt.Sprintf(text, named[0], given[named[0]])
+}
+
+// modelFlags name a model that is trained already. Of several, the first in this list counts.
+var modelFlags = []string{"model-file", "llm", "upstream"}
 
 // orNothing also takes the empty text, which ends a setting of last time.
 type orNothing struct{ pflag.Value }

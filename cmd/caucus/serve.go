@@ -96,7 +96,11 @@ It takes the same settings as "caucus serve". The next day, "caucus serve" alone
 
 // takeWords reads the files and links that come without a flag.
 func takeWords(cmd *cobra.Command, words []string) error {
-	return configs.TakeWords(cmd.Flags(), words, cmd.Name() == "join")
+	err := configs.TakeWords(cmd.Flags(), words, cmd.Name() == "join")
+	if warning := configs.SeveralModels(cmd.Flags()); err == nil && warning != "" {
+		say("Note: %s", warning)
+	}
+	return err
 }
 
 func (s *serving) run(ctx context.Context, flags *pflag.FlagSet) error {
