@@ -1,6 +1,7 @@
 package dataset
 
 import (
+	"fmt"
 	"math"
 	"regexp"
 	"slices"
@@ -23,19 +24,21 @@ func (f *file) noteLabelCodes(t *Table) {
 	for i, y := range t.Y {
 		numbers[i], _ = ml.ReadNumber(t.Labels[y])
 	}
-	f.noteCodes(t.Target, numbers, slices.Min(numbers), slices.Max(numbers))
+	var notes phrase.ColumnNotes
+	noteCodes(&notes, t.Target, numbers, slices.Min(numbers), slices.Max(numbers))
+	f.Notes = append(f.Notes, notes.Texts()...)
 }
 
 // noteCodes tells of a number such as 999 or -9 that stands apart at one end of a column. It stays a number: only
 // the owner knows what it means.
-func (f *file) noteCodes(name string, numbers []float64, ends ...float64) {
+func noteCodes(to *phrase.ColumnNotes, name string, numbers []float64, ends ...float64) {
 	for _, code := range ends {
 		if !unknownCode.MatchString(ml.Number(code).String()) {
 			continue
 		}
 		rows, others := 0, []float64(nil)
 		for _, x := range numbers {
-			switch isSibling := x*code > 0 && math.Abs(x-code) <= 2; { // such as 998 for "refused"
+			switch isSibling := x*code >= 1 && math.Abs(x-code) <= 2; { // such as 998 for "refused"
 			case x == code:
 				rows++
 			case !isSibling && !math.IsNaN(x):
@@ -52,9 +55,12 @@ func (f *file) noteCodes(name string, numbers []float64, ends ...float64) {
 		}
 		isFar := gap > 2*width // in Adult, 99,999 is a real gain, and 1.4 widths above the others
 		isOnlyNegative := code < 0 && low >= 0 && gap >= 9 && rows > 1
-		if low < high && (isFar || isOnlyNegative) {
-			f.note("%s is %v in %s, and else from %v to %v. If %[2]v means unknown, leave these cells empty.",
+		// -1 beside 0 and 1 is the next step of a scale.
+		isNextStep := gap <= 1 && !slices.ContainsFunc(others, func(x float64) bool { return x != math.Trunc(x) })
+		if low < high && !isNextStep && (isFar || isOnlyNegative) {
+			text := fmt.Sprintf("%s is %v in %s, and else from %v to %v. If %[2]v means unknown, leave these cells empty.",
 				name, ml.Number(code), phrase.Count(rows, "row", "rows"), ml.Number(low), ml.Number(high))
+			to.Add(ml.Number(code).String(), name, text)
 		}
 	}
 }

@@ -20,7 +20,7 @@ var (
 		idEnding)
 	// These will be asked about again.
 	placeName = regexp.MustCompile(`^(shop|store|branch|outlet|town|city|country|state|region|district|site|location|` +
-		`neighbou?rhood|station|hospital|school|product|item|sku)` + idEnding)
+		`neighbou?rhood|station|hospital|clinic|cent(er|re)|lab|factory|farm|school|product|item|sku)` + idEnding)
 
 	visit = regexp.MustCompile(`^(.*\d)[-_. ]\d+$`) // S01_3 is the third row of S01
 )

@@ -115,6 +115,7 @@ func choose(rows *table.Table, o Options) (*Table, error) {
 
 func (f *file) noteDates(columns []ml.Column) {
 	var dates []string
+	var notes phrase.ColumnNotes
 	for _, c := range columns {
 		if c.Date == "" || table.IsClock(c.Date) {
 			continue
@@ -126,9 +127,11 @@ func (f *file) noteDates(columns []ml.Column) {
 		if parts == nil {
 			dates = append(dates, c.Name)
 		} else {
-			f.note("%s: it learns from the date, and from %s.", c.Name, phrase.List(parts))
+			text := ": it learns from the date, and from " + phrase.List(parts) + "."
+			notes.Add(text, c.Name, c.Name+text)
 		}
 	}
+	f.Notes = append(f.Notes, notes.Texts()...)
 	if len(dates) > 0 {
 		f.note("Dates count as numbers (days since 1970): %s.", phrase.List(dates))
 	}

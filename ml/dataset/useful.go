@@ -18,19 +18,25 @@ const (
 	constant  = "the same in every row"
 	different = "different in nearly every row"
 	counting  = "it counts the rows"
+
+	exampleMark = "EXAMPLE" // stands in a reason for a cell of the column
 )
 
 // useful puts the columns into t from which something can be learnt. Names of people have a few words
 // each, and are left out too: a model that has learnt from them is worse for those who ask without.
 func (f *file) useful(t *Table) {
-	out := map[string][]string{} // the names by the reason
+	out := map[string][]string{}    // the names by the reason
+	examples := map[string]string{} // a cell of the first column, for reasons that quote one
 	words := 6.0
 	if len(f.Columns) == 1 {
 		words = 2
 	}
 	for _, c := range f.Columns {
 		free := c.Texts != nil && (isList(c) || isVaried(c) && meanWords(c) >= words)
-		why := useless(c, free)
+		why, example := useless(c, free)
+		if examples[why] == "" {
+			examples[why] = example
+		}
 		switch why {
 		case "":
 			t.cells, t.Columns = append(t.cells, c), append(t.Columns, describe(c, free))
@@ -49,14 +55,17 @@ func (f *file) useful(t *Table) {
 	}
 	maps.DeleteFunc(out, func(_ string, names []string) bool { return len(names) == 0 })
 	for _, why := range slices.Sorted(maps.Keys(out)) {
-		f.note("Left out (%s): %s.", why, phrase.List(out[why]))
+		reason := strings.Replace(why, exampleMark, fmt.Sprintf("%.40q", examples[why]), 1)
+		f.note("Left out (%s): %s.", reason, phrase.List(out[why]))
 	}
+	var notes phrase.ColumnNotes
 	if t.Numbers != nil {
-		f.noteCodes(t.Target, t.Numbers, slices.Min(t.Numbers), slices.Max(t.Numbers))
+		noteCodes(&notes, t.Target, t.Numbers, slices.Min(t.Numbers), slices.Max(t.Numbers))
 	}
 	for j, c := range t.cells {
-		f.noteCodes(c.Name, c.Numbers, t.Columns[j].Min, t.Columns[j].Max)
+		noteCodes(&notes, c.Name, c.Numbers, t.Columns[j].Min, t.Columns[j].Max)
 	}
+	f.Notes = append(f.Notes, notes.Texts()...)
 }
 
 // IDName matches the names of columns that number the rows.
@@ -67,35 +76,38 @@ var severalNumbers = regexp.MustCompile(`^[-(\[]*[\d.]+[^\pL\d.]*[^\pL\d.-][^\pL
 // numbersAndWords matches 3 yrs 2 mos and 14MAR2021:08:15, but not an address or an id such as 3fa85f64.
 var numbersAndWords = regexp.MustCompile(`^\d+( ?\pL+\.?,? \d|[-/.]?\pL{3,}[-/.]?\d{2,4}\b)`)
 
-// useless says why nothing can be learnt from a column. It returns "" if something can.
-func useless(c *table.Column, free bool) string {
+// useless says why nothing can be learnt from a column, or returns "" if something can. If the reason has an
+// exampleMark, it also returns the cell for it.
+func useless(c *table.Column, free bool) (why, example string) {
 	n := known(c)
 	switch {
 	case n <= c.Len()/100 && c.Known() > 10*(n+1):
-		return "filled only in rows without an answer; if a record has several rows, join them into one"
+		return "filled only in rows without an answer; if a record has several rows, join them into one", ""
 	case n <= c.Len()/100:
-		return "nearly empty"
+		return "nearly empty", ""
 	case n == c.Len() && isConstant(c):
-		return constant
+		return constant, ""
 	case c.Texts != nil && isVaried(c) && !free:
-		if odd := c.Odd(); odd != "" {
-			return fmt.Sprintf("neither words nor all numbers, such as %.40q", odd)
-		}
-		if severalNumbers.MatchString(c.Words[0]) {
-			return fmt.Sprintf("cells such as %.40q are not one number; write one number in each cell, and add columns for the others", c.Words[0])
-		}
-		if numbersAndWords.MatchString(c.Words[0]) && !IDName.MatchString(c.Name) {
-			const how = "write a number as in 3.5, and a date as in 2006-12-31 08:15"
-			return fmt.Sprintf("cells such as %.40q are no number and no date; %s", c.Words[0], how)
-		}
-		if 2*n < c.Len() {
-			return "mostly empty, and different in the other rows"
-		}
-		return different
+		return uselessTexts(c)
 	case c.Texts != nil || c.Form.Date != "" || n < 2:
-		return ""
+		return "", ""
 	}
-	return numbering(c)
+	return numbering(c), ""
+}
+
+// uselessTexts is useless for a column in which most texts occur only once.
+func uselessTexts(c *table.Column) (why, example string) {
+	switch first := c.Words[0]; {
+	case c.Odd() != "":
+		return "neither words nor all numbers, such as " + exampleMark, c.Odd()
+	case severalNumbers.MatchString(first):
+		return "cells such as " + exampleMark + " are not one number; write one number in each cell, and add columns for the others", first
+	case numbersAndWords.MatchString(first) && !IDName.MatchString(c.Name):
+		return "cells such as " + exampleMark + " are no number and no date; write a number as in 3.5, and a date as in 2006-12-31 08:15", first
+	case 2*known(c) < c.Len():
+		return "mostly empty, and different in the other rows", ""
+	}
+	return different, ""
 }
 
 // rowName matches more names of such columns. People also give them to amounts, so they count only with other signs.

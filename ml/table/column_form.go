@@ -148,11 +148,13 @@ func (e *evidence) order(dayFirst bool) string {
 var tooSmall = regexp.MustCompile(`(?i)^(<|n[./]?[dq]\.?$|b\.?[dlq]\.?[dlq]\.?$|l?lo[dq]$|below |trace|neg(ative|\.)?$|(not?|non|un)[- ]?detect)`)
 
 // notes says what people should know about how the column was read.
-func (c *Column) notes() (notes []string) {
-	note := func(format string, a ...any) { notes = append(notes, c.Name+fmt.Sprintf(format, a...)) }
+func (c *Column) notes(to *phrase.ColumnNotes) {
+	note := func(format string, a ...any) {
+		to.Add(format+string(c.Form.Notation), c.Name, c.Name+fmt.Sprintf(format, a...))
+	}
 	e := &c.evidence
 	if c.Form.Text {
-		return nil
+		return
 	}
 	if e.anInfinite != "" {
 		note(" has infinite values (%s). They count as unknown.", e.anInfinite)
@@ -169,7 +171,7 @@ func (c *Column) notes() (notes []string) {
 		if odd += e.numbers - bare - slices.Max(e.notations[:]); odd > 0 {
 			note(": %s written in another way, and unknown.", phrase.Count(odd, "cell is", "cells are"))
 		}
-		return notes
+		return
 	}
 	areCodes := c.Form.Date == "" && c.Form.Unit == "" && code.MatchString(e.aUnit)
 	if _, bare := e.unit(); areCodes {
@@ -198,5 +200,4 @@ func (c *Column) notes() (notes []string) {
 		other, _ := Form{Comma: !c.Form.Comma, Unit: c.Form.Unit}.Number(e.anEither)
 		note(": %s was read as %v, not as %v. If that is wrong, write numbers without marks between thousands.", e.anEither, Number(read), Number(other))
 	}
-	return notes
 }

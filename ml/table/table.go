@@ -144,6 +144,7 @@ func (t *Table) decide(separator rune) {
 	if commas == 0 && separator != ';' { // which is what programs write where numbers have commas
 		commas = -1
 	}
+	var notes phrase.ColumnNotes
 	for _, c := range t.Columns {
 		if c.unsure && c.Form.Date == "" && commas != 0 {
 			c.Form.Comma, c.unsure = commas > 0, false
@@ -151,6 +152,7 @@ func (t *Table) decide(separator rune) {
 		if order := cmp.Or(dayFirst, max(0, commas)); c.unsure && c.Form.Date != "" && order != 0 {
 			c.Form.Date, c.unsure = c.evidence.order(order > 0), false
 		}
-		t.Notes = append(t.Notes, c.notes()...)
+		c.notes(&notes)
 	}
+	t.Notes = append(t.Notes, notes.Texts()...)
 }
