@@ -25,7 +25,7 @@ func mistakes(view *team.View, asked rows.Rows) (notes []string) {
 		case isEmpty && (view.HasColumn(name) || !asked.FromFile): // each part of a file must name the same unused columns
 		case view.HasColumn(name):
 			if note := strange(view.Voters, asked, j); note != "" {
-				notes = append(notes, note)
+				notes = append(notes, note+newWordWarning(view.Voters, asked, j))
 			}
 		case ml.ColumnKey(name) != ml.ColumnKey(view.Self.Target): // a file may still have its answers
 			unused = append(unused, name)
@@ -102,4 +102,33 @@ func strange(voters []*team.Member, asked rows.Rows, column int) (note string) {
 		}
 	}
 	return note
+}
+
+// newWordWarning returns a sentence to add to a note if words that no member knows, such as a new clinic, may spoil the
+// answers: a model relies on their column, or most rows of a file have one. Else it returns "".
+func newWordWarning(voters []*team.Member, asked rows.Rows, column int) string {
+	var known []*ml.Column
+	isRelied := false
+	for _, m := range voters {
+		if m.Profile == nil {
+			continue
+		}
+		if j := m.Names.Find(asked.List[column]); j >= 0 && m.Columns[j].Text {
+			known = append(known, &m.Columns[j])
+			isRelied = isRelied || slices.Contains(m.Facts.Relied(), m.Columns[j].Name)
+		}
+	}
+	if known == nil || !asked.FromFile && asked.Len() < 2 { // who types one row has most likely mistyped the word
+		return ""
+	}
+	looked, withNewWord := asked.Values[:min(len(asked.Values), 200)], 0
+	for _, row := range looked {
+		if !slices.ContainsFunc(known, func(c *ml.Column) bool { return c.Check(row[column]) == "" }) {
+			withNewWord++
+		}
+	}
+	if !isRelied && 2*withNewWord <= len(looked) {
+		return ""
+	}
+	return fmt.Sprintf(". No model was measured on a new %s, so these answers can be worse than promised", known[0].Name)
 }
