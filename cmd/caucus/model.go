@@ -196,25 +196,12 @@ func trainCommand() *cobra.Command {
 			if save == "" {
 				return nil
 			}
-			return saveModel(m, save)
+			return identity.Save(save, m.Save)
 		},
 	}
 	f.Flags(cmd.Flags())
 	cmd.Flags().StringVar(&save, "save", "", "`FILE` to write the model to")
 	return cmd
-}
-
-// saveModel writes a new file before it replaces the old one: the disk may be full.
-func saveModel(m *fit.Model, path string) error {
-	file, err := os.Create(path + ".new")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(file.Name()) // if it is still there
-	if err := errors.Join(m.Save(file), file.Close()); err != nil {
-		return err
-	}
-	return identity.Rename(file.Name(), path)
 }
 
 // accuracies shows how often a model is right, and between which values that is if few rows have measured it. If it

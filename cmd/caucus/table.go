@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -49,7 +50,7 @@ It needs no node. A node that joins without a table of its own gets it by itself
 			}
 			if save == "" {
 				_, err = terminal.Data(os.Stdout).Write(t.CSV)
-			} else if err = saveTable(t, save); err == nil {
+			} else if err = saveTable(t, save, plain); err == nil {
 				say("Saved %s.", save)
 			}
 			if err == nil {
@@ -67,7 +68,8 @@ It needs no node. A node that joins without a table of its own gets it by itself
 var formula = regexp.MustCompile(`(?s)^=.|^[-+@].*(\w\s*\(|\|)`)
 
 // saveTable writes a table for a spreadsheet, which must find no formula in it. It replaces no other table.
-func saveTable(t *contest.Table, path string) error {
+// Excel needs the byte order mark for letters beyond ASCII. A plain table is for programs, and gets none.
+func saveTable(t *contest.Table, path string, plain bool) error {
 	rows, err := csv.NewReader(bytes.NewReader(t.CSV)).ReadAll()
 	if err != nil {
 		return err
@@ -81,12 +83,19 @@ func saveTable(t *contest.Table, path string) error {
 		}
 	}
 	if guarded != "" {
-		say("Note: a spreadsheet would run cells such as %.40q, so they begin with ' in this file. Without --save, they stay as they are", guarded)
+		say("Note: a spreadsheet would run cells such as %.40q, so they begin with ' in this file. Caucus reads them without it. For another program, leave out --save", guarded)
 	}
 	var text bytes.Buffer
+	if !plain && bytes.ContainsFunc(t.CSV, func(r rune) bool { return r > unicode.MaxASCII }) {
+		text.WriteString(byteOrderMark)
+	}
 	_ = csv.NewWriter(&text).WriteAll(rows) // a buffer takes all
-	if old, err := os.ReadFile(path); err == nil && !bytes.Equal(old, text.Bytes()) {
+	if old, err := os.ReadFile(path); err == nil && !bytes.Equal(withoutMark(old), withoutMark(text.Bytes())) {
 		return fmt.Errorf("%s is there already, and has other rows. Choose another name, or delete it", path)
 	}
 	return identity.Replace(path, text.Bytes())
 }
+
+const byteOrderMark = "\ufeff"
+
+func withoutMark(file []byte) []byte { return bytes.TrimPrefix(file, []byte(byteOrderMark)) }

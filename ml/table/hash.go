@@ -10,7 +10,7 @@ func (c *Column) AddHashes(rows []uint64, salt string) {
 		if IsMissing(cell) {
 			cell = ""
 		}
-		rows[row] += Hash(start, withoutZeros(cell))
+		rows[row] += Hash(start, withoutZeros(WithoutGuard(cell)))
 		row++
 	}
 }

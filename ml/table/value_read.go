@@ -124,8 +124,10 @@ func IsInfinite(s string) bool {
 	return strings.EqualFold(s, "inf") || strings.EqualFold(s, "infinity") || s == "∞"
 }
 
-// tidy gives the same text for what looks the same: with accents in one part or two, and 1 for 1.0.
+// tidy gives the same text for what looks the same: with accents in one part or two, 1 for 1.0, and +ve for
+// '+ve, which a spreadsheet shows without its guard.
 func tidy(s string) string {
+	s = WithoutGuard(s)
 	if whole, behind, ok := isPlain(s, '.'); ok && whole > 0 && behind >= 0 {
 		if short := strings.TrimRight(s, "0"); strings.HasSuffix(short, ".") {
 			return short[:len(short)-1]

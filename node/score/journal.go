@@ -3,7 +3,9 @@ package score
 import (
 	"bytes"
 	"encoding/json"
+	"io"
 	"os"
+	"strings"
 
 	"caucus/node/api"
 )
@@ -28,9 +30,21 @@ func (s *scoring) closeJournal() {
 
 func (s *scoring) removeJournal() {
 	s.closeJournal()
-	if s.Save != "" {
-		os.Remove(s.journalPath()) // mostly there is none
+	if s.Save != "" && isJournal(s.journalPath()) {
+		os.Remove(s.journalPath())
 	}
+}
+
+// isJournal reports whether a file is a journal, and not a file of the user that happens to have its name.
+func isJournal(path string) bool {
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	const beginning = "\n{\"row\":"
+	start, err := io.ReadAll(io.LimitReader(file, int64(len(beginning))))
+	return err == nil && strings.HasPrefix(beginning, string(start))
 }
 
 func openJournal(path string, flags int) (*journal, error) {

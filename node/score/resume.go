@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"caucus/cluster/identity"
 	"caucus/ml/table"
 	"caucus/node/api"
 )
@@ -27,11 +26,6 @@ func (s *scoring) csvPath() string {
 // prepare makes sure that no answers are overwritten, and takes over those of the last run.
 func (s *scoring) prepare() error {
 	path := s.csvPath()
-	if s.Resume && exists(path+".before") { // an earlier release was stopped while it copied them
-		if err := identity.Rename(path+".before", path); err != nil {
-			return err
-		}
-	}
 	switch info, err := os.Stat(path); {
 	case path != s.Save && exists(s.Save):
 		return fmt.Errorf("%s is there already: delete it, or choose another name", s.Save)
@@ -40,8 +34,8 @@ func (s *scoring) prepare() error {
 	case !s.Resume:
 		return fmt.Errorf("%s is there already: delete it, or add --resume to go on with it", path)
 	}
-	if s.Check {
-		s.journal, _ = openJournal(s.journalPath(), 0) // there is none if the last run had no --check
+	if s.Check && isJournal(s.journalPath()) { // there is none if the last run had no --check
+		s.journal, _ = openJournal(s.journalPath(), 0)
 	}
 	end, err := s.takeOver(path)
 	if err != nil {
@@ -123,7 +117,7 @@ func (s *scoring) takeHeader(header []string) (copied []int, ok bool) {
 		s.labels = append(s.labels, strings.TrimPrefix(name, "probability_"))
 	}
 	for _, name := range header[end+2:] {
-		s.summary.members = append(s.summary.members, withoutGuard(name))
+		s.summary.members = append(s.summary.members, table.WithoutGuard(name))
 	}
 	s.header, s.Probabilities = header, s.labels != nil
 	for i := range own {
@@ -159,14 +153,6 @@ func (s *scoring) readAnswers(file *os.File) (r *csv.Reader, start int64, err er
 	}
 	r.Comma = layout.Separator()
 	return r, start, nil
-}
-
-// withoutGuard removes the ' that a node puts before a name or a label that looks like a formula.
-func withoutGuard(cell string) string {
-	if len(cell) > 2 && cell[0] == '\'' && strings.Contains("=+-@", cell[1:2]) {
-		return cell[1:]
-	}
-	return cell
 }
 
 func exists(path string) bool {

@@ -175,8 +175,8 @@ func (s *scoring) create() (err error) {
 		return nil
 	}
 	if s.removeJournal(); s.Check {
-		if s.journal, err = openJournal(s.journalPath(), os.O_CREATE); err != nil {
-			return err
+		if s.journal, err = openJournal(s.journalPath(), os.O_CREATE|os.O_EXCL); err != nil {
+			return fmt.Errorf("--check needs a file for its notes: %w. Choose another name for --save", err)
 		}
 	}
 	if s.out, err = os.Create(s.csvPath()); err == nil {

@@ -1,7 +1,6 @@
 package score
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -21,21 +20,15 @@ func isWorkbook(path string) bool { return strings.EqualFold(filepath.Ext(path),
 
 // saveWorkbook makes a workbook of the finished answers. It gets its name when it is whole.
 func (s *scoring) saveWorkbook(ctx context.Context) error {
-	temp := s.csvPath() + ".new"
-	defer os.Remove(temp) // if it is still there
-	err := s.writeWorkbook(ctx, temp)
-	if err == nil {
-		err = identity.Rename(temp, s.Save)
-	}
-	if err != nil {
+	if err := identity.Save(s.Save, func(file io.Writer) error { return s.writeWorkbook(ctx, file) }); err != nil {
 		const rest = "has all answers as CSV. To try again, run the same command with --resume"
-		return fmt.Errorf("%s cannot be written: %w. %s %s", s.Save, err, s.csvPath(), rest)
+		return fmt.Errorf("the workbook is not finished: %w. %s %s", err, s.csvPath(), rest)
 	}
 	return os.Remove(s.csvPath())
 }
 
-// writeWorkbook writes the answers to path. Nothing in it is a formula.
-func (s *scoring) writeWorkbook(ctx context.Context, path string) error {
+// writeWorkbook writes the answers. Nothing in it is a formula.
+func (s *scoring) writeWorkbook(ctx context.Context, file io.Writer) error {
 	book := excelize.NewFile()
 	defer book.Close()
 	stream, err := book.NewStreamWriter("Sheet1")
@@ -51,11 +44,7 @@ func (s *scoring) writeWorkbook(ctx context.Context, path string) error {
 	if err := stream.Flush(); err != nil {
 		return err
 	}
-	file, err := os.Create(path) // SaveAs would refuse long paths, and make the file executable
-	if err != nil {
-		return err
-	}
-	return cmp.Or(book.Write(file), file.Sync(), file.Close())
+	return book.Write(file)
 }
 
 // eachAnswer reads the saved answers. Line 1 has the names.

@@ -1,0 +1,33 @@
+package identity
+
+import (
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// Save writes a file that a user has asked for, with the usual permissions. The file gets its name only when write
+// has succeeded, so an old one survives a full disk. No other file in the folder is touched.
+func Save(path string, write func(io.Writer) error) error {
+	temp := filepath.Join(filepath.Dir(path), "caucus-"+rand.Text()+".tmp")
+	file, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	if err != nil {
+		return CannotWrite(path, err)
+	}
+	defer os.Remove(temp) // if it is still there
+	if err := write(file); err != nil {
+		file.Close()
+		if _, isDisk := errors.AsType[*fs.PathError](err); isDisk {
+			return CannotWrite(path, err)
+		}
+		return err
+	}
+	if err := cmp.Or(file.Sync(), file.Close()); err != nil {
+		return CannotWrite(path, err)
+	}
+	return CannotWrite(path, Rename(temp, path))
+}

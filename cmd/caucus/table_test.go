@@ -1,0 +1,31 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"caucus/node/contest"
+)
+
+func TestASavedTableHasTheMarkOnlyForExcel(t *testing.T) {
+	for _, c := range []struct {
+		csv   string
+		plain bool
+		want  string
+	}{
+		{"x,y\n1,=a\n", false, "x,y\n1,'=a\n"},
+		{"größe,y\n1,a\n", false, "\ufeffgröße,y\n1,a\n"},
+		{"größe,y\n1,a\n", true, "größe,y\n1,a\n"},
+	} {
+		path := filepath.Join(t.TempDir(), "table.csv")
+		for _, plain := range []bool{!c.plain, c.plain} { // the same rows may be saved again
+			if err := saveTable(&contest.Table{CSV: []byte(c.csv)}, path, plain); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got, _ := os.ReadFile(path); string(got) != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
