@@ -45,15 +45,17 @@ import (
 
 	"caucus/cluster/gossip"
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
 	"caucus/cluster/session"
 )
 
 // Config is what a node needs to be a member.
 type Config struct {
-	Folder *identity.Folder
-	Kind   string        // of the model, shown to the others
-	Local  func() string // http://192.168.1.20:5001: where nodes of the same network reach this one
-	Public func() string // the URL of its tunnel; "" if it has none
+	Machine *machine.Machine // by default this computer
+	Folder  *identity.Folder
+	Kind    string        // of the model, shown to the others
+	Local   func() string // http://192.168.1.20:5001: where nodes of the same network reach this one
+	Public  func() string // the URL of its tunnel; "" if it has none
 
 	// Nearby returns URLs at which other members may be, on this machine or in the same network. It may
 	// take a second. Without it, nobody is looked for.
@@ -101,6 +103,7 @@ func New(config Config) (*Cluster, error) {
 	if config.Pace == 0 {
 		config.Pace = 2500 * time.Millisecond
 	}
+	config.Machine = config.Machine.OrThis()
 	c := &Cluster{config: config, self: config.Folder.Key().ID(), started: time.Now(), saved: map[string]string{}}
 	c.state = state{alive: map[identity.ID]Member{}, known: map[identity.ID]*known{}, typed: map[string]bool{}, version: rand.Uint32()}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
@@ -111,6 +114,7 @@ func New(config Config) (*Cluster, error) {
 		Folder: config.Folder,
 		URLs:   c.addresses,
 		Dial:   c.dial,
+		Tap:    config.Machine.Tap,
 		Met:    c.met,
 		Lost:   c.lost,
 		Stream: func(_ identity.ID, stream net.Conn) { c.gossip.TakeStream(stream) },

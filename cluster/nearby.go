@@ -3,8 +3,6 @@ package cluster
 import (
 	"math/rand/v2"
 	"time"
-
-	"caucus/cluster/reach"
 )
 
 // lookNearby returns what looks for members that have another address than last time. It does so while somebody is
@@ -37,7 +35,9 @@ func (c *Cluster) callNearby(urls []string) {
 	token, _ := c.config.Folder.Token()
 	rand.Shuffle(len(urls), func(i, j int) { urls[i], urls[j] = urls[j], urls[i] })
 	for _, url := range urls {
-		isThere := func(_ *Member, k *known, here bool) bool { return here && (reach.Same(k.URL, url) || k.nearby == url) }
+		isThere := func(_ *Member, k *known, here bool) bool {
+			return here && (c.config.Machine.Same(k.URL, url) || k.nearby == url)
+		}
 		if c.others(isThere) != nil {
 			continue
 		}

@@ -82,12 +82,13 @@ func (vs *visitors) leave(v visitor) {
 func (c *Cluster) dial(ctx context.Context, url string) (net.Conn, error) {
 	dialer := websocket.Dialer{
 		// The URL may come from another member, so this dialer refuses some addresses.
-		NetDialContext:   reach.Client.Transport.(*http.Transport).DialContext,
+		NetDialContext:   c.config.Machine.DialWith(reach.Dialer()),
+		TLSClientConfig:  c.config.Machine.TLS,
 		HandshakeTimeout: session.Patience,
 	}
 	c.mu.Lock()
 	if c.typed[url] { // a proxy would call what another member says without asking us
-		dialer.Proxy = http.ProxyFromEnvironment
+		dialer.Proxy = c.config.Machine.Proxy
 	}
 	c.mu.Unlock()
 	header := http.Header{"Ngrok-Skip-Browser-Warning": {"1"}}

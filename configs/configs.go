@@ -10,7 +10,6 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
 	"caucus/cluster/tunnel"
 	"caucus/ml/fit"
 	"caucus/ml/groups"
@@ -143,8 +143,9 @@ func (n *Node) Flags(fs *pflag.FlagSet) {
 type LinkError struct{ error }
 
 // Config returns what to start, apart from the model.
-func (n *Node) Config() (node.Config, error) {
+func (n *Node) Config(m *machine.Machine) (node.Config, error) {
 	c := n.config
+	c.Machine = m
 	if c.For != "" && c.For != api.ForMe && c.For != api.ForAnyone {
 		return c, fmt.Errorf(`--for %s: write --for me or --for anyone. With --for= the node decides it for each row`, c.For)
 	}
@@ -170,8 +171,7 @@ func (n *Node) Config() (node.Config, error) {
 		return c, nil
 	}
 	if slices.ContainsFunc(c.Join, func(l identity.Link) bool { return l.Token != nil }) { // to another team: keep the two apart, so that both still work tomorrow
-		root, err := api.StateRoot()
-		c.StateRoot = filepath.Join(root, "joined")
+		c.StateRoot, err = m.Folder("joined")
 		return c, err
 	}
 	token, err := readToken(n.tokenFile)

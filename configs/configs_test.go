@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
 	"caucus/configs"
 	"caucus/node"
 )
@@ -27,7 +28,7 @@ func load(t *testing.T, args ...string) (configs.Model, node.Config, error) {
 	if err := configs.Load(fs); err != nil {
 		return m, node.Config{}, err
 	}
-	c, err := n.Config()
+	c, err := n.Config(machine.This())
 	return m, c, err
 }
 

@@ -5,13 +5,12 @@ import (
 	"cmp"
 	"fmt"
 	"log/slog"
-	"path/filepath"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
-	"caucus/node/api"
 	"caucus/node/contest"
 	"caucus/node/exam/heldout"
 	"caucus/node/privacy"
@@ -20,9 +19,9 @@ import (
 
 // Config is what a node is made of. Model is required, the rest has defaults.
 type Config struct {
+	Machine    *machine.Machine     // that it runs on; by default this computer
 	Name       string               // what the others call it; by default ana-knn, after its owner and its model
 	Shown      string               // what the others call it, if that has nothing to do with its folder or its model
-	Owner      string               // ana
 	Model      ml.Model             // what it votes with
 	Groups     *groups.Set          // of the rows that Model has learnt from, for the other members; nil: they are not told
 	Table      *dataset.Table       // that Model has learnt from, to measure lent models on it; it needs Groups
@@ -63,7 +62,7 @@ func (c Config) ShownName() string {
 		return c.Shown
 	}
 	if c.Name == "" {
-		return cmp.Or(c.Owner, "node") + "-" + c.Model.Card().Kind
+		return cmp.Or(c.Machine.OrThis().Owner, "node") + "-" + c.Model.Card().Kind
 	}
 	return c.Folder.Name()
 }
@@ -78,12 +77,12 @@ func (c Config) again(setting, value string) string {
 
 // OpenFolder opens the state folder that the node gets: the first free one for its name.
 func (c Config) OpenFolder() (*identity.Folder, error) {
+	m := c.Machine.OrThis()
 	if c.StateRoot == "" {
-		root, err := api.StateRoot()
-		if err != nil {
+		var err error
+		if c.StateRoot, err = m.Folder("nodes"); err != nil {
 			return nil, err
 		}
-		c.StateRoot = filepath.Join(root, "nodes")
 	}
-	return identity.OpenFolder(c.StateRoot, cmp.Or(c.Name, "node"))
+	return m.Disk.OpenFolder(c.StateRoot, cmp.Or(c.Name, "node"))
 }

@@ -55,7 +55,7 @@ func (n *Node) checkAddress(ctx context.Context, here []string) api.Finding {
 		f.OK, f.What, f.Do = false, "Not from other networks: the tunnel is not open.", closed.Error()
 	case url != "":
 		f.What = "Yes, from everywhere: " + url
-		if problem := reach.Check(ctx, url); problem != "" {
+		if problem := reach.Check(ctx, n.machine, url); problem != "" {
 			f.OK, f.What = false, fmt.Sprintf("No. %s does not lead here: %s.", url, problem)
 			f.Do = "Start your tunnel again. If it has a new address, add it once: " + n.public.again("public-url", "NEW")
 			if n.public.tunnel != nil {
@@ -67,7 +67,7 @@ func (n *Node) checkAddress(ctx context.Context, here []string) api.Finding {
 	case strings.HasPrefix(local, "http://127.0.0.1:"):
 		f.OK, f.What = false, "No. This node answers only programs on this machine."
 		f.Do = "To let others in, start it again with: " + n.public.again("listen", n.url[strings.LastIndex(n.url, ":"):])
-		if _, card := reach.Address(); card == nil {
+		if n.machine.Address().IsLoopback() {
 			f.What = "No. This machine is in no network."
 			f.Do = "Connect it, for example to a Wi-Fi. You need not start this node again."
 		}

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/cluster/reach"
+	"caucus/cluster/machine"
 	"caucus/node/api"
 )
 
@@ -16,7 +16,7 @@ func TestDoctorSaysWhyNobodyReachesANode(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := `start one with --listen=:`
-	if _, card := reach.Address(); card == nil {
+	if machine.This().Address().IsLoopback() {
 		want = "Connect it"
 	}
 	if !strings.Contains(found[0].Do, want) || found[0].OK {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
-	"caucus/cluster/reach"
+	"caucus/cluster/machine"
 	"caucus/cluster/session"
 	"caucus/node/api"
 )
@@ -55,7 +55,7 @@ func (n *Node) joinOne(ctx context.Context, links []identity.Link) (problems err
 			n.meet(ctx)
 			return nil
 		}
-		problems = errors.Join(problems, advise(link, err))
+		problems = errors.Join(problems, n.advise(link, err))
 	}
 	return problems
 }
@@ -74,8 +74,8 @@ func (n *Node) meet(ctx context.Context) {
 // an address without a token is enough.
 func (n *Node) call(ctx context.Context, link identity.Link) error {
 	err := n.cluster.Join(ctx, link)
-	if errors.Is(err, session.ErrToken) && link.Token == nil && reach.IsHere(link.URL) {
-		if link.Token = localToken(ctx, link.URL); link.Token != nil {
+	if errors.Is(err, session.ErrToken) && link.Token == nil && n.machine.IsHere(link.URL) {
+		if link.Token = localToken(ctx, n.machine, link.URL); link.Token != nil {
 			return n.cluster.Join(ctx, link)
 		}
 	}
@@ -89,9 +89,9 @@ func (n *Node) call(ctx context.Context, link identity.Link) error {
 }
 
 // Meanings returns the links that call would try.
-func Meanings(ctx context.Context, link identity.Link) []identity.Link {
-	if link.Token == nil && reach.IsHere(link.URL) {
-		link.Token = localToken(ctx, link.URL)
+func Meanings(ctx context.Context, m *machine.Machine, link identity.Link) []identity.Link {
+	if link.Token == nil && m.IsHere(link.URL) {
+		link.Token = localToken(ctx, m, link.URL)
 	}
 	if other := otherScheme(link.URL); other != "" {
 		return []identity.Link{link, {URL: other, Token: link.Token}}
@@ -100,13 +100,13 @@ func Meanings(ctx context.Context, link identity.Link) []identity.Link {
 }
 
 // localToken asks a node of the same user for its token, or returns nil.
-func localToken(ctx context.Context, address string) *identity.Token {
-	running, _ := api.SavedRunning() // if this fails, joining says that the token is missing
+func localToken(ctx context.Context, m *machine.Machine, address string) *identity.Token {
+	running, _ := api.SavedRunning(m) // if this fails, joining says that the token is missing
 	for _, r := range running {
 		if r.URL[strings.LastIndex(r.URL, ":"):] != address[strings.LastIndex(address, ":"):] {
 			continue
 		}
-		members, _ := api.NewClient(r.URL, r.Password).Members(ctx)
+		members, _ := api.NewClient(r.URL, r.Password).On(m).Members(ctx)
 		if link, err := identity.ParseLink(members.JoinLink); err == nil {
 			return link.Token
 		}
@@ -141,7 +141,7 @@ const KeepsTrying = " This node keeps trying."
 
 const askForLink = `Ask a teammate for a new link: "caucus invite" prints it.`
 
-func advise(link identity.Link, err error) error {
+func (n *Node) advise(link identity.Link, err error) error {
 	switch {
 	case errors.Is(err, session.ErrToken) && link.Token == nil:
 		return advice{fmt.Sprintf("the address %s alone is not enough. %s", link.URL, askForLink), err}
@@ -151,7 +151,7 @@ func advise(link identity.Link, err error) error {
 	if older, ok := errors.AsType[session.VersionError](err); ok {
 		return advice{older.Error(), err}
 	}
-	if reach.IsHere(link.URL) {
+	if n.machine.IsHere(link.URL) {
 		return advice{err.Error() + ". Does that node run? Its terminal shows its link. To vote with a Flask app, use --upstream in place of --join." + KeepsTrying, err}
 	}
 	firewall := ""

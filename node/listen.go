@@ -2,7 +2,6 @@ package node
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"log/slog"
 	"net"
@@ -13,7 +12,6 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
-	"caucus/cluster/reach"
 	"caucus/node/upstream"
 )
 
@@ -37,20 +35,19 @@ func listen(c Config) (net.Listener, error) {
 			called = append(called, identity.Link{URL: server.Origin()})
 		}
 		ports = slices.DeleteFunc(ports, func(port string) bool {
-			hasPort := func(l identity.Link) bool { return strings.HasSuffix(l.URL, ":"+port) && reach.IsHere(l.URL) }
+			hasPort := func(l identity.Link) bool { return strings.HasSuffix(l.URL, ":"+port) && c.Machine.IsHere(l.URL) }
 			return slices.ContainsFunc(called, hasPort)
 		})
 	}
 	for _, port := range ports {
 		// A Mac gives away a port of all interfaces although a program has it on this machine, such as a
 		// Flask app. People would then ask that one.
-		if host == "" && isTaken(port) {
+		if host == "" && c.Machine.Listens("127.0.0.1:"+port, time.Second) {
 			err = fmt.Errorf("another program has port %s", port)
 			continue
 		}
 		var l net.Listener
-		config := net.ListenConfig{KeepAliveConfig: reach.KeepAlive}
-		if l, err = config.Listen(context.Background(), "tcp", net.JoinHostPort(host, port)); err == nil {
+		if l, err = c.Machine.Listen(net.JoinHostPort(host, port)); err == nil {
 			_, port, _ := net.SplitHostPort(l.Addr().String())
 			if err := c.Folder.Keep(portFile, []byte(port)); err != nil {
 				cmp.Or(c.Log, slog.Default()).Warn("cannot write down the port, so it may change", "error", err)
@@ -59,14 +56,6 @@ func listen(c Config) (net.Listener, error) {
 		}
 	}
 	return nil, fmt.Errorf("%w: choose another address with --listen, such as :5205", err)
-}
-
-func isTaken(port string) bool {
-	conn, err := net.DialTimeout("tcp", "127.0.0.1:"+port, time.Second)
-	if err == nil {
-		conn.Close()
-	}
-	return err == nil
 }
 
 const portFile = "port" // in the state folder

@@ -15,7 +15,7 @@ func (n *Node) nearby(network *nearby.Network, joins bool) func(context.Context)
 		if joins && !cluster.HasMembers(n.folder) {
 			return nil // the team's token comes with the first member
 		}
-		running, _ := api.SavedRunning() // without the folder there is still the network
+		running, _ := api.SavedRunning(n.machine) // without the folder there is still the network
 		for _, r := range running {
 			if r.URL != n.url {
 				urls = append(urls, r.URL)

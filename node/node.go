@@ -13,6 +13,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
 	"caucus/cluster/nearby"
 	"caucus/ml"
 	"caucus/node/api"
@@ -34,6 +35,7 @@ import (
 // Node is one running node.
 type Node struct {
 	url     string // http://localhost:5001
+	machine *machine.Machine
 	folder  *identity.Folder
 	public  *addresses
 	team    *team.Team
@@ -62,7 +64,8 @@ type Node struct {
 
 // Start starts a node. When it returns, the node answers questions; joining goes on.
 func Start(ctx context.Context, c Config) (n *Node, err error) {
-	n = &Node{log: cmp.Or(c.Log, slog.Default()), started: time.Now(), joined: make(chan error, 1)}
+	c.Machine = c.Machine.OrThis()
+	n = &Node{machine: c.Machine, log: cmp.Or(c.Log, slog.Default()), started: time.Now(), joined: make(chan error, 1)}
 	started := n // what is returned with an error is nil
 	defer func() {
 		if err != nil {
@@ -109,12 +112,12 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	}
 
 	var network *nearby.Network
-	if ip := n.port.address().IP; c.Nearby && !ip.IsLoopback() {
+	if ip := n.port.address().IP; c.Nearby && c.Machine.Multicast && !ip.IsLoopback() {
 		network = nearby.New(port, func() identity.Token { token, _ := n.folder.Token(); return token })
 		n.onClose(network.Close)
 	}
 	n.cluster, err = cluster.New(cluster.Config{
-		Folder: n.folder, Kind: card.Kind, Local: n.public.Local, Public: n.public.URL, Nearby: n.nearby(network, len(c.Join) > 0),
+		Machine: c.Machine, Folder: n.folder, Kind: card.Kind, Local: n.public.Local, Public: n.public.URL, Nearby: n.nearby(network, len(c.Join) > 0),
 		Log: n.log,
 	})
 	if err != nil {
@@ -182,7 +185,7 @@ func (n *Node) serve(c Config) error {
 	}
 	// This comes before it answers: who joins it from the same machine looks there for the token.
 	running := api.Running{Name: n.Name(), URL: n.url, Password: s.Password, Started: time.Now()}
-	if forget, err := running.Save(); err == nil {
+	if forget, err := running.Save(n.machine); err == nil {
 		n.port.forget = forget
 	} else if n.port.forget == nil { // else the node before it has written the same address and password
 		return fmt.Errorf("cannot write down where this node runs, so that the commands find it: %w", err)

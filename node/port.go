@@ -46,6 +46,7 @@ const finishWithin = time.Second
 
 // OpenPort opens the port that a node with this Config gets. Its folder must be open.
 func OpenPort(c Config) (*Port, error) {
+	c.Machine = c.Machine.OrThis()
 	listener, err := listen(c)
 	if err != nil {
 		return nil, err

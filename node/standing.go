@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"caucus/cluster"
-	"caucus/cluster/reach"
 	"caucus/ml/groups"
 	"caucus/node/api"
 	"caucus/node/shell"
@@ -145,7 +144,7 @@ func (n *Node) LinkNote() string {
 	switch {
 	case path != "":
 		return fmt.Sprintf("Teammates with Caucus 0.1.0 must update before they join: it leaves out the /%s behind %s.", path, host)
-	case strings.HasPrefix(link, "http://") && n.public.URL() == "" && n.public.tunnel == nil && reach.InContainer():
+	case strings.HasPrefix(link, "http://") && n.public.URL() == "" && n.public.tunnel == nil && n.machine.InContainer:
 		return "This node runs in a container, so only other containers reach it there. All others need a tunnel: " + n.public.withTunnel()
 	}
 	return ""

@@ -41,7 +41,7 @@ func (n *Node) findAddresses(ctx context.Context, c Config) (*addresses, error) 
 	given := c.PublicURL
 	if c.Tunnel != "" {
 		// Visitors can send any header. That they come in at a port of their own tells them from the owner.
-		entrance, err := net.Listen("tcp", "127.0.0.1:0")
+		entrance, err := n.machine.Listen("127.0.0.1:0")
 		if err != nil {
 			return nil, fmt.Errorf("there is no port for the tunnel: %w. Start with --tunnel=", err)
 		}
@@ -57,7 +57,7 @@ func (n *Node) findAddresses(ctx context.Context, c Config) (*addresses, error) 
 		n.onClose(t.Close)
 		a.tunnel, given = t, ""
 	}
-	a.Public = reach.Watch(ctx, n.port.address(), given, n.log, a.changed)
+	a.Public = reach.Watch(ctx, n.machine, n.port.address(), given, n.log, a.changed)
 	return a, nil
 }
 

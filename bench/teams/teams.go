@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
 	"caucus/ml/dataset"
 	"caucus/ml/fit"
 	"caucus/ml/groups"
@@ -38,9 +39,11 @@ type Node struct {
 func (s Setup) Start(tables []Rows) (nodes []Node, stop func()) {
 	root, err := os.MkdirTemp("", "team")
 	Check(err)
-	os.Setenv("CAUCUS_STATE_DIR", root)
+	m := machine.This()
+	m.Home = root
 	for i, rows := range tables {
 		c := s.config(i, rows)
+		c.Machine = m
 		if i > 0 {
 			link, err := identity.ParseLink(nodes[0].node.JoinLink())
 			Check(err)

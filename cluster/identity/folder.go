@@ -18,6 +18,7 @@ import (
 // Folder is the state folder of one node. Only one running node can use it.
 type Folder struct {
 	name, path string
+	disk       Disk
 	lock       *flock.Flock
 	key        *Key
 
@@ -45,7 +46,7 @@ const (
 
 // OpenFolder opens root/name, or root/name-2 and so on if a running node uses that one. At
 // the first start it makes a key and a token.
-func OpenFolder(root, name string) (*Folder, error) {
+func (d Disk) OpenFolder(root, name string) (*Folder, error) {
 	if err := CheckName(name); err != nil {
 		return nil, err
 	}
@@ -54,7 +55,7 @@ func OpenFolder(root, name string) (*Folder, error) {
 		if n > 1 {
 			folder = fmt.Sprintf("%s-%d", name, n)
 		}
-		if f, err := OpenFree(root, folder); f != nil || err != nil {
+		if f, err := d.OpenFree(root, folder); f != nil || err != nil {
 			return f, err
 		}
 	}
@@ -62,8 +63,8 @@ func OpenFolder(root, name string) (*Folder, error) {
 }
 
 // OpenFree opens root/folder. It returns nil if a running node uses it.
-func OpenFree(root, folder string) (*Folder, error) {
-	f := &Folder{name: folder, path: filepath.Join(root, folder), unwritten: map[string][]byte{}}
+func (d Disk) OpenFree(root, folder string) (*Folder, error) {
+	f := &Folder{disk: d, name: folder, path: filepath.Join(root, folder), unwritten: map[string][]byte{}}
 	if err := os.MkdirAll(f.path, 0o700); err != nil {
 		return nil, CannotWrite(f.path, err)
 	}
@@ -82,6 +83,9 @@ func OpenFree(root, folder string) (*Folder, error) {
 	}
 	return f, nil
 }
+
+// OpenFolder is Disk.OpenFolder on the real disk.
+func OpenFolder(root, name string) (*Folder, error) { return Disk(Replace).OpenFolder(root, name) }
 
 // CheckName allows what is a folder on every system and fits into memberlist's metadata.
 func CheckName(name string) error {

@@ -7,7 +7,7 @@ import (
 )
 
 // Write replaces a file in the folder, as Replace does. After an error, the file stays as it was.
-func (f *Folder) Write(file string, data []byte) error { return Replace(f.Path(file), data) }
+func (f *Folder) Write(file string, data []byte) error { return f.disk(f.Path(file), data) }
 
 // Keep is Write for what counts whether or not it is on the disk. After an error, the folder tries again
 // from time to time, and when it is closed.
@@ -15,7 +15,7 @@ func (f *Folder) Keep(file string, data []byte) error {
 	f.writing.Lock()
 	defer f.writing.Unlock()
 	delete(f.unwritten, file)
-	err := Replace(f.Path(file), data)
+	err := f.disk(f.Path(file), data)
 	if err != nil {
 		if len(f.unwritten) == 0 {
 			f.retryAfter(time.Second)
@@ -55,5 +55,5 @@ func (f *Folder) retryAfter(wait time.Duration) {
 }
 
 func (f *Folder) retry() {
-	maps.DeleteFunc(f.unwritten, func(file string, data []byte) bool { return Replace(f.Path(file), data) == nil })
+	maps.DeleteFunc(f.unwritten, func(file string, data []byte) bool { return f.disk(f.Path(file), data) == nil })
 }

@@ -12,6 +12,9 @@ import (
 	"time"
 )
 
+// A Disk writes a whole file in one step. On a real machine it is Replace. Tests have disks that fail.
+type Disk func(path string, data []byte) error
+
 // Replace writes a file that only this user can read. After a crash or on a full disk, the old content is
 // still there, and readers see all or nothing.
 func Replace(path string, data []byte) error {

@@ -23,7 +23,7 @@ import (
 	"github.com/miekg/dns"
 
 	"caucus/cluster/identity"
-	"caucus/cluster/reach"
+	"caucus/cluster/machine"
 )
 
 const service = "_caucus._tcp"
@@ -79,7 +79,7 @@ func (n *Network) tags() (tags []string) {
 
 // announce answers from now on in the network in which this machine is now.
 func (n *Network) announce() bool {
-	ip, card := reach.Address()
+	ip, card := machine.NetworkCard()
 	if n.server != nil && ip == n.ip {
 		return true
 	}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"caucus/cluster/machine"
 )
 
 // Clouds give a machine's credentials to every program on it that asks one of these. Most
@@ -34,19 +36,16 @@ func allowed(_, address string, _ syscall.RawConn) error {
 	return nil
 }
 
-// KeepAlive is for connections between nodes. A session pings every 50 s, so TCP need not. With Go's usual 15 s, its
-// probes were half of what a large team sends at rest.
-var KeepAlive = net.KeepAliveConfig{Enable: true, Idle: time.Minute}
+// Dialer connects to addresses that other members told this node. Its Control runs after a name was resolved, so a
+// name cannot hide an address.
+func Dialer() *net.Dialer {
+	return &net.Dialer{Timeout: 5 * time.Second, Control: allowed, KeepAliveConfig: machine.KeepAlive}
+}
 
-// Client calls URLs that other members told this node. It follows no redirects.
-var Client = &http.Client{
-	Transport: &http.Transport{
-		// Control runs after a name was resolved, so a name cannot hide an address. There is
-		// no proxy, which would connect without asking us.
-		DialContext:            (&net.Dialer{Timeout: 5 * time.Second, Control: allowed, KeepAliveConfig: KeepAlive}).DialContext,
-		TLSHandshakeTimeout:    5 * time.Second,
-		MaxResponseHeaderBytes: 16 << 10,
-		IdleConnTimeout:        30 * time.Second,
-	},
-	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+// newClient returns a client for URLs that other members told this node. It follows no redirects, and uses no proxy,
+// which would connect without asking the dialer.
+func newClient(m *machine.Machine) *http.Client {
+	transport := m.Transport(Dialer())
+	transport.Proxy, transport.MaxResponseHeaderBytes = nil, 16<<10
+	return &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 }

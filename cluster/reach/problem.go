@@ -15,6 +15,8 @@ import (
 	"strings"
 	"syscall"
 	"unicode"
+
+	"caucus/cluster/machine"
 )
 
 var ngrokCode = regexp.MustCompile(`(?i)err_ngrok_\d{1,9}`)
@@ -37,13 +39,15 @@ func TunnelProblem(header http.Header, body []byte) string {
 }
 
 // Check says why the URL of a node's tunnel does not lead to a node, or "" if it does.
-func Check(ctx context.Context, url string) string {
+func Check(ctx context.Context, m *machine.Machine, url string) string {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url+"/healthz", nil)
 	if err != nil {
 		return err.Error()
 	}
 	req.Header.Set("Ngrok-Skip-Browser-Warning", "1")
-	resp, err := Client.Do(req)
+	client := newClient(m)
+	defer client.CloseIdleConnections()
+	resp, err := client.Do(req)
 	if err != nil {
 		return NetworkProblem(err)
 	}

@@ -15,10 +15,12 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"caucus/cluster/machine"
 )
 
 // ngrokAgent is where a running ngrok agent tells about its tunnels.
-var ngrokAgent = "http://127.0.0.1:4040"
+const ngrokAgent = "http://127.0.0.1:4040"
 
 // Public has the URLs at which others reach this node.
 type Public struct{ url, local atomic.Value }
@@ -32,18 +34,18 @@ func (p *Public) Local() string { return p.local.Load().(string) }
 // Watch finds out the URLs of a listener, and goes on until ctx ends: a laptop may move to another
 // network, and ngrok may start later or get another URL. It calls changed then. A given URL for
 // the Internet stays.
-func Watch(ctx context.Context, listener net.Addr, given string, log *slog.Logger, changed func()) *Public {
+func Watch(ctx context.Context, m *machine.Machine, listener net.Addr, given string, log *slog.Logger, changed func()) *Public {
 	p := &Public{}
 	p.url.Store(strings.TrimRight(given, "/"))
-	port := listener.(*net.TCPAddr).Port
+	port, client := listener.(*net.TCPAddr).Port, newClient(m)
 	look := func() {
-		if local := localURL(listener); p.local.Swap(local) != local {
+		if local := localURL(m, listener); p.local.Swap(local) != local {
 			changed()
 		}
 		if given != "" {
 			return
 		}
-		found := ngrokURL(ctx, port)
+		found := ngrokURL(ctx, m, client, port)
 		if before := p.url.Swap(found); before == found || ctx.Err() != nil {
 			return
 		}
@@ -55,6 +57,7 @@ func Watch(ctx context.Context, listener net.Addr, given string, log *slog.Logge
 	}
 	look() // now, so that the first join link has the URL
 	go func() {
+		defer client.CloseIdleConnections()
 		for {
 			select {
 			case <-ctx.Done():
@@ -68,7 +71,7 @@ func Watch(ctx context.Context, listener net.Addr, given string, log *slog.Logge
 }
 
 // ngrokURL returns the https tunnel that leads to port of this machine, or "".
-func ngrokURL(ctx context.Context, port int) string {
+func ngrokURL(ctx context.Context, m *machine.Machine, client *http.Client, port int) string {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	for _, path := range []string{"/api/endpoints", "/api/tunnels"} { // older agents only have the second
@@ -76,7 +79,7 @@ func ngrokURL(ctx context.Context, port int) string {
 		if err != nil {
 			return ""
 		}
-		resp, err := Client.Do(req)
+		resp, err := client.Do(req)
 		if err != nil {
 			return ""
 		}
@@ -93,12 +96,12 @@ func ngrokURL(ctx context.Context, port int) string {
 		_ = json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&list) // else there is no tunnel in it
 		resp.Body.Close()
 		for _, e := range list.Endpoints {
-			if strings.HasPrefix(e.URL, "https://") && leadsHere(e.Upstream.URL, port) {
+			if strings.HasPrefix(e.URL, "https://") && leadsHere(m, e.Upstream.URL, port) {
 				return strings.TrimRight(e.URL, "/")
 			}
 		}
 		for _, t := range list.Tunnels {
-			if strings.HasPrefix(t.URL, "https://") && leadsHere(t.Config.Addr, port) {
+			if strings.HasPrefix(t.URL, "https://") && leadsHere(m, t.Config.Addr, port) {
 				return strings.TrimRight(t.URL, "/")
 			}
 		}
@@ -107,23 +110,23 @@ func ngrokURL(ctx context.Context, port int) string {
 }
 
 // leadsHere reports whether a tunnel ends at port of this machine: ngrok can also forward to another one.
-func leadsHere(target string, port int) bool {
+func leadsHere(m *machine.Machine, target string, port int) bool {
 	target = strings.TrimRight(target, "/")
 	host, p, _ := net.SplitHostPort(target[strings.LastIndex(target, "/")+1:])
 	name, _ := os.Hostname()
-	isHere := IsHere("http://"+net.JoinHostPort(host, p)) || host == "host.docker.internal" || strings.EqualFold(host, name)
+	isHere := m.IsHere("http://"+net.JoinHostPort(host, p)) || host == "host.docker.internal" || strings.EqualFold(host, name)
 	return isHere && p == strconv.Itoa(port)
 }
 
 // localURL returns the URL at which nodes of the same network reach a listener.
-func localURL(listener net.Addr) string {
+func localURL(m *machine.Machine, listener net.Addr) string {
 	address, err := netip.ParseAddrPort(listener.String())
 	if err != nil {
 		return ""
 	}
 	ip := address.Addr().Unmap()
 	if ip.IsUnspecified() { // it listens on all interfaces
-		ip, _ = Address()
+		ip = m.Address()
 	}
 	return "http://" + netip.AddrPortFrom(ip, address.Port()).String()
 }

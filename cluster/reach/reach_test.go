@@ -1,6 +1,7 @@
 package reach
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"net"
@@ -10,7 +11,19 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"caucus/cluster/machine"
 )
+
+// withAgent is a network in which each call goes to a stand-in for the ngrok agent.
+type withAgent struct {
+	machine.Network
+	agent string
+}
+
+func (n withAgent) Dial(ctx context.Context, d *net.Dialer, _ string) (net.Conn, error) {
+	return n.Network.Dial(ctx, d, n.agent)
+}
 
 func TestNgrokAgentStartsLater(t *testing.T) {
 	if testing.Short() {
@@ -27,9 +40,10 @@ func TestNgrokAgentStartsLater(t *testing.T) {
 			{"public_url":"https://ab12.ngrok-free.app","config":{"addr":"http://localhost:5001"}}]}`)
 	}))
 	defer agent.Close()
-	ngrokAgent = agent.URL
+	m := machine.This()
+	m.Network = withAgent{m.Network, agent.Listener.Addr().String()}
 
-	p := Watch(t.Context(), &net.TCPAddr{Port: 5001}, "", slog.New(slog.DiscardHandler), func() {})
+	p := Watch(t.Context(), m, &net.TCPAddr{Port: 5001}, "", slog.New(slog.DiscardHandler), func() {})
 	if p.URL() != "" {
 		t.Errorf("before its tunnel is there: %q", p.URL())
 	}
@@ -39,7 +53,7 @@ func TestNgrokAgentStartsLater(t *testing.T) {
 			t.Fatalf("after a minute the URL is %q", p.URL())
 		}
 	}
-	if p := Watch(t.Context(), &net.TCPAddr{Port: 5001}, "https://caucus.example.org/", nil, func() {}); p.URL() != "https://caucus.example.org" {
+	if p := Watch(t.Context(), m, &net.TCPAddr{Port: 5001}, "https://caucus.example.org/", nil, func() {}); p.URL() != "https://caucus.example.org" {
 		t.Errorf("a given URL became %q", p.URL())
 	}
 }
@@ -51,7 +65,7 @@ func TestLocalURL(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer l.Close()
-		c, err := net.Dial("tcp", strings.TrimPrefix(localURL(l.Addr()), "http://"))
+		c, err := net.Dial("tcp", strings.TrimPrefix(localURL(machine.This(), l.Addr()), "http://"))
 		if err != nil {
 			t.Fatalf("%s: %v", listen, err)
 		}
@@ -61,13 +75,14 @@ func TestLocalURL(t *testing.T) {
 
 func TestClientRefusesWhatIsNoNode(t *testing.T) {
 	node := httptest.NewServer(http.NotFoundHandler())
-	resp, err := Client.Get(node.URL)
+	client := newClient(machine.This())
+	resp, err := client.Get(node.URL)
 	if err != nil {
 		t.Fatalf("a node on this machine: %v", err)
 	}
 	resp.Body.Close()
 	node.Close()
-	if _, err = Client.Get(node.URL); err == nil || NetworkProblem(err) != "no program listens at this address" {
+	if _, err = client.Get(node.URL); err == nil || NetworkProblem(err) != "no program listens at this address" {
 		t.Errorf("a node that ended: %v", err)
 	}
 	for _, host := range []string{"169.254.169.254", "[::ffff:169.254.169.254]", "[fd00:ec2::254]", "0.0.0.0", "[::]", "224.0.0.1"} {

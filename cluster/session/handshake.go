@@ -195,6 +195,9 @@ func (m *Manager) multiplex(ctx context.Context, conn net.Conn, s *session) (err
 	config.MaxIncomingStreams = MaxSessions + 16 // enough to relay to everybody
 	config.MaxStreamWindowSize = config.InitialStreamWindowSize
 	s.answering, s.unsent = semaphore.NewWeighted(maxMemory), semaphore.NewWeighted(maxMemory)
+	if m.config.Tap != nil {
+		conn = tapped{conn, m.config.Tap()}
+	}
 	var first net.Conn
 	if s.dialled {
 		s.Session, _ = yamux.Client(conn, config, nil) // the config is valid
@@ -208,3 +211,11 @@ func (m *Manager) multiplex(ctx context.Context, conn net.Conn, s *session) (err
 	}
 	return err
 }
+
+// tapped is a connection that also writes to a tap.
+type tapped struct {
+	net.Conn
+	tap io.Writer
+}
+
+func (t tapped) Write(p []byte) (int, error) { return io.MultiWriter(t.tap, t.Conn).Write(p) }

@@ -62,6 +62,8 @@ type Config struct {
 	Lost func(identity.ID)
 	// Stream takes a stream that another node opened with Open.
 	Stream func(from identity.ID, stream net.Conn)
+	// Tap may be nil. Else it returns a writer for each session, which gets all that is sent before it is encrypted.
+	Tap func() io.Writer
 }
 
 // Manager has the sessions of one node.

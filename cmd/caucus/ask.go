@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/identity"
+	"caucus/cmd/caucus/host"
 	"caucus/configs"
 	"caucus/node"
 	"caucus/node/api"
@@ -40,7 +41,7 @@ func asking(command func(*asker) *cobra.Command) *cobra.Command {
 
 // client returns a client of the node to ask, with its password if it runs on this machine.
 func (a *asker) client() (*api.Client, error) {
-	running, err := api.FindRunning()
+	running, err := api.FindRunning(here.Machine)
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +98,7 @@ func (a *asker) useFile(ctx context.Context, path string) (stop func(), err erro
 	if a.node != "" {
 		return nil, usageError("%s answers by itself: leave out --node", path)
 	}
-	model, err := loadModel(configs.Model{File: path})
+	model, err := host.LoadModel(configs.Model{File: path})
 	if err != nil {
 		return nil, err
 	}
@@ -105,9 +106,9 @@ func (a *asker) useFile(ctx context.Context, path string) (stop func(), err erro
 	if err != nil {
 		return nil, identity.CannotWrite(os.TempDir(), err)
 	}
-	os.Setenv("CAUCUS_STATE_DIR", state)
-	config := node.Config{Owner: "file", Model: model, For: api.ForAnyone, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
-	n, err := node.Start(ctx, draft{Config: config}.assemble(configs.Model{}))
+	here.Machine.Home, here.Machine.Owner = state, "file"
+	config := node.Config{Model: model, For: api.ForAnyone, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
+	n, err := node.Start(ctx, here.Assemble(config, 0))
 	if err != nil {
 		os.RemoveAll(state)
 		return nil, err

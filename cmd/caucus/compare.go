@@ -54,28 +54,3 @@ func showComparison(c api.Comparison, all bool) {
 		say("\nTo see %d more, add --all", left)
 	}
 }
-
-// findingNotes says the first few differences, and where to see all. Who does not vote has its note already.
-func findingNotes(differences []api.Difference) (notes []string) {
-	for _, d := range differences {
-		if d.Kind != api.InTask && len(notes) < 5 {
-			notes = append(notes, d.Text)
-		}
-	}
-	if len(differences) > 0 {
-		const where = "To see your files side by side, open the tab Team of the page, or run: "
-		notes = append(notes, where+programName()+" compare")
-	}
-	return notes
-}
-
-// wasSaid reports whether the screen has had a difference, perhaps in other words, or with fewer of many members.
-func (s *screen) wasSaid(d api.Difference) bool {
-	key := fmt.Sprint(d.Kind, d.Columns, d.Members)
-	if len(d.Members) > 3 {
-		key = fmt.Sprint(d.Kind, d.Columns)
-	}
-	said := s.notes[key]
-	s.notes[key] = true
-	return said
-}

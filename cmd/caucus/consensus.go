@@ -221,7 +221,7 @@ func showAnyone(c api.Consensus) {
 // quorumError gives the error its exit code if too few members voted.
 func quorumError(err error, o api.Options) error {
 	if p, ok := errors.AsType[*api.Problem](err); ok && o.Quorum > 0 && p.Status == http.StatusServiceUnavailable {
-		return &exitError{exitNoQuorum, err}
+		return terminal.WithCode(terminal.ExitNoQuorum, err)
 	}
 	return err
 }

@@ -13,6 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"caucus/cmd/caucus/describe"
+	"caucus/cmd/caucus/terminal"
 	"caucus/node/api"
 	"caucus/node/report"
 )
@@ -110,7 +112,7 @@ func saveReport(e api.Evaluation, columns report.Columns, path string) error {
 		say("Note: nothing was measured, so %s was not written", path)
 		return nil
 	} else if errors.Is(err, report.ErrNoBoard) {
-		return &exitError{exitUsage, err}
+		return terminal.WithCode(terminal.ExitUsage, err)
 	}
 	if err == nil {
 		err = os.WriteFile(path, page, 0o666)
@@ -147,7 +149,7 @@ func showEvaluation(e api.Evaluation, columns report.Columns, nodeURL string) {
 	}
 	sentences := slices.DeleteFunc(append([]string{e.Verdict}, board.Remarks...), func(s string) bool { return s == "" })
 	if e.Unasked != nil {
-		command := programName() + " evaluate " + quote(cmp.Or(e.File, "FILE.csv")) + nodeFlag(nodeURL)
+		command := programName() + " evaluate " + quote(cmp.Or(e.File, "FILE.csv")) + describe.NodeFlag(nodeURL)
 		sentences = append(sentences, "To send them your rows, and measure them, too: "+command)
 	}
 	if e.Joint.Counted > 0 && len(sentences) > 0 {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"caucus/cmd/caucus/describe"
 	"caucus/node/api"
 	"caucus/node/score"
 )
@@ -90,7 +91,7 @@ did while that row was held out.`,
 				}
 				if fmt.Println(); !l.Here {
 					leaves := cmp.Or(l.Leaves, "Members can read these rows.")
-					fmt.Printf("%s To take them back: %s label --undo%s\n", clean(leaves), programName(), nodeFlag(url))
+					fmt.Printf("%s To take them back: %s label --undo%s\n", clean(leaves), programName(), describe.NodeFlag(url))
 				}
 				if l.Note != "" {
 					say("Note: %s", l.Note)

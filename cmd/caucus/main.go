@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log"
 	"net/http"
 	"os"
 	"os/signal"
@@ -21,22 +22,20 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"caucus/cluster/machine"
+	"caucus/cmd/caucus/host"
+	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/node/api"
-)
-
-// Exit codes. 1 is any other failure.
-const (
-	exitUsage       = 2
-	exitNoQuorum    = 3 // fewer votes than --quorum asked for
-	exitNotJoined   = 4
-	exitInterrupted = 130
 )
 
 // ballast makes Go collect garbage less often: it does so when the heap has doubled, and that of a
 // small node doubles all the time. Nothing is written to it, so it takes no memory. A larger one lets garbage
 // take more.
 var ballast = make([]byte, 12<<20)
+
+// here is the machine and the terminal of this process.
+var here = &host.Host{Machine: machine.This(), Terminal: terminal.Standard(), Version: version(), PageTunnel: "srv.us", OwnsProcess: true}
 
 func main() {
 	defer runtime.KeepAlive(ballast)
@@ -53,14 +52,11 @@ func main() {
 	os.Exit(run(ctx, os.Args[1:]))
 }
 
-// openPage is not nil after a double click. Then "caucus serve" opens the page of its node.
-var openPage func(link string)
-
 // doubleClick is "caucus serve" for anyone who has no terminal. Its window closes when the program ends, so an error waits.
 func doubleClick(ctx context.Context, browser func(link string)) int {
-	cobra.MousetrapHelpText, openPage = "", browser
+	cobra.MousetrapHelpText, here.OpenPage = "", browser
 	code := run(ctx, []string{"serve"})
-	if code != 0 && code != exitInterrupted {
+	if code != 0 && code != terminal.ExitInterrupted {
 		defer exitOnInterrupt(ctx)()
 		say("Press Enter to close this window.")
 		_, _ = bufio.NewReader(os.Stdin).ReadString('\n') // an end is as good
@@ -69,6 +65,8 @@ func doubleClick(ctx context.Context, browser func(link string)) int {
 }
 
 func run(ctx context.Context, args []string) int {
+	log.SetFlags(log.Ltime)
+	log.SetOutput(here.Terminal.Log())
 	root := newRoot()
 	understood := false // the command line; what fails before is a usage error
 	root.PersistentPreRun = func(*cobra.Command, []string) { understood = true }
@@ -78,7 +76,7 @@ func run(ctx context.Context, args []string) int {
 		return 0
 	}
 	if ctx.Err() != nil {
-		return exitInterrupted
+		return terminal.ExitInterrupted
 	}
 	if cmd == root && len(args) > 0 {
 		err = withCommand(args, err)
@@ -87,29 +85,19 @@ func run(ctx context.Context, args []string) int {
 		err = fmt.Errorf("%w\nThe node may be too old for that. Then start it again with this version of Caucus", err)
 	}
 	code := 1
-	if e, ok := errors.AsType[*exitError](err); ok {
-		code = e.code
+	if e, ok := errors.AsType[*terminal.ExitError](err); ok {
+		code = e.Code
 	}
 	what := "Error:"
-	if code == exitNotJoined {
+	if code == terminal.ExitNotJoined {
 		what = "NOT joined:"
 	}
 	fmt.Fprintln(os.Stderr, paint(os.Stderr, red, what), clean(err.Error()))
-	if !understood || code == exitUsage {
+	if !understood || code == terminal.ExitUsage {
 		say("See: %s --help", cmd.CommandPath())
-		return exitUsage
+		return terminal.ExitUsage
 	}
 	return code
-}
-
-// exitError is an error with its own exit code.
-type exitError struct {
-	code int
-	error
-}
-
-func usageError(format string, args ...any) error {
-	return &exitError{exitUsage, fmt.Errorf(format, args...)}
 }
 
 // tidy puts a space before negative numbers, so that they are not read as flags. And it takes back
@@ -202,5 +190,5 @@ func withCommand(args []string, err error) error {
 
 // exitOnInterrupt lets Ctrl-C end the whole program until stop is called. Reading a line cannot be cancelled.
 func exitOnInterrupt(ctx context.Context) (stop func() bool) {
-	return context.AfterFunc(ctx, func() { os.Exit(exitInterrupted) })
+	return context.AfterFunc(ctx, func() { os.Exit(terminal.ExitInterrupted) })
 }

@@ -9,8 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus"
-	"caucus/cmd/caucus/terminal"
+	"caucus/cmd/caucus/describe"
 	"caucus/node/api"
 )
 
@@ -37,12 +36,12 @@ func showMembers(team api.Members) {
 	for _, m := range team.Members {
 		accuracy, state := "", m.State
 		if m.Accuracy > 0 {
-			accuracy = accuracies(m.Accuracy, m.Balanced, m.Range)
+			accuracy = describe.Accuracy(m.Accuracy, m.Balanced, m.Range)
 		} else if m.Error > 0 {
-			accuracy = offBy(m.Error)
+			accuracy = describe.OffBy(m.Error)
 		}
 		if m.Later != nil {
-			accuracy += "; later dates: " + laterFigure(m.Later)
+			accuracy += "; later dates: " + describe.LaterFigure(m.Later)
 		}
 		switch {
 		case m.State != api.Offline:
@@ -61,56 +60,9 @@ func showMembers(team api.Members) {
 		rows = append(rows, row)
 	}
 	printTable(os.Stdout, rows)
-	showNotes(append(memberNotes(team), findingNotes(team.Differences)...))
+	showNotes(append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...))
 	if team.JoinProblem != "" {
 		say("NOT joined: %s", team.JoinProblem)
-	}
-}
-
-// memberNotes says what people should know about the members, beside where their files differ.
-func memberNotes(team api.Members) (notes []string) {
-	notes = misfitNotes(team.Members)
-	for _, m := range team.Members {
-		if note := whoUpdates(team.Members[0], m); note != "" {
-			notes = append(notes, note)
-		}
-		if m.Asks != "" {
-			notes = append(notes, m.Name+" sends the rows to "+m.Asks)
-		}
-		for _, note := range m.Notes {
-			if !slices.ContainsFunc(team.Differences, func(d api.Difference) bool { return d.Text == note }) {
-				notes = append(notes, m.Name+": "+note)
-			}
-		}
-	}
-	return notes
-}
-
-// misfitNotes says who does not vote here. If that is everybody, the fault is more likely at this node.
-func misfitNotes(members []api.Member) (notes []string) {
-	online := 0 // this node is one
-	for _, m := range members {
-		if m.State == api.OtherTask {
-			notes = append(notes, m.Name+" does not vote here: "+m.Reason)
-		} else if m.State == api.Online {
-			online++
-		}
-	}
-	if len(notes) > 1 && online == 1 {
-		return []string{"no teammate's model fits yours, so check your own table. For example, " + notes[0]}
-	}
-	return notes
-}
-
-// whoUpdates says who should update if a member has another version than this node.
-func whoUpdates(self, m api.Member) string {
-	switch order := caucus.CompareVersions(m.Program, self.Program); {
-	case m.Program == "" || self.Program == "" || order == 0: // unknown, or as good as the same
-		return ""
-	case order > 0:
-		return fmt.Sprintf("this node has version %s, and %s has %s: update this one", self.Program, m.Name, m.Program)
-	default:
-		return fmt.Sprintf("%s has version %s, and this node has %s: %[1]s should update", m.Name, m.Program, self.Program)
 	}
 }
 
@@ -138,7 +90,7 @@ func inviteCommand(a *asker) *cobra.Command {
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Members, error) {
 				return c.Members(ctx)
 			}, func(m api.Members) {
-				if fmt.Println(lineToPaste(m.Invitation)); m.InvitationNote != "" {
+				if fmt.Println(describe.LineToPaste(m.Invitation)); m.InvitationNote != "" {
 					say("Note: %s", m.InvitationNote)
 				}
 			})
@@ -147,15 +99,6 @@ func inviteCommand(a *asker) *cobra.Command {
 	cmd.Flags().BoolVar(&password, "password", false, "print the password of the node instead, for programs")
 	cmd.Flags().BoolVar(&page, "page", false, "print the link to the page of the node instead, for your own browser")
 	return cmd
-}
-
-// lineToPaste is what lets teammates in. It is "serve --join" for those with an older program, too.
-func lineToPaste(invitation string) string {
-	program := "caucus"
-	if programName() == terminal.GoRun { // so that it works in a second terminal, too
-		program = terminal.GoRun
-	}
-	return program + " serve " + clean(invitation)
 }
 
 func removeCommand(a *asker) *cobra.Command {
@@ -169,7 +112,7 @@ func removeCommand(a *asker) *cobra.Command {
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Removed, error) {
 				return c.Remove(ctx, args[0])
 			}, func(r api.Removed) {
-				fmt.Printf("%s is removed. The team has a new link:\n\n  %s\n", clean(r.Name), lineToPaste(r.Invitation))
+				fmt.Printf("%s is removed. The team has a new link:\n\n  %s\n", clean(r.Name), describe.LineToPaste(r.Invitation))
 				if len(r.Unconfirmed) > 0 {
 					fmt.Printf("\nSend it to those who were not reached: %s\n", clean(strings.Join(r.Unconfirmed, ", ")))
 				}

@@ -68,6 +68,3 @@ func withInterval(text string, interval []float64) string {
 
 // errorText writes how far off somebody usually is.
 func errorText(off float64) string { return ml.Thousands(ml.Round(off, off/10)) }
-
-// offBy writes the mean error of a card, of which others are told two digits.
-func offBy(off float64) string { return "off by " + ml.Thousands(ml.Round(off, off)) + " on average" }

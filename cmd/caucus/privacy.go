@@ -4,15 +4,13 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"maps"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/identity"
-	"caucus/cmd/caucus/again"
+	"caucus/cmd/caucus/host"
 	"caucus/configs"
 	"caucus/node/api"
 	"caucus/node/privacy"
@@ -20,7 +18,7 @@ import (
 
 func privacyCommand() *cobra.Command {
 	var a asker
-	var s serving
+	var s host.Command
 	var save string
 	cmd := &cobra.Command{
 		Use:   "privacy [FILE]",
@@ -40,7 +38,7 @@ settings of "caucus serve".`,
 			delete(given, "json")
 			delete(given, "save")
 			if given["data"]+given["model-file"]+given["config"] != "" {
-				get = func(ctx context.Context) (api.Sheet, error) { return s.preview(ctx, cmd) }
+				get = func(ctx context.Context) (api.Sheet, error) { return here.Preview(ctx, &s, cmd.Flags()) }
 			} else if len(given) > 0 {
 				return usageError(`these settings need a table, such as lab.csv. To change your node, type them behind "caucus serve"`)
 			}
@@ -59,8 +57,7 @@ settings of "caucus serve".`,
 	}
 	cmd.Flags().StringVar(&save, "save", "", "write the sheet to this `FILE.html`, to print it")
 	a.flags(cmd)
-	s.model.Flags(cmd.Flags())
-	s.node.Flags(cmd.Flags())
+	s.SettingFlags(cmd.Flags())
 	return cmd
 }
 
@@ -70,46 +67,6 @@ func (a *asker) sheet(ctx context.Context) (api.Sheet, error) {
 		return api.Sheet{}, fmt.Errorf("%w. To see what would leave, name your table: caucus privacy lab.csv", err)
 	}
 	return c.Privacy(ctx)
-}
-
-// preview returns the sheet of a node with these settings. Nothing is sent for it.
-func (s *serving) preview(ctx context.Context, cmd *cobra.Command) (sheet api.Sheet, err error) {
-	if err := configs.Load(cmd.Flags()); err != nil {
-		return sheet, &exitError{exitUsage, err}
-	}
-	if s.model.Upstream != "" || s.model.LLM != "" {
-		return sheet, usageError(`another program must be asked what it predicts. Start the node, and then run "caucus privacy"`)
-	}
-	if !cmd.Flags().Changed("model") {
-		s.model.Kind = configs.Given(cmd.Flags()).DefaultKind()
-	}
-	config, err := configure(&s.node)
-	if err != nil {
-		return sheet, err
-	}
-	dir, err := os.MkdirTemp("", "caucus-")
-	if err != nil {
-		return sheet, err
-	}
-	defer os.RemoveAll(dir)
-	s.model.HandOutTyped = true
-	own, err := openKeeper(ctx, config, s.model, dir, false)
-	if err != nil {
-		return sheet, err
-	}
-	typed := configs.Given(cmd.Flags())
-	delete(typed, "save")
-	delete(typed, "json")
-	own.Again = func(setting, value string) string {
-		settings := maps.Clone(typed)
-		settings[setting] = value
-		return again.Command(settings)
-	}
-	facts := own.assemble(s.model).Facts()
-	if s.model.HandOut {
-		facts.File = filepath.Base(s.model.Data.File) // the node knows only the part that it hands out
-	}
-	return facts.Sheet(), nil
 }
 
 func saveSheet(sheet api.Sheet, path string) error {

@@ -15,6 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"caucus/cmd/caucus/terminal"
+
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
@@ -76,7 +78,7 @@ func background() {
 		}
 		interrupt()
 	}()
-	os.Args = append([]string{"caucus"}, args...)
+	os.Args, here.Terminal = append([]string{"caucus"}, args...), terminal.Standard()
 	os.Exit(run(ctx, args))
 }
 

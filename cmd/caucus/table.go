@@ -32,16 +32,16 @@ It needs no node. A node that joins without a table of its own gets it by itself
 		RunE: func(cmd *cobra.Command, words []string) error {
 			links, err := identity.FindLinks(strings.Join(words, " "))
 			if err != nil {
-				return &exitError{exitUsage, err}
+				return terminal.WithCode(terminal.ExitUsage, err)
 			}
 			if save != "" && !strings.EqualFold(filepath.Ext(save), ".csv") {
 				return usageError("--save %s: the table is CSV. Name a file such as table.csv", save)
 			}
-			link, _, err := askTeam(cmd.Context(), links)
+			link, _, err := here.AskTeam(cmd.Context(), links)
 			if link == nil {
 				return cmp.Or(err, usageError("there is no link in it"))
 			}
-			t, err := contest.Take(cmd.Context(), *link)
+			t, err := contest.Take(cmd.Context(), here.Machine, *link)
 			if err == nil && plain {
 				t.CSV, err = t.Plain()
 			}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
 	"caucus/node/shell"
 )
@@ -19,14 +20,17 @@ const red, green, cyan = terminal.Red, terminal.Green, terminal.Cyan
 var (
 	paint       = terminal.Paint
 	clean       = terminal.Clean
-	showNotes   = terminal.Notes
-	progressBar = terminal.Progress
+	percent     = describe.Percent
+	usageError  = terminal.UsageError
 	countRows   = terminal.Rows
 	quote       = shell.Quote
 	programName = terminal.Program
 )
 
-func say(format string, args ...any) { terminal.Say(format, args...) } // a function, so that vet checks the format
+func say(format string, args ...any)        { here.Terminal.Say(format, args...) }
+func showNotes(notes []string)              { here.Terminal.Notes(notes) }
+func showLine(what, text string)            { here.Terminal.ShowLine(what, text) }
+func progressBar(what string) func(float64) { return here.Terminal.Progress(what) }
 
 // printTable prints rows with their columns below each other.
 func printTable(w io.Writer, rows [][]string) {
@@ -42,5 +46,3 @@ func printTable(w io.Writer, rows [][]string) {
 }
 
 func printJSON(v any) error { return json.NewEncoder(terminal.Data(os.Stdout)).Encode(v) }
-
-func percent(share float64) string { return fmt.Sprintf("%.0f%%", 100*share) }

@@ -18,6 +18,7 @@ import (
 	"caucus"
 	"caucus/cluster/identity"
 	"caucus/cmd/caucus/again"
+	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml/dataset"
@@ -44,7 +45,7 @@ together whose rows differ. The folder "flowers" is built in.`,
 		Args: takeWords,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := configs.Load(cmd.Flags()); err != nil {
-				return &exitError{exitUsage, err}
+				return terminal.WithCode(terminal.ExitUsage, err)
 			}
 			team, err := openTeam(data)
 			if err != nil {
@@ -67,11 +68,11 @@ type starter struct {
 // openTeam opens a table for three nodes, or one for each if they are in a folder.
 func openTeam(data configs.Data) (team []starter, err error) {
 	kinds := []string{"knn", "randforest", "svm"}
-	list, open := os.ReadDir, openTable
+	list, open := os.ReadDir, here.OpenTable
 	if data.File == configs.Example && !exists(data.File) {
 		data.File, list, open = "docs/flowers", caucus.Flowers.ReadDir, openExample
 	} else if info, err := os.Stat(data.File); err != nil || !info.IsDir() || exists(filepath.Join(data.File, "_SUCCESS")) { // Spark marks the parts of one table
-		t, err := openTable(data)
+		t, err := here.OpenTable(data)
 		for _, kind := range kinds {
 			team = append(team, starter{kind, kind, t})
 		}
@@ -107,7 +108,7 @@ func openTeam(data configs.Data) (team []starter, err error) {
 
 const mostStarted = 20
 
-// openExample is openTable for a file that is built in.
+// openExample is here.OpenTable for a file that is built in.
 func openExample(data configs.Data, _ ...string) (*dataset.Table, error) {
 	text, err := caucus.Flowers.ReadFile(filepath.ToSlash(data.File))
 	if err != nil {
@@ -118,7 +119,7 @@ func openExample(data configs.Data, _ ...string) (*dataset.Table, error) {
 
 // up runs nodes until ctx ends.
 func up(ctx context.Context, team []starter, browser bool) error {
-	root, err := api.StateRoot()
+	root, err := here.Machine.Folder("")
 	if err != nil {
 		return err
 	}
@@ -126,13 +127,13 @@ func up(ctx context.Context, team []starter, browser bool) error {
 	var join []identity.Link // to the last one
 	ports := freePorts(filepath.Join(root, "nodes"), len(team))
 	for i, s := range team {
-		m, err := fitModel(ctx, s.table, configs.Fit{Kind: s.kind}, fit.Options{})
+		m, err := here.FitModel(ctx, s.table, configs.Fit{Kind: s.kind}, fit.Options{})
 		if err != nil {
 			return err
 		}
 		config := node.Config{Name: s.name, Model: m, Table: s.table, For: api.ForAnyone, Join: join, StateRoot: filepath.Join(root, "up")}
 		config.Setup.Fixed = `"caucus up" only shows how a team works. For a node of your own, press Ctrl-C and run: ` + again.Command(nil)
-		config = draft{Config: config}.assemble(configs.Model{Groups: groups.LeastRows})
+		config = here.Assemble(config, groups.LeastRows)
 		if config.Folder, err = config.OpenFolder(); err != nil {
 			return err
 		}
@@ -155,8 +156,7 @@ func up(ctx context.Context, team []starter, browser bool) error {
 	if browser {
 		openBrowser(last.PageLink())
 	}
-	_, err = (&screen{Node: last}).begin().watch(ctx, nil)
-	return err
+	return here.Show(ctx, last)
 }
 
 // freePorts returns 5001, which all examples have, and then ports that no node of "caucus serve" had last time: its team looks for it there.
@@ -188,7 +188,7 @@ func showExample(ctx context.Context, n *node.Node, nodes int) error {
 			return fmt.Errorf("the %d nodes did not find each other", nodes)
 		}
 	}
-	command, args := exampleQuestion(n.Card())
+	command, args := describe.ExampleQuestion(n.Card())
 	row, err := readRow(args)
 	if err != nil {
 		return err

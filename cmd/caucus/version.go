@@ -24,15 +24,6 @@ func versionLine() string {
 	return fmt.Sprintf("caucus %s %s %s/%s\n", version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }
 
-// showInstall says how teammates get the program.
-func showInstall() {
-	if line := caucus.InstallLine(); line != "" {
-		showLine("They need Caucus first:", line)
-	} else {
-		fmt.Println("They need Caucus first: send them the file or the address that you got it from.")
-	}
-}
-
 func versionCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",

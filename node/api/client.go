@@ -7,11 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
 	"syscall"
 	"time"
+
+	"caucus/cluster/machine"
 )
 
 // maxReply is the size of the largest reply that a Client reads.
@@ -33,6 +36,14 @@ func NewClient(address, password string) *Client {
 		address = "http://" + address
 	}
 	return &Client{URL: strings.TrimRight(address, "/"), Password: password, http: http.Client{Timeout: 2 * time.Minute}}
+}
+
+// On makes the client call from a machine, and returns it. It keeps no connection open.
+func (c *Client) On(m *machine.Machine) *Client {
+	transport := m.Transport(&net.Dialer{Timeout: 30 * time.Second})
+	transport.DisableKeepAlives = true
+	c.http.Transport = transport
+	return c
 }
 
 // Predict asks the node's own model about one row.

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/cluster/machine"
 	"caucus/ml"
 	"caucus/node/api"
 )
@@ -68,21 +69,22 @@ func TestClient(t *testing.T) {
 
 func TestFindRunning(t *testing.T) {
 	dir := t.TempDir()
-	t.Setenv("CAUCUS_STATE_DIR", dir)
+	m := machine.This()
+	m.Home = dir
 	var removes []func()
 	var nodes []*httptest.Server
 	for i, name := range []string{"ana", "ben", "cy"} {
 		srv := httptest.NewServer(http.NotFoundHandler())
 		defer srv.Close()
 		r := api.Running{Name: name, URL: srv.URL, Password: "secret", Started: time.Unix(int64(i), 0)}
-		remove, err := r.Save()
+		remove, err := r.Save(m)
 		if err != nil {
 			t.Fatal(err)
 		}
 		removes, nodes = append(removes, remove), append(nodes, srv)
 	}
 	names := func() string {
-		found, err := api.FindRunning()
+		found, err := api.FindRunning(m)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -3,7 +3,6 @@ package api
 import (
 	"encoding/json"
 	"fmt"
-	"net"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
 )
 
 // Running is a node that runs on this machine, as it writes itself down for the commands.
@@ -23,23 +23,10 @@ type Running struct {
 	path string // of its file
 }
 
-// StateRoot returns the folder where Caucus keeps its files: CAUCUS_STATE_DIR, else caucus in
-// the user's configuration folder.
-func StateRoot() (string, error) {
-	if dir := os.Getenv("CAUCUS_STATE_DIR"); dir != "" {
-		return filepath.Abs(dir)
-	}
-	dir, err := os.UserConfigDir()
-	if err != nil {
-		return "", fmt.Errorf("no folder to keep files in: %w; set CAUCUS_STATE_DIR to one", err)
-	}
-	return filepath.Join(dir, "caucus"), nil
-}
-
 // Save writes r to a file that only this user can read. Call remove before the node gives up
 // its port: a later node on the same port uses the same file.
-func (r Running) Save() (remove func(), err error) {
-	root, err := StateRoot()
+func (r Running) Save(m *machine.Machine) (remove func(), err error) {
+	dir, err := m.Folder("running")
 	if err != nil {
 		return nil, err
 	}
@@ -51,12 +38,11 @@ func (r Running) Save() (remove func(), err error) {
 	if err != nil {
 		return nil, err
 	}
-	dir := filepath.Join(root, "running")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, identity.CannotWrite(dir, err)
 	}
 	path := filepath.Join(dir, u.Port()+".json")
-	if err := identity.Replace(path, text); err != nil {
+	if err := m.Disk(path, text); err != nil {
 		return nil, err
 	}
 	return func() { os.Remove(path) }, nil
@@ -64,10 +50,10 @@ func (r Running) Save() (remove func(), err error) {
 
 // FindRunning returns the nodes that run on this machine, the newest first. It removes the
 // files of nodes that ended without doing so.
-func FindRunning() ([]Running, error) {
-	saved, err := SavedRunning()
+func FindRunning(m *machine.Machine) ([]Running, error) {
+	saved, err := SavedRunning(m)
 	return slices.DeleteFunc(saved, func(r Running) bool {
-		if listens(r.URL) {
+		if u, err := url.Parse(r.URL); err == nil && m.Listens(u.Host, 3*time.Second) {
 			return false
 		}
 		os.Remove(r.path)
@@ -76,12 +62,11 @@ func FindRunning() ([]Running, error) {
 }
 
 // SavedRunning returns the same without calling any of them: some may have ended. This is for who calls them anyway.
-func SavedRunning() ([]Running, error) {
-	root, err := StateRoot()
+func SavedRunning(m *machine.Machine) ([]Running, error) {
+	dir, err := m.Folder("running")
 	if err != nil {
 		return nil, err
 	}
-	dir := filepath.Join(root, "running")
 	files, _ := os.ReadDir(dir) // before the first node there is none
 	var found []Running
 	for _, file := range files {
@@ -96,18 +81,4 @@ func SavedRunning() ([]Running, error) {
 	}
 	slices.SortFunc(found, func(a, b Running) int { return b.Started.Compare(a.Started) })
 	return found, nil
-}
-
-// listens reports whether any program has the port of this address.
-func listens(address string) bool {
-	u, err := url.Parse(address)
-	if err != nil {
-		return false
-	}
-	conn, err := net.DialTimeout("tcp", u.Host, 3*time.Second)
-	if err != nil {
-		return false
-	}
-	conn.Close()
-	return true
 }

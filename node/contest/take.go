@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
 	"caucus/cluster/reach"
 	"caucus/cluster/session"
 	"caucus/node/api"
@@ -19,17 +20,18 @@ const proofHeader = "Caucus-Proof"
 
 func proofOf(token identity.Token) string { return token.Digest([]byte("hand-out")) }
 
-// client calls links that a person has typed. It soon gives up on an address that leads nowhere, but not on a busy node.
-var client = &http.Client{Timeout: 30 * time.Minute, Transport: &http.Transport{
-	Proxy: http.ProxyFromEnvironment, DialContext: (&net.Dialer{Timeout: 5 * time.Second}).DialContext,
-	TLSHandshakeTimeout: session.Patience, ResponseHeaderTimeout: session.Patience, DisableKeepAlives: true,
-}}
+// newClient calls links that a person has typed. It soon gives up on an address that leads nowhere, but not on a busy node.
+func newClient(m *machine.Machine) *http.Client {
+	transport := m.Transport(&net.Dialer{Timeout: 5 * time.Second})
+	transport.TLSHandshakeTimeout, transport.ResponseHeaderTimeout, transport.DisableKeepAlives = session.Patience, session.Patience, true
+	return &http.Client{Timeout: 30 * time.Minute, Transport: transport}
+}
 
 var errNoRoute = errors.New("that node is older than Caucus 0.6.0, so it hands out no table")
 
 // Ask asks the node of a link what its team predicts, and who hands out a table. It needs no node here.
-func Ask(ctx context.Context, link identity.Link) (Offer, error) {
-	t, err := get(ctx, link, "?rows=false")
+func Ask(ctx context.Context, m *machine.Machine, link identity.Link) (Offer, error) {
+	t, err := get(ctx, m, link, "?rows=false")
 	if err == nil {
 		return t.Offer, nil
 	}
@@ -38,7 +40,7 @@ func Ask(ctx context.Context, link identity.Link) (Offer, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	card, err := api.NewClient(link.URL, "").Card(ctx)
+	card, err := api.NewClient(link.URL, "").On(m).Card(ctx)
 	if err != nil || !card.Predicts() {
 		return Offer{}, err
 	}
@@ -46,15 +48,15 @@ func Ask(ctx context.Context, link identity.Link) (Offer, error) {
 }
 
 // Take gets the table that is handed out in the team of a link.
-func Take(ctx context.Context, link identity.Link) (*Table, error) {
-	t, err := get(ctx, link, "")
+func Take(ctx context.Context, m *machine.Machine, link identity.Link) (*Table, error) {
+	t, err := get(ctx, m, link, "")
 	if err == nil && len(t.CSV) == 0 {
 		return nil, errors.New("nobody hands out a table in that team now. Who has one starts their node with --hand-out")
 	}
 	return t, err
 }
 
-func get(ctx context.Context, link identity.Link, query string) (*Table, error) {
+func get(ctx context.Context, m *machine.Machine, link identity.Link, query string) (*Table, error) {
 	if link.Token == nil {
 		return nil, fmt.Errorf("the address %s alone is not enough. Paste the whole link, with #join=", link.URL)
 	}
@@ -63,7 +65,7 @@ func get(ctx context.Context, link identity.Link, query string) (*Table, error) 
 		return nil, err
 	}
 	request.Header = http.Header{proofHeader: {proofOf(*link.Token)}, "Ngrok-Skip-Browser-Warning": {"1"}}
-	reply, err := client.Do(request)
+	reply, err := newClient(m).Do(request)
 	if err != nil {
 		return nil, fmt.Errorf("no node answers at %s: %s", link.URL, reach.NetworkProblem(err))
 	}

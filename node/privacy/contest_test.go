@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"caucus/cluster"
+	"caucus/cluster/machine"
 	"caucus/ml/dataset"
 	"caucus/ml/fit"
 	"caucus/ml/groups"
@@ -70,7 +71,7 @@ func TestNoHiddenAnswerAndNoDroppedCellLeaves(t *testing.T) {
 		has(t, ana.asOwner("GET /report.csv"), "200", "bo")
 		ana.waitUntilMeasured()
 
-		taken, err := contest.Take(t.Context(), ana.link())
+		taken, err := contest.Take(t.Context(), machine.This(), ana.link())
 		check(t, err)
 		board, err := bo.team.Cluster.Ask(t.Context(), bo.team.Refresh().Members[1].ID, cluster.Topic{Name: "board"}, []byte(contest.Owner))
 		check(t, err)
@@ -107,7 +108,7 @@ func TestOnlyMembersGetTheTable(t *testing.T) {
 	take := func(from running, change func([]byte) []byte) string {
 		link := from.link()
 		link.URL = through(t, from, change)
-		table, err := contest.Take(t.Context(), link)
+		table, err := contest.Take(t.Context(), machine.This(), link)
 		if err != nil {
 			return err.Error()
 		}
@@ -131,7 +132,7 @@ func TestOnlyMembersGetTheTable(t *testing.T) {
 	check(t, err)
 	for _, from := range []running{ana, bo} {
 		old.URL = from.URL()
-		_, err = contest.Take(t.Context(), old)
+		_, err = contest.Take(t.Context(), machine.This(), old)
 		has(t, fmt.Sprint(err), "this link is not valid any more")
 		has(t, take(from, bytes.Clone), string(config.Contest.Offered.CSV))
 	}

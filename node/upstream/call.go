@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -19,31 +18,7 @@ import (
 
 const maxAnswer = 1 << 20 // bytes
 
-// client follows no redirects: they would send the rows to a host that nobody typed.
-var client = &http.Client{
-	Transport: &http.Transport{
-		Proxy:               http.ProxyFromEnvironment,
-		DialContext:         dial,
-		TLSHandshakeTimeout: 5 * time.Second,
-		MaxIdleConnsPerHost: atOnce,
-		IdleConnTimeout:     30 * time.Second,
-	},
-	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-}
-
-// dial takes 127.0.0.1 for localhost if a program listens there. On a Mac, AirPlay has [::1]:5000, and
-// a Flask app has 127.0.0.1:5000.
-func dial(ctx context.Context, network, address string) (net.Conn, error) {
-	d := &net.Dialer{Timeout: 10 * time.Second}
-	if port, ok := strings.CutPrefix(address, "localhost:"); ok {
-		if c, err := d.DialContext(ctx, network, "127.0.0.1:"+port); err == nil {
-			return c, nil
-		}
-	}
-	return d.DialContext(ctx, network, address)
-}
-
-// Call sends a question as send does, and reads the answer in JSON.
+// Call sends a question as send does, and reads the answer in JSON. ctx must come from Through.
 func Call(ctx context.Context, address, key string, question, answer any) error {
 	reply, err := send(ctx, address, key, question)
 	if err == nil && json.Unmarshal(withoutNaN(reply), answer) != nil {
@@ -102,7 +77,7 @@ func request(ctx context.Context, address, key string, question any) (req *http.
 
 func sendOnce(req *http.Request, key string) ([]byte, error) {
 	host := req.URL.Host
-	resp, err := client.Do(req)
+	resp, err := req.Context().Value(clientKey{}).(*http.Client).Do(req)
 	if err != nil {
 		return nil, fmt.Errorf("%s does not answer: %s", host, reach.NetworkProblem(err))
 	}

@@ -56,6 +56,7 @@ func (s *Server) find(ctx context.Context, question ml.Row) (*guess, error) {
 
 // searchFormat asks with made-up rows. If the server refuses their values, it asks with the question, which may be nil.
 func (s *Server) searchFormat(ctx context.Context, question ml.Row) (*guess, error) {
+	ctx = Through(ctx, s.client)
 	columns := s.Card().Columns
 	last := *cmp.Or(s.failed.Load(), &failure{since: time.Now()})
 	if !last.isFresh() {

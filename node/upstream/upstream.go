@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
+	"caucus/cluster/machine"
 	"caucus/ml"
 	"caucus/ml/picture"
 )
@@ -26,11 +28,14 @@ type Options struct {
 	Columns  []ml.Column    // in its order
 	Ordered  bool           // its owner has said so; else they may be in that of a table
 	Pictures []picture.File // that it has learnt from
+
+	Machine *machine.Machine // that calls it; by default this computer
 }
 
 // Server is a model server of somebody else.
 type Server struct {
 	base     *url.URL
+	client   *http.Client
 	given    ml.Card // what the options say
 	names    ml.Card // of its cluster: only labels, columns and target
 	ordered  bool    // the given columns are known to be in its order
@@ -53,7 +58,7 @@ func Open(ctx context.Context, address string, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{base: base, ordered: o.Ordered, pictures: o.Pictures, state: &state{}, Sent: &Sent{}}
+	s := &Server{base: base, client: NewClient(o.Machine), ordered: o.Ordered, pictures: o.Pictures, state: &state{}, Sent: &Sent{}}
 	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: OtherHost(base)}
 	if len(o.Columns) == 0 {
 		s.given.Columns = columnsOf(numbered("feature", 0, 4)) // most likely it is about Iris

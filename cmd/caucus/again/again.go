@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml"
@@ -28,6 +28,9 @@ func (RunsError) Error() string { return "your node is still starting in another
 
 // A Place is the node that "caucus serve" starts, among all of this person.
 type Place struct {
+	machine  *machine.Machine
+	terminal *terminal.Terminal
+
 	root   string // of all state folders
 	Folder *identity.Folder
 	Last   *configs.Last
@@ -40,9 +43,9 @@ type Place struct {
 
 // Find opens the state folder of the node that is meant. Only a lock tells whether a node runs. It tries no
 // other locks than it must: a script may start those nodes just now.
-func Find(root string, wish configs.Wish, typed configs.Settings) (*Place, error) {
-	p := &Place{root: root, others: configs.ReadAll(root)}
-	wish.InScript = !terminal.InForeground(os.Stdin)
+func Find(m *machine.Machine, t *terminal.Terminal, root string, wish configs.Wish, typed configs.Settings) (*Place, error) {
+	p := &Place{machine: m, terminal: t, root: root, others: configs.ReadAll(root)}
+	wish.InScript = !t.Interactive
 	if wish.Closes = wish.Closes && !wish.AsksForNew(); wish.Closes {
 		if err := p.checkNoneRuns(wish, typed); err != nil {
 			return nil, err
@@ -52,7 +55,7 @@ func Find(root string, wish configs.Wish, typed configs.Settings) (*Place, error
 		var err error
 		switch l := configs.Choose(p.others, wish); {
 		case l != nil && !l.Runs:
-			p.Folder, err = identity.OpenFree(root, l.Folder)
+			p.Folder, err = p.machine.Disk.OpenFree(root, l.Folder)
 			l.Runs = p.Folder == nil
 			p.beside = p.beside || l.Runs && l.Had["name"] == ""
 			if l.Runs && (wish.Closes || wish.Node != "") {
@@ -63,7 +66,7 @@ func Find(root string, wish configs.Wish, typed configs.Settings) (*Place, error
 		case l != nil && wish.Bare:
 			err = RunsError{p.showRunning(l)}
 		case wish.Given["name"] != "":
-			p.Folder, err = identity.OpenFolder(root, wish.Given["name"])
+			p.Folder, err = p.machine.Disk.OpenFolder(root, wish.Given["name"])
 		default:
 			p.Folder, err = p.openNew()
 		}
@@ -99,7 +102,7 @@ func (p *Place) openNew() (*identity.Folder, error) {
 		if slices.ContainsFunc(p.others, inFolder(name)) {
 			continue
 		}
-		if folder, err := identity.OpenFree(p.root, name); folder != nil || err != nil {
+		if folder, err := p.machine.Disk.OpenFree(p.root, name); folder != nil || err != nil {
 			return folder, err
 		}
 		p.beside = true
@@ -126,11 +129,11 @@ func (p *Place) Repeat(flags *pflag.FlagSet, typed configs.Settings, wish config
 	again := maps.Clone(next.Settings)
 	maps.DeleteFunc(again, func(name, value string) bool { return value == "" || typed[name] != "" || value != p.Last.Had[name] })
 	if len(again) > 0 {
-		terminal.Say("As last time:%s", AsTyped(again))
+		p.terminal.Say("As last time:%s", AsTyped(again))
 	}
 	if taken := p.Last.Inherit(flags, wish.Given, p.others); len(taken) > 0 {
 		maps.Copy(next.Settings, taken)
-		terminal.Say("As your other node with this table:%s", AsTyped(taken))
+		p.terminal.Say("As your other node with this table:%s", AsTyped(taken))
 	}
 	return next, notes
 }
@@ -150,16 +153,16 @@ func (p *Place) Again(name string) func(setting, value string) string {
 // Keep writes down how the node has started, and tells what is different now. Call it after Again.
 func (p *Place) Keep(next configs.Next, card ml.Card, joins bool) {
 	if err := next.Write(p.Folder, configs.TaskOf(card)); err != nil {
-		terminal.Say("Note: you may have to type these settings again the next time: %v", err)
+		p.terminal.Say("Note: you may have to type these settings again the next time: %v", err)
 		return
 	}
 	now := configs.ReadLast(p.Folder.Path(""))
 	if changed, back := p.Last.Changes(now); len(changed) > 0 {
-		terminal.Say("Your node has changed:%s. To have it as before, press Ctrl-C and run:\n  %s", AsTyped(changed), Restart(p.Name, back))
+		p.terminal.Say("Your node has changed:%s. To have it as before, press Ctrl-C and run:\n  %s", AsTyped(changed), Restart(p.Name, back))
 	}
 	if back := p.Last.ComeBack(now, card); len(back) > 0 {
 		names := strings.Join(back, ",")
-		terminal.Say("Note: --drop no longer has %s, so others learn of it. To leave it out, press Ctrl-C and run:\n  %s",
+		p.terminal.Say("Note: --drop no longer has %s, so others learn of it. To leave it out, press Ctrl-C and run:\n  %s",
 			names, Restart(p.Name, configs.Settings{"drop": strings.Trim(now.Had["drop"]+","+names, ",")}))
 	}
 	all := append(slices.Clone(p.others), now)
@@ -167,13 +170,13 @@ func (p *Place) Keep(next configs.Next, card ml.Card, joins bool) {
 	switch called := now.CalledBy(all); {
 	case len(p.others) == 0:
 	case p.isNew && now.Had["name"] != "" && !joins && inTeam >= 0:
-		terminal.Say("A new node begins, since the name is new. It is not in your team. To get back there, press Ctrl-C and run:\n  %s\n"+
+		p.terminal.Say("A new node begins, since the name is new. It is not in your team. To get back there, press Ctrl-C and run:\n  %s\n"+
 			"To join under the new name, paste the invitation again, with%s", Restart(p.others[inTeam].NameAmong(all), nil), AsTyped(configs.Settings{"name": now.Had["name"]}))
 	case p.isNew:
-		terminal.Say("A new node begins. To start it again: %s", Command(called))
-		terminal.Say("Your earlier nodes are kept, with their teams and labelled rows. To start one: %s", commands(p.others, all))
+		p.terminal.Say("A new node begins. To start it again: %s", Command(called))
+		p.terminal.Say("Your earlier nodes are kept, with their teams and labelled rows. To start one: %s", commands(p.others, all))
 	default:
-		terminal.Say("Starting your node:%s. To start another one: %s", AsTyped(called), commands(p.others, all))
+		p.terminal.Say("Starting your node:%s. To start another one: %s", AsTyped(called), commands(p.others, all))
 	}
 }
 

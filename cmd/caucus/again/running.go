@@ -16,24 +16,24 @@ import (
 // showRunning shows the page of a node that runs, and how to start another one. It returns the link of that page.
 func (p *Place) showRunning(l *configs.Last) (page string) {
 	where := "It is still starting."
-	running, _ := api.FindRunning() // without the list, the page is not known
+	running, _ := api.FindRunning(p.machine) // without the list, the page is not known
 	for _, r := range running {
 		if l.Password == r.Password {
 			page = r.URL + "/#password=" + r.Password
 			where = "Page: " + page
 		}
 	}
-	fmt.Println("Your node runs already.", where)
+	p.terminal.Println("Your node runs already.", where)
 	if others := slices.DeleteFunc(slices.Clone(p.others), inFolder(l.Folder)); len(others) > 0 {
-		terminal.Say("To start another one: %s", commands(others, p.others))
+		p.terminal.Say("To start another one: %s", commands(others, p.others))
 	}
-	terminal.Say("To begin a new one: %s", Command(configs.Settings{"name": "NAME"}))
+	p.terminal.Say("To begin a new one: %s", Command(configs.Settings{"name": "NAME"}))
 	return page
 }
 
 // checkNoneRuns refuses a line of switches while a node runs that may be meant. It would protect another one.
 func (p *Place) checkNoneRuns(wish configs.Wish, typed configs.Settings) error {
-	running, err := api.FindRunning()
+	running, err := api.FindRunning(p.machine)
 	if err != nil {
 		return err
 	}

@@ -20,7 +20,7 @@ import (
 
 // TaskReader returns a function that says what a node with some settings would predict. It reads each table once.
 // If a file cannot be read, the start says so. load opens a model file.
-func TaskReader(load func(configs.Model) (ml.Model, error)) func(configs.Settings, []string) configs.Task {
+func TaskReader(term *terminal.Terminal, load func(configs.Model) (ml.Model, error)) func(configs.Settings, []string) configs.Task {
 	known := map[[5]string]configs.Task{}
 	return func(s configs.Settings, teamLabels []string) configs.Task {
 		if s.HasFlowers() {
@@ -28,7 +28,7 @@ func TaskReader(load func(configs.Model) (ml.Model, error)) func(configs.Setting
 		}
 		key := [5]string{s["data"], s["label"], s["sheet"], s["model-file"], strings.Join(teamLabels, "\n")}
 		if _, ok := known[key]; !ok {
-			known[key] = readTask(s, teamLabels, load)
+			known[key] = readTask(term, s, teamLabels, load)
 		}
 		task := known[key]
 		if source, _ := s.Model(); source != "model" && s["feature-names"] != "" {
@@ -38,12 +38,12 @@ func TaskReader(load func(configs.Model) (ml.Model, error)) func(configs.Setting
 	}
 }
 
-func readTask(s configs.Settings, teamLabels []string, load func(configs.Model) (ml.Model, error)) configs.Task {
+func readTask(term *terminal.Terminal, s configs.Settings, teamLabels []string, load func(configs.Model) (ml.Model, error)) configs.Task {
 	if picture.IsFolder(s["data"]) { // reading it takes long
 		return configs.Task{Target: ml.PictureTarget, Columns: ml.Names(append(picture.LookColumns(), ml.PictureColumn()))}
 	}
 	if info, err := os.Stat(s["data"]); err == nil && picture.IsFile(info) { // a pipe can be read only once
-		o := dataset.Options{Label: s["label"], As: s["as"], TeamLabels: teamLabels, Layout: table.Layout{Sheet: s["sheet"], Progress: terminal.Progress("reading")}}
+		o := dataset.Options{Label: s["label"], As: s["as"], TeamLabels: teamLabels, Layout: table.Layout{Sheet: s["sheet"], Progress: term.Progress("reading")}}
 		o.Drop, _ = csv.NewReader(strings.NewReader(s["drop"])).Read()
 		if t, err := dataset.Open(s["data"], o); err == nil {
 			return taskOfTable(t)

@@ -3,6 +3,7 @@ package terminal
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"strconv"
 	"strings"
@@ -15,6 +16,109 @@ import (
 	"caucus/ml"
 )
 
+// A Terminal is where one program prints.
+type Terminal struct {
+	Out, Err    io.Writer // for data, and for messages
+	Interactive bool      // a person types here, and no script
+
+	logged   chan struct{}
+	listener Listener
+}
+
+// A Listener gets what the terminal shows, for the page. Each function may be nil.
+type Listener struct {
+	Said     func(message string)
+	Progress func(what string, part float64) // may be called by several goroutines
+}
+
+// New returns a terminal that prints data to out, and messages to err.
+func New(out, err io.Writer) *Terminal {
+	return &Terminal{Out: out, Err: err, logged: make(chan struct{}, 1)}
+}
+
+// Standard returns the terminal of this process.
+func Standard() *Terminal {
+	t := New(os.Stdout, os.Stderr)
+	t.Interactive = InForeground(os.Stdin)
+	return t
+}
+
+// With returns the same terminal, but a listener gets its messages and progress, too.
+func (t Terminal) With(l Listener) *Terminal {
+	t.listener = l
+	return &t
+}
+
+// Printf prints data.
+func (t *Terminal) Printf(format string, args ...any) { fmt.Fprintf(t.Out, format, args...) }
+
+// Println prints a line of data.
+func (t *Terminal) Println(args ...any) { fmt.Fprintln(t.Out, args...) }
+
+// ShowLine puts what people copy on a line of its own.
+func (t *Terminal) ShowLine(what, text string) {
+	t.Printf("\n%s\n  %s\n", what, Paint(t.Out, Cyan, Clean(text)))
+}
+
+// Say prints a message. Messages go to standard error, so that they don't mix with data.
+func (t *Terminal) Say(format string, args ...any) {
+	message := Clean(fmt.Sprintf(format, args...))
+	fmt.Fprintln(t.Err, message)
+	if t.listener.Said != nil {
+		t.listener.Said(message)
+	}
+}
+
+// Notes prints what is worth knowing, and no error.
+func (t *Terminal) Notes(notes []string) {
+	for _, note := range notes {
+		t.Say("Note: %s", note)
+	}
+}
+
+// Progress shows how much of a job is done, if that takes long.
+func (t *Terminal) Progress(what string) func(part float64) {
+	start := time.Now()
+	var bar *progressbar.ProgressBar
+	return func(part float64) {
+		if t.listener.Progress != nil {
+			t.listener.Progress(what, part)
+		}
+		if bar == nil && time.Since(start) > time.Second && screenOf(t.Err) != nil {
+			bar = progressbar.NewOptions(100, progressbar.OptionSetDescription(what), progressbar.OptionSetWriter(t.Err),
+				progressbar.OptionFullWidth(), progressbar.OptionOnCompletion(func() { fmt.Fprintln(t.Err) }))
+		}
+		if bar != nil {
+			bar.Set(int(100 * part))
+		}
+	}
+}
+
+// Log returns the writer for the log of a node.
+func (t *Terminal) Log() io.Writer { return logWriter{t} }
+
+// Logged gets a value when the log has printed something.
+func (t *Terminal) Logged() <-chan struct{} { return t.logged }
+
+type logWriter struct{ to *Terminal }
+
+func (w logWriter) Write(p []byte) (int, error) {
+	n, err := w.to.Err.Write(p)
+	select {
+	case w.to.logged <- struct{}{}:
+	default:
+	}
+	return n, err
+}
+
+// screenOf returns the file behind w if a person reads it, else nil.
+func screenOf(w io.Writer) *os.File {
+	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
+		return f
+	}
+	return nil
+}
+
 // Colours, as terminals know them.
 const (
 	Red   = "31"
@@ -22,21 +126,13 @@ const (
 	Cyan  = "36"
 )
 
-// Paint colours a text, if f is a terminal that shows colours.
-func Paint(f *os.File, color, text string) string {
-	if os.Getenv("NO_COLOR") != "" || os.Getenv("TERM") == "dumb" || !term.IsTerminal(int(f.Fd())) || !enableColors(f) {
+// Paint colours a text, if w is a terminal that shows colours.
+func Paint(w io.Writer, color, text string) string {
+	f := screenOf(w)
+	if os.Getenv("NO_COLOR") != "" || os.Getenv("TERM") == "dumb" || f == nil || !enableColors(f) {
 		return text
 	}
 	return "\x1b[" + color + "m" + text + "\x1b[0m"
-}
-
-// Say prints a message. Messages go to standard error, so that they don't mix with data.
-func Say(format string, args ...any) {
-	message := Clean(fmt.Sprintf(format, args...))
-	fmt.Fprintln(os.Stderr, message)
-	if l := listener.Load(); l != nil && l.Said != nil {
-		l.Said(message)
-	}
 }
 
 // Clean removes what could change the terminal from a text that another machine sent.
@@ -47,31 +143,6 @@ func Clean(text string) string {
 		}
 		return -1
 	}, text)
-}
-
-// Notes prints what is worth knowing, and no error.
-func Notes(notes []string) {
-	for _, note := range notes {
-		Say("Note: %s", note)
-	}
-}
-
-// Progress shows how much of a file is read, if that takes long.
-func Progress(what string) func(part float64) {
-	start := time.Now()
-	var bar *progressbar.ProgressBar
-	return func(part float64) {
-		if l := listener.Load(); l != nil {
-			l.Progress(what, part)
-		}
-		if bar == nil && time.Since(start) > time.Second && term.IsTerminal(int(os.Stderr.Fd())) {
-			bar = progressbar.NewOptions(100, progressbar.OptionSetDescription(what), progressbar.OptionSetWriter(os.Stderr),
-				progressbar.OptionFullWidth(), progressbar.OptionOnCompletion(func() { fmt.Fprintln(os.Stderr) }))
-		}
-		if bar != nil {
-			bar.Set(int(100 * part))
-		}
-	}
 }
 
 // Rows writes 1 row, or 1,200 rows.

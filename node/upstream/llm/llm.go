@@ -40,6 +40,7 @@ type Example struct {
 // Model votes with a language model behind any server that speaks OpenAI's chat completions API,
 // such as Ollama, llama.cpp or OpenAI itself.
 type Model struct {
+	client   *http.Client
 	chat     string // the URL
 	loadURL  string // where Ollama loads a model
 	model    string
@@ -73,6 +74,7 @@ func Open(address, model, key string, o upstream.Options, examples []Example) (*
 		base.Path = "/v1"
 	}
 	m := &Model{
+		client:  upstream.NewClient(o.Machine),
 		chat:    upstream.EndingIn(*base, "/chat/completions"),
 		loadURL: (&url.URL{Scheme: base.Scheme, User: base.User, Host: base.Host, Path: "/api/generate"}).String(),
 		model:   model,
@@ -97,7 +99,7 @@ func (m *Model) startLoading() <-chan singleflight.Result {
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), 15*time.Minute)
 		defer cancel()
-		err := upstream.Call(ctx, m.loadURL, "", map[string]any{"model": m.model, "keep_alive": "1h"}, &struct{}{})
+		err := upstream.Call(upstream.Through(ctx, m.client), m.loadURL, "", map[string]any{"model": m.model, "keep_alive": "1h"}, &struct{}{})
 		_, refused := upstream.Refused(err)
 		m.ready.Store(refused)
 		return nil, err
@@ -185,12 +187,12 @@ func (m *Model) ask(ctx context.Context, row string) (string, error) {
 		}
 	}
 	m.Add(1 + len(m.examples))
-	err := upstream.Call(ctx, m.chat, m.key(), question, &reply)
+	err := upstream.Call(upstream.Through(ctx, m.client), m.chat, m.key(), question, &reply)
 	if status, _ := upstream.Refused(err); !plain && (status == http.StatusBadRequest || status == http.StatusUnprocessableEntity) {
 		delete(question, "temperature")
 		delete(question, "response_format")
 		m.Add(1 + len(m.examples))
-		if err = upstream.Call(ctx, m.chat, m.key(), question, &reply); err == nil {
+		if err = upstream.Call(upstream.Through(ctx, m.client), m.chat, m.key(), question, &reply); err == nil {
 			m.plain.Store(true)
 		}
 	}

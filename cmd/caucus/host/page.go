@@ -1,4 +1,4 @@
-package main
+package host
 
 import (
 	"cmp"
@@ -16,14 +16,12 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cmd/caucus/again"
+	"caucus/cmd/caucus/describe"
 	"caucus/configs"
 	"caucus/ml/fit"
 	"caucus/ml/models"
 	"caucus/node/api"
 )
-
-// pageTunnel is the tunnel that the page opens. It needs no account.
-var pageTunnel = "srv.us"
 
 // switches say what leaves when each is on.
 var switches = map[string]string{
@@ -35,7 +33,7 @@ var switches = map[string]string{
 }
 
 // setFlags types the settings of the page. Files are uploads, so nothing else on this machine can be named.
-func (h *host) setFlags(flags *pflag.FlagSet, to api.Settings) error {
+func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 	now, typed := h.shown.Load().Settings, configs.Settings{}
 	for name, text := range map[string]*string{"data": to.Data, "label": to.Label, "as": to.As, "sheet": to.Sheet, "model": to.Model, "test": to.Test, "join": to.Join} {
 		if text != nil {
@@ -49,7 +47,7 @@ func (h *host) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 		}
 	}
 	if to.Tunnel != nil {
-		typed["tunnel"] = map[bool]string{true: cmp.Or(h.plan.config.Tunnel, pageTunnel)}[*to.Tunnel]
+		typed["tunnel"] = map[bool]string{true: cmp.Or(h.plan.config.Tunnel, h.PageTunnel)}[*to.Tunnel]
 	}
 	if to.Drop != nil {
 		typed["drop"] = withCommas(*to.Drop)
@@ -83,7 +81,7 @@ var (
 )
 
 // takeProtections types what the pasted line of a team asks for, but only where less leaves with it.
-func (h *host) takeProtections(typed configs.Settings) {
+func (h *runner) takeProtections(typed configs.Settings) {
 	line, least := typed["join"], h.plan.model.Groups
 	for _, name := range []string{"members-only", "here"} {
 		if strings.Contains(line, " --"+name) {
@@ -120,7 +118,7 @@ func withCommas(items []string) string {
 }
 
 // show makes a plan that of the node, for the page.
-func (h *host) show(p *plan) {
+func (h *runner) show(p *plan) {
 	c, m, card := p.config, p.model, p.config.Model.Card()
 	name := func(path string) *string {
 		if !filepath.IsAbs(path) {
@@ -150,7 +148,7 @@ func (h *host) show(p *plan) {
 			Lend: &m.Lend, Here: &c.Here, MembersOnly: &c.MembersOnly, HandOut: &m.HandOut, Tunnel: new(c.Tunnel != ""),
 		},
 		Flowers: p.hasFlowers(), Command: again.Restart(h.place.Name, command),
-		About: about(card, c.Model, c.Drop), Notes: p.notes, Kinds: modelKinds(), Switches: switches,
+		About: describe.About(card, c.Model, c.Drop), Notes: p.notes, Kinds: modelKinds(), Switches: switches,
 	}
 	if t := c.Contest.Taken; t != nil {
 		shown.Taken = t.KeeperName

@@ -1,4 +1,4 @@
-package main
+package host
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cmd/caucus/again"
+	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/node"
@@ -20,9 +21,10 @@ import (
 	"caucus/node/files"
 )
 
-// A host runs the node of "caucus serve", and starts it again whenever the page changes its settings. The port and
+// A runner runs the node of "caucus serve", and starts it again whenever the page changes its settings. The port and
 // the state folder stay open meanwhile. Only one goroutine starts nodes and prints.
-type host struct {
+type runner struct {
+	*Host
 	place *again.Place
 	port  *node.Port
 	files *files.Store
@@ -53,14 +55,13 @@ func (p *plan) hasFlowers() bool { return p.next.Now.HasFlowers() && p.config.Co
 func (p *plan) files() []string { return []string{p.next.Now["data"], p.next.Now["test"]} }
 
 // makePlan opens the model that the flags name. given are those that were asked for now, and not only repeated.
-func (h *host) makePlan(ctx context.Context, s *serving, flags *pflag.FlagSet, next configs.Next, given configs.Settings, notes []string) (*plan, error) {
+func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet, next configs.Next, given configs.Settings, notes []string) (*plan, error) {
 	p := &plan{next: next, notes: []string{}}
-	defer terminal.Listen(nil)
-	terminal.Listen(&terminal.Listener{Progress: h.setProgress, Said: func(message string) {
+	heard := h.listening(terminal.Listener{Progress: h.setProgress, Said: func(message string) {
 		p.notes = append(p.notes, h.files.Short(strings.TrimPrefix(message, "Note: ")))
 	}})
-	showNotes(notes)
-	config, err := configure(&s.node)
+	heard.Terminal.Notes(notes)
+	config, err := h.configure(&s.node)
 	if err != nil {
 		return nil, err
 	}
@@ -71,23 +72,23 @@ func (h *host) makePlan(ctx context.Context, s *serving, flags *pflag.FlagSet, n
 	_, s.model.DropTyped = given["drop"]
 	s.model.HandOutTyped, s.model.DefaultKind = given["hand-out"] != "", next.Now["model"] == ""
 	again.KeepMeaning(&config, flags)
-	own, err := openOwn(ctx, config, s.model)
+	own, err := heard.openOwn(ctx, config, s.model)
 	if err != nil {
 		return nil, err
 	}
-	p.config, p.model = own.assemble(s.model), s.model
+	p.config, p.model = h.assemble(own, s.model), s.model
 	if own.Table != nil {
 		p.label = own.Table.AnswerName
 	}
 	p.next.Name = p.config.ShownName()
 	p.config.Shown = p.next.Name // a failed change renames the folder, and then this plan starts again
 	p.config.Again = h.place.Again(p.next.Name)
-	showWhatLeaves(p.config, own.notLent)
+	heard.showWhatLeaves(p.config, own.notLent)
 	return p, nil
 }
 
 // serve runs a node until ctx ends.
-func (h *host) serve(ctx context.Context, first *plan) (err error) {
+func (h *runner) serve(ctx context.Context, first *plan) (err error) {
 	if h.port, err = node.OpenPort(first.config); err != nil {
 		return err
 	}
@@ -108,14 +109,14 @@ func (h *host) serve(ctx context.Context, first *plan) (err error) {
 	again.AddNames(first.next.Settings, first.config, h.node.Card())
 	h.place.Keep(first.next, h.node.Card(), len(first.config.Join) > 0)
 	h.announce()
-	if openPage != nil {
-		openPage(h.node.PageLink())
+	if h.OpenPage != nil {
+		h.OpenPage(h.node.PageLink())
 	}
 	return h.watch(ctx)
 }
 
 // start starts a node at the port. After an error, h.node is nil.
-func (h *host) start(ctx context.Context, p *plan) (err error) {
+func (h *runner) start(ctx context.Context, p *plan) (err error) {
 	config := p.config
 	config.Port, config.Setup = h.port, h.setup(ctx)
 	if os.Getpid() == 1 || config.Token != nil {
@@ -124,26 +125,28 @@ func (h *host) start(ctx context.Context, p *plan) (err error) {
 	if h.node, err = node.Start(ctx, config); err != nil {
 		return err
 	}
-	debug.FreeOSMemory() // a node may rest for hours now, with the garbage of its start
+	if h.OwnsProcess {
+		debug.FreeOSMemory() // a node may rest for hours now, with the garbage of its start
+	}
 	for _, link := range config.Join {
-		say("Joining %s ...", link.URL)
+		h.Terminal.Say("Joining %s ...", link.URL)
 	}
 	return nil
 }
 
 // announce says which node runs now, and gives it a screen.
-func (h *host) announce() {
+func (h *runner) announce() {
 	n, card, config := h.node, h.node.Card(), h.plan.config
-	fmt.Printf("%s runs until you press Ctrl-C. %s\n", clean(n.Name()), strings.Join(about(card, config.Model, config.Drop), "\n"))
+	h.Terminal.Printf("%s runs until you press Ctrl-C. %s\n", terminal.Clean(n.Name()), strings.Join(describe.About(card, config.Model, config.Drop), "\n"))
 	if app := h.plan.model.Upstream; app != "" {
-		fmt.Printf("Its votes come from the program at %s.\n", clean(app))
+		h.Terminal.Printf("Its votes come from the program at %s.\n", terminal.Clean(app))
 	}
-	question, _ := exampleQuestion(card)
+	question, _ := describe.ExampleQuestion(card)
 	if config.Here { // else it may go to a node that starts later
-		question += nodeFlag(n.URL())
+		question += describe.NodeFlag(n.URL())
 	}
-	showLine("To ask:", question)
-	s := &screen{Node: n, again: config.Again, links: config.Join, before: h.place.Last, noData: h.plan.hasFlowers()}
+	h.Terminal.ShowLine("To ask:", question)
+	s := &screen{Host: h.Host, Node: n, again: config.Again, links: config.Join, before: h.place.Last, noData: h.plan.hasFlowers()}
 	if !s.noData && config.Groups != nil && config.Contest.Offered == nil && config.Contest.Taken == nil && isNew(config.Folder, "groups-told") {
 		s.leaves = fmt.Sprintf("your rows are put into groups of at least %d. Teammates get the averages of each group, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
 	}

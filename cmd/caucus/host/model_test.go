@@ -1,4 +1,4 @@
-package main
+package host
 
 import (
 	"os"
@@ -23,7 +23,7 @@ func TestAHugeModelFileIsRefusedUnread(t *testing.T) {
 		if err := os.Truncate(path, 1001<<20); err != nil { // most file systems need no room for it
 			t.Fatal(err)
 		}
-		if _, err := loadModel(configs.Model{File: path}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := LoadModel(configs.Model{File: path}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", start, err, want)
 		}
 		os.Remove(path)

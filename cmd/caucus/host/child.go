@@ -1,4 +1,4 @@
-package main
+package host
 
 import (
 	"bufio"
@@ -15,6 +15,8 @@ import (
 	"strings"
 	"time"
 
+	"caucus/cmd/caucus/describe"
+	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -78,13 +80,13 @@ func (p fromParent) table(card ml.Card) (*dataset.Table, error) {
 	return dataset.Read(&file, o)
 }
 
-// addTo adds what the parent has sent to the model of a node.
-func (p fromParent) addTo(ctx context.Context, d *draft) {
+// addFromParent adds what the parent has sent to the model of a node.
+func (h *Host) addFromParent(ctx context.Context, p fromParent, d *draft) {
 	d.rows = p.rows
 	if p.answers != nil {
 		var err error
 		if d.Table, err = p.table(d.Model.Card()); err != nil {
-			say("Note: the team cannot be measured on your rows: %v", err)
+			h.Terminal.Say("Note: the team cannot be measured on your rows: %v", err)
 		}
 	}
 	if p.file != nil {
@@ -114,14 +116,14 @@ const shownName = "shown-name"
 
 // openChildFolder opens the state folder of a notebook. If that begins a new team, it returns the names that lead
 // back to the teams of earlier notebooks.
-func openChildFolder(config *node.Config, unnamed bool) (leftBehind []string, err error) {
+func (h *Host) openChildFolder(config *node.Config, unnamed bool) (leftBehind []string, err error) {
 	before, _ := os.ReadDir(config.StateRoot) // the first time there is none
 	if config.Folder, err = config.OpenFolder(); err != nil {
 		return nil, err
 	}
 	folder := config.Folder
 	isNew := !slices.ContainsFunc(before, func(f os.DirEntry) bool { return strings.EqualFold(f.Name(), folder.Name()) })
-	if name := cmp.Or(config.Owner, "node") + "-" + folder.Name(); isNew && unnamed && len(name) <= 60 {
+	if name := cmp.Or(h.Machine.Owner, "node") + "-" + folder.Name(); isNew && unnamed && len(name) <= 60 {
 		_ = folder.Write(shownName, []byte(name)) // else it has the name of its folder
 	}
 	if name, _ := os.ReadFile(folder.Path(shownName)); len(name) > 0 {
@@ -130,7 +132,7 @@ func openChildFolder(config *node.Config, unnamed bool) (leftBehind []string, er
 	if !isNew || len(config.Join) > 0 || config.Token != nil {
 		return nil, nil
 	}
-	running, _ := api.FindRunning() // without the list, it may name one too many
+	running, _ := api.FindRunning(h.Machine) // without the list, it may name one too many
 	for _, f := range before {
 		l := configs.ReadLast(filepath.Join(config.StateRoot, f.Name()))
 		runs := func(r api.Running) bool { return r.Password == l.Password }
@@ -165,7 +167,7 @@ func withStdin(ctx context.Context, stdin *bufio.Reader, heldOut chan<- heldout.
 // serveChild runs a node for the program that started this one, such as a notebook. It reads the rows that the model
 // was trained on, and a file that says the same as the model, if the program sends them. It prints one line of JSON
 // when the node has joined, or could not yet.
-func serveChild(ctx context.Context, config node.Config, model configs.Model, sends parentSends, leftBehind []string) error {
+func (h *Host) serveChild(ctx context.Context, config node.Config, model configs.Model, sends parentSends, leftBehind []string) error {
 	stdin := bufio.NewReader(os.Stdin)
 	sent, err := sends.read(stdin)
 	if err != nil {
@@ -176,16 +178,16 @@ func serveChild(ctx context.Context, config node.Config, model configs.Model, se
 		heldOut = make(chan heldout.Given, 1)
 	}
 	ctx = withStdin(ctx, stdin, heldOut)
-	own, err := openOwn(ctx, config, model)
+	own, err := h.openOwn(ctx, config, model)
 	if err != nil {
 		return err
 	}
-	sent.addTo(ctx, &own)
+	h.addFromParent(ctx, sent, &own)
 	own.HeldOut = heldOut
-	config = own.assemble(model)
+	config = h.assemble(own, model)
 	config.Setup.Fixed = "A notebook or a script has started this node. Change it there, in caucus.share."
 	if !sends.rows { // else the parent tells it
-		showWhatLeaves(config, own.notLent)
+		h.showWhatLeaves(config, own.notLent)
 	}
 	started := childStarted{RareLabels: privacy.RareLabels(config.Table, config.Least)}
 	if sends.heldOut && own.Table != nil {
@@ -208,13 +210,13 @@ func serveChild(ctx context.Context, config node.Config, model configs.Model, se
 		started.Notes = []string{"NOT joined: " + problem.Error()}
 	default:
 		team := n.Members(ctx)
-		started.Notes = append(memberNotes(team), findingNotes(team.Differences)...)
+		started.Notes = append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...)
 	}
 	if note := n.TunnelNote(); note != "" {
 		started.Notes = append(started.Notes, note)
 	}
 	started.Page, started.Name, started.LeftBehind = n.PageLink(), n.Name(), leftBehind
-	if err := printJSON(started); err != nil {
+	if err := json.NewEncoder(terminal.Data(os.Stdout)).Encode(started); err != nil {
 		return err
 	}
 	select {

@@ -1,11 +1,13 @@
-package main
+package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
 	"caucus/cluster"
 	"caucus/cluster/session"
+	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/groups"
@@ -21,32 +23,38 @@ type draft struct {
 }
 
 // openOwn opens the model of a node with a state folder. It predicts in the way of its team.
-func openOwn(ctx context.Context, config node.Config, model configs.Model) (draft, error) {
+func (h *Host) openOwn(ctx context.Context, config node.Config, model configs.Model) (draft, error) {
 	if config.Here || config.MembersOnly {
 		if err := config.Folder.Protect(); err != nil {
 			return draft{}, err
 		}
 	}
-	taken, err := followTeam(ctx, config, &model)
+	taken, err := h.followTeam(ctx, config, &model)
 	if err != nil {
 		return draft{}, err
 	}
 	if taken.Taken != nil && model.HandOut {
-		return draft{}, usageError("only %s can hand out this table. To hand out one of your own, name its file", taken.Taken.KeeperName)
+		return draft{}, terminal.UsageError("only %s can hand out this table. To hand out one of your own, name its file", taken.Taken.KeeperName)
 	}
-	d, err := openKeeper(ctx, config, model, config.Folder.Path(contest.Dir), len(config.Join) > 0 || cluster.HasMembers(config.Folder))
+	d, err := h.openKeeper(ctx, config, model, config.Folder.Path(contest.Dir), len(config.Join) > 0 || cluster.HasMembers(config.Folder))
 	if err != nil {
 		return d, err
 	}
 	d.Contest.Takes, d.Contest.Taken = taken.Takes, taken.Taken
-	showContest(d.Contest, config.Folder.Path(contest.Dir), config.Here)
+	h.showContest(d.Contest, config.Folder.Path(contest.Dir), config.Here)
 	return d, nil
+}
+
+// Assemble finishes a node whose model is open already. Teammates get groups of at least leastRows rows, or none with 0.
+func (h *Host) Assemble(config node.Config, leastRows int) node.Config {
+	return h.assemble(draft{Config: config}, configs.Model{Groups: leastRows})
 }
 
 // assemble puts a node together. Each command that starts a node comes here, and so does the sheet of a node that
 // has not started: it shows what the node would send.
-func (d draft) assemble(settings configs.Model) node.Config {
-	d.Least, d.Version, d.Drop = settings.Groups, version(), settings.Drop
+func (h *Host) assemble(d draft, settings configs.Model) node.Config {
+	d.Machine, d.Log = h.Machine, cmp.Or(d.Log, h.Log)
+	d.Least, d.Version, d.Drop = settings.Groups, h.Version, settings.Drop
 	if d.Table != nil {
 		d.Drop = d.Table.Dropped // as the file spells them
 	}
@@ -71,7 +79,7 @@ func awaitJoin(ctx context.Context, n *node.Node) (problem, err error) {
 	case <-ctx.Done():
 	}
 	if errors.Is(problem, session.ErrToken) {
-		return nil, &exitError{exitNotJoined, problem}
+		return nil, terminal.WithCode(terminal.ExitNotJoined, problem)
 	}
 	return problem, nil
 }

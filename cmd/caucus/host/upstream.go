@@ -1,4 +1,4 @@
-package main
+package host
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/dataset"
@@ -90,24 +91,24 @@ func examples(t *dataset.Table, columns []ml.Column) (list []llm.Example) {
 }
 
 // openPaired connects to a model server. If that has other names, the rows of t show which column is which.
-func openPaired(ctx context.Context, url string, o upstream.Options, t *dataset.Table) (*upstream.Server, error) {
+func (h *Host) openPaired(ctx context.Context, url string, o upstream.Options, t *dataset.Table) (*upstream.Server, error) {
 	server, err := upstream.Open(ctx, url, o)
 	if err != nil || t == nil || server.Card().IsPictures() {
 		return server, err
 	}
 	server, note := server.Pair(ctx, t)
 	if note != "" {
-		say("Note: %s", note)
+		h.Terminal.Say("Note: %s", note)
 	}
 	return server, nil
 }
 
 // openServer connects to a model server or a language model. t is the table that it has learnt from, or nil.
-func openServer(ctx context.Context, m configs.Model, o upstream.Options, t *dataset.Table, joins bool) (ml.Model, error) {
+func (h *Host) openServer(ctx context.Context, m configs.Model, o upstream.Options, t *dataset.Table, joins bool) (ml.Model, error) {
 	var model upstream.Nameless
 	var err error
 	if m.LLM != "" && t != nil && t.Columns[0].Picture {
-		return nil, usageError("a language model reads rows, and no pictures: leave out --llm, or name a table")
+		return nil, terminal.UsageError("a language model reads rows, and no pictures: leave out --llm, or name a table")
 	}
 	if m.LLM != "" {
 		key := os.Getenv("OPENAI_API_KEY")
@@ -120,10 +121,10 @@ func openServer(ctx context.Context, m configs.Model, o upstream.Options, t *dat
 		}
 		model, err = llm.Open(m.LLM, m.LLMModel, key, o, examples(t, o.Columns))
 	} else {
-		model, err = openPaired(ctx, m.Upstream, o, t)
+		model, err = h.openPaired(ctx, m.Upstream, o, t)
 	}
 	if err == nil && !joins && model.Card().Predicts() && len(model.Card().Columns) == 0 {
-		return nil, usageError("from what does this model predict? Name its columns, such as --feature-names text")
+		return nil, terminal.UsageError("from what does this model predict? Name its columns, such as --feature-names text")
 	}
 	if err != nil || joins || model.Card().Predicts() {
 		return model, err
@@ -131,7 +132,7 @@ func openServer(ctx context.Context, m configs.Model, o upstream.Options, t *dat
 	iris := dataset.Iris()
 	named := model.Named(ml.Card{Labels: iris.Labels, Columns: iris.Columns, Target: iris.Target})
 	if len(named.Card().Labels) == 0 { // the server has other columns
-		return nil, usageError("what does this model predict? Name its labels, such as --label-names no,yes, or add --as number")
+		return nil, terminal.UsageError("what does this model predict? Name its labels, such as --label-names no,yes, or add --as number")
 	}
 	return named, nil
 }

@@ -1,4 +1,4 @@
-package main
+package host
 
 import (
 	"cmp"
@@ -27,7 +27,7 @@ type change struct {
 }
 
 // setup returns what the routes of the page need. They stop waiting when ctx ends.
-func (h *host) setup(ctx context.Context) node.Setup {
+func (h *runner) setup(ctx context.Context) node.Setup {
 	now := func() api.Setup {
 		shown := *h.shown.Load()
 		shown.Progress = h.progress.Load()
@@ -50,7 +50,7 @@ func (h *host) setup(ctx context.Context) node.Setup {
 }
 
 // watch shows news and makes changes, until ctx or the node ends.
-func (h *host) watch(ctx context.Context) error {
+func (h *runner) watch(ctx context.Context) error {
 	for {
 		c, err := h.screen.watch(ctx, h.changes)
 		if c == nil {
@@ -61,7 +61,7 @@ func (h *host) watch(ctx context.Context) error {
 		h.progress.Store(nil)
 		h.files.Use(h.plan.files()...)
 		if _, hasStatus := errors.AsType[*api.Problem](err); err != nil && !hasStatus {
-			say("\nNothing has changed: %v", err)
+			h.Terminal.Say("\nNothing has changed: %v", err)
 			err = api.NewProblem(http.StatusBadRequest, h.files.Short(err.Error()))
 		}
 		if c.done <- err; h.node == nil {
@@ -72,7 +72,7 @@ func (h *host) watch(ctx context.Context) error {
 
 // change starts the node with other settings. The old one runs until the new model is ready, and again if the new
 // node fails. If that fails, too, h.node is nil.
-func (h *host) change(ctx context.Context, c change) error {
+func (h *runner) change(ctx context.Context, c change) error {
 	old := h.plan
 	next, err := h.prepare(ctx, c)
 	if err != nil {
@@ -108,7 +108,7 @@ func (h *host) change(ctx context.Context, c change) error {
 	}
 	if back := h.place.Last.ComeBack(next.next.AsLast(h.place.Folder), card); back != nil {
 		note := fmt.Sprintf("%s is no longer left out, so others learn of it", strings.Join(back, ", "))
-		say("Note: %s", note)
+		h.Terminal.Say("Note: %s", note)
 		next.notes = append(next.notes, note)
 	}
 	h.show(next)
@@ -117,7 +117,7 @@ func (h *host) change(ctx context.Context, c change) error {
 }
 
 // awaitTeam waits for the first try to join. Unlike a terminal, the page does not go on trying.
-func (h *host) awaitTeam(ctx context.Context) error {
+func (h *runner) awaitTeam(ctx context.Context) error {
 	problem, err := awaitJoin(ctx, h.node)
 	if problem != nil {
 		return errors.New(strings.ReplaceAll(problem.Error(), node.KeepsTrying, ""))
@@ -126,15 +126,14 @@ func (h *host) awaitTeam(ctx context.Context) error {
 }
 
 // prepare does for a change what "caucus serve" does for a command line, up to the start.
-func (h *host) prepare(ctx context.Context, c change) (*plan, error) {
-	var s serving
+func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
+	var s Command
 	flags := pflag.NewFlagSet("serve", pflag.ContinueOnError)
-	s.model.Flags(flags)
-	s.node.Flags(flags)
+	s.SettingFlags(flags)
 	if err := h.setFlags(flags, c.to); err != nil {
 		return nil, err
 	}
-	asked, err := configure(&s.node)
+	asked, err := h.configure(&s.node)
 	if err != nil && c.to.Join != nil && !strings.Contains(*c.to.Join, "#join=") {
 		return nil, fmt.Errorf("%.60q is no invitation. Paste the whole line that you were sent: it has #join= in it", *c.to.Join)
 	} else if err != nil {
@@ -142,16 +141,15 @@ func (h *host) prepare(ctx context.Context, c change) (*plan, error) {
 	}
 	typed, last := configs.Given(flags), h.plan.next.AsLast(h.place.Folder)
 	h.files.Use(append(h.plan.files(), typed["data"], typed["test"])...)
-	defer terminal.Listen(nil)
-	terminal.Listen(&terminal.Listener{Progress: h.setProgress})
-	wish := configs.Wish{Given: typed, TaskOf: again.TaskReader(loadModel)}
+	reading := h.Terminal.With(terminal.Listener{Progress: h.setProgress})
+	wish := configs.Wish{Given: typed, TaskOf: again.TaskReader(reading, LoadModel)}
 	data, isTyped := typed["data"]
 	takesTable := isTyped && data == "" && h.node.CanTakeTable()
-	if question := leftBehind(ctx, wish, asked.Join, last); question != "" && !c.confirmed && !takesTable {
+	if question := h.leftBehind(ctx, wish, asked.Join, last); question != "" && !c.confirmed && !takesTable {
 		return nil, api.NewProblem(http.StatusConflict, question)
 	}
 	if len(typed) > 0 { // else the next lines say what happens: it joins, or takes a table
-		say("\nThe page asks for a change:%s", again.AsTyped(typed))
+		h.Terminal.Say("\nThe page asks for a change:%s", again.AsTyped(typed))
 	}
 	_, otherTask := wish.ChangesTask(last)
 	next, notes := last.Repeat(flags, typed, otherTask)
@@ -170,12 +168,12 @@ func (h *host) prepare(ctx context.Context, c change) (*plan, error) {
 	return p, err
 }
 
-func (h *host) setProgress(what string, part float64) {
+func (h *runner) setProgress(what string, part float64) {
 	h.progress.Store(&api.Progress{What: what, Part: part})
 }
 
 // leftBehind returns the question to ask if a change would leave teammates or labelled rows behind.
-func leftBehind(ctx context.Context, wish configs.Wish, links []identity.Link, last *configs.Last) string {
+func (h *Host) leftBehind(ctx context.Context, wish configs.Wish, links []identity.Link, last *configs.Last) string {
 	var left []string
 	if n := len(last.Teammates); n == 1 {
 		left = append(left, "your teammate "+last.Teammates[0].Name)
@@ -186,7 +184,7 @@ func leftBehind(ctx context.Context, wish configs.Wish, links []identity.Link, l
 		left = append(left, "your labelled rows")
 	}
 	leadsAway := func(link identity.Link) bool {
-		token := node.Meanings(ctx, link)[0].Token
+		token := node.Meanings(ctx, h.Machine, link)[0].Token
 		return token != nil && *token != last.Token
 	}
 	switch what := strings.Join(left, " and "); {

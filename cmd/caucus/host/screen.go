@@ -1,16 +1,18 @@
-package main
+package host
 
 import (
 	"cmp"
 	"context"
 	"fmt"
-	"log"
-	"os"
 	"slices"
 	"strings"
 	"time"
 
+	"caucus"
+
 	"caucus/cluster/identity"
+	"caucus/cmd/caucus/describe"
+	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/node"
 	"caucus/node/api"
@@ -21,6 +23,7 @@ import (
 // A screen shows what changes while a node runs. Its last line always says whether the node is in
 // its team.
 type screen struct {
+	*Host
 	*node.Node
 	again  func(setting, value string) string // as in node.Config; nil with "caucus up"
 	links  []identity.Link                    // that it joins
@@ -29,7 +32,6 @@ type screen struct {
 	noData bool                               // was named, so the model has learnt from the Iris flowers
 
 	alone  <-chan time.Time // when it is time to say what to do if nobody was found
-	logged chan struct{}    // holds an item if something else was printed
 	tunnel string
 	worth  api.Worth
 	link   string
@@ -37,16 +39,6 @@ type screen struct {
 	last   string // line
 	notes  map[string]bool
 	here   map[string]bool // the other members at the last line; nil before the first one
-}
-
-// Write prints what the node logs.
-func (s *screen) Write(p []byte) (int, error) {
-	n, err := os.Stderr.Write(p)
-	select {
-	case s.logged <- struct{}{}:
-	default:
-	}
-	return n, err
 }
 
 // joins reports whether this node was invited, so others have the link already.
@@ -59,14 +51,12 @@ const foundWithin = 10 * time.Second
 
 // begin says what one can do with a node that has started.
 func (s *screen) begin() *screen {
-	s.logged, s.notes, s.alone = make(chan struct{}, 1), map[string]bool{}, time.After(foundWithin)
-	fmt.Printf("To see how good it is: %s evaluate%s\n", programName(), nodeFlag(s.URL()))
-	fmt.Printf("To see what leaves this machine: %s privacy%s\n", programName(), nodeFlag(s.URL()))
+	s.notes, s.alone = map[string]bool{}, time.After(foundWithin)
+	s.Terminal.Printf("To see how good it is: %s evaluate%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
+	s.Terminal.Printf("To see what leaves this machine: %s privacy%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
 	if s.leaves != "" && s.joins() {
-		say("Note: %s", s.leaves)
+		s.Terminal.Say("Note: %s", s.leaves)
 	}
-	log.SetFlags(log.Ltime)
-	log.SetOutput(s)
 	return s
 }
 
@@ -87,7 +77,7 @@ func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, err
 		case <-s.alone:
 		case <-changed:
 			changed = s.Changed()
-		case <-s.logged:
+		case <-s.Terminal.Logged():
 			s.last = ""
 		case <-look:
 			in, line := s.Standing()
@@ -108,24 +98,24 @@ func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, err
 // show prints the news, and then the line if it is new, or not the last one any more.
 func (s *screen) show(ctx context.Context, line string) {
 	if note := s.TunnelNote(); note != s.tunnel {
-		fmt.Printf("\n%s\n", clean(note))
+		s.Terminal.Printf("\n%s\n", terminal.Clean(note))
 		s.tunnel, s.last = note, ""
 	}
 	s.showInvitation(ctx)
 	notes := s.newNotes(ctx)
 	if news := s.newWorth(s.Worth()); news != nil && s.before != nil {
-		fmt.Println()
+		s.Terminal.Println()
 		for _, line := range news {
-			fmt.Println(clean(line))
+			s.Terminal.Println(terminal.Clean(line))
 		}
 		s.last = ""
 	}
 	if line == s.last && len(notes) == 0 {
 		return
 	}
-	fmt.Println()
-	showNotes(notes)
-	fmt.Println(clean(s.whoCame(ctx)+line), "Page:", s.PageLink())
+	s.Terminal.Println()
+	s.Terminal.Notes(notes)
+	s.Terminal.Println(terminal.Clean(s.whoCame(ctx)+line), "Page:", s.PageLink())
 	s.last = line
 }
 
@@ -176,21 +166,21 @@ func (s *screen) showInvitation(ctx context.Context) {
 		if strings.HasPrefix(link, "http://127.") {
 			who = "To join from another terminal of this machine, paste this:"
 		}
-		showLine(who, lineToPaste(team.Invitation))
-		fmt.Println("Each can add --name NAME, to choose what the others see.")
+		s.Terminal.ShowLine(who, describe.LineToPaste(team.Invitation))
+		s.Terminal.Println("Each can add --name NAME, to choose what the others see.")
 		if s.leaves != "" && !s.joins() && s.link == "" {
-			say("Note: %s", s.leaves)
+			s.Terminal.Say("Note: %s", s.leaves)
 		}
 		if team.InvitationNote != "" {
-			say("Note: %s", team.InvitationNote)
+			s.Terminal.Say("Note: %s", team.InvitationNote)
 		}
 		if !strings.HasPrefix(link, "http://127.") {
-			showInstall()
+			s.showInstall()
 		}
 		if note := s.LinkNote(); note != "" && s.before != nil {
-			say("\nNote: %s", note)
+			s.Terminal.Say("\nNote: %s", note)
 		} else if strings.HasPrefix(link, "http://") && s.tunnel == "" && s.before != nil {
-			showLine("For teammates in other networks, press Ctrl-C and start with a tunnel:", s.again("tunnel", "srv.us"))
+			s.Terminal.ShowLine("For teammates in other networks, press Ctrl-C and start with a tunnel:", s.again("tunnel", "srv.us"))
 		}
 		s.last = ""
 	}
@@ -199,7 +189,7 @@ func (s *screen) showInvitation(ctx context.Context) {
 		if strings.HasPrefix(phone, "https://") {
 			where = ""
 		}
-		showLine("To ask from a phone"+where+", open:", phone)
+		s.Terminal.ShowLine("To ask from a phone"+where+", open:", phone)
 		s.phone, s.last = phone, ""
 	}
 	s.link = link
@@ -220,8 +210,8 @@ func (s *screen) newNotes(ctx context.Context) (news []string) {
 		}
 		team.Members, team.Differences = team.Members[:1], nil
 	}
-	notes = append(notes, memberNotes(team)...)
-	notes = append(notes, findingNotes(slices.DeleteFunc(team.Differences, s.wasSaid))...)
+	notes = append(notes, describe.MemberNotes(team)...)
+	notes = append(notes, describe.FindingNotes(slices.DeleteFunc(team.Differences, s.wasSaid))...)
 	if !s.joins() && len(team.Members) == 1 {
 		if other := s.neighbour(); other != "" {
 			notes = append(notes, "Another node runs on this machine. To join it, press Ctrl-C and run: "+s.again("join", other))
@@ -256,7 +246,7 @@ func (s *screen) teamLeft(team api.Members) []string {
 
 // neighbour returns the address of another node on this machine, or "".
 func (s *screen) neighbour() string {
-	running, _ := api.FindRunning() // without the list there is no advice
+	running, _ := api.FindRunning(s.Machine) // without the list there is no advice
 	for _, r := range running {
 		if r.URL != s.URL() {
 			return r.URL
@@ -265,10 +255,22 @@ func (s *screen) neighbour() string {
 	return ""
 }
 
-// nodeFlag makes a command ask the node at a URL, also when others run.
-func nodeFlag(url string) string { return " --node " + quote(strings.TrimPrefix(url, "http://")) }
+// wasSaid reports whether the screen has had a difference, perhaps in other words, or with fewer of many members.
+func (s *screen) wasSaid(d api.Difference) bool {
+	key := fmt.Sprint(d.Kind, d.Columns, d.Members)
+	if len(d.Members) > 3 {
+		key = fmt.Sprint(d.Kind, d.Columns)
+	}
+	said := s.notes[key]
+	s.notes[key] = true
+	return said
+}
 
-// showLine puts what people copy on a line of its own.
-func showLine(what, text string) {
-	fmt.Printf("\n%s\n  %s\n", what, paint(os.Stdout, cyan, clean(text)))
+// showInstall says how teammates get the program.
+func (s *screen) showInstall() {
+	if line := caucus.InstallLine(); line != "" {
+		s.Terminal.ShowLine("They need Caucus first:", line)
+	} else {
+		s.Terminal.Println("They need Caucus first: send them the file or the address that you got it from.")
+	}
 }

@@ -1,0 +1,169 @@
+// Package machine is the world of a node: the network, the disk and the folders of the computer that it runs on.
+//
+// A node gets a Machine as an argument, and reaches these only through it. [This] returns the real computer.
+// Package sim makes machines whose network is in memory, so that one test can run a whole team.
+package machine
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"os"
+	"os/user"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"caucus/cluster/identity"
+)
+
+// A Network opens the TCP connections of one machine.
+type Network interface {
+	// Listen opens host:port. Without a host it listens on all addresses, and port 0 is any free one.
+	Listen(address string) (net.Listener, error)
+	// Dial connects to host:port. It obeys the Timeout and the Control function of the dialer.
+	Dial(ctx context.Context, d *net.Dialer, address string) (net.Conn, error)
+	// Address returns the IPv4 address that teammates in the same network can use. It is loopback if there is no network.
+	Address() netip.Addr
+	// Has reports whether an address belongs to this machine.
+	Has(netip.Addr) bool
+}
+
+// A Machine is the computer that a node runs on.
+type Machine struct {
+	Network
+	Proxy     func(*http.Request) (*url.URL, error) // chooses the web proxy for an address that a person has typed; nil: none
+	TLS       *tls.Config                           // for https; nil trusts what the system trusts
+	Multicast bool                                  // teammates in the same network can be found with mDNS
+
+	Home string        // the folder in which Caucus keeps its files; empty if there is none
+	Disk identity.Disk // writes the files of a state folder
+
+	Owner       string // the name of the person who uses it
+	InContainer bool   // only other containers can use its address
+
+	// Tap, if set, returns a writer for each session with another node. That gets all that this side sends, before
+	// it is encrypted. Tests look there for what must not leave.
+	Tap func() io.Writer
+}
+
+// This returns the computer that the program runs on.
+func This() *Machine {
+	return &Machine{
+		Network: system{}, Proxy: http.ProxyFromEnvironment, Multicast: true,
+		Home: home(), Disk: identity.Replace,
+		Owner: owner(), InContainer: inContainer(),
+	}
+}
+
+// OrThis returns m, or This if m is nil.
+func (m *Machine) OrThis() *Machine {
+	if m == nil {
+		return This()
+	}
+	return m
+}
+
+// Folder returns the path of a folder in Home.
+func (m *Machine) Folder(name string) (string, error) {
+	if m.Home == "" {
+		return "", errors.New("no folder to keep files in: this user has no home folder; set CAUCUS_STATE_DIR to one")
+	}
+	return filepath.Join(m.Home, name), nil
+}
+
+// DialWith returns a function that connects with the settings of d, as http.Transport wants it.
+func (m *Machine) DialWith(d *net.Dialer) func(ctx context.Context, network, address string) (net.Conn, error) {
+	return func(ctx context.Context, _, address string) (net.Conn, error) { return m.Dial(ctx, d, address) }
+}
+
+// Transport returns an HTTP transport for addresses that a person has typed.
+func (m *Machine) Transport(d *net.Dialer) *http.Transport {
+	return &http.Transport{
+		Proxy: m.Proxy, DialContext: m.DialWith(d), TLSClientConfig: m.TLS,
+		TLSHandshakeTimeout: 5 * time.Second, IdleConnTimeout: 30 * time.Second,
+	}
+}
+
+// Listens reports whether any program accepts connections at host:port.
+func (m *Machine) Listens(address string, timeout time.Duration) bool {
+	conn, err := m.Dial(context.Background(), &net.Dialer{Timeout: timeout}, address)
+	if err == nil {
+		conn.Close()
+	}
+	return err == nil
+}
+
+// IsHere reports whether a URL leads to this machine.
+func (m *Machine) IsHere(address string) bool {
+	u, err := url.Parse(address)
+	if err != nil {
+		return false
+	}
+	ip, err := netip.ParseAddr(u.Hostname())
+	if err != nil {
+		return u.Hostname() == "localhost"
+	}
+	return ip.IsLoopback() || m.Has(ip)
+}
+
+// Same reports whether two URLs lead to the same node, also if one has the name and the other the address of
+// this machine.
+func (m *Machine) Same(a, b string) bool {
+	x, errX := url.Parse(a)
+	y, errY := url.Parse(b)
+	return a == b || errX == nil && errY == nil && x.Port() == y.Port() && m.IsHere(a) && m.IsHere(b)
+}
+
+// home returns CAUCUS_STATE_DIR, else caucus in the user's configuration folder, else "".
+func home() string {
+	if dir := os.Getenv("CAUCUS_STATE_DIR"); dir != "" {
+		dir, _ = filepath.Abs(dir) // it is empty after an error
+		return dir
+	}
+	dir, err := os.UserConfigDir()
+	if err != nil {
+		return ""
+	}
+	return filepath.Join(dir, "caucus")
+}
+
+// sharedUsers are names of users that say nothing about the person.
+var sharedUsers = []string{"", "root", "user", "admin", "administrator", "student", "ubuntu", "jovyan"}
+
+// owner returns the name of the person who runs this program, else that of the machine.
+func owner() string {
+	name := ""
+	if u, err := user.Current(); err == nil {
+		name = u.Username[strings.LastIndex(u.Username, `\`)+1:] // after the domain, on Windows
+	}
+	if slices.Contains(sharedUsers, strings.ToLower(name)) {
+		name, _ = os.Hostname()
+	}
+	name, _, _ = strings.Cut(name, ".") // laptop.local
+	letters := []rune(name)
+	for i, r := range letters {
+		if !unicode.IsLetter(r) && !unicode.IsDigit(r) {
+			letters[i] = '-'
+		}
+	}
+	return strings.Trim(string(letters[:min(len(letters), 20)]), "-")
+}
+
+// inContainer reports whether this program runs in a container, for instance in Docker, or in a notebook
+// on somebody else's machine.
+func inContainer() bool {
+	for _, file := range []string{"/.dockerenv", "/run/.containerenv"} {
+		if _, err := os.Stat(file); err == nil {
+			return true
+		}
+	}
+	return os.Getenv("KUBERNETES_SERVICE_HOST") != "" || os.Getenv("COLAB_RELEASE_TAG") != ""
+}

@@ -1,0 +1,168 @@
+// Package describe puts a model and its team into words for the terminal. It prints nothing.
+package describe
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"caucus/cmd/caucus/terminal"
+	"caucus/ml"
+	"caucus/ml/fit"
+	"caucus/node/rows"
+	"caucus/node/shell"
+)
+
+// fixedAnswer says what one answer for all rows would score. It goes behind the figure of the model.
+func fixedAnswer(c ml.Card) string {
+	if c.Facts == nil {
+		return ""
+	}
+	text := fmt.Sprintf(" Answering %q for every row would be right in %s of them", c.Facts.Always, Percent(c.Facts.Fixed))
+	if c.Number != nil {
+		text = " Answering the median for every row would be " + OffBy(c.Facts.Fixed)
+	}
+	if c.Facts.NoBetter {
+		text += ": the model is not clearly better than one fixed answer"
+	}
+	return text + "."
+}
+
+// About says what a model predicts and how well, what it relies on, what it is made of, and how many rare cases it
+// finds. dropped are the columns that its table was read without.
+func About(card ml.Card, model ml.Model, dropped []string) []string {
+	facts := []string{Model(card)}
+	m, ok := model.(*fit.Model)
+	if !ok {
+		return facts
+	}
+	madeOf := ""
+	card.Facts = m.Facts()
+	if m.MadeOf() != "" {
+		madeOf = "It is made of " + m.MadeOf() + "."
+	}
+	var lines []string
+	switch f := card.Facts; {
+	case f == nil:
+		lines = []string{madeOf}
+	case f.GiveAway != nil:
+		lines = []string{giveAway(card, dropped), rareCases(f.Rare), madeOf}
+	default:
+		lines = []string{relies(f) + madeOf, rareCases(f.Rare)}
+	}
+	for _, line := range lines {
+		if line != "" {
+			facts = append(facts, terminal.Clean(strings.TrimSpace(line)))
+		}
+	}
+	return facts
+}
+
+func relies(f *ml.Facts) string {
+	if f.Relies == nil {
+		return ""
+	}
+	return "It relies most on " + rows.WithAnd(f.Relied()) + ". "
+}
+
+func giveAway(c ml.Card, dropped []string) string {
+	f := c.Facts
+	names, score, gives, that := rows.WithAnd(f.GiveAway), Percent(f.Alone), "gives", "that"
+	if c.Number != nil {
+		score = fmt.Sprintf("an R² of %.2f", f.Alone)
+	}
+	if len(f.GiveAway) > 1 {
+		gives, that = "give", "these"
+	}
+	text := fmt.Sprintf("%s%s alone %s %s", relies(f), names, gives, score)
+	if f.Relies != nil && f.Relies[0].Column == f.GiveAway[0] {
+		text = fmt.Sprintf("It relies most on %s, which alone %s %s", names, gives, score)
+	}
+	return fmt.Sprintf("%s. If you won't know %s when you ask: --drop %s", text, that, shell.Quote(strings.Join(slices.Concat(dropped, f.GiveAway), ",")))
+}
+
+func rareCases(r *ml.Rare) string {
+	if r == nil {
+		return ""
+	}
+	text := fmt.Sprintf("It finds %d of %d rare cases (%q).", r.Found, r.Rows, r.Label)
+	if 2*r.Found < r.Rows && r.Ranks {
+		text += " Its probabilities still rank the rows: caucus consensus FILE --probabilities"
+	}
+	return text
+}
+
+// Model says what a model predicts, and how well.
+func Model(c ml.Card) string {
+	what := cmp.Or(c.Target, strings.Join(c.Labels, ", "), "the same as its team")
+	if c.IsPictures() {
+		what = "the label of a picture"
+	}
+	text := fmt.Sprintf("It predicts %s with %s", what, c.Kind)
+	if c.Kind == fit.Auto {
+		text += ", an automatic choice of models"
+	}
+	if c.Number != nil && c.Number.Error > 0 {
+		text += ": it is " + OffBy(c.Number.Error)
+		if c.Tested > 0 && c.Tested < 20 { // chance is then over a third of the error
+			text += fmt.Sprintf(" (a rough figure, from %d cases)", c.Tested)
+		}
+	}
+	if c.Accuracy > 0 {
+		text += " (accuracy " + Accuracy(c.Accuracy, c.Balanced, c.AccuracyRange()) + ")"
+	}
+	if c.Later != nil {
+		text += fmt.Sprintf(". It is worse for later dates (%s): %s", c.Later.Column, LaterFigure(c.Later))
+	}
+	return terminal.Clean(text + "." + fixedAnswer(c))
+}
+
+// Accuracy shows how often a model is right, and between which values that is if few rows have measured it. If it
+// is much worse on rare labels, it also shows scikit-learn's balanced accuracy, for which each label counts the same.
+func Accuracy(all, balanced float64, between []float64) string {
+	text := Percent(all)
+	if len(between) == 2 {
+		text += fmt.Sprintf(", likely %.0f to %s", 100*between[0], Percent(between[1]))
+	}
+	if balanced > 0 && all-balanced >= 0.05 {
+		text += "; " + Percent(balanced) + " if each label counts the same"
+	}
+	return text
+}
+
+// LaterFigure says how good a model is for later dates.
+func LaterFigure(l *ml.Later) string {
+	if l.Error > 0 {
+		return OffBy(l.Error)
+	}
+	return Percent(l.Accuracy) + " right"
+}
+
+// OffBy writes the mean error of a card, of which others are told two digits.
+func OffBy(off float64) string { return "off by " + ml.Thousands(ml.Round(off, off)) + " on average" }
+
+// ExampleQuestion returns the command that asks all models about a typical row. It has the first
+// columns, and those that the model relies on; the others are unknown.
+func ExampleQuestion(card ml.Card) (command string, row []string) {
+	command = terminal.Program() + " consensus"
+	if card.IsPictures() {
+		return command + " PICTURE.jpg", nil
+	}
+	for j, c := range card.Columns {
+		looksLikeFlag := strings.TrimLeft(c.Name, "-—–") != c.Name // see tidy
+		if looksLikeFlag || j >= 4 && !slices.Contains(card.Facts.Relied(), c.Name) {
+			continue
+		}
+		value := c.Example()
+		if card.Rows > 0 && !c.Text && !c.HasRange() { // too few rows have one
+			value = ""
+		}
+		row = append(row, c.Name+"="+value)
+		command += " " + shell.Quote(c.Name) + "=" + shell.Quote(value)
+	}
+	return command, row
+}
+
+// Percent writes a share as 83%.
+func Percent(share float64) string { return fmt.Sprintf("%.0f%%", 100*share) }

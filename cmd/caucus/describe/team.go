@@ -1,0 +1,85 @@
+package describe
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"caucus"
+	"caucus/cmd/caucus/terminal"
+	"caucus/node/api"
+	"caucus/node/shell"
+)
+
+// MemberNotes says what people should know about the members, beside where their files differ.
+func MemberNotes(team api.Members) (notes []string) {
+	notes = misfitNotes(team.Members)
+	for _, m := range team.Members {
+		if note := whoUpdates(team.Members[0], m); note != "" {
+			notes = append(notes, note)
+		}
+		if m.Asks != "" {
+			notes = append(notes, m.Name+" sends the rows to "+m.Asks)
+		}
+		for _, note := range m.Notes {
+			if !slices.ContainsFunc(team.Differences, func(d api.Difference) bool { return d.Text == note }) {
+				notes = append(notes, m.Name+": "+note)
+			}
+		}
+	}
+	return notes
+}
+
+// misfitNotes says who does not vote here. If that is everybody, the fault is more likely at this node.
+func misfitNotes(members []api.Member) (notes []string) {
+	online := 0 // this node is one
+	for _, m := range members {
+		if m.State == api.OtherTask {
+			notes = append(notes, m.Name+" does not vote here: "+m.Reason)
+		} else if m.State == api.Online {
+			online++
+		}
+	}
+	if len(notes) > 1 && online == 1 {
+		return []string{"no teammate's model fits yours, so check your own table. For example, " + notes[0]}
+	}
+	return notes
+}
+
+// whoUpdates says who should update if a member has another version than this node.
+func whoUpdates(self, m api.Member) string {
+	switch order := caucus.CompareVersions(m.Program, self.Program); {
+	case m.Program == "" || self.Program == "" || order == 0: // unknown, or as good as the same
+		return ""
+	case order > 0:
+		return fmt.Sprintf("this node has version %s, and %s has %s: update this one", self.Program, m.Name, m.Program)
+	default:
+		return fmt.Sprintf("%s has version %s, and this node has %s: %[1]s should update", m.Name, m.Program, self.Program)
+	}
+}
+
+// FindingNotes says the first few differences, and where to see all. Who does not vote has its note already.
+func FindingNotes(differences []api.Difference) (notes []string) {
+	for _, d := range differences {
+		if d.Kind != api.InTask && len(notes) < 5 {
+			notes = append(notes, d.Text)
+		}
+	}
+	if len(differences) > 0 {
+		const where = "To see your files side by side, open the tab Team of the page, or run: "
+		notes = append(notes, where+terminal.Program()+" compare")
+	}
+	return notes
+}
+
+// LineToPaste is what lets teammates in. It is "serve --join" for those with an older program, too.
+func LineToPaste(invitation string) string {
+	program := "caucus"
+	if terminal.Program() == terminal.GoRun { // so that it works in a second terminal, too
+		program = terminal.GoRun
+	}
+	return program + " serve " + terminal.Clean(invitation)
+}
+
+// NodeFlag makes a command ask the node at a URL, also when others run.
+func NodeFlag(url string) string { return " --node " + shell.Quote(strings.TrimPrefix(url, "http://")) }

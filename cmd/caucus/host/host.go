@@ -1,0 +1,60 @@
+// Package host starts a node, and starts it again whenever its settings change. The terminal, the page and the
+// simulated teams of package sim all take this way.
+//
+//	flags, environment, serve.yaml ──┐
+//	                                 ├─> configs ──> makePlan ──> node.Start ──> the screen
+//	PATCH /settings ──> flags ───────┘               the model learns
+//
+// serve.go reads a command line, runner.go starts the node, and change.go replaces it. model.go, upstream.go and
+// contest.go open its model and its test, and assemble.go puts them together. screen.go prints what happens
+// meanwhile, and page.go says the same to the page. child.go runs the node of a notebook.
+package host
+
+import (
+	"context"
+	"log/slog"
+	"os"
+	"runtime/debug"
+
+	"caucus/cluster/machine"
+	"caucus/cmd/caucus/terminal"
+	"caucus/node"
+)
+
+// A Host starts nodes on one machine, and tells a person what happens.
+type Host struct {
+	Machine  *machine.Machine
+	Terminal *terminal.Terminal
+	Log      *slog.Logger // of its nodes; nil: that of the process
+	Version  string       // of the program
+
+	PageTunnel  string            // the SSH server at which the page opens a tunnel
+	OpenPage    func(link string) // if set, Serve opens the page of its node, as after a double click
+	OwnsProcess bool              // nothing else runs in this process, so the host may tune the garbage collector
+}
+
+// listening returns the same host, but a listener gets what it prints.
+func (h Host) listening(l terminal.Listener) *Host {
+	h.Terminal = h.Terminal.With(l)
+	return &h
+}
+
+// lowerGCTarget makes room for large tables until restore is called: garbage goes sooner, which hardly takes more time.
+func (h *Host) lowerGCTarget() (restore func()) {
+	if !h.OwnsProcess {
+		return func() {}
+	}
+	usual := debug.SetGCPercent(25)
+	return func() { debug.SetGCPercent(usual) }
+}
+
+// Show prints the news of a node that was not started by Serve, until ctx or the node ends.
+func (h *Host) Show(ctx context.Context, n *node.Node) error {
+	_, err := (&screen{Host: h, Node: n}).begin().watch(ctx, nil)
+	return err
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}

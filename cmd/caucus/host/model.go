@@ -1,0 +1,159 @@
+package host
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"slices"
+	"strconv"
+
+	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/fit"
+	"caucus/ml/onnx"
+	"caucus/ml/table"
+	"caucus/node/lend"
+	"caucus/node/pack"
+)
+
+// openModel fits, loads or connects to the model of a node, and opens the table that it has learnt from, if
+// that is known. If the node joins others, a model without names gets theirs.
+func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (model ml.Model, t *dataset.Table, err error) {
+	other := m.File != "" || m.Upstream != "" || m.LLM != ""
+	if !other || m.Data.File != "" {
+		if t, err = h.OpenTable(m.Data); err != nil {
+			return nil, nil, err
+		}
+	}
+	switch {
+	case m.File != "":
+		model, err = LoadModel(m)
+		if file, ok := model.(*onnx.Model); ok && t != nil {
+			model, err = file.Measured(ctx, t)
+		}
+	case other:
+		o := serverOptions(m, t)
+		o.Machine = h.Machine
+		if t != nil && !takesLabels(t, m.LabelNames) {
+			h.Terminal.Say("Note: %s has other labels than --label-names, so only its columns are used", m.Data.File)
+			t = nil
+		}
+		model, err = h.openServer(ctx, m, o, t, joins)
+	default:
+		o := fit.Options{}
+		if m.Lend {
+			o.Most = lend.MostNumbers
+		}
+		model, err = h.FitModel(ctx, t, m.Fit, o)
+		if errors.Is(err, fit.ErrTooLarge) { // it says so soon, and the model can vote
+			h.Terminal.Say("Note: this model will be too large to lend. To lend one, press Ctrl-C and add --model boost")
+			model, err = h.FitModel(ctx, t, m.Fit, fit.Options{})
+		}
+	}
+	return model, t, err
+}
+
+// LoadModel reads a model file: one of "caucus train", a packed team, ONNX, or the JSON of XGBoost.
+func LoadModel(m configs.Model) (ml.Model, error) {
+	b, err := readModelFile(m.File)
+	if err != nil {
+		return nil, err
+	}
+	var model ml.Model
+	kind, err := onnx.Kind(b)
+	switch {
+	case pack.Is(b):
+		model, err = pack.Read(b)
+	case err != nil:
+	case kind == "caucus":
+		model, err = fit.Load(bytes.NewReader(b))
+	default:
+		model, err = onnx.Load(b, onnx.Options{FeatureNames: m.FeatureNames, LabelNames: m.LabelNames})
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", m.File, err)
+	}
+	return model, nil
+}
+
+// readModelFile reads a file whole, unless it is too large for a model of its kind.
+func readModelFile(path string) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	r := bufio.NewReader(file)
+	start, _ := r.Peek(100)
+	most := int64(1000 << 20)
+	switch kind, err := onnx.Kind(start); {
+	case err != nil && len(start) > 0:
+		return nil, fmt.Errorf("%s: %w", path, err)
+	case kind == "caucus":
+		most = fit.MaxFile // packed teams are smaller
+	}
+	tooLarge := fmt.Errorf("%s is too large: such a model file can have %d MB at most. Take a smaller model", path, most>>20)
+	if info, err := file.Stat(); err == nil && info.Size() > most {
+		return nil, tooLarge
+	}
+	b, err := io.ReadAll(io.LimitReader(r, most+1)) // a pipe tells no size
+	if int64(len(b)) > most {
+		return nil, tooLarge
+	}
+	return b, err
+}
+
+// OpenTable reads a table, and shows those of its notes that were not said before.
+func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Table, error) {
+	if d.File == "" || d.File == configs.Flowers {
+		if len(d.Drop) > 0 || d.Sheet != "" || d.Label != "" && ml.ColumnKey(d.Label) != ml.ColumnKey(dataset.Iris().Target) {
+			h.Terminal.Say("Note: the model learns from the Iris flowers, so --drop, --label and --sheet do nothing. Name your table with --data FILE")
+		}
+		return dataset.Iris(), nil
+	}
+	defer h.lowerGCTarget()()
+	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.Team), Drop: d.Drop, Layout: table.Layout{Sheet: d.Sheet, Progress: h.Terminal.Progress("reading")}}
+	o.InTeam, o.IsForeign, o.TeamLabels = d.InTeam, d.IsForeign, d.TeamLabels
+	t, err := dataset.Open(d.File, o)
+	if err != nil && o.As != d.As { // the column is not like that of the team
+		o.As = ""
+		t, err = dataset.Open(d.File, o)
+	}
+	if (d.File == "YOUR.csv" || d.File == "YOUR-PICTURES/") && err != nil {
+		return nil, errors.New("write the name of your own file in place of " + d.File)
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("there is no file %s. Say where it is with --data, or take the flowers: --data iris", d.File)
+	}
+	if err == nil && !d.IsQuiet {
+		h.Terminal.Notes(slices.DeleteFunc(slices.Clone(t.Notes), func(note string) bool { return slices.Contains(said, note) }))
+	}
+	return t, err
+}
+
+// FitModel fits a model. o has its limits.
+func (h *Host) FitModel(ctx context.Context, t *dataset.Table, f configs.Fit, o fit.Options) (*fit.Model, error) {
+	defer h.lowerGCTarget()()
+	params := map[string]float64{}
+	for name, text := range f.Params {
+		if text == "None" { // the default, in scikit-learn
+			continue
+		}
+		x, err := strconv.ParseFloat(text, 64)
+		if err != nil {
+			return nil, terminal.UsageError("--params %s=%s: the value must be a number", name, text)
+		}
+		params[name] = x
+	}
+	o.Kind, o.Params, o.Progress = f.Kind, params, h.Terminal.Progress("learning")
+	o.Progress(0)
+	return fit.New(ctx, t, o)
+}

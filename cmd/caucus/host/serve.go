@@ -1,0 +1,149 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+
+	"github.com/spf13/pflag"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/cmd/caucus/again"
+	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
+	"caucus/ml/fit"
+	"caucus/node"
+	"caucus/node/files"
+	"caucus/node/privacy"
+)
+
+// A Command has the settings of "caucus serve".
+type Command struct {
+	model configs.Model
+	node  configs.Node
+	which string // of the nodes of this person
+	child bool
+	sends parentSends
+
+	unnamed bool // the name of a child is only that of its folder
+}
+
+// SettingFlags declares the settings of a node and of its model.
+func (s *Command) SettingFlags(flags *pflag.FlagSet) {
+	s.model.Flags(flags)
+	s.node.Flags(flags)
+}
+
+// Flags declares all flags of "caucus serve".
+func (s *Command) Flags(flags *pflag.FlagSet) {
+	s.SettingFlags(flags)
+	flags.StringVar(&s.which, "node", "", "start your node with this `NAME` again, and never a new one")
+	flags.BoolVar(&s.child, "child", false, "for programs: print where the node is as JSON, and stop when standard input ends")
+	flags.BoolVar(&s.sends.rows, "child-rows", false, "with --child: the first line of standard input has the rows that the model was trained on")
+	flags.BoolVar(&s.sends.answers, "child-answers", false, "with --child-rows: the next line has the right answer of each row")
+	flags.BoolVar(&s.sends.file, "child-copy", false, "with --child-rows: the next line has a file that says the same as the model, to lend it")
+	flags.BoolVar(&s.sends.heldOut, "child-held-out", false, "with --child-answers: a later line has the held-out votes of the model")
+	flags.BoolVar(&s.unnamed, "child-unnamed", false, "with --child: nobody chose --name, so a new node shows its owner, too")
+	for _, flag := range []string{"child", "child-unnamed", "child-rows", "child-answers", "child-copy", "child-held-out"} {
+		_ = flags.MarkHidden(flag) // it is there
+	}
+}
+
+// Serve runs the node that a command line asks for, until ctx ends. flags were declared by s.Flags, and are parsed.
+func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) error {
+	typed := configs.Typed(flags)
+	wish := configs.Wish{Node: s.which, Bare: h.isBare(flags) || h.OpenPage != nil, Closes: configs.Closes(flags), TaskOf: again.TaskReader(h.Terminal, LoadModel)}
+	if wish.Node != "" && flags.Changed("name") {
+		return terminal.UsageError("--node starts a node that you have, with its name. Leave out --name, or --node")
+	}
+	if err := configs.Load(flags); err != nil {
+		return terminal.WithCode(terminal.ExitUsage, err)
+	}
+	config, err := h.configure(&s.node)
+	if err != nil {
+		return err
+	}
+	root, err := h.Machine.Folder("nodes")
+	if err != nil {
+		return err
+	}
+	config.StateRoot = cmp.Or(config.StateRoot, root)
+	if s.child && (s.model.HandOut || s.model.Test != "") {
+		return terminal.UsageError("a notebook cannot hand out a table. Start a node for that in a terminal: caucus serve FILE --hand-out")
+	} else if s.child {
+		leftBehind, err := h.openChildFolder(&config, s.unnamed)
+		if err != nil {
+			return err
+		}
+		again.KeepMeaning(&config, flags)
+		return h.serveChild(ctx, config, s.model, s.sends, leftBehind)
+	}
+	wish.Given, wish.Links = configs.Given(flags), config.Join
+	done := h.lowerGCTarget() // it may read tables
+	p, err := again.Find(h.Machine, h.Terminal, config.StateRoot, wish, typed)
+	done()
+	if runs, ok := errors.AsType[again.RunsError](err); ok && (h.OpenPage == nil || runs.Page != "") {
+		if h.OpenPage != nil {
+			h.OpenPage(runs.Page)
+		}
+		return nil
+	} else if err != nil {
+		return err
+	}
+	defer p.Folder.Close()
+	r := &runner{Host: h, place: p, files: files.Open(p.Folder.Path(files.Dir)), changes: make(chan change)}
+	next, notes := p.Repeat(flags, typed, wish)
+	if h.OpenPage != nil && next.Name == "" && h.Machine.Owner != "" { // on the page, its kind of model will change
+		next.Name, next.KeepsName = h.Machine.Owner, true
+	}
+	first, err := r.makePlan(ctx, s, flags, next, wish.Given, notes)
+	if err != nil {
+		return err
+	}
+	return r.serve(ctx, first)
+}
+
+// isBare reports whether a person has typed the command, with nothing that asks for a second node.
+func (h *Host) isBare(flags *pflag.FlagSet) bool {
+	bare := h.Terminal.Interactive
+	flags.Visit(func(f *pflag.Flag) { bare = bare && (f.Name == "name" || f.Name == "nearby") })
+	return bare
+}
+
+// showWhatLeaves tells the owner of a node what others get.
+func (h *Host) showWhatLeaves(config node.Config, notLent error) {
+	m, isOurs := config.Model.(*fit.Model)
+	switch {
+	case notLent != nil:
+		h.Terminal.Say("Note: %v", notLent)
+	case config.Copy != nil:
+		h.Terminal.Say("Note: your teammates get a copy of your model. They may keep it, whatever you do later. To stop lending: --lend=false")
+		h.Terminal.Say("%s", privacy.InCopy(config.Model.Card(), config.Least))
+	case isOurs && !m.KeepsRows() && cluster.HasMembers(config.Folder) && isNew(config.Folder, "lending-told"):
+		h.Terminal.Say("Note: while your node is off, your team misses its vote. With --lend, a copy of your model votes")
+	}
+	if note := privacy.RareLabels(config.Table, config.Least); note != "" {
+		h.Terminal.Say("Note: %s", note)
+	}
+}
+
+// isNew reports whether the owner of a node was not told something yet. file remembers it.
+func isNew(folder *identity.Folder, file string) bool {
+	_, err := os.Stat(folder.Path(file))
+	_ = folder.Write(file, nil) // else it is told again
+	return err != nil
+}
+
+// configure reads the settings of a node.
+func (h *Host) configure(settings *configs.Node) (node.Config, error) {
+	config, err := settings.Config(h.Machine)
+	if _, ok := errors.AsType[configs.LinkError](err); ok {
+		return config, terminal.WithCode(terminal.ExitNotJoined, err)
+	}
+	if err != nil {
+		return config, terminal.WithCode(terminal.ExitUsage, err)
+	}
+	return config, nil
+}

@@ -1,0 +1,27 @@
+package terminal
+
+import "fmt"
+
+// Exit codes. 1 is any other failure.
+const (
+	ExitUsage       = 2
+	ExitNoQuorum    = 3 // fewer votes than --quorum asked for
+	ExitNotJoined   = 4
+	ExitInterrupted = 130
+)
+
+// An ExitError is an error with its own exit code.
+type ExitError struct {
+	Code int
+	Err  error
+}
+
+func (e *ExitError) Error() string { return e.Err.Error() }
+
+// WithCode gives an error an exit code.
+func WithCode(code int, err error) error { return &ExitError{code, err} }
+
+// UsageError says what is wrong with a command line.
+func UsageError(format string, args ...any) error {
+	return WithCode(ExitUsage, fmt.Errorf(format, args...))
+}

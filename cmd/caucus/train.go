@@ -1,0 +1,51 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"caucus/cluster/identity"
+	"caucus/cmd/caucus/describe"
+	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
+	"caucus/ml/fit"
+)
+
+func trainCommand() *cobra.Command {
+	var f configs.Fit
+	var save string
+	cmd := &cobra.Command{
+		Use:   "train [FILE]",
+		Short: "Train a model, measure it, and save it",
+		Example: `  caucus train titanic.csv --label Survived --save titanic.model
+  caucus serve titanic.model`,
+		Args: takeWords,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := configs.Load(cmd.Flags()); err != nil {
+				return terminal.WithCode(terminal.ExitUsage, err)
+			}
+			if !cmd.Flags().Changed("model") {
+				f.Kind = configs.Given(cmd.Flags()).DefaultKind()
+			}
+			t, err := here.OpenTable(f.Data)
+			if err != nil {
+				return err
+			}
+			dropped := t.Dropped // so that the memory of a large table is free while the model learns
+			m, err := here.FitModel(cmd.Context(), t, f, fit.Options{Save: save != ""})
+			if err != nil {
+				return err
+			}
+			fmt.Println(strings.Join(describe.About(m.Card(), m, dropped), "\n"))
+			if save == "" {
+				return nil
+			}
+			return identity.Save(save, m.Save)
+		},
+	}
+	f.Flags(cmd.Flags())
+	cmd.Flags().StringVar(&save, "save", "", "`FILE` to write the model to")
+	return cmd
+}
