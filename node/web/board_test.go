@@ -63,7 +63,7 @@ func TestTheKeeperAMemberAndAGuestSeeTheBoard(t *testing.T) {
 	ana := startNode(t, contestant(t, "ana", 7), []*node.Node{teacher})
 	p.see("#ranking", "ana")
 	p.see("#ranking .own", "teacher")
-	p.holds(`!document.getElementById("scores").open`) // it has all digits
+	p.wait(`!document.getElementById("scores").open`) // it has all digits
 	if marks := p.download("#save-marks", "board.csv"); !strings.Contains(marks, "ana") {
 		t.Errorf("the marks are %q", marks)
 	}
@@ -78,7 +78,7 @@ func TestTheKeeperAMemberAndAGuestSeeTheBoard(t *testing.T) {
 	p = open(t, teacher.URL())
 	p.click("#to-test")
 	p.see("#ranking", "100%")
-	p.holds(`[...document.querySelectorAll("#test-tab :is(section, button)")].filter((part) => part.checkVisibility()).map((part) => part.id).join() === "board,full-screen"`)
+	p.wait(`[...document.querySelectorAll("#test-tab :is(section, button)")].filter((part) => part.checkVisibility()).map((part) => part.id).join() === "board,full-screen"`)
 	if err := ana.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -93,7 +93,7 @@ func TestWithoutABoardTheScoreboardIsSaved(t *testing.T) {
 	if report := p.download("#save-report", "report.html"); !strings.Contains(report, "ana") {
 		t.Errorf("the report is %q", report)
 	}
-	p.holds(`!document.getElementById("board").checkVisibility()`)
+	p.wait(`!document.getElementById("board").checkVisibility()`)
 	p.clean()
 }
 
@@ -127,14 +127,14 @@ func TestThirtyFitOnAProjectorAndStayText(t *testing.T) {
 	entries := thirtyEntries()
 	p.pretendBoard(entries)
 	p.wait(`document.querySelectorAll("#ranking li").length === 30`)
-	p.holds(onScreen("#board"))
-	p.holds(`parseFloat(getComputedStyle(document.querySelector("#ranking .figure")).fontSize) >= 22`)
-	p.holds(`[...document.querySelectorAll("#ranking :is(li, .who)")].every((row) => row.scrollWidth <= row.clientWidth)`)
+	p.wait(onScreen("#board"))
+	p.wait(`parseFloat(getComputedStyle(document.querySelector("#ranking .figure")).fontSize) >= 22`)
+	p.wait(`[...document.querySelectorAll("#ranking :is(li, .who)")].every((row) => row.scrollWidth <= row.clientWidth)`)
 
 	entries[28], entries[29] = api.Entry{Name: "<i>bo", Reason: "it predicts <i>"}, api.Entry{Name: "li", Reason: "it predicts <i>"}
 	p.pretendBoard(entries)
 	p.wait(`document.getElementById("unranked").textContent === "<i>bo, li – no rank. It predicts <i>."`)
-	p.holds(onScreen("#board") + ` && !document.querySelector("#board i")`)
+	p.wait(onScreen("#board") + ` && !document.querySelector("#board i")`)
 	p.click("#full-screen")
 	p.wait(`document.fullscreenElement?.id === "board"`)
 	p.clean()

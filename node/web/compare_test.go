@@ -19,9 +19,9 @@ func TestTheTablesAreSideBySide(t *testing.T) {
 	p.click("#to-team")
 	p.see("#compared .banner", "dose: 1 to 9 here, 100 to 900 at")
 	p.see("#compared dl", "<i>a</i>")
-	p.holds(`(([own, its]) => own.right < its.left && its.width > 50 * own.width)(
+	p.wait(`(([own, its]) => own.right < its.left && its.width > 50 * own.width)(
 		[...document.querySelectorAll("#compared rect")].map((bar) => bar.getBoundingClientRect()))`)
 	p.do(chromedp.EmulateViewport(360, 700))
-	p.holds(`document.documentElement.scrollWidth <= innerWidth`)
+	p.wait(`document.documentElement.scrollWidth <= innerWidth`)
 	p.clean()
 }

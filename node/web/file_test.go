@@ -36,8 +36,8 @@ func TestAFileSaysWhatItLacksAndWhichRowsToCheck(t *testing.T) {
 	p.drop("plant,petal_length,petal_width\n" + strings.Repeat("small,1.4,0.2\n", 5001) + "between,4.9,1.65\n") // in the second question
 	p.see("#scored .headline", "5,001 clear, 1 to check")
 	p.see("#scored .warn", "--drop +sepal_length,sepal_width")
-	p.holds(onScreen("#scored .warn"))
-	p.holds(`/^5,002.* says .*between/.test(document.querySelector(".doubts tbody").textContent)`)
+	p.wait(onScreen("#scored .warn"))
+	p.wait(`/^5,002.* says .*between/.test(document.querySelector(".doubts tbody").textContent)`)
 	p.clean()
 }
 
@@ -57,7 +57,7 @@ func TestAParquetFileIsAnsweredAndMeasured(t *testing.T) {
 	p.click("#to-test")
 	p.drop(file.String())
 	p.see("#tested", "3 rows")
-	p.holds(`performance.getEntriesByType("resource").some(({ name }) => /evaluate\/rows.csv\?.*&here=true$/.test(name))`)
+	p.wait(`performance.getEntriesByType("resource").some(({ name }) => /evaluate\/rows.csv\?.*&here=true$/.test(name))`)
 	p.clean()
 }
 

@@ -22,7 +22,7 @@ func TestOneClickShowsAndCopiesTheInvitation(t *testing.T) {
 	p.holds(`!document.body.innerText.includes("#join=")`)
 	p.click("#invite")
 	p.see("#invite-line button", "Copied")
-	p.holds(`document.body.innerText.includes("#join=") && document.body.innerText.includes("caucus serve --tunnel srv.us")`)
+	p.wait(`document.body.innerText.includes("#join=") && document.body.innerText.includes("caucus serve --tunnel srv.us")`)
 	if got, want := p.paste(`getData("text")`), "caucus serve "+n.Members(t.Context()).Invitation; got != want {
 		t.Errorf("it copies %q, want %q", got, want)
 	}

@@ -102,7 +102,7 @@ func (p *page) look(step string) {
 	p.t.Helper()
 	for _, size := range [][2]int64{{390, 844}, {1280, 720}} {
 		p.do(chromedp.EmulateViewport(size[0], size[1]))
-		p.holds(`document.documentElement.scrollWidth <= innerWidth`)
+		p.wait(`document.documentElement.scrollWidth <= innerWidth`)
 		folder := os.Getenv("CAUCUS_SCREENSHOTS")
 		if folder == "" {
 			continue

@@ -25,9 +25,9 @@ func TestElevenVotesAndWhyAreInView(t *testing.T) {
 	p.wait(`document.querySelectorAll("#votes .sure").length === 11`)
 	p.ready()
 	for _, part := range []string{"#ask", "#votes tbody tr:last-child", "#why", "#map-area"} {
-		p.holds(onScreen(part))
+		p.wait(onScreen(part))
 	}
-	p.holds(nothingScrollsInside)
+	p.wait(nothingScrollsInside)
 
 	for i := range 2 {
 		startNode(t, contestant(t, fmt.Sprint("late-", i), 5), nodes)
@@ -36,9 +36,9 @@ func TestElevenVotesAndWhyAreInView(t *testing.T) {
 	p.click("#ask")
 	p.see("#votes button", "Show all 13 votes")
 	p.ready()
-	p.holds(onScreen("#why"))
+	p.wait(onScreen("#why"))
 	p.click("#votes button")
-	p.holds(`document.querySelector("#votes tbody tr:last-child").checkVisibility() && ` + nothingScrollsInside)
+	p.wait(`document.querySelector("#votes tbody tr:last-child").checkVisibility() && ` + nothingScrollsInside)
 }
 
 func TestManyColumnsAndLabelsNeedNoScrollingInside(t *testing.T) {
@@ -56,9 +56,9 @@ func TestManyColumnsAndLabelsNeedNoScrollingInside(t *testing.T) {
 	p := open(t, startNodes(t, tableOf(t, csv.String()), 1)[0].PageLink())
 	p.do(chromedp.EmulateViewport(1280, 720))
 	p.ready()
-	p.holds(onScreen("#all-fields") + " && " + onScreen("#ask"))
+	p.wait(onScreen("#all-fields") + " && " + onScreen("#ask"))
 	p.click("#all-fields")
-	p.holds(`document.getElementById("value-39").checkVisibility() && ` + onScreen("#ask") + " && " + nothingScrollsInside)
+	p.wait(`document.getElementById("value-39").checkVisibility() && ` + onScreen("#ask") + " && " + nothingScrollsInside)
 	p.pick("#truth select", "kind-7")
 	p.click("#truth button")
 	p.see("#truth button", "Saved")
@@ -77,7 +77,7 @@ func TestAReloadKeepsTheTabAndAddsNoRecentQuestion(t *testing.T) {
 	p.enter("#value-2", "1.4")
 	p.click("#ask")
 	p.see("#rounds", "petal_length 1.4")
-	p.holds(`document.querySelectorAll("#rounds li").length === 1`)
+	p.wait(`document.querySelectorAll("#rounds li").length === 1`)
 	p.clean()
 }
 
@@ -85,7 +85,7 @@ func TestTheMapShowsThatItWorks(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
 	p.ready()
 	const isShown = `document.getElementById("map-busy").checkVisibility({visibilityProperty: true})`
-	p.holds("!" + isShown)
+	p.wait("!" + isShown)
 	p.eval(`((real, held = new Promise((go) => { window.release = go; })) => { window.fetch = (...how) => held.then(() => real(...how)); })(fetch)`)
 	p.pick("#map-x", "0")
 	p.wait(isShown)

@@ -27,8 +27,8 @@ func TestALessonWithATableAndTheKeyboardAlone(t *testing.T) {
 	teacher.see("#preview-rows th.predicted", "Survived")
 	teacher.press(`[aria-label="Leave out Boat"]`, " ") // it tells who has survived
 	teacher.see("#preview-rows th.dropped", "Boat")
-	teacher.holds(hasFocus(`[aria-label="Leave out Boat"]:checked`))
-	teacher.holds(`document.querySelector('th.unused [aria-label="Leave out Name"]').checkVisibility()`)
+	teacher.wait(hasFocus(`[aria-label="Leave out Boat"]:checked`))
+	teacher.wait(`document.querySelector('th.unused [aria-label="Leave out Name"]').checkVisibility()`)
 	teacher.look("table-3-first-rows")
 	teacher.press("#learn", kb.Enter)
 	teacher.seeAfterReload("predicts Survived")
@@ -41,7 +41,7 @@ func TestALessonWithATableAndTheKeyboardAlone(t *testing.T) {
 	teacher.press("#team-hand-out input", " ")
 	teacher.wait(hasFocus("#team-hand-out-invite"))
 	teacher.see("#team-hand-out-outcome code", "--hand-out")
-	teacher.holds(`!document.getElementById("data-now").textContent.includes("stays on this machine")`)
+	teacher.wait(`!document.getElementById("data-now").textContent.includes("stays on this machine")`)
 	teacher.look("table-5-handed-out")
 	teacher.copyInvitation("#team-hand-out-invite")
 
@@ -67,7 +67,7 @@ func TestALessonWithATableAndTheKeyboardAlone(t *testing.T) {
 	bo.openTab("#to-privacy")
 	bo.press("#switch-lend input", " ")
 	bo.see("#switch-lend-outcome code", "--lend")
-	bo.holds(hasFocus("#switch-lend input:checked"))
+	bo.wait(hasFocus("#switch-lend input:checked"))
 	bo.wait(`/switched on\?[^.]*--lend/.test(document.getElementById("privacy-tab").innerText)`)
 	bo.look("table-9-switches")
 

@@ -50,8 +50,8 @@ func TestTheMapBeginsWithThePetalsAndAllLabels(t *testing.T) {
 	for _, n := range nodes {
 		p.do(chromedp.Navigate(n.URL()))
 		p.ready()
-		p.holds(texts("#map-say .axis") + ` === "petal_length,petal_width"`)
-		p.holds(`document.querySelectorAll("#map-say .region").length === 3 && document.querySelectorAll("#map-who .region").length === 3`)
+		p.wait(texts("#map-say .axis") + ` === "petal_length,petal_width"`)
+		p.wait(`document.querySelectorAll("#map-say .region").length === 3 && document.querySelectorAll("#map-who .region").length === 3`)
 	}
 	p.clean()
 }
@@ -65,7 +65,7 @@ func TestTheMapOfEachKindOfModelBeginsWithThePetals(t *testing.T) {
 		}
 		p.do(chromedp.Navigate(startNode(t, node.Config{Model: model}, nil).URL()))
 		p.ready()
-		p.holds(texts("#map-say .axis") + ` === "petal_length,petal_width"`)
+		p.wait(texts("#map-say .axis") + ` === "petal_length,petal_width"`)
 	}
 }
 
@@ -96,7 +96,7 @@ func TestNumbersComeBeforeWords(t *testing.T) {
 	}
 	p := open(t, startNodes(t, tableOf(t, csv), 1)[0].URL())
 	p.ready()
-	p.holds(texts("#map-say .axis") + ` === "age,income"`)
+	p.wait(texts("#map-say .axis") + ` === "age,income"`)
 }
 
 func TestMovingOverTheMapShowsTheAnswerThere(t *testing.T) {
@@ -111,7 +111,7 @@ func TestMovingOverTheMapShowsTheAnswerThere(t *testing.T) {
 	p.do(chromedp.KeyEvent(kb.Enter))
 	p.see("#decided", "versicolor")
 	p.ready()
-	p.holds(`document.activeElement.id === "map-say"`)
+	p.wait(`document.activeElement.id === "map-say"`)
 	p.clean()
 }
 

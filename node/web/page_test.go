@@ -212,7 +212,8 @@ func (p *page) eval(js string) string {
 	return text
 }
 
-// holds checks a condition in JavaScript now.
+// holds checks a condition in JavaScript at once. It is only for secrets, which may not show even for a moment.
+// All other checks wait for their condition.
 func (p *page) holds(condition string) {
 	p.t.Helper()
 	if p.eval("Boolean("+condition+")") != "true" {
@@ -247,10 +248,11 @@ func (p *page) see(element, text string) {
 	p.wait(fmt.Sprintf(`document.querySelector(%q)?.textContent.includes(%q)`, element, text))
 }
 
-// wait waits until a condition in JavaScript holds.
+// wait waits until a condition in JavaScript holds. One that throws, as for a missing element, does not hold yet.
 func (p *page) wait(condition string) {
 	p.t.Helper()
-	if _, err := chromedp.Run(p.ctx, chromedp.Poll[any]("Boolean("+condition+")", chromedp.WithPollingTimeout(patience))); err != nil {
+	check := "(() => { try { return Boolean(" + condition + "); } catch { return false; } })()"
+	if _, err := chromedp.Run(p.ctx, chromedp.Poll[any](check, chromedp.WithPollingInterval(25*time.Millisecond), chromedp.WithPollingTimeout(patience))); err != nil {
 		p.t.Fatalf("%s: %v; the page says: %s", condition, err, p.eval("document.body.innerText"))
 	}
 }

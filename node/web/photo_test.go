@@ -49,8 +49,8 @@ func TestAskingAboutAPictureOnAPhone(t *testing.T) {
 	p.wait(decided("day") + ` && document.querySelector(".photo").naturalWidth === 5000`)
 	p.eval(`document.getElementById("why").open = true, ""`)
 	p.wait(`document.querySelector("#reasons p:not(.muted)") !== null`)
-	p.holds(`document.querySelector("#reasons .bad-text") === null`)
-	p.holds(`document.getElementById("map").hidden && document.documentElement.scrollWidth <= 375`)
+	p.wait(`document.querySelector("#reasons .bad-text") === null`)
+	p.wait(`document.getElementById("map").hidden && document.documentElement.scrollWidth <= 375`)
 	p.choose("#camera", shade(t, 20, 2000)+strings.Repeat("\x00", 20<<20)) // more than a node takes
 	p.wait(decided("night") + ` && document.querySelector(".photo").naturalWidth === 1024`)
 	var huge bytes.Buffer // a small file with more pixels than a node decodes

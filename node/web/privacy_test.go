@@ -38,8 +38,8 @@ func TestTheSheetAndTakingLabelsBack(t *testing.T) {
 	p := open(t, labs(t, privacy.Switches{}).PageLink())
 	p.ready()
 	p.see("#words-value-2", "Quill")
-	p.holds(`document.getElementById("value-0").value === "80"`) // and not the weight of the middle patient
-	p.holds(`[...document.querySelectorAll("#map-x option")].some((option) => option.textContent === "doctor")`)
+	p.wait(`document.getElementById("value-0").value === "80"`) // and not the weight of the middle patient
+	p.wait(`[...document.querySelectorAll("#map-x option")].some((option) => option.textContent === "doctor")`)
 	p.pick("#map-x", "2")
 	p.see("#map-area", "Adams")
 	p.holds(`!document.getElementById("map-area").textContent.includes("Quill")`)
@@ -56,7 +56,7 @@ func TestTheSheetAndTakingLabelsBack(t *testing.T) {
 	p.holds(`!document.getElementById("sheet").textContent.includes("Quill")`)
 	p.click("#undo-labels")
 	p.see("#sheet", "You have 0.")
-	p.holds(`!document.getElementById("clear-labels").checkVisibility()`)
+	p.wait(`!document.getElementById("clear-labels").checkVisibility()`)
 	p.click("#to-ask")
 	p.click("#truth button:last-child")
 	p.wait(`document.querySelector('#truth button:last-child[aria-pressed="true"]')`)
@@ -80,7 +80,7 @@ func TestKeepingRowsHereOnThePage(t *testing.T) {
 	p.clean()
 
 	p = open(t, labs(t, privacy.Switches{Here: true}).URL())
-	p.holds(`document.querySelector("#here:checked:disabled")`)
+	p.wait(`document.querySelector("#here:checked:disabled")`)
 }
 
 func TestAGuestAtANodeForMembersOnly(t *testing.T) {

@@ -30,13 +30,13 @@ func TestAClassFitsOnAProjector(t *testing.T) {
 	p.do(chromedp.EmulateViewport(1280, 720))
 	p.click("#to-test")
 	p.see("#scoreboard", "Measured on your 150 rows")
-	p.holds(`!/together|team/i.test(document.getElementById("scoreboard").textContent)`)
+	p.wait(`!/together|team/i.test(document.getElementById("scoreboard").textContent)`)
 	for i := range 12 {
 		nodes = append(nodes, student(1+i, nodes))
 	}
 	p.wait(`document.querySelectorAll("#scoreboard tbody line").length === 14`) // with the joint answer
 	p.see("#scoreboard tbody tr:last-child", "always setosa")
-	p.holds(onScreen("#scoreboard"))
-	p.holds(`[...document.querySelectorAll("#scoreboard rect")].every((bar) => bar.getBoundingClientRect().width > 100)`)
+	p.wait(onScreen("#scoreboard"))
+	p.wait(`[...document.querySelectorAll("#scoreboard rect")].every((bar) => bar.getBoundingClientRect().width > 100)`)
 	p.clean()
 }

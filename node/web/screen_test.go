@@ -28,7 +28,7 @@ func TestThePageIsShort(t *testing.T) {
 	p := open(t, n.PageLink())
 	p.ready()
 	for _, element := range []string{"#fields", "#ask", "#decided", "#votes", "#map-say", "#map-who", "#invite"} {
-		p.holds(onScreen(element))
+		p.wait(onScreen(element))
 	}
 	for range 10 {
 		p.click("#ask")
@@ -39,11 +39,11 @@ func TestThePageIsShort(t *testing.T) {
 		p.click("#to-ask")
 		for _, tab := range []string{"file", "test", "team", "setup", "recent", "privacy", "ask"} {
 			p.do(chromedp.KeyEvent(kb.ArrowRight))
-			p.holds(`document.getElementById("` + tab + `-tab").checkVisibility()`)
-			p.holds(fmt.Sprintf(`document.documentElement.scrollHeight <= %d && document.documentElement.scrollWidth <= %d`, screen.most, screen.width))
+			p.wait(`document.getElementById("` + tab + `-tab").checkVisibility()`)
+			p.wait(fmt.Sprintf(`document.documentElement.scrollHeight <= %d && document.documentElement.scrollWidth <= %d`, screen.most, screen.width))
 		}
 	}
-	p.holds(`document.getElementById("form").offsetTop < document.getElementById("answer").offsetTop`)
+	p.wait(`document.getElementById("form").offsetTop < document.getElementById("answer").offsetTop`)
 	p.click("#ask") // a phone goes down to the answer
 	p.wait(onScreen("#decided"))
 	for _, url := range p.requests() {
@@ -79,7 +79,7 @@ func TestNothingMovesWhileVotesComeIn(t *testing.T) {
 	startNode(t, node.Config{Name: "anastasia-with-a-long-name", Model: held{thermometer{2, 5}, &lock}}, []*node.Node{n})
 	p := open(t, n.PageLink())
 	p.see("#answer .summary", "2 of 2")
-	p.holds(`[...document.querySelectorAll("#votes .whole")].every((name) => name.scrollWidth <= name.clientWidth)`)
+	p.wait(`[...document.querySelectorAll("#votes .whole")].every((name) => name.scrollWidth <= name.clientWidth)`)
 	const places = `[...document.querySelectorAll("#decided, #votes tr, #why, #truth, footer")].map((element) => element.getBoundingClientRect().top)`
 	before := p.eval(places)
 

@@ -44,7 +44,7 @@ func TestWhatIsDroppedBecomesTheDataOrTheTest(t *testing.T) {
 	p.see("#uploads li:last-child", "kB")
 	p.press(`[aria-label="Delete pictures"]`, kb.Enter)
 	p.see("#uploads-outcome", "pictures is deleted")
-	p.holds(`((ids) => new Set(ids).size === ids.length)(Array.from(document.querySelectorAll("[id]"), ({id}) => id))`)
+	p.wait(`((ids) => new Set(ids).size === ids.length)(Array.from(document.querySelectorAll("[id]"), ({id}) => id))`)
 	p.wait(`document.querySelectorAll("#uploads li").length === 3 && document.querySelectorAll("#uploads button").length === 2`)
 }
 
@@ -55,12 +55,12 @@ func TestARefusedChangeSaysWhyAndChangesNothing(t *testing.T) {
 	p.see("#join-outcome .bad", "hello")
 	p.look("refused-1-join")
 	p.keys(kb.Escape)
-	p.holds(hasFocus("#welcome-join"))
+	p.wait(hasFocus("#welcome-join"))
 
 	p.openTab("#to-setup")
 	p.press("#param-n_neighbors", "many"+kb.Enter)
 	p.see("#model-outcome .bad", "n_neighbors")
-	p.holds(hasFocus("#param-n_neighbors") + ` && document.activeElement.value === "many"`)
+	p.wait(hasFocus("#param-n_neighbors") + ` && document.activeElement.value === "many"`)
 	p.dropOn("#my-data", write(t, filepath.Join(t.TempDir(), "short.csv"), "size,kind\n1,\n2,\n3,\n"))
 	p.arrowTo("#preview-label", "kind")
 	p.see("#preview-problem .bad", "kind")
@@ -69,7 +69,7 @@ func TestARefusedChangeSaysWhyAndChangesNothing(t *testing.T) {
 	p.openTab("#to-privacy")
 	p.press("#switch-hand-out input", " ")
 	p.see("#switch-hand-out-outcome .bad", "table of your own")
-	p.holds(hasFocus("#switch-hand-out input:not(:checked)"))
+	p.wait(hasFocus("#switch-hand-out input:not(:checked)"))
 	p.look("refused-3-switch")
 }
 
@@ -86,7 +86,7 @@ func TestAWideTableOfNumbers(t *testing.T) {
 	p.see("#welcome", "Use my own data")
 	p.dropOn("#welcome", write(t, filepath.Join(t.TempDir(), "wide.csv"), table))
 	p.wait(hasFocus("#preview-title"))
-	p.holds(`["th:first-child", "th.predicted"].every((head) => { // both ends are in sight
+	p.wait(`["th:first-child", "th.predicted"].every((head) => { // both ends are in sight
 		const {left, right} = document.querySelector("#preview-rows " + head).getBoundingClientRect();
 		return left >= 0 && right <= innerWidth;
 	})`)
@@ -94,7 +94,7 @@ func TestAWideTableOfNumbers(t *testing.T) {
 	p.click("#learn")
 	p.seeAfterReload("predicts price")
 	p.wait(hasFocus("#data-outcome"))
-	p.holds(`document.querySelector("#kind [value=bayes]").disabled`)
+	p.wait(`document.querySelector("#kind [value=bayes]").disabled`)
 	p.arrowTo("#kind", "boost")
 	p.press("#param-learning_rate", "0,05"+kb.Enter)
 	p.see("#model-outcome code", "learning_rate=0.05")
@@ -125,14 +125,14 @@ func TestAnotherTableAsksFirstAndIsNotHandedOut(t *testing.T) {
 	teacher.press("#confirm .primary", kb.Enter)
 	teacher.seeAfterReload("predicts kind")
 	teacher.see("#data-now", "stays on this machine")
-	teacher.holds(`!document.querySelector("#switch-hand-out input").checked`)
+	teacher.wait(`!document.querySelector("#switch-hand-out input").checked`)
 }
 
 func TestANodeThatCannotBeChangedSaysWhy(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].PageLink())
 	p.click("#to-setup")
 	p.see("#setup-tab", "A program has started this node")
-	p.holds(`document.getElementById("welcome").hidden && document.getElementById("switches").hidden`)
+	p.wait(`document.getElementById("welcome").hidden && document.getElementById("switches").hidden`)
 	p.clean()
 }
 

@@ -49,7 +49,7 @@ func TestWhoseRowItIs(t *testing.T) {
 	p.see("#worth", "your model alone")
 	p.click("#ask")
 	p.see("#answer .banner", "the team says 7")
-	p.holds(`!document.getElementById("for").parentElement.hidden`)
+	p.wait(`!document.getElementById("for").parentElement.hidden`)
 	p.see("#decided", "price: 15")
 	p.pick("#for", api.ForAnyone)
 	p.see("#decided", "price: 7")
@@ -58,7 +58,7 @@ func TestWhoseRowItIs(t *testing.T) {
 	p.see("#scored", "something else in 2 rows")
 	p.pick("#file-for", api.ForAnyone)
 	p.see("#scored .headline", "2 rows")
-	p.holds(`!document.getElementById("scored").textContent.includes("something else")`)
+	p.wait(`!document.getElementById("scored").textContent.includes("something else")`)
 	p.choose("#test", "area,price\n"+strings.Repeat("100,102000\n120,123000\n", 10))
 	p.see("#tested tbody", "Together, for anyone")
 	p.clean()
@@ -66,7 +66,7 @@ func TestWhoseRowItIs(t *testing.T) {
 
 func TestAloneAndTogetherAtANodeForAnyone(t *testing.T) {
 	p := open(t, towns(t, api.ForAnyone, true).PageLink())
-	p.holds(`[...document.querySelectorAll(".whose")].every((list) => list.value === "anyone")`)
+	p.wait(`[...document.querySelectorAll(".whose")].every((list) => list.value === "anyone")`)
 	p.see("#worth", "On your own rows: off by 1,")
 	p.pick("#for", api.ForMe)
 	p.see("#decided", "price: 15")
@@ -84,8 +84,8 @@ func TestAnAnswerThatIsNotSureHasNoTick(t *testing.T) {
 	p.click("#ask")
 	p.see("#answer .summary", "All 3 say well")
 	p.see("#answer .banner.warn", "Not clear: it is only 53")
-	p.holds(`document.querySelectorAll("#answer .banner p").length === 1 && !document.querySelector(".banner.good")`)
-	p.holds(`document.getElementById("for").parentElement.hidden`)
+	p.wait(`document.querySelectorAll("#answer .banner p").length === 1 && !document.querySelector(".banner.good")`)
+	p.wait(`document.getElementById("for").parentElement.hidden`)
 	p.clean()
 }
 

@@ -4,6 +4,7 @@ import { call, forgetPassword, hasPassword, stream } from "./api.js";
 import { showMembers, showRounds, showWeights } from "./cluster.js";
 import { showComparison } from "./compare.js";
 import { byId, knowTask } from "./dom.js";
+import { watchDrops } from "./drop.js";
 import { aboutModel } from "./facts.js";
 import { makeFileBox } from "./file.js";
 import { columns, know, makeForm, offerChoice, row } from "./form.js";
@@ -92,12 +93,7 @@ function trouble(text) {
 }
 
 document.body.classList.toggle("guest", !hasPassword());
-addEventListener("dragover", (event) => event.preventDefault()); // a file may be dropped anywhere
-addEventListener("drop", (event) => {
-  const { files } = event.dataTransfer;
-  if (!files.length) return; // it is text
-  event.preventDefault();
-  if (!dispatchEvent(new CustomEvent("dropped", { cancelable: true, detail: event.dataTransfer }))) return; // another part has taken them
+watchDrops((files) => {
   if (columns[0]?.picture) {
     showTab(byId("to-ask"));
     askAbout(files[0]);

@@ -20,7 +20,7 @@ export function takeChoices(id, use) {
     take(folder);
   })[1]));
   addEventListener("dropped", (event) => {
-    const isFolder = event.detail.items[0].webkitGetAsEntry()?.isDirectory;
+    const isFolder = event.detail.entries[0]?.isDirectory;
     if (event.defaultPrevented || !hasPassword() || !field.offsetParent) return;
     if (!isFolder && !document.body.classList.contains("of-pictures")) return; // app.js puts a table into the field
     event.preventDefault();

@@ -2,6 +2,7 @@
 import { call, hasPassword } from "./api.js";
 import { bringData, dataPart, offerData } from "./data.js";
 import { byId, el, fill, prose, sentence } from "./dom.js";
+import { holdDropsUntil, pageShown } from "./drop.js";
 import { offerJoining, teamPart } from "./join.js";
 import { modelPart } from "./model.js";
 import { offerNewTables } from "./newtable.js";
@@ -36,16 +37,9 @@ function takeDrops() {
     if (!isOurs()) return;
     event.preventDefault();
     showTab(byId("to-setup"));
-    (isOverTest ? bringTest : bringData)(dropped(/** @type {CustomEvent<DataTransfer>} */ (event).detail));
+    (isOverTest ? bringTest : bringData)(dropped(/** @type {CustomEvent<import("./drop.js").Drop>} */ (event).detail));
   });
 }
-
-/** pageShown waits until app.js shows the page: before that, nothing can have the focus. */
-const pageShown = () => new Promise((done) => {
-  const check = () => document.body.classList.contains("loading") || done(undefined);
-  new MutationObserver(check).observe(document.body, { attributeFilter: ["class"] });
-  check();
-});
 
 async function start() {
   const { fixed } = await call("/settings");
@@ -65,14 +59,14 @@ async function start() {
   takeDrops();
   for (const tab of ["setup-tab", "privacy-tab"]) whenShown(tab, () => refresh().catch(console.error)); // another window may have changed them
   addEventListener("restarted", () => refresh().catch(console.error));
-  await pageShown();
+  await pageShown; // before that, nothing can have the focus
   followChange("data-outcome").catch(console.error);
   showLastDone();
 }
 
 if (hasPassword()) {
-  start().catch((problem) => {
+  holdDropsUntil(start().catch((problem) => {
     fill("setup-tab", el("section", null, outcome("setup-outcome")));
     showProblem("setup-outcome", problem);
-  });
+  }));
 }

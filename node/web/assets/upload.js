@@ -44,13 +44,11 @@ function chosenFolder(files) {
 
 /**
  * dropped reads what was dropped. Several things, such as the folders cat and dog, are one folder.
- * Call it during the event: later, the browser no longer tells.
- * @param {DataTransfer} transfer
+ * @param {import("./drop.js").Drop} drop
  * @returns {Promise<Choice>}
  */
-export async function dropped(transfer) {
-  const entries = [...transfer.items].flatMap((item) => item.webkitGetAsEntry() ?? []);
-  if (entries.length <= 1 && !entries[0]?.isDirectory) return transfer.files[0];
+export async function dropped({ files: [first], entries }) {
+  if (entries.length <= 1 && !entries[0]?.isDirectory) return first;
   const files = (await Promise.all(entries.map(filesIn))).flat();
   if (entries.length > 1) return { name: "pictures", files };
   const { name } = entries[0];

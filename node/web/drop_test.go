@@ -1,0 +1,60 @@
+//go:build full
+
+package web_test
+
+import (
+	"fmt"
+	"path/filepath"
+	"testing"
+
+	cdppage "github.com/chromedp/cdproto/page"
+	"github.com/chromedp/chromedp"
+
+	"caucus/ml/dataset"
+)
+
+// reloadAndHold loads the page again, and holds back its requests for a path until the test calls release().
+func (p *page) reloadAndHold(path string) {
+	p.t.Helper()
+	script := fmt.Sprintf(`{
+		const real = fetch, released = new Promise((go) => { window.release = go; });
+		window.fetch = async (path, how) => {
+			if (path === %q) await (window.isHeld = released);
+			return real(path, how);
+		};
+	}`, path)
+	if _, err := chromedp.Call(p.ctx, cdppage.AddScriptToEvaluateOnNewDocument, cdppage.AddScriptToEvaluateOnNewDocumentParams{Source: script}); err != nil {
+		p.t.Fatal(err)
+	}
+	p.do(chromedp.Reload())
+	p.wait("window.isHeld")
+}
+
+func TestWhatIsDroppedWhileThePageLoadsGoesToThePreview(t *testing.T) {
+	for _, c := range []struct{ late, path, preview string }{
+		{"/settings", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "rows"},
+		{"/files", skies(t, "photos", 10, 0), "20 pictures"},
+		{"/card?told", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "rows"},
+	} {
+		p := newPerson(t)
+		p.reloadAndHold(c.late)
+		p.dropPath(c.path)
+		p.eval("release()")
+		p.wait(`!document.getElementById("ask-tab").checkVisibility() && !document.body.classList.contains("loading")`)
+		if tab := p.eval(`document.querySelector('#tabs [aria-selected="true"]').id`); tab != "to-setup" {
+			t.Fatalf("when %s is late, a drop leads %s", c.late, tab)
+		}
+		p.see("#preview-count", c.preview)
+		p.do(chromedp.Navigate("about:blank"))
+		p.stop()
+	}
+}
+
+func TestAFileThatAGuestDropsWhileThePageLoadsIsAnswered(t *testing.T) {
+	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
+	p.reloadAndHold("/card?told")
+	p.drop("petal_length,petal_width\n1.4,0.2\n5.8,2.2\n")
+	p.eval("release()")
+	p.see("#scored .headline", "2 rows")
+	p.clean()
+}
