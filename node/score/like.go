@@ -5,239 +5,129 @@ import (
 	"encoding/csv"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
-	"gonum.org/v1/gonum/floats"
-
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/picture"
-	"caucus/ml/table"
 )
 
-// A sample is a file that shows how answers should look, such as the sample submission of a contest.
-type sample struct {
-	Screen
-	file            string
-	names           []string
-	values          [][]string // the different ones in each column
-	rows            int
-	separator       rune
-	source          []int             // for each column, the one of the answers that it gets
-	own, prediction int               // in the answers: how many columns are from the file, and which has the prediction
-	spelling        map[string]string // of the predictions
-	card            ml.Card
-	probabilities   bool                     // were asked for
-	labels          []string                 // none if the team predicts a number
-	folder          []picture.File           // if a folder is asked
-	asked           *sample                  // the first rows of the file; nil if it can be read only once
+// A plan says how a row of answers becomes a row like those of the sample. A row of answers has the columns of the
+// asked file, the probability of each label, and the prediction.
+type plan struct {
+	source          []int                    // for each column of the sample, the one of the answers that it gets, or rowNumber
+	own, prediction int                      // in the answers: how many columns are from the file, and which has the prediction
+	spelling        map[string]string        // of the predictions
 	pictureName     func(path string) string // if a column names its pictures
-	numbers         []float64                // the first predictions, as far as they are numbers
+	hasCommas       bool                     // the sample writes 0,5
 }
 
-const (
-	sampleRows = 10_000 // are looked at. The rest looks the same
-	mostValues = 100    // are kept of a column
-)
+// rowNumber is the source of a column that only counts the rows.
+const rowNumber = -1
 
-func readSample(path string, layout table.Layout) (*sample, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-	rows, err := table.Open(file, layout)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	s := &sample{file: path, names: rows.Header(), values: make([][]string, len(rows.Names())), separator: rows.Separator()}
-	for ; s.rows < sampleRows; s.rows++ {
-		cells, err := rows.Next()
-		if err == io.EOF {
-			break
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", path, err)
-		}
-		for i, cell := range cells {
-			if len(s.values[i]) < mostValues && !slices.Contains(s.values[i], cell) {
-				s.values[i] = append(s.values[i], strings.Clone(cell))
-			}
-		}
-	}
-	return s, nil
-}
-
-// isPlaceholder reports whether a column has answers in the sample, and just one other value in the asked file, or none.
-func (s *sample) isPlaceholder(column int) bool {
-	if s.asked == nil || !s.hasAnswers(column) {
-		return false
-	}
-	i := ml.FindName(s.asked.names, s.names[column])
-	if i < 0 || len(s.asked.values[i]) != 1 {
-		return false
-	}
-	filler := ml.Parse(s.asked.values[i][0]).String()
-	return !slices.ContainsFunc(s.values[column], func(cell string) bool { return ml.Parse(cell).String() == filler })
-}
-
-// copied returns for each column of the sample which one of the file it gets, or -1. The file may have the columns
-// for the answers, too, with placeholders: those are never copied.
-func (s *sample) copied(header, labels []string) (places []int) {
+// match finds out what each column of the sample wants: a column of the file, the name of a picture, the number of the
+// row, the prediction, or the probability of a label. header has the columns of the file.
+func (s *sample) match(header, labels []string) error {
 	s.labels = labels
-	target, ofLabels := ml.FindName(s.names, s.card.Target), s.labelColumns(labels)
-	hasID := false
+	l := s.layout(header)
+	s.plan = plan{source: l.copied, own: len(header), prediction: len(header) + len(labels)}
+	s.written.idColumns = s.idColumns(l)
+	var numbered []string
 	for i, name := range s.names {
-		place := ml.FindName(header, name)
-		if _, isLabel := ofLabels[i]; i == target || isLabel && len(ofLabels) > 1 { // one alone may be id, for Indonesian
-			place = -1
-		}
-		places, hasID = append(places, place), hasID || place >= 0 && s.isID(i)
-	}
-	free := s.answerColumn(func(i int) bool { return places[i] < 0 })
-	if target >= 0 || len(ofLabels) > 1 || free >= 0 && (!s.isID(free) || hasID && s.hasAnswers(free)) {
-		return places
-	}
-	// The file has all columns, or lacks only one that may be an id. If it looks like answers and comes last, it is none.
-	placeholder := s.answerColumn(s.isPlaceholder)
-	best := s.answerColumn(func(int) bool { return true })
-	switch isLast := free == len(s.names)-1; {
-	case placeholder >= 0:
-		places[placeholder] = -1
-	case isLast && s.hasAnswers(free) && len(s.values[best]) > 1:
-	case free < 0 || !s.isID(best) && s.hasAnswers(best):
-		places[best] = -1
-	}
-	return places
-}
-
-// labelColumns returns the label of each column that is named like one, also behind a prefix.
-func (s *sample) labelColumns(labels []string) map[int]int {
-	columns, prefix := map[int]int{}, s.prefix(labels)
-	for i, name := range s.names {
-		if k := ml.FindName(labels, strings.TrimPrefix(name, prefix)); k >= 0 {
-			columns[i] = k
-		}
-	}
-	return columns
-}
-
-// prefix returns what stands before the labels, if several columns have one: Status_ in Status_C and Status_D.
-func (s *sample) prefix(labels []string) string {
-	seen, features := map[string]bool{}, ml.Names(s.card.Columns)
-	for _, name := range s.names {
-		for _, label := range labels {
-			if prefix, ok := strings.CutSuffix(name, label); ok && ml.FindName(features, name) < 0 {
-				if seen[prefix] {
-					return prefix
-				}
-				seen[prefix] = true
+		k, isLabel := l.ofLabel[i]
+		switch {
+		case l.copied[i] >= 0 || i == l.answer:
+		case isLabel:
+			s.plan.source[i] = s.plan.own + k
+			numbered = append(numbered, name+" for "+labels[k])
+		case s.plan.pictureName == nil && s.pictureNamer(i) != nil:
+			s.plan.source[i], s.plan.pictureName = 0, s.pictureNamer(i)
+		default:
+			if err := s.numberRows(i); err != nil {
+				return err
 			}
 		}
-	}
-	return ""
-}
-
-// answerColumn returns the free column that is named like the target, else the last free one, or -1. An id comes last.
-func (s *sample) answerColumn(isFree func(column int) bool) int {
-	if i := ml.FindName(s.names, s.card.Target); i >= 0 && isFree(i) {
-		return i
-	}
-	found := -1
-	for i := range s.names {
-		if isFree(i) && (found < 0 || s.isID(found) || !s.isID(i)) {
-			found = i
+		if isLabel || i == l.answer {
+			s.plan.hasCommas = s.plan.hasCommas || s.separator != ',' && slices.ContainsFunc(s.values[i], hasDecimalComma)
 		}
 	}
-	return found
+	if l.inOrder {
+		s.Say("The columns are numbered in another way than the labels. The probabilities are in %s.", listOf(numbered))
+	}
+	if l.answer < 0 {
+		return nil
+	}
+	k, err := s.answer(s.names[l.answer], s.values[l.answer])
+	s.plan.source[l.answer] = s.plan.own + k
+	return err
 }
 
-// isID reports whether a column names the rows of the sample: its name says so, it counts them, or it has no answers.
-// A column with one value is a placeholder, whatever its name.
-func (s *sample) isID(column int) bool {
-	name, varies := s.names[column], s.rows < 2 || len(s.values[column]) > 1
-	return name == "" || s.pictureNamer(column) != nil || varies && (dataset.IDName.MatchString(name) || s.counts(column) || !s.hasAnswers(column))
-}
+func hasDecimalComma(cell string) bool { return isFraction(cell) && strings.Contains(cell, ",") }
 
-// hasAnswers reports whether half of the values of a column could be answers, or stand in for them.
-func (s *sample) hasAnswers(column int) bool {
-	answers := 0
-	for _, value := range s.values[column] {
-		x, err := parseNumber(value)
-		if err != nil {
-			x, err = parseNumber(table.Form{}.Read(value).String()) // such as $1,200
-		}
-		if table.IsMissing(value) || err == nil && (len(s.labels) == 0 || 0 <= x && x <= 1) || ml.MatchLabel(s.labels, value) >= 0 {
-			answers++
-		}
+// numberRows lets a column that the file lacks count the rows, if it does so in the sample. Else it says what to do.
+func (s *sample) numberRows(column int) error {
+	name := s.names[column]
+	first, counts := s.countsFrom(column)
+	if !counts || !s.isID(column) || s.folder != nil { // the files of a folder have no order
+		return s.unknownColumn(column)
 	}
-	return 2*answers >= len(s.values[column])
-}
-
-// counts reports whether a column goes up by one from each row to the next.
-func (s *sample) counts(column int) bool {
-	const leastRows = 5 // fewer may be made-up answers
-	values := s.values[column]
-	if len(values) < max(leastRows, min(s.rows, mostValues)) {
-		return false
+	if other := s.columnWithNumbers(first); other >= 0 && name != "" { // its rows may be in another order
+		const text = "%s wants a column %q, and your file seems to call it %q. Give it the same name in both files"
+		return fmt.Errorf(text, s.file, name, s.asked.names[other])
 	}
-	first, _ := parseNumber(values[0])
-	for i, value := range values {
-		if x, err := parseNumber(value); err != nil || x != first+float64(i) {
-			return false
-		}
-	}
-	return true
-}
-
-// pictureNamer returns how a column names the pictures of the folder, with or without their ending, or nil.
-func (s *sample) pictureNamer(column int) func(path string) string {
-	stem := func(path string) string { return strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)) }
-	for _, nameOf := range []func(string) string{filepath.Base, stem} {
-		if slices.ContainsFunc(s.folder, func(f picture.File) bool { return slices.Contains(s.values[column], nameOf(f.Path)) }) {
-			return nameOf
-		}
-	}
+	s.plan.source[column] = rowNumber
+	s.Say("Your file has no column %q. It counts the rows from %d, as in %s.", name, first, s.file)
 	return nil
 }
 
-// match finds out what each column of the sample wants: a column of the file, the name of a picture, the prediction,
-// or the probability of a label. header has the columns of the file. The answers come behind them.
-func (s *sample) match(header, labels []string) error {
-	s.source, s.own, s.prediction = s.copied(header, labels), len(header), len(header)+len(labels)
-	hasLabels := false
-	for i, k := range s.labelColumns(labels) {
-		if s.source[i] < 0 {
-			s.source[i], hasLabels = s.own+k, true
+// columnWithNumbers returns a column of the asked file that has the row numbers of the sample in any order, or -1.
+func (s *sample) columnWithNumbers(first int) int {
+	isOther := func(cell string) bool {
+		n, err := strconv.Atoi(cell)
+		return err != nil || n < first || s.rows < sampleRows && n >= first+max(s.rows, s.asked.rows)
+	}
+	for j := 0; s.asked != nil && j < len(s.asked.names); j++ {
+		if s.asked.isUnique(j) && s.card.Find(s.asked.names[j]) < 0 && !slices.ContainsFunc(s.asked.values[j], isOther) {
+			return j
 		}
 	}
-	answer := s.answerColumn(func(i int) bool { return s.source[i] < 0 && (!hasLabels || !s.isID(i)) })
-	for i, name := range s.names {
-		switch {
-		case s.source[i] >= 0 || i == answer:
-		case s.pictureName == nil && s.pictureNamer(i) != nil:
-			s.source[i], s.pictureName = 0, s.pictureNamer(i)
-		case name == "":
-			return fmt.Errorf("%s has a column without a name, and your file has none. In pandas, save it with index=False", s.file)
-		default:
-			return fmt.Errorf("%s wants a column %q, which is neither in your file nor a label. Give it the same name in both files", s.file, name)
+	return -1
+}
+
+// unknownColumn says what to do about a column of the sample that nothing can fill.
+func (s *sample) unknownColumn(column int) error {
+	name := s.names[column]
+	wants := fmt.Sprintf("%s wants a column %q, which is neither in your file nor a label", s.file, name)
+	switch {
+	case name == "":
+		return fmt.Errorf("%s has a column without a name, and your file has none. In pandas, save it with index=False", s.file)
+	case dataset.IDName.MatchString(name) || s.isID(column) && s.isUnique(column):
+		if len(s.values[column]) > 0 {
+			wants += fmt.Sprintf(". Its first cell is %.60q", s.values[column][0])
 		}
+		return fmt.Errorf("%s. Add it to your file, or give it the same name in both files", wants)
+	case len(s.labels) > 0:
+		wants += ". The labels are " + listOf(s.labels)
 	}
-	if answer < 0 {
-		return nil
+	const advice = "If it is a second column to predict: a team predicts only %s. Take %[2]s out of the sample, " +
+		"predict it in another run with --label %[2]q --drop %[1]q, and put the two files together"
+	return fmt.Errorf("%s.\n%s", wants, fmt.Sprintf(advice, cmp.Or(s.card.Target, "one"), name))
+}
+
+// listOf joins words with commas, and shortens a long list.
+func listOf(words []string) string {
+	const most = 12
+	if len(words) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(words[:most-1], ", "), len(words)-most+1)
 	}
-	k, err := s.answer(s.names[answer], s.values[answer], labels)
-	s.source[answer] = s.own + k
-	return err
+	return strings.Join(words, ", ")
 }
 
 // answer chooses what the column for the answers gets: with fractions in the sample the probability of a label, else
 // the prediction. A 0 in each row may stand for either. It returns the place behind the columns of the file.
-func (s *sample) answer(name string, values, labels []string) (int, error) {
+func (s *sample) answer(name string, values []string) (int, error) {
+	labels := s.labels
 	if len(labels) == 0 { // the team predicts a number
 		s.Say("%s has the prediction.", name)
 		return 0, nil
@@ -245,12 +135,12 @@ func (s *sample) answer(name string, values, labels []string) (int, error) {
 	hasFractions := slices.ContainsFunc(values, func(v string) bool { return isFraction(v) && (len(labels) == 2 || !slices.Contains(labels, v)) })
 	if hasFractions || s.probabilities && len(labels) == 2 && len(values) == 1 {
 		if len(labels) != 2 {
-			return 0, fmt.Errorf("%s has fractions in %s, but there are %d labels: it needs a column for each of them", s.file, name, len(labels))
+			return 0, fmt.Errorf("%s has fractions in %s, but there are %d labels: it needs a column for each of them (%s)", s.file, name, len(labels), listOf(labels))
 		}
 		s.Say("%s has the probability of %s.", name, labels[1])
 		return 1, nil
 	}
-	s.spelling = map[string]string{}
+	s.plan.spelling = map[string]string{}
 	restyle := func(label string) string { return label }
 	known := false
 	for _, value := range values {
@@ -259,23 +149,18 @@ func (s *sample) answer(name string, values, labels []string) (int, error) {
 		}
 	}
 	for i, label := range labels {
-		s.spelling[label] = restyle(label)
+		s.plan.spelling[label] = restyle(label)
 		if !known && len(labels) == 2 && !slices.ContainsFunc(values, func(v string) bool { return v != "0" && v != "1" }) {
-			s.spelling[label] = strconv.Itoa(i)
+			s.plan.spelling[label] = strconv.Itoa(i)
 			s.Say("In %s, %d means %s.", name, i, label)
 			known = i == 1
 		}
 	}
 	if !known && len(values) > 0 && values[0] != "" {
-		return 0, fmt.Errorf("%s has %q in %s, but the labels are %s", s.file, values[0], name, strings.Join(labels, ", "))
+		return 0, fmt.Errorf("%s has %q in %s, but the labels are %s", s.file, values[0], name, listOf(labels))
 	}
 	s.Say("%s has the prediction.", name)
 	return len(labels), nil
-}
-
-func isFraction(s string) bool {
-	_, err := strconv.ParseFloat(s, 64)
-	return err == nil && strings.Contains(s, ".")
 }
 
 // styleOf returns what makes value of label, such as True of TRUE, so that other labels get the same style.
@@ -296,21 +181,12 @@ func (s *sample) write(out io.Writer, rows [][]string, first bool) error {
 	if first {
 		w.Write(s.names)
 	}
-	for _, cells := range rows {
-		row := make([]string, len(s.source))
-		for i, k := range s.source {
-			switch row[i] = cells[k]; {
-			case k == 0 && s.pictureName != nil:
-				row[i] = s.pictureName(cells[k])
-			case k == s.prediction && s.spelling != nil:
-				row[i] = cmp.Or(s.spelling[cells[k]], cells[k])
-			case k >= s.own: // a number or a probability, which may have the decimal comma of the file
-				row[i] = strings.Replace(cells[k], ",", ".", 1)
-			}
+	for _, answers := range rows {
+		row := make([]string, len(s.names))
+		for i := range row {
+			row[i] = s.cell(i, answers)
 		}
-		if x, err := parseNumber(cells[s.prediction]); err == nil && len(s.numbers) < sampleRows {
-			s.numbers = append(s.numbers, x)
-		}
+		s.written.add(row, answers[s.plan.prediction])
 		if len(row) == 1 && row[0] == "" { // readers skip an empty line, and the next answers would move up
 			row[0] = "NA"
 		}
@@ -320,27 +196,22 @@ func (s *sample) write(out io.Writer, rows [][]string, first bool) error {
 	return w.Error()
 }
 
-func parseNumber(cell string) (float64, error) {
-	return strconv.ParseFloat(strings.Replace(cell, ",", ".", 1), 64)
-}
-
-// compareSize says if the predicted numbers are a hundred times larger or smaller than those of the sample. Numbers
-// with one digit that counts, such as 0, 0.5 or 100, only fill a sample, and say nothing.
-func (s *sample) compareSize() {
-	column := slices.Index(s.source, s.prediction)
-	var wanted []float64
-	for _, cell := range s.values[column] {
-		if x, err := parseNumber(cell); err == nil && strings.Contains(strconv.FormatFloat(x, 'e', -1, 64), ".") {
-			wanted = append(wanted, x)
-		}
-	}
-	if wanted == nil || s.numbers == nil {
-		return
-	}
-	want, got := floats.Norm(wanted, 1)/float64(len(wanted)), floats.Norm(s.numbers, 1)/float64(len(s.numbers))
-	areAround := slices.Min(s.numbers) <= want && want <= slices.Max(s.numbers) // as around a mean of nearly 0
-	if max(want, got) >= 100*min(want, got) && !areAround {
-		const text = "Note: the answers are around %s, but %s has numbers around %s. Has the team learnt a logarithm, or another unit?"
-		s.Say(text, ml.Thousands(ml.Round(got, got)), s.file, ml.Thousands(ml.Round(want, want)))
+// cell returns what a column of the sample gets in the next row.
+func (s *sample) cell(column int, answers []string) string {
+	p := &s.plan
+	switch k := p.source[column]; {
+	case k == rowNumber:
+		first, _ := strconv.Atoi(s.values[column][0])
+		return strconv.Itoa(first + s.written.rows)
+	case k == 0 && p.pictureName != nil:
+		return p.pictureName(answers[k])
+	case k < p.own:
+		return answers[k]
+	case k == p.prediction && p.spelling != nil:
+		return cmp.Or(p.spelling[answers[k]], answers[k])
+	case p.hasCommas:
+		return strings.Replace(answers[k], ".", ",", 1)
+	default: // a number or a probability, which may have the decimal comma of the file
+		return strings.Replace(answers[k], ",", ".", 1)
 	}
 }

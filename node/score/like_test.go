@@ -20,7 +20,7 @@ func TestASampleGetsTheNamesOfAFolder(t *testing.T) {
 		"id,cat,dog 8,0.5,0.5":       `wants a column "id"`,
 	} {
 		names, row, _ := strings.Cut(text, " ")
-		s := sample{names: strings.Split(names, ","), separator: ',', folder: []picture.File{{Path: "test/7.jpg"}}}
+		s := sample{excerpt: excerpt{names: strings.Split(names, ","), separator: ','}, folder: []picture.File{{Path: "test/7.jpg"}}}
 		s.Say, s.card.Target = func(string, ...any) {}, "label"
 		for cell := range strings.SplitSeq(row, ",") {
 			s.values = append(s.values, []string{cell})
@@ -41,9 +41,9 @@ func TestTheAnswersGoIntoNoId(t *testing.T) {
 	for _, c := range []struct{ sample, file, want string }{
 		{"Income,Key 0,a 0,b", "Key,age,Income a,30,0", "52.5,a"},
 		{"Key,Income a,0 b,0", "Key,age,Income a,30,0", "a,52.5"},
-		{"Id,Income 1,0 2,0", "age,Income 30,0", `wants a column "Id"`},
-		{"Id,Income 1,70.1 2,80.2", "age,Income 30,0", `wants a column "Id"`},
-		{"row,Income 1,70 2,80 3,60 4,75 5,90", "age,Income 30,0", `wants a column "row"`},
+		{"Id,Income 1,0 2,0", "age,Income 30,0", "1,52.5"},
+		{"Id,Income 1,70.1 2,80.2", "age,Income 30,0", "1,52.5"},
+		{"row,Income 1,70 2,80 3,60 4,75 5,90", "age,Income 30,0", "1,52.5"},
 		{"Income,Key 70.1,a 80.2,b", "Key,age,Income a,30,0", "52.5,a"},
 		{"Income,Key 70,a 80,b", "Key,age a,30", "52.5,a"},
 		{"Id,fold,Pred 1,3,70.1 2,3,80.2", "Id,fold,Pred 1,3,0", "1,3,52.5"},
@@ -64,11 +64,11 @@ func TestTheAnswersGoIntoNoId(t *testing.T) {
 		{"Id,Pred,fold 1,0,3 2,0,4", "Id,Pred,fold 1,,3", "1,52.5,3"},
 		{"parcel,AMOUNT_PAID 17,70 31,80", "parcel,AMOUNT_PAID 17,0", "17,52.5"},
 		{"Id,comment,Pred 1,,0 2,,0", "Id,comment,Pred 1,,0", "1,,52.5"},
-		{"price,Id 70,1 80,2", "price,age 0,30", `wants a column "Id"`},
-		{"Id,Pred 1,? 2,?", "age,Pred 30,?", `wants a column "Id"`},
+		{"price,Id 70,1 80,2", "price,age 0,30", "52.5,1"},
+		{"Id,Pred 1,? 2,?", "age,Pred 30,?", "1,52.5"},
 	} {
 		lines, file := strings.Fields(c.sample), strings.Fields(c.file)
-		s := sample{names: strings.Split(lines[0], ","), separator: ',', rows: len(lines) - 1}
+		s := sample{excerpt: excerpt{names: strings.Split(lines[0], ","), separator: ',', rows: len(lines) - 1, hashes: make([]uint64, 3)}}
 		s.Say, s.card.Target = func(string, ...any) {}, "answer"
 		for j := range s.names {
 			var values []string
@@ -81,7 +81,7 @@ func TestTheAnswersGoIntoNoId(t *testing.T) {
 		if err := os.WriteFile(path, []byte(strings.Join(file, "\n")), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		s.asked, _ = readSample(path, table.Layout{})
+		s.asked, _ = openExcerpt(path, table.Layout{})
 		var got strings.Builder
 		if err := s.match(strings.Split(file[0], ","), nil); err != nil {
 			got.WriteString(err.Error())

@@ -78,6 +78,9 @@ func (s *scoring) readPictures(ctx context.Context, file *os.File) (err error) {
 	} else {
 		s.options.Here = s.options.Here || asksNobody(ctx, s.client) // also if somebody joins meanwhile
 		s.pictures, err = listed(s.Data, "", s.options.Here && s.client.IsLocal)
+		if s.sample != nil && err == nil {
+			s.sample.asked, _ = openExcerpt(s.Data, s.Layout) // it was read just now
+		}
 	}
 	if s.pictures == nil || err != nil {
 		return cmp.Or(err, errors.New("there is no picture in it"))

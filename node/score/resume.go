@@ -90,6 +90,7 @@ func (s *scoring) countEarlier(cells []string) {
 	switch {
 	case s.sample != nil: // the cells have no votes
 		s.summary.before++
+		s.sample.written.addEarlier(cells)
 	case s.journal != nil:
 		s.summary.add(cells, s.journal.take(s.summary.rows))
 	default:
@@ -101,7 +102,10 @@ func (s *scoring) countEarlier(cells []string) {
 // which one of the file it has, or -1.
 func (s *scoring) takeHeader(header []string) (copied []int, ok bool) {
 	if s.sample != nil {
-		return s.sample.copied(s.in.Header(), s.card.Classes), slices.Equal(header, s.sample.names)
+		s.sample.labels = s.card.Classes
+		l := s.sample.layout(s.in.Header())
+		s.sample.written.idColumns = s.sample.idColumns(l)
+		return l.copied, slices.Equal(header, s.sample.names)
 	}
 	own := len(s.in.Header())
 	end := own + slices.Index(header[min(own, len(header)):], "prediction")

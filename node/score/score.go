@@ -64,7 +64,7 @@ type scoring struct {
 func (f File) Answer(ctx context.Context, connect func() (*api.Client, error), o api.Options) (err error) {
 	s := scoring{File: f, options: o}
 	if f.Like != "" {
-		if s.sample, err = readSample(f.Like, table.Layout{}); err != nil {
+		if s.sample, err = readSample(f.Like); err != nil {
 			return err
 		}
 		s.sample.Screen, s.sample.probabilities = f.Screen, f.Probabilities
@@ -118,8 +118,8 @@ func (s *scoring) score(ctx context.Context) error {
 		return err
 	}
 	s.summary.show()
-	if s.sample != nil && s.summary.number {
-		s.sample.compareSize()
+	if s.sample != nil {
+		s.sample.check()
 	}
 	if len(s.summary.doubts) > 0 { // they are kept only for --check
 		if err := s.saveDoubts(); err != nil {
@@ -144,9 +144,10 @@ func (s *scoring) read(ctx context.Context, file *os.File) error {
 		return err
 	}
 	s.Layout.Size = info.Size()
+	var rows io.Reader = file
 	if picture.IsFile(info) || info.IsDir() {
 		if s.sample != nil {
-			s.sample.asked, _ = readSample(s.Data, s.Layout) // reading it whole says what is wrong
+			s.sample.asked, _ = openExcerpt(s.Data, s.Layout) // reading it whole says what is wrong
 		}
 		s.Layout.Progress = s.Progress("looking through the file")
 		whole, err := table.Open(file, s.Layout)
@@ -163,8 +164,10 @@ func (s *scoring) read(ctx context.Context, file *os.File) error {
 			return err
 		}
 		s.Layout.Progress = s.Progress("asking")
+	} else if s.sample != nil {
+		s.sample.asked, rows = peekExcerpt(file, s.Layout)
 	}
-	s.in, err = table.Open(file, s.Layout)
+	s.in, err = table.Open(rows, s.Layout)
 	return err
 }
 

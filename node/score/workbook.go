@@ -91,9 +91,11 @@ func (s *scoring) sheetColumns() []sheetColumn {
 	if s.sample == nil {
 		return columns
 	}
-	wanted := make([]sheetColumn, len(s.sample.source))
-	for i, k := range s.sample.source {
-		wanted[i] = columns[k]
+	wanted := make([]sheetColumn, len(s.sample.plan.source))
+	for i, k := range s.sample.plan.source {
+		if k != rowNumber {
+			wanted[i] = columns[k]
+		}
 	}
 	return wanted
 }
