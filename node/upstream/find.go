@@ -75,7 +75,10 @@ func (s *Server) searchFormat(ctx context.Context, question ml.Row) (*guess, err
 	if f != nil {
 		return f, nil
 	}
-	last.err, last.picky = s.notUnderstood(ctx, no), nil
+	if asRefusal(last.err).telling != needsCodes { // which says more
+		last.err = s.notUnderstood(ctx, no)
+	}
+	last.picky = nil
 	last.realRows++
 	return nil, last.err
 }
@@ -96,7 +99,7 @@ func (s *Server) try(ctx context.Context, rows []ml.Row) (_ *guess, picky []gues
 		return s.tryUploads(ctx, nil)
 	}
 	all := slices.Concat(findGradio(ctx, s.base), described(ctx, s.base, columns), findModel(ctx, s.base))
-	best, picky, reason := s.choose(ctx, append(all, guesses(columns, findServing(ctx, s.base))...), rows)
+	best, picky, reason := s.choose(ctx, withFixedFields(s.base, append(all, guesses(columns, findServing(ctx, s.base))...)), rows)
 	wantsPicture := best != nil && len(best.fields) == 1 && isPictureField(best.fields[0].Name)
 	if isNumbered(columns) && (wantsPicture || best == nil && !reason.busy) { // nobody has said that it is about a table
 		forPictures, _, _ := s.tryUploads(ctx, nil)
@@ -104,6 +107,9 @@ func (s *Server) try(ctx context.Context, rows []ml.Row) (_ *guess, picky []gues
 	}
 	if best != nil {
 		return best, nil, nil
+	}
+	if !reason.busy {
+		reason = cmp.Or(s.wantsCodes(ctx, picky, rows), reason)
 	}
 	return nil, picky, s.notUnderstood(ctx, reason)
 }
@@ -151,7 +157,7 @@ func (s *Server) choose(ctx context.Context, all []guess, rows []ml.Row) (_ *gue
 			if no.inURL {
 				next = query{post: isPost}
 			}
-			all = slices.Insert(all, i+1, byName(next, no.missing, s.Card().Columns))
+			all = slices.Insert(all, i+1, withFixedFields(s.base, []guess{byName(next, no.missing, s.Card().Columns)})...)
 		}
 	}
 	return cmp.Or(picky, same), refused, reason
@@ -169,6 +175,9 @@ func (g guess) wantsRealRows(no *refusal) bool {
 
 // advise says what to do about a server that does not say what is wrong.
 func (s *Server) advise(ctx context.Context, no *refusal) error {
+	if no.telling == inWords && no.status == http.StatusBadRequest && s.base.RawQuery == "" {
+		return fmt.Errorf("%w. If it wants a fixed field beside the row, add it to the URL, as in ?model=small", no)
+	}
 	if no.telling > wordless || no.status == 0 || no.busy {
 		return no
 	}

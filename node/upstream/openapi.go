@@ -20,6 +20,8 @@ import (
 type description struct {
 	Paths      map[string]struct{ Get, Post operation }
 	Components struct{ Schemas map[string]schema }
+
+	fixed url.Values // the fields that the URL gives
 }
 
 type operation struct {
@@ -114,7 +116,7 @@ var predicts = regexp.MustCompile(`(?i)^[^{]*(predict|classif|infer|score)[^{]*$
 // described returns the questions that the server itself describes. own are the columns as we know them.
 func described(ctx context.Context, base *url.URL, own []ml.Column) (all []guess) {
 	for _, file := range []string{"/openapi.json", "/docs.json"} { // of FastAPI, and of BentoML
-		var d description
+		d := description{fixed: base.Query()}
 		at := url.URL{Scheme: base.Scheme, User: base.User, Host: base.Host, Path: file}
 		_ = Call(ctx, at.String(), "", nil, &d) // else it describes nothing
 		for _, path := range slices.Sorted(maps.Keys(d.Paths)) {
@@ -134,7 +136,7 @@ func (d *description) guesses(path string, o operation, isPost bool, own []ml.Co
 		return []guess{byName(query{path: path, form: true}, d.resolveAll(s.Properties, s.Required), own)}
 	}
 	content, ok := o.RequestBody.Content["application/json"]
-	inURL := slices.DeleteFunc(o.Parameters, func(f field) bool { return f.In != "query" })
+	inURL := slices.DeleteFunc(o.Parameters, func(f field) bool { return f.In != "query" || d.fixed.Has(f.Name) })
 	switch {
 	case ok: // then those in the URL are settings
 	case len(inURL) == 1 && d.isList(inURL[0].Schema):
@@ -167,7 +169,7 @@ func (d *description) resolve(s schema) schema {
 			s = d.Components.Schemas[s.Ref[strings.LastIndex(s.Ref, "/")+1:]]
 		}
 	}
-	return s
+	return s.withoutFixed(d.fixed)
 }
 
 // isList reports whether a value is more than a number or a text.

@@ -28,11 +28,12 @@ type refusal struct {
 type telling int
 
 const (
-	notHere   telling = iota // there is nothing at this path
-	wordless                 // only a status
-	unclear                  // an answer that cannot be read
-	inWords                  // the server says what is wrong
-	wrongName                // it answered, but not with our labels
+	notHere    telling = iota // there is nothing at this path
+	wordless                  // only a status
+	unclear                   // an answer that cannot be read
+	inWords                   // the server says what is wrong
+	needsCodes                // it takes numbers for our words
+	wrongName                 // it answered, but not with our labels
 )
 
 func (r *refusal) Error() string { return r.reason }

@@ -28,6 +28,8 @@ type query struct {
 	names []string
 	post  bool // some servers want a POST without a body
 	form  bool // or the values in the body, as a web page sends them
+
+	fixed url.Values // more fields of the form
 }
 
 func (q query) ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, error) {
@@ -40,7 +42,7 @@ func (q query) ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, er
 		names, row = []string{"features"}, ml.Row{ml.Text(strings.Join(list, ","))}
 	}
 	return askNamed(names, row, func(r record) (any, error) {
-		u, question := *base, any(encoded{formType, []byte(r.form())})
+		u, question := *base, any(encoded{formType, []byte(strings.TrimSuffix(r.form()+"&"+q.fixed.Encode(), "&"))})
 		if !q.form {
 			u.RawQuery, question = strings.TrimPrefix(u.RawQuery+"&"+r.form(), "&"), nil
 		}
@@ -58,6 +60,15 @@ type body struct {
 	names []string
 	// What is around the row, from the outside: "data" for {"data":ROW}, and "" for [ROW].
 	around []string
+	fixed  url.Values // more fields of the outermost object
+}
+
+// isObject reports whether the question is an object, and no list.
+func (b body) isObject() bool {
+	if len(b.around) > 0 {
+		return b.around[0] != ""
+	}
+	return b.names != nil
 }
 
 func (b body) ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, error) {
@@ -68,6 +79,9 @@ func (b body) ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, err
 			} else {
 				question = map[string]any{name: question}
 			}
+		}
+		if b.fixed != nil {
+			question = addFields(question, b.fixed)
 		}
 		return ask(ctx, at(base, cmp.Or(b.path, "/predict")), question)
 	}
