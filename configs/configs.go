@@ -28,6 +28,12 @@ import (
 // Flowers is what people type for --data to get the Iris flowers back.
 const Flowers = "iris"
 
+// YesToAll is what people type for --yes to agree to any question.
+const YesToAll = "all"
+
+// IsForOneStart reports whether a flag is never remembered, and has no say in which node starts.
+func IsForOneStart(name string) bool { return name == "new-contest" || name == "yes" }
+
 const defaultModel = "knn"
 
 // Data says which table to learn from.
@@ -88,7 +94,8 @@ type Model struct {
 	Test         string // a file or folder with rows on which each member is measured
 	HandOut      bool   // members get the table, but for a hidden test
 	HandOutTyped bool   // that was asked for now, and is not only repeated from last time
-	DropTyped    bool   // the same for Drop, which may be empty
+	NewContest   bool   // begin with an empty board
+	Yes          string // the code of a question about the contest that its keeper agrees to, or YesToAll
 	DefaultKind  bool   // nobody has named the Kind
 }
 
@@ -106,6 +113,8 @@ func (m *Model) Flags(fs *pflag.FlagSet) {
 	fs.BoolVar(&m.Lend, "lend", false, "leave a copy of your model with each teammate: it votes while you are away")
 	fs.BoolVar(&m.HandOut, "hand-out", false, "give your table to members who have none, but hide 30% of its rows as a test")
 	fs.StringVar(&m.Test, "test", "", "measure each member on this `FILE` or folder: its rows go to them, and its answers stay here")
+	fs.BoolVar(&m.NewContest, "new-contest", false, "with --hand-out or --test: begin with an empty board; the marks so far are kept")
+	fs.StringVar(&m.Yes, "yes", "", "agree to the question about your contest that has this `CODE`; all agrees to any, unread")
 	fs.StringSliceVar(&m.FeatureNames, "feature-names", nil, "`NAMES` of the columns, if the model does not have them")
 	fs.StringSliceVar(&m.LabelNames, "label-names", nil, "`NAMES` of the labels, if the model does not have them")
 	for _, name := range modelFlags {

@@ -31,6 +31,12 @@ type Next struct {
 // Write keeps the settings, and the task that came of them.
 func (n Next) Write(folder *identity.Folder, task Task) error { return n.write(folder.Keep, task) }
 
+// Written returns the text of the settings in a state folder. It is nil before the first start.
+func Written(folder *identity.Folder) []byte {
+	text, _ := os.ReadFile(folder.Path(lastFile))
+	return text
+}
+
 // Stage is Write in two steps. The first one needs room on the disk, and changes nothing. Then keep renames.
 // Call clean in any case.
 func (n Next) Stage(folder *identity.Folder, task Task) (keep func() error, clean func(), err error) {

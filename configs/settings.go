@@ -132,7 +132,7 @@ func Given(fs *pflag.FlagSet) Settings {
 		if strings.HasSuffix(f.Value.Type(), "Slice") || f.Value.Type() == "stringToString" {
 			value = value[1 : len(value)-1] // [a,b]
 		}
-		if f.Name != "join" && f.Name != "child" && f.Name != "node" {
+		if f.Name != "join" && f.Name != "child" && f.Name != "node" && !IsForOneStart(f.Name) {
 			s[f.Name] = absolute(f.Name, value)
 		}
 	})

@@ -24,7 +24,7 @@ func Closes(fs *pflag.FlagSet) bool {
 		ends := slices.Contains([]string{"tunnel", "lend", "hand-out", "test"}, f.Name) && f.Value.String() == f.DefValue
 		if closed[f.Name] != "" || f.Name == "drop" || ends {
 			switches++
-		} else if f.Name != "name" && f.Name != "nearby" {
+		} else if f.Name != "name" && f.Name != "nearby" && !IsForOneStart(f.Name) {
 			others++
 		}
 	})

@@ -41,7 +41,7 @@ type secret struct {
 const (
 	secretFile   = "secret.json"
 	folderFormat = 2 // until something needs a newer one
-	newestFormat = 6
+	newestFormat = 7
 )
 
 // OpenFolder opens root/name, or root/name-2 and so on if a running node uses that one. At
@@ -171,8 +171,8 @@ func (f *Folder) Protect() error { return f.needFormat(4) }
 // ProtectPictures makes releases before 0.5.0 refuse the folder. They would give labelled pictures to members.
 func (f *Folder) ProtectPictures() error { return f.needFormat(5) }
 
-// ProtectTest makes releases before 0.6.0 refuse the folder. Their model would learn the hidden rows.
-func (f *Folder) ProtectTest() error { return f.needFormat(6) }
+// ProtectTest makes releases before 0.7.0 refuse the folder. They would not know which rows are hidden.
+func (f *Folder) ProtectTest() error { return f.needFormat(7) }
 
 func (f *Folder) needFormat(format int) error {
 	f.mu.Lock()

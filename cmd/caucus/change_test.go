@@ -547,7 +547,7 @@ func TestATestOfOnesOwnDoesNotGiveAwayTheHiddenOne(t *testing.T) {
 		l.want(200, "", "PATCH /settings", `{"data":"ship.csv","model":"tree"}`)
 	}
 	teacher.want(200, "", "PATCH /settings", `{"hand-out":true}`)
-	teacher.want(400, "members get your hidden rows, too", "PATCH /settings", `{"test":"ship.csv"}`)
+	teacher.want(400, "none is left to hand out", "PATCH /settings", `{"test":"ship.csv"}`)
 
 	ana.want(200, `"taken":""`, "PATCH /settings", joining(teacher, "ana"))
 	ana.want(200, "", "PATCH /settings", `{"data":""}`) // she leaves nobody behind

@@ -128,8 +128,7 @@ func saveReport(e api.Evaluation, columns report.Columns, path string) error {
 // show prints the board of the team's test, and the scoreboard.
 func (e *evaluating) show(reply api.Evaluation) {
 	if b := reply.Board; b != nil {
-		fmt.Printf("%s:\n\n", clean(report.Title(b)))
-		printTable(os.Stdout, report.Entries(b))
+		showBoard(b)
 		if e.showsOnlyBoard(reply) {
 			return
 		}

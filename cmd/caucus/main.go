@@ -141,7 +141,7 @@ votes, and anyone can ask for the joint answer.`,
 	add("run", "Run nodes:", upCommand(), serveCommand(), joinCommand(),
 		asking(inviteCommand), asking(removeCommand), leaveCommand())
 	add("ask", "Ask:", asking(consensusCommand), asking(predictCommand), aggregateCommand())
-	add("learn", "Measure and improve:", asking(evaluateCommand), asking(labelCommand), asking(weightsCommand))
+	add("learn", "Measure and improve:", asking(evaluateCommand), asking(marksCommand), asking(labelCommand), asking(weightsCommand))
 	add("look", "See what is going on:",
 		asking(membersCommand), asking(compareCommand), privacyCommand(), asking(doctorCommand))
 	add("more", "More:", trainCommand(), tableCommand(), asking(packCommand), versionCommand(), healthcheckCommand())

@@ -18,6 +18,8 @@ type Settings struct {
 	Tunnel      *bool              `json:"tunnel,omitempty"` // true opens one at srv.us
 	Join        *string            `json:"join,omitempty"`   // the line of a teammate
 	Name        *string            `json:"name,omitempty"`   // it changes only together with Join
+
+	NewContest *bool `json:"new-contest,omitempty"` // since 0.7.0; as Join, only for a change
 }
 
 // Setup is the reply of GET and PATCH /settings. If Fixed says something, it has nothing else.

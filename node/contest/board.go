@@ -27,6 +27,7 @@ const (
 	Owner   Audience = "owner"
 	Members Audience = "members"
 	Guests  Audience = "guests"
+	archive Audience = "archive" // the owner, with the members who were removed
 )
 
 // Board returns the board of the own test, else that of a teammate. It is nil if there is none for this audience.
@@ -61,7 +62,8 @@ func (c *Contest) tellBoard(_ context.Context, _ identity.ID, to []byte) ([]byte
 	return json.Marshal(c.keeper.board(Members))
 }
 
-// Forget takes a member off the own board, by its id or its name there. It reports whether it was on it.
+// Forget takes a member off the own board, by its id or its name there. It reports whether it was on it. Its mark stays
+// in Marks.
 func (c *Contest) Forget(idOrName string) bool {
 	k := c.keeper
 	if k == nil {
@@ -69,14 +71,19 @@ func (c *Contest) Forget(idOrName string) bool {
 	}
 	entries := k.board(Owner).Entries
 	i := slices.IndexFunc(entries, func(e api.Entry) bool { return e.Node == idOrName || e.Name == idOrName && e.Away })
-	if i >= 0 {
-		k.mu.Lock()
-		defer k.mu.Unlock()
-		delete(k.results, identity.ID(entries[i].Node))
-		_ = k.team.Folder.Remove(votesFile(identity.ID(entries[i].Node))) // only a lender has one
-		k.save()
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.followTeam(true)
+	if i < 0 {
+		return false
 	}
-	return i >= 0
+	id := identity.ID(entries[i].Node)
+	r := k.results[id]
+	r.IsRemoved = true
+	k.results[id] = r
+	_ = k.team.Folder.Remove(votesFile(id)) // only a lender has one
+	k.save()
+	return true
 }
 
 func (k *keeper) board(to Audience) *api.Board {
@@ -85,24 +92,31 @@ func (k *keeper) board(to Audience) *api.Board {
 		return nil
 	}
 	board := &api.Board{Keeper: nameOf(v.Self), Target: v.Self.Target, Rows: k.test.Len(), IsNumber: v.Self.Number != nil, Entries: []api.Entry{}}
-	board.IsMain = to == Owner || v.Self.HandsOut != ""
+	isOwner := to == Owner || to == archive
+	board.IsMain, board.Note = isOwner || v.Self.HandsOut != "", strings.Join(k.test.warnings, "; ")
 	k.mu.Lock()
 	defer k.mu.Unlock()
+	k.followTeam(false)
 	for id, r := range k.results {
 		m := v.Member(id)
 		isShy := r.MembersOnly || m != nil && m.Profile != nil && m.MembersOnly
-		if to == Guests && isShy || to != Owner && r.IsEarlier {
+		isEarlier := r.IsEarlier || r.Team != k.teams[0]
+		if to == Guests && isShy || !isOwner && isEarlier || to != archive && r.IsRemoved {
 			continue
 		}
-		if column := k.test.lacks(r.Columns); column != "" {
+		if column := k.test.lacks(r.Columns); column != "" && to != archive {
 			r.Figure, r.Reason = 0, "it was measured while the test still had the column "+column
 		}
-		board.Entries = append(board.Entries, api.Entry{
-			Node: string(id), Name: r.Name, Model: r.Model, Tries: r.Tries, Figure: r.Figure, Reason: r.Reason, Note: r.note(), Away: m == nil || !m.Online,
-		})
+		entry := r.entry(id)
+		entry.Away = m == nil || !m.Online
+		board.Entries = append(board.Entries, entry)
 	}
-	rank(board, string(v.Self.ID), to == Owner)
+	rank(board, string(v.Self.ID), isOwner)
 	return board
+}
+
+func (r result) entry(id identity.ID) api.Entry {
+	return api.Entry{Node: string(id), Name: r.Name, Model: r.Model, Tries: r.Tries, Figure: r.Figure, Reason: r.Reason, Note: r.note()}
 }
 
 // note says what to know about a figure, or nothing.
@@ -116,6 +130,12 @@ func (r result) note() string {
 	}
 	if r.ByCopy {
 		notes = append(notes, "its copy has answered, which cannot tell whether it has learnt from the test")
+	}
+	if r.IsOutdated {
+		notes = append(notes, "it was measured before the test was corrected")
+	}
+	if r.IsRemoved {
+		notes = append(notes, "it was removed from the team")
 	}
 	if r.NotNow != "" {
 		notes = append(notes, "the figure is that of its last try, since now "+r.NotNow)

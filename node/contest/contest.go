@@ -1,8 +1,14 @@
 // Package contest has a test that one member keeps, the table that it hands out, and the board.
 //
-//	the keeper's table ──Split──┬─> Table ──GET /hand-out──> Take ──> a member's own table
-//	                            └─> Test ──its rows──> each member ──votes──> the board, and the exam
-//	a file or folder ──OpenTest─────^
+//	Load ──> State ──┐                        ┌─> a Question for the keeper, if something kept back would leave
+//	                 ├──Change──> Outcome ────┼─> State ──Keep──> State ──Commit──> the disk; then the Gate opens
+//	the file ─> Wish ┘                        ├─> Table ──GET /hand-out──> Take ──> a member's own table
+//	                                          └─> Test ──its rows──> each member ──votes──> the board, and the exam
+//	a file or folder ──OpenTest───────────────────^
+//
+// A contest is a stored value, the State. It has a hash of each cell and the side of each row: handed out, hidden or
+// withheld. Change is a pure function. It finds the rows of the State in the new file (match.go), leaves each on its
+// side, and draws hidden rows only when a contest begins (draw.go).
 //
 // A member needs the table before it has a model, so before it has a node. Therefore the table travels by plain HTTP,
 // encrypted with the team's token. Any member passes it on, since a link may lead to any. Nodes that run fetch the same
@@ -12,7 +18,6 @@ package contest
 import (
 	"context"
 	"crypto/subtle"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -38,6 +43,8 @@ type Config struct {
 	Offered *Table // that it hands out
 	Takes   bool   // it has no table or model of its own
 	Taken   *Table // that its model has learnt from
+	State   State  // with Test and Offered
+	Gate    *Gate  // opens when State is written
 }
 
 // A Contest is the part of one node.
@@ -47,6 +54,7 @@ type Contest struct {
 	dir    string
 	sent   func() // counts a table that leaves by HTTP
 	keeper *keeper
+	closed chan struct{} // when the node stops
 
 	sealing sync.Mutex
 	sealed  []byte         // Offered, and
@@ -60,19 +68,16 @@ type Contest struct {
 // Start begins to hand out, to take and to measure. With here, only copies get the rows of the test. Call it before the
 // cluster starts.
 func Start(t *team.Team, config Config, here bool, sent func()) (*Contest, error) {
-	c := &Contest{Config: config, team: t, dir: t.Folder.Path(Dir), sent: sent}
+	c := &Contest{Config: config, team: t, dir: t.Folder.Path(Dir), sent: sent, closed: make(chan struct{})}
+	t.Go(func(ctx context.Context) { <-ctx.Done(); close(c.closed) })
 	halfWritten, _ := fs.Glob(os.DirFS(c.dir), "*.tmp") // by a node that was killed; it may have columns that are dropped now
 	for _, name := range halfWritten {
 		_ = os.Remove(filepath.Join(c.dir, name))
 	}
 	var err error
-	if c.Offered == nil {
-		_ = os.Remove(filepath.Join(c.dir, lastFile)) // most nodes have none
-	}
 	switch {
 	case c.Offered != nil:
-		agreed, _ := json.Marshal(c.Offered.terms) // it has only texts
-		err = errors.Join(t.Folder.ProtectTest(), write(filepath.Join(c.dir, lastFile), agreed))
+		err = t.Folder.ProtectTest()
 	case c.Taken != nil:
 		c.next, err = c.Taken.Offer, c.Taken.keep(c.dir)
 	case c.Takes:
@@ -95,9 +100,15 @@ func Start(t *team.Team, config Config, here bool, sent func()) (*Contest, error
 
 // Measure begins to ask the members about the own test, if there is one. Call it when the own model can look rows up.
 func (c *Contest) Measure() {
-	if c.keeper != nil {
-		c.team.Watch(c.keeper.look)
+	if c.keeper == nil {
+		return
 	}
+	c.team.Go(func(ctx context.Context) {
+		if c.Gate.wait(ctx.Done()) {
+			c.keeper.open()
+			c.team.Watch(c.keeper.look)
+		}
+	})
 }
 
 // keeperOf returns the member of a view whose table and test count for the team, or nil. Who has handed out its table stays
@@ -124,8 +135,11 @@ func (c *Contest) keeperOf(v *team.View) (found *team.Member) {
 	return found
 }
 
-// send writes the own table. Which rows it has is written down first.
+// send writes the own table. That it has left is written down first.
 func (c *Contest) send(w io.Writer) error {
+	if c.Offered == nil || !c.Gate.wait(c.closed) {
+		return errors.New("this node hands out no table")
+	}
 	sealed, err := c.seal()
 	if err == nil {
 		_, err = w.Write(sealed)
@@ -136,11 +150,8 @@ func (c *Contest) send(w io.Writer) error {
 func (c *Contest) seal() ([]byte, error) {
 	c.sealing.Lock()
 	defer c.sealing.Unlock()
-	if c.Offered == nil {
-		return nil, errors.New("this node hands out no table")
-	}
 	if c.sealed == nil {
-		if err := c.Offered.writeRecord(c.dir); err != nil {
+		if err := c.Offered.noteSent(c.dir); err != nil {
 			c.team.Log.Warn("the table is not handed out", "error", err)
 			return nil, err
 		}

@@ -25,9 +25,11 @@ type votes struct {
 }
 
 // keyOf tells votes from those on other rows, and from those of another model.
-func (k *keeper) keyOf(m *team.Member) uint64 {
+func (k *keeper) keyOf(m *team.Member) uint64 { return hashCard(k.test.order, m) }
+
+func hashCard(start uint64, m *team.Member) uint64 {
 	card, _ := json.Marshal(m.Card.Card) // it has come as JSON
-	return table.Hash(k.test.questions, string(card))
+	return table.Hash(start, string(card))
 }
 
 func votesFile(id identity.ID) string { return filepath.Join(Dir, "votes-"+string(id)+".gob") }

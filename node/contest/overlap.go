@@ -1,7 +1,8 @@
 package contest
 
 import (
-	"fmt"
+	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -13,55 +14,62 @@ import (
 	"caucus/node/rows"
 )
 
-// hideThoseOf hides the rows that a test file has, too: they would give its answers away. all has the rows of r,
-// with the columns that count them.
-func (r *record) hideThoseOf(path string, all *sheet, whole *dataset.Table, earlier []*record) error {
-	file, err := readTest(path)
-	if err != nil {
-		return err
-	}
-	restore(file, all, whole.AnswerName)
-	test := recordOf(file.without(file.counters()))
-	if common, _ := r.commonWith(test); whole.Units == nil && areEqualByChance(rowKeys(len(r.Hidden), common...)) {
-		numbered := recordOf(all)
-		if common, _ := numbered.commonWith(recordOf(file)); !areEqualByChance(rowKeys(len(r.Hidden), common...)) {
-			r.Hidden, file = numbered.findIn(file, recordOf(file)) // their number tells which of the equal rows they are
+// inTest reports for each row of the table whether the test has it, too: it would give an answer away. Of rows that are
+// equal by chance, the one with the lowest past is taken.
+func (s *Source) inTest(pasts []past) []bool {
+	numbered, testNumbered := s.cells, recordOf(s.test, s.test.counters())
+	rows, test := numbered.without(numbered.Counters...), testNumbered.without(testNumbered.Counters...)
+	if s.whole.Units != nil || !haveEqualRows(rows, test) {
+		found, rest := s.findEqual(rows, test)
+		for _, row := range slices.Concat(similarRows(s.whole, rest)...) {
+			found[row] = true
 		}
-		for _, equal := range similarRows(whole, file) { // any will do. If all went, the rest would tell their answers
-			if i := slices.IndexFunc(equal, func(row int) bool { return !r.Hidden[row] }); i >= 0 {
-				r.Hidden[equal[i]] = true
-			}
-		}
-		return nil
+		return found
 	}
-	for _, old := range earlier {
-		if known := count(test.found(old, true))[true]; 10*known > len(file.rows) {
-			return fmt.Errorf("you have handed out %d of the %d rows of %s before, so members have their answers. Name a test with other rows", known, len(file.rows), path)
+	found, rest := make([]bool, len(pasts)), s.test
+	if !haveEqualRows(numbered, testNumbered) { // their number tells which of the equal rows they are
+		found, rest = s.findEqual(numbered, testNumbered)
+	}
+	for _, equal := range similarRows(s.whole, rest) { // one for each. If all went, the rest would tell their answers
+		if equal = slices.DeleteFunc(slices.Clone(equal), func(row int) bool { return found[row] }); len(equal) > 0 {
+			found[slices.MinFunc(equal, func(a, b int) int { return cmp.Compare(pasts[a], pasts[b]) })] = true
 		}
 	}
-	r.Hidden, file = r.findIn(file, test)
-	for _, row := range slices.Concat(similarRows(whole, file)...) {
-		r.Hidden[row] = true
-	}
-	return nil
+	return found
 }
 
-// findIn returns for each row whether a file has it, too, and the other rows of that file. cells is its record.
-func (r *record) findIn(file *sheet, cells *record) (found []bool, rest *sheet) {
-	var notFound []int
-	for i, isFound := range cells.found(r, false) {
-		if !isFound {
-			notFound = append(notFound, i)
+// haveEqualRows reports whether many rows of a table are equal in the columns that a test has, too.
+func haveEqualRows(rows, test *record) bool {
+	m := newMatching(rows, test)
+	keys, _ := m.keys(m.common)
+	return areEqualByChance(keys)
+}
+
+// findEqual reports for each row of the table whether the test has an equal one. rest has the other rows of the test.
+func (s *Source) findEqual(rows, test *record) (found []bool, rest *sheet) {
+	m := newMatching(rows, test)
+	rowKeys, testKeys := m.keys(m.common)
+	if len(m.common) < 2 { // an answer alone is no row
+		return make([]bool, len(rowKeys)), s.test
+	}
+	inRows, inTest := count(rowKeys), count(testKeys)
+	for _, key := range rowKeys {
+		found = append(found, inTest[key] > 0)
+	}
+	var others []int
+	for i, key := range testKeys {
+		if inRows[key] == 0 {
+			others = append(others, i)
 		}
 	}
-	return r.found(cells, false), file.pick(notFound)
+	return found, s.test.pick(others)
 }
 
 // similarRows finds the rows of a test in a table as a model would, though the test was saved in another way.
 func similarRows(whole *dataset.Table, file *sheet) [][]int {
 	card := ml.Card{Target: whole.Target, Labels: whole.Labels, Columns: whole.Columns, Number: whole.NumberCard()}
 	test := &Test{file: file, ids: file.keys()}
-	if test.Prepare(card) != nil { // no row is left, or OpenTest will refuse the file
+	if test.makeQuestions(card) != nil { // no row is left, or OpenTest will refuse the file
 		return nil
 	}
 	return heldout.RowsOf(whole, test.asked.For(card, rows.NamesOf(card.Columns)), test.answers)
@@ -80,56 +88,64 @@ func restore(test, all *sheet, answerName string) {
 		if own < 0 || answer < 0 || id == answer {
 			continue
 		}
-		pairs, agreeing := pairsOf(test, all, id, own), 0
-		if len(pairs) < LeastRows || !agree(pairs, answer, inTable[answer]) {
+		rowOf := rowsByID(test, all, id, own)
+		agrees := func(j int) bool { return inTable[j] >= 0 && agree(test, all, rowOf, j, inTable[j]) }
+		if len(rowOf) < LeastRows || !agrees(answer) {
 			continue
 		}
-		for j, k := range inTable {
-			if k >= 0 && j != id && j != answer && agree(pairs, j, k) {
-				agreeing++
-			}
+		isID := false
+		for j := range inTable {
+			isID = isID || j != id && j != answer && agrees(j)
 		}
 		for j, k := range inTable {
-			for i := 0; i < len(pairs) && k >= 0 && agreeing > 0; i++ {
-				pairs[i].inTest[j] = pairs[i].inTable[k]
+			if !isID || k < 0 {
+				continue
 			}
+			test.rewrite(j, func(i int, cell string) string {
+				if row, ok := rowOf[i]; ok {
+					return all.cell(row, k)
+				}
+				return cell
+			})
 		}
 	}
 }
 
-// A pair is the cells of two rows that have the same id.
-type pair struct{ inTest, inTable []string }
-
-// pairsOf joins two sheets by a column of each, if that tells nearly all rows of the table apart.
-func pairsOf(test, all *sheet, inTest, inTable int) (pairs []pair) {
-	rowOf, repeated := map[string][]string{}, 0
-	for _, cells := range all.rows {
-		id := cells[inTable]
-		if earlier, ok := rowOf[id]; ok && !slices.Equal(earlier, cells) {
-			cells = nil // it names no row
+// rowsByID returns for rows of a test the row of the table that has the same cell in one column. It returns nil unless
+// that column tells nearly all rows of the table apart.
+func rowsByID(test, all *sheet, inTest, inTable int) map[int]int {
+	const ambiguous = -1
+	byID, repeated := map[string]int{}, 0
+	for i := range all.rows {
+		id := all.cell(i, inTable)
+		earlier, isRepeated := byID[id]
+		byID[id] = i
+		if isRepeated && (earlier == ambiguous || !all.areEqual(earlier, i)) {
+			byID[id] = ambiguous
 			repeated++
 		}
-		if rowOf[id] = cells; 10*repeated > len(all.rows) {
+		if 10*repeated > len(all.rows) {
 			return nil
 		}
 	}
-	for _, cells := range test.rows {
-		if row := rowOf[cells[inTest]]; row != nil {
-			pairs = append(pairs, pair{cells, row})
+	rowOf := map[int]int{}
+	for i := range test.rows {
+		if row, ok := byID[test.cell(i, inTest)]; ok && row != ambiguous {
+			rowOf[i] = row
 		}
 	}
-	return pairs
+	return rowOf
 }
 
-// agree reports whether a column differs within pairs less than half as often as between them.
-func agree(pairs []pair, inTest, inTable int) bool {
-	within, between := 0, 0
-	for i, p := range pairs {
-		other := pairs[(i+len(pairs)/2)%len(pairs)]
-		if !mayBeEqual(p.inTest[inTest], p.inTable[inTable]) {
+// agree reports whether a column differs between rows of the same id less than half as often as between other rows.
+func agree(test, all *sheet, rowOf map[int]int, inTest, inTable int) bool {
+	within, between, paired := 0, 0, slices.Sorted(maps.Keys(rowOf))
+	for k, i := range paired {
+		other := paired[(k+len(paired)/2)%len(paired)]
+		if !mayBeEqual(test.cell(i, inTest), all.cell(rowOf[i], inTable)) {
 			within++
 		}
-		if !mayBeEqual(p.inTest[inTest], other.inTable[inTable]) {
+		if !mayBeEqual(test.cell(i, inTest), all.cell(rowOf[other], inTable)) {
 			between++
 		}
 	}

@@ -19,11 +19,66 @@ import (
 // maxBytes is the size of the largest table that is handed out or taken, and of a test.
 const maxBytes = 100 << 20
 
-// A sheet is a table as the texts of its cells. Unlike a dataset.Table, it has all columns.
+// A sheet is a table as the texts of its cells. Unlike a dataset.Table, it has all columns. Sheets that are picked
+// from another one share its cells.
 type sheet struct {
-	header []string // as in the file
-	names  []string // as people call the columns
-	rows   [][]string
+	header  []string // as in the file
+	names   []string // as people call the columns
+	columns []*column
+	rows    []int // which cells of each column it has
+}
+
+// A column has all its cells in one text. A string for each cell would take four times the memory.
+type column struct {
+	text strings.Builder
+	ends []uint32
+}
+
+func (c *column) add(cell string) {
+	c.text.WriteString(cell)
+	c.ends = append(c.ends, uint32(c.text.Len()))
+}
+
+func newSheet(header, names []string) *sheet {
+	s := &sheet{header: header, names: names}
+	for range header {
+		s.columns = append(s.columns, &column{})
+	}
+	return s
+}
+
+// add appends a row to a sheet of newSheet.
+func (s *sheet) add(cells ...string) {
+	for j, c := range s.columns {
+		c.add(strings.TrimSpace(cells[j]))
+	}
+	s.rows = append(s.rows, len(s.rows))
+}
+
+func (s *sheet) cell(row, column int) string {
+	c, i, start := s.columns[column], s.rows[row], uint32(0)
+	if i > 0 {
+		start = c.ends[i-1]
+	}
+	return c.text.String()[start:c.ends[i]]
+}
+
+func (s *sheet) areEqual(row, other int) bool {
+	for j := range s.columns {
+		if s.cell(row, j) != s.cell(other, j) {
+			return false
+		}
+	}
+	return true
+}
+
+// rewrite replaces each cell of one column, in a sheet of newSheet.
+func (s *sheet) rewrite(j int, replace func(row int, cell string) string) {
+	c := &column{}
+	for i := range s.rows {
+		c.add(replace(i, s.cell(i, j)))
+	}
+	s.columns[j] = c
 }
 
 // readSheet reads a file. Numbers lose their decimal commas: a part of the file may be too small to tell them from
@@ -38,23 +93,23 @@ func readSheet(path string, layout table.Layout) (*sheet, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	s, size := &sheet{header: slices.Clone(r.Header()), names: r.Names()}, 0
+	s, size := newSheet(slices.Clone(r.Header()), r.Names()), 0
 	for cells, err := r.Next(); err != io.EOF; cells, err = r.Next() {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
-		row := make([]string, len(cells))
-		for j, cell := range cells {
-			row[j], size = strings.Clone(strings.TrimSpace(cell)), size+len(cell)+1
+		for _, cell := range cells {
+			size += len(cell) + 1
 		}
-		if s.rows = append(s.rows, row); size > maxBytes {
-			return nil, fmt.Errorf("%s has over %d MB as text, which is too much to send. Take its first %d rows", path, maxBytes>>20, len(s.rows)-1)
+		if size > maxBytes {
+			return nil, fmt.Errorf("%s has over %d MB as text, which is too much to send. Take its first %d rows", path, maxBytes>>20, len(s.rows))
 		}
+		s.add(cells...)
 	}
 	forms, err := s.forms(r.Separator())
 	for j, form := range forms {
-		for i := 0; i < len(s.rows) && form.Comma; i++ {
-			s.rows[i][j] = withPoint(form, s.rows[i][j])
+		if form.Comma {
+			s.rewrite(j, func(_ int, cell string) string { return withPoint(form, cell) })
 		}
 	}
 	return s, err
@@ -96,7 +151,10 @@ func (t *Table) Plain() ([]byte, error) {
 	if err != nil || len(lines) == 0 {
 		return t.CSV, err
 	}
-	s := &sheet{header: lines[0], rows: lines[1:]}
+	s := newSheet(lines[0], lines[0])
+	for _, cells := range lines[1:] {
+		s.add(cells...)
+	}
 	forms, err := s.forms(',')
 	if err != nil || len(forms) != len(s.header) {
 		return t.CSV, err
@@ -105,9 +163,7 @@ func (t *Table) Plain() ([]byte, error) {
 		if s.header[j] == t.Target && t.As == dataset.AsLabels {
 			continue
 		}
-		for _, row := range s.rows {
-			row[j] = plainCell(form, row[j])
-		}
+		s.rewrite(j, func(_ int, cell string) string { return plainCell(form, cell) })
 	}
 	return s.text(','), nil
 }
@@ -131,32 +187,37 @@ func (s *sheet) text(separator rune) []byte {
 	var text bytes.Buffer
 	w := csv.NewWriter(&text)
 	w.Comma = separator
-	_ = w.WriteAll(append([][]string{s.header}, s.rows...)) // a buffer takes all
+	_ = w.Write(s.header) // a buffer takes all
+	cells := make([]string, len(s.columns))
+	for i := range s.rows {
+		for j := range cells {
+			cells[j] = s.cell(i, j)
+		}
+		_ = w.Write(cells)
+	}
+	w.Flush()
 	return text.Bytes()
 }
 
 // pick returns a sheet with some of the rows.
-func (s *sheet) pick(places []int) *sheet {
-	return &sheet{header: s.header, names: s.names, rows: pick(s.rows, places)}
+func (s *sheet) pick(rows []int) *sheet {
+	return &sheet{header: s.header, names: s.names, columns: s.columns, rows: pick(s.rows, rows)}
 }
 
-func pick[T any](values []T, places []int) (picked []T) {
-	for _, i := range places {
-		picked = append(picked, values[i])
+func pick[T any](values []T, indexes []int) []T {
+	picked := make([]T, len(indexes))
+	for k, i := range indexes {
+		picked[k] = values[i]
 	}
 	return picked
 }
 
 // without returns a sheet that lacks these columns, however it spells them.
-func (s *sheet) without(columns []string) *sheet {
-	out := &sheet{rows: make([][]string, len(s.rows))}
+func (s *sheet) without(columns ...string) *sheet {
+	out := &sheet{rows: s.rows}
 	for j, name := range s.names {
-		if slices.ContainsFunc(columns, func(other string) bool { return ml.FindName(s.names, other) == j }) {
-			continue
-		}
-		out.header, out.names = append(out.header, s.header[j]), append(out.names, name)
-		for i, row := range s.rows {
-			out.rows[i] = append(out.rows[i], row[j])
+		if !slices.ContainsFunc(columns, func(other string) bool { return ml.FindName(s.names, other) == j }) {
+			out.header, out.names, out.columns = append(out.header, s.header[j]), append(out.names, name), append(out.columns, s.columns[j])
 		}
 	}
 	return out
@@ -167,8 +228,8 @@ func (s *sheet) counters() (names []string) {
 	for j, name := range s.names {
 		steps := 0
 		for i := 1; i < len(s.rows) && steps == i-1; i++ {
-			before, _ := ml.Parse(s.rows[i-1][j]).Number()
-			if x, ok := ml.Parse(s.rows[i][j]).Number(); ok && x == before+1 {
+			before, _ := ml.Parse(s.cell(i-1, j)).Number()
+			if x, ok := ml.Parse(s.cell(i, j)).Number(); ok && x == before+1 {
 				steps++
 			}
 		}
@@ -179,15 +240,16 @@ func (s *sheet) counters() (names []string) {
 	return names
 }
 
-// keys returns a number for each row.
+// keys returns a hash of each row.
 func (s *sheet) keys() []uint64 { return rowKeys(len(s.rows), s.hashes()...) }
 
-// hashes returns a number for each cell, column by column. 7.50 has the same one as 7.5.
+// hashes returns a hash of each cell, column by column. 7.50 has the same one as 7.5.
 func (s *sheet) hashes() [][]uint32 {
 	columns := make([][]uint32, len(s.names))
 	for j := range columns {
-		for _, row := range s.rows {
-			columns[j] = append(columns[j], uint32(table.Hash(0, ml.Parse(row[j]).String())))
+		columns[j] = make([]uint32, len(s.rows))
+		for i := range s.rows {
+			columns[j][i] = uint32(table.Hash(0, ml.Parse(s.cell(i, j)).String()))
 		}
 	}
 	return columns
@@ -212,6 +274,19 @@ func count[Key comparable](keys []Key) map[Key]int {
 	}
 	return counts
 }
+
+// distinct makes equal keys differ, by how many came before them. The first one of each stays as it is.
+func distinct(keys []uint64) []uint64 {
+	result, seen := make([]uint64, len(keys)), map[uint64]uint64{}
+	for i, key := range keys {
+		result[i] = key + seen[key]
+		seen[key]++
+	}
+	return result
+}
+
+// areEqualByChance reports whether equal keys are common. Then such a key does not tell which row is meant.
+func areEqualByChance(keys []uint64) bool { return 10*len(count(keys)) < 9*len(keys) }
 
 // byKey returns the places of the keys, from the lowest one on.
 func byKey(keys []uint64) []int {

@@ -1,7 +1,6 @@
 package contest_test
 
 import (
-	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -56,30 +55,63 @@ func text(header string, rows []loan, line func(loan) string) string {
 	return strings.Join(lines, "\n") + "\n"
 }
 
-func split(t *testing.T, dir, text string, o dataset.Options) (*contest.Table, error) {
-	t.Helper()
-	file := filepath.Join(t.TempDir(), "loans.csv")
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
+// A keeper changes a contest as a node does, without a node.
+type keeper struct {
+	t     *testing.T
+	state contest.State
+}
+
+// wish reads a table, and a test unless that is empty, for a typed --hand-out.
+func (k *keeper) wish(table, test string, o dataset.Options) contest.Wish {
+	k.t.Helper()
+	whole, err := dataset.Read(strings.NewReader(table), o)
+	check(k.t, err)
+	testPath := ""
+	if test != "" {
+		testPath = write(k.t, "test.csv", test)
 	}
-	whole, err := dataset.Open(file, o)
+	source, err := contest.ReadSource(write(k.t, "loans.csv", table), "", whole, testPath)
+	check(k.t, err)
+	return contest.Wish{Source: source, HandOutTyped: true}
+}
+
+// take makes a change, with a yes to any question. Then somebody takes the table.
+func (k *keeper) take(w contest.Wish) contest.Outcome {
+	k.t.Helper()
+	o, err := contest.Change(k.state, w)
+	check(k.t, err)
+	k.state = o.State
+	k.state.Sent = k.state.Offers
+	return o
+}
+
+func write(t *testing.T, name, text string) string {
+	path := filepath.Join(t.TempDir(), name)
+	check(t, os.WriteFile(path, []byte(text), 0o600))
+	return path
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}
-	out, _, err := contest.Split(dir, contest.Source{File: file, Whole: whole, HandOutTyped: true})
-	return out, err
+}
+
+// split begins a contest.
+func split(t *testing.T, table, test string, o dataset.Options) (*contest.Table, error) {
+	t.Helper()
+	outcome, err := contest.Change(contest.State{}, (&keeper{t: t}).wish(table, test, o))
+	return outcome.Offered, err
 }
 
 // handOut hands a table out, and returns the first cell of each row that members get.
-func handOut(t *testing.T, dir, text string, o dataset.Options) (ids []string) {
-	t.Helper()
-	out, err := split(t, dir, text, o)
-	if err == nil {
-		err = out.HandOut(dir)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+func (k *keeper) handOut(text string, o dataset.Options) []string {
+	k.t.Helper()
+	return firstCells(k.take(k.wish(text, "", o)).Offered)
+}
+
+func firstCells(out *contest.Table) (ids []string) {
 	for line := range strings.Lines(string(out.CSV)) {
 		id, _, _ := strings.Cut(line, ",")
 		ids = append(ids, id)
@@ -89,11 +121,11 @@ func handOut(t *testing.T, dir, text string, o dataset.Options) (ids []string) {
 
 func TestHowManyRowsAreHidden(t *testing.T) {
 	for rows, want := range map[int]int{40: 12, 1000: 300, 10_000: 2000} {
-		if got := rows - len(handOut(t, t.TempDir(), text(header, loans(0, rows), usual), dataset.Options{})); got != want {
+		if got := rows - len((&keeper{t: t}).handOut(text(header, loans(0, rows), usual), dataset.Options{})); got != want {
 			t.Errorf("%d of %d rows are hidden, want %d", got, rows, want)
 		}
 	}
-	if _, err := split(t, t.TempDir(), text(header, loans(0, 30), usual), dataset.Options{}); err == nil || !strings.Contains(err.Error(), "only 9 of the 30 rows") {
+	if _, err := split(t, text(header, loans(0, 30), usual), "", dataset.Options{}); err == nil || !strings.Contains(err.Error(), "only 9 of the 30 rows") {
 		t.Errorf("30 rows: %v", err)
 	}
 }
@@ -101,17 +133,17 @@ func TestHowManyRowsAreHidden(t *testing.T) {
 // Else a member could try out with which answer a row of the test would have been hidden.
 func TestTheAnswersDoNotChooseTheRows(t *testing.T) {
 	rows := loans(0, 300)
-	before := handOut(t, t.TempDir(), text(header, rows, usual), dataset.Options{})
+	before := (&keeper{t: t}).handOut(text(header, rows, usual), dataset.Options{})
 	for i := range rows {
 		rows[i].status = []string{"good", "bad"}[i%2]
 	}
-	if after := handOut(t, t.TempDir(), text(header, rows, usual), dataset.Options{}); !slices.Equal(before, after) {
+	if after := (&keeper{t: t}).handOut(text(header, rows, usual), dataset.Options{}); !slices.Equal(before, after) {
 		t.Error("other answers hide other rows")
 	}
 }
 
 func TestARowThatWasHandedOutIsNeverHidden(t *testing.T) {
-	rows := loans(0, 1000)
+	rows := loans(0, 300)
 	shuffled := slices.Clone(rows)
 	rand.New(rand.NewPCG(1, 2)).Shuffle(len(rows), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
 	edit := func(change func(*loan)) func(loan) string {
@@ -125,10 +157,10 @@ func TestARowThatWasHandedOutIsNeverHidden(t *testing.T) {
 	}{
 		{name: "the same"},
 		{name: "shuffled", rows: shuffled},
-		{name: "a few more rows", rows: loans(0, 1100)},
-		{name: "many more rows", rows: loans(0, 5000)},
-		{name: "fewer rows", rows: rows[:300]},
-		{name: "some fewer and some more", rows: loans(400, 1000)},
+		{name: "a few more rows", rows: loans(0, 330)},
+		{name: "many more rows", rows: loans(0, 1500)},
+		{name: "fewer rows", rows: rows[:90]},
+		{name: "some fewer and some more", rows: loans(120, 300)},
 		{name: "another column to predict", options: dataset.Options{Label: "job"}},
 		{name: "a dropped column", options: dataset.Options{Drop: []string{"amount"}}},
 		{name: "a year later", line: edit(func(l *loan) { l.age++ })},
@@ -136,8 +168,8 @@ func TestARowThatWasHandedOutIsNeverHidden(t *testing.T) {
 		{name: "some cells mended", line: edit(func(l *loan) { l.age += min(1, l.id%20) - 1 })},
 		{name: "some answers mended", line: edit(func(l *loan) { l.status = []string{l.status, l.status, "bad"}[l.id%3] })},
 		{name: "numbered anew", header: "id,age,amount,job,Status,n", rows: shuffled[1:], options: dataset.Options{Label: "Status"}, line: numbered()},
-		{name: "numbered anew, with many new rows", header: "id,age,amount,job,Status,n", rows: loans(750, 1000), options: dataset.Options{Label: "Status"}, line: numbered()},
-		{name: "edited, with many new rows", rows: loans(0, 4000), line: edit(func(l *loan) { l.age += min(1, l.id%20) - 1 })},
+		{name: "numbered anew, with many new rows", header: "id,age,amount,job,Status,n", rows: loans(225, 300), options: dataset.Options{Label: "Status"}, line: numbered()},
+		{name: "edited, with many new rows", rows: loans(0, 1200), line: edit(func(l *loan) { l.age += min(1, l.id%20) - 1 })},
 		{name: "a renamed column", header: "id,years,amount,job,Status"},
 		{name: "a new column", header: "id,age,amount,job,Status,town", options: dataset.Options{Label: "Status"}, line: func(l loan) string { return fmt.Sprint(usual(l), ",t", l.id%7) }},
 		{name: "saved by Excel in Germany", header: strings.ReplaceAll(header, ",", ";"), line: func(l loan) string {
@@ -145,8 +177,8 @@ func TestARowThatWasHandedOutIsNeverHidden(t *testing.T) {
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			dir := t.TempDir()
-			first := handOut(t, dir, text(header+",n", shuffled, numbered()), dataset.Options{Label: "Status"})
+			k := &keeper{t: t}
+			first := k.handOut(text(header+",n", shuffled, numbered()), dataset.Options{Label: "Status"})
 			if c.header == "" {
 				c.header = header
 			}
@@ -157,35 +189,24 @@ func TestARowThatWasHandedOutIsNeverHidden(t *testing.T) {
 				c.line = usual
 			}
 			file := text(c.header, c.rows, c.line)
-			second, hidden := handOut(t, dir, file, c.options), 0
+			outcome := k.take(k.wish(file, "", c.options))
+			second, hidden := firstCells(outcome.Offered), 0
 			for _, l := range c.rows {
 				if id := fmt.Sprint(l.id); !slices.Contains(second, id) {
 					if hidden++; slices.Contains(first, id) {
 						t.Fatalf("row %s was handed out, and is hidden now", id)
 					}
+				} else if l.id < len(rows) && !slices.Contains(first, id) {
+					t.Fatalf("row %s was hidden, and is handed out now: %+v", id, outcome.News)
 				}
 			}
-			if hidden < 60 {
+			if hidden < 15 {
 				t.Errorf("only %d of %d rows are hidden", hidden, len(c.rows))
 			}
-			if again := handOut(t, dir, file, c.options); !slices.Equal(again, second) {
+			if again := k.handOut(file, c.options); !slices.Equal(again, second) {
 				t.Error("a restart hides other rows")
 			}
 		})
-	}
-}
-
-func TestTheHandedOutRowsAloneCannotBeSplit(t *testing.T) {
-	dir := t.TempDir()
-	out, _ := split(t, dir, text(header, loans(0, 500), usual), dataset.Options{})
-	if err := out.HandOut(dir); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := split(t, dir, string(out.CSV), dataset.Options{}); err == nil || !strings.Contains(err.Error(), "you have handed out before") {
-		t.Error(err)
-	}
-	if other := handOut(t, dir, text("key,size,price,kind,Sold", loans(0, 500), usual), dataset.Options{}); len(other) != 350 {
-		t.Errorf("of another table, %d of 500 rows are handed out", len(other))
 	}
 }
 
@@ -197,14 +218,17 @@ func TestRowsThatBelongTogetherAreHiddenTogether(t *testing.T) {
 		line   func(loan) string
 	}{
 		"many copies": {header, slices.Concat(people, people, people), usual},
-		"one copy":    {header, append(loans(0, 400), people[:3]...), usual},
+		"three columns": {"amount,age,Status", append(loans(0, 280), loans(0, 120)...), func(l loan) string {
+			return fmt.Sprint(l.id, ",", l.age, ",", l.status)
+		}},
+		"one copy": {header, append(loans(0, 400), people[:3]...), usual},
 		"visits": {"patient,age,amount,job,Status", slices.Concat(people, people, people), func(l loan) string {
 			l.amount += rand.Float64()
 			return "P" + usual(l)
 		}},
 	} {
 		got, all := map[string]int{}, map[string]int{}
-		for _, id := range handOut(t, t.TempDir(), text(c.header, c.rows, c.line), dataset.Options{}) {
+		for _, id := range (&keeper{t: t}).handOut(text(c.header, c.rows, c.line), dataset.Options{}) {
 			got[strings.TrimPrefix(id, "P")]++
 		}
 		for _, l := range c.rows {
@@ -223,19 +247,16 @@ func TestRowsThatBelongTogetherAreHiddenTogether(t *testing.T) {
 
 // With few values, most rows are equal. To hide all of a kind would test what nobody can have learnt.
 func TestRowsThatAreEqualByChanceAreSplit(t *testing.T) {
-	dir := t.TempDir()
+	k := &keeper{t: t}
 	file := text("kind,old,Status", loans(0, 600), func(l loan) string { return fmt.Sprint(l.job, ",", l.age/45, ",", l.status) })
-	first, _ := split(t, dir, file, dataset.Options{})
+	first := k.take(k.wish(file, "", dataset.Options{})).Offered
 	for _, kind := range []string{"cook,0", "cook,1", "nurse,0", "nurse,1", "pilot,0", "pilot,1"} {
 		if got, all := strings.Count(string(first.CSV), kind), strings.Count(file, kind); got < all/2 || got == all {
 			t.Errorf("%d of %d rows %s are handed out", got, all, kind)
 		}
 	}
-	if err := first.HandOut(dir); err != nil {
-		t.Fatal(err)
-	}
-	if second, err := split(t, dir, file, dataset.Options{}); err != nil || second.Digest != first.Digest {
-		t.Errorf("a restart hands out another table: %v", err)
+	if k.take(k.wish(file, "", dataset.Options{})).Offered.Digest != first.Digest {
+		t.Error("a restart hands out another table")
 	}
 }
 
@@ -243,7 +264,7 @@ func TestWhatMembersGetIsPlainCSV(t *testing.T) {
 	file := "Loans of 2024\n\n" + text("id;secret;amount;job;Status", loans(0, 100), func(l loan) string {
 		return strings.ReplaceAll(fmt.Sprintf("%d;s%d;%.2f;%s;%s", l.id, l.age, l.amount, l.job, l.status), ".", ",")
 	}) + "100;s1;1,5;cook;\n"
-	out, err := split(t, t.TempDir(), file, dataset.Options{Drop: []string{"Secret"}})
+	out, err := split(t, file, "", dataset.Options{Drop: []string{"Secret"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -255,58 +276,6 @@ func TestWhatMembersGetIsPlainCSV(t *testing.T) {
 		if !slices.ContainsFunc(loans(0, 100), func(l loan) bool { return line == fmt.Sprint(l.id, ",", l.amount, ",", l.job, ",", l.status) }) {
 			t.Errorf("%s is no row of the table", line)
 		}
-	}
-}
-
-// Whatever is edited, either no handed-out row is hidden, or nothing is handed out.
-func TestRandomEdits(t *testing.T) {
-	done := 0
-	for seed := range uint64(200) {
-		random, dir := rand.New(rand.NewPCG(seed, 7)), t.TempDir()
-		first := handOut(t, dir, text(header, loans(0, 300), usual), dataset.Options{})
-		rows, edits, every := loans(random.IntN(300), 100+random.IntN(500)), random.IntN(16), 1+random.IntN(4)
-		random.Shuffle(len(rows), func(i, j int) { rows[i], rows[j] = rows[j], rows[i] })
-		out, err := split(t, dir, text(header, rows, func(l loan) string {
-			if l.id%every == 0 {
-				l.age += edits & 1
-				l.amount += float64(edits & 2)
-				l.job += strings.Repeat("s", edits&4)
-				l.status = []string{l.status, "bad"}[edits&8/8*(l.id%2)]
-			}
-			return usual(l)
-		}), dataset.Options{})
-		if err != nil {
-			continue
-		}
-		done++
-		for _, l := range rows {
-			if id := fmt.Sprint(l.id); slices.Contains(first, id) && !strings.Contains(string(out.CSV), "\n"+id+",") {
-				t.Fatalf("seed %d: row %s was handed out, and is hidden now", seed, id)
-			}
-		}
-	}
-	if done < 60 {
-		t.Errorf("only %d of 200 edited tables can be handed out", done)
-	}
-}
-
-func TestATestOfOnesOwnIsNotHandedOut(t *testing.T) {
-	dir, rows := t.TempDir(), loans(0, 400)
-	with := func(table, test []loan) (*contest.Table, error) {
-		from := contest.Source{File: filepath.Join(t.TempDir(), "table.csv"), Test: filepath.Join(t.TempDir(), "test.csv"), HandOutTyped: true}
-		err := errors.Join(os.WriteFile(from.File, []byte(text(header, table, usual)), 0o600), os.WriteFile(from.Test, []byte(text(header, test, usual)), 0o600))
-		if from.Whole, _ = dataset.Open(from.File, dataset.Options{}); err != nil {
-			t.Fatal(err)
-		}
-		out, _, err := contest.Split(dir, from)
-		return out, err
-	}
-	out, err := with(append(rows, rows[:20]...), rows[:50]) // some are twice in the table
-	if err != nil || out.Rows != 350 || out.HandOut(dir) != nil {
-		t.Fatal(out, err)
-	}
-	if _, err := with(rows, rows[100:200]); err == nil || !strings.Contains(err.Error(), "you have handed out 100 of the 100 rows") {
-		t.Error(err)
 	}
 }
 
@@ -394,12 +363,7 @@ func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
 			func(l loan) string { return fmt.Sprintf("%d/3/2024,%v,%s", 1+l.age%28, l.amount, l.status) },
 		},
 	} {
-		from := contest.Source{File: filepath.Join(t.TempDir(), "table.csv"), Test: filepath.Join(t.TempDir(), "test.csv"), HandOutTyped: true}
-		err := errors.Join(os.WriteFile(from.File, []byte(text(c.header, rows, c.table)), 0o600), os.WriteFile(from.Test, []byte(text(c.header, rows[:50], c.test)), 0o600))
-		if from.Whole, _ = dataset.Open(from.File, dataset.Options{}); err != nil {
-			t.Fatal(err)
-		}
-		if out, _, err := contest.Split(t.TempDir(), from); err != nil || out.Rows != 350 {
+		if out, err := split(t, text(c.header, rows, c.table), text(c.header, rows[:50], c.test), dataset.Options{}); err != nil || out.Rows != 350 {
 			t.Errorf("%s: %v, %v", name, err, out.Rows)
 		}
 	}
@@ -415,13 +379,8 @@ func TestRowsAreNotTheSameBecauseBothFilesCountFromOne(t *testing.T) {
 		others[i].id = i + 1
 	}
 	for name, line := range map[string]func(loan) string{"in any order": usual, "sorted by the answer": sorted, "a number that grows": priced} {
-		from := contest.Source{File: filepath.Join(t.TempDir(), "table.csv"), Test: filepath.Join(t.TempDir(), "test.csv"), HandOutTyped: true}
-		err := errors.Join(os.WriteFile(from.File, []byte(text(header, rows, line)), 0o600), os.WriteFile(from.Test, []byte(text(header, others, line)), 0o600))
-		if from.Whole, _ = dataset.Open(from.File, dataset.Options{}); err != nil {
-			t.Fatal(err)
-		}
-		if out, _, err := contest.Split(t.TempDir(), from); err != nil || out.Hidden != 0 {
-			t.Errorf("%s: %v, %+v", name, err, out.Hidden)
+		if out, err := split(t, text(header, rows, line), text(header, others, line), dataset.Options{}); err != nil || out.Withheld != 0 {
+			t.Errorf("%s: %v, %+v", name, err, out.Withheld)
 		}
 	}
 }
@@ -432,12 +391,7 @@ func TestOfEqualRowsTheOneWithTheNumberOfTheTestStays(t *testing.T) {
 	line := func(l loan) string { return fmt.Sprintf("%d,%d,%s,%s", l.id, l.age/10, l.job, l.status) }
 	everyFifth := slices.DeleteFunc(slices.Clone(rows), func(l loan) bool { return l.id%5 != 0 })
 	for name, test := range map[string][]loan{"every fifth": everyFifth, "the last": rows[320:]} {
-		from := contest.Source{File: filepath.Join(t.TempDir(), "table.csv"), Test: filepath.Join(t.TempDir(), "test.csv"), HandOutTyped: true}
-		err := errors.Join(os.WriteFile(from.File, []byte(text(header, rows, line)), 0o600), os.WriteFile(from.Test, []byte(text(header, test, line)), 0o600))
-		if from.Whole, _ = dataset.Open(from.File, dataset.Options{}); err != nil {
-			t.Fatal(err)
-		}
-		out, _, err := contest.Split(t.TempDir(), from)
+		out, err := split(t, text(header, rows, line), text(header, test, line), dataset.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -452,7 +406,7 @@ func TestDecimalCommasAreReadAsInTheWholeFile(t *testing.T) {
 	file := text("km;share;weight;price", loans(0, 100), func(l loan) string {
 		return fmt.Sprintf("%d;3,%d%%;2,%d kg;1,%d", l.age, 100+l.id, 100+l.id, 800+l.id)
 	})
-	out, err := split(t, t.TempDir(), file, dataset.Options{Label: "price"})
+	out, err := split(t, file, "", dataset.Options{Label: "price"})
 	if err != nil {
 		t.Fatal(err)
 	}

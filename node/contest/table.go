@@ -41,10 +41,11 @@ type Table struct {
 	CSV []byte
 
 	// Only for its keeper.
-	Rows, Hidden int
-	Columns      []string
-	record       *record
-	terms        terms
+	Rows     int
+	Withheld int // rows of the file that are neither in it nor hidden
+	Columns  []string
+	number   int32 // of the offer; see State
+	isLearnt bool  // the keeper's model may have learnt rows that it keeps back
 }
 
 func digest(text []byte) string {

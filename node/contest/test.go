@@ -24,61 +24,107 @@ type Test struct {
 	Notes    []string // for its owner
 	IsHidden bool     // it is a part of the table that is handed out
 
-	file     *sheet
+	path     string
+	file     *sheet   // until Prepare
 	label    string   // the column with the answers; empty: as for "caucus evaluate"
 	pictures []string // a link for each row, if it is about pictures
-	ids      []uint64 // of the rows, with their dropped cells: so --drop makes no other test, and no new try. They never leave
-	units    []int32  // of hidden rows, as in dataset.Table
+	ids      []uint64 // of the rows, as in row.ID: so --drop makes no other test, and no new try. They never leave
+	version  uint64   // a hash of its rows and their answers
+	warnings []string // for all who see the board
 
-	// After Prepare.
-	asked     rows.Rows
-	answers   []string
-	key       uint64 // tells it from other tests
-	questions uint64 // a hash of asked, in its order: that changes with --drop
+	// Of a hidden test.
+	drawn       []uint64 // as in record
+	units       []int32  // as in dataset.Table
+	lastVersion uint64   // before this change
+
+	// Of a test file.
+	cells       *record
+	answer      string   // the name of the column with the answers, in cells
+	inFile      []int    // for each question, its row in cells
+	unused      []string // the columns that the own model does not learn from
+	isGivenAway bool     // a column tells its answers, so a good figure is no sign of cheating
+
+	questions // after Prepare
+}
+
+// questions are the rows of a test as they are asked.
+type questions struct {
+	asked    rows.Rows
+	answers  []string
+	target   string
+	labels   []string // of the keeper
+	isNumber bool
+
+	key   uint64 // tells it from other tests
+	board string // the file with its marks
+	order uint64 // a hash of asked, in its order: that changes with --drop
 }
 
 // OpenTest reads a file or a folder of pictures. The columns of drop are left out. own is the card of this node, and
 // offered the table that it hands out, or nil.
 func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offered *Table) (t *Test, err error) {
-	t = &Test{}
+	t = &Test{path: path}
+	t.noteLearnt(offered)
 	switch isFolder := picture.IsFolder(path) && table.Parts(path) == nil; {
 	case isFolder && !own.IsPictures():
 		return nil, fmt.Errorf("%s is a folder, and this node predicts from a table. Name a file such as test.csv", path)
 	case own.IsPictures():
 		err = t.readPictures(ctx, path, isFolder)
 	default:
-		if t.file, err = readTest(path); err == nil {
-			t.ids, t.file = t.file.keys(), t.file.without(drop)
-			t.keepColumns(own, offered)
-		}
-		if err == nil && ml.FindName(t.file.names, own.Target) < 0 && ml.LabelColumn(t.file.names) < 0 {
-			err = fmt.Errorf("%s has no column %s with the right answers. Name a file that has them, or let --hand-out hide some of your rows", path, own.Target)
-		}
+		err = t.readFile(own, drop, offered)
+	}
+	if err == nil {
+		err = t.Prepare(own)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return t, t.Prepare(own)
+	return t, t.inspect(own)
 }
 
-// keepColumns leaves out the columns that members don't know from the card or the handed-out table. The owner has agreed
-// to no others.
-func (t *Test) keepColumns(own ml.Card, offered *Table) {
-	known, answer := rows.NamesOf(own.Columns), ml.FindName(t.file.names, own.Target)
+// readFile reads a table. It leaves out the columns that members don't know from the card or the handed-out table: the
+// owner has agreed to no others.
+func (t *Test) readFile(own ml.Card, drop []string, offered *Table) error {
+	file, err := readTest(t.path)
+	if err != nil {
+		return err
+	}
+	t.cells = recordOf(file, file.counters())
+	t.ids, t.file = t.cells.keys(), file.without(drop...)
+	for i, id := range t.ids {
+		t.cells.Rows[i].ID = id
+	}
+	answer := ml.FindName(t.file.names, own.Target)
 	if answer < 0 {
 		answer = ml.LabelColumn(t.file.names)
 	}
-	var others []string
-	for j, name := range t.file.names {
-		if j != answer && !known.Shares(rows.NewNames([]string{name})) && (offered == nil || ml.FindName(offered.Columns, name) < 0) {
-			others = append(others, name)
-		}
+	if answer < 0 {
+		return fmt.Errorf("%s has no column %s with the right answers. Name a file that has them, or let --hand-out hide some of your rows", t.path, own.Target)
 	}
-	if others != nil {
-		t.file = t.file.without(others)
+	t.answer = t.file.names[answer]
+	known := rows.NamesOf(own.Columns)
+	t.unused = slices.DeleteFunc(slices.Clone(file.names), func(name string) bool {
+		return name == t.answer || known.Shares(rows.NewNames([]string{name}))
+	})
+	others := slices.DeleteFunc(slices.Clone(t.unused), func(name string) bool {
+		return !slices.Contains(t.file.names, name) || offered != nil && ml.FindName(offered.Columns, name) >= 0
+	})
+	if len(others) > 0 {
+		t.file = t.file.without(others...)
 		t.Notes = append(t.Notes, "these columns of the test stay here, since your model does not use them: "+rows.ListNames(others))
 	}
+	return nil
 }
+
+// noteLearnt makes the board say so if the keeper's model may have learnt the rows that a table keeps back.
+func (t *Test) noteLearnt(offered *Table) {
+	if offered != nil && offered.isLearnt {
+		t.warn("the keeper's model may have learnt rows of this test while handing out was off. Who has its copy, or has asked it, may know their answers")
+		t.Notes = append(t.Notes, "your model may have learnt rows of the test while handing out was off, and the board says so")
+	}
+}
+
+func (t *Test) warn(warning string) { t.warnings = append(t.warnings, warning) }
 
 func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (err error) {
 	var files []picture.File
@@ -91,16 +137,44 @@ func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (er
 	if err == nil && files == nil {
 		return fmt.Errorf("this node predicts from pictures, and %s has none. Name a folder that has one folder for each label", path)
 	}
-	t.file, t.label = &sheet{header: []string{"picture", "label"}}, "label"
+	names := []string{"picture", "label"}
+	t.file, t.label, t.answer = newSheet(names, names), "label", "label"
 	for _, file := range files {
 		link, _ := picture.Cell(ctx, file.Path, true) // then its row is left out
-		t.file.rows, t.pictures = append(t.file.rows, []string{file.Path, file.Label}), append(t.pictures, link)
+		t.file.add(file.Path, file.Label)
+		t.pictures = append(t.pictures, link)
 	}
 	return err
 }
 
-// Prepare makes questions of the rows that have an answer. They are shuffled, since many files are sorted by it.
+// Prepare makes the questions of a test. own is the card of this node.
 func (t *Test) Prepare(own ml.Card) error {
+	if err := t.makeQuestions(own); err != nil {
+		return err
+	}
+	t.target, t.labels, t.isNumber = own.Target, own.Labels, own.Number != nil
+	ids := t.drawn
+	if !t.IsHidden {
+		ids = t.ids
+		t.setVersion()
+	}
+	for _, id := range ids { // as in 0.6.0, so that its boards are found
+		t.key += table.Hash(id, own.Target+asOf(t.isNumber))
+	}
+	t.board = fmt.Sprintf("board-%x.json", t.key)
+	return nil
+}
+
+// setVersion sets the version of a test file.
+func (t *Test) setVersion() {
+	t.version = 0
+	for i, id := range t.ids {
+		t.version += table.Hash(id, t.answers[i])
+	}
+}
+
+// makeQuestions reads the rows that have an answer. They are shuffled, since many files are sorted by it.
+func (t *Test) makeQuestions(own ml.Card) error {
 	total := len(t.file.rows)
 	if t.pictures == nil && total > 2*mostTested { // reading all would take much memory
 		places := byKey(t.ids)[:2*mostTested]
@@ -116,14 +190,7 @@ func (t *Test) Prepare(own ml.Card) error {
 	} else if err != nil {
 		return err
 	}
-	keys := make([]uint64, all.Len())
-	for i, row := range all.Values {
-		if own.IsPictures() {
-			row = row[:len(row)-1] // the link has the label, and changes with the folder
-			t.ids = append(t.ids, table.Hash(0, fmt.Sprint(row, all.Right[i])))
-		}
-		keys[i] = table.Hash(0, fmt.Sprint(row))
-	}
+	keys := t.hashQuestions(all.Values, all.Right)
 	places := slices.DeleteFunc(byKey(keys), func(i int) bool {
 		_, isNumber := ml.ReadNumber(all.Right[i])
 		return all.Right[i] == "" || own.Number != nil && !isNumber
@@ -133,13 +200,12 @@ func (t *Test) Prepare(own ml.Card) error {
 	}
 	places = places[:min(len(places), mostTested)]
 	t.asked, t.answers = all.Pick(places)
-	t.ids, t.file = pick(t.ids, places), nil
+	t.ids, t.inFile, t.file = pick(t.ids, places), pick(t.file.rows, places), nil
 	if t.units != nil {
 		t.units = pick(t.units, places)
 	}
-	for i, id := range t.ids {
-		t.key += table.Hash(id, own.Target+asOf(own.Number != nil))
-		t.questions = table.Mix(t.questions + keys[places[i]])
+	for _, key := range pick(keys, places) {
+		t.order = table.Mix(t.order + key)
 	}
 	if len(t.answers) == 0 {
 		return fmt.Errorf("no row of the test has an answer that this node can give. It needs them in the column %s", own.Target)
@@ -150,22 +216,32 @@ func (t *Test) Prepare(own ml.Card) error {
 	return nil
 }
 
+// hashQuestions returns a hash of each question. Pictures get their ids and cells only here, from their looks.
+func (t *Test) hashQuestions(values []ml.Row, answers []string) (keys []uint64) {
+	if t.pictures != nil {
+		t.cells = &record{Names: t.file.names, Cells: make([][]uint32, 2)}
+	}
+	for i, value := range values {
+		if t.pictures == nil {
+			keys = append(keys, table.Hash(0, fmt.Sprint(value)))
+			continue
+		}
+		look := value[:len(value)-1] // the link has the label, and changes with the folder
+		keys, t.ids = append(keys, table.Hash(0, fmt.Sprint(look))), append(t.ids, table.Hash(0, fmt.Sprint(look, answers[i])))
+		t.cells.Rows = append(t.cells.Rows, row{ID: t.ids[i]})
+		t.cells.Cells[0] = append(t.cells.Cells[0], uint32(keys[i]))
+		t.cells.Cells[1] = append(t.cells.Cells[1], uint32(table.Hash(0, answers[i])))
+	}
+	return keys
+}
+
 // Len returns how many rows are asked.
 func (t *Test) Len() int { return len(t.answers) }
 
-func (t *Test) boardFile() string { return fmt.Sprintf("board-%x.json", t.key) }
-
-// EndsABoard reports whether a folder has the boards of other tests, and none of this one.
-func (t *Test) EndsABoard(dir string) bool {
-	return HasKeptATest(dir) && !slices.Contains(boardsIn(dir), t.boardFile())
-}
-
 // HasKeptATest reports whether a folder has the board of any test.
-func HasKeptATest(dir string) bool { return boardsIn(dir) != nil }
-
-func boardsIn(dir string) []string {
+func HasKeptATest(dir string) bool {
 	boards, _ := fs.Glob(os.DirFS(dir), "board-*.json") // the pattern is sound
-	return boards
+	return boards != nil
 }
 
 // lacks names one of some columns that the test no longer has, or nothing.

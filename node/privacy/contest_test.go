@@ -45,8 +45,11 @@ func teacher(t *testing.T, rows, label string) node.Config {
 	check(t, os.WriteFile(file, []byte(header+rows), 0o600))
 	whole, err := dataset.Open(file, dataset.Options{Label: label, Drop: []string{"doctor"}})
 	check(t, err)
-	out, hidden, err := contest.Split(t.TempDir(), contest.Source{File: file, Whole: whole, HandOutTyped: true})
+	source, err := contest.ReadSource(file, "", whole, "")
 	check(t, err)
+	outcome, err := contest.Change(contest.State{}, contest.Wish{Source: source, HandOutTyped: true})
+	check(t, err)
+	out, hidden := outcome.Offered, outcome.Hidden
 	config := learning(t, "teacher", string(out.CSV), label)
 	check(t, hidden.Prepare(config.Model.Card()))
 	config.Contest, config.Drop = contest.Config{Offered: out, Test: hidden}, whole.Dropped

@@ -9,7 +9,9 @@ import (
 	"fmt"
 	"html/template"
 	"strconv"
+	"strings"
 	"time"
+	"unicode"
 
 	"caucus/ml"
 	"caucus/ml/table"
@@ -29,7 +31,6 @@ var (
 
 // File returns the report of an evaluation, or of its board if it has one. ending is .html, or .csv for a board.
 func File(e api.Evaluation, wanted Columns, ending, version string, now time.Time) ([]byte, error) {
-	var file bytes.Buffer
 	switch {
 	case e.Board == nil && ending == ".csv":
 		return nil, ErrNoBoard
@@ -37,26 +38,48 @@ func File(e api.Evaluation, wanted Columns, ending, version string, now time.Tim
 		return nil, ErrNothing
 	case e.Board == nil:
 		return Page(e, wanted, version, now)
-	case ending != ".csv":
-		err := boardPage.Execute(&file, map[string]any{"Title": Title(e.Board), "Board": e.Board, "Cells": Entries(e.Board), "Version": version, "Now": now})
+	}
+	return BoardFile(e.Board, ending, version, now)
+}
+
+// BoardFile returns a board as CSV if ending is .csv, else as a web page.
+func BoardFile(b *api.Board, ending, version string, now time.Time) ([]byte, error) {
+	var file bytes.Buffer
+	if ending != ".csv" {
+		err := boardPage.Execute(&file, map[string]any{"Title": Title(b), "Note": printable(b.Note), "Board": b, "Cells": Entries(b), "Version": version, "Now": now})
 		return file.Bytes(), err
 	}
-	rows := [][]string{{"rank", "name", "model", map[bool]string{false: "accuracy", true: "mean_absolute_error"}[e.Board.IsNumber], "tries", "note"}}
-	for _, entry := range e.Board.Entries {
+	cell := func(text string) string { return table.NoFormula(printable(text)) }
+	rows := [][]string{{"rank", "name", "model", map[bool]string{false: "accuracy", true: "mean_absolute_error"}[b.IsNumber], "tries", "note"}}
+	for _, entry := range b.Entries {
 		rank, figure := "", ""
 		if entry.Rank > 0 {
 			rank, figure = strconv.Itoa(entry.Rank), ml.Number(ml.Digits(entry.Figure, 6)).String()
 		}
-		rows = append(rows, []string{rank, table.NoFormula(entry.Name), table.NoFormula(entry.Model), figure, strconv.Itoa(entry.Tries), table.NoFormula(cmp.Or(entry.Reason, entry.Note))})
+		note := strings.Trim(cmp.Or(entry.Reason, entry.Note)+"; "+b.Note, "; ")
+		rows = append(rows, []string{rank, cell(entry.Name), cell(entry.Model), figure, strconv.Itoa(entry.Tries), cell(note)})
 	}
 	file.WriteString("\ufeff") // else Excel shows the accents in names wrongly
 	err := csv.NewWriter(&file).WriteAll(rows)
 	return file.Bytes(), err
 }
 
+// printable takes escape codes and other control characters out of a text, which may come from a member.
+func printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsGraphic(r) {
+			return r
+		}
+		return -1
+	}, text)
+}
+
 // Title says what a board is about.
 func Title(b *api.Board) string {
-	return fmt.Sprintf("%s on the %s rows that %s keeps as a test", b.Target, ml.Thousands(strconv.Itoa(b.Rows)), b.Keeper)
+	if b.Rows == 0 {
+		return "A test that " + printable(b.Keeper) + " has kept with Caucus 0.6.0"
+	}
+	return printable(fmt.Sprintf("%s on the %s rows that %s keeps as a test", b.Target, ml.Thousands(strconv.Itoa(b.Rows)), b.Keeper))
 }
 
 // Entries returns the titles of a board, and a line for each member.
@@ -70,7 +93,7 @@ func Entries(b *api.Board) [][]string {
 		if note == "" && e.Away {
 			note = "away"
 		}
-		rows = append(rows, []string{rank, e.Name, e.Model, figure, strconv.Itoa(e.Tries), note})
+		rows = append(rows, []string{rank, printable(e.Name), printable(e.Model), printable(figure), strconv.Itoa(e.Tries), printable(note)})
 	}
 	return rows
 }

@@ -98,6 +98,8 @@ func (s *Server) routes() []route {
 		{"POST", "/evaluate/:name", false, "The same for a file or folder as it was saved. It takes ?label= and sheet.", nil, api.Evaluation{}, s.evaluateSent},
 		{"GET", "/report", false, "The board, or else the scoreboard, as a web page to print.", nil, "", s.report},
 		{"GET", "/report.csv", false, "The board as a table, for marks.", nil, "", s.report},
+		{"GET", "/marks", false, "The board of each test that this node has kept, the oldest first.", nil, []api.Marks{}, s.marks},
+		{"GET", "/marks/:name", false, "One of these as a file, by its number: 1.csv or 1.html.", nil, "", s.marksFile},
 		{"GET", "/weights", false, "How much each vote counts, and what the team is worth.", nil, api.Weights{}, s.weights},
 		{"GET", "/pack", false, "The models that members lend, as one model file.", nil, api.Pack{}, s.pack},
 		{"GET", "/phone", false, "Where phones can ask this node, also as a QR code.", nil, api.Phone{}, s.phone},
@@ -105,7 +107,7 @@ func (s *Server) routes() []route {
 		{"GET", "/doctor", false, "What does not work, and what to do.", nil, []api.Finding{}, s.doctor},
 
 		{"GET", "/settings", false, "The settings of this node, or why they cannot be changed. This and the next routes work only on its own machine.", nil, api.Setup{}, s.setup},
-		{"PATCH", "/settings", false, "Start this node again with other settings. If it asks first, with status 409, add ?confirm=true.", api.Settings{}, api.Setup{}, s.changing(s.changeSetup)},
+		{"PATCH", "/settings", false, "Start this node again with other settings. If it asks first, with status 409, send it again with ?confirm=true. It may ask twice.", api.Settings{}, api.Setup{}, s.changing(s.changeSetup)},
 		{"GET", "/files", false, "The uploads in the folder of this node.", nil, []api.Upload{}, s.changing(s.listFiles)},
 		{"PUT", "/files/:name", false, "Upload a file as the body, or a folder as a form whose fields are named like cat/1.jpg.", nil, api.Upload{}, s.changing(s.putFile)},
 		{"GET", "/files/:name", false, "How Caucus reads an upload. It takes ?label=, as, sheet and drop.", nil, api.Preview{}, s.changing(s.previewFile)},

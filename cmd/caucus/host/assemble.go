@@ -12,7 +12,6 @@ import (
 	"caucus/ml"
 	"caucus/ml/groups"
 	"caucus/node"
-	"caucus/node/contest"
 )
 
 // A draft is a node whose model is open. assemble finishes it.
@@ -36,13 +35,20 @@ func (h *Host) openOwn(ctx context.Context, config node.Config, model configs.Mo
 	if taken.Taken != nil && model.HandOut {
 		return draft{}, terminal.UsageError("only %s can hand out this table. To hand out one of your own, name its file", taken.Taken.KeeperName)
 	}
-	d, err := h.openKeeper(ctx, config, model, config.Folder.Path(contest.Dir), len(config.Join) > 0 || cluster.HasMembers(config.Folder))
+	past, err := h.readHistory(config.Folder, model)
+	if err != nil {
+		return draft{}, err
+	}
+	d, err := h.openKeeper(ctx, config, model, past, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
 	if err != nil {
 		return d, err
 	}
 	d.Contest.Takes, d.Contest.Taken = taken.Takes, taken.Taken
-	h.showContest(d.Contest, config.Folder.Path(contest.Dir), config.Here)
-	return d, nil
+	h.showContest(d.Contest, config.Here)
+	if d.Copy != nil && !model.HandOut && model.Test == "" { // a copy that has learnt the hidden rows can leave even if the start fails
+		err = keepContest(d.Config, func() error { return nil })
+	}
+	return d, err
 }
 
 // Assemble finishes a node whose model is open already. Teammates get groups of at least leastRows rows, or none with 0.

@@ -17,6 +17,7 @@ import (
 	"caucus/configs"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/contest"
 )
 
 // A change is what the page asks for.
@@ -74,7 +75,15 @@ func (h *runner) watch(ctx context.Context) error {
 // node fails. If that fails, too, h.node is nil.
 func (h *runner) change(ctx context.Context, c change) error {
 	old := h.plan
+	if !c.confirmed {
+		h.asked = ""
+	}
 	next, err := h.prepare(ctx, c)
+	if question, ok := errors.AsType[*contest.Question](err); ok {
+		h.asked = question.Code
+		return api.NewProblem(http.StatusConflict, question.Text+" Do you want that?")
+	}
+	h.asked = ""
 	if err != nil {
 		return err
 	}
@@ -96,9 +105,10 @@ func (h *runner) change(ctx context.Context, c change) error {
 		err = h.awaitTeam(ctx)
 	}
 	if err == nil {
-		err = keep()
+		err = keepContest(next.config, keep)
 	}
 	if err != nil {
+		next.config.Contest.Gate.Decide(false)
 		if h.node != nil {
 			h.node.Close()
 		}
@@ -160,7 +170,7 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	if c.to.Name != nil && *c.to.Name != "" {
 		next.Name = *c.to.Name
 	}
-	h.place.Last = last
+	h.place.Last, s.model.Yes = last, h.asked // so confirm=true agrees to nothing that was not read
 	p, err := h.makePlan(ctx, &s, flags, next, typed, notes)
 	if err == nil {
 		p.typed = typed

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"caucus/cluster/identity"
 	"caucus/cmd/caucus/terminal"
@@ -83,17 +84,65 @@ func learnFrom(t *contest.Table, dir string, model *configs.Model) (err error) {
 	return err
 }
 
-// openKeeper opens the model of a node, and with --hand-out or --test its test. dir is for package contest. joins is
-// as for openModel.
-func (h *Host) openKeeper(ctx context.Context, config node.Config, model configs.Model, dir string, joins bool) (d draft, err error) {
+// A history is what a node remembers of its contests and of its last start.
+type history struct {
+	dir     string // for package contest
+	state   contest.State
+	dropped []string // last time
+	lent    []string // the columns of a table that its lent copy has learnt in full
+}
+
+// readHistory reads a state folder. A damaged contest stops only a node that needs it.
+func (h *Host) readHistory(folder *identity.Folder, model configs.Model) (past history, err error) {
+	past.dir = folder.Path(contest.Dir)
+	past.state, err = contest.Load(past.dir, configs.Written(folder))
+	if !model.HandOut && model.Test == "" {
+		if err != nil {
+			h.Terminal.Say("Note: %v", err)
+		}
+		return past, nil
+	}
+	last := configs.ReadLast(folder.Path(""))
+	past.dropped = strings.Split(last.Had["drop"], ",")
+	if last.Had["lend"] == "true" && last.Had["hand-out"] != "true" && len(last.Teammates) > 0 {
+		past.lent = last.Task.Columns
+	}
+	return past, err
+}
+
+// keepContest writes the contest of a node that runs, in one step with its settings. Only then do its table and its
+// test leave.
+func keepContest(config node.Config, keepSettings func() error) (err error) {
+	if state := config.Contest.State; state.IsEmpty() {
+		err = keepSettings()
+	} else {
+		err = state.Commit(config.Folder.Path(contest.Dir), configs.Written(config.Folder), keepSettings)
+	}
+	config.Contest.Gate.Decide(err == nil)
+	return err
+}
+
+// openKeeper opens the model of a node, and with --hand-out or --test its test. joins is as for openModel. If the keeper
+// must agree first, the error is a *contest.Question.
+func (h *Host) openKeeper(ctx context.Context, config node.Config, model configs.Model, past history, joins bool) (d draft, err error) {
+	if model.NewContest && !model.HandOut && model.Test == "" {
+		return d, terminal.UsageError("a new contest needs a test. Add --hand-out, or --test FILE")
+	}
 	d.Config = config
-	c, whole := &d.Contest, &dataset.Table{}
+	wish := contest.Wish{HandOutTyped: model.HandOutTyped, NewContest: model.NewContest, Dropped: slices.Concat(past.dropped, model.Drop), HasLent: past.lent}
+	var dropped []string // as the whole table spells them
+	var hasUnits bool
 	if model.HandOut {
-		if c.Offered, c.Test, whole, err = h.split(config, model, dir); err != nil {
+		whole, err := h.openWhole(config, model)
+		if err != nil {
+			return d, err
+		}
+		dropped, hasUnits = whole.Dropped, whole.Units != nil
+		if d.Contest, err = h.handOut(ctx, whole, model, past.state, wish); err != nil {
 			return d, err
 		}
 		model.Data = configs.Data{IsQuiet: true}
-		if err := learnFrom(c.Offered, dir, &model); err != nil {
+		if err := learnFrom(d.Contest.Offered, past.dir, &model); err != nil {
 			return d, err
 		}
 	}
@@ -107,59 +156,97 @@ func (h *Host) openKeeper(ctx context.Context, config node.Config, model configs
 		d.File, _ = filepath.Abs(model.Data.File) // else it has none
 	}
 	if d.Table != nil {
-		d.Table.Dropped = append(d.Table.Dropped, whole.Dropped...)
-		if model.Drop = d.Table.Dropped; whole.Units != nil && d.Table.Units == nil {
+		d.Table.Dropped = append(d.Table.Dropped, dropped...)
+		if model.Drop = d.Table.Dropped; hasUnits && d.Table.Units == nil {
 			h.Terminal.Say("Note: without the dropped columns, no model can tell which rows belong together. So believe only the board: the other figures look too good")
 		}
 	}
-	if c.Test != nil {
-		err = c.Test.Prepare(d.Model.Card())
-	} else if model.Test != "" {
-		c.Test, err = contest.OpenTest(ctx, model.Test, d.Model.Card(), model.Drop, c.Offered)
+	if !model.HandOut {
+		wish.Learns = ml.Names(d.Model.Card().Columns)
+		if d.Contest, err = h.changeContest(past.state, wish, model.Yes); err != nil {
+			return d, err
+		}
 	}
-	if least := max(contest.LeastRows, model.Groups); err == nil && c.Test != nil && c.Test.Len() < least {
+	return d, openTest(ctx, &d.Contest, model, d.Model.Card())
+}
+
+// openWhole opens the table that is to be handed out.
+func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Table, error) {
+	switch {
+	case config.Here:
+		return nil, terminal.UsageError("handing out gives rows to members, so it cannot go with keeping all rows here. Switch one off (--hand-out=false or --here=false)")
+	case model.Data.File == "" || model.Data.File == configs.Flowers:
+		return nil, terminal.UsageError("--hand-out needs a table of your own, such as: caucus serve credit.csv --label Status --hand-out")
+	case model.File+model.Upstream+model.LLM != "" && model.Test == "":
+		return nil, terminal.UsageError("your model may have learnt from the rows that --hand-out would hide. Name a test that it has not seen: --test FILE")
+	}
+	return h.OpenTable(model.Data)
+}
+
+// handOut divides the table of a model.
+func (h *Host) handOut(ctx context.Context, whole *dataset.Table, model configs.Model, old contest.State, wish contest.Wish) (_ contest.Config, err error) {
+	defer h.lowerGCTarget()()
+	if wish.Source, err = contest.ReadSource(model.Data.File, model.Sheet, whole, model.Test); err != nil {
+		return contest.Config{}, err
+	}
+	wish.Dates = func() []float64 {
+		if newest, _, _ := whole.Newest(); newest == nil {
+			return nil
+		}
+		trial, err := h.FitModel(ctx, whole, model.Fit, fit.Options{})
+		if err != nil || trial.Card().Later == nil { // the real model will have the same error
+			return nil
+		}
+		dates, _ := whole.Dates()
+		return dates
+	}
+	return h.changeContest(old, wish, model.Yes)
+}
+
+// changeContest returns a node's part in the contest after a change, unless its keeper has yet to say yes.
+func (h *Host) changeContest(old contest.State, wish contest.Wish, yes string) (contest.Config, error) {
+	outcome, err := contest.Change(old, wish)
+	if err != nil {
+		return contest.Config{}, err
+	}
+	if question := outcome.News.Question(); question != nil {
+		if yes != question.Code && yes != configs.YesToAll {
+			return contest.Config{}, question
+		}
+		h.Terminal.Say("Note: you have agreed to this: %s", question.Text)
+	}
+	h.Terminal.Notes(outcome.News.Notes())
+	return contest.Config{State: outcome.State, Offered: outcome.Offered, Test: outcome.Hidden}, nil
+}
+
+// openTest prepares the test of a node, if it has one, and finds its board.
+func openTest(ctx context.Context, c *contest.Config, model configs.Model, own ml.Card) (err error) {
+	switch {
+	case c.Test != nil:
+		err = c.Test.Prepare(own)
+	case model.Test != "":
+		c.Test, err = contest.OpenTest(ctx, model.Test, own, model.Drop, c.Offered)
+	default:
+		return nil
+	}
+	if least := max(contest.LeastRows, model.Groups); err == nil && c.Test.Len() < least {
 		err = fmt.Errorf("it has only %s, so its board would give their answers away. It needs %d", terminal.Rows(c.Test.Len()), least)
 	}
 	if err != nil {
-		return d, fmt.Errorf("the test cannot be used: %w", err)
+		return fmt.Errorf("the test cannot be used: %w", err)
 	}
-	return d, nil
-}
-
-// split divides the table of a model.
-func (h *Host) split(config node.Config, model configs.Model, dir string) (_ *contest.Table, hidden *contest.Test, whole *dataset.Table, err error) {
-	switch {
-	case config.Here:
-		return nil, nil, nil, terminal.UsageError("handing out gives rows to members, so it cannot go with keeping all rows here. Switch one off (--hand-out=false or --here=false)")
-	case model.Data.File == "" || model.Data.File == configs.Flowers:
-		return nil, nil, nil, terminal.UsageError("--hand-out needs a table of your own, such as: caucus serve credit.csv --label Status --hand-out")
-	case model.File+model.Upstream+model.LLM != "" && model.Test == "":
-		return nil, nil, nil, terminal.UsageError("your model may have learnt from the rows that --hand-out would hide. Name a test that it has not seen: --test FILE")
-	}
-	if whole, err = h.OpenTable(model.Data); err != nil {
-		return nil, nil, nil, err
-	}
-	out, hidden, err := contest.Split(dir, contest.Source{
-		File: model.Data.File, Sheet: model.Sheet, Whole: whole, Test: model.Test,
-		HandOutTyped: model.HandOutTyped, DropTyped: model.DropTyped,
-	})
-	return out, hidden, whole, err
+	c.State = c.State.Keep(c.Test, model.NewContest, time.Now())
+	return nil
 }
 
 // showContest says which rows leave a node that keeps a test.
-func (h *Host) showContest(c contest.Config, dir string, here bool) {
-	if c.Offered == nil && contest.HasHandedOut(dir) {
-		h.Terminal.Say("Note: your node no longer hands out, so no row is hidden from your own model. With --hand-out, the same test and its board come back")
-	}
+func (h *Host) showContest(c contest.Config, here bool) {
 	if c.Test == nil {
 		return
 	}
 	if h.Terminal.Notes(c.Test.Notes); c.Offered != nil {
 		h.Terminal.Say("Note: rows leave this machine. Everybody who has your link gets %s of your table, with their answers", terminal.Rows(c.Offered.Rows))
 		h.Terminal.Say("Note: they get these columns, also those that your model leaves out: %s. To keep some here: --drop", strings.Join(c.Offered.Columns[:min(50, len(c.Offered.Columns))], ", "))
-	}
-	if c.Test.EndsABoard(dir) {
-		h.Terminal.Say("Note: this is another test than before, so its board begins empty. The earlier marks are in %s, and come back with their test", dir)
 	}
 	switch n := terminal.Rows(c.Test.Len()); {
 	case c.Test.IsHidden:
@@ -170,10 +257,12 @@ func (h *Host) showContest(c contest.Config, dir string, here bool) {
 		h.Terminal.Say("Note: each member is asked about the %s of your test, and their answers stay here", n)
 	}
 	switch t := c.Offered; {
-	case t == nil || c.Test.IsHidden:
-	case t.Hidden == 0:
+	case t == nil || c.Test.IsHidden && t.Withheld == 0:
+	case c.Test.IsHidden:
+		h.Terminal.Say("Note: your table has %s more that members don't get: rows of an earlier test, or rows that belong to a hidden one", terminal.Rows(t.Withheld))
+	case t.Withheld == 0:
 		h.Terminal.Say("Note: no row of your test was found in your table. If it has some, take them out: members would get their answers")
 	default:
-		h.Terminal.Say("Note: %s of your table look like rows of your test, and are not handed out. Edited rows can be missed", terminal.Rows(t.Hidden))
+		h.Terminal.Say("Note: %s of your table look like rows of your test, and are not handed out now. Edited rows can be missed", terminal.Rows(t.Withheld))
 	}
 }

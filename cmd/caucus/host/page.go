@@ -41,7 +41,7 @@ func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 		}
 	}
 	h.takeProtections(typed)
-	for name, on := range map[string]*bool{"lend": to.Lend, "here": to.Here, "members-only": to.MembersOnly, "hand-out": to.HandOut} {
+	for name, on := range map[string]*bool{"lend": to.Lend, "here": to.Here, "members-only": to.MembersOnly, "hand-out": to.HandOut, "new-contest": to.NewContest} {
 		if on != nil {
 			typed[name] = strconv.FormatBool(*on)
 		}

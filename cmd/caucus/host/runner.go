@@ -18,6 +18,7 @@ import (
 	"caucus/configs"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/contest"
 	"caucus/node/files"
 )
 
@@ -32,6 +33,7 @@ type runner struct {
 	plan   *plan // of the node that runs
 	node   *node.Node
 	screen *screen
+	asked  string // the code of the question about the contest that the page has just got
 
 	changing sync.Mutex
 	changes  chan change
@@ -69,7 +71,6 @@ func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet,
 	if next.KeepsName {
 		config.Shown = next.Name
 	}
-	_, s.model.DropTyped = given["drop"]
 	s.model.HandOutTyped, s.model.DefaultKind = given["hand-out"] != "", next.Now["model"] == ""
 	again.KeepMeaning(&config, flags)
 	own, err := heard.openOwn(ctx, config, s.model)
@@ -77,6 +78,7 @@ func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet,
 		return nil, err
 	}
 	p.config, p.model = h.assemble(own, s.model), s.model
+	p.config.Contest.Gate = contest.NewGate()
 	if own.Table != nil {
 		p.label = own.Table.AnswerName
 	}
@@ -93,6 +95,7 @@ func (h *runner) serve(ctx context.Context, first *plan) (err error) {
 		return err
 	}
 	defer func() {
+		first.config.Contest.Gate.Decide(false)
 		if h.port.Close(); h.node != nil {
 			h.node.Close()
 		}
@@ -107,7 +110,13 @@ func (h *runner) serve(ctx context.Context, first *plan) (err error) {
 		return err
 	}
 	again.AddNames(first.next.Settings, first.config, h.node.Card())
-	h.place.Keep(first.next, h.node.Card(), len(first.config.Join) > 0)
+	keepSettings := func() error {
+		h.place.Keep(first.next, h.node.Card(), len(first.config.Join) > 0)
+		return nil
+	}
+	if err := keepContest(first.config, keepSettings); err != nil {
+		return err
+	}
 	h.announce()
 	if h.OpenPage != nil {
 		h.OpenPage(h.node.PageLink())

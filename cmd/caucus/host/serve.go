@@ -108,7 +108,9 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 // isBare reports whether a person has typed the command, with nothing that asks for a second node.
 func (h *Host) isBare(flags *pflag.FlagSet) bool {
 	bare := h.Terminal.Interactive
-	flags.Visit(func(f *pflag.Flag) { bare = bare && (f.Name == "name" || f.Name == "nearby") })
+	flags.Visit(func(f *pflag.Flag) {
+		bare = bare && (f.Name == "name" || f.Name == "nearby" || configs.IsForOneStart(f.Name))
+	})
 	return bare
 }
 

@@ -14,6 +14,7 @@ import { disableUnfitKinds } from "./model.js";
 import { tellOfTable } from "./newtable.js";
 import { askAbout, makePhotoBox } from "./photo.js";
 import { makePrivacy, showLocked, showPrivacy } from "./privacy.js";
+import { showMarks } from "./marks.js";
 import { makeRanking } from "./ranking.js";
 import { offerReports } from "./report.js";
 import { showOwnScoreboard } from "./scoreboard.js";
@@ -69,6 +70,7 @@ function start(card) {
   makeRanking(() => ownName);
   offerReports();
   if (hasPassword()) whenShown("test-tab", showOwnScoreboard);
+  if (hasPassword()) whenShown("test-tab", showMarks);
   offer();
   document.body.classList.remove("loading");
   if (row().some((value) => value !== null)) askRow(true);

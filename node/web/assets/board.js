@@ -17,7 +17,7 @@ import { call } from "./api.js";
  * @property {boolean} [own]
  */
 
-/** @typedef {{keeper: string, target: string, rows: number, is_number: boolean, entries: Entry[]}} Board */
+/** @typedef {{keeper: string, target: string, rows: number, is_number: boolean, entries: Entry[], note?: string}} Board */
 /** @typedef {(board: Board | null) => void} Watcher */
 
 const pause = 2000; // ms between two requests

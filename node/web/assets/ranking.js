@@ -52,13 +52,13 @@ function showScoresHeading(isKeeper) {
 }
 
 /** @param {Board} board */
-function showBoard({ keeper, rows, target, is_number: isNumber, entries }) {
+function showBoard({ keeper, rows, target, is_number: isNumber, entries, note }) {
   const ranked = entries.filter((entry) => entry.rank);
   const remarks = Map.groupBy(entries.filter((entry) => !entry.rank || entry.note),
     (entry) => (entry.rank ? sentence(entry.note ?? "") : `no rank. ${sentence(entry.reason ?? "")}`));
   fill("board-title", [`${keeper}\u2019s hidden test`, rowCount(rows), target].filter(Boolean).join(" \u00b7 "));
   fill("board-about", explain(ranked, isNumber));
-  fill("unranked", [...remarks].map(([remark, same]) =>
+  fill("unranked", note && el("li", null, el("strong", null, "Note:"), " ", sentence(note)), [...remarks].map(([remark, same]) =>
     el("li", null, el("strong", null, same.map(({ name, own }) => (own ? `${name} (you)` : name)).join(", ")), " \u2013 ", remark)));
 
   const before = shown;
@@ -70,7 +70,7 @@ function showBoard({ keeper, rows, target, is_number: isNumber, entries }) {
   const columns = Math.min(Math.ceil(ranked.length / perColumn), mostColumns) || 1;
   section.style.setProperty("--columns", String(columns));
   section.style.setProperty("--rows", String(Math.ceil(ranked.length / columns) || 1));
-  section.style.setProperty("--notes", String(remarks.size));
+  section.style.setProperty("--notes", String(remarks.size + (note ? 2 : 0)));
 
   for (const [id, { entry, row }] of shown) {
     moveFrom(places.get(id), row);

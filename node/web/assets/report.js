@@ -1,5 +1,5 @@
 // Saving the board, or the scoreboard, as a file.
-import { el, fill, sentence } from "./dom.js";
+import { byId, el, fill, sentence } from "./dom.js";
 
 /**
  * fetchReport returns the file of a route. A link could not send the password.
@@ -14,13 +14,12 @@ async function fetchReport(path) {
 }
 
 /**
- * offerReport lets a button save a file.
- * @param {string} id of the button
+ * saveOnClick lets a button save a file, and returns it.
+ * @param {HTMLElement} button
  * @param {string} path of the route
  * @param {string} name of the file
  */
-function offerReport(id, path, name) {
-  const button = /** @type {HTMLButtonElement} */ (document.getElementById(id));
+export function saveOnClick(button, path, name) {
   const text = button.textContent;
   button.onclick = async () => {
     if (button.textContent !== text) return; // it is at work
@@ -33,11 +32,12 @@ function offerReport(id, path, name) {
     }
     button.textContent = text;
   };
+  return button;
 }
 
 /** offerReports prepares the buttons that save. */
 export function offerReports() {
-  offerReport("save-board", "/report", "board.html");
-  offerReport("save-marks", "/report.csv", "board.csv");
-  offerReport("save-report", "/report", "report.html");
+  saveOnClick(byId("save-board"), "/report", "board.html");
+  saveOnClick(byId("save-marks"), "/report.csv", "board.csv");
+  saveOnClick(byId("save-report"), "/report", "report.html");
 }

@@ -7,7 +7,7 @@ import { capitalised, clearOutcome, showDone, showProblem, showProgress } from "
  * These types are those of node/api/settings.go.
  * @typedef {"lend" | "here" | "members-only" | "hand-out" | "tunnel"} Switch
  * @typedef {Record<"data" | "label" | "as" | "sheet" | "model" | "test" | "join" | "name", string>} Texts
- * @typedef {Partial<Texts & Record<Switch, boolean> & {drop: string[], params: Record<string, string>}>} Settings
+ * @typedef {Partial<Texts & Record<Switch, boolean> & {"new-contest": boolean, drop: string[], params: Record<string, string>}>} Settings
  * @typedef {{name: string, about: string, params: {name: string, default: string}[] | null}} Kind
  * @typedef {{name: string, bytes: number, in_use: boolean}} Upload
  *
@@ -93,11 +93,7 @@ export async function change(settings, outcome, describe) {
 /** @type {typeof change} */
 async function apply(settings, outcome, describe) {
   try {
-    const setup = await send("/settings", settings, outcome).catch(async (problem) => {
-      if (problem.status !== 409) throw problem;
-      clearOutcome(outcome);
-      return await agrees(problem.message) && send("/settings?confirm=true", settings, outcome);
-    });
+    const setup = await sendAndAsk("/settings", settings, outcome);
     if (!setup) return false;
     await refresh();
     showDone(describe(setup), setup.command);
@@ -106,6 +102,21 @@ async function apply(settings, outcome, describe) {
     showProblem(outcome, problem);
     return false;
   }
+}
+
+/**
+ * sendAndAsk sends a change, and again after each question of the node that gets a yes. After a no, it returns false.
+ * @param {string} path
+ * @param {Settings} settings
+ * @param {string} outcome
+ * @returns {Promise<Setup | false>}
+ */
+function sendAndAsk(path, settings, outcome) {
+  return send(path, settings, outcome).catch(async (problem) => {
+    if (problem.status !== 409) throw problem;
+    clearOutcome(outcome);
+    return await agrees(problem.message) && sendAndAsk("/settings?confirm=true", settings, outcome);
+  });
 }
 
 /**

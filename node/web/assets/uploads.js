@@ -10,13 +10,15 @@ export function testPart() {
   watchSetup(({ settings: { test, "hand-out": handsOut } }) => {
     fill("test-now", test
       ? el("div", { class: "actions" }, el("p", { class: "headline" }, test), el("button", { id: "test-stop", class: "chip", onclick: () => useTest("") }, "Stop using it"))
-      : handsOut && el("p", null, "A hidden part of your table is the test. For another one, switch handing out off first."));
+      : handsOut && el("p", null, "A hidden part of your table is the test."));
+    byId("new-contest").hidden = !test && !handsOut;
   });
   return el("section", { id: "my-test", class: "stack" },
     el("h2", null, "A test for the team"),
     el("div", { id: "test-now" }),
     el("p", { class: "muted" }, "A test gives each member a place on the board. Its rows or pictures go to the members. Its right answers stay on this machine."),
-    el("div", { class: "actions" }, chooser("own-test", ["Choose a test file", "Choose a test folder"], bringTest)),
+    el("div", { class: "actions" }, chooser("own-test", ["Choose a test file", "Choose a test folder"], bringTest),
+      el("button", { id: "new-contest", hidden: true, onclick: beginContest }, "Begin a new contest")),
     outcome("test-outcome"));
 }
 
@@ -32,6 +34,9 @@ export async function bringTest(choice) {
 /** @param {string} test the name of an upload, or nothing */
 const useTest = (test) => change({ test }, "test-outcome", () =>
   ({ outcome: "test-outcome", text: test ? `Your team is now measured on ${test}.` : "This test is no longer used." }));
+
+const beginContest = () => change({ "new-contest": true }, "test-outcome", () =>
+  ({ outcome: "test-outcome", text: "A new contest has begun. The earlier marks are under \u201cHow good are we?\u201d." }));
 
 export function uploadsPart() {
   watchSetup(({ settings }, uploads) => {

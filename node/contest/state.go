@@ -1,0 +1,165 @@
+package contest
+
+import (
+	"bytes"
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"io/fs"
+	"math"
+	"os"
+	"path/filepath"
+	"strconv"
+	"sync"
+	"time"
+
+	"caucus/cluster/identity"
+)
+
+// In Dir:
+const (
+	stateFile    = "contest.gob"
+	sentFile     = "sent"  // the number of the last offer that somebody has taken
+	stagedEnding = ".next" // of a State that waits for its settings; see Commit
+)
+
+// A State is all that a keeper's node remembers of its contests. Only Change and Keep make a new one. The marks of each
+// test are in a file of their own, since they change while the node runs.
+type State struct {
+	Tables  []*record // one for each table; the last one was handed out last
+	Dropped []string  // the columns that were kept back
+	Agreed  []string  // the files that the keeper has agreed to hand out; see Source.terms
+	Tests   []keptTest
+
+	HandsOut bool
+	Digest   string // of the last offer. Each other table that members can get is one
+	Offers   int32  // how many there were
+	Sent     int32  // as in sentFile
+
+	of060 string // the terms on which 0.6.0 handed out, if this is the first start after it
+}
+
+// A keptTest is a test that has a board.
+type keptTest struct {
+	Key      uint64 // as in Test; 0 if only 0.6.0 has kept it
+	Board    string // the file with its marks
+	Source   string // the name of the file that its rows are from
+	Target   string
+	IsNumber bool
+	Rows     int
+	Began    time.Time
+	Cells    *record // of a test of one's own
+}
+
+// IsEmpty reports whether the node has never kept a test.
+func (s State) IsEmpty() bool { return s.Tables == nil && s.Tests == nil && !s.HandsOut }
+
+// hasLeft reports whether somebody has got a row with its answer.
+func (s State) hasLeft(r row) bool { return r.Offer > 0 && r.Offer <= s.Sent }
+
+// Load reads the state in a folder. settings is the text of the node's settings: with it, Load finishes or undoes a
+// Commit that was interrupted.
+func Load(dir string, settings []byte) (s State, err error) {
+	path := filepath.Join(dir, stateFile)
+	staged, _ := fs.Glob(os.DirFS(dir), "*"+stagedEnding) // the pattern is sound
+	for _, name := range staged {
+		if name == digest(settings)+stagedEnding {
+			err = os.Remove(filepath.Join(dir, name))
+		} else {
+			err = identity.Rename(filepath.Join(dir, name), path)
+		}
+		if err != nil {
+			return s, identity.CannotWrite(path, err)
+		}
+	}
+	file, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return load060(dir)
+	}
+	if err == nil {
+		s, err = decode(file)
+	}
+	if err != nil {
+		return State{}, unreadable(path, err)
+	}
+	if text, err := os.ReadFile(filepath.Join(dir, sentFile)); !errors.Is(err, fs.ErrNotExist) {
+		sent, err := strconv.ParseInt(string(text), 10, 32)
+		if err != nil { // in doubt, all has left
+			sent = math.MaxInt32
+		}
+		s.Sent = max(s.Sent, min(int32(sent), s.Offers))
+	}
+	return s, nil
+}
+
+func unreadable(path string, err error) error {
+	return fmt.Errorf("cannot read which rows were handed out before: %w. If no member has kept them, delete %s", err, path)
+}
+
+// Commit writes a state together with the node's settings, so that a kill leaves both old or both new. settings is their
+// text so far, and keepSettings replaces it. The state is staged under a digest of the old text: it counts as soon as the
+// text is another one.
+func (s State) Commit(dir string, settings []byte, keepSettings func() error) error {
+	path, staged := filepath.Join(dir, stateFile), filepath.Join(dir, digest(settings)+stagedEnding)
+	file := s.encode()
+	if old, _ := os.ReadFile(path); bytes.Equal(old, file) { // the first time there is none
+		return keepSettings()
+	}
+	if err := write(staged, file); err != nil {
+		return err
+	}
+	if err := keepSettings(); err != nil {
+		return errors.Join(err, os.Remove(staged))
+	}
+	return identity.CannotWrite(path, identity.Rename(staged, path))
+}
+
+// encode returns a checksum, a line break, and the state as a gob.
+func (s State) encode() []byte {
+	var value bytes.Buffer
+	_ = gob.NewEncoder(&value).Encode(s) // a buffer takes all
+	return append([]byte(digest(value.Bytes())+"\n"), value.Bytes()...)
+}
+
+func decode(file []byte) (s State, err error) {
+	sum, value, _ := bytes.Cut(file, []byte("\n"))
+	if string(sum) != digest(value) {
+		return s, errors.New("the file is damaged")
+	}
+	return s, gob.NewDecoder(bytes.NewReader(value)).Decode(&s)
+}
+
+// noteSent writes down that somebody is about to get a table.
+func (t *Table) noteSent(dir string) error {
+	return write(filepath.Join(dir, sentFile), []byte(strconv.Itoa(int(t.number))))
+}
+
+// A Gate holds a node's table and test back until its State is written. A nil Gate is open.
+type Gate struct {
+	once    sync.Once
+	decided chan struct{}
+	isOpen  bool
+}
+
+// NewGate returns a gate at which all wait.
+func NewGate() *Gate { return &Gate{decided: make(chan struct{})} }
+
+// Decide lets all who wait pass, or turns them away. Only the first call counts.
+func (g *Gate) Decide(isOpen bool) {
+	if g != nil {
+		g.once.Do(func() { g.isOpen = isOpen; close(g.decided) })
+	}
+}
+
+// wait reports whether the gate has opened. It gives up when done is closed.
+func (g *Gate) wait(done <-chan struct{}) bool {
+	if g == nil {
+		return true
+	}
+	select {
+	case <-g.decided:
+		return g.isOpen
+	case <-done:
+		return false
+	}
+}
