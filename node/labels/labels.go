@@ -34,7 +34,7 @@ type Store struct {
 	keepsTest bool // as in Config
 
 	mu       sync.Mutex // for what follows
-	own      []Row
+	own      []Packed
 	sample   []Row // of own, without the columns in drop
 	others   map[identity.ID]*owner
 	teachers map[string]identity.ID // which nodes the names in from mean
@@ -127,6 +127,15 @@ var (
 // Add keeps labelled rows of this node. If there is no room for all, it keeps a fair sample of the new ones, and
 // returns how many it has left out.
 func (s *Store) Add(rows []Row) (left int, err error) {
+	packed := make([]Packed, len(rows))
+	for i, row := range rows {
+		packed[i] = row.Pack()
+	}
+	return s.AddPacked(packed)
+}
+
+// AddPacked is Add for many rows.
+func (s *Store) AddPacked(rows []Packed) (left int, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	rows = s.toKeep(rows)
@@ -134,7 +143,7 @@ func (s *Store) Add(rows []Row) (left int, err error) {
 	for _, row := range s.own {
 		had[s.id(row)] = true
 	}
-	var again, fresh []Row
+	var again, fresh []Packed
 	for _, row := range distinct(rows, s.id) {
 		if had[s.id(row)] {
 			again = append(again, row)
@@ -179,10 +188,10 @@ func (s *Store) Undo() error {
 func (s *Store) Clear() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.replaceForGood([]Row{})
+	return s.replaceForGood([]Packed{})
 }
 
-func (s *Store) replaceForGood(own []Row) error {
+func (s *Store) replaceForGood(own []Packed) error {
 	if err := s.replace(own); err != nil {
 		return err
 	}
@@ -190,13 +199,13 @@ func (s *Store) replaceForGood(own []Row) error {
 }
 
 // replace needs the lock.
-func (s *Store) replace(own []Row) error {
+func (s *Store) replace(own []Packed) error {
 	if len(own) > MostRows { // an earlier release would cut them
 		if err := s.folder.Upgrade(); err != nil {
 			return err
 		}
 	}
-	if slices.ContainsFunc(own, Row.isPicture) {
+	if slices.ContainsFunc(own, func(row Packed) bool { return row.isPicture }) {
 		if err := s.folder.ProtectPictures(); err != nil {
 			return err
 		}
@@ -212,4 +221,10 @@ func (s *Store) replace(own []Row) error {
 }
 
 // takeSample needs the lock.
-func (s *Store) takeSample() { s.sample = fairSample(s.toTell(s.own), MostRows) }
+func (s *Store) takeSample() {
+	chosen := fairSample(s.toTell(s.own), MostRows)
+	s.sample = make([]Row, len(chosen))
+	for i, row := range chosen {
+		s.sample[i] = row.unpack()
+	}
+}

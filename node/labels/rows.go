@@ -37,10 +37,10 @@ func (r Row) Key() string {
 func (r Row) isPicture() bool { return !r.Features[ml.FirstOfLook].IsUnknown() }
 
 // distinct returns one row for each key. If a row is labelled twice, the last label counts.
-func distinct(all []Row, keyOf func(Row) string) []Row {
-	kept, seen := []Row{}, map[string]bool{}
+func distinct[R labelled](all []R, keyOf func(R) string) []R {
+	kept, seen := []R{}, map[string]bool{}
 	for i := len(all) - 1; i >= 0; i-- {
-		if key := keyOf(all[i]); !seen[key] && all[i].Label != "" {
+		if key := keyOf(all[i]); !seen[key] && all[i].label() != "" {
 			seen[key] = true
 			kept = append(kept, all[i])
 		}
@@ -51,23 +51,23 @@ func distinct(all []Row, keyOf func(Row) string) []Row {
 
 // fairSample returns n of some rows, whatever their order. It has each label, unless they are numbers or very many.
 // When rows are added, most of it stays the same, so members need not answer it all again.
-func fairSample(rows []Row, n int) []Row {
+func fairSample[R labelled](rows []R, n int) []R {
 	if len(rows) <= n {
 		return rows
 	}
-	lots := map[string]Row{}
+	lots := map[string]R{}
 	for _, row := range rows {
 		lot := hashOf([]byte(row.Key()))
 		lots[string(lot[:])] = row
 	}
-	var all, firsts, rest []Row
+	var all, firsts, rest []R
 	seen := map[string]bool{}
 	for _, lot := range slices.Sorted(maps.Keys(lots)) {
 		row := lots[lot]
-		if all = append(all, row); seen[row.Label] {
+		if all = append(all, row); seen[row.label()] {
 			rest = append(rest, row)
 		} else {
-			firsts, seen[row.Label] = append(firsts, row), true
+			firsts, seen[row.label()] = append(firsts, row), true
 		}
 	}
 	if len(firsts) <= n/4 {
@@ -77,13 +77,15 @@ func fairSample(rows []Row, n int) []Row {
 }
 
 // writeRows writes one line of JSON for each row.
-func writeRows(folder *identity.Folder, file string, rows []Row) error {
-	var lines bytes.Buffer
-	encoder := json.NewEncoder(&lines)
+func writeRows(folder *identity.Folder, file string, rows []Packed) error {
+	size := 0
 	for _, row := range rows {
-		if err := encoder.Encode(row); err != nil {
-			return err
-		}
+		size += len(row.key) + len(row.Label) + len(`{"features":,"label":""} `)
+	}
+	lines := bytes.NewBuffer(make([]byte, 0, size))
+	for _, row := range rows {
+		label, _ := json.Marshal(row.Label) // a string always can
+		fmt.Fprintf(lines, "{\"features\":%s,\"label\":%s}\n", row.key, label)
 	}
 	if err := folder.Write(file, lines.Bytes()); err != nil {
 		return fmt.Errorf("the labels cannot be written down, so nothing has changed: %w", err)
@@ -91,13 +93,13 @@ func writeRows(folder *identity.Folder, file string, rows []Row) error {
 	return nil
 }
 
-func readRows(folder *identity.Folder, file string, log *slog.Logger) ([]Row, error) {
+func readRows(folder *identity.Folder, file string, log *slog.Logger) ([]Packed, error) {
 	path := folder.Path(file)
 	data, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("cannot read the labels of this node: %w", err)
 	}
-	var rows []Row
+	var rows []Packed
 	line := 0
 	for text := range bytes.Lines(data) {
 		line++
@@ -106,7 +108,7 @@ func readRows(folder *identity.Folder, file string, log *slog.Logger) ([]Row, er
 			log.Warn("a labelled row is damaged and does not count", "file", path, "line", line)
 			continue
 		}
-		rows = append(rows, row)
+		rows = append(rows, row.Pack())
 	}
-	return distinct(rows, Row.Key), nil
+	return distinct(rows, Packed.Key), nil
 }

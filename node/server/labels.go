@@ -77,7 +77,7 @@ func (s *Server) addLabels(c *gin.Context) (any, error) {
 		return nil, err
 	}
 	v := s.Team.Now()
-	var rows []labels.Row
+	var rows []labels.Packed
 	for i, l := range given {
 		row := labels.Row{Label: v.Self.Label(l.Label)}
 		switch {
@@ -97,7 +97,7 @@ func (s *Server) addLabels(c *gin.Context) (any, error) {
 			}
 			row.Features = one.Known(0)
 		}
-		rows = append(rows, row)
+		rows = append(rows, row.Pack())
 	}
 	return s.keepLabels(v.Labels, rows, 0)
 }
@@ -116,14 +116,14 @@ func (s *Server) addLabelTable(c *gin.Context) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	var rows []labels.Row
+	var rows []labels.Packed
 	for part, err := table.Next(); err != io.EOF; part, err = table.Next() {
 		if err != nil {
 			return nil, err
 		}
 		for i, right := range part.Right {
 			if right != "" {
-				rows = append(rows, labels.Row{Features: part.Known(i), Label: right})
+				rows = append(rows, labels.Row{Features: part.Known(i), Label: right}.Pack())
 			}
 		}
 	}
@@ -132,9 +132,9 @@ func (s *Server) addLabelTable(c *gin.Context) (any, error) {
 
 // keepLabels leaves out answers that no model can give: perhaps they come from another column.
 // skipped counts further rows, for which there was no room.
-func (s *Server) keepLabels(known []string, rows []labels.Row, skipped int) (any, error) {
+func (s *Server) keepLabels(known []string, rows []labels.Packed, skipped int) (any, error) {
 	strange := ""
-	kept := slices.DeleteFunc(slices.Clone(rows), func(r labels.Row) bool {
+	kept := slices.DeleteFunc(slices.Clone(rows), func(r labels.Packed) bool {
 		if _, isNumber := ml.ReadNumber(r.Label); ml.MatchLabel(known, r.Label) >= 0 || len(known) == 0 && isNumber {
 			return false
 		}
@@ -150,7 +150,7 @@ func (s *Server) keepLabels(known []string, rows []labels.Row, skipped int) (any
 		return nil, problem(http.StatusBadRequest, fmt.Sprintf("no model can answer %.40q, only %s. In a file, name the column with the right answers: --label COLUMN",
 			strange, strings.Join(known[:min(8, len(known))], ", ")))
 	}
-	noRoom, err := s.Labels.Add(kept)
+	noRoom, err := s.Labels.AddPacked(kept)
 	if err != nil {
 		return nil, problem(http.StatusInsufficientStorage, err.Error())
 	}
