@@ -26,6 +26,8 @@ type Evaluation struct {
 
 	Findings []ExamFinding `json:"findings,omitempty"` // since 0.6.0: what the sentences about the scoreboard say, for programs
 
+	ConfusionAnyone [][]int `json:"confusion_anyone,omitempty"` // since 0.7.0: as Confusion, if the answers for anyone differ
+
 	// Who could be measured if the rows of the table were sent, and the file that has them, if there is one.
 	Unasked []string `json:"unasked,omitempty"`
 	File    string   `json:"file,omitempty"`
@@ -59,6 +61,8 @@ type Score struct {
 	Counts float64 `json:"counts,omitempty"` // its mean share in the joint answers for such rows
 	Note   string  `json:"note,omitempty"`   // such as why it is not measured
 	Origin string  `json:"origin,omitempty"` // since 0.6.0: of most of its votes, such as held_out, new_row or too_good
+
+	CountsAnyone *float64 `json:"counts_anyone,omitempty"` // since 0.7.0: as Counts, if the shares in the answers for anyone differ
 
 	// As contests count. With more than two labels, AUC is the mean of each one against the rest.
 	AUC      *float64  `json:"auc,omitempty"`

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/exam/heldout"
@@ -21,6 +22,10 @@ func (e *Examiner) collect(ctx context.Context, v *team.View) (ev judge.Evidence
 	e.mu.Lock()
 	ev.View, ev.Tests = v, maps.Clone(e.results.Tests)
 	e.mu.Unlock()
+	ev.HasCells = map[identity.ID]bool{}
+	for _, m := range v.Voters {
+		ev.HasCells[m.ID] = m.Profile != nil && m.LeakCheck.Passed && e.heldOut.HasCellsOf(m)
+	}
 	if e.Table != nil {
 		ev.TableRows = e.Table.Len()
 		ev.Table, ev.Problem = e.onTable(ctx, v)

@@ -165,7 +165,7 @@ func (e *Examiner) examine(ctx context.Context, v *team.View) {
 	e.last.Store(r)
 	trust := r.Trust
 	if v.AreAway() || v.Self.IsFitting() && v.SharesTable() { // the votes that it was learnt from will be back
-		trust.Of = v.Trust.Of
+		trust.Of = r.KeepTrust(v.Trust.Of)
 	}
 	e.team.Update(func(f *team.Facts) { f.Trust, f.Own, f.Weights = trust, r.Own, r.Weights })
 	e.change(func(kept *results) {

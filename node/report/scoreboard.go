@@ -64,6 +64,10 @@ func New(e api.Evaluation, wanted Columns) Board {
 	if hasCounts {
 		b.Titles = append(b.Titles, "COUNTS")
 	}
+	hasAnyone := hasCounts && members[0].CountsAnyone != nil
+	if hasAnyone {
+		b.Titles = append(b.Titles, "FOR ANYONE")
+	}
 	for i, s := range lines {
 		line := Line{Name: s.Name, Model: s.Model, IsJoint: i < firstMember, IsMember: i >= firstMember && i < firstMember+len(members)}
 		line.Length, line.Low, line.High = bar(s, lines)
@@ -72,6 +76,9 @@ func New(e api.Evaluation, wanted Columns) Board {
 		}
 		if hasCounts && line.IsMember {
 			line.Cells = append(line.Cells, fmt.Sprintf("%.0f%%", 100*s.Counts))
+		}
+		if hasAnyone && s.CountsAnyone != nil {
+			line.Cells = append(line.Cells, fmt.Sprintf("%.0f%%", 100**s.CountsAnyone))
 		}
 		b.Lines = append(b.Lines, line)
 	}

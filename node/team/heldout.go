@@ -22,6 +22,24 @@ func (p *Profile) HasFolds() bool {
 // SetFolds tells the others whether the model of this node has held-out votes.
 func (t *Team) SetFolds(folds string) { t.changeCard(func(p *Profile) { p.Folds = folds }) }
 
+// A LeakCheck is what a notebook has found out about its own model.
+type LeakCheck struct {
+	Passed bool   `json:"passed,omitempty"` // it has looked for leaks, and found none
+	Leak   string `json:"leak,omitempty"`   // LeakColumn or LeakFrozen. It has no held-out votes then
+	Cells  string `json:"cells,omitempty"`  // a digest of the columns that it relies on: see heldout.Votes.HasCellsOf
+}
+
+// The ways in which answers reach a model, although their rows are held out.
+const (
+	LeakColumn = "column" // a column is computed from the answers of its own rows
+	LeakFrozen = "frozen" // a clone keeps what the model has learnt
+)
+
+// SetCheckedFolds is SetFolds for a notebook. The others learn both at once.
+func (t *Team) SetCheckedFolds(folds string, check LeakCheck) {
+	t.changeCard(func(p *Profile) { p.Folds, p.LeakCheck = folds, check })
+}
+
 // SetFacts puts on the own card what held-out votes have shown, as far as that may be told.
 func (t *Team) SetFacts(facts *ml.Facts) {
 	t.changeCard(func(p *Profile) { p.Facts = ml.Card{Facts: facts}.Told(p.Least).Facts })

@@ -99,6 +99,9 @@ type Card struct {
 	KeepsTest bool   `json:"keeps_test,omitempty"` // and so has a board
 	HandsOut  string `json:"hands_out,omitempty"`  // a digest of the table that members get
 
+	// Since format 7.
+	LeakCheck LeakCheck `json:"leak_check,omitzero"`
+
 	// How right the lent models are on the rows of this member, and its own on rows that it has not seen.
 	Credit map[identity.ID]Credit `json:"credit,omitempty"`
 }

@@ -157,7 +157,7 @@ func (v *View) fingerprint() uint64 {
 	fmt.Fprint(h, v.Labelled)
 	for _, m := range v.Voters {
 		if m.CanVote() {
-			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.Copy != nil, m.Lent != nil, m.Doubt.Stops, m.Match, m.Folds, m.Pool != 0)
+			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.Copy != nil, m.Lent != nil, m.Doubt.Stops, m.Match, m.Folds, m.LeakCheck, m.Pool != 0)
 		}
 	}
 	return h.Sum64()

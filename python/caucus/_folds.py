@@ -7,7 +7,8 @@ ends, also with a killed notebook, the guard ends the fitter and its workers. A 
 that: a fit may hold Python's lock for minutes.
 
 The task has three pickles: sys.path, then scikit-learn's settings with the model, X and y, then the folds. The fitter
-writes None when it has loaded them, then for each fold what the clone says, or a text if that fails.
+writes None when it has loaded them, then for each fold what the clone says, and at last the result of probe. If
+something fails, it writes a text.
 """
 
 import contextlib
@@ -15,6 +16,7 @@ import copy
 import importlib
 import os
 import pickle
+import random
 import shutil
 import signal
 import subprocess
@@ -23,6 +25,8 @@ import tempfile
 import threading
 import time
 from typing import Any
+
+PROBED_CELLS = 5_000_000  # of the table that a step of a Pipeline makes
 
 
 def start() -> Any:
@@ -48,15 +52,75 @@ def take(table: Any, places: list[int]) -> Any:
     return (table.tocsr() if hasattr(table, "tocsr") else table)[places]
 
 
-def answer(fresh: Any, X: Any, y: Any, fold: list[int]) -> list[Any]:
-    """Return the answers, the probabilities and the labels of a clone that has not seen the fold."""
-    others = sorted(set(range(len(y))) - set(fold))
+def fitted(fresh: Any, X: Any, y: Any, rows: list[int], answers: list[int]) -> Any:
+    """Return a clone that has learnt some rows, with the answers at some places."""
     model = copy.deepcopy(fresh)
-    model.fit(take(X, others), take(y, others))
-    asked = take(X, fold)
+    model.fit(take(X, rows), _like_rows(take(y, answers), take(y, rows)))
+    return model
+
+
+def _like_rows(answers: Any, own: Any) -> Any:
+    """Give answers the index of other rows. Else a step that groups them by a column of X would sort them back."""
+    return answers.set_axis(own.index, axis=0) if hasattr(answers, "iloc") else answers
+
+
+def answer(model: Any, asked: Any) -> list[Any]:
+    """Return the answers, the probabilities and the labels of a clone."""
     shares = model.predict_proba(asked) if hasattr(model, "predict_proba") else None
     said = [model.predict(asked), shares, getattr(model, "classes_", [])]
     return [x.tolist() if hasattr(x, "tolist") else x for x in said]
+
+
+def probe(fresh: Any, X: Any, y: Any, model: Any, fold: list[int]) -> dict[str, Any]:
+    """Fit a clone on shuffled answers. Whatever it still knows of the right ones has not come from its fit.
+
+    model is the clone that has not seen the fold. The result says whether it is "frozen", and has the "tables" that
+    the owner's own steps in a Pipeline make of X. It is empty if no clone can learn such answers.
+    """
+    rows = sorted(set(range(len(y))) - set(fold))
+    for some in rows[::2], rows:  # half of them take less time, but may lack a label
+        with contextlib.suppress(Exception):  # models raise what they like
+            shuffled = fitted(fresh, X, y, some, random.Random(0).sample(some, len(some)))
+            return {"frozen": _is_frozen(model, shuffled, take(X, fold)), "tables": _made_by_own_steps(shuffled, X)}
+    return {}
+
+
+def _is_frozen(model: Any, shuffled: Any, asked: Any) -> bool:
+    """Return whether two clones, or a model inside of both, say the same. To say one thing for all rows is no proof."""
+    said = answer(model, asked)[:2]
+    if said == answer(shuffled, asked)[:2] and len({str(x) for x in said[1] or said[0]}) > 1:
+        return True
+    with contextlib.suppress(Exception):  # an inner model may take other columns
+        if hasattr(model, "steps") and _inner_models(model[-1]):
+            asked = model[:-1].transform(asked) if len(model.steps) > 1 else asked
+            model, shuffled = model[-1], shuffled[-1]
+        return any(_is_frozen(a, b, asked) for a, b in zip(_inner_models(model), _inner_models(shuffled)))
+    return False
+
+
+def _inner_models(model: Any) -> list[Any]:
+    """Return the fitted models of a vote, a stack or a calibration."""
+    calibrated = [getattr(part, "estimator", None) for part in getattr(model, "calibrated_classifiers_", [])[:1]]
+    return [part for part in [*getattr(model, "named_estimators_", {}).values(), *calibrated] if hasattr(part, "fit")]
+
+
+def _made_by_own_steps(model: Any, X: Any) -> list[Any]:
+    """Return the table after each step of a Pipeline that has a function or a class of its owner."""
+    steps = [step for _, step in getattr(model, "steps", [])[:-1] if hasattr(step, "transform")]
+    tables = []
+    with contextlib.suppress(Exception):  # a step may fail on rows that it has not learnt from
+        while any(map(_has_own_code, steps)):
+            step = steps.pop(0)
+            X = step.transform(X)
+            if _has_own_code(step) and X.shape[0] * X.shape[1] <= PROBED_CELLS:
+                tables.append(X)
+    return tables
+
+
+def _has_own_code(step: Any) -> bool:
+    parts = [step, *(step.get_params(deep=True).values() if hasattr(step, "get_params") else [])]
+    steps = [part for part in parts if hasattr(part, "transform")]
+    return any(hasattr(part, "func") or not type(part).__module__.startswith("sklearn.") for part in steps)
 
 
 def guard() -> None:
@@ -99,7 +163,11 @@ def fit() -> None:
         importlib.import_module("sklearn").set_config(**config)
         pickle.dump(None, out)
         for fold in folds:
-            pickle.dump(answer(fresh, X, y, fold), out)
+            model = None  # so that only one is in memory
+            others = sorted(set(range(len(y))) - set(fold))
+            model = fitted(fresh, X, y, others, others)
+            pickle.dump(answer(model, take(X, fold)), out)
+        pickle.dump(probe(fresh, X, y, model, fold), out)
     except Exception as e:  # models raise what they like
         pickle.dump(str(e).strip() or type(e).__name__, out)
 

@@ -16,6 +16,7 @@ from typing import Any
 from . import _folds
 from ._agreement import Trial, Vote, label_orders_of, loss, orders_of, why_too_good, why_unrelated
 from ._answers import as_list
+from ._leak_check import LeakCheck
 from ._rare import facts_if_missed
 
 FOLDS = 5
@@ -37,6 +38,10 @@ class HeldOut:
         self.voter, self.closed, self.too_slow = voter, False, False
         self.process: Any = None
         self.reported: list[Vote] = []
+        self.check = LeakCheck(voter, X, y)
+        if self.check.leak:
+            warnings.warn(self.check.warning, stacklevel=3)
+            given = False  # held-out votes would prove nothing
         self.task = _pack(voter, X, y, given is True) if given is None or given is True else b""
         is_reported = given is not None and not isinstance(given, bool)
         ways = [read_reported(voter, way) for way in _ways_to_read(voter, given, X)] if is_reported else []
@@ -53,7 +58,7 @@ class HeldOut:
         return [(vote, own, right) for vote, own, right in rows if NO_VOTE not in (vote, own) and right == right]
 
     def __bool__(self) -> bool:
-        return bool(self.reported or self.task)
+        return bool(self.reported or self.task or self.check.leak)
 
     def start(self, send: Callable[[dict[str, Any]], None], units: list[int] | None) -> None:
         """Send the votes when they are there. units has the same number for rows that must be held out together."""
@@ -64,13 +69,19 @@ class HeldOut:
         self._stop()
 
     def _get(self, units: list[int] | None) -> dict[str, Any]:
+        if self.check.leak:
+            return {"leak": self.check.leak}
         if self.reported:
             return {**self._message(self.reported), "reported": True}
         try:
-            votes = self._fit(_deal(self.voter, units))
+            votes, probe = self._fit(_deal(self.voter, units))
+            self.check.add_probe(probe)
+            if self.check.leak:
+                warnings.warn(self.check.warning)
+                return {"leak": self.check.leak}
             objection = why_too_good(self.voter, self._trials(votes))
             if not objection:
-                return self._message(votes)
+                return {**self._message(votes), "checked": self.check.is_done and bool(probe)}
             warnings.warn(f"The model votes, but its clones do not count: {objection} {ADVICE}")
             return {}
         except Warning as e:  # this notebook makes errors of them
@@ -79,12 +90,13 @@ class HeldOut:
             why = f"one fold takes over {FIRST_FOLD:.0f} s" if self.too_slow else f"a clone fails ({e!s:.200})"
         if not self.closed:
             print(f"The model votes, but cannot be tested on its own rows: {why}. {ADVICE}")
-        return {}
+        return {"leak": self.check.leak}
 
     def _message(self, votes: list[Vote]) -> dict[str, Any]:
         return {"votes": _for_node(self.voter, votes), "facts": facts_if_missed(self.voter, votes)}
 
-    def _fit(self, folds: list[list[int]]) -> list[Vote]:
+    def _fit(self, folds: list[list[int]]) -> tuple[list[Vote], dict[str, Any]]:
+        """Return the votes of the clones, and the result of _folds.probe."""
         votes: list[Vote] = [NO_VOTE] * len(self.voter.right)
         self.process = _folds.start()
         try:
@@ -96,11 +108,14 @@ class HeldOut:
             for fold, limit in zip(folds, [FIRST_FOLD] + [LATER_FOLD] * FOLDS):
                 for place, vote in zip(fold, _votes_of(self.voter, *self._receive_within(limit))):
                     votes[place] = vote
+            probe: dict[str, Any] = {}
+            with contextlib.suppress(Exception):  # the votes are there, and the node then treats them as unchecked
+                probe = self._receive_within(LATER_FOLD)
         finally:
             self._stop()
             self.process.stdout.close()
             threading.Thread(target=self.process.wait, daemon=True).start()
-        return votes
+        return votes, probe
 
     def _stop(self) -> None:
         if self.process:

@@ -45,6 +45,13 @@ class Prepare:
         parts = self._parts(table, list(range(start, len(table))))
         return self._as_made(self.pandas.concat(parts).sort_index())
 
+    def of(self, rows: Any, constants: dict[Any, Any]) -> Any:
+        """Return what the function makes of a whole table, to which some columns with one value each are added."""
+        rows = rows.copy()
+        for name, value in constants.items():
+            rows[name] = value
+        return self._call(rows[self.sample.columns])
+
     def goes_row_by_row(self) -> bool:
         """Return whether most rows depend on all others, as with a scaler that is fitted inside the function."""
         if self.is_sparse:

@@ -9,7 +9,8 @@ from ._advice import CONTROL, in_python
 from ._answers import answers_of
 from ._cells import names_of, rows_of, word
 
-NEEDS_NEW_ROWS = {"too_good", "lacks_column", "other_values", "knows_part", "not_asked", "few_in_common"}  # codes
+# codes of findings
+NEEDS_NEW_ROWS = {"too_good", "leak", "lacks_column", "other_values", "knows_part", "not_asked", "few_in_common"}
 NEW_ROWS = "To measure with new rows here: node.evaluate(X_new, y_new)"
 ANSWER = "the right answer"
 
@@ -28,11 +29,18 @@ class Scoreboard(dict[str, Any]):
         measured = sum(member["counted"] > 0 for member in members)
         if not measured:
             return []
-        lines = [self["joint"]] * (measured > 1) + members + [self["always"]]
-        titles = ["name", "usually off by" if "number" in self["joint"] else "right", "likely", "counts"]
-        counts = {id(member): f"{member.get('counts', 0):.0%}" for member in members}
-        table = [titles] + [[line["name"], *_figures(line), counts.get(id(line), "")] for line in lines]
-        return table if len(members) > 1 else [row[:-1] for row in table]
+        joint = [self["joint"]] * (measured > 1)
+        if joint and "anyone" in self:
+            joint.append({**self["anyone"], "name": "together, for anyone"})
+        mean = [self["mean"]] if "mean" in self and _figures(self["mean"])[0] != _figures(self["joint"])[0] else []
+        shares = {"counts": "counts"} if len(members) > 1 else {}
+        if shares and "counts_anyone" in members[0]:
+            shares["counts_anyone"] = "for anyone"
+        table = [["name", "usually off by" if "number" in self["joint"] else "right", "likely", *shares.values()]]
+        for line in joint + members + mean + [self["always"]]:
+            is_member = any(line is member for member in members)
+            table.append([line["name"], *_figures(line), *(f"{line.get(key, 0):.0%}" * is_member for key in shares)])
+        return table
 
     def _sentences(self) -> list[str]:
         if self._shows_board():

@@ -35,15 +35,20 @@ var (
 
 // Notes on a scoreboard.
 var (
-	RareLabel = Kind{"rare_label", `{{.label}} is rare: the joint answer found {{few .found .least}} of the {{.rows}} measured rows that have it, with ` +
-		`{{few .false_alarms .least}} false alarm{{if or (ne .false_alarms 1) (gt .least 1)}}s{{end}}`}
+	RareLabel = Kind{"rare_label", `{{.label}} is rare: {{with .without}}without {{.}}, {{end}}the joint answer found {{few .found .least}} of the {{.rows}} measured rows that have it, with ` +
+		`{{few .false_alarms .least}} false alarm{{if or (ne .false_alarms 1) (gt .least 1)}}s{{end}}` +
+		`{{if .anyone}}. The answer for anyone found {{few .found_anyone .least}} (false alarms: {{few .false_alarms_anyone .least}}){{end}}` +
+		`{{if .without}}. Real answers have all votes, and may find more or fewer{{end}}`}
 	TooRare       = Kind{"too_rare", "{{.label}} is rare: fewer than {{.least}} rows have it, so they get no figures"}
 	Twins         = Kind{"twins", "to {{.member}}, most rows look the same as others. So it may look a little too good"}
 	NoNumber      = Kind{"no_number", "the right answer of {{.rows}} rows is no number"}
 	UnknownAnswer = Kind{"unknown_answer", `no model knows the right answer of {{.rows}} rows, such as {{printf "%.40s" .example}}`}
 	HeldTogether  = Kind{"held_together", "copies of a row, and the rows of one person, were held out together. A plain cross-validation would give too much"}
-	MissingVotes  = Kind{"missing_votes", "not everybody voted on all rows: {{.who}}"}
-	RowsSent      = Kind{"rows_sent", "the rows went to the members, without their answers"}
+	FarAhead      = Kind{"far_ahead", "{{.member}} is far ahead, and Caucus has found no leak. Does it use another model that has learnt from these rows? If not, all is well"}
+	LaterDates    = Kind{"later_dates", `these rows were held out at random. For later dates ({{printf "%.40s" .column}}), {{.member}} is ` +
+		`{{if .error}}usually off by {{off .error}}{{else}}right in {{percent .accuracy}} of the rows{{end}}`}
+	MissingVotes = Kind{"missing_votes", "not everybody voted on all rows: {{.who}}"}
+	RowsSent     = Kind{"rows_sent", "the rows went to the members, without their answers"}
 )
 
 // Notes on one member. They follow its name.
@@ -61,7 +66,10 @@ var (
 	LacksColumn = Kind{"lacks_column", `not measured: may rely on {{printf "%.40s" .column}}, which your rows lack. ` + newRows}
 	OtherValues = Kind{"other_values", `not measured: has your rows, with other values in {{printf "%.40s" .column}}. ` + newRows}
 	TooGood     = Kind{"too_good", "too good to be true, and may know the answers of these rows. " + newRows}
-	Refuted     = Kind{"refuted", "much worse on new rows than on your table, so only new rows measure it"}
+	Leak        = Kind{"leak", "no rank: {{if .frozen}}its model is frozen, so it cannot be tested on rows that it has learnt from" +
+		"{{else}}one of its columns is computed from the answers of its own rows{{end}}." +
+		"{{if .silenced}} Its vote hardly counts. " + newRows + "{{else}} It counts as new rows have shown{{end}}"}
+	Refuted = Kind{"refuted", "much worse on new rows than on your table, so only new rows measure it"}
 )
 
 const newRows = "To settle this, measure with a file of 50 or more new rows"

@@ -26,6 +26,10 @@ type Given struct {
 	Votes    []ml.Prediction `json:"votes"`    // one for each row of its table; nil if there are none
 	Reported bool            `json:"reported"` // its owner has made them
 	Facts    *ml.Facts       `json:"facts"`    // only if they miss most rare cases
+
+	// Since 0.7.0.
+	Checked bool   `json:"checked"` // the notebook has looked for leaks
+	Leak    string `json:"leak"`    // what it has found, as in team.LeakCheck
 }
 
 // Config says what a node has. Without a table, the rest is not needed.
@@ -91,8 +95,8 @@ func (h *Votes) receive(ctx context.Context) {
 	case <-ctx.Done():
 		return
 	}
-	if len(given.Votes) != h.Table.Len() {
-		h.team.SetFolds("")
+	if given.Leak != "" || len(given.Votes) != h.Table.Len() {
+		h.team.SetCheckedFolds("", team.LeakCheck{Leak: given.Leak})
 		return
 	}
 	own := byRow{}
@@ -108,7 +112,7 @@ func (h *Votes) receive(ctx context.Context) {
 	if given.Reported {
 		h.team.SetFolds(team.FoldsReported)
 	} else {
-		h.team.SetFolds(team.FoldsReady)
+		h.team.SetCheckedFolds(team.FoldsReady, team.LeakCheck{Passed: given.Checked, Cells: h.digestOfColumns(ml.Names(h.Table.Columns))})
 	}
 }
 

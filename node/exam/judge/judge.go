@@ -5,6 +5,7 @@
 //
 //	origin.go      the origin of a vote, from the cards and from what its member says
 //	review.go      who is too good to be true, and what new rows confirm or refute
+//	leak.go        which notebooks are believed, and what a leak costs
 //	trust.go       how far to trust each voter
 //	own.go         the own part, the interval, doubts and credit
 //	worth.go       whether the team is better than the own model
@@ -34,6 +35,7 @@ type Evidence struct {
 
 	Baseline map[int]vote.Ballot  // by the row of the table: what auto says out of fold. See NeedsBaseline
 	Tests    map[identity.ID]Test // what files have settled
+	HasCells map[identity.ID]bool // the own table has all cells that the clones of this notebook were fitted on
 
 	Given     int   // labelled rows, also those that nobody can answer
 	TableRows int   // of the whole table; 0 if the node has none

@@ -48,11 +48,12 @@ func OriginOf(m *team.Member, told vote.Origin, isOwnRow bool) vote.Origin {
 }
 
 // NeedsMeans returns the voters that must be asked about the means of the own groups, because they have no vote on the
-// rows themselves that may be used. Without that, nobody would know what they do to the own answers.
+// rows themselves that may be used. Without that, nobody would know what they do to the own answers. A voter
+// with a leak does nothing to them.
 func (e *Evidence) NeedsMeans() map[*team.Member]bool {
 	needs, standings := map[*team.Member]bool{}, e.review(nil)
 	for j, m := range e.View.Voters {
-		if j == 0 || !m.CanVote() {
+		if j == 0 || !m.CanVote() || hasLeak(m) {
 			continue
 		}
 		origin := standings[j].origin(OnTable(m))

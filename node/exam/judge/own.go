@@ -130,7 +130,7 @@ func (r *Result) ownPart(all []Row) (own team.Own) {
 	if onMeans { // votes on means are too sure already: sharpened, alike owners hear "worse" three times as often
 		f.Power, own.Blurred = 0, apart
 	}
-	if apart && (len(all) >= weigh.LeastRows || v.Self.Number != nil) {
+	if apart && !isSilenced(r.Trust.Learnt(v.Self.ID)) && (len(all) >= weigh.LeastRows || v.Self.Number != nil) {
 		exam := r.exam(vote.Answer, all, 1, factors)
 		f.Part = exam.OwnPart(exam.Answers(f))
 	}

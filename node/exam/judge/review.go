@@ -26,6 +26,7 @@ type Standing string
 // Most members have none.
 const (
 	tooGood   Standing = "too good"
+	farAhead  Standing = "far ahead" // as good as tooGood, but believed. It only earns a question
 	refuted   Standing = "refuted"   // by new rows
 	confirmed Standing = "confirmed" // likewise
 )
@@ -50,8 +51,9 @@ func isNew(o vote.Origin) bool   { return o == vote.NewRow }
 // A Test is what the new rows of a file have settled about a member.
 type Test struct {
 	Standing Standing `json:"standing"`
-	Loss     float64  `json:"loss"`    // on the own table: with another one, these are other votes
-	Version  uint32   `json:"version"` // of the member
+	Loss     float64  `json:"loss"`            // on the own table: with another one, these are other votes
+	Version  uint32   `json:"version"`         // of the member
+	Trust    float64  `json:"trust,omitempty"` // only of a member with a leak: 1 is the mean of the others. It has no Standing
 }
 
 // holds reports whether a test is about the votes of now. A member that has started again may have the old votes and
@@ -192,10 +194,12 @@ func (e *Evidence) NeedsBaseline(file []Row) bool {
 func (e *Evidence) review(file []Row) []Standing {
 	claims, standings := e.claims(file), make([]Standing, len(e.View.Voters))
 	for j, c := range claims {
-		if c.isTooGood {
+		m := e.View.Voters[j]
+		if c.isTooGood && e.isBelieved(m) {
+			standings[j] = farAhead
+		} else if c.isTooGood {
 			standings[j] = tooGood
 		}
-		m := e.View.Voters[j]
 		if test, ok := e.Tests[m.ID]; ok && test.holds(m, e.lossOnTable(j)) {
 			standings[j] = test.Standing
 		}
@@ -212,7 +216,7 @@ func (e *Evidence) claims(file []Row) []claim {
 	own := slices.Concat(e.notLabelled(e.Table), e.Labelled)
 	claims := []claim{e.claimOf(0, own, file, false)}
 	for j := 1; j < len(e.View.Voters); j++ {
-		claims = append(claims, e.claimOf(j, own, file, !claims[0].isTooGood))
+		claims = append(claims, e.claimOf(j, own, file, !claims[0].isTooGood || e.isBelieved(e.View.Self)))
 	}
 	return claims
 }
@@ -226,7 +230,7 @@ func (e *Evidence) settledBy(file []Row) map[identity.ID]Test {
 	tests := map[identity.ID]Test{}
 	for j, standing := range settle(e.claims(file), file) {
 		if onTable := e.lossOnTable(j); standing != "" && !math.IsNaN(onTable) {
-			tests[e.View.Voters[j].ID] = Test{standing, onTable, e.View.Voters[j].Version}
+			tests[e.View.Voters[j].ID] = Test{Standing: standing, Loss: onTable, Version: e.View.Voters[j].Version}
 		}
 	}
 	return tests

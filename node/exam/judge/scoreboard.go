@@ -3,9 +3,13 @@ package judge
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 
+	"gonum.org/v1/gonum/floats"
+
 	"caucus/cluster/identity"
+	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/exam/finding"
 	"caucus/node/exam/measure"
@@ -20,6 +24,7 @@ type Board struct {
 	counting weigh.Counting
 	sums     *measure.Board
 	shares   []float64             // of each voter in the answers
+	anyone   []float64             // the same for anyone
 	origins  []map[vote.Origin]int // how many votes of each voter have each
 	twins    []int                 // votes of each voter: see vote.Ballot
 	lastCase int                   // of the newest row
@@ -37,6 +42,7 @@ func (r *Result) NewBoard(method, whose string) *Board {
 		names, b.origins = append(names, m.Name), append(b.origins, map[vote.Origin]int{})
 	}
 	b.sums, b.twins, b.shares = measure.New(names, r.View.Labels, ways), make([]int, len(names)), make([]float64, len(names))
+	b.anyone = make([]float64, len(names))
 	return b
 }
 
@@ -97,7 +103,10 @@ func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api
 	for _, row := range slices.SortedStableFunc(slices.Values(b.comparable(rows)), byCase) {
 		b.add(row, factors[row.Index%folds])
 	}
-	b.shares = r.meanShares(r.ownRows(), b.counting)
+	b.shares, b.anyone = r.meanShares(r.ownRows(), b.counting), nil
+	if b.counting.IsPersonal() {
+		b.anyone = r.meanShares(r.ownRows(), r.counting(method, api.ForAnyone))
+	}
 	about := finding.OnTable
 	switch {
 	case r.Test != nil:
@@ -113,21 +122,26 @@ func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api
 
 // AddFile counts some rows of a file, with the trust that questions have. It returns what they settle.
 func (b *Board) AddFile(rows []Row) map[identity.ID]Test {
-	old, factors := b.standings, b.factors(b.Trust)
+	old, factors, anyone := b.standings, b.factors(b.Trust), b.counting
+	anyone.For = api.ForAnyone
 	b.standings = b.review(rows)
 	for j, s := range b.standings {
 		b.standings[j] = cmp.Or(s, old[j])
 	}
 	for _, row := range b.comparable(rows) {
 		b.add(row, factors)
-		addShares(b.shares, b.counting, b.votes(vote.Answer, row, b.counting.Method, factors))
+		votes := b.votes(vote.Answer, row, b.counting.Method, factors)
+		addShares(b.shares, b.counting, votes)
+		addShares(b.anyone, anyone, votes)
 	}
-	return b.settledBy(rows)
+	tests := b.settledBy(rows)
+	maps.Copy(tests, b.leaksOnFile(rows))
+	return tests
 }
 
 // OfFile returns the scoreboard of a file with so many rows. With here, they have stayed on this machine.
 func (b *Board) OfFile(rows int, here bool, notes ...api.ExamFinding) *api.Evaluation {
-	b.shares = rounded(b.shares)
+	b.shares, b.anyone = rounded(b.shares), rounded(b.anyone)
 	return b.finish(finding.OnFile, rows, false, func(m *team.Member) bool { return m.Lent != nil && (here || !m.Online) }, notes)
 }
 
@@ -135,12 +149,15 @@ func (b *Board) OfFile(rows int, here bool, notes ...api.ExamFinding) *api.Evalu
 // measured, of so many. onTable says that these were not sent.
 func (b *Board) finish(about finding.Kind, of int, onTable bool, byCopy func(*team.Member) bool, notes []api.ExamFinding) *api.Evaluation {
 	e, v := b.sums.Evaluation(), b.View
+	b.addCounts(e.Members)
+	notes = slices.Concat(measure.Rare(e, 0), notes)
+	if onTable {
+		notes = append(notes, b.tableNotes(e.Members)...)
+	}
 	allUnseen, canVote, measured := true, 0, 0
 	for j, m := range v.Voters {
 		s := &e.Members[j]
-		if s.Model = m.Kind; b.shares != nil {
-			s.Counts = b.shares[j]
-		}
+		s.Model = m.Kind
 		kind, values := b.noteOn(j, s, onTable, byCopy(m))
 		if s.Origin == vote.HeldOut.String() {
 			reachChance(s, len(v.Labels))
@@ -155,7 +172,7 @@ func (b *Board) finish(about finding.Kind, of int, onTable bool, byCopy func(*te
 		if 2*b.twins[j] > e.Rows && s.Trained == e.Rows {
 			notes = append(notes, finding.Twins.With("member", m.Name))
 		}
-		if m.CanVote() {
+		if m.CanVote() && (s.Counted > 0 || !isSilenced(b.Trust.Learnt(m.ID))) {
 			canVote++
 		}
 		if s.Counted > 0 {
@@ -179,6 +196,37 @@ func (b *Board) finish(about finding.Kind, of int, onTable bool, byCopy func(*te
 	slices.SortFunc(e.Members, func(a, b api.Score) int { return cmp.Compare(a.Name, b.Name) })
 	e.Method, e.Target = b.counting.Method, v.Self.Target
 	return &e
+}
+
+// addCounts writes into the scores of the voters which share of the answers each has. If the answers for anyone have
+// other shares, it adds those.
+func (b *Board) addCounts(scores []api.Score) {
+	const shown = 0.02 // a smaller difference is not worth a column
+	differs := b.shares != nil && b.anyone != nil && floats.Distance(b.shares, b.anyone, math.Inf(1)) >= shown
+	for j, share := range b.shares {
+		scores[j].Counts = share
+		if differs {
+			scores[j].CountsAnyone = &b.anyone[j]
+		}
+	}
+}
+
+// tableNotes says why the figures of held-out rows may not hold for new ones.
+func (b *Board) tableNotes(scores []api.Score) (notes []api.ExamFinding) {
+	var later *ml.Later // of the best member that has measured it
+	name, rank := "", math.MaxInt
+	for j, m := range b.View.Voters {
+		if b.standings[j] == farAhead {
+			notes = append(notes, finding.FarAhead.With("member", m.Name))
+		}
+		if s := scores[j]; s.Rank > 0 && s.Rank < rank && m.Later != nil && m.Match >= team.SameOrder {
+			later, name, rank = m.Later, m.Name, s.Rank
+		}
+	}
+	if later == nil {
+		return notes
+	}
+	return append(notes, finding.LaterDates.With("member", name, "column", later.Column, "error", later.Error, "accuracy", later.Accuracy))
 }
 
 // reachChance lets the ranges of held-out votes go up to what guessing gives. If the columns say nothing about the answer,
@@ -209,6 +257,8 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 		return finding.Offline, nil
 	case m.IsFitting() && s.Rank == 0:
 		return finding.Fitting, nil
+	case hasLeak(m) && s.Rank == 0:
+		return finding.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", isSilenced(b.Trust.Learnt(m.ID))}
 	case origin == vote.OtherColumns:
 		column, lacks := b.View.Self.Misfit(m.Profile)
 		return map[bool]finding.Kind{true: finding.LacksColumn, false: finding.OtherValues}[lacks], []any{"column", column}

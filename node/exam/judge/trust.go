@@ -61,7 +61,7 @@ func (r *Result) learn() team.Trust {
 
 func (r *Result) allShareTable() bool {
 	for j, m := range r.View.Voters {
-		if m.CanVote() && !r.standings[j].origin(OnTable(m)).May(vote.LowerTrust) {
+		if m.CanVote() && !hasLeak(m) && !r.standings[j].origin(OnTable(m)).May(vote.LowerTrust) {
 			return false
 		}
 	}
@@ -90,6 +90,7 @@ func (r *Result) trustFrom(rows []Row) team.Trust {
 			of[j] = min(max(most, of[j]), most*claimed[j]/claimed[best])
 		}
 	}
+	r.lowerLeaks(of, rows)
 	for j, m := range voters {
 		trust.Of[m.ID] = of[j] * float64(len(of)) / floats.Sum(of)
 	}

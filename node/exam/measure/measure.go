@@ -32,6 +32,7 @@ type Board struct {
 	rows, nobody int
 	cases        int
 	confusion    [][]int
+	forAnyone    [][]int      // the confusion of Ways.Anyone
 	sure         [10]api.Sure // sums, by how sure the joint answer is
 	numbers      []float64    // the right ones
 	unknown      int          // rows whose right answer nobody can give
@@ -48,6 +49,7 @@ func New(members, classes []string, ways Ways) *Board {
 	b.anyone, b.mine = newPlayer("together", len(classes), allBins), newPlayer("together", 0, 0)
 	for range classes {
 		b.confusion = append(b.confusion, make([]int, len(classes)))
+		b.forAnyone = append(b.forAnyone, make([]int, len(classes)))
 	}
 	return b
 }
@@ -139,7 +141,11 @@ func (b *Board) addTogether(right truth, votes []vote.Ballot) {
 	add(b.joint, joint)
 	add(b.mean, plainMean(votes, len(b.classes)))
 	if b.ways.Anyone != nil {
-		add(b.anyone, b.ways.Anyone(votes))
+		anyone := b.ways.Anyone(votes)
+		add(b.anyone, anyone)
+		if right.label >= 0 && right.label < len(b.classes) {
+			b.forAnyone[right.label][anyone.Label]++
+		}
 		add(b.mine, b.ways.Mine(votes))
 		b.anyone.meet(b.joint)
 		b.mine.meet(b.joint)
@@ -190,7 +196,8 @@ func plainMean(votes []vote.Ballot, labels int) vote.Result {
 	return vote.Pool(ballots, labels)
 }
 
-// Evaluation returns the result for all rows so far. Its members are in the order in which New got them.
+// Evaluation returns the result for all rows so far. Its members are in the order in which New got them. It lacks the
+// notes of Rare, which need to know how much each member counts.
 func (b *Board) Evaluation() api.Evaluation {
 	e := api.Evaluation{Rows: b.rows, Joint: b.score(b.joint), Always: b.always(), Nobody: b.nobody, Classes: b.classes, Confusion: b.confusion}
 	ranked, voters := b.ranked(), 0
@@ -213,12 +220,15 @@ func (b *Board) Evaluation() api.Evaluation {
 	if b.anyone.rows > 0 && b.matters(b.anyone.mean()-b.joint.mean()) {
 		e.Anyone = new(b.score(b.anyone))
 	}
+	if b.anyone.rows > 0 && !slices.EqualFunc(b.forAnyone, b.confusion, slices.Equal) {
+		e.ConfusionAnyone = b.forAnyone
+	}
 	for _, s := range b.sure {
 		if n := float64(s.Rows); n > 0 {
 			e.Sure = append(e.Sure, api.Sure{Share: s.Share / n, Accuracy: s.Accuracy / n, Rows: s.Rows})
 		}
 	}
-	verdict, notes := b.verdict(ranked), append(Rare(e, 0), b.notes()...)
+	verdict, notes := b.verdict(ranked), b.notes()
 	e.Verdict, e.Notes, e.Findings = finding.Join(verdict...), finding.Texts(notes), append(verdict, notes...)
 	return e
 }

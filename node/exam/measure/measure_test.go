@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/node/exam/finding"
 	"caucus/node/exam/measure"
 	"caucus/node/weigh/vote"
 )
@@ -113,7 +114,7 @@ func TestRareLabel(t *testing.T) {
 		m.Add(map[bool]string{true: "yes", false: "no"}[i < 4], votes)
 	}
 	e := m.Evaluation()
-	if got := fmt.Sprint(e.Joint.Accuracy, e.Always.Name, e.Always.Accuracy, e.Notes); got != "0.97always no0.96 [yes is rare: the joint answer found 1 of the 4 measured rows that have it, with 0 false alarms]" {
+	if got := fmt.Sprint(e.Joint.Accuracy, e.Always.Name, e.Always.Accuracy, finding.Texts(measure.Rare(e, 0))); got != "0.97always no0.96 [yes is rare: the joint answer found 1 of the 4 measured rows that have it, with 0 false alarms]" {
 		t.Errorf("got %s", got)
 	}
 }

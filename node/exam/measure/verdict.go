@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"caucus/ml"
 	"caucus/node/api"
@@ -81,22 +82,49 @@ func (b *Board) adviseChoice() []api.ExamFinding {
 // Rare says for some rare labels how many of their rows the joint answer has found. The accuracy hides that. Its words
 // have no number of rows that is smaller than least.
 func Rare(e api.Evaluation, least int) (found []api.ExamFinding) {
-	rows, said := make([]int, len(e.Classes)), make([]int, len(e.Classes))
-	for right, counts := range e.Confusion[:min(len(e.Confusion), len(rows))] {
-		for l, n := range counts[:min(len(counts), len(said))] {
-			rows[right] += n
-			said[l] += n
-		}
-	}
-	for l, n := range rows {
+	for l, label := range e.Classes {
+		rows, right, falseAlarms := countsOf(e.Confusion, l)
 		switch {
-		case n == 0 || 2*n*len(rows) >= e.Joint.Counted || len(found) == ml.MostNamed || l >= len(e.Confusion[l]):
-		case n < least:
-			found = append(found, finding.TooRare.With("label", e.Classes[l], "least", least))
+		case rows == 0 || 2*rows*len(e.Classes) >= e.Joint.Counted || len(found) == ml.MostNamed:
+		case rows < least:
+			found = append(found, finding.TooRare.With("label", label, "least", least))
 		default:
-			right := e.Confusion[l][l]
-			found = append(found, finding.RareLabel.With("label", e.Classes[l], "rows", n, "found", right, "false_alarms", said[l]-right, "least", least))
+			values := []any{"label", label, "rows", rows, "found", right, "false_alarms", falseAlarms, "least", least}
+			if known, anyone, alarms := countsOf(e.ConfusionAnyone, l); known > 0 && anyone != right {
+				values = append(values, "anyone", true, "found_anyone", anyone, "false_alarms_anyone", alarms)
+			}
+			if names := unmeasuredVoters(e); names != nil {
+				values = append(values, "without", strings.Join(names, " and "))
+			}
+			found = append(found, finding.RareLabel.With(values...))
 		}
 	}
 	return found
+}
+
+// countsOf returns how many rows have a label, how many of these were found, and how many others got it by mistake.
+func countsOf(confusion [][]int, label int) (rows, found, falseAlarms int) {
+	for right, counts := range confusion {
+		for said, n := range counts {
+			if right == label {
+				rows += n
+			}
+			if said == label && right == label {
+				found += n
+			} else if said == label {
+				falseAlarms += n
+			}
+		}
+	}
+	return rows, found, falseAlarms
+}
+
+// unmeasuredVoters names the members who take part in real answers, and not in the joint answers of a scoreboard.
+func unmeasuredVoters(e api.Evaluation) (names []string) {
+	for _, s := range e.Members {
+		if s.Counted == 0 && (s.Counts >= small || s.CountsAnyone != nil && *s.CountsAnyone >= small) {
+			names = append(names, s.Name)
+		}
+	}
+	return names
 }

@@ -46,6 +46,7 @@ export function scoreboard(reply) {
 function scores(reply, members) {
   const { joint, anyone, mean, always } = reply, isTeam = members.length > 1;
   const hasJoint = members.filter((member) => member.counted > 0).length > 1; // else it is the one who was measured
+  const hasAnyone = isTeam && members[0].counts_anyone !== undefined;
   const { heads, cells, ends } = joint.number ? ofNumbers(reply) : ofLabels(reply);
   const lines = [
     hasJoint && [{ ...joint, name: anyone ? "Together, for your rows" : "Together" }, "accent all"],
@@ -64,9 +65,10 @@ function scores(reply, members) {
       bar([[length, colour]], figures[1] ? [line(low, 0.5, high, 0.5)] : []),
       ...figures,
       ...(isTeam ? [members.includes(score) ? percent(score.counts ?? 0) : ""] : []),
+      ...(hasAnyone ? [members.includes(score) ? percent(score.counts_anyone) : ""] : []),
     ];
   };
-  const titles = ["Name", joint.number ? "Less is better" : "", ...heads, ...(isTeam ? ["Counts"] : [])];
+  const titles = ["Name", joint.number ? "Less is better" : "", ...heads, ...(isTeam ? ["Counts"] : []), ...(hasAnyone ? ["For anyone"] : [])];
   return el("div", { class: "scores" }, table("Scoreboard", titles, lines.map(row)));
 }
 

@@ -1,0 +1,79 @@
+"""Reads any kind of table as arrays of numpy, for the search for leaks."""
+
+from collections.abc import Iterator
+from typing import Any, NamedTuple
+
+import numpy
+
+
+class Columns(NamedTuple):
+    """The columns of a table that have different numbers. A gap has the mean of its column."""
+
+    names: list[str]
+    values: Any  # one row for each row of the table
+
+
+def _each_column(table: Any) -> Iterator[tuple[str, Any]]:
+    if hasattr(table, "iloc") and table.ndim == 2:
+        yield from ((str(name), column.to_numpy()) for name, column in table.items())
+    elif hasattr(table, "get_columns"):  # polars
+        yield from ((column.name, column.to_numpy()) for column in table.get_columns())
+    else:
+        array = table.toarray() if hasattr(table, "toarray") else table
+        array = numpy.array(array, object) if isinstance(array, (list, tuple)) else numpy.asarray(array)
+        yield from ((f"number {place}", column) for place, column in enumerate(array.reshape(len(array), -1).T))
+
+
+def _as_numbers(column: Any) -> Any:
+    """Return a column as floats, or None if it has something else."""
+    try:
+        return column.astype(float) if column.dtype.kind in "biufO" else None
+    except (TypeError, ValueError):
+        return None
+
+
+def columns_of(table: Any) -> Columns:
+    names, columns, count = [], [], 0
+    for name, column in _each_column(table):
+        numbers, count = _as_numbers(column), len(column)
+        if numbers is None:
+            continue
+        known = numpy.isfinite(numbers)
+        if known.any() and numpy.ptp(numbers[known]) > 0:
+            names.append(name)
+            columns.append(numpy.where(known, numbers, numbers[known].mean()))
+    return Columns(names, numpy.array(columns).reshape(len(columns), count).T)
+
+
+def keys_of(table: Any) -> list[Any]:
+    """Return the columns by which rows can be grouped, with their values numbered from 0.
+
+    Texts come first, then whole numbers, and columns with only two values last.
+    """
+    keys = []
+    for _, column in _each_column(table):
+        numbers = _as_numbers(column)
+        if numbers is None:
+            seen: dict[str, int] = {}
+            codes = numpy.array([seen.setdefault(str(cell), len(seen)) for cell in column])
+        else:
+            codes = numpy.unique(numpy.nan_to_num(numbers, nan=numpy.inf), return_inverse=True)[1]
+        if 0 < codes.max() < len(codes) - 3:
+            has_fractions = numbers is not None and bool((numpy.nan_to_num(numbers) % 1).any())
+            keys.append(((codes.max() == 1, has_fractions, numbers is not None), codes))
+    return [codes for _, codes in sorted(keys, key=lambda key: key[0])]
+
+
+def nudged(frame: Any) -> Any:
+    """Return a DataFrame in which each column with many different values has changed as little as it can."""
+    frame = frame.copy()
+    for name, column in frame.items():
+        if column.astype(str).nunique() <= 20:
+            continue
+        if column.dtype.kind in "iu":
+            frame[name] = column + 1
+        elif column.dtype.kind == "f":
+            frame[name] = column + 1e-4 * column.std()
+        elif column.dtype.kind == "O":
+            frame[name] = column.astype(object).map(lambda cell: cell + "x" if isinstance(cell, str) else cell)
+    return frame

@@ -1,0 +1,183 @@
+"""Finds a column that was computed from the answers of its own rows (target leakage).
+
+Cross-validation does not notice such a column, since each held-out row brings its answer along. This module chooses
+which columns and keys to try. _group_means has the tests.
+"""
+
+import itertools
+import math
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import numpy
+
+from . import _group_means as tests
+from ._arrays import Columns, columns_of, keys_of, nudged
+from ._folds import take
+from ._group_means import ROUNDING, Array, Groups
+
+LEAST_ROWS = 40
+MOST_ROWS, MOST_CELLS = 200_000, 20_000_000  # of a larger table, rows from all over are taken
+MOST_KEYS, MOST_KEY_CELLS = 1000, 10_000_000  # so that the search takes a few seconds at most
+PAIRS = 100  # of rows with the same key. They show at once which columns do not go by that key
+LEAST_CORRELATION = 0.12  # of a mean of small groups with the answers. Without any signal in the key, it is about 0.2
+
+
+def find_leak(made: Any, raw: Any, y: list[Any], is_number: bool, prepare: Callable[[Any], Any] | None = None) -> str:
+    """Return the name of such a column, or "" if none is found.
+
+    made: the table that the model takes
+    raw: the table that it was made of, which has the keys. It may be the same
+    prepare: the function that makes the one of the other, if there is one
+    """
+    width = made.shape[1] if len(getattr(made, "shape", ())) > 1 else 1
+    known = [place for place, answer in enumerate(y) if answer is not None and answer == answer]
+    places = known[:: 1 + len(known) // min(MOST_ROWS, MOST_CELLS // width)]
+    answers = Answers([y[place] for place in places], is_number)
+    if len(places) < LEAST_ROWS or answers.count < 2:
+        return ""
+    if len(places) < len(y):
+        made, raw = take(made, places), take(raw, places)
+    columns = columns_of(made)
+    with numpy.errstate(all="ignore"):
+        search = Search(columns, keys_of(raw), answers)
+        place = search.copy_of_answers(raw, prepare, width)
+        place = search.mean_of_answers() if place is None else place
+    return "" if place is None else columns.names[place]
+
+
+class Answers:
+    """The answers of the rows, in each form of which people take a mean."""
+
+    def __init__(self, y: list[Any], is_number: bool) -> None:
+        values, self.codes = numpy.unique(y, return_inverse=True)
+        self.count, self.is_number = len(values), is_number
+        numbers = numpy.asarray(y if values.dtype.kind in "iuf" else self.codes, float)
+        self._forms = [numbers]
+        if is_number and self.count > 2:  # the mean may be of prices, and y their logarithm, or the other way round
+            self._forms += [numpy.log1p(numbers)] if numbers.min() >= 0 else []
+            self._forms += [numpy.exp(numbers)] if numbers.max() < 30 else []
+
+    def forms_for(self, column: Array) -> list[Array]:
+        """Return the forms that a column may come from. Of several labels, it may count one, or number them."""
+        if self.is_number or self.count == 2:
+            return self._forms
+        counts = numpy.bincount(self.codes)
+        by_label = numpy.bincount(self.codes, column - column.mean()) / counts
+        counted = numpy.argmax(by_label**2 * counts / (len(column) - counts))
+        return [(self.codes == counted).astype(float), *self._forms, by_label[self.codes]]
+
+
+class Search:
+    """Tries the columns of a table against its keys."""
+
+    def __init__(self, columns: Columns, keys: list[Array], answers: Answers) -> None:
+        self.columns, self.keys, self.answers = columns, keys, answers
+        self.values = values = columns.values
+        self.ranges, self.variances = numpy.ptp(values, axis=0), values.var(axis=0)
+        self.is_graded = ((values != values.min(axis=0)) & (values != values.max(axis=0))).any(axis=0)
+        self.tells = numpy.array([self._correlation(column) >= LEAST_CORRELATION for column in values.T], bool)
+
+    def _correlation(self, column: Array) -> float:
+        return max(abs(float(numpy.corrcoef(column, y)[0, 1])) for y in self.answers.forms_for(column))
+
+    def copy_of_answers(self, raw: Any, prepare: Callable[[Any], Any] | None, width: int) -> int | None:
+        """Return the place of a column that has each row's answer, in any coding.
+
+        A notebook may also have found the rule behind the answers. A rule still holds if the cells change a little, and
+        a look-up does not. Without prepare, that cannot be tried.
+        """
+        same_answer = Groups(self.answers.codes)
+        for place in numpy.flatnonzero(self.tells):
+            column = self.values[:, place]
+            if not self._is_function_of_answer(column, same_answer):
+                continue
+            if prepare and not self._is_among(column, columns_of(raw)):
+                is_copy = self._is_lost(place, prepare, nudged(raw))
+            else:  # feathers tell a bird from all other animals, and a lone column may be a formula's input
+                is_copy = len(numpy.unique(column)) >= min(self.answers.count, 0.9 * len(column)) and width > 1
+            if is_copy:
+                return int(place)
+        return None
+
+    def _is_function_of_answer(self, column: Array, same_answer: Groups) -> bool:
+        if same_answer.are_mixed(column).any() or (column != numpy.median(column)).sum() < 10:
+            return False
+        forms = self.answers.forms_for(column)
+        return not self.answers.is_number or any(abs(numpy.corrcoef(column, y)[0, 1]) > 1 - 1e-9 for y in forms)
+
+    @staticmethod
+    def _is_among(column: Array, others: Columns) -> bool:
+        return bool((others.values == column[:, None]).all(axis=0).any())
+
+    def _is_lost(self, place: int, prepare: Callable[[Any], Any], rows: Any) -> bool:
+        """Return whether a column says something else for rows that have changed a little."""
+        try:
+            again = columns_of(prepare(rows))
+        except Exception:  # it cannot read these rows, which proves nothing
+            return False
+        name = self.columns.names[place]
+        if name not in again.names:  # it has become the same in all rows
+            return True
+        return not numpy.corrcoef(self.values[:, place], again.values[:, again.names.index(name)])[0, 1] > 0.7
+
+    def mean_of_answers(self) -> int | None:
+        """Return the place of a column that is a mean of the answers in each group of rows."""
+        for place in numpy.flatnonzero(self.tells & self.is_graded):
+            column = self.values[:, place]
+            same_value = Groups(column)
+            by_itself = any(tests.is_mean_by_unknown_key(column, y, same_value) for y in self.answers.forms_for(column))
+            if by_itself and not self._goes_by_large_groups(column) or self._is_mean(column, same_value):
+                return int(place)
+        graded = numpy.flatnonzero(self.is_graded)
+        most = min(MOST_KEYS, MOST_KEY_CELLS // max(len(self.values), 10 * len(graded)))
+        for key in itertools.islice(self._all_keys(), most if len(graded) else 0):
+            found = self._mean_by(Groups(key), graded)
+            if found is not None:
+                return found
+        return None
+
+    def _goes_by_large_groups(self, column: Array) -> bool:
+        """Return whether a key of the table with few values decides the column. Then its groups are known."""
+        same_value = Groups(column)
+        for key in self.keys:
+            if key.max() < len(key) * tests.LEAST_SMALL_GROUPS and not Groups(key).are_mixed(column).any():
+                if same_value.are_mixed(key).any():  # else the key is this column, or is made of it
+                    return True
+        return False
+
+    def _all_keys(self) -> Iterator[Array]:
+        """Yield each column as a key, and then each two. Those that make small groups come first."""
+        yield from self.keys
+        rows, counts = len(self.values), [int(key.max()) + 1 for key in self.keys[:200]]
+        pairs = itertools.combinations(range(len(counts)), 2)
+        for a, b in sorted(pairs, key=lambda pair: abs(math.log(counts[pair[0]] * counts[pair[1]] / rows))):
+            yield self.keys[a] * counts[b] + self.keys[b]
+
+    def _mean_by(self, groups: Groups, places: Array) -> int | None:
+        rows, others = groups.pairs(PAIRS)
+        if len(rows) < 3:
+            return None
+        changes = self.values[rows][:, places] - self.values[others][:, places]
+        is_steady = (changes**2).mean(axis=0) < 0.5 * self.variances[places]
+        for place in places[is_steady & self.tells[places]] if groups.are_small else []:
+            if self._is_mean(self.values[:, place], groups):
+                return int(place)
+        # A mean of the other rows differs within a group only where the answers do.
+        steps = numpy.sign(self.answers.codes[rows] - self.answers.codes[others])
+        moves = numpy.sign(changes) * (abs(changes) > ROUNDING * self.ranges[places])
+        may_be = moves.any(axis=0) & ~moves[steps == 0].any(axis=0)
+        if self.answers.is_number:
+            may_be &= abs(steps @ moves) == abs(moves).sum(axis=0)
+        for place in places[may_be]:
+            column = self.values[:, place]
+            forms = self.answers.forms_for(groups.deviations(column))
+            if any(tests.is_mean_of_the_others(column, y, groups) for y in forms):
+                return int(place)
+        return None
+
+    def _is_mean(self, column: Array, groups: Groups) -> bool:
+        return bool(groups.are_small) and any(
+            tests.follows_means_exactly(column, y, groups) or tests.follows_means_too_closely(column, y, groups)
+            for y in self.answers.forms_for(column)
+        )
