@@ -55,7 +55,7 @@ assert wheel.oldest_macos(struct.pack("<16xI12x 2I64x 4I8x", 2, 0x19, 72, 0x32, 
 		cmd.Env = append(os.Environ(), "CAUCUS_STATE_DIR="+cmd.Dir, "CAUCUS_LISTEN=127.0.0.1:0", "CAUCUS_NEARBY=false")
 		return cmd
 	}
-	for _, file := range []string{"estimators.py", "contest.py", "cells.py", "held_out.py", "clones.py", "missing.py", "hand_out.py", "pictures.py"} {
+	for _, file := range []string{"estimators.py", "contest.py", "cells.py", "held_out.py", "clones.py", "leaks.py", "missing.py", "hand_out.py", "pictures.py"} {
 		if out, err := play(file).CombinedOutput(); err != nil {
 			t.Errorf("%s: %v\n%s", file, err, out)
 		}

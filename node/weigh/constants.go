@@ -34,6 +34,13 @@ const (
 	caution          = 10
 	leastProbability = 0.001
 
+	// Stacking trusts the weights of the mixture as much as so many rows. In 700 simulated teams of three on 20 public
+	// tables, the worst then has 1.05 times the error of plain stacking. It has 1.06 with 0, and the mixture alone 1.12.
+	// A small part stays with the mixture, and nobody gets 0: that decides while the best member is away.
+	stackPriorRows = 10
+	stackKept      = 0.02
+	stackLeast     = 0.001
+
 	// The prior of the own part: the chance that it is 0, and which part of the rest lies on 1.
 	priorNone = 0.5
 	priorAll  = 0.4

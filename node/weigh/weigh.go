@@ -11,8 +11,8 @@
 //	knows       its share of the rows near this one, and for a sixth of all rows. Without groups, only of all: [Space]
 //	credit      how right its lent model is on the teammates' rows near this one; the same for all if none lends
 //	could read  which part of what its model needs is in the row: [Needs]
-//	trust       what it has earned on labelled rows and on a shared table: [Exam.Trust]. It is Hardly if its labels are
-//	            mixed up, and unless the answer is for anyone, if they are other codes
+//	trust       what it has earned on labelled rows and on a shared table: [Exam.Trust], [Exam.Stack]. It is Hardly
+//	            if it has a leak, if its labels are mixed up, and unless the answer is for anyone, if they are other codes
 //
 // An [Exam] also gives the own part and the interval. A [Formula] makes one answer of the votes. constants.go has each
 // constant, with what was measured. Package vote has the ballots, and package knows makes a Space of the members' cards.

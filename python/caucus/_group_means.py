@@ -55,14 +55,35 @@ def follows_means_exactly(column: Array, y: Array, groups: Groups) -> bool:
         return False
     values, means = column[groups.first], groups.means(y)
     spread = 2 * numpy.median(groups.means(abs(groups.deviations(y)))[mixed])
-    if _has_same_order(values, means, groups.sizes, spread):
-        return True
-    # For a group of one row, the median and the maximum are the answer, too.
-    single = groups.sizes == 1
-    is_enough = len(numpy.unique(means[single])) >= max(30, LEAST_SMALL_GROUPS * len(y))
-    if not is_enough or 2 * mixed.sum() < (~single).sum():
+    return _has_same_order(values, means, groups.sizes, spread)
+
+
+def is_answer_of_single_rows(column: Array, y: Array, groups: Groups) -> bool:
+    """Return whether the column has the answer of each row that is alone in its group, and errs only in the others.
+
+    That holds for a median, a maximum, a majority, and a dict in which the last row wins. An honest column would err
+    on single rows as well.
+    """
+    single, mixed = groups.sizes == 1, groups.are_mixed(y)
+    if single.sum() < max(30, LEAST_SMALL_GROUPS * len(y)) or groups.are_mixed(column).any():
         return False
-    return _has_same_order(values[single], means[single], groups.sizes[single], spread)
+    order = groups.first[single][numpy.argsort(y[groups.first[single]])]
+    rises = numpy.diff(y[order]) > ROUNDING * numpy.ptp(y)
+    changes = numpy.diff(column[order])
+    moves = abs(changes) > ROUNDING * numpy.ptp(column)
+    if (y[order] != numpy.median(y[order])).sum() < 10 or (rises != moves).sum() > rises.sum() / 20:
+        return False
+    if len(set(numpy.sign(changes[moves]))) > 1:
+        return False
+    if rises.sum() >= 20:  # numbers. Their order may be no luck, if they hardly differ within a group
+        spread = numpy.median(groups.means(abs(groups.deviations(y)))[mixed]) if mixed.any() else 0
+        if 4 * spread < numpy.median(numpy.diff(y[order])[rises]):
+            return False
+        single_share = numpy.full(len(single), single.sum() / len(y))
+    else:
+        same_value = Groups(column)
+        single_share = same_value.means(single[groups.of_row])[same_value.of_row[groups.first]]
+    return bool(-numpy.log1p(-single_share[mixed]).sum() > BEYOND_CHANCE / 2)  # few keys decide a column
 
 
 def _has_same_order(values: Array, means: Array, sizes: Array, spread: float) -> bool:

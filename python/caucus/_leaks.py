@@ -4,6 +4,7 @@ Cross-validation does not notice such a column, since each held-out row brings i
 which columns and keys to try. _group_means has the tests.
 """
 
+import functools
 import itertools
 import math
 from collections.abc import Callable, Iterator
@@ -76,7 +77,8 @@ class Search:
         self.values = values = columns.values
         self.ranges, self.variances = numpy.ptp(values, axis=0), values.var(axis=0)
         self.is_graded = ((values != values.min(axis=0)) & (values != values.max(axis=0))).any(axis=0)
-        self.tells = numpy.array([self._correlation(column) >= LEAST_CORRELATION for column in values.T], bool)
+        self.correlations = numpy.array([self._correlation(column) for column in values.T])
+        self.tells = self.correlations >= LEAST_CORRELATION
 
     def _correlation(self, column: Array) -> float:
         return max(abs(float(numpy.corrcoef(column, y)[0, 1])) for y in self.answers.forms_for(column))
@@ -101,10 +103,16 @@ class Search:
         return None
 
     def _is_function_of_answer(self, column: Array, same_answer: Groups) -> bool:
-        if same_answer.are_mixed(column).any() or (column != numpy.median(column)).sum() < 10:
+        """Return whether rows with the same answer have the same value. A look-up may confuse a few equal rows."""
+        forms, unusual = self.answers.forms_for(column), (column != numpy.median(column)).sum()
+        if unusual < 10:
             return False
-        forms = self.answers.forms_for(column)
-        return not self.answers.is_number or any(abs(numpy.corrcoef(column, y)[0, 1]) > 1 - 1e-9 for y in forms)
+        if not self.answers.is_number:
+            return bool((column != column[same_answer.first][same_answer.of_row]).sum() <= unusual / 100)
+        return any(
+            abs(numpy.corrcoef(column, y)[0, 1]) > 1 - 1e-9 or (~numpy.isclose(column, y)).sum() <= unusual / 100
+            for y in forms
+        )
 
     @staticmethod
     def _is_among(column: Array, others: Columns) -> bool:
@@ -129,10 +137,10 @@ class Search:
             by_itself = any(tests.is_mean_by_unknown_key(column, y, same_value) for y in self.answers.forms_for(column))
             if by_itself and not self._goes_by_large_groups(column) or self._is_mean(column, same_value):
                 return int(place)
-        graded = numpy.flatnonzero(self.is_graded)
-        most = min(MOST_KEYS, MOST_KEY_CELLS // max(len(self.values), 10 * len(graded)))
-        for key in itertools.islice(self._all_keys(), most if len(graded) else 0):
-            found = self._mean_by(Groups(key), graded)
+        places = numpy.flatnonzero(self.is_graded | (self.correlations > 0.5))  # no one-hot codes
+        most = min(MOST_KEYS, MOST_KEY_CELLS // max(len(self.values), 10 * len(places)))
+        for key in itertools.islice(self._all_keys(), most if len(places) else 0):
+            found = self._mean_by(Groups(key), places)
             if found is not None:
                 return found
         return None
@@ -147,8 +155,10 @@ class Search:
         return False
 
     def _all_keys(self) -> Iterator[Array]:
-        """Yield each column as a key, and then each two. Those that make small groups come first."""
+        """Yield each column as a key, then all together, then each two. Pairs that make small groups come first."""
         yield from self.keys
+        if len(self.keys) > 2:
+            yield functools.reduce(lambda a, b: Groups(a * len(b) + b).of_row, self.keys[:30])
         rows, counts = len(self.values), [int(key.max()) + 1 for key in self.keys[:200]]
         pairs = itertools.combinations(range(len(counts)), 2)
         for a, b in sorted(pairs, key=lambda pair: abs(math.log(counts[pair[0]] * counts[pair[1]] / rows))):
@@ -177,7 +187,7 @@ class Search:
         return None
 
     def _is_mean(self, column: Array, groups: Groups) -> bool:
-        return bool(groups.are_small) and any(
-            tests.follows_means_exactly(column, y, groups) or tests.follows_means_too_closely(column, y, groups)
-            for y in self.answers.forms_for(column)
-        )
+        if not groups.are_small:
+            return False
+        ways = tests.follows_means_exactly, tests.follows_means_too_closely, tests.is_answer_of_single_rows
+        return any(test(column, y, groups) for y in self.answers.forms_for(column) for test in ways)

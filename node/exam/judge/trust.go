@@ -72,7 +72,9 @@ func (r *Result) allShareTable() bool {
 // worse than those of the best proven member. A member without either has the trust of a newcomer.
 func (r *Result) trustFrom(rows []Row) team.Trust {
 	voters, trust := r.View.Voters, team.Trust{Of: map[identity.ID]float64{}}
-	of := r.exam(vote.RaiseTrust, rows, 2, r.equalTrust()).Trust(len(voters))
+	proven := r.exam(vote.RaiseTrust, rows, 2, r.equalTrust())
+	of := proven.Trust(len(voters))
+	proven.Stack(of, r.stacked())
 	var unproven []int
 	best := 0 // the own model, if nobody is proven
 	for j := range voters {
@@ -95,6 +97,21 @@ func (r *Result) trustFrom(rows []Row) team.Trust {
 		trust.Of[m.ID] = of[j] * float64(len(of)) / floats.Sum(of)
 	}
 	return trust
+}
+
+// stacked returns the voters whose weights come from stacking: all with proven votes on the own table, if a notebook is
+// among them. Notebooks make their own columns, so one can be far better than the rest.
+func (r *Result) stacked() (voters []int) {
+	hasNotebook := false
+	for j, m := range r.View.Voters {
+		if slices.ContainsFunc(r.table, func(row Row) bool { return r.may(vote.RaiseTrust, row, j) }) {
+			voters, hasNotebook = append(voters, j), hasNotebook || r.isBelieved(m)
+		}
+	}
+	if !hasNotebook {
+		return nil
+	}
+	return voters
 }
 
 // weights returns the trust for people, with how each voter did on the labelled rows.

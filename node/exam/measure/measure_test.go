@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/node/api"
 	"caucus/node/exam/finding"
 	"caucus/node/exam/measure"
 	"caucus/node/weigh/vote"
@@ -189,5 +190,16 @@ func TestTheBetterChoiceIsAdvised(t *testing.T) {
 		if e := m.Evaluation(); e.Verdict != want || e.Anyone == nil {
 			t.Errorf("got %q and %v, want %q", e.Verdict, e.Anyone, want)
 		}
+	}
+}
+
+func TestRareLabelSaysWhichAnswerItMeans(t *testing.T) {
+	e := api.Evaluation{Classes: []string{"yes", "no"}, Joint: api.Score{Counted: 100}, Confusion: [][]int{{2, 8}, {0, 90}}}
+	e.ConfusionAnyone = [][]int{{7, 3}, {4, 86}}
+	e.Members = []api.Score{{Name: "ana", Counted: 100, Counts: 1}, {Name: "bo", CountsAnyone: new(0.5)}, {Name: "cy"}}
+	const want = "yes is rare: without bo, the joint answer found 2 of the 10 measured rows that have it, with 0 false alarms. " +
+		"The answer for anyone found 7 (false alarms: 4). Real answers have all votes, and may find more or fewer"
+	if got := finding.Join(measure.Rare(e, 0)...); got != want {
+		t.Errorf("got %s", got)
 	}
 }
