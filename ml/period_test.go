@@ -25,6 +25,7 @@ func TestAYearWithItsPartIsADate(t *testing.T) {
 		{"month,year", func(i int) string { return fmt.Sprint(time.Month(1+i%12), ",", 2020+i/12) }, "year and month"},
 		{"year,weekofyear", func(i int) string { return fmt.Sprint(2020+i/12, ",", 1+i%12*4) }, "year and weekofyear"},
 		{"year,quarter", func(i int) string { return fmt.Sprint(2020+i/12, ",Q", 1+i%12/3) }, "year and quarter"},
+		{"year,month", func(i int) string { return fmt.Sprint("2024,", 1+i/6) }, "year and month"},
 		{"birth_year,birth_month", numbers, ""},
 		{"YearBuilt,MoSold", numbers, ""},
 		{"year,model", numbers, ""},

@@ -20,10 +20,10 @@ func (t *Table) Dates() (days []float64, name string) {
 		}
 	}
 	isClock := column >= 0 && table.IsClock(t.Columns[column].Date)
-	if period, ok := ml.FindPeriod(t.Columns); ok && (column < 0 || isClock) {
+	if period, ok := ml.FindPeriod(slices.Concat(t.Columns, t.Constant)); ok && (column < 0 || isClock) {
 		days = make([]float64, t.Len())
 		for i := range days {
-			days[i] = period.Day(t.cells[period.Year].Value(i), t.cells[period.Part].Value(i))
+			days[i] = period.Day(t.valueAt(i, period.Year), t.valueAt(i, period.Part))
 		}
 		return days, period.Name
 	}
@@ -31,6 +31,14 @@ func (t *Table) Dates() (days []float64, name string) {
 		return nil, ""
 	}
 	return t.cells[column].Numbers, t.Columns[column].Name
+}
+
+// valueAt returns a cell. The columns of Constant follow those of Columns: a table may have one year only.
+func (t *Table) valueAt(row, column int) ml.Value {
+	if column < len(t.cells) {
+		return t.cells[column].Value(row)
+	}
+	return ml.Parse(t.Constant[column-len(t.cells)].Example())
 }
 
 // Newest returns about a fifth of the rows, which have later dates than all others, the name of the dates, and over

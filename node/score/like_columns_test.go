@@ -22,12 +22,22 @@ func contests(answers []string, try func(columns []madeUpColumn, answer int)) {
 	reversed := slices.Clone(answers)
 	slices.Reverse(reversed)
 	ids := [][]madeUpColumn{
-		{}, {{"Id", counting, counting}}, {{"parcel", irregular, irregular}}, {{"Key", words, words}},
-		{{"Id", counting, nil}}, {{"Key", words, nil}},
+		{},
+		{{"Id", counting, counting}},
+		{{"parcel", irregular, irregular}},
+		{{"Key", words, words}},
+		{{"Id", counting, nil}},
+		{{"Key", words, nil}},
 	}
 	extras := [][]madeUpColumn{
-		{}, {{"fold", bits, bits}}, {{"age", irregular, irregular}}, {{"winner", answers, answers}}, {{"comment", same(""), same("")}},
-		{{"winner", same(""), same("")}}, {{"home", words, words}, {"away", words, words}}, {{"home", odds, odds}, {"away", odds, odds}},
+		{},
+		{{"fold", bits, bits}},
+		{{"age", irregular, irregular}},
+		{{"winner", answers, answers}},
+		{{"comment", same(""), same("")}},
+		{{"winner", same(""), same("")}},
+		{{"home", words, words}, {"away", words, words}},
+		{{"home", odds, odds}, {"away", odds, odds}},
 		{{"season", same("1"), same("1")}},
 	}
 	for _, name := range []string{"winner", "prediction", "Result", "class_id"} {
