@@ -8,6 +8,7 @@ package scenes
 import (
 	"bytes"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -22,6 +23,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
+	testprogram "caucus/tests/program"
 )
 
 // program is the path of caucus. It is set inside the private network only.
@@ -31,6 +33,7 @@ var program = os.Getenv("CAUCUS_SCENES_PROGRAM")
 // removes that network, and all processes in it, when the tests end in any way.
 func TestMain(m *testing.M) {
 	if program != "" {
+		flag.Set("test.parallel", "4") // the scenes mostly wait; -parallel overrides this
 		os.Exit(m.Run())
 	}
 	private := []string{"--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-ec", `
@@ -52,11 +55,12 @@ func runIn(private []string) int {
 		panic(err)
 	}
 	defer os.RemoveAll(dir)
-	program := filepath.Join(dir, "caucus")
-	if out, err := exec.Command("go", "build", "-race=false", "-o", program, "caucus/cmd/caucus").CombinedOutput(); err != nil {
-		fmt.Printf("%s", out)
+	folder, err := testprogram.Folder(dir)
+	if err != nil {
+		fmt.Println(err)
 		return 1
 	}
+	program := filepath.Join(folder, "caucus")
 	old, err := buildOld(dir)
 	if err != nil {
 		fmt.Println("The scenes build earlier releases, so they need the whole history (git fetch --unshallow):", err)

@@ -15,10 +15,11 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
+	testprogram "caucus/tests/program"
 )
 
 // releases have these commits. Their nodes must work in a team with new ones.
-var releases = map[string]string{"0.1.0": "012c680", "0.2.0": "b1f4d12", "0.3.0": "a0f57b5", "0.4.0": "41b3dda", "0.5.0": "e0d821b"}
+var releases = map[string]string{"0.1.0": "012c680", "0.2.0": "b1f4d12", "0.3.0": "a0f57b5", "0.4.0": "41b3dda", "0.5.0": "e0d821b", "0.6.0": "09c9ffa"}
 
 // oldProgram is the path of a released program without its version. It is set inside the private network only.
 var oldProgram = os.Getenv("CAUCUS_SCENES_OLD_PROGRAM")
@@ -26,10 +27,14 @@ var oldProgram = os.Getenv("CAUCUS_SCENES_OLD_PROGRAM")
 // buildOld builds the releases from the history, outside the private network: they may need modules.
 func buildOld(dir string) (program string, err error) {
 	program = filepath.Join(dir, "caucus-")
-	const script = `mkdir "$1"; git -C .. archive "$2" | tar -x -C "$1"; cd "$1"; go build -o "$3" ./cmd/caucus`
+	const unpack = `mkdir "$1"; git -C .. archive "$2" | tar -x -C "$1"`
 	for version, commit := range releases {
-		if out, err := exec.Command("sh", "-ec", script, "sh", filepath.Join(dir, version), commit, program+version).CombinedOutput(); err != nil {
+		source := filepath.Join(dir, version)
+		if out, err := exec.Command("sh", "-ec", unpack, "sh", source, commit).CombinedOutput(); err != nil {
 			return "", fmt.Errorf("%s: %w: %s", version, err, bytes.TrimSpace(out))
+		}
+		if err := testprogram.Build(source, program+version); err != nil {
+			return "", fmt.Errorf("%s: %w", version, err)
 		}
 	}
 	return program, nil
@@ -51,12 +56,13 @@ func (m *machine) serveOld(args ...string) *node {
 func TestOldNodes(t *testing.T) {
 	t.Parallel()
 	for _, versions := range [][]string{
-		{"new", "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"},
-		{"0.1.0", "new", "0.3.0", "0.5.0", "0.4.0", "0.2.0"},
-		{"0.2.0", "0.3.0", "new", "0.1.0", "0.4.0", "0.5.0"},
-		{"0.3.0", "new", "0.4.0", "0.5.0", "0.2.0", "0.1.0"},
-		{"0.4.0", "new", "0.5.0", "0.1.0", "0.2.0", "0.3.0"},
-		{"0.5.0", "new", "0.1.0", "0.2.0", "0.3.0", "0.4.0"},
+		{"new", "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"},
+		{"0.1.0", "new", "0.3.0", "0.6.0", "0.5.0", "0.4.0", "0.2.0"},
+		{"0.2.0", "0.3.0", "new", "0.1.0", "0.6.0", "0.4.0", "0.5.0"},
+		{"0.3.0", "new", "0.4.0", "0.5.0", "0.2.0", "0.6.0", "0.1.0"},
+		{"0.4.0", "new", "0.5.0", "0.1.0", "0.2.0", "0.3.0", "0.6.0"},
+		{"0.5.0", "new", "0.1.0", "0.6.0", "0.2.0", "0.3.0", "0.4.0"},
+		{"0.6.0", "new", "0.2.0", "0.1.0", "0.3.0", "0.4.0", "0.5.0"},
 	} {
 		t.Run(versions[0]+" invites", func(t *testing.T) {
 			t.Parallel()
@@ -70,9 +76,9 @@ func TestOldNodes(t *testing.T) {
 				}
 				join = []string{"--join", nodes[0].invite}
 			}
-			answer(t, "ok 6/6", nodes...)
+			answer(t, "ok 7/7", nodes...)
 			nodes[2].restart()
-			answer(t, "ok 6/6", nodes...)
+			answer(t, "ok 7/7", nodes...)
 		})
 	}
 }

@@ -42,19 +42,19 @@ var (
 func TestMain(m *testing.M) {
 	m.Run()
 	stopBrowser()
-	os.RemoveAll(programs) // if there is one
+	os.RemoveAll(scratch) // if there is one
 }
 
 func startBrowser(t *testing.T) {
 	t.Helper()
-	program, err := exec.LookPath("chromium")
+	path, err := exec.LookPath("chromium")
 	if err != nil {
-		program, err = exec.LookPath("google-chrome")
+		path, err = exec.LookPath("google-chrome")
 	}
 	if err != nil {
 		t.Fatal("this test needs a browser: install the package chromium, or Google Chrome")
 	}
-	options := append(slices.Clone(chromedp.DefaultExecAllocatorOptions[:]), chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.DisableGPU)
+	options := append(slices.Clone(chromedp.DefaultExecAllocatorOptions[:]), chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.DisableGPU)
 	chromium, stopBrowser = chromedp.NewExecAllocator(context.Background(), options...)
 	chromium, _ = chromedp.NewContext(chromium)
 	if err := chromedp.Do(chromium); err != nil {

@@ -16,21 +16,19 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+
+	"caucus/tests/program"
 )
 
-// programs is the folder with caucus: only the real program can change its node. TestMain deletes it.
-var programs string
+// scratch is a folder for all tests. TestMain deletes it.
+var scratch string
 
-var build = sync.OnceValue(func() error {
-	folder, err := os.MkdirTemp("", "caucus-web")
-	if err != nil {
-		return err
+// programFolder returns the folder with caucus: only the real program can change its node.
+var programFolder = sync.OnceValues(func() (_ string, err error) {
+	if scratch, err = os.MkdirTemp("", "caucus-web"); err != nil {
+		return "", err
 	}
-	programs = folder
-	if out, err := exec.Command("go", "build", "-race=false", "-o", programs, "caucus/cmd/caucus").CombinedOutput(); err != nil {
-		return fmt.Errorf("%w: %s", err, out)
-	}
-	return nil
+	return program.Folder(scratch)
 })
 
 // A person has a computer on which "caucus serve" runs, and its page.
@@ -46,9 +44,6 @@ func newPerson(t *testing.T) *person {
 	if chromium == nil {
 		startBrowser(t)
 	}
-	if err := build(); err != nil {
-		t.Fatal(err)
-	}
 	p := &person{home: t.TempDir(), port: "0"}
 	p.serve(t)
 	return p
@@ -57,6 +52,10 @@ func newPerson(t *testing.T) *person {
 // serve starts the node, with no setting but where it listens, and opens the link that it prints.
 func (p *person) serve(t *testing.T) {
 	t.Helper()
+	programs, err := programFolder()
+	if err != nil {
+		t.Fatal(err)
+	}
 	cmd := exec.Command(filepath.Join(programs, "caucus"), "serve")
 	cmd.Dir = p.home
 	cmd.Env = append(os.Environ(), "PATH="+programs, "HOME="+p.home, "CAUCUS_STATE_DIR="+p.home, "CAUCUS_LISTEN=127.0.0.1:"+p.port, "CAUCUS_NEARBY=false")

@@ -1,0 +1,211 @@
+//go:build full && unix
+
+package tests
+
+import (
+	"archive/zip"
+	"bytes"
+	"cmp"
+	"fmt"
+	"image"
+	"image/color"
+	"image/jpeg"
+	"io"
+	"math"
+	"math/rand/v2"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"caucus/tests/program"
+)
+
+// The handbook shows commands in blocks that begin with ```sh, and behind a $ in those with ```console.
+// Each document is a script: all its commands run one after the other, as they stand there, in a folder
+// with the files that they name. A node goes on in the background.
+const aroundCommands = `
+set -eu
+cd "$FILES"
+export CAUCUS_NEARBY=false
+nodes=0
+stop() { kill $(jobs -p) 2>/dev/null || true; wait; }
+trap stop EXIT
+caucus() {
+	set -- "${@/#LINK/${link:-}}"
+	case $* in
+	serve) stop ;; # this is how one starts the next day
+	serve*--hand-out*) stop ;; # and this, another lesson
+	up* | serve*) ;;
+	*)
+		if [ "$nodes" = 0 ]; then caucus up; fi
+		command caucus "$@"
+		return
+		;;
+	esac
+	nodes=$((nodes + 1))
+	command caucus "$@" >"node$nodes" 2>&1 &
+	for _ in $(seq 600); do
+		if [[ $* == *--hand-out* ]]; then
+			if link=$(grep -o 'http://[^ "]*#join=[^ "]*' "node$nodes"); then return; fi
+		elif grep -q 'Ctrl-C' "node$nodes"; then return; fi
+		sleep 0.1
+	done
+	echo "this node does not run: $*"
+	cat "node$nodes"
+	return 1
+}
+curl() { command curl --fail --silent --show-error "$@"; }
+go() { shift 2; caucus "$@"; } # go run ./cmd/caucus: the program is built already
+`
+
+func TestCommandsInTheHandbook(t *testing.T) {
+	for _, tool := range []string{"bash", "curl"} {
+		if _, err := exec.LookPath(tool); err != nil {
+			t.Fatalf("this test needs %s: install it", tool)
+		}
+	}
+	programs, err := program.Folder(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The manual names the ports 5001 to 5003. In a network namespace, each document has them for itself.
+	// Without one, as on a Mac, the documents take turns.
+	hasNamespaces := exec.Command("unshare", "-rn", "ip", "link", "set", "lo", "up").Run() == nil
+	if !hasNamespaces {
+		needFreePorts(t, "5001", "5002", "5003")
+	}
+	t.Setenv("PATH", programs+string(os.PathListSeparator)+os.Getenv("PATH"))
+	documents, _ := filepath.Glob("docs/*.md")
+	for _, document := range append(documents, "README.md") {
+		text, err := os.ReadFile(document)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var commands strings.Builder
+		for _, block := range regexp.MustCompile("(?s)```(sh|console)\n(.*?)```").FindAllStringSubmatch(string(text), -1) {
+			for line := range strings.Lines(block[2]) {
+				if line, isTyped := strings.CutPrefix(line, "$ "); isTyped || block[1] == "sh" {
+					fmt.Fprintf(&commands, "echo %s\n%s", quoted("> "+strings.TrimSpace(line)), line)
+				}
+			}
+		}
+		if commands.Len() == 0 {
+			continue
+		}
+		t.Run(filepath.Base(document), func(t *testing.T) {
+			if hasNamespaces {
+				t.Parallel()
+			}
+			files := t.TempDir()
+			writeFiles(t, files)
+			drawFlowers(t, files)
+			script := aroundCommands + commands.String()
+			run := exec.Command("bash", "-c", script)
+			if hasNamespaces {
+				run = exec.Command("unshare", "-rn", "bash", "-c", "ip link set lo up\n"+script)
+			}
+			run.Env = append(os.Environ(), "FILES="+files, "CAUCUS_STATE_DIR="+files+"/state")
+			out, err := run.CombinedOutput()
+			t.Logf("%s", out)
+			if err != nil {
+				t.Error(err)
+			}
+		})
+	}
+}
+
+func needFreePorts(t *testing.T, ports ...string) {
+	for _, port := range ports {
+		if conn, err := net.Dial("tcp", "localhost:"+port); err == nil {
+			conn.Close()
+			t.Fatalf("the commands of the manual need port %s: stop the program that has it, such as your own node", port)
+		}
+	}
+}
+
+func quoted(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }
+
+// drawFlowers draws the pictures that the commands name: roses are red, and tulips yellow.
+func drawFlowers(t *testing.T, folder string) {
+	paths := []string{"rose.jpg", "new/rose.jpg"}
+	for i := range 10 {
+		paths = append(paths, fmt.Sprintf("photos/rose/%d.jpg", i), fmt.Sprintf("photos/tulip/%d.jpg", i))
+		paths = append(paths, fmt.Sprintf("test/rose/%d.jpg", i), fmt.Sprintf("test/tulip/%d.jpg", i))
+	}
+	for i, path := range paths {
+		shade := color.RGBA{uint8(255 - 4*i), 0, 0, 255}
+		if strings.Contains(path, "tulip") {
+			shade.G = shade.R
+		}
+		var file bytes.Buffer
+		path = filepath.Join(folder, path)
+		flower := image.NewPaletted(image.Rect(0, 0, 32, 32), color.Palette{shade})
+		if err := cmp.Or(jpeg.Encode(&file, flower, nil), os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, file.Bytes(), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// writeFiles writes the files that the commands name: made-up passengers, patients and houses, and two models.
+func writeFiles(t *testing.T, folder string) {
+	var titanic strings.Builder
+	random := rand.New(rand.NewPCG(1, 1))
+	for i := range 400 {
+		sex, survived := "male", 0
+		if random.IntN(3) == 0 {
+			sex, survived = "female", 1
+		}
+		if random.IntN(6) == 0 {
+			survived = 1 - survived
+		}
+		fmt.Fprintf(&titanic, "%d,%d,%d,%s,%d,%.2f\n", i+1, survived, 1+random.IntN(3), sex, 1+random.IntN(70), 5+50*random.Float64())
+	}
+	var houses strings.Builder
+	for i := range 600 {
+		area, rooms, town := 30+random.IntN(130), 1+random.IntN(5), []string{"north", "south"}[i%2]
+		price := 40_000 + 900*float64(area) + 2_000*float64(rooms) + 8_000*random.NormFloat64()
+		fmt.Fprintf(&houses, "%d,%d,%s,%.0f\n", area, rooms, town, math.Round(price/100)*100)
+		if i == 299 {
+			houses.WriteByte(0) // here the second file begins
+		}
+	}
+	sold, more, _ := strings.Cut("area,rooms,town,price\n"+houses.String(), "\x00")
+	const header = "PassengerId,Survived,Pclass,Sex,Age,Fare\n"
+	rows := titanic.String()
+	half := strings.Index(rows[len(rows)/2:], "\n") + len(rows)/2 + 1
+	const patients = "patient,diagnosis,ward,sex,age,birthday\n"
+	models, err := zip.OpenReader("ml/onnx/testdata/models.zip")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer models.Close()
+	model := func(name string) string {
+		file, err := models.Open(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		content, err := io.ReadAll(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(content)
+	}
+	if err := os.CopyFS(filepath.Join(folder, "docs/flowers"), os.DirFS("docs/flowers")); err != nil {
+		t.Fatal(err)
+	}
+	for name, content := range map[string]string{
+		"titanic.csv": header + rows[:half], "new.csv": header + rows[half:], "test.csv": header + rows[half:],
+		"patients.csv": patients + rows[:half], "new-patients.csv": patients + rows[half:],
+		"credit.csv": "Id,Status,Class,Sex,Age,Income\n" + rows,
+		"houses.csv": sold, "sold.csv": "area,rooms,town,price\n" + more,
+		"labelled.csv": header + rows[half:], "forest.onnx": model("iris_forest.onnx"), "wines.json": model("xgboost_wine.json"),
+	} {
+		if err := os.WriteFile(filepath.Join(folder, name), []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
