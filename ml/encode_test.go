@@ -1,6 +1,7 @@
 package ml_test
 
 import (
+	"bytes"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -131,17 +132,17 @@ func TestTextsThatOnlyTheColumnCanRead(t *testing.T) {
 // TestManyColumns asks with one strange value among 300, and with many.
 func TestManyColumns(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	file := "label"
+	file := bytes.NewBufferString("label")
 	for j := range 300 {
-		file += fmt.Sprint(",x", j)
+		fmt.Fprint(file, ",x", j)
 	}
 	for i := range 40 {
-		file += fmt.Sprintf("\n%c", 'a'+i%2)
+		fmt.Fprintf(file, "\n%c", 'a'+i%2)
 		for range 300 {
-			file += fmt.Sprintf(",%.3f", random.NormFloat64()+float64(i%2))
+			fmt.Fprintf(file, ",%.3f", random.NormFloat64()+float64(i%2))
 		}
 	}
-	table := read(t, file, dataset.Options{Label: "label"})
+	table := read(t, file.String(), dataset.Options{Label: "label"})
 	m, row := fitted(t, table, "randforest"), table.Row(0)
 	row[7] = ml.Number(1e6)
 	if a := ask(t, m, row)[0]; a.Abstain != "" {

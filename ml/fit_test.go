@@ -86,18 +86,18 @@ func TestEveryKindLearnsTexts(t *testing.T) {
 func TestRareLabelIsFound(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	made := func(rows int) *dataset.Table { // 2 % of the rows are positive
-		file := "a,b,c,d,e,label\n"
+		file := bytes.NewBufferString("a,b,c,d,e,label\n")
 		for i := range rows {
 			label, shift := "no", 0.0
 			if i%50 == 0 {
 				label, shift = "yes", 2
 			}
 			for range 4 {
-				file += fmt.Sprintf("%.3f,", random.NormFloat64()+shift)
+				fmt.Fprintf(file, "%.3f,", random.NormFloat64()+shift)
 			}
-			file += fmt.Sprintf("%.3f,%s\n", random.NormFloat64(), label)
+			fmt.Fprintf(file, "%.3f,%s\n", random.NormFloat64(), label)
 		}
-		return read(t, file, dataset.Options{})
+		return read(t, file.String(), dataset.Options{})
 	}
 	table, questions := made(2000), made(2000)
 	for _, kind := range []string{"randforest", "boost", "linear", fit.Auto} {

@@ -48,19 +48,23 @@ func TestNotebook(t *testing.T) {
 	run(filepath.Join(bin, "python"), "-c", `import struct, wheel
 assert wheel.oldest_macos(struct.pack("<16xI12x 2I64x 4I8x", 2, 0x19, 72, 0x32, 24, 1, 13 << 16)) == 13`)
 
-	play := func(file string, flags ...string) *exec.Cmd {
+	startup, _ := filepath.Abs(filepath.Join("testdata", "startup"))
+	play := func(t *testing.T, file string, flags ...string) *exec.Cmd {
 		script, _ := filepath.Abs(filepath.Join("testdata", file))
 		cmd := exec.Command(filepath.Join(bin, "python"), append(flags, script)...)
 		cmd.Dir = t.TempDir()
-		cmd.Env = append(os.Environ(), "CAUCUS_STATE_DIR="+cmd.Dir, "CAUCUS_LISTEN=127.0.0.1:0", "CAUCUS_NEARBY=false")
+		cmd.Env = append(os.Environ(), "CAUCUS_STATE_DIR="+cmd.Dir, "CAUCUS_LISTEN=127.0.0.1:0", "CAUCUS_NEARBY=false",
+			"PYTHONPATH="+startup)
 		return cmd
 	}
 	for _, file := range []string{"estimators.py", "contest.py", "cells.py", "held_out.py", "clones.py", "leaks.py", "missing.py", "hand_out.py", "pictures.py"} {
-		if out, err := play(file).CombinedOutput(); err != nil {
-			t.Errorf("%s: %v\n%s", file, err, out)
-		}
+		t.Run(file, func(t *testing.T) {
+			if out, err := play(t, file).CombinedOutput(); err != nil {
+				t.Errorf("%v\n%s", err, out)
+			}
+		})
 	}
-	playUntilKilled(t, play("notebook.py", "-W", "error::UserWarning"))
+	t.Run("notebook.py", func(t *testing.T) { playUntilKilled(t, play(t, "notebook.py", "-W", "error::UserWarning")) })
 }
 
 func playUntilKilled(t *testing.T, notebook *exec.Cmd) {

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -21,6 +22,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
+	flag.Set("test.parallel", "12") // the scripts mostly wait; -parallel overrides this
 	testscript.Main(m, map[string]func(){"caucus": main, "background": background, "clicked": clicked})
 }
 
@@ -43,6 +45,7 @@ func TestScripts(t *testing.T) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "answers": answers, "eventually": eventually, "keep": keep, "ctrl-c": ctrlC, "numbered": numbered,
+			"made-up": madeUp,
 		},
 	})
 }
@@ -137,7 +140,8 @@ func eventually(ts *testscript.TestScript, _ bool, args []string) {
 	if onlyLast {
 		args = args[1:]
 	}
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(100 * time.Millisecond) {
+	pause := 20 * time.Millisecond
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(pause) {
 		if len(args) == 2 {
 			file, _ := os.ReadFile(ts.MkAbs(args[1])) // it is not there yet
 			text := string(file)
@@ -150,6 +154,8 @@ func eventually(ts *testscript.TestScript, _ bool, args []string) {
 			}
 			continue
 		}
+		// Each try starts a process, which takes time from the node that it waits for.
+		pause = min(2*pause+200*time.Millisecond, time.Second)
 		_ = ts.Exec(args[1], args[2:]...) // no node runs yet
 		if strings.Contains(ts.ReadFile("stdout"), args[0]) {
 			return

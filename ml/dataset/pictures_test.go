@@ -44,10 +44,10 @@ func scene(seed int, s shot) *fstest.MapFile {
 		for c, w := range waves {
 			rgb[c] = uint8((1 - s.darker) * (128 + 60*math.Sin(w[0][0]*x+w[0][1]*y+w[0][2]) + 60*math.Sin(w[1][0]*x+w[1][1]*y+w[1][2])))
 		}
-		out.Set(i%48, i/48, color.RGBA{rgb[0], rgb[1], rgb[2], 255})
+		out.SetRGBA(i%48, i/48, color.RGBA{rgb[0], rgb[1], rgb[2], 255})
 	}
 	var file bytes.Buffer
-	png.Encode(&file, out)
+	(&png.Encoder{CompressionLevel: png.NoCompression}).Encode(&file, out)
 	return &fstest.MapFile{Data: file.Bytes()}
 }
 

@@ -36,10 +36,11 @@ func TestNearest(t *testing.T) {
 		train, test := table(5000), table(100)
 		answers := fit(t, "knn", train).Predict(test.X, nil)
 		standardize(train.X, test.X)
+		apart := make([]float64, columns)
 		for i, row := range test.X {
 			distances, order := make([]float64, len(train.X)), make([]int, len(train.X))
 			for k, other := range train.X {
-				apart := make([]float64, columns)
+				clear(apart)
 				for j, v := range row {
 					if !math.IsNaN(v) {
 						apart[j] = v
@@ -50,7 +51,7 @@ func TestNearest(t *testing.T) {
 				}
 				distances[k], order[k] = floats.Dot(apart, apart), k
 			}
-			slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(distances[a], distances[b]) })
+			slices.SortFunc(order, func(a, b int) int { return cmp.Or(cmp.Compare(distances[a], distances[b]), a-b) })
 			want := 0.0
 			for _, k := range order[:neighbors] {
 				want += train.Numbers[k] / neighbors

@@ -223,7 +223,7 @@ func TestLocalhostIsIPv4First(t *testing.T) {
 	_, port, _ := net.SplitHostPort(app.Listener.Addr().String())
 	listener, err := net.Listen("tcp", "[::1]:"+port)
 	if err != nil {
-		t.Skip(err)
+		t.Skip("this machine has no IPv6:", err)
 	}
 	airPlay := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("it asks AirPlay") }))
 	airPlay.Listener.Close()
