@@ -81,6 +81,23 @@ func TestAReloadKeepsTheTabAndAddsNoRecentQuestion(t *testing.T) {
 	p.clean()
 }
 
+// On a busy machine, news come faster than maps. If each began a new map, none would ever be drawn.
+func TestNewsWaitForTheMapThatIsUnderWay(t *testing.T) {
+	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
+	p.ready()
+	p.eval(`((real, held = new Promise((go) => { window.release = go; })) => {
+		window.maps = 0;
+		window.fetch = (...how) => (maps++, held.then(() => real(...how)));
+	})(fetch)`)
+	p.eval(`void import("./map.js").then(({ showMap }) => { for (let trust = 0; trust < 20; trust++) showMap({ trust }); })`)
+	p.wait("maps > 0")
+	p.eval("release()")
+	p.ready()
+	if maps := p.eval("maps"); maps != "2" {
+		t.Errorf("20 news asked for %s maps, want the first and the last", maps)
+	}
+}
+
 func TestTheMapShowsThatItWorks(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
 	p.ready()

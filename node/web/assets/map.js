@@ -17,7 +17,8 @@ let asked; // the row of the last question
 let chosen = false; // people have chosen what the map shows, or have clicked on it
 let chosenFor = ""; // the team for which the page has chosen
 let drawn = {}; // the map that is shown, and what it was asked for
-let last = 0; // an older map is no longer shown
+let isDrawing = false;
+let isOutdated = false; // a question or news have come since the last drawing began
 const known = {}; // what else the answers depend on
 
 for (const field of [...selects, rest]) {
@@ -29,31 +30,46 @@ for (const field of [...selects, rest]) {
   };
 }
 
-/** showMap marks a row on the map. It draws a new one if the row, or news of the team, make that necessary. */
+/**
+ * showMap marks a row on the map. It draws a new one if the row, or news of the team, make that necessary.
+ * Only one map is asked for at a time: on a busy machine, news come faster than maps.
+ */
 export async function showMap(news = {}, row = asked) {
   Object.assign(known, news);
   asked = row && columns.map((_, i) => row[i] ?? null); // who comes may use more columns
   if (!asked || !offer()) return;
-  const mine = ++last, team = JSON.stringify([known.online, columns]);
+  isOutdated = true;
+  if (isDrawing) return;
+  isDrawing = true;
   byId("map-area").ariaBusy = true;
-  try {
-    if (!chosen && team !== chosenFor) {
-      const { best, keep } = await choose();
-      if (mine !== last) return;
+  while (isOutdated) {
+    isOutdated = false;
+    await update().catch((problem) => {
+      if (isOutdated) return;
+      drawn = {};
+      fill("map-area");
+      fill("map-line", `There is no map: ${problem.message}`);
+    });
+  }
+  isDrawing = false;
+  byId("map-area").ariaBusy = false;
+}
+
+/** update chooses the columns if nobody has, asks for their map, and draws it. */
+async function update() {
+  const team = JSON.stringify([known.online, columns]);
+  if (!chosen && team !== chosenFor) {
+    const { best, keep } = await choose();
+    if (!chosen) { // people may have chosen meanwhile
       selects.forEach((select, k) => { select.value = best[k]; });
       [rest.checked, chosenFor] = [keep, team];
     }
-    const map = await askAll(selects.map((select) => Number(select.value)), rest.checked);
-    if (mine !== last) return;
-    if (map !== drawn) draw(drawn = map);
-    mark(...map.axes.map((axis) => axis.place(asked[axis.column])));
-  } catch (problem) {
-    if (mine !== last) return;
-    drawn = {};
-    fill("map-area");
-    fill("map-line", `There is no map: ${problem.message}`);
   }
-  byId("map-area").ariaBusy = false;
+  const choice = () => [selects.map((select) => Number(select.value)), rest.checked];
+  const before = choice(), map = await askAll(...before);
+  if (String(before) !== String(choice())) return;
+  if (map !== drawn) draw(drawn = map);
+  mark(...map.axes.map((axis) => axis.place(asked[axis.column])));
 }
 
 /** offer lets people choose among the columns, and reports whether there are two. */
