@@ -24,8 +24,8 @@ func mistakes(view *team.View, asked rows.Rows) (notes []string) {
 		switch {
 		case isEmpty && (view.HasColumn(name) || !asked.FromFile): // each part of a file must name the same unused columns
 		case view.HasColumn(name):
-			if note := strange(view.Voters, asked, j); note != "" {
-				notes = append(notes, note+newWordWarning(view.Voters, asked, j))
+			if note := withNewWords(strange(view.Voters, asked, j), view.Voters, asked, j); note != "" {
+				notes = append(notes, note)
 			}
 		case ml.ColumnKey(name) != ml.ColumnKey(view.Self.Target): // a file may still have its answers
 			unused = append(unused, name)
@@ -104,31 +104,41 @@ func strange(voters []*team.Member, asked rows.Rows, column int) (note string) {
 	return note
 }
 
-// newWordWarning returns a sentence to add to a note if words that no member knows, such as a new clinic, may spoil the
-// answers: a model relies on their column, or most rows of a file have one. Else it returns "".
-func newWordWarning(voters []*team.Member, asked rows.Rows, column int) string {
-	var known []*ml.Column
+// withNewWords adds a warning to the note on a column, which may be empty, if words that no card lists may spoil the
+// answers, such as a new clinic: most rows have one, or a model relies on the column.
+func withNewWords(note string, voters []*team.Member, asked rows.Rows, column int) string {
+	if !asked.FromFile && asked.Len() < 2 { // who types one row has most likely mistyped the word
+		return note
+	}
+	var known []ml.Column
 	isRelied := false
 	for _, m := range voters {
 		if m.Profile == nil {
 			continue
 		}
 		if j := m.Names.Find(asked.List[column]); j >= 0 && m.Columns[j].Text {
-			known = append(known, &m.Columns[j])
-			isRelied = isRelied || slices.Contains(m.Facts.Relied(), m.Columns[j].Name)
+			c := m.Columns[j]
+			if c.Hidden <= len(c.Values) { // else unlisted words are usual, and Check says nothing about them
+				c.Hidden = 0
+			}
+			known, isRelied = append(known, c), isRelied || slices.Contains(m.Facts.Relied(), c.Name)
 		}
 	}
-	if known == nil || !asked.FromFile && asked.Len() < 2 { // who types one row has most likely mistyped the word
-		return ""
+	if known == nil {
+		return note
 	}
-	looked, withNewWord := asked.Values[:min(len(asked.Values), 200)], 0
+	looked, unlisted := asked.Values[:min(len(asked.Values), 200)], 0
 	for _, row := range looked {
-		if !slices.ContainsFunc(known, func(c *ml.Column) bool { return c.Check(row[column]) == "" }) {
-			withNewWord++
+		if !slices.ContainsFunc(known, func(c ml.Column) bool { return c.Check(row[column]) == "" }) {
+			unlisted++
 		}
 	}
-	if !isRelied && 2*withNewWord <= len(looked) {
-		return ""
+	const warning = "these answers can be worse than promised"
+	switch isMost := 2*unlisted > len(looked); {
+	case note != "" && (isMost || isRelied):
+		return fmt.Sprintf("%s. No model was measured on a new %s, so %s", note, known[0].Name, warning)
+	case isMost: // a card does not tell its rare words
+		return fmt.Sprintf("most rows have a word for %s that the models have seen rarely or never, so %s", known[0].Name, warning)
 	}
-	return fmt.Sprintf(". No model was measured on a new %s, so these answers can be worse than promised", known[0].Name)
+	return note
 }
