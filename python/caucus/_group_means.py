@@ -98,7 +98,8 @@ def _has_same_order(values: Array, means: Array, sizes: Array, spread: float) ->
     rises = same_size & (steps > ROUNDING * numpy.ptp(means))
     moves = same_size & (abs(changes) > ROUNDING * numpy.ptp(values))
     both = rises & moves
-    if not both.any() or (rises != moves).sum() > both.sum() / 20 or len(set(numpy.sign(changes[both]))) > 1:
+    misses = moves & ~rises if len(numpy.unique(values)) >= 8 else moves != rises  # rounding makes means equal
+    if not both.any() or misses.sum() > both.sum() / 20 or len(set(numpy.sign(changes[both]))) > 1:
         return False
     if numpy.median(steps[both]) > 2 * spread:
         return False
@@ -114,13 +115,18 @@ def _log_orders(counts: Array) -> float:
 def follows_means_too_closely(column: Array, y: Array, groups: Groups) -> bool:
     """Return whether the column tells the mean answers of small groups better than their own rows tell each other.
 
-    This is an analysis of covariance. What an honest column leaves unexplained varies between groups at least as much
-    as within them. The test finds means with noise or rounding, and means of a few more or fewer rows than these.
-    Single rows and larger groups must both show it: in a match, one side always wins, and that alone is no leak.
+    This is an analysis of covariance: what a column leaves unexplained usually varies between groups at least as much
+    as within them. Single rows and larger groups must both show the opposite, since in a match one side always wins.
+    The group mean of a good feature shows it, too. So the column must also look like a mean of answers: with a little
+    noise on each row, or exact for many single rows, as when the means come from a few more or fewer rows than these.
     """
-    small = groups.sizes < SMALL
-    if (groups.are_mixed(y) & small).sum() < 15:
+    small, single = groups.sizes < SMALL, groups.first[groups.sizes == 1]
+    if (groups.are_mixed(y) & small).sum() < 15 or len(single) < 20:
         return False
+    has_noise = groups.are_mixed(column).sum() > 0.9 * (groups.sizes > 1).sum()
+    if not has_noise and not _is_often_exact(column[single], y[single]):
+        return False
+    limit = 0.05 if has_noise else 0.5
     rows = small[groups.of_row]
     within = _unexplained(groups.deviations(y)[rows], groups.deviations(column)[rows])
     within_freedom = rows.sum() - small.sum() - 1
@@ -137,9 +143,31 @@ def follows_means_too_closely(column: Array, y: Array, groups: Groups) -> bool:
         if freedom < 20 or after >= before / 3:
             return False
         standard_error = math.sqrt(2 / freedom + 2 / within_freedom)  # of the logarithm of the ratio
-        if after / freedom >= within / within_freedom * min(0.5, math.exp(-4 * standard_error)):
+        if after / freedom >= within / within_freedom * min(limit, math.exp(-4 * standard_error)):
             return False
     return True
+
+
+def _is_often_exact(column: Array, y: Array) -> bool:
+    """Return whether many rows lie exactly on one line, and the others between its points.
+
+    A mean of more rows lies between. A feature that is often right has the value of another answer where it is wrong.
+    """
+    order = numpy.argsort(y, kind="stable")
+    low, high = order[: len(y) // 2], order[::-1][: len(y) // 2]
+    low, high = low[y[low] != y[high]], high[y[low] != y[high]]
+    if len(low) < 10 or numpy.ptp(column) == 0:
+        return False
+    slopes = ((column[high] - column[low]) / (y[high] - y[low]) * numpy.ptp(y) / numpy.ptp(column)).round(4)
+    values, counts = numpy.unique(slopes[slopes != 0], return_counts=True)
+    if counts.max(initial=0) < max(8, len(slopes) / 4):
+        return False
+    pair = numpy.flatnonzero(slopes == values[counts.argmax()])[0]
+    a, b = low[pair], high[pair]
+    line = column[a] + (y - y[a]) * (column[b] - column[a]) / (y[b] - y[a])
+    on_line = abs(column - line) < 1e-4 * numpy.ptp(column)
+    confused = numpy.isin(column[~on_line], column[on_line]).sum()
+    return bool(confused <= (0 if len(numpy.unique(y)) == 2 else (~on_line).sum() / 3))
 
 
 def _unexplained(y: Array, x: Array) -> float:

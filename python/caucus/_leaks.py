@@ -19,7 +19,9 @@ from ._group_means import ROUNDING, Array, Groups
 
 LEAST_ROWS = 40
 MOST_ROWS, MOST_CELLS = 200_000, 20_000_000  # of a larger table, rows from all over are taken
-MOST_KEYS, MOST_KEY_CELLS = 1000, 10_000_000  # so that the search takes a few seconds at most
+# These keep the search at a few seconds. They count work and not time, so each machine finds the same.
+MOST_KEYS, MOST_KEY_CELLS = 1000, 10_000_000
+MOST_WORK, COST_OF_CALL = 10_000_000, 3000  # rows that are tested, and as how many rows each test counts on top
 PAIRS = 100  # of rows with the same key. They show at once which columns do not go by that key
 LEAST_CORRELATION = 0.12  # of a mean of small groups with the answers. Without any signal in the key, it is about 0.2
 
@@ -34,14 +36,16 @@ def find_leak(made: Any, raw: Any, y: list[Any], is_number: bool, prepare: Calla
     width = made.shape[1] if len(getattr(made, "shape", ())) > 1 else 1
     known = [place for place, answer in enumerate(y) if answer is not None and answer == answer]
     places = known[:: 1 + len(known) // min(MOST_ROWS, MOST_CELLS // width)]
+    if len(places) < LEAST_ROWS:
+        return ""
     answers = Answers([y[place] for place in places], is_number)
-    if len(places) < LEAST_ROWS or answers.count < 2:
+    if answers.count < 2:
         return ""
     if len(places) < len(y):
         made, raw = take(made, places), take(raw, places)
     columns = columns_of(made)
     with numpy.errstate(all="ignore"):
-        search = Search(columns, keys_of(raw), answers)
+        search = Search(columns, columns if raw is made else columns_of(raw), keys_of(raw), answers)
         place = search.copy_of_answers(raw, prepare, width)
         place = search.mean_of_answers() if place is None else place
     return "" if place is None else columns.names[place]
@@ -72,8 +76,8 @@ class Answers:
 class Search:
     """Tries the columns of a table against its keys."""
 
-    def __init__(self, columns: Columns, keys: list[Array], answers: Answers) -> None:
-        self.columns, self.keys, self.answers = columns, keys, answers
+    def __init__(self, columns: Columns, raw: Columns, keys: list[Array], answers: Answers) -> None:
+        self.columns, self.raw, self.keys, self.answers = columns, raw, keys, answers
         self.values = values = columns.values
         self.ranges, self.variances = numpy.ptp(values, axis=0), values.var(axis=0)
         self.is_graded = ((values != values.min(axis=0)) & (values != values.max(axis=0))).any(axis=0)
@@ -94,7 +98,7 @@ class Search:
             column = self.values[:, place]
             if not self._is_function_of_answer(column, same_answer):
                 continue
-            if prepare and not self._is_among(column, columns_of(raw)):
+            if prepare and not (self.raw.values == column[:, None]).all(axis=0).any():
                 is_copy = self._is_lost(place, prepare, nudged(raw))
             else:  # feathers tell a bird from all other animals, and a lone column may be a formula's input
                 is_copy = len(numpy.unique(column)) >= min(self.answers.count, 0.9 * len(column)) and width > 1
@@ -113,10 +117,6 @@ class Search:
             abs(numpy.corrcoef(column, y)[0, 1]) > 1 - 1e-9 or (~numpy.isclose(column, y)).sum() <= unusual / 100
             for y in forms
         )
-
-    @staticmethod
-    def _is_among(column: Array, others: Columns) -> bool:
-        return bool((others.values == column[:, None]).all(axis=0).any())
 
     def _is_lost(self, place: int, prepare: Callable[[Any], Any], rows: Any) -> bool:
         """Return whether a column says something else for rows that have changed a little."""
@@ -137,12 +137,13 @@ class Search:
             by_itself = any(tests.is_mean_by_unknown_key(column, y, same_value) for y in self.answers.forms_for(column))
             if by_itself and not self._goes_by_large_groups(column) or self._is_mean(column, same_value):
                 return int(place)
-        places = numpy.flatnonzero(self.is_graded | (self.correlations > 0.5))  # no one-hot codes
-        most = min(MOST_KEYS, MOST_KEY_CELLS // max(len(self.values), 10 * len(places)))
-        for key in itertools.islice(self._all_keys(), most if len(places) else 0):
-            found = self._mean_by(Groups(key), places)
-            if found is not None:
-                return found
+        work = 0
+        for place, groups, test in self._candidates():
+            if test(self.values[:, place], groups):
+                return place
+            work += len(self.values) + COST_OF_CALL
+            if work > MOST_WORK:
+                break
         return None
 
     def _goes_by_large_groups(self, column: Array) -> bool:
@@ -154,40 +155,72 @@ class Search:
                     return True
         return False
 
-    def _all_keys(self) -> Iterator[Array]:
-        """Yield each column as a key, then all together, then each two. Pairs that make small groups come first."""
-        yield from self.keys
+    def _all_keys(self) -> Iterator[tuple[Array, tuple[int, ...]]]:
+        """Yield each column as a key, then all together, then each two. Pairs that make small groups come first.
+
+        With each key come the places of the keys that it is made of.
+        """
+        yield from ((key, (place,)) for place, key in enumerate(self.keys))
         if len(self.keys) > 2:
-            yield functools.reduce(lambda a, b: Groups(a * len(b) + b).of_row, self.keys[:30])
+            yield functools.reduce(lambda a, b: Groups(a * len(b) + b).of_row, self.keys[:30]), ()
         rows, counts = len(self.values), [int(key.max()) + 1 for key in self.keys[:200]]
         pairs = itertools.combinations(range(len(counts)), 2)
         for a, b in sorted(pairs, key=lambda pair: abs(math.log(counts[pair[0]] * counts[pair[1]] / rows))):
-            yield self.keys[a] * counts[b] + self.keys[b]
+            yield self.keys[a] * counts[b] + self.keys[b], (a, b)
 
-    def _mean_by(self, groups: Groups, places: Array) -> int | None:
+    def _candidates(self) -> Iterator[tuple[int, Groups, Callable[[Array, Groups], bool]]]:
+        """Yield the place of a column, groups that it may go by, and the test for that. A few rows rule out most."""
+        places = numpy.flatnonzero(self.is_graded | (self.correlations > 0.3))  # hardly any one-hot code
+        most = min(MOST_KEYS, MOST_KEY_CELLS // max(len(self.values), 10 * len(places))) if len(places) else 0
+        decided_by: dict[int, Array] = {}  # for a key, the columns that are the same within its groups
+        for key, parts in itertools.islice(self._all_keys(), most):
+            groups = Groups(key)
+            changes = self._changes(groups, places)
+            if len(changes) < 3:
+                continue
+            is_steady = self.tells[places] & ((changes**2).mean(axis=0) < 0.5 * self.variances[places])
+            if len(parts) == 1:
+                decided_by[parts[0]] = ~changes.any(axis=0)
+            else:  # a second column adds nothing to a key that decides a column alone
+                is_steady &= ~numpy.any([decided_by[part] for part in parts if part in decided_by], axis=0)
+            yield from ((int(place), groups, self._is_mean) for place in places[is_steady & groups.are_small])
+            varying = places[numpy.count_nonzero(changes, axis=0) >= 3]
+            for place in self._moved_by_answers(groups, varying):
+                yield int(place), groups, self._is_mean_of_others
+
+    def _changes(self, groups: Groups, places: Array) -> Array:
+        """Return how some columns differ between two rows of one group, for some such pairs."""
         rows, others = groups.pairs(PAIRS)
-        if len(rows) < 3:
-            return None
-        changes = self.values[rows][:, places] - self.values[others][:, places]
-        is_steady = (changes**2).mean(axis=0) < 0.5 * self.variances[places]
-        for place in places[is_steady & self.tells[places]] if groups.are_small else []:
-            if self._is_mean(self.values[:, place], groups):
-                return int(place)
-        # A mean of the other rows differs within a group only where the answers do.
+        changes = self.values[numpy.ix_(rows, places)] - self.values[numpy.ix_(others, places)]
+        return changes * (abs(changes) > ROUNDING * self.ranges[places])
+
+    def _moved_by_answers(self, groups: Groups, places: Array) -> Array:
+        """Return those of some columns that differ within a group only as the answers do."""
+        if not self.answers.is_number:
+            same_answer = Groups(groups.of_row * self.answers.count + self.answers.codes)
+            return places[~self._changes(same_answer, places).any(axis=0)]
+        rows, others = groups.pairs(PAIRS)
         steps = numpy.sign(self.answers.codes[rows] - self.answers.codes[others])
-        moves = numpy.sign(changes) * (abs(changes) > ROUNDING * self.ranges[places])
-        may_be = moves.any(axis=0) & ~moves[steps == 0].any(axis=0)
-        if self.answers.is_number:
-            may_be &= abs(steps @ moves) == abs(moves).sum(axis=0)
-        for place in places[may_be]:
-            column = self.values[:, place]
-            forms = self.answers.forms_for(groups.deviations(column))
-            if any(tests.is_mean_of_the_others(column, y, groups) for y in forms):
-                return int(place)
-        return None
+        moves = numpy.sign(self._changes(groups, places))
+        return places[(abs(steps @ moves) == abs(moves).sum(axis=0)) & (2 * abs(steps @ moves) > abs(steps).sum())]
+
+    def _is_mean_of_others(self, column: Array, groups: Groups) -> bool:
+        forms = self.answers.forms_for(groups.deviations(column))
+        return any(tests.is_mean_of_the_others(column, y, groups) for y in forms)
 
     def _is_mean(self, column: Array, groups: Groups) -> bool:
         if not groups.are_small:
             return False
-        ways = tests.follows_means_exactly, tests.follows_means_too_closely, tests.is_answer_of_single_rows
-        return any(test(column, y, groups) for y in self.answers.forms_for(column) for test in ways)
+        forms = self.answers.forms_for(column)
+        if any(tests.follows_means_exactly(column, y, groups) for y in forms):
+            return True
+        ways = tests.follows_means_too_closely, tests.is_answer_of_single_rows
+        return any(test(column, y, groups) for y in forms for test in ways) and not self._sums_up_feature(column, groups)
+
+    def _sums_up_feature(self, column: Array, groups: Groups) -> bool:
+        """Return whether the column is about the group mean of another one, which explains how well it does."""
+        for other in itertools.chain(self.raw.values.T, self.values.T):
+            varies = groups.deviations(other).var() > 0.1 * other.var()
+            if varies and abs(numpy.corrcoef(groups.means(other), groups.means(column))[0, 1]) > 0.98:
+                return True
+        return False

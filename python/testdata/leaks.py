@@ -74,11 +74,13 @@ class Columns(unittest.TestCase):
                 rent=RENT,
                 signal=SIGNAL,
                 count=X.street.map(X.street.value_counts()),
+                mean_of_feature=mean_by(X.street, SIGNAL),
                 large_groups=mean_by(X.town, values),
                 out_of_fold=out_of_fold(X.street, values),
                 earlier_rows=values.groupby(X.street).shift(),
             )
-            self.assertEqual(find_leak(honest, X, y.tolist(), is_number), "")
+            for columns in honest, honest.drop(columns="signal"):
+                self.assertEqual(find_leak(columns, X, y.tolist(), is_number), "")
 
     def test_a_join_that_tells_nearly_all_is_no_leak(self) -> None:
         season = pandas.Series(numpy.tile([-1.0, 0, 0, 1], ROWS // 4))  # it cancels out in the mean of each shop
