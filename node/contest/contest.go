@@ -151,7 +151,7 @@ func (c *Contest) seal() ([]byte, error) {
 	c.sealing.Lock()
 	defer c.sealing.Unlock()
 	if c.sealed == nil {
-		if err := c.Offered.noteSent(c.dir); err != nil {
+		if err := c.Offered.noteSent(c.team.Folder); err != nil {
 			c.team.Log.Warn("the table is not handed out", "error", err)
 			return nil, err
 		}

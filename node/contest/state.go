@@ -57,9 +57,10 @@ func (s State) IsEmpty() bool { return s.Tables == nil && s.Tests == nil && !s.H
 // hasLeft reports whether somebody has got a row with its answer.
 func (s State) hasLeft(r row) bool { return r.Offer > 0 && r.Offer <= s.Sent }
 
-// Load reads the state in a folder. settings is the text of the node's settings: with it, Load finishes or undoes a
+// Load reads the state of a node. settings is the text of the node's settings: with it, Load finishes or undoes a
 // Commit that was interrupted.
-func Load(dir string, settings []byte) (s State, err error) {
+func Load(folder *identity.Folder, settings []byte) (s State, err error) {
+	dir := folder.Path(Dir)
 	path := filepath.Join(dir, stateFile)
 	staged, _ := fs.Glob(os.DirFS(dir), "*"+stagedEnding) // the pattern is sound
 	for _, name := range staged {
@@ -99,13 +100,14 @@ func unreadable(path string, err error) error {
 // Commit writes a state together with the node's settings, so that a kill leaves both old or both new. settings is their
 // text so far, and keepSettings replaces it. The state is staged under a digest of the old text: it counts as soon as the
 // text is another one.
-func (s State) Commit(dir string, settings []byte, keepSettings func() error) error {
+func (s State) Commit(folder *identity.Folder, settings []byte, keepSettings func() error) error {
+	dir := folder.Path(Dir)
 	path, staged := filepath.Join(dir, stateFile), filepath.Join(dir, digest(settings)+stagedEnding)
 	file := s.encode()
 	if old, _ := os.ReadFile(path); bytes.Equal(old, file) { // the first time there is none
 		return keepSettings()
 	}
-	if err := write(staged, file); err != nil {
+	if err := writeIn(folder, filepath.Base(staged), file); err != nil {
 		return err
 	}
 	if err := keepSettings(); err != nil {
@@ -130,8 +132,14 @@ func decode(file []byte) (s State, err error) {
 }
 
 // noteSent writes down that somebody is about to get a table.
-func (t *Table) noteSent(dir string) error {
-	return write(filepath.Join(dir, sentFile), []byte(strconv.Itoa(int(t.number))))
+func (t *Table) noteSent(folder *identity.Folder) error {
+	return writeIn(folder, sentFile, []byte(strconv.Itoa(int(t.number))))
+}
+
+// writeIn writes a file into the Dir of a state folder.
+func writeIn(folder *identity.Folder, name string, content []byte) error {
+	_ = os.MkdirAll(folder.Path(Dir), 0o700) // else writing says why
+	return folder.Write(filepath.Join(Dir, name), content)
 }
 
 // A Gate holds a node's table and test back until its State is written. A nil Gate is open.

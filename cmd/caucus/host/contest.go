@@ -95,7 +95,7 @@ type history struct {
 // readHistory reads a state folder. A damaged contest stops only a node that needs it.
 func (h *Host) readHistory(folder *identity.Folder, model configs.Model) (past history, err error) {
 	past.dir = folder.Path(contest.Dir)
-	past.state, err = contest.Load(past.dir, configs.Written(folder))
+	past.state, err = contest.Load(folder, configs.Written(folder))
 	if !model.HandOut && model.Test == "" {
 		if err != nil {
 			h.Terminal.Say("Note: %v", err)
@@ -116,7 +116,7 @@ func keepContest(config node.Config, keepSettings func() error) (err error) {
 	if state := config.Contest.State; state.IsEmpty() {
 		err = keepSettings()
 	} else {
-		err = state.Commit(config.Folder.Path(contest.Dir), configs.Written(config.Folder), keepSettings)
+		err = state.Commit(config.Folder, configs.Written(config.Folder), keepSettings)
 	}
 	config.Contest.Gate.Decide(err == nil)
 	return err
