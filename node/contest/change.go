@@ -189,13 +189,16 @@ func (c *change) withholdTest() error {
 // hideRows goes on with the hidden rows, or begins a contest.
 func (c *change) hideRows() error {
 	hiddenRows := c.table.indexes(row.isHidden)
-	units := unitsOf(c.Source.whole, func() bool { return !c.isOf060 && c.Source.hasCopies() })
 	// 0.6.0 chose the rows at each start, and wrote them down only when somebody took them.
 	isUnwritten := c.isOf060 && (slices.Contains(c.from, -1) || len(hiddenRows) != len(c.table.Drawn))
 	if c.NewContest || isUnwritten || len(hiddenRows) < LeastRows {
-		return c.begin(units)
+		return c.begin()
 	}
 	c.News.Deleted = max(0, len(c.old.indexes(row.isHidden))-len(hiddenRows))
+	if !slices.Contains(c.from, -1) {
+		return nil
+	}
+	units := c.units()
 	hiddenUnits := count(pick(units, hiddenRows))
 	for i, from := range c.from {
 		if from < 0 && hiddenUnits[units[i]] > 0 {
@@ -205,8 +208,13 @@ func (c *change) hideRows() error {
 	return nil
 }
 
+func (c *change) units() []int32 {
+	return unitsOf(c.Source.whole, func() bool { return !c.isOf060 && c.Source.hasCopies() })
+}
+
 // begin draws the hidden rows of a new contest.
-func (c *change) begin(units []int32) error {
+func (c *change) begin() error {
+	units := c.units()
 	var dates []float64
 	if c.Dates != nil && (!c.isOf060 || c.NewContest) {
 		dates = c.Dates()
@@ -314,7 +322,7 @@ func (c *change) makeOffer() {
 		return
 	}
 	c.Hidden = &Test{
-		IsHidden: true, path: c.Source.path, file: shared.pick(hiddenRows), label: c.answer, drawn: c.table.Drawn,
+		IsHidden: true, path: c.Source.path, file: shared.pick(hiddenRows).clone(), label: c.answer, drawn: c.table.Drawn,
 		version: c.table.version(c.answer), lastVersion: c.old.version(c.answer),
 	}
 	for _, r := range pick(c.table.Rows, hiddenRows) {

@@ -204,6 +204,18 @@ func (s *sheet) pick(rows []int) *sheet {
 	return &sheet{header: s.header, names: s.names, columns: s.columns, rows: pick(s.rows, rows)}
 }
 
+// clone returns the same cells in memory of their own, so that those of a larger sheet can go.
+func (s *sheet) clone() *sheet {
+	out, cells := newSheet(s.header, s.names), make([]string, len(s.columns))
+	for i := range s.rows {
+		for j := range cells {
+			cells[j] = s.cell(i, j)
+		}
+		out.add(cells...)
+	}
+	return out
+}
+
 func pick[T any](values []T, indexes []int) []T {
 	picked := make([]T, len(indexes))
 	for k, i := range indexes {

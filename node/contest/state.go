@@ -2,6 +2,8 @@ package contest
 
 import (
 	"bytes"
+	"cmp"
+	"encoding/binary"
 	"encoding/gob"
 	"errors"
 	"fmt"
@@ -9,6 +11,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -36,7 +39,8 @@ type State struct {
 	Offers   int32  // how many there were
 	Sent     int32  // as in sentFile
 
-	of060 string // the terms on which 0.6.0 handed out, if this is the first start after it
+	checksum string // of the file that it was loaded from
+	of060    string // the terms on which 0.6.0 handed out, if this is the first start after it
 }
 
 // A keptTest is a test that has a board.
@@ -104,7 +108,7 @@ func (s State) Commit(folder *identity.Folder, settings []byte, keepSettings fun
 	dir := folder.Path(Dir)
 	path, staged := filepath.Join(dir, stateFile), filepath.Join(dir, digest(settings)+stagedEnding)
 	file := s.encode()
-	if old, _ := os.ReadFile(path); bytes.Equal(old, file) { // the first time there is none
+	if s.checksum == string(file[len(file)-digestLength:]) {
 		return keepSettings()
 	}
 	if err := writeIn(folder, filepath.Base(staged), file); err != nil {
@@ -116,19 +120,54 @@ func (s State) Commit(folder *identity.Folder, settings []byte, keepSettings fun
 	return identity.CannotWrite(path, identity.Rename(staged, path))
 }
 
-// encode returns a checksum, a line break, and the state as a gob.
+// encode returns the state as a gob, then the cells of its records as they are in memory, and a checksum. In the gob, the
+// cells of a large table would be copied several times.
 func (s State) encode() []byte {
+	var cells [][]uint32
+	size := 0
+	s.replaceRecords(func(r *record) *record {
+		bare := *r
+		bare.Cells, cells, size = nil, append(cells, r.Cells...), size+4*len(r.Cells)*len(r.Rows)
+		return &bare
+	})
 	var value bytes.Buffer
 	_ = gob.NewEncoder(&value).Encode(s) // a buffer takes all
-	return append([]byte(digest(value.Bytes())+"\n"), value.Bytes()...)
+	file := slices.Grow(value.Bytes(), size+digestLength)
+	for _, column := range cells {
+		file, _ = binary.Append(file, binary.LittleEndian, column) // it takes each slice of numbers
+	}
+	return append(file, digest(file)...)
 }
 
 func decode(file []byte) (s State, err error) {
-	sum, value, _ := bytes.Cut(file, []byte("\n"))
-	if string(sum) != digest(value) {
+	end := len(file) - digestLength
+	if end < 0 || string(file[end:]) != digest(file[:end]) {
 		return s, errors.New("the file is damaged")
 	}
-	return s, gob.NewDecoder(bytes.NewReader(value)).Decode(&s)
+	rest := bytes.NewReader(file[:end])
+	s.checksum = string(file[end:])
+	err = gob.NewDecoder(rest).Decode(&s)
+	s.replaceRecords(func(r *record) *record {
+		for range r.Names {
+			column := make([]uint32, len(r.Rows))
+			r.Cells, err = append(r.Cells, column), cmp.Or(err, binary.Read(rest, binary.LittleEndian, column))
+		}
+		return r
+	})
+	return s, err
+}
+
+// replaceRecords replaces each record of a state, always in the same order. Copies of the state stay as they are.
+func (s *State) replaceRecords(replace func(*record) *record) {
+	s.Tables, s.Tests = slices.Clone(s.Tables), slices.Clone(s.Tests)
+	for i, r := range s.Tables {
+		s.Tables[i] = replace(r)
+	}
+	for i, test := range s.Tests {
+		if test.Cells != nil {
+			s.Tests[i].Cells = replace(test.Cells)
+		}
+	}
 }
 
 // noteSent writes down that somebody is about to get a table.

@@ -48,9 +48,11 @@ type Table struct {
 	isLearnt bool  // the keeper's model may have learnt rows that it keeps back
 }
 
+const digestLength = 24
+
 func digest(text []byte) string {
 	sum := sha256.Sum256(text)
-	return hex.EncodeToString(sum[:12])
+	return hex.EncodeToString(sum[:digestLength/2])
 }
 
 func (t *Table) digest() string { return digest([]byte(t.Target + "\n" + t.As + "\n" + digest(t.CSV))) }

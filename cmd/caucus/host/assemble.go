@@ -35,6 +35,9 @@ func (h *Host) openOwn(ctx context.Context, config node.Config, model configs.Mo
 	if taken.Taken != nil && model.HandOut {
 		return draft{}, terminal.UsageError("only %s can hand out this table. To hand out one of your own, name its file", taken.Taken.KeeperName)
 	}
+	if model.HandOut {
+		defer h.lowerGCTarget()()
+	}
 	past, err := h.readHistory(config.Folder, model)
 	if err != nil {
 		return draft{}, err

@@ -185,7 +185,6 @@ func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Tabl
 
 // handOut divides the table of a model.
 func (h *Host) handOut(ctx context.Context, whole *dataset.Table, model configs.Model, old contest.State, wish contest.Wish) (_ contest.Config, err error) {
-	defer h.lowerGCTarget()()
 	if wish.Source, err = contest.ReadSource(model.Data.File, model.Sheet, whole, model.Test); err != nil {
 		return contest.Config{}, err
 	}
