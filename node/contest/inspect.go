@@ -1,6 +1,7 @@
 package contest
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -42,19 +43,24 @@ func (t *Test) inspect(own ml.Card) error {
 	return nil
 }
 
-// givenAwayBy names a column whose value decides the answer in each row of the test, or nothing. It names none if the own
-// model is so good that its table may have the same rule.
+// givenAwayBy names a column whose value decides the answer in each row of the test, though it does not in the own
+// table. Else it returns nothing.
 func (t *Test) givenAwayBy(own ml.Card) string {
-	if own.IsPictures() || own.Facts != nil && own.Facts.GiveAway != nil {
+	if own.IsPictures() {
 		return ""
 	}
+	facts := cmp.Or(own.Facts, &ml.Facts{})
 	given := t.asked.For(own, rows.NamesOf(own.Columns))
 	for j, column := range own.Columns {
 		cells := make([]string, len(given))
 		for i, row := range given {
 			cells[i] = row[j].String()
 		}
-		if t.asked.Has(column.Name) && decides(cells, t.answers, 1-own.Accuracy) {
+		errors := 1.0
+		if facts.Relies == nil || facts.GiveAway != nil || slices.Contains(facts.Relied(), column.Name) {
+			errors = 1 - own.Accuracy // the column alone may be as good as the model
+		}
+		if t.asked.Has(column.Name) && !slices.Contains(facts.GiveAway, column.Name) && decides(cells, t.answers, errors) {
 			return column.Name
 		}
 	}
@@ -62,7 +68,7 @@ func (t *Test) givenAwayBy(own ml.Card) string {
 }
 
 // decides reports whether the answers are a copy of some cells, or equal cells always have equal answers. For the second,
-// it must be beyond luck for a model that is wrong in a share of errors of its rows.
+// that must be beyond luck. errors is the least share of rows in which the cells are expected to be wrong.
 func decides(cells, answers []string, errors float64) bool {
 	const luck = 1e-4
 	if slices.Equal(cells, answers) {

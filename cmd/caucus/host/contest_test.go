@@ -1,0 +1,399 @@
+package host_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"caucus/cluster/identity"
+	"caucus/cluster/machine"
+	"caucus/cmd/caucus/host"
+	"caucus/cmd/caucus/terminal"
+	"caucus/node/api"
+	"caucus/node/contest"
+)
+
+// A person runs "caucus serve" in this process.
+type person struct {
+	*testing.T
+	name          string
+	machine       *machine.Machine
+	url, password string
+	stop          func()
+
+	mu      sync.Mutex
+	printed bytes.Buffer
+}
+
+func newPerson(t *testing.T, name string) *person {
+	m := *machine.This()
+	m.Home, m.Owner = t.TempDir(), name
+	p := &person{T: t, name: name, machine: &m, stop: func() {}}
+	t.Cleanup(func() { p.stop() })
+	return p
+}
+
+func (p *person) Write(text []byte) (int, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.printed.Write(text)
+}
+
+func (p *person) terminal() string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.printed.String()
+}
+
+// try starts the node again. It returns when it runs, or with the reason why not.
+func (p *person) try(args ...string) error {
+	p.stop()
+	p.printed.Reset()
+	var command host.Command
+	flags := pflag.NewFlagSet("serve", pflag.ContinueOnError)
+	command.Flags(flags)
+	p.check(flags.Parse(append(args, "--name", p.name, "--listen", "127.0.0.1:0", "--nearby=false")))
+	links, ended := make(chan string), make(chan error, 1)
+	h := &host.Host{Machine: p.machine, Terminal: terminal.New(p, p), Log: slog.New(slog.DiscardHandler), OpenPage: func(link string) { links <- link }}
+	ctx, cancel := context.WithCancel(context.Background())
+	go func() { ended <- h.Serve(ctx, &command, flags); close(ended) }()
+	p.stop = func() { cancel(); <-ended }
+	select {
+	case link := <-links:
+		p.url, p.password, _ = strings.Cut(link, "/#password=")
+		return nil
+	case err := <-ended:
+		return err
+	}
+}
+
+func (p *person) serve(args ...string) *person {
+	p.Helper()
+	p.check(p.try(args...))
+	return p
+}
+
+func (p *person) check(err error) {
+	p.Helper()
+	if err != nil {
+		p.Fatal(err)
+	}
+}
+
+func (p *person) has(text string, wanted ...string) {
+	p.Helper()
+	for _, pattern := range wanted {
+		if !regexp.MustCompile(pattern).MatchString(text) {
+			p.Fatalf("%q is not in:\n%s", pattern, text)
+		}
+	}
+}
+
+// send returns the status and the reply of a request such as "GET /board".
+func (p *person) send(request, body string) string {
+	p.Helper()
+	method, path, _ := strings.Cut(request, " ")
+	r, err := http.NewRequest(method, p.url+path, strings.NewReader(body))
+	p.check(err)
+	r.Header.Set("Authorization", "Bearer "+p.password)
+	r.Close = true
+	reply, err := http.DefaultClient.Do(r)
+	p.check(err)
+	defer reply.Body.Close()
+	text, err := io.ReadAll(reply.Body)
+	p.check(err)
+	return fmt.Sprint(reply.StatusCode, " ", string(text))
+}
+
+func (p *person) eventually(request, pattern string) {
+	p.Helper()
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
+		if regexp.MustCompile(pattern).MatchString(p.send(request, "")) {
+			return
+		}
+	}
+	p.has(p.send(request, ""), pattern)
+}
+
+func (p *person) folder() string { return filepath.Join(p.machine.Home, "nodes", p.name) }
+
+func (p *person) link() identity.Link {
+	_, token, err := identity.Peek(p.folder())
+	p.check(err)
+	return identity.Link{URL: p.url, Token: &token}
+}
+
+// handsOut returns what a student gets.
+func (p *person) handsOut() string {
+	p.Helper()
+	t, err := contest.Take(p.Context(), p.machine, p.link())
+	p.check(err)
+	return string(t.CSV)
+}
+
+// write saves a table, and returns its path.
+func (p *person) write(name string, lines []string) string {
+	path := filepath.Join(p.machine.Home, name)
+	p.check(os.WriteFile(path, []byte(strings.Join(lines, "\n")+"\n"), 0o600))
+	return path
+}
+
+// markOf returns the entry of a member in the marks of one test.
+func (p *person) markOf(test int, name string) api.Entry {
+	p.Helper()
+	var all []api.Marks
+	p.check(json.Unmarshal([]byte(strings.TrimPrefix(p.send("GET /marks", ""), "200 ")), &all))
+	entries := all[test-1].Board.Entries
+	i := slices.IndexFunc(entries, func(e api.Entry) bool { return e.Name == name })
+	if i < 0 {
+		p.Fatalf("%s has no mark: %+v", name, entries)
+	}
+	return entries[i]
+}
+
+// plants returns a header and 100 made-up rows.
+func plants(firstID int) []string {
+	lines, random := []string{"id,grower,height,water,blooms"}, rand.New(rand.NewPCG(uint64(firstID), 1))
+	for id := firstID; id < firstID+100; id++ {
+		height, blooms := random.IntN(9000), "no"
+		if height+random.IntN(4000) > 6500 {
+			blooms = "yes"
+		}
+		lines = append(lines, fmt.Sprintf("%d,grower %d,%d,%d,%s", id, id*7, height, random.IntN(20), blooms))
+	}
+	return lines
+}
+
+// lesson returns a teacher who hands out plants, and a student who has a mark.
+func lesson(t *testing.T) (teacher, ana *person) {
+	t.Parallel()
+	teacher = newPerson(t, "teacher")
+	teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--drop", "grower", "--model", "bayes", "--hand-out")
+	ana = newPerson(t, "ana").serve("--join", teacher.link().String(), "--model", "bayes")
+	teacher.eventually("GET /board", `"name":"ana","model":"bayes","rank"`)
+	return teacher, ana
+}
+
+func TestAMarkFollowsTheEditsOfTheTable(t *testing.T) {
+	teacher, ana := lesson(t)
+	ana.has(ana.send("POST /leave", ""), "^200")
+	teacher.eventually("GET /board", `"name":"ana"[^}]*"away":true`)
+	first, out, all := teacher.markOf(1, "ana"), teacher.handsOut(), plants(1)
+	isHidden := func(line string) bool { return !strings.Contains("\n"+out, "\n"+line[:strings.Index(line, ",")+1]) }
+	sorted, fewer, flipped := slices.Clone(all), all[:1:1], slices.Clone(all)
+	slices.Reverse(sorted[1:])
+	for i, line := range all {
+		if isHidden(line) {
+			flipped[i] = strings.NewReplacer("yes", "no", "no", "yes").Replace(line)
+		}
+		if i > 0 && (i > 20 || isHidden(line)) {
+			fewer = append(fewer, line)
+		}
+	}
+	withoutOne := slices.Delete(slices.Clone(all), slices.IndexFunc(all, isHidden), slices.IndexFunc(all, isHidden)+1)
+	right := first.Figure * 30
+	for _, step := range []struct {
+		name    string
+		lines   []string
+		figures []float64 // one of them
+	}{
+		{"sorted", sorted, []float64{first.Figure}},
+		{"without some handed-out rows", fewer, []float64{first.Figure}},
+		{"with the other answers", flipped, []float64{1 - first.Figure}},
+		{"without a hidden row", withoutOne, []float64{right / 29, (right - 1) / 29}},
+		{"as at first", all, []float64{first.Figure}},
+	} {
+		teacher.write("plants.csv", step.lines)
+		now := teacher.serve("--hand-out").markOf(1, "ana")
+		isNow := func(figure float64) bool { return fmt.Sprintf("%.6f", figure) == fmt.Sprintf("%.6f", now.Figure) }
+		if !slices.ContainsFunc(step.figures, isNow) || now.Tries != 1 || now.Note != "" {
+			t.Errorf("%s: %+v, want one of %v", step.name, now, step.figures)
+		}
+		teacher.has(teacher.send("GET /board", ""), `"name":"ana"`)
+	}
+	if teacher.handsOut() != out {
+		t.Error("the first file hands out other rows now")
+	}
+}
+
+func TestANewContestNeedsAYesAndKeepsTheMarks(t *testing.T) {
+	teacher, ana := lesson(t)
+	ana.stop()
+	marks := teacher.send("GET /marks/1.csv", "")
+	question := fmt.Sprint(teacher.try("--new-contest"))
+	teacher.has(question, "seen 30 of these in an earlier test", `--yes \w+$`)
+	yes := question[strings.LastIndex(question, " ")+1:]
+	teacher.serve("--new-contest", "--yes", yes)
+	if board := teacher.send("GET /board", ""); strings.Contains(board, "ana") {
+		t.Errorf("the new board is %s", board)
+	}
+	teacher.has(fmt.Sprint(teacher.try("--new-contest", "--yes", yes)), "A new contest would begin") // as with the up arrow
+
+	teacher.serve("--hand-out=false")
+	teacher.has(teacher.send("GET /marks/1.csv", ""), regexp.QuoteMeta(marks))
+	teacher.has(teacher.send("GET /marks/3.csv", ""), "^404")
+	teacher.has(teacher.send("PATCH /settings", `{"hand-out":true}`), "^200")
+	teacher.has(teacher.send("GET /board", ""), `"note":"the keeper's model may have learnt`)
+	teacher.has(teacher.send("GET /marks/2.html", ""), "may have learnt")
+}
+
+func TestThePageLetsNothingOutUnread(t *testing.T) {
+	teacher, ana := lesson(t)
+	out := teacher.handsOut()
+	teacher.has(teacher.send("PUT /files/more.csv", strings.Join(append(plants(1), plants(101)[1:]...), "\n")), "^200")
+
+	// The link leads to a server that is no node. The class asks for the table while the teacher's node tries it.
+	class, got := teacher.link(), make(chan string, 100)
+	var asking sync.WaitGroup
+	nobody := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		asking.Go(func() {
+			if table, err := contest.Take(t.Context(), ana.machine, class); err == nil {
+				got <- string(table.CSV)
+			}
+		})
+		http.NotFound(w, r)
+	}))
+	defer nobody.Close()
+	dead := identity.Link{URL: nobody.URL, Token: class.Token}
+	teacher.has(teacher.send("PATCH /settings", `{"data":"more.csv","drop":["grower"],"hand-out":true,"join":"`+dead.String()+`"}`), "^400")
+	asking.Wait()
+	got <- teacher.handsOut()
+	close(got)
+	for table := range got {
+		if table != out {
+			t.Fatalf("after a change that has failed, the class has %d lines", strings.Count(table, "\n"))
+		}
+	}
+
+	teacher.has(teacher.send("PATCH /settings", `{"data":"more.csv"}`), "^200")
+	teacher.has(teacher.send("PATCH /settings?confirm=true", `{"hand-out":true}`), "^409", "the column grower")
+	teacher.has(teacher.send("PATCH /settings?confirm=true", `{"hand-out":true}`), "^200")
+	teacher.has(teacher.handsOut(), "^id,grower,")
+}
+
+func TestAKillAtAnyWriteLeavesANodeThatStarts(t *testing.T) {
+	t.Parallel()
+	teacher := newPerson(t, "teacher")
+	var mu sync.Mutex
+	var copies []string // of the folder, after each write
+	var isWatching bool
+	teacher.machine.Disk = func(path string, data []byte) error {
+		mu.Lock()
+		defer mu.Unlock()
+		err := os.WriteFile(path, data, 0o600)
+		if name := filepath.Base(path); isWatching && (name == "serve.yaml" || filepath.Ext(name) == ".next") {
+			copies = append(copies, t.TempDir())
+			_ = os.CopyFS(copies[len(copies)-1], os.DirFS(teacher.machine.Home)) // the start finds out if a file is missing
+		}
+		return err
+	}
+	teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--hand-out")
+	old := teacher.handsOut()
+	teacher.stop()
+	isWatching = true
+	teacher.serve("--data", teacher.write("b.csv", plants(500)), "--drop", "grower", "--hand-out", "--yes", "all")
+	next := teacher.handsOut()
+	teacher.serve("--hand-out=false").stop()
+	for i, want := range []string{old, next, next, ""} {
+		killed := newPerson(t, "teacher")
+		killed.machine.Home = copies[i]
+		if killed.serve(); want != "" && killed.handsOut() != want {
+			t.Errorf("after write %d, it hands out another table", i)
+		}
+		killed.stop()
+	}
+}
+
+func TestAContestOf060GoesOn(t *testing.T) {
+	t.Parallel()
+	const stored = "../../../tests/testdata/0.6.0/"
+	teacher := newPerson(t, "teacher")
+	read := func(name string) string {
+		text, err := os.ReadFile(stored + name)
+		teacher.check(err)
+		return string(text)
+	}
+	teacher.check(os.CopyFS(teacher.machine.Home, os.DirFS(stored+"state")))
+	nobody := httptest.NewServer(http.NotFoundHandler())
+	defer nobody.Close()
+	replace := func(name, pattern, with string) {
+		text := regexp.MustCompile(pattern).ReplaceAllLiteralString(read("state/nodes/teacher/"+name), with)
+		teacher.check(os.WriteFile(filepath.Join(teacher.folder(), name), []byte(text), 0o600))
+	}
+	lines := strings.Split(strings.TrimSpace(read("plants.csv")), "\n")
+	replace("members.json", `http://[\d.:]+`, nobody.URL)
+	replace("serve.yaml", "plants.csv", teacher.write("plants.csv", lines))
+
+	teacher.serve()
+	if teacher.handsOut() != read("handed-out.csv") {
+		t.Error("it hands out other rows")
+	}
+	teacher.has(teacher.send("GET /report.csv", ""), "^200 "+regexp.QuoteMeta(read("marks.csv"))+"$")
+	teacher.has(teacher.send("GET /marks/1.csv", "")+teacher.send("GET /marks/2.csv", ""), `ana,bayes,0\.722222`)
+	teacher.has(fmt.Sprint(teacher.try("--drop=")), "the column grower")
+
+	slices.Reverse(lines[1:])
+	teacher.write("plants.csv", lines)
+	teacher.has(teacher.serve().send("GET /report.csv", ""), regexp.QuoteMeta(read("marks.csv")))
+	teacher.write("plants.csv", lines[:100]) // 0.6.0 has kept no votes to mark again
+	teacher.has(teacher.serve().send("GET /report.csv", ""), `ben,bayes,0\.791667,1,it was measured before`)
+}
+
+func TestABoardFileWithNullIsAnEmptyBoard(t *testing.T) {
+	t.Parallel()
+	teacher := newPerson(t, "teacher")
+	teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--hand-out").markOf(1, "teacher")
+	teacher.stop()
+	boards, _ := filepath.Glob(filepath.Join(teacher.folder(), contest.Dir, "board-*.json"))
+	teacher.check(os.WriteFile(boards[0], []byte("null"), 0o600))
+	teacher.serve().markOf(1, "teacher")
+}
+
+func TestATestFileKeepsItsBoardAndItsRows(t *testing.T) {
+	t.Parallel()
+	teacher, test := newPerson(t, "teacher"), plants(500)
+	teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--test", teacher.write("test.csv", test))
+	first := teacher.markOf(1, "teacher")
+	for i, line := range test {
+		test[i] = strings.NewReplacer(",yes", ",no", ",no", ",yes").Replace(line)
+	}
+	slices.Reverse(test[1:])
+	teacher.write("test.csv", test)
+	if now := teacher.serve().markOf(1, "teacher"); now.Tries != 1 || int(100*(now.Figure+first.Figure)+0.5) != 100 {
+		t.Errorf("first %+v, and with the other answers %+v", first, now)
+	}
+	teacher.write("a.csv", append(plants(1), test[1:]...))
+	teacher.has(fmt.Sprint(teacher.try("--hand-out", "--test", teacher.write("next.csv", plants(900)))), "100 rows that you have kept back for an earlier test")
+}
+
+func TestTheNewestRowsAreHiddenOnlyIfTheyAreHarder(t *testing.T) {
+	t.Parallel()
+	for trend, want := range map[int]bool{0: false, 1: true} {
+		lines, random := []string{"day,wait,loaves"}, rand.New(rand.NewPCG(1, 2))
+		for day := range 200 {
+			wait := random.Float64() * 20
+			lines = append(lines, fmt.Sprintf("%s,%.1f,%.1f", time.Date(2021, 1, 1+day, 0, 0, 0, 0, time.UTC).Format(time.DateOnly), wait, wait+float64(trend*day)+random.Float64()))
+		}
+		teacher := newPerson(t, "teacher")
+		out := teacher.serve("--data", teacher.write("a.csv", lines), "--model", "tree", "--hand-out").handsOut()
+		if isOldest := out == strings.Join(lines[:141], "\n")+"\n"; isOldest != want || strings.Contains(teacher.terminal(), "the newest rows are hidden") != want {
+			t.Errorf("with a trend of %d: %s", trend, teacher.terminal())
+		}
+	}
+}

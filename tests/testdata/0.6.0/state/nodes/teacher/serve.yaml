@@ -1,0 +1,6 @@
+data: plants.csv
+drop: grower
+hand-out: "true"
+label: blooms
+model: linear
+name: teacher
