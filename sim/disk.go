@@ -1,0 +1,88 @@
+package sim
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync"
+	"syscall"
+
+	"caucus/cluster/identity"
+)
+
+// A disk writes real files into a temporary folder. It does not wait until they are safe, and it can fail.
+type disk struct {
+	mu         sync.Mutex
+	isFull     bool
+	untilCrash int // writes; 0: none is planned
+}
+
+// FillDisk makes each write of a state file fail, or work again.
+func (h *Host) FillDisk(isFull bool) {
+	h.disk.mu.Lock()
+	defer h.disk.mu.Unlock()
+	h.disk.isFull = isFull
+}
+
+// CrashAtWrite kills the process that writes the nth state file from now on, just after that write. 0 takes it back.
+func (h *Host) CrashAtWrite(n int) {
+	h.disk.mu.Lock()
+	defer h.disk.mu.Unlock()
+	h.disk.untilCrash = n
+}
+
+// write is the identity.Disk of a process.
+func (p *Process) write(path string, data []byte) error {
+	d := &p.host.disk
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.isFull || p.files != nil {
+		return identity.CannotWrite(path, syscall.ENOSPC)
+	}
+	const temporary = ".1.tmp"
+	err := os.WriteFile(path+temporary, data, 0o600)
+	if err == nil {
+		err = identity.Rename(path+temporary, path)
+	}
+	if d.untilCrash > 0 {
+		if d.untilCrash--; d.untilCrash == 0 {
+			p.kill()
+		}
+	}
+	return identity.CannotWrite(path, err)
+}
+
+// A snapshot has the content of each file, by its path.
+type snapshot map[string][]byte
+
+func (h *Host) snapshot() snapshot {
+	files := snapshot{}
+	_ = filepath.WalkDir(h.Home, func(path string, _ fs.DirEntry, _ error) error {
+		if content, err := os.ReadFile(path); err == nil { // else it is a folder, or has just been deleted
+			files[path] = content
+		}
+		return nil
+	})
+	return files
+}
+
+func (h *Host) restore(files snapshot) {
+	now := h.snapshot()
+	for path := range now {
+		if _, was := files[path]; !was {
+			h.check(os.Remove(path))
+		}
+	}
+	for path, content := range files {
+		if old, is := now[path]; !is || string(old) != string(content) {
+			h.check(os.MkdirAll(filepath.Dir(path), 0o700))
+			h.check(os.WriteFile(path, content, 0o600))
+		}
+	}
+}
+
+func (h *Host) check(err error) {
+	if err != nil {
+		h.world.t.Error(err)
+	}
+}

@@ -1,0 +1,214 @@
+// Package laptop runs "caucus serve" on a simulated host, as a person would: with a command line, a terminal and a page.
+package laptop
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"log/slog"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/spf13/pflag"
+
+	"caucus"
+	"caucus/cmd/caucus/host"
+	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
+	"caucus/node/api"
+	"caucus/sim"
+)
+
+// A Laptop runs one "caucus serve" at a time.
+type Laptop struct {
+	*sim.Host
+	Browser *sim.Process // calls from this laptop, also while no node runs
+
+	// Of the last start:
+	Program       *sim.Process
+	URL, Password string
+
+	// Prepare, if set, can change the program before each start.
+	Prepare func(*sim.Process, *host.Host)
+
+	screen    *screen
+	interrupt context.CancelFunc
+	ended     chan struct{} // is closed when the program has ended
+	err       error         // with which it has ended
+}
+
+// New adds a laptop to a world. Its program is stopped at the end of the test.
+func New(t testing.TB, w *sim.World, name string) *Laptop {
+	l := &Laptop{Host: w.NewHost(name), screen: &screen{}, interrupt: func() {}, ended: make(chan struct{})}
+	l.Browser = l.Start()
+	close(l.ended)
+	t.Cleanup(l.Stop)
+	return l
+}
+
+// ErrKilled is what Serve returns if the program was killed while it started.
+var ErrKilled = errors.New("the program was killed")
+
+// Serve types "caucus serve" with some arguments. It returns when the terminal shows the link of the page, or with the
+// error of a program that has ended before. A program that still runs is stopped first.
+func (l *Laptop) Serve(args ...string) error {
+	l.Stop()
+	var command host.Command
+	flags := pflag.NewFlagSet("serve", pflag.ContinueOnError)
+	command.Flags(flags)
+	if err := flags.Parse(args); err != nil {
+		return err
+	}
+	if err := configs.TakeWords(flags, flags.Args(), false); err != nil {
+		return err
+	}
+	l.Program, l.screen, l.ended = l.Start(), &screen{page: make(chan []string, 1)}, make(chan struct{})
+	h := &host.Host{Machine: l.Program.Machine, Terminal: terminal.New(l.screen, l.screen), Version: caucus.Version}
+	h.Terminal.Interactive, h.Log = true, slog.New(slog.NewTextHandler(h.Terminal.Log(), nil))
+	if l.Prepare != nil {
+		l.Prepare(l.Program, h)
+	}
+	ctx, interrupt := context.WithCancel(context.Background())
+	l.interrupt = interrupt
+	go l.run(func() error { return h.Serve(ctx, &command, flags) })
+	select {
+	case link := <-l.screen.page:
+		l.URL, l.Password = link[1], link[2]
+		return nil
+	case <-l.ended:
+		return l.err
+	}
+}
+
+// run runs the program until it ends or is killed.
+func (l *Laptop) run(program func() error) {
+	defer close(l.ended)
+	returned := make(chan error, 1)
+	go func() { returned <- program() }()
+	select {
+	case l.err = <-returned:
+	case <-l.Program.Killed():
+		l.interrupt()
+		<-returned
+	}
+	select {
+	case <-l.Program.Killed():
+		l.Program.Bury()
+		l.err = ErrKilled
+	default:
+		l.Program.Exit()
+	}
+}
+
+// Stop presses Ctrl-C, and waits until the program has ended.
+func (l *Laptop) Stop() {
+	l.interrupt()
+	<-l.ended
+}
+
+// Kill ends the program without a goodbye.
+func (l *Laptop) Kill() {
+	if l.Runs() {
+		l.Program.Kill()
+	}
+	<-l.ended
+}
+
+// Runs reports whether the program runs.
+func (l *Laptop) Runs() bool {
+	select {
+	case <-l.ended:
+		return false
+	default:
+	}
+	select {
+	case <-l.Program.Killed():
+		return false
+	default:
+		return true
+	}
+}
+
+// Err returns the error with which the last program has ended by itself, or ErrKilled. It waits for that end.
+func (l *Laptop) Err() error {
+	<-l.ended
+	return l.err
+}
+
+// Terminal returns all that the last program has printed.
+func (l *Laptop) Terminal() string { return l.screen.String() }
+
+// API returns a client of the node, with its password.
+func (l *Laptop) API() *api.Client { return api.NewClient(l.URL, l.Password).On(l.Browser.Machine) }
+
+// Send sends a request such as "PATCH /settings" as the page does. headers are pairs of a name and a value.
+func (l *Laptop) Send(request string, body io.Reader, headers ...string) (status int, reply string, err error) {
+	method, path, _ := strings.Cut(request, " ")
+	r, err := http.NewRequest(method, l.URL+path, body)
+	if err != nil {
+		return 0, "", err
+	}
+	r.Header.Set("Authorization", "Bearer "+l.Password)
+	for pair := range slices.Chunk(headers, 2) {
+		r.Header.Set(pair[0], pair[1])
+	}
+	r.Host = cmp.Or(r.Header.Get("Host"), r.Host)
+	got, err := l.Browser.Client().Do(r)
+	if err != nil {
+		return 0, "", err
+	}
+	defer got.Body.Close()
+	text, err := io.ReadAll(got.Body)
+	return got.StatusCode, string(text), err
+}
+
+// Call is Send with JSON in both directions. body may be nil. If the node refuses, the error is an *api.Problem.
+func Call[T any](l *Laptop, request string, body any) (reply T, err error) {
+	var text []byte
+	if body != nil {
+		if text, err = json.Marshal(body); err != nil {
+			return reply, err
+		}
+	}
+	status, answer, err := l.Send(request, bytes.NewReader(text))
+	if err != nil {
+		return reply, err
+	}
+	if status != http.StatusOK {
+		problem := api.NewProblem(status, answer)
+		_ = json.Unmarshal([]byte(answer), problem) // else it has the whole text
+		return reply, problem
+	}
+	return reply, json.Unmarshal([]byte(answer), &reply)
+}
+
+// A screen keeps what a program prints.
+type screen struct {
+	mu   sync.Mutex
+	text bytes.Buffer
+	page chan []string // gets the first match of pageLink
+}
+
+var pageLink = regexp.MustCompile(`Page: (http://localhost:\d+)/#password=(\S+)\n`)
+
+func (s *screen) Write(p []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if link := pageLink.FindStringSubmatch(string(p)); link != nil && len(s.page) == 0 {
+		s.page <- link
+	}
+	return s.text.Write(p)
+}
+
+func (s *screen) String() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.text.String()
+}

@@ -1,0 +1,132 @@
+package sim
+
+import (
+	"io"
+	"net"
+	"net/http"
+
+	"caucus/cluster/machine"
+)
+
+// A Process is one run of a program on a host. It owns the ports and connections that it opens.
+type Process struct {
+	// Machine is the host, as the program sees it.
+	Machine *machine.Machine
+
+	host   *Host
+	isDead bool
+	killed chan struct{}
+	files  snapshot       // of the host at the kill
+	heard  map[any][]byte // by connection or session; nil unless Record was called
+}
+
+// Start begins a process.
+func (h *Host) Start() *Process {
+	p := &Process{host: h, killed: make(chan struct{})}
+	p.Machine = &machine.Machine{Network: p, TLS: tunnelTrust, Home: h.Home, Disk: p.write, Owner: h.Name}
+	h.world.mu.Lock()
+	defer h.world.mu.Unlock()
+	h.processes = append(h.processes, p)
+	return p
+}
+
+// Client returns an HTTP client that calls from this process.
+func (p *Process) Client() *http.Client {
+	transport := p.Machine.Transport(&net.Dialer{})
+	transport.DisableKeepAlives = true
+	return &http.Client{Transport: transport}
+}
+
+// Serve answers HTTP at an address such as :5000, until the process is killed.
+func (p *Process) Serve(address string, handler http.Handler) {
+	l, err := p.Listen(address)
+	if err != nil {
+		p.host.world.t.Fatal(err)
+	}
+	go http.Serve(l, handler)
+}
+
+// Kill ends a process without a goodbye. Its ports and connections close, and it can neither send nor write any more.
+// Go cannot kill goroutines, so stop the program now in the usual way, and then call Bury.
+func (p *Process) Kill() {
+	p.host.disk.mu.Lock()
+	defer p.host.disk.mu.Unlock()
+	p.kill()
+}
+
+// kill needs the lock of the disk.
+func (p *Process) kill() {
+	if p.disconnect() {
+		p.files = p.host.snapshot()
+		close(p.killed)
+	}
+}
+
+// Killed is closed when the process was killed.
+func (p *Process) Killed() <-chan struct{} { return p.killed }
+
+// Bury takes back what a killed program has done to its files since the kill, such as its tidying up.
+func (p *Process) Bury() { p.host.restore(p.files) }
+
+// disconnect closes all that a process has open. It reports whether the process was alive.
+func (p *Process) disconnect() (wasAlive bool) {
+	h := p.host
+	h.world.mu.Lock()
+	defer h.world.mu.Unlock()
+	wasAlive, p.isDead = !p.isDead, true
+	for _, l := range h.listeners {
+		if l.process == p {
+			l.close()
+		}
+	}
+	for c := range h.conns {
+		if c.process == p {
+			c.close()
+		}
+	}
+	return wasAlive
+}
+
+func (h *Host) killAll() {
+	for _, p := range h.processes {
+		p.disconnect()
+	}
+}
+
+// Record makes the process keep all that it sends to other hosts, for Sent. Call it before the program starts.
+func (p *Process) Record() {
+	p.heard = map[any][]byte{}
+	p.Machine.Tap = func() io.Writer { return &tap{p} }
+}
+
+// Sent returns what the process has sent since the last call: the bytes of each connection, and those of each session
+// with another node before they were encrypted.
+func (p *Process) Sent() (streams [][]byte) {
+	p.host.world.mu.Lock()
+	defer p.host.world.mu.Unlock()
+	for _, stream := range p.heard {
+		streams = append(streams, stream)
+	}
+	clear(p.heard)
+	return streams
+}
+
+// overhear needs the lock.
+func (p *Process) overhear(stream any, data []byte) {
+	if p.heard != nil && !p.isDead {
+		p.heard[stream] = append(p.heard[stream], data...)
+	}
+}
+
+// A tap gets the bytes of one session.
+type tap struct{ process *Process }
+
+func (t *tap) Write(data []byte) (int, error) {
+	t.process.host.world.mu.Lock()
+	defer t.process.host.world.mu.Unlock()
+	t.process.overhear(t, data)
+	return len(data), nil
+}
+
+// Exit closes what a program has left open when it ended by itself.
+func (p *Process) Exit() { p.disconnect() }

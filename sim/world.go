@@ -1,0 +1,177 @@
+// Package sim gives tests a world of computers with a network in memory and a simulated clock.
+//
+// Real nodes run on these computers, with Gin, TLS and memberlist. An hour of their life takes about a second, and
+// tests run side by side, since they share no port and no folder. A test can cut and delay lines, put a computer
+// behind a home router, give it a tunnel, fill its disk, and kill its programs.
+//
+//	World ──NewHost──> Host ──Start──> Process ──Machine──> node.Config, host.Host
+//
+// Package sim/laptop runs "caucus serve" on a host, and sim/stories searches for faults with whole teams.
+//
+// The clock is that of [testing/synctest]. It moves only when every goroutine waits for a channel or a timer. So
+// computing takes no time, and a model that should be slow must sleep. A goroutine that waits for a sync.Mutex or for a
+// real socket stops the clock.
+package sim
+
+import (
+	"net/netip"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// deadAfter is how long TCP keeps a connection whose line is cut.
+const deadAfter = 3 * time.Minute
+
+// A World is a network of hosts.
+type World struct {
+	t testing.TB
+
+	mu    sync.Mutex       // for all of the network: hosts, lines and connections
+	hosts map[string]*Host // by address, and by name for a tunnel
+	all   []*Host
+	lines map[[2]*Host]*line
+}
+
+// A line carries bytes from one host to another. The way back is a line of its own.
+type line struct {
+	delay time.Duration
+	cut   *time.Timer // ends its connections; nil while the line works
+}
+
+// Run runs a test in a new world, beside other tests. At the end, it kills all processes. It fails if a goroutine of
+// theirs is left.
+func Run(t *testing.T, test func(*testing.T, *World)) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := &World{t: t, hosts: map[string]*Host{}, lines: map[[2]*Host]*line{}}
+		t.TempDir() // its folders are deleted after the next function has run
+		t.Cleanup(w.end)
+		test(t, w)
+	})
+}
+
+func (w *World) end() {
+	for _, h := range w.all {
+		h.killAll()
+	}
+	time.Sleep(time.Hour) // the clock stops with the test, so all timeouts must be over before
+}
+
+// A Host is one computer.
+type Host struct {
+	Name string
+	Home string // the folder in which Caucus keeps its files
+
+	world     *World
+	address   netip.Addr
+	listeners map[uint16]*listener
+	conns     map[*conn]bool
+	processes []*Process
+	lastPort  uint16
+	atHome    bool
+	traffic   Traffic
+	disk      disk
+}
+
+// Traffic is what a host has sent to other hosts, and got from them.
+type Traffic struct {
+	Sent, Received int64 // bytes, without the headers of TCP
+	Calls          int   // connections that it has opened
+}
+
+// NewHost adds a computer. All hosts are in one network, and can call each other.
+func (w *World) NewHost(name string) *Host {
+	h := &Host{Name: name, Home: w.t.TempDir(), world: w, listeners: map[uint16]*listener{}, conns: map[*conn]bool{}, lastPort: 30_000}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	n := len(w.all)
+	h.address = netip.AddrFrom4([4]byte{10, 0, byte(n / 250), byte(1 + n%250)})
+	w.hosts[h.address.String()], w.all = h, append(w.all, h)
+	return h
+}
+
+// Address returns the address of a host in the network.
+func (h *Host) Address() netip.Addr { return h.address }
+
+// MoveHome puts a host behind a home router. It can call others, and nobody can call it, except through a tunnel.
+func (h *Host) MoveHome() {
+	h.world.mu.Lock()
+	defer h.world.mu.Unlock()
+	h.atHome = true
+}
+
+// Traffic returns the counts of a host so far.
+func (h *Host) Traffic() Traffic {
+	h.world.mu.Lock()
+	defer h.world.mu.Unlock()
+	return h.traffic
+}
+
+// line needs the lock.
+func (w *World) line(from, to *Host) *line {
+	key := [2]*Host{from, to}
+	if w.lines[key] == nil {
+		w.lines[key] = &line{}
+	}
+	return w.lines[key]
+}
+
+// Delay makes all bytes from one host to another take this long. They stay in their order.
+func (w *World) Delay(from, to *Host, delay time.Duration) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.line(from, to).delay = delay
+}
+
+// Cut stops all bytes between two hosts, until Mend.
+func (w *World) Cut(a, b *Host) {
+	w.CutOneWay(a, b)
+	w.CutOneWay(b, a)
+}
+
+// CutOneWay stops the bytes from one host to another. As in TCP, nobody is told: they arrive after Mend, unless the
+// connection has timed out by then. Neither host can open a new connection to the other.
+func (w *World) CutOneWay(from, to *Host) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	l := w.line(from, to)
+	if l.cut != nil || from == to {
+		return
+	}
+	l.cut = time.AfterFunc(deadAfter, func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		for _, c := range between(from, to) {
+			c.timeOut()
+		}
+	})
+}
+
+// Mend ends the cuts between two hosts.
+func (w *World) Mend(a, b *Host) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, l := range []*line{w.line(a, b), w.line(b, a)} {
+		if l.cut != nil {
+			l.cut.Stop()
+			l.cut = nil
+		}
+	}
+	for _, c := range between(a, b) {
+		c.wakeReader()
+	}
+}
+
+// between returns the open ends of all connections between two hosts. It needs the lock.
+func between(a, b *Host) (ends []*conn) {
+	for _, pair := range [][2]*Host{{a, b}, {b, a}} {
+		for c := range pair[0].conns {
+			if c.peer.host == pair[1] {
+				ends = append(ends, c)
+			}
+		}
+	}
+	return ends
+}
