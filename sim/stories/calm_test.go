@@ -1,0 +1,182 @@
+package stories
+
+import (
+	"encoding/json"
+	"maps"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"caucus/node/api"
+	"caucus/sim/laptop"
+)
+
+// A meeting says that one person's node has another one's address, and has had time to write it down.
+type meeting struct {
+	token    string // of their team then
+	hasVoted bool   // the other one predicts the same
+}
+
+// forget is for a person who leaves a team, or may have.
+func (s *story) forget(p *person) {
+	maps.DeleteFunc(s.meetings, func(pair [2]*person, _ meeting) bool { return pair[0] == p || pair[1] == p })
+}
+
+// noteJoin notes whom a node has met by a link. A terminal may also say that it has not joined yet.
+func (s *story) noteJoin(p *person, link string) {
+	team, ok := s.members(p)
+	if !ok || link == "" || team.JoinProblem != "" || p.isFull {
+		return
+	}
+	for _, m := range team.Members[1:] {
+		if pair := [2]*person{p, s.person(m.Name)}; m.State != api.Offline && link == m.URL+"/#join="+p.token() {
+			s.meetings[pair] = meeting{p.token(), s.meetings[pair].hasVoted}
+		}
+	}
+}
+
+// longCut is the time after which nodes call a missing member less often than each half minute, unless somebody asks.
+const longCut = 4 * time.Minute
+
+// calm mends all single cuts and disks, waits a minute, and checks all rules.
+func (s *story) calm(*person, []string) {
+	wasLong := !s.cutSince.IsZero() && time.Since(s.cutSince) > longCut
+	if !slices.ContainsFunc(s.people, func(p *person) bool { return p.island != s.people[0].island }) {
+		s.cutSince = time.Time{}
+	}
+	for _, p := range s.people {
+		s.connectIslands(p)
+		p.fillDisk(false)
+		p.CrashAtWrite(0)
+	}
+	for _, p := range s.running() {
+		if wasLong {
+			s.ask(p, nil)
+		}
+	}
+	time.Sleep(time.Minute)
+
+	teams := map[*person]api.Members{}
+	for _, p := range s.running() {
+		teams[p], _ = s.members(p)
+	}
+	s.checkMembers(teams)
+	for _, p := range s.running() {
+		s.checkLabelled(p)
+		s.checkMarks(p, true)
+		s.checkTaught(p, teams[p])
+		for _, m := range teams[p].Members[1:] {
+			if m.State != api.Offline {
+				s.checkCard(p, s.person(m.Name), m)
+				s.meetings[[2]*person{p, s.person(m.Name)}] = meeting{p.token(), m.State == api.Online && p.hasTable()}
+			}
+		}
+	}
+	for _, p := range s.people {
+		s.checkTaken(p)
+	}
+	s.checkAnswers(teams)
+}
+
+func online(team api.Members) (names []string) {
+	for _, m := range team.Members {
+		if m.State != api.Offline {
+			names = append(names, m.Name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// checkMembers checks that each node lists as online exactly those whom it can find, directly or through others.
+func (s *story) checkMembers(teams map[*person]api.Members) {
+	finds := func(a, b *person) bool {
+		m, hasMet := s.meetings[[2]*person{a, b}]
+		isConnected := slices.Contains(online(teams[a]), b.Name)
+		return a.island == b.island && a.token() == b.token() && (isConnected || hasMet && m.token == a.token() && b.canBeCalled())
+	}
+	for _, p := range s.running() {
+		group, want := []*person{p}, []string{p.Name}
+		for i := 0; i < len(group); i++ {
+			for _, other := range s.running() {
+				if !slices.Contains(group, other) && (finds(group[i], other) || finds(other, group[i])) {
+					group, want = append(group, other), append(want, other.Name)
+				}
+			}
+		}
+		slices.Sort(want)
+		got := online(teams[p])
+		if slices.ContainsFunc(got, func(name string) bool { return !slices.Contains(want, name) }) {
+			s.broken("a node lists somebody who is gone", "%s lists %v, and not %v", p.Name, got, want)
+		} else if !slices.Equal(got, want) {
+			s.broken("members have not found each other", "%s lists %v, and not %v", p.Name, got, want)
+		}
+	}
+}
+
+// storedCard returns the card of a member as a node keeps it for the next day.
+func storedCard(p *person, id string) string {
+	var cards map[string]struct{ Card json.RawMessage }
+	text, _ := os.ReadFile(filepath.Join(p.Home, "nodes", p.Name, "cards.json")) // else it has none
+	_ = json.Unmarshal(text, &cards)
+	return string(cards[id].Card)
+}
+
+// checkCard checks that a node has the newest card of a member that is online, and a copy just if that member lends.
+func (s *story) checkCard(p, owner *person, listed api.Member) {
+	if got, want := storedCard(p, listed.ID), storedCard(owner, listed.ID); got != want || got == "" {
+		s.broken("a node has an old card", "%s has of %s\n%s\nand not\n%s", p.Name, owner.Name, got, want)
+	}
+	if sameTask := p.settings["label"] == owner.settings["label"]; sameTask != (listed.State == api.Online) {
+		s.broken("a member is in the wrong state", "%s lists %s as %s: %s", p.Name, owner.Name, listed.State, listed.Reason)
+	}
+	lends := owner.settings.isOn("lend") && owner.settings["model"] != "knn"
+	if listed.State == api.Online && lends == listed.Copy.IsZero() {
+		s.broken("a copy is missing or left over", "%s has %+v", p.Name, listed)
+	}
+}
+
+// checkTaught checks that a node knows of the labelled rows of its teammates, and has them if it learns from them.
+func (s *story) checkTaught(p *person, team api.Members) {
+	labels, _ := get[api.Labels](s, p, "/labels")
+	least := 0
+	for _, m := range team.Members[1:] {
+		owner := s.person(m.Name)
+		if m.State != api.Online || !p.hasTable() {
+			continue
+		}
+		want := owner.labelled[0]
+		if owner.settings.isOn("here") || owner.contest.hasKeptATest && labels.Given[m.Name] == 0 {
+			want = 0
+		}
+		if least += want; labels.Given[m.Name] != want {
+			s.broken("a node has old news of labelled rows", "%s counts %d of %s, and not %d", p.Name, labels.Given[m.Name], m.Name, want)
+		}
+	}
+	all := 0
+	for _, count := range labels.Given {
+		all += count
+	}
+	if own := p.labelled[0]; p.settings["labels-from"] == "members" && (labels.Used < own+least || labels.Used > all) && len(team.Members) == len(s.people) && len(online(team)) == len(s.people) {
+		s.broken("a node lacks labelled rows of a teammate", "%s has %+v", p.Name, labels)
+	}
+}
+
+// checkVote checks that a member's vote is what its own node says now: a copy must be the newest one.
+func (s *story) checkVote(p *person, vote api.Vote) {
+	own, err := laptop.Call[api.Prediction](s.person(vote.Name).Laptop, "POST /predict", api.Question{Features: question("red")})
+	if err != nil {
+		s.broken("a node does not answer", "%s: %v", vote.Name, err)
+	}
+	isSame := own.Label == vote.Label && maps.EqualFunc(own.Probabilities, vote.Probabilities, isNear)
+	if s.layout.numbers && own.Prediction != nil && vote.Prediction != nil {
+		isSame = isNear(*own.Prediction, *vote.Prediction)
+	}
+	if !isSame {
+		s.broken("a vote is not that of the newest model", "%s has %+v, and its owner says %+v", p.Name, vote, own)
+	}
+}
+
+func isNear(a, b float64) bool { return math.Abs(a-b) <= 0.002*max(1, math.Abs(a)) }

@@ -1,0 +1,171 @@
+package stories
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"caucus/cluster/identity"
+	"caucus/node/api"
+	"caucus/node/contest"
+	"caucus/sim/laptop"
+)
+
+// A contestModel is what a person believes about the rows that she has handed out, and about the marks of her class.
+type contestModel struct {
+	hasUsed      map[string]bool // the files that her node has had
+	hasKeptATest bool            // perhaps; then teammates do not get her labelled rows
+
+	hasLeft       map[string]bool // by the size of a row, and secretColumns
+	isKeptBack    map[string]bool // likewise
+	hiddenNow     []string        // the sizes of the rows that her node hides now, sorted
+	hiddenAnswers []string
+	isUnwatched   bool // rows may have left that hasLeft lacks
+
+	board []string        // the members that had a mark for hiddenNow; nil after she has changed her team
+	marks map[string]bool // all that she was ever shown: the number of a test and a member
+}
+
+// agree notes that she has read what would leave, and said yes.
+func (c *contestModel) agree() { c.isKeptBack, c.board = nil, nil }
+
+// loseTrack notes that the node may have handed out a table at which the model could not look.
+func (c *contestModel) loseTrack() { c.isUnwatched = true }
+
+// checkHandedOut takes the table that a node hands out now, as a student would, and holds it against the model.
+func (s *story) checkHandedOut(p *person) {
+	c := &p.contest
+	c.hasUsed = with(c.hasUsed, fileName(p.settings["data"]))
+	if c.hiddenAnswers = nil; p.settings["test"] != "" {
+		c.hasUsed = with(c.hasUsed, "own")
+	}
+	if !p.settings.isOn("hand-out") {
+		return
+	}
+	text, ok := s.take(p)
+	if !ok {
+		return
+	}
+	var hidden []string
+	note := func(what, key string, isHandedOut bool) {
+		switch {
+		case isHandedOut && c.isKeptBack[key]:
+			s.broken(what+" that was kept back is handed out", "%s: %s", p.Name, key)
+		case isHandedOut:
+			c.hasLeft = with(c.hasLeft, key)
+		case !c.hasLeft[key] && !c.isUnwatched:
+			c.isKeptBack = with(c.isKeptBack, key)
+		}
+	}
+	note("a column", secretColumns, strings.Contains(text, secretOf(p)))
+	for _, r := range p.read {
+		isHandedOut := strings.Contains(text, r.size)
+		if note("a row", r.size, isHandedOut); !isHandedOut {
+			hidden = append(hidden, r.size)
+		}
+		if c.isKeptBack[r.size] {
+			c.hiddenAnswers = append(c.hiddenAnswers, r.answer)
+		}
+	}
+	if slices.Sort(hidden); !slices.Equal(hidden, c.hiddenNow) || p.settings["test"] != "" {
+		c.hiddenNow, c.board = hidden, nil
+	}
+	s.checkMarks(p, false)
+}
+
+func with(set map[string]bool, key string) map[string]bool {
+	if set == nil {
+		set = map[string]bool{}
+	}
+	set[key] = true
+	return set
+}
+
+// take returns the table that a person's node hands out. It may fail if the node cannot write down that it does so.
+func (s *story) take(p *person) (csv string, ok bool) {
+	if _, ok := s.members(p); !ok {
+		return "", false
+	}
+	link, _ := identity.ParseLink(p.link)
+	link.URL = p.URL
+	t, err := contest.Take(s.t.Context(), p.Browser.Machine, link)
+	if err != nil && p.Runs() && !p.isFull {
+		s.broken("a table is not handed out", "%s: %v", p.Name, err)
+	}
+	if err != nil || t.KeeperName != p.Name { // a team has one table, and a teammate may have been first
+		p.contest.loseTrack()
+		return "", false
+	}
+	return string(t.CSV), true
+}
+
+// checkMarks checks that no mark is lost. After a calm minute, those that are shown count as confirmed.
+func (s *story) checkMarks(p *person, isCalm bool) {
+	c := &p.contest
+	if board, ok := get[*api.Board](s, p, "/board"); ok && p.settings.isOn("hand-out") {
+		names := marked(board)
+		for _, name := range c.board {
+			if !slices.Contains(names, name) {
+				s.broken("a mark has gone from the board", "%s shows %v, and showed %v", p.Name, names, c.board)
+			}
+		}
+		if isCalm {
+			c.board = names
+		}
+	}
+	type test struct {
+		Number int
+		Board  *api.Board
+	}
+	tests, err := laptop.Call[[]test](p.Laptop, "GET /marks", nil)
+	if err != nil {
+		return
+	}
+	now := map[string]bool{}
+	for _, t := range tests {
+		for _, name := range marked(t.Board) {
+			now[fmt.Sprint(t.Number, " ", name)] = true
+		}
+	}
+	for mark := range c.marks {
+		if !now[mark] {
+			s.broken("a mark is lost", "%s has %v, and had %v", p.Name, now, c.marks)
+		}
+	}
+	if isCalm {
+		c.marks = now
+	}
+}
+
+// marked returns the names of those on a board who have been measured.
+func marked(board *api.Board) (names []string) {
+	for i := 0; board != nil && i < len(board.Entries); i++ {
+		if board.Entries[i].Tries > 0 {
+			names = append(names, board.Entries[i].Name)
+		}
+	}
+	return names
+}
+
+// checkTaken looks into the folders of all others: they may have only rows of a person that she has handed out.
+func (s *story) checkTaken(p *person) {
+	if p.contest.isUnwatched {
+		return
+	}
+	for _, other := range s.people {
+		files, _ := filepath.Glob(filepath.Join(other.Home, "nodes", "*", contest.Dir, "*.csv"))
+		for _, file := range files {
+			text, _ := os.ReadFile(file) // it may have just been replaced
+			for _, name := range []string{"own.csv", "other.csv"} {
+				for i := 0; other != p && p.tables[name] != nil && i < len(p.tables[name].rows); i++ {
+					if size := p.tables[name].rows[i].size; !p.contest.hasLeft[size] && bytes.Contains(text, []byte(size)) {
+						s.broken("a member has a row that was not handed out", "%s has %s of %s", other.Name, size, p.Name)
+					}
+				}
+			}
+		}
+	}
+}

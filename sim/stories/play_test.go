@@ -1,0 +1,150 @@
+package stories
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/node/api"
+	"caucus/sim"
+	"caucus/sim/laptop"
+)
+
+// A step is one line of a story: who, a verb, and words for the verb.
+type step struct {
+	who, verb string
+	words     []string
+}
+
+func (s step) String() string { return strings.Join(append([]string{s.who, s.verb}, s.words...), " ") }
+
+func parse(text string) (steps []step) {
+	for line := range strings.Lines(text) {
+		if words := strings.Fields(line); len(words) >= 2 {
+			steps = append(steps, step{words[0], words[1], words[2:]})
+		}
+	}
+	return steps
+}
+
+// A story is being played.
+type story struct {
+	t      *testing.T
+	world  *sim.World
+	people []*person
+	layout layout
+	log    []string // the steps so far, and what came of them
+
+	meetings map[[2]*person]meeting // by who has met whom
+	weights  map[*person]weights    // at the last calm; nil after a step that may change them
+	cutSince time.Time              // zero while all lines work
+	planted  int                    // counts the values that were planted in questions and labelled rows
+}
+
+// A person has a laptop, some files, and beliefs about the node: these are the model.
+type person struct {
+	*laptop.Laptop
+	folder string            // of the person's own files
+	tables map[string]*table // by the name of a file or an upload
+	tunnel *sim.Tunnel
+	island int
+	atHome bool
+	isFull bool // the disk
+
+	link      string   // that the node has shown last
+	settings  settings // that were confirmed last; nil before the first start
+	unsure    settings // were asked for, and the program was killed or could not write them down
+	read      []row    // of its table and its test, as they were at the last start
+	isEdited  bool     // a file has changed since then
+	labelled  []int    // how many labelled rows it has; several counts if it was killed while they changed
+	undone    []int    // the same before the last ones were added
+	neverSent []string // values that were planted in questions with --here
+	contest   contestModel
+}
+
+// play plays a story, and fails the test at the first rule that is broken.
+func play(t *testing.T, text string) {
+	sim.Run(t, func(t *testing.T, w *sim.World) {
+		s := &story{t: t, world: w, meetings: map[[2]*person]meeting{}}
+		start := time.Now()
+		for _, step := range parse(text) {
+			do, isKnown := verbs[step.verb]
+			if !isKnown {
+				t.Fatalf("there is no verb %q", step.verb)
+			}
+			s.log = append(s.log, fmt.Sprintf("%8.2fs %s", time.Since(start).Seconds(), step))
+			if !keepsWeights(step) {
+				s.weights = nil
+			}
+			do(s, s.person(step.who), step.words)
+			for _, p := range s.people {
+				s.checkSent(p, p.settings)
+			}
+		}
+		t.Logf("simulated %v", time.Since(start))
+	})
+}
+
+// person returns the person with a name, who gets a laptop at the first mention. "all" is nobody.
+func (s *story) person(name string) *person {
+	if name == "all" {
+		return nil
+	}
+	if i := slices.IndexFunc(s.people, func(p *person) bool { return p.Name == name }); i >= 0 {
+		return s.people[i]
+	}
+	p := &person{Laptop: laptop.New(s.t, s.world, name), folder: s.t.TempDir(), tables: map[string]*table{}, labelled: []int{0}}
+	p.Prepare = record
+	s.people = append(s.people, p)
+	s.connectIslands(p)
+	return p
+}
+
+func (s *story) running() []*person {
+	return slices.DeleteFunc(slices.Clone(s.people), func(p *person) bool { return !p.Runs() })
+}
+
+// note adds to the log of the story.
+func (s *story) note(format string, args ...any) {
+	s.log = append(s.log, "            "+fmt.Sprintf(format, args...))
+}
+
+// broken ends the story. rule is short and has no names or values, so that a search can tell faults apart.
+func (s *story) broken(rule, format string, args ...any) {
+	s.t.Helper()
+	for _, p := range s.people {
+		s.t.Logf("the terminal of %s:\n%s", p.Name, p.Terminal())
+	}
+	s.t.Logf("the story:\n%s", strings.Join(s.log, "\n"))
+	s.t.Fatalf("BROKEN: %s: %s", rule, fmt.Sprintf(format, args...))
+}
+
+// get asks a node for something that it must always tell. A crash that was planned may come first: then ok is false.
+func get[T any](s *story, p *person, path string) (reply T, ok bool) {
+	s.t.Helper()
+	reply, err := laptop.Call[T](p.Laptop, "GET "+path, nil)
+	if err != nil && p.Runs() {
+		s.broken("a node does not answer", "%s, GET %s: %v", p.Name, path, err)
+	}
+	return reply, err == nil
+}
+
+// members returns the team as a node lists it, and keeps its link.
+func (s *story) members(p *person) (api.Members, bool) {
+	team, ok := get[api.Members](s, p, "/members")
+	if ok {
+		p.link = team.JoinLink
+	}
+	return team, ok
+}
+
+// token returns that of the team in which the person was last seen.
+func (p *person) token() string {
+	_, token, _ := strings.Cut(p.link, "#join=")
+	return token
+}
+
+func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

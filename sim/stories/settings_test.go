@@ -1,0 +1,249 @@
+package stories
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"caucus/node/api"
+	"caucus/sim/laptop"
+)
+
+// settings are the words of a step, such as lend=true, or what a node says that it has. There, data and test are the
+// names of files, and label is the column to predict.
+type settings map[string]string
+
+func (s settings) isOn(name string) bool { return s[name] == "true" }
+
+func (p *person) hasTable() bool { return p.settings["label"] == "result" }
+
+// nowhere is a link at which no node answers.
+const nowhere = "http://10.9.9.9:5001/#join=AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
+
+// wish reads the settings of a step. It leaves out what makes no sense now.
+func (s *story) wish(p *person, words []string) (asked settings, saysYes bool) {
+	asked = settings{}
+	for _, word := range words {
+		if name, value, isSetting := strings.Cut(word, "="); isSetting {
+			asked[name] = value
+		}
+	}
+	if asked["data"]+p.settings["data"] == "" { // the flowers have no such columns
+		delete(asked, "drop")
+	}
+	p.contest.hasKeptATest = p.contest.hasKeptATest || asked.isOn("hand-out") || asked["test"] != ""
+	switch name := asked["join"]; name {
+	case "":
+	case "nowhere":
+		asked["join"] = nowhere
+	default:
+		inviter := s.person(name)
+		if inviter.Runs() {
+			s.members(inviter)
+		}
+		if asked["join"] = inviter.link; inviter.link == "" {
+			delete(asked, "join")
+		} else if inviter.token() != p.token() {
+			s.forget(p)
+			p.contest.board = nil
+		}
+	}
+	return asked, slices.Contains(words, "yes")
+}
+
+var yesCode = regexp.MustCompile(`--yes (\w+)`)
+
+// typeCommand stops the node of a person, and starts it with some settings.
+func (s *story) typeCommand(p *person, words []string) {
+	p.Stop()
+	s.checkSent(p, p.settings)
+	asked, saysYes := s.wish(p, words)
+	args := s.commandLine(p, asked)
+	err := p.Serve(args...)
+	if code := yesCode.FindStringSubmatch(cmpOr(err, "")); code != nil && saysYes {
+		s.note("says yes to: %v", err)
+		s.checkSent(p, p.settings)
+		p.contest.agree()
+		err = p.Serve(append(args, "--yes", code[1])...)
+	}
+	switch {
+	case errors.Is(err, laptop.ErrKilled):
+		s.wasKilled(p, asked)
+	case err == nil:
+		s.confirm(p, asked)
+		if p.isFull { // its terminal says that the settings are not written down
+			p.doubt(asked)
+		}
+	case len(asked) == 0 && !p.isEdited && !p.isFull:
+		s.broken("a node does not start as it was", "%s: %v", p.Name, err)
+	default:
+		s.note("refused: %v", err)
+	}
+}
+
+func (s *story) commandLine(p *person, asked settings) []string {
+	args := []string{"--name", p.Name}
+	for _, name := range sortedKeys(asked) {
+		value := asked[name]
+		switch {
+		case value == "none" || name == "drop" && value == "false":
+			value = ""
+		case name == "drop":
+			value = secretColumns
+		case name == "data" || name == "test":
+			s.file(p, value)
+			value = p.path(value)
+		}
+		if args = append(args, "--"+name+"="+value); name == "data" {
+			args = append(args, "--label=result")
+		}
+	}
+	return args
+}
+
+// click changes settings on the page.
+func (s *story) click(p *person, words []string) {
+	if !p.Runs() {
+		return
+	}
+	s.members(p)
+	token := p.token()
+	asked, saysYes := s.wish(p, words)
+	delete(asked, "labels-from") // the page does not have it
+	body, request := s.pageBody(p, asked), "PATCH /settings"
+	_, err := laptop.Call[api.Setup](p.Laptop, request, body)
+	for tries := 0; statusOf(err) == http.StatusConflict && saysYes && tries < 3; tries++ {
+		s.note("says yes to: %v", err)
+		s.checkSent(p, p.settings)
+		p.contest.agree()
+		_, err = laptop.Call[api.Setup](p.Laptop, request+"?confirm=true", body)
+	}
+	switch {
+	case err == nil:
+		s.confirm(p, asked)
+	case !p.Runs() && errors.Is(p.Err(), laptop.ErrKilled):
+		s.wasKilled(p, asked)
+	case !p.Runs():
+		s.broken("a refused change has stopped the node", "%s: %v", p.Name, p.Err())
+	default:
+		s.note("refused: %v", err)
+		s.checkRefused(p, token)
+	}
+}
+
+func statusOf(err error) int {
+	if problem, ok := errors.AsType[*api.Problem](err); ok {
+		return problem.Status
+	}
+	return 0
+}
+
+// pageBody uploads the files that are asked for, and returns the body of PATCH /settings.
+func (s *story) pageBody(p *person, asked settings) map[string]any {
+	body := map[string]any{}
+	for name, value := range asked {
+		switch {
+		case name == "drop" && value == "true":
+			body[name] = strings.Split(secretColumns, ",")
+		case name == "drop":
+			body[name] = []string{}
+		case value == "true" || value == "false":
+			body[name] = value == "true"
+		case value == "none":
+			body[name] = ""
+		case name == "data" || name == "test":
+			rows, upload := s.file(p, value).rows, fmt.Sprint(value, "-", len(s.log), ".csv")
+			p.Send("PUT /files/"+upload, strings.NewReader(s.csv(p, rows))) // else the change is refused
+			p.tables[upload], body[name] = &table{rows: rows}, upload
+		default:
+			body[name] = value
+		}
+	}
+	if asked["data"] != "" {
+		body["label"] = "result"
+	}
+	return body
+}
+
+// settingsOf asks a node for its settings.
+func (s *story) settingsOf(p *person) (settings, bool) {
+	setup, ok := get[api.Setup](s, p, "/settings")
+	labels, okToo := get[api.Labels](s, p, "/labels")
+	if !ok || !okToo {
+		return nil, false
+	}
+	now, text := setup.Settings, strconv.FormatBool
+	return settings{
+		"data": *now.Data, "test": *now.Test, "label": *now.Label, "model": *now.Model, "drop": text(len(*now.Drop) > 0),
+		"lend": text(*now.Lend), "here": text(*now.Here), "members-only": text(*now.MembersOnly), "hand-out": text(*now.HandOut),
+		"labels-from": labels.From[strings.LastIndex(labels.From, " ")+1:],
+	}, true
+}
+
+// confirm takes the settings of a node that has started. They must be those that were asked for, and else the old ones.
+func (s *story) confirm(p *person, asked settings) {
+	now, ok := s.settingsOf(p)
+	if !ok {
+		s.wasKilled(p, asked)
+		return
+	}
+	otherTable := asked["data"]+p.unsure["data"] != "" || now["label"] != p.settings["label"]
+	for _, name := range sortedKeys(now) {
+		want, isAsked := asked[name]
+		_, isUnsure := p.unsure[name]
+		goesWithTable := !slices.Contains([]string{"here", "members-only", "labels-from"}, name)
+		switch {
+		case isAsked && fileName(now[name]) != fileName(strings.TrimSuffix(want, "none")):
+			s.broken("a setting is not as it was asked for", "%s has %s=%s, and asked for %s", p.Name, name, now[name], want)
+		case isAsked || isUnsure || p.settings == nil || otherTable && goesWithTable:
+		case now[name] != p.settings[name]:
+			s.broken("a setting is lost", "%s has %s=%s, and had %s", p.Name, name, now[name], p.settings[name])
+		}
+	}
+	s.checkSent(p, p.settings, now)
+	if p.settings, p.isEdited, p.read = now, false, nil; !p.isFull {
+		p.unsure = nil
+	}
+	for _, name := range []string{"data", "test"} {
+		if t := p.tables[now[name]]; t != nil {
+			p.read = append(p.read, t.rows...)
+		}
+	}
+	s.checkLabelled(p)
+	s.checkHandedOut(p)
+	s.noteJoin(p, asked["join"])
+}
+
+// wasKilled notes that nobody knows whether a change was made.
+func (s *story) wasKilled(p *person, asked settings) {
+	s.note("was killed")
+	p.doubt(asked)
+	if asked.isOn("hand-out") || p.settings.isOn("hand-out") {
+		p.contest.loseTrack()
+	}
+	p.contest.hasUsed = with(with(p.contest.hasUsed, "own"), asked["data"])
+	p.Program.Sent() // either settings may have counted
+}
+
+func (p *person) doubt(asked settings) {
+	if p.unsure == nil {
+		p.unsure = settings{}
+	}
+	maps.Copy(p.unsure, asked)
+}
+
+// checkRefused checks that the page has left a node as it was. What it has sent is checked after each step.
+func (s *story) checkRefused(p *person, token string) {
+	if now, ok := s.settingsOf(p); ok && !maps.Equal(now, p.settings) {
+		s.broken("a refused change has changed settings", "%s has %v, and had %v", p.Name, now, p.settings)
+	}
+	if _, ok := s.members(p); ok && p.token() != token && p.isFull {
+		s.broken("a refused change has changed the team", "%s", p.Name)
+	}
+	s.checkLabelled(p)
+}

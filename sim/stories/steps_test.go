@@ -1,0 +1,231 @@
+package stories
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/sim"
+	"caucus/sim/laptop"
+)
+
+// verbs are the steps of a story. Each can come at any time, and does nothing where it makes no sense. So any part of a
+// story is a story, too.
+var verbs = map[string]func(s *story, p *person, words []string){
+	// Before the first start.
+	"have":       (*story).chooseLayout, // all have numbers ids
+	"is-at-home": func(_ *story, p *person, _ []string) { p.atHome = true; p.MoveHome() },
+	"tunnels":    (*story).openTunnel,
+
+	// The node. Settings are data=own|other|shared, test=a|b|none, model=KIND, drop=true|false, labels-from=members|me,
+	// join=PERSON|nowhere, and true or false for lend, here, members-only and hand-out. "yes" answers all questions.
+	"types":      (*story).typeCommand, // stops the node, and types "caucus serve" with some settings
+	"clicks":     (*story).click,       // changes settings on the page
+	"stops":      func(_ *story, p *person, _ []string) { p.Stop() },
+	"is-killed":  func(_ *story, p *person, _ []string) { p.Kill() },
+	"crashes-at": func(s *story, p *person, words []string) { p.CrashAtWrite(number(s, words[0])) }, // the nth next write
+	"fills-disk": func(_ *story, p *person, _ []string) { p.fillDisk(true) },
+	"frees-disk": func(_ *story, p *person, _ []string) { p.fillDisk(false) },
+
+	// The team.
+	"leaves":  whileRunning((*story).leave),
+	"removes": whileRunning((*story).remove), // ana removes bo
+	"asks":    whileRunning((*story).ask),    // ana asks [here]
+	"labels":  whileRunning((*story).label),  // ana labels 5|undo|clear
+	"edits":   (*story).edit,                 // ana edits sort|shuffle|delete|add|answers|ages|undo
+
+	// The network. A calm mends single cuts. Islands and delays stay.
+	"cuts":     func(s *story, p *person, words []string) { s.cut(p, words[0], s.world.Cut) },
+	"mutes":    func(s *story, p *person, words []string) { s.cut(p, words[0], s.world.CutOneWay) },
+	"lags":     (*story).lag,          // ana lags bo 300ms
+	"moves-to": (*story).moveToIsland, // ana moves-to 1: only people on the same island reach each other
+
+	// Time.
+	"wait": func(s *story, _ *person, words []string) { time.Sleep(duration(s, words[0])) },
+	"calm": (*story).calm,
+}
+
+func whileRunning(do func(*story, *person, []string)) func(*story, *person, []string) {
+	return func(s *story, p *person, words []string) {
+		if p.Runs() {
+			do(s, p, words)
+		}
+	}
+}
+
+func number(s *story, word string) (n int) {
+	if _, err := fmt.Sscan(word, &n); err != nil {
+		s.t.Fatal(word, err)
+	}
+	return n
+}
+
+func duration(s *story, word string) time.Duration {
+	d, err := time.ParseDuration(word)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return d
+}
+
+func (s *story) chooseLayout(_ *person, words []string) {
+	s.layout = layout{numbers: slices.Contains(words, "numbers"), ids: slices.Contains(words, "ids")}
+}
+
+func (s *story) openTunnel(p *person, _ []string) {
+	if p.tunnel == nil && p.settings == nil {
+		p.tunnel = p.OpenTunnel(5001)
+		s.connectIslands(p)
+	}
+}
+
+func (p *person) fillDisk(isFull bool) {
+	p.isFull = isFull
+	p.FillDisk(isFull)
+}
+
+func (p *person) canBeCalled() bool { return !p.atHome || p.tunnel != nil }
+
+// hosts returns the laptop of a person, and the server of their tunnel.
+func (p *person) hosts() []*sim.Host {
+	if p.tunnel != nil {
+		return []*sim.Host{p.Host, p.tunnel.Server}
+	}
+	return []*sim.Host{p.Host}
+}
+
+// eachLine calls change for each line from one person to another.
+func eachLine(from, to *person, change func(from, to *sim.Host)) {
+	for _, a := range from.hosts() {
+		for _, b := range to.hosts() {
+			if from != to {
+				change(a, b)
+			}
+		}
+	}
+}
+
+func (s *story) cut(p *person, other string, how func(from, to *sim.Host)) {
+	eachLine(p, s.person(other), how)
+	if s.cutSince.IsZero() {
+		s.cutSince = time.Now()
+	}
+}
+
+func (s *story) lag(p *person, words []string) {
+	eachLine(p, s.person(words[0]), func(from, to *sim.Host) { s.world.Delay(from, to, duration(s, words[1])) })
+}
+
+func (s *story) moveToIsland(p *person, words []string) {
+	p.island = number(s, words[0])
+	s.connectIslands(p)
+}
+
+// connectIslands mends the lines of a person to all on the same island, and cuts the others.
+func (s *story) connectIslands(p *person) {
+	for _, other := range s.people {
+		if other.island == p.island {
+			eachLine(p, other, s.world.Mend)
+		} else {
+			s.cut(p, other.Name, s.world.Cut)
+		}
+	}
+}
+
+func (s *story) leave(p *person, _ []string) {
+	s.members(p)
+	before := p.token()
+	_, err := laptop.Call[api.Members](p.Laptop, "POST /leave", nil)
+	s.forget(p)
+	p.contest.board = nil
+	if _, ok := s.members(p); ok && err == nil && p.token() == before {
+		s.broken("who has left has the token of the team", "%s", p.Name)
+	}
+}
+
+func (s *story) remove(p *person, words []string) {
+	other := s.person(words[0])
+	s.members(p)
+	before := p.token()
+	removed, err := laptop.Call[api.Removed](p.Laptop, "POST /members/"+other.Name+"/remove", nil)
+	s.note("%v", cmpOr(err, fmt.Sprint("not confirmed by ", removed.Unconfirmed)))
+	s.forget(other)
+	p.contest.board = nil
+	if _, ok := s.members(p); !ok || err != nil || p.isFull {
+		return
+	}
+	for pair, m := range s.meetings { // the team goes on with its new token
+		if m.token == before && !pair[0].isFull && !slices.Contains(removed.Unconfirmed, pair[0].Name) {
+			m.token = p.token()
+			s.meetings[pair] = m
+		}
+	}
+}
+
+func cmpOr(err error, otherwise string) string {
+	if err != nil {
+		return err.Error()
+	}
+	return otherwise
+}
+
+// label adds labelled rows, or takes some back. The rows of one step differ only in the columns that can be dropped.
+func (s *story) label(p *person, words []string) {
+	if !p.hasTable() {
+		return
+	}
+	var rows []api.Labelled
+	request, after := "POST /labels/"+words[0], p.undone
+	switch words[0] {
+	case "undo":
+	case "clear":
+		after = []int{0}
+	default:
+		request, rows, after = "POST /labels", s.newLabelled(p, number(s, words[0])), nil
+		for _, n := range p.labelled {
+			after = append(after, n+len(rows))
+		}
+	}
+	_, err := laptop.Call[api.Labels](p.Laptop, request, rows)
+	_, isRefused := errors.AsType[*api.Problem](err)
+	switch {
+	case isRefused:
+		s.note("refused: %v", err)
+	case err != nil: // it was killed
+		p.labelled, p.undone = slices.Concat(p.labelled, after), slices.Concat(p.undone, p.labelled)
+	default:
+		p.labelled, p.undone = after, p.labelled
+	}
+	s.checkLabelled(p)
+}
+
+func (s *story) newLabelled(p *person, count int) (rows []api.Labelled) {
+	s.planted++
+	r := s.layout.newRow(randomFor(p.Name, s.planted), 0, "")
+	for i := range count {
+		features := map[string]ml.Value{
+			"size": ml.Parse(r.size), "age": ml.Number(float64(r.age)), "colour": ml.Text(labelledMarkOf(p)),
+			"name": ml.Text(fmt.Sprint(secretOf(p), "-", s.planted, "-", i)), "ward": ml.Text(fmt.Sprint(secretOf(p), "-ward-", i%3)),
+		}
+		rows = append(rows, api.Labelled{Features: &api.Features{ByName: features}, Label: r.answer})
+	}
+	return rows
+}
+
+func labelledMarkOf(p *person) string { return "labelled-by-" + p.Name }
+
+// checkLabelled holds the number of a node's own labelled rows against the model.
+func (s *story) checkLabelled(p *person) {
+	if !p.Runs() {
+		return
+	}
+	if labels, ok := get[api.Labels](s, p, "/labels"); ok {
+		if !slices.Contains(p.labelled, labels.Given[p.Name]) {
+			s.broken("labelled rows are lost or made up", "%s has %d, and was told %v", p.Name, labels.Given[p.Name], p.labelled)
+		}
+		p.labelled = []int{labels.Given[p.Name]}
+	}
+}

@@ -1,0 +1,12 @@
+package stories
+
+import (
+	"fmt"
+	"testing"
+)
+
+func TestSeeds(t *testing.T) {
+	for seed := range uint64(12) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { play(t, generate(seed)) })
+	}
+}
