@@ -130,3 +130,10 @@ func (t *tap) Write(data []byte) (int, error) {
 
 // Exit closes what a program has left open when it ended by itself.
 func (p *Process) Exit() { p.disconnect() }
+
+// MachineWith returns the machine of the process as another user sees it, whose files are in home.
+func (p *Process) MachineWith(home string) *machine.Machine {
+	m := *p.Machine
+	m.Home, m.Owner = home, ""
+	return &m
+}

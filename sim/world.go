@@ -40,15 +40,23 @@ type line struct {
 	cut   *time.Timer // ends its connections; nil while the line works
 }
 
+// A T is a test in a world of its own. It cannot have subtests: call Run in each of them.
+type T struct {
+	*testing.T
+	*World
+	// Local is a process on a host that is there already, for tests in which one computer is enough.
+	Local *Process
+}
+
 // Run runs a test in a new world, beside other tests. At the end, it kills all processes. It fails if a goroutine of
 // theirs is left.
-func Run(t *testing.T, test func(*testing.T, *World)) {
+func Run(t *testing.T, test func(*T)) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := &World{t: t, hosts: map[string]*Host{}, lines: map[[2]*Host]*line{}}
 		t.TempDir() // its folders are deleted after the next function has run
 		t.Cleanup(w.end)
-		test(t, w)
+		test(&T{t, w, w.NewHost("local").Start()})
 	})
 }
 

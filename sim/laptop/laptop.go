@@ -14,7 +14,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"testing"
 
 	"github.com/spf13/pflag"
 
@@ -45,8 +44,8 @@ type Laptop struct {
 }
 
 // New adds a laptop to a world. Its program is stopped at the end of the test.
-func New(t testing.TB, w *sim.World, name string) *Laptop {
-	l := &Laptop{Host: w.NewHost(name), screen: &screen{}, interrupt: func() {}, ended: make(chan struct{})}
+func New(t *sim.T, name string) *Laptop {
+	l := &Laptop{Host: t.NewHost(name), screen: &screen{}, interrupt: func() {}, ended: make(chan struct{})}
 	l.Browser = l.Start()
 	close(l.ended)
 	t.Cleanup(l.Stop)

@@ -32,8 +32,7 @@ func parse(text string) (steps []step) {
 
 // A story is being played.
 type story struct {
-	t      *testing.T
-	world  *sim.World
+	t      *sim.T
 	people []*person
 	layout layout
 	log    []string // the steps so far, and what came of them
@@ -67,8 +66,8 @@ type person struct {
 
 // play plays a story, and fails the test at the first rule that is broken.
 func play(t *testing.T, text string) {
-	sim.Run(t, func(t *testing.T, w *sim.World) {
-		s := &story{t: t, world: w, meetings: map[[2]*person]meeting{}}
+	sim.Run(t, func(t *sim.T) {
+		s := &story{t: t, meetings: map[[2]*person]meeting{}}
 		start := time.Now()
 		for _, step := range parse(text) {
 			do, isKnown := verbs[step.verb]
@@ -96,7 +95,7 @@ func (s *story) person(name string) *person {
 	if i := slices.IndexFunc(s.people, func(p *person) bool { return p.Name == name }); i >= 0 {
 		return s.people[i]
 	}
-	p := &person{Laptop: laptop.New(s.t, s.world, name), folder: s.t.TempDir(), tables: map[string]*table{}, labelled: []int{0}}
+	p := &person{Laptop: laptop.New(s.t, name), folder: s.t.TempDir(), tables: map[string]*table{}, labelled: []int{0}}
 	p.Prepare = record
 	s.people = append(s.people, p)
 	s.connectIslands(p)

@@ -38,8 +38,8 @@ var verbs = map[string]func(s *story, p *person, words []string){
 	"edits":   (*story).edit,                 // ana edits sort|shuffle|delete|add|answers|ages|undo
 
 	// The network. A calm mends single cuts. Islands and delays stay.
-	"cuts":     func(s *story, p *person, words []string) { s.cut(p, words[0], s.world.Cut) },
-	"mutes":    func(s *story, p *person, words []string) { s.cut(p, words[0], s.world.CutOneWay) },
+	"cuts":     func(s *story, p *person, words []string) { s.cut(p, words[0], s.t.Cut) },
+	"mutes":    func(s *story, p *person, words []string) { s.cut(p, words[0], s.t.CutOneWay) },
 	"lags":     (*story).lag,          // ana lags bo 300ms
 	"moves-to": (*story).moveToIsland, // ana moves-to 1: only people on the same island reach each other
 
@@ -116,7 +116,7 @@ func (s *story) cut(p *person, other string, how func(from, to *sim.Host)) {
 }
 
 func (s *story) lag(p *person, words []string) {
-	eachLine(p, s.person(words[0]), func(from, to *sim.Host) { s.world.Delay(from, to, duration(s, words[1])) })
+	eachLine(p, s.person(words[0]), func(from, to *sim.Host) { s.t.Delay(from, to, duration(s, words[1])) })
 }
 
 func (s *story) moveToIsland(p *person, words []string) {
@@ -128,9 +128,9 @@ func (s *story) moveToIsland(p *person, words []string) {
 func (s *story) connectIslands(p *person) {
 	for _, other := range s.people {
 		if other.island == p.island {
-			eachLine(p, other, s.world.Mend)
+			eachLine(p, other, s.t.Mend)
 		} else {
-			s.cut(p, other.Name, s.world.Cut)
+			s.cut(p, other.Name, s.t.Cut)
 		}
 	}
 }
