@@ -12,15 +12,18 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/sim"
 )
 
 // Nothing gets around the password: no odd path, no header that a proxy may add, no page of
 // another site, and no name that leads to this machine (DNS rebinding).
-func TestNoWayAroundThePassword(t *testing.T) {
+func TestNoWayAroundThePassword(t *testing.T) { sim.Run(t, testNoWayAroundThePassword) }
+
+func testNoWayAroundThePassword(t *sim.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age"))
 	ask := func(request string) *http.Response {
 		t.Helper()
-		conn, err := net.Dial("tcp", addressOf(n))
+		conn, err := t.Local.Dial(t.Context(), &net.Dialer{}, addressOf(n))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -60,14 +63,16 @@ func TestNoWayAroundThePassword(t *testing.T) {
 			}
 		}
 	}
-	_, resp, err := websocket.DefaultDialer.Dial("ws://"+addressOf(n)+"/gossip", http.Header{"Origin": {"http://evil.example"}})
+	_, resp, err := (&websocket.Dialer{NetDialContext: t.Local.Machine.DialWith(&net.Dialer{})}).Dial("ws://"+addressOf(n)+"/gossip", http.Header{"Origin": {"http://evil.example"}})
 	if err == nil || resp.StatusCode != http.StatusForbidden {
 		t.Errorf("a page of another site opens a WebSocket: %v", err)
 	}
 }
 
 // A member gives false labels. They teach only who chose that.
-func TestFalseLabels(t *testing.T) {
+func TestFalseLabels(t *testing.T) { sim.Run(t, testFalseLabels) }
+
+func testFalseLabels(t *sim.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age"))
 	start(t, root, "bo", passengers(1, "Age"), ana)
@@ -76,11 +81,11 @@ func TestFalseLabels(t *testing.T) {
 	for age := range 40 {
 		labels = append(labels, api.Labelled{Features: &api.Features{List: ml.Row{ml.Number(float64(age))}}, Label: "no"})
 	}
-	if _, err := api.NewClient(liar.URL(), password(liar)).AddLabels(t.Context(), labels); err != nil {
+	if _, err := clientOf(liar).AddLabels(t.Context(), labels); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "true", func() string {
-		found, err := api.NewClient(ana.URL(), password(ana)).Doctor(t.Context())
+		found, err := clientOf(ana).Doctor(t.Context())
 		return fmt.Sprint(err == nil && strings.Contains(fmt.Sprint(found), "40 labelled rows of liar"))
 	})
 	eventually(t, "yes ok 3/3: 2 of 3 say yes, liar says no", consensus(ana, "Age=29"))

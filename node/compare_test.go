@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"caucus/sim"
 )
 
 // flats makes up 80 flats. write gets their area, heating and rent, and returns a line.
@@ -20,6 +22,7 @@ func flats(seed uint64, names string, write func(area float64, heating int, rent
 }
 
 func TestBothHearWhereTheirFilesDiffer(t *testing.T) {
+	t.Parallel()
 	const names, whole = "built,area,heating,rent", "built=1990&area=70&heating=gas"
 	usual := func(area float64, heating int, rent float64) string {
 		return fmt.Sprintf("%.0f,%s,%.3f", area, []string{"gas", "oil", "wood"}[heating], rent)
@@ -45,7 +48,7 @@ func TestBothHearWhereTheirFilesDiffer(t *testing.T) {
 			func(area float64, heating int, rent float64) string { return usual(area, heating, math.Log(rent)) },
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
+		sim.RunCase(t, name, func(t *sim.T) {
 			nodes := runAll(t, t.TempDir(), owner(t, "ana", flats(1, names, usual)), owner(t, "bo", flats(2, c.names, c.write)))
 			check := func(where, got, want string) {
 				if want == "" && got != "" || want != "" && strings.Count(got, want) != 1 {
@@ -76,6 +79,10 @@ func TestBothHearWhereTheirFilesDiffer(t *testing.T) {
 }
 
 func TestAFindingTellsAStrangerNoRareWordAndNoExactNumber(t *testing.T) {
+	sim.Run(t, testAFindingTellsAStrangerNoRareWordAndNoExactNumber)
+}
+
+func testAFindingTellsAStrangerNoRareWordAndNoExactNumber(t *sim.T) {
 	ana := flats(1, "built,area,heating,rent", func(area float64, heating int, rent float64) string {
 		return fmt.Sprintf("%.0f,%s,%.0f", area, []string{"gas", "oil", "wood"}[heating], rent)
 	}) + "1990,123.456,peat,1300\n"

@@ -19,6 +19,7 @@ import (
 	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/sim"
 )
 
 // told is what a node tells its owner.
@@ -41,8 +42,7 @@ func (t *told) String() string {
 
 // aDay starts a node in root that does all that writes: it joins a lender, learns from their labels, and gets its own.
 // It returns nil if the node does not start.
-func aDay(t *testing.T, root string, lender *node.Node, out *told) *node.Node {
-	t.Setenv("CAUCUS_STATE_DIR", root)
+func aDay(t *sim.T, root string, lender *running, out *told) *running {
 	iris := dataset.Iris()
 	model, err := fit.New(t.Context(), iris, fit.Options{Kind: "bayes"})
 	if err != nil {
@@ -52,23 +52,25 @@ func aDay(t *testing.T, root string, lender *node.Node, out *told) *node.Node {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, err := node.Start(t.Context(), node.Config{
-		Name: "ana", Model: model, Table: iris, Groups: groups.Of(iris, 0, model.Card()), LabelsFrom: []string{"ben"},
+	started, err := node.Start(t.Context(), node.Config{
+		Machine: t.Local.MachineWith(root),
+		Name:    "ana", Model: model, Table: iris, Groups: groups.Of(iris, 0, model.Card()), LabelsFrom: []string{"ben"},
 		Join: []identity.Link{link}, Listen: "127.0.0.1:0", Log: slog.New(slog.NewTextHandler(out, nil)),
 	})
 	if err != nil {
 		fmt.Fprintln(out, err)
 		return nil
 	}
+	n := &running{started, t}
 	t.Cleanup(func() { n.Close() })
 	fmt.Fprintln(out, <-n.Joined())
 	fmt.Fprintln(out, addFlower(t, n))
 	return n
 }
 
-func addFlower(t *testing.T, n *node.Node) error {
+func addFlower(t testing.TB, n *running) error {
 	table := api.TestTable{CSV: "petal_length,species\n1.4,setosa\n"}
-	_, err := api.NewClient(n.URL(), password(n)).AddTable(t.Context(), table)
+	_, err := clientOf(n).AddTable(t.Context(), table)
 	return err
 }
 
@@ -85,40 +87,45 @@ func written(root string) (paths []string) {
 
 // Each thing that a node writes on a good day is blocked in turn: a folder has the name of a file, or the other
 // way round. That works for root, too. The node names it, and votes if it has started.
-func TestEachWriteFails(t *testing.T) {
-	newLender := func(t *testing.T) *node.Node {
-		ben := startLender(t, t.TempDir(), "ben", "tree", dataset.Iris())
-		if err := addFlower(t, ben); err != nil {
-			t.Fatal(err)
-		}
-		return ben
+func TestEachWriteFails(t *testing.T) { sim.Run(t, testEachWriteFails) }
+
+func testEachWriteFails(t *sim.T) {
+	good, ben := t.TempDir(), startLender(t, t.TempDir(), "ben", "tree", dataset.Iris())
+	if err := addFlower(t, ben); err != nil {
+		t.Fatal(err)
 	}
-	good, ben := t.TempDir(), newLender(t)
 	ana := aDay(t, good, ben, &told{})
 	for _, file := range []string{"/lent/", "cards.json", "members.json", "teachers.json", "labels.jsonl"} {
 		eventually(t, "true", func() string { return fmt.Sprint(strings.Contains(fmt.Sprint(written(good)), file)) })
 	}
 	ana.Close()
 	for _, path := range written(good) {
-		t.Run(path, func(t *testing.T) {
-			root, out := t.TempDir(), &told{}
-			block(t, filepath.Join(root, path), filepath.Join(good, path))
-			n := aDay(t, root, ben, out)
-			defer func() { t.Log(out) }()
-			if n != nil && !strings.HasPrefix(consensus(n, "petal_length=1.4&petal_width=0.2")(), "setosa") {
-				t.Error("the node does not vote")
+		root, out := t.TempDir(), &told{}
+		block(t, filepath.Join(root, path), filepath.Join(good, path))
+		n := aDay(t, root, ben, out)
+		if n != nil && !strings.HasPrefix(consensus(n, "petal_length=1.4&petal_width=0.2")(), "setosa") {
+			t.Errorf("without %s, the node does not vote", path)
+		}
+		if n != nil && filepath.Base(path) == "sent.json" { // it is written seldom, and at the end
+			fmt.Fprintln(out, n.Close())
+		}
+		named := regexp.MustCompile("cannot .*" + regexp.QuoteMeta(filepath.Base(path)) + "[^ ]*: ")
+		eventually(t, path+" is named", func() string {
+			if named.MatchString(out.String()) {
+				return path + " is named"
 			}
-			if n != nil && filepath.Base(path) == "sent.json" { // it is written seldom, and at the end
-				fmt.Fprintln(out, n.Close())
-			}
-			named := regexp.MustCompile("cannot .*" + regexp.QuoteMeta(filepath.Base(path)) + "[^ ]*: ")
-			eventually(t, "true", func() string { return fmt.Sprint(named.MatchString(out.String())) })
+			return out.String()
 		})
+		if n != nil {
+			n.Close()
+		}
 	}
 }
 
 // What a node knows of its team is written when there is room again, although nothing else has changed.
-func TestTheTeamIsWrittenDownLater(t *testing.T) {
+func TestTheTeamIsWrittenDownLater(t *testing.T) { sim.Run(t, testTheTeamIsWrittenDownLater) }
+
+func testTheTeamIsWrittenDownLater(t *sim.T) {
 	root, out := t.TempDir(), &told{}
 	ana := run(t, root, node.Config{
 		Name: "ana", Model: passengers(0, "Age"), Listen: "127.0.0.1:0", Log: slog.New(slog.NewTextHandler(out, nil)),
@@ -142,7 +149,7 @@ func TestTheTeamIsWrittenDownLater(t *testing.T) {
 }
 
 // block puts something at path that is not of the same kind as like.
-func block(t *testing.T, path, like string) {
+func block(t testing.TB, path, like string) {
 	info, err := os.Stat(like)
 	if err != nil {
 		t.Fatal(err)

@@ -1,25 +1,35 @@
 package node_test
 
 import (
+	"net/netip"
 	"strings"
 	"testing"
 
 	"caucus/cluster/machine"
-	"caucus/node/api"
+	"caucus/sim"
 )
 
 // Where there is no network, nothing that one types helps.
 func TestDoctorSaysWhyNobodyReachesANode(t *testing.T) {
+	sim.Run(t, testDoctorSaysWhyNobodyReachesANode)
+}
+
+func testDoctorSaysWhyNobodyReachesANode(t *sim.T) {
 	n := start(t, t.TempDir(), "ana", passengers(0, "Age"))
-	found, err := api.NewClient(n.URL(), password(n)).Doctor(t.Context())
+	found, err := clientOf(n).Doctor(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := `start one with --listen=:`
-	if machine.This().Address().IsLoopback() {
-		want = "Connect it"
+	if !strings.Contains(found[0].Do, "start one with --listen=:") || found[0].OK {
+		t.Errorf("%+v", found[0])
 	}
-	if !strings.Contains(found[0].Do, want) || found[0].OK {
-		t.Errorf("%+v, want %s", found[0], want)
+	t.Local.Machine.Network = offline{t.Local}
+	found, err = clientOf(start(t, t.TempDir(), "bo", passengers(0, "Age"))).Doctor(t.Context())
+	if err != nil || !strings.Contains(found[0].Do, "Connect it") || found[0].OK {
+		t.Errorf("without a network: %+v, %v", found, err)
 	}
 }
+
+type offline struct{ machine.Network }
+
+func (offline) Address() netip.Addr { return netip.MustParseAddr("127.0.0.1") }

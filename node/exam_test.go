@@ -11,6 +11,7 @@ import (
 	"caucus/ml/fit"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/sim"
 )
 
 // patients are made up. Most of those with high sugar are ill.
@@ -26,9 +27,7 @@ func patients(n int, seed uint64, well, ill string) string {
 	return csv
 }
 
-func clientOf(n *node.Node) *api.Client { return api.NewClient(n.URL(), password(n)) }
-
-func onNewPatients(t *testing.T, n *node.Node, method string) api.Evaluation {
+func onNewPatients(t testing.TB, n *running, method string) api.Evaluation {
 	t.Helper()
 	e, err := clientOf(n).Evaluate(t.Context(), api.TestTable{CSV: patients(300, 99, "0", "1"), Method: method})
 	if err != nil {
@@ -37,14 +36,14 @@ func onNewPatients(t *testing.T, n *node.Node, method string) api.Evaluation {
 	return e
 }
 
-func teach(t *testing.T, n *node.Node, csv string) {
+func teach(t testing.TB, n *running, csv string) {
 	t.Helper()
 	if _, err := clientOf(n).AddTable(t.Context(), api.TestTable{CSV: csv}); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func reply(t *testing.T, n *node.Node, query string) (c api.Consensus) {
+func reply(t testing.TB, n *running, query string) (c api.Consensus) {
 	t.Helper()
 	if err := json.Unmarshal([]byte(get(n, "/consensus?wait=all&timeout=1m&"+query)), &c); err != nil {
 		t.Fatal(err)
@@ -53,6 +52,10 @@ func reply(t *testing.T, n *node.Node, query string) (c api.Consensus) {
 }
 
 func TestLabelsCountAgainstACopyWhoseOwnerIsAway(t *testing.T) {
+	sim.Run(t, testLabelsCountAgainstACopyWhoseOwnerIsAway)
+}
+
+func testLabelsCountAgainstACopyWhoseOwnerIsAway(t *sim.T) {
 	root, ana := t.TempDir(), owner(t, "ana", patients(40, 1, "0", "1"))
 	ana.Table, ana.For = nil, api.ForAnyone
 	nodes := runAll(t, root, ana, lending(t, owner(t, "bo", patients(400, 2, "1", "0"))))
@@ -65,7 +68,9 @@ func TestLabelsCountAgainstACopyWhoseOwnerIsAway(t *testing.T) {
 	}
 }
 
-func TestWhoKnowsTheColdIsNotThrownOut(t *testing.T) {
+func TestWhoKnowsTheColdIsNotThrownOut(t *testing.T) { sim.Run(t, testWhoKnowsTheColdIsNotThrownOut) }
+
+func testWhoKnowsTheColdIsNotThrownOut(t *sim.T) {
 	days := func(name string, from int, weather string) node.Config {
 		csv := "temperature,weather\n"
 		for i := range 180 {
@@ -78,6 +83,10 @@ func TestWhoKnowsTheColdIsNotThrownOut(t *testing.T) {
 }
 
 func TestTheLabelsOfARemovedMemberTeachNoMore(t *testing.T) {
+	sim.Run(t, testTheLabelsOfARemovedMemberTeachNoMore)
+}
+
+func testTheLabelsOfARemovedMemberTeachNoMore(t *sim.T) {
 	root := t.TempDir()
 	bo := start(t, root, "bo", passengers(0, "Age"))
 	teach(t, start(t, root, "ana", passengers(1, "Age"), bo), "Age,Survived\n1,yes\n2,yes\n")
@@ -93,13 +102,14 @@ func TestTheLabelsOfARemovedMemberTeachNoMore(t *testing.T) {
 }
 
 func TestTheDefaultAnswerHasTheAskersLabels(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct{ well, ill, note string }{
 		"sound":       {"0", "1", ""},
 		"reversed":    {"1", "0", "other way round"},
 		"other codes": {"1", "2", "bo has the labels 1, 2, and you have 0, 1"},
 		"minus one":   {"-1", "1", "bo has the labels -1, 1, and you have 0, 1"},
 	} {
-		t.Run(name, func(t *testing.T) {
+		sim.RunCase(t, name, func(t *sim.T) {
 			n := runAll(t, t.TempDir(), owner(t, "ana", patients(60, 1, "0", "1")), owner(t, "bo", patients(200, 2, c.well, c.ill)))[0]
 			if e := onNewPatients(t, n, ""); e.Joint.Correct < 260 {
 				t.Errorf("%+v", e.Joint)
@@ -116,6 +126,10 @@ func TestTheDefaultAnswerHasTheAskersLabels(t *testing.T) {
 }
 
 func TestMembersWithTheSameRowsAreNoWorseThanTheirMean(t *testing.T) {
+	sim.Run(t, testMembersWithTheSameRowsAreNoWorseThanTheirMean)
+}
+
+func testMembersWithTheSameRowsAreNoWorseThanTheirMean(t *sim.T) {
 	var configs []node.Config
 	for _, kind := range []string{"linear", "boost", "randforest"} {
 		c := owner(t, kind, patients(200, 1, "0", "1"))
@@ -133,6 +147,10 @@ func TestMembersWithTheSameRowsAreNoWorseThanTheirMean(t *testing.T) {
 
 // Five people have 30 houses each, dealt out by chance.
 func TestWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer(t *testing.T) {
+	sim.Run(t, testWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer)
+}
+
+func testWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer(t *sim.T) {
 	var configs []node.Config
 	for i := range 5 {
 		configs = append(configs, owner(t, fmt.Sprint("seller-", i), houseTable(houses(30, uint64(10+i)), 1)))
@@ -155,7 +173,9 @@ func TestWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer(t *testing.
 }
 
 // A model with one column has seen nearly each new row, but only by chance.
-func TestRowsThatAreEqualByChanceCount(t *testing.T) {
+func TestRowsThatAreEqualByChanceCount(t *testing.T) { sim.Run(t, testRowsThatAreEqualByChanceCount) }
+
+func testRowsThatAreEqualByChanceCount(t *sim.T) {
 	ages := "age,state\n"
 	for i := range 600 {
 		ages += fmt.Sprintf("%d,%d\n", 20+i%60, i/7%2)
@@ -171,7 +191,9 @@ func TestRowsThatAreEqualByChanceCount(t *testing.T) {
 }
 
 // ana has only small children, and her model decides. It cannot know how much a tall one weighs.
-func TestARowOutsideTheRowsOfWhoDecides(t *testing.T) {
+func TestARowOutsideTheRowsOfWhoDecides(t *testing.T) { sim.Run(t, testARowOutsideTheRowsOfWhoDecides) }
+
+func testARowOutsideTheRowsOfWhoDecides(t *sim.T) {
 	children := func(tallest int, more float64) string {
 		csv := "height,weight\n"
 		for i := range 120 {

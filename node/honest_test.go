@@ -12,6 +12,7 @@ import (
 	"caucus/ml/fit"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/sim"
 )
 
 // cells makes a table of made-up rows. Each column is a function of the row's number and of four values of it, which are the
@@ -33,7 +34,7 @@ func seeds(rows int, seed uint64) string {
 }
 
 // origins waits until a node has measured so many members, and returns where their votes come from.
-func origins(t *testing.T, n *node.Node, members int) (found []string) {
+func origins(t testing.TB, n *running, members int) (found []string) {
 	for _, s := range scoreboard(t, n, members).Members {
 		found = append(found, s.Origin)
 	}
@@ -41,6 +42,7 @@ func origins(t *testing.T, n *node.Node, members int) (found []string) {
 }
 
 func TestTheSameRowsSavedOtherwise(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		header string
 		line   func(int, [4]float64) []any
@@ -52,7 +54,7 @@ func TestTheSameRowsSavedOtherwise(t *testing.T) {
 		"an edited column":            {"mass,depth,kind", func(_ int, x [4]float64) []any { return []any{x[0], (1 + x[0] - x[3]) / 2 * 1.1, kind(x)} }, "other_columns"},
 		"another unit":                {"mass,depth,kind", func(_ int, x [4]float64) []any { return []any{2.2 * x[0], x[1], kind(x)} }, "other_columns"},
 	} {
-		t.Run(name, func(t *testing.T) {
+		sim.RunCase(t, name, func(t *sim.T) {
 			nodes := runAll(t, t.TempDir(), learner(t, "linear", seeds(300, 1)), learner(t, "tree", cells(300, 1, c.header, c.line)))
 			eventually(t, "[held_out "+c.want+"]", func() string { return fmt.Sprint(origins(t, nodes[0], 2)) })
 			if gave := sent(t, nodes[1])[api.SentHeldOut]; (gave > 0) != (c.want == "held_out") {
@@ -66,6 +68,10 @@ func TestTheSameRowsSavedOtherwise(t *testing.T) {
 }
 
 func TestAMemberKnowsThatItHasLearntFromAFile(t *testing.T) {
+	sim.Run(t, testAMemberKnowsThatItHasLearntFromAFile)
+}
+
+func testAMemberKnowsThatItHasLearntFromAFile(t *sim.T) {
 	nodes := runAll(t, t.TempDir(), learner(t, "linear", seeds(300, 1)), learner(t, "knn", seeds(300, 2)))
 	scoreboard(t, nodes[0], 2)
 	narrow := func(_ int, x [4]float64) []any { return []any{x[0], x[1], kind(x)} }
@@ -105,7 +111,9 @@ func TestAMemberKnowsThatItHasLearntFromAFile(t *testing.T) {
 	}
 }
 
-func TestAModelFileOfFewWordsIsMeasured(t *testing.T) {
+func TestAModelFileOfFewWordsIsMeasured(t *testing.T) { sim.Run(t, testAModelFileOfFewWordsIsMeasured) }
+
+func testAModelFileOfFewWordsIsMeasured(t *sim.T) {
 	words := func(_ int, x [4]float64) []any {
 		word := func(x float64) string { return []string{"low", "mid", "high"}[int(3*x)] }
 		return []any{word(x[0]), word(x[1]), word(x[2]), kind(x)}
@@ -124,6 +132,10 @@ func TestAModelFileOfFewWordsIsMeasured(t *testing.T) {
 }
 
 func TestTheWeightsOutlastARestartAndARemoval(t *testing.T) {
+	sim.Run(t, testTheWeightsOutlastARestartAndARemoval)
+}
+
+func testTheWeightsOutlastARestartAndARemoval(t *sim.T) {
 	root, csv := t.TempDir(), seeds(300, 1)
 	ana, weak := learner(t, "linear", csv), lending(t, learner(t, "tree", csv, "mass"))
 	same := lending(t, student(t, "boost", csv))
@@ -135,7 +147,7 @@ func TestTheWeightsOutlastARestartAndARemoval(t *testing.T) {
 	if _, err := clientOf(nodes[0]).Remove(t.Context(), "bayes"); err != nil {
 		t.Fatal(err)
 	}
-	shown := func(n *node.Node) string {
+	shown := func(n *running) string {
 		text, _ := json.Marshal([]any{scoreboard(t, n, 3), reply(t, n, "mass=0.4&depth=0.5&width=0.5").Shares})
 		return string(text)
 	}
@@ -155,6 +167,10 @@ func TestTheWeightsOutlastARestartAndARemoval(t *testing.T) {
 }
 
 func TestATeammateCannotTellWhichRowsAreLabelled(t *testing.T) {
+	sim.Run(t, testATeammateCannotTellWhichRowsAreLabelled)
+}
+
+func testATeammateCannotTellWhichRowsAreLabelled(t *sim.T) {
 	csv := seeds(4000, 1)
 	ana := learner(t, "linear", csv)
 	ana.Here = true
@@ -170,6 +186,10 @@ func TestATeammateCannotTellWhichRowsAreLabelled(t *testing.T) {
 }
 
 func TestAPoorOutsiderDoesNotSilenceAGoodTeammate(t *testing.T) {
+	sim.Run(t, testAPoorOutsiderDoesNotSilenceAGoodTeammate)
+}
+
+func testAPoorOutsiderDoesNotSilenceAGoodTeammate(t *sim.T) {
 	csv := seeds(400, 1)
 	contrary := cells(400, 2, "mass,depth,width,kind", func(_ int, x [4]float64) []any { return []any{x[0], x[1], x[2], kind([4]float64{x[1], 0, 0, 0.5})} })
 	n := runAll(t, t.TempDir(), learner(t, "knn", csv), learner(t, "linear", csv), learner(t, "tree", contrary))[0]
@@ -180,6 +200,10 @@ func TestAPoorOutsiderDoesNotSilenceAGoodTeammate(t *testing.T) {
 }
 
 func TestHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn(t *testing.T) {
+	sim.Run(t, testHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn)
+}
+
+func testHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn(t *sim.T) {
 	csv := cells(400, 1, "mass,bill,kind", func(_ int, x [4]float64) []any { return []any{x[0], x[0] - x[3], kind(x)} })
 	n := runAll(t, t.TempDir(), learner(t, "boost", csv), learner(t, "linear", csv, "bill"))[0]
 	eventually(t, "[held_out held_out]", func() string { return fmt.Sprint(origins(t, n, 2)) })
@@ -192,6 +216,10 @@ func TestHeldOutVotesProveNothingWithoutTheColumnTheyRelyOn(t *testing.T) {
 }
 
 func TestNoHeldOutVoteTellsOfAColumnThatTheAskerLacks(t *testing.T) {
+	sim.Run(t, testNoHeldOutVoteTellsOfAColumnThatTheAskerLacks)
+}
+
+func testNoHeldOutVoteTellsOfAColumnThatTheAskerLacks(t *sim.T) {
 	measured := func(hivOfFirst float64) string {
 		csv := cells(300, 1, "mass,hiv,kind", func(row int, x [4]float64) []any {
 			return []any{x[0], map[bool]float64{true: hivOfFirst, false: x[1]}[row == 0], kind(x)}

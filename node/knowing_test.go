@@ -11,10 +11,11 @@ import (
 	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/sim"
 )
 
 // startWith runs a node that has learnt from a table, and tells the others where its rows lie.
-func startWith(t *testing.T, root, name, csv string, join ...*node.Node) *node.Node {
+func startWith(t *sim.T, root, name, csv string, join ...*running) *running {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "kind"})
 	if err != nil {
@@ -38,7 +39,9 @@ func fruits(kind string, weight int) string {
 }
 
 // Each knows one kind of fruit only. Alone they know nothing, and together they tell all three apart.
-func TestEachKnowsAPart(t *testing.T) {
+func TestEachKnowsAPart(t *testing.T) { sim.Run(t, testEachKnowsAPart) }
+
+func testEachKnowsAPart(t *sim.T) {
 	root := t.TempDir()
 	ana := startWith(t, root, "ana", fruits("plum", 30))
 	bo := startWith(t, root, "bo", fruits("pear", 150), ana)
@@ -56,9 +59,11 @@ func TestEachKnowsAPart(t *testing.T) {
 }
 
 // A column that is the same in each file says whose rows these are. So it is not unknown.
-func TestAColumnThatIsTheSameInEachFile(t *testing.T) {
+func TestAColumnThatIsTheSameInEachFile(t *testing.T) { sim.Run(t, testAColumnThatIsTheSameInEachFile) }
+
+func testAColumnThatIsTheSameInEachFile(t *sim.T) {
 	root := t.TempDir()
-	var nodes []*node.Node
+	var nodes []*running
 	for _, class := range []string{"1", "3"} {
 		csv := "deck,age,survived\n" + strings.Repeat(class+",20,yes\n"+class+",30,yes\n"+class+",60,no\n"+class+",70,no\n", 10)
 		if class == "3" {

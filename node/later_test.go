@@ -11,9 +11,14 @@ import (
 	"caucus/ml/fit"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/sim"
 )
 
 func TestTheIntervalForALaterDateHoldsARisingNumber(t *testing.T) {
+	sim.Run(t, testTheIntervalForALaterDateHoldsARisingNumber)
+}
+
+func testTheIntervalForALaterDateHoldsARisingNumber(t *sim.T) {
 	week := func(i int) string { return time.Date(2022, 1, 3+7*i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly) }
 	file := "week,sales\n"
 	for i := range 70 {
@@ -33,7 +38,7 @@ func TestTheIntervalForALaterDateHoldsARisingNumber(t *testing.T) {
 	}
 	for i, widest := range map[int]float64{30: 15, 80: 100, 95: 200} {
 		row := api.Features{List: ml.Row{ml.Text(week(i))}}
-		c, err := api.NewClient(n.URL(), password(n)).Consensus(t.Context(), row, api.Options{})
+		c, err := clientOf(n).Consensus(t.Context(), row, api.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -4,11 +4,13 @@ import (
 	"testing"
 
 	"caucus/ml"
-	"caucus/node"
 	"caucus/node/api"
+	"caucus/sim"
 )
 
-func TestOneVoteCanCountMost(t *testing.T) {
+func TestOneVoteCanCountMost(t *testing.T) { sim.Run(t, testOneVoteCanCountMost) }
+
+func testOneVoteCanCountMost(t *sim.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age"))
 	bo := start(t, root, "bo", passengers(0, "Age"), ana)
@@ -18,10 +20,10 @@ func TestOneVoteCanCountMost(t *testing.T) {
 		row := api.Features{ByName: map[string]ml.Value{"Age": ml.Number(float64(age))}}
 		labelled = append(labelled, api.Labelled{Features: &row, Label: "yes"})
 	}
-	if _, err := api.NewClient(ana.URL(), password(ana)).AddLabels(t.Context(), labelled); err != nil {
+	if _, err := clientOf(ana).AddLabels(t.Context(), labelled); err != nil {
 		t.Fatal(err)
 	}
-	for _, n := range []*node.Node{ana, bo} { // bo learns from ana's labels
+	for _, n := range []*running{ana, bo} { // bo learns from ana's labels
 		eventually(t, "yes ok 3/3: 1 of 3 says yes; bo and cy say no, but ana did best on your 20 labelled rows", consensus(n, "Age=29"))
 	}
 }

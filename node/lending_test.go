@@ -17,10 +17,11 @@ import (
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/lend"
+	"caucus/sim"
 )
 
 // startLender runs a node that lends its model.
-func startLender(t *testing.T, root, name, kind string, table *dataset.Table, join ...*node.Node) *node.Node {
+func startLender(t *sim.T, root, name, kind string, table *dataset.Table, join ...*running) *running {
 	t.Helper()
 	model, err := fit.New(t.Context(), table, fit.Options{Kind: kind})
 	if err != nil {
@@ -34,14 +35,14 @@ func startLender(t *testing.T, root, name, kind string, table *dataset.Table, jo
 }
 
 // answers returns the predictions for some flowers, and who gave them.
-func answers(t *testing.T, n *node.Node, o api.Options) string {
+func answers(t testing.TB, n *running, o api.Options) string {
 	t.Helper()
 	var rows strings.Builder
 	rows.WriteString("sepal_length,sepal_width,petal_length,petal_width\n")
 	for i := range 300 {
 		fmt.Fprintf(&rows, "%.2f,%.2f,%.2f,%.2f\n", 4.5+float64(i%7)/2, 2+float64(i%5)/2, 1+float64(i%11)/2, 0.1+float64(i%13)/6)
 	}
-	table, err := api.NewClient(n.URL(), password(n)).ScoreTable(t.Context(), api.Table{CSV: rows.String(), Options: o})
+	table, err := clientOf(n).ScoreTable(t.Context(), api.Table{CSV: rows.String(), Options: o})
 	if err != nil {
 		return err.Error()
 	}
@@ -49,9 +50,9 @@ func answers(t *testing.T, n *node.Node, o api.Options) string {
 }
 
 // lent says of how many members the copy votes, and how often all models were measured.
-func lent(t *testing.T, n *node.Node) func() string {
+func lent(t testing.TB, n *running) func() string {
 	return func() string {
-		members, _ := api.NewClient(n.URL(), password(n)).Members(t.Context())
+		members, _ := clientOf(n).Members(t.Context())
 		copies, measured := 0, 0
 		for _, m := range members.Members {
 			if measured += m.Measured; !m.Copy.IsZero() {
@@ -63,7 +64,7 @@ func lent(t *testing.T, n *node.Node) func() string {
 }
 
 // flowers returns every third flower.
-func flowers(t *testing.T, first int) *dataset.Table {
+func flowers(t testing.TB, first int) *dataset.Table {
 	t.Helper()
 	iris := dataset.Iris()
 	csv := strings.Join(ml.Names(iris.Columns), ",") + ",species\n"
@@ -80,7 +81,9 @@ func flowers(t *testing.T, first int) *dataset.Table {
 	return table
 }
 
-func TestTheTeamAnswersWhileOthersSleep(t *testing.T) {
+func TestTheTeamAnswersWhileOthersSleep(t *testing.T) { sim.Run(t, testTheTeamAnswersWhileOthersSleep) }
+
+func testTheTeamAnswersWhileOthersSleep(t *sim.T) {
 	root := t.TempDir()
 	ana := startLender(t, root, "ana", "randforest", flowers(t, 0))
 	bo := startLender(t, root, "bo", "svm", flowers(t, 1), ana)
@@ -96,7 +99,7 @@ func TestTheTeamAnswersWhileOthersSleep(t *testing.T) {
 	if got := answers(t, ana, api.Options{}); got != all {
 		t.Errorf("without the others:\n%s\nwith them:\n%s", got, all)
 	}
-	evaluation, err := api.NewClient(ana.URL(), password(ana)).Evaluate(t.Context(), api.TestTable{CSV: "petal_length,petal_width,species\n1.4,0.2,setosa\n"})
+	evaluation, err := clientOf(ana).Evaluate(t.Context(), api.TestTable{CSV: "petal_length,petal_width,species\n1.4,0.2,setosa\n"})
 	if err != nil || !strings.HasPrefix(evaluation.Members[1].Note, "a copy of its model voted") {
 		t.Errorf("%v: %+v", err, evaluation.Members)
 	}
@@ -120,7 +123,9 @@ func (m counted) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 	return m.Model.Predict(ctx, rows)
 }
 
-func TestTheQuestionStaysHere(t *testing.T) {
+func TestTheQuestionStaysHere(t *testing.T) { sim.Run(t, testTheQuestionStaysHere) }
+
+func testTheQuestionStaysHere(t *sim.T) {
 	root := t.TempDir()
 	ana := startLender(t, root, "ana", "randforest", dataset.Iris())
 	startLender(t, root, "bo", "svm", flowers(t, 1), ana)
@@ -132,7 +137,7 @@ func TestTheQuestionStaysHere(t *testing.T) {
 	other := start(t, root, "cy", cy, ana)
 	eventually(t, "1 copies, measured 4 times", lent(t, ana))
 
-	client := api.NewClient(ana.URL(), password(ana))
+	client := clientOf(ana)
 	row := api.Features{List: ml.Row{ml.Number(5.123), ml.Number(3.5), ml.Number(1.4), ml.Number(0.2)}}
 	c, err := client.Consensus(t.Context(), row, api.Options{Here: true, Why: true})
 	if err != nil {
@@ -147,7 +152,9 @@ func TestTheQuestionStaysHere(t *testing.T) {
 }
 
 // Two people know which berries are good. A third one has mixed up the words, and votes for poison.
-func TestATeammateWhoMixedUpTheLabels(t *testing.T) {
+func TestATeammateWhoMixedUpTheLabels(t *testing.T) { sim.Run(t, testATeammateWhoMixedUpTheLabels) }
+
+func testATeammateWhoMixedUpTheLabels(t *sim.T) {
 	root := t.TempDir()
 	berries := func(seed int, good, bad string) *dataset.Table {
 		var csv strings.Builder
@@ -170,7 +177,7 @@ func TestATeammateWhoMixedUpTheLabels(t *testing.T) {
 	startLender(t, root, "cy", "tree", berries(5, "poison", "good"), ana)
 	eventually(t, "cy says good where your rows have poison, and poison where they have good. "+
 		"Are its labels the other way round? Until you use the same ones, it does not count here.", func() string {
-		c, err := api.NewClient(ana.URL(), password(ana)).Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(14), ml.Number(5)}}, api.Options{})
+		c, err := clientOf(ana).Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(14), ml.Number(5)}}, api.Options{})
 		if err != nil || len(c.Votes) != 3 || c.Votes[2].Weight > 0.2 || c.Label != "good" {
 			return fmt.Sprint(c.Votes, err)
 		}
@@ -179,13 +186,15 @@ func TestATeammateWhoMixedUpTheLabels(t *testing.T) {
 }
 
 // The copy of who lends no more, or is not in the team any more, is deleted. Who has the same table is not measured.
-func TestACopyIsDeleted(t *testing.T) {
+func TestACopyIsDeleted(t *testing.T) { sim.Run(t, testACopyIsDeleted) }
+
+func testACopyIsDeleted(t *sim.T) {
 	root := t.TempDir()
 	ana := startLender(t, root, "ana", "randforest", dataset.Iris())
 	bo := startLender(t, root, "bo", "svm", dataset.Iris(), ana)
 	startLender(t, root, "cy", "tree", dataset.Iris(), ana)
 	eventually(t, "2 copies, measured 3 times", lent(t, ana))
-	if _, err := api.NewClient(ana.URL(), password(ana)).Remove(t.Context(), "cy"); err != nil {
+	if _, err := clientOf(ana).Remove(t.Context(), "cy"); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "1 copies, measured 2 times", lent(t, ana))
@@ -209,6 +218,10 @@ func (l lines) Write(line []byte) (int, error) {
 }
 
 func TestWhoseCopyIsDamagedIsAskedItself(t *testing.T) {
+	sim.Run(t, testWhoseCopyIsDamagedIsAskedItself)
+}
+
+func testWhoseCopyIsDamagedIsAskedItself(t *sim.T) {
 	root, log := t.TempDir(), make(lines, 100)
 	table := flowers(t, 0)
 	model, err := fit.New(t.Context(), table, fit.Options{Kind: "tree"})
@@ -228,7 +241,9 @@ func TestWhoseCopyIsDamagedIsAskedItself(t *testing.T) {
 }
 
 // On most days there is no rain. So nothing can be said about the unit, and the cards must stay whole.
-func TestNumbersThatAreMostlyZero(t *testing.T) {
+func TestNumbersThatAreMostlyZero(t *testing.T) { sim.Run(t, testNumbersThatAreMostlyZero) }
+
+func testNumbersThatAreMostlyZero(t *sim.T) {
 	days := func(seed int) *dataset.Table {
 		csv := "humidity,wind,rain\n"
 		for i := range 200 {

@@ -4,14 +4,19 @@ import (
 	"testing"
 
 	"caucus/node/upstream"
+	"caucus/sim"
 )
 
 // Yesterday's port is free, but the model server that is still starting will need it.
 func TestThePortOfTheModelServerStaysFree(t *testing.T) {
+	sim.Run(t, testThePortOfTheModelServerStaysFree)
+}
+
+func testThePortOfTheModelServerStaysFree(t *sim.T) {
 	root := t.TempDir()
 	yesterday := start(t, root, "ana", passengers(0, "Age"))
 	yesterday.Close()
-	server, err := upstream.Open(t.Context(), "http://"+addressOf(yesterday)+"/score", upstream.Options{})
+	server, err := upstream.Open(t.Context(), "http://"+addressOf(yesterday)+"/score", upstream.Options{Machine: t.Local.Machine})
 	if err != nil {
 		t.Fatal(err)
 	}

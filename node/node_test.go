@@ -16,6 +16,7 @@ import (
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/sim"
 )
 
 // always is a model that gives every row the same answer.
@@ -45,21 +46,32 @@ func passengers(label int, columns ...string) always {
 	return m
 }
 
+// running is a node on the simulated computer of a test.
+type running struct {
+	*node.Node
+	t *sim.T
+}
+
+func clientOf(n *running) *api.Client {
+	return api.NewClient(n.URL(), password(n)).On(n.t.Local.Machine)
+}
+func strangerOf(n *running) *api.Client { return api.NewClient(n.URL(), "").On(n.t.Local.Machine) }
+
 // start runs a node that joins others.
-func start(t *testing.T, root, name string, m ml.Model, join ...*node.Node) *node.Node {
+func start(t *sim.T, root, name string, m ml.Model, join ...*running) *running {
 	t.Helper()
 	return startAt(t, "127.0.0.1:0", root, name, m, join...)
 }
 
-func startAt(t *testing.T, address, root, name string, m ml.Model, join ...*node.Node) *node.Node {
+func startAt(t *sim.T, address, root, name string, m ml.Model, join ...*running) *running {
 	t.Helper()
 	return run(t, root, node.Config{Name: name, Model: m, Listen: address, LabelsFrom: []string{"ana"}}, join...)
 }
 
 // run starts any node, and waits until it has joined the others.
-func run(t *testing.T, root string, c node.Config, join ...*node.Node) *node.Node {
+func run(t *sim.T, root string, c node.Config, join ...*running) *running {
 	t.Helper()
-	t.Setenv("CAUCUS_STATE_DIR", root)
+	c.Machine = t.Local.MachineWith(root)
 	if c.Log == nil {
 		c.Log = slog.New(slog.DiscardHandler)
 	}
@@ -81,20 +93,20 @@ func run(t *testing.T, root string, c node.Config, join ...*node.Node) *node.Nod
 	if err := <-n.Joined(); err != nil {
 		t.Fatal(err)
 	}
-	return n
+	return &running{n, t}
 }
 
-func addressOf(n *node.Node) string {
+func addressOf(n *running) string {
 	return strings.Replace(n.URL(), "http://localhost", "127.0.0.1", 1)
 }
 
-func password(n *node.Node) string {
+func password(n *running) string {
 	_, password, _ := strings.Cut(n.PageLink(), "#password=")
 	return password
 }
 
 // eventually waits until ask returns what is wanted.
-func eventually(t *testing.T, want string, ask func() string) {
+func eventually(t testing.TB, want string, ask func() string) {
 	t.Helper()
 	var got string
 	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
@@ -106,7 +118,7 @@ func eventually(t *testing.T, want string, ask func() string) {
 }
 
 // consensus asks a node and returns the main parts of the answer.
-func consensus(n *node.Node, query string) func() string {
+func consensus(n *running, query string) func() string {
 	return func() string {
 		var c api.Consensus
 		if err := json.Unmarshal([]byte(get(n, "/consensus?"+query)), &c); err != nil {
@@ -116,10 +128,10 @@ func consensus(n *node.Node, query string) func() string {
 	}
 }
 
-func get(n *node.Node, path string, password ...string) string {
+func get(n *running, path string, password ...string) string {
 	req, _ := http.NewRequest(http.MethodGet, n.URL()+path, nil)
 	req.Header.Set("Authorization", "Bearer "+strings.Join(password, ""))
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := n.t.Local.Client().Do(req)
 	if err != nil {
 		return err.Error()
 	}
@@ -128,7 +140,9 @@ func get(n *node.Node, path string, password ...string) string {
 	return string(body)
 }
 
-func TestEverybodyKeepsTheirOwnColumns(t *testing.T) {
+func TestEverybodyKeepsTheirOwnColumns(t *testing.T) { sim.Run(t, testEverybodyKeepsTheirOwnColumns) }
+
+func testEverybodyKeepsTheirOwnColumns(t *sim.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age", "Sex"))
 	start(t, root, "bo", passengers(1, "Age", "FamilySize"), ana)
@@ -151,7 +165,7 @@ func TestEverybodyKeepsTheirOwnColumns(t *testing.T) {
 	if *reply.Prediction != 2 { // of no, perhaps, yes
 		t.Errorf("the index is %v", *reply.Prediction)
 	}
-	members, err := api.NewClient(ana.URL(), password(ana)).Members(t.Context())
+	members, err := clientOf(ana).Members(t.Context())
 	if err != nil || len(members.Members) != 5 {
 		t.Fatal(members, err)
 	}
@@ -160,13 +174,15 @@ func TestEverybodyKeepsTheirOwnColumns(t *testing.T) {
 	}
 }
 
-func TestTheNextDay(t *testing.T) {
+func TestTheNextDay(t *testing.T) { sim.Run(t, testTheNextDay) }
+
+func testTheNextDay(t *sim.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age"))
 	bo := start(t, root, "bo", passengers(1, "Age"), ana)
 	cy := start(t, root, "cy", passengers(1, "Age"), bo)
 	eventually(t, "yes ok 3/3: all 3 say yes", consensus(cy, "Age=29"))
-	for _, n := range []*node.Node{ana, bo, cy} {
+	for _, n := range []*running{ana, bo, cy} {
 		n.Close()
 	}
 	// Any two find each other, without a link.
@@ -176,15 +192,21 @@ func TestTheNextDay(t *testing.T) {
 	eventually(t, "yes ok 2/2: all 2 say yes", consensus(cy, "Age=29"))
 }
 
-func TestAFailedStartSaysWhy(t *testing.T) {
+func TestAFailedStartSaysWhy(t *testing.T) { sim.Run(t, testAFailedStartSaysWhy) }
+
+func testAFailedStartSaysWhy(t *sim.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age"))
-	_, err := node.Start(t.Context(), node.Config{Model: passengers(1, "Age"), Listen: addressOf(n)})
+	_, err := node.Start(t.Context(), node.Config{Machine: t.Local.Machine, Model: passengers(1, "Age"), Listen: addressOf(n)})
 	if err == nil || !strings.Contains(err.Error(), "choose another address with --listen") {
 		t.Errorf("got %v", err)
 	}
 }
 
 func TestOnlyQuestionsAreOpenToEverybody(t *testing.T) {
+	sim.Run(t, testOnlyQuestionsAreOpenToEverybody)
+}
+
+func testOnlyQuestionsAreOpenToEverybody(t *sim.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age"))
 	for _, c := range []struct {
 		method, path string
@@ -212,7 +234,7 @@ func TestOnlyQuestionsAreOpenToEverybody(t *testing.T) {
 		// A proxy on the same machine makes every request look like this.
 		req, _ := http.NewRequest(c.method, n.URL()+c.path, nil)
 		req.Host = "localhost"
-		resp, err := http.DefaultClient.Do(req)
+		resp, err := t.Local.Client().Do(req)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -222,7 +244,7 @@ func TestOnlyQuestionsAreOpenToEverybody(t *testing.T) {
 		}
 		if c.status == 401 && c.method == "GET" && c.path != "/events" {
 			req.Header.Set("Authorization", "Bearer "+password(n))
-			if resp, err = http.DefaultClient.Do(req); err != nil || resp.StatusCode != 200 {
+			if resp, err = t.Local.Client().Do(req); err != nil || resp.StatusCode != 200 {
 				t.Errorf("%s with the password: %v %v", c.path, resp, err)
 			}
 			resp.Body.Close()
@@ -230,7 +252,9 @@ func TestOnlyQuestionsAreOpenToEverybody(t *testing.T) {
 	}
 }
 
-func TestQuestionsInAllForms(t *testing.T) {
+func TestQuestionsInAllForms(t *testing.T) { sim.Run(t, testQuestionsInAllForms) }
+
+func testQuestionsInAllForms(t *sim.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age", "Fare"))
 	for _, c := range []struct{ path, body, want string }{
 		{"/predict?feature0=1&feature1=2", "", `{"prediction":1,"label":"yes","probabilities":{"no":0,"yes":1},"model":"test","name":"ana"}`},
@@ -257,7 +281,7 @@ func TestQuestionsInAllForms(t *testing.T) {
 		if c.body == "" {
 			got = get(n, c.path)
 		} else {
-			resp, err := http.Post(n.URL()+c.path, "application/json", strings.NewReader(c.body))
+			resp, err := t.Local.Client().Post(n.URL()+c.path, "application/json", strings.NewReader(c.body))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -271,13 +295,15 @@ func TestQuestionsInAllForms(t *testing.T) {
 	}
 }
 
-func TestStrangersCannotFillTheMemory(t *testing.T) {
+func TestStrangersCannotFillTheMemory(t *testing.T) { sim.Run(t, testStrangersCannotFillTheMemory) }
+
+func testStrangersCannotFillTheMemory(t *sim.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age"))
 	ask := func(rows int, password string) int {
 		body := []byte(`{"instances":[` + strings.TrimSuffix(strings.Repeat("[1],", rows), ",") + `]}`)
 		req, _ := http.NewRequest("POST", n.URL()+"/consensus", bytes.NewReader(body))
 		req.Header.Set("Authorization", "Bearer "+password)
-		resp, err := http.DefaultClient.Do(req)
+		resp, err := t.Local.Client().Do(req)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -296,11 +322,13 @@ func TestStrangersCannotFillTheMemory(t *testing.T) {
 	}
 }
 
-func TestVotesAreSentAsTheyCome(t *testing.T) {
+func TestVotesAreSentAsTheyCome(t *testing.T) { sim.Run(t, testVotesAreSentAsTheyCome) }
+
+func testVotesAreSentAsTheyCome(t *sim.T) {
 	n := start(t, t.TempDir(), "ana", passengers(1, "Age"))
 	req, _ := http.NewRequest("POST", n.URL()+"/consensus", strings.NewReader(`{"features":{"Age":1}}`))
 	req.Header.Set("Accept", "text/event-stream")
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := t.Local.Client().Do(req)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
-	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +15,7 @@ import (
 	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/sim"
 )
 
 type house struct {
@@ -45,12 +45,12 @@ func houseTable(houses []house, unit float64) string {
 
 // sellers are five nodes: the first has sold the smallest houses, and the last the largest ones. One of them may
 // write its prices in another unit.
-func sellers(t *testing.T, wrong int, unit float64) []*node.Node {
+func sellers(t *sim.T, wrong int, unit float64) []*running {
 	t.Helper()
 	root := t.TempDir()
 	sold := houses(500, 1)
 	slices.SortFunc(sold, func(a, b house) int { return cmp.Compare(a.area, b.area) })
-	var nodes []*node.Node
+	var nodes []*running
 	for i := range 5 {
 		factor := 1.0
 		if i == wrong {
@@ -71,9 +71,9 @@ func sellers(t *testing.T, wrong int, unit float64) []*node.Node {
 	return nodes
 }
 
-func evaluate(t *testing.T, n *node.Node) api.Evaluation {
+func evaluate(t testing.TB, n *running) api.Evaluation {
 	t.Helper()
-	e, err := api.NewClient(n.URL(), password(n)).Evaluate(t.Context(), api.TestTable{CSV: houseTable(houses(200, 2), 1)})
+	e, err := clientOf(n).Evaluate(t.Context(), api.TestTable{CSV: houseTable(houses(200, 2), 1)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,6 +81,10 @@ func evaluate(t *testing.T, n *node.Node) api.Evaluation {
 }
 
 func TestWhoeverKnowsSuchHousesCountsMore(t *testing.T) {
+	sim.Run(t, testWhoeverKnowsSuchHousesCountsMore)
+}
+
+func testWhoeverKnowsSuchHousesCountsMore(t *sim.T) {
 	nodes := sellers(t, -1, 1)
 	e := evaluate(t, nodes[0])
 	if e.Joint.Number.R2 < 0.9 || !strings.Contains(e.Verdict, "Together you are better than each alone") {
@@ -93,7 +97,7 @@ func TestWhoeverKnowsSuchHousesCountsMore(t *testing.T) {
 	}
 
 	// With labelled rows, the interval holds what it says.
-	client := api.NewClient(nodes[0].URL(), password(nodes[0]))
+	client := clientOf(nodes[0])
 	if _, err := client.AddTable(t.Context(), api.TestTable{CSV: houseTable(houses(100, 3), 1)}); err != nil {
 		t.Fatal(err)
 	}
@@ -116,7 +120,9 @@ func TestWhoeverKnowsSuchHousesCountsMore(t *testing.T) {
 	}
 }
 
-func TestPricesInThousands(t *testing.T) {
+func TestPricesInThousands(t *testing.T) { sim.Run(t, testPricesInThousands) }
+
+func testPricesInThousands(t *sim.T) {
 	n := runAll(t, t.TempDir(), town(t, "ana", 1), town(t, "bo", 0.001))[0]
 	if m := n.Members(t.Context()).Members[1]; m.State != api.OtherTask || !strings.Contains(m.Reason, "price is from") {
 		t.Errorf("bo has the same kind of houses: %+v", m)
@@ -130,7 +136,9 @@ func TestPricesInThousands(t *testing.T) {
 	}
 }
 
-func TestNumbersInAllForms(t *testing.T) {
+func TestNumbersInAllForms(t *testing.T) { sim.Run(t, testNumbersInAllForms) }
+
+func testNumbersInAllForms(t *sim.T) {
 	n := sellers(t, -1, 1)[0]
 	for _, c := range []struct{ path, body, want string }{
 		{"/consensus", `{"instances":[{"area":60},{"area":200}]}`, `"classes":[]`},
@@ -144,8 +152,8 @@ func TestNumbersInAllForms(t *testing.T) {
 	}
 }
 
-func post(n *node.Node, path, body string) string {
-	resp, err := http.Post(n.URL()+path, "application/json", strings.NewReader(body))
+func post(n *running, path, body string) string {
+	resp, err := n.t.Local.Client().Post(n.URL()+path, "application/json", strings.NewReader(body))
 	if err != nil {
 		return err.Error()
 	}

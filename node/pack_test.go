@@ -10,19 +10,23 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/lend"
 	"caucus/node/pack"
+	"caucus/sim"
 )
 
 func TestAPackedTeamAnswersLikeTheLiveOne(t *testing.T) {
+	sim.Run(t, testAPackedTeamAnswersLikeTheLiveOne)
+}
+
+func testAPackedTeamAnswersLikeTheLiveOne(t *sim.T) {
 	root := t.TempDir()
 	ana := startLender(t, root, "ana", "auto", flowers(t, 0))
 	startLender(t, root, "bo", "svm", flowers(t, 1), ana)
 	startLender(t, root, "cy", "boost", flowers(t, 2), ana)
 	start(t, root, "di", passengers(1, "Age"), ana)
-	client := api.NewClient(ana.URL(), password(ana))
+	client := clientOf(ana)
 	if _, err := client.AddTable(t.Context(), api.TestTable{CSV: "petal_length,petal_width,species\n4.98765,1.7,versicolor\n"}); err != nil {
 		t.Fatal(err)
 	}
@@ -69,11 +73,11 @@ func TestAPackedTeamAnswersLikeTheLiveOne(t *testing.T) {
 }
 
 // allSaid returns the answers for a file, and all about one flower but times and ids.
-func allSaid(t *testing.T, n *node.Node, o api.Options) string {
+func allSaid(t testing.TB, n *running, o api.Options) string {
 	t.Helper()
 	file := answers(t, n, o)
 	o.Why, o.Wait = true, "all"
-	c, err := api.NewClient(n.URL(), "").Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(5.9), ml.Number(3), ml.Number(4.9), ml.Number(1.7)}}, o)
+	c, err := strangerOf(n).Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(5.9), ml.Number(3), ml.Number(4.9), ml.Number(1.7)}}, o)
 	text := fmt.Sprintln(err, c.Summary, c.Reason, c.Shares, c.Because, c.Why)
 	for _, v := range c.Votes {
 		text += fmt.Sprintln(v.Name, v.Model, v.Probabilities, v.Weight)
@@ -83,6 +87,10 @@ func allSaid(t *testing.T, n *node.Node, o api.Options) string {
 
 // Who packs is not in the file, and the others have one of its columns each.
 func TestAPackedTeamTakesTheColumnsOfWhoPackedIt(t *testing.T) {
+	sim.Run(t, testAPackedTeamTakesTheColumnsOfWhoPackedIt)
+}
+
+func testAPackedTeamTakesTheColumnsOfWhoPackedIt(t *sim.T) {
 	ana, years, areas := town(t, "ana", 1), "year,price\n", "area,price\n"
 	ana.Model = struct{ ml.Model }{ana.Model}
 	for _, h := range houses(100, 1) {
@@ -90,7 +98,7 @@ func TestAPackedTeamTakesTheColumnsOfWhoPackedIt(t *testing.T) {
 	}
 	n := runAll(t, t.TempDir(), ana, lending(t, owner(t, "bo", years)), lending(t, owner(t, "cy", areas)))[0]
 	eventually(t, "2", func() string { return lent(t, n)()[:1] })
-	packed, err := api.NewClient(n.URL(), password(n)).Pack(t.Context())
+	packed, err := clientOf(n).Pack(t.Context())
 	model, readErr := pack.Read(packed.File)
 	if err != nil || readErr != nil {
 		t.Fatal(err, readErr)

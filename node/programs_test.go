@@ -3,29 +3,30 @@ package node_test
 import (
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 
 	"caucus/ml/dataset"
 	"caucus/ml/onnx"
-	"caucus/node"
-	"caucus/node/api"
 	"caucus/node/upstream"
 	"caucus/node/upstream/llm"
+	"caucus/sim"
 )
 
 func TestDoctorFindsNoFaultInAHealthyLanguageModel(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	sim.Run(t, testDoctorFindsNoFaultInAHealthyLanguageModel)
+}
+
+func testDoctorFindsNoFaultInAHealthyLanguageModel(t *sim.T) {
+	server := t.Local.Serve("127.0.0.1:0", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprint(w, `{"choices":[{"message":{"content":"setosa"}}],"usage":{"total_tokens":12}}`)
 	}))
-	defer server.Close()
-	model, err := llm.Open(server.URL, "llama3.2", "", upstream.Options{Labels: dataset.Iris().Labels, Columns: dataset.Iris().Columns}, nil)
+	model, err := llm.Open(server, "llama3.2", "", upstream.Options{Machine: t.Local.Machine, Labels: dataset.Iris().Labels, Columns: dataset.Iris().Columns}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	n := start(t, t.TempDir(), "ana", model)
-	found, err := api.NewClient(n.URL(), password(n)).Doctor(t.Context())
+	found, err := clientOf(n).Doctor(t.Context())
 	if err != nil || !found[len(found)-1].OK {
 		t.Errorf("%+v, %v", found, err)
 	}
@@ -37,6 +38,10 @@ const stump = `{"learner":{"objective":{"name":"binary:logistic"},"learner_model
 	"split_indices":[%d,0,0],"split_conditions":[90,5,-5],"default_left":[0,0,0]}]}}}}`
 
 func TestAFileWithItsColumnsInAnotherOrderDoesNotVote(t *testing.T) {
+	sim.Run(t, testAFileWithItsColumnsInAnotherOrderDoesNotVote)
+}
+
+func testAFileWithItsColumnsInAnotherOrderDoesNotVote(t *sim.T) {
 	root := t.TempDir()
 	_, pears, _ := strings.Cut(fruits("pear", 150), "\n")
 	ana := startWith(t, root, "ana", fruits("plum", 30)+pears)
@@ -52,7 +57,7 @@ func TestAFileWithItsColumnsInAnotherOrderDoesNotVote(t *testing.T) {
 }
 
 // shows waits until a reply has these words.
-func shows(t *testing.T, n *node.Node, path, words string) {
+func shows(t testing.TB, n *running, path, words string) {
 	t.Helper()
 	eventually(t, words, func() string {
 		if reply := get(n, path, password(n)); !strings.Contains(reply, words) {
@@ -62,7 +67,9 @@ func shows(t *testing.T, n *node.Node, path, words string) {
 	})
 }
 
-func TestQuestionsOfRequestsAndAzureML(t *testing.T) {
+func TestQuestionsOfRequestsAndAzureML(t *testing.T) { sim.Run(t, testQuestionsOfRequestsAndAzureML) }
+
+func testQuestionsOfRequestsAndAzureML(t *sim.T) {
 	_, pears, _ := strings.Cut(fruits("pear", 150), "\n")
 	ana := startWith(t, t.TempDir(), "ana", fruits("plum", 30)+pears)
 	for _, body := range []string{`"{\"weight\": 31, \"width\": 4}"`, `{"data": [{"weight": 31, "width": 4}]}`, `{"data": [[31, 4]]}`} {

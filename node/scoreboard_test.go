@@ -18,10 +18,11 @@ import (
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/team"
+	"caucus/sim"
 )
 
 // student has learnt one kind of model from a table, in an order of its own.
-func student(t *testing.T, kind, csv string) node.Config {
+func student(t testing.TB, kind, csv string) node.Config {
 	t.Helper()
 	lines := strings.Split(strings.TrimSpace(csv), "\n")
 	rows := lines[1:]
@@ -30,7 +31,7 @@ func student(t *testing.T, kind, csv string) node.Config {
 }
 
 // learner has learnt one kind of model from a table as it is.
-func learner(t *testing.T, kind, csv string, drop ...string) node.Config {
+func learner(t testing.TB, kind, csv string, drop ...string) node.Config {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Drop: drop})
 	if err != nil {
@@ -44,7 +45,7 @@ func learner(t *testing.T, kind, csv string, drop ...string) node.Config {
 }
 
 // scoreboard waits until it has so many members.
-func scoreboard(t *testing.T, n *node.Node, members int) (e api.Evaluation) {
+func scoreboard(t testing.TB, n *running, members int) (e api.Evaluation) {
 	t.Helper()
 	eventually(t, fmt.Sprint(members, nil), func() string {
 		var err error
@@ -54,7 +55,7 @@ func scoreboard(t *testing.T, n *node.Node, members int) (e api.Evaluation) {
 	return e
 }
 
-func onFile(t *testing.T, n *node.Node, csv string) api.Evaluation {
+func onFile(t testing.TB, n *running, csv string) api.Evaluation {
 	t.Helper()
 	e, err := clientOf(n).Evaluate(t.Context(), api.TestTable{CSV: csv})
 	if err != nil {
@@ -63,7 +64,7 @@ func onFile(t *testing.T, n *node.Node, csv string) api.Evaluation {
 	return e
 }
 
-func sent(t *testing.T, n *node.Node) map[string]int {
+func sent(t testing.TB, n *running) map[string]int {
 	t.Helper()
 	sheet, err := clientOf(n).Privacy(t.Context())
 	if err != nil {
@@ -77,6 +78,10 @@ func sent(t *testing.T, n *node.Node) map[string]int {
 }
 
 func TestMembersWithTheSameRowsAreExaminedByThemselves(t *testing.T) {
+	sim.Run(t, testMembersWithTheSameRowsAreExaminedByThemselves)
+}
+
+func testMembersWithTheSameRowsAreExaminedByThemselves(t *sim.T) {
 	for _, rows := range []int{400, 9000} { // of the second table, only some rows are held out
 		csv := patients(rows, 1, "0", "1")
 		nodes := runAll(t, t.TempDir(), learner(t, "linear", csv), learner(t, "knn", csv, "sugar"), student(t, "tree", csv))
@@ -113,7 +118,9 @@ func passengerTable(rows int, seed uint64) string {
 	return csv
 }
 
-func TestTheOwnTableIsAsGoodAsNewRows(t *testing.T) {
+func TestTheOwnTableIsAsGoodAsNewRows(t *testing.T) { sim.Run(t, testTheOwnTableIsAsGoodAsNewRows) }
+
+func testTheOwnTableIsAsGoodAsNewRows(t *sim.T) {
 	csv := passengerTable(1000, 1)
 	n := run(t, t.TempDir(), student(t, "randforest", csv))
 	own, asFile, fresh := scoreboard(t, n, 1).Joint, onFile(t, n, csv).Joint, onFile(t, n, passengerTable(5000, 2)).Joint
@@ -123,6 +130,10 @@ func TestTheOwnTableIsAsGoodAsNewRows(t *testing.T) {
 }
 
 func TestTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *testing.T) {
+	sim.Run(t, testTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows)
+}
+
+func testTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *sim.T) {
 	mine := patients(200, 1, "0", "1")
 	half := strings.Join(strings.Split(mine, "\n")[:101], "\n")
 	ana, untestable := student(t, "linear", mine), student(t, "boost", mine)
@@ -154,6 +165,10 @@ func TestTeammatesWithOtherRowsAreMeasuredIfTheyGetTheRows(t *testing.T) {
 }
 
 func TestWhoOnlyClaimsToHaveTheTableGetsNothing(t *testing.T) {
+	sim.Run(t, testWhoOnlyClaimsToHaveTheTableGetsNothing)
+}
+
+func testWhoOnlyClaimsToHaveTheTableGetsNothing(t *sim.T) {
 	root := t.TempDir()
 	n := run(t, root, town(t, "ana", 1))
 	reader, _ := spyOn(t, root, n, town(t, "bo", 1), team.Card{})
@@ -180,6 +195,10 @@ func TestWhoOnlyClaimsToHaveTheTableGetsNothing(t *testing.T) {
 var heldOutTopic = cluster.Topic{Name: "held-out"}
 
 func TestAVerdictEndsWithTheOnlyTeammate(t *testing.T) {
+	sim.Run(t, testAVerdictEndsWithTheOnlyTeammate)
+}
+
+func testAVerdictEndsWithTheOnlyTeammate(t *sim.T) {
 	root, ana := t.TempDir(), town(t, "ana", 1)
 	nodes := runAll(t, root, ana, town(t, "bo", 4))
 	saysWorth(t, nodes[0], "The team does worse")
@@ -192,6 +211,10 @@ func TestAVerdictEndsWithTheOnlyTeammate(t *testing.T) {
 }
 
 func TestARowOnWhichAMemberAbstainsIsSentOnce(t *testing.T) {
+	sim.Run(t, testARowOnWhichAMemberAbstainsIsSentOnce)
+}
+
+func testARowOnWhichAMemberAbstainsIsSentOnce(t *sim.T) {
 	n := runAll(t, t.TempDir(), town(t, "ana", 1), town(t, "bo", 1))[0]
 	scoreboard(t, n, 2)
 	for _, area := range []int{1e8, 100, 101} { // each makes a new exam
@@ -204,6 +227,10 @@ func TestARowOnWhichAMemberAbstainsIsSentOnce(t *testing.T) {
 }
 
 func TestMoreRightLabelsNeverRaiseAReversedMember(t *testing.T) {
+	sim.Run(t, testMoreRightLabelsNeverRaiseAReversedMember)
+}
+
+func testMoreRightLabelsNeverRaiseAReversedMember(t *sim.T) {
 	n := runAll(t, t.TempDir(), owner(t, "ana", patients(300, 1, "0", "1")), owner(t, "bo", patients(300, 2, "1", "0")))[0]
 	for draw := range uint64(10) {
 		if _, err := clientOf(n).ClearLabels(t.Context()); err != nil {
@@ -219,6 +246,10 @@ func TestMoreRightLabelsNeverRaiseAReversedMember(t *testing.T) {
 }
 
 func TestThreePatientsDontOutvoteFourHundred(t *testing.T) {
+	sim.Run(t, testThreePatientsDontOutvoteFourHundred)
+}
+
+func testThreePatientsDontOutvoteFourHundred(t *sim.T) {
 	few := owner(t, "bo", "age,sugar,state\n30,4.1,1\n50,4.5,1\n70,8.5,1\n")
 	n := runAll(t, t.TempDir(), owner(t, "ana", patients(413, 1, "0", "1")), few)[0]
 	c := reply(t, n, "age=50&sugar=5&for=anyone")
@@ -228,6 +259,10 @@ func TestThreePatientsDontOutvoteFourHundred(t *testing.T) {
 }
 
 func TestAKioskKeepsItsAnswerBesideAMarket(t *testing.T) {
+	sim.Run(t, testAKioskKeepsItsAnswerBesideAMarket)
+}
+
+func testAKioskKeepsItsAnswerBesideAMarket(t *sim.T) {
 	shop := func(name string, size float64) node.Config {
 		random, csv := rand.New(rand.NewPCG(1, 1)), "visitors,sales\n"
 		for range 200 {
@@ -245,6 +280,10 @@ func TestAKioskKeepsItsAnswerBesideAMarket(t *testing.T) {
 }
 
 func TestATeamDoesNotUnderstateARareRisk(t *testing.T) {
+	sim.Run(t, testATeamDoesNotUnderstateARareRisk)
+}
+
+func testATeamDoesNotUnderstateARareRisk(t *sim.T) {
 	loans := func(rows int, seed uint64) string { // 6 % are bad
 		random, csv := rand.New(rand.NewPCG(seed, 1)), "debt,state\n"
 		for range rows {

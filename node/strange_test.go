@@ -13,10 +13,13 @@ import (
 	"caucus/ml/fit"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/sim"
 )
 
 // A card with numbers that mean nothing must not break the answers of others.
-func TestStrangeCards(t *testing.T) {
+func TestStrangeCards(t *testing.T) { sim.Run(t, testStrangeCards) }
+
+func testStrangeCards(t *sim.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age"))
 	wide, both := passengers(0, "Age"), passengers(0, "Age")
@@ -27,7 +30,9 @@ func TestStrangeCards(t *testing.T) {
 	eventually(t, "yes minority 1/3: 1 of 3 says yes; both failed, wide failed", consensus(ana, "Age=30"))
 }
 
-func TestLabelsThatAreNoNumbers(t *testing.T) {
+func TestLabelsThatAreNoNumbers(t *testing.T) { sim.Run(t, testLabelsThatAreNoNumbers) }
+
+func testLabelsThatAreNoNumbers(t *sim.T) {
 	table, err := dataset.Read(strings.NewReader(houseTable(houses(100, 1), 1)), dataset.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -37,7 +42,7 @@ func TestLabelsThatAreNoNumbers(t *testing.T) {
 		t.Fatal(err)
 	}
 	n := run(t, t.TempDir(), node.Config{Name: "ana", Model: model})
-	client := api.NewClient(n.URL(), password(n))
+	client := clientOf(n)
 	for _, label := range []string{"NaN", "inf", "-Infinity", "1e300", "many"} {
 		row := api.Labelled{Features: &api.Features{List: ml.Row{ml.Number(100), ml.Number(1990)}}, Label: label}
 		if _, err := client.AddLabels(t.Context(), []api.Labelled{row}); err == nil || !strings.Contains(err.Error(), "is no number") {
@@ -48,6 +53,10 @@ func TestLabelsThatAreNoNumbers(t *testing.T) {
 
 // Who answers few rows is not asked again for the reasons. What it says must not look like one.
 func TestReasonsWithoutWhoAnswersFewRows(t *testing.T) {
+	sim.Run(t, testReasonsWithoutWhoAnswersFewRows)
+}
+
+func testReasonsWithoutWhoAnswersFewRows(t *sim.T) {
 	root := t.TempDir()
 	ana := start(t, root, "ana", passengers(1, "Age", "Sex"))
 	slow := passengers(0, "Age", "Sex")
@@ -55,7 +64,7 @@ func TestReasonsWithoutWhoAnswersFewRows(t *testing.T) {
 	start(t, root, "bo", slow, ana)
 	start(t, root, "cy", slow, ana)
 	eventually(t, "no ok 3/3: 2 of 3 say no, ana says yes", consensus(ana, "Age=30&Sex=f"))
-	c, err := api.NewClient(ana.URL(), password(ana)).Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(30), ml.Text("f")}}, api.Options{Why: true})
+	c, err := clientOf(ana).Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(30), ml.Text("f")}}, api.Options{Why: true})
 	if err != nil || !strings.HasPrefix(c.Because, "No single value decides") {
 		t.Errorf("%v %s", err, c.Because)
 	}
@@ -74,9 +83,11 @@ func (m once) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, erro
 	return m.always.Predict(ctx, rows)
 }
 
-func TestWhoMissedAPartOfAFile(t *testing.T) {
+func TestWhoMissedAPartOfAFile(t *testing.T) { sim.Run(t, testWhoMissedAPartOfAFile) }
+
+func testWhoMissedAPartOfAFile(t *sim.T) {
 	ana := start(t, t.TempDir(), "ana", once{passengers(1, "Age"), new(int)})
-	table, err := api.NewClient(ana.URL(), password(ana)).ScoreTable(t.Context(), api.Table{CSV: "Age\n" + strings.Repeat("30\n", 5010)})
+	table, err := clientOf(ana).ScoreTable(t.Context(), api.Table{CSV: "Age\n" + strings.Repeat("30\n", 5010)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,10 +21,11 @@ import (
 	"caucus/node/api"
 	"caucus/node/lend"
 	"caucus/node/team"
+	"caucus/sim"
 )
 
 // owner is a node with a table of its own.
-func owner(t *testing.T, name, csv string) node.Config {
+func owner(t testing.TB, name, csv string) node.Config {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
 	if err != nil {
@@ -38,12 +39,12 @@ func owner(t *testing.T, name, csv string) node.Config {
 }
 
 // town has sold houses at so many times the usual price.
-func town(t *testing.T, name string, times float64) node.Config {
+func town(t testing.TB, name string, times float64) node.Config {
 	t.Helper()
 	return owner(t, name, houseTable(houses(200, uint64(name[0])), times))
 }
 
-func lending(t *testing.T, c node.Config) node.Config {
+func lending(t testing.TB, c node.Config) node.Config {
 	t.Helper()
 	var err error
 	if c.Copy, err = lend.Pack(c.Model, ""); err != nil {
@@ -52,7 +53,7 @@ func lending(t *testing.T, c node.Config) node.Config {
 	return c
 }
 
-func runAll(t *testing.T, root string, configs ...node.Config) (nodes []*node.Node) {
+func runAll(t *sim.T, root string, configs ...node.Config) (nodes []*running) {
 	t.Helper()
 	for i, c := range configs {
 		nodes = append(nodes, run(t, root, c, nodes[:min(i, 1)]...))
@@ -60,7 +61,7 @@ func runAll(t *testing.T, root string, configs ...node.Config) (nodes []*node.No
 	return nodes
 }
 
-func saysWorth(t *testing.T, n *node.Node, want string) {
+func saysWorth(t testing.TB, n *running, want string) {
 	t.Helper()
 	eventually(t, want, func() string {
 		if text := n.Worth().Text; !strings.Contains(text, want) {
@@ -71,12 +72,13 @@ func saysWorth(t *testing.T, n *node.Node, want string) {
 }
 
 func TestNobodyLosesByJoining(t *testing.T) {
+	t.Parallel()
 	for name, prepare := range map[string]func(ana, bo, cy *node.Config){
 		"by means":             func(_, _, _ *node.Config) {},
 		"lent, without groups": func(ana, bo, cy *node.Config) { ana.Groups, *bo, *cy = nil, lending(t, *bo), lending(t, *cy) },
 		"fitted elsewhere":     func(ana, _, _ *node.Config) { ana.Model = struct{ ml.Model }{ana.Model} },
 	} {
-		t.Run(name, func(t *testing.T) {
+		sim.RunCase(t, name, func(t *sim.T) {
 			ana, bo, cy := town(t, "ana", 1), town(t, "bo", 4), town(t, "cy", 5)
 			prepare(&ana, &bo, &cy)
 			n := runAll(t, t.TempDir(), ana, bo, cy)[0]
@@ -119,6 +121,7 @@ func (m fewRows) Card() ml.Card {
 }
 
 func TestWhatANodeSaysOfItsTeam(t *testing.T) {
+	t.Parallel()
 	berries := func(name, small, large string) node.Config {
 		csv := "size,kind\n"
 		for i := range 60 {
@@ -142,14 +145,18 @@ func TestWhatANodeSaysOfItsTeam(t *testing.T) {
 		"too few to tell":                                         {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},
 		"have learnt from the same ones":                          {town(t, "ana", 1), untestable},
 	} {
-		t.Run(want, func(t *testing.T) { saysWorth(t, runAll(t, t.TempDir(), configs...)[0], want) })
+		sim.RunCase(t, want, func(t *sim.T) { saysWorth(t, runAll(t, t.TempDir(), configs...)[0], want) })
 	}
 }
 
 func TestLabelledRowsAreMeasuredAndTheWorthIsKept(t *testing.T) {
+	sim.Run(t, testLabelledRowsAreMeasuredAndTheWorthIsKept)
+}
+
+func testLabelledRowsAreMeasuredAndTheWorthIsKept(t *sim.T) {
 	root, ana := t.TempDir(), town(t, "ana", 1)
 	nodes := runAll(t, root, ana, town(t, "bo", 4))
-	if _, err := api.NewClient(nodes[0].URL(), password(nodes[0])).AddTable(t.Context(), api.TestTable{CSV: houseTable(houses(30, 3), 1)}); err != nil {
+	if _, err := clientOf(nodes[0]).AddTable(t.Context(), api.TestTable{CSV: houseTable(houses(30, 3), 1)}); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "30", func() string { return fmt.Sprint(nodes[0].Worth().Rows) })
@@ -159,7 +166,9 @@ func TestLabelledRowsAreMeasuredAndTheWorthIsKept(t *testing.T) {
 }
 
 // The errors of dear houses are larger, and so are their intervals.
-func TestTheIntervalGrowsWithThePrice(t *testing.T) {
+func TestTheIntervalGrowsWithThePrice(t *testing.T) { sim.Run(t, testTheIntervalGrowsWithThePrice) }
+
+func testTheIntervalGrowsWithThePrice(t *sim.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	price := func(area int) float64 { return 1000 * float64(area) * (1 + 0.15*random.NormFloat64()) }
 	csv := "area,price\n"
@@ -168,7 +177,7 @@ func TestTheIntervalGrowsWithThePrice(t *testing.T) {
 	}
 	n := runAll(t, t.TempDir(), owner(t, "ana", csv), town(t, "bo", 4))[0]
 	for _, area := range []int{80, 220} {
-		batch, err := api.NewClient(n.URL(), "").Batch(t.Context(), []api.Features{{List: ml.Row{ml.Number(float64(area))}}}, api.Options{Timeout: "1m"})
+		batch, err := strangerOf(n).Batch(t.Context(), []api.Features{{List: ml.Row{ml.Number(float64(area))}}}, api.Options{Timeout: "1m"})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -185,7 +194,9 @@ func TestTheIntervalGrowsWithThePrice(t *testing.T) {
 }
 
 // A member that notes all that it is sent gets nothing from measuring but what the card has told it.
-func TestMeasuringSendsNoRow(t *testing.T) {
+func TestMeasuringSendsNoRow(t *testing.T) { sim.Run(t, testMeasuringSendsNoRow) }
+
+func testMeasuringSendsNoRow(t *sim.T) {
 	root, bo := t.TempDir(), town(t, "bo", 4)
 	n := run(t, root, town(t, "ana", 1))
 	spy, heard := spyOn(t, root, n, bo, team.Card{Groups: bo.Groups})
@@ -202,14 +213,14 @@ func TestMeasuringSendsNoRow(t *testing.T) {
 }
 
 // spyOn joins a node with a member that notes all that it is sent.
-func spyOn(t *testing.T, root string, n *node.Node, bo node.Config, card team.Card) (*team.Team, chan string) {
+func spyOn(t *sim.T, root string, n *running, bo node.Config, card team.Card) (*team.Team, chan string) {
 	folder, err := identity.OpenFolder(root, bo.Name)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { folder.Close() })
 	log, nowhere := slog.New(slog.DiscardHandler), func() string { return "" }
-	c, err := cluster.New(cluster.Config{Folder: folder, Local: nowhere, Public: nowhere, Log: log})
+	c, err := cluster.New(cluster.Config{Machine: t.Local.Machine, Folder: folder, Local: nowhere, Public: nowhere, Log: log})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -244,6 +255,10 @@ func (m noting) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 }
 
 func TestATeammateWhoIsDownCostsNoOwnPart(t *testing.T) {
+	sim.Run(t, testATeammateWhoIsDownCostsNoOwnPart)
+}
+
+func testATeammateWhoIsDownCostsNoOwnPart(t *sim.T) {
 	root, bo := t.TempDir(), town(t, "bo", 4)
 	nodes := runAll(t, root, town(t, "ana", 1), bo)
 	saysWorth(t, nodes[0], "The team does worse")
@@ -260,7 +275,9 @@ func (down) Predict(context.Context, []ml.Row) ([]ml.Prediction, error) {
 }
 
 // Who has sold only small houses still gets the team's price for a large one.
-func TestRowsBeyondMineAreTheTeams(t *testing.T) {
+func TestRowsBeyondMineAreTheTeams(t *testing.T) { sim.Run(t, testRowsBeyondMineAreTheTeams) }
+
+func testRowsBeyondMineAreTheTeams(t *sim.T) {
 	sold := houses(400, 1)
 	slices.SortFunc(sold, func(a, b house) int { return cmp.Compare(a.area, b.area) })
 	n := runAll(t, t.TempDir(), owner(t, "ana", houseTable(sold[:100], 1)), owner(t, "bo", houseTable(sold[50:], 4)))[0]

@@ -37,13 +37,14 @@ func (p *Process) Client() *http.Client {
 	return &http.Client{Transport: transport}
 }
 
-// Serve answers HTTP at an address such as :5000, until the process is killed.
-func (p *Process) Serve(address string, handler http.Handler) {
+// Serve answers HTTP at an address such as 127.0.0.1:0, until the process is killed. It returns the URL.
+func (p *Process) Serve(address string, handler http.Handler) string {
 	l, err := p.Listen(address)
 	if err != nil {
 		p.host.world.t.Fatal(err)
 	}
 	go http.Serve(l, handler)
+	return "http://" + l.Addr().String()
 }
 
 // Kill ends a process without a goodbye. Its ports and connections close, and it can neither send nor write any more.
@@ -56,9 +57,9 @@ func (p *Process) Kill() {
 
 // kill needs the lock of the disk.
 func (p *Process) kill() {
-	if p.disconnect() {
+	if p.files == nil {
 		p.files = p.host.snapshot()
-		close(p.killed)
+		p.disconnect()
 	}
 }
 
@@ -68,12 +69,15 @@ func (p *Process) Killed() <-chan struct{} { return p.killed }
 // Bury takes back what a killed program has done to its files since the kill, such as its tidying up.
 func (p *Process) Bury() { p.host.restore(p.files) }
 
-// disconnect closes all that a process has open. It reports whether the process was alive.
-func (p *Process) disconnect() (wasAlive bool) {
+// disconnect closes all that a process has open, for good.
+func (p *Process) disconnect() {
 	h := p.host
 	h.world.mu.Lock()
 	defer h.world.mu.Unlock()
-	wasAlive, p.isDead = !p.isDead, true
+	if !p.isDead && p.files != nil { // with the lock, so that the program has no time for a goodbye
+		close(p.killed)
+	}
+	p.isDead = true
 	for _, l := range h.listeners {
 		if l.process == p {
 			l.close()
@@ -84,7 +88,6 @@ func (p *Process) disconnect() (wasAlive bool) {
 			c.close()
 		}
 	}
-	return wasAlive
 }
 
 func (h *Host) killAll() {

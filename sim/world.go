@@ -40,7 +40,7 @@ type line struct {
 	cut   *time.Timer // ends its connections; nil while the line works
 }
 
-// A T is a test in a world of its own. It cannot have subtests: call Run in each of them.
+// A T is a test in a world of its own. It cannot have subtests: see RunCase.
 type T struct {
 	*testing.T
 	*World
@@ -58,6 +58,11 @@ func Run(t *testing.T, test func(*T)) {
 		t.Cleanup(w.end)
 		test(&T{t, w, w.NewHost("local").Start()})
 	})
+}
+
+// RunCase is Run for one case of a table, as a subtest.
+func RunCase(t *testing.T, name string, test func(*T)) {
+	t.Run(name, func(t *testing.T) { Run(t, test) })
 }
 
 func (w *World) end() {

@@ -114,7 +114,9 @@ func (c *Client) ClearLabels(ctx context.Context) (Labels, error) {
 
 // Evaluate measures who is right on a table. That may take longer than other questions.
 func (c *Client) Evaluate(ctx context.Context, t TestTable) (Evaluation, error) {
-	return call[Evaluation](ctx, &Client{URL: c.URL, Password: c.Password}, http.MethodPost, "/evaluate", t)
+	patient := *c
+	patient.http.Timeout = 0
+	return call[Evaluation](ctx, &patient, http.MethodPost, "/evaluate", t)
 }
 
 // Weights says how much each member counts.

@@ -13,10 +13,11 @@ import (
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/contest"
+	"caucus/sim"
 )
 
 // keeping returns a node that keeps a table as its test.
-func keeping(t *testing.T, c node.Config, test string, drop ...string) node.Config {
+func keeping(t testing.TB, c node.Config, test string, drop ...string) node.Config {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "test.csv")
 	check(t, os.WriteFile(file, []byte(test), 0o600))
@@ -27,7 +28,7 @@ func keeping(t *testing.T, c node.Config, test string, drop ...string) node.Conf
 }
 
 // measured starts a keeper and a student, and returns them when the student has a rank.
-func measured(t *testing.T, keeper, student node.Config) (ana, bo running) {
+func measured(t *sim.T, keeper, student node.Config) (ana, bo running) {
 	t.Helper()
 	ana = start(t, keeper)
 	bo = start(t, student, ana)
@@ -41,6 +42,10 @@ func markOfBo(keeper running) string {
 }
 
 func TestAMarkOutlastsWhatTheKeeperChanges(t *testing.T) {
+	sim.Run(t, testAMarkOutlastsWhatTheKeeperChanges)
+}
+
+func testAMarkOutlastsWhatTheKeeperChanges(t *sim.T) {
 	test, student := header+patients(5, 60), lab(t, "bo", patients(2, 150))
 	keeper := keeping(t, lab(t, "ana", patients(1, 200)), test)
 	ana, bo := measured(t, keeper, student)
@@ -68,6 +73,10 @@ func TestAMarkOutlastsWhatTheKeeperChanges(t *testing.T) {
 }
 
 func TestACopyThatHasLearntTheTestIsNotAsked(t *testing.T) {
+	sim.Run(t, testACopyThatHasLearntTheTestIsNotAsked)
+}
+
+func testACopyThatHasLearntTheTestIsNotAsked(t *sim.T) {
 	test := patients(5, 100)
 	keeper := keeping(t, lab(t, "ana", patients(1, 200)), header+test)
 	lender := lending(t, lab(t, "bo", test))
@@ -91,6 +100,10 @@ func TestACopyThatHasLearntTheTestIsNotAsked(t *testing.T) {
 }
 
 func TestTheNextClassDoesNotSeeTheLastOne(t *testing.T) {
+	sim.Run(t, testTheNextClassDoesNotSeeTheLastOne)
+}
+
+func testTheNextClassDoesNotSeeTheLastOne(t *sim.T) {
 	keeper := keeping(t, lab(t, "ana", patients(1, 200)), header+patients(5, 60))
 	ana, _ := measured(t, keeper, lab(t, "bo", patients(2, 150)))
 	check(t, ana.Close())
@@ -103,6 +116,10 @@ func TestTheNextClassDoesNotSeeTheLastOne(t *testing.T) {
 }
 
 func TestASecondTestDoesNotReplaceTheBoard(t *testing.T) {
+	sim.Run(t, testASecondTestDoesNotReplaceTheBoard)
+}
+
+func testASecondTestDoesNotReplaceTheBoard(t *sim.T) {
 	teacher, bo := measured(t, keeping(t, lab(t, "teacher", patients(1, 200)), header+patients(5, 60)), lab(t, "bo", patients(2, 150)))
 	eventually(t, `"keeper":"teacher"`, func() any { return bo.asOwner("GET /board") })
 	start(t, keeping(t, lab(t, "al", patients(3, 150)), header+patients(6, 30)), teacher)
@@ -111,6 +128,10 @@ func TestASecondTestDoesNotReplaceTheBoard(t *testing.T) {
 }
 
 func TestAKeeperGivesOutNoLabelledRowAndNoFurtherColumn(t *testing.T) {
+	sim.Run(t, testAKeeperGivesOutNoLabelledRowAndNoFurtherColumn)
+}
+
+func testAKeeperGivesOutNoLabelledRowAndNoFurtherColumn(t *sim.T) {
 	config := learning(t, "ana", "weight,diagnosis\n"+regexp.MustCompile(`,.*,`).ReplaceAllString(patients(1, 200), ","), "diagnosis")
 	ana := start(t, keeping(t, config, header+strings.ReplaceAll(patients(5, 60), "Dr Clark", "Dr Quillfeather")))
 	_, err := ana.owner.AddTable(t.Context(), api.TestTable{CSV: "weight,diagnosis\n70.5,well\n99.5,ill\n"})
@@ -125,6 +146,10 @@ func TestAKeeperGivesOutNoLabelledRowAndNoFurtherColumn(t *testing.T) {
 }
 
 func TestAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust(t *testing.T) {
+	sim.Run(t, testAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust)
+}
+
+func testAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust(t *sim.T) {
 	rows := func(shift, from, to int) (text string) { // the answers are chance
 		for i := from; i < to; i++ {
 			text += fmt.Sprintf("%v,%v,%s\n", i%20*7+shift, i/20*7+shift, []string{"ill", "well"}[table.Hash(0, fmt.Sprint(i))>>8%2])

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"os"
@@ -16,7 +15,6 @@ import (
 	"testing"
 
 	"caucus/cluster"
-	"caucus/cluster/machine"
 	"caucus/ml/dataset"
 	"caucus/ml/fit"
 	"caucus/ml/groups"
@@ -24,10 +22,11 @@ import (
 	"caucus/node/api"
 	"caucus/node/contest"
 	"caucus/node/lend"
+	"caucus/sim"
 )
 
 // learning returns a node that has learnt a column from a table.
-func learning(t *testing.T, name, text, label string) node.Config {
+func learning(t *sim.T, name, text, label string) node.Config {
 	t.Helper()
 	config := lab(t, name, patients(1, 30))
 	table, err := dataset.Read(strings.NewReader(text), dataset.Options{Label: label})
@@ -39,7 +38,7 @@ func learning(t *testing.T, name, text, label string) node.Config {
 }
 
 // teacher returns a node that hands out these rows, without the doctor.
-func teacher(t *testing.T, rows, label string) node.Config {
+func teacher(t *sim.T, rows, label string) node.Config {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "all.csv")
 	check(t, os.WriteFile(file, []byte(header+rows), 0o600))
@@ -57,6 +56,10 @@ func teacher(t *testing.T, rows, label string) node.Config {
 }
 
 func TestNoHiddenAnswerAndNoDroppedCellLeaves(t *testing.T) {
+	sim.Run(t, testNoHiddenAnswerAndNoDroppedCellLeaves)
+}
+
+func testNoHiddenAnswerAndNoDroppedCellLeaves(t *sim.T) {
 	for label, answer := range map[string]string{"diagnosis": "Zebulonitis", "weight": "187.6543"} {
 		rows := strings.ReplaceAll(patients(1, 200), "Dr Clark", "Dr Quillfeather")
 		handedOut := string(teacher(t, rows, label).Contest.Offered.CSV)
@@ -74,7 +77,7 @@ func TestNoHiddenAnswerAndNoDroppedCellLeaves(t *testing.T) {
 		has(t, ana.asOwner("GET /report.csv"), "200", "bo")
 		ana.waitUntilMeasured()
 
-		taken, err := contest.Take(t.Context(), machine.This(), ana.link())
+		taken, err := contest.Take(t.Context(), t.Local.Machine, ana.link())
 		check(t, err)
 		board, err := bo.team.Cluster.Ask(t.Context(), bo.team.Refresh().Members[1].ID, cluster.Topic{Name: "board"}, []byte(contest.Owner))
 		check(t, err)
@@ -89,7 +92,7 @@ func TestNoHiddenAnswerAndNoDroppedCellLeaves(t *testing.T) {
 }
 
 // through returns a tunnel to a node. change sees each reply on its way.
-func through(t *testing.T, n running, change func([]byte) []byte) string {
+func through(t *sim.T, n running, change func([]byte) []byte) string {
 	to, _ := url.Parse(n.URL())
 	proxy := httputil.NewSingleHostReverseProxy(to)
 	proxy.ModifyResponse = func(r *http.Response) error {
@@ -98,12 +101,13 @@ func through(t *testing.T, n running, change func([]byte) []byte) string {
 		r.Header.Del("Content-Length")
 		return err
 	}
-	server := httptest.NewServer(proxy)
-	t.Cleanup(server.Close)
-	return server.URL
+	proxy.Transport = t.Local.Client().Transport
+	return t.Local.Serve("127.0.0.1:0", proxy)
 }
 
-func TestOnlyMembersGetTheTable(t *testing.T) {
+func TestOnlyMembersGetTheTable(t *testing.T) { sim.Run(t, testOnlyMembersGetTheTable) }
+
+func testOnlyMembersGetTheTable(t *sim.T) {
 	config := teacher(t, patients(1, 200), "diagnosis")
 	config.MembersOnly = true
 	ana := start(t, config)
@@ -111,7 +115,7 @@ func TestOnlyMembersGetTheTable(t *testing.T) {
 	take := func(from running, change func([]byte) []byte) string {
 		link := from.link()
 		link.URL = through(t, from, change)
-		table, err := contest.Take(t.Context(), machine.This(), link)
+		table, err := contest.Take(t.Context(), t.Local.Machine, link)
 		if err != nil {
 			return err.Error()
 		}
@@ -135,7 +139,7 @@ func TestOnlyMembersGetTheTable(t *testing.T) {
 	check(t, err)
 	for _, from := range []running{ana, bo} {
 		old.URL = from.URL()
-		_, err = contest.Take(t.Context(), machine.This(), old)
+		_, err = contest.Take(t.Context(), t.Local.Machine, old)
 		has(t, fmt.Sprint(err), "this link is not valid any more")
 		has(t, take(from, bytes.Clone), string(config.Contest.Offered.CSV))
 	}
@@ -151,6 +155,10 @@ func TestOnlyMembersGetTheTable(t *testing.T) {
 }
 
 func TestGuestsDoNotSeeAMemberWithMembersOnly(t *testing.T) {
+	sim.Run(t, testGuestsDoNotSeeAMemberWithMembersOnly)
+}
+
+func testGuestsDoNotSeeAMemberWithMembersOnly(t *sim.T) {
 	ana := start(t, teacher(t, patients(1, 200), "diagnosis"))
 	shy := lab(t, "shy", patients(3, 150))
 	shy.MembersOnly = true
@@ -164,7 +172,9 @@ func TestGuestsDoNotSeeAMemberWithMembersOnly(t *testing.T) {
 	}
 }
 
-func TestWithHereOnlyCopiesGetTheTest(t *testing.T) {
+func TestWithHereOnlyCopiesGetTheTest(t *testing.T) { sim.Run(t, testWithHereOnlyCopiesGetTheTest) }
+
+func testWithHereOnlyCopiesGetTheTest(t *sim.T) {
 	config := lab(t, "ana", patients(1, 200))
 	file := filepath.Join(t.TempDir(), "test.csv")
 	check(t, os.WriteFile(file, []byte(header+patients(5, 50)+planted), 0o600))
@@ -183,7 +193,7 @@ func TestWithHereOnlyCopiesGetTheTest(t *testing.T) {
 	has(t, cy.asOwner("GET /board")+ana.stranger("GET /board"), "200 null200 null")
 }
 
-func lending(t *testing.T, c node.Config) node.Config {
+func lending(t testing.TB, c node.Config) node.Config {
 	var err error
 	c.Copy, err = lend.Pack(c.Model, "")
 	check(t, err)
@@ -191,7 +201,9 @@ func lending(t *testing.T, c node.Config) node.Config {
 }
 
 // Files are often sorted by their answer, and so are the folders of pictures.
-func TestTheOrderOfTheTestTellsNothing(t *testing.T) {
+func TestTheOrderOfTheTestTellsNothing(t *testing.T) { sim.Run(t, testTheOrderOfTheTestTellsNothing) }
+
+func testTheOrderOfTheTestTellsNothing(t *sim.T) {
 	config, rows := lab(t, "ana", patients(1, 200)), header
 	for i := range 100 {
 		rows += fmt.Sprintf("%d.25,1980-01-01,Dr Adams,70,%s\n", i+10, []string{"well", "ill"}[i/50])
@@ -218,6 +230,10 @@ func TestTheOrderOfTheTestTellsNothing(t *testing.T) {
 
 // The rows are then asked in another order.
 func TestDroppingAColumnIsNoTryOfTheOthers(t *testing.T) {
+	sim.Run(t, testDroppingAColumnIsNoTryOfTheOthers)
+}
+
+func testDroppingAColumnIsNoTryOfTheOthers(t *sim.T) {
 	config, student := lab(t, "ana", patients(1, 200)), lab(t, "bo", patients(2, 150))
 	rows := "room," + header
 	for line := range strings.Lines(patients(5, 60)) {

@@ -10,9 +10,14 @@ import (
 
 	"caucus/ml/picture"
 	"caucus/node/api"
+	"caucus/sim"
 )
 
 func TestEachRouteRefusesTheCostlyPictureOfAStranger(t *testing.T) {
+	sim.Run(t, testEachRouteRefusesTheCostlyPictureOfAStranger)
+}
+
+func testEachRouteRefusesTheCostlyPictureOfAStranger(t *sim.T) {
 	ana := start(t, photographer(t, "ana"))
 	file := []byte("RIFF\x12\x00\x00\x00WEBPVP8L\x05\x00\x00\x00\x2f\x57\xdb\xd5\x06\x00") // 7000 x 7000 pixels
 	cells, _ := json.Marshal([]string{picture.Inline(file)})
@@ -24,6 +29,10 @@ func TestEachRouteRefusesTheCostlyPictureOfAStranger(t *testing.T) {
 }
 
 func TestOfVeryManyLabelledPicturesASampleIsRead(t *testing.T) {
+	sim.Run(t, testOfVeryManyLabelledPicturesASampleIsRead)
+}
+
+func testOfVeryManyLabelledPicturesASampleIsRead(t *sim.T) {
 	ana := start(t, photographer(t, "ana"))
 	test := api.TestTable{CSV: "picture,label\n" + strings.Repeat("a.jpg,day\n", 3500)}
 	file := photo(t, 240, 8, 1)
@@ -37,9 +46,13 @@ func TestOfVeryManyLabelledPicturesASampleIsRead(t *testing.T) {
 
 // A few bytes can be a large picture, so small questions of strangers take turns, too.
 func TestFewStrangersAskAboutPicturesAtOnce(t *testing.T) {
+	sim.Run(t, testFewStrangersAskAboutPicturesAtOnce)
+}
+
+func testFewStrangersAskAboutPicturesAtOnce(t *sim.T) {
 	ana := start(t, photographer(t, "ana"))
 	for range 2 { // the node waits for their questions
-		stranger, err := net.Dial("tcp", strings.TrimPrefix(ana.URL(), "http://"))
+		stranger, err := t.Local.Dial(t.Context(), &net.Dialer{}, strings.TrimPrefix(ana.URL(), "http://"))
 		check(t, err)
 		defer stranger.Close()
 		fmt.Fprint(stranger, "POST /consensus HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\nExpect: 100-continue\r\n\r\n")

@@ -16,6 +16,7 @@ import (
 	"caucus/node/api"
 	"caucus/node/lend"
 	"caucus/node/team"
+	"caucus/sim"
 )
 
 // people returns a file of 500 people. Without their names, it has 12 different rows.
@@ -28,8 +29,9 @@ func people() api.TestTable {
 }
 
 func TestRowsStayApartWithoutADroppedColumn(t *testing.T) {
+	t.Parallel()
 	for name, dropYesterday := range map[string][]string{"labelled before the drop": nil, "labelled after it": {"name"}} {
-		t.Run(name, func(t *testing.T) {
+		sim.RunCase(t, name, func(t *sim.T) {
 			config := lab(t, "ana", patients(1, 60))
 			config.Drop = dropYesterday
 			yesterday := start(t, config)
@@ -55,7 +57,9 @@ func TestRowsStayApartWithoutADroppedColumn(t *testing.T) {
 	}
 }
 
-func TestEqualRowsOfOneFileStayApart(t *testing.T) {
+func TestEqualRowsOfOneFileStayApart(t *testing.T) { sim.Run(t, testEqualRowsOfOneFileStayApart) }
+
+func testEqualRowsOfOneFileStayApart(t *sim.T) {
 	nameless := api.TestTable{CSV: regexp.MustCompile(`(?m)^[^,]*,`).ReplaceAllString(people().CSV, "")}
 	ana := start(t, lab(t, "ana", patients(1, 60)))
 	for range 2 { // the second time adds nothing
@@ -68,7 +72,7 @@ func TestEqualRowsOfOneFileStayApart(t *testing.T) {
 
 // allThatIsTold returns what a member and a stranger get from a node with this table, of which it has labelled the
 // first rows. Each such node is in a team with the same token, since the digest depends on that.
-func allThatIsTold(t *testing.T, csv string, token identity.Token) string {
+func allThatIsTold(t *sim.T, csv string, token identity.Token) string {
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "diagnosis", Drop: []string{"hiv"}})
 	check(t, err)
 	c := lab(t, "ana", patients(1, 20))
@@ -99,7 +103,9 @@ func allThatIsTold(t *testing.T, csv string, token identity.Token) string {
 	return all
 }
 
-func TestADroppedCellChangesNoToldByte(t *testing.T) {
+func TestADroppedCellChangesNoToldByte(t *testing.T) { sim.Run(t, testADroppedCellChangesNoToldByte) }
+
+func testADroppedCellChangesNoToldByte(t *sim.T) {
 	// The table is so large that its keys choose the held-out rows, and the labelled rows are so many that a sample goes.
 	// The patient whose cell changes has a twin.
 	rows := patients(1, 1) + patients(1, 3100) + patients(2, 3100)
@@ -117,6 +123,10 @@ func TestADroppedCellChangesNoToldByte(t *testing.T) {
 }
 
 func TestWithoutADropTheDigestIsThatOf050(t *testing.T) {
+	sim.Run(t, testWithoutADropTheDigestIsThatOf050)
+}
+
+func testWithoutADropTheDigestIsThatOf050(t *sim.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.Token = &identity.Token{1}
 	bo := newWitness(t, start(t, config))

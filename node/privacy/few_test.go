@@ -6,9 +6,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"caucus/sim"
 )
 
-func TestAMostlyEmptyColumnTellsNoCell(t *testing.T) {
+func TestAMostlyEmptyColumnTellsNoCell(t *testing.T) { sim.Run(t, testAMostlyEmptyColumnTellsNoCell) }
+
+func testAMostlyEmptyColumnTellsNoCell(t *sim.T) {
 	rows := ""
 	for row := range strings.Lines(patients(1, 200)) {
 		cells := strings.Split(row, ",")
@@ -26,7 +30,9 @@ func TestAMostlyEmptyColumnTellsNoCell(t *testing.T) {
 	lacks(t, all, `[^.\w:](7300|7700|8100)\b`)
 }
 
-func TestATableOfThreeRowsTellsNoValue(t *testing.T) {
+func TestATableOfThreeRowsTellsNoValue(t *testing.T) { sim.Run(t, testATableOfThreeRowsTellsNoValue) }
+
+func testATableOfThreeRowsTellsNoValue(t *sim.T) {
 	const rows = "7300,1931-01-01,Dr Xu,5100,ill\n7700,1932-01-01,Dr Xu,5500,well\n8100,1933-01-01,Dr Yew,5900,well\n"
 	ana := start(t, lab(t, "ana", rows))
 	bo := newWitness(t, ana)
@@ -37,6 +43,10 @@ func TestATableOfThreeRowsTellsNoValue(t *testing.T) {
 }
 
 func TestLabelledRowsGoWithoutDroppedColumns(t *testing.T) {
+	sim.Run(t, testLabelledRowsGoWithoutDroppedColumns)
+}
+
+func testLabelledRowsGoWithoutDroppedColumns(t *sim.T) {
 	config := lab(t, "ana", patients(1, 60))
 	yesterday := start(t, config)
 	has(t, yesterday.asOwner(`POST /labels/table {"csv": "Full name,weight,diagnosis\nZebulon,61,well\n"}`), "200")
@@ -55,6 +65,10 @@ func TestLabelledRowsGoWithoutDroppedColumns(t *testing.T) {
 }
 
 func TestAnEvaluationSaysHowFewRowsAReportMayTell(t *testing.T) {
+	sim.Run(t, testAnEvaluationSaysHowFewRowsAReportMayTell)
+}
+
+func testAnEvaluationSaysHowFewRowsAReportMayTell(t *sim.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.Least, config.Groups = 20, nil
 	ana := start(t, config)

@@ -20,6 +20,7 @@ import (
 	"caucus/ml/groups"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/sim"
 )
 
 const (
@@ -47,7 +48,7 @@ func patients(seed uint64, n int) string {
 }
 
 // lab returns a node that has learnt from these rows.
-func lab(t *testing.T, name, rows string) node.Config {
+func lab(t *sim.T, name, rows string) node.Config {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(header+rows), dataset.Options{Label: "diagnosis"})
 	check(t, err)
@@ -63,21 +64,21 @@ func lab(t *testing.T, name, rows string) node.Config {
 type running struct {
 	*node.Node
 	owner *api.Client
-	t     *testing.T
+	t     *sim.T
 }
 
-func start(t *testing.T, c node.Config, join ...running) running {
+func start(t *sim.T, c node.Config, join ...running) running {
 	t.Helper()
-	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	for _, other := range join {
 		c.Join = append(c.Join, other.link())
 	}
+	c.Machine = t.Local.MachineWith(t.TempDir())
 	n, err := node.Start(context.Background(), c)
 	check(t, err)
 	t.Cleanup(func() { n.Close() })
 	check(t, <-n.Joined())
 	_, password, _ := strings.Cut(n.PageLink(), "#password=")
-	return running{n, api.NewClient(n.URL(), password), t}
+	return running{n, api.NewClient(n.URL(), password).On(c.Machine), t}
 }
 
 func (n running) link() identity.Link {
@@ -97,7 +98,7 @@ func (n running) send(request, password string) string {
 	r, err := http.NewRequest(parts[0], n.URL()+parts[1], strings.NewReader(strings.TrimSpace(parts[2])))
 	check(n.t, err)
 	r.Header.Set("Authorization", "Bearer "+password)
-	reply, err := http.DefaultClient.Do(r)
+	reply, err := n.t.Local.Client().Do(r)
 	check(n.t, err)
 	defer reply.Body.Close()
 	body, err := io.ReadAll(reply.Body)
@@ -130,7 +131,7 @@ func row(values ...string) *api.Features {
 	return f
 }
 
-func check(t *testing.T, err error) {
+func check(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -138,7 +139,7 @@ func check(t *testing.T, err error) {
 }
 
 // eventually waits until what ask returns has a text.
-func eventually(t *testing.T, want string, ask func() any) {
+func eventually(t testing.TB, want string, ask func() any) {
 	t.Helper()
 	for end := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		got := fmt.Sprint(ask())
@@ -151,7 +152,7 @@ func eventually(t *testing.T, want string, ask func() any) {
 	}
 }
 
-func has(t *testing.T, text string, wanted ...string) {
+func has(t testing.TB, text string, wanted ...string) {
 	t.Helper()
 	for _, want := range wanted {
 		if !strings.Contains(text, want) {
@@ -160,7 +161,7 @@ func has(t *testing.T, text string, wanted ...string) {
 	}
 }
 
-func lacks(t *testing.T, text string, pattern string) {
+func lacks(t testing.TB, text string, pattern string) {
 	t.Helper()
 	for _, at := range regexp.MustCompile(pattern).FindAllStringIndex(text, 5) {
 		t.Errorf("%q has left: %s", text[at[0]:at[1]], text[max(0, at[0]-100):min(len(text), at[1]+100)])

@@ -11,7 +11,6 @@ import (
 	"io/fs"
 	"mime/multipart"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -26,12 +25,13 @@ import (
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/upstream"
+	"caucus/sim"
 )
 
 const position = "52.5163 N 13.3777 E"
 
 // photo returns a JPEG file of one shade, with a position in its tags, in a comment and behind its end.
-func photo(t *testing.T, shade uint8, width int, orientation byte) []byte {
+func photo(t testing.TB, shade uint8, width int, orientation byte) []byte {
 	plain := image.NewPaletted(image.Rect(0, 0, width, 40), color.Palette{color.Gray{shade}})
 	var file bytes.Buffer
 	check(t, jpeg.Encode(&file, plain, nil))
@@ -43,7 +43,7 @@ func photo(t *testing.T, shade uint8, width int, orientation byte) []byte {
 }
 
 // photographer returns a node that has learnt to tell night from day.
-func photographer(t *testing.T, name string) node.Config {
+func photographer(t *sim.T, name string) node.Config {
 	folder := t.TempDir()
 	for i := range 20 {
 		path := filepath.Join(folder, []string{"night", "day"}[i/10], fmt.Sprint(i, ".jpg"))
@@ -86,12 +86,11 @@ func (a *photoApp) uploads() (got []string) {
 }
 
 // startApp starts a member whose model is a photoApp. Its node passes on the files as they came.
-func startApp(t *testing.T, team running) (*photoApp, running, node.Config) {
+func startApp(t *sim.T, team running) (*photoApp, running, node.Config) {
 	app, c := &photoApp{}, lab(t, "cy", patients(1, 20))
-	server := httptest.NewServer(app)
-	t.Cleanup(server.Close)
+	server := t.Local.Serve("127.0.0.1:0", app)
 	var err error
-	c.Model, err = upstream.Open(t.Context(), server.URL, upstream.Options{Target: ml.PictureTarget, Labels: []string{"day", "night"}})
+	c.Model, err = upstream.Open(t.Context(), server, upstream.Options{Machine: t.Local.Machine, Target: ml.PictureTarget, Labels: []string{"day", "night"}})
 	check(t, err)
 	c.Table, c.Groups = nil, nil
 	cy := start(t, c, team)
@@ -108,14 +107,14 @@ func (n running) upload(path string, file []byte) string {
 	check(n.t, err)
 	part.Write(file)
 	form.Close()
-	reply, err := http.Post(n.URL()+path, form.FormDataContentType(), &body)
+	reply, err := n.t.Local.Client().Post(n.URL()+path, form.FormDataContentType(), &body)
 	check(n.t, err)
 	defer reply.Body.Close()
 	text, _ := io.ReadAll(reply.Body)
 	return fmt.Sprint(reply.StatusCode, " ", string(text))
 }
 
-func stored(t *testing.T, folder string) (all string) {
+func stored(t testing.TB, folder string) (all string) {
 	check(t, fs.WalkDir(os.DirFS(folder), ".", func(path string, _ fs.DirEntry, _ error) error {
 		content, _ := os.ReadFile(filepath.Join(folder, path))
 		all += string(content)
@@ -124,7 +123,9 @@ func stored(t *testing.T, folder string) (all string) {
 	return all
 }
 
-func TestOnlyThePixelsOfAPhotoLeave(t *testing.T) {
+func TestOnlyThePixelsOfAPhotoLeave(t *testing.T) { sim.Run(t, testOnlyThePixelsOfAPhotoLeave) }
+
+func testOnlyThePixelsOfAPhotoLeave(t *sim.T) {
 	config := photographer(t, "ana")
 	ana := start(t, config)
 	bo := start(t, photographer(t, "bo"), ana)
@@ -163,7 +164,9 @@ func TestOnlyThePixelsOfAPhotoLeave(t *testing.T) {
 	lacks(t, stored(t, ofApp.StateRoot)+bo.asOwner("GET /labels"), `at home|"ana":2`)
 }
 
-func TestPicturesStayHere(t *testing.T) {
+func TestPicturesStayHere(t *testing.T) { sim.Run(t, testPicturesStayHere) }
+
+func testPicturesStayHere(t *sim.T) {
 	config := photographer(t, "ana")
 	ana := start(t, config)
 	app, _, _ := startApp(t, ana)
@@ -178,7 +181,9 @@ func TestPicturesStayHere(t *testing.T) {
 	}
 }
 
-func TestWhatANodeOfPicturesRefuses(t *testing.T) {
+func TestWhatANodeOfPicturesRefuses(t *testing.T) { sim.Run(t, testWhatANodeOfPicturesRefuses) }
+
+func testWhatANodeOfPicturesRefuses(t *sim.T) {
 	ana := start(t, photographer(t, "ana"))
 	path := filepath.Join(t.TempDir(), "private.jpg")
 	check(t, os.WriteFile(path, photo(t, 230, 40, 1), 0o600))
@@ -201,6 +206,10 @@ func TestWhatANodeOfPicturesRefuses(t *testing.T) {
 }
 
 func TestLabelledPicturesStayHereOrItSaysSo(t *testing.T) {
+	sim.Run(t, testLabelledPicturesStayHereOrItSaysSo)
+}
+
+func testLabelledPicturesStayHereOrItSaysSo(t *sim.T) {
 	config := photographer(t, "ana")
 	ana := start(t, config)
 	app, cy, _ := startApp(t, ana)

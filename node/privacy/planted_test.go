@@ -20,13 +20,14 @@ import (
 	"caucus/node/lend"
 	"caucus/node/privacy"
 	"caucus/node/team"
+	"caucus/sim"
 )
 
 // A witness is a member that asks for all that it can, and writes down all that it gets.
 type witness struct {
 	ml.Model
 	team *team.Team
-	t    *testing.T
+	t    *sim.T
 	gate atomic.Pointer[cluster.Gate] // if it has one
 
 	mu     sync.Mutex
@@ -36,17 +37,17 @@ type witness struct {
 
 const askedRows = "rows that it is asked" // a member cannot tell what they are
 
-func newWitness(t *testing.T, n running) *witness {
+func newWitness(t *sim.T, n running) *witness {
 	return witnessOf(t, lab(t, "bo", patients(2, 150)), n)
 }
 
-func witnessOf(t *testing.T, bo node.Config, n running) *witness {
+func witnessOf(t *sim.T, bo node.Config, n running) *witness {
 	w := &witness{Model: bo.Model, t: t, counts: map[string]int{}}
 	folder, err := identity.OpenFolder(bo.StateRoot, "bo")
 	check(t, err)
 	t.Cleanup(func() { folder.Close() })
 	nowhere := func() string { return "" }
-	c, err := cluster.New(cluster.Config{Folder: folder, Local: nowhere, Public: nowhere, Log: bo.Log})
+	c, err := cluster.New(cluster.Config{Machine: t.Local.Machine, Folder: folder, Local: nowhere, Public: nowhere, Log: bo.Log})
 	check(t, err)
 	t.Cleanup(func() { c.Close() })
 	c.SetGate(func(m cluster.Message) ([]byte, error) {
@@ -165,7 +166,9 @@ func probe(n running) (all string) {
 	return all
 }
 
-func TestNoValueOfASingleRowLeaves(t *testing.T) {
+func TestNoValueOfASingleRowLeaves(t *testing.T) { sim.Run(t, testNoValueOfASingleRowLeaves) }
+
+func testNoValueOfASingleRowLeaves(t *sim.T) {
 	ana := start(t, lab(t, "ana", patients(1, 210)+planted))
 	bo := newWitness(t, ana)
 	ana.waitUntilMeasured()
@@ -180,7 +183,9 @@ func TestNoValueOfASingleRowLeaves(t *testing.T) {
 	lacks(t, ana.asOwner("GET /privacy"), secrets) // it is handed in
 }
 
-func TestTheSheetCountsWhatWasSent(t *testing.T) {
+func TestTheSheetCountsWhatWasSent(t *testing.T) { sim.Run(t, testTheSheetCountsWhatWasSent) }
+
+func testTheSheetCountsWhatWasSent(t *sim.T) {
 	config := lab(t, "ana", patients(1, 210)+planted)
 	config.Copy, _ = lend.Pack(config.Model, "")
 	ana := start(t, config)
@@ -204,6 +209,10 @@ func TestTheSheetCountsWhatWasSent(t *testing.T) {
 }
 
 func TestWithHereNoQuestionAndNoLabelledRowLeaves(t *testing.T) {
+	sim.Run(t, testWithHereNoQuestionAndNoLabelledRowLeaves)
+}
+
+func testWithHereNoQuestionAndNoLabelledRowLeaves(t *sim.T) {
 	config := lab(t, "ana", patients(1, 210))
 	config.Switches = privacy.Switches{Here: true}
 	ana := start(t, config)
@@ -235,7 +244,7 @@ func TestWithHereNoQuestionAndNoLabelledRowLeaves(t *testing.T) {
 // elsewhere is a model on another host.
 type elsewhere struct {
 	ml.Model
-	t *testing.T
+	t *sim.T
 }
 
 func (e elsewhere) Card() ml.Card {
@@ -249,7 +258,9 @@ func (e elsewhere) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction,
 	return e.Model.Predict(ctx, rows)
 }
 
-func TestHereHoldsOnEveryRoute(t *testing.T) {
+func TestHereHoldsOnEveryRoute(t *testing.T) { sim.Run(t, testHereHoldsOnEveryRoute) }
+
+func testHereHoldsOnEveryRoute(t *sim.T) {
 	for _, here := range []string{"?here=true", ""} {
 		config := lab(t, "ana", patients(1, 60))
 		config.Model, config.Here = elsewhere{config.Model, t}, here == ""

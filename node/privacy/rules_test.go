@@ -18,6 +18,7 @@ import (
 	"caucus/node/api"
 	"caucus/node/labels"
 	"caucus/node/team"
+	"caucus/sim"
 )
 
 // A rule says why a number or a text may leave. It reports whether a value keeps to that.
@@ -150,7 +151,7 @@ func walk(v reflect.Value, owner, field string, isReal bool, visit func(owner, f
 	}
 }
 
-func checkRules(t *testing.T, told ...any) {
+func checkRules(t testing.TB, told ...any) {
 	t.Helper()
 	said := map[string]bool{}
 	for _, thing := range told {
@@ -168,14 +169,17 @@ func checkRules(t *testing.T, told ...any) {
 	}
 }
 
-func TestAllThatIsToldHasARule(t *testing.T) {
+func TestAllThatIsToldHasARule(t *testing.T) { sim.Run(t, testAllThatIsToldHasARule) }
+
+func testAllThatIsToldHasARule(t *sim.T) {
 	checkRules(t, team.Card{}, api.Card{}, ml.Prediction{}, labels.Row{}, cluster.News{})
 	checkRules(t, api.Prediction{}, api.Predictions{}, api.Consensus{}, api.Batch{}, api.ScoredTable{})
 }
 
 func TestAllThatIsToldKeepsItsRule(t *testing.T) {
+	t.Parallel()
 	for _, target := range []string{"diagnosis", "weight"} {
-		t.Run(target, func(t *testing.T) {
+		sim.RunCase(t, target, func(t *sim.T) {
 			c := lab(t, "ana", patients(1, 20))
 			table, err := dataset.Read(strings.NewReader(header+patients(1, 210)+planted), dataset.Options{Label: target})
 			check(t, err)
@@ -183,7 +187,7 @@ func TestAllThatIsToldKeepsItsRule(t *testing.T) {
 			check(t, err)
 			c.Table, c.Groups = table, groups.Of(table, 0, c.Model.Card())
 			ana := start(t, c)
-			stranger, err := api.NewClient(ana.URL(), "").Card(t.Context())
+			stranger, err := api.NewClient(ana.URL(), "").On(t.Local.Machine).Card(t.Context())
 			check(t, err)
 			lent := c.Model.(*fit.Model).WithoutMarks().Card()
 			checkRules(t, stranger, newWitness(t, ana).team.Refresh().Members[1].Card, lent.Number, lent.Facts)
@@ -211,7 +215,9 @@ func TestAllThatIsToldKeepsItsRule(t *testing.T) {
 	}
 }
 
-func TestAllThatIsToldOfARoundHasARule(t *testing.T) {
+func TestAllThatIsToldOfARoundHasARule(t *testing.T) { sim.Run(t, testAllThatIsToldOfARoundHasARule) }
+
+func testAllThatIsToldOfARoundHasARule(t *sim.T) {
 	ana := start(t, lab(t, "ana", patients(1, 60)))
 	bo := newWitness(t, ana)
 	ana.asOwner("GET /consensus?weight=90&wait=all")

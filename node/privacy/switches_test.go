@@ -13,9 +13,12 @@ import (
 	"caucus/node/privacy"
 	"caucus/node/team"
 	"caucus/node/upstream"
+	"caucus/sim"
 )
 
-func TestMembersOnlyAnswersNoStranger(t *testing.T) {
+func TestMembersOnlyAnswersNoStranger(t *testing.T) { sim.Run(t, testMembersOnlyAnswersNoStranger) }
+
+func testMembersOnlyAnswersNoStranger(t *sim.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.MembersOnly = true
 	ana := start(t, config)
@@ -32,7 +35,9 @@ func TestMembersOnlyAnswersNoStranger(t *testing.T) {
 	has(t, fmt.Sprint(ana.sent("")), "map[]")
 }
 
-func TestMembersOnlyHoldsAtTeammates(t *testing.T) {
+func TestMembersOnlyHoldsAtTeammates(t *testing.T) { sim.Run(t, testMembersOnlyHoldsAtTeammates) }
+
+func testMembersOnlyHoldsAtTeammates(t *sim.T) {
 	config := lab(t, "anabel", strings.ReplaceAll(patients(1, 210), "Dr Clark", "Dr Yew")+planted)
 	config.MembersOnly = true
 	config.Copy, _ = lend.Pack(config.Model, "")
@@ -62,7 +67,9 @@ func TestMembersOnlyHoldsAtTeammates(t *testing.T) {
 	}
 }
 
-func TestTeammatesForgetWhatIsTakenBack(t *testing.T) {
+func TestTeammatesForgetWhatIsTakenBack(t *testing.T) { sim.Run(t, testTeammatesForgetWhatIsTakenBack) }
+
+func testTeammatesForgetWhatIsTakenBack(t *sim.T) {
 	ana := start(t, lab(t, "ana", patients(1, 60)))
 	config := lab(t, "bo", patients(2, 60))
 	config.LabelsFrom = []string{"ana"}
@@ -80,7 +87,9 @@ func TestTeammatesForgetWhatIsTakenBack(t *testing.T) {
 	has(t, ana.asOwner("POST /labels/undo"), "409", "nothing to take back")
 }
 
-func TestTheSavedSheetKeepsTextAsText(t *testing.T) {
+func TestTheSavedSheetKeepsTextAsText(t *testing.T) { sim.Run(t, testTheSavedSheetKeepsTextAsText) }
+
+func testTheSavedSheetKeepsTextAsText(t *sim.T) {
 	const tag = "<img src=x onerror=alert(1)>"
 	rows := strings.NewReplacer("Dr Adams", tag, "well", "</p>"+tag).Replace(patients(1, 60))
 	var page strings.Builder
@@ -91,7 +100,9 @@ func TestTheSavedSheetKeepsTextAsText(t *testing.T) {
 	lacks(t, page.String(), "<img|<h2>Nothing")
 }
 
-func TestEachSentenceOfTheSheet(t *testing.T) {
+func TestEachSentenceOfTheSheet(t *testing.T) { sim.Run(t, testEachSentenceOfTheSheet) }
+
+func testEachSentenceOfTheSheet(t *sim.T) {
 	f := lab(t, "ana", patients(1, 60)).Facts()
 	f.MembersOnly, f.Server, f.Nearby, f.Public, f.Card.Lends = true, true, true, "srv.us", true
 	f.Card.Number, f.Card.Groups.Same = &ml.NumberCard{Min: 1, Max: 9, Typical: 4}, []ml.Column{{Name: "site", Min: 3, Max: 3}}
@@ -104,7 +115,9 @@ func TestEachSentenceOfTheSheet(t *testing.T) {
 	has(t, fmt.Sprint(f.Sheet()), "The language model at api.example")
 }
 
-func TestTheSheetBeginsWithSixLines(t *testing.T) {
+func TestTheSheetBeginsWithSixLines(t *testing.T) { sim.Run(t, testTheSheetBeginsWithSixLines) }
+
+func testTheSheetBeginsWithSixLines(t *sim.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.Least, config.Drop = 5, []string{"name"}
 	short := func() string {
@@ -122,12 +135,16 @@ func TestTheSheetBeginsWithSixLines(t *testing.T) {
 }
 
 func TestTheSheetCountsRowsForAModelElsewhere(t *testing.T) {
+	sim.Run(t, testTheSheetCountsRowsForAModelElsewhere)
+}
+
+func testTheSheetCountsRowsForAModelElsewhere(t *sim.T) {
 	config := lab(t, "relay", patients(1, 60))
 	near := start(t, config)
 	config.Model, config.StateRoot = elsewhere{config.Model, t}, t.TempDir()
 	far := start(t, config)
 	for server, want := range map[string]int{near.URL(): 0, far.URL(): 3} {
-		model, err := upstream.Open(t.Context(), server, upstream.Options{})
+		model, err := upstream.Open(t.Context(), server, upstream.Options{Machine: t.Local.Machine})
 		check(t, err)
 		ana := start(t, node.Config{Name: "ana", Model: model, Listen: config.Listen, StateRoot: t.TempDir(), Log: config.Log})
 		before := ana.sent("models.example")[api.SentToModel]
@@ -138,7 +155,9 @@ func TestTheSheetCountsRowsForAModelElsewhere(t *testing.T) {
 	}
 }
 
-func TestTheInvitationHasTheSwitches(t *testing.T) {
+func TestTheInvitationHasTheSwitches(t *testing.T) { sim.Run(t, testTheInvitationHasTheSwitches) }
+
+func testTheInvitationHasTheSwitches(t *sim.T) {
 	config := lab(t, "ana", patients(1, 60))
 	open := start(t, config).Members(t.Context())
 	lacks(t, open.Invitation+open.InvitationNote, "members-only|lend")

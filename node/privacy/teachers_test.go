@@ -7,9 +7,14 @@ import (
 
 	"caucus/ml/dataset"
 	"caucus/ml/fit"
+	"caucus/sim"
 )
 
 func TestLabelsOfAnotherTaskTeachNothing(t *testing.T) {
+	sim.Run(t, testLabelsOfAnotherTaskTeachNothing)
+}
+
+func testLabelsOfAnotherTaskTeachNothing(t *sim.T) {
 	config := lab(t, "bo", patients(2, 60))
 	config.LabelsFrom = []string{"members"}
 	bo := start(t, config)
@@ -29,7 +34,9 @@ func TestLabelsOfAnotherTaskTeachNothing(t *testing.T) {
 	lacks(t, bo.asOwner("GET /labels"), "ana")
 }
 
-func TestAFewWideRowsSwitchOffNoOthers(t *testing.T) {
+func TestAFewWideRowsSwitchOffNoOthers(t *testing.T) { sim.Run(t, testAFewWideRowsSwitchOffNoOthers) }
+
+func testAFewWideRowsSwitchOffNoOthers(t *sim.T) {
 	config := lab(t, "bo", patients(2, 60))
 	config.LabelsFrom = []string{"ana"}
 	bo := start(t, config)

@@ -22,7 +22,11 @@ func TestDocsCanBeTried(t *testing.T) {
 		t.Fatal("this test needs a browser: install the package chromium")
 	}
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	n := start(t, node.Config{})
+	n, err := node.Start(t.Context(), node.Config{Model: survival{}, Listen: "127.0.0.1:0"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer n.Close()
 	options := append(slices.Clone(chromedp.DefaultExecAllocatorOptions[:]),
 		chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.DisableGPU, chromedp.UserDataDir(t.TempDir()))
 	ctx, cancel := chromedp.NewExecAllocator(t.Context(), options...)

@@ -11,6 +11,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node"
+	"caucus/sim"
 )
 
 // echo predicts a number: the age. It has one more column, and counts the rows that it sees.
@@ -36,7 +37,7 @@ func (e *echo) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error
 	return out, nil
 }
 
-func startEcho(t *testing.T, name, column string, others ...*node.Node) (*node.Node, *echo) {
+func startEcho(t *sim.T, name, column string, others ...*node.Node) (*node.Node, *echo) {
 	t.Helper()
 	model := &echo{column: column}
 	c := node.Config{Name: name, Model: model, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
@@ -47,6 +48,7 @@ func startEcho(t *testing.T, name, column string, others ...*node.Node) (*node.N
 		}
 		c.Join = append(c.Join, link)
 	}
+	c.Machine = t.Local.MachineWith(t.TempDir())
 	n, err := node.Start(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
@@ -58,7 +60,9 @@ func startEcho(t *testing.T, name, column string, others ...*node.Node) (*node.N
 	return n, model
 }
 
-func TestHereKeepsARowAtHome(t *testing.T) {
+func TestHereKeepsARowAtHome(t *testing.T) { sim.Run(t, testHereKeepsARowAtHome) }
+
+func testHereKeepsARowAtHome(t *sim.T) {
 	const tensor = `"inputs":[{"name":"Age","shape":[1],"data":[60]}]`
 	type question struct {
 		path, body string
@@ -92,7 +96,6 @@ func TestHereKeepsARowAtHome(t *testing.T) {
 			{"/consensus?Age=60&here=Rome", "", 200, true},
 		},
 	} {
-		t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 		bo, teammate := startEcho(t, "bo", columns[1])
 		ana, _ := startEcho(t, "ana", columns[0], bo)
 		for _, q := range questions {
@@ -104,8 +107,9 @@ func TestHereKeepsARowAtHome(t *testing.T) {
 	}
 }
 
-func TestSmallQuestionsStaySmall(t *testing.T) {
-	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+func TestSmallQuestionsStaySmall(t *testing.T) { sim.Run(t, testSmallQuestionsStaySmall) }
+
+func testSmallQuestionsStaySmall(t *sim.T) {
 	n, _ := startEcho(t, "ana", "town")
 	list := func(item string, n int) string { return strings.Repeat(item+",", n-1) + item }
 	long, wide := "Age"+strings.Repeat("_", 100_000), `{"Age":1`
@@ -126,8 +130,9 @@ func TestSmallQuestionsStaySmall(t *testing.T) {
 	}
 }
 
-func TestNotANumber(t *testing.T) {
-	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+func TestNotANumber(t *testing.T) { sim.Run(t, testNotANumber) }
+
+func testNotANumber(t *sim.T) {
 	n, _ := startEcho(t, "ana", "town")
 	for _, model := range []string{"ana", "consensus"} {
 		_, got := ask(t, n, "POST", "/v2/models/"+model+"/infer", `{"id":"null","inputs":[{"name":"Age","shape":[2],"data":[7,NaN]}]}`)

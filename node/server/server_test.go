@@ -15,6 +15,7 @@ import (
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/sim"
 )
 
 // survival says yes to everybody who is older than 50. It abstains where it does not know the age.
@@ -41,9 +42,10 @@ func (survival) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, erro
 	return out, nil
 }
 
-func start(t *testing.T, c node.Config) *node.Node {
+func start(t *sim.T, c node.Config) *node.Node {
 	t.Helper()
 	c.Model, c.Listen, c.Log = survival{}, "127.0.0.1:0", slog.New(slog.DiscardHandler)
+	c.Machine = t.Local.Machine
 	n, err := node.Start(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
@@ -56,7 +58,7 @@ func start(t *testing.T, c node.Config) *node.Node {
 }
 
 // ask sends a request with headers such as "Accept: text/html".
-func ask(t *testing.T, n *node.Node, method, path, body string, headers ...string) (*http.Response, string) {
+func ask(t *sim.T, n *node.Node, method, path, body string, headers ...string) (*http.Response, string) {
 	t.Helper()
 	req, err := http.NewRequest(method, n.URL()+path, strings.NewReader(body))
 	if err != nil {
@@ -66,7 +68,7 @@ func ask(t *testing.T, n *node.Node, method, path, body string, headers ...strin
 		name, value, _ := strings.Cut(h, ": ")
 		req.Header.Set(name, value)
 	}
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := t.Local.Client().Do(req)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,8 +80,9 @@ func ask(t *testing.T, n *node.Node, method, path, body string, headers ...strin
 	return resp, string(text)
 }
 
-func TestQuestionsOfOtherPrograms(t *testing.T) {
-	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+func TestQuestionsOfOtherPrograms(t *testing.T) { sim.Run(t, testQuestionsOfOtherPrograms) }
+
+func testQuestionsOfOtherPrograms(t *sim.T) {
 	n := start(t, node.Config{Name: "ana"})
 	const form, noQuotes = "application/x-www-form-urlencoded", "Names and texts need double quotes"
 	for _, c := range []struct{ about, method, path, kind, body, want string }{
@@ -116,8 +119,9 @@ func TestQuestionsOfOtherPrograms(t *testing.T) {
 	}
 }
 
-func TestOpenInference(t *testing.T) {
-	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+func TestOpenInference(t *testing.T) { sim.Run(t, testOpenInference) }
+
+func testOpenInference(t *sim.T) {
 	n := start(t, node.Config{Name: "ana"})
 	const inputs = `"inputs":[{"name":"Age","shape":[2],"datatype":"FP64","data":[60,null]}]`
 	for _, model := range []string{"ana", "consensus"} {
@@ -136,9 +140,10 @@ func TestOpenInference(t *testing.T) {
 	}
 }
 
-func TestErrors(t *testing.T) {
-	root := t.TempDir()
-	t.Setenv("CAUCUS_STATE_DIR", root)
+func TestErrors(t *testing.T) { sim.Run(t, testErrors) }
+
+func testErrors(t *sim.T) {
+	root := t.Local.Machine.Home
 	ana := start(t, node.Config{Name: "ana"})
 	link, err := identity.ParseLink(ana.JoinLink())
 	if err != nil {
@@ -177,8 +182,9 @@ func TestErrors(t *testing.T) {
 	}
 }
 
-func TestPagesOfOtherSites(t *testing.T) {
-	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+func TestPagesOfOtherSites(t *testing.T) { sim.Run(t, testPagesOfOtherSites) }
+
+func testPagesOfOtherSites(t *sim.T) {
 	const site = "https://ana.github.io"
 	for _, c := range []struct {
 		allowed []string

@@ -3,12 +3,12 @@ package server_test
 import (
 	"io"
 	"log/slog"
-	"net/http"
 	"strings"
 	"testing"
 
 	"caucus/ml"
 	"caucus/node"
+	"caucus/sim"
 )
 
 // leavesOut has learnt from a file with one more column.
@@ -20,9 +20,11 @@ func (m leavesOut) Card() ml.Card {
 	return card
 }
 
-func TestForAsAColumnThatIsLeftOut(t *testing.T) {
-	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+func TestForAsAColumnThatIsLeftOut(t *testing.T) { sim.Run(t, testForAsAColumnThatIsLeftOut) }
+
+func testForAsAColumnThatIsLeftOut(t *sim.T) {
 	config := node.Config{Model: leavesOut{&echo{column: "town"}}, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
+	config.Machine = t.Local.Machine
 	n, err := node.Start(t.Context(), config)
 	if err != nil {
 		t.Fatal(err)
@@ -37,7 +39,7 @@ func TestForAsAColumnThatIsLeftOut(t *testing.T) {
 		{"/consensus?Age=60&for=school", 200, `unknown column`},
 		{"/consensus?Age=60&here=ture", 400, "here=true"},
 	} {
-		reply, err := http.Get(n.URL() + c.path)
+		reply, err := t.Local.Client().Get(n.URL() + c.path)
 		if err != nil {
 			t.Fatal(err)
 		}
