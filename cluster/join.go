@@ -4,11 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
 	"caucus/cluster/session"
 )
 
@@ -44,6 +46,27 @@ func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 	c.exchange(id)
 	c.saveOrWarn() // who is in, and is killed, finds the team again
 	return nil
+}
+
+// Knock returns the error that Join would return now for the node with this folder, but joins nobody.
+func Knock(ctx context.Context, m *machine.Machine, folder *identity.Folder, link identity.Link) error {
+	knock := func(token identity.Token) error {
+		conn, err := dial(ctx, m, link.URL, true)
+		if err != nil {
+			return err
+		}
+		if err := session.Knock(ctx, folder, conn, token); err != nil {
+			return fmt.Errorf("no session with the node at %s: %w", link.URL, err)
+		}
+		return nil
+	}
+	own, _ := folder.Token()
+	if link.Token != nil && *link.Token != own {
+		if err := knock(*link.Token); !errors.Is(err, session.ErrToken) {
+			return err
+		}
+	}
+	return knock(own)
 }
 
 // enter takes the token of the node id, and ends the sessions with all others.

@@ -110,7 +110,7 @@ func (c *Cluster) others(test func(m *Member, k *known, hasSession bool) bool) (
 			members = append(members, m)
 		}
 	}
-	slices.SortFunc(members, func(a, b Member) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
+	slices.SortFunc(members, byName)
 	return members
 }
 
@@ -120,20 +120,33 @@ func wasHere(_ *Member, k *known, _ bool) bool { return !k.seen.IsZero() }
 // Members returns the others that count: who is online, and who is gone for less than 10
 // minutes without a goodbye.
 func (c *Cluster) Members() []Member {
-	members := c.others(func(m *Member, k *known, _ bool) bool {
-		return k.met && !k.Left && !m.Since.IsZero() && (m.Online || time.Since(m.Since) <= shownOffline)
-	})
-	return members[:min(len(members), session.MaxSessions)]
+	members, _ := c.MembersAndAway()
+	return members
 }
 
-// Away returns the members that are not here. Some of them said goodbye; the others
+// Away returns the members that are not here, or not yet. Some of them said goodbye; the others
 // may come back at any moment.
 func (c *Cluster) Away() []Member {
-	return c.others(func(m *Member, k *known, hasSession bool) bool {
-		m.Online, m.Since = false, k.seen
-		return !hasSession && !k.seen.IsZero()
-	})
+	_, away := c.MembersAndAway()
+	return away
 }
+
+// MembersAndAway returns both lists as they are at one moment. Each member that this node knows is in one of them at least.
+func (c *Cluster) MembersAndAway() (members, away []Member) {
+	members = c.others(func(m *Member, k *known, hasSession bool) bool {
+		counts := k.met && !k.Left && !m.Since.IsZero() && (m.Online || time.Since(m.Since) <= shownOffline)
+		if !k.seen.IsZero() && !(hasSession && counts) {
+			gone := *m
+			gone.Online, gone.Since = false, k.seen
+			away = append(away, gone)
+		}
+		return counts
+	})
+	slices.SortFunc(away, byName)
+	return members[:min(len(members), session.MaxSessions)], away
+}
+
+func byName(a, b Member) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) }
 
 // Coming returns how many nodes this one has heard of, and is about to meet.
 func (c *Cluster) Coming() int {

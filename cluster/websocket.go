@@ -12,6 +12,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"caucus/cluster/machine"
 	"caucus/cluster/reach"
 	"caucus/cluster/session"
 )
@@ -78,19 +79,24 @@ func (vs *visitors) leave(v visitor) {
 	vs.all = slices.DeleteFunc(vs.all, func(other visitor) bool { return other == v })
 }
 
-// dial calls GET /gossip of the node at url. The error says in plain words why there is no node.
 func (c *Cluster) dial(ctx context.Context, url string) (net.Conn, error) {
+	c.mu.Lock()
+	isTyped := c.typed[url]
+	c.mu.Unlock()
+	return dial(ctx, c.config.Machine, url, isTyped)
+}
+
+// dial calls GET /gossip of the node at url. The error says in plain words why there is no node.
+func dial(ctx context.Context, m *machine.Machine, url string, isTyped bool) (net.Conn, error) {
 	dialer := websocket.Dialer{
 		// The URL may come from another member, so this dialer refuses some addresses.
-		NetDialContext:   c.config.Machine.DialWith(reach.Dialer()),
-		TLSClientConfig:  c.config.Machine.TLS,
+		NetDialContext:   m.DialWith(reach.Dialer()),
+		TLSClientConfig:  m.TLS,
 		HandshakeTimeout: session.Patience,
 	}
-	c.mu.Lock()
-	if c.typed[url] { // a proxy would call what another member says without asking us
-		dialer.Proxy = c.config.Machine.Proxy
+	if isTyped { // a proxy would call what another member says without asking us
+		dialer.Proxy = m.Proxy
 	}
-	c.mu.Unlock()
 	header := http.Header{"Ngrok-Skip-Browser-Warning": {"1"}}
 	ws, resp, err := dialer.DialContext(ctx, "ws"+strings.TrimPrefix(url, "http")+"/gossip", header)
 	if err == nil {

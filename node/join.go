@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
 	"caucus/cluster/session"
@@ -48,16 +49,20 @@ func (n *Node) join(ctx context.Context, links []identity.Link) {
 // node itself. That is no problem if the team is here already.
 func (n *Node) joinOne(ctx context.Context, links []identity.Link) (problems error) {
 	for _, link := range links {
-		err := n.call(ctx, link)
-		own, _ := n.folder.Token()
-		ownTeam := link.Token == nil || *link.Token == own
-		if err == nil || errors.Is(err, session.ErrSelf) || ownTeam && !n.isAlone() {
+		err := tryLink(ctx, n.machine, link, n.cluster.Join)
+		if err == nil || errors.Is(err, session.ErrSelf) || n.IsInTeamOf(link) {
 			n.meet(ctx)
 			return nil
 		}
-		problems = errors.Join(problems, n.advise(link, err))
+		problems = errors.Join(problems, advise(n.machine, link, err))
 	}
 	return problems
+}
+
+// IsInTeamOf reports whether a link is one of this node's team, and somebody of that team is here.
+func (n *Node) IsInTeamOf(link identity.Link) bool {
+	own, _ := n.folder.Token()
+	return (link.Token == nil || *link.Token == own) && !n.isAlone()
 }
 
 // meet waits until this node can vote with its team.
@@ -70,25 +75,39 @@ func (n *Node) meet(ctx context.Context) {
 	}
 }
 
-// call joins the node of a link, also if the link has https for http, or the reverse. On this machine,
-// an address without a token is enough.
-func (n *Node) call(ctx context.Context, link identity.Link) error {
-	err := n.cluster.Join(ctx, link)
-	if errors.Is(err, session.ErrToken) && link.Token == nil && n.machine.IsHere(link.URL) {
-		if link.Token = localToken(ctx, n.machine, link.URL); link.Token != nil {
-			return n.cluster.Join(ctx, link)
+// CheckLinks says why the node with this folder could not join by any of some links, or returns nil. It tells no team
+// anything. So call it before new settings take effect, if a link that fails is to leave all as it was.
+func CheckLinks(ctx context.Context, m *machine.Machine, folder *identity.Folder, links []identity.Link) (problems error) {
+	knock := func(ctx context.Context, link identity.Link) error { return cluster.Knock(ctx, m, folder, link) }
+	for _, link := range links {
+		err := tryLink(ctx, m, link, knock)
+		if err == nil {
+			return nil
+		}
+		problems = errors.Join(problems, advise(m, link, err))
+	}
+	return problems
+}
+
+// tryLink calls join with a link, also if the link has https for http, or the reverse. On this machine, an address
+// without a token is enough.
+func tryLink(ctx context.Context, m *machine.Machine, link identity.Link, join func(context.Context, identity.Link) error) error {
+	err := join(ctx, link)
+	if errors.Is(err, session.ErrToken) && link.Token == nil && m.IsHere(link.URL) {
+		if link.Token = localToken(ctx, m, link.URL); link.Token != nil {
+			return join(ctx, link)
 		}
 	}
 	if other := otherScheme(link.URL); other != "" && err != nil && !errors.Is(err, session.ErrToken) {
 		link.URL = other
-		if again := n.cluster.Join(ctx, link); again == nil || errors.Is(again, session.ErrToken) {
+		if again := join(ctx, link); again == nil || errors.Is(again, session.ErrToken) {
 			return again
 		}
 	}
 	return err
 }
 
-// Meanings returns the links that call would try.
+// Meanings returns the links that tryLink would try.
 func Meanings(ctx context.Context, m *machine.Machine, link identity.Link) []identity.Link {
 	if link.Token == nil && m.IsHere(link.URL) {
 		link.Token = localToken(ctx, m, link.URL)
@@ -141,7 +160,7 @@ const KeepsTrying = " This node keeps trying."
 
 const askForLink = `Ask a teammate for a new link: "caucus invite" prints it.`
 
-func (n *Node) advise(link identity.Link, err error) error {
+func advise(m *machine.Machine, link identity.Link, err error) error {
 	switch {
 	case errors.Is(err, session.ErrToken) && link.Token == nil:
 		return advice{fmt.Sprintf("the address %s alone is not enough. %s", link.URL, askForLink), err}
@@ -151,7 +170,7 @@ func (n *Node) advise(link identity.Link, err error) error {
 	if older, ok := errors.AsType[session.VersionError](err); ok {
 		return advice{older.Error(), err}
 	}
-	if n.machine.IsHere(link.URL) {
+	if m.IsHere(link.URL) {
 		return advice{err.Error() + ". Does that node run? Its terminal shows its link. To vote with a Flask app, use --upstream in place of --join." + KeepsTrying, err}
 	}
 	firewall := ""

@@ -146,3 +146,22 @@ func (m *Manager) relay(from net.Conn) {
 	}()
 	io.Copy(from, to)
 }
+
+// Knock checks that a node would let this one in with a token, and hangs up before a session begins. So that node learns
+// only the name of this one. conn is closed afterwards.
+func Knock(ctx context.Context, folder *identity.Folder, conn net.Conn, token identity.Token) error {
+	m := New(Config{Folder: folder})
+	defer m.Close()
+	ctx, cancel := context.WithTimeout(ctx, Patience)
+	defer cancel()
+	defer conn.Close()
+	s := &session{dialled: true, token: token}
+	secured, err := m.secure(ctx, conn, s)
+	switch {
+	case errors.Is(err, ErrSameKey): // the link leads to this node
+		return nil
+	case err == nil && secured.ConnectionState().NegotiatedProtocol == hello:
+		return VersionError{s.name, s.program}
+	}
+	return err
+}

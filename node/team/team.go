@@ -103,7 +103,8 @@ func (t *Team) Refresh() *View {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.renewDigests()
-	t.facts.Self, t.facts.Others, t.facts.Away = t.Cluster.Self(), t.Cluster.Members(), t.Cluster.Away()
+	t.facts.Self = t.Cluster.Self()
+	t.facts.Others, t.facts.Away = t.Cluster.MembersAndAway()
 	maps.DeleteFunc(t.facts.Cards, func(id identity.ID, _ *Profile) bool { return id != t.facts.Self.ID && !t.Cluster.Knows(id) })
 	v := Build(t.facts)
 	if old := t.view.Swap(v); old != nil {

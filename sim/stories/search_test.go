@@ -22,6 +22,7 @@ var (
 	searchFor = flag.Duration("for", 10*time.Minute, "how long TestSearch plays new stories")
 	firstSeed = flag.Uint64("seed", rand.Uint64N(1e9), "of the first story")
 	mostKinds = flag.Int("faults", 1, "TestSearch ends when it has found this many kinds of faults")
+	shrinkFor = flag.Duration("shrink", 3*time.Minute, "how long to look for the fewest steps")
 	players   = flag.Int("players", runtime.NumCPU(), "how many stories are played at a time")
 )
 
@@ -131,10 +132,10 @@ func report(seed uint64, first outcome) string {
 		return n
 	}
 	story, tries := generate(seed), 1
-	if failures(story, 3, 3) < 3 { // it depends on the order of goroutines
+	if failures(story, 2, 2) < 2 { // it depends on the order of goroutines
 		tries = 4
 	}
-	end := time.Now().Add(3 * time.Minute)
+	end := time.Now().Add(*shrinkFor)
 	story = shrink(story, func(shorter string) bool { return time.Now().Before(end) && failures(shorter, tries, 1) == 1 })
 	often := failures(story, plays, plays)
 	indented := "\t\t" + strings.ReplaceAll(story, "\n", "\n\t\t")

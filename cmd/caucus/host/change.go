@@ -102,7 +102,8 @@ func (h *runner) change(ctx context.Context, c change) error {
 	}
 	h.node.Close()
 	if err = h.start(ctx, next); err == nil && c.to.Join != nil {
-		err = h.awaitTeam(ctx)
+		awaitJoin(ctx, h.node) // the link has just worked. If it fails now, the node says so and keeps trying
+		err = ctx.Err()
 	}
 	if err == nil {
 		err = keepContest(next.config, keep)
@@ -124,15 +125,6 @@ func (h *runner) change(ctx context.Context, c change) error {
 	h.show(next)
 	h.announce()
 	return nil
-}
-
-// awaitTeam waits for the first try to join. Unlike a terminal, the page does not go on trying.
-func (h *runner) awaitTeam(ctx context.Context) error {
-	problem, err := awaitJoin(ctx, h.node)
-	if problem != nil {
-		return errors.New(strings.ReplaceAll(problem.Error(), node.KeepsTrying, ""))
-	}
-	return errors.Join(err, ctx.Err())
 }
 
 // prepare does for a change what "caucus serve" does for a command line, up to the start.
@@ -157,6 +149,11 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	takesTable := isTyped && data == "" && h.node.CanTakeTable()
 	if question := h.leftBehind(ctx, wish, asked.Join, last); question != "" && !c.confirmed && !takesTable {
 		return nil, api.NewProblem(http.StatusConflict, question)
+	}
+	if !slices.ContainsFunc(asked.Join, h.node.IsInTeamOf) {
+		if err := node.CheckLinks(ctx, h.Machine, h.place.Folder, asked.Join); err != nil {
+			return nil, errors.New(strings.ReplaceAll(err.Error(), node.KeepsTrying, ""))
+		}
 	}
 	if len(typed) > 0 { // else the next lines say what happens: it joins, or takes a table
 		h.Terminal.Say("\nThe page asks for a change:%s", again.AsTyped(typed))

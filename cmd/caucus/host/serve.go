@@ -10,6 +10,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/session"
 	"caucus/cmd/caucus/again"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
@@ -93,6 +94,11 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 		return err
 	}
 	defer p.Folder.Close()
+	if cluster.HasMembers(p.Folder) { // they would hear of the new settings before the link is refused
+		if err := node.CheckLinks(ctx, h.Machine, p.Folder, config.Join); errors.Is(err, session.ErrToken) {
+			return terminal.WithCode(terminal.ExitNotJoined, err)
+		}
+	}
 	r := &runner{Host: h, place: p, files: files.Open(p.Folder.Path(files.Dir)), changes: make(chan change)}
 	next, notes := p.Repeat(flags, typed, wish)
 	if h.OpenPage != nil && next.Name == "" && h.Machine.Owner != "" { // on the page, its kind of model will change

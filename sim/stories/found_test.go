@@ -1,0 +1,13 @@
+package stories
+
+import "testing"
+
+// These are stories that "make simulate" has found.
+
+func TestADeadLinkOnThePageSendsNothingNew(t *testing.T) {
+	play(t, `
+		ana types data=shared model=tree
+		bo types join=ana
+		ana clicks lend=true join=nowhere yes
+	`)
+}
