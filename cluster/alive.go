@@ -12,12 +12,15 @@ import (
 	"caucus/cluster/identity"
 )
 
-// isOffline is the one place where a member is called offline. Only memberlist can say so: a member without a
-// session is alive, but not reached. But memberlist believes rumours, and that a node which has started again is
-// still dead. So a member with a session is asked first, and loses it if it does not answer: see exchange.
-func (s *state) isOffline(id identity.ID, hasSession bool) bool {
-	_, alive := s.alive[id]
-	return !alive && !hasSession
+// isOffline is the one place where a member is called offline. One with a session never is: memberlist believes rumours,
+// and that a node which has started again is still dead. So such a member is asked first, and loses its session if it
+// does not answer: see exchange.
+//
+// Without a session, it is offline when memberlist says so, or when calls to it keep failing. memberlist checks one
+// member after the other, and ever more slowly, so it needs minutes when a node loses many members at once.
+func (s *state) isOffline(k *known, hasSession bool) bool {
+	_, alive := s.alive[k.ID]
+	return !hasSession && (!alive || !k.givenUp.IsZero())
 }
 
 func (c *Cluster) memberlistConfig() *memberlist.Config {

@@ -148,6 +148,7 @@ func (c *Cluster) connect(id identity.ID) {
 	if err == nil {
 		return
 	}
+	c.giveUp(id)
 	c.mu.Lock()
 	k := c.entry(id)
 	if k.missed && errors.Is(err, session.ErrToken) && !errors.Is(err, session.ErrNewer) {
@@ -166,4 +167,19 @@ func (c *Cluster) connect(id identity.ID) {
 	if k.seen.IsZero() {
 		delete(c.known, id) // if it exists, we will hear of it again
 	}
+}
+
+// giveUp calls a member offline if its session ended as long ago as memberlist needs to notice one killed node. Call it
+// after a call has failed, directly and through relays.
+func (c *Cluster) giveUp(id identity.ID) {
+	_, isBack := c.sessions.Peers()[id]
+	c.mu.Lock()
+	k := c.known[id]
+	if _, alive := c.alive[id]; isBack || !alive || k == nil || !k.givenUp.IsZero() || time.Since(k.seen) < 5*c.config.Pace {
+		c.mu.Unlock()
+		return
+	}
+	k.givenUp = time.Now()
+	time.AfterFunc(shownOffline, c.Changed)
+	c.unlockChanged()
 }

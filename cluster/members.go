@@ -47,13 +47,14 @@ type state struct {
 
 // known is what this node knows about another one.
 type known struct {
-	Member           // but Online and Via, which Members works out
-	met    bool      // there was a session since this node started: it counts
-	urls   []string  // where it may be called, the newest first: see addURL
-	nearby string    // where it was found in the local network; "" when the session has ended
-	seen   time.Time // with a session, at least that day; zero if others only talked about it
-	next   time.Time // to call it, if it is not here then
-	missed bool      // this node has got a new token since their last session
+	Member            // but Online and Via, which Members works out
+	met     bool      // there was a session since this node started: it counts
+	urls    []string  // where it may be called, the newest first: see addURL
+	nearby  string    // where it was found in the local network; "" when the session has ended
+	seen    time.Time // with a session, at least that day; zero if others only talked about it
+	next    time.Time // to call it, if it is not here then
+	givenUp time.Time // when calls to it had failed for long enough to call it offline; zero since its last session began
+	missed  bool      // this node has got a new token since their last session
 }
 
 // hear takes what memberlist says. The rest comes from the sessions.
@@ -103,7 +104,11 @@ func (c *Cluster) others(test func(m *Member, k *known, hasSession bool) bool) (
 	for id, k := range c.known {
 		relay, here := connected[id]
 		m = k.Member
-		if m.Online = !c.isOffline(id, here); c.known[relay] != nil {
+		m.Online = !c.isOffline(k, here)
+		if !k.givenUp.IsZero() {
+			m.Since = k.givenUp
+		}
+		if c.known[relay] != nil {
 			m.Via = c.known[relay].Name
 		}
 		if test(&m, k, here) {
@@ -181,7 +186,7 @@ func (c *Cluster) met(id identity.ID, name, program string) {
 	}
 	k.Name, k.Program, k.Left, k.Problem = printable(name), printable(program), false, nil
 	c.removed = slices.DeleteFunc(c.removed, func(other identity.ID) bool { return other == id }) // it has got a new link
-	k.met, k.missed, k.seen, c.isKnown = true, false, time.Now(), true
+	k.met, k.missed, k.seen, k.givenUp, c.isKnown = true, false, time.Now(), time.Time{}, true
 	k.next = k.seen.Add(2 * c.config.Pace) // memberlist needs a moment to hear of it
 	if c.lists == 0 {
 		k.next = k.seen

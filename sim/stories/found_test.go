@@ -11,3 +11,16 @@ func TestADeadLinkOnThePageSendsNothingNew(t *testing.T) {
 		ana clicks lend=true join=nowhere yes
 	`)
 }
+
+func TestWhoLosesAllMembersAtOnceSoonKnows(t *testing.T) {
+	play(t, `
+		ana types
+		bo types join=ana
+		cy types join=ana
+		di types join=bo
+		ed types join=bo
+		flo types join=ana
+		bo removes di
+		all calm
+	`)
+}
