@@ -4,7 +4,6 @@ import (
 	"context"
 	"log/slog"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"slices"
 	"strings"
@@ -13,10 +12,12 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/sim"
 )
 
-func TestJoinByLink(t *testing.T) {
-	t.Parallel()
+func TestJoinByLink(t *testing.T) { sim.Run(t, testJoinByLink) }
+
+func testJoinByLink(t *sim.T) {
 	root := t.TempDir()
 	ana, ben := start(t, root, "ana"), start(t, root, "ben")
 	ben.join(ana)
@@ -32,12 +33,12 @@ func TestJoinByLink(t *testing.T) {
 	}
 }
 
-func TestRefusedJoin(t *testing.T) {
-	t.Parallel()
+func TestRefusedJoin(t *testing.T) { sim.Run(t, testRefusedJoin) }
+
+func testRefusedJoin(t *sim.T) {
 	root := t.TempDir()
 	ana, ben := start(t, root, "ana"), start(t, root, "ben")
-	web := httptest.NewServer(http.NotFoundHandler())
-	defer web.Close()
+	web := t.Local.Serve("127.0.0.1:0", http.NotFoundHandler())
 	wrong := identity.NewToken()
 	for _, c := range []struct {
 		link identity.Link
@@ -46,7 +47,7 @@ func TestRefusedJoin(t *testing.T) {
 		{identity.Link{URL: ana.Self().URL, Token: &wrong}, "the token is not the one of this team"},
 		{identity.Link{URL: ana.Self().URL}, "the token is not the one of this team"},
 		{identity.Link{URL: "http://127.0.0.1:1"}, "no node answers at http://127.0.0.1:1: no program listens"},
-		{identity.Link{URL: web.URL}, "is not a node"},
+		{identity.Link{URL: web}, "is not a node"},
 		{ben.Link(), "this is the address of the node itself"},
 	} {
 		if err := ben.Join(t.Context(), c.link); err == nil || !strings.Contains(err.Error(), c.want) {
@@ -57,8 +58,9 @@ func TestRefusedJoin(t *testing.T) {
 
 // Two nodes that nobody can call ask each other through a third one. When that dies, the next
 // question goes through a fourth one.
-func TestRelay(t *testing.T) {
-	t.Parallel()
+func TestRelay(t *testing.T) { sim.Run(t, testRelay) }
+
+func testRelay(t *sim.T) {
 	root := t.TempDir()
 	hubs := map[string]*node{"hub1": start(t, root, "hub1"), "hub2": start(t, root, "hub2")}
 	ana, ben := start(t, root, "ana", dialOut), start(t, root, "ben", dialOut)
@@ -86,8 +88,9 @@ func TestRelay(t *testing.T) {
 
 // The next day, any two nodes find each other without a link, in any order, also if they were
 // killed and have other ports now.
-func TestNextDay(t *testing.T) {
-	t.Parallel()
+func TestNextDay(t *testing.T) { sim.Run(t, testNextDay) }
+
+func testNextDay(t *sim.T) {
 	root := t.TempDir()
 	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy")
 	ben.join(ana)
@@ -108,8 +111,9 @@ func TestNextDay(t *testing.T) {
 	cy.sees("ana ben")
 }
 
-func TestOffline(t *testing.T) {
-	t.Parallel()
+func TestOffline(t *testing.T) { sim.Run(t, testOffline) }
+
+func testOffline(t *sim.T) {
 	root := t.TempDir()
 	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy")
 	ben.join(ana)
@@ -125,8 +129,9 @@ func TestOffline(t *testing.T) {
 }
 
 // A split heals by itself, also after memberlist has given up on the other half.
-func TestSplit(t *testing.T) {
-	t.Parallel()
+func TestSplit(t *testing.T) { sim.Run(t, testSplit) }
+
+func testSplit(t *sim.T) {
 	root := t.TempDir()
 	ana, ben := start(t, root, "ana"), start(t, root, "ben")
 	ben.join(ana)
@@ -141,8 +146,9 @@ func TestSplit(t *testing.T) {
 	ben.sees("ana")
 }
 
-func TestRemove(t *testing.T) {
-	t.Parallel()
+func TestRemove(t *testing.T) { sim.Run(t, testRemove) }
+
+func testRemove(t *sim.T) {
 	root := t.TempDir()
 	ana, ben, cy, dan := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy"), start(t, root, "dan")
 	for _, n := range []*node{ben, cy, dan} {
@@ -176,8 +182,9 @@ func TestRemove(t *testing.T) {
 
 // Two nodes with copies of one state folder: the second one says what is wrong, and the others
 // go on with the first.
-func TestSameKey(t *testing.T) {
-	t.Parallel()
+func TestSameKey(t *testing.T) { sim.Run(t, testSameKey) }
+
+func testSameKey(t *sim.T) {
 	root, copied := t.TempDir(), t.TempDir()
 	ana, ben := start(t, root, "ana"), start(t, root, "ben")
 	ben.join(ana)
@@ -210,8 +217,9 @@ func (l lines) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func TestTell(t *testing.T) {
-	t.Parallel()
+func TestTell(t *testing.T) { sim.Run(t, testTell) }
+
+func testTell(t *sim.T) {
 	root := t.TempDir()
 	heard := make(chan string, 1)
 	ana := start(t, root, "ana")
@@ -232,8 +240,9 @@ func TestTell(t *testing.T) {
 }
 
 // Two members remove somebody at the same moment. All that stay have the same token in the end.
-func TestRemoveAtTheSameMoment(t *testing.T) {
-	t.Parallel()
+func TestRemoveAtTheSameMoment(t *testing.T) { sim.Run(t, testRemoveAtTheSameMoment) }
+
+func testRemoveAtTheSameMoment(t *sim.T) {
 	root := t.TempDir()
 	ana, ben, cy, dan := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy"), start(t, root, "dan")
 	for _, n := range []*node{ben, cy, dan} {

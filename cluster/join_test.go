@@ -10,11 +10,13 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/session"
+	"caucus/sim"
 )
 
 // Cy is away while ben is removed, and dan still is when cy gets the new link.
-func TestNewLink(t *testing.T) {
-	t.Parallel()
+func TestNewLink(t *testing.T) { sim.Run(t, testNewLink) }
+
+func testNewLink(t *sim.T) {
 	for from, keepsDan := range map[string]bool{"ana": true, "newcomer": true, "stranger": false} {
 		root := t.TempDir()
 		ana, ben, cy, dan := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy"), start(t, root, "dan")
@@ -42,8 +44,9 @@ func TestNewLink(t *testing.T) {
 }
 
 // Ben is away while cy is removed. Then ana and ben refuse each other, and both know who is behind.
-func TestWhoHasTheOldLink(t *testing.T) {
-	t.Parallel()
+func TestWhoHasTheOldLink(t *testing.T) { sim.Run(t, testWhoHasTheOldLink) }
+
+func testWhoHasTheOldLink(t *sim.T) {
 	root := t.TempDir()
 	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy")
 	ben.join(ana)
@@ -65,8 +68,9 @@ func TestWhoHasTheOldLink(t *testing.T) {
 }
 
 // Ben leaves while ana is away. That gives her team no new link.
-func TestWhoHasLeftHasNoNewLink(t *testing.T) {
-	t.Parallel()
+func TestWhoHasLeftHasNoNewLink(t *testing.T) { sim.Run(t, testWhoHasLeftHasNoNewLink) }
+
+func testWhoHasLeftHasNoNewLink(t *sim.T) {
 	root := t.TempDir()
 	ana, ben := start(t, root, "ana"), start(t, root, "ben")
 	ben.join(ana)
@@ -83,8 +87,9 @@ func TestWhoHasLeftHasNoNewLink(t *testing.T) {
 }
 
 // Who looks only when OnChange says so misses nothing.
-func TestOnChange(t *testing.T) {
-	t.Parallel()
+func TestOnChange(t *testing.T) { sim.Run(t, testOnChange) }
+
+func testOnChange(t *sim.T) {
 	root := t.TempDir()
 	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy")
 	var changed atomic.Bool

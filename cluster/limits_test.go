@@ -20,25 +20,13 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/gossip"
 	"caucus/cluster/identity"
+	"caucus/sim"
 )
 
-func TestGoroutinesEnd(t *testing.T) {
-	before := runtime.NumGoroutine()
-	root := t.TempDir()
-	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben", dialOut), start(t, root, "cy", dialOut)
-	ben.join(ana)
-	cy.join(ana)
-	cy.sees("ana ben")
-	cy.ask(ben)
-	for _, n := range []*node{ana, ben, cy} {
-		n.stop(n.Close)
-	}
-	waitFor(t, "all goroutines end", func() bool { return runtime.NumGoroutine() <= before })
-}
-
 // A tunnel counts HTTP requests: it sees one for each node that joins, and no more.
-func TestTunnel(t *testing.T) {
-	t.Parallel()
+func TestTunnel(t *testing.T) { sim.Run(t, testTunnel) }
+
+func testTunnel(t *sim.T) {
 	root := t.TempDir()
 	var requests atomic.Int32
 	var public atomic.Value
@@ -46,12 +34,12 @@ func TestTunnel(t *testing.T) {
 	hub := start(t, root, "hub", func(c *cluster.Config) { c.Public = func() string { return public.Load().(string) } })
 	target, _ := url.Parse(hub.Self().URL)
 	proxy := httputil.NewSingleHostReverseProxy(target)
-	tunnel := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	proxy.Transport = t.Local.Client().Transport
+	tunnel := t.Local.Serve("127.0.0.1:0", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		requests.Add(1)
 		proxy.ServeHTTP(w, r)
 	}))
-	t.Cleanup(tunnel.Close)
-	public.Store(tunnel.URL)
+	public.Store(tunnel)
 	hub.Changed()
 
 	ana, ben := start(t, root, "ana", dialOut), start(t, root, "ben", dialOut)
@@ -67,6 +55,136 @@ func TestTunnel(t *testing.T) {
 	public.Store("https://new.example")
 	hub.Changed()
 	waitFor(t, "ana knows the new URL", func() bool { return ana.member("hub").URL == "https://new.example" })
+}
+
+// Members that others only talk about change nothing.
+func TestMadeUpMembers(t *testing.T) { sim.Run(t, testMadeUpMembers) }
+
+func testMadeUpMembers(t *sim.T) {
+	root := t.TempDir()
+	ana, liar := start(t, root, "ana"), start(t, root, "liar")
+	liar.join(ana)
+	ana.sees("liar")
+	for range 240 {
+		liar.sayAlive(identity.Generate().ID(), 1)
+	}
+	ben := start(t, root, "ben")
+	ben.join(ana)
+	ana.sees("ben liar")
+	if m := ana.Members(); len(m) != 2 {
+		t.Errorf("ana counts %d members, want 2", len(m))
+	}
+	ben.stop(ben.Kill)
+	ana.sees("liar")
+}
+
+// lie tells all members something about another node.
+func (n *node) lie(kind byte, about map[string]any) {
+	var body []byte
+	codec.NewEncoderBytes(&body, &codec.MsgpackHandle{}).Encode(about)
+	n.Gossip(append([]byte{kind}, body...))
+}
+
+func (n *node) sayAlive(id identity.ID, incarnation uint32) {
+	const alive = 4
+	host, _, _ := net.SplitHostPort(strings.TrimPrefix(gossip.Address(id), string(id)+"/"))
+	n.lie(alive, map[string]any{
+		"Incarnation": incarnation, "Node": string(id), "Addr": []byte(net.ParseIP(host)), "Port": 1,
+		"Meta": []byte(`{"name":"nobody","url":"http://127.0.0.1:1"}`), "Vsn": []byte{1, 5, 2, 0, 0, 0},
+	})
+}
+
+// A member says that another one has a different name and is dead, so that memberlist believes it
+// for good.
+func TestLiesAboutAMember(t *testing.T) { sim.Run(t, testLiesAboutAMember) }
+
+func testLiesAboutAMember(t *sim.T) {
+	root := t.TempDir()
+	ana, ben, liar := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "liar")
+	ben.join(ana)
+	liar.join(ana)
+	ana.sees("ben liar")
+	liar.sees("ana ben")
+	liar.sayAlive(ben.Self().ID, math.MaxUint32)
+	waitFor(t, "ana hears the first lie", func() bool { return ana.member("ben").URL == "http://127.0.0.1:1" })
+	const dead = 5
+	liar.lie(dead, map[string]any{"Incarnation": uint32(math.MaxUint32), "Node": string(ben.Self().ID), "From": string(liar.Self().ID)})
+	version := ana.member("liar").Version
+	liar.ModelChanged()
+	waitFor(t, "ana hears what the liar says next", func() bool { return ana.member("liar").Version != version })
+	if got := ana.online(); got != "ben liar" {
+		t.Errorf("ana sees %q", got)
+	}
+	ben.stop(ben.Kill)
+	ana.sees("liar")
+}
+
+func TestCancel(t *testing.T) { sim.Run(t, testCancel) }
+
+func testCancel(t *sim.T) {
+	root := t.TempDir()
+	asked, cancelled := make(chan bool), make(chan bool)
+	ana := start(t, root, "ana")
+	ana.Handle(predict, func(ctx context.Context, _ identity.ID, _ []byte) ([]byte, error) {
+		asked <- true
+		<-ctx.Done()
+		cancelled <- true
+		return nil, ctx.Err()
+	})
+	ben := start(t, root, "ben")
+	ben.join(ana)
+	ctx, cancel := context.WithCancel(t.Context())
+	go func() {
+		<-asked
+		cancel()
+	}()
+	if _, err := ben.Ask(ctx, ana.Self().ID, predict, nil); err != context.Canceled {
+		t.Error(err)
+	}
+	<-cancelled
+}
+
+// A member that asks more than fits into the memory is refused, until there is room again.
+func TestFlood(t *testing.T) { sim.Run(t, testFlood) }
+
+func testFlood(t *sim.T) {
+	root := t.TempDir()
+	goOn := make(chan bool)
+	ana := start(t, root, "ana")
+	ana.Handle(predict, func(context.Context, identity.ID, []byte) ([]byte, error) {
+		<-goOn
+		return nil, nil
+	})
+	ben := start(t, root, "ben")
+	ben.join(ana)
+	var asking sync.WaitGroup
+	var once sync.Once
+	for range 600 {
+		asking.Go(func() {
+			_, err := ben.Ask(t.Context(), ana.Self().ID, predict, nil)
+			if err != nil && err.Error() == "too many questions at a time" {
+				once.Do(func() { close(goOn) })
+			}
+		})
+	}
+	asking.Wait()
+	if _, err := ben.Ask(t.Context(), ana.Self().ID, predict, make([]byte, 1<<20)); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestGoroutinesEnd(t *testing.T) {
+	before := runtime.NumGoroutine()
+	root := t.TempDir()
+	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben", dialOut), start(t, root, "cy", dialOut)
+	ben.join(ana)
+	cy.join(ana)
+	cy.sees("ana ben")
+	cy.ask(ben)
+	for _, n := range []*node{ana, ben, cy} {
+		n.stop(n.Close)
+	}
+	waitFor(t, "all goroutines end", func() bool { return runtime.NumGoroutine() <= before })
 }
 
 // Strangers hold connections without a proof. A new member gets in all the same, and nodes that start on this
@@ -113,116 +231,4 @@ func TestStrangersGiveWay(t *testing.T) {
 	hold("127.0.0.1:1000", 260)
 	ben.join(ana)
 	ana.sees("ben")
-}
-
-// Members that others only talk about change nothing.
-func TestMadeUpMembers(t *testing.T) {
-	t.Parallel()
-	root := t.TempDir()
-	ana, liar := start(t, root, "ana"), start(t, root, "liar")
-	liar.join(ana)
-	ana.sees("liar")
-	for range 240 {
-		liar.sayAlive(identity.Generate().ID(), 1)
-	}
-	ben := start(t, root, "ben")
-	ben.join(ana)
-	ana.sees("ben liar")
-	if m := ana.Members(); len(m) != 2 {
-		t.Errorf("ana counts %d members, want 2", len(m))
-	}
-	ben.stop(ben.Kill)
-	ana.sees("liar")
-}
-
-// lie tells all members something about another node.
-func (n *node) lie(kind byte, about map[string]any) {
-	var body []byte
-	codec.NewEncoderBytes(&body, &codec.MsgpackHandle{}).Encode(about)
-	n.Gossip(append([]byte{kind}, body...))
-}
-
-func (n *node) sayAlive(id identity.ID, incarnation uint32) {
-	const alive = 4
-	host, _, _ := net.SplitHostPort(strings.TrimPrefix(gossip.Address(id), string(id)+"/"))
-	n.lie(alive, map[string]any{
-		"Incarnation": incarnation, "Node": string(id), "Addr": []byte(net.ParseIP(host)), "Port": 1,
-		"Meta": []byte(`{"name":"nobody","url":"http://127.0.0.1:1"}`), "Vsn": []byte{1, 5, 2, 0, 0, 0},
-	})
-}
-
-// A member says that another one has a different name and is dead, so that memberlist believes it
-// for good.
-func TestLiesAboutAMember(t *testing.T) {
-	t.Parallel()
-	root := t.TempDir()
-	ana, ben, liar := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "liar")
-	ben.join(ana)
-	liar.join(ana)
-	ana.sees("ben liar")
-	liar.sees("ana ben")
-	liar.sayAlive(ben.Self().ID, math.MaxUint32)
-	waitFor(t, "ana hears the first lie", func() bool { return ana.member("ben").URL == "http://127.0.0.1:1" })
-	const dead = 5
-	liar.lie(dead, map[string]any{"Incarnation": uint32(math.MaxUint32), "Node": string(ben.Self().ID), "From": string(liar.Self().ID)})
-	version := ana.member("liar").Version
-	liar.ModelChanged()
-	waitFor(t, "ana hears what the liar says next", func() bool { return ana.member("liar").Version != version })
-	if got := ana.online(); got != "ben liar" {
-		t.Errorf("ana sees %q", got)
-	}
-	ben.stop(ben.Kill)
-	ana.sees("liar")
-}
-
-func TestCancel(t *testing.T) {
-	t.Parallel()
-	root := t.TempDir()
-	asked, cancelled := make(chan bool), make(chan bool)
-	ana := start(t, root, "ana")
-	ana.Handle(predict, func(ctx context.Context, _ identity.ID, _ []byte) ([]byte, error) {
-		asked <- true
-		<-ctx.Done()
-		cancelled <- true
-		return nil, ctx.Err()
-	})
-	ben := start(t, root, "ben")
-	ben.join(ana)
-	ctx, cancel := context.WithCancel(t.Context())
-	go func() {
-		<-asked
-		cancel()
-	}()
-	if _, err := ben.Ask(ctx, ana.Self().ID, predict, nil); err != context.Canceled {
-		t.Error(err)
-	}
-	<-cancelled
-}
-
-// A member that asks more than fits into the memory is refused, until there is room again.
-func TestFlood(t *testing.T) {
-	t.Parallel()
-	root := t.TempDir()
-	goOn := make(chan bool)
-	ana := start(t, root, "ana")
-	ana.Handle(predict, func(context.Context, identity.ID, []byte) ([]byte, error) {
-		<-goOn
-		return nil, nil
-	})
-	ben := start(t, root, "ben")
-	ben.join(ana)
-	var asking sync.WaitGroup
-	var once sync.Once
-	for range 600 {
-		asking.Go(func() {
-			_, err := ben.Ask(t.Context(), ana.Self().ID, predict, nil)
-			if err != nil && err.Error() == "too many questions at a time" {
-				once.Do(func() { close(goOn) })
-			}
-		})
-	}
-	asking.Wait()
-	if _, err := ben.Ask(t.Context(), ana.Self().ID, predict, make([]byte, 1<<20)); err != nil {
-		t.Error(err)
-	}
 }

@@ -3,10 +3,13 @@ package cluster_test
 import (
 	"strings"
 	"testing"
+
+	"caucus/sim"
 )
 
-func TestRemoveOneOfTwoWithTheSameName(t *testing.T) {
-	t.Parallel()
+func TestRemoveOneOfTwoWithTheSameName(t *testing.T) { sim.Run(t, testRemoveOneOfTwoWithTheSameName) }
+
+func testRemoveOneOfTwoWithTheSameName(t *sim.T) {
 	ana, ben, other := start(t, t.TempDir(), "ana"), start(t, t.TempDir(), "ben"), start(t, t.TempDir(), "ana")
 	ben.join(ana)
 	other.join(ana)

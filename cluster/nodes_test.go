@@ -14,6 +14,8 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
+	"caucus/sim"
 )
 
 // node is a real node on this machine.
@@ -72,7 +74,7 @@ func (c *cable) cut(isCut bool) {
 	c.conns = nil
 }
 
-// start starts a node. The state folder is root/name.
+// start starts a node. The state folder is root/name. In a simulated test, it has the usual pace.
 func start(t testing.TB, root, name string, change ...func(*cluster.Config)) *node {
 	t.Helper()
 	return startAt(t, "127.0.0.1:0", root, name, change...)
@@ -80,21 +82,26 @@ func start(t testing.TB, root, name string, change ...func(*cluster.Config)) *no
 
 func startAt(t testing.TB, address, root, name string, change ...func(*cluster.Config)) *node {
 	t.Helper()
-	folder, err := identity.OpenFolder(root, name)
+	m, pace := machine.This(), 200*time.Millisecond
+	if simulated, ok := t.(*sim.T); ok {
+		m, pace = simulated.Local.Machine, 0
+	}
+	folder, err := m.Disk.OpenFolder(root, name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	listener, err := net.Listen("tcp", address)
+	listener, err := m.Listen(address)
 	if err != nil {
 		t.Fatal(err)
 	}
 	config := cluster.Config{
-		Folder: folder,
-		Kind:   "knn",
-		Local:  func() string { return "http://" + listener.Addr().String() },
-		Public: func() string { return "" },
-		Log:    slog.New(slog.DiscardHandler),
-		Pace:   200 * time.Millisecond,
+		Machine: m,
+		Folder:  folder,
+		Kind:    "knn",
+		Local:   func() string { return "http://" + listener.Addr().String() },
+		Public:  func() string { return "" },
+		Log:     slog.New(slog.DiscardHandler),
+		Pace:    pace,
 	}
 	for _, f := range change {
 		f(&config)

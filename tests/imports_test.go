@@ -61,6 +61,8 @@ var mayImport = map[string][]string{
 	"cluster/machine":     {"cluster/identity"},
 	"cmd/caucus/describe": {"cmd/caucus/terminal", "ml", "ml/fit", "node/api", "node/rows", "node/shell"},
 	"cmd/caucus/host":     {"cluster", "cluster/identity", "cluster/machine", "cluster/session", "cmd/caucus/again", "cmd/caucus/describe", "cmd/caucus/terminal", "configs", "ml", "ml/dataset", "ml/fit", "ml/groups", "ml/models", "ml/onnx", "ml/picture", "ml/table", "node", "node/api", "node/contest", "node/exam/heldout", "node/files", "node/lend", "node/pack", "node/privacy", "node/rows", "node/shell", "node/upstream", "node/upstream/llm"},
+	"sim":                 {"cluster/identity", "cluster/machine"},
+	"sim/laptop":          {"cmd/caucus/host", "cmd/caucus/terminal", "configs", "node/api", "sim"},
 	"bench/models":        {"ml/models"},
 	"bench/teams":         {"ml", "ml/dataset", "ml/fit", "ml/groups", "cluster/identity", "node", "node/api", "node/lend", "cluster/machine"},
 	"bench/joint":         {"ml", "ml/dataset", "node/api", "bench/teams"},

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"caucus/cluster/identity"
 	"caucus/ml"
@@ -98,6 +99,7 @@ func testHereKeepsARowAtHome(t *sim.T) {
 	} {
 		bo, teammate := startEcho(t, "bo", columns[1])
 		ana, _ := startEcho(t, "ana", columns[0], bo)
+		time.Sleep(time.Second) // for the exam
 		for _, q := range questions {
 			resp, got := ask(t, ana, "POST", q.path+"&wait=all&timeout=1m", q.body, "Content-Type: application/x-www-form-urlencoded")
 			if left := teammate.seen.Swap(0) > 0; resp.StatusCode != q.status || left != q.leaves || strings.Contains(got, `"notes"`) {
