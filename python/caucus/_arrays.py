@@ -1,5 +1,6 @@
 """Reads any kind of table as arrays of numpy, for the search for leaks."""
 
+import math
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
@@ -13,15 +14,29 @@ class Columns(NamedTuple):
     values: Any  # one row for each row of the table
 
 
+def width_of(table: Any) -> int:
+    """Return how many columns of a table are read, or 1 if it does not say that."""
+    if hasattr(table, "toarray"):
+        return len(_filled_columns(table))
+    return math.prod(getattr(table, "shape", ())[1:])
+
+
+def _filled_columns(sparse: Any) -> Any:
+    """Return the places of the columns of a sparse table that are more than a rare word or a one-hot code."""
+    return numpy.flatnonzero(numpy.bincount(sparse.tocsr().indices) > sparse.shape[0] / 25)
+
+
 def _each_column(table: Any) -> Iterator[tuple[str, Any]]:
     if hasattr(table, "iloc") and table.ndim == 2:
         yield from ((str(name), column.to_numpy()) for name, column in table.items())
     elif hasattr(table, "get_columns"):  # polars
         yield from ((column.name, column.to_numpy()) for column in table.get_columns())
+    elif hasattr(table, "toarray"):
+        places = _filled_columns(table)
+        yield from zip((f"feature{place}" for place in places), table.tocsr()[:, places].toarray().T)
     else:
-        array = table.toarray() if hasattr(table, "toarray") else table
-        array = numpy.array(array, object) if isinstance(array, (list, tuple)) else numpy.asarray(array)
-        yield from ((f"number {place}", column) for place, column in enumerate(array.reshape(len(array), -1).T))
+        array = numpy.array(table, object) if isinstance(table, (list, tuple)) else numpy.asarray(table)
+        yield from ((f"feature{place}", column) for place, column in enumerate(array.reshape(len(array), -1).T))
 
 
 def _as_numbers(column: Any) -> Any:
@@ -62,6 +77,17 @@ def keys_of(table: Any) -> list[Any]:
             has_fractions = numbers is not None and bool((numpy.nan_to_num(numbers) % 1).any())
             keys.append(((codes.max() == 1, has_fractions, numbers is not None), codes))
     return [codes for _, codes in sorted(keys, key=lambda key: key[0])]
+
+
+def with_column_shuffled(table: Any, name: str) -> Any:
+    """Return a copy of a DataFrame or an array in which one column has another order."""
+    place = [its_name for its_name, _ in _each_column(table)].index(name)
+    order, changed = numpy.random.default_rng(0).permutation(len(table)), table.copy()
+    if hasattr(table, "iloc"):
+        changed[table.columns[place]] = table.iloc[order, place].set_axis(table.index, axis=0)
+    else:
+        changed[:, place] = table[order, place]
+    return changed
 
 
 def nudged(frame: Any) -> Any:

@@ -166,8 +166,12 @@ def _is_often_exact(column: Array, y: Array) -> bool:
     a, b = low[pair], high[pair]
     line = column[a] + (y - y[a]) * (column[b] - column[a]) / (y[b] - y[a])
     on_line = abs(column - line) < 1e-4 * numpy.ptp(column)
-    confused = numpy.isin(column[~on_line], column[on_line]).sum()
-    return bool(confused <= (0 if len(numpy.unique(y)) == 2 else (~on_line).sum() / 3))
+    others, answers = column[~on_line], len(numpy.unique(y))
+    confused = numpy.isin(others, column[on_line]).sum()
+    if answers == 2:
+        return bool(len(others) >= 3 and confused == 0)
+    values = len(numpy.unique(others))  # one, if these rows had no mean and got a default
+    return bool(answers > 20 or len(others) >= 3 and (values == 1 or values >= 5) and confused <= len(others) / 3)
 
 
 def _unexplained(y: Array, x: Array) -> float:

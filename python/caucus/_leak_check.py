@@ -1,17 +1,22 @@
 """Checks whether the answers of held-out rows can reach a notebook's model, and tells its owner how to mend that."""
 
+import contextlib
+import functools
 import sys
+from collections.abc import Callable
 from typing import Any
 
 from ._answers import answers_of
 from ._folds import take
+from ._proof import is_same_vote
 
 COLUMN, FROZEN = "column", "frozen"  # as in node/team/heldout.go
+TRIED_ROWS = 300  # to see whether a model uses a column
 EFFECT = "So the model has no rank, and its vote hardly counts until new rows measure it: node.evaluate(X_new, y_new)."
 USE_PIPELINE = (
     "If it is a mean of y for each group, let a Pipeline learn it in fit, and share that: "
     'make_pipeline(make_column_transformer((TargetEncoder(), ["the key"]), remainder="passthrough"), model). '
-    "TargetEncoder is in scikit-learn from 1.3 on. Else leave the column out."
+    "TargetEncoder needs scikit-learn 1.3, and docs/contest.md shows another way. Or leave the column out."
 )
 
 
@@ -23,17 +28,17 @@ class LeakCheck:
 
     def __init__(self, voter: Any, X: Any, y: Any) -> None:
         self.leak, self.warning, self.is_done = "", "", False
+        self.unused: set[str] = set()  # columns that leak, and that the model does not use
         if not voter.sample_answers or "numpy" not in sys.modules:
             return
         self.voter, self.is_done = voter, True
         prepare, truth = voter.prepare, answers_of(y)[0]
         self.raw = X.drop(columns=prepare.answer).reset_index(drop=True) if prepare else X
         self.answers = truth if voter.number else voter.named(truth)
-        if prepare:
-            answer = {name: X[name].iloc[0] for name in prepare.answer}  # as for a question, which has none
-            self._search("prepare", prepare.made, self.raw, self.answers, lambda rows: prepare.of(rows, answer))
-        else:
-            self._search("X", X, X, self.answers)
+        self.made = prepare.made if prepare else X
+        answer = {name: X[name].iloc[0] for name in prepare.answer} if prepare else {}  # no question has the right one
+        make = functools.partial(prepare.of, constants=answer) if prepare else None
+        self._search("prepare" if prepare else "X", self._is_used, self.made, self.raw, self.answers, make)
 
     def add_probe(self, probe: dict[str, Any]) -> None:
         """Take the result of _folds.probe."""
@@ -45,21 +50,37 @@ class LeakCheck:
             )
         for table in probe.get("tables", []):
             places = list(range(0, len(self.answers), self.voter.every))  # the rows that the clones have got
-            self._search("a step of the Pipeline", table, take(self.raw, places), take(self.answers, places))
+            rows, answers = take(self.raw, places), take(self.answers, places)
+            self._search("a step of the Pipeline", lambda name: name not in self.unused, table, rows, answers)
 
-    def _search(self, where: str, made: Any, raw: Any, answers: list[Any], prepare: Any = None) -> None:
+    def _search(
+        self, where: str, is_used: Callable[[str], bool], made: Any, raw: Any, answers: list[Any], prepare: Any = None
+    ) -> None:
         if self.leak:
             return
-        from ._leaks import find_leak  # it needs numpy, which the rest of this package does not
+        from ._leaks import find_leaks  # it needs numpy, which the rest of this package does not
 
         try:
-            name = find_leak(made, raw, answers, bool(self.voter.number), prepare)
+            with sys.modules["numpy"].errstate(all="ignore"):
+                name = next(filter(is_used, find_leaks(made, raw, answers, bool(self.voter.number), prepare)), None)
         except Exception:  # a table of an unknown kind. Its model must still vote
             self.is_done = False
             return
-        if name:
+        if name is not None:
             self.leak = COLUMN
             self.warning = (
                 f'The column "{name}" of {where} is computed from the answers of its own rows. '
                 f"New rows will not have that help. {EFFECT} {USE_PIPELINE}"
             )
+
+    def _is_used(self, name: str) -> bool:
+        """Return whether the model's votes depend on a column. A Pipeline may take only a part of X."""
+        from ._arrays import with_column_shuffled
+
+        if name not in self.unused:
+            with contextlib.suppress(Exception):  # if that cannot be tried, the model is taken to use what it gets
+                rows = take(self.made, list(range(0, len(self.answers), 1 + len(self.answers) // TRIED_ROWS)))
+                changed = with_column_shuffled(rows, name)
+                if all(map(is_same_vote, self.voter.votes_on(rows), self.voter.votes_on(changed))):
+                    self.unused.add(name)
+        return name not in self.unused

@@ -13,7 +13,7 @@ from typing import Any
 import numpy
 
 from . import _group_means as tests
-from ._arrays import Columns, columns_of, keys_of, nudged
+from ._arrays import Columns, columns_of, keys_of, nudged, width_of
 from ._folds import take
 from ._group_means import ROUNDING, Array, Groups
 
@@ -26,29 +26,29 @@ PAIRS = 100  # of rows with the same key. They show at once which columns do not
 LEAST_CORRELATION = 0.12  # of a mean of small groups with the answers. Without any signal in the key, it is about 0.2
 
 
-def find_leak(made: Any, raw: Any, y: list[Any], is_number: bool, prepare: Callable[[Any], Any] | None = None) -> str:
-    """Return the name of such a column, or "" if none is found.
+def find_leaks(
+    made: Any, raw: Any, y: list[Any], is_number: bool, prepare: Callable[[Any], Any] | None = None
+) -> Iterator[str]:
+    """Yield the names of such columns as they are found. A name may come twice.
 
     made: the table that the model takes
     raw: the table that it was made of, which has the keys. It may be the same
     prepare: the function that makes the one of the other, if there is one
     """
-    width = made.shape[1] if len(getattr(made, "shape", ())) > 1 else 1
+    width, is_raw = width_of(made), raw is made
     known = [place for place, answer in enumerate(y) if answer is not None and answer == answer]
-    places = known[:: 1 + len(known) // min(MOST_ROWS, MOST_CELLS // width)]
-    if len(places) < LEAST_ROWS:
-        return ""
+    places = known[:: 1 + len(known) // min(MOST_ROWS, MOST_CELLS // max(width, 1))]
+    if len(places) < LEAST_ROWS or width == 0:
+        return
     answers = Answers([y[place] for place in places], is_number)
     if answers.count < 2:
-        return ""
+        return
     if len(places) < len(y):
         made, raw = take(made, places), take(raw, places)
     columns = columns_of(made)
-    with numpy.errstate(all="ignore"):
-        search = Search(columns, columns if raw is made else columns_of(raw), keys_of(raw), answers)
-        place = search.copy_of_answers(raw, prepare, width)
-        place = search.mean_of_answers() if place is None else place
-    return "" if place is None else columns.names[place]
+    search = Search(columns, columns if is_raw else columns_of(raw), keys_of(raw), answers)
+    for place in itertools.chain(search.copies_of_answers(raw, prepare, width), search.means_of_answers()):
+        yield columns.names[place]
 
 
 class Answers:
@@ -87,8 +87,8 @@ class Search:
     def _correlation(self, column: Array) -> float:
         return max(abs(float(numpy.corrcoef(column, y)[0, 1])) for y in self.answers.forms_for(column))
 
-    def copy_of_answers(self, raw: Any, prepare: Callable[[Any], Any] | None, width: int) -> int | None:
-        """Return the place of a column that has each row's answer, in any coding.
+    def copies_of_answers(self, raw: Any, prepare: Callable[[Any], Any] | None, width: int) -> Iterator[int]:
+        """Yield the place of each column that has each row's answer, in any coding.
 
         A notebook may also have found the rule behind the answers. A rule still holds if the cells change a little, and
         a look-up does not. Without prepare, that cannot be tried.
@@ -103,8 +103,7 @@ class Search:
             else:  # feathers tell a bird from all other animals, and a lone column may be a formula's input
                 is_copy = len(numpy.unique(column)) >= min(self.answers.count, 0.9 * len(column)) and width > 1
             if is_copy:
-                return int(place)
-        return None
+                yield int(place)
 
     def _is_function_of_answer(self, column: Array, same_answer: Groups) -> bool:
         """Return whether rows with the same answer have the same value. A look-up may confuse a few equal rows."""
@@ -129,22 +128,21 @@ class Search:
             return True
         return not numpy.corrcoef(self.values[:, place], again.values[:, again.names.index(name)])[0, 1] > 0.7
 
-    def mean_of_answers(self) -> int | None:
-        """Return the place of a column that is a mean of the answers in each group of rows."""
+    def means_of_answers(self) -> Iterator[int]:
+        """Yield the place of each column that is a mean of the answers in each group of rows."""
         for place in numpy.flatnonzero(self.tells & self.is_graded):
             column = self.values[:, place]
             same_value = Groups(column)
             by_itself = any(tests.is_mean_by_unknown_key(column, y, same_value) for y in self.answers.forms_for(column))
             if by_itself and not self._goes_by_large_groups(column) or self._is_mean(column, same_value):
-                return int(place)
+                yield int(place)
         work = 0
         for place, groups, test in self._candidates():
             if test(self.values[:, place], groups):
-                return place
+                yield place
             work += len(self.values) + COST_OF_CALL
             if work > MOST_WORK:
-                break
-        return None
+                return
 
     def _goes_by_large_groups(self, column: Array) -> bool:
         """Return whether a key of the table with few values decides the column. Then its groups are known."""
@@ -215,7 +213,8 @@ class Search:
         if any(tests.follows_means_exactly(column, y, groups) for y in forms):
             return True
         ways = tests.follows_means_too_closely, tests.is_answer_of_single_rows
-        return any(test(column, y, groups) for y in forms for test in ways) and not self._sums_up_feature(column, groups)
+        fits = any(test(column, y, groups) for y in forms for test in ways)
+        return fits and not self._sums_up_feature(column, groups)
 
     def _sums_up_feature(self, column: Array, groups: Groups) -> bool:
         """Return whether the column is about the group mean of another one, which explains how well it does."""

@@ -92,6 +92,8 @@ def question_of(X: Any, y: Any, card: dict[str, Any]) -> dict[str, Any]:
         raise ValueError(f"X has {len(rows)} rows, but y has {len(answers)}")
     text = io.StringIO()
     writer = csv.writer(text)
-    writer.writerow([*(names_of(X) or [column["name"] for column in card["columns"]]), ANSWER])
+    names = names_of(X) or [column["name"] for column in card["columns"]]
+    label = card["target"] if card.get("target") and card["target"] not in names else ANSWER
+    writer.writerow([*names, label])
     writer.writerows([*row, word(answer)] for row, answer in zip(rows, answers))
-    return {"csv": text.getvalue(), "label": ANSWER}
+    return {"csv": text.getvalue(), "label": label}

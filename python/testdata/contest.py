@@ -93,10 +93,10 @@ class Contest(unittest.TestCase):
         return self.nodes.enter_context(caucus.share(*arguments, **settings))
 
     def test_the_page_for_a_contest_team(self) -> None:
-        TRAIN.to_csv("train.csv", index=False)
-        TEST.drop(columns="Survived").to_csv("test.csv", index=False)
+        TRAIN.assign(Ticket=TRAIN.PassengerId // 5).to_csv("train.csv", index=False)
+        TEST.drop(columns="Survived").assign(Ticket=1).to_csv("test.csv", index=False)
         page = (pathlib.Path(__file__).parents[2] / "docs" / "contest.md").read_text("utf-8")
-        *cells, last = re.findall("```python\n(.*?)```", page, re.S)
+        *cells, last, mended = re.findall("```python\n(.*?)```", page, re.S)
         notebook: dict[str, Any] = {}
         for cell in cells:
             exec(cell, notebook)
@@ -107,6 +107,9 @@ class Contest(unittest.TestCase):
         submission = pandas.read_csv("submission.csv")
         self.assertEqual(submission.PassengerId.tolist(), TEST.PassengerId.tolist())
         self.assertEqual(submission.Survived.tolist(), (TEST.Sex == "female").astype(int).tolist())
+        exec(mended, notebook)
+        self.addCleanup(caucus._node.shared[-1].close)
+        wait_for(lambda: [bool(m.get("rank")) for m in notebook["node"].evaluate()["members"]] == [True] * 4)
 
     def test_a_row_gets_the_same_answer_alone_and_in_a_file(self) -> None:
         file = TEST[:20].drop(columns="Survived").assign(Age=TEST.Age + 40)  # they move the median

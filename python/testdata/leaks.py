@@ -9,6 +9,7 @@ from typing import Any
 
 import numpy
 import pandas
+from scipy.sparse import csr_matrix
 from sklearn.base import BaseEstimator, ClassifierMixin, TransformerMixin
 from sklearn.dummy import DummyClassifier
 from sklearn.ensemble import VotingClassifier
@@ -19,7 +20,7 @@ from sklearn.preprocessing import FunctionTransformer
 from sklearn.tree import DecisionTreeClassifier
 
 import caucus
-from caucus._leaks import find_leak
+from caucus._leaks import find_leaks
 
 RANDOM, ROWS = numpy.random.default_rng(1), 800
 X = pandas.DataFrame(RANDOM.normal(size=(ROWS, 2)).round(4), columns=["a", "b"])
@@ -30,6 +31,11 @@ SIGNAL = 3 * X.a * X.b + RENT
 NUMBER = SIGNAL + RANDOM.normal(0, 0.3, ROWS)
 Y = (NUMBER > 0).astype(int).rename("sold")
 THREE = pandas.qcut(NUMBER, 3, labels=["low", "mid", "high"]).astype(str)
+
+
+def find_leak(*arguments: Any) -> str:
+    with numpy.errstate(all="ignore"):
+        return next(find_leaks(*arguments), "")
 
 
 def mean_by(key: Any, y: Any, smoothing: float = 0, own: int = 1) -> Any:
@@ -66,7 +72,8 @@ class Columns(unittest.TestCase):
     def test_arrays_and_logarithms(self) -> None:
         price = numpy.exp(NUMBER / 3 + 10)
         rows = numpy.column_stack([X.a, X.street.factorize()[0], mean_by(X.street, price, 3)])
-        self.assertEqual(find_leak(rows, rows, numpy.log(price).tolist(), True), "number 2")
+        for table in rows, rows.tolist(), csr_matrix(rows):
+            self.assertEqual(find_leak(table, table, numpy.log(price).tolist(), True), "feature2")
 
     def test_honest_columns_are_not(self) -> None:
         for y, values, is_number in self.each_kind():
@@ -188,6 +195,7 @@ class Teams(unittest.TestCase):
             (make_pipeline(MeanOfStreet(), LogisticRegression()), None),
             (DummyClassifier(), plain),
             (DummyClassifier(strategy="uniform", random_state=0), plain),
+            (make_pipeline(FunctionTransformer(), FunctionTransformer(plain), LogisticRegression()), with_means),
         ]:
             bo, told = self.play(model, prepare)
             self.assertIn("rank", bo, told)
