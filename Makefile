@@ -1,7 +1,7 @@
 # Everything here also works without make: each target is a line or two.
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
 
-.PHONY: help up build wheel release test test-all faults many lint lint-page joint owners bench compose-scene
+.PHONY: help up build wheel release test test-all simulate faults many lint lint-page joint owners bench compose-scene
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -26,10 +26,15 @@ test: ## run the tests that need only Go
 test-all: build ## run all tests; needs Linux, root, Chromium, Python and more: see CONTRIBUTING.md
 	CAUCUS_TEST_BIN="$(CURDIR)/bin" go test -tags full -count=1 -timeout 30m ./...
 
+simulate: ## search for faults with simulated teams: make simulate [FOR=1h] [SEED=1]
+	go test -c -tags simulate -o bin/stories.test ./sim/stories
+	bin/stories.test -test.run TestSearch -for $(or $(FOR),10m) $(if $(SEED),-seed $(SEED))
+
 faults: ## play random faults for half an hour: kills, splits, new addresses; needs Linux and root
 	CAUCUS_FAULTS=50 go test -tags full -count=1 -timeout 2h -run TestFaults -v ./scenes
 
-many: ## start 60 and 100 nodes at once, and kill some, and hand a table to 30; needs Linux, root and an idle machine
+many: ## simulate 250 members, which needs 8 GB; then start 60 and 100 real nodes, and a class of 30, which needs Linux, root and an idle machine
+	GOMEMLIMIT=7GiB go test -tags bench -count=1 -timeout 1h -run TestMany -v ./sim/laptop
 	go test -tags bench -count=1 -run TestMany -v ./cluster | grep 'want\|FAIL'
 	CAUCUS_MANY=60 go test -tags bench -count=1 -run TestMany -v ./scenes | grep 'want\|FAIL'
 	CAUCUS_MANY=100 go test -tags bench -count=1 -run TestMany -v ./scenes | grep 'want\|FAIL'
@@ -38,8 +43,8 @@ many: ## start 60 and 100 nodes at once, and kill some, and hand a table to 30; 
 lint: ## check format, vet, staticcheck, Windows and macOS, go.mod, the workflows
 	@out=$$(go run mvdan.cc/gofumpt@v0.12.0 -l .); test -z "$$out" || { echo "run gofumpt -w on: $$out"; exit 1; }
 	go vet ./...
-	go vet -tags full,compose,bench,nomsgpack ./...
-	go run honnef.co/go/tools/cmd/staticcheck@v0.8.2 -tags full,nomsgpack ./...
+	go vet -tags full,compose,bench,simulate,nomsgpack ./...
+	go run honnef.co/go/tools/cmd/staticcheck@v0.8.2 -tags full,simulate,nomsgpack ./...
 	GOOS=windows CGO_ENABLED=0 go build -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' ./...
 	GOOS=darwin CGO_ENABLED=0 go build -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' ./...
 	go mod tidy -diff

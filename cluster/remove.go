@@ -85,7 +85,7 @@ func (c *Cluster) find(nameOrID string) (Member, error) {
 	return found[0], nil
 }
 
-// takeToken accepts a new token from a member. Only the next number counts, so an old message
+// takeToken accepts a new token from a member, and passes it on. Only the next number counts, so an old message
 // changes nothing. Two members may remove somebody at the same moment: then the smaller token
 // wins everywhere.
 func (c *Cluster) takeToken(from identity.ID, message []byte) error {
@@ -108,7 +108,13 @@ func (c *Cluster) takeToken(from identity.ID, message []byte) error {
 		return fmt.Errorf("the new token has the number %d, but the one here has %d", m.Number, number)
 	}
 	c.config.Log.Info("a member was removed", "id", m.Removed, "by", from)
-	return c.changeToken(token, m.Number, m.Removed)
+	err = c.changeToken(token, m.Number, m.Removed)
+	for id := range c.sessions.Peers() { // who has removed may be gone before it has told all
+		if id != from && id != m.Removed {
+			c.sessions.Tell(id, topicToken, message)
+		}
+	}
+	return err
 }
 
 // changeToken ends the session with the removed node after the token is another one, so that it

@@ -166,6 +166,8 @@ func advise(m *machine.Machine, link identity.Link, err error) error {
 		return advice{fmt.Sprintf("the address %s alone is not enough. %s", link.URL, askForLink), err}
 	case errors.Is(err, session.ErrToken):
 		return advice{"this link is not valid any more. " + askForLink, err}
+	case errors.Is(err, session.ErrFull):
+		return advice{session.ErrFull.Error() + ". Wait until somebody stops, or begin a second team." + KeepsTrying, err}
 	}
 	if older, ok := errors.AsType[session.VersionError](err); ok {
 		return advice{older.Error(), err}

@@ -141,7 +141,7 @@ func (h *Host) resolve(name string) (*Host, netip.Addr, error) {
 // is how a tunnel arrives.
 func (p *Process) call(ctx context.Context, to *Host, address netip.AddrPort) (net.Conn, error) {
 	for {
-		roundTrip, isReached := p.host.route(to, address.Addr().IsLoopback())
+		roundTrip, isReached := p.route(to, address.Addr().IsLoopback())
 		if !isReached {
 			roundTrip = time.Second // TCP tries again then
 		}
@@ -158,9 +158,13 @@ func (p *Process) call(ctx context.Context, to *Host, address netip.AddrPort) (n
 	}
 }
 
-func (h *Host) route(to *Host, passesRouter bool) (roundTrip time.Duration, isReached bool) {
+func (p *Process) route(to *Host, passesRouter bool) (roundTrip time.Duration, isReached bool) {
+	h := p.host
 	h.world.mu.Lock()
 	defer h.world.mu.Unlock()
+	if p.isDead { // connect refuses it
+		return 0, true
+	}
 	if to == nil || to.atHome && to != h && !passesRouter {
 		return 0, false
 	}
@@ -172,9 +176,12 @@ func (p *Process) connect(to *Host, address netip.AddrPort) (net.Conn, error) {
 	h, w := p.host, p.host.world
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if p.isDead {
+		return nil, net.ErrClosed
+	}
 	l := to.listeners[address.Port()]
 	isOpen := l != nil && (l.address.Addr().IsUnspecified() || l.address.Addr() == address.Addr())
-	if p.isDead || !isOpen || len(l.waiting) == backlog {
+	if !isOpen || len(l.waiting) == backlog {
 		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
 	}
 	from := h.address

@@ -154,14 +154,17 @@ func Knock(ctx context.Context, folder *identity.Folder, conn net.Conn, token id
 	defer m.Close()
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
-	defer conn.Close()
+	context.AfterFunc(ctx, func() { conn.Close() })
 	s := &session{dialled: true, token: token}
 	secured, err := m.secure(ctx, conn, s)
-	switch {
-	case errors.Is(err, ErrSameKey): // the link leads to this node
-		return nil
-	case err == nil && secured.ConnectionState().NegotiatedProtocol == hello:
+	if err == nil && secured.ConnectionState().NegotiatedProtocol == hello {
 		return VersionError{s.name, s.program}
+	}
+	if err == nil {
+		_, err = awaitWelcome(secured)
+	}
+	if errors.Is(err, ErrSameKey) { // the node of this folder runs: the link leads to it, or it has a session there
+		return nil
 	}
 	return err
 }

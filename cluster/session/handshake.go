@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -24,6 +25,7 @@ var (
 	ErrToken   = identity.ErrToken
 	ErrNewer   = fmt.Errorf("%w: it has got a new one", ErrToken)
 	ErrOlder   = errors.New(`it has an old link, or is in another team now. "caucus invite" prints the new link`)
+	ErrFull    = fmt.Errorf("the team is full: %d members are online, and it can have no more", MaxSessions+1)
 	ErrSelf    = errors.New("this is the address of the node itself")
 	ErrSameKey = errors.New("another running node has the same key: it uses a copy of this node's state folder. Start one of the two with another name")
 )
@@ -51,8 +53,48 @@ func (e VersionError) Error() string {
 
 // welcome is what the side that was called says first.
 type welcome struct {
-	SameKey bool   // another node with the key of the caller is here already
+	Refusal uint8  // 0, or why there is no session
 	Number  uint64 // of the token
+}
+
+// Refusals. Releases before 0.7.0 take each for the first.
+const (
+	refusedSameKey = 1 // another node with the key of the caller is here already
+	refusedFull    = 2
+)
+
+func (w welcome) err() error {
+	switch w.Refusal {
+	case 0:
+		return nil
+	case refusedFull:
+		return ErrFull
+	}
+	return ErrSameKey
+}
+
+// greet says whether the caller may have a session.
+func (m *Manager) greet(conn net.Conn, s *session, number uint64) error {
+	first := welcome{Number: number}
+	switch {
+	case m.runsTwice(s):
+		first.Refusal = refusedSameKey
+	case m.hasRoomFor(s.peer):
+	case caucus.CompareVersions(s.program, "0.7.0") < 0:
+		return ErrFull
+	default:
+		first.Refusal = refusedFull
+	}
+	return cmp.Or(binary.Write(conn, binary.BigEndian, first), first.err())
+}
+
+// awaitWelcome returns the number of the token, or why the called side refuses a session.
+func awaitWelcome(conn net.Conn) (number uint64, err error) {
+	var first welcome
+	if err := binary.Read(conn, binary.BigEndian, &first); err != nil {
+		return 0, err
+	}
+	return first.Number, first.err()
 }
 
 // Patience is how long a node waits for another one that is there, but busy: when a hundred start at once on
@@ -80,15 +122,10 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 	if conn.ConnectionState().NegotiatedProtocol == hello {
 		return 0, VersionError{s.name, s.program}
 	}
-	first := welcome{Number: number}
 	if s.dialled {
-		err = binary.Read(conn, binary.BigEndian, &first)
+		number, err = awaitWelcome(conn)
 	} else {
-		first.SameKey = m.runsTwice(s)
-		err = binary.Write(conn, binary.BigEndian, first)
-	}
-	if first.SameKey {
-		err = ErrSameKey
+		err = m.greet(conn, s, number)
 	}
 	if err != nil {
 		return 0, err
@@ -96,7 +133,7 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 	if err := m.multiplex(ctx, conn, s); err != nil {
 		return 0, err
 	}
-	return first.Number, m.add(s)
+	return number, m.add(s)
 }
 
 // certificate returns this node's certificate for a token. It keeps the last one, since making it is a fifth of

@@ -225,14 +225,23 @@ func (m *Manager) rank(s *session) (rank int) {
 	return rank
 }
 
+func (m *Manager) hasRoomFor(peer identity.ID) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.sessions[peer] != nil || len(m.sessions) < MaxSessions
+}
+
 // add puts a session into use. If there is a better one, or it is better than another one, the
 // streams of the worse one get time to end.
 func (m *Manager) add(s *session) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	others, known := m.sessions[s.peer]
-	if m.ctx.Err() != nil || !known && len(m.sessions) >= MaxSessions {
+	if m.ctx.Err() != nil {
 		return net.ErrClosed
+	}
+	if !known && len(m.sessions) >= MaxSessions {
+		return ErrFull
 	}
 	if now, _ := m.config.Folder.Token(); s.token != now && !s.joins {
 		return ErrToken // it changed since the proof

@@ -4,12 +4,15 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"net"
 	"testing"
+	"testing/synctest"
 
 	"caucus"
 	"caucus/cluster/identity"
 	"caucus/cluster/session"
+	"caucus/sim"
 )
 
 // A node of a far later release has no protocol in common with this one. Each still hears the other's
@@ -40,5 +43,49 @@ func TestNothingInCommon(t *testing.T) {
 		if _, ok := errors.AsType[session.VersionError](err); !ok || errors.Unwrap(err).Error() != want {
 			t.Errorf("got %v, want %s", err, want)
 		}
+	}
+}
+
+func TestOneBeyondTheLimitIsToldWhy(t *testing.T) { sim.Run(t, testOneBeyondTheLimitIsToldWhy) }
+
+func testOneBeyondTheLimitIsToldWhy(t *sim.T) {
+	root, token := t.TempDir(), identity.NewToken()
+	l, err := t.Local.Listen(":5001")
+	if err != nil {
+		t.Fatal(err)
+	}
+	start := func(name int) *session.Manager {
+		folder, err := t.Local.Machine.Disk.OpenFolder(root, fmt.Sprint(name))
+		if err != nil || folder.SetToken(token, 0) != nil || folder.Close() != nil {
+			t.Fatal(err)
+		}
+		m := session.New(session.Config{
+			Folder: folder, Met: func(identity.ID, string, string) {}, Lost: func(identity.ID) {},
+			Dial: func(ctx context.Context, url string) (net.Conn, error) { return t.Local.Dial(ctx, &net.Dialer{}, url) },
+		})
+		t.Cleanup(m.Close)
+		return m
+	}
+	hub := start(0)
+	go func() {
+		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
+			hub.Accept(conn)
+		}
+	}()
+	var last *session.Manager
+	for i := range session.MaxSessions {
+		last = start(1 + i)
+		if _, _, err := last.Join(t.Context(), "localhost:5001", token); err != nil {
+			t.Fatal(i, err)
+		}
+	}
+	beyond := start(-1)
+	if _, _, err := beyond.Join(t.Context(), "localhost:5001", token); !errors.Is(err, session.ErrFull) {
+		t.Errorf("got %v", err)
+	}
+	last.Close()
+	synctest.Wait()
+	if _, _, err := beyond.Join(t.Context(), "localhost:5001", token); err != nil {
+		t.Errorf("after one has stopped: %v", err)
 	}
 }

@@ -24,3 +24,17 @@ func TestWhoLosesAllMembersAtOnceSoonKnows(t *testing.T) {
 		all calm
 	`)
 }
+
+func TestANewTokenIsPassedOn(t *testing.T) {
+	play(t, `
+		ana types
+		bo types join=ana
+		cy types join=ana
+		di types join=ana
+		all calm
+		ana cuts di
+		ana removes cy
+		ana moves-to 1
+		all calm
+	`)
+}

@@ -1,0 +1,43 @@
+package laptop_test
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"caucus/cmd/caucus/host"
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/sim"
+	"caucus/sim/laptop"
+)
+
+// The stories trust that a record has all that leaves, so here something must be in it.
+func TestAQuestionIsRecordedBeforeItIsEncrypted(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		ana, bo := laptop.New(t, "ana"), laptop.New(t, "bo")
+		bo.Prepare = func(p *sim.Process, _ *host.Host) { p.Record() }
+		table := filepath.Join(t.TempDir(), "table.csv")
+		if err := os.WriteFile(table, []byte("colour,ripe\n"+strings.Repeat("red,yes\ngreen,no\n", 20)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if err := ana.Serve(table, "--model", "tree"); err != nil {
+			t.Fatal(err)
+		}
+		team, _ := ana.API().Members(t.Context())
+		if err := bo.Serve(table, "--model", "tree", "--join", team.JoinLink); err != nil {
+			t.Fatal(err)
+		}
+		for _, here := range []bool{true, false} {
+			row := api.Features{List: ml.Row{ml.Text("planted")}}
+			if _, err := bo.API().Consensus(t.Context(), row, api.Options{Wait: "all", Here: here}); err != nil {
+				t.Fatal(err)
+			}
+			if hasLeft := bytes.Contains(bytes.Join(bo.Program.Sent(), nil), []byte("planted")); hasLeft == here {
+				t.Errorf("with here=%t, the value has left: %t", here, hasLeft)
+			}
+		}
+	})
+}
