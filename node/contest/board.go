@@ -93,7 +93,7 @@ func (k *keeper) board(to Audience) *api.Board {
 	}
 	board := &api.Board{Keeper: nameOf(v.Self), Target: v.Self.Target, Rows: k.test.Len(), IsNumber: v.Self.Number != nil, Entries: []api.Entry{}}
 	isOwner := to == Owner || to == archive
-	board.IsMain, board.Note = isOwner || v.Self.HandsOut != "", strings.Join(k.test.warnings, "; ")
+	board.IsMain, board.Note = isOwner || v.Self.HandsOut != "", k.test.note()
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.followTeam(false)

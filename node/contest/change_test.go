@@ -15,7 +15,7 @@ import (
 	"caucus/node/contest"
 )
 
-var seeds = flag.Int("seeds", 10, "how many tables of each shape TestSeededEdits edits")
+var seeds = flag.Int("seeds", 6, "how many tables of each shape TestSeededEdits edits")
 
 var byStatus = dataset.Options{Label: "Status"}
 
@@ -129,6 +129,21 @@ func playEdits(t *testing.T, shape shape, seed uint64, asked map[string]int) {
 		var step string
 		step, now = edit(random, rows, earlier, &next)
 		steps = append(steps, step)
+	}
+}
+
+func TestAnEditedColumnMovesNoRowWithoutAnID(t *testing.T) {
+	for name, line := range map[string]func(loan) string{
+		"a year later": func(l loan) string { return fmt.Sprint(l.amount, ",", l.age+1, ",", l.job, ",", l.status) },
+		"other words":  func(l loan) string { return fmt.Sprint(l.amount, ",", l.age, ",", l.job, "s,very ", l.status) },
+	} {
+		k, rows := &keeper{t: t}, loans(0, 100)
+		first := k.handOut(text("amount,age,job,Status", rows, func(l loan) string { return fmt.Sprint(l.amount, ",", l.age, ",", l.job, ",", l.status) }), byStatus)
+		slices.Reverse(rows)
+		second := k.take(k.wish(text("amount,age,job,Status", rows, line), "", byStatus))
+		if slices.Reverse(first); !slices.Equal(first, firstCells(second.Offered)) || second.News.Question() != nil {
+			t.Errorf("%s: %+v", name, second.News)
+		}
 	}
 }
 

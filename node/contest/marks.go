@@ -38,7 +38,7 @@ func (s State) Keep(t *Test, isNew bool, now time.Time) State {
 	}
 	kept := &s.Tests[i]
 	kept.Key, kept.Source, kept.Target, kept.IsNumber, kept.Rows, kept.Cells = t.key, filepath.Base(t.path), t.target, t.isNumber, t.Len(), t.cells
-	t.board = kept.Board
+	t.board, kept.Note = kept.Board, t.note()
 	if known := s.countKnown(t); known > 0 && !s.HandsOut { // else Change has said it
 		t.Notes = append(t.Notes, knownNote(known))
 	}
@@ -116,7 +116,7 @@ func (c *Contest) Marks() []api.Marks {
 			continue
 		}
 		read, err := readResults(filepath.Join(c.dir, kept.Board))
-		marks.Board = &api.Board{Keeper: nameOf(self), Target: kept.Target, Rows: kept.Rows, IsNumber: kept.IsNumber, Entries: []api.Entry{}}
+		marks.Board = &api.Board{Keeper: nameOf(self), Target: kept.Target, Rows: kept.Rows, IsNumber: kept.IsNumber, Note: kept.Note, Entries: []api.Entry{}}
 		if err != nil {
 			marks.Board.Note = fmt.Sprintf("its file %s cannot be read: %v", kept.Board, err)
 		}

@@ -72,7 +72,7 @@ func (m *matching) findRows(answer string, unused []string) {
 		if others := stable.without(m.id.name); m.tellApart(others) {
 			m.pair(others, true)
 		}
-		m.pairByID()
+		m.pairByID(answer)
 	}
 	m.pair(stable.without(answer), false)
 	if slices.Contains(m.from, -1) && slices.Contains(m.isFound, false) {
@@ -155,18 +155,26 @@ func (r row) precedence() int {
 	return order
 }
 
+func (m *matching) isCounter(c commonColumn) bool {
+	return slices.Contains(m.old.Counters, c.name) || slices.Contains(m.now.Counters, c.name)
+}
+
+// features returns the common columns, but for the answer and those that count the rows.
+func (m *matching) features(answer string) columns {
+	return slices.DeleteFunc(m.common.without(answer), m.isCounter)
+}
+
 // withoutRenumbered leaves out the columns that count the rows, if far more rows are found without them.
 func (m *matching) withoutRenumbered(all columns, answer string) columns {
-	counters := slices.Concat(m.old.Counters, m.now.Counters)
-	isCounter := func(c commonColumn) bool { return c.name != answer && slices.Contains(counters, c.name) }
-	features := slices.DeleteFunc(all.without(answer), isCounter)
+	features := m.features(answer)
 	rows := min(len(m.old.Rows), len(m.now.Rows))
 	for _, c := range all {
-		if !isCounter(c) {
+		if c.name == answer || !m.isCounter(c) {
 			continue
 		}
 		with, without := m.countFound(append(slices.Clip(features), c)), m.countFound(features)
-		if 4*(rows-without) < rows-with || 2*with < without {
+		differ, differWithout := rows-with, rows-without
+		if 2*with < without || 10*differ > rows && 4*differWithout < differ { // a few edits can swap equal rows by chance
 			all = all.without(c.name)
 		}
 	}
@@ -187,14 +195,24 @@ func (m *matching) findID(all columns, unused []string) *commonColumn {
 	return nil
 }
 
-// pairByID pairs the remaining rows that have the same id, and at least half of their other cells in common.
-func (m *matching) pairByID() {
+// pairByID pairs the remaining rows that have the same id, and at least half of their other cells in common. The number
+// of a row that was deleted earlier may have gone to another one, so there only one feature may differ.
+func (m *matching) pairByID(answer string) {
 	others, byID := m.common.without(m.id.name), map[uint32]int{}
+	features := others.without(answer)
 	for _, i := range slices.Backward(m.missing()) {
 		byID[m.id.old[i]] = i
 	}
 	for i, id := range m.id.now {
-		if old, ok := byID[id]; ok && m.from[i] < 0 && !m.isFound[old] && 2*others.differences(old, i, len(others)) <= len(others) {
+		old, ok := byID[id]
+		if !ok || m.from[i] >= 0 || m.isFound[old] {
+			continue
+		}
+		isAlike := 2*features.differences(old, i, len(features)) <= len(others)
+		if m.old.Rows[old].IsAbsent && slices.Contains(m.now.Counters, m.id.name) {
+			isAlike = features.differences(old, i, 1) <= 1
+		}
+		if isAlike {
 			m.from[i], m.isFound[old] = old, true
 		}
 	}
@@ -259,7 +277,7 @@ func (m *matching) mayBe(answer string, passes func(row) bool) []bool {
 	hasJustGone := slices.ContainsFunc(missing, func(i int) bool { return !m.old.Rows[i].IsAbsent })
 	isUnknown := m.id == nil && hasJustGone || float64(len(missing))*float64(count(m.from)[-1]) > mostComparisons
 	isNamedID := m.id != nil && dataset.IDName.MatchString(m.id.name)
-	features, result := m.common.without(answer), make([]bool, len(m.from))
+	features, result := m.features(answer), make([]bool, len(m.from))
 	for i, from := range m.from {
 		result[i] = from < 0 && (isUnknown || slices.ContainsFunc(missing, func(old int) bool {
 			return m.id != nil && m.id.old[old] == m.id.now[i] || !isNamedID && features.differences(old, i, 1) <= 1

@@ -52,6 +52,7 @@ type keptTest struct {
 	IsNumber bool
 	Rows     int
 	Began    time.Time
+	Note     string  // as in api.Board
 	Cells    *record // of a test of one's own
 }
 

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"slices"
+	"strings"
 
 	"caucus/ml"
 	"caucus/ml/picture"
@@ -123,6 +124,8 @@ func (t *Test) noteLearnt(offered *Table) {
 		t.Notes = append(t.Notes, "your model may have learnt rows of the test while handing out was off, and the board says so")
 	}
 }
+
+func (t *Test) note() string { return strings.Join(t.warnings, "; ") }
 
 func (t *Test) warn(warning string) { t.warnings = append(t.warnings, warning) }
 

@@ -253,6 +253,19 @@ func TestANewContestNeedsAYesAndKeepsTheMarks(t *testing.T) {
 	teacher.has(teacher.send("GET /marks/2.html", ""), "may have learnt")
 }
 
+func TestARemovalTakesOnlyOneMarkOffTheBoard(t *testing.T) {
+	teacher, ana := lesson(t)
+	ana.has(ana.send("POST /leave", ""), "^200")
+	bo := newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "bayes")
+	teacher.eventually("GET /board", `"name":"bo","model":"bayes","rank"`)
+	bo.stop()
+	teacher.has(teacher.send("POST /members/bo/remove", ""), "^200") // the team gets a new token
+	if board := teacher.serve().send("GET /board", ""); !strings.Contains(board, `"ana"`) || strings.Contains(board, `"bo"`) {
+		t.Errorf("the board is %s", board)
+	}
+	teacher.has(teacher.markOf(1, "bo").Note, "it was removed")
+}
+
 func TestThePageLetsNothingOutUnread(t *testing.T) {
 	teacher, ana := lesson(t)
 	out := teacher.handsOut()

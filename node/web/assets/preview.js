@@ -42,6 +42,12 @@ const sheet = el("input", { id: "preview-sheet", placeholder: "The first one", o
   readSheet();
 } });
 
+const goesOn = el("input", { id: "preview-hand-out", type: "checkbox", onchange: () => {
+  reading["hand-out"] = goesOn.checked;
+  showWhereItStays(reading);
+} });
+const goesOnLabel = el("label", { class: "inline of-table" }, goesOn, "Hand out this file in place of the other one. Rows that are hidden stay hidden.");
+
 /** previewPart makes the part of the page. While it shows, the others of its tab are hidden. */
 export const previewPart = () => el("section", { id: "preview", hidden: true, "aria-labelledby": "preview-title" },
   el("form", { class: "stack", onsubmit: learn },
@@ -57,6 +63,7 @@ export const previewPart = () => el("section", { id: "preview", hidden: true, "a
       el("div", { class: "inline" },
         el("label", { class: "inline" }, "The answers are", as),
         el("label", { class: "inline" }, "Sheet of an Excel file", sheet))),
+    goesOnLabel,
     el("div", { id: "preview-problem", role: "status" }),
     el("div", { class: "actions" },
       el("button", { id: "learn", class: "primary" }, "Learn from it"),
@@ -84,10 +91,17 @@ export async function openPreview(name, settings) {
   if (isNew && !await read({ drop }, "data-outcome")) return;
   clearOutcome("data-outcome");
   fill("preview-title", name);
-  fill("preview-stays", whereItStays({ ...settings, ...reading }), reading["hand-out"] === false && " Handing out will be switched off.");
+  goesOn.checked = false;
+  goesOnLabel.hidden = reading["hand-out"] !== false;
+  showWhereItStays({ ...settings, ...reading });
   byId("preview").hidden = false;
   byId("preview-title").focus({ preventScroll: true });
   scrollTo(0, 0);
+}
+
+/** @param {import("./settings.js").Settings} settings as they would be */
+function showWhereItStays(settings) {
+  fill("preview-stays", whereItStays(settings), reading["hand-out"] === false && " Handing out will be switched off.");
 }
 
 /**

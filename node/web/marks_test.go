@@ -1,0 +1,55 @@
+//go:build full
+
+package web_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp/kb"
+)
+
+func TestATeacherBeginsANewContestAndSavesTheOldMarks(t *testing.T) {
+	teacher := newPerson(t)
+	teacher.ready()
+	teacher.press("#welcome-data", kb.Enter)
+	teacher.pressAndChoose("#data-table", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()))
+	teacher.wait(hasFocus("#preview-title"))
+	teacher.arrowTo("#preview-label", "Survived")
+	teacher.see("#preview-rows th.predicted", "Survived")
+	teacher.press("#learn", kb.Enter)
+	teacher.seeAfterReload("predicts Survived")
+	teacher.wait(hasFocus("#data-outcome"))
+	teacher.press("#team-hand-out input", " ")
+	teacher.wait(hasFocus("#team-hand-out-invite"))
+
+	teacher.press("#data-other", kb.Enter)
+	teacher.pressAndChoose("#data-table", write(t, filepath.Join(t.TempDir(), "more.csv"), passengers()+"Late,0,3,male,33,9.50,none,S\n"))
+	teacher.wait(hasFocus("#preview-title"))
+	teacher.arrowTo("#preview-label", "Survived")
+	teacher.see("#preview-rows th.predicted", "Survived")
+	teacher.press("#preview-hand-out", " ")
+	teacher.see("#preview-stays", "You hand out this table")
+	teacher.look("hand-out-another-file")
+	teacher.press("#learn", kb.Enter)
+	teacher.see("#data-now", "gets 211 rows")
+	for _, state := range []string{"off", "on"} {
+		teacher.press("#team-hand-out input", " ")
+		teacher.see("#team-hand-out-outcome", "is switched "+state)
+	}
+
+	teacher.press("#new-contest", kb.Enter)
+	teacher.see("#confirm", "Members may have seen 90 of these")
+	teacher.look("new-contest")
+	teacher.press("#confirm .primary", kb.Enter)
+	teacher.see("#test-outcome", "A new contest has begun")
+
+	teacher.click("#to-test")
+	teacher.see("#unranked", "may have learnt rows of this test")
+	teacher.see("#marks-list", "Test 2 · more.csv · runs now")
+	teacher.look("marks")
+	if marks := teacher.download("#marks-1-csv", "marks-1.csv"); !strings.Contains(marks, "the keeper's model may have learnt") {
+		t.Errorf("the marks are %q", marks)
+	}
+}
