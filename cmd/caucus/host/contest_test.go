@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -16,6 +17,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -36,6 +38,7 @@ type person struct {
 	machine       *machine.Machine
 	url, password string
 	stop          func()
+	beforeWrite   atomic.Pointer[func(path string) error] // of a state file
 
 	mu      sync.Mutex
 	printed bytes.Buffer
@@ -45,6 +48,14 @@ func newPerson(t *testing.T, name string) *person {
 	m := *machine.This()
 	m.Home, m.Owner = t.TempDir(), name
 	p := &person{T: t, name: name, machine: &m, stop: func() {}}
+	m.Disk = func(path string, data []byte) error {
+		if before := p.beforeWrite.Load(); before != nil {
+			if err := (*before)(path); err != nil {
+				return err
+			}
+		}
+		return identity.Replace(path, data)
+	}
 	t.Cleanup(func() { p.stop() })
 	return p
 }
@@ -271,20 +282,31 @@ func TestThePageLetsNothingOutUnread(t *testing.T) {
 	out := teacher.handsOut()
 	teacher.has(teacher.send("PUT /files/more.csv", strings.Join(append(plants(1), plants(101)[1:]...), "\n")), "^200")
 
-	// The link leads to a server that is no node. The class asks for the table while the teacher's node tries it.
+	// The class asks for the table while a change fails: at a link that leads to no node, and at its last write.
 	class, got := teacher.link(), make(chan string, 100)
 	var asking sync.WaitGroup
-	nobody := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	ask := func() {
 		asking.Go(func() {
 			if table, err := contest.Take(t.Context(), ana.machine, class); err == nil {
 				got <- string(table.CSV)
 			}
 		})
-		http.NotFound(w, r)
-	}))
+	}
+	nobody := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { ask(); http.NotFound(w, r) }))
 	defer nobody.Close()
-	dead := identity.Link{URL: nobody.URL, Token: class.Token}
-	teacher.has(teacher.send("PATCH /settings", `{"data":"more.csv","drop":["grower"],"hand-out":true,"join":"`+dead.String()+`"}`), "^400")
+	const change = `{"data":"more.csv","drop":["grower"],"hand-out":true`
+	dead := identity.Link{URL: nobody.URL, Token: new(identity.NewToken())}
+	teacher.has(teacher.send("PATCH /settings?confirm=true", change+`,"join":"`+dead.String()+`"}`), "^400")
+	teacher.beforeWrite.Store(new(func(path string) error {
+		if filepath.Ext(path) != ".next" {
+			return nil
+		}
+		ask()
+		teacher.send("GET /healthz", "") // the new node answers by now
+		return errors.New("the disk is full")
+	}))
+	teacher.has(teacher.send("PATCH /settings", change+"}"), "^400", "the disk is full")
+	teacher.beforeWrite.Store(nil)
 	asking.Wait()
 	got <- teacher.handsOut()
 	close(got)
