@@ -44,7 +44,9 @@ class Scoreboard(dict[str, Any]):
 
     def _sentences(self) -> list[str]:
         if self._shows_board():
-            return [in_python("{target} on the {rows:,} rows that {keeper} keeps as a test.".format(**self["board"]))]
+            title = "{target} on the {rows:,} rows that {keeper} keeps as a test.".format(**self["board"])
+            note = self["board"].get("note")
+            return [in_python(title)] + ([in_python(f"Note: {note}.")] if note else [])
         notes = [f"{member['name']}: {member['note']}." for member in self["members"] or [] if "note" in member]
         needs_rows = any(finding["code"] in NEEDS_NEW_ROWS for finding in self.get("findings", []))
         said = [self.get("about"), self["verdict"], *notes, *(f"Note: {note}" for note in self.get("notes", []))]
