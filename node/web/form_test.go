@@ -4,6 +4,7 @@ package web_test
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -74,7 +75,7 @@ func TestAMostlyEmptyColumnBeginsEmpty(t *testing.T) {
 	p.wait(`document.getElementById("value-2").value === "" && document.getElementById("value-0").value !== ""`)
 }
 
-// Both nodes are called node-knn. The second one has learnt the reverse.
+// Both nodes have the same name, in lower case. The second one has learnt the reverse.
 func TestNamesStayAsTyped(t *testing.T) {
 	n := startNodes(t, buyers(t, "Wien"), 1, buyers(t, "Graz"))[0]
 	labelled := "age,buys\n"
@@ -86,7 +87,7 @@ func TestNamesStayAsTyped(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := open(t, n.PageLink())
-	p.wait(`/node-knn \(\w+\) did best/.test(document.getElementById("learning").textContent)`)
+	p.wait(`/` + regexp.QuoteMeta(n.Name()) + ` \(\w+\) did best/.test(document.getElementById("learning").textContent)`)
 }
 
 func TestADateHasItsHour(t *testing.T) {

@@ -87,7 +87,7 @@ func TestNewsWaitForTheMapThatIsUnderWay(t *testing.T) {
 	p.ready()
 	p.eval(`((real, held = new Promise((go) => { window.release = go; })) => {
 		window.maps = 0;
-		window.fetch = (...how) => (maps++, held.then(() => real(...how)));
+		window.fetch = (path, how) => (maps += path === "/consensus", held.then(() => real(path, how)));
 	})(fetch)`)
 	p.eval(`void import("./map.js").then(({ showMap }) => { for (let trust = 0; trust < 20; trust++) showMap({ trust }); })`)
 	p.wait("maps > 0")
