@@ -26,9 +26,6 @@ func (n withAgent) Dial(ctx context.Context, d *net.Dialer, _ string) (net.Conn,
 }
 
 func TestNgrokAgentStartsLater(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it lets time pass")
-	}
 	var started atomic.Bool
 	agent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		if !started.Load() {

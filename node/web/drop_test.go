@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/chromedp/cdproto/input"
 	cdppage "github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
@@ -57,4 +58,14 @@ func TestAFileThatAGuestDropsWhileThePageLoadsIsAnswered(t *testing.T) {
 	p.eval("release()")
 	p.see("#scored .headline", "2 rows")
 	p.clean()
+}
+
+// An answer that arrives can replace the element under the pointer, so the browser sees no "dragover" on the new one.
+func TestAFileIsTakenByAnElementThatItHasJustEntered(t *testing.T) {
+	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
+	p.ready()
+	path := p.file("petal_length,petal_width\n1.4,0.2\n5.8,2.2\n")
+	p.drag(input.DispatchDragEventTypeDragEnter, 10, 10, path)
+	p.drag(input.DispatchDragEventTypeDrop, 640, 400, path)
+	p.see("#scored .headline", "2 rows")
 }

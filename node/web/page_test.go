@@ -156,11 +156,16 @@ func (p *page) dropOn(element string, paths ...string) {
 
 func (p *page) dropAt(x, y float64, paths ...string) {
 	p.t.Helper()
+	p.drag(input.DispatchDragEventTypeDragEnter, x, y, paths...)
+	p.drag(input.DispatchDragEventTypeDragOver, x, y, paths...)
+	p.drag(input.DispatchDragEventTypeDrop, x, y, paths...)
+}
+
+func (p *page) drag(step input.DispatchDragEventType, x, y float64, paths ...string) {
+	p.t.Helper()
 	data := &input.DragData{Items: []*input.DragDataItem{}, Files: paths, DragOperationsMask: 1}
-	for _, step := range []input.DispatchDragEventType{input.DispatchDragEventTypeDragEnter, input.DispatchDragEventTypeDragOver, input.DispatchDragEventTypeDrop} {
-		if _, err := chromedp.Call(p.ctx, input.DispatchDragEvent, input.DispatchDragEventParams{Type: step, X: x, Y: y, Data: data}); err != nil {
-			p.t.Fatal(err)
-		}
+	if _, err := chromedp.Call(p.ctx, input.DispatchDragEvent, input.DispatchDragEventParams{Type: step, X: x, Y: y, Data: data}); err != nil {
+		p.t.Fatal(err)
 	}
 }
 

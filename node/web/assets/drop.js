@@ -29,7 +29,8 @@ export const pageShown = new Promise((done) => {
  * @param {(files: FileList) => void} fallback
  */
 export function watchDrops(fallback) {
-  addEventListener("dragover", (event) => event.preventDefault()); // a file may be dropped anywhere
+  // A file may be dropped anywhere. On an element that it has just entered, only "dragenter" can allow that.
+  for (const name of ["dragenter", "dragover"]) addEventListener(name, (event) => event.preventDefault());
   addEventListener("drop", async (event) => {
     if (!event.dataTransfer?.files.length) return; // it is text
     event.preventDefault();
