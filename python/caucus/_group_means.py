@@ -120,11 +120,14 @@ def follows_means_too_closely(column: Array, y: Array, groups: Groups) -> bool:
     The group mean of a good feature shows it, too. So the column must also look like a mean of answers: with a little
     noise on each row, or exact for many single rows, as when the means come from a few more or fewer rows than these.
     """
-    small, single = groups.sizes < SMALL, groups.first[groups.sizes == 1]
+    # Both variances come from the same groups: answers may vary more in groups of another size.
+    small = (groups.sizes < SMALL) & (numpy.bincount(groups.sizes)[groups.sizes] >= 5)
+    single = groups.first[groups.sizes == 1]
     if (groups.are_mixed(y) & small).sum() < 15 or len(single) < 20:
         return False
-    has_noise = groups.are_mixed(column).sum() > 0.9 * (groups.sizes > 1).sum()
-    if not has_noise and not _is_often_exact(column[single], y[single]):
+    varying = groups.are_mixed(column).sum()  # an out-of-fold mean varies in some groups, and not in others
+    has_noise = varying > 0.9 * (groups.sizes > 1).sum()
+    if not has_noise and (varying or not _is_often_exact(column[single], y[single])):
         return False
     limit = 0.05 if has_noise else 0.5
     rows = small[groups.of_row]
@@ -134,8 +137,8 @@ def follows_means_too_closely(column: Array, y: Array, groups: Groups) -> bool:
     for sizes in [1], range(2, SMALL):
         before = after = freedom = 0.0
         for size in sizes:
-            chosen = groups.sizes == size
-            if chosen.sum() >= 5:
+            chosen = small & (groups.sizes == size)
+            if chosen.any():
                 centred = means[chosen] - means[chosen].mean()
                 before += size * (centred @ centred)
                 after += size * _unexplained(centred, values[chosen] - values[chosen].mean())
@@ -170,6 +173,8 @@ def _is_often_exact(column: Array, y: Array) -> bool:
     confused = numpy.isin(others, column[on_line]).sum()
     if answers == 2:
         return bool(len(others) >= 3 and confused == 0)
+    if len(numpy.unique(y[on_line])) < min(answers, 4):  # any two points lie on a line
+        return False
     values = len(numpy.unique(others))  # one, if these rows had no mean and got a default
     return bool(answers > 20 or len(others) >= 3 and (values == 1 or values >= 5) and confused <= len(others) / 3)
 
