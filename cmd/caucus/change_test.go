@@ -12,11 +12,9 @@ import (
 	"mime/multipart"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -142,14 +140,7 @@ func replyOf[T any](l *laptop, request, body string) (reply T) {
 	return reply
 }
 
-func (l *laptop) settings() api.Settings { return replyOf[api.Setup](l, "GET /settings", "").Settings }
-func (l *laptop) members() api.Members   { return replyOf[api.Members](l, "GET /members", "") }
-
-// joining is the body that pastes the line of a teammate.
-func joining(teammate *laptop, name string) string {
-	body, _ := json.Marshal(api.Settings{Join: new("caucus serve " + teammate.members().Invitation), Name: &name})
-	return string(body)
-}
+func (l *laptop) members() api.Members { return replyOf[api.Members](l, "GET /members", "") }
 
 func ship(rows int) string {
 	text := []byte("id,Age,Fare,Secret,Survived\n")
@@ -158,128 +149,6 @@ func ship(rows int) string {
 		text = fmt.Appendf(text, "%d,%d,%d,%d,%s\n", i+1, age, i*i%97, i%5, map[bool]string{true: "yes", false: "no"}[age+i%7 < 30])
 	}
 	return string(text)
-}
-
-func TestALessonNeedsOnlyThePage(t *testing.T) {
-	teacher, ana := newLaptop(t).start("clicked"), newLaptop(t).start("caucus", "serve")
-	teacher.want(200, `"flowers":true`, "GET /settings", "")
-	teacher.want(200, `"name":"ship.csv"`, "PUT /files/ship.csv", ship(200))
-	seen := replyOf[api.Preview](teacher, "GET /files/ship.csv?drop=Secret", "")
-	if seen.Count != 200 || len(seen.Rows) != 8 || seen.Label != "Survived" || len(seen.Labels) != 2 || !slices.Equal(seen.Unused, []string{"id"}) {
-		t.Errorf("%+v", seen)
-	}
-	teacher.want(200, `"problem":"ship.csv: `, "GET /files/ship.csv?label=Nothing", "")
-	name := *teacher.settings().Name
-	teacher.want(200, "It predicts Survived with tree", "PATCH /settings", `{"data":"ship.csv","label":"Survived","drop":["Secret"],"model":"tree"}`)
-	teacher.want(200, "rows leave this machine", "PATCH /settings", `{"hand-out":true}`)
-	teacher.shows("The page asks for a change: --hand-out")
-	if now := teacher.members().Members[0].Name; now != name {
-		t.Errorf("%s has become %s", name, now)
-	}
-
-	teacher.want(400, "not valid", "PATCH /settings", `{"join":"`+ana.url+"/#join="+strings.Repeat("A", 43)+`"}`) // her old node starts again
-	joined := replyOf[api.Setup](ana, "PATCH /settings", joining(teacher, "ana"))
-	if joined.Taken != name || joined.Flowers || *joined.Settings.Model != "auto" || *joined.Settings.Name != "ana" {
-		t.Errorf("%+v", joined)
-	}
-	ana.want(200, "--node ana --model tree --params max_depth=2", "PATCH /settings", `{"model":"tree","params":{"max_depth":"2"},"label":"Survived"}`)
-	teacher.until("ana's tree", func() bool {
-		return slices.ContainsFunc(teacher.members().Members, func(m api.Member) bool { return m.Name == "ana" && m.Model == "tree" })
-	})
-
-	startsAgain := func(l *laptop, command ...string) {
-		before, password := l.settings(), l.password
-		l.kill()
-		if now := l.start(command...).settings(); !reflect.DeepEqual(now, before) || l.password != password {
-			t.Errorf("%v starts another node: %s", command, l.want(200, "", "GET /settings", ""))
-		}
-	}
-	startsAgain(teacher, "caucus", "serve")
-	startsAgain(ana, "caucus", "serve")
-	startsAgain(ana, "caucus", "serve", "--name", "ana")
-	startsAgain(ana, strings.Fields(replyOf[api.Setup](ana, "GET /settings", "").Command)...)
-
-	teacher.want(200, `"name":"ship-2.csv"`, "PUT /files/ship.csv", ship(100))
-	teacher.want(409, "uses ship.csv", "DELETE /files/ship.csv", "")
-	teacher.want(200, `"hand-out":false`, "PATCH /settings", `{"data":"ship-2.csv"}`)
-	teacher.shows("--hand-out was for another table")
-	teacher.want(200, "Secret is no longer left out", "GET /settings", "")
-	teacher.want(200, `[{"name":"ship-2.csv","bytes":`+strconv.Itoa(len(ship(100)))+`,"in_use":true}]`, "DELETE /files/ship.csv", "")
-
-	teacher.want(409, "your teammate ana", "PATCH /settings", `{"label":"Fare"}`)
-	teacher.want(200, "It predicts Fare", "PATCH /settings?confirm=true", `{"label":"Fare"}`)
-	other := newLaptop(t).start("caucus", "serve")
-	ana.want(409, "another team", "PATCH /settings", joining(other, ""))
-	ana.want(200, `"flowers":true`, "PATCH /settings?confirm=true", joining(other, ""))
-}
-
-func TestAPastedLineBringsTheProtectionsOfItsTeam(t *testing.T) {
-	ana, bo := newLaptop(t), newLaptop(t)
-	for _, l := range []*laptop{ana, bo} {
-		l.check(os.WriteFile(filepath.Join(l.home, "ship.csv"), []byte(strings.Replace(ship(100), "Secret", "A Secret", 1)), 0o600))
-	}
-	ana.start("caucus", "serve", "ship.csv", "tree", "--drop", "A Secret", "--groups", "20", "--here", "--members-only")
-	bo.start("caucus", "serve", "ship.csv", "tree", "--drop", "Fare")
-	bo.want(200, "", "PATCH /settings", joining(ana, "bo"))
-	if line := bo.members().Invitation; !strings.Contains(line, ` --drop "+Fare,A Secret" --groups 20 --here --members-only `) {
-		t.Error(line)
-	}
-	newLaptop(t).start("caucus", "serve").want(200, "bring your table: A Secret", "PATCH /settings", joining(ana, "cy"))
-}
-
-func TestLabelledRowsAreNotLeftWithoutAWord(t *testing.T) {
-	l := newLaptop(t).start("caucus", "serve")
-	l.want(200, "", "POST /labels", `[{"features":[5.1,3.5,1.4,0.2],"label":"setosa"}]`)
-	l.want(200, "", "PUT /files/ship.csv", ship(50))
-	l.want(409, "your labelled rows", "PATCH /settings", `{"data":"ship.csv"}`)
-	l.want(200, `"model":"svm"`, "PATCH /settings", `{"model":"svm"}`)
-}
-
-func TestAFailedChangeLeavesAll(t *testing.T) {
-	l, dead := newLaptop(t).start("caucus", "serve", "--name", "ana"), httptest.NewServer(nil)
-	dead.Close()
-	l.want(400, "Does that node run?", "PATCH /settings", `{"join":"`+dead.URL+`","name":"bo"}`)
-	l.want(200, `"name":"ana"`, "GET /members", "")
-	l.want(200, "", "PUT /files/ship.csv", ship(100))
-	l.want(200, "", "PUT /files/other.csv", "a,b\n1,2\n3,4\n")
-	l.want(200, "", "PATCH /settings", `{"data":"ship.csv","model":"tree"}`)
-	folder := filepath.Join(l.home, "nodes", "ana")
-	state := func() string {
-		kept, _ := os.ReadFile(filepath.Join(folder, "serve.yaml"))
-		found, _ := os.ReadFile(filepath.Join(folder, "found.json"))
-		team := l.members()
-		return l.want(200, "", "GET /settings", "") + string(kept) + string(found) + team.JoinLink + team.Members[0].Name + team.Members[0].Model
-	}
-	before := state()
-	token, stranger := "/#join="+strings.Repeat("A", 43), newLaptop(t).start("caucus", "serve")
-	path, _ := json.Marshal(filepath.Join(folder, "files", "other.csv"))
-	for body, words := range map[string]string{
-		`{"label":"Nothing"}`:                       `"error":"ship.csv: `,
-		`{"model":"magic"}`:                         "there is no model of the kind",
-		`{"params":{"max_depth":"deep"}}`:           "must be a number",
-		`{"test":"other.csv"}`:                      "the test cannot be used",
-		`{"hand-out":true,"here":true}`:             "Switch one off",
-		`{"name":"bo"}`:                             "only when it joins",
-		`{"join":" "}`:                              "no link",
-		`{"join":"` + dead.URL + `","name":"../x"}`: "cannot be the name",
-		`{"join":"` + dead.URL + token + `","name":"bo","model":"svm"}`: "Does that node run?",
-		`{"join":"` + stranger.url + token + `"}`:                       "not valid any more",
-		`{"data":` + string(path) + `}`:                                 "cannot be the name",
-		`{"test":"../serve.yaml"}`:                                      "cannot be the name",
-		`{"upstream":"` + dead.URL + `"}`:                               "unknown field",
-		`{"model-file":"ship.csv"}`:                                     "unknown field",
-		`{"tunnel":"ngrok"}`:                                            "cannot be read",
-	} {
-		if l.want(400, words, "PATCH /settings", body); state() != before {
-			t.Fatalf("after %s:\n%s\nbefore:\n%s", body, state(), before)
-		}
-	}
-	l.want(404, "no upload", "PATCH /settings", `{"data":"terminal"}`)
-
-	l.check(os.Mkdir(filepath.Join(folder, "serve.yaml.0.tmp"), 0o700)) // as on a full disk, it cannot be written
-	if l.want(400, "cannot write", "PATCH /settings", `{"model":"svm"}`); state() != before {
-		t.Errorf("settings that were not written count: %s", state())
-	}
 }
 
 func TestTheOldModelVotesMeanwhile(t *testing.T) {
@@ -492,20 +361,6 @@ func TestADoubleClickOpensThePage(t *testing.T) {
 	}
 }
 
-func TestOtherDataEndsHandingOutInATerminal(t *testing.T) {
-	l := newLaptop(t)
-	for name, rows := range map[string]int{"a.csv": 100, "b.csv": 120, "test.csv": 20} {
-		l.check(os.WriteFile(filepath.Join(l.home, name), []byte(ship(rows)), 0o600))
-	}
-	l.start("caucus", "serve", "a.csv", "--model", "tree", "--hand-out", "--test", "test.csv").kill()
-	l.start("caucus", "serve", "a.csv").want(200, `"test":"test.csv","lend":false,"here":false,"members-only":false,"hand-out":true`, "GET /settings", "")
-	l.want(200, `"count":100`, "GET /files/a.csv", "")
-	l.want(404, "no upload", "DELETE /files/a.csv", "")
-	l.kill()
-	l.start("caucus", "serve", "b.csv").want(200, `"test":"","lend":false,"here":false,"members-only":false,"hand-out":false`, "GET /settings", "")
-	l.shows("--test was for another table")
-}
-
 func TestThePageReadsWhatTheTerminalReads(t *testing.T) {
 	type flower struct {
 		Length  float64 `parquet:"petal_length"`
@@ -524,33 +379,4 @@ func TestThePageReadsWhatTheTerminalReads(t *testing.T) {
 	if left, _ := filepath.Glob(filepath.Join(l.home, "nodes", "node", "files", "*", "*")); left != nil {
 		t.Errorf("%v is left", left)
 	}
-}
-
-func TestWhatThePageEndsStaysEnded(t *testing.T) {
-	l := newLaptop(t)
-	l.check(os.WriteFile(filepath.Join(l.home, "ship.csv"), []byte(ship(100)), 0o600))
-	l.check(os.WriteFile(filepath.Join(l.home, "my.yaml"), []byte("data: ship.csv\ntest: ship.csv\ndrop: Secret\nmodel: tree\nparams: max_depth=1\n"), 0o600))
-	l.start("caucus", "serve", "my.yaml")
-	l.want(200, "--drop= --params= --test=", "PATCH /settings", `{"drop":[],"params":{},"test":""}`)
-	before := l.settings()
-	l.kill()
-	if now := l.start("caucus", "serve").settings(); !reflect.DeepEqual(now, before) || *now.Test != "" {
-		t.Errorf("the next day it has %s", l.want(200, "", "GET /settings", ""))
-	}
-	l.want(400, "is no invitation", "PATCH /settings", `{"join":"hello"}`)
-}
-
-func TestATestOfOnesOwnDoesNotGiveAwayTheHiddenOne(t *testing.T) {
-	teacher, ana := newLaptop(t).start("caucus", "serve"), newLaptop(t).start("caucus", "serve")
-	for _, l := range []*laptop{teacher, ana} {
-		l.want(200, "", "PUT /files/ship.csv", ship(200))
-		l.want(200, "", "PATCH /settings", `{"data":"ship.csv","model":"tree"}`)
-	}
-	teacher.want(200, "", "PATCH /settings", `{"hand-out":true}`)
-	teacher.want(400, "none is left to hand out", "PATCH /settings", `{"test":"ship.csv"}`)
-
-	ana.want(200, `"taken":""`, "PATCH /settings", joining(teacher, "ana"))
-	ana.want(200, "", "PATCH /settings", `{"data":""}`) // she leaves nobody behind
-	ana.until("the table", func() bool { return ana.members().NewTable != "" })
-	ana.want(200, "It predicts Survived", "PATCH /settings", `{}`)
 }

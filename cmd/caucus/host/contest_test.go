@@ -1,168 +1,32 @@
 package host_test
 
 import (
-	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"log/slog"
 	"math/rand/v2"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/spf13/pflag"
-
 	"caucus/cluster/identity"
-	"caucus/cluster/machine"
-	"caucus/cmd/caucus/host"
-	"caucus/cmd/caucus/terminal"
 	"caucus/node/api"
 	"caucus/node/contest"
+	"caucus/sim"
 )
-
-// A person runs "caucus serve" in this process.
-type person struct {
-	*testing.T
-	name          string
-	machine       *machine.Machine
-	url, password string
-	stop          func()
-	beforeWrite   atomic.Pointer[func(path string) error] // of a state file
-
-	mu      sync.Mutex
-	printed bytes.Buffer
-}
-
-func newPerson(t *testing.T, name string) *person {
-	m := *machine.This()
-	m.Home, m.Owner = t.TempDir(), name
-	p := &person{T: t, name: name, machine: &m, stop: func() {}}
-	m.Disk = func(path string, data []byte) error {
-		if before := p.beforeWrite.Load(); before != nil {
-			if err := (*before)(path); err != nil {
-				return err
-			}
-		}
-		return identity.Replace(path, data)
-	}
-	t.Cleanup(func() { p.stop() })
-	return p
-}
-
-func (p *person) Write(text []byte) (int, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.printed.Write(text)
-}
-
-func (p *person) terminal() string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.printed.String()
-}
-
-// try starts the node again. It returns when it runs, or with the reason why not.
-func (p *person) try(args ...string) error {
-	p.stop()
-	p.printed.Reset()
-	var command host.Command
-	flags := pflag.NewFlagSet("serve", pflag.ContinueOnError)
-	command.Flags(flags)
-	p.check(flags.Parse(append(args, "--name", p.name, "--listen", "127.0.0.1:0", "--nearby=false")))
-	links, ended := make(chan string), make(chan error, 1)
-	h := &host.Host{Machine: p.machine, Terminal: terminal.New(p, p), Log: slog.New(slog.DiscardHandler), OpenPage: func(link string) { links <- link }}
-	ctx, cancel := context.WithCancel(context.Background())
-	go func() { ended <- h.Serve(ctx, &command, flags); close(ended) }()
-	p.stop = func() { cancel(); <-ended }
-	select {
-	case link := <-links:
-		p.url, p.password, _ = strings.Cut(link, "/#password=")
-		return nil
-	case err := <-ended:
-		return err
-	}
-}
-
-func (p *person) serve(args ...string) *person {
-	p.Helper()
-	p.check(p.try(args...))
-	return p
-}
-
-func (p *person) check(err error) {
-	p.Helper()
-	if err != nil {
-		p.Fatal(err)
-	}
-}
-
-func (p *person) has(text string, wanted ...string) {
-	p.Helper()
-	for _, pattern := range wanted {
-		if !regexp.MustCompile(pattern).MatchString(text) {
-			p.Fatalf("%q is not in:\n%s", pattern, text)
-		}
-	}
-}
-
-// send returns the status and the reply of a request such as "GET /board".
-func (p *person) send(request, body string) string {
-	p.Helper()
-	method, path, _ := strings.Cut(request, " ")
-	r, err := http.NewRequest(method, p.url+path, strings.NewReader(body))
-	p.check(err)
-	r.Header.Set("Authorization", "Bearer "+p.password)
-	r.Close = true
-	reply, err := http.DefaultClient.Do(r)
-	p.check(err)
-	defer reply.Body.Close()
-	text, err := io.ReadAll(reply.Body)
-	p.check(err)
-	return fmt.Sprint(reply.StatusCode, " ", string(text))
-}
-
-func (p *person) eventually(request, pattern string) {
-	p.Helper()
-	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
-		if regexp.MustCompile(pattern).MatchString(p.send(request, "")) {
-			return
-		}
-	}
-	p.has(p.send(request, ""), pattern)
-}
-
-func (p *person) folder() string { return filepath.Join(p.machine.Home, "nodes", p.name) }
-
-func (p *person) link() identity.Link {
-	_, token, err := identity.Peek(p.folder())
-	p.check(err)
-	return identity.Link{URL: p.url, Token: &token}
-}
 
 // handsOut returns what a student gets.
 func (p *person) handsOut() string {
 	p.Helper()
-	t, err := contest.Take(p.Context(), p.machine, p.link())
+	t, err := contest.Take(p.Context(), p.Browser.Machine, p.link())
 	p.check(err)
 	return string(t.CSV)
-}
-
-// write saves a table, and returns its path.
-func (p *person) write(name string, lines []string) string {
-	path := filepath.Join(p.machine.Home, name)
-	p.check(os.WriteFile(path, []byte(strings.Join(lines, "\n")+"\n"), 0o600))
-	return path
 }
 
 // markOf returns the entry of a member in the marks of one test.
@@ -192,8 +56,7 @@ func plants(firstID int) []string {
 }
 
 // lesson returns a teacher who hands out plants, and a student who has a mark.
-func lesson(t *testing.T) (teacher, ana *person) {
-	t.Parallel()
+func lesson(t *sim.T) (teacher, ana *person) {
 	teacher = newPerson(t, "teacher")
 	teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--drop", "grower", "--model", "bayes", "--hand-out")
 	ana = newPerson(t, "ana").serve("--join", teacher.link().String(), "--model", "bayes")
@@ -201,7 +64,9 @@ func lesson(t *testing.T) (teacher, ana *person) {
 	return teacher, ana
 }
 
-func TestAMarkFollowsTheEditsOfTheTable(t *testing.T) {
+func TestAMarkFollowsTheEditsOfTheTable(t *testing.T) { sim.Run(t, testAMarkFollowsTheEditsOfTheTable) }
+
+func testAMarkFollowsTheEditsOfTheTable(t *sim.T) {
 	teacher, ana := lesson(t)
 	ana.has(ana.send("POST /leave", ""), "^200")
 	teacher.eventually("GET /board", `"name":"ana"[^}]*"away":true`)
@@ -244,8 +109,12 @@ func TestAMarkFollowsTheEditsOfTheTable(t *testing.T) {
 }
 
 func TestANewContestNeedsAYesAndKeepsTheMarks(t *testing.T) {
+	sim.Run(t, testANewContestNeedsAYesAndKeepsTheMarks)
+}
+
+func testANewContestNeedsAYesAndKeepsTheMarks(t *sim.T) {
 	teacher, ana := lesson(t)
-	ana.stop()
+	ana.Stop()
 	marks := teacher.send("GET /marks/1.csv", "")
 	question := fmt.Sprint(teacher.try("--new-contest"))
 	teacher.has(question, "seen 30 of these in an earlier test", `--yes \w+$`)
@@ -265,11 +134,15 @@ func TestANewContestNeedsAYesAndKeepsTheMarks(t *testing.T) {
 }
 
 func TestARemovalTakesOnlyOneMarkOffTheBoard(t *testing.T) {
+	sim.Run(t, testARemovalTakesOnlyOneMarkOffTheBoard)
+}
+
+func testARemovalTakesOnlyOneMarkOffTheBoard(t *sim.T) {
 	teacher, ana := lesson(t)
 	ana.has(ana.send("POST /leave", ""), "^200")
 	bo := newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "bayes")
 	teacher.eventually("GET /board", `"name":"bo","model":"bayes","rank"`)
-	bo.stop()
+	bo.Stop()
 	teacher.has(teacher.send("POST /members/bo/remove", ""), "^200") // the team gets a new token
 	if board := teacher.serve().send("GET /board", ""); !strings.Contains(board, `"ana"`) || strings.Contains(board, `"bo"`) {
 		t.Errorf("the board is %s", board)
@@ -277,7 +150,9 @@ func TestARemovalTakesOnlyOneMarkOffTheBoard(t *testing.T) {
 	teacher.has(teacher.markOf(1, "bo").Note, "it was removed")
 }
 
-func TestThePageLetsNothingOutUnread(t *testing.T) {
+func TestThePageLetsNothingOutUnread(t *testing.T) { sim.Run(t, testThePageLetsNothingOutUnread) }
+
+func testThePageLetsNothingOutUnread(t *sim.T) {
 	teacher, ana := lesson(t)
 	out := teacher.handsOut()
 	teacher.has(teacher.send("PUT /files/more.csv", strings.Join(append(plants(1), plants(101)[1:]...), "\n")), "^200")
@@ -287,15 +162,14 @@ func TestThePageLetsNothingOutUnread(t *testing.T) {
 	var asking sync.WaitGroup
 	ask := func() {
 		asking.Go(func() {
-			if table, err := contest.Take(t.Context(), ana.machine, class); err == nil {
+			if table, err := contest.Take(t.Context(), ana.Browser.Machine, class); err == nil {
 				got <- string(table.CSV)
 			}
 		})
 	}
-	nobody := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { ask(); http.NotFound(w, r) }))
-	defer nobody.Close()
+	nobody := t.Local.Serve(fmt.Sprint(t.Local.Address(), ":80"), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { ask(); http.NotFound(w, r) }))
 	const change = `{"data":"more.csv","drop":["grower"],"hand-out":true`
-	dead := identity.Link{URL: nobody.URL, Token: new(identity.NewToken())}
+	dead := identity.Link{URL: nobody, Token: new(identity.NewToken())}
 	teacher.has(teacher.send("PATCH /settings?confirm=true", change+`,"join":"`+dead.String()+`"}`), "^400")
 	teacher.beforeWrite.Store(new(func(path string) error {
 		if filepath.Ext(path) != ".next" {
@@ -323,40 +197,44 @@ func TestThePageLetsNothingOutUnread(t *testing.T) {
 }
 
 func TestAKillAtAnyWriteLeavesANodeThatStarts(t *testing.T) {
-	t.Parallel()
+	sim.Run(t, testAKillAtAnyWriteLeavesANodeThatStarts)
+}
+
+func testAKillAtAnyWriteLeavesANodeThatStarts(t *sim.T) {
 	teacher := newPerson(t, "teacher")
 	var mu sync.Mutex
 	var copies []string // of the folder, after each write
 	var isWatching bool
-	teacher.machine.Disk = func(path string, data []byte) error {
+	teacher.disk = func(path string, data []byte) error {
 		mu.Lock()
 		defer mu.Unlock()
 		err := os.WriteFile(path, data, 0o600)
 		if name := filepath.Base(path); isWatching && (name == "serve.yaml" || filepath.Ext(name) == ".next") {
 			copies = append(copies, t.TempDir())
-			_ = os.CopyFS(copies[len(copies)-1], os.DirFS(teacher.machine.Home)) // the start finds out if a file is missing
+			_ = os.CopyFS(copies[len(copies)-1], os.DirFS(teacher.Home)) // the start finds out if a file is missing
 		}
 		return err
 	}
 	teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--hand-out")
 	old := teacher.handsOut()
-	teacher.stop()
+	teacher.Stop()
 	isWatching = true
 	teacher.serve("--data", teacher.write("b.csv", plants(500)), "--drop", "grower", "--hand-out", "--yes", "all")
 	next := teacher.handsOut()
-	teacher.serve("--hand-out=false").stop()
+	teacher.serve("--hand-out=false").Stop()
 	for i, want := range []string{old, next, next, ""} {
 		killed := newPerson(t, "teacher")
-		killed.machine.Home = copies[i]
+		killed.Home = copies[i]
 		if killed.serve(); want != "" && killed.handsOut() != want {
 			t.Errorf("after write %d, it hands out another table", i)
 		}
-		killed.stop()
+		killed.Stop()
 	}
 }
 
-func TestAContestOf060GoesOn(t *testing.T) {
-	t.Parallel()
+func TestAContestOf060GoesOn(t *testing.T) { sim.Run(t, testAContestOf060GoesOn) }
+
+func testAContestOf060GoesOn(t *sim.T) {
 	const stored = "../../../tests/testdata/0.6.0/"
 	teacher := newPerson(t, "teacher")
 	read := func(name string) string {
@@ -364,15 +242,14 @@ func TestAContestOf060GoesOn(t *testing.T) {
 		teacher.check(err)
 		return string(text)
 	}
-	teacher.check(os.CopyFS(teacher.machine.Home, os.DirFS(stored+"state")))
-	nobody := httptest.NewServer(http.NotFoundHandler())
-	defer nobody.Close()
+	teacher.check(os.CopyFS(teacher.Home, os.DirFS(stored+"state")))
+	nobody := t.Local.Serve(fmt.Sprint(t.Local.Address(), ":80"), http.NotFoundHandler())
 	replace := func(name, pattern, with string) {
 		text := regexp.MustCompile(pattern).ReplaceAllLiteralString(read("state/nodes/teacher/"+name), with)
 		teacher.check(os.WriteFile(filepath.Join(teacher.folder(), name), []byte(text), 0o600))
 	}
 	lines := strings.Split(strings.TrimSpace(read("plants.csv")), "\n")
-	replace("members.json", `http://[\d.:]+`, nobody.URL)
+	replace("members.json", `http://[\d.:]+`, nobody)
 	replace("serve.yaml", "plants.csv", teacher.write("plants.csv", lines))
 
 	teacher.serve()
@@ -391,17 +268,23 @@ func TestAContestOf060GoesOn(t *testing.T) {
 }
 
 func TestABoardFileWithNullIsAnEmptyBoard(t *testing.T) {
-	t.Parallel()
+	sim.Run(t, testABoardFileWithNullIsAnEmptyBoard)
+}
+
+func testABoardFileWithNullIsAnEmptyBoard(t *sim.T) {
 	teacher := newPerson(t, "teacher")
 	teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--hand-out").markOf(1, "teacher")
-	teacher.stop()
+	teacher.Stop()
 	boards, _ := filepath.Glob(filepath.Join(teacher.folder(), contest.Dir, "board-*.json"))
 	teacher.check(os.WriteFile(boards[0], []byte("null"), 0o600))
 	teacher.serve().markOf(1, "teacher")
 }
 
 func TestATestFileKeepsItsBoardAndItsRows(t *testing.T) {
-	t.Parallel()
+	sim.Run(t, testATestFileKeepsItsBoardAndItsRows)
+}
+
+func testATestFileKeepsItsBoardAndItsRows(t *sim.T) {
 	teacher, test := newPerson(t, "teacher"), plants(500)
 	teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--test", teacher.write("test.csv", test))
 	first := teacher.markOf(1, "teacher")
@@ -418,7 +301,10 @@ func TestATestFileKeepsItsBoardAndItsRows(t *testing.T) {
 }
 
 func TestTheNewestRowsAreHiddenOnlyIfTheyAreHarder(t *testing.T) {
-	t.Parallel()
+	sim.Run(t, testTheNewestRowsAreHiddenOnlyIfTheyAreHarder)
+}
+
+func testTheNewestRowsAreHiddenOnlyIfTheyAreHarder(t *sim.T) {
 	for trend, want := range map[int]bool{0: false, 1: true} {
 		lines, random := []string{"day,wait,loaves"}, rand.New(rand.NewPCG(1, 2))
 		for day := range 200 {
@@ -427,8 +313,8 @@ func TestTheNewestRowsAreHiddenOnlyIfTheyAreHarder(t *testing.T) {
 		}
 		teacher := newPerson(t, "teacher")
 		out := teacher.serve("--data", teacher.write("a.csv", lines), "--model", "tree", "--hand-out").handsOut()
-		if isOldest := out == strings.Join(lines[:141], "\n")+"\n"; isOldest != want || strings.Contains(teacher.terminal(), "the newest rows are hidden") != want {
-			t.Errorf("with a trend of %d: %s", trend, teacher.terminal())
+		if isOldest := out == strings.Join(lines[:141], "\n")+"\n"; isOldest != want || strings.Contains(teacher.Terminal(), "the newest rows are hidden") != want {
+			t.Errorf("with a trend of %d: %s", trend, teacher.Terminal())
 		}
 	}
 }
