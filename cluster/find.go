@@ -129,7 +129,8 @@ func (c *Cluster) callDirectly(id identity.ID) { c.sessions.Call(c.ctx, id) }
 // calls those that are new to it.
 func (c *Cluster) exchange(id identity.ID) {
 	if _, err := c.list.Join([]string{gossip.Address(id)}); err != nil {
-		c.sessions.Drop(id) // it is there, but does not answer
+		c.sessions.Drop(id)                // it is there, but does not answer
+		c.sessions.Check(10 * time.Second) // perhaps nobody does. The others get more time, since they may only be busy
 		return
 	}
 	c.mu.Lock()

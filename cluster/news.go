@@ -40,7 +40,7 @@ func (c *Cluster) tellNews() func() time.Duration {
 	return func() time.Duration {
 		if now := c.config.Local(); now != address {
 			address = now
-			c.sessions.Check()
+			c.sessions.Check(2 * time.Second)
 			c.wake()
 		}
 		if now := c.metadata(); !bytes.Equal(now, told) {

@@ -219,7 +219,7 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 // If the other side of that session is gone, it makes room for the new one.
 func (m *Manager) runsTwice(s *session) bool {
 	old := m.session(s.peer)
-	return old != nil && old.answers() && old.process != s.process
+	return old != nil && old.answers(2*time.Second) && old.process != s.process
 }
 
 // multiplex makes many streams of one connection, and begins to talk on the first.

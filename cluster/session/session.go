@@ -156,19 +156,19 @@ func (m *Manager) Drop(peer identity.ID) {
 	}
 }
 
-// Check ends all sessions whose other side does not answer, for instance because this machine is in
+// Check ends all sessions whose other side does not answer in time, for instance because this machine is in
 // another network now.
-func (m *Manager) Check() {
+func (m *Manager) Check(timeout time.Duration) {
 	m.mu.Lock()
 	all := slices.Concat(slices.Collect(maps.Values(m.sessions))...)
 	m.mu.Unlock()
 	for _, s := range all {
-		go s.answers()
+		go s.answers(timeout)
 	}
 }
 
 // answers reports whether the other side of a session is there, and ends the session if it is not.
-func (s *session) answers() bool {
+func (s *session) answers(timeout time.Duration) bool {
 	pong := make(chan error, 1)
 	go func() {
 		_, err := s.Ping()
@@ -177,7 +177,7 @@ func (s *session) answers() bool {
 	select {
 	case err := <-pong:
 		return err == nil
-	case <-time.After(2 * time.Second):
+	case <-time.After(timeout):
 		s.Close()
 		return false
 	}

@@ -43,9 +43,6 @@ type laptop struct {
 }
 
 func newLaptop(t *testing.T, env ...string) *laptop {
-	if testing.Short() {
-		t.Skip("it starts real programs")
-	}
 	l := &laptop{T: t, home: t.TempDir()}
 	l.env = slices.Concat(os.Environ(), []string{
 		"HOME=" + l.home, "CAUCUS_STATE_DIR=" + l.home, "CAUCUS_NEARBY=false", "CAUCUS_LISTEN=127.0.0.1:0", "STAND_IN=127.0.0.1:1",
@@ -152,6 +149,7 @@ func ship(rows int) string {
 }
 
 func TestTheOldModelVotesMeanwhile(t *testing.T) {
+	t.Parallel()
 	l := newLaptop(t).start("caucus", "serve")
 	l.want(200, "", "PUT /files/ship.csv", ship(5000))
 	go l.send("PATCH /settings", strings.NewReader(`{"data":"ship.csv","model":"boost","params":{"max_iter":"10000","learning_rate":"0.001"}}`))
@@ -164,6 +162,7 @@ func TestTheOldModelVotesMeanwhile(t *testing.T) {
 }
 
 func TestOnlyThisMachineChangesANode(t *testing.T) {
+	t.Parallel()
 	standIn := tunneltest.Server{Address: "127.0.0.1:0"}
 	standIn.Start(t)
 	l := newLaptop(t, "STAND_IN="+standIn.Address, "CAUCUS_ALLOW_ORIGIN=*").start("clicked")
@@ -205,6 +204,7 @@ func TestOnlyThisMachineChangesANode(t *testing.T) {
 }
 
 func TestSomeNodesCannotBeChanged(t *testing.T) {
+	t.Parallel()
 	for words, command := range map[string][]string{"caucus up": {"caucus", "up", "--no-browser"}, "compose.yaml": {"caucus", "serve", "--token-file", "token"}} {
 		l := newLaptop(t).start(command...)
 		l.want(200, words, "GET /settings", "")
@@ -230,6 +230,7 @@ func folderForm(paths ...string) (body string, header []string) {
 }
 
 func TestUploadsAreWholeAndStayInTheirFolder(t *testing.T) {
+	t.Parallel()
 	l := newLaptop(t).start("caucus", "serve")
 	for _, name := range []string{"..", ".unfinished", "..%5Cx.csv", "C:x.csv", "ship.csv.", "a%00"} {
 		l.want(400, "cannot be the name", "PUT /files/"+name, "a,b")
@@ -286,12 +287,13 @@ func TestUploadsAreWholeAndStayInTheirFolder(t *testing.T) {
 }
 
 func TestFiftyChangesLeaveNothingBehind(t *testing.T) {
+	t.Parallel()
 	l := newLaptop(t).start("caucus", "serve")
 	teammate := newLaptop(t).start("caucus", "serve", "--join", l.members().JoinLink)
 	asking, stop := context.WithCancel(t.Context())
 	asked := make(chan string)
 	go func() {
-		for ; asking.Err() == nil; time.Sleep(10 * time.Millisecond) {
+		for ; asking.Err() == nil; time.Sleep(30 * time.Millisecond) {
 			if status, reply := l.send("POST /predict", strings.NewReader(`{"features":[5.1,3.5,1.4,0.2]}`)); status != 200 {
 				asked <- reply
 				return
@@ -333,6 +335,7 @@ func TestFiftyChangesLeaveNothingBehind(t *testing.T) {
 }
 
 func TestADoubleClickOpensThePage(t *testing.T) {
+	t.Parallel()
 	l := newLaptop(t).start("clicked")
 	link := "Browser: " + l.url + "/#password=" + l.password
 	l.shows(regexp.QuoteMeta(link))
@@ -362,6 +365,7 @@ func TestADoubleClickOpensThePage(t *testing.T) {
 }
 
 func TestThePageReadsWhatTheTerminalReads(t *testing.T) {
+	t.Parallel()
 	type flower struct {
 		Length  float64 `parquet:"petal_length"`
 		Species string  `parquet:"species"`

@@ -23,22 +23,18 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/machine"
+	"caucus/cmd/caucus/ballast"
 	"caucus/cmd/caucus/host"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/node/api"
 )
 
-// ballast makes Go collect garbage less often: it does so when the heap has doubled, and that of a
-// small node doubles all the time. Nothing is written to it, so it takes no memory. A larger one lets garbage
-// take more.
-var ballast = make([]byte, 12<<20)
-
 // here is the machine and the terminal of this process.
 var here = &host.Host{Machine: machine.This(), Terminal: terminal.Standard(), Version: version(), PageTunnel: "srv.us", OwnsProcess: true}
 
 func main() {
-	defer runtime.KeepAlive(ballast)
+	defer runtime.KeepAlive(ballast.Bytes)
 	ends := []os.Signal{os.Interrupt, syscall.SIGTERM}
 	if !signal.Ignored(syscall.SIGHUP) { // it comes when the terminal closes; nohup ignores it
 		ends = append(ends, syscall.SIGHUP)

@@ -28,6 +28,7 @@ func TestMain(m *testing.M) {
 
 // The scripts in testdata show what people type, and what they get.
 func TestScripts(t *testing.T) {
+	t.Parallel()
 	dead := httptest.NewServer(nil)
 	dead.Close()
 	env := map[string]string{"DEAD": dead.URL, "ZERO": flask(t, 0), "ONE": flask(t, 1)}

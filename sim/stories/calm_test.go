@@ -67,6 +67,7 @@ func (s *story) calm(*person, []string) {
 		s.checkLabelled(p)
 		s.checkMarks(p, true)
 		s.checkTaught(p, teams[p])
+		s.checkVersions(p, teams[p])
 		for _, m := range teams[p].Members[1:] {
 			if m.State != api.Offline {
 				s.checkCard(p, s.person(m.Name), m)
@@ -116,17 +117,35 @@ func (s *story) checkMembers(teams map[*person]api.Members) {
 	}
 }
 
-// storedCard returns the card of a member as a node keeps it for the next day.
-func storedCard(p *person, id string) string {
-	var cards map[string]struct{ Card json.RawMessage }
+// A keptCard is the card of a member, as a node keeps it for the next day.
+type keptCard struct {
+	Version uint32 // 0 in the member's own folder
+	Card    json.RawMessage
+}
+
+func keptCardOf(p *person, id string) keptCard {
+	var cards map[string]keptCard
 	text, _ := os.ReadFile(filepath.Join(p.Home, "nodes", p.Name, "cards.json")) // else it has none
 	_ = json.Unmarshal(text, &cards)
-	return string(cards[id].Card)
+	return cards[id]
+}
+
+// checkVersions checks that all teammates of a node know it by the same version. Who has an older one would miss a change.
+func (s *story) checkVersions(p *person, team api.Members) {
+	versions := map[uint32][]string{}
+	for _, name := range online(team) {
+		if version := keptCardOf(s.person(name), team.Self).Version; name != p.Name {
+			versions[version] = append(versions[version], name)
+		}
+	}
+	if len(versions) > 1 {
+		s.broken("a node has old news of a model", "%s is known by these versions: %v", p.Name, versions)
+	}
 }
 
 // checkCard checks that a node has the newest card of a member that is online, and a copy just if that member lends.
 func (s *story) checkCard(p, owner *person, listed api.Member) {
-	if got, want := storedCard(p, listed.ID), storedCard(owner, listed.ID); got != want || got == "" {
+	if got, want := string(keptCardOf(p, listed.ID).Card), string(keptCardOf(owner, listed.ID).Card); got != want || got == "" {
 		s.broken("a node has an old card", "%s has of %s\n%s\nand not\n%s", p.Name, owner.Name, got, want)
 	}
 	if sameTask := p.settings["label"] == owner.settings["label"]; sameTask != (listed.State == api.Online) {

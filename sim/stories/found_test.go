@@ -38,3 +38,17 @@ func TestANewTokenIsPassedOn(t *testing.T) {
 		all calm
 	`)
 }
+
+func TestWhoIsCutOffFromAllSoonKnows(t *testing.T) {
+	play(t, `
+		ana types
+		bo types join=ana
+		cy types join=ana
+		di types join=ana
+		ed types join=ana
+		flo types join=ana
+		all calm
+		ana moves-to 1
+		all calm
+	`)
+}

@@ -19,7 +19,7 @@ type theme func(w *writer, who string)
 
 var themes = []theme{
 	(*writer).restart, (*writer).changeModel, (*writer).changeSwitch, (*writer).changeTable, (*writer).changeTeam,
-	(*writer).useTeam, (*writer).spoilNetwork, (*writer).spoilDisk, (*writer).keepTest,
+	(*writer).useTeam, (*writer).spoilNetwork, (*writer).spoilDisk, (*writer).keepTest, (*writer).hurry,
 }
 
 // generate returns the story of a seed.
@@ -163,6 +163,19 @@ func (w *writer) useTeam(who string) {
 			w.step("all wait", w.delay())
 		}
 	}
+}
+
+// hurry makes news follow each other so closely that they can overtake each other. Lenders also tell each new exam.
+func (w *writer) hurry(who string) {
+	for range 2 + w.IntN(3) {
+		if w.chance(0.7) {
+			w.step(who, w.pick("labels 2", "labels 5", "labels undo"))
+		} else {
+			w.step(w.anybody(), "clicks", w.pick("model=tree", "model=linear"), "lend=true")
+		}
+		w.step("all wait", w.pick("100ms", "300ms", "500ms", "700ms"))
+	}
+	w.step("all calm")
 }
 
 func (w *writer) spoilNetwork(who string) {
