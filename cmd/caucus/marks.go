@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -36,6 +37,8 @@ With the number of a test, it shows its board.`,
 				return terminal.UsageError(`say which test to save, such as: caucus marks 1 --save marks.csv. "caucus marks" lists them`)
 			case save != "" && !slices.Contains([]string{".html", ".htm", ".csv"}, strings.ToLower(filepath.Ext(save))):
 				return terminal.UsageError("--save %s: name a file such as marks.csv or board.html", save)
+			case isOtherTable(save):
+				return terminal.UsageError("--save %s: that file is another table, and would be lost. Name a new one, such as marks-%s.csv", save, args[0])
 			}
 			get := func(ctx context.Context, c *api.Client) (api.Marks, error) { return oneTest(ctx, c, args[0], save) }
 			return ask(cmd, a, get, func(m api.Marks) { showBoard(m.Board) })
@@ -43,6 +46,20 @@ With the number of a test, it shows its board.`,
 	}
 	cmd.Flags().StringVar(&save, "save", "", "also write the board to this `FILE.csv` or FILE.html")
 	return cmd
+}
+
+// isOtherTable reports whether a path is that of a CSV file that has something else than marks.
+func isOtherTable(path string) bool {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || !strings.EqualFold(filepath.Ext(path), ".csv") {
+		return false
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return false // saving says what is wrong
+	}
+	defer file.Close()
+	start, _ := io.ReadAll(io.LimitReader(file, 64))
+	return len(start) > 0 && !strings.HasPrefix(strings.TrimPrefix(string(start), "\ufeff"), "rank,name,model,")
 }
 
 func allMarks(ctx context.Context, c *api.Client) ([]api.Marks, error) {
