@@ -134,6 +134,9 @@ func (r result) note() string {
 	if r.IsOutdated {
 		notes = append(notes, "it was measured before the test was corrected")
 	}
+	if r.HadOtherAnswers {
+		notes = append(notes, "most answers of the test have changed since it has voted")
+	}
 	if r.IsRemoved {
 		notes = append(notes, "it was removed from the team")
 	}

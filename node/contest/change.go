@@ -16,6 +16,7 @@ type Wish struct {
 
 	Dropped []string // the columns that are left out now, or were at the last start
 	Learns  []string // without a Source: the columns of the table that the own model learns
+	Test    *Test    // without a Source: the test file that members are asked about, or nil
 	HasLent []string // the columns of a table that a lent copy has learnt in full
 
 	// Dates is called when a contest begins. It returns the date of each row if the newest ones are to be hidden, or nil.
@@ -42,6 +43,9 @@ func Change(old State, w Wish) (Outcome, error) {
 	o.News = News{tests: len(old.Tests), EndsContest: w.NewContest && old.Tests != nil, EndsHandOut: old.HandsOut && !s.HandsOut}
 	if w.Source == nil {
 		s.learn(w.Learns)
+		if t := w.Test; t != nil && t.pictures == nil {
+			o.listTestAnswers(t.cells, t.answer, t.unused, t.asked.Has)
+		}
 		return o, nil
 	}
 	c := &change{Outcome: &o, Wish: w, answer: w.Source.whole.AnswerName, isOf060: old.of060 == w.Source.terms()}
@@ -63,6 +67,7 @@ func Change(old State, w Wish) (Outcome, error) {
 	}
 	c.listRows()
 	c.listColumns()
+	c.listAnswers()
 	c.makeOffer()
 	return o, nil
 }
@@ -124,7 +129,7 @@ const (
 func (c *change) findPasts() {
 	s, rows := c.State, len(c.from)
 	isKeptBack := func(r row) bool { return r.Side != handedOut && !s.hasLeft(r) }
-	mayBeOut, mayBeKept := c.mayBe(c.answer, s.hasLeft), c.mayBe(c.answer, isKeptBack)
+	mayBeOut, mayBeKept := c.mayBe(c.answer, s.hasLeft, false), c.mayBe(c.answer, isKeptBack, true)
 	inEarlierTest, isLent := c.inEarlierTests(), sharesNames(c.HasLent, c.now.Names)
 	c.pasts, c.keptBack = slices.Repeat([]past{isNew}, rows), make([]reason, rows)
 	for i, r := range c.table.Rows[:rows] {
@@ -150,7 +155,7 @@ func (c *change) inEarlierTests() []bool {
 		if test.Cells == nil || !slices.Contains(c.from, -1) {
 			continue
 		}
-		for i, inTest := range equalRows(test.Cells, c.now, c.answer) {
+		for i, inTest := range equalOrEditedRows(test.Cells, c.now, c.answer, c.Source.unused()) {
 			found[i] = found[i] || inTest >= 0
 		}
 	}
@@ -235,7 +240,7 @@ func (c *change) begin() error {
 		r.Side, c.table.Drawn = hidden, append(c.table.Drawn, r.ID)
 	}
 	pasts := count(pick(c.pasts, rows))
-	c.News.Drawn, c.News.Asked, c.News.Known, c.News.AreNewest = len(rows), pasts[wasKeptBack], pasts[mayHaveLeft], dates != nil
+	c.News.Drawn, c.News.Asked, c.News.Known, c.News.AreNewest = len(rows), pasts[wasKeptBack], pasts[mayHaveLeft], hasNewest(dates, rows)
 	return nil
 }
 
@@ -268,6 +273,9 @@ func (c *change) listRows() {
 	}
 	leaving := count(pick(c.keptBack, c.table.indexes(row.isHandedOut)))
 	c.News.HiddenRows, c.News.TestRows, c.News.UnsureRows = leaving[wasHidden], leaving[wasInTest], leaving[mayBeEdited]
+	if c.News.HiddenRows+c.News.TestRows+c.News.UnsureRows > 0 {
+		c.News.content = c.Source.content
+	}
 }
 
 // listColumns names the columns that were kept back, and would leave now. They no longer count as dropped.
@@ -285,12 +293,54 @@ func (c *change) listColumns() {
 			c.News.UnsureColumns = append(c.News.UnsureColumns, name)
 		}
 	}
-	last := ml.FindName(c.old.Names, c.old.Target)
-	if last < 0 || c.inNew[last] < 0 || !slices.Contains(pick(c.keptBack, c.table.indexes(row.isHidden)), wasHidden) {
-		return
+}
+
+// listAnswers names the columns that were predicted so far, and that the rows of the test would now come with.
+func (c *change) listAnswers() {
+	shared := c.Source.shared().names
+	isShared := func(name string) bool { return ml.FindName(shared, name) >= 0 }
+	staysBack := func(r row) bool { return r.isHidden() || r.isWithheld() }
+	hidesTheSame := slices.Contains(pick(c.keptBack, c.table.indexes(staysBack)), wasHidden)
+	var stillKept []string
+	for _, name := range c.table.Targets {
+		switch {
+		case ml.ColumnKey(name) == ml.ColumnKey(c.answer):
+		case !isShared(name):
+			stillKept = append(stillKept, name)
+		case hidesTheSame:
+			c.News.Answers = append(c.News.Answers, name)
+		}
 	}
-	if name := c.now.Names[c.inNew[last]]; name != c.answer && slices.Contains(shared, name) {
-		c.News.Answers = name
+	c.table.Targets = append(stillKept, c.answer)
+	switch test := c.Source.test; {
+	case test != nil:
+		c.listTestAnswers(recordOf(test, test.counters()), c.answer, c.Source.unused(), isShared)
+	case c.News.Drawn > 0:
+		c.listTestAnswers(c.now.pick(c.table.indexes(row.isHidden)), c.answer, c.Source.unused(), isShared)
+	}
+}
+
+// listTestAnswers names the columns that have the answers of an earlier test file, if members would now get its rows
+// with them. now has the rows of the new test, and isSent reports whether members get one of its columns.
+func (o *Outcome) listTestAnswers(now *record, answer string, unused []string, isSent func(column string) bool) {
+	o.State.Tests = slices.Clone(o.State.Tests)
+	for i, kept := range o.State.Tests {
+		if kept.Cells == nil || kept.AnswersLeft {
+			continue
+		}
+		m := newMatching(kept.Cells, now)
+		name := m.nameNow(kept.Answer)
+		if name == "" || len(now.Rows) == 0 || ml.ColumnKey(name) == ml.ColumnKey(answer) || !isSent(name) {
+			continue
+		}
+		m.findRows(answer, unused)
+		if !m.surelyOverlap() && slices.Max(equalRows(kept.Cells, now, answer)) < 0 {
+			continue
+		}
+		o.State.Tests[i].AnswersLeft = true
+		if !slices.Contains(o.News.Answers, name) {
+			o.News.Answers = append(o.News.Answers, name)
+		}
 	}
 }
 
@@ -306,7 +356,6 @@ func (c *change) makeOffer() {
 	}
 	t.number = s.Offers
 	t.isLearnt = slices.ContainsFunc(pick(c.table.Rows, append(withheldRows, hiddenRows...)), func(r row) bool { return r.IsLearnt })
-	c.table.Target = c.answer
 	s.Tables = append(s.Tables, c.table)
 	for i, table := range s.Tables {
 		s.Tables[i] = table.edited(func(r *row) {
@@ -324,6 +373,11 @@ func (c *change) makeOffer() {
 	c.Hidden = &Test{
 		IsHidden: true, path: c.Source.path, file: shared.pick(hiddenRows).clone(), label: c.answer, drawn: c.table.Drawn,
 		version: c.table.version(c.answer), lastVersion: c.old.version(c.answer),
+	}
+	for _, name := range c.old.Targets {
+		if c.nameNow(name) == c.answer {
+			c.Hidden.formerTarget = name
+		}
 	}
 	for _, r := range pick(c.table.Rows, hiddenRows) {
 		c.Hidden.ids = append(c.Hidden.ids, r.ID)

@@ -72,6 +72,11 @@ func draw(keys []uint64, units []int32, pasts []past, dates []float64) (rows []i
 	return rows
 }
 
+// hasNewest reports whether the latest of all dates is that of one of some rows.
+func hasNewest(dates []float64, rows []int) bool {
+	return dates != nil && slices.Contains(pick(dates, rows), slices.MaxFunc(dates, cmp.Compare)) // cmp.Compare puts NaN first
+}
+
 // unitsOf returns the same number for rows that are hidden together: those of one person, and copies. hasCopies says that
 // equal rows are copies, though there are many.
 func unitsOf(t *dataset.Table, hasCopies func() bool) []int32 {

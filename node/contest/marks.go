@@ -38,8 +38,12 @@ func (s State) Keep(t *Test, isNew bool, now time.Time) State {
 	}
 	kept := &s.Tests[i]
 	kept.Key, kept.Source, kept.Target, kept.IsNumber, kept.Rows, kept.Cells = t.key, filepath.Base(t.path), t.target, t.isNumber, t.Len(), t.cells
+	kept.Answer, kept.AnswersLeft = t.answer, false
 	t.board, kept.Note = kept.Board, t.note()
-	if known := s.countKnown(t); known > 0 && !s.HandsOut { // else Change has said it
+	if s.HandsOut || t.cells == nil { // Change has looked for its rows in the table
+		return s
+	}
+	if known := s.withhold(t); known > 0 {
 		t.Notes = append(t.Notes, knownNote(known))
 	}
 	return s
@@ -48,9 +52,10 @@ func (s State) Keep(t *Test, isNew bool, now time.Time) State {
 // findTest returns the last test that has the rows of t, or -1. A test file may have been sorted and corrected, and may
 // have lost half of its rows. Its rows then get the ids of before.
 func (s State) findTest(t *Test) int {
+	keyBeforeRenaming := t.keyFor(cmp.Or(t.formerTarget, t.target))
 	for i, kept := range slices.Backward(s.Tests) {
 		if kept.Cells == nil || t.cells == nil || kept.Target != t.target || kept.IsNumber != t.isNumber {
-			if kept.Key == t.key || kept.Key == 0 && kept.Board == t.board {
+			if kept.Key == t.key || kept.Key == keyBeforeRenaming || kept.Key == 0 && kept.Board == t.board {
 				return i
 			}
 			continue
@@ -71,17 +76,22 @@ func (s State) findTest(t *Test) int {
 	return -1
 }
 
-// countKnown returns how many rows of a test file were handed out.
-func (s State) countKnown(t *Test) (known int) {
-	for _, table := range s.Tables {
-		if t.cells == nil {
-			break
-		}
+// withhold keeps the rows of a test file back in each table that has them. It returns for how many that is too late,
+// since they were handed out.
+func (s *State) withhold(t *Test) (known int) {
+	s.Tables = slices.Clone(s.Tables)
+	for k, old := range s.Tables {
+		table := old.edited(func(*row) {})
 		for _, i := range equalRows(table, t.cells, t.answer) {
-			if i >= 0 && s.hasLeft(table.Rows[i]) {
+			switch {
+			case i < 0:
+			case s.hasLeft(table.Rows[i]):
 				known++
+			case table.Rows[i].Side == handedOut:
+				table.Rows[i].Side = withheld
 			}
 		}
+		s.Tables[k] = table
 	}
 	return known
 }
@@ -138,6 +148,7 @@ type paper struct {
 	Answers uint64            // as in the result that it belongs to
 	Said    map[uint64]string // by the id of a row: a number or a label. Empty for no answer
 	Labels  []string          // of the keeper at that time
+	Right   map[uint64]string // the answers of the test at that time
 }
 
 func (t *Test) paperFile(id identity.ID) string {
@@ -166,8 +177,19 @@ func (k *keeper) markAgain(id identity.ID, r result) result {
 	}
 	if figure := k.test.mark(p); k.test.canMark(p) && !math.IsInf(figure, 0) {
 		r.Figure, r.Version, r.IsOutdated = figure, k.test.version, false
+		r.HadOtherAnswers = 2*k.test.countCorrected(p) > k.test.Len()
 	}
 	return r
+}
+
+// countCorrected returns how many answers of the test have changed since a paper was written.
+func (t *Test) countCorrected(p paper) (rows int) {
+	for i, id := range distinct(t.ids) {
+		if p.Right[id] != t.answers[i] {
+			rows++
+		}
+	}
+	return rows
 }
 
 // canMark reports whether a paper has each row of the test, and no label that the keeper has renamed since.

@@ -58,6 +58,14 @@ func (m *matching) isRelated() bool {
 	return isRelated(len(m.common), len(m.old.Names), len(m.now.Names))
 }
 
+// nameNow returns the name of an old column in the new file, or nothing if that lacks it.
+func (m *matching) nameNow(oldName string) string {
+	if j := ml.FindName(m.old.Names, oldName); j >= 0 && m.inNew[j] >= 0 {
+		return m.now.Names[m.inNew[j]]
+	}
+	return ""
+}
+
 // findRows pairs the rows, the surest ones first. unused are the columns that a model does not learn from: one of them
 // may be an id.
 func (m *matching) findRows(answer string, unused []string) {
@@ -72,7 +80,9 @@ func (m *matching) findRows(answer string, unused []string) {
 		if others := stable.without(m.id.name); m.tellApart(others) {
 			m.pair(others, true)
 		}
-		m.pairByID(answer)
+		if m.idsAgree() {
+			m.pairByID(answer)
+		}
 	}
 	m.pair(stable.without(answer), false)
 	if slices.Contains(m.from, -1) && slices.Contains(m.isFound, false) {
@@ -195,6 +205,34 @@ func (m *matching) findID(all columns, unused []string) *commonColumn {
 	return nil
 }
 
+// idsAgree reports whether the ids mean the same rows in both tables: some column differs between rows of the same id
+// less than half as often as between other rows. Two tables that just count their own rows from 1 have no such column.
+func (m *matching) idsAgree() bool {
+	oldByID := map[uint32]int{}
+	for i, id := range slices.Backward(m.id.old) {
+		oldByID[id] = i
+	}
+	var olds, nows []int
+	for i, id := range m.id.now {
+		if old, ok := oldByID[id]; ok {
+			olds, nows = append(olds, old), append(nows, i)
+		}
+	}
+	return slices.ContainsFunc(m.common.without(m.id.name), func(c commonColumn) bool {
+		within, between := 0, 0
+		for k, now := range nows {
+			if c.old[olds[k]] != c.now[now] {
+				within++
+			}
+			if c.old[olds[(k+len(olds)/2)%len(olds)]] != c.now[now] {
+				between++
+			}
+		}
+		// In a column that has nearly one value, a few differences can be chance.
+		return !m.isCounter(c) && 2*within < between && between >= min(2*LeastRows, len(nows)/2)
+	})
+}
+
 // pairByID pairs the remaining rows that have the same id, and at least half of their other cells in common. The number
 // of a row that was deleted earlier may have gone to another one, so there only one feature may differ.
 func (m *matching) pairByID(answer string) {
@@ -270,12 +308,12 @@ func (m *matching) missing() (rows []int) {
 }
 
 // mayBe reports for each new row that was not found whether it may be an edited one of the missing rows that pass a test.
-// Without an id, that cannot be ruled out if such a row has just gone.
-func (m *matching) mayBe(answer string, passes func(row) bool) []bool {
+// Without an id, that cannot be ruled out if such a row has just gone, or with evenIfLongGone, if it has gone at any time.
+func (m *matching) mayBe(answer string, passes func(row) bool, evenIfLongGone bool) []bool {
 	const mostComparisons = 1e8 // about a second
 	missing := slices.DeleteFunc(m.missing(), func(i int) bool { return !passes(m.old.Rows[i]) })
-	hasJustGone := slices.ContainsFunc(missing, func(i int) bool { return !m.old.Rows[i].IsAbsent })
-	isUnknown := m.id == nil && hasJustGone || float64(len(missing))*float64(count(m.from)[-1]) > mostComparisons
+	hasGone := slices.ContainsFunc(missing, func(i int) bool { return evenIfLongGone || !m.old.Rows[i].IsAbsent })
+	isUnknown := m.id == nil && hasGone || float64(len(missing))*float64(count(m.from)[-1]) > mostComparisons
 	isNamedID := m.id != nil && dataset.IDName.MatchString(m.id.name)
 	features, result := m.features(answer), make([]bool, len(m.from))
 	for i, from := range m.from {
@@ -294,12 +332,35 @@ func (m *matching) isEdited(row int, by columns) bool {
 // equalRows returns for each row of now the equal row of old, or -1. It finds none if rows are often equal by chance.
 func equalRows(old, now *record, answer string) []int {
 	m := newMatching(old, now)
-	stable := m.withoutRenumbered(m.common, answer)
-	oldKeys, nowKeys := m.keys(stable)
-	if m.isRelated() && len(stable) > 1 && (!areEqualByChance(oldKeys) && !areEqualByChance(nowKeys) || !repeatByChance(stable.olds())) {
+	if stable := m.withoutRenumbered(m.common, answer); m.isComparable(stable) {
 		m.pair(stable, true)
 	}
 	return m.from
+}
+
+// equalOrEditedRows is equalRows that also finds edited rows, if the tables surely overlap. unused is as for findRows.
+func equalOrEditedRows(old, now *record, answer string, unused []string) []int {
+	m := newMatching(old, now)
+	if m.isComparable(m.withoutRenumbered(m.common, answer)) {
+		m.findRows(answer, unused)
+	}
+	if !m.surelyOverlap() {
+		return equalRows(old, now, answer)
+	}
+	return m.from
+}
+
+// surelyOverlap reports whether findRows has found most rows of the smaller table, or an id that both share. In two
+// tables without a common row, it finds a few by chance.
+func (m *matching) surelyOverlap() bool {
+	found := len(m.from) - count(m.from)[-1]
+	return 2*found > min(len(m.old.Rows), len(m.now.Rows)) || m.id != nil && m.idsAgree()
+}
+
+// isComparable reports whether two rows that are equal in some columns are the same row, and not equal by chance.
+func (m *matching) isComparable(by columns) bool {
+	oldKeys, nowKeys := m.keys(by)
+	return m.isRelated() && len(by) > 1 && (!areEqualByChance(oldKeys) && !areEqualByChance(nowKeys) || !repeatByChance(by.olds()))
 }
 
 func (c columns) olds() (cells [][]uint32) {

@@ -53,10 +53,11 @@ type result struct {
 	Card    uint64 `json:"card,omitempty"`    // a hash of the model's card
 
 	// What to know about the figure.
-	IsTooGood  bool   `json:"too_good,omitempty"`
-	ByCopy     bool   `json:"by_copy,omitempty"`
-	IsOutdated bool   `json:"outdated,omitempty"` // the test has changed, and the votes cannot be marked again
-	NotNow     string `json:"not_now,omitempty"`  // why the model of now has no figure
+	IsTooGood       bool   `json:"too_good,omitempty"`
+	ByCopy          bool   `json:"by_copy,omitempty"`
+	IsOutdated      bool   `json:"outdated,omitempty"`      // the test has changed, and the votes cannot be marked again
+	HadOtherAnswers bool   `json:"other_answers,omitempty"` // the votes were marked again after most answers had changed
+	NotNow          string `json:"not_now,omitempty"`       // why the model of now has no figure
 }
 
 // A teamID stands for a token. The removal of a member gives a team a token with a higher number.
@@ -312,8 +313,9 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 // paperOf writes down the votes of a model. All members are measured on all rows, so that nobody gains by leaving out the
 // hard ones: a missing label is wrong, and a missing number is the median of the keeper.
 func (t *Test) paperOf(v *team.View, ballots []vote.Ballot) paper {
-	p := paper{Said: map[uint64]string{}, Labels: t.labels}
+	p := paper{Said: map[uint64]string{}, Labels: t.labels, Right: map[uint64]string{}}
 	for i, id := range distinct(t.ids) {
+		p.Right[id] = t.answers[i]
 		switch b := ballots[i]; {
 		case t.isNumber && b.Abstain != "":
 			p.Said[id] = strconv.FormatFloat(v.Self.Number.Typical, 'g', -1, 64)

@@ -18,7 +18,7 @@ type News struct {
 	UnsureRows    int      // they may be edited rows that were kept back
 	Columns       []string // that were dropped
 	UnsureColumns []string // they may be dropped ones with another name
-	Answers       string   // the column that was predicted so far, and that the hidden rows would now come with
+	Answers       []string // the columns that were predicted so far, and that the rows of the test would now come with
 
 	// About a contest that begins.
 	EndsContest  bool
@@ -32,7 +32,9 @@ type News struct {
 	IsLearnt    bool // the keeper's model may have learnt hidden rows
 	EndsHandOut bool
 
-	tests int // so far. So the yes to one new contest does not begin the next
+	// These count for the code of the question.
+	tests   int    // so far. So the yes to one new contest does not begin the next
+	content string // of the file, if rows would leave. So the yes to some rows is none to as many others
 }
 
 // A Question is an error: the change waits for the keeper's yes.
@@ -58,7 +60,7 @@ func (n News) Question() *Question {
 		return nil
 	}
 	text := strings.Join(sentences, " ")
-	return &Question{Text: text, Code: digest([]byte(fmt.Sprint(n.tests, text)))[:6], columns: slices.Concat(n.Columns, n.UnsureColumns)}
+	return &Question{Text: text, Code: digest([]byte(fmt.Sprint(n.tests, n.content, text)))[:6], columns: slices.Concat(n.Columns, n.UnsureColumns, n.Answers)}
 }
 
 func (n News) aboutNewContest() (sentences []string) {
@@ -101,14 +103,17 @@ func (n News) aboutLeaving() (sentences []string) {
 		add("Members would get %s that Caucus does not know, while rows that you have kept back are missing. "+
 			"It cannot tell whether you have added rows, or edited those.", countRows(n.UnsureRows))
 	}
+	if n.UnsureRows > 0 && n.Deleted > 0 {
+		add("The board would be marked again without %d of the hidden rows. If this is another table, begin a new contest.", n.Deleted)
+	}
 	if n.Columns != nil {
 		add("Members would get the %s, which you have dropped so far.", nameColumns(n.Columns))
 	}
 	if n.UnsureColumns != nil {
 		add("Members would get the new %s, while a column that you have dropped is missing. Caucus cannot tell whether you have renamed it.", nameColumns(n.UnsureColumns))
 	}
-	if n.Answers != "" {
-		add("Members would get the hidden rows with the column %s, which has the answers of your test so far.", n.Answers)
+	for _, name := range n.Answers {
+		add("Members would get the rows of the test with the column %s, which has the answers of your test so far.", name)
 	}
 	return sentences
 }

@@ -1,6 +1,7 @@
 package contest
 
 import (
+	"cmp"
 	"slices"
 
 	"caucus/ml"
@@ -33,7 +34,7 @@ type record struct {
 	Cells    [][]uint32 // by column and row; unknownCell where the row has never had the column
 	Rows     []row
 	Drawn    []uint64 // the IDs of the rows that were hidden when the contest began; nil with a test of one's own
-	Target   string   // the column that was predicted last
+	Targets  []string // the columns that were predicted, and that hidden rows have not come with since; the last one last
 }
 
 const unknownCell = 0
@@ -56,6 +57,15 @@ func (r *record) without(names ...string) *record {
 		if !slices.Contains(names, name) {
 			out.Names, out.Cells = append(out.Names, name), append(out.Cells, r.Cells[j])
 		}
+	}
+	return out
+}
+
+// pick returns some rows of a record.
+func (r *record) pick(rows []int) *record {
+	out := &record{Names: r.Names, Counters: r.Counters, Rows: pick(r.Rows, rows)}
+	for _, cells := range r.Cells {
+		out.Cells = append(out.Cells, pick(cells, rows))
 	}
 	return out
 }
@@ -90,12 +100,15 @@ func sharesNames(names, others []string) bool {
 // the rows and columns that are gone.
 func (m *matching) merged() *record {
 	old, now := m.old, m.now
-	out := &record{Names: slices.Clone(now.Names), Counters: now.Counters, Cells: slices.Clone(now.Cells), Rows: slices.Clone(now.Rows), Drawn: old.Drawn, Target: old.Target}
+	out := &record{Names: slices.Clone(now.Names), Counters: now.Counters, Cells: slices.Clone(now.Cells), Rows: slices.Clone(now.Rows), Drawn: old.Drawn}
 	for i, from := range m.from {
 		if from >= 0 {
 			out.Rows[i] = old.Rows[from]
 			out.Rows[i].IsAbsent = false
 		}
+	}
+	for _, name := range old.Targets {
+		out.Targets = append(out.Targets, cmp.Or(m.nameNow(name), name))
 	}
 	missing := m.missing()
 	for _, i := range missing {

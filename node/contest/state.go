@@ -52,8 +52,12 @@ type keptTest struct {
 	IsNumber bool
 	Rows     int
 	Began    time.Time
-	Note     string  // as in api.Board
-	Cells    *record // of a test of one's own
+	Note     string // as in api.Board
+
+	// Of a test file.
+	Cells       *record
+	Answer      string // the name of the column with the answers, in Cells
+	AnswersLeft bool   // the keeper has agreed that members get its rows with that column
 }
 
 // IsEmpty reports whether the node has never kept a test.

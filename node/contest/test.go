@@ -34,9 +34,10 @@ type Test struct {
 	warnings []string // for all who see the board
 
 	// Of a hidden test.
-	drawn       []uint64 // as in record
-	units       []int32  // as in dataset.Table
-	lastVersion uint64   // before this change
+	drawn        []uint64 // as in record
+	units        []int32  // as in dataset.Table
+	lastVersion  uint64   // before this change
+	formerTarget string   // the name of its answers' column before this change, if that was predicted
 
 	// Of a test file.
 	cells       *record
@@ -156,16 +157,25 @@ func (t *Test) Prepare(own ml.Card) error {
 		return err
 	}
 	t.target, t.labels, t.isNumber = own.Target, own.Labels, own.Number != nil
-	ids := t.drawn
 	if !t.IsHidden {
-		ids = t.ids
 		t.setVersion()
 	}
-	for _, id := range ids { // as in 0.6.0, so that its boards are found
-		t.key += table.Hash(id, own.Target+asOf(t.isNumber))
-	}
+	t.key = t.keyFor(own.Target)
 	t.board = fmt.Sprintf("board-%x.json", t.key)
 	return nil
+}
+
+// keyFor returns the key that the test has if its answers are in a column of this name. It is that of 0.6.0, so that the
+// boards of that release are found.
+func (t *Test) keyFor(target string) (key uint64) {
+	ids := t.ids
+	if t.IsHidden {
+		ids = t.drawn
+	}
+	for _, id := range ids {
+		key += table.Hash(id, target+asOf(t.isNumber))
+	}
+	return key
 }
 
 // setVersion sets the version of a test file.

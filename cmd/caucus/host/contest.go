@@ -161,13 +161,23 @@ func (h *Host) openKeeper(ctx context.Context, config node.Config, model configs
 			h.Terminal.Say("Note: without the dropped columns, no model can tell which rows belong together. So believe only the board: the other figures look too good")
 		}
 	}
+	test, err := openTest(ctx, d.Contest, model, d.Model.Card())
+	if err != nil {
+		return d, err
+	}
 	if !model.HandOut {
 		wish.Learns = ml.Names(d.Model.Card().Columns)
+		if !config.Here {
+			wish.Test = test
+		}
 		if d.Contest, err = h.changeContest(past.state, wish, model.Yes); err != nil {
 			return d, err
 		}
 	}
-	return d, openTest(ctx, &d.Contest, model, d.Model.Card())
+	if test != nil {
+		d.Contest.Test, d.Contest.State = test, d.Contest.State.Keep(test, model.NewContest, time.Now())
+	}
+	return d, nil
 }
 
 // openWhole opens the table that is to be handed out.
@@ -218,24 +228,23 @@ func (h *Host) changeContest(old contest.State, wish contest.Wish, yes string) (
 	return contest.Config{State: outcome.State, Offered: outcome.Offered, Test: outcome.Hidden}, nil
 }
 
-// openTest prepares the test of a node, if it has one, and finds its board.
-func openTest(ctx context.Context, c *contest.Config, model configs.Model, own ml.Card) (err error) {
-	switch {
-	case c.Test != nil:
-		err = c.Test.Prepare(own)
+// openTest returns the prepared test of a node, or nil if it has none.
+func openTest(ctx context.Context, c contest.Config, model configs.Model, own ml.Card) (test *contest.Test, err error) {
+	switch test = c.Test; {
+	case test != nil:
+		err = test.Prepare(own)
 	case model.Test != "":
-		c.Test, err = contest.OpenTest(ctx, model.Test, own, model.Drop, c.Offered)
+		test, err = contest.OpenTest(ctx, model.Test, own, model.Drop, c.Offered)
 	default:
-		return nil
+		return nil, nil
 	}
-	if least := max(contest.LeastRows, model.Groups); err == nil && c.Test.Len() < least {
-		err = fmt.Errorf("it has only %s, so its board would give their answers away. It needs %d", terminal.Rows(c.Test.Len()), least)
+	if least := max(contest.LeastRows, model.Groups); err == nil && test.Len() < least {
+		err = fmt.Errorf("it has only %s, so its board would give their answers away. It needs %d", terminal.Rows(test.Len()), least)
 	}
 	if err != nil {
-		return fmt.Errorf("the test cannot be used: %w", err)
+		return nil, fmt.Errorf("the test cannot be used: %w", err)
 	}
-	c.State = c.State.Keep(c.Test, model.NewContest, time.Now())
-	return nil
+	return test, nil
 }
 
 // showContest says which rows leave a node that keeps a test.

@@ -98,7 +98,7 @@ func testAMarkFollowsTheEditsOfTheTable(t *sim.T) {
 		teacher.write("plants.csv", step.lines)
 		now := teacher.serve("--hand-out").markOf(1, "ana")
 		isNow := func(figure float64) bool { return fmt.Sprintf("%.6f", figure) == fmt.Sprintf("%.6f", now.Figure) }
-		if !slices.ContainsFunc(step.figures, isNow) || now.Tries != 1 || now.Note != "" {
+		if !slices.ContainsFunc(step.figures, isNow) || now.Tries != 1 || (now.Note != "") != (step.name == "with the other answers") {
 			t.Errorf("%s: %+v, want one of %v", step.name, now, step.figures)
 		}
 		teacher.has(teacher.send("GET /board", ""), `"name":"ana"`)
