@@ -75,8 +75,8 @@ func TestAYesToOneRowIsNoneToAnother(t *testing.T) {
 func TestAnIDAloneDoesNotMakeTheSameRow(t *testing.T) {
 	survey := func(year uint64) string {
 		random := rand.New(rand.NewPCG(year, 1))
-		return text("id,a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,Status", loans(1, 100), func(l loan) string {
-			line := fmt.Sprint(l.id)
+		return text("id,income,a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,Status", loans(1, 100), func(l loan) string {
+			line := fmt.Sprint(l.id, ",", 1000*random.Float64())
 			for range 16 {
 				line += "," + fmt.Sprint(random.IntN(4) > 0)
 			}
@@ -86,7 +86,7 @@ func TestAnIDAloneDoesNotMakeTheSameRow(t *testing.T) {
 	for year := range uint64(3) {
 		k := &keeper{t: t}
 		k.handOut(survey(year), byStatus)
-		corrected := strings.ReplaceAll(survey(year), "1,true,true", "1,false,false")
+		corrected := strings.ReplaceAll(survey(year), "1,true,true", "1,false,true")
 		if q := k.question(corrected); q.Text != "" {
 			t.Errorf("year %d, corrected: the question is %q", year, q.Text)
 		}
