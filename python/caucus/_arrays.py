@@ -6,6 +6,8 @@ from typing import Any, NamedTuple
 
 import numpy
 
+COMMON_MULTIPLE = 277_200  # of 2 to 12, 24, 60 and 100
+
 
 class Columns(NamedTuple):
     """The columns of a table that have different numbers. A gap has the mean of its column."""
@@ -90,16 +92,21 @@ def with_column_shuffled(table: Any, name: str) -> Any:
     return changed
 
 
-def nudged(frame: Any) -> Any:
-    """Return a DataFrame in which each column with many different values has changed as little as it can."""
-    frame = frame.copy()
-    for name, column in frame.items():
-        if column.astype(str).nunique() <= 20:
-            continue
-        if column.dtype.kind in "iu":
-            frame[name] = column + 1
-        elif column.dtype.kind == "f":
-            frame[name] = column + 1e-4 * column.std()
-        elif column.dtype.kind == "O":
-            frame[name] = column.astype(object).map(lambda cell: cell + "x" if isinstance(cell, str) else cell)
-    return frame
+def nudged(frame: Any) -> Iterator[Any]:
+    """Yield copies of a DataFrame in which each column with many different values has changed a little.
+
+    A look-up finds its rows in none of them. The first keeps rules about the size of a number and the start of a text,
+    and the second those about a remainder, such as a weekday, and about the end of a text.
+    """
+    names = [name for name, column in frame.items() if column.astype(str).nunique() > 20]
+    for step, pattern in (1, "{}x"), (COMMON_MULTIPLE, "x{}"):
+        changed = frame.copy()
+        for name in names:
+            column = frame[name]
+            if column.dtype.kind in "iu":
+                changed[name] = column + numpy.full(len(column), step)  # an array, so that a small type gets wider
+            elif column.dtype.kind == "f":
+                changed[name] = column + 1e-4 * column.std()
+            elif column.dtype.kind == "O":
+                changed[name] = [pattern.format(cell) if isinstance(cell, str) else cell for cell in column]
+        yield changed

@@ -87,6 +87,8 @@ def probe(fresh: Any, X: Any, y: Any, model: Any, fold: list[int]) -> dict[str, 
 
 def _is_frozen(model: Any, shuffled: Any, asked: Any) -> bool:
     """Return whether two clones, or a model inside of both, say the same. To say one thing for all rows is no proof."""
+    if type(model).__module__ == "sklearn.dummy":  # with a seed, it guesses the same each time
+        return False
     said = answer(model, asked)[:2]
     if said == answer(shuffled, asked)[:2] and len({str(x) for x in said[1] or said[0]}) > 1:
         return True

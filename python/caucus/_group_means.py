@@ -13,6 +13,7 @@ Array = Any  # of numpy, with one value for each row or for each group
 
 SMALL = 20  # rows. In a larger group, the own answer hardly moves the mean
 LEAST_SMALL_GROUPS = 0.05  # for each row of the table. With fewer, the mean does little harm
+WELL_KNOWN = 10  # rows. The others in a group of this size tell its mean answer
 ROUNDING = 1e-6  # of the range of a column. float32 keeps seven digits
 BEYOND_CHANCE = math.log(1e12)  # thousands of columns and keys are tried
 
@@ -186,13 +187,16 @@ def _unexplained(y: Array, x: Array) -> float:
 
 
 def is_mean_of_the_others(column: Array, y: Array, groups: Groups) -> bool:
-    """Return whether the column is the mean answer of the other rows in the group ("leave one out").
+    """Return whether the column is the mean answer of the other rows ("leave one out") in large groups.
 
-    It falls as the own answer rises, and trees read the answer from that, also in large groups. With n other rows
-    whose answers add up to s, and a smoothing of m rows, column * (n + m) is a line in s and n.
+    It falls as the own answer rises, and trees read the answer from that. They cannot in small groups, such as the
+    families of Titanic: there it is an honest column. With n other rows whose answers add up to s, and a smoothing of
+    m rows, column * (n + m) is a line in s and n.
     """
     others = groups.sizes[groups.of_row] - 1.0
     rows = others > 0
+    if (others >= WELL_KNOWN).mean() < 0.2:
+        return False
     if groups.are_mixed(y)[groups.of_row].sum() < 40 or not groups.are_mixed(column).any():
         return False
     sums = (groups.means(y) * groups.sizes)[groups.of_row] - y

@@ -18,6 +18,7 @@ USE_PIPELINE = (
     'make_pipeline(make_column_transformer((TargetEncoder(), ["the key"]), remainder="passthrough"), model). '
     "TargetEncoder needs scikit-learn 1.3, and docs/contest.md shows another way. Or leave the column out."
 )
+USE_PREPARE = " If you have found the rule behind the answers, make the column in prepare=. There it can be checked."
 
 
 class LeakCheck:
@@ -46,7 +47,8 @@ class LeakCheck:
             self.leak = FROZEN
             self.warning = (
                 f"The model is frozen: a clone says the same after it has learnt shuffled answers. {EFFECT} "
-                "Share the model that is inside, which can be fitted again."
+                "Share the model that is inside, which can be fitted again. "
+                "If it is a rule that you have written by hand, add held_out=False, and its vote counts."
             )
         for table in probe.get("tables", []):
             places = list(range(0, len(self.answers), self.voter.every))  # the rows that the clones have got
@@ -70,7 +72,7 @@ class LeakCheck:
             self.leak = COLUMN
             self.warning = (
                 f'The column "{name}" of {where} is computed from the answers of its own rows. '
-                f"New rows will not have that help. {EFFECT} {USE_PIPELINE}"
+                f"New rows will not have that help. {EFFECT} {USE_PIPELINE}{'' if prepare else USE_PREPARE}"
             )
 
     def _is_used(self, name: str) -> bool:

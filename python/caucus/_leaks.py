@@ -91,7 +91,7 @@ class Search:
         """Yield the place of each column that has each row's answer, in any coding.
 
         A notebook may also have found the rule behind the answers. A rule still holds if the cells change a little, and
-        a look-up does not. Without prepare, that cannot be tried.
+        a look-up does not. A join does not either, but its key has large groups. Without prepare, nothing can be tried.
         """
         same_answer = Groups(self.answers.codes)
         for place in numpy.flatnonzero(self.tells):
@@ -99,7 +99,7 @@ class Search:
             if not self._is_function_of_answer(column, same_answer):
                 continue
             if prepare and not (self.raw.values == column[:, None]).all(axis=0).any():
-                is_copy = self._is_lost(place, prepare, nudged(raw))
+                is_copy = not self._is_join(column) and all(self._is_lost(place, prepare, rows) for rows in nudged(raw))
             else:  # feathers tell a bird from all other animals, and a lone column may be a formula's input
                 is_copy = len(numpy.unique(column)) >= min(self.answers.count, 0.9 * len(column)) and width > 1
             if is_copy:
@@ -116,6 +116,11 @@ class Search:
             abs(numpy.corrcoef(column, y)[0, 1]) > 1 - 1e-9 or (~numpy.isclose(column, y)).sum() <= unusual / 100
             for y in forms
         )
+
+    def _is_join(self, column: Array) -> bool:
+        """Return whether a key with large groups decides a column. Then the other rows tell it, too."""
+        large = (Groups(key) for key in self.keys if key.max() < len(key) / tests.WELL_KNOWN)
+        return any(not groups.are_mixed(column).any() for groups in large)
 
     def _is_lost(self, place: int, prepare: Callable[[Any], Any], rows: Any) -> bool:
         """Return whether a column says something else for rows that have changed a little."""

@@ -10,7 +10,7 @@ from typing import Any
 import numpy
 import pandas
 from scipy.sparse import csr_matrix
-from sklearn.base import BaseEstimator, ClassifierMixin, TransformerMixin
+from sklearn.base import BaseEstimator, ClassifierMixin, TransformerMixin, clone
 from sklearn.dummy import DummyClassifier
 from sklearn.ensemble import VotingClassifier
 from sklearn.linear_model import LogisticRegression
@@ -20,6 +20,7 @@ from sklearn.preprocessing import FunctionTransformer
 from sklearn.tree import DecisionTreeClassifier
 
 import caucus
+from caucus._folds import probe
 from caucus._leaks import find_leaks
 
 RANDOM, ROWS = numpy.random.default_rng(1), 800
@@ -61,7 +62,7 @@ class Columns(unittest.TestCase):
                 "with noise": mean_by(X.street, values) + RANDOM.normal(0, 0.02, ROWS),
                 "of most rows": X.street.map(values[:700].groupby(X.street).mean()),
                 "two columns": mean_by([X.town, X.floor], values, 2),
-                "leave one out": mean_by(X.street, values, own=0),
+                "leave one out": mean_by(X.floor, values, own=0),
                 "leave one out of large groups": mean_by(X.town, values, 5, own=0),
                 "unknown key": mean_by(RANDOM.integers(0, 500, ROWS), values, 5),
                 "copy": y if is_number else y.factorize()[0],
@@ -84,6 +85,7 @@ class Columns(unittest.TestCase):
                 mean_of_feature=mean_by(X.street, SIGNAL),
                 large_groups=mean_by(X.town, values),
                 out_of_fold=out_of_fold(X.street, values),
+                others_in_family=mean_by(X.street, values, own=0),
                 earlier_rows=values.groupby(X.street).shift(),
             )
             for columns in honest, honest.drop(columns="signal"):
@@ -108,6 +110,20 @@ class Columns(unittest.TestCase):
             (lambda rows: pandas.DataFrame({"known": rows.a.map(known)}), "known"),
         ]:
             self.assertEqual(find_leak(prepare(X), X, y.tolist(), False, prepare), found)
+
+    def test_rules_about_remainders_endings_and_joins_are_no_look_ups(self) -> None:
+        rows = X.assign(day=RANDOM.permutation(ROWS).astype("int16"), city=[f"c{n % 50}" for n in range(ROWS)])
+        abroad = {f"c{n}": n % 3 == 0 for n in range(50)}
+        by_day, by_street = dict(zip(rows.day, Y)), {street: RANDOM.random() < 0.5 for street in rows.street}
+        for rule, found in [
+            (lambda rows: rows.day % 7 == 6, ""),
+            (lambda rows: rows.street.str.endswith(("1", "2")), ""),
+            (lambda rows: rows.city.map(abroad), ""),
+            (lambda rows: rows.day.map(by_day), "made"),
+            (lambda rows: rows.street.map(by_street), "made"),
+        ]:
+            prepare = lambda rows: pandas.DataFrame({"made": rule(rows)})
+            self.assertEqual(find_leak(prepare(rows), rows, rule(rows).tolist(), False, prepare), found)
 
 
 class MeanOfStreet(BaseEstimator, TransformerMixin):
@@ -199,6 +215,13 @@ class Teams(unittest.TestCase):
         ]:
             bo, told = self.play(model, prepare)
             self.assertIn("rank", bo, told)
+
+    def test_seeded_guessing_is_not_frozen(self) -> None:
+        y, fold = [0, 0, 1, 1] * 25, list(range(20))
+        guess = DummyClassifier(strategy="stratified", random_state=0)
+        for model in guess, VotingClassifier([("guess", guess), ("real", LogisticRegression())], voting="soft"):
+            rows = plain(X)[:100]
+            self.assertIs(probe(model, rows, y, clone(model).fit(rows[20:], y[20:]), fold)["frozen"], False)
 
 
 unittest.main()
