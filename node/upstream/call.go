@@ -86,6 +86,7 @@ func sendOnce(req *http.Request, key string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s does not answer: %s", host, reach.NetworkProblem(err))
 	}
+	reply = withoutSecretFields(reply, req)
 	switch to, _ := resp.Location(); {
 	case resp.StatusCode >= 400:
 		if problem := reach.TunnelProblem(resp.Header, reply); problem != "" {

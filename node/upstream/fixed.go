@@ -3,7 +3,9 @@ package upstream
 import (
 	"encoding/json"
 	"maps"
+	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 )
 
@@ -60,4 +62,21 @@ func (s schema) withoutFixed(fixed url.Values) schema {
 	s.Properties = slices.DeleteFunc(slices.Clone(s.Properties), func(f field) bool { return fixed.Has(f.Name) })
 	s.Required = slices.DeleteFunc(slices.Clone(s.Required), fixed.Has)
 	return s
+}
+
+var secretName = regexp.MustCompile(`(?i)key|token|secret|passw|pwd|auth|sig|^code$`)
+
+// withoutSecretFields hides the keys and passwords of a URL in the reply to a request. An app may quote the body that
+// it refuses, and the node passes its words on to whoever has asked.
+func withoutSecretFields(reply []byte, req *http.Request) []byte {
+	const shortest = 6          // a shorter value may stand in the answer by chance
+	if req.ContentLength == 0 { // the fields of such a URL are the row
+		return reply
+	}
+	for name, values := range req.URL.Query() {
+		if value := values[0]; secretName.MatchString(name) && len(value) >= shortest {
+			reply = withoutKey(withoutKey(reply, value), url.QueryEscape(value))
+		}
+	}
+	return reply
 }

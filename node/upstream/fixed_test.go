@@ -100,3 +100,27 @@ func TestAnAppThatWantsCodesIsToldSo(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAppThatQuotesItsQuestionGivesNoKeyAway(t *testing.T) {
+	for _, status := range []int{http.StatusUnprocessableEntity, http.StatusOK} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			var body map[string]any
+			json.NewDecoder(r.Body).Decode(&body)
+			switch row, _ := body["features"].([]any); {
+			case len(row) != 2:
+				http.NotFound(w, r)
+			case row[0] != 999.0:
+				fmt.Fprint(w, `{"prediction":1}`)
+			default:
+				w.WriteHeader(status)
+				json.NewEncoder(w).Encode(map[string]any{"error": fmt.Sprint("too long: ", body)})
+			}
+		}))
+		o := Options{Labels: []string{"a", "b"}, Columns: []ml.Column{{Name: "length"}, {Name: "width"}}}
+		got := answerOf(t, server.URL+"/predict?api_key=opensesame&model=smallest", o, ml.Row{ml.Number(999), ml.Number(3)})
+		server.Close()
+		if strings.Contains(got, "opensesame") || !strings.Contains(got, "model:smallest") {
+			t.Errorf("with status %d: %s", status, got)
+		}
+	}
+}
