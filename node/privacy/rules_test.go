@@ -17,6 +17,7 @@ import (
 	"caucus/ml/groups"
 	"caucus/node/api"
 	"caucus/node/labels"
+	"caucus/node/privacy"
 	"caucus/node/team"
 	"caucus/sim"
 )
@@ -54,7 +55,8 @@ var rules = map[string]map[string]rule{
 		"Format": setting, "Folds": setting, "Digest": digest, "Skew": digits(2), "Standard": name, "Credit": name,
 		"Order": digest, "Spare": name, "HandsOut": digest,
 	},
-	"api.Card": {"Name": name, "Version": setting, "For": setting, "Classes": label},
+	"team.LeakCheck": {"Leak": setting, "Cells": digest}, // see also TestWhatChangesTheDigestOfColumns
+	"api.Card":       {"Name": name, "Version": setting, "For": setting, "Classes": label},
 	"ml.Card": {
 		"Kind": setting, "Asks": setting, "PatienceS": setting, "MaxRows": setting, "Least": setting,
 		"Target": name, "LeftOut": name, "Labels": label,
@@ -229,6 +231,24 @@ func testAllThatIsToldOfARoundHasARule(t *sim.T) {
 	for field := range fields {
 		if rules["round"][field] == nil {
 			t.Errorf("%s is told of a round, and has no rule", field)
+		}
+	}
+}
+
+func TestTheSheetNamesTheLeakCheck(t *testing.T) {
+	for name, c := range map[string]struct {
+		card    team.Card
+		isNamed bool
+	}{
+		"a built-in model": {team.Card{Folds: team.FoldsReady}, false},
+		"clones at work":   {team.Card{Folds: team.FoldsSoon}, true},
+		"no leak":          {team.Card{Folds: team.FoldsReady, LeakCheck: team.LeakCheck{Passed: true, Cells: "c0ffee"}}, true},
+		"a leak":           {team.Card{LeakCheck: team.LeakCheck{Leak: team.LeakColumn}}, true},
+	} {
+		c.card.Columns = []ml.Column{{Name: "weight"}}
+		facts := privacy.Facts{Card: c.card, Whole: c.card.Card, HasTable: true, Again: func(_, _ string) string { return "" }}
+		if sheet := fmt.Sprint(facts.Sheet()); strings.Contains(sheet, "a third checksum") != c.isNamed {
+			t.Errorf("%s: %s", name, sheet)
 		}
 	}
 }

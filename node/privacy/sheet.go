@@ -58,6 +58,11 @@ func (f Facts) DropMore() string {
 	return f.With("drop", strings.Join(append(slices.Clone(f.Drop), "COLUMN"), ","))
 }
 
+// ChecksLeaks reports whether the card has the result of a notebook's check for leaks, or will have it soon.
+func (f Facts) ChecksLeaks() bool {
+	return f.Card.LeakCheck != team.LeakCheck{} || f.Card.Folds == team.FoldsSoon
+}
+
 // Ask returns a command for the running node.
 func (f Facts) Ask(command string) string {
 	if f.Address == "" {

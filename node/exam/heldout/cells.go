@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/team"
 )
@@ -26,12 +27,13 @@ func (h *Votes) HasCellsOf(m *team.Member) bool {
 			used = append(used, c.Name)
 		}
 	}
-	return m.LeakCheck.Cells != "" && m.LeakCheck.Cells == h.digestOfColumns(used)
+	return m.LeakCheck.Cells != "" && m.LeakCheck.Cells == h.digestOfColumns(m.ID, used)
 }
 
 // digestOfColumns returns a digest of some columns of the table, in the order of its rows. It is empty if the table lacks
-// one. Only who has the answers in that order can compute it, so it tells nothing to other members.
-func (h *Votes) digestOfColumns(names []string) string {
+// one. Only who has the answers in that order can compute it. It depends on the member whose card has it, so two cards
+// in different teams do not show that they are of the same table.
+func (h *Votes) digestOfColumns(member identity.ID, names []string) string {
 	const mostRows = 5000 // from all over the table
 	if h.hashes.Order == nil {
 		return ""
@@ -50,6 +52,7 @@ func (h *Votes) digestOfColumns(names []string) string {
 	slices.Sort(keys)
 	keys = slices.Compact(keys)
 	mac := hmac.New(sha256.New, h.hashes.Order)
+	fmt.Fprintf(mac, "%q", member)
 	for row := 0; row < h.Table.Len(); row += 1 + h.Table.Len()/mostRows {
 		cells := h.Table.Row(row)
 		for _, key := range keys {

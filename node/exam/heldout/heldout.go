@@ -109,10 +109,14 @@ func (h *Votes) receive(ctx context.Context) {
 	if given.Facts != nil && given.Facts.IsSound() {
 		h.team.SetFacts(given.Facts)
 	}
-	if given.Reported {
+	switch {
+	case given.Reported:
 		h.team.SetFolds(team.FoldsReported)
-	} else {
-		h.team.SetCheckedFolds(team.FoldsReady, team.LeakCheck{Passed: given.Checked, Cells: h.digestOfColumns(ml.Names(h.Table.Columns))})
+	case given.Checked:
+		cells := h.digestOfColumns(h.team.Now().Self.ID, ml.Names(h.Table.Columns))
+		h.team.SetCheckedFolds(team.FoldsReady, team.LeakCheck{Passed: true, Cells: cells})
+	default:
+		h.team.SetFolds(team.FoldsReady)
 	}
 }
 
