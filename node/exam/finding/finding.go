@@ -68,7 +68,7 @@ var (
 	TooGood     = Kind{"too_good", "too good to be true, and may know the answers of these rows. " + newRows}
 	Leak        = Kind{"leak", "no rank: {{if .frozen}}its model is frozen, so it cannot be tested on rows that it has learnt from" +
 		"{{else}}one of its columns is computed from the answers of its own rows{{end}}." +
-		"{{if .silenced}} Its vote hardly counts. " + newRows + "{{else}} It counts as new rows have shown{{end}}"}
+		"{{if .silenced}} Its vote hardly counts.{{end}} {{if .measured}}It counts as new rows have shown{{else}}" + newRows + "{{end}}"}
 	Refuted = Kind{"refuted", "much worse on new rows than on your table, so only new rows measure it"}
 )
 

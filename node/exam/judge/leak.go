@@ -31,10 +31,19 @@ func (r *Result) lowerLeaks(trust []float64, rows []Row) {
 			continue
 		}
 		trust[j] = weigh.Hardly
-		if test := r.Tests[m.ID]; test.Trust > 0 && !(m.Online && m.HasRestartedSince(test.Version)) {
-			trust[j] = test.Trust * usual
+		if earned := r.trustOnFile(m); earned > 0 {
+			trust[j] = earned * usual
 		}
 	}
+}
+
+// trustOnFile returns what a voter with a leak has earned on a file. It is 0 if it has restarted since.
+func (r *Result) trustOnFile(m *team.Member) float64 {
+	test := r.Tests[m.ID]
+	if m.Online && m.HasRestartedSince(test.Version) {
+		return 0
+	}
+	return test.Trust
 }
 
 // leaksOnFile returns the trust that each voter with a leak earns on the new rows of a file.

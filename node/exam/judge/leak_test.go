@@ -60,8 +60,17 @@ func TestAFileGivesALeakTheWeightThatItEarns(t *testing.T) {
 		c := newClass(1, builtIn("ana", 0.8), leaky("bo", right, team.LeakColumn))
 		e := c.evidence(0)
 		e.Tests = judge.Judge(e).NewBoard("", "").AddFile(c.rows(400, false))
-		if bo := scores(judge.Judge(e))[1]; bo.Rank > 0 || math.Abs(bo.Counts-want) > 0.2 || strings.Contains(bo.Note, "hardly") {
+		if bo := scores(judge.Judge(e))[1]; bo.Rank > 0 || math.Abs(bo.Counts-want) > 0.2 || !strings.Contains(bo.Note, "new rows have shown") {
 			t.Errorf("bo is right in %v of the file: %+v", right, bo)
+		}
+	}
+}
+
+func TestIfAllHaveALeakNoNewRowsAreClaimed(t *testing.T) {
+	e := newClass(1, leaky("ana", 0.6, team.LeakColumn), leaky("bo", 0.6, team.LeakFrozen)).evidence(0)
+	for _, s := range scores(judge.Judge(e)) {
+		if !strings.Contains(s.Note, "To settle this") || strings.Contains(s.Note, "counts") {
+			t.Errorf("%s: %s", s.Name, s.Note)
 		}
 	}
 }

@@ -258,7 +258,9 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 	case m.IsFitting() && s.Rank == 0:
 		return finding.Fitting, nil
 	case hasLeak(m) && s.Rank == 0:
-		return finding.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", isSilenced(b.Trust.Learnt(m.ID))}
+		silenced := isSilenced(b.Trust.Learnt(m.ID)) // nobody is, if all have a leak
+		measured := !silenced && (b.trustOnFile(m) > 0 || hasEnoughNewRows(b.labelled(), voter))
+		return finding.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", silenced, "measured", measured}
 	case origin == vote.OtherColumns:
 		column, lacks := b.View.Self.Misfit(m.Profile)
 		return map[bool]finding.Kind{true: finding.LacksColumn, false: finding.OtherValues}[lacks], []any{"column", column}
