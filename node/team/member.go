@@ -108,7 +108,7 @@ type Card struct {
 
 // cardFormat is the newest format of cards. Those of 0.1.0 have none and no groups, those of 0.2.0 have 2.
 // Since 4 they are told cards: see ml.Card.Told.
-const cardFormat = 6
+const cardFormat = 7
 
 // NewProfile prepares a card, which may come from another node. model answers for the member.
 func NewProfile(card Card, version uint32, model ml.Model) *Profile {
