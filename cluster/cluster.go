@@ -61,6 +61,9 @@ type Config struct {
 	// take a second. Without it, nobody is looked for.
 	Nearby func(context.Context) []string
 	Log    *slog.Logger
+	// Held keeps the node away from the members that it knows, until Release. It is for a node that is about to join
+	// another team: its new settings are not meant for the old one.
+	Held bool
 	// Pace is the time between two checks whether a member is alive, and most other times
 	// follow from it. By default it is 2.5 s: a killed node is noticed within 12 s. Tests are faster.
 	Pace time.Duration
@@ -76,6 +79,7 @@ type Cluster struct {
 	gossip   *gossip.Transport
 	list     *memberlist.Memberlist
 	started  time.Time
+	released chan struct{}   // see Config.Held
 	ctx      context.Context // ends with Close
 	cancel   context.CancelFunc
 	running  sync.WaitGroup
@@ -107,7 +111,10 @@ func New(config Config) (*Cluster, error) {
 	c := &Cluster{config: config, self: config.Folder.Key().ID(), started: time.Now(), saved: map[string]string{}}
 	c.state = state{alive: map[identity.ID]Member{}, known: map[identity.ID]*known{}, typed: map[string]bool{}, version: rand.Uint32()}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
-	c.gate = openGate
+	c.gate, c.released = openGate, make(chan struct{})
+	if !config.Held {
+		c.Release()
+	}
 	c.load()
 
 	c.sessions = session.New(session.Config{
@@ -130,6 +137,24 @@ func New(config Config) (*Cluster, error) {
 	var err error
 	c.list, err = memberlist.Create(c.memberlistConfig())
 	return c, err
+}
+
+// Release ends Config.Held. Further calls do nothing.
+func (c *Cluster) Release() {
+	c.mu.Lock()
+	defer c.unlockChanged()
+	if c.isHeld() {
+		close(c.released)
+	}
+}
+
+func (c *Cluster) isHeld() bool {
+	select {
+	case <-c.released:
+		return false
+	default:
+		return true
+	}
 }
 
 // Ask asks a member and waits for its answer.

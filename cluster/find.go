@@ -89,6 +89,9 @@ func (c *Cluster) wake() {
 
 // callMissing calls those that are not here and whose next call is due.
 func (c *Cluster) callMissing() time.Duration {
+	if c.isHeld() {
+		return atRest
+	}
 	connected := c.sessions.Peers()
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -48,25 +48,36 @@ func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 	return nil
 }
 
-// Knock returns the error that Join would return now for the node with this folder, but joins nobody.
+// Knock returns the error that Join would return now, but joins nobody.
+func (c *Cluster) Knock(ctx context.Context, link identity.Link) error {
+	return knock(ctx, c.config.Machine, c.config.Folder, c.sessions, link)
+}
+
+// Knock is Cluster.Knock for a node that has not started yet.
 func Knock(ctx context.Context, m *machine.Machine, folder *identity.Folder, link identity.Link) error {
-	knock := func(token identity.Token) error {
+	sessions := session.New(session.Config{Folder: folder})
+	defer sessions.Close()
+	return knock(ctx, m, folder, sessions, link)
+}
+
+func knock(ctx context.Context, m *machine.Machine, folder *identity.Folder, sessions *session.Manager, link identity.Link) error {
+	with := func(token identity.Token) error {
 		conn, err := dial(ctx, m, link.URL, true)
 		if err != nil {
 			return err
 		}
-		if err := session.Knock(ctx, folder, conn, token); err != nil {
+		if err := sessions.Knock(ctx, conn, token); err != nil {
 			return fmt.Errorf("no session with the node at %s: %w", link.URL, err)
 		}
 		return nil
 	}
 	own, _ := folder.Token()
 	if link.Token != nil && *link.Token != own {
-		if err := knock(*link.Token); !errors.Is(err, session.ErrToken) {
+		if err := with(*link.Token); !errors.Is(err, session.ErrToken) {
 			return err
 		}
 	}
-	return knock(own)
+	return with(own)
 }
 
 // enter takes the token of the node id, and ends the sessions with all others.

@@ -17,7 +17,7 @@ func (c *Cluster) lookNearby() func() time.Duration {
 			pause = minute
 		}
 		c.mu.Unlock()
-		if peers > 0 && len(c.Away()) == 0 {
+		if c.isHeld() || peers > 0 && len(c.Away()) == 0 {
 			return atRest
 		}
 		if time.Since(last) >= pause {

@@ -20,6 +20,12 @@ import (
 // ServeHTTP takes sessions of other nodes. They come as WebSockets, because a tunnel passes
 // nothing else, and counts requests.
 func (c *Cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	select {
+	case <-c.released:
+	case <-c.ctx.Done():
+	case <-r.Context().Done():
+		return
+	}
 	ws, err := new(websocket.Upgrader).Upgrade(w, r, nil)
 	if err != nil {
 		return // Upgrade has answered

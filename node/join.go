@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -50,20 +51,24 @@ func (n *Node) join(ctx context.Context, links []identity.Link) {
 func (n *Node) joinOne(ctx context.Context, links []identity.Link) (problems error) {
 	for _, link := range links {
 		err := tryLink(ctx, n.machine, link, n.cluster.Join)
-		if err == nil || errors.Is(err, session.ErrSelf) || n.IsInTeamOf(link) {
+		if err == nil || errors.Is(err, session.ErrSelf) || n.isInTeamOf(link) {
+			n.cluster.Release()
 			n.meet(ctx)
 			return nil
 		}
 		problems = errors.Join(problems, advise(n.machine, link, err))
 	}
+	n.cluster.Release()
 	return problems
 }
 
-// IsInTeamOf reports whether a link is one of this node's team, and somebody of that team is here.
-func (n *Node) IsInTeamOf(link identity.Link) bool {
+func (n *Node) leadsToOtherTeam(link identity.Link) bool {
 	own, _ := n.folder.Token()
-	return (link.Token == nil || *link.Token == own) && !n.isAlone()
+	return link.Token != nil && *link.Token != own
 }
+
+// isInTeamOf reports whether a link is one of this node's team, and somebody of that team is here.
+func (n *Node) isInTeamOf(link identity.Link) bool { return !n.leadsToOtherTeam(link) && !n.isAlone() }
 
 // meet waits until this node can vote with its team.
 func (n *Node) meet(ctx context.Context) {
@@ -75,13 +80,24 @@ func (n *Node) meet(ctx context.Context) {
 	}
 }
 
-// CheckLinks says why the node with this folder could not join by any of some links, or returns nil. It tells no team
-// anything. So call it before new settings take effect, if a link that fails is to leave all as it was.
-func CheckLinks(ctx context.Context, m *machine.Machine, folder *identity.Folder, links []identity.Link) (problems error) {
-	knock := func(ctx context.Context, link identity.Link) error { return cluster.Knock(ctx, m, folder, link) }
+// CheckLinks says why this node could not join by any of some links, or returns nil. It tells no team anything. So call it
+// before new settings take effect, if a link that fails is to leave all as it was.
+func (n *Node) CheckLinks(ctx context.Context, links []identity.Link) error {
+	if slices.ContainsFunc(links, n.isInTeamOf) {
+		return nil
+	}
+	return checkLinks(ctx, n.machine, links, n.cluster.Knock)
+}
+
+// CheckLinks is Node.CheckLinks for a node that has not started yet.
+func CheckLinks(ctx context.Context, m *machine.Machine, folder *identity.Folder, links []identity.Link) error {
+	return checkLinks(ctx, m, links, func(ctx context.Context, link identity.Link) error { return cluster.Knock(ctx, m, folder, link) })
+}
+
+func checkLinks(ctx context.Context, m *machine.Machine, links []identity.Link, knock func(context.Context, identity.Link) error) (problems error) {
 	for _, link := range links {
 		err := tryLink(ctx, m, link, knock)
-		if err == nil {
+		if err == nil || errors.Is(err, session.ErrSelf) {
 			return nil
 		}
 		problems = errors.Join(problems, advise(m, link, err))
@@ -158,6 +174,8 @@ func (a advice) Unwrap() error { return a.error }
 // KeepsTrying ends the problem of a node whose link leads nowhere.
 const KeepsTrying = " This node keeps trying."
 
+var errFull = advice{session.ErrFull.Error() + ". Wait until somebody stops, or begin a second team." + KeepsTrying, session.ErrFull}
+
 const askForLink = `Ask a teammate for a new link: "caucus invite" prints it.`
 
 func advise(m *machine.Machine, link identity.Link, err error) error {
@@ -167,7 +185,7 @@ func advise(m *machine.Machine, link identity.Link, err error) error {
 	case errors.Is(err, session.ErrToken):
 		return advice{"this link is not valid any more. " + askForLink, err}
 	case errors.Is(err, session.ErrFull):
-		return advice{session.ErrFull.Error() + ". Wait until somebody stops, or begin a second team." + KeepsTrying, err}
+		return errFull
 	}
 	if older, ok := errors.AsType[session.VersionError](err); ok {
 		return advice{older.Error(), err}
@@ -207,6 +225,9 @@ func (n *Node) joinProblem(here []string) error {
 		if errors.Is(m.Problem, session.ErrNewer) || errors.Is(m.Problem, session.ErrToken) && len(here) == 0 {
 			const text = `your team has a new link, perhaps because somebody was removed. Ask %s for it: "caucus invite" prints it there.`
 			return advice{fmt.Sprintf(text, m.Name), m.Problem}
+		}
+		if errors.Is(m.Problem, session.ErrFull) && len(here) == 0 {
+			return errFull
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -118,7 +119,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	}
 	n.cluster, err = cluster.New(cluster.Config{
 		Machine: c.Machine, Folder: n.folder, Kind: card.Kind, Local: n.public.Local, Public: n.public.URL, Nearby: n.nearby(network, len(c.Join) > 0),
-		Log: n.log,
+		Log: n.log, Held: cluster.HasMembers(n.folder) && slices.ContainsFunc(c.Join, n.leadsToOtherTeam),
 	})
 	if err != nil {
 		return nil, err

@@ -149,9 +149,7 @@ func (m *Manager) relay(from net.Conn) {
 
 // Knock checks that a node would let this one in with a token, and hangs up before a session begins. So that node learns
 // only the name of this one. conn is closed afterwards.
-func Knock(ctx context.Context, folder *identity.Folder, conn net.Conn, token identity.Token) error {
-	m := New(Config{Folder: folder})
-	defer m.Close()
+func (m *Manager) Knock(ctx context.Context, conn net.Conn, token identity.Token) error {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
 	context.AfterFunc(ctx, func() { conn.Close() })
@@ -162,9 +160,6 @@ func Knock(ctx context.Context, folder *identity.Folder, conn net.Conn, token id
 	}
 	if err == nil {
 		_, err = awaitWelcome(secured)
-	}
-	if errors.Is(err, ErrSameKey) { // the node of this folder runs: the link leads to it, or it has a session there
-		return nil
 	}
 	return err
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"maps"
 	"math"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -49,7 +50,7 @@ func (s *story) calm(*person, []string) {
 	for _, p := range s.people {
 		s.connectIslands(p)
 		p.fillDisk(false)
-		p.CrashAtWrite(0)
+		p.crashAt(0)
 	}
 	for _, p := range s.running() {
 		if wasLong {
@@ -68,6 +69,8 @@ func (s *story) calm(*person, []string) {
 		s.checkMarks(p, true)
 		s.checkTaught(p, teams[p])
 		s.checkVersions(p, teams[p])
+		s.checkCopies(p, teams[p])
+		s.checkStranger(p, teams[p])
 		for _, m := range teams[p].Members[1:] {
 			if m.State != api.Offline {
 				s.checkCard(p, s.person(m.Name), m)
@@ -151,9 +154,37 @@ func (s *story) checkCard(p, owner *person, listed api.Member) {
 	if sameTask := p.settings["label"] == owner.settings["label"]; sameTask != (listed.State == api.Online) {
 		s.broken("a member is in the wrong state", "%s lists %s as %s: %s", p.Name, owner.Name, listed.State, listed.Reason)
 	}
-	lends := owner.settings.isOn("lend") && owner.settings["model"] != "knn"
-	if listed.State == api.Online && lends == listed.Copy.IsZero() {
+	if listed.State == api.Online && owner.lends() == listed.Copy.IsZero() {
 		s.broken("a copy is missing or left over", "%s has %+v", p.Name, listed)
+	}
+}
+
+// checkCopies checks that a node keeps no copy on its disk but those that it lists.
+func (s *story) checkCopies(p *person, team api.Members) {
+	files, _ := os.ReadDir(filepath.Join(p.Home, "nodes", p.Name, "lent")) // else it has none
+	for _, file := range files {
+		i := slices.IndexFunc(team.Members, func(m api.Member) bool { return m.ID == file.Name() })
+		if i < 0 || team.Members[i].State != api.Offline && !s.person(team.Members[i].Name).lends() {
+			s.broken("a copy is missing or left over", "%s has that of %s, and lists %+v", p.Name, file.Name(), team.Members)
+		}
+	}
+}
+
+func (p *person) lends() bool { return p.settings.isOn("lend") && p.settings["model"] != "knn" }
+
+// checkStranger asks a node without its password. Who is for members only must not answer, here or at a teammate's.
+func (s *story) checkStranger(p *person, team api.Members) {
+	if !p.hasTable() {
+		return
+	}
+	answer, err := api.NewClient(p.URL, "").On(p.Browser.Machine).Consensus(s.t.Context(), *question("red"), api.Options{Wait: "all"})
+	if p.settings.isOn("members-only") != (statusOf(err) == http.StatusUnauthorized) {
+		s.broken("a stranger is let in or kept out against the settings", "%s: %v", p.Name, err)
+	}
+	for _, vote := range answer.Votes {
+		if vote.Outcome == api.OK && slices.Contains(online(team), vote.Name) && s.person(vote.Name).settings.isOn("members-only") {
+			s.broken("a stranger gets a vote that is for members only", "%s gives %+v", p.Name, vote)
+		}
 	}
 }
 

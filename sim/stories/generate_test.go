@@ -218,7 +218,7 @@ func (w *writer) keepTest(who string) {
 	case 0, 1:
 		w.change(who, "hand-out"+w.onOrOff())
 	case 2:
-		w.change(who, "test="+w.pick("a", "b", "none"), w.maybe(0.4, "hand-out=true"))
+		w.change(who, "test="+w.pick("a", "b", "c", "none"), w.maybe(0.4, "hand-out=true"))
 	case 3:
 		w.change(who, "data="+w.pick("own", "own", "other"), w.maybe(0.7, "hand-out=true"), w.maybe(0.5, "drop=true"))
 	case 4:

@@ -23,7 +23,8 @@ func (s step) String() string { return strings.Join(append([]string{s.who, s.ver
 
 func parse(text string) (steps []step) {
 	for line := range strings.Lines(text) {
-		if words := strings.Fields(line); len(words) >= 2 {
+		if words := strings.Fields(line); len(words) > 0 {
+			words = append(words, make([]string, max(0, 2-len(words)))...) // play refuses a line without a verb
 			steps = append(steps, step{words[0], words[1], words[2:]})
 		}
 	}
@@ -46,14 +47,16 @@ type story struct {
 // A person has a laptop, some files, and beliefs about the node: these are the model.
 type person struct {
 	*laptop.Laptop
-	folder string            // of the person's own files
-	tables map[string]*table // by the name of a file or an upload
-	tunnel *sim.Tunnel
-	island int
-	atHome bool
-	isFull bool // the disk
+	folder   string            // of the person's own files
+	tables   map[string]*table // by the name of a file or an upload
+	tunnel   *sim.Tunnel
+	island   int
+	atHome   bool
+	isFull   bool // the disk
+	mayCrash bool // at one of its next writes
 
 	link      string   // that the node has shown last
+	isJoining bool     // it keeps trying a link, so its team may change at any time
 	settings  settings // that were confirmed last; nil before the first start
 	unsure    settings // were asked for, and the program was killed or could not write them down
 	read      []row    // of its table and its test, as they were at the last start
@@ -64,21 +67,24 @@ type person struct {
 	contest   contestModel
 }
 
-// play plays a story, and fails the test at the first rule that is broken.
+// play plays a story, and fails the test at the first rule that is broken. It ends each story with a calm minute.
 func play(t *testing.T, text string) {
 	sim.Run(t, func(t *sim.T) {
 		s := &story{t: t, meetings: map[[2]*person]meeting{}}
 		start := time.Now()
-		for _, step := range parse(text) {
-			do, isKnown := verbs[step.verb]
-			if !isKnown {
-				t.Fatalf("there is no verb %q", step.verb)
+		steps := parse(text)
+		if len(steps) > 0 && steps[len(steps)-1].verb != "calm" {
+			steps = append(steps, step{who: "all", verb: "calm"})
+		}
+		for _, step := range steps {
+			if !grammar.MatchString(step.String()) {
+				t.Fatalf("%q is no step: see verbs in steps_test.go", step)
 			}
 			s.log = append(s.log, fmt.Sprintf("%8.2fs %s", time.Since(start).Seconds(), step))
 			if !keepsWeights(step) {
 				s.weights = nil
 			}
-			do(s, s.person(step.who), step.words)
+			verbs[step.verb](s, s.person(step.who), step.words)
 			for _, p := range s.people {
 				s.checkSent(p, p.settings)
 			}
@@ -135,7 +141,7 @@ func get[T any](s *story, p *person, path string) (reply T, ok bool) {
 func (s *story) members(p *person) (api.Members, bool) {
 	team, ok := get[api.Members](s, p, "/members")
 	if ok {
-		p.link = team.JoinLink
+		p.link, p.isJoining = team.JoinLink, team.JoinProblem != ""
 	}
 	return team, ok
 }

@@ -27,17 +27,18 @@ func (s *story) secrets(p *person, now settings) (all []secret) {
 	for _, value := range p.neverSent {
 		all = append(all, secret{"a question with --here", value})
 	}
-	if p.unsure != nil {
-		return all
-	}
-	if now.isOn("drop") {
+	isSure := func(name string) bool { return p.unsure[name] == "" && (p.unsure["data"] == "" || name == "here") }
+	if now.isOn("drop") && isSure("drop") {
 		all = append(all, secret{"a dropped column", secretOf(p)})
 	}
-	if now.isOn("here") {
+	if now.isOn("here") && isSure("here") {
 		all = append(all, secret{"a labelled row with --here", labelledMarkOf(p)})
 	}
-	if !now.isOn("lend") {
+	if !now.isOn("lend") && isSure("lend") {
 		all = append(all, secret{"a copy that is not lent", gzipStart})
+	}
+	if p.unsure != nil {
+		return all
 	}
 	for _, name := range []string{"own", "other"} {
 		if !p.contest.hasUsed[name] && fileName(now["data"]) != name && (name != "own" || now["test"] == "") {

@@ -56,6 +56,20 @@ func (s *story) wish(p *person, words []string) (asked settings, saysYes bool) {
 	return asked, slices.Contains(words, "yes")
 }
 
+// mustWork reports whether nothing stands in the way of a change. With a test, the model does not say: then there are
+// many good reasons to refuse one.
+func (s *story) mustWork(p *person, asked settings, saysYes bool) bool {
+	mayAsk := asked["data"]+asked["join"] != ""
+	if p.isFull || p.mayCrash || p.unsure != nil || p.contest.hasKeptATest || mayAsk && !saysYes {
+		return false
+	}
+	leadsTo := func(other *person) bool {
+		isOwn := strings.HasPrefix(other.link, "http://"+other.Address().String()+":") || other.tunnel != nil && strings.HasPrefix(other.link, other.tunnel.URL)
+		return other != p && other.link == asked["join"] && isOwn && other.Runs() && other.canBeCalled() && !other.mayCrash && !other.isJoining
+	}
+	return asked["join"] == "" || s.cutSince.IsZero() && !p.isJoining && slices.ContainsFunc(s.people, leadsTo)
+}
+
 var yesCode = regexp.MustCompile(`--yes (\w+)`)
 
 // typeCommand stops the node of a person, and starts it with some settings.
@@ -63,7 +77,7 @@ func (s *story) typeCommand(p *person, words []string) {
 	p.Stop()
 	s.checkSent(p, p.settings)
 	asked, saysYes := s.wish(p, words)
-	args := s.commandLine(p, asked)
+	args, mustWork := s.commandLine(p, asked), s.mustWork(p, asked, saysYes)
 	err := p.Serve(args...)
 	if code := yesCode.FindStringSubmatch(cmpOr(err, "")); code != nil && saysYes {
 		s.note("says yes to: %v", err)
@@ -75,12 +89,14 @@ func (s *story) typeCommand(p *person, words []string) {
 	case errors.Is(err, laptop.ErrKilled):
 		s.wasKilled(p, asked)
 	case err == nil:
-		s.confirm(p, asked)
+		s.confirm(p, asked, mustWork)
 		if p.isFull { // its terminal says that the settings are not written down
 			p.doubt(asked)
 		}
 	case len(asked) == 0 && !p.isEdited && !p.isFull:
 		s.broken("a node does not start as it was", "%s: %v", p.Name, err)
+	case mustWork:
+		s.broken("a change is refused for no reason", "%s: %v", p.Name, err)
 	default:
 		s.note("refused: %v", err)
 	}
@@ -115,7 +131,7 @@ func (s *story) click(p *person, words []string) {
 	token := p.token()
 	asked, saysYes := s.wish(p, words)
 	delete(asked, "labels-from") // the page does not have it
-	body, request := s.pageBody(p, asked), "PATCH /settings"
+	body, request, mustWork := s.pageBody(p, asked), "PATCH /settings", s.mustWork(p, asked, saysYes)
 	_, err := laptop.Call[api.Setup](p.Laptop, request, body)
 	for tries := 0; statusOf(err) == http.StatusConflict && saysYes && tries < 3; tries++ {
 		s.note("says yes to: %v", err)
@@ -125,14 +141,16 @@ func (s *story) click(p *person, words []string) {
 	}
 	switch {
 	case err == nil:
-		s.confirm(p, asked)
+		s.confirm(p, asked, mustWork)
 	case !p.Runs() && errors.Is(p.Err(), laptop.ErrKilled):
 		s.wasKilled(p, asked)
 	case !p.Runs():
 		s.broken("a refused change has stopped the node", "%s: %v", p.Name, p.Err())
+	case mustWork:
+		s.broken("a change is refused for no reason", "%s: %v", p.Name, err)
 	default:
 		s.note("refused: %v", err)
-		s.checkRefused(p, token)
+		s.checkRefused(p, asked["join"], token)
 	}
 }
 
@@ -186,7 +204,7 @@ func (s *story) settingsOf(p *person) (settings, bool) {
 }
 
 // confirm takes the settings of a node that has started. They must be those that were asked for, and else the old ones.
-func (s *story) confirm(p *person, asked settings) {
+func (s *story) confirm(p *person, asked settings, mustWork bool) {
 	now, ok := s.settingsOf(p)
 	if !ok {
 		s.wasKilled(p, asked)
@@ -217,6 +235,9 @@ func (s *story) confirm(p *person, asked settings) {
 	s.checkLabelled(p)
 	s.checkHandedOut(p)
 	s.noteJoin(p, asked["join"])
+	if link := asked["join"]; link != "" && mustWork && p.Runs() && !strings.HasSuffix(link, "="+p.token()) {
+		s.broken("a good link has not let a node in", "%s has %s, and was given %s", p.Name, p.link, link)
+	}
 }
 
 // wasKilled notes that nobody knows whether a change was made.
@@ -238,11 +259,11 @@ func (p *person) doubt(asked settings) {
 }
 
 // checkRefused checks that the page has left a node as it was. What it has sent is checked after each step.
-func (s *story) checkRefused(p *person, token string) {
+func (s *story) checkRefused(p *person, link, token string) {
 	if now, ok := s.settingsOf(p); ok && !maps.Equal(now, p.settings) {
 		s.broken("a refused change has changed settings", "%s has %v, and had %v", p.Name, now, p.settings)
 	}
-	if _, ok := s.members(p); ok && p.token() != token && p.isFull {
+	if _, ok := s.members(p); ok && p.token() != token && strings.HasSuffix(link, "="+p.token()) && !p.isJoining {
 		s.broken("a refused change has changed the team", "%s", p.Name)
 	}
 	s.checkLabelled(p)

@@ -3,7 +3,9 @@ package stories
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"caucus/ml"
@@ -20,13 +22,13 @@ var verbs = map[string]func(s *story, p *person, words []string){
 	"is-at-home": func(_ *story, p *person, _ []string) { p.atHome = true; p.MoveHome() },
 	"tunnels":    (*story).openTunnel,
 
-	// The node. Settings are data=own|other|shared, test=a|b|none, model=KIND, drop=true|false, labels-from=members|me,
+	// The node. Settings are data=own|other|shared, test=a|b|c|none, model=KIND, drop=true|false, labels-from=members|me,
 	// join=PERSON|nowhere, and true or false for lend, here, members-only and hand-out. "yes" answers all questions.
 	"types":      (*story).typeCommand, // stops the node, and types "caucus serve" with some settings
 	"clicks":     (*story).click,       // changes settings on the page
 	"stops":      func(_ *story, p *person, _ []string) { p.Stop() },
 	"is-killed":  func(_ *story, p *person, _ []string) { p.Kill() },
-	"crashes-at": func(s *story, p *person, words []string) { p.CrashAtWrite(number(s, words[0])) }, // the nth next write
+	"crashes-at": func(s *story, p *person, words []string) { p.crashAt(number(s, words[0])) }, // the nth next write
 	"fills-disk": func(_ *story, p *person, _ []string) { p.fillDisk(true) },
 	"frees-disk": func(_ *story, p *person, _ []string) { p.fillDisk(false) },
 
@@ -47,6 +49,15 @@ var verbs = map[string]func(s *story, p *person, words []string){
 	"wait": func(s *story, _ *person, words []string) { time.Sleep(duration(s, words[0])) },
 	"calm": (*story).calm,
 }
+
+// grammar matches the steps that verbs can play, so that a typo does not pass for a test.
+var grammar = regexp.MustCompile(strings.NewReplacer(
+	"PERSON", `(ana|bo|cy|di|ed|flo)`, "TIME", `\d+(ms|s|m|h)`, "\n", "", "\t", "",
+).Replace(`^(all (calm|wait TIME|have( labels| numbers)?( ids)?)|PERSON (
+	is-at-home|tunnels|stops|is-killed|fills-disk|frees-disk|leaves|asks( here)?|(crashes-at|moves-to) \d+|
+	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|undo)|(removes|cuts|mutes) PERSON|lags PERSON TIME|
+	(types|clicks)( yes| data=(own|other|shared)| test=(a|b|c|none)| model=\w+| labels-from=(me|members)| join=(nowhere|PERSON)|
+	 (drop|lend|here|members-only|hand-out)=(true|false))*))$`))
 
 func whileRunning(do func(*story, *person, []string)) func(*story, *person, []string) {
 	return func(s *story, p *person, words []string) {
@@ -85,6 +96,11 @@ func (s *story) openTunnel(p *person, _ []string) {
 func (p *person) fillDisk(isFull bool) {
 	p.isFull = isFull
 	p.FillDisk(isFull)
+}
+
+func (p *person) crashAt(write int) {
+	p.mayCrash = write > 0
+	p.CrashAtWrite(write)
 }
 
 func (p *person) canBeCalled() bool { return !p.atHome || p.tunnel != nil }
@@ -141,8 +157,8 @@ func (s *story) leave(p *person, _ []string) {
 	_, err := laptop.Call[api.Members](p.Laptop, "POST /leave", nil)
 	s.forget(p)
 	p.contest.board = nil
-	if _, ok := s.members(p); ok && err == nil && p.token() == before {
-		s.broken("who has left has the token of the team", "%s", p.Name)
+	if team, ok := s.members(p); ok && err == nil && (p.token() == before || len(team.Members) > 1) {
+		s.broken("who has left is still in the team", "%s lists %v", p.Name, team.Members)
 	}
 }
 
@@ -150,12 +166,18 @@ func (s *story) remove(p *person, words []string) {
 	other := s.person(words[0])
 	s.members(p)
 	before := p.token()
+	wasInTeam := s.meetings[[2]*person{p, other}].token == before // else it may only be taken off a board
 	removed, err := laptop.Call[api.Removed](p.Laptop, "POST /members/"+other.Name+"/remove", nil)
 	s.note("%v", cmpOr(err, fmt.Sprint("not confirmed by ", removed.Unconfirmed)))
 	s.forget(other)
 	p.contest.board = nil
-	if _, ok := s.members(p); !ok || err != nil || p.isFull {
+	team, ok := s.members(p)
+	if !ok || err != nil || p.isFull {
 		return
+	}
+	isListed := slices.ContainsFunc(team.Members, func(m api.Member) bool { return m.Name == other.Name })
+	if wasInTeam && (isListed || p.token() == before) {
+		s.broken("who was removed is still in the team", "%s lists %v", p.Name, team.Members)
 	}
 	for pair, m := range s.meetings { // the team goes on with its new token
 		if m.token == before && !pair[0].isFull && !slices.Contains(removed.Unconfirmed, pair[0].Name) {

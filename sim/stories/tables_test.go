@@ -67,7 +67,8 @@ func (l layout) answer(score float64) string {
 }
 
 // file returns the table in a file of a person, which is written at its first use. "own" and "other" have rows of their
-// own, and all people have the same rows in "shared". The tests "a" and "b" are parts of "own".
+// own, and all people have the same rows in "shared". The tests "a" and "b" are parts of "own",
+// and the test "c" has rows of its own.
 func (s *story) file(p *person, name string) *table {
 	if t := p.tables[name+".csv"]; t != nil {
 		return t
@@ -76,13 +77,15 @@ func (s *story) file(p *person, name string) *table {
 	switch name {
 	case "shared":
 		random, mark = randomFor(name), "green"
+	case "c":
+		mark = "red"
 	case "a", "b":
 		random, mark = randomFor(p.Name, "own"), markOf(p, "own")
 	}
 	for id := range tableRows {
 		t.rows = append(t.rows, s.layout.newRow(random, 1+id, mark))
 	}
-	if first, isTest := map[string]int{"a": 0, "b": testRows}[name]; isTest {
+	if first, isTest := map[string]int{"a": 0, "b": testRows, "c": 0}[name]; isTest {
 		t.rows = t.rows[first : first+testRows]
 	}
 	p.tables[name+".csv"] = t

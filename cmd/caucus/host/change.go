@@ -87,6 +87,9 @@ func (h *runner) change(ctx context.Context, c change) error {
 	if err != nil {
 		return err
 	}
+	if err := h.node.CheckLinks(ctx, next.config.Join); err != nil {
+		return errors.New(strings.ReplaceAll(err.Error(), node.KeepsTrying, ""))
+	}
 	card := next.config.Model.Card()
 	again.AddNames(next.next.Settings, next.config, card)
 	keep, clean, err := next.next.Stage(h.place.Folder, configs.TaskOf(card))
@@ -149,11 +152,6 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	takesTable := isTyped && data == "" && h.node.CanTakeTable()
 	if question := h.leftBehind(ctx, wish, asked.Join, last); question != "" && !c.confirmed && !takesTable {
 		return nil, api.NewProblem(http.StatusConflict, question)
-	}
-	if !slices.ContainsFunc(asked.Join, h.node.IsInTeamOf) {
-		if err := node.CheckLinks(ctx, h.Machine, h.place.Folder, asked.Join); err != nil {
-			return nil, errors.New(strings.ReplaceAll(err.Error(), node.KeepsTrying, ""))
-		}
 	}
 	if len(typed) > 0 { // else the next lines say what happens: it joins, or takes a table
 		h.Terminal.Say("\nThe page asks for a change:%s", again.AsTyped(typed))

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"caucus/node/api"
 	"caucus/sim"
@@ -215,4 +216,30 @@ func testATestOfOnesOwnDoesNotGiveAwayTheHiddenOne(t *sim.T) {
 	ana.want(200, "", "PATCH /settings", `{"data":""}`) // she leaves nobody behind
 	ana.until("the table", func() bool { return ana.members().NewTable != "" })
 	ana.want(200, "It predicts Survived", "PATCH /settings", `{}`)
+}
+
+func TestTheOldTeamGetsNothingThatIsMeantForTheNewOne(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		bo, cy := newPerson(t, "bo").serve(), newPerson(t, "cy").serve()
+		ana := newPerson(t, "ana").serve("--model", "tree", "--join", bo.link().String())
+		t.Delay(ana.Host, cy.Host, time.Second)
+		ana.want(200, "", "PATCH /settings?confirm=true", `{"lend":true,"join":"`+cy.link().String()+`"}`)
+		time.Sleep(time.Minute)
+		for p, want := range map[*person]int{bo: 0, cy: 1} {
+			if copies, _ := os.ReadDir(filepath.Join(p.folder(), "lent")); len(copies) != want {
+				t.Errorf("%s has %d copies", p.name, len(copies))
+			}
+		}
+	})
+}
+
+func TestACopiedFolderCannotJoinByThePage(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		ana, twin, bo := newPerson(t, "ana").serve(), newPerson(t, "ana"), newPerson(t, "bo").serve()
+		ana.Stop()
+		ana.check(os.CopyFS(twin.Home, os.DirFS(ana.Home)))
+		ana.serve("--join", bo.link().String())
+		twin.serve().want(400, "same key", "PATCH /settings", `{"join":"`+bo.link().String()+`"}`)
+		ana.want(200, "", "PATCH /settings", `{"join":"`+bo.link().String()+`"}`)
+	})
 }
