@@ -33,7 +33,7 @@ simulate: ## search for faults with simulated teams: make simulate [FOR=1h] [SEE
 faults: ## play random faults for half an hour: kills, splits, new addresses; needs Linux and root
 	CAUCUS_FAULTS=50 go test -tags full -count=1 -timeout 2h -run TestFaults -v ./scenes
 
-many: ## simulate 250 members, which needs 8 GB; then start 60 and 100 real nodes, and a class of 30, which needs Linux, root and an idle machine
+many: ## simulate 250 members, which needs 10 GB; then start 60 and 100 real nodes, and a class of 30, which needs Linux, root and an idle machine
 	GOMEMLIMIT=7GiB go test -tags bench -count=1 -timeout 1h -run TestMany -v ./sim/laptop
 	go test -tags bench -count=1 -run TestMany -v ./cluster | grep 'want\|FAIL'
 	CAUCUS_MANY=60 go test -tags bench -count=1 -run TestMany -v ./scenes | grep 'want\|FAIL'

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"caucus/cmd/caucus/host"
 	"caucus/ml"
@@ -38,6 +39,20 @@ func TestAQuestionIsRecordedBeforeItIsEncrypted(t *testing.T) {
 			if hasLeft := bytes.Contains(bytes.Join(bo.Program.Sent(), nil), []byte("planted")); hasLeft == here {
 				t.Errorf("with here=%t, the value has left: %t", here, hasLeft)
 			}
+		}
+	})
+}
+
+func TestAKilledMemberIsOffline(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		ana, bo := laptop.New(t, "ana"), laptop.New(t, "bo")
+		ana.Serve()
+		team, _ := ana.API().Members(t.Context())
+		bo.Serve("--join", team.JoinLink)
+		bo.Kill()
+		time.Sleep(time.Minute) // takes no real time
+		if team, _ = ana.API().Members(t.Context()); len(team.Members) != 2 || team.Members[1].State != api.Offline {
+			t.Error(team.Members, ana.Terminal())
 		}
 	})
 }

@@ -35,7 +35,8 @@ export function scoreboard(reply) {
     reply.verdict && el("p", { class: "headline", role: "status" }, prose(sentence(reply.verdict))),
     reply.joint.counted > 0 && scores(reply, members),
     el("p", { class: "muted small" }, reply.about, reply.joint.counted > 0 && " With other rows, the figures would be different. The thin line on each bar shows by how much.",
-      reply.joint.counted > 0 && members.length > 1 && " \u201cCounts\u201d is how much a member\u2019s vote weighs in the joint answer."),
+      reply.joint.counted > 0 && members.length > 1 && " \u201cCounts\u201d is how much a member\u2019s vote weighs in the joint answer.",
+      members.length > 1 && members[0].counts_anyone !== undefined && " \u201cFor anyone\u201d is the same for other people\u2019s rows."),
     rareNotes(reply).map((note) => el("p", null, `${note}.`)),
     [...Map.groupBy(members.filter((m) => m.note), (m) => m.note)].map(([note, who]) =>
       el("p", { class: "small" }, prose(`${who.map((m) => m.name).join(", ")}: ${note}.`))),
