@@ -16,7 +16,6 @@ const (
 
 // Predict asks the server about each row.
 func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.Prediction, err error) {
-	ctx = Through(ctx, s.client)
 	defer func() { s.note(ctx, err) }()
 	if len(rows) == 0 {
 		return nil, nil

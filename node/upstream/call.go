@@ -18,9 +18,9 @@ import (
 
 const maxAnswer = 1 << 20 // bytes
 
-// Call sends a question as send does, and reads the answer in JSON. ctx must come from Through.
-func Call(ctx context.Context, address, key string, question, answer any) error {
-	reply, err := send(ctx, address, key, question)
+// Call sends a question as send does, and reads the answer in JSON.
+func (c Client) Call(ctx context.Context, address, key string, question, answer any) error {
+	reply, err := c.send(ctx, address, key, question)
 	if err == nil && json.Unmarshal(withoutNaN(reply), answer) != nil {
 		return refuse("the server's answer is not JSON, or not what was asked: %.60q", withoutKey(reply, key))
 	}
@@ -29,7 +29,7 @@ func Call(ctx context.Context, address, key string, question, answer any) error 
 
 // send posts a form, or any other question in JSON. Without a question it is a GET. An error that is no refusal means
 // that the server is away.
-func send(ctx context.Context, address, key string, question any) (reply []byte, err error) {
+func (c Client) send(ctx context.Context, address, key string, question any) (reply []byte, err error) {
 	if _, limited := ctx.Deadline(); !limited {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, time.Minute)
@@ -38,7 +38,7 @@ func send(ctx context.Context, address, key string, question any) (reply []byte,
 	err = patiently(ctx, func() error {
 		req, err := request(ctx, address, key, question)
 		if err == nil {
-			reply, err = sendOnce(req, key)
+			reply, err = c.sendOnce(req, key)
 		}
 		return err
 	})
@@ -75,9 +75,9 @@ func request(ctx context.Context, address, key string, question any) (req *http.
 	return req, nil
 }
 
-func sendOnce(req *http.Request, key string) ([]byte, error) {
+func (c Client) sendOnce(req *http.Request, key string) ([]byte, error) {
 	host := req.URL.Host
-	resp, err := req.Context().Value(clientKey{}).(*http.Client).Do(req)
+	resp, err := c.http.Do(req)
 	if err != nil {
 		return nil, fmt.Errorf("%s does not answer: %s", host, reach.NetworkProblem(err))
 	}

@@ -2,7 +2,6 @@ package upstream
 
 import (
 	"context"
-	"net/url"
 
 	"caucus/ml"
 )
@@ -11,7 +10,7 @@ import (
 // says all about its model, and POST /predict takes {"instances":[[5.1,3.5]]}.
 type caucus struct{ card ml.Card }
 
-func findCard(ctx context.Context, base *url.URL) (caucus, error) {
+func findCard(ctx context.Context, base site) (caucus, error) {
 	var card struct {
 		ml.Card
 		Classes []string // of a real node: it numbers its answers like this
@@ -19,7 +18,7 @@ func findCard(ctx context.Context, base *url.URL) (caucus, error) {
 	if base.Path != "" {
 		return caucus{}, refuse("the URL has a path, so it is not that of a node")
 	}
-	if err := Call(ctx, base.JoinPath("card").String(), "", nil, &card); err != nil {
+	if err := base.Call(ctx, base.JoinPath("card").String(), "", nil, &card); err != nil {
 		return caucus{}, err
 	}
 	if card.Classes != nil {
@@ -34,8 +33,8 @@ func findCard(ctx context.Context, base *url.URL) (caucus, error) {
 func (c caucus) kind() string { return c.card.Kind }
 func (caucus) most() int      { return 1000 }
 
-func (caucus) ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, error) {
-	answer, err := ask(ctx, at(base, "/predict"), map[string]any{"instances": rows})
+func (caucus) ask(ctx context.Context, base site, rows []ml.Row) ([]any, error) {
+	answer, err := base.ask(ctx, at(base.URL, "/predict"), map[string]any{"instances": rows})
 	predictions, err := each(answer, err, len(rows))
 	// A real node sends the labels' places as predictions. Their names are in another list.
 	reply, _ := answer.(map[string]any)

@@ -4,15 +4,18 @@ import (
 	"context"
 	"net"
 	"net/http"
+	"net/url"
 	"strings"
 	"time"
 
 	"caucus/cluster/machine"
 )
 
-// NewClient returns the HTTP client for one model server. It follows no redirects: they would send the rows to a host
-// that nobody typed.
-func NewClient(m *machine.Machine) *http.Client {
+// A Client asks one model server.
+type Client struct{ http *http.Client }
+
+// NewClient returns a client that follows no redirects: they would send the rows to a host that nobody typed.
+func NewClient(m *machine.Machine) Client {
 	m = m.OrThis()
 	dialer := &net.Dialer{Timeout: 10 * time.Second}
 	transport := m.Transport(dialer)
@@ -27,12 +30,12 @@ func NewClient(m *machine.Machine) *http.Client {
 		}
 		return m.Dial(ctx, dialer, address)
 	}
-	return &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	return Client{&http.Client{Transport: transport, CheckRedirect: stay}}
 }
 
-type clientKey struct{}
-
-// Through returns a context whose calls use this client. So the formats need not pass it on.
-func Through(ctx context.Context, client *http.Client) context.Context {
-	return context.WithValue(ctx, clientKey{}, client)
+// A site is the URL of a model server, with the client that leads there.
+type site struct {
+	*url.URL
+	Client
 }

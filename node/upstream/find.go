@@ -56,7 +56,6 @@ func (s *Server) find(ctx context.Context, question ml.Row) (*guess, error) {
 
 // searchFormat asks with made-up rows. If the server refuses their values, it asks with the question, which may be nil.
 func (s *Server) searchFormat(ctx context.Context, question ml.Row) (*guess, error) {
-	ctx = Through(ctx, s.client)
 	columns := s.Card().Columns
 	last := *cmp.Or(s.failed.Load(), &failure{since: time.Now()})
 	if !last.isFresh() {
@@ -99,7 +98,7 @@ func (s *Server) try(ctx context.Context, rows []ml.Row) (_ *guess, picky []gues
 		return s.tryUploads(ctx, nil)
 	}
 	all := slices.Concat(findGradio(ctx, s.base), described(ctx, s.base, columns), findModel(ctx, s.base))
-	best, picky, reason := s.choose(ctx, withFixedFields(s.base, append(all, guesses(columns, findServing(ctx, s.base))...)), rows)
+	best, picky, reason := s.choose(ctx, withFixedFields(s.base.URL, append(all, guesses(columns, findServing(ctx, s.base))...)), rows)
 	wantsPicture := best != nil && len(best.fields) == 1 && isPictureField(best.fields[0].Name)
 	if isNumbered(columns) && (wantsPicture || best == nil && !reason.busy) { // nobody has said that it is about a table
 		forPictures, _, _ := s.tryUploads(ctx, nil)
@@ -157,7 +156,7 @@ func (s *Server) choose(ctx context.Context, all []guess, rows []ml.Row) (_ *gue
 			if no.inURL {
 				next = query{post: isPost}
 			}
-			all = slices.Insert(all, i+1, withFixedFields(s.base, []guess{byName(next, no.missing, s.Card().Columns)})...)
+			all = slices.Insert(all, i+1, withFixedFields(s.base.URL, []guess{byName(next, no.missing, s.Card().Columns)})...)
 		}
 	}
 	return cmp.Or(picky, same), refused, reason
@@ -181,9 +180,9 @@ func (s *Server) advise(ctx context.Context, no *refusal) error {
 	if no.telling > wordless || no.status == 0 || no.busy {
 		return no
 	}
-	home := *s.base
+	home := *s.base.URL
 	home.Path = "/"
-	if _, err := send(ctx, home.String(), "", nil); asRefusal(err) != nil && asRefusal(err).hasForm {
+	if _, err := s.base.send(ctx, home.String(), "", nil); asRefusal(err) != nil && asRefusal(err).hasForm {
 		return err
 	}
 	if no.telling == notHere {

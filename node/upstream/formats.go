@@ -19,12 +19,12 @@ type format interface {
 	kind() string // for people
 	most() int    // how many rows one question may have
 	// ask returns what the server says about each row.
-	ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, error)
+	ask(ctx context.Context, base site, rows []ml.Row) ([]any, error)
 }
 
 // ask sends a question and returns whatever comes back. Without a question it is a GET.
-func ask(ctx context.Context, address string, question any) (any, error) {
-	reply, err := send(ctx, address, "", question)
+func (c Client) ask(ctx context.Context, address string, question any) (any, error) {
+	reply, err := c.send(ctx, address, "", question)
 	if err != nil {
 		return nil, err
 	}
@@ -61,14 +61,14 @@ type mlflow struct {
 func (mlflow) kind() string { return "mlflow" }
 func (mlflow) most() int    { return 1000 }
 
-func (m mlflow) ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, error) {
+func (m mlflow) ask(ctx context.Context, base site, rows []ml.Row) ([]any, error) {
 	path, question := "/invocations", map[string]any{"inputs": rows}
 	if table := map[string]any{"columns": m.names, "data": rows}; m.azure {
 		path, question = azurePath, map[string]any{"input_data": table}
 	} else if m.names != nil {
 		question = map[string]any{"dataframe_split": table}
 	}
-	answer, err := ask(ctx, at(base, path), question)
+	answer, err := base.ask(ctx, at(base.URL, path), question)
 	return each(answer, err, len(rows))
 }
 
@@ -79,13 +79,13 @@ type serving struct {
 }
 
 // findServing asks KServe for the name of its first model. TensorFlow Serving has no such list, and says so.
-func findServing(ctx context.Context, base *url.URL) serving {
+func findServing(ctx context.Context, base site) serving {
 	s := serving{model: "model"} // the name in TensorFlow's examples
 	if base.Path != "" {
 		return s
 	}
 	var list struct{ Models []string }
-	err := Call(ctx, base.JoinPath("/v1/models").String(), "", nil, &list)
+	err := base.Call(ctx, base.JoinPath("/v1/models").String(), "", nil, &list)
 	if no := asRefusal(err); no != nil && no.status == http.StatusBadRequest {
 		s.hint = fmt.Sprintf("TensorFlow Serving does not tell the names of its models; write the URL like %s/v1/models/NAME", base)
 	}
@@ -98,12 +98,12 @@ func findServing(ctx context.Context, base *url.URL) serving {
 func (serving) kind() string { return "tf-serving" }
 func (serving) most() int    { return 1000 }
 
-func (s serving) ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, error) {
-	address := at(base, "/v1/models/"+url.PathEscape(s.model)+":predict")
+func (s serving) ask(ctx context.Context, base site, rows []ml.Row) ([]any, error) {
+	address := at(base.URL, "/v1/models/"+url.PathEscape(s.model)+":predict")
 	if strings.Contains(base.Path, "/v1/models/") {
-		address = EndingIn(*base, ":predict")
+		address = EndingIn(*base.URL, ":predict")
 	}
-	answer, err := ask(ctx, address, map[string]any{"instances": rows})
+	answer, err := base.ask(ctx, address, map[string]any{"instances": rows})
 	if no := asRefusal(err); no != nil && no.status == http.StatusNotFound && s.hint != "" {
 		return nil, &refusal{reason: s.hint, telling: inWords}
 	}

@@ -41,9 +41,9 @@ type gradioPart struct {
 }
 
 // findGradio returns the ways to ask the function of a Gradio app that predicts; none for another server.
-func findGradio(ctx context.Context, base *url.URL) []guess {
+func findGradio(ctx context.Context, base site) []guess {
 	var app gradioApp
-	_ = Call(ctx, base.JoinPath("config").String(), "", nil, &app) // else it has no functions
+	_ = base.Call(ctx, base.JoinPath("config").String(), "", nil, &app) // else it has no functions
 	for _, d := range app.Dependencies {
 		name, _ := d.Name.(string)
 		if name == "" || len(d.Inputs) == 0 || len(d.Outputs) == 0 || app.Mode != "interface" && !predicts.MatchString(name) {
@@ -121,7 +121,7 @@ func (p gradioPart) value(v ml.Value) (any, error) {
 func (gradio) kind() string { return "gradio" }
 func (gradio) most() int    { return 1 }
 
-func (g gradio) ask(ctx context.Context, _ *url.URL, rows []ml.Row) ([]any, error) {
+func (g gradio) ask(ctx context.Context, base site, rows []ml.Row) ([]any, error) {
 	if len(rows[0]) != len(g.inputs) {
 		return nil, refuse("the Gradio app has %d inputs, not %d", len(g.inputs), len(rows[0]))
 	}
@@ -136,9 +136,9 @@ func (g gradio) ask(ctx context.Context, _ *url.URL, rows []ml.Row) ([]any, erro
 		Data  []any
 		Event string `json:"event_id"`
 	}
-	err := Call(ctx, g.address.String(), "", map[string]any{"data": values}, &reply)
+	err := base.Call(ctx, g.address.String(), "", map[string]any{"data": values}, &reply)
 	if err == nil && reply.Event != "" { // since version 4, questions wait in a queue
-		reply.Data, err = g.result(ctx, reply.Event)
+		reply.Data, err = g.result(ctx, base, reply.Event)
 	}
 	if err != nil || len(reply.Data) == 0 {
 		return nil, cmp.Or(err, refuse("the Gradio app answers without a prediction"))
@@ -152,8 +152,8 @@ func (g gradio) ask(ctx context.Context, _ *url.URL, rows []ml.Row) ([]any, erro
 var lastEvent = regexp.MustCompile(`(?m)^event: (complete|error)\s+data: (.*)`)
 
 // result waits for the outputs of a question in the queue.
-func (g gradio) result(ctx context.Context, event string) ([]any, error) {
-	events, err := send(ctx, g.address.JoinPath(url.PathEscape(event)).String(), "", nil)
+func (g gradio) result(ctx context.Context, base site, event string) ([]any, error) {
+	events, err := base.send(ctx, g.address.JoinPath(url.PathEscape(event)).String(), "", nil)
 	last := lastEvent.FindSubmatch(events)
 	if last == nil {
 		return nil, err

@@ -114,11 +114,11 @@ func (f *fields) UnmarshalJSON(b []byte) error {
 var predicts = regexp.MustCompile(`(?i)^[^{]*(predict|classif|infer|score)[^{]*$`)
 
 // described returns the questions that the server itself describes. own are the columns as we know them.
-func described(ctx context.Context, base *url.URL, own []ml.Column) (all []guess) {
+func described(ctx context.Context, base site, own []ml.Column) (all []guess) {
 	for _, file := range []string{"/openapi.json", "/docs.json"} { // of FastAPI, and of BentoML
 		d := description{fixed: base.Query()}
 		at := url.URL{Scheme: base.Scheme, User: base.User, Host: base.Host, Path: file}
-		_ = Call(ctx, at.String(), "", nil, &d) // else it describes nothing
+		_ = base.Call(ctx, at.String(), "", nil, &d) // else it describes nothing
 		for _, path := range slices.Sorted(maps.Keys(d.Paths)) {
 			if base.Path != path && (base.Path != "" || !predicts.MatchString(path)) {
 				continue

@@ -23,13 +23,13 @@ type tensor struct {
 
 // findModel asks a server for its first model, unless the URL names one, and what it takes. It returns the way to ask
 // that model; none for another server.
-func findModel(ctx context.Context, base *url.URL) []guess {
-	m := openInference{model: *base}
+func findModel(ctx context.Context, base site) []guess {
+	m := openInference{model: *base.URL}
 	m.model.Path = strings.TrimSuffix(base.Path, "/infer")
 	switch {
 	case base.Path == "":
 		var models []struct{ Name string }
-		err := Call(ctx, base.JoinPath("/v2/repository/index").String(), "", struct{}{}, &models)
+		err := base.Call(ctx, base.JoinPath("/v2/repository/index").String(), "", struct{}{}, &models)
 		if err != nil || len(models) == 0 {
 			return nil
 		}
@@ -38,7 +38,7 @@ func findModel(ctx context.Context, base *url.URL) []guess {
 		return nil
 	}
 	var about struct{ Inputs []tensor }
-	if Call(ctx, m.model.String(), "", nil, &about) != nil {
+	if base.Call(ctx, m.model.String(), "", nil, &about) != nil {
 		return nil
 	}
 	if m.inputs = about.Inputs; len(m.inputs) == 0 { // MLServer often does not know
@@ -66,7 +66,7 @@ func (m openInference) columns() []ml.Column {
 func (openInference) kind() string { return "open-inference" }
 func (openInference) most() int    { return 1000 }
 
-func (m openInference) ask(ctx context.Context, _ *url.URL, rows []ml.Row) ([]any, error) {
+func (m openInference) ask(ctx context.Context, base site, rows []ml.Row) ([]any, error) {
 	width := len(rows[0])
 	if len(m.inputs) > 1 && len(m.inputs) != width {
 		return nil, refuse("the model has %d columns, not %d", len(m.inputs), width)
@@ -91,7 +91,7 @@ func (m openInference) ask(ctx context.Context, _ *url.URL, rows []ml.Row) ([]an
 		}
 	}
 	var reply struct{ Outputs []tensor }
-	if err := Call(ctx, EndingIn(m.model, "/infer"), "", map[string]any{"inputs": inputs}, &reply); err != nil {
+	if err := base.Call(ctx, EndingIn(m.model, "/infer"), "", map[string]any{"inputs": inputs}, &reply); err != nil {
 		return nil, err
 	}
 	// An output has a label for each row, or a probability for each row and label.

@@ -32,7 +32,7 @@ type query struct {
 	fixed url.Values // more fields of the form
 }
 
-func (q query) ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, error) {
+func (q query) ask(ctx context.Context, base site, rows []ml.Row) ([]any, error) {
 	names, row := q.names, rows[0]
 	if names == nil {
 		var list []string
@@ -42,14 +42,14 @@ func (q query) ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, er
 		names, row = []string{"features"}, ml.Row{ml.Text(strings.Join(list, ","))}
 	}
 	return askNamed(names, row, func(r record) (any, error) {
-		u, question := *base, any(encoded{formType, []byte(strings.TrimSuffix(r.form()+"&"+q.fixed.Encode(), "&"))})
+		u, question := *base.URL, any(encoded{formType, []byte(strings.TrimSuffix(r.form()+"&"+q.fixed.Encode(), "&"))})
 		if !q.form {
 			u.RawQuery, question = strings.TrimPrefix(u.RawQuery+"&"+r.form(), "&"), nil
 		}
 		if q.post {
 			question = struct{}{}
 		}
-		return ask(ctx, at(&u, cmp.Or(q.path, "/predict")), question)
+		return base.ask(ctx, at(&u, cmp.Or(q.path, "/predict")), question)
 	})
 }
 
@@ -71,7 +71,7 @@ func (b body) isObject() bool {
 	return b.names != nil
 }
 
-func (b body) ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, error) {
+func (b body) ask(ctx context.Context, base site, rows []ml.Row) ([]any, error) {
 	post := func(question any) (any, error) {
 		for _, name := range slices.Backward(b.around) {
 			if name == "" {
@@ -83,7 +83,7 @@ func (b body) ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, err
 		if b.fixed != nil {
 			question = addFields(question, b.fixed)
 		}
-		return ask(ctx, at(base, cmp.Or(b.path, "/predict")), question)
+		return base.ask(ctx, at(base.URL, cmp.Or(b.path, "/predict")), question)
 	}
 	if b.names != nil {
 		return askNamed(b.names, rows[0], func(r record) (any, error) { return post(r) })

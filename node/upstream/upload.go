@@ -10,7 +10,6 @@ import (
 	"mime/multipart"
 	"net/http"
 	"net/textproto"
-	"net/url"
 	"path"
 	"regexp"
 	"strings"
@@ -37,13 +36,13 @@ type encoded struct {
 	body []byte
 }
 
-func (u upload) ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, error) {
+func (u upload) ask(ctx context.Context, base site, rows []ml.Row) ([]any, error) {
 	file, err := picture.Content(rows[0].At(0).String())
 	if err != nil {
 		return nil, refuse("%v", err)
 	}
 	if u.inJSON != nil {
-		answer, err := ask(ctx, at(base, "/predict"), map[string]string{u.field: u.inJSON(file)})
+		answer, err := base.ask(ctx, at(base.URL, "/predict"), map[string]string{u.field: u.inJSON(file)})
 		return []any{answer}, cmp.Or(err, problemIn(answer))
 	}
 	// Apps look at the ending, and many save the file under its name while others arrive.
@@ -54,7 +53,7 @@ func (u upload) ask(ctx context.Context, base *url.URL, rows []ml.Row) ([]any, e
 	part, _ := form.CreatePart(textproto.MIMEHeader{"Content-Type": {kind}, "Content-Disposition": {multipart.FileContentDisposition(u.field, name)}})
 	_, _ = part.Write(file)
 	_ = form.Close()
-	answer, err := ask(ctx, at(base, "/predict"), encoded{form.FormDataContentType(), body.Bytes()})
+	answer, err := base.ask(ctx, at(base.URL, "/predict"), encoded{form.FormDataContentType(), body.Bytes()})
 	return []any{answer}, cmp.Or(err, problemIn(answer))
 }
 

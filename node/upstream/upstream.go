@@ -6,8 +6,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -34,8 +32,7 @@ type Options struct {
 
 // Server is a model server of somebody else.
 type Server struct {
-	base     *url.URL
-	client   *http.Client
+	base     site
 	given    ml.Card // what the options say
 	names    ml.Card // of its cluster: only labels, columns and target
 	ordered  bool    // the given columns are known to be in its order
@@ -58,7 +55,7 @@ func Open(ctx context.Context, address string, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{base: base, client: NewClient(o.Machine), ordered: o.Ordered, pictures: o.Pictures, state: &state{}, Sent: &Sent{}}
+	s := &Server{base: site{base, NewClient(o.Machine)}, ordered: o.Ordered, pictures: o.Pictures, state: &state{}, Sent: &Sent{}}
 	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: OtherHost(base)}
 	if len(o.Columns) == 0 {
 		s.given.Columns = columnsOf(numbered("feature", 0, 4)) // most likely it is about Iris

@@ -40,7 +40,7 @@ type Example struct {
 // Model votes with a language model behind any server that speaks OpenAI's chat completions API,
 // such as Ollama, llama.cpp or OpenAI itself.
 type Model struct {
-	client   *http.Client
+	client   upstream.Client
 	chat     string // the URL
 	loadURL  string // where Ollama loads a model
 	model    string
@@ -99,7 +99,7 @@ func (m *Model) startLoading() <-chan singleflight.Result {
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), 15*time.Minute)
 		defer cancel()
-		err := upstream.Call(upstream.Through(ctx, m.client), m.loadURL, "", map[string]any{"model": m.model, "keep_alive": "1h"}, &struct{}{})
+		err := m.client.Call(ctx, m.loadURL, "", map[string]any{"model": m.model, "keep_alive": "1h"}, &struct{}{})
 		_, refused := upstream.Refused(err)
 		m.ready.Store(refused)
 		return nil, err
@@ -187,12 +187,12 @@ func (m *Model) ask(ctx context.Context, row string) (string, error) {
 		}
 	}
 	m.Add(1 + len(m.examples))
-	err := upstream.Call(upstream.Through(ctx, m.client), m.chat, m.key(), question, &reply)
+	err := m.client.Call(ctx, m.chat, m.key(), question, &reply)
 	if status, _ := upstream.Refused(err); !plain && (status == http.StatusBadRequest || status == http.StatusUnprocessableEntity) {
 		delete(question, "temperature")
 		delete(question, "response_format")
 		m.Add(1 + len(m.examples))
-		if err = upstream.Call(upstream.Through(ctx, m.client), m.chat, m.key(), question, &reply); err == nil {
+		if err = m.client.Call(ctx, m.chat, m.key(), question, &reply); err == nil {
 			m.plain.Store(true)
 		}
 	}
