@@ -43,7 +43,7 @@ class Lesson(unittest.TestCase):
             for _ in range(600):
                 board = node.evaluate()
                 for entry in board.get("board", {}).get("entries", []):
-                    if entry.get("own"):
+                    if entry.get("own") and entry["tries"]:  # without a try, it has not answered yet
                         self.assertRegex(repr(board), rf"rank +name +model +right +tries\n(.*\n)*.* {name} ")
                         return dict(entry)
                 time.sleep(0.1)
