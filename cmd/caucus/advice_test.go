@@ -93,7 +93,6 @@ func strangerGets(t *testing.T, url string) string {
 
 func TestTheCommandsOfTheSheetDoWhatTheySay(t *testing.T) {
 	t.Parallel()
-	t.Parallel()
 	o, table := typist{t, t.TempDir()}, "doctor,ward,age,sick\n"
 	for i := range 60 {
 		table += fmt.Sprintf("%s,%s,%d.5,%t\n", []string{"Quill", "Zebulon"}[i%2], []string{"oncology", "cardiology", "skin"}[i%3], i*7%60, i*7%60 > 30)
