@@ -52,6 +52,12 @@ type T struct {
 // theirs is left.
 func Run(t *testing.T, test func(*T)) {
 	t.Parallel()
+	RunAlone(t, test)
+}
+
+// RunAlone is Run with no other test beside it. Tests with pictures need it: all nodes of a program wait in one queue to
+// decode them, and Go does not let one simulated world wake another.
+func RunAlone(t *testing.T, test func(*T)) {
 	synctest.Test(t, func(t *testing.T) {
 		w := &World{t: t, hosts: map[string]*Host{}, lines: map[[2]*Host]*line{}}
 		t.TempDir() // its folders are deleted after the next function has run

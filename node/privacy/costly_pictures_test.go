@@ -14,7 +14,7 @@ import (
 )
 
 func TestEachRouteRefusesTheCostlyPictureOfAStranger(t *testing.T) {
-	sim.Run(t, testEachRouteRefusesTheCostlyPictureOfAStranger)
+	sim.RunAlone(t, testEachRouteRefusesTheCostlyPictureOfAStranger)
 }
 
 func testEachRouteRefusesTheCostlyPictureOfAStranger(t *sim.T) {
@@ -29,7 +29,7 @@ func testEachRouteRefusesTheCostlyPictureOfAStranger(t *sim.T) {
 }
 
 func TestOfVeryManyLabelledPicturesASampleIsRead(t *testing.T) {
-	sim.Run(t, testOfVeryManyLabelledPicturesASampleIsRead)
+	sim.RunAlone(t, testOfVeryManyLabelledPicturesASampleIsRead)
 }
 
 func testOfVeryManyLabelledPicturesASampleIsRead(t *sim.T) {
@@ -46,7 +46,7 @@ func testOfVeryManyLabelledPicturesASampleIsRead(t *sim.T) {
 
 // A few bytes can be a large picture, so small questions of strangers take turns, too.
 func TestFewStrangersAskAboutPicturesAtOnce(t *testing.T) {
-	sim.Run(t, testFewStrangersAskAboutPicturesAtOnce)
+	sim.RunAlone(t, testFewStrangersAskAboutPicturesAtOnce)
 }
 
 func testFewStrangersAskAboutPicturesAtOnce(t *sim.T) {

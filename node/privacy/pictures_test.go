@@ -123,7 +123,7 @@ func stored(t testing.TB, folder string) (all string) {
 	return all
 }
 
-func TestOnlyThePixelsOfAPhotoLeave(t *testing.T) { sim.Run(t, testOnlyThePixelsOfAPhotoLeave) }
+func TestOnlyThePixelsOfAPhotoLeave(t *testing.T) { sim.RunAlone(t, testOnlyThePixelsOfAPhotoLeave) }
 
 func testOnlyThePixelsOfAPhotoLeave(t *sim.T) {
 	config := photographer(t, "ana")
@@ -164,7 +164,7 @@ func testOnlyThePixelsOfAPhotoLeave(t *sim.T) {
 	lacks(t, stored(t, ofApp.StateRoot)+bo.asOwner("GET /labels"), `at home|"ana":2`)
 }
 
-func TestPicturesStayHere(t *testing.T) { sim.Run(t, testPicturesStayHere) }
+func TestPicturesStayHere(t *testing.T) { sim.RunAlone(t, testPicturesStayHere) }
 
 func testPicturesStayHere(t *sim.T) {
 	config := photographer(t, "ana")
@@ -181,7 +181,7 @@ func testPicturesStayHere(t *sim.T) {
 	}
 }
 
-func TestWhatANodeOfPicturesRefuses(t *testing.T) { sim.Run(t, testWhatANodeOfPicturesRefuses) }
+func TestWhatANodeOfPicturesRefuses(t *testing.T) { sim.RunAlone(t, testWhatANodeOfPicturesRefuses) }
 
 func testWhatANodeOfPicturesRefuses(t *sim.T) {
 	ana := start(t, photographer(t, "ana"))
@@ -206,7 +206,7 @@ func testWhatANodeOfPicturesRefuses(t *sim.T) {
 }
 
 func TestLabelledPicturesStayHereOrItSaysSo(t *testing.T) {
-	sim.Run(t, testLabelledPicturesStayHereOrItSaysSo)
+	sim.RunAlone(t, testLabelledPicturesStayHereOrItSaysSo)
 }
 
 func testLabelledPicturesStayHereOrItSaysSo(t *sim.T) {
