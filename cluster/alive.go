@@ -91,7 +91,7 @@ func (d delegate) update(n *memberlist.Node, online bool) {
 		delete(d.c.alive, m.ID)
 	}
 	if k := d.c.known[m.ID]; k != nil {
-		k.hear(m)
+		k.overhear(m)
 		if !online {
 			k.next = time.Time{} // ask it whether that is true
 			time.AfterFunc(shownOffline, d.c.Changed)

@@ -1,8 +1,13 @@
 package cluster
 
 import (
+	"fmt"
 	"math"
 	"testing"
+
+	"github.com/hashicorp/memberlist"
+
+	"caucus/cluster/identity"
 )
 
 func TestLateNewsOfAModelChangeNothing(t *testing.T) {
@@ -21,6 +26,31 @@ func TestLateNewsOfAModelChangeNothing(t *testing.T) {
 	} {
 		if k.hear(Member{Version: news.version}); k.Version != news.want {
 			t.Errorf("%s: the version is %d, want %d", news.what, k.Version, news.want)
+		}
+	}
+}
+
+// Teammates can still gossip what a member said before its restart. A node that has just started must not believe them.
+func TestGossipOfAnEarlierStartChangesNothing(t *testing.T) {
+	c := &Cluster{state: state{alive: map[identity.ID]Member{}, known: map[identity.ID]*known{"bo": {met: true}}}}
+	gossip := func(version int) func() {
+		meta := fmt.Appendf(nil, `{"version":%d}`, version)
+		return func() { delegate{c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: meta}) }
+	}
+	for _, step := range []struct {
+		what string
+		do   func()
+		want uint32
+	}{
+		{"gossip alone", gossip(5000), 5000},
+		{"its own word", func() { c.takeNews("bo", []byte(`{"version":1234}`)) }, 1234},
+		{"gossip of its last start", gossip(5000), 1234},
+		{"gossip of a change", gossip(1235), 1235},
+		{"the end of its session", func() { c.lost("bo") }, 1235},
+		{"gossip of its next start", gossip(9000), 9000},
+	} {
+		if step.do(); c.known["bo"].Version != step.want {
+			t.Errorf("after %s, the version is %d, want %d", step.what, c.known["bo"].Version, step.want)
 		}
 	}
 }

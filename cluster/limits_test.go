@@ -2,6 +2,7 @@ package cluster_test
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"net"
 	"net/http"
@@ -66,7 +67,7 @@ func testMadeUpMembers(t *sim.T) {
 	liar.join(ana)
 	ana.sees("liar")
 	for range 240 {
-		liar.sayAlive(identity.Generate().ID(), 1)
+		liar.sayAlive(identity.Generate().ID(), 1, 0)
 	}
 	ben := start(t, root, "ben")
 	ben.join(ana)
@@ -85,12 +86,12 @@ func (n *node) lie(kind byte, about map[string]any) {
 	n.Gossip(append([]byte{kind}, body...))
 }
 
-func (n *node) sayAlive(id identity.ID, incarnation uint32) {
+func (n *node) sayAlive(id identity.ID, incarnation, version uint32) {
 	const alive = 4
 	host, _, _ := net.SplitHostPort(strings.TrimPrefix(gossip.Address(id), string(id)+"/"))
 	n.lie(alive, map[string]any{
 		"Incarnation": incarnation, "Node": string(id), "Addr": []byte(net.ParseIP(host)), "Port": 1,
-		"Meta": []byte(`{"name":"nobody","url":"http://127.0.0.1:1"}`), "Vsn": []byte{1, 5, 2, 0, 0, 0},
+		"Meta": fmt.Appendf(nil, `{"name":"nobody","url":"http://127.0.0.1:1","version":%d}`, version), "Vsn": []byte{1, 5, 2, 0, 0, 0},
 	})
 }
 
@@ -105,7 +106,7 @@ func testLiesAboutAMember(t *sim.T) {
 	liar.join(ana)
 	ana.sees("ben liar")
 	liar.sees("ana ben")
-	liar.sayAlive(ben.Self().ID, math.MaxUint32)
+	liar.sayAlive(ben.Self().ID, math.MaxUint32, ben.Self().Version)
 	waitFor(t, "ana hears the first lie", func() bool { return ana.member("ben").URL == "http://127.0.0.1:1" })
 	const dead = 5
 	liar.lie(dead, map[string]any{"Incarnation": uint32(math.MaxUint32), "Node": string(ben.Self().ID), "From": string(liar.Self().ID)})

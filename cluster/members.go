@@ -55,12 +55,24 @@ type known struct {
 	next    time.Time // to call it, if it is not here then
 	givenUp time.Time // when calls to it had failed for long enough to call it offline; zero since its last session began
 	missed  bool      // this node has got a new token since their last session
+	hasTold bool      // it has told its news itself, and its session has not ended since
 }
 
-// hear takes what memberlist says. The rest comes from the sessions.
+// nearVersions is how far apart two versions of one start may be. They count up, and begin at random with each start.
+const nearVersions = 100
+
+// overhear takes what memberlist says. That may be from before a restart, so the member's own word counts more.
+func (k *known) overhear(m Member) {
+	if ahead := m.Version - k.Version; k.hasTold && ahead >= nearVersions {
+		k.Since = m.Since
+		return
+	}
+	k.hear(m)
+}
+
+// hear takes news. They come by gossip and directly, so older ones may come last.
 func (k *known) hear(m Member) {
-	// News come by gossip and directly, so older ones may come last. Versions count up, and begin at random with each start.
-	if behind := k.Version - m.Version; 0 < behind && behind < 100 {
+	if behind := k.Version - m.Version; 0 < behind && behind < nearVersions {
 		k.Since = m.Since
 		return
 	}
@@ -182,7 +194,7 @@ func (c *Cluster) met(id identity.ID, name, program string) {
 	defer c.mu.Unlock()
 	k := c.entry(id)
 	if m, ok := c.alive[id]; ok {
-		k.hear(m)
+		k.overhear(m)
 	}
 	k.Name, k.Program, k.Left, k.Problem = printable(name), printable(program), false, nil
 	c.removed = slices.DeleteFunc(c.removed, func(other identity.ID) bool { return other == id }) // it has got a new link
@@ -203,7 +215,7 @@ func (c *Cluster) lost(id identity.ID) {
 	c.mu.Lock()
 	defer c.unlockChanged()
 	if k := c.known[id]; k != nil && k.met {
-		k.seen, k.next, k.nearby = time.Now(), time.Now().Add(c.config.Pace), ""
+		k.seen, k.next, k.nearby, k.hasTold = time.Now(), time.Now().Add(c.config.Pace), "", false
 	}
 }
 

@@ -90,7 +90,7 @@ func (c *Cluster) takeNews(from identity.ID, metadata []byte) {
 	c.mu.Lock()
 	defer c.unlockChanged()
 	if k := c.known[m.ID]; k != nil {
-		m.Since = k.Since
+		m.Since, k.hasTold = k.Since, true
 		k.hear(m)
 	}
 }
