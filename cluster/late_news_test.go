@@ -54,3 +54,22 @@ func TestGossipOfAnEarlierStartChangesNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestLateNewsOfLabelledRowsChangeNothing(t *testing.T) {
+	var k known
+	for _, news := range []struct {
+		what          string
+		version, turn uint32
+		labels, want  int
+	}{
+		{"from an earlier release", 5000, 0, 3, 3},
+		{"from it again", 5000, 0, 1, 1},
+		{"after an update", 1234, 3, 2, 2},
+		{"late", 1234, 2, 7, 2},
+		{"after a new start", 9000, 1, 4, 4},
+	} {
+		if k.hear(Member{Version: news.version, turn: news.turn, News: News{Labels: news.labels}}); k.News.Labels != news.want {
+			t.Errorf("%s: it has %d labelled rows, want %d", news.what, k.News.Labels, news.want)
+		}
+	}
+}

@@ -29,7 +29,10 @@ func (c *Cluster) ModelChanged() {
 // SetNews tells the others what labelled rows this node has now.
 func (c *Cluster) SetNews(news News) {
 	c.mu.Lock()
-	c.news = news
+	if news != c.news {
+		c.news = news
+		c.turn++
+	}
 	c.unlockChanged()
 }
 
@@ -60,11 +63,12 @@ type metadata struct {
 	URL     string `json:"url,omitempty"`
 	Version uint32 `json:"version"`
 	News    News   `json:"news,omitzero"`
+	Turn    uint32 `json:"turn,omitzero"`
 }
 
 func (c *Cluster) metadata() []byte {
 	self := c.Self()
-	b, _ := json.Marshal(metadata{self.Kind, self.URL, self.Version, self.News})
+	b, _ := json.Marshal(metadata{self.Kind, self.URL, self.Version, self.News, self.turn})
 	if len(b) > memberlist.MetaMaxSize { // memberlist would panic
 		b, _ = json.Marshal(metadata{Version: self.Version})
 	}
@@ -79,7 +83,7 @@ func describe(n *memberlist.Node) Member {
 	if err != nil || len(link.URL) > 250 {
 		link.URL = ""
 	}
-	return Member{ID: identity.ID(n.Name), Kind: printable(data.Kind), URL: link.URL, Version: data.Version, News: data.News}
+	return Member{ID: identity.ID(n.Name), Kind: printable(data.Kind), URL: link.URL, Version: data.Version, News: data.News, turn: data.Turn}
 }
 
 func printable(s string) string { return reach.Printable(s, 64) }

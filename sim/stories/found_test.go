@@ -52,3 +52,82 @@ func TestWhoIsCutOffFromAllSoonKnows(t *testing.T) {
 		all calm
 	`)
 }
+
+func TestLateGossipDoesNotBringBackLabelledRows(t *testing.T) {
+	play(t, `
+		ana types data=shared drop=true model=tree lend=true
+		bo types data=shared join=ana model=knn labels-from=members
+		cy types data=shared join=bo model=linear
+		di types data=shared drop=true join=ana model=tree
+		all wait 2s
+		ana labels 11
+		ana labels 5
+		all wait 120ms
+		bo types
+		all wait 10s
+		ana stops
+		ana labels 2
+		all wait 2ms
+		ana labels clear
+		all wait 2ms
+		bo labels 11
+		all wait 2ms
+		bo asks
+		bo labels 5
+		ana labels clear
+		all wait 1s
+		ana labels 11
+		all wait 20ms
+		cy labels clear
+		all wait 3s
+		bo is-killed
+		bo types
+		di asks
+		ana is-killed
+		ana types
+		all wait 1ms
+		cy labels undo
+		all wait 2ms
+		cy labels undo
+		cy labels clear
+		all wait 120ms
+		bo labels 11
+		di labels undo
+		di labels 11
+		all wait 120ms
+		di asks
+		all wait 20ms
+		ana types
+		all wait 10s
+		cy labels clear
+		all wait 40ms
+		cy labels 2
+		cy labels 5
+		bo is-killed
+		bo types
+		ana types
+		bo labels undo
+		cy labels undo
+		all wait 10ms
+		all wait 30s
+		di labels 2
+		all wait 400ms
+		ana labels 11
+		ana labels clear
+		all wait 10ms
+		all wait 3s
+		ana labels undo
+		ana labels 2
+		all wait 250ms
+		all wait 1ms
+		all calm
+		bo types
+		all calm
+		di is-killed
+		di types
+		all wait 100ms
+		all calm
+		bo types
+		all calm
+	`)
+}
