@@ -6,6 +6,7 @@ package tunnel
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -27,6 +28,8 @@ type Config struct {
 	Changed   func()           // is called when State may return something else; it must not block
 	// Patience is how long the other side may be silent. By default it is 10 s. Tests are faster.
 	Patience time.Duration
+	// Pause is the first wait before a broken tunnel is opened again. By default it is 1 s. Tests are faster.
+	Pause time.Duration
 }
 
 // Tunnel opens itself again whenever it breaks.
@@ -70,9 +73,8 @@ func Open(ctx context.Context, config Config) (*Tunnel, error) {
 	if err != nil {
 		return nil, err
 	}
-	if config.Patience == 0 {
-		config.Patience = 10 * time.Second
-	}
+	config.Patience = cmp.Or(config.Patience, 10*time.Second)
+	config.Pause = cmp.Or(config.Pause, time.Second)
 	first, tried := context.WithTimeout(ctx, config.Patience/2)
 	t := &Tunnel{config: config, ended: make(chan struct{}), tried: tried, closed: time.Now()}
 	t.problem = errors.New("still waiting for " + config.Server)
@@ -109,18 +111,19 @@ func (t *Tunnel) keep(ctx context.Context, w way) {
 		_, refused := errors.AsType[refusal](err)
 		select {
 		case <-ctx.Done():
-		case <-time.After(pause(t.failed(err), refused)):
+		case <-time.After(t.pause(t.failed(err), refused)):
 		}
 	}
 }
 
-// pause returns when to try again. It doubles from 1 to 4 s, and grows to a minute within an hour.
+// pause returns when to try again. By default it doubles from 1 to 4 s, and grows to a minute within an hour.
 // After refusals it goes on doubling.
-func pause(closedFor time.Duration, refused bool) time.Duration {
+func (t *Tunnel) pause(closedFor time.Duration, refused bool) time.Duration {
+	first := t.config.Pause
 	if refused {
-		return min(closedFor+5*time.Second, 5*time.Minute)
+		return min(closedFor+5*first, 5*time.Minute)
 	}
-	return min(closedFor+time.Second, max(4*time.Second, closedFor/60), time.Minute)
+	return min(closedFor+first, max(4*first, closedFor/60), time.Minute)
 }
 
 func (t *Tunnel) opened(url string) {

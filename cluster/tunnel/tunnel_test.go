@@ -28,7 +28,8 @@ func config(t *testing.T, server string) tunnel.Config {
 		w.Write(body)
 	}))
 	t.Cleanup(func() { node.Close(); folder.Close() })
-	return tunnel.Config{Server: server, Folder: folder, Changed: func() {}, Node: netip.MustParseAddrPort(node.Listener.Addr().String())}
+	address := netip.MustParseAddrPort(node.Listener.Addr().String())
+	return tunnel.Config{Server: server, Folder: folder, Changed: func() {}, Node: address, Pause: 100 * time.Millisecond}
 }
 
 func open(t *testing.T, c tunnel.Config) *tunnel.Tunnel {
