@@ -1,7 +1,6 @@
 package reach
 
 import (
-	"context"
 	"fmt"
 	"log/slog"
 	"net"
@@ -13,46 +12,38 @@ import (
 	"time"
 
 	"caucus/cluster/machine"
+	"caucus/sim"
 )
 
-// withAgent is a network in which each call goes to a stand-in for the ngrok agent.
-type withAgent struct {
-	machine.Network
-	agent string
-}
-
-func (n withAgent) Dial(ctx context.Context, d *net.Dialer, _ string) (net.Conn, error) {
-	return n.Network.Dial(ctx, d, n.agent)
-}
-
 func TestNgrokAgentStartsLater(t *testing.T) {
-	var started atomic.Bool
-	agent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		if !started.Load() {
-			fmt.Fprint(w, `{"tunnels":[{"public_url":"https://other.ngrok-free.app","config":{"addr":"http://localhost:15001"}}]}`)
-			return
+	sim.Run(t, func(t *sim.T) {
+		var started atomic.Bool
+		t.Local.Serve("127.0.0.1:4040", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if !started.Load() {
+				fmt.Fprint(w, `{"tunnels":[{"public_url":"https://other.ngrok-free.app","config":{"addr":"http://localhost:15001"}}]}`)
+				return
+			}
+			fmt.Fprint(w, `{"tunnels":[
+				{"public_url":"http://ab12.ngrok-free.app","config":{"addr":"http://localhost:5001"}},
+				{"public_url":"https://ab12.ngrok-free.app","config":{"addr":"http://localhost:5001"}}]}`)
+		}))
+		watch := func(given string) *Public {
+			return Watch(t.Context(), t.Local.Machine, &net.TCPAddr{Port: 5001}, given, slog.New(slog.DiscardHandler), func() {})
 		}
-		fmt.Fprint(w, `{"tunnels":[
-			{"public_url":"http://ab12.ngrok-free.app","config":{"addr":"http://localhost:5001"}},
-			{"public_url":"https://ab12.ngrok-free.app","config":{"addr":"http://localhost:5001"}}]}`)
-	}))
-	defer agent.Close()
-	m := machine.This()
-	m.Network = withAgent{m.Network, agent.Listener.Addr().String()}
 
-	p := Watch(t.Context(), m, &net.TCPAddr{Port: 5001}, "", slog.New(slog.DiscardHandler), func() {})
-	if p.URL() != "" {
-		t.Errorf("before its tunnel is there: %q", p.URL())
-	}
-	started.Store(true)
-	for end := time.Now().Add(time.Minute); p.URL() != "https://ab12.ngrok-free.app"; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("after a minute the URL is %q", p.URL())
+		p := watch("")
+		if p.URL() != "" {
+			t.Errorf("before its tunnel is there: %q", p.URL())
 		}
-	}
-	if p := Watch(t.Context(), m, &net.TCPAddr{Port: 5001}, "https://caucus.example.org/", nil, func() {}); p.URL() != "https://caucus.example.org" {
-		t.Errorf("a given URL became %q", p.URL())
-	}
+		started.Store(true)
+		time.Sleep(5 * time.Second)
+		if p.URL() != "https://ab12.ngrok-free.app" {
+			t.Errorf("after five seconds the URL is %q", p.URL())
+		}
+		if url := watch("https://caucus.example.org/").URL(); url != "https://caucus.example.org" {
+			t.Errorf("a given URL became %q", url)
+		}
+	})
 }
 
 func TestLocalURL(t *testing.T) {

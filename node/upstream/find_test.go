@@ -14,12 +14,17 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/sim"
 )
 
 func TestAServerThatIsNotUnderstoodGetsFewRequests(t *testing.T) {
+	sim.Run(t, testAServerThatIsNotUnderstoodGetsFewRequests)
+}
+
+func testAServerThatIsNotUnderstoodGetsFewRequests(t *sim.T) {
 	var requests, withRow atomic.Int32
 	var mended atomic.Bool
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	url := t.Local.Serve("127.0.0.1:0", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if mended.Load() {
 			get("feature2", `%d`)(w, r)
 			return
@@ -30,8 +35,7 @@ func TestAServerThatIsNotUnderstoodGetsFewRequests(t *testing.T) {
 		}
 		http.NotFound(w, r)
 	}))
-	defer server.Close()
-	m, err := Open(t.Context(), server.URL, Options{Labels: iris})
+	m, err := Open(t.Context(), url, Options{Labels: iris, Machine: t.Local.Machine})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,11 +45,11 @@ func TestAServerThatIsNotUnderstoodGetsFewRequests(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if requests.Load() > 2*search || withRow.Load() > 0 { // on a slow laptop, a pause may end
+	if requests.Load() > search || withRow.Load() > 0 {
 		t.Errorf("20 questions took %d requests, %d with the row. A search has %d", requests.Load(), withRow.Load(), search)
 	}
 	mended.Store(true)
-	for end := time.Now().Add(2 * time.Minute); err != nil || m.Notes() != nil; time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); err != nil || m.Notes() != nil; time.Sleep(time.Second) {
 		if _, err = m.Predict(t.Context(), row); time.Now().After(end) {
 			t.Fatal("the mended server does not vote:", err)
 		}
