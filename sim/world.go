@@ -15,11 +15,15 @@ package sim
 
 import (
 	"net/netip"
+	"runtime/debug"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 )
+
+// The heap of a test is small, and many nodes fill it. Fewer garbage collections save a fifth of the time.
+func init() { debug.SetGCPercent(400) }
 
 // deadAfter is how long TCP keeps a connection whose line is cut.
 const deadAfter = 3 * time.Minute

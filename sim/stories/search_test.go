@@ -50,7 +50,7 @@ var (
 // playApart plays a story in a process of its own, since a fault may be a panic, or may stop the simulated clock.
 func playApart(story string) (o outcome) {
 	child := exec.CommandContext(context.Background(), os.Args[0], "-test.run=^TestInput$", "-test.v", "-test.timeout=2m")
-	child.Stdin, child.Env = strings.NewReader(story), append(os.Environ(), "GOGC=400")
+	child.Stdin = strings.NewReader(story)
 	output, err := child.CombinedOutput()
 	o.output = string(output)
 	if found := simulated.FindStringSubmatch(o.output); found != nil {

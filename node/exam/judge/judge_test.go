@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -18,6 +19,11 @@ import (
 	"caucus/node/weigh"
 	"caucus/node/weigh/vote"
 )
+
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(400) // thousands of small exams spend half of their time on garbage otherwise
+	m.Run()
+}
 
 // A member is made up. It is right in so many of the new rows, and of the asker's table if that is not the same.
 type member struct {
