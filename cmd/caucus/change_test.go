@@ -84,7 +84,7 @@ func (l *laptop) check(err error) {
 
 func (l *laptop) until(what string, isSo func() bool) {
 	l.Helper()
-	for end := time.Now().Add(time.Minute); !isSo(); time.Sleep(10 * time.Millisecond) {
+	for end := time.Now().Add(time.Minute); !isSo(); time.Sleep(50 * time.Millisecond) {
 		if time.Now().After(end) {
 			text, _ := os.ReadFile(filepath.Join(l.home, "terminal"))
 			l.Fatalf("it never came: %s\n%s", what, text)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -52,7 +53,7 @@ func TestScripts(t *testing.T) {
 }
 
 // exec background NAME ARGUMENT... [>LOG] [2>LOG|2>&1] &NAME&: run caucus until "ctrl-c NAME". Windows has no sh to
-// write the log, and no program can send another one an interrupt there.
+// write the log, and no program can send another one an interrupt there. So a call to a port stands for it.
 func background() {
 	name, args := os.Args[1], []string{}
 	for _, arg := range os.Args[2:] {
@@ -75,20 +76,27 @@ func background() {
 			os.Stdout = file
 		}
 	}
+	bell, err := net.Listen("tcp", "127.0.0.1:0")
+	if err == nil {
+		err = os.WriteFile(filepath.Join(os.Getenv("WORK"), name+".ctrl-c"), []byte(bell.Addr().String()), 0o600)
+	}
+	if err != nil {
+		panic(err)
+	}
 	ctx, interrupt := context.WithCancel(context.Background())
 	go func() {
-		for os.Remove(filepath.Join(os.Getenv("WORK"), name+".ctrl-c")) != nil {
-			time.Sleep(20 * time.Millisecond)
-		}
+		bell.Accept()
 		interrupt()
 	}()
 	os.Args, here.Terminal = append([]string{"caucus"}, args...), terminal.Standard()
 	os.Exit(run(ctx, args))
 }
 
-// ctrl-c NAME: interrupt what runs in the background.
+// ctrl-c NAME: interrupt what runs in the background, and has printed something.
 func ctrlC(ts *testscript.TestScript, _ bool, args []string) {
-	ts.Check(os.WriteFile(filepath.Join(ts.Getenv("WORK"), args[0]+".ctrl-c"), nil, 0o600))
+	conn, err := net.Dial("tcp", ts.ReadFile(filepath.Join(ts.Getenv("WORK"), args[0]+".ctrl-c")))
+	ts.Check(err)
+	conn.Close()
 }
 
 // numbered FILE HEADER FORMAT COUNT: write a table whose rows have their numbers in them.
@@ -141,7 +149,7 @@ func eventually(ts *testscript.TestScript, _ bool, args []string) {
 	if onlyLast {
 		args = args[1:]
 	}
-	pause := 20 * time.Millisecond
+	pause := 50 * time.Millisecond
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(pause) {
 		if len(args) == 2 {
 			file, _ := os.ReadFile(ts.MkAbs(args[1])) // it is not there yet
@@ -156,7 +164,7 @@ func eventually(ts *testscript.TestScript, _ bool, args []string) {
 			continue
 		}
 		// Each try starts a process, which takes time from the node that it waits for.
-		pause = min(2*pause+200*time.Millisecond, time.Second)
+		pause = min(2*pause+150*time.Millisecond, time.Second)
 		_ = ts.Exec(args[1], args[2:]...) // no node runs yet
 		if strings.Contains(ts.ReadFile("stdout"), args[0]) {
 			return
