@@ -18,9 +18,10 @@ import (
 
 func TestNotebook(t *testing.T) {
 	python := ""
-	for _, p := range []string{"python3", "/usr/bin/python3"} {
+	for _, p := range []string{"/usr/bin/python3", "python3"} {
 		if exec.Command(p, "-c", "import sklearn, pandas, venv, ensurepip, PIL, flask, fastapi, multipart, uvicorn").Run() == nil {
 			python = p
+			break
 		}
 	}
 	if python == "" {
@@ -54,7 +55,7 @@ assert wheel.oldest_macos(struct.pack("<16xI12x 2I64x 4I8x", 2, 0x19, 72, 0x32, 
 		cmd := exec.Command(filepath.Join(bin, "python"), append(flags, script)...)
 		cmd.Dir = t.TempDir()
 		cmd.Env = append(os.Environ(), "CAUCUS_STATE_DIR="+cmd.Dir, "CAUCUS_LISTEN=127.0.0.1:0", "CAUCUS_NEARBY=false",
-			"PYTHONPATH="+startup)
+			"PYTHONPATH="+startup, "OMP_NUM_THREADS=1", "OPENBLAS_NUM_THREADS=1") // threads that wait take CPU time, too
 		return cmd
 	}
 	for _, file := range []string{"estimators.py", "contest.py", "cells.py", "held_out.py", "clones.py", "leaks.py", "missing.py", "hand_out.py", "pictures.py"} {

@@ -7,8 +7,10 @@ import (
 	"bufio"
 	"bytes"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -16,6 +18,7 @@ import (
 	"path"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -41,7 +44,7 @@ func output(t *testing.T, name string, args ...string) string {
 
 func TestOnlyAPublicAddressIsKept(t *testing.T) {
 	needs(t, "python3")
-	for origin, want := range map[string]string{
+	wants := map[string]string{
 		"https://forge.example/ana/caucus":                   "https://forge.example/ana/caucus",
 		"https://ana:se@cret@forge.example:8443/caucus.git/": "https://forge.example:8443/caucus.git",
 		"https://token@forge.example/ana/caucus.git":         "https://forge.example/ana/caucus.git",
@@ -59,11 +62,12 @@ func TestOnlyAPublicAddressIsKept(t *testing.T) {
 		"file:///home/ana/caucus":                            "",
 		"/home/ana/caucus":                                   "",
 		`C:\Users\ana\caucus`:                                "",
-	} {
-		got := output(t, "python3", "-Bc", "import sys, wheel; print(wheel.public(sys.argv[1]))", origin)
-		if got != want {
-			t.Errorf("%s: got %q, want %q", origin, got, want)
-		}
+	}
+	const script = "import json, sys, wheel; print(json.dumps({origin: wheel.public(origin) for origin in sys.argv[1:]}))"
+	printed := output(t, "python3", slices.AppendSeq([]string{"-Bc", script}, maps.Keys(wants))...)
+	var got map[string]string
+	if err := json.Unmarshal([]byte(printed), &got); err != nil || !maps.Equal(got, wants) {
+		t.Errorf("got %s, want %q", printed, wants)
 	}
 }
 

@@ -248,9 +248,10 @@ func answer(t *testing.T, want string, nodes ...*node) {
 
 func waitFor(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); !condition(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
+	for start := time.Now(); !condition(); {
+		if time.Since(start) > time.Minute {
 			t.Fatal("this did not come true: " + what)
 		}
+		time.Sleep(20*time.Millisecond + time.Since(start)/10) // each look takes time from the nodes
 	}
 }
