@@ -4,8 +4,6 @@ package server_test
 
 import (
 	"context"
-	"os/exec"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,23 +11,18 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"caucus/node"
+	"caucus/tests/headless"
 )
 
 // The examples at /docs work as they are.
 func TestDocsCanBeTried(t *testing.T) {
-	program, err := exec.LookPath("chromium")
-	if err != nil {
-		t.Fatal("this test needs a browser: install the package chromium")
-	}
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	n, err := node.Start(t.Context(), node.Config{Model: survival{}, Listen: "127.0.0.1:0"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer n.Close()
-	options := append(slices.Clone(chromedp.DefaultExecAllocatorOptions[:]),
-		chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.DisableGPU, chromedp.UserDataDir(t.TempDir()))
-	ctx, cancel := chromedp.NewExecAllocator(t.Context(), options...)
+	ctx, cancel := chromedp.NewExecAllocator(t.Context(), headless.Options(t)...)
 	defer cancel()
 	ctx, cancel = chromedp.NewContext(ctx)
 	defer cancel()

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -20,6 +19,8 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
+
+	"caucus/tests/headless"
 )
 
 const patience = 3 * time.Minute // a map of eleven nodes takes over one, on a busy machine with the race detector
@@ -47,15 +48,7 @@ func TestMain(m *testing.M) {
 
 func startBrowser(t *testing.T) {
 	t.Helper()
-	path, err := exec.LookPath("chromium")
-	if err != nil {
-		path, err = exec.LookPath("google-chrome")
-	}
-	if err != nil {
-		t.Fatal("this test needs a browser: install the package chromium, or Google Chrome")
-	}
-	options := append(slices.Clone(chromedp.DefaultExecAllocatorOptions[:]), chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.DisableGPU)
-	chromium, stopBrowser = chromedp.NewExecAllocator(context.Background(), options...)
+	chromium, stopBrowser = chromedp.NewExecAllocator(context.Background(), headless.Options(t)...)
 	chromium, _ = chromedp.NewContext(chromium)
 	if err := chromedp.Do(chromium); err != nil {
 		t.Fatal(err)
