@@ -76,6 +76,14 @@ func (c *Cluster) keepContacts() time.Duration {
 	return atRest
 }
 
+// unlockForgotten is unlockChanged after members were forgotten. It writes that down first: the observers delete cards
+// and copies, and a node that is killed then would wait for members of whom it has nothing.
+func (c *Cluster) unlockForgotten() {
+	c.mu.Unlock()
+	c.saveOrWarn()
+	c.Changed()
+}
+
 func (c *Cluster) saveOrWarn() {
 	if err := c.save(); err != nil {
 		c.config.Log.Warn("cannot save where the other members are", "error", err)

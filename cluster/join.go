@@ -124,7 +124,7 @@ func (c *Cluster) compareRolls(ctx context.Context, id identity.ID, before []ide
 	same := slices.ContainsFunc(before, func(old identity.ID) bool { return old == id || slices.Contains(theirs.Members, old) })
 	gone := slices.DeleteFunc(theirs.Removed, func(back identity.ID) bool { return c.sessions.Program(back) != "" })
 	c.mu.Lock()
-	defer c.unlockChanged()
+	defer c.unlockForgotten()
 	if !same {
 		c.removed = nil
 		maps.DeleteFunc(c.known, func(old identity.ID, _ *known) bool { return slices.Contains(before, old) })
@@ -150,7 +150,7 @@ func (c *Cluster) Leave() error {
 	c.sayBye(forGood)
 	err := c.enter("", token, 0)
 	c.mu.Lock()
-	defer c.unlockChanged()
+	defer c.unlockForgotten()
 	clear(c.known)
 	c.removed = nil
 	return err

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"caucus/cluster"
 	"caucus/cluster/session"
@@ -107,4 +108,25 @@ func testOnChange(t *sim.T) {
 	hears("cy has left", func() bool { return !ana.Knows(cy.Self().ID) })
 	ben.stop(ben.Kill)
 	hears("ben is offline", func() bool { return ana.online() == "" })
+}
+
+// A node may be killed at any moment after that.
+func TestWhoIsForgottenIsGoneFromTheDiskAtOnce(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		root := t.TempDir()
+		ana, bo, cy := start(t, root, "ana"), start(t, root, "bo"), start(t, root, "cy")
+		bo.join(ana)
+		cy.join(ana)
+		bo.sees("ana cy")
+		time.Sleep(time.Minute)
+		if _, _, err := ana.Remove(t.Context(), "cy"); err != nil {
+			t.Fatal(err)
+		}
+		if err := bo.Leave(); err != nil {
+			t.Fatal(err)
+		}
+		if cluster.HasMembers(ana.folder) || cluster.HasMembers(bo.folder) {
+			t.Errorf("ana keeps members: %v. bo does: %v", cluster.HasMembers(ana.folder), cluster.HasMembers(bo.folder))
+		}
+	})
 }

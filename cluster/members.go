@@ -227,8 +227,11 @@ func (c *Cluster) left(id identity.ID, how []byte) {
 	c.mu.Lock()
 	if string(how) == forGood {
 		delete(c.known, id)
-		defer c.sessions.Drop(id)
-	} else if k := c.known[id]; k != nil {
+		c.unlockForgotten()
+		c.sessions.Drop(id)
+		return
+	}
+	if k := c.known[id]; k != nil {
 		k.Left = true
 	}
 	c.unlockChanged()

@@ -123,7 +123,7 @@ func (c *Cluster) changeToken(token identity.Token, number uint64, removed ident
 	err := c.config.Folder.SetToken(token, number)
 	c.sessions.Drop(removed)
 	c.mu.Lock()
-	defer c.unlockChanged()
+	defer c.unlockForgotten()
 	c.remove(removed)
 	c.forgetRefusals()
 	return err
