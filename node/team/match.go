@@ -122,8 +122,14 @@ func matchTables(team []*Member, trust Trust) {
 	canPool := func(m *Member) bool { return m.HasFolds() && !slices.Contains(trust.Disbelieved, m.ID) }
 	for i, m := range team {
 		m.Match = team[0].Profile.MatchOf(m.Profile)
+		if !m.CanVote() {
+			continue
+		}
 		for j := 0; j < i && (m.Table == 0 || m.Pool == 0 && canPool(m)); j++ {
 			other := team[j]
+			if !other.CanVote() { // else it would join two tables for as long as it is listed
+				continue
+			}
 			match := other.Profile.MatchOf(m.Profile)
 			if m.Table == 0 && match >= SameGroups {
 				other.Table = cmp.Or(other.Table, j+1)

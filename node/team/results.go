@@ -120,19 +120,19 @@ func (v *View) Formula() weigh.Formula {
 	f := weigh.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Skew: v.skew, Off: v.Trust.Off}
 	f.Part, f.Spread, f.Blurred = v.Own.Part, v.Own.Spread, v.Own.Blurred
 	for _, m := range v.Voters {
-		if m.Profile != nil && m.Number != nil {
+		if m.CanVote() && m.Number != nil {
 			f.Width = max(f.Width, m.Number.Max-m.Number.Min)
 		}
 	}
 	return f
 }
 
-// meanSkew returns that of the voters who tell theirs, by their rows. Who lacks some labels of the team cannot know how
+// meanSkew returns that of the voters who can vote now and tell theirs, by their rows. Who lacks some labels of the team cannot know how
 // rare they are, and counts with 0.
 func meanSkew(voters []*Member) float64 {
 	sum, rows := 0.0, 0.0
 	for _, m := range voters {
-		if m.Profile == nil || m.Digest == "" || m.Rows <= 0 {
+		if !m.CanVote() || m.Digest == "" || m.Rows <= 0 {
 			continue
 		}
 		if rows += float64(m.Rows); m.Unseen == nil {
