@@ -17,7 +17,8 @@ import (
 
 // listen opens an address. Without a port it takes the one of last time, so that the others and
 // a tunnel find the node again, else the first free one from 5001 on. But it never takes the port of
-// its model server or of a node that it is to join on this machine: those may start later.
+// its model server or of a node that it is to join on this machine: those may start later. A link of its team
+// to the port of last time is its own.
 func listen(c Config) (net.Listener, error) {
 	host, port, err := net.SplitHostPort(cmp.Or(c.Listen, ":"))
 	if err != nil {
@@ -30,7 +31,10 @@ func listen(c Config) (net.Listener, error) {
 		for next := 5001; next <= 5100; next++ {
 			ports = append(ports, strconv.Itoa(next))
 		}
-		called := slices.Clone(c.Join)
+		token, _ := c.Folder.Token()
+		called := slices.DeleteFunc(slices.Clone(c.Join), func(l identity.Link) bool {
+			return l.Token != nil && *l.Token == token && strings.HasSuffix(l.URL, ":"+string(last))
+		})
 		if server, ok := c.Model.(*upstream.Server); ok {
 			called = append(called, identity.Link{URL: server.Origin()})
 		}

@@ -131,3 +131,27 @@ func TestLateGossipDoesNotBringBackLabelledRows(t *testing.T) {
 		all calm
 	`)
 }
+
+func TestWhoIsOfflineDoesNotJoinTwoTables(t *testing.T) {
+	play(t, `
+		ana types data=shared model=linear
+		bo types data=shared drop=true join=ana model=knn
+		cy types data=shared join=ana model=linear lend=true
+		all calm
+		bo is-killed
+		all calm
+		ana types
+	`)
+}
+
+func TestWhoPastesTheirOwnLinkKeepsTheirPort(t *testing.T) {
+	play(t, `
+		ana types
+		bo types join=ana
+		all calm
+		ana stops
+		bo stops
+		ana types join=ana yes
+		bo types join=bo yes
+	`)
+}

@@ -91,6 +91,8 @@ func TestSearch(t *testing.T) {
 					fmt.Printf("Seed %d fails after %v: %s. Looking for the fewest steps ...\n", seed, time.Since(start).Round(time.Second), o.fault)
 					fmt.Println(report(seed, o))
 					t.Fail()
+				} else if o.fault != "" {
+					fmt.Printf("Seed %d fails, too: %s.\n", seed, o.fault)
 				}
 			}
 		})
