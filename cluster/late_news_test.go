@@ -68,7 +68,7 @@ func TestLateNewsOfLabelledRowsChangeNothing(t *testing.T) {
 		{"late", 1234, 2, 7, 2},
 		{"after a new start", 9000, 1, 4, 4},
 	} {
-		if k.hear(Member{Version: news.version, turn: news.turn, News: News{Labels: news.labels}}); k.News.Labels != news.want {
+		if k.hear(Member{Version: news.version, News: News{Labels: news.labels, Turn: news.turn}}); k.News.Labels != news.want {
 			t.Errorf("%s: it has %d labelled rows, want %d", news.what, k.News.Labels, news.want)
 		}
 	}

@@ -25,8 +25,6 @@ type Member struct {
 	Since   time.Time // it is online or offline
 	Via     string    // name of the member that relays to it
 	Problem error     // why the last call failed; nil if it is here, or was not called yet
-
-	turn uint32 // how often its News have changed since its start; 0 before 0.7.0
 }
 
 // shownOffline is how long a member that is gone still counts as missing.
@@ -41,7 +39,6 @@ type state struct {
 	version   uint32                 // of this node's model
 	isKnown   bool                   // the cluster has started or had a session, so somebody may have seen that version
 	news      News                   // about its labels
-	turn      uint32                 // as in Member
 	observers []func()
 	woken     time.Time       // when all missing members were called at once
 	lists     int             // how many members have told this node about all others
@@ -75,14 +72,14 @@ func (k *known) overhear(m Member) {
 
 // hear takes news. They come by gossip and directly, so older ones may come last.
 func (k *known) hear(m Member) {
-	if behind := k.Version - m.Version; 0 < behind && behind < nearVersions || behind == 0 && m.turn < k.turn {
+	if behind := k.Version - m.Version; 0 < behind && behind < nearVersions || behind == 0 && m.News.Turn < k.News.Turn {
 		k.Since = m.Since
 		return
 	}
 	if k.URL != "" && k.URL != m.URL { // perhaps its tunnel has opened, and it needs no relay any more
 		k.next = time.Time{}
 	}
-	k.Kind, k.URL, k.Version, k.News, k.turn, k.Since = m.Kind, m.URL, m.Version, m.News, m.turn, m.Since
+	k.Kind, k.URL, k.Version, k.News, k.Since = m.Kind, m.URL, m.Version, m.News, m.Since
 	k.addURL(m.URL)
 }
 
@@ -105,9 +102,9 @@ func (s *state) entry(id identity.ID) *known {
 // Self returns this node as the others see it.
 func (c *Cluster) Self() Member {
 	c.mu.Lock()
-	version, news, turn := c.version, c.news, c.turn
+	version, news := c.version, c.news
 	c.mu.Unlock()
-	return Member{ID: c.self, Name: c.config.Folder.Name(), Kind: c.config.Kind, Program: caucus.Version, URL: c.url(), Version: version, News: news, turn: turn, Online: true}
+	return Member{ID: c.self, Name: c.config.Folder.Name(), Kind: c.config.Kind, Program: caucus.Version, URL: c.url(), Version: version, News: news, Online: true}
 }
 
 // others returns the known nodes that pass a test, by name. The test may change what is returned.

@@ -15,6 +15,10 @@ import (
 type News struct {
 	Labels  int    `json:"labels"`
 	Version uint32 `json:"version"` // differs when the labels do
+
+	// Turn counts the changes since the member's start; it is 0 before 0.7.0. It tells late news from new ones. And who
+	// has fetched rows just before an undo sees that they are old, although the version is the same again.
+	Turn uint32 `json:"turn,omitzero"`
 }
 
 // ModelChanged tells the others that this node's model is another one now.
@@ -26,12 +30,13 @@ func (c *Cluster) ModelChanged() {
 	c.unlockChanged()
 }
 
-// SetNews tells the others what labelled rows this node has now.
+// SetNews tells the others what labelled rows this node has now. It sets Turn itself.
 func (c *Cluster) SetNews(news News) {
 	c.mu.Lock()
+	news.Turn = c.news.Turn
 	if news != c.news {
 		c.news = news
-		c.turn++
+		c.news.Turn++
 	}
 	c.unlockChanged()
 }
@@ -63,12 +68,11 @@ type metadata struct {
 	URL     string `json:"url,omitempty"`
 	Version uint32 `json:"version"`
 	News    News   `json:"news,omitzero"`
-	Turn    uint32 `json:"turn,omitzero"`
 }
 
 func (c *Cluster) metadata() []byte {
 	self := c.Self()
-	b, _ := json.Marshal(metadata{self.Kind, self.URL, self.Version, self.News, self.turn})
+	b, _ := json.Marshal(metadata{self.Kind, self.URL, self.Version, self.News})
 	if len(b) > memberlist.MetaMaxSize { // memberlist would panic
 		b, _ = json.Marshal(metadata{Version: self.Version})
 	}
@@ -83,7 +87,7 @@ func describe(n *memberlist.Node) Member {
 	if err != nil || len(link.URL) > 250 {
 		link.URL = ""
 	}
-	return Member{ID: identity.ID(n.Name), Kind: printable(data.Kind), URL: link.URL, Version: data.Version, News: data.News, turn: data.Turn}
+	return Member{ID: identity.ID(n.Name), Kind: printable(data.Kind), URL: link.URL, Version: data.Version, News: data.News}
 }
 
 func printable(s string) string { return reach.Printable(s, 64) }

@@ -78,7 +78,7 @@ var rules = map[string]map[string]rule{
 	"team.Credit":   {"Right": digits(3), "Says": label, "Where": label},
 	"ml.Prediction": {"Label": answer, "Probabilities": answer, "Number": answer, "Abstain": common},
 	"labels.Row":    {"Features": given, "Label": given},
-	"cluster.News":  {"Labels": given, "Version": digest},
+	"cluster.News":  {"Labels": given, "Version": digest, "Turn": given},
 
 	"api.Prediction":  ofReply("Prediction Label Interval Probabilities"),
 	"api.Predictions": ofReply("Predictions Labels Classes Probabilities"),
