@@ -145,13 +145,18 @@ func (s *state) forgetRefusals() {
 // Leave takes this node out of its team for good. The others forget it, and it forgets them: it is a
 // cluster of one then, with a token of its own.
 func (c *Cluster) Leave() error {
+	c.forgetAll() // before the token changes: who is killed in between must not wait for a team that it cannot enter
 	token := identity.NewToken()
-	c.config.Folder.SetToken(token, 0) // first, or a call that is on its way would make it known again; enter has the error
+	c.config.Folder.SetToken(token, 0) // before the goodbye, or a call that is on its way would make it known again; enter has the error
 	c.sayBye(forGood)
 	err := c.enter("", token, 0)
+	c.forgetAll() // somebody may have called meanwhile
+	return err
+}
+
+func (c *Cluster) forgetAll() {
 	c.mu.Lock()
 	defer c.unlockForgotten()
 	clear(c.known)
 	c.removed = nil
-	return err
 }
