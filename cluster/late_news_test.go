@@ -73,3 +73,12 @@ func TestLateNewsOfLabelledRowsChangeNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestLateGossipBringsBackNoOldURL(t *testing.T) {
+	c := &Cluster{state: state{alive: map[identity.ID]Member{}, known: map[identity.ID]*known{"bo": {met: true}}}}
+	c.takeNews("bo", []byte(`{"version":1,"url":"https://bo.tunnel.test"}`))
+	delegate{c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: []byte(`{"version":1,"url":"http://10.0.0.2:5001"}`)})
+	if url := c.known["bo"].URL; url != "https://bo.tunnel.test" {
+		t.Errorf("its URL is %s", url)
+	}
+}

@@ -106,7 +106,7 @@ func testLiesAboutAMember(t *sim.T) {
 	liar.join(ana)
 	ana.sees("ben liar")
 	liar.sees("ana ben")
-	liar.sayAlive(ben.Self().ID, math.MaxUint32, ben.Self().Version)
+	liar.sayAlive(ben.Self().ID, math.MaxUint32, ben.Self().Version+1)
 	waitFor(t, "ana hears the first lie", func() bool { return ana.member("ben").URL == "http://127.0.0.1:1" })
 	const dead = 5
 	liar.lie(dead, map[string]any{"Incarnation": uint32(math.MaxUint32), "Node": string(ben.Self().ID), "From": string(liar.Self().ID)})

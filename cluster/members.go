@@ -61,9 +61,12 @@ type known struct {
 // nearVersions is how far apart two versions of one start may be. They count up, and begin at random with each start.
 const nearVersions = 100
 
-// overhear takes what memberlist says. That may be from before a restart, so the member's own word counts more.
+// overhear takes what memberlist says. That may be from before a restart, or have an old URL. So once the member has told
+// its news itself, gossip counts only if it is clearly newer.
 func (k *known) overhear(m Member) {
-	if ahead := m.Version - k.Version; k.hasTold && ahead >= nearVersions {
+	ahead := m.Version - k.Version
+	isNewer := 0 < ahead && ahead < nearVersions || ahead == 0 && m.News.Turn > k.News.Turn
+	if k.hasTold && !isNewer {
 		k.Since = m.Since
 		return
 	}
