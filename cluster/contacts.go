@@ -33,10 +33,22 @@ type contact struct {
 }
 
 // HasMembers reports whether the node with this folder was in a team.
-func HasMembers(folder *identity.Folder) bool {
-	var contacts []contact
+func HasMembers(folder *identity.Folder) bool { return len(savedContacts(folder)) > 0 }
+
+// MemberURLs returns where the node with this folder has met other members.
+func MemberURLs(folder *identity.Folder) (urls []string) {
+	for _, saved := range savedContacts(folder) {
+		urls = append(urls, saved.URLs...)
+	}
+	return urls
+}
+
+func savedContacts(folder *identity.Folder) (contacts []contact) {
 	b, _ := os.ReadFile(folder.Path(contactsFile)) // there is none the first time
-	return json.Unmarshal(b, &contacts) == nil && len(contacts) > 0
+	if json.Unmarshal(b, &contacts) != nil {
+		return nil
+	}
+	return contacts
 }
 
 func (c *Cluster) load() {

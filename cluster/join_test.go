@@ -130,3 +130,22 @@ func TestWhoIsForgottenIsGoneFromTheDiskAtOnce(t *testing.T) {
 		}
 	})
 }
+
+// A teammate may have fetched the rows in between.
+func TestAChangeAndItsUndoAreNews(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		root := t.TempDir()
+		ana, bo := start(t, root, "ana"), start(t, root, "bo")
+		bo.join(ana)
+		five, more := cluster.News{Labels: 5, Version: 1}, cluster.News{Labels: 16, Version: 2}
+		bo.SetNews(five)
+		time.Sleep(time.Minute)
+		before := ana.member("bo").News
+		bo.SetNews(more)
+		bo.SetNews(five)
+		time.Sleep(time.Minute)
+		if now := ana.member("bo").News; now == before || now.Labels != 5 {
+			t.Errorf("the news were %+v, and are %+v", before, now)
+		}
+	})
+}

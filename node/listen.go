@@ -11,14 +11,14 @@ import (
 	"strings"
 	"time"
 
+	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/node/upstream"
 )
 
 // listen opens an address. Without a port it takes the one of last time, so that the others and
 // a tunnel find the node again, else the first free one from 5001 on. But it never takes the port of
-// its model server or of a node that it is to join on this machine: those may start later. A link of its team
-// to the port of last time is its own.
+// its model server or of a node that it is to join on this machine: those may start later.
 func listen(c Config) (net.Listener, error) {
 	host, port, err := net.SplitHostPort(cmp.Or(c.Listen, ":"))
 	if err != nil {
@@ -31,10 +31,7 @@ func listen(c Config) (net.Listener, error) {
 		for next := 5001; next <= 5100; next++ {
 			ports = append(ports, strconv.Itoa(next))
 		}
-		token, _ := c.Folder.Token()
-		called := slices.DeleteFunc(slices.Clone(c.Join), func(l identity.Link) bool {
-			return l.Token != nil && *l.Token == token && strings.HasSuffix(l.URL, ":"+string(last))
-		})
+		called := slices.DeleteFunc(slices.Clone(c.Join), func(l identity.Link) bool { return isOwn(l, c.Folder, string(last)) })
 		if server, ok := c.Model.(*upstream.Server); ok {
 			called = append(called, identity.Link{URL: server.Origin()})
 		}
@@ -60,6 +57,14 @@ func listen(c Config) (net.Listener, error) {
 		}
 	}
 	return nil, fmt.Errorf("%w: choose another address with --listen, such as :5205", err)
+}
+
+// isOwn reports whether a link is one that this node has given out: it leads to its team and to its port of last time, and no
+// teammate was met there.
+func isOwn(link identity.Link, folder *identity.Folder, lastPort string) bool {
+	token, _ := folder.Token()
+	isOfTeam := link.Token != nil && *link.Token == token
+	return isOfTeam && strings.HasSuffix(link.URL, ":"+lastPort) && !slices.Contains(cluster.MemberURLs(folder), link.URL)
 }
 
 const portFile = "port" // in the state folder

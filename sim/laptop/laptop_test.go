@@ -2,6 +2,7 @@ package laptop_test
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -55,4 +56,46 @@ func TestAKilledMemberIsOffline(t *testing.T) {
 			t.Error(team.Members, ana.Terminal())
 		}
 	})
+}
+
+func TestANodeLeavesThePortOfItsLinkToATeammateOnTheSameMachine(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		ana, bo, cy := laptop.New(t, "ana"), laptop.New(t, "bo"), laptop.New(t, "cy")
+		bo.Host, bo.Browser = ana.Host, ana.Browser
+		cy.Serve()
+		team, _ := cy.API().Members(t.Context())
+		ana.Serve("--name", "ana", "--join", team.JoinLink)
+		bo.Serve("--name", "bo", "--join", team.JoinLink)
+		team, _ = ana.API().Members(t.Context())
+		ana.Stop()
+		bo.Stop()
+		bo.Serve("--name", "bo", "--listen", ":5001") // for once, it has her port
+		bo.Stop()
+		bo.Serve("--name", "bo", "--listen", ":", "--join", team.JoinLink)
+		if err := ana.Serve("--name", "ana", "--listen", ":5001"); err != nil {
+			t.Error(err, bo.Terminal())
+		}
+	})
+}
+
+func TestWhoIsKilledWhileLeavingIsInTheTeamOrWaitsForNobody(t *testing.T) {
+	for write := 1; write <= 4; write++ {
+		sim.RunCase(t, fmt.Sprint("at write ", write), func(t *sim.T) {
+			ana, bo := laptop.New(t, "ana"), laptop.New(t, "bo")
+			ana.Serve()
+			team, _ := ana.API().Members(t.Context())
+			bo.Serve("--join", team.JoinLink)
+			time.Sleep(time.Minute)
+			ana.CrashAtWrite(write)
+			ana.Send("POST /leave", nil)
+			ana.Kill()
+			ana.CrashAtWrite(0)
+			ana.Serve()
+			time.Sleep(time.Minute)
+			answer, err := ana.API().Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(5), ml.Number(3), ml.Number(1), ml.Number(0)}}, api.Options{})
+			if err != nil || len(answer.Missing) > 0 {
+				t.Error(err, answer.Missing, ana.Terminal())
+			}
+		})
+	}
 }
