@@ -53,6 +53,12 @@ func startBrowser(t *testing.T) {
 	if err := chromedp.Do(chromium); err != nil {
 		t.Fatal(err)
 	}
+	// A browser with a window lets a page copy after a click. The headless shell has to be told.
+	if _, err := chromedp.Call(chromium, browser.SetPermission, browser.SetPermissionParams{
+		Permission: &browser.PermissionDescriptor{Name: "clipboard-write"}, Setting: browser.PermissionSettingGranted,
+	}); err != nil {
+		t.Fatal(err)
+	}
 }
 
 func open(t *testing.T, url string) *page {
