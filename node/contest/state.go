@@ -26,8 +26,8 @@ const (
 	stagedEnding = ".next" // of a State that waits for its settings; see Commit
 )
 
-// A State is all that a keeper's node remembers of its contests. Only Change and Keep make a new one. The marks of each
-// test are in a file of their own, since they change while the node runs.
+// A State is all that a keeper's node remembers of its contests. Only Change, Keep and Learnt make a new one. The marks
+// of each test are in a file of their own, since they change while the node runs.
 type State struct {
 	Tables  []*record // one for each table; the last one was handed out last
 	Dropped []string  // the columns that were kept back

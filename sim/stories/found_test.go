@@ -155,3 +155,20 @@ func TestWhoPastesTheirOwnLinkKeepsTheirPort(t *testing.T) {
 		bo types join=bo yes
 	`)
 }
+
+func TestAKillDuringAChangeLeavesNoDropBehind(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true lend=true
+		ana crashes-at 4
+		ana clicks data=shared drop=true
+		ana types
+	`)
+}
+
+func TestARefusedChangeLeavesNoDropBehind(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true lend=true
+		ana clicks data=shared drop=true join=nowhere yes
+		ana types
+	`)
+}
