@@ -2,7 +2,9 @@ package cluster
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
+	"math/rand/v2"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -16,8 +18,9 @@ type News struct {
 	Labels  int    `json:"labels"`
 	Version uint32 `json:"version"` // differs when the labels do
 
-	// Turn counts the changes since the member's start; it is 0 before 0.7.0. It tells late news from new ones. And who
-	// has fetched rows just before an undo sees that they are old, although the version is the same again.
+	// Turn grows with each change; it is 0 before 0.7.0. It tells late news from new ones. And who has fetched rows just
+	// before an undo sees that they are old, although the version is the same again. So that this holds across a
+	// restart, each start counts from another number.
 	Turn uint32 `json:"turn,omitzero"`
 }
 
@@ -36,7 +39,7 @@ func (c *Cluster) SetNews(news News) {
 	news.Turn = c.news.Turn
 	if news != c.news {
 		c.news = news
-		c.news.Turn++
+		c.news.Turn = cmp.Or(news.Turn, rand.Uint32N(1<<30)) + 1
 	}
 	c.unlockChanged()
 }

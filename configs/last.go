@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/goccy/go-yaml"
+
 	"caucus/cluster/identity"
 	"caucus/ml"
 )
@@ -67,6 +69,9 @@ type found struct {
 	// Since 0.6.0.
 	KeepsName bool     `json:"keeps_name,omitempty"`
 	Ended     Settings `json:"ended"` // those of its settings file that did not count: see endedBy. An edited one counts again
+
+	// Since 0.7.0.
+	Pending string `json:"pending,omitempty"` // the text that lastFile is about to get. It counts in place of that file
 }
 
 // ReadAll returns the nodes in root that "caucus serve" has started, the newest first.
@@ -92,10 +97,10 @@ var unnamedFolder = regexp.MustCompile(`^node(-\d+)?$`)
 // ReadLast reads a state folder, also that of a running node. The first time, nothing is in it.
 func ReadLast(folder string) *Last {
 	l := &Last{Folder: filepath.Base(folder), typed: Settings{}, TeamTasks: func() []Task { return nil }}
-	unread := l.readTyped(folder)
-	l.notes = leftOut("the file with the settings", unread)
 	var f found
 	old := readJSON(folder, foundFile, &f) != nil
+	unread := l.readTyped(folder, f.Pending)
+	l.notes = leftOut("the file with the settings", unread)
 	damaged := unread != nil || !old && len(l.typed) == 0
 	if old && l.WasServed() {
 		f.Lines = []string{lineOf(l.typed, false)}
@@ -154,7 +159,11 @@ func (f found) merge(typed, file Settings) Settings {
 	return all
 }
 
-func (l *Last) readTyped(folder string) error {
+func (l *Last) readTyped(folder, pending string) error {
+	if info, err := os.Stat(filepath.Join(folder, foundFile)); err == nil && pending != "" {
+		l.started = info.ModTime()
+		return yaml.Unmarshal([]byte(pending), &l.typed)
+	}
 	if info, err := os.Stat(filepath.Join(folder, lastFile)); err == nil {
 		l.started = info.ModTime()
 		l.typed, err = readSettings(filepath.Join(folder, lastFile))

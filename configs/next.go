@@ -28,11 +28,25 @@ type Next struct {
 	ended     Settings // as in found
 }
 
-// Write keeps the settings, and the task that came of them.
-func (n Next) Write(folder *identity.Folder, task Task) error { return n.write(folder.Keep, task) }
+// Write keeps the settings, and the task that came of them. They are in two files, and a kill must not mix old and new.
+// So foundFile first gets all, and only then lastFile its part.
+func (n Next) Write(folder *identity.Folder, task Task) error {
+	f, text, err := n.encode(task)
+	if err == nil {
+		err = folder.Keep(foundFile, text)
+	}
+	if err == nil {
+		f.settle(folder)
+	}
+	return err
+}
 
 // Written returns the text of the settings in a state folder. It is nil before the first start.
 func Written(folder *identity.Folder) []byte {
+	var f found
+	if readJSON(folder.Path(""), foundFile, &f) == nil && f.Pending != "" {
+		return []byte(f.Pending)
+	}
 	text, _ := os.ReadFile(folder.Path(lastFile))
 	return text
 }
@@ -40,29 +54,44 @@ func Written(folder *identity.Folder) []byte {
 // Stage is Write in two steps. The first one needs room on the disk, and changes nothing. Then keep renames.
 // Call clean in any case.
 func (n Next) Stage(folder *identity.Folder, task Task) (keep func() error, clean func(), err error) {
-	const staged = ".0.tmp" // the next start deletes such files
-	rename := func(file string) error {
-		return identity.CannotWrite(folder.Path(file), identity.Rename(folder.Path(file+staged), folder.Path(file)))
+	const staged = foundFile + ".0.tmp" // the next start deletes such files
+	f, text, err := n.encode(task)
+	if err == nil {
+		err = folder.Write(staged, text)
 	}
-	keep = func() error { return errors.Join(rename(foundFile), rename(lastFile)) }
-	clean = func() { _, _ = folder.Remove(foundFile+staged), folder.Remove(lastFile+staged) } // if they are still there
-	return keep, clean, n.write(func(file string, text []byte) error { return folder.Write(file+staged, text) }, task)
+	keep = func() error {
+		err := identity.Rename(folder.Path(staged), folder.Path(foundFile))
+		if err == nil {
+			f.settle(folder)
+		}
+		return identity.CannotWrite(folder.Path(foundFile), err)
+	}
+	clean = func() { _ = folder.Remove(staged) } // if it is still there
+	return keep, clean, err
 }
 
-func (n Next) write(file func(name string, text []byte) error, task Task) error {
+// encode returns the content of foundFile, with the settings pending.
+func (n Next) encode(task Task) (f found, text []byte, err error) {
 	all := maps.Clone(n.Settings)
 	if n.kind != "" {
 		all["model"] = n.kind
 	}
 	settings, err := yaml.Marshal(map[string]string(all))
 	if err != nil {
-		return err
+		return f, nil, err
 	}
-	text, err := json.Marshal(found{task, n.Script, n.kind, n.Name, spareOf(n.Now, n.Settings), n.KeepsName, n.ended})
-	if err != nil {
-		return err
+	f = found{task, n.Script, n.kind, n.Name, spareOf(n.Now, n.Settings), n.KeepsName, n.ended, string(settings)}
+	text, err = json.Marshal(f)
+	return f, text, err
+}
+
+// settle moves pending settings to lastFile. If that fails, they count all the same.
+func (f found) settle(folder *identity.Folder) {
+	if folder.Keep(lastFile, []byte(f.Pending)) == nil {
+		f.Pending = ""
 	}
-	return cmp.Or(file(foundFile, text), file(lastFile, settings))
+	text, _ := json.Marshal(f) // encode has tried that
+	_ = folder.Keep(foundFile, text)
 }
 
 // AsLast returns a node that runs with these settings, for a change that comes without an environment.

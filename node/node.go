@@ -149,7 +149,9 @@ func (n *Node) addFeatures(c Config) (err error) {
 	n.cluster.SetGate(n.sent.Gate(c.Switches, n.team))
 	n.recent = round.Remember(n.cluster)
 	n.names = names.Start(n.team)
-	if err := lend.Start(n.team, c.Copy); err != nil {
+	closed := make(chan struct{})
+	n.onClose(func() error { close(closed); return nil })
+	if err := lend.Start(n.team, c.Copy, func() bool { return c.Contest.Gate.Wait(closed) }); err != nil {
 		return err
 	}
 	keepsTest := c.Contest.Test != nil || contest.HasKeptATest(n.folder.Path(contest.Dir)) // it may come back

@@ -42,7 +42,7 @@ func Change(old State, w Wish) (Outcome, error) {
 	s.keepBack(w.Dropped)
 	o.News = News{tests: len(old.Tests), EndsContest: w.NewContest && old.Tests != nil, EndsHandOut: old.HandsOut && !s.HandsOut}
 	if w.Source == nil {
-		*s = s.Learnt(w.Learns)
+		s.learn(w.Learns)
 		if t := w.Test; t != nil && t.pictures == nil {
 			o.listTestAnswers(t.cells, t.answer, t.unused, t.asked.Has)
 		}
@@ -81,15 +81,13 @@ func (s *State) keepBack(columns []string) {
 	}
 }
 
-// Learnt returns the state after the keeper's model has learnt all rows of the table with these columns.
-func (s State) Learnt(columns []string) State {
-	s.Tables = slices.Clone(s.Tables)
+// learn notes that the keeper's model learns all rows of the table with these columns.
+func (s *State) learn(columns []string) {
 	for i, table := range s.Tables {
 		if sharesNames(columns, table.Names) {
 			s.Tables[i] = table.edited(func(r *row) { r.IsLearnt = r.IsLearnt || !r.IsAbsent })
 		}
 	}
-	return s
 }
 
 // takeTable takes the earlier version of a table out of the state, and begins to match it. If there is none, that is

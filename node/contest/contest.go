@@ -104,7 +104,7 @@ func (c *Contest) Measure() {
 		return
 	}
 	c.team.Go(func(ctx context.Context) {
-		if c.Gate.wait(ctx.Done()) {
+		if c.Gate.Wait(ctx.Done()) {
 			c.keeper.open()
 			c.team.Watch(c.keeper.look)
 		}
@@ -137,7 +137,7 @@ func (c *Contest) keeperOf(v *team.View) (found *team.Member) {
 
 // send writes the own table. That it has left is written down first.
 func (c *Contest) send(w io.Writer) error {
-	if c.Offered == nil || !c.Gate.wait(c.closed) {
+	if c.Offered == nil || !c.Gate.Wait(c.closed) {
 		return errors.New("this node hands out no table")
 	}
 	sealed, err := c.seal()

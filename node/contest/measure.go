@@ -243,6 +243,7 @@ func (k *keeper) forgetReply(id identity.ID) {
 
 // keep puts a result on the board. A member that has not answered itself keeps the figure of its last model.
 func (k *keeper) keep(m *team.Member, r result, said paper, hasAnswered bool) {
+	k.followTeam(false) // this member's old mark may be the only sign that it is the same team
 	old, isKnown := k.results[m.ID]
 	if !isKnown && len(k.results) >= mostResults || !k.team.Cluster.Knows(m.ID) && m.ID != k.team.Now().Self.ID {
 		return
@@ -258,7 +259,7 @@ func (k *keeper) keep(m *team.Member, r result, said paper, hasAnswered bool) {
 			r.Tries++
 		}
 	}
-	r.Name, r.MembersOnly, r.Team, r.IsEarlier, r.IsRemoved = nameOf(m), m.MembersOnly, k.teamNow(), false, false
+	r.Name, r.MembersOnly, r.Team, r.IsEarlier, r.IsRemoved = nameOf(m), m.MembersOnly, k.teams[0], false, false
 	k.results[m.ID] = r
 	k.save()
 }

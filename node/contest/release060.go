@@ -37,7 +37,7 @@ func load060(dir string) (s State, _ error) {
 		}
 	}
 	if !s.HandsOut && s.Tables != nil {
-		s = s.Learnt(s.Tables[len(s.Tables)-1].Names)
+		s.learn(s.Tables[len(s.Tables)-1].Names)
 	}
 	for _, name := range byAge(dir, "board-*.json") {
 		s.Tests = append(s.Tests, keptTest{Board: name, Began: modified(filepath.Join(dir, name))})

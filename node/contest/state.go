@@ -26,8 +26,8 @@ const (
 	stagedEnding = ".next" // of a State that waits for its settings; see Commit
 )
 
-// A State is all that a keeper's node remembers of its contests. Only Change, Keep and Learnt make a new one. The marks
-// of each test are in a file of their own, since they change while the node runs.
+// A State is all that a keeper's node remembers of its contests. Only Change and Keep make a new one. The marks of each
+// test are in a file of their own, since they change while the node runs.
 type State struct {
 	Tables  []*record // one for each table; the last one was handed out last
 	Dropped []string  // the columns that were kept back
@@ -186,7 +186,8 @@ func writeIn(folder *identity.Folder, name string, content []byte) error {
 	return folder.Write(filepath.Join(Dir, name), content)
 }
 
-// A Gate holds a node's table and test back until its State is written. A nil Gate is open.
+// A Gate holds a node's table, test and copy back until its State is written: a copy may have learnt the hidden rows.
+// A nil Gate is open.
 type Gate struct {
 	once    sync.Once
 	decided chan struct{}
@@ -203,8 +204,8 @@ func (g *Gate) Decide(isOpen bool) {
 	}
 }
 
-// wait reports whether the gate has opened. It gives up when done is closed.
-func (g *Gate) wait(done <-chan struct{}) bool {
+// Wait reports whether the gate has opened. It gives up when done is closed.
+func (g *Gate) Wait(done <-chan struct{}) bool {
 	if g == nil {
 		return true
 	}

@@ -62,13 +62,19 @@ func sentCopies(_ context.Context, body []byte) (string, int) {
 }
 
 // Start lets a node borrow the models that its teammates lend. It lends file, unless that is nil.
-func Start(t *team.Team, file []byte) error {
+// mayLeave is asked before each sending, and may wait.
+func Start(t *team.Team, file []byte, mayLeave func() bool) error {
 	c, err := Open(t.Folder, t.Log)
 	if err != nil {
 		return err
 	}
 	if file != nil {
-		t.Cluster.HandleFetch(topicCopy, func(have []byte, w io.Writer) error { return Send(w, file, have) })
+		t.Cluster.HandleFetch(topicCopy, func(have []byte, w io.Writer) error {
+			if !mayLeave() {
+				return errors.New("this node lends no model")
+			}
+			return Send(w, file, have)
+		})
 	}
 	t.Cluster.KeepContacts(func(id identity.ID) bool { return c.All()[id] != nil }) // else the copy would go, too
 	show := func(f *team.Facts) { f.Copies = c.All() }

@@ -172,3 +172,50 @@ func TestARefusedChangeLeavesNoDropBehind(t *testing.T) {
 		ana types
 	`)
 }
+
+func TestAKillMixesNoOldAndNewSettings(t *testing.T) {
+	play(t, `
+		ana types data=shared hand-out=true
+		ana types data=other
+		all wait 400ms
+		ana crashes-at 7
+		ana types hand-out=true yes
+		ana types
+	`)
+}
+
+func TestAnUndoAfterARestartReachesAll(t *testing.T) {
+	play(t, `
+		bo lags flo 120ms
+		cy lags flo 250ms
+		di lags bo 10ms
+		di lags cy 2ms
+		flo lags cy 250ms
+		flo lags ed 10ms
+		ana types data=own drop=true model=tree lend=true labels-from=members
+		bo types data=own join=ana model=linear
+		cy types data=own drop=true join=ana model=knn lend=true
+		di types data=own drop=true join=cy model=knn lend=true
+		ed types data=own drop=true join=bo model=tree
+		flo types data=own join=di model=knn lend=true labels-from=members
+		cy labels 2
+		all wait 100ms
+		all calm
+		cy labels 5
+		cy labels 2
+		cy clicks model=linear lend=true
+		cy labels undo
+	`)
+}
+
+func TestARemovalDuringAMeasurementLosesNoMark(t *testing.T) {
+	play(t, `
+		ana types data=own drop=true hand-out=true model=knn lend=true
+		bo types join=ana model=linear
+		cy types data=own join=ana model=linear lend=true
+		all calm
+		ana types
+		all wait 100ms
+		cy removes bo
+	`)
+}

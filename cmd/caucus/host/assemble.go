@@ -12,7 +12,6 @@ import (
 	"caucus/ml"
 	"caucus/ml/groups"
 	"caucus/node"
-	"caucus/node/contest"
 )
 
 // A draft is a node whose model is open. assemble finishes it.
@@ -49,12 +48,7 @@ func (h *Host) openOwn(ctx context.Context, config node.Config, model configs.Mo
 	}
 	d.Contest.Takes, d.Contest.Taken = taken.Takes, taken.Taken
 	h.showContest(d.Contest, config.Here)
-	if d.Copy != nil && !model.HandOut && model.Test == "" {
-		// A copy that has learnt the hidden rows can leave even if the start fails. All else waits for the settings.
-		config.Contest = contest.Config{State: past.state.Learnt(ml.Names(d.Model.Card().Columns))}
-		err = keepContest(config, func() error { return nil })
-	}
-	return d, err
+	return d, nil
 }
 
 // Assemble finishes a node whose model is open already. Teammates get groups of at least leastRows rows, or none with 0.

@@ -198,6 +198,11 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 	} else if config.Copy != nil {
 		started.InCopy = privacy.InCopy(config.Model.Card(), config.Least)
 	}
+	if config.Copy != nil && !model.HandOut && model.Test == "" { // it may have learnt the hidden rows of an earlier start
+		if err := keepContest(config, func() error { return nil }); err != nil {
+			return err
+		}
+	}
 	n, err := node.Start(ctx, config)
 	if err != nil {
 		return err

@@ -110,8 +110,8 @@ func (h *Host) readHistory(folder *identity.Folder, model configs.Model) (past h
 	return past, err
 }
 
-// keepContest writes the contest of a node that runs, in one step with its settings. Only then do its table and its
-// test leave.
+// keepContest writes the contest of a node that runs, in one step with its settings. Only then do its table, its test
+// and its copy leave.
 func keepContest(config node.Config, keepSettings func() error) (err error) {
 	if state := config.Contest.State; state.IsEmpty() {
 		err = keepSettings()

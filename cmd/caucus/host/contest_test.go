@@ -196,6 +196,31 @@ func testThePageLetsNothingOutUnread(t *sim.T) {
 	teacher.has(teacher.handsOut(), "^id,grower,")
 }
 
+func TestACopyWaitsUntilItsRowsAreMarkedAsLearnt(t *testing.T) {
+	sim.Run(t, testACopyWaitsUntilItsRowsAreMarkedAsLearnt)
+}
+
+func testACopyWaitsUntilItsRowsAreMarkedAsLearnt(t *sim.T) {
+	teacher, ana := lesson(t)
+	copies := func() int {
+		files, _ := os.ReadDir(filepath.Join(ana.folder(), "lent")) // else it has none
+		return len(files)
+	}
+	teacher.Stop()
+	early := -1
+	teacher.disk = func(path string, data []byte) error {
+		if filepath.Ext(path) == ".next" {
+			time.Sleep(20 * time.Second)
+			early = copies()
+		}
+		return identity.Replace(path, data)
+	}
+	teacher.serve("--hand-out=false", "--lend", "--test", teacher.write("test.csv", plants(500)))
+	if time.Sleep(time.Minute); early != 0 || copies() != 1 {
+		t.Errorf("ana had %d copies before the contest was written, and has %d now. Want 0 and 1", early, copies())
+	}
+}
+
 func TestAKillAtAnyWriteLeavesANodeThatStarts(t *testing.T) {
 	sim.Run(t, testAKillAtAnyWriteLeavesANodeThatStarts)
 }
@@ -209,7 +234,7 @@ func testAKillAtAnyWriteLeavesANodeThatStarts(t *sim.T) {
 		mu.Lock()
 		defer mu.Unlock()
 		err := os.WriteFile(path, data, 0o600)
-		if name := filepath.Base(path); isWatching && (name == "serve.yaml" || filepath.Ext(name) == ".next") {
+		if name := filepath.Base(path); isWatching && (name == "serve.yaml" || name == "found.json" || filepath.Ext(name) == ".next") {
 			copies = append(copies, t.TempDir())
 			_ = os.CopyFS(copies[len(copies)-1], os.DirFS(teacher.Home)) // the start finds out if a file is missing
 		}
@@ -222,7 +247,7 @@ func testAKillAtAnyWriteLeavesANodeThatStarts(t *sim.T) {
 	teacher.serve("--data", teacher.write("b.csv", plants(500)), "--drop", "grower", "--hand-out", "--yes", "all")
 	next := teacher.handsOut()
 	teacher.serve("--hand-out=false").Stop()
-	for i, want := range []string{old, next, next, ""} {
+	for i, want := range []string{old, next, next, next, next, "", "", ""} {
 		killed := newPerson(t, "teacher")
 		killed.Home = copies[i]
 		if killed.serve(); want != "" && killed.handsOut() != want {
