@@ -91,7 +91,7 @@ func allThatIsTold(t *sim.T, csv string, token identity.Token) string {
 	other := bo.team.Await(t.Context(), func(v *team.View) bool { return v.Members[1].HasFolds() && v.Members[1].News.Labels > 0 }).Members[1]
 	card, err := json.Marshal(other.Card)
 	check(t, err)
-	all += fmt.Sprint(string(card), other.News)
+	all += fmt.Sprint(string(card), other.News.Labels, other.News.Version) // Turn is a random number
 	for _, topic := range []string{"labels", "copy"} {
 		stream, err := bo.team.Cluster.Fetch(t.Context(), other.ID, cluster.Topic{Name: topic}, nil)
 		check(t, err)
