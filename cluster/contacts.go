@@ -71,6 +71,7 @@ func (c *Cluster) load() {
 		seen, _ := time.Parse(time.DateOnly, saved.Seen)
 		if id, err := identity.ParseID(string(saved.ID)); err == nil {
 			k := c.entry(id)
+			c.filed = append(c.filed, saved)
 			k.Name, k.urls, k.seen, k.Left, k.missed = saved.Name, saved.URLs, seen, saved.Left, saved.Missed
 			for _, url := range saved.Typed {
 				c.typed[url] = true
@@ -88,8 +89,7 @@ func (c *Cluster) keepContacts() time.Duration {
 	return atRest
 }
 
-// unlockForgotten is unlockChanged after members were forgotten. It writes that down first: the observers delete cards
-// and copies, and a node that is killed then would wait for members of whom it has nothing.
+// unlockForgotten is unlockChanged after members were forgotten. It writes that down first, since Knows waits for it.
 func (c *Cluster) unlockForgotten() {
 	c.mu.Unlock()
 	c.saveOrWarn()
@@ -126,7 +126,11 @@ func (c *Cluster) save() error {
 	oldest := newest.Add(-contactsKept).Format(time.DateOnly)
 	contacts = slices.DeleteFunc(contacts, func(k contact) bool { return k.Seen < oldest && (c.keeps == nil || !c.keeps(k.ID)) })
 	slices.SortFunc(contacts, func(a, b contact) int { return cmp.Compare(a.ID, b.ID) })
-	return errors.Join(c.write(contactsFile, contacts), c.write(removedFile, removed))
+	err := errors.Join(c.write(contactsFile, contacts), c.write(removedFile, removed))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.filed = contacts
+	return err
 }
 
 func (c *Cluster) write(file string, content any) error {

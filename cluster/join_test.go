@@ -3,6 +3,7 @@ package cluster_test
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -127,6 +128,32 @@ func TestWhoIsForgottenIsGoneFromTheDiskAtOnce(t *testing.T) {
 		}
 		if cluster.HasMembers(ana.folder) || cluster.HasMembers(bo.folder) {
 			t.Errorf("ana keeps members: %v. bo does: %v", cluster.HasMembers(ana.folder), cluster.HasMembers(bo.folder))
+		}
+	})
+}
+
+// Else its card could be deleted first. After a kill, the node would keep a copy of somebody whom it does not list.
+func TestAMemberIsKnownUntilItIsGoneFromTheDisk(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		var beforeWrite atomic.Pointer[func()]
+		disk := t.Local.Machine.Disk
+		t.Local.Machine.Disk = func(path string, data []byte) error {
+			if look := beforeWrite.Load(); look != nil && strings.HasSuffix(path, filepath.Join("ana", "members.json")) {
+				(*look)()
+			}
+			return disk(path, data)
+		}
+		root := t.TempDir()
+		ana, bo := start(t, root, "ana"), start(t, root, "bo")
+		bo.join(ana)
+		time.Sleep(time.Minute)
+		var wasKnown atomic.Bool
+		beforeWrite.Store(new(func() { wasKnown.Store(ana.Knows(bo.Self().ID)) }))
+		if _, _, err := ana.Remove(t.Context(), "bo"); err != nil {
+			t.Fatal(err)
+		}
+		if isKnown := ana.Knows(bo.Self().ID); !wasKnown.Load() || isKnown {
+			t.Errorf("bo is known before the write: %v, and after it: %v. Want true and false", wasKnown.Load(), isKnown)
 		}
 	})
 }

@@ -34,6 +34,7 @@ const shownOffline = 10 * time.Minute
 type state struct {
 	alive     map[identity.ID]Member // a copy of what memberlist says
 	known     map[identity.ID]*known
+	filed     []contact              // what the state folder says of them: see Knows
 	keeps     func(identity.ID) bool // see KeepContacts
 	removed   []identity.ID          // from the team, the newest last
 	version   uint32                 // of this node's model
@@ -173,12 +174,14 @@ func (c *Cluster) Coming() int {
 	return len(c.others(func(_ *Member, k *known, _ bool) bool { return k.seen.IsZero() }))
 }
 
-// Knows reports whether a node was in the team, and has neither left for good nor been forgotten.
+// Knows reports whether a node was in the team, and has neither left for good nor been forgotten. That counts only
+// once it is written down: the callers delete cards and copies, and a node that is killed in between would wait for
+// members of whom it has nothing.
 func (c *Cluster) Knows(id identity.ID) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	k := c.known[id]
-	return k != nil && !k.seen.IsZero()
+	return k != nil && !k.seen.IsZero() || slices.ContainsFunc(c.filed, func(k contact) bool { return k.ID == id })
 }
 
 // Name returns the name of a member, or "" if it is not known.
