@@ -17,15 +17,16 @@ func pooled(ballots []vote.Ballot, weights []float64) []vote.Ballot {
 	if !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Pool != 0 }) {
 		return ballots
 	}
-	sums, totals := map[int]float64{}, map[int]float64{}
+	means, totals := map[int]float64{}, map[int]float64{}
 	for i, b := range ballots {
-		sums[b.Pool] += weights[i] * b.Number
-		totals[b.Pool] += weights[i]
+		if totals[b.Pool] += weights[i]; weights[i] > 0 { // equal numbers must stay as they are: see middleFifth
+			means[b.Pool] += (b.Number - means[b.Pool]) * (weights[i] / totals[b.Pool])
+		}
 	}
 	ballots = slices.Clone(ballots)
 	for i, b := range ballots {
 		if b.Pool != 0 && totals[b.Pool] > 0 {
-			ballots[i].Number = sums[b.Pool] / totals[b.Pool]
+			ballots[i].Number = means[b.Pool]
 		}
 	}
 	return ballots

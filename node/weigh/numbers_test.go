@@ -43,6 +43,23 @@ func TestNumbers(t *testing.T) {
 	}
 }
 
+// The mean of a pool must not be rounded away from an equal number outside of it.
+func TestEqualNumbersShareTheirPartWithAPool(t *testing.T) {
+	const number = 337.67645533842983
+	for i := range 100 {
+		own := 0.5 + float64(i)/101
+		ballots := []vote.Ballot{
+			{Number: number, Weight: own, Pool: 1},
+			{Number: number, Weight: 2 - own, Pool: 1},
+			{Number: number, Weight: 1},
+			{Number: 333, Weight: 2},
+		}
+		if got := (weigh.Formula{}).Team(ballots).Weights[2]; math.Abs(got-1.0/3) > 1e-9 {
+			t.Fatalf("with an own weight of %v, the member outside has %v of the answer, want a third", own, got)
+		}
+	}
+}
+
 func TestAgreementOnNumbers(t *testing.T) {
 	number := func(x, off float64) vote.Ballot { return vote.Ballot{Number: x, Off: off, Weight: 1} }
 	for _, c := range []struct {
