@@ -175,8 +175,8 @@ func (c *Cluster) Coming() int {
 }
 
 // Knows reports whether a node was in the team, and has neither left for good nor been forgotten. That counts only
-// once it is written down: the callers delete cards and copies, and a node that is killed in between would wait for
-// members of whom it has nothing.
+// once it is written down, or the disk has failed: the callers delete cards and copies, and a node that is killed in
+// between would wait for members of whom it has nothing.
 func (c *Cluster) Knows(id identity.ID) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
