@@ -219,3 +219,15 @@ func TestARemovalDuringAMeasurementLosesNoMark(t *testing.T) {
 		cy removes bo
 	`)
 }
+
+func TestTheLinkOfARemovedMemberLeadsToAnotherTeam(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true
+		bo types join=ana
+		cy types join=bo
+		all calm
+		cy removes bo
+		ana types join=bo
+		bo types
+	`)
+}

@@ -3,11 +3,13 @@ package stories
 import (
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"caucus/cluster/identity"
 	"caucus/node/api"
 	"caucus/sim"
 	"caucus/sim/laptop"
@@ -150,6 +152,12 @@ func (s *story) members(p *person) (api.Members, bool) {
 func (p *person) token() string {
 	_, token, _ := strings.Cut(p.link, "#join=")
 	return token
+}
+
+// storedToken returns that of the state folder. A teammate may have changed it since the person was last seen.
+func (p *person) storedToken() string {
+	_, token, _ := identity.Peek(filepath.Join(p.Home, "nodes", p.Name)) // the first time there is none
+	return token.String()
 }
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

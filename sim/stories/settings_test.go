@@ -48,7 +48,7 @@ func (s *story) wish(p *person, words []string) (asked settings, saysYes bool) {
 		}
 		if asked["join"] = inviter.link; inviter.link == "" {
 			delete(asked, "join")
-		} else if inviter.token() != p.token() {
+		} else if inviter.token() != p.token() || inviter.token() != p.storedToken() {
 			s.forget(p)
 			p.contest.board = nil
 		}
