@@ -231,3 +231,14 @@ func TestTheLinkOfARemovedMemberLeadsToAnotherTeam(t *testing.T) {
 		bo types
 	`)
 }
+
+func TestTheLinkOfARemovedMemberMayLeadBackToTheTeam(t *testing.T) {
+	play(t, `
+		ana tunnels
+		ana types
+		bo types join=ana
+		cy types join=ana
+		bo removes cy
+		bo clicks join=cy yes
+	`)
+}

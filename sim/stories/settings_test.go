@@ -65,7 +65,8 @@ func (s *story) mustWork(p *person, asked settings, saysYes bool) bool {
 	}
 	leadsTo := func(other *person) bool {
 		isOwn := strings.HasPrefix(other.link, "http://"+other.Address().String()+":") || other.tunnel != nil && strings.HasPrefix(other.link, other.tunnel.URL)
-		return other != p && other.link == asked["join"] && isOwn && other.Runs() && other.canBeCalled() && !other.mayCrash && !other.isJoining
+		isItsLink := other.link == asked["join"] && other.token() == other.storedToken()
+		return other != p && isItsLink && isOwn && other.Runs() && other.canBeCalled() && !other.mayCrash && !other.isJoining
 	}
 	return asked["join"] == "" || s.cutSince.IsZero() && !p.isJoining && slices.ContainsFunc(s.people, leadsTo)
 }
