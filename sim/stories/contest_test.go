@@ -117,7 +117,7 @@ func (s *story) checkMarks(p *person, isCalm bool) {
 				s.broken("a mark has gone from the board", "%s shows %v, and showed %v", p.Name, names, c.board)
 			}
 		}
-		if isCalm {
+		if isCalm && !p.isJoining { // else her link may yet lead to another team
 			c.board = names
 		}
 	}

@@ -242,3 +242,16 @@ func TestTheLinkOfARemovedMemberMayLeadBackToTheTeam(t *testing.T) {
 		bo clicks join=cy yes
 	`)
 }
+
+func TestALinkMayLeadToAnotherTeamLater(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true
+		bo types join=ana
+		cy types join=bo
+		cy removes bo
+		bo stops
+		ana types join=bo
+		all calm
+		bo types
+	`)
+}
