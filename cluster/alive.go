@@ -23,6 +23,24 @@ func (s *state) isOffline(k *known, hasSession bool) bool {
 	return !hasSession && (!alive || !k.givenUp.IsZero())
 }
 
+// pingTimeout is how long a member may take to show that its session still works. It is long, since the member may only
+// be busy.
+const pingTimeout = 10 * time.Second
+
+// checkSessions pings all members if memberlist has lost one, and doubts this node's own network. A cut ends no session,
+// and memberlist may spend minutes on members that have none before it tries one that has.
+func (c *Cluster) checkSessions() time.Duration {
+	c.mu.Lock()
+	hasLost := c.hasLost
+	c.hasLost = false
+	c.mu.Unlock()
+	if hasLost && c.list.GetHealthScore() > 0 { // 0 is healthy
+		c.sessions.Check(pingTimeout)
+		c.pause(pingTimeout)
+	}
+	return atRest
+}
+
 func (c *Cluster) memberlistConfig() *memberlist.Config {
 	m := memberlist.DefaultLANConfig()
 	m.Name, m.RequireNodeNames = string(c.self), true
@@ -89,6 +107,7 @@ func (d delegate) update(n *memberlist.Node, online bool) {
 		d.c.alive[m.ID] = m
 	} else {
 		delete(d.c.alive, m.ID)
+		d.c.hasLost = true
 	}
 	if k := d.c.known[m.ID]; k != nil {
 		k.overhear(m)

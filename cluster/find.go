@@ -24,6 +24,7 @@ func (c *Cluster) Start(ctx context.Context) error {
 	c.wake()
 	c.watch(c.tellNews())
 	c.watch(c.callMissing)
+	c.watch(c.checkSessions)
 	c.watch(c.keepContacts)
 	if c.config.Nearby != nil {
 		c.watch(c.lookNearby())
@@ -132,8 +133,8 @@ func (c *Cluster) callDirectly(id identity.ID) { c.sessions.Call(c.ctx, id) }
 // calls those that are new to it.
 func (c *Cluster) exchange(id identity.ID) {
 	if _, err := c.list.Join([]string{gossip.Address(id)}); err != nil {
-		c.sessions.Drop(id)                // it is there, but does not answer
-		c.sessions.Check(10 * time.Second) // perhaps nobody does. The others get more time, since they may only be busy
+		c.sessions.Drop(id)           // it is there, but does not answer
+		c.sessions.Check(pingTimeout) // perhaps nobody does
 		return
 	}
 	c.mu.Lock()

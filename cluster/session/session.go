@@ -169,18 +169,13 @@ func (m *Manager) Check(timeout time.Duration) {
 
 // answers reports whether the other side of a session is there, and ends the session if it is not.
 func (s *session) answers(timeout time.Duration) bool {
-	pong := make(chan error, 1)
-	go func() {
-		_, err := s.Ping()
-		pong <- err
-	}()
-	select {
-	case err := <-pong:
-		return err == nil
-	case <-time.After(timeout):
+	timer := time.AfterFunc(timeout, func() { s.Close() }) // that ends Ping
+	defer timer.Stop()
+	_, err := s.Ping()
+	if err != nil { // Ping has a timeout of its own, which leaves the session open
 		s.Close()
-		return false
 	}
+	return err == nil
 }
 
 // session returns the best session with a node that has not ended, or nil.

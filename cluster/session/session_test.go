@@ -4,10 +4,10 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"net"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"caucus"
 	"caucus/cluster/identity"
@@ -46,40 +46,75 @@ func TestNothingInCommon(t *testing.T) {
 	}
 }
 
-func TestOneBeyondTheLimitIsToldWhy(t *testing.T) { sim.Run(t, testOneBeyondTheLimitIsToldWhy) }
+// startManager starts the sessions of a node in a simulated process.
+func startManager(t *sim.T, p *sim.Process, token identity.Token) *session.Manager {
+	folder, err := p.Machine.Disk.OpenFolder(t.TempDir(), "node")
+	if err != nil || folder.SetToken(token, 0) != nil || folder.Close() != nil {
+		t.Fatal(err)
+	}
+	m := session.New(session.Config{
+		Folder: folder, Met: func(identity.ID, string, string) {}, Lost: func(identity.ID) {},
+		Dial: func(ctx context.Context, url string) (net.Conn, error) { return p.Dial(ctx, &net.Dialer{}, url) },
+	})
+	t.Cleanup(m.Close)
+	return m
+}
 
-func testOneBeyondTheLimitIsToldWhy(t *sim.T) {
-	root, token := t.TempDir(), identity.NewToken()
-	l, err := t.Local.Listen(":5001")
+// startHub is startManager for a node that takes calls on port 5001.
+func startHub(t *sim.T, p *sim.Process, token identity.Token) *session.Manager {
+	l, err := p.Listen(":5001")
 	if err != nil {
 		t.Fatal(err)
 	}
-	start := func(name int) *session.Manager {
-		folder, err := t.Local.Machine.Disk.OpenFolder(root, fmt.Sprint(name))
-		if err != nil || folder.SetToken(token, 0) != nil || folder.Close() != nil {
-			t.Fatal(err)
-		}
-		m := session.New(session.Config{
-			Folder: folder, Met: func(identity.ID, string, string) {}, Lost: func(identity.ID) {},
-			Dial: func(ctx context.Context, url string) (net.Conn, error) { return t.Local.Dial(ctx, &net.Dialer{}, url) },
-		})
-		t.Cleanup(m.Close)
-		return m
-	}
-	hub := start(0)
+	hub := startManager(t, p, token)
 	go func() {
 		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
 			hub.Accept(conn)
 		}
 	}()
+	return hub
+}
+
+// yamux gives up a ping after 10 s. The timeouts lie on both sides of that.
+func TestCheckEndsOnlyASilentSession(t *testing.T) {
+	for _, timeout := range []time.Duration{2 * time.Second, 10 * time.Second, 20 * time.Second} {
+		sim.RunCase(t, timeout.String(), func(t *sim.T) {
+			ana, bo, token := t.NewHost("ana"), t.NewHost("bo"), identity.NewToken()
+			hub := startHub(t, ana.Start(), token)
+			if _, _, err := startManager(t, bo.Start(), token).Join(t.Context(), ana.Address().String()+":5001", token); err != nil {
+				t.Fatal(err)
+			}
+			sessionsAfterCheck := func() int {
+				synctest.Wait()
+				hub.Check(timeout)
+				time.Sleep(timeout + time.Second)
+				return len(hub.Peers())
+			}
+			t.Delay(ana, bo, timeout/4)
+			if sessionsAfterCheck() != 1 {
+				t.Error("a slow session has ended")
+			}
+			t.Cut(ana, bo)
+			if sessionsAfterCheck() != 0 {
+				t.Error("a silent session is still open")
+			}
+		})
+	}
+}
+
+func TestOneBeyondTheLimitIsToldWhy(t *testing.T) { sim.Run(t, testOneBeyondTheLimitIsToldWhy) }
+
+func testOneBeyondTheLimitIsToldWhy(t *sim.T) {
+	token := identity.NewToken()
+	startHub(t, t.Local, token)
 	var last *session.Manager
 	for i := range session.MaxSessions {
-		last = start(1 + i)
+		last = startManager(t, t.Local, token)
 		if _, _, err := last.Join(t.Context(), "localhost:5001", token); err != nil {
 			t.Fatal(i, err)
 		}
 	}
-	beyond := start(-1)
+	beyond := startManager(t, t.Local, token)
 	if _, _, err := beyond.Join(t.Context(), "localhost:5001", token); !errors.Is(err, session.ErrFull) {
 		t.Errorf("got %v", err)
 	}
