@@ -23,22 +23,17 @@ func (s *state) isOffline(k *known, hasSession bool) bool {
 	return !hasSession && (!alive || !k.givenUp.IsZero())
 }
 
-// pingTimeout is how long a member may take to show that its session still works. It is long, since the member may only
-// be busy.
-const pingTimeout = 10 * time.Second
-
-// checkSessions pings all members if memberlist has lost one, and doubts this node's own network. A cut ends no session,
-// and memberlist may spend minutes on members that have none before it tries one that has.
+// checkSessions ends silent sessions for as long as memberlist doubts this node's own network. A cut ends no session, and
+// memberlist may spend minutes on members that have none before it tries one that has.
 func (c *Cluster) checkSessions() time.Duration {
-	c.mu.Lock()
-	hasLost := c.hasLost
-	c.hasLost = false
-	c.mu.Unlock()
-	if hasLost && c.list.GetHealthScore() > 0 { // 0 is healthy
-		c.sessions.Check(pingTimeout)
-		c.pause(pingTimeout)
+	const idle, timeout = 10 * time.Second, 10 * time.Second // both are long, since a member may only be busy
+	isHealthy := c.list.GetHealthScore() == 0
+	if isHealthy || len(c.sessions.Peers()) == 0 {
+		return atRest
 	}
-	return atRest
+	c.sessions.Check(idle, timeout)
+	c.pause(c.config.Pace)
+	return 0
 }
 
 func (c *Cluster) memberlistConfig() *memberlist.Config {
@@ -107,7 +102,6 @@ func (d delegate) update(n *memberlist.Node, online bool) {
 		d.c.alive[m.ID] = m
 	} else {
 		delete(d.c.alive, m.ID)
-		d.c.hasLost = true
 	}
 	if k := d.c.known[m.ID]; k != nil {
 		k.overhear(m)

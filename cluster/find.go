@@ -133,8 +133,7 @@ func (c *Cluster) callDirectly(id identity.ID) { c.sessions.Call(c.ctx, id) }
 // calls those that are new to it.
 func (c *Cluster) exchange(id identity.ID) {
 	if _, err := c.list.Join([]string{gossip.Address(id)}); err != nil {
-		c.sessions.Drop(id)           // it is there, but does not answer
-		c.sessions.Check(pingTimeout) // perhaps nobody does
+		c.sessions.Drop(id) // it is there, but does not answer
 		return
 	}
 	c.mu.Lock()

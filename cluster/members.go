@@ -33,7 +33,6 @@ const shownOffline = 10 * time.Minute
 // state is what changes while the cluster runs.
 type state struct {
 	alive     map[identity.ID]Member // a copy of what memberlist says
-	hasLost   bool                   // memberlist has called a member dead since checkSessions last looked
 	known     map[identity.ID]*known
 	filed     []contact              // what the state folder says of them: see Knows
 	keeps     func(identity.ID) bool // see KeepContacts

@@ -115,7 +115,8 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 			raw.Close()
 		}
 	}()
-	conn, err := m.secure(ctx, raw, s)
+	s.conn = &watchedConn{Conn: raw, opened: time.Now()}
+	conn, err := m.secure(ctx, s.conn, s)
 	if err != nil {
 		return 0, err
 	}

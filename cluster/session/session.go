@@ -17,7 +17,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"maps"
 	"math/rand/v2"
 	"net"
 	"slices"
@@ -98,6 +97,7 @@ type session struct {
 	token   identity.Token
 	joins   bool  // another cluster, with another token than this node's own
 	talk    *talk // on the first stream
+	conn    *watchedConn
 
 	answering, unsent *semaphore.Weighted // memory for the questions of the other side, and for what it has not read
 }
@@ -154,28 +154,6 @@ func (m *Manager) Drop(peer identity.ID) {
 	for _, s := range sessions {
 		s.Close()
 	}
-}
-
-// Check ends all sessions whose other side does not answer in time, for instance because this machine is in
-// another network now.
-func (m *Manager) Check(timeout time.Duration) {
-	m.mu.Lock()
-	all := slices.Concat(slices.Collect(maps.Values(m.sessions))...)
-	m.mu.Unlock()
-	for _, s := range all {
-		go s.answers(timeout)
-	}
-}
-
-// answers reports whether the other side of a session is there, and ends the session if it is not.
-func (s *session) answers(timeout time.Duration) bool {
-	timer := time.AfterFunc(timeout, func() { s.Close() }) // that ends Ping
-	defer timer.Stop()
-	_, err := s.Ping()
-	if err != nil { // Ping has a timeout of its own, which leaves the session open
-		s.Close()
-	}
-	return err == nil
 }
 
 // session returns the best session with a node that has not ended, or nil.

@@ -81,18 +81,25 @@ func TestCheckEndsOnlyASilentSession(t *testing.T) {
 		sim.RunCase(t, timeout.String(), func(t *sim.T) {
 			ana, bo, token := t.NewHost("ana"), t.NewHost("bo"), identity.NewToken()
 			hub := startHub(t, ana.Start(), token)
-			if _, _, err := startManager(t, bo.Start(), token).Join(t.Context(), ana.Address().String()+":5001", token); err != nil {
+			caller := startManager(t, bo.Start(), token)
+			hubID, _, err := caller.Join(t.Context(), ana.Address().String()+":5001", token)
+			if err != nil {
 				t.Fatal(err)
 			}
 			sessionsAfterCheck := func() int {
 				synctest.Wait()
-				hub.Check(timeout)
+				hub.Check(0, timeout)
 				time.Sleep(timeout + time.Second)
 				return len(hub.Peers())
 			}
 			t.Delay(ana, bo, timeout/4)
 			if sessionsAfterCheck() != 1 {
 				t.Error("a slow session has ended")
+			}
+			t.CutOneWay(ana, bo)
+			time.AfterFunc(timeout/2, func() { caller.Tell(hubID, "news", nil) })
+			if sessionsAfterCheck() != 1 {
+				t.Error("a session has ended although only its ping was stuck")
 			}
 			t.Cut(ana, bo)
 			if sessionsAfterCheck() != 0 {

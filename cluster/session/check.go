@@ -1,0 +1,62 @@
+package session
+
+import (
+	"maps"
+	"net"
+	"slices"
+	"sync/atomic"
+	"time"
+)
+
+// Check pings each session on which nothing has come for the time idle, and ends it if nothing comes within the timeout
+// either. Any byte counts: on a slow line, a ping or its answer can wait long behind other data. Check does not wait.
+func (m *Manager) Check(idle, timeout time.Duration) {
+	m.mu.Lock()
+	all := slices.Concat(slices.Collect(maps.Values(m.sessions))...)
+	m.mu.Unlock()
+	for _, s := range all {
+		if s.conn.silence() < idle {
+			continue
+		}
+		reads := s.conn.reads.Load()
+		go s.Ping()
+		time.AfterFunc(timeout, func() {
+			if s.conn.reads.Load() == reads {
+				s.Close()
+			}
+		})
+	}
+}
+
+// answers reports whether the other side of a session is there, and ends the session if it is not.
+func (s *session) answers(timeout time.Duration) bool {
+	timer := time.AfterFunc(timeout, func() { s.Close() }) // that ends Ping
+	defer timer.Stop()
+	_, err := s.Ping()
+	if err != nil { // Ping has a timeout of its own, which leaves the session open
+		s.Close()
+	}
+	return err == nil
+}
+
+// A watchedConn notes when bytes come in.
+type watchedConn struct {
+	net.Conn
+	opened   time.Time
+	reads    atomic.Uint64 // counts the reads that brought bytes
+	lastRead atomic.Int64  // nanoseconds after opened
+}
+
+func (c *watchedConn) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	if n > 0 {
+		c.reads.Add(1)
+		c.lastRead.Store(int64(time.Since(c.opened)))
+	}
+	return n, err
+}
+
+// silence returns how long ago the last byte came.
+func (c *watchedConn) silence() time.Duration {
+	return time.Since(c.opened) - time.Duration(c.lastRead.Load())
+}
