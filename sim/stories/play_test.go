@@ -91,6 +91,7 @@ func play(t *testing.T, text string) {
 				s.checkSent(p, p.settings)
 			}
 		}
+		t.Logf("the story:\n%s", strings.Join(s.log, "\n"))
 		t.Logf("simulated %v", time.Since(start))
 	})
 }

@@ -125,9 +125,6 @@ func (s *story) commandLine(p *person, asked settings) []string {
 
 // click changes settings on the page.
 func (s *story) click(p *person, words []string) {
-	if !p.Runs() {
-		return
-	}
 	s.members(p)
 	token := p.token()
 	asked, saysYes := s.wish(p, words)

@@ -24,8 +24,8 @@ var verbs = map[string]func(s *story, p *person, words []string){
 
 	// The node. Settings are data=own|other|shared, test=a|b|c|none, model=KIND, drop=true|false, labels-from=members|me,
 	// join=PERSON|nowhere, and true or false for lend, here, members-only and hand-out. "yes" answers all questions.
-	"types":      (*story).typeCommand, // stops the node, and types "caucus serve" with some settings
-	"clicks":     (*story).click,       // changes settings on the page
+	"types":      (*story).typeCommand,         // stops the node, and types "caucus serve" with some settings
+	"clicks":     whileRunning((*story).click), // changes settings on the page
 	"stops":      func(_ *story, p *person, _ []string) { p.Stop() },
 	"is-killed":  func(_ *story, p *person, _ []string) { p.Kill() },
 	"crashes-at": func(s *story, p *person, words []string) { p.crashAt(number(s, words[0])) }, // the nth next write
@@ -56,13 +56,15 @@ var grammar = regexp.MustCompile(strings.NewReplacer(
 ).Replace(`^(all (calm|wait TIME|have( labels| numbers)?( ids)?)|PERSON (
 	is-at-home|tunnels|stops|is-killed|fills-disk|frees-disk|leaves|asks( here)?|(crashes-at|moves-to) \d+|
 	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|undo)|(removes|cuts|mutes) PERSON|lags PERSON TIME|
-	(types|clicks)( yes| data=(own|other|shared)| test=(a|b|c|none)| model=\w+| labels-from=(me|members)| join=(nowhere|PERSON)|
-	 (drop|lend|here|members-only|hand-out)=(true|false))*))$`))
+	(types|clicks)( yes| data=(own|other|shared)| test=(a|b|c|none)| labels-from=(me|members)| join=(nowhere|PERSON)|
+	 model=(auto|bayes|boost|knn|linear|randforest|svm|tree)| (drop|lend|here|members-only|hand-out)=(true|false))*))$`))
 
 func whileRunning(do func(*story, *person, []string)) func(*story, *person, []string) {
 	return func(s *story, p *person, words []string) {
 		if p.Runs() {
 			do(s, p, words)
+		} else {
+			s.note("does nothing: the node does not run")
 		}
 	}
 }
