@@ -14,7 +14,7 @@ import (
 
 // isOffline is the one place where a member is called offline. One with a session never is: memberlist believes rumours,
 // and that a node which has started again is still dead. So such a member is asked first, and loses its session if it
-// does not answer: see exchange.
+// does not answer: see exchange and checkSessions.
 //
 // Without a session, it is offline when memberlist says so, or when calls to it keep failing. memberlist checks one
 // member after the other, and ever more slowly, so it needs minutes when a node loses many members at once.

@@ -21,7 +21,7 @@
 // first, perhaps through another relay. Something large comes with [Cluster.Fetch], on a stream of
 // its own: votes do not wait for it, and after a broken line it goes on where it was.
 //
-// No loop here polls: each change tells the observers ([Cluster.OnChange]), and calls wait for their time.
+// No loop polls at rest: each change tells the observers ([Cluster.OnChange]), and calls wait for their time.
 //
 // In this folder: alive.go says who is offline, members.go who counts, news.go what they say about themselves.
 // join.go enters and leaves a team, find.go calls those that are missing, nearby.go looks for those that moved,
