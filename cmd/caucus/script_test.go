@@ -84,10 +84,10 @@ func background() {
 		panic(err)
 	}
 	ctx, interrupt := context.WithCancel(context.Background())
-	go func() {
-		bell.Accept()
-		interrupt()
-	}()
+	// Other tests call ports that their stopped nodes had, and this may be one of them. So not every call counts.
+	routes := http.NewServeMux()
+	routes.HandleFunc("POST /ctrl-c", func(http.ResponseWriter, *http.Request) { interrupt() })
+	go http.Serve(bell, routes)
 	os.Args, here.Terminal = append([]string{"caucus"}, args...), terminal.Standard()
 	os.Exit(run(ctx, args))
 }
@@ -96,7 +96,9 @@ func background() {
 func ctrlC(ts *testscript.TestScript, _ bool, args []string) {
 	conn, err := net.Dial("tcp", ts.ReadFile(filepath.Join(ts.Getenv("WORK"), args[0]+".ctrl-c")))
 	ts.Check(err)
-	conn.Close()
+	defer conn.Close()
+	_, err = fmt.Fprint(conn, "POST /ctrl-c HTTP/1.0\r\n\r\n") // the program may end before it answers
+	ts.Check(err)
 }
 
 // numbered FILE HEADER FORMAT COUNT: write a table whose rows have their numbers in them.
