@@ -34,6 +34,8 @@ type Team struct {
 	working sync.WaitGroup
 	written map[identity.ID]*Profile // only for keepCards
 
+	heldOutFacts atomic.Pointer[ml.Facts] // what SetFacts was given; the model does not know them
+
 	mu    sync.Mutex
 	facts Facts
 	table TableHashes

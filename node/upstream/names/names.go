@@ -3,7 +3,6 @@ package names
 
 import (
 	"context"
-	"reflect"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -95,7 +94,7 @@ func (n *Finder) followServer(ctx context.Context, _ *team.View) {
 			if own.Asks == "" { // others are asked with the next question: a tunnel has few requests
 				server.Look(ctx, time.Second)
 			}
-			if !reflect.DeepEqual(server.Card().Told(own.Least).Usual(), own.Card.Card) {
+			if n.team.IsCardOutdated() {
 				n.team.SetModel(server)
 			}
 		}

@@ -1,0 +1,90 @@
+package node_test
+
+import (
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/groups"
+	"caucus/node"
+	"caucus/node/exam/heldout"
+	"caucus/node/upstream"
+	"caucus/sim"
+)
+
+// startNotebook runs the node of a notebook whose model always says plum. Its held-out votes show that it finds none of
+// the 40 pears.
+func startNotebook(t *sim.T, root, target string, least int) *running {
+	t.Helper()
+	table, err := dataset.Read(strings.NewReader(plumsAndPears()), dataset.Options{Label: "kind"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	card := ml.Card{Kind: "forest", Target: target, Labels: table.Labels, Columns: table.Columns}
+	routes := http.NewServeMux()
+	routes.HandleFunc("GET /card", func(w http.ResponseWriter, _ *http.Request) { json.NewEncoder(w).Encode(card) })
+	routes.HandleFunc("POST /predict", func(w http.ResponseWriter, r *http.Request) {
+		var question struct{ Instances []any }
+		json.NewDecoder(r.Body).Decode(&question)
+		json.NewEncoder(w).Encode(map[string]any{"predictions": slices.Repeat([]string{"plum"}, len(question.Instances))})
+	})
+	model, err := upstream.Open(t.Context(), t.Local.Serve("127.0.0.1:0", routes), upstream.Options{Machine: t.Local.Machine})
+	if err != nil {
+		t.Fatal(err)
+	}
+	given := make(chan heldout.Given, 1)
+	given <- heldout.Given{
+		Votes: slices.Repeat([]ml.Prediction{{Label: slices.Index(table.Labels, "plum")}}, table.Len()),
+		Facts: &ml.Facts{Always: "plum", Fixed: 0.5, Rare: &ml.Rare{Label: "pear", Rows: 40}},
+	}
+	return run(t, root, node.Config{
+		Name: "ana", Model: model, Table: table, Groups: groups.Of(table, least, card), Least: least, HeldOut: given,
+	})
+}
+
+func plumsAndPears() string {
+	_, pears, _ := strings.Cut(fruits("pear", 150), "\n")
+	return fruits("plum", 30) + pears
+}
+
+func TestWhatHeldOutVotesShowStaysOnTheCard(t *testing.T) {
+	for name, c := range map[string]struct {
+		target string
+		least  int
+		isTold bool
+	}{
+		"nothing else happens":             {"kind", 0, true},
+		"it takes a name from its team":    {"", 0, true},
+		"too few rows have the rare label": {"kind", 50, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			sim.Run(t, func(t *sim.T) {
+				root := t.TempDir()
+				ana := startNotebook(t, root, c.target, c.least)
+				time.Sleep(time.Minute)
+				bo := startWith(t, root, "bo", plumsAndPears(), ana)
+				time.Sleep(time.Minute)
+				if target := ana.Card().Target; target != "kind" {
+					t.Errorf("the notebook predicts %q", target)
+				}
+				for _, n := range []*running{ana, bo} {
+					reply := get(n, "/consensus?weight=33&width=5&wait=all")
+					if !strings.Contains(reply, "all 2 say plum") || strings.Contains(reply, "ana finds 0 of 40") != c.isTold {
+						t.Errorf("%s answers %s", n.Name(), reply)
+					}
+				}
+				time.Sleep(time.Minute)
+				select {
+				case <-bo.Changed():
+					t.Error("the team does not come to rest")
+				case <-time.After(5 * time.Second):
+				}
+			})
+		})
+	}
+}
