@@ -36,7 +36,7 @@ class Missing(unittest.TestCase):
             return self.enterContext(caucus.share(model, X, y, **settings))
 
     def wait_for(self, ask: Callable[[], Any], pattern: str) -> None:
-        end = time.time() + 240  # folds are fitted with a low priority, so a busy machine takes long
+        end = time.time() + 60
         while pattern not in (said := warned(ask)):
             self.assertLess(time.time(), end, said)
 
