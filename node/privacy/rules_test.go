@@ -252,3 +252,20 @@ func TestTheSheetNamesTheLeakCheck(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSheetNamesRareCasesBeforeTheyLeave(t *testing.T) {
+	for name, c := range map[string]struct {
+		card    team.Card
+		isNamed bool
+	}{
+		"clones at work":      {team.Card{Folds: team.FoldsSoon}, true},
+		"clones for a number": {team.Card{Folds: team.FoldsSoon, Card: ml.Card{Number: &ml.NumberCard{}}}, false},
+		"nothing was missed":  {team.Card{Folds: team.FoldsReady}, false},
+	} {
+		c.card.Columns = []ml.Column{{Name: "weight"}}
+		facts := privacy.Facts{Card: c.card, Whole: c.card.Card, HasTable: true, Again: func(_, _ string) string { return "" }}
+		if sheet := fmt.Sprint(facts.Sheet()); strings.Contains(sheet, "miss most rows of a rare label") != c.isNamed {
+			t.Errorf("%s: %s", name, sheet)
+		}
+	}
+}

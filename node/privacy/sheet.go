@@ -63,6 +63,9 @@ func (f Facts) ChecksLeaks() bool {
 	return f.Card.LeakCheck != team.LeakCheck{} || f.Card.Folds == team.FoldsSoon
 }
 
+// MayTellRareCases reports whether held-out votes are on their way that can put missed rare cases on the card.
+func (f Facts) MayTellRareCases() bool { return f.Card.Folds == team.FoldsSoon && f.Card.Number == nil }
+
 // Ask returns a command for the running node.
 func (f Facts) Ask(command string) string {
 	if f.Address == "" {
