@@ -30,9 +30,8 @@ func TestMain(m *testing.M) {
 // The scripts in testdata show what people type, and what they get.
 func TestScripts(t *testing.T) {
 	t.Parallel()
-	dead := httptest.NewServer(nil)
-	dead.Close()
-	env := map[string]string{"DEAD": dead.URL, "ZERO": flask(t, 0), "ONE": flask(t, 1)}
+	const dead = "http://127.0.0.1:1" // a port that was just freed could go to another test
+	env := map[string]string{"DEAD": dead, "ZERO": flask(t, 0), "ONE": flask(t, 1)}
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata",
 		RequireExplicitExec: true,

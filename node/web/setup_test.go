@@ -4,7 +4,6 @@ package web_test
 
 import (
 	"fmt"
-	"net/http/httptest"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -153,9 +152,7 @@ func TestTicksStayInANewFile(t *testing.T) {
 }
 
 func TestTheSwitchesShowHowItIs(t *testing.T) {
-	closed := httptest.NewServer(nil)
-	closed.Close()
-	t.Setenv("CAUCUS_TUNNEL", closed.Listener.Addr().String())
+	t.Setenv("CAUCUS_TUNNEL", "127.0.0.1:1") // nobody listens there
 	p := newPerson(t)
 	p.ready()
 	p.openTab("#to-privacy")
