@@ -15,6 +15,9 @@ type Facts struct {
 	Alone    float64  `json:"alone,omitempty"`     // the accuracy with only these, or R²
 
 	Rare *Rare `json:"rare,omitempty"`
+
+	// OnlyRare marks the facts of a notebook, since 0.7.0. They are there only because of Rare, and say nothing of columns.
+	OnlyRare bool `json:"only_rare,omitempty"`
 }
 
 // MostNamed is how many columns a list of Facts has at most.
@@ -33,6 +36,9 @@ type Rare struct {
 	Found int    `json:"found"`
 	Ranks bool   `json:"ranks,omitempty"` // these rows clearly get higher probabilities than the others
 }
+
+// KnowsReliance reports whether it was measured which columns the model relies on. f may be nil.
+func (f *Facts) KnowsReliance() bool { return f != nil && !f.OnlyRare }
 
 // Relied returns the names of the columns in Relies. f may be nil.
 func (f *Facts) Relied() (names []string) {
@@ -57,6 +63,9 @@ func (f *Facts) IsSound() bool {
 func (f *Facts) told(least int) *Facts {
 	if f == nil || f.Rare == nil || f.Rare.Rows >= least {
 		return f
+	}
+	if f.OnlyRare { // the rest would still show that rare rows are missed
+		return nil
 	}
 	told := *f
 	told.Rare = nil

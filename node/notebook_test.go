@@ -40,7 +40,7 @@ func startNotebook(t *sim.T, root, target string, least int) *running {
 	given := make(chan heldout.Given, 1)
 	given <- heldout.Given{
 		Votes: slices.Repeat([]ml.Prediction{{Label: slices.Index(table.Labels, "plum")}}, table.Len()),
-		Facts: &ml.Facts{Always: "plum", Fixed: 0.5, Rare: &ml.Rare{Label: "pear", Rows: 40}},
+		Facts: &ml.Facts{Always: "plum", Fixed: 0.5, Rare: &ml.Rare{Label: "pear", Rows: 40}, OnlyRare: true},
 	}
 	return run(t, root, node.Config{
 		Name: "ana", Model: model, Table: table, Groups: groups.Of(table, least, card), Least: least, HeldOut: given,
@@ -78,6 +78,10 @@ func TestWhatHeldOutVotesShowStaysOnTheCard(t *testing.T) {
 						t.Errorf("%s answers %s", n.Name(), reply)
 					}
 				}
+				if card := get(ana, "/card"); strings.Contains(card, `"facts"`) != c.isTold {
+					t.Errorf("a stranger gets %s", card)
+				}
+				shows(t, ana, "/card", `"rare":{"label":"pear","rows":40,"found":0}`)
 				time.Sleep(time.Minute)
 				select {
 				case <-bo.Changed():

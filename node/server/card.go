@@ -18,7 +18,7 @@ func (s *Server) card(c *gin.Context) (any, error) {
 	if v.Form != v.Self.Profile {
 		card.Columns, card.LeftOut = v.Form.Columns, v.Form.LeftOut
 	} else if whole {
-		card = v.Self.Model.Card().Usual()
+		card = s.Team.WholeCard(v.Self.Model).Usual()
 	}
 	if !whole {
 		card = card.Told(card.Least)

@@ -132,20 +132,20 @@ func (t *Team) Meet(ctx context.Context) {
 
 // SetModel replaces the own model with one that gives the same votes, but has other names or a newer card.
 func (t *Team) SetModel(m ml.Model) {
-	t.changeCard(func(p *Profile) { p.model, p.Card.Card = m, t.describe(m, p.Least) })
+	t.changeCard(func(p *Profile) { p.model, p.Card.Card = m, t.WholeCard(m).Told(p.Least) })
 }
 
 // IsCardOutdated reports whether the own model now describes itself in another way than the card does.
 func (t *Team) IsCardOutdated() bool {
 	own := t.Now().Self
-	return !reflect.DeepEqual(t.describe(own.model, own.Least).Usual(), own.Card.Card)
+	return !reflect.DeepEqual(t.WholeCard(own.model).Told(own.Least).Usual(), own.Card.Card)
 }
 
-// describe returns what others are told of the own model: its card, with what its held-out votes have shown.
-func (t *Team) describe(m ml.Model, least int) ml.Card {
+// WholeCard returns the card of the own model with what its held-out votes have shown. Others get only its Told.
+func (t *Team) WholeCard(m ml.Model) ml.Card {
 	card := m.Card()
 	card.Facts = cmp.Or(t.heldOutFacts.Load(), card.Facts)
-	return card.Told(least)
+	return card
 }
 
 // SetCredit tells the others how right their models are on the rows of this node.
@@ -184,7 +184,7 @@ func (t *Team) loadCards(model ml.Model, own Card) {
 	if last := kept[self].Card; own.Lends && own.Groups.SameTable(last.Groups) {
 		own.Credit = last.Credit // else it would answer otherwise until it has measured the others again
 	}
-	own.Card, own.Format = t.describe(model, own.Least), cardFormat
+	own.Card, own.Format = t.WholeCard(model).Told(own.Least), cardFormat
 	t.facts.Cards[self] = NewProfile(own, 0, model)
 }
 

@@ -43,7 +43,7 @@ func (t *Team) SetCheckedFolds(folds string, check LeakCheck) {
 // SetFacts puts on the own card what held-out votes have shown, as far as that may be told.
 func (t *Team) SetFacts(facts *ml.Facts) {
 	t.heldOutFacts.Store(facts)
-	t.changeCard(func(p *Profile) { p.Card.Card = t.describe(p.model, p.Least) })
+	t.changeCard(func(p *Profile) { p.Card.Card = t.WholeCard(p.model).Told(p.Least) })
 }
 
 // TableHashes are what the digests on the own card are made of. Each is nil if it could be guessed.

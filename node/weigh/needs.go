@@ -28,7 +28,7 @@ func NeedsOf(card ml.Card) Needs {
 	}
 	n.losses = make([]float64, len(card.Columns))
 	for j, c := range card.Columns {
-		if card.Facts == nil && c.Tells >= 20 && n.shares[j] > 0.5 { // nothing was measured, but no other column can do
+		if !card.Facts.KnowsReliance() && c.Tells >= 20 && n.shares[j] > 0.5 { // nothing was measured, but no other column can do
 			n.losses[j] = n.shares[j]
 		} else if k := slices.Index(card.Facts.Relied(), c.Name); k >= 0 {
 			n.losses[j] = card.Facts.Relies[k].Loss

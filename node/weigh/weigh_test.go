@@ -201,3 +201,19 @@ func TestJoint(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAMeasurementShowsThatTheMainColumnIsNotNeeded(t *testing.T) {
+	for name, c := range map[string]struct {
+		facts   *ml.Facts
+		isBlind bool
+	}{
+		"nothing was measured":      {nil, true},
+		"only rare cases, by folds": {&ml.Facts{OnlyRare: true, Rare: &ml.Rare{Label: "ill", Rows: 31}}, true},
+		"it relies on no column":    {&ml.Facts{NoBetter: true}, false},
+	} {
+		needs := weigh.NeedsOf(ml.Card{Facts: c.facts, Columns: []ml.Column{{Name: "a", Tells: 80}, {Name: "b", Tells: 1}}})
+		if _, blind := needs.Lacks([]ml.Row{make(ml.Row, 2)}); (blind > 0) != c.isBlind {
+			t.Errorf("%s: it loses %v of its lead", name, blind)
+		}
+	}
+}
