@@ -14,8 +14,11 @@ import numpy
 import pandas
 from sklearn.ensemble import RandomForestClassifier
 from sklearn.linear_model import LinearRegression, LogisticRegression
+from sklearn.tree import DecisionTreeClassifier
 
 import caucus
+from caucus._model import Model
+from caucus._rare import facts_if_missed
 
 RANDOM = numpy.random.default_rng(1)
 X = pandas.DataFrame(RANDOM.normal(size=(600, 2)).round(3), columns=["a", "b"])
@@ -39,6 +42,7 @@ class Missing(unittest.TestCase):
         end = time.time() + 60
         while pattern not in (said := warned(ask)):
             self.assertLess(time.time(), end, said)
+            time.sleep(0.05)
 
     def test_closed_notebooks_are_named_each_time(self) -> None:
         for model, y in (LinearRegression(), PRICE), (LogisticRegression(), STATE):
@@ -73,6 +77,16 @@ class Missing(unittest.TestCase):
         model = LogisticRegression(class_weight={"ill": 100}).fit(X, STATE)
         teammate = self.share(model, STATE, name="bo", join=node.join_link, held_out=False)
         self.wait_for(lambda: caucus.Classifier(teammate).predict(X[:14]), 'of 31 ("ill")')
+
+    def test_the_label_that_is_missed_most_is_named_in_any_order_of_rows(self) -> None:
+        y = ["odd"] * 15 + ["ill"] * 300 + ["well"] * 2685
+        rows = [[place] for place in range(len(y))]
+        for found, own, held_out in (range(15, 105), (30, 100), (90, 300)), (range(105, 315), None, None):
+            said = ["well" if label == "ill" and place not in found else label for place, label in enumerate(y)]
+            voter = Model(DecisionTreeClassifier().fit(rows, said), rows, y, None, None, None, None, None)
+            for votes, want in (None, own), ([{"label": voter.labels.index(label)} for label in said], held_out):
+                facts = facts_if_missed(voter, votes)
+                self.assertEqual(facts and facts["rare"], want and {"label": "ill", "found": want[0], "rows": want[1]})
 
 
 unittest.main()
