@@ -1,4 +1,4 @@
-"""Compares package ml/models with scikit-learn and XGBoost: how well they predict, and CPU seconds.
+"""Compares package ml/algorithms with scikit-learn and XGBoost: how well they predict, and CPU seconds.
 
 Run: python3 bench/models.py FOLDER     (with scikit-learn 1.2 or later; --help shows how to choose)
 

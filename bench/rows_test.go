@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"caucus/ml/fit"
+	"caucus/ml/train"
 )
 
 // TestRowsSpeed measures the models with many rows. The baselines are Python programs.
@@ -29,13 +29,13 @@ func TestRowsMemory(t *testing.T) {
 	if err := writeRows(data, 1_000_000); err != nil {
 		t.Fatal(err)
 	}
-	for _, kind := range fit.Kinds() {
+	for _, kind := range train.Kinds() {
 		cmd := exec.Command(program, "train", "--model", kind, "--data", data)
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
 		want := 0.3
-		if kind == fit.Auto {
+		if kind == train.Auto {
 			want = 0.4
 		}
 		cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()

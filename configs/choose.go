@@ -7,7 +7,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/fit"
+	"caucus/ml/train"
 )
 
 // A Task is what a model predicts, and from what. What is not known is empty.
@@ -192,7 +192,7 @@ func (l *Last) tookTable() bool {
 func (l *Last) withKindUsed() *Last {
 	used := *l
 	if l.tookTable() && l.kind != "" && l.Had["params"] == "" {
-		used.Had = Settings{"model": fit.Auto}.over(l.Had)
+		used.Had = Settings{"model": train.Auto}.over(l.Had)
 	}
 	return &used
 }

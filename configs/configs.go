@@ -19,8 +19,8 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
 	"caucus/cluster/tunnel"
-	"caucus/ml/fit"
 	"caucus/ml/groups"
+	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
 )
@@ -71,7 +71,7 @@ type Fit struct {
 
 // Flags declares the settings of f.
 func (f *Fit) Flags(fs *pflag.FlagSet) {
-	fs.StringVar(&f.Kind, "model", defaultModel, "`KIND` of model: "+strings.Join(fit.Kinds(), ", ")+" (default: auto, but knn for the flowers)")
+	fs.StringVar(&f.Kind, "model", defaultModel, "`KIND` of model: "+strings.Join(train.Kinds(), ", ")+" (default: auto, but knn for the flowers)")
 	fs.Lookup("model").DefValue = "" // for the help
 	f.Data.Flags(fs)
 	fs.StringToStringVar(&f.Params, "params", nil, "settings of the model, named as in scikit-learn, such as `n_neighbors=7`")

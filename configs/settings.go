@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"caucus/ml/fit"
+	"caucus/ml/train"
 
 	"github.com/spf13/pflag"
 )
@@ -108,7 +108,7 @@ func (s Settings) DefaultKind() string {
 	if s.HasFlowers() || s["params"] != "" {
 		return defaultModel
 	}
-	return fit.Auto
+	return train.Auto
 }
 
 // Typed returns what a node keeps for the next day: the command line, and what the environment says about its name

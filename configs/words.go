@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/identity"
-	"caucus/ml/fit"
 	"caucus/ml/onnx"
+	"caucus/ml/train"
 )
 
 // Example is the folder with three tables that "caucus up" has built in.
@@ -99,7 +99,7 @@ func settingFor(word string, inMessage bool) string {
 		return "model-file"
 	case word == Flowers || word == Example || exists(word):
 		return "data"
-	case slices.Contains(fit.Kinds(), word):
+	case slices.Contains(train.Kinds(), word):
 		return "model"
 	}
 	return ""

@@ -11,7 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
+	"caucus/ml/train"
 )
 
 // byRule returns a table whose answer comes from its columns a and b, and from luck. All are from -1 to 1.
@@ -26,11 +26,11 @@ func byRule(t *testing.T, rows int, rule func(a, b, luck float64) any) *dataset.
 }
 
 func TestAutoChooses(t *testing.T) {
-	m := fitted(t, byRule(t, 200, func(a, b, _ float64) any { return 3*a - b }), fit.Auto)
+	m := fitted(t, byRule(t, 200, func(a, b, _ float64) any { return 3*a - b }), train.Auto)
 	if off := m.Card().Number.Error; m.MadeOf() != "one linear model" || off > 0.02 {
 		t.Errorf("a line: %s is off by %.3f", m.MadeOf(), off)
 	}
-	m = fitted(t, byRule(t, 200, func(a, b, _ float64) any { return a*b > 0 }), fit.Auto)
+	m = fitted(t, byRule(t, 200, func(a, b, _ float64) any { return a*b > 0 }), train.Auto)
 	if right := m.Card().Accuracy; strings.Contains(m.MadeOf(), "linear") || right < 0.9 {
 		t.Errorf("a chessboard: %s has %.2f right", m.MadeOf(), right)
 	}
@@ -49,7 +49,7 @@ func TestAutoReadsTextsAsBayesDoes(t *testing.T) {
 		}
 		return read(t, file, dataset.Options{Label: "kind"})
 	}
-	m, questions := fitted(t, messages(), fit.Auto), messages()
+	m, questions := fitted(t, messages(), train.Auto), messages()
 	for i, a := range ask(t, m, rowsOf(questions)...) {
 		if a.Label != questions.Y[i] {
 			t.Fatalf("%s is wrong about %v", m.MadeOf(), questions.Row(i))
@@ -71,14 +71,14 @@ func TestOddTablesAreLearnt(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			table := read(t, "a,answer\n"+strings.ReplaceAll(c.rows, " ", "\n"), dataset.Options{Label: "answer", As: c.as})
 			var file bytes.Buffer
-			if err := fitted(t, table, fit.Auto).Save(&file); err != nil {
+			if err := fitted(t, table, train.Auto).Save(&file); err != nil {
 				t.Fatal(err)
 			}
-			m, err := fit.Load(&file)
+			m, err := train.Load(&file)
 			if err != nil {
 				t.Fatal(err)
 			}
-			unseen, err := fit.UnseenAnswers(t.Context(), table, m, nil)
+			unseen, err := train.UnseenAnswers(t.Context(), table, m, nil)
 			answers := unseen.Answers
 			if err != nil || len(answers) != table.Len() {
 				t.Fatalf("%d unseen answers: %v", len(answers), err)
@@ -94,14 +94,14 @@ func TestOddTablesAreLearnt(t *testing.T) {
 
 func TestAutoShowsProgress(t *testing.T) {
 	var parts []float64
-	_, err := fit.New(t.Context(), dataset.Iris(), fit.Options{Kind: fit.Auto, Progress: func(p float64) { parts = append(parts, p) }})
+	_, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: train.Auto, Progress: func(p float64) { parts = append(parts, p) }})
 	if err != nil || len(parts) < 10 || !slices.IsSorted(parts) || slices.Index(parts, 1) != len(parts)-1 {
 		t.Errorf("got %v, %v", parts, err)
 	}
 }
 
 func TestAutoHasNoParameters(t *testing.T) {
-	_, err := fit.New(t.Context(), dataset.Iris(), fit.Options{Kind: fit.Auto, Params: map[string]float64{"max_iter": 5}})
+	_, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: train.Auto, Params: map[string]float64{"max_iter": 5}})
 	if err == nil || !strings.Contains(err.Error(), "leave out max_iter") {
 		t.Errorf("got %v", err)
 	}
@@ -121,13 +121,13 @@ func TestUnseenAnswers(t *testing.T) {
 		rows  int
 	}{
 		"a forest":      {small, forest, 300},
-		"auto":          {small, fitted(t, small, fit.Auto), 300},
+		"auto":          {small, fitted(t, small, train.Auto), 300},
 		"foreign":       {small, foreign{forest}, 300},
 		"a large table": {large, fitted(t, large, "bayes"), 5000},
 		"another table": {small, fitted(t, large, "bayes"), 300},
 		"a larger one":  {large, fitted(t, small, "bayes"), 5000},
 	} {
-		unseen, err := fit.UnseenAnswers(t.Context(), c.table, c.model, nil)
+		unseen, err := train.UnseenAnswers(t.Context(), c.table, c.model, nil)
 		rows, answers := unseen.Rows, unseen.Answers
 		if n := len(slices.Compact(slices.Sorted(slices.Values(rows)))); err != nil || n != c.rows {
 			t.Fatalf("%s: %d rows, %v", name, n, err)
@@ -147,9 +147,9 @@ func TestUnseenAnswers(t *testing.T) {
 
 func TestAModelHasOneAccuracy(t *testing.T) {
 	table := byRule(t, 200, func(a, _, luck float64) any { return a > luck })
-	for _, kind := range fit.Kinds() {
+	for _, kind := range train.Kinds() {
 		m := fitted(t, table, kind)
-		unseen, err := fit.UnseenAnswers(t.Context(), table, m, nil)
+		unseen, err := train.UnseenAnswers(t.Context(), table, m, nil)
 		right := 0.0
 		for k, a := range unseen.Answers {
 			if a.Label == table.Y[unseen.Rows[k]] {

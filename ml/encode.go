@@ -10,7 +10,7 @@ import (
 	"caucus/ml/table"
 )
 
-// An Encoder turns rows into the numbers that package models wants.
+// An Encoder turns rows into the numbers that package algorithms wants.
 type Encoder struct {
 	columns []Column
 	choices []map[string]int // for each column, the number of each category; nil if it has none

@@ -12,7 +12,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
+	"caucus/ml/train"
 )
 
 type line = func(i int, r *rand.Rand) string
@@ -59,7 +59,7 @@ func TestColumnsThatGiveTheAnswerAway(t *testing.T) {
 			return fmt.Sprintf("%d,%d,%.2f", r.IntN(5), r.IntN(5), a+b+r.NormFloat64()/6)
 		}},
 	} {
-		for _, kind := range []string{fit.Auto, "boost"} {
+		for _, kind := range []string{train.Auto, "boost"} {
 			f := factsOf(t, kind, "a,b,c,d,answer", 200, func(_ int, r *rand.Rand) string {
 				a, b := r.NormFloat64(), r.NormFloat64()
 				return fmt.Sprintf("%.2f,%.2f,%s", a, b, test.line(a, b, r))
@@ -69,7 +69,7 @@ func TestColumnsThatGiveTheAnswerAway(t *testing.T) {
 			}
 		}
 	}
-	for _, kind := range fit.Kinds() {
+	for _, kind := range train.Kinds() {
 		f := fitted(t, dataset.Iris(), kind).Card().Facts
 		if f.GiveAway != nil || f.NoBetter || !strings.HasPrefix(f.Relies[0].Column, "petal") {
 			t.Errorf("the flowers with %s: %+v", kind, f)
@@ -93,7 +93,7 @@ func TestALeakOfFourColumns(t *testing.T) {
 			return fmt.Sprintf("%d,%d,%d,%d,%d,%d,%d", r.IntN(9), r.IntN(9), a, b, c, d, max(a, b, c, d))
 		},
 	} {
-		m := fitted(t, read(t, madeUp("x,y,a,b,c,d,answer", 700, line), dataset.Options{}), fit.Auto)
+		m := fitted(t, read(t, madeUp("x,y,a,b,c,d,answer", 700, line), dataset.Options{}), train.Auto)
 		if got := slices.Sorted(slices.Values(m.Facts().GiveAway)); strings.Join(got, "") != "abcd" || m.Card().Check() != nil {
 			t.Errorf("%s: %v, %v", name, got, m.Card().Check())
 		}
@@ -102,13 +102,13 @@ func TestALeakOfFourColumns(t *testing.T) {
 
 func TestOneFixedAnswer(t *testing.T) {
 	for _, effect := range []float64{0, 5} {
-		label := factsOf(t, fit.Auto, "x,noise,ill", 200, func(i int, r *rand.Rand) string {
+		label := factsOf(t, train.Auto, "x,noise,ill", 200, func(i int, r *rand.Rand) string {
 			return fmt.Sprintf("%.2f,%.2f,%t", effect*float64(i%4/3)+r.NormFloat64(), r.NormFloat64(), i%4 == 3)
 		})
 		if label.Always != "false" || label.Fixed != 0.75 || label.NoBetter != (effect == 0) || label.Rare != nil {
 			t.Errorf("labels, with an effect of %v: %+v", effect, label)
 		}
-		number := factsOf(t, fit.Auto, "x,noise,cost", 200, func(i int, r *rand.Rand) string {
+		number := factsOf(t, train.Auto, "x,noise,cost", 200, func(i int, r *rand.Rand) string {
 			return fmt.Sprintf("%.2f,%.2f,%d", effect*float64(i%100)/20+r.NormFloat64(), r.NormFloat64(), i%100)
 		})
 		if number.Fixed != 25 || number.NoBetter != (effect == 0) || slices.Equal(number.Relied(), []string{"x"}) != (effect > 0) {
@@ -119,7 +119,7 @@ func TestOneFixedAnswer(t *testing.T) {
 
 func TestRareCases(t *testing.T) {
 	for effect, want := range map[float64]ml.Rare{0: {}, 0.7: {Ranks: true}, 10: {Found: 30, Ranks: true}} {
-		f := factsOf(t, fit.Auto, "x,fell", 600, func(i int, r *rand.Rand) string {
+		f := factsOf(t, train.Auto, "x,fell", 600, func(i int, r *rand.Rand) string {
 			return fmt.Sprintf("%.2f,%t", effect*float64(i%20/19)+r.NormFloat64(), i%20 == 19)
 		})
 		if want.Label, want.Rows = "true", 30; *f.Rare != want {
@@ -153,13 +153,13 @@ func TestModelFileOfCounts(t *testing.T) {
 	}
 	all := strings.SplitAfter(madeUp("a,b,count", 1600, counts), "\n")
 	learnt, others := read(t, strings.Join(all[:601], ""), dataset.Options{}), read(t, all[0]+strings.Join(all[601:], ""), dataset.Options{})
-	for _, kind := range []string{fit.Auto, "svm", "boost"} {
+	for _, kind := range []string{train.Auto, "svm", "boost"} {
 		var file bytes.Buffer
 		made := fitted(t, learnt, kind)
 		if err := made.Save(&file); err != nil {
 			t.Fatal(err)
 		}
-		m, err := fit.Load(&file)
+		m, err := train.Load(&file)
 		if err != nil || !reflect.DeepEqual(m.Card().Facts, made.Card().Facts) {
 			t.Fatal(err, m.Card().Facts)
 		}

@@ -11,12 +11,12 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
+	"caucus/ml/train"
 )
 
-func fitted(t *testing.T, table *dataset.Table, kind string) *fit.Model {
+func fitted(t *testing.T, table *dataset.Table, kind string) *train.Model {
 	t.Helper()
-	m, err := fit.New(t.Context(), table, fit.Options{Kind: kind, Seed: 1})
+	m, err := train.New(t.Context(), table, train.Options{Kind: kind, Seed: 1})
 	if err != nil {
 		t.Fatalf("%s: %v", kind, err)
 	}
@@ -42,7 +42,7 @@ func rowsOf(table *dataset.Table) []ml.Row {
 
 func TestEveryKindLearnsIris(t *testing.T) {
 	table := dataset.Iris()
-	for _, kind := range fit.Kinds() {
+	for _, kind := range train.Kinds() {
 		m := fitted(t, table, kind)
 		if c := m.Card(); c.Accuracy < 0.88 || c.Balanced < 0.88 || c.Rows != 150 || c.Kind != kind {
 			t.Errorf("%s: its card is %+v", kind, c)
@@ -70,7 +70,7 @@ func TestEveryKindLearnsTexts(t *testing.T) {
 		file += fmt.Sprintf("ham,%s\nspam,%s\n", message(friends, i), message(sellers, i))
 	}
 	table := read(t, file, dataset.Options{Label: "kind"})
-	for _, kind := range fit.Kinds() {
+	for _, kind := range train.Kinds() {
 		right := 0
 		m := fitted(t, table, kind)
 		for i := range 20 {
@@ -100,7 +100,7 @@ func TestRareLabelIsFound(t *testing.T) {
 		return read(t, file.String(), dataset.Options{})
 	}
 	table, questions := made(2000), made(2000)
-	for _, kind := range []string{"randforest", "boost", "linear", fit.Auto} {
+	for _, kind := range []string{"randforest", "boost", "linear", train.Auto} {
 		found := 0
 		for i, a := range ask(t, fitted(t, table, kind), rowsOf(questions)...) {
 			found += questions.Y[i] * a.Label
@@ -135,13 +135,13 @@ func TestSpellingsOfIris(t *testing.T) {
 
 func TestSavedModelGivesTheSameAnswers(t *testing.T) {
 	table := read(t, passengers(100), dataset.Options{Label: "Survived"})
-	for _, kind := range fit.Kinds() {
+	for _, kind := range train.Kinds() {
 		m := fitted(t, table, kind)
 		var file bytes.Buffer
 		if err := m.Save(&file); err != nil {
 			t.Fatal(err)
 		}
-		loaded, err := fit.Load(bytes.NewReader(file.Bytes()))
+		loaded, err := train.Load(bytes.NewReader(file.Bytes()))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -151,7 +151,7 @@ func TestSavedModelGivesTheSameAnswers(t *testing.T) {
 		if !reflect.DeepEqual(ask(t, loaded, rowsOf(table)...), ask(t, m, rowsOf(table)...)) {
 			t.Errorf("%s: the answers changed", kind)
 		}
-		if _, err := fit.Load(bytes.NewReader(file.Bytes()[:file.Len()/2])); err == nil {
+		if _, err := train.Load(bytes.NewReader(file.Bytes()[:file.Len()/2])); err == nil {
 			t.Errorf("%s: half a file is a model", kind)
 		}
 	}
@@ -163,7 +163,7 @@ func TestSavedModelGivesTheSameAnswers(t *testing.T) {
 		"no classifier":   {compress(`{"format": "caucus model", "version": 1, "card": {"kind": "knn"}}`), "knn model"},
 		"a bomb":          {compress(`{"format": "`) + strings.Repeat(compress(strings.Repeat("a", 10<<20)), 15), "too large"},
 	} {
-		if _, err := fit.Load(strings.NewReader(test.file)); err == nil || !strings.Contains(err.Error(), test.want) {
+		if _, err := train.Load(strings.NewReader(test.file)); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%s: got %v, want an error with %q", name, err, test.want)
 		}
 	}
@@ -172,7 +172,7 @@ func TestSavedModelGivesTheSameAnswers(t *testing.T) {
 func TestFitStops(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := fit.New(ctx, dataset.Iris(), fit.Options{Kind: "knn"}); err == nil {
+	if _, err := train.New(ctx, dataset.Iris(), train.Options{Kind: "knn"}); err == nil {
 		t.Error("it fits a model that nobody waits for")
 	}
 }
@@ -183,8 +183,8 @@ func BenchmarkPredict(b *testing.B) {
 	for len(rows) < 100_000 {
 		rows = append(rows, rows...)
 	}
-	for _, kind := range fit.Kinds() {
-		m, err := fit.New(b.Context(), table, fit.Options{Kind: kind})
+	for _, kind := range train.Kinds() {
+		m, err := train.New(b.Context(), table, train.Options{Kind: kind})
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -218,7 +218,7 @@ func TestDepthOfAForest(t *testing.T) {
 		return fmt.Sprintf("%d,%d,%t", a, b, a == b)
 	}), dataset.Options{})
 	for depth, learns := range map[float64]bool{1: false, 2: true} {
-		m, err := fit.New(t.Context(), crossed, fit.Options{Kind: "rf", Params: map[string]float64{"max_depth": depth}})
+		m, err := train.New(t.Context(), crossed, train.Options{Kind: "rf", Params: map[string]float64{"max_depth": depth}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,7 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
+	"caucus/ml/train"
 )
 
 // column returns a table whose only column has a cell for each number from 20 to 79. From 50 on, the label is high.
@@ -150,7 +150,7 @@ func TestHourWeekdayAndMonth(t *testing.T) {
 		if got := fmt.Sprint(table.Columns[0].Cycles); got != test.want {
 			t.Errorf("%d days: it learns from %s, want %s", test.days, got, test.want)
 		}
-		for _, kind := range fit.Kinds() {
+		for _, kind := range train.Kinds() {
 			if card := fitted(t, table, kind).Card(); card.Accuracy < 0.9 || card.NeedsFormat3() != (test.want != "[]") {
 				t.Errorf("%s, %s: %.2f are right; format 3: %v", test.want, kind, card.Accuracy, card.NeedsFormat3())
 			}
@@ -174,7 +174,7 @@ func TestHugeNumbersOpenInFormat3(t *testing.T) {
 	if err := fitted(t, read(t, file, dataset.Options{}), "linear").Save(&saved); err != nil {
 		t.Fatal(err)
 	}
-	if m, err := fit.Load(&saved); err != nil || !m.Card().NeedsFormat3() {
+	if m, err := train.Load(&saved); err != nil || !m.Card().NeedsFormat3() {
 		t.Errorf("it does not open in format 3: %v", err)
 	}
 }

@@ -11,7 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
+	"caucus/ml/train"
 )
 
 // madeUp returns a file with so many lines below its names.
@@ -59,12 +59,12 @@ func TestTwinsAreHeldOutTogether(t *testing.T) {
 		if !hasNote(table, note) {
 			t.Errorf("no note %q: %q", note, table.Notes)
 		}
-		for _, kind := range []string{fit.Auto, "knn"} {
+		for _, kind := range []string{train.Auto, "knn"} {
 			m := fitted(t, table, kind)
 			if card := m.Card(); card.Accuracy > 0.75 || card.Tested > 60 {
 				t.Errorf("%s: %s promises %.2f from %d rows, where it can only guess", note, kind, card.Accuracy, card.Tested)
 			}
-			unseen, err := fit.UnseenAnswers(t.Context(), table, m, nil)
+			unseen, err := train.UnseenAnswers(t.Context(), table, m, nil)
 			rows, answers := unseen.Rows, unseen.Answers
 			right := 0
 			for k, row := range rows {
@@ -128,7 +128,7 @@ func TestLaterDates(t *testing.T) {
 			return fmt.Sprintf("%s,%s,%d,%.2f", day(-9000-r.IntN(9000)), day(i), offer, rise*float64(i)+float64(5*offer)+r.NormFloat64())
 		}), dataset.Options{})
 	}
-	for _, kind := range []string{fit.Auto, "boost"} {
+	for _, kind := range []string{train.Auto, "boost"} {
 		if later := fitted(t, sales(0), kind).Card().Later; later != nil {
 			t.Errorf("%s, where nothing changes: %+v", kind, later)
 		}
@@ -136,7 +136,7 @@ func TestLaterDates(t *testing.T) {
 		if err := fitted(t, sales(1), kind).Save(&file); err != nil {
 			t.Fatal(err)
 		}
-		m, err := fit.Load(&file)
+		m, err := train.Load(&file)
 		if err != nil {
 			t.Fatal(err)
 		}

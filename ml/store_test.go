@@ -12,12 +12,12 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
+	"caucus/ml/train"
 )
 
 func TestOnlyNewKindsNeedFormat3(t *testing.T) {
-	for _, kind := range fit.Kinds() {
-		if got := fitted(t, dataset.Iris(), kind).Format(); (got == 3) != (kind == fit.Auto || kind == "linear") {
+	for _, kind := range train.Kinds() {
+		if got := fitted(t, dataset.Iris(), kind).Format(); (got == 3) != (kind == train.Auto || kind == "linear") {
 			t.Errorf("%s has format %d", kind, got)
 		}
 	}
@@ -36,7 +36,7 @@ func format3(t *testing.T, name string) io.Reader {
 func TestFormat3Opens(t *testing.T) {
 	row := ml.Row{ml.Number(4.5), ml.Text("north"), ml.Text("2024-03-05 18:30"), ml.Text("please send the glass soon")}
 	for name, want := range map[string]float64{"auto-late": 0.05674, "auto-price": 12.13862, "linear-late": 0.07625, "linear-price": 12.04039} {
-		m, err := fit.Load(format3(t, name))
+		m, err := train.Load(format3(t, name))
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
@@ -68,7 +68,7 @@ func TestDamagedMixIsRefused(t *testing.T) {
 		`"labels":\[`:                  `"labels":["more",`,
 	} {
 		other := regexp.MustCompile(old).ReplaceAllString(string(file), damaged)
-		if _, err := fit.Load(strings.NewReader(compress(other))); err == nil {
+		if _, err := train.Load(strings.NewReader(compress(other))); err == nil {
 			t.Errorf("it opens with %s in place of %s", damaged, old)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
+	"caucus/ml/train"
 )
 
 // passengers returns a table as people download them: with an id, names, tickets and gaps.
@@ -158,13 +158,13 @@ func TestOneLabel(t *testing.T) {
 	if !strings.Contains(fmt.Sprint(table.Notes), "All your rows are rose. You need teammates who have others.") {
 		t.Errorf("the notes are %q", table.Notes)
 	}
-	for _, kind := range fit.Kinds() {
+	for _, kind := range train.Kinds() {
 		m := fitted(t, table, kind)
 		var file bytes.Buffer
 		if err := m.Save(&file); err != nil {
 			t.Fatal(err)
 		}
-		loaded, err := fit.Load(&file)
+		loaded, err := train.Load(&file)
 		if err != nil {
 			t.Fatal(err)
 		}

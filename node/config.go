@@ -11,8 +11,8 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
-	"caucus/node/contest"
-	"caucus/node/exam/heldout"
+	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/addon/hiddentest"
 	"caucus/node/privacy"
 	"caucus/node/server"
 )
@@ -43,7 +43,7 @@ type Config struct {
 	Setup      Setup                // lets the page change it
 	LabelsFrom []string             // whose labels teach this node: me, members, or names
 	Origins    []string             // web pages of other sites that may ask it, such as https://ana.github.io; * for all
-	Contest    contest.Config       // the test that it keeps, and the table that it hands out or has taken
+	Contest    hiddentest.Config    // the test that it keeps, and the table that it hands out or has taken
 	Version    string               // of the program
 	Log        *slog.Logger
 

@@ -15,8 +15,8 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
 	"caucus/ml/groups"
+	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/sim"
@@ -44,7 +44,7 @@ func (t *told) String() string {
 // It returns nil if the node does not start.
 func aDay(t *sim.T, root string, lender *running, out *told) *running {
 	iris := dataset.Iris()
-	model, err := fit.New(t.Context(), iris, fit.Options{Kind: "bayes"})
+	model, err := train.New(t.Context(), iris, train.Options{Kind: "bayes"})
 	if err != nil {
 		t.Fatal(err)
 	}

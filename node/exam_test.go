@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/ml/fit"
+	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/sim"
@@ -134,7 +134,7 @@ func testMembersWithTheSameRowsAreNoWorseThanTheirMean(t *sim.T) {
 	for _, kind := range []string{"linear", "boost", "randforest"} {
 		c := owner(t, kind, patients(200, 1, "0", "1"))
 		var err error
-		if c.Model, err = fit.New(t.Context(), c.Table, fit.Options{Kind: kind}); err != nil {
+		if c.Model, err = train.New(t.Context(), c.Table, train.Options{Kind: kind}); err != nil {
 			t.Fatal(err)
 		}
 		configs = append(configs, c)

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/ml/fit"
+	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/sim"
@@ -119,10 +119,10 @@ func testAModelFileOfFewWordsIsMeasured(t *sim.T) {
 		return []any{word(x[0]), word(x[1]), word(x[2]), kind(x)}
 	}
 	var file bytes.Buffer
-	if err := learner(t, "tree", cells(400, 1, "a,b,c,kind", words)).Model.(*fit.Model).Save(&file); err != nil {
+	if err := learner(t, "tree", cells(400, 1, "a,b,c,kind", words)).Model.(*train.Model).Save(&file); err != nil {
 		t.Fatal(err)
 	}
-	model, err := fit.Load(&file)
+	model, err := train.Load(&file)
 	if err != nil {
 		t.Fatal(err)
 	}

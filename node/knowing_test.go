@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
 	"caucus/ml/groups"
+	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/sim"
@@ -21,7 +21,7 @@ func startWith(t *sim.T, root, name, csv string, join ...*running) *running {
 	if err != nil {
 		t.Fatal(err)
 	}
-	model, err := fit.New(t.Context(), table, fit.Options{Kind: "knn"})
+	model, err := train.New(t.Context(), table, train.Options{Kind: "knn"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func testAColumnThatIsTheSameInEachFile(t *sim.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		model, err := fit.New(t.Context(), table, fit.Options{Kind: "tree"})
+		model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,7 +8,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
+	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/sim"
@@ -28,7 +28,7 @@ func testTheIntervalForALaterDateHoldsARisingNumber(t *sim.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	model, err := fit.New(t.Context(), table, fit.Options{Kind: fit.Auto})
+	model, err := train.New(t.Context(), table, train.Options{Kind: train.Auto})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,18 +12,18 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
 	"caucus/ml/groups"
+	"caucus/ml/train"
 	"caucus/node"
+	"caucus/node/addon/lend"
 	"caucus/node/api"
-	"caucus/node/lend"
 	"caucus/sim"
 )
 
 // startLender runs a node that lends its model.
 func startLender(t *sim.T, root, name, kind string, table *dataset.Table, join ...*running) *running {
 	t.Helper()
-	model, err := fit.New(t.Context(), table, fit.Options{Kind: kind})
+	model, err := train.New(t.Context(), table, train.Options{Kind: kind})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,7 +129,7 @@ func testTheQuestionStaysHere(t *sim.T) {
 	root := t.TempDir()
 	ana := startLender(t, root, "ana", "randforest", dataset.Iris())
 	startLender(t, root, "bo", "svm", flowers(t, 1), ana)
-	knn, err := fit.New(t.Context(), dataset.Iris(), fit.Options{Kind: "knn"})
+	knn, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: "knn"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -224,7 +224,7 @@ func TestWhoseCopyIsDamagedIsAskedItself(t *testing.T) {
 func testWhoseCopyIsDamagedIsAskedItself(t *sim.T) {
 	root, log := t.TempDir(), make(lines, 100)
 	table := flowers(t, 0)
-	model, err := fit.New(t.Context(), table, fit.Options{Kind: "tree"})
+	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
-	"caucus/node/upstream"
+	"caucus/node/addon/upstream"
 )
 
 // listen opens an address. Without a port it takes the one of last time, so that the others and

@@ -3,7 +3,7 @@ package node_test
 import (
 	"testing"
 
-	"caucus/node/upstream"
+	"caucus/node/addon/upstream"
 	"caucus/sim"
 )
 

@@ -17,20 +17,20 @@ import (
 	"caucus/cluster/machine"
 	"caucus/cluster/nearby"
 	"caucus/ml"
+	"caucus/node/addon/evaluate"
+	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/labels"
+	"caucus/node/addon/lend"
+	"caucus/node/addon/pack"
+	"caucus/node/addon/uploads"
+	"caucus/node/addon/upstream"
+	"caucus/node/addon/upstream/names"
 	"caucus/node/api"
-	"caucus/node/contest"
-	"caucus/node/exam"
-	"caucus/node/exam/heldout"
-	"caucus/node/files"
-	"caucus/node/labels"
-	"caucus/node/lend"
-	"caucus/node/pack"
+	"caucus/node/consensus"
 	"caucus/node/privacy"
-	"caucus/node/round"
 	"caucus/node/server"
 	"caucus/node/team"
-	"caucus/node/upstream"
-	"caucus/node/upstream/names"
 )
 
 // Node is one running node.
@@ -40,10 +40,10 @@ type Node struct {
 	folder  *identity.Folder
 	public  *addresses
 	team    *team.Team
-	recent  *round.Recent
+	recent  *consensus.Recent
 	labels  *labels.Store
-	exam    *exam.Examiner
-	contest *contest.Contest
+	exam    *evaluate.Examiner
+	contest *hiddentest.Contest
 	names   *names.Finder
 	sent    *privacy.Counter
 	cluster *cluster.Cluster
@@ -147,24 +147,24 @@ func (n *Node) addFeatures(c Config) (err error) {
 	n.team = team.New(n.cluster, n.folder, n.log, c.Model, c.card())
 	n.onClose(n.team.Close)
 	n.cluster.SetGate(n.sent.Gate(c.Switches, n.team))
-	n.recent = round.Remember(n.cluster)
+	n.recent = consensus.Remember(n.cluster)
 	n.names = names.Start(n.team)
 	closed := make(chan struct{})
 	n.onClose(func() error { close(closed); return nil })
 	if err := lend.Start(n.team, c.Copy, func() bool { return c.Contest.Gate.Wait(closed) }); err != nil {
 		return err
 	}
-	keepsTest := c.Contest.Test != nil || contest.HasKeptATest(n.folder.Path(contest.Dir)) // it may come back
+	keepsTest := c.Contest.Test != nil || hiddentest.HasKeptATest(n.folder.Path(hiddentest.Dir)) // it may come back
 	if n.labels, err = labels.Start(n.team, labels.Config{From: c.LabelsFrom, Drop: c.Drop, Here: c.Here, KeepsTest: keepsTest}); err != nil {
 		return err
 	}
 	countTable := func() { n.sent.Add("who has the link", api.SentTables, 1) }
-	if n.contest, err = contest.Start(n.team, c.Contest, c.Here, countTable); err != nil {
+	if n.contest, err = hiddentest.Start(n.team, c.Contest, c.Here, countTable); err != nil {
 		return err
 	}
 	_, notebook := c.Model.(*upstream.Server)
 	countHeldOut := func(to identity.ID, votes int) { n.sent.Add(to, api.SentHeldOut, votes) }
-	n.exam = exam.Start(n.team, exam.Config{
+	n.exam = evaluate.Start(n.team, evaluate.Config{
 		Config: heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countHeldOut},
 		File:   c.File, Labelled: n.labels.Taught, Credits: c.Copy != nil && !notebook, For: c.For, Here: c.Here,
 		Test: n.contest.Evidence, TestUnits: n.contest.TestUnits(), InClass: c.Contest.Offered != nil || c.Contest.Taken != nil,
@@ -178,7 +178,7 @@ func (n *Node) addFeatures(c Config) (err error) {
 func (n *Node) serve(c Config) error {
 	facts := c.Facts()
 	if c.Setup.Files == nil {
-		c.Setup.Files = files.Open(n.folder.Path(files.Dir))
+		c.Setup.Files = uploads.Open(n.folder.Path(uploads.Dir))
 	}
 	s := &server.Server{
 		Switches: c.Switches, Sent: n.sent, Sheet: func() api.Sheet { return n.sheet(facts) },

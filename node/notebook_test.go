@@ -12,8 +12,8 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
 	"caucus/node"
-	"caucus/node/exam/heldout"
-	"caucus/node/upstream"
+	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/addon/upstream"
 	"caucus/sim"
 )
 

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
 	"caucus/ml/groups"
+	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/sim"
@@ -60,7 +60,7 @@ func sellers(t *sim.T, wrong int, unit float64) []*running {
 		if err != nil {
 			t.Fatal(err)
 		}
-		model, err := fit.New(t.Context(), table, fit.Options{Kind: "knn"})
+		model, err := train.New(t.Context(), table, train.Options{Kind: "knn"})
 		if err != nil {
 			t.Fatal(err)
 		}

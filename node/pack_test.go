@@ -10,9 +10,9 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/node/addon/lend"
+	"caucus/node/addon/pack"
 	"caucus/node/api"
-	"caucus/node/lend"
-	"caucus/node/pack"
 	"caucus/sim"
 )
 

@@ -8,13 +8,13 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/addon/upstream"
 	"caucus/node/api"
-	"caucus/node/compare"
-	"caucus/node/exam/heldout"
 	"caucus/node/privacy"
 	"caucus/node/team"
-	"caucus/node/upstream"
-	"caucus/node/weigh"
+	"caucus/node/team/compare"
+	"caucus/node/vote/weight"
 )
 
 // card returns what members are told.
@@ -24,7 +24,7 @@ func (c Config) card() team.Card {
 		card.HandsOut = c.Contest.Offered.Digest
 	}
 	if t := c.Table; t != nil && t.Len() >= c.Least {
-		card.Skew = weigh.Skew(t.Y, len(t.Labels))
+		card.Skew = weight.Skew(t.Y, len(t.Labels))
 		if !card.IsPictures() {
 			card.Spare = heldout.Spare(c.Model, t)
 			card.Standard = compare.Standardised(t.Columns, t.Len(), t.Row)

@@ -8,8 +8,8 @@ import (
 
 	"caucus/ml/dataset"
 	"caucus/ml/onnx"
-	"caucus/node/upstream"
-	"caucus/node/upstream/llm"
+	"caucus/node/addon/upstream"
+	"caucus/node/addon/upstream/llm"
 	"caucus/sim"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"caucus/cluster"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
 	"caucus/ml/groups"
+	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/team"
@@ -37,7 +37,7 @@ func learner(t testing.TB, kind, csv string, drop ...string) node.Config {
 	if err != nil {
 		t.Fatal(err)
 	}
-	model, err := fit.New(t.Context(), table, fit.Options{Kind: kind})
+	model, err := train.New(t.Context(), table, train.Options{Kind: kind})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -294,7 +294,7 @@ func testATeamDoesNotUnderstateARareRisk(t *sim.T) {
 	}
 	var configs []node.Config
 	for seed := range uint64(3) {
-		c := student(t, fit.Auto, loans(800, seed))
+		c := student(t, train.Auto, loans(800, seed))
 		c.Name = fmt.Sprint("bank-", seed)
 		configs = append(configs, c)
 	}

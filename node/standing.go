@@ -10,7 +10,7 @@ import (
 	"caucus/cluster"
 	"caucus/ml/groups"
 	"caucus/node/api"
-	"caucus/node/shell"
+	"caucus/node/api/shell"
 )
 
 // Members returns the team, this node first.

@@ -10,7 +10,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
+	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/sim"
@@ -37,7 +37,7 @@ func testLabelsThatAreNoNumbers(t *sim.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	model, err := fit.New(t.Context(), table, fit.Options{Kind: "tree"})
+	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
 	if err != nil {
 		t.Fatal(err)
 	}

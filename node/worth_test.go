@@ -15,11 +15,11 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
 	"caucus/ml/groups"
+	"caucus/ml/train"
 	"caucus/node"
+	"caucus/node/addon/lend"
 	"caucus/node/api"
-	"caucus/node/lend"
 	"caucus/node/team"
 	"caucus/sim"
 )
@@ -31,7 +31,7 @@ func owner(t testing.TB, name, csv string) node.Config {
 	if err != nil {
 		t.Fatal(err)
 	}
-	model, err := fit.New(t.Context(), table, fit.Options{Kind: "linear"})
+	model, err := train.New(t.Context(), table, train.Options{Kind: "linear"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,14 +10,14 @@ import (
 	"testing"
 	"time"
 
-	"caucus/ml/fit"
+	"caucus/ml/train"
 	"caucus/node/api"
 )
 
 // TestClass has 30 students join at once, and get 10,000 rows. Each kind of model takes its turn.
 func TestClass(t *testing.T) {
 	const students = 30
-	m, kinds := newMachine(t), fit.Kinds()
+	m, kinds := newMachine(t), train.Kinds()
 	teacher := m.serve(loans(t, 12_000), "--label", "Status", "--hand-out", "--name", "teacher", "--model", "tree")
 	handedOut := filepath.Join(t.TempDir(), "table.csv")
 	if out, err := m.command(program, "table", teacher.invite, "--save", handedOut).CombinedOutput(); err != nil {

@@ -10,9 +10,9 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/fit"
+	"caucus/ml/train"
+	"caucus/node/addon/labels"
 	"caucus/node/api"
-	"caucus/node/labels"
 )
 
 // What 0.1.0 wrote is in testdata/0.1.0, and opens in every later release.
@@ -30,7 +30,7 @@ func TestStoredModels(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		model, err := fit.Load(bytes.NewReader(b))
+		model, err := train.Load(bytes.NewReader(b))
 		if err != nil {
 			t.Errorf("%s: %v", file, err)
 			continue

@@ -20,11 +20,11 @@ import (
 	"caucus/cluster/identity"
 	"caucus/configs"
 	"caucus/ml"
-	"caucus/ml/fit"
 	"caucus/ml/picture"
+	"caucus/ml/train"
 	"caucus/node"
+	"caucus/node/addon/pack"
 	"caucus/node/api"
-	"caucus/node/pack"
 )
 
 // A release has its files in testdata. What it wrote and sent opens in every later one.
@@ -274,7 +274,7 @@ func (r release) startAna(t *testing.T, root string) *api.Client {
 // startWith starts a node with a model file.
 func startWith(t *testing.T, file string, c node.Config) *api.Client {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	c.Model, c.Listen, c.For = must(fit.Load(bytes.NewReader(must(os.ReadFile(file))))), "127.0.0.1:0", api.ForAnyone
+	c.Model, c.Listen, c.For = must(train.Load(bytes.NewReader(must(os.ReadFile(file))))), "127.0.0.1:0", api.ForAnyone
 	n := must(node.Start(t.Context(), c))
 	t.Cleanup(func() { n.Close() })
 	_, password, _ := strings.Cut(n.PageLink(), "#password=")

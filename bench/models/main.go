@@ -20,7 +20,7 @@ import (
 	"syscall"
 	"time"
 
-	"caucus/ml/models"
+	"caucus/ml/algorithms"
 )
 
 func main() {
@@ -34,7 +34,7 @@ func main() {
 
 	runtime.GC() // of what reading the tables left behind
 	start := cpu()
-	m, err := models.Fit(context.Background(), os.Args[1], train, models.Options{Seed: seed})
+	m, err := algorithms.Fit(context.Background(), os.Args[1], train, algorithms.Options{Seed: seed})
 	check(err)
 	fitted := cpu()
 	predictions := m.Predict(test.X, test.Words)
@@ -51,13 +51,13 @@ func cpu() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-func read(path string) models.Data {
+func read(path string) algorithms.Data {
 	f, err := os.Open(path)
 	check(err)
 	defer f.Close()
 	lines, err := csv.NewReader(f).ReadAll()
 	check(err)
-	var d models.Data
+	var d algorithms.Data
 	for i, line := range lines {
 		row := make([]float64, len(line))
 		for j, cell := range line {

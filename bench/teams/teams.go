@@ -14,11 +14,11 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
 	"caucus/ml/groups"
+	"caucus/ml/train"
 	"caucus/node"
+	"caucus/node/addon/lend"
 	"caucus/node/api"
-	"caucus/node/lend"
 )
 
 // Setup says what the nodes of a team are like.
@@ -80,7 +80,7 @@ func (s Setup) Start(tables []Rows) (nodes []Node, stop func()) {
 func (s Setup) config(i int, rows Rows) node.Config {
 	table, err := dataset.Read(strings.NewReader(rows.Test().CSV), dataset.Options{Label: rows.Target(), As: s.As})
 	Check(err)
-	model, err := fit.New(context.Background(), table, fit.Options{Kind: s.Kinds[i%len(s.Kinds)]})
+	model, err := train.New(context.Background(), table, train.Options{Kind: s.Kinds[i%len(s.Kinds)]})
 	Check(err)
 	c := node.Config{
 		Name: fmt.Sprintf("node-%d", i+1), Model: model, Table: table, Groups: groups.Of(table, 0, model.Card()), For: s.For,

@@ -15,8 +15,8 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/node/upstream"
-	"caucus/node/weigh/vote"
+	"caucus/node/addon/upstream"
+	"caucus/node/vote"
 )
 
 const irisFeatures = 4

@@ -15,13 +15,13 @@ import (
 	"caucus/cmd/caucus/terminal"
 	"caucus/ml"
 	"caucus/ml/picture"
+	"caucus/node/addon/batch"
 	"caucus/node/api"
-	"caucus/node/score"
 )
 
 func consensusCommand(a *asker) *cobra.Command {
 	var o api.Options
-	file := score.File{Screen: score.Screen{Say: say, Progress: progressBar, Escaped: terminal.Data}}
+	file := batch.File{Screen: batch.Screen{Say: say, Progress: progressBar, Escaped: terminal.Data}}
 	cmd := &cobra.Command{
 		Use:     "consensus [MODEL] VALUES... | FILE.csv | PICTURE | FOLDER",
 		Aliases: []string{"ask"},
@@ -89,7 +89,7 @@ const noBlend = `Caucus blends models, not files of their predictions: share eac
 For a plain mean of such files: pandas.concat(map(pandas.read_csv, files)).groupby("id").mean()`
 
 // fileFlags are the flags for a file with many rows.
-func fileFlags(cmd *cobra.Command, f *score.File) {
+func fileFlags(cmd *cobra.Command, f *batch.File) {
 	cmd.Flags().StringVar(&f.Data, "data", "", "`FILE.csv` with many rows")
 	cmd.Flags().StringVar(&f.Save, "save", "", "`OUT.csv` or OUT.xlsx: write its answers there (default: print them)")
 	cmd.Flags().BoolVar(&f.Check, "check", false, "also write OUT-to-check.csv: the rows whose answer is not clear")
@@ -101,7 +101,7 @@ func fileFlags(cmd *cobra.Command, f *score.File) {
 }
 
 // answerFile checks the flags and the node, and then asks about each row.
-func answerFile(ctx context.Context, f score.File, a *asker, o api.Options) error {
+func answerFile(ctx context.Context, f batch.File, a *asker, o api.Options) error {
 	switch {
 	case a.json:
 		return usageError("--data gives a CSV file: leave out --json")

@@ -15,8 +15,8 @@ import (
 
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
+	"caucus/node/addon/evaluate/report"
 	"caucus/node/api"
-	"caucus/node/report"
 )
 
 // evaluating has the settings of "caucus evaluate".

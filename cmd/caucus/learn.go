@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cmd/caucus/describe"
+	"caucus/node/addon/batch"
 	"caucus/node/api"
-	"caucus/node/score"
 )
 
 // answered is a file of rows with their right answers.
@@ -34,7 +34,7 @@ func (a *answered) table(ctx context.Context, c *api.Client) (test api.TestTable
 	if err != nil {
 		return test, err
 	}
-	test, notes, err := score.Test{Path: a.file, Column: a.column, Sheet: a.sheet, IsKept: a.isKept}.Read(ctx, c, card)
+	test, notes, err := batch.Test{Path: a.file, Column: a.column, Sheet: a.sheet, IsKept: a.isKept}.Read(ctx, c, card)
 	showNotes(notes)
 	return test, err
 }

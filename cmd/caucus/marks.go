@@ -15,8 +15,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cmd/caucus/terminal"
+	"caucus/node/addon/evaluate/report"
 	"caucus/node/api"
-	"caucus/node/report"
 )
 
 func marksCommand(a *asker) *cobra.Command {

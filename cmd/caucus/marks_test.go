@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"caucus/node/addon/evaluate/report"
 	"caucus/node/api"
-	"caucus/node/report"
 )
 
 func TestMarksReplaceNoOtherTable(t *testing.T) {

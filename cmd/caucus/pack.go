@@ -10,8 +10,8 @@ import (
 	"caucus/cluster/identity"
 	"caucus/configs"
 	"caucus/ml"
+	"caucus/node/addon/pack"
 	"caucus/node/api"
-	"caucus/node/pack"
 )
 
 func packCommand(a *asker) *cobra.Command {

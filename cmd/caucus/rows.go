@@ -11,8 +11,8 @@ import (
 	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/ml/table"
+	"caucus/node/addon/batch"
 	"caucus/node/api"
-	"caucus/node/score"
 )
 
 // isTableFile reports whether what was typed names a table, and is no value of a row.
@@ -79,7 +79,7 @@ func withPicture(ctx context.Context, c *api.Client, row api.Features, args []st
 	case err != nil:
 		return row, err
 	case !card.IsPictures() && len(card.Columns) > 1 && exists(args[0]) && picture.HasEnding(args[0]):
-		return row, score.ErrNoPictures
+		return row, batch.ErrNoPictures
 	case !card.IsPictures():
 		return row, nil
 	}

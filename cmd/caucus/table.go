@@ -15,7 +15,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cmd/caucus/terminal"
-	"caucus/node/contest"
+	"caucus/node/addon/hiddentest"
 )
 
 func tableCommand() *cobra.Command {
@@ -41,7 +41,7 @@ It needs no node. A node that joins without a table of its own gets it by itself
 			if link == nil {
 				return cmp.Or(err, usageError("there is no link in it"))
 			}
-			t, err := contest.Take(cmd.Context(), here.Machine, *link)
+			t, err := hiddentest.Take(cmd.Context(), here.Machine, *link)
 			if err == nil && plain {
 				t.CSV, err = t.Plain()
 			}
@@ -69,7 +69,7 @@ var formula = regexp.MustCompile(`(?s)^=.|^[-+@].*(\w\s*\(|\|)`)
 
 // saveTable writes a table for a spreadsheet, which must find no formula in it. It replaces no other table.
 // Excel needs the byte order mark for letters beyond ASCII. A plain table is for programs, and gets none.
-func saveTable(t *contest.Table, path string, plain bool) error {
+func saveTable(t *hiddentest.Table, path string, plain bool) error {
 	rows, err := csv.NewReader(bytes.NewReader(t.CSV)).ReadAll()
 	if err != nil {
 		return err

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"caucus/node/contest"
+	"caucus/node/addon/hiddentest"
 )
 
 func TestASavedTableHasTheMarkOnlyForExcel(t *testing.T) {
@@ -20,7 +20,7 @@ func TestASavedTableHasTheMarkOnlyForExcel(t *testing.T) {
 	} {
 		path := filepath.Join(t.TempDir(), "table.csv")
 		for _, plain := range []bool{!c.plain, c.plain} { // the same rows may be saved again
-			if err := saveTable(&contest.Table{CSV: []byte(c.csv)}, path, plain); err != nil {
+			if err := saveTable(&hiddentest.Table{CSV: []byte(c.csv)}, path, plain); err != nil {
 				t.Fatal(err)
 			}
 		}

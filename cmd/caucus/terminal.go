@@ -10,7 +10,7 @@ import (
 
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
-	"caucus/node/shell"
+	"caucus/node/api/shell"
 )
 
 // Short names for what nearly every command uses.

@@ -10,7 +10,7 @@ import (
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
-	"caucus/ml/fit"
+	"caucus/ml/train"
 )
 
 func trainCommand() *cobra.Command {
@@ -34,7 +34,7 @@ func trainCommand() *cobra.Command {
 				return err
 			}
 			dropped := t.Dropped // so that the memory of a large table is free while the model learns
-			m, err := here.FitModel(cmd.Context(), t, f, fit.Options{Save: save != ""})
+			m, err := here.FitModel(cmd.Context(), t, f, train.Options{Save: save != ""})
 			if err != nil {
 				return err
 			}

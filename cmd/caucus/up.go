@@ -17,13 +17,13 @@ import (
 
 	"caucus"
 	"caucus/cluster/identity"
-	"caucus/cmd/caucus/again"
 	"caucus/cmd/caucus/describe"
+	"caucus/cmd/caucus/resume"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
 	"caucus/ml/groups"
+	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
 )
@@ -127,12 +127,12 @@ func up(ctx context.Context, team []starter, browser bool) error {
 	var join []identity.Link // to the last one
 	ports := freePorts(filepath.Join(root, "nodes"), len(team))
 	for i, s := range team {
-		m, err := here.FitModel(ctx, s.table, configs.Fit{Kind: s.kind}, fit.Options{})
+		m, err := here.FitModel(ctx, s.table, configs.Fit{Kind: s.kind}, train.Options{})
 		if err != nil {
 			return err
 		}
 		config := node.Config{Name: s.name, Model: m, Table: s.table, For: api.ForAnyone, Join: join, StateRoot: filepath.Join(root, "up")}
-		config.Setup.Fixed = `"caucus up" only shows how a team works. For a node of your own, press Ctrl-C and run: ` + again.Command(nil)
+		config.Setup.Fixed = `"caucus up" only shows how a team works. For a node of your own, press Ctrl-C and run: ` + resume.Command(nil)
 		config = here.Assemble(config, groups.LeastRows)
 		if config.Folder, err = config.OpenFolder(); err != nil {
 			return err

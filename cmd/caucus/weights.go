@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"caucus/node/addon/evaluate/report"
 	"caucus/node/api"
-	"caucus/node/report"
 )
 
 func weightsCommand(a *asker) *cobra.Command {

@@ -6,5 +6,5 @@
 //  3. value: one cell, read as its column was (Form.Read, Form.Number, Value).
 //
 // A Form is small and can be saved. So a question is read as the rows to learn from were. The
-// package knows nothing of models.
+// package similarity nothing of models.
 package table

@@ -3,12 +3,12 @@ package api
 import (
 	"slices"
 
-	"caucus/ml/fit"
+	"caucus/ml/train"
 )
 
 // NewKind returns the good kind of model that the fewest members have.
 func NewKind(members []Member) string {
-	good := []string{"randforest", "boost", fit.Auto, "linear"} // released nodes know the first two
+	good := []string{"randforest", "boost", train.Auto, "linear"} // released nodes know the first two
 	uses := map[string]int{}
 	for _, m := range members {
 		uses[m.Model]++

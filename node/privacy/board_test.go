@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/ml/fit"
 	"caucus/ml/table"
+	"caucus/ml/train"
 	"caucus/node"
+	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
-	"caucus/node/contest"
 	"caucus/sim"
 )
 
@@ -22,7 +22,7 @@ func keeping(t testing.TB, c node.Config, test string, drop ...string) node.Conf
 	file := filepath.Join(t.TempDir(), "test.csv")
 	check(t, os.WriteFile(file, []byte(test), 0o600))
 	var err error
-	c.Contest.Test, err = contest.OpenTest(t.Context(), file, c.Model.Card(), drop, nil)
+	c.Contest.Test, err = hiddentest.OpenTest(t.Context(), file, c.Model.Card(), drop, nil)
 	check(t, err)
 	return c
 }
@@ -64,7 +64,7 @@ func testAMarkOutlastsWhatTheKeeperChanges(t *sim.T) {
 	has(t, markOfBo(ana), ",1,it was measured while the test still had the column weight")
 	check(t, ana.Close())
 
-	boards, _ := filepath.Glob(filepath.Join(keeper.StateRoot, "*", contest.Dir, "board-*.json"))
+	boards, _ := filepath.Glob(filepath.Join(keeper.StateRoot, "*", hiddentest.Dir, "board-*.json"))
 	check(t, os.WriteFile(boards[0], []byte(`{"damaged`), 0o600))
 	start(t, keeper).asOwner("GET /report.csv")
 	kept, err := os.ReadFile(boards[0] + ".damaged")
@@ -158,10 +158,10 @@ func testAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust(t *sim.T) {
 	}
 	const names = "a,b,diagnosis\n"
 	keeper := keeping(t, learning(t, "ana", names+rows(0, 200, 400), "diagnosis"), names+rows(0, 0, 200))
-	keeper.Contest.Offered = &contest.Table{Offer: contest.Offer{Digest: "handed-out"}}
+	keeper.Contest.Offered = &hiddentest.Table{Offer: hiddentest.Offer{Digest: "handed-out"}}
 	cheat := learning(t, "bo", names+rows(1, 0, 200), "diagnosis")
 	var err error
-	cheat.Model, err = fit.New(t.Context(), cheat.Table, fit.Options{Kind: "tree", Params: map[string]float64{"max_depth": 30}})
+	cheat.Model, err = train.New(t.Context(), cheat.Table, train.Options{Kind: "tree", Params: map[string]float64{"max_depth": 30}})
 	check(t, err)
 	copyOnly := keeper
 	copyOnly.Here, copyOnly.Contest.Offered, copyOnly.StateRoot = true, nil, t.TempDir()

@@ -16,12 +16,12 @@ import (
 
 	"caucus/cluster"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
 	"caucus/ml/groups"
+	"caucus/ml/train"
 	"caucus/node"
+	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/lend"
 	"caucus/node/api"
-	"caucus/node/contest"
-	"caucus/node/lend"
 	"caucus/sim"
 )
 
@@ -31,7 +31,7 @@ func learning(t *sim.T, name, text, label string) node.Config {
 	config := lab(t, name, patients(1, 30))
 	table, err := dataset.Read(strings.NewReader(text), dataset.Options{Label: label})
 	check(t, err)
-	model, err := fit.New(t.Context(), table, fit.Options{Kind: "tree"})
+	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
 	check(t, err)
 	config.Model, config.Table, config.Groups = model, table, groups.Of(table, 0, model.Card())
 	return config
@@ -44,14 +44,14 @@ func teacher(t *sim.T, rows, label string) node.Config {
 	check(t, os.WriteFile(file, []byte(header+rows), 0o600))
 	whole, err := dataset.Open(file, dataset.Options{Label: label, Drop: []string{"doctor"}})
 	check(t, err)
-	source, err := contest.ReadSource(file, "", whole, "")
+	source, err := hiddentest.ReadSource(file, "", whole, "")
 	check(t, err)
-	outcome, err := contest.Change(contest.State{}, contest.Wish{Source: source, HandOutTyped: true})
+	outcome, err := hiddentest.Change(hiddentest.State{}, hiddentest.Wish{Source: source, HandOutTyped: true})
 	check(t, err)
 	out, hidden := outcome.Offered, outcome.Hidden
 	config := learning(t, "teacher", string(out.CSV), label)
 	check(t, hidden.Prepare(config.Model.Card()))
-	config.Contest, config.Drop = contest.Config{Offered: out, Test: hidden}, whole.Dropped
+	config.Contest, config.Drop = hiddentest.Config{Offered: out, Test: hidden}, whole.Dropped
 	return config
 }
 
@@ -77,9 +77,9 @@ func testNoHiddenAnswerAndNoDroppedCellLeaves(t *sim.T) {
 		has(t, ana.asOwner("GET /report.csv"), "200", "bo")
 		ana.waitUntilMeasured()
 
-		taken, err := contest.Take(t.Context(), t.Local.Machine, ana.link())
+		taken, err := hiddentest.Take(t.Context(), t.Local.Machine, ana.link())
 		check(t, err)
-		board, err := bo.team.Cluster.Ask(t.Context(), bo.team.Refresh().Members[1].ID, cluster.Topic{Name: "board"}, []byte(contest.Owner))
+		board, err := bo.team.Cluster.Ask(t.Context(), bo.team.Refresh().Members[1].ID, cluster.Topic{Name: "board"}, []byte(hiddentest.Owner))
 		check(t, err)
 		has(t, string(board), `"tries":1`)
 		lacks(t, string(board), `"figure":0\.0*[1-9]\d\d|"figure":[1-9][\d.]{3}`)
@@ -115,7 +115,7 @@ func testOnlyMembersGetTheTable(t *sim.T) {
 	take := func(from running, change func([]byte) []byte) string {
 		link := from.link()
 		link.URL = through(t, from, change)
-		table, err := contest.Take(t.Context(), t.Local.Machine, link)
+		table, err := hiddentest.Take(t.Context(), t.Local.Machine, link)
 		if err != nil {
 			return err.Error()
 		}
@@ -139,7 +139,7 @@ func testOnlyMembersGetTheTable(t *sim.T) {
 	check(t, err)
 	for _, from := range []running{ana, bo} {
 		old.URL = from.URL()
-		_, err = contest.Take(t.Context(), t.Local.Machine, old)
+		_, err = hiddentest.Take(t.Context(), t.Local.Machine, old)
 		has(t, fmt.Sprint(err), "this link is not valid any more")
 		has(t, take(from, bytes.Clone), string(config.Contest.Offered.CSV))
 	}
@@ -178,7 +178,7 @@ func testWithHereOnlyCopiesGetTheTest(t *sim.T) {
 	config := lab(t, "ana", patients(1, 200))
 	file := filepath.Join(t.TempDir(), "test.csv")
 	check(t, os.WriteFile(file, []byte(header+patients(5, 50)+planted), 0o600))
-	test, err := contest.OpenTest(t.Context(), file, config.Model.Card(), nil, nil)
+	test, err := hiddentest.OpenTest(t.Context(), file, config.Model.Card(), nil, nil)
 	check(t, err)
 	config.Contest.Test, config.Here = test, true
 	ana := start(t, config)
@@ -211,7 +211,7 @@ func testTheOrderOfTheTestTellsNothing(t *sim.T) {
 	file := filepath.Join(t.TempDir(), "test.csv")
 	check(t, os.WriteFile(file, []byte(rows), 0o600))
 	var err error
-	config.Contest.Test, err = contest.OpenTest(t.Context(), file, config.Model.Card(), nil, nil)
+	config.Contest.Test, err = hiddentest.OpenTest(t.Context(), file, config.Model.Card(), nil, nil)
 	check(t, err)
 	ana := start(t, config)
 	bo := newWitness(t, ana)
@@ -243,7 +243,7 @@ func testDroppingAColumnIsNoTryOfTheOthers(t *sim.T) {
 	check(t, os.WriteFile(file, []byte(rows), 0o600))
 	for _, drop := range [][]string{nil, {"room"}} {
 		var err error
-		config.Contest.Test, err = contest.OpenTest(t.Context(), file, config.Model.Card(), drop, nil)
+		config.Contest.Test, err = hiddentest.OpenTest(t.Context(), file, config.Model.Card(), drop, nil)
 		check(t, err)
 		ana := start(t, config)
 		bo := start(t, student, ana)

@@ -11,10 +11,10 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
 	"caucus/ml/groups"
+	"caucus/ml/train"
+	"caucus/node/addon/lend"
 	"caucus/node/api"
-	"caucus/node/lend"
 	"caucus/node/team"
 	"caucus/sim"
 )
@@ -76,7 +76,7 @@ func allThatIsTold(t *sim.T, csv string, token identity.Token) string {
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "diagnosis", Drop: []string{"hiv"}})
 	check(t, err)
 	c := lab(t, "ana", patients(1, 20))
-	c.Model, err = fit.New(t.Context(), table, fit.Options{Kind: "tree"})
+	c.Model, err = train.New(t.Context(), table, train.Options{Kind: "tree"})
 	check(t, err)
 	c.Table, c.Groups, c.Drop, c.Token = table, groups.Of(table, 0, c.Model.Card()), table.Dropped, &token
 	c.Copy, err = lend.Pack(c.Model, "")

@@ -16,8 +16,8 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
 	"caucus/ml/groups"
+	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/sim"
@@ -52,7 +52,7 @@ func lab(t *sim.T, name, rows string) node.Config {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(header+rows), dataset.Options{Label: "diagnosis"})
 	check(t, err)
-	model, err := fit.New(t.Context(), table, fit.Options{Kind: "tree"})
+	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
 	check(t, err)
 	return node.Config{
 		Name: name, Model: model, Table: table, Groups: groups.Of(table, 0, model.Card()),

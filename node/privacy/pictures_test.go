@@ -19,12 +19,12 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
 	"caucus/ml/groups"
 	"caucus/ml/picture"
+	"caucus/ml/train"
 	"caucus/node"
+	"caucus/node/addon/upstream"
 	"caucus/node/api"
-	"caucus/node/upstream"
 	"caucus/sim"
 )
 
@@ -53,7 +53,7 @@ func photographer(t *sim.T, name string) node.Config {
 	c := lab(t, name, patients(1, 20))
 	table, err := dataset.Open(folder, dataset.Options{})
 	check(t, err)
-	c.Model, err = fit.New(t.Context(), table, fit.Options{Kind: fit.Auto})
+	c.Model, err = train.New(t.Context(), table, train.Options{Kind: train.Auto})
 	check(t, err)
 	c.Table, c.Groups = table, groups.Of(table, 0, c.Model.Card())
 	return c

@@ -13,10 +13,10 @@ import (
 	"caucus/cluster"
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
 	"caucus/ml/groups"
+	"caucus/ml/train"
+	"caucus/node/addon/labels"
 	"caucus/node/api"
-	"caucus/node/labels"
 	"caucus/node/privacy"
 	"caucus/node/team"
 	"caucus/sim"
@@ -185,13 +185,13 @@ func TestAllThatIsToldKeepsItsRule(t *testing.T) {
 			c := lab(t, "ana", patients(1, 20))
 			table, err := dataset.Read(strings.NewReader(header+patients(1, 210)+planted), dataset.Options{Label: target})
 			check(t, err)
-			c.Model, err = fit.New(t.Context(), table, fit.Options{Kind: "tree"})
+			c.Model, err = train.New(t.Context(), table, train.Options{Kind: "tree"})
 			check(t, err)
 			c.Table, c.Groups = table, groups.Of(table, 0, c.Model.Card())
 			ana := start(t, c)
 			stranger, err := api.NewClient(ana.URL(), "").On(t.Local.Machine).Card(t.Context())
 			check(t, err)
-			lent := c.Model.(*fit.Model).WithoutMarks().Card()
+			lent := c.Model.(*train.Model).WithoutMarks().Card()
 			checkRules(t, stranger, newWitness(t, ana).team.Refresh().Members[1].Card, lent.Number, lent.Facts)
 
 			var one api.Consensus

@@ -8,11 +8,11 @@ import (
 	"caucus/cluster"
 	"caucus/ml"
 	"caucus/node"
+	"caucus/node/addon/lend"
+	"caucus/node/addon/upstream"
 	"caucus/node/api"
-	"caucus/node/lend"
 	"caucus/node/privacy"
 	"caucus/node/team"
-	"caucus/node/upstream"
 	"caucus/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
+	"caucus/ml/train"
 	"caucus/sim"
 )
 
@@ -22,7 +22,7 @@ func testLabelsOfAnotherTaskTeachNothing(t *sim.T) {
 	config = lab(t, "ana", patients(1, 60))
 	table, err := dataset.Read(strings.NewReader(strings.Replace(header, "diagnosis", "mood", 1)+patients(1, 60)), dataset.Options{Label: "mood"})
 	check(t, err)
-	config.Model, err = fit.New(t.Context(), table, fit.Options{Kind: "tree"})
+	config.Model, err = train.New(t.Context(), table, train.Options{Kind: "tree"})
 	check(t, err)
 	ana := start(t, config, bo)
 	has(t, ana.asOwner(`POST /labels/table {"csv": "weight,mood\n61,ill\n99,well\n"}`), "200")

@@ -7,10 +7,10 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/node/addon/evaluate/report"
+	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
-	"caucus/node/contest"
-	"caucus/node/report"
-	"caucus/node/round"
+	"caucus/node/consensus"
 	"caucus/node/team"
 )
 
@@ -38,16 +38,16 @@ func (s *Server) evaluation(c *gin.Context) (*api.Evaluation, error) {
 	}
 	s.await(c, within, s.Exam.IsReady)
 	evaluation := s.Exam.Scoreboard(o)
-	evaluation.Least, evaluation.Board = s.Team.Now().Self.Least, s.Contest.Board(c.Request.Context(), contest.Owner)
+	evaluation.Least, evaluation.Board = s.Team.Now().Self.Least, s.Contest.Board(c.Request.Context(), hiddentest.Owner)
 	return evaluation, nil
 }
 
 // board has two digits also for the owner of the test: it may be on a projector.
 func (s *Server) board(c *gin.Context) (any, error) {
 	if s.hasPassword(c.Request) {
-		return s.Contest.Board(c.Request.Context(), contest.Members), nil
+		return s.Contest.Board(c.Request.Context(), hiddentest.Members), nil
 	}
-	board := s.Contest.Board(c.Request.Context(), contest.Guests)
+	board := s.Contest.Board(c.Request.Context(), hiddentest.Guests)
 	if board != nil {
 		s.count(c, api.SentBoards, 1)
 	}
@@ -89,7 +89,7 @@ func (s *Server) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evalua
 	}
 	_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Time{}) // many rows take their time
 	s.await(c, foldsWithin, func(v *team.View) bool { return !isFitting(v, o) })
-	v := s.measured(c, &round.Options{For: api.ForMe, Here: o.Here}) // each way to count needs the exam on the own table
+	v := s.measured(c, &consensus.Options{For: api.ForMe, Here: o.Here}) // each way to count needs the exam on the own table
 	evaluation, err := s.Exam.Evaluate(c.Request.Context(), v, table, o)
 	if err != nil {
 		return nil, err
@@ -99,7 +99,7 @@ func (s *Server) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evalua
 }
 
 // isFitting reports whether a voter that gets the rows is still fitting its folds.
-func isFitting(v *team.View, o round.Options) bool {
+func isFitting(v *team.View, o consensus.Options) bool {
 	return v.Self.IsFitting() || !o.Here && v.AnyIsFitting()
 }
 

@@ -8,15 +8,15 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/node/api"
-	"caucus/node/round"
-	"caucus/node/rows"
+	"caucus/node/consensus"
+	"caucus/node/question"
 	"caucus/node/team"
 )
 
 // stream sends each vote as it comes, then the answer.
-func (s *Server) stream(c *gin.Context, v *team.View, asked rows.Rows, o round.Options, quorum int) {
+func (s *Server) stream(c *gin.Context, v *team.View, asked question.Rows, o consensus.Options, quorum int) {
 	o.OnVote = func(v api.Vote) { send(c, "vote", v) }
-	r := round.Ask(c.Request.Context(), v, asked, o)
+	r := consensus.Ask(c.Request.Context(), v, asked, o)
 	if err := s.finish(c, r, quorum); err != nil {
 		send(c, "problem", err)
 		return

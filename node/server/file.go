@@ -8,13 +8,13 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/node/addon/batch"
 	"caucus/node/api"
-	"caucus/node/rows"
-	"caucus/node/score"
+	"caucus/node/question"
 )
 
 // readFile reads a file that is sent as it was saved.
-func (s *Server) readFile(c *gin.Context) (any, error) { return rows.ReadFile(c.Request.Body) }
+func (s *Server) readFile(c *gin.Context) (any, error) { return question.ReadFile(c.Request.Body) }
 
 // readSent is readFile by the code of the terminal, which also takes Parquet and folders. What reads those believes
 // the sizes that a file claims, so they must come from this machine.
@@ -25,7 +25,7 @@ func (s *Server) readSent(c *gin.Context) (any, error) {
 	}
 	var file *api.File
 	err := s.borrow(c, func(path string, card api.Card) (err error) {
-		if file, err = score.Read(c.Request.Context(), path, card); err == nil && card.IsPictures() {
+		if file, err = batch.Read(c.Request.Context(), path, card); err == nil && card.IsPictures() {
 			file.CSV, file.Notes = s.Setup.Files.Short(file.CSV), s.short(file.Notes)
 		}
 		return err
@@ -51,7 +51,7 @@ func (s *Server) evaluateSent(c *gin.Context) (any, error) {
 		return reply, err
 	}
 	err := s.borrow(c, func(path string, card api.Card) error {
-		test := score.Test{Path: path, Column: c.Query("label"), Sheet: c.Query("sheet"), IsKept: true} // so a list names only its own pictures
+		test := batch.Test{Path: path, Column: c.Query("label"), Sheet: c.Query("sheet"), IsKept: true} // so a list names only its own pictures
 		table, notes, err := test.Read(c.Request.Context(), &api.Client{IsLocal: true}, card)
 		if err != nil {
 			return err
@@ -65,7 +65,7 @@ func (s *Server) readFromAfar(c *gin.Context) (*api.File, error) {
 	if c.ContentType() == gin.MIMEMultipartPOSTForm || s.Team.Now().Form.IsPictures() {
 		return nil, problem(http.StatusForbidden, "folders and pictures are read only on the machine of this node. From here, use a terminal: caucus consensus FOLDER")
 	}
-	return rows.ReadFile(c.Request.Body)
+	return question.ReadFile(c.Request.Body)
 }
 
 // borrow has the body of a request as a file while use runs.

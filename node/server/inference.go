@@ -13,8 +13,8 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/round"
-	"caucus/node/rows"
+	"caucus/node/consensus"
+	"caucus/node/question"
 	"caucus/node/team"
 )
 
@@ -215,7 +215,7 @@ func (s *Server) infer(c *gin.Context) (any, error) {
 	return nil, inferenceReply{ModelName: model, ID: request.ID, Outputs: wanted}.send(c)
 }
 
-func (s *Server) inferTogether(c *gin.Context, v *team.View, asked rows.Rows, given api.Options) ([]output, error) {
+func (s *Server) inferTogether(c *gin.Context, v *team.View, asked question.Rows, given api.Options) ([]output, error) {
 	o, err := s.options(&given, nil)
 	if err != nil {
 		return nil, err
@@ -223,7 +223,7 @@ func (s *Server) inferTogether(c *gin.Context, v *team.View, asked rows.Rows, gi
 	if asked.Len() > 1 {
 		v = s.measured(c, &o)
 	}
-	r := round.Ask(c.Request.Context(), v, asked, o)
+	r := consensus.Ask(c.Request.Context(), v, asked, o)
 	batch := r.Batch()
 	labels, probabilities, numbers := make([]string, asked.Len()), make([][]float64, asked.Len()), make([]*float64, asked.Len())
 	for i, result := range batch.Results {
@@ -232,7 +232,7 @@ func (s *Server) inferTogether(c *gin.Context, v *team.View, asked rows.Rows, gi
 	return outputsOf(numbers, labels, probabilities, len(batch.Classes)), s.finish(c, r, given.Quorum)
 }
 
-func (s *Server) inferAlone(c *gin.Context, v *team.View, asked rows.Rows, here bool) ([]output, error) {
+func (s *Server) inferAlone(c *gin.Context, v *team.View, asked question.Rows, here bool) ([]output, error) {
 	one, err := s.askOne(c, v, asked, here)
 	if err != nil {
 		return nil, err

@@ -13,9 +13,9 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/ml"
+	"caucus/node/addon/labels"
 	"caucus/node/api"
-	"caucus/node/labels"
-	"caucus/node/rows"
+	"caucus/node/question"
 	"caucus/node/team"
 )
 
@@ -112,7 +112,7 @@ func (s *Server) addLabelTable(c *gin.Context) (any, error) {
 		return nil, err
 	}
 	v, noRoom := s.Team.Now(), samplePictures(t.Pictures)
-	table, err := rows.OpenTest(v.Form.Card.Card, t)
+	table, err := question.OpenTest(v.Form.Card.Card, t)
 	if err != nil {
 		return nil, err
 	}

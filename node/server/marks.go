@@ -10,7 +10,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"caucus/node/report"
+	"caucus/node/addon/evaluate/report"
 )
 
 // marks lists the boards of all tests that this node has kept.

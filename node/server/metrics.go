@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
-	"caucus/node/round"
+	"caucus/node/consensus"
 )
 
 // metrics are the figures of GET /metrics. No feature values are in them.
@@ -53,7 +53,7 @@ func (m *metrics) count(c *gin.Context) {
 	}
 }
 
-func (m *metrics) round(r *round.Round) {
+func (m *metrics) round(r *consensus.Round) {
 	m.rounds.WithLabelValues(r.Status()).Inc()
 	m.roundSeconds.Observe(r.Elapsed.Seconds())
 	for name, outcome := range r.Outcomes {

@@ -18,7 +18,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/node/api"
-	"caucus/node/rows"
+	"caucus/node/question"
 	"caucus/node/team"
 )
 
@@ -71,26 +71,26 @@ func (s *Server) readUpload(c *gin.Context) (q api.Question, err error) {
 }
 
 // pictureRows reads rows that have one value each, the picture.
-func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Features) (rows.Rows, error) {
-	if len(features) > rows.MostPictures {
-		return rows.Rows{}, fmt.Errorf("these are too many pictures: send at most %d at once", rows.MostPictures)
+func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Features) (question.Rows, error) {
+	if len(features) > question.MostPictures {
+		return question.Rows{}, fmt.Errorf("these are too many pictures: send at most %d at once", question.MostPictures)
 	}
 	var cells []string
 	for _, f := range features {
 		values := slices.AppendSeq(f.List, maps.Values(f.ByName))
 		if len(values) != 1 {
-			return rows.Rows{}, errors.New(howToAsk)
+			return question.Rows{}, errors.New(howToAsk)
 		}
 		cells = append(cells, values[0].String())
 	}
 	if err := s.checkLinks(c, cells); err != nil {
-		return rows.Rows{}, err
+		return question.Rows{}, err
 	}
 	ctx := picture.For(c.Request.Context(), v.Form.Card.Card)
 	if !s.hasPassword(c.Request) {
 		ctx = picture.FromStranger(ctx)
 	}
-	asked, problems := rows.OfPictures(ctx, cells, v.NeedsPixels())
+	asked, problems := question.OfPictures(ctx, cells, v.NeedsPixels())
 	if i := slices.IndexFunc(problems, func(err error) bool { return err != nil }); i >= 0 {
 		return asked, fmt.Errorf("picture %d is refused: %w", i+1, problems[i])
 	}

@@ -16,12 +16,12 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/api"
-	"caucus/node/rows"
+	"caucus/node/question"
 	"caucus/node/team"
 )
 
 // question reads a question and its rows.
-func (s *Server) question(c *gin.Context, v *team.View) (q api.Question, asked rows.Rows, err error) {
+func (s *Server) question(c *gin.Context, v *team.View) (q api.Question, asked question.Rows, err error) {
 	if q, err = s.readQuestion(c, v); err != nil {
 		return q, asked, err
 	}
@@ -81,18 +81,18 @@ func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err
 }
 
 // rows reads rows, and limits how many strangers can send.
-func (s *Server) rows(c *gin.Context, v *team.View, features []api.Features) (rows.Rows, error) {
+func (s *Server) rows(c *gin.Context, v *team.View, features []api.Features) (question.Rows, error) {
 	if v.Form.IsPictures() {
 		return s.pictureRows(c, v, features)
 	}
 	if len(features) > 1 && !s.hasPassword(c.Request) {
 		if err := checkSize(features, v.Self.Card.Card); err != nil {
-			return rows.Rows{}, err
+			return question.Rows{}, err
 		}
 	}
 	for i, f := range features {
 		if len(f.List)+len(f.ByName) == 0 { // thousands of them fit into a small question
-			return rows.Rows{}, fmt.Errorf("row %d has no values", i+1)
+			return question.Rows{}, fmt.Errorf("row %d has no values", i+1)
 		}
 	}
 	return v.Rows(features)

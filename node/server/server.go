@@ -20,14 +20,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"caucus/cluster"
+	"caucus/node/addon/evaluate"
+	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/labels"
 	"caucus/node/api"
-	"caucus/node/contest"
-	"caucus/node/exam"
-	"caucus/node/labels"
+	"caucus/node/consensus"
 	"caucus/node/privacy"
-	"caucus/node/round"
+	"caucus/node/server/web"
 	"caucus/node/team"
-	"caucus/node/web"
 )
 
 // Server answers HTTP for one node.
@@ -36,10 +36,10 @@ type Server struct {
 	Password string   // opens everything but questions
 	Origins  []string // web pages of other sites that may ask, such as https://ana.github.io, or * for all
 	Team     *team.Team
-	Recent   *round.Recent
+	Recent   *consensus.Recent
 	Labels   *labels.Store
-	Exam     *exam.Examiner
-	Contest  *contest.Contest
+	Exam     *evaluate.Examiner
+	Contest  *hiddentest.Contest
 	Cluster  *cluster.Cluster
 	Members  func(context.Context) api.Members
 	Pack     func() (*api.Pack, error)

@@ -15,13 +15,13 @@ import (
 
 	"caucus/ml/dataset"
 	"caucus/ml/table"
+	"caucus/node/addon/uploads"
 	"caucus/node/api"
-	"caucus/node/files"
 )
 
 // Setup lets the owner of a node change it on its page.
 type Setup struct {
-	Files  *files.Store
+	Files  *uploads.Store
 	Fixed  string // why that is not possible; then it needs nothing more
 	Now    func() api.Setup
 	Change func(to api.Settings, confirmed bool) error // returns when the new node runs
@@ -98,8 +98,8 @@ func (s *Server) deleteFile(c *gin.Context) (any, error) {
 }
 
 func (s *Server) putFile(c *gin.Context) (any, error) {
-	if c.Request.ContentLength > files.MaxBytes {
-		return nil, problem(http.StatusRequestEntityTooLarge, fmt.Sprintf("an upload can have %d GB at most. Take a part, or name it in a terminal: caucus serve FILE", files.MaxBytes>>30))
+	if c.Request.ContentLength > uploads.MaxBytes {
+		return nil, problem(http.StatusRequestEntityTooLarge, fmt.Sprintf("an upload can have %d GB at most. Take a part, or name it in a terminal: caucus serve FILE", uploads.MaxBytes>>30))
 	}
 	defer discardBody(c)
 	return s.Setup.Files.Put(c.Param("name"), c.Request)

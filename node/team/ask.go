@@ -12,9 +12,9 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/fit"
+	"caucus/ml/train"
 	"caucus/node/api"
-	"caucus/node/weigh/vote"
+	"caucus/node/vote"
 )
 
 // Topics of the questions that members ask each other.
@@ -145,7 +145,7 @@ func (p *Profile) cleanReasons(model ml.Model, predictions []ml.Prediction) {
 			continue
 		}
 		if clean == nil {
-			if _, ours := model.(*fit.Model); ours && model.Card().HiddenRanges(p.Card.Card) == nil {
+			if _, ours := model.(*train.Model); ours && model.Card().HiddenRanges(p.Card.Card) == nil {
 				return
 			}
 			clean = model.Card().Cleaner(p.Card.Card)

@@ -2,8 +2,8 @@ package team
 
 import (
 	"caucus/node/api"
-	"caucus/node/compare"
-	"caucus/node/rows"
+	"caucus/node/question"
+	"caucus/node/team/compare"
 )
 
 // files returns what the members have told of their tables. The own one is first, and has only what others are told.
@@ -24,7 +24,7 @@ func (m *Member) file() *compare.File {
 	}
 	if m.IsPictures() {
 		f.Card = f.Shown()
-		f.Names = rows.NamesOf(f.Columns)
+		f.Names = question.NamesOf(f.Columns)
 	}
 	return f
 }

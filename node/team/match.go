@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"caucus/ml"
-	"caucus/node/rows"
+	"caucus/node/question"
 )
 
 // A Match says whether a member has learnt from the rows of another one, and how that is known. From SameGroups on, they
@@ -66,7 +66,7 @@ func (p *Profile) Misfit(other *Profile) (column string, lacks bool) {
 }
 
 // Lacks names a column that the member may rely on, and that questions with these columns don't have.
-func (p *Profile) Lacks(asked rows.Names) string {
+func (p *Profile) Lacks(asked question.Names) string {
 	const mostSpare = 10 // many columns that each tell little can tell much together
 	for n, j := range p.Lacking(asked) {
 		if _, isSpare := slices.BinarySearch(p.Spare, j); !isSpare || n == mostSpare {
@@ -77,7 +77,7 @@ func (p *Profile) Lacks(asked rows.Names) string {
 }
 
 // Lacking returns the places of all columns of the member that questions with these columns don't have.
-func (p *Profile) Lacking(asked rows.Names) (places []int) {
+func (p *Profile) Lacking(asked question.Names) (places []int) {
 	for j, c := range p.Columns {
 		isDummyOf := func(name string) bool {
 			return strings.HasPrefix(ml.ColumnKey(c.Name), ml.ColumnKey(name)) && p.Names.Find(name) < 0 && p.Names.Has(name)

@@ -8,12 +8,12 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
-	"caucus/ml/fit"
 	"caucus/ml/groups"
+	"caucus/ml/train"
 	"caucus/node/api"
-	"caucus/node/compare"
-	"caucus/node/rows"
-	"caucus/node/weigh"
+	"caucus/node/question"
+	"caucus/node/team/compare"
+	"caucus/node/vote/weight"
 )
 
 // A Member is somebody of the team, with what it predicts.
@@ -22,10 +22,10 @@ type Member struct {
 	*Profile         // nil while its card is not known
 	OtherTask string // why it does not vote here; else empty
 
-	Doubt         compare.Doubt // that it means something else
-	weigh.Factors               // those that are the same for all rows
-	Match         Match         // of its rows with those of this node
-	Table, Pool   int           // as in vote.Ballot
+	Doubt          compare.Doubt // that it means something else
+	weight.Factors               // those that are the same for all rows
+	Match          Match         // of its rows with those of this node
+	Table, Pool    int           // as in vote.Ballot
 
 	Lent     *Copy // of its model, perhaps of an older one; nil: there is none here
 	Answerer       // see By
@@ -66,8 +66,8 @@ func Fits(m ml.Model, card ml.Card) bool {
 // A Profile is a member's card, with what is needed to compare it with others.
 type Profile struct {
 	Card
-	Names   rows.Names // of its columns
-	Needs   weigh.Needs
+	Names   question.Names // of its columns
+	Needs   weight.Needs
 	model   ml.Model // the own one, or the way to a member; nil if its card was refused
 	version uint32
 	keys    []string // ml.LabelKey of each label
@@ -118,8 +118,8 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 	maps.DeleteFunc(card.Credit, func(_ identity.ID, c Credit) bool { return !c.fits(card.Groups) })
 	card.Card, card.Digest = card.Usual(), card.Digest[:min(len(card.Digest), 32)]
 	card.Order = card.Order[:min(len(card.Order), 32)]
-	p := &Profile{Card: card, model: model, version: version, factor: 1, Names: rows.NamesOf(card.Columns)}
-	p.Needs = weigh.NeedsOf(card.Rounded()) // an interval must not tell the exact range
+	p := &Profile{Card: card, model: model, version: version, factor: 1, Names: question.NamesOf(card.Columns)}
+	p.Needs = weight.NeedsOf(card.Rounded()) // an interval must not tell the exact range
 	for _, label := range card.Labels {
 		p.keys = append(p.keys, ml.LabelKey(label))
 	}
@@ -136,7 +136,7 @@ func (m Member) By(c *Copy) *Member {
 	case !m.restarted:
 		m.Model = m.model
 	}
-	_, m.Instant = m.Model.(*fit.Model)
+	_, m.Instant = m.Model.(*train.Model)
 	m.wish = time.Duration(min(max(m.PatienceS, 0), 60)) * time.Second
 	return &m
 }
@@ -169,10 +169,10 @@ func (m *Member) Absence() (outcome, reason string) {
 }
 
 // hasFewRows reports whether a model of our kinds has learnt from too few rows to measure how sure it may be.
-func (p *Profile) hasFewRows() bool { return p.Rows > 0 && p.Rows < weigh.LeastRows && p.IsBuiltIn() }
+func (p *Profile) hasFewRows() bool { return p.Rows > 0 && p.Rows < weight.LeastRows && p.IsBuiltIn() }
 
 // IsBuiltIn reports whether the model is of one of our kinds. Then Caucus has measured the figures on its card.
-func (p *Profile) IsBuiltIn() bool { return !p.OwnCode && slices.Contains(fit.Kinds(), p.Kind) }
+func (p *Profile) IsBuiltIn() bool { return !p.OwnCode && slices.Contains(train.Kinds(), p.Kind) }
 
 // isSame reports whether a column was the same in all rows of the member. Its model does not use the column, but that
 // says whose rows these are.

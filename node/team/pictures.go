@@ -8,7 +8,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/node/api"
-	"caucus/node/rows"
+	"caucus/node/question"
 )
 
 // picturesSince is the first release that knows pictures.
@@ -46,7 +46,7 @@ func (m *Member) predictFiles(ctx context.Context, asked []ml.Row) ([]ml.Predict
 	for next := 0; next < len(asked); {
 		var files []ml.Row
 		var places []int
-		for size := 0; next < len(asked) && size < messageBytes && len(files) < rows.MostPictures; next++ {
+		for size := 0; next < len(asked) && size < messageBytes && len(files) < question.MostPictures; next++ {
 			if cell, _ := picture.Pixels(ctx, asked[next].At(0).String()); cell != "" { // else its file has gone
 				files, places, size = append(files, ml.Row{ml.Text(cell)}), append(places, next), size+len(cell)
 			}

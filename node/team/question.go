@@ -6,12 +6,12 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/rows"
+	"caucus/node/question"
 )
 
 // Rows reads rows as people give them.
-func (v *View) Rows(features []api.Features) (rows.Rows, error) {
-	return rows.Read(v.Form.Card.Card, v.Form.Names, features)
+func (v *View) Rows(features []api.Features) (question.Rows, error) {
+	return question.Read(v.Form.Card.Card, v.Form.Names, features)
 }
 
 // usualNumbers returns for each column of the form the numbers that all voters take as they are. It is nil if they
@@ -36,7 +36,7 @@ func (v *View) usualNumbers() []ml.Span {
 
 // IsUsual reports whether each voter can get the rows as they are, and nothing in them looks like a mistake. Most
 // questions are so. They need no work for each member.
-func (v *View) IsUsual(asked rows.Rows) bool {
+func (v *View) IsUsual(asked question.Rows) bool {
 	if v.usual == nil || asked.FromFile || !slices.Equal(asked.List, v.Form.Names.List) {
 		return false
 	}
@@ -54,7 +54,7 @@ func (v *View) IsUsual(asked rows.Rows) bool {
 }
 
 // Expert names a member who is away, and knows most rows like this one. Mostly there is none.
-func (v *View) Expert(row rows.Rows) string {
+func (v *View) Expert(row question.Rows) string {
 	if v.missed == nil {
 		return ""
 	}

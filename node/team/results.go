@@ -9,8 +9,8 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml/groups"
 	"caucus/node/api"
-	"caucus/node/compare"
-	"caucus/node/weigh"
+	"caucus/node/team/compare"
+	"caucus/node/vote/weight"
 )
 
 // Trust is what was learnt from labelled rows, and from a table that members share. A packed team keeps it.
@@ -27,15 +27,15 @@ type Trust struct {
 // In returns the trust in a member, about which there may be a doubt.
 func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
 	if doubt.Stops {
-		return weigh.Hardly
+		return weight.Hardly
 	}
 	return t.Learnt(id)
 }
 
 // Factors returns what weighs the votes of a member, whatever the row. Without a column that it relies on, it has no
 // more trust than the least trusted of those with its table.
-func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weigh.Factors {
-	f := weigh.Factors{Trust: t.In(m.ID, doubt), IfBlind: t.Learnt(m.ID), Coded: doubt.Coded}
+func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Factors {
+	f := weight.Factors{Trust: t.In(m.ID, doubt), IfBlind: t.Learnt(m.ID), Coded: doubt.Coded}
 	for _, other := range team {
 		if m.Pool != 0 && other.Pool == m.Pool {
 			f.IfBlind = min(f.IfBlind, t.Learnt(other.ID))
@@ -50,7 +50,7 @@ func (t Trust) Learnt(id identity.ID) float64 { return cmp.Or(t.Of[id], 1) }
 // Own is what the exam found on the rows of this node.
 type Own struct {
 	api.Worth
-	Spread  weigh.Spread                  `json:"spread,omitzero"`
+	Spread  weight.Spread                 `json:"spread,omitzero"`
 	Blurred bool                          `json:"blurred,omitempty"` // the rows were the means of their groups
 	Doubts  map[identity.ID]compare.Doubt `json:"doubts,omitempty"`
 	Unheard bool                          `json:"-"` // no teammate has answered yet
@@ -116,8 +116,8 @@ func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 }
 
 // Formula returns what counts the votes of this team.
-func (v *View) Formula() weigh.Formula {
-	f := weigh.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Skew: v.skew, Off: v.Trust.Off}
+func (v *View) Formula() weight.Formula {
+	f := weight.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Skew: v.skew, Off: v.Trust.Off}
 	f.Part, f.Spread, f.Blurred = v.Own.Part, v.Own.Spread, v.Own.Blurred
 	for _, m := range v.Voters {
 		if m.CanVote() && m.Number != nil {

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"caucus/ml"
-	"caucus/ml/fit"
-	"caucus/node/compare"
-	"caucus/node/rows"
+	"caucus/ml/train"
+	"caucus/node/question"
+	"caucus/node/team/compare"
 )
 
 // otherTask says what keeps two models from voting together, and what to do, or nothing. They need a column in
@@ -34,7 +34,7 @@ func otherTask(a, b *Profile) string {
 		return "one of the two does not know its labels yet"
 	}
 	if !shareLabel(a, b) && (x == "" || y == "" || ml.AreNumbers(a.Labels) != ml.AreNumbers(b.Labels)) {
-		return fmt.Sprintf("its labels are %s, and this node's are %s. Use the same words in both files", rows.ListNames(b.Labels), rows.ListNames(a.Labels))
+		return fmt.Sprintf("its labels are %s, and this node's are %s. Use the same words in both files", question.ListNames(b.Labels), question.ListNames(a.Labels))
 	}
 	return otherColumns(a, b)
 }
@@ -45,7 +45,7 @@ func differentKinds(a, b *Profile) string {
 		if p.Number != nil {
 			return "a number"
 		}
-		return "labels: " + rows.ListNames(p.Labels)
+		return "labels: " + question.ListNames(p.Labels)
 	}
 	return fmt.Sprintf("it predicts %s, and this node %s. In both files, the column must have the same kind of values", what(b), what(a))
 }
@@ -66,7 +66,7 @@ func Differences(a, b *Profile) (notes []string) {
 	if a.MembersOnly && b.Format < 4 {
 		return []string{"it must update Caucus: it does not know --members-only, so it gets no vote, card or copy of yours"}
 	}
-	if m, ok := a.model.(*fit.Model); ok && a.Lends && m.Format() > b.Format {
+	if m, ok := a.model.(*train.Model); ok && a.Lends && m.Format() > b.Format {
 		notes = append(notes, "it must update Caucus to use the copy of your model. Until then, it asks your node")
 	}
 	return notes

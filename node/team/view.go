@@ -10,9 +10,9 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/compare"
-	"caucus/node/rows"
-	"caucus/node/weigh/knows"
+	"caucus/node/question"
+	"caucus/node/team/compare"
+	"caucus/node/vote/similarity"
 )
 
 // Facts are all that a view is made of.
@@ -43,10 +43,10 @@ type View struct {
 	Weights  api.Weights
 	Own      Own
 	For      string
-	Measured bool                    // Own is about the team as it is now
-	Models   uint64                  // differs when the voters, their models or the labelled rows do
-	Knows    func() *knows.Knowledge // of the voters that can vote now; made at its first use, since most views get no question
-	Findings func() []api.Difference // where the files of members differ; likewise
+	Measured bool                         // Own is about the team as it is now
+	Models   uint64                       // differs when the voters, their models or the labelled rows do
+	Knows    func() *similarity.Knowledge // of the voters that can vote now; made at its first use, since most views get no question
+	Findings func() []api.Difference      // where the files of members differ; likewise
 
 	Form  *Profile // has the columns of a question, in their order: those of this node, or of who packed its team
 	Asked *View    // for joint answers: this one, or that of a packed team which has no teammates
@@ -55,11 +55,11 @@ type View struct {
 	IsAlone bool  // no teammate is known, here or away
 	Guarded bool  // somebody of the team is for members only, perhaps this node
 
-	usual    []ml.Span               // see usualNumbers
-	wish     time.Duration           // the longest time that a voter asks for
-	skew     float64                 // as in weigh.Formula
-	missed   []*Member               // those of Away that would vote, and have no copy here
-	whole    func() *knows.Knowledge // of those, and then of the voters
+	usual    []ml.Span                    // see usualNumbers
+	wish     time.Duration                // the longest time that a voter asks for
+	skew     float64                      // as in weigh.Formula
+	missed   []*Member                    // those of Away that would vote, and have no copy here
+	whole    func() *similarity.Knowledge // of those, and then of the voters
 	replaced chan struct{}
 }
 
@@ -98,9 +98,9 @@ func Build(f Facts) *View {
 		}
 	}
 	if outdated != nil {
-		v.Notes = append(v.Notes, rows.ListNames(outdated)+" should update Caucus: version 0.1.0 does not tell what rows a member knows")
+		v.Notes = append(v.Notes, question.ListNames(outdated)+" should update Caucus: version 0.1.0 does not tell what rows a member knows")
 	}
-	v.Knows = sync.OnceValue(func() *knows.Knowledge { return Knowledge(v.Voters, (*Member).CanVote) })
+	v.Knows = sync.OnceValue(func() *similarity.Knowledge { return Knowledge(v.Voters, (*Member).CanVote) })
 	v.Findings = sync.OnceValue(func() []api.Difference { return compare.Differences(v.files()) })
 	v.Models, v.skew = v.fingerprint(), meanSkew(v.Voters)
 	v.Measured = v.Own.Models == 0 && v.Labelled == 0 || v.Own.Models == v.Models && !v.awaitsFolds()
@@ -171,18 +171,18 @@ func (v *View) addAway(f Facts) {
 			v.missed = append(v.missed, m)
 		}
 	}
-	v.whole = sync.OnceValue(func() *knows.Knowledge { return Knowledge(slices.Concat(v.missed, here), (*Member).SharesTask) })
+	v.whole = sync.OnceValue(func() *similarity.Knowledge { return Knowledge(slices.Concat(v.missed, here), (*Member).SharesTask) })
 }
 
 // Knowledge brings together what those members know that count.
-func Knowledge(members []*Member, counts func(*Member) bool) *knows.Knowledge {
-	summaries := make([]*knows.Summary, len(members))
+func Knowledge(members []*Member, counts func(*Member) bool) *similarity.Knowledge {
+	summaries := make([]*similarity.Summary, len(members))
 	for i, m := range members {
 		if counts(m) {
-			summaries[i] = &knows.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Digest: m.Digest, Right: m.right(members, counts)}
+			summaries[i] = &similarity.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Digest: m.Digest, Right: m.right(members, counts)}
 		}
 	}
-	return knows.NewKnowledge(summaries)
+	return similarity.NewKnowledge(summaries)
 }
 
 // AreAway reports whether this node has teammates, and none of them can vote now.

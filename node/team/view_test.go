@@ -11,7 +11,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/ml/groups"
-	"caucus/node/rows"
+	"caucus/node/question"
 	"caucus/node/team"
 )
 
@@ -115,7 +115,7 @@ func TestWhatBecomesOfAMember(t *testing.T) {
 func TestWhoIsAwayAndKnowsBest(t *testing.T) {
 	v := build(func(_, _, cy *mate) { cy.gone, cy.card.Groups.Means[0][0] = true, 0.9 })
 	for weight, want := range map[float64]string{45: "", 85: "cy"} {
-		if got := v.Expert(rows.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(weight)}}}); got != want {
+		if got := v.Expert(question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(weight)}}}); got != want {
 			t.Errorf("%v: got %q, want %q", weight, got, want)
 		}
 	}

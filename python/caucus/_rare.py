@@ -11,7 +11,7 @@ MOST_LABELS, MOST_ROWS = 10, 100  # the model itself is asked about the rarest l
 def facts_if_missed(voter: Any, held_out: list[Any] | None = None) -> dict[str, Any] | None:
     """Return the facts for the card if the model finds less than half of its own rows with a rare label.
 
-    They are as in ml/facts.go, and name the label that it misses most, as in ml/fit/facts.go. Of new rows it hardly
+    They are as in ml/facts.go, and name the label that it misses most, as in ml/train/facts.go. Of new rows it hardly
     finds more. With held_out, the held-out votes for all its rows, these count in place of its own.
     """
     if not voter.sample_answers or voter.number or "patience_s" in voter.card:  # that one takes each row by itself

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"caucus/cluster/identity"
+	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
-	"caucus/node/contest"
 	"caucus/sim/laptop"
 )
 
@@ -96,7 +96,7 @@ func (s *story) take(p *person) (csv string, ok bool) {
 	}
 	link, _ := identity.ParseLink(p.link)
 	link.URL = p.URL
-	t, err := contest.Take(s.t.Context(), p.Browser.Machine, link)
+	t, err := hiddentest.Take(s.t.Context(), p.Browser.Machine, link)
 	if err != nil && p.Runs() && !p.isFull {
 		s.broken("a table is not handed out", "%s: %v", p.Name, err)
 	}
@@ -161,7 +161,7 @@ func (s *story) checkTaken(p *person) {
 		return
 	}
 	for _, other := range s.people {
-		files, _ := filepath.Glob(filepath.Join(other.Home, "nodes", "*", contest.Dir, "*.csv"))
+		files, _ := filepath.Glob(filepath.Join(other.Home, "nodes", "*", hiddentest.Dir, "*.csv"))
 		for _, file := range files {
 			text, _ := os.ReadFile(file) // it may have just been replaced
 			for _, name := range []string{"own.csv", "other.csv"} {

@@ -9,9 +9,9 @@ import (
 
 	"caucus/cmd/caucus/terminal"
 	"caucus/ml"
-	"caucus/ml/fit"
-	"caucus/node/rows"
-	"caucus/node/shell"
+	"caucus/ml/train"
+	"caucus/node/api/shell"
+	"caucus/node/question"
 )
 
 // fixedAnswer says what one answer for all rows would score. It goes behind the figure of the model.
@@ -33,7 +33,7 @@ func fixedAnswer(c ml.Card) string {
 // finds. dropped are the columns that its table was read without.
 func About(card ml.Card, model ml.Model, dropped []string) []string {
 	facts := []string{Model(card)}
-	m, ok := model.(*fit.Model)
+	m, ok := model.(*train.Model)
 	if !ok {
 		return facts
 	}
@@ -63,12 +63,12 @@ func relies(f *ml.Facts) string {
 	if f.Relies == nil {
 		return ""
 	}
-	return "It relies most on " + rows.WithAnd(f.Relied()) + ". "
+	return "It relies most on " + question.WithAnd(f.Relied()) + ". "
 }
 
 func giveAway(c ml.Card, dropped []string) string {
 	f := c.Facts
-	names, score, gives, that := rows.WithAnd(f.GiveAway), Percent(f.Alone), "gives", "that"
+	names, score, gives, that := question.WithAnd(f.GiveAway), Percent(f.Alone), "gives", "that"
 	if c.Number != nil {
 		score = fmt.Sprintf("an R² of %.2f", f.Alone)
 	}
@@ -100,7 +100,7 @@ func Model(c ml.Card) string {
 		what = "the label of a picture"
 	}
 	text := fmt.Sprintf("It predicts %s with %s", what, c.Kind)
-	if c.Kind == fit.Auto {
+	if c.Kind == train.Auto {
 		text += ", an automatic choice of models"
 	}
 	if c.Number != nil && c.Number.Error > 0 {

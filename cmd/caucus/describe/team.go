@@ -8,7 +8,7 @@ import (
 	"caucus"
 	"caucus/cmd/caucus/terminal"
 	"caucus/node/api"
-	"caucus/node/shell"
+	"caucus/node/api/shell"
 )
 
 // MemberNotes says what people should know about the members, beside where their files differ.

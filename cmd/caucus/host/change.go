@@ -12,12 +12,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/identity"
-	"caucus/cmd/caucus/again"
+	"caucus/cmd/caucus/resume"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/node"
+	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
-	"caucus/node/contest"
 )
 
 // A change is what the page asks for.
@@ -79,7 +79,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 		h.asked = ""
 	}
 	next, err := h.prepare(ctx, c)
-	if question, ok := errors.AsType[*contest.Question](err); ok {
+	if question, ok := errors.AsType[*hiddentest.Question](err); ok {
 		h.asked = question.Code
 		return api.NewProblem(http.StatusConflict, question.Text+" Do you want that?")
 	}
@@ -91,7 +91,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 		return errors.New(strings.ReplaceAll(err.Error(), node.KeepsTrying, ""))
 	}
 	card := next.config.Model.Card()
-	again.AddNames(next.next.Settings, next.config, card)
+	resume.AddNames(next.next.Settings, next.config, card)
 	keep, clean, err := next.next.Stage(h.place.Folder, configs.TaskOf(card))
 	defer clean()
 	if err != nil {
@@ -147,14 +147,14 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	typed, last := configs.Given(flags), h.plan.next.AsLast(h.place.Folder)
 	h.files.Use(append(h.plan.files(), typed["data"], typed["test"])...)
 	reading := h.Terminal.With(terminal.Listener{Progress: h.setProgress})
-	wish := configs.Wish{Given: typed, TaskOf: again.TaskReader(reading, LoadModel)}
+	wish := configs.Wish{Given: typed, TaskOf: resume.TaskReader(reading, LoadModel)}
 	data, isTyped := typed["data"]
 	takesTable := isTyped && data == "" && h.node.CanTakeTable()
 	if question := h.leftBehind(ctx, wish, asked.Join, last); question != "" && !c.confirmed && !takesTable {
 		return nil, api.NewProblem(http.StatusConflict, question)
 	}
 	if len(typed) > 0 { // else the next lines say what happens: it joins, or takes a table
-		h.Terminal.Say("\nThe page asks for a change:%s", again.AsTyped(typed))
+		h.Terminal.Say("\nThe page asks for a change:%s", resume.AsTyped(typed))
 	}
 	_, otherTask := wish.ChangesTask(last)
 	next, notes := last.Repeat(flags, typed, otherTask)

@@ -22,9 +22,9 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/table"
 	"caucus/node"
+	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/addon/lend"
 	"caucus/node/api"
-	"caucus/node/exam/heldout"
-	"caucus/node/lend"
 	"caucus/node/privacy"
 )
 

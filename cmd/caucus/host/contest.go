@@ -14,28 +14,28 @@ import (
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
+	"caucus/ml/train"
 	"caucus/node"
-	"caucus/node/contest"
-	"caucus/node/lend"
+	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/lend"
 )
 
 // AskTeam asks the first link that answers what its team predicts and hands out. The link is nil if none does.
-func (h *Host) AskTeam(ctx context.Context, links []identity.Link) (_ *identity.Link, _ contest.Offer, err error) {
+func (h *Host) AskTeam(ctx context.Context, links []identity.Link) (_ *identity.Link, _ hiddentest.Offer, err error) {
 	for _, link := range links {
 		for _, link := range node.Meanings(ctx, h.Machine, link) {
-			offer, problem := contest.Ask(ctx, h.Machine, link)
+			offer, problem := hiddentest.Ask(ctx, h.Machine, link)
 			if err = cmp.Or(err, problem); problem == nil {
 				return &link, offer, nil
 			}
 		}
 	}
-	return nil, contest.Offer{}, err
+	return nil, hiddentest.Offer{}, err
 }
 
 // followTeam gives a model what its team has chosen: a table if it has none, else the column to predict.
-func (h *Host) followTeam(ctx context.Context, config node.Config, model *configs.Model) (c contest.Config, err error) {
-	dir := config.Folder.Path(contest.Dir)
+func (h *Host) followTeam(ctx context.Context, config node.Config, model *configs.Model) (c hiddentest.Config, err error) {
+	dir := config.Folder.Path(hiddentest.Dir)
 	c.Takes = model.Data.File+model.File+model.Upstream+model.LLM == ""
 	if !c.Takes && (model.Data.File == "" || model.Label != "" && model.As != "") {
 		return c, nil
@@ -53,12 +53,12 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 		model.Team = cmp.Or(offer.As, model.Team)
 		return c, nil
 	}
-	if old := contest.Taken(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") { // a removal changes the token
+	if old := hiddentest.Taken(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") { // a removal changes the token
 		c.Taken = old
 	}
 	if offer.Digest != "" && (c.Taken == nil || c.Taken.Digest != offer.Digest) {
 		fmt.Fprintf(h.Terminal.Err, "Getting the table of %s ...\n", terminal.Clean(offer.KeeperName)) // it is no note for the page
-		if t, err := contest.Take(ctx, h.Machine, *link); err == nil {
+		if t, err := hiddentest.Take(ctx, h.Machine, *link); err == nil {
 			c.Taken = t
 		} else {
 			h.Terminal.Say("Note: the table has not come: %v. Your node tries again when it runs", err)
@@ -68,14 +68,14 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 		return c, nil
 	}
 	if model.DefaultKind && len(model.Params) == 0 {
-		model.Kind = fit.Auto
+		model.Kind = train.Auto
 	}
 	h.Terminal.Say("It learns from the table that %s has handed out.", c.Taken.KeeperName)
 	return c, learnFrom(c.Taken, dir, model)
 }
 
 // learnFrom makes a handed-out table that of a model.
-func learnFrom(t *contest.Table, dir string, model *configs.Model) (err error) {
+func learnFrom(t *hiddentest.Table, dir string, model *configs.Model) (err error) {
 	if model.Label == "" || ml.ColumnKey(model.Label) == ml.ColumnKey(t.Target) {
 		model.Label, model.Team = t.Target, t.As
 	}
@@ -86,16 +86,16 @@ func learnFrom(t *contest.Table, dir string, model *configs.Model) (err error) {
 
 // A history is what a node remembers of its contests and of its last start.
 type history struct {
-	dir     string // for package contest
-	state   contest.State
+	dir     string // for package hiddentest
+	state   hiddentest.State
 	dropped []string // last time
 	lent    []string // the columns of a table that its lent copy has learnt in full
 }
 
 // readHistory reads a state folder. A damaged contest stops only a node that needs it.
 func (h *Host) readHistory(folder *identity.Folder, model configs.Model) (past history, err error) {
-	past.dir = folder.Path(contest.Dir)
-	past.state, err = contest.Load(folder, configs.Written(folder))
+	past.dir = folder.Path(hiddentest.Dir)
+	past.state, err = hiddentest.Load(folder, configs.Written(folder))
 	if !model.HandOut && model.Test == "" {
 		if err != nil {
 			h.Terminal.Say("Note: %v", err)
@@ -129,7 +129,7 @@ func (h *Host) openKeeper(ctx context.Context, config node.Config, model configs
 		return d, terminal.UsageError("a new contest needs a test. Add --hand-out, or --test FILE")
 	}
 	d.Config = config
-	wish := contest.Wish{HandOutTyped: model.HandOutTyped, NewContest: model.NewContest, Dropped: slices.Concat(past.dropped, model.Drop), HasLent: past.lent}
+	wish := hiddentest.Wish{HandOutTyped: model.HandOutTyped, NewContest: model.NewContest, Dropped: slices.Concat(past.dropped, model.Drop), HasLent: past.lent}
 	var dropped []string // as the whole table spells them
 	var hasUnits bool
 	if model.HandOut {
@@ -194,15 +194,15 @@ func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Tabl
 }
 
 // handOut divides the table of a model.
-func (h *Host) handOut(ctx context.Context, whole *dataset.Table, model configs.Model, old contest.State, wish contest.Wish) (_ contest.Config, err error) {
-	if wish.Source, err = contest.ReadSource(model.Data.File, model.Sheet, whole, model.Test); err != nil {
-		return contest.Config{}, err
+func (h *Host) handOut(ctx context.Context, whole *dataset.Table, model configs.Model, old hiddentest.State, wish hiddentest.Wish) (_ hiddentest.Config, err error) {
+	if wish.Source, err = hiddentest.ReadSource(model.Data.File, model.Sheet, whole, model.Test); err != nil {
+		return hiddentest.Config{}, err
 	}
 	wish.Dates = func() []float64 {
 		if newest, _, _ := whole.Newest(); newest == nil {
 			return nil
 		}
-		trial, err := h.FitModel(ctx, whole, model.Fit, fit.Options{})
+		trial, err := h.FitModel(ctx, whole, model.Fit, train.Options{})
 		if err != nil || trial.Card().Later == nil { // the real model will have the same error
 			return nil
 		}
@@ -213,32 +213,32 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Table, model configs.
 }
 
 // changeContest returns a node's part in the contest after a change, unless its keeper has yet to say yes.
-func (h *Host) changeContest(old contest.State, wish contest.Wish, yes string) (contest.Config, error) {
-	outcome, err := contest.Change(old, wish)
+func (h *Host) changeContest(old hiddentest.State, wish hiddentest.Wish, yes string) (hiddentest.Config, error) {
+	outcome, err := hiddentest.Change(old, wish)
 	if err != nil {
-		return contest.Config{}, err
+		return hiddentest.Config{}, err
 	}
 	if question := outcome.News.Question(); question != nil {
 		if yes != question.Code && yes != configs.YesToAll {
-			return contest.Config{}, question
+			return hiddentest.Config{}, question
 		}
 		h.Terminal.Say("Note: you have agreed to this: %s", question.Text)
 	}
 	h.Terminal.Notes(outcome.News.Notes())
-	return contest.Config{State: outcome.State, Offered: outcome.Offered, Test: outcome.Hidden}, nil
+	return hiddentest.Config{State: outcome.State, Offered: outcome.Offered, Test: outcome.Hidden}, nil
 }
 
 // openTest returns the prepared test of a node, or nil if it has none.
-func openTest(ctx context.Context, c contest.Config, model configs.Model, own ml.Card) (test *contest.Test, err error) {
+func openTest(ctx context.Context, c hiddentest.Config, model configs.Model, own ml.Card) (test *hiddentest.Test, err error) {
 	switch test = c.Test; {
 	case test != nil:
 		err = test.Prepare(own)
 	case model.Test != "":
-		test, err = contest.OpenTest(ctx, model.Test, own, model.Drop, c.Offered)
+		test, err = hiddentest.OpenTest(ctx, model.Test, own, model.Drop, c.Offered)
 	default:
 		return nil, nil
 	}
-	if least := max(contest.LeastRows, model.Groups); err == nil && test.Len() < least {
+	if least := max(hiddentest.LeastRows, model.Groups); err == nil && test.Len() < least {
 		err = fmt.Errorf("it has only %s, so its board would give their answers away. It needs %d", terminal.Rows(test.Len()), least)
 	}
 	if err != nil {
@@ -248,7 +248,7 @@ func openTest(ctx context.Context, c contest.Config, model configs.Model, own ml
 }
 
 // showContest says which rows leave a node that keeps a test.
-func (h *Host) showContest(c contest.Config, here bool) {
+func (h *Host) showContest(c hiddentest.Config, here bool) {
 	if c.Test == nil {
 		return
 	}

@@ -16,15 +16,15 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
-	"caucus/node/contest"
 	"caucus/sim"
 )
 
 // handsOut returns what a student gets.
 func (p *person) handsOut() string {
 	p.Helper()
-	t, err := contest.Take(p.Context(), p.Browser.Machine, p.link())
+	t, err := hiddentest.Take(p.Context(), p.Browser.Machine, p.link())
 	p.check(err)
 	return string(t.CSV)
 }
@@ -162,7 +162,7 @@ func testThePageLetsNothingOutUnread(t *sim.T) {
 	var asking sync.WaitGroup
 	ask := func() {
 		asking.Go(func() {
-			if table, err := contest.Take(t.Context(), ana.Browser.Machine, class); err == nil {
+			if table, err := hiddentest.Take(t.Context(), ana.Browser.Machine, class); err == nil {
 				got <- string(table.CSV)
 			}
 		})
@@ -300,7 +300,7 @@ func testABoardFileWithNullIsAnEmptyBoard(t *sim.T) {
 	teacher := newPerson(t, "teacher")
 	teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--hand-out").markOf(1, "teacher")
 	teacher.Stop()
-	boards, _ := filepath.Glob(filepath.Join(teacher.folder(), contest.Dir, "board-*.json"))
+	boards, _ := filepath.Glob(filepath.Join(teacher.folder(), hiddentest.Dir, "board-*.json"))
 	teacher.check(os.WriteFile(boards[0], []byte("null"), 0o600))
 	teacher.serve().markOf(1, "teacher")
 }

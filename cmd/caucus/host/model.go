@@ -17,11 +17,11 @@ import (
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/fit"
 	"caucus/ml/onnx"
 	"caucus/ml/table"
-	"caucus/node/lend"
-	"caucus/node/pack"
+	"caucus/ml/train"
+	"caucus/node/addon/lend"
+	"caucus/node/addon/pack"
 )
 
 // openModel fits, loads or connects to the model of a node, and opens the table that it has learnt from, if
@@ -48,14 +48,14 @@ func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (mode
 		}
 		model, err = h.openServer(ctx, m, o, t, joins)
 	default:
-		o := fit.Options{}
+		o := train.Options{}
 		if m.Lend {
 			o.Most = lend.MostNumbers
 		}
 		model, err = h.FitModel(ctx, t, m.Fit, o)
-		if errors.Is(err, fit.ErrTooLarge) { // it says so soon, and the model can vote
+		if errors.Is(err, train.ErrTooLarge) { // it says so soon, and the model can vote
 			h.Terminal.Say("Note: this model will be too large to lend. To lend one, press Ctrl-C and add --model boost")
-			model, err = h.FitModel(ctx, t, m.Fit, fit.Options{})
+			model, err = h.FitModel(ctx, t, m.Fit, train.Options{})
 		}
 	}
 	return model, t, err
@@ -74,7 +74,7 @@ func LoadModel(m configs.Model) (ml.Model, error) {
 		model, err = pack.Read(b)
 	case err != nil:
 	case kind == "caucus":
-		model, err = fit.Load(bytes.NewReader(b))
+		model, err = train.Load(bytes.NewReader(b))
 	default:
 		model, err = onnx.Load(b, onnx.Options{FeatureNames: m.FeatureNames, LabelNames: m.LabelNames})
 	}
@@ -98,7 +98,7 @@ func readModelFile(path string) ([]byte, error) {
 	case err != nil && len(start) > 0:
 		return nil, fmt.Errorf("%s: %w", path, err)
 	case kind == "caucus":
-		most = fit.MaxFile // packed teams are smaller
+		most = train.MaxFile // packed teams are smaller
 	}
 	tooLarge := fmt.Errorf("%s is too large: such a model file can have %d MB at most. Take a smaller model", path, most>>20)
 	if info, err := file.Stat(); err == nil && info.Size() > most {
@@ -140,7 +140,7 @@ func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Table, error)
 }
 
 // FitModel fits a model. o has its limits.
-func (h *Host) FitModel(ctx context.Context, t *dataset.Table, f configs.Fit, o fit.Options) (*fit.Model, error) {
+func (h *Host) FitModel(ctx context.Context, t *dataset.Table, f configs.Fit, o train.Options) (*train.Model, error) {
 	defer h.lowerGCTarget()()
 	params := map[string]float64{}
 	for name, text := range f.Params {
@@ -155,5 +155,5 @@ func (h *Host) FitModel(ctx context.Context, t *dataset.Table, f configs.Fit, o 
 	}
 	o.Kind, o.Params, o.Progress = f.Kind, params, h.Terminal.Progress("learning")
 	o.Progress(0)
-	return fit.New(ctx, t, o)
+	return train.New(ctx, t, o)
 }

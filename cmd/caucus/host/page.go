@@ -15,11 +15,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/identity"
-	"caucus/cmd/caucus/again"
 	"caucus/cmd/caucus/describe"
+	"caucus/cmd/caucus/resume"
 	"caucus/configs"
-	"caucus/ml/fit"
-	"caucus/ml/models"
+	"caucus/ml/algorithms"
+	"caucus/ml/train"
 	"caucus/node/api"
 )
 
@@ -147,7 +147,7 @@ func (h *runner) show(p *plan) {
 			Drop: new(append([]string{}, c.Drop...)), Model: &kind, Params: &params, Name: &p.next.Name,
 			Lend: &m.Lend, Here: &c.Here, MembersOnly: &c.MembersOnly, HandOut: &m.HandOut, Tunnel: new(c.Tunnel != ""),
 		},
-		Flowers: p.hasFlowers(), Command: again.Restart(h.place.Name, command),
+		Flowers: p.hasFlowers(), Command: resume.Restart(h.place.Name, command),
 		About: describe.About(card, c.Model, c.Drop), Notes: p.notes, Kinds: modelKinds(), Switches: switches,
 	}
 	if t := c.Contest.Taken; t != nil {
@@ -158,9 +158,9 @@ func (h *runner) show(p *plan) {
 }
 
 func modelKinds() []api.ModelKind {
-	kinds := []api.ModelKind{{Name: fit.Auto, About: "a mix of linear, randforest and boost", Params: []api.ModelParam{}}}
-	for _, name := range models.Kinds() {
-		about, defaults := models.About(name)
+	kinds := []api.ModelKind{{Name: train.Auto, About: "a mix of linear, randforest and boost", Params: []api.ModelParam{}}}
+	for _, name := range algorithms.Kinds() {
+		about, defaults := algorithms.About(name)
 		kind := api.ModelKind{Name: name, About: about, Params: []api.ModelParam{}}
 		for _, param := range slices.Sorted(maps.Keys(defaults)) {
 			kind.Params = append(kind.Params, api.ModelParam{Name: param, Default: defaults[param]})

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"caucus/cmd/caucus/again"
+	"caucus/cmd/caucus/resume"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/node/api"
@@ -45,7 +45,7 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 	own.Again = func(setting, value string) string {
 		settings := maps.Clone(typed)
 		settings[setting] = value
-		return again.Command(settings)
+		return resume.Command(settings)
 	}
 	facts := h.assemble(own, s.model).Facts()
 	if s.model.HandOut {

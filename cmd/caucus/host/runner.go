@@ -12,23 +12,23 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"caucus/cmd/caucus/again"
 	"caucus/cmd/caucus/describe"
+	"caucus/cmd/caucus/resume"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/node"
+	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/uploads"
 	"caucus/node/api"
-	"caucus/node/contest"
-	"caucus/node/files"
 )
 
 // A runner runs the node of "caucus serve", and starts it again whenever the page changes its settings. The port and
 // the state folder stay open meanwhile. Only one goroutine starts nodes and prints.
 type runner struct {
 	*Host
-	place *again.Place
+	place *resume.Place
 	port  *node.Port
-	files *files.Store
+	files *uploads.Store
 
 	plan   *plan // of the node that runs
 	node   *node.Node
@@ -72,13 +72,13 @@ func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet,
 		config.Shown = next.Name
 	}
 	s.model.HandOutTyped, s.model.DefaultKind = given["hand-out"] != "", next.Now["model"] == ""
-	again.KeepMeaning(&config, flags)
+	resume.KeepMeaning(&config, flags)
 	own, err := heard.openOwn(ctx, config, s.model)
 	if err != nil {
 		return nil, err
 	}
 	p.config, p.model = h.assemble(own, s.model), s.model
-	p.config.Contest.Gate = contest.NewGate()
+	p.config.Contest.Gate = hiddentest.NewGate()
 	if own.Table != nil {
 		p.label = own.Table.AnswerName
 	}
@@ -109,7 +109,7 @@ func (h *runner) serve(ctx context.Context, first *plan) (err error) {
 	if _, err := awaitJoin(ctx, h.node); err != nil || ctx.Err() != nil {
 		return err
 	}
-	again.AddNames(first.next.Settings, first.config, h.node.Card())
+	resume.AddNames(first.next.Settings, first.config, h.node.Card())
 	keepSettings := func() error {
 		h.place.Keep(first.next, h.node.Card(), len(first.config.Join) > 0)
 		return nil

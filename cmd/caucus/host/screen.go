@@ -16,8 +16,8 @@ import (
 	"caucus/configs"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/node/rows"
-	"caucus/node/shell"
+	"caucus/node/api/shell"
+	"caucus/node/question"
 )
 
 // A screen shows what changes while a node runs. Its last line always says whether the node is in
@@ -133,7 +133,7 @@ func (s *screen) whoCame(ctx context.Context) string {
 	if names == nil {
 		return ""
 	}
-	return rows.ListNames(names) + " came. "
+	return question.ListNames(names) + " came. "
 }
 
 // newWorth returns a new verdict of better or worse, and the advice and the choice the first time that they matter.

@@ -11,12 +11,12 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/session"
-	"caucus/cmd/caucus/again"
+	"caucus/cmd/caucus/resume"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
-	"caucus/ml/fit"
+	"caucus/ml/train"
 	"caucus/node"
-	"caucus/node/files"
+	"caucus/node/addon/uploads"
 	"caucus/node/privacy"
 )
 
@@ -55,7 +55,7 @@ func (s *Command) Flags(flags *pflag.FlagSet) {
 // Serve runs the node that a command line asks for, until ctx ends. flags were declared by s.Flags, and are parsed.
 func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) error {
 	typed := configs.Typed(flags)
-	wish := configs.Wish{Node: s.which, Bare: h.isBare(flags) || h.OpenPage != nil, Closes: configs.Closes(flags), TaskOf: again.TaskReader(h.Terminal, LoadModel)}
+	wish := configs.Wish{Node: s.which, Bare: h.isBare(flags) || h.OpenPage != nil, Closes: configs.Closes(flags), TaskOf: resume.TaskReader(h.Terminal, LoadModel)}
 	if wish.Node != "" && flags.Changed("name") {
 		return terminal.UsageError("--node starts a node that you have, with its name. Leave out --name, or --node")
 	}
@@ -78,14 +78,14 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 		if err != nil {
 			return err
 		}
-		again.KeepMeaning(&config, flags)
+		resume.KeepMeaning(&config, flags)
 		return h.serveChild(ctx, config, s.model, s.sends, leftBehind)
 	}
 	wish.Given, wish.Links = configs.Given(flags), config.Join
 	done := h.lowerGCTarget() // it may read tables
-	p, err := again.Find(h.Machine, h.Terminal, config.StateRoot, wish, typed)
+	p, err := resume.Find(h.Machine, h.Terminal, config.StateRoot, wish, typed)
 	done()
-	if runs, ok := errors.AsType[again.RunsError](err); ok && (h.OpenPage == nil || runs.Page != "") {
+	if runs, ok := errors.AsType[resume.RunsError](err); ok && (h.OpenPage == nil || runs.Page != "") {
 		if h.OpenPage != nil {
 			h.OpenPage(runs.Page)
 		}
@@ -99,7 +99,7 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 			return terminal.WithCode(terminal.ExitNotJoined, err)
 		}
 	}
-	r := &runner{Host: h, place: p, files: files.Open(p.Folder.Path(files.Dir)), changes: make(chan change)}
+	r := &runner{Host: h, place: p, files: uploads.Open(p.Folder.Path(uploads.Dir)), changes: make(chan change)}
 	next, notes := p.Repeat(flags, typed, wish)
 	if h.OpenPage != nil && next.Name == "" && h.Machine.Owner != "" { // on the page, its kind of model will change
 		next.Name, next.KeepsName = h.Machine.Owner, true
@@ -122,7 +122,7 @@ func (h *Host) isBare(flags *pflag.FlagSet) bool {
 
 // showWhatLeaves tells the owner of a node what others get.
 func (h *Host) showWhatLeaves(config node.Config, notLent error) {
-	m, isOurs := config.Model.(*fit.Model)
+	m, isOurs := config.Model.(*train.Model)
 	switch {
 	case notLent != nil:
 		h.Terminal.Say("Note: %v", notLent)

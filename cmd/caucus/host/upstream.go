@@ -12,8 +12,8 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/picture"
-	"caucus/node/upstream"
-	"caucus/node/upstream/llm"
+	"caucus/node/addon/upstream"
+	"caucus/node/addon/upstream/llm"
 )
 
 // serverOptions says what a model server predicts. Names that were typed win over those of t, which may be nil.

@@ -5,7 +5,7 @@ import (
 	"os/exec"
 	"strings"
 
-	"caucus/node/shell"
+	"caucus/node/api/shell"
 )
 
 // GoRun is the name of the program if it is not built.

@@ -1,0 +1,67 @@
+package resume
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
+	"caucus/node/api"
+	"caucus/node/api/shell"
+)
+
+// showRunning shows the page of a node that runs, and how to start another one. It returns the link of that page.
+func (p *Place) showRunning(l *configs.Last) (page string) {
+	where := "It is still starting."
+	running, _ := api.FindRunning(p.machine) // without the list, the page is not known
+	for _, r := range running {
+		if l.Password == r.Password {
+			page = r.URL + "/#password=" + r.Password
+			where = "Page: " + page
+		}
+	}
+	p.terminal.Println("Your node runs already.", where)
+	if others := slices.DeleteFunc(slices.Clone(p.others), inFolder(l.Folder)); len(others) > 0 {
+		p.terminal.Say("To start another one: %s", commands(others, p.others))
+	}
+	p.terminal.Say("To begin a new one: %s", Command(configs.Settings{"name": "NAME"}))
+	return page
+}
+
+// checkNoneRuns refuses a line of switches while a node runs that may be meant. It would protect another one.
+func (p *Place) checkNoneRuns(wish configs.Wish, typed configs.Settings) error {
+	running, err := api.FindRunning(p.machine)
+	if err != nil {
+		return err
+	}
+	var advice []string
+	for _, r := range running {
+		i := slices.IndexFunc(p.others, func(l *configs.Last) bool { return l.Password == r.Password })
+		switch name := wish.Given["name"]; {
+		case name != "" && name != r.Name:
+		case i >= 0:
+			advice = append(advice, p.stopFirst(p.others[i], typed))
+		default: // of a notebook, or of "caucus up"
+			advice = append(advice, fmt.Sprintf("%s runs at %s. Stop it first, and start it again with the new settings", r.Name, r.URL))
+		}
+	}
+	if advice == nil {
+		return nil
+	}
+	return fmt.Errorf("nothing has changed: %s", strings.Join(advice, "\n"))
+}
+
+// stopFirst says how to give new settings to a node that runs.
+func (p *Place) stopFirst(l *configs.Last, typed configs.Settings) string {
+	settings := maps.Clone(typed)
+	delete(settings, "name")
+	return fmt.Sprintf("%s runs. Stop it first, with Ctrl-C in its terminal. Then run:\n  %s", cmp.Or(l.Name, l.Folder), Restart(l.NameAmong(p.others), settings))
+}
+
+// Restart is the command that starts the node with this name and no other, with new settings.
+func Restart(node string, s configs.Settings) string {
+	return terminal.Program() + " serve --node " + shell.Quote(node) + AsTyped(s)
+}

@@ -1,0 +1,146 @@
+package algorithms
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/floats"
+)
+
+// bayes is naive Bayes: it counts how common each value and each word is with each label, and adds
+// up what this says. (That of golearn gives no probabilities, and shows what it learnt only in a
+// file on disk, which a container may not have.)
+type bayes struct {
+	Bins    bins                 `json:"bins"`
+	Start   []float64            `json:"start"`   // the score of each label before anything is known about a row
+	Columns [][][]float64        `json:"columns"` // what each bin of each column adds to the scores
+	Words   map[string][]float64 `json:"words"`   // what each word adds to them
+}
+
+const (
+	maxBayesBins  = 10
+	maxBayesWords = 5000
+)
+
+func (m *bayes) fit(ctx context.Context, d Data, o Options) error {
+	if d.Numbers != nil {
+		return errors.New("it cannot learn a number, only labels")
+	}
+	rows := countLabels(d)
+	*m = bayes{newBins(d, maxBayesBins), make([]float64, d.Labels), make([][][]float64, len(d.Choices)), map[string][]float64{}}
+	for k, rare := range rareWeights(d, o.Plain) {
+		m.Start[k] = math.Log(rare * (rows[k] + 1))
+	}
+	for j, codes := range m.Bins.columns(d.X) {
+		m.Columns[j] = countBins(codes, d, len(m.Bins.Cuts[j])+1)
+	}
+	m.learnWords(d, rows)
+	return ctx.Err()
+}
+
+// countBins returns the logarithm of how common each bin is with each label.
+func countBins(codes []uint8, d Data, bins int) [][]float64 {
+	out := make([][]float64, bins)
+	for b := range out {
+		out[b] = slices.Repeat([]float64{1}, d.Labels) // a value that was never seen with a label is still possible
+	}
+	known := slices.Repeat([]float64{float64(bins)}, d.Labels)
+	for i, b := range codes {
+		if b != missing {
+			out[b][d.Y[i]]++
+			known[d.Y[i]]++
+		}
+	}
+	for _, counts := range out {
+		for k, n := range counts {
+			counts[k] = round(math.Log(n / known[k]))
+		}
+	}
+	return out
+}
+
+// learnWords learns from the most common words. rows is how many rows each label has.
+func (m *bayes) learnWords(d Data, rows []float64) {
+	counts := map[string]int{}
+	for _, words := range d.Words {
+		for _, w := range different(words) {
+			counts[w]++
+		}
+	}
+	common := slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
+		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
+	})
+	common = common[:min(len(common), maxBayesWords)]
+	for _, w := range common {
+		m.Words[w] = make([]float64, d.Labels)
+	}
+	for i, words := range d.Words {
+		for _, w := range different(words) {
+			if v, ok := m.Words[w]; ok {
+				v[d.Y[i]]++
+			}
+		}
+	}
+	for _, w := range common {
+		for k, n := range m.Words[w] {
+			with, without := n+1, rows[k]-n+1
+			m.Words[w][k] = round(math.Log(with / without))
+			m.Start[k] += math.Log(without / (rows[k] + 2)) // as if no row had the word
+		}
+	}
+}
+
+func different(words []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(words)))
+}
+
+func (m *bayes) Size() (columns, labels int) { return len(m.Bins.Cuts), len(m.Start) }
+
+func (m *bayes) Predict(x [][]float64, words [][]string) [][]float64 {
+	out := make([][]float64, len(x))
+	for i, row := range m.Bins.rows(x) {
+		scores, hints := slices.Clone(m.Start), 1.0
+		add := func(hint []float64) {
+			floats.Add(scores, hint)
+			hints++
+		}
+		for j, b := range row {
+			if b != missing {
+				add(m.Columns[j][b])
+			}
+		}
+		if words != nil {
+			for _, w := range different(words[i]) {
+				if v, ok := m.Words[w]; ok {
+					add(v)
+				}
+			}
+		}
+		floats.Scale(1/math.Sqrt(hints), scores) // many hints say the same, so that their sum is far too sure
+		out[i] = softmax(nil, scores)
+	}
+	return out
+}
+
+func (m *bayes) check() error {
+	err := m.Bins.check(len(m.Start))
+	if len(m.Bins.Cuts) == 0 {
+		err = checkSize([]int{0}, len(m.Start)) // it knows only words
+	}
+	if err != nil {
+		return err
+	}
+	complete := len(m.Columns) == len(m.Bins.Cuts) && sound(len(m.Start), m.Start) &&
+		sound(len(m.Start), slices.Collect(maps.Values(m.Words))...)
+	for j := 0; complete && j < len(m.Columns); j++ {
+		complete = len(m.Columns[j]) == len(m.Bins.Cuts[j])+1 && sound(len(m.Start), m.Columns[j]...)
+	}
+	if !complete {
+		return errors.New("its scores are incomplete")
+	}
+	return nil
+}

@@ -1,0 +1,314 @@
+package algorithms
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+
+	"caucus/ml/internal/parallel"
+)
+
+// boost adds up small trees. Each learns what the ones before it got wrong.
+type boost struct {
+	Bins  bins      `json:"bins"`
+	Start []float64 `json:"start"` // the scores before the first tree; two labels have only one
+	Trees []tree    `json:"trees"` // one for each score in turn; a leaf has what it adds, in millionths
+
+	Number *scale `json:"number,omitempty"`
+	walker
+}
+
+const (
+	million      = 1e6
+	ridge        = 3    // keeps what a leaf adds small, and most so if it has few rows
+	leastHessian = 3    // in a leaf; less in a small table, which could have no leaves else
+	usualHessian = 0.25 // of a row whose label is hard to tell, and of each row if numbers are learned
+)
+
+func (m *boost) fit(ctx context.Context, d Data, o Options) error {
+	*m = boost{Bins: newBins(d, missing), Start: logs(countLabels(d)), Number: d.scale}
+	if d.Numbers != nil {
+		m.Start = []float64{0}
+	}
+	g := newBoostGrower(m.Bins.columns(d.X), o.Params)
+	scores := slices.Repeat(m.Start, len(d.X)) // of all rows, one after the other
+	p := make([]float64, 0, len(d.Y)*d.Labels) // likewise
+	// For each row, by how much its score is too low (the gradient of the log loss, or of the squared
+	// error), and how fast that changes with the score (the hessian).
+	rows := make([]sums, len(d.X))
+	for round := range int(o.Params["max_iter"]) {
+		if o.Progress != nil {
+			o.Progress(float64(round) / o.Params["max_iter"])
+		}
+		p = p[:0]
+		for i := range d.Y {
+			p = softmax(p, scores[i*len(m.Start):(i+1)*len(m.Start)])
+		}
+		for k := range m.Start {
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			for i, z := range d.Numbers {
+				rows[i] = sums{usualHessian * (z - scores[i]), usualHessian}
+			}
+			label := scoreLabel(k, d.Labels)
+			for i, y := range d.Y {
+				target, p := 0.0, p[i*d.Labels+label]
+				if y == label {
+					target = 1
+				}
+				rows[i] = sums{target - p, p * (1 - p)}
+			}
+			m.Trees = append(m.Trees, g.grow(rows, func(row int32, value float64) { scores[int(row)*len(m.Start)+k] += value }))
+		}
+	}
+	for k, w := range logs(rareWeights(d, o.Plain)) {
+		m.Start[k] += w
+	}
+	return nil
+}
+
+// logs returns the scores that belong to how common each label is.
+func logs(shares []float64) []float64 {
+	scores := make([]float64, len(shares))
+	for k, s := range shares {
+		scores[k] = math.Log(max(s, 0.5))
+	}
+	if len(scores) == 2 {
+		return []float64{scores[1] - scores[0]}
+	}
+	return scores
+}
+
+// boostRow is a row of a leaf.
+type boostRow struct {
+	sums pair // its gradient and hessian
+	row  int32
+}
+
+// boostGrower grows trees, one after the other in the same memory.
+type boostGrower struct {
+	bins       [][]uint8
+	rate       float64
+	leaves     int
+	least      float64 // hessian of a leaf
+	unit       unit    // of the sums in rows
+	rows       []boostRow
+	right      []boostRow    // rows that go right, while others take their place
+	histograms [][]histogram // for each leaf and column, the sums of each bin
+}
+
+// boostLeaf is a leaf that may be split.
+type boostLeaf struct {
+	at        int32
+	rows      []boostRow
+	sums      sums
+	histogram []histogram
+	best      choice
+}
+
+func newBoostGrower(bins [][]uint8, params map[string]float64) *boostGrower {
+	leaves := min(int(params["max_leaf_nodes"]), max(4, 60_000/len(bins))) // so that wide tables fit into memory
+	g := &boostGrower{bins: bins, rate: params["learning_rate"], leaves: leaves, rows: make([]boostRow, len(bins[0]))}
+	g.right = make([]boostRow, len(g.rows))
+	g.least = min(leastHessian, float64(len(g.rows))/40)
+	g.histograms = grid[histogram](leaves, len(bins))
+	return g
+}
+
+// grow returns a tree, and tells add what it adds to each row. It always splits the
+// leaf that gains most.
+func (g *boostGrower) grow(rows []sums, add func(row int32, value float64)) tree {
+	g.unit = newUnit(rows)
+	for i, s := range rows {
+		g.rows[i] = boostRow{g.unit.pack(i, s), int32(i)}
+	}
+	t := tree{{leaf}}
+	first := boostLeaf{rows: g.rows, sums: g.total(g.rows), histogram: g.histograms[0]}
+	g.prepare(&first, nil)
+	leaves := []boostLeaf{first}
+	for len(leaves) < g.leaves {
+		best := 0
+		for i := range leaves {
+			if leaves[i].best.gain > leaves[best].best.gain {
+				best = i
+			}
+		}
+		l := &leaves[best]
+		if l.best.gain <= 0 {
+			break
+		}
+		at := t.split(l.at, l.best)
+		middle := g.partition(l.rows, l.best)
+		small, large := boostLeaf{at: at, rows: l.rows[:middle]}, boostLeaf{at: at + 1, rows: l.rows[middle:]}
+		if len(small.rows) > len(large.rows) {
+			small, large = large, small
+		}
+		small.histogram, large.histogram = g.histograms[len(leaves)], l.histogram
+		small.sums = g.total(small.rows)
+		large.sums = l.sums.minus(small.sums)
+		if len(leaves)+1 < g.leaves && max(small.sums.hessian, large.sums.hessian) >= 2*g.least {
+			g.prepare(&small, &large) // one of them may be split later
+		}
+		leaves[best] = small
+		leaves = append(leaves, large)
+	}
+	for _, l := range leaves {
+		value := math.Round(million * g.rate * l.sums.value(ridge))
+		t[l.at][cut] = int32(value)
+		for _, e := range l.rows {
+			add(e.row, value/million)
+		}
+	}
+	return t
+}
+
+// partition moves the rows that go left to the front, and returns how many they are. All keep their
+// order, so that the bins of a leaf are read from the first to the last.
+func (g *boostGrower) partition(rows []boostRow, c choice) int {
+	var left [256]int // 1 if a bin goes left
+	for b := range left {
+		if goesLeft(uint8(b), c.cut) {
+			left[b] = 1
+		}
+	}
+	bins, n := g.bins[c.column], 0
+	for i, r := range rows {
+		rows[n], g.right[i-n] = r, r // the next row overwrites the wrong one of the two
+		n += left[bins[r.row]]
+	}
+	copy(rows[n:], g.right)
+	return n
+}
+
+// total returns the sums of all rows.
+func (g *boostGrower) total(rows []boostRow) sums {
+	all := pair(0)
+	for _, r := range rows {
+		all += r.sums
+	}
+	return g.unit.unpack(all)
+}
+
+// prepare fills the histogram of a leaf, takes it from that of its parent to get that of its larger
+// sibling, and finds the best cuts of both.
+func (g *boostGrower) prepare(small, large *boostLeaf) {
+	choices := make([][2]choice, len(g.bins))
+	each(len(g.bins), len(small.rows), func(j int) {
+		h := &small.histogram[j]
+		h.fill(g.bins[j], small.rows)
+		choices[j][0] = g.bestCut(j, small)
+		if large != nil {
+			for b, s := range h {
+				large.histogram[j][b] -= s
+			}
+			choices[j][1] = g.bestCut(j, large)
+		}
+	})
+	for _, c := range choices {
+		if c[0].gain > small.best.gain {
+			small.best = c[0]
+		}
+		if large != nil && c[1].gain > large.best.gain {
+			large.best = c[1]
+		}
+	}
+}
+
+// bestCut returns the best cut of a leaf in one column.
+func (g *boostGrower) bestCut(column int, l *boostLeaf) choice {
+	if l.sums.hessian < 2*g.least {
+		return choice{}
+	}
+	var h [256]sums
+	for b, p := range &l.histogram[column] {
+		h[b] = g.unit.unpack(p)
+	}
+	return bestCut(int32(column), h[:missing], h[missing], l.sums, ridge, g.least)
+}
+
+// bestCut returns the best cut of a column, with missing values on either side. Each side must have
+// the least hessian.
+func bestCut(column int32, h []sums, unknown, all sums, ridge, least float64) choice {
+	best := choice{}
+	none := all.gain(ridge) + 1e-6
+	most := none // the best left.gain + right.gain until now
+	try := func(left sums, direction int32) {
+		for b := range h {
+			left.gradient += h[b].gradient
+			left.hessian += h[b].hessian
+			right := all.minus(left)
+			if right.hessian < least {
+				break
+			}
+			// As one fraction, the gains need no division to be compared.
+			l, r := left.hessian+ridge, right.hessian+ridge
+			sum := left.gradient*left.gradient*r + right.gradient*right.gradient*l
+			if sum > most*l*r && left.hessian >= least {
+				most = sum / (l * r) * (1 + 1e-12) // so that an empty bin behind it is not better
+				best = choice{column, int32(b) + direction, most - none}
+				if unknown.hessian == 0 && left.hessian > right.hessian {
+					best.cut += missingLeft // to the side with more rows
+				}
+			}
+		}
+	}
+	try(sums{}, 0)
+	if unknown.hessian > 0 {
+		try(unknown, missingLeft)
+	}
+	return best
+}
+
+// each calls f for 0 to n-1, on all cores if there are many rows.
+func each(n, rows int, f func(i int)) {
+	if n*rows > 100_000 {
+		parallel.For(n, f)
+		return
+	}
+	for i := range n {
+		f(i)
+	}
+}
+
+func (m *boost) Size() (columns, labels int) {
+	return len(m.Bins.Cuts), m.Number.labels(max(2, len(m.Start)))
+}
+
+func (m *boost) Predict(x [][]float64, _ [][]string) [][]float64 {
+	width := len(m.Start)
+	sums := grid[int64](len(x), width)
+	m.walk(m.Trees, m.Bins.rows(x), func(row, first int, leaves []node) {
+		own, k := sums[row], first%width
+		for _, n := range leaves {
+			own[k] += int64(n[cut])
+			if k++; k == width {
+				k = 0
+			}
+		}
+	})
+	out, scores := make([][]float64, len(x)), make([]float64, width)
+	for i := range out {
+		for k, sum := range sums[i] {
+			scores[k] = m.Start[k] + float64(sum)/million
+		}
+		out[i] = m.Number.answer(scores)
+	}
+	return out
+}
+
+func (m *boost) check() error {
+	if err := errors.Join(m.Bins.check(len(m.Start)), m.Number.check()); err != nil {
+		return err
+	}
+	if !sound(len(m.Start), m.Start) {
+		return errors.New("its scores are too large")
+	}
+	for _, t := range m.Trees {
+		if err := t.check(len(m.Bins.Cuts)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,155 @@
+package algorithms
+
+import (
+	"math"
+	"math/bits"
+	"math/rand/v2"
+)
+
+// A criterion says where a forest should cut a node, and what is in a leaf.
+type criterion interface {
+	// leaf makes a leaf for samples, and reports how many rows they are, and whether all are alike.
+	leaf(samples []sample) (n node, rows int, alike bool)
+	// try looks for a better cut of the samples that leaf saw last. codes are the bins of the column.
+	try(column int32, codes []uint8, samples []sample, best *choice)
+}
+
+// A sample is a row that was drawn, and how often.
+type sample struct {
+	row   int32
+	label uint16
+	times uint16
+}
+
+// gini is the criterion for labels. The best cut has the purest sides: there, the sum of the squared
+// rows of each label, divided by all rows of the side, is largest.
+type gini struct {
+	minLeaf int
+	random  *rand.Rand
+	rows    int
+	total   []int     // the rows of each label in the node
+	left    []int     // those that go left
+	counts  []int     // those in each bin of the column that is looked at; all 0 in between
+	used    [4]uint64 // a bit for each bin that has rows
+}
+
+func newGini(labels, minLeaf int, random *rand.Rand) *gini {
+	return &gini{minLeaf: minLeaf, random: random, total: make([]int, labels), left: make([]int, labels), counts: make([]int, 256*labels)}
+}
+
+// leaf makes a leaf whose numbers are -1 minus the second most common label, the most common one,
+// and the share of that. Most leaves have so few rows that there is no third.
+func (g *gini) leaf(samples []sample) (n node, rows int, alike bool) {
+	clear(g.total)
+	g.rows = 0
+	for _, s := range samples {
+		g.total[s.label] += int(s.times)
+		g.rows += int(s.times)
+	}
+	first, second := 0, 1
+	for k, n := range g.total {
+		if n > g.total[first] {
+			first, second = k, first
+		} else if k != first && n > g.total[second] {
+			second = k
+		}
+	}
+	share := int32(full * g.total[first] / g.rows)
+	return node{leaf - int32(second), int32(first), share}, g.rows, share == full
+}
+
+func (g *gini) try(column int32, codes []uint8, samples []sample, best *choice) {
+	for _, s := range samples {
+		bin := codes[s.row]
+		g.used[bin>>6] |= 1 << (bin & 63)
+		g.counts[int(bin)*len(g.total)+int(s.label)] += int(s.times)
+	}
+	clear(g.left)
+	n, leftSquares, rightSquares := 0, 0, 0
+	for _, t := range g.total {
+		rightSquares += t * t
+	}
+	moveLeft := func(bin int) {
+		counts := g.counts[bin*len(g.total):][:len(g.total)]
+		for k, c := range counts {
+			if c > 0 {
+				leftSquares += c * (c + 2*g.left[k])
+				rightSquares += c * (c - 2*(g.total[k]-g.left[k]))
+				g.left[k] += c
+				n += c
+				counts[k] = 0
+			}
+		}
+	}
+	hasMissing := g.used[3]>>63 == 1
+	missingGoesLeft := hasMissing && g.random.IntN(2) == 0
+	if missingGoesLeft {
+		moveLeft(missing)
+	}
+	for word, set := range g.used {
+		for ; set != 0; set &= set - 1 {
+			bin := word*64 + bits.TrailingZeros64(set)
+			moveLeft(bin)
+			if n < g.minLeaf || g.rows-n < g.minLeaf {
+				continue
+			}
+			if gain := float64(leftSquares)/float64(n) + float64(rightSquares)/float64(g.rows-n); gain > best.gain {
+				*best = choice{column, int32(bin), gain}
+				if missingGoesLeft || !hasMissing && n > g.rows/2 {
+					best.cut += missingLeft
+				}
+			}
+		}
+	}
+	g.used = [4]uint64{}
+}
+
+// squaredError is the criterion for numbers.
+type squaredError struct {
+	minLeaf int
+	numbers []float64 // of all rows
+	sums    sums      // of the node
+	bins    [256]sums // of the column that is looked at; all 0 in between
+	filled  []sums    // those of them that have rows
+}
+
+// leaf makes a leaf with the mean of the numbers, in millionths.
+func (e *squaredError) leaf(samples []sample) (n node, rows int, alike bool) {
+	e.sums, alike = sums{}, true
+	for _, s := range samples {
+		e.sums.add(e.of(s))
+		alike = alike && e.numbers[s.row] == e.numbers[samples[0].row]
+	}
+	return node{leaf, int32(math.Round(million * e.sums.value(0)))}, int(e.sums.hessian), alike
+}
+
+func (e *squaredError) try(column int32, codes []uint8, samples []sample, best *choice) {
+	used := [4]uint64{1} // a bit for each bin; a cut behind the first one can set missing values apart
+	for _, s := range samples {
+		bin := codes[s.row]
+		used[bin>>6] |= 1 << (bin & 63)
+		e.bins[bin].add(e.of(s))
+	}
+	var names [256]uint8 // the bin of each of e.filled
+	unknown := e.bins[missing]
+	e.filled = e.filled[:0]
+	for word, set := range used { // most nodes have few rows, and so most bins are empty
+		for ; set != 0; set &= set - 1 {
+			bin := word*64 + bits.TrailingZeros64(set)
+			if bin != missing {
+				names[len(e.filled)] = uint8(bin)
+				e.filled = append(e.filled, e.bins[bin])
+			}
+			e.bins[bin] = sums{}
+		}
+	}
+	if c := bestCut(column, e.filled, unknown, e.sums, 0, float64(e.minLeaf)); c.gain > best.gain {
+		c.cut = c.cut&missingLeft + int32(names[uint8(c.cut)])
+		*best = c
+	}
+}
+
+// of returns a sample as boosting sees it: the gain of a cut is the same.
+func (e *squaredError) of(s sample) sums {
+	return sums{float64(s.times) * e.numbers[s.row], float64(s.times)}
+}

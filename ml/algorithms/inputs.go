@@ -1,0 +1,156 @@
+package algorithms
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/stat"
+)
+
+// inputs turn a row into what a linear model weighs. The first input is always 1. Then come those of each column.
+type inputs []columnInputs
+
+// columnInputs are one input for each category or for each ramp, and a last one that says that the value is missing.
+type columnInputs struct {
+	Shares []float64 `json:"shares,omitempty"` // how common each category is
+	Ramps  []ramp    `json:"ramps,omitempty"`  // of a number: the first has its whole range, the others let the line bend
+}
+
+// A ramp is a number, clipped to a range and then standardised.
+type ramp struct {
+	Low   float64 `json:"low"`
+	High  float64 `json:"high"`
+	Mean  float64 `json:"mean"`
+	Scale float64 `json:"scale"`
+}
+
+// An input has a place among all inputs. Those that are 0 need not be listed.
+type input struct {
+	place int32
+	value float32
+}
+
+func newInputs(d Data, bends int) inputs {
+	in := make(inputs, len(d.Choices))
+	values := make([]float64, 0, len(d.X))
+	for j, n := range d.Choices {
+		values = values[:0]
+		for _, row := range d.X {
+			if v := row[j]; !math.IsNaN(v) && (n == 0 || v >= 0 && v < float64(n)) {
+				values = append(values, max(-1e100, min(v, 1e100))) // so that squares are finite
+			}
+		}
+		if n == 0 {
+			in[j].Ramps = newRamps(values, bends)
+			continue
+		}
+		in[j].Shares = make([]float64, n)
+		for _, v := range values {
+			in[j].Shares[int(v)] += 1 / float64(len(values))
+		}
+	}
+	return in
+}
+
+// newRamps returns the ramps of a column, with about as many values between each two bends. It sorts the values.
+func newRamps(values []float64, bends int) []ramp {
+	slices.Sort(values)
+	if len(values) == 0 || values[0] == values[len(values)-1] {
+		return nil
+	}
+	low, high := values[0], values[len(values)-1]
+	ramps, last := []ramp{newRamp(values, low, high)}, low
+	for k := range bends {
+		if bend := values[(k+1)*len(values)/(bends+1)]; bend > last && bend < high {
+			ramps, last = append(ramps, newRamp(values, last, bend)), bend
+		}
+	}
+	if last > low {
+		ramps = append(ramps, newRamp(values, last, high))
+	}
+	return ramps
+}
+
+func newRamp(values []float64, low, high float64) ramp {
+	clipped, atEnds := make([]float64, len(values)), true
+	for i, v := range values {
+		clipped[i] = max(low, min(v, high))
+		atEnds = atEnds && (v == low || v == high)
+	}
+	mean, deviation := stat.PopMeanStdDev(clipped, nil)
+	if atEnds { // yes or no: a rare yes must not weigh more than a category would
+		deviation = (high - low) / math.Sqrt2
+	}
+	return ramp{low, high, mean, 1 / max(deviation, 1e-100)}
+}
+
+func (c columnInputs) width() int { return len(c.Shares) + len(c.Ramps) + 1 }
+
+func (in inputs) width() int {
+	width := 1
+	for _, c := range in {
+		width += c.width()
+	}
+	return width
+}
+
+// of appends the inputs of a row to out. A missing value counts as the mean.
+func (in inputs) of(out []input, row []float64) []input {
+	add := func(place int, value float64) { out = append(out, input{int32(place), float32(value)}) }
+	add(0, 1)
+	at := 1
+	for j, c := range in {
+		switch v := row[j]; {
+		case v >= 0 && v < float64(len(c.Shares)):
+			add(at+int(v), 1)
+		case len(c.Shares) > 0 || math.IsNaN(v):
+			for k, share := range c.Shares {
+				if share > 0.05 { // rare ones hardly move the mean, and they can be many
+					add(at+k, share)
+				}
+			}
+			add(at+c.width()-1, 1)
+		default:
+			for k, r := range c.Ramps {
+				add(at+k, r.of(v))
+			}
+		}
+		at += c.width()
+	}
+	return out
+}
+
+func (r ramp) of(v float64) float64 { return (max(r.Low, min(v, r.High)) - r.Mean) * r.Scale }
+
+// bends reports for each input whether it lets a line bend.
+func (in inputs) bends() []bool {
+	bends := []bool{false}
+	for _, c := range in {
+		for k := range c.width() {
+			bends = append(bends, k > 0 && k < len(c.Ramps))
+		}
+	}
+	return bends
+}
+
+// UnmarshalJSON refuses more inputs than any table has, before they take memory.
+func (in *inputs) UnmarshalJSON(b []byte) error {
+	if bytes.Count(b, []byte(",")) > 2*million {
+		return ErrTooLarge
+	}
+	return json.Unmarshal(b, (*[]columnInputs)(in))
+}
+
+func (in inputs) check() error {
+	large := func(v float64) bool { return !(math.Abs(v) < million) }
+	steep := func(r ramp) bool { return large(r.of(r.Low)) || large(r.of(r.High)) }
+	for _, c := range in {
+		if slices.ContainsFunc(c.Shares, large) || slices.ContainsFunc(c.Ramps, steep) {
+			return errors.New("its inputs are too large")
+		}
+	}
+	return nil
+}

@@ -1,0 +1,76 @@
+package algorithms
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"slices"
+)
+
+// linear is logistic regression for labels, and ridge regression for a number. It clips each value, and the number
+// that it answers, to the range that it has learnt from. Else it would run away on the rows of others.
+type linear struct {
+	Inputs  inputs      `json:"inputs"`
+	Weights [][]float64 `json:"weights"` // for each score, the weight of each input
+	Number  *scale      `json:"number,omitempty"`
+	Range   [2]float64  `json:"range,omitzero"` // of the number, on its scale
+}
+
+func (m *linear) fit(ctx context.Context, d Data, o Options) error {
+	// More rows would take time and memory, and hardly change the weights.
+	const leastRows, maxInputs, maxWork = 5000, 2_000_000, 10_000_000
+	bends, scores := int(o.Params["n_knots"]), scoreCount(d.Labels)
+	rows := min(maxInputs, maxWork/scores) / (1 + len(d.Choices)*(1+bends))
+	d = limitRows(d, max(leastRows, rows), rand.New(rand.NewPCG(o.Seed, 0)))
+	*m = linear{Inputs: newInputs(d, bends), Number: d.scale}
+	if o.tooLarge(scores * m.Inputs.width()) {
+		return ErrTooLarge
+	}
+	if d.Numbers != nil {
+		m.Range = [2]float64{slices.Min(d.Numbers), slices.Max(d.Numbers)}
+	}
+	r := newRegression(d, m.Inputs)
+	if err := r.fit(ctx, o.Params["C"]); err != nil {
+		return err
+	}
+	for j, w := range r.weights {
+		r.weights[j] = round(w)
+	}
+	m.Weights = slices.Collect(slices.Chunk(r.weights, r.width))
+	return nil
+}
+
+// weigh returns the score of a row.
+func weigh(weights []float64, row []input) (score float64) {
+	for _, in := range row {
+		score += weights[in.place] * float64(in.value)
+	}
+	return score
+}
+
+func (m *linear) Size() (columns, labels int) {
+	return len(m.Inputs), m.Number.labels(max(2, len(m.Weights)))
+}
+
+func (m *linear) Predict(x [][]float64, _ [][]string) [][]float64 {
+	out, scores := make([][]float64, len(x)), make([]float64, len(m.Weights))
+	var in []input
+	for i, row := range x {
+		in = m.Inputs.of(in[:0], row)
+		for k, w := range m.Weights {
+			scores[k] = weigh(w, in)
+		}
+		if m.Number != nil {
+			scores[0] = max(m.Range[0], min(scores[0], m.Range[1]))
+		}
+		out[i] = m.Number.answer(scores)
+	}
+	return out
+}
+
+func (m *linear) check() error {
+	if !sound(m.Inputs.width(), m.Weights...) || !sound(2, m.Range[:]) {
+		return errors.New("its weights are incomplete")
+	}
+	return errors.Join(checkSize(make([]int, len(m.Inputs)), len(m.Weights)), m.Inputs.check(), m.Number.check())
+}

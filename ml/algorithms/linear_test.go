@@ -1,0 +1,53 @@
+package algorithms_test
+
+import (
+	"errors"
+	"math"
+	"strings"
+	"testing"
+
+	"caucus/ml/algorithms"
+)
+
+func TestLinearStaysInItsRange(t *testing.T) {
+	d := algorithms.Data{Choices: []int{0, 0}}
+	for a := range 11 {
+		for b := range 11 - a {
+			d.X, d.Numbers = append(d.X, []float64{float64(a), float64(b)}), append(d.Numbers, float64(2*a+3*b))
+		}
+	}
+	m := fit(t, "linear", d)
+	for _, c := range []struct{ a, b, want float64 }{
+		{2.5, 4, 17},
+		{50, 1, 23},          // a counts as 10
+		{10, 10, 30},         // no answer was higher
+		{math.NaN(), 0, 6.7}, // a counts as its mean
+	} {
+		if got := m.Predict([][]float64{{c.a, c.b}}, nil)[0][0]; !(math.Abs(got-c.want) < 0.1) {
+			t.Errorf("%v and %v: got %.2f, want %v", c.a, c.b, got, c.want)
+		}
+	}
+}
+
+func TestLinearBends(t *testing.T) {
+	d := algorithms.Data{Choices: []int{0}}
+	for x := -50.0; x <= 50; x++ {
+		d.X, d.Numbers = append(d.X, []float64{x}), append(d.Numbers, math.Abs(x))
+	}
+	for knots, want := range []float64{25, 5} {
+		m, err := algorithms.Fit(t.Context(), "linear", d, algorithms.Options{Params: map[string]float64{"n_knots": float64(knots)}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := m.Predict([][]float64{{-5}}, nil)[0][0]; !(math.Abs(got-want) < 2) {
+			t.Errorf("%d knots: got %.1f, want %v", knots, got, want)
+		}
+	}
+}
+
+func TestLinearCountsItsInputsBeforeItReadsThem(t *testing.T) {
+	file := `{"inputs":[` + strings.Repeat("{},", 2_000_001) + `{}]}`
+	if _, err := algorithms.Load("linear", []byte(file)); !errors.Is(err, algorithms.ErrTooLarge) {
+		t.Errorf("got %v", err)
+	}
+}

@@ -1,0 +1,116 @@
+package algorithms
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"sync"
+
+	"gonum.org/v1/gonum/floats"
+)
+
+// A finder finds the nearest training rows.
+type finder struct {
+	x     []float64 // the points of the rows, one after the other
+	width int
+	quick []box        // for points without missing values
+	all   func() []box // for the others; many tables have none
+	axes  axes         // of the quick boxes; none if they have the columns of the table
+}
+
+const narrow = 16 // columns; then a search skips most boxes
+
+func newFinder(x []float64, width int) *finder {
+	f := &finder{x: x, width: width, all: sync.OnceValue(func() []box { return newBoxes(x, width, true) })}
+	if len(x)/width > boxRows && width >= narrow {
+		f.axes = mainAxes(x, width)
+	}
+	f.quick = newBoxes(f.axes.along(x), cmp.Or(f.axes.Cols, width), false)
+	return f
+}
+
+// search looks for the nearest rows of a point.
+type search struct {
+	point   []float64 // NaN is a missing value
+	missing []int     // these columns don't count
+	near    []ranked  // by their squared distance
+	at      []float64 // the point as the boxes have it: in all columns, or along the axes
+}
+
+// find returns the nearest rows of each point, and their squared distances. NaN is a missing value.
+func (f *finder) find(points []float64, neighbors int) [][]ranked {
+	places, size := f.axes.along(points), cmp.Or(f.axes.Cols, f.width)
+	var inAll, inQuick []*search
+	out := make([][]ranked, len(points)/f.width)
+	for i := range out {
+		out[i] = slices.Repeat([]ranked{{by: math.Inf(1)}}, min(neighbors, len(f.x)/f.width))
+		point := points[i*f.width:][:f.width]
+		s := &search{point: point, near: out[i], at: point}
+		for j, v := range point {
+			if math.IsNaN(v) {
+				s.missing = append(s.missing, j)
+			}
+		}
+		if len(s.missing) > 0 {
+			inAll = append(inAll, s)
+		} else {
+			inQuick = append(inQuick, s)
+			s.at = places[i*size:][:size]
+		}
+	}
+	if len(inAll) > 0 {
+		f.run(inAll, f.all())
+	}
+	f.run(inQuick, f.quick)
+	return out
+}
+
+// run looks for the nearest rows of all searches.
+func (f *finder) run(searches []*search, boxes []box) {
+	work := make([]float64, 3*f.width+1+boxRows)
+	home := make([]int, len(searches)) // the nearest box
+	for i, s := range searches {
+		nearest := math.Inf(1)
+		for b := range boxes {
+			if distance := boxes[b].distance(s.at); distance < nearest {
+				home[i], nearest = b, distance
+			}
+		}
+		f.look(s, &boxes[home[i]], work)
+	}
+	for b := range boxes { // box after box, so that each is in the processor's cache
+		for i, s := range searches {
+			if b != home[i] && boxes[b].distance(s.at) <= s.reach() {
+				f.look(s, &boxes[b], work)
+			}
+		}
+	}
+}
+
+// reach returns how far away a point may be, squared, if its row is one of the nearest. Sums are rounded.
+func (s *search) reach() float64 { return s.near[len(s.near)-1].by * (1 + 1e-9) }
+
+// look looks for near rows in a box. work is memory that it may use.
+func (f *finder) look(s *search, b *box, work []float64) {
+	apart, work := work[:f.width], work[f.width:]
+	b.points.near(s.at, work, s.reach, func(i int) bool {
+		near := ranked{row: int(b.rows[i])}
+		floats.SubTo(apart, near.of(f.x, f.width), s.point)
+		for _, j := range s.missing {
+			apart[j] = 0
+		}
+		near.by = floats.Dot(apart, apart)
+		if near.compare(s.near[len(s.near)-1]) >= 0 {
+			return false
+		}
+		s.keep(near)
+		return true
+	})
+}
+
+// keep adds r to the nearest, and drops the last.
+func (s *search) keep(r ranked) {
+	i, _ := slices.BinarySearchFunc(s.near, r, ranked.compare)
+	copy(s.near[i+1:], s.near[i:])
+	s.near[i] = r
+}

@@ -1,0 +1,83 @@
+package algorithms
+
+import (
+	"math"
+	"slices"
+)
+
+// places puts the categories of each column on a line, so that a model can treat them as
+// numbers: the more often a category has a certain label, the further right it is. If the model learns
+// numbers, it is further right the higher they are.
+type places [][]float64 // for each column, the number of each category; null if it has none
+
+func newPlaces(d Data) places {
+	p := make(places, len(d.Choices))
+	for j, n := range d.Choices {
+		if n > 0 {
+			p[j] = placeCategories(d, j)
+		}
+	}
+	return p
+}
+
+// placeCategories returns the share that one label has in each category, or the mean number. It
+// takes the label whose share differs most from category to category.
+func placeCategories(d Data, column int) []float64 {
+	const prior = 10 // rows; it keeps rare categories near the mean
+	rows := make([]float64, d.Choices[column])
+	counts := grid[float64](max(1, d.Labels), len(rows)) // of each label in each category, or the sums of the numbers
+	known := 0.0
+	for i, row := range d.X {
+		if v := row[column]; v >= 0 && v < float64(len(rows)) {
+			rows[int(v)]++
+			known++
+			if d.Numbers != nil {
+				counts[0][int(v)] += d.Numbers[i]
+			} else {
+				counts[d.Y[i]][int(v)]++
+			}
+		}
+	}
+	var best []float64
+	most := -1.0
+	for _, shares := range counts {
+		total := 0.0
+		for _, n := range shares {
+			total += n
+		}
+		mean, spread := total/max(known, 1), 0.0
+		for c, n := range shares {
+			shares[c] = (n + prior*mean) / (rows[c] + prior)
+			spread += rows[c] * (shares[c] - mean) * (shares[c] - mean)
+		}
+		if spread > most {
+			best, most = shares, spread
+		}
+	}
+	return best
+}
+
+// value returns v, or its place if it is a category. A category that is not known is missing.
+func (p places) value(column int, v float64) float64 {
+	if p[column] == nil {
+		return v
+	}
+	if v >= 0 && v < float64(len(p[column])) {
+		return p[column][int(v)]
+	}
+	return math.NaN()
+}
+
+// of returns the rows without categories.
+func (p places) of(x [][]float64) [][]float64 {
+	if !slices.ContainsFunc(p, func(numbers []float64) bool { return numbers != nil }) {
+		return x
+	}
+	out := grid[float64](len(x), len(p))
+	for i, row := range x {
+		for j, v := range row {
+			out[i][j] = p.value(j, v)
+		}
+	}
+	return out
+}

@@ -1,0 +1,73 @@
+package algorithms
+
+import "math"
+
+// points turns rows into points, so that rows that are alike are near each other. A number is
+// standardised, and the mean if it is missing. A category is one-hot: it gets a coordinate for
+// each choice, of which one is 1.
+type points struct {
+	Choices []int     `json:"choices"`
+	Mean    []float64 `json:"mean"`
+	Scale   []float64 `json:"scale"`
+}
+
+func newPoints(d Data) points {
+	n := len(d.Choices)
+	p := points{d.Choices, make([]float64, n), make([]float64, n)}
+	for j := range n {
+		count, squares := 0.0, 0.0
+		for _, row := range d.X {
+			if v := row[j]; !math.IsNaN(v) {
+				count++
+				far := v - p.Mean[j]
+				p.Mean[j] += far / count
+				squares += far * (v - p.Mean[j])
+			}
+		}
+		if squares > 0 {
+			p.Scale[j] = math.Sqrt(count / squares)
+		}
+	}
+	return p
+}
+
+// width returns how many coordinates a point has.
+func (p points) width() int {
+	width := 0
+	for _, n := range p.Choices {
+		width += max(n, 1)
+	}
+	return width
+}
+
+// missing returns the coordinates of the numbers that are missing in a row.
+func (p points) missing(row []float64) (missing []int) {
+	at := 0
+	for j, v := range row {
+		if p.Choices[j] == 0 && math.IsNaN(v) {
+			missing = append(missing, at)
+		}
+		at += max(p.Choices[j], 1)
+	}
+	return missing
+}
+
+// of returns the points of all rows, one after the other.
+func (p points) of(x [][]float64) []float64 {
+	width := p.width()
+	out := make([]float64, len(x)*width)
+	for i, row := range x {
+		point := out[i*width : (i+1)*width]
+		for j, v := range row {
+			n := p.Choices[j]
+			switch {
+			case n > 0 && v >= 0 && v < float64(n):
+				point[int(v)] = 1
+			case n == 0 && !math.IsNaN(v):
+				point[0] = math.Round(1e4*(v-p.Mean[j])*p.Scale[j]) / 1e4 // rounded, so that files are short
+			}
+			point = point[max(n, 1):]
+		}
+	}
+	return out
+}

@@ -1,0 +1,216 @@
+package algorithms
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/floats"
+	"gonum.org/v1/gonum/mat"
+	"gonum.org/v1/gonum/optimize"
+)
+
+// regression finds the weights of a linear model. Each input has a prior: how large the square of its weight is
+// expected to be. The smaller that is, the more the weight is drawn to 0.
+//
+// The priors are learnt from the rows, too, so that columns that tell nothing fade. That needs no held-out rows:
+// it is MacKay's method of the evidence, as in BayesianRidge and ARDRegression of scikit-learn.
+type regression struct {
+	data     Data
+	rows     [][]input
+	width    int
+	bends    []bool    // for each input
+	priors   []float64 // likewise
+	weights  []float64 // those of the first score, then those of the next
+	noise    float64   // the variance of the errors, if numbers are learnt
+	hessians []float64 // for each row, how much it tells about the weights; little if its label is clear
+}
+
+func newRegression(d Data, in inputs) *regression {
+	r := &regression{data: d, width: in.width(), bends: in.bends(), noise: 1, hessians: make([]float64, len(d.X))}
+	r.priors, r.weights = make([]float64, r.width), make([]float64, r.width*scoreCount(d.Labels))
+	r.priors[0] = 25 // the constant is nearly free, but stays finite for a label without rows
+	var row []input
+	for _, x := range d.X {
+		row = in.of(row[:0], x)
+		r.rows = append(r.rows, slices.Clone(row))
+	}
+	return r
+}
+
+// fit finds the weights. If prior is not 0, all inputs keep that one.
+func (r *regression) fit(ctx context.Context, prior float64) error {
+	for j := 1; j < r.width; j++ {
+		if r.priors[j] = prior; prior == 0 {
+			r.priors[j] = r.usualPrior(r.bends[j])
+		}
+	}
+	if err := r.solve(ctx); err != nil || prior > 0 {
+		return err
+	}
+	// Two rounds, and more only while the errors fall quickly. Else the priors would follow the luck of a small table.
+	for round, before := 0, 0.0; round < 2 || r.noise < 0.75*before; round++ {
+		before = r.noise
+		r.learnPriors()
+		if err := r.solve(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// usualPrior is what suits most tables: their lines are nearly straight.
+func (r *regression) usualPrior(bend bool) float64 {
+	prior := 0.3
+	if r.data.Numbers != nil {
+		prior /= 10
+	}
+	if bend {
+		prior *= 0.05
+	}
+	return prior
+}
+
+// solve finds the best weights for the priors.
+func (r *regression) solve(ctx context.Context) error {
+	units := r.units()
+	gradient, start := make([]float64, len(units)), make([]float64, len(units))
+	problem := optimize.Problem{
+		Func: func(x []float64) float64 {
+			floats.MulTo(r.weights, x, units)
+			return r.loss(gradient)
+		},
+		Grad:   func(to, _ []float64) { floats.MulTo(to, gradient, units) }, // it is asked right after Func, at the same place
+		Status: func() (optimize.Status, error) { return optimize.NotTerminated, ctx.Err() },
+	}
+	settings := &optimize.Settings{FuncEvaluations: 100, GradientThreshold: 0.05}
+	// A search that cannot go on is an error for gonum, but it has come as far as it can.
+	result, err := optimize.Minimize(problem, floats.DivTo(start, r.weights, units), settings, &optimize.LBFGS{Store: 8, Linesearcher: &optimize.MoreThuente{}})
+	if result == nil {
+		return err
+	}
+	problem.Func(result.X)
+	return ctx.Err()
+}
+
+// units returns a step for each weight with which all change the loss about equally. The solver is far quicker in these.
+func (r *regression) units() []float64 {
+	r.loss(make([]float64, len(r.weights))) // for the hessians
+	units := r.diagonal()
+	for j, h := range units {
+		units[j] = 1 / math.Sqrt(h+1/r.priors[j])
+	}
+	return slices.Repeat(units, len(r.weights)/r.width)
+}
+
+// diagonal returns for each input how much the rows tell about its weight, if it were the only one.
+func (r *regression) diagonal() []float64 {
+	sums := make([]float64, r.width)
+	for i, row := range r.rows {
+		for _, in := range row {
+			sums[in.place] += r.hessians[i] * float64(in.value*in.value)
+		}
+	}
+	return sums
+}
+
+// loss returns how bad the weights are. It fills in the gradient of that, and the hessians.
+func (r *regression) loss(gradient []float64) (loss float64) {
+	for j, w := range r.weights {
+		gradient[j] = w / r.priors[j%r.width]
+		loss += w * gradient[j] / 2
+	}
+	scores, p := make([]float64, len(r.weights)/r.width), []float64{0}
+	for i, row := range r.rows {
+		for k := range scores {
+			scores[k] = weigh(r.weights[k*r.width:], row)
+		}
+		if r.data.Numbers != nil {
+			off := scores[0] - r.data.Numbers[i]
+			loss += off * off / r.noise / 2
+			p[0], r.hessians[i] = off/r.noise, 1/r.noise
+		} else {
+			p = softmax(p[:0], scores)
+			loss -= math.Log(p[r.data.Y[i]] + 1e-300)
+			r.hessians[i] = (1 - floats.Dot(p, p)) / float64(len(p))
+			p[r.data.Y[i]]--
+		}
+		for k := range scores {
+			to, slope := gradient[k*r.width:], p[scoreLabel(k, r.data.Labels)]
+			for _, in := range row {
+				to[in.place] += slope * float64(in.value)
+			}
+		}
+	}
+	return loss
+}
+
+// learnPriors makes the priors fit the weights. That of an input is between what its own weights say, and what all
+// weights of its sort say.
+func (r *regression) learnPriors() {
+	settled, squares := r.settled(), make([]float64, r.width)
+	for j, w := range r.weights {
+		squares[j%r.width] += w * w
+	}
+	floats.Scale(float64(max(1, r.data.Labels-1)), settled)
+	for _, bend := range []bool{false, true} {
+		sum, count := 1.0, 1/r.usualPrior(bend) // as if there were one more input, a usual one
+		for j, prior := range r.priors {
+			if j > 0 && r.bends[j] == bend { // divided by the prior, so that a few large weights don't decide
+				sum, count = sum+squares[j]/prior, count+settled[j]/prior
+			}
+		}
+		for j := range r.priors {
+			if j > 0 && r.bends[j] == bend {
+				r.priors[j] = (squares[j] + 2*sum/count) / (settled[j] + 2)
+			}
+		}
+	}
+	if r.data.Numbers != nil {
+		sum := 0.1 // so that it is never 0
+		for i, row := range r.rows {
+			off := weigh(r.weights, row) - r.data.Numbers[i]
+			sum += off * off
+		}
+		r.noise = sum / max(1, float64(len(r.rows))-floats.Sum(settled))
+	}
+}
+
+// settled returns for each input how much the rows decide its weight, and not the prior: from 0 to 1.
+func (r *regression) settled() []float64 {
+	if r.width > 500 { // the matrix would take too long
+		return r.roughlySettled()
+	}
+	hessian := make([]float64, r.width*r.width)
+	for i, row := range r.rows {
+		for k, a := range row {
+			to, h := hessian[int(a.place)*r.width:], r.hessians[i]*float64(a.value)
+			for _, b := range row[k:] {
+				to[b.place] += h * float64(b.value)
+			}
+		}
+	}
+	for j, prior := range r.priors {
+		hessian[j*r.width+j] += 1 / prior
+	}
+	var factors mat.Cholesky
+	var covariance mat.SymDense
+	if !factors.Factorize(mat.NewSymDense(r.width, hessian)) || factors.InverseTo(&covariance) != nil {
+		return r.roughlySettled()
+	}
+	settled := make([]float64, r.width)
+	for j, prior := range r.priors {
+		settled[j] = max(0, 1-covariance.At(j, j)/prior)
+	}
+	return settled
+}
+
+// roughlySettled is like settled, but looks at each input alone. Together they cannot use up more than the rows.
+func (r *regression) roughlySettled() []float64 {
+	settled, rows := r.diagonal(), float64(len(r.rows))
+	for j, h := range settled {
+		settled[j] = h / (h + 1/r.priors[j])
+	}
+	floats.Scale(rows/(rows+floats.Sum(settled)), settled)
+	return settled
+}

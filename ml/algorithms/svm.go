@@ -1,0 +1,178 @@
+package algorithms
+
+import (
+	"context"
+	"errors"
+	"math"
+	"math/rand/v2"
+	"slices"
+
+	"gonum.org/v1/gonum/floats"
+)
+
+// svm is a support vector machine. For each label, it draws a border that is as far as possible
+// from the rows with and without that label. For numbers, the border goes through the rows instead.
+// Waves let the border bend: the result is close to that of an RBF kernel, which would compare every
+// two rows (Rahimi and Recht, 2007, "Random features for large-scale kernel machines").
+type svm struct {
+	Points  points      `json:"points"`
+	Scale   float64     `json:"scale"`   // brings the points to a length of about 1
+	Waves   [][]float64 `json:"waves"`   // the direction of each wave
+	Borders [][]float64 `json:"borders"` // for each label, the weight of each input; two labels have only one, as has a number
+	Number  *scale      `json:"number,omitempty"`
+}
+
+// maxSVMRows limits the memory for fitting. More rows hardly change the borders.
+const maxSVMRows = 30_000
+
+func (m *svm) fit(ctx context.Context, d Data, o Options) error {
+	random := rand.New(rand.NewPCG(o.Seed, 0))
+	d = limitRows(d, maxSVMRows, random)
+	*m = svm{Points: newPoints(d), Scale: 1, Borders: make([][]float64, scoreCount(d.Labels)), Number: d.scale}
+	squares := 0.0
+	for _, v := range m.Points.of(d.X) {
+		squares += v * v / float64(len(d.X))
+	}
+	m.Scale = 1 / math.Sqrt(max(squares, 1))
+	width := m.Points.width()
+	waves := min(100, 10*width)
+	if d.Numbers != nil {
+		waves = 300 // a number is harder to hit than the right side of a border
+	}
+	for range waves {
+		wave := make([]float64, width)
+		for j := range wave {
+			wave[j] = round(math.Sqrt2 * random.NormFloat64())
+		}
+		m.Waves = append(m.Waves, wave)
+	}
+	inputs, rare := m.inputs(d.X), rareWeights(d, o.Plain)
+	each(len(m.Borders), 100*len(d.X), func(k int) {
+		goals := make([]goal, len(d.X))
+		for i, z := range d.Numbers {
+			goals[i] = goal{z, -o.Params["C"], o.Params["C"]}
+		}
+		for i, y := range d.Y {
+			most := o.Params["C"] * rare[y]
+			if y == scoreLabel(k, d.Labels) {
+				goals[i] = goal{1, 0, most}
+			} else {
+				goals[i] = goal{-1, -most, 0}
+			}
+		}
+		m.Borders[k] = draw(ctx, inputs, goals, rand.New(rand.NewPCG(o.Seed, 1)))
+	})
+	return ctx.Err()
+}
+
+// A goal is the score that a row should have, and how much the row may pull the border down and up to
+// get there. A row with a label never pulls back: its score may also be beyond the goal.
+type goal struct {
+	score, down, up float64
+}
+
+// inputs returns what the borders weigh: a constant, the point, and its height on each wave.
+func (m *svm) inputs(x [][]float64) [][]float64 {
+	const far = 1000 // so that a strange row cannot lead to infinite sums
+	points, width := m.Points.of(x), m.Points.width()
+	size := 1 + width + 2*len(m.Waves)
+	out, all := make([][]float64, len(x)), make([]float64, len(x)*size)
+	each(len(x), 10*width, func(i int) {
+		point := points[i*width : (i+1)*width]
+		for j, v := range point {
+			point[j] = max(-far, min(v*m.Scale, far))
+		}
+		in := append(append(all[i*size:i*size], 1), point...)
+		missing := m.Points.missing(x[i])
+		for _, wave := range m.Waves {
+			height := 1 / math.Sqrt(float64(len(m.Waves)))
+			if len(missing) > 0 {
+				height *= m.calm(wave, missing)
+			}
+			sin, cos := math.Sincos(floats.Dot(point, wave))
+			in = append(in, height*sin, height*cos)
+		}
+		out[i] = in
+	})
+	return out
+}
+
+// calm returns how much of a wave is left on average, if the missing values can be any usual ones.
+func (m *svm) calm(wave []float64, missing []int) float64 {
+	squares := 0.0
+	for _, j := range missing {
+		squares += wave[j] * wave[j]
+	}
+	return math.Exp(-squares * m.Scale * m.Scale / 2)
+}
+
+// draw returns the weights of a border. It goes through the rows again and again, and changes the
+// pull of one at a time (dual coordinate descent; Hsieh et al., 2008, "A dual coordinate descent
+// method for large-scale linear SVM").
+func draw(ctx context.Context, x [][]float64, goals []goal, random *rand.Rand) []float64 {
+	const (
+		rounds    = 100
+		tolerance = 0.1
+	)
+	border, pulls := make([]float64, len(x[0])), make([]float64, len(x))
+	for range rounds {
+		worst := 0.0
+		for _, i := range random.Perm(len(x)) {
+			lack := goals[i].score - floats.Dot(border, x[i])
+			change := max(goals[i].down, min(pulls[i]+lack/floats.Dot(x[i], x[i]), goals[i].up)) - pulls[i]
+			if change != 0 {
+				worst = max(worst, math.Abs(lack))
+				pulls[i] += change
+				floats.AddScaled(border, change, x[i])
+			}
+		}
+		if worst < tolerance || ctx.Err() != nil {
+			break
+		}
+	}
+	for j, w := range border {
+		border[j] = round(w)
+	}
+	return border
+}
+
+// round keeps files short.
+func round(v float64) float64 { return math.Round(1e5*v) / 1e5 }
+
+func (m *svm) Size() (columns, labels int) {
+	return len(m.Points.Mean), m.Number.labels(max(2, len(m.Borders)))
+}
+
+func (m *svm) Predict(x [][]float64, _ [][]string) [][]float64 {
+	out, steep := make([][]float64, len(x)), 1.0
+	if m.Number == nil {
+		steep = 2 // so that the probabilities are about right
+	}
+	for i, in := range m.inputs(x) {
+		scores := make([]float64, len(m.Borders))
+		for k, b := range m.Borders {
+			scores[k] = steep * floats.Dot(b, in)
+		}
+		out[i] = m.Number.answer(scores)
+	}
+	return out
+}
+
+func (m *svm) check() error {
+	if err := errors.Join(checkSize(m.Points.Choices, len(m.Borders)), m.Number.check()); err != nil {
+		return err
+	}
+	columns, width := len(m.Points.Choices), m.Points.width()
+	if !(m.Scale > 0) || !sound(columns, m.Points.Mean, m.Points.Scale) || !sound(width, m.Waves...) ||
+		!sound(1+width+2*len(m.Waves), m.Borders...) {
+		return errors.New("its borders are incomplete")
+	}
+	return nil
+}
+
+// sound reports whether each list has that size, and numbers whose sum is finite.
+func sound(size int, lists ...[]float64) bool {
+	return !slices.ContainsFunc(lists, func(v []float64) bool {
+		return len(v) != size || floats.Norm(v, math.Inf(1)) > 1e100
+	})
+}

@@ -1,0 +1,263 @@
+package algorithms
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+
+	"github.com/sjwhitworth/golearn/base"
+	"github.com/sjwhitworth/golearn/trees"
+	"gonum.org/v1/gonum/floats"
+)
+
+// cart is a single decision tree, grown by golearn.
+type cart struct {
+	Bins   bins        `json:"bins"`
+	Tree   tree        `json:"tree"`   // a leaf has its place in Counts
+	Counts [][]float64 `json:"counts"` // for each leaf, how many rows have each label; if it learned numbers, how many rows there are, and the sum
+	Number *scale      `json:"number,omitempty"`
+}
+
+func (m *cart) fit(ctx context.Context, d Data, o Options) error {
+	// golearn counts all rows anew for every cut that it tries, and cannot be interrupted. So it gets
+	// few rows and few different values, which keep it busy for a second or two.
+	const maxRows, maxCells, maxWork = 5000, 250_000, 8_000_000
+	columns := len(d.Choices)
+	few := limitRows(d, max(300, min(maxRows, maxCells/columns)), rand.New(rand.NewPCG(o.Seed, 0)))
+	*m = cart{Bins: newBins(d, max(32, min(missing, maxWork/columns/len(few.X)))), Number: d.scale}
+	grown, order, err := m.grow(few, int64(o.Params["max_depth"]))
+	if err != nil {
+		return err
+	}
+	m.copyNodes(grown, order)
+	m.fillLeaves(d, rareWeights(d, o.Plain))
+	return ctx.Err()
+}
+
+// golearnNode is a node of golearn's trees. Its types for labels and numbers have no name outside its
+// package, but the same JSON.
+type golearnNode struct {
+	Left, Right *golearnNode
+	Threshold   float64 // 0 if there is no cut
+	Feature     int
+}
+
+// grow lets golearn grow the tree. It also returns the order in which golearn has the columns.
+func (m *cart) grow(d Data, depth int64) (*golearnNode, []base.AttributeSpec, error) {
+	table := base.NewDenseInstances()
+	var columns []base.AttributeSpec
+	for j := range d.Choices {
+		columns = append(columns, table.AddAttribute(base.NewFloatAttribute(strconv.Itoa(j))))
+	}
+	class := base.NewFloatAttribute("class")
+	target := table.AddAttribute(class)
+	if err := errors.Join(table.AddClassAttribute(class), table.Extend(len(d.X))); err != nil {
+		return nil, nil, err
+	}
+	for i, row := range m.knownRows(d.X) {
+		for j, bin := range row {
+			table.Set(columns[j], i, base.PackFloatToBytes(float64(bin)))
+		}
+		if d.Numbers != nil {
+			table.Set(target, i, base.PackFloatToBytes(d.Numbers[i]))
+		} else {
+			table.Set(target, i, base.PackFloatToBytes(float64(d.Y[i]+1))) // golearn keeps 0 for itself
+		}
+	}
+	var grower interface {
+		Fit(base.FixedDataGrid) error
+	} = trees.NewDecisionTreeRegressor(trees.MSE, depth)
+	if d.Numbers == nil {
+		names := make([]int64, d.Labels)
+		for k := range names {
+			names[k] = int64(k + 1)
+		}
+		grower = trees.NewDecisionTreeClassifier(trees.GINI, depth, names)
+	}
+	if err := grower.Fit(table); err != nil {
+		return nil, nil, err
+	}
+	var grown struct{ RootNode golearnNode }
+	b, err := json.Marshal(grower)
+	if err == nil {
+		err = json.Unmarshal(b, &grown)
+	}
+	return &grown.RootNode, base.ResolveAttributes(table, base.NonClassFloatAttributes(table)), err
+}
+
+// knownRows returns the bins of each row, with the median for missing values.
+func (m *cart) knownRows(x [][]float64) [][]uint8 {
+	rows := m.Bins.rows(x)
+	for _, row := range rows {
+		for j, bin := range row {
+			if bin == missing {
+				row[j] = uint8(len(m.Bins.Cuts[j]) / 2)
+			}
+		}
+	}
+	return rows
+}
+
+// copyNodes takes the nodes from golearn.
+func (m *cart) copyNodes(root *golearnNode, order []base.AttributeSpec) {
+	m.Tree = tree{{leaf}}
+	if root.Threshold == 0 {
+		return // no column tells anything about the rows
+	}
+	places := []int32{0}
+	for nodes := []*golearnNode{root}; len(nodes) > 0; nodes, places = nodes[1:], places[1:] {
+		n := nodes[0]
+		column, _ := strconv.Atoi(order[n.Feature].GetAttribute().GetName())
+		left := m.Tree.split(places[0], choice{column: int32(column), cut: int32(math.Ceil(n.Threshold)) - 1})
+		if n.Left != nil {
+			nodes, places = append(nodes, n.Left), append(places, left)
+		}
+		if n.Right != nil {
+			nodes, places = append(nodes, n.Right), append(places, left+1)
+		}
+	}
+}
+
+// fillLeaves counts the labels in each leaf, each with its weight in rare, or adds up the numbers.
+func (m *cart) fillLeaves(d Data, rare []float64) {
+	start := []float64{0, 0}
+	if d.Numbers == nil {
+		start = slices.Repeat([]float64{1 / float64(d.Labels)}, d.Labels)
+	}
+	for i, n := range m.Tree {
+		if n[column] == leaf {
+			m.Tree[i][cut] = int32(len(m.Counts))
+			m.Counts = append(m.Counts, slices.Clone(start))
+		}
+	}
+	new(walker).walk([]tree{m.Tree}, m.knownRows(d.X), func(i, _ int, leaves []node) {
+		counts := m.Counts[leaves[0][cut]]
+		if d.Numbers != nil {
+			counts[0]++
+			counts[1] += d.Numbers[i]
+		} else {
+			counts[d.Y[i]] += rare[d.Y[i]]
+		}
+	})
+	if d.Numbers != nil {
+		m.shrinkLeaves()
+	}
+	for _, counts := range m.Counts {
+		for k, n := range counts {
+			counts[k] = round(n)
+		}
+	}
+}
+
+// shrinkLeaves adds one row to each leaf of numbers, so that a small one does not follow its noise. That row has
+// the mean of the leaf's parent, which is shrunk in the same way.
+func (m *cart) shrinkLeaves() {
+	rows, sums := make([]float64, len(m.Tree)), make([]float64, len(m.Tree))
+	for i, n := range slices.Backward(m.Tree) { // children come after their parent
+		if left := n[next]; n[column] > leaf {
+			rows[i], sums[i] = rows[left]+rows[left+1], sums[left]+sums[left+1]
+		} else {
+			rows[i], sums[i] = m.Counts[n[cut]][0], m.Counts[n[cut]][1]
+		}
+	}
+	parentMean := make([]float64, len(m.Tree))
+	for i, n := range m.Tree {
+		count, sum := rows[i]+1, sums[i]+parentMean[i]
+		if left := n[next]; n[column] > leaf {
+			parentMean[left], parentMean[left+1] = sum/count, sum/count
+		} else {
+			m.Counts[n[cut]] = []float64{count, sum}
+		}
+	}
+}
+
+func (m *cart) Size() (columns, labels int) {
+	return len(m.Bins.Cuts), m.Number.labels(len(m.Counts[0]))
+}
+
+func (m *cart) Predict(x [][]float64, _ [][]string) [][]float64 {
+	out := make([][]float64, len(x))
+	for i, row := range m.Bins.rows(x) {
+		counts := make([]float64, len(m.Counts[0]))
+		m.add(counts, row)
+		if m.Number != nil {
+			out[i] = m.Number.answer([]float64{counts[1] / counts[0]})
+		} else {
+			floats.Scale(1/floats.Sum(counts), counts)
+			out[i] = counts
+		}
+	}
+	return out
+}
+
+// add adds the counts of all leaves that a row can reach: if a value is missing, it goes both ways.
+func (m *cart) add(counts []float64, row []uint8) {
+	for todo := []int32{0}; len(todo) > 0; {
+		n := m.Tree[todo[len(todo)-1]]
+		todo = todo[:len(todo)-1]
+		if n[column] <= leaf {
+			floats.Add(counts, m.Counts[n[cut]])
+			continue
+		}
+		bin := row[n[column]]
+		if bin == missing || goesLeft(bin, n[cut]) {
+			todo = append(todo, n[next])
+		}
+		if bin == missing || !goesLeft(bin, n[cut]) {
+			todo = append(todo, n[next]+1)
+		}
+	}
+}
+
+func (m *cart) check() error {
+	if len(m.Counts) == 0 || !sound(len(m.Counts[0]), m.Counts...) {
+		return errors.New("it has no counts")
+	}
+	if err := errors.Join(m.Bins.check(len(m.Counts[0])), m.Tree.check(len(m.Bins.Cuts)), m.Number.check()); err != nil {
+		return err
+	}
+	if m.Number != nil && len(m.Counts[0]) != 2 {
+		return errors.New("its leaves have no numbers")
+	}
+	free := int32(1) // the next node without a parent: each has one, or a row might go through it many times
+	for _, n := range m.Tree {
+		switch {
+		case n[column] > leaf && n[next] != free:
+			return errors.New("its tree is out of order")
+		case n[column] > leaf:
+			free += 2
+		case n[cut] < 0 || int(n[cut]) >= len(m.Counts),
+			m.Number == nil && slices.Min(m.Counts[n[cut]]) <= 0,
+			m.Number != nil && m.Counts[n[cut]][0] < 1:
+			return errors.New("a leaf has no counts")
+		}
+	}
+	return nil
+}
+
+// limitRows returns about that many rows at most, with each label as common as in d.
+func limitRows(d Data, most int, random *rand.Rand) Data {
+	if len(d.X) <= most {
+		return d
+	}
+	rows := make([][]int, max(1, d.Labels))
+	for _, i := range random.Perm(len(d.X)) {
+		rows[d.Label(i)] = append(rows[d.Label(i)], i)
+	}
+	s := Data{Labels: d.Labels, Choices: d.Choices, scale: d.scale}
+	for _, r := range rows {
+		for _, i := range r[:(len(r)*most+len(d.X)-1)/len(d.X)] {
+			s.X = append(s.X, d.X[i])
+			if d.Numbers != nil {
+				s.Numbers = append(s.Numbers, d.Numbers[i])
+			} else {
+				s.Y = append(s.Y, d.Y[i])
+			}
+		}
+	}
+	return s
+}

@@ -1,0 +1,70 @@
+package algorithms
+
+import "errors"
+
+// A tree is a list of nodes, the root first. A node sends a row on by the bin of one column.
+type tree []node
+
+// A node has three numbers, so that its JSON is short. In an inner node they are a column, a cut
+// and the place of the left child; the right one is next to it. A row goes left if its bin is at
+// most the cut. A cut of 256 or more also sends missing values left.
+// A leaf has a negative column, and the kind of model says what its numbers mean.
+type node [3]int32
+
+const (
+	column = iota
+	cut
+	next
+)
+
+const (
+	leaf        = -1
+	missingLeft = 256 // is added to a cut
+)
+
+// split turns the leaf at into an inner node with two new leaves, and returns the place of the
+// left one.
+func (t *tree) split(at int32, c choice) int32 {
+	left := int32(len(*t))
+	(*t)[at] = node{c.column, c.cut, left}
+	*t = append(*t, node{leaf}, node{leaf})
+	return left
+}
+
+// choice is a column and where to cut it.
+type choice struct {
+	column, cut int32
+	gain        float64
+}
+
+func goesLeft(bin uint8, cut int32) bool {
+	return int32(bin) <= cut&255 || bin == missing && cut >= missingLeft
+}
+
+// partition moves the samples that go left to the front, and returns how many they are.
+func partition(samples []sample, bins []uint8, cut int32) int {
+	n := 0
+	for i, s := range samples {
+		if goesLeft(bins[s.row], cut) {
+			samples[i], samples[n] = samples[n], s
+			n++
+		}
+	}
+	return n
+}
+
+// check makes sure that walk ends: children must come after their parent.
+func (t tree) check(columns int) error {
+	if len(t) == 0 {
+		return errors.New("a tree is empty")
+	}
+	for i, n := range t {
+		if n[column] <= leaf {
+			continue
+		}
+		if int(n[column]) >= columns || int(n[next]) <= i || int(n[next]) >= len(t)-1 {
+			return errors.New("a tree leads nowhere")
+		}
+	}
+	return nil
+}

@@ -1,0 +1,234 @@
+package train
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/floats"
+
+	"caucus/ml/algorithms"
+)
+
+// Auto is the kind that mixes other kinds, by how they do on rows that they have not seen.
+const Auto = "auto"
+
+// A candidate is a model that may become a part of the mix.
+type candidate struct {
+	part
+	options algorithms.Options
+	answers [][]float64  // for the rows that were held out, calibrated
+	folds   []*withWords // the model without each fold; nil if there is none
+}
+
+const manyLabels = 30 // with more, boost and bends take too long on any table
+
+// candidates returns the models that suit a table of this size. Each has the share that is best for most tables.
+func candidates(d algorithms.Data, o algorithms.Options) (all []*candidate) {
+	const (
+		forestRows = 50_000 // with more, a forest gets slow and large, and boost is better anyway
+		bentWidth  = 80     // of more columns, linear could not learn which bends matter
+		boostWidth = 2000   // boost searches each column for each label, which takes too long with more
+	)
+	add := func(kind string, share float64, rows int, params map[string]float64) {
+		options := algorithms.Options{Seed: o.Seed, Params: params, Most: (o.Most + 1) / 2, Rows: rows, Plain: true}
+		all = append(all, &candidate{part: part{Kind: kind, Share: share}, options: options})
+	}
+	if d.Looks { // with boost and learnt priors, 2,000 photos take six times as long, for two points more
+		add("linear", 0.6, 0, map[string]float64{"n_knots": 0, "C": 0.05})
+		add("randforest", 0.4, forestRows, map[string]float64{"n_estimators": 60, "min_samples_leaf": 2})
+		return all
+	}
+	rows, columns, knots, trees := float64(len(d.X)), len(d.Choices), 0.0, 100.0
+	if columns <= bentWidth && d.Labels <= manyLabels {
+		knots = 3
+	}
+	if d.Numbers != nil { // each node of such a forest searches half of the columns
+		trees = max(20, min(20_000/float64(1+columns), trees))
+	}
+	add("linear", 0.6, 0, map[string]float64{"n_knots": knots})
+	add("randforest", 0.25, forestRows, map[string]float64{"n_estimators": trees, "min_samples_leaf": max(2, min(rows, forestRows)/6000)})
+	if d.Labels <= manyLabels && columns*max(1, d.Labels) <= boostWidth {
+		add("boost", 0.15, 0, map[string]float64{"max_leaf_nodes": max(4, min(rows/50, 31))})
+	}
+	if d.Words != nil && d.Numbers == nil {
+		add("bayes", 0.5, 0, nil)
+	}
+	return all
+}
+
+// A contest finds the mix for a table.
+type contest struct {
+	data       algorithms.Data
+	folds      [][]int
+	candidates []*candidate
+	progress   func(part float64) // may be nil
+	fits, done int                // for progress
+}
+
+func newContest(d algorithms.Data, o algorithms.Options) *contest {
+	c := &contest{data: d, folds: newFolds(d, o.Seed), candidates: candidates(d, o), progress: o.Progress}
+	c.fits = len(c.candidates) * len(c.folds)
+	if len(d.X) < veryLarge {
+		c.fits += len(c.candidates)
+	}
+	return c
+}
+
+// fitAuto fits the kind Auto.
+func (m *Model) fitAuto(ctx context.Context, d algorithms.Data, later *laterTest, o algorithms.Options) error {
+	c := newContest(d, o)
+	h, err := c.run(ctx)
+	if err != nil {
+		return err
+	}
+	m.unseen, m.card.Tested = h, countUnits(d, h.rows)
+	c.tryFolds(m.reliance)
+	mixed, err := c.mix(ctx)
+	if err != nil {
+		return err
+	}
+	later.run(ctx, d, func(d algorithms.Data) (algorithms.Classifier, error) { return c.again(ctx, d) })
+	m.measure(h.answers, only(d, h.rows), later, calibrateGently)
+	m.classifier = newWithWords(mixed, nil)
+	return ctx.Err()
+}
+
+// run tries all candidates, and gives them their shares. It returns what their mix says about unseen rows.
+func (c *contest) run(ctx context.Context) (heldOut, error) {
+	mixed := heldOut{rows: slices.Concat(c.folds...)}
+	right := only(c.data, mixed.rows)
+	for _, k := range c.candidates {
+		fit := func(ctx context.Context, d algorithms.Data) (algorithms.Classifier, error) { return c.fit(ctx, k, d) }
+		for _, fold := range c.folds {
+			predict := fitOrGuess(ctx, without(c.data, fold), fit)
+			k.answers = append(k.answers, predict(only(c.data, fold))...)
+			k.folds = append(k.folds, k.withWords)
+		}
+		if err := ctx.Err(); err != nil {
+			return heldOut{}, err
+		}
+		if k.Kind == "bayes" { // its probabilities are far from honest
+			k.Calibration = new(calibrate(k.answers, right.Y))
+		} else if right.Labels > 2 { // the trees of a forest scatter their votes, so that it seems worse than it is
+			k.Calibration = new(calibrateGently(k.answers, right.Y))
+		}
+		k.answers = k.calibrated(k.answers)
+	}
+	c.share(right)
+	for _, k := range c.candidates {
+		mixed.answers = addShare(mixed.answers, k.Share, k.answers)
+	}
+	return mixed, nil
+}
+
+// tryFolds gives r the mix of each fold.
+func (c *contest) tryFolds(r *relianceTest) {
+	for i, fold := range c.folds {
+		var m mix
+		for _, k := range c.candidates {
+			m = append(m, part{k.Kind, k.Share, k.Calibration, k.folds[i]})
+			k.folds[i] = nil // it can leave the memory
+		}
+		if !slices.ContainsFunc(m, func(p part) bool { return p.withWords == nil }) {
+			r.try(m, only(c.data, fold))
+		}
+	}
+}
+
+func (c *contest) fit(ctx context.Context, k *candidate, d algorithms.Data) (_ *withWords, err error) {
+	if c.progress != nil {
+		k.options.Progress = func(part float64) { c.progress((float64(c.done) + part) / float64(c.fits)) }
+		k.options.Progress(0)
+	}
+	k.withWords, err = fitClassifier(ctx, k.Kind, d, k.options)
+	c.done++
+	return k.withWords, err
+}
+
+// share moves the shares to where the squared error of the mix is least. Few rows can be luck, so they don't move
+// the shares far. A candidate that is left with a tiny share is dropped.
+func (c *contest) share(right algorithms.Data) {
+	const tiny = 0.03
+	const caution = 15 // to move a whole share costs about as much as the errors of so many rows
+	c.normalize()
+	var offs [][]float64
+	off := make([]float64, len(right.X)*max(1, right.Labels)) // of the mix
+	least := math.Inf(1)
+	for _, k := range c.candidates {
+		e := differences(k.answers, right)
+		floats.AddScaled(off, k.Share, e)
+		offs, least = append(offs, e), min(least, floats.Dot(e, e))
+	}
+	cost := caution*least/float64(len(right.X)) + 1e-300
+	moved, change := make([]float64, len(offs)), make([]float64, len(off))
+	for range 20 {
+		for a, to := range c.candidates {
+			for b, from := range c.candidates[:a] { // the error is a parabola of what one gives to the other
+				floats.SubTo(change, offs[a], offs[b])
+				step := -(floats.Dot(off, change) + cost*(moved[a]-moved[b])) / (floats.Dot(change, change) + 2*cost)
+				step = max(-to.Share, min(step, from.Share))
+				to.Share, from.Share = to.Share+step, from.Share-step
+				moved[a], moved[b] = moved[a]+step, moved[b]-step
+				floats.AddScaled(off, step, change)
+			}
+		}
+	}
+	c.candidates = slices.DeleteFunc(c.candidates, func(k *candidate) bool { return k.Share < tiny })
+	c.normalize()
+}
+
+// normalize makes the shares add up to 1.
+func (c *contest) normalize() {
+	sum := 0.0
+	for _, k := range c.candidates {
+		sum += k.Share
+	}
+	for _, k := range c.candidates {
+		k.Share /= sum
+	}
+}
+
+// differences returns how far off each probability or number is, row after row.
+func differences(answers [][]float64, right algorithms.Data) []float64 {
+	off := slices.Concat(answers...)
+	for i, y := range right.Y {
+		off[i*right.Labels+y]--
+	}
+	for i, x := range right.Numbers {
+		off[i] -= x
+	}
+	return off
+}
+
+// mix fits the candidates on all rows. Those of a very large table have seen enough. One that cannot learn from
+// this table is left out.
+func (c *contest) mix(ctx context.Context) (m mix, err error) {
+	for _, k := range c.candidates {
+		if len(c.data.X) < veryLarge || k.withWords == nil {
+			_, err = c.fit(ctx, k, c.data)
+		}
+	}
+	c.candidates = slices.DeleteFunc(c.candidates, func(k *candidate) bool { return k.withWords == nil })
+	if len(c.candidates) == 0 {
+		return nil, err
+	}
+	c.normalize()
+	for _, k := range c.candidates {
+		m = append(m, k.part)
+	}
+	return m, ctx.Err()
+}
+
+// again fits the same mix on other rows.
+func (c *contest) again(ctx context.Context, d algorithms.Data) (m mix, err error) {
+	for _, k := range c.candidates {
+		p, options := k.part, k.options
+		options.Progress = nil
+		if p.withWords, err = fitClassifier(ctx, k.Kind, d, options); err != nil {
+			return nil, err
+		}
+		m = append(m, p)
+	}
+	return m, nil
+}

@@ -1,0 +1,89 @@
+package train
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+
+	"github.com/sjwhitworth/golearn/evaluation"
+)
+
+// A calibration makes probabilities honest: of the rows for which a model says 80 %, it should
+// be right in 80 %.
+type calibration struct {
+	Even  float64 `json:"even"`  // this part is spread evenly over all labels
+	Power float64 `json:"power"` // above 1: surer than the model, below 1: less sure
+}
+
+// calibrate chooses the calibration with the smallest log loss on held-out rows.
+// One more row counts, in which the model was sure and wrong: no model is right forever.
+func calibrate(probabilities [][]float64, y []int) calibration {
+	wrong := make([]float64, len(probabilities[0]))
+	wrong[0] = 1
+	best, least := calibration{}, math.Inf(1)
+	for _, even := range []float64{0.001, 0.01, 0.05, 0.1, 0.2} {
+		for step := -12.0; step <= 12; step++ {
+			c := calibration{Even: even, Power: math.Pow(1.2, step)}
+			if loss := c.loss([][]float64{wrong}, []int{1}) + c.loss(probabilities, y); loss < least {
+				best, least = c, loss
+			}
+		}
+	}
+	return best
+}
+
+// calibrateGently is for a model that is about as sure as it should be. It takes many rows to change that much.
+func calibrateGently(probabilities [][]float64, y []int) calibration {
+	const caution = 5
+	best, least := calibration{}, math.Inf(1)
+	for step := -20.0; step <= 20; step++ {
+		c := calibration{Even: 1 / float64(len(y)+2), Power: math.Exp(step / 20)}
+		if loss := caution*(step/20)*(step/20) + c.loss(probabilities, y); loss < least {
+			best, least = c, loss
+		}
+	}
+	return best
+}
+
+// loss returns the log loss of all rows, once they are calibrated.
+func (c calibration) loss(probabilities [][]float64, y []int) (loss float64) {
+	calibrated := make([]float64, len(probabilities[0]))
+	for i, p := range probabilities {
+		c.apply(calibrated, p)
+		loss -= math.Log(calibrated[y[i]])
+	}
+	return loss
+}
+
+func (c calibration) isSound() bool { return c.Even > 0 && c.Even < 1 && c.Power > 0 && c.Power < 100 }
+
+// apply calibrates p. The result is in out, which may be p itself.
+func (c calibration) apply(out, p []float64) {
+	sum := 0.0
+	for k, v := range p {
+		out[k] = math.Exp(c.Power * math.Log((1-c.Even)*v+c.Even/float64(len(p)))) // Pow takes longer
+		sum += out[k]
+	}
+	for k := range out {
+		out[k] /= sum
+	}
+}
+
+// score returns how often the most likely label is right, and the mean of that over the labels.
+func score(probabilities [][]float64, y []int) (accuracy, balanced float64) {
+	matrix := evaluation.ConfusionMatrix{}
+	for i, p := range probabilities {
+		actual := strconv.Itoa(y[i])
+		if matrix[actual] == nil {
+			matrix[actual] = map[string]int{}
+		}
+		matrix[actual][strconv.Itoa(mostLikely(p))]++
+	}
+	for _, label := range slices.Sorted(maps.Keys(matrix)) {
+		balanced += evaluation.GetRecall(label, matrix) / float64(len(matrix))
+	}
+	return evaluation.GetAccuracy(matrix), balanced
+}
+
+func mostLikely(p []float64) int { return slices.Index(p, slices.Max(p)) }

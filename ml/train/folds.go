@@ -1,0 +1,218 @@
+package train
+
+import (
+	"cmp"
+	"context"
+	"math/rand/v2"
+	"slices"
+
+	"gonum.org/v1/gonum/stat"
+
+	"caucus/ml/algorithms"
+	"caucus/ml/dataset"
+	"caucus/ml/table"
+)
+
+// So many rows tell how good a model is, if they are of so many persons.
+const enoughRows, leastUnits = 6000, 20
+
+// heldOut is what a model said about rows that it had not seen, before it was calibrated.
+type heldOut struct {
+	rows    []int
+	answers [][]float64
+}
+
+// keysIfLarge returns the keys of a table of which only some rows are held out. With them, all who have this table
+// hold out the same rows, in whatever order they have it.
+func keysIfLarge(t *dataset.Table) []uint64 {
+	if t.Len() <= enoughRows {
+		return nil
+	}
+	return t.Keys()
+}
+
+// leastKeys returns at most so many of some rows, in their order. If it must choose, it needs keys.
+func leastKeys(rows []int, keys []uint64, most int) []int {
+	if len(rows) <= most {
+		return rows
+	}
+	limit := slices.Sorted(slices.Values(pick(keys, rows)))[most]
+	return slices.DeleteFunc(rows, func(row int) bool { return keys[row] >= limit })
+}
+
+// unitsByLabel returns the first row of each unit, by its label and in a random order. A unit is what is held out
+// together: mostly a single row. Numbers are like a single label.
+func unitsByLabel(d algorithms.Data, seed uint64) [][]int {
+	rows, seen := make([][]int, max(1, d.Labels)), map[int32]bool{}
+	for i := range d.X {
+		if d.Units != nil {
+			if seen[d.Units[i]] {
+				continue
+			}
+			seen[d.Units[i]] = true
+		}
+		y := d.Label(i)
+		rows[y] = append(rows[y], i)
+	}
+	random, keys := rand.New(rand.NewPCG(seed, 0)), unitKeys(d, seed)
+	for _, r := range rows {
+		if keys != nil {
+			slices.SortFunc(r, func(i, j int) int { return cmp.Compare(keys[i], keys[j]) })
+		} else {
+			random.Shuffle(len(r), func(i, j int) { r[i], r[j] = r[j], r[i] })
+		}
+	}
+	return rows
+}
+
+// unitKeys returns for each row the key of its unit. With the seed 0, that of a single row is its own.
+func unitKeys(d algorithms.Data, seed uint64) []uint64 {
+	keys := slices.Clone(d.Keys)
+	if d.Units != nil {
+		sums := map[int32]uint64{}
+		for i, key := range keys {
+			sums[d.Units[i]] += key
+		}
+		for i := range keys {
+			keys[i] = sums[d.Units[i]]
+		}
+	}
+	for i := 0; i < len(keys) && seed != 0; i++ {
+		keys[i] = table.Mix(keys[i] + seed)
+	}
+	return keys
+}
+
+// wholeUnits returns all rows that are in a unit with one of these.
+func wholeUnits(d algorithms.Data, rows []int) (all []int) {
+	if d.Units == nil {
+		return rows
+	}
+	taken := map[int32]bool{}
+	for _, i := range rows {
+		taken[d.Units[i]] = true
+	}
+	for i, unit := range d.Units {
+		if taken[unit] {
+			all = append(all, i)
+		}
+	}
+	return all
+}
+
+// countUnits returns how many different units some rows are in.
+func countUnits(d algorithms.Data, rows []int) int {
+	if d.Units != nil {
+		return len(slices.Compact(slices.Sorted(slices.Values(pick(d.Units, rows)))))
+	}
+	return len(slices.Compact(slices.Sorted(slices.Values(rows))))
+}
+
+// newFolds deals the units into five folds, each with its share of each label. Of a large table it returns fewer
+// folds, which have about enoughRows together, or 20 units if that is more.
+func newFolds(d algorithms.Data, seed uint64) [][]int {
+	byLabel := unitsByLabel(d, seed)
+	n, units := len(d.X), slices.Concat(byLabel...)
+	all := min(max(5, (n+enoughRows-1)/enoughRows), len(units))
+	folds := make([][]int, min(all, max(all*enoughRows/n, (all*leastUnits+len(units)-1)/len(units))))
+	dealt := 0
+	for _, ofLabel := range byLabel {
+		places := make([]int, len(ofLabel)) // the fold of each unit
+		for at := range places {
+			places[at] = (dealt + at) % all
+		}
+		if dealt += len(places); d.Keys != nil { // the least keys go into the first folds
+			slices.Sort(places)
+		}
+		for at, k := range places {
+			if k < len(folds) {
+				folds[k] = append(folds[k], ofLabel[at])
+			}
+		}
+	}
+	for k := range folds {
+		folds[k] = wholeUnits(d, folds[k])
+	}
+	const heavy, leastRows = 3_000_000, 1000 // where each fit takes seconds, fewer held-out rows must do
+	if n*len(d.Choices) > heavy/max(1, d.Labels) {
+		return folds[:min(len(folds), 1+(leastRows-1)/len(folds[0]))]
+	}
+	return folds
+}
+
+// A fitter fits a model on some rows.
+type fitter func(context.Context, algorithms.Data) (algorithms.Classifier, error)
+
+// fitOrGuess fits a model on d, and returns a function that asks it. If the rows are too few for that, or all have the
+// same number, the function guesses. Its answers are of no use once ctx has ended.
+func fitOrGuess(ctx context.Context, d algorithms.Data, fit fitter) (predict func(algorithms.Data) [][]float64) {
+	c, err := fit(ctx, d)
+	return func(asked algorithms.Data) (answers [][]float64) {
+		if err == nil {
+			answers, _ = predictAll(ctx, c, asked) // it fails only with ctx
+			return answers
+		}
+		p := guess(d)
+		for range asked.X {
+			answers = append(answers, slices.Clone(p))
+		}
+		return answers
+	}
+}
+
+// guess returns the best answer that needs no column.
+func guess(d algorithms.Data) []float64 {
+	if d.Numbers != nil {
+		return []float64{stat.Mean(d.Numbers, nil)}
+	}
+	p := make([]float64, d.Labels)
+	for _, y := range d.Y {
+		p[y] += 1 / float64(len(d.Y))
+	}
+	return p
+}
+
+// only returns some rows of d.
+func only(d algorithms.Data, rows []int) algorithms.Data {
+	d.X, d.Y, d.Numbers, d.Words = pick(d.X, rows), pick(d.Y, rows), pick(d.Numbers, rows), pick(d.Words, rows)
+	d.Units, d.Keys = pick(d.Units, rows), pick(d.Keys, rows)
+	return d
+}
+
+// without returns the other rows of d.
+func without(d algorithms.Data, rows []int) algorithms.Data {
+	out := make([]bool, len(d.X))
+	for _, i := range rows {
+		out[i] = true
+	}
+	others := make([]int, 0, len(d.X)-len(rows))
+	for i := range d.X {
+		if !out[i] {
+			others = append(others, i)
+		}
+	}
+	return only(d, others)
+}
+
+// pick returns the values at some places. nil stays nil.
+func pick[T any](values []T, places []int) []T {
+	if values == nil {
+		return nil
+	}
+	picked := make([]T, len(places))
+	for k, i := range places {
+		picked[k] = values[i]
+	}
+	return picked
+}
+
+// sampleOf returns the places of a fair sample of n things, in their order: all, if they are not more than most.
+func sampleOf(n, most int) []int {
+	random, places := rand.New(rand.NewPCG(0, 0)), make([]int, 0, min(n, most))
+	for i := range n {
+		if random.IntN(n-i) < most-len(places) {
+			places = append(places, i)
+		}
+	}
+	return places
+}

@@ -1,0 +1,85 @@
+package train
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/stat"
+
+	"caucus/ml"
+	"caucus/ml/algorithms"
+	"caucus/ml/dataset"
+)
+
+// A laterTest is how a model of the older rows does on the newest fifth. Random folds don't show that: there, a
+// row has neighbours on both sides.
+type laterTest struct {
+	card   ml.Later
+	rows   []int     // the newest; nil if there are no dates, or too few
+	errors []float64 // of each
+}
+
+func newLaterTest(t *dataset.Table) *laterTest {
+	l := &laterTest{}
+	if l.rows, l.card.Column, l.card.Days = t.Newest(); l.rows == nil {
+		return l
+	}
+	dates, _ := t.Dates()
+	l.card.Until = dates[slices.MaxFunc(l.rows, func(a, b int) int { return cmp.Compare(dates[a], dates[b]) })]
+	if isColumn := slices.Contains(ml.Names(t.Columns), l.card.Column); isColumn { // a period is coarse already
+		step := 7 * math.Ceil(l.card.Days/20/7) // others must not see the date of a single row
+		l.card.Until = step * math.Ceil(l.card.Until/step)
+	}
+	return l
+}
+
+// run fits a model without the newest rows, and asks it about them. Without such a model there is no result.
+func (l *laterTest) run(ctx context.Context, d algorithms.Data, fit func(algorithms.Data) (algorithms.Classifier, error)) {
+	if l.rows == nil {
+		return
+	}
+	c, err := fit(without(d, l.rows))
+	if err != nil { // the older rows can all have the same number
+		return
+	}
+	newest := only(d, l.rows)
+	if answers, err := predictAll(ctx, c, newest); err == nil {
+		l.errors = errorsOf(answers, newest)
+	}
+}
+
+// result returns what the card says about later dates: nothing, unless their errors are a fifth larger than the
+// usual ones, and by more than two standard errors.
+func (l *laterTest) result(usual []float64, isNumber bool) *ml.Later {
+	if len(l.errors) == 0 || len(usual) < 2 {
+		return nil
+	}
+	later, laterVariance := stat.MeanVariance(l.errors, nil)
+	now, variance := stat.MeanVariance(usual, nil)
+	chance := math.Sqrt(laterVariance/float64(len(l.errors)) + variance/float64(len(usual)))
+	if later-now <= max(now/5, 2*chance) {
+		return nil
+	}
+	card := l.card
+	if isNumber {
+		card.Error, card.Most = later, ml.Most(l.errors)
+	} else {
+		card.Accuracy = 1 - later
+	}
+	return &card
+}
+
+// errorsOf returns how far off each number is. A wrong label counts as 1.
+func errorsOf(answers [][]float64, right algorithms.Data) []float64 {
+	errors := make([]float64, len(answers))
+	for i, answer := range answers {
+		if right.Numbers != nil {
+			errors[i] = math.Abs(answer[0] - right.Numbers[i])
+		} else if mostLikely(answer) != right.Y[i] {
+			errors[i] = 1
+		}
+	}
+	return errors
+}

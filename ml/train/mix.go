@@ -1,0 +1,117 @@
+package train
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/floats"
+
+	"caucus/ml/algorithms"
+	"caucus/ml/internal/phrase"
+)
+
+// A mix is the model of the kind Auto. Its answer is the weighted mean of the answers of its parts.
+type mix []part
+
+type part struct {
+	Kind        string       `json:"kind"`
+	Share       float64      `json:"share"`
+	Calibration *calibration `json:"calibration,omitempty"`
+	*withWords               // nil until it is fitted
+}
+
+// MadeOf returns the parts of a model of the kind Auto, such as "one linear model" or
+// "2 models: linear (70%) and boost (30%)". For others it is empty.
+func (m *Model) MadeOf() string {
+	parts, _ := m.classifier.Classifier.(mix)
+	switch len(parts) {
+	case 0:
+		return ""
+	case 1:
+		return "one " + parts[0].Kind + " model"
+	}
+	var words []string
+	sum := 0.0 // it is rounded in place of each share, so that they add up to 100
+	for _, p := range slices.SortedStableFunc(slices.Values(parts), func(a, b part) int { return cmp.Compare(b.Share, a.Share) }) {
+		words = append(words, fmt.Sprintf("%s (%.0f%%)", p.Kind, math.Round(sum+100*p.Share)-math.Round(sum)))
+		sum += 100 * p.Share
+	}
+	return fmt.Sprintf("%d models: %s", len(parts), phrase.List(words))
+}
+
+func (m mix) Size() (columns, labels int) { return m[0].Size() }
+
+func (m mix) Predict(x [][]float64, words [][]string) (sums [][]float64) {
+	for _, p := range m {
+		sums = addShare(sums, p.Share, p.calibrated(p.Predict(x, words)))
+	}
+	return sums
+}
+
+// calibrated changes the answers of a part that needs it, and returns them.
+func (p part) calibrated(answers [][]float64) [][]float64 {
+	if p.Calibration != nil {
+		for _, a := range answers {
+			p.Calibration.apply(a, a)
+		}
+	}
+	return answers
+}
+
+// addShare adds a share of each answer to sums, which is nil at first.
+func addShare(sums [][]float64, share float64, answers [][]float64) [][]float64 {
+	for i, a := range answers {
+		if i == len(sums) {
+			sums = append(sums, make([]float64, len(a)))
+		}
+		floats.AddScaled(sums[i], share, a)
+	}
+	return sums
+}
+
+// savedPart is a part as it is read from a model file. Its classifier must wait until the kind is known.
+type savedPart struct {
+	part
+	Vocabulary []string        `json:"vocabulary,omitempty"`
+	Classifier json.RawMessage `json:"classifier"`
+}
+
+// loadMix reads a mix that may come from a stranger.
+func loadMix(b []byte) (mix, error) {
+	damaged := errors.New("this auto model is damaged: its parts don't fit together")
+	var saved [8]*savedPart // a slice could fill the memory
+	if err := json.Unmarshal(b, &saved); err != nil {
+		return nil, fmt.Errorf("this is not an auto model: %w", err)
+	}
+	var m mix
+	sum := 0.0
+	for _, s := range saved {
+		if s == nil {
+			break
+		}
+		c, err := algorithms.Load(s.Kind, s.Classifier)
+		if err != nil {
+			return nil, err
+		}
+		s.withWords = newWithWords(c, s.Vocabulary)
+		m, sum = append(m, s.part), sum+s.Share
+		if !s.fits(m.Size()) {
+			return nil, damaged
+		}
+	}
+	if math.Abs(sum-1) > 1e-9 {
+		return nil, damaged
+	}
+	return m, nil
+}
+
+// fits reports whether p can be a part of a mix of that size.
+func (p part) fits(columns, labels int) bool {
+	c, l := p.Size()
+	return c == columns && l == labels && p.Share > 0 && !algorithms.KeepsRows(p.Kind) &&
+		(p.Calibration == nil || labels > 0 && p.Calibration.isSound())
+}

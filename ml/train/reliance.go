@@ -1,0 +1,186 @@
+package train
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"math/rand/v2"
+	"slices"
+
+	"gonum.org/v1/gonum/floats"
+	"gonum.org/v1/gonum/stat"
+
+	"caucus/ml"
+	"caucus/ml/algorithms"
+	"caucus/ml/dataset"
+)
+
+const (
+	triedColumns = 24    // those that tell most alone
+	triedRows    = 500   // held-out ones, which are asked again for each column
+	aloneRows    = 2000  // for models of a few columns
+	mostLeaking  = 6     // columns that give the answer away together
+	giveAwayFrom = 0.98  // accuracy or R²
+	exactFrom    = 0.998 // then the answer seems to be computed from them
+)
+
+// A relianceTest finds the columns that a model relies on: it asks about held-out rows again, with the cells of one
+// column taken from other rows (permutation importance). So it also counts whether a cell is filled.
+type relianceTest struct {
+	columns []ml.Column
+	tried   []int           // places of columns, the most telling first
+	sample  algorithms.Data // of all rows
+
+	errors, fixed []float64 // squared, for each row that was tried: of the model, and of a guess
+	without       []float64 // for each tried column, the sum of the errors if it has the cells of other rows
+}
+
+func newRelianceTest(t *dataset.Table, d algorithms.Data) *relianceTest {
+	tried := slices.DeleteFunc(t.MostTelling(triedColumns), func(j int) bool { return t.Columns[j].Picture }) // nobody types these
+	return &relianceTest{columns: t.Columns, tried: tried, without: make([]float64, len(tried)), sample: only(d, sampleOf(len(d.X), aloneRows))}
+}
+
+// try asks a model about rows that it has not seen, until there are enough.
+func (r *relianceTest) try(c algorithms.Classifier, unseen algorithms.Data) {
+	d := only(unseen, sampleOf(len(unseen.X), triedRows-len(r.errors)))
+	if len(d.X) == 0 || len(r.tried) == 0 {
+		return
+	}
+	r.errors = append(r.errors, squaredErrors(c.Predict(d.X, d.Words), d)...)
+	r.fixed = append(r.fixed, squaredErrors(slices.Repeat([][]float64{guess(r.sample)}, len(d.X)), d)...)
+	others := only(r.sample, rand.New(rand.NewPCG(uint64(len(r.errors)), 0)).Perm(len(r.sample.X)))
+	for k, column := range r.tried {
+		x, words := make([][]float64, len(d.X)), d.Words
+		inputs := r.inputs(column)
+		for i := range x {
+			x[i] = slices.Clone(d.X[i])
+			for _, j := range inputs {
+				x[i][j] = others.X[i][j]
+			}
+		}
+		if r.columns[column].IsFree() { // the words of all such columns are one list
+			words = others.Words[:len(x)]
+		}
+		r.without[k] += floats.Sum(squaredErrors(c.Predict(x, words), d))
+	}
+}
+
+// inputs returns where the numbers of some columns are in an encoded row.
+func (r *relianceTest) inputs(columns ...int) (places []int) {
+	next := 0
+	for j, c := range r.columns {
+		for range c.Inputs() {
+			if slices.Contains(columns, j) {
+				places = append(places, next)
+			}
+			next++
+		}
+	}
+	return places
+}
+
+// squaredErrors returns the squared error of each number, or that of its probabilities (the Brier score).
+func squaredErrors(answers [][]float64, right algorithms.Data) (errors []float64) {
+	for off := range slices.Chunk(differences(answers, right), max(1, right.Labels)) {
+		errors = append(errors, floats.Dot(off, off))
+	}
+	return errors
+}
+
+// result adds to the facts what the model relies on. A model that has learnt nothing relies on nothing. It returns
+// f, or a copy in which more columns give the answer away than a card may name.
+func (r *relianceTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
+	if f == nil || len(r.errors) == 0 {
+		return f
+	}
+	sum, fixed := floats.Sum(r.errors), floats.Sum(r.fixed)
+	order := sampleOf(len(r.tried), len(r.tried))
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(r.without[b], r.without[a]) })
+	var relied []int
+	hasLearnt := sum < fixed && (!f.NoBetter || isClearlyBetter(r.errors, r.fixed, len(r.errors)))
+	for _, k := range order[:min(len(order), ml.MostNamed)] {
+		loss := (r.without[k] - sum) / (fixed - sum) / 2 // a wrong value costs twice as much as none
+		if hasLearnt && loss >= 0.0025 && r.without[k]-sum >= (r.without[order[0]]-sum)/20 {
+			relied = append(relied, r.tried[k])
+			f.Relies = append(f.Relies, ml.Reliance{Column: r.columns[r.tried[k]].Name, Loss: math.Round(100*min(loss, 1)) / 100})
+		}
+	}
+	var suspects [][]int // each takes a few more fits, so the easy cases must be near
+	if first := r.columns[r.tried[0]]; first.Tells == 0 || first.Tells >= 40 {
+		suspects = append(suspects, r.tried[:1])
+	}
+	for n := 1; n <= len(relied) && sum < fixed/3; n++ {
+		suspects = append(suspects, relied[:n])
+	}
+	for n := ml.MostNamed + 1; n <= min(mostLeaking, len(order)) && len(relied) == ml.MostNamed && sum < fixed/5; n++ {
+		suspects = append(suspects, pick(r.tried, order[:n]))
+	}
+	named := f
+	for _, few := range slices.CompactFunc(suspects, slices.Equal) {
+		if named.GiveAway != nil && (len(named.GiveAway) < ml.MostNamed || named.Alone == 1) {
+			break
+		}
+		alone, ok := r.givesAway(ctx, few)
+		if !ok || 1-alone > (1-named.Alone)/2 { // one more column must halve the errors
+			continue
+		}
+		if len(few) > ml.MostNamed {
+			named = new(*f)
+		}
+		named.GiveAway, named.Alone = ml.Names(pick(r.columns, few)), alone
+	}
+	return named
+}
+
+// givesAway reports whether a few columns alone give nearly every answer, and returns their accuracy or R².
+//
+// Several columns often do that in a table that is merely easy. But there the other columns are good, too (their lead
+// is 0.5 for the sex of crabs, 0.7 for penguins, 0.96 for hawks), and some answers stay wrong.
+func (r *relianceTest) givesAway(ctx context.Context, few []int) (alone float64, ok bool) {
+	if len(r.sample.X) < leastUnits || len(few) == len(r.columns) {
+		return 0, false
+	}
+	alone, lead := r.scoreWith(ctx, few)
+	if ok = alone >= giveAwayFrom && lead >= 0.8; !ok || len(few) == 1 {
+		return alone, ok
+	}
+	_, others := r.scoreWith(ctx, slices.DeleteFunc(slices.Clone(r.tried), func(j int) bool { return slices.Contains(few, j) }))
+	if alone >= exactFrom && len(r.sample.X) >= 50 {
+		return alone, others < 0.8
+	}
+	return alone, others < 0.4 && r.sample.Numbers == nil // of sound tables of numbers, many have an R² of 0.98
+}
+
+// scoreWith returns the accuracy or R² of the better of two small models that have only some columns, out of fold.
+// lead is which part of the errors of a fixed answer it avoids.
+func (r *relianceTest) scoreWith(ctx context.Context, columns []int) (score, lead float64) {
+	d, inputs := r.sample, r.inputs(columns...)
+	d.X, d.Choices, d.Words = make([][]float64, len(d.X)), pick(d.Choices, inputs), nil
+	for i := range d.X {
+		d.X[i] = pick(r.sample.X[i], inputs)
+	}
+	errorsOf, folds := errorsOf, newFolds(d, 0)
+	if d.Numbers != nil {
+		errorsOf = squaredErrors
+	}
+	fixed := stat.Mean(errorsOf(slices.Repeat([][]float64{guess(d)}, len(d.X)), d), nil)
+	least := fixed
+	for kind, params := range map[string]map[string]float64{"linear": {"n_knots": 3}, "randforest": {"n_estimators": 15, "min_samples_leaf": 1}} {
+		fit := func(ctx context.Context, d algorithms.Data) (algorithms.Classifier, error) {
+			return algorithms.Fit(ctx, kind, d, algorithms.Options{Params: params, Plain: true})
+		}
+		var errors []float64
+		for _, fold := range folds {
+			if asked := only(d, fold); kind != "linear" || d.Labels <= manyLabels {
+				errors = append(errors, errorsOf(fitOrGuess(ctx, without(d, fold), fit)(asked), asked)...)
+			}
+		}
+		if errors != nil && ctx.Err() == nil {
+			least = min(least, stat.Mean(errors, nil))
+		}
+	}
+	if lead = 1 - least/max(fixed, 1e-300); d.Numbers != nil {
+		return lead, lead
+	}
+	return 1 - least, lead
+}

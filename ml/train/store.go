@@ -1,0 +1,151 @@
+package train
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/algorithms"
+)
+
+const (
+	fileFormat  = "caucus model"
+	fileVersion = 6 // the newest; docs/operations.md says what each has brought
+
+	// A small hostile file must not need much memory.
+	MaxFile    = 100 << 20 // bytes, unpacked
+	maxNumbers = 10_000_000
+	maxCard    = 10 << 20
+)
+
+func checkSize(file []byte) error {
+	if len(file) > MaxFile || bytes.Count(file, []byte(",")) > maxNumbers {
+		return algorithms.ErrTooLarge
+	}
+	return nil
+}
+
+// modelFile is what a model file holds, as compressed JSON. Load leaves the card and the classifier raw at first.
+type modelFile[Card, Classifier any] struct {
+	Format      string      `json:"format"`
+	Version     int         `json:"version"`
+	Card        Card        `json:"card"`
+	Calibration calibration `json:"calibration"`
+	Trained     []uint32    `json:"trained"`
+	Vocabulary  []string    `json:"vocabulary,omitempty"`
+	Classifier  Classifier  `json:"classifier"`
+}
+
+// KeepsRows reports whether the rows that the model was fitted on can be read from its file.
+func (m *Model) KeepsRows() bool { return KeepsRows(m.card) }
+
+// KeepsRows reports the same of the model with this card.
+func KeepsRows(c ml.Card) bool { return algorithms.KeepsRows(c.Kind) && len(c.Labels) != 1 }
+
+// Format returns the format in which Save writes the model: the oldest that has all it needs.
+func (m *Model) Format() int {
+	format := 2
+	if m.card.NeedsFormat3() || m.card.Kind == Auto && len(m.card.Labels) != 1 {
+		format = 3
+	}
+	if m.card.IsPictures() { // earlier releases would ask for the numbers of a look
+		format = 5
+	}
+	if len(m.card.Labels) != 1 { // else the file has no model of its kind
+		format = max(format, algorithms.Format(m.card.Kind))
+	}
+	return format
+}
+
+// WithoutMarks returns the same model, which does not know any more on which rows it was fitted. Its card is
+// rounded: releases before 0.4.0 accept only what that card allows.
+func (m *Model) WithoutMarks() *Model {
+	other := *m
+	other.trained, other.card = nil, m.card.Rounded()
+	return &other
+}
+
+// Save writes the model as a file that Load reads.
+func (m *Model) Save(w io.Writer) error {
+	f := modelFile[ml.Card, algorithms.Classifier]{fileFormat, m.Format(), m.card, m.calibration, m.trained, m.classifier.Vocabulary, m.classifier.Classifier}
+	b, err := json.Marshal(f)
+	if err != nil {
+		return err
+	}
+	if err := checkSize(b); err != nil {
+		return err
+	}
+	z := gzip.NewWriter(w)
+	_, err = z.Write(b)
+	return errors.Join(err, z.Close())
+}
+
+// Load reads a model that Save wrote. The file may come from a stranger.
+func Load(r io.Reader) (*Model, error) {
+	z, err := gzip.NewReader(r)
+	if err != nil {
+		return nil, errors.New("this is not a model that caucus saved")
+	}
+	b, err := io.ReadAll(io.LimitReader(z, MaxFile+1))
+	if err != nil {
+		return nil, fmt.Errorf("the model file is damaged: %w", err)
+	}
+	if err := checkSize(b); err != nil {
+		return nil, err
+	}
+	var f modelFile[json.RawMessage, json.RawMessage]
+	if err := json.Unmarshal(b, &f); err != nil {
+		return nil, fmt.Errorf("the model file is damaged: %w", err)
+	}
+	if f.Format != fileFormat {
+		return nil, errors.New("this is not a model that caucus saved")
+	}
+	if f.Version < 1 || f.Version > fileVersion {
+		return nil, fmt.Errorf("the model was saved by a newer version of caucus (format %d, this one reads up to %d): update caucus, or fit it again", f.Version, fileVersion)
+	}
+	var card ml.Card
+	if len(f.Card) > maxCard || json.Unmarshal(f.Card, &card) != nil || slices.ContainsFunc(card.Columns, ml.Column.IsOverfull) {
+		return nil, errors.New("the model file is damaged: it has no proper card")
+	}
+	card = card.Uncounted() // of a copy, or from before 0.4.0
+	classifier, err := loadClassifier(card, f.Classifier)
+	if err != nil {
+		return nil, err
+	}
+	m := &Model{card: card, encoder: ml.NewEncoder(card.Columns), classifier: newWithWords(classifier, f.Vocabulary), calibration: f.Calibration, trained: f.Trained}
+	if err := m.check(); err != nil {
+		return nil, fmt.Errorf("the model file is damaged: %w", err)
+	}
+	return m, nil
+}
+
+func loadClassifier(card ml.Card, b []byte) (algorithms.Classifier, error) {
+	if len(card.Labels) != 1 {
+		if card.Kind == Auto {
+			return loadMix(b)
+		}
+		return algorithms.Load(card.Kind, b)
+	}
+	var c always
+	if err := json.Unmarshal(b, &c); err != nil {
+		return nil, errors.New("the model file is damaged: it has no proper model")
+	}
+	return c, nil
+}
+
+// check makes sure that the parts of a loaded model fit together.
+func (m *Model) check() error {
+	columns, labels := m.classifier.Size()
+	if columns != len(m.encoder.Sizes()) || labels != len(m.card.Labels) {
+		return errors.New("its card and its classifier don't fit together")
+	}
+	if !m.calibration.isSound() || !m.card.Later.IsSound() || !m.card.Facts.IsSound() || !m.card.Number.IsSound() {
+		return errors.New("its calibration or a figure on its card is out of range")
+	}
+	return nil
+}

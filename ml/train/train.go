@@ -1,0 +1,292 @@
+// Package train fits models, measures them on rows that they have not seen, and saves them.
+package train
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"weak"
+
+	"caucus/ml"
+	"caucus/ml/algorithms"
+	"caucus/ml/dataset"
+	"caucus/ml/internal/parallel"
+	"caucus/ml/internal/phrase"
+)
+
+// Options say what to fit.
+type Options struct {
+	Kind   string             // one of Kinds, or its name in scikit-learn
+	Seed   uint64             // the same seed and table give the same model
+	Params map[string]float64 // of the kind; what is absent has a good default
+	Save   bool               // it will be saved: New soon fails with ErrTooLarge if the model would be too large
+	Most   int                // numbers in the model: New soon fails likewise if there would be more; 0: no limit
+
+	// Progress, if not nil, is told how much is done, from 0 to 1. Only Auto tells more than the end.
+	Progress func(part float64)
+}
+
+// ErrTooLarge says that a model would have too many numbers.
+var ErrTooLarge = algorithms.ErrTooLarge
+
+// Kinds returns the kinds of model that New knows.
+func Kinds() []string { return append(algorithms.Kinds(), Auto) }
+
+// A Model was fitted here.
+type Model struct {
+	card        ml.Card
+	encoder     *ml.Encoder
+	classifier  *withWords
+	calibration calibration
+	trained     []uint32 // fingerprints of the rows that it was fitted on, sorted
+
+	// A file does not have these.
+	params map[string]float64          // as in Options
+	table  weak.Pointer[dataset.Table] // that it was fitted on
+	unseen heldOut                     // the answers that the card was measured with
+	facts  *ml.Facts                   // see Facts
+
+	reliance *relianceTest // only while New runs
+}
+
+// Card returns what the model predicts, and how well.
+func (m *Model) Card() ml.Card { return m.card }
+
+// Facts returns those of the card. Right after fitting, they may name more columns that give the answer away.
+func (m *Model) Facts() *ml.Facts { return cmp.Or(m.facts, m.card.Facts) }
+
+// veryLarge is the number of rows from which a model does not miss those that are held out. So it is fitted only once.
+const veryLarge = 500_000
+
+// New fits a model. It measures and calibrates it on rows that it holds out, and then fits it again on all rows.
+func New(ctx context.Context, t *dataset.Table, o Options) (*Model, error) {
+	o.Kind = algorithms.Name(o.Kind)
+	if err := o.check(); err != nil {
+		return nil, err
+	}
+	m := &Model{encoder: ml.NewEncoder(t.Columns), params: o.Params, table: weak.Make(t)}
+	m.card = ml.Card{Kind: o.Kind, Target: t.Target, Labels: t.Labels, Columns: t.Columns, Number: t.NumberCard(), Rows: t.Len(), LeftOut: t.LeftOut}
+	data := encode(m.encoder, t, sampleOf(t.Len(), t.Len()))
+	data.Keys = keysIfLarge(t)
+	m.trained = fingerprints(data)
+	later := newLaterTest(t)
+	m.reliance = newRelianceTest(t, data)
+	if len(data.X) >= veryLarge {
+		debug.FreeOSMemory() // the table is not needed any more
+	}
+	options := algorithms.Options{Seed: o.Seed, Params: o.Params, Most: o.Most}
+	if o.Save {
+		options.Most = max(1, maxNumbers-len(m.trained))
+	}
+	var err error
+	if o.Kind == Auto && data.Labels != 1 {
+		options.Progress = o.Progress
+		err = m.fitAuto(ctx, data, later, options)
+	} else {
+		err = m.fitKind(ctx, data, later, options)
+	}
+	if err != nil {
+		return nil, err
+	}
+	m.facts = m.reliance.result(ctx, m.card.Facts)
+	m.reliance = nil
+	if o.Progress != nil {
+		o.Progress(1)
+	}
+	return m, ctx.Err()
+}
+
+func (o Options) check() error {
+	switch {
+	case !slices.Contains(Kinds(), o.Kind):
+		return fmt.Errorf("there is no model of the kind %q; choose one of %s", o.Kind, strings.Join(Kinds(), ", "))
+	case o.Kind == Auto && len(o.Params) > 0:
+		return fmt.Errorf("auto has no parameters: leave out %s, or choose another kind of model", phrase.List(slices.Sorted(maps.Keys(o.Params))))
+	}
+	return nil
+}
+
+// fitKind fits one of the kinds of package algorithms, and measures it with the same folds as Auto.
+func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *laterTest, o algorithms.Options) (err error) {
+	later.run(ctx, data, func(d algorithms.Data) (algorithms.Classifier, error) { return fitClassifier(ctx, m.card.Kind, d, o) })
+	once, folds := len(data.X) >= veryLarge, newFolds(data, o.Seed)
+	m.unseen.rows = slices.Concat(folds...)
+	m.card.Tested = countUnits(data, m.unseen.rows)
+	right := only(data, m.unseen.rows)
+	for _, fold := range folds {
+		train, test := without(data, fold), only(data, fold)
+		if once {
+			data = algorithms.Data{} // so that it can leave the memory
+		}
+		predict := fitOrGuess(ctx, train, func(ctx context.Context, d algorithms.Data) (algorithms.Classifier, error) {
+			m.classifier, err = fitClassifier(ctx, m.card.Kind, d, o)
+			return m.classifier, err
+		})
+		m.unseen.answers = append(m.unseen.answers, predict(test)...)
+		switch {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case err == nil:
+			m.reliance.try(m.classifier, test)
+		case once || errors.Is(err, ErrTooLarge):
+			return err
+		}
+	}
+	m.measure(m.unseen.answers, right, later, calibrate)
+	if !once {
+		m.classifier = nil // likewise
+		m.classifier, err = fitClassifier(ctx, m.card.Kind, data, o)
+	}
+	return err
+}
+
+type calibrator func(probabilities [][]float64, y []int) calibration
+
+// measure calibrates the model with its answers for held-out rows, and writes on its card how good they are.
+func (m *Model) measure(answers [][]float64, right algorithms.Data, later *laterTest, calibrate calibrator) {
+	m.calibration = calibration{Even: 0.05, Power: 1}
+	for i := range right.Numbers {
+		answers[i][0] = m.card.Number.Clamp(answers[i][0])
+	}
+	errors := errorsOf(answers, right)
+	m.card.Later = later.result(errors, m.card.Number != nil)
+	switch {
+	case len(answers) == 0:
+	case m.card.Number != nil:
+		m.card.Number.Measure(slices.Concat(answers...), errors)
+		m.card.Facts = newFacts(answers, right, nil, m.card.Tested)
+	case len(m.card.Labels) > 1:
+		m.calibration = calibrate(answers, right.Y)
+		m.card.Accuracy, m.card.Balanced = score(answers, right.Y)
+		m.card.Facts = newFacts(answers, right, m.card.Labels, m.card.Tested)
+	}
+}
+
+func predictAll(ctx context.Context, c algorithms.Classifier, d algorithms.Data) ([][]float64, error) {
+	p := make([][]float64, len(d.X))
+	err := inParts(ctx, len(p), func(start, end int) {
+		var words [][]string
+		if d.Words != nil {
+			words = d.Words[start:end]
+		}
+		copy(p[start:end], c.Predict(d.X[start:end], words))
+	})
+	return p, err
+}
+
+// encode turns rows of a table into numbers.
+func encode(e *ml.Encoder, t *dataset.Table, rows []int) algorithms.Data {
+	d := algorithms.Data{Y: pick(t.Y, rows), Numbers: pick(t.Numbers, rows), Labels: len(t.Labels), Choices: e.Sizes()}
+	d.Units, d.Looks = pick(t.Units, rows), ml.Card{Columns: t.Columns}.IsPictures()
+	hasWords := slices.ContainsFunc(t.Columns, ml.Column.IsFree)
+	d.X = make([][]float64, 0, len(rows))
+	row := make(ml.Row, len(t.Columns)) // a new one each time would need a third more memory
+	for _, i := range rows {
+		t.CopyRow(row, i)
+		x, words, _ := e.Encode(row) // an empty row is no problem here
+		d.X = append(d.X, x)
+		if hasWords {
+			d.Words = append(d.Words, words)
+		}
+	}
+	return d
+}
+
+// DistinctRows returns how many of the rows that it was fitted on it can tell apart. It is 0 for a lent copy.
+func (m *Model) DistinctRows() int { return len(m.trained) }
+
+// Predict predicts a label or a number for each row.
+func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	out := make([]ml.Prediction, len(rows))
+	err := inParts(ctx, len(rows), func(start, end int) { m.predict(rows[start:end], out[start:end]) })
+	return out, err
+}
+
+// inParts calls do for all of n rows, some at a time, on all cores.
+func inParts(ctx context.Context, n int, do func(start, end int)) error {
+	const part = 1000
+	if n <= part {
+		do(0, n)
+		return ctx.Err()
+	}
+	parallel.For((n+part-1)/part, func(i int) {
+		if ctx.Err() == nil {
+			do(i*part, min((i+1)*part, n))
+		}
+	})
+	return ctx.Err()
+}
+
+// predict answers for rows with one call of the classifier.
+func (m *Model) predict(rows []ml.Row, out []ml.Prediction) {
+	xs := make([][]float64, 0, len(rows))
+	texts := make([][]string, 0, len(rows))
+	asked := make([]int, 0, len(rows))
+	for i, row := range rows {
+		x, words, problem := m.encoder.Encode(row)
+		if problem != "" {
+			out[i].Abstain = problem
+			continue
+		}
+		_, out[i].Trained = slices.BinarySearch(m.trained, fingerprint(x, words))
+		xs, texts, asked = append(xs, x), append(texts, words), append(asked, i)
+	}
+	if len(xs) == 0 {
+		return
+	}
+	for k, p := range m.classifier.Predict(xs, texts) {
+		i := asked[k]
+		if m.card.Number == nil {
+			m.calibration.apply(p, p)
+		}
+		if math.IsNaN(slices.Max(p)) {
+			out[i].Abstain = "this model is damaged: fit it again"
+			continue
+		}
+		if m.card.Number != nil {
+			out[i].Number = m.card.Number.Clamp(p[0])
+			continue
+		}
+		out[i].Probabilities = p
+		out[i].Label = mostLikely(p)
+	}
+}
+
+// fingerprints returns those of all rows, sorted.
+func fingerprints(d algorithms.Data) []uint32 {
+	all := make([]uint32, len(d.X))
+	for i, x := range d.X {
+		var words []string
+		if d.Words != nil {
+			words = d.Words[i]
+		}
+		all[i] = fingerprint(x, words)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// fingerprint returns a number that two different rows hardly ever share.
+func fingerprint(x []float64, words []string) uint32 {
+	h := uint64(14695981039346656037)
+	add := func(v uint64) {
+		h = (h ^ v) * 0x9e3779b97f4a7c15
+		h ^= h >> 32
+	}
+	for _, v := range x {
+		add(math.Float64bits(v + 0)) // -0 is 0
+	}
+	for _, w := range words {
+		for _, b := range []byte(w) {
+			add(uint64(b))
+		}
+		add(0)
+	}
+	return uint32(h)
+}

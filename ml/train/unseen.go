@@ -1,0 +1,109 @@
+package train
+
+import (
+	"context"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/algorithms"
+	"caucus/ml/dataset"
+)
+
+// Unseen is what a model would say about rows of its table if it had not learnt from them: out of fold.
+// Probabilities are in the order of the table's labels.
+type Unseen struct {
+	Rows    []int // all of a small table. Of a large one some thousands: those with the least keys
+	Answers []ml.Prediction
+	Blurred []ml.Prediction // for the rows that blur made of them
+}
+
+// LearntFrom reports whether New has fitted m on t. m may be nil.
+func (m *Model) LearntFrom(t *dataset.Table) bool { return m != nil && m.table.Value() == t }
+
+// UnseenAnswers asks about rows of t with models like m that have not seen them. If m was fitted on t, these are the
+// answers that its card was measured with. For nil, or a model that is not of one of our kinds, Auto stands in.
+// If blur is not nil, the same models also answer the row that it gives in place of each.
+func UnseenAnswers(ctx context.Context, t *dataset.Table, m ml.Model, blur func(row int) ml.Row) (Unseen, error) {
+	f, _ := m.(*Model)
+	if blur == nil && f.LearntFrom(t) {
+		return Unseen{Rows: f.unseen.rows, Answers: f.calibration.predictions(t, f.unseen.answers)}, nil
+	}
+	keys := keysIfLarge(t)
+	encoder, sample := ml.NewEncoder(t.Columns), leastKeys(sampleOf(t.Len(), t.Len()), keys, 5*enoughRows)
+	d := encode(encoder, t, sample)
+	d.Keys = pick(keys, sample)
+	ours := f != nil && len(f.card.Labels) == d.Labels
+	if !ours {
+		f = &Model{card: ml.Card{Kind: Auto}, classifier: &withWords{}}
+	}
+	var held []int
+	var answers, blurred [][]float64
+	for _, fold := range newFolds(d, 0) {
+		predict := fitOrGuess(ctx, without(d, fold), f.refit)
+		asked := only(d, fold)
+		held, answers = append(held, fold...), append(answers, predict(asked)...)
+		if blur != nil {
+			blurRows(asked, encoder, func(k int) ml.Row { return blur(sample[fold[k]]) })
+			blurred = append(blurred, predict(asked)...)
+		}
+		if ctx.Err() != nil {
+			return Unseen{}, ctx.Err()
+		}
+	}
+	c := f.calibration
+	if !ours && d.Labels > 0 {
+		c = calibrateGently(answers, pick(d.Y, held))
+	}
+	return Unseen{pick(sample, held), c.predictions(t, answers), c.predictions(t, blurred)}, nil
+}
+
+// blurRows puts other rows in the place of those of d.
+func blurRows(d algorithms.Data, encoder *ml.Encoder, row func(int) ml.Row) {
+	for k := range d.X {
+		x, words, _ := encoder.Encode(row(k))
+		if x == nil {
+			continue
+		}
+		d.X[k] = x
+		if d.Words != nil {
+			d.Words[k] = words
+		}
+	}
+}
+
+// refit fits a model like m on other rows.
+func (m *Model) refit(ctx context.Context, d algorithms.Data) (algorithms.Classifier, error) {
+	if m.card.Kind == Auto && d.Labels != 1 {
+		return m.sameMix(d).mix(ctx)
+	}
+	return fitClassifier(ctx, m.card.Kind, d, algorithms.Options{Params: m.params})
+}
+
+// sameMix returns a contest whose candidates have the shares of m's parts, or their usual ones if m has none.
+func (m *Model) sameMix(d algorithms.Data) *contest {
+	c := &contest{data: d}
+	parts, _ := m.classifier.Classifier.(mix)
+	for _, k := range candidates(d, algorithms.Options{}) {
+		if i := slices.IndexFunc(parts, func(p part) bool { return p.Kind == k.Kind }); i >= 0 {
+			k.Share, k.Calibration = parts[i].Share, parts[i].Calibration
+		} else if parts != nil {
+			continue
+		}
+		c.candidates = append(c.candidates, k)
+	}
+	return c
+}
+
+// predictions calibrates the answers of a classifier for rows of t.
+func (c calibration) predictions(t *dataset.Table, answers [][]float64) (predictions []ml.Prediction) {
+	for _, a := range answers {
+		if t.Numbers != nil {
+			predictions = append(predictions, ml.Prediction{Number: a[0]})
+			continue
+		}
+		p := make([]float64, len(a))
+		c.apply(p, a)
+		predictions = append(predictions, ml.Prediction{Label: mostLikely(p), Probabilities: p})
+	}
+	return predictions
+}

@@ -1,0 +1,217 @@
+package batch
+
+import (
+	"cmp"
+	"encoding/csv"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+)
+
+// A plan says how a row of answers becomes a row like those of the sample. A row of answers has the columns of the
+// asked file, the probability of each label, and the prediction.
+type plan struct {
+	source          []int                    // for each column of the sample, the one of the answers that it gets, or rowNumber
+	own, prediction int                      // in the answers: how many columns are from the file, and which has the prediction
+	spelling        map[string]string        // of the predictions
+	pictureName     func(path string) string // if a column names its pictures
+	hasCommas       bool                     // the sample writes 0,5
+}
+
+// rowNumber is the source of a column that only counts the rows.
+const rowNumber = -1
+
+// match finds out what each column of the sample wants: a column of the file, the name of a picture, the number of the
+// row, the prediction, or the probability of a label. header has the columns of the file.
+func (s *sample) match(header, labels []string) error {
+	s.labels = labels
+	l := s.layout(header)
+	s.plan = plan{source: l.copied, own: len(header), prediction: len(header) + len(labels)}
+	s.written.idColumns = s.idColumns(l)
+	var numbered []string
+	for i, name := range s.names {
+		k, isLabel := l.ofLabel[i]
+		switch {
+		case l.copied[i] >= 0 || i == l.answer:
+		case isLabel:
+			s.plan.source[i] = s.plan.own + k
+			numbered = append(numbered, name+" for "+labels[k])
+		case s.plan.pictureName == nil && s.pictureNamer(i) != nil:
+			s.plan.source[i], s.plan.pictureName = 0, s.pictureNamer(i)
+		default:
+			if err := s.numberRows(i); err != nil {
+				return err
+			}
+		}
+		if isLabel || i == l.answer {
+			s.plan.hasCommas = s.plan.hasCommas || s.separator != ',' && slices.ContainsFunc(s.values[i], hasDecimalComma)
+		}
+	}
+	if l.inOrder {
+		s.Say("The columns are numbered in another way than the labels. The probabilities are in %s.", listOf(numbered))
+	}
+	if l.answer < 0 {
+		return nil
+	}
+	k, err := s.answer(s.names[l.answer], s.values[l.answer])
+	s.plan.source[l.answer] = s.plan.own + k
+	return err
+}
+
+func hasDecimalComma(cell string) bool { return isFraction(cell) && strings.Contains(cell, ",") }
+
+// numberRows lets a column that the file lacks count the rows, if it does so in the sample. Else it says what to do.
+func (s *sample) numberRows(column int) error {
+	name := s.names[column]
+	first, counts := s.countsFrom(column)
+	if !counts || !s.isID(column) || s.folder != nil { // the files of a folder have no order
+		return s.unknownColumn(column)
+	}
+	if other := s.columnWithNumbers(first); other >= 0 && name != "" { // its rows may be in another order
+		const text = "%s wants a column %q, and your file seems to call it %q. Give it the same name in both files"
+		return fmt.Errorf(text, s.file, name, s.asked.names[other])
+	}
+	s.plan.source[column] = rowNumber
+	s.Say("Your file has no column %q. It counts the rows from %d, as in %s.", name, first, s.file)
+	return nil
+}
+
+// columnWithNumbers returns a column of the asked file that has the row numbers of the sample in any order, or -1.
+func (s *sample) columnWithNumbers(first int) int {
+	isOther := func(cell string) bool {
+		n, err := strconv.Atoi(cell)
+		return err != nil || n < first || s.rows < sampleRows && n >= first+max(s.rows, s.asked.rows)
+	}
+	for j := 0; s.asked != nil && j < len(s.asked.names); j++ {
+		if s.asked.isUnique(j) && s.card.Find(s.asked.names[j]) < 0 && !slices.ContainsFunc(s.asked.values[j], isOther) {
+			return j
+		}
+	}
+	return -1
+}
+
+// unknownColumn says what to do about a column of the sample that nothing can fill.
+func (s *sample) unknownColumn(column int) error {
+	name := s.names[column]
+	wants := fmt.Sprintf("%s wants a column %q, which is neither in your file nor a label", s.file, name)
+	switch {
+	case name == "":
+		return fmt.Errorf("%s has a column without a name, and your file has none. In pandas, save it with index=False", s.file)
+	case dataset.IDName.MatchString(name) || s.isID(column) && s.isUnique(column):
+		if len(s.values[column]) > 0 {
+			wants += fmt.Sprintf(". Its first cell is %.60q", s.values[column][0])
+		}
+		return fmt.Errorf("%s. Add it to your file, or give it the same name in both files", wants)
+	case len(s.labels) > 0:
+		wants += ". The labels are " + listOf(s.labels)
+	}
+	const advice = "If it is a second column to predict: a team predicts only %s. Take %[2]s out of the sample, " +
+		"predict it in another run with --label %[2]q --drop %[1]q, and put the two files together"
+	return fmt.Errorf("%s.\n%s", wants, fmt.Sprintf(advice, cmp.Or(s.card.Target, "one"), name))
+}
+
+// listOf joins words with commas, and shortens a long list.
+func listOf(words []string) string {
+	const most = 12
+	if len(words) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(words[:most-1], ", "), len(words)-most+1)
+	}
+	return strings.Join(words, ", ")
+}
+
+// answer chooses what the column for the answers gets: with fractions in the sample the probability of a label, else
+// the prediction. A 0 in each row may stand for either. It returns the place behind the columns of the file.
+func (s *sample) answer(name string, values []string) (int, error) {
+	labels := s.labels
+	if len(labels) == 0 { // the team predicts a number
+		s.Say("%s has the prediction.", name)
+		return 0, nil
+	}
+	hasFractions := slices.ContainsFunc(values, func(v string) bool { return isFraction(v) && (len(labels) == 2 || !slices.Contains(labels, v)) })
+	if hasFractions || s.probabilities && len(labels) == 2 && len(values) == 1 {
+		if len(labels) != 2 {
+			return 0, fmt.Errorf("%s has fractions in %s, but there are %d labels: it needs a column for each of them (%s)", s.file, name, len(labels), listOf(labels))
+		}
+		s.Say("%s has the probability of %s.", name, labels[1])
+		return 1, nil
+	}
+	s.plan.spelling = map[string]string{}
+	restyle := func(label string) string { return label }
+	known := false
+	for _, value := range values {
+		if k := ml.MatchLabel(labels, value); k >= 0 {
+			known, restyle = true, styleOf(labels[k], value)
+		}
+	}
+	for i, label := range labels {
+		s.plan.spelling[label] = restyle(label)
+		if !known && len(labels) == 2 && !slices.ContainsFunc(values, func(v string) bool { return v != "0" && v != "1" }) {
+			s.plan.spelling[label] = strconv.Itoa(i)
+			s.Say("In %s, %d means %s.", name, i, label)
+			known = i == 1
+		}
+	}
+	if !known && len(values) > 0 && values[0] != "" {
+		return 0, fmt.Errorf("%s has %q in %s, but the labels are %s", s.file, values[0], name, listOf(labels))
+	}
+	s.Say("%s has the prediction.", name)
+	return len(labels), nil
+}
+
+// styleOf returns what makes value of label, such as True of TRUE, so that other labels get the same style.
+func styleOf(label, value string) func(string) string {
+	title := func(s string) string { return strings.ToUpper(s[:1]) + strings.ToLower(s[1:]) }
+	for _, style := range []func(string) string{strings.Clone, strings.ToLower, strings.ToUpper, title} {
+		if style(label) == value {
+			return style
+		}
+	}
+	return strings.Clone
+}
+
+// write writes answers as the sample wants them.
+func (s *sample) write(out io.Writer, rows [][]string, first bool) error {
+	w := csv.NewWriter(out)
+	w.Comma = s.separator
+	if first {
+		w.Write(s.names)
+	}
+	for _, answers := range rows {
+		row := make([]string, len(s.names))
+		for i := range row {
+			row[i] = s.cell(i, answers)
+		}
+		s.written.add(row, answers[s.plan.prediction])
+		if len(row) == 1 && row[0] == "" { // readers skip an empty line, and the next answers would move up
+			row[0] = "NA"
+		}
+		w.Write(row)
+	}
+	w.Flush()
+	return w.Error()
+}
+
+// cell returns what a column of the sample gets in the next row.
+func (s *sample) cell(column int, answers []string) string {
+	p := &s.plan
+	switch k := p.source[column]; {
+	case k == rowNumber:
+		first, _ := strconv.Atoi(s.values[column][0])
+		return strconv.Itoa(first + s.written.rows)
+	case k == 0 && p.pictureName != nil:
+		return p.pictureName(answers[k])
+	case k < p.own:
+		return answers[k]
+	case k == p.prediction && p.spelling != nil:
+		return cmp.Or(p.spelling[answers[k]], answers[k])
+	case p.hasCommas:
+		return strings.Replace(answers[k], ".", ",", 1)
+	default: // a number or a probability, which may have the decimal comma of the file
+		return strings.Replace(answers[k], ",", ".", 1)
+	}
+}

@@ -1,0 +1,135 @@
+package batch
+
+import (
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf16"
+
+	"github.com/xuri/excelize/v2"
+
+	"caucus/ml/table"
+)
+
+// A sheet turns the cells of the answers into those of a workbook.
+type sheet struct {
+	Screen
+	book    *excelize.File
+	stream  *excelize.StreamWriter
+	columns []sheetColumn
+	styles  map[string]int // by their number format
+	warned  bool           // of control characters
+}
+
+type sheetColumn struct {
+	form   table.Form // in the file
+	answer bool       // it is not from the file
+	text   bool
+}
+
+// look finds the columns that must stay text. One cell is enough, so that postcodes are all alike.
+func (s *sheet) look(line int, cells []string) error {
+	if line > excelize.TotalRows {
+		return fmt.Errorf("a sheet has at most %s", countRows(excelize.TotalRows))
+	}
+	for i, cell := range cells {
+		if len(cell) > excelize.TotalCellChars && len(utf16.Encode([]rune(cell))) > excelize.TotalCellChars {
+			return fmt.Errorf("a text in line %d has more than %s characters", line, thousands(excelize.TotalCellChars))
+		}
+		if !s.warned && strings.ContainsFunc(cell, isControl) {
+			s.Say("Note: line %d has a control character. A workbook cannot keep those, a CSV file can.", line)
+			s.warned = true
+		}
+		if _, _, ok := s.columns[i].number(cell); !ok && line > 1 && !table.IsUnknown(cell) {
+			s.columns[i].text = true
+		}
+	}
+	return nil
+}
+
+func isControl(r rune) bool { return r < ' ' && r != '\t' && r != '\n' && r != '\r' }
+
+func (s *sheet) write(line int, cells []string) error {
+	row := make([]any, len(cells))
+	for i, cell := range cells {
+		switch x, format, ok := s.columns[i].number(cell); {
+		case cell == "":
+		case ok && line > 1:
+			row[i] = excelize.Cell{Value: x, StyleID: s.style(format)}
+		case s.columns[i].answer:
+			row[i] = table.WithoutGuard(cell)
+		default:
+			row[i] = cell
+		}
+	}
+	return s.stream.SetRow("A"+strconv.Itoa(line), row)
+}
+
+func (s *sheet) style(format string) int {
+	if format != "" && s.styles[format] == 0 {
+		s.styles[format], _ = s.book.NewStyle(&excelize.Style{CustomNumFmt: &format}) // fails only for an empty one
+	}
+	return s.styles[format]
+}
+
+// plainNumber is what a spreadsheet can hold without loss: not 007, +49, 12E3, or an ID of 16 digits.
+var plainNumber = regexp.MustCompile(`^-?(0|[1-9]\d{0,14})([.,]\d{1,30})*(e[-+]\d+)?$`)
+
+// number returns a cell as a spreadsheet stores it, and the format that shows it as it was, if it needs one.
+func (c sheetColumn) number(cell string) (x float64, format string, ok bool) {
+	bare, percent := strings.CutSuffix(cell, "%")
+	switch {
+	case c.text || c.form.Text:
+		return 0, "", false
+	case c.form.Date != "":
+		return date(cell)
+	case !plainNumber.MatchString(bare):
+		return 0, "", false
+	case c.answer:
+		x, err := parseNumber(cell)
+		return x, "", err == nil
+	}
+	x, ok = c.form.Number(bare)
+	mark := "."
+	if c.form.Comma {
+		mark = ","
+	}
+	_, decimals, _ := strings.Cut(bare, mark)
+	format = strings.TrimSuffix("0."+strings.Repeat("0", len(decimals)), ".")
+	switch {
+	case strings.Contains(bare, "e"):
+		return x, "", ok && !percent
+	case !strings.HasSuffix(strconv.FormatFloat(x, 'f', len(decimals), 64), decimals):
+		return 0, "", false // more digits than a number has
+	case percent:
+		return table.Shift(x, -2), format + "%", ok
+	case strings.HasSuffix(decimals, "0"): // version 3.10 is not 3.1
+		return x, format, ok
+	}
+	return x, "", ok
+}
+
+// dateFormats has the ways in which the dates of a workbook are read. Others may mean two days, so they stay text.
+var dateFormats = map[string]string{
+	time.DateOnly: "yyyy-mm-dd",
+	time.DateTime: "yyyy-mm-dd hh:mm:ss",
+	time.TimeOnly: "hh:mm:ss",
+}
+
+// date returns the days since 30 December 1899. Excel counts so from March 1900 on.
+func date(cell string) (days float64, format string, ok bool) {
+	for layout, format := range dateFormats {
+		t, err := time.Parse(layout, cell)
+		if err != nil || len(cell) != len(layout) {
+			continue
+		}
+		if layout == time.TimeOnly {
+			return t.Sub(t.Truncate(24*time.Hour)).Hours() / 24, format, true
+		}
+		days = float64(t.Unix())/(24*60*60) + 25569
+		return days, format, days > 60
+	}
+	return 0, "", false
+}

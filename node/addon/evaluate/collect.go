@@ -1,0 +1,158 @@
+package evaluate
+
+import (
+	"context"
+	"maps"
+	"math"
+	"slices"
+
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/addon/evaluate/judge"
+	"caucus/node/api"
+	"caucus/node/question"
+	"caucus/node/team"
+	"caucus/node/vote"
+	"caucus/node/vote/weight"
+)
+
+// collect asks the voters of a view about all that this node has.
+func (e *Examiner) collect(ctx context.Context, v *team.View) (ev judge.Evidence) {
+	e.mu.Lock()
+	ev.View, ev.Tests = v, maps.Clone(e.results.Tests)
+	e.mu.Unlock()
+	ev.HasCells = map[identity.ID]bool{}
+	for _, m := range v.Voters {
+		ev.HasCells[m.ID] = m.Profile != nil && m.LeakCheck.Passed && e.heldOut.HasCellsOf(m)
+	}
+	if e.Table != nil {
+		ev.TableRows = e.Table.Len()
+		ev.Table, ev.Problem = e.onTable(ctx, v)
+	}
+	e.onLabelled(ctx, &ev)
+	if e.Test != nil {
+		asked, answers, votes := e.Test(v)
+		ev.Test = e.sentRows(&ev, e.heldOut.NewFinder(), asked, answers, votes)
+		for k, unit := range e.TestUnits {
+			ev.Test[k].Case = 1 + int(unit) // its scoreboard has no rows of the table
+		}
+	}
+	if ev.NeedsBaseline(nil) {
+		ev.Baseline, ev.Problem = e.baseline(ctx, v)
+	}
+	if ev.Table != nil && ev.Problem == nil {
+		ev.Means, ev.Problem = e.onMeans(ctx, v, ev.NeedsMeans())
+	}
+	ev.Failed = e.votes.failed
+	return ev
+}
+
+// onLabelled asks about the labelled rows of this node and of its teachers.
+func (e *Examiner) onLabelled(ctx context.Context, ev *judge.Evidence) {
+	v := ev.View
+	mine, others := e.Labelled()
+	labelled := slices.Concat(others, mine)
+	q := questionSet{name: "labelled", by: e.ownerElseCopy(v)}
+	features, answers := make([]api.Features, len(labelled)), make([]string, len(labelled))
+	for k, row := range labelled {
+		features[k].ByName, answers[k] = row.Features, row.Label
+		if v.Self.Number != nil { // 0.2.0 has kept 12% as 0.12
+			answers[k] = v.Self.Label(row.Label)
+		}
+		q.keys = append(q.keys, checksum(row.Features))
+	}
+	var err error
+	if q.Rows, err = v.Rows(features); err != nil { // the own model has no labels yet
+		return
+	}
+	votes := e.votes.ask(team.WithAbout(ctx, api.SentLabelled), v, q)
+	ev.Given = len(labelled)
+	for k, row := range e.sentRows(ev, e.heldOut.NewFinder(), q.Rows, answers, votes) {
+		switch {
+		case math.IsNaN(row.Number):
+		case k < len(others):
+			ev.Taught = append(ev.Taught, row)
+		default:
+			ev.Labelled = append(ev.Labelled, row)
+		}
+	}
+}
+
+// ownerElseCopy prefers the member itself: its copy does not know which rows it has learnt from.
+func (e *Examiner) ownerElseCopy(v *team.View) func(*team.Member) []*team.Member {
+	return func(m *team.Member) []*team.Member {
+		if !e.Here && !v.IsShutOut(m) {
+			return slices.CompactFunc([]*team.Member{m.By(nil), m.By(m.Lent)}, func(a, b *team.Member) bool { return a.Copy == b.Copy })
+		}
+		if home, whyNot := v.AtHome(m); whyNot == "" {
+			return []*team.Member{home}
+		}
+		return nil
+	}
+}
+
+// sentRows makes evidence of the votes on labelled rows, or on rows of a file. Some may be rows of the own table. For
+// these, members with that table have given their votes already, so nobody learns which they are.
+func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked question.Rows, answers []string, votes [][]vote.Ballot) []judge.Row {
+	if asked.Len() == 0 {
+		return nil
+	}
+	v, found := ev.View, finder.Find(ev.View.Knows().For(0, asked), answers)
+	examined, filled := map[int][]vote.Ballot{}, asked.Filled()
+	for _, row := range ev.Table {
+		examined[row.TableRow] = row.Votes
+	}
+	isOwnRow, anyFound := make([]bool, len(found)), slices.Max(found) >= 0
+	for j, m := range v.Voters {
+		if !m.CanVote() {
+			continue
+		}
+		byPlace := judge.AskByPlace(m) && m.Lacks(filled) == ""
+		for k, row := range found {
+			b := &votes[k][j]
+			if b.Origin == vote.KnowsPart && m.Match >= team.SameGroups && anyFound { // this node knows which part
+				b.Origin = vote.NewRow
+			}
+			if j == 0 { // a model file knows its rows, too
+				isOwnRow[k] = row >= 0 || b.Origin != vote.NewRow
+			}
+			if byPlace && examined[row] != nil && examined[row][j].Abstain == "" {
+				*b = examined[row][j]
+			} else {
+				b.Origin = judge.OriginOf(m, b.Origin, isOwnRow[k])
+			}
+		}
+	}
+	return e.newRows(v, asked, answers, found, votes)
+}
+
+// newRows makes evidence of votes. A row of the own table, for which inTable is not -1, is weighed as if it were not in its
+// group. If no model can give the right answer of a row, its number is NaN.
+func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, inTable []int, votes [][]vote.Ballot) []judge.Row {
+	groups := make([]int, len(inTable))
+	for k, row := range inTable {
+		groups[k] = e.groups.Of(row)
+	}
+	all := make([]judge.Row, len(votes))
+	for k, place := range v.Knows().Places(asked, groups) {
+		row, known := weight.Row{Label: -1, Votes: votes[k], Near: place.Near, Index: k}, false
+		answer, mine := answers[k], 1.0
+		if v.Self.Number != nil {
+			row.Number, known = ml.ReadNumber(answer)
+		} else if row.Label = v.LabelOf(answer); row.Label >= 0 {
+			answer, known = v.Labels[row.Label], true
+		}
+		if !known {
+			row.Number = math.NaN()
+		}
+		if asked.FromFile {
+			mine = place.Like * v.Knows().Within(asked, k)
+		}
+		all[k] = judge.Row{Row: row, Answer: answer, Knows: place.Weights, Mine: mine, TableRow: inTable[k]}
+		if inTable[k] >= 0 && e.Table.Units != nil {
+			all[k].Case = 1 + int(e.Table.Units[inTable[k]])
+		}
+	}
+	return all
+}

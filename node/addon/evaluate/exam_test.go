@@ -1,0 +1,198 @@
+package evaluate
+
+import (
+	"context"
+	"errors"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/node/addon/evaluate/judge"
+	"caucus/node/addon/labels"
+	"caucus/node/api"
+	"caucus/node/team"
+	"caucus/node/vote"
+)
+
+// A model is made up: it says how likely a row is "yes".
+type model struct {
+	name    string
+	says    func(x int) float64
+	byHeart bool // it has learnt from every row
+	down    bool
+	copy    *model // that it has lent
+	away    bool
+	version uint32
+	maxRows int
+	asked   int // rows
+}
+
+func always(name string, p float64) *model {
+	return &model{name: name, says: func(int) float64 { return p }}
+}
+
+func (m *model) Card() ml.Card {
+	return ml.Card{Labels: []string{"no", "yes"}, Columns: []ml.Column{{Name: "x"}}, MaxRows: m.maxRows}
+}
+
+func (m *model) Predict(_ context.Context, rows []ml.Row) (answers []ml.Prediction, err error) {
+	if m.down {
+		return nil, errors.New("the server is down")
+	}
+	for _, r := range rows {
+		x, _ := r[0].Number()
+		p := m.says(int(x))
+		answers = append(answers, ml.Prediction{Label: int(p + 0.5), Probabilities: []float64{1 - p, p}, Trained: m.byHeart})
+	}
+	m.asked += len(rows)
+	return answers, nil
+}
+
+// take examines some models on rows x = 0, 1, 2 and so on, which have these labels.
+func (e *Examiner) take(t *testing.T, right []string, models ...*model) (api.Weights, *team.View) {
+	f := team.Facts{Cards: map[identity.ID]*team.Profile{}, Copies: map[identity.ID]*team.Copy{}}
+	for i, m := range models {
+		id := identity.ID(strconv.Itoa(i))
+		f.Others = append(f.Others, cluster.Member{ID: id, Name: m.name, Version: m.version, Online: !m.away})
+		f.Cards[id] = team.NewProfile(team.Card{Card: m.Card(), Lends: true}, m.version, m)
+		if m.copy != nil {
+			f.Copies[id] = &team.Copy{Model: m.copy}
+		}
+	}
+	f.Self, f.Others = f.Others[0], f.Others[1:]
+	e.Labelled = func() (own, _ []labels.Row) {
+		for x, label := range right {
+			own = append(own, labels.Row{Features: map[string]ml.Value{"x": ml.Number(float64(x))}, Label: label})
+		}
+		return own, nil
+	}
+	if e.votes.records == nil {
+		e.votes.records = map[source]record{}
+	}
+	r := judge.Judge(e.collect(t.Context(), team.Build(f)))
+	f.Trust = r.Trust
+	return r.Weights, team.Build(f)
+}
+
+var allYes = slices.Repeat([]string{"yes"}, 30)
+
+// TestLearntWeights has one good model and two weak ones that make the same mistakes.
+func TestLearntWeights(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 1))
+	const all = 3000
+	truth, good, weak := make([]string, all), make([]float64, all), make([]float64, all)
+	for x := range all {
+		// A model that says 0.9 is right nine times in ten.
+		y := float64(r.IntN(2))
+		truth[x] = []string{"no", "yes"}[int(y)]
+		good[x], weak[x] = 0.1+0.8*y, 0.3+0.4*y
+		if r.Float64() < 0.1 {
+			good[x] = 1 - good[x]
+		}
+		if r.Float64() < 0.3 {
+			weak[x] = 1 - weak[x]
+		}
+	}
+	models := []*model{
+		{name: "knn", says: func(x int) float64 { return weak[x] }},
+		{name: "randforest", says: func(x int) float64 { return good[x] }},
+		{name: "svm", says: func(x int) float64 { return weak[x] }},
+	}
+	asked := func() []int { return []int{models[0].asked, models[1].asked, models[2].asked} }
+
+	var e Examiner
+	for _, c := range []struct {
+		labels int
+		reason string
+		least  float64 // accuracy on the other rows; the majority has 0.7
+	}{
+		{0, "whoever knows rows like yours counts more", 0.68},
+		{60, "randforest did best on your 60 labelled rows", 0.88},
+		{200, "randforest did best on your 200 labelled rows", 0.88},
+	} {
+		weights, v := e.take(t, truth[:c.labels], models...)
+		if weights.Reason != c.reason {
+			t.Errorf("got %q, want %q", weights.Reason, c.reason)
+		}
+		right := 0
+		var off [11]float64 // for answers that are up to 10 % sure, up to 20 %, and so on: their shares, minus how many are right
+		for x := 1000; x < all; x++ {
+			var ballots []vote.Ballot
+			for i, m := range v.Voters {
+				p := models[i].says(x)
+				ballots = append(ballots, vote.Ballot{Label: int(p + 0.5), Probabilities: []float64{1 - p, p}, Weight: m.Trust})
+			}
+			joint := v.Formula().Team(ballots)
+			share := joint.Shares[joint.Label]
+			off[int(10*share)] += share
+			if v.Labels[joint.Label] == truth[x] {
+				right++
+				off[int(10*share)]--
+			}
+		}
+		if accuracy := float64(right) / (all - 1000); accuracy < c.least {
+			t.Errorf("%d labels: accuracy %.3f, want at least %.2f", c.labels, accuracy, c.least)
+		}
+		wrong := 0.0
+		for _, x := range off {
+			wrong += math.Abs(x) / (all - 1000)
+		}
+		if weights.Method == api.Learnt && wrong > 0.05 {
+			t.Errorf("%d labels: how sure the answers are differs by %.3f from how often they are right", c.labels, wrong)
+		}
+	}
+	if !slices.Equal(asked(), []int{200, 200, 200}) {
+		t.Errorf("the members were asked about %v rows: only new ones are needed", asked())
+	}
+
+	// A new model is asked again; one with a limit gets a few rows at a time.
+	models[0].version, models[1].version, models[1].maxRows = 2, 2, 40
+	e.take(t, truth[:200], models...)
+	if !slices.Equal(asked(), []int{400, 210, 200}) || e.votes.retryAfter() != time.Minute {
+		t.Errorf("after a change, the members were asked about %v rows in all", asked())
+	}
+}
+
+func TestTheOwnerElseTheCopy(t *testing.T) {
+	for name, c := range map[string]struct {
+		change      func(*model)
+		owner, copy int // rows
+		again       time.Duration
+	}{
+		"here":           {func(*model) {}, 30, 0, 0},
+		"away":           {func(m *model) { m.away = true }, 0, 30, 0},
+		"does not reply": {func(m *model) { m.down = true }, 0, 30, 2 * time.Second},
+	} {
+		var e Examiner
+		bo := always("bo", 0.1)
+		bo.copy = always("bo", 0.1)
+		c.change(bo)
+		weights, _ := e.take(t, allYes, always("ana", 0.9), bo)
+		if bo.asked != c.owner || bo.copy.asked != c.copy || weights.Members[1].Weight > 0.1 || e.votes.retryAfter() != c.again {
+			t.Errorf("%s: bo got %d rows, and its copy %d: %+v", name, bo.asked, bo.copy.asked, weights)
+		}
+	}
+}
+
+func TestReasons(t *testing.T) {
+	byHeart := always("by heart", 1)
+	byHeart.byHeart = true
+	bold := &model{name: "bold", says: func(x int) float64 { return min(0.4+float64(x), 1) }}
+	for want, models := range map[string][]*model{
+		"No model is right on any labelled row: are these the right answers?": {always("knn", 0.2)},
+		// Rows of the training prove nothing.
+		"whoever knows rows like yours counts more, and no model is much better than the others on your 30 labelled rows": {always("honest", 0.6), byHeart},
+		// Who is sure and mostly right earns most trust. But people see that another one is right more often.
+		"a member counts more if its votes helped the team on your 30 labelled rows": {always("shy", 0.55), bold},
+	} {
+		if got, _ := new(Examiner).take(t, append(allYes[:29:29], "YES"), models...); got.Reason != want {
+			t.Errorf("got %q, want %q", got.Reason, want)
+		}
+	}
+}

@@ -1,0 +1,153 @@
+package heldout
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/ml/train"
+	"caucus/node/api"
+	"caucus/node/team"
+)
+
+// The question is a request in JSON, and the answer one prediction for each of its places. A node always asks for the
+// same places, whatever it labels or tests, so the question tells nothing of those rows.
+var topic = cluster.Topic{Name: "held-out", Question: cluster.One(api.SentNothing), Answer: countVotes}
+
+func countVotes(_ context.Context, body []byte) (string, int) {
+	votes, _ := binary.Uvarint(body)
+	return api.SentHeldOut, int(votes)
+}
+
+type request struct {
+	Proof   []byte `json:"proof"` // that who asks has the table. Any member can copy a digest
+	Places  []int  `json:"places"`
+	InOrder bool   `json:"in_order,omitempty"` // the proof is of the answers alone, and the places are those in the file
+}
+
+// proof returns what a request of some member must have, or nil if none is good enough.
+func (h *Votes) proof(asker identity.ID, inOrder bool) []byte {
+	hash := h.hashes.Cells
+	if inOrder {
+		hash = h.hashes.Order
+	}
+	if hash == nil {
+		return nil
+	}
+	mac := hmac.New(sha256.New, hash)
+	mac.Write([]byte(asker))
+	return mac.Sum(nil)
+}
+
+// mostAtOnce is how many votes one message may have, if the model has so many labels.
+func mostAtOnce(labels int) int { return 1 + 100_000/(1+labels) }
+
+func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
+	var r request
+	most := mostAtOnce(len(h.team.Now().Self.Labels))
+	if len(question) > 20*most+100 || json.Unmarshal(question, &r) != nil || len(r.Places) > most {
+		return nil, fmt.Errorf("ask for the held-out votes at up to %d places", most)
+	}
+	proof := h.proof(from, r.InOrder)
+	if proof == nil || !hmac.Equal(r.Proof, proof) {
+		return nil, errOtherTable
+	}
+	own := h.own.Load()
+	if r.InOrder {
+		var err error
+		if own, err = h.votesFor(ctx, from); err != nil {
+			return nil, err
+		}
+	}
+	votes := make([]ml.Prediction, len(r.Places))
+	for k, row := range r.Places {
+		if row < 0 || row >= h.Table.Len() {
+			return nil, fmt.Errorf("the table has no place %d", row)
+		}
+		if !r.InOrder {
+			row = h.places().rows[row]
+		}
+		votes[k] = own.of(row)
+	}
+	return team.EncodePredictions(votes), nil
+}
+
+var errOtherTable = errors.New("you don't have the table of this node")
+
+// votesFor returns the held-out votes for a member with the same answers. If it lacks spare columns, the folds are fitted
+// again, and answer without these. Else it could work out their cells from the votes.
+func (h *Votes) votesFor(ctx context.Context, id identity.ID) (*byRow, error) {
+	v := h.team.Await(ctx, func(v *team.View) bool { return v.Member(id) == nil || !v.Member(id).Awaited })
+	m := v.Member(id)
+	if m == nil || m.MatchOf(v.Self.Profile) < team.SameOrder {
+		return nil, errOtherTable
+	}
+	lacking := v.Self.Lacking(m.Names)
+	model, _ := v.Self.Model.(*train.Model)
+	if lacking == nil || !model.LearntFrom(h.Table) { // a notebook's spare columns are not in its table
+		return h.own.Load(), nil
+	}
+	h.refitting.Lock()
+	defer h.refitting.Unlock()
+	const mostKept = 30
+	key := fmt.Sprint(lacking)
+	if votes := h.refitted[key]; votes != nil {
+		return votes, nil
+	} else if len(h.refitted) == mostKept {
+		clear(h.refitted)
+	}
+	without := func(row int) ml.Row {
+		values := h.Table.Row(row)
+		for _, j := range lacking {
+			values[j] = ml.Value{}
+		}
+		return values
+	}
+	unseen, err := train.UnseenAnswers(h.team.Context(), h.Table, model, without) // it may take longer than the member waits
+	if err != nil {
+		return nil, err
+	}
+	h.refitted[key] = newByRow(unseen.Rows, unseen.Blurred)
+	return h.refitted[key], nil
+}
+
+// Of returns the held-out votes of this node, or of a member with the same table, for some rows of the own one.
+func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Prediction, err error) {
+	self := h.team.Now().Self.ID
+	if m.ID == self {
+		for _, row := range rows {
+			all = append(all, h.own.Load().of(row))
+		}
+		return all, nil
+	}
+	isUnfit := func(p ml.Prediction) bool { return len(p.Probabilities) > len(m.Labels) || len(p.Abstain) > 100 }
+	for part := range slices.Chunk(rows, mostAtOnce(len(m.Labels))) {
+		r := request{InOrder: m.Match == team.SameOrder}
+		r.Proof = h.proof(self, r.InOrder)
+		for _, place := range part {
+			if !r.InOrder {
+				place = h.places().of[place]
+			}
+			r.Places = append(r.Places, place)
+		}
+		question, _ := json.Marshal(r) // bytes and numbers
+		reply, err := h.team.Cluster.Ask(ctx, m.ID, topic, question)
+		if err != nil {
+			return nil, err
+		}
+		votes, err := team.DecodePredictions(reply, len(part))
+		if err != nil || slices.ContainsFunc(votes, isUnfit) {
+			return nil, errors.New("its votes don't fit to its card")
+		}
+		all = append(all, votes...)
+	}
+	return all, nil
+}

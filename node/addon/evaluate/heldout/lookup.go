@@ -1,0 +1,141 @@
+package heldout
+
+import (
+	"math"
+	"slices"
+
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/train"
+	"caucus/node/team"
+)
+
+const certain = 0.98 // from this chance on, a match means nothing
+
+// isBeyondChance reports whether more of some rows are found in a table than new rows would be. With few columns, nearly
+// all new rows are. The held-out vote of the old row would be too bad for them: its fold lacked a row with their answer.
+func isBeyondChance(found, rows int, chance float64) bool {
+	share, n := float64(found)/float64(rows), float64(rows)
+	return chance < certain && share > min(2*chance, (1+chance)/2) && share-chance > 2*math.Sqrt(chance*(1-chance)/n)
+}
+
+// unmarkChance takes back that a model has learnt from some rows if chance explains them. It returns how many are left.
+func unmarkChance(predictions []ml.Prediction, chance float64) (learnt int) {
+	for _, p := range predictions {
+		if p.Trained {
+			learnt++
+		}
+	}
+	if isBeyondChance(learnt, len(predictions), chance) {
+		return learnt
+	}
+	for k := range predictions {
+		predictions[k].Trained = false
+	}
+	return 0
+}
+
+// lookUpInFile is the team.LookUp of a model file without its table. The file only says how many of its rows differ.
+func lookUpInFile(m *train.Model) team.LookUp {
+	distinct := float64(m.DistinctRows()) / float64(max(1, m.Card().Rows))
+	return func(_ identity.ID, _ []ml.Row, predictions []ml.Prediction) {
+		unmarkChance(predictions, max(0, 1-distinct*distinct)) // near 1 - singletons/rows, the estimate of Good and Turing
+	}
+}
+
+// lookUp is the team.LookUp of a node with a table. Only a whole row gets its held-out vote. Of rows that lack a column
+// or some digits, the node says no more than that it knows a part: else the asker could read off the missing cells.
+func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Prediction) {
+	self, isTrained := h.team.Now().Self, func(p ml.Prediction) bool { return p.Trained }
+	if len(asked) != len(predictions) || len(asked) < self.Least && !slices.ContainsFunc(predictions, isTrained) {
+		return
+	}
+	x := h.index()
+	if x.card.Columns == nil {
+		return
+	}
+	equals, c := x.search(asked)
+	similar := map[uint64]bool{} // the looks of rows that are in the table, though the model does not recognise them
+	for k, p := range predictions {
+		if !p.Trained && len(equals[k]) > 0 {
+			similar[equals[k][0].look] = true
+		}
+	}
+	rest := len(asked) - unmarkChance(predictions, x.chance())
+	const unseenTwins = 4 // a small table may have none by luck
+	knowsPart := len(similar) >= max(self.Least, rest/50) && isBeyondChance(len(similar), rest, c.chance+unseenTwins/float64(h.Table.Len()))
+	sent := 0
+	for k, p := range predictions {
+		if p.Trained && h.own.Load() != nil {
+			if vote, ok := h.byLook()[grid{}.look(x.encode(x.modelNames, asked[k:k+1])[0])]; ok {
+				predictions[k] = vote
+				sent++
+			}
+		} else if knowsPart {
+			predictions[k].Trained, predictions[k].KnowsPart = true, true
+		}
+	}
+	if asker != self.ID {
+		h.Sent(asker, sent)
+	}
+}
+
+// sortByLook returns one held-out vote for each look: that of the first row that has it.
+func (h *Votes) sortByLook() map[uint64]ml.Prediction {
+	votes := map[uint64]ml.Prediction{}
+	for _, row := range h.Rows() {
+		p, look := h.own.Load().of(row), grid{}.look(h.index().encodeOwn(row))
+		if first, ok := votes[look]; ok {
+			first.Twins = first.Twins || first.Number != p.Number || !slices.Equal(first.Probabilities, p.Probabilities)
+			p = first
+		}
+		votes[look] = p
+	}
+	return votes
+}
+
+// A Finder finds the rows of one file in the own table. Its results stay on this node.
+type Finder struct {
+	votes *Votes
+	turns map[int]int // how often each row of the table was found
+}
+
+// NewFinder returns a Finder for one file. If h is nil, it finds nothing.
+func (h *Votes) NewFinder() *Finder { return &Finder{votes: h, turns: map[int]int{}} }
+
+// Find returns for each row which one of the table it is, or -1. The rows have the columns of the own model. Of equal
+// rows of the table, each takes its turn. Rows are only found if chance does not explain them.
+func (f *Finder) Find(values []ml.Row, answers []string) []int {
+	none := slices.Repeat([]int{-1}, len(values))
+	if f.votes == nil || f.votes.index().card.Columns == nil {
+		return none
+	}
+	equals, c := f.votes.index().search(values)
+	found, count := slices.Clone(none), 0
+	for k := range values {
+		const mostTried = 1000 // of so many equal rows, any will do
+		for _, e := range equals[k][:min(len(equals[k]), mostTried)] {
+			if (found[k] < 0 || f.turns[e.row] < f.turns[found[k]]) && hasAnswer(f.votes.Table, e.row, answers[k]) {
+				found[k] = e.row
+			}
+		}
+		if found[k] >= 0 {
+			f.turns[found[k]]++
+			count++
+		}
+	}
+	if !isBeyondChance(count, len(values), c.chanceWithAnswer) {
+		return none
+	}
+	return found
+}
+
+// hasAnswer reports whether a row of the table has an answer, in any spelling, or rounded.
+func hasAnswer(t *dataset.Table, row int, answer string) bool {
+	if t.Numbers == nil {
+		return t.Answer(row) == answer || ml.MatchLabel(t.Labels, answer) == t.Y[row]
+	}
+	x, ok := ml.ReadNumber(answer)
+	return ok && math.Abs(x-t.Numbers[row]) <= math.Abs(x)/1000
+}

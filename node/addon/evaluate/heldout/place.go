@@ -1,0 +1,120 @@
+package heldout
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/train"
+)
+
+// places number the rows of a table by their keys, so that the order of the file does not matter.
+type places struct {
+	rows []int    // at each place
+	of   []int    // each row
+	keys []uint64 // of each row
+}
+
+func newPlaces(t *dataset.Table) places {
+	p := places{make([]int, t.Len()), make([]int, t.Len()), t.Keys()}
+	for row := range p.rows {
+		p.rows[row] = row
+	}
+	slices.SortFunc(p.rows, func(a, b int) int { return cmp.Compare(p.keys[a], p.keys[b]) })
+	for place, row := range p.rows {
+		p.of[row] = place
+	}
+	return p
+}
+
+// hashOfCells returns a hash of the keys of all rows, whatever their order.
+func hashOfCells(t *dataset.Table) []byte {
+	var sum, xor uint64
+	for _, key := range t.Keys() {
+		sum, xor = sum+key, xor^key
+	}
+	hash := sha256.Sum256(binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(nil, sum), xor))
+	return hash[:]
+}
+
+// hashOfOrder returns a hash of the answers in the order of the file, or nil if that order is regular. Of numbers, it
+// has only whether each is above or below the one before, so that it does not matter how many digits were saved.
+func hashOfOrder(t *dataset.Table) []byte {
+	steps := make([]byte, t.Len())
+	for i := 1; i < len(steps); i++ {
+		if t.Numbers != nil {
+			steps[i] = byte(cmp.Compare(t.Numbers[i], t.Numbers[i-1]))
+		} else {
+			steps[i] = byte(cmp.Compare(t.Y[i], t.Y[i-1]))
+		}
+	}
+	if !isIrregular(steps) {
+		return nil
+	}
+	if t.Numbers != nil {
+		hash := sha256.Sum256(steps)
+		return hash[:]
+	}
+	keys, hash := make([][]byte, len(t.Labels)), sha256.New()
+	for l, label := range t.Labels {
+		keys[l] = fmt.Appendf(nil, "%q", ml.LabelKey(label))
+	}
+	for _, y := range t.Y {
+		hash.Write(keys[y])
+	}
+	return hash.Sum(nil)
+}
+
+// isIrregular reports whether nobody can guess a sequence of answers, or have it by chance. steps has for each answer
+// whether it goes up or down, or 0. A sorted file, or one that repeats a pattern, has runs that are like earlier ones.
+func isIrregular(steps []byte) bool {
+	const longestPattern = 50 // runs
+	const leastSurprises = 20 // each has a place and a length to guess. Two equally common labels need some 75 rows
+	type run struct {
+		step   byte
+		length int
+	}
+	var runs []run
+	for _, step := range steps {
+		if step != 0 || runs == nil {
+			runs = append(runs, run{step: step})
+		}
+		runs[len(runs)-1].length++
+	}
+	for pattern := 1; pattern <= longestPattern; pattern++ {
+		surprises := min(pattern, len(runs)) / 2
+		for i := pattern; i < len(runs) && surprises < leastSurprises; i++ {
+			if runs[i] != runs[i-pattern] {
+				surprises++
+			}
+		}
+		if surprises < leastSurprises {
+			return false
+		}
+	}
+	return true
+}
+
+// Spare returns the columns that a model is known not to rely on, as team.Card has them. These are the ones that its
+// table has left out. If it can be fitted again, they are also those that tell little, and without which it loses little.
+func Spare(model ml.Model, t *dataset.Table) (spare []int) {
+	const little = 0.1
+	card, relies := model.Card(), map[string]bool{}
+	fitted, _ := model.(*train.Model)
+	for _, c := range t.Columns {
+		relies[c.Name] = !fitted.LearntFrom(t) || c.Tells == 0 || c.Tells >= 100*little // 0: it was not measured
+	}
+	for k, name := range card.Facts.Relied() {
+		relies[name] = relies[name] || card.Facts.Relies[k].Loss >= little
+	}
+	for j, c := range card.Columns {
+		if !relies[c.Name] {
+			spare = append(spare, j)
+		}
+	}
+	return spare
+}

@@ -1,0 +1,205 @@
+package judge
+
+import (
+	"math"
+	"slices"
+
+	"caucus/cluster/identity"
+	"caucus/ml/train"
+	"caucus/node/addon/evaluate/finding"
+	"caucus/node/api"
+	"caucus/node/team"
+	"caucus/node/team/compare"
+	"caucus/node/vote"
+	"caucus/node/vote/weight"
+)
+
+// withStandIns returns the rows that have an own vote. On the table, the baseline stands in for the own model if that
+// has no vote, and the own vote for a member with the same table: on new rows, they are likely to be alike.
+func (r *Result) withStandIns(rows []Row) (complete []Row) {
+	for _, row := range rows {
+		own, hasOwn := row.Votes[0], r.may(vote.Answer, row, 0)
+		if !hasOwn {
+			own, hasOwn = r.Baseline[row.TableRow]
+		}
+		if !hasOwn {
+			continue
+		}
+		row.Votes, own.Origin = slices.Clone(row.Votes), vote.StandIn
+		for j, m := range r.View.Voters {
+			if row.TableRow >= 0 && m.CanVote() && m.Match >= team.SameGroups && !r.may(vote.Answer, row, j) {
+				row.Votes[j], row.Votes[j].Pool = own, m.Pool
+			}
+		}
+		complete = append(complete, row)
+	}
+	return complete
+}
+
+// ownRows returns each own row once, in the form that most voters have answered. The labelled ones come last.
+func (r *Result) ownRows() []Row {
+	if len(r.Means) > 0 {
+		return r.withStandIns(slices.Concat(r.Means, r.Labelled))
+	}
+	return r.withStandIns(slices.Concat(r.table, r.Labelled))
+}
+
+// fairest returns the own rows on which members can be compared: all, unless more of them have answered the labelled ones.
+func (r *Result) fairest() (rows []Row, onlyLabelled bool) {
+	if len(r.Labelled) >= weight.LeastRows && r.countRanked(r.Labelled) > r.countRanked(r.table) {
+		return r.Labelled, true
+	}
+	return slices.Concat(r.table, r.Labelled), len(r.table) == 0
+}
+
+func (r *Result) countRanked(rows []Row) (voters int) {
+	for j := range r.View.Voters {
+		if slices.ContainsFunc(rows, func(row Row) bool { return r.may(vote.Rank, row, j) }) {
+			voters++
+		}
+	}
+	return voters
+}
+
+// measure says what the team is worth on the rows of this node.
+func (r *Result) measure() team.Own {
+	v, all := r.View, r.ownRows()
+	switch {
+	case len(all) >= weight.LeastRows:
+	case r.TableRows == 0:
+		return notMeasured(finding.NoTable.With())
+	case r.Problem != nil:
+		return notMeasured(finding.Problem.With("problem", r.Problem.Error()))
+	case r.Table == nil: // nobody needs the table
+		return r.keepLastResult(team.Own{Spread: v.Own.Spread})
+	case len(all) < weight.LeastRows/2:
+		return notMeasured(finding.FewRows.With())
+	}
+	own := r.ownPart(all)
+	if own.State != api.Measured || r.Failed && own.Part < v.Own.Part {
+		return r.keepLastResult(own)
+	}
+	return own
+}
+
+// keepLastResult returns the results of an exam in which teammates were missing. What was found with them goes on
+// holding, until they have left the team.
+func (r *Result) keepLastResult(own team.Own) team.Own {
+	v := r.View
+	if v.Own.State == api.Measured && (v.AreAway() || r.Failed || v.Self.IsFitting()) {
+		own.Worth = v.Own.Worth
+		return own
+	}
+	own.Worth, own.Unheard = notMeasured(r.whyNobody(own)).Worth, r.Failed
+	return own
+}
+
+// ownPart calculates all that follows from the own rows. The state is Measured if a teammate took part.
+func (r *Result) ownPart(all []Row) (own team.Own) {
+	v, unweighed := r.View, r.exam(vote.Answer, all, 1, r.equalTrust())
+	own.Doubts = findDoubts(v, unweighed)
+	factors := r.equalTrust()
+	var stacked, apart, otherTable bool // who took part: a teammate whose trust comes from the table, and another one
+	for j, m := range v.Voters {
+		byOthers := m.Doubt.Stops && v.Own.Doubts[m.ID].Text == ""
+		stopped := byOthers || own.Doubts[m.ID].Stops || own.Doubts[m.ID].Coded
+		factors[j].Trust = r.Trust.In(m.ID, compare.Doubt{Stops: stopped})
+		hasVoted := func(row Row) bool { return r.may(vote.Answer, row, j) && row.Votes[j].Origin != vote.StandIn }
+		switch {
+		case j == 0 || stopped || !slices.ContainsFunc(all, hasVoted):
+		case r.standings[j].origin(OnTable(m)).May(vote.LowerTrust):
+			stacked = stacked || slices.ContainsFunc(all, func(row Row) bool { return r.may(vote.Rank, row, 0) })
+		default:
+			apart, otherTable = true, otherTable || m.Match < team.SameGroups
+		}
+	}
+	f := weight.Formula{Labels: len(v.Labels), Power: r.Trust.Power, Skew: v.Formula().Skew}
+	labelled := r.withStandIns(r.Labelled)
+	figures, onMeans := all, len(r.Means) > 0 // figures and intervals come from means only if there are no better rows
+	if len(labelled) >= weight.LeastRows {
+		if onMeans || r.countRanked(labelled) > r.countRanked(r.table) {
+			figures = labelled
+		}
+		// The table does not count if people ask about other rows, or if whole rows refute what its means say.
+		whole, table := r.exam(vote.Answer, labelled, 1, factors), unweighed[:len(all)-len(labelled)]
+		if whole.LiesElsewhere(table) || onMeans && whole.Compare(whole.Answers(f)) > 0 {
+			all, figures = labelled, labelled
+		}
+		onMeans = false
+	}
+	if onMeans { // votes on means are too sure already: sharpened, alike owners hear "worse" three times as often
+		f.Power, own.Blurred = 0, apart
+	}
+	if apart && !isSilenced(r.Trust.Learnt(v.Self.ID)) && (len(all) >= weight.LeastRows || v.Self.Number != nil) {
+		exam := r.exam(vote.Answer, all, 1, factors)
+		f.Part = exam.OwnPart(exam.Answers(f))
+	}
+	exam := r.exam(vote.Answer, figures, 1, factors)
+	anyone := exam.Answers(f)
+	mine := exam.Mine(f, anyone)
+	if apart || stacked {
+		own.Worth = worth(v, exam, f.Part, anyone, mine, onMeans)
+	}
+	if !otherTable {
+		own.Choice = ""
+	}
+	if v.Self.Number != nil && len(exam) >= weight.LeastRows {
+		own.Spread = spread(exam, mine)
+	}
+	return own
+}
+
+// findDoubts finds the teammates that mean something else than the rows of the exam. Who has not answered keeps its doubt.
+func findDoubts(v *team.View, exam weight.Exam) map[identity.ID]compare.Doubt {
+	doubts, known := map[identity.ID]compare.Doubt{}, [][]int{v.Self.Places}
+	for j, m := range v.Voters[1:] {
+		known = append(known, m.Places)
+		doubt := compare.Numbers(exam, j+1, v.Self.Target)
+		if v.Self.Number == nil {
+			doubt = compare.Labels(exam, j+1, v.Labels, m.Places)
+		}
+		if !slices.ContainsFunc(exam, func(row weight.Row) bool { return row.Votes[j+1].Abstain == "" }) {
+			doubt = v.Own.Doubts[m.ID]
+		}
+		if doubt.Text != "" {
+			doubts[m.ID] = doubt
+		}
+	}
+	voters, doubt := compare.Codes(exam, v.Labels, known)
+	for _, j := range voters {
+		doubts[v.Voters[j].ID] = doubt
+	}
+	return doubts
+}
+
+// spread says how far off the answers are. Those for means first move as the own vote does within its group.
+func spread(exam weight.Exam, answers []vote.Result) weight.Spread {
+	numbers, errors := make([]float64, len(answers)), make([]float64, len(answers))
+	for k, row := range exam {
+		numbers[k] = answers[k].Number - row.Blur
+		errors[k] = math.Abs(numbers[k] - row.Number)
+	}
+	return weight.NewSpread(numbers, errors)
+}
+
+// Credit returns how right the lent models are in each group of the own rows, as the card tells it.
+func (r *Result) Credit() (credit map[identity.ID]team.Credit) {
+	v := r.View
+	hasCopy := func(m *team.Member) bool { return m.Lent != nil }
+	if r.Table == nil || v.Self.Groups == nil || v.Self.Credit == nil && !slices.ContainsFunc(v.Voters, hasCopy) {
+		return v.Self.Credit
+	}
+	_, fitted := v.Self.Model.(*train.Model) // else another model has stood in
+	table := r.exam(vote.Answer, r.withStandIns(r.Table), 1, r.equalTrust())
+	for j, right := range table.Credit(len(v.Voters), len(v.Self.Groups.Rows)) {
+		m := v.Voters[j]
+		if right == nil || m.Match >= team.SameGroups && (j > 0 || !fitted) {
+			continue
+		}
+		if credit == nil {
+			credit = map[identity.ID]team.Credit{}
+		}
+		credit[m.ID] = team.Credit{Right: right, Says: r.Own.Doubts[m.ID].Says, Where: r.Own.Doubts[m.ID].Where}
+	}
+	return credit
+}

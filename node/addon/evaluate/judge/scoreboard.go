@@ -1,0 +1,286 @@
+package judge
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/floats"
+
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/node/addon/evaluate/finding"
+	"caucus/node/addon/evaluate/metrics"
+	"caucus/node/api"
+	"caucus/node/team"
+	"caucus/node/vote"
+	"caucus/node/vote/weight"
+)
+
+// A Board adds up a scoreboard.
+type Board struct {
+	Result
+	counting weight.Counting
+	sums     *metrics.Board
+	shares   []float64             // of each voter in the answers
+	anyone   []float64             // the same for anyone
+	origins  []map[vote.Origin]int // how many votes of each voter have each
+	twins    []int                 // votes of each voter: see vote.Ballot
+	lastCase int                   // of the newest row
+}
+
+// NewBoard returns an empty scoreboard. Empty settings are the usual ones.
+func (r *Result) NewBoard(method, whose string) *Board {
+	c := r.counting(method, whose)
+	b, ways := &Board{Result: *r, counting: c}, metrics.Ways{Joint: c.Count}
+	if c.Method == api.Auto && c.Part > 0 {
+		ways.Anyone, ways.Mine = r.counting(method, api.ForAnyone).Count, r.counting(method, api.ForMe).Count
+	}
+	var names []string
+	for _, m := range r.View.Voters {
+		names, b.origins = append(names, m.Name), append(b.origins, map[vote.Origin]int{})
+	}
+	b.sums, b.twins, b.shares = metrics.New(names, r.View.Labels, ways), make([]int, len(names)), make([]float64, len(names))
+	b.anyone = make([]float64, len(names))
+	return b
+}
+
+func (b *Board) add(row Row, factors []weight.Factors) {
+	for j, v := range row.Votes {
+		if origin := b.standings[j].origin(v.Origin); v.Abstain == "" || origin.IsLearnt() {
+			b.origins[j][origin]++
+		}
+		if v.Twins {
+			b.twins[j]++
+		}
+	}
+	add := b.sums.Add
+	if row.Case != 0 && row.Case == b.lastCase {
+		add = b.sums.AddToCase
+	}
+	add(row.Answer, b.votes(vote.Rank, row, b.counting.Method, factors))
+	b.lastCase = row.Case
+}
+
+// comparable returns the rows on which members are compared. Rows that one of them has learnt from, and has no held-out
+// vote for, are left out for all. But if too few would remain, that member is left out itself.
+func (b *Board) comparable(rows []Row) []Row {
+	const enoughRows = 300  // to see a difference of 5 points
+	const enoughShare = 0.7 // of new red wines, 23 % are equal to old ones
+	for j := range b.View.Voters {
+		rest := slices.DeleteFunc(slices.Clone(rows), func(row Row) bool {
+			o := b.standings[j].origin(row.Votes[j].Origin)
+			return o.IsLearnt() && !o.May(vote.Rank)
+		})
+		isLargeTable := j == 0 && b.standings[0].origin(OnTable(b.View.Self)).May(vote.Rank) && len(rest) > 0
+		if isLargeTable || len(rest) >= enoughRows || float64(len(rest)) >= enoughShare*float64(len(rows)) {
+			rows = rest
+		}
+	}
+	return rows
+}
+
+// Scoreboard says how good the members are on the table and the labelled rows of this node. Each fifth of the rows is
+// counted with the trust from the others.
+func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api.Evaluation {
+	const folds = 5
+	rows, onlyLabelled := r.fairest()
+	if r.Test != nil {
+		rows, onlyLabelled = r.Test, true
+	}
+	if r.TableRows == 0 && len(rows) == 0 {
+		none := finding.NoRows.With()
+		return &api.Evaluation{Verdict: none.Text, Findings: []api.ExamFinding{none}}
+	}
+	b := r.NewBoard(method, whose)
+	var factors [folds][]weight.Factors
+	for fold := range folds {
+		inFold := func(row Row) bool { return row.Index%folds == fold }
+		factors[fold] = r.factors(r.trustFrom(slices.DeleteFunc(slices.Concat(r.labelled(), r.table), inFold)))
+	}
+	byCase := func(a, b Row) int { return cmp.Compare(a.Case, b.Case) }
+	for _, row := range slices.SortedStableFunc(slices.Values(b.comparable(rows)), byCase) {
+		b.add(row, factors[row.Index%folds])
+	}
+	b.shares, b.anyone = r.meanShares(r.ownRows(), b.counting), nil
+	if b.counting.IsPersonal() {
+		b.anyone = r.meanShares(r.ownRows(), r.counting(method, api.ForAnyone))
+	}
+	about := finding.OnTable
+	switch {
+	case r.Test != nil:
+		about = finding.OnTest
+	case onlyLabelled:
+		about = finding.OnLabelled
+	case len(r.Labelled) > 0:
+		about = finding.OnBoth
+	}
+	byCopy := func(m *team.Member) bool { return m.Lent != nil && (!onlyLabelled || !m.Online) }
+	return b.finish(about, r.TableRows, !onlyLabelled, byCopy, notes)
+}
+
+// AddFile counts some rows of a file, with the trust that questions have. It returns what they settle.
+func (b *Board) AddFile(rows []Row) map[identity.ID]Test {
+	old, factors, anyone := b.standings, b.factors(b.Trust), b.counting
+	anyone.For = api.ForAnyone
+	b.standings = b.review(rows)
+	for j, s := range b.standings {
+		b.standings[j] = cmp.Or(s, old[j])
+	}
+	for _, row := range b.comparable(rows) {
+		b.add(row, factors)
+		votes := b.votes(vote.Answer, row, b.counting.Method, factors)
+		addShares(b.shares, b.counting, votes)
+		addShares(b.anyone, anyone, votes)
+	}
+	tests := b.settledBy(rows)
+	maps.Copy(tests, b.leaksOnFile(rows))
+	return tests
+}
+
+// OfFile returns the scoreboard of a file with so many rows. With here, they have stayed on this machine.
+func (b *Board) OfFile(rows int, here bool, notes ...api.ExamFinding) *api.Evaluation {
+	b.shares, b.anyone = rounded(b.shares), rounded(b.anyone)
+	return b.finish(finding.OnFile, rows, false, func(m *team.Member) bool { return m.Lent != nil && (here || !m.Online) }, notes)
+}
+
+// finish adds to the figures what is known of the voters, and sorts them by name. about is on which rows they were
+// measured, of so many. onTable says that these were not sent.
+func (b *Board) finish(about finding.Kind, of int, onTable bool, byCopy func(*team.Member) bool, notes []api.ExamFinding) *api.Evaluation {
+	e, v := b.sums.Evaluation(), b.View
+	b.addCounts(e.Members)
+	notes = slices.Concat(metrics.Rare(e, 0), notes)
+	if onTable {
+		notes = append(notes, b.tableNotes(e.Members)...)
+	}
+	allUnseen, canVote, measured := true, 0, 0
+	for j, m := range v.Voters {
+		s := &e.Members[j]
+		s.Model = m.Kind
+		kind, values := b.noteOn(j, s, onTable, byCopy(m))
+		if s.Origin == vote.HeldOut.String() {
+			reachChance(s, len(v.Labels))
+		}
+		if kind != (finding.Kind{}) {
+			note := kind.With(append(values, "member", m.Name)...)
+			s.Note, e.Findings = note.Text, append(e.Findings, note)
+		}
+		if kind == finding.NotAsked {
+			e.Unasked = append(e.Unasked, m.Name)
+		}
+		if 2*b.twins[j] > e.Rows && s.Trained == e.Rows {
+			notes = append(notes, finding.Twins.With("member", m.Name))
+		}
+		if m.CanVote() && (s.Counted > 0 || !isSilenced(b.Trust.Learnt(m.ID))) {
+			canVote++
+		}
+		if s.Counted > 0 {
+			measured++
+			allUnseen = allUnseen && s.Note == "" && b.origins[j][vote.NewRow] == 0 // a member may have such rows in another form
+		}
+	}
+	var abouts []api.ExamFinding
+	if measured > 0 {
+		abouts = append(abouts, about.With("rows", e.Joint.Counted, "of", of))
+	}
+	if measured > 0 && allUnseen {
+		abouts = append(abouts, finding.AllUnseen.With())
+	}
+	if measured > 1 && measured < canVote {
+		part := finding.PartOfTeam.With("members", measured, "of", canVote)
+		e.Verdict, e.Findings = finding.Join(api.ExamFinding{Text: e.Verdict}, part), append(e.Findings, part)
+	}
+	e.About, e.Notes = finding.Join(abouts...), append(e.Notes, finding.Texts(notes)...)
+	e.Findings = slices.Concat(abouts, e.Findings, notes)
+	slices.SortFunc(e.Members, func(a, b api.Score) int { return cmp.Compare(a.Name, b.Name) })
+	e.Method, e.Target = b.counting.Method, v.Self.Target
+	return &e
+}
+
+// addCounts writes into the scores of the voters which share of the answers each has. If the answers for anyone have
+// other shares, it adds those.
+func (b *Board) addCounts(scores []api.Score) {
+	const shown = 0.02 // a smaller difference is not worth a column
+	differs := b.shares != nil && b.anyone != nil && floats.Distance(b.shares, b.anyone, math.Inf(1)) >= shown
+	for j, share := range b.shares {
+		scores[j].Counts = share
+		if differs {
+			scores[j].CountsAnyone = &b.anyone[j]
+		}
+	}
+}
+
+// tableNotes says why the figures of held-out rows may not hold for new ones.
+func (b *Board) tableNotes(scores []api.Score) (notes []api.ExamFinding) {
+	var later *ml.Later // of the best member that has measured it
+	name, rank := "", math.MaxInt
+	for j, m := range b.View.Voters {
+		if b.standings[j] == farAhead {
+			notes = append(notes, finding.FarAhead.With("member", m.Name))
+		}
+		if s := scores[j]; s.Rank > 0 && s.Rank < rank && m.Later != nil && m.Match >= team.SameOrder {
+			later, name, rank = m.Later, m.Name, s.Rank
+		}
+	}
+	if later == nil {
+		return notes
+	}
+	return append(notes, finding.LaterDates.With("member", name, "column", later.Column, "error", later.Error, "accuracy", later.Accuracy))
+}
+
+// reachChance lets the ranges of held-out votes go up to what guessing gives. If the columns say nothing about the answer,
+// what four folds show by luck is the other way round in the fifth, so a model seems to be worse than chance.
+func reachChance(s *api.Score, labels int) {
+	if s.AUCRange != nil {
+		s.AUCRange[1] = max(s.AUCRange[1], 0.5)
+	}
+	if labels > 0 {
+		s.High = max(s.High, 1/float64(labels))
+	}
+}
+
+// noteOn writes into the score of a voter where its votes come from, and returns what people must know about them.
+func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding.Kind, values []any) {
+	m, counts := b.View.Voters[voter], b.origins[voter]
+	origin, most := vote.NewRow, 0 // of most of its votes: of those that were scored if it has a rank, else of the others
+	for _, o := range slices.Sorted(maps.Keys(counts)) {
+		if o.IsLearnt() {
+			s.Trained += counts[o]
+		}
+		if o.May(vote.Rank) == (s.Rank > 0) && counts[o] > most {
+			origin, most, s.Origin = o, counts[o], o.String()
+		}
+	}
+	switch {
+	case !m.CanVote():
+		return finding.Offline, nil
+	case m.IsFitting() && s.Rank == 0:
+		return finding.Fitting, nil
+	case hasLeak(m) && s.Rank == 0:
+		silenced := isSilenced(b.Trust.Learnt(m.ID)) // nobody is, if all have a leak
+		measured := !silenced && (b.trustOnFile(m) > 0 || hasEnoughNewRows(b.labelled(), voter))
+		return finding.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", silenced, "measured", measured}
+	case origin == vote.OtherColumns:
+		column, lacks := b.View.Self.Misfit(m.Profile)
+		return map[bool]finding.Kind{true: finding.LacksColumn, false: finding.OtherValues}[lacks], []any{"column", column}
+	case byCopy && (origin == vote.OtherRows || origin == vote.NewRow && s.Counted > 0):
+		return finding.ByCopy, nil
+	case counts[vote.Reported] > 0 && s.Rank > 0:
+		return finding.Reported, nil
+	case origin == vote.Learnt && s.Counted > 0 && AskByPlace(m):
+		return finding.FewInCommon, nil
+	case len(counts) > 0:
+		return notesOn[origin], nil
+	case OnTable(m) == vote.OtherRows && onTable && m.Lent == nil:
+		return finding.NotAsked, nil
+	case OnTable(m) == vote.Learnt && b.Table == nil:
+		return finding.Untestable, nil
+	}
+	return finding.NoAnswer, nil
+}
+
+var notesOn = map[vote.Origin]finding.Kind{
+	vote.SharedRow: finding.OtherRows, vote.OtherRows: finding.OtherRows, vote.Learnt: finding.Untestable, vote.Unchecked: finding.Untestable,
+	vote.KnowsPart: finding.KnowsPart, vote.TooGood: finding.TooGood, vote.Refuted: finding.Refuted,
+}

@@ -1,0 +1,229 @@
+package judge
+
+import (
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/floats"
+
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/node/addon/evaluate/finding"
+	"caucus/node/api"
+	"caucus/node/team"
+	"caucus/node/vote"
+	"caucus/node/vote/weight"
+)
+
+// labelled returns the labelled rows of this node and of its teachers, and those of its test that a model can get right.
+func (e *Evidence) labelled() []Row {
+	test := slices.DeleteFunc(slices.Clone(e.Test), func(row Row) bool { return math.IsNaN(row.Number) })
+	return slices.Concat(test, e.Taught, e.Labelled)
+}
+
+// withTwoDigits rounds what a test has taught. Each joint answer shows the trust, and all its digits would tell of
+// single answers of the test.
+func withTwoDigits(t team.Trust) team.Trust {
+	t.Power, t.Off = ml.Digits(t.Power, 2), ml.Digits(t.Off, 2)
+	for id, trust := range t.Of {
+		t.Of[id] = ml.Digits(trust, 2)
+	}
+	return t
+}
+
+// learn returns how far to trust each voter, and how sure their joint answer may be.
+func (r *Result) learn() team.Trust {
+	v := r.View
+	trust := r.trustFrom(slices.Concat(r.labelled(), r.table))
+	whole := r.exam(vote.Rank, r.labelled(), 1, r.factors(trust)) // rows that the whole team answers
+	if r.allShareTable() {
+		whole = append(whole, r.exam(vote.LowerTrust, r.table, 2, r.factors(trust))...)
+	}
+	trust.Power = whole.Power(len(v.Labels), v.Formula().Skew)
+	if v.Self.Number != nil && len(whole) >= weight.LeastRows {
+		trust.Off = ml.Most(whole.Scores(whole.Answers(weight.Formula{})))
+	}
+	best := 0
+	for j, m := range v.Voters {
+		if trust.Of[m.ID] > trust.Of[v.Voters[best].ID] {
+			best = j
+		}
+		if s := r.standings[j]; s == tooGood || s == refuted {
+			trust.Disbelieved = append(trust.Disbelieved, m.ID)
+		}
+	}
+	if trust.Of[v.Voters[best].ID] >= weight.MuchTrust {
+		trust.Best = v.Voters[best].ID
+	}
+	trust.Reason = r.reason(best, trust.Best != "").Text
+	return trust
+}
+
+func (r *Result) allShareTable() bool {
+	for j, m := range r.View.Voters {
+		if m.CanVote() && !hasLeak(m) && !r.standings[j].origin(OnTable(m)).May(vote.LowerTrust) {
+			return false
+		}
+	}
+	return true
+}
+
+// trustFrom finds the weights of a mixture on the proven votes. Unproven ones then lower their member, if they are
+// worse than those of the best proven member. A member without either has the trust of a newcomer.
+func (r *Result) trustFrom(rows []Row) team.Trust {
+	voters, trust := r.View.Voters, team.Trust{Of: map[identity.ID]float64{}}
+	proven := r.exam(vote.RaiseTrust, rows, 2, r.equalTrust())
+	of := proven.Trust(len(voters))
+	proven.Stack(of, r.stacked())
+	var unproven []int
+	best := 0 // the own model, if nobody is proven
+	for j := range voters {
+		isUnproven := func(row Row) bool { return r.may(vote.LowerTrust, row, j) && !r.may(vote.RaiseTrust, row, j) }
+		isProven := func(row Row) bool { return r.may(vote.RaiseTrust, row, j) }
+		if slices.ContainsFunc(rows, isUnproven) {
+			unproven = append(unproven, j)
+		} else if slices.ContainsFunc(rows, isProven) && (of[j] > of[best] || slices.Contains(unproven, best)) {
+			best = j
+		}
+	}
+	if unproven != nil {
+		claimed, most := r.exam(vote.LowerTrust, rows, 2, r.equalTrust()).Trust(len(voters)), of[best]
+		for _, j := range unproven {
+			of[j] = min(max(most, of[j]), most*claimed[j]/claimed[best])
+		}
+	}
+	r.lowerLeaks(of, rows)
+	for j, m := range voters {
+		trust.Of[m.ID] = of[j] * float64(len(of)) / floats.Sum(of)
+	}
+	return trust
+}
+
+// stacked returns the voters whose weights come from stacking: all with proven votes on the own table, if a notebook is
+// among them. Notebooks make their own columns, so one can be far better than the rest.
+func (r *Result) stacked() (voters []int) {
+	hasNotebook := false
+	for j, m := range r.View.Voters {
+		if slices.ContainsFunc(r.table, func(row Row) bool { return r.may(vote.RaiseTrust, row, j) }) {
+			voters, hasNotebook = append(voters, j), hasNotebook || r.isBelieved(m)
+		}
+	}
+	if !hasNotebook {
+		return nil
+	}
+	return voters
+}
+
+// weights returns the trust for people, with how each voter did on the labelled rows.
+func (r *Result) weights() api.Weights {
+	labelled := r.exam(vote.Rank, r.labelled(), 1, r.equalTrust())
+	out := api.Weights{Labels: len(labelled), Method: api.Auto, Reason: r.Trust.Reason, Power: r.Trust.Power, Off: r.Trust.Off}
+	if r.Trust.Best != "" {
+		out.Method = api.Learnt
+	}
+	counts := r.meanShares(r.ownRows(), r.counting("", ""))
+	if counts == nil { // only teachers have given rows
+		counts = r.meanShares(r.Taught, r.counting("", api.ForAnyone))
+	}
+	for j, m := range r.View.Voters {
+		w := score(labelled, j)
+		w.Node, w.Name, w.Model = string(m.ID), m.Name, m.Kind
+		w.Weight = r.Trust.Learnt(m.ID) / float64(len(r.View.Voters))
+		if counts != nil {
+			w.Counts = counts[j]
+		}
+		out.Members = append(out.Members, w)
+	}
+	return out
+}
+
+// meanShares returns the mean share of each voter in the joint answers for some rows, own part included. Who can vote
+// and was not examined is taken to vote as the first one who was. It is nil without rows.
+func (r *Result) meanShares(rows []Row, c weight.Counting) []float64 {
+	var unexamined []int
+	for j, m := range r.View.Voters {
+		if m.CanVote() && !slices.ContainsFunc(rows, func(row Row) bool { return r.may(vote.Answer, row, j) }) {
+			unexamined = append(unexamined, j)
+		}
+	}
+	shares, factors := make([]float64, len(r.View.Voters)), r.factors(r.Trust)
+	for _, row := range rows {
+		votes := r.votes(vote.Answer, row, c.Method, factors)
+		cast := vote.Cast(votes)
+		for i := 0; i < len(unexamined) && len(cast) > 0; i++ {
+			j := unexamined[i]
+			votes[j] = weight.Weigh(c.Method, cast[0], weight.Factors{Knows: row.Knows[j], Trust: factors[j].Trust})
+			votes[j].Pool = r.View.Voters[j].Pool
+		}
+		addShares(shares, c, votes)
+	}
+	return rounded(shares)
+}
+
+// addShares adds which part of the answer each vote is.
+func addShares(sums []float64, c weight.Counting, votes []vote.Ballot) {
+	shares := c.Count(votes).Weights
+	for j, b := range votes {
+		if b.Abstain == "" {
+			sums[j], shares = sums[j]+shares[0], shares[1:]
+		}
+	}
+}
+
+// rounded makes shares add up to 1, with as many digits as people can use. It returns nil if there are none.
+func rounded(shares []float64) (out []float64) {
+	for j, sum := 0, floats.Sum(shares); j < len(shares) && sum > 0; j++ {
+		out = append(out, math.Round(shares[j]/sum*1e6)/1e6)
+	}
+	return out
+}
+
+// score counts the rows that a voter answered, and how right it was.
+func score(exam weight.Exam, voter int) (w api.MemberWeight) {
+	for _, row := range exam {
+		b := row.Votes[voter]
+		if b.Abstain != "" {
+			continue
+		}
+		w.Counted++
+		w.Error += (math.Abs(b.Number-row.Number) - w.Error) / float64(w.Counted)
+		if b.Label == row.Label {
+			w.Correct++
+		}
+	}
+	return w
+}
+
+// reason says why votes count as they do. best has the most trust, and leads says whether that is clearly more.
+func (r *Result) reason(best int, leads bool) api.ExamFinding {
+	shared, labelled := r.exam(vote.LowerTrust, r.table, 2, r.equalTrust()), r.exam(vote.LowerTrust, r.labelled(), 1, r.equalTrust())
+	all := slices.Concat(labelled, shared)
+	scores, isRight := r.scores(all), func(m api.MemberWeight) bool { return m.Correct > 0 }
+	kind := finding.MostTrusted
+	switch {
+	case len(all) == 0:
+		return finding.Untaught.With("labelled", r.Given)
+	case r.View.Self.Number == nil && !slices.ContainsFunc(scores, isRight):
+		kind = finding.NobodyRight
+	case !leads:
+		kind = finding.EqualTrust
+	case isBeaten(scores, best) || isBeaten(r.scores(labelled), best): // trust also goes by how sure a member was, and where
+		kind = finding.ByHelp
+	}
+	return kind.With("member", r.View.Voters[best].Name, "rows", len(all), "shared", shared != nil)
+}
+
+func (r *Result) scores(exam weight.Exam) (scores []api.MemberWeight) {
+	for j := range r.View.Voters {
+		scores = append(scores, score(exam, j))
+	}
+	return scores
+}
+
+// isBeaten reports whether somebody has a better figure than a voter.
+func isBeaten(scores []api.MemberWeight, voter int) bool {
+	its := scores[voter]
+	return slices.ContainsFunc(scores, func(m api.MemberWeight) bool {
+		return m.Counted > 0 && (m.Correct*its.Counted > its.Correct*m.Counted || m.Error < its.Error)
+	})
+}

@@ -1,0 +1,115 @@
+package judge
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/stat"
+
+	"caucus/node/addon/evaluate/finding"
+	"caucus/node/api"
+	"caucus/node/team"
+	"caucus/node/vote"
+	"caucus/node/vote/weight"
+)
+
+func notMeasured(why api.ExamFinding) team.Own {
+	return team.Own{Worth: api.Worth{State: api.NotMeasured, Verdict: api.Unknown, Text: why.Text}}
+}
+
+// whyNobody says why no teammate has taken part in an exam.
+func (r *Result) whyNobody(own team.Own) api.ExamFinding {
+	anybody := func(is func(*team.Member) bool) bool {
+		return slices.ContainsFunc(r.View.Voters[1:], func(m *team.Member) bool { return m.CanVote() && is(m) })
+	}
+	switch {
+	case r.Failed:
+		return finding.Unanswered.With()
+	case len(own.Doubts) > 0:
+		return finding.OtherLabels.With()
+	case anybody(func(m *team.Member) bool { return m.Match >= team.SameGroups }):
+		return finding.SameRows.With()
+	case anybody(func(m *team.Member) bool { return m.MaxRows > 0 }):
+		return finding.FewVotes.With()
+	case anybody(func(m *team.Member) bool { return m.Lent == nil && r.View.Self.Groups == nil }):
+		return finding.NoGroups.With()
+	case anybody((*team.Member).CanVote):
+		return finding.AllAbstain.With()
+	}
+	return finding.NoTeammate.With()
+}
+
+// worth compares the own model with the team. anyone and mine are the answers without and with the own part.
+func worth(v *team.View, exam weight.Exam, part float64, anyone, mine []vote.Result, onMeans bool) api.Worth {
+	w := api.Worth{State: api.Measured, Verdict: api.Unknown, Part: part}
+	if !slices.ContainsFunc(exam, func(r weight.Row) bool { return r.Label != exam[0].Label }) && len(v.Self.Labels) == 1 {
+		w.Text = finding.OneLabel.With().Text
+		return w
+	}
+	if v.For == api.ForAnyone {
+		mine = anyone
+	}
+	score := func(answers []vote.Result) float64 { return stat.Mean(exam.Scores(answers), nil) }
+	var found []api.ExamFinding
+	better := 0
+	if len(exam) >= weight.LeastRows {
+		scored := w
+		scored.Rows, scored.Number = len(exam), v.Self.Number != nil
+		scored.Alone, scored.Together, scored.Anyone = score(exam.Own()), score(mine), score(anyone)
+		shown, verdict := figures(scored, exam.Compare(anyone))
+		if onMeans { // figures are too low there, and new rows agreed with only 19 of 44 real owners' "better"
+			better = min(verdict, 0)
+		} else {
+			w, found, better = scored, append(found, shown), verdict
+		}
+	}
+	couldLend := func(m *team.Member) bool { return m.CanVote() && m.Lent == nil && m.Match == team.OtherTable }
+	needsCopies, isNumber := onMeans && slices.ContainsFunc(v.Voters, couldLend), v.Self.Number != nil
+	switch {
+	case better > 0:
+		w.Verdict, found = api.Better, append(found, finding.Better.With())
+	case better < 0:
+		w.Verdict, found = api.Worse, append(found, finding.Worse.With("way", bias(exam, anyone), "target", cmp.Or(v.Self.Target, "such rows")))
+	default:
+		found = append(found, finding.CannotTell.With("on_means", needsCopies && !isNumber))
+	}
+	if needsCopies && isNumber { // means hide what is special about the own rows, so the own part is too small
+		advice := finding.AskToLend.With()
+		w.Advice, found = advice.Text, append(found, advice)
+	}
+	if better < 0 || part >= 0.5 { // then the own vote decides
+		w.Choice = finding.Choice.With().Text
+	}
+	w.Text = finding.Join(found...)
+	return w
+}
+
+// figures shows the figures that a verdict is about. It takes back a verdict that they don't show.
+func figures(w api.Worth, better int) (_ api.ExamFinding, verdict int) {
+	team := w.Together
+	if better < 0 {
+		team = w.Anyone
+	}
+	gain, shown := team-w.Alone, finding.Percent
+	if w.Number {
+		gain, shown = -gain, finding.Off
+	}
+	if better != 0 && (gain*float64(better) <= 0 || shown(team) == shown(w.Alone)) {
+		return figures(w, 0)
+	}
+	return finding.Figures.With("number", w.Number, "alone", w.Alone, "team", team, "anyone", better < 0), better
+}
+
+// bias says whether the numbers of the team are mostly higher or lower than the right ones, or nothing.
+func bias(exam weight.Exam, answers []vote.Result) string {
+	high, off := 0.0, 0.0
+	for k, row := range exam {
+		high += answers[k].Number - row.Number
+		off += math.Abs(answers[k].Number - row.Number)
+	}
+	if math.Abs(high) <= 0.75*off {
+		return ""
+	}
+	return map[bool]string{true: "higher", false: "lower"}[high > 0]
+}

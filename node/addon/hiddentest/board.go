@@ -1,0 +1,189 @@
+package hiddentest
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/node/api"
+)
+
+// The question is an Audience, and the answer an api.Board in JSON, or null.
+var topicBoard = cluster.Topic{Name: "board", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentBoards)}
+
+// An Audience says who looks at a board.
+type Audience string
+
+// Only the owner of a test gets all digits: they would tell of single answers.
+const (
+	Owner   Audience = "owner"
+	Members Audience = "members"
+	Guests  Audience = "guests"
+	archive Audience = "archive" // the owner, with the members who were removed
+)
+
+// Board returns the board of the own test, else that of a teammate. It is nil if there is none for this audience.
+func (c *Contest) Board(ctx context.Context, to Audience) *api.Board {
+	var board *api.Board
+	if c.keeper != nil {
+		board = c.keeper.board(to)
+	} else if m := c.keeperOf(c.team.Now()); m != nil {
+		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+		defer cancel()
+		answer, err := c.team.Cluster.Ask(ctx, m.ID, topicBoard, []byte(to))
+		if err != nil || json.Unmarshal(answer, &board) != nil {
+			return nil
+		}
+	}
+	for i := 0; board != nil && i < len(board.Entries); i++ {
+		board.Entries[i].Own = board.Entries[i].Node == string(c.team.Folder.Key().ID()) && to != Guests
+	}
+	return board
+}
+
+// HasBoard reports whether this node or a teammate keeps a test.
+func (c *Contest) HasBoard() bool { return c.keeper != nil || c.keeperOf(c.team.Now()) != nil }
+
+func (c *Contest) tellBoard(_ context.Context, _ identity.ID, to []byte) ([]byte, error) {
+	switch {
+	case c.keeper == nil:
+		return []byte("null"), nil
+	case Audience(to) == Guests:
+		return json.Marshal(c.keeper.board(Guests))
+	}
+	return json.Marshal(c.keeper.board(Members))
+}
+
+// Forget takes a member off the own board, by its id or its name there. It reports whether it was on it. Its mark stays
+// in Marks.
+func (c *Contest) Forget(idOrName string) bool {
+	k := c.keeper
+	if k == nil {
+		return false
+	}
+	entries := k.board(Owner).Entries
+	i := slices.IndexFunc(entries, func(e api.Entry) bool { return e.Node == idOrName || e.Name == idOrName && e.Away })
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.followTeam(true)
+	if i < 0 {
+		return false
+	}
+	id := identity.ID(entries[i].Node)
+	r := k.results[id]
+	r.IsRemoved = true
+	k.results[id] = r
+	_ = k.team.Folder.Remove(votesFile(id)) // only a lender has one
+	k.save()
+	return true
+}
+
+func (k *keeper) board(to Audience) *api.Board {
+	v := k.team.Now()
+	if to == Guests && (v.Self.MembersOnly || k.here) {
+		return nil
+	}
+	board := &api.Board{Keeper: nameOf(v.Self), Target: v.Self.Target, Rows: k.test.Len(), IsNumber: v.Self.Number != nil, Entries: []api.Entry{}}
+	isOwner := to == Owner || to == archive
+	board.IsMain, board.Note = isOwner || v.Self.HandsOut != "", k.test.note()
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.followTeam(false)
+	for id, r := range k.results {
+		m := v.Member(id)
+		isShy := r.MembersOnly || m != nil && m.Profile != nil && m.MembersOnly
+		isEarlier := r.IsEarlier || r.Team != k.teams[0]
+		if to == Guests && isShy || !isOwner && isEarlier || to != archive && r.IsRemoved {
+			continue
+		}
+		if column := k.test.lacks(r.Columns); column != "" && to != archive {
+			r.Figure, r.Reason = 0, "it was measured while the test still had the column "+column
+		}
+		entry := r.entry(id)
+		entry.Away = m == nil || !m.Online
+		board.Entries = append(board.Entries, entry)
+	}
+	rank(board, string(v.Self.ID), isOwner)
+	return board
+}
+
+func (r result) entry(id identity.ID) api.Entry {
+	return api.Entry{Node: string(id), Name: r.Name, Model: r.Model, Tries: r.Tries, Figure: r.Figure, Reason: r.Reason, Note: r.note()}
+}
+
+// note says what to know about a figure, or nothing.
+func (r result) note() string {
+	if r.Reason != "" {
+		return ""
+	}
+	var notes []string
+	if r.IsTooGood {
+		notes = append(notes, "it is far better on the test than on its own rows, and may have seen the answers")
+	}
+	if r.ByCopy {
+		notes = append(notes, "its copy has answered, which cannot tell whether it has learnt from the test")
+	}
+	if r.IsOutdated {
+		notes = append(notes, "it was measured before the test was corrected")
+	}
+	if r.HadOtherAnswers {
+		notes = append(notes, "most answers of the test have changed since it has voted")
+	}
+	if r.IsRemoved {
+		notes = append(notes, "it was removed from the team")
+	}
+	if r.NotNow != "" {
+		notes = append(notes, "the figure is that of its last try, since now "+r.NotNow)
+	}
+	return strings.Join(notes, "; ")
+}
+
+// rank sorts a board, and writes its figures for people. Equal figures have the same rank. Only the keeper is
+// sure to have its name to itself.
+func rank(board *api.Board, keeper string, isExact bool) {
+	loss := func(e api.Entry) float64 {
+		if board.IsNumber {
+			return e.Figure
+		}
+		return -e.Figure
+	}
+	entries, names := board.Entries, map[string]int{}
+	slices.SortFunc(entries, func(a, b api.Entry) int {
+		return cmp.Or(cmp.Compare(a.Reason, b.Reason), cmp.Compare(loss(a), loss(b)), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Node, b.Node))
+	})
+	for i, e := range entries {
+		if names[e.Name]++; e.Reason != "" {
+			continue
+		}
+		if entries[i].Rank = i + 1; i > 0 && e.Figure == entries[i-1].Figure {
+			entries[i].Rank = entries[i-1].Rank
+		}
+	}
+	for i := range entries {
+		e := &entries[i]
+		if names[e.Name] > 1 && e.Node != keeper {
+			e.Name += " (" + identity.ID(e.Node).Short() + ")"
+		}
+		switch {
+		case e.Rank == 0:
+		case board.IsNumber && isExact:
+			e.Text = ml.Thousands(ml.Number(ml.Digits(e.Figure, 4)).String())
+		case board.IsNumber:
+			e.Figure = ml.Digits(e.Figure, 2)
+			e.Text = ml.Thousands(ml.Number(e.Figure).String())
+		case isExact:
+			e.Text = fmt.Sprintf("%.1f%%", 100*e.Figure)
+		default:
+			e.Figure, _ = strconv.ParseFloat(fmt.Sprintf("%.2f", e.Figure), 64)
+			e.Text = fmt.Sprintf("%.0f%%", 100*e.Figure)
+		}
+	}
+}

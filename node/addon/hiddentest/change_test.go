@@ -1,0 +1,300 @@
+package hiddentest_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"caucus/ml/dataset"
+	"caucus/node/addon/hiddentest"
+)
+
+var seeds = flag.Int("seeds", 6, "how many tables of each shape TestSeededEdits edits")
+
+var byStatus = dataset.Options{Label: "Status"}
+
+// A shape is a way to write loans. No two loans have the same line.
+type shape struct {
+	header string
+	line   func(l loan, position int) string
+	hasID  bool
+}
+
+var shapes = map[string]shape{
+	"an id": {header: header, hasID: true, line: func(l loan, _ int) string { return usual(l) }},
+	"no id": {header: "age,amount,job,Status", line: func(l loan, _ int) string { return fmt.Sprint(l.age, ",", l.amount, ",", l.job, ",", l.status) }},
+	"numbered anew each time": {header: "n,age,amount,job,Status", line: func(l loan, position int) string {
+		return fmt.Sprint(position, ",", l.age, ",", l.amount, ",", l.job, ",", l.status)
+	}},
+	"few columns and an id": {header: "id,age,job,Status", hasID: true, line: func(l loan, _ int) string {
+		return fmt.Sprint(l.id, ",", l.age/20, ",", l.job, ",", l.status)
+	}},
+}
+
+// write returns the file of some loans, and the id of the loan in each line.
+func (s shape) write(rows []loan) (file string, idOf map[string]int) {
+	lines, idOf := []string{s.header}, map[string]int{}
+	for i, l := range rows {
+		lines = append(lines, s.line(l, i))
+		idOf[lines[i+1]] = l.id
+	}
+	return strings.Join(lines, "\n") + "\n", idOf
+}
+
+// edit changes a table in one of the ways of a teacher.
+func edit(random *rand.Rand, rows []loan, earlier [][]loan, next *int) (string, []loan) {
+	rows = slices.Clone(rows)
+	some := random.Perm(len(rows))[:1+random.IntN(6)]
+	switch random.IntN(7) {
+	case 0:
+		slices.SortStableFunc(rows, func(a, b loan) int { return a.age - b.age })
+		return "sort", rows
+	case 1:
+		random.Shuffle(len(rows), func(i, j int) { rows[i], rows[j] = rows[j], rows[i] })
+		return "shuffle", rows
+	case 2:
+		gone := map[int]bool{}
+		for _, i := range some {
+			gone[rows[i].id] = true
+		}
+		return "delete", slices.DeleteFunc(rows, func(l loan) bool { return gone[l.id] })
+	case 3:
+		*next += len(some)
+		return "add", append(rows, loans(*next-len(some), len(some))...)
+	case 4:
+		for _, i := range some {
+			rows[i].status = map[string]string{"good": "bad", "bad": "good"}[rows[i].status]
+		}
+		return "correct answers", rows
+	case 5:
+		for _, i := range some {
+			rows[i].age += 20
+		}
+		return "edit cells", rows
+	}
+	return "an earlier file", earlier[random.IntN(len(earlier))]
+}
+
+// The teacher says no to each question. So each row must stay on its first side for ever.
+func TestSeededEdits(t *testing.T) {
+	for name, shape := range shapes {
+		asked := map[string]int{}
+		for seed := range uint64(*seeds) {
+			playEdits(t, shape, seed, asked)
+		}
+		t.Logf("%s: questions after %v", name, asked)
+		for step := range asked {
+			if shape.hasID || step == "sort" || step == "shuffle" || step == "delete" || step == "correct answers" {
+				t.Errorf("%s: %q has led to a question", name, step)
+			}
+		}
+	}
+}
+
+func playEdits(t *testing.T, shape shape, seed uint64, asked map[string]int) {
+	k, random := &keeper{t: t}, rand.New(rand.NewPCG(seed, 7))
+	rows, next := loans(int(seed)*1000, 100), int(seed)*1000+100
+	earlier, steps, isOut := [][]loan{rows}, []string{"begin"}, map[int]bool{}
+	for now := rows; len(steps) <= 10; {
+		file, idOf := shape.write(now)
+		before, _ := json.Marshal(k.state)
+		outcome, err := hiddentest.Change(k.state, k.wish(file, "", byStatus))
+		check(t, err)
+		if after, _ := json.Marshal(k.state); !bytes.Equal(before, after) {
+			t.Fatalf("seed %d, %v: the old state has changed", seed, steps)
+		}
+		if outcome.News.Question() != nil {
+			asked[steps[len(steps)-1]]++
+		} else {
+			out := map[int]bool{}
+			for _, line := range strings.Split(strings.TrimSpace(string(outcome.Offered.CSV)), "\n")[1:] {
+				out[idOf[line]] = true
+			}
+			for _, l := range now {
+				was, isKnown := isOut[l.id]
+				if isKnown && was != out[l.id] || !isKnown && len(steps) > 1 && !out[l.id] {
+					t.Fatalf("%s, seed %d, %v: row %d was handed out: %v, and is now: %v", shape.header, seed, steps, l.id, was, out[l.id])
+				}
+				isOut[l.id] = out[l.id]
+			}
+			k.state, rows, earlier = outcome.State, now, append(earlier, now)
+			k.state.Sent = k.state.Offers
+		}
+		var step string
+		step, now = edit(random, rows, earlier, &next)
+		steps = append(steps, step)
+	}
+}
+
+func TestAnEditedColumnMovesNoRowWithoutAnID(t *testing.T) {
+	for name, line := range map[string]func(loan) string{
+		"a year later": func(l loan) string { return fmt.Sprint(l.amount, ",", l.age+1, ",", l.job, ",", l.status) },
+		"other words":  func(l loan) string { return fmt.Sprint(l.amount, ",", l.age, ",", l.job, "s,very ", l.status) },
+	} {
+		k, rows := &keeper{t: t}, loans(0, 100)
+		first := k.handOut(text("amount,age,job,Status", rows, func(l loan) string { return fmt.Sprint(l.amount, ",", l.age, ",", l.job, ",", l.status) }), byStatus)
+		slices.Reverse(rows)
+		second := k.take(k.wish(text("amount,age,job,Status", rows, line), "", byStatus))
+		if slices.Reverse(first); !slices.Equal(first, firstCells(second.Offered)) || second.News.Question() != nil {
+			t.Errorf("%s: %+v", name, second.News)
+		}
+	}
+}
+
+func TestWhatWasKeptBackWaitsForAYes(t *testing.T) {
+	rows := loans(0, 200)
+	all, a, b := text(header, rows, usual), text(header, rows[:40], usual), text(header, loans(500, 40), usual)
+	noID := shapes["no id"]
+	plain, _ := noID.write(rows)
+	older := slices.Clone(rows)
+	for i := range older[:20] {
+		older[i].age++
+	}
+	edited, _ := noID.write(older)
+	noJob := dataset.Options{Label: "Status", Drop: []string{"job"}}
+	type start struct {
+		table, test string // no table: --hand-out=false
+		options     dataset.Options
+		isNew       bool
+	}
+	for name, c := range map[string]struct {
+		starts []start
+		want   string
+	}{
+		"a dropped column":              {[]start{{table: all, options: noJob}, {table: all}}, "the column job, which you have dropped"},
+		"also after a pause":            {[]start{{table: all, options: noJob}, {}, {table: text(header, rows[1:], usual)}}, "the column job"},
+		"also with another name":        {[]start{{table: all, options: noJob}, {table: strings.Replace(all, "job", "work", 1)}}, "the new column work"},
+		"an earlier test":               {[]start{{table: all, test: a}, {table: all, test: b}}, "40 rows that you have kept back for an earlier test"},
+		"that test after a pause":       {[]start{{table: all, test: a}, {}, {table: all, test: b}}, "40 rows that you have kept back"},
+		"hidden rows":                   {[]start{{table: all}, {table: all, test: b}}, "60 rows that you have hidden"},
+		"edited rows without an id":     {[]start{{table: plain}, {table: edited}}, "cannot tell whether you have added rows"},
+		"the answers so far":            {[]start{{table: all}, {table: all, options: dataset.Options{Label: "job"}}}, "the column Status, which has the answers"},
+		"a new contest":                 {[]start{{table: all}, {table: all, isNew: true}}, "seen 60 of these in an earlier test"},
+		"one that her model has learnt": {[]start{{table: all}, {}, {table: all, isNew: true}}, "model may have learnt them"},
+		"one with other rows":           {[]start{{table: all}, {table: text(header, loans(900, 100), usual)}}, "No member has got any"},
+		"one when all has left":         {[]start{{table: all, test: b}, {table: all}}, "may have 60 of these with their answers"},
+		"the same again":                {[]start{{table: all, options: noJob}, {}, {table: all, options: noJob}}, ""},
+		"a column that had its yes":     {[]start{{table: all, options: noJob}, {table: all}, {table: all}}, ""},
+		"new names for all columns":     {[]start{{table: all}, {table: strings.Replace(all, header, "key,years,sum,work,Status", 1)}}, ""},
+		"another table":                 {[]start{{table: all}, {table: text("key,size,price,kind,Status", loans(900, 100), usual)}, {table: all}}, ""},
+	} {
+		k, got := &keeper{t: t}, ""
+		for _, s := range c.starts {
+			w := hiddentest.Wish{Learns: []string{"age", "amount", "job", "Status"}}
+			if s.table != "" {
+				w = k.wish(s.table, s.test, s.options)
+			}
+			w.NewContest, got = s.isNew, ""
+			if q := k.take(w).News.Question(); q != nil {
+				got = q.Text
+			}
+			if k.state.Tests == nil {
+				k.state.Tests = slices.Grow(k.state.Tests, 1)[:1] // as after Keep
+			}
+		}
+		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("%s: the question is %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestNewCellsNeedATypedHandOut(t *testing.T) {
+	rows := loans(0, 100)
+	reversed, corrected := slices.Clone(rows), slices.Clone(rows)
+	slices.Reverse(reversed)
+	corrected[3].amount++
+	k := &keeper{t: t}
+	k.handOut(text(header, rows, usual), byStatus)
+	k.take(hiddentest.Wish{}) // she may have been killed while she switched it off
+	for name, c := range map[string]struct {
+		rows      []loan
+		isRefused bool
+	}{"the same": {rows, false}, "sorted": {reversed, false}, "fewer": {rows[5:], false}, "more": {loans(0, 101), true}, "corrected": {corrected, true}} {
+		w := k.wish(text(header, c.rows, usual), "", byStatus)
+		w.HandOutTyped = false
+		if _, err := hiddentest.Change(k.state, w); c.isRefused != (err != nil) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestHandedOutRowsAreNoTest(t *testing.T) {
+	for name, shape := range shapes {
+		k := &keeper{t: t}
+		file, _ := shape.write(loans(0, 400))
+		first, err := hiddentest.Change(k.state, k.wish(file, "", byStatus))
+		check(t, err)
+		test := strings.Join(strings.SplitAfter(string(first.Offered.CSV), "\n")[:101], "")
+		if _, err := hiddentest.Change(first.State, k.wish(file, test, byStatus)); err != nil {
+			t.Errorf("%s: nobody has taken the table, and yet: %v", name, err)
+		}
+		k.handOut(file, byStatus)
+		if _, err := hiddentest.Change(k.state, k.wish(file, test, byStatus)); err == nil || !strings.Contains(err.Error(), "handed out 100 of the 100 rows") {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestAnAddedCopyOfAHiddenRowStaysBack(t *testing.T) {
+	k, rows := &keeper{t: t}, loans(0, 200)
+	first := k.handOut(text(header, rows, usual), byStatus)
+	second := k.handOut(text(header, append(rows, rows[:20]...), usual), byStatus)
+	if slices.Sort(first); !slices.Equal(first, slices.Compact(slices.Sorted(slices.Values(second)))) || len(second) == len(first) {
+		t.Errorf("first %v\nthen %v", first, second)
+	}
+}
+
+// Rows that are equal in all cells cannot be told apart, but as many of each kind must stay hidden.
+func TestEqualRowsKeepTheirNumberOnEachSide(t *testing.T) {
+	k, rows := &keeper{t: t}, loans(0, 300)
+	line := func(l loan) string { return fmt.Sprint(l.job, ",", l.age/45, ",", l.status) }
+	hiddenOf := func(rows []loan) map[string]int {
+		outcome := k.take(k.wish(text("job,old,Status", rows, line), "", byStatus))
+		hidden := map[string]int{}
+		for _, l := range rows {
+			hidden[line(l)]++
+		}
+		for kind := range hidden {
+			hidden[kind] -= strings.Count(string(outcome.Offered.CSV), kind)
+		}
+		if q := outcome.News.Question(); q != nil {
+			t.Error(q)
+		}
+		return hidden
+	}
+	first, sorted := hiddenOf(rows), slices.SortedFunc(slices.Values(rows), func(a, b loan) int { return a.age - b.age })
+	for name, rows := range map[string][]loan{"sorted": sorted, "fewer": rows[20:], "more": loans(0, 350)} {
+		if now := hiddenOf(rows); !maps.Equal(first, now) {
+			t.Errorf("%s: first %v, then %v", name, first, now)
+		}
+	}
+}
+
+func TestTheNewestPersonsAreHidden(t *testing.T) {
+	var rows []loan
+	for _, l := range loans(0, 100) {
+		rows = append(rows, l, l, l)
+	}
+	visit, days := 0, []float64{}
+	file := text("patient,age,amount,job,Status", rows, func(l loan) string {
+		visit++
+		days, l.amount = append(days, float64(l.id+visit%3*5)), l.amount+float64(visit%3)
+		return "P" + usual(l)
+	})
+	k := &keeper{t: t}
+	w := k.wish(file, "", byStatus)
+	w.Dates = func() []float64 { return days }
+	var want []string
+	for _, l := range rows[:210] {
+		want = append(want, fmt.Sprint("P", l.id))
+	}
+	if got := firstCells(k.take(w).Offered); !slices.Equal(got, want) {
+		t.Errorf("handed out: %v", got)
+	}
+}

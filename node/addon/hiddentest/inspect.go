@@ -1,0 +1,88 @@
+package hiddentest
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"caucus/ml"
+	"caucus/node/question"
+)
+
+// inspect looks for what would make the board of a test file meaningless.
+func (t *Test) inspect(own ml.Card) error {
+	hasColumn := func(c ml.Column) bool { return t.asked.Has(c.Name) }
+	if !own.IsPictures() && len(own.Columns) > 0 && !slices.ContainsFunc(own.Columns, hasColumn) {
+		return fmt.Errorf("%s has the answers, but none of the columns to predict them from (%s). Merge it with the file that has these columns, so that one file has both",
+			t.path, question.ListNames(ml.Names(own.Columns)))
+	}
+	answers := count(t.answers)
+	if len(answers) == 1 {
+		t.Notes = append(t.Notes, fmt.Sprintf("each row of your test has the same answer, %.40q. If that is a placeholder, the board says nothing: name a file with the right answers", t.answers[0]))
+		t.warn("all rows of the test have the same answer, so the ranks say little")
+		return nil
+	}
+	var unknown []string
+	rowsWithUnknown := 0
+	for _, answer := range slices.Sorted(maps.Keys(answers)) {
+		if !t.isNumber && ml.MatchLabel(own.Labels, answer) < 0 {
+			unknown, rowsWithUnknown = append(unknown, answer), rowsWithUnknown+answers[answer]
+		}
+	}
+	if unknown != nil {
+		t.Notes = append(t.Notes, fmt.Sprintf("your test has %s with a label that your table lacks: %s. A model that has not learnt it is wrong there",
+			countRows(rowsWithUnknown), question.ListNames(unknown)))
+	}
+	if name := t.givenAwayBy(own); name != "" {
+		t.isGivenAway = true
+		t.Notes = append(t.Notes, fmt.Sprintf("in your test, the column %s alone gives each answer, and in your table it does not. "+
+			"If the answers are those of a sample submission, name a file with the right ones", name))
+	}
+	return nil
+}
+
+// givenAwayBy names a column whose value decides the answer in each row of the test, though it does not in the own
+// table. Else it returns nothing.
+func (t *Test) givenAwayBy(own ml.Card) string {
+	if own.IsPictures() {
+		return ""
+	}
+	facts := cmp.Or(own.Facts, &ml.Facts{})
+	given := t.asked.For(own, question.NamesOf(own.Columns))
+	for j, column := range own.Columns {
+		cells := make([]string, len(given))
+		for i, row := range given {
+			cells[i] = row[j].String()
+		}
+		errors := 1.0
+		if facts.Relies == nil || facts.GiveAway != nil || slices.Contains(facts.Relied(), column.Name) {
+			errors = 1 - own.Accuracy // the column alone may be as good as the model
+		}
+		if t.asked.Has(column.Name) && !slices.Contains(facts.GiveAway, column.Name) && decides(cells, t.answers, errors) {
+			return column.Name
+		}
+	}
+	return ""
+}
+
+// decides reports whether the answers are a copy of some cells, or equal cells always have equal answers. For the second,
+// that must be beyond luck. errors is the least share of rows in which the cells are expected to be wrong.
+func decides(cells, answers []string, errors float64) bool {
+	const luck = 1e-4
+	if slices.Equal(cells, answers) {
+		return true
+	}
+	answerOf := map[string]string{}
+	for i, cell := range cells {
+		if answer, ok := answerOf[cell]; ok && answer != answers[i] {
+			return false
+		}
+		answerOf[cell] = answers[i]
+	}
+	commonest := slices.Max(slices.Collect(maps.Values(count(answers))))
+	errors = min(errors, 1-float64(commonest)/float64(len(answers)))
+	repeated := len(cells) - len(answerOf)
+	return 2*repeated > len(cells) && math.Pow(1-errors, float64(repeated)) < luck
+}

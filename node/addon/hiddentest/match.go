@@ -1,0 +1,371 @@
+package hiddentest
+
+import (
+	"cmp"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+)
+
+// A matching says which row of an old record each row of a new file is.
+type matching struct {
+	old, now *record
+	inNew    []int   // for each old column, the new one, or -1
+	common   columns // that both have
+	id       *commonColumn
+
+	from    []int  // for each new row, the old one, or -1
+	isFound []bool // for each old row
+}
+
+// A commonColumn has the hashes of one column in both tables.
+type commonColumn struct {
+	name     string // in the new file
+	old, now []uint32
+}
+
+type columns []commonColumn
+
+func (c columns) without(name string) columns {
+	return slices.DeleteFunc(slices.Clone(c), func(column commonColumn) bool { return column.name == name })
+}
+
+// newMatching finds the columns that two tables have in common, and no row yet. A column is known by its name, or else
+// by having exactly the same cells.
+func newMatching(old, now *record) *matching {
+	m := &matching{old: old, now: now, from: slices.Repeat([]int{-1}, len(now.Rows)), isFound: make([]bool, len(old.Rows))}
+	for j, name := range old.Names {
+		k := ml.FindName(now.Names, name)
+		for other := 0; k < 0 && other < len(now.Names); other++ {
+			isFree := ml.FindName(old.Names, now.Names[other]) < 0 && !slices.Contains(m.inNew, other)
+			if isFree && len(old.Rows) >= len(now.Rows) && slices.Equal(old.Cells[j][:len(now.Rows)], now.Cells[other]) {
+				k = other
+			}
+		}
+		if slices.Contains(m.inNew, k) { // two old spellings of one name
+			k = -1
+		}
+		m.inNew = append(m.inNew, k)
+		if k >= 0 {
+			m.common = append(m.common, commonColumn{now.Names[k], old.Cells[j], now.Cells[k]})
+		}
+	}
+	return m
+}
+
+func (m *matching) isRelated() bool {
+	return isRelated(len(m.common), len(m.old.Names), len(m.now.Names))
+}
+
+// nameNow returns the name of an old column in the new file, or nothing if that lacks it.
+func (m *matching) nameNow(oldName string) string {
+	if j := ml.FindName(m.old.Names, oldName); j >= 0 && m.inNew[j] >= 0 {
+		return m.now.Names[m.inNew[j]]
+	}
+	return ""
+}
+
+// findRows pairs the rows, the surest ones first. unused are the columns that a model does not learn from: one of them
+// may be an id.
+func (m *matching) findRows(answer string, unused []string) {
+	if m.pairByPosition(m.common.without(answer)) {
+		return
+	}
+	m.pair(m.common, true)
+	stable := m.withoutRenumbered(m.common, answer)
+	m.pair(stable, true)
+	m.id = m.findID(stable, unused)
+	if m.id != nil {
+		if others := stable.without(m.id.name); m.tellApart(others) {
+			m.pair(others, true)
+		}
+		if m.idsAgree() {
+			m.pairByID(answer)
+		}
+	}
+	m.pair(stable.without(answer), false)
+	if slices.Contains(m.from, -1) && slices.Contains(m.isFound, false) {
+		unedited := m.unedited(stable)
+		m.pair(unedited, false)
+		if others := unedited.without(answer); m.tellApart(others) {
+			m.pair(others, false)
+		}
+	}
+}
+
+// keys returns a hash of each old and each new row, from some of the columns.
+func (m *matching) keys(by columns) (old, now []uint64) {
+	var olds, nows [][]uint32
+	for _, c := range by {
+		olds, nows = append(olds, c.old), append(nows, c.now)
+	}
+	return rowKeys(len(m.old.Rows), olds...), rowKeys(len(m.now.Rows), nows...)
+}
+
+// countFound returns how many rows could be paired by some columns.
+func (m *matching) countFound(by columns) (found int) {
+	old, now := m.keys(by)
+	inOld := count(old)
+	for key, rows := range count(now) {
+		found += min(rows, inOld[key])
+	}
+	return found
+}
+
+// tellApart reports whether some columns tell the old rows apart as well as all do, and rows are seldom equal by chance.
+func (m *matching) tellApart(some columns) bool {
+	keys, _ := m.keys(some)
+	return len(some) > 0 && 100*len(count(keys)) >= 99*len(count(m.old.without(m.old.Counters...).keys())) && !areEqualByChance(keys)
+}
+
+// pairByPosition pairs all rows if the file has the same ones as before, in the same order.
+func (m *matching) pairByPosition(by columns) bool {
+	old, now := m.keys(by)
+	present := len(m.old.indexes(func(r row) bool { return !r.IsAbsent }))
+	if len(by) == 0 || !slices.Equal(old[:present], now) {
+		return false
+	}
+	for i := range now {
+		m.from[i], m.isFound[i] = i, true
+	}
+	return true
+}
+
+// pair pairs the remaining rows that are equal in some columns. With anyWillDo, equal rows are interchangeable: if the
+// file has fewer of them now, the handed-out ones count as deleted. Else equal rows of different sides stay unpaired.
+func (m *matching) pair(by columns, anyWillDo bool) {
+	if len(by) == 0 || !slices.Contains(m.from, -1) {
+		return
+	}
+	old, now := m.keys(by)
+	waiting, missing := map[uint64][]int{}, m.missing()
+	slices.SortStableFunc(missing, func(a, b int) int { return cmp.Compare(m.old.Rows[a].precedence(), m.old.Rows[b].precedence()) })
+	for _, i := range missing {
+		waiting[old[i]] = append(waiting[old[i]], i)
+	}
+	for key, rows := range waiting {
+		if !anyWillDo && slices.ContainsFunc(rows, func(i int) bool { return m.old.Rows[i].Side != m.old.Rows[rows[0]].Side }) {
+			delete(waiting, key)
+		}
+	}
+	for i, key := range now {
+		if rows := waiting[key]; m.from[i] < 0 && len(rows) > 0 {
+			m.from[i], m.isFound[rows[0]], waiting[key] = rows[0], true, rows[1:]
+		}
+	}
+}
+
+// precedence says which of several equal rows is found first: the one with the lowest number.
+func (r row) precedence() int {
+	order := [...]int{hidden: 0, withheld: 1, handedOut: 2}[r.Side]
+	if r.IsAbsent {
+		return 3 + order
+	}
+	return order
+}
+
+func (m *matching) isCounter(c commonColumn) bool {
+	return slices.Contains(m.old.Counters, c.name) || slices.Contains(m.now.Counters, c.name)
+}
+
+// features returns the common columns, but for the answer and those that count the rows.
+func (m *matching) features(answer string) columns {
+	return slices.DeleteFunc(m.common.without(answer), m.isCounter)
+}
+
+// withoutRenumbered leaves out the columns that count the rows, if far more rows are found without them.
+func (m *matching) withoutRenumbered(all columns, answer string) columns {
+	features := m.features(answer)
+	rows := min(len(m.old.Rows), len(m.now.Rows))
+	for _, c := range all {
+		if c.name == answer || !m.isCounter(c) {
+			continue
+		}
+		with, without := m.countFound(append(slices.Clip(features), c)), m.countFound(features)
+		differ, differWithout := rows-with, rows-without
+		if 2*with < without || 10*differ > rows && 4*differWithout < differ { // a few edits can swap equal rows by chance
+			all = all.without(c.name)
+		}
+	}
+	return all
+}
+
+// findID returns the column that names the rows in both tables, or nil.
+func (m *matching) findID(all columns, unused []string) *commonColumn {
+	for _, c := range all {
+		old, now := m.keys(columns{c})
+		if !slices.Contains(unused, c.name) || areEqualByChance(old) || areEqualByChance(now) {
+			continue
+		}
+		if m.countFound(columns{c}) > 0 || m.tellApart(all.without(c.name)) { // else all rows may just have got new ids
+			return &c
+		}
+	}
+	return nil
+}
+
+// idsAgree reports whether the ids mean the same rows in both tables: some column differs between rows of the same id
+// less than half as often as between other rows. Two tables that just count their own rows from 1 have no such column.
+func (m *matching) idsAgree() bool {
+	oldByID := map[uint32]int{}
+	for i, id := range slices.Backward(m.id.old) {
+		oldByID[id] = i
+	}
+	var olds, nows []int
+	for i, id := range m.id.now {
+		if old, ok := oldByID[id]; ok {
+			olds, nows = append(olds, old), append(nows, i)
+		}
+	}
+	return slices.ContainsFunc(m.common.without(m.id.name), func(c commonColumn) bool {
+		within, between := 0, 0
+		for k, now := range nows {
+			if c.old[olds[k]] != c.now[now] {
+				within++
+			}
+			if c.old[olds[(k+len(olds)/2)%len(olds)]] != c.now[now] {
+				between++
+			}
+		}
+		// In a column that has nearly one value, a few differences can be chance.
+		return !m.isCounter(c) && 2*within < between && between >= min(2*LeastRows, len(nows)/2)
+	})
+}
+
+// pairByID pairs the remaining rows that have the same id, and at least half of their other cells in common. The number
+// of a row that was deleted earlier may have gone to another one, so there only one feature may differ.
+func (m *matching) pairByID(answer string) {
+	others, byID := m.common.without(m.id.name), map[uint32]int{}
+	features := others.without(answer)
+	for _, i := range slices.Backward(m.missing()) {
+		byID[m.id.old[i]] = i
+	}
+	for i, id := range m.id.now {
+		old, ok := byID[id]
+		if !ok || m.from[i] >= 0 || m.isFound[old] {
+			continue
+		}
+		isAlike := 2*features.differences(old, i, len(features)) <= len(others)
+		if m.old.Rows[old].IsAbsent && slices.Contains(m.now.Counters, m.id.name) {
+			isAlike = features.differences(old, i, 1) <= 1
+		}
+		if isAlike {
+			m.from[i], m.isFound[old] = old, true
+		}
+	}
+}
+
+// differences counts the cells in which an old and a new row differ. It stops when they are more than limit.
+func (c columns) differences(old, now, limit int) (n int) {
+	for j := 0; j < len(c) && n <= limit; j++ {
+		if cell := c[j].old[old]; cell != c[j].now[now] && cell != unknownCell {
+			n++
+		}
+	}
+	return n
+}
+
+// unedited leaves out the columns that were edited in most rows: without such a column, twice as many rows are found.
+// The rest must still tell the rows apart. If it does not, there are none.
+func (m *matching) unedited(all columns) columns {
+	different := len(count(m.old.without(m.old.Counters...).keys()))
+	countFound := func(by columns) int {
+		if old, _ := m.keys(by); 100*len(count(old)) < 99*different {
+			return 0
+		}
+		return m.countFound(by)
+	}
+	rows := min(len(m.old.Rows), len(m.now.Rows))
+	if 2*countFound(all) > rows {
+		return all
+	}
+	for _, c := range all {
+		if 20*m.countFound(columns{c}) < rows { // hardly a value has stayed, as with another format of dates
+			all = all.without(c.name)
+		}
+	}
+	found := countFound(all)
+	for _, c := range all {
+		if countFound(all.without(c.name)) > 2*found {
+			return all.without(c.name)
+		}
+	}
+	if found == 0 {
+		return nil
+	}
+	return all
+}
+
+// missing returns the old rows that were not found.
+func (m *matching) missing() (rows []int) {
+	for i, isFound := range m.isFound {
+		if !isFound {
+			rows = append(rows, i)
+		}
+	}
+	return rows
+}
+
+// mayBe reports for each new row that was not found whether it may be an edited one of the missing rows that pass a test.
+// Without an id, that cannot be ruled out if such a row has just gone, or with evenIfLongGone, if it has gone at any time.
+func (m *matching) mayBe(answer string, passes func(row) bool, evenIfLongGone bool) []bool {
+	const mostComparisons = 1e8 // about a second
+	missing := slices.DeleteFunc(m.missing(), func(i int) bool { return !passes(m.old.Rows[i]) })
+	hasGone := slices.ContainsFunc(missing, func(i int) bool { return evenIfLongGone || !m.old.Rows[i].IsAbsent })
+	isUnknown := m.id == nil && hasGone || float64(len(missing))*float64(count(m.from)[-1]) > mostComparisons
+	isNamedID := m.id != nil && dataset.IDName.MatchString(m.id.name)
+	features, result := m.features(answer), make([]bool, len(m.from))
+	for i, from := range m.from {
+		result[i] = from < 0 && (isUnknown || slices.ContainsFunc(missing, func(old int) bool {
+			return m.id != nil && m.id.old[old] == m.id.now[i] || !isNamedID && features.differences(old, i, 1) <= 1
+		}))
+	}
+	return result
+}
+
+// isEdited reports whether a new row was not found, or has other cells than before.
+func (m *matching) isEdited(row int, by columns) bool {
+	return m.from[row] < 0 || by.differences(m.from[row], row, 0) > 0
+}
+
+// equalRows returns for each row of now the equal row of old, or -1. It finds none if rows are often equal by chance.
+func equalRows(old, now *record, answer string) []int {
+	m := newMatching(old, now)
+	if stable := m.withoutRenumbered(m.common, answer); m.isComparable(stable) {
+		m.pair(stable, true)
+	}
+	return m.from
+}
+
+// equalOrEditedRows is equalRows that also finds edited rows, if the tables surely overlap. unused is as for findRows.
+func equalOrEditedRows(old, now *record, answer string, unused []string) []int {
+	m := newMatching(old, now)
+	if m.isComparable(m.withoutRenumbered(m.common, answer)) {
+		m.findRows(answer, unused)
+	}
+	if !m.surelyOverlap() {
+		return equalRows(old, now, answer)
+	}
+	return m.from
+}
+
+// surelyOverlap reports whether findRows has found most rows of the smaller table, or an id that both share. In two
+// tables without a common row, it finds a few by chance.
+func (m *matching) surelyOverlap() bool {
+	found := len(m.from) - count(m.from)[-1]
+	return 2*found > min(len(m.old.Rows), len(m.now.Rows)) || m.id != nil && m.idsAgree()
+}
+
+// isComparable reports whether two rows that are equal in some columns are the same row, and not equal by chance.
+func (m *matching) isComparable(by columns) bool {
+	oldKeys, nowKeys := m.keys(by)
+	return m.isRelated() && len(by) > 1 && (!areEqualByChance(oldKeys) && !areEqualByChance(nowKeys) || !repeatByChance(by.olds()))
+}
+
+func (c columns) olds() (cells [][]uint32) {
+	for _, column := range c {
+		cells = append(cells, column.old)
+	}
+	return cells
+}

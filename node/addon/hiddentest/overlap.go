@@ -1,0 +1,168 @@
+package hiddentest
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/node/addon/evaluate/heldout"
+	"caucus/node/question"
+)
+
+// inTest reports for each row of the table whether the test has it, too: it would give an answer away. Of rows that are
+// equal by chance, the one with the lowest past is taken.
+func (s *Source) inTest(pasts []past) []bool {
+	numbered, testNumbered := s.cells, recordOf(s.test, s.test.counters())
+	rows, test := numbered.without(numbered.Counters...), testNumbered.without(testNumbered.Counters...)
+	if s.whole.Units != nil || !haveEqualRows(rows, test) {
+		found, rest := s.findEqual(rows, test)
+		for _, row := range slices.Concat(similarRows(s.whole, rest)...) {
+			found[row] = true
+		}
+		return found
+	}
+	found, rest := make([]bool, len(pasts)), s.test
+	if !haveEqualRows(numbered, testNumbered) { // their number tells which of the equal rows they are
+		found, rest = s.findEqual(numbered, testNumbered)
+	}
+	for _, equal := range similarRows(s.whole, rest) { // one for each. If all went, the rest would tell their answers
+		if equal = slices.DeleteFunc(slices.Clone(equal), func(row int) bool { return found[row] }); len(equal) > 0 {
+			found[slices.MinFunc(equal, func(a, b int) int { return cmp.Compare(pasts[a], pasts[b]) })] = true
+		}
+	}
+	return found
+}
+
+// haveEqualRows reports whether many rows of a table are equal in the columns that a test has, too.
+func haveEqualRows(rows, test *record) bool {
+	m := newMatching(rows, test)
+	keys, _ := m.keys(m.common)
+	return areEqualByChance(keys)
+}
+
+// findEqual reports for each row of the table whether the test has an equal one. rest has the other rows of the test.
+func (s *Source) findEqual(rows, test *record) (found []bool, rest *sheet) {
+	m := newMatching(rows, test)
+	rowKeys, testKeys := m.keys(m.common)
+	if len(m.common) < 2 { // an answer alone is no row
+		return make([]bool, len(rowKeys)), s.test
+	}
+	inRows, inTest := count(rowKeys), count(testKeys)
+	for _, key := range rowKeys {
+		found = append(found, inTest[key] > 0)
+	}
+	var others []int
+	for i, key := range testKeys {
+		if inRows[key] == 0 {
+			others = append(others, i)
+		}
+	}
+	return found, s.test.pick(others)
+}
+
+// similarRows finds the rows of a test in a table as a model would, though the test was saved in another way.
+func similarRows(whole *dataset.Table, file *sheet) [][]int {
+	card := ml.Card{Target: whole.Target, Labels: whole.Labels, Columns: whole.Columns, Number: whole.NumberCard()}
+	test := &Test{file: file, ids: file.keys()}
+	if test.makeQuestions(card) != nil { // no row is left, or OpenTest will refuse the file
+		return nil
+	}
+	return heldout.RowsOf(whole, test.asked.For(card, question.NamesOf(card.Columns)), test.answers)
+}
+
+// restore gives the rows of a test their cells from the table, if both files share an id. So they are found, though some
+// columns were edited. An id counts if the answers and one more column agree. They do not if each file just counts its own
+// rows from 1, or if both have the same days.
+func restore(test, all *sheet, answerName string) {
+	inTable := make([]int, len(test.names)) // of each column
+	for j, name := range test.names {
+		inTable[j] = ml.FindName(all.names, name)
+	}
+	answer := ml.FindName(test.names, answerName)
+	for id, own := range inTable {
+		if own < 0 || answer < 0 || id == answer {
+			continue
+		}
+		rowOf := rowsByID(test, all, id, own)
+		agrees := func(j int) bool { return inTable[j] >= 0 && agree(test, all, rowOf, j, inTable[j]) }
+		if len(rowOf) < LeastRows || !agrees(answer) {
+			continue
+		}
+		isID := false
+		for j := range inTable {
+			isID = isID || j != id && j != answer && agrees(j)
+		}
+		for j, k := range inTable {
+			if !isID || k < 0 {
+				continue
+			}
+			test.rewrite(j, func(i int, cell string) string {
+				if row, ok := rowOf[i]; ok {
+					return all.cell(row, k)
+				}
+				return cell
+			})
+		}
+	}
+}
+
+// rowsByID returns for rows of a test the row of the table that has the same cell in one column. It returns nil unless
+// that column tells nearly all rows of the table apart.
+func rowsByID(test, all *sheet, inTest, inTable int) map[int]int {
+	const ambiguous = -1
+	byID, repeated := map[string]int{}, 0
+	for i := range all.rows {
+		id := all.cell(i, inTable)
+		earlier, isRepeated := byID[id]
+		byID[id] = i
+		if isRepeated && (earlier == ambiguous || !all.areEqual(earlier, i)) {
+			byID[id] = ambiguous
+			repeated++
+		}
+		if 10*repeated > len(all.rows) {
+			return nil
+		}
+	}
+	rowOf := map[int]int{}
+	for i := range test.rows {
+		if row, ok := byID[test.cell(i, inTest)]; ok && row != ambiguous {
+			rowOf[i] = row
+		}
+	}
+	return rowOf
+}
+
+// agree reports whether a column differs between rows of the same id less than half as often as between other rows.
+func agree(test, all *sheet, rowOf map[int]int, inTest, inTable int) bool {
+	within, between, paired := 0, 0, slices.Sorted(maps.Keys(rowOf))
+	for k, i := range paired {
+		other := paired[(k+len(paired)/2)%len(paired)]
+		if !mayBeEqual(test.cell(i, inTest), all.cell(rowOf[i], inTable)) {
+			within++
+		}
+		if !mayBeEqual(test.cell(i, inTest), all.cell(rowOf[other], inTable)) {
+			between++
+		}
+	}
+	return 2*within < between
+}
+
+// mayBeEqual reports whether two cells are equal, or one is the other with fewer decimals.
+func mayBeEqual(a, b string) bool {
+	x, xOK := ml.ReadNumber(a)
+	y, yOK := ml.ReadNumber(b)
+	if !xOK || !yOK {
+		return strings.EqualFold(a, b)
+	}
+	decimals := func(number float64) int {
+		_, behind, _ := strings.Cut(strconv.FormatFloat(number, 'f', -1, 64), ".")
+		return len(behind)
+	}
+	const justUnder = 0.999 // 0.3 - 0.2 is a little less than 0.1
+	return math.Abs(x-y) < justUnder*math.Pow10(-min(decimals(x), decimals(y)))
+}

@@ -1,0 +1,311 @@
+package hiddentest
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/csv"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/table"
+)
+
+// maxBytes is the size of the largest table that is handed out or taken, and of a test.
+const maxBytes = 100 << 20
+
+// A sheet is a table as the texts of its cells. Unlike a dataset.Table, it has all columns. Sheets that are picked
+// from another one share its cells.
+type sheet struct {
+	header  []string // as in the file
+	names   []string // as people call the columns
+	columns []*column
+	rows    []int // which cells of each column it has
+}
+
+// A column has all its cells in one text. A string for each cell would take four times the memory.
+type column struct {
+	text strings.Builder
+	ends []uint32
+}
+
+func (c *column) add(cell string) {
+	c.text.WriteString(cell)
+	c.ends = append(c.ends, uint32(c.text.Len()))
+}
+
+func newSheet(header, names []string) *sheet {
+	s := &sheet{header: header, names: names}
+	for range header {
+		s.columns = append(s.columns, &column{})
+	}
+	return s
+}
+
+// add appends a row to a sheet of newSheet.
+func (s *sheet) add(cells ...string) {
+	for j, c := range s.columns {
+		c.add(strings.TrimSpace(cells[j]))
+	}
+	s.rows = append(s.rows, len(s.rows))
+}
+
+func (s *sheet) cell(row, column int) string {
+	c, i, start := s.columns[column], s.rows[row], uint32(0)
+	if i > 0 {
+		start = c.ends[i-1]
+	}
+	return c.text.String()[start:c.ends[i]]
+}
+
+func (s *sheet) areEqual(row, other int) bool {
+	for j := range s.columns {
+		if s.cell(row, j) != s.cell(other, j) {
+			return false
+		}
+	}
+	return true
+}
+
+// rewrite replaces each cell of one column, in a sheet of newSheet.
+func (s *sheet) rewrite(j int, replace func(row int, cell string) string) {
+	c := &column{}
+	for i := range s.rows {
+		c.add(replace(i, s.cell(i, j)))
+	}
+	s.columns[j] = c
+}
+
+// readSheet reads a file. Numbers lose their decimal commas: a part of the file may be too small to tell them from
+// the commas of thousands, and pandas cannot read them.
+func readSheet(path string, layout table.Layout) (*sheet, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	r, err := table.Open(file, layout)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	s, size := newSheet(slices.Clone(r.Header()), r.Names()), 0
+	for cells, err := r.Next(); err != io.EOF; cells, err = r.Next() {
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", path, err)
+		}
+		for _, cell := range cells {
+			size += len(cell) + 1
+		}
+		if size > maxBytes {
+			return nil, fmt.Errorf("%s has over %d MB as text, which is too much to send. Take its first %d rows", path, maxBytes>>20, len(s.rows))
+		}
+		s.add(cells...)
+	}
+	forms, err := s.forms(r.Separator())
+	for j, form := range forms {
+		if form.Comma {
+			s.rewrite(j, func(_ int, cell string) string { return withPoint(form, cell) })
+		}
+	}
+	return s, err
+}
+
+// readTest reads the file of a test. Of a workbook, it takes the sheet "test" if there is one.
+func readTest(path string) (*sheet, error) {
+	if s, err := readSheet(path, table.Layout{Sheet: "test"}); err == nil {
+		return s, nil
+	}
+	return readSheet(path, table.Layout{})
+}
+
+// withPoint writes a cell of a column with decimal commas as programs do. It keeps its unit.
+func withPoint(form table.Form, cell string) string {
+	value := form.Read(cell)
+	switch _, isNumber := value.Number(); {
+	case !isNumber:
+		return cell
+	case form.Percent:
+		return value.String() + "%"
+	}
+	return strings.TrimSpace(value.String() + " " + form.Unit)
+}
+
+// forms says how the cells of each column are written. The separator of the file can decide that.
+func (s *sheet) forms(separator rune) ([]table.Form, error) {
+	r, err := table.Open(bytes.NewReader(s.text(separator)), table.Layout{Clean: true})
+	if err != nil {
+		return nil, err
+	}
+	return table.Guess(r)
+}
+
+// Plain returns the rows as CSV for a program that is to read them as a node does: a number has no unit, and an unknown
+// value is empty. Labels and dates stay as they are.
+func (t *Table) Plain() ([]byte, error) {
+	lines, err := csv.NewReader(bytes.NewReader(t.CSV)).ReadAll()
+	if err != nil || len(lines) == 0 {
+		return t.CSV, err
+	}
+	s := newSheet(lines[0], lines[0])
+	for _, cells := range lines[1:] {
+		s.add(cells...)
+	}
+	forms, err := s.forms(',')
+	if err != nil || len(forms) != len(s.header) {
+		return t.CSV, err
+	}
+	for j, form := range forms {
+		if s.header[j] == t.Target && t.As == dataset.AsLabels {
+			continue
+		}
+		s.rewrite(j, func(_ int, cell string) string { return plainCell(form, cell) })
+	}
+	return s.text(','), nil
+}
+
+func plainCell(form table.Form, cell string) string {
+	value := form.Read(cell)
+	x, isNumber := value.Number()
+	switch asTyped, _ := strconv.ParseFloat(cell, 64); {
+	case value.IsUnknown():
+		return ""
+	case form.Text || form.Date != "" || isNumber && x == asTyped && x != 0: // a long id keeps all its digits
+		return cell
+	case isNumber:
+		return value.String()
+	}
+	return "" // such as "about 5"
+}
+
+// text returns the sheet as CSV.
+func (s *sheet) text(separator rune) []byte {
+	var text bytes.Buffer
+	w := csv.NewWriter(&text)
+	w.Comma = separator
+	_ = w.Write(s.header) // a buffer takes all
+	cells := make([]string, len(s.columns))
+	for i := range s.rows {
+		for j := range cells {
+			cells[j] = s.cell(i, j)
+		}
+		_ = w.Write(cells)
+	}
+	w.Flush()
+	return text.Bytes()
+}
+
+// pick returns a sheet with some of the rows.
+func (s *sheet) pick(rows []int) *sheet {
+	return &sheet{header: s.header, names: s.names, columns: s.columns, rows: pick(s.rows, rows)}
+}
+
+// clone returns the same cells in memory of their own, so that those of a larger sheet can go.
+func (s *sheet) clone() *sheet {
+	out, cells := newSheet(s.header, s.names), make([]string, len(s.columns))
+	for i := range s.rows {
+		for j := range cells {
+			cells[j] = s.cell(i, j)
+		}
+		out.add(cells...)
+	}
+	return out
+}
+
+func pick[T any](values []T, indexes []int) []T {
+	picked := make([]T, len(indexes))
+	for k, i := range indexes {
+		picked[k] = values[i]
+	}
+	return picked
+}
+
+// without returns a sheet that lacks these columns, however it spells them.
+func (s *sheet) without(columns ...string) *sheet {
+	out := &sheet{rows: s.rows}
+	for j, name := range s.names {
+		if !slices.ContainsFunc(columns, func(other string) bool { return ml.FindName(s.names, other) == j }) {
+			out.header, out.names, out.columns = append(out.header, s.header[j]), append(out.names, name), append(out.columns, s.columns[j])
+		}
+	}
+	return out
+}
+
+// counters returns the columns that go up by one from each row to the next.
+func (s *sheet) counters() (names []string) {
+	for j, name := range s.names {
+		steps := 0
+		for i := 1; i < len(s.rows) && steps == i-1; i++ {
+			before, _ := ml.Parse(s.cell(i-1, j)).Number()
+			if x, ok := ml.Parse(s.cell(i, j)).Number(); ok && x == before+1 {
+				steps++
+			}
+		}
+		if steps == len(s.rows)-1 {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// keys returns a hash of each row.
+func (s *sheet) keys() []uint64 { return rowKeys(len(s.rows), s.hashes()...) }
+
+// hashes returns a hash of each cell, column by column. 7.50 has the same one as 7.5.
+func (s *sheet) hashes() [][]uint32 {
+	columns := make([][]uint32, len(s.names))
+	for j := range columns {
+		columns[j] = make([]uint32, len(s.rows))
+		for i := range s.rows {
+			columns[j][i] = uint32(table.Hash(0, ml.Parse(s.cell(i, j)).String()))
+		}
+	}
+	return columns
+}
+
+// rowKeys returns a number for each of so many rows, which depends on its cells in these columns.
+func rowKeys(rows int, columns ...[]uint32) []uint64 {
+	keys := make([]uint64, rows)
+	for _, column := range columns {
+		for i, cell := range column {
+			keys[i] = table.Mix(keys[i] + uint64(cell))
+		}
+	}
+	return keys
+}
+
+// count returns how often each key is there.
+func count[Key comparable](keys []Key) map[Key]int {
+	counts := map[Key]int{}
+	for _, key := range keys {
+		counts[key]++
+	}
+	return counts
+}
+
+// distinct makes equal keys differ, by how many came before them. The first one of each stays as it is.
+func distinct(keys []uint64) []uint64 {
+	result, seen := make([]uint64, len(keys)), map[uint64]uint64{}
+	for i, key := range keys {
+		result[i] = key + seen[key]
+		seen[key]++
+	}
+	return result
+}
+
+// areEqualByChance reports whether equal keys are common. Then such a key does not tell which row is meant.
+func areEqualByChance(keys []uint64) bool { return 10*len(count(keys)) < 9*len(keys) }
+
+// byKey returns the places of the keys, from the lowest one on.
+func byKey(keys []uint64) []int {
+	places := make([]int, len(keys))
+	for i := range places {
+		places[i] = i
+	}
+	slices.SortStableFunc(places, func(a, b int) int { return cmp.Compare(keys[a], keys[b]) })
+	return places
+}

@@ -1,0 +1,67 @@
+package hiddentest
+
+import (
+	"errors"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/table"
+)
+
+// A Source is the table of who hands out, and their test if they have one.
+type Source struct {
+	path  string
+	whole *dataset.Table
+	all   *sheet  // the rows of whole, with all columns
+	cells *record // of all
+
+	content string // a digest of the file
+
+	testPath string
+	test     *sheet // nil: some rows are hidden
+}
+
+// ReadSource reads the file of whole again, with all its columns. testPath may be empty.
+func ReadSource(path, sheetName string, whole *dataset.Table, testPath string) (*Source, error) {
+	if whole.InFile == nil {
+		return nil, errors.New("--hand-out is for a table, and not for pictures. Let each bring their own, and measure all with --test FOLDER")
+	}
+	file, err := readSheet(path, table.Layout{Sheet: sheetName})
+	if err != nil {
+		return nil, err
+	}
+	s := &Source{path: path, whole: whole, all: file.pick(whole.InFile), content: digest(file.text(',')), testPath: testPath}
+	s.all.header[slices.Index(file.names, whole.AnswerName)] = whole.AnswerName // else it may have none
+	s.cells = recordOf(s.all, file.counters())
+	if testPath == "" {
+		return s, nil
+	}
+	if s.test, err = readTest(testPath); err != nil {
+		return nil, err
+	}
+	restore(s.test, s.all, whole.AnswerName)
+	return s, nil
+}
+
+// shared returns the rows with the columns that members get.
+func (s *Source) shared() *sheet { return s.all.without(s.whole.Dropped...) }
+
+// unused returns the columns that a model does not learn from.
+func (s *Source) unused() []string {
+	used := append(ml.Names(s.whole.Columns), s.whole.AnswerName)
+	return slices.DeleteFunc(slices.Clone(s.all.names), func(name string) bool { return ml.FindName(used, name) >= 0 })
+}
+
+// hasCopies reports whether more rows are equal than chance explains.
+func (s *Source) hasCopies() bool { return !repeatByChance(s.cells.without(s.unused()...).Cells) }
+
+// terms returns what the keeper agrees to by typing --hand-out: this content, with or without a test of their own.
+func (s *Source) terms() string { return terms(s.content, s.test != nil) }
+
+func terms(content string, hasTest bool) string {
+	if hasTest {
+		return content + " with a test"
+	}
+	return content
+}

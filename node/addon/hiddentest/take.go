@@ -1,0 +1,84 @@
+package hiddentest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"time"
+
+	"caucus/cluster/identity"
+	"caucus/cluster/machine"
+	"caucus/cluster/reach"
+	"caucus/cluster/session"
+	"caucus/node/api"
+)
+
+// proofHeader shows that who asks has the team's token. Who overhears it gets bytes that only members can read.
+const proofHeader = "Caucus-Proof"
+
+func proofOf(token identity.Token) string { return token.Digest([]byte("hand-out")) }
+
+// newClient calls links that a person has typed. It soon gives up on an address that leads nowhere, but not on a busy node.
+func newClient(m *machine.Machine) *http.Client {
+	transport := m.Transport(&net.Dialer{Timeout: 5 * time.Second})
+	transport.TLSHandshakeTimeout, transport.ResponseHeaderTimeout, transport.DisableKeepAlives = session.Patience, session.Patience, true
+	return &http.Client{Timeout: 30 * time.Minute, Transport: transport}
+}
+
+var errNoRoute = errors.New("that node is older than Caucus 0.6.0, so it hands out no table")
+
+// Ask asks the node of a link what its team predicts, and who hands out a table. It needs no node here.
+func Ask(ctx context.Context, m *machine.Machine, link identity.Link) (Offer, error) {
+	t, err := get(ctx, m, link, "?rows=false")
+	if err == nil {
+		return t.Offer, nil
+	}
+	if !errors.Is(err, errNoRoute) && link.Token != nil {
+		return Offer{}, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	card, err := api.NewClient(link.URL, "").On(m).Card(ctx)
+	if err != nil || !card.Predicts() {
+		return Offer{}, err
+	}
+	return Offer{Target: card.Target, As: asOf(card.Number != nil)}, nil
+}
+
+// Take gets the table that is handed out in the team of a link.
+func Take(ctx context.Context, m *machine.Machine, link identity.Link) (*Table, error) {
+	t, err := get(ctx, m, link, "")
+	if err == nil && len(t.CSV) == 0 {
+		return nil, errors.New("nobody hands out a table in that team now. Who has one starts their node with --hand-out")
+	}
+	return t, err
+}
+
+func get(ctx context.Context, m *machine.Machine, link identity.Link, query string) (*Table, error) {
+	if link.Token == nil {
+		return nil, fmt.Errorf("the address %s alone is not enough. Paste the whole link, with #join=", link.URL)
+	}
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, link.URL+"/hand-out"+query, nil)
+	if err != nil {
+		return nil, err
+	}
+	request.Header = http.Header{proofHeader: {proofOf(*link.Token)}, "Ngrok-Skip-Browser-Warning": {"1"}}
+	reply, err := newClient(m).Do(request)
+	if err != nil {
+		return nil, fmt.Errorf("no node answers at %s: %s", link.URL, reach.NetworkProblem(err))
+	}
+	defer reply.Body.Close()
+	switch reply.StatusCode {
+	case http.StatusOK:
+		return unseal(reply.Body, *link.Token)
+	case http.StatusForbidden:
+		return nil, errors.New(`this link is not valid any more. Ask a teammate for a new link: "caucus invite" prints it`)
+	case http.StatusNotFound, http.StatusUnauthorized:
+		if reach.TunnelProblem(reply.Header, nil) == "" {
+			return nil, errNoRoute
+		}
+	}
+	return nil, fmt.Errorf("the node at %s cannot give the table now (HTTP status %d). Try again in a moment", link.URL, reply.StatusCode)
+}

@@ -1,0 +1,268 @@
+package hiddentest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/ml/picture"
+	"caucus/ml/table"
+	"caucus/node/api"
+	"caucus/node/question"
+)
+
+// mostTested rows of a test are asked: more would tell little more.
+const mostTested = 5000
+
+// A Test is rows whose answers stay on this node.
+type Test struct {
+	Notes    []string // for its owner
+	IsHidden bool     // it is a part of the table that is handed out
+
+	path     string
+	file     *sheet   // until Prepare
+	label    string   // the column with the answers; empty: as for "caucus evaluate"
+	pictures []string // a link for each row, if it is about pictures
+	ids      []uint64 // of the rows, as in row.ID: so --drop makes no other test, and no new try. They never leave
+	version  uint64   // a hash of its rows and their answers
+	warnings []string // for all who see the board
+
+	// Of a hidden test.
+	drawn        []uint64 // as in record
+	units        []int32  // as in dataset.Table
+	lastVersion  uint64   // before this change
+	formerTarget string   // the name of its answers' column before this change, if that was predicted
+
+	// Of a test file.
+	cells       *record
+	answer      string   // the name of the column with the answers, in cells
+	inFile      []int    // for each question, its row in cells
+	unused      []string // the columns that the own model does not learn from
+	isGivenAway bool     // a column tells its answers, so a good figure is no sign of cheating
+
+	questions // after Prepare
+}
+
+// questions are the rows of a test as they are asked.
+type questions struct {
+	asked    question.Rows
+	answers  []string
+	target   string
+	labels   []string // of the keeper
+	isNumber bool
+
+	key   uint64 // tells it from other tests
+	board string // the file with its marks
+	order uint64 // a hash of asked, in its order: that changes with --drop
+}
+
+// OpenTest reads a file or a folder of pictures. The columns of drop are left out. own is the card of this node, and
+// offered the table that it hands out, or nil.
+func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offered *Table) (t *Test, err error) {
+	t = &Test{path: path}
+	t.noteLearnt(offered)
+	switch isFolder := picture.IsFolder(path) && table.Parts(path) == nil; {
+	case isFolder && !own.IsPictures():
+		return nil, fmt.Errorf("%s is a folder, and this node predicts from a table. Name a file such as test.csv", path)
+	case own.IsPictures():
+		err = t.readPictures(ctx, path, isFolder)
+	default:
+		err = t.readFile(own, drop, offered)
+	}
+	if err == nil {
+		err = t.Prepare(own)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return t, t.inspect(own)
+}
+
+// readFile reads a table. It leaves out the columns that members don't know from the card or the handed-out table: the
+// owner has agreed to no others.
+func (t *Test) readFile(own ml.Card, drop []string, offered *Table) error {
+	file, err := readTest(t.path)
+	if err != nil {
+		return err
+	}
+	t.cells = recordOf(file, file.counters())
+	t.ids, t.file = t.cells.keys(), file.without(drop...)
+	for i, id := range t.ids {
+		t.cells.Rows[i].ID = id
+	}
+	answer := ml.FindName(t.file.names, own.Target)
+	if answer < 0 {
+		answer = ml.LabelColumn(t.file.names)
+	}
+	if answer < 0 {
+		return fmt.Errorf("%s has no column %s with the right answers. Name a file that has them, or let --hand-out hide some of your rows", t.path, own.Target)
+	}
+	t.answer = t.file.names[answer]
+	known := question.NamesOf(own.Columns)
+	t.unused = slices.DeleteFunc(slices.Clone(file.names), func(name string) bool {
+		return name == t.answer || known.Shares(question.NewNames([]string{name}))
+	})
+	others := slices.DeleteFunc(slices.Clone(t.unused), func(name string) bool {
+		return !slices.Contains(t.file.names, name) || offered != nil && ml.FindName(offered.Columns, name) >= 0
+	})
+	if len(others) > 0 {
+		t.file = t.file.without(others...)
+		t.Notes = append(t.Notes, "these columns of the test stay here, since your model does not use them: "+question.ListNames(others))
+	}
+	return nil
+}
+
+// noteLearnt makes the board say so if the keeper's model may have learnt the rows that a table keeps back.
+func (t *Test) noteLearnt(offered *Table) {
+	if offered != nil && offered.isLearnt {
+		t.warn("the keeper's model may have learnt rows of this test while handing out was off. Who has its copy, or has asked it, may know their answers")
+		t.Notes = append(t.Notes, "your model may have learnt rows of the test while handing out was off, and the board says so")
+	}
+}
+
+func (t *Test) note() string { return strings.Join(t.warnings, "; ") }
+
+func (t *Test) warn(warning string) { t.warnings = append(t.warnings, warning) }
+
+func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (err error) {
+	var files []picture.File
+	if isFolder {
+		files, t.Notes, err = picture.Labelled(path, picture.Test)
+	} else if files, err = picture.Listed(path, "", nil); err == nil {
+		err = picture.CheckInside(path, files)
+		files, t.Notes = picture.WithLabel(files)
+	}
+	if err == nil && files == nil {
+		return fmt.Errorf("this node predicts from pictures, and %s has none. Name a folder that has one folder for each label", path)
+	}
+	names := []string{"picture", "label"}
+	t.file, t.label, t.answer = newSheet(names, names), "label", "label"
+	for _, file := range files {
+		link, _ := picture.Cell(ctx, file.Path, true) // then its row is left out
+		t.file.add(file.Path, file.Label)
+		t.pictures = append(t.pictures, link)
+	}
+	return err
+}
+
+// Prepare makes the questions of a test. own is the card of this node.
+func (t *Test) Prepare(own ml.Card) error {
+	if err := t.makeQuestions(own); err != nil {
+		return err
+	}
+	t.target, t.labels, t.isNumber = own.Target, own.Labels, own.Number != nil
+	if !t.IsHidden {
+		t.setVersion()
+	}
+	t.key = t.keyFor(own.Target)
+	t.board = fmt.Sprintf("board-%x.json", t.key)
+	return nil
+}
+
+// keyFor returns the key that the test has if its answers are in a column of this name. It is that of 0.6.0, so that the
+// boards of that release are found.
+func (t *Test) keyFor(target string) (key uint64) {
+	ids := t.ids
+	if t.IsHidden {
+		ids = t.drawn
+	}
+	for _, id := range ids {
+		key += table.Hash(id, target+asOf(t.isNumber))
+	}
+	return key
+}
+
+// setVersion sets the version of a test file.
+func (t *Test) setVersion() {
+	t.version = 0
+	for i, id := range t.ids {
+		t.version += table.Hash(id, t.answers[i])
+	}
+}
+
+// makeQuestions reads the rows that have an answer. They are shuffled, since many files are sorted by it.
+func (t *Test) makeQuestions(own ml.Card) error {
+	total := len(t.file.rows)
+	if t.pictures == nil && total > 2*mostTested { // reading all would take much memory
+		places := byKey(t.ids)[:2*mostTested]
+		t.file, t.ids = t.file.pick(places), pick(t.ids, places)
+	}
+	file, err := question.OpenTest(own, api.TestTable{CSV: string(t.file.text(',')), Label: t.label, Pictures: t.pictures})
+	if err != nil {
+		return err
+	}
+	all, err := file.Take(len(t.file.rows))
+	if err == io.EOF {
+		return errors.New("the test has no rows")
+	} else if err != nil {
+		return err
+	}
+	keys := t.hashQuestions(all.Values, all.Right)
+	places := slices.DeleteFunc(byKey(keys), func(i int) bool {
+		_, isNumber := ml.ReadNumber(all.Right[i])
+		return all.Right[i] == "" || own.Number != nil && !isNumber
+	})
+	if t.Notes = append(t.Notes, file.Notes...); len(places) > mostTested {
+		t.Notes = append(t.Notes, fmt.Sprintf("the test takes %d of its %d rows", mostTested, total))
+	}
+	places = places[:min(len(places), mostTested)]
+	t.asked, t.answers = all.Pick(places)
+	t.ids, t.inFile, t.file = pick(t.ids, places), pick(t.file.rows, places), nil
+	if t.units != nil {
+		t.units = pick(t.units, places)
+	}
+	for _, key := range pick(keys, places) {
+		t.order = table.Mix(t.order + key)
+	}
+	if len(t.answers) == 0 {
+		return fmt.Errorf("no row of the test has an answer that this node can give. It needs them in the column %s", own.Target)
+	}
+	if own.Number == nil && !slices.ContainsFunc(t.answers, func(answer string) bool { return ml.MatchLabel(own.Labels, answer) >= 0 }) {
+		return fmt.Errorf("the test has answers such as %.40q, and this node's labels are %s. Use the same words in both files", t.answers[0], question.ListNames(own.Labels))
+	}
+	return nil
+}
+
+// hashQuestions returns a hash of each question. Pictures get their ids and cells only here, from their looks.
+func (t *Test) hashQuestions(values []ml.Row, answers []string) (keys []uint64) {
+	if t.pictures != nil {
+		t.cells = &record{Names: t.file.names, Cells: make([][]uint32, 2)}
+	}
+	for i, value := range values {
+		if t.pictures == nil {
+			keys = append(keys, table.Hash(0, fmt.Sprint(value)))
+			continue
+		}
+		look := value[:len(value)-1] // the link has the label, and changes with the folder
+		keys, t.ids = append(keys, table.Hash(0, fmt.Sprint(look))), append(t.ids, table.Hash(0, fmt.Sprint(look, answers[i])))
+		t.cells.Rows = append(t.cells.Rows, row{ID: t.ids[i]})
+		t.cells.Cells[0] = append(t.cells.Cells[0], uint32(keys[i]))
+		t.cells.Cells[1] = append(t.cells.Cells[1], uint32(table.Hash(0, answers[i])))
+	}
+	return keys
+}
+
+// Len returns how many rows are asked.
+func (t *Test) Len() int { return len(t.answers) }
+
+// HasKeptATest reports whether a folder has the board of any test.
+func HasKeptATest(dir string) bool {
+	boards, _ := fs.Glob(os.DirFS(dir), "board-*.json") // the pattern is sound
+	return boards != nil
+}
+
+// lacks names one of some columns that the test no longer has, or nothing.
+func (t *Test) lacks(columns []string) string {
+	for _, name := range columns {
+		if !t.asked.Has(name) {
+			return name
+		}
+	}
+	return ""
+}

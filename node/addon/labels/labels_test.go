@@ -1,0 +1,191 @@
+package labels_test
+
+import (
+	"errors"
+	"log/slog"
+	"os"
+	"reflect"
+	"strconv"
+	"strings"
+	"testing"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/node/addon/labels"
+	"caucus/node/api"
+)
+
+// open opens the store of a node, with the same state folder each time.
+func open(t *testing.T, root string, from ...string) (*labels.Store, *identity.Folder) {
+	t.Helper()
+	folder, err := identity.OpenFolder(root, "bo")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { folder.Close() })
+	l, err := labels.Open(folder, from, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return l, folder
+}
+
+func row(x int, label string) labels.Row {
+	return labels.Row{Features: map[string]ml.Value{"x": ml.Number(float64(x))}, Label: label}
+}
+
+func rows(from, to int) (rows []labels.Row) {
+	for x := from; x < to; x++ {
+		rows = append(rows, row(x, "yes"))
+	}
+	return rows
+}
+
+func TestLabelsAreKept(t *testing.T) {
+	root := t.TempDir()
+	l, folder := open(t, root)
+	if err := errors.Join(add(l, rows(0, 999)), add(l, []labels.Row{row(5, "no"), row(2000, "no"), row(2001, "no")})); err != nil {
+		t.Fatal(err)
+	}
+	folder.Close()
+	text, err := os.ReadFile(folder.Path("labels.jsonl"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	damaged := strings.Replace(string(text), `{"features":{"x":7}`, `{"featu`, 1)
+	if err := os.WriteFile(folder.Path("labels.jsonl"), []byte(damaged+`{"features":{"x":3`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	l, _ = open(t, root)
+	got := l.Rows()
+	// Of 1,001 rows, only the damaged one is gone. Row 5 was labelled again.
+	if len(got) != 1000 || !reflect.DeepEqual(got[0], row(0, "yes")) || !reflect.DeepEqual(got[997:], []labels.Row{row(5, "no"), row(2000, "no"), row(2001, "no")}) {
+		t.Errorf("%d rows, the first is %v, the last are %v", len(got), got[0], got[len(got)-3:])
+	}
+}
+
+func TestYouDecideWhoseLabelsCount(t *testing.T) {
+	for _, c := range []struct {
+		from []string
+		want api.Labels
+	}{
+		{nil, api.Labels{Node: "bo", From: "me", Note: "to learn from the 60 labelled rows of ana, add --labels-from ana"}},
+		{[]string{"members"}, api.Labels{Node: "bo", From: "me, members", Used: 79}},
+		{[]string{"ana"}, api.Labels{Node: "bo", From: "me, ana", Used: 60}},
+		{[]string{"idofcy"}, api.Labels{Node: "bo", From: "me, idofcy", Used: 19}},
+	} {
+		root := t.TempDir()
+		for range 2 { // the second time after a restart
+			l, folder := open(t, root, c.from...)
+			for _, other := range []struct {
+				id   identity.ID
+				name string
+				rows []labels.Row
+			}{{"idofana", "ana", rows(0, 60)}, {"idofcy", "me", rows(60, 79)}} {
+				news := cluster.News{Labels: len(other.rows), Version: 1}
+				if l.Hear(other.id, other.name, news) {
+					l.Take(other.id, news, other.rows)
+				}
+				if l.Hear(other.id, other.name, news) {
+					t.Error("it wants the same labels twice")
+				}
+			}
+			c.want.Given = map[string]int{"ana": 60, "me": 19}
+			if got := l.Labels(); !reflect.DeepEqual(got, c.want) {
+				t.Errorf("%v: got %+v, want %+v", c.from, got, c.want)
+			}
+			folder.Close()
+		}
+		// Somebody else calls their node ana.
+		l, _ := open(t, root, c.from...)
+		if l.Hear("another", "ana", cluster.News{Labels: 19}) != (c.want.From == "me, members") {
+			t.Errorf("%v: the wrong answer to another ana", c.from)
+		}
+	}
+}
+
+func TestManyLabelsAreAllKept(t *testing.T) {
+	root := t.TempDir()
+	l, folder := open(t, root)
+	var sorted []labels.Row
+	for x := range 3000 {
+		sorted = append(sorted, row(x, strconv.Itoa(x/1000)))
+	}
+	if err := errors.Join(add(l, []labels.Row{row(-1, "typed")}), add(l, sorted)); err != nil {
+		t.Fatal(err)
+	}
+	folder.Close()
+	l, _ = open(t, root)
+	count := map[string]int{}
+	for _, r := range l.Rows() {
+		count[r.Label]++
+	}
+	if kept := l.Labels().Given["bo"]; kept != 3001 || count["typed"] != 1 || min(count["0"], count["1"], count["2"]) < 280 {
+		t.Errorf("it keeps %d rows, and learns from %v", kept, count)
+	}
+}
+
+func add(l *labels.Store, rows []labels.Row) error {
+	_, err := l.Add(rows)
+	return err
+}
+
+func TestMoreRowsThanRoom(t *testing.T) {
+	l, _ := open(t, t.TempDir())
+	var sorted []labels.Row
+	for x := range 30_000 {
+		sorted = append(sorted, row(x, strconv.Itoa(x/10_000)))
+	}
+	left, err := l.Add(sorted)
+	count := map[string]int{}
+	for _, r := range l.Rows() {
+		count[r.Label]++
+	}
+	if err != nil || left != 10_000 || min(count["0"], count["1"], count["2"]) < 280 {
+		t.Errorf("it leaves out %d rows, and learns from %v: %v", left, count, err)
+	}
+	if err := add(l, rows(-2, -1)); err == nil || !strings.Contains(err.Error(), "caucus label --clear") {
+		t.Errorf("a full node says %v", err)
+	}
+	known := l.Rows()[0]
+	known.Label = "corrected"
+	if err := add(l, []labels.Row{known}); err != nil || l.Labels().Given["bo"] != 20_000 {
+		t.Errorf("a full node takes no correction: %v", err)
+	}
+}
+
+func TestUndoBringsBackWhatWasOverwritten(t *testing.T) {
+	root := t.TempDir()
+	l, folder := open(t, root)
+	if err := errors.Join(add(l, []labels.Row{row(1, "yes")}), add(l, []labels.Row{row(1, "no"), row(2, "no")})); err != nil {
+		t.Fatal(err)
+	}
+	folder.Close()
+	l, _ = open(t, root) // the next day
+	if err := l.Undo(); err != nil || len(l.Rows()) != 1 || l.Rows()[0].Label != "yes" {
+		t.Errorf("it has %v: %v", l.Rows(), err)
+	}
+	if err := l.Undo(); !errors.Is(err, labels.ErrNoUndo) {
+		t.Errorf("a second time: %v", err)
+	}
+	if err := errors.Join(add(l, rows(5, 9)), l.Clear()); err != nil || len(l.Rows()) > 0 || l.Undo() == nil {
+		t.Errorf("after Clear it has %v: %v", l.Rows(), err)
+	}
+}
+
+func TestUndoAfterRowsThatCouldNotBeWritten(t *testing.T) {
+	l, folder := open(t, t.TempDir())
+	file := folder.Path("labels.jsonl")
+	// As on a disk with room for the old rows, and not for the new ones.
+	if err := errors.Join(add(l, rows(0, 2)), add(l, rows(2, 5)), os.Remove(file), os.MkdirAll(file+"/full", 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	if add(l, rows(5, 9)) == nil {
+		t.Fatal("it has written the rows")
+	}
+	if err := errors.Join(os.RemoveAll(file), l.Undo()); err != nil || len(l.Rows()) != 2 {
+		t.Errorf("it has %d rows, want 2: %v", len(l.Rows()), err)
+	}
+}

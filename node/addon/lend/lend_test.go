@@ -1,0 +1,228 @@
+package lend_test
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"strings"
+	"testing"
+	"testing/iotest"
+	"testing/synctest"
+	"time"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/train"
+	"caucus/node/addon/lend"
+	"caucus/node/team"
+)
+
+func fitted(t testing.TB, kind string) *train.Model {
+	t.Helper()
+	m, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: kind})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+func pack(t testing.TB, m ml.Model) []byte {
+	t.Helper()
+	file, err := lend.Pack(m, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return file
+}
+
+func open(t testing.TB, root string) (copies *lend.Copies, stop func() error) {
+	t.Helper()
+	folder, err := identity.OpenFolder(root, "ana")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { folder.Close() })
+	if copies, err = lend.Open(folder, slog.New(slog.DiscardHandler)); err != nil {
+		t.Fatal(err)
+	}
+	return copies, folder.Close
+}
+
+func lender(version uint32, card ml.Card) *team.Member {
+	return &team.Member{Member: cluster.Member{ID: "bo", Name: "bo", Version: version}, Profile: team.NewProfile(team.Card{Card: card, Lends: true}, version, nil)}
+}
+
+// sender sends a file. The line may break after some bytes.
+type sender struct {
+	file   []byte
+	breaks int64 // 0: it does not
+	sends  int   // how many bytes the other side lacked the last time
+}
+
+func (s *sender) ask(have []byte) (io.ReadCloser, error) {
+	var b bytes.Buffer
+	err := lend.Send(&b, s.file, have)
+	s.sends = b.Len() - 32
+	if s.breaks > 0 {
+		return io.NopCloser(io.MultiReader(io.LimitReader(&b, s.breaks), iotest.ErrReader(errors.New("the line broke")))), err
+	}
+	return io.NopCloser(&b), err
+}
+
+func TestACopyHasNoRows(t *testing.T) {
+	if _, err := lend.Pack(fitted(t, "knn"), ""); err == nil || !strings.Contains(err.Error(), "randforest") {
+		t.Errorf("knn is lent: %v", err)
+	}
+	m := fitted(t, "tree")
+	copied, err := train.Load(bytes.NewReader(pack(t, m)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows := []ml.Row{dataset.Iris().Row(0)}
+	own, _ := m.Predict(t.Context(), rows)
+	other, _ := copied.Predict(t.Context(), rows)
+	if !own[0].Trained || other[0].Trained || own[0].Label != other[0].Label {
+		t.Errorf("the model says %+v, and its copy %+v", own[0], other[0])
+	}
+}
+
+// A bad copy is refused, and the old one stays, also after a restart.
+func TestBadCopies(t *testing.T) {
+	root := t.TempDir()
+	copies, stop := open(t, root)
+	good := fitted(t, "tree")
+	file := pack(t, good)
+	if err := copies.Fetch(lender(1, good.Card()), (&sender{file: file}).ask); err != nil {
+		t.Fatal(err)
+	}
+	var bomb bytes.Buffer
+	z := gzip.NewWriter(&bomb)
+	z.Write(make([]byte, 40<<20))
+	z.Close()
+	other := good.Card()
+	other.Labels = []string{"a", "b", "c"}
+	for i, c := range []struct {
+		name string
+		file []byte
+		card ml.Card
+	}{
+		{"cut", file[:len(file)/2], good.Card()},
+		{"damaged", bytes.Replace(file, file[100:110], make([]byte, 10), 1), good.Card()},
+		{"huge", make([]byte, 40<<20), good.Card()},
+		{"bomb", bomb.Bytes(), good.Card()},
+		{"no model", []byte("<html>"), good.Card()},
+		{"empty", nil, good.Card()},
+		{"another task", file, other},
+	} {
+		bo := lender(uint32(i+2), c.card)
+		if err := copies.Fetch(bo, (&sender{file: c.file}).ask); err == nil {
+			t.Errorf("%s: it was taken", c.name)
+		}
+		if copies.Lacks(bo) {
+			t.Errorf("%s: the same version was fetched again", c.name)
+		}
+		if kept := copies.All()["bo"]; kept == nil || kept.Version != 1 {
+			t.Errorf("%s: the old copy is gone", c.name)
+		}
+	}
+	stop()
+	copies, _ = open(t, root)
+	if kept := copies.All()["bo"]; kept == nil || kept.Version != 1 {
+		t.Error("after a restart, the old copy is gone")
+	}
+	copies.Keep(func(identity.ID) bool { return false })
+	if copies.All()["bo"] != nil {
+		t.Error("who lends no more is not forgotten")
+	}
+}
+
+func TestACopyGoesOnWhereTheLineBroke(t *testing.T) {
+	copies, _ := open(t, t.TempDir())
+	m := fitted(t, "tree")
+	s := &sender{file: pack(t, m), breaks: 32 + 100}
+	bo := lender(1, m.Card())
+	if err := copies.Fetch(bo, s.ask); err == nil {
+		t.Error("the line did not break")
+	}
+	s.breaks = 0
+	if err := copies.Fetch(bo, s.ask); err != nil || s.sends != len(s.file)-100 || copies.All()["bo"] == nil {
+		t.Errorf("%d of %d bytes came again: %v", s.sends, len(s.file), err)
+	}
+	bo.Version = 2 // only its node has started again
+	if err := copies.Fetch(bo, s.ask); err != nil || s.sends != 0 || copies.All()["bo"].Version != 2 {
+		t.Errorf("%d bytes of the same model came again: %v", s.sends, err)
+	}
+}
+
+func FuzzCopy(f *testing.F) {
+	m := fitted(f, "tree")
+	z, err := gzip.NewReader(bytes.NewReader(pack(f, m)))
+	if err != nil {
+		f.Fatal(err)
+	}
+	text, err := io.ReadAll(z)
+	if err != nil {
+		f.Fatal(err)
+	}
+	f.Add(text)
+	copies, _ := open(f, f.TempDir())
+	version := uint32(0)
+	f.Fuzz(func(t *testing.T, text []byte) {
+		var file bytes.Buffer
+		z := gzip.NewWriter(&file)
+		z.Write(text)
+		z.Close()
+		version++
+		bo := lender(version, m.Card())
+		if copies.Fetch(bo, (&sender{file: file.Bytes()}).ask) != nil {
+			return
+		}
+		_, err := copies.All()["bo"].Model.Predict(t.Context(), []ml.Row{dataset.Iris().Row(0)})
+		if err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+// Teammates refuse more than 32 MB, unpacked. The file is much smaller.
+func TestALargeModelIsNotLent(t *testing.T) {
+	table := *dataset.Iris()
+	table.Labels = []string{"a", "b", strings.Repeat("c", 33<<20)}
+	m, err := train.New(t.Context(), &table, train.Options{Kind: "tree"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if file, err := lend.Pack(m, ""); err == nil || !strings.Contains(err.Error(), "more than 32 MB") {
+		t.Errorf("a file of %d bytes is lent: %v", len(file), err)
+	}
+}
+
+// stalling is a model whose first answers take long.
+type stalling struct {
+	ml.Model
+	times int
+}
+
+func (s *stalling) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	if s.times--; s.times >= 0 {
+		time.Sleep(5 * time.Second)
+	}
+	return s.Model.Predict(ctx, rows)
+}
+
+func TestOnlyACopyThatStaysSlowIsRefused(t *testing.T) {
+	m := fitted(t, "tree")
+	synctest.Test(t, func(t *testing.T) {
+		if err := lend.Try(&stalling{m, 1}, m.Card()); err != nil {
+			t.Error("after one stall: ", err)
+		}
+		if err := lend.Try(&stalling{m, 9}, m.Card()); err == nil || !strings.Contains(err.Error(), "it takes 5s") {
+			t.Error("a slow model: ", err)
+		}
+	})
+}

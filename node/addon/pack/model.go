@@ -1,0 +1,56 @@
+package pack
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/groups"
+	"caucus/node/consensus"
+	"caucus/node/question"
+	"caucus/node/team"
+)
+
+// model lets a packed team vote as one member.
+type model struct{ view *team.View }
+
+func (m model) View() *team.View { return m.view }
+
+// Card has the labels and the columns of all members.
+func (m model) Card() ml.Card {
+	first := m.view.Self
+	card := ml.Card{Kind: "team", Target: first.Target, Labels: m.view.Labels, Number: first.Number}
+	names := question.NewNames(nil)
+	for _, v := range m.view.Voters {
+		for _, c := range slices.Concat(v.Columns, cmp.Or(v.Groups, &groups.Set{}).Same) {
+			if names.Of(v.Names, c.Name) < 0 {
+				names.Add(c.Name)
+				card.Columns = append(card.Columns, c)
+			}
+		}
+	}
+	card.Columns = m.view.Knows().Widen(card.Columns)
+	return card
+}
+
+// Predict gives the joint answers.
+func (m model) Predict(ctx context.Context, values []ml.Row) ([]ml.Prediction, error) {
+	if len(values) == 0 {
+		return nil, nil
+	}
+	asked := question.Rows{Names: question.NewNames(ml.Names(m.Card().Columns)), Values: values}
+	batch := consensus.Ask(ctx, m.view, asked, consensus.Options{WaitAll: true}).Batch()
+	predictions := make([]ml.Prediction, len(values))
+	for i, r := range batch.Results {
+		switch {
+		case r.Prediction == nil:
+			predictions[i].Abstain = cmp.Or(batch.Votes[0].Reason, "no packed model votes on this row")
+		case len(batch.Classes) == 0:
+			predictions[i].Number = *r.Prediction
+		default:
+			predictions[i] = ml.Prediction{Label: int(*r.Prediction), Probabilities: r.Shares}
+		}
+	}
+	return predictions, ctx.Err()
+}

@@ -1,0 +1,127 @@
+package pack
+
+import (
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/node/addon/lend"
+	"caucus/node/api"
+	"caucus/node/team"
+)
+
+// Is reports whether a file is a packed team.
+func Is(packed []byte) bool {
+	z, err := gzip.NewReader(bytes.NewReader(packed))
+	return err == nil && z.Name == name
+}
+
+// Read reads a packed team, which may come from a stranger.
+func Read(packed []byte) (team.Packed, error) {
+	var text []byte
+	z, err := gzip.NewReader(bytes.NewReader(packed))
+	if err == nil {
+		text, err = io.ReadAll(io.LimitReader(z, maxSize+1))
+	}
+	if len(text) > maxSize || bytes.Count(text, []byte(",")) > maxValues {
+		return nil, fmt.Errorf("the packed team is too large: its models may have about %d MB together. Lend smaller ones, such as --model boost", maxSize*3/4>>20)
+	}
+	var f file
+	if err = cmp.Or(err, json.Unmarshal(text, &f)); f.Version > version {
+		return nil, fmt.Errorf("the team was packed by a newer version of caucus (format %d, this one reads up to %d): update caucus", f.Version, version)
+	}
+	var facts team.Facts
+	if err == nil {
+		if err := f.checkMemory(len(packed)); err != nil {
+			return nil, err
+		}
+		facts, err = f.facts()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the packed team is damaged: %w. Get the file again", err)
+	}
+	return model{team.Build(facts)}, nil
+}
+
+func (f file) facts() (team.Facts, error) {
+	facts := team.Facts{Trust: f.Trust, For: api.ForAnyone, Cards: map[identity.ID]*team.Profile{}, Copies: map[identity.ID]*team.Copy{}}
+	if len(f.Members) == 0 || len(f.Members) > lend.MostCopies+1 {
+		return facts, fmt.Errorf("it has %d members", len(f.Members))
+	}
+	for _, x := range append(slices.Collect(maps.Values(f.Trust.Of)), 10*f.Trust.Power, 1+f.Trust.Off/1e100) {
+		if !(x > 1e-9 && x < 1000) {
+			return facts, errors.New("its weights are out of range")
+		}
+	}
+	var form ml.Card
+	for i, text := range f.Members {
+		var m member
+		if err := cmp.Or(json.Unmarshal(text, &m), m.Card.Check()); err != nil {
+			return facts, err
+		}
+		lent, err := lend.Read(m.Model, m.Card.Card)
+		if err == nil {
+			err = lend.Try(lent, m.Card.Card)
+		}
+		if err != nil {
+			return facts, fmt.Errorf("the model of %.40q: %w", m.Name, err)
+		}
+		if i == 0 {
+			form = m.Card.Card
+		}
+		if facts.Cards[idOf(i)] = team.NewProfile(told(m.Card), 0, lent); i == 0 {
+			facts.Self = cluster.Member{ID: idOf(i), Name: m.Name, Kind: m.Card.Kind, Online: true}
+		} else {
+			facts.Copies[idOf(i)] = &team.Copy{Name: m.Name, Time: m.Lent, Model: lent}
+		}
+	}
+	if form.Columns, form.LeftOut = f.Columns, f.LeftOut; len(f.Columns) == 0 {
+		return facts, errors.New("it has no columns")
+	}
+	if form.Least == 0 {
+		form = form.Uncounted()
+	}
+	facts.Form = team.NewProfile(team.Card{Card: form}, 0, nil)
+	return facts, cmp.Or(form.Check(), checkMeans(facts))
+}
+
+// told hides the words of a card from before 0.4.0, which has the rare ones, too. The means of its groups still need them.
+func told(card team.Card) team.Card {
+	if card.Least > 0 {
+		return card
+	}
+	if card.Groups != nil {
+		card.Groups.Columns = card.Groups.ColumnsOf(card.Card)
+	}
+	card.Card = card.Uncounted().Told(0)
+	return card
+}
+
+// checkMeans limits the table in which each group has a mean for each column and word of the team.
+func checkMeans(facts team.Facts) error {
+	groups, features := 0, map[[2]string]bool{}
+	for _, p := range facts.Cards {
+		if p.Groups == nil {
+			continue
+		}
+		groups += len(p.Groups.Rows)
+		for _, c := range slices.Concat(p.Columns, p.Groups.Columns, p.Groups.Same) {
+			for _, word := range append([]string{""}, c.CommonWords()...) {
+				features[[2]string{c.Name, word}] = true
+			}
+		}
+	}
+	if groups*len(features) > maxMeans {
+		return fmt.Errorf("it has %d groups with %d means each", groups, len(features))
+	}
+	return nil
+}

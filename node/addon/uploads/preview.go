@@ -1,0 +1,65 @@
+package uploads
+
+import (
+	"errors"
+	"os"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/table"
+	"caucus/node/api"
+)
+
+const shownRows, shownLabels = 8, 50
+
+// Preview reads a file as a node would that learns from it. The error says that not even its columns can be read.
+func (s *Store) Preview(path string, o dataset.Options) (api.Preview, error) {
+	p := api.Preview{Columns: []string{}, Rows: [][]string{}, Label: o.Label, Labels: []api.LabelCount{}, Unused: []string{}, Notes: []string{}}
+	unread := firstRows(&p, path, o.Layout)
+	t, err := dataset.Open(path, o)
+	if err != nil && unread != nil {
+		return p, errors.New(s.Short(err.Error()))
+	} else if err != nil {
+		p.Problem = s.Short(err.Error())
+		return p, nil
+	}
+	p.Count, p.Label, p.Pictures = t.Len(), t.AnswerName, t.InFile == nil
+	for _, note := range t.Notes {
+		p.Notes = append(p.Notes, s.Short(note))
+	}
+	counts := make([]int, len(t.Labels))
+	for _, label := range t.Y {
+		counts[label]++
+	}
+	for i, name := range t.Labels[:min(shownLabels, len(t.Labels))] {
+		p.Labels = append(p.Labels, api.LabelCount{Name: name, Rows: counts[i]})
+	}
+	known := slices.Concat(ml.Names(t.Columns), t.Dropped, []string{t.AnswerName})
+	for _, name := range p.Columns {
+		if !p.Pictures && ml.FindName(known, name) < 0 {
+			p.Unused = append(p.Unused, name)
+		}
+	}
+	return p, nil
+}
+
+// firstRows fills in the columns and the first rows, and counts all.
+func firstRows(p *api.Preview, path string, layout table.Layout) error {
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	rows, err := table.Open(file, layout)
+	if err != nil {
+		return err
+	}
+	p.Columns = rows.Names()
+	for cells, err := rows.Next(); err == nil; cells, err = rows.Next() { // learning says what is wrong with a row
+		if p.Count++; p.Count <= shownRows {
+			p.Rows = append(p.Rows, slices.Clone(cells))
+		}
+	}
+	return nil
+}

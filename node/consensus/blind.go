@@ -1,0 +1,49 @@
+package consensus
+
+import (
+	"fmt"
+	"slices"
+
+	"caucus/node/question"
+)
+
+// blindDoubt names the columns that are missing, if votes with half of the weight rely on them. Else it returns "".
+func (r *Round) blindDoubt(t tally) string {
+	var names []string
+	weight := 0.0
+	for i := range r.voters {
+		if v := &r.voters[i]; v.isBlind && t.weights[i] > 0 {
+			weight, names = weight+t.weights[i], append(names, v.lacks[0])
+		}
+	}
+	if weight < 0.5 {
+		return ""
+	}
+	return blindText(names)
+}
+
+// blindNotes says the same of many rows, whatever the weights are. One row has its doubt.
+func (r *Round) blindNotes() []string {
+	var names []string
+	for _, v := range r.voters {
+		if v.isBlind {
+			names = append(names, v.lacks[0])
+		}
+	}
+	if names == nil || r.Rows.Len() == 1 && !r.Rows.FromFile {
+		return nil
+	}
+	return []string{blindText(names) + " in these rows. So the answers can be much worse than promised"}
+}
+
+// blindText takes one column for each model.
+func blindText(names []string) string {
+	who, what := "the models rely", "has"
+	if len(names) == 1 {
+		who = "a model relies"
+	}
+	if names = slices.Compact(slices.Sorted(slices.Values(names))); len(names) > 1 {
+		what = "have"
+	}
+	return fmt.Sprintf("%s on %s, which %s no known value", who, question.WithAnd(names), what)
+}

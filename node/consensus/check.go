@@ -1,0 +1,144 @@
+package consensus
+
+import (
+	"fmt"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/train"
+	"caucus/node/question"
+	"caucus/node/team"
+)
+
+const maxNotes = 8
+
+// mistakes says what about a question may be a mistake: a column that no member has, or a value that is
+// strange to all.
+func mistakes(view *team.View, asked question.Rows) (notes []string) {
+	if asked.ArePictures() {
+		return nil
+	}
+	var unused []string
+	for j, name := range asked.List {
+		isEmpty := !slices.ContainsFunc(asked.Values, func(row ml.Row) bool { return !row[j].IsUnknown() })
+		switch {
+		case isEmpty && (view.HasColumn(name) || !asked.FromFile): // each part of a file must name the same unused columns
+		case view.HasColumn(name):
+			if note := withNewWords(strange(view.Voters, asked, j), view.Voters, asked, j); note != "" {
+				notes = append(notes, note)
+			}
+		case ml.ColumnKey(name) != ml.ColumnKey(view.Self.Target): // a file may still have its answers
+			unused = append(unused, name)
+		}
+	}
+	unused = unused[:min(len(unused), maxNotes)]
+	if (asked.FromFile || asked.Len() > 1) && len(unused) > 0 {
+		notes = append(notes, "no model uses these columns: "+question.ListNames(unused))
+	} else {
+		for _, name := range unused {
+			notes = append(notes, view.Self.Card.Unknown(name))
+		}
+	}
+	notes = append(blind(view, asked), notes...)
+	return notes[:min(len(notes), maxNotes)]
+}
+
+// blind names the members whose columns a file lacks. Who types one row leaves values out on purpose.
+func blind(view *team.View, asked question.Rows) (notes []string) {
+	if !asked.FromFile && asked.Len() < 2 {
+		return nil
+	}
+	var needs []string
+	who := map[string][]string{}
+	for _, m := range view.Voters {
+		if m.Profile == nil {
+			continue
+		}
+		need := asked.Needs(m.Card.Card, m.Names)
+		if who[need] = append(who[need], m.Name); len(who[need]) == 1 && need != "" {
+			needs = append(needs, need)
+		}
+	}
+	for _, need := range needs[:min(len(needs), maxNotes/2)] {
+		switch names := who[need]; {
+		case asked.FromFile && names[0] == view.Self.Name && slices.Contains(train.Kinds(), view.Self.Kind):
+			// the file has a note of its own, which knows more
+		case len(names) == 1:
+			notes = append(notes, fmt.Sprintf("%s's model needs %s, which this file lacks", names[0], need))
+		default:
+			notes = append(notes, fmt.Sprintf("the models of %s need %s, which this file lacks", question.ListNames(names), need))
+		}
+	}
+	if notes != nil {
+		notes[len(notes)-1] += ". If a notebook makes such columns, give that function to caucus.share as prepare="
+	}
+	return notes
+}
+
+// strange says what may be wrong with the first odd value of a column. A member that knows the like is enough.
+func strange(voters []*team.Member, asked question.Rows, column int) (note string) {
+	known := make([]*ml.Column, 0, 8)
+	for _, m := range voters {
+		if m.Profile == nil {
+			continue
+		}
+		if j := m.Names.Find(asked.List[column]); j >= 0 {
+			known = append(known, &m.Columns[j])
+		}
+	}
+	for _, row := range asked.Values {
+		for _, c := range known {
+			own := c.Check(row[column])
+			if own == "" {
+				note = ""
+				break
+			}
+			if _, isText := row[column].Text(); note == "" || isText && c.Text { // that knows the right words
+				note = own
+			}
+		}
+		if note != "" {
+			break
+		}
+	}
+	return note
+}
+
+// withNewWords adds a warning to the note on a column, which may be empty, if words that no card lists may spoil the
+// answers, such as a new clinic: most rows have one, or a model relies on the column.
+func withNewWords(note string, voters []*team.Member, asked question.Rows, column int) string {
+	if !asked.FromFile && asked.Len() < 2 { // who types one row has most likely mistyped the word
+		return note
+	}
+	var known []ml.Column
+	isRelied := false
+	for _, m := range voters {
+		if m.Profile == nil {
+			continue
+		}
+		if j := m.Names.Find(asked.List[column]); j >= 0 && m.Columns[j].Text {
+			c := m.Columns[j]
+			if c.Hidden <= len(c.Values) { // else unlisted words are usual, and Check says nothing about them
+				c.Hidden = 0
+			}
+			known, isRelied = append(known, c), isRelied || slices.Contains(m.Facts.Relied(), c.Name)
+		}
+	}
+	if known == nil {
+		return note
+	}
+	looked, unlisted := asked.Values[:min(len(asked.Values), 200)], 0
+	for _, row := range looked {
+		if !slices.ContainsFunc(known, func(c ml.Column) bool { return c.Check(row[column]) == "" }) {
+			unlisted++
+		}
+	}
+	const warning = "these answers can be worse than promised"
+	switch isMost := 2*unlisted > len(looked); {
+	case note != "" && (isMost || isRelied):
+		return fmt.Sprintf("%s. No model was measured on a new %s, so %s", note, known[0].Name, warning)
+	case isMost: // a card does not tell its rare words
+		return fmt.Sprintf("most rows have a word for %s that the models have seen rarely or never, so %s", known[0].Name, warning)
+	}
+	return note
+}

@@ -1,0 +1,46 @@
+package consensus
+
+import (
+	"slices"
+
+	"caucus/ml"
+	"caucus/node/api"
+)
+
+// findingNotes returns the first few differences between the members' files that touch this answer.
+func (r *Round) findingNotes() (notes []string) {
+	for _, d := range r.Findings() {
+		if len(notes) < maxNotes/2 && r.isTouchedBy(d) {
+			notes = append(notes, d.Text)
+		}
+	}
+	return notes
+}
+
+func (r *Round) isTouchedBy(d api.Difference) bool {
+	for _, m := range r.Members {
+		if !m.CanVote() || !slices.Contains(d.Members, m.Name) {
+			continue
+		}
+		switch d.Kind {
+		case api.InTask: // its vote is missing, unless it is about something else
+			return ml.ColumnKey(m.Target) == ml.ColumnKey(r.Self.Target)
+		case api.InAnswer:
+			if r.Rows.Len() != 1 {
+				return true
+			}
+			t := r.count(0)
+			return t.weights[slices.Index(r.Voters, m)] >= 0.1 || r.anyone(t) != nil
+		case api.InName:
+			return r.isGiven(d.Columns[0]) != r.isGiven(d.Columns[1])
+		}
+		return d.Columns == nil || r.isGiven(d.Columns[0])
+	}
+	return false
+}
+
+// isGiven reports whether the question has a value in a column.
+func (r *Round) isGiven(column string) bool {
+	j := r.Rows.Find(column)
+	return j >= 0 && slices.ContainsFunc(r.Rows.Values, func(row ml.Row) bool { return !row[j].IsUnknown() })
+}

@@ -1,0 +1,64 @@
+package consensus
+
+import (
+	"reflect"
+
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/node/team"
+)
+
+// Members lists this node first, then the others by name.
+func (r *Recent) Members(view *team.View) []api.Member {
+	all := view.Members
+	list := make([]api.Member, len(all))
+	for i, m := range all {
+		out := api.Member{ID: string(m.ID), Name: m.Name, Program: m.Program, Model: m.Kind, URL: m.URL, Via: m.Via, State: api.Online, Since: m.Since, Copy: m.CopyTime}
+		if m.Profile != nil {
+			out.Accuracy, out.Balanced, out.Asks = m.Accuracy, m.Balanced, m.Asks
+			out.Range, out.Later, out.Facts = m.AccuracyRange(), m.Later, m.Facts
+			if out.CopyOf = sameModel(m, all[i+1:]); m.Number != nil {
+				out.Error = m.Number.Error
+			}
+		}
+		switch {
+		case !m.Online:
+			out.State = api.Offline
+		case m.OtherTask != "":
+			out.State, out.Reason = api.OtherTask, m.OtherTask
+		}
+		if i > 0 && m.SharesTask() {
+			out.Notes = team.Differences(all[0].Profile, m.Profile)
+		}
+		for _, other := range all {
+			if other.Profile != nil && other.Credit[m.ID].Right != nil {
+				out.Measured++
+			}
+		}
+		if own, ok := view.Self.Model.(interface{ Notes() []string }); ok && i == 0 { // a model server says how it does
+			out.Notes = append(out.Notes, own.Notes()...)
+		}
+		r.mu.Lock()
+		out.MS = milliseconds(r.took[m.ID])
+		r.mu.Unlock()
+		list[i] = out
+	}
+	return list
+}
+
+// sameModel names one of the others that has the same kind of model, fitted on the same data. The two
+// have two votes, but one opinion.
+func sameModel(m *team.Member, others []*team.Member) string {
+	for _, o := range others {
+		if m.Online && o.Online && o.Profile != nil && m.Rows > 0 && m.Rows == o.Rows && !m.OwnCode && !o.OwnCode &&
+			m.Kind == o.Kind && m.Target == o.Target && (m.Table != 0 && m.Table == o.Table || sameCard(m.Card.Card, o.Card.Card)) {
+			return o.Name
+		}
+	}
+	return ""
+}
+
+// sameCard also looks at how good the models are: the rounded columns of two tables can be the same.
+func sameCard(a, b ml.Card) bool {
+	return a.Accuracy == b.Accuracy && reflect.DeepEqual(a.Number, b.Number) && reflect.DeepEqual(a.Columns, b.Columns)
+}

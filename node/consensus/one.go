@@ -1,0 +1,94 @@
+package consensus
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/node/question"
+	"caucus/node/team"
+	"caucus/node/vote"
+)
+
+// One is what a single member answered.
+type One struct {
+	Name    string
+	Model   string
+	Labels  []string
+	Ballots []vote.Ballot
+	notes   []string
+	learnt  *ml.NumberCard
+}
+
+// AskOne asks one member, or this node itself if id is empty. Labels are numbered as in the
+// joint answer, so that old scripts can compare the answers of several nodes.
+func AskOne(ctx context.Context, view *team.View, id string, asked question.Rows, here bool) (*One, error) {
+	m := view.Self
+	if id != "" {
+		if m = view.Member(identity.ID(id)); m == nil || m.Profile == nil {
+			return nil, fmt.Errorf("there is no member %.40q here", id)
+		}
+		m = m.By(nil)
+	}
+	if here {
+		var whyNot string
+		if m, whyNot = view.AtHome(m); whyNot != "" {
+			return nil, fmt.Errorf("here keeps a row on this machine, so %s is not asked: %s. Ask /consensus", m.Name, whyNot)
+		}
+	}
+	if m.OtherTask != "" && (asked.ArePictures() || m.IsPictures()) {
+		return nil, fmt.Errorf("%s is not asked: %s", m.Name, m.OtherTask)
+	}
+	given, notes := asked.Values, []string(nil)
+	if m.OtherTask != "" || !view.IsUsual(asked) {
+		given, notes = view.Knows().Read(m.Card.Card, m.Names, asked), mistakes(view, asked)
+	}
+	ballots, err := m.Vote(ctx, given, 0)
+	if err != nil {
+		return nil, fmt.Errorf("%s does not answer: %w", m.Name, err)
+	}
+	if lacks, blind := m.Needs.Lacks(given); blind > 0 && ballots[0].Abstain == "" {
+		notes = append(notes, blindText(lacks[:1]))
+	}
+	answer := ""
+	if len(ballots) == 1 && ballots[0].Abstain == "" {
+		_, answer = said(m.Classes, ballots[0].Label, ballots[0].Number, ballots[0].Off)
+	}
+	notes = append(notes, missedRareCases([]*team.Member{m}, answer)...)
+	return &One{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, notes: notes, learnt: m.Number}, nil
+}
+
+// Prediction is the reply to a question of one row.
+func (o *One) Prediction() api.Prediction {
+	b := o.Ballots[0]
+	p := api.Prediction{Model: o.Model, Name: o.Name, Abstain: b.Abstain, Notes: o.notes}
+	if b.Abstain == "" {
+		p.Prediction, p.Label = said(o.Labels, b.Label, b.Number, b.Off)
+		if p.Interval = interval(b.Number, b.Off, b.Beyond, o.learnt); !b.LabelOnly {
+			p.Probabilities = named(o.Labels, b.Probabilities)
+		}
+	}
+	return p
+}
+
+// Predictions is the reply to a question of many rows.
+func (o *One) Predictions() api.Predictions {
+	p := api.Predictions{Classes: o.Labels, Model: o.Model, Name: o.Name, Notes: o.notes}
+	hasShares := slices.ContainsFunc(o.Ballots, func(b vote.Ballot) bool { return b.Probabilities != nil && !b.LabelOnly })
+	for _, b := range o.Ballots {
+		var prediction *float64
+		label := ""
+		if b.Abstain == "" {
+			prediction, label = said(o.Labels, b.Label, b.Number, b.Off)
+		}
+		p.Predictions = append(p.Predictions, prediction)
+		p.Labels = append(p.Labels, label)
+		if hasShares { // null for a row without an answer, so that the others keep their places
+			p.Probabilities = append(p.Probabilities, b.Probabilities)
+		}
+	}
+	return p
+}

@@ -1,0 +1,161 @@
+package consensus
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/node/question"
+	"caucus/node/team"
+)
+
+// topicRound tells what came of a question. Nobody answers.
+var topicRound = cluster.Topic{Name: "round", Question: cluster.One(api.SentAnswers), Answer: cluster.One(api.SentNothing)}
+
+const (
+	keptRounds   = 200
+	maxKeptRow   = 16 << 10 // bytes, about; larger rows cannot be labelled by their round
+	maxNews      = 16 << 10 // bytes
+	shownColumns = 20       // of a row in the list
+)
+
+// Recent keeps the last rounds: those that were asked here, and what other members told of
+// theirs.
+type Recent struct {
+	cluster *cluster.Cluster
+
+	mu     sync.Mutex
+	rounds []*kept // of all members, the oldest first
+	own    []*kept // with their rows, so that people can label them
+	told   time.Time
+	took   map[identity.ID]time.Duration // the last vote of each member
+}
+
+type kept struct {
+	news
+	time time.Time     // when it was asked here, or heard of
+	row  question.Rows // of a round that was asked here
+}
+
+// news is what a node tells everybody about a round: who voted for what, and no features.
+type news struct {
+	ID     string                 `json:"id"`
+	Asked  string                 `json:"asked"`
+	Label  string                 `json:"label"`
+	Status string                 `json:"status"`
+	Text   string                 `json:"text"`
+	Votes  map[identity.ID]string `json:"votes"`
+	Number bool                   `json:"number,omitempty"` // the label is a number
+}
+
+// Remember begins to keep the rounds of a team.
+func Remember(c *cluster.Cluster) *Recent {
+	r := &Recent{cluster: c, took: map[identity.ID]time.Duration{}}
+	c.Handle(topicRound, r.hear)
+	return r
+}
+
+// Note keeps a round that was asked here. It may tell the others about it: at most one a second.
+func (r *Recent) Note(round *Round) {
+	if round.Away != nil && !round.options.Here {
+		r.cluster.Wake() // for the next question
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, v := range round.voters {
+		if v.outcome == api.OK {
+			r.took[v.ID] = v.took
+		}
+	}
+	c := round.Consensus
+	if c == nil {
+		return
+	}
+	k := &kept{time: time.Now(), news: news{ID: c.Round, Asked: round.Self.Name, Label: c.Label, Status: c.Status, Text: c.Summary, Votes: map[identity.ID]string{}}}
+	for _, v := range c.Votes {
+		if v.Outcome == api.OK {
+			k.Votes[identity.ID(v.Node)], k.Number = v.Label, v.Prediction != nil
+		}
+	}
+	if c.Counted == 0 { // the reasons may have values of the question
+		k.Text = "nobody voted"
+	}
+	if !round.options.Unlisted {
+		r.rounds = keep(r.rounds, k)
+	}
+	if row := round.Rows.WithoutPixels(); row.Size(0) <= maxKeptRow {
+		k.row, r.own = row, keep(r.own, k)
+	}
+	if round.options.Here || round.options.Unlisted || c.Invited == 1 || k.time.Sub(r.told) < time.Second {
+		return
+	}
+	r.told = k.time
+	if message, err := json.Marshal(k.news); err == nil && len(message) <= maxNews {
+		r.cluster.Tell(topicRound, message)
+	}
+}
+
+// hear takes what another member told about a round.
+func (r *Recent) hear(_ context.Context, _ identity.ID, message []byte) ([]byte, error) {
+	var n news
+	if len(message) > maxNews {
+		return nil, fmt.Errorf("news of %d bytes are too long", len(message))
+	}
+	if err := json.Unmarshal(message, &n); err != nil {
+		return nil, err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.rounds = keep(r.rounds, &kept{news: n, time: time.Now()})
+	return nil, nil
+}
+
+// keep adds a round, and forgets the oldest one if there are too many.
+func keep(rounds []*kept, k *kept) []*kept {
+	return append(rounds[max(0, len(rounds)+1-keptRounds):], k)
+}
+
+// Row returns the features of a recent round that was asked here.
+func (r *Recent) Row(round string) (map[string]ml.Value, bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, k := range r.own {
+		if k.ID == round {
+			return k.row.Known(0), true
+		}
+	}
+	return nil, false
+}
+
+// List lists the last rounds of the whole cluster, the newest first.
+func (r *Recent) List(view *team.View) []api.Round {
+	names := map[identity.ID]string{}
+	for _, m := range view.Members {
+		names[m.ID] = m.Name
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	list := make([]api.Round, len(r.rounds))
+	for i, k := range r.rounds {
+		votes := map[string]string{}
+		for id, label := range k.Votes {
+			votes[cmp.Or(names[id], id.Short())] = label
+		}
+		list[i] = api.Round{ID: k.ID, Time: k.time, Asked: k.Asked, Label: k.Label, Status: k.Status, Summary: k.Text, Votes: votes, Mine: k.row.Len() > 0}
+		if list[i].Mine {
+			if row := k.row.Known(0); len(row) <= shownColumns {
+				list[i].Row = row
+			}
+		}
+	}
+	slices.Reverse(list)
+	return list
+}

@@ -1,0 +1,295 @@
+package consensus
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"gonum.org/v1/gonum/floats"
+
+	"caucus/ml"
+	"caucus/node/api"
+)
+
+// Counted is how many members voted, on at least one row.
+func (r *Round) Counted() int { return r.countOutcome(api.OK) }
+
+func (r *Round) answered() int { return r.countOutcome(api.OK) + r.countOutcome(api.Abstain) }
+
+func (r *Round) countOutcome(outcome string) (n int) {
+	for _, v := range r.voters {
+		if v.outcome == outcome {
+			n++
+		}
+	}
+	return n
+}
+
+// status says how far to trust the answer. voted is how many members voted on it.
+func (r *Round) status(tie bool, voted int) string {
+	switch invited := len(r.voters); {
+	case voted == 0:
+		return api.StatusUnsure
+	case invited == 1:
+		return api.StatusSingle
+	case r.isMinorityOf(invited):
+		return api.StatusMinority
+	case tie:
+		return api.StatusTie
+	case r.answered() < invited:
+		return api.StatusPartial
+	}
+	return api.StatusOK
+}
+
+// isMinorityOf reports whether at most half of so many members answered, although all were waited for.
+func (r *Round) isMinorityOf(members int) bool {
+	return 2*r.answered() <= members && !slices.ContainsFunc(r.voters, func(v voter) bool { return v.needless })
+}
+
+// Status says how far to trust the answers, for metrics.
+func (r *Round) Status() string {
+	if r.Consensus != nil {
+		return r.Consensus.Status
+	}
+	return r.status(false, r.Counted())
+}
+
+// reason says why the votes were counted as they were.
+func (r *Round) reason() string {
+	if r.options.Method == api.Auto || r.options.Method == api.Learnt {
+		return r.Trust.Reason
+	}
+	return "the votes are counted as you asked"
+}
+
+// Outcomes yields what each member did, for metrics. Who was not waited for has no outcome.
+func (r *Round) Outcomes(yield func(name, outcome string) bool) {
+	for _, v := range r.voters {
+		if !v.needless && !yield(v.Name, v.outcome) {
+			return
+		}
+	}
+}
+
+// consensus is the joint answer to a question of one row.
+func (r *Round) consensus() *api.Consensus {
+	result := r.count(0)
+	c := &api.Consensus{
+		Status: r.status(result.Tie, result.counted), Method: r.options.Method, Reason: r.reason(),
+		Invited: len(r.voters), Counted: result.counted, Unanimous: result.Unanimous && result.counted > 0,
+		Shares: named(r.Labels, result.Shares), Agreement: percent(result.Agreement), Expert: r.expert, Notes: r.notes, Round: r.ID, ElapsedMS: milliseconds(r.Elapsed),
+		Missing: r.offline(),
+	}
+	if result.Label >= 0 {
+		c.Prediction, c.Label = said(r.Labels, result.Label, result.Number, result.Off)
+		c.Interval = r.intervalOf(result)
+	}
+	if c.Anyone = r.anyone(result); c.Anyone != nil {
+		c.Anyone.Text = r.anyoneInWords(c.Anyone.Label)
+	}
+	if result.Own >= 0.5 && result.counted > 1 {
+		c.Reason = "your own vote counts more on rows like yours"
+	}
+	c.Target, c.Close, c.OwnPart, c.Votes = r.Self.Target, result.Close, percent(result.Own), r.votes(result)
+	c.Summary, c.Doubt = r.summary(c), r.doubt(0, result)
+	c.Clear, c.Notes = c.Doubt == "", slices.Concat(c.Notes, r.outsideNote(result), r.rareNote(c.Label))
+	return c
+}
+
+// votes shows what each member did with a question of one row.
+func (r *Round) votes(t tally) []api.Vote {
+	votes, known := make([]api.Vote, len(r.voters)), 0.0
+	for i, v := range r.voters {
+		if r.places != nil && v.outcome == api.OK {
+			known += r.places[0].Knows[i]
+		}
+	}
+	for i, v := range r.voters {
+		out := &votes[i]
+		*out = api.Vote{
+			Node: string(v.ID), Name: v.Name, Model: v.Kind, Outcome: v.outcome, Reason: v.reason,
+			Weight: t.weights[i], MS: milliseconds(v.took), Copy: v.CopyTime,
+		}
+		if v.needless {
+			out.Needed = new(bool)
+		}
+		if v.outcome == api.OK {
+			if known > 0 {
+				out.Knows = r.places[0].Knows[i] / known
+			}
+			b := v.ballots[0]
+			if b.Unread > 0 {
+				out.Read = new(percent(1 - b.Unread))
+			}
+			if b.Unread > 0.1 || v.isBlind {
+				out.Lacks = v.lacks
+			}
+			prediction, text := said(r.Labels, b.Label, b.Number, b.Off)
+			if out.Label = text; len(r.Labels) == 0 {
+				out.Prediction = prediction
+			} else if !b.LabelOnly {
+				out.Probabilities = named(r.Labels, b.Probabilities)
+			}
+		}
+	}
+	return votes
+}
+
+// named gives each share its label, with as many digits as people can use.
+func named(labels []string, shares []float64) map[string]float64 {
+	named := make(map[string]float64, len(shares))
+	for i, x := range shares {
+		named[labels[i]] = math.Round(x*1e6) / 1e6
+	}
+	return named
+}
+
+// percent leaves out the digits that say nothing.
+func percent(x float64) float64 { return math.Round(x*100) / 100 }
+
+// Batch is the joint answer to a question of many rows.
+func (r *Round) Batch() api.Batch {
+	b := api.Batch{
+		Results: make([]api.Result, r.Rows.Len()), Classes: r.Labels, Method: r.options.Method, Reason: r.reason(),
+		Invited: len(r.voters), Missing: r.offline(), Notes: slices.Concat(r.notes, r.rareNote("")),
+		Round: r.ID, ElapsedMS: milliseconds(r.Elapsed),
+	}
+	unanimous, tallies := 0, r.countAll()
+	for i, result := range tallies {
+		b.Results[i] = api.Result{Shares: result.Shares, Counted: result.counted, Unanimous: result.Unanimous, Agreement: percent(result.Agreement), Anyone: r.anyone(result)}
+		if result.Label >= 0 {
+			b.Results[i].Prediction, b.Results[i].Label = said(r.Labels, result.Label, result.Number, result.Off)
+			b.Results[i].Interval = r.intervalOf(result)
+		}
+		b.Results[i].Clear = r.doubt(i, result) == ""
+		if result.Unanimous {
+			unanimous++
+		}
+	}
+	voted := r.Counted()
+	b.Status = r.status(false, voted)
+	if slices.ContainsFunc(b.Results, func(row api.Result) bool { return row.Counted == 0 }) {
+		b.Status = api.StatusUnsure
+	}
+	b.Summary = fmt.Sprintf("%d of %d members voted on %d rows, and all agree on %d", voted, b.Invited, len(b.Results), unanimous)
+	b.Votes = r.batchVotes(nil, tallies)
+	for i, v := range r.voters {
+		out := &b.Votes[i]
+		for row, t := range tallies {
+			if r.options.Show {
+				out.Weights = append(out.Weights, percent(t.weights[i]))
+			}
+			label, number := -1, (*float64)(nil)
+			if v.voted(row) {
+				label, number = v.ballots[row].Label, &v.ballots[row].Number
+			}
+			switch {
+			case v.outcome != api.OK:
+			case len(r.Labels) == 0:
+				out.Predictions = append(out.Predictions, number)
+			default:
+				out.Labels = append(out.Labels, label)
+			}
+		}
+	}
+	return b
+}
+
+// Trained counts the rows that some member has learnt from.
+func (r *Round) Trained() (rows int) {
+	for row := range r.Rows.Len() {
+		if slices.ContainsFunc(r.voters, func(v voter) bool { return v.voted(row) && v.ballots[row].Origin.IsLearnt() }) {
+			rows++
+		}
+	}
+	return rows
+}
+
+// countAll counts the votes for each row.
+func (r *Round) countAll() []tally {
+	tallies := make([]tally, r.Rows.Len())
+	for row := range tallies {
+		tallies[row] = r.count(row)
+	}
+	return tallies
+}
+
+// anyone returns the answer for anyone's rows if it has another label, or differs by more than the usual error.
+func (r *Round) anyone(t tally) *api.Anyone {
+	if t.Label == t.anyone.Label && math.Abs(t.Number-t.anyone.Number) <= t.Off/2 {
+		return nil
+	}
+	prediction, label := said(r.Labels, t.anyone.Label, t.anyone.Number, t.anyone.Off)
+	return &api.Anyone{Prediction: prediction, Label: label}
+}
+
+// batchVotes says what each member did with a batch, without the labels that it gave. Who failed with an earlier part
+// of the same file has failed.
+func (r *Round) batchVotes(earlier []api.BatchVote, tallies []tally) []api.BatchVote {
+	votes, weights := make([]api.BatchVote, len(r.voters)), make([]float64, len(r.voters))
+	for _, t := range tallies {
+		floats.Add(weights, t.weights)
+	}
+	for i, v := range r.voters {
+		votes[i] = api.BatchVote{
+			Node: string(v.ID), Name: v.Name, Model: v.Kind, Outcome: v.outcome, Reason: v.reason,
+			MS: milliseconds(v.took), Copy: v.CopyTime,
+		}
+		if v.outcome == api.OK {
+			votes[i].Weight = weights[i] / floats.Sum(weights)
+		}
+		for _, e := range earlier {
+			if e.Node == string(v.ID) && e.Outcome != api.OK {
+				votes[i].Outcome, votes[i].Reason = e.Outcome, e.Reason
+			}
+		}
+	}
+	return votes
+}
+
+// Missing names the members that did not answer, for an error below the wanted quorum.
+func (r *Round) Missing() string {
+	var missing []string
+	for _, v := range r.voters {
+		if v.outcome != api.OK {
+			missing = append(missing, fmt.Sprintf("%s (%s: %s)", v.Name, v.outcome, v.reason))
+		}
+	}
+	return strings.Join(missing, ", ")
+}
+
+// said returns an answer as replies have it: the place of its label, or its number, and the text. off is as in
+// vote.Ballot.
+func said(labels []string, label int, number, off float64) (*float64, string) {
+	if len(labels) == 0 {
+		return &number, ml.Round(number, off)
+	}
+	place := float64(label)
+	return &place, labels[label]
+}
+
+// intervalOf returns the interval of a joint number.
+func (r *Round) intervalOf(t tally) []float64 {
+	var learnt ml.NumberCard // by all voters
+	for _, v := range r.voters {
+		if v.outcome == api.OK && v.Number != nil {
+			learnt.Min, learnt.Max = min(learnt.Min, v.Number.Min), max(learnt.Max, v.Number.Max)
+		}
+	}
+	return interval(t.Number, t.Off, 0, &learnt)
+}
+
+// interval returns between which numbers the true one is in 9 of 10 cases, if that is known. It ends at 0 if no
+// learnt number is below.
+func interval(number, off, beyond float64, learnt *ml.NumberCard) []float64 {
+	if off == 0 {
+		return nil
+	}
+	return []float64{min(number, learnt.Clamp(number-off-beyond)), number + off + beyond}
+}
+
+// milliseconds rounds a time to what people read.
+func milliseconds(d time.Duration) float64 { return float64(d.Round(10*time.Microsecond)) / 1e6 }

@@ -1,0 +1,182 @@
+package consensus_test
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/ml/groups"
+	"caucus/node/api"
+	"caucus/node/consensus"
+	"caucus/node/question"
+	"caucus/node/team"
+)
+
+// says is a model that always gives "yes" this probability. Above 1 it is a price, and below 0 it never answers;
+// below -1, its card asks for so many seconds.
+type says float64
+
+func (s says) Card() ml.Card {
+	card := ml.Card{Target: "answer", Labels: []string{"no", "yes"}, Columns: []ml.Column{{Name: "x", Max: 100}}}
+	if s < -1 {
+		card.PatienceS = int(-s)
+	}
+	if s > 1 {
+		card.Labels, card.Number = nil, &ml.NumberCard{Error: 250, Most: 500}
+	}
+	return card
+}
+
+func (s says) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	if s < 0 {
+		<-ctx.Done()
+	}
+	x := float64(s)
+	return slices.Repeat([]ml.Prediction{{Number: x, Label: int(x + 0.5), Probabilities: []float64{1 - x, x}}}, len(rows)), ctx.Err()
+}
+
+// teamOf has the members a, b, c and so on. All know rows near 10, and all but the first those near 90.
+func teamOf(part float64, models ...says) *team.View {
+	f := team.Facts{Cards: map[identity.ID]*team.Profile{}}
+	f.Own.Part = part
+	for i, model := range models {
+		name := string(rune('a' + i))
+		m := cluster.Member{ID: identity.ID(name), Name: name, Online: true}
+		set := &groups.Set{Rows: []int{50, 50}, Means: [][]float64{{0.1}, {0.9}}}
+		if i == 0 {
+			f.Self, set.Means[1][0] = m, 0
+		} else {
+			f.Others = append(f.Others, m)
+		}
+		f.Cards[m.ID] = team.NewProfile(team.Card{Card: model.Card(), Format: 3, Groups: set}, 0, model)
+	}
+	return team.Build(f)
+}
+
+func answer(t *testing.T, v *team.View, x float64, o consensus.Options) *api.Consensus {
+	return consensus.Ask(t.Context(), v, question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(x)}}}, o).Consensus
+}
+
+func TestSentences(t *testing.T) {
+	for want, v := range map[string]*team.View{
+		"2 of 3 say yes, c says no":                                                                        teamOf(0, 0.9, 0.9, 0.1),
+		"2 of 3 say yes; c was not needed":                                                                 teamOf(0, 1, 1, -1),
+		"2 of 3 say yes; c was too slow":                                                                   teamOf(0, 0.6, 0.6, -1),
+		"2 of 3 say yes; a was too slow":                                                                   teamOf(0.9, -1, 1, 1),
+		"1 of 3 says yes; b was not needed, c was not needed":                                              teamOf(0.9, 1, -1, -1),
+		"1 of 3 says yes; b and c say no, but your own vote counts more on rows like yours":                teamOf(0.9, 0.9, 0.1, 0.1),
+		"1 of 3 says yes; b and c say no, but yes has the highest probability when all votes are added up": teamOf(0, 0.7, 0.42, 0.42),
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			if got := answer(t, v, 10, consensus.Options{}).Summary; got != want {
+				t.Errorf("got %q, want %q", got, want)
+			}
+		})
+	}
+}
+
+func TestEachMemberHasItsOwnTime(t *testing.T) {
+	for timeout, want := range map[time.Duration][2]string{0: {"1.5s", "20s"}, 3 * time.Second: {"3s", "3s"}} {
+		synctest.Test(t, func(t *testing.T) {
+			votes := answer(t, teamOf(0, 1, -1, -20), 10, consensus.Options{WaitAll: true, Timeout: timeout}).Votes
+			if votes[1].Reason != "no answer within "+want[0] || votes[2].Reason != "no answer within "+want[1] {
+				t.Errorf("timeout %v: %+v", timeout, votes)
+			}
+		})
+	}
+}
+
+func TestWhoseRowItIs(t *testing.T) {
+	v := teamOf(0.75, 10_000, 50_000, 50_000)
+	for _, c := range []struct {
+		x    float64
+		o    consensus.Options
+		want string
+	}{
+		{10, consensus.Options{}, "20000"},
+		{90, consensus.Options{}, "50000"},
+		{90, consensus.Options{For: api.ForMe}, "20000"},
+		{10, consensus.Options{For: api.ForAnyone}, "50000"},
+		{10, consensus.Options{For: api.ForMe, Method: api.Soft}, "50000"},
+	} {
+		got, mine := answer(t, v, c.x, c.o), c.want == "20000"
+		if got.Label != c.want || mine != (got.Votes[0].Weight >= 0.75) || mine != (got.Anyone != nil) {
+			t.Errorf("%+v: %+v", c, got)
+		} else if mine && got.Anyone.Text != "For rows like your own. For anyone's, the team says 50,000 (--for anyone)." {
+			t.Error(got.Anyone.Text)
+		}
+	}
+}
+
+func TestCloseTogether(t *testing.T) {
+	for third, want := range map[says]bool{900: true, 1350: false} {
+		if got := answer(t, teamOf(0, 800, 880, third), 10, consensus.Options{}).Close; got != want {
+			t.Errorf("800, 880 and %v: %v", third, got)
+		}
+	}
+}
+
+func score(t *testing.T, v *team.View, q api.Table) (*api.ScoredTable, error) {
+	q.CSV = "x\n90\n10\n"
+	return consensus.ScoreTable(t.Context(), v, q, consensus.Options{}, 1<<20, func(*consensus.Round) error { return nil })
+}
+
+// One of five disagrees. That matters only where it knows such rows.
+func TestRowsToCheck(t *testing.T) {
+	got, err := score(t, teamOf(0, 0.2, 1, 1, 1, 1), api.Table{})
+	if err != nil || len(got.Doubts) != 1 || got.Doubts[0].Row != 1 || got.Doubts[0].Why != "a says no" {
+		t.Errorf("%+v, %v", got, err)
+	}
+	if got, err := score(t, teamOf(1, 0, 1, 1), api.Table{}); err != nil || got.Differ != 1 {
+		t.Errorf("%+v, %v", got, err)
+	}
+}
+
+func TestColumnsOfAnAnswerAreLimited(t *testing.T) {
+	for _, q := range []api.Table{{Labels: make([]string, 40_000)}, {Members: make([]string, 900)}} {
+		if _, err := score(t, teamOf(0, 1), q); err == nil || !strings.Contains(err.Error(), "more than this team has") {
+			t.Error(err)
+		}
+	}
+}
+
+func TestWhatIsClear(t *testing.T) {
+	for _, c := range []struct {
+		team *team.View
+		x    float64
+		want string
+	}{
+		{teamOf(0, 0.9, 0.85, 0.8), 10, ""},
+		{teamOf(0, 0.53, 0.53, 0.53), 10, "it is only 53% sure"},
+		{teamOf(0, 0.45, 1, 1, 1), 10, "a says no"},
+		{teamOf(0, 0.2, 0.8, 0.8), 10, "it is only 60% sure, and a says no"},
+		{teamOf(0, 0.45, 1, 1), 90, ""}, // there, a does not matter
+		{teamOf(0.95, 1, 0, 0), 10, "for anyone's row, the team says no"},
+		{teamOf(0, 1, -1, -1), 10, "too few members voted"},
+		{teamOf(0, 800, 880, 900), 10, ""},
+		{teamOf(0, 800, 235_000), 10, "the votes are far apart"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			if got := answer(t, c.team, c.x, consensus.Options{WaitAll: true}); got.Doubt != c.want || got.Clear != (c.want == "") {
+				t.Errorf("%s: got %q, want %q", got.Summary, got.Doubt, c.want)
+			}
+		})
+	}
+}
+
+func TestAColumnSaysHowSure(t *testing.T) {
+	for want, v := range map[string]*team.View{
+		"x,sure,prediction,agreement,a,b\n90,0.6,yes,1,yes,yes\n": teamOf(0, 0.6, 0.6),
+		"x,plus_minus,prediction,agreement,a\n90,500,800,1,800\n": teamOf(0, 800),
+	} {
+		if got, err := score(t, v, api.Table{Sure: true}); err != nil || !strings.HasPrefix(got.Header+got.Rows, want) {
+			t.Errorf("got %+v and %v, want %q", got, err, want)
+		}
+	}
+}

@@ -1,0 +1,233 @@
+package consensus
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/node/question"
+	"caucus/node/team"
+)
+
+// summary says in one sentence who voted for what, why the label won, and who is missing.
+func (r *Round) summary(c *api.Consensus) string {
+	text := r.votesInWords(c) + r.byCopies()
+	if r.expert != "" {
+		text += "; " + r.expert + " is offline, and knows most rows like this one"
+	}
+	return text
+}
+
+func (r *Round) votesInWords(c *api.Consensus) string {
+	names := map[string][]string{} // by label
+	var silent []api.Vote
+	for _, v := range c.Votes {
+		if v.Outcome == api.OK {
+			names[v.Label] = append(names[v.Label], v.Name)
+		} else {
+			silent = append(silent, v)
+		}
+	}
+	var text string
+	switch {
+	case c.Counted == 0:
+		return nobody(silent)
+	case c.Invited == 1 && len(r.Labels) == 0:
+		return c.Votes[0].Name + " says " + ml.Thousands(c.Label)
+	case c.Invited == 1:
+		return c.Votes[0].Name + " says " + c.Label
+	case len(r.Labels) == 0:
+		text = numbersInWords(c)
+	default:
+		text = r.labelsInWords(c, names)
+	}
+	if silent = slices.DeleteFunc(silent, func(v api.Vote) bool { return v.Name == r.expert }); len(silent) > 0 {
+		text += "; " + silences(silent)
+	}
+	return text
+}
+
+// labelsInWords says who voted for what. names are those who voted for each label.
+func (r *Round) labelsInWords(c *api.Consensus, names map[string][]string) (text string) {
+	n := len(names[c.Label])
+	switch {
+	case n == c.Invited:
+		return fmt.Sprintf("all %d say %s", n, c.Label)
+	case c.Status == api.StatusTie:
+		text = fmt.Sprintf("a tie: %d of %d %s", n, c.Invited, says(n, c.Label))
+	default:
+		text = fmt.Sprintf("%d of %d %s", n, c.Invited, says(n, c.Label))
+	}
+	weights := map[string]float64{}
+	for _, v := range c.Votes {
+		weights[v.Label] += v.Weight
+	}
+	others, most := "", true // no other label has as many votes, or more weight
+	separator := ", "
+	if c.Counted-n > 1 { // else the first name of a list seems to belong to the label before it
+		separator = "; "
+	}
+	for _, label := range slices.Sorted(maps.Keys(names)) {
+		if label != c.Label {
+			others += separator + withAnd(names[label]) + " " + says(len(names[label]), label)
+			most = most && len(names[label]) < n && weights[label] <= weights[c.Label]
+		}
+	}
+	if most || others == "" || c.Method == api.Majority {
+		return text + others
+	}
+	return text + r.whyItWins(c, others)
+}
+
+// numbersInWords says how many voted, and how far their numbers are apart.
+func numbersInWords(c *api.Consensus) string {
+	votes := slices.DeleteFunc(slices.Clone(c.Votes), func(v api.Vote) bool { return v.Prediction == nil })
+	slices.SortFunc(votes, func(a, b api.Vote) int { return cmp.Compare(*a.Prediction, *b.Prediction) })
+	low, high := ml.Thousands(votes[0].Label), ml.Thousands(votes[len(votes)-1].Label)
+	if low == high {
+		return fmt.Sprintf("%d of %d %s", c.Counted, c.Invited, says(c.Counted, low))
+	}
+	return fmt.Sprintf("%d of %d voted, from %s to %s", c.Counted, c.Invited, low, high)
+}
+
+// whyItWins says why a label wins although another one has as many votes, or more.
+func (r *Round) whyItWins(c *api.Consensus, others string) string {
+	heaviest, trust := 0, 0.0
+	for i, v := range c.Votes {
+		if v.Weight > c.Votes[heaviest].Weight {
+			heaviest = i
+		}
+		trust += r.voters[i].Trust / float64(len(r.voters))
+	}
+	counts := func(v voter) bool {
+		return v.voted(0) && r.Labels[v.ballots[0].Label] != c.Label && !v.Doubt.Stops && !(v.Doubt.Coded && r.counting.IsPersonal())
+	}
+	switch v := c.Votes[heaviest]; {
+	case !slices.ContainsFunc(r.voters, counts) && c.Method != api.Soft:
+		return others + ", but with labels that seem to mean something else"
+	case c.Anyone != nil:
+		return others + ", but your own vote counts more on rows like yours"
+	case v.Label == c.Label && v.Knows > 0.5 && r.expert == "":
+		return fmt.Sprintf(", and %s knows most rows like this one", v.Name)
+	case v.Label == c.Label && r.voters[heaviest].Trust > 1.1*trust && r.voters[heaviest].ID == r.Trust.Best:
+		return others + ", but " + r.reason()
+	}
+	if c.Agreement > 0.5 {
+		return others + ", but the votes for " + c.Label + " count more"
+	}
+	return others + ", but " + c.Label + " has the highest probability when all votes are added up"
+}
+
+// withAnd lists a few names: ana, bo and cy.
+func withAnd(names []string) string {
+	const most = 4
+	switch n := len(names); {
+	case n == 1:
+		return names[0]
+	case n > most:
+		return fmt.Sprintf("%s and %d more", question.ListNames(names[:most-1]), n-most+1)
+	default:
+		return question.ListNames(names[:n-1]) + " and " + names[n-1]
+	}
+}
+
+func (r *Round) anyoneInWords(label string) string {
+	if len(r.Labels) == 0 {
+		label = ml.Thousands(label)
+	}
+	return "For rows like your own. For anyone's, the team says " + label + " (--for anyone)."
+}
+
+// ownNotes says why the own vote does not count more, although it perhaps should.
+func (r *Round) ownNotes() []string {
+	switch {
+	case r.options.For == api.ForAnyone || len(r.Voters) == 1:
+	case !r.Own.Unheard && (r.Own.State == api.Measured || r.Measured):
+	case slices.ContainsFunc(r.voters, func(v voter) bool { return v.Match < team.SameGroups }):
+		return []string{"this answer is for anyone's rows: the team is not measured on yours yet"}
+	}
+	return nil
+}
+
+func says(n int, label string) string {
+	if n == 1 {
+		return "says " + label
+	}
+	return "say " + label
+}
+
+// nobody says why there is no answer. Mostly, the row is strange to all members for the same reason.
+func nobody(silent []api.Vote) string {
+	if slices.ContainsFunc(silent, func(v api.Vote) bool { return v.Outcome != api.Abstain }) {
+		return "nobody voted: " + silences(silent)
+	}
+	who := "all members abstain"
+	if len(silent) == 1 {
+		who = "this node abstains"
+	}
+	return who + ": " + silent[0].Reason
+}
+
+var silenceInWords = map[string]string{
+	api.Offline:  "is offline",
+	api.Timeout:  "was too slow",
+	api.Abstain:  "abstains",
+	api.NotAsked: "was not asked",
+}
+
+// silences says of a few members why they did not vote.
+func silences(silent []api.Vote) string {
+	const most = 3
+	var parts []string
+	for _, v := range silent[:min(most, len(silent))] {
+		why := cmp.Or(silenceInWords[v.Outcome], "failed")
+		if v.Needed != nil {
+			why = "was not needed"
+		}
+		parts = append(parts, v.Name+" "+why)
+	}
+	text := strings.Join(parts, ", ")
+	if more := len(silent) - most; more > 0 {
+		text += fmt.Sprintf(" and %d more did not vote", more)
+	}
+	return text
+}
+
+// byCopies says whose copies voted, and from when: " (bo voted through a copy of its model, lent on Tuesday)".
+func (r *Round) byCopies() string {
+	var names []string
+	oldest := time.Now()
+	for _, v := range r.voters {
+		if v.Copy != nil && v.voted(0) {
+			names = append(names, v.Name)
+			if v.Copy.Time.Before(oldest) {
+				oldest = v.Copy.Time
+			}
+		}
+	}
+	switch len(names) {
+	case 0:
+		return ""
+	case 1:
+		return fmt.Sprintf(" (%s voted through a copy of its model, lent %s)", names[0], day(oldest))
+	default:
+		return fmt.Sprintf(" (%s voted through copies of their models, lent %s)", withAnd(names), day(oldest))
+	}
+}
+
+// day says when something was, as people do: today, on Tuesday, or on 2 January.
+func day(t time.Time) string {
+	const date = "2 January"
+	switch t = t.Local(); {
+	case t.Format(date) == time.Now().Format(date):
+		return "today"
+	case time.Since(t) < 6*24*time.Hour:
+		return t.Format("on Monday")
+	}
+	return t.Format("on " + date)
+}

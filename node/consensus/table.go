@@ -1,0 +1,190 @@
+package consensus
+
+import (
+	"context"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"caucus/ml"
+	"caucus/ml/table"
+	"caucus/node/api"
+	"caucus/node/question"
+	"caucus/node/team"
+)
+
+// ScoreTable asks all members about each row of a table, and adds the answers as columns. It
+// calls each with the round of each part. The answer has at most so many bytes, and some more.
+func ScoreTable(ctx context.Context, view *team.View, q api.Table, o Options, most int, each func(*Round) error) (*api.ScoredTable, error) {
+	table, err := question.Open(view.Form.Card.Card, q.CSV, q.Forms)
+	if err != nil {
+		return nil, err
+	}
+	out, err := newColumns(view, q)
+	if err != nil {
+		return nil, err
+	}
+	o.WaitAll, table.Pictures = true, q.Pictures
+	var text strings.Builder
+	w := answerWriter{Writer: csv.NewWriter(&text), ScoredTable: out, decimalComma: table.DecimalComma(), exact: q.Exact}
+	w.Comma = table.Separator()
+	w.writeHeader(view, table.Header())
+	out.Header = text.String()
+	text.Reset()
+	text.Grow(len(q.CSV) * 3 / 2)
+	for part, err := table.Next(); err != io.EOF; part, err = table.Next() {
+		if err != nil {
+			return nil, err
+		}
+		r := Ask(ctx, view, part.Rows, o)
+		if err := each(r); err != nil {
+			return nil, err
+		}
+		tallies := r.countAll()
+		for row, t := range tallies {
+			if w.write(r, row, t, part.Cells[row]); text.Len() > most {
+				return nil, errors.New("the answer is too long: send fewer rows at once")
+			}
+		}
+		out.Votes, out.Missing = r.batchVotes(out.Votes, tallies), r.offline()
+		for _, note := range slices.Concat(r.rareNote(""), r.notes) {
+			if len(out.Notes) < maxNotes && !slices.Contains(out.Notes, note) {
+				out.Notes = append(out.Notes, note)
+			}
+		}
+	}
+	w.Flush()
+	out.Rows, out.Notes = text.String(), slices.Concat(table.Notes, out.Notes)
+	return out, nil
+}
+
+// spareColumns is how many members or labels a question may name beyond those of the team: some may have left
+// since the first part of its file.
+const spareColumns = 250
+
+// newColumns returns a table without rows, with the members and the labels that get a column.
+func newColumns(view *team.View, q api.Table) (*api.ScoredTable, error) {
+	if len(q.Members) > len(view.Voters)+spareColumns || len(q.Labels) > len(view.Labels)+spareColumns {
+		return nil, fmt.Errorf("%d members and %d labels are more than this team has: leave them out", len(q.Members), len(q.Labels))
+	}
+	out := &api.ScoredTable{Members: q.Members, Labels: q.Labels, Number: len(view.Labels) == 0, Doubts: []api.Doubt{}}
+	if q.Sure {
+		out.Sure = map[bool]string{false: api.SureColumn, true: api.OffColumn}[out.Number]
+	}
+	if out.Members == nil {
+		for _, v := range view.Voters {
+			out.Members = append(out.Members, v.Name)
+		}
+		slices.Sort(out.Members)
+	}
+	if q.Probabilities && out.Labels == nil {
+		out.Labels = view.Labels
+	}
+	return out, nil
+}
+
+// answerWriter writes the rows of a file with their answers as new columns.
+type answerWriter struct {
+	*csv.Writer
+	*api.ScoredTable          // has the members and labels that get a column
+	decimalComma     bool     // as in the file: a spreadsheet reads the new numbers like the others
+	exact            bool     // as in api.Table
+	voters, places   []int    // of those members and labels in the view, or -1
+	written          int      // rows
+	line             []string // of the last row, to use its memory again
+}
+
+func (w *answerWriter) writeHeader(view *team.View, names []string) {
+	line := slices.Clone(names)
+	for _, label := range w.Labels {
+		line, w.places = append(line, "probability_"+label), append(w.places, slices.Index(view.Labels, label))
+	}
+	if w.Sure != "" {
+		line = append(line, w.Sure)
+	}
+	line = append(line, "prediction", "agreement")
+	for _, name := range w.Members {
+		line = append(line, table.NoFormula(name))
+		w.voters = append(w.voters, slices.IndexFunc(view.Voters, func(m *team.Member) bool { return m.Name == name }))
+	}
+	w.Write(line)
+	w.Flush()
+}
+
+// write writes a row with its answers: the probabilities, the prediction, which part of the votes it
+// has by their weight, and the label that each member gave.
+func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
+	cells = append(w.line[:0], cells...)
+	for _, label := range w.places {
+		cell := ""
+		if t.counted > 0 && label >= 0 {
+			cell = w.number(t.Shares[label], 6)
+		}
+		cells = append(cells, cell)
+	}
+	if w.Sure != "" {
+		cells = append(cells, w.howSure(t))
+	}
+	if t.counted > 0 {
+		cells = append(cells, w.answer(r, t.Label, t.Number, t.Off), w.number(t.Agreement, 3))
+	} else {
+		cells = append(cells, "", "")
+	}
+	for _, i := range w.voters {
+		cell := ""
+		if i >= 0 && r.voters[i].voted(row) {
+			b := r.voters[i].ballots[row]
+			cell = w.answer(r, b.Label, b.Number, b.Off)
+		}
+		cells = append(cells, cell)
+	}
+	w.line = cells
+	w.Write(cells)
+	if why := r.doubt(row, t); why != "" {
+		w.Doubts = append(w.Doubts, api.Doubt{Row: w.written, Sure: t.sure(), Why: why})
+	}
+	if w.written++; r.anyone(t) != nil {
+		w.Differ++
+	}
+}
+
+// howSure writes the share of a label, or how far off a number is at most.
+func (w *answerWriter) howSure(t tally) string {
+	switch {
+	case t.counted == 0 || w.Number && t.Off == 0:
+		return ""
+	case w.Number:
+		return w.inFile(ml.Round(t.Off, t.Off))
+	}
+	return w.number(t.sure(), 3)
+}
+
+// answer writes a label, or a number in the way of the file.
+func (w *answerWriter) answer(r *Round, label int, number, off float64) string {
+	_, text := said(r.Labels, label, number, off)
+	switch {
+	case len(r.Labels) > 0:
+		return table.NoFormula(text)
+	case w.exact:
+		return w.inFile(strconv.FormatFloat(number, 'f', -1, 64))
+	}
+	return w.inFile(text)
+}
+
+func (w *answerWriter) number(x float64, digits int) string {
+	if w.exact {
+		digits = -1
+	}
+	return w.inFile(strconv.FormatFloat(x, 'g', digits, 64))
+}
+
+func (w *answerWriter) inFile(s string) string {
+	if w.decimalComma {
+		s = strings.Replace(s, ".", ",", 1)
+	}
+	return s
+}

@@ -1,0 +1,142 @@
+package consensus
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/node/question"
+	"caucus/node/vote"
+)
+
+// mostReasons is how many values of a question are tried: each is some more rows for every member.
+const mostReasons = 100
+
+// why finds out which values decide an answer. It asks all members again, each time with other values in place of
+// one. So it works for every kind of model.
+func (r *Round) why(ctx context.Context) {
+	c, asked, o := r.Consensus, r.Rows.Values[0], r.options
+	if r.Rows.ArePictures() {
+		c.Because = "Why is for tables: a picture has no values that could be changed one by one."
+		return
+	}
+	// The first question is the same again: some members are left out this time.
+	questions, of := question.Rows{Names: r.Rows.Names, Values: []ml.Row{asked}}, []int{-1} // the column of each
+	tried := 0
+	for j, v := range asked {
+		if v.IsUnknown() || tried == mostReasons || ml.ColumnKey(r.Rows.List[j]) == ml.ColumnKey(r.Self.Target) {
+			continue
+		}
+		tried++
+		for _, other := range r.others(r.Rows.List[j], v) {
+			row := slices.Clone(asked)
+			row[j] = other
+			questions.Values, of = append(questions.Values, row), append(of, j)
+		}
+	}
+	if c.Prediction == nil || tried == 0 {
+		return
+	}
+	o.Why, o.OnVote, o.WaitAll, o.Quick = false, nil, true, true
+	without := Ask(ctx, r.View, questions, o)
+	same := without.count(0)
+	if same.counted == 0 {
+		return
+	}
+	label := slices.Index(without.Labels, c.Label)
+	for i := 1; i < len(of); {
+		j := of[i]
+		var answers []vote.Result
+		for ; i < len(of) && of[i] == j; i++ {
+			if result := without.count(i); result.counted > 0 { // some may answer only with this value
+				answers = append(answers, result.Result)
+			}
+		}
+		if len(answers) == 0 {
+			continue
+		}
+		result := mean(answers)
+		reason := api.Reason{Column: r.Rows.List[j], Value: asked[j], Label: c.Label}
+		switch {
+		case len(without.Labels) == 0:
+			reason.Prediction, reason.Label = said(nil, 0, *c.Prediction+result.Number-same.Number, result.Off)
+		case label >= 0:
+			share := c.Shares[c.Label] + result.Shares[label] - same.Shares[label]
+			reason.Share = math.Round(min(max(share, 0), 1)*1e6) / 1e6
+			fallthrough
+		default:
+			if result.Label != same.Label {
+				reason.Label = without.Labels[result.Label]
+			}
+		}
+		c.Why = append(c.Why, reason)
+	}
+	slices.SortStableFunc(c.Why, func(a, b api.Reason) int { return cmp.Compare(matters(c, b), matters(c, a)) })
+	c.Because = because(c)
+}
+
+// others returns other values for a column. If no member knows any, that is the unknown value.
+func (r *Round) others(column string, v ml.Value) []ml.Value {
+	for _, m := range r.voters {
+		if m.Profile == nil {
+			continue
+		}
+		if k := m.Names.Find(column); k >= 0 {
+			if others := m.Columns[k].Others(v); others != nil {
+				return others
+			}
+		}
+	}
+	return []ml.Value{{}}
+}
+
+// mean returns what some answers say together.
+func mean(answers []vote.Result) vote.Result {
+	all := vote.Result{Shares: make([]float64, len(answers[0].Shares))}
+	for _, a := range answers {
+		all.Number += a.Number / float64(len(answers))
+		all.Off += a.Off / float64(len(answers))
+		for l, share := range a.Shares {
+			all.Shares[l] += share / float64(len(answers))
+		}
+	}
+	for l, share := range all.Shares {
+		if share > all.Shares[all.Label] {
+			all.Label = l
+		}
+	}
+	return all
+}
+
+// because says in one sentence which value matters most, or which two.
+func because(c *api.Consensus) string {
+	if len(c.Why) == 0 {
+		return ""
+	}
+	first := c.Why[0]
+	if matters(c, first) < 0.05 && (first.Label == c.Label || first.Prediction != nil) {
+		return "No single value decides: with another one in place of any of them, the answer stays " + c.Label + "."
+	}
+	text := fmt.Sprintf("Mostly because %s is %s", first.Column, first.Value)
+	if len(c.Why) > 1 && matters(c, c.Why[1]) > matters(c, first)/2 {
+		text += fmt.Sprintf(" and %s is %s", c.Why[1].Column, c.Why[1].Value)
+	}
+	return text + "."
+}
+
+// matters says how much the answer changes without a value: the share that its label loses, or the part of the
+// interval by which a number moves.
+func matters(c *api.Consensus, without api.Reason) float64 {
+	if without.Prediction == nil {
+		return c.Shares[c.Label] - without.Share
+	}
+	width := math.Abs(*c.Prediction)
+	if c.Interval != nil {
+		width = c.Interval[1] - c.Interval[0]
+	}
+	return math.Abs(*without.Prediction-*c.Prediction) / max(width, math.SmallestNonzeroFloat64)
+}

@@ -1,0 +1,101 @@
+package question
+
+import (
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/ml/table"
+)
+
+// A dummy is a column that get_dummies of pandas has made of one word: sex_female is 1 if sex is female.
+type dummy struct {
+	place int
+	word  string
+}
+
+// NamesOf returns the names of the columns of a model. They also know which columns may be dummies.
+func NamesOf(columns []ml.Column) Names {
+	n := NewNames(ml.Names(columns))
+	n.dummies = map[string][]dummy{}
+	for place, c := range columns {
+		if len(c.Name) > 100 || strings.Count(c.Name, "_") > 10 || !mayBeDummy(c) { // each _ costs memory
+			continue
+		}
+		for i := 1; i < len(c.Name)-1; i++ {
+			if c.Name[i] == '_' {
+				key := ml.ColumnKey(c.Name[:i])
+				n.dummies[key] = append(n.dummies[key], dummy{place, ml.LabelKey(c.Name[i+1:])})
+			}
+		}
+	}
+	return n
+}
+
+// mayBeDummy reports whether a column has only 0 and 1, or True and False, as far as its card tells.
+func mayBeDummy(c ml.Column) bool {
+	if c.Text {
+		no, yes := ml.MatchLabel(c.Values, "false") >= 0, ml.MatchLabel(c.Values, "true") >= 0
+		return len(c.Values)+c.Hidden == 2 && no && (yes || c.Hidden == 1)
+	}
+	return c.Min == 0 && (c.Max == 0 || c.Max == 1) && (c.Typical == 0 || c.Typical == 1)
+}
+
+// toDummies fills the dummies of a member that were not given, from the columns of which they were made.
+func (r Rows) toDummies(rows []ml.Row, columns []ml.Column, names Names) {
+	for key, dummies := range names.dummies {
+		if len(r.alike[key]) != 1 || names.alike[key] != nil {
+			continue
+		}
+		for i, row := range rows {
+			given := r.Values[i][r.alike[key][0]].String()
+			if table.IsMissing(given) {
+				continue
+			}
+			word := ml.LabelKey(given)
+			named := slices.ContainsFunc(dummies, func(d dummy) bool { return d.word == word })
+			for _, d := range dummies {
+				// With drop_first, one word has no column. But age=30 says nothing about age_missing.
+				c := &columns[d.place]
+				if row[d.place].IsUnknown() && (named || (c.Text || c.Max == 1) && isNumber(word) == isNumber(d.word)) {
+					row[d.place] = flag(c, d.word == word)
+				}
+			}
+		}
+	}
+}
+
+func isNumber(word string) bool { return strings.Trim(word, "-.0123456789") == "" }
+
+// flag writes yes or no as a dummy has it.
+func flag(c *ml.Column, yes bool) ml.Value {
+	switch {
+	case !c.Text && yes:
+		return ml.Number(1)
+	case !c.Text:
+		return ml.Number(0)
+	case strings.EqualFold(c.Values[0], "true") == yes:
+		return ml.Text(c.Values[0])
+	case c.Hidden > 0:
+		return ml.Text("True")
+	}
+	return ml.Text(c.Values[1])
+}
+
+// fromDummies is the other direction: it fills a column of words, at a place of the rows, from the dummy that is 1.
+func (r Rows) fromDummies(rows []ml.Row, place int, c *ml.Column) {
+	words := c.Values
+	for _, name := range r.List {
+		if word, ok := strings.CutPrefix(name, c.Name+"_"); ok && c.Hidden > 0 { // the card does not list all
+			words = append(slices.Clip(words), word)
+		}
+	}
+	for _, word := range words {
+		from, ok := r.places[c.Name+"_"+word]
+		for i := 0; ok && i < len(rows); i++ {
+			if s := r.Values[i][from].String(); s == "1" || strings.EqualFold(s, "true") {
+				rows[i][place] = ml.Text(word)
+			}
+		}
+	}
+}

@@ -1,0 +1,84 @@
+package question
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/ml/train"
+	"caucus/node/api/shell"
+)
+
+// lacks returns the columns of a member for which there are no values, also not as dummies or their source.
+func (n Names) lacks(columns []ml.Column, member Names) (lacking []ml.Column) {
+	given := map[int]bool{}
+	for key := range n.alike {
+		for _, d := range member.dummies[key] {
+			given[d.place] = member.alike[key] == nil
+		}
+	}
+	for j, c := range columns {
+		isDummy := func(word string) bool { _, ok := n.places[c.Name+"_"+word]; return ok }
+		if !given[j] && n.Sources(c.Name, member) == nil && !slices.ContainsFunc(c.Values, isDummy) {
+			lacking = append(lacking, c)
+		}
+	}
+	return lacking
+}
+
+// Needs says what a member's model needs and these rows lack: columns, or numbers where they have words.
+func (r Rows) Needs(member ml.Card, names Names) string {
+	lacking := ml.Names(r.lacks(member.Columns, names))
+	for _, c := range member.Columns {
+		place := r.Of(names, c.Name)
+		if place < 0 || c.Text || c.Date != "" || c.Min == c.Max {
+			continue
+		}
+		isOdd := func(row ml.Row) bool { return !row[place].IsUnknown() && c.IsOdd(row[place]) }
+		isRead := func(row ml.Row) bool { return !row[place].IsUnknown() && !c.IsOdd(row[place]) }
+		if !slices.ContainsFunc(r.Values, isRead) && slices.ContainsFunc(r.Values, isOdd) {
+			lacking = append(lacking, c.Name+" as a number")
+		}
+	}
+	return WithAnd(lacking)
+}
+
+// WithAnd lists a few columns: a, b and c.
+func WithAnd(names []string) string {
+	if last := len(names) - 1; last > 0 && last < 8 {
+		return ListNames(names[:last]) + " and " + ListNames(names[last:])
+	}
+	return ListNames(names)
+}
+
+// missingColumns is a note about the columns that a model of package train has learnt from, and a file lacks. The new
+// rows of many contests do, and then the model is far worse than it was measured to be. Else it returns "".
+func missingColumns(own ml.Card, ownNames, file Names) string {
+	if !slices.Contains(train.Kinds(), own.Kind) {
+		return ""
+	}
+	var names []string
+	var most ml.Column
+	for _, c := range file.lacks(own.Columns, ownNames) {
+		if names = append(names, c.Name); c.Tells > most.Tells {
+			most = c
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	note := fmt.Sprintf("the file lacks %d of the %d columns that this node has learnt from (%s). ", len(names), len(own.Columns), ListNames(names))
+	switch {
+	case most.Tells == 0:
+		note += "So answers can be worse than promised"
+	case most.Tells < 5:
+		note += fmt.Sprintf("Taken alone, each explains less than 5%% of %s", own.Target)
+	default:
+		note += fmt.Sprintf("%s alone explains %d%% of %s, so answers can be much worse than promised", most.Name, most.Tells, own.Target)
+	}
+	if len(names) == len(own.Columns) { // there is nothing to learn again
+		return note
+	}
+	return note + ". To learn without them, stop the node and add this to its command: --drop " + shell.Quote("+"+strings.Join(names, ","))
+}

@@ -1,0 +1,81 @@
+package question
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"caucus/ml"
+	"caucus/ml/picture"
+)
+
+// MostPictures is how many pictures are asked at once. Their pixels are in memory together.
+const MostPictures = 32
+
+// pictureNames are the columns of a question about pictures: the look, and last the file.
+var pictureNames = sync.OnceValue(func() Names {
+	return NewNames(ml.Names(append(picture.LookColumns(), ml.PictureColumn())))
+})
+
+// OfPictures makes a picture.Row of each cell, and returns why some cannot be read.
+func OfPictures(ctx context.Context, cells []string, withPixels bool) (Rows, []error) {
+	r, problems := Rows{Names: pictureNames(), Values: make([]ml.Row, len(cells))}, make([]error, len(cells))
+	var group errgroup.Group
+	group.SetLimit(runtime.GOMAXPROCS(0))
+	for i, cell := range cells {
+		group.Go(func() error {
+			r.Values[i], problems[i] = picture.Row(ctx, cell, withPixels)
+			return nil
+		})
+	}
+	_ = group.Wait() // the errors are in problems
+	return r, problems
+}
+
+// ArePictures reports whether OfPictures has made the rows.
+func (r Rows) ArePictures() bool { return len(r.List) > 0 && r.List[0] == ml.FirstOfLook }
+
+// WithoutPixels returns rows that may be kept: of a picture, only its look and its link.
+func (r Rows) WithoutPixels() Rows {
+	if !r.ArePictures() {
+		return r
+	}
+	r.Values = ml.CloneRows(r.Values)
+	for _, row := range r.Values {
+		if last := len(row) - 1; !picture.IsLink(row[last].String()) {
+			row[last] = ml.Value{}
+		}
+	}
+	return r
+}
+
+var errNoPictures = errors.New("this team predicts from pictures, and each row needs one. In a terminal, name a folder: caucus consensus photos/")
+
+// takePictures puts the next pictures of the table in the place of the values of a part.
+func (t *Table) takePictures(p *Part) error {
+	if len(t.Pictures) < p.Len() {
+		return errNoPictures
+	}
+	cells := t.Pictures[:p.Len()]
+	t.Pictures = t.Pictures[p.Len():]
+	var problems []error
+	p.Rows, problems = OfPictures(picture.For(context.Background(), t.own), cells, true)
+	for i, err := range problems {
+		if err == nil {
+			continue
+		}
+		if p.Right[i] = ""; cells[i] != "" && len(t.Notes) < mostLeftOut {
+			name := p.Cells[i][max(0, slices.IndexFunc(p.Cells[i], picture.HasEnding))]
+			t.Notes = append(t.Notes, fmt.Sprintf("%.200s is left out: %v", cmp.Or(name, "a picture"), err))
+		}
+	}
+	return nil
+}
+
+const mostLeftOut = 10 // pictures that notes name

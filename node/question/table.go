@@ -1,0 +1,251 @@
+package question
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/ml/table"
+	"caucus/node/api"
+)
+
+// So many rows and values of a table are asked at once: all members answer that in time.
+const (
+	partRows  = 5000
+	partCells = 50_000
+)
+
+// A Table is the text of a CSV file, read in parts.
+type Table struct {
+	*table.Reader
+	Notes    []string // Next may add some
+	Pictures []string // of the rows that are still to come, if the team predicts from pictures
+
+	names    Names
+	forms    []table.Form
+	own      ml.Card // of this node
+	answer   int     // the column with the right answers, or -1
+	ownNames Names
+	labels   map[string]string // for each right answer until now, how this node writes it
+}
+
+// A Part is some rows of a table.
+type Part struct {
+	Rows
+	Cells [][]string // as they are in the file
+	Right []string   // the right answers; empty where they are unknown
+
+	table *Table
+}
+
+// Known is as that of Rows, for a row that is kept. A number keeps its unit if this node reads it: 5 kg may be a
+// word to a teammate.
+func (p *Part) Known(i int) map[string]ml.Value {
+	known := p.Rows.Known(i)
+	for j, name := range p.List {
+		x, isNumber := known[name].Number()
+		if !isNumber || p.ArePictures() || p.table.forms[j].Unit == "" {
+			continue
+		}
+		if k, cell := p.table.ownNames.Find(name), ml.Parse(p.Cells[i][j]); k >= 0 {
+			if read, ok := p.table.own.Columns[k].Read(cell); ok && read == x {
+				known[name] = cell
+			}
+		}
+	}
+	return known
+}
+
+// Pick returns some of the rows, with their right answers.
+func (p *Part) Pick(places []int) (picked Rows, right []string) {
+	picked = p.Rows
+	picked.Values, picked.cells = nil, nil
+	for _, i := range places {
+		picked.Values, right = append(picked.Values, p.Values[i]), append(right, p.Right[i])
+		if p.cells != nil {
+			picked.cells = append(picked.cells, p.cells[i])
+		}
+	}
+	return picked, right
+}
+
+// OpenTest begins to read a table in which one column has the right answers.
+func OpenTest(own ml.Card, q api.TestTable) (*Table, error) {
+	table, err := Open(own, q.CSV, nil)
+	if err != nil {
+		return nil, err
+	}
+	names := table.Names()
+	table.Pictures = q.Pictures
+	if q.Label != "" {
+		table.answer = table.names.Find(q.Label)
+	} else if i := ml.LabelColumn(names); table.answer < 0 && i >= 0 && table.own.Find(names[i]) < 0 {
+		table.answer = i // it has another name than here
+	}
+	if table.answer < 0 {
+		return nil, fmt.Errorf("no column has the right answers. Choose one (in a terminal with --label): %s", ListNames(names))
+	}
+	return table, nil
+}
+
+// ReadFile reads a file as people have it. The page sends it: a browser knows only few of its forms.
+func ReadFile(r io.Reader) (*api.File, error) {
+	file, err := io.ReadAll(r)
+	if err != nil {
+		return nil, err
+	}
+	rows, forms, notes, err := look(string(file), table.Layout{})
+	if err != nil {
+		return nil, err
+	}
+	text, _, err := rows.Part(math.MaxInt, math.MaxInt) // all
+	return &api.File{CSV: text, Forms: forms, Mark: rows.NeedsMark(), Notes: notes}, err
+}
+
+// Open begins to read a table. If it has the column that this node predicts, that has the right
+// answers. Without forms, the text is a whole file, and is looked through first. own is the
+// card of this node.
+func Open(own ml.Card, text string, forms []table.Form) (*Table, error) {
+	if !own.Predicts() {
+		return nil, errNoLabels
+	}
+	ownNames := NamesOf(own.Columns)
+	reader, err := table.Open(strings.NewReader(text), table.Layout{Clean: true})
+	if err != nil {
+		return nil, err
+	}
+	if own.IsPictures() { // the cells only name them
+		names := NewNames(reader.Names())
+		forms = slices.Repeat([]table.Form{{Text: true}}, len(names.List))
+		return &Table{Reader: reader, names: names, forms: forms, own: own, answer: names.Find(own.Target), labels: map[string]string{}}, nil
+	}
+	var notes []string
+	if forms == nil {
+		clean := NewNames(reader.Names()).Shares(ownNames) // else there may be a title above the names
+		if reader, forms, notes, err = look(text, table.Layout{Clean: clean}); err != nil {
+			return nil, err
+		}
+	}
+	names := reader.Names()
+	if len(forms) != len(names) {
+		return nil, fmt.Errorf("the part has %d columns, and the file has %d", len(names), len(forms))
+	}
+	rows := &Table{Reader: reader, Notes: notes, names: NewNames(names), forms: slices.Clone(forms), own: own, ownNames: ownNames, labels: map[string]string{}}
+	if names[0] == "column1" && !rows.names.Shares(ownNames) { // the file has no line with names
+		places := own.Places(len(names))
+		if places == nil {
+			return nil, fmt.Errorf("the first line must have the names of the columns. Without them, the file needs the %d columns of this node, not %d: %s", len(ownNames.List), len(names), ListNames(ownNames.List))
+		}
+		names = slices.Clone(names)
+		for i, place := range places {
+			names[place] = ownNames.List[i]
+		}
+		rows.names = NewNames(names)
+		rows.Notes = append(rows.Notes, "the file has no names for its columns, so they were taken in the order of this node: "+ListNames(ownNames.List))
+	}
+	for i, name := range names {
+		if k := ownNames.Find(name); k >= 0 && readsItself(own.Columns[k], forms[i]) {
+			rows.forms[i] = table.Form{Text: true}
+		}
+	}
+	if note := missingColumns(own, ownNames, rows.names); note != "" {
+		rows.Notes = append(rows.Notes, note)
+	}
+	rows.answer = rows.names.Find(own.Target)
+	return rows, nil
+}
+
+// readsItself reports whether a column of the model knows better than the file what its cells mean.
+func readsItself(c ml.Column, file table.Form) bool {
+	return c.Text || c.Form.Notation != "" && file.Unit != "" || c.Form.Unit != "" && file.Notation != ""
+}
+
+// look looks through a whole file, and then begins to read it again.
+func look(text string, layout table.Layout) (again *table.Reader, forms []table.Form, notes []string, err error) {
+	whole, err := table.Open(strings.NewReader(text), layout)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	if forms, err = table.Look(whole); err != nil {
+		return nil, nil, nil, err
+	}
+	again, err = table.Open(strings.NewReader(text), layout)
+	return again, forms, whole.Notes(), err
+}
+
+// DecimalComma reports whether the file writes numbers like 3,14.
+func (t *Table) DecimalComma() bool {
+	return slices.ContainsFunc(t.forms, func(f table.Form) bool { return f.Comma })
+}
+
+// value reads a cell. A percentage keeps its sign.
+func (t *Table) value(column int, cell string) ml.Value {
+	v := t.forms[column].Read(cell)
+	x, isNumber := v.Number()
+	if cell = strings.TrimSpace(cell); isNumber && strings.HasSuffix(cell, "%") {
+		return ml.Percent(x)
+	}
+	return v
+}
+
+// right reads a right answer as the members write theirs.
+func (t *Table) right(column int, cell string) string {
+	if t.own.Number != nil {
+		if t.own.Number.Form.Notation == "" {
+			cell = t.value(column, cell).String()
+		}
+		return t.own.Label(table.Form{Text: true}.Read(cell).String())
+	}
+	text := table.Form{Text: !t.forms[column].Comma, Comma: true, Unit: t.forms[column].Unit}.Read(cell).String()
+	if _, known := t.labels[text]; !known && len(t.labels) < mostSpellings {
+		t.labels[text] = t.own.Label(text)
+	}
+	return cmp.Or(t.labels[text], text)
+}
+
+// mostSpellings of right answers are compared with all labels. Further ones count as they are written.
+const mostSpellings = 1000
+
+// Next returns the next rows. After the last one the error is io.EOF.
+func (t *Table) Next() (*Part, error) {
+	if t.own.IsPictures() {
+		return t.Take(MostPictures)
+	}
+	return t.Take(min(partRows, 1+partCells/max(len(t.forms), len(t.own.Columns))))
+}
+
+// Take is Next, with up to so many rows.
+func (t *Table) Take(most int) (*Part, error) {
+	p := &Part{Rows: Rows{Names: t.names, FromFile: true, answer: t.answer}, table: t}
+	for len(p.Cells) < most {
+		cells, err := t.Reader.Next()
+		if err == io.EOF {
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+		row, right := make(ml.Row, len(cells)), ""
+		for i, cell := range cells {
+			if i == t.answer { // nobody is told
+				right = t.right(i, cell)
+			} else {
+				row[i] = t.value(i, cell)
+			}
+		}
+		p.Cells, p.Values, p.Right = append(p.Cells, slices.Clone(cells)), append(p.Values, row), append(p.Right, right)
+	}
+	if len(p.Cells) == 0 {
+		return nil, io.EOF
+	}
+	if t.own.IsPictures() {
+		return p, t.takePictures(p)
+	}
+	p.cells, p.forms = p.Cells, t.forms
+	p.signPercentages(t.own.Columns, t.ownNames)
+	return p, nil
+}

@@ -1,0 +1,91 @@
+//go:build full
+
+package web_test
+
+import (
+	"fmt"
+	"testing"
+
+	"caucus/ml/groups"
+	"caucus/ml/train"
+	"caucus/node"
+	"caucus/node/privacy"
+)
+
+// labs starts two nodes. One patient of the first has a doctor of her own.
+func labs(t *testing.T, switches privacy.Switches) *node.Node {
+	t.Helper()
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	var nodes []*node.Node
+	for k, csv := range []string{"187.6,60,Quill,ill\n", ""} {
+		for i := range 90 {
+			doctor, diagnosis := []string{"Adams", "<b>Baker"}[i%2], []string{"well", "ill"}[i*7%60/30]
+			csv += fmt.Sprintf("%d.%d,%d,%s,%s\n", 50+i*7%60, k+1, 50+i*11%40, doctor, diagnosis)
+		}
+		table := tableOf(t, "weight,pulse,doctor,diagnosis\n"+csv)
+		model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := node.Config{Name: []string{"ana", "bo"}[k], Model: model, Groups: groups.Of(table, 0, model.Card())}
+		c.Switches = switches
+		nodes = append(nodes, startNode(t, c, nodes))
+	}
+	return nodes[0]
+}
+
+func TestTheSheetAndTakingLabelsBack(t *testing.T) {
+	p := open(t, labs(t, privacy.Switches{}).PageLink())
+	p.ready()
+	p.see("#words-value-2", "Quill")
+	p.wait(`document.getElementById("value-0").value === "80"`) // and not the weight of the middle patient
+	p.wait(`[...document.querySelectorAll("#map-x option")].some((option) => option.textContent === "doctor")`)
+	p.pick("#map-x", "2")
+	p.see("#map-area", "Adams")
+	p.holds(`!document.getElementById("map-area").textContent.includes("Quill")`)
+	p.click("#to-privacy")
+	p.see("#privacy-tab > :first-child", "Do rows leave?")
+	p.holds(`!/Delete all|Take back|caucus serve/.test(document.body.innerText)`)
+	p.click("#to-ask")
+	p.click("#truth button")
+	p.see("#truth", "Members can read these rows")
+	p.click("#to-privacy")
+	p.see("#sheet", "You have 1.")
+	p.see("#sheet", "<b>Baker")
+	p.see("#sheet", "borows of questions")
+	p.holds(`!document.getElementById("sheet").textContent.includes("Quill")`)
+	p.click("#undo-labels")
+	p.see("#sheet", "You have 0.")
+	p.wait(`!document.getElementById("clear-labels").checkVisibility()`)
+	p.click("#to-ask")
+	p.click("#truth button:last-child")
+	p.wait(`document.querySelector('#truth button:last-child[aria-pressed="true"]')`)
+	p.click("#to-privacy")
+	p.eval("window.confirm = () => true")
+	p.click("#clear-labels")
+	p.see("#labels-changed", "0 rows")
+	p.clean()
+}
+
+func TestKeepingRowsHereOnThePage(t *testing.T) {
+	n := labs(t, privacy.Switches{})
+	p := open(t, n.URL())
+	p.ready()
+	p.holds(`!document.body.textContent.includes("Quill") && document.getElementById("value-2").list.options.length === 2`)
+	p.click("#here")
+	p.see("#answer", "bo was not asked")
+	p = open(t, n.URL()) // it is remembered
+	p.see("#answer", "bo was not asked")
+	p.click("#here")
+	p.clean()
+
+	p = open(t, labs(t, privacy.Switches{Here: true}).URL())
+	p.wait(`document.querySelector("#here:checked:disabled")`)
+}
+
+func TestAGuestAtANodeForMembersOnly(t *testing.T) {
+	n := labs(t, privacy.Switches{MembersOnly: true})
+	p := open(t, n.URL())
+	p.see("#login[open]", "answers nobody without its password")
+	open(t, n.PageLink()).ready()
+}

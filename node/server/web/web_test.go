@@ -1,0 +1,279 @@
+//go:build full
+
+package web_test
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"testing"
+
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/groups"
+	"caucus/ml/train"
+	"caucus/node"
+)
+
+func TestAskingTeachingAndRemovingWithThePassword(t *testing.T) {
+	nodes := startNodes(t, dataset.Iris(), 3)
+	p := open(t, nodes[0].PageLink())
+	p.wait(`document.querySelectorAll("#members tbody tr").length === 3`)
+	p.wait(`location.href === "` + nodes[0].URL() + `/"`) // the password is not for those who look at the screen
+
+	p.enter("#value-2", "1.4")
+	p.enter("#value-3", "0.2")
+	p.click("#ask")
+	p.see("#decided", "setosa")
+	p.wait(`document.querySelectorAll(".votes tbody tr").length === 3`)
+	p.see("#answer .banner", "The answer is clear")
+
+	p.click("#truth button")
+	p.wait(`document.querySelector('#truth [aria-pressed="true"]')?.textContent === "setosa"`)
+	p.see("#learning", "Labels given: "+nodes[0].Name()+" 1")
+	p.see("#rounds", "All 3 say setosa")
+
+	p.ready()
+	p.eval(`document.getElementById("decided").remove()`)
+	p.click(".big .plot")
+	p.see("#decided", "versicolor")
+
+	p.eval(`window.confirm = () => true`)
+	p.click("#to-team")
+	p.eval(`document.querySelector("#members button").click()`) // in one step: news of the members replace it
+	p.see("#removed", "is removed")
+	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
+	p.clean()
+
+	if err := nodes[0].Close(); err != nil {
+		t.Error(err)
+	}
+	p.see("#trouble", "no connection")
+}
+
+func TestAskingWithoutThePassword(t *testing.T) {
+	n := startNodes(t, dataset.Iris(), 1)[0]
+	p := open(t, n.URL())
+	p.click("#typical")
+	p.see("#decided", "versicolor")
+	p.click("#clear")
+	p.enter("#value-2", "5.8") // the sepals are unknown
+	p.enter("#value-3", "2.2")
+	p.click("#ask")
+	p.see("#decided", "virginica")
+	p.wait(`!/team|member|only this/i.test(document.getElementById("ask-tab").innerText)`)
+	p.see("#answer .likely", "virginica")
+	p.wait(`document.querySelector(".plot")`)
+	for _, part := range []string{"#invite", "#to-team", "#to-recent", "#truth button"} {
+		p.wait(`!document.querySelector("` + part + `")?.checkVisibility()`)
+	}
+	p.click("#clear")
+	p.click("#ask")
+	p.see("#decided", "No answer")
+	p.see("#answer .summary", "This node abstains: no known value was given.")
+	p.wait(`!document.querySelector(".likely")`)
+	p.clean()
+}
+
+func TestThoseWhoAbstainDoNotAgree(t *testing.T) {
+	petals, err := dataset.Read(strings.NewReader("petal_length,species\n"+strings.Repeat("1.4,setosa\n4.5,versicolor\n5.8,virginica\n", 20)), dataset.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := open(t, startNodes(t, dataset.Iris(), 2, petals)[0].URL())
+	p.click("#clear")
+	p.enter("#value-3", "0.2") // petal_width, which the third model does not know
+	p.click("#ask")
+	p.see("#decided", "setosa")
+	p.see("#answer .banner", "Not everybody voted")
+}
+
+func TestWhoeverKnowsSuchRowsCountsMore(t *testing.T) {
+	small, large := lengths(t, 0), lengths(t, 100)
+	p := open(t, startNodes(t, small, 1, large, large)[0].PageLink())
+	p.see("#decided", "long") // for typical values, without a click
+	p.wait(`document.querySelectorAll("#members tbody tr").length === 3`)
+	p.see("#map-area", "Who counts most")
+	p.wait(`document.getElementById("map-x").selectedOptions[0].text === "length"`) // it matters most
+
+	p.enter("#value-0", "15") // is long for one, and short for those who only know 100 and more
+	p.click("#ask")
+	p.see("#answer .asked", "length\u00a015") // the answer before it had the same summary
+	p.see("#answer .summary", "1 of 3 says long")
+	p.see("#answer .banner", "The answer is clear.") // the two others do not matter
+	p.see("#answer .votes", "knows such rows")
+
+	// The map has the values of all.
+	p.wait(`[...document.querySelectorAll("#map-area .tick")].some((tick) => tick.textContent === "100")`)
+
+	p.click("#why summary")
+	p.see("#reasons", "Mostly because length is 15")
+	p.see("#reasons tbody tr", "length 15")
+	p.clean()
+}
+
+// shared is a model as caucus.share names it.
+type shared struct{ ml.Model }
+
+func (s shared) Card() ml.Card {
+	card := s.Model.Card()
+	card.Kind = "HistGradientBoostingClassifier"
+	return card
+}
+
+func TestALongNameOfAModelHasRoom(t *testing.T) {
+	nodes := startNodes(t, dataset.Iris(), 1)
+	knn, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: "knn"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	startNode(t, node.Config{Name: "emil", Model: shared{knn}}, nodes)
+	p := open(t, nodes[0].PageLink())
+	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
+	p.click("#to-team")
+	p.wait(`document.querySelector("#members table").getBoundingClientRect().right <= document.querySelector("#members").getBoundingClientRect().right + 1`)
+	p.clean()
+}
+
+func TestWhoKnowsSuchRowsIsMissing(t *testing.T) {
+	nodes := startNodes(t, lengths(t, 0), 1, lengths(t, 100))
+	p := open(t, nodes[0].PageLink())
+	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
+	p.click("#ask")
+	p.wait(`document.querySelectorAll(".votes tbody tr").length === 2`)
+	if err := nodes[1].Close(); err != nil {
+		t.Fatal(err)
+	}
+	p.wait(`document.querySelectorAll("#members tbody tr").length === 1`)
+	p.enter("#value-0", "115")
+	p.click("#ask")
+	p.see("#answer .banner", "The member that knows such rows is missing")
+}
+
+// lengths is a table of 40 rows. Those of usual length are long.
+func lengths(t *testing.T, from int) *dataset.Table {
+	t.Helper()
+	csv := "length,width,kind\n"
+	for i := range 40 {
+		csv += fmt.Sprintf("%d,%d,%s\n", from+i/2, i%4, map[bool]string{true: "short", false: "long"}[i < 12])
+	}
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return table
+}
+
+// late is a model that is never ready.
+type late struct{ ml.Model }
+
+func (late) Predict(ctx context.Context, _ []ml.Row) ([]ml.Prediction, error) {
+	<-ctx.Done()
+	return nil, ctx.Err()
+}
+
+func TestAVoteThatIsNotNeededIsNoFault(t *testing.T) {
+	nodes := startNodes(t, dataset.Iris(), 3)
+	model, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: "knn"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	startNode(t, node.Config{Model: late{model}}, nodes)
+	p := open(t, nodes[0].PageLink())
+	p.wait(`document.querySelectorAll("#members tbody tr").length === 4`)
+	p.click("#ask")
+	p.see("#answer .votes", "not needed")
+	p.see("#answer .banner", "The answer is clear")
+}
+
+func TestAWholeFileIsAnswered(t *testing.T) {
+	const rows = 6000 // more than one question has
+	var csv strings.Builder
+	csv.WriteString("plant,petal_length,petal_width\n")
+	for i := range rows {
+		fmt.Fprintf(&csv, "\"no. %d,\n left,\n below\",%.1f,%.1f\n", i, 1+float64(i%60)/10, 0.1+float64(i%25)/10)
+	}
+	p := open(t, startNodes(t, dataset.Iris(), 3)[0].URL())
+	p.drop(csv.String())
+	p.see("#scored .headline", "6,000 rows: ")
+	p.see("#scored tbody", "no. ")
+
+	answers := p.download("#scored a", "rows-answers.csv")
+	table, err := dataset.Read(strings.NewReader(answers), dataset.Options{Label: "prediction"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if table.Len() != rows || len(table.Labels) != 3 {
+		t.Errorf("the file has %d rows and the labels %v", table.Len(), table.Labels)
+	}
+	p.clean()
+}
+
+func TestHowGoodTheMembersAre(t *testing.T) {
+	p := open(t, startNodes(t, dataset.Iris(), 3)[0].PageLink())
+	p.click("#to-test")
+	p.enter("#column", "kind")
+	p.choose("#test", "petal_length,petal_width,kind\n"+strings.Repeat("1.45,0.21,setosa\n4.41,1.32,versicolor\n4.42,1.33,virginica\n", 20))
+	p.see("#tested .headline", ".")
+	p.see("#tested .scores", "Together67")
+	p.wait(`document.querySelector(".matrix tbody tr:last-child").textContent === "virginica0200"`)
+	p.clean()
+}
+
+func TestTextFromTablesIsNeverHTML(t *testing.T) {
+	const evil = `<img src=x onerror=alert(1)>`
+	var csv strings.Builder
+	fmt.Fprintln(&csv, evil+",size,kind")
+	for i := range 60 {
+		fmt.Fprintf(&csv, "%s%d,%d,%s%d\n", evil, i%2, i, evil, i%2)
+	}
+	table, err := dataset.Read(strings.NewReader(csv.String()), dataset.Options{Label: "kind"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := open(t, startNodes(t, table, 2)[0].PageLink())
+	p.click("#ask")
+	p.see("#decided", evil)
+	p.see("#fields", evil)
+	p.see("#rounds", evil)
+	p.clean() // the image would be asked for, and not be there
+}
+
+// startNodes starts nodes that know each other: so many with the same table, and one for each other table.
+func startNodes(t *testing.T, table *dataset.Table, count int, others ...*dataset.Table) (nodes []*node.Node) {
+	t.Helper()
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	for i, table := range append(slices.Repeat([]*dataset.Table{table}, count), others...) {
+		model, err := train.New(t.Context(), table, train.Options{Kind: "knn", Params: map[string]float64{"n_neighbors": float64(3 + 4*i)}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		nodes = append(nodes, startNode(t, node.Config{Model: model, Groups: groups.Of(table, 0, model.Card())}, nodes))
+	}
+	return nodes
+}
+
+// startNode starts a node that joins the last of some others.
+func startNode(t *testing.T, c node.Config, others []*node.Node) *node.Node {
+	t.Helper()
+	if len(others) > 0 {
+		link, err := identity.ParseLink(others[len(others)-1].JoinLink())
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.Join = []identity.Link{link}
+	}
+	c.Listen, c.Log = "127.0.0.1:0", slog.New(slog.DiscardHandler)
+	n, err := node.Start(t.Context(), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { n.Close() })
+	if err := <-n.Joined(); err != nil {
+		t.Fatal(err)
+	}
+	return n
+}

@@ -1,0 +1,100 @@
+//go:build full
+
+package web_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"caucus/ml"
+	"caucus/ml/groups"
+	"caucus/ml/train"
+	"caucus/node"
+	"caucus/node/addon/lend"
+	"caucus/node/api"
+)
+
+// towns starts three nodes, and returns the first. The houses of the others cost five times as much.
+func towns(t *testing.T, whose string, lent bool) *node.Node {
+	t.Helper()
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	var nodes []*node.Node
+	for k, times := range []int{1, 5, 5} {
+		csv := "area,price\n"
+		for i := range 200 {
+			csv += fmt.Sprintf("%d.%d,%d\n", 50+i, k+1, times*(1000*(50+i)+i*37%100*50))
+		}
+		table := tableOf(t, csv)
+		model, err := train.New(t.Context(), table, train.Options{Kind: "linear"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := node.Config{Model: model, Table: table, Groups: groups.Of(table, 0, model.Card()), For: whose}
+		if lent {
+			if c.Copy, err = lend.Pack(model, ""); err != nil {
+				t.Fatal(err)
+			}
+		}
+		nodes = append(nodes, startNode(t, c, nodes))
+	}
+	return nodes[0]
+}
+
+func TestWhoseRowItIs(t *testing.T) {
+	p := open(t, towns(t, "", false).PageLink())
+	p.see("#worth", "are higher than yours")
+	p.see("#worth", "your model alone")
+	p.click("#ask")
+	p.see("#answer .banner", "the team says 7")
+	p.wait(`!document.getElementById("for").parentElement.hidden`)
+	p.see("#decided", "price: 15")
+	p.pick("#for", api.ForAnyone)
+	p.see("#decided", "price: 7")
+
+	p.drop("area\n100\n120\n")
+	p.see("#scored", "something else in 2 rows")
+	p.pick("#file-for", api.ForAnyone)
+	p.see("#scored .headline", "2 rows")
+	p.wait(`!document.getElementById("scored").textContent.includes("something else")`)
+	p.choose("#test", "area,price\n"+strings.Repeat("100,102000\n120,123000\n", 10))
+	p.see("#tested tbody", "Together, for anyone")
+	p.clean()
+}
+
+func TestAloneAndTogetherAtANodeForAnyone(t *testing.T) {
+	p := open(t, towns(t, api.ForAnyone, true).PageLink())
+	p.wait(`[...document.querySelectorAll(".whose")].every((list) => list.value === "anyone")`)
+	p.see("#worth", "On your own rows: off by 1,")
+	p.pick("#for", api.ForMe)
+	p.see("#decided", "price: 15")
+	p.clean()
+}
+
+// Three members are 53 % sure, and it does not matter whose row it is.
+func TestAnAnswerThatIsNotSureHasNoTick(t *testing.T) {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	var nodes []*node.Node
+	for range 3 {
+		nodes = append(nodes, startNode(t, node.Config{Model: unsure{}}, nodes))
+	}
+	p := open(t, nodes[0].PageLink())
+	p.click("#ask")
+	p.see("#answer .summary", "All 3 say well")
+	p.see("#answer .banner.warn", "Not clear: it is only 53")
+	p.wait(`document.querySelectorAll("#answer .banner p").length === 1 && !document.querySelector(".banner.good")`)
+	p.wait(`document.getElementById("for").parentElement.hidden`)
+	p.clean()
+}
+
+type unsure struct{}
+
+func (unsure) Card() ml.Card {
+	return ml.Card{Labels: []string{"ill", "well"}, Columns: []ml.Column{{Name: "age", Min: 20, Max: 80, Typical: 50}}}
+}
+
+func (unsure) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	return slices.Repeat([]ml.Prediction{{Label: 1, Probabilities: []float64{0.48, 0.52}}}, len(rows)), nil
+}

@@ -1,0 +1,97 @@
+package compare_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"caucus/node/team/compare"
+	"caucus/node/vote"
+	"caucus/node/vote/weight"
+)
+
+// examOf has 60 rows, on which the second voter is right in 9 of 10 and then says what its file calls that label.
+func examOf(near float64, calls ...int) (exam weight.Exam) {
+	for k := range 60 {
+		label := k % len(calls)
+		meant := label
+		if k%10 == 9 {
+			meant = (label + 1) % len(calls)
+		}
+		exam = append(exam, weight.Row{Label: label, Votes: []vote.Ballot{{}, {Label: calls[meant]}}, Near: []float64{1, near}})
+	}
+	return exam
+}
+
+func check(t *testing.T, name string, got compare.Doubt, want string) {
+	t.Helper()
+	if !strings.HasPrefix(got.Text, want) || (got.Text == "") != (want == "") {
+		t.Errorf("%s: got %q, want %q", name, got.Text, want)
+	}
+}
+
+func TestMixedUpLabels(t *testing.T) {
+	for _, c := range []struct {
+		name string
+		exam weight.Exam
+		want string
+	}{
+		{"sound", examOf(1, 0, 1), ""},
+		{"swapped", examOf(1, 1, 0), "says b where your rows have a, and a where they have b."},
+		{"two of three swapped", examOf(1, 0, 2, 1), "says b where your rows have c, and c where they have b."},
+		{"it has no such rows", examOf(0.1, 1, 0), ""},
+		{"it always says the same", examOf(1, 1, 1), ""},
+		{"it mostly knows other labels", examOf(1, 2, 3), ""},
+		{"too few rows", examOf(1, 1, 0)[:8], ""},
+	} {
+		check(t, c.name, compare.Labels(c.exam, 1, []string{"a", "b", "c", "d"}, []int{0, 1, 2, 3}), c.want)
+	}
+}
+
+func TestOtherCodes(t *testing.T) {
+	for _, c := range []struct {
+		name  string
+		near  float64
+		known [][]int
+		want  string
+	}{
+		{"1 and 2", 1, [][]int{{0, 1}, {1, 2}}, "has the labels 1, 2, and you have 0, 1,"},
+		{"other rows", 0.1, [][]int{{0, 1}, {1, 2}}, ""},
+		{"the same", 1, [][]int{{0, 1}, {1, 0}}, ""},
+		{"one more", 1, [][]int{{0, 1}, {0, 1, 2}}, ""},
+		{"two labels each", 1, [][]int{{0, 1}, {1, 2}, {0, 2}}, ""},
+		{"one label each", 1, [][]int{{0}, {1}}, ""},
+	} {
+		voters, doubt := compare.Codes(examOf(c.near, 1, 2), []string{"0", "1", "2"}, c.known)
+		check(t, c.name, doubt, c.want)
+		if doubt.Stops || doubt.Coded != (fmt.Sprint(voters) == "[1]") {
+			t.Errorf("%s: %v, %+v", c.name, voters, doubt)
+		}
+	}
+}
+
+func TestNumbersOnAnotherScale(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	for _, c := range []struct {
+		name string
+		says func(right float64) float64
+		want string
+	}{
+		{"sound", func(x float64) float64 { return x + 5*random.NormFloat64() }, ""},
+		{"pounds", func(x float64) float64 { return 2.2*x + random.NormFloat64() }, "has higher numbers for weight than you, for the same rows: by a factor of 2.2."},
+		{"a little higher", func(x float64) float64 { return 1.2 * x }, ""},
+		{"always the same", func(float64) float64 { return 300 }, ""},
+	} {
+		var exam weight.Exam
+		for k := range 40 {
+			right := 50 + float64(k)
+			exam = append(exam, weight.Row{Label: -1, Number: right, Votes: []vote.Ballot{{}, {Number: c.says(right)}}, Near: []float64{1, 1}})
+		}
+		doubt := compare.Numbers(exam, 1, "weight")
+		check(t, c.name, doubt, c.want)
+		if doubt.Stops {
+			t.Errorf("%s: that costs its vote", c.name)
+		}
+	}
+}

@@ -1,0 +1,95 @@
+package compare_test
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/node/question"
+	"caucus/node/team/compare"
+)
+
+// A shop has made-up days. Its functions change the two columns, and the answer.
+type shop struct {
+	town           string
+	columns, sales func(float64) float64
+}
+
+func same(x float64) float64 { return x }
+
+func times(factor, plus float64) func(float64) float64 {
+	return func(x float64) float64 { return factor*x + plus }
+}
+
+func (s shop) file(t *testing.T, random *rand.Rand) *compare.File {
+	csv := "town,visitors,warmth,sales\n"
+	for range 300 {
+		visitors, warmth := 10+60*random.Float64(), 10+60*random.Float64() // their deviation is 17.3
+		sales := 60 + 4*visitors + 40*random.Float64()
+		csv += fmt.Sprintf("%s,%.4f,%.4f,%.4f\n", s.town, s.columns(visitors), s.columns(warmth), s.sales(sales))
+	}
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	card := ml.Card{Target: table.Target, Columns: table.Columns, Number: table.NumberCard()}.Told(0)
+	return &compare.File{
+		Card: card, Name: "bo", Names: question.NamesOf(card.Columns), Same: table.Constant, IsConstant: func(string) bool { return false },
+		HasTable: true, Standard: compare.Standardised(table.Columns, table.Len(), table.Row),
+	}
+}
+
+func TestOnlyEvidenceStopsAVote(t *testing.T) {
+	random, standard := rand.New(rand.NewPCG(1, 1)), times(1/17.3, -40/17.3)
+	own := shop{"Ely", same, same}.file(t, random)
+	for name, c := range map[string]struct {
+		shop
+		stops, asks string
+	}{
+		"alike":                      {shop{"Ely", same, same}, "", ""},
+		"a logarithm":                {shop{"Ely", same, math.Log}, "logarithm", ""},
+		"to the base 10":             {shop{"Ely", same, math.Log10}, "logarithm", ""},
+		"in cents":                   {shop{"Ely", same, times(1000, 0)}, "same unit", ""},
+		"nine times as much":         {shop{"Ely", same, times(9, 0)}, "", ""},
+		"a kiosk":                    {shop{"Ely", times(0.2, 0), times(0.02, 0)}, "", "logarithm"},
+		"a kiosk in another town":    {shop{"Rye", same, times(0.02, 0)}, "", "logarithm"},
+		"columns in another unit":    {shop{"Ely", times(1000, 0), same}, "", "Another unit"},
+		"standardised":               {shop{"Ely", standard, same}, "standardised", ""},
+		"from -3.5 to 4.5 by nature": {shop{"Ely", times(8.0/60, -4.8), same}, "", "Another unit"},
+	} {
+		other := c.file(t, random)
+		for _, pair := range [][]*compare.File{{own, other}, {other, own}} {
+			why := compare.OtherScale(pair[0], pair[1])
+			if !strings.Contains(why, c.stops) || (why == "") != (c.stops == "") {
+				t.Errorf("%s: got %q, want %q", name, why, c.stops)
+			}
+			if asked := fmt.Sprint(compare.Differences(pair)); why == "" && (!strings.Contains(asked, c.asks) || (asked == "[]") != (c.asks == "")) {
+				t.Errorf("%s: it asks %s, want %q", name, asked, c.asks)
+			}
+		}
+	}
+	modelFile := shop{"Ely", standard, same}.file(t, random)
+	modelFile.HasTable, modelFile.Standard = false, nil
+	if asked := fmt.Sprint(compare.Differences([]*compare.File{own, modelFile})); compare.OtherScale(own, modelFile) != "" || !strings.Contains(asked, "standardised") {
+		t.Errorf("without its table, that is only a question: %s", asked)
+	}
+}
+
+func TestWhoseRowsAreMovedOrLargerKeepsItsVote(t *testing.T) {
+	random := rand.New(rand.NewPCG(2, 2))
+	own := shop{"Ely", same, same}.file(t, random)
+	for range 60 {
+		factor := math.Pow(10, 8*random.Float64()-4)
+		moved := (61 + 500*random.Float64()) * float64(2*random.IntN(2)-1)
+		for _, s := range []shop{{"Ely", times(factor, 0), times(factor, 0)}, {"Ely", times(1, moved), times(factor, 0)}} {
+			other := s.file(t, random)
+			if why := compare.OtherScale(own, other) + compare.OtherScale(other, own); why != "" {
+				t.Fatalf("%v times as large, or moved by %v: %s", factor, moved, why)
+			}
+		}
+	}
+}

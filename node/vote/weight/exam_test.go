@@ -1,0 +1,128 @@
+package weight_test
+
+import (
+	"encoding/json"
+	"math"
+	"math/rand/v2"
+	"os"
+	"testing"
+
+	"caucus/node/vote"
+	"caucus/node/vote/weight"
+)
+
+// TestTrust compares with what a program in Python computed.
+func TestTrust(t *testing.T) {
+	var cases []struct {
+		P    [][][]float64 // of each member, row and label
+		Y    []int
+		W    [][]float64 // how much each member knows about each row
+		Want []float64
+	}
+	b, err := os.ReadFile("testdata/trust.json")
+	if err == nil {
+		err = json.Unmarshal(b, &cases)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for n, c := range cases {
+		exam := make(weight.Exam, len(c.Y))
+		for i := range exam {
+			exam[i].Label = c.Y[i]
+			for j := range c.P {
+				exam[i].Votes = append(exam[i].Votes, vote.Ballot{Probabilities: c.P[j][i], Weight: c.W[j][i]})
+			}
+		}
+		for j, trust := range exam.Trust(len(c.P)) {
+			if got := trust / float64(len(c.P)); math.Abs(got-c.Want[j]) > 1e-4 {
+				t.Errorf("case %d, member %d: got %.4f, want %.4f", n, j, got, c.Want[j])
+			}
+		}
+	}
+}
+
+func TestWhoIsAlwaysWrongNeverGains(t *testing.T) {
+	random := rand.New(rand.NewPCG(2, 2))
+	for range 300 {
+		labels, voters := 2*random.IntN(2), 2+random.IntN(4)
+		wrong := random.IntN(voters)
+		exam := make(weight.Exam, 1+random.IntN(40))
+		for k := range exam {
+			exam[k] = weight.Row{Label: labels - 1, Near: []float64{2}} // the right number is 0
+			for j := range voters {
+				b := yes(0.5 + random.Float64()/2)
+				if j == wrong {
+					b = yes(random.Float64() / 2)
+				}
+				if labels == 0 {
+					b = vote.Ballot{Number: b.Probabilities[0]}
+				}
+				b.Weight = random.ExpFloat64()
+				exam[k].Votes = append(exam[k].Votes, b)
+			}
+		}
+		team := exam.Answers(weight.Formula{Labels: labels})
+		if trust := exam.Trust(voters); trust[wrong] > 1 || wrong == 0 && exam.Compare(team) < 0 {
+			t.Fatalf("voter %d is always wrong, and the trust is %v: %+v", wrong, trust, exam)
+		}
+		credit := exam.Credit(voters, 1)
+		if credit[wrong][0] > credit[(wrong+1)%voters][0] {
+			t.Fatalf("voter %d is always wrong, and the credit is %v", wrong, credit)
+		}
+	}
+}
+
+func TestTheOwnPartAndTheVerdict(t *testing.T) {
+	for _, c := range []struct {
+		name             string
+		rows             int
+		ownOff, teamBias float64
+		least, most      float64
+		verdict          int
+	}{
+		{"the team has other numbers", 30, 0.3, 5, 0.9, 1, -1},
+		{"the own model is poor", 300, 2, 0, 0, 0.1, 1},
+		{"both are as wrong, in other ways", 3000, 1, 1, 0.4, 0.6, 0},
+		{"a small difference on few rows", 20, 0.2, 0.2, 0, 0.4, 0},
+	} {
+		random := rand.New(rand.NewPCG(1, 1))
+		exam, team := make(weight.Exam, c.rows), make([]vote.Result, c.rows)
+		for k := range exam {
+			own := vote.Ballot{Number: c.ownOff * random.NormFloat64()}
+			exam[k] = weight.Row{Label: -1, Number: random.NormFloat64(), Votes: ballots{own}, Near: []float64{2}}
+			team[k].Number = c.teamBias
+		}
+		if part := exam.OwnPart(team); part < c.least || part > c.most || exam.Compare(team) != c.verdict {
+			t.Errorf("%s: the own part is %.2f, and the verdict %d", c.name, part, exam.Compare(team))
+		}
+	}
+}
+
+func TestSeveralRowsOfAPersonMakeNoVerdict(t *testing.T) {
+	const persons, rowsOfEach, teams = 60, 10, 200
+	verdicts := func(teamOff float64) (said int) {
+		for seed := range uint64(teams) {
+			random := rand.New(rand.NewPCG(seed, 1))
+			var exam weight.Exam
+			var team []vote.Result
+			for person := range persons {
+				own, joint := vote.Ballot{Number: random.NormFloat64()}, vote.Result{Number: teamOff * random.NormFloat64()}
+				for range rowsOfEach {
+					exam = append(exam, weight.Row{Label: -1, Number: 0.1 * random.NormFloat64(), Votes: ballots{own}, Case: 1 + person})
+					team = append(team, joint)
+				}
+			}
+			if exam.Compare(team) != 0 {
+				said++
+			}
+		}
+		return said
+	}
+	if said := verdicts(1); said > teams/10 {
+		t.Errorf("the team is as good as the own model, but %d of %d have a verdict", said, teams)
+	}
+	if said := verdicts(0.5); said < teams*9/10 {
+		t.Errorf("the team is off half as far, but only %d of %d have a verdict", said, teams)
+	}
+}

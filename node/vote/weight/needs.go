@@ -1,0 +1,112 @@
+package weight
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"caucus/ml"
+)
+
+// Needs says how much a model needs each of its columns.
+type Needs struct {
+	columns []ml.Column
+	shares  []float64 // they add up to 1
+	width   float64   // of the numbers that it has learnt to predict
+	losses  []float64 // as in ml.Reliance, for each column
+}
+
+// NeedsOf goes by how much each column tells about the answer. If the card does not say that, all count the same.
+func NeedsOf(card ml.Card) Needs {
+	n, total := Needs{columns: card.Columns}, 0.0
+	tells := func(c ml.Column) float64 { return float64(min(max(c.Tells, 1), 100)) }
+	for _, c := range card.Columns {
+		total += tells(c)
+	}
+	for _, c := range card.Columns {
+		n.shares = append(n.shares, tells(c)/total)
+	}
+	n.losses = make([]float64, len(card.Columns))
+	for j, c := range card.Columns {
+		if !card.Facts.KnowsReliance() && c.Tells >= 20 && n.shares[j] > 0.5 { // nothing was measured, but no other column can do
+			n.losses[j] = n.shares[j]
+		} else if k := slices.Index(card.Facts.Relied(), c.Name); k >= 0 {
+			n.losses[j] = card.Facts.Relies[k].Loss
+		}
+	}
+	if card.Number != nil {
+		n.width = card.Number.Max - card.Number.Min
+	}
+	return n
+}
+
+// Unread returns which part of what the model needs is not in a row: unknown values, and words that it has never seen.
+func (n Needs) Unread(row ml.Row) (part float64) {
+	for j, v := range row[:min(len(row), len(n.columns))] {
+		if _, isNumber := v.Number(); !isNumber && !canRead(&n.columns[j], v) {
+			part += n.shares[j]
+		}
+	}
+	return min(part, 1-Hardly)
+}
+
+// blindFrom is which part of its lead over a fixed answer a model must lose, so that its answers are not clear.
+const blindFrom = 0.3
+
+// Lacks names a few columns that no row has a known value for, the most needed first. If the model is blind without
+// them, it also returns which part of its lead it loses.
+func (n Needs) Lacks(rows []ml.Row) (names []string, blind float64) {
+	var lacking []int
+	loss := 0.0
+	for j := range n.columns {
+		isRead := func(row ml.Row) bool {
+			_, isNumber := row.At(j).Number()
+			return isNumber || canRead(&n.columns[j], row.At(j))
+		}
+		if !slices.ContainsFunc(rows, isRead) {
+			lacking, loss = append(lacking, j), loss+n.losses[j]
+		}
+	}
+	slices.SortStableFunc(lacking, func(a, b int) int {
+		return cmp.Or(cmp.Compare(n.losses[b], n.losses[a]), cmp.Compare(n.shares[b], n.shares[a]))
+	})
+	for _, j := range lacking[:min(len(lacking), ml.MostNamed)] {
+		names = append(names, n.columns[j].Name)
+	}
+	if loss < blindFrom {
+		return names, 0
+	}
+	return names, min(loss, 1-Hardly)
+}
+
+func canRead(c *ml.Column, v ml.Value) bool {
+	word, isText := v.Text()
+	switch {
+	case !isText:
+		return false
+	case !c.Text:
+		return c.Min == c.Max || !c.IsOdd(v)
+	case len(c.Values) == 0 || c.Hidden > 0 || slices.Contains(c.Values, word):
+		return true
+	}
+	return slices.ContainsFunc(c.Values, func(known string) bool { return strings.EqualFold(known, word) })
+}
+
+// Beyond returns how much further off a number may be because a row lies outside all that the model has learnt from,
+// and the column that is most of the reason. It supposes that the answer goes on rising as it did. Dates always go on.
+func (n Needs) Beyond(row ml.Row) (off float64, column int) {
+	most := 0.0
+	for j := 0; j < min(len(row), len(n.columns)) && n.width > 0; j++ {
+		c := &n.columns[j]
+		x, ok := row[j].Number()
+		if !ok || x >= c.Min && x <= c.Max || c.Min == c.Max || c.Date != "" {
+			continue
+		}
+		more := min(n.shares[j]*n.width*max(x-c.Max, c.Min-x)/(c.Max-c.Min), 1/tiny)
+		off += more
+		if more > most {
+			most, column = more, j
+		}
+	}
+	return off, column
+}

@@ -1,0 +1,219 @@
+package weight_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"testing"
+
+	"gonum.org/v1/gonum/floats"
+
+	"caucus/ml"
+	"caucus/node/vote"
+	"caucus/node/vote/weight"
+)
+
+type ballots = []vote.Ballot
+
+// yes is a vote that gives the second of two labels this probability.
+func yes(p float64) vote.Ballot {
+	return vote.Ballot{Label: int(p + 0.5), Probabilities: []float64{1 - p, p}, Weight: 1}
+}
+
+func answer(f weight.Formula, all ballots) vote.Result { return f.Answer(all, f.Team(all)) }
+
+func Example() {
+	own := vote.Ballot{Number: 10, Weight: 1, Mine: 1}
+	all := []vote.Ballot{own, {Number: 50, Weight: 1}, {Number: 90, Weight: 1}}
+	f := weight.Formula{Part: 0.75}
+	team := f.Team(all)
+	mine := f.Answer(all, team)
+	fmt.Println("for anyone:", team.Number, team.Weights)
+	fmt.Println("for me:", mine.Number, mine.Weights)
+	// Output:
+	// for anyone: 50 [0 1 0]
+	// for me: 20 [0.75 0.25 0]
+}
+
+func TestAnswers(t *testing.T) {
+	with := func(b vote.Ballot, change func(*vote.Ballot)) vote.Ballot { change(&b); return b }
+	mine := func(b *vote.Ballot) { b.Mine = 1 }
+	sameTable := func(b *vote.Ballot) { b.Table = 1 }
+	onlyNo := with(yes(0), func(b *vote.Ballot) { b.Mine, b.Unseen = 1, []int{1} })
+	for _, c := range []struct {
+		name    string
+		f       weight.Formula
+		ballots ballots
+		want    float64 // the share of yes
+	}{
+		{"the mean", weight.Formula{}, ballots{yes(0.9), yes(0.7)}, 0.8},
+		{"two witnesses are surer", weight.Formula{Power: 1.5}, ballots{yes(0.9), yes(0.7)}, 0.889},
+		{"but not with the same rows", weight.Formula{Power: 1.5}, ballots{with(yes(0.9), sameTable), with(yes(0.7), sameTable)}, 0.8},
+		{"the own part", weight.Formula{Part: 0.5}, ballots{with(yes(0.2), mine), yes(1)}, 0.4},
+		{"it fades for labels of others", weight.Formula{Part: 1}, ballots{onlyNo, yes(1)}, 0.675},
+		{"unless the row is mine", weight.Formula{Part: 1, ForMe: true}, ballots{onlyNo, yes(1)}, 0},
+		{"other codes", weight.Formula{}, ballots{yes(0.2), with(yes(1), func(b *vote.Ballot) { b.Coded = true })}, 0.2},
+	} {
+		c.f.Labels = 2
+		if got := answer(c.f, c.ballots).Shares[1]; math.Abs(got-c.want) > 0.001 {
+			t.Errorf("%s: got %.3f, want %.3f", c.name, got, c.want)
+		}
+	}
+}
+
+func TestAfterAnExamOnMeansANumberStaysWithinReach(t *testing.T) {
+	for _, c := range []struct {
+		name               string
+		blurred            bool
+		mine, beyond, team float64
+		want               float64
+	}{
+		{"a usual difference", true, 1, 0, 110, 110},
+		{"a large one", true, 1, 0, 500, 115},
+		{"outside the own rows", true, 1, 90, 500, 250},
+		{"the row of somebody else", true, 0, 0, 500, 500},
+		{"real rows have shown the team's worth", false, 1, 0, 500, 500},
+	} {
+		own := vote.Ballot{Number: 100, Off: 10, Beyond: c.beyond, Mine: c.mine, Weight: 1}
+		got := answer(weight.Formula{Blurred: c.blurred}, ballots{own, {Number: c.team, Weight: 9}}).Number
+		if math.Abs(got-c.want) > 1e-9 {
+			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
+		}
+	}
+}
+
+func TestAWideIntervalOfALargeNumberGivesTheTeamNoMoreReach(t *testing.T) {
+	own := vote.Ballot{Number: 100, Off: 200, Usual: 10, Mine: 1, Weight: 1}
+	got := answer(weight.Formula{Blurred: true}, ballots{own, {Number: 500, Weight: 9}}).Number
+	if math.Abs(got-115) > 1e-9 {
+		t.Errorf("got %v, want 115", got)
+	}
+}
+
+// randomTeam returns ballots of which the first is the own one, for labels or for a number.
+func randomTeam(random *rand.Rand) (weight.Formula, ballots) {
+	f := weight.Formula{Labels: []int{0, 2, 5}[random.IntN(3)], Power: 1 + random.Float64(), Part: random.Float64()}
+	f.Blurred = random.IntN(2) == 0
+	all := make(ballots, 1+random.IntN(6))
+	for i := range all {
+		b := vote.Ballot{Weight: random.ExpFloat64(), Table: random.IntN(3)}
+		if f.Labels == 0 {
+			b.Number, b.Off = float64(random.IntN(9)), random.Float64()
+		}
+		for l := range f.Labels {
+			b.Probabilities = append(b.Probabilities, random.Float64())
+			if l > 0 && random.IntN(4) == 0 {
+				b.Probabilities[l], b.Unseen = 0, append(b.Unseen, l)
+			}
+		}
+		if f.Labels > 0 {
+			floats.Scale(1/floats.Sum(b.Probabilities), b.Probabilities)
+			b.Label = floats.MaxIdx(b.Probabilities)
+		}
+		all[i] = b
+	}
+	all[0].Mine = random.Float64()
+	return f, all
+}
+
+func TestWhatHoldsForAllVotes(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	near := func(a, b float64) bool { return math.Abs(a-b) < 1e-9 }
+	for range 5000 {
+		f, all := randomTeam(random)
+		r := answer(f, all)
+		if !near(floats.Sum(r.Weights), 1) || floats.Min(r.Weights) < 0 || f.Labels > 0 && !near(floats.Sum(r.Shares), 1) {
+			t.Fatalf("weights or shares don't add up to 1: %+v of %+v", r, all)
+		}
+		var numbers []float64
+		for _, b := range all {
+			numbers = append(numbers, b.Number)
+		}
+		if r.Number < floats.Min(numbers)-1e-9 || r.Number > floats.Max(numbers)+1e-9 || !near(r.Number, floats.Dot(numbers, r.Weights)) {
+			t.Fatalf("the number is not the mean of the votes by the weights: %+v of %+v", r, all)
+		}
+		alone := answer(f, all[:1])
+		if !near(alone.Number, all[0].Number) || !floats.EqualFunc(alone.Shares, all[0].Probabilities, near) {
+			t.Fatalf("alone, %+v becomes %+v", all[0], alone)
+		}
+		random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+		if again := answer(f, all); !near(again.Number, r.Number) || !near(again.Off, r.Off) || !floats.EqualFunc(again.Shares, r.Shares, near) {
+			t.Fatalf("in another order, %+v becomes %+v", r, again)
+		}
+	}
+}
+
+func TestWhatAModelCouldRead(t *testing.T) {
+	needs := weight.NeedsOf(ml.Card{Number: &ml.NumberCard{Max: 1000}, Columns: []ml.Column{
+		{Name: "age", Min: 20, Max: 60, Tells: 10},
+		{Name: "pain", Text: true, Values: []string{"rest", "effort"}, Tells: 60},
+		{Name: "town", Text: true, Values: []string{"Ulm"}, Hidden: 3, Tells: 30},
+	}})
+	for _, c := range []struct {
+		row            [3]string
+		unread, beyond float64
+	}{
+		{[3]string{"30", "Rest", "Ulm"}, 0, 0},
+		{[3]string{"", "rest", "Ulm"}, 0.1, 0},
+		{[3]string{"30", "RST", "Ulm"}, 0.6, 0},
+		{[3]string{"30", "rest", "Jena"}, 0, 0}, // it may be a word that the card hides
+		{[3]string{"80", "rest", ""}, 0.3, 50},
+	} {
+		row := ml.Row{ml.Parse(c.row[0]), ml.Parse(c.row[1]), ml.Parse(c.row[2])}
+		if beyond, _ := needs.Beyond(row); !equal([]float64{needs.Unread(row), beyond}, []float64{c.unread, c.beyond}) {
+			t.Errorf("%q: got %v and %v, want %v and %v", c.row, needs.Unread(row), beyond, c.unread, c.beyond)
+		}
+	}
+}
+
+// A program in Python computed these joint answers.
+func TestJoint(t *testing.T) {
+	var cases []struct {
+		P    [][]float64
+		Seen [][]bool
+		W    []float64
+		Want []float64
+	}
+	b, err := os.ReadFile("testdata/joint.json")
+	if err == nil {
+		err = json.Unmarshal(b, &cases)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for n, c := range cases {
+		var ballots []vote.Ballot
+		for j, p := range c.P {
+			b := vote.Ballot{Weight: c.W[j], Probabilities: p}
+			for label, seen := range c.Seen[j] {
+				if !seen {
+					b.Unseen = append(b.Unseen, label)
+				}
+			}
+			ballots = append(ballots, b)
+		}
+		got := weight.Formula{Labels: len(c.Want)}.Team(ballots).Shares
+		if !slices.EqualFunc(got, c.Want, func(x, y float64) bool { return math.Abs(x-y) < 1e-4 }) {
+			t.Errorf("case %d: got %.4f, want %.4f", n, got, c.Want)
+		}
+	}
+}
+
+func TestOnlyAMeasurementShowsThatTheMainColumnIsNotNeeded(t *testing.T) {
+	for name, c := range map[string]struct {
+		facts   *ml.Facts
+		isBlind bool
+	}{
+		"nothing was measured":      {nil, true},
+		"only rare cases, by folds": {&ml.Facts{OnlyRare: true, Rare: &ml.Rare{Label: "ill", Rows: 31}}, true},
+		"it relies on no column":    {&ml.Facts{NoBetter: true}, false},
+	} {
+		needs := weight.NeedsOf(ml.Card{Facts: c.facts, Columns: []ml.Column{{Name: "a", Tells: 80}, {Name: "b", Tells: 1}}})
+		if _, blind := needs.Lacks([]ml.Row{make(ml.Row, 2)}); (blind > 0) != c.isBlind {
+			t.Errorf("%s: it loses %v of its lead", name, blind)
+		}
+	}
+}
