@@ -18,7 +18,7 @@ import (
 //
 // Without a session, it is offline when memberlist says so, or when calls to it keep failing. memberlist checks one
 // member after the other, and ever more slowly, so it needs minutes when a node loses many members at once.
-func (s *state) isOffline(k *known, hasSession bool) bool {
+func (s *roster) isOffline(k *known, hasSession bool) bool {
 	_, alive := s.alive[k.ID]
 	return !hasSession && (!alive || !k.givenUp.IsZero())
 }

@@ -47,12 +47,13 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
 	"caucus/cluster/session"
+	"caucus/cluster/state"
 )
 
 // Config is what a node needs to be a member.
 type Config struct {
 	Machine *machine.Machine // by default this computer
-	Folder  *identity.Folder
+	Folder  *state.Folder
 	Kind    string        // of the model, shown to the others
 	Local   func() string // http://192.168.1.20:5001: where nodes of the same network reach this one
 	Public  func() string // the URL of its tunnel; "" if it has none
@@ -88,7 +89,7 @@ type Cluster struct {
 	saved    map[string]string // what the files in the state folder contain
 
 	mu sync.Mutex // for what follows; nothing is called while it is held
-	state
+	roster
 }
 
 // Topics of questions between clusters.
@@ -109,7 +110,7 @@ func New(config Config) (*Cluster, error) {
 	}
 	config.Machine = config.Machine.OrThis()
 	c := &Cluster{config: config, self: config.Folder.Key().ID(), started: time.Now(), saved: map[string]string{}}
-	c.state = state{alive: map[identity.ID]Member{}, known: map[identity.ID]*known{}, typed: map[string]bool{}, version: rand.Uint32()}
+	c.roster = roster{alive: map[identity.ID]Member{}, known: map[identity.ID]*known{}, typed: map[string]bool{}, version: rand.Uint32()}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.gate, c.released = openGate, make(chan struct{})
 	if !config.Held {
@@ -232,7 +233,7 @@ func (c *Cluster) OnChange(f func()) {
 	c.observers = append(c.observers, f)
 }
 
-// unlockChanged ends a change of the state: it unlocks, and tells the observers.
+// unlockChanged ends a change of the roster: it unlocks, and tells the observers.
 func (c *Cluster) unlockChanged() {
 	observers := c.observers
 	c.mu.Unlock()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 )
 
 const (
@@ -33,17 +34,17 @@ type contact struct {
 }
 
 // HasMembers reports whether the node with this folder was in a team.
-func HasMembers(folder *identity.Folder) bool { return len(savedContacts(folder)) > 0 }
+func HasMembers(folder *state.Folder) bool { return len(savedContacts(folder)) > 0 }
 
 // MemberURLs returns where the node with this folder has met other members.
-func MemberURLs(folder *identity.Folder) (urls []string) {
+func MemberURLs(folder *state.Folder) (urls []string) {
 	for _, saved := range savedContacts(folder) {
 		urls = append(urls, saved.URLs...)
 	}
 	return urls
 }
 
-func savedContacts(folder *identity.Folder) (contacts []contact) {
+func savedContacts(folder *state.Folder) (contacts []contact) {
 	b, _ := os.ReadFile(folder.Path(contactsFile)) // there is none the first time
 	if json.Unmarshal(b, &contacts) != nil {
 		return nil

@@ -12,6 +12,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
 	"caucus/cluster/session"
+	"caucus/cluster/state"
 )
 
 // Join makes this node a member of the cluster to which the link leads. A person typed the link.
@@ -54,13 +55,13 @@ func (c *Cluster) Knock(ctx context.Context, link identity.Link) error {
 }
 
 // Knock is Cluster.Knock for a node that has not started yet.
-func Knock(ctx context.Context, m *machine.Machine, folder *identity.Folder, link identity.Link) error {
+func Knock(ctx context.Context, m *machine.Machine, folder *state.Folder, link identity.Link) error {
 	sessions := session.New(session.Config{Folder: folder})
 	defer sessions.Close()
 	return knock(ctx, m, folder, sessions, link)
 }
 
-func knock(ctx context.Context, m *machine.Machine, folder *identity.Folder, sessions *session.Manager, link identity.Link) error {
+func knock(ctx context.Context, m *machine.Machine, folder *state.Folder, sessions *session.Manager, link identity.Link) error {
 	with := func(token identity.Token) error {
 		conn, err := dial(ctx, m, link.URL, true)
 		if err != nil {
@@ -136,7 +137,7 @@ func (c *Cluster) compareRolls(ctx context.Context, id identity.ID, before []ide
 }
 
 // forgetRefusals is for a new token: members may have refused the old one, so all are called again.
-func (s *state) forgetRefusals() {
+func (s *roster) forgetRefusals() {
 	for _, k := range s.known {
 		k.Problem, k.next, k.missed = nil, time.Time{}, true
 	}

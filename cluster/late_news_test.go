@@ -32,7 +32,7 @@ func TestLateNewsOfAModelChangeNothing(t *testing.T) {
 
 // Teammates can still gossip what a member said before its restart. A node that has just started must not believe them.
 func TestGossipOfAnEarlierStartChangesNothing(t *testing.T) {
-	c := &Cluster{state: state{alive: map[identity.ID]Member{}, known: map[identity.ID]*known{"bo": {met: true}}}}
+	c := &Cluster{roster: roster{alive: map[identity.ID]Member{}, known: map[identity.ID]*known{"bo": {met: true}}}}
 	gossip := func(version int) func() {
 		meta := fmt.Appendf(nil, `{"version":%d}`, version)
 		return func() { delegate{c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: meta}) }
@@ -75,7 +75,7 @@ func TestLateNewsOfLabelledRowsChangeNothing(t *testing.T) {
 }
 
 func TestLateGossipBringsBackNoOldURL(t *testing.T) {
-	c := &Cluster{state: state{alive: map[identity.ID]Member{}, known: map[identity.ID]*known{"bo": {met: true}}}}
+	c := &Cluster{roster: roster{alive: map[identity.ID]Member{}, known: map[identity.ID]*known{"bo": {met: true}}}}
 	c.takeNews("bo", []byte(`{"version":1,"url":"https://bo.tunnel.test"}`))
 	delegate{c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: []byte(`{"version":1,"url":"http://10.0.0.2:5001"}`)})
 	if url := c.known["bo"].URL; url != "https://bo.tunnel.test" {

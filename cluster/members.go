@@ -30,8 +30,8 @@ type Member struct {
 // shownOffline is how long a member that is gone still counts as missing.
 const shownOffline = 10 * time.Minute
 
-// state is what changes while the cluster runs.
-type state struct {
+// roster is what changes while the cluster runs.
+type roster struct {
 	alive     map[identity.ID]Member // a copy of what memberlist says
 	known     map[identity.ID]*known
 	filed     []contact              // what the state folder says of them: see Knows
@@ -89,7 +89,7 @@ func (k *known) hear(m Member) {
 
 // entry returns what is known about a node. If there is too much, it forgets the node that was
 // not here for the longest time.
-func (s *state) entry(id identity.ID) *known {
+func (s *roster) entry(id identity.ID) *known {
 	if k := s.known[id]; k != nil {
 		return k
 	}

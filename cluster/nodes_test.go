@@ -15,6 +15,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
+	"caucus/cluster/state"
 	"caucus/sim"
 )
 
@@ -22,7 +23,7 @@ import (
 type node struct {
 	*cluster.Cluster
 	t      testing.TB
-	folder *identity.Folder
+	folder *state.Folder
 	server *http.Server
 	*cable
 }

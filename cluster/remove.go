@@ -130,7 +130,7 @@ func (c *Cluster) changeToken(token identity.Token, number uint64, removed ident
 }
 
 // remove forgets a member, and keeps its id for those who are away now.
-func (s *state) remove(id identity.ID) {
+func (s *roster) remove(id identity.ID) {
 	delete(s.known, id)
 	if _, err := identity.ParseID(string(id)); err == nil && !slices.Contains(s.removed, id) {
 		s.removed = append(s.removed[max(0, len(s.removed)-session.MaxSessions):], id)

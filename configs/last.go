@@ -15,6 +15,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml"
 )
 
@@ -121,7 +122,7 @@ func ReadLast(folder string) *Last {
 	port, _ := os.ReadFile(filepath.Join(folder, "port")) // else no link leads to it
 	l.Had, l.Task, l.Script, l.Name, l.Port = f.merge(l.typed, l.file), f.Task, f.Script, f.Name, string(port)
 	l.ended = f.Ended
-	l.KeepsName = f.KeepsName && identity.CheckName(f.Name) == nil
+	l.KeepsName = f.KeepsName && state.CheckName(f.Name) == nil
 	if !l.Had.hasAny(sources) {
 		l.kind = cmp.Or(f.Kind, defaultModel)
 		l.Had["model"] = l.kind
@@ -185,7 +186,7 @@ func (l *Last) readTyped(folder, pending string) error {
 
 // readTeam looks at what the node would lose with another task. The node itself reports files that are damaged.
 func (l *Last) readTeam(folder string) {
-	key, token, err := identity.Peek(folder)
+	key, token, err := state.Peek(folder)
 	if err != nil {
 		return
 	}

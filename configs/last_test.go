@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/configs"
 )
 
@@ -32,7 +32,7 @@ func start(t *testing.T, folder, command string) (all string, notes []string) {
 		t.Fatal(err)
 	}
 	again, notes := configs.ReadLast(filepath.Join(folder, "node")).Repeat(fs, typed, false)
-	state, err := identity.OpenFolder(folder, "node")
+	state, err := state.OpenFolder(folder, "node")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -283,7 +283,7 @@ func TestKindThatNobodyNames(t *testing.T) {
 func TestAStudentGetsBackToTheTableThatWasHandedOut(t *testing.T) {
 	credit := configs.Task{Target: "Status", Columns: []string{"Income"}}
 	started := func(next configs.Settings, task configs.Task) *configs.Last {
-		folder, err := identity.OpenFolder(t.TempDir(), "ana")
+		folder, err := state.OpenFolder(t.TempDir(), "ana")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -14,7 +14,7 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/spf13/pflag"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 )
 
 // Next is what a node keeps for the next day.
@@ -30,7 +30,7 @@ type Next struct {
 
 // Write keeps the settings, and the task that came of them. They are in two files, and a kill must not mix old and new.
 // So foundFile first gets all, and only then lastFile its part.
-func (n Next) Write(folder *identity.Folder, task Task) error {
+func (n Next) Write(folder *state.Folder, task Task) error {
 	f, text, err := n.encode(task)
 	if err == nil {
 		err = folder.Keep(foundFile, text)
@@ -42,7 +42,7 @@ func (n Next) Write(folder *identity.Folder, task Task) error {
 }
 
 // Written returns the text of the settings in a state folder. It is nil before the first start.
-func Written(folder *identity.Folder) []byte {
+func Written(folder *state.Folder) []byte {
 	var f found
 	if readJSON(folder.Path(""), foundFile, &f) == nil && f.Pending != "" {
 		return []byte(f.Pending)
@@ -53,18 +53,18 @@ func Written(folder *identity.Folder) []byte {
 
 // Stage is Write in two steps. The first one needs room on the disk, and changes nothing. Then keep renames.
 // Call clean in any case.
-func (n Next) Stage(folder *identity.Folder, task Task) (keep func() error, clean func(), err error) {
+func (n Next) Stage(folder *state.Folder, task Task) (keep func() error, clean func(), err error) {
 	const staged = foundFile + ".0.tmp" // the next start deletes such files
 	f, text, err := n.encode(task)
 	if err == nil {
 		err = folder.Write(staged, text)
 	}
 	keep = func() error {
-		err := identity.Rename(folder.Path(staged), folder.Path(foundFile))
+		err := state.Rename(folder.Path(staged), folder.Path(foundFile))
 		if err == nil {
 			f.settle(folder)
 		}
-		return identity.CannotWrite(folder.Path(foundFile), err)
+		return state.CannotWrite(folder.Path(foundFile), err)
 	}
 	clean = func() { _ = folder.Remove(staged) } // if it is still there
 	return keep, clean, err
@@ -86,7 +86,7 @@ func (n Next) encode(task Task) (f found, text []byte, err error) {
 }
 
 // settle moves pending settings to lastFile. If that fails, they count all the same.
-func (f found) settle(folder *identity.Folder) {
+func (f found) settle(folder *state.Folder) {
 	if folder.Keep(lastFile, []byte(f.Pending)) == nil {
 		f.Pending = ""
 	}
@@ -95,7 +95,7 @@ func (f found) settle(folder *identity.Folder) {
 }
 
 // AsLast returns a node that runs with these settings, for a change that comes without an environment.
-func (n Next) AsLast(folder *identity.Folder) *Last {
+func (n Next) AsLast(folder *state.Folder) *Last {
 	l := ReadLast(folder.Path(""))
 	l.typed, l.Had, l.kind, l.notes = n.Settings, maps.Clone(n.Now), n.kind, nil
 	maps.DeleteFunc(l.Had, func(_, value string) bool { return value == "" })

@@ -8,6 +8,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
@@ -38,7 +39,7 @@ type Config struct {
 	Join       []identity.Link      // members to join; one that answers is enough
 	Token      *identity.Token      // of a cluster whose token is given from outside, as in Compose
 	StateRoot  string               // the folder that holds the state folders of all nodes; by default the user's
-	Folder     *identity.Folder     // the state folder, if it is open already; the node closes it
+	Folder     *state.Folder        // the state folder, if it is open already; the node closes it
 	Port       *Port                // if it is open already; then the node closes neither it nor Folder
 	Setup      Setup                // lets the page change it
 	LabelsFrom []string             // whose labels teach this node: me, members, or names
@@ -76,7 +77,7 @@ func (c Config) again(setting, value string) string {
 }
 
 // OpenFolder opens the state folder that the node gets: the first free one for its name.
-func (c Config) OpenFolder() (*identity.Folder, error) {
+func (c Config) OpenFolder() (*state.Folder, error) {
 	m := c.Machine.OrThis()
 	if c.StateRoot == "" {
 		var err error

@@ -14,6 +14,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
 	"caucus/cluster/session"
+	"caucus/cluster/state"
 	"caucus/node/api"
 )
 
@@ -90,7 +91,7 @@ func (n *Node) CheckLinks(ctx context.Context, links []identity.Link) error {
 }
 
 // CheckLinks is Node.CheckLinks for a node that has not started yet.
-func CheckLinks(ctx context.Context, m *machine.Machine, folder *identity.Folder, links []identity.Link) error {
+func CheckLinks(ctx context.Context, m *machine.Machine, folder *state.Folder, links []identity.Link) error {
 	return checkLinks(ctx, m, links, func(ctx context.Context, link identity.Link) error { return cluster.Knock(ctx, m, folder, link) })
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/node/addon/upstream"
 )
 
@@ -61,7 +62,7 @@ func listen(c Config) (net.Listener, error) {
 
 // isOwn reports whether a link is one that this node has given out: it leads to its team and to its port of last time, and no
 // teammate was met there.
-func isOwn(link identity.Link, folder *identity.Folder, lastPort string) bool {
+func isOwn(link identity.Link, folder *state.Folder, lastPort string) bool {
 	token, _ := folder.Token()
 	isOfTeam := link.Token != nil && *link.Token == token
 	return isOfTeam && strings.HasSuffix(link.URL, ":"+lastPort) && !slices.Contains(cluster.MemberURLs(folder), link.URL)

@@ -16,6 +16,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
 	"caucus/cluster/nearby"
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node/addon/evaluate"
 	"caucus/node/addon/evaluate/heldout"
@@ -37,7 +38,7 @@ import (
 type Node struct {
 	url     string // http://localhost:5001
 	machine *machine.Machine
-	folder  *identity.Folder
+	folder  *state.Folder
 	public  *addresses
 	team    *team.Team
 	recent  *consensus.Recent

@@ -13,6 +13,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/groups"
@@ -214,7 +215,7 @@ func testMeasuringSendsNoRow(t *sim.T) {
 
 // spyOn joins a node with a member that notes all that it is sent.
 func spyOn(t *sim.T, root string, n *running, bo node.Config, card team.Card) (*team.Team, chan string) {
-	folder, err := identity.OpenFolder(root, bo.Name)
+	folder, err := state.OpenFolder(root, bo.Name)
 	if err != nil {
 		t.Fatal(err)
 	}

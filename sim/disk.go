@@ -7,7 +7,7 @@ import (
 	"sync"
 	"syscall"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 )
 
 // A disk writes real files into a temporary folder. It does not wait until they are safe, and it can fail.
@@ -31,25 +31,25 @@ func (h *Host) CrashAtWrite(n int) {
 	h.disk.untilCrash = n
 }
 
-// write is the identity.Disk of a process.
+// write is the state.Disk of a process.
 func (p *Process) write(path string, data []byte) error {
 	d := &p.host.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.isFull || p.files != nil {
-		return identity.CannotWrite(path, syscall.ENOSPC)
+		return state.CannotWrite(path, syscall.ENOSPC)
 	}
 	const temporary = ".1.tmp"
 	err := os.WriteFile(path+temporary, data, 0o600)
 	if err == nil {
-		err = identity.Rename(path+temporary, path)
+		err = state.Rename(path+temporary, path)
 	}
 	if d.untilCrash > 0 {
 		if d.untilCrash--; d.untilCrash == 0 {
 			p.kill()
 		}
 	}
-	return identity.CannotWrite(path, err)
+	return state.CannotWrite(path, err)
 }
 
 // A snapshot has the content of each file, by its path.

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/ml/train"
 	"caucus/node/addon/labels"
@@ -61,7 +61,7 @@ func TestStoredFolder(t *testing.T) {
 	if err := os.CopyFS(root, os.DirFS("tests/testdata/0.1.0/state/nodes")); err != nil {
 		t.Fatal(err)
 	}
-	folder, err := identity.OpenFolder(root, "ana")
+	folder, err := state.OpenFolder(root, "ana")
 	if err != nil {
 		t.Fatal(err)
 	}

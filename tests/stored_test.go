@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/ml/picture"
@@ -232,7 +232,7 @@ func TestALentCopyOutlastsAnyTime(t *testing.T) {
 
 func TestFolderOfALaterRelease(t *testing.T) {
 	root := t.TempDir()
-	folder, err := identity.OpenFolder(root, "node")
+	folder, err := state.OpenFolder(root, "node")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -241,7 +241,7 @@ func TestFolderOfALaterRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	folder.Close()
-	if _, err := identity.OpenFolder(root, "node"); err == nil || !strings.Contains(err.Error(), "a newer Caucus has written the folder") {
+	if _, err := state.OpenFolder(root, "node"); err == nil || !strings.Contains(err.Error(), "a newer Caucus has written the folder") {
 		t.Errorf("got %v", err)
 	}
 }

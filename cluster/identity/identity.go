@@ -4,7 +4,6 @@
 //     claim the id of another node.
 //   - A cluster is its [Token]: a secret that all members know, and nobody else.
 //   - A [Link] is what a person pastes to let a node in: the URL of a member, and the token.
-//   - A [Folder] keeps key and token on disk, so that a node is the same one tomorrow.
 package identity
 
 import (
@@ -141,3 +140,9 @@ func derive(secret []byte, purpose string, length int) []byte {
 
 // Format prints the id, so that no log shows the key.
 func (k Key) Format(s fmt.State, _ rune) { io.WriteString(s, "key of "+string(k.ID())) }
+
+// Seed returns the secret from which KeyFromSeed makes the same key again.
+func (k *Key) Seed() []byte { return k.private.Seed() }
+
+// KeyFromSeed returns the key with a seed, which must have ed25519.SeedSize bytes.
+func KeyFromSeed(seed []byte) *Key { return &Key{ed25519.NewKeyFromSeed(seed)} }

@@ -21,7 +21,7 @@ import (
 	"time"
 	"unicode"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 )
 
 // A Network opens the TCP connections of one machine.
@@ -43,8 +43,8 @@ type Machine struct {
 	TLS       *tls.Config                           // for https; nil trusts what the system trusts
 	Multicast bool                                  // teammates in the same network can be found with mDNS
 
-	Home string        // the folder in which Caucus keeps its files; empty if there is none
-	Disk identity.Disk // writes the files of a state folder
+	Home string     // the folder in which Caucus keeps its files; empty if there is none
+	Disk state.Disk // writes the files of a state folder
 
 	Owner       string // the name of the person who uses it
 	InContainer bool   // only other containers can use its address
@@ -58,7 +58,7 @@ type Machine struct {
 func This() *Machine {
 	return &Machine{
 		Network: system{}, Proxy: http.ProxyFromEnvironment, Multicast: true,
-		Home: home(), Disk: identity.Replace,
+		Home: home(), Disk: state.Replace,
 		Owner: owner(), InContainer: inContainer(),
 	}
 }

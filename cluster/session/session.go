@@ -29,6 +29,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 )
 
 // MaxSessions is how many other nodes a node can have a session with.
@@ -49,7 +50,7 @@ const (
 
 // Config is what a Manager needs.
 type Config struct {
-	Folder *identity.Folder
+	Folder *state.Folder
 	// URLs returns where a node may be called, the best first.
 	URLs func(identity.ID) []string
 	// Dial connects to the node at a URL.

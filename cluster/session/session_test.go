@@ -12,13 +12,14 @@ import (
 	"caucus"
 	"caucus/cluster/identity"
 	"caucus/cluster/session"
+	"caucus/cluster/state"
 	"caucus/sim"
 )
 
 // A node of a far later release has no protocol in common with this one. Each still hears the other's
 // version, so this one can say who must update.
 func TestNothingInCommon(t *testing.T) {
-	folder, err := identity.OpenFolder(t.TempDir(), "ben")
+	folder, err := state.OpenFolder(t.TempDir(), "ben")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,8 +16,8 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"caucus/cluster/identity"
 	"caucus/cluster/reach"
+	"caucus/cluster/state"
 )
 
 // server is an SSH server. The user may be empty.
@@ -99,7 +99,7 @@ func authorizedLine(key ssh.PublicKey, c Config) string {
 const serversFile = "tunnel-servers.json"
 
 // checkKey keeps the key of a server at the first visit, and refuses another one later.
-func (s server) checkKey(folder *identity.Folder, shown ssh.PublicKey) error {
+func (s server) checkKey(folder *state.Folder, shown ssh.PublicKey) error {
 	inside := shown
 	if certificate, ok := shown.(*ssh.Certificate); ok { // it is renewed now and then, and its key stays
 		inside = certificate.Key

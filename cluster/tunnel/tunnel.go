@@ -15,17 +15,17 @@ import (
 	"sync"
 	"time"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 )
 
 // Config says which tunnel to open.
 type Config struct {
-	Server    string           // ngrok, cloudflared, or [user@]host[:port] of an SSH server
-	Node      netip.AddrPort   // where the tunnel ends
-	Port      int              // that the owner knows as that of the node; by default that of Node
-	PublicURL string           // for an SSH server that prints no address; it has the port to ask for
-	Folder    *identity.Folder // for the keys of both sides
-	Changed   func()           // is called when State may return something else; it must not block
+	Server    string         // ngrok, cloudflared, or [user@]host[:port] of an SSH server
+	Node      netip.AddrPort // where the tunnel ends
+	Port      int            // that the owner knows as that of the node; by default that of Node
+	PublicURL string         // for an SSH server that prints no address; it has the port to ask for
+	Folder    *state.Folder  // for the keys of both sides
+	Changed   func()         // is called when State may return something else; it must not block
 	// Patience is how long the other side may be silent. By default it is 10 s. Tests are faster.
 	Patience time.Duration
 	// Pause is the first wait before a broken tunnel is opened again. By default it is 1 s. Tests are faster.

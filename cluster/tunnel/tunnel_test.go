@@ -12,14 +12,14 @@ import (
 	"testing"
 	"time"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/cluster/tunnel"
 	"caucus/cluster/tunnel/tunneltest"
 )
 
 // config returns the settings for a tunnel to a web server, which says back what it is sent.
 func config(t *testing.T, server string) tunnel.Config {
-	folder, err := identity.OpenFolder(t.TempDir(), "ana")
+	folder, err := state.OpenFolder(t.TempDir(), "ana")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/cmd/caucus/host"
 	"caucus/configs"
 	"caucus/node"
@@ -102,21 +103,21 @@ func (a *asker) useFile(ctx context.Context, path string) (stop func(), err erro
 	if err != nil {
 		return nil, err
 	}
-	state, err := os.MkdirTemp("", "caucus-")
+	root, err := os.MkdirTemp("", "caucus-")
 	if err != nil {
-		return nil, identity.CannotWrite(os.TempDir(), err)
+		return nil, state.CannotWrite(os.TempDir(), err)
 	}
-	here.Machine.Home, here.Machine.Owner = state, "file"
+	here.Machine.Home, here.Machine.Owner = root, "file"
 	config := node.Config{Model: model, For: api.ForAnyone, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
 	n, err := node.Start(ctx, here.Assemble(config, 0))
 	if err != nil {
-		os.RemoveAll(state)
+		os.RemoveAll(root)
 		return nil, err
 	}
 	a.node = n.PageLink()
 	return func() {
 		n.Close()
-		os.RemoveAll(state)
+		os.RemoveAll(root)
 	}, nil
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/configs"
 	"caucus/ml"
 	"caucus/node/addon/pack"
@@ -38,7 +38,7 @@ It has your own model and those that teammates lend (--lend). Your node must run
 			if err != nil {
 				return err
 			}
-			if err := identity.Replace(args[0], packed.File); err != nil {
+			if err := state.Replace(args[0], packed.File); err != nil {
 				return err
 			}
 			if a.json {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/cmd/caucus/host"
 	"caucus/configs"
 	"caucus/node/api"
@@ -74,7 +74,7 @@ func saveSheet(sheet api.Sheet, path string) error {
 	if err := privacy.Page.Execute(&page, sheet); err != nil {
 		return err
 	}
-	if err := identity.Replace(path, page.Bytes()); err != nil {
+	if err := state.Replace(path, page.Bytes()); err != nil {
 		return err
 	}
 	say("Saved %s. Open it in a browser to print it.", path)

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/cmd/caucus/terminal"
 	"caucus/node/addon/hiddentest"
 )
@@ -93,7 +94,7 @@ func saveTable(t *hiddentest.Table, path string, plain bool) error {
 	if old, err := os.ReadFile(path); err == nil && !bytes.Equal(withoutMark(old), withoutMark(text.Bytes())) {
 		return fmt.Errorf("%s is there already, and has other rows. Choose another name, or delete it", path)
 	}
-	return identity.Replace(path, text.Bytes())
+	return state.Replace(path, text.Bytes())
 }
 
 const byteOrderMark = "\ufeff"

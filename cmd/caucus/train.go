@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
@@ -42,7 +42,7 @@ func trainCommand() *cobra.Command {
 			if save == "" {
 				return nil
 			}
-			return identity.Save(save, m.Save)
+			return state.Save(save, m.Save)
 		},
 	}
 	f.Flags(cmd.Flags())

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"caucus/cluster/identity"
 	"caucus/cluster/machine"
+	"caucus/cluster/state"
 )
 
 // Running is a node that runs on this machine, as it writes itself down for the commands.
@@ -39,7 +39,7 @@ func (r Running) Save(m *machine.Machine) (remove func(), err error) {
 		return nil, err
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, identity.CannotWrite(dir, err)
+		return nil, state.CannotWrite(dir, err)
 	}
 	path := filepath.Join(dir, u.Port()+".json")
 	if err := m.Disk(path, text); err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/node/api"
 )
 
@@ -26,7 +27,7 @@ const (
 // A Counter knows what has left, also on earlier days.
 type Counter struct {
 	cluster *cluster.Cluster
-	folder  *identity.Folder
+	folder  *state.Folder
 
 	mu     sync.Mutex
 	since  time.Time
@@ -46,7 +47,7 @@ type Counts struct {
 }
 
 // OpenCounter goes on with the counts of last time. If they are damaged, it begins again, and the sheet says when.
-func OpenCounter(c *cluster.Cluster, folder *identity.Folder) *Counter {
+func OpenCounter(c *cluster.Cluster, folder *state.Folder) *Counter {
 	var kept Counts
 	if text, err := os.ReadFile(folder.Path(sentFile)); err != nil || json.Unmarshal(text, &kept) != nil {
 		kept = Counts{Since: time.Now()}

@@ -14,6 +14,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/addon/lend"
@@ -43,7 +44,7 @@ func newWitness(t *sim.T, n running) *witness {
 
 func witnessOf(t *sim.T, bo node.Config, n running) *witness {
 	w := &witness{Model: bo.Model, t: t, counts: map[string]int{}}
-	folder, err := identity.OpenFolder(bo.StateRoot, "bo")
+	folder, err := state.OpenFolder(bo.StateRoot, "bo")
 	check(t, err)
 	t.Cleanup(func() { folder.Close() })
 	nowhere := func() string { return "" }

@@ -17,13 +17,14 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml"
 )
 
 // Team keeps the view of one node up to date.
 type Team struct {
 	Cluster *cluster.Cluster
-	Folder  *identity.Folder
+	Folder  *state.Folder
 	Log     *slog.Logger
 
 	view    atomic.Pointer[View]
@@ -42,7 +43,7 @@ type Team struct {
 }
 
 // New makes the team of a node that votes with this model. Call it before the cluster starts.
-func New(c *cluster.Cluster, folder *identity.Folder, log *slog.Logger, model ml.Model, own Card) *Team {
+func New(c *cluster.Cluster, folder *state.Folder, log *slog.Logger, model ml.Model, own Card) *Team {
 	t := &Team{Cluster: c, Folder: folder, Log: log, changed: make(chan struct{}, 1)}
 	t.ctx, t.stop = context.WithCancel(context.Background())
 	t.loadCards(model, own)

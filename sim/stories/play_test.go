@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/node/api"
 	"caucus/sim"
 	"caucus/sim/laptop"
@@ -157,7 +157,7 @@ func (p *person) token() string {
 
 // storedToken returns that of the state folder. A teammate may have changed it since the person was last seen.
 func (p *person) storedToken() string {
-	_, token, _ := identity.Peek(filepath.Join(p.Home, "nodes", p.Name)) // the first time there is none
+	_, token, _ := state.Peek(filepath.Join(p.Home, "nodes", p.Name)) // the first time there is none
 	return token.String()
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml"
@@ -93,7 +94,7 @@ type history struct {
 }
 
 // readHistory reads a state folder. A damaged contest stops only a node that needs it.
-func (h *Host) readHistory(folder *identity.Folder, model configs.Model) (past history, err error) {
+func (h *Host) readHistory(folder *state.Folder, model configs.Model) (past history, err error) {
 	past.dir = folder.Path(hiddentest.Dir)
 	past.state, err = hiddentest.Load(folder, configs.Written(folder))
 	if !model.HandOut && model.Test == "" {

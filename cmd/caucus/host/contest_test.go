@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
 	"caucus/sim"
@@ -213,7 +214,7 @@ func testACopyWaitsUntilItsRowsAreMarkedAsLearnt(t *sim.T) {
 			time.Sleep(20 * time.Second)
 			early = copies()
 		}
-		return identity.Replace(path, data)
+		return state.Replace(path, data)
 	}
 	teacher.serve("--hand-out=false", "--lend", "--test", teacher.write("test.csv", plants(500)))
 	if time.Sleep(time.Minute); early != 0 || copies() != 1 {

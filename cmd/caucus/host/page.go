@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/resume"
 	"caucus/configs"
@@ -108,7 +108,7 @@ func checkJoin(to api.Settings, name string) error {
 	case to.Join == nil:
 		return fmt.Errorf("this node is called %s. It gets another name only when it joins a team", name)
 	}
-	return identity.CheckName(*to.Name)
+	return state.CheckName(*to.Name)
 }
 
 func withCommas(items []string) string {

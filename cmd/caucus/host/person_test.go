@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/cmd/caucus/host"
 	"caucus/node/api"
 	"caucus/sim"
@@ -25,7 +26,7 @@ type person struct {
 	name string
 
 	isClicked   bool                                    // the next start is a double click
-	disk        identity.Disk                           // in place of that of the laptop
+	disk        state.Disk                              // in place of that of the laptop
 	beforeWrite atomic.Pointer[func(path string) error] // can make a write fail
 }
 
@@ -144,7 +145,7 @@ func (p *person) address() string {
 }
 
 func (p *person) link() identity.Link {
-	_, token, err := identity.Peek(p.folder())
+	_, token, err := state.Peek(p.folder())
 	p.check(err)
 	return identity.Link{URL: p.address(), Token: &token}
 }

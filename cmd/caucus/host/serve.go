@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster"
-	"caucus/cluster/identity"
 	"caucus/cluster/session"
+	"caucus/cluster/state"
 	"caucus/cmd/caucus/resume"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
@@ -138,7 +138,7 @@ func (h *Host) showWhatLeaves(config node.Config, notLent error) {
 }
 
 // isNew reports whether the owner of a node was not told something yet. file remembers it.
-func isNew(folder *identity.Folder, file string) bool {
+func isNew(folder *state.Folder, file string) bool {
 	_, err := os.Stat(folder.Path(file))
 	_ = folder.Write(file, nil) // else it is told again
 	return err != nil

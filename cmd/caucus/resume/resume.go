@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"caucus/cluster/identity"
 	"caucus/cluster/machine"
+	"caucus/cluster/state"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml"
@@ -32,7 +32,7 @@ type Place struct {
 	terminal *terminal.Terminal
 
 	root   string // of all state folders
-	Folder *identity.Folder
+	Folder *state.Folder
 	Last   *configs.Last
 	others []*configs.Last
 	Name   string // for --node; Again sets it
@@ -97,7 +97,7 @@ func inFolder(name string) func(*configs.Last) bool {
 }
 
 // openNew opens a folder that no node has.
-func (p *Place) openNew() (*identity.Folder, error) {
+func (p *Place) openNew() (*state.Folder, error) {
 	for n, name := 2, "node"; ; n, name = n+1, fmt.Sprint("node-", n) {
 		if slices.ContainsFunc(p.others, inFolder(name)) {
 			continue

@@ -12,7 +12,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml"
 )
 
@@ -20,7 +20,7 @@ func isWorkbook(path string) bool { return strings.EqualFold(filepath.Ext(path),
 
 // saveWorkbook makes a workbook of the finished answers. It gets its name when it is whole.
 func (s *scoring) saveWorkbook(ctx context.Context) error {
-	if err := identity.Save(s.Save, func(file io.Writer) error { return s.writeWorkbook(ctx, file) }); err != nil {
+	if err := state.Save(s.Save, func(file io.Writer) error { return s.writeWorkbook(ctx, file) }); err != nil {
 		const rest = "has all answers as CSV. To try again, run the same command with --resume"
 		return fmt.Errorf("the workbook is not finished: %w. %s %s", err, s.csvPath(), rest)
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node/addon/evaluate/judge"
 	"caucus/node/question"
@@ -55,7 +56,7 @@ type record struct {
 // A store has the votes of all members, so that each model is asked about each row once. Those of teammates stay in
 // the state folder, and count while their copies vote.
 type store struct {
-	folder   *identity.Folder
+	folder   *state.Folder
 	failures int // exams in a row in which somebody has not answered
 
 	mu         sync.Mutex
@@ -65,7 +66,7 @@ type store struct {
 	unfinished bool // somebody answers only a few rows at a time
 }
 
-func (s *store) open(folder *identity.Folder) {
+func (s *store) open(folder *state.Folder) {
 	s.folder, s.records = folder, map[source]record{}
 	file, _ := os.ReadFile(folder.Path(votesFile)) // there may be no last time
 	if gob.NewDecoder(bytes.NewReader(file)).Decode(&s.records) != nil {

@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 )
 
 // In Dir:
@@ -68,7 +68,7 @@ func (s State) hasLeft(r row) bool { return r.Offer > 0 && r.Offer <= s.Sent }
 
 // Load reads the state of a node. settings is the text of the node's settings: with it, Load finishes or undoes a
 // Commit that was interrupted.
-func Load(folder *identity.Folder, settings []byte) (s State, err error) {
+func Load(folder *state.Folder, settings []byte) (s State, err error) {
 	dir := folder.Path(Dir)
 	path := filepath.Join(dir, stateFile)
 	staged, _ := fs.Glob(os.DirFS(dir), "*"+stagedEnding) // the pattern is sound
@@ -76,10 +76,10 @@ func Load(folder *identity.Folder, settings []byte) (s State, err error) {
 		if name == digest(settings)+stagedEnding {
 			err = os.Remove(filepath.Join(dir, name))
 		} else {
-			err = identity.Rename(filepath.Join(dir, name), path)
+			err = state.Rename(filepath.Join(dir, name), path)
 		}
 		if err != nil {
-			return s, identity.CannotWrite(path, err)
+			return s, state.CannotWrite(path, err)
 		}
 	}
 	file, err := os.ReadFile(path)
@@ -109,7 +109,7 @@ func unreadable(path string, err error) error {
 // Commit writes a state together with the node's settings, so that a kill leaves both old or both new. settings is their
 // text so far, and keepSettings replaces it. The state is staged under a digest of the old text: it counts as soon as the
 // text is another one.
-func (s State) Commit(folder *identity.Folder, settings []byte, keepSettings func() error) error {
+func (s State) Commit(folder *state.Folder, settings []byte, keepSettings func() error) error {
 	dir := folder.Path(Dir)
 	path, staged := filepath.Join(dir, stateFile), filepath.Join(dir, digest(settings)+stagedEnding)
 	file := s.encode()
@@ -122,7 +122,7 @@ func (s State) Commit(folder *identity.Folder, settings []byte, keepSettings fun
 	if err := keepSettings(); err != nil {
 		return errors.Join(err, os.Remove(staged))
 	}
-	return identity.CannotWrite(path, identity.Rename(staged, path))
+	return state.CannotWrite(path, state.Rename(staged, path))
 }
 
 // encode returns the state as a gob, then the cells of its records as they are in memory, and a checksum. In the gob, the
@@ -176,12 +176,12 @@ func (s *State) replaceRecords(replace func(*record) *record) {
 }
 
 // noteSent writes down that somebody is about to get a table.
-func (t *Table) noteSent(folder *identity.Folder) error {
+func (t *Table) noteSent(folder *state.Folder) error {
 	return writeIn(folder, sentFile, []byte(strconv.Itoa(int(t.number))))
 }
 
 // writeIn writes a file into the Dir of a state folder.
-func writeIn(folder *identity.Folder, name string, content []byte) error {
+func writeIn(folder *state.Folder, name string, content []byte) error {
 	_ = os.MkdirAll(folder.Path(Dir), 0o700) // else writing says why
 	return folder.Write(filepath.Join(Dir, name), content)
 }

@@ -16,6 +16,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/reach"
+	"caucus/cluster/state"
 )
 
 // Dir is in the state folder, and has all files of this package.
@@ -86,9 +87,9 @@ func (t *Table) keep(dir string) error {
 
 func write(path string, content []byte) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return identity.CannotWrite(path, err)
+		return state.CannotWrite(path, err)
 	}
-	return identity.Replace(path, content)
+	return state.Replace(path, content)
 }
 
 func takenOffer(dir string) (o Offer) {

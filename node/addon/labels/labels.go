@@ -17,12 +17,13 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/node/team"
 )
 
 // A Store has the labelled rows of one node.
 type Store struct {
-	folder  *identity.Folder
+	folder  *state.Folder
 	log     *slog.Logger
 	from    []string           // whose labels teach this node: me, members, names or ids
 	tell    func(cluster.News) // the others
@@ -41,7 +42,7 @@ type Store struct {
 }
 
 // Open returns the store of the node with this state folder. It always learns from its own labels, too.
-func Open(folder *identity.Folder, labelsFrom []string, log *slog.Logger) (*Store, error) {
+func Open(folder *state.Folder, labelsFrom []string, log *slog.Logger) (*Store, error) {
 	s := &Store{
 		folder: folder, log: log, from: labelsFrom, tell: func(cluster.News) {}, changed: func() {},
 		canAsk: func([]Row) bool { return true }, idKey: []byte(folder.Key().Password()),

@@ -11,15 +11,16 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node/addon/labels"
 	"caucus/node/api"
 )
 
 // open opens the store of a node, with the same state folder each time.
-func open(t *testing.T, root string, from ...string) (*labels.Store, *identity.Folder) {
+func open(t *testing.T, root string, from ...string) (*labels.Store, *state.Folder) {
 	t.Helper()
-	folder, err := identity.OpenFolder(root, "bo")
+	folder, err := state.OpenFolder(root, "bo")
 	if err != nil {
 		t.Fatal(err)
 	}

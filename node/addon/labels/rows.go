@@ -11,7 +11,7 @@ import (
 	"os"
 	"slices"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml"
 )
 
@@ -77,7 +77,7 @@ func fairSample[R labelled](rows []R, n int) []R {
 }
 
 // writeRows writes one line of JSON for each row.
-func writeRows(folder *identity.Folder, file string, rows []Packed) error {
+func writeRows(folder *state.Folder, file string, rows []Packed) error {
 	size := 0
 	for _, row := range rows {
 		size += len(row.key) + len(row.Label) + len(`{"features":,"label":""} `)
@@ -93,7 +93,7 @@ func writeRows(folder *identity.Folder, file string, rows []Packed) error {
 	return nil
 }
 
-func readRows(folder *identity.Folder, file string, log *slog.Logger) ([]Packed, error) {
+func readRows(folder *state.Folder, file string, log *slog.Logger) ([]Packed, error) {
 	path := folder.Path(file)
 	data, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -18,6 +18,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/team"
@@ -32,7 +33,7 @@ type borrowed struct {
 
 // Copies are the models that this node has borrowed. Each has a file in the state folder.
 type Copies struct {
-	folder *identity.Folder
+	folder *state.Folder
 	log    *slog.Logger
 
 	mu       sync.Mutex
@@ -99,10 +100,10 @@ func Start(t *team.Team, file []byte, mayLeave func() bool) error {
 }
 
 // Open reads the copies that the node has already.
-func Open(folder *identity.Folder, log *slog.Logger) (*Copies, error) {
+func Open(folder *state.Folder, log *slog.Logger) (*Copies, error) {
 	c := &Copies{folder: folder, log: log, of: map[identity.ID]*team.Copy{}, fetching: map[identity.ID]*fetching{}}
 	if err := os.MkdirAll(folder.Path(lentFolder), 0o700); err != nil {
-		return nil, identity.CannotWrite(folder.Path(lentFolder), err)
+		return nil, state.CannotWrite(folder.Path(lentFolder), err)
 	}
 	files, _ := os.ReadDir(folder.Path(lentFolder)) // else they are fetched again
 	for _, file := range files {

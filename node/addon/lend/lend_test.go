@@ -15,6 +15,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -42,7 +43,7 @@ func pack(t testing.TB, m ml.Model) []byte {
 
 func open(t testing.TB, root string) (copies *lend.Copies, stop func() error) {
 	t.Helper()
-	folder, err := identity.OpenFolder(root, "ana")
+	folder, err := state.OpenFolder(root, "ana")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ import (
 	"sync"
 	"unicode"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml/picture"
 	"caucus/node/api"
 )
@@ -171,7 +171,7 @@ func write(path string, content io.Reader) error {
 		err = cmp.Or(err, file.Close())
 	}
 	if _, isDisk := errors.AsType[*fs.PathError](err); isDisk {
-		return identity.CannotWrite(filepath.Base(path), err)
+		return state.CannotWrite(filepath.Base(path), err)
 	} else if err != nil {
 		return fmt.Errorf("%s has not come whole: %w. Upload it again", filepath.Base(path), err)
 	}
@@ -186,7 +186,7 @@ func (s *Store) Borrow(name string, r *http.Request, use func(path string) error
 	_ = os.MkdirAll(filepath.Join(s.dir, unfinished), 0o700) // else the next line fails
 	temp, err := os.MkdirTemp(filepath.Join(s.dir, unfinished), "")
 	if err != nil {
-		return identity.CannotWrite(s.dir, err)
+		return state.CannotWrite(s.dir, err)
 	}
 	defer os.RemoveAll(temp)
 	path := filepath.Join(temp, name)
@@ -210,11 +210,11 @@ func (s *Store) Put(name string, r *http.Request) (upload api.Upload, err error)
 		upload = api.Upload{Name: s.freeName(name), Bytes: size(whole)}
 		path := filepath.Join(s.dir, upload.Name)
 		if _, err := os.Stat(path); err == nil { // a folder cannot be replaced in one step
-			_ = identity.Rename(path, whole+".old") // else the next line fails
+			_ = state.Rename(path, whole+".old") // else the next line fails
 		}
 		err := place(whole, path)
 		if err != nil {
-			_ = identity.Rename(whole+".old", path) // there may be none
+			_ = state.Rename(whole+".old", path) // there may be none
 		}
 		return err
 	})
@@ -223,8 +223,8 @@ func (s *Store) Put(name string, r *http.Request) (upload api.Upload, err error)
 
 // place moves a whole upload to the others. Only there can a list be checked, since it may name their pictures.
 func place(whole, path string) error {
-	if err := identity.Rename(whole, path); err != nil {
-		return identity.CannotWrite(path, err)
+	if err := state.Rename(whole, path); err != nil {
+		return state.CannotWrite(path, err)
 	}
 	if listed, _ := picture.Listed(path, "", nil); picture.CheckInside(path, listed) != nil { // most tables name no pictures
 		return errors.Join(fmt.Errorf("%s names pictures that are no uploads. Upload the folder that has them", filepath.Base(whole)), os.Remove(path))

@@ -1,4 +1,8 @@
-package identity
+// Package state keeps the files of a node on disk, so that it is the same node after a restart.
+//
+// A [Folder] has the node's key, the team's token, and the files of all other packages. Each write is atomic: after a
+// crash or on a full disk, a file has its old content or its new one.
+package state
 
 import (
 	"crypto/ed25519"
@@ -12,6 +16,8 @@ import (
 	"sync"
 	"unicode"
 
+	"caucus/cluster/identity"
+
 	"github.com/gofrs/flock"
 )
 
@@ -20,7 +26,7 @@ type Folder struct {
 	name, path string
 	disk       Disk
 	lock       *flock.Flock
-	key        *Key
+	key        *identity.Key
 
 	mu     sync.Mutex
 	secret secret
@@ -101,9 +107,9 @@ func CheckName(name string) error {
 func (f *Folder) load() error {
 	err := f.read()
 	if errors.Is(err, fs.ErrNotExist) {
-		f.key = Generate()
-		f.secret.Key, f.secret.Made = f.key.private.Seed(), newestFormat
-		return f.SetToken(NewToken(), 0)
+		f.key = identity.Generate()
+		f.secret.Key, f.secret.Made = f.key.Seed(), newestFormat
+		return f.SetToken(identity.NewToken(), 0)
 	}
 	if err == nil && f.secret.Format < folderFormat {
 		_ = f.SetToken(f.Token()) // writes down the format; it need not work now
@@ -112,12 +118,12 @@ func (f *Folder) load() error {
 }
 
 // Peek returns the key and the token in a state folder, which a running node may use.
-func Peek(path string) (*Key, Token, error) {
+func Peek(path string) (*identity.Key, identity.Token, error) {
 	f := &Folder{path: path}
 	if err := f.read(); err != nil {
-		return nil, Token{}, err
+		return nil, identity.Token{}, err
 	}
-	return f.key, Token(f.secret.Token), nil
+	return f.key, identity.Token(f.secret.Token), nil
 }
 
 func (f *Folder) read() error {
@@ -125,13 +131,13 @@ func (f *Folder) read() error {
 	if err != nil {
 		return fmt.Errorf("cannot read the key of this node: %w", err)
 	}
-	if err := json.Unmarshal(b, &f.secret); err != nil || len(f.secret.Key) != ed25519.SeedSize || len(f.secret.Token) != len(Token{}) {
+	if err := json.Unmarshal(b, &f.secret); err != nil || len(f.secret.Key) != ed25519.SeedSize || len(f.secret.Token) != len(identity.Token{}) {
 		return fmt.Errorf("%s is damaged. Delete it: then this node starts as a new one and must join its team again", f.Path(secretFile))
 	}
 	if f.secret.Format > newestFormat {
 		return fmt.Errorf("a newer Caucus has written the folder %s: update this one", f.path)
 	}
-	f.key = &Key{ed25519.NewKeyFromSeed(f.secret.Key)}
+	f.key = identity.KeyFromSeed(f.secret.Key)
 	return nil
 }
 
@@ -145,17 +151,17 @@ func (f *Folder) Rename(name string) { f.name = name }
 func (f *Folder) Path(file string) string { return filepath.Join(f.path, file) }
 
 // Key returns the key of the node.
-func (f *Folder) Key() *Key { return f.key }
+func (f *Folder) Key() *identity.Key { return f.key }
 
 // Token returns the token of the node's cluster, and its number.
-func (f *Folder) Token() (Token, uint64) {
+func (f *Folder) Token() (identity.Token, uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return Token(f.secret.Token), f.secret.Number
+	return identity.Token(f.secret.Token), f.secret.Number
 }
 
 // SetToken keeps another token. If it cannot be written, it counts all the same.
-func (f *Folder) SetToken(token Token, number uint64) error {
+func (f *Folder) SetToken(token identity.Token, number uint64) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.secret.Token, f.secret.Number, f.secret.Format = token[:], number, max(f.secret.Format, folderFormat)

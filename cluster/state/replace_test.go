@@ -1,4 +1,4 @@
-package identity_test
+package state_test
 
 import (
 	"os"
@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/state"
 )
 
 func TestWhatAKillLeavesIsRemoved(t *testing.T) {
@@ -27,7 +27,7 @@ func TestWhatAKillLeavesIsRemoved(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	folder, err := identity.OpenFolder(root, "ana")
+	folder, err := state.OpenFolder(root, "ana")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,14 +41,14 @@ func TestWhatAKillLeavesIsRemoved(t *testing.T) {
 
 func TestAFailedWriteNamesTheFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "gone", "team.caucus")
-	err := identity.Replace(path, nil)
+	err := state.Replace(path, nil)
 	if err == nil || !strings.HasPrefix(err.Error(), "cannot write "+path+": ") || strings.Contains(err.Error(), ".tmp") {
 		t.Errorf("got %v", err)
 	}
 }
 
 func TestWhatIsKeptIsWrittenWhenItCanBe(t *testing.T) {
-	folder, err := identity.OpenFolder(t.TempDir(), "ana")
+	folder, err := state.OpenFolder(t.TempDir(), "ana")
 	if err != nil {
 		t.Fatal(err)
 	}

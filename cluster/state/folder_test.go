@@ -1,0 +1,51 @@
+package state_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"caucus/cluster/identity"
+	"caucus/cluster/state"
+)
+
+func TestFolder(t *testing.T) {
+	root := t.TempDir()
+	open := func(want string) *state.Folder {
+		t.Helper()
+		f, err := state.OpenFolder(root, "ana")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if f.Name() != want {
+			t.Errorf("got the name %q, want %q", f.Name(), want)
+		}
+		return f
+	}
+	first, second := open("ana"), open("ana-2")
+	defer second.Close() // else Windows cannot delete it
+	id := first.Key().ID()
+	if id == second.Key().ID() {
+		t.Error("two nodes have the same key")
+	}
+	token := identity.NewToken()
+	if err := first.SetToken(token, 7); err != nil {
+		t.Fatal(err)
+	}
+	first.Close()
+	first = open("ana")
+	if got, number := first.Token(); got != token || number != 7 || first.Key().ID() != id {
+		t.Error("the folder forgot its key or its token")
+	}
+	first.Close()
+
+	os.WriteFile(first.Path("secret.json"), []byte("{"), 0o600)
+	if _, err := state.OpenFolder(root, "ana"); err == nil || !strings.Contains(err.Error(), "damaged") {
+		t.Error(err)
+	}
+	for _, name := range []string{"", "../ana", "a/b", ".", "a\x1b[31m", strings.Repeat("a", 61)} {
+		if _, err := state.OpenFolder(root, name); err == nil {
+			t.Errorf("%q became a folder", name)
+		}
+	}
+}
