@@ -15,7 +15,7 @@ import (
 )
 
 // byRule returns a table whose answer comes from its columns a and b, and from luck. All are from -1 to 1.
-func byRule(t *testing.T, rows int, rule func(a, b, luck float64) any) *dataset.Table {
+func byRule(t *testing.T, rows int, rule func(a, b, luck float64) any) *dataset.Dataset {
 	t.Helper()
 	random, file := rand.New(rand.NewPCG(1, 1)), []byte("a,b,answer\n")
 	for range rows {
@@ -39,7 +39,7 @@ func TestAutoChooses(t *testing.T) {
 // Each word is so rare that only bayes learns from it.
 func TestAutoReadsTextsAsBayesDoes(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	messages := func() *dataset.Table {
+	messages := func() *dataset.Dataset {
 		file := "kind,message"
 		for i := range 200 {
 			file += "\n" + []string{"ham", "spam"}[i%2] + ",the"
@@ -116,7 +116,7 @@ func TestUnseenAnswers(t *testing.T) {
 	small, large := byRule(t, 300, rule), byRule(t, 25_000, rule)
 	forest := fitted(t, small, "randforest")
 	for name, c := range map[string]struct {
-		table *dataset.Table
+		table *dataset.Dataset
 		model ml.Model
 		rows  int
 	}{

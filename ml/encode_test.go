@@ -43,7 +43,7 @@ func TestUnusualRows(t *testing.T) {
 // TestFarRows has prices, a few of which are much higher than all others.
 func TestFarRows(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	prices := func(rows int) *dataset.Table {
+	prices := func(rows int) *dataset.Dataset {
 		file := "price,weight,label\n"
 		for i := range rows {
 			file += fmt.Sprintf("%.2f,%.2f,%d\n", math.Exp(2*random.NormFloat64()), random.NormFloat64(), i%2)

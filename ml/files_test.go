@@ -12,7 +12,7 @@ import (
 	"caucus/ml/table"
 )
 
-func open(t *testing.T, file string) *dataset.Table {
+func open(t *testing.T, file string) *dataset.Dataset {
 	t.Helper()
 	table, err := dataset.Open("testdata/files/"+file+".csv", dataset.Options{})
 	if err != nil {

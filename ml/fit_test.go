@@ -14,7 +14,7 @@ import (
 	"caucus/ml/train"
 )
 
-func fitted(t *testing.T, table *dataset.Table, kind string) *train.Model {
+func fitted(t *testing.T, table *dataset.Dataset, kind string) *train.Model {
 	t.Helper()
 	m, err := train.New(t.Context(), table, train.Options{Kind: kind, Seed: 1})
 	if err != nil {
@@ -32,7 +32,7 @@ func ask(t *testing.T, m ml.Model, rows ...ml.Row) []ml.Prediction {
 	return answers
 }
 
-func rowsOf(table *dataset.Table) []ml.Row {
+func rowsOf(table *dataset.Dataset) []ml.Row {
 	rows := make([]ml.Row, table.Len())
 	for i := range rows {
 		rows[i] = table.Row(i)
@@ -85,7 +85,7 @@ func TestEveryKindLearnsTexts(t *testing.T) {
 
 func TestRareLabelIsFound(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	made := func(rows int) *dataset.Table { // 2 % of the rows are positive
+	made := func(rows int) *dataset.Dataset { // 2 % of the rows are positive
 		file := bytes.NewBufferString("a,b,c,d,e,label\n")
 		for i := range rows {
 			label, shift := "no", 0.0

@@ -111,7 +111,7 @@ func TestABlankOfAWebPage(t *testing.T) {
 
 func TestFewRowsWithManySkewedColumns(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	skewed := func(rows int) *dataset.Table {
+	skewed := func(rows int) *dataset.Dataset {
 		file := strings.Repeat("x,", 80) + "label\n"
 		for i := range rows {
 			for range 80 {

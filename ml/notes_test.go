@@ -53,7 +53,7 @@ func TestTheGuardAgainstFormulasIsNoPartOfACell(t *testing.T) {
 	plain := "test,x,result\n=a,1,+ve (pcr)\n@b,2,-ve\n=a,3,-ve\n@b,4,'t Hooft\n"
 	guarded := strings.NewReplacer("=", "'=", "@", "'@", "+", "'+", "-", "'-").Replace(plain)
 	a, b := read(t, plain, dataset.Options{}), read(t, guarded, dataset.Options{})
-	describe := func(table *dataset.Table) string {
+	describe := func(table *dataset.Dataset) string {
 		return fmt.Sprint(table.Labels, table.Row(0), table.Row(1), table.Keys())
 	}
 	if describe(a) != describe(b) || !strings.Contains(describe(b), "'t Hooft") {

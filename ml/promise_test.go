@@ -23,7 +23,7 @@ func madeUp(names string, lines int, line func(i int, r *rand.Rand) string) stri
 	return file
 }
 
-func hasNote(table *dataset.Table, part string) bool {
+func hasNote(table *dataset.Dataset, part string) bool {
 	return strings.Contains(strings.Join(table.Notes, "\n"), part)
 }
 
@@ -122,7 +122,7 @@ func TestRowsThatWillComeAgainAreNoTwins(t *testing.T) {
 func day(i int) string { return time.Date(2022, 1, 3+i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly) }
 
 func TestLaterDates(t *testing.T) {
-	sales := func(rise float64) *dataset.Table {
+	sales := func(rise float64) *dataset.Dataset {
 		return read(t, madeUp("born,day,offer,sales", 200, func(i int, r *rand.Rand) string {
 			offer := r.IntN(2)
 			return fmt.Sprintf("%s,%s,%d,%.2f", day(-9000-r.IntN(9000)), day(i), offer, rise*float64(i)+float64(5*offer)+r.NormFloat64())

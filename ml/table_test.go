@@ -33,7 +33,7 @@ func passengers(rows int) string {
 	return b.String()
 }
 
-func read(t *testing.T, file string, o dataset.Options) *dataset.Table {
+func read(t *testing.T, file string, o dataset.Options) *dataset.Dataset {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(file), o)
 	if err != nil {

@@ -25,7 +25,7 @@ type Config struct {
 	Shown      string               // what the others call it, if that has nothing to do with its folder or its model
 	Model      ml.Model             // what it votes with
 	Groups     *groups.Set          // of the rows that Model has learnt from, for the other members; nil: they are not told
-	Table      *dataset.Table       // that Model has learnt from, to measure lent models on it; it needs Groups
+	Table      *dataset.Dataset     // that Model has learnt from, to measure lent models on it; it needs Groups
 	Least      int                  // others are told no word that fewer rows have; Groups must be made with the same
 	File       string               // that has Table, for advice; may be empty
 	HeldOut    <-chan heldout.Given // brings the held-out votes of a Model that was fitted elsewhere; may be nil

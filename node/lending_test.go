@@ -21,7 +21,7 @@ import (
 )
 
 // startLender runs a node that lends its model.
-func startLender(t *sim.T, root, name, kind string, table *dataset.Table, join ...*running) *running {
+func startLender(t *sim.T, root, name, kind string, table *dataset.Dataset, join ...*running) *running {
 	t.Helper()
 	model, err := train.New(t.Context(), table, train.Options{Kind: kind})
 	if err != nil {
@@ -64,7 +64,7 @@ func lent(t testing.TB, n *running) func() string {
 }
 
 // flowers returns every third flower.
-func flowers(t testing.TB, first int) *dataset.Table {
+func flowers(t testing.TB, first int) *dataset.Dataset {
 	t.Helper()
 	iris := dataset.Iris()
 	csv := strings.Join(ml.Names(iris.Columns), ",") + ",species\n"
@@ -156,7 +156,7 @@ func TestATeammateWhoMixedUpTheLabels(t *testing.T) { sim.Run(t, testATeammateWh
 
 func testATeammateWhoMixedUpTheLabels(t *sim.T) {
 	root := t.TempDir()
-	berries := func(seed int, good, bad string) *dataset.Table {
+	berries := func(seed int, good, bad string) *dataset.Dataset {
 		var csv strings.Builder
 		csv.WriteString("size,colour,kind\n")
 		for i := range 120 {
@@ -244,7 +244,7 @@ func testWhoseCopyIsDamagedIsAskedItself(t *sim.T) {
 func TestNumbersThatAreMostlyZero(t *testing.T) { sim.Run(t, testNumbersThatAreMostlyZero) }
 
 func testNumbersThatAreMostlyZero(t *sim.T) {
-	days := func(seed int) *dataset.Table {
+	days := func(seed int) *dataset.Dataset {
 		csv := "humidity,wind,rain\n"
 		for i := range 200 {
 			rain := 0.0

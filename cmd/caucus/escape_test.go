@@ -31,7 +31,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-func startNode(t *testing.T, name string, table *dataset.Table, join ...identity.Link) *node.Node {
+func startNode(t *testing.T, name string, table *dataset.Dataset, join ...identity.Link) *node.Node {
 	model := must(train.New(t.Context(), table, train.Options{Kind: "tree"}))
 	n := must(node.Start(t.Context(), node.Config{
 		Name: name, Model: model, Table: table, Groups: groups.Of(table, 0, model.Card()), Join: join,
@@ -58,7 +58,7 @@ func printsNoCodes(t *testing.T, commands ...string) {
 func TestNoEscapeCodeOfATeammateIsPrinted(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	t.Chdir(t.TempDir())
-	read := func(header, rows string) *dataset.Table {
+	read := func(header, rows string) *dataset.Dataset {
 		return must(dataset.Read(strings.NewReader(header+strings.Repeat(rows, 10)), dataset.Options{Label: "kind"}))
 	}
 	ana := startNode(t, "ana", read("size,colour,kind\n", "1,red,small\n2,blue,small\n5,red,middle\n6,blue,middle\n"))

@@ -70,7 +70,7 @@ var formula = regexp.MustCompile(`(?s)^=.|^[-+@].*(\w\s*\(|\|)`)
 
 // saveTable writes a table for a spreadsheet, which must find no formula in it. It replaces no other table.
 // Excel needs the byte order mark for letters beyond ASCII. A plain table is for programs, and gets none.
-func saveTable(t *hiddentest.Table, path string, plain bool) error {
+func saveTable(t *hiddentest.HandOut, path string, plain bool) error {
 	rows, err := csv.NewReader(bytes.NewReader(t.CSV)).ReadAll()
 	if err != nil {
 		return err

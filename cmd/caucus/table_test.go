@@ -20,7 +20,7 @@ func TestASavedTableHasTheMarkOnlyForExcel(t *testing.T) {
 	} {
 		path := filepath.Join(t.TempDir(), "table.csv")
 		for _, plain := range []bool{!c.plain, c.plain} { // the same rows may be saved again
-			if err := saveTable(&hiddentest.Table{CSV: []byte(c.csv)}, path, plain); err != nil {
+			if err := saveTable(&hiddentest.HandOut{CSV: []byte(c.csv)}, path, plain); err != nil {
 				t.Fatal(err)
 			}
 		}

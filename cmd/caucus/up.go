@@ -62,7 +62,7 @@ together whose rows differ. The folder "flowers" is built in.`,
 // A starter is a node that "caucus up" starts.
 type starter struct {
 	name, kind string
-	table      *dataset.Table
+	table      *dataset.Dataset
 }
 
 // openTeam opens a table for three nodes, or one for each if they are in a folder.
@@ -109,7 +109,7 @@ func openTeam(data configs.Data) (team []starter, err error) {
 const mostStarted = 20
 
 // openExample is here.OpenTable for a file that is built in.
-func openExample(data configs.Data, _ ...string) (*dataset.Table, error) {
+func openExample(data configs.Data, _ ...string) (*dataset.Dataset, error) {
 	text, err := caucus.Flowers.ReadFile(filepath.ToSlash(data.File))
 	if err != nil {
 		return nil, err

@@ -16,7 +16,7 @@ import (
 var unknownCode = regexp.MustCompile(`^(-1|-9+(\.9+)?|99+(\.9+)?|777+|888+)$`)
 
 // noteLabelCodes does what noteCodes does, for labels that are numbers.
-func (f *file) noteLabelCodes(t *Table) {
+func (f *file) noteLabelCodes(t *Dataset) {
 	if len(t.Labels) == 0 || !ml.AreNumbers(t.Labels) {
 		return
 	}

@@ -10,7 +10,7 @@ import (
 
 // findCycles gives each column of dates the cycles on which the answer depends, alone or together with
 // another column. The others would only be noise, which harms knn and svm.
-func (s *sample) findCycles(t *Table) {
+func (s *sample) findCycles(t *Dataset) {
 	var partners [][]int
 	for j := range t.Columns {
 		c := &t.Columns[j]

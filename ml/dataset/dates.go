@@ -12,7 +12,7 @@ import (
 // several columns of dates, the one with the latest counts: others may be birthdays. Without such a column, a year
 // with its month, week or quarter is the date; see ml.Period. It returns nil if the table has no dates.
 // The caller must not change them.
-func (t *Table) Dates() (days []float64, name string) {
+func (t *Dataset) Dates() (days []float64, name string) {
 	column := -1
 	for j, c := range t.Columns {
 		if c.Date != "" && !c.Empty && (column < 0 || c.Typical > t.Columns[column].Typical) {
@@ -34,7 +34,7 @@ func (t *Table) Dates() (days []float64, name string) {
 }
 
 // valueAt returns a cell. The columns of Constant follow those of Columns: a table may have one year only.
-func (t *Table) valueAt(row, column int) ml.Value {
+func (t *Dataset) valueAt(row, column int) ml.Value {
 	if column < len(t.cells) {
 		return t.cells[column].Value(row)
 	}
@@ -43,7 +43,7 @@ func (t *Table) valueAt(row, column int) ml.Value {
 
 // Newest returns about a fifth of the rows, which have later dates than all others, the name of the dates, and over
 // how many days these rows go. There are no rows without dates, or if they would be too few to measure a model on.
-func (t *Table) Newest() (rows []int, name string, days float64) {
+func (t *Dataset) Newest() (rows []int, name string, days float64) {
 	dates, name := t.Dates()
 	sorted := slices.DeleteFunc(slices.Clone(dates), math.IsNaN)
 	if len(sorted) == 0 {

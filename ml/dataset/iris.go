@@ -9,7 +9,7 @@ import (
 var irisFile []byte
 
 // Iris returns the table of 150 flowers that every course begins with.
-func Iris() *Table {
+func Iris() *Dataset {
 	t, err := Read(bytes.NewReader(irisFile), Options{Label: "species"})
 	if err != nil {
 		panic(err) // the file is part of the program

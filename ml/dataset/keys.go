@@ -22,7 +22,7 @@ func hashRows(rows int, columns []*table.Column, answers *table.Column) []uint64
 // Keys returns a number for each row that looks random. Two people with the same table have the same keys, in whatever
 // order their rows are. Rows that are equal in all cells get different ones. Dropped columns have no part in the keys:
 // a teammate who has all other cells could try out their values.
-func (t *Table) Keys() []uint64 {
+func (t *Dataset) Keys() []uint64 {
 	keys, equal := make([]uint64, t.Len()), make(map[uint64]uint64, t.Len())
 	for i := range keys {
 		hash := t.hash(i)
@@ -32,7 +32,7 @@ func (t *Table) Keys() []uint64 {
 	return keys
 }
 
-func (t *Table) hash(row int) uint64 {
+func (t *Dataset) hash(row int) uint64 {
 	if len(t.hashes) == t.Len() {
 		return t.hashes[row]
 	}

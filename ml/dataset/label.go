@@ -101,7 +101,7 @@ func labelsOf(c *table.Column, as string) (uses map[string]int, why string) {
 const manyNumbers = "holds many different numbers. Make groups of them, such as low and high, or leave out --as labels"
 
 // answers puts what is to be predicted into t: labels, or numbers.
-func (f *file) answers(t *Table, c *table.Column) error {
+func (f *file) answers(t *Dataset, c *table.Column) error {
 	uses, why := labelsOf(c, f.options.As)
 	switch as := f.options.As; {
 	case as != "" && as != AsNumber && as != AsLabels:
@@ -118,7 +118,7 @@ func (f *file) answers(t *Table, c *table.Column) error {
 }
 
 // labels puts the labels into t, and leaves out rows without one.
-func (f *file) labels(t *Table, c *table.Column, uses map[string]int) {
+func (f *file) labels(t *Dataset, c *table.Column, uses map[string]int) {
 	form := c.Form
 	c.Read(table.Form{Text: true})
 	for i, word := range c.Words {
@@ -147,7 +147,7 @@ func (f *file) labels(t *Table, c *table.Column, uses map[string]int) {
 }
 
 // keep leaves out the rows without an answer, which is in column c, and reads the other columns.
-func (f *file) keep(t *Table, c *table.Column, keep []bool) {
+func (f *file) keep(t *Dataset, c *table.Column, keep []bool) {
 	if n := f.Rows - t.Len(); n > 0 {
 		f.note("%s left out: %s is unknown there.", phrase.Count(n, "row is", "rows are"), c.Name)
 	}

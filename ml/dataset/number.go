@@ -16,7 +16,7 @@ const (
 )
 
 // numbers puts the numbers to predict into t, and leaves out rows without one.
-func (f *file) numbers(t *Table, c *table.Column) error {
+func (f *file) numbers(t *Dataset, c *table.Column) error {
 	if c.Form.Text || c.Form.Date != "" {
 		return fmt.Errorf("%s cannot be predicted as a number: it holds %s", c.Name, map[bool]string{true: "texts", false: "dates"}[c.Form.Text])
 	}
@@ -36,7 +36,7 @@ func (f *file) numbers(t *Table, c *table.Column) error {
 }
 
 // NumberCard describes the numbers of a table. It is nil if the table has labels.
-func (t *Table) NumberCard() *ml.NumberCard {
+func (t *Dataset) NumberCard() *ml.NumberCard {
 	if t.Numbers == nil {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (t *Table) NumberCard() *ml.NumberCard {
 }
 
 // Answer returns the right answer of a row as text.
-func (t *Table) Answer(i int) string {
+func (t *Dataset) Answer(i int) string {
 	if t.Numbers != nil {
 		return ml.Number(t.Numbers[i]).String()
 	}

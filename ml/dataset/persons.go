@@ -30,7 +30,7 @@ func isPerson(c *table.Column) bool { return personName.MatchString(ml.ColumnKey
 // persons looks for a column that names persons or things with several similar rows each. It returns for each row
 // the first one of its person, or nil. With these limits it finds 48 of 51 made-up cases in real tables, and 1 of
 // 51 with names dealt out by chance.
-func (f *file) persons(t *Table, answers *table.Column, hasCopies bool) []int32 {
+func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int32 {
 	saidPlace := false
 	for _, c := range slices.Concat(f.dropped, f.Columns) {
 		isPlace := placeName.MatchString(ml.ColumnKey(c.Name))

@@ -18,7 +18,7 @@ import (
 
 // openPictures reads a folder that has one folder for each label, or a table that has nothing to learn from but the
 // names of pictures. For any other file it returns nil.
-func openPictures(path string, info os.FileInfo, o Options) (*Table, error) {
+func openPictures(path string, info os.FileInfo, o Options) (*Dataset, error) {
 	if picture.IsFolder(path) {
 		files, notes, err := picture.Labelled(path, picture.Train)
 		if err != nil {
@@ -62,12 +62,12 @@ func mayBeList(path string, info os.FileInfo) bool {
 }
 
 // ofPictures makes a row of each picture that can be read: its look.
-func ofPictures(files []picture.File, notes []string, o Options) (*Table, error) {
+func ofPictures(files []picture.File, notes []string, o Options) (*Dataset, error) {
 	files, unlabelled := picture.WithLabel(files)
 	notes = append(notes, unlabelled...)
 	pictures, leftOut := picture.Each(files, o.Layout.Progress, picture.Read)
 	f := &file{Table: &table.Table{Notes: append(notes, leftOut...)}, options: o}
-	t := &Table{Target: ml.PictureTarget, Columns: picture.LookColumns()}
+	t := &Dataset{Target: ml.PictureTarget, Columns: picture.LookColumns()}
 	t.Columns[0].Averaged = true
 	var answers []string
 	for i, p := range pictures {
@@ -98,7 +98,7 @@ func ofPictures(files []picture.File, notes []string, o Options) (*Table, error)
 	return t, nil
 }
 
-func (t *Table) addLooks(pictures []*picture.Likeness) {
+func (t *Dataset) addLooks(pictures []*picture.Likeness) {
 	for j := range t.Columns {
 		cells := &table.Column{Name: t.Columns[j].Name, Numbers: make([]float64, len(pictures))}
 		for i, p := range pictures {
@@ -109,7 +109,7 @@ func (t *Table) addLooks(pictures []*picture.Likeness) {
 }
 
 // nearCopies is as together, for pictures that are almost the same. It returns nil if few are.
-func (f *file) nearCopies(t *Table, pictures []*picture.Likeness) []int32 {
+func (f *file) nearCopies(t *Dataset, pictures []*picture.Likeness) []int32 {
 	atOnce := max(200, min(512, 3_000_000/t.Len())) // a large set is searched less closely
 	rows, byLabel := make([][]int32, len(t.Labels)), make([][]*picture.Likeness, len(t.Labels))
 	for row, y := range t.Y {

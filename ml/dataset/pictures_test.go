@@ -52,7 +52,7 @@ func scene(seed int, s shot) *fstest.MapFile {
 }
 
 // openPictures writes files into a folder, or into a zip file, and opens a path in it.
-func openPictures(t *testing.T, files fstest.MapFS, path string, o dataset.Options) (*dataset.Table, string) {
+func openPictures(t *testing.T, files fstest.MapFS, path string, o dataset.Options) (*dataset.Dataset, string) {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	var packed bytes.Buffer

@@ -22,7 +22,7 @@ type Options struct {
 }
 
 // Open reads a table from a file, or from a folder of pictures.
-func Open(path string, o Options) (*Table, error) {
+func Open(path string, o Options) (*Dataset, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -49,7 +49,7 @@ func Open(path string, o Options) (*Table, error) {
 }
 
 // Read reads a table as people saved it. The error lists all problems of the file, one a line.
-func Read(r io.Reader, o Options) (*Table, error) {
+func Read(r io.Reader, o Options) (*Dataset, error) {
 	reader, err := table.Open(r, o.Layout)
 	if err != nil {
 		return nil, err

@@ -23,7 +23,7 @@ type sample struct {
 
 const mostBins = 32
 
-func newSample(t *Table) *sample {
+func newSample(t *Dataset) *sample {
 	s := &sample{width: max(1, len(t.Labels))}
 	every, random := 1+t.Len()/3000, rand.New(rand.NewPCG(0, 0))
 	for i := 0; i+every <= t.Len(); i += every {
@@ -110,7 +110,7 @@ func (s *sample) chance(known, bins []int) float64 {
 }
 
 // weigh finds out how much each column tells about the answer, and which parts of its dates do.
-func (t *Table) weigh() {
+func (t *Dataset) weigh() {
 	if t.Len() < 20 || len(t.Labels) == 1 {
 		return
 	}
@@ -127,7 +127,7 @@ func (t *Table) weigh() {
 }
 
 // tells returns which part of the answer a column tells alone.
-func (s *sample) tells(t *Table, column int) float64 {
+func (s *sample) tells(t *Dataset, column int) float64 {
 	part := s.told(s.bins(t.cells[column], 8))
 	for _, cycle := range t.Columns[column].Cycles {
 		part = max(part, s.told(s.steps(t.cells[column], cycle, 24)))
@@ -137,7 +137,7 @@ func (s *sample) tells(t *Table, column int) float64 {
 
 // MostTelling returns the places of at most n columns: those that tell most alone come first. A free text counts
 // as if it told a tenth.
-func (t *Table) MostTelling(n int) (places []int) {
+func (t *Dataset) MostTelling(n int) (places []int) {
 	s, parts := newSample(t), make([]float64, len(t.Columns))
 	for j, c := range t.Columns {
 		places, parts[j] = append(places, j), 0.1

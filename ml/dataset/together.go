@@ -12,7 +12,7 @@ import (
 
 // together decides which rows are held out together, because a model that has seen one of them knows the others:
 // copies, and the rows of one person. Such rows get the same number. It returns nil if each row stands alone.
-func (f *file) together(t *Table) []int32 {
+func (f *file) together(t *Dataset) []int32 {
 	answers := &table.Column{Numbers: t.Numbers}
 	for _, y := range t.Y {
 		answers.Texts = append(answers.Texts, int32(1+y))
@@ -32,7 +32,7 @@ func (f *file) together(t *Table) []int32 {
 
 // copies returns for each row the first one that is equal to it. It returns nil if few rows are equal, or if chance
 // explains them: then new rows will be equal to these, too.
-func (f *file) copies(t *Table, answers *table.Column) []int32 {
+func (f *file) copies(t *Dataset, answers *table.Column) []int32 {
 	rows := make([]uint64, t.Len())
 	for _, c := range t.cells {
 		addCells(rows, c, 1)

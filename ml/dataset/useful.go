@@ -24,7 +24,7 @@ const (
 
 // useful puts the columns into t from which something can be learnt. Names of people have a few words
 // each, and are left out too: a model that has learnt from them is worse for those who ask without.
-func (f *file) useful(t *Table) {
+func (f *file) useful(t *Dataset) {
 	out := map[string][]string{}    // the names by the reason
 	examples := map[string]string{} // a cell of the first column, for reasons that quote one
 	words := 6.0

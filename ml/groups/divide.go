@@ -22,7 +22,7 @@ var personal = regexp.MustCompile(`(?i)name|mail|phone|address|patient|birth|tic
 
 // Of divides the rows into groups of at least so many. It returns nil if there are too few. card is that
 // of the model that has learnt from them. The groups go with card.Told(least).
-func Of(t *dataset.Table, least int, card ml.Card) *Set {
+func Of(t *dataset.Dataset, least int, card ml.Card) *Set {
 	s := OfRows(t.Columns, t.Len(), t.Row, least)
 	if s == nil {
 		return nil

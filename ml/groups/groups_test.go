@@ -96,7 +96,7 @@ func TestTheMeanRowOfTheGroupOfARow(t *testing.T) {
 	}
 }
 
-func read(t *testing.T, file string, o dataset.Options) *dataset.Table {
+func read(t *testing.T, file string, o dataset.Options) *dataset.Dataset {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(file), o)
 	if err != nil {
@@ -131,7 +131,7 @@ func TestGroupsGoWithTheToldCard(t *testing.T) {
 }
 
 // sparse has a column with a number in each 15th of 300 rows.
-func sparse(t *testing.T) *dataset.Table {
+func sparse(t *testing.T) *dataset.Dataset {
 	csv := "weight,marker,label\n"
 	for i := range 300 {
 		marker := ""
@@ -176,7 +176,7 @@ func TestAColumnWithoutARangeHasNoMeans(t *testing.T) {
 
 func TestAHiddenWordCountsAsTheCommonestOne(t *testing.T) {
 	// Each table has one patient with the word.
-	groupsWith := func(patient int) (*groups.Set, *dataset.Table) {
+	groupsWith := func(patient int) (*groups.Set, *dataset.Dataset) {
 		csv := "age,hiv,label\n"
 		for i := range 240 {
 			csv += fmt.Sprintf("%d.5,%s,%t\n", 20+i*13%61, map[bool]string{true: "yes", false: "no"}[i == patient], i%2 == 0)

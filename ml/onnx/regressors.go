@@ -77,7 +77,7 @@ func treeRegressor(n *node) operator {
 }
 
 // counted returns the model with how many rows of a table have each of its words.
-func (m *Model) counted(t *dataset.Table) *Model {
+func (m *Model) counted(t *dataset.Dataset) *Model {
 	counted := *m
 	counted.card.Columns = slices.Clone(m.card.Columns)
 	for i, c := range m.card.Columns {
@@ -90,7 +90,7 @@ func (m *Model) counted(t *dataset.Table) *Model {
 
 // Measured returns the model with what a table says: between which numbers its columns and its answers are, how far
 // off it is there, and the names that the file lacks. The table must have all columns.
-func (m *Model) Measured(ctx context.Context, t *dataset.Table) (*Model, error) {
+func (m *Model) Measured(ctx context.Context, t *dataset.Dataset) (*Model, error) {
 	if m = m.counted(t); !m.file.number || t.Numbers == nil {
 		return m, nil
 	}

@@ -24,7 +24,7 @@ type heldOut struct {
 
 // keysIfLarge returns the keys of a table of which only some rows are held out. With them, all who have this table
 // hold out the same rows, in whatever order they have it.
-func keysIfLarge(t *dataset.Table) []uint64 {
+func keysIfLarge(t *dataset.Dataset) []uint64 {
 	if t.Len() <= enoughRows {
 		return nil
 	}

@@ -21,7 +21,7 @@ type laterTest struct {
 	errors []float64 // of each
 }
 
-func newLaterTest(t *dataset.Table) *laterTest {
+func newLaterTest(t *dataset.Dataset) *laterTest {
 	l := &laterTest{}
 	if l.rows, l.card.Column, l.card.Days = t.Newest(); l.rows == nil {
 		return l

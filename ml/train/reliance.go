@@ -35,7 +35,7 @@ type relianceTest struct {
 	without       []float64 // for each tried column, the sum of the errors if it has the cells of other rows
 }
 
-func newRelianceTest(t *dataset.Table, d algorithms.Data) *relianceTest {
+func newRelianceTest(t *dataset.Dataset, d algorithms.Data) *relianceTest {
 	tried := slices.DeleteFunc(t.MostTelling(triedColumns), func(j int) bool { return t.Columns[j].Picture }) // nobody types these
 	return &relianceTest{columns: t.Columns, tried: tried, without: make([]float64, len(tried)), sample: only(d, sampleOf(len(d.X), aloneRows))}
 }

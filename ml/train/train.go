@@ -47,10 +47,10 @@ type Model struct {
 	trained     []uint32 // fingerprints of the rows that it was fitted on, sorted
 
 	// A file does not have these.
-	params map[string]float64          // as in Options
-	table  weak.Pointer[dataset.Table] // that it was fitted on
-	unseen heldOut                     // the answers that the card was measured with
-	facts  *ml.Facts                   // see Facts
+	params map[string]float64            // as in Options
+	table  weak.Pointer[dataset.Dataset] // that it was fitted on
+	unseen heldOut                       // the answers that the card was measured with
+	facts  *ml.Facts                     // see Facts
 
 	reliance *relianceTest // only while New runs
 }
@@ -65,7 +65,7 @@ func (m *Model) Facts() *ml.Facts { return cmp.Or(m.facts, m.card.Facts) }
 const veryLarge = 500_000
 
 // New fits a model. It measures and calibrates it on rows that it holds out, and then fits it again on all rows.
-func New(ctx context.Context, t *dataset.Table, o Options) (*Model, error) {
+func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 	o.Kind = algorithms.Name(o.Kind)
 	if err := o.check(); err != nil {
 		return nil, err
@@ -181,7 +181,7 @@ func predictAll(ctx context.Context, c algorithms.Classifier, d algorithms.Data)
 }
 
 // encode turns rows of a table into numbers.
-func encode(e *ml.Encoder, t *dataset.Table, rows []int) algorithms.Data {
+func encode(e *ml.Encoder, t *dataset.Dataset, rows []int) algorithms.Data {
 	d := algorithms.Data{Y: pick(t.Y, rows), Numbers: pick(t.Numbers, rows), Labels: len(t.Labels), Choices: e.Sizes()}
 	d.Units, d.Looks = pick(t.Units, rows), ml.Card{Columns: t.Columns}.IsPictures()
 	hasWords := slices.ContainsFunc(t.Columns, ml.Column.IsFree)

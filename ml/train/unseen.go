@@ -18,12 +18,12 @@ type Unseen struct {
 }
 
 // LearntFrom reports whether New has fitted m on t. m may be nil.
-func (m *Model) LearntFrom(t *dataset.Table) bool { return m != nil && m.table.Value() == t }
+func (m *Model) LearntFrom(t *dataset.Dataset) bool { return m != nil && m.table.Value() == t }
 
 // UnseenAnswers asks about rows of t with models like m that have not seen them. If m was fitted on t, these are the
 // answers that its card was measured with. For nil, or a model that is not of one of our kinds, Auto stands in.
 // If blur is not nil, the same models also answer the row that it gives in place of each.
-func UnseenAnswers(ctx context.Context, t *dataset.Table, m ml.Model, blur func(row int) ml.Row) (Unseen, error) {
+func UnseenAnswers(ctx context.Context, t *dataset.Dataset, m ml.Model, blur func(row int) ml.Row) (Unseen, error) {
 	f, _ := m.(*Model)
 	if blur == nil && f.LearntFrom(t) {
 		return Unseen{Rows: f.unseen.rows, Answers: f.calibration.predictions(t, f.unseen.answers)}, nil
@@ -95,7 +95,7 @@ func (m *Model) sameMix(d algorithms.Data) *contest {
 }
 
 // predictions calibrates the answers of a classifier for rows of t.
-func (c calibration) predictions(t *dataset.Table, answers [][]float64) (predictions []ml.Prediction) {
+func (c calibration) predictions(t *dataset.Dataset, answers [][]float64) (predictions []ml.Prediction) {
 	for _, a := range answers {
 		if t.Numbers != nil {
 			predictions = append(predictions, ml.Prediction{Number: a[0]})

@@ -158,7 +158,7 @@ func testAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust(t *sim.T) {
 	}
 	const names = "a,b,diagnosis\n"
 	keeper := keeping(t, learning(t, "ana", names+rows(0, 200, 400), "diagnosis"), names+rows(0, 0, 200))
-	keeper.Contest.Offered = &hiddentest.Table{Offer: hiddentest.Offer{Digest: "handed-out"}}
+	keeper.Contest.Offered = &hiddentest.HandOut{Offer: hiddentest.Offer{Digest: "handed-out"}}
 	cheat := learning(t, "bo", names+rows(1, 0, 200), "diagnosis")
 	var err error
 	cheat.Model, err = train.New(t.Context(), cheat.Table, train.Options{Kind: "tree", Params: map[string]float64{"max_depth": 30}})

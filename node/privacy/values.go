@@ -64,7 +64,7 @@ func means(g *groups.Set, card ml.Card) [][]string {
 }
 
 // RareLabels names the labels that fewer than least rows of a table have, or says nothing.
-func RareLabels(t *dataset.Table, least int) string {
+func RareLabels(t *dataset.Dataset, least int) string {
 	if t == nil {
 		return ""
 	}

@@ -58,7 +58,7 @@ func (r Rows) WithoutPixels() Rows {
 var errNoPictures = errors.New("this team predicts from pictures, and each row needs one. In a terminal, name a folder: caucus consensus photos/")
 
 // takePictures puts the next pictures of the table in the place of the values of a part.
-func (t *Table) takePictures(p *Part) error {
+func (t *TableReader) takePictures(p *Part) error {
 	if len(t.Pictures) < p.Len() {
 		return errNoPictures
 	}

@@ -19,8 +19,8 @@ const (
 	partCells = 50_000
 )
 
-// A Table is the text of a CSV file, read in parts.
-type Table struct {
+// A TableReader is the text of a CSV file, read in parts.
+type TableReader struct {
 	*table.Reader
 	Notes    []string // Next may add some
 	Pictures []string // of the rows that are still to come, if the team predicts from pictures
@@ -39,7 +39,7 @@ type Part struct {
 	Cells [][]string // as they are in the file
 	Right []string   // the right answers; empty where they are unknown
 
-	table *Table
+	table *TableReader
 }
 
 // Known is as that of Rows, for a row that is kept. A number keeps its unit if this node reads it: 5 kg may be a
@@ -74,7 +74,7 @@ func (p *Part) Pick(places []int) (picked Rows, right []string) {
 }
 
 // OpenTest begins to read a table in which one column has the right answers.
-func OpenTest(own ml.Card, q api.TestTable) (*Table, error) {
+func OpenTest(own ml.Card, q api.TestTable) (*TableReader, error) {
 	table, err := Open(own, q.CSV, nil)
 	if err != nil {
 		return nil, err
@@ -109,7 +109,7 @@ func ReadFile(r io.Reader) (*api.File, error) {
 // Open begins to read a table. If it has the column that this node predicts, that has the right
 // answers. Without forms, the text is a whole file, and is looked through first. own is the
 // card of this node.
-func Open(own ml.Card, text string, forms []table.Form) (*Table, error) {
+func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 	if !own.Predicts() {
 		return nil, errNoLabels
 	}
@@ -121,7 +121,7 @@ func Open(own ml.Card, text string, forms []table.Form) (*Table, error) {
 	if own.IsPictures() { // the cells only name them
 		names := NewNames(reader.Names())
 		forms = slices.Repeat([]table.Form{{Text: true}}, len(names.List))
-		return &Table{Reader: reader, names: names, forms: forms, own: own, answer: names.Find(own.Target), labels: map[string]string{}}, nil
+		return &TableReader{Reader: reader, names: names, forms: forms, own: own, answer: names.Find(own.Target), labels: map[string]string{}}, nil
 	}
 	var notes []string
 	if forms == nil {
@@ -134,7 +134,7 @@ func Open(own ml.Card, text string, forms []table.Form) (*Table, error) {
 	if len(forms) != len(names) {
 		return nil, fmt.Errorf("the part has %d columns, and the file has %d", len(names), len(forms))
 	}
-	rows := &Table{Reader: reader, Notes: notes, names: NewNames(names), forms: slices.Clone(forms), own: own, ownNames: ownNames, labels: map[string]string{}}
+	rows := &TableReader{Reader: reader, Notes: notes, names: NewNames(names), forms: slices.Clone(forms), own: own, ownNames: ownNames, labels: map[string]string{}}
 	if names[0] == "column1" && !rows.names.Shares(ownNames) { // the file has no line with names
 		places := own.Places(len(names))
 		if places == nil {
@@ -178,12 +178,12 @@ func look(text string, layout table.Layout) (again *table.Reader, forms []table.
 }
 
 // DecimalComma reports whether the file writes numbers like 3,14.
-func (t *Table) DecimalComma() bool {
+func (t *TableReader) DecimalComma() bool {
 	return slices.ContainsFunc(t.forms, func(f table.Form) bool { return f.Comma })
 }
 
 // value reads a cell. A percentage keeps its sign.
-func (t *Table) value(column int, cell string) ml.Value {
+func (t *TableReader) value(column int, cell string) ml.Value {
 	v := t.forms[column].Read(cell)
 	x, isNumber := v.Number()
 	if cell = strings.TrimSpace(cell); isNumber && strings.HasSuffix(cell, "%") {
@@ -193,7 +193,7 @@ func (t *Table) value(column int, cell string) ml.Value {
 }
 
 // right reads a right answer as the members write theirs.
-func (t *Table) right(column int, cell string) string {
+func (t *TableReader) right(column int, cell string) string {
 	if t.own.Number != nil {
 		if t.own.Number.Form.Notation == "" {
 			cell = t.value(column, cell).String()
@@ -211,7 +211,7 @@ func (t *Table) right(column int, cell string) string {
 const mostSpellings = 1000
 
 // Next returns the next rows. After the last one the error is io.EOF.
-func (t *Table) Next() (*Part, error) {
+func (t *TableReader) Next() (*Part, error) {
 	if t.own.IsPictures() {
 		return t.Take(MostPictures)
 	}
@@ -219,7 +219,7 @@ func (t *Table) Next() (*Part, error) {
 }
 
 // Take is Next, with up to so many rows.
-func (t *Table) Take(most int) (*Part, error) {
+func (t *TableReader) Take(most int) (*Part, error) {
 	p := &Part{Rows: Rows{Names: t.names, FromFile: true, answer: t.answer}, table: t}
 	for len(p.Cells) < most {
 		cells, err := t.Reader.Next()

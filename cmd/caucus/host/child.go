@@ -57,7 +57,7 @@ func (s parentSends) read(stdin *bufio.Reader) (p fromParent, err error) {
 }
 
 // table reads the rows and their answers like a file, so it lacks the columns that are of no use.
-func (p fromParent) table(card ml.Card) (*dataset.Table, error) {
+func (p fromParent) table(card ml.Card) (*dataset.Dataset, error) {
 	if len(p.answers) != len(p.rows) {
 		return nil, fmt.Errorf("there are %d rows, but %d answers", len(p.rows), len(p.answers))
 	}
@@ -105,7 +105,7 @@ type childStarted struct {
 	RareLabels string `json:"rare_labels,omitempty"`
 	InCopy     string `json:"in_copy,omitempty"`
 
-	Units []int32 `json:"units,omitempty"` // as in dataset.Table, for the folds
+	Units []int32 `json:"units,omitempty"` // as in dataset.Dataset, for the folds
 
 	Name       string   `json:"name"`
 	LeftBehind []string `json:"left_behind,omitempty"` // see openChildFolder

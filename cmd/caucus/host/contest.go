@@ -76,7 +76,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 }
 
 // learnFrom makes a handed-out table that of a model.
-func learnFrom(t *hiddentest.Table, dir string, model *configs.Model) (err error) {
+func learnFrom(t *hiddentest.HandOut, dir string, model *configs.Model) (err error) {
 	if model.Label == "" || ml.ColumnKey(model.Label) == ml.ColumnKey(t.Target) {
 		model.Label, model.Team = t.Target, t.As
 	}
@@ -182,7 +182,7 @@ func (h *Host) openKeeper(ctx context.Context, config node.Config, model configs
 }
 
 // openWhole opens the table that is to be handed out.
-func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Table, error) {
+func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Dataset, error) {
 	switch {
 	case config.Here:
 		return nil, terminal.UsageError("handing out gives rows to members, so it cannot go with keeping all rows here. Switch one off (--hand-out=false or --here=false)")
@@ -195,7 +195,7 @@ func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Tabl
 }
 
 // handOut divides the table of a model.
-func (h *Host) handOut(ctx context.Context, whole *dataset.Table, model configs.Model, old hiddentest.State, wish hiddentest.Wish) (_ hiddentest.Config, err error) {
+func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model configs.Model, old hiddentest.State, wish hiddentest.Wish) (_ hiddentest.Config, err error) {
 	if wish.Source, err = hiddentest.ReadSource(model.Data.File, model.Sheet, whole, model.Test); err != nil {
 		return hiddentest.Config{}, err
 	}

@@ -26,7 +26,7 @@ import (
 
 // openModel fits, loads or connects to the model of a node, and opens the table that it has learnt from, if
 // that is known. If the node joins others, a model without names gets theirs.
-func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (model ml.Model, t *dataset.Table, err error) {
+func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (model ml.Model, t *dataset.Dataset, err error) {
 	other := m.File != "" || m.Upstream != "" || m.LLM != ""
 	if !other || m.Data.File != "" {
 		if t, err = h.OpenTable(m.Data); err != nil {
@@ -112,7 +112,7 @@ func readModelFile(path string) ([]byte, error) {
 }
 
 // OpenTable reads a table, and shows those of its notes that were not said before.
-func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Table, error) {
+func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Dataset, error) {
 	if d.File == "" || d.File == configs.Flowers {
 		if len(d.Drop) > 0 || d.Sheet != "" || d.Label != "" && ml.ColumnKey(d.Label) != ml.ColumnKey(dataset.Iris().Target) {
 			h.Terminal.Say("Note: the model learns from the Iris flowers, so --drop, --label and --sheet do nothing. Name your table with --data FILE")
@@ -140,7 +140,7 @@ func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Table, error)
 }
 
 // FitModel fits a model. o has its limits.
-func (h *Host) FitModel(ctx context.Context, t *dataset.Table, f configs.Fit, o train.Options) (*train.Model, error) {
+func (h *Host) FitModel(ctx context.Context, t *dataset.Dataset, f configs.Fit, o train.Options) (*train.Model, error) {
 	defer h.lowerGCTarget()()
 	params := map[string]float64{}
 	for name, text := range f.Params {

@@ -17,7 +17,7 @@ import (
 )
 
 // serverOptions says what a model server predicts. Names that were typed win over those of t, which may be nil.
-func serverOptions(m configs.Model, t *dataset.Table) (o upstream.Options) {
+func serverOptions(m configs.Model, t *dataset.Dataset) (o upstream.Options) {
 	switch iris := dataset.Iris().Columns; {
 	case t != nil && t.Columns[0].Picture:
 		o.Target, o.Labels, o.Columns = t.Target, t.Labels, []ml.Column{ml.PictureColumn()}
@@ -51,7 +51,7 @@ func serverOptions(m configs.Model, t *dataset.Table) (o upstream.Options) {
 }
 
 // takesLabels gives the labels of a table these names, if it is certain which is which: 0 is the first one.
-func takesLabels(t *dataset.Table, names []string) bool {
+func takesLabels(t *dataset.Dataset, names []string) bool {
 	if len(names) == 0 {
 		return true
 	}
@@ -75,7 +75,7 @@ func takesLabels(t *dataset.Table, names []string) bool {
 }
 
 // examples returns some rows of t, which may be nil, in these columns.
-func examples(t *dataset.Table, columns []ml.Column) (list []llm.Example) {
+func examples(t *dataset.Dataset, columns []ml.Column) (list []llm.Example) {
 	for i := 0; t != nil && i < t.Len(); i += 1 + t.Len()/20 {
 		all, names, row := t.Row(i), ml.Names(t.Columns), make(ml.Row, len(columns))
 		for j, c := range columns {
@@ -91,7 +91,7 @@ func examples(t *dataset.Table, columns []ml.Column) (list []llm.Example) {
 }
 
 // openPaired connects to a model server. If that has other names, the rows of t show which column is which.
-func (h *Host) openPaired(ctx context.Context, url string, o upstream.Options, t *dataset.Table) (*upstream.Server, error) {
+func (h *Host) openPaired(ctx context.Context, url string, o upstream.Options, t *dataset.Dataset) (*upstream.Server, error) {
 	server, err := upstream.Open(ctx, url, o)
 	if err != nil || t == nil || server.Card().IsPictures() {
 		return server, err
@@ -104,7 +104,7 @@ func (h *Host) openPaired(ctx context.Context, url string, o upstream.Options, t
 }
 
 // openServer connects to a model server or a language model. t is the table that it has learnt from, or nil.
-func (h *Host) openServer(ctx context.Context, m configs.Model, o upstream.Options, t *dataset.Table, joins bool) (ml.Model, error) {
+func (h *Host) openServer(ctx context.Context, m configs.Model, o upstream.Options, t *dataset.Dataset, joins bool) (ml.Model, error) {
 	var model upstream.Nameless
 	var err error
 	if m.LLM != "" && t != nil && t.Columns[0].Picture {

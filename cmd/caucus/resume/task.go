@@ -55,7 +55,7 @@ func readTask(term *terminal.Terminal, s configs.Settings, teamLabels []string, 
 	return configs.Task{Target: s["label"]}
 }
 
-func taskOfTable(t *dataset.Table) configs.Task {
+func taskOfTable(t *dataset.Dataset) configs.Task {
 	return configs.Task{Target: t.Target, Columns: ml.Names(t.Columns)}
 }
 

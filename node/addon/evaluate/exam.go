@@ -51,7 +51,7 @@ type Config struct {
 
 	// Test returns the rows of a test that this node keeps, their answers, and the votes so far. It may be nil.
 	Test      func(*team.View) (question.Rows, []string, [][]vote.Ballot)
-	TestUnits []int32 // for each of these rows, as in dataset.Table; nil if they are independent
+	TestUnits []int32 // for each of these rows, as in dataset.Dataset; nil if they are independent
 }
 
 // An Examiner examines one view after the other.

@@ -27,8 +27,8 @@ type Wish struct {
 // nothing may be offered before its State is written.
 type Outcome struct {
 	State   State
-	Offered *Table // nil if nothing is handed out
-	Hidden  *Test  // nil with a test of one's own
+	Offered *HandOut // nil if nothing is handed out
+	Hidden  *Test    // nil with a test of one's own
 	News    News
 }
 
@@ -348,7 +348,7 @@ func (o *Outcome) listTestAnswers(now *record, answer string, unused []string, i
 func (c *change) makeOffer() {
 	s, whole, shared := &c.State, c.Source.whole, c.Source.shared()
 	out, hiddenRows, withheldRows := c.table.indexes(row.isHandedOut), c.table.indexes(row.isHidden), c.table.indexes(row.isWithheld)
-	t := &Table{Offer: Offer{Target: c.answer, As: asOf(whole.Numbers != nil)}, CSV: shared.pick(out).text(',')}
+	t := &HandOut{Offer: Offer{Target: c.answer, As: asOf(whole.Numbers != nil)}, CSV: shared.pick(out).text(',')}
 	t.Digest, t.Rows, t.Withheld, t.Columns = t.digest(), len(out), len(withheldRows), shared.names
 	if t.Digest != s.Digest {
 		s.Digest = t.Digest

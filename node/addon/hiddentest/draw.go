@@ -79,7 +79,7 @@ func hasNewest(dates []float64, rows []int) bool {
 
 // unitsOf returns the same number for rows that are hidden together: those of one person, and copies. hasCopies says that
 // equal rows are copies, though there are many.
-func unitsOf(t *dataset.Table, hasCopies func() bool) []int32 {
+func unitsOf(t *dataset.Dataset, hasCopies func() bool) []int32 {
 	if t.Units != nil {
 		return t.Units
 	}

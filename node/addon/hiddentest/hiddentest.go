@@ -39,12 +39,12 @@ var topicTable = cluster.Topic{Name: "table", Question: cluster.One(api.SentNoth
 
 // Config says which part a node has in a contest. The zero value is that of a member with a table of its own.
 type Config struct {
-	Test    *Test  // that it keeps
-	Offered *Table // that it hands out
-	Takes   bool   // it has no table or model of its own
-	Taken   *Table // that its model has learnt from
-	State   State  // with Test and Offered
-	Gate    *Gate  // opens when State is written
+	Test    *Test    // that it keeps
+	Offered *HandOut // that it hands out
+	Takes   bool     // it has no table or model of its own
+	Taken   *HandOut // that its model has learnt from
+	State   State    // with Test and Offered
+	Gate    *Gate    // opens when State is written
 }
 
 // A Contest is the part of one node.
@@ -186,7 +186,7 @@ func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var err error
 	switch {
 	case offer.Digest == "" || r.URL.Query().Get("rows") == "false":
-		_, err = w.Write((&Table{Offer: offer}).seal(token))
+		_, err = w.Write((&HandOut{Offer: offer}).seal(token))
 	case m == v.Self:
 		if err = c.send(w); err == nil {
 			c.sent()

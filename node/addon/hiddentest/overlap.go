@@ -66,7 +66,7 @@ func (s *Source) findEqual(rows, test *record) (found []bool, rest *sheet) {
 }
 
 // similarRows finds the rows of a test in a table as a model would, though the test was saved in another way.
-func similarRows(whole *dataset.Table, file *sheet) [][]int {
+func similarRows(whole *dataset.Dataset, file *sheet) [][]int {
 	card := ml.Card{Target: whole.Target, Labels: whole.Labels, Columns: whole.Columns, Number: whole.NumberCard()}
 	test := &Test{file: file, ids: file.keys()}
 	if test.makeQuestions(card) != nil { // no row is left, or OpenTest will refuse the file

@@ -19,7 +19,7 @@ import (
 // maxBytes is the size of the largest table that is handed out or taken, and of a test.
 const maxBytes = 100 << 20
 
-// A sheet is a table as the texts of its cells. Unlike a dataset.Table, it has all columns. Sheets that are picked
+// A sheet is a table as the texts of its cells. Unlike a dataset.Dataset, it has all columns. Sheets that are picked
 // from another one share its cells.
 type sheet struct {
 	header  []string // as in the file
@@ -146,7 +146,7 @@ func (s *sheet) forms(separator rune) ([]table.Form, error) {
 
 // Plain returns the rows as CSV for a program that is to read them as a node does: a number has no unit, and an unknown
 // value is empty. Labels and dates stay as they are.
-func (t *Table) Plain() ([]byte, error) {
+func (t *HandOut) Plain() ([]byte, error) {
 	lines, err := csv.NewReader(bytes.NewReader(t.CSV)).ReadAll()
 	if err != nil || len(lines) == 0 {
 		return t.CSV, err

@@ -12,7 +12,7 @@ import (
 // A Source is the table of who hands out, and their test if they have one.
 type Source struct {
 	path  string
-	whole *dataset.Table
+	whole *dataset.Dataset
 	all   *sheet  // the rows of whole, with all columns
 	cells *record // of all
 
@@ -23,7 +23,7 @@ type Source struct {
 }
 
 // ReadSource reads the file of whole again, with all its columns. testPath may be empty.
-func ReadSource(path, sheetName string, whole *dataset.Table, testPath string) (*Source, error) {
+func ReadSource(path, sheetName string, whole *dataset.Dataset, testPath string) (*Source, error) {
 	if whole.InFile == nil {
 		return nil, errors.New("--hand-out is for a table, and not for pictures. Let each bring their own, and measure all with --test FOLDER")
 	}

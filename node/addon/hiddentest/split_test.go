@@ -99,7 +99,7 @@ func check(t *testing.T, err error) {
 }
 
 // split begins a contest.
-func split(t *testing.T, table, test string, o dataset.Options) (*hiddentest.Table, error) {
+func split(t *testing.T, table, test string, o dataset.Options) (*hiddentest.HandOut, error) {
 	t.Helper()
 	outcome, err := hiddentest.Change(hiddentest.State{}, (&keeper{t: t}).wish(table, test, o))
 	return outcome.Offered, err
@@ -111,7 +111,7 @@ func (k *keeper) handOut(text string, o dataset.Options) []string {
 	return firstCells(k.take(k.wish(text, "", o)).Offered)
 }
 
-func firstCells(out *hiddentest.Table) (ids []string) {
+func firstCells(out *hiddentest.HandOut) (ids []string) {
 	for line := range strings.Lines(string(out.CSV)) {
 		id, _, _ := strings.Cut(line, ",")
 		ids = append(ids, id)
@@ -286,7 +286,7 @@ func TestAProgramGetsTheCellsAsANodeReadsThem(t *testing.T) {
 		want += fmt.Sprintf("90071992547409931%02d,%d.5,1%d00,%d,1.3.2023,None,0%d\n", i, i, i%9+1, 20+i, i%2)
 	}
 	handed, want = handed+"1,-,?,about 5,NA,?,00\n", want+"1,,,,,,00\n"
-	table := hiddentest.Table{Offer: hiddentest.Offer{Target: "state", As: dataset.AsLabels}, CSV: []byte(handed)}
+	table := hiddentest.HandOut{Offer: hiddentest.Offer{Target: "state", As: dataset.AsLabels}, CSV: []byte(handed)}
 	if got, err := table.Plain(); err != nil || string(got) != want {
 		t.Errorf("%v\n%s", err, got)
 	}

@@ -176,7 +176,7 @@ func (s *State) replaceRecords(replace func(*record) *record) {
 }
 
 // noteSent writes down that somebody is about to get a table.
-func (t *Table) noteSent(folder *state.Folder) error {
+func (t *HandOut) noteSent(folder *state.Folder) error {
 	return writeIn(folder, sentFile, []byte(strconv.Itoa(int(t.number))))
 }
 

@@ -48,7 +48,7 @@ func Ask(ctx context.Context, m *machine.Machine, link identity.Link) (Offer, er
 }
 
 // Take gets the table that is handed out in the team of a link.
-func Take(ctx context.Context, m *machine.Machine, link identity.Link) (*Table, error) {
+func Take(ctx context.Context, m *machine.Machine, link identity.Link) (*HandOut, error) {
 	t, err := get(ctx, m, link, "")
 	if err == nil && len(t.CSV) == 0 {
 		return nil, errors.New("nobody hands out a table in that team now. Who has one starts their node with --hand-out")
@@ -56,7 +56,7 @@ func Take(ctx context.Context, m *machine.Machine, link identity.Link) (*Table, 
 	return t, err
 }
 
-func get(ctx context.Context, m *machine.Machine, link identity.Link, query string) (*Table, error) {
+func get(ctx context.Context, m *machine.Machine, link identity.Link, query string) (*HandOut, error) {
 	if link.Token == nil {
 		return nil, fmt.Errorf("the address %s alone is not enough. Paste the whole link, with #join=", link.URL)
 	}

@@ -35,7 +35,7 @@ type Test struct {
 
 	// Of a hidden test.
 	drawn        []uint64 // as in record
-	units        []int32  // as in dataset.Table
+	units        []int32  // as in dataset.Dataset
 	lastVersion  uint64   // before this change
 	formerTarget string   // the name of its answers' column before this change, if that was predicted
 
@@ -64,7 +64,7 @@ type questions struct {
 
 // OpenTest reads a file or a folder of pictures. The columns of drop are left out. own is the card of this node, and
 // offered the table that it hands out, or nil.
-func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offered *Table) (t *Test, err error) {
+func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offered *HandOut) (t *Test, err error) {
 	t = &Test{path: path}
 	t.noteLearnt(offered)
 	switch isFolder := picture.IsFolder(path) && table.Parts(path) == nil; {
@@ -86,7 +86,7 @@ func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offe
 
 // readFile reads a table. It leaves out the columns that members don't know from the card or the handed-out table: the
 // owner has agreed to no others.
-func (t *Test) readFile(own ml.Card, drop []string, offered *Table) error {
+func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 	file, err := readTest(t.path)
 	if err != nil {
 		return err
@@ -119,7 +119,7 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *Table) error {
 }
 
 // noteLearnt makes the board say so if the keeper's model may have learnt the rows that a table keeps back.
-func (t *Test) noteLearnt(offered *Table) {
+func (t *Test) noteLearnt(offered *HandOut) {
 	if offered != nil && offered.isLearnt {
 		t.warn("the keeper's model may have learnt rows of this test while handing out was off. Who has its copy, or has asked it, may know their answers")
 		t.Notes = append(t.Notes, "your model may have learnt rows of the test while handing out was off, and the board says so")

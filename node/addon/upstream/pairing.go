@@ -33,7 +33,7 @@ func (s *Server) pairing() string {
 
 // Pair tries such a server on rows of the table whose columns it was given. It returns the server with the order that
 // fits them clearly best, and a note for its owner. A server on another machine is not asked: Notes tells the pairs.
-func (s *Server) Pair(ctx context.Context, table *dataset.Table) (paired *Server, note string) {
+func (s *Server) Pair(ctx context.Context, table *dataset.Dataset) (paired *Server, note string) {
 	rows, swaps := effort(s)
 	if s.ordered || s.pairing() == "" || swaps == 0 {
 		return s, ""

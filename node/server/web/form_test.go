@@ -16,7 +16,7 @@ import (
 )
 
 // buyers is a table of people in some cities. Few of them have a note.
-func buyers(t *testing.T, cities ...string) *dataset.Table {
+func buyers(t *testing.T, cities ...string) *dataset.Dataset {
 	t.Helper()
 	csv := "city,age,note,buys\n"
 	for i := range 60 {
@@ -52,7 +52,7 @@ func TestAColumnThatOnlyOthersUse(t *testing.T) {
 
 // The file of the first node has no column for the pet, so its owner may not know it.
 func TestAColumnThatIsOnlyInTheFileOfATeammate(t *testing.T) {
-	var tables []*dataset.Table
+	var tables []*dataset.Dataset
 	for _, rows := range []string{"age,buys\n" + strings.Repeat("20,no\n50,yes\n", 20), "age,pet,buys\n" + strings.Repeat("20,cat,yes\n50,dog,no\n", 20)} {
 		table, err := dataset.Read(strings.NewReader(rows), dataset.Options{})
 		if err != nil {

@@ -16,7 +16,7 @@ import (
 	"caucus/node"
 )
 
-func tableOf(t *testing.T, csv string) *dataset.Table {
+func tableOf(t *testing.T, csv string) *dataset.Dataset {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
 	if err != nil {
@@ -28,7 +28,7 @@ func tableOf(t *testing.T, csv string) *dataset.Table {
 // flowers starts the team of the README: each member has seen one kind.
 func flowers(t *testing.T) []*node.Node {
 	t.Helper()
-	var tables []*dataset.Table
+	var tables []*dataset.Dataset
 	for i := range 3 {
 		csv, err := os.ReadFile(fmt.Sprintf("../../../docs/flowers/laptop-%d.csv", i+1))
 		if err != nil {
@@ -71,7 +71,7 @@ func TestTheMapOfEachKindOfModelBeginsWithThePetals(t *testing.T) {
 
 // With the own values in the other eight columns, the whole map would have the own label.
 func TestManyColumnsHideNoLabel(t *testing.T) {
-	var tables []*dataset.Table
+	var tables []*dataset.Dataset
 	for k, label := range []string{"low", "middle", "high"} {
 		csv := "a,b,c,d,e,f,g,h,i,j,label\n"
 		for row := range 30 {

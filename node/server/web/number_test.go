@@ -17,7 +17,7 @@ import (
 )
 
 // houses is a table with prices, made up.
-func houses(t *testing.T) *dataset.Table {
+func houses(t *testing.T) *dataset.Dataset {
 	t.Helper()
 	random := rand.New(rand.NewPCG(1, 1))
 	csv := "area,year,price\n"

@@ -154,7 +154,7 @@ func TestWhoKnowsSuchRowsIsMissing(t *testing.T) {
 }
 
 // lengths is a table of 40 rows. Those of usual length are long.
-func lengths(t *testing.T, from int) *dataset.Table {
+func lengths(t *testing.T, from int) *dataset.Dataset {
 	t.Helper()
 	csv := "length,width,kind\n"
 	for i := range 40 {
@@ -243,10 +243,10 @@ func TestTextFromTablesIsNeverHTML(t *testing.T) {
 }
 
 // startNodes starts nodes that know each other: so many with the same table, and one for each other table.
-func startNodes(t *testing.T, table *dataset.Table, count int, others ...*dataset.Table) (nodes []*node.Node) {
+func startNodes(t *testing.T, table *dataset.Dataset, count int, others ...*dataset.Dataset) (nodes []*node.Node) {
 	t.Helper()
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	for i, table := range append(slices.Repeat([]*dataset.Table{table}, count), others...) {
+	for i, table := range append(slices.Repeat([]*dataset.Dataset{table}, count), others...) {
 		model, err := train.New(t.Context(), table, train.Options{Kind: "knn", Params: map[string]float64{"n_neighbors": float64(3 + 4*i)}})
 		if err != nil {
 			t.Fatal(err)

@@ -34,7 +34,7 @@ type Given struct {
 
 // Config says what a node has. Without a table, the rest is not needed.
 type Config struct {
-	Table *dataset.Table                  // that its model has learnt from; nil if that is not known
+	Table *dataset.Dataset                // that its model has learnt from; nil if that is not known
 	Given <-chan Given                    // brings the votes of a model that was fitted elsewhere; may be nil
 	Sent  func(to identity.ID, votes int) // counts the held-out votes that leave among other votes
 }

@@ -17,7 +17,7 @@ import (
 // An index finds rows in the own table by their looks: hashes of what the model sees of them. It has only the columns
 // that both the model and the table have, and so no dropped one.
 type index struct {
-	table                         *dataset.Table
+	table                         *dataset.Dataset
 	card                          ml.Card // has these columns
 	encoder                       *ml.Encoder
 	modelNames, tableNames, names question.Names
@@ -55,7 +55,7 @@ type entry struct {
 	row  int
 }
 
-func newIndex(t *dataset.Table, model ml.Card) *index {
+func newIndex(t *dataset.Dataset, model ml.Card) *index {
 	x := &index{table: t, modelNames: question.NamesOf(model.Columns), tableNames: question.NamesOf(t.Columns)}
 	for _, c := range t.Columns {
 		if x.modelNames.Has(c.Name) {

@@ -132,7 +132,7 @@ func (f *Finder) Find(values []ml.Row, answers []string) []int {
 }
 
 // hasAnswer reports whether a row of the table has an answer, in any spelling, or rounded.
-func hasAnswer(t *dataset.Table, row int, answer string) bool {
+func hasAnswer(t *dataset.Dataset, row int, answer string) bool {
 	if t.Numbers == nil {
 		return t.Answer(row) == answer || ml.MatchLabel(t.Labels, answer) == t.Y[row]
 	}

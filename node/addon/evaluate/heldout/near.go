@@ -11,7 +11,7 @@ import (
 
 // RowsOf looks up some rows in a table whose columns they have. For each that it finds, it returns the rows that it may
 // be. It returns nil if chance explains them.
-func RowsOf(t *dataset.Table, values []ml.Row, answers []string) [][]int {
+func RowsOf(t *dataset.Dataset, values []ml.Row, answers []string) [][]int {
 	const rare = 0.02 // if fewer rows are equal by chance, an equal one is the same, however its answer was rounded
 	x, found := newIndex(t, ml.Card{Columns: t.Columns}), make([][]int, len(values))
 	equals, c := x.search(values)

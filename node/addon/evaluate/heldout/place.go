@@ -19,7 +19,7 @@ type places struct {
 	keys []uint64 // of each row
 }
 
-func newPlaces(t *dataset.Table) places {
+func newPlaces(t *dataset.Dataset) places {
 	p := places{make([]int, t.Len()), make([]int, t.Len()), t.Keys()}
 	for row := range p.rows {
 		p.rows[row] = row
@@ -32,7 +32,7 @@ func newPlaces(t *dataset.Table) places {
 }
 
 // hashOfCells returns a hash of the keys of all rows, whatever their order.
-func hashOfCells(t *dataset.Table) []byte {
+func hashOfCells(t *dataset.Dataset) []byte {
 	var sum, xor uint64
 	for _, key := range t.Keys() {
 		sum, xor = sum+key, xor^key
@@ -43,7 +43,7 @@ func hashOfCells(t *dataset.Table) []byte {
 
 // hashOfOrder returns a hash of the answers in the order of the file, or nil if that order is regular. Of numbers, it
 // has only whether each is above or below the one before, so that it does not matter how many digits were saved.
-func hashOfOrder(t *dataset.Table) []byte {
+func hashOfOrder(t *dataset.Dataset) []byte {
 	steps := make([]byte, t.Len())
 	for i := 1; i < len(steps); i++ {
 		if t.Numbers != nil {
@@ -101,7 +101,7 @@ func isIrregular(steps []byte) bool {
 
 // Spare returns the columns that a model is known not to rely on, as team.Card has them. These are the ones that its
 // table has left out. If it can be fitted again, they are also those that tell little, and without which it loses little.
-func Spare(model ml.Model, t *dataset.Table) (spare []int) {
+func Spare(model ml.Model, t *dataset.Dataset) (spare []int) {
 	const little = 0.1
 	card, relies := model.Card(), map[string]bool{}
 	fitted, _ := model.(*train.Model)

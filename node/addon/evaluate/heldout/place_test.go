@@ -25,7 +25,7 @@ func TestOnlyAnIrregularOrderHasAHash(t *testing.T) {
 		"in blocks":           {3000, func(row int) int { return row / 60 % 3 }, false},
 		"sorted twice":        {2000, func(row int) int { return row % 1000 / 100 }, false},
 	} {
-		table := &dataset.Table{Labels: make([]string, 100)}
+		table := &dataset.Dataset{Labels: make([]string, 100)}
 		for row := range c.rows {
 			table.Y = append(table.Y, c.label(row))
 		}
@@ -33,7 +33,7 @@ func TestOnlyAnIrregularOrderHasAHash(t *testing.T) {
 			t.Errorf("%s: it has a hash: %v", name, got)
 		}
 	}
-	long, short := &dataset.Table{}, &dataset.Table{}
+	long, short := &dataset.Dataset{}, &dataset.Dataset{}
 	for range 100 {
 		x := random.Float64()
 		long.Numbers, short.Numbers = append(long.Numbers, x), append(short.Numbers, float64(float32(x)))

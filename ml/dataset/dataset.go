@@ -13,8 +13,8 @@ import (
 	"caucus/ml/table"
 )
 
-// A Table is rows to learn from.
-type Table struct {
+// A Dataset is rows to learn from.
+type Dataset struct {
 	Target  string    // the column to predict
 	Labels  []string  // its values, sorted
 	Y       []int     // for each row, the index of its label
@@ -37,17 +37,17 @@ type Table struct {
 }
 
 // Len returns the number of rows.
-func (t *Table) Len() int { return len(t.Y) + len(t.Numbers) }
+func (t *Dataset) Len() int { return len(t.Y) + len(t.Numbers) }
 
 // Row returns the values of one row, in the order of Columns.
-func (t *Table) Row(i int) ml.Row {
+func (t *Dataset) Row(i int) ml.Row {
 	row := make(ml.Row, len(t.cells))
 	t.CopyRow(row, i)
 	return ml.Signed(row, t.Columns)
 }
 
 // CopyRow writes a row as this table's own model reads it: percentages need no sign.
-func (t *Table) CopyRow(to ml.Row, i int) {
+func (t *Dataset) CopyRow(to ml.Row, i int) {
 	for j, c := range t.cells {
 		if to[j] = c.Value(i); c.Form.Fractions {
 			to[j] = t.Columns[j].Value(c.Numbers[i])
@@ -73,7 +73,7 @@ func (f *file) names() (names []string) {
 }
 
 // choose finds out which column to predict, and which of the others are useful.
-func choose(rows *table.Table, o Options) (*Table, error) {
+func choose(rows *table.Table, o Options) (*Dataset, error) {
 	f, all := &file{Table: rows, options: o}, slices.Clone(rows.Columns)
 	if err := f.drop(); err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ func choose(rows *table.Table, o Options) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{Target: label.Name, AnswerName: label.Name, Dropped: f.unwanted, hashes: hashRows(f.Rows, kept, label)}
+	t := &Dataset{Target: label.Name, AnswerName: label.Name, Dropped: f.unwanted, hashes: hashRows(f.Rows, kept, label)}
 	for i := 0; len(t.InFile) < f.Rows; i++ {
 		if f.Totals == nil || !f.Totals[i] {
 			t.InFile = append(t.InFile, i)

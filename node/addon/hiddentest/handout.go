@@ -36,8 +36,8 @@ type Offer struct {
 	Digest     string      `json:"digest,omitempty"` // of the table
 }
 
-// A Table is handed out.
-type Table struct {
+// A HandOut is handed out.
+type HandOut struct {
 	Offer
 	CSV []byte
 
@@ -56,10 +56,12 @@ func digest(text []byte) string {
 	return hex.EncodeToString(sum[:digestLength/2])
 }
 
-func (t *Table) digest() string { return digest([]byte(t.Target + "\n" + t.As + "\n" + digest(t.CSV))) }
+func (t *HandOut) digest() string {
+	return digest([]byte(t.Target + "\n" + t.As + "\n" + digest(t.CSV)))
+}
 
 // Save writes the rows into a folder, and deletes those of tables that are no longer needed.
-func (t *Table) Save(dir string) (path string, err error) {
+func (t *HandOut) Save(dir string) (path string, err error) {
 	path = filepath.Join(dir, t.Digest+".csv")
 	if err := write(path, t.CSV); err != nil {
 		return "", err
@@ -74,7 +76,7 @@ func (t *Table) Save(dir string) (path string, err error) {
 }
 
 // keep makes this the table of the next start.
-func (t *Table) keep(dir string) error {
+func (t *HandOut) keep(dir string) error {
 	if takenOffer(dir) == t.Offer && Taken(dir) != nil {
 		return nil
 	}
@@ -99,8 +101,8 @@ func takenOffer(dir string) (o Offer) {
 }
 
 // Taken returns the table that a node has got from a teammate. It is nil if there is none, or if it is damaged.
-func Taken(dir string) *Table {
-	t := &Table{Offer: takenOffer(dir)}
+func Taken(dir string) *HandOut {
+	t := &HandOut{Offer: takenOffer(dir)}
 	if t.CSV, _ = os.ReadFile(filepath.Join(dir, t.Digest+".csv")); t.digest() != t.Digest {
 		return nil
 	}
@@ -108,7 +110,7 @@ func Taken(dir string) *Table {
 }
 
 // seal returns a table as it travels: its Offer as a line of JSON and then its rows, with gzip, encrypted for the team.
-func (t *Table) seal(token identity.Token) []byte {
+func (t *HandOut) seal(token identity.Token) []byte {
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
 	_ = json.NewEncoder(z).Encode(t.Offer) // a buffer takes all
@@ -118,7 +120,7 @@ func (t *Table) seal(token identity.Token) []byte {
 }
 
 // unseal reads what seal has made, all or nothing.
-func unseal(from io.Reader, token identity.Token) (*Table, error) {
+func unseal(from io.Reader, token identity.Token) (*HandOut, error) {
 	const most = maxBytes + maxBytes/2 // with quotes
 	sealed, err := io.ReadAll(io.LimitReader(from, most))
 	packed, damaged := token.Open(sealed)
@@ -129,7 +131,7 @@ func unseal(from io.Reader, token identity.Token) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	t, text := &Table{}, bufio.NewReader(io.LimitReader(z, most+1))
+	t, text := &HandOut{}, bufio.NewReader(io.LimitReader(z, most+1))
 	line, _ := text.ReadSlice('\n') // if it is too long, it is no JSON
 	err = json.Unmarshal(line, &t.Offer)
 	if t.CSV, damaged = io.ReadAll(text); len(line)+len(t.CSV) > most {
