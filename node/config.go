@@ -68,8 +68,8 @@ func (c Config) ShownName() string {
 	return c.Folder.Name()
 }
 
-// again is Again for all nodes.
-func (c Config) again(setting, value string) string {
+// restartCommand is Again for all nodes.
+func (c Config) restartCommand(setting, value string) string {
 	if c.Again != nil {
 		return c.Again(setting, value)
 	}

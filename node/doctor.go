@@ -26,7 +26,7 @@ func (n *Node) doctor() []api.Finding {
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second) // a language model may need 15 s
 	defer cancel()
 	here, missing := n.others()
-	in, standing := n.standing(here, missing)
+	in, standing := n.status(here, missing)
 	found := []api.Finding{n.checkAddress(ctx, here), {Question: amIIn, OK: in, What: standing}}
 	if len(here) == 0 {
 		if in { // else its link leads to a team of its own
@@ -57,16 +57,16 @@ func (n *Node) checkAddress(ctx context.Context, here []string) api.Finding {
 		f.What = "Yes, from everywhere: " + url
 		if problem := reach.Check(ctx, n.machine, url); problem != "" {
 			f.OK, f.What = false, fmt.Sprintf("No. %s does not lead here: %s.", url, problem)
-			f.Do = "Start your tunnel again. If it has a new address, add it once: " + n.public.again("public-url", "NEW")
+			f.Do = "Start your tunnel again. If it has a new address, add it once: " + n.public.restartCommand("public-url", "NEW")
 			if n.public.tunnel != nil {
 				f.Do = "A new address may need a minute. Your own SSH server needs GatewayPorts clientspecified, and the port open in its firewall."
 			}
 		}
 	case len(here) > 0:
-		f.What = "Yes. Connected: " + someOf(here) + "."
+		f.What = "Yes. Connected: " + listNames(here) + "."
 	case strings.HasPrefix(local, "http://127.0.0.1:"):
 		f.OK, f.What = false, "No. This node answers only programs on this machine."
-		f.Do = "To let others in, start it again with: " + n.public.again("listen", n.url[strings.LastIndex(n.url, ":"):])
+		f.Do = "To let others in, start it again with: " + n.public.restartCommand("listen", n.url[strings.LastIndex(n.url, ":"):])
 		if n.machine.Address().IsLoopback() {
 			f.What = "No. This machine is in no network."
 			f.Do = "Connect it, for example to a Wi-Fi. You need not start this node again."

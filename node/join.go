@@ -18,8 +18,8 @@ import (
 	"caucus/node/api"
 )
 
-// readyWithin is when a node counts as ready although it has not joined: it can answer alone.
-const readyWithin = 10 * time.Second
+// joinTimeout is when a node counts as ready although it has not joined: it can answer alone.
+const joinTimeout = 10 * time.Second
 
 // join joins one of the given members, and goes on trying until one answers.
 func (n *Node) join(ctx context.Context, links []identity.Link) {
@@ -27,11 +27,11 @@ func (n *Node) join(ctx context.Context, links []identity.Link) {
 		n.joined <- nil
 		return
 	}
-	n.setProblem(errors.New("still joining the team"))
+	n.setJoinErr(errors.New("still joining the team"))
 	n.working.Go(func() {
 		for first := true; ; first = false {
 			err := n.joinOne(ctx, links)
-			n.setProblem(err)
+			n.setJoinErr(err)
 			if first {
 				n.joined <- err
 			}
@@ -73,7 +73,7 @@ func (n *Node) isInTeamOf(link identity.Link) bool { return !n.leadsToOtherTeam(
 
 // meet waits until this node can vote with its team.
 func (n *Node) meet(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, readyWithin)
+	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
 	if !n.isAlone() {
 		n.team.Meet(ctx)
@@ -201,10 +201,10 @@ func advise(m *machine.Machine, link identity.Link, err error) error {
 	return advice{err.Error() + ". Does that node run? " + firewall + "From another network, it needs a tunnel, such as --tunnel srv.us." + KeepsTrying, err}
 }
 
-func (n *Node) setProblem(err error) {
+func (n *Node) setJoinErr(err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.problem = err
+	n.joinErr = err
 	n.team.Changed()
 }
 
@@ -217,7 +217,7 @@ func (n *Node) JoinProblem() error {
 
 func (n *Node) joinProblem(here []string) error {
 	n.mu.Lock()
-	problem := n.problem
+	problem := n.joinErr
 	n.mu.Unlock()
 	if problem != nil {
 		return problem
@@ -236,7 +236,7 @@ func (n *Node) joinProblem(here []string) error {
 
 // ready says why the node is not ready yet.
 func (n *Node) ready() error {
-	if time.Since(n.started) > readyWithin {
+	if time.Since(n.started) > joinTimeout {
 		return nil
 	}
 	return n.JoinProblem()

@@ -32,7 +32,7 @@ func listen(c Config) (net.Listener, error) {
 		for next := 5001; next <= 5100; next++ {
 			ports = append(ports, strconv.Itoa(next))
 		}
-		called := slices.DeleteFunc(slices.Clone(c.Join), func(l identity.Link) bool { return isOwn(l, c.Folder, string(last)) })
+		called := slices.DeleteFunc(slices.Clone(c.Join), func(l identity.Link) bool { return isOwnLink(l, c.Folder, string(last)) })
 		if server, ok := c.Model.(*upstream.Server); ok {
 			called = append(called, identity.Link{URL: server.Origin()})
 		}
@@ -60,9 +60,9 @@ func listen(c Config) (net.Listener, error) {
 	return nil, fmt.Errorf("%w: choose another address with --listen, such as :5205", err)
 }
 
-// isOwn reports whether a link is one that this node has given out: it leads to its team and to its port of last time, and no
+// isOwnLink reports whether a link is one that this node has given out: it leads to its team and to its port of last time, and no
 // teammate was met there.
-func isOwn(link identity.Link, folder *state.Folder, lastPort string) bool {
+func isOwnLink(link identity.Link, folder *state.Folder, lastPort string) bool {
 	token, _ := folder.Token()
 	isOfTeam := link.Token != nil && *link.Token == token
 	return isOfTeam && strings.HasSuffix(link.URL, ":"+lastPort) && !slices.Contains(cluster.MemberURLs(folder), link.URL)

@@ -51,13 +51,13 @@ type Node struct {
 	port    *Port
 	log     *slog.Logger
 
-	switches    privacy.Switches
-	protections string // for the invitation
+	switches     privacy.Switches
+	privacyFlags string // for the invitation
 
 	started time.Time
 	joined  chan error // gets one value: what came of the first try to join
 	mu      sync.Mutex // for what follows
-	problem error      // why the node has not joined yet
+	joinErr error      // why the node has not joined yet
 
 	working sync.WaitGroup // what goes on in the background
 	closers []func() error // called in reverse by Close
@@ -83,7 +83,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		n.onClose(n.folder.Close)
 	}
 	card := c.Model.Card()
-	c.Folder, n.switches, n.protections = n.folder, c.Switches, c.protections()
+	c.Folder, n.switches, n.privacyFlags = n.folder, c.Switches, c.privacyFlags()
 	n.folder.Rename(c.ShownName())
 	if c.Token != nil {
 		// After a removal the cluster has a token with a higher number.
@@ -190,8 +190,8 @@ func (n *Node) serve(c Config) error {
 	// This comes before it answers: who joins it from the same machine looks there for the token.
 	running := api.Running{Name: n.Name(), URL: n.url, Password: s.Password, Started: time.Now()}
 	if forget, err := running.Save(n.machine); err == nil {
-		n.port.forget = forget
-	} else if n.port.forget == nil { // else the node before it has written the same address and password
+		n.port.unregister = forget
+	} else if n.port.unregister == nil { // else the node before it has written the same address and password
 		return fmt.Errorf("cannot write down where this node runs, so that the commands find it: %w", err)
 	}
 	n.port.begin(s.Handler())

@@ -15,10 +15,10 @@ import (
 
 // A Port is where a node answers HTTP. One node after another can use it: between two, requests wait.
 type Port struct {
-	listener net.Listener
-	http     *http.Server
-	failed   chan error // gets a value if it takes no more connections
-	forget   func()     // takes the node out of the list of those that run; nil before the first one
+	listener   net.Listener
+	http       *http.Server
+	failed     chan error // gets a value if it takes no more connections
+	unregister func()     // takes the node out of the list of those that run; nil before the first one
 
 	mu   sync.Mutex
 	turn *turn
@@ -26,11 +26,11 @@ type Port struct {
 
 // A turn is the time in which one node has a port.
 type turn struct {
-	handler   http.Handler
-	begun     chan struct{} // is closed when there is a handler
-	answering sync.WaitGroup
-	ended     context.Context
-	end       context.CancelFunc
+	handler  http.Handler
+	begun    chan struct{} // is closed when there is a handler
+	inFlight sync.WaitGroup
+	ended    context.Context
+	end      context.CancelFunc
 }
 
 func newTurn() *turn {
@@ -41,8 +41,8 @@ func newTurn() *turn {
 
 type connKey struct{}
 
-// finishWithin is how long a node that stops waits for the questions that it is answering.
-const finishWithin = time.Second
+// shutdownTimeout is how long a node that stops waits for the questions that it is answering.
+const shutdownTimeout = time.Second
 
 // OpenPort opens the port that a node with this Config gets. Its folder must be open.
 func OpenPort(c Config) (*Port, error) {
@@ -74,8 +74,8 @@ func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	p.mu.Lock()
 	t := p.turn
 	if !outlasts && path != "/events" {
-		t.answering.Add(1)
-		defer t.answering.Done()
+		t.inFlight.Add(1)
+		defer t.inFlight.Done()
 	}
 	p.mu.Unlock()
 	if !outlasts {
@@ -101,9 +101,9 @@ func (p *Port) release() error {
 	t := p.turn
 	p.turn = newTurn()
 	p.mu.Unlock()
-	defer time.AfterFunc(finishWithin, t.end).Stop()
+	defer time.AfterFunc(shutdownTimeout, t.end).Stop()
 	go func() {
-		t.answering.Wait()
+		t.inFlight.Wait()
 		t.end()
 	}()
 	<-t.ended.Done()
@@ -112,12 +112,12 @@ func (p *Port) release() error {
 
 // Close closes the port. Call it before the node stops: without the others there would be wrong answers.
 func (p *Port) Close() error {
-	if p.forget != nil { // first of all: a later node on this port has the same file
-		p.forget()
-		p.forget = nil
+	if p.unregister != nil { // first of all: a later node on this port has the same file
+		p.unregister()
+		p.unregister = nil
 	}
 	defer p.listener.Close() // it may not be served yet
-	ctx, cancel := context.WithTimeout(context.Background(), finishWithin)
+	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 	defer cancel()
 	if p.http.Shutdown(ctx) != nil {
 		return p.http.Close()

@@ -40,7 +40,7 @@ func (c Config) Facts() privacy.Facts {
 		Switches: c.Switches, Name: cmp.Or(c.Name, "your node"), Card: c.card(), Whole: c.Model.Card(),
 		RareLabels: privacy.RareLabels(c.Table, c.Least), Server: isServer, HasTable: c.Table != nil,
 		Nearby: c.Nearby, Public: cmp.Or(c.PublicURL, c.Tunnel),
-		Least: c.Least, Drop: c.Drop, Again: c.again, Version: c.Version,
+		Least: c.Least, Drop: c.Drop, Again: c.restartCommand, Version: c.Version,
 	}
 	if c.File != "" && c.Contest.Taken == nil && c.Contest.Offered == nil { // else it is a copy, named by its checksum
 		f.File = filepath.Base(c.File)

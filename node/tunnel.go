@@ -13,10 +13,10 @@ import (
 
 // addresses are the URLs at which others call this node.
 type addresses struct {
-	*reach.Public                                    // those that were typed or found
-	tunnel        *tunnel.Tunnel                     // that the node has opened, or nil
-	again         func(setting, value string) string // as in Config
-	cluster       atomic.Pointer[cluster.Cluster]    // hears when they change
+	*reach.Public                                     // those that were typed or found
+	tunnel         *tunnel.Tunnel                     // that the node has opened, or nil
+	restartCommand func(setting, value string) string // as in Config
+	cluster        atomic.Pointer[cluster.Cluster]    // hears when they change
 }
 
 func (a *addresses) changed() {
@@ -37,7 +37,7 @@ func (a *addresses) URL() string {
 
 // findAddresses watches the URLs of the port until ctx ends, and opens the tunnel if one is wanted.
 func (n *Node) findAddresses(ctx context.Context, c Config) (*addresses, error) {
-	a := &addresses{again: c.again}
+	a := &addresses{restartCommand: c.restartCommand}
 	given := c.PublicURL
 	if c.Tunnel != "" {
 		// Visitors can send any header. That they come in at a port of their own tells them from the owner.
@@ -70,7 +70,7 @@ func (a *addresses) problem() (err error) {
 }
 
 // withTunnel returns the command that starts this node with an address on the Internet.
-func (a *addresses) withTunnel() string { return a.again("tunnel", "srv.us") }
+func (a *addresses) withTunnel() string { return a.restartCommand("tunnel", "srv.us") }
 
 // TunnelNote says that the tunnel is open, or why it is not. Without Config.Tunnel it says nothing.
 func (n *Node) TunnelNote() string {
@@ -80,5 +80,5 @@ func (n *Node) TunnelNote() string {
 	if problem := n.public.problem(); problem != nil {
 		return fmt.Sprintf("The tunnel is NOT open: %v\nThis node keeps trying.", problem)
 	}
-	return fmt.Sprintf("The tunnel is open: everybody on the Internet can ask at %s\nTo end that, press Ctrl-C and run: %s", n.public.URL(), n.public.again("tunnel", ""))
+	return fmt.Sprintf("The tunnel is open: everybody on the Internet can ask at %s\nTo end that, press Ctrl-C and run: %s", n.public.URL(), n.public.restartCommand("tunnel", ""))
 }

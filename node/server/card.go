@@ -12,8 +12,8 @@ import (
 
 // card says what one can ask here.
 func (s *Server) card(c *gin.Context) (any, error) {
-	v := s.view(c, s.Team.Now())
-	card, isOwner := v.Self.Card.Card, s.hasPassword(c.Request)
+	v := s.viewFor(c, s.Team.Now())
+	card, isOwner := v.Self.Card.Card, s.HasPassword(c.Request)
 	whole := isOwner && !c.Request.URL.Query().Has("told") // the page makes up questions of it, and members get them
 	if v.Form != v.Self.Profile {
 		card.Columns, card.LeftOut = v.Form.Columns, v.Form.LeftOut
@@ -31,7 +31,7 @@ func (s *Server) card(c *gin.Context) (any, error) {
 	if isOwner && !card.IsPictures() { // strangers learn nothing of the groups, and of other members
 		reply.Others = othersColumns(v.Asked)
 	}
-	s.count(c, api.SentCards, 1)
+	s.CountSent(c, api.SentCards, 1)
 	return reply, nil
 }
 
@@ -40,7 +40,7 @@ func (s *Server) card(c *gin.Context) (any, error) {
 func othersColumns(v *team.View) (columns []ml.Column) {
 	if v.Self.Groups != nil {
 		for _, column := range v.Self.Groups.Same {
-			if addKnown(&column, v.Voters[1:]) {
+			if mergeKnownValues(&column, v.Voters[1:]) {
 				columns = append(columns, column)
 			}
 		}
@@ -54,10 +54,10 @@ func othersColumns(v *team.View) (columns []ml.Column) {
 			continue
 		}
 		for _, column := range m.Columns {
-			if key := ml.ColumnKey(column.Name); !seen[key] && len(columns) < mostOthers {
+			if key := ml.ColumnKey(column.Name); !seen[key] && len(columns) < maxOtherColumns {
 				seen[key] = true
 				column.Empty = true // who asks here may not know it
-				addKnown(&column, v.Voters[1:])
+				mergeKnownValues(&column, v.Voters[1:])
 				columns = append(columns, column)
 			}
 		}
@@ -65,10 +65,10 @@ func othersColumns(v *team.View) (columns []ml.Column) {
 	return columns
 }
 
-const mostOthers = 30 // more fields hide those of the node's own model
+const maxOtherColumns = 30 // more fields hide those of the node's own model
 
-// addKnown adds the values that other members know of a column. It reports whether a model of them uses it.
-func addKnown(column *ml.Column, others []*team.Member) (used bool) {
+// mergeKnownValues adds the values that other members know of a column. It reports whether a model of them uses it.
+func mergeKnownValues(column *ml.Column, others []*team.Member) (used bool) {
 	column.Values = slices.Clone(column.Values)
 	for _, m := range others {
 		if m.Profile == nil {

@@ -18,39 +18,39 @@ import (
 
 // What one question may have. Its rows and answers take up to 200 times the size of its JSON, by estimate.
 const (
-	maxBody         = 64 << 20
-	maxAnswer       = 1 << 30 // for a table
-	strangersBody   = 1 << 20
-	strangersAnswer = 16 << 20
-	strangersRows   = 20_000
-	smallBody       = 512             // bytes; smaller questions are always let in
-	largeQuestions  = 2               // of strangers, at a time
-	largeWithin     = 5 * time.Second // the next ones wait so long
-	bodyWithin      = 10 * time.Second
-	replyWithin     = 3 * time.Minute // with the time to ask all members
+	maxBody             = 64 << 20
+	maxTableReply       = 1 << 30 // for a table
+	maxPublicBody       = 1 << 20
+	maxPublicTableReply = 16 << 20
+	maxPublicRows       = 20_000
+	smallBody           = 512             // bytes; smaller questions are always let in
+	maxLargeRequests    = 2               // of strangers, at a time
+	slotTimeout         = 5 * time.Second // the next ones wait so long
+	bodyTimeout         = 10 * time.Second
+	replyTimeout        = 3 * time.Minute // with the time to ask all members
 )
 
 // limit bounds what people without the password can send, all together, and how many pictures arrive at a time.
 func (s *Server) limit(c *gin.Context) {
-	size, most, within := c.Request.ContentLength, int64(maxBody), replyWithin
-	var places chan struct{} // nil: it needs none
-	wait := largeWithin
-	if !s.hasPassword(c.Request) {
-		most, within = strangersBody, bodyWithin
+	size, maxBytes, timeout := c.Request.ContentLength, int64(maxBody), replyTimeout
+	var slots chan struct{} // nil: it needs none
+	wait := slotTimeout
+	if !s.HasPassword(c.Request) {
+		maxBytes, timeout = maxPublicBody, bodyTimeout
 		mayBePicture := (size > 0 || isQuestion(c)) && s.Team.Now().Form.IsPictures() // forty bytes can be millions of pixels
 		if size < 0 || size+int64(len(c.Request.URL.RawQuery)) > smallBody || mayBePicture {
-			places = s.large
+			slots = s.publicSlots
 		}
-	} else if strings.HasSuffix(c.FullPath(), "/:name") && s.isFromHere(c.Request) { // a file, which goes to the disk
-		most, within = uploads.MaxBytes, time.Hour
+	} else if strings.HasSuffix(c.FullPath(), "/:name") && s.IsLocal(c.Request) { // a file, which goes to the disk
+		maxBytes, timeout = uploads.MaxBytes, time.Hour
 	}
-	if size != 0 && s.isUpload(c) {
-		most, within, wait, places = uploadBody, uploadWithin, replyWithin, cmp.Or(places, s.uploads)
+	if size != 0 && s.isPictureForm(c) {
+		maxBytes, timeout, wait, slots = maxPictureBody, pictureTimeout, replyTimeout, cmp.Or(slots, s.pictureSlots)
 	}
-	if places != nil {
+	if slots != nil {
 		select {
-		case places <- struct{}{}:
-			defer func() { <-places }()
+		case slots <- struct{}{}:
+			defer func() { <-slots }()
 		case <-time.After(wait):
 			sendProblem(c, problem(http.StatusServiceUnavailable, "too many large questions from outside at the moment: try again in a second"))
 			return
@@ -62,16 +62,16 @@ func (s *Server) limit(c *gin.Context) {
 	}
 	// Not every connection knows deadlines. Where there are none, nobody is slow either.
 	connection := http.NewResponseController(c.Writer)
-	_ = connection.SetReadDeadline(time.Now().Add(within))
-	_ = connection.SetWriteDeadline(time.Now().Add(replyWithin))
+	_ = connection.SetReadDeadline(time.Now().Add(timeout))
+	_ = connection.SetWriteDeadline(time.Now().Add(replyTimeout))
 	defer connection.SetWriteDeadline(time.Time{})
-	c.Request.Body = http.MaxBytesReader(c.Writer, c.Request.Body, most)
+	c.Request.Body = http.MaxBytesReader(c.Writer, c.Request.Body, maxBytes)
 	c.Next()
 }
 
 func (s *Server) predict(c *gin.Context) (any, error) {
-	v := s.view(c, s.Team.Now())
-	q, rows, err := s.question(c, v)
+	v := s.viewFor(c, s.Team.Now())
+	q, rows, err := s.questionRows(c, v)
 	if err != nil {
 		return nil, err
 	}
@@ -94,33 +94,33 @@ func (s *Server) askOne(c *gin.Context, v *team.View, asked question.Rows, here 
 	case err != nil:
 		return nil, problem(http.StatusBadGateway, err.Error())
 	}
-	s.count(c, api.SentVotes, asked.Len())
+	s.CountSent(c, api.SentVotes, asked.Len())
 	return one, nil
 }
 
 func (s *Server) consensus(c *gin.Context) (any, error) {
-	v := s.view(c, s.Team.Now()).Asked
-	q, rows, err := s.question(c, v)
+	v := s.viewFor(c, s.Team.Now()).Asked
+	q, rows, err := s.questionRows(c, v)
 	if err != nil {
 		return nil, err
 	}
-	o, err := s.options(&q.Options, nil) // question has read the URL
+	o, err := s.ParseOptions(&q.Options, nil) // question has read the URL
 	switch {
 	case err != nil:
 		return nil, err
 	case q.Features == nil:
-		v = s.measured(c, &o)
+		v = s.AwaitWeights(c, &o)
 	case c.GetHeader("Accept") == "text/event-stream":
 		s.stream(c, v, rows, o, q.Quorum)
 		return nil, nil
 	}
 	r := consensus.Ask(c.Request.Context(), v, rows, o)
-	if err := s.finish(c, r, q.Quorum); err != nil {
+	if err := s.finishRound(c, r, q.Quorum); err != nil {
 		return nil, err
 	}
 	if q.Features == nil {
 		batch := r.Batch()
-		if s.hasPassword(c.Request) { // else strangers could find out who is in a table
+		if s.HasPassword(c.Request) { // else strangers could find out who is in a table
 			batch.Trained = r.Trained()
 		}
 		return batch, nil
@@ -128,28 +128,28 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 	return r.Consensus, nil
 }
 
-// measured returns the view for many rows. They wait until the team is measured on the own ones, which
+// AwaitWeights returns the view for many rows. They wait until the team is measured on the own ones, which
 // may take half of their timeout.
-func (s *Server) measured(c *gin.Context, o *consensus.Options) *team.View {
-	start, most := time.Now(), 20*time.Second
+func (s *Server) AwaitWeights(c *gin.Context, o *consensus.Options) *team.View {
+	start, wait := time.Now(), 20*time.Second
 	if o.Timeout > 0 {
-		most = o.Timeout / 2
-		defer func() { o.Timeout -= min(most, time.Since(start)) }()
+		wait = o.Timeout / 2
+		defer func() { o.Timeout -= min(wait, time.Since(start)) }()
 	}
 	if o.Here { // a teammate who hangs must not hold it up
-		most = min(most, 3*time.Second)
+		wait = min(wait, 3*time.Second)
 	}
-	v := s.await(c, most, func(v *team.View) bool {
+	v := s.Await(c, wait, func(v *team.View) bool {
 		needsNoExam := cmp.Or(o.For, v.For) == api.ForAnyone && v.Labelled == 0 && !v.SharesTable()
 		return v.Measured || needsNoExam || o.Method == api.Majority || o.Method == api.Soft
 	})
-	return s.view(c, v).Asked
+	return s.viewFor(c, v).Asked
 }
 
-// scoreTable answers for each row of a CSV file.
-func (s *Server) scoreTable(c *gin.Context) (any, error) {
+// consensusTable answers for each row of a CSV file.
+func (s *Server) consensusTable(c *gin.Context) (any, error) {
 	var table api.Table
-	if err := decode(c, &table); err != nil {
+	if err := DecodeJSON(c, &table); err != nil {
 		return nil, err
 	}
 	if err := s.checkLinks(c, table.Pictures); err != nil {
@@ -158,26 +158,26 @@ func (s *Server) scoreTable(c *gin.Context) (any, error) {
 	if err := s.shrinkPictures(c, table.Pictures); err != nil {
 		return nil, err
 	}
-	most := maxAnswer
-	if !s.hasPassword(c.Request) {
-		most = strangersAnswer
-		if rows := max(strings.Count(table.CSV, "\n"), strings.Count(table.CSV, "\r")); rows > strangersRows+1 {
-			return nil, tooManyRows(rows, strangersRows)
+	maxBytes := maxTableReply
+	if !s.HasPassword(c.Request) {
+		maxBytes = maxPublicTableReply
+		if rows := max(strings.Count(table.CSV, "\n"), strings.Count(table.CSV, "\r")); rows > maxPublicRows+1 {
+			return nil, tooManyRows(rows, maxPublicRows)
 		}
 	}
-	o, err := s.options(&table.Options, c.Request.URL.Query())
+	o, err := s.ParseOptions(&table.Options, c.Request.URL.Query())
 	if err != nil {
 		return nil, err
 	}
-	v := s.measured(c, &o)
-	return consensus.ScoreTable(c.Request.Context(), v, table, o, most, func(r *consensus.Round) error {
-		return s.finish(c, r, table.Quorum)
+	v := s.AwaitWeights(c, &o)
+	return consensus.ScoreTable(c.Request.Context(), v, table, o, maxBytes, func(r *consensus.Round) error {
+		return s.finishRound(c, r, table.Quorum)
 	})
 }
 
-// finish notes a round. The error is for those who want a certain number of votes.
-func (s *Server) finish(c *gin.Context, r *consensus.Round, quorum int) error {
-	s.count(c, api.SentVotes, r.Rows.Len())
+// finishRound notes a round. The error is for those who want a certain number of votes.
+func (s *Server) finishRound(c *gin.Context, r *consensus.Round, quorum int) error {
+	s.CountSent(c, api.SentVotes, r.Rows.Len())
 	s.metrics.round(r)
 	s.Recent.Note(r)
 	s.Exam.Begin()

@@ -26,7 +26,7 @@ func (s *Server) addDocs(g *gin.Engine) {
 	var shown ml.Card
 	var document json.RawMessage // of that card: making it takes 20 ms
 	g.GET("/openapi.json", reply(func(c *gin.Context) (any, error) {
-		s.count(c, api.SentCards, 1)
+		s.CountSent(c, api.SentCards, 1)
 		mu.Lock()
 		defer mu.Unlock()
 		card := s.Team.Now().Self.Shown()
@@ -93,7 +93,7 @@ func (s *Server) document(card ml.Card) ([]byte, error) {
 // valueParameters are the values of one row in a URL.
 func valueParameters(card ml.Card) (parameters []openapi31.ParameterOrReference) {
 	for _, column := range card.Columns[:min(shownColumns, len(card.Columns))] {
-		if slices.Contains(settings, column.Name) {
+		if slices.Contains(optionNames, column.Name) {
 			continue // see fromQuery
 		}
 		p := (&openapi31.Parameter{}).WithName(column.Name).WithIn(openapi31.ParameterInQuery).

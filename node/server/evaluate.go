@@ -14,29 +14,29 @@ import (
 	"caucus/node/team"
 )
 
-// foldsWithin is how long a scoreboard waits for members that are fitting their folds.
-const foldsWithin = 90 * time.Second
+// foldsTimeout is how long a scoreboard waits for members that are fitting their folds.
+const foldsTimeout = 90 * time.Second
 
-// boardWithin is the same if there is a board: in a class, somebody has always just started.
-const boardWithin = 3 * time.Second
+// foldsTimeoutInClass is the same if there is a board: in a class, somebody has always just started.
+const foldsTimeoutInClass = 3 * time.Second
 
-// weightsWithin is how long the weights wait for an exam. After that, the reply says that the node is measuring.
-const weightsWithin = 3 * time.Second
+// weightsTimeout is how long the weights wait for an exam. After that, the reply says that the node is measuring.
+const weightsTimeout = 3 * time.Second
 
 // scoreboard measures who is right on the rows of this node.
 func (s *Server) scoreboard(c *gin.Context) (any, error) { return s.evaluation(c) }
 
 func (s *Server) evaluation(c *gin.Context) (*api.Evaluation, error) {
-	o, err := s.options(&api.Options{}, c.Request.URL.Query())
+	o, err := s.ParseOptions(&api.Options{}, c.Request.URL.Query())
 	if err != nil {
 		return nil, err
 	}
-	s.await(c, 5*boardWithin, s.Contest.IsReady)
-	within := foldsWithin
+	s.Await(c, 5*foldsTimeoutInClass, s.Contest.IsReady)
+	timeout := foldsTimeout
 	if s.Contest.HasBoard() {
-		within = boardWithin
+		timeout = foldsTimeoutInClass
 	}
-	s.await(c, within, s.Exam.IsReady)
+	s.Await(c, timeout, s.Exam.IsReady)
 	evaluation := s.Exam.Scoreboard(o)
 	evaluation.Least, evaluation.Board = s.Team.Now().Self.Least, s.Contest.Board(c.Request.Context(), hiddentest.Owner)
 	return evaluation, nil
@@ -44,12 +44,12 @@ func (s *Server) evaluation(c *gin.Context) (*api.Evaluation, error) {
 
 // board has two digits also for the owner of the test: it may be on a projector.
 func (s *Server) board(c *gin.Context) (any, error) {
-	if s.hasPassword(c.Request) {
+	if s.HasPassword(c.Request) {
 		return s.Contest.Board(c.Request.Context(), hiddentest.Members), nil
 	}
 	board := s.Contest.Board(c.Request.Context(), hiddentest.Guests)
 	if board != nil {
-		s.count(c, api.SentBoards, 1)
+		s.CountSent(c, api.SentBoards, 1)
 	}
 	return board, nil
 }
@@ -76,20 +76,20 @@ func (s *Server) report(c *gin.Context) (any, error) {
 // evaluate measures who is right on a CSV file.
 func (s *Server) evaluate(c *gin.Context) (any, error) {
 	var table api.TestTable
-	if err := decode(c, &table); err != nil {
+	if err := DecodeJSON(c, &table); err != nil {
 		return nil, err
 	}
 	return s.evaluateTable(c, table)
 }
 
 func (s *Server) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evaluation, error) {
-	o, err := s.options(&api.Options{Method: table.Method, For: table.For, Here: table.Here}, c.Request.URL.Query())
+	o, err := s.ParseOptions(&api.Options{Method: table.Method, For: table.For, Here: table.Here}, c.Request.URL.Query())
 	if err != nil {
 		return nil, err
 	}
 	_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Time{}) // many rows take their time
-	s.await(c, foldsWithin, func(v *team.View) bool { return !isFitting(v, o) })
-	v := s.measured(c, &consensus.Options{For: api.ForMe, Here: o.Here}) // each way to count needs the exam on the own table
+	s.Await(c, foldsTimeout, func(v *team.View) bool { return !isFitting(v, o) })
+	v := s.AwaitWeights(c, &consensus.Options{For: api.ForMe, Here: o.Here}) // each way to count needs the exam on the own table
 	evaluation, err := s.Exam.Evaluate(c.Request.Context(), v, table, o)
 	if err != nil {
 		return nil, err
@@ -103,9 +103,9 @@ func isFitting(v *team.View, o consensus.Options) bool {
 	return v.Self.IsFitting() || !o.Here && v.AnyIsFitting()
 }
 
-// await returns the first view that is ready, or that of now when the time is over.
-func (s *Server) await(c *gin.Context, within time.Duration, isReady func(*team.View) bool) *team.View {
-	ctx, cancel := context.WithTimeout(c.Request.Context(), within)
+// Await returns the first view that is ready, or that of now when the time is over.
+func (s *Server) Await(c *gin.Context, timeout time.Duration, isReady func(*team.View) bool) *team.View {
+	ctx, cancel := context.WithTimeout(c.Request.Context(), timeout)
 	defer cancel()
 	defer s.Exam.Hurry()()
 	return s.Team.Await(ctx, isReady)

@@ -15,17 +15,17 @@ import (
 
 // stream sends each vote as it comes, then the answer.
 func (s *Server) stream(c *gin.Context, v *team.View, asked question.Rows, o consensus.Options, quorum int) {
-	o.OnVote = func(v api.Vote) { send(c, "vote", v) }
+	o.OnVote = func(v api.Vote) { sendEvent(c, "vote", v) }
 	r := consensus.Ask(c.Request.Context(), v, asked, o)
-	if err := s.finish(c, r, quorum); err != nil {
-		send(c, "problem", err)
+	if err := s.finishRound(c, r, quorum); err != nil {
+		sendEvent(c, "problem", err)
 		return
 	}
-	send(c, "answer", r.Consensus)
+	sendEvent(c, "answer", r.Consensus)
 }
 
-// send writes one server-sent event.
-func send(c *gin.Context, name string, body any) {
+// sendEvent writes one server-sent event.
+func sendEvent(c *gin.Context, name string, body any) {
 	c.Header("Cache-Control", "no-store")
 	c.Header("X-Accel-Buffering", "no") // nginx would collect the events
 	c.SSEvent(name, body)
@@ -39,11 +39,11 @@ func (s *Server) events(c *gin.Context) {
 	c.Header("Cache-Control", "no-store")
 	c.Header("X-Accel-Buffering", "no") // nginx would collect the events
 	last := map[string][]byte{}
-	tell := func(name string, body any) {
+	sendIfChanged := func(name string, body any) {
 		text, err := json.Marshal(body)
 		if err == nil && !bytes.Equal(text, last[name]) {
 			last[name] = text
-			send(c, name, body)
+			sendEvent(c, name, body)
 		}
 	}
 	tick := time.Tick(time.Second)
@@ -55,11 +55,11 @@ func (s *Server) events(c *gin.Context) {
 			c.Writer.Flush()
 		}
 		members, _ := s.members(c)
-		tell("members", members)
+		sendIfChanged("members", members)
 		weights, _ := s.weights(c)
-		tell("weights", weights)
+		sendIfChanged("weights", weights)
 		if rounds := s.Recent.List(s.Team.Now()); len(rounds) > 0 {
-			tell("rounds", rounds[:min(20, len(rounds))])
+			sendIfChanged("rounds", rounds[:min(20, len(rounds))])
 		}
 		select {
 		case <-c.Request.Context().Done():

@@ -20,7 +20,7 @@ func (s *Server) readFile(c *gin.Context) (any, error) { return question.ReadFil
 // the sizes that a file claims, so they must come from this machine.
 func (s *Server) readSent(c *gin.Context) (any, error) {
 	defer discardBody(c)
-	if !s.isFromHere(c.Request) {
+	if !s.IsLocal(c.Request) {
 		return s.readFromAfar(c)
 	}
 	var file *api.File
@@ -43,7 +43,7 @@ func (s *Server) evaluateSent(c *gin.Context) (any, error) {
 		}
 		return err
 	}
-	if !s.isFromHere(c.Request) {
+	if !s.IsLocal(c.Request) {
 		file, err := s.readFromAfar(c)
 		if err == nil {
 			err = measure(api.TestTable{CSV: file.CSV, Label: c.Query("label")}, file.Notes)

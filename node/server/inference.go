@@ -71,7 +71,7 @@ type inferenceReply struct {
 func (r inferenceReply) send(c *gin.Context) error {
 	text, err := json.Marshal(r)
 	if err != nil {
-		return ownMistake(err)
+		return internalError(err)
 	}
 	if _, isNumber := r.Outputs[0].Data.([]*float64); isNumber { // the only output, so its data come last
 		data := bytes.LastIndexByte(text, '[')
@@ -124,7 +124,9 @@ func (r *inferenceRequest) choose(all []output) ([]output, error) {
 }
 
 func (s *Server) addInference(g *gin.RouterGroup) {
-	answer := func(path string, handle func(c *gin.Context) (any, error)) { g.GET(path, reply(handle, sendError)) }
+	answer := func(path string, handle func(c *gin.Context) (any, error)) {
+		g.GET(path, reply(handle, sendInferenceError))
+	}
 	answer("", func(*gin.Context) (any, error) {
 		return gin.H{"name": "caucus", "version": s.Version, "extensions": []string{}}, nil
 	})
@@ -137,11 +139,11 @@ func (s *Server) addInference(g *gin.RouterGroup) {
 	answer("/models/:model/ready", func(c *gin.Context) (any, error) {
 		return gin.H{"name": c.Param("model"), "ready": true}, s.knowsModel(c.Param("model"))
 	})
-	g.POST("/models/:model/infer", reply(s.infer, sendError))
+	g.POST("/models/:model/infer", reply(s.infer, sendInferenceError))
 }
 
-// sendError writes an error as this protocol has it.
-func sendError(c *gin.Context, err error) {
+// sendInferenceError writes an error as this protocol has it.
+func sendInferenceError(c *gin.Context, err error) {
 	p := asProblem(err)
 	c.JSON(p.Status, gin.H{"error": p.Err})
 }
@@ -157,8 +159,8 @@ func (s *Server) modelInfo(c *gin.Context) (any, error) {
 	if err := s.knowsModel(c.Param("model")); err != nil {
 		return nil, err
 	}
-	v := s.view(c, s.Team.Now())
-	s.count(c, api.SentCards, 1)
+	v := s.viewFor(c, s.Team.Now())
+	s.CountSent(c, api.SentCards, 1)
 	var inputs []tensorInfo
 	for _, column := range v.Form.Columns {
 		datatype := "FP64"
@@ -183,27 +185,27 @@ func (s *Server) infer(c *gin.Context) (any, error) {
 		return nil, problem(http.StatusBadRequest, "binary data is not understood here: in tritonclient, use set_data_from_numpy(rows, binary_data=False)")
 	}
 	var request inferenceRequest
-	if err := decode(c, &request); err != nil {
+	if err := DecodeJSON(c, &request); err != nil {
 		return nil, err
 	}
-	v := s.view(c, s.Team.Now())
+	v := s.viewFor(c, s.Team.Now())
 	features, err := rowsOf(request.Inputs, v.Form.Columns)
 	if err != nil {
 		return nil, err
 	}
-	asked, err := s.rows(c, v, features)
+	asked, err := s.Rows(c, v, features)
 	if err != nil {
 		return nil, err
 	}
 	given := api.Options{Here: request.Parameters.Here, For: request.Parameters.For}
-	if err := s.addOptions(&given, c.Request.URL.Query()); err != nil {
+	if err := s.MergeOptions(&given, c.Request.URL.Query()); err != nil {
 		return nil, err
 	}
 	var all []output
 	if model == consensusModel {
-		all, err = s.inferTogether(c, v.Asked, asked, given)
+		all, err = s.inferConsensus(c, v.Asked, asked, given)
 	} else {
-		all, err = s.inferAlone(c, v, asked, given.Here)
+		all, err = s.inferOwnModel(c, v, asked, given.Here)
 	}
 	if err != nil {
 		return nil, err
@@ -215,13 +217,13 @@ func (s *Server) infer(c *gin.Context) (any, error) {
 	return nil, inferenceReply{ModelName: model, ID: request.ID, Outputs: wanted}.send(c)
 }
 
-func (s *Server) inferTogether(c *gin.Context, v *team.View, asked question.Rows, given api.Options) ([]output, error) {
-	o, err := s.options(&given, nil)
+func (s *Server) inferConsensus(c *gin.Context, v *team.View, asked question.Rows, given api.Options) ([]output, error) {
+	o, err := s.ParseOptions(&given, nil)
 	if err != nil {
 		return nil, err
 	}
 	if asked.Len() > 1 {
-		v = s.measured(c, &o)
+		v = s.AwaitWeights(c, &o)
 	}
 	r := consensus.Ask(c.Request.Context(), v, asked, o)
 	batch := r.Batch()
@@ -229,10 +231,10 @@ func (s *Server) inferTogether(c *gin.Context, v *team.View, asked question.Rows
 	for i, result := range batch.Results {
 		labels[i], probabilities[i], numbers[i] = result.Label, result.Shares, result.Prediction
 	}
-	return outputsOf(numbers, labels, probabilities, len(batch.Classes)), s.finish(c, r, given.Quorum)
+	return outputsOf(numbers, labels, probabilities, len(batch.Classes)), s.finishRound(c, r, given.Quorum)
 }
 
-func (s *Server) inferAlone(c *gin.Context, v *team.View, asked question.Rows, here bool) ([]output, error) {
+func (s *Server) inferOwnModel(c *gin.Context, v *team.View, asked question.Rows, here bool) ([]output, error) {
 	one, err := s.askOne(c, v, asked, here)
 	if err != nil {
 		return nil, err
@@ -285,8 +287,8 @@ func namedRows(inputs []tensor) ([]api.Features, error) {
 	for _, in := range inputs {
 		names += len(in.Name)
 	}
-	if most := min(strangersRows, maxBody/names); len(inputs[0].Data) > most {
-		return nil, fmt.Errorf("%d rows are too many in this form: send at most %d, or one input with all columns", len(inputs[0].Data), most)
+	if limit := min(maxPublicRows, maxBody/names); len(inputs[0].Data) > limit {
+		return nil, fmt.Errorf("%d rows are too many in this form: send at most %d, or one input with all columns", len(inputs[0].Data), limit)
 	}
 	rows := make([]api.Features, len(inputs[0].Data))
 	for i := range rows {

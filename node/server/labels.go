@@ -57,14 +57,14 @@ func (s *Server) changeLabels(change func() error) func(*gin.Context) (any, erro
 // checkHere refuses labelled rows that are meant to stay here, if members would get them.
 func (s *Server) checkHere(c *gin.Context, here bool) error {
 	o := api.Options{Here: here}
-	if err := s.addOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here {
+	if err := s.MergeOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here {
 		return err
 	}
 	return errors.New("labelled rows and pictures go to the members, so these were not saved. To keep them here, stop this node and start it with --here")
 }
 
 func (s *Server) weights(c *gin.Context) (any, error) {
-	v := s.await(c, weightsWithin, func(v *team.View) bool { return v.Measured && s.Contest.IsReady(v) })
+	v := s.Await(c, weightsTimeout, func(v *team.View) bool { return v.Measured && s.Contest.IsReady(v) })
 	weights := v.Weights
 	weights.Worth = v.Worth()
 	return weights, nil
@@ -73,7 +73,7 @@ func (s *Server) weights(c *gin.Context) (any, error) {
 // addLabels takes rows with their right answers: features, or a recent round of this node.
 func (s *Server) addLabels(c *gin.Context) (any, error) {
 	var given []api.Labelled
-	if err := cmp.Or(decode(c, &given), s.checkHere(c, false)); err != nil {
+	if err := cmp.Or(DecodeJSON(c, &given), s.checkHere(c, false)); err != nil {
 		return nil, err
 	}
 	v := s.Team.Now()
@@ -91,7 +91,7 @@ func (s *Server) addLabels(c *gin.Context) (any, error) {
 		case l.Features == nil:
 			return nil, problem(http.StatusBadRequest, "row "+strconv.Itoa(i+1)+" has neither features nor a round")
 		default:
-			one, err := s.rows(c, v, []api.Features{*l.Features})
+			one, err := s.Rows(c, v, []api.Features{*l.Features})
 			if err != nil {
 				return nil, err
 			}
@@ -105,7 +105,7 @@ func (s *Server) addLabels(c *gin.Context) (any, error) {
 // addLabelTable takes the rows of a CSV file in which one column has the right answers.
 func (s *Server) addLabelTable(c *gin.Context) (any, error) {
 	var t api.TestTable
-	if err := decode(c, &t); err != nil {
+	if err := DecodeJSON(c, &t); err != nil {
 		return nil, err
 	}
 	if err := s.checkHere(c, t.Here); err != nil {
@@ -133,22 +133,22 @@ func (s *Server) addLabelTable(c *gin.Context) (any, error) {
 // keepLabels leaves out answers that no model can give: perhaps they come from another column.
 // skipped counts further rows, for which there was no room.
 func (s *Server) keepLabels(known []string, rows []labels.Packed, skipped int) (any, error) {
-	strange := ""
+	unknown := ""
 	kept := slices.DeleteFunc(slices.Clone(rows), func(r labels.Packed) bool {
 		if _, isNumber := ml.ReadNumber(r.Label); ml.MatchLabel(known, r.Label) >= 0 || len(known) == 0 && isNumber {
 			return false
 		}
-		strange = r.Label
+		unknown = r.Label
 		return true
 	})
 	switch {
 	case len(rows) == 0:
 		return nil, problem(http.StatusBadRequest, "there is no row with a right answer")
 	case len(kept) == 0 && len(known) == 0:
-		return nil, problem(http.StatusBadRequest, fmt.Sprintf("the right answer %.40q is no number. In a file, name the column with the right answers: --label COLUMN", strange))
+		return nil, problem(http.StatusBadRequest, fmt.Sprintf("the right answer %.40q is no number. In a file, name the column with the right answers: --label COLUMN", unknown))
 	case len(kept) == 0:
 		return nil, problem(http.StatusBadRequest, fmt.Sprintf("no model can answer %.40q, only %s. In a file, name the column with the right answers: --label COLUMN",
-			strange, strings.Join(known[:min(8, len(known))], ", ")))
+			unknown, strings.Join(known[:min(8, len(known))], ", ")))
 	}
 	noRoom, err := s.Labels.AddPacked(kept)
 	if err != nil {
@@ -158,7 +158,7 @@ func (s *Server) keepLabels(known []string, rows []labels.Packed, skipped int) (
 	reply := s.labelsNow()
 	var notes []string
 	if left := len(rows) - len(kept); left > 0 {
-		notes = append(notes, fmt.Sprintf("left out %d of %d rows: no model can answer %.40q", left, len(rows), strange))
+		notes = append(notes, fmt.Sprintf("left out %d of %d rows: no model can answer %.40q", left, len(rows), unknown))
 	}
 	if noRoom+skipped > 0 {
 		notes = append(notes, fmt.Sprintf("there was no room for %d of %d rows, so it took a fair sample", noRoom+skipped, len(kept)+skipped))

@@ -15,7 +15,7 @@ import (
 
 // marks lists the boards of all tests that this node has kept.
 func (s *Server) marks(c *gin.Context) (any, error) {
-	s.await(c, 5*boardWithin, s.Contest.IsReady)
+	s.Await(c, 5*foldsTimeoutInClass, s.Contest.IsReady)
 	return s.Contest.Marks(), nil
 }
 

@@ -15,15 +15,15 @@ import (
 )
 
 var (
-	// settings are the names in a URL that are no columns.
-	settings = []string{"method", "quorum", "timeout", "wait"}
-	// rowSettings may stand among the values of a row. They can be columns, too.
-	rowSettings = []string{"here", "for"}
+	// optionNames are the names in a URL that are no columns.
+	optionNames = []string{"method", "quorum", "timeout", "wait"}
+	// rowOptionNames may stand among the values of a row. They can be columns, too.
+	rowOptionNames = []string{"here", "for"}
 )
 
-// options checks how somebody wants to ask, in the body or in the URL.
-func (s *Server) options(given *api.Options, query url.Values) (consensus.Options, error) {
-	if err := s.addOptions(given, query); err != nil {
+// ParseOptions checks how somebody wants to ask, in the body or in the URL.
+func (s *Server) ParseOptions(given *api.Options, query url.Values) (consensus.Options, error) {
+	if err := s.MergeOptions(given, query); err != nil {
 		return consensus.Options{}, err
 	}
 	o := consensus.Options{Method: given.Method, For: given.For, WaitAll: given.Wait == "all" || given.Quorum > 0, Show: given.Show, Why: given.Why, Here: given.Here, Unlisted: given.Unlisted}
@@ -47,8 +47,8 @@ func (s *Server) options(given *api.Options, query url.Values) (consensus.Option
 	return o, nil
 }
 
-// addOptions takes what the body does not say from the URL, and from the node. Each route that takes rows comes here.
-func (s *Server) addOptions(o *api.Options, query url.Values) error {
+// MergeOptions takes what the body does not say from the URL, and from the node. Each route that takes rows comes here.
+func (s *Server) MergeOptions(o *api.Options, query url.Values) error {
 	o.Here = o.Here || s.Here
 	o.Method = cmp.Or(o.Method, query.Get("method"))
 	o.Timeout = cmp.Or(o.Timeout, query.Get("timeout"))
@@ -60,7 +60,7 @@ func (s *Server) addOptions(o *api.Options, query url.Values) error {
 		}
 		o.Quorum = n
 	}
-	for _, name := range rowSettings {
+	for _, name := range rowOptionNames {
 		for _, value := range query[name] {
 			if err := setOption(o, name, value); err != nil {
 				return err
@@ -70,7 +70,7 @@ func (s *Server) addOptions(o *api.Options, query url.Values) error {
 	return nil
 }
 
-// setOption reads one of the rowSettings. Nothing switches off here=true.
+// setOption reads one of the rowOptionNames. Nothing switches off here=true.
 func setOption(o *api.Options, name, value string) error {
 	switch word := strings.ToLower(value); {
 	case name == "for" && slices.Contains([]string{"", api.ForMe, api.ForAnyone}, word):
@@ -85,10 +85,10 @@ func setOption(o *api.Options, name, value string) error {
 	return nil
 }
 
-// takeSettings finds settings among the values of rows. A column of the own table is never a setting. That of a
+// takeRowOptions finds settings among the values of rows. A column of the own table is never a setting. That of a
 // teammate keeps its value, but the setting counts as well: else a teammate could make rows leave this machine.
-func takeSettings(v *team.View, o *api.Options, rows ...api.Features) error {
-	for _, name := range rowSettings {
+func takeRowOptions(v *team.View, o *api.Options, rows ...api.Features) error {
+	for _, name := range rowOptionNames {
 		has := func(row api.Features) bool { _, ok := row.ByName[name]; return ok }
 		if !slices.ContainsFunc(rows, has) || v.Self.Find(name) >= 0 {
 			continue

@@ -12,7 +12,7 @@ func (s *Server) phone(*gin.Context) (any, error) {
 	url := s.Cluster.Self().URL
 	code, err := qr.Encode(url, qr.M)
 	if err != nil {
-		return nil, ownMistake(err)
+		return nil, internalError(err)
 	}
 	return api.Phone{URL: url, QR: code.PNG()}, nil
 }

@@ -23,10 +23,10 @@ import (
 )
 
 const (
-	uploadBody   = picture.MaxBytes + 64<<10 // with the rest of its form
-	uploadWithin = time.Minute               // phones are slow
-	mostParts    = 100                       // of a form
-	mostLabelled = 3000                      // pictures of one table; each takes 20 KB as a labelled row
+	maxPictureBody = picture.MaxBytes + 64<<10 // with the rest of its form
+	pictureTimeout = time.Minute               // phones are slow
+	maxFormParts   = 100                       // of a form
+	maxPictures    = 3000                      // pictures of one table; each takes 20 KB as a labelled row
 )
 
 const howToAsk = "this team predicts from pictures. Send one: caucus consensus rose.jpg, or curl -F file=@rose.jpg"
@@ -35,19 +35,19 @@ func isQuestion(c *gin.Context) bool {
 	return c.FullPath() == "/consensus" || strings.HasSuffix(c.FullPath(), "/predict")
 }
 
-// isUpload reports whether a question is a form with the files of pictures.
-func (s *Server) isUpload(c *gin.Context) bool {
+// isPictureForm reports whether a question is a form with the files of pictures.
+func (s *Server) isPictureForm(c *gin.Context) bool {
 	return c.ContentType() == gin.MIMEMultipartPOSTForm && isQuestion(c) && s.Team.Now().Form.IsPictures()
 }
 
-// readUpload reads such a form. Unlike ParseMultipartForm, it never writes a file.
-func (s *Server) readUpload(c *gin.Context) (q api.Question, err error) {
-	if c.Request.ContentLength > uploadBody {
+// readPictureForm reads such a form. Unlike ParseMultipartForm, it never writes a file.
+func (s *Server) readPictureForm(c *gin.Context) (q api.Question, err error) {
+	if c.Request.ContentLength > maxPictureBody {
 		return q, problem(http.StatusRequestEntityTooLarge, "the picture is refused: "+picture.ErrTooLarge.Error())
 	}
 	given := c.Request.URL.Query()
 	form, err := c.Request.MultipartReader()
-	for parts := 0; err == nil && parts < mostParts; parts++ {
+	for parts := 0; err == nil && parts < maxFormParts; parts++ {
 		var part *multipart.Part
 		if part, err = form.NextPart(); err != nil {
 			break
@@ -67,7 +67,7 @@ func (s *Server) readUpload(c *gin.Context) (q api.Question, err error) {
 	}
 	q.Show, q.Why = given.Get("show") == "true", given.Get("why") == "true"
 	_, err = readBody(c) // nothing is left, but this ends the time limit
-	return q, cmp.Or(err, s.addOptions(&q.Options, given))
+	return q, cmp.Or(err, s.MergeOptions(&q.Options, given))
 }
 
 // pictureRows reads rows that have one value each, the picture.
@@ -87,7 +87,7 @@ func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Featur
 		return question.Rows{}, err
 	}
 	ctx := picture.For(c.Request.Context(), v.Form.Card.Card)
-	if !s.hasPassword(c.Request) {
+	if !s.HasPassword(c.Request) {
 		ctx = picture.FromStranger(ctx)
 	}
 	asked, problems := question.OfPictures(ctx, cells, v.NeedsPixels())
@@ -99,7 +99,7 @@ func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Featur
 
 // checkLinks keeps strangers from the files of this machine.
 func (s *Server) checkLinks(c *gin.Context, cells []string) error {
-	if slices.ContainsFunc(cells, picture.IsLink) && !s.hasPassword(c.Request) {
+	if slices.ContainsFunc(cells, picture.IsLink) && !s.HasPassword(c.Request) {
 		return problem(http.StatusUnauthorized, "a link to a file needs the password: send the picture itself")
 	}
 	return nil
@@ -107,7 +107,7 @@ func (s *Server) checkLinks(c *gin.Context, cells []string) error {
 
 // shrinkPictures reads the pictures of a stranger's table within the limits of strangers. What is left is quick to read.
 func (s *Server) shrinkPictures(c *gin.Context, cells []string) (err error) {
-	if s.hasPassword(c.Request) {
+	if s.HasPassword(c.Request) {
 		return nil
 	}
 	ctx, size := picture.FromStranger(c.Request.Context()), 0
@@ -125,18 +125,18 @@ func (s *Server) shrinkPictures(c *gin.Context, cells []string) (err error) {
 	return nil
 }
 
-// samplePictures empties all cells but mostLabelled, which it chooses by their content. It returns how many it emptied.
+// samplePictures empties all cells but maxPictures, which it chooses by their content. It returns how many it emptied.
 func samplePictures(cells []string) (emptied int) {
-	if len(cells) <= mostLabelled {
+	if len(cells) <= maxPictures {
 		return 0
 	}
-	lots := make([]uint32, len(cells))
+	hashes := make([]uint32, len(cells))
 	for i, cell := range cells {
-		lots[i] = crc32.ChecksumIEEE([]byte(cell))
+		hashes[i] = crc32.ChecksumIEEE([]byte(cell))
 	}
-	last := slices.Sorted(slices.Values(lots))[mostLabelled-1]
-	for i, lot := range lots {
-		if lot > last {
+	last := slices.Sorted(slices.Values(hashes))[maxPictures-1]
+	for i, hash := range hashes {
+		if hash > last {
 			cells[i] = ""
 			emptied++
 		}

@@ -20,8 +20,8 @@ import (
 	"caucus/node/team"
 )
 
-// question reads a question and its rows.
-func (s *Server) question(c *gin.Context, v *team.View) (q api.Question, asked question.Rows, err error) {
+// questionRows reads a question and its rows.
+func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, asked question.Rows, err error) {
 	if q, err = s.readQuestion(c, v); err != nil {
 		return q, asked, err
 	}
@@ -36,17 +36,17 @@ func (s *Server) question(c *gin.Context, v *team.View) (q api.Question, asked q
 	case len(q.Instances) == 0:
 		return q, asked, errors.New("the question has no values: " + example(v.Self.Card.Card))
 	}
-	asked, err = s.rows(c, v, features)
-	if err == nil && q.Why && !asked.ArePictures() && asked.Size(0) > strangersWhy && !s.hasPassword(c.Request) {
-		err = fmt.Errorf("this row is too large for why without the password: send at most %d KB, or leave out why", strangersWhy>>10)
+	asked, err = s.Rows(c, v, features)
+	if err == nil && q.Why && !asked.ArePictures() && asked.Size(0) > maxPublicWhyBytes && !s.HasPassword(c.Request) {
+		err = fmt.Errorf("this row is too large for why without the password: send at most %d KB, or leave out why", maxPublicWhyBytes>>10)
 	}
 	return q, asked, err
 }
 
 // readQuestion finds the values in the URL, in a form, or in JSON. Settings may always be in the URL.
 func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err error) {
-	if s.isUpload(c) {
-		return s.readUpload(c)
+	if s.isPictureForm(c) {
+		return s.readPictureForm(c)
 	}
 	given := c.Request.URL.Query()
 	body, err := readBody(c)
@@ -70,22 +70,22 @@ func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err
 	switch {
 	case err != nil || !bare:
 	case q.Features != nil:
-		err = takeSettings(v, &q.Options, *q.Features)
+		err = takeRowOptions(v, &q.Options, *q.Features)
 	default:
-		err = takeSettings(v, &q.Options, q.Instances...)
+		err = takeRowOptions(v, &q.Options, q.Instances...)
 	}
 	if err != nil {
 		return q, err
 	}
-	return q, s.addOptions(&q.Options, given)
+	return q, s.MergeOptions(&q.Options, given)
 }
 
-// rows reads rows, and limits how many strangers can send.
-func (s *Server) rows(c *gin.Context, v *team.View, features []api.Features) (question.Rows, error) {
+// Rows reads rows, and limits how many strangers can send.
+func (s *Server) Rows(c *gin.Context, v *team.View, features []api.Features) (question.Rows, error) {
 	if v.Form.IsPictures() {
 		return s.pictureRows(c, v, features)
 	}
-	if len(features) > 1 && !s.hasPassword(c.Request) {
+	if len(features) > 1 && !s.HasPassword(c.Request) {
 		if err := checkSize(features, v.Self.Card.Card); err != nil {
 			return question.Rows{}, err
 		}
@@ -100,9 +100,9 @@ func (s *Server) rows(c *gin.Context, v *team.View, features []api.Features) (qu
 
 // A small question can mean a large table: every row gets a cell for each column that any row, or the model, has.
 const (
-	cellBytes      = 32
-	strangersTable = 64 << 20
-	strangersWhy   = 64 << 10 // bytes of a row that is asked again, some hundred times, to see which values decide
+	cellBytes           = 32
+	maxPublicTableBytes = 64 << 20
+	maxPublicWhyBytes   = 64 << 10 // bytes of a row that is asked again, some hundred times, to see which values decide
 )
 
 // checkSize limits the table that the rows of a stranger become.
@@ -118,14 +118,14 @@ func checkSize(features []api.Features, card ml.Card) error {
 		}
 	}
 	width = max(width, cellBytes*len(card.Columns), cellBytes*len(card.Labels), 1)
-	if most := min(strangersRows, strangersTable/width); len(features) > most {
-		return tooManyRows(len(features), most)
+	if limit := min(maxPublicRows, maxPublicTableBytes/width); len(features) > limit {
+		return tooManyRows(len(features), limit)
 	}
 	return nil
 }
 
-func tooManyRows(n, most int) error {
-	return fmt.Errorf("%d rows are too many without the password: send at most %d", n, most)
+func tooManyRows(n, limit int) error {
+	return fmt.Errorf("%d rows are too many without the password: send at most %d", n, limit)
 }
 
 func readBody(c *gin.Context) ([]byte, error) {
@@ -140,8 +140,8 @@ func readBody(c *gin.Context) ([]byte, error) {
 	return body, nil
 }
 
-// decode reads a JSON body.
-func decode(c *gin.Context, into any) error {
+// DecodeJSON reads a JSON body.
+func DecodeJSON(c *gin.Context, into any) error {
 	body, err := readBody(c)
 	if err != nil {
 		return err
@@ -161,7 +161,7 @@ func fromQuery(query url.Values, card ml.Card) (*api.Features, error) {
 	row := &api.Features{ByName: map[string]ml.Value{}}
 	for name, values := range query {
 		switch {
-		case !slices.Contains(settings, name):
+		case !slices.Contains(optionNames, name):
 			row.ByName[name] = ml.Parse(values[len(values)-1])
 			delete(query, name)
 		case card.Find(name) >= 0:

@@ -53,9 +53,9 @@ type Server struct {
 	Sent  *privacy.Counter
 	Sheet func() api.Sheet
 
-	metrics *metrics
-	large   chan struct{} // holds one item for each large question of a stranger
-	uploads chan struct{} // the same for the pictures of who has the password
+	metrics      *metrics
+	publicSlots  chan struct{} // holds one item for each large question of a stranger
+	pictureSlots chan struct{} // the same for the pictures of who has the password
 }
 
 // A route is one thing that a node does. The OpenAPI document is made from the same list.
@@ -73,7 +73,7 @@ func (s *Server) routes() []route {
 		{"POST", "/predict", true, "The same for features, or for many rows in instances.", api.Question{}, api.Prediction{}, s.predict},
 		{"GET", "/consensus", true, "The joint answer of all members, with every vote.", api.Options{}, api.Consensus{}, s.consensus},
 		{"POST", "/consensus", true, "The same for features, or for many rows in instances. A picture is a file in a form. With the header Accept: text/event-stream it sends the votes as they come.", api.Question{}, api.Consensus{}, s.consensus},
-		{"POST", "/consensus/table", true, "The joint answer for each row of a CSV file, as new columns of the same rows.", api.Table{}, api.ScoredTable{}, s.scoreTable},
+		{"POST", "/consensus/table", true, "The joint answer for each row of a CSV file, as new columns of the same rows.", api.Table{}, api.ScoredTable{}, s.consensusTable},
 		{"GET", "/card", true, "What one can ask here: columns, labels, accuracy.", nil, api.Card{}, s.card},
 		{"GET", "/board", true, "How good each member is on the test that one of them keeps. It is null if nobody does.", nil, api.Board{}, s.board},
 		{"GET", "/via/:id/predict", true, "The answer of one member, asked through this node.", nil, api.Prediction{}, s.predict},
@@ -118,11 +118,11 @@ func (s *Server) routes() []route {
 // Handler returns all that the node serves on its port.
 func (s *Server) Handler() http.Handler {
 	s.metrics = newMetrics(s)
-	s.large, s.uploads = make(chan struct{}, largeQuestions), make(chan struct{}, largeQuestions)
+	s.publicSlots, s.pictureSlots = make(chan struct{}, maxLargeRequests), make(chan struct{}, maxLargeRequests)
 	gin.SetMode(gin.ReleaseMode)
 	g := gin.New()
 	g.HandleMethodNotAllowed = true
-	g.Use(s.metrics.count, gin.CustomRecovery(s.crashed), s.allowOrigin, s.guard, s.limit)
+	g.Use(s.metrics.count, gin.CustomRecovery(s.crashed), s.allowOrigin, s.guardMembersOnly, s.limit)
 	for _, r := range s.routes() {
 		if r.open {
 			g.Handle(r.method, r.path, reply(r.handle, sendProblem))
@@ -182,7 +182,7 @@ func reply(handle func(*gin.Context) (any, error), sendError func(*gin.Context, 
 		}
 		text, err := json.Marshal(body)
 		if err != nil {
-			sendError(c, ownMistake(err))
+			sendError(c, internalError(err))
 			return
 		}
 		c.Data(http.StatusOK, "application/json; charset=utf-8", text)
@@ -216,7 +216,7 @@ func diskProblem(err error) *api.Problem {
 	return problem(http.StatusInternalServerError, "this node cannot use its own files: "+err.Error())
 }
 
-func ownMistake(err error) *api.Problem {
+func internalError(err error) *api.Problem {
 	return problem(http.StatusInternalServerError, "this node made a mistake: "+err.Error())
 }
 
@@ -230,38 +230,38 @@ func (s *Server) crashed(c *gin.Context, reason any) {
 // needPassword lets only those in who have the password, wherever they call from: behind a
 // tunnel every request seems to come from this machine.
 func (s *Server) needPassword(c *gin.Context) {
-	if !s.hasPassword(c.Request) {
+	if !s.HasPassword(c.Request) {
 		c.Header("WWW-Authenticate", "Bearer")
 		sendProblem(c, problem(http.StatusUnauthorized, "this needs the password: on the machine of this node, run: caucus invite --password"))
 	}
 }
 
-func (s *Server) hasPassword(r *http.Request) bool {
+func (s *Server) HasPassword(r *http.Request) bool {
 	given, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	return ok && subtle.ConstantTimeCompare([]byte(given), []byte(s.Password)) == 1
 }
 
-// guard keeps strangers out of a node that is for members only.
-func (s *Server) guard(c *gin.Context) {
+// guardMembersOnly keeps strangers out of a node that is for members only.
+func (s *Server) guardMembersOnly(c *gin.Context) {
 	path := c.Request.URL.Path
 	isOpen := slices.Contains([]string{"/healthz", "/readyz", "/gossip", "/hand-out"}, path) || c.FullPath() == "" && web.Has(path)
-	if s.MembersOnly && !isOpen && !s.hasPassword(c.Request) {
+	if s.MembersOnly && !isOpen && !s.HasPassword(c.Request) {
 		c.Header("WWW-Authenticate", "Bearer")
 		sendProblem(c, problem(http.StatusUnauthorized, "this node is for members only: join its team, and ask your own node"))
 	}
 }
 
-// view returns the team as it serves who asks.
-func (s *Server) view(c *gin.Context, v *team.View) *team.View {
-	if s.hasPassword(c.Request) {
+// viewFor returns the team as it serves who asks.
+func (s *Server) viewFor(c *gin.Context, v *team.View) *team.View {
+	if s.HasPassword(c.Request) {
 		return v
 	}
 	return v.Outside
 }
 
-// count counts what a stranger gets.
-func (s *Server) count(c *gin.Context, what string, n int) {
-	if !s.hasPassword(c.Request) {
+// CountSent counts what a stranger gets.
+func (s *Server) CountSent(c *gin.Context, what string, n int) {
+	if !s.HasPassword(c.Request) {
 		s.Sent.Add(privacy.Strangers, what, n)
 	}
 }

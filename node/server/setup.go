@@ -32,20 +32,20 @@ var (
 	forwarding = regexp.MustCompile(`^(?i:forwarded|via|x-forwarded.*|x-original-.*|cf-.*|ngrok-.*|tailscale-.*|.*-(real|client)-ip)$`)
 )
 
-// fixed says why a request cannot change this node, or nothing.
-func (s *Server) fixed(r *http.Request) string {
+// whyReadOnly says why a request cannot change this node, or nothing.
+func (s *Server) whyReadOnly(r *http.Request) string {
 	if s.Setup.Change == nil {
 		return cmp.Or(s.Setup.Fixed, "A program has started this node, so its settings are in that program.")
 	}
-	if !s.isFromHere(r) {
+	if !s.IsLocal(r) {
 		return fmt.Sprintf("A node can be changed only on its own machine. There, open the link that its terminal shows: http://localhost:%d/...", s.Port)
 	}
 	return ""
 }
 
-// isFromHere reports whether a request comes from this machine, and neither through a tunnel nor from another site.
+// IsLocal reports whether a request comes from this machine, and neither through a tunnel nor from another site.
 // The node's own tunnel ends at another port. Those of other programs call from 127.0.0.1, so only headers tell.
-func (s *Server) isFromHere(r *http.Request) bool {
+func (s *Server) IsLocal(r *http.Request) bool {
 	for name := range r.Header {
 		if forwarding.MatchString(name) {
 			return false
@@ -61,7 +61,7 @@ func (s *Server) isFromHere(r *http.Request) bool {
 // changing guards a route that changes the node, or shows its uploads. Reading and learning take their time.
 func (s *Server) changing(handle func(*gin.Context) (any, error)) func(*gin.Context) (any, error) {
 	return func(c *gin.Context) (any, error) {
-		if reason := s.fixed(c.Request); reason != "" {
+		if reason := s.whyReadOnly(c.Request); reason != "" {
 			return nil, problem(http.StatusForbidden, reason)
 		}
 		_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Time{})
@@ -71,7 +71,7 @@ func (s *Server) changing(handle func(*gin.Context) (any, error)) func(*gin.Cont
 
 func (s *Server) setup(c *gin.Context) (any, error) {
 	c.Header("Cache-Control", "no-store")
-	if reason := s.fixed(c.Request); reason != "" {
+	if reason := s.whyReadOnly(c.Request); reason != "" {
 		return api.Setup{Fixed: reason}, nil
 	}
 	return s.Setup.Now(), nil

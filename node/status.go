@@ -56,7 +56,7 @@ func (n *Node) invitation(members []api.Member) string {
 		settings = "--data YOUR.csv" + shell.Flag("label", card.Target)
 	}
 	if strings.HasPrefix(settings, "--data") {
-		settings += n.protections
+		settings += n.privacyFlags
 	}
 	if n.switches.MembersOnly { // else strangers ask there
 		settings += " --members-only"
@@ -64,8 +64,8 @@ func (n *Node) invitation(members []api.Member) string {
 	return strings.TrimSpace(fmt.Sprintf("%s --join %q", settings, n.JoinLink()))
 }
 
-// protections returns the flags with which a teammate's table is as well protected as that of this node.
-func (c Config) protections() (flags string) {
+// privacyFlags returns the flags with which a teammate's table is as well protected as that of this node.
+func (c Config) privacyFlags() (flags string) {
 	if len(c.Drop) > 0 { // with +, the teammate's own dropped columns stay out, too
 		flags = " --drop " + shell.Quote("+"+strings.Join(c.Drop, ","))
 	}
@@ -91,24 +91,24 @@ func (n *Node) JoinLink() string { return n.cluster.Link().String() }
 // short answer.
 func (n *Node) Standing() (in bool, text string) {
 	here, missing := n.others()
-	in, text = n.standing(here, missing)
+	in, text = n.status(here, missing)
 	if help := n.searchHelp(here, missing); help != "" {
 		text = help + "\n\n" + text
 	}
 	return in, text
 }
 
-func (n *Node) standing(here, missing []string) (in bool, text string) {
+func (n *Node) status(here, missing []string) (in bool, text string) {
 	if err := n.joinProblem(here); err != nil {
 		return false, "NOT joined: " + err.Error()
 	}
 	switch members := 1 + len(here); {
 	case members == 1 && len(missing) > 0:
-		return true, fmt.Sprintf("You are in: 1 of %d members is online. Waiting for %s.", 1+len(missing), someOf(missing))
+		return true, fmt.Sprintf("You are in: 1 of %d members is online. Waiting for %s.", 1+len(missing), listNames(missing))
 	case members == 1:
 		return true, "You are in: your node runs."
 	case len(missing) > 0:
-		return true, fmt.Sprintf("You are in: %d of %d members are online. Offline: %s.", members, members+len(missing), someOf(missing))
+		return true, fmt.Sprintf("You are in: %d of %d members are online. Offline: %s.", members, members+len(missing), listNames(missing))
 	default:
 		return true, fmt.Sprintf("You are in: %d members.", members)
 	}
@@ -116,7 +116,7 @@ func (n *Node) standing(here, missing []string) (in bool, text string) {
 
 // searchHelp says how to come together if nobody of the team was found within 10 s, else nothing.
 func (n *Node) searchHelp(here, names []string) string {
-	if time.Since(n.started) < readyWithin || len(here) > 0 || n.joinProblem(here) != nil {
+	if time.Since(n.started) < joinTimeout || len(here) > 0 || n.joinProblem(here) != nil {
 		return ""
 	}
 	for _, m := range n.cluster.Away() {
@@ -130,7 +130,7 @@ func (n *Node) searchHelp(here, names []string) string {
 	if len(names) == 0 {
 		return ""
 	}
-	help := fmt.Sprintf("Nobody else was found. If %s can be online now, send this line:\n  caucus serve --join %q", someOf(names), n.JoinLink())
+	help := fmt.Sprintf("Nobody else was found. If %s can be online now, send this line:\n  caucus serve --join %q", listNames(names), n.JoinLink())
 	if n.public.URL() == "" && n.public.tunnel == nil {
 		help += "\nIn another network, they need a tunnel to you. Press Ctrl-C, run this, and send the new line:\n  " + n.public.withTunnel()
 	}
@@ -179,8 +179,8 @@ func (n *Node) isAlone() bool {
 	return !slices.ContainsFunc(n.cluster.Members(), func(m cluster.Member) bool { return m.Online })
 }
 
-// someOf lists names, but not all if there are many.
-func someOf(names []string) string {
+// listNames lists names, but not all if there are many.
+func listNames(names []string) string {
 	if len(names) > 3 {
 		names = append(names[:3:3], fmt.Sprintf("%d more", len(names)-3))
 	}
