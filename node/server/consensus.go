@@ -9,94 +9,10 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/consensus"
-	"caucus/node/question"
 	"caucus/node/team"
 )
-
-// What one question may have. Its rows and answers take up to 200 times the size of its JSON, by estimate.
-const (
-	maxBody             = 64 << 20
-	maxTableReply       = 1 << 30 // for a table
-	maxPublicBody       = 1 << 20
-	maxPublicTableReply = 16 << 20
-	maxPublicRows       = 20_000
-	smallBody           = 512             // bytes; smaller questions are always let in
-	maxLargeRequests    = 2               // of strangers, at a time
-	slotTimeout         = 5 * time.Second // the next ones wait so long
-	bodyTimeout         = 10 * time.Second
-	replyTimeout        = 3 * time.Minute // with the time to ask all members
-)
-
-// limit bounds what people without the password can send, all together, and how many pictures arrive at a time.
-func (s *Server) limit(c *gin.Context) {
-	size, maxBytes, timeout := c.Request.ContentLength, int64(maxBody), replyTimeout
-	var slots chan struct{} // nil: it needs none
-	wait := slotTimeout
-	if !s.HasPassword(c.Request) {
-		maxBytes, timeout = maxPublicBody, bodyTimeout
-		mayBePicture := (size > 0 || isQuestion(c)) && s.Team.Now().Form.IsPictures() // forty bytes can be millions of pixels
-		if size < 0 || size+int64(len(c.Request.URL.RawQuery)) > smallBody || mayBePicture {
-			slots = s.publicSlots
-		}
-	} else if strings.HasSuffix(c.FullPath(), "/:name") && s.IsLocal(c.Request) { // a file, which goes to the disk
-		maxBytes, timeout = uploads.MaxBytes, time.Hour
-	}
-	if size != 0 && s.isPictureForm(c) {
-		maxBytes, timeout, wait, slots = maxPictureBody, pictureTimeout, replyTimeout, cmp.Or(slots, s.pictureSlots)
-	}
-	if slots != nil {
-		select {
-		case slots <- struct{}{}:
-			defer func() { <-slots }()
-		case <-time.After(wait):
-			sendProblem(c, problem(http.StatusServiceUnavailable, "too many large questions from outside at the moment: try again in a second"))
-			return
-		}
-	}
-	if size == 0 {
-		c.Next() // while the place is held
-		return
-	}
-	// Not every connection knows deadlines. Where there are none, nobody is slow either.
-	connection := http.NewResponseController(c.Writer)
-	_ = connection.SetReadDeadline(time.Now().Add(timeout))
-	_ = connection.SetWriteDeadline(time.Now().Add(replyTimeout))
-	defer connection.SetWriteDeadline(time.Time{})
-	c.Request.Body = http.MaxBytesReader(c.Writer, c.Request.Body, maxBytes)
-	c.Next()
-}
-
-func (s *Server) predict(c *gin.Context) (any, error) {
-	v := s.viewFor(c, s.Team.Now())
-	q, rows, err := s.questionRows(c, v)
-	if err != nil {
-		return nil, err
-	}
-	one, err := s.askOne(c, v, rows, q.Here)
-	if err != nil {
-		return nil, err
-	}
-	if q.Features == nil {
-		return one.Predictions(), nil
-	}
-	return one.Prediction(), nil
-}
-
-// askOne asks the member that the path names, else this node.
-func (s *Server) askOne(c *gin.Context, v *team.View, asked question.Rows, here bool) (*consensus.One, error) {
-	one, err := consensus.AskOne(c.Request.Context(), v, c.Param("id"), asked, here)
-	switch {
-	case err != nil && here:
-		return nil, problem(http.StatusBadRequest, err.Error())
-	case err != nil:
-		return nil, problem(http.StatusBadGateway, err.Error())
-	}
-	s.CountSent(c, api.SentVotes, asked.Len())
-	return one, nil
-}
 
 func (s *Server) consensus(c *gin.Context) (any, error) {
 	v := s.viewFor(c, s.Team.Now()).Asked

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"net/http"
 	"time"
 
@@ -19,9 +18,6 @@ const foldsTimeout = 90 * time.Second
 
 // foldsTimeoutInClass is the same if there is a board: in a class, somebody has always just started.
 const foldsTimeoutInClass = 3 * time.Second
-
-// weightsTimeout is how long the weights wait for an exam. After that, the reply says that the node is measuring.
-const weightsTimeout = 3 * time.Second
 
 // scoreboard measures who is right on the rows of this node.
 func (s *Server) scoreboard(c *gin.Context) (any, error) { return s.evaluation(c) }
@@ -101,12 +97,4 @@ func (s *Server) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evalua
 // isFitting reports whether a voter that gets the rows is still fitting its folds.
 func isFitting(v *team.View, o consensus.Options) bool {
 	return v.Self.IsFitting() || !o.Here && v.AnyIsFitting()
-}
-
-// Await returns the first view that is ready, or that of now when the time is over.
-func (s *Server) Await(c *gin.Context, timeout time.Duration, isReady func(*team.View) bool) *team.View {
-	ctx, cancel := context.WithTimeout(c.Request.Context(), timeout)
-	defer cancel()
-	defer s.Exam.Hurry()()
-	return s.Team.Await(ctx, isReady)
 }

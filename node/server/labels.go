@@ -16,7 +16,6 @@ import (
 	"caucus/node/addon/labels"
 	"caucus/node/api"
 	"caucus/node/question"
-	"caucus/node/team"
 )
 
 func (s *Server) labels(*gin.Context) (any, error) { return s.labelsNow(), nil }
@@ -61,13 +60,6 @@ func (s *Server) checkHere(c *gin.Context, here bool) error {
 		return err
 	}
 	return errors.New("labelled rows and pictures go to the members, so these were not saved. To keep them here, stop this node and start it with --here")
-}
-
-func (s *Server) weights(c *gin.Context) (any, error) {
-	v := s.Await(c, weightsTimeout, func(v *team.View) bool { return v.Measured && s.Contest.IsReady(v) })
-	weights := v.Weights
-	weights.Worth = v.Worth()
-	return weights, nil
 }
 
 // addLabels takes rows with their right answers: features, or a recent round of this node.

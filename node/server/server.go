@@ -4,17 +4,10 @@ package server
 
 import (
 	"context"
-	"crypto/subtle"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"net/http"
-	"slices"
 	"strings"
-	"syscall"
-	"time"
 
 	"github.com/gin-gonic/gin"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
@@ -152,173 +145,10 @@ func (s *Server) Handler() http.Handler {
 	return g
 }
 
-// allowOrigin lets the pages of other sites ask, if the owner wants that. They cannot send the password of
-// somebody who looks at them.
-func (s *Server) allowOrigin(c *gin.Context) {
-	origin := c.GetHeader("Origin")
-	isAllowed := func(allowed string) bool { return allowed == "*" || strings.TrimSuffix(allowed, "/") == origin }
-	if origin == "" || !slices.ContainsFunc(s.Origins, isAllowed) {
-		return
-	}
-	c.Header("Access-Control-Allow-Origin", origin)
-	c.Header("Vary", "Origin")
-	if c.Request.Method == http.MethodOptions { // the browser asks before it sends JSON
-		c.Header("Access-Control-Allow-Headers", "Content-Type")
-		c.AbortWithStatus(http.StatusNoContent)
-	}
-}
-
-// reply sends what a handler returns. It makes the whole reply before it begins to send: half of one looks like
-// an answer.
-func reply(handle func(*gin.Context) (any, error), sendError func(*gin.Context, error)) gin.HandlerFunc {
-	return func(c *gin.Context) {
-		body, err := handle(c)
-		if err != nil {
-			sendError(c, err)
-			return
-		}
-		if body == nil { // the handler has replied
-			return
-		}
-		text, err := json.Marshal(body)
-		if err != nil {
-			sendError(c, internalError(err))
-			return
-		}
-		c.Data(http.StatusOK, "application/json; charset=utf-8", text)
-	}
-}
-
-func sendProblem(c *gin.Context, err error) {
-	problem := asProblem(err)
-	c.Header("Content-Type", "application/problem+json")
-	if problem.Status == http.StatusServiceUnavailable {
-		c.Header("Retry-After", "1")
-	}
-	c.AbortWithStatusJSON(problem.Status, problem)
-}
-
-// asProblem makes a reply of any error. It is the fault of who asks, unless it has a reason of its own.
-func asProblem(err error) *api.Problem {
-	if p, ok := errors.AsType[*api.Problem](err); ok {
-		return p
-	}
-	if _, ok := errors.AsType[*fs.PathError](err); ok {
-		return diskProblem(err)
-	}
-	if tooLarge, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return problem(http.StatusRequestEntityTooLarge, fmt.Sprintf("the question is larger than %d MB: send fewer rows at once", tooLarge.Limit>>20))
-	}
-	return problem(http.StatusBadRequest, err.Error())
-}
-
-func diskProblem(err error) *api.Problem {
-	return problem(http.StatusInternalServerError, "this node cannot use its own files: "+err.Error())
-}
-
-func internalError(err error) *api.Problem {
-	return problem(http.StatusInternalServerError, "this node made a mistake: "+err.Error())
-}
-
-var problem = api.NewProblem
-
-func (s *Server) crashed(c *gin.Context, reason any) {
-	s.Log.Error("a request crashed; please report this", "path", c.Request.URL.Path, "reason", reason)
-	sendProblem(c, problem(http.StatusInternalServerError, "this node made a mistake; its log says more"))
-}
-
-// needPassword lets only those in who have the password, wherever they call from: behind a
-// tunnel every request seems to come from this machine.
-func (s *Server) needPassword(c *gin.Context) {
-	if !s.HasPassword(c.Request) {
-		c.Header("WWW-Authenticate", "Bearer")
-		sendProblem(c, problem(http.StatusUnauthorized, "this needs the password: on the machine of this node, run: caucus invite --password"))
-	}
-}
-
-func (s *Server) HasPassword(r *http.Request) bool {
-	given, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
-	return ok && subtle.ConstantTimeCompare([]byte(given), []byte(s.Password)) == 1
-}
-
-// guardMembersOnly keeps strangers out of a node that is for members only.
-func (s *Server) guardMembersOnly(c *gin.Context) {
-	path := c.Request.URL.Path
-	isOpen := slices.Contains([]string{"/healthz", "/readyz", "/gossip", "/hand-out"}, path) || c.FullPath() == "" && web.Has(path)
-	if s.MembersOnly && !isOpen && !s.HasPassword(c.Request) {
-		c.Header("WWW-Authenticate", "Bearer")
-		sendProblem(c, problem(http.StatusUnauthorized, "this node is for members only: join its team, and ask your own node"))
-	}
-}
-
-// viewFor returns the team as it serves who asks.
-func (s *Server) viewFor(c *gin.Context, v *team.View) *team.View {
-	if s.HasPassword(c.Request) {
-		return v
-	}
-	return v.Outside
-}
-
-// CountSent counts what a stranger gets.
-func (s *Server) CountSent(c *gin.Context, what string, n int) {
-	if !s.HasPassword(c.Request) {
-		s.Sent.Add(privacy.Strangers, what, n)
-	}
-}
-
-func (s *Server) sheet(*gin.Context) (any, error) { return s.Sheet(), nil }
-
-func (s *Server) healthy(*gin.Context) (any, error) { return api.Health{Status: "ok"}, nil }
-
-func (s *Server) ready(*gin.Context) (any, error) {
-	if err := s.Ready(); err != nil {
-		return nil, problem(http.StatusServiceUnavailable, err.Error())
-	}
-	return api.Health{Status: "ok"}, nil
-}
-
-func (s *Server) members(c *gin.Context) (any, error) {
-	return s.Members(c.Request.Context()), nil
-}
-
-func (s *Server) remove(c *gin.Context) (any, error) {
-	removed, unconfirmed, err := s.Cluster.Remove(c.Request.Context(), c.Param("name"))
-	if _, isDisk := errors.AsType[syscall.Errno](err); isDisk {
-		return nil, diskProblem(err)
-	} else if err != nil && s.Contest.Forget(c.Param("name")) { // it has left the team, and was still on the board
-		removed.Name = c.Param("name")
-	} else if err != nil {
-		return nil, err
-	}
-	s.Contest.Forget(string(removed.ID))
-	s.Team.Refresh()
-	return api.Removed{Name: removed.Name, Unconfirmed: unconfirmed, Invitation: s.Members(c.Request.Context()).Invitation}, nil
-}
-
-func (s *Server) leave(c *gin.Context) (any, error) {
-	if err := s.Cluster.Leave(); err != nil {
-		return nil, diskProblem(err)
-	}
-	s.Team.Refresh()
-	return s.Members(c.Request.Context()), nil
-}
-
-func (s *Server) rounds(*gin.Context) (any, error) { return s.Recent.List(s.Team.Now()), nil }
-
 func (s *Server) pack(*gin.Context) (any, error) {
 	packed, err := s.Pack()
 	if err != nil {
 		return nil, problem(http.StatusConflict, err.Error())
 	}
 	return packed, nil
-}
-
-func (s *Server) compare(*gin.Context) (any, error) { return s.Team.Now().Compare(), nil }
-
-func (s *Server) doctor(*gin.Context) (any, error) { return s.Doctor(), nil }
-
-// NewHTTP returns a server with limits for those who send slowly. There is none for writing: /events and
-// sessions stay open.
-func NewHTTP(h http.Handler) *http.Server {
-	return &http.Server{Handler: h, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 64 << 10}
 }

@@ -5,9 +5,7 @@ import (
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
-	"net"
 	"net/http"
-	"regexp"
 	"strings"
 	"time"
 
@@ -27,11 +25,6 @@ type Setup struct {
 	Change func(to api.Settings, confirmed bool) error // returns when the new node runs
 }
 
-var (
-	localHost  = regexp.MustCompile(`^(?i:localhost|127\.0\.0\.1|\[::1\])(:\d+)?$`)
-	forwarding = regexp.MustCompile(`^(?i:forwarded|via|x-forwarded.*|x-original-.*|cf-.*|ngrok-.*|tailscale-.*|.*-(real|client)-ip)$`)
-)
-
 // whyReadOnly says why a request cannot change this node, or nothing.
 func (s *Server) whyReadOnly(r *http.Request) string {
 	if s.Setup.Change == nil {
@@ -41,21 +34,6 @@ func (s *Server) whyReadOnly(r *http.Request) string {
 		return fmt.Sprintf("A node can be changed only on its own machine. There, open the link that its terminal shows: http://localhost:%d/...", s.Port)
 	}
 	return ""
-}
-
-// IsLocal reports whether a request comes from this machine, and neither through a tunnel nor from another site.
-// The node's own tunnel ends at another port. Those of other programs call from 127.0.0.1, so only headers tell.
-func (s *Server) IsLocal(r *http.Request) bool {
-	for name := range r.Header {
-		if forwarding.MatchString(name) {
-			return false
-		}
-	}
-	peer, _, _ := net.SplitHostPort(r.RemoteAddr)
-	local, isTCP := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
-	origin := r.Header.Get("Origin")
-	return net.ParseIP(peer).IsLoopback() && isTCP && local.Port == s.Port &&
-		localHost.MatchString(r.Host) && (origin == "" || strings.EqualFold(origin, "http://"+r.Host))
 }
 
 // changing guards a route that changes the node, or shows its uploads. Reading and learning take their time.

@@ -1,0 +1,41 @@
+package server
+
+import (
+	"net/http"
+
+	"github.com/gin-gonic/gin"
+
+	"caucus/node/api"
+	"caucus/node/consensus"
+	"caucus/node/question"
+	"caucus/node/team"
+)
+
+func (s *Server) predict(c *gin.Context) (any, error) {
+	v := s.viewFor(c, s.Team.Now())
+	q, rows, err := s.questionRows(c, v)
+	if err != nil {
+		return nil, err
+	}
+	one, err := s.askOne(c, v, rows, q.Here)
+	if err != nil {
+		return nil, err
+	}
+	if q.Features == nil {
+		return one.Predictions(), nil
+	}
+	return one.Prediction(), nil
+}
+
+// askOne asks the member that the path names, else this node.
+func (s *Server) askOne(c *gin.Context, v *team.View, asked question.Rows, here bool) (*consensus.One, error) {
+	one, err := consensus.AskOne(c.Request.Context(), v, c.Param("id"), asked, here)
+	switch {
+	case err != nil && here:
+		return nil, problem(http.StatusBadRequest, err.Error())
+	case err != nil:
+		return nil, problem(http.StatusBadGateway, err.Error())
+	}
+	s.CountSent(c, api.SentVotes, asked.Len())
+	return one, nil
+}

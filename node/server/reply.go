@@ -1,0 +1,72 @@
+package server
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+
+	"github.com/gin-gonic/gin"
+
+	"caucus/node/api"
+)
+
+// reply sends what a handler returns. It makes the whole reply before it begins to send: half of one looks like
+// an answer.
+func reply(handle func(*gin.Context) (any, error), sendError func(*gin.Context, error)) gin.HandlerFunc {
+	return func(c *gin.Context) {
+		body, err := handle(c)
+		if err != nil {
+			sendError(c, err)
+			return
+		}
+		if body == nil { // the handler has replied
+			return
+		}
+		text, err := json.Marshal(body)
+		if err != nil {
+			sendError(c, internalError(err))
+			return
+		}
+		c.Data(http.StatusOK, "application/json; charset=utf-8", text)
+	}
+}
+
+func sendProblem(c *gin.Context, err error) {
+	problem := asProblem(err)
+	c.Header("Content-Type", "application/problem+json")
+	if problem.Status == http.StatusServiceUnavailable {
+		c.Header("Retry-After", "1")
+	}
+	c.AbortWithStatusJSON(problem.Status, problem)
+}
+
+// asProblem makes a reply of any error. It is the fault of who asks, unless it has a reason of its own.
+func asProblem(err error) *api.Problem {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
+		return p
+	}
+	if _, ok := errors.AsType[*fs.PathError](err); ok {
+		return diskProblem(err)
+	}
+	if tooLarge, ok := errors.AsType[*http.MaxBytesError](err); ok {
+		return problem(http.StatusRequestEntityTooLarge, fmt.Sprintf("the question is larger than %d MB: send fewer rows at once", tooLarge.Limit>>20))
+	}
+	return problem(http.StatusBadRequest, err.Error())
+}
+
+func diskProblem(err error) *api.Problem {
+	return problem(http.StatusInternalServerError, "this node cannot use its own files: "+err.Error())
+}
+
+func internalError(err error) *api.Problem {
+	return problem(http.StatusInternalServerError, "this node made a mistake: "+err.Error())
+}
+
+var problem = api.NewProblem
+
+func (s *Server) crashed(c *gin.Context, reason any) {
+	s.Log.Error("a request crashed; please report this", "path", c.Request.URL.Path, "reason", reason)
+	sendProblem(c, problem(http.StatusInternalServerError, "this node made a mistake; its log says more"))
+}

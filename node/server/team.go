@@ -1,0 +1,61 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"syscall"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"caucus/node/api"
+	"caucus/node/team"
+)
+
+func (s *Server) members(c *gin.Context) (any, error) {
+	return s.Members(c.Request.Context()), nil
+}
+
+func (s *Server) remove(c *gin.Context) (any, error) {
+	removed, unconfirmed, err := s.Cluster.Remove(c.Request.Context(), c.Param("name"))
+	if _, isDisk := errors.AsType[syscall.Errno](err); isDisk {
+		return nil, diskProblem(err)
+	} else if err != nil && s.Contest.Forget(c.Param("name")) { // it has left the team, and was still on the board
+		removed.Name = c.Param("name")
+	} else if err != nil {
+		return nil, err
+	}
+	s.Contest.Forget(string(removed.ID))
+	s.Team.Refresh()
+	return api.Removed{Name: removed.Name, Unconfirmed: unconfirmed, Invitation: s.Members(c.Request.Context()).Invitation}, nil
+}
+
+func (s *Server) leave(c *gin.Context) (any, error) {
+	if err := s.Cluster.Leave(); err != nil {
+		return nil, diskProblem(err)
+	}
+	s.Team.Refresh()
+	return s.Members(c.Request.Context()), nil
+}
+
+func (s *Server) rounds(*gin.Context) (any, error) { return s.Recent.List(s.Team.Now()), nil }
+
+func (s *Server) compare(*gin.Context) (any, error) { return s.Team.Now().Compare(), nil }
+
+// weightsTimeout is how long the weights wait for an exam. After that, the reply says that the node is measuring.
+const weightsTimeout = 3 * time.Second
+
+func (s *Server) weights(c *gin.Context) (any, error) {
+	v := s.Await(c, weightsTimeout, func(v *team.View) bool { return v.Measured && s.Contest.IsReady(v) })
+	weights := v.Weights
+	weights.Worth = v.Worth()
+	return weights, nil
+}
+
+// Await returns the first view that is ready, or that of now when the time is over.
+func (s *Server) Await(c *gin.Context, timeout time.Duration, isReady func(*team.View) bool) *team.View {
+	ctx, cancel := context.WithTimeout(c.Request.Context(), timeout)
+	defer cancel()
+	defer s.Exam.Hurry()()
+	return s.Team.Await(ctx, isReady)
+}
