@@ -14,8 +14,9 @@ import (
 	"caucus/ml/groups"
 	"caucus/node/addon/evaluate/heldout"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/uploads"
+	"caucus/node/api"
 	"caucus/node/privacy"
-	"caucus/node/server"
 )
 
 // Config is what a node is made of. Model is required, the rest has defaults.
@@ -55,7 +56,12 @@ type Config struct {
 }
 
 // Setup is what the routes /settings and /files work with.
-type Setup = server.Setup
+type Setup struct {
+	Files  *uploads.Store
+	Fixed  string
+	Now    func() api.Setup
+	Change func(api.Settings, bool) error
+}
 
 // ShownName returns the name that the node gets. Its folder must be open.
 func (c Config) ShownName() string {

@@ -18,6 +18,7 @@ import (
 	"caucus/cluster/nearby"
 	"caucus/cluster/state"
 	"caucus/ml"
+	"caucus/node/addon/batch"
 	"caucus/node/addon/evaluate"
 	"caucus/node/addon/evaluate/heldout"
 	"caucus/node/addon/hiddentest"
@@ -178,15 +179,17 @@ func (n *Node) addFeatures(c Config) (err error) {
 // serve begins to answer HTTP.
 func (n *Node) serve(c Config) error {
 	facts := c.Facts()
-	if c.Setup.Files == nil {
-		c.Setup.Files = uploads.Open(n.folder.Path(uploads.Dir))
-	}
 	s := &server.Server{
 		Switches: c.Switches, Sent: n.sent, Sheet: func() api.Sheet { return n.sheet(facts) },
-		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Team: n.team, Recent: n.recent, Labels: n.labels, Exam: n.exam, Contest: n.contest, Cluster: n.cluster,
-		Members: n.Members, Doctor: n.doctor, Ready: n.ready, Log: n.log, Setup: c.Setup, Port: n.port.address().Port,
-		Pack: func() (*api.Pack, error) { return pack.Write(n.team.Now(), c.Copy) },
+		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Team: n.team, Recent: n.recent,
+		Members: n.Members, Doctor: n.doctor, Ready: n.ready, Setup: server.Setup{Fixed: c.Setup.Fixed, Now: c.Setup.Now, Change: c.Setup.Change}, Port: n.port.address().Port,
 	}
+	files := uploads.Start(s, c.Setup.Files)
+	batch.Start(s, files)
+	pack.Start(s, c.Copy)
+	labels.AddRoutes(s, n.labels)
+	hiddentest.AddRoutes(s, n.contest)
+	evaluate.AddRoutes(s, n.exam, n.contest, files)
 	// This comes before it answers: who joins it from the same machine looks there for the token.
 	running := api.Running{Name: n.Name(), URL: n.url, Password: s.Password, Started: time.Now()}
 	if forget, err := running.Save(n.machine); err == nil {

@@ -15,28 +15,61 @@ import (
 	"caucus/node/team"
 )
 
-// needPassword lets only those in who have the password, wherever they call from: behind a
-// tunnel every request seems to come from this machine.
-func (s *Server) needPassword(c *gin.Context) {
-	if !s.HasPassword(c.Request) {
-		c.Header("WWW-Authenticate", "Bearer")
-		sendProblem(c, problem(http.StatusUnauthorized, "this needs the password: on the machine of this node, run: caucus invite --password"))
+// Access says who may use a route. The zero value lets nobody in.
+type Access int
+
+// The access rules, from the most open to the strictest.
+const (
+	AlwaysOpen Access = iota + 1 // anyone, even with --members-only
+	Public                       // anyone; with --members-only, only the owner
+	Owner                        // a client with the password
+	LocalOwner                   // the owner, on this machine, if the node allows changes from its page
+)
+
+// authorize returns the middleware that enforces an access rule. The password is needed on this machine, too: behind
+// a tunnel, every request seems to come from here.
+func (s *Server) authorize(access Access) gin.HandlerFunc {
+	return func(c *gin.Context) {
+		switch {
+		case access == AlwaysOpen || access == Public: // guardMembersOnly has run already
+		case access != Owner && access != LocalOwner:
+			sendProblem(c, problem(http.StatusForbidden, "this route has no access rule, so it is closed. Please report this"))
+		case !s.HasPassword(c.Request):
+			askForPassword(c, "this needs the password: on the machine of this node, run: caucus invite --password")
+		case access == LocalOwner:
+			if reason := s.whyReadOnly(c.Request); reason != "" {
+				sendProblem(c, problem(http.StatusForbidden, reason))
+				return
+			}
+			ClearReplyTimeout(c) // these routes read tables and train models
+		}
 	}
 }
 
+// guardMembersOnly keeps strangers out of a node with --members-only. It runs for every path, also an unknown one.
+func (s *Server) guardMembersOnly(c *gin.Context) {
+	if !s.MembersOnly || s.HasPassword(c.Request) {
+		return
+	}
+	isPage := c.FullPath() == "" && web.Has(c.Request.URL.Path)
+	isOpen := func(r *Route) bool {
+		isWrongMethod := c.FullPath() == "" && r.path == c.Request.URL.Path // Gin answers with status 405
+		return r.access == AlwaysOpen && (r.matches(c) || isWrongMethod)
+	}
+	if !isPage && !slices.ContainsFunc(s.routes, isOpen) {
+		askForPassword(c, "this node is for members only: join its team, and ask your own node")
+	}
+}
+
+func askForPassword(c *gin.Context, text string) {
+	c.Header("WWW-Authenticate", "Bearer")
+	sendProblem(c, problem(http.StatusUnauthorized, text))
+}
+
+// HasPassword reports whether a request comes from the owner.
 func (s *Server) HasPassword(r *http.Request) bool {
 	given, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	return ok && subtle.ConstantTimeCompare([]byte(given), []byte(s.Password)) == 1
-}
-
-// guardMembersOnly keeps strangers out of a node that is for members only.
-func (s *Server) guardMembersOnly(c *gin.Context) {
-	path := c.Request.URL.Path
-	isOpen := slices.Contains([]string{"/healthz", "/readyz", "/gossip", "/hand-out"}, path) || c.FullPath() == "" && web.Has(path)
-	if s.MembersOnly && !isOpen && !s.HasPassword(c.Request) {
-		c.Header("WWW-Authenticate", "Bearer")
-		sendProblem(c, problem(http.StatusUnauthorized, "this node is for members only: join its team, and ask your own node"))
-	}
 }
 
 // allowOrigin lets the pages of other sites ask, if the owner wants that. They cannot send the password of

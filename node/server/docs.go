@@ -50,13 +50,16 @@ func (s *Server) document(card ml.Card) ([]byte, error) {
 	r.Spec.Info.WithTitle("Caucus").WithVersion(cmp.Or(s.Version, "dev")).
 		WithDescription("Ask this node alone with /predict, or all members with /consensus.")
 	r.Spec.SetHTTPBearerTokenSecurity("password", "", "The password of this node: caucus invite --password")
-	for _, route := range s.routes() {
+	for _, route := range s.routes {
+		if route.summary == "" {
+			continue
+		}
 		path := strings.NewReplacer(":id", "{id}", ":name", "{name}").Replace(route.path)
 		o, err := r.NewOperationContext(route.method, path)
 		if err != nil {
 			return nil, err
 		}
-		o.SetSummary(route.about)
+		o.SetSummary(route.summary)
 		if strings.Contains(path, "{id}") {
 			o.AddReqStructure(struct {
 				ID string `path:"id"`
@@ -76,7 +79,7 @@ func (s *Server) document(card ml.Card) ([]byte, error) {
 		}
 		o.AddRespStructure(reflect.New(reflect.TypeOf(route.out)).Interface())
 		o.AddRespStructure(api.Problem{}, openapi.WithContentType("application/problem+json"), func(cu *openapi.ContentUnit) { cu.IsDefault = true })
-		if !route.open {
+		if route.access >= Owner {
 			o.AddSecurity("password")
 		}
 		if err := r.AddOperation(o); err != nil {

@@ -34,7 +34,7 @@ func sendEvent(c *gin.Context, name string, body any) {
 
 // events sends the members, the weights and the newest round whenever they change. It looks
 // every second: a page need not know sooner, and nobody has to tell it.
-func (s *Server) events(c *gin.Context) {
+func (s *Server) events(c *gin.Context) (any, error) {
 	c.Header("Content-Type", "text/event-stream")
 	c.Header("Cache-Control", "no-store")
 	c.Header("X-Accel-Buffering", "no") // nginx would collect the events
@@ -50,7 +50,7 @@ func (s *Server) events(c *gin.Context) {
 	for quiet := 0; ; quiet++ {
 		if quiet%15 == 0 { // proxies close what is silent
 			if _, err := c.Writer.WriteString(": still here\n\n"); err != nil {
-				return
+				return nil, nil
 			}
 			c.Writer.Flush()
 		}
@@ -63,7 +63,7 @@ func (s *Server) events(c *gin.Context) {
 		}
 		select {
 		case <-c.Request.Context().Done():
-			return
+			return nil, nil
 		case <-tick:
 		}
 	}

@@ -124,7 +124,7 @@ func (r *inferenceRequest) choose(all []output) ([]output, error) {
 }
 
 func (s *Server) addInference(g *gin.RouterGroup) {
-	answer := func(path string, handle func(c *gin.Context) (any, error)) {
+	answer := func(path string, handle Handler) {
 		g.GET(path, reply(handle, sendInferenceError))
 	}
 	answer("", func(*gin.Context) (any, error) {
@@ -149,7 +149,7 @@ func sendInferenceError(c *gin.Context, err error) {
 }
 
 func (s *Server) knowsModel(name string) error {
-	if self := s.Cluster.Self(); name != consensusModel && name != self.Name && name != self.Kind {
+	if self := s.Team.Cluster.Self(); name != consensusModel && name != self.Name && name != self.Kind {
 		return problem(http.StatusNotFound, fmt.Sprintf("there is no model %.40q here: use %s or %s", name, self.Name, consensusModel))
 	}
 	return nil

@@ -3,12 +3,9 @@ package server
 import (
 	"cmp"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/gin-gonic/gin"
-
-	"caucus/node/addon/uploads"
 )
 
 // What one question may have. Its rows and answers take up to 200 times the size of its JSON, by estimate.
@@ -36,8 +33,8 @@ func (s *Server) limit(c *gin.Context) {
 		if size < 0 || size+int64(len(c.Request.URL.RawQuery)) > smallBody || mayBePicture {
 			slots = s.publicSlots
 		}
-	} else if strings.HasSuffix(c.FullPath(), "/:name") && s.IsLocal(c.Request) { // a file, which goes to the disk
-		maxBytes, timeout = uploads.MaxBytes, time.Hour
+	} else if maxUpload := s.maxUpload(c); maxUpload > 0 && s.IsLocal(c.Request) {
+		maxBytes, timeout = maxUpload, time.Hour
 	}
 	if size != 0 && s.isPictureForm(c) {
 		maxBytes, timeout, wait, slots = maxPictureBody, pictureTimeout, replyTimeout, cmp.Or(slots, s.pictureSlots)
@@ -62,6 +59,21 @@ func (s *Server) limit(c *gin.Context) {
 	defer connection.SetWriteDeadline(time.Time{})
 	c.Request.Body = http.MaxBytesReader(c.Writer, c.Request.Body, maxBytes)
 	c.Next()
+}
+
+// maxUpload returns the limit that the request's route has set with [Route.Upload], or 0.
+func (s *Server) maxUpload(c *gin.Context) int64 {
+	for _, r := range s.routes {
+		if r.matches(c) {
+			return r.maxUpload
+		}
+	}
+	return 0
+}
+
+// ClearReplyTimeout lets a handler take as long as it needs.
+func ClearReplyTimeout(c *gin.Context) {
+	_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Time{})
 }
 
 // NewHTTP returns a server with limits for those who send slowly. There is none for writing: /events and

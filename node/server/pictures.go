@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"io"
 	"maps"
 	"mime/multipart"
@@ -26,7 +25,6 @@ const (
 	maxPictureBody = picture.MaxBytes + 64<<10 // with the rest of its form
 	pictureTimeout = time.Minute               // phones are slow
 	maxFormParts   = 100                       // of a form
-	maxPictures    = 3000                      // pictures of one table; each takes 20 KB as a labelled row
 )
 
 const howToAsk = "this team predicts from pictures. Send one: caucus consensus rose.jpg, or curl -F file=@rose.jpg"
@@ -123,23 +121,4 @@ func (s *Server) shrinkPictures(c *gin.Context, cells []string) (err error) {
 		}
 	}
 	return nil
-}
-
-// samplePictures empties all cells but maxPictures, which it chooses by their content. It returns how many it emptied.
-func samplePictures(cells []string) (emptied int) {
-	if len(cells) <= maxPictures {
-		return 0
-	}
-	hashes := make([]uint32, len(cells))
-	for i, cell := range cells {
-		hashes[i] = crc32.ChecksumIEEE([]byte(cell))
-	}
-	last := slices.Sorted(slices.Values(hashes))[maxPictures-1]
-	for i, hash := range hashes {
-		if hash > last {
-			cells[i] = ""
-			emptied++
-		}
-	}
-	return emptied
 }

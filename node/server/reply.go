@@ -14,7 +14,7 @@ import (
 
 // reply sends what a handler returns. It makes the whole reply before it begins to send: half of one looks like
 // an answer.
-func reply(handle func(*gin.Context) (any, error), sendError func(*gin.Context, error)) gin.HandlerFunc {
+func reply(handle Handler, sendError func(*gin.Context, error)) gin.HandlerFunc {
 	return func(c *gin.Context) {
 		body, err := handle(c)
 		if err != nil {
@@ -67,6 +67,6 @@ func internalError(err error) *api.Problem {
 var problem = api.NewProblem
 
 func (s *Server) crashed(c *gin.Context, reason any) {
-	s.Log.Error("a request crashed; please report this", "path", c.Request.URL.Path, "reason", reason)
+	s.Team.Log.Error("a request crashed; please report this", "path", c.Request.URL.Path, "reason", reason)
 	sendProblem(c, problem(http.StatusInternalServerError, "this node made a mistake; its log says more"))
 }

@@ -11,7 +11,7 @@ import (
 
 // phone returns the address of this node without its password: the camera of anybody in the room may see it.
 func (s *Server) phone(*gin.Context) (any, error) {
-	url := s.Cluster.Self().URL
+	url := s.Team.Cluster.Self().URL
 	code, err := qr.Encode(url, qr.M)
 	if err != nil {
 		return nil, internalError(err)

@@ -17,21 +17,29 @@ func (s *Server) members(c *gin.Context) (any, error) {
 }
 
 func (s *Server) remove(c *gin.Context) (any, error) {
-	removed, unconfirmed, err := s.Cluster.Remove(c.Request.Context(), c.Param("name"))
+	removed, unconfirmed, err := s.Team.Cluster.Remove(c.Request.Context(), c.Param("name"))
 	if _, isDisk := errors.AsType[syscall.Errno](err); isDisk {
 		return nil, diskProblem(err)
-	} else if err != nil && s.Contest.Forget(c.Param("name")) { // it has left the team, and was still on the board
+	} else if err != nil && s.forget(c.Param("name")) { // it has left the team, and was still on the board
 		removed.Name = c.Param("name")
 	} else if err != nil {
 		return nil, err
 	}
-	s.Contest.Forget(string(removed.ID))
+	s.forget(string(removed.ID))
 	s.Team.Refresh()
 	return api.Removed{Name: removed.Name, Unconfirmed: unconfirmed, Invitation: s.Members(c.Request.Context()).Invitation}, nil
 }
 
+// forget tells the add-ons that a member was removed, and reports whether any of them knew it.
+func (s *Server) forget(nameOrID string) (found bool) {
+	for _, forget := range s.OnRemove {
+		found = forget(nameOrID) || found
+	}
+	return found
+}
+
 func (s *Server) leave(c *gin.Context) (any, error) {
-	if err := s.Cluster.Leave(); err != nil {
+	if err := s.Team.Cluster.Leave(); err != nil {
 		return nil, diskProblem(err)
 	}
 	s.Team.Refresh()
@@ -46,7 +54,13 @@ func (s *Server) compare(*gin.Context) (any, error) { return s.Team.Now().Compar
 const weightsTimeout = 3 * time.Second
 
 func (s *Server) weights(c *gin.Context) (any, error) {
-	v := s.Await(c, weightsTimeout, func(v *team.View) bool { return v.Measured && s.Contest.IsReady(v) })
+	v := s.Await(c, weightsTimeout, func(v *team.View) bool {
+		ready := v.Measured
+		for _, isReady := range s.WeightsReady {
+			ready = ready && isReady(v)
+		}
+		return ready
+	})
 	weights := v.Weights
 	weights.Worth = v.Worth()
 	return weights, nil
@@ -56,6 +70,9 @@ func (s *Server) weights(c *gin.Context) (any, error) {
 func (s *Server) Await(c *gin.Context, timeout time.Duration, isReady func(*team.View) bool) *team.View {
 	ctx, cancel := context.WithTimeout(c.Request.Context(), timeout)
 	defer cancel()
-	defer s.Exam.Hurry()()
+	for _, notify := range s.OnAwait {
+		done := notify()
+		defer done()
+	}
 	return s.Team.Await(ctx, isReady)
 }

@@ -1,0 +1,44 @@
+package batch
+
+import (
+	"github.com/gin-gonic/gin"
+
+	"caucus/node/addon/uploads"
+	"caucus/node/api"
+	"caucus/node/question"
+	"caucus/node/server"
+)
+
+type routes struct {
+	*server.Server
+	files *uploads.Store
+}
+
+// Start serves /table, with which the page reads a file before it asks about the rows.
+func Start(srv *server.Server, files *uploads.Store) {
+	s := routes{srv, files}
+	s.Route("POST /table", server.Owner, s.readFile).Doc(nil, api.File{},
+		"A file with a table, as it was saved: .csv, .xlsx and others. It comes back as clean CSV.")
+	s.Route("POST /table/:name", server.Owner, s.readSent).Upload(uploads.MaxBytes).Doc(nil, api.File{},
+		"The same for all that the terminal reads, if it comes from this machine: Parquet, and folders as for PUT /files.")
+}
+
+// readFile reads a file that is sent as it was saved.
+func (s routes) readFile(c *gin.Context) (any, error) { return question.ReadFile(c.Request.Body) }
+
+// readSent is readFile by the code of the terminal, which also takes Parquet and folders. What reads those believes
+// the sizes that a file claims, so they must come from this machine.
+func (s routes) readSent(c *gin.Context) (any, error) {
+	defer uploads.DiscardBody(c)
+	if !s.IsLocal(c.Request) {
+		return uploads.ReadRemote(s.Server, c)
+	}
+	var file *api.File
+	err := s.files.WithBody(s.Server, c, func(path string, card api.Card) (err error) {
+		if file, err = Read(c.Request.Context(), path, card); err == nil && card.IsPictures() {
+			file.CSV, file.Notes = s.files.Short(file.CSV), s.files.ShortAll(file.Notes)
+		}
+		return err
+	})
+	return file, err
+}

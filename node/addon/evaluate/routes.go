@@ -1,0 +1,143 @@
+package evaluate
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"caucus/node/addon/batch"
+	"caucus/node/addon/evaluate/report"
+	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/uploads"
+	"caucus/node/api"
+	"caucus/node/consensus"
+	"caucus/node/server"
+	"caucus/node/team"
+)
+
+// foldsTimeout is how long a scoreboard waits for members that are fitting their folds.
+const foldsTimeout = 90 * time.Second
+
+// foldsTimeoutInClass is the same if there is a board: in a class, somebody has always just started.
+const foldsTimeoutInClass = 3 * time.Second
+
+type routes struct {
+	*server.Server
+	exam  *Examiner
+	test  *hiddentest.Contest
+	files *uploads.Store
+}
+
+// AddRoutes serves /evaluate and /report.
+func AddRoutes(srv *server.Server, exam *Examiner, test *hiddentest.Contest, files *uploads.Store) {
+	s := routes{srv, exam, test, files}
+	s.OnRound = append(s.OnRound, exam.Begin)
+	s.OnAwait = append(s.OnAwait, exam.Hurry)
+	s.Route("GET /evaluate", server.Owner, s.scoreboard).Doc(nil, api.Evaluation{},
+		"How good each member is, and the joint answer, on the table and the labelled rows of this node.")
+	s.Route("POST /evaluate", server.Owner, s.evaluate).Doc(api.TestTable{}, api.Evaluation{},
+		"The same on a CSV file with the right answers. Its other columns go to the members.")
+	s.Route("POST /evaluate/:name", server.Owner, s.evaluateSent).Upload(uploads.MaxBytes).Doc(nil, api.Evaluation{},
+		"The same for a file or folder as it was saved. It takes ?label= and sheet.")
+	s.Route("GET /report", server.Owner, s.report).Doc(nil, "",
+		"The board, or else the scoreboard, as a web page to print.")
+	s.Route("GET /report.csv", server.Owner, s.report).Doc(nil, "",
+		"The board as a table, for marks.")
+}
+
+// scoreboard measures who is right on the rows of this node.
+func (s routes) scoreboard(c *gin.Context) (any, error) { return s.evaluation(c) }
+
+func (s routes) evaluation(c *gin.Context) (*api.Evaluation, error) {
+	o, err := s.ParseOptions(&api.Options{}, c.Request.URL.Query())
+	if err != nil {
+		return nil, err
+	}
+	s.Await(c, hiddentest.BoardTimeout, s.test.IsReady)
+	timeout := foldsTimeout
+	if s.test.HasBoard() {
+		timeout = foldsTimeoutInClass
+	}
+	s.Await(c, timeout, s.exam.IsReady)
+	evaluation := s.exam.Scoreboard(o)
+	evaluation.Least, evaluation.Board = s.Team.Now().Self.Least, s.test.Board(c.Request.Context(), hiddentest.Owner)
+	return evaluation, nil
+}
+
+// report replies with the file of "caucus evaluate --save".
+func (s routes) report(c *gin.Context) (any, error) {
+	e, err := s.evaluation(c)
+	if err != nil {
+		return nil, err
+	}
+	ending, kind := ".html", "text/html; charset=utf-8"
+	if c.FullPath() == "/report.csv" {
+		ending, kind = ".csv", "text/csv; charset=utf-8"
+	}
+	file, err := report.File(*e, report.Columns{}, ending, s.Version, time.Now())
+	if err != nil {
+		return nil, api.NewProblem(http.StatusConflict, err.Error())
+	}
+	c.Header("Content-Disposition", "attachment; filename=report"+ending)
+	c.Data(http.StatusOK, kind, file)
+	return nil, nil
+}
+
+// evaluate measures who is right on a CSV file.
+func (s routes) evaluate(c *gin.Context) (any, error) {
+	var table api.TestTable
+	if err := server.DecodeJSON(c, &table); err != nil {
+		return nil, err
+	}
+	return s.evaluateTable(c, table)
+}
+
+// evaluateSent is evaluate for a file as readSent takes it.
+func (s routes) evaluateSent(c *gin.Context) (any, error) {
+	defer uploads.DiscardBody(c)
+	var reply *api.Evaluation
+	measure := func(table api.TestTable, notes []string) (err error) {
+		if reply, err = s.evaluateTable(c, table); err == nil {
+			reply.Notes = append(s.files.ShortAll(notes), reply.Notes...)
+		}
+		return err
+	}
+	if !s.IsLocal(c.Request) {
+		file, err := uploads.ReadRemote(s.Server, c)
+		if err == nil {
+			err = measure(api.TestTable{CSV: file.CSV, Label: c.Query("label")}, file.Notes)
+		}
+		return reply, err
+	}
+	err := s.files.WithBody(s.Server, c, func(path string, card api.Card) error {
+		test := batch.Test{Path: path, Column: c.Query("label"), Sheet: c.Query("sheet"), IsKept: true} // so a list names only its own pictures
+		table, notes, err := test.Read(c.Request.Context(), &api.Client{IsLocal: true}, card)
+		if err != nil {
+			return err
+		}
+		return measure(table, notes)
+	})
+	return reply, err
+}
+
+func (s routes) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evaluation, error) {
+	o, err := s.ParseOptions(&api.Options{Method: table.Method, For: table.For, Here: table.Here}, c.Request.URL.Query())
+	if err != nil {
+		return nil, err
+	}
+	server.ClearReplyTimeout(c) // many rows take their time
+	s.Await(c, foldsTimeout, func(v *team.View) bool { return !isFitting(v, o) })
+	v := s.AwaitWeights(c, &consensus.Options{For: api.ForMe, Here: o.Here}) // each way to count needs the exam on the own table
+	evaluation, err := s.exam.Evaluate(c.Request.Context(), v, table, o)
+	if err != nil {
+		return nil, err
+	}
+	evaluation.Least = s.Team.Now().Self.Least
+	return evaluation, nil
+}
+
+// isFitting reports whether a voter that gets the rows is still fitting its folds.
+func isFitting(v *team.View, o consensus.Options) bool {
+	return v.Self.IsFitting() || !o.Here && v.AnyIsFitting()
+}

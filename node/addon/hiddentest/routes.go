@@ -1,0 +1,74 @@
+package hiddentest
+
+import (
+	"fmt"
+	"net/http"
+	"path"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"caucus/node/addon/evaluate/report"
+	"caucus/node/api"
+	"caucus/node/server"
+)
+
+// BoardTimeout limits how long a request waits for the board to be up to date.
+const BoardTimeout = 15 * time.Second
+
+type routes struct {
+	*server.Server
+	test *Contest
+}
+
+// AddRoutes serves the board, the marks and the handed-out table.
+func AddRoutes(srv *server.Server, test *Contest) {
+	s := routes{srv, test}
+	s.OnRemove = append(s.OnRemove, test.Forget)
+	s.WeightsReady = append(s.WeightsReady, test.IsReady)
+	s.Route("GET /hand-out", server.AlwaysOpen, server.Wrap(test)) // the handler checks the team's token
+	s.Route("GET /board", server.Public, s.board).Doc(nil, api.Board{},
+		"How good each member is on the test that one of them keeps. It is null if nobody does.")
+	s.Route("GET /marks", server.Owner, s.marks).Doc(nil, []api.Marks{},
+		"The board of each test that this node has kept, the oldest first.")
+	s.Route("GET /marks/:name", server.Owner, s.marksFile).Doc(nil, "",
+		"One of these as a file, by its number: 1.csv or 1.html.")
+}
+
+// board has two digits also for the owner of the test: it may be on a projector.
+func (s routes) board(c *gin.Context) (any, error) {
+	if s.HasPassword(c.Request) {
+		return s.test.Board(c.Request.Context(), Members), nil
+	}
+	board := s.test.Board(c.Request.Context(), Guests)
+	if board != nil {
+		s.CountSent(c, api.SentBoards, 1)
+	}
+	return board, nil
+}
+
+// marks lists the boards of all tests that this node has kept.
+func (s routes) marks(c *gin.Context) (any, error) {
+	s.Await(c, BoardTimeout, s.test.IsReady)
+	return s.test.Marks(), nil
+}
+
+// marksFile replies with the file of "caucus marks NUMBER --save".
+func (s routes) marksFile(c *gin.Context) (any, error) {
+	name, all := c.Param("name"), s.test.Marks()
+	ending := path.Ext(name)
+	kind := map[string]string{".csv": "text/csv", ".html": "text/html"}[ending]
+	number, err := strconv.Atoi(strings.TrimSuffix(name, ending))
+	if err != nil || kind == "" || number < 1 || number > len(all) {
+		return nil, api.NewProblem(http.StatusNotFound, fmt.Sprintf("there are no marks %.40q. GET /marks lists the tests: ask for one by its number, such as /marks/1.csv", name))
+	}
+	file, err := report.BoardFile(all[number-1].Board, ending, s.Version, time.Now())
+	if err != nil {
+		return nil, err
+	}
+	c.Header("Content-Disposition", fmt.Sprintf("attachment; filename=marks-%d%s", number, ending))
+	c.Data(http.StatusOK, kind+"; charset=utf-8", file)
+	return nil, nil
+}

@@ -1,0 +1,203 @@
+package labels
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/gin-gonic/gin"
+
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/node/question"
+	"caucus/node/server"
+)
+
+type routes struct {
+	*server.Server
+	store *Store
+}
+
+// AddRoutes serves /labels.
+func AddRoutes(srv *server.Server, store *Store) {
+	s := routes{srv, store}
+	s.Route("GET /labels", server.Owner, s.labels).Doc(nil, api.Labels{},
+		"Whose labelled rows teach this node.")
+	s.Route("POST /labels", server.Owner, s.addLabels).Doc([]api.Labelled{}, api.Labels{},
+		"Add rows with their right answers.")
+	s.Route("POST /labels/table", server.Owner, s.addLabelTable).Doc(api.TestTable{}, api.Labels{},
+		"The same for a CSV file in which one column has the right answers.")
+	s.Route("POST /labels/undo", server.Owner, s.changeLabels(store.Undo)).Doc(nil, api.Labels{},
+		"Take back the rows that were added last.")
+	s.Route("POST /labels/clear", server.Owner, s.changeLabels(store.Clear)).Doc(nil, api.Labels{},
+		"Delete all labelled rows of this node.")
+}
+
+func (s routes) labels(*gin.Context) (any, error) { return s.labelsNow(), nil }
+
+func (s routes) labelsNow() api.Labels {
+	reply := s.store.Labels()
+	reply.Here = s.Here
+	if !s.Here {
+		reply.Leaves = s.whatLeaves()
+	}
+	return reply
+}
+
+// whatLeaves says what members get of labelled rows. Of pictures they get no label, but their models are measured on them.
+func (s routes) whatLeaves() string {
+	switch {
+	case s.Team.Now().Form.IsPictures():
+		return "These pictures go to the members, to measure their models. Notebooks and apps get the pixels, also if they join later."
+	case s.store.KeepsTest():
+		return "Members are asked about these rows. The answers stay here, since this node keeps a test, or has kept one."
+	}
+	return "Members can read these rows."
+}
+
+// changeLabels returns a route that takes labelled rows back.
+func (s routes) changeLabels(change func() error) server.Handler {
+	return func(*gin.Context) (any, error) {
+		if err := change(); errors.Is(err, ErrNoUndo) {
+			return nil, api.NewProblem(http.StatusConflict, err.Error())
+		} else if err != nil {
+			return nil, api.NewProblem(http.StatusInsufficientStorage, err.Error())
+		}
+		s.Team.Refresh()
+		return s.labelsNow(), nil
+	}
+}
+
+// checkHere refuses labelled rows that are meant to stay here, if members would get them.
+func (s routes) checkHere(c *gin.Context, here bool) error {
+	o := api.Options{Here: here}
+	if err := s.MergeOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here {
+		return err
+	}
+	return errors.New("labelled rows and pictures go to the members, so these were not saved. To keep them here, stop this node and start it with --here")
+}
+
+// addLabels takes rows with their right answers: features, or a recent round of this node.
+func (s routes) addLabels(c *gin.Context) (any, error) {
+	var given []api.Labelled
+	if err := cmp.Or(server.DecodeJSON(c, &given), s.checkHere(c, false)); err != nil {
+		return nil, err
+	}
+	v := s.Team.Now()
+	var rows []Packed
+	for i, l := range given {
+		row := Row{Label: v.Self.Label(l.Label)}
+		switch {
+		case l.Label == "":
+			return nil, api.NewProblem(http.StatusBadRequest, "row "+strconv.Itoa(i+1)+" has no label")
+		case l.Round != "":
+			var ok bool
+			if row.Features, ok = s.Recent.Row(l.Round); !ok {
+				return nil, api.NewProblem(http.StatusNotFound, "the round "+l.Round+" was not asked here, or long ago: send its features")
+			}
+		case l.Features == nil:
+			return nil, api.NewProblem(http.StatusBadRequest, "row "+strconv.Itoa(i+1)+" has neither features nor a round")
+		default:
+			one, err := s.Rows(c, v, []api.Features{*l.Features})
+			if err != nil {
+				return nil, err
+			}
+			row.Features = one.Known(0)
+		}
+		rows = append(rows, row.Pack())
+	}
+	return s.keepLabels(v.Labels, rows, 0)
+}
+
+// addLabelTable takes the rows of a CSV file in which one column has the right answers.
+func (s routes) addLabelTable(c *gin.Context) (any, error) {
+	var t api.TestTable
+	if err := server.DecodeJSON(c, &t); err != nil {
+		return nil, err
+	}
+	if err := s.checkHere(c, t.Here); err != nil {
+		return nil, err
+	}
+	v, noRoom := s.Team.Now(), samplePictures(t.Pictures)
+	table, err := question.OpenTest(v.Form.Card.Card, t)
+	if err != nil {
+		return nil, err
+	}
+	var rows []Packed
+	for part, err := table.Next(); err != io.EOF; part, err = table.Next() {
+		if err != nil {
+			return nil, err
+		}
+		for i, right := range part.Right {
+			if right != "" {
+				rows = append(rows, Row{Features: part.Known(i), Label: right}.Pack())
+			}
+		}
+	}
+	return s.keepLabels(v.Labels, rows, noRoom)
+}
+
+// keepLabels leaves out answers that no model can give: perhaps they come from another column.
+// skipped counts further rows, for which there was no room.
+func (s routes) keepLabels(known []string, rows []Packed, skipped int) (any, error) {
+	unknown := ""
+	kept := slices.DeleteFunc(slices.Clone(rows), func(r Packed) bool {
+		if _, isNumber := ml.ReadNumber(r.Label); ml.MatchLabel(known, r.Label) >= 0 || len(known) == 0 && isNumber {
+			return false
+		}
+		unknown = r.Label
+		return true
+	})
+	switch {
+	case len(rows) == 0:
+		return nil, api.NewProblem(http.StatusBadRequest, "there is no row with a right answer")
+	case len(kept) == 0 && len(known) == 0:
+		return nil, api.NewProblem(http.StatusBadRequest, fmt.Sprintf("the right answer %.40q is no number. In a file, name the column with the right answers: --label COLUMN", unknown))
+	case len(kept) == 0:
+		return nil, api.NewProblem(http.StatusBadRequest, fmt.Sprintf("no model can answer %.40q, only %s. In a file, name the column with the right answers: --label COLUMN",
+			unknown, strings.Join(known[:min(8, len(known))], ", ")))
+	}
+	noRoom, err := s.store.AddPacked(kept)
+	if err != nil {
+		return nil, api.NewProblem(http.StatusInsufficientStorage, err.Error())
+	}
+	s.Team.Refresh() // so that the next file waits until they are measured
+	reply := s.labelsNow()
+	var notes []string
+	if left := len(rows) - len(kept); left > 0 {
+		notes = append(notes, fmt.Sprintf("left out %d of %d rows: no model can answer %.40q", left, len(rows), unknown))
+	}
+	if noRoom+skipped > 0 {
+		notes = append(notes, fmt.Sprintf("there was no room for %d of %d rows, so it took a fair sample", noRoom+skipped, len(kept)+skipped))
+	}
+	reply.Note = cmp.Or(strings.Join(notes, "; "), reply.Note)
+	return reply, nil
+}
+
+// maxPictures limits the pictures of one table. Each takes 20 KB as a labelled row.
+const maxPictures = 3000
+
+// samplePictures empties all cells but maxPictures, which it chooses by their content. It returns how many it emptied.
+func samplePictures(cells []string) (emptied int) {
+	if len(cells) <= maxPictures {
+		return 0
+	}
+	hashes := make([]uint32, len(cells))
+	for i, cell := range cells {
+		hashes[i] = crc32.ChecksumIEEE([]byte(cell))
+	}
+	last := slices.Sorted(slices.Values(hashes))[maxPictures-1]
+	for i, hash := range hashes {
+		if hash > last {
+			cells[i] = ""
+			emptied++
+		}
+	}
+	return emptied
+}

@@ -1,0 +1,23 @@
+package pack
+
+import (
+	"net/http"
+
+	"github.com/gin-gonic/gin"
+
+	"caucus/node/api"
+	"caucus/node/server"
+)
+
+// Start serves /pack. ownCopy is the lent copy of this node's model, or nil.
+func Start(s *server.Server, ownCopy []byte) {
+	get := func(*gin.Context) (any, error) {
+		packed, err := Write(s.Team.Now(), ownCopy)
+		if err != nil {
+			return nil, api.NewProblem(http.StatusConflict, err.Error())
+		}
+		return packed, nil
+	}
+	s.Route("GET /pack", server.Owner, get).Doc(nil, api.Pack{},
+		"The models that members lend, as one model file.")
+}

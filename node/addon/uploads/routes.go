@@ -1,0 +1,102 @@
+package uploads
+
+import (
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/gin-gonic/gin"
+
+	"caucus/ml/dataset"
+	"caucus/ml/table"
+	"caucus/node/api"
+	"caucus/node/question"
+	"caucus/node/server"
+)
+
+type routes struct {
+	*server.Server
+	store *Store
+}
+
+// Start serves /files, and returns the store. If store is nil, it opens the one in the state folder.
+func Start(srv *server.Server, store *Store) *Store {
+	if store == nil {
+		store = Open(srv.Team.Folder.Path(Dir))
+	}
+	s := routes{srv, store}
+	s.Route("GET /files", server.LocalOwner, s.listFiles).Doc(nil, []api.Upload{},
+		"The uploads in the folder of this node.")
+	s.Route("PUT /files/:name", server.LocalOwner, s.putFile).Upload(MaxBytes).Doc(nil, api.Upload{},
+		"Upload a file as the body, or a folder as a form whose fields are named like cat/1.jpg.")
+	s.Route("GET /files/:name", server.LocalOwner, s.previewFile).Doc(nil, api.Preview{},
+		"How Caucus reads an upload. It takes ?label=, as, sheet and drop.")
+	s.Route("DELETE /files/:name", server.LocalOwner, s.deleteFile).Doc(nil, []api.Upload{},
+		"Delete an upload that is not in use.")
+	return store
+}
+
+func (s routes) listFiles(*gin.Context) (any, error) { return s.store.List(), nil }
+
+func (s routes) deleteFile(c *gin.Context) (any, error) {
+	err := s.store.Delete(c.Param("name"))
+	return s.store.List(), err
+}
+
+func (s routes) putFile(c *gin.Context) (any, error) {
+	if c.Request.ContentLength > MaxBytes {
+		return nil, api.NewProblem(http.StatusRequestEntityTooLarge, fmt.Sprintf("an upload can have %d GB at most. Take a part, or name it in a terminal: caucus serve FILE", MaxBytes>>30))
+	}
+	defer DiscardBody(c)
+	return s.store.Put(c.Param("name"), c.Request)
+}
+
+func (s routes) previewFile(c *gin.Context) (any, error) {
+	path, err := s.store.Path(c.Param("name"))
+	if err != nil {
+		return nil, err
+	}
+	o := dataset.Options{Label: c.Query("label"), As: c.Query("as"), Layout: table.Layout{Sheet: c.Query("sheet")}}
+	names := csv.NewReader(strings.NewReader(c.Query("drop")))
+	names.LazyQuotes = true
+	o.Drop, _ = names.Read() // it may have none
+	for _, m := range s.Team.Now().Members[1:] {
+		if m.Profile != nil && m.Target != "" {
+			o.TeamLabels = append(o.TeamLabels, m.Target)
+		}
+	}
+	return s.store.Preview(path, o)
+}
+
+// ReadRemote reads a table that was sent from another machine. It refuses folders and pictures.
+func ReadRemote(srv *server.Server, c *gin.Context) (*api.File, error) {
+	if c.ContentType() == gin.MIMEMultipartPOSTForm || srv.Team.Now().Form.IsPictures() {
+		return nil, api.NewProblem(http.StatusForbidden, "folders and pictures are read only on the machine of this node. From here, use a terminal: caucus consensus FOLDER")
+	}
+	return question.ReadFile(c.Request.Body)
+}
+
+// WithBody saves the request body as a temporary file, and calls use with its path and the card for questions.
+func (s *Store) WithBody(srv *server.Server, c *gin.Context, use func(path string, card api.Card) error) error {
+	server.ClearReplyTimeout(c) // many rows take their time
+	card := api.Card{Card: srv.Team.Now().Form.Card.Card}
+	err := s.Borrow(c.Param("name"), c.Request, func(path string) error { return use(path, card) })
+	if _, hasStatus := errors.AsType[*api.Problem](err); err == nil || hasStatus {
+		return err
+	}
+	return api.NewProblem(http.StatusBadRequest, s.Short(err.Error()))
+}
+
+// DiscardBody reads what is left of a refused file. Else Firefox and Safari show a broken connection, and not the reason.
+func DiscardBody(c *gin.Context) { _, _ = io.Copy(io.Discard, c.Request.Body) }
+
+// ShortAll removes the path of the upload folder from each note.
+func (s *Store) ShortAll(notes []string) (short []string) {
+	for _, note := range notes {
+		short = append(short, s.Short(note))
+	}
+	return short
+}
