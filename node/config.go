@@ -46,6 +46,7 @@ type Config struct {
 	LabelsFrom []string             // whose labels teach this node: me, members, or names
 	Origins    []string             // web pages of other sites that may ask it, such as https://ana.github.io; * for all
 	Contest    hiddentest.Config    // the test that it keeps, and the table that it hands out or has taken
+	CoreOnly   bool                 // start no add-ons
 	Version    string               // of the program
 	Log        *slog.Logger
 

@@ -102,7 +102,7 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 		wrong("It gives no answer to a usual row: "+answers[0].Abstain, "Look at the data that it was trained on.")
 	}
 	members := n.recent.Members(view)
-	if note, taken := n.names.Note(); note != "" && !taken {
+	if note, taken := n.addOns.namesNote(); note != "" && !taken {
 		wrong("Its columns have no names.", note)
 	}
 	for _, d := range view.Findings()[:min(len(view.Findings()), 5)] {
@@ -124,7 +124,7 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 		if r := card.AccuracyRange(); r != nil {
 			what += fmt.Sprintf(" These were few: on new rows, expect %.0f to %.0f%%.", 100*r[0], 100*r[1])
 		}
-		found = []api.Finding{{Question: withModel, OK: true, What: what, Do: n.labels.Labels().Note}}
+		found = []api.Finding{{Question: withModel, OK: true, What: what, Do: n.addOns.labels().Note}}
 	}
 	return found
 }

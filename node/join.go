@@ -77,7 +77,7 @@ func (n *Node) meet(ctx context.Context) {
 	defer cancel()
 	if !n.isAlone() {
 		n.team.Meet(ctx)
-		n.names.Adopt(ctx, n.team.Now())
+		n.addOns.adoptNames(ctx, n.team.Now())
 	}
 }
 

@@ -18,16 +18,6 @@ import (
 	"caucus/cluster/nearby"
 	"caucus/cluster/state"
 	"caucus/ml"
-	"caucus/node/addon/batch"
-	"caucus/node/addon/evaluate"
-	"caucus/node/addon/evaluate/heldout"
-	"caucus/node/addon/hiddentest"
-	"caucus/node/addon/labels"
-	"caucus/node/addon/lend"
-	"caucus/node/addon/pack"
-	"caucus/node/addon/uploads"
-	"caucus/node/addon/upstream"
-	"caucus/node/addon/upstream/names"
 	"caucus/node/api"
 	"caucus/node/consensus"
 	"caucus/node/privacy"
@@ -43,10 +33,7 @@ type Node struct {
 	public  *addresses
 	team    *team.Team
 	recent  *consensus.Recent
-	labels  *labels.Store
-	exam    *evaluate.Examiner
-	contest *hiddentest.Contest
-	names   *names.Finder
+	addOns  addOnStatus
 	sent    *privacy.Counter
 	cluster *cluster.Cluster
 	port    *Port
@@ -69,40 +56,23 @@ type Node struct {
 func Start(ctx context.Context, c Config) (n *Node, err error) {
 	c.Machine = c.Machine.OrThis()
 	n = &Node{machine: c.Machine, log: cmp.Or(c.Log, slog.Default()), started: time.Now(), joined: make(chan error, 1)}
+	n.switches, n.privacyFlags, n.addOns = c.Switches, c.privacyFlags(), noAddOns
 	started := n // what is returned with an error is nil
 	defer func() {
 		if err != nil {
 			started.Close()
 		}
 	}()
-	if n.folder = c.Folder; n.folder == nil {
-		if n.folder, err = c.OpenFolder(); err != nil {
-			return nil, err
-		}
+	if err := n.openFolder(&c); err != nil {
+		return nil, err
 	}
-	if c.Port == nil {
-		n.onClose(n.folder.Close)
-	}
-	card := c.Model.Card()
-	c.Folder, n.switches, n.privacyFlags = n.folder, c.Switches, c.privacyFlags()
-	n.folder.Rename(c.ShownName())
-	if c.Token != nil {
-		// After a removal the cluster has a token with a higher number.
-		if token, number := n.folder.Token(); token != *c.Token && number == 0 {
-			if err := n.folder.SetToken(*c.Token, 0); err != nil {
-				return nil, err
-			}
-		}
-	}
-
 	if n.port = c.Port; n.port == nil {
 		if n.port, err = OpenPort(c); err != nil {
 			return nil, err
 		}
 		n.onClose(n.port.Close)
 	}
-	port := n.port.address().Port
-	n.url = "http://localhost:" + strconv.Itoa(port)
+	n.url = "http://localhost:" + strconv.Itoa(n.port.address().Port)
 
 	background, stop := context.WithCancel(context.WithoutCancel(ctx))
 	n.onClose(func() error {
@@ -114,27 +84,16 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		return nil, err
 	}
 
-	var network *nearby.Network
-	if ip := n.port.address().IP; c.Nearby && c.Machine.Multicast && !ip.IsLoopback() {
-		network = nearby.New(port, func() identity.Token { token, _ := n.folder.Token(); return token })
-		n.onClose(network.Close)
-	}
-	n.cluster, err = cluster.New(cluster.Config{
-		Machine: c.Machine, Folder: n.folder, Kind: card.Kind, Local: n.public.Local, Public: n.public.URL, Nearby: n.nearby(network, len(c.Join) > 0),
-		Log: n.log, Held: cluster.HasMembers(n.folder) && slices.ContainsFunc(c.Join, n.leadsToOtherTeam),
-	})
-	if err != nil {
+	if err := n.newTeam(c); err != nil {
 		return nil, err
 	}
-	n.sent = privacy.OpenCounter(n.cluster, n.folder)
-	n.onClose(n.sent.Save)
-	n.onClose(n.cluster.Close)
-	n.countSentRows(c.Model)
-	n.public.cluster.Store(n.cluster)
-	if err := n.addFeatures(c); err != nil {
-		return nil, err
+	s := n.newServer(c)
+	if !c.CoreOnly {
+		if err := n.startAddOns(c, s); err != nil {
+			return nil, err
+		}
 	}
-	if err := n.serve(c); err != nil {
+	if err := n.serve(c, s); err != nil {
 		return nil, err
 	}
 	if err := n.cluster.Start(background); err != nil {
@@ -144,52 +103,64 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	return n, nil
 }
 
-// addFeatures makes the team and all that watches it. Each feature registers its own topics.
-func (n *Node) addFeatures(c Config) (err error) {
+// openFolder opens the state folder unless c has it already, and gives it the node's name and the team's token.
+func (n *Node) openFolder(c *Config) (err error) {
+	if c.Folder == nil {
+		if c.Folder, err = c.OpenFolder(); err != nil {
+			return err
+		}
+	}
+	n.folder = c.Folder
+	if c.Port == nil {
+		n.onClose(n.folder.Close)
+	}
+	n.folder.Rename(c.ShownName())
+	// A token with a number above 0 was made when a member was removed, so it is newer than c.Token.
+	if token, number := n.folder.Token(); c.Token != nil && token != *c.Token && number == 0 {
+		return n.folder.SetToken(*c.Token, 0)
+	}
+	return nil
+}
+
+// newTeam creates the cluster, the team and the privacy gate. Nothing is sent until the cluster starts.
+func (n *Node) newTeam(c Config) (err error) {
+	var network *nearby.Network
+	if ip := n.port.address().IP; c.Nearby && c.Machine.Multicast && !ip.IsLoopback() {
+		network = nearby.New(n.port.address().Port, func() identity.Token { token, _ := n.folder.Token(); return token })
+		n.onClose(network.Close)
+	}
+	n.cluster, err = cluster.New(cluster.Config{
+		Machine: c.Machine, Folder: n.folder, Kind: c.Model.Card().Kind, Local: n.public.Local, Public: n.public.URL, Nearby: n.nearby(network, len(c.Join) > 0),
+		Log: n.log, Held: cluster.HasMembers(n.folder) && slices.ContainsFunc(c.Join, n.leadsToOtherTeam),
+	})
+	if err != nil {
+		return err
+	}
+	n.sent = privacy.OpenCounter(n.cluster, n.folder)
+	n.onClose(n.sent.Save)
+	n.onClose(n.cluster.Close)
+	n.countSentRows(c.Model)
+	n.public.cluster.Store(n.cluster)
+
 	n.team = team.New(n.cluster, n.folder, n.log, c.Model, c.card())
 	n.onClose(n.team.Close)
 	n.cluster.SetGate(n.sent.Gate(c.Switches, n.team))
 	n.recent = consensus.Remember(n.cluster)
-	n.names = names.Start(n.team)
-	closed := make(chan struct{})
-	n.onClose(func() error { close(closed); return nil })
-	if err := lend.Start(n.team, c.Copy, func() bool { return c.Contest.Gate.Wait(closed) }); err != nil {
-		return err
-	}
-	keepsTest := c.Contest.Test != nil || hiddentest.HasKeptATest(n.folder.Path(hiddentest.Dir)) // it may come back
-	if n.labels, err = labels.Start(n.team, labels.Config{From: c.LabelsFrom, Drop: c.Drop, Here: c.Here, KeepsTest: keepsTest}); err != nil {
-		return err
-	}
-	countTable := func() { n.sent.Add("who has the link", api.SentTables, 1) }
-	if n.contest, err = hiddentest.Start(n.team, c.Contest, c.Here, countTable); err != nil {
-		return err
-	}
-	_, notebook := c.Model.(*upstream.Server)
-	countHeldOut := func(to identity.ID, votes int) { n.sent.Add(to, api.SentHeldOut, votes) }
-	n.exam = evaluate.Start(n.team, evaluate.Config{
-		Config: heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countHeldOut},
-		File:   c.File, Labelled: n.labels.Taught, Credits: c.Copy != nil && !notebook, For: c.For, Here: c.Here,
-		Test: n.contest.Evidence, TestUnits: n.contest.TestUnits(), InClass: c.Contest.Offered != nil || c.Contest.Taken != nil,
-	})
-	n.team.Refresh() // with all that is kept from yesterday
-	n.contest.Measure()
 	return nil
 }
 
-// serve begins to answer HTTP.
-func (n *Node) serve(c Config) error {
+// newServer returns the HTTP side of the core. It answers nothing until serve is called.
+func (n *Node) newServer(c Config) *server.Server {
 	facts := c.Facts()
-	s := &server.Server{
-		Switches: c.Switches, Sent: n.sent, Sheet: func() api.Sheet { return n.sheet(facts) },
-		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Team: n.team, Recent: n.recent,
-		Members: n.Members, Doctor: n.doctor, Ready: n.ready, Setup: server.Setup{Fixed: c.Setup.Fixed, Now: c.Setup.Now, Change: c.Setup.Change}, Port: n.port.address().Port,
+	return &server.Server{
+		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Port: n.port.address().Port,
+		Team: n.team, Recent: n.recent, Sent: n.sent, Switches: c.Switches, Setup: server.Setup{Fixed: c.Setup.Fixed, Now: c.Setup.Now, Change: c.Setup.Change},
+		Members: n.Members, Doctor: n.doctor, Ready: n.ready, Sheet: func() api.Sheet { return n.sheet(facts) },
 	}
-	files := uploads.Start(s, c.Setup.Files)
-	batch.Start(s, files)
-	pack.Start(s, c.Copy)
-	labels.AddRoutes(s, n.labels)
-	hiddentest.AddRoutes(s, n.contest)
-	evaluate.AddRoutes(s, n.exam, n.contest, files)
+}
+
+// serve begins to answer HTTP.
+func (n *Node) serve(c Config, s *server.Server) error {
 	// This comes before it answers: who joins it from the same machine looks there for the token.
 	running := api.Running{Name: n.Name(), URL: n.url, Password: s.Password, Started: time.Now()}
 	if forget, err := running.Save(n.machine); err == nil {

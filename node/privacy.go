@@ -69,7 +69,7 @@ func (n *Node) countSentRows(model ml.Model) {
 func (n *Node) sheet(f privacy.Facts) api.Sheet {
 	v := n.team.Now()
 	f.Name, f.Card, f.Whole = n.Name(), v.Self.Card, v.Self.Model.Card()
-	f.Public, f.Labelled = cmp.Or(n.public.URL(), f.Public), n.labels.Labels().Given[n.Name()]
+	f.Public, f.Labelled = cmp.Or(n.public.URL(), f.Public), n.addOns.labels().Given[n.Name()]
 	isListed := func(m *team.Member) bool { return v.Member(m.ID) != nil }
 	f.Members = slices.Concat(v.Members[1:], slices.DeleteFunc(slices.Clone(v.Away), isListed))
 	f.Left, f.Address = n.sent.Counts(), strings.TrimPrefix(n.url, "http://")

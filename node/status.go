@@ -17,7 +17,7 @@ import (
 func (n *Node) Members(context.Context) api.Members {
 	view := n.team.Now()
 	members := n.recent.Members(view)
-	if note, _ := n.names.Note(); note != "" {
+	if note, _ := n.addOns.namesNote(); note != "" {
 		members[0].Notes = append(members[0].Notes, note)
 	}
 	for _, d := range view.Findings() { // programs that were written before 0.4.0 look for these here
@@ -29,7 +29,7 @@ func (n *Node) Members(context.Context) api.Members {
 	}
 	reply := api.Members{
 		Self: string(n.cluster.Self().ID), JoinLink: n.JoinLink(), Invitation: n.invitation(members), Members: members,
-		Differences: slices.Clone(view.Findings()), NewTable: n.contest.News(),
+		Differences: slices.Clone(view.Findings()), NewTable: n.addOns.newTableNote(),
 	}
 	if problem := n.public.problem(); problem != nil {
 		reply.TunnelProblem = problem.Error()
@@ -48,7 +48,7 @@ func (n *Node) Members(context.Context) api.Members {
 // model votes here and is no copy of another one.
 func (n *Node) invitation(members []api.Member) string {
 	settings := "--model " + api.NewKind(members)
-	if card := n.Card(); n.contest.IsHandedOut() {
+	if card := n.Card(); n.addOns.teamHasHandOut() {
 		settings = "" // each chooses a model later
 	} else if card.IsPictures() {
 		settings = "--data YOUR-PICTURES/"
@@ -79,10 +79,10 @@ func (c Config) privacyFlags() (flags string) {
 }
 
 // HandsOut reports whether this node hands out a table. Each day, that may be to newcomers.
-func (n *Node) HandsOut() bool { return n.contest.Offered != nil }
+func (n *Node) HandsOut() bool { return n.addOns.handsOut }
 
 // CanTakeTable reports whether a teammate hands out a table.
-func (n *Node) CanTakeTable() bool { return !n.HandsOut() && n.contest.IsHandedOut() }
+func (n *Node) CanTakeTable() bool { return !n.HandsOut() && n.addOns.teamHasHandOut() }
 
 // JoinLink lets a node in.
 func (n *Node) JoinLink() string { return n.cluster.Link().String() }

@@ -53,6 +53,12 @@ func (r *Route) matches(c *gin.Context) bool {
 	return r.path == c.FullPath() && r.method == c.Request.Method
 }
 
+func (s *Server) mountRoutes(g *gin.Engine) {
+	for _, r := range s.routes {
+		g.Handle(r.method, r.path, s.authorize(r.access), reply(r.handle, sendProblem))
+	}
+}
+
 // addCoreRoutes adds the routes that every node has. Each add-on has its own in a routes.go.
 func (s *Server) addCoreRoutes() {
 	s.Route("GET /predict", Public, s.predict).Doc(nil, api.Prediction{},

@@ -63,9 +63,7 @@ func (s *Server) Handler() http.Handler {
 	g.HandleMethodNotAllowed = true
 	g.Use(s.metrics.count, gin.CustomRecovery(s.crashed), s.allowOrigin, s.guardMembersOnly, s.limit)
 	s.addCoreRoutes()
-	for _, r := range s.routes {
-		g.Handle(r.method, r.path, s.authorize(r.access), reply(r.handle, sendProblem))
-	}
+	s.mountRoutes(g)
 	s.addInference(g.Group("/v2"))
 	s.addDocs(g)
 	page := gin.WrapH(web.Handler())
