@@ -1,4 +1,7 @@
-// Package node starts and stops one node: one model, one HTTP port, one place in a cluster.
+// Package node starts and stops one node: one model, one HTTP port, one member of a cluster.
+//
+// It only wires packages together: [Start] builds the core, and addons.go starts the add-ons. A question arrives in package
+// server, package consensus asks the members, and package vote counts their votes.
 package node
 
 import (
@@ -19,38 +22,38 @@ import (
 	"caucus/node/privacy"
 )
 
-// Config is what a node is made of. Model is required, the rest has defaults.
+// Config describes a node. Only Model is required.
 type Config struct {
-	Machine    *machine.Machine     // that it runs on; by default this computer
-	Name       string               // what the others call it; by default ana-knn, after its owner and its model
-	Shown      string               // what the others call it, if that has nothing to do with its folder or its model
-	Model      ml.Model             // what it votes with
-	Groups     *groups.Set          // of the rows that Model has learnt from, for the other members; nil: they are not told
-	Table      *dataset.Dataset     // that Model has learnt from, to measure lent models on it; it needs Groups
-	Least      int                  // others are told no word that fewer rows have; Groups must be made with the same
-	File       string               // that has Table, for advice; may be empty
-	HeldOut    <-chan heldout.Given // brings the held-out votes of a Model that was fitted elsewhere; may be nil
-	Drop       []string             // columns that were left out of Table: labelled rows go without them
-	Copy       []byte               // of Model, for the other members: see lend.Pack; nil: it is not lent
-	Listen     string               // host:port; without a port the first free one from 5001 on, without a host all interfaces
-	PublicURL  string               // where the Internet reaches it; by default it looks for an ngrok agent
-	Tunnel     string               // that the node opens: ngrok, cloudflared, or the host of an SSH server; empty: none
-	For        string               // whose row it is if a question does not say: see api.ForMe
-	Nearby     bool                 // find teammates in the local network, and be found there; never with a Listen of this machine only
+	Machine    *machine.Machine     // network and disk; the default is this computer
+	Name       string               // name of the node and its state folder; the default is like ana-knn
+	Shown      string               // overrides the name that other members see
+	Model      ml.Model             // the model that votes
+	Groups     *groups.Set          // summary of the training rows for other members; nil sends none
+	Table      *dataset.Dataset     // training data, on which the exam scores other models; requires Groups
+	Least      int                  // categories with fewer rows are not sent; Groups must use the same minimum
+	File       string               // path of the training data, for messages; may be empty
+	HeldOut    <-chan heldout.Given // out-of-fold predictions of a Model that was fitted elsewhere; may be nil
+	Drop       []string             // columns dropped from Table; they are also dropped from labelled rows
+	Copy       []byte               // Model as a file for other members, from lend.Pack; nil if it is not lent
+	Listen     string               // host:port; the defaults are all interfaces and the first free port from 5001
+	PublicURL  string               // address on the Internet; by default the node asks a local ngrok agent
+	Tunnel     string               // tunnel to open: ngrok, cloudflared, or an SSH host; empty for none
+	For        string               // default for a question's "for" option: see api.ForMe
+	Nearby     bool                 // find teammates by mDNS; ignored if Listen is a loopback address
 	Join       []identity.Link      // members to join; one that answers is enough
-	Token      *identity.Token      // of a cluster whose token is given from outside, as in Compose
-	StateRoot  string               // the folder that holds the state folders of all nodes; by default the user's
+	Token      *identity.Token      // the team's token if it is set from outside, as in Compose
+	StateRoot  string               // parent of all state folders; the default is in the user's home
 	Folder     *state.Folder        // the state folder, if it is open already; the node closes it
-	Port       *Port                // if it is open already; then the node closes neither it nor Folder
-	Setup      Setup                // lets the page change it
-	LabelsFrom []string             // whose labels teach this node: me, members, or names
-	Origins    []string             // web pages of other sites that may ask it, such as https://ana.github.io; * for all
-	Contest    hiddentest.Config    // the test that it keeps, and the table that it hands out or has taken
+	Port       *Port                // the port, if it is open already; the node then closes neither it nor Folder
+	Setup      Setup                // lets the page change the node's settings
+	LabelsFrom []string             // members whose labelled rows this node learns from: me, members, or names
+	Origins    []string             // other web sites that may ask (CORS), such as https://ana.github.io; * for all
+	Contest    hiddentest.Config    // the node's hidden test, and the table that it hands out or has received
 	CoreOnly   bool                 // start no add-ons
-	Version    string               // of the program
+	Version    string               // version of the program
 	Log        *slog.Logger
 
-	// Again returns the command that starts this node, and no other, with one new setting or none. It is nil if there is none.
+	// Again returns the shell command that restarts this node with one setting changed, or none. It may be nil.
 	Again func(setting, value string) string
 
 	privacy.Switches
@@ -75,7 +78,7 @@ func (c Config) ShownName() string {
 	return c.Folder.Name()
 }
 
-// restartCommand is Again for all nodes.
+// restartCommand calls RestartCommand, or gives general advice if that is nil.
 func (c Config) restartCommand(setting, value string) string {
 	if c.Again != nil {
 		return c.Again(setting, value)

@@ -29,7 +29,7 @@ func (n *Node) doctor() []api.Finding {
 	in, standing := n.status(here, missing)
 	found := []api.Finding{n.checkAddress(ctx, here), {Question: amIIn, OK: in, What: standing}}
 	if len(here) == 0 {
-		if in { // else its link leads to a team of its own
+		if in { // a node that failed to join would invite people to the wrong team
 			found[1].Do = "Teammates join with: caucus serve " + n.Members(ctx).Invitation
 		}
 		if help := n.searchHelp(here, missing); help != "" {
@@ -108,10 +108,10 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 	for _, d := range view.Findings()[:min(len(view.Findings()), 5)] {
 		wrong(d.Text, "To see your files side by side, run: caucus compare")
 	}
-	if err == nil { // else the notes say the same
+	if err == nil { // after an error, the notes would only repeat it
 		for _, note := range members[0].Notes {
 			if m, ok := model.(*llm.Model); ok && slices.Contains(m.Notes(), note) {
-				continue // it says what the model has used
+				continue // a language model's note on its usage is no problem
 			}
 			wrong("Perhaps: "+note, "Compare your columns with those of a teammate.")
 		}

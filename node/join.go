@@ -18,7 +18,7 @@ import (
 	"caucus/node/api"
 )
 
-// joinTimeout is when a node counts as ready although it has not joined: it can answer alone.
+// joinTimeout limits the wait for the team at the start. After it, the node is ready and answers alone.
 const joinTimeout = 10 * time.Second
 
 // join joins one of the given members, and goes on trying until one answers.
@@ -47,8 +47,8 @@ func (n *Node) join(ctx context.Context, links []identity.Link) {
 	})
 }
 
-// joinOne tries the links one after the other. A link of yesterday may lead nowhere, or to this
-// node itself. That is no problem if the team is here already.
+// joinOne tries the links in order until one works. A link that is dead or leads to this node counts as success if the node
+// has found that team anyway.
 func (n *Node) joinOne(ctx context.Context, links []identity.Link) (problems error) {
 	for _, link := range links {
 		err := tryLink(ctx, n.machine, link, n.cluster.Join)
@@ -81,8 +81,8 @@ func (n *Node) meet(ctx context.Context) {
 	}
 }
 
-// CheckLinks says why this node could not join by any of some links, or returns nil. It tells no team anything. So call it
-// before new settings take effect, if a link that fails is to leave all as it was.
+// CheckLinks returns nil if one of the links would let this node in, without joining. Call it before a change of settings,
+// so that a bad link changes nothing.
 func (n *Node) CheckLinks(ctx context.Context, links []identity.Link) error {
 	if slices.ContainsFunc(links, n.isInTeamOf) {
 		return nil
@@ -106,8 +106,7 @@ func checkLinks(ctx context.Context, m *machine.Machine, links []identity.Link, 
 	return problems
 }
 
-// tryLink calls join with a link, also if the link has https for http, or the reverse. On this machine, an address
-// without a token is enough.
+// tryLink calls join with a link. On failure it retries with the token of a local node, or with http and https swapped.
 func tryLink(ctx context.Context, m *machine.Machine, link identity.Link, join func(context.Context, identity.Link) error) error {
 	err := join(ctx, link)
 	if errors.Is(err, session.ErrToken) && link.Token == nil && m.IsHere(link.URL) {
@@ -172,7 +171,7 @@ type advice struct {
 func (a advice) Error() string { return a.text }
 func (a advice) Unwrap() error { return a.error }
 
-// KeepsTrying ends the problem of a node whose link leads nowhere.
+// KeepsTrying is the last sentence of a join error after which the node retries.
 const KeepsTrying = " This node keeps trying."
 
 var errFull = advice{session.ErrFull.Error() + ". Wait until somebody stops, or begin a second team." + KeepsTrying, session.ErrFull}
@@ -222,7 +221,7 @@ func (n *Node) joinProblem(here []string) error {
 	if problem != nil {
 		return problem
 	}
-	for _, m := range n.cluster.Away() { // those who are here may have missed the new token, too
+	for _, m := range n.cluster.Away() { // online members may have missed the new token, too
 		if errors.Is(m.Problem, session.ErrNewer) || errors.Is(m.Problem, session.ErrToken) && len(here) == 0 {
 			const text = `your team has a new link, perhaps because somebody was removed. Ask %s for it: "caucus invite" prints it there.`
 			return advice{fmt.Sprintf(text, m.Name), m.Problem}

@@ -27,7 +27,7 @@ func listen(c Config) (net.Listener, error) {
 	}
 	ports := []string{port}
 	if port == "" {
-		last, _ := os.ReadFile(c.Folder.Path(portFile)) // the first time there is none
+		last, _ := os.ReadFile(c.Folder.Path(portFile)) // the file is missing at the first start
 		ports[0] = cmp.Or(string(last), "5001")
 		for next := 5001; next <= 5100; next++ {
 			ports = append(ports, strconv.Itoa(next))
@@ -42,8 +42,8 @@ func listen(c Config) (net.Listener, error) {
 		})
 	}
 	for _, port := range ports {
-		// A Mac gives away a port of all interfaces although a program has it on this machine, such as a
-		// Flask app. People would then ask that one.
+		// macOS lets us bind a port on all interfaces while another program, such as a Flask app, has it on 127.0.0.1.
+		// Local requests would then reach that program.
 		if host == "" && c.Machine.Listens("127.0.0.1:"+port, time.Second) {
 			err = fmt.Errorf("another program has port %s", port)
 			continue
@@ -68,4 +68,4 @@ func isOwnLink(link identity.Link, folder *state.Folder, lastPort string) bool {
 	return isOfTeam && strings.HasSuffix(link.URL, ":"+lastPort) && !slices.Contains(cluster.MemberURLs(folder), link.URL)
 }
 
-const portFile = "port" // in the state folder
+const portFile = "port" // file in the state folder with the port of the last start

@@ -8,14 +8,14 @@ import (
 	"caucus/node/api"
 )
 
-// nearby returns where teammates may be: on this machine, and, if network is not nil, in the same
-// network. Who is really a teammate is for the cluster to find out.
+// nearby returns a function that lists the URLs of other nodes on this machine and, if network is not nil, in the local
+// network. The cluster's handshake decides which of them are teammates.
 func (n *Node) nearby(network *nearby.Network, joins bool) func(context.Context) []string {
 	return func(ctx context.Context) (urls []string) {
 		if joins && !cluster.HasMembers(n.folder) {
-			return nil // the team's token comes with the first member
+			return nil // before its first join, the node lacks the team's token
 		}
-		running, _ := api.SavedRunning(n.machine) // without the folder there is still the network
+		running, _ := api.SavedRunning(n.machine) // ignore the error: mDNS may still find teammates
 		for _, r := range running {
 			if r.URL != n.url {
 				urls = append(urls, r.URL)

@@ -27,7 +27,7 @@ import (
 
 // Node is one running node.
 type Node struct {
-	url     string // http://localhost:5001
+	url     string // local address, such as http://localhost:5001
 	machine *machine.Machine
 	folder  *state.Folder
 	public  *addresses
@@ -40,14 +40,14 @@ type Node struct {
 	log     *slog.Logger
 
 	switches     privacy.Switches
-	privacyFlags string // for the invitation
+	privacyFlags string // flags that the invitation passes on to teammates
 
 	started time.Time
-	joined  chan error // gets one value: what came of the first try to join
-	mu      sync.Mutex // for what follows
+	joined  chan error // receives the result of the first attempt to join
+	mu      sync.Mutex // guards joinErr
 	joinErr error      // why the node has not joined yet
 
-	working sync.WaitGroup // what goes on in the background
+	working sync.WaitGroup // background goroutines
 	closers []func() error // called in reverse by Close
 	closed  sync.Once
 }
@@ -57,7 +57,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	c.Machine = c.Machine.OrThis()
 	n = &Node{machine: c.Machine, log: cmp.Or(c.Log, slog.Default()), started: time.Now(), joined: make(chan error, 1)}
 	n.switches, n.privacyFlags, n.addOns = c.Switches, c.privacyFlags(), noAddOns
-	started := n // what is returned with an error is nil
+	started := n // error returns set n to nil before the deferred call runs
 	defer func() {
 		if err != nil {
 			started.Close()
@@ -77,7 +77,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	background, stop := context.WithCancel(context.WithoutCancel(ctx))
 	n.onClose(func() error {
 		stop()
-		started.working.Wait() // it writes into the folder
+		started.working.Wait() // joining writes to the state folder, which is closed later
 		return nil
 	})
 	if n.public, err = n.findAddresses(background, c); err != nil {
@@ -161,11 +161,11 @@ func (n *Node) newServer(c Config) *server.Server {
 
 // serve begins to answer HTTP.
 func (n *Node) serve(c Config, s *server.Server) error {
-	// This comes before it answers: who joins it from the same machine looks there for the token.
+	// Register before serving: a node that joins from this machine uses the entry to get the token.
 	running := api.Running{Name: n.Name(), URL: n.url, Password: s.Password, Started: time.Now()}
 	if forget, err := running.Save(n.machine); err == nil {
 		n.port.unregister = forget
-	} else if n.port.unregister == nil { // else the node before it has written the same address and password
+	} else if n.port.unregister == nil { // after a restart on the same Port, the old entry is still valid
 		return fmt.Errorf("cannot write down where this node runs, so that the commands find it: %w", err)
 	}
 	n.port.begin(s.Handler())
@@ -197,20 +197,20 @@ func (n *Node) Name() string { return n.folder.Name() }
 // Card says what the model predicts. It may have got its names from another member.
 func (n *Node) Card() ml.Card { return n.team.Now().Self.Card.Card }
 
-// Changed is closed at the next change of the team, of what it is worth, or of how this node is reached.
+// Changed returns a channel that is closed when the members, the exam's results or the node's address change.
 func (n *Node) Changed() <-chan struct{} { return n.team.Now().Replaced() }
 
-// Worth says what the team is worth on the rows of this node.
+// Worth compares the joint answer with this node's model, on this node's rows.
 func (n *Node) Worth() api.Worth { return n.team.Now().Worth() }
 
 // URL returns the address of the node on this machine.
 func (n *Node) URL() string { return n.url }
 
-// PageLink opens the page with the password. It is for this machine.
+// PageLink returns the local URL of the page, with the password.
 func (n *Node) PageLink() string { return n.url + "/#password=" + n.folder.Key().Password() }
 
-// Joined gets one value when the node has joined, or cannot.
+// Joined returns a channel that receives the result of the first attempt to join.
 func (n *Node) Joined() <-chan error { return n.joined }
 
-// Failed gets a value if the node takes no more questions, although nobody closed it.
+// Failed returns a channel that receives an error if the HTTP server stops unexpectedly.
 func (n *Node) Failed() <-chan error { return n.port.failed }

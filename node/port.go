@@ -13,12 +13,12 @@ import (
 	"caucus/node/server"
 )
 
-// A Port is where a node answers HTTP. One node after another can use it: between two, requests wait.
+// A Port is an HTTP listener that outlives restarts of its node. During a restart, requests wait.
 type Port struct {
 	listener   net.Listener
 	http       *http.Server
-	failed     chan error // gets a value if it takes no more connections
-	unregister func()     // takes the node out of the list of those that run; nil before the first one
+	failed     chan error // receives an error if the HTTP server stops unexpectedly
+	unregister func()     // removes the node from the list of running nodes; nil before the first start
 
 	mu   sync.Mutex
 	turn *turn
@@ -66,8 +66,8 @@ func OpenPort(c Config) (*Port, error) {
 
 func (p *Port) address() *net.TCPAddr { return p.listener.Addr().(*net.TCPAddr) }
 
-// answer passes a request to the node whose turn it is. Changes and uploads outlast that node, and sessions end with
-// its cluster. All else is cut off when it stops, and /events without a wait.
+// answer passes a request to the current node. When that node stops, its requests get shutdownTimeout to finish, except
+// /events. Changes of settings and uploads are never cut off, and the cluster closes /gossip itself.
 func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	path := r.URL.Path
 	outlasts := path == "/settings" || strings.HasPrefix(path, "/files") || path == "/gossip"
@@ -110,13 +110,13 @@ func (p *Port) release() error {
 	return nil
 }
 
-// Close closes the port. Call it before the node stops: without the others there would be wrong answers.
+// Close closes the port. Call it before the node leaves the cluster, or it would answer without its teammates.
 func (p *Port) Close() error {
-	if p.unregister != nil { // first of all: a later node on this port has the same file
+	if p.unregister != nil { // unregister first: the next node on this port writes the same file
 		p.unregister()
 		p.unregister = nil
 	}
-	defer p.listener.Close() // it may not be served yet
+	defer p.listener.Close() // Shutdown misses the listener if Serve has not begun yet
 	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 	defer cancel()
 	if p.http.Shutdown(ctx) != nil {

@@ -17,7 +17,7 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// card returns what members are told.
+// card returns the redacted description of the model that other members get.
 func (c Config) card() team.Card {
 	card := team.Card{Card: c.Model.Card().Told(c.Least), Groups: c.Groups, Lends: c.Copy != nil, MembersOnly: c.MembersOnly}
 	if card.KeepsTest = c.Contest.Test != nil && !c.Here; c.Contest.Offered != nil {
@@ -33,7 +33,7 @@ func (c Config) card() team.Card {
 	return card
 }
 
-// Facts returns what is known of the sheet before the node starts.
+// Facts returns the part of the privacy sheet that is known before the node starts.
 func (c Config) Facts() privacy.Facts {
 	_, isServer := c.Model.(*upstream.Server)
 	f := privacy.Facts{
@@ -42,7 +42,7 @@ func (c Config) Facts() privacy.Facts {
 		Nearby: c.Nearby, Public: cmp.Or(c.PublicURL, c.Tunnel),
 		Least: c.Least, Drop: c.Drop, Again: c.restartCommand, Version: c.Version,
 	}
-	if c.File != "" && c.Contest.Taken == nil && c.Contest.Offered == nil { // else it is a copy, named by its checksum
+	if c.File != "" && c.Contest.Taken == nil && c.Contest.Offered == nil { // a handed-out table has only a hash as its name
 		f.File = filepath.Base(c.File)
 	}
 	if c.Contest.Test != nil {
@@ -54,7 +54,7 @@ func (c Config) Facts() privacy.Facts {
 	return f
 }
 
-// countSentRows counts the rows that a model on another host gets, also those that it was tried with.
+// countSentRows adds the rows that go to a remote model server to the privacy counter, including probes at the start.
 func (n *Node) countSentRows(model ml.Model) {
 	if far, ok := model.(upstream.Counted); ok {
 		far.OnSend(func(rows int) {
@@ -65,7 +65,7 @@ func (n *Node) countSentRows(model ml.Model) {
 	}
 }
 
-// sheet adds to these facts what has happened since the start.
+// sheet returns the privacy sheet: the facts from the start, plus the current members and counts.
 func (n *Node) sheet(f privacy.Facts) api.Sheet {
 	v := n.team.Now()
 	f.Name, f.Card, f.Whole = n.Name(), v.Self.Card, v.Self.Model.Card()

@@ -20,7 +20,7 @@ func (n *Node) Members(context.Context) api.Members {
 	if note, _ := n.addOns.namesNote(); note != "" {
 		members[0].Notes = append(members[0].Notes, note)
 	}
-	for _, d := range view.Findings() { // programs that were written before 0.4.0 look for these here
+	for _, d := range view.Findings() { // clients from before 0.4.0 expect the findings in the members' notes
 		for i, m := range members {
 			if (d.Kind == api.InLabels || d.Kind == api.InAnswer) && slices.Contains(d.Members, m.Name) {
 				members[i].Notes = append(m.Notes, d.Text)
@@ -44,12 +44,12 @@ func (n *Node) Members(context.Context) api.Members {
 	return reply
 }
 
-// invitation returns what teammates type behind "caucus serve": the link, and settings with which their
-// model votes here and is no copy of another one.
+// invitation returns the flags that a teammate adds to "caucus serve": the link, and either its data or a model kind that
+// the team lacks.
 func (n *Node) invitation(members []api.Member) string {
 	settings := "--model " + api.NewKind(members)
 	if card := n.Card(); n.addOns.teamHasHandOut() {
-		settings = "" // each chooses a model later
+		settings = "" // students get the table, and choose a model later
 	} else if card.IsPictures() {
 		settings = "--data YOUR-PICTURES/"
 	} else if card.Target != "" && !card.IsIris() {
@@ -58,7 +58,7 @@ func (n *Node) invitation(members []api.Member) string {
 	if strings.HasPrefix(settings, "--data") {
 		settings += n.privacyFlags
 	}
-	if n.switches.MembersOnly { // else strangers ask there
+	if n.switches.MembersOnly { // strangers could otherwise ask through the teammate's node
 		settings += " --members-only"
 	}
 	return strings.TrimSpace(fmt.Sprintf("%s --join %q", settings, n.JoinLink()))
@@ -78,13 +78,13 @@ func (c Config) privacyFlags() (flags string) {
 	return flags
 }
 
-// HandsOut reports whether this node hands out a table. Each day, that may be to newcomers.
+// HandsOut reports whether this node hands out a table.
 func (n *Node) HandsOut() bool { return n.addOns.handsOut }
 
 // CanTakeTable reports whether a teammate hands out a table.
 func (n *Node) CanTakeTable() bool { return !n.HandsOut() && n.addOns.teamHasHandOut() }
 
-// JoinLink lets a node in.
+// JoinLink returns the link with which another node joins this team.
 func (n *Node) JoinLink() string { return n.cluster.Link().String() }
 
 // Standing says whether this node is in its team, and if not, why and what to do. The last line has the
@@ -121,9 +121,9 @@ func (n *Node) searchHelp(here, names []string) string {
 	}
 	for _, m := range n.cluster.Away() {
 		switch {
-		case m.Left && m.Program != "": // it was here, so this node can be found
+		case m.Left && m.Program != "": // the member was connected since our start, so this node is reachable
 			return ""
-		case m.Left: // before this node started, perhaps in the evening
+		case m.Left: // the member left before this node started
 			names = append(names, m.Name)
 		}
 	}
@@ -150,11 +150,11 @@ func (n *Node) LinkNote() string {
 	return ""
 }
 
-// others names the other members: those that are here, and those that are offline without a goodbye. If nobody
-// is here, that includes those of the last days.
+// others returns the names of the online members, and of those that went offline without a goodbye. If nobody is online,
+// missing includes the members of the last days.
 func (n *Node) others() (here, missing []string) {
 	for _, m := range n.team.Now().Members[1:] {
-		if m.Since.IsZero() || m.Awaited && m.Profile == nil { // only its copy is here, or its card is on its way
+		if m.Since.IsZero() || m.Awaited && m.Profile == nil { // skip lent copies, and members whose card has not arrived
 			continue
 		}
 		if m.Online {

@@ -13,10 +13,10 @@ import (
 
 // addresses are the URLs at which others call this node.
 type addresses struct {
-	*reach.Public                                     // those that were typed or found
-	tunnel         *tunnel.Tunnel                     // that the node has opened, or nil
-	restartCommand func(setting, value string) string // as in Config
-	cluster        atomic.Pointer[cluster.Cluster]    // hears when they change
+	*reach.Public                 // URLs from --public-url, an ngrok agent and the local network
+	tunnel         *tunnel.Tunnel // the node's own tunnel, or nil
+	restartCommand func(setting, value string) string
+	cluster        atomic.Pointer[cluster.Cluster] // notified when a URL changes
 }
 
 func (a *addresses) changed() {
@@ -40,13 +40,13 @@ func (n *Node) findAddresses(ctx context.Context, c Config) (*addresses, error) 
 	a := &addresses{restartCommand: c.restartCommand}
 	given := c.PublicURL
 	if c.Tunnel != "" {
-		// Visitors can send any header. That they come in at a port of their own tells them from the owner.
+		// The tunnel ends at a separate port. That tells visitors from the local owner, whatever headers they forge.
 		entrance, err := n.machine.Listen("127.0.0.1:0")
 		if err != nil {
 			return nil, fmt.Errorf("there is no port for the tunnel: %w. Start with --tunnel=", err)
 		}
 		n.onClose(entrance.Close)
-		go n.port.http.Serve(entrance) // until it is closed
+		go n.port.http.Serve(entrance)
 		t, err := tunnel.Open(ctx, tunnel.Config{
 			Server: c.Tunnel, Node: entrance.Addr().(*net.TCPAddr).AddrPort(), Port: n.port.address().Port,
 			PublicURL: given, Folder: n.folder, Changed: a.changed,

@@ -72,8 +72,7 @@ func (s *Server) HasPassword(r *http.Request) bool {
 	return ok && subtle.ConstantTimeCompare([]byte(given), []byte(s.Password)) == 1
 }
 
-// allowOrigin lets the pages of other sites ask, if the owner wants that. They cannot send the password of
-// somebody who looks at them.
+// allowOrigin adds CORS headers for the sites in Origins. It does not allow the Authorization header.
 func (s *Server) allowOrigin(c *gin.Context) {
 	origin := c.GetHeader("Origin")
 	isAllowed := func(allowed string) bool { return allowed == "*" || strings.TrimSuffix(allowed, "/") == origin }
@@ -82,7 +81,7 @@ func (s *Server) allowOrigin(c *gin.Context) {
 	}
 	c.Header("Access-Control-Allow-Origin", origin)
 	c.Header("Vary", "Origin")
-	if c.Request.Method == http.MethodOptions { // the browser asks before it sends JSON
+	if c.Request.Method == http.MethodOptions { // CORS preflight
 		c.Header("Access-Control-Allow-Headers", "Content-Type")
 		c.AbortWithStatus(http.StatusNoContent)
 	}
@@ -108,7 +107,7 @@ func (s *Server) IsLocal(r *http.Request) bool {
 		localHost.MatchString(r.Host) && (origin == "" || strings.EqualFold(origin, "http://"+r.Host))
 }
 
-// viewFor returns the team as it serves who asks.
+// viewFor returns v for the owner. Strangers get the view without the teammates that have --members-only.
 func (s *Server) viewFor(c *gin.Context, v *team.View) *team.View {
 	if s.HasPassword(c.Request) {
 		return v
@@ -116,7 +115,7 @@ func (s *Server) viewFor(c *gin.Context, v *team.View) *team.View {
 	return v.Outside
 }
 
-// CountSent counts what a stranger gets.
+// CountSent adds n items to the privacy counter if the client is a stranger.
 func (s *Server) CountSent(c *gin.Context, what string, n int) {
 	if !s.HasPassword(c.Request) {
 		s.Sent.Add(privacy.Strangers, what, n)

@@ -10,11 +10,11 @@ import (
 	"caucus/node/team"
 )
 
-// card says what one can ask here.
+// card serves GET /card: the columns and labels of a question. Strangers get a redacted card.
 func (s *Server) card(c *gin.Context) (any, error) {
 	v := s.viewFor(c, s.Team.Now())
 	card, isOwner := v.Self.Card.Card, s.HasPassword(c.Request)
-	whole := isOwner && !c.Request.URL.Query().Has("told") // the page makes up questions of it, and members get them
+	whole := isOwner && !c.Request.URL.Query().Has("told") // ?told asks for the redacted card: the page's examples go to members
 	if v.Form != v.Self.Profile {
 		card.Columns, card.LeftOut = v.Form.Columns, v.Form.LeftOut
 	} else if whole {
@@ -28,7 +28,7 @@ func (s *Server) card(c *gin.Context) (any, error) {
 	}
 	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card.Shown(), Classes: v.Labels}
 	reply.Here, reply.Choice = s.Here, v.Asked.Own.Choice != ""
-	if isOwner && !card.IsPictures() { // strangers learn nothing of the groups, and of other members
+	if isOwner && !card.IsPictures() { // strangers must not learn other members' columns
 		reply.Others = othersColumns(v.Asked)
 	}
 	s.CountSent(c, api.SentCards, 1)
@@ -56,7 +56,7 @@ func othersColumns(v *team.View) (columns []ml.Column) {
 		for _, column := range m.Columns {
 			if key := ml.ColumnKey(column.Name); !seen[key] && len(columns) < maxOtherColumns {
 				seen[key] = true
-				column.Empty = true // who asks here may not know it
+				column.Empty = true // the column is optional, since this node's user may not have it
 				mergeKnownValues(&column, v.Voters[1:])
 				columns = append(columns, column)
 			}
@@ -65,7 +65,7 @@ func othersColumns(v *team.View) (columns []ml.Column) {
 	return columns
 }
 
-const maxOtherColumns = 30 // more fields hide those of the node's own model
+const maxOtherColumns = 30 // more fields would swamp the page's form
 
 // mergeKnownValues adds the values that other members know of a column. It reports whether a model of them uses it.
 func mergeKnownValues(column *ml.Column, others []*team.Member) (used bool) {

@@ -14,13 +14,14 @@ import (
 	"caucus/node/team"
 )
 
+// consensus serves /consensus: the joint answer of all members, with every vote.
 func (s *Server) consensus(c *gin.Context) (any, error) {
 	v := s.viewFor(c, s.Team.Now()).Asked
 	q, rows, err := s.questionRows(c, v)
 	if err != nil {
 		return nil, err
 	}
-	o, err := s.ParseOptions(&q.Options, nil) // question has read the URL
+	o, err := s.ParseOptions(&q.Options, nil) // questionRows has merged the URL's options already
 	switch {
 	case err != nil:
 		return nil, err
@@ -36,7 +37,7 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 	}
 	if q.Features == nil {
 		batch := r.Batch()
-		if s.HasPassword(c.Request) { // else strangers could find out who is in a table
+		if s.HasPassword(c.Request) { // Trained would reveal who is in the training data
 			batch.Trained = r.Trained()
 		}
 		return batch, nil
@@ -44,15 +45,15 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 	return r.Consensus, nil
 }
 
-// AwaitWeights returns the view for many rows. They wait until the team is measured on the own ones, which
-// may take half of their timeout.
+// AwaitWeights waits for the exam if the options need its weights, and returns the view to ask. It is for requests with
+// many rows. The wait takes at most half of o.Timeout, and is subtracted from it.
 func (s *Server) AwaitWeights(c *gin.Context, o *consensus.Options) *team.View {
 	start, wait := time.Now(), 20*time.Second
 	if o.Timeout > 0 {
 		wait = o.Timeout / 2
 		defer func() { o.Timeout -= min(wait, time.Since(start)) }()
 	}
-	if o.Here { // a teammate who hangs must not hold it up
+	if o.Here { // a local question must not wait long for a teammate that hangs
 		wait = min(wait, 3*time.Second)
 	}
 	v := s.Await(c, wait, func(v *team.View) bool {
@@ -91,7 +92,7 @@ func (s *Server) consensusTable(c *gin.Context) (any, error) {
 	})
 }
 
-// finishRound notes a round. The error is for those who want a certain number of votes.
+// finishRound records a round in the counters and the history. It returns an error if fewer than quorum members voted.
 func (s *Server) finishRound(c *gin.Context, r *consensus.Round, quorum int) error {
 	s.CountSent(c, api.SentVotes, r.Rows.Len())
 	s.metrics.round(r)

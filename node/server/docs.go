@@ -24,7 +24,7 @@ import (
 func (s *Server) addDocs(g *gin.Engine) {
 	var mu sync.Mutex
 	var shown ml.Card
-	var document json.RawMessage // of that card: making it takes 20 ms
+	var document json.RawMessage // cached for the card in shown: building it takes 20 ms
 	g.GET("/openapi.json", reply(func(c *gin.Context) (any, error) {
 		s.CountSent(c, api.SentCards, 1)
 		mu.Lock()
@@ -93,11 +93,11 @@ func (s *Server) document(card ml.Card) ([]byte, error) {
 	return r.Spec.MarshalJSON()
 }
 
-// valueParameters are the values of one row in a URL.
+// valueParameters describes the columns as query parameters.
 func valueParameters(card ml.Card) (parameters []openapi31.ParameterOrReference) {
 	for _, column := range card.Columns[:min(shownColumns, len(card.Columns))] {
 		if slices.Contains(optionNames, column.Name) {
-			continue // see fromQuery
+			continue // a column with the name of an option cannot be given in the URL
 		}
 		p := (&openapi31.Parameter{}).WithName(column.Name).WithIn(openapi31.ParameterInQuery).
 			WithSchemaItem("type", "string").WithExample(column.Example())
@@ -106,7 +106,7 @@ func valueParameters(card ml.Card) (parameters []openapi31.ParameterOrReference)
 	return parameters
 }
 
-const shownColumns = 20 // more would hide the rest
+const shownColumns = 20 // limit of columns in the examples of /docs
 
 // exampleBody returns a body that this node answers.
 func exampleBody(kind any, card ml.Card) any {
@@ -122,7 +122,7 @@ func exampleBody(kind any, card ml.Card) any {
 		names, cells = append(names, column.Name), append(cells, column.Example())
 	}
 	var table strings.Builder
-	_ = csv.NewWriter(&table).WriteAll([][]string{names, cells}) // a Builder takes all
+	_ = csv.NewWriter(&table).WriteAll([][]string{names, cells}) // writing to a strings.Builder cannot fail
 	switch kind.(type) {
 	case api.Table:
 		return api.Table{CSV: table.String()}

@@ -27,17 +27,16 @@ func (s *Server) stream(c *gin.Context, v *team.View, asked question.Rows, o con
 // sendEvent writes one server-sent event.
 func sendEvent(c *gin.Context, name string, body any) {
 	c.Header("Cache-Control", "no-store")
-	c.Header("X-Accel-Buffering", "no") // nginx would collect the events
+	c.Header("X-Accel-Buffering", "no") // turn off nginx's buffering
 	c.SSEvent(name, body)
 	c.Writer.Flush()
 }
 
-// events sends the members, the weights and the newest round whenever they change. It looks
-// every second: a page need not know sooner, and nobody has to tell it.
+// events streams the members, the weights and the recent rounds to the page. It checks for changes once a second.
 func (s *Server) events(c *gin.Context) (any, error) {
 	c.Header("Content-Type", "text/event-stream")
 	c.Header("Cache-Control", "no-store")
-	c.Header("X-Accel-Buffering", "no") // nginx would collect the events
+	c.Header("X-Accel-Buffering", "no") // turn off nginx's buffering
 	last := map[string][]byte{}
 	sendIfChanged := func(name string, body any) {
 		text, err := json.Marshal(body)
@@ -48,7 +47,7 @@ func (s *Server) events(c *gin.Context) (any, error) {
 	}
 	tick := time.Tick(time.Second)
 	for quiet := 0; ; quiet++ {
-		if quiet%15 == 0 { // proxies close what is silent
+		if quiet%15 == 0 { // keep-alive: proxies close idle connections
 			if _, err := c.Writer.WriteString(": still here\n\n"); err != nil {
 				return nil, nil
 			}

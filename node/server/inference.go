@@ -54,7 +54,7 @@ type inferenceRequest struct {
 	Inputs  []tensor `json:"inputs"`
 	Outputs []struct {
 		Name string `json:"name"`
-	} `json:"outputs"` // the wanted ones; by default all
+	} `json:"outputs"` // requested outputs; empty means all
 	Parameters struct {
 		Here bool   `json:"here"`
 		For  string `json:"for"`
@@ -73,7 +73,7 @@ func (r inferenceReply) send(c *gin.Context) error {
 	if err != nil {
 		return internalError(err)
 	}
-	if _, isNumber := r.Outputs[0].Data.([]*float64); isNumber { // the only output, so its data come last
+	if _, isNumber := r.Outputs[0].Data.([]*float64); isNumber { // a regression has one output, so the last [ begins its data
 		data := bytes.LastIndexByte(text, '[')
 		text = append(text[:data], bytes.ReplaceAll(text[data:], []byte("null"), []byte("NaN"))...)
 	}
@@ -88,8 +88,8 @@ type output struct {
 	Data     any    `json:"data"`
 }
 
-// outputsOf has a number for each row if there are no classes. Else it has a label and the probabilities: without an
-// answer the empty label, and 0 for each probability.
+// outputsOf builds the output tensors: numbers for a regression, otherwise labels and probabilities. A row without an
+// answer gets an empty label and zeros.
 func outputsOf(numbers []*float64, labels []string, probabilities [][]float64, classes int) []output {
 	if classes == 0 {
 		return []output{{"predict", []int{len(numbers), 1}, "FP64", numbers}}
@@ -142,7 +142,7 @@ func (s *Server) addInference(g *gin.RouterGroup) {
 	g.POST("/models/:model/infer", reply(s.infer, sendInferenceError))
 }
 
-// sendInferenceError writes an error as this protocol has it.
+// sendInferenceError writes an error in the format of the Open Inference Protocol.
 func sendInferenceError(c *gin.Context, err error) {
 	p := asProblem(err)
 	c.JSON(p.Status, gin.H{"error": p.Err})
@@ -283,7 +283,7 @@ func rowsOf(inputs []tensor, columns []ml.Column) ([]api.Features, error) {
 
 // namedRows reads one tensor for each column.
 func namedRows(inputs []tensor) ([]api.Features, error) {
-	names := 1 // bytes that each row repeats
+	names := 1 // total length of the column names, which each row repeats
 	for _, in := range inputs {
 		names += len(in.Name)
 	}

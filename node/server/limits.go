@@ -8,24 +8,24 @@ import (
 	"github.com/gin-gonic/gin"
 )
 
-// What one question may have. Its rows and answers take up to 200 times the size of its JSON, by estimate.
+// Limits of a request; "public" ones are for strangers. In memory, a question takes up to about 200 times its JSON size.
 const (
 	maxBody             = 64 << 20
-	maxTableReply       = 1 << 30 // for a table
+	maxTableReply       = 1 << 30
 	maxPublicBody       = 1 << 20
 	maxPublicTableReply = 16 << 20
 	maxPublicRows       = 20_000
 	smallBody           = 512             // bytes; smaller questions are always let in
-	maxLargeRequests    = 2               // of strangers, at a time
-	slotTimeout         = 5 * time.Second // the next ones wait so long
+	maxLargeRequests    = 2               // concurrent requests for each semaphore
+	slotTimeout         = 5 * time.Second // how long a stranger's request waits for the semaphore
 	bodyTimeout         = 10 * time.Second
-	replyTimeout        = 3 * time.Minute // with the time to ask all members
+	replyTimeout        = 3 * time.Minute // includes the time to ask all members
 )
 
-// limit bounds what people without the password can send, all together, and how many pictures arrive at a time.
+// limit is the middleware that bounds the size and duration of a request, and the number of concurrent large ones.
 func (s *Server) limit(c *gin.Context) {
 	size, maxBytes, timeout := c.Request.ContentLength, int64(maxBody), replyTimeout
-	var slots chan struct{} // nil: it needs none
+	var slots chan struct{} // the semaphore to acquire; nil for none
 	wait := slotTimeout
 	if !s.HasPassword(c.Request) {
 		maxBytes, timeout = maxPublicBody, bodyTimeout
@@ -49,10 +49,10 @@ func (s *Server) limit(c *gin.Context) {
 		}
 	}
 	if size == 0 {
-		c.Next() // while the place is held
+		c.Next() // run the handler before the semaphore is released
 		return
 	}
-	// Not every connection knows deadlines. Where there are none, nobody is slow either.
+	// Errors are ignored: only in-memory connections lack deadlines.
 	connection := http.NewResponseController(c.Writer)
 	_ = connection.SetReadDeadline(time.Now().Add(timeout))
 	_ = connection.SetWriteDeadline(time.Now().Add(replyTimeout))
@@ -76,8 +76,7 @@ func ClearReplyTimeout(c *gin.Context) {
 	_ = http.NewResponseController(c.Writer).SetWriteDeadline(time.Time{})
 }
 
-// NewHTTP returns a server with limits for those who send slowly. There is none for writing: /events and
-// sessions stay open.
+// NewHTTP returns a server with timeouts for slow clients. It has no write timeout, because /events and /gossip stay open.
 func NewHTTP(h http.Handler) *http.Server {
 	return &http.Server{Handler: h, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 64 << 10}
 }

@@ -42,13 +42,13 @@ func newMetrics(s *Server) *metrics {
 	return m
 }
 
-// count counts each request, whatever becomes of it.
+// count is the middleware that counts and times requests.
 func (m *metrics) count(c *gin.Context) {
 	start := time.Now()
 	c.Next()
 	route := cmp.Or(c.FullPath(), "other")
 	m.requests.WithLabelValues(route, strconv.Itoa(c.Writer.Status())).Inc()
-	if route != "/events" && route != "/gossip" { // these stay open
+	if route != "/events" && route != "/gossip" { // streams would distort the durations
 		m.durations.WithLabelValues(route).Observe(time.Since(start).Seconds())
 	}
 }

@@ -15,13 +15,13 @@ import (
 )
 
 var (
-	// optionNames are the names in a URL that are no columns.
+	// optionNames are the query parameters that are always options, never columns.
 	optionNames = []string{"method", "quorum", "timeout", "wait"}
-	// rowOptionNames may stand among the values of a row. They can be columns, too.
+	// rowOptionNames are options that may appear among the values of a row. A column may have the same name.
 	rowOptionNames = []string{"here", "for"}
 )
 
-// ParseOptions checks how somebody wants to ask, in the body or in the URL.
+// ParseOptions merges the options of the body and the URL, and validates them.
 func (s *Server) ParseOptions(given *api.Options, query url.Values) (consensus.Options, error) {
 	if err := s.MergeOptions(given, query); err != nil {
 		return consensus.Options{}, err
@@ -47,7 +47,7 @@ func (s *Server) ParseOptions(given *api.Options, query url.Values) (consensus.O
 	return o, nil
 }
 
-// MergeOptions takes what the body does not say from the URL, and from the node. Each route that takes rows comes here.
+// MergeOptions fills o from the URL and from the node's --here. Every route that takes rows must call it.
 func (s *Server) MergeOptions(o *api.Options, query url.Values) error {
 	o.Here = o.Here || s.Here
 	o.Method = cmp.Or(o.Method, query.Get("method"))
@@ -77,7 +77,7 @@ func setOption(o *api.Options, name, value string) error {
 		o.For = cmp.Or(o.For, word)
 	case name == "for":
 		return fmt.Errorf("for=%.40s is unknown: use for=me or for=anyone", value)
-	case slices.Contains([]string{"true", "1", "yes", "on", ""}, word): // also a bare ?here
+	case slices.Contains([]string{"true", "1", "yes", "on", ""}, word): // the empty word is a bare ?here
 		o.Here = true
 	case !slices.Contains([]string{"false", "0", "no", "off"}, word):
 		return fmt.Errorf("here=%.40s is unknown: use here=true or here=false", value)
@@ -85,8 +85,8 @@ func setOption(o *api.Options, name, value string) error {
 	return nil
 }
 
-// takeRowOptions finds settings among the values of rows. A column of the own table is never a setting. That of a
-// teammate keeps its value, but the setting counts as well: else a teammate could make rows leave this machine.
+// takeRowOptions moves "here" and "for" from the rows to o, unless this node has a column with that name. If only a
+// teammate has one, the value is both column and option: a teammate must not be able to switch off here=true.
 func takeRowOptions(v *team.View, o *api.Options, rows ...api.Features) error {
 	for _, name := range rowOptionNames {
 		has := func(row api.Features) bool { _, ok := row.ByName[name]; return ok }
@@ -99,7 +99,8 @@ func takeRowOptions(v *team.View, o *api.Options, rows ...api.Features) error {
 				continue
 			}
 			err := setOption(o, name, row.ByName[name].String())
-			// A card does not name the columns that its model leaves out. A typo in "here" must not let a row leave.
+			// An invalid "for" may be a column that the model ignores. An invalid "here" is refused, so that a typo sends
+			// no row.
 			mayBeLeftOut := err != nil && name == "for" && len(v.Form.LeftOut) > 0
 			if isColumn || mayBeLeftOut {
 				continue

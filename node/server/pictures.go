@@ -22,9 +22,9 @@ import (
 )
 
 const (
-	maxPictureBody = picture.MaxBytes + 64<<10 // with the rest of its form
-	pictureTimeout = time.Minute               // phones are slow
-	maxFormParts   = 100                       // of a form
+	maxPictureBody = picture.MaxBytes + 64<<10 // a picture plus the other form fields
+	pictureTimeout = time.Minute               // uploads from phones are slow
+	maxFormParts   = 100
 )
 
 const howToAsk = "this team predicts from pictures. Send one: caucus consensus rose.jpg, or curl -F file=@rose.jpg"
@@ -38,7 +38,7 @@ func (s *Server) isPictureForm(c *gin.Context) bool {
 	return c.ContentType() == gin.MIMEMultipartPOSTForm && isQuestion(c) && s.Team.Now().Form.IsPictures()
 }
 
-// readPictureForm reads such a form. Unlike ParseMultipartForm, it never writes a file.
+// readPictureForm reads a multipart form with pictures. Unlike ParseMultipartForm, it never writes a file.
 func (s *Server) readPictureForm(c *gin.Context) (q api.Question, err error) {
 	if c.Request.ContentLength > maxPictureBody {
 		return q, problem(http.StatusRequestEntityTooLarge, "the picture is refused: "+picture.ErrTooLarge.Error())
@@ -64,7 +64,7 @@ func (s *Server) readPictureForm(c *gin.Context) (q api.Question, err error) {
 		q.Features, q.Instances = &q.Instances[0], nil
 	}
 	q.Show, q.Why = given.Get("show") == "true", given.Get("why") == "true"
-	_, err = readBody(c) // nothing is left, but this ends the time limit
+	_, err = readBody(c) // the body is consumed, but this clears the read deadline
 	return q, cmp.Or(err, s.MergeOptions(&q.Options, given))
 }
 
@@ -95,7 +95,7 @@ func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Featur
 	return asked, nil
 }
 
-// checkLinks keeps strangers from the files of this machine.
+// checkLinks refuses cells that refer to local files, unless the owner sent them.
 func (s *Server) checkLinks(c *gin.Context, cells []string) error {
 	if slices.ContainsFunc(cells, picture.IsLink) && !s.HasPassword(c.Request) {
 		return problem(http.StatusUnauthorized, "a link to a file needs the password: send the picture itself")
@@ -103,14 +103,14 @@ func (s *Server) checkLinks(c *gin.Context, cells []string) error {
 	return nil
 }
 
-// shrinkPictures reads the pictures of a stranger's table within the limits of strangers. What is left is quick to read.
+// shrinkPictures replaces a stranger's pictures with smaller ones, and enforces the public size limits.
 func (s *Server) shrinkPictures(c *gin.Context, cells []string) (err error) {
 	if s.HasPassword(c.Request) {
 		return nil
 	}
 	ctx, size := picture.FromStranger(c.Request.Context()), 0
 	for i, cell := range cells {
-		if cell == "" { // its sender has left it out
+		if cell == "" { // this row has no picture
 			continue
 		}
 		if cells[i], err = picture.Shrink(ctx, cell); err != nil {

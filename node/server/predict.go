@@ -11,6 +11,7 @@ import (
 	"caucus/node/team"
 )
 
+// predict serves /predict: the answer of one model.
 func (s *Server) predict(c *gin.Context) (any, error) {
 	v := s.viewFor(c, s.Team.Now())
 	q, rows, err := s.questionRows(c, v)
@@ -27,7 +28,7 @@ func (s *Server) predict(c *gin.Context) (any, error) {
 	return one.Prediction(), nil
 }
 
-// askOne asks the member that the path names, else this node.
+// askOne asks this node's model, or the member in the path /via/:id.
 func (s *Server) askOne(c *gin.Context, v *team.View, asked question.Rows, here bool) (*consensus.One, error) {
 	one, err := consensus.AskOne(c.Request.Context(), v, c.Param("id"), asked, here)
 	switch {

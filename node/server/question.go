@@ -53,15 +53,15 @@ func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err
 	if err != nil {
 		return q, err
 	}
-	isJSON := bytes.ContainsAny(body[:min(2, len(body))], "{[") // curl calls it a form, too
+	isJSON := bytes.ContainsAny(body[:min(2, len(body))], "{[") // curl -d sends JSON with the content type of a form
 	if len(body) > 0 && strings.Contains(c.ContentType(), "form") && !isJSON {
 		c.Request.Body = io.NopCloser(bytes.NewReader(body))
 		if err := c.Request.ParseMultipartForm(maxBody); err != nil && !errors.Is(err, http.ErrNotMultipart) {
 			return q, fmt.Errorf("the form cannot be read: %w", err)
 		}
-		given, body = c.Request.Form, nil // with the values in the URL
+		given, body = c.Request.Form, nil // Form includes the URL's parameters
 	}
-	bare := true // the values may have settings among them
+	bare := true // a row without a "features" wrapper may contain options
 	if len(body) == 0 {
 		q.Features, err = fromQuery(given, v.Self.Card.Card)
 	} else {
@@ -91,7 +91,7 @@ func (s *Server) Rows(c *gin.Context, v *team.View, features []api.Features) (qu
 		}
 	}
 	for i, f := range features {
-		if len(f.List)+len(f.ByName) == 0 { // thousands of them fit into a small question
+		if len(f.List)+len(f.ByName) == 0 { // a tiny request could hold thousands of empty rows
 			return question.Rows{}, fmt.Errorf("row %d has no values", i+1)
 		}
 	}
@@ -102,7 +102,7 @@ func (s *Server) Rows(c *gin.Context, v *team.View, features []api.Features) (qu
 const (
 	cellBytes           = 32
 	maxPublicTableBytes = 64 << 20
-	maxPublicWhyBytes   = 64 << 10 // bytes of a row that is asked again, some hundred times, to see which values decide
+	maxPublicWhyBytes   = 64 << 10 // row size for why=true, which asks about hundreds of variants of the row
 )
 
 // checkSize limits the table that the rows of a stranger become.
@@ -149,7 +149,7 @@ func DecodeJSON(c *gin.Context, into any) error {
 	return api.ParseJSON(table.StrictJSON(body), into)
 }
 
-// fromQuery reads one row: ?Sex=female&Age=29, or ?features=5.1,3.5,1.4,0.2. What it takes by name leaves the query.
+// fromQuery reads one row: ?Sex=female&Age=29, or ?features=5.1,3.5,1.4,0.2. It deletes named values from query.
 func fromQuery(query url.Values, card ml.Card) (*api.Features, error) {
 	if list := query["features"]; list != nil && card.Find("features") < 0 {
 		row := &api.Features{}

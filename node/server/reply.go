@@ -12,8 +12,7 @@ import (
 	"caucus/node/api"
 )
 
-// reply sends what a handler returns. It makes the whole reply before it begins to send: half of one looks like
-// an answer.
+// reply adapts a Handler to Gin. It encodes the whole body first, so that an error cannot leave half a reply.
 func reply(handle Handler, sendError func(*gin.Context, error)) gin.HandlerFunc {
 	return func(c *gin.Context) {
 		body, err := handle(c)
@@ -42,7 +41,7 @@ func sendProblem(c *gin.Context, err error) {
 	c.AbortWithStatusJSON(problem.Status, problem)
 }
 
-// asProblem makes a reply of any error. It is the fault of who asks, unless it has a reason of its own.
+// asProblem gives an error its HTTP status. The default is 400.
 func asProblem(err error) *api.Problem {
 	if p, ok := errors.AsType[*api.Problem](err); ok {
 		return p

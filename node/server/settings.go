@@ -13,9 +13,9 @@ import (
 
 // Setup lets the owner of a node change it on its page.
 type Setup struct {
-	Fixed  string // why that is not possible; then it needs nothing more
+	Fixed  string // reason why the page cannot change the node; used if Change is nil
 	Now    func() api.Setup
-	Change func(to api.Settings, confirmed bool) error // returns when the new node runs
+	Change func(to api.Settings, confirmed bool) error // restarts the node, and returns when it runs again
 }
 
 // whyReadOnly says why a request cannot change this node, or nothing.

@@ -9,7 +9,7 @@ import (
 	"caucus/node/api"
 )
 
-// phone returns the address of this node without its password: the camera of anybody in the room may see it.
+// phone returns the node's URL as a QR code. It has no password, since anybody in the room may scan it.
 func (s *Server) phone(*gin.Context) (any, error) {
 	url := s.Team.Cluster.Self().URL
 	code, err := qr.Encode(url, qr.M)

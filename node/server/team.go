@@ -20,7 +20,7 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 	removed, unconfirmed, err := s.Team.Cluster.Remove(c.Request.Context(), c.Param("name"))
 	if _, isDisk := errors.AsType[syscall.Errno](err); isDisk {
 		return nil, diskProblem(err)
-	} else if err != nil && s.forget(c.Param("name")) { // it has left the team, and was still on the board
+	} else if err != nil && s.forget(c.Param("name")) { // the member has left already, but an add-on still listed it
 		removed.Name = c.Param("name")
 	} else if err != nil {
 		return nil, err
@@ -66,7 +66,7 @@ func (s *Server) weights(c *gin.Context) (any, error) {
 	return weights, nil
 }
 
-// Await returns the first view that is ready, or that of now when the time is over.
+// Await returns the first view for which isReady is true, or the current view after the timeout.
 func (s *Server) Await(c *gin.Context, timeout time.Duration, isReady func(*team.View) bool) *team.View {
 	ctx, cancel := context.WithTimeout(c.Request.Context(), timeout)
 	defer cancel()

@@ -23,11 +23,11 @@ func Start(srv *server.Server, files *uploads.Store) {
 		"The same for all that the terminal reads, if it comes from this machine: Parquet, and folders as for PUT /files.")
 }
 
-// readFile reads a file that is sent as it was saved.
+// readFile converts the table file in the request body to clean CSV.
 func (s routes) readFile(c *gin.Context) (any, error) { return question.ReadFile(c.Request.Body) }
 
-// readSent is readFile by the code of the terminal, which also takes Parquet and folders. What reads those believes
-// the sizes that a file claims, so they must come from this machine.
+// readSent is like readFile, but also takes Parquet files and folders. Their readers trust the sizes that a file claims, so
+// these formats are accepted only from this machine.
 func (s routes) readSent(c *gin.Context) (any, error) {
 	defer uploads.DiscardBody(c)
 	if !s.IsLocal(c.Request) {

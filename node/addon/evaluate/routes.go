@@ -19,7 +19,7 @@ import (
 // foldsTimeout is how long a scoreboard waits for members that are fitting their folds.
 const foldsTimeout = 90 * time.Second
 
-// foldsTimeoutInClass is the same if there is a board: in a class, somebody has always just started.
+// foldsTimeoutInClass replaces foldsTimeout if there is a hidden test: in a class, somebody is always fitting.
 const foldsTimeoutInClass = 3 * time.Second
 
 type routes struct {
@@ -46,7 +46,7 @@ func AddRoutes(srv *server.Server, exam *Examiner, test *hiddentest.Contest, fil
 		"The board as a table, for marks.")
 }
 
-// scoreboard measures who is right on the rows of this node.
+// scoreboard serves GET /evaluate: each member's score on this node's table and labelled rows.
 func (s routes) scoreboard(c *gin.Context) (any, error) { return s.evaluation(c) }
 
 func (s routes) evaluation(c *gin.Context) (*api.Evaluation, error) {
@@ -84,7 +84,7 @@ func (s routes) report(c *gin.Context) (any, error) {
 	return nil, nil
 }
 
-// evaluate measures who is right on a CSV file.
+// evaluate serves POST /evaluate: each member's score on a CSV file with the right answers.
 func (s routes) evaluate(c *gin.Context) (any, error) {
 	var table api.TestTable
 	if err := server.DecodeJSON(c, &table); err != nil {
@@ -93,7 +93,7 @@ func (s routes) evaluate(c *gin.Context) (any, error) {
 	return s.evaluateTable(c, table)
 }
 
-// evaluateSent is evaluate for a file as readSent takes it.
+// evaluateSent is like evaluate, but the request body is the raw file or folder.
 func (s routes) evaluateSent(c *gin.Context) (any, error) {
 	defer uploads.DiscardBody(c)
 	var reply *api.Evaluation
@@ -111,7 +111,7 @@ func (s routes) evaluateSent(c *gin.Context) (any, error) {
 		return reply, err
 	}
 	err := s.files.WithBody(s.Server, c, func(path string, card api.Card) error {
-		test := batch.Test{Path: path, Column: c.Query("label"), Sheet: c.Query("sheet"), IsKept: true} // so a list names only its own pictures
+		test := batch.Test{Path: path, Column: c.Query("label"), Sheet: c.Query("sheet"), IsKept: true} // a list may name only pictures of this upload
 		table, notes, err := test.Read(c.Request.Context(), &api.Client{IsLocal: true}, card)
 		if err != nil {
 			return err
@@ -126,9 +126,9 @@ func (s routes) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evaluat
 	if err != nil {
 		return nil, err
 	}
-	server.ClearReplyTimeout(c) // many rows take their time
+	server.ClearReplyTimeout(c)
 	s.Await(c, foldsTimeout, func(v *team.View) bool { return !isFitting(v, o) })
-	v := s.AwaitWeights(c, &consensus.Options{For: api.ForMe, Here: o.Here}) // each way to count needs the exam on the own table
+	v := s.AwaitWeights(c, &consensus.Options{For: api.ForMe, Here: o.Here}) // wait for the weights, whatever the method
 	evaluation, err := s.exam.Evaluate(c.Request.Context(), v, table, o)
 	if err != nil {
 		return nil, err

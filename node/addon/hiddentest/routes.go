@@ -37,7 +37,7 @@ func AddRoutes(srv *server.Server, test *Contest) {
 		"One of these as a file, by its number: 1.csv or 1.html.")
 }
 
-// board has two digits also for the owner of the test: it may be on a projector.
+// board serves GET /board. Scores are rounded to two digits even for the keeper, whose page may be on a projector.
 func (s routes) board(c *gin.Context) (any, error) {
 	if s.HasPassword(c.Request) {
 		return s.test.Board(c.Request.Context(), Members), nil

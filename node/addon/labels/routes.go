@@ -50,7 +50,7 @@ func (s routes) labelsNow() api.Labels {
 	return reply
 }
 
-// whatLeaves says what members get of labelled rows. Of pictures they get no label, but their models are measured on them.
+// whatLeaves tells the user which parts of labelled rows other members get.
 func (s routes) whatLeaves() string {
 	switch {
 	case s.Team.Now().Form.IsPictures():
@@ -61,7 +61,7 @@ func (s routes) whatLeaves() string {
 	return "Members can read these rows."
 }
 
-// changeLabels returns a route that takes labelled rows back.
+// changeLabels returns a handler that calls change (undo or clear), and replies with the new counts.
 func (s routes) changeLabels(change func() error) server.Handler {
 	return func(*gin.Context) (any, error) {
 		if err := change(); errors.Is(err, ErrNoUndo) {
@@ -74,7 +74,7 @@ func (s routes) changeLabels(change func() error) server.Handler {
 	}
 }
 
-// checkHere refuses labelled rows that are meant to stay here, if members would get them.
+// checkHere refuses a request with here=true unless the node runs with --here, because members could fetch the rows.
 func (s routes) checkHere(c *gin.Context, here bool) error {
 	o := api.Options{Here: here}
 	if err := s.MergeOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here {
@@ -83,7 +83,7 @@ func (s routes) checkHere(c *gin.Context, here bool) error {
 	return errors.New("labelled rows and pictures go to the members, so these were not saved. To keep them here, stop this node and start it with --here")
 }
 
-// addLabels takes rows with their right answers: features, or a recent round of this node.
+// addLabels stores labelled rows. Each gives its features, or the ID of a recent round of this node.
 func (s routes) addLabels(c *gin.Context) (any, error) {
 	var given []api.Labelled
 	if err := cmp.Or(server.DecodeJSON(c, &given), s.checkHere(c, false)); err != nil {
@@ -143,8 +143,8 @@ func (s routes) addLabelTable(c *gin.Context) (any, error) {
 	return s.keepLabels(v.Labels, rows, noRoom)
 }
 
-// keepLabels leaves out answers that no model can give: perhaps they come from another column.
-// skipped counts further rows, for which there was no room.
+// keepLabels stores the rows, except those with a label that no model knows. skipped counts rows that the caller has
+// already left out for lack of room.
 func (s routes) keepLabels(known []string, rows []Packed, skipped int) (any, error) {
 	unknown := ""
 	kept := slices.DeleteFunc(slices.Clone(rows), func(r Packed) bool {
@@ -167,7 +167,7 @@ func (s routes) keepLabels(known []string, rows []Packed, skipped int) (any, err
 	if err != nil {
 		return nil, api.NewProblem(http.StatusInsufficientStorage, err.Error())
 	}
-	s.Team.Refresh() // so that the next file waits until they are measured
+	s.Team.Refresh() // the next batch must see the new rows, and wait for their exam
 	reply := s.labelsNow()
 	var notes []string
 	if left := len(rows) - len(kept); left > 0 {
@@ -183,7 +183,7 @@ func (s routes) keepLabels(known []string, rows []Packed, skipped int) (any, err
 // maxPictures limits the pictures of one table. Each takes 20 KB as a labelled row.
 const maxPictures = 3000
 
-// samplePictures empties all cells but maxPictures, which it chooses by their content. It returns how many it emptied.
+// samplePictures keeps maxPictures cells, chosen by hash, and empties the rest. It returns how many it emptied.
 func samplePictures(cells []string) (emptied int) {
 	if len(cells) <= maxPictures {
 		return 0

@@ -62,7 +62,7 @@ func (s routes) previewFile(c *gin.Context) (any, error) {
 	o := dataset.Options{Label: c.Query("label"), As: c.Query("as"), Layout: table.Layout{Sheet: c.Query("sheet")}}
 	names := csv.NewReader(strings.NewReader(c.Query("drop")))
 	names.LazyQuotes = true
-	o.Drop, _ = names.Read() // it may have none
+	o.Drop, _ = names.Read() // ignore io.EOF: drop is optional
 	for _, m := range s.Team.Now().Members[1:] {
 		if m.Profile != nil && m.Target != "" {
 			o.TeamLabels = append(o.TeamLabels, m.Target)
@@ -81,7 +81,7 @@ func ReadRemote(srv *server.Server, c *gin.Context) (*api.File, error) {
 
 // WithBody saves the request body as a temporary file, and calls use with its path and the card for questions.
 func (s *Store) WithBody(srv *server.Server, c *gin.Context, use func(path string, card api.Card) error) error {
-	server.ClearReplyTimeout(c) // many rows take their time
+	server.ClearReplyTimeout(c)
 	card := api.Card{Card: srv.Team.Now().Form.Card.Card}
 	err := s.Borrow(c.Param("name"), c.Request, func(path string) error { return use(path, card) })
 	if _, hasStatus := errors.AsType[*api.Problem](err); err == nil || hasStatus {
@@ -90,7 +90,7 @@ func (s *Store) WithBody(srv *server.Server, c *gin.Context, use func(path strin
 	return api.NewProblem(http.StatusBadRequest, s.Short(err.Error()))
 }
 
-// DiscardBody reads what is left of a refused file. Else Firefox and Safari show a broken connection, and not the reason.
+// DiscardBody reads the rest of the request. Otherwise Firefox and Safari show a broken connection in place of our error.
 func DiscardBody(c *gin.Context) { _, _ = io.Copy(io.Discard, c.Request.Body) }
 
 // ShortAll removes the path of the upload folder from each note.
