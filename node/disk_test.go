@@ -106,7 +106,7 @@ func testEachWriteFails(t *sim.T) {
 		if n != nil && !strings.HasPrefix(consensus(n, "petal_length=1.4&petal_width=0.2")(), "setosa") {
 			t.Errorf("without %s, the node does not vote", path)
 		}
-		if n != nil && filepath.Base(path) == "sent.json" { // it is written seldom, and at the end
+		if n != nil && filepath.Base(path) == "sent.json" { // this file is written rarely, and when the node stops
 			fmt.Fprintln(out, n.Close())
 		}
 		named := regexp.MustCompile("cannot .*" + regexp.QuoteMeta(filepath.Base(path)) + "[^ ]*: ")

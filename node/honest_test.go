@@ -33,7 +33,7 @@ func seeds(rows int, seed uint64) string {
 	return cells(rows, seed, "mass,depth,width,kind", func(_ int, x [4]float64) []any { return []any{x[0], x[1], x[2], kind(x)} })
 }
 
-// origins waits until a node has measured so many members, and returns where their votes come from.
+// origins waits until a node has measured the given number of members, and returns where their votes come from.
 func origins(t testing.TB, n *running, members int) (found []string) {
 	for _, s := range scoreboard(t, n, members).Members {
 		found = append(found, s.Origin)

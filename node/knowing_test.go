@@ -28,7 +28,7 @@ func startWith(t *sim.T, root, name, csv string, join ...*running) *running {
 	return run(t, root, node.Config{Name: name, Model: model, Groups: groups.Of(table, 0, model.Card())}, join...)
 }
 
-// fruits has 40 rows of one kind, which weigh about so much.
+// fruits returns 40 rows of one kind, with about the given weight.
 func fruits(kind string, weight int) string {
 	var csv strings.Builder
 	csv.WriteString("weight,width,kind\n")

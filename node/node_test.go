@@ -162,7 +162,7 @@ func testEverybodyKeepsTheirOwnColumns(t *sim.T) {
 	if bo := reply.Votes[1]; *bo.Read != 0.5 || bo.Weight != 0.2 || reply.Votes[2].Read != nil {
 		t.Errorf("bo could read half of what it needs, and cy all: %+v", reply.Votes)
 	}
-	if *reply.Prediction != 2 { // of no, perhaps, yes
+	if *reply.Prediction != 2 { // the labels are no, perhaps, yes
 		t.Errorf("the index is %v", *reply.Prediction)
 	}
 	members, err := clientOf(ana).Members(t.Context())

@@ -44,7 +44,7 @@ func learner(t testing.TB, kind, csv string, drop ...string) node.Config {
 	return node.Config{Name: kind, Model: model, Table: table, Groups: groups.Of(table, 0, model.Card())}
 }
 
-// scoreboard waits until it has so many members.
+// scoreboard waits until the scoreboard has the given number of members.
 func scoreboard(t testing.TB, n *running, members int) (e api.Evaluation) {
 	t.Helper()
 	eventually(t, fmt.Sprint(members, nil), func() string {
@@ -82,7 +82,7 @@ func TestMembersWithTheSameRowsAreExaminedByThemselves(t *testing.T) {
 }
 
 func testMembersWithTheSameRowsAreExaminedByThemselves(t *sim.T) {
-	for _, rows := range []int{400, 9000} { // of the second table, only some rows are held out
+	for _, rows := range []int{400, 9000} { // only some rows of the second table are held out
 		csv := patients(rows, 1, "0", "1")
 		nodes := runAll(t, t.TempDir(), learner(t, "linear", csv), learner(t, "knn", csv, "sugar"), student(t, "tree", csv))
 		e, fresh := scoreboard(t, nodes[0], 3), onFile(t, nodes[0], patients(3000, 2, "0", "1"))

@@ -39,7 +39,7 @@ func owner(t testing.TB, name, csv string) node.Config {
 	return node.Config{Name: name, Model: model, Table: table, Groups: groups.Of(table, 0, model.Card())}
 }
 
-// town has sold houses at so many times the usual price.
+// town returns houses whose usual price is multiplied by a factor.
 func town(t testing.TB, name string, times float64) node.Config {
 	t.Helper()
 	return owner(t, name, houseTable(houses(200, uint64(name[0])), times))
