@@ -70,7 +70,7 @@ func testHereKeepsARowAtHome(t *sim.T) {
 		status     int
 		leaves     bool
 	}
-	for columns, questions := range map[[2]string][]question{ // rows seen by the asked node, and by its teammate
+	for columns, questions := range map[[2]string][]question{ // the key has the columns of the asked node and of its teammate
 		{"town", "town"}: {
 			{"/consensus?Age=60&here=false&for=me", "", 200, true},
 			{"/consensus?Age=60&here=true", "", 200, false},
