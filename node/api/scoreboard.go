@@ -35,7 +35,40 @@ type Evaluation struct {
 	Board *Board `json:"board,omitempty"` // since 0.6.0: of the test that this node or a teammate keeps
 
 	Least int `json:"least,omitempty"` // of --groups: a report for others tells no smaller number of rows
+
+	Cells *Cells `json:"cells,omitempty"` // since 0.7.0: the figures above as a table of text
 }
+
+// Cells is the scoreboard as plain text. The terminal, the page and Python only choose columns and lay them out.
+type Cells struct {
+	Columns []CellColumn `json:"columns"`
+	Lines   []CellLine   `json:"lines"`
+	Remarks []string     `json:"remarks,omitempty"` // sentences about members, to show below the table
+}
+
+// A CellColumn is a column of the scoreboard. The first one has the main score: the accuracy or the mean error.
+type CellColumn struct {
+	Title    string `json:"title"`
+	Optional bool   `json:"optional,omitempty"` // hidden by default
+}
+
+// A CellLine is a line of the scoreboard.
+type CellLine struct {
+	Kind     string            `json:"kind"`
+	Name     string            `json:"name"`
+	Model    string            `json:"model,omitempty"`
+	Text     map[string]string `json:"text"`               // the cells by column title; empty cells are left out
+	Bar      [3]float64        `json:"bar"`                // the bar's length and both ends of its error bar, from 0 to 1
+	Optional bool              `json:"optional,omitempty"` // hidden by default: it differs from the joint answer only in the decimal
+}
+
+// The values of CellLine.Kind.
+const (
+	LineJoint    = "joint"
+	LineAnyone   = "anyone" // the joint answer for other people's rows
+	LineMember   = "member"
+	LineBaseline = "baseline" // the plain mean of the votes, or the best constant answer
+)
 
 // An ExamFinding is something that an exam has found. Programs go by its code and values: the words may change.
 type ExamFinding struct {

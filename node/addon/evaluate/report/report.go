@@ -47,5 +47,6 @@ func withoutFewRows(e api.Evaluation) api.Evaluation {
 			e.Members[i] = api.Score{Name: s.Name, Model: s.Model, Note: "answered " + e.Count(s.Counted) + " rows"}
 		}
 	}
+	AddCells(&e) // the cells from the node still show the small counts
 	return e
 }

@@ -50,6 +50,7 @@ func TestAReportTellsNoSmallNumberOfRows(t *testing.T) {
 			About: fmt.Sprintf("Measured on your %d rows.", c.rows), Joint: all, Members: []api.Score{all, {Name: "bo", Counted: c.answered}},
 			Classes: []string{"well", "ill"}, Confusion: c.confusion, Least: c.least,
 		}
+		report.AddCells(&e)
 		page, err := report.Page(e, report.Columns{}, "", time.Time{})
 		small := regexp.MustCompile(`\b(1|3|12)( of| such| rows| false|</td>)`).Find(page)
 		if err != nil || small != nil || !strings.Contains(string(page), c.want) {

@@ -1,0 +1,155 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"caucus/ml"
+	"caucus/node/api"
+)
+
+// Column titles. The page and the Python package choose columns by title, so titles must not change.
+const (
+	right        = "right"
+	rightDecimal = "right, with decimal"
+	offBy        = "usually off by"
+	likely       = "likely"
+	auc          = "AUC"
+	logLoss      = "log loss"
+	rmse         = "RMSE"
+	r2           = "R²"
+	rowCount     = "rows"
+	counts       = "counts"
+	countsAnyone = "for anyone"
+)
+
+// AddCells builds the scoreboard's table from the figures in e, and stores it in e.Cells.
+// The evaluation may come from an earlier release and lack some figures.
+func AddCells(e *api.Evaluation) {
+	cells := &api.Cells{Remarks: remarks(*e)}
+	var scores []api.Score // the score behind each line
+	add := func(kind, name string, s api.Score, optional bool) {
+		text := formatScore(s, e.Joint)
+		if kind == api.LineMember {
+			text[counts] = fmt.Sprintf("%.0f%%", 100*s.Counts)
+		}
+		if s.CountsAnyone != nil {
+			text[countsAnyone] = fmt.Sprintf("%.0f%%", 100**s.CountsAnyone)
+		}
+		cells.Lines = append(cells.Lines, api.CellLine{Kind: kind, Name: name, Model: s.Model, Text: text, Optional: optional})
+		scores = append(scores, s)
+	}
+	if e.HasTeam() {
+		add(api.LineJoint, e.Joint.Name, e.Joint, false)
+		if e.Anyone != nil {
+			add(api.LineAnyone, "together, for anyone", *e.Anyone, false)
+		}
+	}
+	for _, member := range e.Ranking() {
+		add(api.LineMember, member.Name, member, false)
+	}
+	if e.Mean != nil {
+		mean, joint := formatScore(*e.Mean, e.Joint), formatScore(e.Joint, e.Joint)
+		looksEqual := mean[right] == joint[right] && mean[offBy] == joint[offBy]
+		if !looksEqual || mean[rightDecimal] != joint[rightDecimal] {
+			add(api.LineBaseline, e.Mean.Name, *e.Mean, looksEqual)
+		}
+	}
+	if e.Always.Name != "" {
+		add(api.LineBaseline, e.Always.Name, e.Always, false)
+	}
+	for i, s := range scores {
+		cells.Lines[i].Bar = bar(s, scores)
+	}
+	cells.Columns = columns(*e, scores)
+	e.Cells = cells
+}
+
+// columns returns the columns for a table that shows the given scores.
+func columns(e api.Evaluation, scores []api.Score) []api.CellColumn {
+	all := []api.CellColumn{
+		{Title: right},
+		{Title: rightDecimal, Optional: true},
+		{Title: likely},
+		{Title: auc, Optional: e.Joint.AUCRange == nil},
+		{Title: logLoss, Optional: true},
+	}
+	if e.Joint.Number != nil {
+		all = []api.CellColumn{{Title: offBy}, {Title: likely}, {Title: rmse}, {Title: r2}}
+	}
+	rowsDiffer := slices.ContainsFunc(scores, func(s api.Score) bool { return s.Counted > 0 && s.Counted != e.Joint.Counted })
+	all = append(all, api.CellColumn{Title: rowCount, Optional: !rowsDiffer})
+	if members := e.Ranking(); len(members) > 1 {
+		hasCounts := slices.ContainsFunc(members, func(s api.Score) bool { return s.Counts > 0 })
+		all = append(all, api.CellColumn{Title: counts, Optional: !hasCounts})
+		if members[0].CountsAnyone != nil {
+			all = append(all, api.CellColumn{Title: countsAnyone, Optional: !hasCounts})
+		}
+	}
+	return all
+}
+
+// formatScore returns the figures of s as text, by column title. The joint score decides how many digits matter.
+func formatScore(s, joint api.Score) map[string]string {
+	if s.Counted == 0 && joint.Number != nil {
+		return map[string]string{offBy: "-"}
+	} else if s.Counted == 0 {
+		return map[string]string{right: "-", rightDecimal: "-"}
+	}
+	text := map[string]string{rowCount: fmt.Sprint(s.Counted)}
+	if n := s.Number; n != nil && joint.Number != nil {
+		round := func(x float64) string { return ml.Thousands(ml.Round(x, joint.Number.Error/10)) }
+		text[offBy], text[rmse], text[r2] = round(n.Error), round(n.RMSE), fmt.Sprintf("%.2f", n.R2)
+		if n.High != 0 {
+			text[likely] = round(n.Low) + " to " + round(n.High)
+		}
+		return text
+	}
+	text[right] = fmt.Sprintf("%.0f%%", 100*s.Accuracy)
+	text[rightDecimal] = fmt.Sprintf("%.1f%%", 100*s.Accuracy)
+	if joint.Counted >= 1000 {
+		text[right] = text[rightDecimal]
+	}
+	text[likely] = fmt.Sprintf("%.0f to %.0f%%", 100*s.Low, 100*s.High)
+	if s.AUC != nil {
+		text[auc] = fmt.Sprintf("%.3f", *s.AUC)
+	}
+	if len(s.AUCRange) == 2 {
+		text[auc] += fmt.Sprintf(" (%.2f to %.2f)", s.AUCRange[0], s.AUCRange[1])
+	}
+	if s.LogLoss != nil {
+		text[logLoss] = fmt.Sprintf("%.3f", *s.LogLoss)
+	}
+	return text
+}
+
+// bar returns the accuracy of s and its interval. For regression it returns the error, relative to the largest in all.
+func bar(s api.Score, all []api.Score) [3]float64 {
+	if s.Number == nil {
+		return [3]float64{s.Accuracy, s.Low, s.High}
+	}
+	longest := 1e-300
+	for _, other := range all {
+		if other.Number != nil {
+			longest = max(longest, other.Number.Error, other.Number.High)
+		}
+	}
+	return [3]float64{s.Number.Error / longest, s.Number.Low / longest, s.Number.High / longest}
+}
+
+// remarks returns a sentence for each note on a member. Members with the same note share it.
+func remarks(e api.Evaluation) (sentences []string) {
+	var notes []string
+	names := map[string][]string{}
+	for _, s := range e.Ranking() {
+		if s.Note != "" && names[s.Note] == nil {
+			notes = append(notes, s.Note)
+		}
+		names[s.Note] = append(names[s.Note], s.Name)
+	}
+	for _, note := range notes {
+		sentences = append(sentences, strings.Join(names[note], ", ")+": "+note+".")
+	}
+	return sentences
+}
