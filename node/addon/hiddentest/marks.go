@@ -1,24 +1,20 @@
 package hiddentest
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/gob"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"caucus/cluster/identity"
-	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/team"
 )
 
 // Keep returns the state in which a prepared test has a board: the one of earlier if its rows are the same, unless
@@ -96,6 +92,35 @@ func (s *State) withhold(t *Test) (known int) {
 	return known
 }
 
+const mostResults = 1000 // so that new keys cannot fill the disk
+
+// A result is how good the last model of a member is. Results stay in a file, one for each test.
+type result struct {
+	Name        string   `json:"name"`
+	Model       string   `json:"model"`
+	Figure      float64  `json:"figure"`           // as in api.Entry
+	Reason      string   `json:"reason,omitempty"` // why it has none
+	Tries       int      `json:"tries"`
+	Answers     uint64   `json:"answers"`           // a hash of them: a model that answers the same is no new try
+	Columns     []string `json:"columns,omitempty"` // of the test, that its model has got
+	MembersOnly bool     `json:"members_only,omitempty"`
+	Team        teamID   `json:"team,omitzero"`     // in which it was measured. Only the keeper sees those of another one
+	IsEarlier   bool     `json:"earlier,omitempty"` // 0.6.0 has found that it is of another team
+	IsRemoved   bool     `json:"removed,omitempty"` // it is on no board, and only in the list of marks
+
+	// What was measured, since 0.7.0.
+	Version uint64 `json:"version,omitempty"` // of the test
+	Order   uint64 `json:"order,omitempty"`   // of its questions
+	Card    uint64 `json:"card,omitempty"`    // a hash of the model's card
+
+	// What to know about the figure.
+	IsTooGood       bool   `json:"too_good,omitempty"`
+	ByCopy          bool   `json:"by_copy,omitempty"`
+	IsOutdated      bool   `json:"outdated,omitempty"`      // the test has changed, and the votes cannot be marked again
+	HadOtherAnswers bool   `json:"other_answers,omitempty"` // the votes were marked again after most answers had changed
+	NotNow          string `json:"not_now,omitempty"`       // why the model of now has no figure
+}
+
 // results has the mark of each member on one test.
 type results map[identity.ID]result
 
@@ -112,6 +137,51 @@ func readResults(path string) (results, error) {
 		return results{}, err
 	}
 	return read, nil
+}
+
+// keep puts a result on the board. A member that has not answered itself keeps the figure of its last model.
+func (k *keeper) keep(m *team.Member, r result, said paper, hasAnswered bool) {
+	k.followTeam(false) // this member's old mark may be the only sign that it is the same team
+	old, isKnown := k.results[m.ID]
+	if !isKnown && len(k.results) >= mostResults || !k.team.Cluster.Knows(m.ID) && m.ID != k.team.Now().Self.ID {
+		return
+	}
+	r.Model, r.Tries = m.Kind, old.Tries
+	r.Version, r.Order, r.Card = k.test.version, k.test.order, hashCard(0, m)
+	if old.Tries > 0 && (!hasAnswered || r.ByCopy && !old.ByCopy) {
+		old.NotNow = r.Reason
+		r = old
+	} else if hasAnswered {
+		k.writePaper(m.ID, said)
+		if k.isNewTry(old, r) {
+			r.Tries++
+		}
+	}
+	r.Name, r.MembersOnly, r.Team, r.IsEarlier, r.IsRemoved = nameOf(m), m.MembersOnly, k.teams[0], false, false
+	k.results[m.ID] = r
+	k.save()
+}
+
+// isNewTry reports whether a member has changed its answers, and not the keeper the questions.
+func (k *keeper) isNewTry(old, now result) bool {
+	hasOtherQuestions := old.Order != now.Order || old.Version != now.Version
+	isSameModel := old.Card == now.Card || old.Card == 0 && old.IsOutdated // 0.6.0 has not written it down
+	return old.Tries == 0 || now.Answers != old.Answers && k.test.lacks(old.Columns) == "" && !(hasOtherQuestions && isSameModel)
+}
+
+// nameOf returns the name of a member without what tells it from another one in the view.
+func nameOf(m *team.Member) string {
+	return strings.TrimSuffix(m.Name, " ("+m.ID.Short()+")")
+}
+
+func (k *keeper) save() {
+	if !k.isOpen {
+		return
+	}
+	text, _ := json.Marshal(k.results) // its figures are finite
+	if err := k.team.Folder.Keep(k.file, text); err != nil {
+		k.team.Log.Warn("cannot write down the board", "error", err)
+	}
 }
 
 // Marks returns the board of each test that this node has kept, the oldest first. They have all digits, and also the
@@ -140,81 +210,4 @@ func (c *Contest) Marks() []api.Marks {
 		all = append(all, marks)
 	}
 	return all
-}
-
-// A paper has what one model has said about each row of a test. With it, a mark follows corrected answers while its
-// member is away.
-type paper struct {
-	Answers uint64            // as in the result that it belongs to
-	Said    map[uint64]string // by the id of a row: a number or a label. Empty for no answer
-	Labels  []string          // of the keeper at that time
-	Right   map[uint64]string // the answers of the test at that time
-}
-
-func (t *Test) paperFile(id identity.ID) string {
-	return filepath.Join(Dir, fmt.Sprintf("votes-%s-%s.gob", strings.TrimSuffix(t.board, ".json"), id))
-}
-
-func (k *keeper) writePaper(id identity.ID, p paper) {
-	var file bytes.Buffer
-	_ = gob.NewEncoder(&file).Encode(p) // a buffer takes all
-	if err := k.team.Folder.Keep(k.test.paperFile(id), file.Bytes()); err != nil {
-		k.team.Log.Warn("cannot write down the votes on the test", "error", err)
-	}
-}
-
-// markAgain returns a result with the figure for the answers of now. If its votes are not there, it keeps the old one,
-// and says so.
-func (k *keeper) markAgain(id identity.ID, r result) result {
-	r.Version = cmp.Or(r.Version, k.test.lastVersion, k.test.version)
-	if r.IsOutdated = r.Version != k.test.version && r.Reason == ""; !r.IsOutdated {
-		return r
-	}
-	var p paper
-	file, _ := os.ReadFile(k.team.Folder.Path(k.test.paperFile(id))) // 0.6.0 has written none
-	if gob.NewDecoder(bytes.NewReader(file)).Decode(&p) != nil || p.Answers != r.Answers {
-		return r
-	}
-	if figure := k.test.mark(p); k.test.canMark(p) && !math.IsInf(figure, 0) {
-		r.Figure, r.Version, r.IsOutdated = figure, k.test.version, false
-		r.HadOtherAnswers = 2*k.test.countCorrected(p) > k.test.Len()
-	}
-	return r
-}
-
-// countCorrected returns how many answers of the test have changed since a paper was written.
-func (t *Test) countCorrected(p paper) (rows int) {
-	for i, id := range distinct(t.ids) {
-		if p.Right[id] != t.answers[i] {
-			rows++
-		}
-	}
-	return rows
-}
-
-// canMark reports whether a paper has each row of the test, and no label that the keeper has renamed since.
-func (t *Test) canMark(p paper) bool {
-	isRenamed := map[string]bool{}
-	for _, label := range p.Labels {
-		isRenamed[label] = ml.MatchLabel(t.labels, label) < 0
-	}
-	return !slices.ContainsFunc(distinct(t.ids), func(id uint64) bool {
-		said, ok := p.Said[id]
-		return !ok || isRenamed[said]
-	})
-}
-
-// mark returns the accuracy of a paper, or its mean absolute error.
-func (t *Test) mark(p paper) (figure float64) {
-	for i, id := range distinct(t.ids) {
-		said := p.Said[id]
-		if t.isNumber {
-			number, _ := strconv.ParseFloat(said, 64)
-			right, _ := ml.ReadNumber(t.answers[i])
-			figure += math.Abs(number - right)
-		} else if said == t.answers[i] {
-			figure++
-		}
-	}
-	return figure / float64(t.Len())
 }

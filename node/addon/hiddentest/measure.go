@@ -1,17 +1,16 @@
 package hiddentest
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"encoding/gob"
 	"encoding/json"
 	"fmt"
 	"maps"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -27,50 +26,24 @@ import (
 )
 
 const (
-	mostResults = 1000             // so that new keys cannot fill the disk
-	askedCells  = 50_000           // in one question
-	patience    = 30 * time.Second // for one question, unless the member asks for more
-	retry       = 5 * time.Second
+	askedCells = 50_000           // in one question
+	patience   = 30 * time.Second // for one question, unless the member asks for more
+	retry      = 5 * time.Second
 )
-
-// A result is how good the last model of a member is. Results stay in a file, one for each test.
-type result struct {
-	Name        string   `json:"name"`
-	Model       string   `json:"model"`
-	Figure      float64  `json:"figure"`           // as in api.Entry
-	Reason      string   `json:"reason,omitempty"` // why it has none
-	Tries       int      `json:"tries"`
-	Answers     uint64   `json:"answers"`           // a hash of them: a model that answers the same is no new try
-	Columns     []string `json:"columns,omitempty"` // of the test, that its model has got
-	MembersOnly bool     `json:"members_only,omitempty"`
-	Team        teamID   `json:"team,omitzero"`     // in which it was measured. Only the keeper sees those of another one
-	IsEarlier   bool     `json:"earlier,omitempty"` // 0.6.0 has found that it is of another team
-	IsRemoved   bool     `json:"removed,omitempty"` // it is on no board, and only in the list of marks
-
-	// What was measured, since 0.7.0.
-	Version uint64 `json:"version,omitempty"` // of the test
-	Order   uint64 `json:"order,omitempty"`   // of its questions
-	Card    uint64 `json:"card,omitempty"`    // a hash of the model's card
-
-	// What to know about the figure.
-	IsTooGood       bool   `json:"too_good,omitempty"`
-	ByCopy          bool   `json:"by_copy,omitempty"`
-	IsOutdated      bool   `json:"outdated,omitempty"`      // the test has changed, and the votes cannot be marked again
-	HadOtherAnswers bool   `json:"other_answers,omitempty"` // the votes were marked again after most answers had changed
-	NotNow          string `json:"not_now,omitempty"`       // why the model of now has no figure
-}
-
-// A teamID stands for a token. The removal of a member gives a team a token with a higher number.
-type teamID struct {
-	Digest string `json:"digest"`
-	Number uint64 `json:"number"`
-}
 
 // A model is what has answered for a member. With another one, the member is asked again.
 type model struct {
 	version   uint32
 	copy      *team.Copy
 	otherTask string
+}
+
+// votes are what a model has said about the rows of the test. Those of a lender stay in a file, since its copy votes
+// with the trust that they have earned.
+type votes struct {
+	Predictions []ml.Prediction // nil if it was not asked
+	IsTooGood   bool            // then they earn none
+	Key         uint64          // see keyOf
 }
 
 // A reply has the votes of one model.
@@ -116,33 +89,6 @@ func (k *keeper) open() {
 	defer k.mu.Unlock()
 	k.isOpen = true
 	k.save()
-}
-
-func (k *keeper) teamNow() teamID {
-	token, number := k.team.Folder.Token()
-	return teamID{token.Digest([]byte("board")), number}
-}
-
-// followTeam keeps the marks on the board when the team gets a new token, since a member was removed. It is the same team
-// if the keeper has removed them, or still knows one who has a mark.
-func (k *keeper) followTeam(hasRemoved bool) {
-	now := k.teamNow()
-	if now != k.teams[0] {
-		k.teams = [2]teamID{now, k.teams[0]}
-	}
-	isSame, hasChanged := map[teamID]bool{k.teams[1]: hasRemoved}, false
-	for id, r := range k.results {
-		isSame[r.Team] = isSame[r.Team] || r.Team != now && k.team.Cluster.Knows(id)
-	}
-	for id, r := range k.results {
-		if r.Team != now && (id == k.team.Folder.Key().ID() || isSame[r.Team] && r.Team.Number < now.Number) {
-			r.Team, hasChanged = now, true
-			k.results[id] = r
-		}
-	}
-	if hasChanged {
-		k.save()
-	}
 }
 
 // look begins to measure the members of a view that are due.
@@ -241,51 +187,6 @@ func (k *keeper) forgetReply(id identity.ID) {
 	k.team.Changed()
 }
 
-// keep puts a result on the board. A member that has not answered itself keeps the figure of its last model.
-func (k *keeper) keep(m *team.Member, r result, said paper, hasAnswered bool) {
-	k.followTeam(false) // this member's old mark may be the only sign that it is the same team
-	old, isKnown := k.results[m.ID]
-	if !isKnown && len(k.results) >= mostResults || !k.team.Cluster.Knows(m.ID) && m.ID != k.team.Now().Self.ID {
-		return
-	}
-	r.Model, r.Tries = m.Kind, old.Tries
-	r.Version, r.Order, r.Card = k.test.version, k.test.order, hashCard(0, m)
-	if old.Tries > 0 && (!hasAnswered || r.ByCopy && !old.ByCopy) {
-		old.NotNow = r.Reason
-		r = old
-	} else if hasAnswered {
-		k.writePaper(m.ID, said)
-		if k.isNewTry(old, r) {
-			r.Tries++
-		}
-	}
-	r.Name, r.MembersOnly, r.Team, r.IsEarlier, r.IsRemoved = nameOf(m), m.MembersOnly, k.teams[0], false, false
-	k.results[m.ID] = r
-	k.save()
-}
-
-// isNewTry reports whether a member has changed its answers, and not the keeper the questions.
-func (k *keeper) isNewTry(old, now result) bool {
-	hasOtherQuestions := old.Order != now.Order || old.Version != now.Version
-	isSameModel := old.Card == now.Card || old.Card == 0 && old.IsOutdated // 0.6.0 has not written it down
-	return old.Tries == 0 || now.Answers != old.Answers && k.test.lacks(old.Columns) == "" && !(hasOtherQuestions && isSameModel)
-}
-
-// nameOf returns the name of a member without what tells it from another one in the view.
-func nameOf(m *team.Member) string {
-	return strings.TrimSuffix(m.Name, " ("+m.ID.Short()+")")
-}
-
-func (k *keeper) save() {
-	if !k.isOpen {
-		return
-	}
-	text, _ := json.Marshal(k.results) // its figures are finite
-	if err := k.team.Folder.Keep(k.file, text); err != nil {
-		k.team.Log.Warn("cannot write down the board", "error", err)
-	}
-}
-
 // ask has a member answer the test.
 func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predictions []ml.Prediction, said paper, r result, err error) {
 	given := k.test.asked.For(m.Card.Card, m.Names)
@@ -311,64 +212,82 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 	return predictions, said, r, nil
 }
 
-// paperOf writes down the votes of a model. All members are measured on all rows, so that nobody gains by leaving out the
-// hard ones: a missing label is wrong, and a missing number is the median of the keeper.
-func (t *Test) paperOf(v *team.View, ballots []vote.Ballot) paper {
-	p := paper{Said: map[uint64]string{}, Labels: t.labels, Right: map[uint64]string{}}
-	for i, id := range distinct(t.ids) {
-		p.Right[id] = t.answers[i]
-		switch b := ballots[i]; {
-		case t.isNumber && b.Abstain != "":
-			p.Said[id] = strconv.FormatFloat(v.Self.Number.Typical, 'g', -1, 64)
-		case t.isNumber:
-			p.Said[id] = strconv.FormatFloat(b.Number, 'g', -1, 64)
-		case b.Abstain != "":
-			p.Said[id] = ""
-		case b.Label == v.LabelOf(t.answers[i]):
-			p.Said[id] = t.answers[i]
-		default:
-			p.Said[id] = v.Labels[b.Label]
-		}
-	}
-	return p
+// keyOf tells votes from those on other rows, and from those of another model.
+func (k *keeper) keyOf(m *team.Member) uint64 { return hashCard(k.test.order, m) }
+
+func hashCard(start uint64, m *team.Member) uint64 {
+	card, _ := json.Marshal(m.Card.Card) // it has come as JSON
+	return table.Hash(start, string(card))
 }
 
-// score returns the result of some votes.
-func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, said paper) (r result) {
-	voted, learnt := 0, 0
-	for _, b := range ballots {
-		if b.Abstain == "" {
-			voted++
-		}
-		if b.Origin.IsLearnt() && (b.Origin != vote.HeldOut || m.Folds == team.FoldsReported) {
-			learnt++
-		}
+func votesFile(id identity.ID) string { return filepath.Join(Dir, "votes-"+string(id)+".gob") }
+
+func (k *keeper) writeVotes(id identity.ID, v votes) {
+	var file bytes.Buffer
+	_ = gob.NewEncoder(&file).Encode(v) // a buffer takes all
+	if err := k.team.Folder.Keep(votesFile(id), file.Bytes()); err != nil {
+		k.team.Log.Warn("cannot write down the votes on the test", "error", err)
 	}
-	mostLearnt := len(ballots) / 20
-	if m.Format < 6 { // it also takes a row for learnt that is equal to one of its own by chance
-		mostLearnt = len(ballots) / 2
-	}
-	r.Figure = t.mark(said)
-	switch {
-	case voted == 0 || math.IsInf(r.Figure, 0):
-		r.Figure, r.Reason = 0, "it has no answer to any row"
-	case learnt > mostLearnt:
-		r.Figure, r.Reason = 0, "it has learnt from rows of the test"
-	case t.isGivenAway:
-	case v.Self.HandsOut != "" || m.Copy != nil: // else it looks rows up, and its own ones may just be harder
-		r.IsTooGood = isTooGood(m, r.Figure, len(ballots))
-	}
-	return r
 }
 
-// isTooGood reports whether a model has less than half of the error that is on its card, and by more than chance. It may
-// have learnt the rows of the test in a form that it does not recognise.
-func isTooGood(m *team.Member, figure float64, rows int) bool {
-	const surely = 3 // standard errors
-	loss, usual, variance := 1-figure, 1-m.Accuracy, m.Accuracy*(1-m.Accuracy)
-	if m.Number != nil {
-		loss, usual, variance = figure, m.Number.Error, m.Number.Error*m.Number.Error
+// votesOf returns the votes of the model that answers for a member now. They are empty while there are none.
+func (k *keeper) votesOf(v *team.View, m *team.Member) (kept votes) {
+	k.mu.Lock()
+	r, wasAsked := k.replies[m.ID]
+	isStale := m.Awaited || !m.CanVote() || k.isDue(v, m)
+	k.mu.Unlock()
+	if isStale {
+		return votes{}
+	} else if wasAsked {
+		return r.votes
 	}
-	noise := math.Sqrt(variance/float64(rows) + variance/float64(m.Rows))
-	return variance > 0 && loss < usual/2 && usual-loss > surely*noise
+	file, _ := os.ReadFile(k.team.Folder.Path(votesFile(m.ID))) // else it has not been here with this test
+	if gob.NewDecoder(bytes.NewReader(file)).Decode(&kept) != nil || kept.Key != k.keyOf(m) {
+		return votes{}
+	}
+	return kept
+}
+
+// Evidence returns the test for an exam: its rows, their answers, and the vote of each voter on each row. Without a
+// test, there are no rows.
+func (c *Contest) Evidence(v *team.View) (asked question.Rows, answers []string, all [][]vote.Ballot) {
+	k := c.keeper
+	if k == nil {
+		return asked, nil, nil
+	}
+	for range k.test.answers {
+		all = append(all, slices.Repeat([]vote.Ballot{{Abstain: "it has not answered"}}, len(v.Voters)))
+	}
+	for j, m := range v.Voters {
+		its := k.votesOf(v, m)
+		if len(its.Predictions) != len(all) {
+			continue
+		}
+		ballots, _ := m.Ballots(k.test.asked.For(m.Card.Card, m.Names), its.Predictions) // they were scored, so they fit
+		for i, b := range ballots {
+			if its.IsTooGood && j > 0 {
+				b.Origin = vote.TooGood
+			}
+			all[i][j] = b
+		}
+	}
+	return k.test.asked, k.test.answers, all
+}
+
+// TestUnits returns the same number for rows of the test that belong together, or nil.
+func (c *Contest) TestUnits() []int32 {
+	if c.keeper == nil {
+		return nil
+	}
+	return c.keeper.test.units
+}
+
+// IsReady reports whether each member of a view has been asked about the own test.
+func (c *Contest) IsReady(v *team.View) bool {
+	if c.keeper == nil {
+		return true
+	}
+	c.keeper.mu.Lock()
+	defer c.keeper.mu.Unlock()
+	return !slices.ContainsFunc(v.Members, func(m *team.Member) bool { return m.Awaited || c.keeper.isDue(v, m) })
 }
