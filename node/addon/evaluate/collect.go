@@ -8,6 +8,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/node/addon/evaluate/collect"
 	"caucus/node/addon/evaluate/heldout"
 	"caucus/node/addon/evaluate/judge"
 	"caucus/node/api"
@@ -44,7 +45,7 @@ func (e *Examiner) collect(ctx context.Context, v *team.View) (ev judge.Evidence
 	if ev.Table != nil && ev.Problem == nil {
 		ev.Means, ev.Problem = e.onMeans(ctx, v, ev.NeedsMeans())
 	}
-	ev.Failed = e.votes.failed
+	ev.Failed = e.votes.Failed()
 	return ev
 }
 
@@ -53,20 +54,24 @@ func (e *Examiner) onLabelled(ctx context.Context, ev *judge.Evidence) {
 	v := ev.View
 	mine, others := e.Labelled()
 	labelled := slices.Concat(others, mine)
-	q := questionSet{name: "labelled", by: e.ownerElseCopy(v)}
+	q := collect.Questions{Name: "labelled"}
+	q.Answerers = func(m *team.Member) []*team.Member {
+		answerers, _ := collect.Answerers(v, m, e.Here || v.IsShutOut(m))
+		return answerers
+	}
 	features, answers := make([]api.Features, len(labelled)), make([]string, len(labelled))
 	for k, row := range labelled {
 		features[k].ByName, answers[k] = row.Features, row.Label
 		if v.Self.Number != nil { // 0.2.0 has kept 12% as 0.12
 			answers[k] = v.Self.Label(row.Label)
 		}
-		q.keys = append(q.keys, checksum(row.Features))
+		q.Keys = append(q.Keys, collect.Hash(row.Features))
 	}
 	var err error
 	if q.Rows, err = v.Rows(features); err != nil { // the own model has no labels yet
 		return
 	}
-	votes := e.votes.ask(team.WithAbout(ctx, api.SentLabelled), v, q)
+	votes := e.votes.Ask(team.WithAbout(ctx, api.SentLabelled), v, q)
 	ev.Given = len(labelled)
 	for k, row := range e.sentRows(ev, e.heldOut.NewFinder(), q.Rows, answers, votes) {
 		switch {
@@ -76,19 +81,6 @@ func (e *Examiner) onLabelled(ctx context.Context, ev *judge.Evidence) {
 		default:
 			ev.Labelled = append(ev.Labelled, row)
 		}
-	}
-}
-
-// ownerElseCopy prefers the member itself: its copy does not know which rows it has learnt from.
-func (e *Examiner) ownerElseCopy(v *team.View) func(*team.Member) []*team.Member {
-	return func(m *team.Member) []*team.Member {
-		if !e.Here && !v.IsShutOut(m) {
-			return slices.CompactFunc([]*team.Member{m.By(nil), m.By(m.Lent)}, func(a, b *team.Member) bool { return a.Copy == b.Copy })
-		}
-		if home, whyNot := v.AtHome(m); whyNot == "" {
-			return []*team.Member{home}
-		}
-		return nil
 	}
 }
 

@@ -25,6 +25,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/groups"
 	"caucus/ml/train"
+	"caucus/node/addon/evaluate/collect"
 	"caucus/node/addon/evaluate/finding"
 	"caucus/node/addon/evaluate/heldout"
 	"caucus/node/addon/evaluate/judge"
@@ -61,7 +62,7 @@ type Examiner struct {
 	first   ml.Card     // of the own model, which may get other names later
 	groups  *groups.Set // of the table; nil if the others are not told
 	heldOut *heldout.Votes
-	votes   store
+	votes   collect.Cache
 	last    atomic.Pointer[judge.Result]
 
 	waiting  atomic.Int32 // people, see Hurry
@@ -88,7 +89,8 @@ func Start(t *team.Team, c Config) *Examiner {
 	e := &Examiner{Config: c, team: t, first: self.Model.Card(), groups: self.Groups, refits: map[*train.Model]train.Unseen{}}
 	e.load()
 	e.heldOut = heldout.Start(t, c.Config)
-	e.votes.open(t.Folder)
+	e.votes.Limits = collect.Limits{Timeout: 10 * time.Second}
+	e.votes.Load(t.Folder)
 	t.Refresh() // so that the first view to examine has all that
 
 	var again atomic.Bool
@@ -102,7 +104,7 @@ func Start(t *team.Team, c Config) *Examiner {
 		v = e.awaitCalm(ctx, v)
 		e.examine(ctx, v)
 		examined = v.Models
-		if wait := e.votes.retryAfter(); wait > 0 {
+		if wait := e.votes.RetryAfter(2 * time.Second); wait > 0 {
 			timer.Reset(wait)
 		}
 	})
@@ -173,7 +175,7 @@ func (e *Examiner) examine(ctx context.Context, v *team.View) {
 			kept.Own = r.Own
 		}
 	})
-	if err := e.votes.save(e.team.Cluster.Knows); err != nil {
+	if err := e.votes.Save(e.team.Folder, e.team.Cluster.Knows); err != nil {
 		e.team.Log.Warn("cannot write down the votes of the exam, so they are asked for again", "error", err)
 	}
 }

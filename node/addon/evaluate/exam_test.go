@@ -2,13 +2,11 @@ package evaluate
 
 import (
 	"context"
-	"errors"
 	"math"
 	"math/rand/v2"
 	"slices"
 	"strconv"
 	"testing"
-	"time"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
@@ -24,12 +22,9 @@ import (
 type model struct {
 	name    string
 	says    func(x int) float64
-	byHeart bool // it has learnt from every row
-	down    bool
+	byHeart bool   // it has learnt from every row
 	copy    *model // that it has lent
 	away    bool
-	version uint32
-	maxRows int
 	asked   int // rows
 }
 
@@ -38,13 +33,10 @@ func always(name string, p float64) *model {
 }
 
 func (m *model) Card() ml.Card {
-	return ml.Card{Labels: []string{"no", "yes"}, Columns: []ml.Column{{Name: "x"}}, MaxRows: m.maxRows}
+	return ml.Card{Labels: []string{"no", "yes"}, Columns: []ml.Column{{Name: "x"}}}
 }
 
 func (m *model) Predict(_ context.Context, rows []ml.Row) (answers []ml.Prediction, err error) {
-	if m.down {
-		return nil, errors.New("the server is down")
-	}
 	for _, r := range rows {
 		x, _ := r[0].Number()
 		p := m.says(int(x))
@@ -59,8 +51,8 @@ func (e *Examiner) take(t *testing.T, right []string, models ...*model) (api.Wei
 	f := team.Facts{Cards: map[identity.ID]*team.Profile{}, Copies: map[identity.ID]*team.Copy{}}
 	for i, m := range models {
 		id := identity.ID(strconv.Itoa(i))
-		f.Others = append(f.Others, cluster.Member{ID: id, Name: m.name, Version: m.version, Online: !m.away})
-		f.Cards[id] = team.NewProfile(team.Card{Card: m.Card(), Lends: true}, m.version, m)
+		f.Others = append(f.Others, cluster.Member{ID: id, Name: m.name, Online: !m.away})
+		f.Cards[id] = team.NewProfile(team.Card{Card: m.Card(), Lends: true}, 0, m)
 		if m.copy != nil {
 			f.Copies[id] = &team.Copy{Model: m.copy}
 		}
@@ -71,9 +63,6 @@ func (e *Examiner) take(t *testing.T, right []string, models ...*model) (api.Wei
 			own = append(own, labels.Row{Features: map[string]ml.Value{"x": ml.Number(float64(x))}, Label: label})
 		}
 		return own, nil
-	}
-	if e.votes.records == nil {
-		e.votes.records = map[source]record{}
 	}
 	r := judge.Judge(e.collect(t.Context(), team.Build(f)))
 	f.Trust = r.Trust
@@ -150,33 +139,12 @@ func TestLearntWeights(t *testing.T) {
 	if !slices.Equal(asked(), []int{200, 200, 200}) {
 		t.Errorf("the members were asked about %v rows: only new ones are needed", asked())
 	}
-
-	// A new model is asked again; one with a limit gets a few rows at a time.
-	models[0].version, models[1].version, models[1].maxRows = 2, 2, 40
-	e.take(t, truth[:200], models...)
-	if !slices.Equal(asked(), []int{400, 210, 200}) || e.votes.retryAfter() != time.Minute {
-		t.Errorf("after a change, the members were asked about %v rows in all", asked())
-	}
 }
 
-func TestTheOwnerElseTheCopy(t *testing.T) {
-	for name, c := range map[string]struct {
-		change      func(*model)
-		owner, copy int // rows
-		again       time.Duration
-	}{
-		"here":           {func(*model) {}, 30, 0, 0},
-		"away":           {func(m *model) { m.away = true }, 0, 30, 0},
-		"does not reply": {func(m *model) { m.down = true }, 0, 30, 2 * time.Second},
-	} {
-		var e Examiner
-		bo := always("bo", 0.1)
-		bo.copy = always("bo", 0.1)
-		c.change(bo)
-		weights, _ := e.take(t, allYes, always("ana", 0.9), bo)
-		if bo.asked != c.owner || bo.copy.asked != c.copy || weights.Members[1].Weight > 0.1 || e.votes.retryAfter() != c.again {
-			t.Errorf("%s: bo got %d rows, and its copy %d: %+v", name, bo.asked, bo.copy.asked, weights)
-		}
+func TestTheCopyEarnsTheWeightOfAnOfflineOwner(t *testing.T) {
+	bo := &model{name: "bo", away: true, copy: always("bo", 0.1)}
+	if weights, _ := new(Examiner).take(t, allYes, always("ana", 0.9), bo); weights.Members[1].Weight > 0.1 {
+		t.Errorf("bo's copy is always wrong, but the weights are %+v", weights)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/train"
+	"caucus/node/addon/evaluate/collect"
 	"caucus/node/addon/evaluate/judge"
 	"caucus/node/api"
 	"caucus/node/question"
@@ -33,14 +34,14 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, erro
 		inTable = e.heldOut.ByPlace(baseline.Rows)
 	}
 	inTable = inTable[:min(len(inTable), mostRows)]
-	q := questionSet{name: "table", Rows: e.tableRows(v, inTable)}
+	q := collect.Questions{Name: "table", Rows: e.tableRows(v, inTable)}
 	for _, row := range inTable {
-		q.keys = append(q.keys, e.heldOut.Key(row))
+		q.Keys = append(q.Keys, e.heldOut.Key(row))
 	}
-	q.heldOut = func(ctx context.Context, m *team.Member) ([]ml.Prediction, error) {
+	q.HeldOut = func(ctx context.Context, m *team.Member) ([]ml.Prediction, error) {
 		return e.heldOut.Of(ctx, m, inTable)
 	}
-	q.by = func(m *team.Member) []*team.Member {
+	q.Answerers = func(m *team.Member) []*team.Member {
 		if judge.AskByPlace(m) {
 			return []*team.Member{m.By(nil)}
 		} else if m.Lent != nil && judge.OnTable(m) == vote.OtherRows {
@@ -48,7 +49,7 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, erro
 		}
 		return nil
 	}
-	votes := e.votes.ask(ctx, v, q)
+	votes := e.votes.Ask(ctx, v, q)
 	for j, m := range v.Voters {
 		for k := 0; k < len(votes) && m.CanVote(); k++ {
 			votes[k][j].Origin = judge.OriginOf(m, votes[k][j].Origin, true)
@@ -84,12 +85,12 @@ func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Me
 	if err != nil {
 		return nil, err
 	}
-	q := questionSet{name: "means", by: answerers}
+	q := collect.Questions{Name: "means", Answerers: answerers}
 	q.Rows = e.asQuestions(v, e.groups.ColumnsOf(e.first), e.groups.Same, len(e.groups.Rows), e.meanOf)
 	for _, mean := range q.Values {
-		q.keys = append(q.keys, checksum(mean))
+		q.Keys = append(q.Keys, collect.Hash(mean))
 	}
-	byGroup, at := e.votes.ask(team.WithAbout(ctx, api.SentMadeUp), v, q), map[int]int{}
+	byGroup, at := e.votes.Ask(team.WithAbout(ctx, api.SentMadeUp), v, q), map[int]int{}
 	for k, row := range unseen.Rows {
 		at[row] = k
 	}

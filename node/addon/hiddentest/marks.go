@@ -152,7 +152,7 @@ func (k *keeper) keep(m *team.Member, r result, said paper, hasAnswered bool) {
 		old.NotNow = r.Reason
 		r = old
 	} else if hasAnswered {
-		k.writePaper(m.ID, said)
+		k.saveVotes(k.test.paperFile(m.ID), said)
 		if k.isNewTry(old, r) {
 			r.Tries++
 		}

@@ -1,10 +1,8 @@
 package hiddentest
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/gob"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -19,17 +17,14 @@ import (
 	"caucus/cluster/reach"
 	"caucus/ml"
 	"caucus/ml/table"
+	"caucus/node/addon/evaluate/collect"
 	"caucus/node/api"
 	"caucus/node/question"
 	"caucus/node/team"
 	"caucus/node/vote"
 )
 
-const (
-	askedCells = 50_000           // in one question
-	patience   = 30 * time.Second // for one question, unless the member asks for more
-	retry      = 5 * time.Second
-)
+const retryDelay = 5 * time.Second // before a member that failed to answer is asked again
 
 // A model is what has answered for a member. With another one, the member is asked again.
 type model struct {
@@ -113,10 +108,12 @@ func (k *keeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot 
 		return m, otherTask(v.Self, m)
 	case m.MaxRows > 0:
 		return m, "it answers too few rows in a minute"
-	case k.here:
-		return v.AtHome(m)
 	}
-	return m.By(nil), ""
+	answerers, whyNot := collect.Answerers(v, m, k.here)
+	if whyNot != "" {
+		return m, whyNot
+	}
+	return answerers[0], ""
 }
 
 // otherTask says why a member does not take part, in words that hold on each node.
@@ -160,13 +157,13 @@ func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	}
 	if same := k.team.Refresh().Member(m.ID); err != nil || same == nil || same.Version != m.Version { // another model may have answered
 		now.Predictions, r = nil, result{Reason: "it has not answered yet"}
-		time.AfterFunc(retry, func() { k.forgetReply(m.ID) })
+		time.AfterFunc(retryDelay, func() { k.forgetReply(m.ID) })
 	}
 	now.IsTooGood, now.Key = r.IsTooGood, k.keyOf(m)
 	if !m.Lends {
 		_ = k.team.Folder.Remove(votesFile(m.ID)) // mostly there is none
 	} else if now.Predictions != nil && by.Copy == nil && m.ID != v.Self.ID {
-		k.writeVotes(m.ID, now.votes)
+		k.saveVotes(votesFile(m.ID), now.votes)
 	}
 	k.mu.Lock()
 	k.replies[m.ID] = now
@@ -190,12 +187,9 @@ func (k *keeper) forgetReply(id identity.ID) {
 // ask has a member answer the test.
 func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predictions []ml.Prediction, said paper, r result, err error) {
 	given := k.test.asked.For(m.Card.Card, m.Names)
-	for part := range slices.Chunk(given, 1+askedCells/max(1, len(m.Columns))) {
-		more, err := m.InExam().Predict(team.WithAbout(ctx, api.SentTestRows), part, max(patience, v.Patience(len(part))))
-		if err != nil {
-			return nil, said, r, err
-		}
-		predictions = append(predictions, more...)
+	limits := collect.Limits{Timeout: 30 * time.Second, BatchCells: 50_000}
+	if predictions, err = collect.Ask(team.WithAbout(ctx, api.SentTestRows), v, m, given, limits); err != nil {
+		return nil, said, r, err
 	}
 	ballots, err := m.Ballots(given, predictions)
 	if err != nil {
@@ -222,10 +216,8 @@ func hashCard(start uint64, m *team.Member) uint64 {
 
 func votesFile(id identity.ID) string { return filepath.Join(Dir, "votes-"+string(id)+".gob") }
 
-func (k *keeper) writeVotes(id identity.ID, v votes) {
-	var file bytes.Buffer
-	_ = gob.NewEncoder(&file).Encode(v) // a buffer takes all
-	if err := k.team.Folder.Keep(votesFile(id), file.Bytes()); err != nil {
+func (k *keeper) saveVotes(file string, votes any) {
+	if err := collect.Save(k.team.Folder, file, votes); err != nil {
 		k.team.Log.Warn("cannot write down the votes on the test", "error", err)
 	}
 }
@@ -241,8 +233,7 @@ func (k *keeper) votesOf(v *team.View, m *team.Member) (kept votes) {
 	} else if wasAsked {
 		return r.votes
 	}
-	file, _ := os.ReadFile(k.team.Folder.Path(votesFile(m.ID))) // else it has not been here with this test
-	if gob.NewDecoder(bytes.NewReader(file)).Decode(&kept) != nil || kept.Key != k.keyOf(m) {
+	if !collect.Load(k.team.Folder, votesFile(m.ID), &kept) || kept.Key != k.keyOf(m) {
 		return votes{}
 	}
 	return kept
@@ -255,9 +246,7 @@ func (c *Contest) Evidence(v *team.View) (asked question.Rows, answers []string,
 	if k == nil {
 		return asked, nil, nil
 	}
-	for range k.test.answers {
-		all = append(all, slices.Repeat([]vote.Ballot{{Abstain: "it has not answered"}}, len(v.Voters)))
-	}
+	all = collect.NoVotes(v, len(k.test.answers))
 	for j, m := range v.Voters {
 		its := k.votesOf(v, m)
 		if len(its.Predictions) != len(all) {

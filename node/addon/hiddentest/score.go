@@ -1,12 +1,9 @@
 package hiddentest
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/gob"
 	"fmt"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -14,6 +11,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/node/addon/evaluate/collect"
 	"caucus/node/team"
 	"caucus/node/vote"
 )
@@ -108,14 +106,6 @@ func (t *Test) paperFile(id identity.ID) string {
 	return filepath.Join(Dir, fmt.Sprintf("votes-%s-%s.gob", strings.TrimSuffix(t.board, ".json"), id))
 }
 
-func (k *keeper) writePaper(id identity.ID, p paper) {
-	var file bytes.Buffer
-	_ = gob.NewEncoder(&file).Encode(p) // a buffer takes all
-	if err := k.team.Folder.Keep(k.test.paperFile(id), file.Bytes()); err != nil {
-		k.team.Log.Warn("cannot write down the votes on the test", "error", err)
-	}
-}
-
 // markAgain returns a result with the figure for the answers of now. If its votes are not there, it keeps the old one,
 // and says so.
 func (k *keeper) markAgain(id identity.ID, r result) result {
@@ -124,8 +114,7 @@ func (k *keeper) markAgain(id identity.ID, r result) result {
 		return r
 	}
 	var p paper
-	file, _ := os.ReadFile(k.team.Folder.Path(k.test.paperFile(id))) // 0.6.0 has written none
-	if gob.NewDecoder(bytes.NewReader(file)).Decode(&p) != nil || p.Answers != r.Answers {
+	if !collect.Load(k.team.Folder, k.test.paperFile(id), &p) || p.Answers != r.Answers { // 0.6.0 saved no papers
 		return r
 	}
 	if figure := k.test.mark(p); k.test.canMark(p) && !math.IsInf(figure, 0) {

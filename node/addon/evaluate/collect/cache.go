@@ -1,0 +1,224 @@
+package collect
+
+import (
+	"context"
+	"encoding/json"
+	"hash/crc32"
+	"hash/fnv"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"caucus/cluster/identity"
+	"caucus/cluster/state"
+	"caucus/ml"
+	"caucus/node/question"
+	"caucus/node/team"
+	"caucus/node/vote"
+)
+
+const (
+	cacheFile      = "votes.gob" // in the state folder
+	maxLimitedRows = 50          // total number of rows in a set that a rate-limited member is asked about
+)
+
+// Questions is a set of rows to ask the voters about.
+type Questions struct {
+	question.Rows
+	Name      string                            // identifies the set in the cache file
+	Keys      []uint64                          // hash of each row
+	Answerers func(*team.Member) []*team.Member // the models that may answer for a voter, in order of preference
+
+	// HeldOut, if not nil, fetches a member's held-out predictions for all rows. Only lent copies then see the rows.
+	HeldOut func(context.Context, *team.Member) ([]ml.Prediction, error)
+}
+
+// A source is the key of the cache: a member or its lent copy, and the name of a set of questions.
+type source struct {
+	ID   identity.ID
+	Set  string
+	Copy bool
+}
+
+// A record has one model's predictions. It must not depend on the team's token, which changes when a member is removed.
+type record struct {
+	Model   uint64                   // hash of the model's card and this node's columns; a change invalidates Votes
+	Version uint32                   // the member's version or the copy's checksum; after a change, the model is asked again
+	Votes   map[uint64]ml.Prediction // keyed by the hash of the row
+}
+
+// A Cache remembers predictions, so that each model is asked about each row only once. A teammate's predictions still
+// count while it is offline and its lent copy votes. The zero value is an empty cache. It is not safe for concurrent use.
+type Cache struct {
+	Limits   Limits
+	failures int // consecutive exams in which a request failed
+
+	mu         sync.Mutex // guards the fields below among the goroutines of Ask
+	records    map[source]record
+	unsaved    bool
+	failed     bool // a request has failed
+	unfinished bool // a rate-limited member has rows left to answer
+}
+
+// Load fills the cache from the state folder. A missing or damaged file leaves it empty.
+func (c *Cache) Load(folder *state.Folder) {
+	if !Load(folder, cacheFile, &c.records) {
+		c.records = nil
+	}
+}
+
+// Save forgets the members that have left the team, and persists the predictions that came from other nodes.
+func (c *Cache) Save(folder *state.Folder, isKnown func(identity.ID) bool) error {
+	self, before := folder.Key().ID(), len(c.records)
+	maps.DeleteFunc(c.records, func(from source, _ record) bool { return from.ID != self && !isKnown(from.ID) })
+	if !c.unsaved && len(c.records) == before {
+		return nil
+	}
+	c.unsaved = false
+	remote := maps.Clone(c.records)
+	maps.DeleteFunc(remote, func(from source, r record) bool { return from.Copy || from.ID == self || len(r.Votes) == 0 })
+	return Save(folder, cacheFile, remote)
+}
+
+// Failed reports whether a request has failed since the last call of RetryAfter.
+func (c *Cache) Failed() bool { return c.failed }
+
+// RetryAfter is called once after each exam. It returns when to ask for the missing votes, or 0 if none are missing.
+// After failures, the delay starts at backoff and doubles each time.
+func (c *Cache) RetryAfter(backoff time.Duration) (wait time.Duration) {
+	if c.unfinished {
+		wait = time.Minute
+	}
+	if c.failed {
+		wait = backoff << min(c.failures, 10)
+		c.failures++
+	} else {
+		c.failures = 0
+	}
+	c.failed, c.unfinished = false, false
+	return wait
+}
+
+// Ask returns the votes on q, indexed by row and voter. The Origin of each vote is what its voter claims.
+func (c *Cache) Ask(ctx context.Context, v *team.View, q Questions) [][]vote.Ballot {
+	if c.records == nil {
+		c.records = map[source]record{}
+	}
+	votes := NoVotes(v, q.Len())
+	var asking sync.WaitGroup
+	for j, voter := range v.Voters {
+		if !voter.CanVote() || q.Len() == 0 {
+			continue
+		}
+		asking.Go(func() {
+			rows, done := v.Knows().For(j, q.Rows), make([]bool, q.Len())
+			for _, m := range q.Answerers(voter) {
+				known := c.predictions(ctx, v, q, m, rows, done)
+				for k, key := range q.Keys {
+					if p, ok := known[key]; ok && !done[k] {
+						if ballots, err := m.Ballots(rows[k:k+1], []ml.Prediction{p}); err == nil {
+							votes[k][j], done[k] = ballots[0], true
+						}
+					}
+				}
+			}
+		})
+	}
+	asking.Wait()
+	c.prune(q)
+	return votes
+}
+
+// prune forgets the votes on rows that are no longer in q, such as labelled rows that were deleted.
+func (c *Cache) prune(q Questions) {
+	isAsked := map[uint64]bool{}
+	for _, key := range q.Keys {
+		isAsked[key] = true
+	}
+	for from, r := range c.records {
+		if before := len(r.Votes); from.Set == q.Name {
+			maps.DeleteFunc(r.Votes, func(key uint64, _ ml.Prediction) bool { return !isAsked[key] })
+			c.unsaved = c.unsaved || len(r.Votes) < before
+		}
+	}
+}
+
+// predictions returns m's predictions by row hash, after asking m about the rows that are neither cached nor done.
+// If m is offline or the request fails, it returns m's earlier predictions.
+func (c *Cache) predictions(ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, done []bool) map[uint64]ml.Prediction {
+	from := source{m.ID, q.Name, m.Copy != nil}
+	now := record{Model: Hash(m.Card.Card, v.Self.Names.List), Version: m.Version, Votes: map[uint64]ml.Prediction{}}
+	if from.Copy {
+		now.Version = crc32.ChecksumIEEE(m.Copy.File)
+	}
+	c.mu.Lock()
+	old := c.records[from]
+	c.mu.Unlock()
+	if old.Model != now.Model {
+		old.Votes = nil
+	} else if old.Version == now.Version {
+		now.Votes = old.Votes
+	}
+	var missing []int
+	for k, key := range q.Keys {
+		if _, ok := now.Votes[key]; !ok && !done[k] {
+			missing = append(missing, k)
+		}
+	}
+	asked := missing[len(missing)-quota(m, len(missing), len(now.Votes)):] // under a rate limit, prefer the newest rows
+	if len(asked) == 0 || !m.CanVote() {
+		return old.Votes
+	}
+	predictions, ok := c.fetch(ctx, v, q, m, rows, asked, len(old.Votes) > 0)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !ok {
+		c.failed = true
+		return old.Votes
+	}
+	for i, p := range predictions {
+		now.Votes[q.Keys[asked[i]]] = p
+	}
+	c.records[from], c.unsaved = now, c.unsaved || !from.Copy && m.ID != v.Self.ID
+	c.unfinished = c.unfinished || quota(m, len(missing)-len(asked), len(now.Votes)) > 0
+	return now.Votes
+}
+
+// Hash returns a hash of the JSON encoding of values, for use as a cache key.
+func Hash(values ...any) uint64 {
+	h := fnv.New64a()
+	_ = json.NewEncoder(h).Encode(values) // cannot fail: cards and rows are also sent as JSON
+	return h.Sum64()
+}
+
+// quota returns how many missing rows to send to m now. It leaves most of a member's rate limit for users' questions.
+func quota(m *team.Member, missing, answered int) int {
+	if m.MaxRows == 0 {
+		return missing
+	}
+	return max(0, min(missing, maxLimitedRows-answered, max(1, m.MaxRows/4)))
+}
+
+// fetch asks m about the rows at the given indexes, and reports whether it answered. Before 0.5.0, a node whose model
+// server is down abstains on every row, so such a reply counts as a failure unless the member has answered before.
+func (c *Cache) fetch(ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, indexes []int, hasAnswered bool) ([]ml.Prediction, bool) {
+	if q.HeldOut != nil && m.Copy == nil {
+		ctx, cancel := context.WithTimeout(ctx, c.Limits.Timeout)
+		defer cancel()
+		all, err := q.HeldOut(ctx, m)
+		return pick(all, indexes), err == nil
+	}
+	predictions, err := Ask(ctx, v, m, pick(rows, indexes), c.Limits)
+	mayBeDown := m.Copy == nil && m.Format < 5 && !hasAnswered
+	hasVote := slices.ContainsFunc(predictions, func(p ml.Prediction) bool { return p.Abstain == "" })
+	return predictions, err == nil && (hasVote || !mayBeDown)
+}
+
+// pick returns the values at the given indexes, or nil if values is nil.
+func pick[T any](values []T, indexes []int) (picked []T) {
+	for i := 0; i < len(indexes) && values != nil; i++ {
+		picked = append(picked, values[indexes[i]])
+	}
+	return picked
+}
