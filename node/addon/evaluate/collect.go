@@ -18,8 +18,8 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// collect asks the voters of a view about all that this node has.
-func (e *Examiner) collect(ctx context.Context, v *team.View) (ev judge.Evidence) {
+// gatherEvidence collects the votes on all rows with known answers: this node's table, labelled rows and hidden test.
+func (e *Examiner) gatherEvidence(ctx context.Context, v *team.View) (ev judge.Evidence) {
 	e.mu.Lock()
 	ev.View, ev.Tests = v, maps.Clone(e.results.Tests)
 	e.mu.Unlock()
@@ -36,7 +36,7 @@ func (e *Examiner) collect(ctx context.Context, v *team.View) (ev judge.Evidence
 		asked, answers, votes := e.Test(v)
 		ev.Test = e.sentRows(&ev, e.heldOut.NewFinder(), asked, answers, votes)
 		for k, unit := range e.TestUnits {
-			ev.Test[k].Case = 1 + int(unit) // its scoreboard has no rows of the table
+			ev.Test[k].Case = 1 + int(unit) // cannot clash with the table's cases, which are scored separately
 		}
 	}
 	if ev.NeedsBaseline(nil) {
@@ -49,7 +49,7 @@ func (e *Examiner) collect(ctx context.Context, v *team.View) (ev judge.Evidence
 	return ev
 }
 
-// onLabelled asks about the labelled rows of this node and of its teachers.
+// onLabelled adds to ev the votes on labelled rows, both this node's and the ones that teammates have shared.
 func (e *Examiner) onLabelled(ctx context.Context, ev *judge.Evidence) {
 	v := ev.View
 	mine, others := e.Labelled()
@@ -62,13 +62,13 @@ func (e *Examiner) onLabelled(ctx context.Context, ev *judge.Evidence) {
 	features, answers := make([]api.Features, len(labelled)), make([]string, len(labelled))
 	for k, row := range labelled {
 		features[k].ByName, answers[k] = row.Features, row.Label
-		if v.Self.Number != nil { // 0.2.0 has kept 12% as 0.12
+		if v.Self.Number != nil { // 0.2.0 stored 12% as 0.12
 			answers[k] = v.Self.Label(row.Label)
 		}
 		q.Keys = append(q.Keys, collect.Hash(row.Features))
 	}
 	var err error
-	if q.Rows, err = v.Rows(features); err != nil { // the own model has no labels yet
+	if q.Rows, err = v.Rows(features); err != nil { // this node's model has no labels yet
 		return
 	}
 	votes := e.votes.Ask(team.WithAbout(ctx, api.SentLabelled), v, q)
@@ -84,8 +84,8 @@ func (e *Examiner) onLabelled(ctx context.Context, ev *judge.Evidence) {
 	}
 }
 
-// sentRows makes evidence of the votes on labelled rows, or on rows of a file. Some may be rows of the own table. For
-// these, members with that table have given their votes already, so nobody learns which they are.
+// sentRows turns votes on labelled, test or file rows into evidence. If a row is also in this node's table, it reuses the
+// held-out votes of members with the same table. Asking them again would reveal which rows are in the table.
 func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked question.Rows, answers []string, votes [][]vote.Ballot) []judge.Row {
 	if asked.Len() == 0 {
 		return nil
@@ -100,16 +100,16 @@ func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked qu
 		if !m.CanVote() {
 			continue
 		}
-		byPlace := judge.AskByPlace(m) && m.Lacks(filled) == ""
+		hasHeldOut := judge.AskByPlace(m) && m.Lacks(filled) == ""
 		for k, row := range found {
 			b := &votes[k][j]
-			if b.Origin == vote.KnowsPart && m.Match >= team.SameGroups && anyFound { // this node knows which part
+			if b.Origin == vote.KnowsPart && m.Match >= team.SameGroups && anyFound { // the finder knows which rows m trained on
 				b.Origin = vote.NewRow
 			}
-			if j == 0 { // a model file knows its rows, too
+			if j == 0 { // voter 0 is this node, whose model file can also recognise its training rows
 				isOwnRow[k] = row >= 0 || b.Origin != vote.NewRow
 			}
-			if byPlace && examined[row] != nil && examined[row][j].Abstain == "" {
+			if hasHeldOut && examined[row] != nil && examined[row][j].Abstain == "" {
 				*b = examined[row][j]
 			} else {
 				b.Origin = judge.OriginOf(m, b.Origin, isOwnRow[k])
@@ -119,8 +119,8 @@ func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked qu
 	return e.newRows(v, asked, answers, found, votes)
 }
 
-// newRows makes evidence of votes. A row of the own table, for which inTable is not -1, is weighed as if it were not in its
-// group. If no model can give the right answer of a row, its number is NaN.
+// newRows turns votes into evidence. inTable has each row's index in this node's table, or -1. A table row is left out of
+// its own group when it is weighted. A row gets the Number NaN if no model can give its right answer.
 func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, inTable []int, votes [][]vote.Ballot) []judge.Row {
 	groups := make([]int, len(inTable))
 	for k, row := range inTable {
@@ -129,7 +129,7 @@ func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, 
 	all := make([]judge.Row, len(votes))
 	for k, place := range v.Knows().Places(asked, groups) {
 		row, known := weight.Row{Label: -1, Votes: votes[k], Near: place.Near, Index: k}, false
-		answer, mine := answers[k], 1.0
+		answer, selfWeight := answers[k], 1.0
 		if v.Self.Number != nil {
 			row.Number, known = ml.ReadNumber(answer)
 		} else if row.Label = v.LabelOf(answer); row.Label >= 0 {
@@ -139,9 +139,9 @@ func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, 
 			row.Number = math.NaN()
 		}
 		if asked.FromFile {
-			mine = place.Like * v.Knows().Within(asked, k)
+			selfWeight = place.Like * v.Knows().Within(asked, k)
 		}
-		all[k] = judge.Row{Row: row, Answer: answer, Knows: place.Weights, Mine: mine, TableRow: inTable[k]}
+		all[k] = judge.Row{Row: row, Answer: answer, Knows: place.Weights, Mine: selfWeight, TableRow: inTable[k]}
 		if inTable[k] >= 0 && e.Table.Units != nil {
 			all[k].Case = 1 + int(e.Table.Units[inTable[k]])
 		}

@@ -1,12 +1,12 @@
-// Package evaluate asks the voters about rows whose answers are known. How much each vote counts follows from that alone.
+// Package evaluate runs the exam: it asks the voters about rows with known answers, to learn how much each vote counts.
 //
-//	collect.go, file.go ──> judge.Evidence ──> package judge ──> trust, own part, scoreboard ──> package finding
-//	all asking              votes with origins   pure              with codes                      words
+//	evidence.go, table.go, file.go ──> package collect ──> package judge ──────────────────> package finding
+//	choose the rows                    gets the votes      trust, self weight, scoreboard    sentences for users
 //
-// Labelled rows and files are asked as they are: of the owner of a model, or else of its copy. Rows of the own table stay
-// at home, so only copies and members with the same table answer them: see package heldout. If somebody else has no vote
-// on them, each row is replaced by the mean of its group, which the card tells anyway. To be fair, that is so for all
-// voters, also for the own model.
+// Labelled rows and files are sent unchanged to a model's owner or, failing that, to its lent copy. Rows of this node's
+// table never leave the machine, so only copies and members with the same table vote on them: see package heldout. To
+// examine any other member, each row is replaced by the mean of its group, which the card publishes anyway. For a fair
+// comparison, all voters then get these means, including this node's model.
 package evaluate
 
 import (
@@ -37,47 +37,47 @@ import (
 	"caucus/node/vote"
 )
 
-// resultsFile is in the state folder. It has the last results, which hold until the next exam is over.
+// resultsFile, in the state folder, has the last exam's results. After a restart they apply until the next exam ends.
 const resultsFile = "worth.json"
 
-// Config says which rows a node has for an exam.
+// Config says which rows the exam can use, and what it may send to teammates.
 type Config struct {
 	heldout.Config
-	File     string                            // that has the table; may be empty
-	Labelled func() (own, others []labels.Row) // as labels.Store.Taught
-	Credits  bool                              // tell the others how right their lent models are; that can tell of single rows
-	For      string                            // as in team.Facts
+	File     string                            // path of the table's file; may be empty
+	Labelled func() (own, others []labels.Row) // returns this node's and its teammates' labelled rows
+	Credits  bool                              // tell lenders how accurate their copies are, which can leak single rows
+	For      string                            // default audience that answers are tuned for; see team.Facts.For
 	Here     bool                              // labelled rows stay on this machine
-	InClass  bool                              // its table is handed out
+	InClass  bool                              // the table is handed out to a class, so exams start later
 
-	// Test returns the rows of a test that this node keeps, their answers, and the votes so far. It may be nil.
+	// Test returns the rows of this node's hidden test, their right answers, and the votes so far. It may be nil.
 	Test      func(*team.View) (question.Rows, []string, [][]vote.Ballot)
-	TestUnits []int32 // for each of these rows, as in dataset.Dataset; nil if they are independent
+	TestUnits []int32 // group id of each test row (such as one id per person); nil if the rows are independent
 }
 
-// An Examiner examines one view after the other.
+// An Examiner runs an exam whenever the team changes, and holds the latest result.
 type Examiner struct {
 	Config
-	team    *team.Team
-	first   ml.Card     // of the own model, which may get other names later
-	groups  *groups.Set // of the table; nil if the others are not told
-	heldOut *heldout.Votes
-	votes   collect.Cache
-	last    atomic.Pointer[judge.Result]
+	team        *team.Team
+	initialCard ml.Card     // this node's card at startup; its columns may be renamed later
+	groups      *groups.Set // groups of the table's rows; nil if this node does not publish them
+	heldOut     *heldout.Votes
+	votes       collect.Cache
+	last        atomic.Pointer[judge.Result]
 
-	waiting  atomic.Int32 // people, see Hurry
-	isPutOff atomic.Bool  // see awaitCalm
+	waiting   atomic.Int32 // number of callers that wait for the exam; see Hurry
+	isDelayed atomic.Bool  // true while debounce delays the exam
 
 	mu      sync.Mutex
 	results results
 
 	fitting sync.Mutex
-	refits  map[*train.Model]train.Unseen // see outOfFold
+	refits  map[*train.Model]train.Unseen // cache of outOfFold, guarded by fitting
 }
 
-// results are what resultsFile has.
+// results is the content of resultsFile.
 type results struct {
-	Card uint32 `json:"card"` // a checksum of the own one and of For: with others, they don't hold
+	Card uint32 `json:"card"` // checksum of this node's card and Config.For; a change discards the results
 	team.Own
 	Trust team.Trust                 `json:"trust"`
 	Tests map[identity.ID]judge.Test `json:"tests,omitempty"`
@@ -86,12 +86,12 @@ type results struct {
 // Start examines the team whenever its models or the labelled rows change. Call it before the cluster starts.
 func Start(t *team.Team, c Config) *Examiner {
 	self := t.Now().Self
-	e := &Examiner{Config: c, team: t, first: self.Model.Card(), groups: self.Groups, refits: map[*train.Model]train.Unseen{}}
+	e := &Examiner{Config: c, team: t, initialCard: self.Model.Card(), groups: self.Groups, refits: map[*train.Model]train.Unseen{}}
 	e.load()
 	e.heldOut = heldout.Start(t, c.Config)
 	e.votes.Limits = collect.Limits{Timeout: 10 * time.Second}
 	e.votes.Load(t.Folder)
-	t.Refresh() // so that the first view to examine has all that
+	t.Refresh() // the first exam needs a view with the state that was just loaded
 
 	var again atomic.Bool
 	timer := time.AfterFunc(time.Hour, func() { again.Store(true); t.Changed() })
@@ -101,7 +101,7 @@ func Start(t *team.Team, c Config) *Examiner {
 		if !again.Swap(false) && v.Models == examined {
 			return
 		}
-		v = e.awaitCalm(ctx, v)
+		v = e.debounce(ctx, v)
 		e.examine(ctx, v)
 		examined = v.Models
 		if wait := e.votes.RetryAfter(2 * time.Second); wait > 0 {
@@ -111,18 +111,18 @@ func Start(t *team.Team, c Config) *Examiner {
 	return e
 }
 
-// awaitCalm returns the newest view when the team has stopped changing, or after a minute. Each of its
-// members asks each other one, so a hundred that come at once would be busy with exams that are out of date. In a class,
-// members come while others still fit, and the board goes first. The wait ends when somebody needs the result.
-func (e *Examiner) awaitCalm(ctx context.Context, v *team.View) *team.View {
-	e.isPutOff.Store(true)
-	defer e.isPutOff.Store(false)
-	isNeeded := func() bool { return e.waiting.Load() > 0 || !e.isPutOff.Load() }
-	// Those that are still on their way count, too.
+// debounce returns the newest view once the team has stopped changing, a minute has passed, or a caller needs the result.
+// In an exam every member asks every other, so a hundred nodes that join at once would be busy with outdated exams. A class
+// waits longer: members join while others are still training, and the board has priority.
+func (e *Examiner) debounce(ctx context.Context, v *team.View) *team.View {
+	e.isDelayed.Store(true)
+	defer e.isDelayed.Store(false)
+	isNeeded := func() bool { return e.waiting.Load() > 0 || !e.isDelayed.Load() }
+	// The team's size includes members that are still connecting.
 	size := func() int { return 1 + len(e.team.Cluster.Members()) + e.team.Cluster.Coming() }
 	for end := time.Now().Add(time.Minute); time.Now().Before(end) && !isNeeded() && ctx.Err() == nil; {
 		n := size()
-		wait := time.Duration(n*n*n) * time.Millisecond / 10 // 0.1 s for ten, and 12 s for fifty
+		wait := time.Duration(n*n*n) * time.Millisecond / 10 // 0.1 s for ten members, 12 s for fifty
 		if e.InClass {
 			wait = max(wait, 10*time.Second)
 		}
@@ -137,24 +137,24 @@ func (e *Examiner) awaitCalm(ctx context.Context, v *team.View) *team.View {
 	return v
 }
 
-// Begin starts an exam that was put off, because somebody asks the team.
+// Begin starts a delayed exam at once. Call it when a user asks the team a question.
 func (e *Examiner) Begin() {
-	if e.isPutOff.CompareAndSwap(true, false) {
+	if e.isDelayed.CompareAndSwap(true, false) {
 		e.team.Changed()
 	}
 }
 
-// Hurry says that somebody waits for the exam, until done is called.
+// Hurry makes exams start without delay until done is called. Call it while a user waits for the result.
 func (e *Examiner) Hurry() (done func()) {
 	e.waiting.Add(1)
 	e.Begin()
 	return func() { e.waiting.Add(-1) }
 }
 
-// examine collects the evidence of a view, has it judged, and puts the results into the facts.
+// examine runs one exam: it collects the votes, computes trust and weights, and publishes and saves them.
 func (e *Examiner) examine(ctx context.Context, v *team.View) {
-	evidence := e.collect(ctx, v)
-	if ctx.Err() != nil { // then some have not answered
+	evidence := e.gatherEvidence(ctx, v)
+	if ctx.Err() != nil { // the votes of a cancelled exam are incomplete
 		return
 	}
 	r := judge.Judge(evidence)
@@ -166,11 +166,11 @@ func (e *Examiner) examine(ctx context.Context, v *team.View) {
 	}
 	e.last.Store(r)
 	trust := r.Trust
-	if v.AreAway() || v.Self.IsFitting() && v.SharesTable() { // the votes that it was learnt from will be back
+	if v.AreAway() || v.Self.IsFitting() && v.SharesTable() { // some votes are missing only for now, so keep the old trust
 		trust.Of = r.KeepTrust(v.Trust.Of)
 	}
 	e.team.Update(func(f *team.Facts) { f.Trust, f.Own, f.Weights = trust, r.Own, r.Weights })
-	e.change(func(kept *results) {
+	e.updateResults(func(kept *results) {
 		if kept.Trust = trust; !r.Own.Unheard {
 			kept.Own = r.Own
 		}
@@ -180,10 +180,10 @@ func (e *Examiner) examine(ctx context.Context, v *team.View) {
 	}
 }
 
-// load begins with the results of last time.
+// load restores the results that the node's previous run saved.
 func (e *Examiner) load() {
-	card, _ := json.Marshal([]any{e.first, e.For, "verdict"}) // results without a verdict are too old
-	text, _ := os.ReadFile(e.team.Folder.Path(resultsFile))   // there may be no last time
+	card, _ := json.Marshal([]any{e.initialCard, e.For, "verdict"}) // "verdict" invalidates old files that lack this field
+	text, _ := os.ReadFile(e.team.Folder.Path(resultsFile))         // ignore the error: the first run has no file
 	if json.Unmarshal(text, &e.results) != nil || e.results.Card != crc32.ChecksumIEEE(card) {
 		e.results = results{Card: crc32.ChecksumIEEE(card)}
 	}
@@ -198,8 +198,8 @@ func (e *Examiner) load() {
 	})
 }
 
-// change changes the results, and writes them down if that makes a difference.
-func (e *Examiner) change(change func(*results)) {
+// updateResults applies change to the results, and saves them if they differ afterwards.
+func (e *Examiner) updateResults(change func(*results)) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	before, _ := json.Marshal(e.results)
@@ -214,13 +214,13 @@ func (e *Examiner) change(change func(*results)) {
 	}
 }
 
-// IsReady reports whether the exam of a view is over, and no card or held-out vote is on its way.
+// IsReady reports whether the exam of v has finished, and no card or held-out vote is still pending.
 func (e *Examiner) IsReady(v *team.View) bool {
 	isAwaited := func(m *team.Member) bool { return m.Awaited }
 	return e.last.Load().View.Models == v.Models && v.Measured && !v.AnyIsFitting() && !slices.ContainsFunc(v.Voters, isAwaited)
 }
 
-// Scoreboard says how good the members are on the table and the labelled rows of this node, by the last exam.
+// Scoreboard returns the members' scores in the last exam, on this node's table and labelled rows.
 func (e *Examiner) Scoreboard(o consensus.Options) *api.Evaluation {
 	r := e.last.Load()
 	var notes []api.ExamFinding

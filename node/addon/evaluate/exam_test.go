@@ -22,8 +22,8 @@ import (
 type model struct {
 	name    string
 	says    func(x int) float64
-	byHeart bool   // it has learnt from every row
-	copy    *model // that it has lent
+	byHeart bool   // the model was trained on every row
+	copy    *model // the lent copy, if any
 	away    bool
 	asked   int // rows
 }
@@ -64,7 +64,7 @@ func (e *Examiner) take(t *testing.T, right []string, models ...*model) (api.Wei
 		}
 		return own, nil
 	}
-	r := judge.Judge(e.collect(t.Context(), team.Build(f)))
+	r := judge.Judge(e.gatherEvidence(t.Context(), team.Build(f)))
 	f.Trust = r.Trust
 	return r.Weights, team.Build(f)
 }
@@ -110,7 +110,7 @@ func TestLearntWeights(t *testing.T) {
 			t.Errorf("got %q, want %q", weights.Reason, c.reason)
 		}
 		right := 0
-		var off [11]float64 // for answers that are up to 10 % sure, up to 20 %, and so on: their shares, minus how many are right
+		var off [11]float64 // calibration error per 10 % bin of confidence: summed confidence minus right answers
 		for x := 1000; x < all; x++ {
 			var ballots []vote.Ballot
 			for i, m := range v.Voters {

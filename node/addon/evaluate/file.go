@@ -19,8 +19,8 @@ import (
 	"caucus/node/vote"
 )
 
-// judgedAtOnce is how many rows of a file are held in memory: enough to tell who is too good.
-const judgedAtOnce = 5000
+// fileBatchRows is how many rows of a file are held in memory at once. It is enough to detect leakage.
+const fileBatchRows = 5000
 
 // Evaluate asks all members about a file, and compares their votes with its right answers.
 func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, o consensus.Options) (*api.Evaluation, error) {
@@ -30,13 +30,13 @@ func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, 
 	}
 	o.WaitAll, o.Exam = true, true
 	board, finder, isOwn := e.resultFor(v).NewBoard(o.Method, o.For), &heldout.Finder{}, v.Form == v.Self.Profile
-	if isOwn { // a packed team has no own table
+	if isOwn { // false for a packed team, which has no table to look rows up in
 		finder = e.heldOut.NewFinder()
 	}
 	var waiting []judge.Row
-	var answered int // rows with a right answer
+	var answered int // number of rows that have a right answer
 	var notes []string
-	var missing string // who has not voted on some part
+	var missing string // names the members that did not vote on some batch
 	for part, err := table.Next(); err != io.EOF; part, err = table.Next() {
 		if err != nil {
 			return nil, err
@@ -48,7 +48,7 @@ func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, 
 		if missing = cmp.Or(missing, r.Missing()); answered == 0 {
 			notes = r.Notes()
 		}
-		if len(waiting) >= judgedAtOnce {
+		if len(waiting) >= fileBatchRows {
 			e.addFile(ctx, board, waiting)
 			waiting = nil
 		}
@@ -72,8 +72,8 @@ func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, 
 	return evaluation, nil
 }
 
-// resultFor returns the last result if it is about the same models, and else one with no evidence. It has the weights
-// that questions have now.
+// resultFor returns a copy of the last exam's result, or an empty result if v has other models. Either way, the result gets
+// the current weights of v.
 func (e *Examiner) resultFor(v *team.View) *judge.Result {
 	r := *e.last.Load()
 	isSame := func(a, b *team.Member) bool { return a.ID == b.ID }
@@ -87,13 +87,13 @@ func (e *Examiner) resultFor(v *team.View) *judge.Result {
 	return &r
 }
 
-// addFile counts rows of a file. If they settle something about a member, the team is examined again.
+// addFile adds a batch of rows to board. If they change the leakage verdict on a member, it triggers a new exam.
 func (e *Examiner) addFile(ctx context.Context, board *judge.Board, rows []judge.Row) {
 	if board.NeedsBaseline(rows) {
-		board.Baseline, _ = e.baseline(ctx, board.View) // without it, the own model alone says what to expect
+		board.Baseline, _ = e.baseline(ctx, board.View) // on error, this node's model serves as the baseline
 	}
 	settled := board.AddFile(rows)
-	e.change(func(kept *results) {
+	e.updateResults(func(kept *results) {
 		tests := map[identity.ID]judge.Test{}
 		maps.Copy(tests, kept.Tests)
 		if maps.Copy(tests, settled); !maps.Equal(tests, kept.Tests) {

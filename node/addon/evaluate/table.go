@@ -16,9 +16,10 @@ import (
 	"caucus/node/vote"
 )
 
-const mostRows = 3000 // of a table: more would tell no more
+const maxTableRows = 3000 // the exam uses at most this many table rows; more would add little
 
-// onTable asks about rows of the own table: the members who have it, too, and the copies of those who have another one.
+// onTable collects votes on this node's table: held-out votes from members with the same table, and predictions from the
+// lent copies of members with other rows.
 func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, error) {
 	var inTable []int
 	switch {
@@ -27,13 +28,13 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, erro
 	case !needsTable(v):
 		return nil, nil
 	default:
-		baseline, err := e.outOfFold(ctx, e.standIn(v))
+		baseline, err := e.outOfFold(ctx, e.baselineModel(v))
 		if err != nil {
 			return nil, err
 		}
 		inTable = e.heldOut.ByPlace(baseline.Rows)
 	}
-	inTable = inTable[:min(len(inTable), mostRows)]
+	inTable = inTable[:min(len(inTable), maxTableRows)]
 	q := collect.Questions{Name: "table", Rows: e.tableRows(v, inTable)}
 	for _, row := range inTable {
 		q.Keys = append(q.Keys, e.heldOut.Key(row))
@@ -58,15 +59,15 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, erro
 	return e.ownRows(v, q.Rows, inTable, votes), nil
 }
 
-// needsTable reports whether answers depend on an exam on the table, although the own model has no held-out votes: for
-// the interval of a number, or for teammates.
+// needsTable reports whether the table must be examined even though this node's model has no held-out votes. That is so for
+// a regression, which needs a prediction interval, and when there are teammates to weigh.
 func needsTable(v *team.View) bool {
 	isExamined := func(m *team.Member) bool { return m.CanVote() && (m.Match < team.SameOrder || !v.Self.IsFitting()) }
 	return v.Self.Number != nil || slices.ContainsFunc(v.Voters[1:], isExamined)
 }
 
-// onMeans has all voters answer the mean of its group in place of each row of the own table, if some can only be asked
-// so. A language model is not: it costs money.
+// onMeans examines the voters on the table with each row replaced by the mean of its group. It runs only if a voter in
+// needs can be asked this way. Rate-limited members, such as language models, are skipped because requests cost money.
 func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool) ([]judge.Row, error) {
 	answerers := func(m *team.Member) []*team.Member {
 		switch {
@@ -86,7 +87,7 @@ func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Me
 		return nil, err
 	}
 	q := collect.Questions{Name: "means", Answerers: answerers}
-	q.Rows = e.asQuestions(v, e.groups.ColumnsOf(e.first), e.groups.Same, len(e.groups.Rows), e.meanOf)
+	q.Rows = e.asQuestions(v, e.groups.ColumnsOf(e.initialCard), e.groups.Same, len(e.groups.Rows), e.meanOf)
 	for _, mean := range q.Values {
 		q.Keys = append(q.Keys, collect.Hash(mean))
 	}
@@ -94,7 +95,7 @@ func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Me
 	for k, row := range unseen.Rows {
 		at[row] = k
 	}
-	inTable := e.heldOut.ByPlace(unseen.Rows)[:min(len(unseen.Rows), mostRows)]
+	inTable := e.heldOut.ByPlace(unseen.Rows)[:min(len(unseen.Rows), maxTableRows)]
 	votes := make([][]vote.Ballot, len(inTable))
 	for k, row := range inTable {
 		votes[k] = slices.Clone(byGroup[e.groupOf(row)])
@@ -113,18 +114,18 @@ func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Me
 }
 
 func (e *Examiner) meanOf(group int) ml.Row {
-	return e.groups.MeanRow(e.groups.ColumnsOf(e.first), group)
+	return e.groups.MeanRow(e.groups.ColumnsOf(e.initialCard), group)
 }
 
-// groupOf returns the group of a row of the table, or the nearest one.
+// groupOf returns the group of a table row. For a row in no group, it returns the nearest group.
 func (e *Examiner) groupOf(row int) int {
 	if group := e.groups.Of(row); group >= 0 || e.groups == nil {
 		return group
 	}
-	return e.groups.Nearest(e.groups.ColumnsOf(e.first), e.Table.Row(row))
+	return e.groups.Nearest(e.groups.ColumnsOf(e.initialCard), e.Table.Row(row))
 }
 
-// ownRows makes evidence of the votes on rows of the table.
+// ownRows turns votes on this node's table into evidence. It drops rows whose right answer no model can give.
 func (e *Examiner) ownRows(v *team.View, asked question.Rows, inTable []int, votes [][]vote.Ballot) []judge.Row {
 	answers := make([]string, len(inTable))
 	for k, row := range inTable {
@@ -137,17 +138,17 @@ func (e *Examiner) ownRows(v *team.View, asked question.Rows, inTable []int, vot
 	return slices.DeleteFunc(all, func(row judge.Row) bool { return math.IsNaN(row.Number) })
 }
 
-// standIn returns the model whose kind gives the baseline: a model file itself, and else auto, for which it is nil.
-func (e *Examiner) standIn(v *team.View) *train.Model {
+// baselineModel returns the model to cross-validate as the baseline, such as a loaded model file. nil means train.Auto.
+func (e *Examiner) baselineModel(v *team.View) *train.Model {
 	if model, ok := v.Self.Model.(*train.Model); ok && (model.Card().Kind == train.Auto || !model.LearntFrom(e.Table)) {
 		return model
 	}
 	return nil
 }
 
-// baseline returns judge.Evidence.Baseline.
+// baseline returns the baseline model's out-of-fold vote on each table row, keyed by row index.
 func (e *Examiner) baseline(ctx context.Context, v *team.View) (map[int]vote.Ballot, error) {
-	unseen, err := e.outOfFold(ctx, e.standIn(v))
+	unseen, err := e.outOfFold(ctx, e.baselineModel(v))
 	votes := map[int]vote.Ballot{}
 	for k := 0; k < len(unseen.Rows) && err == nil; k++ {
 		votes[unseen.Rows[k]], err = e.ownBallot(v, unseen.Answers[k])
@@ -158,8 +159,8 @@ func (e *Examiner) baseline(ctx context.Context, v *team.View) (map[int]vote.Bal
 	return votes, nil
 }
 
-// outOfFold returns what models like this one, or auto for nil, say about rows that they have not learnt from, and about
-// the means of their groups. That takes long, so it is kept.
+// outOfFold cross-validates the kind of model (train.Auto if model is nil) on the table. It returns the out-of-fold
+// predictions for the rows and for their group means. Refitting is slow, so the result is cached.
 func (e *Examiner) outOfFold(ctx context.Context, model *train.Model) (train.Unseen, error) {
 	e.fitting.Lock()
 	defer e.fitting.Unlock()
@@ -177,18 +178,18 @@ func (e *Examiner) outOfFold(ctx context.Context, model *train.Model) (train.Uns
 	return unseen, err
 }
 
-// ownBallot makes a vote of an answer of outOfFold, which has the labels of the table.
+// ownBallot converts an out-of-fold prediction into this node's vote, mapping the table's labels to the team's.
 func (e *Examiner) ownBallot(v *team.View, p ml.Prediction) (own vote.Ballot, err error) {
 	if v.Self.Number != nil {
 		own, err = vote.NewNumber(p.Number, v.Self.Number.Most)
 	} else {
-		places := make([]int, len(e.Table.Labels))
+		indexes := make([]int, len(e.Table.Labels))
 		for l, label := range e.Table.Labels {
-			if places[l] = ml.MatchLabel(v.Labels, v.Self.Label(label)); places[l] < 0 {
+			if indexes[l] = ml.MatchLabel(v.Labels, v.Self.Label(label)); indexes[l] < 0 {
 				return own, fmt.Errorf("your table has the label %.40q, and no model has it", label)
 			}
 		}
-		own, err = vote.New(p.Label, p.Probabilities, 0, places, len(v.Labels))
+		own, err = vote.New(p.Label, p.Probabilities, 0, indexes, len(v.Labels))
 	}
 	own.Unseen, own.Table, own.Pool = v.Self.Unseen, v.Self.Table, v.Self.Pool
 	return own, err
@@ -199,17 +200,17 @@ func (e *Examiner) tableRows(v *team.View, inTable []int) question.Rows {
 	return e.asQuestions(v, e.Table.Columns, e.Table.Constant, len(inTable), row)
 }
 
-// asQuestions returns n rows as people would ask them: with the columns that are the same in all, and with the names
-// that the own model has now.
-func (e *Examiner) asQuestions(v *team.View, columns, same []ml.Column, n int, row func(int) ml.Row) question.Rows {
-	names := ml.Names(slices.Concat(columns, same))
+// asQuestions returns n rows in the form in which a user would send them: with the constant columns added, and with the
+// current column names of this node's model.
+func (e *Examiner) asQuestions(v *team.View, columns, constant []ml.Column, n int, row func(int) ml.Row) question.Rows {
+	names := ml.Names(slices.Concat(columns, constant))
 	for j, name := range names {
-		if !v.Self.Names.Has(name) && len(e.first.Columns) == len(v.Self.Columns) && e.first.Find(name) >= 0 {
-			names[j] = v.Self.Columns[e.first.Find(name)].Name
+		if !v.Self.Names.Has(name) && len(e.initialCard.Columns) == len(v.Self.Columns) && e.initialCard.Find(name) >= 0 {
+			names[j] = v.Self.Columns[e.initialCard.Find(name)].Name
 		}
 	}
 	var rest ml.Row
-	for _, c := range same {
+	for _, c := range constant {
 		rest = append(rest, ml.Parse(c.Example()))
 	}
 	asked := question.Rows{Names: question.NewNames(names)}

@@ -16,21 +16,21 @@ import (
 	"caucus/node/api"
 )
 
-// The question is an Audience, and the answer an api.Board in JSON, or null.
+// topicBoard asks the keeper for its board. The request is an Audience, and the reply an api.Board in JSON, or null.
 var topicBoard = cluster.Topic{Name: "board", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentBoards)}
 
 // An Audience says who looks at a board.
 type Audience string
 
-// Only the owner of a test gets all digits: they would tell of single answers.
+// Only the test's owner sees exact scores, because they could reveal the answers of single rows.
 const (
 	Owner   Audience = "owner"
 	Members Audience = "members"
 	Guests  Audience = "guests"
-	archive Audience = "archive" // the owner, with the members who were removed
+	archive Audience = "archive" // like Owner, but the board includes removed members
 )
 
-// Board returns the board of the own test, else that of a teammate. It is nil if there is none for this audience.
+// Board returns the board of this node's test or, without one, the keeper's board. It is nil if the audience gets none.
 func (c *Contest) Board(ctx context.Context, to Audience) *api.Board {
 	var board *api.Board
 	if c.keeper != nil {
@@ -52,7 +52,7 @@ func (c *Contest) Board(ctx context.Context, to Audience) *api.Board {
 // HasBoard reports whether this node or a teammate keeps a test.
 func (c *Contest) HasBoard() bool { return c.keeper != nil || c.keeperOf(c.team.Now()) != nil }
 
-func (c *Contest) tellBoard(_ context.Context, _ identity.ID, to []byte) ([]byte, error) {
+func (c *Contest) handleBoard(_ context.Context, _ identity.ID, to []byte) ([]byte, error) {
 	switch {
 	case c.keeper == nil:
 		return []byte("null"), nil
@@ -62,8 +62,7 @@ func (c *Contest) tellBoard(_ context.Context, _ identity.ID, to []byte) ([]byte
 	return json.Marshal(c.keeper.board(Members))
 }
 
-// Forget takes a member off the own board, by its id or its name there. It reports whether it was on it. Its mark stays
-// in Marks.
+// Forget removes a member from this node's board, and reports whether it was listed. Marks still has its result.
 func (c *Contest) Forget(idOrName string) bool {
 	k := c.keeper
 	if k == nil {
@@ -73,7 +72,7 @@ func (c *Contest) Forget(idOrName string) bool {
 	i := slices.IndexFunc(entries, func(e api.Entry) bool { return e.Node == idOrName || e.Name == idOrName && e.Away })
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.followTeam(true)
+	k.followToken(true)
 	if i < 0 {
 		return false
 	}
@@ -81,14 +80,14 @@ func (c *Contest) Forget(idOrName string) bool {
 	r := k.results[id]
 	r.IsRemoved = true
 	k.results[id] = r
-	_ = k.team.Folder.Remove(votesFile(id)) // only a lender has one
+	_ = k.team.Folder.Remove(votesFile(id)) // ignore the error: only lenders have this file
 	k.save()
 	return true
 }
 
 func (k *keeper) board(to Audience) *api.Board {
 	v := k.team.Now()
-	if to == Guests && (v.Self.MembersOnly || k.here) {
+	if to == Guests && (v.Self.MembersOnly || k.localOnly) {
 		return nil
 	}
 	board := &api.Board{Keeper: nameOf(v.Self), Target: v.Self.Target, Rows: k.test.Len(), IsNumber: v.Self.Number != nil, Entries: []api.Entry{}}
@@ -96,12 +95,12 @@ func (k *keeper) board(to Audience) *api.Board {
 	board.IsMain, board.Note = isOwner || v.Self.HandsOut != "", k.test.note()
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.followTeam(false)
+	k.followToken(false)
 	for id, r := range k.results {
 		m := v.Member(id)
-		isShy := r.MembersOnly || m != nil && m.Profile != nil && m.MembersOnly
+		membersOnly := r.MembersOnly || m != nil && m.Profile != nil && m.MembersOnly
 		isEarlier := r.IsEarlier || r.Team != k.teams[0]
-		if to == Guests && isShy || !isOwner && isEarlier || to != archive && r.IsRemoved {
+		if to == Guests && membersOnly || !isOwner && isEarlier || to != archive && r.IsRemoved {
 			continue
 		}
 		if column := k.test.lacks(r.Columns); column != "" && to != archive {
@@ -119,7 +118,7 @@ func (r result) entry(id identity.ID) api.Entry {
 	return api.Entry{Node: string(id), Name: r.Name, Model: r.Model, Tries: r.Tries, Figure: r.Figure, Reason: r.Reason, Note: r.note()}
 }
 
-// note says what to know about a figure, or nothing.
+// note returns the caveats to show next to the result's figure, or "".
 func (r result) note() string {
 	if r.Reason != "" {
 		return ""
@@ -146,8 +145,8 @@ func (r result) note() string {
 	return strings.Join(notes, "; ")
 }
 
-// rank sorts a board, and writes its figures for people. Equal figures have the same rank. Only the keeper is
-// sure to have its name to itself.
+// rank sorts the board, assigns ranks and formats the figures. Equal figures share a rank. Duplicate names get an id
+// suffix, except for the keeper's.
 func rank(board *api.Board, keeper string, isExact bool) {
 	loss := func(e api.Entry) float64 {
 		if board.IsNumber {

@@ -19,34 +19,34 @@ import (
 	"caucus/cluster/state"
 )
 
-// Dir is in the state folder, and has all files of this package.
+// Dir is the subfolder of the state folder that has all files of this package.
 const Dir = "contest"
 
-// takenFile has the Offer of the table that the node takes at its next start.
+// takenFile stores the Offer of the handed-out table that this node will train on at its next start.
 const takenFile = "taken.json"
 
 // An Offer says what a team predicts, and which table one of its members hands out.
 type Offer struct {
 	Target string `json:"target"`
-	As     string `json:"as"` // as in dataset.Options
+	As     string `json:"as"` // whether the target is a label or a number; see dataset.Options.As
 
-	// Empty if nobody hands out.
+	// These fields are empty if no member hands out a table.
 	Keeper     identity.ID `json:"keeper,omitempty"`
 	KeeperName string      `json:"keeper_name,omitempty"`
-	Digest     string      `json:"digest,omitempty"` // of the table
+	Digest     string      `json:"digest,omitempty"` // hash of the table
 }
 
-// A HandOut is handed out.
+// A HandOut is the training table that the keeper gives to the members.
 type HandOut struct {
 	Offer
 	CSV []byte
 
-	// Only for its keeper.
+	// These fields are set only on the keeper's node.
 	Rows     int
-	Withheld int // rows of the file that are neither in it nor hidden
+	Withheld int // number of rows in the keeper's file that are neither handed out nor hidden
 	Columns  []string
-	number   int32 // of the offer; see State
-	isLearnt bool  // the keeper's model may have learnt rows that it keeps back
+	number   int32 // serial number of this offer; see State
+	isLearnt bool  // the keeper's model may have been trained on rows that members do not get
 }
 
 const digestLength = 24
@@ -60,13 +60,13 @@ func (t *HandOut) digest() string {
 	return digest([]byte(t.Target + "\n" + t.As + "\n" + digest(t.CSV)))
 }
 
-// Save writes the rows into a folder, and deletes those of tables that are no longer needed.
+// Save writes the table into dir as a CSV file, and deletes the tables there that are no longer needed.
 func (t *HandOut) Save(dir string) (path string, err error) {
 	path = filepath.Join(dir, t.Digest+".csv")
 	if err := write(path, t.CSV); err != nil {
 		return "", err
 	}
-	files, _ := os.ReadDir(dir) // else they stay
+	files, _ := os.ReadDir(dir) // ignore the error: the clean-up is optional
 	for _, file := range files {
 		if name := file.Name(); filepath.Ext(name) == ".csv" && name != t.Digest+".csv" && name != takenOffer(dir).Digest+".csv" {
 			_ = os.Remove(filepath.Join(dir, name))
@@ -75,15 +75,15 @@ func (t *HandOut) Save(dir string) (path string, err error) {
 	return path, nil
 }
 
-// keep makes this the table of the next start.
-func (t *HandOut) keep(dir string) error {
+// saveAsTaken saves t as the table that this node will train on at its next start.
+func (t *HandOut) saveAsTaken(dir string) error {
 	if takenOffer(dir) == t.Offer && Taken(dir) != nil {
 		return nil
 	}
 	if _, err := t.Save(dir); err != nil {
 		return err
 	}
-	text, _ := json.Marshal(t.Offer) // it has only texts
+	text, _ := json.Marshal(t.Offer) // cannot fail: an Offer has only strings
 	return write(filepath.Join(dir, takenFile), text)
 }
 
@@ -95,7 +95,7 @@ func write(path string, content []byte) error {
 }
 
 func takenOffer(dir string) (o Offer) {
-	text, _ := os.ReadFile(filepath.Join(dir, takenFile)) // most nodes have none
+	text, _ := os.ReadFile(filepath.Join(dir, takenFile)) // ignore the error: most nodes have taken no table
 	_ = json.Unmarshal(text, &o)
 	return o
 }
@@ -109,20 +109,20 @@ func Taken(dir string) *HandOut {
 	return t
 }
 
-// seal returns a table as it travels: its Offer as a line of JSON and then its rows, with gzip, encrypted for the team.
+// seal encodes t for sending: the Offer as a line of JSON, then the CSV, gzipped and encrypted with the team's token.
 func (t *HandOut) seal(token identity.Token) []byte {
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
-	_ = json.NewEncoder(z).Encode(t.Offer) // a buffer takes all
+	_ = json.NewEncoder(z).Encode(t.Offer) // writing to a buffer cannot fail
 	_, _ = z.Write(t.CSV)
 	_ = z.Close()
 	return token.Seal(packed.Bytes())
 }
 
-// unseal reads what seal has made, all or nothing.
+// unseal decodes the output of seal. Truncated or damaged input is an error.
 func unseal(from io.Reader, token identity.Token) (*HandOut, error) {
-	const most = maxBytes + maxBytes/2 // with quotes
-	sealed, err := io.ReadAll(io.LimitReader(from, most))
+	const limit = maxBytes + maxBytes/2 // leave room for CSV quoting
+	sealed, err := io.ReadAll(io.LimitReader(from, limit))
 	packed, damaged := token.Open(sealed)
 	if err != nil || damaged != nil {
 		return nil, errors.New("the table broke off on its way")
@@ -131,14 +131,14 @@ func unseal(from io.Reader, token identity.Token) (*HandOut, error) {
 	if err != nil {
 		return nil, err
 	}
-	t, text := &HandOut{}, bufio.NewReader(io.LimitReader(z, most+1))
-	line, _ := text.ReadSlice('\n') // if it is too long, it is no JSON
+	t, text := &HandOut{}, bufio.NewReader(io.LimitReader(z, limit+1))
+	line, _ := text.ReadSlice('\n') // ignore the error: a line that is too long fails to parse below
 	err = json.Unmarshal(line, &t.Offer)
-	if t.CSV, damaged = io.ReadAll(text); len(line)+len(t.CSV) > most {
+	if t.CSV, damaged = io.ReadAll(text); len(line)+len(t.CSV) > limit {
 		return nil, fmt.Errorf("the table has over %d MB", maxBytes>>20)
 	}
 	if t.KeeperName = reach.Printable(t.KeeperName, 64); len(t.CSV) > 0 {
-		t.Digest = t.digest() // it names a file here
+		t.Digest = t.digest() // the digest becomes a file name, so never trust the sender's value
 	}
 	return t, cmp.Or(err, damaged)
 }

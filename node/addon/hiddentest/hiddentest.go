@@ -1,8 +1,8 @@
-// Package hiddentest has a test that one member keeps, the table that it hands out, and the board.
+// Package hiddentest runs a contest: one member, the keeper, hands out a training table and ranks all on a hidden test.
 //
-//	Load ──> State ──┐                        ┌─> a Question for the keeper, if something kept back would leave
+//	Load ──> State ──┐                        ┌─> a Question for the keeper, if private data would be sent
 //	                 ├──Change──> Outcome ────┼─> State ──Keep──> State ──Commit──> the disk; then the Gate opens
-//	the file ─> Wish ┘                        ├─> Table ──GET /hand-out──> Take ──> a member's own table
+//	the file ─> Wish ┘                        ├─> HandOut ──GET /hand-out──> Take ──> a member's own table
 //	                                          └─> Test ──its rows──> each member ──votes──> the board, and the exam
 //	a file or folder ──OpenTest───────────────────^
 //
@@ -10,9 +10,9 @@
 // withheld. Change is a pure function. It finds the rows of the State in the new file (match.go), leaves each on its
 // side, and draws hidden rows only when a contest begins (draw.go).
 //
-// A member needs the table before it has a model, so before it has a node. Therefore the table travels by plain HTTP,
-// encrypted with the team's token. Any member passes it on, since a link may lead to any. Nodes that run fetch the same
-// bytes on their session, and keep them for their next start.
+// A member needs the table to train its model, before its node can start. So the table is served over plain HTTP,
+// encrypted with the team's token. Every member relays it, because an invitation link can point to any member. Running
+// nodes fetch the same bytes over their cluster session, and save them for their next start.
 package hiddentest
 
 import (
@@ -34,43 +34,43 @@ import (
 	"caucus/node/team"
 )
 
-// The answer is a sealed Table.
+// topicTable fetches the handed-out table from its keeper. The reply is an encrypted HandOut.
 var topicTable = cluster.Topic{Name: "table", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentTables)}
 
-// Config says which part a node has in a contest. The zero value is that of a member with a table of its own.
+// Config describes this node's role in a contest. The zero value is an ordinary member with its own table.
 type Config struct {
-	Test    *Test    // that it keeps
-	Offered *HandOut // that it hands out
-	Takes   bool     // it has no table or model of its own
-	Taken   *HandOut // that its model has learnt from
-	State   State    // with Test and Offered
-	Gate    *Gate    // opens when State is written
+	Test    *Test    // the hidden test, if this node is the keeper
+	Offered *HandOut // the table that this node hands out, if any
+	Takes   bool     // the node has no table or model, so it accepts a handed-out table
+	Taken   *HandOut // the handed-out table that this node's model was trained on, if any
+	State   State    // the contest state that Test and Offered belong to
+	Gate    *Gate    // opens once State has been saved to disk
 }
 
-// A Contest is the part of one node.
+// A Contest runs this node's role in a contest, as the keeper or as an ordinary member.
 type Contest struct {
 	Config
 	team   *team.Team
 	dir    string
-	sent   func() // counts a table that leaves by HTTP
+	sent   func() // called each time this node's table is sent over HTTP
 	keeper *keeper
-	closed chan struct{} // when the node stops
+	closed chan struct{} // closed when the node stops
 
 	sealing sync.Mutex
-	sealed  []byte         // Offered, and
-	token   identity.Token // for whom
+	sealed  []byte         // cache of Offered in encrypted form
+	token   identity.Token // the token that sealed was encrypted with
 
-	mu    sync.Mutex
-	next  Offer       // of the table for the next start
-	first identity.ID // see keeperOf
+	mu          sync.Mutex
+	next        Offer       // describes the table that this node will train on at its next start
+	firstKeeper identity.ID // the first keeper that this node saw; see keeperOf
 }
 
-// Start begins to hand out, to take and to measure. With here, only copies get the rows of the test. Call it before the
-// cluster starts.
-func Start(t *team.Team, config Config, here bool, sent func()) (*Contest, error) {
+// Start registers the handlers that hand out and fetch the table and serve the board. With localOnly, test rows go only to
+// models on this machine, such as lent copies. Call it before the cluster starts.
+func Start(t *team.Team, config Config, localOnly bool, sent func()) (*Contest, error) {
 	c := &Contest{Config: config, team: t, dir: t.Folder.Path(Dir), sent: sent, closed: make(chan struct{})}
 	t.Go(func(ctx context.Context) { <-ctx.Done(); close(c.closed) })
-	halfWritten, _ := fs.Glob(os.DirFS(c.dir), "*.tmp") // by a node that was killed; it may have columns that are dropped now
+	halfWritten, _ := fs.Glob(os.DirFS(c.dir), "*.tmp") // left by a killed node; they may contain columns dropped since
 	for _, name := range halfWritten {
 		_ = os.Remove(filepath.Join(c.dir, name))
 	}
@@ -79,17 +79,17 @@ func Start(t *team.Team, config Config, here bool, sent func()) (*Contest, error
 	case c.Offered != nil:
 		err = t.Folder.ProtectTest()
 	case c.Taken != nil:
-		c.next, err = c.Taken.Offer, c.Taken.keep(c.dir)
+		c.next, err = c.Taken.Offer, c.Taken.saveAsTaken(c.dir)
 	case c.Takes:
-		_ = os.Remove(filepath.Join(c.dir, takenFile)) // that of another team, if there is one
+		_ = os.Remove(filepath.Join(c.dir, takenFile)) // forget a table taken from an earlier team, if any
 	}
 	if err != nil {
 		return nil, err
 	}
 	if c.Test != nil {
-		c.keeper = newKeeper(t, c.Test, c.dir, here)
+		c.keeper = newKeeper(t, c.Test, c.dir, localOnly)
 	}
-	t.Cluster.Handle(topicBoard, c.tellBoard)
+	t.Cluster.Handle(topicBoard, c.handleBoard)
 	t.Cluster.HandleFetch(topicTable, func(_ []byte, w io.Writer) error { return c.send(w) })
 	t.Watch(func(_ context.Context, v *team.View) { c.keeperOf(v) })
 	if c.Takes {
@@ -98,7 +98,8 @@ func Start(t *team.Team, config Config, here bool, sent func()) (*Contest, error
 	return c, nil
 }
 
-// Measure begins to ask the members about the own test, if there is one. Call it when the own model can look rows up.
+// Measure starts scoring the members on this node's hidden test, if any. Call it after evaluate.Start, which lets this
+// node's model recognise its training rows.
 func (c *Contest) Measure() {
 	if c.keeper == nil {
 		return
@@ -106,13 +107,13 @@ func (c *Contest) Measure() {
 	c.team.Go(func(ctx context.Context) {
 		if c.Gate.Wait(ctx.Done()) {
 			c.keeper.open()
-			c.team.Watch(c.keeper.look)
+			c.team.Watch(c.keeper.measureDue)
 		}
 	})
 }
 
-// keeperOf returns the member of a view whose table and test count for the team, or nil. Who has handed out its table stays
-// that, also while it is away: a classmate cannot take its place. Of others, the one that was seen first stays.
+// keeperOf returns the member whose table and test count for the team, or nil. The member that handed out this node's table
+// keeps the role even while offline, so a classmate cannot take over. Otherwise the first keeper seen is preferred.
 func (c *Contest) keeperOf(v *team.View) (found *team.Member) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -122,20 +123,20 @@ func (c *Contest) keeperOf(v *team.View) (found *team.Member) {
 		case m.Profile == nil || !m.KeepsTest || !m.Online:
 		case m.ID == last:
 			return m
-		case found == nil || found.HandsOut == "" && (m.HandsOut != "" || m.ID == c.first):
+		case found == nil || found.HandsOut == "" && (m.HandsOut != "" || m.ID == c.firstKeeper):
 			found = m
 		}
 	}
 	if m := v.Member(last); c.team.Cluster.Knows(last) && (m == nil || !m.Online || m.Awaited) {
 		return nil
 	}
-	if found != nil && !c.team.Cluster.Knows(c.first) {
-		c.first = found.ID
+	if found != nil && !c.team.Cluster.Knows(c.firstKeeper) {
+		c.firstKeeper = found.ID
 	}
 	return found
 }
 
-// send writes the own table. That it has left is written down first.
+// send writes the encrypted table to w, after recording on disk that it has been handed out.
 func (c *Contest) send(w io.Writer) error {
 	if c.Offered == nil || !c.Gate.Wait(c.closed) {
 		return errors.New("this node hands out no table")
@@ -164,7 +165,7 @@ func (c *Contest) seal() ([]byte, error) {
 	return c.sealed, nil
 }
 
-// ServeHTTP gives the table of the team to who has its token. With rows=false, it gives only the Offer.
+// ServeHTTP serves the team's table to a client that proves it has the token. With rows=false, it serves only the Offer.
 func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	token, _ := c.team.Folder.Token()
 	if subtle.ConstantTimeCompare([]byte(r.Header.Get(proofHeader)), []byte(proofOf(token))) != 1 {
@@ -198,7 +199,7 @@ func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			_, err = io.Copy(w, sealed)
 		}
 	}
-	if err != nil { // if the reply has begun, this spoils its seal
+	if err != nil { // if part of the body was sent already, the error text makes the client's decryption fail
 		http.Error(w, "The table cannot be sent now.", http.StatusServiceUnavailable)
 	}
 }
@@ -210,7 +211,7 @@ func (c *Contest) hasNewTable(m *team.Member) bool {
 	return keeper != nil && keeper.ID == m.ID && !keeper.Awaited && keeper.HandsOut != "" && keeper.HandsOut != c.next.Digest
 }
 
-// fetch keeps the table of a member for the next start.
+// fetch downloads the table that m hands out, and saves it for this node's next start.
 func (c *Contest) fetch(ctx context.Context, m *team.Member) error {
 	sealed, err := c.team.Cluster.Fetch(ctx, m.ID, topicTable, nil)
 	if err != nil {
@@ -225,7 +226,7 @@ func (c *Contest) fetch(ctx context.Context, m *team.Member) error {
 	if t.Keeper = m.ID; m.Profile == nil || t.Digest != m.HandsOut || len(t.CSV) == 0 {
 		return errors.New("it is not the table of its card")
 	}
-	if err := t.keep(c.dir); err != nil {
+	if err := t.saveAsTaken(c.dir); err != nil {
 		return err
 	}
 	c.mu.Lock()
@@ -234,7 +235,7 @@ func (c *Contest) fetch(ctx context.Context, m *team.Member) error {
 	return nil
 }
 
-// News says that a table waits for the next start, or nothing.
+// News returns a message for the user if a new table is waiting for the next start, and "" otherwise.
 func (c *Contest) News() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -247,7 +248,7 @@ func (c *Contest) News() string {
 	return fmt.Sprintf("%s hands out another table now. Your node takes it at its next start.", c.next.KeeperName)
 }
 
-// IsHandedOut reports whether a newcomer needs no table.
+// IsHandedOut reports whether the team's keeper hands out a table, so that a new member need not bring one.
 func (c *Contest) IsHandedOut() bool {
 	m := c.keeperOf(c.team.Now())
 	return m != nil && m.HandsOut != ""

@@ -17,8 +17,8 @@ import (
 	"caucus/node/team"
 )
 
-// Keep returns the state in which a prepared test has a board: the one of earlier if its rows are the same, unless
-// isNew. It tells the test which one that is.
+// Keep returns the state with the prepared test t registered, and sets t's board file. An earlier test with the same rows
+// passes its board on to t, unless isNew is set.
 func (s State) Keep(t *Test, isNew bool, now time.Time) State {
 	s.Tests = slices.Clone(s.Tests)
 	i := s.findTest(t)
@@ -36,7 +36,7 @@ func (s State) Keep(t *Test, isNew bool, now time.Time) State {
 	kept.Key, kept.Source, kept.Target, kept.IsNumber, kept.Rows, kept.Cells = t.key, filepath.Base(t.path), t.target, t.isNumber, t.Len(), t.cells
 	kept.Answer, kept.AnswersLeft = t.answer, false
 	t.board, kept.Note = kept.Board, t.note()
-	if s.HandsOut || t.cells == nil { // Change has looked for its rows in the table
+	if s.HandsOut || t.cells == nil { // when handing out, Change has already looked for the test's rows in the table
 		return s
 	}
 	if known := s.withhold(t); known > 0 {
@@ -45,8 +45,8 @@ func (s State) Keep(t *Test, isNew bool, now time.Time) State {
 	return s
 }
 
-// findTest returns the last test that has the rows of t, or -1. A test file may have been sorted and corrected, and may
-// have lost half of its rows. Its rows then get the ids of before.
+// findTest returns the index of the latest test with the same rows as t, or -1. A test file still matches after sorting,
+// corrections or losing up to half of its rows. The rows of t then get their earlier ids.
 func (s State) findTest(t *Test) int {
 	keyBeforeRenaming := t.keyFor(cmp.Or(t.formerTarget, t.target))
 	for i, kept := range slices.Backward(s.Tests) {
@@ -72,8 +72,8 @@ func (s State) findTest(t *Test) int {
 	return -1
 }
 
-// withhold keeps the rows of a test file back in each table that has them. It returns for how many that is too late,
-// since they were handed out.
+// withhold marks the rows of a test file as withheld in every table that contains them. It returns how many of them have
+// already been handed out.
 func (s *State) withhold(t *Test) (known int) {
 	s.Tables = slices.Clone(s.Tables)
 	for k, old := range s.Tables {
@@ -92,39 +92,39 @@ func (s *State) withhold(t *Test) (known int) {
 	return known
 }
 
-const mostResults = 1000 // so that new keys cannot fill the disk
+const maxResults = 1000 // per board, so that a member who keeps changing its identity cannot fill the disk
 
-// A result is how good the last model of a member is. Results stay in a file, one for each test.
+// A result is the score of a member's latest model. The results of each test are saved in one JSON file.
 type result struct {
 	Name        string   `json:"name"`
 	Model       string   `json:"model"`
-	Figure      float64  `json:"figure"`           // as in api.Entry
-	Reason      string   `json:"reason,omitempty"` // why it has none
+	Figure      float64  `json:"figure"`           // accuracy, or mean absolute error for a regression
+	Reason      string   `json:"reason,omitempty"` // why there is no Figure
 	Tries       int      `json:"tries"`
-	Answers     uint64   `json:"answers"`           // a hash of them: a model that answers the same is no new try
-	Columns     []string `json:"columns,omitempty"` // of the test, that its model has got
+	Answers     uint64   `json:"answers"`           // hash of the predictions; the same predictions are not a new try
+	Columns     []string `json:"columns,omitempty"` // the test's columns that the model received
 	MembersOnly bool     `json:"members_only,omitempty"`
-	Team        teamID   `json:"team,omitzero"`     // in which it was measured. Only the keeper sees those of another one
-	IsEarlier   bool     `json:"earlier,omitempty"` // 0.6.0 has found that it is of another team
-	IsRemoved   bool     `json:"removed,omitempty"` // it is on no board, and only in the list of marks
+	Team        teamID   `json:"team,omitzero"`     // the team at the time; only the keeper sees results of other teams
+	IsEarlier   bool     `json:"earlier,omitempty"` // set by 0.6.0 on results of an earlier team
+	IsRemoved   bool     `json:"removed,omitempty"` // the member was removed, so only Marks lists the result
 
-	// What was measured, since 0.7.0.
-	Version uint64 `json:"version,omitempty"` // of the test
-	Order   uint64 `json:"order,omitempty"`   // of its questions
-	Card    uint64 `json:"card,omitempty"`    // a hash of the model's card
+	// Hashes that identify what was measured. Added in 0.7.0.
+	Version uint64 `json:"version,omitempty"` // version of the test
+	Order   uint64 `json:"order,omitempty"`   // hash of the test's questions, in order
+	Card    uint64 `json:"card,omitempty"`    // hash of the model's card
 
-	// What to know about the figure.
+	// Caveats that the board shows next to the figure.
 	IsTooGood       bool   `json:"too_good,omitempty"`
 	ByCopy          bool   `json:"by_copy,omitempty"`
-	IsOutdated      bool   `json:"outdated,omitempty"`      // the test has changed, and the votes cannot be marked again
-	HadOtherAnswers bool   `json:"other_answers,omitempty"` // the votes were marked again after most answers had changed
-	NotNow          string `json:"not_now,omitempty"`       // why the model of now has no figure
+	IsOutdated      bool   `json:"outdated,omitempty"`      // the test has changed, and the votes cannot be rescored
+	HadOtherAnswers bool   `json:"other_answers,omitempty"` // rescored after most of the right answers had changed
+	NotNow          string `json:"not_now,omitempty"`       // why the member's current model has no score
 }
 
-// results has the mark of each member on one test.
+// results has each member's result on one test.
 type results map[identity.ID]result
 
-// readResults reads the file of a board. A test on which nobody was measured has none.
+// readResults reads a board's file. A missing file means that nobody has been measured yet.
 func readResults(path string) (results, error) {
 	var read results
 	text, err := os.ReadFile(path)
@@ -139,11 +139,12 @@ func readResults(path string) (results, error) {
 	return read, nil
 }
 
-// keep puts a result on the board. A member that has not answered itself keeps the figure of its last model.
-func (k *keeper) keep(m *team.Member, r result, said paper, hasAnswered bool) {
-	k.followTeam(false) // this member's old mark may be the only sign that it is the same team
+// recordResult puts r on the board. The previous score stays if m did not answer, or if its lent copy answered where m
+// itself had answered before.
+func (k *keeper) recordResult(m *team.Member, r result, said paper, hasAnswered bool) {
+	k.followToken(false) // do this first: m's old result may be the only evidence that the team is the same
 	old, isKnown := k.results[m.ID]
-	if !isKnown && len(k.results) >= mostResults || !k.team.Cluster.Knows(m.ID) && m.ID != k.team.Now().Self.ID {
+	if !isKnown && len(k.results) >= maxResults || !k.team.Cluster.Knows(m.ID) && m.ID != k.team.Now().Self.ID {
 		return
 	}
 	r.Model, r.Tries = m.Kind, old.Tries
@@ -162,14 +163,14 @@ func (k *keeper) keep(m *team.Member, r result, said paper, hasAnswered bool) {
 	k.save()
 }
 
-// isNewTry reports whether a member has changed its answers, and not the keeper the questions.
+// isNewTry reports whether the predictions changed because of the member's model, and not because the test changed.
 func (k *keeper) isNewTry(old, now result) bool {
 	hasOtherQuestions := old.Order != now.Order || old.Version != now.Version
-	isSameModel := old.Card == now.Card || old.Card == 0 && old.IsOutdated // 0.6.0 has not written it down
+	isSameModel := old.Card == now.Card || old.Card == 0 && old.IsOutdated // 0.6.0 did not store the card's hash
 	return old.Tries == 0 || now.Answers != old.Answers && k.test.lacks(old.Columns) == "" && !(hasOtherQuestions && isSameModel)
 }
 
-// nameOf returns the name of a member without what tells it from another one in the view.
+// nameOf returns m's name without the id suffix that a view adds to duplicate names.
 func nameOf(m *team.Member) string {
 	return strings.TrimSuffix(m.Name, " ("+m.ID.Short()+")")
 }
@@ -178,14 +179,13 @@ func (k *keeper) save() {
 	if !k.isOpen {
 		return
 	}
-	text, _ := json.Marshal(k.results) // its figures are finite
+	text, _ := json.Marshal(k.results) // cannot fail: all figures are finite
 	if err := k.team.Folder.Keep(k.file, text); err != nil {
 		k.team.Log.Warn("cannot write down the board", "error", err)
 	}
 }
 
-// Marks returns the board of each test that this node has kept, the oldest first. They have all digits, and also the
-// members who were removed.
+// Marks returns the boards of all tests that this node has kept, oldest first, with exact scores and removed members.
 func (c *Contest) Marks() []api.Marks {
 	self, all := c.team.Now().Self, []api.Marks{}
 	for i, kept := range c.State.Tests {
@@ -202,7 +202,7 @@ func (c *Contest) Marks() []api.Marks {
 		}
 		for id, r := range read {
 			marks.Board.Entries = append(marks.Board.Entries, r.entry(id))
-			if kept.Key == 0 { // 0.6.0 has not written down what it predicted
+			if kept.Key == 0 { // 0.6.0 did not store whether the test was a regression, so guess
 				marks.Board.IsNumber = marks.Board.IsNumber || r.Figure > 1 || self.Number != nil
 			}
 		}

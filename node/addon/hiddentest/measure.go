@@ -24,61 +24,60 @@ import (
 	"caucus/node/vote"
 )
 
-const retryDelay = 5 * time.Second // before a member that failed to answer is asked again
+const retryDelay = 5 * time.Second // delay before a member that failed to answer is asked again
 
-// A model is what has answered for a member. With another one, the member is asked again.
-type model struct {
+// A modelID identifies the model that answered for a member. When it changes, the member is measured again.
+type modelID struct {
 	version   uint32
 	copy      *team.Copy
 	otherTask string
 }
 
-// votes are what a model has said about the rows of the test. Those of a lender stay in a file, since its copy votes
-// with the trust that they have earned.
+// votes are one model's predictions on the test. A lender's votes are also saved to disk, because they determine the trust
+// in its copy while the lender is offline.
 type votes struct {
-	Predictions []ml.Prediction // nil if it was not asked
-	IsTooGood   bool            // then they earn none
+	Predictions []ml.Prediction // nil if the model was not asked or did not answer
+	IsTooGood   bool            // leakage is suspected, so the votes earn no trust
 	Key         uint64          // see keyOf
 }
 
-// A reply has the votes of one model.
 type reply struct {
-	model
+	modelID
 	votes
 }
 
-// A keeper asks each member about a test when it comes, or has a new model. No member waits for another one.
+// A keeper scores each member on the test when it joins or changes its model. Members are asked concurrently.
 type keeper struct {
-	team *team.Team
-	test *Test
-	file string // with the results, in the state folder
-	here bool
+	team      *team.Team
+	test      *Test
+	file      string // path of the results file, relative to the state folder
+	localOnly bool
 
 	mu      sync.Mutex
 	isOpen  bool
 	results results
-	teams   [2]teamID // the one of now, and the one before it
+	teams   [2]teamID // the current team and the previous one
 	replies map[identity.ID]reply
 	busy    map[identity.ID]bool
 }
 
-func newKeeper(t *team.Team, test *Test, dir string, here bool) *keeper {
-	k := &keeper{team: t, test: test, file: filepath.Join(Dir, test.board), here: here, replies: map[identity.ID]reply{}, busy: map[identity.ID]bool{}}
-	_ = os.MkdirAll(dir, 0o700) // else writing the results says why
+func newKeeper(t *team.Team, test *Test, dir string, localOnly bool) *keeper {
+	k := &keeper{team: t, test: test, file: filepath.Join(Dir, test.board), localOnly: localOnly, replies: map[identity.ID]reply{}, busy: map[identity.ID]bool{}}
+	_ = os.MkdirAll(dir, 0o700) // ignore the error: saving the results will report it
 	var err error
 	if k.results, err = readResults(t.Folder.Path(k.file)); err != nil {
 		aside := t.Folder.Path(k.file + ".damaged")
-		_ = os.Rename(t.Folder.Path(k.file), aside) // else writing the results says why
+		_ = os.Rename(t.Folder.Path(k.file), aside) // ignore the error: saving the results will report it
 		t.Log.Warn("the board is damaged, so it begins empty. The old one is kept", "file", aside, "error", err)
 	}
 	for id, r := range k.results {
 		r.Team = cmp.Or(r.Team, k.teamNow())
-		k.results[id] = k.markAgain(id, r)
+		k.results[id] = k.rescore(id, r)
 	}
 	return k
 }
 
-// open writes the marks as newKeeper has made them. Before it, nothing is written.
+// open allows saving, and saves the results that newKeeper has rescored. Until then, save does nothing.
 func (k *keeper) open() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -86,8 +85,8 @@ func (k *keeper) open() {
 	k.save()
 }
 
-// look begins to measure the members of a view that are due.
-func (k *keeper) look(_ context.Context, v *team.View) {
+// measureDue starts a measurement for each member of v that needs one.
+func (k *keeper) measureDue(_ context.Context, v *team.View) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	maps.DeleteFunc(k.replies, func(id identity.ID, _ reply) bool { return v.Member(id) == nil })
@@ -97,11 +96,11 @@ func (k *keeper) look(_ context.Context, v *team.View) {
 			k.team.Go(func(ctx context.Context) { k.measure(ctx, v, m) })
 		}
 	}
-	k.followTeam(false)
+	k.followToken(false)
 }
 
-// answerer returns what gets the rows for a member, or why nothing does. A copy gets them only if they must stay here:
-// it does not know what it has learnt from.
+// answerer returns the model to send the test to for m, or the reason why m cannot be measured. Unlike the exam, the test
+// does not fall back to a lent copy when the owner fails.
 func (k *keeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot string) {
 	switch {
 	case m.OtherTask != "":
@@ -109,14 +108,14 @@ func (k *keeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot 
 	case m.MaxRows > 0:
 		return m, "it answers too few rows in a minute"
 	}
-	answerers, whyNot := collect.Answerers(v, m, k.here)
+	answerers, whyNot := collect.Answerers(v, m, k.localOnly)
 	if whyNot != "" {
 		return m, whyNot
 	}
 	return answerers[0], ""
 }
 
-// otherTask says why a member does not take part, in words that hold on each node.
+// otherTask explains why m does not take part. Every node shows the text, so it does not say "you" or "this node".
 func otherTask(self, m *team.Member) string {
 	switch hasFlowers := m.IsIris() && !self.IsIris(); {
 	case hasFlowers && self.HandsOut != "" && caucus.CompareVersions(m.Program, "0.6.0") < 0:
@@ -134,45 +133,45 @@ func otherTask(self, m *team.Member) string {
 	return fmt.Sprintf(`its table does not fit that of %s: "caucus compare" shows where`, self.Name)
 }
 
-func modelOf(m *team.Member) model { return model{m.Version, m.Copy, m.OtherTask} }
+func modelOf(m *team.Member) modelID { return modelID{m.Version, m.Copy, m.OtherTask} }
 
-// isDue reports whether a member can be measured, and was not as it is now.
+// isDue reports whether m can be asked now and its current model has not been measured yet.
 func (k *keeper) isDue(v *team.View, m *team.Member) bool {
-	if m.Awaited || !m.CanVote() || !m.Online && !k.here {
+	if m.Awaited || !m.CanVote() || !m.Online && !k.localOnly {
 		return false
 	}
 	by, _ := k.answerer(v, m)
 	last, ok := k.replies[m.ID]
-	return !ok || last.model != modelOf(by)
+	return !ok || last.modelID != modelOf(by)
 }
 
-// measure asks a member. If that fails, it is due again after a moment.
+// measure scores m on the test and records the result. After a failure, m is due again in retryDelay.
 func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	by, whyNot := k.answerer(v, m)
-	now, r := reply{model: modelOf(by)}, result{Reason: whyNot}
+	now, r := reply{modelID: modelOf(by)}, result{Reason: whyNot}
 	var said paper
 	var err error
 	if whyNot == "" {
 		now.Predictions, said, r, err = k.ask(ctx, v, by)
 	}
-	if same := k.team.Refresh().Member(m.ID); err != nil || same == nil || same.Version != m.Version { // another model may have answered
+	if same := k.team.Refresh().Member(m.ID); err != nil || same == nil || same.Version != m.Version { // failed, or m changed meanwhile
 		now.Predictions, r = nil, result{Reason: "it has not answered yet"}
 		time.AfterFunc(retryDelay, func() { k.forgetReply(m.ID) })
 	}
 	now.IsTooGood, now.Key = r.IsTooGood, k.keyOf(m)
 	if !m.Lends {
-		_ = k.team.Folder.Remove(votesFile(m.ID)) // mostly there is none
+		_ = k.team.Folder.Remove(votesFile(m.ID)) // ignore the error: usually there is no file
 	} else if now.Predictions != nil && by.Copy == nil && m.ID != v.Self.ID {
 		k.saveVotes(votesFile(m.ID), now.votes)
 	}
 	k.mu.Lock()
 	k.replies[m.ID] = now
 	delete(k.busy, m.ID)
-	k.keep(m, r, said, now.Predictions != nil)
+	k.recordResult(m, r, said, now.Predictions != nil)
 	k.mu.Unlock()
 	k.team.Update(func(f *team.Facts) {
 		if now.Predictions != nil {
-			f.Labelled++ // so that the exam takes the new votes
+			f.Labelled++ // trigger an exam, which uses the new votes
 		}
 	})
 }
@@ -184,7 +183,7 @@ func (k *keeper) forgetReply(id identity.ID) {
 	k.team.Changed()
 }
 
-// ask has a member answer the test.
+// ask sends the test's rows to m and scores its predictions.
 func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predictions []ml.Prediction, said paper, r result, err error) {
 	given := k.test.asked.For(m.Card.Card, m.Names)
 	limits := collect.Limits{Timeout: 30 * time.Second, BatchCells: 50_000}
@@ -199,18 +198,18 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 	r = k.test.score(v, m, ballots, said)
 	r.Columns = slices.DeleteFunc(ml.Names(m.Columns), func(name string) bool { return m.IsPictures() || !k.test.asked.Has(name) })
 	r.ByCopy = m.Copy != nil
-	for i, p := range predictions { // also the probabilities, since the trust follows them
+	for i, p := range predictions { // the hash includes the probabilities, because trust depends on them
 		r.Answers += table.Hash(k.test.ids[i], fmt.Sprintf("%d %.6g %.4f", p.Label, p.Number, p.Probabilities))
 	}
 	said.Answers = r.Answers
 	return predictions, said, r, nil
 }
 
-// keyOf tells votes from those on other rows, and from those of another model.
+// keyOf hashes the test's questions and m's card. Saved votes with another key are stale.
 func (k *keeper) keyOf(m *team.Member) uint64 { return hashCard(k.test.order, m) }
 
 func hashCard(start uint64, m *team.Member) uint64 {
-	card, _ := json.Marshal(m.Card.Card) // it has come as JSON
+	card, _ := json.Marshal(m.Card.Card) // cannot fail: cards are sent as JSON
 	return table.Hash(start, string(card))
 }
 
@@ -222,8 +221,8 @@ func (k *keeper) saveVotes(file string, votes any) {
 	}
 }
 
-// votesOf returns the votes of the model that answers for a member now. They are empty while there are none.
-func (k *keeper) votesOf(v *team.View, m *team.Member) (kept votes) {
+// votesOf returns the votes of m's current model, from memory or from disk. They are empty if it has not answered.
+func (k *keeper) votesOf(v *team.View, m *team.Member) (saved votes) {
 	k.mu.Lock()
 	r, wasAsked := k.replies[m.ID]
 	isStale := m.Awaited || !m.CanVote() || k.isDue(v, m)
@@ -233,14 +232,14 @@ func (k *keeper) votesOf(v *team.View, m *team.Member) (kept votes) {
 	} else if wasAsked {
 		return r.votes
 	}
-	if !collect.Load(k.team.Folder, votesFile(m.ID), &kept) || kept.Key != k.keyOf(m) {
+	if !collect.Load(k.team.Folder, votesFile(m.ID), &saved) || saved.Key != k.keyOf(m) {
 		return votes{}
 	}
-	return kept
+	return saved
 }
 
-// Evidence returns the test for an exam: its rows, their answers, and the vote of each voter on each row. Without a
-// test, there are no rows.
+// Evidence returns the hidden test as input for the exam: its rows, their right answers, and the votes by row and voter.
+// All are empty if this node keeps no test.
 func (c *Contest) Evidence(v *team.View) (asked question.Rows, answers []string, all [][]vote.Ballot) {
 	k := c.keeper
 	if k == nil {
@@ -252,7 +251,7 @@ func (c *Contest) Evidence(v *team.View) (asked question.Rows, answers []string,
 		if len(its.Predictions) != len(all) {
 			continue
 		}
-		ballots, _ := m.Ballots(k.test.asked.For(m.Card.Card, m.Names), its.Predictions) // they were scored, so they fit
+		ballots, _ := m.Ballots(k.test.asked.For(m.Card.Card, m.Names), its.Predictions) // cannot fail: ask has checked them
 		for i, b := range ballots {
 			if its.IsTooGood && j > 0 {
 				b.Origin = vote.TooGood
@@ -263,7 +262,7 @@ func (c *Contest) Evidence(v *team.View) (asked question.Rows, answers []string,
 	return k.test.asked, k.test.answers, all
 }
 
-// TestUnits returns the same number for rows of the test that belong together, or nil.
+// TestUnits returns a group id for each test row (such as one id per person), or nil if the rows are independent.
 func (c *Contest) TestUnits() []int32 {
 	if c.keeper == nil {
 		return nil
@@ -271,7 +270,7 @@ func (c *Contest) TestUnits() []int32 {
 	return c.keeper.test.units
 }
 
-// IsReady reports whether each member of a view has been asked about the own test.
+// IsReady reports whether every member of v has been asked about this node's test. It is true if there is no test.
 func (c *Contest) IsReady(v *team.View) bool {
 	if c.keeper == nil {
 		return true

@@ -10,39 +10,39 @@ import (
 	"caucus/node/question"
 )
 
-// News is what the keeper must read about a change.
+// News lists the consequences of changing the contest's table or test, which the keeper must see or confirm.
 type News struct {
-	// What was kept back, and would leave for the first time.
+	// Data that has been private so far, and that members would now receive.
 	HiddenRows    int
-	TestRows      int      // of an earlier test
-	UnsureRows    int      // they may be edited rows that were kept back
-	Columns       []string // that were dropped
-	UnsureColumns []string // they may be dropped ones with another name
-	Answers       []string // the columns that were predicted so far, and that the rows of the test would now come with
+	TestRows      int      // rows of an earlier test
+	UnsureRows    int      // unrecognised rows, which may be edited versions of private rows
+	Columns       []string // columns that were dropped so far
+	UnsureColumns []string // new columns, which may be dropped columns under another name
+	Answers       []string // former target columns, which would now be sent with the test's rows
 
-	// About a contest that begins.
+	// Set when the change starts a new contest.
 	EndsContest  bool
-	IsLost       bool // it ends since the file has too few of its hidden rows
-	Drawn        int  // hidden rows
-	Asked, Known int  // of these: members may have got so many without their answers, and so many with them
+	IsLost       bool // the old contest ends because the file has too few of its hidden rows
+	Drawn        int  // number of newly hidden rows
+	Asked, Known int  // how many drawn rows members may have seen without (Asked) or with (Known) answers
 	AreNewest    bool
 
-	Deleted     int  // hidden rows
-	KnownInTest int  // rows of a test of one's own that were handed out
-	IsLearnt    bool // the keeper's model may have learnt hidden rows
+	Deleted     int  // hidden rows that the file no longer has
+	KnownInTest int  // rows of the keeper's test file that were already handed out
+	IsLearnt    bool // the keeper's model may have been trained on hidden rows
 	EndsHandOut bool
 
-	// These count for the code of the question.
-	tests   int    // so far. So the yes to one new contest does not begin the next
-	content string // of the file, if rows would leave. So the yes to some rows is none to as many others
+	// Hashed into Question.Code, so that a confirmation is valid for only one change.
+	tests   int    // number of tests so far: confirming one new contest must not confirm the next
+	content string // identifies the file's content if rows would be sent: other rows need a new confirmation
 }
 
-// A Question is an error: the change waits for the keeper's yes.
+// A Question is the error returned for a change that needs the keeper's confirmation.
 type Question struct {
 	Text string
-	Code string // stands for just this question
+	Code string // the value for --yes that confirms exactly this question
 
-	columns []string // that would leave
+	columns []string // columns that members would receive
 }
 
 func (q *Question) Error() string {
@@ -118,7 +118,7 @@ func (n News) aboutLeaving() (sentences []string) {
 	return sentences
 }
 
-// Notes returns what is worth knowing, and needs no yes.
+// Notes returns the messages for the keeper that need no confirmation.
 func (n News) Notes() (notes []string) {
 	if n.EndsHandOut {
 		notes = append(notes, `your node no longer hands out, so no row is hidden from your own model. The marks are kept. With --hand-out the same test goes on, and its board tells of this pause`)

@@ -16,17 +16,17 @@ import (
 	"caucus/node/vote"
 )
 
-// A paper has what one model has said about each row of a test. With it, a mark follows corrected answers while its
-// member is away.
+// A paper is one model's answer sheet for a test. It is saved so that the member can be rescored, even while offline, when
+// the keeper corrects the right answers.
 type paper struct {
-	Answers uint64            // as in the result that it belongs to
-	Said    map[uint64]string // by the id of a row: a number or a label. Empty for no answer
-	Labels  []string          // of the keeper at that time
-	Right   map[uint64]string // the answers of the test at that time
+	Answers uint64            // hash of the predictions; equals result.Answers of the matching result
+	Said    map[uint64]string // predicted number or label, keyed by row id; empty for no answer
+	Labels  []string          // the keeper's labels when the model answered
+	Right   map[uint64]string // the right answers when the model answered, keyed by row id
 }
 
-// paperOf writes down the votes of a model. All members are measured on all rows, so that nobody gains by leaving out the
-// hard ones: a missing label is wrong, and a missing number is the median of the keeper.
+// paperOf records a model's votes as a paper. Every row is scored, so that skipping hard rows gains nothing: an abstention
+// counts as a wrong label or, in a regression, as the median of the keeper's table.
 func (t *Test) paperOf(v *team.View, ballots []vote.Ballot) paper {
 	p := paper{Said: map[uint64]string{}, Labels: t.labels, Right: map[uint64]string{}}
 	for i, id := range distinct(t.ids) {
@@ -47,7 +47,7 @@ func (t *Test) paperOf(v *team.View, ballots []vote.Ballot) paper {
 	return p
 }
 
-// score returns the result of some votes.
+// score computes m's result. A model gets no figure if it answered no row or was trained on rows of the test.
 func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, said paper) (r result) {
 	voted, learnt := 0, 0
 	for _, b := range ballots {
@@ -58,36 +58,36 @@ func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, said p
 			learnt++
 		}
 	}
-	mostLearnt := len(ballots) / 20
-	if m.Format < 6 { // it also takes a row for learnt that is equal to one of its own by chance
-		mostLearnt = len(ballots) / 2
+	maxLearnt := len(ballots) / 20
+	if m.Format < 6 { // before 0.6.0, a node also flags rows that equal one of its training rows by chance
+		maxLearnt = len(ballots) / 2
 	}
 	r.Figure = t.mark(said)
 	switch {
 	case voted == 0 || math.IsInf(r.Figure, 0):
 		r.Figure, r.Reason = 0, "it has no answer to any row"
-	case learnt > mostLearnt:
+	case learnt > maxLearnt:
 		r.Figure, r.Reason = 0, "it has learnt from rows of the test"
 	case t.isGivenAway:
-	case v.Self.HandsOut != "" || m.Copy != nil: // else it looks rows up, and its own ones may just be harder
+	case v.Self.HandsOut != "" || m.Copy != nil: // other members report leakage themselves, and their own rows may just be harder
 		r.IsTooGood = isTooGood(m, r.Figure, len(ballots))
 	}
 	return r
 }
 
-// isTooGood reports whether a model has less than half of the error that is on its card, and by more than chance. It may
-// have learnt the rows of the test in a form that it does not recognise.
+// isTooGood reports suspected leakage: the test error is less than half of the error on m's card, and the gap is
+// statistically significant. The model may have been trained on the test's rows in a form that it does not recognise.
 func isTooGood(m *team.Member, figure float64, rows int) bool {
-	const surely = 3 // standard errors
+	const minZScore = 3 // the gap must exceed this many standard errors
 	loss, usual, variance := 1-figure, 1-m.Accuracy, m.Accuracy*(1-m.Accuracy)
 	if m.Number != nil {
 		loss, usual, variance = figure, m.Number.Error, m.Number.Error*m.Number.Error
 	}
 	noise := math.Sqrt(variance/float64(rows) + variance/float64(m.Rows))
-	return variance > 0 && loss < usual/2 && usual-loss > surely*noise
+	return variance > 0 && loss < usual/2 && usual-loss > minZScore*noise
 }
 
-// mark returns the accuracy of a paper, or its mean absolute error.
+// mark returns the accuracy of the predictions in p or, for a regression, their mean absolute error.
 func (t *Test) mark(p paper) (figure float64) {
 	for i, id := range distinct(t.ids) {
 		said := p.Said[id]
@@ -106,15 +106,15 @@ func (t *Test) paperFile(id identity.ID) string {
 	return filepath.Join(Dir, fmt.Sprintf("votes-%s-%s.gob", strings.TrimSuffix(t.board, ".json"), id))
 }
 
-// markAgain returns a result with the figure for the answers of now. If its votes are not there, it keeps the old one,
-// and says so.
-func (k *keeper) markAgain(id identity.ID, r result) result {
+// rescore updates r after the test has changed. If the saved predictions are missing or no longer fit, r keeps its figure
+// and is flagged as outdated.
+func (k *keeper) rescore(id identity.ID, r result) result {
 	r.Version = cmp.Or(r.Version, k.test.lastVersion, k.test.version)
 	if r.IsOutdated = r.Version != k.test.version && r.Reason == ""; !r.IsOutdated {
 		return r
 	}
 	var p paper
-	if !collect.Load(k.team.Folder, k.test.paperFile(id), &p) || p.Answers != r.Answers { // 0.6.0 saved no papers
+	if !collect.Load(k.team.Folder, k.test.paperFile(id), &p) || p.Answers != r.Answers { // 0.6.0 did not save the predictions
 		return r
 	}
 	if figure := k.test.mark(p); k.test.canMark(p) && !math.IsInf(figure, 0) {
@@ -124,7 +124,7 @@ func (k *keeper) markAgain(id identity.ID, r result) result {
 	return r
 }
 
-// countCorrected returns how many answers of the test have changed since a paper was written.
+// countCorrected returns how many of the test's right answers have changed since p was saved.
 func (t *Test) countCorrected(p paper) (rows int) {
 	for i, id := range distinct(t.ids) {
 		if p.Right[id] != t.answers[i] {
@@ -134,7 +134,7 @@ func (t *Test) countCorrected(p paper) (rows int) {
 	return rows
 }
 
-// canMark reports whether a paper has each row of the test, and no label that the keeper has renamed since.
+// canMark reports whether p covers every row of the test, and uses no label that the keeper has since renamed.
 func (t *Test) canMark(p paper) bool {
 	isRenamed := map[string]bool{}
 	for _, label := range p.Labels {

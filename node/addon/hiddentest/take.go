@@ -15,12 +15,12 @@ import (
 	"caucus/node/api"
 )
 
-// proofHeader shows that who asks has the team's token. Who overhears it gets bytes that only members can read.
+// proofHeader proves that the client has the team's token. An eavesdropper who replays it gets only encrypted bytes.
 const proofHeader = "Caucus-Proof"
 
 func proofOf(token identity.Token) string { return token.Digest([]byte("hand-out")) }
 
-// newClient calls links that a person has typed. It soon gives up on an address that leads nowhere, but not on a busy node.
+// newClient returns an HTTP client that gives up quickly on an unreachable address, but waits long for a busy node.
 func newClient(m *machine.Machine) *http.Client {
 	transport := m.Transport(&net.Dialer{Timeout: 5 * time.Second})
 	transport.TLSHandshakeTimeout, transport.ResponseHeaderTimeout, transport.DisableKeepAlives = session.Patience, session.Patience, true
@@ -29,7 +29,7 @@ func newClient(m *machine.Machine) *http.Client {
 
 var errNoRoute = errors.New("that node is older than Caucus 0.6.0, so it hands out no table")
 
-// Ask asks the node of a link what its team predicts, and who hands out a table. It needs no node here.
+// Ask asks the node behind link what its team predicts, and who hands out a table. It works without a local node.
 func Ask(ctx context.Context, m *machine.Machine, link identity.Link) (Offer, error) {
 	t, err := get(ctx, m, link, "?rows=false")
 	if err == nil {
@@ -47,7 +47,7 @@ func Ask(ctx context.Context, m *machine.Machine, link identity.Link) (Offer, er
 	return Offer{Target: card.Target, As: asOf(card.Number != nil)}, nil
 }
 
-// Take gets the table that is handed out in the team of a link.
+// Take downloads the handed-out table of the team that link invites to.
 func Take(ctx context.Context, m *machine.Machine, link identity.Link) (*HandOut, error) {
 	t, err := get(ctx, m, link, "")
 	if err == nil && len(t.CSV) == 0 {

@@ -1,6 +1,7 @@
 package hiddentest
 
-// A teamID stands for a token. The removal of a member gives a team a token with a higher number.
+// A teamID identifies a team by the hash and serial number of its token. Removing a member issues a token with a higher
+// number.
 type teamID struct {
 	Digest string `json:"digest"`
 	Number uint64 `json:"number"`
@@ -11,9 +12,9 @@ func (k *keeper) teamNow() teamID {
 	return teamID{token.Digest([]byte("board")), number}
 }
 
-// followTeam keeps the marks on the board when the team gets a new token, since a member was removed. It is the same team
-// if the keeper has removed them, or still knows one who has a mark.
-func (k *keeper) followTeam(hasRemoved bool) {
+// followToken carries the board's results over to the new token that a team gets when a member is removed. The team counts
+// as the same if this node did the removal (hasRemoved), or still knows a member with a result under the old token.
+func (k *keeper) followToken(hasRemoved bool) {
 	now := k.teamNow()
 	if now != k.teams[0] {
 		k.teams = [2]teamID{now, k.teams[0]}

@@ -24,7 +24,7 @@ import (
 	"caucus/node/team"
 )
 
-// borrowed is a copy as it is kept, in JSON.
+// borrowed is the JSON format in which a lent copy is saved.
 type borrowed struct {
 	ID   identity.ID
 	Card ml.Card
@@ -36,48 +36,48 @@ type Copies struct {
 	folder *state.Folder
 	log    *slog.Logger
 
-	mu       sync.Mutex
-	of       map[identity.ID]*team.Copy
-	fetching map[identity.ID]*fetching
+	mu        sync.Mutex
+	byOwner   map[identity.ID]*team.Copy
+	downloads map[identity.ID]*download
 }
 
-// fetching is what has come of a file so far.
-type fetching struct {
+// A download is the part of a member's model file that has arrived so far.
+type download struct {
 	sum     [sha256.Size]byte
 	file    []byte
-	refused *uint32 // this version cannot be used, and is not asked for again
+	refused *uint32 // version of the model that was unusable and is not requested again; nil if none
 }
 
 const (
-	lentFolder = "lent" // in the state folder
-	MostCopies = 50
+	lentFolder = "lent" // subfolder of the state folder
+	MaxCopies  = 50
 )
 
 var topicCopy = cluster.Topic{Name: "copy", Question: cluster.One(api.SentNothing), Answer: sentCopies}
 
 func sentCopies(_ context.Context, body []byte) (string, int) {
-	if len(body) <= sha256.Size { // the member has it already
+	if len(body) <= sha256.Size { // only the hash was sent, because the member already has the file
 		return api.SentCopies, 0
 	}
 	return api.SentCopies, 1
 }
 
-// Start lets a node borrow the models that its teammates lend. It lends file, unless that is nil.
-// mayLeave is asked before each sending, and may wait.
-func Start(t *team.Team, file []byte, mayLeave func() bool) error {
+// Start makes the node fetch the models that its teammates lend. If file is not nil, the node also lends it. maySend is
+// called before each transfer of file, and may block.
+func Start(t *team.Team, file []byte, maySend func() bool) error {
 	c, err := Open(t.Folder, t.Log)
 	if err != nil {
 		return err
 	}
 	if file != nil {
 		t.Cluster.HandleFetch(topicCopy, func(have []byte, w io.Writer) error {
-			if !mayLeave() {
+			if !maySend() {
 				return errors.New("this node lends no model")
 			}
 			return Send(w, file, have)
 		})
 	}
-	t.Cluster.KeepContacts(func(id identity.ID) bool { return c.All()[id] != nil }) // else the copy would go, too
+	t.Cluster.KeepContacts(func(id identity.ID) bool { return c.All()[id] != nil }) // forgetting a lender would delete its copy
 	show := func(f *team.Facts) { f.Copies = c.All() }
 	t.Update(show)
 	t.Collect(10*time.Second, c.Lacks, func(ctx context.Context, m *team.Member) error {
@@ -89,7 +89,7 @@ func Start(t *team.Team, file []byte, mayLeave func() bool) error {
 		return err
 	})
 	t.Watch(func(_ context.Context, v *team.View) {
-		if c.Keep(func(id identity.ID) bool {
+		if c.Prune(func(id identity.ID) bool {
 			m := v.Member(id)
 			return t.Cluster.Knows(id) && (m == nil || m.Profile == nil || m.Lends)
 		}) {
@@ -99,13 +99,13 @@ func Start(t *team.Team, file []byte, mayLeave func() bool) error {
 	return nil
 }
 
-// Open reads the copies that the node has already.
+// Open loads the copies saved in the state folder, and deletes damaged ones.
 func Open(folder *state.Folder, log *slog.Logger) (*Copies, error) {
-	c := &Copies{folder: folder, log: log, of: map[identity.ID]*team.Copy{}, fetching: map[identity.ID]*fetching{}}
+	c := &Copies{folder: folder, log: log, byOwner: map[identity.ID]*team.Copy{}, downloads: map[identity.ID]*download{}}
 	if err := os.MkdirAll(folder.Path(lentFolder), 0o700); err != nil {
 		return nil, state.CannotWrite(folder.Path(lentFolder), err)
 	}
-	files, _ := os.ReadDir(folder.Path(lentFolder)) // else they are fetched again
+	files, _ := os.ReadDir(folder.Path(lentFolder)) // ignore the error: missing copies are fetched again
 	for _, file := range files {
 		path := folder.Path(filepath.Join(lentFolder, file.Name()))
 		var copied borrowed
@@ -132,44 +132,43 @@ func Open(folder *state.Folder, log *slog.Logger) (*Copies, error) {
 
 func fileOf(id identity.ID) string { return filepath.Join(lentFolder, string(id)) }
 
-// add puts a copy in the place of the old one.
+// add stores a member's copy, replacing its previous one.
 func (c *Copies) add(id identity.ID, copied *team.Copy) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.of[id] == nil && len(c.of) == MostCopies {
+	if c.byOwner[id] == nil && len(c.byOwner) == MaxCopies {
 		return errNoRoom
 	}
-	c.of[id] = copied
+	c.byOwner[id] = copied
 	return nil
 }
 
-var errNoRoom = fmt.Errorf("this node has %d lent models already", MostCopies)
+var errNoRoom = fmt.Errorf("this node has %d lent models already", MaxCopies)
 
-// hasRoom reports whether a copy of this member can be added.
 func (c *Copies) hasRoom(id identity.ID) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.of[id] != nil || len(c.of) < MostCopies
+	return c.byOwner[id] != nil || len(c.byOwner) < MaxCopies
 }
 
-// All returns the copies, by their owners.
+// All returns the copies, keyed by owner.
 func (c *Copies) All() map[identity.ID]*team.Copy {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return maps.Clone(c.of)
+	return maps.Clone(c.byOwner)
 }
 
-// state returns what is here of a member's model.
-func (c *Copies) state(id identity.ID) (*team.Copy, *fetching) {
+// state returns a member's current copy (nil if there is none) and its download, which it creates if needed.
+func (c *Copies) state(id identity.ID) (*team.Copy, *download) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.fetching[id] == nil {
-		c.fetching[id] = &fetching{}
+	if c.downloads[id] == nil {
+		c.downloads[id] = &download{}
 	}
-	return c.of[id], c.fetching[id]
+	return c.byOwner[id], c.downloads[id]
 }
 
-// Lacks reports whether a member lends a model that is new here, and for which there is room.
+// Lacks reports whether m lends a version of its model that this node does not have yet, and has room for.
 func (c *Copies) Lacks(m *team.Member) bool {
 	if m.Profile == nil || m.Awaited || !m.Lends || !c.hasRoom(m.ID) {
 		return false
@@ -178,39 +177,39 @@ func (c *Copies) Lacks(m *team.Member) bool {
 	return (old == nil || old.Version != m.Version) && (f.refused == nil || *f.refused != m.Version)
 }
 
-// Fetch fetches the model of a member, and goes on where the line broke the last time. ask asks
-// the member for its file, and says what is here. For one member, only one call may run at a time.
+// Fetch downloads m's model, resuming an interrupted download. ask sends the request; have is the hash of the file and the
+// number of bytes received so far. For each member, only one call may run at a time.
 func (c *Copies) Fetch(m *team.Member, ask func(have []byte) (io.ReadCloser, error)) (err error) {
 	if !c.hasRoom(m.ID) {
 		return errNoRoom
 	}
 	old, f := c.state(m.ID)
-	if f.file == nil && old != nil { // mostly, the model is the same
+	if f.file == nil && old != nil { // usually the model is unchanged, and then only its hash is transferred
 		f.sum, f.file = sha256.Sum256(old.File), old.File
 	}
 	if err := f.read(ask); err != nil {
 		return err
 	}
-	news := &borrowed{m.ID, m.Original().Card, team.Copy{Name: m.Name, Version: m.Version, Time: time.Now(), File: f.file}}
+	fetched := &borrowed{m.ID, m.Original().Card, team.Copy{Name: m.Name, Version: m.Version, Time: time.Now(), File: f.file}}
 	f.file, f.refused = nil, new(m.Version)
-	if len(news.File) <= maxSize && sha256.Sum256(news.File) != f.sum {
+	if len(fetched.File) <= maxSize && sha256.Sum256(fetched.File) != f.sum {
 		return errors.New("the copy is damaged")
 	}
-	if old != nil && bytes.Equal(old.File, news.File) && team.Fits(old.Model, news.Card) { // its owner has only measured others
-		news.Model, f.refused = old.Model, nil
-		return c.add(m.ID, &news.Copy)
+	if old != nil && bytes.Equal(old.File, fetched.File) && team.Fits(old.Model, fetched.Card) { // same model; only the card changed
+		fetched.Model, f.refused = old.Model, nil
+		return c.add(m.ID, &fetched.Copy)
 	}
-	if news.Model, err = Read(news.File, news.Card); err == nil {
-		err = Try(news.Model, news.Card)
+	if fetched.Model, err = Read(fetched.File, fetched.Card); err == nil {
+		err = Try(fetched.Model, fetched.Card)
 	}
 	if err != nil {
 		return fmt.Errorf("the copy cannot be used: %w", err)
 	}
 	f.refused = nil
-	if err := c.add(m.ID, &news.Copy); err != nil { // others were quicker
+	if err := c.add(m.ID, &fetched.Copy); err != nil { // concurrent downloads have taken the last free slot
 		return err
 	}
-	text, err := json.Marshal(news)
+	text, err := json.Marshal(fetched)
 	if err != nil {
 		return err
 	}
@@ -220,8 +219,8 @@ func (c *Copies) Fetch(m *team.Member, ask func(have []byte) (io.ReadCloser, err
 	return nil
 }
 
-// read reads what is missing of the file.
-func (f *fetching) read(ask func(have []byte) (io.ReadCloser, error)) error {
+// read downloads the rest of the file. It starts over if the owner's file has changed.
+func (f *download) read(ask func(have []byte) (io.ReadCloser, error)) error {
 	stream, err := ask(binary.BigEndian.AppendUint64(f.sum[:], uint64(len(f.file))))
 	if err != nil {
 		return err
@@ -239,17 +238,17 @@ func (f *fetching) read(ask func(have []byte) (io.ReadCloser, error)) error {
 	return err
 }
 
-// Keep deletes the copies of all who have left, or lend no more. It reports whether there was one.
-func (c *Copies) Keep(mayLend func(identity.ID) bool) (deleted bool) {
+// Prune deletes the copies of the members for which mayLend is false, and reports whether it deleted any.
+func (c *Copies) Prune(mayLend func(identity.ID) bool) (deleted bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for id := range c.of {
+	for id := range c.byOwner {
 		if !mayLend(id) {
-			delete(c.of, id)
+			delete(c.byOwner, id)
 			c.folder.Remove(fileOf(id))
 			deleted = true
 		}
 	}
-	maps.DeleteFunc(c.fetching, func(id identity.ID, _ *fetching) bool { return !mayLend(id) })
+	maps.DeleteFunc(c.downloads, func(id identity.ID, _ *download) bool { return !mayLend(id) })
 	return deleted
 }

@@ -35,7 +35,7 @@ func TestNoCopyIsFetchedWithoutRoom(t *testing.T) {
 	copies, _ := open(t, t.TempDir())
 	m := fitted(t, "bayes")
 	s, last := &sender{file: pack(t, m)}, lender(1, m.Card())
-	for i := range lend.MostCopies {
+	for i := range lend.MaxCopies {
 		member := lender(1, m.Card())
 		member.ID = identity.ID(fmt.Sprint(i))
 		if err := copies.Fetch(member, s.ask); err != nil {
@@ -46,7 +46,7 @@ func TestNoCopyIsFetchedWithoutRoom(t *testing.T) {
 	if err := copies.Fetch(last, s.ask); err == nil || s.sends != 0 || copies.Lacks(last) {
 		t.Errorf("%d bytes of one more came: %v", s.sends, err)
 	}
-	copies.Keep(func(id identity.ID) bool { return id != "0" })
+	copies.Prune(func(id identity.ID) bool { return id != "0" })
 	if !copies.Lacks(last) {
 		t.Error("it is not fetched, although there is room now")
 	}

@@ -1,9 +1,8 @@
-// Package lend lets the model of a member vote on the machines of its teammates, also while its owner is away.
+// Package lend lets a member's model vote on its teammates' machines, even while the member is offline.
 //
-// Who lends makes a file of its model with [Pack]. Teammates fetch it, and [Copies] keeps it. The file travels
-// so: the other side says the SHA-256 of the file that it has begun, and how many bytes are there. [Send] writes
-// the SHA-256 of today's file, and the rest of it. So a broken line costs nothing, and nor does a model that is
-// there already.
+// The lender serialises its model with [Pack]. Teammates download the file and store it in [Copies]. A request has the
+// SHA-256 of the file being downloaded and the number of bytes received. [Send] replies with the SHA-256 of the current
+// file and the missing bytes. So an interrupted download resumes, and an unchanged model is not sent again.
 package lend
 
 import (
@@ -25,8 +24,7 @@ import (
 	"caucus/node/team"
 )
 
-// Pack returns the copy of a model for teammates. path is its file, if it has one. Models that keep rows inside
-// are not lent.
+// Pack serialises m for lending. path is the model's file, if any. Models that contain training rows are refused.
 func Pack(m ml.Model, path string) (file []byte, err error) {
 	const choose = "Choose another kind, such as --model randforest"
 	switch m := m.(type) {
@@ -56,7 +54,7 @@ func Pack(m ml.Model, path string) (file []byte, err error) {
 	return file, nil
 }
 
-// Send writes what the other side does not have of a file.
+// Send writes the hash of file and the bytes that the borrower lacks. have is the borrower's request: a hash and an offset.
 func Send(w io.Writer, file, have []byte) error {
 	sum := sha256.Sum256(file)
 	if at, same := bytes.CutPrefix(have, sum[:]); same && len(at) == 8 {
@@ -66,17 +64,17 @@ func Send(w io.Writer, file, have []byte) error {
 	return err
 }
 
-// What a teammate sends must not need much memory or time.
+// Limits on the memory and time that a teammate's model may use.
 const (
-	maxSize   = 32 << 20 // bytes of one copy, unpacked
+	maxSize   = 32 << 20 // bytes of one copy, uncompressed
 	trialRows = 100
 	trialTime = time.Second
 )
 
-// MostNumbers is about how many numbers a model can have that is lent: each takes 4 bytes or a bit more.
+// MaxParameters is roughly how many parameters a lent model can have. Each takes 4 bytes or a little more.
 const MostNumbers = maxSize / 4
 
-// Read reads a copy from a teammate, whose card says what it predicts.
+// Read loads a lent model, and checks that its columns and labels match its owner's card.
 func Read(file []byte, card ml.Card) (m ml.Model, err error) {
 	kind, err := onnx.Kind(file)
 	if err != nil {
@@ -96,24 +94,24 @@ func Read(file []byte, card ml.Card) (m ml.Model, err error) {
 	return m, err
 }
 
-// isTooLarge reports whether a copy has more than maxSize when it is unpacked.
+// isTooLarge reports whether file exceeds maxSize when uncompressed.
 func isTooLarge(file []byte) bool {
 	z, err := gzip.NewReader(bytes.NewReader(file))
 	if err != nil {
-		return len(file) > maxSize // it is not packed
+		return len(file) > maxSize // the file is not compressed
 	}
-	size, _ := io.Copy(io.Discard, io.LimitReader(z, maxSize+1)) // who reads a damaged file finds that out
+	size, _ := io.Copy(io.Discard, io.LimitReader(z, maxSize+1)) // ignore the error: loading the model reports damage
 	return size > maxSize
 }
 
-// Try has a model answer a few usual rows: it must not keep people waiting.
+// CheckSpeed returns an error if m fails on trialRows example rows, or takes longer than trialTime.
 func Try(m ml.Model, card ml.Card) error {
 	row := make(ml.Row, len(card.Columns))
 	for i, c := range card.Columns {
 		row[i] = ml.Parse(c.Example())
 	}
 	var took time.Duration
-	for range 3 { // a busy laptop can stall once
+	for range 3 { // retry, because a busy laptop can stall briefly
 		start := time.Now()
 		_, err := m.Predict(context.Background(), slices.Repeat([]ml.Row{row}, trialRows))
 		if took = time.Since(start); err != nil || took <= trialTime {

@@ -136,7 +136,7 @@ func TestBadCopies(t *testing.T) {
 	if kept := copies.All()["bo"]; kept == nil || kept.Version != 1 {
 		t.Error("after a restart, the old copy is gone")
 	}
-	copies.Keep(func(identity.ID) bool { return false })
+	copies.Prune(func(identity.ID) bool { return false })
 	if copies.All()["bo"] != nil {
 		t.Error("who lends no more is not forgotten")
 	}

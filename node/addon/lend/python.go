@@ -11,15 +11,15 @@ import (
 	"caucus/ml/onnx"
 )
 
-// How a file is compared with the model in Python from which it was made.
+// Settings for comparing an exported ONNX file with the original Python model.
 const (
-	comparedRows = 200     // and as often with a value missing
-	mostDiffer   = 1. / 50 // computing with 32 bits puts a few rows on the other side of a limit
-	sameNumber   = 1e-3    // of the range of all answers
+	comparedRows = 200     // each row is compared twice: complete, and with one value missing
+	maxMismatch  = 1. / 50 // share of rows that may differ, because float32 moves a few across a threshold
+	tolerance    = 1e-3    // tolerance for regressions, as a share of the range of the predictions
 )
 
-// CheckFile reports why a file cannot be lent for a model that runs in Python. It must be a file that teammates
-// can run, without rows inside, and say the same as the model.
+// CheckFile returns an error if file, an ONNX export of the Python model m, cannot be lent. Teammates must be able to run
+// it, it must contain no training rows, and it must agree with m on a sample of rows.
 func CheckFile(ctx context.Context, file []byte, m ml.Model, rows []ml.Row) error {
 	card := m.Card().Usual()
 	copied, err := Read(file, card)
@@ -48,20 +48,20 @@ func CheckFile(ctx context.Context, file []byte, m ml.Model, rows []ml.Row) erro
 	if err != nil {
 		return err
 	}
-	if n := differ(said, copies); float64(n) > mostDiffer*float64(len(asked)) {
+	if n := countMismatches(said, copies); float64(n) > maxMismatch*float64(len(asked)) {
 		return fmt.Errorf("its copy would say something else for %d of %d rows", n, len(asked))
 	}
 	return nil
 }
 
-// differ counts the rows for which two models say something else.
-func differ(a, b []ml.Prediction) (n int) {
-	least, most := math.Inf(1), math.Inf(-1)
+// countMismatches returns the number of rows on which a and b disagree.
+func countMismatches(a, b []ml.Prediction) (n int) {
+	low, high := math.Inf(1), math.Inf(-1)
 	for _, p := range a {
-		least, most = min(least, p.Number), max(most, p.Number)
+		low, high = min(low, p.Number), max(high, p.Number)
 	}
 	for i := range a {
-		same := a[i].Label == b[i].Label && math.Abs(a[i].Number-b[i].Number) <= sameNumber*(most-least)
+		same := a[i].Label == b[i].Label && math.Abs(a[i].Number-b[i].Number) <= tolerance*(high-low)
 		if !same || (a[i].Abstain == "") != (b[i].Abstain == "") {
 			n++
 		}

@@ -17,7 +17,7 @@ type model struct{ view *team.View }
 
 func (m model) View() *team.View { return m.view }
 
-// Card has the labels and the columns of all members.
+// Card returns a card with the union of all members' labels and columns.
 func (m model) Card() ml.Card {
 	first := m.view.Self
 	card := ml.Card{Kind: "team", Target: first.Target, Labels: m.view.Labels, Number: first.Number}
@@ -34,7 +34,7 @@ func (m model) Card() ml.Card {
 	return card
 }
 
-// Predict gives the joint answers.
+// Predict returns the ensemble's prediction for each row.
 func (m model) Predict(ctx context.Context, values []ml.Row) ([]ml.Prediction, error) {
 	if len(values) == 0 {
 		return nil, nil

@@ -25,7 +25,7 @@ func Is(packed []byte) bool {
 	return err == nil && z.Name == name
 }
 
-// Read reads a packed team, which may come from a stranger.
+// Read loads a packed team. The file is treated as untrusted input.
 func Read(packed []byte) (team.Packed, error) {
 	var text []byte
 	z, err := gzip.NewReader(bytes.NewReader(packed))
@@ -54,7 +54,7 @@ func Read(packed []byte) (team.Packed, error) {
 
 func (f file) facts() (team.Facts, error) {
 	facts := team.Facts{Trust: f.Trust, For: api.ForAnyone, Cards: map[identity.ID]*team.Profile{}, Copies: map[identity.ID]*team.Copy{}}
-	if len(f.Members) == 0 || len(f.Members) > lend.MostCopies+1 {
+	if len(f.Members) == 0 || len(f.Members) > lend.MaxCopies+1 {
 		return facts, fmt.Errorf("it has %d members", len(f.Members))
 	}
 	for _, x := range append(slices.Collect(maps.Values(f.Trust.Of)), 10*f.Trust.Power, 1+f.Trust.Off/1e100) {
@@ -78,7 +78,7 @@ func (f file) facts() (team.Facts, error) {
 		if i == 0 {
 			form = m.Card.Card
 		}
-		if facts.Cards[idOf(i)] = team.NewProfile(told(m.Card), 0, lent); i == 0 {
+		if facts.Cards[idOf(i)] = team.NewProfile(redacted(m.Card), 0, lent); i == 0 {
 			facts.Self = cluster.Member{ID: idOf(i), Name: m.Name, Kind: m.Card.Kind, Online: true}
 		} else {
 			facts.Copies[idOf(i)] = &team.Copy{Name: m.Name, Time: m.Lent, Model: lent}
@@ -94,8 +94,9 @@ func (f file) facts() (team.Facts, error) {
 	return facts, cmp.Or(form.Check(), checkMeans(facts))
 }
 
-// told hides the words of a card from before 0.4.0, which has the rare ones, too. The means of its groups still need them.
-func told(card team.Card) team.Card {
+// redacted hides the categories of a card from before 0.4.0, which lists rare ones too. The groups keep them for their
+// means.
+func redacted(card team.Card) team.Card {
 	if card.Least > 0 {
 		return card
 	}
@@ -106,7 +107,7 @@ func told(card team.Card) team.Card {
 	return card
 }
 
-// checkMeans limits the table in which each group has a mean for each column and word of the team.
+// checkMeans limits the size of the team's matrix of means, which has a value for each group and each column or category.
 func checkMeans(facts team.Facts) error {
 	groups, features := 0, map[[2]string]bool{}
 	for _, p := range facts.Cards {
@@ -115,8 +116,8 @@ func checkMeans(facts team.Facts) error {
 		}
 		groups += len(p.Groups.Rows)
 		for _, c := range slices.Concat(p.Columns, p.Groups.Columns, p.Groups.Same) {
-			for _, word := range append([]string{""}, c.CommonWords()...) {
-				features[[2]string{c.Name, word}] = true
+			for _, category := range append([]string{""}, c.CommonWords()...) {
+				features[[2]string{c.Name, category}] = true
 			}
 		}
 	}

@@ -8,20 +8,20 @@ import (
 	"io"
 )
 
-// A small file must not need much memory, so its models have a limit together. How well they are compressed says
-// nothing: bayes with 240 labels grows 97 times, to 10 MB.
+// The models of a file share one memory limit, as a defence against decompression bombs. A limit on the compression ratio
+// would not work: a legitimate bayes model with 240 labels grows 97 times, to 10 MB.
 const (
-	freeMemory = 400 << 20 // bytes for the models of any file
-	mostGrowth = 16        // more for each byte of the file: what a forest needs, which is compressed worst
+	baseMemory = 400 << 20 // bytes allowed for any file, however small
+	maxGrowth  = 16        // extra bytes per byte of the file; enough for forests, which compress worst
 )
 
-// checkMemory adds up what all models would need, before any is kept. size is that of the file.
+// checkMemory refuses a file whose models would need too much memory, without loading them. size is the file's length.
 func (f file) checkMemory(size int) error {
-	limit := freeMemory + mostGrowth*int64(size)
+	limit := baseMemory + maxGrowth*int64(size)
 	left := limit
 	for _, text := range f.Members {
 		var m struct{ Model []byte }
-		_ = json.Unmarshal(text, &m) // who reads a damaged member finds that out
+		_ = json.Unmarshal(text, &m) // ignore the error: file.facts reports damaged members
 		left -= memoryOf(m.Model, left)
 		if left < 0 {
 			return fmt.Errorf("the packed team is too large: its models need more than %d MB of memory. "+
@@ -31,15 +31,15 @@ func (f file) checkMemory(size int) error {
 	return nil
 }
 
-// memoryOf returns about how many bytes a lent model needs when it is read. It stops counting over the limit.
+// memoryOf estimates the bytes that a model needs once it is loaded. It stops counting above limit.
 func memoryOf(model []byte, limit int64) int64 {
 	z, err := gzip.NewReader(bytes.NewReader(model))
 	if err != nil {
-		return int64(len(model)) // it is not compressed
+		return int64(len(model)) // the model is not compressed
 	}
 	var count jsonCount
-	size, _ := io.Copy(&count, io.LimitReader(z, limit+1)) // who reads a damaged file finds that out
-	const number, slice = 8, 24                            // bytes
+	size, _ := io.Copy(&count, io.LimitReader(z, limit+1)) // ignore the error: loading the model reports damage
+	const number, slice = 8, 24                            // bytes of a float64 and of a slice header
 	return max(size, number*count.commas+slice*count.lists)
 }
 

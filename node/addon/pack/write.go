@@ -1,6 +1,6 @@
-// Package pack keeps a team in one model file: the facts of a view with copies alone, which needs no network.
+// Package pack saves a team's models, cards and trust in one model file, which predicts without a network.
 //
-// The file is JSON, packed with gzip. Members have their place in it as their id, so it has nothing of their keys.
+// The file is gzipped JSON. Members are identified by their position in it, so it reveals nothing about their keys.
 package pack
 
 import (
@@ -26,13 +26,13 @@ import (
 )
 
 const (
-	name    = "caucus team"  // in the header of gzip
-	format  = "caucus model" // so that earlier releases say that they are too old
-	version = 5              // the newest: for pictures. 4 is for members with several units, which 0.3.0 would mix; else 3
+	name    = "caucus team"  // file name in the gzip header, which marks a packed team
+	format  = "caucus model" // shared with model files, so that older releases ask for an update
+	version = 5              // newest format. Pictures need 5, differing units 4 (0.3.0 would mix them), other teams 3
 
-	// A file from a stranger must not need much memory.
+	// Limits on the memory that an untrusted file can use.
 	maxSize   = 60 << 20 // bytes of JSON
-	maxValues = 1 << 20  // in all cards
+	maxValues = 1 << 20  // JSON values in all cards together
 	maxMeans  = 10 << 20 // groups x features of the whole team
 )
 
@@ -40,21 +40,21 @@ type file struct {
 	Format  string            `json:"format"`
 	Version int               `json:"version"`
 	Trust   team.Trust        `json:"trust"`
-	Columns []ml.Column       `json:"columns"` // of who packed it: values without names come in this order
+	Columns []ml.Column       `json:"columns"` // columns of the node that packed the team; unnamed values come in this order
 	LeftOut []int             `json:"left_out,omitempty"`
-	Members []json.RawMessage `json:"members"` // the first one is asked
+	Members []json.RawMessage `json:"members"` // the first member becomes Self in the packed team's view
 }
 
 type member struct {
 	Name  string    `json:"name"`
 	Card  team.Card `json:"card"`
 	Lent  time.Time `json:"lent"`
-	Model []byte    `json:"model"` // as it was lent
+	Model []byte    `json:"model"` // the model file, as lend.Pack wrote it
 }
 
-func idOf(place int) identity.ID { return identity.ID(strconv.Itoa(place + 1)) }
+func idOf(index int) identity.ID { return identity.ID(strconv.Itoa(index + 1)) }
 
-// Write packs the lent models of a view, and the own one if it can be lent. own is its file, if it is lent.
+// Write packs the lent copies in v, and this node's model if it can be lent. own is the file that this node lends, or nil.
 func Write(v *team.View, own []byte) (*api.Pack, error) {
 	out := &api.Pack{Learnt: len(v.Trust.Of) > 0}
 	var members []member
@@ -85,23 +85,23 @@ func Write(v *team.View, own []byte) (*api.Pack, error) {
 		needs = version
 	}
 	f := file{Format: format, Version: needs, Trust: v.Trust, Columns: v.Form.Columns, LeftOut: v.Form.LeftOut}
-	if out.Learnt && len(members) < len(v.Voters) { // both were about more members
+	if out.Learnt && len(members) < len(v.Voters) { // Reason and Off described the full team, and some voters are missing
 		f.Trust.Reason, f.Trust.Off = "each vote counts as was learnt from labelled rows", 0
 	}
-	f.Trust.Of, f.Trust.Best = renamed(v.Trust.Of, ids), ids[v.Trust.Best]
+	f.Trust.Of, f.Trust.Best = withNewIDs(v.Trust.Of, ids), ids[v.Trust.Best]
 	f.Trust.Disbelieved = nil
 	for _, id := range v.Trust.Disbelieved {
 		f.Trust.Disbelieved = append(f.Trust.Disbelieved, ids[id])
 	}
 	for _, m := range members {
-		m.Card.Credit, m.Card.Asks = renamed(m.Card.Credit, ids), ""
-		if digest := m.Card.Digest; digest != "" { // it is for members only. The pack needs to know whose are the same
+		m.Card.Credit, m.Card.Asks = withNewIDs(m.Card.Credit, ids), ""
+		if digest := m.Card.Digest; digest != "" { // the table's hash is private: replace it by an id that is equal for equal tables
 			m.Card.Digest = string(idOf(slices.IndexFunc(members, func(o member) bool { return o.Card.Digest == digest })))
 		}
 		if order := m.Card.Order; order != "" {
 			m.Card.Order = string(idOf(slices.IndexFunc(members, func(o member) bool { return o.Card.Order == order })))
 		}
-		text, _ := json.Marshal(m) // cards travel as JSON
+		text, _ := json.Marshal(m) // cannot fail: cards are sent as JSON
 		f.Members = append(f.Members, text)
 	}
 	var err error
@@ -116,11 +116,11 @@ func (f file) encode() ([]byte, error) {
 	if err := cmp.Or(json.NewEncoder(z).Encode(f), z.Close()); err != nil {
 		return nil, err
 	}
-	_, err := Read(packed.Bytes()) // now, and not in two years
+	_, err := Read(packed.Bytes()) // check now that the file can be read back
 	return packed.Bytes(), err
 }
 
-// copyOf returns the model of a member as it may be packed.
+// copyOf returns the model file to pack for m, or the reason why m is left out.
 func copyOf(v *team.View, m *team.Member, own []byte) (c *team.Copy, err error) {
 	switch {
 	case m.OtherTask != "":
@@ -146,8 +146,8 @@ func copyOf(v *team.View, m *team.Member, own []byte) (c *team.Copy, err error) 
 	return &team.Copy{Time: time.Now(), File: own}, err
 }
 
-// renamed returns what is about the packed members, under their new ids.
-func renamed[T any](of map[identity.ID]T, ids map[identity.ID]identity.ID) map[identity.ID]T {
+// withNewIDs returns the entries of the packed members, keyed by their new ids. ids maps old ids to new ones.
+func withNewIDs[T any](of map[identity.ID]T, ids map[identity.ID]identity.ID) map[identity.ID]T {
 	out := map[identity.ID]T{}
 	for old, id := range ids {
 		if x, ok := of[old]; ok {

@@ -13,7 +13,7 @@ import (
 
 const shownRows, shownLabels = 8, 50
 
-// Preview reads a file as a node would that learns from it. The error says that not even its columns can be read.
+// Preview shows how a node would read the file for training. It returns an error only if not even the columns can be read.
 func (s *Store) Preview(path string, o dataset.Options) (api.Preview, error) {
 	p := api.Preview{Columns: []string{}, Rows: [][]string{}, Label: o.Label, Labels: []api.LabelCount{}, Unused: []string{}, Notes: []string{}}
 	unread := firstRows(&p, path, o.Layout)
@@ -44,7 +44,7 @@ func (s *Store) Preview(path string, o dataset.Options) (api.Preview, error) {
 	return p, nil
 }
 
-// firstRows fills in the columns and the first rows, and counts all.
+// firstRows sets the column names, the first rows and the row count of p.
 func firstRows(p *api.Preview, path string, layout table.Layout) error {
 	file, err := os.Open(path)
 	if err != nil {
@@ -56,7 +56,7 @@ func firstRows(p *api.Preview, path string, layout table.Layout) error {
 		return err
 	}
 	p.Columns = rows.Names()
-	for cells, err := rows.Next(); err == nil; cells, err = rows.Next() { // learning says what is wrong with a row
+	for cells, err := rows.Next(); err == nil; cells, err = rows.Next() { // stop at a bad row: dataset.Open reports it
 		if p.Count++; p.Count <= shownRows {
 			p.Rows = append(p.Rows, slices.Clone(cells))
 		}

@@ -1,6 +1,6 @@
-// Package uploads keeps what the owner of a node uploads on its page: tables, and folders of pictures.
+// Package uploads stores the tables and picture folders that a node's owner uploads on its web page.
 //
-// An upload is written under a hidden name, and gets its own when it is whole.
+// An upload is written to a temporary folder, and moved to its final name once it is complete.
 package uploads
 
 import (
@@ -23,37 +23,37 @@ import (
 	"caucus/node/api"
 )
 
-// MaxBytes is the most that one upload may have. What reads it later has limits of its own.
+// MaxBytes is the maximum size of one upload. The readers of tables and pictures have their own limits.
 const MaxBytes = 2 << 30
 
 // Dir is the name of the folder with the uploads, in the state folder of a node.
 const Dir = "files"
 
-const unfinished = ".unfinished" // the folder of uploads that are on their way
+const unfinished = ".unfinished" // subfolder for uploads in progress
 
-// A Store is the uploads of one node.
+// A Store manages the uploads of one node.
 type Store struct {
 	dir    string
-	prefix *regexp.Regexp // of the paths of uploads
+	prefix *regexp.Regexp // matches the folder part of an upload's path
 
 	mu   sync.Mutex
-	used []string // paths, also of files that were typed in a terminal
+	used []string // paths of the files that the node uses, including files named on the command line
 }
 
-// Open returns the uploads in a folder, and deletes what a killed node has left of one.
+// Open returns the store in dir, and deletes partial uploads left by a killed node.
 func Open(dir string) *Store {
-	_ = os.RemoveAll(filepath.Join(dir, unfinished)) // else the next start does it
+	_ = os.RemoveAll(filepath.Join(dir, unfinished)) // ignore the error: the next start tries again
 	return &Store{dir: dir, prefix: regexp.MustCompile(regexp.QuoteMeta(strings.ToValidUTF8(dir, "")) + `.(` + unfinished + `.\d+.)?`)}
 }
 
-// Use says which files the node needs. They are neither replaced nor deleted.
+// Use sets the files that the node is using. The store will neither replace nor delete them.
 func (s *Store) Use(paths ...string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.used = slices.DeleteFunc(paths, func(path string) bool { return !filepath.IsAbs(path) })
 }
 
-// inUse ignores capital letters, as Windows and a Mac do. Windows also has a short name for each file.
+// inUse reports whether the node uses the upload. It ignores case, like Windows and macOS, and detects Windows short names.
 func (s *Store) inUse(name string) bool {
 	file, _ := os.Stat(filepath.Join(s.dir, name))
 	return slices.ContainsFunc(s.used, func(path string) bool {
@@ -62,7 +62,7 @@ func (s *Store) inUse(name string) bool {
 	})
 }
 
-// checkName allows what is one file on every system.
+// checkName returns an error unless name is a plain file name that is valid on every operating system.
 func checkName(name string) error {
 	odd := func(r rune) bool { return unicode.IsControl(r) || strings.ContainsRune(`/\:*?"<>|`, r) }
 	if len(name) > 200 || !filepath.IsLocal(name) || strings.Trim(name, ". ") != name || strings.ContainsFunc(name, odd) {
@@ -71,7 +71,7 @@ func checkName(name string) error {
 	return nil
 }
 
-// Path returns where the upload with this name is. A file that the node uses is found by its name, too.
+// Path returns the path of the named upload. It also finds, by base name, any file that the node uses.
 func (s *Store) Path(name string) (string, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -92,15 +92,15 @@ func (s *Store) find(name string) (string, error) {
 	return path, nil
 }
 
-// Short takes the folder of the uploads out of a text: on the page, they have only names.
+// StripDir removes the uploads folder from the paths in text, because the web page shows only file names.
 func (s *Store) Short(text string) string { return s.prefix.ReplaceAllString(text, "") }
 
-// List returns the uploads, by name.
+// List returns the uploads, sorted by name.
 func (s *Store) List() []api.Upload {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	uploads := []api.Upload{}
-	entries, _ := os.ReadDir(s.dir) // before the first one there is no folder
+	entries, _ := os.ReadDir(s.dir) // ignore the error: the first upload creates the folder
 	for _, entry := range entries {
 		if name := entry.Name(); checkName(name) == nil {
 			uploads = append(uploads, api.Upload{Name: name, Bytes: size(filepath.Join(s.dir, name)), InUse: s.inUse(name)})
@@ -110,7 +110,7 @@ func (s *Store) List() []api.Upload {
 }
 
 func size(path string) (bytes int64) {
-	_ = filepath.Walk(path, func(_ string, info fs.FileInfo, err error) error { // what cannot be read does not count
+	_ = filepath.Walk(path, func(_ string, info fs.FileInfo, err error) error { // unreadable files are skipped
 		if err == nil && !info.IsDir() {
 			bytes += info.Size()
 		}
@@ -133,11 +133,11 @@ func (s *Store) Delete(name string) error {
 	return os.RemoveAll(path)
 }
 
-// fieldEscapes undoes what browsers and curl make of a quote in the name of a field, and the page of a percent sign.
+// fieldEscapes unescapes the name of a form field. Browsers and curl escape quotes, and our page escapes percent signs.
 var fieldEscapes = strings.NewReplacer("%22", `"`, "%25", "%")
 
-// writeBody writes the body of a request: a file, or a form that is a folder. There the name of each field is the
-// path of a file, such as cat/1.jpg.
+// writeBody saves the request's body at path. A multipart form becomes a folder, in which each field's name is the path of
+// a file, such as cat/1.jpg.
 func writeBody(path string, r *http.Request) error {
 	form, err := r.MultipartReader()
 	if err != nil {
@@ -145,7 +145,7 @@ func writeBody(path string, r *http.Request) error {
 	}
 	for {
 		part, err := form.NextPart()
-		if err == io.EOF { // an error that only wraps it is a form that broke off
+		if err == io.EOF { // not errors.Is: a wrapped io.EOF means that the form was truncated
 			return nil
 		} else if err != nil {
 			return fmt.Errorf("the form cannot be read: %w. Upload the folder again", err)
@@ -155,7 +155,7 @@ func writeBody(path string, r *http.Request) error {
 			return fmt.Errorf("%.100q is no path inside a folder: name each field like cat/1.jpg", part.FormName())
 		}
 		file := filepath.Join(path, inside)
-		_ = os.MkdirAll(filepath.Dir(file), 0o700) // else the next line fails
+		_ = os.MkdirAll(filepath.Dir(file), 0o700) // ignore the error: write will report it
 		if err := write(file, part); err != nil {
 			return err
 		}
@@ -178,12 +178,12 @@ func write(path string, content io.Reader) error {
 	return nil
 }
 
-// Borrow writes the body of a request as Put does, lets use read it, and deletes it.
+// WithTemp saves the request's body under a temporary path, calls use with that path, and then deletes it.
 func (s *Store) Borrow(name string, r *http.Request, use func(path string) error) error {
 	if checkName(name) != nil {
 		name = "file"
 	}
-	_ = os.MkdirAll(filepath.Join(s.dir, unfinished), 0o700) // else the next line fails
+	_ = os.MkdirAll(filepath.Join(s.dir, unfinished), 0o700) // ignore the error: MkdirTemp will report it
 	temp, err := os.MkdirTemp(filepath.Join(s.dir, unfinished), "")
 	if err != nil {
 		return state.CannotWrite(s.dir, err)
@@ -199,7 +199,7 @@ func (s *Store) Borrow(name string, r *http.Request, use func(path string) error
 	return use(path)
 }
 
-// Put keeps the body of a request. If its name is in use it gets another one, such as ship-2.csv.
+// Put saves the request's body as an upload. If the node uses a file of that name, it picks another, such as ship-2.csv.
 func (s *Store) Put(name string, r *http.Request) (upload api.Upload, err error) {
 	if err := checkName(name); err != nil {
 		return upload, err
@@ -209,30 +209,31 @@ func (s *Store) Put(name string, r *http.Request) (upload api.Upload, err error)
 		defer s.mu.Unlock()
 		upload = api.Upload{Name: s.freeName(name), Bytes: size(whole)}
 		path := filepath.Join(s.dir, upload.Name)
-		if _, err := os.Stat(path); err == nil { // a folder cannot be replaced in one step
-			_ = state.Rename(path, whole+".old") // else the next line fails
+		if _, err := os.Stat(path); err == nil { // move the old upload aside: a rename cannot replace a folder
+			_ = state.Rename(path, whole+".old") // ignore the error: install will report it
 		}
-		err := place(whole, path)
+		err := install(whole, path)
 		if err != nil {
-			_ = state.Rename(whole+".old", path) // there may be none
+			_ = state.Rename(whole+".old", path) // restore the old upload, if there was one
 		}
 		return err
 	})
 	return upload, err
 }
 
-// place moves a whole upload to the others. Only there can a list be checked, since it may name their pictures.
-func place(whole, path string) error {
+// install moves a complete upload to path. A table that lists pictures is checked only then, as it may refer to other
+// uploads.
+func install(whole, path string) error {
 	if err := state.Rename(whole, path); err != nil {
 		return state.CannotWrite(path, err)
 	}
-	if listed, _ := picture.Listed(path, "", nil); picture.CheckInside(path, listed) != nil { // most tables name no pictures
+	if listed, _ := picture.Listed(path, "", nil); picture.CheckInside(path, listed) != nil { // ignore the error: most tables list no pictures
 		return errors.Join(fmt.Errorf("%s names pictures that are no uploads. Upload the folder that has them", filepath.Base(whole)), os.Remove(path))
 	}
 	return nil
 }
 
-// freeName returns the name itself unless that is in use, else one that no upload has.
+// freeName returns name if the node does not use it. Otherwise it returns a numbered variant that no upload has.
 func (s *Store) freeName(name string) string {
 	stem, _, _ := strings.Cut(name, ".")
 	for n, free := 2, name; ; n, free = n+1, fmt.Sprint(stem, "-", n, name[len(stem):]) {

@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	cacheFile      = "votes.gob" // in the state folder
+	cacheFile      = "votes.gob" // file name in the state folder
 	maxLimitedRows = 50          // total number of rows in a set that a rate-limited member is asked about
 )
 
