@@ -62,6 +62,7 @@ func (s routes) evaluation(c *gin.Context) (*api.Evaluation, error) {
 	s.Await(c, timeout, s.exam.IsReady)
 	evaluation := s.exam.Scoreboard(o)
 	evaluation.Least, evaluation.Board = s.Team.Now().Self.Least, s.test.Board(c.Request.Context(), hiddentest.Owner)
+	report.AddCells(evaluation)
 	return evaluation, nil
 }
 
@@ -134,6 +135,7 @@ func (s routes) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evaluat
 		return nil, err
 	}
 	evaluation.Least = s.Team.Now().Self.Least
+	report.AddCells(evaluation)
 	return evaluation, nil
 }
 
