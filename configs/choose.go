@@ -10,7 +10,7 @@ import (
 	"caucus/ml/train"
 )
 
-// A Task is what a model predicts, and from what. What is not known is empty.
+// A Task is a model's target column and feature columns. Unknown fields are empty.
 type Task struct {
 	Target  string   `json:"target,omitempty"`
 	Columns []string `json:"columns,omitempty"`
@@ -18,23 +18,23 @@ type Task struct {
 
 // TaskOf returns the task of the model with this card.
 func TaskOf(card ml.Card) Task {
-	if card.Target == "" { // then its columns may have no real names either
+	if card.Target == "" { // a model without a target name may have no real column names either
 		return Task{}
 	}
 	return Task{card.Target, ml.Names(card.Columns)}
 }
 
-// is reports whether both are known to be the same.
+// is reports whether both tasks are known to be the same.
 func (t Task) is(other Task) bool { return t.Target != "" && other.Target != "" && !t.differs(other) }
 
-// differs reports whether both are known to differ. Many tables have a column "class", so the others count, too.
+// differs reports whether the tasks are known to differ. It also compares features, since many targets are called "class".
 func (t Task) differs(other Task) bool {
 	switch {
 	case t.Target != "" && other.Target != "" && ml.ColumnKey(t.Target) != ml.ColumnKey(other.Target):
 		return true
 	case len(t.Columns) == 0 || len(other.Columns) == 0:
 		return false
-	case t.Columns[0] == "feature0" || other.Columns[0] == "feature0": // a file without names
+	case t.Columns[0] == "feature0" || other.Columns[0] == "feature0": // unnamed columns: compare their number
 		return len(t.Columns) != len(other.Columns)
 	}
 	return !slices.ContainsFunc(t.Columns, func(name string) bool {
@@ -42,20 +42,20 @@ func (t Task) differs(other Task) bool {
 	})
 }
 
-// A Wish is what somebody asks of "caucus serve".
+// A Request is what the user asks of "caucus serve". Choose uses it to pick a node.
 type Wish struct {
-	Given  Settings                                   // on the command line, in the environment or with --config
-	Links  []identity.Link                            // to join
-	Bare   bool                                       // a person has typed "caucus serve" and no more
+	Given  Settings                                   // settings from flags, the environment and --config
+	Links  []identity.Link                            // the links of --join
+	Bare   bool                                       // the user typed just "caucus serve" in a terminal
 	TaskOf func(s Settings, teamLabels []string) Task // says what a node with these settings predicts
 
-	InScript bool   // no person waits at the terminal
-	Node     string // of --node: this one is meant, and no new one
-	Closes   bool   // see the function
+	InScript bool   // the command runs non-interactively
+	Node     string // the value of --node: start this existing node, never a new one
+	Closes   bool   // the command line only changes privacy settings
 }
 
-// Choose says which of the nodes is meant, or nil for a new one. The newest comes first in nodes. It returns a node
-// that runs only for its name, or for a bare wish.
+// Choose returns the node that the request refers to, or nil if a new one is needed. nodes must be sorted newest first. A
+// running node is returned only if the request names it or is Bare.
 func Choose(nodes []*Last, w Wish) *Last {
 	if w.Node != "" {
 		return first(nodes, func(l *Last) bool { return l.Folder == w.Node }, func(l *Last) bool { return l.NameAmong(nodes) == w.Node })
@@ -80,7 +80,7 @@ func Choose(nodes []*Last, w Wish) *Last {
 	return l
 }
 
-// first returns the first node that passes the first test, else the second test, and so on.
+// first tries the tests in order, and returns the first node that passes one, or nil.
 func first(nodes []*Last, tests ...func(*Last) bool) *Last {
 	for _, test := range tests {
 		if i := slices.IndexFunc(nodes, test); i >= 0 {
@@ -93,12 +93,12 @@ func first(nodes []*Last, tests ...func(*Last) bool) *Last {
 func unnamed(l *Last) bool { return l.Had["name"] == "" }
 func anyNode(*Last) bool   { return true }
 
-// invites reports whether a link leads to the team of a node.
+// invites reports whether one of the join links has the token of l's team.
 func (w Wish) invites(l *Last) bool {
 	return slices.ContainsFunc(w.Links, func(link identity.Link) bool { return link.Token != nil && *link.Token == l.Token })
 }
 
-// fits reports whether a node had the table and the model that are given.
+// fits reports whether l last ran with the requested table and model.
 func (w Wish) fits(l *Last) bool {
 	for _, name := range tableAndModel {
 		if w.Given[name] != "" && w.Given.value(name) != l.Had.value(name) {
@@ -108,16 +108,17 @@ func (w Wish) fits(l *Last) bool {
 	return !w.OtherTask(l)
 }
 
-// OtherTask reports whether the wish would make a node predict another column.
+// OtherTask reports whether the request would certainly change l's task.
 func (w Wish) OtherTask(l *Last) bool {
 	certainly, _ := w.ChangesTask(l)
 	return certainly
 }
 
-// LeavesTask is OtherTask, unless the other column is the one that the team of the node waits for.
+// LeavesTask reports whether the request changes l's task, other than by adopting the task of l's team.
 func (w Wish) LeavesTask(l *Last) bool { return w.OtherTask(l) && !w.teamWaits(l) }
 
-// ChangesTask is OtherTask with its doubt: a model file or a server may not say what it predicts.
+// ChangesTask reports whether the request certainly, or perhaps, changes l's task. A model file or server may not name its
+// target.
 func (w Wish) ChangesTask(l *Last) (certainly, perhaps bool) {
 	after := w.Given.over(l.Had)
 	if len(after.differences(l.Had, "data", "label", "sheet", "model-file", "upstream", "llm")) == 0 {
@@ -131,7 +132,7 @@ func (w Wish) ChangesTask(l *Last) (certainly, perhaps bool) {
 	return certainly, certainly || old.Target == "" && l.Had["data"] == "" || wanted.Target == "" && after["data"] == ""
 }
 
-// teamWaits reports whether a node has joined with the flowers or a wrong column, and now gets its team's task.
+// adoptsTeamTask reports whether l joined with the Iris data or a wrong target, and the request gives it its team's task.
 func (w Wish) teamWaits(l *Last) bool {
 	team := l.TeamTasks()
 	mistaken := l.Had.HasFlowers() || !slices.ContainsFunc(team, l.Task.is)
@@ -151,9 +152,9 @@ func (l *Last) NameAmong(all []*Last) string {
 	return l.Name
 }
 
-// CalledBy returns the settings that start this node, and none of the others.
+// CalledBy returns the settings that make "caucus serve" pick this node out of all.
 func (l *Last) CalledBy(all []*Last) Settings {
-	if path := l.Had["config"]; path != "" && !l.typed.hasAny(ofModel) && l.typed["name"] == "" { // else the file would undo them
+	if path := l.Had["config"]; path != "" && !l.typed.hasAny(ofModel) && l.typed["name"] == "" { // --config selects the node only if it would not override a typed model or name.
 		return Settings{"config": path}
 	}
 	if !unnamed(l) {
@@ -164,7 +165,7 @@ func (l *Last) CalledBy(all []*Last) Settings {
 		return Settings{source: model}
 	}
 	s := Settings{"data": l.Had.value("data")}
-	if source == "model-file" { // --data alone would end it
+	if source == "model-file" { // --data alone would clear --model-file
 		s[source] = model
 	}
 	for _, other := range all {
@@ -188,7 +189,7 @@ func (l *Last) tookTable() bool {
 	return l.Had.HasFlowers() && l.Task.Target != "" && !slices.ContainsFunc(l.Task.Columns, isOfIris)
 }
 
-// withKindUsed returns l with the kind of model that it had. With a handed-out table, that is not the one for flowers.
+// withKindUsed returns l with the kind of model that it really used: with a handed-out table the default is auto, not knn.
 func (l *Last) withKindUsed() *Last {
 	used := *l
 	if l.tookTable() && l.kind != "" && l.Had["params"] == "" {
@@ -197,7 +198,8 @@ func (l *Last) withKindUsed() *Last {
 	return &used
 }
 
-// Changes returns what is new about the table and the model of a node, and the settings that undo it.
+// Changes compares the table and model of two starts. It returns the changed settings, and the settings that undo the
+// change.
 func (l *Last) Changes(now *Last) (changed, back Settings) {
 	l, now = l.withKindUsed(), now.withKindUsed()
 	if !l.WasServed() || len(l.Had.differences(now.Had, tableAndModel...)) == 0 && (l.Task.Target == "" || l.Task.is(now.Task)) {
@@ -214,12 +216,12 @@ func (l *Last) Changes(now *Last) (changed, back Settings) {
 	}
 	if changed["label"] != "" {
 		back["label"] = cmp.Or(back["label"], l.Task.Target)
-		delete(changed, "as") // it goes with the column
+		delete(changed, "as") // --as follows from the new label
 	}
-	for _, name := range l.Had.differences(back.over(now.Had), ofModel...) { // what going back would end, or leave
+	for _, name := range l.Had.differences(back.over(now.Had), ofModel...) { // add settings that back would not restore yet
 		back[name] = cmp.Or(l.Had[name], back[name])
 	}
-	if value, ok := back["as"]; ok && value == "" { // a number would have been written down
+	if value, ok := back["as"]; ok && value == "" { // "number" is always saved, so empty means labels
 		back["as"] = "labels"
 	}
 	return changed, back

@@ -1,9 +1,8 @@
-// Package configs reads the settings of a node. Each setting is declared once, as a flag. What
-// the command line leaves out comes from the environment (CAUCUS_PUBLIC_URL for --public-url),
-// else from the file that --config names, else it is as last time, else it has its default.
+// Package configs reads and saves the settings of a node. A setting comes from the first of these that has it: the command
+// line, the environment (CAUCUS_PUBLIC_URL for --public-url), the --config file, the node's last start, the default.
 //
-// [Load] reads the first three, and [Last] the settings of last time: they are in the state folder of
-// the node, and [Choose] says which node that is.
+// table.go lists all settings. [Load] reads the environment and the file, [Choose] picks which of the user's nodes to
+// start, and [ReadLast] reads the settings that this node saved at its last start.
 package configs
 
 import (
@@ -25,10 +24,10 @@ import (
 	"caucus/node/api"
 )
 
-// Flowers is what people type for --data to get the Iris flowers back.
+// Flowers is the value of --data that selects the built-in Iris data set.
 const Flowers = "iris"
 
-// YesToAll is what people type for --yes to agree to any question.
+// YesToAll is the value of --yes that confirms any question about a contest.
 const YesToAll = "all"
 
 // IsForOneStart reports whether a flag is never remembered, and has no say in which node starts.
@@ -40,15 +39,15 @@ const defaultModel = "knn"
 type Data struct {
 	File  string // empty: the Iris flowers
 	Label string
-	As    string // see dataset.Options
-	Team  string // how the team does it; counts if As is empty and the column allows it
+	As    string // "number" or "labels": how to predict a numeric label column
+	Team  string // the team's value of As; used if As is empty and the column allows it
 	Drop  []string
 	Sheet string
 
-	InTeam     bool // as in dataset.Options, and so are the next two
+	InTeam     bool // InTeam, IsForeign and TeamLabels are passed on to dataset.Options
 	IsForeign  bool
 	TeamLabels []string
-	IsQuiet    bool // its notes were said
+	IsQuiet    bool // don't print the notes about the table: the user has seen them already
 }
 
 // Flags declares the settings of d.
@@ -79,10 +78,10 @@ func (f *Fit) Flags(fs *pflag.FlagSet) {
 	params.Value, params.DefValue = orNothing{params.Value}, ""
 }
 
-// Model says where the model of a node comes from: it is fitted, unless one of the others is set.
+// Model says where a node's model comes from and what it shares. The model is fitted unless File, Upstream or LLM is set.
 type Model struct {
 	Fit
-	File         string // of a model that is trained already
+	File         string // path of a model that is already trained
 	Upstream     string // URL of a model server
 	LLM          string // URL of a language model
 	LLMModel     string
@@ -90,13 +89,13 @@ type Model struct {
 	FeatureNames []string
 	LabelNames   []string
 	Lend         bool   // leave a copy of the model with each teammate
-	Groups       int    // teammates learn where the rows lie, in groups of at least so many; 0: no groups
+	Groups       int    // minimum size of the row groups whose averages teammates get; 0: send no groups
 	Test         string // a file or folder with rows on which each member is measured
-	HandOut      bool   // members get the table, but for a hidden test
-	HandOutTyped bool   // that was asked for now, and is not only repeated from last time
+	HandOut      bool   // members get the table, except for the rows of a hidden test
+	HandOutTyped bool   // --hand-out was given at this start, not restored from the last one
 	NewContest   bool   // begin with an empty board
-	Yes          string // the code of a question about the contest that its keeper agrees to, or YesToAll
-	DefaultKind  bool   // nobody has named the Kind
+	Yes          string // the code of the contest question that the user confirms, or YesToAll
+	DefaultKind  bool   // the user did not choose Kind
 }
 
 // Flags declares the settings of m.
@@ -151,7 +150,7 @@ func (n *Node) Flags(fs *pflag.FlagSet) {
 // LinkError says what is wrong with a link of --join.
 type LinkError struct{ error }
 
-// Config returns what to start, apart from the model.
+// Config validates the settings and returns the node's configuration, without its model.
 func (n *Node) Config(m *machine.Machine) (node.Config, error) {
 	c := n.config
 	c.Machine = m
@@ -163,7 +162,7 @@ func (n *Node) Config(m *machine.Machine) (node.Config, error) {
 	}
 	c.Listen = withColon(c.Listen)
 	if c.PublicURL != "" {
-		if !strings.Contains(c.PublicURL, ":") { // a tunnel has https and no port
+		if !strings.Contains(c.PublicURL, ":") { // a bare host name is taken to be a tunnel, which uses https
 			c.PublicURL = "https://" + c.PublicURL
 		}
 		link, err := identity.ParseLink(c.PublicURL)
@@ -179,7 +178,7 @@ func (n *Node) Config(m *machine.Machine) (node.Config, error) {
 	if n.tokenFile == "" {
 		return c, nil
 	}
-	if slices.ContainsFunc(c.Join, func(l identity.Link) bool { return l.Token != nil }) { // to another team: keep the two apart, so that both still work tomorrow
+	if slices.ContainsFunc(c.Join, func(l identity.Link) bool { return l.Token != nil }) { // A link with its own token leads to another team. Use a separate state folder, so that both memberships survive.
 		c.StateRoot, err = m.Folder("joined")
 		return c, err
 	}
@@ -188,7 +187,7 @@ func (n *Node) Config(m *machine.Machine) (node.Config, error) {
 	return c, err
 }
 
-// withColon makes an address of a port alone.
+// withColon turns a bare port such as "8080" into the address ":8080".
 func withColon(address string) string {
 	if _, err := strconv.Atoi(address); err == nil {
 		return ":" + address
@@ -196,7 +195,7 @@ func withColon(address string) string {
 	return address
 }
 
-// Load fills in the settings that the command line leaves out.
+// Load sets the flags that the command line leaves out from the environment or, failing that, from the --config file.
 func Load(fs *pflag.FlagSet) error {
 	path, file := "", map[string]entry{}
 	if f := fs.Lookup("config"); f != nil {
@@ -237,7 +236,7 @@ func variableOf(setting string) string {
 	return "CAUCUS_" + strings.ToUpper(strings.ReplaceAll(setting, "-", "_"))
 }
 
-// trim removes the spaces that people put after commas.
+// trim removes the spaces around the items of a list flag.
 func trim(f *pflag.Flag) {
 	if list, ok := f.Value.(pflag.SliceValue); ok {
 		items := list.GetSlice()

@@ -13,7 +13,7 @@ import (
 
 // entry is one setting of a file.
 type entry struct {
-	values []string // one, or the items of a list
+	values []string // a single value, or the items of a list
 	line   int
 }
 
@@ -56,7 +56,7 @@ func readFile(path string) (map[string]entry, error) {
 	return found, nil
 }
 
-// fromFolder finds a file that a settings file names: if it is not here, it may be beside the settings file.
+// resolvePath resolves a relative path from a settings file: first in the working directory, then next to that file.
 func fromFolder(settings, name, value string) string {
 	beside := filepath.Join(filepath.Dir(settings), value)
 	if !isFile(name) || value == "" || filepath.IsAbs(value) || exists(value) || !exists(beside) {
@@ -70,7 +70,7 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// atLine says where in the file the YAML is wrong.
+// atLine adds the file name and line number to a YAML error.
 func atLine(path string, err error) error {
 	if e, ok := errors.AsType[yaml.Error](err); ok && e.GetToken() != nil {
 		return fmt.Errorf("%s:%d: %s", path, e.GetToken().Position.Line, e.GetMessage())

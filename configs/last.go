@@ -19,71 +19,71 @@ import (
 	"caucus/ml"
 )
 
-// Last is a node as it was last time.
+// Last is what a node's state folder says about its last start.
 type Last struct {
-	Folder    string   // the name of its state folder
-	Name      string   // that the others saw; empty before 0.5.0
-	KeepsName bool     // as in Next
-	Had       Settings // all that counted: also from its settings file, and the kind of model that nobody named
+	Folder    string   // the name of the state folder
+	Name      string   // the name that teammates saw; empty before 0.5.0
+	KeepsName bool     // Name stays the same when the model changes
+	Had       Settings // all settings in effect, including the --config file and the default kind of model
 	Task      Task
-	Labelled  bool // it has labelled rows
+	Labelled  bool // the node has stored labelled rows
 	Token     identity.Token
-	Password  string // of its page: this tells which of the running nodes it is
+	Password  string // the page's password; identifies this node among the running ones
 	Teammates []Teammate
-	TeamTasks func() []Task // reads the cards of its teammates, which takes long in a large team
-	Runs      bool          // only who tries to open the folder knows it
+	TeamTasks func() []Task // reads the teammates' cards on demand, which is slow in a large team
+	Runs      bool          // the node is running; set by a caller that finds the folder locked
 	Port      string
 	Script    Script
-	As        string // "labels" if it was of 0.1.0, which predicted no numbers
+	As        string // "labels" for a node saved by 0.1.0, which had no regression
 
 	typed   Settings
-	file    Settings // what its settings file has now
-	ended   Settings // as in found
-	kind    string   // of its model, if nobody named one
+	file    Settings // the current content of the node's --config file
+	ended   Settings // entries of the --config file that were overridden; see found.Ended
+	kind    string   // the default kind of model, if the user chose none
 	started time.Time
-	notes   []string // on what cannot be read
+	notes   []string // warnings about files that could not be read
 }
 
-// WasServed reports whether "caucus serve" has started the node, and no notebook.
+// WasServed reports whether the node was started by "caucus serve" rather than by a notebook.
 func (l *Last) WasServed() bool { return !l.started.IsZero() }
 
 // A Teammate is a member that a node has met.
 type Teammate struct{ ID, Name string }
 
-// In the state folder:
+// Files in a node's state folder.
 const (
 	lastFile  = "serve.yaml"
-	oldFile   = "serve.json" // the same of release 0.1.0: ["--model=svm","--name=ana"]
+	oldFile   = "serve.json" // release 0.1.0 saved its settings here: ["--model=svm","--name=ana"]
 	foundFile = "found.json"
 )
 
-// found is what a node has found out by itself when it started.
+// found is the content of foundFile: facts that the node derived at its start, as opposed to settings that the user typed.
 type found struct {
 	Task
 	Script
-	Kind string `json:"kind,omitempty"` // of its model, if nobody named one
+	Kind string `json:"kind,omitempty"` // the default kind of model, if the user chose none
 
 	// Since 0.5.0.
 	Name  string   `json:"name,omitempty"`
-	Spare Settings `json:"spare"` // see mend
+	Spare Settings `json:"spare"` // backup of the privacy settings; see Last.restore
 
 	// Since 0.6.0.
 	KeepsName bool     `json:"keeps_name,omitempty"`
-	Ended     Settings `json:"ended"` // those of its settings file that did not count: see endedBy. An edited one counts again
+	Ended     Settings `json:"ended"` // overridden entries of the --config file; an entry applies again once it is edited
 
 	// Since 0.7.0.
-	Pending string `json:"pending,omitempty"` // the text that lastFile is about to get. It counts in place of that file
+	Pending string `json:"pending,omitempty"` // new content of lastFile that is not written yet; takes precedence over that file
 }
 
 // ReadAll returns the nodes in root that "caucus serve" has started, the newest first.
 func ReadAll(root string) (nodes []*Last) {
-	folders, _ := os.ReadDir(root) // the first time there is none
+	folders, _ := os.ReadDir(root) // root does not exist before the first start
 	for _, f := range folders {
 		if l := ReadLast(filepath.Join(root, f.Name())); l.WasServed() {
 			nodes = append(nodes, l)
 		}
 	}
-	for _, l := range nodes { // 0.3.0 kept no lines, but teammates on one machine have run side by side
+	for _, l := range nodes { // 0.3.0 saved no script lines. Assume that teammates on one machine were started by a script.
 		isTeammate := func(other *Last) bool { return other != l && other.Token == l.Token && unnamed(other) }
 		if l.Script.Lines == nil && slices.ContainsFunc(nodes, isTeammate) {
 			l.Script.Lines = []string{lineOf(l.typed, false)}
@@ -95,7 +95,7 @@ func ReadAll(root string) (nodes []*Last) {
 
 var unnamedFolder = regexp.MustCompile(`^node(-\d+)?$`)
 
-// ReadLast reads a state folder, also that of a running node. The first time, nothing is in it.
+// ReadLast reads a state folder, which may be empty or in use by a running node.
 func ReadLast(folder string) *Last {
 	l := &Last{Folder: filepath.Base(folder), typed: Settings{}, TeamTasks: func() []Task { return nil }}
 	var f found
@@ -107,7 +107,7 @@ func ReadLast(folder string) *Last {
 		f.Lines = []string{lineOf(l.typed, false)}
 	}
 	if old && l.typed["data"] != "" && l.typed["model-file"] == "" {
-		delete(l.typed, "feature-names") // releases before 0.3.0 kept them beside a table, but did not use them
+		delete(l.typed, "feature-names") // before 0.3.0 these names were saved with a table, but ignored
 		delete(l.typed, "label-names")
 	}
 	if l.typed["model"] == f.Kind {
@@ -119,7 +119,7 @@ func ReadLast(folder string) *Last {
 		l.notes = append(l.notes, leftOut("the settings file", lost)...)
 	}
 	l.mend(f.Spare, damaged, lost != nil)
-	port, _ := os.ReadFile(filepath.Join(folder, "port")) // else no link leads to it
+	port, _ := os.ReadFile(filepath.Join(folder, "port")) // ignore the error: the port is only used to match join links
 	l.Had, l.Task, l.Script, l.Name, l.Port = f.merge(l.typed, l.file), f.Task, f.Script, f.Name, string(port)
 	l.ended = f.Ended
 	l.KeepsName = f.KeepsName && state.CheckName(f.Name) == nil
@@ -127,16 +127,16 @@ func ReadLast(folder string) *Last {
 		l.kind = cmp.Or(f.Kind, defaultModel)
 		l.Had["model"] = l.kind
 	}
-	if unnamed(l) && !unnamedFolder.MatchString(l.Folder) { // its name came from the environment
+	if unnamed(l) && !unnamedFolder.MatchString(l.Folder) { // the node's name came from the environment
 		l.Had["name"] = l.Folder
 	}
 	l.readTeam(folder)
 	return l
 }
 
-// merge returns what counts of a settings file, with the typed settings over it.
+// merge returns the settings in effect: the valid entries of the --config file, overridden by the typed settings.
 func (f found) merge(typed, file Settings) Settings {
-	if f.Ended == nil { // releases before 0.6.0 did not write down whether the table came with the file, or later
+	if f.Ended == nil { // releases before 0.6.0 did not record which entries of the file were overridden
 		all := typed.over(file)
 		if _, has := all["drop"]; !has && file["drop"] != "" && f.Spare["drop"] != "" {
 			all["drop"] = f.Spare["drop"]
@@ -151,7 +151,7 @@ func (f found) merge(typed, file Settings) Settings {
 	}
 	drop, least := all["drop"], all["groups"]
 	maps.Copy(all, typed)
-	if drop != "" { // an edit that lets less out also counts over what was typed before it
+	if drop != "" { // stricter privacy settings in the file win over settings typed earlier
 		all["drop"] = withColumns(drop, all["drop"])
 	}
 	if tellsLess(least, all["groups"]) {
@@ -172,7 +172,7 @@ func (l *Last) readTyped(folder, pending string) error {
 	}
 	info, err := os.Stat(filepath.Join(folder, oldFile))
 	if err != nil {
-		return nil // it has never run
+		return nil // the node has never run
 	}
 	l.started, l.As = info.ModTime(), "labels"
 	var args []string
@@ -184,7 +184,8 @@ func (l *Last) readTyped(folder, pending string) error {
 	return err
 }
 
-// readTeam looks at what the node would lose with another task. The node itself reports files that are damaged.
+// readTeam loads the node's token, teammates and whether it has labelled rows. Damaged files are reported when the node
+// starts.
 func (l *Last) readTeam(folder string) {
 	key, token, err := state.Peek(folder)
 	if err != nil {
@@ -203,8 +204,8 @@ func (l *Last) readTeam(folder string) {
 	}
 }
 
-// TeamLabels returns the columns that a node and its teammates predicted last time, the most common one first. Of
-// two, its own comes first. Without teammates there are none.
+// TeamLabels returns the target columns of the node and its teammates at the last start, the most common first. This node's
+// target wins a tie. It returns nil if the node has no teammates.
 func (l *Last) TeamLabels() (labels []string) {
 	uses := map[string]int{l.Task.Target: 1}
 	for _, task := range l.TeamTasks() {
@@ -246,7 +247,7 @@ func readSettings(path string) (Settings, error) {
 	return s, err
 }
 
-// leftOut returns a note if there is an error.
+// leftOut returns a note that what is ignored because of err, or nil if err is nil.
 func leftOut(what string, err error) []string {
 	if err == nil {
 		return nil

@@ -17,19 +17,19 @@ import (
 	"caucus/cluster/state"
 )
 
-// Next is what a node keeps for the next day.
+// Next is what a node saves for its next start.
 type Next struct {
-	Settings  // what was typed, now or earlier
+	Settings  // the settings that the user typed, at this start or an earlier one
 	Script    Script
-	Name      string   // that the others see
-	KeepsName bool     // Name stays, whatever its model: the page has changed this node
-	Now       Settings // all that count today, also those of the environment
-	kind      string   // of its model, if nobody named one
-	ended     Settings // as in found
+	Name      string   // the name that teammates see
+	KeepsName bool     // Name stays the same when the model changes; set for nodes managed from the page
+	Now       Settings // all settings in effect, including environment variables
+	kind      string   // the default kind of model, if the user chose none
+	ended     Settings // entries of the --config file that are overridden; see found.Ended
 }
 
-// Write keeps the settings, and the task that came of them. They are in two files, and a kill must not mix old and new.
-// So foundFile first gets all, and only then lastFile its part.
+// Write saves the settings and the model's task. They live in two files, and a crash must not leave one old and one new. So
+// everything goes into foundFile first, and the settings then move to lastFile.
 func (n Next) Write(folder *state.Folder, task Task) error {
 	f, text, err := n.encode(task)
 	if err == nil {
@@ -51,10 +51,10 @@ func Written(folder *state.Folder) []byte {
 	return text
 }
 
-// Stage is Write in two steps. The first one needs room on the disk, and changes nothing. Then keep renames.
-// Call clean in any case.
+// Stage is Write in two steps. It writes a temporary file, which may fail on a full disk but changes nothing. Calling
+// commit then renames that file into place. Always call clean.
 func (n Next) Stage(folder *state.Folder, task Task) (keep func() error, clean func(), err error) {
-	const staged = foundFile + ".0.tmp" // the next start deletes such files
+	const staged = foundFile + ".0.tmp" // the next start deletes leftover .tmp files
 	f, text, err := n.encode(task)
 	if err == nil {
 		err = folder.Write(staged, text)
@@ -66,11 +66,11 @@ func (n Next) Stage(folder *state.Folder, task Task) (keep func() error, clean f
 		}
 		return state.CannotWrite(folder.Path(foundFile), err)
 	}
-	clean = func() { _ = folder.Remove(staged) } // if it is still there
+	clean = func() { _ = folder.Remove(staged) } // after commit, the file is already gone
 	return keep, clean, err
 }
 
-// encode returns the content of foundFile, with the settings pending.
+// encode returns the content of foundFile, with the settings in its Pending field.
 func (n Next) encode(task Task) (f found, text []byte, err error) {
 	all := maps.Clone(n.Settings)
 	if n.kind != "" {
@@ -85,16 +85,17 @@ func (n Next) encode(task Task) (f found, text []byte, err error) {
 	return f, text, err
 }
 
-// settle moves pending settings to lastFile. If that fails, they count all the same.
+// flushPending moves the pending settings to lastFile. If that fails, they stay in foundFile and still apply.
 func (f found) settle(folder *state.Folder) {
 	if folder.Keep(lastFile, []byte(f.Pending)) == nil {
 		f.Pending = ""
 	}
-	text, _ := json.Marshal(f) // encode has tried that
+	text, _ := json.Marshal(f) // cannot fail: encode has marshalled f before
 	_ = folder.Keep(foundFile, text)
 }
 
-// AsLast returns a node that runs with these settings, for a change that comes without an environment.
+// AsLast returns the running node's settings as a Last. A change from the page builds on it, without rereading the
+// environment.
 func (n Next) AsLast(folder *state.Folder) *Last {
 	l := ReadLast(folder.Path(""))
 	l.typed, l.Had, l.kind, l.notes = n.Settings, maps.Clone(n.Now), n.kind, nil
@@ -106,11 +107,11 @@ func (n Next) AsLast(folder *state.Folder) *Last {
 	return l
 }
 
-// Repeat fills in what has no value yet as it was last time. What cannot be used is left out, and a note says so.
-// Another task gets no tunnel and is not lent, unless that is said again.
+// Repeat sets the flags that are still unset to their values from the last start. It skips invalid values, with a note. If
+// the node now has another task, --tunnel and --lend are turned off unless they are given again.
 func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next Next, notes []string) {
 	given, earlier := Given(fs), maps.Clone(l.Had)
-	if given["config"] != "" { // in place of the old file
+	if given["config"] != "" { // a new --config file replaces the old one
 		earlier, l.file, l.ended = maps.Clone(l.typed), nil, nil
 	}
 	if l.kind != "" && given["model"] == "" {
@@ -118,11 +119,11 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	}
 	old, dropped := earlier["label"], l.file["drop"]
 	if given["label"] != "" && given["label"] != old && withoutColumn(dropped, old) != dropped {
-		earlier["drop"] = withColumns(earlier["drop"], old) // the file's drop has only paused while it was predicted
+		earlier["drop"] = withColumns(earlier["drop"], old) // the file drops the old label column: drop it again
 	}
 	next.Settings, notes = maps.Clone(typed), slices.Clone(l.notes)
 	next.Name, next.KeepsName = l.Name, l.KeepsName
-	file, _ := readSettings(given["config"]) // mostly there is none
+	file, _ := readSettings(given["config"]) // ignore the error: usually there is no --config file
 	untyped := func(name string) string { return cmp.Or(os.Getenv(variableOf(name)), file[name]) }
 	if own := cmp.Or(untyped("groups"), earlier["groups"]); untyped("join") == "" && outweighsLine(fs, own) && fs.Set("groups", own) == nil {
 		next.Settings["groups"] = own
@@ -135,7 +136,8 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 		delete(given, "drop")
 		next.Settings["drop"] = dropMore(fs, given.over(earlier)["drop"], more)
 	}
-	// --drop= ends it for good. Some are kept empty, since an earlier release or a file would bring them back.
+	// An empty value (--drop=) deletes a setting. It is saved only where an old default or the --config file would undo
+	// that.
 	all := given.over(earlier)
 	next.ended = l.endedBy(all, file)
 	maps.DeleteFunc(next.Settings, func(name, value string) bool {
@@ -146,7 +148,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 			notes = append(notes, fmt.Sprintf("--%s was for another table, so it is off now. Type it again if you want it", name))
 		}
 	}
-	lostAColumn := l.file["drop"] != "" && l.file["drop"] != all["drop"] // it is the one to predict now
+	lostAColumn := l.file["drop"] != "" && l.file["drop"] != all["drop"] // a column that the file drops may be the label now
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		if fs.Changed(name) {
 			continue
@@ -165,15 +167,15 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 		if next.kind = now.DefaultKind(); l.kind == defaultModel && !l.Had.HasFlowers() && !otherTask {
 			next.kind = l.kind
 		}
-		_ = fs.Lookup("model").Value.Set(next.kind) // any text will do
+		_ = fs.Lookup("model").Value.Set(next.kind) // this flag accepts any text
 	}
 	return next, notes
 }
 
-// endedBy returns the settings of a settings file that another table or model has ended, and drop and groups if they
-// are overruled. all are the settings that count.
+// endedBy returns the entries of the --config file that no longer apply: entries made obsolete by a new table or model, and
+// overridden values of drop and groups. all has the settings in effect.
 func (l *Last) endedBy(all, newFile Settings) Settings {
-	ended := Settings{} // nil stands for an earlier release
+	ended := Settings{} // never nil: nil marks a file written before 0.6.0
 	maps.Copy(ended, l.ended)
 	maps.Copy(ended, l.file)
 	maps.Copy(ended, newFile)
@@ -189,7 +191,7 @@ func set(fs *pflag.FlagSet, name, value string) error {
 		return errors.New("this version does not know it")
 	}
 	if host, _, err := net.SplitHostPort(withColon(value)); err == nil && name == "listen" {
-		value = host + ":" // the node knows its port, and takes another one if that is in use
+		value = host + ":" // omit the port: the node tries its saved port, and another if that is busy
 	}
 	return fs.Set(name, value)
 }

@@ -9,15 +9,16 @@ import (
 	"caucus/cluster/identity"
 )
 
-// A Script is what a node remembers of the scripts that have started it.
+// A Script records the non-interactive command lines that started a node, so that each line gets the same node next time.
 type Script struct {
-	Lines  []string `json:"lines,omitempty"`  // as lineOf writes them, the newest first
-	Beside bool     `json:"beside,omitempty"` // it began while another node without a name ran
+	Lines  []string `json:"lines,omitempty"`  // command lines encoded by lineOf, the newest first
+	Beside bool     `json:"beside,omitempty"` // the node was started while another unnamed node was running
 }
 
 const mostLines = 10
 
-// lineOf writes what tells the lines of a script apart. A link may be another one each day.
+// lineOf encodes the settings that identify a command line in a script. It omits the join link itself, which may change
+// daily.
 func lineOf(s Settings, joins bool) string {
 	line := url.Values{}
 	for _, name := range slices.Concat(ofModel, []string{"name", "config", "listen"}) {
@@ -33,7 +34,7 @@ func lineOf(s Settings, joins bool) string {
 
 func (w Wish) line() string { return lineOf(w.Given, len(w.Links) > 0) }
 
-// After returns what a node remembers when a wish has started it.
+// After returns s with the command line of w added, if w comes from a script.
 func (s Script) After(w Wish, beside bool) Script {
 	if !w.InScript || w.Node != "" {
 		return s
@@ -43,14 +44,14 @@ func (s Script) After(w Wish, beside bool) Script {
 	return Script{Lines: lines[:min(len(lines), mostLines)], Beside: s.Beside || beside}
 }
 
-// started reports whether this line of a script has started a node before.
+// started reports whether the same command line of a script has started l before.
 func (w Wish) started(l *Last) bool { return w.InScript && slices.Contains(l.Script.Lines, w.line()) }
 
 // AsksForNew reports whether a table, a model or a link is given.
 func (w Wish) AsksForNew() bool { return w.Given.hasAny(tableAndModel) || len(w.Links) > 0 }
 
-// withoutHeld leaves out the nodes that other lines of the script may start just now. With one node at a time,
-// that is none. And "serve" alone, which asks for nothing new, goes on with the node of "serve x.csv".
+// withoutReserved removes the nodes that other lines of the same script may be starting right now. A script that runs one
+// node at a time reserves none, and a plain "serve" still resumes the node of "serve x.csv".
 func (w Wish) withoutHeld(nodes []*Last) []*Last {
 	several := w.AsksForNew() && slices.ContainsFunc(nodes, func(l *Last) bool { return l.Script.Beside })
 	return slices.DeleteFunc(slices.Clone(nodes), func(l *Last) bool {
@@ -58,7 +59,7 @@ func (w Wish) withoutHeld(nodes []*Last) []*Last {
 	})
 }
 
-// joins reports whether a link leads to where a node was on this machine.
+// joins reports whether one of the join links points to l's last port on this machine.
 func (w Wish) joins(l *Last) bool {
 	return slices.ContainsFunc(w.Links, func(link identity.Link) bool {
 		u, err := url.Parse(link.URL)

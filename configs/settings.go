@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Settings are the text of each setting that has a value.
+// Settings maps the names of flags to their values as text.
 type Settings map[string]string
 
 var (
@@ -25,7 +25,8 @@ var (
 	ofModel = slices.Concat(sources, []string{"data", "label", "as", "drop", "sheet", "params", "feature-names", "label-names", "llm-model"})
 )
 
-// over returns what counts if these settings are given, and others are from earlier.
+// over returns earlier overridden by s. It drops earlier settings that s makes obsolete, such as the label of a replaced
+// table.
 func (s Settings) over(earlier Settings) Settings {
 	left := Settings{}
 	maps.Copy(left, earlier)
@@ -46,7 +47,7 @@ func (s Settings) over(earlier Settings) Settings {
 				end("data", "label", "as", "drop", "sheet", "hand-out")
 			}
 		}
-		// Without an old value, these may belong to the same server: a settings file may name it each day.
+		// Keep the server's settings if no earlier model was saved: a --config file may name the same server at each start.
 		if name, old := earlier.Model(); earlier[name] != "" && old != value {
 			end("feature-names", "label-names", "llm-model", "llm-key-file")
 		}
@@ -56,7 +57,7 @@ func (s Settings) over(earlier Settings) Settings {
 		if value != earlier["data"] {
 			end("label", "as", "drop", "params", "sheet", "hand-out", "test")
 			if s["model-file"] == "" {
-				end("feature-names", "label-names") // the table has them
+				end("feature-names", "label-names") // the new table provides the names
 			}
 		}
 	}
@@ -83,7 +84,7 @@ func (s Settings) Model() (name, value string) {
 	return "model", defaultModel
 }
 
-// value returns a setting. Without a table, there are the flowers.
+// value returns the named setting. For a fitted model, "data" defaults to Flowers.
 func (s Settings) value(name string) string {
 	if source, _ := s.Model(); name == "data" && source == "model" {
 		return cmp.Or(s[name], Flowers)
@@ -98,12 +99,12 @@ func (s Settings) hasAny(names []string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return s[name] != "" })
 }
 
-// differences returns those of the names that have another value in other.
+// differences returns the names whose values differ between s and other.
 func (s Settings) differences(other Settings, names ...string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return s.value(name) == other.value(name) })
 }
 
-// DefaultKind returns the kind of model if nobody names one. Parameters alone are those of knn, as they always were.
+// DefaultKind returns the kind of model to use without --model. For backward compatibility, --params alone implies knn.
 func (s Settings) DefaultKind() string {
 	if s.HasFlowers() || s["params"] != "" {
 		return defaultModel
@@ -111,8 +112,8 @@ func (s Settings) DefaultKind() string {
 	return train.Auto
 }
 
-// Typed returns what a node keeps for the next day: the command line, and what the environment says about its name
-// and its model. Call it before Load.
+// Typed returns the settings to save for the next start: the command line, plus the environment variables for the node's
+// name, model and --config file. Call it before Load.
 func Typed(fs *pflag.FlagSet) Settings {
 	s := Given(fs)
 	for _, name := range slices.Concat(ofModel, []string{"name", "config"}) {
@@ -123,14 +124,14 @@ func Typed(fs *pflag.FlagSet) Settings {
 	return s
 }
 
-// Given returns the settings that have a value by now, as one would type them tomorrow, perhaps in another
-// folder. A link to join is good for one day.
+// Given returns the flags that have been set so far, with absolute paths, so that they can be reused from another
+// directory. It omits flags that apply to one start only, such as --join.
 func Given(fs *pflag.FlagSet) Settings {
 	s := Settings{}
 	fs.Visit(func(f *pflag.Flag) {
 		value := f.Value.String()
 		if strings.HasSuffix(f.Value.Type(), "Slice") || f.Value.Type() == "stringToString" {
-			value = value[1 : len(value)-1] // [a,b]
+			value = value[1 : len(value)-1] // pflag prints lists as [a,b]
 		}
 		if f.Name != "join" && f.Name != "child" && f.Name != "node" && !IsForOneStart(f.Name) {
 			s[f.Name] = absolute(f.Name, value)
@@ -139,7 +140,7 @@ func Given(fs *pflag.FlagSet) Settings {
 	return s
 }
 
-// absolute returns the value of a setting for other folders: the names of files become longer.
+// absolute makes value an absolute path if the named setting is a file.
 func absolute(name, value string) string {
 	if isFile(name) && value != "" && value != Flowers {
 		value, _ = filepath.Abs(value)

@@ -14,10 +14,10 @@ import (
 	"caucus/ml"
 )
 
-// closed has the switches that limit what leaves a node, as they are if it cannot tell how they were.
+// strictest has the privacy switches with their most private values. A node falls back on them if its settings are lost.
 var closed = Settings{"members-only": "true", "here": "true", "groups": "0"}
 
-// Closes reports whether a command line does nothing but change what leaves a node. Call it before Load.
+// OnlyPrivacy reports whether a command line only sets privacy switches or turns sharing off. Call it before Load.
 func Closes(fs *pflag.FlagSet) bool {
 	switches, others := 0, 0
 	fs.Visit(func(f *pflag.Flag) {
@@ -31,19 +31,19 @@ func Closes(fs *pflag.FlagSet) bool {
 	return switches > 0 && others == 0
 }
 
-// spareOf returns the settings that a node writes down twice: its switches, and the table that they protect.
+// backupOf returns the settings that are saved a second time, in foundFile. It skips those that came from the environment.
 func spareOf(all, kept Settings) Settings {
 	spare := Settings{}
 	for _, name := range []string{"members-only", "here", "groups", "data", "label", "sheet", "drop", "hand-out", "test"} {
-		if value := cmp.Or(kept[name], all[name]); value != "" && kept[name]+kept["config"] != "" { // else it is from the environment
+		if value := cmp.Or(kept[name], all[name]); value != "" && kept[name]+kept["config"] != "" {
 			spare[name] = value
 		}
 	}
 	return spare
 }
 
-// mend takes from the spare settings what the file of a node has lost. A file that was cut may look whole. Without
-// spare settings, as before 0.5.0, a node with a damaged file is closed.
+// restore fills in lost settings from the backup. It also looks for missing switches, since a truncated file may still
+// parse. Without a backup (before 0.5.0), a node with a damaged file gets the strictest privacy settings.
 func (l *Last) mend(spare Settings, damaged, configLost bool) {
 	has := func(name string) bool {
 		_, notBool := strconv.ParseBool(l.typed[name])
@@ -54,7 +54,7 @@ func (l *Last) mend(spare Settings, damaged, configLost bool) {
 	if spare == nil {
 		spare, note = closed, "this node cannot tell whether it was closed, so it starts with%s. To open it: --groups 5 --here=false --members-only=false"
 		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(closed)), func(name string) bool { return l.typed[name] != "" && !has(name) })
-	} else if l.typed["config"] == "" { // else the owner may have taken a switch out of that file
+	} else if l.typed["config"] == "" { // with --config, the user may have removed a switch on purpose
 		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(spare)), func(name string) bool {
 			return (closed[name] != "" || name == "drop" || name == "hand-out") && !has(name)
 		})
@@ -71,8 +71,8 @@ func (l *Last) mend(spare Settings, damaged, configLost bool) {
 	}
 }
 
-// Inherit gives a node the switches of the other nodes that have its table, if that table is new to it. It also
-// leaves out what they do, but for the column that it predicts. What was given stays. It returns what it has set.
+// Inherit copies the privacy switches and dropped columns (except the label) from the user's other nodes with the same
+// table, if that table is new to this node. Settings in given take precedence. It returns the settings that it changed.
 func (l *Last) Inherit(fs *pflag.FlagSet, given Settings, others []*Last) Settings {
 	taken, now := Settings{}, Given(fs)
 	for _, other := range others {
@@ -98,18 +98,18 @@ func (l *Last) Inherit(fs *pflag.FlagSet, given Settings, others []*Last) Settin
 	return taken
 }
 
-// outweighsLine reports whether the --groups of a teammate's line, which a person has pasted, would let something out
-// that their own one does not. Such a line has it only if it tells less than the default.
+// overridesInvitation reports whether the user's own --groups is stricter than the --groups of a pasted invitation. An
+// invitation includes --groups only if the value is stricter than the default.
 func outweighsLine(fs *pflag.FlagSet, own string) bool {
 	flag := fs.Lookup("groups")
 	pasted, words := flag.Value.String(), flag.Value.String()
-	if pasted == "0" { // no groups leave, but the same words as by default
+	if pasted == "0" { // 0 sends no groups, but reveals the same categories as the default
 		words = flag.DefValue
 	}
 	return fs.Changed("join") && tellsLess(pasted, flag.DefValue) && own != pasted && tellsLess(own, words)
 }
 
-// staysNote says that a person's own --groups counts, and not that of a pasted line.
+// ownGroupsNote tells the user that their own --groups applies instead of the invitation's.
 func staysNote(own string) string {
 	effect := "others see no group or word of fewer rows"
 	if own == "0" {
@@ -118,14 +118,14 @@ func staysNote(own string) string {
 	return fmt.Sprintf("your own --groups %s stays: %s. To change it, type --groups without --join", own, effect)
 }
 
-// tellsLess reports whether one value of --groups tells less than another one.
+// isStricter reports whether the --groups setting value reveals less about the rows than other.
 func tellsLess(value, other string) bool {
 	a, errA := strconv.Atoi(value)
 	b, errB := strconv.Atoi(other)
 	return errA == nil && errB == nil && b > 0 && (a == 0 || a > b)
 }
 
-// ComeBack returns the columns that a node has left out last time, and does not now. card is that of its model now.
+// NoLongerDropped returns the columns that --drop had at the last start but lacks now. card describes the current model.
 func (l *Last) ComeBack(now *Last, card ml.Card) (columns []string) {
 	still := now.Had["drop"] + "," + card.Target
 	for name := range strings.SplitSeq(l.Had["drop"], ",") {
@@ -143,15 +143,15 @@ func (s Settings) hasTableOf(other Settings) bool {
 	return errA == nil && errB == nil && os.SameFile(a, b)
 }
 
-// dropMore makes --drop +MORE leave out the columns of last time, too. It returns all.
+// dropMore implements --drop +MORE: it sets --drop to the union of before and more, and returns that list.
 func dropMore(fs *pflag.FlagSet, before, more string) string {
 	all := withColumns(before, more)
 	_ = fs.Lookup("drop").Value.(pflag.SliceValue).Replace(nil) // fails only for lists of numbers
-	_ = fs.Set("drop", all)                                     // any text will do
+	_ = fs.Set("drop", all)                                     // this flag accepts any text
 	return all
 }
 
-// withColumns adds names to a list with commas.
+// withColumns returns the union of two comma-separated lists of columns.
 func withColumns(list, more string) string {
 	for name := range strings.SplitSeq(more, ",") {
 		list = withoutColumn(list, name)
@@ -159,7 +159,7 @@ func withColumns(list, more string) string {
 	return strings.Trim(list+","+more, ",")
 }
 
-// withoutColumn takes a name out of a list with commas.
+// withoutColumn removes a column from a comma-separated list.
 func withoutColumn(list, column string) string {
 	isIt := func(name string) bool { return ml.ColumnKey(name) == ml.ColumnKey(column) }
 	return strings.Join(slices.DeleteFunc(strings.Split(list, ","), isIt), ",")

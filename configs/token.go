@@ -11,7 +11,7 @@ import (
 	"caucus/cluster/identity"
 )
 
-// readToken reads the token that several nodes share. The first one makes the file.
+// readToken reads the team token that several nodes share. The first node to start creates the file.
 func readToken(path string) (identity.Token, error) {
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -20,20 +20,21 @@ import (
 // Example is the folder with three tables that "caucus up" has built in.
 const Example = "flowers"
 
-// endings say which setting a file is for. With the models that only Python reads, the error says what to do.
+// extensions lists the file extensions that imply each setting. Python-only model formats are included to get a helpful
+// error.
 var endings = map[string][]string{
 	"data":       {".csv", ".tsv", ".txt", ".data", ".arff", ".xlsx", ".xls", ".ods", ".parquet", ".jsonl", ".ndjson", ".gz", ".zip"},
 	"model-file": {".model", ".caucus", ".onnx", ".json", ".ubj", ".pkl", ".pickle", ".joblib", ".pt", ".pth", ".h5", ".keras", ".cbm"},
 	"config":     {".yaml", ".yml"},
 }
 
-// TakeWords turns words without a flag into settings: a table is --data, a model file --model-file, a YAML file
-// --config, and a link --join. joins says that there is a link, perhaps in the whole message of a teammate.
+// TakeWords turns positional arguments into flags: a table is --data, a model file --model-file, a YAML file --config, and
+// a link --join. If joins is true, the arguments contain a link, perhaps within a teammate's pasted message.
 func TakeWords(fs *pflag.FlagSet, words []string, joins bool) error {
 	var rest []string
 	for _, word := range words {
 		name := settingFor(word, joins || fs.Changed("join"))
-		if info, err := os.Stat(word); err == nil && info.IsDir() && len(words) <= 2 { // a message has more words
+		if info, err := os.Stat(word); err == nil && info.IsDir() && len(words) <= 2 { // more words would be a pasted message
 			name = cmp.Or(name, "data")
 		}
 		switch {
@@ -48,7 +49,7 @@ func TakeWords(fs *pflag.FlagSet, words []string, joins bool) error {
 		case fs.Changed(name):
 			return oneTooMany(word)
 		default:
-			_ = fs.Set(name, word) // any text will do
+			_ = fs.Set(name, word) // these flags accept any text
 		}
 	}
 	if len(rest) == 0 {
@@ -57,7 +58,7 @@ func TakeWords(fs *pflag.FlagSet, words []string, joins bool) error {
 	return takeLink(fs, rest, joins)
 }
 
-// takeLink adds words to --join: they are a link, or blanks have cut one.
+// takeLink appends positional arguments to --join. They are a link, or pieces of one that the shell split at spaces.
 func takeLink(fs *pflag.FlagSet, words []string, joins bool) error {
 	join, missing := fs.GetStringArray("join")
 	text := strings.Join(append(join, words...), " ")
@@ -82,7 +83,8 @@ func oneTooMany(word string) error {
 	return fmt.Errorf(`%s is one word too many. A name with a blank needs quotes, such as "my data.csv" or --name "Ana Lee". The column to predict needs --label`, word)
 }
 
-// settingFor returns the setting that a word is a value of, or nothing. In a message, only endings count.
+// settingFor returns the setting that a positional argument implies, or "". In a pasted message, only file extensions
+// count.
 func settingFor(word string, inMessage bool) string {
 	if strings.EqualFold(filepath.Ext(word), ".json") && jsonLines.Match(StartOf(word, 4<<20)) {
 		return "data"
@@ -111,7 +113,7 @@ func isSite(word string) bool {
 	return ok && !strings.Contains(rest, "/")
 }
 
-// jsonLines finds the second row of a table. A model in JSON is one object.
+// jsonLines matches the start of a second object, which tells a JSON Lines table from a model in JSON.
 var jsonLines = regexp.MustCompile(`\}\s*\n\{`)
 
 func isModelFile(path string) bool {
@@ -119,7 +121,7 @@ func isModelFile(path string) bool {
 	return err == nil
 }
 
-// StartOf returns the first bytes of a file, as far as it can be read.
+// StartOf returns up to size bytes from the start of a regular file, or nil if the file cannot be read.
 func StartOf(path string, size int64) []byte {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
 		return nil
@@ -133,7 +135,7 @@ func StartOf(path string, size int64) []byte {
 	return start
 }
 
-// OtherNames gives flags the names that they have in other programs.
+// FlagAliases maps flag names known from other programs, such as --target, to ours.
 func OtherNames(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 	switch name {
 	case "target":
@@ -144,7 +146,7 @@ func OtherNames(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 	return pflag.NormalizedName(name)
 }
 
-// columnNames is a list with commas that also takes a name with a quote in it, such as Screen 15".
+// columnNames is a comma-separated list flag that also accepts a name with a quote in it, such as Screen 15".
 type columnNames struct {
 	pflag.Value
 	pflag.SliceValue
@@ -192,8 +194,8 @@ func (r *repeated) Set(text string) error {
 	return r.Value.Set(text)
 }
 
-// SeveralModels returns a warning if a command line names more than one model, else "". Such a line starts a node
-// with one of them, as it always has.
+// SeveralModels returns a warning if a command line names more than one model, or "". For backward compatibility this is
+// not an error: the node starts with one of the models.
 func SeveralModels(fs *pflag.FlagSet) string {
 	given := Given(fs)
 	var named []string
@@ -211,10 +213,10 @@ func SeveralModels(fs *pflag.FlagSet) string {
 	return fmt.Sprintf(text, named[0], given[named[0]])
 }
 
-// modelFlags name a model that is trained already. Of several, the first in this list counts.
+// modelFlags are the flags that name an already trained model, in order of precedence.
 var modelFlags = []string{"model-file", "llm", "upstream"}
 
-// orNothing also takes the empty text, which ends a setting of last time.
+// allowEmpty wraps a flag so that it accepts an empty value, which clears the saved setting.
 type orNothing struct{ pflag.Value }
 
 func (o orNothing) Set(text string) error {

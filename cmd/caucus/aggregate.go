@@ -40,12 +40,12 @@ For other data, start one node for each app: caucus serve --upstream URL`,
 	}
 }
 
-// aggregate asks the questions of the old script, word for word, as far as args don't answer them.
+// aggregate prompts for the URLs and numbers that args lack, in the exact words of the script that this command replaces.
 func aggregate(ctx context.Context, args []string, in *bufio.Reader) error {
 	var urls []string
 	var row ml.Row
 	for _, arg := range args {
-		if x, err := strconv.ParseFloat(strings.TrimSpace(arg), 64); err == nil { // see tidy
+		if x, err := strconv.ParseFloat(strings.TrimSpace(arg), 64); err == nil { // normalizeArgs pads negative numbers
 			row = append(row, ml.Number(x))
 		} else if strings.ContainsAny(arg, ",=") && !strings.Contains(arg, "/") {
 			return fmt.Errorf("%q is no URL and no number. %s", arg, howToAggregate)

@@ -32,7 +32,7 @@ func (a *asker) flags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&a.json, "json", false, "print the whole answer as JSON")
 }
 
-// asking makes a command that asks a running node, and adds the flags for that behind its own.
+// asking builds a command that queries a running node, and adds the flags --node and --json to it.
 func asking(command func(*asker) *cobra.Command) *cobra.Command {
 	var a asker
 	cmd := command(&a)
@@ -66,13 +66,13 @@ func (a *asker) find(running []api.Running) (*api.Client, error) {
 	if _, err := net.LookupHost(a.node); err != nil && !strings.ContainsAny(a.node, ".:/") {
 		return nil, fmt.Errorf(`no node called %q runs on this machine. For one elsewhere, type its address: "caucus members" shows it`, a.node)
 	}
-	links, _ := identity.FindLinks(a.node) // the line of a teammate works, too
+	links, _ := identity.FindLinks(a.node) // --node also accepts a teammate's invitation
 	for _, link := range links {
 		if link.Token != nil {
 			a.node = link.URL
 		}
 	}
-	// The link to the page works too.
+	// --node also accepts the link to the node's page, which includes the password.
 	address, password, _ := strings.Cut(a.node, "#password=")
 	c := api.NewClient(address, password)
 	for _, r := range running {
@@ -83,10 +83,10 @@ func (a *asker) find(running []api.Running) (*api.Client, error) {
 	return c, nil
 }
 
-// namesModel reports whether what was typed is a model file, and no value of a row.
+// namesModel reports whether an argument names a model file rather than a feature value.
 func namesModel(arg string) bool {
 	switch strings.ToLower(filepath.Ext(arg)) {
-	case ".caucus", ".onnx": // also with a typo in the name
+	case ".caucus", ".onnx": // accept a missing file too, so that a typo gets the right error
 		return exists(arg) || !strings.Contains(arg, "=")
 	case ".model", ".json":
 		return exists(arg)

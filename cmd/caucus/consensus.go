@@ -88,7 +88,7 @@ A model file or a packed team answers without a running node.`,
 const noBlend = `Caucus blends models, not files of their predictions: share each model with caucus.share, and ask about the test rows.
 For a plain mean of such files: pandas.concat(map(pandas.read_csv, files)).groupby("id").mean()`
 
-// fileFlags are the flags for a file with many rows.
+// fileFlags declares the flags for predicting all rows of a file.
 func fileFlags(cmd *cobra.Command, f *batch.File) {
 	cmd.Flags().StringVar(&f.Data, "data", "", "`FILE.csv` with many rows")
 	cmd.Flags().StringVar(&f.Save, "save", "", "`OUT.csv` or OUT.xlsx: write its answers there (default: print them)")
@@ -149,18 +149,18 @@ func showConsensus(c api.Consensus) {
 			rows[i] = append(rows[i], counts(v))
 		}
 	}
-	if c.Method != api.Majority && c.Counted > 1 { // else the shares only count votes
+	if c.Method != api.Majority && c.Counted > 1 { // with a majority vote, Shares are not probabilities
 		rows = append(rows, []string{"together", withTarget(c.Target, c.Label), percent(c.Shares[c.Label]) + " sure"})
 	}
 	printTable(os.Stderr, rows)
-	if c.Doubt != "" && c.Counted > 0 && c.Anyone == nil && c.Expert == "" { // else it is said above
+	if c.Doubt != "" && c.Counted > 0 && c.Anyone == nil && c.Expert == "" { // in the other cases the doubt is printed above
 		say("Not clear: %s.", c.Doubt)
 	}
 	showWhy(c)
 	showNotes(c.Notes)
 }
 
-// counts says how much a vote counts, and what its model lacked.
+// weightText formats a vote's weight, and the columns that its model lacked.
 func counts(v api.Vote) string {
 	if v.Lacks != nil {
 		return fmt.Sprintf("counts %s, lacked %s", percent(v.Weight), strings.Join(v.Lacks, ", "))
@@ -168,7 +168,7 @@ func counts(v api.Vote) string {
 	return "counts " + percent(v.Weight)
 }
 
-// showWhy prints what the answer would be if each value were another one.
+// showWhy prints the result of --why: how the answer would change if each feature had a different value.
 func showWhy(c api.Consensus) {
 	if c.Because == "" {
 		return
@@ -190,10 +190,10 @@ func showWhy(c api.Consensus) {
 	printTable(os.Stderr, rows)
 }
 
-// bar draws a share of 1 as ten blocks.
+// bar draws a share between 0 and 1 as up to ten blocks.
 func bar(share float64) string { return strings.Repeat("█", int(10*max(share, 0)+0.5)) }
 
-// showAnswer tells a person what is predicted. A script gets the answer alone.
+// showAnswer prints the label. It adds the target's name on a terminal, but not for scripts.
 func showAnswer(target, label string) {
 	if label = cmp.Or(label, "unsure"); personReads() {
 		label = withTarget(target, label)
@@ -203,7 +203,7 @@ func showAnswer(target, label string) {
 
 func personReads() bool { return term.IsTerminal(int(os.Stdout.Fd())) }
 
-// withTarget writes Survived: 1. Not every node says what it predicts.
+// withTarget formats a label as "Survived: 1". The target is empty if the node does not name it.
 func withTarget(target, label string) string {
 	if target == "" {
 		return label
@@ -211,7 +211,7 @@ func withTarget(target, label string) string {
 	return target + ": " + label
 }
 
-// showAnyone prints the answer for anyone's rows, if that is another one.
+// showAnyone prints the answer without personalisation (--for anyone), if it differs.
 func showAnyone(c api.Consensus) {
 	if c.Anyone != nil {
 		say("%s", c.Anyone.Text)
@@ -240,7 +240,7 @@ func predictCommand(a *asker) *cobra.Command {
 			var card api.Card
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Prediction, error) {
 				if personReads() {
-					card, _ = c.Card(ctx) // without it, the answer stands alone
+					card, _ = c.Card(ctx) // ignore the error: the card only supplies the target's name
 				}
 				row, err := withPicture(ctx, c, row, args)
 				if err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// flagGroups are the parts of the help of "caucus serve". A flag that is in none comes last.
+// flagGroups are the sections of "caucus serve --help". Flags that are not listed go into the last section.
 var flagGroups = []struct{ title, flags string }{
 	{"Common", "data label model join name tunnel lend"},
 	{"What leaves your machine", "drop groups here members-only"},

@@ -19,7 +19,7 @@ import (
 // answered is a file of rows with their right answers.
 type answered struct {
 	file, column, sheet string
-	isKept              bool // by the node
+	isKept              bool // the node will store the rows
 }
 
 func (a *answered) flags(cmd *cobra.Command) {
@@ -28,7 +28,7 @@ func (a *answered) flags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&a.column, "label", "", "`COLUMN` with the right answers (default: the one that the node predicts)")
 }
 
-// table reads the file as the node needs it.
+// table reads the file and matches its columns to the node's card.
 func (a *answered) table(ctx context.Context, c *api.Client) (test api.TestTable, err error) {
 	card, err := c.Card(ctx)
 	if err != nil {
@@ -106,7 +106,7 @@ did while that row was held out.`,
 	return cmd
 }
 
-// takeBack takes back the last labelled rows, or all.
+// deleteLabels deletes the most recently labelled rows or, after a confirmation, all of them.
 func takeBack(cmd *cobra.Command, a *asker, all bool) error {
 	return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
 		if !all {

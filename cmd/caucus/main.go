@@ -36,11 +36,11 @@ var here = &host.Host{Machine: machine.This(), Terminal: terminal.Standard(), Ve
 func main() {
 	defer runtime.KeepAlive(ballast.Bytes)
 	ends := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) { // it comes when the terminal closes; nohup ignores it
+	if !signal.Ignored(syscall.SIGHUP) { // SIGHUP arrives when the terminal closes; nohup ignores it
 		ends = append(ends, syscall.SIGHUP)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), ends...)
-	// A second Ctrl-C ends the program at once. Some programs send the first one twice.
+	// A second Ctrl-C kills the program, but only after a second: some wrappers deliver the first one twice.
 	context.AfterFunc(ctx, func() { time.AfterFunc(time.Second, stop) })
 	if len(os.Args) == 1 && mousetrap.StartedByExplorer() {
 		os.Exit(doubleClick(ctx, openBrowser))
@@ -48,14 +48,15 @@ func main() {
 	os.Exit(run(ctx, os.Args[1:]))
 }
 
-// doubleClick is "caucus serve" for anyone who has no terminal. Its window closes when the program ends, so an error waits.
+// doubleClick runs "caucus serve" for a start from Windows Explorer. After an error it waits, so that the window stays
+// open.
 func doubleClick(ctx context.Context, browser func(link string)) int {
 	cobra.MousetrapHelpText, here.OpenPage = "", browser
 	code := run(ctx, []string{"serve"})
 	if code != 0 && code != terminal.ExitInterrupted {
 		defer exitOnInterrupt(ctx)()
 		say("Press Enter to close this window.")
-		_, _ = bufio.NewReader(os.Stdin).ReadString('\n') // an end is as good
+		_, _ = bufio.NewReader(os.Stdin).ReadString('\n') // EOF counts as Enter
 	}
 	return code
 }
@@ -64,7 +65,7 @@ func run(ctx context.Context, args []string) int {
 	log.SetFlags(log.Ltime)
 	log.SetOutput(here.Terminal.Log())
 	root := newRoot()
-	understood := false // the command line; what fails before is a usage error
+	understood := false // set once the command line is parsed; any earlier error is a usage error
 	root.PersistentPreRun = func(*cobra.Command, []string) { understood = true }
 	root.SetArgs(tidy(args))
 	cmd, err := root.ExecuteContextC(ctx)
@@ -96,8 +97,8 @@ func run(ctx context.Context, args []string) int {
 	return code
 }
 
-// tidy puts a space before negative numbers, so that they are not read as flags. And it takes back
-// the dash that chat programs make of the two before a flag.
+// normalizeArgs puts a space before negative numbers, so that they are not read as flags. It also restores "--" where a
+// chat program has turned it into a long dash.
 func tidy(args []string) []string {
 	negative, dash := regexp.MustCompile(`^-\.?[0-9]`), regexp.MustCompile(`^[—–]+([a-z])`)
 	tidied := make([]string, len(args))
@@ -149,7 +150,7 @@ votes, and anyone can ask for the joint answer.`,
 	return root
 }
 
-// withAdvice says what to type for a flag that other programs have.
+// withAdvice adds a hint to the error for an unknown flag that users often try, such as --port.
 func withAdvice(cmd *cobra.Command, err error) error {
 	unknown, ok := errors.AsType[*pflag.NotExistError](err)
 	if !ok {
@@ -169,7 +170,7 @@ func withAdvice(cmd *cobra.Command, err error) error {
 	return err
 }
 
-// withCommand says what to type for a command line that has no command.
+// withCommand replaces the error for a missing or unknown subcommand with a hint, where it has one.
 func withCommand(args []string, err error) error {
 	words := make([]string, len(args))
 	for i, arg := range args {

@@ -9,10 +9,10 @@ import (
 	"caucus/node/api"
 )
 
-// isNumber reports whether a joint answer is a number. It has no labels then.
+// isNumber reports whether a joint answer is a regression result, which has no label shares.
 func isNumber(c api.Consensus) bool { return c.Prediction != nil && len(c.Shares) == 0 }
 
-// answerOf returns the joint answer as people read it.
+// answerOf formats the joint answer for display.
 func answerOf(c api.Consensus) string {
 	if isNumber(c) {
 		return ml.Thousands(c.Label)
@@ -34,7 +34,7 @@ func showNumber(c api.Consensus) {
 	}
 	copies := slices.ContainsFunc(c.Votes, func(v api.Vote) bool { return !v.Copy.IsZero() })
 	if c.Counted < c.Invited || c.Expert != "" || copies {
-		say("%s", c.Summary) // it says who is missing, and whose copies voted
+		say("%s", c.Summary) // the summary says who is missing, and whose copies voted
 	}
 	rows := make([][]string, len(c.Votes))
 	for i, v := range c.Votes {
@@ -57,7 +57,7 @@ func showNumber(c api.Consensus) {
 	showNotes(c.Notes)
 }
 
-// withInterval adds to a number how far it may be off. Labels have no interval, and stay as they are.
+// withInterval appends the prediction interval to a number. A label has no interval, and is returned unchanged.
 func withInterval(text string, interval []float64) string {
 	if len(interval) != 2 {
 		return text
@@ -66,5 +66,5 @@ func withInterval(text string, interval []float64) string {
 	return fmt.Sprintf("%s   (in 9 of 10 such cases between %s and %s)", ml.Thousands(text), end(interval[0]), end(interval[1]))
 }
 
-// errorText writes how far off somebody usually is.
+// errorText formats a model's mean error.
 func errorText(off float64) string { return ml.Thousands(ml.Round(off, off/10)) }

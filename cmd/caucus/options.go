@@ -11,7 +11,7 @@ import (
 	"caucus/node/api"
 )
 
-// countingFlags are the flags that say how votes become one answer.
+// countingFlags declares the flags that say how votes are combined into one answer.
 func countingFlags(cmd *cobra.Command, o *api.Options) {
 	cmd.Flags().StringVar(&o.Method, "method", "", "`HOW` to count: auto, majority, soft or learnt (default: auto)")
 	cmd.Flags().Func("for", "`WHOM` the rows belong to: me, so your model may count more, or anyone (default: as the node is set)", func(whom string) error {
@@ -22,7 +22,7 @@ func countingFlags(cmd *cobra.Command, o *api.Options) {
 	})
 }
 
-// checkOptions refuses what an older node would ignore without a word. It sends no row.
+// checkOptions rejects options that an older node would silently ignore. It fetches only the node's card, and sends no row.
 func checkOptions(ctx context.Context, c *api.Client, o api.Options) error {
 	if !o.Here && o.For != api.ForMe {
 		return nil

@@ -51,7 +51,7 @@ It has your own model and those that teammates lend (--lend). Your node must run
 	}
 }
 
-// showPack says what is in a file, for somebody who must agree to it.
+// showPack lists the content of a packed team, so that the user can decide whether to share the file.
 func showPack(path string, p api.Pack) {
 	size := func(bytes int) string { return ml.Thousands(strconv.Itoa(bytes)) + " bytes" }
 	fmt.Printf("%s has %s. It is compressed, and holds:\n", path, size(len(p.File)))

@@ -82,7 +82,7 @@ func saveSheet(sheet api.Sheet, path string) error {
 }
 
 func showSheet(sheet api.Sheet) {
-	const shown = 4 // rows of a long table, with the titles
+	const shown = 4 // how many rows of a long table are printed, including the header
 	fmt.Println(clean(sheet.Title))
 	for _, section := range sheet.Sections {
 		fmt.Printf("\n%s\n", paint(os.Stdout, cyan, clean(section.Title)))

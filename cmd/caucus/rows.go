@@ -15,10 +15,10 @@ import (
 	"caucus/node/api"
 )
 
-// isTableFile reports whether what was typed names a table, and is no value of a row.
+// isTableFile reports whether an argument names a table rather than a feature value.
 func isTableFile(arg string) bool {
 	switch strings.ToLower(filepath.Ext(arg)) {
-	case ".csv", ".tsv", ".xlsx": // also with a typo in the name
+	case ".csv", ".tsv", ".xlsx": // accept a missing file too, so that a typo gets the right error
 		return exists(arg) || !strings.ContainsAny(arg, "= ") && !strings.Contains(arg, "://")
 	case ".txt", ".tab", ".dat", ".data", ".test", ".arff", ".gz", ".zip", ".xls", ".ods", ".json", ".jsonl", ".ndjson", ".parquet":
 		return exists(arg)
@@ -37,7 +37,7 @@ func readRow(args []string) (row api.Features, err error) {
 		if isTableFile(args[0]) && exists(args[0]) {
 			return row, usageError("%s is a file, and this takes one row. For all its rows, with the vote of each model: caucus consensus %[1]q", args[0])
 		}
-		// Commas may stand between numbers, but in a text they are a part of it.
+		// Split at commas only if no part is text: a text value may contain commas.
 		isText := func(s string) bool { _, text := ml.Parse(s).Text(); return text }
 		if parts := strings.Split(args[0], ","); !slices.ContainsFunc(parts, isText) {
 			args = parts
@@ -63,7 +63,7 @@ func readRow(args []string) (row api.Features, err error) {
 	return row, nil
 }
 
-// hasPictures reports whether what was typed is a folder with pictures, and no word of a row.
+// hasPictures reports whether an argument names a folder with pictures.
 func hasPictures(arg string) bool {
 	files, _ := picture.All(arg)
 	return picture.IsFolder(arg) && files != nil

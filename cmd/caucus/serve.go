@@ -38,7 +38,7 @@ line in the file that --config names (public-url: https://...).`,
 	return cmd
 }
 
-// joinCommand is serve with a shorter way to say whom to join.
+// joinCommand is "caucus serve" with the join link as a required argument.
 func joinCommand() *cobra.Command {
 	cmd := serveCommand()
 	cmd.Use = "join LINK"
@@ -52,7 +52,7 @@ It takes the same settings as "caucus serve". The next day, "caucus serve" alone
 	return cmd
 }
 
-// takeWords reads the files and links that come without a flag.
+// takeWords turns positional arguments (files and links) into flags.
 func takeWords(cmd *cobra.Command, words []string) error {
 	err := configs.TakeWords(cmd.Flags(), words, cmd.Name() == "join")
 	if warning := configs.SeveralModels(cmd.Flags()); err == nil && warning != "" {

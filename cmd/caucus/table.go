@@ -65,11 +65,11 @@ It needs no node. A node that joins without a table of its own gets it by itself
 	return cmd
 }
 
-// formula matches what can call a function or a program. -5 kg and - (none) cannot, and must stay as they are.
+// formula matches cells that a spreadsheet could execute. Harmless cells such as "-5 kg" and "- (none)" must not match.
 var formula = regexp.MustCompile(`(?s)^=.|^[-+@].*(\w\s*\(|\|)`)
 
-// saveTable writes a table for a spreadsheet, which must find no formula in it. It replaces no other table.
-// Excel needs the byte order mark for letters beyond ASCII. A plain table is for programs, and gets none.
+// saveTable writes a CSV file with spreadsheet formulas escaped. It refuses to overwrite a file with different content. It
+// adds the byte order mark that Excel needs for non-ASCII text, unless plain is set.
 func saveTable(t *hiddentest.HandOut, path string, plain bool) error {
 	rows, err := csv.NewReader(bytes.NewReader(t.CSV)).ReadAll()
 	if err != nil {
@@ -90,7 +90,7 @@ func saveTable(t *hiddentest.HandOut, path string, plain bool) error {
 	if !plain && bytes.ContainsFunc(t.CSV, func(r rune) bool { return r > unicode.MaxASCII }) {
 		text.WriteString(byteOrderMark)
 	}
-	_ = csv.NewWriter(&text).WriteAll(rows) // a buffer takes all
+	_ = csv.NewWriter(&text).WriteAll(rows) // writing to a Buffer cannot fail
 	if old, err := os.ReadFile(path); err == nil && !bytes.Equal(withoutMark(old), withoutMark(text.Bytes())) {
 		return fmt.Errorf("%s is there already, and has other rows. Choose another name, or delete it", path)
 	}

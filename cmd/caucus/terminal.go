@@ -32,7 +32,7 @@ func showNotes(notes []string)              { here.Terminal.Notes(notes) }
 func showLine(what, text string)            { here.Terminal.ShowLine(what, text) }
 func progressBar(what string) func(float64) { return here.Terminal.Progress(what) }
 
-// printTable prints rows with their columns below each other.
+// printTable prints rows with aligned columns.
 func printTable(w io.Writer, rows [][]string) {
 	var padded strings.Builder
 	t := tabwriter.NewWriter(&padded, 0, 0, 3, ' ', 0)

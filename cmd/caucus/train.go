@@ -33,7 +33,7 @@ func trainCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			dropped := t.Dropped // so that the memory of a large table is free while the model learns
+			dropped := t.Dropped // copied here, so that a large t can be garbage-collected during training
 			m, err := here.FitModel(cmd.Context(), t, f, train.Options{Save: save != ""})
 			if err != nil {
 				return err

@@ -59,19 +59,19 @@ together whose rows differ. The folder "flowers" is built in.`,
 	return cmd
 }
 
-// A starter is a node that "caucus up" starts.
+// A demoNode is one of the nodes that "caucus up" starts.
 type starter struct {
 	name, kind string
 	table      *dataset.Dataset
 }
 
-// openTeam opens a table for three nodes, or one for each if they are in a folder.
+// openTeam plans three nodes that share one table or, if data names a folder, one node for each file in it.
 func openTeam(data configs.Data) (team []starter, err error) {
 	kinds := []string{"knn", "randforest", "svm"}
 	list, open := os.ReadDir, here.OpenTable
 	if data.File == configs.Example && !exists(data.File) {
 		data.File, list, open = "docs/flowers", caucus.Flowers.ReadDir, openExample
-	} else if info, err := os.Stat(data.File); err != nil || !info.IsDir() || exists(filepath.Join(data.File, "_SUCCESS")) { // Spark marks the parts of one table
+	} else if info, err := os.Stat(data.File); err != nil || !info.IsDir() || exists(filepath.Join(data.File, "_SUCCESS")) { // _SUCCESS marks a folder as one Spark table
 		t, err := here.OpenTable(data)
 		for _, kind := range kinds {
 			team = append(team, starter{kind, kind, t})
@@ -108,7 +108,7 @@ func openTeam(data configs.Data) (team []starter, err error) {
 
 const mostStarted = 20
 
-// openExample is here.OpenTable for a file that is built in.
+// openExample reads a table of the built-in example folder. It has the signature of OpenTable.
 func openExample(data configs.Data, _ ...string) (*dataset.Dataset, error) {
 	text, err := caucus.Flowers.ReadFile(filepath.ToSlash(data.File))
 	if err != nil {
@@ -123,8 +123,8 @@ func up(ctx context.Context, team []starter, browser bool) error {
 	if err != nil {
 		return err
 	}
-	var last *node.Node      // the one that "caucus consensus" and the others ask
-	var join []identity.Link // to the last one
+	var last *node.Node      // the node started last, which other commands ask by default
+	var join []identity.Link // the link to that node
 	ports := freePorts(filepath.Join(root, "nodes"), len(team))
 	for i, s := range team {
 		m, err := here.FitModel(ctx, s.table, configs.Fit{Kind: s.kind}, train.Options{})
@@ -137,7 +137,7 @@ func up(ctx context.Context, team []starter, browser bool) error {
 		if config.Folder, err = config.OpenFolder(); err != nil {
 			return err
 		}
-		if err := config.Folder.Write("port", []byte(ports[i])); err != nil { // it tries this one first
+		if err := config.Folder.Write("port", []byte(ports[i])); err != nil { // the node tries its saved port first
 			return err
 		}
 		if last, err = node.Start(ctx, config); err != nil {
@@ -159,10 +159,11 @@ func up(ctx context.Context, team []starter, browser bool) error {
 	return here.Show(ctx, last)
 }
 
-// freePorts returns 5001, which all examples have, and then ports that no node of "caucus serve" had last time: its team looks for it there.
+// freePorts returns 5001, which all examples use, and then ports that no saved node has: teammates expect it at its old
+// port.
 func freePorts(nodes string, count int) (ports []string) {
 	var taken []string
-	folders, _ := os.ReadDir(nodes) // the first time there is none
+	folders, _ := os.ReadDir(nodes) // the folder does not exist before the first start
 	for _, folder := range folders {
 		text, _ := os.ReadFile(filepath.Join(nodes, folder.Name(), "port"))
 		taken = append(taken, string(text))
@@ -207,7 +208,7 @@ func showExample(ctx context.Context, n *node.Node, nodes int) error {
 	return nil
 }
 
-// install is how to make the command caucus with Go, which is there if this program was started with it. Go's installer for Windows puts its folder into PATH.
+// install returns the shell command that installs caucus with Go. On Windows, Go's bin folder is already in PATH.
 func install() string {
 	line := "go install ./cmd/caucus"
 	if runtime.GOOS != "windows" {
@@ -216,7 +217,7 @@ func install() string {
 	return line
 }
 
-// hasBrowser reports whether there is a person in front of a screen.
+// hasBrowser reports whether the user is at a local desktop, where a browser can be opened.
 func hasBrowser() bool {
 	if !personReads() || os.Getenv("SSH_CONNECTION") != "" || exists("/.dockerenv") {
 		return false
@@ -224,7 +225,7 @@ func hasBrowser() bool {
 	return runtime.GOOS == "windows" || runtime.GOOS == "darwin" || os.Getenv("DISPLAY") != "" || os.Getenv("WAYLAND_DISPLAY") != ""
 }
 
-// openBrowser does its best: the link was printed, too.
+// openBrowser opens link in the default browser. It ignores errors, since the link is also printed.
 func openBrowser(link string) {
 	command := []string{"xdg-open"}
 	switch runtime.GOOS {

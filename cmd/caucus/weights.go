@@ -22,7 +22,7 @@ With a row, it shows who knows rows like that one, and how much each vote counts
 		Example: `  caucus weights
   caucus weights Sex=female Age=29 Pclass=1`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			var about api.Consensus // the row
+			var about api.Consensus // the joint answer for the row in args, if any
 			var board api.Evaluation
 			var nodeURL string
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Weights, error) {
@@ -40,10 +40,10 @@ With a row, it shows who knows rows like that one, and how much each vote counts
 					return w, err
 				}
 				nodeURL = c.URL
-				board, _ = c.Scoreboard(ctx, api.Options{}) // a node without rows has none, nor has an older one
+				board, _ = c.Scoreboard(ctx, api.Options{}) // ignore the error: old nodes and nodes without rows have no scoreboard
 				return w, nil
 			}, func(w api.Weights) {
-				if w.Worth.State == api.Measuring && len(w.Members) == 1 { // the weights are from before the others came
+				if w.Worth.State == api.Measuring && len(w.Members) == 1 { // the weights date from before the teammates joined
 					showWorth(w.Worth)
 					return
 				}
@@ -68,7 +68,7 @@ With a row, it shows who knows rows like that one, and how much each vote counts
 	}
 }
 
-// showWeights prints how the members did on the labelled rows. votes are those for a row, if one was typed.
+// showWeights prints each member's score on the labelled rows, and its weight. votes is nil unless the user typed a row.
 func showWeights(w api.Weights, votes []api.Vote) {
 	if len(w.Members) == 0 || w.Labels == 0 && votes == nil {
 		return
@@ -90,7 +90,7 @@ func showWeights(w api.Weights, votes []api.Vote) {
 			row = append(row, fmt.Sprintf("%d of %d", m.Correct, m.Counted))
 		}
 		if votes == nil {
-			row = append(row, percent(cmp.Or(m.Counts, m.Weight))) // 0.1.0 has only the second
+			row = append(row, percent(cmp.Or(m.Counts, m.Weight))) // a 0.1.0 node sends only Weight
 		}
 		for _, v := range votes {
 			if v.Node == m.Node && v.Outcome == api.OK {

@@ -1,9 +1,10 @@
 package api
 
-// Settings are the flags of "caucus serve" that the page can change, under the same names. GET /settings has all
-// of them but Join. In the body of PATCH /settings, what is left out stays as the terminal would keep it.
+// Settings are the flags of "caucus serve" that the web page can change; each JSON name is the name of a flag. GET
+// /settings returns all but Join and NewContest. PATCH /settings treats an omitted field like a flag omitted from the
+// command line.
 type Settings struct {
-	Data        *string            `json:"data,omitempty"` // the name of an upload; empty: the flowers, or a handed-out table
+	Data        *string            `json:"data,omitempty"` // the name of an upload; empty: Iris, or a handed-out table
 	Label       *string            `json:"label,omitempty"`
 	As          *string            `json:"as,omitempty"`
 	Sheet       *string            `json:"sheet,omitempty"`
@@ -15,25 +16,25 @@ type Settings struct {
 	Here        *bool              `json:"here,omitempty"`
 	MembersOnly *bool              `json:"members-only,omitempty"`
 	HandOut     *bool              `json:"hand-out,omitempty"`
-	Tunnel      *bool              `json:"tunnel,omitempty"` // true opens one at srv.us
-	Join        *string            `json:"join,omitempty"`   // the line of a teammate
-	Name        *string            `json:"name,omitempty"`   // it changes only together with Join
+	Tunnel      *bool              `json:"tunnel,omitempty"` // true opens a tunnel at srv.us
+	Join        *string            `json:"join,omitempty"`   // the invitation that a teammate sent
+	Name        *string            `json:"name,omitempty"`   // the node's name; can change only together with Join
 
-	NewContest *bool `json:"new-contest,omitempty"` // since 0.7.0; as Join, only for a change
+	NewContest *bool `json:"new-contest,omitempty"` // since 0.7.0; only in PATCH requests
 }
 
-// Setup is the reply of GET and PATCH /settings. If Fixed says something, it has nothing else.
+// Setup is the reply of GET and PATCH /settings. If Fixed is set, all other fields are empty.
 type Setup struct {
 	Settings Settings          `json:"settings"`
-	Fixed    string            `json:"fixed"`              // why this node cannot be changed from here; empty if it can
-	Flowers  bool              `json:"flowers"`            // it has only the Iris flowers
-	Taken    string            `json:"taken"`              // the member whose handed-out table it uses
-	Command  string            `json:"command"`            // the "caucus serve" line that does the same
-	About    []string          `json:"about"`              // what the model is worth, as the terminal prints it
-	Notes    []string          `json:"notes"`              // those of the terminal
+	Fixed    string            `json:"fixed"`              // why the page cannot change this node; empty if it can
+	Flowers  bool              `json:"flowers"`            // the model was trained on the built-in Iris data
+	Taken    string            `json:"taken"`              // the member whose handed-out table this node uses
+	Command  string            `json:"command"`            // the "caucus serve" command with these settings
+	About    []string          `json:"about"`              // the model's description and accuracy, as the terminal prints them
+	Notes    []string          `json:"notes"`              // the notes that the terminal printed for these settings
 	Kinds    []ModelKind       `json:"kinds"`              // the choices for Settings.Model
-	Switches map[string]string `json:"switches"`           // for each switch, what leaves when it is on
-	Progress *Progress         `json:"progress,omitempty"` // while a change is being prepared
+	Switches map[string]string `json:"switches"`           // for each switch, a sentence on which data leaves when it is on
+	Progress *Progress         `json:"progress,omitempty"` // set while a change is being prepared
 }
 
 // A ModelKind is a kind of model that Caucus can fit.
@@ -43,36 +44,36 @@ type ModelKind struct {
 	Params []ModelParam `json:"params"`
 }
 
-// A ModelParam is a setting of a kind of model, named as in scikit-learn.
+// A ModelParam is a hyperparameter of a kind of model, named as in scikit-learn.
 type ModelParam struct {
 	Name    string `json:"name"`
-	Default string `json:"default"` // empty: Caucus chooses it by the table
+	Default string `json:"default"` // empty: the default depends on the table
 }
 
-// Progress says how far a change is.
+// Progress reports how far a change of settings has got.
 type Progress struct {
-	What string  `json:"what"` // reading or learning
-	Part float64 `json:"part"` // from 0 to 1
+	What string  `json:"what"` // the current step: "reading" or "learning"
+	Part float64 `json:"part"` // the finished fraction of the step, from 0 to 1
 }
 
 // An Upload is a file, or a folder of pictures, that PUT /files/NAME has put into the folder of a node.
 type Upload struct {
 	Name  string `json:"name"`
 	Bytes int64  `json:"bytes"`
-	InUse bool   `json:"in_use"` // as Settings.Data or Settings.Test
+	InUse bool   `json:"in_use"` // the upload is the current Settings.Data or Settings.Test
 }
 
 // Preview is the reply of GET /files/NAME: how Caucus reads an upload.
 type Preview struct {
-	Columns  []string     `json:"columns"` // as in the file
-	Rows     [][]string   `json:"rows"`    // the first ones
-	Count    int          `json:"count"`   // of all rows
-	Label    string       `json:"label"`   // the column to predict: as given, else a guess
-	Labels   []LabelCount `json:"labels"`  // at most 50; none if it is a number
+	Columns  []string     `json:"columns"` // column names, spelled as in the file
+	Rows     [][]string   `json:"rows"`    // the first few rows
+	Count    int          `json:"count"`   // the total number of rows
+	Label    string       `json:"label"`   // the column to predict; guessed if the request names none
+	Labels   []LabelCount `json:"labels"`  // at most 50 labels; empty for regression
 	Pictures bool         `json:"pictures"`
-	Unused   []string     `json:"unused"` // columns that Caucus leaves out by itself
+	Unused   []string     `json:"unused"` // columns that Caucus drops automatically
 	Notes    []string     `json:"notes"`
-	Problem  string       `json:"problem"` // why no model can learn from it in this way
+	Problem  string       `json:"problem"` // why no model can be trained with these settings, if so
 }
 
 // A LabelCount says how many rows have a label.

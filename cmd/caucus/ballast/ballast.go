@@ -1,9 +1,9 @@
-// Package ballast makes Go collect garbage less often. Go does so when the heap has doubled, and that of a small node
+// Package ballast makes Go collect garbage less often. Go collects when the heap has doubled, and a small node's heap
 // doubles all the time.
 //
-// It is a package without imports, so it is initialised before the libraries are. Later, Go would collect the garbage of
-// their start, reuse those pages for the ballast, and have to clear all of it.
+// The package has no imports, so it is initialised before the libraries. Allocated later, the ballast would reuse pages
+// freed after their initialisation, and Go would have to zero all of it.
 package ballast
 
-// Bytes takes no memory, since nothing is written to it. A larger one would let garbage take more.
+// Bytes takes no physical memory, since it is never written. A larger ballast would let more garbage pile up.
 var Bytes = make([]byte, 12<<20)

@@ -14,7 +14,7 @@ import (
 	"caucus/node/question"
 )
 
-// fixedAnswer says what one answer for all rows would score. It goes behind the figure of the model.
+// baseline returns a sentence with the score of a constant prediction, to follow the model's own score.
 func fixedAnswer(c ml.Card) string {
 	if c.Facts == nil {
 		return ""
@@ -105,7 +105,7 @@ func Model(c ml.Card) string {
 	}
 	if c.Number != nil && c.Number.Error > 0 {
 		text += ": it is " + OffBy(c.Number.Error)
-		if c.Tested > 0 && c.Tested < 20 { // chance is then over a third of the error
+		if c.Tested > 0 && c.Tested < 20 { // the sampling noise then exceeds a third of the error
 			text += fmt.Sprintf(" (a rough figure, from %d cases)", c.Tested)
 		}
 	}
@@ -118,8 +118,8 @@ func Model(c ml.Card) string {
 	return terminal.Clean(text + "." + fixedAnswer(c))
 }
 
-// Accuracy shows how often a model is right, and between which values that is if few rows have measured it. If it
-// is much worse on rare labels, it also shows scikit-learn's balanced accuracy, for which each label counts the same.
+// Accuracy formats an accuracy, with its confidence interval between if there is one. If the model is much worse on rare
+// labels, it adds the balanced accuracy, as scikit-learn defines it.
 func Accuracy(all, balanced float64, between []float64) string {
 	text := Percent(all)
 	if len(between) == 2 {
@@ -131,7 +131,7 @@ func Accuracy(all, balanced float64, between []float64) string {
 	return text
 }
 
-// LaterFigure says how good a model is for later dates.
+// LaterFigure formats a model's error or accuracy on the rows with the latest dates.
 func LaterFigure(l *ml.Later) string {
 	if l.Error > 0 {
 		return OffBy(l.Error)
@@ -139,7 +139,7 @@ func LaterFigure(l *ml.Later) string {
 	return Percent(l.Accuracy) + " right"
 }
 
-// OffBy writes the mean error of a card, of which others are told two digits.
+// OffBy formats a card's mean error with two digits, the precision that teammates get.
 func OffBy(off float64) string { return "off by " + ml.Thousands(ml.Round(off, off)) + " on average" }
 
 // ExampleQuestion returns the command that asks all models about a typical row. It has the first
@@ -150,12 +150,12 @@ func ExampleQuestion(card ml.Card) (command string, row []string) {
 		return command + " PICTURE.jpg", nil
 	}
 	for j, c := range card.Columns {
-		looksLikeFlag := strings.TrimLeft(c.Name, "-—–") != c.Name // see tidy
+		looksLikeFlag := strings.TrimLeft(c.Name, "-—–") != c.Name // package main reads long dashes as "--" too
 		if looksLikeFlag || j >= 4 && !slices.Contains(card.Facts.Relied(), c.Name) {
 			continue
 		}
 		value := c.Example()
-		if card.Rows > 0 && !c.Text && !c.HasRange() { // too few rows have one
+		if card.Rows > 0 && !c.Text && !c.HasRange() { // too few rows have a value to publish an example
 			value = ""
 		}
 		row = append(row, c.Name+"="+value)

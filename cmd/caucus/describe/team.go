@@ -11,7 +11,7 @@ import (
 	"caucus/node/api/shell"
 )
 
-// MemberNotes says what people should know about the members, beside where their files differ.
+// MemberNotes returns notes about the members. Differences between their tables are left to FindingNotes.
 func MemberNotes(team api.Members) (notes []string) {
 	notes = misfitNotes(team.Members)
 	for _, m := range team.Members {
@@ -30,9 +30,9 @@ func MemberNotes(team api.Members) (notes []string) {
 	return notes
 }
 
-// misfitNotes says who does not vote here. If that is everybody, the fault is more likely at this node.
+// misfitNotes names the members whose task differs from this node's. If all differ, it suggests checking this node's table.
 func misfitNotes(members []api.Member) (notes []string) {
-	online := 0 // this node is one
+	online := 0 // the count includes this node
 	for _, m := range members {
 		if m.State == api.OtherTask {
 			notes = append(notes, m.Name+" does not vote here: "+m.Reason)
@@ -49,7 +49,7 @@ func misfitNotes(members []api.Member) (notes []string) {
 // whoUpdates says who should update if a member has another version than this node.
 func whoUpdates(self, m api.Member) string {
 	switch order := caucus.CompareVersions(m.Program, self.Program); {
-	case m.Program == "" || self.Program == "" || order == 0: // unknown, or as good as the same
+	case m.Program == "" || self.Program == "" || order == 0: // a version is unknown, or both are equivalent
 		return ""
 	case order > 0:
 		return fmt.Sprintf("this node has version %s, and %s has %s: update this one", self.Program, m.Name, m.Program)
@@ -58,7 +58,7 @@ func whoUpdates(self, m api.Member) string {
 	}
 }
 
-// FindingNotes says the first few differences, and where to see all. Who does not vote has its note already.
+// FindingNotes returns up to five differences between the members' tables. MemberNotes covers differences in the task.
 func FindingNotes(differences []api.Difference) (notes []string) {
 	for _, d := range differences {
 		if d.Kind != api.InTask && len(notes) < 5 {
@@ -72,14 +72,14 @@ func FindingNotes(differences []api.Difference) (notes []string) {
 	return notes
 }
 
-// LineToPaste is what lets teammates in. It is "serve --join" for those with an older program, too.
+// LineToPaste returns the command that teammates run to join. It uses "serve --join", which older releases understand too.
 func LineToPaste(invitation string) string {
 	program := "caucus"
-	if terminal.Program() == terminal.GoRun { // so that it works in a second terminal, too
+	if terminal.Program() == terminal.GoRun { // caucus is not installed, and the command must work in a second terminal
 		program = terminal.GoRun
 	}
 	return program + " serve " + terminal.Clean(invitation)
 }
 
-// NodeFlag makes a command ask the node at a URL, also when others run.
+// NodeFlag returns the --node flag that directs a command to the node at url.
 func NodeFlag(url string) string { return " --node " + shell.Quote(strings.TrimPrefix(url, "http://")) }

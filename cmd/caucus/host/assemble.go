@@ -14,14 +14,14 @@ import (
 	"caucus/node"
 )
 
-// A draft is a node whose model is open. assemble finishes it.
+// A draft is a node's configuration with the model loaded. assemble completes it.
 type draft struct {
 	node.Config
-	rows    []ml.Row // that the model of a notebook has learnt from, with all its columns
-	notLent error    // why there is no copy, though one was asked for
+	rows    []ml.Row // the training rows of a notebook's model, with all columns
+	notLent error    // why the model cannot be lent, although the user asked for it
 }
 
-// openOwn opens the model of a node with a state folder. It predicts in the way of its team.
+// openDraft loads the model and contest of a node with a state folder. The team supplies defaults for table and target.
 func (h *Host) openOwn(ctx context.Context, config node.Config, model configs.Model) (draft, error) {
 	if config.Here || config.MembersOnly {
 		if err := config.Folder.Protect(); err != nil {
@@ -56,13 +56,13 @@ func (h *Host) Assemble(config node.Config, leastRows int) node.Config {
 	return h.assemble(draft{Config: config}, configs.Model{Groups: leastRows})
 }
 
-// assemble puts a node together. Each command that starts a node comes here, and so does the sheet of a node that
-// has not started: it shows what the node would send.
+// assemble completes a node's configuration. Every command that starts a node calls it, and so does Preview, so that the
+// privacy sheet shows what the node would really send.
 func (h *Host) assemble(d draft, settings configs.Model) node.Config {
 	d.Machine, d.Log = h.Machine, cmp.Or(d.Log, h.Log)
 	d.Least, d.Version, d.Drop = settings.Groups, h.Version, settings.Drop
 	if d.Table != nil {
-		d.Drop = d.Table.Dropped // as the file spells them
+		d.Drop = d.Table.Dropped // use the file's spelling of the column names
 	}
 	card := d.Model.Card()
 	switch {
@@ -72,13 +72,13 @@ func (h *Host) assemble(d draft, settings configs.Model) node.Config {
 	case d.Table != nil:
 		d.Groups = groups.Of(d.Table, settings.Groups, card)
 	}
-	if card.TakesFile() { // looks say where its pictures lie, and nothing about how good it is
+	if card.TakesFile() { // the table has embeddings, which serve for groups but cannot evaluate a model that takes files
 		d.Table = nil
 	}
 	return d.Config
 }
 
-// awaitJoin waits for the first try of a node to join. If that fails and the node tries on, problem says why.
+// awaitJoin waits for the node's first attempt to join. problem is a failure that the node will retry; err is a fatal one.
 func awaitJoin(ctx context.Context, n *node.Node) (problem, err error) {
 	select {
 	case problem = <-n.Joined():

@@ -20,14 +20,14 @@ import (
 	"caucus/node/api"
 )
 
-// A change is what the page asks for.
+// A change is a request from the web page to change the node's settings.
 type change struct {
 	to        api.Settings
 	confirmed bool
 	done      chan error
 }
 
-// setup returns what the routes of the page need. They stop waiting when ctx ends.
+// setup returns the callbacks behind GET and PATCH /settings. A waiting change fails when ctx ends.
 func (h *runner) setup(ctx context.Context) node.Setup {
 	now := func() api.Setup {
 		shown := *h.shown.Load()
@@ -50,7 +50,7 @@ func (h *runner) setup(ctx context.Context) node.Setup {
 	return node.Setup{Files: h.files, Now: now, Change: ask}
 }
 
-// watch shows news and makes changes, until ctx or the node ends.
+// watch prints status updates and applies changes from the page, until ctx ends or the node fails.
 func (h *runner) watch(ctx context.Context) error {
 	for {
 		c, err := h.screen.watch(ctx, h.changes)
@@ -71,8 +71,8 @@ func (h *runner) watch(ctx context.Context) error {
 	}
 }
 
-// change starts the node with other settings. The old one runs until the new model is ready, and again if the new
-// node fails. If that fails, too, h.node is nil.
+// change restarts the node with new settings. The old node runs until the new model is ready, and is restarted if the new
+// node fails. If that restart fails too, h.node is nil.
 func (h *runner) change(ctx context.Context, c change) error {
 	old := h.plan
 	if !c.confirmed {
@@ -97,7 +97,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 	if err != nil {
 		return err
 	}
-	if h.node.JoinProblem() == nil { // else it goes on trying
+	if h.node.JoinProblem() == nil { // keep the links only while the node is still trying to join
 		old.config.Join = nil
 	}
 	if c.to.Join == nil {
@@ -105,7 +105,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 	}
 	h.node.Close()
 	if err = h.start(ctx, next); err == nil && c.to.Join != nil {
-		awaitJoin(ctx, h.node) // the link has just worked. If it fails now, the node says so and keeps trying
+		awaitJoin(ctx, h.node) // CheckLinks has just passed; if joining fails now, the node reports it and retries
 		err = ctx.Err()
 	}
 	if err == nil {
@@ -130,7 +130,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 	return nil
 }
 
-// prepare does for a change what "caucus serve" does for a command line, up to the start.
+// prepare turns a change into a plan, by the same steps that Serve takes for a command line.
 func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	var s Command
 	flags := pflag.NewFlagSet("serve", pflag.ContinueOnError)
@@ -153,7 +153,7 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	if question := h.leftBehind(ctx, wish, asked.Join, last); question != "" && !c.confirmed && !takesTable {
 		return nil, api.NewProblem(http.StatusConflict, question)
 	}
-	if len(typed) > 0 { // else the next lines say what happens: it joins, or takes a table
+	if len(typed) > 0 { // joining and taking a table print their own messages
 		h.Terminal.Say("\nThe page asks for a change:%s", resume.AsTyped(typed))
 	}
 	_, otherTask := wish.ChangesTask(last)
@@ -165,7 +165,7 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	if c.to.Name != nil && *c.to.Name != "" {
 		next.Name = *c.to.Name
 	}
-	h.place.Last, s.model.Yes = last, h.asked // so confirm=true agrees to nothing that was not read
+	h.place.Last, s.model.Yes = last, h.asked // confirm=true answers only the question that the page has shown
 	p, err := h.makePlan(ctx, &s, flags, next, typed, notes)
 	if err == nil {
 		p.typed = typed

@@ -28,17 +28,17 @@ import (
 	"caucus/node/privacy"
 )
 
-// parentSends says which lines of JSON come on standard input, in this order.
+// parentSends says which lines of JSON the parent process (such as a notebook) writes to standard input, in this order.
 type parentSends struct {
 	rows, answers, file bool
-	heldOut             bool // this one comes when the node runs
+	heldOut             bool // the held-out votes arrive later, while the node runs
 }
 
-// fromParent is what these lines say.
+// fromParent is the data that the parent process sends on standard input.
 type fromParent struct {
-	rows    []ml.Row   // that the model was trained on
-	answers []ml.Value // of these rows: labels as on the card, or numbers
-	file    []byte     // that says the same as the model
+	rows    []ml.Row   // the model's training rows
+	answers []ml.Value // the target of each row: a label from the card, or a number
+	file    []byte     // an exported model file that predicts like the parent's model
 }
 
 func (s parentSends) read(stdin *bufio.Reader) (p fromParent, err error) {
@@ -56,7 +56,7 @@ func (s parentSends) read(stdin *bufio.Reader) (p fromParent, err error) {
 	return p, err
 }
 
-// table reads the rows and their answers like a file, so it lacks the columns that are of no use.
+// table builds a data set from the rows and answers. It goes through CSV, so unusable columns are dropped as for a file.
 func (p fromParent) table(card ml.Card) (*dataset.Dataset, error) {
 	if len(p.answers) != len(p.rows) {
 		return nil, fmt.Errorf("there are %d rows, but %d answers", len(p.rows), len(p.answers))
@@ -80,7 +80,7 @@ func (p fromParent) table(card ml.Card) (*dataset.Dataset, error) {
 	return dataset.Read(&file, o)
 }
 
-// addFromParent adds what the parent has sent to the model of a node.
+// addFromParent adds the parent's training data and model file to d.
 func (h *Host) addFromParent(ctx context.Context, p fromParent, d *draft) {
 	d.rows = p.rows
 	if p.answers != nil {
@@ -96,7 +96,7 @@ func (h *Host) addFromParent(ctx context.Context, p fromParent, d *draft) {
 	}
 }
 
-// childStarted is the line that the parent waits for.
+// childStarted is the line of JSON that tells the parent process that the node has started.
 type childStarted struct {
 	Page    string   `json:"page"`
 	Notes   []string `json:"notes"`
@@ -105,26 +105,26 @@ type childStarted struct {
 	RareLabels string `json:"rare_labels,omitempty"`
 	InCopy     string `json:"in_copy,omitempty"`
 
-	Units []int32 `json:"units,omitempty"` // as in dataset.Dataset, for the folds
+	Units []int32 `json:"units,omitempty"` // the group of each row, for grouped cross-validation
 
 	Name       string   `json:"name"`
-	LeftBehind []string `json:"left_behind,omitempty"` // see openChildFolder
+	LeftBehind []string `json:"left_behind,omitempty"` // earlier notebook nodes that have a team; see openChildFolder
 }
 
-// shownName is a file in the state folder of a notebook. Without it, the others see the name of the folder.
+// shownName is the state file with the name that teammates see for a notebook's node. The default is the folder's name.
 const shownName = "shown-name"
 
-// openChildFolder opens the state folder of a notebook. If that begins a new team, it returns the names that lead
-// back to the teams of earlier notebooks.
+// openChildFolder opens the state folder of a notebook's node. If that starts a new team, it returns the names of the
+// stopped notebook nodes that already have teammates, so that the user can go back to one.
 func (h *Host) openChildFolder(config *node.Config, unnamed bool) (leftBehind []string, err error) {
-	before, _ := os.ReadDir(config.StateRoot) // the first time there is none
+	before, _ := os.ReadDir(config.StateRoot) // the folder does not exist before the first start
 	if config.Folder, err = config.OpenFolder(); err != nil {
 		return nil, err
 	}
 	folder := config.Folder
 	isNew := !slices.ContainsFunc(before, func(f os.DirEntry) bool { return strings.EqualFold(f.Name(), folder.Name()) })
 	if name := cmp.Or(h.Machine.Owner, "node") + "-" + folder.Name(); isNew && unnamed && len(name) <= 60 {
-		_ = folder.Write(shownName, []byte(name)) // else it has the name of its folder
+		_ = folder.Write(shownName, []byte(name)) // on failure, the node is named after its folder
 	}
 	if name, _ := os.ReadFile(folder.Path(shownName)); len(name) > 0 {
 		folder.Rename(string(name))
@@ -132,7 +132,7 @@ func (h *Host) openChildFolder(config *node.Config, unnamed bool) (leftBehind []
 	if !isNew || len(config.Join) > 0 || config.Token != nil {
 		return nil, nil
 	}
-	running, _ := api.FindRunning(h.Machine) // without the list, it may name one too many
+	running, _ := api.FindRunning(h.Machine) // on failure, running nodes are listed too, which is harmless
 	for _, f := range before {
 		l := configs.ReadLast(filepath.Join(config.StateRoot, f.Name()))
 		runs := func(r api.Running) bool { return r.Password == l.Password }
@@ -143,9 +143,8 @@ func (h *Host) openChildFolder(config *node.Config, unnamed bool) (leftBehind []
 	return leftBehind, nil
 }
 
-// withStdin returns a context that ends when standard input does. If that is a pipe from another
-// program, it ends with that program, even if that is killed.
-// If heldOut is not nil, it gets the next line.
+// withStdin returns a context that is cancelled when standard input closes, which happens even if the parent is killed. If
+// heldOut is not nil, it receives the next line of input.
 func withStdin(ctx context.Context, stdin *bufio.Reader, heldOut chan<- heldout.Given) context.Context {
 	ctx, stop := context.WithCancel(ctx)
 	go func() {
@@ -156,17 +155,16 @@ func withStdin(ctx context.Context, stdin *bufio.Reader, heldOut chan<- heldout.
 			}
 			heldOut <- given
 		}
-		_, _ = io.Copy(io.Discard, stdin) // any error is an end, too
+		_, _ = io.Copy(io.Discard, stdin) // treat any error like EOF
 		stop()
 		time.Sleep(3 * time.Second)
-		os.Exit(1) // saying goodbye takes too long
+		os.Exit(1) // the graceful shutdown has timed out
 	}()
 	return ctx
 }
 
-// serveChild runs a node for the program that started this one, such as a notebook. It reads the rows that the model
-// was trained on, and a file that says the same as the model, if the program sends them. It prints one line of JSON
-// when the node has joined, or could not yet.
+// serveChild runs a node for a parent process, such as a notebook. It reads the training rows and an exported model, if the
+// parent sends them. After the first attempt to join, it prints childStarted as one line of JSON.
 func (h *Host) serveChild(ctx context.Context, config node.Config, model configs.Model, sends parentSends, leftBehind []string) error {
 	stdin := bufio.NewReader(os.Stdin)
 	sent, err := sends.read(stdin)
@@ -186,7 +184,7 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 	own.HeldOut = heldOut
 	config = h.assemble(own, model)
 	config.Setup.Fixed = "A notebook or a script has started this node. Change it there, in caucus.share."
-	if !sends.rows { // else the parent tells it
+	if !sends.rows { // a parent that sends rows prints these notes itself
 		h.showWhatLeaves(config, own.notLent)
 	}
 	started := childStarted{RareLabels: privacy.RareLabels(config.Table, config.Least)}
@@ -198,7 +196,7 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 	} else if config.Copy != nil {
 		started.InCopy = privacy.InCopy(config.Model.Card(), config.Least)
 	}
-	if config.Copy != nil && !model.HandOut && model.Test == "" { // it may have learnt the hidden rows of an earlier start
+	if config.Copy != nil && !model.HandOut && model.Test == "" { // Save the contest state: the lent copy may have been trained on the hidden rows of an earlier contest.
 		if err := keepContest(config, func() error { return nil }); err != nil {
 			return err
 		}

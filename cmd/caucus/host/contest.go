@@ -34,14 +34,14 @@ func (h *Host) AskTeam(ctx context.Context, links []identity.Link) (_ *identity.
 	return nil, hiddentest.Offer{}, err
 }
 
-// followTeam gives a model what its team has chosen: a table if it has none, else the column to predict.
+// followTeam applies the team's choices to model: the handed-out table if it has no data, and otherwise the target column.
 func (h *Host) followTeam(ctx context.Context, config node.Config, model *configs.Model) (c hiddentest.Config, err error) {
 	dir := config.Folder.Path(hiddentest.Dir)
 	c.Takes = model.Data.File+model.File+model.Upstream+model.LLM == ""
 	if !c.Takes && (model.Data.File == "" || model.Label != "" && model.As != "") {
 		return c, nil
 	}
-	link, offer, _ := h.AskTeam(ctx, config.Join) // joining says what is wrong
+	link, offer, _ := h.AskTeam(ctx, config.Join) // ignore the error: joining reports it later
 	token, _ := config.Folder.Token()
 	staysInTeam := link == nil || link.Token == nil || *link.Token == token
 	if !c.Takes {
@@ -54,11 +54,11 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 		model.Team = cmp.Or(offer.As, model.Team)
 		return c, nil
 	}
-	if old := hiddentest.Taken(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") { // a removal changes the token
+	if old := hiddentest.Taken(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") { // Reuse the downloaded table in the same team. Removing a member changes the token, so the same target counts too.
 		c.Taken = old
 	}
 	if offer.Digest != "" && (c.Taken == nil || c.Taken.Digest != offer.Digest) {
-		fmt.Fprintf(h.Terminal.Err, "Getting the table of %s ...\n", terminal.Clean(offer.KeeperName)) // it is no note for the page
+		fmt.Fprintf(h.Terminal.Err, "Getting the table of %s ...\n", terminal.Clean(offer.KeeperName)) // not Say: keep it off the page
 		if t, err := hiddentest.Take(ctx, h.Machine, *link); err == nil {
 			c.Taken = t
 		} else {
@@ -75,7 +75,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 	return c, learnFrom(c.Taken, dir, model)
 }
 
-// learnFrom makes a handed-out table that of a model.
+// learnFrom sets the handed-out table as the model's training data.
 func learnFrom(t *hiddentest.HandOut, dir string, model *configs.Model) (err error) {
 	if model.Label == "" || ml.ColumnKey(model.Label) == ml.ColumnKey(t.Target) {
 		model.Label, model.Team = t.Target, t.As
@@ -87,13 +87,13 @@ func learnFrom(t *hiddentest.HandOut, dir string, model *configs.Model) (err err
 
 // A history is what a node remembers of its contests and of its last start.
 type history struct {
-	dir     string // for package hiddentest
+	dir     string // the directory in which package hiddentest stores its files
 	state   hiddentest.State
-	dropped []string // last time
-	lent    []string // the columns of a table that its lent copy has learnt in full
+	dropped []string // the columns of --drop at the last start
+	lent    []string // the table's columns, if a lent copy was trained on all of its rows
 }
 
-// readHistory reads a state folder. A damaged contest stops only a node that needs it.
+// readHistory reads the history from a state folder. A damaged contest file is an error only with --hand-out or --test.
 func (h *Host) readHistory(folder *state.Folder, model configs.Model) (past history, err error) {
 	past.dir = folder.Path(hiddentest.Dir)
 	past.state, err = hiddentest.Load(folder, configs.Written(folder))
@@ -111,8 +111,8 @@ func (h *Host) readHistory(folder *state.Folder, model configs.Model) (past hist
 	return past, err
 }
 
-// keepContest writes the contest of a node that runs, in one step with its settings. Only then do its table, its test
-// and its copy leave.
+// commitContest saves a running node's contest atomically with its settings. Only after that may the node send out its
+// table, its test and its lent copy.
 func keepContest(config node.Config, keepSettings func() error) (err error) {
 	if state := config.Contest.State; state.IsEmpty() {
 		err = keepSettings()
@@ -123,15 +123,15 @@ func keepContest(config node.Config, keepSettings func() error) (err error) {
 	return err
 }
 
-// openKeeper opens the model of a node, and with --hand-out or --test its test. joins is as for openModel. If the keeper
-// must agree first, the error is a *contest.Question.
+// openModelAndTest opens a node's model and, with --hand-out or --test, its test. joins says whether the node has or joins
+// a team. If the user must confirm a change of the contest first, the error is a *hiddentest.Question.
 func (h *Host) openKeeper(ctx context.Context, config node.Config, model configs.Model, past history, joins bool) (d draft, err error) {
 	if model.NewContest && !model.HandOut && model.Test == "" {
 		return d, terminal.UsageError("a new contest needs a test. Add --hand-out, or --test FILE")
 	}
 	d.Config = config
 	wish := hiddentest.Wish{HandOutTyped: model.HandOutTyped, NewContest: model.NewContest, Dropped: slices.Concat(past.dropped, model.Drop), HasLent: past.lent}
-	var dropped []string // as the whole table spells them
+	var dropped []string // the dropped columns, spelled as in the original table
 	var hasUnits bool
 	if model.HandOut {
 		whole, err := h.openWhole(config, model)
@@ -154,7 +154,7 @@ func (h *Host) openKeeper(ctx context.Context, config node.Config, model configs
 		d.Copy, d.notLent = lend.Pack(d.Model, model.File)
 	}
 	if exists(model.Data.File) {
-		d.File, _ = filepath.Abs(model.Data.File) // else it has none
+		d.File, _ = filepath.Abs(model.Data.File) // on failure, File stays empty
 	}
 	if d.Table != nil {
 		d.Table.Dropped = append(d.Table.Dropped, dropped...)
@@ -194,7 +194,7 @@ func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Data
 	return h.OpenTable(model.Data)
 }
 
-// handOut divides the table of a model.
+// handOut splits the table into the rows that members get and the hidden test.
 func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model configs.Model, old hiddentest.State, wish hiddentest.Wish) (_ hiddentest.Config, err error) {
 	if wish.Source, err = hiddentest.ReadSource(model.Data.File, model.Sheet, whole, model.Test); err != nil {
 		return hiddentest.Config{}, err
@@ -204,7 +204,7 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model config
 			return nil
 		}
 		trial, err := h.FitModel(ctx, whole, model.Fit, train.Options{})
-		if err != nil || trial.Card().Later == nil { // the real model will have the same error
+		if err != nil || trial.Card().Later == nil { // ignore err: fitting the real model will report it
 			return nil
 		}
 		dates, _ := whole.Dates()
@@ -213,7 +213,8 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model config
 	return h.changeContest(old, wish, model.Yes)
 }
 
-// changeContest returns a node's part in the contest after a change, unless its keeper has yet to say yes.
+// changeContest applies wish to the contest. If that needs a confirmation that yes does not give, the error is the
+// question.
 func (h *Host) changeContest(old hiddentest.State, wish hiddentest.Wish, yes string) (hiddentest.Config, error) {
 	outcome, err := hiddentest.Change(old, wish)
 	if err != nil {
@@ -248,7 +249,7 @@ func openTest(ctx context.Context, c hiddentest.Config, model configs.Model, own
 	return test, nil
 }
 
-// showContest says which rows leave a node that keeps a test.
+// showContest tells the keeper of a test which rows leave the machine.
 func (h *Host) showContest(c hiddentest.Config, here bool) {
 	if c.Test == nil {
 		return

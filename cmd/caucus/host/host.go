@@ -21,15 +21,15 @@ import (
 	"caucus/node"
 )
 
-// A Host starts nodes on one machine, and tells a person what happens.
+// A Host starts nodes on one machine, and prints their status for the user.
 type Host struct {
 	Machine  *machine.Machine
 	Terminal *terminal.Terminal
-	Log      *slog.Logger // of its nodes; nil: that of the process
-	Version  string       // of the program
+	Log      *slog.Logger // logger for the nodes; nil: the default logger
+	Version  string       // the program's version
 
 	PageTunnel  string            // the SSH server at which the page opens a tunnel
-	OpenPage    func(link string) // if set, Serve opens the page of its node, as after a double click
+	OpenPage    func(link string) // if set, Serve calls it to open the node's page in a browser
 	OwnsProcess bool              // nothing else runs in this process, so the host may tune the garbage collector
 }
 
@@ -39,7 +39,8 @@ func (h Host) listening(l terminal.Listener) *Host {
 	return &h
 }
 
-// lowerGCTarget makes room for large tables until restore is called: garbage goes sooner, which hardly takes more time.
+// lowerGCTarget collects garbage sooner until restore is called. This saves memory with large tables, and costs little
+// time.
 func (h *Host) lowerGCTarget() (restore func()) {
 	if !h.OwnsProcess {
 		return func() {}

@@ -24,8 +24,8 @@ import (
 	"caucus/node/addon/pack"
 )
 
-// openModel fits, loads or connects to the model of a node, and opens the table that it has learnt from, if
-// that is known. If the node joins others, a model without names gets theirs.
+// openModel fits, loads or connects to a node's model, and opens its training table if that is known. If joins is true, a
+// model server may lack column and label names: it gets them from the team.
 func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (model ml.Model, t *dataset.Dataset, err error) {
 	other := m.File != "" || m.Upstream != "" || m.LLM != ""
 	if !other || m.Data.File != "" {
@@ -53,7 +53,7 @@ func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (mode
 			o.Most = lend.MostNumbers
 		}
 		model, err = h.FitModel(ctx, t, m.Fit, o)
-		if errors.Is(err, train.ErrTooLarge) { // it says so soon, and the model can vote
+		if errors.Is(err, train.ErrTooLarge) { // this error comes early; a model that is too large to lend can still vote
 			h.Terminal.Say("Note: this model will be too large to lend. To lend one, press Ctrl-C and add --model boost")
 			model, err = h.FitModel(ctx, t, m.Fit, train.Options{})
 		}
@@ -104,14 +104,14 @@ func readModelFile(path string) ([]byte, error) {
 	if info, err := file.Stat(); err == nil && info.Size() > most {
 		return nil, tooLarge
 	}
-	b, err := io.ReadAll(io.LimitReader(r, most+1)) // a pipe tells no size
+	b, err := io.ReadAll(io.LimitReader(r, most+1)) // Stat gives no size for a pipe
 	if int64(len(b)) > most {
 		return nil, tooLarge
 	}
 	return b, err
 }
 
-// OpenTable reads a table, and shows those of its notes that were not said before.
+// OpenTable reads a table and prints its notes, except for the notes in said.
 func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Dataset, error) {
 	if d.File == "" || d.File == configs.Flowers {
 		if len(d.Drop) > 0 || d.Sheet != "" || d.Label != "" && ml.ColumnKey(d.Label) != ml.ColumnKey(dataset.Iris().Target) {
@@ -123,7 +123,7 @@ func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Dataset, erro
 	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.Team), Drop: d.Drop, Layout: table.Layout{Sheet: d.Sheet, Progress: h.Terminal.Progress("reading")}}
 	o.InTeam, o.IsForeign, o.TeamLabels = d.InTeam, d.IsForeign, d.TeamLabels
 	t, err := dataset.Open(d.File, o)
-	if err != nil && o.As != d.As { // the column is not like that of the team
+	if err != nil && o.As != d.As { // the team's value of --as may not suit this column: retry without it
 		o.As = ""
 		t, err = dataset.Open(d.File, o)
 	}
@@ -139,12 +139,12 @@ func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Dataset, erro
 	return t, err
 }
 
-// FitModel fits a model. o has its limits.
+// FitModel fits the model that f describes, with a progress bar. o supplies the other options, such as size limits.
 func (h *Host) FitModel(ctx context.Context, t *dataset.Dataset, f configs.Fit, o train.Options) (*train.Model, error) {
 	defer h.lowerGCTarget()()
 	params := map[string]float64{}
 	for name, text := range f.Params {
-		if text == "None" { // the default, in scikit-learn
+		if text == "None" { // None means the default, as in scikit-learn
 			continue
 		}
 		x, err := strconv.ParseFloat(text, 64)

@@ -23,7 +23,7 @@ import (
 	"caucus/node/api"
 )
 
-// switches say what leaves when each is on.
+// switches has the page's explanation of each switch: which data leaves the machine when it is on.
 var switches = map[string]string{
 	"lend":         "Each teammate gets a copy of your model, which votes while you are away, and they may keep it.",
 	"here":         "No question and no labelled row leaves this machine: only your model and lent copies answer you.",
@@ -32,7 +32,7 @@ var switches = map[string]string{
 	"tunnel":       "Everybody on the Internet can reach this node through srv.us, which sees the questions of guests and their answers.",
 }
 
-// setFlags types the settings of the page. Files are uploads, so nothing else on this machine can be named.
+// setFlags sets flags from a PATCH /settings body. File names refer to uploads, so the page cannot name other local files.
 func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 	now, typed := h.shown.Load().Settings, configs.Settings{}
 	for name, text := range map[string]*string{"data": to.Data, "label": to.Label, "as": to.As, "sheet": to.Sheet, "model": to.Model, "test": to.Test, "join": to.Join} {
@@ -59,7 +59,7 @@ func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 		}
 		typed["params"] = withCommas(pairs)
 	}
-	if typed["label"] == *now.Label && typed["data"]+*now.Data == "" { // a handed-out table brings its own
+	if typed["label"] == *now.Label && typed["data"]+*now.Data == "" { // a handed-out table comes with its label
 		delete(typed, "label")
 	}
 	for name, text := range typed {
@@ -74,13 +74,13 @@ func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 	return checkJoin(to, *now.Name)
 }
 
-// Parts of an invitation. Chat programs change its quotes.
+// These patterns find flags in a pasted invitation. Chat programs may have changed its quotes.
 var (
 	pastedGroups = regexp.MustCompile(` --groups (\d+)`)
 	pastedDrop   = regexp.MustCompile(` --drop ["'“]?(\+.+?)["'”]? --`)
 )
 
-// takeProtections types what the pasted line of a team asks for, but only where less leaves with it.
+// invitedPrivacy returns the privacy flags of a pasted invitation, but only those that make this node share less.
 func (h *runner) takeProtections(typed configs.Settings) {
 	line, least := typed["join"], h.plan.model.Groups
 	for _, name := range []string{"members-only", "here"} {
@@ -98,7 +98,7 @@ func (h *runner) takeProtections(typed configs.Settings) {
 	}
 }
 
-// checkJoin checks what only the page has: a name that comes with a link.
+// checkJoin validates Join and Name: the page may rename a node only while it joins a team.
 func checkJoin(to api.Settings, name string) error {
 	switch {
 	case to.Join != nil && strings.Trim(*to.Join, " ,\r\n\t") == "":
@@ -113,11 +113,11 @@ func checkJoin(to api.Settings, name string) error {
 
 func withCommas(items []string) string {
 	var line strings.Builder
-	_ = csv.NewWriter(&line).WriteAll([][]string{items}) // a Builder takes all
+	_ = csv.NewWriter(&line).WriteAll([][]string{items}) // writing to a Builder cannot fail
 	return strings.TrimSuffix(line.String(), "\n")
 }
 
-// show makes a plan that of the node, for the page.
+// setPlan makes p the current plan, and builds the reply of GET /settings from it.
 func (h *runner) show(p *plan) {
 	c, m, card := p.config, p.model, p.config.Model.Card()
 	name := func(path string) *string {
@@ -133,7 +133,7 @@ func (h *runner) show(p *plan) {
 	}
 	command := maps.Clone(p.next.Settings)
 	for name, value := range p.typed {
-		if value == "" && h.plan.next.Now[name] != "" { // else the command would repeat what has ended
+		if value == "" && h.plan.next.Now[name] != "" { // clear it explicitly, or the command would restore the old value
 			command[name] = ""
 		}
 	}

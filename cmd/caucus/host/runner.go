@@ -30,10 +30,10 @@ type runner struct {
 	port  *node.Port
 	files *uploads.Store
 
-	plan   *plan // of the node that runs
+	plan   *plan // the plan of the running node
 	node   *node.Node
 	screen *screen
-	asked  string // the code of the question about the contest that the page has just got
+	asked  string // the code of the contest question that the page was last asked to confirm
 
 	changing sync.Mutex
 	changes  chan change
@@ -41,22 +41,23 @@ type runner struct {
 	progress atomic.Pointer[api.Progress]
 }
 
-// A plan is a node that is ready to start: its model has learnt.
+// A plan is a node that is ready to start: its model is trained.
 type plan struct {
 	config node.Config
 	model  configs.Model
-	next   configs.Next     // its settings, for the next time
-	typed  configs.Settings // on the page, for this plan
+	next   configs.Next     // the settings to save for the next start
+	typed  configs.Settings // the settings that the page changed for this plan
 	label  string           // the column to predict, as its file spells it; may be empty
-	notes  []string         // what the terminal has said meanwhile
+	notes  []string         // the messages printed while the plan was made
 }
 
 func (p *plan) hasFlowers() bool { return p.next.Now.HasFlowers() && p.config.Contest.Taken == nil }
 
-// files returns the paths of its data and its test.
+// files returns the paths of --data and --test.
 func (p *plan) files() []string { return []string{p.next.Now["data"], p.next.Now["test"]} }
 
-// makePlan opens the model that the flags name. given are those that were asked for now, and not only repeated.
+// makePlan opens the model that the flags name. given has the settings requested now, without those restored from last
+// time.
 func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet, next configs.Next, given configs.Settings, notes []string) (*plan, error) {
 	p := &plan{next: next, notes: []string{}}
 	heard := h.listening(terminal.Listener{Progress: h.setProgress, Said: func(message string) {
@@ -83,7 +84,7 @@ func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet,
 		p.label = own.Table.AnswerName
 	}
 	p.next.Name = p.config.ShownName()
-	p.config.Shown = p.next.Name // a failed change renames the folder, and then this plan starts again
+	p.config.Shown = p.next.Name // pin the name: this plan restarts after a failed change, which may have renamed the node
 	p.config.Again = h.place.Again(p.next.Name)
 	heard.showWhatLeaves(p.config, own.notLent)
 	return p, nil
@@ -135,7 +136,7 @@ func (h *runner) start(ctx context.Context, p *plan) (err error) {
 		return err
 	}
 	if h.OwnsProcess {
-		debug.FreeOSMemory() // a node may rest for hours now, with the garbage of its start
+		debug.FreeOSMemory() // the node may now idle for hours, so release the memory used for training
 	}
 	for _, link := range config.Join {
 		h.Terminal.Say("Joining %s ...", link.URL)
@@ -143,7 +144,7 @@ func (h *runner) start(ctx context.Context, p *plan) (err error) {
 	return nil
 }
 
-// announce says which node runs now, and gives it a screen.
+// announce prints the running node's name and model, and sets up h.screen for it.
 func (h *runner) announce() {
 	n, card, config := h.node, h.node.Card(), h.plan.config
 	h.Terminal.Printf("%s runs until you press Ctrl-C. %s\n", terminal.Clean(n.Name()), strings.Join(describe.About(card, config.Model, config.Drop), "\n"))
@@ -151,7 +152,7 @@ func (h *runner) announce() {
 		h.Terminal.Printf("Its votes come from the program at %s.\n", terminal.Clean(app))
 	}
 	question, _ := describe.ExampleQuestion(card)
-	if config.Here { // else it may go to a node that starts later
+	if config.Here { // without --node, the question could go to a node started later, which may send it out
 		question += describe.NodeFlag(n.URL())
 	}
 	h.Terminal.ShowLine("To ask:", question)

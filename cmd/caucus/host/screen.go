@@ -20,25 +20,24 @@ import (
 	"caucus/node/question"
 )
 
-// A screen shows what changes while a node runs. Its last line always says whether the node is in
-// its team.
+// A screen prints status updates while a node runs. Its last line always says whether the node is in its team.
 type screen struct {
 	*Host
 	*node.Node
-	again  func(setting, value string) string // as in node.Config; nil with "caucus up"
-	links  []identity.Link                    // that it joins
-	before *configs.Last                      // the node, as it was last time; nil with "caucus up"
-	leaves string                             // what teammates learn, if its owner was not told yet
-	noData bool                               // was named, so the model has learnt from the Iris flowers
+	again  func(setting, value string) string // builds a restart command; nil with "caucus up"
+	links  []identity.Link                    // the links of --join
+	before *configs.Last                      // the node's last start; nil with "caucus up"
+	leaves string                             // a note on what teammates learn; empty if the user has seen it
+	noData bool                               // no table was given, so the model was trained on Iris
 
-	alone  <-chan time.Time // when it is time to say what to do if nobody was found
+	alone  <-chan time.Time // fires after discoveryTimeout, to give advice if no teammate was found
 	tunnel string
 	worth  api.Worth
 	link   string
 	phone  string
-	last   string // line
+	last   string // the status line printed last; empty forces a reprint
 	notes  map[string]bool
-	here   map[string]bool // the other members at the last line; nil before the first one
+	here   map[string]bool // which members were online at the last status line; nil before the first
 }
 
 // joins reports whether this node was invited, so others have the link already.
@@ -46,10 +45,10 @@ func (s *screen) joins() bool {
 	return len(s.links) > 0 || s.before != nil && len(s.before.Teammates) > 0
 }
 
-// foundWithin is how long finding the others takes where it works.
+// discoveryTimeout is how long finding teammates takes at most on a working network.
 const foundWithin = 10 * time.Second
 
-// begin says what one can do with a node that has started.
+// begin initializes the screen and prints commands to try next.
 func (s *screen) begin() *screen {
 	s.notes, s.alone = map[string]bool{}, time.After(foundWithin)
 	s.Terminal.Printf("To see how good it is: %s evaluate%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
@@ -60,8 +59,8 @@ func (s *screen) begin() *screen {
 	return s
 }
 
-// watch shows news until ctx or the node ends, or a change comes. Bad news that are over within half a second are
-// not shown.
+// watch prints status updates until ctx ends, the node fails or a change arrives. It skips problems shorter than half a
+// second.
 func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, error) {
 	look := time.After(0)
 	changed, before := s.Changed(), ""
@@ -95,7 +94,7 @@ func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, err
 	}
 }
 
-// show prints the news, and then the line if it is new, or not the last one any more.
+// show prints new notes, and then the status line if it has changed or other output has followed it.
 func (s *screen) show(ctx context.Context, line string) {
 	if note := s.TunnelNote(); note != s.tunnel {
 		s.Terminal.Printf("\n%s\n", terminal.Clean(note))
@@ -119,7 +118,7 @@ func (s *screen) show(ctx context.Context, line string) {
 	s.last = line
 }
 
-// whoCame names the members that are here, and were not the last time. The first time, nobody is new.
+// whoCame names the members that came online since the last call. The first call returns "".
 func (s *screen) whoCame(ctx context.Context) string {
 	before := s.here
 	s.here = map[string]bool{}
@@ -136,13 +135,13 @@ func (s *screen) whoCame(ctx context.Context) string {
 	return question.ListNames(names) + " came. "
 }
 
-// newWorth returns a new verdict of better or worse, and the advice and the choice the first time that they matter.
+// newWorth returns the lines to print about whether the team helps: a changed verdict, and Advice and Choice once each.
 func (s *screen) newWorth(now api.Worth) (news []string) {
 	if now.State != api.Measured {
 		return nil
 	}
 	if now.Verdict != s.worth.Verdict && now.Verdict != api.Unknown {
-		s.worth.Verdict, news = now.Verdict, append(news, now.Text) // it has the advice
+		s.worth.Verdict, news = now.Verdict, append(news, now.Text) // Text includes the advice
 	} else if now.Advice != "" && s.worth.Advice == "" {
 		news = append(news, now.Advice)
 	}
@@ -153,11 +152,10 @@ func (s *screen) newWorth(now api.Worth) (news []string) {
 	return news
 }
 
-// showInvitation shows what teammates paste and phones open, and again when it changes: a tunnel may start
-// later.
+// showInvitation prints the join command and the address for phones whenever they change, as when a tunnel opens.
 func (s *screen) showInvitation(ctx context.Context) {
 	link := s.JoinLink()
-	if link == s.link || s.JoinProblem() != nil { // then the link leads to a team of its own
+	if link == s.link || s.JoinProblem() != nil { // until the node has joined, its link would lead to a separate team
 		return
 	}
 	team := s.Members(ctx)
@@ -195,7 +193,7 @@ func (s *screen) showInvitation(ctx context.Context) {
 	s.link = link
 }
 
-// newNotes returns what is new about the members.
+// newNotes returns the notes about the team that have not been printed yet.
 func (s *screen) newNotes(ctx context.Context) (news []string) {
 	team := s.Members(ctx)
 	notes := s.teamLeft(team)
@@ -226,7 +224,7 @@ func (s *screen) newNotes(ctx context.Context) (news []string) {
 	return news
 }
 
-// teamLeft says so if a link has taken this node out of its old team.
+// teamLeft returns a note if a join link has moved this node out of its previous team.
 func (s *screen) teamLeft(team api.Members) []string {
 	if link, err := identity.ParseLink(team.JoinLink); err != nil || len(s.links) == 0 || len(team.Members) == 1 || *link.Token == s.before.Token {
 		return nil
@@ -246,7 +244,7 @@ func (s *screen) teamLeft(team api.Members) []string {
 
 // neighbour returns the address of another node on this machine, or "".
 func (s *screen) neighbour() string {
-	running, _ := api.FindRunning(s.Machine) // without the list there is no advice
+	running, _ := api.FindRunning(s.Machine) // ignore the error: the result is only used for a hint
 	for _, r := range running {
 		if r.URL != s.URL() {
 			return r.URL
@@ -255,7 +253,8 @@ func (s *screen) neighbour() string {
 	return ""
 }
 
-// wasSaid reports whether the screen has had a difference, perhaps in other words, or with fewer of many members.
+// wasSaid records d and reports whether it was shown before. It ignores the wording, and the members if there are over
+// three.
 func (s *screen) wasSaid(d api.Difference) bool {
 	key := fmt.Sprint(d.Kind, d.Columns, d.Members)
 	if len(d.Members) > 3 {

@@ -24,11 +24,11 @@ import (
 type Command struct {
 	model configs.Model
 	node  configs.Node
-	which string // of the nodes of this person
+	which string // the value of --node: which of the user's nodes to start
 	child bool
 	sends parentSends
 
-	unnamed bool // the name of a child is only that of its folder
+	unnamed bool // the parent process generated --name; the user did not choose it
 }
 
 // SettingFlags declares the settings of a node and of its model.
@@ -48,7 +48,7 @@ func (s *Command) Flags(flags *pflag.FlagSet) {
 	flags.BoolVar(&s.sends.heldOut, "child-held-out", false, "with --child-answers: a later line has the held-out votes of the model")
 	flags.BoolVar(&s.unnamed, "child-unnamed", false, "with --child: nobody chose --name, so a new node shows its owner, too")
 	for _, flag := range []string{"child", "child-unnamed", "child-rows", "child-answers", "child-copy", "child-held-out"} {
-		_ = flags.MarkHidden(flag) // it is there
+		_ = flags.MarkHidden(flag) // cannot fail: the flag is declared above
 	}
 }
 
@@ -82,7 +82,7 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 		return h.serveChild(ctx, config, s.model, s.sends, leftBehind)
 	}
 	wish.Given, wish.Links = configs.Given(flags), config.Join
-	done := h.lowerGCTarget() // it may read tables
+	done := h.lowerGCTarget() // resume.Find may read tables
 	p, err := resume.Find(h.Machine, h.Terminal, config.StateRoot, wish, typed)
 	done()
 	if runs, ok := errors.AsType[resume.RunsError](err); ok && (h.OpenPage == nil || runs.Page != "") {
@@ -94,14 +94,14 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 		return err
 	}
 	defer p.Folder.Close()
-	if cluster.HasMembers(p.Folder) { // they would hear of the new settings before the link is refused
+	if cluster.HasMembers(p.Folder) { // reject a bad link now, before the current teammates see the new settings
 		if err := node.CheckLinks(ctx, h.Machine, p.Folder, config.Join); errors.Is(err, session.ErrToken) {
 			return terminal.WithCode(terminal.ExitNotJoined, err)
 		}
 	}
 	r := &runner{Host: h, place: p, files: uploads.Open(p.Folder.Path(uploads.Dir)), changes: make(chan change)}
 	next, notes := p.Repeat(flags, typed, wish)
-	if h.OpenPage != nil && next.Name == "" && h.Machine.Owner != "" { // on the page, its kind of model will change
+	if h.OpenPage != nil && next.Name == "" && h.Machine.Owner != "" { // Omit the kind of model from the node's name, since the user will change the model on the page.
 		next.Name, next.KeepsName = h.Machine.Owner, true
 	}
 	first, err := r.makePlan(ctx, s, flags, next, wish.Given, notes)
@@ -111,7 +111,7 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 	return r.serve(ctx, first)
 }
 
-// isBare reports whether a person has typed the command, with nothing that asks for a second node.
+// isBare reports whether the command was typed in a terminal, without any flag that could ask for a second node.
 func (h *Host) isBare(flags *pflag.FlagSet) bool {
 	bare := h.Terminal.Interactive
 	flags.Visit(func(f *pflag.Flag) {
@@ -120,7 +120,7 @@ func (h *Host) isBare(flags *pflag.FlagSet) bool {
 	return bare
 }
 
-// showWhatLeaves tells the owner of a node what others get.
+// showWhatLeaves prints privacy notes about the lent copy and about rare labels.
 func (h *Host) showWhatLeaves(config node.Config, notLent error) {
 	m, isOurs := config.Model.(*train.Model)
 	switch {
@@ -137,14 +137,14 @@ func (h *Host) showWhatLeaves(config node.Config, notLent error) {
 	}
 }
 
-// isNew reports whether the owner of a node was not told something yet. file remembers it.
+// firstTime reports whether a one-time note is still due, and creates a marker file so that it is not shown again.
 func isNew(folder *state.Folder, file string) bool {
 	_, err := os.Stat(folder.Path(file))
-	_ = folder.Write(file, nil) // else it is told again
+	_ = folder.Write(file, nil) // on failure, the note is shown again next time
 	return err != nil
 }
 
-// configure reads the settings of a node.
+// configure returns the node's configuration, and gives any error its exit code.
 func (h *Host) configure(settings *configs.Node) (node.Config, error) {
 	config, err := settings.Config(h.Machine)
 	if _, ok := errors.AsType[configs.LinkError](err); ok {

@@ -16,12 +16,12 @@ import (
 	"caucus/node/addon/upstream/llm"
 )
 
-// serverOptions says what a model server predicts. Names that were typed win over those of t, which may be nil.
+// serverOptions returns a model server's columns and labels. Names from flags override names from t, which may be nil.
 func serverOptions(m configs.Model, t *dataset.Dataset) (o upstream.Options) {
 	switch iris := dataset.Iris().Columns; {
 	case t != nil && t.Columns[0].Picture:
 		o.Target, o.Labels, o.Columns = t.Target, t.Labels, []ml.Column{ml.PictureColumn()}
-		if files, _, err := picture.Labelled(m.Data.File, picture.Train); err == nil { // else t is from a list
+		if files, _, err := picture.Labelled(m.Data.File, picture.Train); err == nil { // fails if the data is a list, not a folder
 			o.Pictures = files
 		}
 	case t != nil:
@@ -30,7 +30,7 @@ func serverOptions(m configs.Model, t *dataset.Dataset) (o upstream.Options) {
 			o.Columns = ml.AsStored(t.Columns)
 		}
 	case slices.Equal(m.FeatureNames, ml.Names(iris)):
-		o.Columns = iris // with typical values
+		o.Columns = iris // these columns include typical values
 	}
 	if len(m.LabelNames) > 0 {
 		o.Labels, o.Number = m.LabelNames, nil
@@ -50,7 +50,8 @@ func serverOptions(m configs.Model, t *dataset.Dataset) (o upstream.Options) {
 	return o
 }
 
-// takesLabels gives the labels of a table these names, if it is certain which is which: 0 is the first one.
+// renameLabels replaces t's labels with names, matching by name or by index (0 is the first). It reports whether all
+// matched.
 func takesLabels(t *dataset.Dataset, names []string) bool {
 	if len(names) == 0 {
 		return true
@@ -74,7 +75,7 @@ func takesLabels(t *dataset.Dataset, names []string) bool {
 	return false
 }
 
-// examples returns some rows of t, which may be nil, in these columns.
+// examples returns up to 20 rows of t, reduced to columns, as examples for a language model. t may be nil.
 func examples(t *dataset.Dataset, columns []ml.Column) (list []llm.Example) {
 	for i := 0; t != nil && i < t.Len(); i += 1 + t.Len()/20 {
 		all, names, row := t.Row(i), ml.Names(t.Columns), make(ml.Row, len(columns))
@@ -90,7 +91,7 @@ func examples(t *dataset.Dataset, columns []ml.Column) (list []llm.Example) {
 	return list
 }
 
-// openPaired connects to a model server. If that has other names, the rows of t show which column is which.
+// openPaired connects to a model server. If the server names its columns differently, the rows of t are used to match them.
 func (h *Host) openPaired(ctx context.Context, url string, o upstream.Options, t *dataset.Dataset) (*upstream.Server, error) {
 	server, err := upstream.Open(ctx, url, o)
 	if err != nil || t == nil || server.Card().IsPictures() {
@@ -131,7 +132,7 @@ func (h *Host) openServer(ctx context.Context, m configs.Model, o upstream.Optio
 	}
 	iris := dataset.Iris()
 	named := model.Named(ml.Card{Labels: iris.Labels, Columns: iris.Columns, Target: iris.Target})
-	if len(named.Card().Labels) == 0 { // the server has other columns
+	if len(named.Card().Labels) == 0 { // the server's columns are not the Iris columns
 		return nil, terminal.UsageError("what does this model predict? Name its labels, such as --label-names no,yes, or add --as number")
 	}
 	return named, nil

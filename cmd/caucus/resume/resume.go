@@ -1,4 +1,4 @@
-// Package resume chooses which of a person's nodes "caucus serve" starts, and tells them.
+// Package resume chooses which of the user's saved nodes "caucus serve" starts, and explains the choice.
 package resume
 
 import (
@@ -19,30 +19,30 @@ import (
 	"caucus/node/api/shell"
 )
 
-// RunsError means that nothing starts, because the node that is meant runs.
+// RunningError means that nothing was started, because the requested node is already running.
 type RunsError struct {
-	Page string // its link; empty while it starts
+	Page string // the link to the node's page; empty while the node is starting
 }
 
 func (RunsError) Error() string { return "your node is still starting in another window" }
 
-// A Place is the node that "caucus serve" starts, among all of this person.
+// A Selection is the node that "caucus serve" has chosen among the user's nodes, with its state folder open.
 type Place struct {
 	machine  *machine.Machine
 	terminal *terminal.Terminal
 
-	root   string // of all state folders
+	root   string // the directory that holds all state folders
 	Folder *state.Folder
 	Last   *configs.Last
 	others []*configs.Last
-	Name   string // for --node; Again sets it
+	Name   string // the value of --node that selects this node; set by Again
 	isNew  bool
-	beside bool           // a node without a name runs, which might have been meant
-	script configs.Script // after this start
+	beside bool           // an unnamed node that might have been chosen is already running
+	script configs.Script // the node's script record, including this start
 }
 
-// Find opens the state folder of the node that is meant. Only a lock tells whether a node runs. It tries no
-// other locks than it must: a script may start those nodes just now.
+// Find opens the state folder of the requested node. Only trying a folder's lock tells whether its node is running. Find
+// tries as few locks as possible, since a script may be starting the other nodes at the same time.
 func Find(m *machine.Machine, t *terminal.Terminal, root string, wish configs.Wish, typed configs.Settings) (*Place, error) {
 	p := &Place{machine: m, terminal: t, root: root, others: configs.ReadAll(root)}
 	wish.InScript = !t.Interactive
@@ -76,7 +76,7 @@ func Find(m *machine.Machine, t *terminal.Terminal, root string, wish configs.Wi
 	}
 	p.Last, p.isNew = configs.ReadLast(p.Folder.Path("")), !slices.ContainsFunc(p.others, inFolder(p.Folder.Name()))
 	p.others = slices.DeleteFunc(p.others, inFolder(p.Folder.Name()))
-	if p.isNew && wish.Closes && p.beside { // the other one is still starting for the first time
+	if p.isNew && wish.Closes && p.beside { // the node that the user means is still in its first start
 		p.Folder.Close()
 		return nil, errors.New("nothing has changed: your node is starting. Stop it first, with Ctrl-C in its terminal")
 	}
@@ -96,7 +96,7 @@ func inFolder(name string) func(*configs.Last) bool {
 	return func(l *configs.Last) bool { return l.Folder == name }
 }
 
-// openNew opens a folder that no node has.
+// openNew opens the first unused state folder: node, node-2, and so on.
 func (p *Place) openNew() (*state.Folder, error) {
 	for n, name := 2, "node"; ; n, name = n+1, fmt.Sprint("node-", n) {
 		if slices.ContainsFunc(p.others, inFolder(name)) {
@@ -109,7 +109,7 @@ func (p *Place) openNew() (*state.Folder, error) {
 	}
 }
 
-// commands start the first of these nodes, one each.
+// commands returns the start commands for up to three of the nodes, as one text.
 func commands(nodes, all []*configs.Last) string {
 	var list []string
 	for _, l := range nodes[:min(3, len(nodes))] {
@@ -118,7 +118,7 @@ func commands(nodes, all []*configs.Last) string {
 	return strings.Join(slices.Compact(list), ", or ")
 }
 
-// Repeat takes the settings of last time that have no value yet. It returns those for the next time, and notes.
+// Repeat fills unset flags from the node's last start. It returns the settings to save, and notes for the user.
 func (p *Place) Repeat(flags *pflag.FlagSet, typed configs.Settings, wish configs.Wish) (configs.Next, []string) {
 	otherTask := false
 	if !p.isNew {
@@ -138,7 +138,7 @@ func (p *Place) Repeat(flags *pflag.FlagSet, typed configs.Settings, wish config
 	return next, notes
 }
 
-// Again returns a node.Config.Again for this node, if it runs under this name.
+// Again returns a function that builds the command to restart this node, called name, with one setting changed.
 func (p *Place) Again(name string) func(setting, value string) string {
 	node := (&configs.Last{Folder: p.Last.Folder, Name: name}).NameAmong(p.others)
 	p.Name = node
@@ -150,7 +150,7 @@ func (p *Place) Again(name string) func(setting, value string) string {
 	}
 }
 
-// Keep writes down how the node has started, and tells what is different now. Call it after Again.
+// Save saves the node's settings, and prints what has changed since its last start. Call it after Again.
 func (p *Place) Keep(next configs.Next, card ml.Card, joins bool) {
 	if err := next.Write(p.Folder, configs.TaskOf(card)); err != nil {
 		p.terminal.Say("Note: you may have to type these settings again the next time: %v", err)
@@ -180,7 +180,7 @@ func (p *Place) Keep(next configs.Next, card ml.Card, joins bool) {
 	}
 }
 
-// Command is the command that starts a node with these settings, and the others as last time.
+// Command returns the "caucus serve" command line with these settings.
 func Command(s configs.Settings) string { return terminal.Program() + " serve" + AsTyped(s) }
 
 // AsTyped writes settings as flags, each with a space before it.
@@ -189,7 +189,7 @@ func AsTyped(s configs.Settings) (text string) {
 		switch value := s[name]; {
 		case value == "true" && (name == "here" || name == "members-only" || name == "lend" || name == "hand-out"):
 			text += " --" + name
-		case value == "true" || value == "false" || value == "": // it takes no word of its own, and PowerShell drops ""
+		case value == "true" || value == "false" || value == "": // boolean flags need "=", and PowerShell drops an empty argument
 			text += " --" + name + "=" + value
 		default:
 			text += " --" + name + " " + shell.Quote(value)

@@ -16,7 +16,7 @@ import (
 // showRunning shows the page of a node that runs, and how to start another one. It returns the link of that page.
 func (p *Place) showRunning(l *configs.Last) (page string) {
 	where := "It is still starting."
-	running, _ := api.FindRunning(p.machine) // without the list, the page is not known
+	running, _ := api.FindRunning(p.machine) // ignore the error: only the page's link is missing then
 	for _, r := range running {
 		if l.Password == r.Password {
 			page = r.URL + "/#password=" + r.Password
@@ -31,7 +31,7 @@ func (p *Place) showRunning(l *configs.Last) (page string) {
 	return page
 }
 
-// checkNoneRuns refuses a line of switches while a node runs that may be meant. It would protect another one.
+// checkNoneRuns rejects privacy flags while a node that the user may mean is running: they would apply to a different node.
 func (p *Place) checkNoneRuns(wish configs.Wish, typed configs.Settings) error {
 	running, err := api.FindRunning(p.machine)
 	if err != nil {
@@ -44,7 +44,7 @@ func (p *Place) checkNoneRuns(wish configs.Wish, typed configs.Settings) error {
 		case name != "" && name != r.Name:
 		case i >= 0:
 			advice = append(advice, p.stopFirst(p.others[i], typed))
-		default: // of a notebook, or of "caucus up"
+		default: // the node was started by a notebook or by "caucus up"
 			advice = append(advice, fmt.Sprintf("%s runs at %s. Stop it first, and start it again with the new settings", r.Name, r.URL))
 		}
 	}
@@ -61,7 +61,7 @@ func (p *Place) stopFirst(l *configs.Last, typed configs.Settings) string {
 	return fmt.Sprintf("%s runs. Stop it first, with Ctrl-C in its terminal. Then run:\n  %s", cmp.Or(l.Name, l.Folder), Restart(l.NameAmong(p.others), settings))
 }
 
-// Restart is the command that starts the node with this name and no other, with new settings.
+// Restart returns the command line that starts the named node with the settings s.
 func Restart(node string, s configs.Settings) string {
 	return terminal.Program() + " serve --node " + shell.Quote(node) + AsTyped(s)
 }

@@ -18,8 +18,8 @@ import (
 	"caucus/node/api"
 )
 
-// TaskReader returns a function that says what a node with some settings would predict. It reads each table once.
-// If a file cannot be read, the start says so. load opens a model file.
+// TaskReader returns a function that finds the task of a node with given settings. It reads each table only once, and
+// ignores unreadable files, which are reported when the node starts. load opens a model file.
 func TaskReader(term *terminal.Terminal, load func(configs.Model) (ml.Model, error)) func(configs.Settings, []string) configs.Task {
 	known := map[[5]string]configs.Task{}
 	return func(s configs.Settings, teamLabels []string) configs.Task {
@@ -39,7 +39,7 @@ func TaskReader(term *terminal.Terminal, load func(configs.Model) (ml.Model, err
 }
 
 func readTask(term *terminal.Terminal, s configs.Settings, teamLabels []string, load func(configs.Model) (ml.Model, error)) configs.Task {
-	if picture.IsFolder(s["data"]) { // reading it takes long
+	if picture.IsFolder(s["data"]) { // don't read the pictures: that is slow, and the task is always the same
 		return configs.Task{Target: ml.PictureTarget, Columns: ml.Names(append(picture.LookColumns(), ml.PictureColumn()))}
 	}
 	if info, err := os.Stat(s["data"]); err == nil && picture.IsFile(info) { // a pipe can be read only once
@@ -59,28 +59,30 @@ func taskOfTable(t *dataset.Dataset) configs.Task {
 	return configs.Task{Target: t.Target, Columns: ml.Names(t.Columns)}
 }
 
-// AddNames adds the names that a model server got from its team: the next day, it may be here first.
+// AddNames adds to s what the model took from its team (names, and --as), so that it can later start with no teammate
+// online.
 func AddNames(s configs.Settings, config node.Config, card ml.Card) {
 	names := strings.Join(ml.Names(card.Columns), ",")
 	labels := strings.Join(card.Labels, ",")
-	if card.Number != nil && s["data"] != "" { // perhaps only the team did so
+	if card.Number != nil && s["data"] != "" { // regression may have been the team's choice
 		s["as"] = dataset.AsNumber
 	} else if n := len(card.Labels); s["data"] != "" && n > 5 && n > card.Rows/2 && ml.AreNumbers(card.Labels) {
-		s["as"] = dataset.AsLabels // alone, it would predict a number
+		s["as"] = dataset.AsLabels // without the team, the node would choose regression
 	}
 	_, nameless := config.Model.(upstream.Nameless)
 	if card.Kind == "server" && card.IsIris() {
-		return // it has not answered yet, so this is only a guess
+		return // the server has not answered yet, so Iris is only a guess
 	}
 	if nameless && config.Table == nil && s["label-names"] == "" && labels != "" && strings.Count(names+labels, ",") == len(card.Columns)+len(card.Labels)-2 {
 		s["label-names"] = labels
-		if card.Columns[0].Name != "feature0" && !card.IsPictures() { // else it has none yet
+		if card.Columns[0].Name != "feature0" && !card.IsPictures() { // feature0 is a placeholder name
 			s["feature-names"] = names
 		}
 	}
 }
 
-// KeepMeaning lets a node of an earlier release answer as it did, until its owner says whose rows they ask about.
+// KeepOldDefault sets --for anyone on a node created by an earlier release, so that it answers as before, unless --for is
+// set.
 func KeepMeaning(config *node.Config, flags *pflag.FlagSet) {
 	if config.Folder.IsOld() && !flags.Changed("for") {
 		config.For = api.ForAnyone

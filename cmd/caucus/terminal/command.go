@@ -8,10 +8,10 @@ import (
 	"caucus/node/api/shell"
 )
 
-// GoRun is the name of the program if it is not built.
+// GoRun is the command that runs the program from its source.
 const GoRun = "go run ./cmd/caucus"
 
-// Program is how to call this program again: with "go run", there is no "caucus" to call.
+// Program returns the command by which the user can run this program again: "caucus", GoRun or a path.
 func Program() string {
 	switch _, err := exec.LookPath("caucus"); {
 	case err == nil:

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/term"
 )
 
-// InForeground reports whether f is a terminal: here, it has no background. That of Git Bash may be a pipe.
+// InForeground reports whether f is a terminal; these systems have no background jobs. Git Bash's terminal may be a pipe.
 func InForeground(f *os.File) bool {
 	return term.IsTerminal(int(f.Fd())) || isatty.IsCygwinTerminal(f.Fd())
 }

@@ -18,14 +18,14 @@ import (
 
 // A Terminal is where one program prints.
 type Terminal struct {
-	Out, Err    io.Writer // for data, and for messages
-	Interactive bool      // a person types here, and no script
+	Out, Err    io.Writer // Out gets data, Err gets messages
+	Interactive bool      // a user is at the keyboard; false in scripts
 
 	logged   chan struct{}
 	listener Listener
 }
 
-// A Listener gets what the terminal shows, for the page. Each function may be nil.
+// A Listener receives a copy of the terminal's messages and progress, for the web page. Each function may be nil.
 type Listener struct {
 	Said     func(message string)
 	Progress func(what string, part float64) // may be called by several goroutines
@@ -43,7 +43,7 @@ func Standard() *Terminal {
 	return t
 }
 
-// With returns the same terminal, but a listener gets its messages and progress, too.
+// With returns a copy of t that also sends its messages and progress to l.
 func (t Terminal) With(l Listener) *Terminal {
 	t.listener = l
 	return &t
@@ -55,7 +55,7 @@ func (t *Terminal) Printf(format string, args ...any) { fmt.Fprintf(t.Out, forma
 // Println prints a line of data.
 func (t *Terminal) Println(args ...any) { fmt.Fprintln(t.Out, args...) }
 
-// ShowLine puts what people copy on a line of its own.
+// ShowLine prints a caption, and below it a highlighted command or link for the user to copy.
 func (t *Terminal) ShowLine(what, text string) {
 	t.Printf("\n%s\n  %s\n", what, Paint(t.Out, Cyan, Clean(text)))
 }
@@ -69,14 +69,14 @@ func (t *Terminal) Say(format string, args ...any) {
 	}
 }
 
-// Notes prints what is worth knowing, and no error.
+// Notes prints each note as a message with the prefix "Note:".
 func (t *Terminal) Notes(notes []string) {
 	for _, note := range notes {
 		t.Say("Note: %s", note)
 	}
 }
 
-// Progress shows how much of a job is done, if that takes long.
+// Progress returns a callback that draws a progress bar once the job has taken more than a second.
 func (t *Terminal) Progress(what string) func(part float64) {
 	start := time.Now()
 	var bar *progressbar.ProgressBar
@@ -111,7 +111,7 @@ func (w logWriter) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// screenOf returns the file behind w if a person reads it, else nil.
+// ttyOf returns w as a file if it is a terminal, or nil.
 func screenOf(w io.Writer) *os.File {
 	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		return f
@@ -119,7 +119,7 @@ func screenOf(w io.Writer) *os.File {
 	return nil
 }
 
-// Colours, as terminals know them.
+// ANSI colour codes.
 const (
 	Red   = "31"
 	Green = "32"
@@ -135,7 +135,7 @@ func Paint(w io.Writer, color, text string) string {
 	return "\x1b[" + color + "m" + text + "\x1b[0m"
 }
 
-// Clean removes what could change the terminal from a text that another machine sent.
+// Clean removes control characters, so that text from another machine cannot manipulate the terminal.
 func Clean(text string) string {
 	return strings.Map(func(r rune) rune {
 		if r == '\n' || r == '\t' || unicode.IsPrint(r) {
@@ -145,7 +145,7 @@ func Clean(text string) string {
 	}, text)
 }
 
-// Rows writes 1 row, or 1,200 rows.
+// Rows formats a number of rows: "1 row", "1,200 rows".
 func Rows(n int) string {
 	if n == 1 {
 		return "1 row"
