@@ -43,38 +43,38 @@ func (t Task) differs(other Task) bool {
 }
 
 // A Request is what the user asks of "caucus serve". Choose uses it to pick a node.
-type Wish struct {
+type Request struct {
 	Given  Settings                                   // settings from flags, the environment and --config
 	Links  []identity.Link                            // the links of --join
 	Bare   bool                                       // the user typed just "caucus serve" in a terminal
 	TaskOf func(s Settings, teamLabels []string) Task // says what a node with these settings predicts
 
-	InScript bool   // the command runs non-interactively
-	Node     string // the value of --node: start this existing node, never a new one
-	Closes   bool   // the command line only changes privacy settings
+	InScript    bool   // the command runs non-interactively
+	Node        string // the value of --node: start this existing node, never a new one
+	OnlyPrivacy bool   // the command line only changes privacy settings
 }
 
 // Choose returns the node that the request refers to, or nil if a new one is needed. nodes must be sorted newest first. A
 // running node is returned only if the request names it or is Bare.
-func Choose(nodes []*Last, w Wish) *Last {
-	if w.Node != "" {
-		return first(nodes, func(l *Last) bool { return l.Folder == w.Node }, func(l *Last) bool { return l.NameAmong(nodes) == w.Node })
+func Choose(nodes []*Last, r Request) *Last {
+	if r.Node != "" {
+		return first(nodes, func(l *Last) bool { return l.Folder == r.Node }, func(l *Last) bool { return l.NameAmong(nodes) == r.Node })
 	}
-	if name := w.Given["name"]; name != "" {
+	if name := r.Given["name"]; name != "" {
 		return first(nodes, func(l *Last) bool { return l.Folder == name }, func(l *Last) bool { return l.KeepsName && l.Name == name })
 	}
-	if w.Bare && !w.AsksForNew() && len(nodes) > 0 {
+	if r.Bare && !r.AsksForNew() && len(nodes) > 0 {
 		return nodes[0]
 	}
-	nodes = w.withoutHeld(nodes)
-	both := func(l *Last) bool { return w.invites(l) && w.started(l) }
-	fitting := slices.DeleteFunc(slices.Clone(nodes), func(l *Last) bool { return l.Runs || !w.fits(l) })
-	if l := first(fitting, both, w.invites, w.started, unnamed, anyNode); l != nil {
+	nodes = r.withoutReserved(nodes)
+	both := func(l *Last) bool { return r.invites(l) && r.started(l) }
+	fitting := slices.DeleteFunc(slices.Clone(nodes), func(l *Last) bool { return l.Running || !r.fits(l) })
+	if l := first(fitting, both, r.invites, r.started, unnamed, anyNode); l != nil {
 		return l
 	}
 	changeable := slices.DeleteFunc(slices.Clone(nodes), func(l *Last) bool { return !unnamed(l) })
-	l := first(changeable, w.started, w.teamWaits, func(l *Last) bool { return !w.OtherTask(l) }, anyNode)
-	if l == nil || l.Runs || (l.Labelled || len(l.Teammates) > 0) && w.LeavesTask(l) {
+	l := first(changeable, r.started, r.adoptsTeamTask, func(l *Last) bool { return !r.OtherTask(l) }, anyNode)
+	if l == nil || l.Running || (l.Labelled || len(l.Teammates) > 0) && r.LeavesTask(l) {
 		return nil
 	}
 	return l
@@ -94,51 +94,51 @@ func unnamed(l *Last) bool { return l.Had["name"] == "" }
 func anyNode(*Last) bool   { return true }
 
 // invites reports whether one of the join links has the token of l's team.
-func (w Wish) invites(l *Last) bool {
-	return slices.ContainsFunc(w.Links, func(link identity.Link) bool { return link.Token != nil && *link.Token == l.Token })
+func (r Request) invites(l *Last) bool {
+	return slices.ContainsFunc(r.Links, func(link identity.Link) bool { return link.Token != nil && *link.Token == l.Token })
 }
 
 // fits reports whether l last ran with the requested table and model.
-func (w Wish) fits(l *Last) bool {
+func (r Request) fits(l *Last) bool {
 	for _, name := range tableAndModel {
-		if w.Given[name] != "" && w.Given.value(name) != l.Had.value(name) {
+		if r.Given[name] != "" && r.Given.value(name) != l.Had.value(name) {
 			return false
 		}
 	}
-	return !w.OtherTask(l)
+	return !r.OtherTask(l)
 }
 
 // OtherTask reports whether the request would certainly change l's task.
-func (w Wish) OtherTask(l *Last) bool {
-	certainly, _ := w.ChangesTask(l)
+func (r Request) OtherTask(l *Last) bool {
+	certainly, _ := r.ChangesTask(l)
 	return certainly
 }
 
 // LeavesTask reports whether the request changes l's task, other than by adopting the task of l's team.
-func (w Wish) LeavesTask(l *Last) bool { return w.OtherTask(l) && !w.teamWaits(l) }
+func (r Request) LeavesTask(l *Last) bool { return r.OtherTask(l) && !r.adoptsTeamTask(l) }
 
 // ChangesTask reports whether the request certainly, or perhaps, changes l's task. A model file or server may not name its
 // target.
-func (w Wish) ChangesTask(l *Last) (certainly, perhaps bool) {
-	after := w.Given.over(l.Had)
+func (r Request) ChangesTask(l *Last) (certainly, perhaps bool) {
+	after := r.Given.over(l.Had)
 	if len(after.differences(l.Had, "data", "label", "sheet", "model-file", "upstream", "llm")) == 0 {
 		return false, false
 	}
-	old, wanted := l.Task, w.TaskOf(after, l.TeamLabels())
+	old, wanted := l.Task, r.TaskOf(after, l.TeamLabels())
 	if old.Target == "" {
-		old = w.TaskOf(l.Had, nil)
+		old = r.TaskOf(l.Had, nil)
 	}
 	certainly = old.differs(wanted)
 	return certainly, certainly || old.Target == "" && l.Had["data"] == "" || wanted.Target == "" && after["data"] == ""
 }
 
 // adoptsTeamTask reports whether l joined with the Iris data or a wrong target, and the request gives it its team's task.
-func (w Wish) teamWaits(l *Last) bool {
+func (r Request) adoptsTeamTask(l *Last) bool {
 	team := l.TeamTasks()
 	mistaken := l.Had.HasFlowers() || !slices.ContainsFunc(team, l.Task.is)
-	after := w.Given.over(l.Had)
-	mayFit := func(t Task) bool { return t.Target != "" && !t.differs(w.TaskOf(after, l.TeamLabels())) }
-	return mistaken && !l.Labelled && !after.HasFlowers() && w.OtherTask(l) && slices.ContainsFunc(team, mayFit)
+	after := r.Given.over(l.Had)
+	mayFit := func(t Task) bool { return t.Target != "" && !t.differs(r.TaskOf(after, l.TeamLabels())) }
+	return mistaken && !l.Labelled && !after.HasFlowers() && r.OtherTask(l) && slices.ContainsFunc(team, mayFit)
 }
 
 // NameAmong returns what --node takes for this node: its name, or its folder if another node has that name, too.

@@ -92,7 +92,7 @@ func TestWhichNodeStarts(t *testing.T) {
 		var nodes []*configs.Last
 		for text := range strings.FieldsFuncSeq(c.nodes, func(r rune) bool { return r == ',' }) {
 			s := settings(text)
-			l := &configs.Last{Folder: s["name"], Had: s, Task: taskOf(s, nil), Runs: strings.Contains(text, "runs"), Labelled: strings.Contains(text, "labels")}
+			l := &configs.Last{Folder: s["name"], Had: s, Task: taskOf(s, nil), Running: strings.Contains(text, "runs"), Labelled: strings.Contains(text, "labels")}
 			var team []configs.Task
 			if l.TeamTasks = func() []configs.Task { return team }; s["team"] != "" {
 				l.Teammates, team = []configs.Teammate{{Name: "ben"}}, []configs.Task{taskOf(configs.Settings{"data": s["team"]}, nil)}
@@ -102,19 +102,19 @@ func TestWhichNodeStarts(t *testing.T) {
 			}
 			if strings.Contains(text, "line") {
 				l.Port = "5001"
-				l.Script = l.Script.After(configs.Wish{Given: s, InScript: true}, strings.Contains(text, "beside"))
+				l.Script = l.Script.After(configs.Request{Given: s, InScript: true}, strings.Contains(text, "beside"))
 			}
 			nodes = append(nodes, l)
 		}
-		w := configs.Wish{Given: settings(c.typed), Bare: strings.Contains(c.typed, "bare"), TaskOf: taskOf}
+		r := configs.Request{Given: settings(c.typed), Bare: strings.Contains(c.typed, "bare"), TaskOf: taskOf}
 		if strings.Contains(c.typed, "link") {
-			w.Links = []identity.Link{{Token: &token}}
+			r.Links = []identity.Link{{Token: &token}}
 		}
 		if _, port, ok := strings.Cut(c.typed, "localhost:"); ok {
-			w.Links = []identity.Link{{URL: "http://localhost:" + port}}
+			r.Links = []identity.Link{{URL: "http://localhost:" + port}}
 		}
-		w.InScript = strings.Contains(c.typed, "script")
-		if got := slices.Index(nodes, configs.Choose(nodes, w)); got != c.want {
+		r.InScript = strings.Contains(c.typed, "script")
+		if got := slices.Index(nodes, configs.Choose(nodes, r)); got != c.want {
 			t.Errorf("%s: of %q, %q starts number %d, want %d", c.why, c.nodes, c.typed, got, c.want)
 		}
 	}

@@ -37,12 +37,12 @@ const defaultModel = "knn"
 
 // Data says which table to learn from.
 type Data struct {
-	File  string // empty: the Iris flowers
-	Label string
-	As    string // "number" or "labels": how to predict a numeric label column
-	Team  string // the team's value of As; used if As is empty and the column allows it
-	Drop  []string
-	Sheet string
+	File   string // empty: the Iris flowers
+	Label  string
+	As     string // "number" or "labels": how to predict a numeric label column
+	TeamAs string // the team's value of As; used if As is empty and the column allows it
+	Drop   []string
+	Sheet  string
 
 	InTeam     bool // InTeam, IsForeign and TeamLabels are passed on to dataset.Options
 	IsForeign  bool
@@ -75,7 +75,7 @@ func (f *Fit) Flags(fs *pflag.FlagSet) {
 	f.Data.Flags(fs)
 	fs.StringToStringVar(&f.Params, "params", nil, "settings of the model, named as in scikit-learn, such as `n_neighbors=7`")
 	params := fs.Lookup("params")
-	params.Value, params.DefValue = orNothing{params.Value}, ""
+	params.Value, params.DefValue = allowEmpty{params.Value}, ""
 }
 
 // Model says where a node's model comes from and what it shares. The model is fitted unless File, Upstream or LLM is set.
@@ -218,7 +218,7 @@ func Load(fs *pflag.FlagSet) error {
 		if f.Changed {
 			return
 		}
-		variable := variableOf(f.Name)
+		variable := envName(f.Name)
 		source, values := fmt.Sprintf("%s:%d", path, file[f.Name].line), file[f.Name].values
 		if text := os.Getenv(variable); text != "" {
 			source, values = variable, []string{text}
@@ -232,7 +232,7 @@ func Load(fs *pflag.FlagSet) error {
 	return problem
 }
 
-func variableOf(setting string) string {
+func envName(setting string) string {
 	return "CAUCUS_" + strings.ToUpper(strings.ReplaceAll(setting, "-", "_"))
 }
 

@@ -48,7 +48,7 @@ func readFile(path string) (map[string]entry, error) {
 				return nil, atLine(path, err)
 			}
 			if len(e.values) == 1 {
-				e.values[0] = fromFolder(path, key.Value, e.values[0])
+				e.values[0] = resolvePath(path, key.Value, e.values[0])
 			}
 			found[key.Value] = e
 		}
@@ -57,7 +57,7 @@ func readFile(path string) (map[string]entry, error) {
 }
 
 // resolvePath resolves a relative path from a settings file: first in the working directory, then next to that file.
-func fromFolder(settings, name, value string) string {
+func resolvePath(settings, name, value string) string {
 	beside := filepath.Join(filepath.Dir(settings), value)
 	if !isFile(name) || value == "" || filepath.IsAbs(value) || exists(value) || !exists(beside) {
 		return value

@@ -31,7 +31,7 @@ type Last struct {
 	Password  string // the page's password; identifies this node among the running ones
 	Teammates []Teammate
 	TeamTasks func() []Task // reads the teammates' cards on demand, which is slow in a large team
-	Runs      bool          // the node is running; set by a caller that finds the folder locked
+	Running   bool          // the node is running; set by a caller that finds the folder locked
 	Port      string
 	Script    Script
 	As        string // "labels" for a node saved by 0.1.0, which had no regression
@@ -64,8 +64,8 @@ type found struct {
 	Kind string `json:"kind,omitempty"` // the default kind of model, if the user chose none
 
 	// Since 0.5.0.
-	Name  string   `json:"name,omitempty"`
-	Spare Settings `json:"spare"` // backup of the privacy settings; see Last.restore
+	Name   string   `json:"name,omitempty"`
+	Backup Settings `json:"spare"` // backup of the privacy settings; see Last.restore
 
 	// Since 0.6.0.
 	KeepsName bool     `json:"keeps_name,omitempty"`
@@ -118,7 +118,7 @@ func ReadLast(folder string) *Last {
 		l.file, lost = readSettings(path)
 		l.notes = append(l.notes, leftOut("the settings file", lost)...)
 	}
-	l.mend(f.Spare, damaged, lost != nil)
+	l.restore(f.Backup, damaged, lost != nil)
 	port, _ := os.ReadFile(filepath.Join(folder, "port")) // ignore the error: the port is only used to match join links
 	l.Had, l.Task, l.Script, l.Name, l.Port = f.merge(l.typed, l.file), f.Task, f.Script, f.Name, string(port)
 	l.ended = f.Ended
@@ -138,8 +138,8 @@ func ReadLast(folder string) *Last {
 func (f found) merge(typed, file Settings) Settings {
 	if f.Ended == nil { // releases before 0.6.0 did not record which entries of the file were overridden
 		all := typed.over(file)
-		if _, has := all["drop"]; !has && file["drop"] != "" && f.Spare["drop"] != "" {
-			all["drop"] = f.Spare["drop"]
+		if _, has := all["drop"]; !has && file["drop"] != "" && f.Backup["drop"] != "" {
+			all["drop"] = f.Backup["drop"]
 		}
 		return all
 	}
@@ -149,13 +149,13 @@ func (f found) merge(typed, file Settings) Settings {
 	if all["drop"] != "" && typed["label"] != "" {
 		all["drop"] = withoutColumn(all["drop"], typed["label"])
 	}
-	drop, least := all["drop"], all["groups"]
+	drop, minRows := all["drop"], all["groups"]
 	maps.Copy(all, typed)
 	if drop != "" { // stricter privacy settings in the file win over settings typed earlier
 		all["drop"] = withColumns(drop, all["drop"])
 	}
-	if tellsLess(least, all["groups"]) {
-		all["groups"] = least
+	if isStricter(minRows, all["groups"]) {
+		all["groups"] = minRows
 	}
 	return all
 }

@@ -36,7 +36,7 @@ func (n Next) Write(folder *state.Folder, task Task) error {
 		err = folder.Keep(foundFile, text)
 	}
 	if err == nil {
-		f.settle(folder)
+		f.flushPending(folder)
 	}
 	return err
 }
@@ -53,21 +53,21 @@ func Written(folder *state.Folder) []byte {
 
 // Stage is Write in two steps. It writes a temporary file, which may fail on a full disk but changes nothing. Calling
 // commit then renames that file into place. Always call clean.
-func (n Next) Stage(folder *state.Folder, task Task) (keep func() error, clean func(), err error) {
+func (n Next) Stage(folder *state.Folder, task Task) (commit func() error, clean func(), err error) {
 	const staged = foundFile + ".0.tmp" // the next start deletes leftover .tmp files
 	f, text, err := n.encode(task)
 	if err == nil {
 		err = folder.Write(staged, text)
 	}
-	keep = func() error {
+	commit = func() error {
 		err := state.Rename(folder.Path(staged), folder.Path(foundFile))
 		if err == nil {
-			f.settle(folder)
+			f.flushPending(folder)
 		}
 		return state.CannotWrite(folder.Path(foundFile), err)
 	}
 	clean = func() { _ = folder.Remove(staged) } // after commit, the file is already gone
-	return keep, clean, err
+	return commit, clean, err
 }
 
 // encode returns the content of foundFile, with the settings in its Pending field.
@@ -80,13 +80,13 @@ func (n Next) encode(task Task) (f found, text []byte, err error) {
 	if err != nil {
 		return f, nil, err
 	}
-	f = found{task, n.Script, n.kind, n.Name, spareOf(n.Now, n.Settings), n.KeepsName, n.ended, string(settings)}
+	f = found{task, n.Script, n.kind, n.Name, backupOf(n.Now, n.Settings), n.KeepsName, n.ended, string(settings)}
 	text, err = json.Marshal(f)
 	return f, text, err
 }
 
 // flushPending moves the pending settings to lastFile. If that fails, they stay in foundFile and still apply.
-func (f found) settle(folder *state.Folder) {
+func (f found) flushPending(folder *state.Folder) {
 	if folder.Keep(lastFile, []byte(f.Pending)) == nil {
 		f.Pending = ""
 	}
@@ -124,10 +124,10 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	next.Settings, notes = maps.Clone(typed), slices.Clone(l.notes)
 	next.Name, next.KeepsName = l.Name, l.KeepsName
 	file, _ := readSettings(given["config"]) // ignore the error: usually there is no --config file
-	untyped := func(name string) string { return cmp.Or(os.Getenv(variableOf(name)), file[name]) }
-	if own := cmp.Or(untyped("groups"), earlier["groups"]); untyped("join") == "" && outweighsLine(fs, own) && fs.Set("groups", own) == nil {
+	untyped := func(name string) string { return cmp.Or(os.Getenv(envName(name)), file[name]) }
+	if own := cmp.Or(untyped("groups"), earlier["groups"]); untyped("join") == "" && overridesInvitation(fs, own) && fs.Set("groups", own) == nil {
 		next.Settings["groups"] = own
-		notes = append(notes, staysNote(own))
+		notes = append(notes, ownGroupsNote(own))
 	}
 	if more, ok := strings.CutPrefix(typed["drop"], "+"); ok {
 		if today := untyped("drop"); today != "" {

@@ -15,7 +15,7 @@ type Script struct {
 	Beside bool     `json:"beside,omitempty"` // the node was started while another unnamed node was running
 }
 
-const mostLines = 10
+const maxLines = 10
 
 // lineOf encodes the settings that identify a command line in a script. It omits the join link itself, which may change
 // daily.
@@ -32,36 +32,38 @@ func lineOf(s Settings, joins bool) string {
 	return line.Encode()
 }
 
-func (w Wish) line() string { return lineOf(w.Given, len(w.Links) > 0) }
+func (r Request) line() string { return lineOf(r.Given, len(r.Links) > 0) }
 
-// After returns s with the command line of w added, if w comes from a script.
-func (s Script) After(w Wish, beside bool) Script {
-	if !w.InScript || w.Node != "" {
+// After returns s with the command line of r added, if r comes from a script.
+func (s Script) After(r Request, beside bool) Script {
+	if !r.InScript || r.Node != "" {
 		return s
 	}
-	others := slices.DeleteFunc(slices.Clone(s.Lines), func(line string) bool { return line == w.line() })
-	lines := append([]string{w.line()}, others...)
-	return Script{Lines: lines[:min(len(lines), mostLines)], Beside: s.Beside || beside}
+	others := slices.DeleteFunc(slices.Clone(s.Lines), func(line string) bool { return line == r.line() })
+	lines := append([]string{r.line()}, others...)
+	return Script{Lines: lines[:min(len(lines), maxLines)], Beside: s.Beside || beside}
 }
 
 // started reports whether the same command line of a script has started l before.
-func (w Wish) started(l *Last) bool { return w.InScript && slices.Contains(l.Script.Lines, w.line()) }
+func (r Request) started(l *Last) bool {
+	return r.InScript && slices.Contains(l.Script.Lines, r.line())
+}
 
 // AsksForNew reports whether a table, a model or a link is given.
-func (w Wish) AsksForNew() bool { return w.Given.hasAny(tableAndModel) || len(w.Links) > 0 }
+func (r Request) AsksForNew() bool { return r.Given.hasAny(tableAndModel) || len(r.Links) > 0 }
 
 // withoutReserved removes the nodes that other lines of the same script may be starting right now. A script that runs one
 // node at a time reserves none, and a plain "serve" still resumes the node of "serve x.csv".
-func (w Wish) withoutHeld(nodes []*Last) []*Last {
-	several := w.AsksForNew() && slices.ContainsFunc(nodes, func(l *Last) bool { return l.Script.Beside })
+func (r Request) withoutReserved(nodes []*Last) []*Last {
+	several := r.AsksForNew() && slices.ContainsFunc(nodes, func(l *Last) bool { return l.Script.Beside })
 	return slices.DeleteFunc(slices.Clone(nodes), func(l *Last) bool {
-		return w.InScript && len(l.Script.Lines) > 0 && !w.started(l) && (several || w.joins(l))
+		return r.InScript && len(l.Script.Lines) > 0 && !r.started(l) && (several || r.joins(l))
 	})
 }
 
 // joins reports whether one of the join links points to l's last port on this machine.
-func (w Wish) joins(l *Last) bool {
-	return slices.ContainsFunc(w.Links, func(link identity.Link) bool {
+func (r Request) joins(l *Last) bool {
+	return slices.ContainsFunc(r.Links, func(link identity.Link) bool {
 		u, err := url.Parse(link.URL)
 		if err != nil || u.Port() != l.Port || link.Token != nil && *link.Token != l.Token {
 			return false

@@ -117,7 +117,7 @@ func (s Settings) DefaultKind() string {
 func Typed(fs *pflag.FlagSet) Settings {
 	s := Given(fs)
 	for _, name := range slices.Concat(ofModel, []string{"name", "config"}) {
-		if value := os.Getenv(variableOf(name)); value != "" && !fs.Changed(name) {
+		if value := os.Getenv(envName(name)); value != "" && !fs.Changed(name) {
 			s[name] = absolute(name, value)
 		}
 	}

@@ -15,14 +15,14 @@ import (
 )
 
 // strictest has the privacy switches with their most private values. A node falls back on them if its settings are lost.
-var closed = Settings{"members-only": "true", "here": "true", "groups": "0"}
+var strictest = Settings{"members-only": "true", "here": "true", "groups": "0"}
 
 // OnlyPrivacy reports whether a command line only sets privacy switches or turns sharing off. Call it before Load.
-func Closes(fs *pflag.FlagSet) bool {
+func OnlyPrivacy(fs *pflag.FlagSet) bool {
 	switches, others := 0, 0
 	fs.Visit(func(f *pflag.Flag) {
 		ends := slices.Contains([]string{"tunnel", "lend", "hand-out", "test"}, f.Name) && f.Value.String() == f.DefValue
-		if closed[f.Name] != "" || f.Name == "drop" || ends {
+		if strictest[f.Name] != "" || f.Name == "drop" || ends {
 			switches++
 		} else if f.Name != "name" && f.Name != "nearby" && !IsForOneStart(f.Name) {
 			others++
@@ -32,38 +32,38 @@ func Closes(fs *pflag.FlagSet) bool {
 }
 
 // backupOf returns the settings that are saved a second time, in foundFile. It skips those that came from the environment.
-func spareOf(all, kept Settings) Settings {
-	spare := Settings{}
+func backupOf(all, kept Settings) Settings {
+	backup := Settings{}
 	for _, name := range []string{"members-only", "here", "groups", "data", "label", "sheet", "drop", "hand-out", "test"} {
 		if value := cmp.Or(kept[name], all[name]); value != "" && kept[name]+kept["config"] != "" {
-			spare[name] = value
+			backup[name] = value
 		}
 	}
-	return spare
+	return backup
 }
 
 // restore fills in lost settings from the backup. It also looks for missing switches, since a truncated file may still
 // parse. Without a backup (before 0.5.0), a node with a damaged file gets the strictest privacy settings.
-func (l *Last) mend(spare Settings, damaged, configLost bool) {
+func (l *Last) restore(backup Settings, damaged, configLost bool) {
 	has := func(name string) bool {
 		_, notBool := strconv.ParseBool(l.typed[name])
 		_, notNumber := strconv.Atoi(l.typed[name])
-		return l.typed[name] != "" && (closed[name] == "" || notBool == nil || notNumber == nil)
+		return l.typed[name] != "" && (strictest[name] == "" || notBool == nil || notNumber == nil)
 	}
 	note := "the settings of last time are damaged. These come from a second copy:%s"
-	if spare == nil {
-		spare, note = closed, "this node cannot tell whether it was closed, so it starts with%s. To open it: --groups 5 --here=false --members-only=false"
-		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(closed)), func(name string) bool { return l.typed[name] != "" && !has(name) })
-	} else if l.typed["config"] == "" { // with --config, the user may have removed a switch on purpose
-		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(spare)), func(name string) bool {
-			return (closed[name] != "" || name == "drop" || name == "hand-out") && !has(name)
+	if backup == nil {
+		backup, note = strictest, "this node cannot tell whether it was closed, so it starts with%s. To open it: --groups 5 --here=false --members-only=false"
+		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(strictest)), func(name string) bool { return l.typed[name] != "" && !has(name) })
+	} else if l.typed["config"] == "" { // the user may remove a switch from a --config file on purpose
+		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(backup)), func(name string) bool {
+			return (strictest[name] != "" || name == "drop" || name == "hand-out") && !has(name)
 		})
 	}
 	mended := ""
-	for _, name := range slices.Sorted(maps.Keys(spare)) {
-		if !has(name) && (damaged || configLost && (closed[name] != "" || name == "drop")) {
-			l.typed[name] = spare[name]
-			mended += fmt.Sprintf(" --%s=%s", name, spare[name])
+	for _, name := range slices.Sorted(maps.Keys(backup)) {
+		if !has(name) && (damaged || configLost && (strictest[name] != "" || name == "drop")) {
+			l.typed[name] = backup[name]
+			mended += fmt.Sprintf(" --%s=%s", name, backup[name])
 		}
 	}
 	if mended != "" {
@@ -85,11 +85,11 @@ func (l *Last) Inherit(fs *pflag.FlagSet, given Settings, others []*Last) Settin
 			now["drop"] = dropMore(fs, now["drop"], more)
 			taken["drop"] = now["drop"]
 		}
-		for name := range closed {
+		for name := range strictest {
 			_, isGiven := given[name]
 			f, value := fs.Lookup(name), other.Had[name]
 			isOff := now[name] == "" || now[name] == f.DefValue
-			takesIt := !isGiven && isOff && value != "" && value != f.DefValue || name == "groups" && outweighsLine(fs, value)
+			takesIt := !isGiven && isOff && value != "" && value != f.DefValue || name == "groups" && overridesInvitation(fs, value)
 			if takesIt && fs.Set(name, value) == nil {
 				taken[name], now[name] = value, value
 			}
@@ -100,17 +100,17 @@ func (l *Last) Inherit(fs *pflag.FlagSet, given Settings, others []*Last) Settin
 
 // overridesInvitation reports whether the user's own --groups is stricter than the --groups of a pasted invitation. An
 // invitation includes --groups only if the value is stricter than the default.
-func outweighsLine(fs *pflag.FlagSet, own string) bool {
+func overridesInvitation(fs *pflag.FlagSet, own string) bool {
 	flag := fs.Lookup("groups")
 	pasted, words := flag.Value.String(), flag.Value.String()
 	if pasted == "0" { // 0 sends no groups, but reveals the same categories as the default
 		words = flag.DefValue
 	}
-	return fs.Changed("join") && tellsLess(pasted, flag.DefValue) && own != pasted && tellsLess(own, words)
+	return fs.Changed("join") && isStricter(pasted, flag.DefValue) && own != pasted && isStricter(own, words)
 }
 
 // ownGroupsNote tells the user that their own --groups applies instead of the invitation's.
-func staysNote(own string) string {
+func ownGroupsNote(own string) string {
 	effect := "others see no group or word of fewer rows"
 	if own == "0" {
 		effect = fmt.Sprintf("others see no groups, but they do see words that only %d rows have", ml.LeastRows)
@@ -119,14 +119,14 @@ func staysNote(own string) string {
 }
 
 // isStricter reports whether the --groups setting value reveals less about the rows than other.
-func tellsLess(value, other string) bool {
+func isStricter(value, other string) bool {
 	a, errA := strconv.Atoi(value)
 	b, errB := strconv.Atoi(other)
 	return errA == nil && errB == nil && b > 0 && (a == 0 || a > b)
 }
 
 // NoLongerDropped returns the columns that --drop had at the last start but lacks now. card describes the current model.
-func (l *Last) ComeBack(now *Last, card ml.Card) (columns []string) {
+func (l *Last) NoLongerDropped(now *Last, card ml.Card) (columns []string) {
 	still := now.Had["drop"] + "," + card.Target
 	for name := range strings.SplitSeq(l.Had["drop"], ",") {
 		if name != "" && withoutColumn(still, name) == still && (l.Had.hasTableOf(now.Had) || card.Find(name) >= 0) {

@@ -101,7 +101,7 @@ func TestTheCommandsOfTheSheetDoWhatTheySay(t *testing.T) {
 		t.Fatal(err)
 	}
 	url, stop := o.serve("caucus serve lab.csv --label sick --drop doctor --model tree --lend")
-	flowers, _ := o.serve("caucus serve --name flowers") // it is the newest
+	flowers, _ := o.serve("caucus serve --name flowers") // commands ask the newest node by default
 	_, commands := o.sheet(url)
 
 	// --members-only comes last: until then, a stranger can look.

@@ -371,7 +371,7 @@ func TestThePageReadsWhatTheTerminalReads(t *testing.T) {
 		Species string  `parquet:"species"`
 	}
 	var file bytes.Buffer
-	l := newLaptop(t).start("caucus", "serve", "--token-file", "token") // also a node that cannot be changed
+	l := newLaptop(t).start("caucus", "serve", "--token-file", "token") // the page cannot change a node with --token-file
 	l.check(parquet.Write(&file, []flower{{1.4, "setosa"}, {6, "virginica"}}))
 	l.want(200, `"csv":"petal_length,species\n1.4,setosa\n6,virginica\n"`, "POST /table/a:b.parquet", file.String())
 	l.want(200, `"rows":2`, "POST /evaluate/a.parquet?label=species", file.String())

@@ -27,20 +27,20 @@ func compareCommand(a *asker) *cobra.Command {
 }
 
 func showComparison(c api.Comparison, all bool) {
-	const most = 15
+	const maxShown = 15
 	if len(c.Differences) == 0 {
 		fmt.Println("Nothing looks wrong.")
 	}
 	table, left := [][]string{{"COLUMN", "MEMBER", "VALUES"}}, 0
 	for i, d := range c.Differences {
-		if !all && i >= most {
+		if !all && i >= maxShown {
 			left++
 			continue
 		}
 		fmt.Println(paint(os.Stdout, red, "!!"), clean(d.Text))
 	}
 	for i, column := range c.Columns {
-		if !all && len(c.Columns) > most && (i >= most || !column.Notable) {
+		if !all && len(c.Columns) > maxShown && (i >= maxShown || !column.Notable) {
 			left++
 			continue
 		}

@@ -146,14 +146,14 @@ func showConsensus(c api.Consensus) {
 		case v.Outcome != api.OK:
 			rows[i][1] = v.Outcome + " " + v.Reason
 		case c.Method != api.Majority && c.Counted > 1:
-			rows[i] = append(rows[i], counts(v))
+			rows[i] = append(rows[i], weightText(v))
 		}
 	}
-	if c.Method != api.Majority && c.Counted > 1 { // with a majority vote, Shares are not probabilities
+	if c.Method != api.Majority && c.Counted > 1 { // Shares are not probabilities in a majority vote
 		rows = append(rows, []string{"together", withTarget(c.Target, c.Label), percent(c.Shares[c.Label]) + " sure"})
 	}
 	printTable(os.Stderr, rows)
-	if c.Doubt != "" && c.Counted > 0 && c.Anyone == nil && c.Expert == "" { // in the other cases the doubt is printed above
+	if c.Doubt != "" && c.Counted > 0 && c.Anyone == nil && c.Expert == "" { // the other cases print the doubt above
 		say("Not clear: %s.", c.Doubt)
 	}
 	showWhy(c)
@@ -161,7 +161,7 @@ func showConsensus(c api.Consensus) {
 }
 
 // weightText formats a vote's weight, and the columns that its model lacked.
-func counts(v api.Vote) string {
+func weightText(v api.Vote) string {
 	if v.Lacks != nil {
 		return fmt.Sprintf("counts %s, lacked %s", percent(v.Weight), strings.Join(v.Lacks, ", "))
 	}
@@ -195,13 +195,13 @@ func bar(share float64) string { return strings.Repeat("█", int(10*max(share, 
 
 // showAnswer prints the label. It adds the target's name on a terminal, but not for scripts.
 func showAnswer(target, label string) {
-	if label = cmp.Or(label, "unsure"); personReads() {
+	if label = cmp.Or(label, "unsure"); stdoutIsTerminal() {
 		label = withTarget(target, label)
 	}
 	fmt.Println(clean(label))
 }
 
-func personReads() bool { return term.IsTerminal(int(os.Stdout.Fd())) }
+func stdoutIsTerminal() bool { return term.IsTerminal(int(os.Stdout.Fd())) }
 
 // withTarget formats a label as "Survived: 1". The target is empty if the node does not name it.
 func withTarget(target, label string) string {
@@ -239,7 +239,7 @@ func predictCommand(a *asker) *cobra.Command {
 			}
 			var card api.Card
 			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Prediction, error) {
-				if personReads() {
+				if stdoutIsTerminal() {
 					card, _ = c.Card(ctx) // ignore the error: the card only supplies the target's name
 				}
 				row, err := withPicture(ctx, c, row, args)

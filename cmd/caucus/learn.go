@@ -58,7 +58,7 @@ did while that row was held out.`,
 				if undo == all || len(args) > 0 || data.file+answer != "" {
 					return usageError("type --undo or --clear alone, without rows")
 				}
-				return takeBack(cmd, a, all)
+				return deleteLabels(cmd, a, all)
 			}
 			if data.file == "" && answer == "" && len(args) == 1 && (isTableFile(args[0]) || hasPictures(args[0])) {
 				data.file = args[0]
@@ -107,7 +107,7 @@ did while that row was held out.`,
 }
 
 // deleteLabels deletes the most recently labelled rows or, after a confirmation, all of them.
-func takeBack(cmd *cobra.Command, a *asker, all bool) error {
+func deleteLabels(cmd *cobra.Command, a *asker, all bool) error {
 	return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
 		if !all {
 			return c.UndoLabels(ctx)

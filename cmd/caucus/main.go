@@ -67,7 +67,7 @@ func run(ctx context.Context, args []string) int {
 	root := newRoot()
 	understood := false // set once the command line is parsed; any earlier error is a usage error
 	root.PersistentPreRun = func(*cobra.Command, []string) { understood = true }
-	root.SetArgs(tidy(args))
+	root.SetArgs(normalizeArgs(args))
 	cmd, err := root.ExecuteContextC(ctx)
 	if err == nil {
 		return 0
@@ -99,7 +99,7 @@ func run(ctx context.Context, args []string) int {
 
 // normalizeArgs puts a space before negative numbers, so that they are not read as flags. It also restores "--" where a
 // chat program has turned it into a long dash.
-func tidy(args []string) []string {
+func normalizeArgs(args []string) []string {
 	negative, dash := regexp.MustCompile(`^-\.?[0-9]`), regexp.MustCompile(`^[—–]+([a-z])`)
 	tidied := make([]string, len(args))
 	for i, arg := range args {
@@ -145,7 +145,7 @@ votes, and anyone can ask for the joint answer.`,
 	root.SetHelpCommandGroupID("more")
 	root.SetCompletionCommandGroupID("more")
 	root.SetVersionTemplate(versionLine())
-	root.SetGlobalNormalizationFunc(configs.OtherNames)
+	root.SetGlobalNormalizationFunc(configs.FlagAliases)
 	root.SetFlagErrorFunc(withAdvice)
 	return root
 }

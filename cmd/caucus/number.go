@@ -43,7 +43,7 @@ func showNumber(c api.Consensus) {
 		case v.Outcome != api.OK:
 			rows[i][2] = v.Outcome + " " + v.Reason
 		case c.Counted > 1:
-			rows[i] = append(rows[i], counts(v))
+			rows[i] = append(rows[i], weightText(v))
 		}
 	}
 	printTable(os.Stderr, rows)

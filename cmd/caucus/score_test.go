@@ -154,7 +154,7 @@ func TestResumeLikeASample(t *testing.T) {
 	}
 	want := "\ufeffid,sold\n" + strings.ReplaceAll(rows.String(), ",1\n", ",YES\n")
 	wantFile(t, "out.csv", want)
-	for _, size := range []int{0, 10, 11, 15, 27} { // as if it was killed
+	for _, size := range []int{0, 10, 11, 15, 27} { // truncate the output, as a killed run would
 		putFile(t, "out.csv", want[:size])
 		caucus(0, "consensus new.csv --like sample.csv --save out.csv --resume")
 		wantFile(t, "out.csv", want)

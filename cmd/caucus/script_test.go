@@ -153,7 +153,7 @@ func eventually(ts *testscript.TestScript, _ bool, args []string) {
 	pause := 50 * time.Millisecond
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(pause) {
 		if len(args) == 2 {
-			file, _ := os.ReadFile(ts.MkAbs(args[1])) // it is not there yet
+			file, _ := os.ReadFile(ts.MkAbs(args[1])) // the file may not exist yet
 			text := string(file)
 			if onlyLast {
 				text = text[1+strings.LastIndex(strings.TrimSpace(text), "\n"):]

@@ -19,7 +19,7 @@ func TestASavedTableHasTheMarkOnlyForExcel(t *testing.T) {
 		{"größe,y\n1,a\n", true, "größe,y\n1,a\n"},
 	} {
 		path := filepath.Join(t.TempDir(), "table.csv")
-		for _, plain := range []bool{!c.plain, c.plain} { // the same rows may be saved again
+		for _, plain := range []bool{!c.plain, c.plain} { // saving identical rows twice is allowed
 			if err := saveTable(&hiddentest.HandOut{CSV: []byte(c.csv)}, path, plain); err != nil {
 				t.Fatal(err)
 			}

@@ -60,13 +60,13 @@ together whose rows differ. The folder "flowers" is built in.`,
 }
 
 // A demoNode is one of the nodes that "caucus up" starts.
-type starter struct {
+type demoNode struct {
 	name, kind string
 	table      *dataset.Dataset
 }
 
 // openTeam plans three nodes that share one table or, if data names a folder, one node for each file in it.
-func openTeam(data configs.Data) (team []starter, err error) {
+func openTeam(data configs.Data) (team []demoNode, err error) {
 	kinds := []string{"knn", "randforest", "svm"}
 	list, open := os.ReadDir, here.OpenTable
 	if data.File == configs.Example && !exists(data.File) {
@@ -74,7 +74,7 @@ func openTeam(data configs.Data) (team []starter, err error) {
 	} else if info, err := os.Stat(data.File); err != nil || !info.IsDir() || exists(filepath.Join(data.File, "_SUCCESS")) { // _SUCCESS marks a folder as one Spark table
 		t, err := here.OpenTable(data)
 		for _, kind := range kinds {
-			team = append(team, starter{kind, kind, t})
+			team = append(team, demoNode{kind, kind, t})
 		}
 		return team, err
 	}
@@ -88,8 +88,8 @@ func openTeam(data configs.Data) (team []starter, err error) {
 		if name == "" || file.IsDir() || strings.HasSuffix(file.Name(), ".md") {
 			continue
 		}
-		if len(team) == mostStarted {
-			return nil, fmt.Errorf("%s has more than %d files: each gets a node of its own, and so many are too much for one machine", data.File, mostStarted)
+		if len(team) == maxDemoNodes {
+			return nil, fmt.Errorf("%s has more than %d files: each gets a node of its own, and so many are too much for one machine", data.File, maxDemoNodes)
 		}
 		one := data
 		one.File, one.InTeam = filepath.Join(data.File, file.Name()), true
@@ -98,7 +98,7 @@ func openTeam(data configs.Data) (team []starter, err error) {
 			return nil, err
 		}
 		said = append(said, t.Notes...)
-		team = append(team, starter{name, kinds[len(team)%len(kinds)], t})
+		team = append(team, demoNode{name, kinds[len(team)%len(kinds)], t})
 	}
 	if len(team) == 0 {
 		return nil, fmt.Errorf("%s has no files", data.File)
@@ -106,7 +106,7 @@ func openTeam(data configs.Data) (team []starter, err error) {
 	return team, nil
 }
 
-const mostStarted = 20
+const maxDemoNodes = 20
 
 // openExample reads a table of the built-in example folder. It has the signature of OpenTable.
 func openExample(data configs.Data, _ ...string) (*dataset.Dataset, error) {
@@ -118,7 +118,7 @@ func openExample(data configs.Data, _ ...string) (*dataset.Dataset, error) {
 }
 
 // up runs nodes until ctx ends.
-func up(ctx context.Context, team []starter, browser bool) error {
+func up(ctx context.Context, team []demoNode, browser bool) error {
 	root, err := here.Machine.Folder("")
 	if err != nil {
 		return err
@@ -219,7 +219,7 @@ func install() string {
 
 // hasBrowser reports whether the user is at a local desktop, where a browser can be opened.
 func hasBrowser() bool {
-	if !personReads() || os.Getenv("SSH_CONNECTION") != "" || exists("/.dockerenv") {
+	if !stdoutIsTerminal() || os.Getenv("SSH_CONNECTION") != "" || exists("/.dockerenv") {
 		return false
 	}
 	return runtime.GOOS == "windows" || runtime.GOOS == "darwin" || os.Getenv("DISPLAY") != "" || os.Getenv("WAYLAND_DISPLAY") != ""

@@ -15,7 +15,7 @@ import (
 )
 
 // baseline returns a sentence with the score of a constant prediction, to follow the model's own score.
-func fixedAnswer(c ml.Card) string {
+func baseline(c ml.Card) string {
 	if c.Facts == nil {
 		return ""
 	}
@@ -47,7 +47,7 @@ func About(card ml.Card, model ml.Model, dropped []string) []string {
 	case f == nil:
 		lines = []string{madeOf}
 	case f.GiveAway != nil:
-		lines = []string{giveAway(card, dropped), rareCases(f.Rare), madeOf}
+		lines = []string{leakageWarning(card, dropped), rareCases(f.Rare), madeOf}
 	default:
 		lines = []string{relies(f) + madeOf, rareCases(f.Rare)}
 	}
@@ -66,7 +66,7 @@ func relies(f *ml.Facts) string {
 	return "It relies most on " + question.WithAnd(f.Relied()) + ". "
 }
 
-func giveAway(c ml.Card, dropped []string) string {
+func leakageWarning(c ml.Card, dropped []string) string {
 	f := c.Facts
 	names, score, gives, that := question.WithAnd(f.GiveAway), Percent(f.Alone), "gives", "that"
 	if c.Number != nil {
@@ -115,7 +115,7 @@ func Model(c ml.Card) string {
 	if c.Later != nil {
 		text += fmt.Sprintf(". It is worse for later dates (%s): %s", c.Later.Column, LaterFigure(c.Later))
 	}
-	return terminal.Clean(text + "." + fixedAnswer(c))
+	return terminal.Clean(text + "." + baseline(c))
 }
 
 // Accuracy formats an accuracy, with its confidence interval between if there is one. If the model is much worse on rare

@@ -22,7 +22,7 @@ type draft struct {
 }
 
 // openDraft loads the model and contest of a node with a state folder. The team supplies defaults for table and target.
-func (h *Host) openOwn(ctx context.Context, config node.Config, model configs.Model) (draft, error) {
+func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.Model) (draft, error) {
 	if config.Here || config.MembersOnly {
 		if err := config.Folder.Protect(); err != nil {
 			return draft{}, err
@@ -42,7 +42,7 @@ func (h *Host) openOwn(ctx context.Context, config node.Config, model configs.Mo
 	if err != nil {
 		return draft{}, err
 	}
-	d, err := h.openKeeper(ctx, config, model, past, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
+	d, err := h.openModelAndTest(ctx, config, model, past, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
 	if err != nil {
 		return d, err
 	}

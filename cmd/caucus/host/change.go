@@ -92,7 +92,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 	}
 	card := next.config.Model.Card()
 	resume.AddNames(next.next.Settings, next.config, card)
-	keep, clean, err := next.next.Stage(h.place.Folder, configs.TaskOf(card))
+	commit, clean, err := next.next.Stage(h.selected.Folder, configs.TaskOf(card))
 	defer clean()
 	if err != nil {
 		return err
@@ -109,7 +109,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 		err = ctx.Err()
 	}
 	if err == nil {
-		err = keepContest(next.config, keep)
+		err = commitContest(next.config, commit)
 	}
 	if err != nil {
 		next.config.Contest.Gate.Decide(false)
@@ -120,12 +120,12 @@ func (h *runner) change(ctx context.Context, c change) error {
 		h.screen.Node = h.node
 		return err
 	}
-	if back := h.place.Last.ComeBack(next.next.AsLast(h.place.Folder), card); back != nil {
+	if back := h.selected.Last.NoLongerDropped(next.next.AsLast(h.selected.Folder), card); back != nil {
 		note := fmt.Sprintf("%s is no longer left out, so others learn of it", strings.Join(back, ", "))
 		h.Terminal.Say("Note: %s", note)
 		next.notes = append(next.notes, note)
 	}
-	h.show(next)
+	h.setPlan(next)
 	h.announce()
 	return nil
 }
@@ -144,19 +144,19 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	typed, last := configs.Given(flags), h.plan.next.AsLast(h.place.Folder)
+	typed, last := configs.Given(flags), h.plan.next.AsLast(h.selected.Folder)
 	h.files.Use(append(h.plan.files(), typed["data"], typed["test"])...)
 	reading := h.Terminal.With(terminal.Listener{Progress: h.setProgress})
-	wish := configs.Wish{Given: typed, TaskOf: resume.TaskReader(reading, LoadModel)}
+	request := configs.Request{Given: typed, TaskOf: resume.TaskReader(reading, LoadModel)}
 	data, isTyped := typed["data"]
 	takesTable := isTyped && data == "" && h.node.CanTakeTable()
-	if question := h.leftBehind(ctx, wish, asked.Join, last); question != "" && !c.confirmed && !takesTable {
+	if question := h.leftBehind(ctx, request, asked.Join, last); question != "" && !c.confirmed && !takesTable {
 		return nil, api.NewProblem(http.StatusConflict, question)
 	}
 	if len(typed) > 0 { // joining and taking a table print their own messages
 		h.Terminal.Say("\nThe page asks for a change:%s", resume.AsTyped(typed))
 	}
-	_, otherTask := wish.ChangesTask(last)
+	_, otherTask := request.ChangesTask(last)
 	next, notes := last.Repeat(flags, typed, otherTask)
 	if drop := pastedDrop.FindStringSubmatch(*cmp.Or(c.to.Join, new(""))); drop != nil && typed["drop"] == "" {
 		notes = append(notes, "your team leaves out these columns. Tick them when you bring your table: "+drop[1][1:])
@@ -165,7 +165,7 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	if c.to.Name != nil && *c.to.Name != "" {
 		next.Name = *c.to.Name
 	}
-	h.place.Last, s.model.Yes = last, h.asked // confirm=true answers only the question that the page has shown
+	h.selected.Last, s.model.Yes = last, h.asked // confirm=true answers only the question that the page has shown
 	p, err := h.makePlan(ctx, &s, flags, next, typed, notes)
 	if err == nil {
 		p.typed = typed
@@ -178,7 +178,7 @@ func (h *runner) setProgress(what string, part float64) {
 }
 
 // leftBehind returns the question to ask if a change would leave teammates or labelled rows behind.
-func (h *Host) leftBehind(ctx context.Context, wish configs.Wish, links []identity.Link, last *configs.Last) string {
+func (h *Host) leftBehind(ctx context.Context, request configs.Request, links []identity.Link, last *configs.Last) string {
 	var left []string
 	if n := len(last.Teammates); n == 1 {
 		left = append(left, "your teammate "+last.Teammates[0].Name)
@@ -196,7 +196,7 @@ func (h *Host) leftBehind(ctx context.Context, wish configs.Wish, links []identi
 	case left == nil:
 	case slices.ContainsFunc(links, leadsAway):
 		return "This link leads to another team. That may leave " + what + " behind. Join it anyway?"
-	case wish.LeavesTask(last):
+	case request.LeavesTask(last):
 		return fmt.Sprintf("Your node would no longer predict %s from the same columns. That leaves %s behind. Change it anyway?", last.Task.Target, what)
 	}
 	return ""

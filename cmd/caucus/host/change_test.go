@@ -159,7 +159,7 @@ func testAFailedChangeLeavesAll(t *sim.T) {
 	}
 	l.want(404, "no upload", "PATCH /settings", `{"data":"terminal"}`)
 
-	l.check(os.Mkdir(filepath.Join(folder, "found.json.0.tmp"), 0o700)) // as on a full disk, it cannot be written
+	l.check(os.Mkdir(filepath.Join(folder, "found.json.0.tmp"), 0o700)) // the write fails, as on a full disk
 	if l.want(400, "cannot write", "PATCH /settings", `{"model":"svm"}`); state() != before {
 		t.Errorf("settings that were not written count: %s", state())
 	}

@@ -124,7 +124,7 @@ func (h *Host) openChildFolder(config *node.Config, unnamed bool) (leftBehind []
 	folder := config.Folder
 	isNew := !slices.ContainsFunc(before, func(f os.DirEntry) bool { return strings.EqualFold(f.Name(), folder.Name()) })
 	if name := cmp.Or(h.Machine.Owner, "node") + "-" + folder.Name(); isNew && unnamed && len(name) <= 60 {
-		_ = folder.Write(shownName, []byte(name)) // on failure, the node is named after its folder
+		_ = folder.Write(shownName, []byte(name)) // ignore the error: the node is then named after its folder
 	}
 	if name, _ := os.ReadFile(folder.Path(shownName)); len(name) > 0 {
 		folder.Rename(string(name))
@@ -132,7 +132,7 @@ func (h *Host) openChildFolder(config *node.Config, unnamed bool) (leftBehind []
 	if !isNew || len(config.Join) > 0 || config.Token != nil {
 		return nil, nil
 	}
-	running, _ := api.FindRunning(h.Machine) // on failure, running nodes are listed too, which is harmless
+	running, _ := api.FindRunning(h.Machine) // ignore the error: at worst, running nodes are listed too
 	for _, f := range before {
 		l := configs.ReadLast(filepath.Join(config.StateRoot, f.Name()))
 		runs := func(r api.Running) bool { return r.Password == l.Password }
@@ -176,7 +176,7 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 		heldOut = make(chan heldout.Given, 1)
 	}
 	ctx = withStdin(ctx, stdin, heldOut)
-	own, err := h.openOwn(ctx, config, model)
+	own, err := h.openDraft(ctx, config, model)
 	if err != nil {
 		return err
 	}
@@ -197,7 +197,7 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 		started.InCopy = privacy.InCopy(config.Model.Card(), config.Least)
 	}
 	if config.Copy != nil && !model.HandOut && model.Test == "" { // Save the contest state: the lent copy may have been trained on the hidden rows of an earlier contest.
-		if err := keepContest(config, func() error { return nil }); err != nil {
+		if err := commitContest(config, func() error { return nil }); err != nil {
 			return err
 		}
 	}

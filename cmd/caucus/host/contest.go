@@ -51,7 +51,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 		if offer.Target != "" {
 			model.TeamLabels = slices.Insert(model.TeamLabels, 0, offer.Target)
 		}
-		model.Team = cmp.Or(offer.As, model.Team)
+		model.TeamAs = cmp.Or(offer.As, model.TeamAs)
 		return c, nil
 	}
 	if old := hiddentest.Taken(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") { // Reuse the downloaded table in the same team. Removing a member changes the token, so the same target counts too.
@@ -78,7 +78,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 // learnFrom sets the handed-out table as the model's training data.
 func learnFrom(t *hiddentest.HandOut, dir string, model *configs.Model) (err error) {
 	if model.Label == "" || ml.ColumnKey(model.Label) == ml.ColumnKey(t.Target) {
-		model.Label, model.Team = t.Target, t.As
+		model.Label, model.TeamAs = t.Target, t.As
 	}
 	model.IsForeign = true
 	model.Data.File, err = t.Save(dir)
@@ -113,11 +113,11 @@ func (h *Host) readHistory(folder *state.Folder, model configs.Model) (past hist
 
 // commitContest saves a running node's contest atomically with its settings. Only after that may the node send out its
 // table, its test and its lent copy.
-func keepContest(config node.Config, keepSettings func() error) (err error) {
+func commitContest(config node.Config, saveSettings func() error) (err error) {
 	if state := config.Contest.State; state.IsEmpty() {
-		err = keepSettings()
+		err = saveSettings()
 	} else {
-		err = state.Commit(config.Folder, configs.Written(config.Folder), keepSettings)
+		err = state.Commit(config.Folder, configs.Written(config.Folder), saveSettings)
 	}
 	config.Contest.Gate.Decide(err == nil)
 	return err
@@ -125,7 +125,7 @@ func keepContest(config node.Config, keepSettings func() error) (err error) {
 
 // openModelAndTest opens a node's model and, with --hand-out or --test, its test. joins says whether the node has or joins
 // a team. If the user must confirm a change of the contest first, the error is a *hiddentest.Question.
-func (h *Host) openKeeper(ctx context.Context, config node.Config, model configs.Model, past history, joins bool) (d draft, err error) {
+func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model configs.Model, past history, joins bool) (d draft, err error) {
 	if model.NewContest && !model.HandOut && model.Test == "" {
 		return d, terminal.UsageError("a new contest needs a test. Add --hand-out, or --test FILE")
 	}
@@ -154,7 +154,7 @@ func (h *Host) openKeeper(ctx context.Context, config node.Config, model configs
 		d.Copy, d.notLent = lend.Pack(d.Model, model.File)
 	}
 	if exists(model.Data.File) {
-		d.File, _ = filepath.Abs(model.Data.File) // on failure, File stays empty
+		d.File, _ = filepath.Abs(model.Data.File) // ignore the error: File is optional
 	}
 	if d.Table != nil {
 		d.Table.Dropped = append(d.Table.Dropped, dropped...)
@@ -240,8 +240,8 @@ func openTest(ctx context.Context, c hiddentest.Config, model configs.Model, own
 	default:
 		return nil, nil
 	}
-	if least := max(hiddentest.LeastRows, model.Groups); err == nil && test.Len() < least {
-		err = fmt.Errorf("it has only %s, so its board would give their answers away. It needs %d", terminal.Rows(test.Len()), least)
+	if minRows := max(hiddentest.LeastRows, model.Groups); err == nil && test.Len() < minRows {
+		err = fmt.Errorf("it has only %s, so its board would give their answers away. It needs %d", terminal.Rows(test.Len()), minRows)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("the test cannot be used: %w", err)

@@ -124,7 +124,7 @@ func testANewContestNeedsAYesAndKeepsTheMarks(t *sim.T) {
 	if board := teacher.send("GET /board", ""); strings.Contains(board, "ana") {
 		t.Errorf("the new board is %s", board)
 	}
-	teacher.has(fmt.Sprint(teacher.try("--new-contest", "--yes", yes)), "A new contest would begin") // as with the up arrow
+	teacher.has(fmt.Sprint(teacher.try("--new-contest", "--yes", yes)), "A new contest would begin") // the user repeats the command
 
 	teacher.serve("--hand-out=false")
 	teacher.has(teacher.send("GET /marks/1.csv", ""), regexp.QuoteMeta(marks))
@@ -204,7 +204,7 @@ func TestACopyWaitsUntilItsRowsAreMarkedAsLearnt(t *testing.T) {
 func testACopyWaitsUntilItsRowsAreMarkedAsLearnt(t *sim.T) {
 	teacher, ana := lesson(t)
 	copies := func() int {
-		files, _ := os.ReadDir(filepath.Join(ana.folder(), "lent")) // else it has none
+		files, _ := os.ReadDir(filepath.Join(ana.folder(), "lent")) // a missing folder means no copies
 		return len(files)
 	}
 	teacher.Stop()
@@ -229,7 +229,7 @@ func TestAKillAtAnyWriteLeavesANodeThatStarts(t *testing.T) {
 func testAKillAtAnyWriteLeavesANodeThatStarts(t *sim.T) {
 	teacher := newPerson(t, "teacher")
 	var mu sync.Mutex
-	var copies []string // of the folder, after each write
+	var copies []string // snapshots of the state folder after each write
 	var isWatching bool
 	teacher.disk = func(path string, data []byte) error {
 		mu.Lock()

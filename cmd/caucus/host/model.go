@@ -42,7 +42,7 @@ func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (mode
 	case other:
 		o := serverOptions(m, t)
 		o.Machine = h.Machine
-		if t != nil && !takesLabels(t, m.LabelNames) {
+		if t != nil && !renameLabels(t, m.LabelNames) {
 			h.Terminal.Say("Note: %s has other labels than --label-names, so only its columns are used", m.Data.File)
 			t = nil
 		}
@@ -93,19 +93,19 @@ func readModelFile(path string) ([]byte, error) {
 	defer file.Close()
 	r := bufio.NewReader(file)
 	start, _ := r.Peek(100)
-	most := int64(1000 << 20)
+	maxBytes := int64(1000 << 20)
 	switch kind, err := onnx.Kind(start); {
 	case err != nil && len(start) > 0:
 		return nil, fmt.Errorf("%s: %w", path, err)
 	case kind == "caucus":
-		most = train.MaxFile // packed teams are smaller
+		maxBytes = train.MaxFile // packed teams are smaller
 	}
-	tooLarge := fmt.Errorf("%s is too large: such a model file can have %d MB at most. Take a smaller model", path, most>>20)
-	if info, err := file.Stat(); err == nil && info.Size() > most {
+	tooLarge := fmt.Errorf("%s is too large: such a model file can have %d MB at most. Take a smaller model", path, maxBytes>>20)
+	if info, err := file.Stat(); err == nil && info.Size() > maxBytes {
 		return nil, tooLarge
 	}
-	b, err := io.ReadAll(io.LimitReader(r, most+1)) // Stat gives no size for a pipe
-	if int64(len(b)) > most {
+	b, err := io.ReadAll(io.LimitReader(r, maxBytes+1)) // Stat gives no size for a pipe
+	if int64(len(b)) > maxBytes {
 		return nil, tooLarge
 	}
 	return b, err
@@ -120,7 +120,7 @@ func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Dataset, erro
 		return dataset.Iris(), nil
 	}
 	defer h.lowerGCTarget()()
-	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.Team), Drop: d.Drop, Layout: table.Layout{Sheet: d.Sheet, Progress: h.Terminal.Progress("reading")}}
+	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.TeamAs), Drop: d.Drop, Layout: table.Layout{Sheet: d.Sheet, Progress: h.Terminal.Progress("reading")}}
 	o.InTeam, o.IsForeign, o.TeamLabels = d.InTeam, d.IsForeign, d.TeamLabels
 	t, err := dataset.Open(d.File, o)
 	if err != nil && o.As != d.As { // the team's value of --as may not suit this column: retry without it

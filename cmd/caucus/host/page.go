@@ -40,7 +40,7 @@ func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 			typed[name] = *text
 		}
 	}
-	h.takeProtections(typed)
+	h.invitedPrivacy(typed)
 	for name, on := range map[string]*bool{"lend": to.Lend, "here": to.Here, "members-only": to.MembersOnly, "hand-out": to.HandOut, "new-contest": to.NewContest} {
 		if on != nil {
 			typed[name] = strconv.FormatBool(*on)
@@ -81,15 +81,15 @@ var (
 )
 
 // invitedPrivacy returns the privacy flags of a pasted invitation, but only those that make this node share less.
-func (h *runner) takeProtections(typed configs.Settings) {
-	line, least := typed["join"], h.plan.model.Groups
+func (h *runner) invitedPrivacy(typed configs.Settings) {
+	line, minRows := typed["join"], h.plan.model.Groups
 	for _, name := range []string{"members-only", "here"} {
 		if strings.Contains(line, " --"+name) {
 			typed[name] = "true"
 		}
 	}
-	if found := pastedGroups.FindStringSubmatch(line); found != nil && least > 0 {
-		if asked, err := strconv.Atoi(found[1]); err == nil && (asked == 0 || asked > least) {
+	if found := pastedGroups.FindStringSubmatch(line); found != nil && minRows > 0 {
+		if asked, err := strconv.Atoi(found[1]); err == nil && (asked == 0 || asked > minRows) {
 			typed["groups"] = found[1]
 		}
 	}
@@ -118,7 +118,7 @@ func withCommas(items []string) string {
 }
 
 // setPlan makes p the current plan, and builds the reply of GET /settings from it.
-func (h *runner) show(p *plan) {
+func (h *runner) setPlan(p *plan) {
 	c, m, card := p.config, p.model, p.config.Model.Card()
 	name := func(path string) *string {
 		if !filepath.IsAbs(path) {
@@ -147,7 +147,7 @@ func (h *runner) show(p *plan) {
 			Drop: new(append([]string{}, c.Drop...)), Model: &kind, Params: &params, Name: &p.next.Name,
 			Lend: &m.Lend, Here: &c.Here, MembersOnly: &c.MembersOnly, HandOut: &m.HandOut, Tunnel: new(c.Tunnel != ""),
 		},
-		Flowers: p.hasFlowers(), Command: resume.Restart(h.place.Name, command),
+		Flowers: p.hasFlowers(), Command: resume.Restart(h.selected.Name, command),
 		About: describe.About(card, c.Model, c.Drop), Notes: p.notes, Kinds: modelKinds(), Switches: switches,
 	}
 	if t := c.Contest.Taken; t != nil {

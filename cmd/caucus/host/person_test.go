@@ -26,7 +26,7 @@ type person struct {
 	name string
 
 	isClicked   bool                                    // the next start is a double click
-	disk        state.Disk                              // in place of that of the laptop
+	disk        state.Disk                              // replaces the laptop's disk
 	beforeWrite atomic.Pointer[func(path string) error] // can make a write fail
 }
 

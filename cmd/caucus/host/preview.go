@@ -35,7 +35,7 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 	}
 	defer os.RemoveAll(dir)
 	s.model.HandOutTyped = true
-	own, err := h.openKeeper(ctx, config, s.model, history{dir: dir}, false)
+	own, err := h.openModelAndTest(ctx, config, s.model, history{dir: dir}, false)
 	if err != nil {
 		return sheet, err
 	}

@@ -26,9 +26,9 @@ import (
 // the state folder stay open meanwhile. Only one goroutine starts nodes and prints.
 type runner struct {
 	*Host
-	place *resume.Place
-	port  *node.Port
-	files *uploads.Store
+	selected *resume.Selection
+	port     *node.Port
+	files    *uploads.Store
 
 	plan   *plan // the plan of the running node
 	node   *node.Node
@@ -68,13 +68,13 @@ func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet,
 	if err != nil {
 		return nil, err
 	}
-	config.Folder, s.model.Team = h.place.Folder, h.place.Last.As
+	config.Folder, s.model.TeamAs = h.selected.Folder, h.selected.Last.As
 	if next.KeepsName {
 		config.Shown = next.Name
 	}
 	s.model.HandOutTyped, s.model.DefaultKind = given["hand-out"] != "", next.Now["model"] == ""
-	resume.KeepMeaning(&config, flags)
-	own, err := heard.openOwn(ctx, config, s.model)
+	resume.KeepOldDefault(&config, flags)
+	own, err := heard.openDraft(ctx, config, s.model)
 	if err != nil {
 		return nil, err
 	}
@@ -85,7 +85,7 @@ func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet,
 	}
 	p.next.Name = p.config.ShownName()
 	p.config.Shown = p.next.Name // pin the name: this plan restarts after a failed change, which may have renamed the node
-	p.config.Again = h.place.Again(p.next.Name)
+	p.config.Again = h.selected.Again(p.next.Name)
 	heard.showWhatLeaves(p.config, own.notLent)
 	return p, nil
 }
@@ -103,7 +103,7 @@ func (h *runner) serve(ctx context.Context, first *plan) (err error) {
 	}()
 	h.progress.Store(nil)
 	h.files.Use(first.files()...)
-	h.show(first)
+	h.setPlan(first)
 	if err := h.start(ctx, first); err != nil {
 		return err
 	}
@@ -111,11 +111,11 @@ func (h *runner) serve(ctx context.Context, first *plan) (err error) {
 		return err
 	}
 	resume.AddNames(first.next.Settings, first.config, h.node.Card())
-	keepSettings := func() error {
-		h.place.Keep(first.next, h.node.Card(), len(first.config.Join) > 0)
+	saveSettings := func() error {
+		h.selected.Save(first.next, h.node.Card(), len(first.config.Join) > 0)
 		return nil
 	}
-	if err := keepContest(first.config, keepSettings); err != nil {
+	if err := commitContest(first.config, saveSettings); err != nil {
 		return err
 	}
 	h.announce()
@@ -156,9 +156,9 @@ func (h *runner) announce() {
 		question += describe.NodeFlag(n.URL())
 	}
 	h.Terminal.ShowLine("To ask:", question)
-	s := &screen{Host: h.Host, Node: n, again: config.Again, links: config.Join, before: h.place.Last, noData: h.plan.hasFlowers()}
-	if !s.noData && config.Groups != nil && config.Contest.Offered == nil && config.Contest.Taken == nil && isNew(config.Folder, "groups-told") {
-		s.leaves = fmt.Sprintf("your rows are put into groups of at least %d. Teammates get the averages of each group, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
+	s := &screen{Host: h.Host, Node: n, again: config.Again, links: config.Join, before: h.selected.Last, noData: h.plan.hasFlowers()}
+	if !s.noData && config.Groups != nil && config.Contest.Offered == nil && config.Contest.Taken == nil && firstTime(config.Folder, "groups-told") {
+		s.privacyNote = fmt.Sprintf("your rows are put into groups of at least %d. Teammates get the averages of each group, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
 	}
 	h.screen = s.begin()
 }

@@ -24,11 +24,11 @@ import (
 type screen struct {
 	*Host
 	*node.Node
-	again  func(setting, value string) string // builds a restart command; nil with "caucus up"
-	links  []identity.Link                    // the links of --join
-	before *configs.Last                      // the node's last start; nil with "caucus up"
-	leaves string                             // a note on what teammates learn; empty if the user has seen it
-	noData bool                               // no table was given, so the model was trained on Iris
+	again       func(setting, value string) string // builds a restart command; nil with "caucus up"
+	links       []identity.Link                    // the links of --join
+	before      *configs.Last                      // the node's last start; nil with "caucus up"
+	privacyNote string                             // a note on what teammates learn; empty if the user has seen it
+	noData      bool                               // no table was given, so the model was trained on Iris
 
 	alone  <-chan time.Time // fires after discoveryTimeout, to give advice if no teammate was found
 	tunnel string
@@ -37,7 +37,7 @@ type screen struct {
 	phone  string
 	last   string // the status line printed last; empty forces a reprint
 	notes  map[string]bool
-	here   map[string]bool // which members were online at the last status line; nil before the first
+	online map[string]bool // the members online at the last status line; nil before the first line
 }
 
 // joins reports whether this node was invited, so others have the link already.
@@ -46,15 +46,15 @@ func (s *screen) joins() bool {
 }
 
 // discoveryTimeout is how long finding teammates takes at most on a working network.
-const foundWithin = 10 * time.Second
+const discoveryTimeout = 10 * time.Second
 
 // begin initializes the screen and prints commands to try next.
 func (s *screen) begin() *screen {
-	s.notes, s.alone = map[string]bool{}, time.After(foundWithin)
+	s.notes, s.alone = map[string]bool{}, time.After(discoveryTimeout)
 	s.Terminal.Printf("To see how good it is: %s evaluate%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
 	s.Terminal.Printf("To see what leaves this machine: %s privacy%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
-	if s.leaves != "" && s.joins() {
-		s.Terminal.Say("Note: %s", s.leaves)
+	if s.privacyNote != "" && s.joins() {
+		s.Terminal.Say("Note: %s", s.privacyNote)
 	}
 	return s
 }
@@ -62,7 +62,7 @@ func (s *screen) begin() *screen {
 // watch prints status updates until ctx ends, the node fails or a change arrives. It skips problems shorter than half a
 // second.
 func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, error) {
-	look := time.After(0)
+	refresh := time.After(0)
 	changed, before := s.Changed(), ""
 	for {
 		select {
@@ -78,18 +78,18 @@ func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, err
 			changed = s.Changed()
 		case <-s.Terminal.Logged():
 			s.last = ""
-		case <-look:
+		case <-refresh:
 			in, line := s.Standing()
-			if look = nil; line == before || in && before == "" {
+			if refresh = nil; line == before || in && before == "" {
 				s.show(ctx, line)
 			} else {
-				look = time.After(500 * time.Millisecond)
+				refresh = time.After(500 * time.Millisecond)
 			}
 			before = line
 			continue
 		}
-		if look == nil {
-			look = time.After(100 * time.Millisecond)
+		if refresh == nil {
+			refresh = time.After(100 * time.Millisecond)
 		}
 	}
 }
@@ -120,12 +120,12 @@ func (s *screen) show(ctx context.Context, line string) {
 
 // whoCame names the members that came online since the last call. The first call returns "".
 func (s *screen) whoCame(ctx context.Context) string {
-	before := s.here
-	s.here = map[string]bool{}
+	before := s.online
+	s.online = map[string]bool{}
 	var names []string
 	for _, m := range s.Members(ctx).Members[1:] {
-		s.here[m.ID] = m.State != api.Offline
-		if s.here[m.ID] && before != nil && !before[m.ID] {
+		s.online[m.ID] = m.State != api.Offline
+		if s.online[m.ID] && before != nil && !before[m.ID] {
 			names = append(names, m.Name)
 		}
 	}
@@ -166,8 +166,8 @@ func (s *screen) showInvitation(ctx context.Context) {
 		}
 		s.Terminal.ShowLine(who, describe.LineToPaste(team.Invitation))
 		s.Terminal.Println("Each can add --name NAME, to choose what the others see.")
-		if s.leaves != "" && !s.joins() && s.link == "" {
-			s.Terminal.Say("Note: %s", s.leaves)
+		if s.privacyNote != "" && !s.joins() && s.link == "" {
+			s.Terminal.Say("Note: %s", s.privacyNote)
 		}
 		if team.InvitationNote != "" {
 			s.Terminal.Say("Note: %s", team.InvitationNote)

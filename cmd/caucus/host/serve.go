@@ -55,8 +55,8 @@ func (s *Command) Flags(flags *pflag.FlagSet) {
 // Serve runs the node that a command line asks for, until ctx ends. flags were declared by s.Flags, and are parsed.
 func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) error {
 	typed := configs.Typed(flags)
-	wish := configs.Wish{Node: s.which, Bare: h.isBare(flags) || h.OpenPage != nil, Closes: configs.Closes(flags), TaskOf: resume.TaskReader(h.Terminal, LoadModel)}
-	if wish.Node != "" && flags.Changed("name") {
+	request := configs.Request{Node: s.which, Bare: h.isBare(flags) || h.OpenPage != nil, OnlyPrivacy: configs.OnlyPrivacy(flags), TaskOf: resume.TaskReader(h.Terminal, LoadModel)}
+	if request.Node != "" && flags.Changed("name") {
 		return terminal.UsageError("--node starts a node that you have, with its name. Leave out --name, or --node")
 	}
 	if err := configs.Load(flags); err != nil {
@@ -78,14 +78,14 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 		if err != nil {
 			return err
 		}
-		resume.KeepMeaning(&config, flags)
+		resume.KeepOldDefault(&config, flags)
 		return h.serveChild(ctx, config, s.model, s.sends, leftBehind)
 	}
-	wish.Given, wish.Links = configs.Given(flags), config.Join
+	request.Given, request.Links = configs.Given(flags), config.Join
 	done := h.lowerGCTarget() // resume.Find may read tables
-	p, err := resume.Find(h.Machine, h.Terminal, config.StateRoot, wish, typed)
+	p, err := resume.Find(h.Machine, h.Terminal, config.StateRoot, request, typed)
 	done()
-	if runs, ok := errors.AsType[resume.RunsError](err); ok && (h.OpenPage == nil || runs.Page != "") {
+	if runs, ok := errors.AsType[resume.RunningError](err); ok && (h.OpenPage == nil || runs.Page != "") {
 		if h.OpenPage != nil {
 			h.OpenPage(runs.Page)
 		}
@@ -99,12 +99,12 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 			return terminal.WithCode(terminal.ExitNotJoined, err)
 		}
 	}
-	r := &runner{Host: h, place: p, files: uploads.Open(p.Folder.Path(uploads.Dir)), changes: make(chan change)}
-	next, notes := p.Repeat(flags, typed, wish)
+	r := &runner{Host: h, selected: p, files: uploads.Open(p.Folder.Path(uploads.Dir)), changes: make(chan change)}
+	next, notes := p.Repeat(flags, typed, request)
 	if h.OpenPage != nil && next.Name == "" && h.Machine.Owner != "" { // Omit the kind of model from the node's name, since the user will change the model on the page.
 		next.Name, next.KeepsName = h.Machine.Owner, true
 	}
-	first, err := r.makePlan(ctx, s, flags, next, wish.Given, notes)
+	first, err := r.makePlan(ctx, s, flags, next, request.Given, notes)
 	if err != nil {
 		return err
 	}
@@ -129,7 +129,7 @@ func (h *Host) showWhatLeaves(config node.Config, notLent error) {
 	case config.Copy != nil:
 		h.Terminal.Say("Note: your teammates get a copy of your model. They may keep it, whatever you do later. To stop lending: --lend=false")
 		h.Terminal.Say("%s", privacy.InCopy(config.Model.Card(), config.Least))
-	case isOurs && !m.KeepsRows() && cluster.HasMembers(config.Folder) && isNew(config.Folder, "lending-told"):
+	case isOurs && !m.KeepsRows() && cluster.HasMembers(config.Folder) && firstTime(config.Folder, "lending-told"):
 		h.Terminal.Say("Note: while your node is off, your team misses its vote. With --lend, a copy of your model votes")
 	}
 	if note := privacy.RareLabels(config.Table, config.Least); note != "" {
@@ -138,9 +138,9 @@ func (h *Host) showWhatLeaves(config node.Config, notLent error) {
 }
 
 // firstTime reports whether a one-time note is still due, and creates a marker file so that it is not shown again.
-func isNew(folder *state.Folder, file string) bool {
+func firstTime(folder *state.Folder, file string) bool {
 	_, err := os.Stat(folder.Path(file))
-	_ = folder.Write(file, nil) // on failure, the note is shown again next time
+	_ = folder.Write(file, nil) // ignore the error: at worst, the note is shown again
 	return err != nil
 }
 

@@ -52,7 +52,7 @@ func serverOptions(m configs.Model, t *dataset.Dataset) (o upstream.Options) {
 
 // renameLabels replaces t's labels with names, matching by name or by index (0 is the first). It reports whether all
 // matched.
-func takesLabels(t *dataset.Dataset, names []string) bool {
+func renameLabels(t *dataset.Dataset, names []string) bool {
 	if len(names) == 0 {
 		return true
 	}

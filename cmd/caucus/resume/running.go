@@ -14,36 +14,36 @@ import (
 )
 
 // showRunning shows the page of a node that runs, and how to start another one. It returns the link of that page.
-func (p *Place) showRunning(l *configs.Last) (page string) {
+func (s *Selection) showRunning(l *configs.Last) (page string) {
 	where := "It is still starting."
-	running, _ := api.FindRunning(p.machine) // ignore the error: only the page's link is missing then
+	running, _ := api.FindRunning(s.machine) // ignore the error: only the page's link is missing then
 	for _, r := range running {
 		if l.Password == r.Password {
 			page = r.URL + "/#password=" + r.Password
 			where = "Page: " + page
 		}
 	}
-	p.terminal.Println("Your node runs already.", where)
-	if others := slices.DeleteFunc(slices.Clone(p.others), inFolder(l.Folder)); len(others) > 0 {
-		p.terminal.Say("To start another one: %s", commands(others, p.others))
+	s.terminal.Println("Your node runs already.", where)
+	if others := slices.DeleteFunc(slices.Clone(s.others), inFolder(l.Folder)); len(others) > 0 {
+		s.terminal.Say("To start another one: %s", commands(others, s.others))
 	}
-	p.terminal.Say("To begin a new one: %s", Command(configs.Settings{"name": "NAME"}))
+	s.terminal.Say("To begin a new one: %s", Command(configs.Settings{"name": "NAME"}))
 	return page
 }
 
 // checkNoneRuns rejects privacy flags while a node that the user may mean is running: they would apply to a different node.
-func (p *Place) checkNoneRuns(wish configs.Wish, typed configs.Settings) error {
-	running, err := api.FindRunning(p.machine)
+func (s *Selection) checkNoneRuns(request configs.Request, typed configs.Settings) error {
+	running, err := api.FindRunning(s.machine)
 	if err != nil {
 		return err
 	}
 	var advice []string
 	for _, r := range running {
-		i := slices.IndexFunc(p.others, func(l *configs.Last) bool { return l.Password == r.Password })
-		switch name := wish.Given["name"]; {
+		i := slices.IndexFunc(s.others, func(l *configs.Last) bool { return l.Password == r.Password })
+		switch name := request.Given["name"]; {
 		case name != "" && name != r.Name:
 		case i >= 0:
-			advice = append(advice, p.stopFirst(p.others[i], typed))
+			advice = append(advice, s.stopFirst(s.others[i], typed))
 		default: // the node was started by a notebook or by "caucus up"
 			advice = append(advice, fmt.Sprintf("%s runs at %s. Stop it first, and start it again with the new settings", r.Name, r.URL))
 		}
@@ -55,10 +55,10 @@ func (p *Place) checkNoneRuns(wish configs.Wish, typed configs.Settings) error {
 }
 
 // stopFirst says how to give new settings to a node that runs.
-func (p *Place) stopFirst(l *configs.Last, typed configs.Settings) string {
+func (s *Selection) stopFirst(l *configs.Last, typed configs.Settings) string {
 	settings := maps.Clone(typed)
 	delete(settings, "name")
-	return fmt.Sprintf("%s runs. Stop it first, with Ctrl-C in its terminal. Then run:\n  %s", cmp.Or(l.Name, l.Folder), Restart(l.NameAmong(p.others), settings))
+	return fmt.Sprintf("%s runs. Stop it first, with Ctrl-C in its terminal. Then run:\n  %s", cmp.Or(l.Name, l.Folder), Restart(l.NameAmong(s.others), settings))
 }
 
 // Restart returns the command line that starts the named node with the settings s.

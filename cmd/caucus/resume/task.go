@@ -83,7 +83,7 @@ func AddNames(s configs.Settings, config node.Config, card ml.Card) {
 
 // KeepOldDefault sets --for anyone on a node created by an earlier release, so that it answers as before, unless --for is
 // set.
-func KeepMeaning(config *node.Config, flags *pflag.FlagSet) {
+func KeepOldDefault(config *node.Config, flags *pflag.FlagSet) {
 	if config.Folder.IsOld() && !flags.Changed("for") {
 		config.For = api.ForAnyone
 	}

@@ -84,7 +84,7 @@ func (t *Terminal) Progress(what string) func(part float64) {
 		if t.listener.Progress != nil {
 			t.listener.Progress(what, part)
 		}
-		if bar == nil && time.Since(start) > time.Second && screenOf(t.Err) != nil {
+		if bar == nil && time.Since(start) > time.Second && ttyOf(t.Err) != nil {
 			bar = progressbar.NewOptions(100, progressbar.OptionSetDescription(what), progressbar.OptionSetWriter(t.Err),
 				progressbar.OptionFullWidth(), progressbar.OptionOnCompletion(func() { fmt.Fprintln(t.Err) }))
 		}
@@ -112,7 +112,7 @@ func (w logWriter) Write(p []byte) (int, error) {
 }
 
 // ttyOf returns w as a file if it is a terminal, or nil.
-func screenOf(w io.Writer) *os.File {
+func ttyOf(w io.Writer) *os.File {
 	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		return f
 	}
@@ -128,7 +128,7 @@ const (
 
 // Paint colours a text, if w is a terminal that shows colours.
 func Paint(w io.Writer, color, text string) string {
-	f := screenOf(w)
+	f := ttyOf(w)
 	if os.Getenv("NO_COLOR") != "" || os.Getenv("TERM") == "dumb" || f == nil || !enableColors(f) {
 		return text
 	}

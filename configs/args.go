@@ -22,7 +22,7 @@ const Example = "flowers"
 
 // extensions lists the file extensions that imply each setting. Python-only model formats are included to get a helpful
 // error.
-var endings = map[string][]string{
+var extensions = map[string][]string{
 	"data":       {".csv", ".tsv", ".txt", ".data", ".arff", ".xlsx", ".xls", ".ods", ".parquet", ".jsonl", ".ndjson", ".gz", ".zip"},
 	"model-file": {".model", ".caucus", ".onnx", ".json", ".ubj", ".pkl", ".pickle", ".joblib", ".pt", ".pth", ".h5", ".keras", ".cbm"},
 	"config":     {".yaml", ".yml"},
@@ -89,7 +89,7 @@ func settingFor(word string, inMessage bool) string {
 	if strings.EqualFold(filepath.Ext(word), ".json") && jsonLines.Match(StartOf(word, 4<<20)) {
 		return "data"
 	}
-	for name, list := range endings {
+	for name, list := range extensions {
 		if slices.Contains(list, strings.ToLower(filepath.Ext(word))) && !strings.Contains(word, "#join=") && !isSite(word) {
 			return name
 		}
@@ -136,7 +136,7 @@ func StartOf(path string, size int64) []byte {
 }
 
 // FlagAliases maps flag names known from other programs, such as --target, to ours.
-func OtherNames(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+func FlagAliases(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 	switch name {
 	case "target":
 		return "label"
@@ -217,9 +217,9 @@ func SeveralModels(fs *pflag.FlagSet) string {
 var modelFlags = []string{"model-file", "llm", "upstream"}
 
 // allowEmpty wraps a flag so that it accepts an empty value, which clears the saved setting.
-type orNothing struct{ pflag.Value }
+type allowEmpty struct{ pflag.Value }
 
-func (o orNothing) Set(text string) error {
+func (o allowEmpty) Set(text string) error {
 	if text == "" {
 		return nil
 	}
