@@ -159,39 +159,25 @@ func (c columnNames) Set(text string) error {
 	return c.Value.Set(`"` + strings.NewReplacer(`"`, `""`, `,`, `","`).Replace(text) + `"`)
 }
 
-// onlyOnce makes a flag refuse a second value, where people would think that both count. Of other flags the last value
-// counts: scripts override settings so.
-func onlyOnce(fs *pflag.FlagSet, name, advice string) {
-	fs.Lookup(name).Value = single{fs.Lookup(name).Value, advice}
-}
+// unsplitList is a flag that can be repeated, and whose values are not split at commas.
+type unsplitList []string
 
+// single is a flag that notices a second value, where users might expect both to apply. Other flags silently take the
+// last value, which scripts use to override settings.
 type single struct {
 	pflag.Value
-	advice string
+	refusal  string // if set, a second value is an error with this advice
+	replaced bool   // a second value has replaced the first
 }
 
-func (s single) Set(text string) error {
+func (s *single) Set(text string) error {
 	if first := s.String(); first != "" && text != "" && text != first {
-		return fmt.Errorf("it takes one value, and has %q already. %s", first, s.advice)
+		if s.refusal != "" {
+			return fmt.Errorf("it takes one value, and has %q already. %s", first, s.refusal)
+		}
+		s.replaced = true
 	}
 	return s.Value.Set(text)
-}
-
-// noteRepeats makes a flag remember that a second value has taken the place of the first.
-func noteRepeats(fs *pflag.FlagSet, name string) {
-	fs.Lookup(name).Value = &repeated{Value: fs.Lookup(name).Value}
-}
-
-type repeated struct {
-	pflag.Value
-	overruled bool
-}
-
-func (r *repeated) Set(text string) error {
-	if first := r.String(); first != "" && text != "" && text != first {
-		r.overruled = true
-	}
-	return r.Value.Set(text)
 }
 
 // SeveralModels returns a warning if a command line names more than one model, or "". For backward compatibility this is
@@ -203,7 +189,7 @@ func SeveralModels(fs *pflag.FlagSet) string {
 	for _, name := range modelFlags {
 		if given[name] != "" {
 			named = append(named, name)
-			isRepeated = isRepeated || fs.Lookup(name).Value.(*repeated).overruled
+			isRepeated = isRepeated || fs.Lookup(name).Value.(*single).replaced
 		}
 	}
 	if len(named) < 2 && !isRepeated {

@@ -100,7 +100,7 @@ func (r Request) invites(l *Last) bool {
 
 // fits reports whether l last ran with the requested table and model.
 func (r Request) fits(l *Last) bool {
-	for _, name := range tableAndModel {
+	for _, name := range namesWith(selectsNode) {
 		if r.Given[name] != "" && r.Given.value(name) != l.Had.value(name) {
 			return false
 		}
@@ -121,7 +121,7 @@ func (r Request) LeavesTask(l *Last) bool { return r.OtherTask(l) && !r.adoptsTe
 // target.
 func (r Request) ChangesTask(l *Last) (certainly, perhaps bool) {
 	after := r.Given.over(l.Had)
-	if len(after.differences(l.Had, "data", "label", "sheet", "model-file", "upstream", "llm")) == 0 {
+	if len(after.differences(l.Had, namesWith(definesTask)...)) == 0 {
 		return false, false
 	}
 	old, wanted := l.Task, r.TaskOf(after, l.TeamLabels())
@@ -154,7 +154,7 @@ func (l *Last) NameAmong(all []*Last) string {
 
 // CalledBy returns the settings that make "caucus serve" pick this node out of all.
 func (l *Last) CalledBy(all []*Last) Settings {
-	if path := l.Had["config"]; path != "" && !l.typed.hasAny(ofModel) && l.typed["name"] == "" { // --config selects the node only if it would not override a typed model or name.
+	if path := l.Had["config"]; path != "" && !l.typed.hasAny(namesWith(definesModel)) && l.typed["name"] == "" { // --config selects the node only if it would not override a typed model or name.
 		return Settings{"config": path}
 	}
 	if !unnamed(l) {
@@ -202,11 +202,11 @@ func (l *Last) withKindUsed() *Last {
 // change.
 func (l *Last) Changes(now *Last) (changed, back Settings) {
 	l, now = l.withKindUsed(), now.withKindUsed()
-	if !l.WasServed() || len(l.Had.differences(now.Had, tableAndModel...)) == 0 && (l.Task.Target == "" || l.Task.is(now.Task)) {
+	if !l.WasServed() || len(l.Had.differences(now.Had, namesWith(selectsNode)...)) == 0 && (l.Task.Target == "" || l.Task.is(now.Task)) {
 		return nil, nil
 	}
 	changed, back = Settings{}, Settings{}
-	for _, name := range l.Had.differences(now.Had, slices.Concat(ofModel, []string{"lend", "tunnel", "hand-out", "test"})...) {
+	for _, name := range l.Had.differences(now.Had, namesWith(definesModel|sharing)...) {
 		if now.Had[name] != "" {
 			changed[name] = now.Had[name]
 		}
@@ -218,7 +218,7 @@ func (l *Last) Changes(now *Last) (changed, back Settings) {
 		back["label"] = cmp.Or(back["label"], l.Task.Target)
 		delete(changed, "as") // --as follows from the new label
 	}
-	for _, name := range l.Had.differences(back.over(now.Had), ofModel...) { // add settings that back would not restore yet
+	for _, name := range l.Had.differences(back.over(now.Had), namesWith(definesModel)...) { // add settings that back would not restore yet
 		back[name] = cmp.Or(l.Had[name], back[name])
 	}
 	if value, ok := back["as"]; ok && value == "" { // "number" is always saved, so empty means labels

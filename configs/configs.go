@@ -18,8 +18,6 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
 	"caucus/cluster/tunnel"
-	"caucus/ml/groups"
-	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
 )
@@ -29,9 +27,6 @@ const Flowers = "iris"
 
 // YesToAll is the value of --yes that confirms any question about a contest.
 const YesToAll = "all"
-
-// IsForOneStart reports whether a flag is never remembered, and has no say in which node starts.
-func IsForOneStart(name string) bool { return name == "new-contest" || name == "yes" }
 
 const defaultModel = "knn"
 
@@ -50,32 +45,11 @@ type Data struct {
 	IsQuiet    bool // don't print the notes about the table: the user has seen them already
 }
 
-// Flags declares the settings of d.
-func (d *Data) Flags(fs *pflag.FlagSet) {
-	fs.StringVar(&d.File, "data", "", "learn from this `FILE`: .csv, .xlsx and others, or a folder of pictures (default: iris, the flowers)")
-	fs.StringVar(&d.Label, "label", "", "predict this `COLUMN` (default: a good guess)")
-	fs.StringVar(&d.As, "as", "", "predict a column of numbers as `number` or as labels (default: up to 50 whole numbers are labels)")
-	fs.StringVar(&d.Sheet, "sheet", "", "`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)")
-	fs.StringSliceVar(&d.Drop, "drop", nil, "leave out these `COLUMNS`, with commas between")
-	drop := fs.Lookup("drop")
-	drop.Value, drop.DefValue = columnNames{drop.Value, drop.Value.(pflag.SliceValue)}, ""
-}
-
 // Fit says which model to fit.
 type Fit struct {
 	Data
 	Kind   string
 	Params map[string]string
-}
-
-// Flags declares the settings of f.
-func (f *Fit) Flags(fs *pflag.FlagSet) {
-	fs.StringVar(&f.Kind, "model", defaultModel, "`KIND` of model: "+strings.Join(train.Kinds(), ", ")+" (default: auto, but knn for the flowers)")
-	fs.Lookup("model").DefValue = "" // for the help
-	f.Data.Flags(fs)
-	fs.StringToStringVar(&f.Params, "params", nil, "settings of the model, named as in scikit-learn, such as `n_neighbors=7`")
-	params := fs.Lookup("params")
-	params.Value, params.DefValue = allowEmpty{params.Value}, ""
 }
 
 // Model says where a node's model comes from and what it shares. The model is fitted unless File, Upstream or LLM is set.
@@ -98,53 +72,11 @@ type Model struct {
 	DefaultKind  bool   // the user did not choose Kind
 }
 
-// Flags declares the settings of m.
-func (m *Model) Flags(fs *pflag.FlagSet) {
-	m.Fit.Flags(fs)
-	fs.Lookup("data").Usage = "learn from this `FILE`: .csv, .xlsx and others, or a folder of pictures (default: that of last time, else iris, the flowers)"
-	fs.Lookup("drop").Usage += "; +COLUMNS adds to those of last time"
-	fs.StringVar(&m.File, "model-file", "", "use a trained model: a `FILE` of \"caucus train\", an ONNX file, or XGBoost's JSON")
-	fs.StringVar(&m.Upstream, "upstream", "", "vote with a model server that already runs, such as a Flask app, at this `URL`")
-	fs.StringVar(&m.LLM, "llm", "", "vote with a language model that has OpenAI's API, at this `URL`; its key is in OPENAI_API_KEY")
-	fs.StringVar(&m.LLMModel, "llm-model", "", "`NAME` of the language model, such as llama3.2")
-	fs.StringVar(&m.LLMKeyFile, "llm-key-file", "", "`FILE` with the key of the language model (default: OPENAI_API_KEY)")
-	fs.IntVar(&m.Groups, "groups", groups.LeastRows, "teammates get the averages of groups of your rows; each group has at least `N` rows; 0: no groups")
-	fs.BoolVar(&m.Lend, "lend", false, "leave a copy of your model with each teammate: it votes while you are away")
-	fs.BoolVar(&m.HandOut, "hand-out", false, "give your table to members who have none, but hide 30% of its rows as a test")
-	fs.StringVar(&m.Test, "test", "", "measure each member on this `FILE` or folder: its rows go to them, and its answers stay here")
-	fs.BoolVar(&m.NewContest, "new-contest", false, "with --hand-out or --test: begin with an empty board; the marks so far are kept")
-	fs.StringVar(&m.Yes, "yes", "", "agree to the question about your contest that has this `CODE`; all agrees to any, unread")
-	fs.StringSliceVar(&m.FeatureNames, "feature-names", nil, "`NAMES` of the columns, if the model does not have them")
-	fs.StringSliceVar(&m.LabelNames, "label-names", nil, "`NAMES` of the labels, if the model does not have them")
-	for _, name := range modelFlags {
-		noteRepeats(fs, name)
-	}
-	onlyOnce(fs, "test", "Put all rows of the test into one file")
-}
-
 // Node says how a node runs.
 type Node struct {
 	config    node.Config
-	join      []string
+	join      unsplitList
 	tokenFile string
-}
-
-// Flags declares the settings of n.
-func (n *Node) Flags(fs *pflag.FlagSet) {
-	c := &n.config
-	fs.StringArrayVar(&n.join, "join", nil, "join a teammate: the `LINK` that their node prints; host:port is enough on this machine")
-	fs.StringVar(&c.Name, "name", "", "`NAME` that the others see; a new name begins a new node (default: yours and the kind of model, such as ana-knn)")
-	fs.StringVar(&c.Listen, "listen", "", "answer at this `HOST:PORT`, or at a port alone (default: the first free port from 5001)")
-	fs.StringVar(&c.PublicURL, "public-url", "", "`URL` of this node for the Internet (default: that of ngrok, if it runs)")
-	fs.StringVar(&c.Tunnel, "tunnel", "", "let the whole Internet reach this node through `SERVER`: ngrok, cloudflared, or an SSH server such as srv.us; --tunnel= ends it")
-	fs.StringVar(&c.For, "for", "", "`WHOSE` rows you ask about: me or anyone. Without it, or with --for=, a row counts as yours if it is like those of your table")
-	fs.BoolVar(&c.Nearby, "nearby", true, "find teammates in the same network, and be found there")
-	fs.BoolVar(&c.Here, "here", false, "let no question and no labelled row leave: only your model and lent copies answer")
-	fs.BoolVar(&c.MembersOnly, "members-only", false, "answer nobody without a password, here and at teammates' nodes")
-	fs.StringSliceVar(&c.LabelsFrom, "labels-from", nil, "also learn from the labelled rows of these members: `NAMES`, or members for everyone")
-	fs.StringSliceVar(&c.Origins, "allow-origin", nil, "let web pages of other sites ask this node: `ORIGINS` such as https://ana.github.io, or * for all")
-	fs.String("config", "", "read settings from this `FILE.yaml`")
-	fs.StringVar(&n.tokenFile, "token-file", "", "`FILE` with a token for nodes that start together; the first one makes it")
 }
 
 // LinkError says what is wrong with a link of --join.

@@ -20,8 +20,7 @@ func load(t *testing.T, args ...string) (configs.Model, node.Config, error) {
 	var m configs.Model
 	var n configs.Node
 	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
-	m.Flags(fs)
-	n.Flags(fs)
+	configs.Flags(fs, &m, &n)
 	if err := fs.Parse(args); err != nil {
 		t.Fatal(err)
 	}

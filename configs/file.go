@@ -59,7 +59,7 @@ func readFile(path string) (map[string]entry, error) {
 // resolvePath resolves a relative path from a settings file: first in the working directory, then next to that file.
 func resolvePath(settings, name, value string) string {
 	beside := filepath.Join(filepath.Dir(settings), value)
-	if !isFile(name) || value == "" || filepath.IsAbs(value) || exists(value) || !exists(beside) {
+	if !IsFile(name) || value == "" || filepath.IsAbs(value) || exists(value) || !exists(beside) {
 		return value
 	}
 	return beside

@@ -22,8 +22,7 @@ func start(t *testing.T, folder, command string) (all string, notes []string) {
 	var m configs.Model
 	var n configs.Node
 	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
-	m.Flags(fs)
-	n.Flags(fs)
+	configs.Flags(fs, &m, &n)
 	if err := fs.Parse(strings.Fields(command)); err != nil {
 		t.Fatal(err)
 	}
@@ -206,8 +205,7 @@ func TestAnEditOfAFileDropsNoColumnThatIsPredicted(t *testing.T) {
 func TestEachSettingOfAFileCountsOnAllDays(t *testing.T) {
 	t.Chdir(t.TempDir())
 	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
-	new(configs.Model).Flags(fs)
-	new(configs.Node).Flags(fs)
+	configs.Flags(fs, new(configs.Model), new(configs.Node))
 	values := map[string]string{"bool": "true", "int": "7", "stringToString": "C=3"}
 	fs.VisitAll(func(f *pflag.Flag) {
 		if err := os.WriteFile("c.yaml", []byte(f.Name+": "+cmp.Or(values[f.Value.Type()], "x")), 0o600); err != nil {

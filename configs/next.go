@@ -143,7 +143,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	maps.DeleteFunc(next.Settings, func(name, value string) bool {
 		return value == "" && name != "for" && name != "tunnel" && all["config"] == ""
 	})
-	for _, name := range []string{"hand-out", "test"} {
+	for _, name := range namesWith(sharing) {
 		if _, stays := all[name]; !stays && earlier[name] != "" && earlier[name] != "false" {
 			notes = append(notes, fmt.Sprintf("--%s was for another table, so it is off now. Type it again if you want it", name))
 		}

@@ -21,7 +21,7 @@ const maxLines = 10
 // daily.
 func lineOf(s Settings, joins bool) string {
 	line := url.Values{}
-	for _, name := range slices.Concat(ofModel, []string{"name", "config", "listen"}) {
+	for _, name := range append(namesWith(definesModel|selectsNode), "name", "listen") {
 		if s[name] != "" {
 			line.Set(name, s[name])
 		}
@@ -50,7 +50,7 @@ func (r Request) started(l *Last) bool {
 }
 
 // AsksForNew reports whether a table, a model or a link is given.
-func (r Request) AsksForNew() bool { return r.Given.hasAny(tableAndModel) || len(r.Links) > 0 }
+func (r Request) AsksForNew() bool { return r.Given.hasAny(namesWith(selectsNode)) || len(r.Links) > 0 }
 
 // withoutReserved removes the nodes that other lines of the same script may be starting right now. A script that runs one
 // node at a time reserves none, and a plain "serve" still resumes the node of "serve x.csv".

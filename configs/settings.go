@@ -16,14 +16,8 @@ import (
 // Settings maps the names of flags to their values as text.
 type Settings map[string]string
 
-var (
-	// These settings say where the model comes from. Only one of them counts.
-	sources = []string{"model-file", "upstream", "llm", "model"}
-	// These tell one node of a person from the others.
-	tableAndModel = slices.Concat(sources, []string{"data", "config"})
-	// These make a model what it is.
-	ofModel = slices.Concat(sources, []string{"data", "label", "as", "drop", "sheet", "params", "feature-names", "label-names", "llm-model"})
-)
+// sources are the settings that say where the model comes from, in order of precedence. Only one of them applies.
+var sources = []string{"model-file", "upstream", "llm", "model"}
 
 // over returns earlier overridden by s. It drops earlier settings that s makes obsolete, such as the label of a replaced
 // table.
@@ -49,13 +43,13 @@ func (s Settings) over(earlier Settings) Settings {
 		}
 		// Keep the server's settings if no earlier model was saved: a --config file may name the same server at each start.
 		if name, old := earlier.Model(); earlier[name] != "" && old != value {
-			end("feature-names", "label-names", "llm-model", "llm-key-file")
+			end(namesWith(perServer)...)
 		}
 	}
 	if value, ok := s["data"]; ok {
 		end("model-file")
 		if value != earlier["data"] {
-			end("label", "as", "drop", "params", "sheet", "hand-out", "test")
+			end(namesWith(perTable)...)
 			if s["model-file"] == "" {
 				end("feature-names", "label-names") // the new table provides the names
 			}
@@ -116,7 +110,7 @@ func (s Settings) DefaultKind() string {
 // name, model and --config file. Call it before Load.
 func Typed(fs *pflag.FlagSet) Settings {
 	s := Given(fs)
-	for _, name := range slices.Concat(ofModel, []string{"name", "config"}) {
+	for _, name := range append(namesWith(definesModel|selectsNode), "name") {
 		if value := os.Getenv(envName(name)); value != "" && !fs.Changed(name) {
 			s[name] = absolute(name, value)
 		}
@@ -142,12 +136,8 @@ func Given(fs *pflag.FlagSet) Settings {
 
 // absolute makes value an absolute path if the named setting is a file.
 func absolute(name, value string) string {
-	if isFile(name) && value != "" && value != Flowers {
+	if IsFile(name) && value != "" && value != Flowers {
 		value, _ = filepath.Abs(value)
 	}
 	return value
-}
-
-func isFile(name string) bool {
-	return slices.Contains([]string{"data", "test", "model-file", "config", "token-file", "llm-key-file"}, name)
 }

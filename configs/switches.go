@@ -21,7 +21,7 @@ var strictest = Settings{"members-only": "true", "here": "true", "groups": "0"}
 func OnlyPrivacy(fs *pflag.FlagSet) bool {
 	switches, others := 0, 0
 	fs.Visit(func(f *pflag.Flag) {
-		ends := slices.Contains([]string{"tunnel", "lend", "hand-out", "test"}, f.Name) && f.Value.String() == f.DefValue
+		ends := slices.Contains(namesWith(sharing), f.Name) && f.Value.String() == f.DefValue
 		if strictest[f.Name] != "" || f.Name == "drop" || ends {
 			switches++
 		} else if f.Name != "name" && f.Name != "nearby" && !IsForOneStart(f.Name) {
@@ -34,7 +34,7 @@ func OnlyPrivacy(fs *pflag.FlagSet) bool {
 // backupOf returns the settings that are saved a second time, in foundFile. It skips those that came from the environment.
 func backupOf(all, kept Settings) Settings {
 	backup := Settings{}
-	for _, name := range []string{"members-only", "here", "groups", "data", "label", "sheet", "drop", "hand-out", "test"} {
+	for _, name := range namesWith(backedUp) {
 		if value := cmp.Or(kept[name], all[name]); value != "" && kept[name]+kept["config"] != "" {
 			backup[name] = value
 		}

@@ -14,7 +14,7 @@ import (
 )
 
 func trainCommand() *cobra.Command {
-	var f configs.Fit
+	var settings configs.Model
 	var save string
 	cmd := &cobra.Command{
 		Use:   "train [FILE]",
@@ -27,14 +27,14 @@ func trainCommand() *cobra.Command {
 				return terminal.WithCode(terminal.ExitUsage, err)
 			}
 			if !cmd.Flags().Changed("model") {
-				f.Kind = configs.Given(cmd.Flags()).DefaultKind()
+				settings.Kind = configs.Given(cmd.Flags()).DefaultKind()
 			}
-			t, err := here.OpenTable(f.Data)
+			t, err := here.OpenTable(settings.Data)
 			if err != nil {
 				return err
 			}
 			dropped := t.Dropped // copied here, so that a large t can be garbage-collected during training
-			m, err := here.FitModel(cmd.Context(), t, f, train.Options{Save: save != ""})
+			m, err := here.FitModel(cmd.Context(), t, settings.Fit, train.Options{Save: save != ""})
 			if err != nil {
 				return err
 			}
@@ -45,7 +45,7 @@ func trainCommand() *cobra.Command {
 			return state.Save(save, m.Save)
 		},
 	}
-	f.Flags(cmd.Flags())
+	settings.TrainFlags(cmd.Flags())
 	cmd.Flags().StringVar(&save, "save", "", "`FILE` to write the model to")
 	return cmd
 }

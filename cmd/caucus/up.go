@@ -29,7 +29,7 @@ import (
 )
 
 func upCommand() *cobra.Command {
-	var data configs.Data
+	var settings configs.Model
 	var noBrowser bool
 	cmd := &cobra.Command{
 		Use:   "up [FILE]",
@@ -47,14 +47,14 @@ together whose rows differ. The folder "flowers" is built in.`,
 			if err := configs.Load(cmd.Flags()); err != nil {
 				return terminal.WithCode(terminal.ExitUsage, err)
 			}
-			team, err := openTeam(data)
+			team, err := openTeam(settings.Data)
 			if err != nil {
 				return err
 			}
 			return up(cmd.Context(), team, !noBrowser && hasBrowser())
 		},
 	}
-	data.Flags(cmd.Flags())
+	settings.UpFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&noBrowser, "no-browser", false, "don't open the page in the browser")
 	return cmd
 }

@@ -1,12 +1,17 @@
 package host
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/spf13/pflag"
+
 	"caucus/configs"
+	"caucus/node/api"
 )
 
 func TestAHugeModelFileIsRefusedUnread(t *testing.T) {
@@ -27,5 +32,18 @@ func TestAHugeModelFileIsRefusedUnread(t *testing.T) {
 			t.Errorf("%q: got %v, want %q", start, err, want)
 		}
 		os.Remove(path)
+	}
+}
+
+func TestEachSettingOfThePageIsAFlag(t *testing.T) {
+	flags := pflag.NewFlagSet("serve", pflag.ContinueOnError)
+	new(Command).SettingFlags(flags)
+	convertedBySetFlags := []string{"drop", "params", "tunnel", "join"}
+	for name, field := range pageFields(new(api.Settings)) {
+		flag, kind := flags.Lookup(name), strings.TrimLeft(fmt.Sprintf("%T", field), "*")
+		isPlain := flag != nil && flag.Value.Type() == kind && (kind == "string" || kind == "bool")
+		if flag == nil || !isPlain && !slices.Contains(convertedBySetFlags, name) {
+			t.Errorf("%s in api.Settings needs a string or bool setting in configs/table.go, or code in setFlags", name)
+		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -32,18 +33,27 @@ var switches = map[string]string{
 	"tunnel":       "Everybody on the Internet can reach this node through srv.us, which sees the questions of guests and their answers.",
 }
 
+// pageFields returns a pointer to each field of s, by the name of its flag.
+func pageFields(s *api.Settings) map[string]any {
+	fields := map[string]any{}
+	for field, value := range reflect.ValueOf(s).Elem().Fields() {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		fields[name] = value.Addr().Interface()
+	}
+	return fields
+}
+
 // setFlags sets flags from a PATCH /settings body. File names refer to uploads, so the page cannot name other local files.
 func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 	now, typed := h.shown.Load().Settings, configs.Settings{}
-	for name, text := range map[string]*string{"data": to.Data, "label": to.Label, "as": to.As, "sheet": to.Sheet, "model": to.Model, "test": to.Test, "join": to.Join} {
-		if text != nil {
-			typed[name] = *text
-		}
+	if to.Join != nil {
+		h.addInvitedPrivacy(typed, *to.Join)
 	}
-	h.invitedPrivacy(typed)
-	for name, on := range map[string]*bool{"lend": to.Lend, "here": to.Here, "members-only": to.MembersOnly, "hand-out": to.HandOut, "new-contest": to.NewContest} {
-		if on != nil {
-			typed[name] = strconv.FormatBool(*on)
+	for name, field := range pageFields(&to) {
+		if text, ok := field.(**string); ok && *text != nil && name != "name" { // prepare renames the node, without --name
+			typed[name] = **text
+		} else if on, ok := field.(**bool); ok && *on != nil {
+			typed[name] = strconv.FormatBool(**on)
 		}
 	}
 	if to.Tunnel != nil {
@@ -64,7 +74,7 @@ func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 	}
 	for name, text := range typed {
 		var err error
-		if (name == "data" || name == "test") && text != "" {
+		if configs.IsFile(name) && text != "" {
 			text, err = h.files.Path(text)
 		}
 		if err = cmp.Or(err, flags.Set(name, text)); err != nil {
@@ -80,9 +90,9 @@ var (
 	pastedDrop   = regexp.MustCompile(` --drop ["'“]?(\+.+?)["'”]? --`)
 )
 
-// invitedPrivacy returns the privacy flags of a pasted invitation, but only those that make this node share less.
-func (h *runner) invitedPrivacy(typed configs.Settings) {
-	line, minRows := typed["join"], h.plan.model.Groups
+// addInvitedPrivacy adds the privacy flags of a pasted invitation to typed, but only if they make this node share less.
+func (h *runner) addInvitedPrivacy(typed configs.Settings, line string) {
+	minRows := h.plan.model.Groups
 	for _, name := range []string{"members-only", "here"} {
 		if strings.Contains(line, " --"+name) {
 			typed[name] = "true"
@@ -143,12 +153,19 @@ func (h *runner) setPlan(p *plan) {
 	}
 	shown := &api.Setup{
 		Settings: api.Settings{
-			Data: name(p.files()[0]), Test: name(p.files()[1]), Label: new(cmp.Or(p.label, card.Target)), As: &m.As, Sheet: &m.Sheet,
-			Drop: new(append([]string{}, c.Drop...)), Model: &kind, Params: &params, Name: &p.next.Name,
-			Lend: &m.Lend, Here: &c.Here, MembersOnly: &c.MembersOnly, HandOut: &m.HandOut, Tunnel: new(c.Tunnel != ""),
+			Data: name(p.files()[0]), Test: name(p.files()[1]), Label: new(cmp.Or(p.label, card.Target)),
+			Drop: new(append([]string{}, c.Drop...)), Model: &kind, Params: &params, Name: &p.next.Name, Tunnel: new(c.Tunnel != ""),
 		},
 		Flowers: p.hasFlowers(), Command: resume.Restart(h.selected.Name, command),
 		About: describe.About(card, c.Model, c.Drop), Notes: p.notes, Kinds: modelKinds(), Switches: switches,
+	}
+	for name, field := range pageFields(&shown.Settings) { // the remaining fields show the values of their flags
+		value := p.flags.Lookup(name).Value.String()
+		if text, ok := field.(**string); ok && *text == nil && name != "join" {
+			*text = &value
+		} else if on, ok := field.(**bool); ok && *on == nil && !configs.IsForOneStart(name) {
+			*on = new(value == "true")
+		}
 	}
 	if t := c.Contest.Taken; t != nil {
 		shown.Taken = t.KeeperName

@@ -45,6 +45,7 @@ type runner struct {
 type plan struct {
 	config node.Config
 	model  configs.Model
+	flags  *pflag.FlagSet
 	next   configs.Next     // the settings to save for the next start
 	typed  configs.Settings // the settings that the page changed for this plan
 	label  string           // the column to predict, as its file spells it; may be empty
@@ -59,7 +60,7 @@ func (p *plan) files() []string { return []string{p.next.Now["data"], p.next.Now
 // makePlan opens the model that the flags name. given has the settings requested now, without those restored from last
 // time.
 func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet, next configs.Next, given configs.Settings, notes []string) (*plan, error) {
-	p := &plan{next: next, notes: []string{}}
+	p := &plan{flags: flags, next: next, notes: []string{}}
 	heard := h.listening(terminal.Listener{Progress: h.setProgress, Said: func(message string) {
 		p.notes = append(p.notes, h.files.Short(strings.TrimPrefix(message, "Note: ")))
 	}})

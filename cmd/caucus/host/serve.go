@@ -32,10 +32,7 @@ type Command struct {
 }
 
 // SettingFlags declares the settings of a node and of its model.
-func (s *Command) SettingFlags(flags *pflag.FlagSet) {
-	s.model.Flags(flags)
-	s.node.Flags(flags)
-}
+func (s *Command) SettingFlags(flags *pflag.FlagSet) { configs.Flags(flags, &s.model, &s.node) }
 
 // Flags declares all flags of "caucus serve".
 func (s *Command) Flags(flags *pflag.FlagSet) {
