@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,10 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/identity"
-	"caucus/cluster/state"
-	"caucus/cmd/caucus/host"
-	"caucus/configs"
-	"caucus/node"
 	"caucus/node/api"
 )
 
@@ -92,33 +86,6 @@ func namesModel(arg string) bool {
 		return exists(arg)
 	}
 	return false
-}
-
-// useFile makes a ask a model file. Its node listens on this machine only, and other commands do not see it.
-func (a *asker) useFile(ctx context.Context, path string) (stop func(), err error) {
-	if a.node != "" {
-		return nil, usageError("%s answers by itself: leave out --node", path)
-	}
-	model, err := host.LoadModel(configs.Model{File: path})
-	if err != nil {
-		return nil, err
-	}
-	root, err := os.MkdirTemp("", "caucus-")
-	if err != nil {
-		return nil, state.CannotWrite(os.TempDir(), err)
-	}
-	here.Machine.Home, here.Machine.Owner = root, "file"
-	config := node.Config{Model: model, For: api.ForAnyone, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
-	n, err := node.Start(ctx, here.Assemble(config, 0))
-	if err != nil {
-		os.RemoveAll(root)
-		return nil, err
-	}
-	a.node = n.PageLink()
-	return func() {
-		n.Close()
-		os.RemoveAll(root)
-	}, nil
 }
 
 // ask sends one request to the node, and shows the reply to people or prints it as JSON.

@@ -42,12 +42,15 @@ A model file or a packed team answers without a running node.`,
   caucus consensus team.caucus new.csv --save out.csv`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if (len(args) > 1 || len(args) == 1 && file.Data != "") && namesModel(args[0]) {
-				stop, err := a.useFile(cmd.Context(), args[0])
+				if a.node != "" {
+					return usageError("%s answers by itself: leave out --node", args[0])
+				}
+				link, stop, err := here.StartFile(cmd.Context(), args[0])
 				if err != nil {
 					return err
 				}
 				defer stop()
-				args = args[1:]
+				a.node, args = link, args[1:]
 			}
 			if file.Data == "" && len(args) == 1 && (isTableFile(args[0]) || hasPictures(args[0]) || file.Save != "" && picture.HasEnding(args[0])) {
 				file.Data = args[0]

@@ -51,11 +51,6 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.
 	return d, nil
 }
 
-// Assemble finishes a node whose model is open already. Teammates get groups of at least leastRows rows, or none with 0.
-func (h *Host) Assemble(config node.Config, leastRows int) node.Config {
-	return h.assemble(draft{Config: config}, configs.Model{Groups: leastRows})
-}
-
 // assemble completes a node's configuration. Every command that starts a node calls it, and so does Preview, so that the
 // privacy sheet shows what the node would really send.
 func (h *Host) assemble(d draft, settings configs.Model) node.Config {

@@ -7,18 +7,16 @@
 //
 // serve.go reads a command line, runner.go starts the node, and change.go replaces it. model.go, upstream.go and
 // contest.go open its model and its test, and assemble.go puts them together. screen.go prints what happens
-// meanwhile, and page.go says the same to the page. child.go runs the node of a notebook.
+// meanwhile, and page.go says the same to the page. child.go runs a notebook's node, and demo.go runs "caucus up".
 package host
 
 import (
-	"context"
 	"log/slog"
 	"os"
 	"runtime/debug"
 
 	"caucus/cluster/machine"
 	"caucus/cmd/caucus/terminal"
-	"caucus/node"
 )
 
 // A Host starts nodes on one machine, and prints their status for the user.
@@ -47,12 +45,6 @@ func (h *Host) lowerGCTarget() (restore func()) {
 	}
 	usual := debug.SetGCPercent(25)
 	return func() { debug.SetGCPercent(usual) }
-}
-
-// Show prints the news of a node that was not started by Serve, until ctx or the node ends.
-func (h *Host) Show(ctx context.Context, n *node.Node) error {
-	_, err := (&screen{Host: h, Node: n}).begin().watch(ctx, nil)
-	return err
 }
 
 func exists(path string) bool {

@@ -9,10 +9,12 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"log/slog"
 	"os"
 	"slices"
 	"strconv"
 
+	"caucus/cluster/state"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
 	"caucus/ml"
@@ -20,8 +22,10 @@ import (
 	"caucus/ml/onnx"
 	"caucus/ml/table"
 	"caucus/ml/train"
+	"caucus/node"
 	"caucus/node/addon/lend"
 	"caucus/node/addon/pack"
+	"caucus/node/api"
 )
 
 // openModel fits, loads or connects to a node's model, and opens its training table if that is known. If joins is true, a
@@ -156,4 +160,28 @@ func (h *Host) FitModel(ctx context.Context, t *dataset.Dataset, f configs.Fit, 
 	o.Kind, o.Params, o.Progress = f.Kind, params, h.Terminal.Progress("learning")
 	o.Progress(0)
 	return train.New(ctx, t, o)
+}
+
+// StartFile starts a temporary node for a model file on the loopback interface, and returns the link to its page. It moves
+// h.Machine's home to a temporary folder, so that other commands do not see the node.
+func (h *Host) StartFile(ctx context.Context, path string) (link string, stop func(), err error) {
+	model, err := LoadModel(configs.Model{File: path})
+	if err != nil {
+		return "", nil, err
+	}
+	root, err := os.MkdirTemp("", "caucus-")
+	if err != nil {
+		return "", nil, state.CannotWrite(os.TempDir(), err)
+	}
+	h.Machine.Home, h.Machine.Owner = root, "file"
+	config := node.Config{Model: model, For: api.ForAnyone, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
+	n, err := node.Start(ctx, h.assemble(draft{Config: config}, configs.Model{}))
+	if err != nil {
+		os.RemoveAll(root)
+		return "", nil, err
+	}
+	return n.PageLink(), func() {
+		n.Close()
+		os.RemoveAll(root)
+	}, nil
 }

@@ -1,0 +1,141 @@
+package host
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"caucus"
+	"caucus/cluster/identity"
+	"caucus/cmd/caucus/resume"
+	"caucus/configs"
+	"caucus/ml/dataset"
+	"caucus/ml/groups"
+	"caucus/ml/train"
+	"caucus/node"
+	"caucus/node/api"
+)
+
+// A demoNode is one of the nodes that "caucus up" starts.
+type demoNode struct {
+	name, kind string
+	table      *dataset.Dataset
+}
+
+// openTeam plans three nodes that share one table or, if data names a folder, one node for each file in it.
+func (h *Host) openTeam(data configs.Data) (team []demoNode, err error) {
+	kinds := []string{"knn", "randforest", "svm"}
+	list, open := os.ReadDir, h.OpenTable
+	if data.File == configs.Example && !exists(data.File) {
+		data.File, list, open = "docs/flowers", caucus.Flowers.ReadDir, openExample
+	} else if info, err := os.Stat(data.File); err != nil || !info.IsDir() || exists(filepath.Join(data.File, "_SUCCESS")) { // _SUCCESS marks a folder as one Spark table
+		t, err := h.OpenTable(data)
+		for _, kind := range kinds {
+			team = append(team, demoNode{kind, kind, t})
+		}
+		return team, err
+	}
+	files, err := list(data.File)
+	if err != nil {
+		return nil, err
+	}
+	var said []string
+	for _, file := range files {
+		name, _, _ := strings.Cut(file.Name(), ".")
+		if name == "" || file.IsDir() || strings.HasSuffix(file.Name(), ".md") {
+			continue
+		}
+		if len(team) == maxDemoNodes {
+			return nil, fmt.Errorf("%s has more than %d files: each gets a node of its own, and so many are too much for one machine", data.File, maxDemoNodes)
+		}
+		one := data
+		one.File, one.InTeam = filepath.Join(data.File, file.Name()), true
+		t, err := open(one, said...)
+		if err != nil {
+			return nil, err
+		}
+		said = append(said, t.Notes...)
+		team = append(team, demoNode{name, kinds[len(team)%len(kinds)], t})
+	}
+	if len(team) == 0 {
+		return nil, fmt.Errorf("%s has no files", data.File)
+	}
+	return team, nil
+}
+
+const maxDemoNodes = 20
+
+// openExample reads a table of the built-in example folder. It has the signature of OpenTable.
+func openExample(data configs.Data, _ ...string) (*dataset.Dataset, error) {
+	text, err := caucus.Flowers.ReadFile(filepath.ToSlash(data.File))
+	if err != nil {
+		return nil, err
+	}
+	return dataset.Read(bytes.NewReader(text), dataset.Options{Label: data.Label, As: data.As, Drop: data.Drop})
+}
+
+// Up runs the nodes of "caucus up" until ctx ends. Once all have joined, it calls ready with the last node and their number.
+func (h *Host) Up(ctx context.Context, data configs.Data, ready func(last *node.Node, count int) error) error {
+	team, err := h.openTeam(data)
+	if err != nil {
+		return err
+	}
+	root, err := h.Machine.Folder("")
+	if err != nil {
+		return err
+	}
+	var last *node.Node      // the node started last, which other commands ask by default
+	var join []identity.Link // the link to that node
+	ports := freePorts(filepath.Join(root, "nodes"), len(team))
+	for i, s := range team {
+		m, err := h.FitModel(ctx, s.table, configs.Fit{Kind: s.kind}, train.Options{})
+		if err != nil {
+			return err
+		}
+		config := node.Config{Name: s.name, Model: m, Table: s.table, For: api.ForAnyone, Join: join, StateRoot: filepath.Join(root, "up")}
+		config.Setup.Fixed = `"caucus up" only shows how a team works. For a node of your own, press Ctrl-C and run: ` + resume.Command(nil)
+		config = h.assemble(draft{Config: config}, configs.Model{Groups: groups.LeastRows})
+		if config.Folder, err = config.OpenFolder(); err != nil {
+			return err
+		}
+		if err := config.Folder.Write("port", []byte(ports[i])); err != nil { // the node tries its saved port first
+			return err
+		}
+		if last, err = node.Start(ctx, config); err != nil {
+			return err
+		}
+		defer last.Close()
+		if err := <-last.Joined(); err != nil {
+			return err
+		}
+		token, _ := config.Folder.Token()
+		join = []identity.Link{{URL: last.URL(), Token: &token}}
+	}
+	if err := ready(last, len(team)); err != nil {
+		return err
+	}
+	_, err = (&screen{Host: h, Node: last}).begin().watch(ctx, nil)
+	return err
+}
+
+// freePorts returns 5001, which all examples use, and then ports that no saved node has: teammates expect it at its old
+// port.
+func freePorts(nodes string, count int) (ports []string) {
+	var taken []string
+	folders, _ := os.ReadDir(nodes) // the folder does not exist before the first start
+	for _, folder := range folders {
+		text, _ := os.ReadFile(filepath.Join(nodes, folder.Name(), "port"))
+		taken = append(taken, string(text))
+	}
+	for port := 5001; len(ports) < count; port++ {
+		if text := strconv.Itoa(port); port == 5001 || !slices.Contains(taken, text) {
+			ports = append(ports, text)
+		}
+	}
+	return ports
+}
