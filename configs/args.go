@@ -20,8 +20,7 @@ import (
 // Example is the folder with three tables that "caucus up" has built in.
 const Example = "flowers"
 
-// extensions lists the file extensions that imply each setting. Python-only model formats are included to get a helpful
-// error.
+// extensions lists the file extensions that imply each setting. Python-only models are included for a helpful error.
 var extensions = map[string][]string{
 	"data":       {".csv", ".tsv", ".txt", ".data", ".arff", ".xlsx", ".xls", ".ods", ".parquet", ".jsonl", ".ndjson", ".gz", ".zip"},
 	"model-file": {".model", ".caucus", ".onnx", ".json", ".ubj", ".pkl", ".pickle", ".joblib", ".pt", ".pth", ".h5", ".keras", ".cbm"},
@@ -83,8 +82,7 @@ func oneTooMany(word string) error {
 	return fmt.Errorf(`%s is one word too many. A name with a blank needs quotes, such as "my data.csv" or --name "Ana Lee". The column to predict needs --label`, word)
 }
 
-// settingFor returns the setting that a positional argument implies, or "". In a pasted message, only file extensions
-// count.
+// settingFor returns the setting that a positional argument implies, or "". In a pasted message, only extensions count.
 func settingFor(word string, inMessage bool) string {
 	if strings.EqualFold(filepath.Ext(word), ".json") && jsonLines.Match(StartOf(word, 4<<20)) {
 		return "data"

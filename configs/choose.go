@@ -117,8 +117,7 @@ func (r Request) OtherTask(l *Last) bool {
 // LeavesTask reports whether the request changes l's task, other than by adopting the task of l's team.
 func (r Request) LeavesTask(l *Last) bool { return r.OtherTask(l) && !r.adoptsTeamTask(l) }
 
-// ChangesTask reports whether the request certainly, or perhaps, changes l's task. A model file or server may not name its
-// target.
+// ChangesTask reports whether the request changes l's task. That is uncertain if a model file or server names no target.
 func (r Request) ChangesTask(l *Last) (certainly, perhaps bool) {
 	after := r.Given.over(l.Had)
 	if len(after.differences(l.Had, namesWith(definesTask)...)) == 0 {
@@ -198,8 +197,7 @@ func (l *Last) withKindUsed() *Last {
 	return &used
 }
 
-// Changes compares the table and model of two starts. It returns the changed settings, and the settings that undo the
-// change.
+// Changes compares the table and model of two starts. It returns the changed settings, and settings that undo them.
 func (l *Last) Changes(now *Last) (changed, back Settings) {
 	l, now = l.withKindUsed(), now.withKindUsed()
 	if !l.WasServed() || len(l.Had.differences(now.Had, namesWith(selectsNode)...)) == 0 && (l.Task.Target == "" || l.Task.is(now.Task)) {

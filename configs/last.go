@@ -184,8 +184,7 @@ func (l *Last) readTyped(folder, pending string) error {
 	return err
 }
 
-// readTeam loads the node's token, teammates and whether it has labelled rows. Damaged files are reported when the node
-// starts.
+// readTeam loads the token, the teammates and whether there are labelled rows. node.Start reports damaged files.
 func (l *Last) readTeam(folder string) {
 	key, token, err := state.Peek(folder)
 	if err != nil {

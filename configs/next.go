@@ -94,8 +94,7 @@ func (f found) flushPending(folder *state.Folder) {
 	_ = folder.Keep(foundFile, text)
 }
 
-// AsLast returns the running node's settings as a Last. A change from the page builds on it, without rereading the
-// environment.
+// AsLast returns the running node's settings as a Last, so that a change from the page need not reread the environment.
 func (n Next) AsLast(folder *state.Folder) *Last {
 	l := ReadLast(folder.Path(""))
 	l.typed, l.Had, l.kind, l.notes = n.Settings, maps.Clone(n.Now), n.kind, nil
@@ -136,8 +135,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 		delete(given, "drop")
 		next.Settings["drop"] = dropMore(fs, given.over(earlier)["drop"], more)
 	}
-	// An empty value (--drop=) deletes a setting. It is saved only where an old default or the --config file would undo
-	// that.
+	// An empty value (--drop=) deletes a setting. Save it only if an old default or the --config file would undo that.
 	all := given.over(earlier)
 	next.ended = l.endedBy(all, file)
 	maps.DeleteFunc(next.Settings, func(name, value string) bool {

@@ -17,8 +17,7 @@ type Script struct {
 
 const maxLines = 10
 
-// lineOf encodes the settings that identify a command line in a script. It omits the join link itself, which may change
-// daily.
+// lineOf encodes the settings that identify a command line in a script. It omits the link, which may change daily.
 func lineOf(s Settings, joins bool) string {
 	line := url.Values{}
 	for _, name := range append(namesWith(definesModel|selectsNode), "name", "listen") {

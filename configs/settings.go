@@ -19,8 +19,7 @@ type Settings map[string]string
 // sources are the settings that say where the model comes from, in order of precedence. Only one of them applies.
 var sources = []string{"model-file", "upstream", "llm", "model"}
 
-// over returns earlier overridden by s. It drops earlier settings that s makes obsolete, such as the label of a replaced
-// table.
+// over returns earlier overridden by s, without settings that s makes obsolete, such as the label of a replaced table.
 func (s Settings) over(earlier Settings) Settings {
 	left := Settings{}
 	maps.Copy(left, earlier)
@@ -37,7 +36,7 @@ func (s Settings) over(earlier Settings) Settings {
 		end(sources...)
 		if value != earlier[source] {
 			end("params")
-			if source == "model-file" {
+			if source == "model-file" { // a trained model does not use the earlier table
 				end("data", "label", "as", "drop", "sheet", "hand-out")
 			}
 		}

@@ -41,60 +41,24 @@ func table(m *Model, n *Node) []setting {
 	c := &n.config
 	m.Kind, m.Groups, c.Nearby = defaultModel, groups.LeastRows, true // all other defaults are zero values
 	return []setting{
-		{
-			"model", &m.Kind, inTrain | selectsNode | definesModel,
-			"`KIND` of model: " + strings.Join(train.Kinds(), ", ") + " (default: auto, but knn for the flowers)",
-		},
-		{
-			"data", &m.Data.File, inUp | selectsNode | definesModel | definesTask | backedUp | filePath,
-			"learn from this `FILE`: .csv, .xlsx and others, or a folder of pictures (default: iris, the flowers)",
-		},
-		{
-			"label", &m.Label, inUp | definesModel | definesTask | perTable | backedUp,
-			"predict this `COLUMN` (default: a good guess)",
-		},
-		{
-			"as", &m.As, inUp | definesModel | perTable,
-			"predict a column of numbers as `number` or as labels (default: up to 50 whole numbers are labels)",
-		},
-		{
-			"sheet", &m.Sheet, inUp | definesModel | definesTask | perTable | backedUp,
-			"`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)",
-		},
-		{
-			"drop", &m.Drop, inUp | definesModel | perTable | backedUp,
-			"leave out these `COLUMNS`, with commas between",
-		},
-		{
-			"params", &m.Params, inTrain | definesModel | perTable,
-			"settings of the model, named as in scikit-learn, such as `n_neighbors=7`",
-		},
+		{"model", &m.Kind, inTrain | selectsNode | definesModel, "`KIND` of model: " + strings.Join(train.Kinds(), ", ") + " (default: auto, but knn for the flowers)"},
+		{"data", &m.Data.File, inUp | selectsNode | definesModel | definesTask | backedUp | filePath, "learn from this `FILE`: .csv, .xlsx and others, or a folder of pictures (default: iris, the flowers)"},
+		{"label", &m.Label, inUp | definesModel | definesTask | perTable | backedUp, "predict this `COLUMN` (default: a good guess)"},
+		{"as", &m.As, inUp | definesModel | perTable, "predict a column of numbers as `number` or as labels (default: up to 50 whole numbers are labels)"},
+		{"sheet", &m.Sheet, inUp | definesModel | definesTask | perTable | backedUp, "`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)"},
+		{"drop", &m.Drop, inUp | definesModel | perTable | backedUp, "leave out these `COLUMNS`, with commas between"},
+		{"params", &m.Params, inTrain | definesModel | perTable, "settings of the model, named as in scikit-learn, such as `n_neighbors=7`"},
 
-		{
-			"model-file", &m.File, selectsNode | definesModel | definesTask | filePath,
-			"use a trained model: a `FILE` of \"caucus train\", an ONNX file, or XGBoost's JSON",
-		},
-		{
-			"upstream", &m.Upstream, selectsNode | definesModel | definesTask,
-			"vote with a model server that already runs, such as a Flask app, at this `URL`",
-		},
-		{
-			"llm", &m.LLM, selectsNode | definesModel | definesTask,
-			"vote with a language model that has OpenAI's API, at this `URL`; its key is in OPENAI_API_KEY",
-		},
+		{"model-file", &m.File, selectsNode | definesModel | definesTask | filePath, "use a trained model: a `FILE` of \"caucus train\", an ONNX file, or XGBoost's JSON"},
+		{"upstream", &m.Upstream, selectsNode | definesModel | definesTask, "vote with a model server that already runs, such as a Flask app, at this `URL`"},
+		{"llm", &m.LLM, selectsNode | definesModel | definesTask, "vote with a language model that has OpenAI's API, at this `URL`; its key is in OPENAI_API_KEY"},
 		{"llm-model", &m.LLMModel, definesModel | perServer, "`NAME` of the language model, such as llama3.2"},
 		{"llm-key-file", &m.LLMKeyFile, perServer | filePath, "`FILE` with the key of the language model (default: OPENAI_API_KEY)"},
 
 		{"groups", &m.Groups, backedUp, "teammates get the averages of groups of your rows; each group has at least `N` rows; 0: no groups"},
 		{"lend", &m.Lend, sharing, "leave a copy of your model with each teammate: it votes while you are away"},
-		{
-			"hand-out", &m.HandOut, perTable | sharing | backedUp,
-			"give your table to members who have none, but hide 30% of its rows as a test",
-		},
-		{
-			"test", &m.Test, perTable | sharing | backedUp | filePath,
-			"measure each member on this `FILE` or folder: its rows go to them, and its answers stay here",
-		},
+		{"hand-out", &m.HandOut, perTable | sharing | backedUp, "give your table to members who have none, but hide 30% of its rows as a test"},
+		{"test", &m.Test, perTable | sharing | backedUp | filePath, "measure each member on this `FILE` or folder: its rows go to them, and its answers stay here"},
 		{"new-contest", &m.NewContest, oneStart, "with --hand-out or --test: begin with an empty board; the marks so far are kept"},
 		{"yes", &m.Yes, oneStart, "agree to the question about your contest that has this `CODE`; all agrees to any, unread"},
 		{"feature-names", &m.FeatureNames, definesModel | perServer, "`NAMES` of the columns, if the model does not have them"},

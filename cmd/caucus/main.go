@@ -48,8 +48,7 @@ func main() {
 	os.Exit(run(ctx, os.Args[1:]))
 }
 
-// doubleClick runs "caucus serve" for a start from Windows Explorer. After an error it waits, so that the window stays
-// open.
+// doubleClick runs "caucus serve" for a start from Windows Explorer. After an error it keeps the window open.
 func doubleClick(ctx context.Context, browser func(link string)) int {
 	cobra.MousetrapHelpText, here.OpenPage = "", browser
 	code := run(ctx, []string{"serve"})

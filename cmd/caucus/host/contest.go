@@ -213,8 +213,7 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model config
 	return h.changeContest(old, wish, model.Yes)
 }
 
-// changeContest applies wish to the contest. If that needs a confirmation that yes does not give, the error is the
-// question.
+// changeContest applies wish to the contest. If the user must confirm that first, it returns the question as an error.
 func (h *Host) changeContest(old hiddentest.State, wish hiddentest.Wish, yes string) (hiddentest.Config, error) {
 	outcome, err := hiddentest.Change(old, wish)
 	if err != nil {

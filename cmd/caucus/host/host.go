@@ -37,8 +37,7 @@ func (h Host) listening(l terminal.Listener) *Host {
 	return &h
 }
 
-// lowerGCTarget collects garbage sooner until restore is called. This saves memory with large tables, and costs little
-// time.
+// lowerGCTarget collects garbage sooner until restore is called. With large tables this saves memory at little cost.
 func (h *Host) lowerGCTarget() (restore func()) {
 	if !h.OwnsProcess {
 		return func() {}

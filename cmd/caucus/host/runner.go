@@ -57,8 +57,7 @@ func (p *plan) hasFlowers() bool { return p.next.Now.HasFlowers() && p.config.Co
 // files returns the paths of --data and --test.
 func (p *plan) files() []string { return []string{p.next.Now["data"], p.next.Now["test"]} }
 
-// makePlan opens the model that the flags name. given has the settings requested now, without those restored from last
-// time.
+// makePlan opens the model that the flags name. given has only the settings requested now, not the restored ones.
 func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet, next configs.Next, given configs.Settings, notes []string) (*plan, error) {
 	p := &plan{flags: flags, next: next, notes: []string{}}
 	heard := h.listening(terminal.Listener{Progress: h.setProgress, Said: func(message string) {

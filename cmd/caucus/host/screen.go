@@ -59,8 +59,7 @@ func (s *screen) begin() *screen {
 	return s
 }
 
-// watch prints status updates until ctx ends, the node fails or a change arrives. It skips problems shorter than half a
-// second.
+// watch prints status updates until ctx ends, the node fails or a change arrives. It skips problems shorter than 0.5 s.
 func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, error) {
 	refresh := time.After(0)
 	changed, before := s.Changed(), ""
@@ -253,8 +252,7 @@ func (s *screen) neighbour() string {
 	return ""
 }
 
-// wasSaid records d and reports whether it was shown before. It ignores the wording, and the members if there are over
-// three.
+// wasSaid records d and reports whether it was shown before. It compares kind, columns and, up to three, the members.
 func (s *screen) wasSaid(d api.Difference) bool {
 	key := fmt.Sprint(d.Kind, d.Columns, d.Members)
 	if len(d.Members) > 3 {

@@ -50,8 +50,7 @@ func serverOptions(m configs.Model, t *dataset.Dataset) (o upstream.Options) {
 	return o
 }
 
-// renameLabels replaces t's labels with names, matching by name or by index (0 is the first). It reports whether all
-// matched.
+// renameLabels replaces t's labels with names, matching by name or zero-based index. It reports whether all matched.
 func renameLabels(t *dataset.Dataset, names []string) bool {
 	if len(names) == 0 {
 		return true

@@ -59,8 +59,7 @@ func taskOfTable(t *dataset.Dataset) configs.Task {
 	return configs.Task{Target: t.Target, Columns: ml.Names(t.Columns)}
 }
 
-// AddNames adds to s what the model took from its team (names, and --as), so that it can later start with no teammate
-// online.
+// AddNames adds to s what the model took from its team (names and --as), so that the node can later start alone.
 func AddNames(s configs.Settings, config node.Config, card ml.Card) {
 	names := strings.Join(ml.Names(card.Columns), ",")
 	labels := strings.Join(card.Labels, ",")
@@ -81,8 +80,7 @@ func AddNames(s configs.Settings, config node.Config, card ml.Card) {
 	}
 }
 
-// KeepOldDefault sets --for anyone on a node created by an earlier release, so that it answers as before, unless --for is
-// set.
+// KeepOldDefault makes --for default to "anyone" on a node from an earlier release, so that it answers as before.
 func KeepOldDefault(config *node.Config, flags *pflag.FlagSet) {
 	if config.Folder.IsOld() && !flags.Changed("for") {
 		config.For = api.ForAnyone
