@@ -19,12 +19,12 @@ func membersCommand(a *asker) *cobra.Command {
 		Short: "Show who is in the team",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Members, error) {
-				return c.Members(ctx)
-			}, showMembers)
+			return ask(cmd, a, getMembers, showMembers)
 		},
 	}
 }
+
+func getMembers(ctx context.Context, c *api.Client) (api.Members, error) { return c.Members(ctx) }
 
 func showMembers(team api.Members) {
 	header := []string{"NAME", "MODEL", "ACCURACY", "STATE", "ADDRESS"}
@@ -87,9 +87,7 @@ func inviteCommand(a *asker) *cobra.Command {
 				}
 				return nil
 			}
-			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Members, error) {
-				return c.Members(ctx)
-			}, func(m api.Members) {
+			return ask(cmd, a, getMembers, func(m api.Members) {
 				if fmt.Println(describe.LineToPaste(m.Invitation)); m.InvitationNote != "" {
 					say("Note: %s", m.InvitationNote)
 				}

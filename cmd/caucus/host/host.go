@@ -31,12 +31,6 @@ type Host struct {
 	OwnsProcess bool              // nothing else runs in this process, so the host may tune the garbage collector
 }
 
-// listening returns the same host, but a listener gets what it prints.
-func (h Host) listening(l terminal.Listener) *Host {
-	h.Terminal = h.Terminal.With(l)
-	return &h
-}
-
 // lowerGCTarget collects garbage sooner until restore is called. With large tables this saves memory at little cost.
 func (h *Host) lowerGCTarget() (restore func()) {
 	if !h.OwnsProcess {

@@ -60,10 +60,11 @@ func (p *plan) files() []string { return []string{p.next.Now["data"], p.next.Now
 // makePlan opens the model that the flags name. given has only the settings requested now, not the restored ones.
 func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet, next configs.Next, given configs.Settings, notes []string) (*plan, error) {
 	p := &plan{flags: flags, next: next, notes: []string{}}
-	heard := h.listening(terminal.Listener{Progress: h.setProgress, Said: func(message string) {
+	recording := *h.Host // a copy of the host whose messages also go to the page
+	recording.Terminal = h.Terminal.With(terminal.Listener{Progress: h.setProgress, Said: func(message string) {
 		p.notes = append(p.notes, h.files.Short(strings.TrimPrefix(message, "Note: ")))
 	}})
-	heard.Terminal.Notes(notes)
+	recording.Terminal.Notes(notes)
 	config, err := h.configure(&s.node)
 	if err != nil {
 		return nil, err
@@ -74,7 +75,7 @@ func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet,
 	}
 	s.model.HandOutTyped, s.model.DefaultKind = given["hand-out"] != "", next.Now["model"] == ""
 	resume.KeepOldDefault(&config, flags)
-	own, err := heard.openDraft(ctx, config, s.model)
+	own, err := recording.openDraft(ctx, config, s.model)
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +87,7 @@ func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet,
 	p.next.Name = p.config.ShownName()
 	p.config.Shown = p.next.Name // pin the name: this plan restarts after a failed change, which may have renamed the node
 	p.config.Again = h.selected.Again(p.next.Name)
-	heard.showWhatLeaves(p.config, own.notLent)
+	recording.showWhatLeaves(p.config, own.notLent)
 	return p, nil
 }
 
