@@ -97,7 +97,7 @@ func TestAppsForPicturesVote(t *testing.T) {
 	urls := startApps(t)
 	team := ml.Card{Labels: []string{"blue", "green", "red"}, Columns: []ml.Column{ml.PictureColumn()}}
 	for _, app := range []string{"base64_json", "data_url", "base64_model", "my_image", "top_two", "unsorted_scores", "ranked_names"} {
-		for _, o := range []Options{{Labels: team.Labels, Columns: team.Columns}, {}} { // with a folder, and with only a team
+		for _, o := range []Options{{Labels: team.Labels, Columns: team.Columns}, {}} { // the labels come from a folder, or only from the team
 			server, err := Open(t.Context(), urls[app], o)
 			if err != nil {
 				t.Fatal(err)

@@ -18,24 +18,24 @@ import (
 
 const maxAnswer = 1 << 20 // bytes
 
-// Call sends a question as send does, and reads the answer in JSON.
+// Call sends question to address (see send) and decodes the JSON response into answer. key is an optional API key.
 func (c Client) Call(ctx context.Context, address, key string, question, answer any) error {
 	reply, err := c.send(ctx, address, key, question)
 	if err == nil && json.Unmarshal(withoutNaN(reply), answer) != nil {
-		return refuse("the server's answer is not JSON, or not what was asked: %.60q", withoutKey(reply, key))
+		return refuse("the server's answer is not JSON, or not what was asked: %.60q", redactKey(reply, key))
 	}
 	return err
 }
 
-// send posts a form, or any other question in JSON. Without a question it is a GET. An error that is no refusal means
-// that the server is away.
+// send POSTs question and returns the response body. A rawBody is sent unchanged, any other value as JSON, and nil makes
+// the request a GET. An error that is not a *refusal means that the server is unreachable.
 func (c Client) send(ctx context.Context, address, key string, question any) (reply []byte, err error) {
 	if _, limited := ctx.Deadline(); !limited {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, time.Minute)
 		defer cancel()
 	}
-	err = patiently(ctx, func() error {
+	err = retryWhileBusy(ctx, func() error {
 		req, err := request(ctx, address, key, question)
 		if err == nil {
 			reply, err = c.sendOnce(req, key)
@@ -46,12 +46,12 @@ func (c Client) send(ctx context.Context, address, key string, question any) (re
 }
 
 func request(ctx context.Context, address, key string, question any) (req *http.Request, err error) {
-	method, kind, body := http.MethodPost, "application/json", []byte(nil)
+	method, contentType, body := http.MethodPost, "application/json", []byte(nil)
 	switch question := question.(type) {
 	case nil:
 		method = http.MethodGet
-	case encoded:
-		kind, body = question.kind, question.body
+	case rawBody:
+		contentType, body = question.contentType, question.body
 	default:
 		if body, err = json.Marshal(question); err != nil {
 			return nil, err
@@ -62,15 +62,15 @@ func request(ctx context.Context, address, key string, question any) (req *http.
 	}
 	req.Header.Set("Accept", "application/json")
 	if question != nil {
-		req.Header.Set("Content-Type", kind)
+		req.Header.Set("Content-Type", contentType)
 	}
-	req.Header.Set("ngrok-skip-browser-warning", "1") // else ngrok answers with a page for people
-	req.Header["Idempotency-Key"] = nil               // lets Go ask again if an old connection was closed
+	req.Header.Set("ngrok-skip-browser-warning", "1") // without it, ngrok returns an HTML warning page
+	req.Header["Idempotency-Key"] = nil               // lets net/http retry a POST if an idle connection was closed
 	if key != "" {
 		req.Header.Set("Authorization", "Bearer "+key)
 	}
 	if key != "" && req.URL.Query().Has("api-version") {
-		req.Header.Set("Api-Key", key) // where Azure wants it
+		req.Header.Set("Api-Key", key) // Azure expects the key in this header
 	}
 	return req, nil
 }
@@ -86,7 +86,7 @@ func (c Client) sendOnce(req *http.Request, key string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s does not answer: %s", host, reach.NetworkProblem(err))
 	}
-	reply = withoutSecretFields(reply, req)
+	reply = redactSecrets(reply, req)
 	switch to, _ := resp.Location(); {
 	case resp.StatusCode >= 400:
 		if problem := reach.TunnelProblem(resp.Header, reply); problem != "" {
@@ -95,26 +95,26 @@ func (c Client) sendOnce(req *http.Request, key string) ([]byte, error) {
 		if strings.HasPrefix(resp.Header.Get("Server"), "AirTunes") {
 			return nil, fmt.Errorf("%s is AirPlay of this Mac, not a model server; start your app on another port, such as 5001", host)
 		}
-		return nil, refused(resp, withoutKey(reply, key))
+		return nil, parseRefusal(resp, redactKey(reply, key))
 	case to != nil:
 		to.RawQuery = ""
-		return nil, &refusal{status: resp.StatusCode, reason: fmt.Sprintf("%s sends us to %.200s; if you trust it, use that URL", host, to), telling: inWords}
+		return nil, &refusal{status: resp.StatusCode, reason: fmt.Sprintf("%s sends us to %.200s; if you trust it, use that URL", host, to), kind: explained}
 	case len(reply) > maxAnswer:
 		return nil, refuse("the answer of %s is longer than 1 MiB", host)
-	case isPage(reply):
+	case isHTML(reply):
 		return nil, &refusal{
-			reason:  `it answers with a web page. Add a route that returns JSON, such as {"prediction": 1}, or use caucus.share`,
-			telling: unclear, hasForm: bytes.Contains(bytes.ToLower(reply), []byte("<form")),
+			reason: `it answers with a web page. Add a route that returns JSON, such as {"prediction": 1}, or use caucus.share`,
+			kind:   unreadable, hasForm: bytes.Contains(bytes.ToLower(reply), []byte("<form")),
 		}
 	}
 	return reply, nil
 }
 
-// isPage reports whether a reply is HTML. Its header does not tell: Flask calls every text so.
-var isPage = regexp.MustCompile(`^\x{feff}?\s*<[!a-zA-Z]`).Match
+// isHTML reports whether a response body is HTML. Content-Type is no help, because Flask sends all text as text/html.
+var isHTML = regexp.MustCompile(`^\x{feff}?\s*<[!a-zA-Z]`).Match
 
-// withoutKey makes a reply fit for an error: some servers repeat a key that they don't like.
-func withoutKey(reply []byte, key string) []byte {
+// redactKey hides the API key in a response that will be quoted in an error. Some servers echo a key that they reject.
+func redactKey(reply []byte, key string) []byte {
 	if key == "" {
 		return reply
 	}
@@ -123,7 +123,7 @@ func withoutKey(reply []byte, key string) []byte {
 
 var textOrNaN = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|NaN|-?Infinity`)
 
-// withoutNaN writes null for the numbers that Python writes, but JSON does not have.
+// withoutNaN replaces NaN and Infinity, which Python emits but JSON does not allow, with null.
 func withoutNaN(reply []byte) []byte {
 	if json.Valid(reply) {
 		return reply
@@ -136,13 +136,13 @@ func withoutNaN(reply []byte) []byte {
 	})
 }
 
-// EndingIn returns a URL whose path has this end, once. What follows the path stays, such as Azure's ?api-version=.
-func EndingIn(u url.URL, end string) string {
+// WithPathSuffix returns u with end appended to its path, unless it is already there. The query string is preserved.
+func WithPathSuffix(u url.URL, end string) string {
 	u.Path = strings.TrimSuffix(strings.TrimSuffix(u.Path, "/"), end) + end
 	return u.String()
 }
 
-// ParseURL reads a URL as people type it.
+// ParseURL parses a server URL that a user typed. The scheme defaults to http.
 func ParseURL(text string) (*url.URL, error) {
 	text = strings.TrimSpace(text)
 	if !strings.Contains(text, "://") {
@@ -159,8 +159,8 @@ func ParseURL(text string) (*url.URL, error) {
 	return u, nil
 }
 
-// OtherHost returns the host of a URL, or "" if it is this machine.
-func OtherHost(u *url.URL) string {
+// RemoteHost returns the host name of u, or "" if it is this machine.
+func RemoteHost(u *url.URL) string {
 	ip, _ := netip.ParseAddr(u.Hostname())
 	if u.Hostname() == "localhost" || ip.IsLoopback() {
 		return ""

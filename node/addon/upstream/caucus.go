@@ -6,14 +6,14 @@ import (
 	"caucus/ml"
 )
 
-// caucus asks a program that speaks like a node, such as caucus.share in a notebook: GET /card
-// says all about its model, and POST /predict takes {"instances":[[5.1,3.5]]}.
+// caucus is the format of a node, or of caucus.share in a notebook: GET /card describes the model, and POST /predict takes
+// {"instances":[[5.1,3.5]]}.
 type caucus struct{ card ml.Card }
 
-func findCard(ctx context.Context, base site) (caucus, error) {
+func findCard(ctx context.Context, base endpoint) (caucus, error) {
 	var card struct {
 		ml.Card
-		Classes []string // of a real node: it numbers its answers like this
+		Classes []string // sent by a real node: the labels that its class indexes refer to
 	}
 	if base.Path != "" {
 		return caucus{}, refuse("the URL has a path, so it is not that of a node")
@@ -31,25 +31,25 @@ func findCard(ctx context.Context, base site) (caucus, error) {
 }
 
 func (c caucus) kind() string { return c.card.Kind }
-func (caucus) most() int      { return 1000 }
+func (caucus) batchSize() int { return 1000 }
 
-func (caucus) ask(ctx context.Context, base site, rows []ml.Row) ([]any, error) {
-	answer, err := base.ask(ctx, at(base.URL, "/predict"), map[string]any{"instances": rows})
-	predictions, err := each(answer, err, len(rows))
-	// A real node sends the labels' places as predictions. Their names are in another list.
+func (caucus) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, error) {
+	answer, err := base.ask(ctx, withDefaultPath(base.URL, "/predict"), map[string]any{"instances": rows})
+	predictions, err := splitPredictions(answer, err, len(rows))
+	// A real node sends class indexes in "predictions" and the label names in "labels". Prefer the names.
 	reply, _ := answer.(map[string]any)
 	labels, _ := reply["labels"].([]any)
 	if err != nil || len(labels) != len(rows) {
 		return predictions, err
 	}
-	shares, _ := reply["probabilities"].([]any)
+	probabilities, _ := reply["probabilities"].([]any)
 	for i, label := range labels {
 		if label == "" {
-			continue // it gives no answer
+			continue // the node abstained on this row
 		}
 		said := map[string]any{"label": label}
-		if len(shares) == len(rows) { // else some members gave only labels
-			said["probabilities"] = shares[i]
+		if len(probabilities) == len(rows) { // probabilities are absent if some members gave only labels
+			said["probabilities"] = probabilities[i]
 		}
 		predictions[i] = said
 	}

@@ -11,18 +11,17 @@ import (
 	"caucus/cluster/machine"
 )
 
-// A Client asks one model server.
+// A Client sends HTTP requests to one model server.
 type Client struct{ http *http.Client }
 
-// NewClient returns a client that follows no redirects: they would send the rows to a host that nobody typed.
+// NewClient returns a client that does not follow redirects, which could send rows to a host that the user did not choose.
 func NewClient(m *machine.Machine) Client {
 	m = m.OrThis()
 	dialer := &net.Dialer{Timeout: 10 * time.Second}
 	transport := m.Transport(dialer)
-	transport.MaxIdleConnsPerHost = atOnce
+	transport.MaxIdleConnsPerHost = maxConcurrent
 	transport.DialContext = func(ctx context.Context, _, address string) (net.Conn, error) {
-		// localhost is 127.0.0.1 if a program listens there. On a Mac, AirPlay has [::1]:5000, and a Flask app has
-		// 127.0.0.1:5000.
+		// For localhost, try IPv4 first. On a Mac, AirPlay listens on [::1]:5000 and a Flask app on 127.0.0.1:5000.
 		if port, ok := strings.CutPrefix(address, "localhost:"); ok {
 			if c, err := m.Dial(ctx, dialer, "127.0.0.1:"+port); err == nil {
 				return c, nil
@@ -34,8 +33,8 @@ func NewClient(m *machine.Machine) Client {
 	return Client{&http.Client{Transport: transport, CheckRedirect: stay}}
 }
 
-// A site is the URL of a model server, with the client that leads there.
-type site struct {
+// An endpoint is a model server's URL together with the client that calls it.
+type endpoint struct {
 	*url.URL
 	Client
 }

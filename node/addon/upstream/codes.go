@@ -8,9 +8,9 @@ import (
 	"caucus/ml"
 )
 
-// wantsCodes finds out whether a server has refused rows only because they have words: it answers when numbers stand in
-// their place. Then it returns what to tell the owner, else nil. Only the owner knows which number is which word.
-func (s *Server) wantsCodes(ctx context.Context, refused []guess, rows []ml.Row) *refusal {
+// wantsCodes checks whether the server accepts the refused rows once their categories are replaced by numbers. If so, it
+// returns a refusal with advice, because only the model's owner knows the right encoding. Otherwise it returns nil.
+func (s *Server) wantsCodes(ctx context.Context, refused []candidate, rows []ml.Row) *refusal {
 	var names []string
 	coded := ml.CloneRows(rows)
 	for j, c := range s.Card().Columns {
@@ -35,5 +35,5 @@ func (s *Server) wantsCodes(ctx context.Context, refused []guess, rows []ml.Row)
 	}
 	const text = "%v. It answers if it gets numbers in place of the words in %s. " +
 		"Let the app turn these words into its codes, or write the codes into the table of --data"
-	return &refusal{reason: fmt.Sprintf(text, err, strings.Join(names[:min(len(names), 12)], ", ")), telling: needsCodes}
+	return &refusal{reason: fmt.Sprintf(text, err, strings.Join(names[:min(len(names), 12)], ", ")), kind: needsCodes}
 }

@@ -9,19 +9,19 @@ import (
 	"slices"
 )
 
-// This file sends the fields of a URL such as /predict?model_name=small in the body of a question, too.
-// Many small apps read all fields from there.
+// This file copies fixed fields, the query parameters of a URL such as /predict?model_name=small, into the request body.
+// Many small apps read all their fields from the body.
 
-// withFixedFields puts before each format that has a body the same one with the fields of the URL in it. The plain
-// format stays, because these fields may be meant for the URL alone, as api-version is.
-func withFixedFields(base *url.URL, plain []guess) (all []guess) {
+// withFixedFields inserts, before each candidate with a body, a variant that also has base's query parameters in the body.
+// The original stays, because a parameter such as api-version may belong in the URL only.
+func withFixedFields(base *url.URL, plain []candidate) (all []candidate) {
 	if base.RawQuery == "" {
 		return plain
 	}
 	for _, g := range plain {
 		fixed := g
 		switch f := g.format.(type) {
-		case body:
+		case jsonBody:
 			if f.isObject() {
 				f.fixed = base.Query()
 				fixed.format = f
@@ -39,25 +39,25 @@ func withFixedFields(base *url.URL, plain []guess) (all []guess) {
 	return all
 }
 
-// addFields adds fields to the end of a question that is an object in JSON. A value that is JSON, such as 2 or true,
-// is sent as that, and any other as a text.
+// addFields encodes question, which must be a JSON object, and appends fields to it. A value that is valid JSON, such as 2
+// or true, is sent unquoted, and any other as a string.
 func addFields(question any, fields url.Values) json.RawMessage {
-	object := show(question)
+	object := toJSON(question)
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		value := []byte(fields.Get(name))
 		if !json.Valid(value) {
-			value = show(fields.Get(name))
+			value = toJSON(fields.Get(name))
 		}
 		object = object[:len(object)-1]
-		if len(object) > 1 { // else all values of the row are unknown
+		if len(object) > 1 { // the object is empty if all of the row's values are missing
 			object = append(object, ',')
 		}
-		object = slices.Concat(object, show(name), []byte(":"), value, []byte("}"))
+		object = slices.Concat(object, toJSON(name), []byte(":"), value, []byte("}"))
 	}
 	return object
 }
 
-// withoutFixed returns a schema without the fields that the URL gives. So they are not taken for columns.
+// withoutFixed removes the fixed fields (the URL's query parameters) from s, so that they are not mistaken for columns.
 func (s schema) withoutFixed(fixed url.Values) schema {
 	s.Properties = slices.DeleteFunc(slices.Clone(s.Properties), func(f field) bool { return fixed.Has(f.Name) })
 	s.Required = slices.DeleteFunc(slices.Clone(s.Required), fixed.Has)
@@ -66,16 +66,16 @@ func (s schema) withoutFixed(fixed url.Values) schema {
 
 var secretName = regexp.MustCompile(`(?i)key|token|secret|passw|pwd|auth|sig|^code$`)
 
-// withoutSecretFields hides the keys and passwords of a URL in the reply to a request. An app may quote the body that
-// it refuses, and the node passes its words on to whoever has asked.
-func withoutSecretFields(reply []byte, req *http.Request) []byte {
-	const shortest = 6          // a shorter value may stand in the answer by chance
-	if req.ContentLength == 0 { // the fields of such a URL are the row
+// redactSecrets hides, in reply, any keys and passwords from the request's query string. An app may quote a request that it
+// refuses, and the node forwards that message to its caller.
+func redactSecrets(reply []byte, req *http.Request) []byte {
+	const minLength = 6         // a shorter value might appear in the reply by chance
+	if req.ContentLength == 0 { // without a body, the query parameters are the row's values
 		return reply
 	}
 	for name, values := range req.URL.Query() {
-		if value := values[0]; secretName.MatchString(name) && len(value) >= shortest {
-			reply = withoutKey(withoutKey(reply, value), url.QueryEscape(value))
+		if value := values[0]; secretName.MatchString(name) && len(value) >= minLength {
+			reply = redactKey(redactKey(reply, value), url.QueryEscape(value))
 		}
 	}
 	return reply

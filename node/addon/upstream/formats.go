@@ -14,15 +14,15 @@ import (
 	"caucus/ml"
 )
 
-// A format is one way to ask a model server.
+// A format is a request format: one way to encode rows for a model server.
 type format interface {
-	kind() string // for people
-	most() int    // how many rows one question may have
-	// ask returns what the server says about each row.
-	ask(ctx context.Context, base site, rows []ml.Row) ([]any, error)
+	kind() string   // the kind of server, as shown to users
+	batchSize() int // maximum number of rows in one request
+	// ask sends the rows and returns the server's decoded JSON answer for each.
+	ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, error)
 }
 
-// ask sends a question and returns whatever comes back. Without a question it is a GET.
+// ask sends question (see send) and returns the decoded response, whatever its shape.
 func (c Client) ask(ctx context.Context, address string, question any) (any, error) {
 	reply, err := c.send(ctx, address, "", question)
 	if err != nil {
@@ -31,7 +31,7 @@ func (c Client) ask(ctx context.Context, address string, question any) (any, err
 	return decode(reply), nil
 }
 
-// decode reads JSON, with its numbers as they were written. What is no JSON is a text.
+// decode parses JSON, keeping numbers as json.Number. A reply that is not JSON is returned as a string.
 func decode(reply []byte) (answer any) {
 	valid := withoutNaN(reply)
 	d := json.NewDecoder(bytes.NewReader(valid))
@@ -42,8 +42,8 @@ func decode(reply []byte) (answer any) {
 	return answer
 }
 
-// at adds the usual path to a URL that has none.
-func at(base *url.URL, path string) string {
+// withDefaultPath returns base as a string, with path added if base has no path.
+func withDefaultPath(base *url.URL, path string) string {
 	u := *base
 	if u.Path == "" {
 		u.Path = path
@@ -51,35 +51,35 @@ func at(base *url.URL, path string) string {
 	return u.String()
 }
 
-// mlflow posts {"dataframe_split":{"columns":[..],"data":[[..]]}}, or {"inputs":[[..]]} without
-// names.
+// mlflow is MLflow's format: {"dataframe_split":{"columns":[..],"data":[[..]]}}, or {"inputs":[[..]]} if names is nil.
 type mlflow struct {
 	names []string
-	azure bool // there, the table is called input_data
+	azure bool // use Azure ML's variant, which names the table input_data
 }
 
-func (mlflow) kind() string { return "mlflow" }
-func (mlflow) most() int    { return 1000 }
+func (mlflow) kind() string   { return "mlflow" }
+func (mlflow) batchSize() int { return 1000 }
 
-func (m mlflow) ask(ctx context.Context, base site, rows []ml.Row) ([]any, error) {
+func (m mlflow) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, error) {
 	path, question := "/invocations", map[string]any{"inputs": rows}
 	if table := map[string]any{"columns": m.names, "data": rows}; m.azure {
 		path, question = azurePath, map[string]any{"input_data": table}
 	} else if m.names != nil {
 		question = map[string]any{"dataframe_split": table}
 	}
-	answer, err := base.ask(ctx, at(base.URL, path), question)
-	return each(answer, err, len(rows))
+	answer, err := base.ask(ctx, withDefaultPath(base.URL, path), question)
+	return splitPredictions(answer, err, len(rows))
 }
 
-// serving posts {"instances":[[5.1,3.5]]}, as TensorFlow Serving and KServe want it.
+// serving is the format of TensorFlow Serving and KServe: {"instances":[[5.1,3.5]]}.
 type serving struct {
 	model string
-	hint  string // what to do if the server does not know the model
+	hint  string // advice for the user if the server does not know the model name
 }
 
-// findServing asks KServe for the name of its first model. TensorFlow Serving has no such list, and says so.
-func findServing(ctx context.Context, base site) serving {
+// findServing returns the serving format for the first model that KServe lists. TensorFlow Serving has no list and replies
+// 400.
+func findServing(ctx context.Context, base endpoint) serving {
 	s := serving{model: "model"} // the name in TensorFlow's examples
 	if base.Path != "" {
 		return s
@@ -95,24 +95,24 @@ func findServing(ctx context.Context, base site) serving {
 	return s
 }
 
-func (serving) kind() string { return "tf-serving" }
-func (serving) most() int    { return 1000 }
+func (serving) kind() string   { return "tf-serving" }
+func (serving) batchSize() int { return 1000 }
 
-func (s serving) ask(ctx context.Context, base site, rows []ml.Row) ([]any, error) {
-	address := at(base.URL, "/v1/models/"+url.PathEscape(s.model)+":predict")
+func (s serving) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, error) {
+	address := withDefaultPath(base.URL, "/v1/models/"+url.PathEscape(s.model)+":predict")
 	if strings.Contains(base.Path, "/v1/models/") {
-		address = EndingIn(*base.URL, ":predict")
+		address = WithPathSuffix(*base.URL, ":predict")
 	}
 	answer, err := base.ask(ctx, address, map[string]any{"instances": rows})
 	if no := asRefusal(err); no != nil && no.status == http.StatusNotFound && s.hint != "" {
-		return nil, &refusal{reason: s.hint, telling: inWords}
+		return nil, &refusal{reason: s.hint, kind: explained}
 	}
-	return each(answer, err, len(rows))
+	return splitPredictions(answer, err, len(rows))
 }
 
-// each takes the answers for n rows out of {"predictions":[..]} or a bare list.
-func each(answer any, err error, n int) ([]any, error) {
-	if err := cmp.Or(err, problemIn(answer)); err != nil {
+// splitPredictions extracts the answers for n rows from {"predictions":[..]} or a bare list. It passes on a non-nil err.
+func splitPredictions(answer any, err error, n int) ([]any, error) {
+	if err := cmp.Or(err, errorIn(answer)); err != nil {
 		return nil, err
 	}
 	if object, ok := answer.(map[string]any); ok {
@@ -123,31 +123,31 @@ func each(answer any, err error, n int) ([]any, error) {
 		return nil, refuse("the server did not answer with one prediction for each of %d rows", n)
 	}
 	for i := range list {
-		list[i] = []any{list[i]} // so that it is certainly of one row
+		list[i] = []any{list[i]} // wrap it, so that parseAnswer reads [0,1] as one row's scores and not as two labels
 	}
 	return list, nil
 }
 
-// A guess is a format that a server may have.
-type guess struct {
+// A candidate is a request format to try on a server, with what is known about the server's inputs.
+type candidate struct {
 	format
-	columns   []ml.Column // as the server names them; nil if this format does not tell
-	fields    fields      // what the server allows in each column, if it says so
-	width     int         // how many values a row has, once the server has answered
+	columns   []ml.Column // the columns under the server's names; nil if the format has no names
+	fields    fields      // the schema of each column, if the server publishes one
+	width     int         // number of values in a row; set when the format is tested
 	numbering numbering
-	misfit    string // the note of tryPictures
+	warning   string // the low-accuracy warning from tryPictures, or ""
 }
 
-// Most small servers were written for a course about Iris.
+// irisNames lists common spellings of the Iris columns. Most small servers come from a course that uses Iris.
 var irisNames = [][]string{
 	{"sepal_length", "sepal_width", "petal_length", "petal_width"},
 	{"sepal length (cm)", "sepal width (cm)", "petal length (cm)", "petal width (cm)"},
 }
 
-const azurePath = "/score" // of Azure ML
+const azurePath = "/score" // Azure ML's prediction route
 
-// guesses returns the formats to try, the most common ones first.
-func guesses(columns []ml.Column, server serving) []guess {
+// commonFormats returns the formats to try, the most common ones first.
+func commonFormats(columns []ml.Column, server serving) []candidate {
 	n := len(columns)
 	spellings := [][]string{numbered("feature", 0, n)}
 	if !isNumbered(columns) {
@@ -156,10 +156,10 @@ func guesses(columns []ml.Column, server serving) []guess {
 	if n == 4 && (isNumbered(columns) || ml.ColumnKey(columns[0].Name) == "sepallength") {
 		spellings = slices.CompactFunc(append(spellings, irisNames...), slices.Equal)
 	}
-	var all []guess
+	var all []candidate
 	for _, names := range spellings {
-		for _, f := range []format{query{names: names}, body{names: names}, body{names: names, around: []string{""}}, mlflow{names: names}} {
-			all = append(all, guess{format: f, columns: columnsOf(names)})
+		for _, f := range []format{query{names: names}, jsonBody{names: names}, jsonBody{names: names, wrappers: []string{""}}, mlflow{names: names}} {
+			all = append(all, candidate{format: f, columns: columnsOf(names)})
 		}
 	}
 	for _, f := range []format{
@@ -168,37 +168,37 @@ func guesses(columns []ml.Column, server serving) []guess {
 		query{names: numbered("f", 0, n)},
 		query{names: slices.Repeat([]string{"features"}, n)},
 		query{},
-		body{around: []string{"features"}},
-		body{around: []string{"data", ""}},
-		body{around: []string{""}},
+		jsonBody{wrappers: []string{"features"}},
+		jsonBody{wrappers: []string{"data", ""}},
+		jsonBody{wrappers: []string{""}},
 		mlflow{},
 		server,
-		body{around: []string{"features", ""}},
-		body{around: []string{"input"}},
-		body{around: []string{"inputs", ""}},
-		body{around: []string{"instances", ""}},
-		body{around: []string{"data"}},
-		body{},
-		body{path: azurePath, around: []string{"data", ""}},
+		jsonBody{wrappers: []string{"features", ""}},
+		jsonBody{wrappers: []string{"input"}},
+		jsonBody{wrappers: []string{"inputs", ""}},
+		jsonBody{wrappers: []string{"instances", ""}},
+		jsonBody{wrappers: []string{"data"}},
+		jsonBody{},
+		jsonBody{path: azurePath, wrappers: []string{"data", ""}},
 	} {
-		all = append(all, guess{format: f})
+		all = append(all, candidate{format: f})
 	}
 	for _, names := range spellings {
 		for _, f := range []format{
 			query{names: names, form: true},
-			body{names: names, around: []string{"features"}},
-			body{path: azurePath, names: names, around: []string{"data", ""}},
-			body{path: azurePath, names: names, around: []string{"Inputs", "data", ""}},
-			body{path: azurePath, names: names, around: []string{"Inputs", "input1", ""}}, // made with its Designer
+			jsonBody{names: names, wrappers: []string{"features"}},
+			jsonBody{path: azurePath, names: names, wrappers: []string{"data", ""}},
+			jsonBody{path: azurePath, names: names, wrappers: []string{"Inputs", "data", ""}},
+			jsonBody{path: azurePath, names: names, wrappers: []string{"Inputs", "input1", ""}}, // Azure ML Designer
 			mlflow{names: names, azure: true},
 		} {
-			all = append(all, guess{format: f, columns: columnsOf(names)})
+			all = append(all, candidate{format: f, columns: columnsOf(names)})
 		}
 	}
 	return all
 }
 
-// numbered returns f0, f1, ...
+// numbered returns n names such as f0, f1, f2, counting from first.
 func numbered(prefix string, first, n int) []string {
 	names := make([]string, n)
 	for i := range names {
@@ -207,7 +207,7 @@ func numbered(prefix string, first, n int) []string {
 	return names
 }
 
-// isNumbered reports whether the names of the columns are unknown: feature0, feature1, ...
+// isNumbered reports whether the columns have only the placeholder names feature0, feature1, ...
 func isNumbered(columns []ml.Column) bool {
 	return slices.Equal(ml.Names(columns), numbered("feature", 0, len(columns)))
 }

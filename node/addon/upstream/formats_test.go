@@ -21,7 +21,7 @@ func get(name, answer string) http.HandlerFunc {
 		texts := strings.Split(strings.Join(r.URL.Query()[name], ","), ",")
 		x, err := strconv.ParseFloat(texts[len(texts)/2], 64)
 		if r.URL.Path != "/predict" || r.Method != http.MethodGet || err != nil {
-			fmt.Fprint(w, `{"error":"bad request"}`) // with status 200, as many do
+			fmt.Fprint(w, `{"error":"bad request"}`) // many apps send errors with status 200
 			return
 		}
 		fmt.Fprintf(w, answer, classify(x))
@@ -111,7 +111,7 @@ func fastAPI(path, description string) http.HandlerFunc {
 			w.WriteHeader(http.StatusUnprocessableEntity)
 			fmt.Fprint(w, `{"detail":[{"type":"missing","loc":["body","sepal"],"msg":"Field required"},{"type":"missing","loc":["body","width"],"msg":"Field required"},
 				{"type":"missing","loc":["body","petal"],"msg":"Field required"},{"type":"missing","loc":["body","colour"],"msg":"Field required"}]}`)
-		default: // it has default values, so it answers whatever it is asked
+		default: // this app has default values, so it answers any request
 			fmt.Fprintf(w, `{"species":"%s"}`, iris[classify(x)])
 		}
 	}

@@ -15,21 +15,21 @@ import (
 // gradio posts {"data":[5.1,3.5]} to a function of a Gradio app.
 type gradio struct {
 	address *url.URL
-	inputs  []gradioPart
+	inputs  []gradioComponent
 }
 
-// gradioApp is what matters of /config.
+// gradioApp holds the parts of a Gradio app's /config response that format detection needs.
 type gradioApp struct {
 	Mode         string
 	Prefix       string `json:"api_prefix"`
-	Components   []gradioPart
+	Components   []gradioComponent
 	Dependencies []struct {
-		Name            any `json:"api_name"` // or false
+		Name            any `json:"api_name"` // a string, or false if the function has no API
 		Inputs, Outputs []int
 	}
 }
 
-type gradioPart struct {
+type gradioComponent struct {
 	ID    int
 	Type  string
 	Props struct {
@@ -40,23 +40,23 @@ type gradioPart struct {
 	}
 }
 
-// findGradio returns the ways to ask the function of a Gradio app that predicts; none for another server.
-func findGradio(ctx context.Context, base site) []guess {
+// findGradio returns the candidates for a Gradio app's prediction function, or nil if the server is not a Gradio app.
+func findGradio(ctx context.Context, base endpoint) []candidate {
 	var app gradioApp
-	_ = base.Call(ctx, base.JoinPath("config").String(), "", nil, &app) // else it has no functions
+	_ = base.Call(ctx, base.JoinPath("config").String(), "", nil, &app) // on error, app lists no functions
 	for _, d := range app.Dependencies {
 		name, _ := d.Name.(string)
-		if name == "" || len(d.Inputs) == 0 || len(d.Outputs) == 0 || app.Mode != "interface" && !predicts.MatchString(name) {
+		if name == "" || len(d.Inputs) == 0 || len(d.Outputs) == 0 || app.Mode != "interface" && !predictPath.MatchString(name) {
 			continue
 		}
 		var list fields
-		var inputs []gradioPart
+		var inputs []gradioComponent
 		for _, id := range d.Inputs[:min(len(d.Inputs), 1000)] {
-			if i := slices.IndexFunc(app.Components, func(p gradioPart) bool { return p.ID == id }); i >= 0 {
+			if i := slices.IndexFunc(app.Components, func(p gradioComponent) bool { return p.ID == id }); i >= 0 {
 				list, inputs = append(list, app.Components[i].field()), append(inputs, app.Components[i])
 			}
 		}
-		return []guess{
+		return []candidate{
 			{format: gradio{base.JoinPath(app.Prefix, "api", name), inputs}, columns: list.columns(), fields: list},
 			{format: gradio{base.JoinPath(app.Prefix, "call", name), inputs}, columns: list.columns(), fields: list},
 		}
@@ -64,7 +64,7 @@ func findGradio(ctx context.Context, base site) []guess {
 	return nil
 }
 
-func (p gradioPart) field() field {
+func (p gradioComponent) field() field {
 	s := schema{Default: p.Props.Value, Minimum: p.Props.Minimum, Maximum: p.Props.Maximum}
 	s.Type = cmp.Or(map[string]string{"textbox": "string", "checkbox": "boolean"}[p.Type], "number")
 	_, s.Enum = p.choices()
@@ -72,7 +72,7 @@ func (p gradioPart) field() field {
 }
 
 // choices returns what a radio button or a dropdown shows, and the values that the app wants for it.
-func (p gradioPart) choices() (names []string, values []any) {
+func (p gradioComponent) choices() (names []string, values []any) {
 	for _, choice := range p.Props.Choices {
 		name, value := choice, choice
 		if pair, ok := choice.([]any); ok && len(pair) == 2 {
@@ -83,20 +83,20 @@ func (p gradioPart) choices() (names []string, values []any) {
 	return names, values
 }
 
-// ticked has the usual ways to write yes and no.
-var ticked = map[string]bool{
+// checkboxValues maps common spellings of yes and no to a checkbox state.
+var checkboxValues = map[string]bool{
 	"1": true, "true": true, "t": true, "yes": true, "y": true, "on": true,
 	"0": false, "false": false, "f": false, "no": false, "n": false, "off": false,
 }
 
-// value returns v as the input takes it. Gradio passes on or refuses all else, and for Python the text False is true.
-func (p gradioPart) value(v ml.Value) (any, error) {
+// value converts v to the type that the input expects. Gradio does not convert, and in Python the string "False" is true.
+func (p gradioComponent) value(v ml.Value) (any, error) {
 	names, values := p.choices()
 	switch {
 	case p.Type == "checkbox" && v.IsUnknown():
-		return p.Props.Value == true, nil // as if nobody had touched it
+		return p.Props.Value == true, nil // use the checkbox's default state
 	case p.Type == "checkbox":
-		if yes, ok := ticked[ml.LabelKey(v.String())]; ok {
+		if yes, ok := checkboxValues[ml.LabelKey(v.String())]; ok {
 			return yes, nil
 		}
 		return nil, refuse("%.100s takes yes or no, not %.100q", p.Props.Label, v)
@@ -118,10 +118,10 @@ func (p gradioPart) value(v ml.Value) (any, error) {
 	return nil, refuse("%.100s takes %.200s, not %.100q", p.Props.Label, strings.Join(names, ", "), v)
 }
 
-func (gradio) kind() string { return "gradio" }
-func (gradio) most() int    { return 1 }
+func (gradio) kind() string   { return "gradio" }
+func (gradio) batchSize() int { return 1 }
 
-func (g gradio) ask(ctx context.Context, base site, rows []ml.Row) ([]any, error) {
+func (g gradio) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, error) {
 	if len(rows[0]) != len(g.inputs) {
 		return nil, refuse("the Gradio app has %d inputs, not %d", len(g.inputs), len(rows[0]))
 	}
@@ -137,13 +137,13 @@ func (g gradio) ask(ctx context.Context, base site, rows []ml.Row) ([]any, error
 		Event string `json:"event_id"`
 	}
 	err := base.Call(ctx, g.address.String(), "", map[string]any{"data": values}, &reply)
-	if err == nil && reply.Event != "" { // since version 4, questions wait in a queue
+	if err == nil && reply.Event != "" { // since Gradio 4, requests are queued and the result is fetched separately
 		reply.Data, err = g.result(ctx, base, reply.Event)
 	}
 	if err != nil || len(reply.Data) == 0 {
 		return nil, cmp.Or(err, refuse("the Gradio app answers without a prediction"))
 	}
-	if label, ok := reply.Data[0].(map[string]any); ok && label["confidences"] != nil { // of gr.Label
+	if label, ok := reply.Data[0].(map[string]any); ok && label["confidences"] != nil { // the output is a gr.Label
 		label["probabilities"] = label["confidences"]
 	}
 	return reply.Data[:1], nil
@@ -151,16 +151,16 @@ func (g gradio) ask(ctx context.Context, base site, rows []ml.Row) ([]any, error
 
 var lastEvent = regexp.MustCompile(`(?m)^event: (complete|error)\s+data: (.*)`)
 
-// result waits for the outputs of a question in the queue.
-func (g gradio) result(ctx context.Context, base site, event string) ([]any, error) {
+// result waits for the outputs of the queued request with this event ID.
+func (g gradio) result(ctx context.Context, base endpoint, event string) ([]any, error) {
 	events, err := base.send(ctx, g.address.JoinPath(url.PathEscape(event)).String(), "", nil)
 	last := lastEvent.FindSubmatch(events)
 	if last == nil {
 		return nil, err
 	}
 	if string(last[1]) == "error" {
-		words := cmp.Or(complaint(last[2]), "its own terminal shows the error")
-		return nil, &refusal{status: http.StatusInternalServerError, reason: "the Gradio app fails: " + words, telling: inWords}
+		words := cmp.Or(errorMessage(last[2]), "its own terminal shows the error")
+		return nil, &refusal{status: http.StatusInternalServerError, reason: "the Gradio app fails: " + words, kind: explained}
 	}
 	outputs, _ := decode(last[2]).([]any)
 	return outputs, nil

@@ -47,7 +47,7 @@ func TestGradioGetsTheValuesThatItsInputsTake(t *testing.T) {
 		`"type":"dropdown","props":{"label":"x","choices":["1"],"allow_custom_value":true}`: {"Female": `"Female"`},
 	} {
 		labels := []string{"got true", "got false", `got "1"`, `got "Female"`, "got 1", "got 2"}
-		url := standIn(t, input, numberInput("age"), func(x, _ any) any { return "got " + string(show(x)) })
+		url := standIn(t, input, numberInput("age"), func(x, _ any) any { return "got " + string(toJSON(x)) })
 		m, err := Open(t.Context(), url, Options{Labels: labels})
 		if err != nil {
 			t.Fatal(err)

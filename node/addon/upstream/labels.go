@@ -13,12 +13,12 @@ import (
 	"caucus/ml"
 )
 
-// This file says the answer of a server with the labels of its card, or as a number.
+// This file converts a server's parsed answer to an ml.Prediction.
 
-// fitting says the answer as the card of the model wants it.
-func (a answer) fitting(card ml.Card) ml.Prediction {
+// toPrediction converts the answer to a label or a number, whichever the card predicts. It abstains if that fails.
+func (a answer) toPrediction(card ml.Card) ml.Prediction {
 	if card.Number == nil {
-		return a.prediction(card.Labels)
+		return a.toClass(card.Labels)
 	}
 	x, err := strconv.ParseFloat(strings.TrimSpace(a.label), 64)
 	if err != nil || ml.Number(x).IsUnknown() {
@@ -27,8 +27,8 @@ func (a answer) fitting(card ml.Card) ml.Prediction {
 	return ml.Prediction{Number: x, Trained: a.trained}
 }
 
-// prediction says the answer with these labels.
-func (a answer) prediction(labels []string) ml.Prediction {
+// toClass converts the answer to a prediction of one of labels. It abstains if the answer matches none.
+func (a answer) toClass(labels []string) ml.Prediction {
 	if len(labels) == 0 {
 		return ml.Prediction{Abstain: "the names of its labels are unknown: join a team that has them, or use --label-names"}
 	}
@@ -36,11 +36,11 @@ func (a answer) prediction(labels []string) ml.Prediction {
 		a = answer{scores: []float64{1 - x, x}} // Keras gives only the probability of the second label
 	}
 	if whole, ok := strings.CutSuffix(a.label, ".0"); ok && !slices.Contains(labels, a.label) {
-		a.label = whole // the text 1.0 is as that number in JSON
+		a.label = whole // treat the string "1.0" like the JSON number 1.0, which is read as "1"
 	}
-	p := ml.Prediction{Label: meant(labels, a.label), Trained: a.trained}
-	if scores := a.inOrder(labels); scores != nil {
-		p.Probabilities = shares(scores)
+	p := ml.Prediction{Label: matchLabel(labels, a.label), Trained: a.trained}
+	if scores := a.scoresFor(labels); scores != nil {
+		p.Probabilities = normalize(scores)
 		if a.label == "" {
 			p.Label = slices.Index(scores, slices.Max(scores))
 		}
@@ -57,8 +57,8 @@ func (a answer) prediction(labels []string) ml.Prediction {
 	return ml.Prediction{Abstain: fmt.Sprintf("the server sent %d probabilities, but there are %d labels", len(a.scores), len(labels))}
 }
 
-// inOrder returns the score of each label, or nil if the scores are of other labels.
-func (a answer) inOrder(labels []string) []float64 {
+// scoresFor returns the answer's scores in the order of labels, or nil if they don't match these labels.
+func (a answer) scoresFor(labels []string) []float64 {
 	if a.named == nil && len(a.scores) == len(labels) {
 		return a.scores
 	}
@@ -76,9 +76,9 @@ func (a answer) inOrder(labels []string) []float64 {
 	return scores
 }
 
-// shares returns probabilities that add up to 1, or nil if the scores are none. Rounded ones and
-// percentages are fine.
-func shares(scores []float64) []float64 {
+// normalize scales rounded probabilities or percentages so that they sum to 1. It returns nil for other scores, such as
+// logits.
+func normalize(scores []float64) []float64 {
 	sum := floats.Sum(scores)
 	if slices.Min(scores) < 0 || math.Abs(sum-1) > 0.02 && math.Abs(sum-100) > 2 {
 		return nil
@@ -90,50 +90,52 @@ func shares(scores []float64) []float64 {
 	return out
 }
 
-// labelIndex finds a label by its name, in any spelling, or by its number; else it returns -1.
-func labelIndex(labels []string, said string) int {
-	said = strings.TrimSpace(said)
-	if i := slices.Index(labels, said); i >= 0 || said == "" {
+// labelIndex returns the index of the label that text gives by name (in any spelling) or by class index, or -1.
+func labelIndex(labels []string, text string) int {
+	text = strings.TrimSpace(text)
+	if i := slices.Index(labels, text); i >= 0 || text == "" {
 		return i
 	}
-	if i, err := strconv.Atoi(said); err == nil {
+	if i, err := strconv.Atoi(text); err == nil {
 		isNumber := func(label string) bool { _, err := strconv.ParseFloat(label, 64); return err == nil }
 		if i < 0 || i >= len(labels) || slices.ContainsFunc(labels, isNumber) {
-			return -1 // with the labels 1, 2 and 3, what is 0?
+			return -1 // out of range, or ambiguous because the labels are numbers themselves
 		}
 		return i
 	}
 	found := -1
 	for i, label := range labels {
-		if labelKey(label) != labelKey(said) {
+		if labelKey(label) != labelKey(text) {
 			continue
 		}
 		if found >= 0 {
-			return -1 // such as <=50K and >50K
+			return -1 // ambiguous: labels such as <=50K and >50K have the same key
 		}
 		found = i
 	}
 	return found
 }
 
-// labelKey is the same for setosa, Setosa and Iris-setosa.
+// labelKey normalizes a label, so that setosa, Setosa and Iris-setosa compare equal.
 func labelKey(label string) string { return strings.TrimPrefix(ml.ColumnKey(label), "iris") }
 
-// lastWords matches the end of "The flower is setosa." and "Prediction: setosa". Of "It is not setosa", that is no label.
+// lastWords captures the label in "The flower is setosa." or "Prediction: setosa". "It is not setosa" yields no valid
+// label.
 var lastWords = regexp.MustCompile(`^.*(?::| is) (.+?)[.!]?$`)
 
-// meant finds a label as labelIndex does, or at the end of a sentence. False and True are the first and the second of two.
-func meant(labels []string, said string) int {
-	if i := labelIndex(labels, said); i >= 0 {
+// matchLabel is like labelIndex, but also finds a label at the end of a sentence. With two labels, False is 0 and True is
+// 1.
+func matchLabel(labels []string, text string) int {
+	if i := labelIndex(labels, text); i >= 0 {
 		return i
 	}
-	if end := lastWords.FindStringSubmatch(said); end != nil {
-		if _, err := strconv.ParseFloat(end[1], 64); err != nil { // "Missing values: 1" names no label
+	if end := lastWords.FindStringSubmatch(text); end != nil {
+		if _, err := strconv.ParseFloat(end[1], 64); err != nil { // the 1 in "Missing values: 1" is not a class index
 			return labelIndex(labels, end[1])
 		}
 	}
 	if len(labels) == 2 {
-		return slices.Index([]string{"False", "True"}, said)
+		return slices.Index([]string{"False", "True"}, text)
 	}
 	return -1
 }

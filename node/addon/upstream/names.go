@@ -13,102 +13,102 @@ import (
 	"caucus/ml/groups"
 )
 
-// A Nameless model may lack the names of its labels or columns. Adopt gives it those of a teammate.
+// A Nameless model may lack the names of its labels or columns. Adopt copies them from a teammate.
 type Nameless interface {
 	ml.Model
-	// Named returns the model with the names of a teammate's card, where it has none of its own.
+	// Named returns a copy of the model, with its missing names filled in from a teammate's card.
 	Named(team ml.Card) ml.Model
 }
 
-// A Teammate may have the names that a model lacks.
+// A Teammate is another member, whose column and label names a Nameless model may adopt.
 type Teammate struct {
 	Name    string
 	Card    ml.Card
-	Groups  *groups.Set                                              // nil if it tells none
-	Predict func(context.Context, []ml.Row) ([]ml.Prediction, error) // as in ml.Model
+	Groups  *groups.Set                                              // cluster summary of its rows; nil if not shared
+	Predict func(context.Context, []ml.Row) ([]ml.Prediction, error) // calls the teammate's model
 }
 
-// LanguageModel is the kind of a model that reads the names of the columns.
+// LanguageModel is the Card.Kind of an LLM, which identifies columns by name and not by position.
 const LanguageModel = "llm"
 
-// mostCompared limits the teammates with whom a model is compared.
-const mostCompared = 5
+// maxCompared limits how many teammates Adopt compares a model's predictions with.
+const maxCompared = 5
 
 const nameThem = "Name them in the order of your model, with --feature-names"
 
-// Adopt returns the model with the names of the first teammate whose names fit, or nil. The note says
-// whose names it took, or why it took none.
+// Adopt returns the model with the names of the first teammate whose names fit, or nil. note tells the user whose names
+// were adopted, or why none were.
 //
-// With its columns in another order, a model gives wrong answers and no error. So it is compared with their owner.
-// It gets no names for which another order is clearly better, and a warning if their order is not confirmed.
+// A model that gets its columns in the wrong order fails silently, so Adopt compares its predictions with the teammate's.
+// It rejects the names if another column order is clearly better, and warns if the order cannot be confirmed.
 func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model, note string) {
 	before, compared := own.Card(), 0
 	var unconfirmed []Teammate
-	wrong := map[string]bool{} // orders of columns
+	wrong := map[string]bool{} // column orders found to be wrong, as comma-separated names
 	for _, mate := range mates {
 		if _, isServer := own.(*Server); mate.Card.IsPictures() && !isServer {
 			continue
 		}
-		mate.Card = mate.Card.Shown() // a server takes the file, and no look
+		mate.Card = mate.Card.Shown() // a server takes the picture file, not its embedding
 		if isNumbered(mate.Card.Columns) && isNumbered(before.Columns) && before.Predicts() {
-			continue // it waits for names, too
+			continue // the teammate has no column names either
 		}
 		flowers, found := asIris(ctx, own, mate.Card)
-		if found == inPlace {
-			return flowers, took(mate.Name, before, flowers.Card())
+		if found == rightOrder {
+			return flowers, adoptionNote(mate.Name, before, flowers.Card())
 		}
 		named := own.Named(mate.Card)
 		after := named.Card()
 		if isNumbered(after.Columns) && !isNumbered(mate.Card.Columns) {
 			note = cmp.Or(note, fmt.Sprintf("it does not vote: its %d columns have no names, and %s has others. %s", len(after.Columns), mate.Name, nameThem))
 		}
-		if reflect.DeepEqual(after, before) || len(mate.Card.Columns) > 0 && common(after.Columns, mate.Card.Columns) == 0 {
-			continue // the card is about something else
+		if reflect.DeepEqual(after, before) || len(mate.Card.Columns) > 0 && countCommon(after.Columns, mate.Card.Columns) == 0 {
+			continue // the teammate's card adds no names, or describes a different task
 		}
-		if !isNumbered(before.Columns) || isNumbered(after.Columns) || !goesByPlace(ctx, named) {
-			return named, took(mate.Name, before, after)
+		if !isNumbered(before.Columns) || isNumbered(after.Columns) || !isPositional(ctx, named) {
+			return named, adoptionNote(mate.Name, before, after)
 		}
-		if compared++; compared <= mostCompared && (flowers == nil || !sameOrder(flowers.Card().Columns, after.Columns)) {
+		if compared++; compared <= maxCompared && (flowers == nil || !sameOrder(flowers.Card().Columns, after.Columns)) {
 			found = compare(ctx, named, mate)
 		}
 		switch found {
-		case inPlace:
-			return named, took(mate.Name, before, after)
+		case rightOrder:
+			return named, adoptionNote(mate.Name, before, after)
 		case unsure:
 			unconfirmed = append(unconfirmed, mate)
-		case disorder:
-			wrong[listed(after)] = true
+		case wrongOrder:
+			wrong[columnList(after)] = true
 		}
 		note = fmt.Sprintf("it does not vote: its columns have no names, and their order is not certain. %s. %s has %q",
-			nameThem, mate.Name, listed(after))
+			nameThem, mate.Name, columnList(after))
 	}
 	for _, mate := range unconfirmed {
-		if named := own.Named(mate.Card); !wrong[listed(named.Card())] {
-			return named, took(mate.Name, before, named.Card()) +
+		if named := own.Named(mate.Card); !wrong[columnList(named.Card())] {
+			return named, adoptionNote(mate.Name, before, named.Card()) +
 				". Warning: its answers do not confirm this order, and in another one its votes are wrong"
 		}
 	}
 	return nil, note
 }
 
-func listed(card ml.Card) string { return strings.Join(ml.Names(card.Columns), ",") }
+func columnList(card ml.Card) string { return strings.Join(ml.Names(card.Columns), ",") }
 
-// goesByPlace reports whether a model tells its columns apart by their places alone.
-func goesByPlace(ctx context.Context, m ml.Model) bool {
+// isPositional reports whether a model identifies its columns only by position, so that their order matters.
+func isPositional(ctx context.Context, m ml.Model) bool {
 	if m.Card().Kind == LanguageModel {
 		return false
 	}
 	if m, ok := m.(*Server); ok {
-		m.Look(ctx, 20*time.Second)
+		m.Probe(ctx, 20*time.Second)
 		if f := m.format.Load(); f == nil || !isNumbered(f.columns) {
-			return false // if it is away, the node needs the names to find out how to ask it
+			return false // the server takes named columns, or its format is unknown and detection needs the names
 		}
 	}
 	return len(m.Card().Columns) > 1
 }
 
-// took says which names a model got.
-func took(from string, before, after ml.Card) string {
+// adoptionNote tells the user which names a model adopted from the teammate named from.
+func adoptionNote(from string, before, after ml.Card) string {
 	switch names := ml.Names(after.Columns); {
 	case !slices.Equal(ml.Names(before.Columns), names):
 		if len(names) > 8 {

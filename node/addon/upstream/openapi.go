@@ -16,12 +16,12 @@ import (
 	"caucus/ml"
 )
 
-// description is what matters of an OpenAPI file. FastAPI and BentoML write one by themselves.
-type description struct {
+// openAPISpec holds the parts of an OpenAPI document that format detection needs. FastAPI and BentoML generate one.
+type openAPISpec struct {
 	Paths      map[string]struct{ Get, Post operation }
 	Components struct{ Schemas map[string]schema }
 
-	fixed url.Values // the fields that the URL gives
+	fixed url.Values // constant fields from the query string of the server's URL
 }
 
 type operation struct {
@@ -45,7 +45,7 @@ type schema struct {
 	ExclusiveMinimum, ExclusiveMaximum any
 }
 
-// allowed returns a value for a trial question: v, or one near it that the server takes.
+// allowed returns v, or a nearby value that satisfies the schema, for a synthetic row. large prefers the upper end.
 func (s schema) allowed(v ml.Value, large bool) ml.Value {
 	x, isNumber := v.Number()
 	if s.Type == "boolean" {
@@ -71,19 +71,19 @@ func (s schema) allowed(v ml.Value, large bool) ml.Value {
 	return ml.Number(min(max(x, low), high))
 }
 
-// limit returns the last allowed number on one side, -1 or 1.
-func limit(side int, inside, outside any) float64 {
-	if x, ok := outside.(float64); ok {
+// limit returns a schema's lowest (side -1) or highest (side 1) allowed number, given its inclusive and exclusive bound.
+func limit(side int, inclusive, exclusive any) float64 {
+	if x, ok := exclusive.(float64); ok {
 		return x - float64(side)/1000
 	}
-	if x, ok := inside.(float64); ok {
+	if x, ok := inclusive.(float64); ok {
 		return x
 	}
 	return math.Inf(side)
 }
 
 func valueOf(x any) (v ml.Value) {
-	_ = v.UnmarshalJSON(show(x)) // else it is unknown
+	_ = v.UnmarshalJSON(toJSON(x)) // on error, v stays a missing value
 	return v
 }
 
@@ -93,7 +93,7 @@ type field struct {
 	Schema   schema
 }
 
-// fields are in the order of the file.
+// fields holds a schema's properties in document order, which a map would lose.
 type fields []field
 
 func (f *fields) UnmarshalJSON(b []byte) error {
@@ -110,58 +110,58 @@ func (f *fields) UnmarshalJSON(b []byte) error {
 	return err
 }
 
-// predicts matches the paths that we may ask. Others could train the model again, or delete it.
-var predicts = regexp.MustCompile(`(?i)^[^{]*(predict|classif|infer|score)[^{]*$`)
+// predictPath matches the routes that are safe to try. Other routes might retrain or delete the model.
+var predictPath = regexp.MustCompile(`(?i)^[^{]*(predict|classif|infer|score)[^{]*$`)
 
-// described returns the questions that the server itself describes. own are the columns as we know them.
-func described(ctx context.Context, base site, own []ml.Column) (all []guess) {
-	for _, file := range []string{"/openapi.json", "/docs.json"} { // of FastAPI, and of BentoML
-		d := description{fixed: base.Query()}
+// findOpenAPI returns the candidates that the server's OpenAPI document describes. own are the columns on the model's card.
+func findOpenAPI(ctx context.Context, base endpoint, own []ml.Column) (all []candidate) {
+	for _, file := range []string{"/openapi.json", "/docs.json"} { // FastAPI's and BentoML's path, respectively
+		d := openAPISpec{fixed: base.Query()}
 		at := url.URL{Scheme: base.Scheme, User: base.User, Host: base.Host, Path: file}
-		_ = base.Call(ctx, at.String(), "", nil, &d) // else it describes nothing
+		_ = base.Call(ctx, at.String(), "", nil, &d) // on error, d has no paths to try
 		for _, path := range slices.Sorted(maps.Keys(d.Paths)) {
-			if base.Path != path && (base.Path != "" || !predicts.MatchString(path)) {
+			if base.Path != path && (base.Path != "" || !predictPath.MatchString(path)) {
 				continue
 			}
-			all = append(all, d.guesses(path, d.Paths[path].Get, false, own)...)
-			all = append(all, d.guesses(path, d.Paths[path].Post, true, own)...)
+			all = append(all, d.candidates(path, d.Paths[path].Get, false, own)...)
+			all = append(all, d.candidates(path, d.Paths[path].Post, true, own)...)
 		}
 	}
 	return all
 }
 
-func (d *description) guesses(path string, o operation, isPost bool, own []ml.Column) []guess {
+func (d *openAPISpec) candidates(path string, o operation, isPost bool, own []ml.Column) []candidate {
 	if content, ok := o.RequestBody.Content[formType]; ok {
 		s := d.resolve(content.Schema)
-		return []guess{byName(query{path: path, form: true}, d.resolveAll(s.Properties, s.Required), own)}
+		return []candidate{byName(query{path: path, form: true}, d.resolveAll(s.Properties, s.Required), own)}
 	}
 	content, ok := o.RequestBody.Content["application/json"]
 	inURL := slices.DeleteFunc(o.Parameters, func(f field) bool { return f.In != "query" || d.fixed.Has(f.Name) })
 	switch {
-	case ok: // then those in the URL are settings
-	case len(inURL) == 1 && d.isList(inURL[0].Schema):
-		return []guess{{format: query{path: path, post: isPost, names: slices.Repeat([]string{inURL[0].Name}, len(own))}}}
+	case ok: // the row goes in the JSON body, so query parameters are only settings
+	case len(inURL) == 1 && d.isContainer(inURL[0].Schema):
+		return []candidate{{format: query{path: path, post: isPost, names: slices.Repeat([]string{inURL[0].Name}, len(own))}}}
 	case len(inURL) > 0:
-		return []guess{byName(query{path: path, post: isPost}, d.resolveAll(inURL, nil), own)}
+		return []candidate{byName(query{path: path, post: isPost}, d.resolveAll(inURL, nil), own)}
 	}
-	var around []string
-	for s := d.resolve(content.Schema); ok && len(around) < 5; {
+	var wrappers []string
+	for s := d.resolve(content.Schema); ok && len(wrappers) < 5; {
 		switch {
-		case len(s.Properties) > 0 && len(s.Required) < 2 && d.isList(s.Properties[0].Schema):
-			around, s = append(around, s.Properties[0].Name), d.resolve(s.Properties[0].Schema)
+		case len(s.Properties) > 0 && len(s.Required) < 2 && d.isContainer(s.Properties[0].Schema):
+			wrappers, s = append(wrappers, s.Properties[0].Name), d.resolve(s.Properties[0].Schema)
 		case len(s.Properties) > 0:
-			return []guess{byName(body{path: path, around: around}, d.resolveAll(s.Properties, s.Required), own)}
-		case s.Items != nil && d.isList(*s.Items):
-			around, s = append(around, ""), d.resolve(*s.Items)
-		default: // a row, or a list of rows
-			return []guess{{format: body{path: path, around: around}}, {format: body{path: path, around: append(around[:len(around):len(around)], "")}}}
+			return []candidate{byName(jsonBody{path: path, wrappers: wrappers}, d.resolveAll(s.Properties, s.Required), own)}
+		case s.Items != nil && d.isContainer(*s.Items):
+			wrappers, s = append(wrappers, ""), d.resolve(*s.Items)
+		default: // the array may be one row or a list of rows: try both
+			return []candidate{{format: jsonBody{path: path, wrappers: wrappers}}, {format: jsonBody{path: path, wrappers: append(wrappers[:len(wrappers):len(wrappers)], "")}}}
 		}
 	}
 	return nil
 }
 
-// resolve returns what a schema refers to, or the first of what it allows.
-func (d *description) resolve(s schema) schema {
+// resolve follows $ref, takes the first option of anyOf or allOf, and removes the fixed fields from the result.
+func (d *openAPISpec) resolve(s schema) schema {
 	for range 5 {
 		if options := slices.Concat(s.AnyOf, s.AllOf); len(options) > 0 {
 			s = options[0]
@@ -172,14 +172,14 @@ func (d *description) resolve(s schema) schema {
 	return s.withoutFixed(d.fixed)
 }
 
-// isList reports whether a value is more than a number or a text.
-func (d *description) isList(s schema) bool {
+// isContainer reports whether s describes an object, array or tensor, rather than a scalar.
+func (d *openAPISpec) isContainer(s schema) bool {
 	s = d.resolve(s)
 	return len(s.Properties) > 0 || s.Type == "array" || s.Type == "tensor"
 }
 
-// resolveAll returns the fields with all that the description says about them.
-func (d *description) resolveAll(list fields, required []string) (all fields) {
+// resolveAll returns the fields with their schemas resolved and Required set.
+func (d *openAPISpec) resolveAll(list fields, required []string) (all fields) {
 	for _, f := range list {
 		f.Schema, f.Required = d.resolve(f.Schema), f.Required || slices.Contains(required, f.Name)
 		all = append(all, f)
@@ -194,10 +194,10 @@ func (f fields) names() (names []string) {
 	return names
 }
 
-// columns leaves out the limits of numbers: they do not say where the rows of the model lie.
+// columns converts the fields to columns. It omits numeric bounds, which don't reflect the range of the training data.
 func (f fields) columns() (columns []ml.Column) {
 	hasWords := func(name string) bool { return strings.TrimRight(name, "0123456789") == name && name != "" }
-	if !slices.ContainsFunc(f.names(), hasWords) { // x1 and x2 say nothing
+	if !slices.ContainsFunc(f.names(), hasWords) { // treat names such as x1 and x2 as placeholders
 		return columnsOf(numbered("feature", 0, len(f)))
 	}
 	for _, field := range f {
@@ -212,14 +212,14 @@ func (f fields) columns() (columns []ml.Column) {
 	return columns
 }
 
-// byName returns the question with the names of the server's fields. If they are those of our own columns, they come in
-// our order.
-func byName(f format, list fields, own []ml.Column) guess {
-	if iris := (ml.Card{Columns: columnsOf(irisNames[0])}); isNumbered(own) && common(iris.Columns, list.columns()) == len(iris.Columns) {
-		// People type four numbers, also if the server would take a comment with them.
+// byName returns a candidate that sends the fields in list by name, in format f. If they match the card's columns, own,
+// they are sorted into the card's order.
+func byName(f format, list fields, own []ml.Column) candidate {
+	if iris := (ml.Card{Columns: columnsOf(irisNames[0])}); isNumbered(own) && countCommon(iris.Columns, list.columns()) == len(iris.Columns) {
+		// Drop optional extra fields, such as a comment, so that users only type the four Iris values.
 		list = slices.DeleteFunc(list, func(f field) bool { return iris.Find(f.Name) < 0 && !f.Required })
 	}
-	if at := (ml.Card{Columns: own}).Find; len(list) == len(own) && common(columnsOf(list.names()), own) == len(own) {
+	if at := (ml.Card{Columns: own}).Find; len(list) == len(own) && countCommon(columnsOf(list.names()), own) == len(own) {
 		slices.SortFunc(list, func(a, b field) int { return at(a.Name) - at(b.Name) })
 	}
 	names := list.names()
@@ -227,15 +227,15 @@ func byName(f format, list fields, own []ml.Column) guess {
 	case query:
 		q.names = names
 		f = q
-	case body:
+	case jsonBody:
 		q.names = names
 		f = q
 	}
-	return guess{format: f, columns: list.columns(), fields: list}
+	return candidate{format: f, columns: list.columns(), fields: list}
 }
 
-// common returns how many columns are also among the others.
-func common(columns, others []ml.Column) (n int) {
+// countCommon returns how many of columns have a name that is also in others.
+func countCommon(columns, others []ml.Column) (n int) {
 	for _, c := range columns {
 		if (ml.Card{Columns: others}).Find(c.Name) >= 0 {
 			n++

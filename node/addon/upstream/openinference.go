@@ -11,7 +11,7 @@ import (
 // openInference speaks the Open Inference Protocol v2, as Triton, MLServer and KServe do.
 type openInference struct {
 	model  url.URL
-	inputs []tensor // one for all columns, or one for each
+	inputs []tensor // either one tensor for all columns, or one tensor per column
 }
 
 type tensor struct {
@@ -21,9 +21,9 @@ type tensor struct {
 	Data     []any  `json:"data,omitempty"`
 }
 
-// findModel asks a server for its first model, unless the URL names one, and what it takes. It returns the way to ask
-// that model; none for another server.
-func findModel(ctx context.Context, base site) []guess {
+// findOpenInference returns the candidate for the model that the URL names, or else for the server's first model. It
+// returns nil if the server does not speak the Open Inference Protocol.
+func findOpenInference(ctx context.Context, base endpoint) []candidate {
 	m := openInference{model: *base.URL}
 	m.model.Path = strings.TrimSuffix(base.Path, "/infer")
 	switch {
@@ -41,13 +41,13 @@ func findModel(ctx context.Context, base site) []guess {
 	if base.Call(ctx, m.model.String(), "", nil, &about) != nil {
 		return nil
 	}
-	if m.inputs = about.Inputs; len(m.inputs) == 0 { // MLServer often does not know
+	if m.inputs = about.Inputs; len(m.inputs) == 0 { // MLServer often has no input metadata
 		m.inputs = []tensor{{Name: "input-0", Datatype: "FP64"}}
 	}
-	return []guess{{format: m, columns: m.columns()}}
+	return []candidate{{format: m, columns: m.columns()}}
 }
 
-// columns returns what the model tells about its columns; nil if nothing.
+// columns derives the model's columns from its input tensors. It returns nil if their number is unknown.
 func (m openInference) columns() []ml.Column {
 	columns := make([]ml.Column, len(m.inputs))
 	for i, in := range m.inputs {
@@ -63,10 +63,10 @@ func (m openInference) columns() []ml.Column {
 	return columnsOf(numbered("feature", 0, shape[1]))
 }
 
-func (openInference) kind() string { return "open-inference" }
-func (openInference) most() int    { return 1000 }
+func (openInference) kind() string   { return "open-inference" }
+func (openInference) batchSize() int { return 1000 }
 
-func (m openInference) ask(ctx context.Context, base site, rows []ml.Row) ([]any, error) {
+func (m openInference) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, error) {
 	width := len(rows[0])
 	if len(m.inputs) > 1 && len(m.inputs) != width {
 		return nil, refuse("the model has %d columns, not %d", len(m.inputs), width)
@@ -91,7 +91,7 @@ func (m openInference) ask(ctx context.Context, base site, rows []ml.Row) ([]any
 		}
 	}
 	var reply struct{ Outputs []tensor }
-	if err := base.Call(ctx, EndingIn(m.model, "/infer"), "", map[string]any{"inputs": inputs}, &reply); err != nil {
+	if err := base.Call(ctx, WithPathSuffix(m.model, "/infer"), "", map[string]any{"inputs": inputs}, &reply); err != nil {
 		return nil, err
 	}
 	// An output has a label for each row, or a probability for each row and label.
@@ -100,7 +100,7 @@ func (m openInference) ask(ctx context.Context, base site, rows []ml.Row) ([]any
 		answer := map[string]any{}
 		for _, out := range reply.Outputs {
 			data := flatten(out.Data)
-			_, hasPrediction := answer["prediction"] // null is one, too: the next output is something else
+			_, hasPrediction := answer["prediction"] // a null prediction counts too, so a later output cannot replace it
 			switch n := len(data) / len(rows); {
 			case n == 1 && !hasPrediction:
 				answer["prediction"] = data[i]

@@ -13,58 +13,59 @@ import (
 	"caucus/ml/dataset"
 )
 
-// This file finds out whether a model without names has its columns in the order of a teammate.
+// This file checks whether a model without column names expects its columns in the same order as a teammate's model.
 
-// How alike the answers of two models are, as a correlation. Of 72 pairs of models on 8 tables with the right order,
-// 18 were less alike than 0.6, and swaps gained up to 0.17 by chance. Of 76 harmful orders, 66 are found.
+// Thresholds for the correlation between two models' predictions. Of 72 model pairs on 8 tables with the right column
+// order, 18 correlated below 0.6, and swapping columns gained up to 0.17 by chance. These values detect 66 of 76 harmful
+// orders.
 const (
-	alike     = 0.6  // below this, nothing shows that they mean the same columns
-	leastGain = 0.08 // another order that adds less says nothing
-	clearGain = 0.25 // one that adds more is better; between both, it must close most of the gap to 1
-	mostSwaps = 3
+	minCorrelation = 0.6  // a lower correlation does not confirm the column order
+	minGain        = 0.08 // a smaller gain from reordering the columns is noise
+	clearGain      = 0.25 // a larger gain always counts; one above minGain must close most of the gap to 1
+	maxSwaps       = 3
 )
 
-// A trial is some rows, and what a model with the right order says about them.
+// A trial holds test rows and the reference answers that a model with the right column order should reproduce.
 type trial struct {
 	card    ml.Card
 	rows    []ml.Row
 	answers []ml.Prediction
 }
 
-// A verdict says whether a model has its columns in some order.
+// A verdict is the result of checking a model's column order.
 type verdict int
 
 const (
-	untried  verdict = iota // one side did not answer: try again later
-	unsure                  // nothing speaks for it, or against it
-	inPlace                 // the answers are alike
-	disorder                // another order is clearly better
+	untried    verdict = iota // one of the models did not answer: try again later
+	unsure                    // there is no evidence for or against the order
+	rightOrder                // the two models' predictions correlate
+	wrongOrder                // another order is clearly better
 )
 
-// compare asks both models about made-up rows. No row of anybody's table is sent.
+// compare checks m's column order by comparing its predictions with mate's on synthetic rows. No real row is sent.
 func compare(ctx context.Context, m ml.Model, mate Teammate) verdict {
-	if mate.Predict == nil || mate.Card.MaxRows > 0 { // its answers are few, or cost money
+	if mate.Predict == nil || mate.Card.MaxRows > 0 { // don't spend the quota of a rate-limited or paid model
 		return unsure
 	}
-	rows, _ := effort(m)
-	t := trial{card: mate.Card, rows: madeUp(mate, rows)}
+	rows, _ := trialBudget(m)
+	t := trial{card: mate.Card, rows: syntheticRows(mate, rows)}
 	var err error
 	if t.answers, err = mate.Predict(ctx, t.rows); err != nil || len(t.answers) != len(t.rows) {
 		return untried
 	}
-	switch now, better := t.betterOrder(ctx, m); {
+	switch baseline, better := t.betterOrder(ctx, m); {
 	case ctx.Err() != nil:
 		return untried
 	case better != nil:
-		return disorder
-	case now < alike:
+		return wrongOrder
+	case baseline < minCorrelation:
 		return unsure
 	}
-	return inPlace
+	return rightOrder
 }
 
-// asIris names the columns of a model for the flowers in the order that all courses have. It returns nil for another
-// team.
+// asIris gives a model with four unnamed columns the Iris names in their standard order, and checks that order. It returns
+// nil if the team or the model does not predict Iris.
 func asIris(ctx context.Context, own Nameless, team ml.Card) (ml.Model, verdict) {
 	if columns := own.Card().Columns; !team.IsIris() || len(columns) != 4 || !isNumbered(columns) {
 		return nil, untried
@@ -78,74 +79,75 @@ func asIris(ctx context.Context, own Nameless, team ml.Card) (ml.Model, verdict)
 	for i := 0; i < iris.Len(); i += 5 {
 		t.rows, t.answers = append(t.rows, iris.Row(i)), append(t.answers, ml.Prediction{Label: iris.Y[i]})
 	}
-	// A model that has not seen all three flowers is often wrong, in any order. Tunnels have few requests.
-	if c := named.Card(); len(c.Labels) == len(iris.Labels) && c.Asks == "" && goesByPlace(ctx, named) {
+	// Don't check a model that lacks a species (it is often wrong in any order) or is remote (tunnels limit requests).
+	if c := named.Card(); len(c.Labels) == len(iris.Labels) && c.Asks == "" && isPositional(ctx, named) {
 		if _, better := t.betterOrder(ctx, named); better != nil || ctx.Err() != nil {
-			return named, disorder
+			return named, wrongOrder
 		}
 	}
-	return named, inPlace
+	return named, rightOrder
 }
 
-// effort returns with how many rows and swaps of columns a model may be tried.
-func effort(m ml.Model) (rows, swaps int) {
+// trialBudget returns how many rows and column swaps the order check may use for m.
+func trialBudget(m ml.Model) (rows, swaps int) {
 	switch card := m.Card(); {
-	case card.Asks != "": // tunnels have few requests
+	case card.Asks != "": // a remote server may be behind a tunnel that limits requests
 		return 60, 0
-	case card.Kind == flask{}.kind() || card.Kind == gradio{}.kind() || len(card.Columns) > 200: // each row takes long
+	case card.Kind == flask{}.kind() || card.Kind == gradio{}.kind() || len(card.Columns) > 200: // slow per row
 		return 100, 10
 	}
 	return 300, 120
 }
 
-// betterOrder returns how alike the model's answers are, and the places of the columns in an order that makes them
-// clearly more so, or nil. It takes the best swap of two columns, a few times.
-func (t trial) betterOrder(ctx context.Context, m ml.Model) (now float64, order []int) {
+// betterOrder returns the correlation of m's predictions with the reference answers, and a permutation of the columns that
+// clearly raises it, or nil. It greedily applies the best swap of two columns, up to maxSwaps times.
+func (t trial) betterOrder(ctx context.Context, m ml.Model) (baseline float64, order []int) {
 	for i := range t.card.Columns {
 		order = append(order, i)
 	}
-	now = t.likeness(ctx, m, order)
-	clearly := now + min(max(0.6*(1-now), leastGain), clearGain)
-	if clearly >= 1 {
-		return now, nil
+	baseline = t.correlation(ctx, m, order)
+	threshold := baseline + min(max(0.6*(1-baseline), minGain), clearGain)
+	if threshold >= 1 {
+		return baseline, nil
 	}
-	best := now
-	for range mostSwaps {
+	best := baseline
+	for range maxSwaps {
 		from := order
-		_, swaps := effort(m)
+		_, swaps := trialBudget(m)
 		for apart := 1; apart < len(from); apart++ {
 			for i := 0; i+apart < len(from) && swaps > 0 && ctx.Err() == nil; i, swaps = i+1, swaps-1 {
 				swapped := slices.Clone(from)
 				swapped[i], swapped[i+apart] = from[i+apart], from[i]
-				if likeness := t.likeness(ctx, m, swapped); likeness > best {
-					best, order = likeness, swapped
+				if r := t.correlation(ctx, m, swapped); r > best {
+					best, order = r, swapped
 				}
 			}
 		}
-		if slices.Equal(from, order) || now >= alike { // there, several swaps of similar columns add up by chance
+		if slices.Equal(from, order) || baseline >= minCorrelation { // from a good start, further swaps would only add up chance gains
 			break
 		}
 	}
-	if best <= clearly {
-		return now, nil
+	if best <= threshold {
+		return baseline, nil
 	}
-	return now, order
+	return baseline, order
 }
 
-// inOrder returns the elements at these places.
-func inOrder[S ~[]E, E any](list S, places []int) S {
-	ordered := make(S, len(places))
-	for i, place := range places {
-		ordered[i] = list[place]
+// permute returns the elements of list at the given indexes.
+func permute[S ~[]E, E any](list S, indexes []int) S {
+	ordered := make(S, len(indexes))
+	for i, index := range indexes {
+		ordered[i] = list[index]
 	}
 	return ordered
 }
 
-// likeness returns the correlation of the model's answers with those of the trial; 0 if one side always says the same.
-func (t trial) likeness(ctx context.Context, m ml.Model, order []int) float64 {
+// correlation predicts the trial's rows with permuted columns, and correlates the result with the reference answers. It
+// returns 0 if the correlation is negative or undefined, or if most rows get no answer.
+func (t trial) correlation(ctx context.Context, m ml.Model, order []int) float64 {
 	var rows []ml.Row
 	for _, row := range t.rows {
-		rows = append(rows, inOrder(row, order))
+		rows = append(rows, permute(row, order))
 	}
 	answers, err := m.Predict(ctx, rows)
 	if err != nil {
@@ -176,7 +178,7 @@ func (t trial) likeness(ctx context.Context, m ml.Model, order []int) float64 {
 	return 0
 }
 
-// centred returns how much more than usual each answer speaks for a label. With -1, it does so for their numbers.
+// centred returns each answer's probability for label, minus the mean. If label is -1, it uses the predicted numbers.
 func centred(answers []ml.Prediction, label int) []float64 {
 	list := make([]float64, len(answers))
 	for i, p := range answers {
@@ -193,8 +195,8 @@ func centred(answers []ml.Prediction, label int) []float64 {
 	return list
 }
 
-// madeUp returns rows like those of a teammate: near the means of its groups, or else near its typical values.
-func madeUp(mate Teammate, n int) []ml.Row {
+// syntheticRows returns n random rows near a teammate's cluster means or, lacking those, near its columns' typical values.
+func syntheticRows(mate Teammate, n int) []ml.Row {
 	random := rand.New(rand.NewPCG(1, 2))
 	rows := make([]ml.Row, n)
 	for i := range rows {

@@ -11,10 +11,10 @@ import (
 	"caucus/ml/dataset"
 )
 
-// This file is about servers whose names have nothing in common with ours, such as "Ticket price" for Fare.
-// Then only the order says which is which.
+// This file handles servers whose input names match none of the table's column names, such as "Ticket price" for Fare.
+// Columns are then paired with inputs by position.
 
-// pairing says which column goes to which input, or "" if their names tell it.
+// pairing returns a note that lists which column is sent as which server input, or "" if they are matched by name.
 func (s *Server) pairing() string {
 	f, own := s.format.Load(), s.given.Columns
 	if f == nil || len(own) < 2 || isNumbered(f.columns) || !canName(own, f.columns) || sameOrder(own, f.columns) {
@@ -31,10 +31,10 @@ func (s *Server) pairing() string {
 		"with --feature-names", strings.Join(pairs, ", "))
 }
 
-// Pair tries such a server on rows of the table whose columns it was given. It returns the server with the order that
-// fits them clearly best, and a note for its owner. A server on another machine is not asked: Notes tells the pairs.
+// Pair checks the pairing by position by predicting rows of table. It returns the server with the column order that is
+// clearly best, and a note for the user. A remote server is not tested; Notes lists its pairs instead.
 func (s *Server) Pair(ctx context.Context, table *dataset.Dataset) (paired *Server, note string) {
-	rows, swaps := effort(s)
+	rows, swaps := trialBudget(s)
 	if s.ordered || s.pairing() == "" || swaps == 0 {
 		return s, ""
 	}
@@ -49,14 +49,14 @@ func (s *Server) Pair(ctx context.Context, table *dataset.Dataset) (paired *Serv
 	}
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
-	now, better := t.betterOrder(ctx, s)
-	s.problem.Store("") // it may have refused rows in a wrong order
-	if better == nil && (now < clearGain || ctx.Err() != nil) {
-		return s, "" // no order explains the table
+	baseline, better := t.betterOrder(ctx, s)
+	s.problem.Store("") // clear errors caused by trying wrong orders
+	if better == nil && (baseline < clearGain || ctx.Err() != nil) {
+		return s, "" // no column order predicts the table's answers well
 	}
 	copied := *s
 	if copied.ordered = true; better != nil {
-		copied.given.Columns = inOrder(s.given.Columns, better)
+		copied.given.Columns = permute(s.given.Columns, better)
 	}
 	return &copied, copied.pairing()
 }

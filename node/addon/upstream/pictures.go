@@ -13,24 +13,24 @@ import (
 	"caucus/ml/picture"
 )
 
-// A numbering says which labels a model of pictures means by its numbers.
+// A numbering maps the class indexes of a picture model to labels.
 type numbering struct {
-	labels    []string // in the order of its scores; nil if it was not tried
-	saysIndex bool     // its answer 1 is labels[1], even if a label is called 1
+	labels    []string // labels in the order of the model's scores; nil if not determined
+	saysIndex bool     // the answer 1 means labels[1], even if another label is named "1"
 }
 
-// tryPictures asks a model about some of its own pictures, and returns the numbering that fits their labels best.
-// The note says if even that gets less than a quarter of the way from chance to perfect.
-func (s *Server) tryPictures(ctx context.Context, g *guess) (_ numbering, note string) {
-	const fewest, most, patience = 6, 36, 10 * time.Second
-	card, end := s.cardOf(g), time.Now().Add(patience)
-	if s.pictures == nil || card.Asks != "" { // they stay on this machine
+// tryPictures predicts a sample of the model's training pictures, and returns the numbering with the best accuracy. note is
+// a warning if even that accuracy is less than a quarter of the way from chance to 100%.
+func (s *Server) tryPictures(ctx context.Context, g *candidate) (_ numbering, note string) {
+	const minPictures, maxPictures, timeout = 6, 36, 10 * time.Second
+	card, end := s.cardOf(g), time.Now().Add(timeout)
+	if s.pictures == nil || card.Asks != "" { // never send training pictures to another host
 		return numbering{}, ""
 	}
-	asText := slices.Sorted(slices.Values(card.Labels)) // as torchvision and Keras sort folders: 1, 10, 11, 2
+	asText := slices.Sorted(slices.Values(card.Labels)) // torchvision and Keras sort class folders as text: 1, 10, 11, 2
 	all := []numbering{{card.Labels, false}, {card.Labels, true}, {asText, false}, {asText, true}}
 	right, tried := make([]int, len(all)), 0
-	for _, i := range rand.New(rand.NewPCG(1, 2)).Perm(len(s.pictures))[:min(most, len(s.pictures))] {
+	for _, i := range rand.New(rand.NewPCG(1, 2)).Perm(len(s.pictures))[:min(maxPictures, len(s.pictures))] {
 		if time.Now().After(end) {
 			break
 		}
@@ -43,11 +43,11 @@ func (s *Server) tryPictures(ctx context.Context, g *guess) (_ numbering, note s
 		tried++
 		said, err := g.ask(ctx, s.base, []ml.Row{{ml.Text(cell)}})
 		if err != nil {
-			continue // it counts as wrong
+			continue // a failed request counts as a wrong answer
 		}
-		a, _ := read(said[0], card) // else it abstains
+		a, _ := parseAnswer(said[0], card) // an unreadable answer becomes an abstention below
 		for k, n := range all {
-			p := n.named(a).prediction(card.Labels)
+			p := n.apply(a).toClass(card.Labels)
 			scoresAgree := p.Probabilities == nil || p.Probabilities[truth] == slices.Max(p.Probabilities)
 			if p.Abstain == "" && p.Label == truth && scoresAgree {
 				right[k]++
@@ -55,15 +55,15 @@ func (s *Server) tryPictures(ctx context.Context, g *guess) (_ numbering, note s
 		}
 	}
 	best, chance := slices.Index(right, slices.Max(right)), 1/float64(max(len(card.Labels), 2))
-	if tried >= fewest && float64(right[best])/float64(tried) < chance+(1-chance)/4 {
+	if tried >= minPictures && float64(right[best])/float64(tried) < chance+(1-chance)/4 {
 		note = fmt.Sprintf("its answers don't fit its folders: it is right for %d of %d of its own pictures. "+
 			"Check the order of its labels (--label-names), and that it has learnt from upright pictures", right[best], tried)
 	}
 	return all[best], note
 }
 
-// named returns the answer with names in place of indexes.
-func (n numbering) named(a answer) answer {
+// apply returns the answer with its class indexes replaced by label names.
+func (n numbering) apply(a answer) answer {
 	if i, err := strconv.Atoi(strings.TrimSuffix(a.label, ".0")); err == nil && n.saysIndex && i >= 0 && i < len(n.labels) {
 		a.label = n.labels[i]
 	}

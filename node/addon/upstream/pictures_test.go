@@ -98,7 +98,7 @@ func TestAnAppIsTriedOnItsOwnPictures(t *testing.T) {
 		"misfit":            func(n int) any { return (n+4)%12 + 1 },
 	} {
 		var isAway atomic.Bool
-		isAway.Store(true) // as if it starts after its node
+		isAway.Store(true) // simulate a server that starts after its node
 		app := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if isAway.Load() {
 				panic(http.ErrAbortHandler)

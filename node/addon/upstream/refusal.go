@@ -12,40 +12,41 @@ import (
 	"time"
 )
 
-// A refusal is a reply that is no answer: the server works, but not for this question.
+// A refusal is the error for a server that is reachable, but whose reply has no usable prediction.
 type refusal struct {
 	status  int
 	reason  string
-	telling telling
-	busy    bool          // it may answer later
-	hasForm bool          // the reply is a web page that people fill in
-	wait    time.Duration // until the server wants to be asked again; 0 if it does not say
-	missing fields        // the fields that FastAPI expected
-	inURL   bool          // in the URL, not in the body
+	kind    refusalKind
+	busy    bool          // the server is overloaded or rate-limited, so a retry may succeed
+	hasForm bool          // the reply is an HTML page with a form
+	wait    time.Duration // the server's Retry-After delay, or 0
+	missing fields        // the fields that FastAPI reported as missing
+	inURL   bool          // the missing fields belong in the query string, not in the body
 }
 
-// telling says how much a refusal helps to find out what is wrong.
-type telling int
+// refusalKind classifies a refusal. Higher values tell the user more about what is wrong.
+type refusalKind int
 
 const (
-	notHere    telling = iota // there is nothing at this path
-	wordless                  // only a status
-	unclear                   // an answer that cannot be read
-	inWords                   // the server says what is wrong
-	needsCodes                // it takes numbers for our words
-	wrongName                 // it answered, but not with our labels
+	noRoute    refusalKind = iota // the server has no such route or method
+	statusOnly                    // an error status without a message
+	unreadable                    // a reply that cannot be parsed as a prediction
+	explained                     // an error with a message that explains it
+	needsCodes                    // the server needs categories encoded as numbers
+	wrongLabel                    // a prediction that matches none of the card's labels
 )
 
 func (r *refusal) Error() string { return r.reason }
 
-// asRefusal returns the refusal that err is, or nil.
+// asRefusal returns the *refusal in err's chain, or nil.
 func asRefusal(err error) *refusal {
 	var r *refusal
 	errors.As(err, &r)
 	return r
 }
 
-// Refused reports whether a server has replied, but with no answer. The status is 0 if it meant to give one.
+// Refused reports whether err stands for a reply without a usable prediction. status is its HTTP status, or 0 if that was
+// 2xx.
 func Refused(err error) (status int, refused bool) {
 	if no := asRefusal(err); no != nil {
 		return no.status, true
@@ -54,41 +55,41 @@ func Refused(err error) (status int, refused bool) {
 }
 
 func refuse(format string, values ...any) error {
-	return &refusal{reason: fmt.Sprintf(format, values...), telling: unclear}
+	return &refusal{reason: fmt.Sprintf(format, values...), kind: unreadable}
 }
 
-// refused reads a reply with an error status.
-func refused(resp *http.Response, text []byte) *refusal {
-	no := &refusal{status: resp.StatusCode, telling: wordless}
-	words := complaint(text)
+// parseRefusal builds a refusal from a response with an error status and its body, text.
+func parseRefusal(resp *http.Response, text []byte) *refusal {
+	no := &refusal{status: resp.StatusCode, kind: statusOnly}
+	message := errorMessage(text)
 	var fastAPI struct {
 		Detail []struct {
-			Loc       []any // such as "body", "petal_length"
+			Loc       []any // path of the invalid field, such as ["body", "petal_length"]
 			Msg, Type string
 		}
 	}
-	_ = json.Unmarshal(text, &fastAPI) // most servers are another one
+	_ = json.Unmarshal(text, &fastAPI) // ignore the error: most servers are not FastAPI
 	for _, d := range fastAPI.Detail {
 		if len(d.Loc) == 2 && strings.HasSuffix(d.Type, "missing") {
 			no.missing, no.inURL = append(no.missing, field{Name: fmt.Sprint(d.Loc[1]), Required: true}), d.Loc[0] == "query"
 		}
-		if words == "" && len(d.Loc) > 0 {
-			words = fmt.Sprintf("%.200q", fmt.Sprint(d.Loc[len(d.Loc)-1], ": ", d.Msg))
+		if message == "" && len(d.Loc) > 0 {
+			message = fmt.Sprintf("%.200q", fmt.Sprint(d.Loc[len(d.Loc)-1], ": ", d.Msg))
 		}
 	}
 	switch no.status {
 	case http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusNotImplemented:
-		no.telling = notHere
+		no.kind = noRoute
 	case http.StatusTooManyRequests, http.StatusServiceUnavailable:
 		no.wait = retryAfter(resp.Header)
 		noCredit := strings.Contains(string(text), "insufficient_quota") // OpenAI's code; waiting does not help
 		no.busy = no.wait > 0 || no.status == http.StatusTooManyRequests && !noCredit
 	}
-	if words != "" && no.telling == wordless {
-		no.telling = inWords
+	if message != "" && no.kind == statusOnly {
+		no.kind = explained
 	}
-	no.reason = fmt.Sprintf("%s refuses the question: %s", resp.Request.URL.Host, cmp.Or(words, resp.Status))
-	if words == "" && no.status == http.StatusInternalServerError {
+	no.reason = fmt.Sprintf("%s refuses the question: %s", resp.Request.URL.Host, cmp.Or(message, resp.Status))
+	if message == "" && no.status == http.StatusInternalServerError {
 		no.reason += ". Its own terminal shows the error"
 	}
 	return no
@@ -99,7 +100,7 @@ func retryAfter(h http.Header) time.Duration {
 	ms, _ := strconv.ParseFloat(h.Get("Retry-After-Ms"), 64)
 	seconds, _ := strconv.ParseFloat(h.Get("Retry-After"), 64)
 	if date, err := http.ParseTime(h.Get("Retry-After")); err == nil {
-		now, err := http.ParseTime(h.Get("Date")) // its clock may differ from ours
+		now, err := http.ParseTime(h.Get("Date")) // use the server's clock, which may differ from this machine's
 		if err != nil {
 			now = time.Now()
 		}
@@ -108,11 +109,11 @@ func retryAfter(h http.Header) time.Duration {
 	return max(0, time.Duration(cmp.Or(ms, 1000*seconds)*float64(time.Millisecond)))
 }
 
-// complaint finds the server's own words in an error: {"error":".."}, {"error":{"message":".."}}
-// {"detail":".."}, or a line of text.
-func complaint(reply []byte) string {
+// errorMessage returns the quoted message in an error response: {"error":".."}, {"error":{"message":".."}},
+// {"detail":".."}, or plain text. It returns "" if there is none.
+func errorMessage(reply []byte) string {
 	var v map[string]any
-	if json.Unmarshal(reply, &v) != nil && !isPage(reply) {
+	if json.Unmarshal(reply, &v) != nil && !isHTML(reply) {
 		if line := strings.Trim(string(reply), "\" \r\n"); line != http.StatusText(http.StatusInternalServerError) {
 			v = map[string]any{"error": line}
 		}
@@ -128,16 +129,17 @@ func complaint(reply []byte) string {
 	return ""
 }
 
-// patiently asks a busy server again: when it wants, or after 1, 2 and 4 s. ctx has a deadline.
-func patiently(ctx context.Context, ask func() error) error {
+// retryWhileBusy calls ask, and retries a busy server after its Retry-After delay, or 1, 2 and 4 s. ctx must have a
+// deadline.
+func retryWhileBusy(ctx context.Context, ask func() error) error {
 	end, _ := ctx.Deadline()
-	for again := 0; ; again++ {
+	for attempt := 0; ; attempt++ {
 		err := ask()
 		no := asRefusal(err)
-		if no == nil || !no.busy || again == 4 || again == 3 && no.wait == 0 {
+		if no == nil || !no.busy || attempt == 4 || attempt == 3 && no.wait == 0 {
 			return err
 		}
-		wait := cmp.Or(no.wait, time.Second<<again)
+		wait := cmp.Or(no.wait, time.Second<<attempt)
 		if wait >= time.Until(end) {
 			return err
 		}

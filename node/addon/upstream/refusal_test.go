@@ -25,9 +25,9 @@ func TestWhenABusyServerIsAskedAgain(t *testing.T) {
 			busy := &http.Response{StatusCode: http.StatusTooManyRequests, Request: httptest.NewRequest("POST", "/", nil)}
 			busy.Header = http.Header{"Retry-After": {after}, "Date": {"Wed, 21 Oct 2015 07:28:00 GMT"}}
 			start, times := time.Now(), []time.Duration{}
-			err := patiently(ctx, func() error {
+			err := retryWhileBusy(ctx, func() error {
 				times = append(times, time.Since(start))
-				return refused(busy, nil)
+				return parseRefusal(busy, nil)
 			})
 			if err == nil || fmt.Sprint(times) != want {
 				t.Errorf("Retry-After %q: asked at %v, want %s; %v", after, times, want, err)

@@ -2,18 +2,18 @@ package upstream
 
 import "sync"
 
-// A Counted model says how many rows it sends to another program.
+// SendReporter is a model that reports how many rows it sends to another program.
 type Counted interface{ OnSend(func(rows int)) }
 
-// Sent implements Counted. Its zero value is ready.
-type Sent struct {
-	mu     sync.Mutex
-	report func(rows int)
-	before int // rows that were sent before anybody listened
+// SendCounter implements SendReporter. Its zero value is ready to use.
+type SendCounter struct {
+	mu         sync.Mutex
+	report     func(rows int)
+	unreported int // number of rows sent but not yet reported
 }
 
-// OnSend has report called for all rows that are sent, and at once for those until now.
-func (s *Sent) OnSend(report func(rows int)) {
+// OnSend registers report to be called whenever rows are sent. Rows sent earlier are reported immediately.
+func (s *SendCounter) OnSend(report func(rows int)) {
 	s.mu.Lock()
 	s.report = report
 	s.mu.Unlock()
@@ -21,11 +21,11 @@ func (s *Sent) OnSend(report func(rows int)) {
 }
 
 // Add counts rows that are about to be sent.
-func (s *Sent) Add(rows int) {
+func (s *SendCounter) Add(rows int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.before += rows; s.report != nil {
-		s.report(s.before)
-		s.before = 0
+	if s.unreported += rows; s.report != nil {
+		s.report(s.unreported)
+		s.unreported = 0
 	}
 }

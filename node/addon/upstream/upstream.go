@@ -1,5 +1,5 @@
-// Package upstream lets model servers vote: a Flask app, MLflow, TensorFlow Serving, Triton, or a
-// notebook. Language models have the room llm below it.
+// Package upstream wraps an external model server as an ml.Model, so that it can vote: a Flask app, MLflow, TensorFlow
+// Serving, Triton, or a notebook. It detects the server's request format by trial. For language models, see package llm.
 package upstream
 
 import (
@@ -18,88 +18,88 @@ import (
 	"caucus/ml/picture"
 )
 
-// Options say what the server cannot tell.
+// Options describe the model, for servers that cannot describe it themselves.
 type Options struct {
-	Target   string         // the name of the column that it predicts
-	Labels   []string       // in the order of its class numbers
-	Number   *ml.NumberCard // in place of Labels, if it predicts a number
-	Columns  []ml.Column    // in its order
-	Ordered  bool           // its owner has said so; else they may be in that of a table
-	Pictures []picture.File // that it has learnt from
+	Target   string         // name of the column that the model predicts
+	Labels   []string       // class names, in the order of the model's class indexes
+	Number   *ml.NumberCard // set instead of Labels for a regression model
+	Columns  []ml.Column    // input columns, in the order that the model expects
+	Ordered  bool           // the user gave the order of Columns; if false, it may just be a table's order
+	Pictures []picture.File // the model's training pictures
 
-	Machine *machine.Machine // that calls it; by default this computer
+	Machine *machine.Machine // provides the network connections; nil means this computer
 }
 
-// Server is a model server of somebody else.
+// Server is an ml.Model that sends its rows to an external model server over HTTP.
 type Server struct {
-	base     site
-	given    ml.Card // what the options say
-	names    ml.Card // of its cluster: only labels, columns and target
-	ordered  bool    // the given columns are known to be in its order
+	base     endpoint
+	given    ml.Card // the card built from Options
+	names    ml.Card // labels, columns and target adopted from a teammate
+	ordered  bool    // given.Columns are known to be in the order that the server expects
 	pictures []picture.File
 	*state
-	*Sent
+	*SendCounter
 }
 
 type state struct {
-	format  atomic.Pointer[guess] // nil until the server has answered
+	format  atomic.Pointer[candidate] // the detected request format; nil until detection succeeds
 	search  singleflight.Group
-	problem atomic.Value // a string: why it does not answer just now
+	problem atomic.Value // string: the error of the last request, or "" if it succeeded
 	failed  atomic.Pointer[failure]
 }
 
-// Open returns the model behind a URL such as http://localhost:5000. The error is about the URL
-// and the options only: a server that is away now votes as soon as it is there. Notes says so.
+// Open returns the model behind a URL such as http://localhost:5000. It fails only if the URL is invalid. An unreachable
+// server is reported by Notes, and votes as soon as it is up.
 func Open(ctx context.Context, address string, o Options) (*Server, error) {
 	base, err := ParseURL(address)
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{base: site{base, NewClient(o.Machine)}, ordered: o.Ordered, pictures: o.Pictures, state: &state{}, Sent: &Sent{}}
-	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: OtherHost(base)}
+	s := &Server{base: endpoint{base, NewClient(o.Machine)}, ordered: o.Ordered, pictures: o.Pictures, state: &state{}, SendCounter: &SendCounter{}}
+	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: RemoteHost(base)}
 	if len(o.Columns) == 0 {
-		s.given.Columns = columnsOf(numbered("feature", 0, 4)) // most likely it is about Iris
+		s.given.Columns = columnsOf(numbered("feature", 0, 4)) // assume the four Iris features, the most common case
 	}
-	s.Look(ctx, 20*time.Second)
+	s.Probe(ctx, 20*time.Second)
 	return s, nil
 }
 
-// Look asks a server that was away until now. Then Card may change.
-func (s *Server) Look(ctx context.Context, patience time.Duration) {
+// Probe tries to detect the format of a server that has been unreachable so far. Card may change as a result.
+func (s *Server) Probe(ctx context.Context, timeout time.Duration) {
 	if s.format.Load() != nil || s.failed.Load() != nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	_, err := s.find(ctx, nil)
-	s.note(ctx, err)
+	_, err := s.detectFormat(ctx, nil)
+	s.recordError(ctx, err)
 }
 
 // Card describes the model.
 func (s *Server) Card() ml.Card { return s.cardOf(s.format.Load()) }
 
-// cardOf describes the model if the server has this format; nil if it has not answered. What the server says of itself
-// comes first, then the options, then the names of the cluster if they fit.
-func (s *Server) cardOf(f *guess) ml.Card {
+// cardOf returns the model's card, assuming the request format f, which is nil before detection. The server's own
+// description takes precedence over the options, and those over a teammate's names, which are used only if they fit.
+func (s *Server) cardOf(f *candidate) ml.Card {
 	card, names := s.given, s.names
 	if f == nil {
 		return WithNames(card, names)
 	}
 	if c, ok := f.format.(caucus); ok {
 		card = c.card
-		card.Asks = cmp.Or(s.given.Asks, card.Asks) // a node on this machine may pass rows on
+		card.Asks = cmp.Or(s.given.Asks, card.Asks) // a local node may itself forward rows to another host
 	} else if f.columns != nil && !canName(card.Columns, f.columns) {
 		card.Columns = f.columns
 		if slices.Equal(ml.Names(f.columns), ml.Names(names.Columns)) {
-			card.Columns = names.Columns // they say more, such as typical values
+			card.Columns = names.Columns // the teammate's columns have more detail, such as typical values
 		}
 	}
 	card.Kind = f.kind()
-	if f.most() == 1 && card.Asks != "" {
-		card.MaxRows = 100 // each row is a request, and tunnels have few of them
+	if f.batchSize() == 1 && card.Asks != "" {
+		card.MaxRows = 100 // each row costs a request, and tunnels such as ngrok limit requests
 	}
-	fit := common(card.Columns, names.Columns) > 0 || len(names.Columns) == 0
-	if _, tensors := f.format.(openInference); tensors || isNumbered(card.Columns) { // these names say nothing
+	fit := countCommon(card.Columns, names.Columns) > 0 || len(names.Columns) == 0
+	if _, tensors := f.format.(openInference); tensors || isNumbered(card.Columns) { // generic names: compare only the count
 		fit = fit || len(card.Columns) == len(names.Columns)
 	}
 	if !fit {
@@ -108,23 +108,23 @@ func (s *Server) cardOf(f *guess) ml.Card {
 	return WithNames(card, names)
 }
 
-// canName reports whether these can be our names for the columns of a server. If only some are the same, the others may
-// be at another place.
+// canName reports whether names can replace the server's column names position by position: either all names match in
+// order, or none does. A partial match suggests that the order differs.
 func canName(names, columns []ml.Column) bool {
-	return len(names) == len(columns) && !isNumbered(names) && (common(names, columns) == 0 || sameOrder(names, columns))
+	return len(names) == len(columns) && !isNumbered(names) && (countCommon(names, columns) == 0 || sameOrder(names, columns))
 }
 
 func sameOrder(a, b []ml.Column) bool {
 	return slices.EqualFunc(a, b, func(a, b ml.Column) bool { return ml.ColumnKey(a.Name) == ml.ColumnKey(b.Name) })
 }
 
-// Notes says what people should know about the server just now.
+// Notes returns the server's current error or warning for the user, if there is one.
 func (s *Server) Notes() []string {
 	if problem, _ := s.problem.Load().(string); problem != "" {
 		return []string{problem}
 	}
-	if f := s.format.Load(); f != nil && f.misfit != "" {
-		return []string{f.misfit}
+	if f := s.format.Load(); f != nil && f.warning != "" {
+		return []string{f.warning}
 	}
 	if pairing := s.pairing(); pairing != "" && !s.ordered {
 		return []string{pairing}
@@ -132,11 +132,11 @@ func (s *Server) Notes() []string {
 	return nil
 }
 
-func (s *Server) note(ctx context.Context, err error) {
+func (s *Server) recordError(ctx context.Context, err error) {
 	switch {
 	case err == nil:
 		s.problem.Store("")
-	case !errors.Is(ctx.Err(), context.Canceled): // else nobody waited for the answer
+	case !errors.Is(ctx.Err(), context.Canceled): // a cancelled request does not count as a server failure
 		s.problem.Store(err.Error())
 	}
 }
@@ -145,25 +145,25 @@ func (s *Server) note(ctx context.Context, err error) {
 func (s *Server) Named(team ml.Card) ml.Model {
 	named := *s
 	if !s.Card().Predicts() {
-		named.names = ml.Card{} // those of before did not fit
+		named.names = ml.Card{} // drop the previously adopted names, which did not fit
 	}
 	named.names = WithNames(named.names, team)
 	if s.format.Load() == nil {
-		named.state = &state{} // search again, with the new columns
+		named.state = &state{} // restart format detection with the new columns
 		named.problem.Store(strings.Join(s.Notes(), ""))
 	}
 	return &named
 }
 
-// WithNames fills in what a card lacks.
+// WithNames returns card with its missing labels, target and column names copied from names.
 func WithNames(card, names ml.Card) ml.Card {
 	if !card.Predicts() {
 		if card.Labels = names.Labels; names.Number != nil {
-			card.Number = &ml.NumberCard{} // nobody knows how good this model is
+			card.Number = &ml.NumberCard{} // don't copy the teammate's error figures: they describe another model
 		}
 	}
 	sameTask := slices.Equal(card.Labels, names.Labels) && (card.Number == nil) == (names.Number == nil)
-	if card.Target == "" && sameTask { // else the names may be those of another task
+	if card.Target == "" && sameTask { // don't copy the target name of a different task
 		card.Target = names.Target
 	}
 	if isNumbered(card.Columns) && len(names.Columns) > 0 {

@@ -266,7 +266,7 @@ func TestAServerThatStartsLater(t *testing.T) {
 		flowers := dataset.Iris()
 		m := s.Named(ml.Card{Labels: flowers.Labels, Columns: flowers.Columns, Target: flowers.Target}).(*Server)
 		up.Store(true)
-		m.Look(t.Context(), time.Minute)
+		m.Probe(t.Context(), time.Minute)
 		server.Close()
 		if c := m.Card(); fmt.Sprint(ml.Names(c.Columns)) != test.columns || fmt.Sprint(c.Labels) != test.labels {
 			t.Errorf("%v and %v, want %s and %s", ml.Names(c.Columns), c.Labels, test.columns, test.labels)

@@ -1,4 +1,4 @@
-// Package llm lets a language model vote.
+// Package llm wraps a large language model as an ml.Model, so that it can vote.
 package llm
 
 import (
@@ -24,14 +24,15 @@ import (
 )
 
 const (
-	maxExamples = 20
-	perMinute   = 30      // rows
-	maxRowBytes = 8 << 10 // tokens cost money
-	// Ollama reads 4,096 tokens, and drops the first messages without a word. Digits can take a token each.
+	maxExamples   = 20
+	rowsPerMinute = 30
+	maxRowBytes   = 8 << 10 // tokens cost money
+	// maxPromptBytes fits Ollama's context of 4,096 tokens, past which it silently drops messages. A digit can cost a
+	// token.
 	maxPromptBytes = 6000
 )
 
-// An Example is a row with its right label, or number.
+// An Example is a row with its true label or number, for few-shot prompting.
 type Example struct {
 	Row   ml.Row
 	Label string
@@ -41,27 +42,27 @@ type Example struct {
 // such as Ollama, llama.cpp or OpenAI itself.
 type Model struct {
 	client   upstream.Client
-	chat     string // the URL
-	loadURL  string // where Ollama loads a model
+	chatURL  string
+	loadURL  string // Ollama's route for loading a model
 	model    string
-	key      func() string // a function, so that no log of this struct shows it
+	key      func() string // returns the API key; a function, so that logging this struct cannot leak it
 	card     ml.Card
 	examples []Example
 	*usage
 }
 
 type usage struct {
-	upstream.Sent
-	tokens atomic.Int64
-	plain  atomic.Bool // the server refuses a schema for the answer
-	ready  atomic.Bool // the server is not Ollama, and loads nothing
-	load   singleflight.Group
-	mu     sync.Mutex  // for calls
-	calls  []time.Time // in the last minute
+	upstream.SendCounter
+	tokens   atomic.Int64
+	plain    atomic.Bool // the server rejects response_format or temperature, so omit both
+	skipLoad atomic.Bool // the server refused Ollama's load request, so don't repeat it
+	load     singleflight.Group
+	mu       sync.Mutex  // guards calls
+	calls    []time.Time // the time of each call in the last minute
 }
 
-// Open returns the language model at a URL such as http://localhost:11434/v1. The key may be
-// empty. Ollama begins to load the model.
+// Open returns the language model at a URL such as http://localhost:11434/v1. The API key may be empty. If the server is
+// Ollama, Open starts loading the model in the background.
 func Open(address, model, key string, o upstream.Options, examples []Example) (*Model, error) {
 	base, err := upstream.ParseURL(address)
 	if err != nil {
@@ -75,33 +76,33 @@ func Open(address, model, key string, o upstream.Options, examples []Example) (*
 	}
 	m := &Model{
 		client:  upstream.NewClient(o.Machine),
-		chat:    upstream.EndingIn(*base, "/chat/completions"),
+		chatURL: upstream.WithPathSuffix(*base, "/chat/completions"),
 		loadURL: (&url.URL{Scheme: base.Scheme, User: base.User, Host: base.Host, Path: "/api/generate"}).String(),
 		model:   model,
 		key:     func() string { return strings.TrimSpace(key) },
 		card: ml.Card{
 			Kind: upstream.LanguageModel, Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns,
-			Asks: upstream.OtherHost(base), PatienceS: 15, MaxRows: perMinute,
+			Asks: upstream.RemoteHost(base), PatienceS: 15, MaxRows: rowsPerMinute,
 		},
-		examples: inTurns(examples[:min(len(examples), maxExamples)]),
+		examples: interleave(examples[:min(len(examples), maxExamples)]),
 		usage:    &usage{},
 	}
 	m.startLoading()
 	return m, nil
 }
 
-// startLoading makes Ollama load the model and keep it for an hour. That can take minutes, and Ollama gives up if the
-// request ends, so it does not end with a question. If the model is there, Ollama answers at once. Other servers refuse.
+// startLoading asks Ollama to load the model for an hour; other servers refuse this. Loading can take minutes and stops if
+// the request is cancelled, so it has its own context. If the model is already loaded, Ollama replies at once.
 func (m *Model) startLoading() <-chan singleflight.Result {
 	return m.load.DoChan("", func() (any, error) {
-		if m.ready.Load() {
+		if m.skipLoad.Load() {
 			return nil, nil
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), 15*time.Minute)
 		defer cancel()
 		err := m.client.Call(ctx, m.loadURL, "", map[string]any{"model": m.model, "keep_alive": "1h"}, &struct{}{})
 		_, refused := upstream.Refused(err)
-		m.ready.Store(refused)
+		m.skipLoad.Store(refused)
 		return nil, err
 	})
 }
@@ -109,7 +110,7 @@ func (m *Model) startLoading() <-chan singleflight.Result {
 // Card describes the model.
 func (m *Model) Card() ml.Card { return m.card }
 
-// Notes says which model it is and what it has used.
+// Notes returns the model's name and the number of tokens used so far.
 func (m *Model) Notes() []string {
 	return []string{fmt.Sprintf("%s, used %s tokens", m.model, ml.Thousands(fmt.Sprint(m.tokens.Load())))}
 }
@@ -131,11 +132,11 @@ func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 	case <-ctx.Done():
 		return nil, fmt.Errorf("%s is still being loaded; ask again in a minute", m.model)
 	}
-	if err := m.count(len(rows)); err != nil {
+	if err := m.reserve(len(rows)); err != nil {
 		return nil, err
 	}
 	answers := make([]ml.Prediction, len(rows))
-	err := upstream.InParts(answers, 1, func(i, _ int) error {
+	err := upstream.InBatches(answers, 1, func(i, _ int) error {
 		question := m.encode(rows[i])
 		if len(question) > maxRowBytes {
 			answers[i].Abstain = fmt.Sprintf("the row is too long for a language model: %d bytes", len(question))
@@ -149,7 +150,7 @@ func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 			answers[i] = numberIn(text)
 			return nil
 		}
-		label := mentioned(m.card.Labels, text)
+		label := findLabel(m.card.Labels, text)
 		if answers[i].Label = label; label < 0 {
 			answers[i] = ml.Prediction{Abstain: fmt.Sprintf("the language model answers %.100q, which is none of the labels", text)}
 		}
@@ -158,8 +159,8 @@ func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 	return answers, err
 }
 
-// count refuses more calls than a minute may have.
-func (m *Model) count(rows int) error {
+// reserve counts rows against the per-minute rate limit, or returns an error if they would exceed it.
+func (m *Model) reserve(rows int) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	now := time.Now()
@@ -172,7 +173,7 @@ func (m *Model) count(rows int) error {
 	return nil
 }
 
-// ask returns what the language model says about a row, without its thoughts.
+// ask returns the language model's reply for a row, without any <think> section.
 func (m *Model) ask(ctx context.Context, row string) (string, error) {
 	question := map[string]any{"model": m.model, "messages": m.messages(row)}
 	plain := m.plain.Load()
@@ -187,12 +188,12 @@ func (m *Model) ask(ctx context.Context, row string) (string, error) {
 		}
 	}
 	m.Add(1 + len(m.examples))
-	err := m.client.Call(ctx, m.chat, m.key(), question, &reply)
+	err := m.client.Call(ctx, m.chatURL, m.key(), question, &reply)
 	if status, _ := upstream.Refused(err); !plain && (status == http.StatusBadRequest || status == http.StatusUnprocessableEntity) {
 		delete(question, "temperature")
 		delete(question, "response_format")
 		m.Add(1 + len(m.examples))
-		if err = m.client.Call(ctx, m.chat, m.key(), question, &reply); err == nil {
+		if err = m.client.Call(ctx, m.chatURL, m.key(), question, &reply); err == nil {
 			m.plain.Store(true)
 		}
 	}
@@ -220,7 +221,7 @@ func explain(err error) error {
 	return err
 }
 
-// schema makes the server allow nothing but {"label":"one of the labels"}, or a number there.
+// schema returns the response_format that restricts the reply to {"label": X}, where X is one of the labels or a number.
 func (m *Model) schema() any {
 	type object map[string]any
 	label := object{"type": "string", "enum": m.card.Labels}
@@ -240,9 +241,8 @@ type chatMessage struct {
 	Content string `json:"content"`
 }
 
-// messages ask for the label of a row. Strangers type the values, so a text in them may give
-// orders. It stays inside a JSON string, apart from our instructions. The worst that it can do is
-// to choose the label of its own row.
+// messages builds the prompt for a row. The values are untrusted and may attempt prompt injection, so they stay inside JSON
+// strings, apart from the instructions. At worst, a value can choose the label of its own row.
 func (m *Model) messages(row string) []chatMessage {
 	target := "the label"
 	if m.card.Target != "" {
@@ -267,8 +267,8 @@ func (m *Model) messages(row string) []chatMessage {
 	return append(list, chatMessage{"user", row})
 }
 
-// inTurns lets the labels take turns, so that the first examples show all of them.
-func inTurns(examples []Example) []Example {
+// interleave orders the examples round-robin by label, so that the first few cover all labels.
+func interleave(examples []Example) []Example {
 	turns, seen := make([][]Example, len(examples)), map[string]int{}
 	for _, e := range examples {
 		turns[seen[e.Label]] = append(turns[seen[e.Label]], e)
@@ -277,7 +277,7 @@ func inTurns(examples []Example) []Example {
 	return slices.Concat(turns...)
 }
 
-// encode writes a row as JSON, by the names of the columns.
+// encode returns a row as a JSON object keyed by column name, without its missing values.
 func (m *Model) encode(row ml.Row) string {
 	named := map[string]ml.Value{}
 	for i, c := range m.card.Columns {
@@ -289,9 +289,8 @@ func (m *Model) encode(row ml.Row) string {
 	return string(b)
 }
 
-// mentioned finds the one label that an answer names, also in the middle of chatter. It returns
-// -1 if there is none, or several.
-func mentioned(labels []string, text string) int {
+// findLabel returns the index of the one label that text mentions, or -1 if it mentions none or several.
+func findLabel(labels []string, text string) int {
 	if start, end := strings.Index(text, "{"), strings.LastIndex(text, "}"); start >= 0 && start < end {
 		var said any
 		if json.Unmarshal([]byte(text[start:end+1]), &said) == nil {
@@ -307,7 +306,7 @@ func mentioned(labels []string, text string) int {
 	found, name := -1, ""
 	for i, label := range labels {
 		w := words(label)
-		inside := w != name && strings.Contains(name, w) // as "survived" is in "not survived"
+		inside := w != name && strings.Contains(name, w) // part of the label already found, like "survived" in "not survived"
 		if strings.TrimSpace(w) == "" || !strings.Contains(text, w) || inside {
 			continue
 		}
@@ -319,7 +318,7 @@ func mentioned(labels []string, text string) int {
 	return found
 }
 
-// words returns the words of a text in small letters, with a space around each.
+// words returns the words of text in lower case, with a space around each.
 func words(text string) string {
 	isOther := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	return " " + strings.Join(strings.FieldsFunc(strings.ToLower(text), isOther), " ") + " "
@@ -327,7 +326,7 @@ func words(text string) string {
 
 var digits = regexp.MustCompile(`-?\d[\d,]*(?:\.\d+)?(?:[eE][-+]?\d+)?`)
 
-// numberIn finds the one number that a language model names, also in the middle of chatter.
+// numberIn returns the one number in text as a prediction. It abstains if there is none, or several.
 func numberIn(text string) ml.Prediction {
 	found := digits.FindAllString(text, 2)
 	if len(found) == 1 {

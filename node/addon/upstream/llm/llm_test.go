@@ -34,7 +34,7 @@ var titanic = task{
 // chat starts a language model and returns how it is asked about one row.
 func chat(t *testing.T, o task, answer http.HandlerFunc) (m *Model, ask func(sex string) (ml.Prediction, error)) {
 	t.Helper()
-	mux := http.NewServeMux() // it knows only this path, as OpenAI does
+	mux := http.NewServeMux() // like OpenAI, the mock serves only this path
 	mux.HandleFunc("/v1/chat/completions", answer)
 	server := httptest.NewServer(mux)
 	t.Cleanup(server.Close)

@@ -1,4 +1,4 @@
-// Package names gives a model that does not know the names of its columns or labels those of a teammate.
+// Package names copies column and label names from a teammate to this node's model, if the model lacks them.
 package names
 
 import (
@@ -14,35 +14,35 @@ import (
 	"caucus/node/team"
 )
 
-const patience = 10 * time.Second // for the answers of a teammate, and until the next try
+const timeout = 10 * time.Second // limits the wait for a teammate's predictions; also the delay before a retry
 
-// A Finder looks for names until it has taken some.
+// A Finder watches the team until it finds a member whose column and label names fit this node's model.
 type Finder struct {
 	team  *team.Team
-	note  atomic.Value // a string: whose names it took, or why none
+	note  atomic.Value // string: whose names were adopted, or why none were
 	taken atomic.Bool
 
 	mu    sync.Mutex // held while the model changes
 	tried []*team.Profile
 }
 
-// Start looks for names whenever the team changes.
+// Start returns a Finder that searches again whenever the team changes.
 func Start(t *team.Team) *Finder {
 	n := &Finder{team: t}
 	t.Watch(n.Adopt)
 	if _, ok := t.Now().Self.Model.(*upstream.Server); ok {
-		t.Watch(n.followServer)
+		t.Watch(n.pollServer)
 	}
 	return n
 }
 
-// Note says whose names the model took, or why none.
+// Note tells the user whose names the model adopted, or why it adopted none.
 func (n *Finder) Note() (note string, taken bool) {
 	note, _ = n.note.Load().(string)
 	return note, n.taken.Load()
 }
 
-// Adopt takes the names of a member of this view, if some fit.
+// Adopt gives this node's model the column and label names of a member in v, if any fit.
 func (n *Finder) Adopt(ctx context.Context, v *team.View) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -55,13 +55,13 @@ func (n *Finder) Adopt(ctx context.Context, v *team.View) {
 	cards := []*team.Profile{v.Self.Profile}
 	for _, m := range v.Members[1:] {
 		predict := func(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-			ctx, cancel := context.WithTimeout(team.WithAbout(ctx, api.SentMadeUp), patience)
+			ctx, cancel := context.WithTimeout(team.WithAbout(ctx, api.SentMadeUp), timeout)
 			defer cancel()
 			predictions, err := m.Model.Predict(ctx, rows)
 			failed = failed || err != nil && m.MaxRows == 0
 			return predictions, err
 		}
-		if m.CanVote() && (!m.MembersOnly || v.Self.MembersOnly) { // its ranges would be on the own card
+		if m.CanVote() && (!m.MembersOnly || v.Self.MembersOnly) { // a public card must not leak members-only value ranges
 			others, cards = append(others, upstream.Teammate{Name: m.Name, Card: m.Card.Card, Groups: m.Groups, Predict: predict}), append(cards, m.Profile)
 		}
 	}
@@ -75,13 +75,13 @@ func (n *Finder) Adopt(ctx context.Context, v *team.View) {
 		n.team.SetModel(named)
 	} else if failed || ctx.Err() != nil {
 		n.tried = nil
-		time.AfterFunc(patience, n.team.Changed)
+		time.AfterFunc(timeout, n.team.Changed)
 	}
 }
 
-// followServer finds out what a model server predicts that starts after this node. A server cannot say that it is
-// there, so this looks until ctx ends.
-func (n *Finder) followServer(ctx context.Context, _ *team.View) {
+// pollServer updates this node's card when its model server comes up late. A server cannot announce itself, so it is polled
+// once a second until ctx ends.
+func (n *Finder) pollServer(ctx context.Context, _ *team.View) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -91,8 +91,8 @@ func (n *Finder) followServer(ctx context.Context, _ *team.View) {
 		n.mu.Lock()
 		own := n.team.Now().Self
 		if server, ok := own.Model.(*upstream.Server); ok {
-			if own.Asks == "" { // others are asked with the next question: a tunnel has few requests
-				server.Look(ctx, time.Second)
+			if own.Asks == "" { // don't poll a remote server, as tunnels limit requests; the next question probes it
+				server.Probe(ctx, time.Second)
 			}
 			if n.team.IsCardOutdated() {
 				n.team.SetModel(server)

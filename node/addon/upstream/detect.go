@@ -1,0 +1,262 @@
+package upstream
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"caucus/ml"
+	"caucus/ml/picture"
+)
+
+// A failure records a format detection in which the server was reachable, but refused every format.
+type failure struct {
+	err       error
+	since, at time.Time   // times of the first and the latest failed detection
+	retryable []candidate // formats that may have failed only because of the synthetic values
+	realRows  int         // number of real rows sent so far to detect the format
+}
+
+// maxRealRows limits the real rows used for format detection. One is too few: it may be unusual or have missing values.
+const maxRealRows = 3
+
+// inBackoff reports whether it is too early to repeat the detection, which takes over 40 requests. The delay doubles each
+// time.
+func (f *failure) inBackoff() bool {
+	return time.Since(f.at) < min(max(f.at.Sub(f.since), 5*time.Second), time.Minute)
+}
+
+// detectFormat returns the server's request format. It searches for one on each call until it succeeds, and caches the
+// result.
+func (s *Server) detectFormat(ctx context.Context, question ml.Row) (*candidate, error) {
+	if f := s.format.Load(); f != nil {
+		return f, nil
+	}
+	// The search continues if the caller cancels, so that the next request can use its result.
+	found := s.search.DoChan("", func() (any, error) {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Minute)
+		defer cancel()
+		f, err := s.searchFormat(ctx, question)
+		if err == nil {
+			f.numbering, f.warning = s.tryPictures(ctx, f)
+			s.format.Store(f)
+		}
+		return f, err
+	})
+	select {
+	case r := <-found:
+		return r.Val.(*candidate), r.Err
+	case <-ctx.Done():
+		return nil, fmt.Errorf("%s is slow: the node still finds out how to ask it", s.base.Host)
+	}
+}
+
+// searchFormat tries the formats with synthetic rows. If they are refused, it retries with the real row question, if not
+// nil.
+func (s *Server) searchFormat(ctx context.Context, question ml.Row) (*candidate, error) {
+	columns := s.Card().Columns
+	last := *cmp.Or(s.failed.Load(), &failure{since: time.Now()})
+	if !last.inBackoff() {
+		f, retryable, err := s.tryFormats(ctx, samples(columns))
+		if no := asRefusal(err); no == nil || no.busy || ctx.Err() != nil {
+			s.failed.Store(nil)
+			return f, err
+		}
+		last.err, last.at, last.retryable = err, time.Now(), retryable
+	}
+	defer s.failed.Store(&last)
+	if len(question) != len(columns) || last.retryable == nil || last.realRows == maxRealRows {
+		return nil, last.err
+	}
+	f, _, no := s.choose(ctx, last.retryable, []ml.Row{question}) // a synthetic value may have had the wrong type
+	if f != nil {
+		return f, nil
+	}
+	if asRefusal(last.err).kind != needsCodes { // keep a needsCodes error, which is more helpful
+		last.err = s.notUnderstood(ctx, no)
+	}
+	last.retryable = nil
+	last.realRows++
+	return nil, last.err
+}
+
+// tryFormats sends rows in each format that the server describes, then in the common ones, and returns one that works. On
+// failure, retryable lists the formats that may still work with other values.
+func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, retryable []candidate, _ error) {
+	switch c, err := findCard(ctx, s.base); {
+	case err == nil:
+		if !c.card.Predicts() { // a notebook's picture model may lack labels; use those from Options
+			c.card.Labels = s.given.Labels
+		}
+		return &candidate{format: c, columns: c.card.Columns, width: len(c.card.Columns)}, nil, nil
+	case asRefusal(err) == nil || asRefusal(err).busy:
+		return nil, nil, err // the server is unreachable or busy
+	}
+	columns := s.Card().Columns
+	if s.Card().TakesFile() {
+		return s.tryUploads(ctx, nil)
+	}
+	all := slices.Concat(findGradio(ctx, s.base), findOpenAPI(ctx, s.base, columns), findOpenInference(ctx, s.base))
+	best, retryable, reason := s.choose(ctx, withFixedFields(s.base.URL, append(all, commonFormats(columns, findServing(ctx, s.base))...)), rows)
+	wantsPicture := best != nil && len(best.fields) == 1 && isPictureField(best.fields[0].Name)
+	if isNumbered(columns) && (wantsPicture || best == nil && !reason.busy) { // no column names, so it may take pictures
+		forPictures, _, _ := s.tryUploads(ctx, nil)
+		best = cmp.Or(forPictures, best)
+	}
+	if best != nil {
+		return best, nil, nil
+	}
+	if !reason.busy {
+		reason = cmp.Or(s.wantsCodes(ctx, retryable, rows), reason)
+	}
+	return nil, retryable, s.notUnderstood(ctx, reason)
+}
+
+func (s *Server) notUnderstood(ctx context.Context, no *refusal) error {
+	return fmt.Errorf("%s answers, but not like a model server: %w", s.base.Host, s.advise(ctx, no))
+}
+
+// choose returns a candidate that works. Failing that, it returns the candidates that an existing route refused, and the
+// most informative refusal. It prefers a format that gets different answers for different rows, because a server may ignore
+// fields that it does not know and predict from its defaults.
+func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ *candidate, refused []candidate, reason *refusal) {
+	var same, retryable *candidate
+	learnt := s.Card().TakesFile() // a picture model has no column names to learn from error replies
+	for i := 0; i < len(all); i++ {
+		g := all[i]
+		differ, err := s.test(ctx, &g, rows)
+		if err == nil && (differ || len(rows) == 1 || g.fields != nil) {
+			return &g, nil, nil
+		}
+		if err == nil {
+			same = cmp.Or(same, &g)
+			continue
+		}
+		// Treat a network error as a refusal: some servers drop the connection on an unexpected request, but keep running.
+		no := cmp.Or(asRefusal(err), &refusal{reason: err.Error()})
+		if no.busy || ctx.Err() != nil {
+			return nil, nil, no
+		}
+		if no.kind != noRoute || no.status == 0 {
+			refused = append(refused, all[i])
+		}
+		if g.wantsRealRows(no) {
+			retryable = cmp.Or(retryable, &g)
+		}
+		if g.fields != nil && no.kind > noRoute {
+			no.kind = max(no.kind, explained) // the request followed the server's schema, so this error matters
+		}
+		if reason == nil || no.kind > reason.kind {
+			reason = no
+		}
+		if len(no.missing) > 1 && !learnt { // FastAPI's error lists the missing fields: try those next
+			learnt = true
+			_, isPost := g.format.(jsonBody)
+			next := format(jsonBody{})
+			if no.inURL {
+				next = query{post: isPost}
+			}
+			all = slices.Insert(all, i+1, withFixedFields(s.base.URL, []candidate{byName(next, no.missing, s.Card().Columns)})...)
+		}
+	}
+	return cmp.Or(retryable, same), refused, reason
+}
+
+// wantsRealRows reports whether a request that followed the server's schema may have failed only for its synthetic values.
+func (g candidate) wantsRealRows(no *refusal) bool {
+	if g.fields == nil || no.missing != nil {
+		return false
+	}
+	guessed := slices.ContainsFunc(g.fields, func(f field) bool { return f.Required && f.Schema.Type == "string" && f.Schema.Enum == nil })
+	return no.status == http.StatusUnprocessableEntity || no.status == http.StatusBadRequest ||
+		guessed && (no.status == http.StatusInternalServerError || no.status == 0 && no.kind == explained)
+}
+
+// advise returns the refusal with advice for the user, if the server's reply does not explain the problem well enough.
+func (s *Server) advise(ctx context.Context, no *refusal) error {
+	if no.kind == explained && no.status == http.StatusBadRequest && s.base.RawQuery == "" {
+		return fmt.Errorf("%w. If it wants a fixed field beside the row, add it to the URL, as in ?model=small", no)
+	}
+	if no.kind > statusOnly || no.status == 0 || no.busy {
+		return no
+	}
+	home := *s.base.URL
+	home.Path = "/"
+	if _, err := s.base.send(ctx, home.String(), "", nil); asRefusal(err) != nil && asRefusal(err).hasForm {
+		return err
+	}
+	if no.kind == noRoute {
+		return refuse("it takes no row at %s. Write the path of your app in the URL, such as %s://%s/api/iris",
+			cmp.Or(s.base.Path, "/predict"), home.Scheme, home.Host)
+	}
+	const advice = "If it wants other columns, name them with --feature-names or --data"
+	if isNumbered(s.Card().Columns) { // without column names, the model may be one for pictures
+		return fmt.Errorf("%w. If it takes a picture, call its field file or image. %s", no, advice)
+	}
+	return fmt.Errorf("%w. %s", no, advice)
+}
+
+// test sends each row in format g and reports whether the answers differ. It fails if any row gets no usable answer.
+func (s *Server) test(ctx context.Context, g *candidate, rows []ml.Row) (differ bool, err error) {
+	if own := s.Card().Columns; len(g.columns) > 0 && (len(g.columns) != len(rows[0]) || countCommon(own, g.columns) > 0 && !sameOrder(own, g.columns)) {
+		rows = samples(g.columns)
+	}
+	g.width = len(rows[0])
+	card := s.cardOf(g)
+	var first answer
+	for i, row := range rows {
+		row = slices.Clone(row)
+		for j, f := range g.fields {
+			row[j] = f.Schema.allowed(row[j], i > 0)
+		}
+		s.Add(1)
+		said, err := g.ask(ctx, s.base, []ml.Row{row})
+		if err != nil {
+			return false, err
+		}
+		a, err := parseAnswer(said[0], card)
+		if err != nil {
+			return false, err
+		}
+		anyIndex := numbering{card.Labels, card.TakesFile()} // provisional; tryPictures determines the real numbering
+		if p := anyIndex.apply(a).toPrediction(card); p.Abstain != "" && card.Predicts() {
+			return false, &refusal{reason: p.Abstain, kind: wrongLabel}
+		}
+		if i == 0 {
+			first = a
+		}
+		differ = differ || !reflect.DeepEqual(a, first)
+	}
+	// Without known labels, a sentence could be an error message, so reject it. Detection runs again once labels are known.
+	if isSentence := strings.ContainsAny(first.label, " '"); isSentence && !card.Predicts() && g.fields == nil && (!differ || len(first.label) > 60) {
+		return false, refuse("the server answers %.200q", first.label)
+	}
+	return differ, nil
+}
+
+// samples returns two synthetic rows that should get different labels: each column's minimum and maximum if known, and
+// otherwise the measurements of a small and a large Iris flower.
+func samples(columns []ml.Column) []ml.Row {
+	small, large := make(ml.Row, len(columns)), make(ml.Row, len(columns))
+	for i, c := range columns {
+		switch {
+		case c.Picture:
+			small[i], large[i] = picture.Sample(), picture.Sample()
+		case len(c.Values) > 0:
+			small[i], large[i] = ml.Text(c.Values[0]), ml.Text(c.Values[len(c.Values)-1])
+		case c.Text:
+			small[i], large[i] = ml.Text("a"), ml.Text("b")
+		case c.Min < c.Max:
+			small[i], large[i] = ml.Number(c.Min), ml.Number(c.Max)
+		default:
+			small[i] = ml.Number([]float64{5.1, 3.5, 1.4, 0.2}[i%4])
+			large[i] = ml.Number([]float64{6.3, 3.3, 6.0, 2.5}[i%4])
+		}
+	}
+	return []ml.Row{small, large}
+}

@@ -1,0 +1,115 @@
+package upstream
+
+import (
+	"context"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+
+	"caucus/ml"
+)
+
+const (
+	maxConcurrent = 8  // concurrent requests to one server
+	bisectBudget  = 60 // extra requests allowed for bisecting one refused batch
+)
+
+// Predict asks the server about each row.
+func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.Prediction, err error) {
+	defer func() { s.recordError(ctx, err) }()
+	if len(rows) == 0 {
+		return nil, nil
+	}
+	format, err := s.detectFormat(ctx, rows[0])
+	if err != nil {
+		return nil, err
+	}
+	if len(rows[0]) != format.width {
+		return nil, refuse("%s predicts from %d values, not from %d", s.base.Host, format.width, len(rows[0]))
+	}
+	// Put rows with missing values last: many servers refuse a whole batch because of one missing value.
+	var order []int
+	for _, gap := range []bool{false, true} {
+		for i, row := range rows {
+			if slices.ContainsFunc(row, ml.Value.IsUnknown) == gap {
+				order = append(order, i)
+			}
+		}
+	}
+	sorted, answers := permute(rows, order), make([]ml.Prediction, len(rows))
+	err = InBatches(answers, format.batchSize(), func(start, end int) error {
+		budget := bisectBudget
+		return s.ask(ctx, format, sorted[start:end], answers[start:end], &budget)
+	})
+	predictions = make([]ml.Prediction, len(rows))
+	for i, index := range order {
+		predictions[index] = answers[i]
+	}
+	return predictions, err
+}
+
+// InBatches calls ask concurrently for consecutive ranges of at most batchSize answers. The rows of a failed batch abstain.
+// It returns ask's error only if no row got an answer.
+func InBatches(answers []ml.Prediction, batchSize int, ask func(start, end int) error) error {
+	var group errgroup.Group
+	group.SetLimit(maxConcurrent)
+	for start := 0; start < len(answers); start += batchSize {
+		end := min(start+batchSize, len(answers))
+		group.Go(func() error {
+			err := ask(start, end)
+			if err != nil {
+				abstain(answers[start:end], err)
+			}
+			return err
+		})
+	}
+	err := group.Wait()
+	if slices.ContainsFunc(answers, func(p ml.Prediction) bool { return p.Abstain == "" }) {
+		return nil
+	}
+	return err
+}
+
+func abstain(answers []ml.Prediction, err error) {
+	for i := range answers {
+		answers[i] = ml.Prediction{Abstain: err.Error()}
+	}
+}
+
+// ask predicts rows into answers. If the server refuses the batch, ask bisects it to isolate the bad rows, using at most
+// *budget extra requests. An error means that the server is unreachable or crashed.
+func (s *Server) ask(ctx context.Context, f *candidate, rows []ml.Row, answers []ml.Prediction, budget *int) error {
+	s.Add(len(rows))
+	said, err := f.ask(ctx, s.base, rows)
+	no := asRefusal(err)
+	if half := len(rows) / 2; no != nil && no.kind > noRoute && !no.busy && half > 0 && *budget > 1 {
+		*budget -= 2
+		first := s.ask(ctx, f, rows[:half], answers[:half], budget)
+		second := s.ask(ctx, f, rows[half:], answers[half:], budget)
+		switch {
+		case first != nil && second != nil:
+			return first
+		case first != nil:
+			abstain(answers[:half], first)
+		case second != nil:
+			abstain(answers[half:], second)
+		}
+		return nil
+	}
+	if no == nil && err != nil {
+		return err
+	}
+	if err != nil {
+		abstain(answers, err)
+		return nil
+	}
+	card := s.Card()
+	for i := range said {
+		if a, err := parseAnswer(said[i], card); err != nil {
+			answers[i].Abstain = err.Error()
+		} else {
+			answers[i] = f.numbering.apply(a).toPrediction(card)
+		}
+	}
+	return nil
+}
