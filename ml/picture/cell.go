@@ -16,26 +16,26 @@ import (
 	"caucus/ml"
 )
 
-// In a row, a picture is a text:
+// A row stores a picture as a text cell, either inline or as a link:
 //
-//	data:image/png;base64,iVBOR...     the file itself. What comes before the comma may be left out
+//	data:image/png;base64,iVBOR...     the file itself; the part before the comma is optional
 //	file:SHA256:/home/ana/rose.jpg     a link to a file on the machine of the node
 //
-// A link opens only a file with that checksum. So it gives nobody a picture that they did not have.
+// A link works only if the file has that hash, so callers cannot use it to read a picture that they do not already have.
 const linkPrefix = "file:"
 
-// Inline returns the cell that holds a file.
+// Inline encodes a picture file as a data: URL, for use as a cell in a row.
 func Inline(file []byte) string {
 	return "data:" + http.DetectContentType(file) + ";base64," + base64.StdEncoding.EncodeToString(file)
 }
 
-// Cell returns the cell of a file. A node on this machine gets a link. Another one gets only the pixels.
+// Cell encodes the picture at path as a row's cell: a link for a local node, or a sanitized inline copy for a remote one.
 func Cell(ctx context.Context, path string, isLocal bool) (string, error) {
 	file, err := readFile(path)
 	if err != nil {
 		return "", err
 	}
-	path, _ = filepath.Abs(path) // it could be read, so there is a working directory
+	path, _ = filepath.Abs(path) // cannot fail: the file was just read, so the working directory exists
 	link := fmt.Sprintf("%s%x:%s", linkPrefix, sha256.Sum256(file), path)
 	if isLocal {
 		return link, nil
@@ -43,7 +43,7 @@ func Cell(ctx context.Context, path string, isLocal bool) (string, error) {
 	return Pixels(ctx, link)
 }
 
-// Pixels returns a cell that may leave this machine. A link becomes the pixels of its file.
+// Pixels returns a cell that can be sent to another machine. It replaces a link with a sanitized inline copy (see Shrink).
 func Pixels(ctx context.Context, cell string) (string, error) {
 	if !IsLink(cell) {
 		return cell, nil
@@ -51,7 +51,7 @@ func Pixels(ctx context.Context, cell string) (string, error) {
 	return Shrink(ctx, cell)
 }
 
-// Shrink returns a cell with the pixels of any other: upright, small and without tags.
+// Shrink returns the picture in cell as an inline cell: upright, at most maxSide pixels a side, and without metadata.
 func Shrink(ctx context.Context, cell string) (string, error) {
 	p, err := open(ctx, cell, true)
 	if err != nil {
@@ -62,45 +62,45 @@ func Shrink(ctx context.Context, cell string) (string, error) {
 
 type sampledKey struct{}
 
-// For returns a context in which looks are made as a model has learnt them. Release 0.5.0 did not average the pixels
-// of a large picture, so its models may know labels by a grain that the mean lacks.
+// For returns a context in which embeddings are computed the way they were when model was trained. Release 0.5.0 subsampled
+// large pictures instead of averaging them, so its models may rely on fine texture that averaging removes.
 func For(ctx context.Context, model ml.Card) context.Context {
-	if len(model.Columns) == lookSize && !model.Columns[0].Averaged {
+	if len(model.Columns) == embeddingSize && !model.Columns[0].Averaged {
 		return context.WithValue(ctx, sampledKey{}, true)
 	}
 	return ctx
 }
 
-// Row returns the look of a picture, and behind it its cell: the link, or the pixels if they are needed.
-// If the picture cannot be read, all values are unknown.
+// Row returns a picture's embedding, followed by one cell with its link or, if withPixels is set, its sanitized inline
+// copy. On error, all values in the row are missing.
 func Row(ctx context.Context, cell string, withPixels bool) (ml.Row, error) {
-	row := make(ml.Row, lookSize+1)
+	row := make(ml.Row, embeddingSize+1)
 	p, err := open(ctx, cell, withPixels && !IsLink(cell))
 	if err != nil {
 		return row, err
 	}
-	for j, x := range p.look {
+	for j, x := range p.embedding {
 		row[j] = ml.Number(x)
 	}
 	if IsLink(cell) {
-		row[lookSize] = ml.Text(cell)
+		row[embeddingSize] = ml.Text(cell)
 	} else if withPixels {
-		row[lookSize] = ml.Text(Inline(p.pixels))
+		row[embeddingSize] = ml.Text(Inline(p.pixels))
 	}
 	return row, nil
 }
 
-// Sample returns a made-up picture of one colour, with which a model can be tried.
+// Sample returns a synthetic single-colour picture for probing a model.
 func Sample() ml.Value {
 	var file bytes.Buffer
-	_ = jpeg.Encode(&file, image.NewYCbCr(image.Rect(0, 0, 64, 64), image.YCbCrSubsampleRatio420), nil) // a Buffer takes all
+	_ = jpeg.Encode(&file, image.NewYCbCr(image.Rect(0, 0, 64, 64), image.YCbCrSubsampleRatio420), nil) // cannot fail on a Buffer
 	return ml.Text(Inline(file.Bytes()))
 }
 
-// IsLink reports whether a cell is a link.
+// IsLink reports whether a cell refers to a local file instead of holding the picture inline.
 func IsLink(cell string) bool { return strings.HasPrefix(cell, linkPrefix) }
 
-// Content returns the file that a cell holds. It follows no link.
+// Content returns the bytes of the picture file in an inline cell. It does not follow links.
 func Content(cell string) ([]byte, error) {
 	file, err := base64.StdEncoding.DecodeString(cell[strings.IndexByte(cell, ',')+1:])
 	if err != nil || len(file) == 0 {

@@ -19,18 +19,19 @@ type File struct {
 	Label string // empty if it has none
 }
 
-// endings are those of pictures. The last ones cannot be read, and people are told so.
-var endings = []string{".jpg", ".jpeg", ".png", ".gif", ".webp", ".bmp", ".jfif", ".heic", ".heif", ".avif", ".tif", ".tiff"}
+// extensions lists picture file extensions. HEIC, AVIF and TIFF cannot be decoded, but are listed so that users get an
+// error.
+var extensions = []string{".jpg", ".jpeg", ".png", ".gif", ".webp", ".bmp", ".jfif", ".heic", ".heif", ".avif", ".tif", ".tiff"}
 
-// HasEnding reports whether a file is named like a picture.
+// HasExtension reports whether name has the extension of a picture file.
 func HasEnding(name string) bool {
-	return slices.Contains(endings, strings.ToLower(filepath.Ext(name)))
+	return slices.Contains(extensions, strings.ToLower(filepath.Ext(name)))
 }
 
-// isHidden also holds for what a Mac puts into zip files.
+// isHidden reports whether name is a dot file, or the metadata folder that macOS adds to zip files.
 func isHidden(name string) bool { return strings.HasPrefix(name, ".") || name == "__MACOSX" }
 
-// All returns the pictures in a folder and below it. Of a file, it returns that.
+// All returns the pictures in the folder root, recursively. If root is a file, it returns just that file.
 func All(root string) ([]File, error) {
 	if !IsFolder(root) {
 		return []File{{Path: root}}, nil
@@ -40,7 +41,7 @@ func All(root string) ([]File, error) {
 
 // walk appends the pictures in a folder and below it.
 func walk(files []File, folder, label string) ([]File, error) {
-	entries, err := fs.ReadDir(within(folder))
+	entries, err := fs.ReadDir(resolve(folder))
 	for _, entry := range entries {
 		switch path := filepath.Join(folder, entry.Name()); {
 		case isHidden(entry.Name()), err != nil:
@@ -53,7 +54,7 @@ func walk(files []File, folder, label string) ([]File, error) {
 	return files, err
 }
 
-// Train and Test match the folders above the labels that are for one purpose, also seg_train and TestData.
+// Train and Test match the folder names of data set splits, such as train, seg_train and TestData.
 var (
 	Train = regexp.MustCompile(`(?i)(^|[-_ ])train(ing)?(set|data|images)?\d?($|[-_ ])`)
 	Test  = regexp.MustCompile(`(?i)(^|[-_ ])(test(ing)?|val(id|idation)?)(set|data|images)?\d?($|[-_ ])`)
@@ -61,11 +62,11 @@ var (
 	otherSplit = regexp.MustCompile(`(?i)(^|[-_ ])(dev|eval\w*|pred(ict\w*)?|unlabell?ed|hold-?out|samples?)$`)
 )
 
-// classesFile has the labels of the pictures beside it, as Roboflow exports them.
+// classesFile is the table of labels that Roboflow exports next to the pictures.
 const classesFile = "_classes.csv"
 
-// Labelled returns the pictures of a folder with their labels, and what people should know. The labels are the names
-// of its folders, or are in a classesFile, or in the names of the files.
+// Labelled returns a folder's pictures with their labels, and notes for the user. Labels come from a _classes.csv file,
+// from subfolder names, or from file names. If the folder has splits, split (Train or Test) selects one.
 func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string, err error) {
 	root := labelRoot(folder, split)
 	if list := filepath.Join(root, classesFile); hasClasses(root) {
@@ -86,7 +87,7 @@ func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string
 		}
 	}
 	if files == nil {
-		if files = byName(root); files != nil {
+		if files = labelByFileName(root); files != nil {
 			return files, []string{fmt.Sprintf("The labels are in the names of the files, such as %s in %s.", files[0].Label, files[0].Path)}, nil
 		}
 		if root != folder {
@@ -95,14 +96,14 @@ func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string
 		return nil, nil, fmt.Errorf("%s is a folder. Name a table in it, or put pictures into one folder for each label, such as %s",
 			folder, filepath.Join(folder, "rose", "1.jpg"))
 	}
-	entries, _ := fs.ReadDir(within(root)) // it was just read
+	entries, _ := fs.ReadDir(resolve(root)) // ignore the error: root was just read
 	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return HasEnding(e.Name()) && !isHidden(e.Name()) }) {
 		notes = append(notes, fmt.Sprintf("Pictures directly in %s have no label, and are left out.", root))
 	}
 	return files, notes, nil
 }
 
-// WithLabel leaves out the pictures that have no label, and says so.
+// WithLabel removes the unlabelled pictures, and returns a note if there were any.
 func WithLabel(all []File) (files []File, notes []string) {
 	files = slices.DeleteFunc(all, func(f File) bool { return f.Label == "" })
 	if len(files) < len(all) {
@@ -111,12 +112,12 @@ func WithLabel(all []File) (files []File, notes []string) {
 	return files, notes
 }
 
-// labelRoot goes down to the folder in which the labels are: into a split, or into the only folder, as a zip file
-// leaves it. Beside bus and car, train is a label, and so is positive_test beside negative_test.
+// labelRoot descends into the wanted split, or into a lone subfolder left by unzipping, until it reaches the label folders.
+// Siblings disambiguate: train is a label next to bus and car, and so is positive_test next to negative_test.
 func labelRoot(folder string, split *regexp.Regexp) string {
-	const deepest = 4 // links can lead in a circle
-	for range deepest {
-		var names, labelled []string // of the folders that are not empty
+	const maxDepth = 4 // symlinks may form a cycle
+	for range maxDepth {
+		var names, labelled []string // subfolders that are not empty, and subfolders that contain labels
 		for _, name := range subfolders(folder) {
 			path := filepath.Join(folder, name)
 			if files, _ := All(path); files != nil || subfolders(path) != nil {
@@ -144,14 +145,14 @@ func labelRoot(folder string, split *regexp.Regexp) string {
 	return folder
 }
 
-// hasLabels reports whether the pictures in a folder have labels of their own. Their names count only in a split.
+// hasLabels reports whether a folder has subfolders or a classesFile, or is a split with labels in its file names.
 func hasLabels(folder string) bool {
 	isSplit := Train.MatchString(filepath.Base(folder)) || Test.MatchString(filepath.Base(folder))
-	return subfolders(folder) != nil || hasClasses(folder) || isSplit && byName(folder) != nil
+	return subfolders(folder) != nil || hasClasses(folder) || isSplit && labelByFileName(folder) != nil
 }
 
 func hasClasses(folder string) bool {
-	info, err := fs.Stat(within(filepath.Join(folder, classesFile)))
+	info, err := fs.Stat(resolve(filepath.Join(folder, classesFile)))
 	return err == nil && uint64(info.Size()) <= MaxBytes
 }
 
@@ -160,8 +161,9 @@ var (
 	cameraName     = regexp.MustCompile(`(?i)^(img|image|dsc[fn]?|pxl|p|pic|photo|frame|screenshot|train|test|val)$`)
 )
 
-// byName returns the pictures of a folder if all are named like cat.0.jpg or dog_12.png, with two labels or more.
-func byName(folder string) []File {
+// labelByFileName labels a folder's pictures by names like cat.0.jpg. It returns nil unless all match, with two or more
+// labels.
+func labelByFileName(folder string) []File {
 	files, _ := All(folder)
 	for i, file := range files {
 		parts := labelAndNumber.FindStringSubmatch(filepath.Base(file.Path))
@@ -176,9 +178,9 @@ func byName(folder string) []File {
 	return files
 }
 
-// subfolders returns the names of the folders in a folder, also of linked ones.
+// subfolders returns the names of a folder's subfolders, including symlinked ones.
 func subfolders(folder string) (names []string) {
-	entries, _ := fs.ReadDir(within(folder)) // then there are none
+	entries, _ := fs.ReadDir(resolve(folder)) // an unreadable folder counts as empty
 	for _, entry := range entries {
 		if !entry.Type().IsRegular() && !isHidden(entry.Name()) && IsFolder(filepath.Join(folder, entry.Name())) {
 			names = append(names, entry.Name())
@@ -189,7 +191,7 @@ func subfolders(folder string) (names []string) {
 
 // IsFolder reports whether there is a folder with this path, or a zip file of pictures.
 func IsFolder(path string) bool {
-	info, err := fs.Stat(within(path))
+	info, err := fs.Stat(resolve(path))
 	return err == nil && info.IsDir()
 }
 

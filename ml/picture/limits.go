@@ -12,48 +12,49 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// The limits of one picture.
+// Resource limits for decoding one picture.
 const (
 	MaxBytes        = 20 << 20
-	maxPixels       = 65_000_000 // sensors of "64 MP" have a few more than that name says
-	maxScans        = 32         // of a JPEG file. Each goes over all pixels; libjpeg writes 10, and 18 for CMYK
-	strangersMemory = 250 << 20  // to decode it
+	maxPixels       = 65_000_000 // "64 MP" sensors have slightly more than 64 million
+	maxScans        = 32         // each JPEG scan passes over all pixels; libjpeg writes 10, or 18 for CMYK
+	untrustedMemory = 250 << 20  // decoder memory, in bytes, for a client without the password
 )
 
 // ErrTooLarge says that a file has more than MaxBytes.
 var ErrTooLarge = fmt.Errorf("it has more than %d MB: save it smaller, or as JPEG", MaxBytes>>20)
 
-// The owner's pictures are decoded together while they have maxPixels in all. Strangers have a queue of their own.
+// Trusted pictures are decoded concurrently, up to maxPixels in total. Clients without the password have a separate queue.
 var (
-	ownersPixels  = semaphore.NewWeighted(maxPixels)
-	strangersTurn = semaphore.NewWeighted(1)
+	trustedSem   = semaphore.NewWeighted(maxPixels)
+	untrustedSem = semaphore.NewWeighted(1)
 )
 
-type strangerKey struct{}
+type untrustedKey struct{}
 
-// FromStranger marks a context. Its pictures are decoded one at a time and in little memory, and no others wait for them.
+// Untrusted marks ctx as a request from a client without the password. Such pictures are decoded one at a time with a
+// memory limit, and never block trusted requests.
 func FromStranger(ctx context.Context) context.Context {
-	return context.WithValue(ctx, strangerKey{}, true)
+	return context.WithValue(ctx, untrustedKey{}, true)
 }
 
-// decode reads a picture, unless that would take too much time or memory. It waits while others are read.
+// decode checks a picture against the resource limits, waits for the decoding semaphore, and decodes it.
 func decode(ctx context.Context, file []byte, withPixels bool) (decoded, error) {
 	pixels, memory, err := measure(file)
 	if err != nil {
 		return decoded{}, err
 	}
-	queue, weight := ownersPixels, pixels
-	if ctx.Value(strangerKey{}) != nil {
-		if memory > strangersMemory {
-			return decoded{}, fmt.Errorf("reading it takes %d MB, and %d are the most without the password: save it smaller", memory>>20, strangersMemory>>20)
+	queue, weight := trustedSem, pixels
+	if ctx.Value(untrustedKey{}) != nil {
+		if memory > untrustedMemory {
+			return decoded{}, fmt.Errorf("reading it takes %d MB, and %d are the most without the password: save it smaller", memory>>20, untrustedMemory>>20)
 		}
-		queue, weight = strangersTurn, 1
+		queue, weight = untrustedSem, 1
 	}
 	if err := queue.Acquire(ctx, weight); err != nil {
 		return decoded{}, err
 	}
 	defer queue.Release(weight)
-	if memory > strangersMemory/5 { // it must not lie beside the garbage of others, nor they beside its
+	if memory > untrustedMemory/5 { // collect garbage before and after a large picture to limit peak memory
 		debug.FreeOSMemory()
 		defer debug.FreeOSMemory()
 	}
@@ -79,8 +80,8 @@ func measure(file []byte) (pixels, memory int64, err error) {
 		return 0, 0, damaged("no pixels")
 	case pixels > maxPixels:
 		return 0, 0, fmt.Errorf("it has %d x %d pixels, and %d million are the most: save it smaller", size.Width, size.Height, maxPixels/1_000_000)
-	case format == "jpeg" && count(file, startOfScan) > maxScans:
-		return 0, 0, fmt.Errorf("it has %d scans, and %d are the most: save it as a JPEG that is not progressive", count(file, startOfScan), maxScans)
+	case format == "jpeg" && countSegments(file, startOfScan) > maxScans:
+		return 0, 0, fmt.Errorf("it has %d scans, and %d are the most: save it as a JPEG that is not progressive", countSegments(file, startOfScan), maxScans)
 	}
 	const margin = 32 // decoders work on whole blocks, and keep some rows twice
 	padded := float64(size.Width+margin) * float64(size.Height+margin)
@@ -93,7 +94,7 @@ func bytesPerPixel(file []byte, format string) float64 {
 	case "jpeg":
 		return jpegBytesPerPixel(file)
 	case "png":
-		const bitDepth, interlaced = 24, 28 // places in the header. An interlaced picture is there twice
+		const bitDepth, interlaced = 24, 28 // byte offsets in the header; interlacing doubles the memory
 		return float64(4 * max(1, file[bitDepth]/8) * (1 + file[interlaced]))
 	case "webp":
 		return 8
@@ -101,9 +102,9 @@ func bytesPerPixel(file []byte, format string) float64 {
 	return 4
 }
 
-// jpegBytesPerPixel returns 1.5 for a usual photo, whose two colour channels have half its width and height.
+// jpegBytesPerPixel estimates the JPEG decoder's memory per pixel: 1.5 for a typical photo with 4:2:0 chroma subsampling.
 func jpegBytesPerPixel(file []byte) (need float64) {
-	const firstChannel, channelSize = 10, 3 // in a frame. A channel is its name, its blocks across and down, and a table
+	const firstChannel, channelSize = 10, 3 // in the frame header, each channel has 3 bytes: ID, sampling factors, table
 	for marker, frame := range segments(file) {
 		if marker < firstFrame || marker > progressiveFrame {
 			continue
@@ -113,10 +114,10 @@ func jpegBytesPerPixel(file []byte) (need float64) {
 			need += blocks(channel) / blocks(frame[firstChannel:])
 		}
 		if marker == progressiveFrame {
-			need *= 5 // it keeps a coefficient of four bytes for each sample
+			need *= 5 // progressive decoding also stores a 4-byte coefficient per sample
 		}
-		if frame[firstChannel] == 'R' || count(file, adobeApp) > 0 {
-			need += 4 // it may be RGB or CMYK, which are copied
+		if frame[firstChannel] == 'R' || countSegments(file, adobeApp) > 0 {
+			need += 4 // the decoder makes an extra copy of RGB and CMYK pictures
 		}
 		break
 	}

@@ -77,10 +77,10 @@ func TestNoDecoderTakesMuchMoreThanWasCounted(t *testing.T) {
 
 func TestStrangersWaitOnlyForEachOther(t *testing.T) {
 	file := encode(t, "png", flag(8, 8))
-	if err := strangersTurn.Acquire(t.Context(), 1); err != nil {
+	if err := untrustedSem.Acquire(t.Context(), 1); err != nil {
 		t.Fatal(err)
 	}
-	defer strangersTurn.Release(1)
+	defer untrustedSem.Release(1)
 	read(t, file)
 	ctx, leave := context.WithCancel(FromStranger(t.Context()))
 	go leave()
@@ -93,7 +93,7 @@ func TestAPhoneOf50MegapixelsIsRead(t *testing.T) {
 	file := encode(t, "jpeg", flag(16, 16))
 	frame := bytes.Index(file, []byte{0xff, 0xc0})
 	copy(file[frame+5:], []byte{6144 >> 8, 0, 8160 >> 8, 8160 & 0xff})
-	if pixels, memory, err := measure(file); err != nil || pixels != 8160*6144 || memory > strangersMemory {
+	if pixels, memory, err := measure(file); err != nil || pixels != 8160*6144 || memory > untrustedMemory {
 		t.Errorf("%d pixels take %d bytes; %v", pixels, memory, err)
 	}
 }

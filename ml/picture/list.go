@@ -14,19 +14,19 @@ import (
 	"caucus/ml/table"
 )
 
-// A list is a table that has the names of pictures in a column, as contests have it.
+// A list is a table with picture file names in one column, as is common in contests.
 type list struct {
-	names  []string // of the columns
-	header []string // as it is in the file: the index of pandas has no name
+	names  []string // column names
+	header []string // the raw header, in which a pandas index column has no name
 	rows   [][]string
-	column int // with the pictures
+	column int // index of the column with the file names
 	pathOf func(name string) string
 }
 
-// readList returns nil if the first row names no picture.
+// readList reads the table at path. It returns nil if no cell of the first row names an existing picture.
 func readList(path string) (*list, error) {
-	const searched = 100 // columns
-	files, name := within(path)
+	const searched = 100 // number of columns searched for a file name
+	files, name := resolve(path)
 	file, err := files.Open(name)
 	if err != nil {
 		return nil, err
@@ -52,17 +52,17 @@ func readList(path string) (*list, error) {
 	return l, nil
 }
 
-// others returns the names of the columns, but for that of the pictures and one more.
-func (l *list) others(but int) (names []string) {
+// others returns the names of all named columns, except the picture column and the column at index except.
+func (l *list) others(except int) (names []string) {
 	for j, name := range l.names {
-		if j != l.column && j != but && l.header[j] != "" {
+		if j != l.column && j != except && l.header[j] != "" {
 			names = append(names, name)
 		}
 	}
 	return names
 }
 
-// oneHot returns the label of each row if each label has a column of 0 and 1, and how many rows have exactly one.
+// oneHot decodes one-hot label columns, or returns nil if they have other values. found counts the rows with exactly one 1.
 func (l *list) oneHot() (labels []string, found int) {
 	labels = make([]string, len(l.rows))
 	for i, cells := range l.rows {
@@ -84,9 +84,9 @@ func (l *list) oneHot() (labels []string, found int) {
 	return labels, found
 }
 
-// Listed returns the picture of each row of a list. Of any other table it returns nil. label names the column with the
-// labels; by default it has a usual name, or is the last, or each label has one.
-// isFeature, if not nil, reports the columns from which a model could learn in place of the pictures.
+// Listed returns the picture that each row of the table at path names, or nil if it names none. label is the name of the
+// label column. If it is empty, Listed uses one-hot columns, a column with a typical label name, or the last column. If the
+// optional isFeature accepts any other column, the table counts as ordinary data and Listed returns nil.
 func Listed(path, label string, isFeature func(name string) bool) (files []File, err error) {
 	l, err := readList(path)
 	if l == nil {
@@ -115,7 +115,7 @@ func Listed(path, label string, isFeature func(name string) bool) (files []File,
 	return files, nil
 }
 
-// Columns returns the name of a list's column with the pictures, and those of all others but the label.
+// Columns returns the name of the table's column of picture files, and the names of its other columns except label.
 func Columns(path, label string) (pictures string, others []string) {
 	l, _ := readList(path)
 	if l == nil {
@@ -127,33 +127,34 @@ func Columns(path, label string) (pictures string, others []string) {
 var (
 	pictureFolder = regexp.MustCompile(`(?i)image|img|photo|picture|train|test|val`)
 
-	// onNetwork matches the start of //host/share and \??\UNC\host. To look at such a path, Windows logs in at that host.
+	// onNetwork matches the start of //host/share and \??\UNC\host. Even a stat of such a path makes Windows log in to the
+	// host.
 	onNetwork = regexp.MustCompile(`^[/\\][/\\?]+`)
 )
 
-// locate finds the cell of a row that names a picture, and how such a name becomes a path. Its ending may be left out.
-// For test.csv, it looks in test/ first: train/ may have the same names.
+// locate finds the cell of a row that names a picture, with or without extension, and returns a function from such names to
+// paths. For test.csv it searches test/ first, because train/ may have the same file names.
 func locate(path string, cells []string) (column int, pathOf func(name string) string) {
 	folders, purpose := []string{filepath.Dir(path), ""}, strings.ToLower(pictureFolder.FindString(filepath.Base(path)))
 	for _, name := range subfolders(folders[0]) {
-		folder, place := filepath.Join(filepath.Dir(path), name), len(folders)
+		folder, position := filepath.Join(filepath.Dir(path), name), len(folders)
 		if purpose != "" && strings.Contains(strings.ToLower(name), purpose) {
-			place = 0
+			position = 0
 		}
 		if pictureFolder.MatchString(name) {
-			folders = slices.Insert(folders, place, folder, filepath.Join(folder, name)) // a zip file leaves train/train
+			folders = slices.Insert(folders, position, folder, filepath.Join(folder, name)) // unzipping often creates train/train
 		}
 	}
 	for _, folder := range folders {
-		for _, ending := range []string{"", ".jpg", ".png", ".jpeg"} {
+		for _, ext := range []string{"", ".jpg", ".png", ".jpeg"} {
 			pathOf = func(name string) string {
-				return filepath.Join(folder, onNetwork.ReplaceAllString(strings.TrimSpace(name), "")+ending)
+				return filepath.Join(folder, onNetwork.ReplaceAllString(strings.TrimSpace(name), "")+ext)
 			}
 			for j, cell := range cells {
 				if onNetwork.MatchString(strings.TrimSpace(cell)) {
 					continue
 				}
-				if _, err := fs.Stat(within(pathOf(cell))); err == nil && HasEnding(pathOf(cell)) {
+				if _, err := fs.Stat(resolve(pathOf(cell))); err == nil && HasEnding(pathOf(cell)) {
 					return j, pathOf
 				}
 			}
@@ -162,7 +163,8 @@ func locate(path string, cells []string) (column int, pathOf func(name string) s
 	return 0, nil
 }
 
-// CheckInside refuses a list that names a picture outside its own folder. Somebody else may have written it.
+// CheckInside returns an error if a file is outside the folder of the table at list. An untrusted table could name private
+// files.
 func CheckInside(list string, files []File) error {
 	folder := realPath(filepath.Dir(list))
 	for _, file := range files {
@@ -174,7 +176,7 @@ func CheckInside(list string, files []File) error {
 	return nil
 }
 
-// realPath returns an absolute path without links. Its end need not exist.
+// realPath returns the absolute path with symlinks resolved. Its last elements need not exist.
 func realPath(path string) string {
 	path, _ = filepath.Abs(path)
 	if target, err := filepath.EvalSymlinks(path); err == nil || path == filepath.Dir(path) {
@@ -183,16 +185,16 @@ func realPath(path string) string {
 	return filepath.Join(realPath(filepath.Dir(path)), filepath.Base(path))
 }
 
-// Names returns a table with the path of each picture, and its label if there are two columns.
+// Names returns a CSV table with the path of each picture and, if columns is 2, its label.
 func Names(files []File, columns int) string {
 	lines := [][]string{[]string{ml.PictureColumn().Name, ml.PictureTarget}[:columns]}
 	for _, file := range files {
-		if strings.IndexAny(file.Path, "=+-@") == 0 { // a spreadsheet would take it for a formula
+		if strings.IndexAny(file.Path, "=+-@") == 0 { // a spreadsheet would treat this path as a formula
 			file.Path = "./" + file.Path
 		}
 		lines = append(lines, []string{file.Path, file.Label}[:columns])
 	}
 	var text strings.Builder
-	_ = csv.NewWriter(&text).WriteAll(lines) // a Builder takes all
+	_ = csv.NewWriter(&text).WriteAll(lines) // writes to a Builder cannot fail
 	return text.String()
 }

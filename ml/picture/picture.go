@@ -1,7 +1,7 @@
-// Package picture reads pictures and makes rows of them. It knows nothing of teams.
+// Package picture finds and decodes picture files, and turns them into rows for models. It does not depend on teams.
 //
-//	file ──> limits ──> upright ─┬─> its look: 219 numbers, from which models learn as from any row
-//	                             └─> its pixels: at most 1,024 a side and no tags, for models that take the file
+//	file ──> limits ──> upright ─┬─> embedding: 219 numbers, which models use like any other row
+//	                             └─> sanitized copy: at most 1,024 pixels a side, no metadata, for models that take files
 package picture
 
 import (
@@ -23,35 +23,35 @@ import (
 	_ "golang.org/x/image/webp"
 )
 
-// maxSide limits the pixels that are passed on.
+// maxSide is the maximum width and height, in pixels, of a picture that is sent to a model or another node.
 const maxSide = 1024
 
-// decoded is what is left of a file.
+// decoded is the result of decoding a picture file.
 type decoded struct {
-	look   []float64
-	small  *image.RGBA // of which it is made
-	pixels []byte      // a JPEG or PNG file without tags; nil unless it was asked for
+	embedding []float64
+	thumbnail *image.RGBA // the thumbnail that the embedding is computed from
+	pixels    []byte      // a JPEG or PNG file without metadata; nil unless requested
 }
 
-// IsFile reports whether something is no folder, pipe, socket or device. Unlike IsRegular, it holds for the files
-// of OneDrive, which Go calls irregular.
+// IsFile reports whether info describes a file, and not a folder, pipe, socket or device. Unlike IsRegular, it accepts
+// OneDrive files, which Go marks as irregular.
 func IsFile(info fs.FileInfo) bool { return info.Mode().Type()&^fs.ModeIrregular == 0 }
 
 // readFile reads a file, unless it is too large for a picture.
 func readFile(path string) ([]byte, error) {
-	info, err := fs.Stat(within(path))
+	info, err := fs.Stat(resolve(path))
 	switch {
 	case err != nil:
-		return nil, errors.Unwrap(err) // the caller names the file
+		return nil, errors.Unwrap(err) // strip the path, which the caller adds to the message
 	case !IsFile(info):
 		return nil, errors.New("it is no ordinary file")
 	case uint64(info.Size()) > MaxBytes:
 		return nil, ErrTooLarge
 	}
-	return fs.ReadFile(within(path))
+	return fs.ReadFile(resolve(path))
 }
 
-// Read returns the likeness of a file.
+// Read decodes the picture at path and returns its descriptor.
 func Read(path string) (*Likeness, error) {
 	file, err := readFile(path)
 	if err != nil {
@@ -61,7 +61,7 @@ func Read(path string) (*Likeness, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Likeness{p.look, ringsOf(p.small)}, nil
+	return &Likeness{p.embedding, ringsOf(p.thumbnail)}, nil
 }
 
 func damaged(reason any) error {
@@ -70,16 +70,16 @@ func damaged(reason any) error {
 
 func decodeNow(file []byte, withPixels, sampled bool) (p decoded, err error) {
 	defer func() {
-		if reason := recover(); reason != nil { // a mistake in a decoder must not stop the node
+		if reason := recover(); reason != nil { // a panic in a decoder must not crash the node
 			err = damaged(reason)
 		}
 	}()
-	source, format, err := image.Decode(completed(file))
+	source, format, err := image.Decode(repairJPEG(file))
 	switch {
 	case err == nil:
 	case format == "webp" && string(file[12:16]) == "VP8X" && file[20]&2 != 0:
 		return p, errors.New("it is an animated WebP file: save one frame as JPEG or PNG")
-	case format == "jpeg" && count(file, progressiveFrame) > 0 && count(file, restartInterval) > 0:
+	case format == "jpeg" && countSegments(file, progressiveFrame) > 0 && countSegments(file, restartInterval) > 0:
 		return p, errors.New("it is a progressive JPEG file with restart markers: save it as one that is not progressive")
 	default:
 		return p, damaged(err)
@@ -88,17 +88,17 @@ func decodeNow(file []byte, withPixels, sampled bool) (p decoded, err error) {
 		widenRange(source)
 	}
 	orientation := orientationOf(file, format)
-	p.small = turn(resize(source, lookSide, lookSide, 2, sampled), orientation)
-	p.look = lookOf(p.small)
+	p.thumbnail = makeUpright(resize(source, thumbSide, thumbSide, 2, sampled), orientation)
+	p.embedding = embed(p.thumbnail)
 	if withPixels {
-		p.pixels, err = clean(file, format, source, orientation)
+		p.pixels, err = sanitize(file, format, source, orientation)
 	}
 	return p, err
 }
 
-// completed adds what a JPEG file may lack: webcams leave out the standard Huffman tables, and some panoramas the end.
-// Its own tables and its own end count, if it has them.
-func completed(file []byte) io.Reader {
+// repairJPEG adds what some JPEG files lack: webcams omit the standard Huffman tables, and some panoramas the end marker.
+// The file's own tables and end marker take precedence. Other formats pass through unchanged.
+func repairJPEG(file []byte) io.Reader {
 	if file[0] != 0xff {
 		return bytes.NewReader(file)
 	}
@@ -112,20 +112,21 @@ var standardStart = sync.OnceValue(func() []byte {
 	return slices.Concat(file[:2], file[at:bytes.Index(file, []byte{0xff, startOfScan})])
 })
 
-// clean returns a file that has nothing but pixels. Those of a small and upright picture stay exactly as they are.
-func clean(file []byte, format string, source image.Image, orientation int) ([]byte, error) {
+// sanitize returns the picture upright, within maxSide and without metadata. A small upright picture keeps its exact
+// pixels.
+func sanitize(file []byte, format string, source image.Image, orientation int) ([]byte, error) {
 	size := source.Bounds().Size()
 	long := max(size.X, size.Y)
 	stays := long <= maxSide && orientation == upright
 	if stays && format == "jpeg" {
-		return withoutTags(file), nil
+		return stripMetadata(file), nil
 	}
 	if long > maxSide {
 		size = size.Mul(maxSide).Div(long)
 	}
 	result := source
 	if _, isLossy := source.(*image.YCbCr); !stays || isLossy {
-		result = turn(resize(source, max(size.X, 1), max(size.Y, 1), 1, false), orientation)
+		result = makeUpright(resize(source, max(size.X, 1), max(size.Y, 1), 1, false), orientation)
 	}
 	if _, isGray := source.(*image.Gray); isGray { // a model may expect one channel
 		gray := image.NewGray(result.Bounds())

@@ -80,7 +80,7 @@ func read(t *testing.T, file []byte) (look []float64, pixels image.Image) {
 	if bytes.Contains(p.pixels, []byte(place)) {
 		t.Error("the place is passed on")
 	}
-	return p.look, pixels
+	return p.embedding, pixels
 }
 
 // Model files have learnt from looks, and members of other releases compute them.
@@ -175,7 +175,7 @@ func FuzzTags(f *testing.F) {
 				t.Errorf("the orientation is %d", orientation)
 			}
 		}
-		if len(file) >= 2 && len(withoutTags(file)) > len(file)+2 {
+		if len(file) >= 2 && len(stripMetadata(file)) > len(file)+2 {
 			t.Error("the file has grown")
 		}
 	})
@@ -202,7 +202,7 @@ func TestAJPEGNeedsNeitherItsEndNorTheStandardTables(t *testing.T) {
 	want, _ := read(t, file)
 	tables, scan := bytes.Index(file, []byte{0xff, 0xc4}), bytes.Index(file, []byte{0xff, 0xda})
 	for _, lacking := range [][]byte{file[:len(file)-2], slices.Concat(file[:tables], file[scan:])} {
-		if got, err := decode(t.Context(), lacking, true); err != nil || !slices.Equal(got.look, want) {
+		if got, err := decode(t.Context(), lacking, true); err != nil || !slices.Equal(got.embedding, want) {
 			t.Errorf("it has another look; %v", err)
 		}
 	}

@@ -7,12 +7,12 @@ import (
 	"golang.org/x/image/math/f64"
 )
 
-// resize returns a picture of another size. What is transparent becomes white. A large one is averaged to twice or
-// four times that size, and then halved: the kernels of package draw would take 200 MB more.
-// With sampled, it takes some of the pixels in place of their mean.
+// resize scales source to width x height on a white background. A large picture is box-filtered to two or four times that
+// size and then halved, because the kernels of package draw would need 200 MB more. If sampled is set, it skips the box
+// filter and subsamples, as release 0.5.0 did.
 func resize(source image.Image, width, height, halvings int, sampled bool) *image.RGBA {
 	switch size := source.Bounds().Size(); {
-	case size.X <= 2*width && size.Y <= 2*height: // the four nearest pixels leave none out
+	case size.X <= 2*width && size.Y <= 2*height: // small enough that bilinear scaling uses every pixel
 	case halvings > 0:
 		source = resize(source, 2*width, 2*height, halvings-1, sampled)
 	case !sampled:
@@ -24,10 +24,10 @@ func resize(source image.Image, width, height, halvings int, sampled bool) *imag
 	return out
 }
 
-// average returns a picture in which each pixel is the mean of those that it covers.
+// average downscales source, so that each pixel is the mean of the source pixels that it covers.
 func average(source image.Image, to image.Rectangle) image.Image {
 	from := source.Bounds()
-	if photo, ok := source.(*image.YCbCr); ok { // it is quicker to convert the colours afterwards
+	if photo, ok := source.(*image.YCbCr); ok { // it is faster to convert to RGB after downscaling
 		out, last := image.NewYCbCr(to, image.YCbCrSubsampleRatio444), from.Dx()-1
 		boxFilter(out.Y, to, 1, from.Dy(), func(y int) []uint8 { return photo.Y[photo.YOffset(0, y) : photo.YOffset(last, y)+1] })
 		boxFilter(out.Cb, to, 1, from.Dy(), func(y int) []uint8 { return photo.Cb[photo.COffset(0, y) : photo.COffset(last, y)+1] })
@@ -42,7 +42,7 @@ func average(source image.Image, to image.Rectangle) image.Image {
 	return out
 }
 
-// boxFilter fills out with the means of so many rows, whose pixels have a byte for each channel.
+// boxFilter downscales an image of height rows into out by averaging. row(y) returns a source row, one byte per channel.
 func boxFilter(out []uint8, to image.Rectangle, channels, rows int, row func(y int) []uint8) {
 	span := func(i, from, to int) (start, end int) { return i * from / to, max((i+1)*from/to, i*from/to+1) }
 	columns := make([]uint32, len(row(0)))
@@ -58,7 +58,7 @@ func boxFilter(out []uint8, to image.Rectangle, channels, rows int, row func(y i
 			left, right := span(x, len(columns)/channels, to.Dx())
 			area := uint32((right - left) * (bottom - top))
 			for c := range channels {
-				sum := area / 2 // rounds
+				sum := area / 2 // makes the division below round to nearest
 				for i := left; i < right; i++ {
 					sum += columns[i*channels+c]
 				}
@@ -68,14 +68,14 @@ func boxFilter(out []uint8, to image.Rectangle, channels, rows int, row func(y i
 	}
 }
 
-// turn returns a picture upright.
-func turn(source *image.RGBA, orientation int) *image.RGBA {
+// makeUpright rotates and mirrors a picture according to its Exif orientation.
+func makeUpright(source *image.RGBA, orientation int) *image.RGBA {
 	w, h := float64(source.Rect.Dx()), float64(source.Rect.Dy())
-	moves := [...]f64.Aff3{ // for each orientation, where a point goes
+	moves := [...]f64.Aff3{ // the affine transform for each Exif orientation
 		1: {1, 0, 0, 0, 1, 0}, 2: {-1, 0, w, 0, 1, 0}, 3: {-1, 0, w, 0, -1, h}, 4: {1, 0, 0, 0, -1, h},
 		5: {0, 1, 0, 1, 0, 0}, 6: {0, -1, h, 1, 0, 0}, 7: {0, -1, h, -1, 0, w}, 8: {0, 1, 0, -1, 0, w},
 	}
-	if orientation >= 5 { // it lies on its side
+	if orientation >= 5 { // orientations 5 to 8 swap width and height
 		w, h = h, w
 	}
 	out := image.NewRGBA(image.Rect(0, 0, int(w), int(h)))
@@ -83,8 +83,8 @@ func turn(source *image.RGBA, orientation int) *image.RGBA {
 	return out
 }
 
-// widenRange mends the colours of a lossy WebP picture. Its black is 16 and its white 235, as in video, but package
-// image takes them for 0 and 255.
+// widenRange converts a lossy WebP picture from video range (black 16, white 235) to the full range of 0 to 255, which
+// package image assumes.
 func widenRange(source image.Image) {
 	planes, ok := source.(*image.YCbCr)
 	if withAlpha, has := source.(*image.NYCbCrA); has {

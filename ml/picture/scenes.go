@@ -11,20 +11,20 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// A Likeness is what pictures are compared by. It never leaves the machine.
+// A Descriptor holds the feature vectors used to find near-duplicate pictures. It never leaves this machine.
 type Likeness struct {
-	Look  []float64 // hardly changes when a picture is shifted, or something in it moves
-	rings []float64 // hardly changes when it is turned, mirrored or made brighter
+	Look  []float64 // robust to shifts and to small movements in the picture
+	rings []float64 // robust to rotation, mirroring and brightness changes
 }
 
 // ringsOf returns the first Fourier magnitudes of each colour along some rings around the centre.
 func ringsOf(small *image.RGBA) []float64 {
-	const rings, harmonics, radius, centre = 5, 4, 22, (lookSide - 1) / 2.0
+	const rings, harmonics, radius, centre = 5, 4, 22, (thumbSide - 1) / 2.0
 	var sums [rings][3][harmonics]complex128
 	var area [rings]float64
 	brightness := 1.0
-	for i := range lookSide * lookSide {
-		x, y := float64(i%lookSide)-centre, float64(i/lookSide)-centre
+	for i := range thumbSide * thumbSide {
+		x, y := float64(i%thumbSide)-centre, float64(i/thumbSide)-centre
 		distance := math.Sqrt(x*x + y*y)
 		ring := int(distance * rings / radius)
 		if ring >= rings {
@@ -49,31 +49,32 @@ func ringsOf(small *image.RGBA) []float64 {
 	return out
 }
 
-// A pair of pictures has a distance. Its ratio is that distance divided by the one to their 30th nearest neighbours.
+// A pair is two pictures and their distance. ratio divides it by the distance to their 30th nearest neighbours.
 type pair struct {
 	a, b            int
 	distance, ratio float64
 }
 
-// Scenes returns for each picture of one label the first of its near copies: turned, mirrored or shifted ones, or
-// frames of one clip. It compares at most atOnce pictures with each other. docs/figures.md says how well it works.
-func Scenes(pictures []*Likeness, atOnce int) []int {
+// Scenes groups near-duplicates among pictures of one label: rotated, mirrored or shifted copies, or frames of one video.
+// It returns each picture's group as the index of the group's first picture. At most leafSize pictures are compared
+// pairwise. docs/figures.md reports its accuracy.
+func Scenes(pictures []*Likeness, leafSize int) []int {
 	const (
-		copyByLook, copyByRings, stillClose = 0.35, 0.25, 0.8 // ratios
-		sameLook, nextFrame                 = 0.35, 0.65      // distances of looks
+		copyByEmbedding, copyByRings, stillClose = 0.35, 0.25, 0.8 // thresholds for pair.ratio
+		samePicture, nextFrame                   = 0.35, 0.65      // thresholds for the distance between embeddings
 	)
 	var scenes []int
-	var looks, rings [][]float64
+	var embeddings, rings [][]float64
 	for i, p := range pictures {
-		scenes, looks, rings = append(scenes, i), append(looks, p.Look), append(rings, p.rings)
+		scenes, embeddings, rings = append(scenes, i), append(embeddings, p.Look), append(rings, p.rings)
 	}
 	join := func(p pair) {
 		a, b := firstOf(scenes, p.a), firstOf(scenes, p.b)
 		scenes[max(a, b)] = min(a, b)
 	}
 	hasCopy := map[int]bool{}
-	likely := slices.Repeat([]pair{{ratio: stillClose}}, len(pictures)) // the closest pair of each, and then further ones
-	judge := func(p pair, isCopy bool) {
+	likely := slices.Repeat([]pair{{ratio: stillClose}}, len(pictures)) // possible duplicates; entry i is picture i's closest pair
+	record := func(p pair, isCopy bool) {
 		if isCopy {
 			join(p)
 			hasCopy[p.a] = true
@@ -82,14 +83,14 @@ func Scenes(pictures []*Likeness, atOnce int) []int {
 			likely[p.a] = p
 		}
 	}
-	neighbours(rings, atOnce, func(p pair) { judge(p, p.ratio < copyByRings) })
-	neighbours(looks, atOnce, func(p pair) {
-		judge(p, p.ratio < copyByLook || p.distance < sameLook)
+	neighbours(rings, leafSize, func(p pair) { record(p, p.ratio < copyByRings) })
+	neighbours(embeddings, leafSize, func(p pair) {
+		record(p, p.ratio < copyByEmbedding || p.distance < samePicture)
 		if p.distance < nextFrame {
 			likely = append(likely, p)
 		}
 	})
-	if len(hasCopy) > 4+len(pictures)/4 { // where copies are that common, less evidence will do
+	if len(hasCopy) > 4+len(pictures)/4 { // duplicates are common in this set, so accept weaker evidence
 		for _, p := range likely {
 			join(p)
 		}
@@ -100,7 +101,7 @@ func Scenes(pictures []*Likeness, atOnce int) []int {
 	return scenes
 }
 
-// neighbours visits each point with its nearest ones. It searches the leaves of two random projection trees.
+// neighbours calls visit for each point and each of its approximate nearest neighbours, using two random projection trees.
 func neighbours(points [][]float64, leafSize int, visit func(pair)) {
 	random := rand.New(rand.NewPCG(0, 0))
 	var search func(part []int)
@@ -146,7 +147,7 @@ func compareAll(points [][]float64, part []int, visit func(pair)) {
 	}
 }
 
-// firstOf finds a picture's scene in a disjoint-set forest: each points to an earlier one of its scene, or to itself.
+// firstOf returns the root of picture i in the union-find forest scenes. The root is the first picture of its group.
 func firstOf(scenes []int, i int) int {
 	for scenes[i] != i {
 		scenes[i] = scenes[scenes[i]]

@@ -19,16 +19,17 @@ import (
 	"golang.org/x/text/encoding/charmap"
 )
 
-// deepestInZip limits the folders in a name. Memory grows with the square of their number.
-const deepestInZip = 32
+// maxZipDepth limits the folder depth in a zip file, because memory grows with the square of the depth.
+const maxZipDepth = 32
 
 var (
 	intoZip   = regexp.MustCompile(`(?i)^(.*?\.zip)(/.*)?$`)
-	tableName = regexp.MustCompile(`(?i)^[^._].*\.(csv|tsv|tab|data|arff|jsonl|ndjson|xlsx|parquet)$`) // but not a classesFile
+	tableName = regexp.MustCompile(`(?i)^[^._].*\.(csv|tsv|tab|data|arff|jsonl|ndjson|xlsx|parquet)$`) // does not match _classes.csv
 )
 
-// within returns where a path is, and its name there. A zip file of pictures is like a folder: photos.zip/rose/1.jpg.
-func within(name string) (fs.FS, string) {
+// resolve returns the file system that holds a path, and the name in it. A zip of pictures acts as a folder:
+// photos.zip/rose/1.jpg.
+func resolve(name string) (fs.FS, string) {
 	if parts := intoZip.FindStringSubmatch(filepath.ToSlash(name)); parts != nil {
 		if files := openZip(parts[1]); files != nil {
 			return files, path.Clean("." + parts[2])
@@ -37,13 +38,13 @@ func within(name string) (fs.FS, string) {
 	return disk{}, name
 }
 
-// disk takes any path of this machine, unlike os.DirFS.
+// disk is an fs.FS that accepts any operating system path, unlike os.DirFS.
 type disk struct{}
 
 func (disk) Open(name string) (fs.File, error)     { return os.Open(name) }
 func (disk) Stat(name string) (fs.FileInfo, error) { return os.Stat(name) }
 
-// reopened is a file that is open only during a read. Windows can neither delete nor replace an open file.
+// reopened is an io.ReaderAt that opens its file for each read, because Windows cannot delete or replace an open file.
 type reopened string
 
 func (name reopened) ReadAt(b []byte, offset int64) (int, error) {
@@ -55,7 +56,7 @@ func (name reopened) ReadAt(b []byte, offset int64) (int, error) {
 	return file.ReadAt(b, offset)
 }
 
-// lastZip keeps the directory of a zip file: else it would be read for each picture.
+// lastZip caches the directory of the most recent zip file, so that it is not reread for each picture.
 var lastZip struct {
 	sync.Mutex
 	name  string
@@ -63,9 +64,9 @@ var lastZip struct {
 	files fs.FS
 }
 
-// openZip returns nil unless this is a zip file with pictures and without a table.
+// openZip opens a zip file as a file system. It returns nil unless the archive has pictures and no table.
 func openZip(name string) fs.FS {
-	name, _ = filepath.Abs(name) // else the next line fails
+	name, _ = filepath.Abs(name) // on error, os.Stat below fails too
 	info, err := os.Stat(name)
 	if err != nil || !IsFile(info) {
 		return nil
@@ -79,29 +80,29 @@ func openZip(name string) fs.FS {
 	if err != nil {
 		return nil
 	}
-	z.File = mendNames(z.File)
+	z.File = normalizeNames(z.File)
 	isRefused := func(f *zip.File) bool {
-		return tableName.MatchString(path.Base(f.Name)) || strings.Count(f.Name, "/") > deepestInZip
+		return tableName.MatchString(path.Base(f.Name)) || strings.Count(f.Name, "/") > maxZipDepth
 	}
 	if slices.ContainsFunc(z.File, isRefused) || !slices.ContainsFunc(z.File, func(f *zip.File) bool { return HasEnding(f.Name) }) {
 		return nil
 	}
 	z.RegisterDecompressor(zip.Deflate, func(r io.Reader) io.ReadCloser {
-		return flate.NewReader(bufio.NewReaderSize(r, 256<<10)) // else the file is opened for each 4 KB
+		return flate.NewReader(bufio.NewReaderSize(r, 256<<10)) // a large buffer avoids reopening the file every 4 KB
 	})
 	lastZip.name, lastZip.info, lastZip.files = name, info, z
 	return z
 }
 
-// mendNames returns the files of a zip file with names that package zip can list. One other name would spoil its
-// whole folder. Of two files with one name, the later one counts. Folders need no entry.
-func mendNames(entries []*zip.File) []*zip.File {
+// normalizeNames makes the entries' names valid fs.FS paths, because one invalid name makes its whole folder unreadable. It
+// drops folder entries, and keeps the last of several entries with the same name.
+func normalizeNames(entries []*zip.File) []*zip.File {
 	byName := map[string]*zip.File{}
 	for _, f := range entries {
 		if !utf8.ValidString(f.Name) {
-			f.Name, _ = charmap.CodePage850.NewDecoder().String(f.Name) // as Explorer writes it in western Europe
+			f.Name, _ = charmap.CodePage850.NewDecoder().String(f.Name) // Windows Explorer's encoding in western Europe
 		}
-		name := strings.ReplaceAll(f.Name, `\`, "/") // as PowerShell writes it
+		name := strings.ReplaceAll(f.Name, `\`, "/") // PowerShell writes backslashes
 		f.Name = path.Clean("/" + name)[1:]
 		if f.Name != "" && !strings.HasSuffix(name, "/") {
 			byName[f.Name] = f

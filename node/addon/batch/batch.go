@@ -1,5 +1,5 @@
-// Package batch answers every row of a file, and writes the answers as a CSV file or a workbook.
-// It also reads the files that the page sends, so that the page takes what the terminal takes.
+// Package batch predicts every row of a file through a node, and writes the predictions as CSV or as an Excel workbook. It
+// also reads the files uploaded on the web page, so that the page accepts the same formats as the command line.
 package batch
 
 import (
@@ -19,190 +19,189 @@ import (
 	"caucus/node/api"
 )
 
-// A File says which file is asked, and how its answers are written.
+// A File describes a batch prediction: the input file, and how to write the output.
 type File struct {
-	Data          string // the file, or a folder of pictures
-	Save          string // the file for the answers; empty: standard output
-	Check         bool   // write the rows to check into another file
-	Resume        bool   // go on where the last run stopped
-	Probabilities bool   // write one for each label
-	Sure          bool   // write how sure each answer is
-	Like          string // a file that shows how the answers should look
+	Data          string // path of the input: a table, or a folder of pictures
+	Save          string // path of the output; empty means standard output
+	Check         bool   // also write the uncertain rows to a separate file
+	Resume        bool   // continue an interrupted run
+	Probabilities bool   // add a probability column for each label
+	Sure          bool   // add a column with each prediction's confidence
+	Like          string // path of a sample submission whose format the output should follow
 	Layout        table.Layout
 	Screen
 }
 
-// A Screen shows what happens to a file.
+// A Screen holds the callbacks that show messages and progress to the user.
 type Screen struct {
 	Say      func(format string, args ...any)
 	Progress func(what string) func(part float64)
-	Escaped  func(*os.File) io.Writer // for answers that may reach a terminal
+	Escaped  func(*os.File) io.Writer // wraps the output to escape control characters if it is a terminal
 }
 
-// scoring answers every row of a file. The node gets some rows at a time, so the file may be larger
-// than the memory.
-type scoring struct {
+// A job is one run of batch prediction. It sends the rows to the node in chunks, so the input may be larger than memory.
+type job struct {
 	File
 	card    api.Card
 	client  *api.Client
 	options api.Options
 	in      *table.Reader
-	forms   []table.Form // of the columns; nil if the file can be read only once
-	mark    string       // at the beginning of the answers, if the file has one, too
-	out     *os.File     // nil until there is an answer
-	header  []string     // of the answers
-	labels  []string     // whose probabilities have a column
-	sample  *sample      // how the answers should look, or nil
-	journal *journal     // nil without --check, or if the first rows were asked without it
+	forms   []table.Form // each input column's number or date format; nil if the input is a pipe
+	bom     string       // UTF-8 byte order mark to start the output with, or ""
+	out     *os.File     // the output; nil until there is something to write
+	header  []string     // column names of the node's replies
+	labels  []string     // labels that have a probability column
+	sample  *sample      // the sample submission given by --like, or nil
+	journal *journal     // nil without --check, or when resuming a run that did not use --check
 	summary summary
 
-	pictures []picture.File // of each row, if the team predicts from pictures
+	pictures []picture.File // one picture per input row, if the team predicts from pictures
 	progress func(part float64)
 }
 
-// Answer asks a node about each row. connect finds the node.
+// Predict sends every row of f.Data to the node that connect returns, and writes the predictions.
 func (f File) Answer(ctx context.Context, connect func() (*api.Client, error), o api.Options) (err error) {
-	s := scoring{File: f, options: o}
+	j := job{File: f, options: o}
 	if f.Like != "" {
-		if s.sample, err = readSample(f.Like); err != nil {
+		if j.sample, err = readSample(f.Like); err != nil {
 			return err
 		}
-		s.sample.Screen, s.sample.probabilities = f.Screen, f.Probabilities
-		s.Probabilities, s.options.For = true, cmp.Or(o.For, api.ForAnyone) // a contest asks about everybody
+		j.sample.Screen, j.sample.probabilities = f.Screen, f.Probabilities
+		j.Probabilities, j.options.For = true, cmp.Or(o.For, api.ForAnyone) // don't personalise a contest's predictions
 	}
 	noWorkbooks := []string{".xls", ".ods", ".json", ".parquet", ".gz", ".zip"}
 	if slices.Contains(noWorkbooks, strings.ToLower(filepath.Ext(f.Save))) {
-		s.Say("Note: %s will be a CSV file, in spite of its name. For a workbook, end the name with .xlsx", f.Save)
+		j.Say("Note: %s will be a CSV file, in spite of its name. For a workbook, end the name with .xlsx", f.Save)
 	}
-	if s.client, err = connect(); err != nil {
+	if j.client, err = connect(); err != nil {
 		return err
 	}
-	if s.card, err = s.client.Card(ctx); err != nil {
+	if j.card, err = j.client.Card(ctx); err != nil {
 		return err
 	}
-	if s.sample != nil {
-		s.sample.card = s.card.Card
+	if j.sample != nil {
+		j.sample.card = j.card.Card
 	}
-	s.summary = summary{Screen: f.Screen, keep: f.Check, number: s.card.Number != nil, hasSure: f.Sure, isLike: f.Like != ""}
-	s.summary.reasons, s.summary.silent = map[string]string{}, map[string]int{}
-	return s.score(ctx)
+	j.summary = summary{Screen: f.Screen, collect: f.Check, number: j.card.Number != nil, hasSure: f.Sure, isLike: f.Like != ""}
+	j.summary.reasons, j.summary.silent = map[string]string{}, map[string]int{}
+	return j.run(ctx)
 }
 
-func (s *scoring) score(ctx context.Context) error {
-	file, err := os.Open(s.Data)
+func (j *job) run(ctx context.Context) error {
+	file, err := os.Open(j.Data)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	if err := s.read(ctx, file); err != nil {
-		return fmt.Errorf("%s: %w", s.Data, err)
+	if err := j.openInput(ctx, file); err != nil {
+		return fmt.Errorf("%s: %w", j.Data, err)
 	}
-	defer s.closeJournal()
-	if err := s.prepare(); err != nil {
+	defer j.closeJournal()
+	if err := j.prepareOutput(); err != nil {
 		return err
 	}
-	err = s.ask(ctx)
-	if s.Save != "" && s.out != nil {
-		err = errors.Join(err, s.out.Close())
+	err = j.predictChunks(ctx)
+	if j.Save != "" && j.out != nil {
+		err = errors.Join(err, j.out.Close())
 	}
-	for _, note := range s.summary.notes { // also before an error: they may explain it
-		s.Say("Note: %s", note)
+	for _, note := range j.summary.notes { // print notes even on failure: they may explain the error
+		j.Say("Note: %s", note)
 	}
-	if done := s.summary.before + s.summary.rows; err != nil && s.Save != "" && done > 0 {
-		s.Say("\n%s has the answers for %s. To go on, run the same command with --resume.", s.csvPath(), countRows(done))
+	if done := j.summary.resumed + j.summary.rows; err != nil && j.Save != "" && done > 0 {
+		j.Say("\n%s has the answers for %s. To go on, run the same command with --resume.", j.csvPath(), countRows(done))
 	}
-	if err == nil && isWorkbook(s.Save) {
-		err = s.saveWorkbook(ctx)
+	if err == nil && isWorkbook(j.Save) {
+		err = j.saveWorkbook(ctx)
 	}
 	if err != nil {
 		return err
 	}
-	s.summary.show()
-	if s.sample != nil {
-		s.sample.check()
+	j.summary.show()
+	if j.sample != nil {
+		j.sample.check()
 	}
-	if len(s.summary.doubts) > 0 { // they are kept only for --check
-		if err := s.saveDoubts(); err != nil {
+	if len(j.summary.doubts) > 0 { // uncertain rows are collected only with --check
+		if err := j.saveDoubts(); err != nil {
 			return err
 		}
 	}
-	s.removeJournal()
+	j.removeJournal()
 	return nil
 }
 
-// read looks through the whole file, so that all parts of it are read in the same way. Then it begins
-// to read it again.
-func (s *scoring) read(ctx context.Context, file *os.File) error {
-	if s.card.IsPictures() {
-		return s.readPictures(ctx, file)
+// openInput sets j.in. Unless the input is a pipe, it first scans the whole file to detect each column's format, so that
+// all chunks are parsed alike.
+func (j *job) openInput(ctx context.Context, file *os.File) error {
+	if j.card.IsPictures() {
+		return j.openPictures(ctx, file)
 	}
-	if picture.IsFolder(s.Data) && table.Parts(s.Data) == nil || picture.HasEnding(s.Data) {
+	if picture.IsFolder(j.Data) && table.Parts(j.Data) == nil || picture.HasEnding(j.Data) {
 		return ErrNoPictures
 	}
 	info, err := file.Stat()
 	if err != nil {
 		return err
 	}
-	s.Layout.Size = info.Size()
+	j.Layout.Size = info.Size()
 	var rows io.Reader = file
 	if picture.IsFile(info) || info.IsDir() {
-		if s.sample != nil {
-			s.sample.asked, _ = openExcerpt(s.Data, s.Layout) // reading it whole says what is wrong
+		if j.sample != nil {
+			j.sample.input, _ = openExcerpt(j.Data, j.Layout) // the full scan below reports any error
 		}
-		s.Layout.Progress = s.Progress("looking through the file")
-		whole, err := table.Open(file, s.Layout)
+		j.Layout.Progress = j.Progress("looking through the file")
+		whole, err := table.Open(file, j.Layout)
 		if err != nil {
 			return err
 		}
-		if s.forms, err = table.Look(whole); err != nil {
+		if j.forms, err = table.Look(whole); err != nil {
 			return err
 		}
-		if s.summary.notes = whole.Notes(); whole.NeedsMark() {
-			s.mark = utf8Mark
+		if j.summary.notes = whole.Notes(); whole.NeedsMark() {
+			j.bom = utf8BOM
 		}
 		if _, err := file.Seek(0, io.SeekStart); err != nil {
 			return err
 		}
-		s.Layout.Progress = s.Progress("asking")
-	} else if s.sample != nil {
-		s.sample.asked, rows = peekExcerpt(file, s.Layout)
+		j.Layout.Progress = j.Progress("asking")
+	} else if j.sample != nil {
+		j.sample.input, rows = peekExcerpt(file, j.Layout)
 	}
-	s.in, err = table.Open(rows, s.Layout)
+	j.in, err = table.Open(rows, j.Layout)
 	return err
 }
 
-// create begins the file with the answers.
-func (s *scoring) create() (err error) {
-	if s.Save == "" {
-		s.out = os.Stdout
+// createOutput creates the output file and, with --check, the journal.
+func (j *job) createOutput() (err error) {
+	if j.Save == "" {
+		j.out = os.Stdout
 		return nil
 	}
-	if s.removeJournal(); s.Check {
-		if s.journal, err = openJournal(s.journalPath(), os.O_CREATE|os.O_EXCL); err != nil {
+	if j.removeJournal(); j.Check {
+		if j.journal, err = openJournal(j.journalPath(), os.O_CREATE|os.O_EXCL); err != nil {
 			return fmt.Errorf("--check needs a file for its notes: %w. Choose another name for --save", err)
 		}
 	}
-	if s.out, err = os.Create(s.csvPath()); err == nil {
-		_, err = s.out.WriteString(s.mark)
+	if j.out, err = os.Create(j.csvPath()); err == nil {
+		_, err = j.out.WriteString(j.bom)
 	}
 	return err
 }
 
-// saveDoubts writes the rows to check, the least certain first.
-func (s *scoring) saveDoubts() error {
-	path := strings.TrimSuffix(s.Save, filepath.Ext(s.Save)) + "-to-check.csv"
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644) // somebody may have corrected the last one
+// saveDoubts writes the uncertain rows to a separate CSV file, least certain first.
+func (j *job) saveDoubts() error {
+	path := strings.TrimSuffix(j.Save, filepath.Ext(j.Save)) + "-to-check.csv"
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644) // never overwrite: the user may have edited it
 	if errors.Is(err, os.ErrExist) {
 		return fmt.Errorf("the answers are saved, but %s is there already: move it away for the next --check", path)
 	}
 	if err != nil {
 		return err
 	}
-	file.WriteString(s.mark) // an error comes again below
+	file.WriteString(j.bom) // a write error resurfaces in w.Error below
 	w := csv.NewWriter(file)
-	w.Comma = s.in.Separator()
-	w.Write(s.header)
-	doubts := s.summary.leastCertain()
+	w.Comma = j.in.Separator()
+	w.Write(j.header)
+	doubts := j.summary.leastCertain()
 	for _, d := range doubts {
 		w.Write(d.cells)
 	}
@@ -211,51 +210,51 @@ func (s *scoring) saveDoubts() error {
 		os.Remove(path)
 		return fmt.Errorf("the answers are saved, but not the rows to check: %w. Try again with --resume", err)
 	}
-	s.Say("To check: %s in %s, the least certain first.", countRows(len(doubts)), path)
+	j.Say("To check: %s in %s, the least certain first.", countRows(len(doubts)), path)
 	return nil
 }
 
-// ask asks about the next rows while the last ones are answered: that doubles the speed.
-func (s *scoring) ask(ctx context.Context) error {
+// predictChunks predicts the input chunk by chunk. It keeps two requests in flight, which doubles the speed.
+func (j *job) predictChunks(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var last chan reply
-	most, done := 5000, s.summary.before+s.summary.rows
-	if s.pictures != nil {
-		most = picturesAtOnce
+	chunkRows, done := 5000, j.summary.resumed+j.summary.rows
+	if j.pictures != nil {
+		chunkRows = picturesPerRequest
 	}
 	for {
-		text, rows, err := s.in.Part(most, 1<<19)
+		text, rows, err := j.in.Part(chunkRows, 1<<19)
 		if err != nil {
-			return fmt.Errorf("%s: %w", s.Data, err)
+			return fmt.Errorf("%s: %w", j.Data, err)
 		}
 		next, question := make(chan reply, 1), api.Table{
-			CSV: text, Forms: s.forms, Members: s.summary.members, Labels: s.labels, Options: s.options,
-			Probabilities: s.Probabilities, Sure: s.Sure, Exact: s.sample != nil,
+			CSV: text, Forms: j.forms, Members: j.summary.members, Labels: j.labels, Options: j.options,
+			Probabilities: j.Probabilities, Sure: j.Sure, Exact: j.sample != nil,
 		}
-		if s.pictures != nil {
-			question.Pictures = s.nextPictures(ctx, done, rows)
+		if j.pictures != nil {
+			question.Pictures = j.nextPictures(ctx, done, rows)
 			done += rows
 		}
 		if rows > 0 {
 			go func() {
-				scored, err := s.client.ScoreTable(ctx, question)
-				next <- reply{scored, err}
+				result, err := j.client.ScoreTable(ctx, question)
+				next <- reply{result, err}
 			}()
 		}
 		if last != nil {
-			if err := s.take(<-last); err != nil {
+			if err := j.writeReply(<-last); err != nil {
 				return err
 			}
 		}
-		if rows == 0 && s.summary.rows == 0 {
-			return fmt.Errorf("%s has no rows below its first line", s.Data)
+		if rows == 0 && j.summary.rows == 0 {
+			return fmt.Errorf("%s has no rows below its first line", j.Data)
 		}
 		if rows == 0 {
 			return nil
 		}
-		if last = next; question.Members == nil { // this reply names them for the others
-			if err := s.take(<-last); err != nil {
+		if last = next; question.Members == nil { // wait for the first reply: it sets the member columns
+			if err := j.writeReply(<-last); err != nil {
 				return err
 			}
 			last = nil
@@ -268,26 +267,26 @@ type reply struct {
 	err error
 }
 
-// take writes answers into the file.
-func (s *scoring) take(scored reply) (err error) {
-	if scored.err != nil {
-		return scored.err
+// writeReply appends the predictions for one chunk to the output, and updates the journal and the summary.
+func (j *job) writeReply(result reply) (err error) {
+	if result.err != nil {
+		return result.err
 	}
-	answered, err := table.Open(strings.NewReader(scored.Header+scored.Rows), table.Layout{Clean: true})
+	answered, err := table.Open(strings.NewReader(result.Header+result.Rows), table.Layout{Clean: true})
 	if err != nil {
 		return err
 	}
-	if s.summary.members == nil {
-		if err := s.takeColumns(scored.ScoredTable, answered.Header()); err != nil {
+	if j.summary.members == nil {
+		if err := j.setColumns(result.ScoredTable, answered.Header()); err != nil {
 			return err
 		}
 	}
-	text, first := scored.Rows, s.out == nil
+	text, first := result.Rows, j.out == nil
 	if first {
-		if err := s.create(); err != nil {
+		if err := j.createOutput(); err != nil {
 			return err
 		}
-		text = scored.Header + text
+		text = result.Header + text
 	}
 	var rows [][]string
 	for {
@@ -300,37 +299,37 @@ func (s *scoring) take(scored reply) (err error) {
 		}
 		rows = append(rows, slices.Clone(cells))
 	}
-	if scored.Doubts == nil { // an older node does not name them, so a later run guesses as well as this one
-		s.removeJournal()
+	if result.Doubts == nil { // an older node does not report uncertain rows, so a journal is of no use
+		j.removeJournal()
 	}
-	if s.journal != nil { // first, so that it lacks no row that has its answer
-		if err := s.journal.add(s.summary.rows, scored.Doubts); err != nil {
+	if j.journal != nil { // write the journal first, so that it covers every row in the output
+		if err := j.journal.add(j.summary.rows, result.Doubts); err != nil {
 			return err
 		}
 	}
-	if s.sample != nil {
-		err = s.sample.write(s.Escaped(s.out), rows, first)
+	if j.sample != nil {
+		err = j.sample.write(j.Escaped(j.out), rows, first)
 	} else {
-		_, err = io.WriteString(s.Escaped(s.out), text)
+		_, err = io.WriteString(j.Escaped(j.out), text)
 	}
-	if err == nil { // only rows that are written count
-		s.summary.hear(scored.ScoredTable, rows)
+	if err == nil { // count only rows that were written
+		j.summary.addReply(result.ScoredTable, rows)
 	}
 	return err
 }
 
-// takeColumns learns from the first answers which columns all of them have.
-func (s *scoring) takeColumns(scored api.ScoredTable, header []string) error {
-	s.summary.members, s.labels, s.header = scored.Members, scored.Labels, header
+// setColumns takes the output's columns from the first reply, and checks that the node supports the requested options.
+func (j *job) setColumns(result api.ScoredTable, header []string) error {
+	j.summary.members, j.labels, j.header = result.Members, result.Labels, header
 	switch {
-	case scored.Number && s.Probabilities && s.sample == nil:
+	case result.Number && j.Probabilities && j.sample == nil:
 		return errors.New("the team predicts a number, and that has no probabilities: leave out --probabilities")
-	case s.Probabilities && s.labels == nil && !scored.Number:
+	case j.Probabilities && j.labels == nil && !result.Number:
 		return errors.New("this node is too old for --probabilities and --like: update caucus there")
-	case s.Sure && scored.Sure == "":
+	case j.Sure && result.Sure == "":
 		return errors.New("this node is too old for --sure: update caucus there")
-	case s.sample != nil:
-		return s.sample.match(header[:len(s.in.Header())], s.labels)
+	case j.sample != nil:
+		return j.sample.makePlan(header[:len(j.in.Header())], j.labels)
 	}
 	return nil
 }

@@ -10,28 +10,28 @@ import (
 	"caucus/node/api"
 )
 
-// A journal has the rows to check of an unfinished run, one line of JSON each. The answers alone do not tell which
-// these are, so --resume needs it.
+// A journal records the uncertain rows of an unfinished run, one JSON line each. --resume needs it, because the output
+// alone does not show which rows were uncertain.
 type journal struct {
 	file  *os.File
 	lines *json.Decoder
-	next  *api.Doubt // it is read, but belongs to a later row. Rows count from the beginning of the file.
-	end   int64      // of the last line that was taken or added
+	next  *api.Doubt // entry read ahead for a later row; its Row counts from the start of the input
+	end   int64      // file offset after the last entry that was taken or added
 }
 
-func (s *scoring) journalPath() string { return s.Save + ".to-check.part" }
+func (j *job) journalPath() string { return j.Save + ".to-check.part" }
 
-func (s *scoring) closeJournal() {
-	if s.journal != nil {
-		s.journal.file.Close()
-		s.journal = nil
+func (j *job) closeJournal() {
+	if j.journal != nil {
+		j.journal.file.Close()
+		j.journal = nil
 	}
 }
 
-func (s *scoring) removeJournal() {
-	s.closeJournal()
-	if s.Save != "" && isJournal(s.journalPath()) {
-		os.Remove(s.journalPath())
+func (j *job) removeJournal() {
+	j.closeJournal()
+	if j.Save != "" && isJournal(j.journalPath()) {
+		os.Remove(j.journalPath())
 	}
 }
 
@@ -55,9 +55,9 @@ func openJournal(path string, flags int) (*journal, error) {
 	return &journal{file: file, lines: json.NewDecoder(file)}, nil
 }
 
-// take returns the doubt of a row, or nil if its answer was clear. Rows must be asked for in their order.
+// take returns a row's journal entry, or nil if the row was not uncertain. Call it with increasing row numbers.
 func (j *journal) take(row int) *api.Doubt {
-	if j.next == nil && j.lines.Decode(&j.next) != nil { // the end, or half a line
+	if j.next == nil && j.lines.Decode(&j.next) != nil { // end of file, or a truncated line
 		j.next = nil
 	}
 	d := j.next
@@ -68,11 +68,11 @@ func (j *journal) take(row int) *api.Doubt {
 	return d
 }
 
-// add writes the rows to check of a reply, in the place of all that was not taken. first is the row where it begins.
+// add appends the uncertain rows of a chunk that starts at row first. It discards old entries that take has not returned.
 func (j *journal) add(first int, doubts []api.Doubt) error {
 	var text bytes.Buffer
 	for _, d := range doubts {
-		line, _ := json.Marshal(api.Doubt{Row: first + d.Row, Sure: d.Sure}) // it came as JSON
+		line, _ := json.Marshal(api.Doubt{Row: first + d.Row, Sure: d.Sure}) // cannot fail: the values were decoded from JSON
 		text.WriteString("\n" + string(line))
 	}
 	if err := j.file.Truncate(j.end); err != nil {

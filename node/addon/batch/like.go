@@ -13,25 +13,25 @@ import (
 	"caucus/ml/dataset"
 )
 
-// A plan says how a row of answers becomes a row like those of the sample. A row of answers has the columns of the
-// asked file, the probability of each label, and the prediction.
+// A plan maps a row of the node's reply to a row in the sample's format. A reply row has the input columns, then each
+// label's probability, then the prediction.
 type plan struct {
-	source          []int                    // for each column of the sample, the one of the answers that it gets, or rowNumber
-	own, prediction int                      // in the answers: how many columns are from the file, and which has the prediction
-	spelling        map[string]string        // of the predictions
-	pictureName     func(path string) string // if a column names its pictures
-	hasCommas       bool                     // the sample writes 0,5
+	source             []int                    // for each sample column, the index of its reply column, or rowNumber
+	inputs, prediction int                      // number of input columns; index of the prediction in a reply row
+	spelling           map[string]string        // maps each label to its spelling in the sample
+	pictureName        func(path string) string // set if a sample column holds picture names
+	hasCommas          bool                     // the sample uses decimal commas, as in 0,5
 }
 
-// rowNumber is the source of a column that only counts the rows.
+// rowNumber in plan.source marks a column that is filled with consecutive row numbers.
 const rowNumber = -1
 
-// match finds out what each column of the sample wants: a column of the file, the name of a picture, the number of the
-// row, the prediction, or the probability of a label. header has the columns of the file.
-func (s *sample) match(header, labels []string) error {
+// makePlan decides what fills each sample column: an input column, a picture's name, the row number, the prediction, or a
+// label's probability. header has the input's column names.
+func (s *sample) makePlan(header, labels []string) error {
 	s.labels = labels
 	l := s.layout(header)
-	s.plan = plan{source: l.copied, own: len(header), prediction: len(header) + len(labels)}
+	s.plan = plan{source: l.copied, inputs: len(header), prediction: len(header) + len(labels)}
 	s.written.idColumns = s.idColumns(l)
 	var numbered []string
 	for i, name := range s.names {
@@ -39,7 +39,7 @@ func (s *sample) match(header, labels []string) error {
 		switch {
 		case l.copied[i] >= 0 || i == l.answer:
 		case isLabel:
-			s.plan.source[i] = s.plan.own + k
+			s.plan.source[i] = s.plan.inputs + k
 			numbered = append(numbered, name+" for "+labels[k])
 		case s.plan.pictureName == nil && s.pictureNamer(i) != nil:
 			s.plan.source[i], s.plan.pictureName = 0, s.pictureNamer(i)
@@ -58,44 +58,44 @@ func (s *sample) match(header, labels []string) error {
 	if l.answer < 0 {
 		return nil
 	}
-	k, err := s.answer(s.names[l.answer], s.values[l.answer])
-	s.plan.source[l.answer] = s.plan.own + k
+	k, err := s.planAnswer(s.names[l.answer], s.values[l.answer])
+	s.plan.source[l.answer] = s.plan.inputs + k
 	return err
 }
 
 func hasDecimalComma(cell string) bool { return isFraction(cell) && strings.Contains(cell, ",") }
 
-// numberRows lets a column that the file lacks count the rows, if it does so in the sample. Else it says what to do.
+// numberRows fills a column that the input lacks with row numbers. It fails unless the sample has row numbers there too.
 func (s *sample) numberRows(column int) error {
 	name := s.names[column]
 	first, counts := s.countsFrom(column)
-	if !counts || !s.isID(column) || s.folder != nil { // the files of a folder have no order
+	if !counts || !s.isID(column) || s.folder != nil { // pictures in a folder have no order to number them by
 		return s.unknownColumn(column)
 	}
-	if other := s.columnWithNumbers(first); other >= 0 && name != "" { // its rows may be in another order
+	if other := s.columnWithNumbers(first); other >= 0 && name != "" { // the input has these IDs, perhaps reordered
 		const text = "%s wants a column %q, and your file seems to call it %q. Give it the same name in both files"
-		return fmt.Errorf(text, s.file, name, s.asked.names[other])
+		return fmt.Errorf(text, s.file, name, s.input.names[other])
 	}
 	s.plan.source[column] = rowNumber
 	s.Say("Your file has no column %q. It counts the rows from %d, as in %s.", name, first, s.file)
 	return nil
 }
 
-// columnWithNumbers returns a column of the asked file that has the row numbers of the sample in any order, or -1.
+// columnWithNumbers returns the index of an input column that has the sample's row numbers in any order, or -1.
 func (s *sample) columnWithNumbers(first int) int {
 	isOther := func(cell string) bool {
 		n, err := strconv.Atoi(cell)
-		return err != nil || n < first || s.rows < sampleRows && n >= first+max(s.rows, s.asked.rows)
+		return err != nil || n < first || s.rows < sampleRows && n >= first+max(s.rows, s.input.rows)
 	}
-	for j := 0; s.asked != nil && j < len(s.asked.names); j++ {
-		if s.asked.isUnique(j) && s.card.Find(s.asked.names[j]) < 0 && !slices.ContainsFunc(s.asked.values[j], isOther) {
+	for j := 0; s.input != nil && j < len(s.input.names); j++ {
+		if s.input.isUnique(j) && s.card.Find(s.input.names[j]) < 0 && !slices.ContainsFunc(s.input.values[j], isOther) {
 			return j
 		}
 	}
 	return -1
 }
 
-// unknownColumn says what to do about a column of the sample that nothing can fill.
+// unknownColumn returns an error with advice for a sample column that cannot be filled.
 func (s *sample) unknownColumn(column int) error {
 	name := s.names[column]
 	wants := fmt.Sprintf("%s wants a column %q, which is neither in your file nor a label", s.file, name)
@@ -117,16 +117,17 @@ func (s *sample) unknownColumn(column int) error {
 
 // listOf joins words with commas, and shortens a long list.
 func listOf(words []string) string {
-	const most = 12
-	if len(words) > most {
-		return fmt.Sprintf("%s and %d more", strings.Join(words[:most-1], ", "), len(words)-most+1)
+	const maxShown = 12
+	if len(words) > maxShown {
+		return fmt.Sprintf("%s and %d more", strings.Join(words[:maxShown-1], ", "), len(words)-maxShown+1)
 	}
 	return strings.Join(words, ", ")
 }
 
-// answer chooses what the column for the answers gets: with fractions in the sample the probability of a label, else
-// the prediction. A 0 in each row may stand for either. It returns the place behind the columns of the file.
-func (s *sample) answer(name string, values []string) (int, error) {
+// planAnswer chooses what fills the sample's answer column: a probability if it has fractions, and otherwise the
+// prediction. For a constant such as 0, --probabilities decides. It returns the reply column's offset after the input
+// columns.
+func (s *sample) planAnswer(name string, values []string) (int, error) {
 	labels := s.labels
 	if len(labels) == 0 { // the team predicts a number
 		s.Say("%s has the prediction.", name)
@@ -163,7 +164,7 @@ func (s *sample) answer(name string, values []string) (int, error) {
 	return len(labels), nil
 }
 
-// styleOf returns what makes value of label, such as True of TRUE, so that other labels get the same style.
+// styleOf returns the case conversion that turns label into value, such as TRUE into True, to apply to the other labels.
 func styleOf(label, value string) func(string) string {
 	title := func(s string) string { return strings.ToUpper(s[:1]) + strings.ToLower(s[1:]) }
 	for _, style := range []func(string) string{strings.Clone, strings.ToLower, strings.ToUpper, title} {
@@ -174,7 +175,7 @@ func styleOf(label, value string) func(string) string {
 	return strings.Clone
 }
 
-// write writes answers as the sample wants them.
+// write writes reply rows in the sample's format, preceded by the header if first is set.
 func (s *sample) write(out io.Writer, rows [][]string, first bool) error {
 	w := csv.NewWriter(out)
 	w.Comma = s.separator
@@ -187,7 +188,7 @@ func (s *sample) write(out io.Writer, rows [][]string, first bool) error {
 			row[i] = s.cell(i, answers)
 		}
 		s.written.add(row, answers[s.plan.prediction])
-		if len(row) == 1 && row[0] == "" { // readers skip an empty line, and the next answers would move up
+		if len(row) == 1 && row[0] == "" { // CSV readers skip empty lines, which would shift the later rows
 			row[0] = "NA"
 		}
 		w.Write(row)
@@ -196,7 +197,7 @@ func (s *sample) write(out io.Writer, rows [][]string, first bool) error {
 	return w.Error()
 }
 
-// cell returns what a column of the sample gets in the next row.
+// cell returns the output value for a sample column, given the current reply row.
 func (s *sample) cell(column int, answers []string) string {
 	p := &s.plan
 	switch k := p.source[column]; {
@@ -205,13 +206,13 @@ func (s *sample) cell(column int, answers []string) string {
 		return strconv.Itoa(first + s.written.rows)
 	case k == 0 && p.pictureName != nil:
 		return p.pictureName(answers[k])
-	case k < p.own:
+	case k < p.inputs:
 		return answers[k]
 	case k == p.prediction && p.spelling != nil:
 		return cmp.Or(p.spelling[answers[k]], answers[k])
 	case p.hasCommas:
 		return strings.Replace(answers[k], ".", ",", 1)
-	default: // a number or a probability, which may have the decimal comma of the file
+	default: // a number or probability, which may use the input's decimal comma
 		return strings.Replace(answers[k], ",", ".", 1)
 	}
 }

@@ -15,24 +15,24 @@ import (
 	"caucus/ml/table"
 )
 
-// written remembers enough of the rows that were written to hold them against the sample.
-type written struct {
-	idColumns  []int // of the sample: together they name a row
+// outputStats records enough about the written rows to compare them with the sample at the end.
+type outputStats struct {
+	idColumns  []int // indexes of the sample columns that together identify a row
 	rows       int
 	unanswered int
-	ids        []uint64  // the hash of each row's id, for at most mostIDs rows
-	firstID    string    // of the first row
-	numbers    []float64 // the first predictions, as far as they are numbers
+	ids        []uint64  // hash of each row's ID, for at most maxIDs rows
+	firstID    string    // ID of the first row, for messages
+	numbers    []float64 // the first sampleRows numeric predictions
 }
 
-// mostIDs limits the memory for the ids to 80 MB. Those of a longer file are not compared.
-const mostIDs = 5_000_000
+// maxIDs limits the memory for ID hashes to 80 MB. The IDs of a longer file are not compared.
+const maxIDs = 5_000_000
 
 var idSeed = maphash.MakeSeed()
 
-// add counts a row that has the columns of the sample.
-func (w *written) add(row []string, prediction string) {
-	w.addEarlier(row)
+// add records an output row and its prediction.
+func (w *outputStats) add(row []string, prediction string) {
+	w.addID(row)
 	if prediction == "" {
 		w.unanswered++
 	}
@@ -41,17 +41,17 @@ func (w *written) add(row []string, prediction string) {
 	}
 }
 
-// addEarlier is add for a row that an earlier run has written.
-func (w *written) addEarlier(row []string) {
+// addID counts an output row and records only its ID. That is all that is needed for rows of a previous run.
+func (w *outputStats) addID(row []string) {
 	if w.rows == 0 {
 		w.firstID = w.idOf(row)
 	}
-	if w.rows++; w.idColumns != nil && w.rows <= mostIDs {
+	if w.rows++; w.idColumns != nil && w.rows <= maxIDs {
 		w.ids = append(w.ids, maphash.String(idSeed, w.idOf(row)))
 	}
 }
 
-func (w *written) idOf(row []string) string {
+func (w *outputStats) idOf(row []string) string {
 	cells := make([]string, len(w.idColumns))
 	for i, column := range w.idColumns {
 		cells[i] = strings.TrimSpace(row[column])
@@ -59,7 +59,7 @@ func (w *written) idOf(row []string) string {
 	return strings.Join(cells, ", ")
 }
 
-// idColumns returns the columns of the sample that name its rows. If none looks like an id, all that get no answers do.
+// idColumns returns the sample's ID columns or, if none looks like an ID, all columns that get no predictions.
 func (s *sample) idColumns(l layout) []int {
 	var ids, others []int
 	for i := range s.names {
@@ -76,7 +76,7 @@ func (s *sample) idColumns(l layout) []int {
 	return ids
 }
 
-// check holds the finished answers against the sample, and says what a contest would refuse.
+// check compares the finished output with the sample, and warns about anything that a contest might reject.
 func (s *sample) check() {
 	s.compareRows()
 	if n := s.written.unanswered; n > 0 {
@@ -90,23 +90,23 @@ func (s *sample) check() {
 	case !s.hasAnswers(column):
 		s.Say("Note: the answers are numbers, but %s has %.60q in %s.", s.file, s.values[column][0], s.names[column])
 	default:
-		s.compareSize(column)
+		s.compareMagnitude(column)
 		s.compareWhole(column)
 	}
 }
 
 // A rowComparison says how the rows of the sample differ from those that were written.
 type rowComparison struct {
-	rows        int // of the sample
-	lacked      int // rows of the sample whose id was not written
-	firstLacked string
-	isMoved     bool // an id is in another row
+	rows         int // number of rows in the sample
+	missing      int // number of sample rows whose ID is not in the output
+	firstMissing string
+	isMoved      bool // some row has a different ID in the output than in the sample
 }
 
-// compareRows says if the answers have other ids than the sample, more or fewer rows, or another order.
+// compareRows warns if the output differs from the sample in its IDs, row count or row order.
 func (s *sample) compareRows() {
-	const fewRows = 5 // such a sample only shows the form
-	c, ok := s.readAgain()
+	const fewRows = 5 // a sample this short only illustrates the format
+	c, ok := s.compareIDs()
 	if !ok {
 		return
 	}
@@ -115,19 +115,19 @@ func (s *sample) compareRows() {
 		s.Say("Note: %s has %s, but your file has %s.", s.file, countRows(c.rows), thousands(s.written.rows))
 	}
 	switch {
-	case c.lacked > 0 && c.lacked == c.rows:
+	case c.missing > 0 && c.missing == c.rows:
 		const text = "Note: the answers have none of the ids of %s. Its first is %.80q, and yours is %.80q. " +
 			"Write them in your file as the sample does, or check that it is the right file."
-		s.Say(text, s.file, c.firstLacked, s.written.firstID)
-	case c.lacked > 0:
-		s.Say("Note: the answers lack %s of the ids of %s, such as %.80q.", thousands(c.lacked), s.file, c.firstLacked)
+		s.Say(text, s.file, c.firstMissing, s.written.firstID)
+	case c.missing > 0:
+		s.Say("Note: the answers lack %s of the ids of %s, such as %.80q.", thousands(c.missing), s.file, c.firstMissing)
 	case c.isMoved && c.rows == s.written.rows:
 		s.Say("Note: the answers have the ids of %s, but in the order of your file. Some contests want the order of the sample.", s.file)
 	}
 }
 
-// readAgain reads all rows of the sample. It returns false if that fails, or if the sample is a pipe.
-func (s *sample) readAgain() (c rowComparison, ok bool) {
+// compareIDs rereads the whole sample and compares its IDs with the output's. ok is false on error, or for a pipe.
+func (s *sample) compareIDs() (c rowComparison, ok bool) {
 	if info, err := os.Stat(s.file); err != nil || !info.Mode().IsRegular() {
 		return c, false
 	}
@@ -147,21 +147,21 @@ func (s *sample) readAgain() (c rowComparison, ok bool) {
 		if err != nil {
 			return c, err == io.EOF
 		}
-		if len(w.ids) < w.rows { // there are no ids, or too many
+		if len(w.ids) < w.rows { // no IDs were recorded, or not all: only count the rows
 			continue
 		}
 		id := w.idOf(cells)
 		hash := maphash.String(idSeed, id)
 		c.isMoved = c.isMoved || c.rows < len(w.ids) && w.ids[c.rows] != hash
 		if _, found := slices.BinarySearch(sorted, hash); !found && strings.Trim(id, ", ") != "" {
-			if c.lacked++; c.lacked == 1 {
-				c.firstLacked = id
+			if c.missing++; c.missing == 1 {
+				c.firstMissing = id
 			}
 		}
 	}
 }
 
-// compareLabels says if the sample has a label that the team never answers, as when one of them counts from 1.
+// compareLabels warns if the sample has a label that the team never predicts, as when only one side counts classes from 1.
 func (s *sample) compareLabels(column int) {
 	var spelt []string
 	for _, label := range s.labels {
@@ -175,8 +175,8 @@ func (s *sample) compareLabels(column int) {
 	}
 }
 
-// compareWhole says if the answers have fractions, and the sample has none. A 0 in each row says that only if the
-// model has learnt from whole numbers, as far as its card tells.
+// compareWhole warns if the predictions have fractions but the sample has only integers. If the sample column is constant,
+// it warns only if the card suggests that the training targets were integers too.
 func (s *sample) compareWhole(column int) {
 	hasFraction := func(x float64) bool { return x != math.Trunc(x) }
 	isOther := func(cell string) bool { _, err := strconv.Atoi(cell); return err != nil }
@@ -190,9 +190,9 @@ func (s *sample) compareWhole(column int) {
 	}
 }
 
-// compareSize says if the predicted numbers are a hundred times larger or smaller than those of the sample. Numbers
-// with one digit that counts, such as 0, 0.5 or 100, only fill a sample, and say nothing.
-func (s *sample) compareSize(column int) {
+// compareMagnitude warns if the predictions are 100 times larger or smaller than the sample's numbers. It ignores sample
+// values with one significant digit, such as 0, 0.5 or 100, which are usually dummies.
+func (s *sample) compareMagnitude(column int) {
 	var wanted []float64
 	for _, cell := range s.values[column] {
 		if x, err := parseNumber(cell); err == nil && strings.Contains(strconv.FormatFloat(x, 'e', -1, 64), ".") {
@@ -203,8 +203,8 @@ func (s *sample) compareSize(column int) {
 		return
 	}
 	want, got := floats.Norm(wanted, 1)/float64(len(wanted)), floats.Norm(s.written.numbers, 1)/float64(len(s.written.numbers))
-	areAround := slices.Min(s.written.numbers) <= want && want <= slices.Max(s.written.numbers) // as around a mean of nearly 0
-	if max(want, got) >= 100*min(want, got) && !areAround {
+	inRange := slices.Min(s.written.numbers) <= want && want <= slices.Max(s.written.numbers) // the sample may hold a mean near 0
+	if max(want, got) >= 100*min(want, got) && !inRange {
 		const text = "Note: the answers are around %s, but %s has numbers around %s. Has the team learnt a logarithm, or another unit?"
 		s.Say(text, ml.Thousands(ml.Round(got, got)), s.file, ml.Thousands(ml.Round(want, want)))
 	}

@@ -26,7 +26,7 @@ func answerLike(t *testing.T, sampleText, fileText string, labels []string) stri
 	var out strings.Builder
 	s.Say = func(format string, args ...any) { fmt.Fprintf(&out, format+"\n", args...) }
 	s.card = ml.Card{Target: "y", Columns: []ml.Column{{Name: "x"}}}
-	s.asked, _ = peekExcerpt(strings.NewReader(lines.Replace(fileText)), table.Layout{})
+	s.input, _ = peekExcerpt(strings.NewReader(lines.Replace(fileText)), table.Layout{})
 	answer := []string{"52.5"}
 	if labels != nil {
 		answer = append([]string{"0.1", "0.2", "0.7"}[:len(labels)], labels[0])
@@ -35,7 +35,7 @@ func answerLike(t *testing.T, sampleText, fileText string, labels []string) stri
 	for _, line := range strings.Fields(fileText)[1:] {
 		rows = append(rows, append(strings.Split(line, ","), answer...))
 	}
-	if err := s.match(s.asked.names, labels); err != nil {
+	if err := s.makePlan(s.input.names, labels); err != nil {
 		return err.Error()
 	}
 	if err := s.write(&out, rows, true); err != nil {

@@ -10,16 +10,16 @@ import (
 	"caucus/ml"
 )
 
-// A layout says which columns of a sample get answers, and which ones are copied from the asked file.
+// A layout says which sample columns get predictions, and which are copied from the input file.
 type layout struct {
-	copied  []int       // for each column, the one of the file that it gets, or -1
-	answer  int         // the column for the prediction, or -1
-	ofLabel map[int]int // the columns for probabilities, with the index of their label
-	inOrder bool        // these are not named like their labels, but numbered
+	copied  []int       // for each sample column, the index of the input column to copy, or -1
+	answer  int         // index of the prediction column, or -1
+	ofLabel map[int]int // maps each probability column to the index of its label
+	inOrder bool        // the probability columns were matched to labels by number, not by name
 }
 
-// layout decides what the columns of the sample are for. The answers go into those that the file lacks, and all others
-// are copied. A column of the file gets answers only if it is a mere filler there, or if they have no other place.
+// layout assigns a role to each sample column. Predictions go into the columns that the input lacks, and the rest are
+// copied. A column that the input has gets predictions only if it is a filler (see isFiller) or no other column can.
 func (s *sample) layout(header []string) layout {
 	l := layout{answer: -1}
 	for _, name := range s.names {
@@ -31,9 +31,9 @@ func (s *sample) layout(header []string) layout {
 		lacksLabel = lacksLabel || l.copied[i] < 0
 	}
 	l.answer = s.answerColumn(l, lacksLabel)
-	hasPlace := lacksLabel || l.answer >= 0
+	hasOutputColumn := lacksLabel || l.answer >= 0
 	for i := range l.ofLabel {
-		if l.copied[i] >= 0 && hasPlace && !s.isFiller(i) {
+		if l.copied[i] >= 0 && hasOutputColumn && !s.isFiller(i) {
 			delete(l.ofLabel, i)
 		} else {
 			l.copied[i] = -1
@@ -53,26 +53,26 @@ func (s *sample) answerColumn(l layout, lacksLabel bool) int {
 		return target
 	}
 	hasID := false
-	for i, place := range l.copied {
-		hasID = hasID || place >= 0 && s.isID(i)
+	for i, source := range l.copied {
+		hasID = hasID || source >= 0 && s.isID(i)
 	}
-	lacked := s.lastColumn(func(i int) bool { return l.copied[i] < 0 && isOther(i) })
-	canAnswer := lacked >= 0 && (!s.isID(lacked) || hasID && s.hasAnswers(lacked) && l.ofLabel == nil && s.names[lacked] != "")
+	missing := s.lastColumn(func(i int) bool { return l.copied[i] < 0 && isOther(i) })
+	canAnswer := missing >= 0 && (!s.isID(missing) || hasID && s.hasAnswers(missing) && l.ofLabel == nil && s.names[missing] != "")
 	isTargetFiller := target >= 0 && s.isFiller(target)
 	switch {
-	case canAnswer && (!isTargetFiller || s.isNamedPrediction(lacked) || s.isBlank(target)):
-		return lacked
+	case canAnswer && (!isTargetFiller || s.isNamedPrediction(missing) || s.isBlank(target)):
+		return missing
 	case lacksLabel && !isTargetFiller:
 		return -1
 	case s.isNamedPrediction(last) && (target < 0 || !s.isPlaceholder(target)):
 		return last
-	case target >= 0 && lacked < 0 && isOther(last) && s.isLastForAnswers(target):
+	case target >= 0 && missing < 0 && isOther(last) && s.isLastForAnswers(target):
 		return last
 	case target >= 0:
 		return target
 	}
 
-	// The file has all columns, or lacks only one that may be an id.
+	// At this point the input has every sample column, or lacks only one that may be an ID.
 	placeholder := s.lastColumn(func(i int) bool { return isOther(i) && s.isPlaceholder(i) })
 	best := s.lastColumn(isOther)
 	switch {
@@ -80,28 +80,29 @@ func (s *sample) answerColumn(l layout, lacksLabel bool) int {
 		return placeholder
 	case l.ofLabel != nil && (best != last || s.isID(best) || s.isFeature(best)):
 		return -1
-	case lacked == last && s.hasAnswers(lacked) && len(s.values[best]) > 1:
-		return lacked
-	case lacked < 0 || !s.isID(best) && s.hasAnswers(best):
+	case missing == last && s.hasAnswers(missing) && len(s.values[best]) > 1:
+		return missing
+	case missing < 0 || !s.isID(best) && s.hasAnswers(best):
 		return best
 	}
-	return lacked
+	return missing
 }
 
-// isLastForAnswers reports whether the last column gets the answers although the file has it, and another one is
-// named like the target. The values decide: a copy of the last column would not look like the sample, or is a filler.
+// isLastForAnswers reports whether predictions belong in the sample's last column rather than the one named like the
+// target, when the input has both. They do if the input's version of the last column differs from the sample's, or is a
+// filler.
 func (s *sample) isLastForAnswers(target int) bool {
 	last := len(s.names) - 1
 	if !s.hasAnswers(last) || s.isFeature(last) {
 		return false
 	}
 	if !s.isFiller(target) {
-		if s.isRepeated(target) {
-			return s.isFiller(last) || !s.isRepeated(last) && !s.isID(last)
+		if s.equalsInput(target) {
+			return s.isFiller(last) || !s.equalsInput(last) && !s.isID(last)
 		}
 		return s.isPlaceholder(last)
 	}
-	return s.isBlank(target) && !s.isBlank(last) && !s.isID(last) && (s.isFiller(last) || !s.isRepeated(last))
+	return s.isBlank(target) && !s.isBlank(last) && !s.isID(last) && (s.isFiller(last) || !s.equalsInput(last))
 }
 
 // isBlank reports whether a column of the sample has no value at all.
@@ -109,31 +110,31 @@ func (s *sample) isBlank(column int) bool {
 	return !slices.ContainsFunc(s.values[column], func(cell string) bool { return !ml.Parse(cell).IsUnknown() })
 }
 
-// lastColumn returns the last one of some columns, or -1. It takes an id only if all of them are ids.
-func (s *sample) lastColumn(isOne func(column int) bool) int {
+// lastColumn returns the last sample column that matches, or -1. It returns an ID column only if no other matches.
+func (s *sample) lastColumn(matches func(column int) bool) int {
 	found := -1
 	for i := range s.names {
-		if isOne(i) && (found < 0 || s.isID(found) || !s.isID(i)) {
+		if matches(i) && (found < 0 || s.isID(found) || !s.isID(i)) {
 			found = i
 		}
 	}
 	return found
 }
 
-// labelColumns returns the columns that may be for probabilities, with the index of their label, or nil. They are named
-// like a label, also behind a prefix, or are numbered. Those that the file has count only if they could hold
-// probabilities: with the labels home and away, the columns home and away may name two teams.
+// labelColumns maps the sample's probability columns to label indexes, or returns nil. Such columns are numbered, or named
+// after a label with an optional prefix. A column that the input also has counts only if its values could be probabilities:
+// with the labels home and away, the columns home and away may hold team names.
 func (s *sample) labelColumns(copied []int) (ofLabel map[int]int, inOrder bool) {
-	var lacked, possible []int
+	var missing, possible []int
 	for i := range s.names {
 		if copied[i] < 0 {
-			lacked = append(lacked, i)
+			missing = append(missing, i)
 		}
 		if copied[i] < 0 || s.hasAnswers(i) && !s.isFeature(i) && !s.isID(i) {
 			possible = append(possible, i)
 		}
 	}
-	for _, columns := range [][]int{lacked, possible} {
+	for _, columns := range [][]int{missing, possible} {
 		named := s.namedLikeLabels(columns, s.prefix(columns))
 		if numbered := s.numberedLabels(columns); len(numbered) > len(named) {
 			return numbered, true
@@ -141,14 +142,14 @@ func (s *sample) labelColumns(copied []int) (ofLabel map[int]int, inOrder bool) 
 		if len(named) > 1 && len(named) == len(s.labels) {
 			return named, false
 		}
-		if len(named) > max(1, len(ofLabel)) || len(named) == 1 && slices.Equal(columns, lacked) && ofLabel == nil {
+		if len(named) > max(1, len(ofLabel)) || len(named) == 1 && slices.Equal(columns, missing) && ofLabel == nil {
 			ofLabel = named
 		}
 	}
 	return ofLabel, false
 }
 
-// namedLikeLabels returns the label of each of some columns whose name is a label, with or without the prefix.
+// namedLikeLabels maps each of columns that is named after a label, with or without prefix, to that label's index.
 func (s *sample) namedLikeLabels(columns []int, prefix string) map[int]int {
 	ofLabel := map[int]int{}
 	for _, i := range columns {
@@ -159,7 +160,7 @@ func (s *sample) namedLikeLabels(columns []int, prefix string) map[int]int {
 	return ofLabel
 }
 
-// prefix returns what stands before the labels, if several columns have one: Status_ in Status_C and Status_D.
+// prefix returns the text that precedes a label in several column names, such as Status_ in Status_C and Status_D.
 func (s *sample) prefix(columns []int) string {
 	seen := map[string]bool{}
 	for _, i := range columns {
@@ -180,8 +181,8 @@ func (s *sample) prefix(columns []int) string {
 
 var endsWithNumber = regexp.MustCompile(`^(.*?)(\d+)$`)
 
-// numberedLabels finds the columns Class_1 to Class_3 for the labels 0 to 2, and the other way round. It returns nil
-// unless both count up by one, from 0 or 1, and each label has a column. Labels that are words have no certain order.
+// numberedLabels maps columns such as Class_1 to Class_3 to the labels 0 to 2, or Class_0 to Class_2 to the labels 1 to 3.
+// It returns nil unless both are consecutive and every label has a column. Text labels have no reliable order.
 func (s *sample) numberedLabels(columns []int) map[int]int {
 	if len(s.labels) < 2 || s.labels[0] != "0" && s.labels[0] != "1" {
 		return nil

@@ -92,7 +92,7 @@ func madeUpSample(columns []madeUpColumn, rows int, labels []string) *sample {
 	}
 	return &sample{
 		excerpt: *excerptOf(func(c madeUpColumn) []string { return c.inSample }),
-		asked:   excerptOf(func(c madeUpColumn) []string { return c.file }),
+		input:   excerptOf(func(c madeUpColumn) []string { return c.file }),
 		labels:  labels, card: ml.Card{Target: "winner", Columns: []ml.Column{{Name: "age"}}},
 	}
 }
@@ -115,7 +115,7 @@ func TestAnswersStayWhere050PutThemRightly(t *testing.T) {
 				return
 			}
 			s := madeUpSample(columns, 6, c.labels)
-			if l := s.layout(s.asked.names); (l.answer != answer || len(l.ofLabel) > 0) && !isAmbiguous(s, answer) {
+			if l := s.layout(s.input.names); (l.answer != answer || len(l.ofLabel) > 0) && !isAmbiguous(s, answer) {
 				t.Errorf("%v: the prediction is in column %d, and probabilities in %v", columns, l.answer, l.ofLabel)
 			}
 		})

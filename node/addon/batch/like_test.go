@@ -26,7 +26,7 @@ func TestASampleGetsTheNamesOfAFolder(t *testing.T) {
 			s.values = append(s.values, []string{cell})
 		}
 		var got strings.Builder
-		if err := s.match([]string{"picture"}, []string{"cat", "dog"}); err != nil {
+		if err := s.makePlan([]string{"picture"}, []string{"cat", "dog"}); err != nil {
 			got.WriteString(err.Error())
 		} else {
 			s.write(&got, [][]string{{"test/7.jpg", "0.9", "0.1", "cat"}}, false)
@@ -81,9 +81,9 @@ func TestTheAnswersGoIntoNoId(t *testing.T) {
 		if err := os.WriteFile(path, []byte(strings.Join(file, "\n")), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		s.asked, _ = openExcerpt(path, table.Layout{})
+		s.input, _ = openExcerpt(path, table.Layout{})
 		var got strings.Builder
-		if err := s.match(strings.Split(file[0], ","), nil); err != nil {
+		if err := s.makePlan(strings.Split(file[0], ","), nil); err != nil {
 			got.WriteString(err.Error())
 		} else {
 			s.write(&got, [][]string{strings.Split(file[1]+",52.5", ",")}, false)

@@ -12,13 +12,13 @@ import (
 	"caucus/node/api"
 )
 
-// A Test is a file of rows with their right answers, or a folder of pictures.
+// A Test locates a labelled test set: a table, or a folder of pictures.
 type Test struct {
 	Path, Column, Sheet string
-	IsKept              bool // by the node, so its pictures may go to members who join later
+	IsKept              bool // the node will store the test, so its pictures may reach members who join later
 }
 
-// Read reads a test for the node with this card. It also returns what people should know.
+// Read loads the test set in the form that the node with this card expects. notes are messages for the user.
 func (t Test) Read(ctx context.Context, c *api.Client, card api.Card) (test api.TestTable, notes []string, err error) {
 	if card.IsPictures() {
 		return testPictures(ctx, c, t.Path, t.Column, t.IsKept)
@@ -34,7 +34,7 @@ func (t Test) Read(ctx context.Context, c *api.Client, card api.Card) (test api.
 	test.Label = t.Column
 	rows, err := table.Open(file, table.Layout{Sheet: t.Sheet})
 	if err == nil {
-		test.CSV, _, err = rows.Part(math.MaxInt, math.MaxInt) // all
+		test.CSV, _, err = rows.Part(math.MaxInt, math.MaxInt) // read all rows
 	}
 	if err != nil {
 		return test, nil, fmt.Errorf("%s: %w", t.Path, err)
@@ -42,10 +42,11 @@ func (t Test) Read(ctx context.Context, c *api.Client, card api.Card) (test api.
 	return test, rows.Notes(), nil
 }
 
-// What a browser can hold.
+// pageBytes and pagePictures limit a file for the web page to what a browser can hold in memory.
 const pageBytes, pagePictures = 256 << 20, 2000
 
-// Read returns the rows that File.Answer would ask about, for the page, which asks itself.
+// Read parses an input file as File.Predict does, and returns its rows for the web page, which requests the predictions
+// itself.
 func Read(ctx context.Context, path string, card api.Card) (*api.File, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -53,14 +54,14 @@ func Read(ctx context.Context, path string, card api.Card) (*api.File, error) {
 	}
 	defer file.Close()
 	unseen := Screen{Progress: func(string) func(float64) { return nil }}
-	s := scoring{File: File{Data: path, Screen: unseen}, card: card, client: &api.Client{}}
-	if err := s.read(ctx, file); err != nil {
+	j := job{File: File{Data: path, Screen: unseen}, card: card, client: &api.Client{}}
+	if err := j.openInput(ctx, file); err != nil {
 		return nil, err
 	}
-	text, _, err := s.in.Part(math.MaxInt, pageBytes)
-	if _, more, _ := s.in.Part(1, 1); err == nil && more > 0 || len(s.pictures) > pagePictures {
+	text, _, err := j.in.Part(math.MaxInt, pageBytes)
+	if _, more, _ := j.in.Part(1, 1); err == nil && more > 0 || len(j.pictures) > pagePictures {
 		return nil, api.NewProblem(http.StatusRequestEntityTooLarge, "this is too much for the page. Take a part, or a terminal: caucus consensus FILE --save OUT.csv")
 	}
-	pictures, notes := cells(ctx, s.client, s.pictures)
-	return &api.File{CSV: text, Forms: s.forms, Mark: s.mark != "", Notes: append(s.summary.notes, notes...), Pictures: pictures}, err
+	pictures, notes := pictureCells(ctx, j.client, j.pictures)
+	return &api.File{CSV: text, Forms: j.forms, Mark: j.bom != "", Notes: append(j.summary.notes, notes...), Pictures: pictures}, err
 }

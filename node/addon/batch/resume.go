@@ -13,118 +13,118 @@ import (
 	"caucus/node/api"
 )
 
-const utf8Mark = "\ufeff"
+const utf8BOM = "\ufeff"
 
-// csvPath is where the answers go as they come. A workbook is made of them at the end.
-func (s *scoring) csvPath() string {
-	if isWorkbook(s.Save) {
-		return s.Save + ".part"
+// csvPath returns the CSV file that predictions are appended to. For a workbook, it is temporary and converted at the end.
+func (j *job) csvPath() string {
+	if isWorkbook(j.Save) {
+		return j.Save + ".part"
 	}
-	return s.Save
+	return j.Save
 }
 
-// prepare makes sure that no answers are overwritten, and takes over those of the last run.
-func (s *scoring) prepare() error {
-	path := s.csvPath()
+// prepareOutput refuses to overwrite an existing output file. With --resume, it reopens that file for appending.
+func (j *job) prepareOutput() error {
+	path := j.csvPath()
 	switch info, err := os.Stat(path); {
-	case path != s.Save && exists(s.Save):
-		return fmt.Errorf("%s is there already: delete it, or choose another name", s.Save)
-	case err != nil || s.Resume && info.Size() == 0:
+	case path != j.Save && exists(j.Save):
+		return fmt.Errorf("%s is there already: delete it, or choose another name", j.Save)
+	case err != nil || j.Resume && info.Size() == 0:
 		return nil
-	case !s.Resume:
+	case !j.Resume:
 		return fmt.Errorf("%s is there already: delete it, or add --resume to go on with it", path)
 	}
-	if s.Check && isJournal(s.journalPath()) { // there is none if the last run had no --check
-		s.journal, _ = openJournal(s.journalPath(), 0)
+	if j.Check && isJournal(j.journalPath()) { // there is no journal if the previous run lacked --check
+		j.journal, _ = openJournal(j.journalPath(), 0)
 	}
-	end, err := s.takeOver(path)
+	end, err := j.skipFinished(path)
 	if err != nil {
 		return err
 	}
-	if s.journal == nil {
-		s.removeJournal() // it would lack the rows of this run
+	if j.journal == nil {
+		j.removeJournal() // an old journal would miss this run's rows
 	}
-	if s.Check && s.journal == nil && end > 0 {
-		s.Say("Note: the last run has not kept its rows to check, so those are chosen by their votes. To get all, delete %s and begin again.", path)
+	if j.Check && j.journal == nil && end > 0 {
+		j.Say("Note: the last run has not kept its rows to check, so those are chosen by their votes. To get all, delete %s and begin again.", path)
 	}
 	if err := os.Truncate(path, end); err != nil || end == 0 {
 		return err
 	}
-	s.out, err = os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
+	j.out, err = os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
 	return err
 }
 
-// takeOver skips the rows that have their answers, and returns how many bytes these have. The last row may be
-// only half written, so that one is asked again.
-func (s *scoring) takeOver(path string) (end int64, err error) {
+// skipFinished skips the input rows that the output at path already has, and returns the output offset to continue from.
+// The last output row may be truncated, so it is predicted again.
+func (j *job) skipFinished(path string) (end int64, err error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return 0, err
 	}
 	defer file.Close()
-	answered, start, err := s.readAnswers(file)
+	answered, start, err := j.readOutput(file)
 	if err != nil {
 		return 0, err
 	}
-	header, _ := answered.Read() // a broken one does not fit
-	copied, ok := s.takeHeader(header)
+	header, _ := answered.Read() // restoreHeader rejects an unreadable header
+	copied, ok := j.restoreHeader(header)
 	if !ok {
-		return 0, fmt.Errorf("%s belongs to another file than %s, or to another --like: choose another name", path, s.Data)
+		return 0, fmt.Errorf("%s belongs to another file than %s, or to another --like: choose another name", path, j.Data)
 	}
 	for cells, err := answered.Read(); err == nil; {
 		last, lastEnd := cells, start+answered.InputOffset()
-		if cells, err = answered.Read(); err != nil { // the end, or half a row
+		if cells, err = answered.Read(); err != nil { // end of file, or a truncated row
 			break
 		}
-		if asked, err := s.in.Next(); err != nil || !isCopy(last, asked, copied) {
-			return 0, fmt.Errorf("%s has changed since %s was begun: delete the answers, and begin again", s.Data, path)
+		if asked, err := j.in.Next(); err != nil || !isCopy(last, asked, copied) {
+			return 0, fmt.Errorf("%s has changed since %s was begun: delete the answers, and begin again", j.Data, path)
 		}
 		end = lastEnd
-		s.countEarlier(last)
+		j.countEarlier(last)
 	}
 	return end, nil
 }
 
-// countEarlier counts a row that the last run has answered.
-func (s *scoring) countEarlier(cells []string) {
+// countEarlier adds an output row of the previous run to the summary.
+func (j *job) countEarlier(cells []string) {
 	switch {
-	case s.sample != nil: // the cells have no votes
-		s.summary.before++
-		s.sample.written.addEarlier(cells)
-	case s.journal != nil:
-		s.summary.add(cells, s.journal.take(s.summary.rows))
+	case j.sample != nil: // --like output has no vote columns to count
+		j.summary.resumed++
+		j.sample.written.addID(cells)
+	case j.journal != nil:
+		j.summary.add(cells, j.journal.take(j.summary.rows))
 	default:
-		s.summary.add(cells, s.summary.guessDoubt(cells))
+		j.summary.add(cells, j.summary.guessDoubt(cells))
 	}
 }
 
-// takeHeader reports whether answers with these columns fit the question. For each of the first columns it returns
-// which one of the file it has, or -1.
-func (s *scoring) takeHeader(header []string) (copied []int, ok bool) {
-	if s.sample != nil {
-		s.sample.labels = s.card.Classes
-		l := s.sample.layout(s.in.Header())
-		s.sample.written.idColumns = s.sample.idColumns(l)
-		return l.copied, slices.Equal(header, s.sample.names)
+// restoreHeader restores the column settings from a previous run's output header, and reports whether that header fits the
+// input. copied[i] is the index of the input column that output column i copies, or -1.
+func (j *job) restoreHeader(header []string) (copied []int, ok bool) {
+	if j.sample != nil {
+		j.sample.labels = j.card.Classes
+		l := j.sample.layout(j.in.Header())
+		j.sample.written.idColumns = j.sample.idColumns(l)
+		return l.copied, slices.Equal(header, j.sample.names)
 	}
-	own := len(s.in.Header())
-	end := own + slices.Index(header[min(own, len(header)):], "prediction")
-	if end < own || len(header) < end+3 || !slices.Equal(header[:own], s.in.Header()) {
+	inputs := len(j.in.Header())
+	end := inputs + slices.Index(header[min(inputs, len(header)):], "prediction")
+	if end < inputs || len(header) < end+3 || !slices.Equal(header[:inputs], j.in.Header()) {
 		return nil, false
 	}
-	names := header[own:end]
-	s.Sure = len(names) > 0 && slices.Contains([]string{api.SureColumn, api.OffColumn}, names[len(names)-1])
-	if s.summary.hasSure = s.Sure; s.Sure {
+	names := header[inputs:end]
+	j.Sure = len(names) > 0 && slices.Contains([]string{api.SureColumn, api.OffColumn}, names[len(names)-1])
+	if j.summary.hasSure = j.Sure; j.Sure {
 		names = names[:len(names)-1]
 	}
 	for _, name := range names {
-		s.labels = append(s.labels, strings.TrimPrefix(name, "probability_"))
+		j.labels = append(j.labels, strings.TrimPrefix(name, "probability_"))
 	}
 	for _, name := range header[end+2:] {
-		s.summary.members = append(s.summary.members, table.WithoutGuard(name))
+		j.summary.members = append(j.summary.members, table.WithoutGuard(name))
 	}
-	s.header, s.Probabilities = header, s.labels != nil
-	for i := range own {
+	j.header, j.Probabilities = header, j.labels != nil
+	for i := range inputs {
 		copied = append(copied, i)
 	}
 	return copied, true
@@ -139,16 +139,16 @@ func isCopy(answered, asked []string, copied []int) bool {
 	return true
 }
 
-// readAnswers reads a file of answers exactly as it was written. Its first line begins at start.
-func (s *scoring) readAnswers(file *os.File) (r *csv.Reader, start int64, err error) {
+// readOutput returns a reader for the unmodified cells of an output file. start is the length of its byte order mark.
+func (j *job) readOutput(file *os.File) (r *csv.Reader, start int64, err error) {
 	const all = 1 << 62
 	in := bufio.NewReader(io.NewSectionReader(file, 0, all))
-	if first, _ := in.Peek(len(utf8Mark)); string(first) == utf8Mark {
+	if first, _ := in.Peek(len(utf8BOM)); string(first) == utf8BOM {
 		start = int64(len(first))
 		in.Discard(len(first))
 	}
-	if r = csv.NewReader(in); s.sample != nil {
-		r.Comma = s.sample.separator
+	if r = csv.NewReader(in); j.sample != nil {
+		r.Comma = j.sample.separator
 		return r, start, nil
 	}
 	layout, err := table.Open(io.NewSectionReader(file, 0, all), table.Layout{Clean: true})

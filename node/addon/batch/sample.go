@@ -18,36 +18,36 @@ import (
 	"caucus/ml/table"
 )
 
-// An excerpt describes the first rows of a file.
+// An excerpt summarizes the first rows of a table.
 type excerpt struct {
 	names     []string
-	values    [][]string // the different ones in each column
-	hashes    []uint64   // of all cells of each column
+	values    [][]string // the distinct values of each column, up to maxValues
+	hashes    []uint64   // for each column, a hash of all its cells
 	rows      int
 	separator rune
 }
 
-// A sample is a file that shows how answers should look, such as the sample submission of a contest.
-// This file says what its columns hold, like.go what they get, and like_check.go whether the result fits.
+// A sample is a contest's sample submission (--like), whose format the output must follow. This file classifies its
+// columns, like_columns.go and like.go decide how to fill them, and like_check.go validates the result.
 type sample struct {
 	Screen
 	excerpt
 	file string
 
-	// The question.
+	// These fields describe the model and the input.
 	card          ml.Card
-	labels        []string       // none if the team predicts a number
-	probabilities bool           // were asked for
-	asked         *excerpt       // of the asked file; nil for a folder
-	folder        []picture.File // if a folder is asked
+	labels        []string       // empty if the team predicts a number
+	probabilities bool           // the user passed --probabilities
+	input         *excerpt       // first rows of the input file; nil for a folder
+	folder        []picture.File // the input pictures, if the input is a folder
 
 	plan    plan
-	written written
+	written outputStats
 }
 
 const (
-	sampleRows = 10_000 // are looked at. The rest looks the same
-	mostValues = 100    // are kept of a column
+	sampleRows = 10_000 // rows read for an excerpt; the rest are assumed to be similar
+	maxValues  = 100    // distinct values stored per column
 )
 
 func readSample(path string) (*sample, error) {
@@ -71,15 +71,15 @@ func openExcerpt(path string, layout table.Layout) (*excerpt, error) {
 	return e, nil
 }
 
-// peekExcerpt describes a file that can be read only once. The reader that it returns still has all rows.
-// The excerpt is nil if the beginning alone cannot be read.
+// peekExcerpt returns an excerpt of a pipe, and a reader that still yields all of its rows. The excerpt is nil if the first
+// megabyte cannot be parsed on its own.
 func peekExcerpt(pipe io.Reader, layout table.Layout) (*excerpt, io.Reader) {
 	buffered := bufio.NewReaderSize(pipe, 1<<20)
 	start, err := buffered.Peek(buffered.Size())
 	if isCut := err == nil; isCut {
 		start = start[:bytes.LastIndexByte(start, '\n')+1]
 	}
-	e, _ := readExcerpt(bytes.NewReader(start), layout) // reading it whole says what is wrong
+	e, _ := readExcerpt(bytes.NewReader(start), layout) // the caller's full read reports any error
 	return e, buffered
 }
 
@@ -110,7 +110,7 @@ func (e *excerpt) add(row []string) {
 	e.rows++
 	for i, cell := range row {
 		e.hashes[i] = table.Hash(e.hashes[i], cell)
-		if len(e.values[i]) < mostValues && !slices.Contains(e.values[i], cell) {
+		if len(e.values[i]) < maxValues && !slices.Contains(e.values[i], cell) {
 			e.values[i] = append(e.values[i], strings.Clone(cell))
 		}
 	}
@@ -118,10 +118,10 @@ func (e *excerpt) add(row []string) {
 
 // isUnique reports whether no two rows have the same value in a column, as far as the excerpt tells.
 func (e *excerpt) isUnique(column int) bool {
-	return len(e.values[column]) >= min(e.rows, mostValues)
+	return len(e.values[column]) >= min(e.rows, maxValues)
 }
 
-// countsFrom returns the first number of a column that goes up by one from each row to the next.
+// countsFrom reports whether a column holds consecutive integers, and returns the first.
 func (e *excerpt) countsFrom(column int) (first int, ok bool) {
 	if e.rows < 2 || !e.isUnique(column) {
 		return 0, false
@@ -135,56 +135,55 @@ func (e *excerpt) countsFrom(column int) (first int, ok bool) {
 	return first, true
 }
 
-// onlyValue returns the value that all rows of the asked file have in a column of the sample.
-func (s *sample) onlyValue(column int) (value string, ok bool) {
-	if s.asked == nil {
+// constantInInput looks up a sample column in the input file, and returns its value there if all rows have the same one.
+func (s *sample) constantInInput(column int) (value string, ok bool) {
+	if s.input == nil {
 		return "", false
 	}
-	i := ml.FindName(s.asked.names, s.names[column])
-	if i < 0 || len(s.asked.values[i]) != 1 {
+	i := ml.FindName(s.input.names, s.names[column])
+	if i < 0 || len(s.input.values[i]) != 1 {
 		return "", false
 	}
-	return s.asked.values[i][0], true
+	return s.input.values[i][0], true
 }
 
-// isFiller reports whether a column has answers in the sample, and tells nothing in the asked file: it is empty there,
-// or the same in all rows.
+// isFiller reports whether a column looks like predictions in the sample, but is empty or constant in the input file.
 func (s *sample) isFiller(column int) bool {
-	value, ok := s.onlyValue(column)
-	return ok && s.hasAnswers(column) && (s.asked.rows > 1 || table.IsMissing(value) || s.isPlaceholder(column))
+	value, ok := s.constantInInput(column)
+	return ok && s.hasAnswers(column) && (s.input.rows > 1 || table.IsMissing(value) || s.isPlaceholder(column))
 }
 
-// isPlaceholder reports whether a column has answers in the sample, and in the asked file only one value, which the
-// sample lacks. So a copy of the column would not look like the sample.
+// isPlaceholder reports whether a column looks like predictions in the sample, while the input file has a constant there
+// that the sample never uses. Copying such a column from the input would not match the sample.
 func (s *sample) isPlaceholder(column int) bool {
-	value, ok := s.onlyValue(column)
+	value, ok := s.constantInInput(column)
 	isSame := func(cell string) bool { return ml.Parse(cell).String() == ml.Parse(value).String() }
 	return ok && s.hasAnswers(column) && !slices.ContainsFunc(s.values[column], isSame)
 }
 
-// isRepeated reports whether a column of the sample has the values of the asked file, so that a copy looks like it.
-func (s *sample) isRepeated(column int) bool {
-	if s.asked == nil {
+// equalsInput reports whether a sample column has the same cells as the input column of that name.
+func (s *sample) equalsInput(column int) bool {
+	if s.input == nil {
 		return false
 	}
-	i := ml.FindName(s.asked.names, s.names[column])
-	return i >= 0 && s.hashes[column] == s.asked.hashes[i]
+	i := ml.FindName(s.input.names, s.names[column])
+	return i >= 0 && s.hashes[column] == s.input.hashes[i]
 }
 
-// isFeature reports whether the model predicts from a column of the sample.
+// isFeature reports whether a sample column is one of the model's features.
 func (s *sample) isFeature(column int) bool { return s.card.Find(s.names[column]) >= 0 }
 
 var predictionName = regexp.MustCompile(`^y?preds?$|predict|forecast`)
 
-// isNamedPrediction reports whether the name and the values of a column say that it is for the answers.
+// isNamedPrediction reports whether both the name and the values of a sample column suggest that it holds predictions.
 func (s *sample) isNamedPrediction(column int) bool {
 	return predictionName.MatchString(ml.ColumnKey(s.names[column])) && s.hasAnswers(column) && !s.isFeature(column)
 }
 
-// isID reports whether a column names the rows of the sample: its name says so, it counts them, or it has no answers.
-// A column with one value is a placeholder, whatever its name.
+// isID reports whether a sample column identifies the rows: it is named like an ID, holds consecutive integers, or cannot
+// hold predictions. A constant column is not an ID, whatever its name.
 func (s *sample) isID(column int) bool {
-	const leastRows = 5 // fewer may be made-up answers that count by chance
+	const minRows = 5 // in fewer rows, dummy predictions may be consecutive by chance
 	name, varies := s.names[column], s.rows < 2 || len(s.values[column]) > 1
 	_, counts := s.countsFrom(column)
 	switch {
@@ -193,17 +192,17 @@ func (s *sample) isID(column int) bool {
 	case !varies || s.isNamedPrediction(column) || s.isFiller(column):
 		return false
 	}
-	hasLabels := len(s.labels) > 0 && s.hasAnswers(column) && !counts // as in class_id
-	return dataset.IDName.MatchString(name) && s.isUnique(column) && !hasLabels || counts && s.rows >= leastRows || !s.hasAnswers(column)
+	hasLabels := len(s.labels) > 0 && s.hasAnswers(column) && !counts // a column such as class_id holds labels, not IDs
+	return dataset.IDName.MatchString(name) && s.isUnique(column) && !hasLabels || counts && s.rows >= minRows || !s.hasAnswers(column)
 }
 
-// hasAnswers reports whether half of the values of a column could be answers, or stand in for them.
+// hasAnswers reports whether at least half of a sample column's distinct values are possible predictions or missing.
 func (s *sample) hasAnswers(column int) bool {
 	answers := 0
 	for _, value := range s.values[column] {
 		x, err := parseNumber(value)
 		if err != nil {
-			x, err = parseNumber(table.Form{}.Read(value).String()) // such as $1,200
+			x, err = parseNumber(table.Form{}.Read(value).String()) // try formatted numbers such as $1,200
 		}
 		if table.IsMissing(value) || err == nil && (len(s.labels) == 0 || 0 <= x && x <= 1) || ml.MatchLabel(s.labels, value) >= 0 {
 			answers++
@@ -212,7 +211,8 @@ func (s *sample) hasAnswers(column int) bool {
 	return 2*answers >= len(s.values[column])
 }
 
-// pictureNamer returns how a column names the pictures of the folder, with or without their ending, or nil.
+// pictureNamer returns a function that turns a picture's path into its name in a sample column, with or without the
+// extension. It returns nil if the column names no input picture.
 func (s *sample) pictureNamer(column int) func(path string) string {
 	stem := func(path string) string { return strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)) }
 	for _, nameOf := range []func(string) string{filepath.Base, stem} {

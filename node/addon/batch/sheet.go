@@ -13,24 +13,25 @@ import (
 	"caucus/ml/table"
 )
 
-// A sheet turns the cells of the answers into those of a workbook.
+// A sheet converts CSV output cells to typed workbook cells.
 type sheet struct {
 	Screen
 	book    *excelize.File
 	stream  *excelize.StreamWriter
 	columns []sheetColumn
-	styles  map[string]int // by their number format
-	warned  bool           // of control characters
+	styles  map[string]int // cache of style IDs by number format
+	warned  bool           // the warning about control characters has been shown
 }
 
 type sheetColumn struct {
-	form   table.Form // in the file
-	answer bool       // it is not from the file
+	form   table.Form // the column's number or date format in the input
+	answer bool       // the column was added by the node, not copied from the input
 	text   bool
 }
 
-// look finds the columns that must stay text. One cell is enough, so that postcodes are all alike.
-func (s *sheet) look(line int, cells []string) error {
+// scan checks a row against Excel's limits. One non-numeric cell makes its whole column text, which keeps postcodes
+// uniform.
+func (s *sheet) scan(line int, cells []string) error {
 	if line > excelize.TotalRows {
 		return fmt.Errorf("a sheet has at most %s", countRows(excelize.TotalRows))
 	}
@@ -69,15 +70,15 @@ func (s *sheet) write(line int, cells []string) error {
 
 func (s *sheet) style(format string) int {
 	if format != "" && s.styles[format] == 0 {
-		s.styles[format], _ = s.book.NewStyle(&excelize.Style{CustomNumFmt: &format}) // fails only for an empty one
+		s.styles[format], _ = s.book.NewStyle(&excelize.Style{CustomNumFmt: &format}) // fails only for an empty format
 	}
 	return s.styles[format]
 }
 
-// plainNumber is what a spreadsheet can hold without loss: not 007, +49, 12E3, or an ID of 16 digits.
+// plainNumber matches numbers that a spreadsheet stores without loss: not 007, +49, 12E3, or a 16-digit ID.
 var plainNumber = regexp.MustCompile(`^-?(0|[1-9]\d{0,14})([.,]\d{1,30})*(e[-+]\d+)?$`)
 
-// number returns a cell as a spreadsheet stores it, and the format that shows it as it was, if it needs one.
+// number converts a cell to a spreadsheet number, with any format needed to display it unchanged. ok is false for text.
 func (c sheetColumn) number(cell string) (x float64, format string, ok bool) {
 	bare, percent := strings.CutSuffix(cell, "%")
 	switch {
@@ -102,23 +103,23 @@ func (c sheetColumn) number(cell string) (x float64, format string, ok bool) {
 	case strings.Contains(bare, "e"):
 		return x, "", ok && !percent
 	case !strings.HasSuffix(strconv.FormatFloat(x, 'f', len(decimals), 64), decimals):
-		return 0, "", false // more digits than a number has
+		return 0, "", false // a float64 would lose digits
 	case percent:
 		return table.Shift(x, -2), format + "%", ok
-	case strings.HasSuffix(decimals, "0"): // version 3.10 is not 3.1
+	case strings.HasSuffix(decimals, "0"): // preserve trailing zeros: version 3.10 is not 3.1
 		return x, format, ok
 	}
 	return x, "", ok
 }
 
-// dateFormats has the ways in which the dates of a workbook are read. Others may mean two days, so they stay text.
+// dateFormats maps Go time layouts to Excel formats. Other date layouts can be ambiguous, so they stay text.
 var dateFormats = map[string]string{
 	time.DateOnly: "yyyy-mm-dd",
 	time.DateTime: "yyyy-mm-dd hh:mm:ss",
 	time.TimeOnly: "hh:mm:ss",
 }
 
-// date returns the days since 30 December 1899. Excel counts so from March 1900 on.
+// date converts a cell to Excel's serial date: days since 30 December 1899, which is valid from March 1900 on.
 func date(cell string) (days float64, format string, ok bool) {
 	for layout, format := range dateFormats {
 		t, err := time.Parse(layout, cell)

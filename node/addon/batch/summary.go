@@ -10,36 +10,37 @@ import (
 	"caucus/node/api"
 )
 
-// summary counts the answers for the rows of a file.
+// summary collects the statistics that are printed at the end of a run.
 type summary struct {
 	Screen
-	members []string          // whose votes have a column
-	reasons map[string]string // why a member did not vote, the last time
+	members []string          // members that have a vote column
+	reasons map[string]string // each member's latest reason for not voting
 	notes   []string
-	keep    bool // the rows to check
-	number  bool // the team predicts one
-	hasSure bool // a column says how sure each answer is
-	isLike  bool // the columns are those of a sample
+	collect bool // collect the uncertain rows, for --check
+	number  bool // the team predicts a number
+	hasSure bool // the output has a confidence column (--sure)
+	isLike  bool // the output follows a sample submission (--like)
 
 	rows, clear int
-	before      int            // more rows, from an earlier run that has not kept their votes
-	guessed     int            // rows that are called clear, although it is not known how sure they are
-	differ      int            // rows with another answer for anyone
-	asked       int            // rows of this run
-	silent      map[string]int // rows without a vote, by member
+	resumed     int            // rows from a previous --like run; not included in rows
+	guessed     int            // rows counted as clear by vote agreement alone, without a confidence
+	differ      int            // rows whose prediction would differ with --for anyone
+	asked       int            // rows predicted in this run
+	silent      map[string]int // for each member, the number of rows that it did not vote on
 	doubts      []doubt
 }
 
-// A doubt is a row to check.
+// A doubt is an output row with an uncertain prediction, which the user should check.
 type doubt struct {
 	sure  float64
 	cells []string
 }
 
-// maxDoubts is how many rows to check are kept in memory.
+// maxDoubts limits the uncertain rows that are kept for --check.
 const maxDoubts = 100_000
 
-// add counts a row. It ends with the prediction, the agreement, and the votes. d is nil if its answer is clear.
+// add counts an output row, whose last cells are the prediction, the agreement and the votes. d is nil unless it is
+// uncertain.
 func (s *summary) add(cells []string, d *api.Doubt) {
 	s.rows++
 	for i, vote := range cells[len(cells)-len(s.members):] {
@@ -50,19 +51,19 @@ func (s *summary) add(cells []string, d *api.Doubt) {
 	switch {
 	case d == nil:
 		s.clear++
-	case s.keep:
+	case s.collect:
 		if s.doubts = append(s.doubts, doubt{d.Sure, cells}); len(s.doubts) > 2*maxDoubts {
 			s.doubts = s.leastCertain()
 		}
 	}
 }
 
-// guessDoubt goes by the cells alone, for rows of an earlier run or of an older node. A label is clear if all votes
-// against it have less than half of an equal share, and if it is sure, as far as a column says that.
+// guessDoubt infers from its cells whether a row from a previous run or an older node is uncertain. It returns nil for a
+// clear label: the dissenting votes weigh less than half an average vote, and the confidence column, if any, is high.
 func (s *summary) guessDoubt(cells []string) *api.Doubt {
 	votes := cells[len(cells)-len(s.members):]
 	voted := len(slices.DeleteFunc(slices.Clone(votes), func(vote string) bool { return vote == "" }))
-	before := func(columns int) float64 { // the votes; 0 if nobody voted
+	before := func(columns int) float64 { // reads the number this many columns left of the votes; 0 if empty
 		x, _ := parseNumber(cells[len(cells)-len(votes)-columns])
 		return x
 	}
@@ -84,10 +85,10 @@ func (s *summary) leastCertain() []doubt {
 	return s.doubts[:min(len(s.doubts), maxDoubts)]
 }
 
-// show says what came out.
+// show prints the summary.
 func (s *summary) show() {
-	if s.before > 0 {
-		s.Say("The last run has answered %s.", countRows(s.before))
+	if s.resumed > 0 {
+		s.Say("The last run has answered %s.", countRows(s.resumed))
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.reasons)) {
 		if !slices.Contains(s.members, name) {
@@ -106,10 +107,10 @@ func (s *summary) show() {
 	}
 }
 
-// showSure says where to find how sure the answers are.
+// showSure tells the user which column has the confidence, or how to get one.
 func (s *summary) showSure() {
 	switch {
-	case s.isLike: // --sure is refused
+	case s.isLike: // --sure cannot be combined with --like
 	case s.hasSure && s.number:
 		s.Say("The column %s says how far off each number is at most, in 9 of 10 cases.", api.OffColumn)
 	case s.hasSure:
@@ -121,8 +122,8 @@ func (s *summary) showSure() {
 	}
 }
 
-// hear counts the rows of a reply, and takes what it says about all of them.
-func (s *summary) hear(reply api.ScoredTable, rows [][]string) {
+// addReply counts the rows of a reply, and collects its notes and the members' reasons for not voting.
+func (s *summary) addReply(reply api.ScoredTable, rows [][]string) {
 	doubts := map[int]*api.Doubt{}
 	for _, d := range reply.Doubts {
 		doubts[d.Row] = &d
@@ -139,7 +140,7 @@ func (s *summary) hear(reply api.ScoredTable, rows [][]string) {
 		s.reasons[v.Name] = cmp.Or(v.Reason, s.reasons[v.Name])
 	}
 	for _, note := range reply.Notes {
-		if (s.asked == len(rows) || len(s.notes) < 20) && !slices.Contains(s.notes, note) { // all of the first reply
+		if (s.asked == len(rows) || len(s.notes) < 20) && !slices.Contains(s.notes, note) { // the first reply has no limit
 			s.notes = append(s.notes, note)
 		}
 	}

@@ -18,26 +18,26 @@ import (
 
 func isWorkbook(path string) bool { return strings.EqualFold(filepath.Ext(path), ".xlsx") }
 
-// saveWorkbook makes a workbook of the finished answers. It gets its name when it is whole.
-func (s *scoring) saveWorkbook(ctx context.Context) error {
-	if err := state.Save(s.Save, func(file io.Writer) error { return s.writeWorkbook(ctx, file) }); err != nil {
+// saveWorkbook converts the finished CSV output to a workbook, saves that atomically, and removes the CSV file.
+func (j *job) saveWorkbook(ctx context.Context) error {
+	if err := state.Save(j.Save, func(file io.Writer) error { return j.writeWorkbook(ctx, file) }); err != nil {
 		const rest = "has all answers as CSV. To try again, run the same command with --resume"
-		return fmt.Errorf("the workbook is not finished: %w. %s %s", err, s.csvPath(), rest)
+		return fmt.Errorf("the workbook is not finished: %w. %s %s", err, j.csvPath(), rest)
 	}
-	return os.Remove(s.csvPath())
+	return os.Remove(j.csvPath())
 }
 
-// writeWorkbook writes the answers. Nothing in it is a formula.
-func (s *scoring) writeWorkbook(ctx context.Context, file io.Writer) error {
+// writeWorkbook writes the CSV output to file as an Excel workbook. No cell becomes a formula.
+func (j *job) writeWorkbook(ctx context.Context, file io.Writer) error {
 	book := excelize.NewFile()
 	defer book.Close()
 	stream, err := book.NewStreamWriter("Sheet1")
 	if err != nil {
 		return err
 	}
-	sheet := &sheet{Screen: s.Screen, book: book, stream: stream, columns: s.sheetColumns(), styles: map[string]int{}}
-	for _, pass := range []func(int, []string) error{sheet.look, sheet.write} {
-		if err := s.eachAnswer(ctx, pass); err != nil {
+	sheet := &sheet{Screen: j.Screen, book: book, stream: stream, columns: j.sheetColumns(), styles: map[string]int{}}
+	for _, pass := range []func(int, []string) error{sheet.scan, sheet.write} {
+		if err := j.eachOutputRow(ctx, pass); err != nil {
 			return err
 		}
 	}
@@ -47,14 +47,14 @@ func (s *scoring) writeWorkbook(ctx context.Context, file io.Writer) error {
 	return book.Write(file)
 }
 
-// eachAnswer reads the saved answers. Line 1 has the names.
-func (s *scoring) eachAnswer(ctx context.Context, do func(line int, cells []string) error) error {
-	file, err := os.Open(s.csvPath())
+// eachOutputRow calls do for each line of the CSV output. Line 1 is the header.
+func (j *job) eachOutputRow(ctx context.Context, do func(line int, cells []string) error) error {
+	file, err := os.Open(j.csvPath())
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	rows, _, err := s.readAnswers(file)
+	rows, _, err := j.readOutput(file)
 	for line := 1; err == nil && ctx.Err() == nil; line++ {
 		var cells []string
 		if cells, err = rows.Read(); err == nil {
@@ -67,32 +67,32 @@ func (s *scoring) eachAnswer(ctx context.Context, do func(line int, cells []stri
 	return err
 }
 
-// sheetColumns says what is known about the columns of the answers, without a look at their cells.
-func (s *scoring) sheetColumns() []sheetColumn {
-	own := len(s.in.Header())
-	prediction := own + len(s.labels)
-	if s.Sure {
+// sheetColumns returns the types of the output columns, as far as they are known without reading the cells.
+func (j *job) sheetColumns() []sheetColumn {
+	inputs := len(j.in.Header())
+	prediction := inputs + len(j.labels)
+	if j.Sure {
 		prediction++
 	}
-	textLabels := slices.ContainsFunc(s.card.Classes, func(label string) bool { _, err := strconv.Atoi(label); return err != nil })
-	columns := make([]sheetColumn, len(s.header))
-	for i, name := range s.header {
+	textLabels := slices.ContainsFunc(j.card.Classes, func(label string) bool { _, err := strconv.Atoi(label); return err != nil })
+	columns := make([]sheetColumn, len(j.header))
+	for i, name := range j.header {
 		c := &columns[i]
-		if c.answer = i >= own; c.answer {
+		if c.answer = i >= inputs; c.answer {
 			c.text = textLabels && i >= prediction && i != prediction+1
 			continue
 		}
-		if s.forms != nil {
-			c.form = s.forms[i]
+		if j.forms != nil {
+			c.form = j.forms[i]
 		}
-		k := s.card.Find(name)
-		c.text = k >= 0 && s.card.Columns[k].Text || textLabels && ml.ColumnKey(name) == ml.ColumnKey(s.card.Target)
+		k := j.card.Find(name)
+		c.text = k >= 0 && j.card.Columns[k].Text || textLabels && ml.ColumnKey(name) == ml.ColumnKey(j.card.Target)
 	}
-	if s.sample == nil {
+	if j.sample == nil {
 		return columns
 	}
-	wanted := make([]sheetColumn, len(s.sample.plan.source))
-	for i, k := range s.sample.plan.source {
+	wanted := make([]sheetColumn, len(j.sample.plan.source))
+	for i, k := range j.sample.plan.source {
 		if k != rowNumber {
 			wanted[i] = columns[k]
 		}

@@ -8,19 +8,19 @@ import (
 
 // Markers of the segments of a JPEG file.
 const (
-	firstFrame       = 0xc0 // from here to firstApp, segments say how to make the pixels
+	firstFrame       = 0xc0 // markers from here up to firstApp are needed for decoding
 	progressiveFrame = 0xc2
 	huffmanTables    = 0xc4
 	endOfImage       = 0xd9
 	startOfScan      = 0xda
 	restartInterval  = 0xdd
-	firstApp         = 0xe0 // from here on, they are tags and comments
+	firstApp         = 0xe0 // markers from here on are metadata and comments
 	exifApp          = 0xe1
 	adobeApp         = 0xee // says whether the colours are RGB, YCbCr or CMYK
 )
 
-// segments yields the segments of a JPEG file with their markers. A scan comes with its data. What follows the end
-// is left out: phones put more pictures there, and whole videos.
+// segments yields the marker and bytes of each JPEG segment. A scan includes its compressed data. Anything after the end
+// marker is skipped: phones append more pictures there, and whole videos.
 func segments(file []byte) iter.Seq2[byte, []byte] {
 	return func(yield func(byte, []byte) bool) {
 		for start := nextMarker(file, 2); start+4 <= len(file) && file[start+1] != endOfImage; {
@@ -38,7 +38,7 @@ func segments(file []byte) iter.Seq2[byte, []byte] {
 	}
 }
 
-// nextMarker skips data, padding, and the markers that only restart a scan.
+// nextMarker returns the offset of the next JPEG marker, or len(file). It skips data, padding and restart markers.
 func nextMarker(file []byte, from int) int {
 	for i := from; i+1 < len(file); i++ {
 		if next := file[i+1]; file[i] == 0xff && next != 0 && next != 0xff && next&0xf8 != 0xd0 {
@@ -48,8 +48,8 @@ func nextMarker(file []byte, from int) int {
 	return len(file)
 }
 
-// count returns how many segments of a JPEG file have a marker.
-func count(file []byte, marker byte) (n int) {
+// countSegments returns the number of JPEG segments with the given marker.
+func countSegments(file []byte, marker byte) (n int) {
 	for found := range segments(file) {
 		if found == marker {
 			n++
@@ -58,8 +58,8 @@ func count(file []byte, marker byte) (n int) {
 	return n
 }
 
-// withoutTags copies those parts of a JPEG file that make its pixels.
-func withoutTags(file []byte) []byte {
+// stripMetadata returns a copy of a JPEG file with only the segments needed for decoding.
+func stripMetadata(file []byte) []byte {
 	const adobeSize = 16
 	out := append(make([]byte, 0, len(file)), file[:2]...)
 	for marker, segment := range segments(file) {
@@ -73,7 +73,7 @@ func withoutTags(file []byte) []byte {
 // upright is the orientation of a picture that need not be turned. Exif has seven others.
 const upright = 1
 
-// orientationOf returns how the camera was held.
+// orientationOf returns a picture file's Exif orientation, or upright if it has none.
 func orientationOf(file []byte, format string) int {
 	var exif []byte
 	switch format {
@@ -90,13 +90,13 @@ func orientationOf(file []byte, format string) int {
 		_, exif, _ = bytes.Cut(file, []byte("eXIf"))
 	case "webp":
 		if i := bytes.LastIndex(file, []byte("EXIF")); i >= 0 {
-			exif = file[min(i+8, len(file)):] // behind the size of the chunk
+			exif = file[min(i+8, len(file)):] // skip the chunk's name and size
 		}
 	}
 	return orientationIn(bytes.TrimPrefix(exif, []byte("Exif\x00\x00")))
 }
 
-// orientationIn reads the first directory of Exif tags, which are laid out as in TIFF.
+// orientationIn returns the orientation tag from the first directory of Exif data, which has TIFF's layout.
 func orientationIn(exif []byte) int {
 	const orientationTag, entrySize = 0x0112, 12
 	var order binary.ByteOrder = binary.BigEndian
