@@ -6,21 +6,21 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// classifier returns an operator that gives each row a label and some scores, mostly one for each label. work is what
-// a row costs. judge fills in the scores of one row, and returns the place of its label. If there are trees, they add
-// up the scores before that.
-func classifier(labels []float64, scores, work int, trees *forest, judge func(row, scores []float64) int) operator {
+// classifier returns an operator that outputs each row's label and the given number of scores. work is a row's cost (see
+// maxWork). decide fills in one row's scores and returns its label index. If trees is not nil, the scores start as their
+// sums.
+func classifier(labels []float64, scores, work int, trees *forest, decide func(row, scores []float64) int) operator {
 	return func(c *call) *tensor {
 		rows, width := c.in[0].shape[0], c.width(1)
-		chosen := c.empty(rows)
-		c.second = c.empty(rows, scores)
+		chosen := c.zeros(rows)
+		c.second = c.zeros(rows, scores)
 		c.spend(rows * work)
 		if trees != nil {
 			trees.add(c.in[0].nums, width, c.second.nums, scores)
 		}
 		for i := range rows {
 			own := c.second.nums[i*scores : (i+1)*scores]
-			chosen.nums[i] = labels[judge(c.in[0].nums[i*width:(i+1)*width], own)]
+			chosen.nums[i] = labels[decide(c.in[0].nums[i*width:(i+1)*width], own)]
 		}
 		return chosen
 	}
@@ -59,7 +59,7 @@ func softmax(scores []float64) {
 	}
 }
 
-// dot multiplies a with as many numbers of b.
+// dot returns the dot product of a and the first len(a) elements of b.
 func dot(a, b []float64) float64 { return floats.Dot(a, b[:len(a)]) }
 
 // checkOneScore refuses a model with a single score that has to choose among more than two labels.
@@ -70,20 +70,20 @@ func checkOneScore(labels []float64) {
 }
 
 func linear(n *node) operator {
-	labels, weights, start := n.labels(), n.list("coefficients"), n.list("intercepts")
+	labels, weights, intercepts := n.labels(), n.list("coefficients"), n.list("intercepts")
 	transform := transforms[n.transform()]
-	if start == nil {
-		start = make([]float64, len(labels))
+	if intercepts == nil {
+		intercepts = make([]float64, len(labels))
 	}
-	if len(start) == 1 {
+	if len(intercepts) == 1 {
 		checkOneScore(labels)
 	}
 	return classifier(labels, len(labels), len(weights), nil, func(row, scores []float64) int {
-		checkWidth(len(weights) == len(start)*len(row))
-		for i := range start {
-			scores[i] = start[i] + dot(row, weights[i*len(row):])
+		checkWidth(len(weights) == len(intercepts)*len(row))
+		for i := range intercepts {
+			scores[i] = intercepts[i] + dot(row, weights[i*len(row):])
 		}
-		if len(start) == 1 { // one score that speaks for the second label
+		if len(intercepts) == 1 { // binary classification: the single score belongs to the second label
 			scores[0], scores[1] = -scores[0], scores[0]
 		}
 		best := floats.MaxIdx(scores)
@@ -92,10 +92,10 @@ func linear(n *node) operator {
 	})
 }
 
-// supportVectors is scikit-learn's SVC, and so LIBSVM: each pair of labels has a score, and votes for one of the two.
+// supportVectors implements scikit-learn's SVC (LIBSVM), with one-vs-one voting between the labels.
 func supportVectors(n *node) operator {
 	labels, counts, vectors := n.labels(), n.list("vectors_per_class"), n.list("support_vectors")
-	weights, start := n.list("coefficients"), n.list("rho")
+	weights, intercepts := n.list("coefficients"), n.list("rho")
 	a, b := n.list("prob_a"), n.list("prob_b")
 	kernel, total, k := n.kernel(), 0, len(labels)
 	ends := make([]int, k)
@@ -108,20 +108,20 @@ func supportVectors(n *node) operator {
 	if a == nil {
 		scores = pairs
 	}
-	if k < 2 || len(start) != pairs || total > len(weights) || len(weights) != total*(k-1) || a != nil && len(a) != pairs || len(a) != len(b) {
-		panic(errMisfit)
+	if k < 2 || len(intercepts) != pairs || total > len(weights) || len(weights) != total*(k-1) || a != nil && len(a) != pairs || len(a) != len(b) {
+		panic(errUnsupported)
 	}
-	judge := func(row, scores []float64) int {
+	decide := func(row, scores []float64) int {
 		checkWidth(len(vectors) == total*len(row))
 		near := make([]float64, total)
 		for i := range near {
 			near[i] = kernel(row, vectors[i*len(row):(i+1)*len(row)])
 		}
-		votes, chances, pair := make([]float64, k), make([]float64, k*k), 0
+		votes, pairwise, pair := make([]float64, k), make([]float64, k*k), 0
 		for i := range k {
 			for j := i + 1; j < k; j++ {
 				ofI, ofJ := ends[i]-int(counts[i]), ends[j]-int(counts[j])
-				score := start[pair] + dot(near[ofI:ends[i]], weights[(j-1)*total+ofI:]) + dot(near[ofJ:ends[j]], weights[i*total+ofJ:])
+				score := intercepts[pair] + dot(near[ofI:ends[i]], weights[(j-1)*total+ofI:]) + dot(near[ofJ:ends[j]], weights[i*total+ofJ:])
 				if score > 0 {
 					votes[i]++
 				} else {
@@ -131,30 +131,30 @@ func supportVectors(n *node) operator {
 					scores[pair] = score
 				} else {
 					p := min(max(logistic(-a[pair]*score-b[pair]), 1e-7), 1-1e-7)
-					chances[i*k+j], chances[j*k+i] = p, 1-p
+					pairwise[i*k+j], pairwise[j*k+i] = p, 1-p
 				}
 				pair++
 			}
 		}
 		if a != nil {
-			couple(chances, scores)
+			couple(pairwise, scores)
 		}
 		return floats.MaxIdx(votes)
 	}
-	return classifier(labels, scores, len(vectors)+len(weights)+100*k*k, nil, judge)
+	return classifier(labels, scores, len(vectors)+len(weights)+100*k*k, nil, decide)
 }
 
-// kernel returns the function that tells how near two rows are.
+// kernel returns the SVM kernel function that n's attributes specify.
 func (n *node) kernel() func(a, b []float64) float64 {
 	params := n.list("kernel_params")
-	gamma, start, degree := params[0], params[1], params[2]
+	gamma, coef0, degree := params[0], params[1], params[2]
 	switch name := n.text("kernel_type", "LINEAR"); name {
 	case "LINEAR":
 		return dot
 	case "POLY":
-		return func(a, b []float64) float64 { return math.Pow(gamma*dot(a, b)+start, degree) }
+		return func(a, b []float64) float64 { return math.Pow(gamma*dot(a, b)+coef0, degree) }
 	case "SIGMOID":
-		return func(a, b []float64) float64 { return math.Tanh(gamma*dot(a, b) + start) }
+		return func(a, b []float64) float64 { return math.Tanh(gamma*dot(a, b) + coef0) }
 	case "RBF":
 		return func(a, b []float64) float64 {
 			sum := 0.0
@@ -169,17 +169,17 @@ func (n *node) kernel() func(a, b []float64) float64 {
 	}
 }
 
-// couple finds the probabilities p of all labels that fit best to those within pairs (chances[i*k+j] is
-// that of i against j). It stops where LIBSVM stops: Wu, Lin and Weng (2004), algorithm 2.
-func couple(chances, p []float64) {
+// couple estimates the class probabilities p from pairwise ones, where pairwise[i*k+j] is the probability of i against j.
+// It uses algorithm 2 of Wu, Lin and Weng (2004), with LIBSVM's stopping rule.
+func couple(pairwise, p []float64) {
 	k := len(p)
 	q, qp := make([]float64, k*k), make([]float64, k)
 	for i := range k {
 		p[i] = 1 / float64(k)
 		for j := range k {
 			if j != i {
-				q[i*k+i] += chances[j*k+i] * chances[j*k+i]
-				q[i*k+j] = -chances[j*k+i] * chances[i*k+j]
+				q[i*k+i] += pairwise[j*k+i] * pairwise[j*k+i]
+				q[i*k+j] = -pairwise[j*k+i] * pairwise[i*k+j]
 			}
 		}
 	}

@@ -8,51 +8,52 @@ import (
 	"caucus/ml"
 )
 
-// A file holds what matters of an ONNX file. Its nodes are run one after the other.
+// A file holds the computation graph of an ONNX file. Its nodes run in order.
 type file struct {
 	inputs    []input
 	outputs   []string
 	nodes     []*node
 	constants map[string]*tensor
-	words     *words
-	columns   []string // their names, if the file lists them
-	missing   ml.Row   // what the model gets in place of missing values, if caucus.share made the file
-	double    bool     // it computes with 64 bits instead of 32
-	number    bool     // it predicts a number, and has no labels
+	strings   *stringTable
+	columns   []string // column names, if the file lists them
+	missing   ml.Row   // each column's replacement for missing values, if caucus.share wrote the file
+	double    bool     // the model computes in float64 instead of float32
+	number    bool     // the model is a regressor, and has no labels
 }
 
-// An input takes one column of a table, or several of the same type.
+// An input is an input tensor of the graph. It takes one table column, or several of the same type.
 type input struct {
 	name    string
 	kind    int
-	columns int // 0 if the file does not say it
+	columns int // number of columns; 0 if the file does not specify it
 }
 
-// A node is one step: an operator, such as Add, and the names of what it takes and gives.
+// A node is one step of the graph: an operator such as Add, its attributes, and the names of its inputs and outputs.
 type node struct {
-	op       string
-	in, out  []string
-	settings map[string]*tensor
-	words    *words
-	operate  operator
+	op         string
+	in, out    []string
+	attributes map[string]*tensor
+	strings    *stringTable
+	operate    operator
 }
 
-// The types of numbers that are treated in their own way, as ONNX numbers them.
+// The ONNX element types (TensorProto.DataType) that need special handling.
 const (
-	float  = 1
-	text   = 8
-	truth  = 9
-	double = 11
+	typeFloat  = 1
+	typeString = 8
+	typeBool   = 9
+	typeDouble = 11
 )
 
-// maxParts limits nodes and settings: each takes a few bytes in the file, but far more in memory.
+// maxParts limits the number of nodes and attributes. Each takes a few bytes in the file, but far more in memory.
 const maxParts = 100_000
 
-// parse reads an ONNX file. It fails with a panic, as all that reads files does: see try.
+// parse reads an ONNX file; the integer literals are field numbers from onnx.proto. It panics on errors, so call it within
+// try.
 func parse(b []byte) *file {
 	graph := value(b, 7)
-	f := &file{constants: map[string]*tensor{}, words: &words{numbers: map[string]float64{}}}
-	f.words.add("")
+	f := &file{constants: map[string]*tensor{}, strings: &stringTable{ids: map[string]float64{}}}
+	f.strings.add("")
 	parts := 0
 	count := func() {
 		if parts++; parts > maxParts {
@@ -66,27 +67,27 @@ func parse(b []byte) *file {
 	}
 	for _, b := range values(graph, 11) {
 		count()
-		in := input{name: string(value(b, 1)), kind: whole(b, 2, 1, 1)}
+		in := input{name: string(value(b, 1)), kind: varint(b, 2, 1, 1)}
 		if shape := values(value(b, 2, 1, 2), 1); len(shape) == 2 {
-			in.columns = whole(shape[1], 1)
+			in.columns = varint(shape[1], 1)
 		}
 		if f.constants[in.name] == nil { // old files list the constants among the inputs, too
 			f.inputs = append(f.inputs, in)
-			f.double = f.double || in.kind == double
+			f.double = f.double || in.kind == typeDouble
 		}
 	}
 	for _, b := range values(graph, 12) {
 		f.outputs = append(f.outputs, string(value(b, 1)))
-		kind := whole(b, 2, 1, 1)
-		f.number = len(f.outputs) == 1 && (kind == float || kind == double)
+		kind := varint(b, 2, 1, 1)
+		f.number = len(f.outputs) == 1 && (kind == typeFloat || kind == typeDouble)
 	}
 	for _, b := range values(graph, 1) {
 		count()
-		n := &node{op: string(value(b, 4)), in: texts(b, 1), out: texts(b, 2), settings: map[string]*tensor{}, words: f.words}
+		n := &node{op: string(value(b, 4)), in: texts(b, 1), out: texts(b, 2), attributes: map[string]*tensor{}, strings: f.strings}
 		for _, b := range values(b, 5) {
 			count()
-			name, t := f.setting(b)
-			n.settings[name] = t
+			name, t := f.attribute(b)
+			n.attributes[name] = t
 		}
 		n.setUp(string(value(b, 7)))
 		f.nodes = append(f.nodes, n)
@@ -94,28 +95,28 @@ func parse(b []byte) *file {
 	if len(f.inputs) == 0 || len(f.outputs) == 0 || len(f.nodes) == 0 {
 		panic(errDamaged)
 	}
-	f.readNotes(values(b, 14))
+	f.readMetadata(values(b, 14))
 	if last := f.nodes[len(f.nodes)-1].op; last == "Sigmoid" || last == "Softmax" {
-		f.number = false // but the probabilities of labels that have no names
+		f.number = false // the output is class probabilities, not a regression value
 	}
 	return f
 }
 
-// readNotes reads what caucus.share or the user has added to a file.
-func (f *file) readNotes(notes [][]byte) {
+// readMetadata reads the metadata_props that caucus.share or the user added to the file.
+func (f *file) readMetadata(notes [][]byte) {
 	for _, note := range notes {
 		switch string(value(note, 1)) {
 		case "caucus_missing":
-			f.missing = ofColumns[ml.Value](value(note, 2))
+			f.missing = parseColumnList[ml.Value](value(note, 2))
 		case "caucus_columns":
-			f.columns = ofColumns[string](value(note, 2))
+			f.columns = parseColumnList[string](value(note, 2))
 		}
 	}
 }
 
-// setting reads a number, a text, a list of them, or a tensor.
-func (f *file) setting(b []byte) (name string, t *tensor) {
-	var floats, ints []byte // a list is written as one field, or as one for each of its values
+// attribute parses a node attribute (a number, a string, a list of either, or a tensor) into a tensor.
+func (f *file) attribute(b []byte) (name string, t *tensor) {
+	var floats, ints []byte // protobuf lists may be packed in one field, or repeated
 	var words []float64
 	for field, b := range fields(b) {
 		switch field {
@@ -126,13 +127,13 @@ func (f *file) setting(b []byte) (name string, t *tensor) {
 		case 3, 8:
 			ints = append(ints, b...)
 		case 4, 9:
-			words = append(words, f.words.add(string(b)))
+			words = append(words, f.strings.add(string(b)))
 		case 5:
 			t = f.tensor(b)
 		}
 	}
 	if t == nil {
-		nums := slices.Concat(fixed[float32](floats), wholes(ints), words)
+		nums := slices.Concat(fixed[float32](floats), varints(ints), words)
 		t = &tensor{[]int{len(nums)}, nums}
 	}
 	return name, t
@@ -144,29 +145,29 @@ func (f *file) tensor(b []byte) *tensor {
 	for field, b := range fields(b) {
 		switch field {
 		case 1:
-			t.shape = append(t.shape, convert[int](wholes(b))...)
+			t.shape = append(t.shape, convert[int](varints(b))...)
 		case 4, 9, 10:
 			raw = append(raw, b...)
 		case 5, 7:
 			ints = append(ints, b...)
 		case 6:
-			t.nums = append(t.nums, f.words.add(string(b)))
-		case 13: // external_data
+			t.nums = append(t.nums, f.strings.add(string(b)))
+		case 13: // the field external_data
 			fail(`The model's numbers are in a second file, such as model.onnx.data. Make one file of both: onnx.save(onnx.load("model.onnx"), "whole.onnx")`)
 		}
 	}
-	switch kind := whole(b, 2); kind {
-	case float:
+	switch kind := varint(b, 2); kind {
+	case typeFloat:
 		t.nums = fixed[float32](raw)
-	case double:
+	case typeDouble:
 		t.nums = fixed[float64](raw)
 	case 7:
-		t.nums = append(fixed[int64](raw), wholes(ints)...)
+		t.nums = append(fixed[int64](raw), varints(ints)...)
 	case 6:
-		t.nums = append(fixed[int32](raw), wholes(ints)...)
-	case truth, 2:
-		t.nums = append(fixed[uint8](raw), wholes(ints)...)
-	case text:
+		t.nums = append(fixed[int32](raw), varints(ints)...)
+	case typeBool, 2:
+		t.nums = append(fixed[uint8](raw), varints(ints)...)
+	case typeString:
 	default:
 		unsupported(fmt.Sprintf("numbers of type %d", kind))
 	}
@@ -176,7 +177,7 @@ func (f *file) tensor(b []byte) *tensor {
 	return t
 }
 
-// labels returns the list from which the first output takes its labels, or nil.
+// labels traces the first output back through the graph, and returns the class labels that it is chosen from, or nil.
 func (f *file) labels() []float64 {
 	name := f.outputs[0]
 	for _, n := range slices.Backward(f.nodes) {
@@ -197,36 +198,36 @@ func (f *file) labels() []float64 {
 	return nil
 }
 
-// words gives each text in a model a number, so that tensors only hold numbers. They are so large
-// that nobody takes them for others.
-type words struct {
-	numbers map[string]float64
-	texts   []string
+// A stringTable assigns a numeric ID to each string in a model, so that tensors only hold numbers. IDs start at 2^52 to
+// keep them apart from real values.
+type stringTable struct {
+	ids   map[string]float64
+	texts []string
 }
 
-const firstWord = 1 << 52
+const firstStringID = 1 << 52
 
-// otherWord stands for all words that the model does not know.
-const otherWord = -firstWord
+// unknownString is the ID of every string that is not in the model's stringTable.
+const unknownString = -firstStringID
 
-func isWord(x float64) bool { return math.Abs(x) >= firstWord && !math.IsInf(x, 0) }
+func isStringID(x float64) bool { return math.Abs(x) >= firstStringID && !math.IsInf(x, 0) }
 
-func (w *words) add(s string) float64 {
+func (w *stringTable) add(s string) float64 {
 	n, ok := w.find(s)
 	if !ok {
-		n = firstWord + float64(len(w.texts))
-		w.numbers[s], w.texts = n, append(w.texts, s)
+		n = firstStringID + float64(len(w.texts))
+		w.ids[s], w.texts = n, append(w.texts, s)
 	}
 	return n
 }
 
-// find returns the number of a text. Where a text is missing, some files have "nan".
-func (w *words) find(s string) (float64, bool) {
+// find returns the ID of s. It treats "nan", which some files use for a missing string, as "".
+func (w *stringTable) find(s string) (float64, bool) {
 	if s == "nan" {
 		s = ""
 	}
-	n, ok := w.numbers[s]
+	n, ok := w.ids[s]
 	return n, ok
 }
 
-func (w *words) text(x float64) string { return w.texts[int(x-firstWord)] }
+func (w *stringTable) text(x float64) string { return w.texts[int(x-firstStringID)] }

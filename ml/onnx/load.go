@@ -12,14 +12,14 @@ import (
 	"caucus/ml"
 )
 
-// Options name what the file does not name. They win over its names.
+// Options supply feature and label names. They override any names in the file.
 type Options struct {
 	FeatureNames []string
 	LabelNames   []string
 }
 
-// others are the first bytes of files that Caucus cannot read, and what they are.
-var others = []struct{ start, problem string }{
+// unsupportedFormats lists the leading bytes of file formats that Caucus cannot read, each with its error message.
+var unsupportedFormats = []struct{ start, problem string }{
 	{"{", `This is a binary file of XGBoost. Save it as JSON: model.save_model("model.json")`},
 	{"[", `This is a list of trees, not the whole model. XGBoost saves it so: model.save_model("model.json")`},
 	{"<", "This is a web page, not a model. Download the file itself"},
@@ -29,8 +29,8 @@ var others = []struct{ start, problem string }{
 	{"", "This is not a model file that Caucus knows. " + shareIt},
 }
 
-// Kind tells what a file is: "caucus" (fit.Load reads it), "onnx" or "xgboost" (Load reads them).
-// For another file, the error says what to do.
+// Kind detects a model file's format: "caucus" (read by train.Load), or "onnx" or "xgboost" (read by Load). For any other
+// file, it returns an error with advice.
 func Kind(b []byte) (string, error) {
 	inObject, isObject := bytes.CutPrefix(b, []byte("{"))
 	switch {
@@ -41,8 +41,8 @@ func Kind(b []byte) (string, error) {
 	case isObject && bytes.HasPrefix(bytes.TrimSpace(inObject), []byte(`"`)):
 		return "xgboost", nil
 	}
-	i := slices.IndexFunc(others, func(o struct{ start, problem string }) bool { return bytes.HasPrefix(b, []byte(o.start)) })
-	return "", errors.New(others[i].problem)
+	i := slices.IndexFunc(unsupportedFormats, func(o struct{ start, problem string }) bool { return bytes.HasPrefix(b, []byte(o.start)) })
+	return "", errors.New(unsupportedFormats[i].problem)
 }
 
 // Load reads an ONNX file or a JSON file of XGBoost.
@@ -60,7 +60,7 @@ func Load(b []byte, o Options) (*Model, error) {
 		}
 		m.setColumns(o.FeatureNames)
 		m.setLabels(o.LabelNames)
-		m.tryOut()
+		m.dryRun()
 	})
 	if err != nil {
 		return nil, err
@@ -70,7 +70,7 @@ func Load(b []byte, o Options) (*Model, error) {
 
 const maxColumns = 10_000
 
-// setColumns lists the columns of all inputs.
+// setColumns builds the card's columns from the graph's inputs. names, if given, override the names in the file.
 func (m *Model) setColumns(names []string) {
 	inputs := m.file.inputs
 	var inputNames []string
@@ -95,40 +95,40 @@ func (m *Model) setColumns(names []string) {
 	if len(names) == 0 && len(inputs) > 1 && len(inputs) == len(m.kinds) {
 		names = inputNames
 	}
-	m.ownColumns = len(names) > 0
-	if m.ownColumns && len(names) != len(m.kinds) {
+	m.namedColumns = len(names) > 0
+	if m.namedColumns && len(names) != len(m.kinds) {
 		fail("The model has %d features, but there are %d names for them", len(m.kinds), len(names))
 	}
 	for i, kind := range m.kinds {
-		c := ml.Column{Name: "feature" + strconv.Itoa(i), Text: kind == text || kind == truth}
-		if m.ownColumns {
+		c := ml.Column{Name: "feature" + strconv.Itoa(i), Text: kind == typeString || kind == typeBool}
+		if m.namedColumns {
 			c.Name = names[i]
 		}
-		if kind == truth {
+		if kind == typeBool {
 			c.Values = []string{"False", "True"}
 		}
 		m.card.Columns = append(m.card.Columns, c)
 	}
 }
 
-// maxChoices is how many words a column may have, so that people choose from a list.
+// maxChoices is the largest number of categories that the card lists for a column, for users to choose from.
 const maxChoices = 50
 
-// tryOut predicts one row, to see whether the model works and which words its columns may have.
-func (m *Model) tryOut() {
+// dryRun predicts one dummy row, to check that the model works and to discover the categories of its text columns.
+func (m *Model) dryRun() {
 	cells := make([]float64, len(m.kinds))
 	for i, kind := range m.kinds {
-		if kind == text {
-			cells[i] = otherWord - float64(i+1)
+		if kind == typeString {
+			cells[i] = unknownString - float64(i+1)
 		}
 	}
 	choices := map[float64][]float64{}
 	m.answer(m.file.compute(cells, 1, choices), 0, 1)
 	for i, kind := range m.kinds {
-		if words := choices[cells[i]]; kind == text && len(words) <= maxChoices {
-			m.card.Columns[i].Uses = map[string]int{} // the file does not say which are rare
-			for _, w := range words {
-				if s := m.file.words.text(w); s != "" {
+		if categories := choices[cells[i]]; kind == typeString && len(categories) <= maxChoices {
+			m.card.Columns[i].Uses = map[string]int{} // the file has no category frequencies
+			for _, w := range categories {
+				if s := m.file.strings.text(w); s != "" {
 					m.card.Columns[i].Values = append(m.card.Columns[i].Values, s)
 				}
 			}
@@ -141,7 +141,7 @@ func (m *Model) setLabels(names []string) {
 		if len(names) > 0 {
 			fail("The model predicts a number, so it has no labels to name")
 		}
-		m.card.Number = &ml.NumberCard{} // the file does not say how good it is
+		m.card.Number = &ml.NumberCard{} // the file has no error metrics
 		return
 	}
 	m.labels = m.file.labels()
@@ -149,12 +149,12 @@ func (m *Model) setLabels(names []string) {
 		refuse("Caucus does not find the labels of this model")
 	}
 	for i, l := range m.labels {
-		if isWord(l) {
-			m.card.Labels = append(m.card.Labels, m.file.words.text(l))
+		if isStringID(l) {
+			m.card.Labels = append(m.card.Labels, m.file.strings.text(l))
 		} else {
 			m.card.Labels = append(m.card.Labels, strconv.FormatFloat(l, 'f', -1, 64))
 		}
-		m.ownLabels = m.ownLabels || l != float64(i)
+		m.namedLabels = m.namedLabels || l != float64(i)
 	}
 	if len(names) == 0 {
 		return
@@ -162,5 +162,5 @@ func (m *Model) setLabels(names []string) {
 	if len(names) != len(m.labels) {
 		fail("The model has %d labels (%s), but there are %d names for them", len(m.labels), strings.Join(m.card.Labels, ", "), len(names))
 	}
-	m.card.Labels, m.ownLabels = slices.Clone(names), true
+	m.card.Labels, m.namedLabels = slices.Clone(names), true
 }

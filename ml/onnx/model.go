@@ -15,35 +15,35 @@ import (
 	"caucus/ml"
 )
 
-// A Model is a model from a file.
+// A Model is an ml.Model loaded from an ONNX or XGBoost file.
 type Model struct {
 	file   *file
 	card   ml.Card
-	kinds  []int     // of each column: float, text, truth, ...
-	labels []float64 // of the card, as the file writes them
+	kinds  []int     // ONNX element type of each column, such as typeFloat
+	labels []float64 // the value that the graph outputs for each of card.Labels
 
-	ownColumns, ownLabels bool // whether the file or the user named them
+	namedColumns, namedLabels bool // whether the file or the user supplied the names
 }
 
 // Card describes the model.
 func (m *Model) Card() ml.Card { return m.card }
 
-// KeepsRows reports whether the file has rows that the model was trained on: support vectors are such rows.
+// KeepsRows reports whether the file contains training rows, as an SVM does in its support vectors.
 func (m *Model) KeepsRows() bool {
 	return slices.ContainsFunc(m.file.nodes, func(n *node) bool { return n.op == "SVMClassifier" || n.op == "SVMRegressor" })
 }
 
-// Named returns the model with the names that its cluster uses, where it has none of its own.
+// Named returns a copy of the model, with its missing target, label and column names taken from a teammate's card.
 func (m *Model) Named(team ml.Card) ml.Model {
 	named := *m
 	if named.card.Target == "" {
 		named.card.Target = team.Target
 	}
-	if !m.ownLabels && len(team.Labels) == len(m.labels) {
+	if !m.namedLabels && len(team.Labels) == len(m.labels) {
 		named.card.Labels = team.Labels
 	}
 	sameType := func(a, b ml.Column) bool { return a.Text == b.Text }
-	if !m.ownColumns && slices.EqualFunc(team.Columns, m.card.Columns, sameType) {
+	if !m.namedColumns && slices.EqualFunc(team.Columns, m.card.Columns, sameType) {
 		named.card.Columns = team.Columns
 	}
 	return &named
@@ -52,7 +52,7 @@ func (m *Model) Named(team ml.Card) ml.Model {
 // batchRows is how many rows go through the model at once.
 const batchRows = 256
 
-// Predict answers for each row.
+// Predict returns a prediction for each row. It abstains on rows that the model cannot process.
 func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
 	answers := make([]ml.Prediction, len(rows))
 	group, ctx := errgroup.WithContext(ctx)
@@ -71,7 +71,7 @@ func (m *Model) predict(ctx context.Context, rows []ml.Row, answers []ml.Predict
 	err := try(func() {
 		var cells []float64
 		for _, row := range rows {
-			cells = append(cells, m.read(row)...)
+			cells = append(cells, m.encode(row)...)
 		}
 		outputs := m.file.compute(cells, len(rows), nil)
 		for i := range rows {
@@ -85,7 +85,7 @@ func (m *Model) predict(ctx context.Context, rows []ml.Row, answers []ml.Predict
 		answers[0] = ml.Prediction{Abstain: m.explain(rows[0], err)}
 		return nil
 	}
-	// One row spoils the whole batch. Go on with halves, until it is alone.
+	// One bad row fails the whole batch, so bisect the batch to isolate it.
 	half := len(rows) / 2
 	if err := m.predict(ctx, rows[:half], answers[:half]); err != nil {
 		return err
@@ -93,8 +93,8 @@ func (m *Model) predict(ctx context.Context, rows []ml.Row, answers []ml.Predict
 	return m.predict(ctx, rows[half:], answers[half:])
 }
 
-// read turns a row into numbers.
-func (m *Model) read(row ml.Row) []float64 {
+// encode converts a row to the graph's input values. It panics if a value has the wrong type.
+func (m *Model) encode(row ml.Row) []float64 {
 	if len(row) != len(m.kinds) {
 		fail("the row has %d values, but the model needs %d", len(row), len(m.kinds))
 	}
@@ -105,19 +105,19 @@ func (m *Model) read(row ml.Row) []float64 {
 		}
 		x, ok := math.NaN(), true
 		switch kind := m.kinds[i]; {
-		case kind == text:
-			if x, ok = m.file.words.find(v.String()); !ok {
-				x = otherWord
+		case kind == typeString:
+			if x, ok = m.file.strings.find(v.String()); !ok {
+				x = unknownString
 			}
 		case v.IsUnknown():
 		default:
-			if x, ok = number(v); !ok && kind == truth {
+			if x, ok = number(v); !ok && kind == typeBool {
 				fail("%s must be True or False, not %q", m.card.Columns[i].Name, v)
 			} else if !ok {
 				fail("%s must be a number, not %q", m.card.Columns[i].Name, v)
 			}
-			if kind == float || kind == double {
-				x = float64(float32(x)) // as scikit-learn's trees do
+			if kind == typeFloat || kind == typeDouble {
+				x = float64(float32(x)) // round to float32, as scikit-learn's trees do
 			}
 		}
 		cells[i] = x
@@ -141,11 +141,11 @@ func number(v ml.Value) (float64, bool) {
 	}
 }
 
-// explain names the word that the model does not know, if that is the error.
+// explain returns the message for a row's error. For an unknown category, it names the column and the value.
 func (m *Model) explain(row ml.Row, err error) string {
-	if errors.Is(err, errUnknownWord) {
+	if errors.Is(err, errUnknownCategory) {
 		for i, v := range row {
-			if _, known := m.file.words.find(v.String()); m.kinds[i] == text && !known {
+			if _, known := m.file.strings.find(v.String()); m.kinds[i] == typeString && !known {
 				return fmt.Sprintf("the model does not know the %s %q", m.card.Columns[i].Name, v)
 			}
 		}
@@ -153,7 +153,7 @@ func (m *Model) explain(row ml.Row, err error) string {
 	return err.Error()
 }
 
-// answer reads the outputs for one of the rows: the first is the label, the second, if there is one, has the scores.
+// answer extracts one row's prediction from a batch's outputs: the labels or numbers, optionally followed by the scores.
 func (m *Model) answer(outputs []*tensor, row, rows int) (p ml.Prediction) {
 	if m.file.number {
 		if len(outputs[0].nums) != rows {
@@ -168,7 +168,7 @@ func (m *Model) answer(outputs []*tensor, row, rows int) (p ml.Prediction) {
 		refuse("The file gives %d labels in place of %d. skl2onnx writes BaggingClassifier so if its models have no predict_proba", n, rows)
 	}
 	if p.Label = slices.Index(m.labels, outputs[0].nums[row]); p.Label < 0 {
-		panic(errMisfit)
+		panic(errUnsupported)
 	}
 	n := len(m.labels)
 	if len(outputs) == 1 || len(outputs[1].nums) != n*rows {
@@ -179,7 +179,7 @@ func (m *Model) answer(outputs []*tensor, row, rows int) (p ml.Prediction) {
 	if math.IsNaN(total) {
 		return ml.Prediction{Abstain: missingValue}
 	}
-	if math.Abs(total-1) < 1e-3 && slices.Min(scores) >= 0 { // else they are not probabilities
+	if math.Abs(total-1) < 1e-3 && slices.Min(scores) >= 0 { // ignore scores that are not probabilities
 		p.Probabilities = slices.Clone(scores)
 	}
 	return p

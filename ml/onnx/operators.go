@@ -8,8 +8,8 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// predictors give each row a label or a number. They are set up only once, because they hold nearly all numbers of
-// a model.
+// predictors has the constructors of the classifier and regressor operators. These hold nearly all of a model's parameters,
+// so their attributes are parsed once, at load time.
 var predictors = map[string]func(n *node) operator{
 	"LinearClassifier":       linear,
 	"LinearRegressor":        linearRegressor,
@@ -19,38 +19,38 @@ var predictors = map[string]func(n *node) operator{
 	"TreeEnsembleRegressor":  treeRegressor,
 }
 
-// operators are the other steps that Caucus knows.
+// operators has the supported ONNX operators that need no set-up, by name.
 var operators = map[string]operator{
 	"Identity": func(c *call) *tensor { return c.in[0] },
-	"ZipMap":   func(c *call) *tensor { return c.in[0] }, // would put the labels to the probabilities
-	"CastLike": func(c *call) *tensor { return c.in[0] }, // only used between types of numbers
+	"ZipMap":   func(c *call) *tensor { return c.in[0] }, // no-op: the probabilities stay in label order
+	"CastLike": func(c *call) *tensor { return c.in[0] }, // no-op: exporters use it only between numeric types
 	"Cast":     cast,
 
-	"Abs":        each(math.Abs),
-	"Exp":        each(math.Exp),
-	"Log":        each(math.Log),
-	"Neg":        each(func(x float64) float64 { return -x }),
-	"Not":        each(func(x float64) float64 { return boolean(x == 0) }),
-	"Reciprocal": each(func(x float64) float64 { return 1 / x }),
-	"Relu":       each(func(x float64) float64 { return max(x, 0) }),
-	"Sigmoid":    each(logistic),
-	"Sqrt":       each(math.Sqrt),
-	"Tanh":       each(math.Tanh),
+	"Abs":        unaryOp(math.Abs),
+	"Exp":        unaryOp(math.Exp),
+	"Log":        unaryOp(math.Log),
+	"Neg":        unaryOp(func(x float64) float64 { return -x }),
+	"Not":        unaryOp(func(x float64) float64 { return boolean(x == 0) }),
+	"Reciprocal": unaryOp(func(x float64) float64 { return 1 / x }),
+	"Relu":       unaryOp(func(x float64) float64 { return max(x, 0) }),
+	"Sigmoid":    unaryOp(logistic),
+	"Sqrt":       unaryOp(math.Sqrt),
+	"Tanh":       unaryOp(math.Tanh),
 
-	"Add":     pairs(func(a, b float64) float64 { return a + b }),
+	"Add":     binaryOp(func(a, b float64) float64 { return a + b }),
 	"Clip":    clip,
-	"Div":     pairs(func(a, b float64) float64 { return a / b }),
-	"Equal":   pairs(func(a, b float64) float64 { return boolean(a == b) }),
-	"Greater": pairs(func(a, b float64) float64 { return boolean(a > b) }),
-	"Less":    pairs(func(a, b float64) float64 { return boolean(a < b) }),
-	"Mul":     pairs(func(a, b float64) float64 { return a * b }),
-	"Pow":     pairs(math.Pow),
-	"Sub":     pairs(func(a, b float64) float64 { return a - b }),
-	"Sum":     pairs(func(a, b float64) float64 { return a + b }),
+	"Div":     binaryOp(func(a, b float64) float64 { return a / b }),
+	"Equal":   binaryOp(func(a, b float64) float64 { return boolean(a == b) }),
+	"Greater": binaryOp(func(a, b float64) float64 { return boolean(a > b) }),
+	"Less":    binaryOp(func(a, b float64) float64 { return boolean(a < b) }),
+	"Mul":     binaryOp(func(a, b float64) float64 { return a * b }),
+	"Pow":     binaryOp(math.Pow),
+	"Sub":     binaryOp(func(a, b float64) float64 { return a - b }),
+	"Sum":     binaryOp(func(a, b float64) float64 { return a + b }),
 	"Where":   where,
 
 	"ArgMax":          reduce(func(row []float64) float64 { return float64(floats.MaxIdx(row)) }),
-	"ArgMin":          reduce(func(row []float64) float64 { return float64(smallest(row)) }),
+	"ArgMin":          reduce(func(row []float64) float64 { return float64(argMin(row)) }),
 	"ReduceLogSumExp": reduce(floats.LogSumExp),
 	"ReduceMean":      reduce(func(row []float64) float64 { return floats.Sum(row) / float64(len(row)) }),
 	"ReduceProd":      reduce(floats.Prod),
@@ -82,10 +82,10 @@ func boolean(b bool) float64 {
 	return 0
 }
 
-// each computes every number by itself.
-func each(f func(x float64) float64) operator {
+// unaryOp returns an operator that applies f to each element.
+func unaryOp(f func(x float64) float64) operator {
 	return func(c *call) *tensor {
-		t := c.empty(c.in[0].shape...)
+		t := c.zeros(c.in[0].shape...)
 		for i, x := range c.in[0].nums {
 			t.nums[i] = c.round(f(x))
 		}
@@ -93,12 +93,12 @@ func each(f func(x float64) float64) operator {
 	}
 }
 
-// pairs computes two or more tensors number by number.
-func pairs(f func(a, b float64) float64) operator {
+// binaryOp returns an operator that combines two or more tensors elementwise with f, with broadcasting.
+func binaryOp(f func(a, b float64) float64) operator {
 	return func(c *call) *tensor {
 		sum := c.in[0]
 		for _, other := range c.in[1:] {
-			t := c.empty(joint(sum, other)...)
+			t := c.zeros(broadcastShape(sum, other)...)
 			for i := range t.nums {
 				t.nums[i] = c.round(f(sum.at(i, t.shape), other.at(i, t.shape)))
 			}
@@ -109,7 +109,7 @@ func pairs(f func(a, b float64) float64) operator {
 }
 
 func where(c *call) *tensor {
-	t := c.empty(joint(c.in...)...)
+	t := c.zeros(broadcastShape(c.in...)...)
 	for i := range t.nums {
 		from := c.in[2]
 		if c.in[0].at(i, t.shape) != 0 {
@@ -120,8 +120,8 @@ func where(c *call) *tensor {
 	return t
 }
 
-// joint returns the shape that results from several tensors. As in numpy, a length of 1 fits any other one.
-func joint(tensors ...*tensor) []int {
+// broadcastShape returns the common shape of the tensors under NumPy's broadcasting rules.
+func broadcastShape(tensors ...*tensor) []int {
 	var shape []int
 	for _, t := range tensors {
 		for len(shape) < len(t.shape) {
@@ -132,33 +132,33 @@ func joint(tensors ...*tensor) []int {
 			case *at == 1:
 				*at = length
 			case length != 1 && length != *at:
-				panic(errMisfit)
+				panic(errUnsupported)
 			}
 		}
 	}
 	return shape
 }
 
-// at returns the number at place i of a tensor that has the joint shape.
+// at returns the element at flat index i of t, as if t were broadcast to the shape joint.
 func (t *tensor) at(i int, joint []int) float64 {
-	place, step := 0, 1
-	for d := 1; d <= len(t.shape); d++ { // from the last dimension
+	index, step := 0, 1
+	for d := 1; d <= len(t.shape); d++ { // d counts dimensions from the last one
 		length, jointLength := t.shape[len(t.shape)-d], joint[len(joint)-d]
 		if length > 1 {
-			place += i % jointLength * step
+			index += i % jointLength * step
 		}
 		step *= length
 		i /= jointLength
 	}
-	return t.nums[place]
+	return t.nums[index]
 }
 
-// clip keeps numbers between the second and the third input. Either may be left out.
+// clip clamps the first input between a minimum (second input) and a maximum (third input). Both are optional.
 func clip(c *call) *tensor {
 	t := c.in[0]
 	for i, limit := range []func(a, b float64) float64{math.Max, math.Min} {
 		if i+1 < len(c.in) && c.in[i+1] != nil {
-			t = pairs(limit)(&call{node: c.node, batch: c.batch, in: []*tensor{t, c.in[i+1]}})
+			t = binaryOp(limit)(&call{node: c.node, batch: c.batch, in: []*tensor{t, c.in[i+1]}})
 		}
 	}
 	return t
@@ -166,25 +166,25 @@ func clip(c *call) *tensor {
 
 func cast(c *call) *tensor {
 	to := c.number("to", 0)
-	return each(func(x float64) float64 {
+	return unaryOp(func(x float64) float64 {
 		switch {
-		case isWord(x) != (to == text) && !math.IsInf(x, 0):
+		case isStringID(x) != (to == typeString) && !math.IsInf(x, 0):
 			unsupported("Cast between texts and numbers")
-		case to == truth:
+		case to == typeBool:
 			return boolean(x != 0)
-		case to == float:
+		case to == typeFloat:
 			return float64(float32(x))
-		case to != text && to != double:
+		case to != typeString && to != typeDouble:
 			return math.Trunc(x)
 		}
 		return x
 	})(c)
 }
 
-// axis returns the axis on which the operator works, counted from 0.
+// axis returns the node's axis attribute as a non-negative index. otherwise is its default.
 func (c *call) axis(otherwise float64) int { return c.in[0].axis(c.number("axis", otherwise)) }
 
-// axis counts an axis from 0. Below 0, it was counted from the last one.
+// axis converts a negative axis, which counts from the end, to a non-negative index.
 func (t *tensor) axis(axis float64) int {
 	if axis < 0 {
 		return int(axis) + len(t.shape)
@@ -192,8 +192,8 @@ func (t *tensor) axis(axis float64) int {
 	return int(axis)
 }
 
-// width returns the length of a row, which is the last axis. Operators that work on whole rows cannot
-// use another axis; Python's exporters don't need it.
+// width returns the length of the first input's last axis. It fails if axes names another one, which Python's exporters
+// don't need.
 func (c *call) width(axes ...float64) int {
 	shape := c.in[0].shape
 	last := len(shape) - 1
@@ -203,7 +203,7 @@ func (c *call) width(axes ...float64) int {
 	return shape[last]
 }
 
-// reduce makes one number out of all numbers along an axis, mostly out of each row.
+// reduce returns an operator that aggregates the values along one axis with f.
 func reduce(f func(row []float64) float64) operator {
 	return func(c *call) *tensor {
 		axes, from := c.list("axes", "axis"), c.in[0]
@@ -219,7 +219,7 @@ func reduce(f func(row []float64) float64) operator {
 		if c.number("keepdims", 1) == 0 {
 			shape = slices.Delete(shape, axis, axis+1)
 		}
-		t, row := c.empty(shape...), c.empty(length).nums
+		t, row := c.zeros(shape...), c.zeros(length).nums
 		for i := range t.nums {
 			for j := range row {
 				row[j] = from.nums[(i/inner*length+j)*inner+i%inner]
@@ -230,8 +230,8 @@ func reduce(f func(row []float64) float64) operator {
 	}
 }
 
-// smallest returns the place of the smallest number. Any place for a missing value would make an answer of it.
-func smallest(row []float64) int {
+// argMin returns the index of the smallest value. It fails on NaN, because any index would look like a valid prediction.
+func argMin(row []float64) int {
 	if floats.HasNaN(row) {
 		fail(missingValue)
 	}
@@ -239,7 +239,7 @@ func smallest(row []float64) int {
 }
 
 func softmaxRows(c *call) *tensor {
-	width, t := c.width(c.number("axis", -1)), c.empty(c.in[0].shape...)
+	width, t := c.width(c.number("axis", -1)), c.zeros(c.in[0].shape...)
 	copy(t.nums, c.in[0].nums)
 	for i := 0; i < len(t.nums); i += width {
 		softmax(t.nums[i : i+width])
@@ -250,10 +250,10 @@ func softmaxRows(c *call) *tensor {
 func matMul(c *call) *tensor {
 	a, b := c.in[0], c.in[1]
 	if len(a.shape) != 2 || len(b.shape) == 0 || len(b.shape) > 2 || a.shape[1] != b.shape[0] {
-		panic(errMisfit)
+		panic(errUnsupported)
 	}
-	rows, inner, columns := a.shape[0], a.shape[1], size(b.shape[1:]) // b may be a list: then the result is one, too
-	t := c.empty(append([]int{rows}, b.shape[1:]...)...)
+	rows, inner, columns := a.shape[0], a.shape[1], size(b.shape[1:]) // if b is a vector, the result is a vector too
+	t := c.zeros(append([]int{rows}, b.shape[1:]...)...)
 	c.spend(len(t.nums) * inner)
 	for i := range rows {
 		out := t.nums[i*columns : (i+1)*columns]

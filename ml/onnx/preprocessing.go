@@ -6,11 +6,10 @@ import (
 	"slices"
 )
 
-// list returns the first of these settings that the node has. Some exporters write numbers of 64 bits under
-// another name.
+// list returns the values of the first of the named attributes that n has. Some exporters store float64s as NAME_as_tensor.
 func (n *node) list(names ...string) []float64 {
 	for _, name := range names {
-		if t := cmp.Or(n.settings[name], n.settings[name+"_as_tensor"]); t != nil && t.nums != nil {
+		if t := cmp.Or(n.attributes[name], n.attributes[name+"_as_tensor"]); t != nil && t.nums != nil {
 			return t.nums
 		}
 	}
@@ -26,7 +25,7 @@ func (n *node) number(name string, otherwise float64) float64 {
 
 func (n *node) text(name, otherwise string) string {
 	if l := n.list(name); l != nil {
-		return n.words.text(l[0])
+		return n.strings.text(l[0])
 	}
 	return otherwise
 }
@@ -34,7 +33,7 @@ func (n *node) text(name, otherwise string) string {
 func imputer(c *call) *tensor {
 	missing := c.list("replaced_value_float", "replaced_value_int64")
 	values := c.list("imputed_value_floats", "imputed_value_int64s")
-	t := c.empty(c.in[0].shape...)
+	t := c.zeros(c.in[0].shape...)
 	for i, x := range c.in[0].nums {
 		if t.nums[i] = x; math.IsNaN(x) || missing != nil && x == missing[0] {
 			t.nums[i] = values[i%len(values)]
@@ -45,17 +44,17 @@ func imputer(c *call) *tensor {
 
 func scaler(c *call) *tensor {
 	offset, scale := c.list("offset"), c.list("scale")
-	t := c.empty(c.in[0].shape...)
+	t := c.zeros(c.in[0].shape...)
 	for i, x := range c.in[0].nums {
 		t.nums[i] = c.round(c.round(x-offset[i%len(offset)]) * scale[i%len(scale)])
 	}
 	return t
 }
 
-// normalizer divides each row by its length.
+// normalizer divides each row by its L1, L2 or max norm.
 func normalizer(c *call) *tensor {
 	norm, width := c.text("norm", "MAX"), c.width(-1)
-	t := c.empty(c.in[0].shape...)
+	t := c.zeros(c.in[0].shape...)
 	for i := 0; i < len(t.nums); i += width {
 		length, row := 0.0, c.in[0].nums[i:i+width]
 		for _, x := range row {
@@ -78,34 +77,34 @@ func normalizer(c *call) *tensor {
 	return t
 }
 
-// labelEncoder replaces each word or number by another one.
+// labelEncoder maps each string or number to another one through a lookup table.
 func labelEncoder(c *call) *tensor {
 	keys := c.list("keys_strings", "keys_int64s", "keys_floats")
 	values := c.list("values_strings", "values_int64s", "values_floats")
-	other := slices.Concat(c.list("default_string", "default_int64", "default_float"), []float64{-1})[0] // for all else
+	other := slices.Concat(c.list("default_string", "default_int64", "default_float"), []float64{-1})[0] // for unknown keys
 	if len(keys) != len(values) || len(keys) == 0 {
-		panic(errMisfit)
+		panic(errUnsupported)
 	}
-	t := c.empty(c.in[0].shape...)
+	t := c.zeros(c.in[0].shape...)
 	for i, x := range c.in[0].nums {
 		t.nums[i] = other
-		if place := c.find(keys, x); place >= 0 {
-			t.nums[i] = values[place]
+		if index := c.find(keys, x); index >= 0 {
+			t.nums[i] = values[index]
 		}
 	}
 	return t
 }
 
-// oneHotEncoder turns each word or number into a row with a 1 in its place.
+// oneHotEncoder turns each category into a vector with a 1 at the category's index.
 func oneHotEncoder(c *call) *tensor {
-	words := c.list("cats_strings", "cats_int64s")
-	t := c.empty(slices.Concat(c.in[0].shape, []int{len(words)})...)
+	categories := c.list("cats_strings", "cats_int64s")
+	t := c.zeros(slices.Concat(c.in[0].shape, []int{len(categories)})...)
 	for i, x := range c.in[0].nums {
-		switch place := c.find(words, x); {
-		case place >= 0:
-			t.nums[i*len(words)+place] = 1
+		switch index := c.find(categories, x); {
+		case index >= 0:
+			t.nums[i*len(categories)+index] = 1
 		case c.number("zeros", 1) == 0 && c.choices == nil:
-			panic(errUnknownWord)
+			panic(errUnknownCategory)
 		}
 	}
 	return t

@@ -31,7 +31,7 @@ func fields(message []byte) iter.Seq2[protowire.Number, []byte] {
 	}
 }
 
-// values returns all values of one field. In a hostile file, there are more than the memory can hold.
+// values returns all values of a repeated field. It fails beyond maxParts, so that a malicious file cannot exhaust memory.
 func values(message []byte, field protowire.Number) (list [][]byte) {
 	for f, v := range fields(message) {
 		if f == field {
@@ -44,7 +44,7 @@ func values(message []byte, field protowire.Number) (list [][]byte) {
 	return list
 }
 
-// value returns the value of a field, or of a field inside of that field. It is nil if there is none.
+// value follows a path of field numbers through nested messages, and returns the bytes of the last field, or nil.
 func value(message []byte, path ...protowire.Number) []byte {
 	for _, field := range path {
 		var last []byte
@@ -65,16 +65,16 @@ func texts(message []byte, field protowire.Number) (list []string) {
 	return list
 }
 
-// whole returns a whole number, or 0.
-func whole(message []byte, path ...protowire.Number) int {
+// varint returns the integer field at path, or 0 if it is absent.
+func varint(message []byte, path ...protowire.Number) int {
 	n, _ := protowire.ConsumeVarint(value(message, path...))
 	return int(n)
 }
 
-func wholes(b []byte) []float64 {
+func varints(b []byte) []float64 {
 	count := 0
 	for _, x := range b {
-		if x < 1<<7 { // the last byte of a number
+		if x < 1<<7 { // a byte without the high bit ends a varint
 			count++
 		}
 	}
@@ -89,7 +89,7 @@ func wholes(b []byte) []float64 {
 	return list
 }
 
-// fixed reads numbers that all have the same size.
+// fixed decodes a packed list of fixed-size little-endian numbers.
 func fixed[T uint8 | int32 | int64 | float32 | float64](b []byte) []float64 {
 	list := make([]T, len(b)/binary.Size(T(0)))
 	binary.Decode(b, binary.LittleEndian, list)

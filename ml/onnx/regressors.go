@@ -9,12 +9,12 @@ import (
 	"caucus/ml/dataset"
 )
 
-// regressor returns an operator that computes one number for each row. work is what a row costs. If there are trees,
+// regressor returns an operator that calls compute for each row. work is a row's cost (see maxWork). If trees is not nil,
 // compute also gets the sum of their scores.
 func regressor(work int, trees *forest, compute func(row []float64, sum float64) float64) operator {
 	return func(c *call) *tensor {
 		rows, width := c.in[0].shape[0], c.width(1)
-		numbers := c.empty(rows, 1)
+		numbers := c.zeros(rows, 1)
 		c.spend(rows * work)
 		if trees != nil {
 			trees.add(c.in[0].nums, width, numbers.nums, 1)
@@ -26,7 +26,7 @@ func regressor(work int, trees *forest, compute func(row []float64, sum float64)
 	}
 }
 
-// checkPlainNumber refuses a regressor that predicts several numbers, or transforms its number.
+// checkPlainNumber rejects a regressor that has several targets or a post_transform.
 func (n *node) checkPlainNumber() {
 	if targets := int(n.number("targets", n.number("n_targets", 1))); targets != 1 {
 		fail("This model predicts %d columns at once. Caucus needs one that predicts a single number", targets)
@@ -37,16 +37,16 @@ func (n *node) checkPlainNumber() {
 }
 
 func linearRegressor(n *node) operator {
-	weights, start := n.list("coefficients"), n.number("intercepts", 0)
+	weights, intercept := n.list("coefficients"), n.number("intercepts", 0)
 	n.checkPlainNumber()
 	return regressor(len(weights), nil, func(row []float64, _ float64) float64 {
 		checkWidth(len(weights) == len(row))
-		return start + dot(row, weights)
+		return intercept + dot(row, weights)
 	})
 }
 
 func supportVectorRegressor(n *node) operator {
-	weights, vectors, start := n.list("coefficients"), n.list("support_vectors"), n.number("rho", 0)
+	weights, vectors, intercept := n.list("coefficients"), n.list("support_vectors"), n.number("rho", 0)
 	kernel := n.kernel()
 	if n.number("n_supports", 0) == 0 || n.number("one_class", 0) != 0 {
 		unsupported(n.op + " without support vectors")
@@ -54,7 +54,7 @@ func supportVectorRegressor(n *node) operator {
 	n.checkPlainNumber()
 	return regressor(len(vectors)+len(weights), nil, func(row []float64, _ float64) float64 {
 		checkWidth(len(vectors) == len(weights)*len(row))
-		sum := start
+		sum := intercept
 		for i, weight := range weights {
 			sum += weight * kernel(row, vectors[i*len(row):(i+1)*len(row)])
 		}
@@ -72,12 +72,12 @@ func treeRegressor(n *node) operator {
 	default:
 		unsupported("trees of which the " + how + " counts")
 	}
-	start := n.number("base_values", 0)
-	return f.regressor(func(sum float64) float64 { return start + sum/count })
+	intercept := n.number("base_values", 0)
+	return f.regressor(func(sum float64) float64 { return intercept + sum/count })
 }
 
-// counted returns the model with how many rows of a table have each of its words.
-func (m *Model) counted(t *dataset.Dataset) *Model {
+// withCategoryCounts returns a copy of the model whose card has the category frequencies of t.
+func (m *Model) withCategoryCounts(t *dataset.Dataset) *Model {
 	counted := *m
 	counted.card.Columns = slices.Clone(m.card.Columns)
 	for i, c := range m.card.Columns {
@@ -88,20 +88,20 @@ func (m *Model) counted(t *dataset.Dataset) *Model {
 	return &counted
 }
 
-// Measured returns the model with what a table says: between which numbers its columns and its answers are, how far
-// off it is there, and the names that the file lacks. The table must have all columns.
+// Measured returns a copy of the model with its card completed from the table t. Every model gets category frequencies. A
+// regressor whose columns are all in t also gets value ranges, missing names, and its error on t.
 func (m *Model) Measured(ctx context.Context, t *dataset.Dataset) (*Model, error) {
-	if m = m.counted(t); !m.file.number || t.Numbers == nil {
+	if m = m.withCategoryCounts(t); !m.file.number || t.Numbers == nil {
 		return m, nil
 	}
 	named := m.Named(ml.Card{Target: t.Target, Columns: t.Columns}).(*Model)
 	columns := slices.Clone(named.card.Columns)
-	places := make([]int, len(columns))
+	indexes := make([]int, len(columns))
 	for i, c := range columns {
-		if places[i] = (ml.Card{Columns: t.Columns}).Find(c.Name); places[i] < 0 {
+		if indexes[i] = (ml.Card{Columns: t.Columns}).Find(c.Name); indexes[i] < 0 {
 			return m, nil
 		}
-		if known := t.Columns[places[i]]; known.Text == c.Text && len(c.Values) == 0 {
+		if known := t.Columns[indexes[i]]; known.Text == c.Text && len(c.Values) == 0 {
 			columns[i], columns[i].Name = known, c.Name
 		}
 	}
@@ -109,8 +109,8 @@ func (m *Model) Measured(ctx context.Context, t *dataset.Dataset) (*Model, error
 	rows := make([]ml.Row, t.Len())
 	for i := range rows {
 		all := t.Row(i)
-		for _, place := range places {
-			rows[i] = append(rows[i], all[place])
+		for _, index := range indexes {
+			rows[i] = append(rows[i], all[index])
 		}
 	}
 	answers, err := m.Predict(ctx, rows)
@@ -132,37 +132,37 @@ func (m *Model) Measured(ctx context.Context, t *dataset.Dataset) (*Model, error
 	return named, nil
 }
 
-// regressions are XGBoost's objectives for numbers, and what makes a number of the sum of all trees.
-var regressions = map[string]func(float64) float64{
-	"reg:squarederror":     same,
-	"reg:squaredlogerror":  same,
-	"reg:absoluteerror":    same,
-	"reg:pseudohubererror": same,
+// inverseLinks maps XGBoost's regression objectives to the function that turns the trees' sum into a prediction.
+var inverseLinks = map[string]func(float64) float64{
+	"reg:squarederror":     identity,
+	"reg:squaredlogerror":  identity,
+	"reg:absoluteerror":    identity,
+	"reg:pseudohubererror": identity,
 	"reg:gamma":            math.Exp,
 	"reg:tweedie":          math.Exp,
 	"count:poisson":        math.Exp,
 }
 
-func same(x float64) float64 { return x }
+func identity(x float64) float64 { return x }
 
-// regressor makes a file of a model that predicts a number.
+// regressor converts an XGBoost regression model to a graph.
 func (l *learner) regressor() *file {
-	f, final := l.forest(), regressions[l.Objective.Name]
-	start := l.base()[0]
-	if final(0) == 1 { // the file has it as a number, not as a sum
-		start = math.Log(start)
+	f, final := l.forest(), inverseLinks[l.Objective.Name]
+	intercept := l.base()[0]
+	if final(0) == 1 { // final is Exp: convert base_score to the log scale of the trees
+		intercept = math.Log(intercept)
 	}
 	n := &node{op: "trees", in: []string{"X"}, out: []string{"number"}}
-	n.operate = f.regressor(func(sum float64) float64 { return final(start + sum) })
+	n.operate = f.regressor(func(sum float64) float64 { return final(intercept + sum) })
 	file := l.file(n)
 	file.number = true
 	return file
 }
 
-// regressor adds up the scores of all trees. final makes a number of the sum.
+// regressor returns an operator that sums the scores of all trees and applies final to the sum.
 func (f *forest) regressor(final func(sum float64) float64) operator {
-	if slices.ContainsFunc(f.leaves, func(s share) bool { return s.label != 0 }) {
-		panic(errMisfit)
+	if slices.ContainsFunc(f.leaves, func(s leafScore) bool { return s.label != 0 }) {
+		panic(errUnsupported)
 	}
 	return regressor(len(f.nodes), f, func(_ []float64, sum float64) float64 { return final(sum) })
 }

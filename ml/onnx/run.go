@@ -8,8 +8,8 @@ import (
 	"slices"
 )
 
-// A tensor holds numbers in rows and columns, or in more dimensions. Texts are numbers, too (see
-// words), and so are true and false.
+// A tensor is an n-dimensional array in row-major order. Strings are stored as IDs (see stringTable), and booleans as 0 and
+// 1.
 type tensor struct {
 	shape []int
 	nums  []float64
@@ -27,29 +27,29 @@ func size(shape []int) int {
 	return n
 }
 
-// An operator computes one step for a batch of rows.
+// An operator computes the output of one graph node for a batch of rows.
 type operator func(c *call) *tensor
 
-// A call is one step for one batch.
+// A call holds the inputs and state for running one graph node on one batch.
 type call struct {
 	*node
 	*batch
 	in     []*tensor
-	second *tensor // output, such as the scores that classifiers give besides the labels
+	second *tensor // the optional second output, such as a classifier's scores
 }
 
-// A batch is some rows on their way through the model.
+// A batch holds the state of one run of the graph over several rows.
 type batch struct {
 	double bool // the model computes with 64 bits instead of 32
-	work   int  // how much is left of maxWork
+	work   int  // remaining budget, starting at maxWork
 
-	// choices finds out which words a column may have. It is only set when the model is tried out: then each
-	// text column has a number of its own, and this maps it to the words with which it was compared.
+	// choices is set only by dryRun, which gives each text column a unique dummy value. It maps that value to the
+	// categories that an encoder compared it with.
 	choices map[float64][]float64
 }
 
-// maxWork limits what one batch costs, so that no file can fill the memory or compute for ever.
-// A number that is kept costs numberWork, so they take 8 MB at most.
+// maxWork is the budget of operations for one batch, so that no file can exhaust memory or run forever. Each allocated
+// number costs numberWork, which limits a batch's tensors to 8 MB.
 const (
 	maxWork    = 1 << 28
 	numberWork = 1 << 8
@@ -61,15 +61,15 @@ func (b *batch) spend(work int) {
 	}
 }
 
-// empty returns a tensor of zeros.
-func (b *batch) empty(shape ...int) *tensor {
+// zeros allocates a tensor of zeros and charges it to the budget.
+func (b *batch) zeros(shape ...int) *tensor {
 	n := size(shape)
 	b.spend(min(n, maxWork/numberWork+1) * numberWork)
 	return &tensor{shape, make([]float64, n)}
 }
 
-// round does what computing with 32 bits does. Without it, a number that lies on the limit of a
-// tree's node could go to the wrong side.
+// round rounds x to float32, unless the model uses float64. Without it, a value on a tree's threshold could take the wrong
+// branch.
 func (b *batch) round(x float64) float64 {
 	if b.double {
 		return x
@@ -77,7 +77,7 @@ func (b *batch) round(x float64) float64 {
 	return float64(float32(x))
 }
 
-// find returns the place of x in a list of words or whole numbers, or -1.
+// find returns the index of x in a list of categories, or -1. During dryRun, it also records the list in b.choices.
 func (b *batch) find(list []float64, x float64) int {
 	b.spend(len(list))
 	if b.choices != nil && len(list) > len(b.choices[x]) {
@@ -101,7 +101,7 @@ func (n *node) setUp(domain string) {
 	}
 }
 
-// compute returns the outputs for a number of rows. cells holds all columns, row by row.
+// compute runs the graph on a batch and returns its outputs. cells holds the input values in row-major order.
 func (f *file) compute(cells []float64, rows int, choices map[float64][]float64) (outputs []*tensor) {
 	b := &batch{double: f.double, work: maxWork, choices: choices}
 	values := map[string]*tensor{}
@@ -110,7 +110,7 @@ func (f *file) compute(cells []float64, rows int, choices map[float64][]float64)
 	err := try(func() {
 		columns, at := len(cells)/rows, 0
 		for _, in := range f.inputs {
-			t := b.empty(rows, in.columns)
+			t := b.zeros(rows, in.columns)
 			for i := range rows {
 				copy(t.nums[i*in.columns:(i+1)*in.columns], cells[i*columns+at:])
 			}
@@ -135,7 +135,7 @@ func (f *file) compute(cells []float64, rows int, choices map[float64][]float64)
 			outputs = append(outputs, values[name])
 		}
 	})
-	if err == errMisfit {
+	if err == errUnsupported {
 		refuse("This model uses %s in a way that Caucus does not know", step)
 	} else if err != nil {
 		panic(err)
@@ -144,26 +144,26 @@ func (f *file) compute(cells []float64, rows int, choices map[float64][]float64)
 }
 
 var (
-	errDamaged     = errors.New("The model file is damaged or incomplete. Get it again")
-	errTooLarge    = errors.New("the model needs too much memory or time")
-	errUnknownWord = errors.New("the model does not know a word or number of this row")
+	errDamaged         = errors.New("The model file is damaged or incomplete. Get it again")
+	errTooLarge        = errors.New("the model needs too much memory or time")
+	errUnknownCategory = errors.New("the model does not know a word or number of this row")
 )
 
 const missingValue = "a value is missing that the model needs, or one is far too large"
 
 const shareIt = "Share it from Python instead: caucus.share(model, X, y)"
 
-// An Unfit error is about a model that Caucus cannot run. The file may be good: Python can run it.
+// An UnsupportedError reports a model that Caucus cannot run. The file may still be valid, and run in Python.
 type Unfit struct{ Problem string }
 
 func (e *Unfit) Error() string { return e.Problem + ". " + shareIt }
 
-// errMisfit is an Unfit error for all that nobody has thought of.
-var errMisfit error = &Unfit{"This model has a part that Caucus does not know"}
+// errUnsupported is the UnsupportedError for cases without a more specific message.
+var errUnsupported error = &Unfit{"This model has a part that Caucus does not know"}
 
 func refuse(format string, args ...any) { panic(&Unfit{fmt.Sprintf(format, args...)}) }
 
-// checkWidth refuses a model that was made for other columns than those that reach it.
+// checkWidth panics with an UnsupportedError unless fits, which says that an operator got the number of columns it expects.
 func checkWidth(fits bool) {
 	if !fits {
 		refuse("The file lacks columns that its model has learnt from. skl2onnx writes SimpleImputer(add_indicator=True) so")
@@ -174,18 +174,18 @@ func unsupported(what string) { refuse("This model uses %s, which Caucus cannot 
 
 func fail(format string, args ...any) { panic(fmt.Errorf(format, args...)) }
 
-// try returns the error with which f panicked. Nothing here checks that the lists of a file fit together: if they
-// don't, Go panics at the end of a list. As that may also be our mistake, the error does not blame the file.
+// try calls f and returns its panic as an error. This package relies on Go's bounds checks to catch inconsistent lists in a
+// file. Such a panic could also be a bug here, so it becomes errUnsupported rather than errDamaged.
 func try(f func()) (err error) {
 	defer func() {
 		switch p := recover().(type) {
 		case nil:
 		case runtime.Error:
-			err = errMisfit
+			err = errUnsupported
 		case error:
 			err = p
 		default:
-			err = errMisfit
+			err = errUnsupported
 		}
 	}()
 	f()

@@ -2,14 +2,14 @@ package onnx
 
 import "slices"
 
-// This file has the operators that move numbers, and compute none.
+// This file has the operators that reshape, select or join tensors without arithmetic.
 
 func concat(c *call) *tensor {
 	axis, shape := c.axis(1), slices.Clone(c.in[0].shape)
 	for _, t := range c.in[1:] {
 		shape[axis] += t.shape[axis]
 	}
-	result, at := c.empty(shape...), 0
+	result, at := c.zeros(shape...), 0
 	blocks := size(shape[:axis])
 	for i := range blocks {
 		for _, t := range c.in {
@@ -25,7 +25,7 @@ func gather(c *call) *tensor {
 	return c.take(axis, slices.Concat(shape[:axis], c.in[1].shape, shape[axis+1:]))
 }
 
-// extractColumns picks columns of a table. A list counts as a table with one row.
+// extractColumns implements ArrayFeatureExtractor, which selects along the last axis. A vector counts as one row.
 func extractColumns(c *call) *tensor {
 	last := len(c.in[0].shape) - 1
 	shape := append(slices.Clone(c.in[0].shape[:last]), len(c.in[1].nums))
@@ -35,18 +35,18 @@ func extractColumns(c *call) *tensor {
 	return c.take(last, shape)
 }
 
-// take picks numbers by their place on an axis.
+// take selects from the first input along axis, at the indexes in the second input, like numpy.take.
 func (c *call) take(axis int, shape []int) *tensor {
-	from, places := c.in[0], c.in[1].nums
+	from, indexes := c.in[0], c.in[1].nums
 	length, inner := from.shape[axis], size(from.shape[axis+1:])
-	result, at := c.empty(shape...), 0
+	result, at := c.zeros(shape...), 0
 	for block := range size(from.shape[:axis]) {
-		for _, p := range places {
-			place := int(p)
-			if place < 0 {
-				place += length
+		for _, p := range indexes {
+			index := int(p)
+			if index < 0 {
+				index += length
 			}
-			start := (block*length + place) * inner
+			start := (block*length + index) * inner
 			at += copy(result.nums[at:], from.nums[start:start+inner])
 		}
 	}
@@ -70,7 +70,7 @@ func reshape(c *call) *tensor {
 		shape[open] = len(c.in[0].nums) / known
 	}
 	if size(shape) != len(c.in[0].nums) {
-		panic(errMisfit)
+		panic(errUnsupported)
 	}
 	return &tensor{shape: shape, nums: c.in[0].nums}
 }
@@ -79,16 +79,16 @@ func shapeOf(c *call) *tensor {
 	return &tensor{shape: []int{len(c.in[0].shape)}, nums: convert[float64](c.in[0].shape)}
 }
 
-// constant returns a tensor in which all numbers are the same.
+// constant implements ConstantOfShape: a tensor filled with one value.
 func constant(c *call) *tensor {
-	t, value := c.empty(convert[int](c.in[0].nums)...), c.number("value", 0)
+	t, value := c.zeros(convert[int](c.in[0].nums)...), c.number("value", 0)
 	for i := range t.nums {
 		t.nums[i] = value
 	}
 	return t
 }
 
-// flatten makes a table of a tensor: the dimensions from the axis on become columns.
+// flatten reshapes a tensor to a matrix. The dimensions from the axis onwards become its columns.
 func flatten(c *call) *tensor {
 	axis, shape := c.axis(1), c.in[0].shape
 	return &tensor{shape: []int{size(shape[:axis]), size(shape[axis:])}, nums: c.in[0].nums}
@@ -101,11 +101,11 @@ func split(c *call) *tensor {
 		lengths = c.in[1].nums
 	}
 	if len(lengths) != 2 || lengths[0]+lengths[1] != float64(width) {
-		panic(errMisfit)
+		panic(errUnsupported)
 	}
 	outer, cut := c.in[0].shape[:len(c.in[0].shape)-1], int(lengths[0])
-	first := c.empty(slices.Concat(outer, []int{cut})...)
-	c.second = c.empty(slices.Concat(outer, []int{width - cut})...)
+	first := c.zeros(slices.Concat(outer, []int{cut})...)
+	c.second = c.zeros(slices.Concat(outer, []int{width - cut})...)
 	for i := range len(c.in[0].nums) / width {
 		row := c.in[0].nums[i*width : (i+1)*width]
 		copy(first.nums[i*cut:], row[:cut])

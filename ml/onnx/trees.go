@@ -7,39 +7,39 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// A forest is the trees of one model in flat arrays, which is what makes it fast.
+// A forest stores a tree ensemble in flat arrays, for speed.
 type forest struct {
 	roots  []int32
 	nodes  []treeNode
-	leaves []share
-	width  int // how many columns a row needs
+	leaves []leafScore
+	width  int // minimum number of columns in an input row
 }
 
-// A treeNode sends a row to the node yes if its feature is at most limit, else to no. A leaf has the feature -1, and
-// yes and no are the start and the end of its shares.
+// A treeNode sends a row to node yes if its feature is at most threshold, and otherwise to node no. In a leaf, feature is
+// -1 and forest.leaves[yes:no] are its scores.
 type treeNode struct {
-	limit   float32
-	feature int32 // see split
-	yes, no int32
+	threshold float32
+	feature   int32 // 2 * column index, plus 1 if missing values go to yes
+	yes, no   int32
 }
 
-// A share is what a leaf adds to the score of a label.
-type share struct {
+// A leafScore is the amount that a leaf adds to the score of one label.
+type leafScore struct {
 	label int32
 	score float32
 }
 
-// split sets what an inner node asks. A missing number compares as false, so it goes to no. Where it must go to yes
-// instead, the node looks at a copy of the row in which missing numbers are very small.
-func (n *treeNode) split(feature int, limit float32, missingIsYes bool) {
-	n.feature, n.limit = int32(2*feature), limit
+// split sets an inner node's condition. A missing value (NaN) compares as false, so it goes to no. If missingIsYes is set,
+// the node instead reads a second copy of the value, in which NaN is replaced by -Inf.
+func (n *treeNode) split(feature int, threshold float32, missingIsYes bool) {
+	n.feature, n.threshold = int32(2*feature), threshold
 	if missingIsYes {
 		n.feature++
 	}
 }
 
-// add adds up the scores of some rows. It takes all rows through one tree after the other, so that the tree stays in
-// the cache of the processor.
+// add adds every tree's leaf scores to each row's scores. It runs all rows through one tree at a time, to stay in the CPU
+// cache.
 func (f *forest) add(cells []float64, columns int, scores []float64, labels int) {
 	checkWidth(columns >= f.width)
 	values := make([]float32, 2*len(cells))
@@ -54,8 +54,8 @@ func (f *forest) add(cells []float64, columns int, scores []float64, labels int)
 		for i := range rows {
 			row, n := values[2*columns*i:2*columns*(i+1)], &f.nodes[root]
 			for n.feature >= 0 {
-				next, yes := n.no, n.yes // read both first: then the processor need not guess
-				if row[n.feature] <= n.limit {
+				next, yes := n.no, n.yes // load both first, so that the compiler can avoid a branch
+				if row[n.feature] <= n.threshold {
 					next = yes
 				}
 				n = &f.nodes[next]
@@ -66,16 +66,16 @@ func (f *forest) add(cells []float64, columns int, scores []float64, labels int)
 		}
 	}
 	for i, s := range scores {
-		scores[i] = float64(float32(s)) // 10 of 20 trees are half of them, although 0.05 is a bit more with 32 bits
+		scores[i] = float64(float32(s)) // round, so that 10 trees of weight float32(0.05) sum to exactly 0.5
 	}
 }
 
-// check makes sure that every way through the trees ends: no node may be reached from two others. It also finds the width.
+// check rules out cycles by panicking if any node has two parents. It also sets f.width.
 func (f *forest) check() {
 	reached := make([]bool, len(f.nodes))
 	reach := func(i int32) {
 		if reached[i] {
-			panic(errMisfit)
+			panic(errUnsupported)
 		}
 		reached[i] = true
 	}
@@ -91,7 +91,7 @@ func (f *forest) check() {
 	}
 }
 
-// below returns the largest number of 32 bits that is not above x, or that is below x.
+// below returns the largest float32 that is less than x or, if equal is set, less than or equal to x.
 func below(x float64, equal bool) float32 {
 	y := float32(x)
 	if float64(y) > x || float64(y) == x && !equal {
@@ -104,18 +104,18 @@ func treeEnsemble(n *node) operator {
 	return n.forest("class").classifier(n.labels(), n.list("base_values"), n.transform())
 }
 
-// classifier adds base to the scores of the trees, and turns them into probabilities.
+// classifier returns an operator that adds base to the trees' scores and applies the named transform.
 func (f *forest) classifier(labels, base []float64, transform string) operator {
-	if slices.ContainsFunc(f.leaves, func(s share) bool { return s.label < 0 || int(s.label) >= len(labels) }) {
-		panic(errMisfit)
+	if slices.ContainsFunc(f.leaves, func(s leafScore) bool { return s.label < 0 || int(s.label) >= len(labels) }) {
+		panic(errUnsupported)
 	}
-	one := !slices.ContainsFunc(f.leaves, func(s share) bool { return s.label != f.leaves[0].label })
-	if one && len(f.leaves) > 0 {
+	singleScore := !slices.ContainsFunc(f.leaves, func(s leafScore) bool { return s.label != f.leaves[0].label })
+	if singleScore && len(f.leaves) > 0 {
 		checkOneScore(labels)
 	}
-	areProbabilities := transform == "NONE" && !slices.ContainsFunc(f.leaves, func(s share) bool { return s.score < 0 })
+	areProbabilities := transform == "NONE" && !slices.ContainsFunc(f.leaves, func(s leafScore) bool { return s.score < 0 })
 	return classifier(labels, len(labels), len(f.nodes), f, func(_, scores []float64) int {
-		if one && len(labels) == 2 { // the only score speaks for the second label, also where the file gives it to the first
+		if singleScore && len(labels) == 2 { // a single score belongs to the second label, even if the file says the first
 			score := scores[0] + scores[1]
 			if len(base) > 0 {
 				score += base[len(base)-1]
@@ -134,57 +134,57 @@ func (f *forest) classifier(labels, base []float64, transform string) operator {
 	})
 }
 
-// forest reads the trees from the lists of a node: they have one entry for each tree node, and one for each share.
-// The names of the latter begin with the word class or target.
-func (n *node) forest(shares string) *forest {
+// forest builds the trees from a TreeEnsemble node's attributes, which are parallel lists over tree nodes and over leaf
+// scores. prefix, "class" or "target", starts the names of the leaf score attributes.
+func (n *node) forest(prefix string) *forest {
 	trees, ids := n.list("nodes_treeids"), n.list("nodes_nodeids")
-	places := make(map[[2]float64]int32, len(ids)) // by tree and id
+	indexes := make(map[[2]float64]int32, len(ids)) // maps (tree ID, node ID) to an index in f.nodes
 	f := &forest{nodes: make([]treeNode, len(ids))}
 	for i, id := range ids {
-		places[[2]float64{trees[i], id}] = int32(i)
+		indexes[[2]float64{trees[i], id}] = int32(i)
 		if i == 0 || trees[i] != trees[i-1] {
 			f.roots = append(f.roots, int32(i))
 		}
 	}
-	place := func(tree, id float64) int32 {
-		i, ok := places[[2]float64{tree, id}]
+	index := func(tree, id float64) int32 {
+		i, ok := indexes[[2]float64{tree, id}]
 		if !ok {
-			panic(errMisfit)
+			panic(errUnsupported)
 		}
 		return i
 	}
 
-	features, limits, modes := n.list("nodes_featureids"), n.list("nodes_values"), n.list("nodes_modes")
+	features, thresholds, modes := n.list("nodes_featureids"), n.list("nodes_values"), n.list("nodes_modes")
 	yes, no, missing := n.list("nodes_truenodeids"), n.list("nodes_falsenodeids"), n.list("nodes_missing_value_tracks_true")
 	for i := range f.nodes {
-		t, mode := &f.nodes[i], n.words.text(modes[i])
+		t, mode := &f.nodes[i], n.strings.text(modes[i])
 		if mode == "LEAF" {
 			t.feature = -1
 			continue
 		}
-		t.yes, t.no = place(trees[i], yes[i]), place(trees[i], no[i])
+		t.yes, t.no = index(trees[i], yes[i]), index(trees[i], no[i])
 		if mode != "BRANCH_LEQ" && mode != "BRANCH_LT" {
 			unsupported("trees with " + mode)
 		}
-		t.split(int(features[i]), below(limits[i], mode == "BRANCH_LEQ"), missing != nil && missing[i] != 0)
+		t.split(int(features[i]), below(thresholds[i], mode == "BRANCH_LEQ"), missing != nil && missing[i] != 0)
 	}
 	f.check()
-	f.addShares(n, shares, place)
+	f.addLeafScores(n, prefix, index)
 	return f
 }
 
-// addShares sorts the shares by leaf.
-func (f *forest) addShares(n *node, shares string, place func(tree, id float64) int32) {
-	trees, ids := n.list(shares+"_treeids"), n.list(shares+"_nodeids")
-	labels, scores := n.list(shares+"_ids"), n.list(shares+"_weights")
-	ofLeaf := make([][]share, len(f.nodes))
+// addLeafScores reads the leaf scores from n's attributes and stores them in f.leaves, grouped by leaf.
+func (f *forest) addLeafScores(n *node, prefix string, index func(tree, id float64) int32) {
+	trees, ids := n.list(prefix+"_treeids"), n.list(prefix+"_nodeids")
+	labels, scores := n.list(prefix+"_ids"), n.list(prefix+"_weights")
+	ofLeaf := make([][]leafScore, len(f.nodes))
 	for i, id := range ids {
-		leaf := place(trees[i], id)
+		leaf := index(trees[i], id)
 		if f.nodes[leaf].feature >= 0 {
-			panic(errMisfit)
+			panic(errUnsupported)
 		}
 		if scores[i] != 0 {
-			ofLeaf[leaf] = append(ofLeaf[leaf], share{int32(labels[i]), float32(scores[i])})
+			ofLeaf[leaf] = append(ofLeaf[leaf], leafScore{int32(labels[i]), float32(scores[i])})
 		}
 	}
 	for i, own := range ofLeaf {

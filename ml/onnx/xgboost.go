@@ -13,12 +13,12 @@ import (
 	"caucus/ml"
 )
 
-// xgboost is what XGBoost's save_model writes into a JSON file. It writes most numbers as texts.
+// xgboost mirrors the JSON file that XGBoost's save_model writes. Most of its parameters are numbers in strings.
 type xgboost struct {
 	Learner *learner `json:"learner"`
 
-	CatBoost json.RawMessage `json:"features_info"` // only in files of CatBoost
-	LightGBM json.RawMessage `json:"tree_info"`     // only in files of LightGBM
+	CatBoost json.RawMessage `json:"features_info"` // present only in CatBoost files
+	LightGBM json.RawMessage `json:"tree_info"`     // present only in LightGBM files
 }
 
 type learner struct {
@@ -32,36 +32,36 @@ type learner struct {
 			Param struct {
 				ParallelTrees string `json:"num_parallel_tree"`
 			} `json:"gbtree_model_param"`
-			Labels  []int32         `json:"tree_info"`   // of each tree
-			Weights []float64       `json:"weight_drop"` // of each tree, only with DART
-			Trees   json.RawMessage `json:"trees"`       // a list: see xgboostTree
+			Labels  []int32         `json:"tree_info"`   // each tree's class index
+			Weights []float64       `json:"weight_drop"` // each tree's weight; DART only
+			Trees   json.RawMessage `json:"trees"`       // a list of xgboostTree
 		} `json:"model"`
 	} `json:"gradient_booster"`
 	Param struct {
 		BaseScore string `json:"base_score"`
-		Labels    string `json:"num_class"` // 0 if there are two
+		Labels    string `json:"num_class"` // number of classes; 0 for binary classification
 		Features  string `json:"num_feature"`
 		Targets   string `json:"num_target"`
 	} `json:"learner_model_param"`
 	Objective struct {
 		Name string `json:"name"`
 	} `json:"objective"`
-	Missing json.RawMessage `json:"caucus_missing"` // for each column, see file
+	Missing json.RawMessage `json:"caucus_missing"` // each column's replacement for missing values
 }
 
 type xgboostTree struct {
 	Left        []int32     `json:"left_children"` // -1 for a leaf
 	Right       []int32     `json:"right_children"`
 	Features    []int       `json:"split_indices"`
-	Limits      []float64   `json:"split_conditions"` // of a leaf, its score
-	DefaultLeft []oneOrTrue `json:"default_left"`     // where missing numbers go: 1 or true
+	Limits      []float64   `json:"split_conditions"` // split thresholds; for a leaf, its score
+	DefaultLeft []oneOrTrue `json:"default_left"`     // whether missing values go to the left child
 	Types       []int       `json:"split_type"`
 	Param       struct {
-		Scores string `json:"size_leaf_vector"` // how many a leaf has
+		Scores string `json:"size_leaf_vector"` // number of scores per leaf
 	} `json:"tree_param"`
 }
 
-// oneOrTrue is how XGBoost writes yes.
+// oneOrTrue is a JSON boolean that may also be written as 0 or 1, as XGBoost does.
 type oneOrTrue bool
 
 func (o *oneOrTrue) UnmarshalJSON(b []byte) error {
@@ -69,8 +69,8 @@ func (o *oneOrTrue) UnmarshalJSON(b []byte) error {
 	return nil
 }
 
-// ofColumns reads a list that has something for each column.
-func ofColumns[T any](b []byte) (list []T) {
+// parseColumnList decodes a JSON array with one element per column. It rejects oversized input.
+func parseColumnList[T any](b []byte) (list []T) {
 	if len(b) > 1000*maxColumns {
 		fail("The model has more than %d features. Caucus cannot run it", maxColumns)
 	}
@@ -82,7 +82,7 @@ func ofColumns[T any](b []byte) (list []T) {
 
 var noNumber = regexp.MustCompile(`[\[,:]\s*-?(NaN|Infinity)`)
 
-// withoutNaN replaces the numbers that XGBoost writes, but JSON does not have. NaN stands where no number is needed.
+// withoutNaN replaces NaN and Infinity, which XGBoost writes but JSON forbids. NaN marks unused values, so 0 is safe.
 func withoutNaN(b []byte) []byte {
 	if json.Valid(b) {
 		return b
@@ -91,7 +91,7 @@ func withoutNaN(b []byte) []byte {
 	return noNumber.ReplaceAllFunc(b, func(found []byte) []byte { return []byte(numbers.Replace(string(found))) })
 }
 
-// parseXGBoost makes a file with a single node out of the trees.
+// parseXGBoost converts an XGBoost JSON model to a graph with a single tree ensemble node.
 func parseXGBoost(b []byte) *file {
 	var x xgboost
 	check(json.Unmarshal(withoutNaN(b), &x))
@@ -109,10 +109,10 @@ func parseXGBoost(b []byte) *file {
 	case l.Booster.Name != "gbtree":
 		unsupported("the booster " + l.Booster.Name)
 	case slices.ContainsFunc(l.Booster.Model.Weights, func(w float64) bool { return w != 1 }):
-		unsupported("the booster dart") // since version 3.3 it is called gbtree
+		unsupported("the booster dart") // since XGBoost 3.3, DART models are saved as gbtree
 	case atoi(l.Param.Targets, 1) > 1:
 		fail("This model predicts %s columns at once. Caucus needs one that predicts a single label", l.Param.Targets)
-	case regressions[name] != nil:
+	case inverseLinks[name] != nil:
 		return l.regressor()
 	case name == "binary:logistic":
 		labels, base, transform = 2, []float64{math.Log(base[0] / (1 - base[0]))}, "LOGISTIC"
@@ -121,38 +121,38 @@ func parseXGBoost(b []byte) *file {
 	}
 
 	f := l.forest()
-	places := make([]float64, min(labels, maxParts))
-	for i := range places {
-		places[i] = float64(i)
+	indexes := make([]float64, min(labels, maxParts))
+	for i := range indexes {
+		indexes[i] = float64(i)
 	}
 	n := &node{op: "trees", in: []string{"X"}, out: []string{"label", "probabilities"}}
-	n.settings = map[string]*tensor{"classlabels_int64s": {nums: places}}
-	n.operate = f.classifier(places, base, transform)
+	n.attributes = map[string]*tensor{"classlabels_int64s": {nums: indexes}}
+	n.operate = f.classifier(indexes, base, transform)
 	return l.file(n)
 }
 
-// file returns a file with a single node.
+// file returns a graph with n as its only node, and the learner's features as its input.
 func (l *learner) file(n *node) *file {
 	return &file{
-		inputs:  []input{{"X", float, atoi(l.Param.Features, 0)}},
+		inputs:  []input{{"X", typeFloat, atoi(l.Param.Features, 0)}},
 		outputs: n.out,
 		nodes:   []*node{n},
-		columns: ofColumns[string](l.FeatureNames),
-		missing: ofColumns[ml.Value](l.Missing),
+		columns: parseColumnList[string](l.FeatureNames),
+		missing: parseColumnList[ml.Value](l.Missing),
 	}
 }
 
-// forest reads the trees.
+// forest reads the trees, up to the best iteration if the model used early stopping.
 func (l *learner) forest() *forest {
-	most := math.MaxInt
+	maxTrees := math.MaxInt
 	if best := atoi(l.Attributes.BestIteration, -1); best >= 0 {
-		most = (best + 1) * max(1, atoi(l.Param.Labels, 0)) * max(1, atoi(l.Booster.Model.Param.ParallelTrees, 1))
+		maxTrees = (best + 1) * max(1, atoi(l.Param.Labels, 0)) * max(1, atoi(l.Booster.Model.Param.ParallelTrees, 1))
 	}
 	f, trees := &forest{}, json.NewDecoder(bytes.NewReader(l.Booster.Model.Trees))
-	if _, err := trees.Token(); err != nil { // the list begins
-		panic(errMisfit)
+	if _, err := trees.Token(); err != nil { // consume the opening bracket
+		panic(errUnsupported)
 	}
-	for i := 0; i < most && trees.More(); i++ {
+	for i := 0; i < maxTrees && trees.More(); i++ {
 		var t xgboostTree
 		check(trees.Decode(&t))
 		if atoi(t.Param.Scores, 1) > 1 {
@@ -165,8 +165,8 @@ func (l *learner) forest() *forest {
 }
 
 func check(err error) {
-	if _, ok := errors.AsType[*json.UnmarshalTypeError](err); ok { // another version writes it in another way
-		panic(errMisfit)
+	if _, ok := errors.AsType[*json.UnmarshalTypeError](err); ok { // valid JSON, probably from another XGBoost version
+		panic(errUnsupported)
 	} else if err != nil {
 		fail("The model file is damaged: %w", err)
 	}
@@ -180,7 +180,7 @@ func (f *forest) addXGBoost(t xgboostTree, label int32) {
 		switch {
 		case left < 0:
 			n = treeNode{feature: -1, yes: int32(len(f.leaves)), no: int32(len(f.leaves)) + 1}
-			f.leaves = append(f.leaves, share{label, float32(t.Limits[i])})
+			f.leaves = append(f.leaves, leafScore{label, float32(t.Limits[i])})
 		case len(t.Types) > 0 && t.Types[i] != 0:
 			unsupported("XGBoost's columns of categories")
 		default:
@@ -191,12 +191,12 @@ func (f *forest) addXGBoost(t xgboostTree, label int32) {
 	}
 }
 
-// base returns the scores that all rows start with: one number, or since version 3.1 a list such as [5E-1].
+// base parses base_score, the initial prediction: one number or, since XGBoost 3.1, a list such as [5E-1].
 func (l *learner) base() (scores []float64) {
 	for s := range strings.SplitSeq(strings.Trim(l.Param.BaseScore, "[]"), ",") {
 		x, err := strconv.ParseFloat(s, 64)
 		if err != nil {
-			panic(errMisfit)
+			panic(errUnsupported)
 		}
 		scores = append(scores, x)
 	}
