@@ -6,9 +6,8 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// classifier returns an operator that outputs each row's label and the given number of scores. work is a row's cost (see
-// maxWork). decide fills in one row's scores and returns its label index. If trees is not nil, the scores start as their
-// sums.
+// classifier returns an operator that outputs each row's label and scores. work is a row's cost (see maxWork). decide fills
+// in one row's scores and returns its label index. If trees is not nil, the scores start as their sums.
 func classifier(labels []float64, scores, work int, trees *forest, decide func(row, scores []float64) int) operator {
 	return func(c *call) *tensor {
 		rows, width := c.in[0].shape[0], c.width(1)

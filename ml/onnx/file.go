@@ -48,8 +48,7 @@ const (
 // maxParts limits the number of nodes and attributes. Each takes a few bytes in the file, but far more in memory.
 const maxParts = 100_000
 
-// parse reads an ONNX file; the integer literals are field numbers from onnx.proto. It panics on errors, so call it within
-// try.
+// parse reads an ONNX file, using the field numbers of onnx.proto. It panics on errors, so call it within try.
 func parse(b []byte) *file {
 	graph := value(b, 7)
 	f := &file{constants: map[string]*tensor{}, strings: &stringTable{ids: map[string]float64{}}}

@@ -81,7 +81,7 @@ func normalizer(c *call) *tensor {
 func labelEncoder(c *call) *tensor {
 	keys := c.list("keys_strings", "keys_int64s", "keys_floats")
 	values := c.list("values_strings", "values_int64s", "values_floats")
-	other := slices.Concat(c.list("default_string", "default_int64", "default_float"), []float64{-1})[0] // for unknown keys
+	other := slices.Concat(c.list("default_string", "default_int64", "default_float"), []float64{-1})[0] // the value of unknown keys
 	if len(keys) != len(values) || len(keys) == 0 {
 		panic(errUnsupported)
 	}

@@ -8,8 +8,7 @@ import (
 	"slices"
 )
 
-// A tensor is an n-dimensional array in row-major order. Strings are stored as IDs (see stringTable), and booleans as 0 and
-// 1.
+// A tensor is an n-dimensional row-major array. It stores strings as IDs (see stringTable), and booleans as 0 and 1.
 type tensor struct {
 	shape []int
 	nums  []float64
@@ -68,8 +67,7 @@ func (b *batch) zeros(shape ...int) *tensor {
 	return &tensor{shape, make([]float64, n)}
 }
 
-// round rounds x to float32, unless the model uses float64. Without it, a value on a tree's threshold could take the wrong
-// branch.
+// round rounds x to the model's precision. Without it, a value on a tree's threshold could take the wrong branch.
 func (b *batch) round(x float64) float64 {
 	if b.double {
 		return x

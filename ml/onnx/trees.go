@@ -38,8 +38,7 @@ func (n *treeNode) split(feature int, threshold float32, missingIsYes bool) {
 	}
 }
 
-// add adds every tree's leaf scores to each row's scores. It runs all rows through one tree at a time, to stay in the CPU
-// cache.
+// add adds the trees' leaf scores to each row's scores. It works tree by tree, so that a tree stays in the CPU cache.
 func (f *forest) add(cells []float64, columns int, scores []float64, labels int) {
 	checkWidth(columns >= f.width)
 	values := make([]float32, 2*len(cells))

@@ -19,8 +19,7 @@ type File struct {
 	Label string // empty if it has none
 }
 
-// extensions lists picture file extensions. HEIC, AVIF and TIFF cannot be decoded, but are listed so that users get an
-// error.
+// extensions lists picture file extensions. HEIC, AVIF and TIFF are included only to report them as unsupported.
 var extensions = []string{".jpg", ".jpeg", ".png", ".gif", ".webp", ".bmp", ".jfif", ".heic", ".heif", ".avif", ".tif", ".tiff"}
 
 // HasExtension reports whether name has the extension of a picture file.
@@ -161,8 +160,7 @@ var (
 	cameraName     = regexp.MustCompile(`(?i)^(img|image|dsc[fn]?|pxl|p|pic|photo|frame|screenshot|train|test|val)$`)
 )
 
-// labelByFileName labels a folder's pictures by names like cat.0.jpg. It returns nil unless all match, with two or more
-// labels.
+// labelByFileName takes labels from file names like cat.0.jpg. It returns nil unless all match and the labels vary.
 func labelByFileName(folder string) []File {
 	files, _ := All(folder)
 	for i, file := range files {

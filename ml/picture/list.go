@@ -127,8 +127,7 @@ func Columns(path, label string) (pictures string, others []string) {
 var (
 	pictureFolder = regexp.MustCompile(`(?i)image|img|photo|picture|train|test|val`)
 
-	// onNetwork matches the start of //host/share and \??\UNC\host. Even a stat of such a path makes Windows log in to the
-	// host.
+	// onNetwork matches the start of //host/share and \??\UNC\host. A mere stat makes Windows log in to that host.
 	onNetwork = regexp.MustCompile(`^[/\\][/\\?]+`)
 )
 
@@ -163,8 +162,7 @@ func locate(path string, cells []string) (column int, pathOf func(name string) s
 	return 0, nil
 }
 
-// CheckInside returns an error if a file is outside the folder of the table at list. An untrusted table could name private
-// files.
+// CheckInside fails if a file is outside the folder of the table at list. An untrusted table could name private files.
 func CheckInside(list string, files []File) error {
 	folder := realPath(filepath.Dir(list))
 	for _, file := range files {

@@ -112,8 +112,7 @@ var standardStart = sync.OnceValue(func() []byte {
 	return slices.Concat(file[:2], file[at:bytes.Index(file, []byte{0xff, startOfScan})])
 })
 
-// sanitize returns the picture upright, within maxSide and without metadata. A small upright picture keeps its exact
-// pixels.
+// sanitize returns the picture upright, within maxSide and without metadata. It resamples only if it has to.
 func sanitize(file []byte, format string, source image.Image, orientation int) ([]byte, error) {
 	size := source.Bounds().Size()
 	long := max(size.X, size.Y)

@@ -36,7 +36,7 @@ type File struct {
 type Screen struct {
 	Say      func(format string, args ...any)
 	Progress func(what string) func(part float64)
-	Escaped  func(*os.File) io.Writer // wraps the output to escape control characters if it is a terminal
+	Escaped  func(*os.File) io.Writer // wraps the output to escape control characters, unless it is a regular file
 }
 
 // A job is one run of batch prediction. It sends the rows to the node in chunks, so the input may be larger than memory.

@@ -124,9 +124,8 @@ func listOf(words []string) string {
 	return strings.Join(words, ", ")
 }
 
-// planAnswer chooses what fills the sample's answer column: a probability if it has fractions, and otherwise the
-// prediction. For a constant such as 0, --probabilities decides. It returns the reply column's offset after the input
-// columns.
+// planAnswer fills the sample's answer column with a probability if it has fractions, and otherwise with the prediction.
+// For a constant such as 0, --probabilities decides. It returns the source column's offset past the input columns.
 func (s *sample) planAnswer(name string, values []string) (int, error) {
 	labels := s.labels
 	if len(labels) == 0 { // the team predicts a number

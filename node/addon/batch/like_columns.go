@@ -88,9 +88,8 @@ func (s *sample) answerColumn(l layout, lacksLabel bool) int {
 	return missing
 }
 
-// isLastForAnswers reports whether predictions belong in the sample's last column rather than the one named like the
-// target, when the input has both. They do if the input's version of the last column differs from the sample's, or is a
-// filler.
+// isLastForAnswers reports whether predictions go in the sample's last column rather than the one named like the target,
+// when the input has both. They do if that last column has different values in the input, or is a filler.
 func (s *sample) isLastForAnswers(target int) bool {
 	last := len(s.names) - 1
 	if !s.hasAnswers(last) || s.isFeature(last) {

@@ -45,8 +45,7 @@ func (t Test) Read(ctx context.Context, c *api.Client, card api.Card) (test api.
 // pageBytes and pagePictures limit a file for the web page to what a browser can hold in memory.
 const pageBytes, pagePictures = 256 << 20, 2000
 
-// Read parses an input file as File.Predict does, and returns its rows for the web page, which requests the predictions
-// itself.
+// Read parses an input file as File.Predict does, and returns its rows. The web page requests the predictions itself.
 func Read(ctx context.Context, path string, card api.Card) (*api.File, error) {
 	file, err := os.Open(path)
 	if err != nil {

@@ -29,8 +29,7 @@ type sheetColumn struct {
 	text   bool
 }
 
-// scan checks a row against Excel's limits. One non-numeric cell makes its whole column text, which keeps postcodes
-// uniform.
+// scan checks a row against Excel's limits. One non-numeric cell, such as postcode 01067, makes its whole column text.
 func (s *sheet) scan(line int, cells []string) error {
 	if line > excelize.TotalRows {
 		return fmt.Errorf("a sheet has at most %s", countRows(excelize.TotalRows))

@@ -39,8 +39,7 @@ type doubt struct {
 // maxDoubts limits the uncertain rows that are kept for --check.
 const maxDoubts = 100_000
 
-// add counts an output row, whose last cells are the prediction, the agreement and the votes. d is nil unless it is
-// uncertain.
+// add counts an output row, which ends with the prediction, the agreement and the votes. d is set if it is uncertain.
 func (s *summary) add(cells []string, d *api.Doubt) {
 	s.rows++
 	for i, vote := range cells[len(cells)-len(s.members):] {

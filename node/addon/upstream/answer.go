@@ -42,8 +42,7 @@ func LabelIn(value any) string {
 	return a.label
 }
 
-// parseValue parses one JSON value of an answer. A list of integers counts as scores only if isRow says it belongs to one
-// row.
+// parseValue parses part of an answer. A list of integers counts as scores only if isRow says it belongs to one row.
 func parseValue(value any, card ml.Card, isRow bool) (a answer, err error) {
 	if x, ok := number(value); ok {
 		return answer{label: strconv.FormatFloat(x, 'f', -1, 64)}, nil
@@ -122,8 +121,7 @@ func number(value any) (float64, bool) {
 	return x, ok
 }
 
-// isWhole reports whether a JSON number was written as an integer. Python writes the label 1 as 1, but a probability as
-// 1.0.
+// isWhole reports whether a JSON number was written as an integer. Python writes a label as 1, a probability as 1.0.
 func isWhole(value any) bool {
 	n, ok := value.(json.Number)
 	return ok && !strings.ContainsAny(string(n), ".eE")

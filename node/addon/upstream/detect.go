@@ -25,14 +25,12 @@ type failure struct {
 // maxRealRows limits the real rows used for format detection. One is too few: it may be unusual or have missing values.
 const maxRealRows = 3
 
-// inBackoff reports whether it is too early to repeat the detection, which takes over 40 requests. The delay doubles each
-// time.
+// inBackoff reports whether it is too early to repeat the detection, which takes over 40 requests. The delay doubles.
 func (f *failure) inBackoff() bool {
 	return time.Since(f.at) < min(max(f.at.Sub(f.since), 5*time.Second), time.Minute)
 }
 
-// detectFormat returns the server's request format. It searches for one on each call until it succeeds, and caches the
-// result.
+// detectFormat returns the server's cached request format, or searches for it if none has been found yet.
 func (s *Server) detectFormat(ctx context.Context, question ml.Row) (*candidate, error) {
 	if f := s.format.Load(); f != nil {
 		return f, nil
@@ -56,8 +54,7 @@ func (s *Server) detectFormat(ctx context.Context, question ml.Row) (*candidate,
 	}
 }
 
-// searchFormat tries the formats with synthetic rows. If they are refused, it retries with the real row question, if not
-// nil.
+// searchFormat tries the formats with synthetic rows and, if that fails, with question, an optional real row.
 func (s *Server) searchFormat(ctx context.Context, question ml.Row) (*candidate, error) {
 	columns := s.Card().Columns
 	last := *cmp.Or(s.failed.Load(), &failure{since: time.Now()})

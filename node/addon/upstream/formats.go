@@ -77,8 +77,7 @@ type serving struct {
 	hint  string // advice for the user if the server does not know the model name
 }
 
-// findServing returns the serving format for the first model that KServe lists. TensorFlow Serving has no list and replies
-// 400.
+// findServing returns the format for the first model that KServe lists. TensorFlow Serving has no list and replies 400.
 func findServing(ctx context.Context, base endpoint) serving {
 	s := serving{model: "model"} // the name in TensorFlow's examples
 	if base.Path != "" {

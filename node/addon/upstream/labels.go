@@ -76,8 +76,7 @@ func (a answer) scoresFor(labels []string) []float64 {
 	return scores
 }
 
-// normalize scales rounded probabilities or percentages so that they sum to 1. It returns nil for other scores, such as
-// logits.
+// normalize scales rounded probabilities or percentages to sum to 1. It returns nil for other scores, such as logits.
 func normalize(scores []float64) []float64 {
 	sum := floats.Sum(scores)
 	if slices.Min(scores) < 0 || math.Abs(sum-1) > 0.02 && math.Abs(sum-100) > 2 {
@@ -119,12 +118,10 @@ func labelIndex(labels []string, text string) int {
 // labelKey normalizes a label, so that setosa, Setosa and Iris-setosa compare equal.
 func labelKey(label string) string { return strings.TrimPrefix(ml.ColumnKey(label), "iris") }
 
-// lastWords captures the label in "The flower is setosa." or "Prediction: setosa". "It is not setosa" yields no valid
-// label.
+// lastWords captures the label in "The flower is setosa." or "Prediction: setosa", but not in "It is not setosa".
 var lastWords = regexp.MustCompile(`^.*(?::| is) (.+?)[.!]?$`)
 
-// matchLabel is like labelIndex, but also finds a label at the end of a sentence. With two labels, False is 0 and True is
-// 1.
+// matchLabel is like labelIndex, but also accepts a sentence that ends in a label, and False or True for two labels.
 func matchLabel(labels []string, text string) int {
 	if i := labelIndex(labels, text); i >= 0 {
 		return i

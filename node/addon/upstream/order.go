@@ -15,9 +15,8 @@ import (
 
 // This file checks whether a model without column names expects its columns in the same order as a teammate's model.
 
-// Thresholds for the correlation between two models' predictions. Of 72 model pairs on 8 tables with the right column
-// order, 18 correlated below 0.6, and swapping columns gained up to 0.17 by chance. These values detect 66 of 76 harmful
-// orders.
+// Thresholds for the correlation of two models' predictions. Of 72 model pairs on 8 tables with the right column order, 18
+// correlated below 0.6, and swaps gained up to 0.17 by chance. These values detect 66 of 76 harmful orders.
 const (
 	minCorrelation = 0.6  // a lower correlation does not confirm the column order
 	minGain        = 0.08 // a smaller gain from reordering the columns is noise

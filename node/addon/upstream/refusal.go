@@ -45,8 +45,7 @@ func asRefusal(err error) *refusal {
 	return r
 }
 
-// Refused reports whether err stands for a reply without a usable prediction. status is its HTTP status, or 0 if that was
-// 2xx.
+// Refused reports whether err is a reply without a usable prediction. status is its HTTP status, or 0 for a 2xx.
 func Refused(err error) (status int, refused bool) {
 	if no := asRefusal(err); no != nil {
 		return no.status, true
@@ -129,8 +128,7 @@ func errorMessage(reply []byte) string {
 	return ""
 }
 
-// retryWhileBusy calls ask, and retries a busy server after its Retry-After delay, or 1, 2 and 4 s. ctx must have a
-// deadline.
+// retryWhileBusy calls ask, and retries a busy server after Retry-After, or 1, 2 and 4 s. ctx must have a deadline.
 func retryWhileBusy(ctx context.Context, ask func() error) error {
 	end, _ := ctx.Deadline()
 	for attempt := 0; ; attempt++ {
