@@ -1,4 +1,4 @@
-// Package caucus has the version of the program, and its example.
+// Package caucus provides the program's version and its embedded example data.
 package caucus
 
 import (
@@ -15,7 +15,7 @@ const Version = "0.7.0"
 // See python/wheel.py.
 var Repository string
 
-// Wheels is the address of the list of this release's wheels, if the program is a release on GitHub.
+// Wheels is the URL of a pip requirements file that lists this release's wheels. It is set only in GitHub releases.
 var Wheels string
 
 // InstallLine returns the command that installs the program, or "" without a Repository. It suits any system.
@@ -29,10 +29,10 @@ func InstallLine() string {
 	return "pip install git+" + Repository
 }
 
-// CompareVersions is below 0 if a is older than b. Only the three numbers count: 0, 2 and 1 of v0.2.1+gab12cd3.
+// CompareVersions returns -1, 0 or 1 if a is older than, equal to or newer than b. It ignores suffixes such as +gab12cd3.
 func CompareVersions(a, b string) int {
 	var x, y [3]int
-	fmt.Sscanf(strings.TrimPrefix(a, "v"), "%d.%d.%d", &x[0], &x[1], &x[2]) // what is no number counts as 0
+	fmt.Sscanf(strings.TrimPrefix(a, "v"), "%d.%d.%d", &x[0], &x[1], &x[2]) // parts that do not parse stay 0
 	fmt.Sscanf(strings.TrimPrefix(b, "v"), "%d.%d.%d", &y[0], &y[1], &y[2])
 	return slices.Compare(x[:], y[:])
 }

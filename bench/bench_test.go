@@ -75,7 +75,7 @@ func TestSpeed(t *testing.T) {
 
 	t.Setenv("BASELINE", strings.Join(nodes, ","))
 	bare, _ := serve(t, os.Args[0], nil)
-	t.Setenv("BASELINE", strings.ReplaceAll(string(get(t, nodes[0]+"/predict"+row)), ",", " ")+",") // as long as a real reply
+	t.Setenv("BASELINE", strings.ReplaceAll(string(get(t, nodes[0]+"/predict"+row)), ",", " ")+",") // pad to a real reply's length
 	handler, _ := serve(t, os.Args[0], nil)
 	for _, c := range []struct {
 		connections int

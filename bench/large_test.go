@@ -137,7 +137,7 @@ func open(t *testing.T, path string) *bufio.Reader {
 // peak returns how many bytes of memory a program that has ended took at most.
 func peak(cmd *exec.Cmd) float64 {
 	most := float64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss)
-	if runtime.GOOS == "darwin" { // it counts bytes
+	if runtime.GOOS == "darwin" { // macOS reports Maxrss in bytes
 		return most
 	}
 	return 1024 * most

@@ -12,19 +12,19 @@ import (
 	"caucus/cluster/identity"
 )
 
-// isOffline is the one place where a member is called offline. One with a session never is: memberlist believes rumours,
-// and that a node which has started again is still dead. So such a member is asked first, and loses its session if it
-// does not answer: see exchange and checkSessions.
+// isOffline is the only place that decides whether a member is offline. A member with a session never is, because
+// memberlist believes rumours and may take a restarted node for dead. Such a member is probed instead, and loses its
+// session if it does not answer: see exchange and checkSessions.
 //
-// Without a session, it is offline when memberlist says so, or when calls to it keep failing. memberlist checks one
-// member after the other, and ever more slowly, so it needs minutes when a node loses many members at once.
+// Without a session, a member is offline if memberlist says so, or if dialling it keeps failing. memberlist probes members
+// one by one, and ever more slowly, so it needs minutes when a node loses many members at once.
 func (s *roster) isOffline(k *known, hasSession bool) bool {
 	_, alive := s.alive[k.ID]
 	return !hasSession && (!alive || !k.givenUp.IsZero())
 }
 
-// checkSessions ends silent sessions for as long as memberlist doubts this node's own network. A cut ends no session, and
-// memberlist may spend minutes on members that have none before it tries one that has.
+// checkSessions closes silent sessions while memberlist rates this node's network as unhealthy. A network outage does not
+// close sessions, and memberlist may spend minutes probing members without one first.
 func (c *Cluster) checkSessions() time.Duration {
 	const idle, timeout = 10 * time.Second, 10 * time.Second // both are long, since a member may only be busy
 	isHealthy := c.list.GetHealthScore() == 0
@@ -43,24 +43,23 @@ func (c *Cluster) memberlistConfig() *memberlist.Config {
 	m.Delegate, m.Events, m.Alive = delegate{c}, delegate{c}, delegate{c}
 	m.Logger = slog.NewLogLogger(c.config.Log.Handler(), slog.LevelDebug)
 	m.EnableCompression = false // the transport drops compressed messages
-	m.DisableTcpPings = true    // packets and streams take the same way here
+	m.DisableTcpPings = true    // packets and streams share one session, so a TCP ping adds nothing
 	m.ProbeInterval, m.ProbeTimeout = c.config.Pace, c.config.Pace*3/5
 	m.SuspicionMult = 2
 	m.GossipInterval = c.config.Pace / 5
-	m.RetransmitMult = 3 // with fewer, a small team learns late that somebody is gone
+	m.RetransmitMult = 3 // with fewer retransmits, a small team is slow to notice that a member is gone
 	m.PushPullInterval = 240 * c.config.Pace
-	m.UDPBufferSize = gossip.MaxPacket - 100 // a session takes large packets, and fewer of them wake fewer nodes
+	m.UDPBufferSize = gossip.MaxPacket - 100 // sessions can carry large packets, and fewer packets mean fewer wake-ups
 	m.TCPTimeout = 5 * time.Second
 	return m
 }
 
-// delegate is what memberlist calls. It holds a lock meanwhile, so nothing here may call it.
+// delegate implements memberlist's callbacks. They run under memberlist's lock, so they must not call memberlist.
 type delegate struct{ c *Cluster }
 
 var errNotMet = errors.New("no session with this node yet")
 
-// NotifyAlive lets only those into memberlist that this node had a session with. The others
-// are called later.
+// NotifyAlive admits a node to memberlist only if this node has had a session with it. Other nodes are dialled later.
 func (d delegate) NotifyAlive(n *memberlist.Node) error {
 	id := identity.ID(n.Name)
 	if n.Name+"/"+n.Address() != gossip.Address(id) {
@@ -77,7 +76,7 @@ func (d delegate) NotifyAlive(n *memberlist.Node) error {
 		return nil
 	}
 	defer d.c.unlockChanged()
-	if !heard { // it is new, and calls all that are here: see exchange
+	if !heard { // wait before dialling: a new node dials all members itself (see exchange)
 		k.next = time.Now().Add(d.c.config.Pace)
 	}
 	if url := describe(n).URL; url != "" && len(k.urls) < maxURLs && !slices.Contains(k.urls, url) {
@@ -106,7 +105,7 @@ func (d delegate) update(n *memberlist.Node, online bool) {
 	if k := d.c.known[m.ID]; k != nil {
 		k.overhear(m)
 		if !online {
-			k.next = time.Time{} // ask it whether that is true
+			k.next = time.Time{} // dial the member now, to check that it is really offline
 			time.AfterFunc(shownOffline, d.c.Changed)
 		}
 	}

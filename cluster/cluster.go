@@ -1,4 +1,4 @@
-// Package cluster lets nodes find each other, ask each other, and see who is here.
+// Package cluster connects the nodes of a team, carries their requests, and tracks which members are online.
 //
 // How a node becomes a member:
 //
@@ -9,23 +9,21 @@
 //     It also watches from now on who is alive.
 //  3. The new node opens a session with everybody it heard of: directly if the other one can
 //     be called, else through a member that relays. The two introduce themselves, so no list is
-//     exchanged again. Only now they count for each other, so nobody can make up members by
-//     talking about them.
+//     exchanged again. Only then do they count as members, so gossip alone cannot invent one.
 //  4. Names and URLs are kept in the state folder. After a restart, and whenever a member is
 //     missing, the node calls these URLs. So no link is needed the next day.
 //  5. In another network, members have other URLs. Config.Nearby finds them on this machine and in
 //     the local network. Whoever is there must still prove the token.
 //
-// How a question travels: [Cluster.Ask] sends it over the session with that member, on a stream
-// that stays open. There the handler of its topic answers it ([Cluster.Handle]). If the session is gone, a new one is opened
-// first, perhaps through another relay. Something large comes with [Cluster.Fetch], on a stream of
-// its own: votes do not wait for it, and after a broken line it goes on where it was.
+// [Cluster.Ask] sends a request over the session with a member, where the handler of its topic answers
+// ([Cluster.Handle]). If the session is gone, a new one is opened first, perhaps through another relay.
+// [Cluster.Fetch] downloads large data on a separate stream, so it does not delay votes, and can be resumed.
 //
-// No loop polls at rest: each change tells the observers ([Cluster.OnChange]), and calls wait for their time.
+// An idle cluster does not poll: changes notify the observers ([Cluster.OnChange]), and redials wait on timers.
 //
-// In this folder: alive.go says who is offline, members.go who counts, news.go what they say about themselves.
-// join.go enters and leaves a team, find.go calls those that are missing, nearby.go looks for those that moved,
-// contacts.go knows their addresses, remove.go changes the token, gate.go is passed by all that features send.
+// Files: alive.go detects offline members, members.go lists members, news.go spreads their metadata, join.go joins and
+// leaves a team, reconnect.go dials missing members, nearby.go discovers new addresses, contacts.go saves addresses,
+// remove.go removes a member and changes the token, and gate.go filters outgoing messages.
 package cluster
 
 import (
@@ -54,19 +52,19 @@ import (
 type Config struct {
 	Machine *machine.Machine // by default this computer
 	Folder  *state.Folder
-	Kind    string        // of the model, shown to the others
-	Local   func() string // http://192.168.1.20:5001: where nodes of the same network reach this one
-	Public  func() string // the URL of its tunnel; "" if it has none
+	Kind    string        // kind of this node's model, shown to other members
+	Local   func() string // returns this node's URL in the local network, such as http://192.168.1.20:5001
+	Public  func() string // returns the URL of this node's tunnel, or "" if it has none
 
-	// Nearby returns URLs at which other members may be, on this machine or in the same network. It may
-	// take a second. Without it, nobody is looked for.
+	// Nearby returns URLs at which other members may be, on this machine or in the same network. It may take a second. If
+	// it is nil, local discovery is off.
 	Nearby func(context.Context) []string
 	Log    *slog.Logger
-	// Held keeps the node away from the members that it knows, until Release. It is for a node that is about to join
-	// another team: its new settings are not meant for the old one.
+	// Held delays all contact with known members until Release is called. Set it if the node is about to join another team,
+	// whose settings the old team should not see.
 	Held bool
-	// Pace is the time between two checks whether a member is alive, and most other times
-	// follow from it. By default it is 2.5 s: a killed node is noticed within 12 s. Tests are faster.
+	// Pace is the interval between liveness probes. Most other intervals are derived from it. The default is 2.5 s, with
+	// which a killed node is noticed within 12 s. Tests use a shorter one.
 	Pace time.Duration
 }
 
@@ -80,30 +78,30 @@ type Cluster struct {
 	gossip   *gossip.Transport
 	list     *memberlist.Memberlist
 	started  time.Time
-	released chan struct{}   // see Config.Held
-	ctx      context.Context // ends with Close
+	released chan struct{}   // closed by Release; see Config.Held
+	ctx      context.Context // cancelled by Close
 	cancel   context.CancelFunc
 	running  sync.WaitGroup
 	changing sync.Mutex        // held while the token changes
-	saving   sync.Mutex        // for saved
-	saved    map[string]string // what the files in the state folder contain
+	saving   sync.Mutex        // guards saved
+	saved    map[string]string // last content written to each state file, by file name
 
-	mu sync.Mutex // for what follows; nothing is called while it is held
+	mu sync.Mutex // guards roster; no callback runs while it is held
 	roster
 }
 
-// Topics of questions between clusters.
+// Topics of the cluster's own messages.
 const (
 	topicBye   = "cluster/bye"
 	topicToken = "cluster/token"
-	topicTeam  = "cluster/team" // since 0.3.0: see roll
-	topicNews  = "cluster/news" // new metadata. 0.1.0 has them from gossip, which some hear late
+	topicTeam  = "cluster/team" // asks for a teamList; since 0.3.0
+	topicNews  = "cluster/news" // announces new metadata; 0.1.0 gets it only by gossip, which can be slow
 )
 
-// forGood is said with topicBye by who leaves the team.
+// forGood is the body of a topicBye message from a node that leaves the team permanently.
 const forGood = "for good"
 
-// New makes a cluster of one. Mount it at GET /gossip, then call Start.
+// New returns a cluster with this node as its only member. Mount it at GET /gossip, then call Start.
 func New(config Config) (*Cluster, error) {
 	if config.Pace == 0 {
 		config.Pace = 2500 * time.Millisecond
@@ -140,7 +138,7 @@ func New(config Config) (*Cluster, error) {
 	return c, err
 }
 
-// Release ends Config.Held. Further calls do nothing.
+// Release lets a node that started with Config.Held contact its members. Further calls do nothing.
 func (c *Cluster) Release() {
 	c.mu.Lock()
 	defer c.unlockChanged()
@@ -160,7 +158,7 @@ func (c *Cluster) isHeld() bool {
 
 // Ask asks a member and waits for its answer.
 func (c *Cluster) Ask(ctx context.Context, id identity.ID, topic Topic, body []byte) ([]byte, error) {
-	if err := c.sessions.Connect(ctx, id); err != nil { // the gate sees only what can leave
+	if err := c.sessions.Connect(ctx, id); err != nil { // connect first, so the gate sees only messages that can be sent
 		return nil, err
 	}
 	body, err := c.pass(ctx, topic, Message{To: id, Body: body})
@@ -170,14 +168,13 @@ func (c *Cluster) Ask(ctx context.Context, id identity.ID, topic Topic, body []b
 	return c.sessions.Ask(ctx, id, topic.Name, body)
 }
 
-// Program returns the version of a member with which there is a session.
+// Program returns the Caucus version of a member, or "" if there is no session with it.
 func (c *Cluster) Program(id identity.ID) string { return c.sessions.Program(id) }
 
-// Fetch asks a member for something large, such as labelled rows or the file of a model. It comes on a
-// stream of its own, so that votes need not wait for it. have tells the member what is here already,
-// for instance since a line broke in the middle; what it means is up to the topic. The handler at the
-// member writes the rest. The caller reads until io.EOF: any other error means that there is more.
-// A member with 0.1.0 gives its whole answer to an Ask instead.
+// Fetch downloads something large from a member, such as labelled rows or a model file. It uses a separate stream, so it
+// does not delay votes. have describes what this node already has, for instance from an interrupted download, in a format
+// that the topic defines. The member's handler writes the rest. Read until io.EOF: any other error means that the data is
+// incomplete. For a member that runs 0.1.0, Fetch falls back to Ask and gets everything.
 func (c *Cluster) Fetch(ctx context.Context, id identity.ID, topic Topic, have []byte) (io.ReadCloser, error) {
 	if err := c.sessions.Connect(ctx, id); err != nil {
 		return nil, err
@@ -189,8 +186,7 @@ func (c *Cluster) Fetch(ctx context.Context, id identity.ID, topic Topic, have [
 	return c.sessions.Fetch(ctx, id, topic.Name, have)
 }
 
-// Tell tells all members something: it comes to their handler of the topic. Nobody answers, and who is
-// not here misses it.
+// Tell broadcasts a message to each member's handler for the topic. There is no reply, and offline members miss it.
 func (c *Cluster) Tell(topic Topic, news []byte) {
 	for id := range c.sessions.Peers() {
 		if body, err := c.pass(c.ctx, topic, Message{To: id, Body: news}); err == nil {
@@ -199,7 +195,7 @@ func (c *Cluster) Tell(topic Topic, news []byte) {
 	}
 }
 
-// Handle says what answers the other members' questions about a topic. Call it before Start.
+// Handle registers the handler for other members' requests on a topic. Call it before Start.
 func (c *Cluster) Handle(topic Topic, h session.Handler) {
 	c.sessions.Handle(topic.Name, func(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 		body, err := h(ctx, from, question)
@@ -210,8 +206,8 @@ func (c *Cluster) Handle(topic Topic, h session.Handler) {
 	})
 }
 
-// HandleFetch says what writes the answer when a member calls Fetch with this topic. It writes all with one
-// call. An error tells the other side that this is not all. Call it before Start.
+// HandleFetch registers the handler for Fetch requests on a topic. h must write its whole answer in one Write. If it
+// returns an error, the requester learns that the data is incomplete. Call it before Start.
 func (c *Cluster) HandleFetch(topic Topic, h func(have []byte, w io.Writer) error) {
 	c.sessions.HandleFetch(topic.Name, func(from identity.ID, have []byte, w io.Writer) error {
 		return h(have, gatedWriter{w, c, from, topic})
@@ -225,15 +221,15 @@ func noAnswer(take func(from identity.ID, body []byte)) session.Handler {
 	}
 }
 
-// OnChange has f called whenever Self, Members, Away or Knows may return something else, and never at rest.
-// f must not block.
+// OnChange registers f to be called whenever the result of Self, Members, Away or Knows may have changed. f is not called
+// while the cluster is idle, and must not block.
 func (c *Cluster) OnChange(f func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.observers = append(c.observers, f)
 }
 
-// unlockChanged ends a change of the roster: it unlocks, and tells the observers.
+// unlockAndNotify unlocks c.mu and notifies the observers. Use it after changing the roster.
 func (c *Cluster) unlockChanged() {
 	observers := c.observers
 	c.mu.Unlock()
@@ -242,14 +238,14 @@ func (c *Cluster) unlockChanged() {
 	}
 }
 
-// Changed tells the observers of a change outside the state. Call it when Config.Local or Config.Public has changed.
+// Changed notifies the observers. Call it when the result of Config.Local or Config.Public has changed.
 func (c *Cluster) Changed() {
 	c.mu.Lock()
 	c.unlockChanged()
 }
 
-// Link returns what lets a new member in. If this node has no tunnel and another one has, it
-// leads there: people in other networks cannot call this one.
+// Link returns the join link for new members. If this node has no tunnel and another member has one, the link points to
+// that member, since people in other networks cannot reach this node.
 func (c *Cluster) Link() identity.Link {
 	token, _ := c.config.Folder.Token()
 	var tunnels []string

@@ -175,7 +175,7 @@ func testRemove(t *sim.T) {
 	ben.sees("")
 	ana.sees("cy")
 	cy.sees("ana")
-	ben.join(ana) // with the new link
+	ben.join(ana) // ben rejoins with the new link
 	ana.sees("ben cy")
 	cy.sees("ana ben")
 }

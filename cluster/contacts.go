@@ -16,27 +16,27 @@ const (
 	contactsFile = "members.json"
 	removedFile  = "removed.json" // since 0.3.0
 	contactsKept = 30 * 24 * time.Hour
-	maxURLs      = 3 // for each node
+	maxURLs      = 3 // URLs remembered per member
 )
 
-// contact is how a member is kept in the state folder.
+// contact is a member's entry in members.json.
 type contact struct {
 	ID   identity.ID `json:"id"`
 	Name string      `json:"name"`
 	URLs []string    `json:"urls"`
-	Seen string      `json:"seen"` // a day such as 2026-12-31
+	Seen string      `json:"seen"` // date of the last session, such as 2026-12-31
 
-	// Since 0.2.0:
-	Typed []string `json:"typed,omitempty"` // those of the URLs that a person typed
-	Left  bool     `json:"left,omitempty"`  // it said goodbye
+	// Typed and Left were added in 0.2.0.
+	Typed []string `json:"typed,omitempty"` // the subset of URLs that the user typed
+	Left  bool     `json:"left,omitempty"`  // the member said goodbye when it stopped
 
-	Missed bool `json:"missed,omitempty"` // as in known; since 0.6.0
+	Missed bool `json:"missed,omitempty"` // this node's token has changed since their last session; since 0.6.0
 }
 
 // HasMembers reports whether the node with this folder was in a team.
 func HasMembers(folder *state.Folder) bool { return len(savedContacts(folder)) > 0 }
 
-// MemberURLs returns where the node with this folder has met other members.
+// MemberURLs returns the URLs of all members that are saved in a state folder.
 func MemberURLs(folder *state.Folder) (urls []string) {
 	for _, saved := range savedContacts(folder) {
 		urls = append(urls, saved.URLs...)
@@ -45,7 +45,7 @@ func MemberURLs(folder *state.Folder) (urls []string) {
 }
 
 func savedContacts(folder *state.Folder) (contacts []contact) {
-	b, _ := os.ReadFile(folder.Path(contactsFile)) // there is none the first time
+	b, _ := os.ReadFile(folder.Path(contactsFile)) // ignore the error: the file is missing at the first start
 	if json.Unmarshal(b, &contacts) != nil {
 		return nil
 	}
@@ -53,7 +53,7 @@ func savedContacts(folder *state.Folder) (contacts []contact) {
 }
 
 func (c *Cluster) load() {
-	removed, _ := os.ReadFile(c.config.Folder.Path(removedFile)) // most teams have none
+	removed, _ := os.ReadFile(c.config.Folder.Path(removedFile)) // ignore the error: most teams have removed nobody
 	json.Unmarshal(removed, &c.removed)
 	c.saved[removedFile] = cmp.Or(string(removed), "null")
 	b, err := os.ReadFile(c.config.Folder.Path(contactsFile))
@@ -81,8 +81,8 @@ func (c *Cluster) load() {
 	}
 }
 
-// keepContacts saves the first contacts at once, so that a node which is killed then finds its team again. Later it
-// waits some seconds for more. Calls do not wait for a slow disk.
+// persistContacts saves the contacts in the background, so a slow disk does not delay dialling. It saves the first contact
+// at once, so a killed node finds its team again. Later changes are batched for a few seconds.
 func (c *Cluster) keepContacts() time.Duration {
 	peers := time.Duration(len(c.sessions.Peers()))
 	c.saveOrWarn()
@@ -90,7 +90,7 @@ func (c *Cluster) keepContacts() time.Duration {
 	return atRest
 }
 
-// unlockForgotten is unlockChanged after members were forgotten. It writes that down first, since Knows waits for it.
+// unlockAndSave is like unlockAndNotify, but saves first. Use it after forgetting members: Knows checks the saved list.
 func (c *Cluster) unlockForgotten() {
 	c.mu.Unlock()
 	c.saveOrWarn()
@@ -103,11 +103,11 @@ func (c *Cluster) saveOrWarn() {
 	}
 }
 
-// KeepContacts names the members that are not forgotten, however long they are away. Call it before Start.
+// KeepContacts sets a predicate for members that are never forgotten, however long they are away. Call it before Start.
 func (c *Cluster) KeepContacts(of func(identity.ID) bool) { c.keeps = of }
 
-// save writes the contacts if they changed. It leaves out who was last here 30 days before the last one who was. The
-// clock does not decide that, so a team outlasts a summer, and a start with a wrong date.
+// save writes the contacts if they changed. It drops members last seen over 30 days before the most recently seen one. It
+// does not compare with today's date, so a team survives a summer break or a wrong clock.
 func (c *Cluster) save() error {
 	c.saving.Lock()
 	defer c.saving.Unlock()
@@ -139,12 +139,11 @@ func (c *Cluster) write(file string, content any) error {
 	if err != nil || string(b) == c.saved[file] {
 		return err
 	}
-	c.saved[file] = string(b) // also if it cannot be written yet: one warning is enough
+	c.saved[file] = string(b) // set even if the write fails: the folder retries, and one warning is enough
 	return c.config.Folder.Keep(file, b)
 }
 
-// addURL puts a URL to the front. It comes from a link that a person typed, from the local network, or from the member
-// itself. Those of last time are read by load.
+// addURL makes url the first one to dial. URLs come from typed links, local discovery, or the member itself.
 func (k *known) addURL(url string) {
 	if url != "" {
 		urls := append([]string{url}, slices.DeleteFunc(slices.Clone(k.urls), func(old string) bool { return old == url })...)

@@ -11,8 +11,7 @@ import (
 	"caucus/cluster/session"
 )
 
-// Start calls the members of the last days, and from now on everybody who is missing. It ends
-// with ctx or with Close.
+// Start starts the background loops, which dial saved and missing members. They run until ctx ends or Close is called.
 func (c *Cluster) Start(ctx context.Context) error {
 	if err := c.save(); err != nil {
 		return fmt.Errorf("cannot write into the state folder: %w", err)
@@ -32,11 +31,11 @@ func (c *Cluster) Start(ctx context.Context) error {
 	return nil
 }
 
-// atRest is when to look again if nothing is due.
+// idleInterval is the delay that a background task returns when it has nothing scheduled.
 const atRest = time.Hour
 
-// watch calls look now, after each change, and when the time that it returns is over. In a large team it rests in
-// between, so that one look is for many changes.
+// watch runs task in the background: now, after each change of the roster, and after the delay that task returns. In a
+// large team it pauses between runs, so that one run handles many changes.
 func (c *Cluster) watch(look func() (next time.Duration)) {
 	changed := make(chan struct{}, 1)
 	c.OnChange(func() {
@@ -65,8 +64,7 @@ func (c *Cluster) pause(d time.Duration) {
 	}
 }
 
-// Wake calls all missing members now, because somebody asks a question here. More than one call
-// in 30 s does nothing.
+// Wake dials all missing members now, at most once in 30 s. The node calls it when it gets a question.
 func (c *Cluster) Wake() {
 	c.mu.Lock()
 	rested := time.Since(c.woken) > 12*c.config.Pace
@@ -76,7 +74,7 @@ func (c *Cluster) Wake() {
 	}
 }
 
-// wake calls all missing members now: at the start, in another network, and when Wake says so.
+// wake makes all missing members due for dialling. It runs at the start, after a network change, and from Wake.
 func (c *Cluster) wake() {
 	c.mu.Lock()
 	defer c.unlockChanged()
@@ -88,7 +86,7 @@ func (c *Cluster) wake() {
 	}
 }
 
-// callMissing calls those that are not here and whose next call is due.
+// callMissing dials the missing members whose next attempt is due, and returns the delay until the next one.
 func (c *Cluster) callMissing() time.Duration {
 	if c.isHeld() {
 		return atRest
@@ -99,26 +97,26 @@ func (c *Cluster) callMissing() time.Duration {
 	now, next, asked := time.Now(), atRest, false
 	for id, k := range c.known {
 		relay, here := connected[id]
-		if here && k.met { // else it has just left
+		if here && k.met { // a connected member without k.met has just left the team
 			k.seen, k.missed = now, false
 		}
 		_, alive := c.alive[id]
-		// The longer it is away, the longer is the pause: from 10 s to 5 minutes.
+		// Back off from 10 s to 5 minutes, the longer the member is away.
 		away := min(now.Sub(k.seen), now.Sub(c.started))
 		call, pause := c.connect, min(max(4*c.config.Pace, away/10), 5*time.Minute)
-		if len(connected) == 0 || alive && !here { // perhaps only a tunnel is down, and nobody can call this node
+		if len(connected) == 0 || alive && !here { // retry sooner: a tunnel may be down, so that nobody can dial this node
 			pause = min(max(2*c.config.Pace, away/60), 5*time.Minute)
 		}
-		exchanges := here && (!alive || c.lists < 2) // the first list lacks those who joined at the same moment
+		exchanges := here && (!alive || c.lists < 2) // get two member lists: the first lacks simultaneous joiners
 		switch {
 		case exchanges:
 			call = c.exchange
 		case here && relay == "":
 			continue
-		case here: // perhaps there is a way without the relay by now
+		case here: // connected through a relay; a direct connection may work by now
 			call, pause = c.callDirectly, 5*time.Minute
 		}
-		if !now.Before(k.next) && !(exchanges && asked) { // the answer of one is about all
+		if !now.Before(k.next) && !(exchanges && asked) { // one exchange per pass is enough: it covers all members
 			k.next, asked = now.Add(pause), asked || exchanges
 			c.running.Go(func() { call(id) })
 		}
@@ -129,11 +127,10 @@ func (c *Cluster) callMissing() time.Duration {
 
 func (c *Cluster) callDirectly(id identity.ID) { c.sessions.Call(c.ctx, id) }
 
-// exchange lets memberlist exchange with a member all that both know about the others. Who asked for it
-// calls those that are new to it.
+// exchange swaps member lists with a member (memberlist's push/pull), then schedules dialling the newly learnt nodes.
 func (c *Cluster) exchange(id identity.ID) {
 	if _, err := c.list.Join([]string{gossip.Address(id)}); err != nil {
-		c.sessions.Drop(id) // it is there, but does not answer
+		c.sessions.Drop(id) // the member has a session, but does not answer
 		return
 	}
 	c.mu.Lock()
@@ -158,7 +155,7 @@ func (c *Cluster) connect(id identity.ID) {
 	if k.missed && errors.Is(err, session.ErrToken) && !errors.Is(err, session.ErrNewer) {
 		err = session.ErrOlder
 	}
-	if errors.Is(k.Problem, session.ErrNewer) || k.Problem != nil && k.Problem.Error() == err.Error() { // a new token stays new while its member is off
+	if errors.Is(k.Problem, session.ErrNewer) || k.Problem != nil && k.Problem.Error() == err.Error() { // nothing new; ErrNewer stays while the member is offline
 		c.mu.Unlock()
 		return
 	}
@@ -169,12 +166,12 @@ func (c *Cluster) connect(id identity.ID) {
 	}
 	k.Problem = err
 	if k.seen.IsZero() {
-		delete(c.known, id) // if it exists, we will hear of it again
+		delete(c.known, id) // known only from gossip, which will repeat it if the node exists
 	}
 }
 
-// giveUp calls a member offline if its session ended as long ago as memberlist needs to notice one killed node. Call it
-// after a call has failed, directly and through relays.
+// giveUp marks a member as offline once it has had no session for 5 * Pace, the time that memberlist needs to notice a
+// killed node. Call it after dialling has failed, both directly and through relays.
 func (c *Cluster) giveUp(id identity.ID) {
 	_, isBack := c.sessions.Peers()[id]
 	c.mu.Lock()

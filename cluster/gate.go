@@ -7,32 +7,32 @@ import (
 	"caucus/cluster/identity"
 )
 
-// A Topic is what members ask each other about. It says what its messages carry, so that the gate can judge them.
+// A Topic is a type of request between members. Question and Answer describe its messages to the Gate.
 type Topic struct {
 	Name             string // a short word such as "vote"
 	Question, Answer Content
 }
 
-// A Content says what a message carries, and how many of that. The words for it are those of the gate.
+// A Content returns which kind of data a message body carries, and how many items. The Gate defines the kinds.
 type Content func(ctx context.Context, body []byte) (what string, n int)
 
-// One is the Content of messages that carry one thing each.
+// One returns the Content for messages that always carry one item of the given kind.
 func One(what string) Content {
 	return func(context.Context, []byte) (string, int) { return what, 1 }
 }
 
-// A Message is what a feature is about to send to a member.
+// A Message is an outgoing message to a member, as the Gate sees it.
 type Message struct {
 	To     identity.ID
 	Topic  string
-	Answer bool   // the member has asked for it
-	Body   []byte // of the answer to a Fetch: what its handler writes at once
-	What   string // as its topic says; "" if that says nothing
+	Answer bool   // the message is a reply to the member's request
+	Body   []byte // for a reply to Fetch, the bytes of one Write
+	What   string // kind of data, from the topic's Content; "" if the topic has none
 	Count  int
 }
 
-// A Gate sees every message of every feature. It returns the body to send, or an error that keeps the message at
-// home. Names, addresses and News belong to the cluster itself, and don't pass it.
+// A Gate filters all outgoing messages of the core and the add-ons. It returns the body to send, or an error to block the
+// message. The cluster's own messages (names, addresses and News) do not go through it.
 type Gate func(Message) ([]byte, error)
 
 // SetGate sets the gate. Call it before Start.
@@ -40,7 +40,7 @@ func (c *Cluster) SetGate(g Gate) { c.gate = g }
 
 func openGate(m Message) ([]byte, error) { return m.Body, nil }
 
-// pass shows a message of a topic to the gate.
+// applyGate fills in the topic and content of m, and returns the gate's result for it.
 func (c *Cluster) pass(ctx context.Context, topic Topic, m Message) ([]byte, error) {
 	content := topic.Question
 	if m.Answer {
@@ -53,7 +53,7 @@ func (c *Cluster) pass(ctx context.Context, topic Topic, m Message) ([]byte, err
 	return c.gate(m)
 }
 
-// gatedWriter lets the answer to a Fetch pass the gate.
+// gatedWriter sends each write of a Fetch handler through the gate.
 type gatedWriter struct {
 	io.Writer
 	cluster *Cluster

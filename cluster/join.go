@@ -15,7 +15,7 @@ import (
 	"caucus/cluster/state"
 )
 
-// Join makes this node a member of the cluster to which the link leads. A person typed the link.
+// Join joins the cluster that link points to. The link must come from the user, since it may be dialled through a proxy.
 func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 	own, _ := c.config.Folder.Token()
 	token, before := own, c.roll().Members
@@ -27,7 +27,7 @@ func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 	c.mu.Unlock()
 	id, number, err := c.sessions.Join(ctx, link.URL, token)
 	if errors.Is(err, session.ErrToken) && token != own {
-		// The link may be older than the removal of a member, of which this node knows.
+		// The link's token may be outdated by the removal of a member, so try this node's token.
 		id, number, err = c.sessions.Join(ctx, link.URL, own)
 		token = own
 	}
@@ -45,16 +45,16 @@ func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 	c.entry(id).addURL(link.URL)
 	c.mu.Unlock()
 	c.exchange(id)
-	c.saveOrWarn() // who is in, and is killed, finds the team again
+	c.saveOrWarn() // save now, so that a node killed right after joining finds its team again
 	return nil
 }
 
-// Knock returns the error that Join would return now, but joins nobody.
+// CheckJoin is a dry run of Join: it returns the error that Join would return now.
 func (c *Cluster) Knock(ctx context.Context, link identity.Link) error {
 	return knock(ctx, c.config.Machine, c.config.Folder, c.sessions, link)
 }
 
-// Knock is Cluster.Knock for a node that has not started yet.
+// CheckJoin is like Cluster.CheckJoin, for a node that has not started yet.
 func Knock(ctx context.Context, m *machine.Machine, folder *state.Folder, link identity.Link) error {
 	sessions := session.New(session.Config{Folder: folder})
 	defer sessions.Close()
@@ -81,7 +81,7 @@ func knock(ctx context.Context, m *machine.Machine, folder *state.Folder, sessio
 	return with(own)
 }
 
-// enter takes the token of the node id, and ends the sessions with all others.
+// adoptToken switches to a new token, and closes all sessions except the one with the node id.
 func (c *Cluster) enter(id identity.ID, token identity.Token, number uint64) error {
 	c.changing.Lock()
 	defer c.changing.Unlock()
@@ -94,7 +94,7 @@ func (c *Cluster) enter(id identity.ID, token identity.Token, number uint64) err
 	return err
 }
 
-// roll says who belongs to a team, for a node that comes with a new link.
+// teamList lists a team's current and removed members. A node asks for it after joining with a new token.
 type roll struct {
 	Members []identity.ID `json:"members"`
 	Removed []identity.ID `json:"removed"`
@@ -113,12 +113,12 @@ func (c *Cluster) tellRoll(context.Context, identity.ID, []byte) ([]byte, error)
 	return json.Marshal(c.roll())
 }
 
-// compareRolls forgets those of the members before a new link that are none now. If the node behind the link is one
-// of them, or knows one, it is the same team: then all stay that were not removed.
+// reconcileMembers prunes the former members (before) after joining the node id with a new token. If id is or knows one of
+// them, the team is the same, and only removed members are forgotten. Otherwise all of them are.
 func (c *Cluster) compareRolls(ctx context.Context, id identity.ID, before []identity.ID) {
 	ctx, cancel := context.WithTimeout(ctx, session.Patience)
 	defer cancel()
-	var theirs roll // stays empty with 0.1.0 and 0.2.0
+	var theirs roll // stays empty if the peer runs 0.1.0 or 0.2.0
 	if answer, err := c.sessions.Ask(ctx, id, topicTeam, nil); err == nil && len(answer) < 64<<10 {
 		json.Unmarshal(answer, &theirs)
 	}
@@ -136,22 +136,21 @@ func (c *Cluster) compareRolls(ctx context.Context, id identity.ID, before []ide
 	c.forgetRefusals()
 }
 
-// forgetRefusals is for a new token: members may have refused the old one, so all are called again.
+// forgetRefusals makes all members due for dialling after a token change, since they may have refused the old token.
 func (s *roster) forgetRefusals() {
 	for _, k := range s.known {
 		k.Problem, k.next, k.missed = nil, time.Time{}, true
 	}
 }
 
-// Leave takes this node out of its team for good. The others forget it, and it forgets them: it is a
-// cluster of one then, with a token of its own.
+// Leave takes this node out of its team permanently. Both sides forget each other, and the node gets a new token.
 func (c *Cluster) Leave() error {
-	c.forgetAll() // before the token changes: who is killed in between must not wait for a team that it cannot enter
+	c.forgetAll() // forget first: if killed after the token change, the node would wait for a team that it cannot enter
 	token := identity.NewToken()
-	c.config.Folder.SetToken(token, 0) // before the goodbye, or a call that is on its way would make it known again; enter has the error
+	c.config.Folder.SetToken(token, 0) // before the goodbye, or a dial in progress could rejoin; adoptToken reports errors
 	c.sayBye(forGood)
 	err := c.enter("", token, 0)
-	c.forgetAll() // somebody may have called meanwhile
+	c.forgetAll() // again, since a member may have connected meanwhile
 	return err
 }
 

@@ -215,14 +215,14 @@ func TestStrangersGiveWay(t *testing.T) {
 		return closed
 	}
 	neighbours := hold("192.168.1.20:1000", 9)
-	tunnel := hold("127.0.0.9:1000", 9) // it calls the name of this machine, which may be 127.0.1.1
+	tunnel := hold("127.0.0.9:1000", 9) // a tunnel dials this machine's host name, which may resolve to 127.0.1.1
 	alone, crowd := hold("203.0.113.8:1000", 1), hold("203.0.113.7:1000", 9)
 	select {
 	case <-neighbours:
 		t.Error("nodes of this machine cut each other off")
 	case <-tunnel:
 		t.Error("those who come through a tunnel cut each other off")
-	case <-alone: // its time was over
+	case <-alone: // the handshake timed out
 		t.Error("one address can hold any number of connections")
 	case first := <-crowd:
 		if first == 8 {

@@ -15,55 +15,55 @@ import (
 type Member struct {
 	ID      identity.ID
 	Name    string
-	Program string // version of its program, such as 0.1.0; "" if it was not here since this node started
-	Kind    string // of its model
+	Program string // Caucus version, such as 0.1.0; "" if the member has not connected since this node started
+	Kind    string // kind of the member's model
 	URL     string // where others can reach it
-	Version uint32 // changes with its model
-	News    News   // about its labels
+	Version uint32 // changes whenever the member's model does
+	News    News   // summary of the member's labelled rows
 	Online  bool
-	Left    bool      // it said goodbye, so nobody waits for it
-	Since   time.Time // it is online or offline
-	Via     string    // name of the member that relays to it
-	Problem error     // why the last call failed; nil if it is here, or was not called yet
+	Left    bool      // the member said goodbye, so nobody waits for it
+	Since   time.Time // when the member went online or offline
+	Via     string    // name of the relay to this member; "" for a direct session
+	Problem error     // why the last dial failed; nil if the member is connected or was not dialled yet
 }
 
-// shownOffline is how long a member that is gone still counts as missing.
+// shownOffline is how long Members still lists a member that went offline.
 const shownOffline = 10 * time.Minute
 
-// roster is what changes while the cluster runs.
+// roster is the mutable state of a Cluster.
 type roster struct {
-	alive     map[identity.ID]Member // a copy of what memberlist says
+	alive     map[identity.ID]Member // the nodes that memberlist reports as alive
 	known     map[identity.ID]*known
-	filed     []contact              // what the state folder says of them: see Knows
-	keeps     func(identity.ID) bool // see KeepContacts
-	removed   []identity.ID          // from the team, the newest last
-	version   uint32                 // of this node's model
-	isKnown   bool                   // the cluster has started or had a session, so somebody may have seen that version
-	news      News                   // about its labels
+	filed     []contact              // the contacts as last saved; see Knows
+	keeps     func(identity.ID) bool // reports whether a member must never be forgotten; see KeepContacts
+	removed   []identity.ID          // members removed from the team, the newest last
+	version   uint32                 // version of this node's model
+	isKnown   bool                   // the cluster has started or had a session, so others may have seen version
+	news      News                   // summary of this node's labelled rows
 	observers []func()
-	woken     time.Time       // when all missing members were called at once
-	lists     int             // how many members have told this node about all others
-	typed     map[string]bool // URLs that a person typed: a web proxy may lead there
+	woken     time.Time       // when wake last ran
+	lists     int             // number of member lists that exchange has received
+	typed     map[string]bool // URLs that the user typed; only these may be dialled through a web proxy
 }
 
-// known is what this node knows about another one.
+// peerState is what this node knows about another node.
 type known struct {
-	Member            // but Online and Via, which Members works out
-	met     bool      // there was a session since this node started: it counts
-	urls    []string  // where it may be called, the newest first: see addURL
-	nearby  string    // where it was found in the local network; "" when the session has ended
-	seen    time.Time // with a session, at least that day; zero if others only talked about it
-	next    time.Time // to call it, if it is not here then
-	givenUp time.Time // when calls to it had failed for long enough to call it offline; zero since its last session began
-	missed  bool      // this node has got a new token since their last session
-	hasTold bool      // it has told its news itself, and its session has not ended since
+	Member            // Online and Via are not stored here: Cluster.others computes them
+	met     bool      // the peer has had a session since this node started, so it counts as a member
+	urls    []string  // URLs to dial, the newest first; see addURL
+	nearby  string    // URL found by local discovery; "" once the session has ended
+	seen    time.Time // when the peer last had a session, at least to the day; zero if known only from gossip
+	next    time.Time // when to dial the peer next, if it is not connected by then
+	givenUp time.Time // when failed dials marked the peer as offline; reset by a new session
+	missed  bool      // this node's token has changed since their last session
+	hasTold bool      // the peer has sent its metadata directly during the current session
 }
 
-// nearVersions is how far apart two versions of one start may be. They count up, and begin at random with each start.
+// maxVersionGap bounds the distance between two model versions of one run. Each run counts up from a random number.
 const nearVersions = 100
 
-// overhear takes what memberlist says. That may be from before a restart, or have an old URL. So once the member has told
-// its news itself, gossip counts only if it is clearly newer.
+// applyGossip stores metadata from memberlist, which may predate a restart or have an old URL. So once the peer has sent
+// its metadata directly, gossip is used only if it is clearly newer.
 func (k *known) overhear(m Member) {
 	ahead := m.Version - k.Version
 	isNewer := 0 < ahead && ahead < nearVersions || ahead == 0 && m.News.Turn > k.News.Turn
@@ -74,21 +74,20 @@ func (k *known) overhear(m Member) {
 	k.hear(m)
 }
 
-// hear takes news. They come by gossip and directly, so older ones may come last.
+// applyMetadata stores a peer's metadata unless it is stale. Gossip and direct messages can arrive out of order.
 func (k *known) hear(m Member) {
 	if behind := k.Version - m.Version; 0 < behind && behind < nearVersions || behind == 0 && m.News.Turn < k.News.Turn {
 		k.Since = m.Since
 		return
 	}
-	if k.URL != "" && k.URL != m.URL { // perhaps its tunnel has opened, and it needs no relay any more
+	if k.URL != "" && k.URL != m.URL { // dial a new URL now: it may be a tunnel that makes the relay unnecessary
 		k.next = time.Time{}
 	}
 	k.Kind, k.URL, k.Version, k.News, k.Since = m.Kind, m.URL, m.Version, m.News, m.Since
 	k.addURL(m.URL)
 }
 
-// entry returns what is known about a node. If there is too much, it forgets the node that was
-// not here for the longest time.
+// entry returns the state of a peer, creating it if needed. If the map is full, it evicts the least recently seen peer.
 func (s *roster) entry(id identity.ID) *known {
 	if k := s.known[id]; k != nil {
 		return k
@@ -111,7 +110,7 @@ func (c *Cluster) Self() Member {
 	return Member{ID: c.self, Name: c.config.Folder.Name(), Kind: c.config.Kind, Program: caucus.Version, URL: c.url(), Version: version, News: news, Online: true}
 }
 
-// others returns the known nodes that pass a test, by name. The test may change what is returned.
+// others returns the known peers for which test returns true, sorted by name. test may modify m.
 func (c *Cluster) others(test func(m *Member, k *known, hasSession bool) bool) (members []Member) {
 	connected := c.sessions.Peers()
 	c.mu.Lock()
@@ -135,24 +134,22 @@ func (c *Cluster) others(test func(m *Member, k *known, hasSession bool) bool) (
 	return members
 }
 
-// wasHere passes all members that are not forgotten (see save), whether they are here or not.
+// wasSeen is a filter for Cluster.others. It selects all peers that ever had a session, online or not.
 func wasHere(_ *Member, k *known, _ bool) bool { return !k.seen.IsZero() }
 
-// Members returns the others that count: who is online, and who is gone for less than 10
-// minutes without a goodbye.
+// Members returns the other members that are online, or went offline in the last 10 minutes without a goodbye.
 func (c *Cluster) Members() []Member {
 	members, _ := c.MembersAndAway()
 	return members
 }
 
-// Away returns the members that are not here, or not yet. Some of them said goodbye; the others
-// may come back at any moment.
+// Away returns the known members that are not connected. Unless they said goodbye, they may be back at any moment.
 func (c *Cluster) Away() []Member {
 	_, away := c.MembersAndAway()
 	return away
 }
 
-// MembersAndAway returns both lists as they are at one moment. Each member that this node knows is in one of them at least.
+// MembersAndAway returns Members and Away from one snapshot. Every known member is in at least one of the lists.
 func (c *Cluster) MembersAndAway() (members, away []Member) {
 	members = c.others(func(m *Member, k *known, hasSession bool) bool {
 		counts := k.met && !k.Left && !m.Since.IsZero() && (m.Online || time.Since(m.Since) <= shownOffline)
@@ -169,14 +166,14 @@ func (c *Cluster) MembersAndAway() (members, away []Member) {
 
 func byName(a, b Member) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) }
 
-// Coming returns how many nodes this one has heard of, and is about to meet.
+// Coming returns the number of nodes that are known from gossip, but have not had a session yet.
 func (c *Cluster) Coming() int {
 	return len(c.others(func(_ *Member, k *known, _ bool) bool { return k.seen.IsZero() }))
 }
 
-// Knows reports whether a node was in the team, and has neither left for good nor been forgotten. That counts only
-// once it is written down, or the disk has failed: the callers delete cards and copies, and a node that is killed in
-// between would wait for members of whom it has nothing.
+// Knows reports whether a node has been a member, and has neither left permanently nor been forgotten. It turns false only
+// after the change was saved, or saving failed. Callers then delete the member's card and lent copy. If they did so
+// earlier, a crash could leave this node waiting for a member whose files are gone.
 func (c *Cluster) Knows(id identity.ID) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -194,7 +191,7 @@ func (c *Cluster) Name(id identity.ID) string {
 	return ""
 }
 
-// met notes that a session begins.
+// onSessionStart marks a peer as connected, and sends it this node's metadata.
 func (c *Cluster) met(id identity.ID, name, program string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -203,20 +200,20 @@ func (c *Cluster) met(id identity.ID, name, program string) {
 		k.overhear(m)
 	}
 	k.Name, k.Program, k.Left, k.Problem = printable(name), printable(program), false, nil
-	c.removed = slices.DeleteFunc(c.removed, func(other identity.ID) bool { return other == id }) // it has got a new link
+	c.removed = slices.DeleteFunc(c.removed, func(other identity.ID) bool { return other == id }) // a removed member was invited again
 	k.met, k.missed, k.seen, k.givenUp, c.isKnown = true, false, time.Now(), time.Time{}, true
-	k.next = k.seen.Add(2 * c.config.Pace) // memberlist needs a moment to hear of it
+	k.next = k.seen.Add(2 * c.config.Pace) // give memberlist a moment to learn of the peer
 	if c.lists == 0 {
 		k.next = k.seen
 	}
 	c.running.Go(func() {
 		c.Changed()
 		c.gossip.Introduce(id, c.metadata())
-		c.sessions.Tell(id, topicNews, c.metadata()) // memberlist may still believe what it heard before a restart
+		c.sessions.Tell(id, topicNews, c.metadata()) // the peer's memberlist may have metadata from before a restart
 	})
 }
 
-// lost notes that a session ended.
+// onSessionEnd records when the peer was last seen, and schedules a redial.
 func (c *Cluster) lost(id identity.ID) {
 	c.mu.Lock()
 	defer c.unlockChanged()
@@ -225,7 +222,7 @@ func (c *Cluster) lost(id identity.ID) {
 	}
 }
 
-// left notes that a member says goodbye.
+// onGoodbye handles a topicBye message.
 func (c *Cluster) left(id identity.ID, how []byte) {
 	c.mu.Lock()
 	if string(how) == forGood {

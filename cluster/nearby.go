@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// lookNearby returns what looks for members that have another address than last time. It does so while somebody is
-// missing: all the time in the first minute after wake, and then once a minute. In a large team only some
-// look, by chance, because whoever finds somebody tells the others.
+// discoveryTask returns the background task that finds members whose address has changed. While a member is missing, it
+// searches continuously for a minute after wake, then once a minute. In a large team only a random few nodes search,
+// because gossip spreads what they find.
 func (c *Cluster) lookNearby() func() time.Duration {
 	minute, last := 24*c.config.Pace, time.Time{}
 	return func() time.Duration {
@@ -29,8 +29,7 @@ func (c *Cluster) lookNearby() func() time.Duration {
 	}
 }
 
-// callNearby calls nodes that may be of this team, until one can prove the token. That one knows where the
-// others are.
+// callNearby dials the URLs until a node proves that it has the team's token, and gets the member list from that node.
 func (c *Cluster) callNearby(urls []string) {
 	token, _ := c.config.Folder.Token()
 	rand.Shuffle(len(urls), func(i, j int) { urls[i], urls[j] = urls[j], urls[i] })

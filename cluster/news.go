@@ -13,21 +13,21 @@ import (
 	"caucus/cluster/reach"
 )
 
-// News says what labelled rows a member has.
+// News summarises a member's labelled rows, so that others know when to fetch them.
 type News struct {
 	Labels  int    `json:"labels"`
-	Version uint32 `json:"version"` // differs when the labels do
+	Version uint32 `json:"version"` // changes whenever the labelled rows do
 
-	// Turn grows with each change; it is 0 before 0.7.0. It tells late news from new ones. And who has fetched rows just
-	// before an undo sees that they are old, although the version is the same again. So that this holds across a
-	// restart, each start counts from another number.
+	// Turn is a sequence number that grows with each change; it is 0 before 0.7.0. It orders updates that arrive late. It
+	// also shows that rows fetched just before an undo are stale, although Version is back at its old value. Each run
+	// counts from a random number, so that this works across restarts.
 	Turn uint32 `json:"turn,omitzero"`
 }
 
-// ModelChanged tells the others that this node's model is another one now.
+// ModelChanged tells the other members that this node has a new model.
 func (c *Cluster) ModelChanged() {
 	c.mu.Lock()
-	if c.isKnown { // else gossip would tell everybody of this node twice
+	if c.isKnown { // before the first announcement, a new version would only double the gossip
 		c.version++
 	}
 	c.unlockChanged()
@@ -44,8 +44,8 @@ func (c *Cluster) SetNews(news News) {
 	c.unlockChanged()
 }
 
-// tellNews returns what tells the others whenever this node has other metadata. In another network, it also looks
-// who can still be reached.
+// announceTask returns the background task that broadcasts this node's metadata when it changes. If the local address has
+// changed, the task also checks all sessions and dials missing members.
 func (c *Cluster) tellNews() func() time.Duration {
 	told, address := c.list.LocalNode().Meta, c.config.Local()
 	return func() time.Duration {
@@ -59,13 +59,13 @@ func (c *Cluster) tellNews() func() time.Duration {
 			for id := range c.sessions.Peers() {
 				c.sessions.Tell(id, topicNews, now)
 			}
-			c.list.UpdateNode(time.Nanosecond) // gossip goes on without anybody waiting
+			c.list.UpdateNode(time.Nanosecond) // don't wait: the broadcast continues after the timeout
 		}
 		return atRest
 	}
 }
 
-// metadata is what memberlist spreads about each node. Any member can change it on the way.
+// metadata is what memberlist spreads about each node. It is not signed, so any member can alter it.
 type metadata struct {
 	Kind    string `json:"kind,omitempty"`
 	URL     string `json:"url,omitempty"`
@@ -82,7 +82,7 @@ func (c *Cluster) metadata() []byte {
 	return b
 }
 
-// describe reads the metadata of a node. Any member can have written them.
+// parseMetadata decodes and sanitises a node's metadata, which any member could have forged.
 func describe(n *memberlist.Node) Member {
 	var data metadata
 	json.Unmarshal(n.Meta, &data)
@@ -95,7 +95,7 @@ func describe(n *memberlist.Node) Member {
 
 func printable(s string) string { return reach.Printable(s, 64) }
 
-// takeNews takes what a member says about itself.
+// onNews handles a topicNews message, in which a member sends its own metadata.
 func (c *Cluster) takeNews(from identity.ID, metadata []byte) {
 	m := describe(&memberlist.Node{Name: string(from), Meta: metadata})
 	c.mu.Lock()

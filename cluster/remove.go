@@ -33,7 +33,7 @@ func (c *Cluster) Remove(ctx context.Context, nameOrID string) (removed Member, 
 	c.changing.Lock()
 	_, number := c.config.Folder.Token()
 	token := identity.NewToken()
-	err = c.changeToken(token, number+1, removed.ID) // it counts even if it cannot be written
+	err = c.changeToken(token, number+1, removed.ID) // the new token takes effect even if saving it fails
 	c.changing.Unlock()
 	message, _ := json.Marshal(newToken{token.String(), number + 1, removed.ID})
 
@@ -85,9 +85,8 @@ func (c *Cluster) find(nameOrID string) (Member, error) {
 	return found[0], nil
 }
 
-// takeToken accepts a new token from a member, and passes it on. Only the next number counts, so an old message
-// changes nothing. Two members may remove somebody at the same moment: then the smaller token
-// wins everywhere.
+// onNewToken accepts a new token from a member, and forwards it. It must have the next number, so an old message changes
+// nothing. If two members remove somebody at the same moment, the smaller token wins everywhere.
 func (c *Cluster) takeToken(from identity.ID, message []byte) error {
 	var m newToken
 	if err := json.Unmarshal(message, &m); err != nil {
@@ -102,14 +101,14 @@ func (c *Cluster) takeToken(from identity.ID, message []byte) error {
 	own, number := c.config.Folder.Token()
 	switch {
 	case m.Number == number && token == own:
-		return nil // told twice
+		return nil // duplicate message
 	case m.Number == number+1, m.Number == number && bytes.Compare(token[:], own[:]) < 0:
 	default:
 		return fmt.Errorf("the new token has the number %d, but the one here has %d", m.Number, number)
 	}
 	c.config.Log.Info("a member was removed", "id", m.Removed, "by", from)
 	err = c.changeToken(token, m.Number, m.Removed)
-	for id := range c.sessions.Peers() { // who has removed may be gone before it has told all
+	for id := range c.sessions.Peers() { // forward the token: the sender may go offline before it has told everyone
 		if id != from && id != m.Removed {
 			c.sessions.Tell(id, topicToken, message)
 		}
@@ -117,8 +116,7 @@ func (c *Cluster) takeToken(from identity.ID, message []byte) error {
 	return err
 }
 
-// changeToken ends the session with the removed node after the token is another one, so that it
-// cannot begin a new session with the old token.
+// changeToken sets the new token before it disconnects the removed node, so that the node cannot reconnect.
 func (c *Cluster) changeToken(token identity.Token, number uint64, removed identity.ID) error {
 	err := c.config.Folder.SetToken(token, number)
 	c.sessions.Drop(removed)
@@ -129,7 +127,7 @@ func (c *Cluster) changeToken(token identity.Token, number uint64, removed ident
 	return err
 }
 
-// remove forgets a member, and keeps its id for those who are away now.
+// remove forgets a member, and records its id so that members who are offline can learn of the removal.
 func (s *roster) remove(id identity.ID) {
 	delete(s.known, id)
 	if _, err := identity.ParseID(string(id)); err == nil && !slices.Contains(s.removed, id) {

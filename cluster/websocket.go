@@ -17,8 +17,7 @@ import (
 	"caucus/cluster/session"
 )
 
-// ServeHTTP takes sessions of other nodes. They come as WebSockets, because a tunnel passes
-// nothing else, and counts requests.
+// ServeHTTP accepts sessions from other nodes. They use WebSockets, because tunnels only pass HTTP, and count requests.
 func (c *Cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	select {
 	case <-c.released:
@@ -28,12 +27,12 @@ func (c *Cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	ws, err := new(websocket.Upgrader).Upgrade(w, r, nil)
 	if err != nil {
-		return // Upgrade has answered
+		return // Upgrade has already sent an error response
 	}
 	address, _, _ := net.SplitHostPort(r.RemoteAddr)
 	own, _, _ := net.SplitHostPort(r.Context().Value(http.LocalAddrContextKey).(net.Addr).String())
 	if address == own || net.ParseIP(address).IsLoopback() {
-		address = "" // it is another node of this machine, or it comes through a tunnel from anywhere
+		address = "" // origin unknown: another node on this machine, or anyone behind a tunnel
 	}
 	v := visitor{newSocket(ws), address}
 	c.visitors.enter(v)
@@ -41,8 +40,8 @@ func (c *Cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c.sessions.Accept(v.conn)
 }
 
-// visitors are the connections that have not proved the token yet. If there are too many, the
-// oldest one gives way. So nobody can shut out newcomers by holding connections.
+// pendingConns holds the connections that have not authenticated yet. If there are too many, the oldest is closed, so
+// nobody can lock out new members by holding connections open.
 type visitors struct {
 	mu  sync.Mutex
 	all []visitor
@@ -50,7 +49,7 @@ type visitors struct {
 
 type visitor struct {
 	conn    net.Conn
-	address string // "" if it is unknown
+	address string // remote IP address; "" if unknown
 }
 
 const (
@@ -100,7 +99,7 @@ func dial(ctx context.Context, m *machine.Machine, url string, isTyped bool) (ne
 		TLSClientConfig:  m.TLS,
 		HandshakeTimeout: session.Patience,
 	}
-	if isTyped { // a proxy would call what another member says without asking us
+	if isTyped { // a proxy bypasses the address check, so use it only for URLs that the user typed
 		dialer.Proxy = m.Proxy
 	}
 	header := http.Header{"Ngrok-Skip-Browser-Warning": {"1"}}
@@ -111,7 +110,7 @@ func dial(ctx context.Context, m *machine.Machine, url string, isTyped bool) (ne
 	if resp == nil {
 		return nil, fmt.Errorf("no node answers at %s: %s", url, reach.NetworkProblem(err))
 	}
-	body, _ := io.ReadAll(resp.Body) // at most 1 KB
+	body, _ := io.ReadAll(resp.Body) // the websocket package limits this body to 1 KB
 	if problem := reach.TunnelProblem(resp.Header, body); problem != "" {
 		return nil, fmt.Errorf("no node answers at %s: %s", url, problem)
 	}
@@ -124,12 +123,11 @@ func dial(ctx context.Context, m *machine.Machine, url string, isTyped bool) (ne
 	return nil, fmt.Errorf("the program at %s is not a node: it answers GET /gossip with HTTP status %d", url, resp.StatusCode)
 }
 
-// socket is the bytes of a WebSocket. It needs no limit for the size of a message, because TLS
-// reads it in small pieces.
+// socket adapts a WebSocket to net.Conn. It needs no message size limit, because TLS reads it in small pieces.
 type socket struct {
-	net.Conn // for all but reading and writing
+	net.Conn // provides all methods except Read and Write
 	ws       *websocket.Conn
-	message  io.Reader // what is left of it
+	message  io.Reader // unread rest of the current message
 }
 
 func newSocket(ws *websocket.Conn) *socket { return &socket{Conn: ws.NetConn(), ws: ws} }

@@ -47,7 +47,7 @@ func TestStrangersSendBatches(t *testing.T) {
 		{"/consensus/table", `{"csv":"a` + strings.Repeat(",", 9000) + strings.Repeat(`\n1`, 20_000) + `"}`}, // the answer is much larger
 	}
 	var stop atomic.Bool
-	var replies [600]atomic.Int32 // by status
+	var replies [600]atomic.Int32 // number of replies per HTTP status
 	var strangers sync.WaitGroup
 	for i := range 64 {
 		path, question := questions[i%2][0], questions[i%2][1]
@@ -62,7 +62,7 @@ func TestStrangersSendBatches(t *testing.T) {
 			}
 		})
 	}
-	waitFor(t, "some get an answer, many are refused", func() bool { // on a quick machine, nobody waits long enough for a 503
+	waitFor(t, "some get an answer, many are refused", func() bool { // a fast machine may never send a 503
 		return replies[200].Load() > 2 && replies[400].Load() > 2 && replies[400].Load()+replies[503].Load() > 100
 	})
 	t.Log("200, 400, 503:", replies[200].Load(), replies[400].Load(), replies[503].Load())
@@ -131,7 +131,7 @@ func TestFaults(t *testing.T) {
 
 	heal := func() {}
 	away := map[int]syscall.Signal{} // who does not run, and why
-	link := map[int][]string{}       // for who may not know any more where the others are, until all are together again
+	link := map[int][]string{}       // --join flags for nodes that may have lost their contacts, until all have met again
 	comeBack := func(i int) {
 		machines[i].freeDisk()
 		if away[i] == syscall.SIGSTOP {
@@ -151,7 +151,7 @@ func TestFaults(t *testing.T) {
 				if signal != syscall.SIGSTOP && fault < 2 {
 					machines[i].damage()
 					link[i] = []string{"--join", nodes[0].invite}
-					if nodes[i].program == nodes[0].program { // it cannot tell whether it was closed, and asks for this
+					if nodes[i].program == nodes[0].program { // the node may have lost its privacy settings, and requires them
 						link[i] = append(link[i], "--groups=5", "--here=false", "--members-only=false")
 					}
 				}
@@ -213,7 +213,7 @@ func (n *node) move(host int) {
 			ip -n NAME route add default via ROUTER`, "NAME", m.name, "ADDRESS", m.address, "ROUTER", m.router)
 	}
 	n.URL = strings.Replace(n.URL, old, m.address, 1)
-	http.DefaultClient.CloseIdleConnections() // it may have had this address before, and has started again since
+	http.DefaultClient.CloseIdleConnections() // an idle connection may lead to an earlier run at this address
 }
 
 func (m *machine) fillDisk() {

@@ -69,7 +69,7 @@ func TestMany(t *testing.T) {
 	answer(t, fmt.Sprintf("ok %d/%d", many, many), nodes[0], nodes[many-1])
 }
 
-// lists reports whether the last line of a node says that so many members are online.
+// lists reports whether the node's last status line shows the given number of online members.
 func (n *node) lists(many int) bool {
 	told := strings.Split(n.output.String(), "You are in: ")
 	return strings.HasPrefix(told[len(told)-1], fmt.Sprint(many, " members."))

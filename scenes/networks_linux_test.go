@@ -90,7 +90,7 @@ func TestAnotherWifi(t *testing.T) {
 	svm.stop(syscall.SIGKILL)
 
 	for _, w := range []*wifi{university, home} {
-		ben.enter(w) // so that nobody has an address of before
+		ben.enter(w) // ben enters first, so that both get new addresses
 		ana.enter(w)
 		start := time.Now()
 		knn, svm = ana.serve(), ben.serve()

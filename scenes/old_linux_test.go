@@ -115,7 +115,7 @@ func parcels(t *testing.T, rows int) string {
 	return file
 }
 
-// agree waits until so many votes at each node say 007 about a light parcel.
+// agree waits until each node counts the given number of votes for a light parcel, all for the label 007.
 func agree(t *testing.T, votes int, o api.Options, nodes ...*node) {
 	t.Helper()
 	o.Wait = "all"
@@ -128,7 +128,7 @@ func agree(t *testing.T, votes int, o api.Options, nodes ...*node) {
 				t.Log(n.URL, now)
 				last = now
 			}
-			return err == nil && c.Counted == votes && c.Unanimous && strings.TrimLeft(c.Label, "0") == "7" // so 0.1.0 writes it
+			return err == nil && c.Counted == votes && c.Unanimous && strings.TrimLeft(c.Label, "0") == "7" // 0.1.0 writes 007 as 7
 		})
 	}
 }

@@ -36,7 +36,7 @@ func rebates(t *testing.T, rows int, rebate func(weeks float64) float64) string 
 	return file
 }
 
-// allSay waits until the answer and so many votes are a rebate of about want.
+// allSay waits until the joint answer and the given number of votes predict a rebate of about want.
 func allSay(t *testing.T, n *node, votes int, want float64) {
 	t.Helper()
 	row := api.Features{ByName: map[string]ml.Value{"price": ml.Number(50), "weeks": ml.Number(15)}}

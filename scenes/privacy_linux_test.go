@@ -88,7 +88,7 @@ func (n *node) knowledge() (all string) {
 	return all
 }
 
-// votes waits until so many vote at a node.
+// votes waits until want members vote on a question to the node.
 func (n *node) votes(want int, values ...ml.Value) {
 	n.t.Helper()
 	waitFor(n.t, fmt.Sprint(want, " vote at ", n.machine.name), func() bool {
@@ -115,7 +115,7 @@ func TestAReleasedMemberGetsNoValueOfASingleRow(t *testing.T) {
 	if _, err := ana.AddLabels(t.Context(), []api.Labelled{{Features: &secret, Label: "ill"}}); err != nil {
 		t.Fatal(err)
 	}
-	ana.restart() // it remembers
+	ana.restart() // the setting survives a restart
 	old.votes(2, usualPatient...)
 	ana.votes(1, secret.List...)
 	if found := planted.FindAllString(old.knowledge()+heard(), -1); found != nil {
@@ -160,7 +160,7 @@ func TestMembersOnlyGivesAReleasedNodeNothing(t *testing.T) {
 		n.votes(3, usualPatient...)
 	}
 	old.votes(2, usualPatient...)
-	corners := []api.Features{secret, secret} // of a map on the page, which has the ranges of all cards
+	corners := []api.Features{secret, secret} // the corners of the page's map, which spans the ranges of all cards
 	if b, err := bo.Batch(t.Context(), corners, api.Options{Show: true}); err != nil || b.Votes[2].Outcome != api.NotAsked {
 		t.Errorf("%+v, %v", b, err)
 	}

@@ -14,19 +14,19 @@ import (
 // The lock of the world guards its fields.
 type conn struct {
 	host    *Host
-	process *Process // that has opened or accepted it
+	process *Process // the process that opened or accepted the connection
 	local   netip.AddrPort
 	peer    *conn
-	line    *line // from the peer to this end
+	line    *line // the network path from the peer to this end
 
 	incoming []segment
-	wake     chan struct{} // holds an item when Read should look again
-	err      error         // of each read and write, once this end is closed or has timed out
+	wake     chan struct{} // signals a blocked Read to check again
+	err      error         // returned by Read and Write once this end is closed or has timed out
 
 	readDeadline, writeDeadline time.Time
 }
 
-// A segment is what one Write has sent. Without data, it says that the other end is closed.
+// A segment is the data of one Write. nil data means that the other end has closed.
 type segment struct {
 	data    []byte
 	arrives time.Time
@@ -52,7 +52,7 @@ func (c *conn) Read(p []byte) (int, error) {
 	}
 }
 
-// take reads what has arrived, which may be nothing.
+// take is a non-blocking Read: it returns 0, nil if nothing has arrived.
 func (c *conn) take(p []byte) (n int, err error) {
 	switch {
 	case c.err != nil:

@@ -10,11 +10,11 @@ import (
 	"caucus/cluster/state"
 )
 
-// A disk writes real files into a temporary folder. It does not wait until they are safe, and it can fail.
+// A disk writes real files into a temporary folder, without fsync. Tests can make it fail.
 type disk struct {
 	mu         sync.Mutex
 	isFull     bool
-	untilCrash int // writes; 0: none is planned
+	untilCrash int // writes left until the planned crash; 0 if none is planned
 }
 
 // FillDisk makes each write of a state file fail, or work again.
@@ -24,7 +24,7 @@ func (h *Host) FillDisk(isFull bool) {
 	h.disk.isFull = isFull
 }
 
-// CrashAtWrite kills the process that writes the nth state file from now on, just after that write. 0 takes it back.
+// CrashAtWrite kills the process that makes the nth state file write from now, just after the write. 0 cancels the crash.
 func (h *Host) CrashAtWrite(n int) {
 	h.disk.mu.Lock()
 	defer h.disk.mu.Unlock()
@@ -58,7 +58,7 @@ type snapshot map[string][]byte
 func (h *Host) snapshot() snapshot {
 	files := snapshot{}
 	_ = filepath.WalkDir(h.Home, func(path string, _ fs.DirEntry, _ error) error {
-		if content, err := os.ReadFile(path); err == nil { // else it is a folder, or has just been deleted
+		if content, err := os.ReadFile(path); err == nil { // skip folders, and files that were just deleted
 			files[path] = content
 		}
 		return nil

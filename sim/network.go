@@ -18,10 +18,10 @@ const backlog = 512
 type listener struct {
 	process *Process
 	address netip.AddrPort
-	waiting chan *conn // is closed with the port
+	waiting chan *conn // connections waiting for Accept; closed with the listener
 }
 
-// Listen opens a port, as in machine.Network.
+// Listen implements machine.Network.
 func (p *Process) Listen(address string) (net.Listener, error) {
 	h := p.host
 	h.world.mu.Lock()
@@ -58,7 +58,7 @@ func splitAddress(address string) (host string, port uint16, err error) {
 	return host, uint16(number), err
 }
 
-// freePort needs the lock.
+// freePort returns an unused port. The caller must hold World.mu.
 func (h *Host) freePort() uint16 {
 	for h.lastPort = max(30_000, h.lastPort+1); h.listeners[h.lastPort] != nil; {
 		h.lastPort++
@@ -94,13 +94,13 @@ func (l *listener) close() {
 	}
 }
 
-// Address returns that of the host, as in machine.Network.
+// Address returns the host's IP address.
 func (p *Process) Address() netip.Addr { return p.host.address }
 
-// Has reports whether an address is that of the host, as in machine.Network.
+// Has reports whether ip is loopback or the host's address.
 func (p *Process) Has(ip netip.Addr) bool { return ip.IsLoopback() || ip == p.host.address }
 
-// Dial connects to a port, as in machine.Network. It never reaches a real network.
+// Dial implements machine.Network. It never reaches a real network.
 func (p *Process) Dial(ctx context.Context, d *net.Dialer, address string) (net.Conn, error) {
 	name, port, err := splitAddress(address)
 	if err != nil {
@@ -137,13 +137,12 @@ func (h *Host) resolve(name string) (*Host, netip.Addr, error) {
 	return nil, ip, nil
 }
 
-// call waits until a host can be reached, and connects to it. A call to a loopback address passes a home router: that
-// is how a tunnel arrives.
+// call waits until a host is reachable, and connects to it. Tunnels pass a loopback address, which bypasses the host's NAT.
 func (p *Process) call(ctx context.Context, to *Host, address netip.AddrPort) (net.Conn, error) {
 	for {
 		roundTrip, isReached := p.route(to, address.Addr().IsLoopback())
 		if !isReached {
-			roundTrip = time.Second // TCP tries again then
+			roundTrip = time.Second // retry after a second, as TCP does
 		}
 		if roundTrip > 0 {
 			select {
@@ -162,7 +161,7 @@ func (p *Process) route(to *Host, passesRouter bool) (roundTrip time.Duration, i
 	h := p.host
 	h.world.mu.Lock()
 	defer h.world.mu.Unlock()
-	if p.isDead { // connect refuses it
+	if p.isDead { // don't wait: connect fails at once for a dead process
 		return 0, true
 	}
 	if to == nil || to.atHome && to != h && !passesRouter {

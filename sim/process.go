@@ -16,8 +16,8 @@ type Process struct {
 	host   *Host
 	isDead bool
 	killed chan struct{}
-	files  snapshot       // of the host at the kill
-	heard  map[any][]byte // by connection or session; nil unless Record was called
+	files  snapshot       // the host's files when the process was killed; nil before that
+	heard  map[any][]byte // bytes sent, per connection or session; nil unless Record was called
 }
 
 // Start begins a process.
@@ -47,15 +47,15 @@ func (p *Process) Serve(address string, handler http.Handler) string {
 	return "http://" + l.Addr().String()
 }
 
-// Kill ends a process without a goodbye. Its ports and connections close, and it can neither send nor write any more.
-// Go cannot kill goroutines, so stop the program now in the usual way, and then call Bury.
+// Kill simulates a crash. The process's ports and connections close, and it can no longer send or write. Go cannot kill
+// goroutines, so stop the program in the usual way afterwards, and then call RestoreFiles.
 func (p *Process) Kill() {
 	p.host.disk.mu.Lock()
 	defer p.host.disk.mu.Unlock()
 	p.kill()
 }
 
-// kill needs the lock of the disk.
+// kill is Kill for callers that already hold disk.mu.
 func (p *Process) kill() {
 	if p.files == nil {
 		p.files = p.host.snapshot()
@@ -66,15 +66,15 @@ func (p *Process) kill() {
 // Killed is closed when the process was killed.
 func (p *Process) Killed() <-chan struct{} { return p.killed }
 
-// Bury takes back what a killed program has done to its files since the kill, such as its tidying up.
+// RestoreFiles undoes all file changes since the kill, such as the program's clean-up.
 func (p *Process) Bury() { p.host.restore(p.files) }
 
-// disconnect closes all that a process has open, for good.
+// disconnect closes all ports and connections of a process, and marks it as dead.
 func (p *Process) disconnect() {
 	h := p.host
 	h.world.mu.Lock()
 	defer h.world.mu.Unlock()
-	if !p.isDead && p.files != nil { // with the lock, so that the program has no time for a goodbye
+	if !p.isDead && p.files != nil { // signal under the lock, so that the program cannot send a goodbye first
 		close(p.killed)
 	}
 	p.isDead = true
@@ -96,7 +96,7 @@ func (h *Host) killAll() {
 	}
 }
 
-// Record makes the process keep all that it sends to other hosts, for Sent. Call it before the program starts.
+// Record starts recording all that the process sends to other hosts; see Sent. Call it before the program starts.
 func (p *Process) Record() {
 	p.heard = map[any][]byte{}
 	p.Machine.Tap = func() io.Writer { return &tap{p} }
@@ -114,14 +114,14 @@ func (p *Process) Sent() (streams [][]byte) {
 	return streams
 }
 
-// overhear needs the lock.
+// capture records sent data if Record was called. The caller must hold World.mu.
 func (p *Process) overhear(stream any, data []byte) {
 	if p.heard != nil && !p.isDead {
 		p.heard[stream] = append(p.heard[stream], data...)
 	}
 }
 
-// A tap gets the bytes of one session.
+// A tap records the outgoing plaintext of one session.
 type tap struct{ process *Process }
 
 func (t *tap) Write(data []byte) (int, error) {

@@ -99,7 +99,7 @@ func TestAKilledProcessLeavesItsFilesAsTheyWere(t *testing.T) {
 		ana.CrashAtWrite(1)
 		p.Machine.Disk(first, []byte("written"))
 		<-p.Killed()
-		os.Rename(first, second) // as a program may when it stops
+		os.Rename(first, second) // simulate a program's clean-up after the kill
 		p.Bury()
 		files, _ := filepath.Glob(filepath.Join(ana.Home, "*"))
 		if got := hears(near); got != " EOF after 0s" || len(files) != 1 || files[0] != first {

@@ -19,16 +19,15 @@ import (
 	"time"
 )
 
-// A Tunnel is like one of ngrok: a server on the Internet that passes HTTP on to one port of a host, also behind a
-// home router.
+// A Tunnel simulates ngrok: a public server that forwards HTTP to one port of a host, even behind NAT.
 type Tunnel struct {
 	URL    string // such as https://ana.tunnel.test
-	Server *Host  // its traffic is that of the tunnel, and its lines can be cut
+	Server *Host  // the tunnel's server; use it to measure traffic or cut connections
 
 	requests atomic.Int64
 }
 
-// OpenTunnel opens a tunnel to a port. An agent on the host tells a node its URL, as that of ngrok does.
+// OpenTunnel opens a tunnel to a port. It also starts a fake ngrok agent on the host, from which a node learns the URL.
 func (h *Host) OpenTunnel(port uint16) *Tunnel {
 	name := h.Name + "." + tunnelDomain
 	t := &Tunnel{URL: "https://" + name, Server: h.world.NewHost(name)}
@@ -53,7 +52,7 @@ func (h *Host) OpenTunnel(port uint16) *Tunnel {
 	return t
 }
 
-// Requests returns how many HTTP requests have come to the tunnel. A free plan counts these.
+// Requests returns how many HTTP requests the tunnel has received. ngrok's free plan limits that number.
 func (t *Tunnel) Requests() int { return int(t.requests.Load()) }
 
 func newProxy(server *Process, to *Host, port uint16) *httputil.ReverseProxy {
@@ -75,11 +74,11 @@ const tunnelDomain = "tunnel.test"
 
 var quickCurve = []tls.CurveID{tls.X25519}
 
-// tunnelCertificate is that of all tunnels, and tunnelTrust makes a machine trust it.
+// tunnelCertificate is the TLS certificate of all tunnels, and tunnelTrust is a client config that trusts it.
 var tunnelCertificate, tunnelTrust = func() (tls.Certificate, *tls.Config) {
 	public, private, _ := ed25519.GenerateKey(rand.Reader)
 	template := &x509.Certificate{SerialNumber: big.NewInt(1), DNSNames: []string{"*." + tunnelDomain}, NotAfter: time.Now()}
-	signed, _ := x509.CreateCertificate(rand.Reader, template, template, public, private) // the simulated clock begins in 2000
+	signed, _ := x509.CreateCertificate(rand.Reader, template, template, public, private) // not expired: simulated time starts in 2000
 	parsed, _ := x509.ParseCertificate(signed)
 	roots := x509.NewCertPool()
 	roots.AddCert(parsed)

@@ -32,8 +32,8 @@ const deadAfter = 3 * time.Minute
 type World struct {
 	t testing.TB
 
-	mu    sync.Mutex       // for all of the network: hosts, lines and connections
-	hosts map[string]*Host // by address, and by name for a tunnel
+	mu    sync.Mutex       // guards all hosts, lines and connections
+	hosts map[string]*Host // keyed by IP address; tunnel servers also by name
 	all   []*Host
 	lines map[[2]*Host]*line
 }
@@ -41,30 +41,29 @@ type World struct {
 // A line carries bytes from one host to another. The way back is a line of its own.
 type line struct {
 	delay time.Duration
-	cut   *time.Timer // ends its connections; nil while the line works
+	cut   *time.Timer // set while the line is cut; times out its connections when it fires
 }
 
 // A T is a test in a world of its own. It cannot have subtests: see RunCase.
 type T struct {
 	*testing.T
 	*World
-	// Local is a process on a host that is there already, for tests in which one computer is enough.
+	// Local is a ready-made process, for tests that need only one computer.
 	Local *Process
 }
 
-// Run runs a test in a new world, beside other tests. At the end, it kills all processes. It fails if a goroutine of
-// theirs is left.
+// Run runs a parallel test in a new world. At the end it kills all processes, and fails if a goroutine has leaked.
 func Run(t *testing.T, test func(*T)) {
 	t.Parallel()
 	RunAlone(t, test)
 }
 
-// RunAlone is Run with no other test beside it. Tests with pictures need it: all nodes of a program wait in one queue to
-// decode them, and Go does not let one simulated world wake another.
+// RunAlone is like Run, but not parallel. Tests with pictures need it: all nodes in the test binary share one decoding
+// queue, and synctest does not let one simulated world wake another.
 func RunAlone(t *testing.T, test func(*T)) {
 	synctest.Test(t, func(t *testing.T) {
 		w := &World{t: t, hosts: map[string]*Host{}, lines: map[[2]*Host]*line{}}
-		t.TempDir() // its folders are deleted after the next function has run
+		t.TempDir() // register the folders' clean-up first, so that it runs after w.end
 		t.Cleanup(w.end)
 		test(&T{t, w, w.NewHost("local").Start()})
 	})
@@ -79,7 +78,7 @@ func (w *World) end() {
 	for _, h := range w.all {
 		h.killAll()
 	}
-	time.Sleep(time.Hour) // the clock stops with the test, so all timeouts must be over before
+	time.Sleep(time.Hour) // let all timeouts expire, since the simulated clock stops with the test
 }
 
 // A Host is one computer.
@@ -101,7 +100,7 @@ type Host struct {
 // Traffic is what a host has sent to other hosts, and got from them.
 type Traffic struct {
 	Sent, Received int64 // bytes, without the headers of TCP
-	Calls          int   // connections that it has opened
+	Calls          int   // number of connections that the host has opened
 }
 
 // NewHost adds a computer. All hosts are in one network, and can call each other.
@@ -118,7 +117,7 @@ func (w *World) NewHost(name string) *Host {
 // Address returns the address of a host in the network.
 func (h *Host) Address() netip.Addr { return h.address }
 
-// MoveHome puts a host behind a home router. It can call others, and nobody can call it, except through a tunnel.
+// MoveHome puts a host behind a home router (NAT). It can dial out, but can only be reached through a tunnel.
 func (h *Host) MoveHome() {
 	h.world.mu.Lock()
 	defer h.world.mu.Unlock()
@@ -132,7 +131,7 @@ func (h *Host) Traffic() Traffic {
 	return h.traffic
 }
 
-// line needs the lock.
+// line returns the line from one host to another, creating it if needed. The caller must hold w.mu.
 func (w *World) line(from, to *Host) *line {
 	key := [2]*Host{from, to}
 	if w.lines[key] == nil {
@@ -187,7 +186,7 @@ func (w *World) Mend(a, b *Host) {
 	}
 }
 
-// between returns the open ends of all connections between two hosts. It needs the lock.
+// between returns the open ends of all connections between two hosts. The caller must hold World.mu.
 func between(a, b *Host) (ends []*conn) {
 	for _, pair := range [][2]*Host{{a, b}, {b, a}} {
 		for c := range pair[0].conns {

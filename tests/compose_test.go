@@ -70,7 +70,7 @@ func TestCompose(t *testing.T) {
 	ask("knn", api.StatusPartial, 2)
 	compose("start", "svm")
 	ask("svm", api.StatusOK, 3)
-	compose("stop", "svm") // it says goodbye, so nobody misses it
+	compose("stop", "svm") // the node says goodbye, so it does not count as missing
 	ask("knn", api.StatusOK, 2)
 	compose("down") // the next day, with the same volumes
 	compose("up", "--wait", "--detach")

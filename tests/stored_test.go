@@ -32,12 +32,12 @@ type release struct {
 	version string
 	models  int // files
 
-	// Of ana, whose state folder is there.
+	// The next fields describe ana, the node whose state folder is stored.
 	model         string
 	settings      configs.Settings
-	row           string // that she was asked, in JSON
+	row           string // the row that she was asked about, in JSON
 	labelled      int    // rows
-	tested, right int    // of these, on which her model file is measured, and right
+	tested, right int    // labelled rows that her model file is tested on, and how many it gets right
 
 	// Only if there is a packed team.
 	hidden string // a word that strangers don't see
@@ -130,13 +130,13 @@ func (r release) checkTeam(t *testing.T) {
 	for _, other := range []string{"version", "here", "choice"} { // these are of the node, and not of its model
 		delete(card, other)
 	}
-	if r.version == "0.4.0" { // it rounded the last date for the owner, too
+	if r.version == "0.4.0" { // 0.4.0 rounded the last date for the owner, too
 		delete(card, "columns")
 	}
 	if got := must(ana.Card(t.Context())); !contains(asJSON(got), card) {
 		t.Errorf("the card is %s", must(json.Marshal(got)))
 	}
-	if r.version != "0.2.0" { // which has no such reply here
+	if r.version != "0.2.0" { // no members.json is stored for 0.2.0
 		_, token, _ := strings.Cut(stored[api.Members](r.path("replies/members.json")).JoinLink, "#join=")
 		if link := must(ana.Members(t.Context())).JoinLink; !strings.HasSuffix(link, token) {
 			t.Errorf("the link is %s now", link)

@@ -18,7 +18,7 @@ import (
 	"caucus/node/api"
 )
 
-// tables have a column to predict, and one by which people differ in the split "shift".
+// tables lists the data sets. label is the column to predict, and the split "shift" sorts rows by the column by.
 var tables = []struct{ file, label, by string }{
 	{"iris.csv", "label", "sepal_length"},
 	{"wine.csv", "label", "alcohol"},
@@ -113,7 +113,7 @@ func dealLabels(r teams.Rows, split, by string, seed uint64) []teams.Rows {
 		}
 	}
 	dealt := handOut(r, owner)
-	if split == "labels mixed up" { // the last member calls each label by the name of the next one
+	if split == "labels mixed up" { // rotate the last member's labels by one
 		for _, line := range dealt[members-1].Cells {
 			line[len(line)-1] = labels[(slices.Index(labels, line[len(line)-1])+1)%len(labels)]
 		}
@@ -127,7 +127,7 @@ func handOut(r teams.Rows, owner []int) (dealt []teams.Rows) {
 	for row, j := range owner {
 		owned[j] = append(owned[j], row)
 	}
-	for j := range owned { // nobody fits a model on nearly no rows: who has so few gets some from who has most
+	for j := range owned { // top up members with too few rows to train on, from the member with the most
 		for len(owned[j]) < 12 {
 			most := owner[slices.MaxFunc(owned, func(a, b []int) int { return len(a) - len(b) })[0]]
 			row := owned[most][0]
@@ -141,7 +141,8 @@ func handOut(r teams.Rows, owner []int) (dealt []teams.Rows) {
 	return dealt
 }
 
-// accuracy asks questions. An exam would get held-out votes for rows that are equal to learnt ones.
+// accuracy returns the joint accuracy in percent. It avoids the exam, which uses held-out votes for copies of training
+// rows.
 func accuracy(n teams.Node, asked teams.Rows) float64 {
 	joint, _ := percentRight(n.Answers(asked, api.Options{Method: api.Auto}), asked)
 	return joint
@@ -152,7 +153,7 @@ func plainAccuracy(n teams.Node, asked teams.Rows) []figure {
 	return []figure{{"one member, on average", alone}, {"majority", majority}}
 }
 
-// percentRight says how often the joint answer is right, and how often a member is.
+// percentRight returns the accuracy of the joint answer and the members' mean accuracy, in percent.
 func percentRight(batch api.Batch, asked teams.Rows) (joint, alone float64) {
 	each := 100 / float64(len(batch.Results))
 	for i, r := range batch.Results {

@@ -1,4 +1,4 @@
-// Command joint measures how good the joint answer is if the rows of five people differ, with real nodes.
+// Command joint measures the quality of the joint answer of five real nodes whose training data differ.
 package main
 
 import (
@@ -22,32 +22,32 @@ With -numbers it has CSV files in which the last column is the number to predict
 `
 
 const (
-	members = 5 // share the rows of a table
-	seeds   = 2 // how often the rows are shared out anew
+	members = 5 // number of nodes among which a table is divided
+	seeds   = 2 // number of random repetitions
 )
 
-// A sample is a table, divided by chance.
+// A sample is one random train/test split of a table.
 type sample struct {
 	file          string
 	seed          uint64
 	train         teams.Rows
-	taught, asked teams.Rows                      // get a typed label; are asked about
-	deal          func(split string) []teams.Rows // shares out train; nil if the table does not suit the split
+	taught, asked teams.Rows                      // rows given to the node as labelled rows; test rows
+	deal          func(split string) []teams.Rows // divides train among the members; returns nil if the split does not apply
 }
 
-// A study measures labels or numbers.
+// A study holds the setup and results of the classification or the regression benchmark.
 type study struct {
 	title  string
-	splits []string                             // the ways in which the rows of people can differ
+	splits []string                             // names of the ways to divide rows among members
 	joint  func(teams.Node, teams.Rows) float64 // scores the joint answers
 	plain  func(teams.Node, teams.Rows) []figure
 
 	setup teams.Setup
-	lines []string                // of the result, in the order in which they were measured
-	found map[[2]string][]float64 // by line and split
+	lines []string                // row names of the result table, in order of measurement
+	found map[[2]string][]float64 // scores, keyed by row name and split
 }
 
-// A figure belongs in one line of the result.
+// A figure is one score, with the name of its row in the result table.
 type figure struct {
 	line  string
 	value float64
@@ -82,13 +82,13 @@ func main() {
 	s.print()
 }
 
-// measure has a team answer for each split.
+// measure starts a team for each split of the sample, and records its scores.
 func (s *study) measure(x sample, lend bool) {
 	nodes, stop := s.setup.Start([]teams.Rows{x.train})
 	forest := figure{"a forest on all rows", s.joint(nodes[0], x.asked)}
 	stop()
 
-	setup, first := s.setup, int(x.seed)%len(s.setup.Kinds) // the seed says who has which kind of model
+	setup, first := s.setup, int(x.seed)%len(s.setup.Kinds) // the seed rotates the model kinds among the members
 	setup.Kinds = slices.Concat(setup.Kinds[first:], setup.Kinds[:first])
 	lending := setup
 	lending.Lend = true
@@ -111,7 +111,7 @@ func (s *study) measure(x sample, lend bool) {
 	}
 }
 
-// add keeps the figures of one team, and logs them.
+// add records and logs the scores of one team.
 func (s *study) add(file, split string, figures []figure) {
 	text := fmt.Sprintf("%-20s %-30s", file, split)
 	s.lines = nil

@@ -34,7 +34,7 @@ func numberSamples(folder string) (samples []sample) {
 	return samples
 }
 
-// dealNumbers shares out the rows: by chance, or by the column that says most about the number.
+// dealNumbers divides the rows among the members: at random, or sorted by the feature most correlated with the target.
 func dealNumbers(r teams.Rows, split string, inPounds int) (dealt []teams.Rows) {
 	order := make([]int, len(r.Cells))
 	for i := range order {

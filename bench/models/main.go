@@ -32,7 +32,7 @@ func main() {
 	check(err)
 	train, test := read(os.Args[3]), read(os.Args[4])
 
-	runtime.GC() // of what reading the tables left behind
+	runtime.GC() // collect the garbage from reading before timing starts
 	start := cpu()
 	m, err := algorithms.Fit(context.Background(), os.Args[1], train, algorithms.Options{Seed: seed})
 	check(err)

@@ -25,21 +25,21 @@ import (
 	"caucus/node/api"
 )
 
-// ways are what an owner can say about whose rows these are.
+// audiences are the values of Options.For that are compared.
 var ways = [...]string{"", api.ForMe, api.ForAnyone}
 
-// splits is how often the rows are split anew.
+// splits is the number of random train/test splits.
 const splits = 3
 
-// An owner has rows, and what came of asking about them in all splits.
+// An owner is one person's rows, with the test errors summed over all splits.
 type owner struct {
 	name     string
 	rows     teams.Rows
-	alone    float64 // the sum of the squared errors; for labels, those of the probabilities
+	alone    float64 // sum of squared errors of the owner's model alone; for labels, the Brier score
 	together [len(ways)]float64
 }
 
-// A table has owners, and counts how true the words about their rows were, if nothing is said.
+// A table is one data set. It counts how often "clear" answers and intervals were right, with Options.For unset.
 type table struct {
 	name                         string
 	owners                       []*owner
@@ -47,16 +47,16 @@ type table struct {
 	intervals                    []interval
 }
 
-// An interval is that of one joint number.
+// An interval records a joint prediction, and whether its prediction interval contained the true value.
 type interval struct {
 	prediction float64
 	holds      bool
 }
 
-// verdicts counts what all nodes have said about their teams.
+// verdicts counts the nodes' verdicts on whether their team beats their own model.
 type verdicts struct {
-	said, confirmed    map[string]int // by the new rows
-	teammates, tooGood int            // all of them are honest
+	said, confirmed    map[string]int // per verdict: how often it was given, and how often the test rows agreed
+	teammates, tooGood int            // teammates judged, and how many were suspected of leakage, though all are honest
 }
 
 func main() {
@@ -91,7 +91,7 @@ func main() {
 	fmt.Println(v.tooGood, "of", v.teammates, "teammates are called too good")
 }
 
-// ownersOf gives each owner its rows. The column with the owner goes: people's own files don't have it.
+// ownersOf groups the rows by owner. It drops the owner column, which people's own files would not have.
 func ownersOf(all teams.Rows, alike bool) (owners []*owner) {
 	k, cells := all.Place("owner"), map[string][][]string{}
 	if rows := all.Cells; alike {
@@ -146,7 +146,7 @@ func (t *table) ask(o *owner, n teams.Node, learnt, asked teams.Rows) {
 	}
 }
 
-// gain is how much smaller the error of the answers for anyone is than that of the own model.
+// gain returns the error of the owner's model alone, minus the team's error with api.ForAnyone.
 func (o *owner) gain() float64 { return o.alone - o.together[slices.Index(ways[:], api.ForAnyone)] }
 
 func (t *table) countWords(r api.Result, classes []string, right string) {
@@ -165,7 +165,7 @@ func (t *table) countWords(r api.Result, classes []string, right string) {
 	}
 }
 
-// count counts the verdict of a node. gain is that of its split.
+// count records a node's verdict. gain is the error reduction measured in the same split.
 func (v *verdicts) count(n teams.Node, gain float64) {
 	weights, err := n.Weights(context.Background())
 	teams.Check(err)
@@ -178,7 +178,7 @@ func (v *verdicts) count(n teams.Node, gain float64) {
 	}
 }
 
-// squaredError says how far off an answer is. A row without one gets the mean of what the owner has learnt from.
+// squaredError returns the squared error of a result. A missing prediction is replaced by the owner's training mean.
 func squaredError(r api.Result, classes []string, right string, learnt teams.Rows) float64 {
 	if len(classes) == 0 {
 		if r.Prediction == nil {
@@ -212,7 +212,7 @@ func printErrors(tables []*table) {
 		var worse []string
 		for _, t := range tables {
 			for _, o := range t.owners {
-				const tiny = 1e-9 // an owner with one label makes no error
+				const tiny = 1e-9 // avoids dividing by 0: an owner with a single label makes no errors
 				ratio := (o.together[w] + tiny) / (o.alone + tiny)
 				all = append(all, ratio)
 				if ratio > 1.1 {
@@ -226,7 +226,7 @@ func printErrors(tables []*table) {
 	}
 }
 
-// printWords prints how often "clear" is said and true, or how often the interval holds.
+// printCalibration prints the share and accuracy of "clear" answers or, for numbers, the coverage of the intervals.
 func (t *table) printWords() {
 	if t.labels > 0 {
 		fmt.Printf("%-10s %3d %% of the rows are clear, and of these %d, %d %% are right\n",

@@ -44,7 +44,7 @@ func Read(path, answer string) Rows {
 	return Rows{lines[0], lines[1:]}
 }
 
-// Place returns where a column is.
+// Index returns the index of the named column.
 func (r Rows) Place(name string) int {
 	k := slices.Index(r.Names, name)
 	if k < 0 {
@@ -59,7 +59,7 @@ func (r Rows) Target() string { return r.Names[len(r.Names)-1] }
 // Answer returns the right answer of a row.
 func (r Rows) Answer(i int) string { return r.Cells[i][len(r.Names)-1] }
 
-// Numbers returns a column. What is no number is 0.
+// Numbers returns a column as numbers. Cells that do not parse become 0.
 func (r Rows) Numbers(name string) []float64 {
 	numbers, k := make([]float64, len(r.Cells)), r.Place(name)
 	for i, row := range r.Cells {
@@ -68,7 +68,7 @@ func (r Rows) Numbers(name string) []float64 {
 	return numbers
 }
 
-// Pick returns a copy of some rows.
+// Pick returns a copy of the rows with the given indices.
 func (r Rows) Pick(places []int) Rows {
 	picked := Rows{Names: r.Names}
 	for _, i := range places {
@@ -77,7 +77,7 @@ func (r Rows) Pick(places []int) Rows {
 	return picked
 }
 
-// Part returns the rows from one place up to another.
+// Part returns the rows [from:to], without copying.
 func (r Rows) Part(from, to int) Rows { return Rows{r.Names, r.Cells[from:to]} }
 
 // Test returns the rows with their answers, as a node takes them.

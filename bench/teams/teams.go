@@ -1,4 +1,4 @@
-// Package teams starts real teams for measurements. A failure ends the program: there is nothing to measure then.
+// Package teams starts teams of real nodes for benchmarks. Any error ends the program.
 package teams
 
 import (
@@ -23,13 +23,13 @@ import (
 
 // Setup says what the nodes of a team are like.
 type Setup struct {
-	Kinds []string // of their models, one after the other
-	As    string   // as in dataset.Options
+	Kinds []string // model kinds, assigned to the nodes round-robin
+	As    string   // passed to dataset.Options.As: predict labels or a number
 	Lend  bool
-	For   string // as in node.Config
+	For   string // passed to node.Config.For: whose rows the questions are about
 }
 
-// A Node runs, and can be asked.
+// A Node is a running node with an API client.
 type Node struct {
 	*api.Client
 	node *node.Node
@@ -55,7 +55,7 @@ func (s Setup) Start(tables []Rows) (nodes []Node, stop func()) {
 		_, password, _ := strings.Cut(n.PageLink(), "#password=")
 		nodes = append(nodes, Node{api.NewClient(n.URL(), password), n})
 	}
-	uncredited := map[string]int{} // by so many nodes, to which the member is too good
+	uncredited := map[string]int{} // per member, the number of nodes that suspect it of leakage
 	for _, n := range nodes {
 		n.wait(func() bool {
 			known, voters := n.voters()
@@ -93,19 +93,19 @@ func (s Setup) config(i int, rows Rows) node.Config {
 	return c
 }
 
-// voters returns the members that the node knows, and those of them that vote there.
+// voters returns how many members the node knows, and the members that share its task.
 func (n Node) voters() (members int, voters []api.Member) {
-	team, _ := n.Members(context.Background()) // else it knows none
+	team, _ := n.Members(context.Background()) // on error the list is empty, and the caller polls again
 	return len(team.Members), slices.DeleteFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask })
 }
 
-// hasCredits reports whether the node has heard from all voters how right each copy is.
+// hasCredits reports whether the node has received every voter's score for each lent copy.
 func (n Node) hasCredits(uncredited map[string]int) bool {
 	_, voters := n.voters()
 	return len(voters) == 1 || !slices.ContainsFunc(voters, func(m api.Member) bool { return m.Measured+uncredited[m.Name] < len(voters) })
 }
 
-// TooGood names the members that the node calls too good to be true.
+// TooGood returns the members whose scores are so good that the node suspects leakage.
 func (n Node) TooGood() (names []string) {
 	board, err := n.Scoreboard(context.Background(), api.Options{})
 	Check(err)
@@ -147,7 +147,7 @@ func (n Node) wait(condition func() bool) {
 	}
 }
 
-// Check ends the program with an error.
+// Check exits the program if err is not nil.
 func Check(err error) {
 	if err != nil {
 		log.Fatal(err)

@@ -1,6 +1,5 @@
-// Package gossip lets memberlist run on sessions. memberlist sends two things: packets, for
-// which UDP would be good enough, and now and then a stream, on which two nodes exchange all
-// that they know about the members.
+// Package gossip implements a memberlist transport on top of sessions. memberlist sends packets, which may get lost as in
+// UDP, and sometimes opens a stream on which two nodes exchange their member lists.
 package gossip
 
 import (
@@ -16,7 +15,7 @@ import (
 	"caucus/cluster/identity"
 )
 
-// Topic marks the packets among all that a session carries.
+// Topic is the session topic for memberlist's packets.
 const Topic = "g"
 
 // Sessions is what the transport needs of session.Manager.
@@ -26,8 +25,8 @@ type Sessions interface {
 	Open(ctx context.Context, peer identity.ID) (net.Conn, error)
 }
 
-// Transport implements memberlist.NodeAwareTransport. Members are named by their node ids. It
-// never calls anybody: who has no session does not answer, and memberlist draws its conclusions.
+// Transport implements memberlist.NodeAwareTransport, with node ids as member names. It never opens a session. Packets to a
+// node without one are dropped, so memberlist takes that node for dead.
 type Transport struct {
 	self     identity.ID
 	sessions Sessions
@@ -53,7 +52,7 @@ func Address(id identity.ID) string {
 	return string(id) + "/" + net.JoinHostPort(placeholder(id).String(), "1")
 }
 
-// placeholder stands for a node's address: memberlist wants one, but nobody calls it.
+// placeholder returns a fake IP address for a node. memberlist requires one, but it is never dialled.
 func placeholder(id identity.ID) net.IP {
 	sum := sha256.Sum256([]byte(id))
 	return append(net.IP{0xfd}, sum[:15]...)

@@ -78,7 +78,7 @@ func TestPrivatePackets(t *testing.T) {
 		wire, events := line{program: program, sent: make(chan []byte, 10)}, make(chan memberlist.NodeEvent, 10)
 		ana, config := gossip.New("ana", wire), memberlist.DefaultLANConfig()
 		config.Name, config.Transport, config.Events = "ana", ana, &memberlist.ChannelEventDelegate{Ch: events}
-		config.ProbeInterval, config.GossipInterval, config.PushPullInterval = 0, 0, 0 // it speaks only when asked
+		config.ProbeInterval, config.GossipInterval, config.PushPullInterval = 0, 0, 0 // memberlist sends nothing by itself
 		config.RetransmitMult, config.ProbeTimeout, config.EnableCompression, config.LogOutput = 0, 1, false, io.Discard
 		list, err := memberlist.Create(config)
 		if err != nil {

@@ -1,7 +1,7 @@
 package gossip
 
-// Only this file knows what is in memberlist's messages, which are private to it. It knows that for released
-// nodes, for Introduce, and to keep out what would fill the memory. TestPrivatePackets fails if they change.
+// Only this file depends on memberlist's private wire format. It needs the format to talk to old releases, for Introduce,
+// and to reject messages that could exhaust memory. TestPrivatePackets fails if the format changes.
 
 import (
 	"bytes"
@@ -20,15 +20,15 @@ import (
 const (
 	pingType     = 0
 	aliveType    = 4
-	lastSimple   = 5 // 0 to 5 are about one node each
-	pushPull     = 6 // all that a node knows about the members; only on streams
+	lastSimple   = 5 // types 0 to 5 each concern a single node
+	pushPull     = 6 // a full member list; only sent on streams
 	compound     = 7 // several messages in one
 	nackResponse = 11
 	withChecksum = 12
 )
 
-// shortens reports whether a release sends packets without a checksum, and of a ping only the number.
-// Later ones send what memberlist has made.
+// usesShortPackets reports whether a release omits checksums and reduces pings to their sequence number. Later releases
+// send memberlist's packets unchanged.
 func shortens(program string) bool { return program == "0.1.0" || program == "0.2.0" }
 
 func withoutChecksum(packet []byte) []byte {
@@ -66,9 +66,8 @@ func lengthen(packet []byte, from identity.ID) []byte {
 	return encode(pingType, ping{binary.BigEndian.Uint32(packet[1:]), string(from)})
 }
 
-// Introduce tells a node that this one is here, so the two need not exchange all that they know about the
-// others. It changes nothing if the node has heard of this one before. Without it, each pair would
-// exchange a list of all: 4,950 exchanges in a team of 100.
+// Introduce sends a node memberlist's "alive" message about this node. It has no effect if the node already knows this one.
+// Without it, each pair would have to exchange full member lists: 4,950 exchanges in a team of 100.
 func (t *Transport) Introduce(to identity.ID, metadata []byte) {
 	t.sessions.Tell(to, Topic, encode(aliveType, alive{
 		Incarnation: 1, Node: string(t.self), Addr: placeholder(t.self), Port: 1,
@@ -76,7 +75,7 @@ func (t *Transport) Introduce(to identity.ID, metadata []byte) {
 	}))
 }
 
-// alive is memberlist's message that a node is here.
+// alive is memberlist's message that a node is online.
 type alive struct {
 	Incarnation uint32
 	Node        string
@@ -87,13 +86,13 @@ type alive struct {
 }
 
 const (
-	MaxPacket = 4 << 10 // all releases drop larger ones
+	MaxPacket = 4 << 10 // bytes; all releases drop larger packets
 	maxStream = 1 << 20
 	maxNodes  = 1000
 )
 
-// harmless lets through what our own nodes send. A compressed message (type 9) is not among
-// it: a few of them can fill the memory.
+// isAllowed reports whether a packet has a type and size that Caucus nodes send. It rejects compressed messages (type 9),
+// since a few of them can exhaust memory.
 func harmless(packet []byte) bool {
 	if packet = withoutChecksum(packet); len(packet) > MaxPacket {
 		return false
@@ -118,8 +117,8 @@ func harmless(packet []byte) bool {
 	return true
 }
 
-// limited is a stream on which memberlist reads only what our own nodes send. It believes a
-// message that announces a million members, and makes room for them.
+// checkedStream validates the header of a stream, and limits its size. memberlist itself would believe a header that
+// announces a million members, and allocate memory for them.
 type limited struct {
 	net.Conn
 	checked io.Reader

@@ -7,8 +7,7 @@ import (
 
 var wholeLink = regexp.MustCompile(`https?://[^\s"'<>#]+#join=[\w-]{43}`)
 
-// FindLinks returns the links in a text that somebody pasted. It may be a list with commas, the whole line
-// of a teammate, or the message around it.
+// FindLinks returns the join links in pasted text: a comma-separated list, a command line, or a whole chat message.
 func FindLinks(text string) (links []Link, problem error) {
 	comma := func(r rune) bool { return r == ',' }
 	for _, piece := range strings.FieldsFunc(text, comma) {
@@ -23,7 +22,7 @@ func FindLinks(text string) (links []Link, problem error) {
 		return links, nil
 	}
 	found := wholeLink.FindString(text)
-	if found == "" { // perhaps a chat program has cut it into pieces
+	if found == "" { // a chat program may have put spaces or line breaks into the link
 		found = wholeLink.FindString(strings.Map(inLink, text))
 	}
 	if link, err := ParseLink(found); err == nil {

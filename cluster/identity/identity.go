@@ -65,17 +65,16 @@ func (k *Key) Password() string {
 	return base64.RawURLEncoding.EncodeToString(derive(k.private.Seed(), "caucus password", 16))
 }
 
-// ForTunnel returns the key for SSH servers. Some make the address from it, so it is the same every day.
-// They cannot tell the id of the node from it.
+// ForTunnel derives the node's key for SSH tunnel servers. It is stable, because some servers derive the public address
+// from it. It does not reveal the node's id.
 func (k *Key) ForTunnel() ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(derive(k.private.Seed(), "caucus tunnel", ed25519.SeedSize))
 }
 
-// Certificate returns a certificate for TLS. It proves two things: the node has the key of its
-// id, because TLS checks that, and somebody who knows the token has signed it. Dates
-// mean nothing here, so wrong clocks do no harm. serial tells apart two running nodes that have
-// the same key; it is not 0. The name of the node and the version of its program are in it, so that
-// nobody else can change them. So is the number of its token, since 0.6.0.
+// Certificate returns a TLS certificate for this key, signed with the token. In a handshake it proves that the node owns
+// its id, and that the signer knew the token. Dates are ignored, so wrong clocks do no harm. serial must not be 0, and
+// tells apart two running nodes with the same key. The certificate also carries the node's name, its Caucus version and
+// (since 0.6.0) the token's number, so that nobody else can change them.
 func (k *Key) Certificate(token Token, number uint64, name, program string, serial uint32) (tls.Certificate, error) {
 	subject := pkix.Name{CommonName: name, Organization: []string{program}, SerialNumber: strconv.FormatUint(number, 10)}
 	template := &x509.Certificate{SerialNumber: big.NewInt(int64(serial)), Subject: subject}
@@ -86,8 +85,8 @@ func (k *Key) Certificate(token Token, number uint64, name, program string, seri
 // ErrToken says that a certificate was made with another token.
 var ErrToken = errors.New("the token is not the one of this team")
 
-// OfCertificate returns the id and the serial of the node that showed a certificate in TLS. With ErrToken it
-// returns the id, too.
+// OfCertificate verifies a peer's certificate against the token, and returns the peer's id and serial. If only the
+// signature is wrong, it returns the id along with ErrToken.
 func OfCertificate(c *x509.Certificate, token Token) (id ID, serial uint32, err error) {
 	public, ok := c.PublicKey.(ed25519.PublicKey)
 	if !ok {
@@ -104,18 +103,17 @@ func (t Token) signer() ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(derive(t[:], "caucus member", ed25519.SeedSize))
 }
 
-// Tag returns what members call their team in the local network on that day (UTC). Only who knows
-// the token sees that two tags belong to the same team.
+// Tag returns the team's mDNS identifier for a day (UTC). Without the token, tags of different days cannot be linked.
 func (t Token) Tag(day time.Time) string {
 	return idEncoding.EncodeToString(derive(t[:], "caucus nearby "+day.UTC().Format(time.DateOnly), 10))
 }
 
-// Digest returns what members call a table with this hash. Other teams call the same table otherwise.
+// Digest derives a team-specific id from a table's hash. The same table has a different digest in another team.
 func (t Token) Digest(hash []byte) string {
 	return idEncoding.EncodeToString(derive(t[:], "caucus table "+string(hash), 10))
 }
 
-// Seal encrypts something for all who know the token.
+// Seal encrypts plain with a key derived from the token.
 func (t Token) Seal(plain []byte) []byte { return t.cipher().Seal(nil, nil, plain, nil) }
 
 // Open returns what Seal has encrypted. It fails if a byte is missing or changed. sealed is overwritten.
@@ -124,12 +122,12 @@ func (t Token) Open(sealed []byte) ([]byte, error) {
 }
 
 func (t Token) cipher() cipher.AEAD {
-	block, _ := aes.NewCipher(derive(t[:], "caucus seal", 32)) // the length is right
-	gcm, _ := cipher.NewGCMWithRandomNonce(block)              // and so is the block
+	block, _ := aes.NewCipher(derive(t[:], "caucus seal", 32)) // cannot fail: 32 bytes is a valid key size
+	gcm, _ := cipher.NewGCMWithRandomNonce(block)              // cannot fail for an AES block
 	return gcm
 }
 
-// derive makes another secret of a secret. The first one cannot be found from it.
+// derive derives a key for one purpose from a secret, with HKDF. The key does not reveal the secret.
 func derive(secret []byte, purpose string, length int) []byte {
 	b, err := hkdf.Key(sha256.New, secret, nil, purpose, length)
 	if err != nil {

@@ -16,7 +16,7 @@ func TestParseLink(t *testing.T) {
 	for text, want := range map[string]string{
 		"https://Ab12.ngrok-free.app/" + join:                   "https://ab12.ngrok-free.app/" + join,
 		" 192.168.1.20:5001" + join + "\n":                      "http://192.168.1.20:5001/" + join,
-		"“http://host:1/\u200b#join=\n" + token.String() + "”.": "http://host:1/" + join, // from a chat
+		"“http://host:1/\u200b#join=\n" + token.String() + "”.": "http://host:1/" + join, // mangled by a chat program
 		"localhost:5001":                           "http://localhost:5001",
 		"http://[::1]:5001/consensus":              "http://[::1]:5001/consensus",
 		"https://a$(id).test":                      "is not the address of a node",

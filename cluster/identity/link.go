@@ -42,9 +42,9 @@ const hidden = "[token]"
 func (t Token) Format(s fmt.State, _ rune)   { io.WriteString(s, hidden) }
 func (t Token) MarshalText() ([]byte, error) { return []byte(hidden), nil }
 
-// Link lets a node in: https://ab12.ngrok-free.app/#join=TOKEN
+// Link is an invitation to a team, such as https://ab12.ngrok-free.app/#join=TOKEN
 type Link struct {
-	URL   string // of a member, such as http://192.168.1.20:5001 or https://example.org/caucus
+	URL   string // a member's URL, such as http://192.168.1.20:5001 or https://example.org/caucus
 	Token *Token // nil if the link has none
 }
 
@@ -75,13 +75,12 @@ func ParseLink(s string) (Link, error) {
 	return link, err
 }
 
-// isCode reports whether a terminal or a shell may act on a character. People paste lines with the URLs of
-// other members.
+// isShellSpecial reports whether a terminal or shell may interpret r. People paste commands with other members' URLs.
 func isCode(r rune) bool {
 	return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-._~:/[]%@+=,", r)
 }
 
-// inLink leaves out what mail and chat programs put into a link: blanks, line breaks and quotes.
+// dropPasteNoise is a strings.Map function that drops what mail and chat programs add: spaces, line breaks and quotes.
 func inLink(r rune) rune {
 	if unicode.IsSpace(r) || !unicode.IsPrint(r) || unicode.In(r, unicode.Pi, unicode.Pf) || strings.ContainsRune("\"'`<>„", r) {
 		return -1

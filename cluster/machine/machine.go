@@ -1,7 +1,7 @@
-// Package machine is the world of a node: the network, the disk and the folders of the computer that it runs on.
+// Package machine abstracts the computer that a node runs on: its network, disk and folders.
 //
-// A node gets a Machine as an argument, and reaches these only through it. [This] returns the real computer.
-// Package sim makes machines whose network is in memory, so that one test can run a whole team.
+// A node gets a Machine as an argument, and reaches these only through it. [This] returns the real computer. Package sim
+// makes machines whose network is in memory, so that one test can run a whole team.
 package machine
 
 import (
@@ -46,11 +46,11 @@ type Machine struct {
 	Home string     // the folder in which Caucus keeps its files; empty if there is none
 	Disk state.Disk // writes the files of a state folder
 
-	Owner       string // the name of the person who uses it
-	InContainer bool   // only other containers can use its address
+	Owner       string // name of the computer's user
+	InContainer bool   // the program runs in a container, so only other containers can reach its address
 
-	// Tap, if set, returns a writer for each session with another node. That gets all that this side sends, before
-	// it is encrypted. Tests look there for what must not leave.
+	// Tap, if set, returns a writer for each session with another node. The writer gets a copy of all outgoing bytes before
+	// encryption, so tests can check that no private data is sent.
 	Tap func() io.Writer
 }
 
@@ -114,18 +114,17 @@ func (m *Machine) IsHere(address string) bool {
 	return ip.IsLoopback() || m.Has(ip)
 }
 
-// Same reports whether two URLs lead to the same node, also if one has the name and the other the address of
-// this machine.
+// Same reports whether two URLs lead to the same node. All local addresses and "localhost" count as one host.
 func (m *Machine) Same(a, b string) bool {
 	x, errX := url.Parse(a)
 	y, errY := url.Parse(b)
 	return a == b || errX == nil && errY == nil && x.Port() == y.Port() && m.IsHere(a) && m.IsHere(b)
 }
 
-// home returns CAUCUS_STATE_DIR, else caucus in the user's configuration folder, else "".
+// home returns $CAUCUS_STATE_DIR if set, or the folder "caucus" in the user's configuration folder, or "".
 func home() string {
 	if dir := os.Getenv("CAUCUS_STATE_DIR"); dir != "" {
-		dir, _ = filepath.Abs(dir) // it is empty after an error
+		dir, _ = filepath.Abs(dir) // on error dir is "", which means no home folder
 		return dir
 	}
 	dir, err := os.UserConfigDir()
@@ -135,19 +134,19 @@ func home() string {
 	return filepath.Join(dir, "caucus")
 }
 
-// sharedUsers are names of users that say nothing about the person.
+// sharedUsers are generic account names that do not identify a person.
 var sharedUsers = []string{"", "root", "user", "admin", "administrator", "student", "ubuntu", "jovyan"}
 
-// owner returns the name of the person who runs this program, else that of the machine.
+// owner returns the current user's name, or the host name if the user's name is generic.
 func owner() string {
 	name := ""
 	if u, err := user.Current(); err == nil {
-		name = u.Username[strings.LastIndex(u.Username, `\`)+1:] // after the domain, on Windows
+		name = u.Username[strings.LastIndex(u.Username, `\`)+1:] // strip the DOMAIN\ prefix on Windows
 	}
 	if slices.Contains(sharedUsers, strings.ToLower(name)) {
 		name, _ = os.Hostname()
 	}
-	name, _, _ = strings.Cut(name, ".") // laptop.local
+	name, _, _ = strings.Cut(name, ".") // "laptop.local" becomes "laptop"
 	letters := []rune(name)
 	for i, r := range letters {
 		if !unicode.IsLetter(r) && !unicode.IsDigit(r) {

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// KeepAlive is for connections between nodes. A session pings every 50 s, so TCP need not. With Go's usual 15 s, its
-// probes were half of what a large team sends at rest.
+// KeepAlive is the TCP keep-alive setting between nodes. It can be slow, since sessions ping every 50 s. With Go's default
+// of 15 s, the probes were half of a large team's idle traffic.
 var KeepAlive = net.KeepAliveConfig{Enable: true, Idle: time.Minute}
 
 // system is the network of the operating system.
@@ -34,17 +34,16 @@ func (system) Has(ip netip.Addr) bool {
 	return slices.ContainsFunc(interfaces(), func(c networkCard) bool { return slices.Contains(c.addresses, ip) })
 }
 
-// virtual are names of network cards that lead into a VPN, to virtual machines or to containers.
-// Teammates in the same Wi-Fi cannot use their addresses.
+// virtual matches names of network interfaces for VPNs, virtual machines and containers. Teammates in the same Wi-Fi cannot
+// use their addresses.
 var virtual = regexp.MustCompile(`(?i)^(tun|tap|utun|wg|ppp|zt|br-|docker|veth|virbr|vmnet|vbox|lxc|cni|podman|bridge1)|vethernet|virtual|vmware|vpn|tailscale|zerotier|wireguard|nordlynx|proton`)
 
-// NetworkCard returns the IPv4 address that teammates in the same network can use, and its network card.
-// That is the one which leads to the Internet, unless a VPN has taken that over. If there is no
-// network, it is loopback, and the card is nil.
+// NetworkCard returns the IPv4 address that teammates in the same network can use, and its interface. It prefers the
+// interface of the default route, unless that is a VPN. Without a network, it returns loopback and nil.
 func NetworkCard() (netip.Addr, *net.Interface) {
 	best, card, most := netip.AddrFrom4([4]byte{127, 0, 0, 1}), (*net.Interface)(nil), 0
 	var leads netip.Addr
-	if c, err := net.Dial("udp4", "198.51.100.1:9"); err == nil { // nothing is sent: UDP has no connections
+	if c, err := net.Dial("udp4", "198.51.100.1:9"); err == nil { // finds the default route; a UDP dial sends nothing
 		leads = netip.MustParseAddrPort(c.LocalAddr().String()).Addr()
 		c.Close()
 	}
@@ -73,9 +72,9 @@ type networkCard struct {
 	addresses []netip.Addr
 }
 
-// interfaces returns the network cards with their addresses. Some work although their cable seems to be out.
+// interfaces returns the network interfaces and their addresses. It ignores FlagRunning, which some working ones lack.
 func interfaces() (cards []networkCard) {
-	all, _ := net.Interfaces() // without them, there is only loopback
+	all, _ := net.Interfaces() // on error, callers fall back to loopback
 	for _, i := range all {
 		card := networkCard{Interface: i}
 		addresses, _ := i.Addrs()

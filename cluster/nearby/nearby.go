@@ -3,8 +3,8 @@
 //
 // Everybody in the network can see these records, and they say little: an address, a port, and a name
 // such as 7f3kq2mzt5yhw4xa-K6PAQ2DN. Its first part is a hash of the team's token and the day, the second
-// part is random. No name of a team, a person or a machine is in them. Whoever makes up such a record
-// gets a call, and then cannot prove the token.
+// part is random. No name of a team, a person or a machine is in them. A node that forges a record
+// is dialled, but fails the handshake because it lacks the token.
 package nearby
 
 import (
@@ -28,20 +28,20 @@ import (
 
 const service = "_caucus._tcp"
 
-var silent = log.New(io.Discard, "", 0) // other programs send packets that mdns cannot read
+var silent = log.New(io.Discard, "", 0) // silences mdns, which logs each foreign packet that it cannot parse
 
-// Network is how a node is found in the local network, and finds others.
+// Network announces a node in the local network, and discovers its teammates.
 type Network struct {
 	port   int
 	token  func() identity.Token
 	random string
 
-	card   *net.Interface // the network card on which it answers; nil if there is none
+	card   *net.Interface // the interface that server answers on; nil if there is none
 	ip     netip.Addr
 	server *mdns.Server
 }
 
-// New returns the Network of a node that listens on port. It says nothing before Find is called.
+// New returns the Network of a node that listens on port. Nothing is announced until Find is called.
 func New(port int, token func() identity.Token) *Network {
 	return &Network{port: port, token: token, random: rand.Text()[:8]}
 }
@@ -69,7 +69,7 @@ func (n *Network) Find(ctx context.Context) (urls []string) {
 	return urls
 }
 
-// tags returns those of today, yesterday and tomorrow: clocks differ.
+// tags returns the team's tags for today, yesterday and tomorrow, since clocks may differ.
 func (n *Network) tags() (tags []string) {
 	for _, days := range []int{0, -1, 1} {
 		tags = append(tags, n.token().Tag(time.Now().AddDate(0, 0, days)))
@@ -77,7 +77,7 @@ func (n *Network) tags() (tags []string) {
 	return tags
 }
 
-// announce answers from now on in the network in which this machine is now.
+// announce starts the mDNS server, or restarts it if the machine's address has changed. It reports whether one runs.
 func (n *Network) announce() bool {
 	ip, card := machine.NetworkCard()
 	if n.server != nil && ip == n.ip {
@@ -95,7 +95,7 @@ func (n *Network) announce() bool {
 	return true
 }
 
-// Close stops answering.
+// Close stops the mDNS server.
 func (n *Network) Close() error {
 	if n.server == nil {
 		return nil
@@ -105,8 +105,7 @@ func (n *Network) Close() error {
 	return err
 }
 
-// zone has the records of this node. They are made for each question, because they change at midnight
-// and with the token.
+// zone serves this node's mDNS records. It builds them per query, since they change at midnight and with the token.
 type zone struct {
 	*Network
 	ip netip.Addr
@@ -116,7 +115,7 @@ func (z zone) Records(q dns.Question) []dns.RR {
 	name := z.tags()[0] + "-" + z.random
 	s, err := mdns.NewMDNSService(name, service, "", name+".local.", z.port, []net.IP{z.ip.AsSlice()}, []string{""})
 	if err != nil {
-		return nil // the port is 0
+		return nil // only happens if the port is 0
 	}
 	return s.Records(q)
 }

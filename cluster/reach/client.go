@@ -12,18 +12,17 @@ import (
 	"caucus/cluster/machine"
 )
 
-// Clouds give a machine's credentials to every program on it that asks one of these. Most
-// clouds use 169.254.169.254, which is link-local.
+// cloudCredentials lists cloud metadata services, which give the machine's credentials to any local program. The usual one,
+// 169.254.169.254, is already refused as link-local.
 var cloudCredentials = []netip.Addr{
 	netip.MustParseAddr("fd00:ec2::254"),   // AWS
 	netip.MustParseAddr("100.100.100.200"), // Alibaba
 	netip.MustParseAddr("168.63.129.16"),   // Azure
 }
 
-// allowed refuses addresses at which no node can be, although a member says so. Loopback and
-// private addresses are allowed: teammates on one machine or in one network are there. This is
-// enough because a member chooses only where a GET request goes. It cannot choose another
-// method or a body, and it never sees the answer.
+// checkAddress guards against request forgery (SSRF): it refuses addresses where no node can be. Loopback and private
+// addresses are allowed, since teammates may share a machine or network. That is enough, because a member chooses only the
+// target of a GET request. It cannot choose the method or body, and never sees the response.
 func allowed(_, address string, _ syscall.RawConn) error {
 	a, err := netip.ParseAddrPort(address)
 	if err != nil {
@@ -36,14 +35,14 @@ func allowed(_, address string, _ syscall.RawConn) error {
 	return nil
 }
 
-// Dialer connects to addresses that other members told this node. Its Control runs after a name was resolved, so a
-// name cannot hide an address.
+// Dialer returns a dialer for addresses supplied by other members. It checks the address after DNS resolution, so a host
+// name cannot hide a forbidden one.
 func Dialer() *net.Dialer {
 	return &net.Dialer{Timeout: 5 * time.Second, Control: allowed, KeepAliveConfig: machine.KeepAlive}
 }
 
-// newClient returns a client for URLs that other members told this node. It follows no redirects, and uses no proxy,
-// which would connect without asking the dialer.
+// newClient returns a client for URLs supplied by other members. It follows no redirects, and uses no proxy, which would
+// bypass the dialer's address check.
 func newClient(m *machine.Machine) *http.Client {
 	transport := m.Transport(Dialer())
 	transport.Proxy, transport.MaxResponseHeaderBytes = nil, 16<<10

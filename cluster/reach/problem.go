@@ -21,8 +21,8 @@ import (
 
 var ngrokCode = regexp.MustCompile(`(?i)err_ngrok_\d{1,9}`)
 
-// TunnelProblem says what is wrong if a reply comes from ngrok and not from the program behind
-// the tunnel; else it returns "". The first few hundred bytes of the body are enough.
+// TunnelProblem explains an error reply from ngrok itself. It returns "" for any other reply. The first few hundred bytes
+// of the body are enough.
 func TunnelProblem(header http.Header, body []byte) string {
 	code := strings.ToLower(cmp.Or(ngrokCode.FindString(header.Get("Ngrok-Error-Code")), string(ngrokCode.Find(body))))
 	switch code {
@@ -67,9 +67,9 @@ func NetworkProblem(err error) string {
 		return "no answer in time"
 	case errors.As(err, &dns) && dns.IsNotFound:
 		return fmt.Sprintf("there is no host with the name %s", dns.Name)
-	case errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, syscall.Errno(10061)): // its number on Windows
+	case errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, syscall.Errno(10061)): // 10061 is WSAECONNREFUSED on Windows
 		return "no program listens at this address"
-	case errors.Is(err, syscall.EHOSTUNREACH) && runtime.GOOS == "darwin": // since macOS 15, apps need that right
+	case errors.Is(err, syscall.EHOSTUNREACH) && runtime.GOOS == "darwin": // macOS 15 added the Local Network permission
 		return "no machine with this address is in your network, or this Mac keeps your terminal or editor from it. " +
 			"See System Settings, Privacy & Security, Local Network"
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
@@ -77,17 +77,17 @@ func NetworkProblem(err error) string {
 	case errors.Is(err, http.ErrSchemeMismatch):
 		return "the URL must start with http://, not https://"
 	}
-	// What Go puts around an error repeats the whole URL, features included.
+	// Unwrap the error: url.Error repeats the whole URL, which may contain feature values.
 	if inURL, ok := errors.AsType[*url.Error](err); ok {
 		err = inURL.Err
 	}
 	if inCall, ok := errors.AsType[*net.OpError](err); ok {
 		err = inCall.Err
 	}
-	return Printable(err.Error(), 300) // it may repeat what the other side said
+	return Printable(err.Error(), 300) // the error may quote untrusted text from the other side
 }
 
-// Printable returns at most limit bytes of a text from outside, without what a terminal would act on.
+// Printable removes unprintable characters from untrusted text, and truncates it to limit bytes.
 func Printable(s string, limit int) string {
 	s = strings.Map(func(r rune) rune {
 		if unicode.IsPrint(r) {

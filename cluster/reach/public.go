@@ -1,5 +1,4 @@
-// Package reach finds the URLs under which others reach this node, and calls the URLs that
-// others tell it.
+// Package reach finds this node's local and public URLs, and safely dials URLs supplied by other members.
 package reach
 
 import (
@@ -19,7 +18,7 @@ import (
 	"caucus/cluster/machine"
 )
 
-// ngrokAgent is where a running ngrok agent tells about its tunnels.
+// ngrokAgent is the local API of a running ngrok agent, which lists its tunnels.
 const ngrokAgent = "http://127.0.0.1:4040"
 
 // Public has the URLs at which others reach this node.
@@ -31,9 +30,8 @@ func (p *Public) URL() string { return p.url.Load().(string) }
 // Local returns the URL for the same network.
 func (p *Public) Local() string { return p.local.Load().(string) }
 
-// Watch finds out the URLs of a listener, and goes on until ctx ends: a laptop may move to another
-// network, and ngrok may start later or get another URL. It calls changed then. A given URL for
-// the Internet stays.
+// Watch tracks the URLs of a listener until ctx ends, and calls changed when one changes: a laptop may move to another
+// network, and ngrok may start later or get a new URL. If given is not empty, it is the fixed public URL.
 func Watch(ctx context.Context, m *machine.Machine, listener net.Addr, given string, log *slog.Logger, changed func()) *Public {
 	p := &Public{}
 	p.url.Store(strings.TrimRight(given, "/"))
@@ -55,7 +53,7 @@ func Watch(ctx context.Context, m *machine.Machine, listener net.Addr, given str
 			log.Info("found an ngrok tunnel", "url", found)
 		}
 	}
-	look() // now, so that the first join link has the URL
+	look() // run once before returning, so that the first join link has the URL
 	go func() {
 		defer client.CloseIdleConnections()
 		for {
@@ -93,7 +91,7 @@ func ngrokURL(ctx context.Context, m *machine.Machine, client *http.Client, port
 				Config struct{ Addr string } // http://localhost:5001
 			}
 		}
-		_ = json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&list) // else there is no tunnel in it
+		_ = json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&list) // on error, the list has no tunnels
 		resp.Body.Close()
 		for _, e := range list.Endpoints {
 			if strings.HasPrefix(e.URL, "https://") && leadsHere(m, e.Upstream.URL, port) {
@@ -125,7 +123,7 @@ func localURL(m *machine.Machine, listener net.Addr) string {
 		return ""
 	}
 	ip := address.Addr().Unmap()
-	if ip.IsUnspecified() { // it listens on all interfaces
+	if ip.IsUnspecified() { // the listener is bound to all interfaces
 		ip = m.Address()
 	}
 	return "http://" + netip.AddrPortFrom(ip, address.Port()).String()

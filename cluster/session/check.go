@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Check pings each session on which nothing has come for the time idle, and ends it if nothing comes within the timeout
-// either. Any byte counts: on a slow line, a ping or its answer can wait long behind other data. Check does not wait.
+// Check pings, in the background, each session that has been silent for idle, and closes it if nothing arrives within
+// timeout. Any byte counts, because on a slow connection a ping can be queued behind other data.
 func (m *Manager) Check(idle, timeout time.Duration) {
 	m.mu.Lock()
 	all := slices.Concat(slices.Collect(maps.Values(m.sessions))...)
@@ -28,9 +28,9 @@ func (m *Manager) Check(idle, timeout time.Duration) {
 	}
 }
 
-// answers reports whether the other side of a session is there, and ends the session if it is not.
+// isAlive pings the peer and reports whether it answered in time. If not, it closes the session.
 func (s *session) answers(timeout time.Duration) bool {
-	timer := time.AfterFunc(timeout, func() { s.Close() }) // that ends Ping
+	timer := time.AfterFunc(timeout, func() { s.Close() }) // closing makes Ping return
 	defer timer.Stop()
 	_, err := s.Ping()
 	if err != nil { // Ping has a timeout of its own, which leaves the session open

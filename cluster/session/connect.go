@@ -14,12 +14,11 @@ import (
 	"caucus/cluster/identity"
 )
 
-// Accept makes a session of a connection that came in. It returns when the other side has
-// proved the token, or cannot.
+// Accept starts a session on an incoming connection. It returns when the handshake has succeeded or failed.
 func (m *Manager) Accept(conn net.Conn) { m.start(m.ctx, conn, &session{}) }
 
-// Join starts a session with the node at url, and proves a token that may be the one of
-// another cluster than this node's. It returns the number of that token.
+// Join starts a session with the node at url, using a token that may differ from this node's current one. It returns the
+// peer's id and the token's sequence number.
 func (m *Manager) Join(ctx context.Context, url string, token identity.Token) (identity.ID, uint64, error) {
 	return m.dial(ctx, url, &session{dialled: true, joins: true, token: token})
 }
@@ -45,7 +44,7 @@ func (m *Manager) Connect(ctx context.Context, peer identity.ID) error {
 	done := m.connecting.DoChan(string(peer), func() (any, error) { return nil, m.connect(peer) })
 	select {
 	case result := <-done:
-		if m.session(peer) != nil { // perhaps the other side called meanwhile
+		if m.session(peer) != nil { // the peer may have dialled this node meanwhile
 			return nil
 		}
 		return result.Err
@@ -54,21 +53,20 @@ func (m *Manager) Connect(ctx context.Context, peer identity.ID) error {
 	}
 }
 
-// connect calls a node at its URLs. It also tries relays if that fails, if nothing is there after a second, or if
-// somebody is there, but no session begins within 5 s. When the call succeeds after all, it replaces the session
-// through the relay.
+// connect dials a peer directly. It also tries relays if that fails, if there is no TCP connection after 1 s, or no session
+// after 5 s. If the direct attempt succeeds later, it replaces the relayed session.
 func (m *Manager) connect(peer identity.ID) error {
 	m.calls <- struct{}{}
 	free := sync.OnceFunc(func() { <-m.calls })
 	defer free()
-	if m.session(peer) != nil { // it called meanwhile
+	if m.session(peer) != nil { // the peer has dialled this node meanwhile
 		return nil
 	}
 	var there atomic.Bool
 	ctx := httptrace.WithClientTrace(m.ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { there.Store(true) }})
 	direct := make(chan error, 1)
 	go func() { direct <- m.Call(ctx, peer) }()
-	// This counts ticks. A busy machine loses some, and there a late answer is no reason to try another way.
+	// Count ticks instead of time. A busy machine drops ticks, and so waits longer before it tries a relay.
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
 	for ticks := 0; ticks < 10 || ticks < 50 && there.Load(); ticks++ {
@@ -97,18 +95,18 @@ func (m *Manager) Call(ctx context.Context, peer identity.ID) error {
 		if err == nil && met != peer {
 			err = fmt.Errorf("another node answers at %s", url)
 		}
-		if err == nil || errors.Is(err, ErrToken) { // it has answered, so its other URLs are no better
+		if err == nil || errors.Is(err, ErrToken) { // the peer has answered, so its other URLs are no better
 			return err
 		}
 	}
 	return err
 }
 
-// connectVia asks two of the nodes that this node has a session with to relay. They have sessions with all
-// that can be reached.
+// connectVia tries up to two directly connected peers as relays, and reports success. Two are enough, since each has
+// sessions with all reachable members.
 func (m *Manager) connectVia(peer identity.ID) bool {
 	relays := 0
-	for relay, via := range m.Peers() { // in random order
+	for relay, via := range m.Peers() { // map order picks the relays at random
 		if via != "" || relay == peer {
 			continue
 		}
@@ -127,7 +125,7 @@ func (m *Manager) connectVia(peer identity.ID) bool {
 	return false
 }
 
-// relay joins a stream to one that it opens to the node that the stream asks for.
+// relay reads a node id from the stream, opens a stream to that node, and copies bytes in both directions.
 func (m *Manager) relay(from net.Conn) {
 	defer from.Close()
 	id := make([]byte, len(m.self))
@@ -147,8 +145,8 @@ func (m *Manager) relay(from net.Conn) {
 	io.Copy(from, to)
 }
 
-// Knock checks that a node would let this one in with a token, and hangs up before a session begins. So that node learns
-// only the name of this one. conn is closed afterwards.
+// CheckJoin checks whether the peer on conn would accept this node with a token. It closes conn before a session begins, so
+// the peer learns only this node's name.
 func (m *Manager) Knock(ctx context.Context, conn net.Conn, token identity.Token) error {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()

@@ -15,20 +15,20 @@ import (
 )
 
 const (
-	maxHave = 1 << 20 // bytes that say what a node has already
-	// At most two pieces are on the way, so that a vote behind them waits for 64 KB: half a second on
-	// a line of 1 Mbit/s. The receiver confirms each piece with one byte.
+	maxHave = 1 << 20 // size limit in bytes for the have argument of Fetch
+	// chunkSize is the unit of flow control. The receiver acknowledges each chunk with one byte, and at most two are in
+	// flight. So a vote waits behind 64 KB at most: half a second at 1 Mbit/s.
 	piece = 32 << 10
 )
 
-// A FetchHandler answers a Fetch. An error tells the other side that this is not all.
+// A FetchHandler answers a Fetch. If it returns an error, the requester learns that the data is incomplete.
 type FetchHandler = func(from identity.ID, have []byte, w io.Writer) error
 
-// HandleFetch says what writes the large answers about a topic. Call it before there is a session.
+// HandleFetch registers the handler for Fetch requests on a topic. Call it before the first session.
 func (m *Manager) HandleFetch(topic string, h FetchHandler) { m.fetches[topic] = h }
 
-// Fetch asks a node for something large, which a FetchHandler writes there. It travels on a stream of
-// its own, so questions and answers need not wait for it. The caller closes what it returns.
+// Fetch downloads something large from a peer's FetchHandler. It uses a separate stream, so it does not delay questions and
+// answers. The caller must close the reader.
 func (m *Manager) Fetch(ctx context.Context, peer identity.ID, topic string, have []byte) (io.ReadCloser, error) {
 	if len(have) > maxHave {
 		return nil, fmt.Errorf("%d bytes say what this node has already, and %d are the most", len(have), maxHave)
@@ -53,7 +53,7 @@ func (m *Manager) Fetch(ctx context.Context, peer identity.ID, topic string, hav
 	return f, nil
 }
 
-// fetched is a stream that ends with the context of Fetch.
+// fetchReader reads the reply to a Fetch, and acknowledges each chunk. It is reset when the context of Fetch ends.
 type fetched struct {
 	net.Conn
 	unconfirmed int
@@ -63,7 +63,7 @@ type fetched struct {
 func (f *fetched) Read(p []byte) (int, error) {
 	n, err := f.Conn.Read(p)
 	for f.unconfirmed += n; f.unconfirmed >= piece; f.unconfirmed -= piece {
-		f.Conn.Write([]byte{0}) // if this fails, so does reading
+		f.Conn.Write([]byte{0}) // acknowledge a chunk; if this fails, the next read fails too
 	}
 	return n, err
 }
@@ -73,11 +73,10 @@ func (f *fetched) Close() error {
 	return reset(f.Conn)
 }
 
-// reset ends a stream for both sides at once: one that was only closed lets the other side wait until
-// it may send more.
+// reset aborts a stream in both directions. After a plain Close, the sender could stay blocked by flow control.
 func reset(stream net.Conn) error { return stream.(*yamux.Stream).Reset() }
 
-// patient waits while two pieces are on the way.
+// fetchWriter writes the reply to a Fetch. It blocks while two chunks are unacknowledged.
 type patient struct {
 	net.Conn
 	unconfirmed int
@@ -97,7 +96,7 @@ func (p *patient) Write(b []byte) (n int, err error) {
 	return n, err
 }
 
-// send answers a Fetch of the other side.
+// serveFetch answers a peer's Fetch request.
 func (m *Manager) send(peer identity.ID, stream net.Conn) {
 	in := bufio.NewReader(stream)
 	length, err := binary.ReadUvarint(in)
@@ -109,7 +108,7 @@ func (m *Manager) send(peer identity.ID, stream net.Conn) {
 	_, err = io.ReadFull(in, request)
 	topic, have, _ := bytes.Cut(request, []byte("\n"))
 	if handle := m.fetches[string(topic)]; err != nil || handle == nil || handle(peer, have, &patient{Conn: stream}) != nil {
-		reset(stream) // so that the other side knows that this is not all
+		reset(stream) // tells the peer that the data is incomplete
 	}
 	stream.Close()
 }

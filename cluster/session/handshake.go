@@ -20,7 +20,7 @@ import (
 	"caucus/cluster/identity"
 )
 
-// Why there is no session.
+// Errors of a failed handshake.
 var (
 	ErrToken   = identity.ErrToken
 	ErrNewer   = fmt.Errorf("%w: it has got a new one", ErrToken)
@@ -30,17 +30,16 @@ var (
 	ErrSameKey = errors.New("another running node has the same key: it uses a copy of this node's state folder. Start one of the two with another name")
 )
 
-// What two nodes speak is negotiated in TLS. 0.1.0 names no protocol, and speaks the first one. If a
-// later release changes what follows the handshake, it gets a new name, and the old one stays as long
-// as that is easy. Two nodes without a common protocol still agree on hello: the certificates
-// have told each other's names and versions, so each side can say who must update.
+// Protocol names, negotiated in TLS (ALPN). 0.1.0 offers none, and speaks caucus-1. A release that changes the wire format
+// must add a new name, and keep the old one as long as that is easy. Nodes without a common protocol still agree on hello,
+// so they see each other's name and version in the certificates, and can say who must update.
 const (
 	protocol = "caucus-1"
 	hello    = "caucus-hello"
-	unnamed  = "0.1.0" // the program that says no version
+	unnamed  = "0.1.0" // assumed for a peer whose certificate has no version
 )
 
-// A VersionError says that two nodes are too different to talk.
+// A VersionError reports that two nodes have no protocol in common.
 type VersionError struct{ Name, Theirs string }
 
 func (e VersionError) Error() string {
@@ -51,15 +50,15 @@ func (e VersionError) Error() string {
 	return fmt.Sprintf("%s has Caucus %s, and this node has %s. %s", e.Name, e.Theirs, caucus.Version, who)
 }
 
-// welcome is what the side that was called says first.
+// welcome is the first message after the TLS handshake. The accepting side sends it.
 type welcome struct {
-	Refusal uint8  // 0, or why there is no session
-	Number  uint64 // of the token
+	Refusal uint8  // 0 if the session is accepted, or one of the refused constants
+	Number  uint64 // sequence number of the token
 }
 
-// Refusals. Releases before 0.7.0 take each for the first.
+// Values of welcome.Refusal. Releases before 0.7.0 read any refusal as refusedSameKey.
 const (
-	refusedSameKey = 1 // another node with the key of the caller is here already
+	refusedSameKey = 1 // another node with the caller's key is already connected
 	refusedFull    = 2
 )
 
@@ -73,7 +72,7 @@ func (w welcome) err() error {
 	return ErrSameKey
 }
 
-// greet says whether the caller may have a session.
+// greet sends the welcome message, which accepts or refuses the caller. It returns an error if it refuses.
 func (m *Manager) greet(conn net.Conn, s *session, number uint64) error {
 	first := welcome{Number: number}
 	switch {
@@ -97,11 +96,11 @@ func awaitWelcome(conn net.Conn) (number uint64, err error) {
 	return first.Number, first.err()
 }
 
-// Patience is how long a node waits for another one that is there, but busy: when a hundred start at once on
-// one machine, each answers late. To give up and call again would keep them busier.
+// HandshakeTimeout is how long to wait for a peer that is reachable but busy. It is long because a hundred nodes that start
+// on one machine all answer late, and redialling would add to their load.
 const Patience = 20 * time.Second
 
-// start makes a session of a connection, whatever carries it. It returns the number of the token.
+// start runs the handshake on a direct or relayed connection, and registers the session. It returns the token's number.
 func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number uint64, err error) {
 	token, number := m.config.Folder.Token()
 	if !s.joins {
@@ -137,8 +136,7 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 	return number, m.add(s)
 }
 
-// certificate returns this node's certificate for a token. It keeps the last one, since making it is a fifth of
-// a handshake.
+// certificate returns this node's certificate for a token. It caches the last one, which saves a fifth of a handshake.
 func (m *Manager) certificate(token identity.Token) (tls.Certificate, error) {
 	_, number := m.config.Folder.Token()
 	if last := m.signed.Load(); last != nil && last.token == token && last.number == number {
@@ -157,8 +155,8 @@ type signed struct {
 	certificate tls.Certificate
 }
 
-// otherToken says who has missed a removal, if a known member shows a certificate with another token. It is ErrToken
-// if the member has a release before 0.6.0, which does not tell.
+// tokenMismatch returns the error for a known member whose certificate has a different token: ErrNewer or ErrOlder, by the
+// token's number. Releases before 0.6.0 send no number, and get ErrToken.
 func (m *Manager) otherToken(c *x509.Certificate) error {
 	_, own := m.config.Folder.Token()
 	theirs, err := strconv.ParseUint(c.Subject.SerialNumber, 10, 64)
@@ -171,7 +169,7 @@ func (m *Manager) otherToken(c *x509.Certificate) error {
 	return ErrOlder
 }
 
-// secure encrypts the connection and learns who is at the other end.
+// secure runs the TLS handshake, and stores the peer's identity in s.
 func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Conn, error) {
 	certificate, err := m.certificate(s.token)
 	if err != nil {
@@ -181,7 +179,7 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 		MinVersion:             tls.VersionTLS13,
 		Certificates:           []tls.Certificate{certificate},
 		ClientAuth:             tls.RequireAnyClientCert,
-		InsecureSkipVerify:     true, // VerifyConnection does it
+		InsecureSkipVerify:     true, // VerifyConnection checks the certificate instead
 		SessionTicketsDisabled: true,
 		NextProtos:             []string{protocol, hello},
 		VerifyConnection: func(state tls.ConnectionState) error {
@@ -216,19 +214,19 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 	return conn, conn.HandshakeContext(ctx)
 }
 
-// runsTwice reports whether there is a session with another running node that has the same key.
-// If the other side of that session is gone, it makes room for the new one.
+// runsTwice reports whether another process with the same key as s.peer is already connected. It pings the existing
+// session, and closes it if it is dead.
 func (m *Manager) runsTwice(s *session) bool {
 	old := m.session(s.peer)
 	return old != nil && old.answers(2*time.Second) && old.process != s.process
 }
 
-// multiplex makes many streams of one connection, and begins to talk on the first.
+// multiplex starts yamux on conn, and sets up the first stream for questions and answers.
 func (m *Manager) multiplex(ctx context.Context, conn net.Conn, s *session) (err error) {
 	config := yamux.DefaultConfig()
 	config.LogOutput = io.Discard
-	config.MeasureRTTInterval = time.Hour // it would be traffic at rest
-	config.EnableKeepAlive = s.dialled    // one side is enough
+	config.MeasureRTTInterval = time.Hour // rarely, to avoid idle traffic
+	config.EnableKeepAlive = s.dialled    // only the dialling side sends pings
 	config.KeepAliveInterval = 50 * time.Second
 	config.MaxIncomingStreams = MaxSessions + 16 // enough to relay to everybody
 	config.MaxStreamWindowSize = config.InitialStreamWindowSize
@@ -238,7 +236,7 @@ func (m *Manager) multiplex(ctx context.Context, conn net.Conn, s *session) (err
 	}
 	var first net.Conn
 	if s.dialled {
-		s.Session, _ = yamux.Client(conn, config, nil) // the config is valid
+		s.Session, _ = yamux.Client(conn, config, nil) // cannot fail: the config is valid
 		first, err = s.OpenStream(ctx)
 	} else {
 		s.Session, _ = yamux.Server(conn, config, nil)
@@ -250,7 +248,7 @@ func (m *Manager) multiplex(ctx context.Context, conn net.Conn, s *session) (err
 	return err
 }
 
-// tapped is a connection that also writes to a tap.
+// tapped is a connection that copies all writes to tap.
 type tapped struct {
 	net.Conn
 	tap io.Writer

@@ -19,7 +19,7 @@ import (
 // A message is its kind (1 byte), the number of its question, the length of the body (both as
 // varints) and the body.
 const (
-	question = iota + 1 // the body is the topic, a line feed, and the question; 0 wants no answer
+	question = iota + 1 // the body is the topic, a line feed, and the question; number 0 means no answer is wanted
 	cancel
 	answer
 	failure // the body says why there is no answer
@@ -28,17 +28,17 @@ const (
 const (
 	maxBody   = 24 << 20
 	largeBody = 32 << 10 // beyond it a question gets its own stream, so that others need not wait
-	maxMemory = 32 << 20 // for the questions of one node that are being answered, and again for what it has not read
-	overhead  = 64 << 10 // of each question, so that there are at most 512
+	maxMemory = 32 << 20 // per peer: limits the questions being answered and, separately, the unsent messages
+	overhead  = 64 << 10 // memory charged per question, which limits a peer to 512 at a time
 )
 
-// A Handler answers a question. What Tell sent comes to it too, and needs no answer.
+// A Handler answers a question. It also gets messages sent with Tell, for which its result is discarded.
 type Handler = func(ctx context.Context, from identity.ID, body []byte) ([]byte, error)
 
-// Handle says what answers the questions about a topic. Call it before there is a session.
+// Handle registers the handler for questions on a topic. Call it before the first session.
 func (m *Manager) Handle(topic string, h Handler) { m.questions[topic] = h }
 
-// remoteError is what the other node said instead of an answer.
+// remoteError is an error that the peer sent instead of an answer.
 type remoteError string
 
 func (e remoteError) Error() string { return string(e) }
@@ -48,7 +48,7 @@ func (m *Manager) Ask(ctx context.Context, peer identity.ID, topic string, body 
 	if len(body) > maxBody-100 {
 		return nil, fmt.Errorf("the question has %d bytes, which is too long", len(body))
 	}
-	for range 3 { // if the session has just ended, there may be another way to the node
+	for range 3 { // retry: if the session has just ended, there may be another route to the peer
 		s := m.session(peer)
 		if s == nil {
 			if err := m.Connect(ctx, peer); err != nil {
@@ -90,20 +90,20 @@ func (m *Manager) Tell(peer identity.ID, topic string, body []byte) {
 	}
 }
 
-// talk is a stream on which both sides ask and answer, any number of questions at a time.
+// rpcStream is a stream on which both sides ask and answer, any number of questions at a time.
 type talk struct {
 	manager *Manager
 	session *session
 	stream  net.Conn
-	due     chan struct{}   // holds an item while something waits to be sent
-	ctx     context.Context // ends with the stream
+	due     chan struct{}   // signals the write loop that out has data
+	ctx     context.Context // cancelled when the stream ends
 	end     context.CancelFunc
 
 	mu      sync.Mutex
 	out     []byte                        // messages that wait to be sent
-	last    uint64                        // number of a question of this side
-	asked   map[uint64]chan outcome       // questions of this side; nil when the stream has ended
-	running map[uint64]context.CancelFunc // questions of the other side
+	last    uint64                        // id of the last question that this side sent
+	asked   map[uint64]chan outcome       // this side's pending questions by id; nil once the stream has ended
+	running map[uint64]context.CancelFunc // cancels each of the peer's questions in progress, by id
 }
 
 type outcome struct {
@@ -135,11 +135,10 @@ func (t *talk) run() {
 	close(t.due)
 }
 
-// write sends all messages that wait in one go. With many questions at a time this doubles the
-// speed (BenchmarkAsk).
+// write sends the queued messages in batches. With many concurrent questions this doubles the speed (BenchmarkAsk).
 func (t *talk) write() {
 	for range t.due {
-		runtime.Gosched() // lets others that are about to send join in
+		runtime.Gosched() // let other goroutines add their messages to this batch
 		t.mu.Lock()
 		out := t.out
 		t.out = nil
@@ -153,8 +152,8 @@ func (t *talk) write() {
 
 var errBusy = errors.New("the message is too long, or the line is busy: ask again with fewer rows")
 
-// send does not wait: if both sides waited for the other to read, they would do so for ever. Only a question has a
-// topic.
+// send queues a message. It never blocks, because two sides that wait for each other to read would deadlock. topic is empty
+// unless kind is question.
 func (t *talk) send(kind byte, id uint64, topic string, body []byte) error {
 	if kind == question {
 		topic += "\n"
@@ -200,7 +199,7 @@ func (t *talk) ask(ctx context.Context, topic string, body []byte) ([]byte, erro
 	}
 }
 
-// take returns where the answer of a question belongs, once. It is nil if nobody waits.
+// take removes a pending question and returns its result channel, or nil if nobody waits for it.
 func (t *talk) take(id uint64) chan outcome {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -213,7 +212,7 @@ func (t *talk) take(id uint64) chan outcome {
 func (t *talk) read(in *bufio.Reader) error {
 	kind, _ := in.ReadByte()
 	id, _ := binary.ReadUvarint(in)
-	length, err := binary.ReadUvarint(in) // fails if one of the others did
+	length, err := binary.ReadUvarint(in) // also fails if one of the two reads above did
 	if err != nil || length > maxBody {
 		return net.ErrClosed
 	}
@@ -247,7 +246,7 @@ func (t *talk) readQuestion(in *bufio.Reader, id, length uint64) error {
 		t.session.answering.Release(int64(length) + overhead)
 		return err
 	}
-	if id > 0 { // it wants an answer, and can be cancelled
+	if id > 0 { // the question expects an answer, and can be cancelled
 		t.mu.Lock()
 		ctx, t.running[id] = context.WithCancel(t.ctx)
 		t.mu.Unlock()
@@ -263,7 +262,7 @@ func (t *talk) readQuestion(in *bufio.Reader, id, length uint64) error {
 
 const maxIdle = 32
 
-// work answers a question and stays for the next: a new goroutine would have to grow its stack (BenchmarkAsk).
+// work runs job, then waits for more as a pool worker. A new goroutine would have to grow its stack (BenchmarkAsk).
 func (m *Manager) work(job func()) {
 	defer m.idle.Add(-1)
 	for job(); m.idle.Add(1) <= maxIdle; job() {
@@ -276,7 +275,7 @@ func (m *Manager) work(job func()) {
 	}
 }
 
-// stop ends the context of a question of the other side.
+// stop cancels the handler of the peer's question id.
 func (t *talk) stop(id uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -35,17 +35,17 @@ import (
 // MaxSessions is how many other nodes a node can have a session with.
 const MaxSessions = 256
 
-// maxCalls is how many other nodes a node calls at a time. When many start at once, this leaves them time to
-// answer, and most have called each other before both do.
+// maxDials limits concurrent dials. When many nodes start at once, this leaves them time to answer, and few pairs dial each
+// other at the same moment.
 const maxCalls = 2
 
 // All streams but the first begin with a byte that says what they are for.
 const (
-	forQuestion = iota + 1 // for one large question
-	forCaller              // for whoever called Open
-	toRelay                // a node id follows, then a session with that node
-	fromRelay              // a session
-	forFetch               // for something large
+	forQuestion = iota + 1 // carries one large question
+	forCaller              // opened with Open, and handed to Config.Stream
+	toRelay                // asks to relay: the target's id follows, then a session with the target
+	fromRelay              // carries a session that the peer relays from a third node
+	forFetch               // carries one Fetch
 )
 
 // Config is what a Manager needs.
@@ -62,7 +62,7 @@ type Config struct {
 	Lost func(identity.ID)
 	// Stream takes a stream that another node opened with Open.
 	Stream func(from identity.ID, stream net.Conn)
-	// Tap may be nil. Else it returns a writer for each session, which gets all that is sent before it is encrypted.
+	// Tap, if set, returns a writer for each session, which gets a copy of all outgoing bytes before encryption.
 	Tap func() io.Writer
 }
 
@@ -75,32 +75,32 @@ type Manager struct {
 	questions  map[string]Handler
 	fetches    map[string]FetchHandler
 	connecting singleflight.Group
-	calls      chan struct{}   // as many as may go on at a time
-	jobs       chan func()     // for goroutines that wait for the next question
-	idle       atomic.Int32    // how many they are
-	ctx        context.Context // ends with Close
+	calls      chan struct{}   // semaphore with maxDials slots
+	jobs       chan func()     // hands incoming questions to idle workers
+	idle       atomic.Int32    // number of idle workers
+	ctx        context.Context // cancelled by Close
 	cancel     context.CancelFunc
 	running    sync.WaitGroup
 
 	mu       sync.Mutex
-	sessions map[identity.ID][]*session // the best first; others end after a few seconds
+	sessions map[identity.ID][]*session // per peer, the best session first; the others are closed after a few seconds
 }
 
 // session is a connection with one other node.
 type session struct {
 	*yamux.Session
 	peer    identity.ID
-	name    string      // of the peer
+	name    string      // the peer's name
 	program string      // version of the peer's program
 	via     identity.ID // the relay, or ""
-	dialled bool        // by this side
-	process uint32      // of the other side
+	dialled bool        // this side opened the connection
+	process uint32      // the peer's Manager.process
 	token   identity.Token
-	joins   bool  // another cluster, with another token than this node's own
-	talk    *talk // on the first stream
+	joins   bool  // started by Join, so token may differ from this node's current one
+	talk    *talk // the first stream, which carries questions and answers
 	conn    *watchedConn
 
-	answering, unsent *semaphore.Weighted // memory for the questions of the other side, and for what it has not read
+	answering, unsent *semaphore.Weighted // memory limits for the peer's questions in progress, and for unsent messages
 }
 
 // New returns a Manager without sessions.
@@ -127,7 +127,7 @@ func (m *Manager) Close() {
 	m.running.Wait()
 }
 
-// Peers returns the nodes that this node has a session with, and for each the relay, or "".
+// Peers maps each connected peer to its relay, or to "" if the session is direct.
 func (m *Manager) Peers() map[identity.ID]identity.ID {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -187,8 +187,8 @@ func (m *Manager) open(ctx context.Context, peer identity.ID, kind byte) (net.Co
 	return stream, err
 }
 
-// rank orders the sessions with one node, and both sides come to the same result: without a
-// relay is better. If both called each other at the same moment, the call of the smaller id counts.
+// rank orders sessions with the same peer, lowest first, in a way that both sides agree on. A direct session beats a
+// relayed one. In a tie, the session dialled by the node with the smaller id wins.
 func (m *Manager) rank(s *session) (rank int) {
 	if s.via != "" {
 		rank += 2
@@ -205,8 +205,7 @@ func (m *Manager) hasRoomFor(peer identity.ID) bool {
 	return m.sessions[peer] != nil || len(m.sessions) < MaxSessions
 }
 
-// add puts a session into use. If there is a better one, or it is better than another one, the
-// streams of the worse one get time to end.
+// add registers a session. If the peer then has several, all but the best are closed after a grace period.
 func (m *Manager) add(s *session) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -218,7 +217,7 @@ func (m *Manager) add(s *session) error {
 		return ErrFull
 	}
 	if now, _ := m.config.Folder.Token(); s.token != now && !s.joins {
-		return ErrToken // it changed since the proof
+		return ErrToken // the token changed during the handshake
 	}
 	all := []*session{s}
 	for _, other := range others {
@@ -236,7 +235,7 @@ func (m *Manager) add(s *session) error {
 	return nil
 }
 
-// serve takes the streams of the other side until the session ends.
+// serve accepts the peer's streams until the session ends.
 func (m *Manager) serve(s *session) {
 	defer context.AfterFunc(m.ctx, func() { s.Close() })()
 	go func() {
@@ -265,7 +264,7 @@ func (m *Manager) serve(s *session) {
 
 func (m *Manager) accept(s *session, stream net.Conn) {
 	var kind [1]byte
-	io.ReadFull(stream, kind[:]) // after an error it is 0
+	io.ReadFull(stream, kind[:]) // on error kind stays 0, which closes the stream
 	switch kind[0] {
 	case forQuestion:
 		m.newTalk(s, stream).run()

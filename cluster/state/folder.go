@@ -32,21 +32,21 @@ type Folder struct {
 	secret secret
 
 	writing   sync.Mutex
-	unwritten map[string][]byte // the files that Keep could not write so far
+	unwritten map[string][]byte // content of the files whose write failed and will be retried
 }
 
 // secret is the content of secret.json.
 type secret struct {
 	Key    []byte `json:"key"`
 	Token  []byte `json:"token"`
-	Number uint64 `json:"number"`         // of the token: each removal of a member makes the next one
-	Format int    `json:"format"`         // of the whole folder; 0 is that of release 0.1.0
-	Made   int    `json:"made,omitempty"` // the newest format that the program knew which made the folder; 0 before 0.3.0
+	Number uint64 `json:"number"`         // sequence number of the token; grows with each removal of a member
+	Format int    `json:"format"`         // format version of the whole folder; 0 in release 0.1.0
+	Made   int    `json:"made,omitempty"` // newestFormat of the program that created the folder; 0 before 0.3.0
 }
 
 const (
 	secretFile   = "secret.json"
-	folderFormat = 2 // until something needs a newer one
+	folderFormat = 2 // the default format; needFormat raises it
 	newestFormat = 7
 )
 
@@ -93,7 +93,7 @@ func (d Disk) OpenFree(root, folder string) (*Folder, error) {
 // OpenFolder is Disk.OpenFolder on the real disk.
 func OpenFolder(root, name string) (*Folder, error) { return Disk(Replace).OpenFolder(root, name) }
 
-// CheckName allows what is a folder on every system and fits into memberlist's metadata.
+// CheckName checks that a node name is a valid folder name on every system, and fits into memberlist's metadata.
 func CheckName(name string) error {
 	odd := func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(" -_.", r)
@@ -112,12 +112,12 @@ func (f *Folder) load() error {
 		return f.SetToken(identity.NewToken(), 0)
 	}
 	if err == nil && f.secret.Format < folderFormat {
-		_ = f.SetToken(f.Token()) // writes down the format; it need not work now
+		_ = f.SetToken(f.Token()) // saves the new format number; a failed write is retried later
 	}
 	return err
 }
 
-// Peek returns the key and the token in a state folder, which a running node may use.
+// Peek reads the key and the token of a state folder without locking it, so it works while the node runs.
 func Peek(path string) (*identity.Key, identity.Token, error) {
 	f := &Folder{path: path}
 	if err := f.read(); err != nil {
@@ -160,7 +160,7 @@ func (f *Folder) Token() (identity.Token, uint64) {
 	return identity.Token(f.secret.Token), f.secret.Number
 }
 
-// SetToken keeps another token. If it cannot be written, it counts all the same.
+// SetToken sets and saves a new token. The token takes effect even if saving fails.
 func (f *Folder) SetToken(token identity.Token, number uint64) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -23,7 +23,7 @@ func TestFolder(t *testing.T) {
 		return f
 	}
 	first, second := open("ana"), open("ana-2")
-	defer second.Close() // else Windows cannot delete it
+	defer second.Close() // Windows cannot delete a locked folder
 	id := first.Key().ID()
 	if id == second.Key().ID() {
 		t.Error("two nodes have the same key")

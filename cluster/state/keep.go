@@ -9,8 +9,8 @@ import (
 // Write replaces a file in the folder, as Replace does. After an error, the file stays as it was.
 func (f *Folder) Write(file string, data []byte) error { return f.disk(f.Path(file), data) }
 
-// Keep is Write for what counts whether or not it is on the disk. After an error, the folder tries again
-// from time to time, and when it is closed.
+// WriteOrRetry is like Write, but after an error it retries in the background and on Close. Use it for state that takes
+// effect whether or not it was saved.
 func (f *Folder) Keep(file string, data []byte) error {
 	f.writing.Lock()
 	defer f.writing.Unlock()
@@ -25,7 +25,7 @@ func (f *Folder) Keep(file string, data []byte) error {
 	return err
 }
 
-// Remove deletes a file, also one that Keep has yet to write.
+// Remove deletes a file, and cancels any pending retry to write it.
 func (f *Folder) Remove(file string) error {
 	f.writing.Lock()
 	defer f.writing.Unlock()
@@ -33,7 +33,7 @@ func (f *Folder) Remove(file string) error {
 	return os.Remove(f.Path(file))
 }
 
-// Close lets another node use the folder.
+// Close retries failed writes once more, and unlocks the folder.
 func (f *Folder) Close() error {
 	f.writing.Lock()
 	defer f.writing.Unlock()
@@ -42,7 +42,7 @@ func (f *Folder) Close() error {
 	return f.lock.Close()
 }
 
-// retryAfter waits longer each time: a lent model is large, and a disk may stay full.
+// retryAfter retries failed writes with exponential backoff: a lent model is large, and a disk may stay full.
 func (f *Folder) retryAfter(wait time.Duration) {
 	time.AfterFunc(wait, func() {
 		f.writing.Lock()

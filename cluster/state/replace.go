@@ -22,7 +22,7 @@ func Replace(path string, data []byte) error {
 	if err != nil {
 		return CannotWrite(path, err)
 	}
-	defer os.Remove(temp.Name()) // if it is still there
+	defer os.Remove(temp.Name()) // clean up after a failure
 	_, err = temp.Write(data)
 	if err = cmp.Or(err, temp.Sync(), temp.Close()); err != nil {
 		return CannotWrite(path, err)
@@ -45,7 +45,7 @@ func CannotWrite(path string, err error) error {
 	if err == nil {
 		return nil
 	}
-	if e, ok := errors.AsType[*fs.PathError](err); ok { // it may name a temporary file
+	if e, ok := errors.AsType[*fs.PathError](err); ok { // drop the path, which may name the temporary file
 		err = e.Err
 	} else if e, ok := errors.AsType[*os.LinkError](err); ok {
 		err = e.Err
@@ -53,12 +53,12 @@ func CannotWrite(path string, err error) error {
 	return fmt.Errorf("cannot write %s: %w. Check that the disk has room, and that you may write there", path, err)
 }
 
-// halfWritten are the temporary files of Replace. Before 0.4.0, they ended with a random number alone.
+// halfWritten matches the temporary files of Replace. Before 0.4.0, their names ended in a random number.
 var halfWritten = regexp.MustCompile(`\.\d+\.tmp$|\.\d{9,10}$`)
 
-// removeHalfWritten deletes what a killed node has left in its folder: that may have labelled rows.
+// removeHalfWritten deletes temporary files left by a killed node, since they may contain labelled rows.
 func removeHalfWritten(folder string) {
-	files, _ := os.ReadDir(folder) // else the next start will do it
+	files, _ := os.ReadDir(folder) // ignore the error: the next start tries again
 	for _, file := range files {
 		if halfWritten.MatchString(file.Name()) {
 			os.Remove(filepath.Join(folder, file.Name()))

@@ -14,7 +14,7 @@ func TestWhatAKillLeavesIsRemoved(t *testing.T) {
 	root := t.TempDir()
 	stays := map[string]bool{
 		"labels.jsonl.71.tmp":     false,
-		"labels.jsonl.3016459288": false, // of 0.3.0
+		"labels.jsonl.3016459288": false, // a temporary file of 0.3.0
 		"labels.jsonl":            true,
 		"labels.jsonl.1":          true,
 		"labels.jsonl.20260131":   true,

@@ -18,7 +18,7 @@ func Save(path string, write func(io.Writer) error) error {
 	if err != nil {
 		return CannotWrite(path, err)
 	}
-	defer os.Remove(temp) // if it is still there
+	defer os.Remove(temp) // clean up after a failure
 	if err := write(file); err != nil {
 		file.Close()
 		if _, isDisk := errors.AsType[*fs.PathError](err); isDisk {

@@ -26,7 +26,7 @@ func runChild(cmd *exec.Cmd) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	cmd.Process.WithHandle(func(process uintptr) { // each process has one on Windows
+	cmd.Process.WithHandle(func(process uintptr) { // cannot fail: on Windows, every process has a handle
 		err = windows.AssignProcessToJobObject(job, windows.Handle(process))
 	})
 	if err != nil {

@@ -37,27 +37,27 @@ func parseServer(text string) (server, error) {
 
 func (s server) address() string { return s.host + ":" + s.port }
 
-// loginName tells the name of this machine's user only to a server where they have an account.
+// loginName returns the SSH user name. It reveals the local user's name only to their own server (PublicURL is set).
 func (s server) loginName(c Config) string {
 	me, err := user.Current()
 	switch {
 	case s.user != "":
 		return s.user
-	case s.host == "srv.us": // it looks up other names at GitHub
+	case s.host == "srv.us": // srv.us would look up any other name at GitHub
 		return "nomatch"
 	case c.PublicURL != "" && err == nil:
 		return me.Username[strings.LastIndex(me.Username, `\`)+1:] // Windows puts a domain in front
 	}
-	return "nokey" // to localhost.run: without an account
+	return "nokey" // the name that localhost.run expects for anonymous use
 }
 
-// login checks the key of the server, and shows it that of the node.
+// login verifies the server's host key, and authenticates with the node's tunnel key.
 func (s server) login(conn net.Conn, c Config) (*ssh.Client, error) {
 	key, err := ssh.NewSignerFromKey(c.Folder.Key().ForTunnel())
 	if err != nil {
 		return nil, err
 	}
-	checked := make(chan error, 1) // only the first check counts here: SSH repeats it now and then
+	checked := make(chan error, 1) // result of the first host key check; SSH repeats the check when it rekeys
 	noPassword := func(_, _ string, _ []string, _ []bool) ([]string, error) { return nil, nil }
 	config := &ssh.ClientConfig{
 		User: s.loginName(c),
@@ -87,8 +87,8 @@ func (s server) login(conn net.Conn, c Config) (*ssh.Client, error) {
 		"and start again:\n  %s", s.host, config.User, authorizedLine(key.PublicKey(), c))}
 }
 
-// authorizedLine lets a key open the tunnel's port, and nothing else. "restrict" alone would let it run commands,
-// and "port-forwarding" call other machines.
+// authorizedLine returns an authorized_keys line that lets key open the tunnel's port and nothing else. "restrict" alone
+// would still allow commands, and "port-forwarding" would allow connections to other machines.
 func authorizedLine(key ssh.PublicKey, c Config) string {
 	_, port := c.farEnd()
 	return fmt.Sprintf(`restrict,port-forwarding,command="false",permitlisten="%d",permitopen="none.invalid:1" %s caucus`,
@@ -98,10 +98,10 @@ func authorizedLine(key ssh.PublicKey, c Config) string {
 // serversFile has the fingerprint of each server's key.
 const serversFile = "tunnel-servers.json"
 
-// checkKey keeps the key of a server at the first visit, and refuses another one later.
+// checkKey trusts a server's host key on first use, and refuses a different one later.
 func (s server) checkKey(folder *state.Folder, shown ssh.PublicKey) error {
 	inside := shown
-	if certificate, ok := shown.(*ssh.Certificate); ok { // it is renewed now and then, and its key stays
+	if certificate, ok := shown.(*ssh.Certificate); ok { // compare the key inside, which survives a certificate renewal
 		inside = certificate.Key
 	}
 	key := ssh.FingerprintSHA256(inside)
@@ -113,9 +113,9 @@ func (s server) checkKey(folder *state.Folder, shown ssh.PublicKey) error {
 	switch keys[s.address()] {
 	case key:
 		return nil
-	case "", ssh.FingerprintSHA256(shown): // 0.3.0 kept that of the certificate
+	case "", ssh.FingerprintSHA256(shown): // first use, or 0.3.0 saved the certificate's fingerprint
 		keys[s.address()] = key
-		b, _ = json.MarshalIndent(keys, "", " ") // texts cannot fail
+		b, _ = json.MarshalIndent(keys, "", " ") // cannot fail for a map of strings
 		return folder.Write(serversFile, b)
 	}
 	return fmt.Errorf("%s has another key than at the first visit, so it may be somebody else's server. "+

@@ -17,16 +17,16 @@ import (
 // program is an installed program that opens a tunnel.
 type program struct {
 	arguments string         // %s is host:port of the node
-	quiet     string         // more of them, which people do not need
-	address   *regexp.Regexp // finds it in a line that the program prints
-	connected *regexp.Regexp // a line that says that visitors come through
-	cutOff    *regexp.Regexp // one that says that they no longer do
+	quiet     string         // extra arguments, left out of the command that error messages suggest
+	address   *regexp.Regexp // extracts the public URL from a line of output
+	connected *regexp.Regexp // matches the line printed when the tunnel is up
+	cutOff    *regexp.Regexp // matches the line printed when the tunnel is down
 	download  string
 }
 
 var programs = map[string]program{
 	"ngrok": {
-		// Else it shows all that passes, passwords too, to each user of this machine.
+		// Without --inspect=false, ngrok shows all traffic, including passwords, to every user of this machine.
 		arguments: "http %s --inspect=false",
 		quiet:     "--log stdout --log-format json",
 		address:   regexp.MustCompile(`"url": ?"(https://` + hostAndPort + `)/?"`),
@@ -45,8 +45,8 @@ var programs = map[string]program{
 	},
 }
 
-// restartAfter is how many times Config.Patience a program may stay without a connection: two minutes. cloudflared
-// retries within about one, and keeps its address then. But after a laptop has slept, it may try for ever.
+// restartAfter * Config.Timeout (two minutes) is how long a program may stay disconnected before it is restarted.
+// cloudflared reconnects within about a minute and keeps its address, but after a laptop has slept it may never succeed.
 const restartAfter = 12
 
 func (p program) hold(ctx context.Context, t *Tunnel) error {
@@ -75,7 +75,7 @@ func (p program) hold(ctx context.Context, t *Tunnel) error {
 		if found := p.address.FindStringSubmatch(line); found != nil {
 			address = found[1]
 		}
-		said := reach.TunnelProblem(nil, []byte(line)) // the line itself may have the user's token
+		said := reach.TunnelProblem(nil, []byte(line)) // never show the line itself: it may contain the user's ngrok token
 		switch {
 		case address != "" && p.connected.MatchString(line):
 			late.Stop()

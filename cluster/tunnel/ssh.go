@@ -17,7 +17,7 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// maxVisits is how many connections pass at a time. For each, SSH keeps up to 2 MB that the node has not read.
+// maxForwarded limits concurrent forwarded connections. For each, SSH buffers up to 2 MB that the node has not read.
 const maxVisits = 160
 
 func (s server) hold(ctx context.Context, t *Tunnel) error {
@@ -45,7 +45,7 @@ func (s server) hold(ctx context.Context, t *Tunnel) error {
 	return s.holdName(client, t)
 }
 
-// forward asks the server to pass on those who come to one of its ports (RFC 4254, 7.1).
+// forward asks the server to forward connections from one of its ports (RFC 4254, 7.1).
 func forward(client *ssh.Client, host string, port int) (ok bool, err error) {
 	ok, _, err = client.SendRequest("tcpip-forward", true, ssh.Marshal(struct {
 		Host string
@@ -54,23 +54,23 @@ func forward(client *ssh.Client, host string, port int) (ok bool, err error) {
 	return ok, err
 }
 
-// advisedPort is the one that messages name to who has not chosen a port yet.
+// advisedPort is the port that error messages suggest if the user has not chosen one.
 const advisedPort = 8001
 
-// farEnd returns where a plain sshd is to listen: at the port of the public URL. A URL without a port belongs to a
-// web server there, which finds the node at localhost, with the port that it has here.
+// remoteAddress returns where a plain sshd should listen: on the port of the public URL. A URL without a port implies a
+// reverse proxy on the server, which expects the node on localhost, at the node's usual port number.
 func (c Config) farEnd() (host string, port int) {
 	if c.PublicURL == "" {
 		return "", advisedPort
 	}
 	if u, err := url.Parse(c.PublicURL); err == nil && u.Port() != "" {
-		port, _ = strconv.Atoi(u.Port()) // Parse has checked it
-		return "", port                  // all of its addresses
+		port, _ = strconv.Atoi(u.Port()) // url.Parse has checked the port
+		return "", port                  // listen on all of the server's addresses
 	}
 	return "localhost", cmp.Or(c.Port, int(c.Node.Port()))
 }
 
-// holdPort asks a plain sshd for the port of the public URL.
+// runFixedPort runs a tunnel through a plain sshd, on the port of the public URL, until it breaks.
 func (s server) holdPort(client *ssh.Client, t *Tunnel) error {
 	host, port := t.config.farEnd()
 	if ok, _ := forward(client, host, port); !ok {
@@ -83,10 +83,10 @@ func (s server) holdPort(client *ssh.Client, t *Tunnel) error {
 	return s.broke()
 }
 
-// printedAddress finds the address in a line such as those of srv.us and localhost.run, but no link of a greeting.
+// printedAddress matches the tunnel URL that servers such as srv.us and localhost.run print, but no link in their banners.
 var printedAddress = regexp.MustCompile(`(?:^\s*|^\d+: |^https?: |tunneled with .*, |^forwarding .*)(https?://` + hostAndPort + `)/?(?:,|\s|$)`)
 
-// holdName asks for a tunnel at a server that prints the address. It may print another one later.
+// runAssignedURL runs a tunnel through a server that assigns and prints the URL. The server may print a new one later.
 func (s server) holdName(client *ssh.Client, t *Tunnel) error {
 	noAddress := refusal{fmt.Errorf("%s gives no address. For a plain SSH server, name one with a free port: --public-url http://%[1]s:%d",
 		s.host, advisedPort)}
@@ -98,7 +98,7 @@ func (s server) holdName(client *ssh.Client, t *Tunnel) error {
 	}
 	go ssh.DiscardRequests(requests)
 	go io.Copy(io.Discard, shell.Stderr())
-	shell.SendRequest("shell", false, nil) // if this fails, so does the next one
+	shell.SendRequest("shell", false, nil) // if this request fails, so does forward below
 	if ok, _ := forward(client, "localhost", 80); !ok {
 		return noAddress
 	}
@@ -119,7 +119,7 @@ func (s server) holdName(client *ssh.Client, t *Tunnel) error {
 	return s.broke()
 }
 
-// impatient is a connection that breaks if nothing comes, as after a laptop has slept.
+// idleTimeoutConn is a connection that closes if nothing arrives within the timeout, as after a laptop has slept.
 type impatient struct {
 	net.Conn
 	patience time.Duration
@@ -129,12 +129,12 @@ func (c impatient) Read(p []byte) (int, error) {
 	c.SetReadDeadline(time.Now().Add(c.patience))
 	n, err := c.Conn.Read(p)
 	if err != nil {
-		c.Close() // for those who wait to write
+		c.Close() // unblock pending writes
 	}
 	return n, err
 }
 
-// keepAlive makes the server say something while nobody visits.
+// keepAlive pings the server, so that an idle tunnel does not time out.
 func keepAlive(ctx context.Context, client *ssh.Client, every time.Duration) {
 	for {
 		select {
@@ -146,7 +146,7 @@ func keepAlive(ctx context.Context, client *ssh.Client, every time.Duration) {
 	}
 }
 
-// passAll connects visitors to the node, whatever address the server names for them.
+// proxyAll connects each forwarded connection to the node, ignoring the target address that the server names.
 func passAll(ctx context.Context, visits <-chan ssh.NewChannel, node string) {
 	var passing errgroup.Group
 	passing.SetLimit(maxVisits)
@@ -155,7 +155,7 @@ func passAll(ctx context.Context, visits <-chan ssh.NewChannel, node string) {
 			visit.Reject(ssh.ResourceShortage, "too many connections")
 		}
 	}
-	passing.Wait() // what failed concerns one visitor
+	passing.Wait() // ignore the error: it concerns a single connection
 }
 
 func pass(ctx context.Context, visit ssh.NewChannel, node string) error {
@@ -173,7 +173,7 @@ func pass(ctx context.Context, visit ssh.NewChannel, node string) error {
 	go ssh.DiscardRequests(requests)
 	go func() {
 		io.Copy(near, far)
-		near.(*net.TCPConn).CloseWrite() // the answer may still be on its way
+		near.(*net.TCPConn).CloseWrite() // half-close: the node may still be sending its response
 	}()
 	_, err = io.Copy(far, near)
 	return err

@@ -1,7 +1,7 @@
 // Package tunnel gives a node an address on the Internet, and keeps it open.
 //
-// There are two ways: an SSH server passes visitors on, as with ssh -R (ssh.go), or an installed program
-// does (program.go). Both print the address. Nothing else of what they print is kept or shown.
+// A tunnel uses either SSH remote forwarding, like ssh -R (ssh.go), or an installed program such as ngrok (program.go). The
+// public address is read from their output. The rest of the output is neither saved nor shown.
 package tunnel
 
 import (
@@ -21,39 +21,39 @@ import (
 // Config says which tunnel to open.
 type Config struct {
 	Server    string         // ngrok, cloudflared, or [user@]host[:port] of an SSH server
-	Node      netip.AddrPort // where the tunnel ends
-	Port      int            // that the owner knows as that of the node; by default that of Node
-	PublicURL string         // for an SSH server that prints no address; it has the port to ask for
-	Folder    *state.Folder  // for the keys of both sides
-	Changed   func()         // is called when State may return something else; it must not block
-	// Patience is how long the other side may be silent. By default it is 10 s. Tests are faster.
+	Node      netip.AddrPort // local address that the tunnel forwards to
+	Port      int            // the node's port as the user knows it; defaults to Node.Port()
+	PublicURL string         // set for an SSH server that prints no address; its port is requested there
+	Folder    *state.Folder  // holds the node's key and the servers' host keys
+	Changed   func()         // called when the result of State may have changed; must not block
+	// Timeout is how long the other side may be silent. The default is 10 s.
 	Patience time.Duration
-	// Pause is the first wait before a broken tunnel is opened again. By default it is 1 s. Tests are faster.
+	// Pause is the initial delay before a broken tunnel is reopened. The default is 1 s.
 	Pause time.Duration
 }
 
-// Tunnel opens itself again whenever it breaks.
+// A Tunnel forwards a public address to the node. It reconnects whenever it breaks.
 type Tunnel struct {
 	config Config
 	stop   context.CancelFunc
 	ended  chan struct{}
-	tried  func() // lets Open return
+	tried  func() // unblocks Open after the first attempt
 
 	mu      sync.Mutex
 	url     string
-	problem error     // nil while it is open
-	closed  time.Time // since when there is a problem
+	problem error     // nil while the tunnel is open
+	closed  time.Time // when the tunnel went down
 }
 
-// A way holds a tunnel open until it breaks or ctx ends, and says why.
+// A provider runs a tunnel until it breaks or ctx ends, and returns the reason.
 type way interface {
 	hold(ctx context.Context, t *Tunnel) error
 }
 
-// A refusal is a problem that somebody has to mend. Servers ban who tries again too often.
+// A refusal is an error that the user has to fix. It is retried slowly, since servers ban clients that retry too often.
 type refusal struct{ error }
 
-// Check says what is wrong with a value for Config.Server. It calls nobody.
+// Check validates a value for Config.Server, without using the network.
 func Check(server string) error {
 	_, err := wayOf(server)
 	return err
@@ -66,8 +66,8 @@ func wayOf(server string) (way, error) {
 	return parseServer(server)
 }
 
-// Open opens a tunnel. It waits up to 5 s for the address, so that the first join link has it. Its only
-// error is that of Check: State tells all others, since a node also works without its tunnel.
+// Open opens a tunnel. It waits up to 5 s for the address, so that the first join link has it. It fails only if
+// Config.Server is invalid. State reports all other errors, since a node also works without its tunnel.
 func Open(ctx context.Context, config Config) (*Tunnel, error) {
 	w, err := wayOf(config.Server)
 	if err != nil {
@@ -91,10 +91,10 @@ func (t *Tunnel) Close() error {
 	return nil
 }
 
-// outlasts is how long the address stays after a break, so that the join link does not change with each one.
+// urlGracePeriod is how long State still returns the URL of a broken tunnel, so short outages don't change the join link.
 const outlasts = time.Minute
 
-// State returns the address, and why the tunnel is not open.
+// State returns the public URL and, if the tunnel is down, the reason.
 func (t *Tunnel) State() (url string, problem error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -116,8 +116,8 @@ func (t *Tunnel) keep(ctx context.Context, w way) {
 	}
 }
 
-// pause returns when to try again. By default it doubles from 1 to 4 s, and grows to a minute within an hour.
-// After refusals it goes on doubling.
+// backoff returns the delay before the next attempt. By default it doubles from 1 to 4 s, and grows to a minute within an
+// hour. After refusals it keeps doubling, up to 5 minutes.
 func (t *Tunnel) pause(closedFor time.Duration, refused bool) time.Duration {
 	first := t.config.Pause
 	if refused {

@@ -28,9 +28,9 @@ import (
 // A Laptop runs one "caucus serve" at a time.
 type Laptop struct {
 	*sim.Host
-	Browser *sim.Process // calls from this laptop, also while no node runs
+	Browser *sim.Process // sends HTTP requests from this laptop, even while no node runs
 
-	// Of the last start:
+	// Program, URL and Password are set by each call of Serve.
 	Program       *sim.Process
 	URL, Password string
 
@@ -40,7 +40,7 @@ type Laptop struct {
 	screen    *screen
 	interrupt context.CancelFunc
 	ended     chan struct{} // is closed when the program has ended
-	err       error         // with which it has ended
+	err       error         // the error that the program ended with
 }
 
 // New adds a laptop to a world. Its program is stopped at the end of the test.
@@ -55,8 +55,8 @@ func New(t *sim.T, name string) *Laptop {
 // ErrKilled is what Serve returns if the program was killed while it started.
 var ErrKilled = errors.New("the program was killed")
 
-// Serve types "caucus serve" with some arguments. It returns when the terminal shows the link of the page, or with the
-// error of a program that has ended before. A program that still runs is stopped first.
+// Serve runs "caucus serve" with args, after stopping any earlier run. It returns nil once the terminal shows the page's
+// link, or the program's error if it ends before that.
 func (l *Laptop) Serve(args ...string) error {
 	l.Stop()
 	var command host.Command
@@ -135,7 +135,7 @@ func (l *Laptop) Runs() bool {
 	}
 }
 
-// Err returns the error with which the last program has ended by itself, or ErrKilled. It waits for that end.
+// Err waits for the program to end, and returns its error or ErrKilled.
 func (l *Laptop) Err() error {
 	<-l.ended
 	return l.err
@@ -182,13 +182,13 @@ func Call[T any](l *Laptop, request string, body any) (reply T, err error) {
 	}
 	if status != http.StatusOK {
 		problem := api.NewProblem(status, answer)
-		_ = json.Unmarshal([]byte(answer), problem) // else it has the whole text
+		_ = json.Unmarshal([]byte(answer), problem) // if the body is not JSON, problem keeps the raw text
 		return reply, problem
 	}
 	return reply, json.Unmarshal([]byte(answer), &reply)
 }
 
-// A screen keeps what a program prints.
+// A screen records a program's output.
 type screen struct {
 	mu   sync.Mutex
 	text bytes.Buffer

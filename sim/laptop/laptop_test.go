@@ -69,7 +69,7 @@ func TestANodeLeavesThePortOfItsLinkToATeammateOnTheSameMachine(t *testing.T) {
 		team, _ = ana.API().Members(t.Context())
 		ana.Stop()
 		bo.Stop()
-		bo.Serve("--name", "bo", "--listen", ":5001") // for once, it has her port
+		bo.Serve("--name", "bo", "--listen", ":5001") // bo takes ana's port for one run
 		bo.Stop()
 		bo.Serve("--name", "bo", "--listen", ":", "--join", team.JoinLink)
 		if err := ana.Serve("--name", "ana", "--listen", ":5001"); err != nil {

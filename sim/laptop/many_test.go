@@ -59,7 +59,7 @@ func testMany(t *sim.T) {
 			t.Error(beyond.Terminal())
 		}
 	}
-	for _, l := range c.laptops { // else each would say goodbye to all
+	for _, l := range c.laptops { // kill the nodes, to avoid a goodbye between every pair
 		l.Program.Kill()
 	}
 }
@@ -70,8 +70,8 @@ type crowd struct {
 	laptops []*laptop.Laptop
 	link    string
 
-	start time.Time // of what the next report is about
-	sent  []int64   // by each laptop until then
+	start time.Time // start of the period that the next report covers
+	sent  []int64   // bytes that each laptop had sent at start
 }
 
 func (c *crowd) add() *laptop.Laptop {

@@ -16,7 +16,7 @@ import (
 
 // A meeting says that one person's node has another one's address, and has had time to write it down.
 type meeting struct {
-	token    string // of their team then
+	token    string // the team's token when the two met
 	hasVoted bool   // the other one predicts the same
 }
 
@@ -128,7 +128,7 @@ type keptCard struct {
 
 func keptCardOf(p *person, id string) keptCard {
 	var cards map[string]keptCard
-	text, _ := os.ReadFile(filepath.Join(p.Home, "nodes", p.Name, "cards.json")) // else it has none
+	text, _ := os.ReadFile(filepath.Join(p.Home, "nodes", p.Name, "cards.json")) // a missing file means no cards
 	_ = json.Unmarshal(text, &cards)
 	return cards[id]
 }
@@ -161,7 +161,7 @@ func (s *story) checkCard(p, owner *person, listed api.Member) {
 
 // checkCopies checks that a node keeps no copy on its disk but those that it lists.
 func (s *story) checkCopies(p *person, team api.Members) {
-	files, _ := os.ReadDir(filepath.Join(p.Home, "nodes", p.Name, "lent")) // else it has none
+	files, _ := os.ReadDir(filepath.Join(p.Home, "nodes", p.Name, "lent")) // a missing folder means no copies
 	for _, file := range files {
 		i := slices.IndexFunc(team.Members, func(m api.Member) bool { return m.ID == file.Name() })
 		if i < 0 || team.Members[i].State != api.Offline && !s.person(team.Members[i].Name).lends() {

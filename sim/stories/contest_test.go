@@ -19,8 +19,8 @@ type contestModel struct {
 	hasUsed      map[string]bool // the files that her node has had
 	hasKeptATest bool            // perhaps; then teammates do not get her labelled rows
 
-	hasLeft       map[string]bool // by the size of a row, and secretColumns
-	isKeptBack    map[string]bool // likewise
+	hasLeft       map[string]bool // what was handed out, keyed by a row's size value or by secretColumns
+	isKeptBack    map[string]bool // what was withheld, with the same keys
 	hiddenNow     []string        // the sizes of the rows that her node hides now, sorted
 	hiddenAnswers []string
 	isUnwatched   bool // rows may have left that hasLeft lacks
@@ -117,7 +117,7 @@ func (s *story) checkMarks(p *person, isCalm bool) {
 				s.broken("a mark has gone from the board", "%s shows %v, and showed %v", p.Name, names, c.board)
 			}
 		}
-		if isCalm && !p.isJoining { // else her link may yet lead to another team
+		if isCalm && !p.isJoining { // a pending join could still lead to another team
 			c.board = names
 		}
 	}
@@ -163,7 +163,7 @@ func (s *story) checkTaken(p *person) {
 	for _, other := range s.people {
 		files, _ := filepath.Glob(filepath.Join(other.Home, "nodes", "*", hiddentest.Dir, "*.csv"))
 		for _, file := range files {
-			text, _ := os.ReadFile(file) // it may have just been replaced
+			text, _ := os.ReadFile(file) // ignore the error: the file may have just been replaced
 			for _, name := range []string{"own.csv", "other.csv"} {
 				for i := 0; other != p && p.tables[name] != nil && i < len(p.tables[name].rows); i++ {
 					if size := p.tables[name].rows[i].size; !p.contest.hasLeft[size] && bytes.Contains(text, []byte(size)) {

@@ -1,4 +1,4 @@
-// Package stories searches for faults that hide in the order of events. It has only tests.
+// Package stories runs random sequences of user actions and failures, to find ordering bugs. It has only tests.
 //
 // A story is a list of steps for three to six people, each with a simulated laptop that runs the real "caucus serve":
 //
@@ -13,7 +13,7 @@
 //     copy and labelled rows, as far as their switches allow (calm_test.go).
 //  2. An answer names every member that is missing. A restart changes no weight (answers_test.go).
 //  3. What was confirmed is never lost: labelled rows, settings (settings_test.go) and marks (contest_test.go).
-//  4. Planted values are in no byte that leaves, before encryption (secrets_test.go). Rows and columns that were kept
+//  4. Planted secret values never appear in outgoing plaintext (secrets_test.go). Rows and columns that were kept
 //     back are not handed out without a yes (contest_test.go).
 //  5. A change that is refused has changed nothing, and sent nothing (settings_test.go, secrets_test.go).
 //
@@ -21,5 +21,5 @@
 // stories of found_test.go. "make simulate" plays new seeds for ten minutes. When one fails, it prints the fewest steps
 // that still fail, as a test for found_test.go. The order of goroutines is not fixed, so it also says how often they do.
 //
-// To give a new feature its place, add a step to verbs and to the generator, and a rule where it fits.
+// To cover a new add-on, add a step to verbs and to the generator, and a rule where it fits.
 package stories

@@ -40,8 +40,8 @@ type story struct {
 	layout layout
 	log    []string // the steps so far, and what came of them
 
-	meetings map[[2]*person]meeting // by who has met whom
-	weights  map[*person]weights    // at the last calm; nil after a step that may change them
+	meetings map[[2]*person]meeting // keyed by the two people who met
+	weights  map[*person]weights    // weights at the last "calm" step; nil after a step that may change them
 	cutSince time.Time              // zero while all lines work
 	planted  int                    // counts the values that were planted in questions and labelled rows
 }
@@ -49,22 +49,22 @@ type story struct {
 // A person has a laptop, some files, and beliefs about the node: these are the model.
 type person struct {
 	*laptop.Laptop
-	folder   string            // of the person's own files
-	tables   map[string]*table // by the name of a file or an upload
+	folder   string            // folder with the person's own files
+	tables   map[string]*table // keyed by file or upload name
 	tunnel   *sim.Tunnel
 	island   int
 	atHome   bool
 	isFull   bool // the disk
-	mayCrash bool // at one of its next writes
+	mayCrash bool // a crash is planned for one of the next writes
 
-	link      string   // that the node has shown last
-	isJoining bool     // it keeps trying a link, so its team may change at any time
-	settings  settings // that were confirmed last; nil before the first start
+	link      string   // the join link that the node showed last
+	isJoining bool     // the node keeps trying a link, so its team may change at any time
+	settings  settings // the last confirmed settings; nil before the first start
 	unsure    settings // were asked for, and the program was killed or could not write them down
-	read      []row    // of its table and its test, as they were at the last start
+	read      []row    // training and test rows, as they were at the last start
 	isEdited  bool     // a file has changed since then
 	labelled  []int    // how many labelled rows it has; several counts if it was killed while they changed
-	undone    []int    // the same before the last ones were added
+	undone    []int    // the value of labelled before the last rows were added
 	neverSent []string // values that were planted in questions with --here
 	contest   contestModel
 }

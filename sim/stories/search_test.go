@@ -134,7 +134,7 @@ func report(seed uint64, first outcome) string {
 		return n
 	}
 	story, tries := generate(seed), 1
-	if failures(story, 2, 2) < 2 { // it depends on the order of goroutines
+	if failures(story, 2, 2) < 2 { // the failure depends on goroutine scheduling
 		tries = 4
 	}
 	end := time.Now().Add(*shrinkFor)

@@ -86,7 +86,7 @@ func unpack(stream []byte) (content []byte) {
 			return content
 		}
 		if file, err := gzip.NewReader(bytes.NewReader(stream[at:])); err == nil {
-			part, _ := io.ReadAll(file) // it ends with an error, since more of the stream follows
+			part, _ := io.ReadAll(file) // ignore the error: other data follows the gzip stream
 			content = append(content, part...)
 		}
 		stream = stream[at+1:]

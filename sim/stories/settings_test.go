@@ -91,7 +91,7 @@ func (s *story) typeCommand(p *person, words []string) {
 		s.wasKilled(p, asked)
 	case err == nil:
 		s.confirm(p, asked, mustWork)
-		if p.isFull { // its terminal says that the settings are not written down
+		if p.isFull { // the terminal warns that the settings were not saved
 			p.doubt(asked)
 		}
 	case len(asked) == 0 && !p.isEdited && !p.isFull:
@@ -174,7 +174,7 @@ func (s *story) pageBody(p *person, asked settings) map[string]any {
 			body[name] = ""
 		case name == "data" || name == "test":
 			rows, upload := s.file(p, value).rows, fmt.Sprint(value, "-", len(s.log), ".csv")
-			p.Send("PUT /files/"+upload, strings.NewReader(s.csv(p, rows))) // else the change is refused
+			p.Send("PUT /files/"+upload, strings.NewReader(s.csv(p, rows))) // a failed upload gets the change refused
 			p.tables[upload], body[name] = &table{rows: rows}, upload
 		default:
 			body[name] = value

@@ -17,7 +17,7 @@ func shrink(story string, fails func(story string) bool) string {
 		return true
 	}
 	for size := len(lines) / 2; size > 0; size /= 2 {
-		for end := len(lines); end > 0; end -= size { // from the end, since all behind the fault can go
+		for end := len(lines); end > 0; end -= size { // go backwards, since all steps after the fault can be dropped
 			try(slices.Delete(slices.Clone(lines), max(0, end-size), end))
 		}
 	}

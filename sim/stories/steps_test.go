@@ -168,7 +168,7 @@ func (s *story) remove(p *person, words []string) {
 	other := s.person(words[0])
 	s.members(p)
 	before := p.token()
-	wasInTeam := s.meetings[[2]*person{p, other}].token == before // else it may only be taken off a board
+	wasInTeam := s.meetings[[2]*person{p, other}].token == before // a non-member can only be taken off a board
 	removed, err := laptop.Call[api.Removed](p.Laptop, "POST /members/"+other.Name+"/remove", nil)
 	s.note("%v", cmpOr(err, fmt.Sprint("not confirmed by ", removed.Unconfirmed)))
 	s.forget(other)
@@ -218,7 +218,7 @@ func (s *story) label(p *person, words []string) {
 	switch {
 	case isRefused:
 		s.note("refused: %v", err)
-	case err != nil: // it was killed
+	case err != nil: // the node was killed
 		p.labelled, p.undone = slices.Concat(p.labelled, after), slices.Concat(p.undone, p.labelled)
 	default:
 		p.labelled, p.undone = after, p.labelled

@@ -59,7 +59,7 @@ func (l layout) newRow(random *rand.Rand, id int, mark string) row {
 func (l layout) answer(score float64) string {
 	switch {
 	case l.numbers:
-		return fmt.Sprintf("%.6f1", 200+score) // with so many digits, it is in no bytes by chance
+		return fmt.Sprintf("%.6f1", 200+score) // seven decimals make an accidental match in sent bytes unlikely
 	case score > 145:
 		return "yes"
 	}

@@ -22,7 +22,7 @@ func Options(t testing.TB) []chromedp.ExecAllocatorOption {
 		}
 		return append(slices.Clone(chromedp.DefaultExecAllocatorOptions[:]),
 			chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.DisableGPU,
-			// Starting a process takes longer than loading the page.
+			// Use few browser processes: starting one takes longer than loading the page.
 			chromedp.Flag("renderer-process-limit", "1"), chromedp.Flag("disable-site-isolation-trials", true),
 			chromedp.Flag("in-process-gpu", true), chromedp.Flag("disable-software-rasterizer", true))
 	}

@@ -1,5 +1,5 @@
-// Package tunneltest has an SSH server for tests. As srv.us does, it lets every key in, gives each a
-// lasting address, prints that into the session, and names visitors by a host instead of an IP.
+// Package tunneltest provides an SSH tunnel server for tests. Like srv.us, it accepts any key, gives each key a stable
+// address, prints it in the session, and reports the origin of a connection as a host name instead of an IP.
 package tunneltest
 
 import (
@@ -15,16 +15,16 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// Server is the server. Its fields may change while it does not run.
+// Server is a fake tunnel service. Change its fields only while it is stopped.
 type Server struct {
 	Address string                 // host:port; Start replaces port 0
-	Prints  string                 // into each session; URL stands for the address. By default, the line of srv.us
-	Seed    [ed25519.SeedSize]byte // of its key
+	Prints  string                 // text printed in each session, with "URL" replaced by the address; default as srv.us
+	Seed    [ed25519.SeedSize]byte // seed of the host key
 
 	kill    context.CancelFunc
 	running sync.WaitGroup
 	mu      sync.Mutex
-	doors   map[string]net.Listener // the newest one for each key
+	doors   map[string]net.Listener // the newest public listener for each client key
 }
 
 // Start starts the server, also after Kill. It ends with the test.
@@ -37,14 +37,14 @@ func (s *Server) Start(t testing.TB) {
 	config := &ssh.ServerConfig{PublicKeyCallback: func(_ ssh.ConnMetadata, key ssh.PublicKey) (*ssh.Permissions, error) {
 		return &ssh.Permissions{Extensions: map[string]string{"key": ssh.FingerprintSHA256(key)}}, nil
 	}}
-	key, _ := ssh.NewSignerFromKey(ed25519.NewKeyFromSeed(s.Seed[:])) // it knows this type
+	key, _ := ssh.NewSignerFromKey(ed25519.NewKeyFromSeed(s.Seed[:])) // cannot fail for an Ed25519 key
 	config.AddHostKey(key)
 	ctx, kill := context.WithCancel(t.Context())
 	s.Address, s.kill = listener.Addr().String(), kill
 	s.accept(ctx, listener, func(conn net.Conn) { s.serve(ctx, conn, config) })
 }
 
-// Kill ends all connections without a word.
+// Kill stops the server and drops all connections.
 func (s *Server) Kill() {
 	s.kill()
 	s.running.Wait()
@@ -101,7 +101,7 @@ func (s *Server) serve(ctx context.Context, raw net.Conn, config *ssh.ServerConf
 	}
 }
 
-// door listens at the address of a key.
+// listenFor opens the public listener for a client key, at the same address as last time.
 func (s *Server) door(key string) (net.Listener, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
