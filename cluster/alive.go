@@ -18,7 +18,7 @@ import (
 //
 // Without a session, a member is offline if memberlist says so, or if dialling it keeps failing. memberlist probes members
 // one by one, and ever more slowly, so it needs minutes when a node loses many members at once.
-func (s *roster) isOffline(k *known, hasSession bool) bool {
+func (s *roster) isOffline(k *peerState, hasSession bool) bool {
 	_, alive := s.alive[k.ID]
 	return !hasSession && (!alive || !k.givenUp.IsZero())
 }
@@ -29,7 +29,7 @@ func (c *Cluster) checkSessions() time.Duration {
 	const idle, timeout = 10 * time.Second, 10 * time.Second // both are long, since a member may only be busy
 	isHealthy := c.list.GetHealthScore() == 0
 	if isHealthy || len(c.sessions.Peers()) == 0 {
-		return atRest
+		return idleInterval
 	}
 	c.sessions.Check(idle, timeout)
 	c.pause(c.config.Pace)
@@ -47,7 +47,7 @@ func (c *Cluster) memberlistConfig() *memberlist.Config {
 	m.ProbeInterval, m.ProbeTimeout = c.config.Pace, c.config.Pace*3/5
 	m.SuspicionMult = 2
 	m.GossipInterval = c.config.Pace / 5
-	m.RetransmitMult = 3 // with fewer retransmits, a small team is slow to notice that a member is gone
+	m.RetransmitMult = 3 // fewer retransmits make a small team slow to notice that a member is gone
 	m.PushPullInterval = 240 * c.config.Pace
 	m.UDPBufferSize = gossip.MaxPacket - 100 // sessions can carry large packets, and fewer packets mean fewer wake-ups
 	m.TCPTimeout = 5 * time.Second
@@ -75,11 +75,11 @@ func (d delegate) NotifyAlive(n *memberlist.Node) error {
 		d.c.mu.Unlock()
 		return nil
 	}
-	defer d.c.unlockChanged()
+	defer d.c.unlockAndNotify()
 	if !heard { // wait before dialling: a new node dials all members itself (see exchange)
-		k.next = time.Now().Add(d.c.config.Pace)
+		k.nextDial = time.Now().Add(d.c.config.Pace)
 	}
-	if url := describe(n).URL; url != "" && len(k.urls) < maxURLs && !slices.Contains(k.urls, url) {
+	if url := parseMetadata(n).URL; url != "" && len(k.urls) < maxURLs && !slices.Contains(k.urls, url) {
 		k.urls = append(k.urls, url)
 	}
 	return errNotMet
@@ -90,9 +90,9 @@ func (d delegate) NotifyUpdate(n *memberlist.Node) { d.update(n, true) }
 func (d delegate) NotifyLeave(n *memberlist.Node)  { d.update(n, false) }
 
 func (d delegate) update(n *memberlist.Node, online bool) {
-	m := describe(n)
+	m := parseMetadata(n)
 	d.c.mu.Lock()
-	defer d.c.unlockChanged()
+	defer d.c.unlockAndNotify()
 	m.Since = time.Now()
 	if before, ok := d.c.alive[m.ID]; ok && online {
 		m.Since = before.Since
@@ -103,9 +103,9 @@ func (d delegate) update(n *memberlist.Node, online bool) {
 		delete(d.c.alive, m.ID)
 	}
 	if k := d.c.known[m.ID]; k != nil {
-		k.overhear(m)
+		k.applyGossip(m)
 		if !online {
-			k.next = time.Time{} // dial the member now, to check that it is really offline
+			k.nextDial = time.Time{} // dial the member now, to check that it is really offline
 			time.AfterFunc(shownOffline, d.c.Changed)
 		}
 	}

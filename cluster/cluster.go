@@ -50,7 +50,7 @@ import (
 
 // Config is what a node needs to be a member.
 type Config struct {
-	Machine *machine.Machine // by default this computer
+	Machine *machine.Machine // nil means the real computer
 	Folder  *state.Folder
 	Kind    string        // kind of this node's model, shown to other members
 	Local   func() string // returns this node's URL in the local network, such as http://192.168.1.20:5001
@@ -73,7 +73,7 @@ type Cluster struct {
 	config   Config
 	self     identity.ID
 	sessions *session.Manager
-	visitors visitors
+	pending  pendingConns
 	gate     Gate
 	gossip   *gossip.Transport
 	list     *memberlist.Memberlist
@@ -82,8 +82,8 @@ type Cluster struct {
 	ctx      context.Context // cancelled by Close
 	cancel   context.CancelFunc
 	running  sync.WaitGroup
-	changing sync.Mutex        // held while the token changes
-	saving   sync.Mutex        // guards saved
+	tokenMu  sync.Mutex        // held while the token changes
+	saveMu   sync.Mutex        // guards saved
 	saved    map[string]string // last content written to each state file, by file name
 
 	mu sync.Mutex // guards roster; no callback runs while it is held
@@ -108,7 +108,7 @@ func New(config Config) (*Cluster, error) {
 	}
 	config.Machine = config.Machine.OrThis()
 	c := &Cluster{config: config, self: config.Folder.Key().ID(), started: time.Now(), saved: map[string]string{}}
-	c.roster = roster{alive: map[identity.ID]Member{}, known: map[identity.ID]*known{}, typed: map[string]bool{}, version: rand.Uint32()}
+	c.roster = roster{alive: map[identity.ID]Member{}, known: map[identity.ID]*peerState{}, typed: map[string]bool{}, version: rand.Uint32()}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.gate, c.released = openGate, make(chan struct{})
 	if !config.Held {
@@ -121,18 +121,18 @@ func New(config Config) (*Cluster, error) {
 		URLs:   c.addresses,
 		Dial:   c.dial,
 		Tap:    config.Machine.Tap,
-		Met:    c.met,
-		Lost:   c.lost,
+		Met:    c.onSessionStart,
+		Lost:   c.onSessionEnd,
 		Stream: func(_ identity.ID, stream net.Conn) { c.gossip.TakeStream(stream) },
 	})
 	c.gossip = gossip.New(c.self, c.sessions)
 	c.sessions.Handle(gossip.Topic, noAnswer(c.gossip.TakePacket))
-	c.sessions.Handle(topicBye, noAnswer(c.left))
-	c.sessions.Handle(topicNews, noAnswer(c.takeNews))
+	c.sessions.Handle(topicBye, noAnswer(c.onGoodbye))
+	c.sessions.Handle(topicNews, noAnswer(c.onNews))
 	c.sessions.Handle(topicToken, func(_ context.Context, from identity.ID, body []byte) ([]byte, error) {
-		return nil, c.takeToken(from, body)
+		return nil, c.onNewToken(from, body)
 	})
-	c.sessions.Handle(topicTeam, c.tellRoll)
+	c.sessions.Handle(topicTeam, c.serveTeamList)
 	var err error
 	c.list, err = memberlist.Create(c.memberlistConfig())
 	return c, err
@@ -141,7 +141,7 @@ func New(config Config) (*Cluster, error) {
 // Release lets a node that started with Config.Held contact its members. Further calls do nothing.
 func (c *Cluster) Release() {
 	c.mu.Lock()
-	defer c.unlockChanged()
+	defer c.unlockAndNotify()
 	if c.isHeld() {
 		close(c.released)
 	}
@@ -161,7 +161,7 @@ func (c *Cluster) Ask(ctx context.Context, id identity.ID, topic Topic, body []b
 	if err := c.sessions.Connect(ctx, id); err != nil { // connect first, so the gate sees only messages that can be sent
 		return nil, err
 	}
-	body, err := c.pass(ctx, topic, Message{To: id, Body: body})
+	body, err := c.applyGate(ctx, topic, Message{To: id, Body: body})
 	if err != nil {
 		return nil, err
 	}
@@ -179,7 +179,7 @@ func (c *Cluster) Fetch(ctx context.Context, id identity.ID, topic Topic, have [
 	if err := c.sessions.Connect(ctx, id); err != nil {
 		return nil, err
 	}
-	have, err := c.pass(ctx, topic, Message{To: id, Body: have})
+	have, err := c.applyGate(ctx, topic, Message{To: id, Body: have})
 	if err != nil {
 		return nil, err
 	}
@@ -189,7 +189,7 @@ func (c *Cluster) Fetch(ctx context.Context, id identity.ID, topic Topic, have [
 // Tell broadcasts a message to each member's handler for the topic. There is no reply, and offline members miss it.
 func (c *Cluster) Tell(topic Topic, news []byte) {
 	for id := range c.sessions.Peers() {
-		if body, err := c.pass(c.ctx, topic, Message{To: id, Body: news}); err == nil {
+		if body, err := c.applyGate(c.ctx, topic, Message{To: id, Body: news}); err == nil {
 			c.sessions.Tell(id, topic.Name, body)
 		}
 	}
@@ -202,7 +202,7 @@ func (c *Cluster) Handle(topic Topic, h session.Handler) {
 		if err != nil {
 			return nil, err
 		}
-		return c.pass(ctx, topic, Message{To: from, Answer: true, Body: body})
+		return c.applyGate(ctx, topic, Message{To: from, Answer: true, Body: body})
 	})
 }
 
@@ -230,7 +230,7 @@ func (c *Cluster) OnChange(f func()) {
 }
 
 // unlockAndNotify unlocks c.mu and notifies the observers. Use it after changing the roster.
-func (c *Cluster) unlockChanged() {
+func (c *Cluster) unlockAndNotify() {
 	observers := c.observers
 	c.mu.Unlock()
 	for _, f := range observers {
@@ -241,7 +241,7 @@ func (c *Cluster) unlockChanged() {
 // Changed notifies the observers. Call it when the result of Config.Local or Config.Public has changed.
 func (c *Cluster) Changed() {
 	c.mu.Lock()
-	c.unlockChanged()
+	c.unlockAndNotify()
 }
 
 // Link returns the join link for new members. If this node has no tunnel and another member has one, the link points to

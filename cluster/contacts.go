@@ -72,8 +72,8 @@ func (c *Cluster) load() {
 		seen, _ := time.Parse(time.DateOnly, saved.Seen)
 		if id, err := identity.ParseID(string(saved.ID)); err == nil {
 			k := c.entry(id)
-			c.filed = append(c.filed, saved)
-			k.Name, k.urls, k.seen, k.Left, k.missed = saved.Name, saved.URLs, seen, saved.Left, saved.Missed
+			c.onDisk = append(c.onDisk, saved)
+			k.Name, k.urls, k.lastSeen, k.Left, k.tokenChanged = saved.Name, saved.URLs, seen, saved.Left, saved.Missed
 			for _, url := range saved.Typed {
 				c.typed[url] = true
 			}
@@ -83,15 +83,15 @@ func (c *Cluster) load() {
 
 // persistContacts saves the contacts in the background, so a slow disk does not delay dialling. It saves the first contact
 // at once, so a killed node finds its team again. Later changes are batched for a few seconds.
-func (c *Cluster) keepContacts() time.Duration {
+func (c *Cluster) persistContacts() time.Duration {
 	peers := time.Duration(len(c.sessions.Peers()))
 	c.saveOrWarn()
 	c.pause(min(peers, 1+peers/10) * c.config.Pace)
-	return atRest
+	return idleInterval
 }
 
 // unlockAndSave is like unlockAndNotify, but saves first. Use it after forgetting members: Knows checks the saved list.
-func (c *Cluster) unlockForgotten() {
+func (c *Cluster) unlockAndSave() {
 	c.mu.Unlock()
 	c.saveOrWarn()
 	c.Changed()
@@ -104,33 +104,33 @@ func (c *Cluster) saveOrWarn() {
 }
 
 // KeepContacts sets a predicate for members that are never forgotten, however long they are away. Call it before Start.
-func (c *Cluster) KeepContacts(of func(identity.ID) bool) { c.keeps = of }
+func (c *Cluster) KeepContacts(of func(identity.ID) bool) { c.isPinned = of }
 
 // save writes the contacts if they changed. It drops members last seen over 30 days before the most recently seen one. It
 // does not compare with today's date, so a team survives a summer break or a wrong clock.
 func (c *Cluster) save() error {
-	c.saving.Lock()
-	defer c.saving.Unlock()
+	c.saveMu.Lock()
+	defer c.saveMu.Unlock()
 	contacts, newest := []contact{}, time.Time{}
 	c.mu.Lock()
 	for id, k := range c.known {
-		if k.seen.After(newest) {
-			newest = k.seen
+		if k.lastSeen.After(newest) {
+			newest = k.lastSeen
 		}
-		if !k.seen.IsZero() {
+		if !k.lastSeen.IsZero() {
 			typed := slices.DeleteFunc(slices.Clone(k.urls), func(url string) bool { return !c.typed[url] })
-			contacts = append(contacts, contact{id, k.Name, k.urls, k.seen.Format(time.DateOnly), typed, k.Left, k.missed})
+			contacts = append(contacts, contact{id, k.Name, k.urls, k.lastSeen.Format(time.DateOnly), typed, k.Left, k.tokenChanged})
 		}
 	}
 	removed := slices.Clone(c.removed)
 	c.mu.Unlock()
 	oldest := newest.Add(-contactsKept).Format(time.DateOnly)
-	contacts = slices.DeleteFunc(contacts, func(k contact) bool { return k.Seen < oldest && (c.keeps == nil || !c.keeps(k.ID)) })
+	contacts = slices.DeleteFunc(contacts, func(k contact) bool { return k.Seen < oldest && (c.isPinned == nil || !c.isPinned(k.ID)) })
 	slices.SortFunc(contacts, func(a, b contact) int { return cmp.Compare(a.ID, b.ID) })
 	err := errors.Join(c.write(contactsFile, contacts), c.write(removedFile, removed))
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.filed = contacts
+	c.onDisk = contacts
 	return err
 }
 
@@ -144,7 +144,7 @@ func (c *Cluster) write(file string, content any) error {
 }
 
 // addURL makes url the first one to dial. URLs come from typed links, local discovery, or the member itself.
-func (k *known) addURL(url string) {
+func (k *peerState) addURL(url string) {
 	if url != "" {
 		urls := append([]string{url}, slices.DeleteFunc(slices.Clone(k.urls), func(old string) bool { return old == url })...)
 		k.urls = urls[:min(len(urls), maxURLs)]

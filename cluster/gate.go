@@ -26,7 +26,7 @@ type Message struct {
 	To     identity.ID
 	Topic  string
 	Answer bool   // the message is a reply to the member's request
-	Body   []byte // for a reply to Fetch, the bytes of one Write
+	Body   []byte // the payload; in a reply to Fetch, the bytes of one Write
 	What   string // kind of data, from the topic's Content; "" if the topic has none
 	Count  int
 }
@@ -41,7 +41,7 @@ func (c *Cluster) SetGate(g Gate) { c.gate = g }
 func openGate(m Message) ([]byte, error) { return m.Body, nil }
 
 // applyGate fills in the topic and content of m, and returns the gate's result for it.
-func (c *Cluster) pass(ctx context.Context, topic Topic, m Message) ([]byte, error) {
+func (c *Cluster) applyGate(ctx context.Context, topic Topic, m Message) ([]byte, error) {
 	content := topic.Question
 	if m.Answer {
 		content = topic.Answer
@@ -62,7 +62,7 @@ type gatedWriter struct {
 }
 
 func (w gatedWriter) Write(p []byte) (int, error) {
-	body, err := w.cluster.pass(w.cluster.ctx, w.topic, Message{To: w.to, Answer: true, Body: p})
+	body, err := w.cluster.applyGate(w.cluster.ctx, w.topic, Message{To: w.to, Answer: true, Body: p})
 	if err == nil {
 		_, err = w.Writer.Write(body)
 	}

@@ -18,7 +18,7 @@ import (
 // Join joins the cluster that link points to. The link must come from the user, since it may be dialled through a proxy.
 func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 	own, _ := c.config.Folder.Token()
-	token, before := own, c.roll().Members
+	token, before := own, c.teamList().Members
 	if link.Token != nil {
 		token = *link.Token
 	}
@@ -35,8 +35,8 @@ func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 		return err
 	}
 	if token != own {
-		err := c.enter(id, token, number)
-		c.compareRolls(ctx, id, before)
+		err := c.adoptToken(id, token, number)
+		c.reconcileMembers(ctx, id, before)
 		if err != nil {
 			return err
 		}
@@ -51,23 +51,23 @@ func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 
 // CheckJoin is a dry run of Join: it returns the error that Join would return now.
 func (c *Cluster) Knock(ctx context.Context, link identity.Link) error {
-	return knock(ctx, c.config.Machine, c.config.Folder, c.sessions, link)
+	return checkJoin(ctx, c.config.Machine, c.config.Folder, c.sessions, link)
 }
 
 // CheckJoin is like Cluster.CheckJoin, for a node that has not started yet.
 func Knock(ctx context.Context, m *machine.Machine, folder *state.Folder, link identity.Link) error {
 	sessions := session.New(session.Config{Folder: folder})
 	defer sessions.Close()
-	return knock(ctx, m, folder, sessions, link)
+	return checkJoin(ctx, m, folder, sessions, link)
 }
 
-func knock(ctx context.Context, m *machine.Machine, folder *state.Folder, sessions *session.Manager, link identity.Link) error {
+func checkJoin(ctx context.Context, m *machine.Machine, folder *state.Folder, sessions *session.Manager, link identity.Link) error {
 	with := func(token identity.Token) error {
 		conn, err := dial(ctx, m, link.URL, true)
 		if err != nil {
 			return err
 		}
-		if err := sessions.Knock(ctx, conn, token); err != nil {
+		if err := sessions.CheckJoin(ctx, conn, token); err != nil {
 			return fmt.Errorf("no session with the node at %s: %w", link.URL, err)
 		}
 		return nil
@@ -82,9 +82,9 @@ func knock(ctx context.Context, m *machine.Machine, folder *state.Folder, sessio
 }
 
 // adoptToken switches to a new token, and closes all sessions except the one with the node id.
-func (c *Cluster) enter(id identity.ID, token identity.Token, number uint64) error {
-	c.changing.Lock()
-	defer c.changing.Unlock()
+func (c *Cluster) adoptToken(id identity.ID, token identity.Token, number uint64) error {
+	c.tokenMu.Lock()
+	defer c.tokenMu.Unlock()
 	err := c.config.Folder.SetToken(token, number)
 	for other := range c.sessions.Peers() {
 		if other != id {
@@ -95,40 +95,40 @@ func (c *Cluster) enter(id identity.ID, token identity.Token, number uint64) err
 }
 
 // teamList lists a team's current and removed members. A node asks for it after joining with a new token.
-type roll struct {
+type teamList struct {
 	Members []identity.ID `json:"members"`
 	Removed []identity.ID `json:"removed"`
 }
 
-func (c *Cluster) roll() (r roll) {
-	for _, m := range c.others(wasHere) {
+func (c *Cluster) teamList() (r teamList) {
+	for _, m := range c.others(wasSeen) {
 		r.Members = append(r.Members, m.ID)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return roll{r.Members, slices.Clone(c.removed)}
+	return teamList{r.Members, slices.Clone(c.removed)}
 }
 
-func (c *Cluster) tellRoll(context.Context, identity.ID, []byte) ([]byte, error) {
-	return json.Marshal(c.roll())
+func (c *Cluster) serveTeamList(context.Context, identity.ID, []byte) ([]byte, error) {
+	return json.Marshal(c.teamList())
 }
 
 // reconcileMembers prunes the former members (before) after joining the node id with a new token. If id is or knows one of
 // them, the team is the same, and only removed members are forgotten. Otherwise all of them are.
-func (c *Cluster) compareRolls(ctx context.Context, id identity.ID, before []identity.ID) {
+func (c *Cluster) reconcileMembers(ctx context.Context, id identity.ID, before []identity.ID) {
 	ctx, cancel := context.WithTimeout(ctx, session.Patience)
 	defer cancel()
-	var theirs roll // stays empty if the peer runs 0.1.0 or 0.2.0
+	var theirs teamList // stays empty if the peer runs 0.1.0 or 0.2.0
 	if answer, err := c.sessions.Ask(ctx, id, topicTeam, nil); err == nil && len(answer) < 64<<10 {
 		json.Unmarshal(answer, &theirs)
 	}
 	same := slices.ContainsFunc(before, func(old identity.ID) bool { return old == id || slices.Contains(theirs.Members, old) })
 	gone := slices.DeleteFunc(theirs.Removed, func(back identity.ID) bool { return c.sessions.Program(back) != "" })
 	c.mu.Lock()
-	defer c.unlockForgotten()
+	defer c.unlockAndSave()
 	if !same {
 		c.removed = nil
-		maps.DeleteFunc(c.known, func(old identity.ID, _ *known) bool { return slices.Contains(before, old) })
+		maps.DeleteFunc(c.known, func(old identity.ID, _ *peerState) bool { return slices.Contains(before, old) })
 	}
 	for _, removed := range gone {
 		c.remove(removed)
@@ -139,7 +139,7 @@ func (c *Cluster) compareRolls(ctx context.Context, id identity.ID, before []ide
 // forgetRefusals makes all members due for dialling after a token change, since they may have refused the old token.
 func (s *roster) forgetRefusals() {
 	for _, k := range s.known {
-		k.Problem, k.next, k.missed = nil, time.Time{}, true
+		k.Problem, k.nextDial, k.tokenChanged = nil, time.Time{}, true
 	}
 }
 
@@ -149,14 +149,14 @@ func (c *Cluster) Leave() error {
 	token := identity.NewToken()
 	c.config.Folder.SetToken(token, 0) // before the goodbye, or a dial in progress could rejoin; adoptToken reports errors
 	c.sayBye(forGood)
-	err := c.enter("", token, 0)
+	err := c.adoptToken("", token, 0)
 	c.forgetAll() // again, since a member may have connected meanwhile
 	return err
 }
 
 func (c *Cluster) forgetAll() {
 	c.mu.Lock()
-	defer c.unlockForgotten()
+	defer c.unlockAndSave()
 	clear(c.known)
 	c.removed = nil
 }

@@ -32,72 +32,72 @@ const shownOffline = 10 * time.Minute
 
 // roster is the mutable state of a Cluster.
 type roster struct {
-	alive     map[identity.ID]Member // the nodes that memberlist reports as alive
-	known     map[identity.ID]*known
-	filed     []contact              // the contacts as last saved; see Knows
-	keeps     func(identity.ID) bool // reports whether a member must never be forgotten; see KeepContacts
-	removed   []identity.ID          // members removed from the team, the newest last
-	version   uint32                 // version of this node's model
-	isKnown   bool                   // the cluster has started or had a session, so others may have seen version
-	news      News                   // summary of this node's labelled rows
-	observers []func()
-	woken     time.Time       // when wake last ran
-	lists     int             // number of member lists that exchange has received
-	typed     map[string]bool // URLs that the user typed; only these may be dialled through a web proxy
+	alive         map[identity.ID]Member // the nodes that memberlist reports as alive
+	known         map[identity.ID]*peerState
+	onDisk        []contact              // the contacts as last saved; see Knows
+	isPinned      func(identity.ID) bool // reports whether a member must never be forgotten; see KeepContacts
+	removed       []identity.ID          // members removed from the team, the newest last
+	version       uint32                 // version of this node's model
+	announced     bool                   // the cluster has started or had a session, so others may have seen version
+	news          News                   // summary of this node's labelled rows
+	observers     []func()
+	woken         time.Time       // when wake last ran
+	listsReceived int             // number of member lists that exchange has received
+	typed         map[string]bool // URLs that the user typed; only these may be dialled through a web proxy
 }
 
 // peerState is what this node knows about another node.
-type known struct {
-	Member            // Online and Via are not stored here: Cluster.others computes them
-	met     bool      // the peer has had a session since this node started, so it counts as a member
-	urls    []string  // URLs to dial, the newest first; see addURL
-	nearby  string    // URL found by local discovery; "" once the session has ended
-	seen    time.Time // when the peer last had a session, at least to the day; zero if known only from gossip
-	next    time.Time // when to dial the peer next, if it is not connected by then
-	givenUp time.Time // when failed dials marked the peer as offline; reset by a new session
-	missed  bool      // this node's token has changed since their last session
-	hasTold bool      // the peer has sent its metadata directly during the current session
+type peerState struct {
+	Member                 // Online and Via are not stored here: Cluster.others computes them
+	met          bool      // the peer has had a session since this node started, so it counts as a member
+	urls         []string  // URLs to dial, the newest first; see addURL
+	nearby       string    // URL found by local discovery; "" once the session has ended
+	lastSeen     time.Time // when the peer last had a session, at least to the day; zero if known only from gossip
+	nextDial     time.Time // when to dial the peer next, if it is not connected by then
+	givenUp      time.Time // when failed dials marked the peer as offline; reset by a new session
+	tokenChanged bool      // this node's token has changed since their last session
+	sentMetadata bool      // the peer has sent its metadata directly during the current session
 }
 
 // maxVersionGap bounds the distance between two model versions of one run. Each run counts up from a random number.
-const nearVersions = 100
+const maxVersionGap = 100
 
 // applyGossip stores metadata from memberlist, which may predate a restart or have an old URL. So once the peer has sent
 // its metadata directly, gossip is used only if it is clearly newer.
-func (k *known) overhear(m Member) {
+func (k *peerState) applyGossip(m Member) {
 	ahead := m.Version - k.Version
-	isNewer := 0 < ahead && ahead < nearVersions || ahead == 0 && m.News.Turn > k.News.Turn
-	if k.hasTold && !isNewer {
+	isNewer := 0 < ahead && ahead < maxVersionGap || ahead == 0 && m.News.Turn > k.News.Turn
+	if k.sentMetadata && !isNewer {
 		k.Since = m.Since
 		return
 	}
-	k.hear(m)
+	k.applyMetadata(m)
 }
 
 // applyMetadata stores a peer's metadata unless it is stale. Gossip and direct messages can arrive out of order.
-func (k *known) hear(m Member) {
-	if behind := k.Version - m.Version; 0 < behind && behind < nearVersions || behind == 0 && m.News.Turn < k.News.Turn {
+func (k *peerState) applyMetadata(m Member) {
+	if behind := k.Version - m.Version; 0 < behind && behind < maxVersionGap || behind == 0 && m.News.Turn < k.News.Turn {
 		k.Since = m.Since
 		return
 	}
 	if k.URL != "" && k.URL != m.URL { // dial a new URL now: it may be a tunnel that makes the relay unnecessary
-		k.next = time.Time{}
+		k.nextDial = time.Time{}
 	}
 	k.Kind, k.URL, k.Version, k.News, k.Since = m.Kind, m.URL, m.Version, m.News, m.Since
 	k.addURL(m.URL)
 }
 
 // entry returns the state of a peer, creating it if needed. If the map is full, it evicts the least recently seen peer.
-func (s *roster) entry(id identity.ID) *known {
+func (s *roster) entry(id identity.ID) *peerState {
 	if k := s.known[id]; k != nil {
 		return k
 	}
 	if len(s.known) >= 2*session.MaxSessions {
 		delete(s.known, slices.MinFunc(slices.Collect(maps.Keys(s.known)), func(a, b identity.ID) int {
-			return s.known[a].seen.Compare(s.known[b].seen)
+			return s.known[a].lastSeen.Compare(s.known[b].lastSeen)
 		}))
 	}
-	k := &known{Member: Member{ID: id}}
+	k := &peerState{Member: Member{ID: id}}
 	s.known[id] = k
 	return k
 }
@@ -111,7 +111,7 @@ func (c *Cluster) Self() Member {
 }
 
 // others returns the known peers for which test returns true, sorted by name. test may modify m.
-func (c *Cluster) others(test func(m *Member, k *known, hasSession bool) bool) (members []Member) {
+func (c *Cluster) others(test func(m *Member, k *peerState, hasSession bool) bool) (members []Member) {
 	connected := c.sessions.Peers()
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -135,7 +135,7 @@ func (c *Cluster) others(test func(m *Member, k *known, hasSession bool) bool) (
 }
 
 // wasSeen is a filter for Cluster.others. It selects all peers that ever had a session, online or not.
-func wasHere(_ *Member, k *known, _ bool) bool { return !k.seen.IsZero() }
+func wasSeen(_ *Member, k *peerState, _ bool) bool { return !k.lastSeen.IsZero() }
 
 // Members returns the other members that are online, or went offline in the last 10 minutes without a goodbye.
 func (c *Cluster) Members() []Member {
@@ -151,11 +151,11 @@ func (c *Cluster) Away() []Member {
 
 // MembersAndAway returns Members and Away from one snapshot. Every known member is in at least one of the lists.
 func (c *Cluster) MembersAndAway() (members, away []Member) {
-	members = c.others(func(m *Member, k *known, hasSession bool) bool {
+	members = c.others(func(m *Member, k *peerState, hasSession bool) bool {
 		counts := k.met && !k.Left && !m.Since.IsZero() && (m.Online || time.Since(m.Since) <= shownOffline)
-		if !k.seen.IsZero() && !(hasSession && counts) {
+		if !k.lastSeen.IsZero() && !(hasSession && counts) {
 			gone := *m
-			gone.Online, gone.Since = false, k.seen
+			gone.Online, gone.Since = false, k.lastSeen
 			away = append(away, gone)
 		}
 		return counts
@@ -168,7 +168,7 @@ func byName(a, b Member) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Co
 
 // Coming returns the number of nodes that are known from gossip, but have not had a session yet.
 func (c *Cluster) Coming() int {
-	return len(c.others(func(_ *Member, k *known, _ bool) bool { return k.seen.IsZero() }))
+	return len(c.others(func(_ *Member, k *peerState, _ bool) bool { return k.lastSeen.IsZero() }))
 }
 
 // Knows reports whether a node has been a member, and has neither left permanently nor been forgotten. It turns false only
@@ -178,7 +178,7 @@ func (c *Cluster) Knows(id identity.ID) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	k := c.known[id]
-	return k != nil && !k.seen.IsZero() || slices.ContainsFunc(c.filed, func(k contact) bool { return k.ID == id })
+	return k != nil && !k.lastSeen.IsZero() || slices.ContainsFunc(c.onDisk, func(k contact) bool { return k.ID == id })
 }
 
 // Name returns the name of a member, or "" if it is not known.
@@ -192,19 +192,19 @@ func (c *Cluster) Name(id identity.ID) string {
 }
 
 // onSessionStart marks a peer as connected, and sends it this node's metadata.
-func (c *Cluster) met(id identity.ID, name, program string) {
+func (c *Cluster) onSessionStart(id identity.ID, name, program string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	k := c.entry(id)
 	if m, ok := c.alive[id]; ok {
-		k.overhear(m)
+		k.applyGossip(m)
 	}
 	k.Name, k.Program, k.Left, k.Problem = printable(name), printable(program), false, nil
 	c.removed = slices.DeleteFunc(c.removed, func(other identity.ID) bool { return other == id }) // a removed member was invited again
-	k.met, k.missed, k.seen, k.givenUp, c.isKnown = true, false, time.Now(), time.Time{}, true
-	k.next = k.seen.Add(2 * c.config.Pace) // give memberlist a moment to learn of the peer
-	if c.lists == 0 {
-		k.next = k.seen
+	k.met, k.tokenChanged, k.lastSeen, k.givenUp, c.announced = true, false, time.Now(), time.Time{}, true
+	k.nextDial = k.lastSeen.Add(2 * c.config.Pace) // give memberlist a moment to learn of the peer
+	if c.listsReceived == 0 {
+		k.nextDial = k.lastSeen
 	}
 	c.running.Go(func() {
 		c.Changed()
@@ -214,25 +214,25 @@ func (c *Cluster) met(id identity.ID, name, program string) {
 }
 
 // onSessionEnd records when the peer was last seen, and schedules a redial.
-func (c *Cluster) lost(id identity.ID) {
+func (c *Cluster) onSessionEnd(id identity.ID) {
 	c.mu.Lock()
-	defer c.unlockChanged()
+	defer c.unlockAndNotify()
 	if k := c.known[id]; k != nil && k.met {
-		k.seen, k.next, k.nearby, k.hasTold = time.Now(), time.Now().Add(c.config.Pace), "", false
+		k.lastSeen, k.nextDial, k.nearby, k.sentMetadata = time.Now(), time.Now().Add(c.config.Pace), "", false
 	}
 }
 
 // onGoodbye handles a topicBye message.
-func (c *Cluster) left(id identity.ID, how []byte) {
+func (c *Cluster) onGoodbye(id identity.ID, how []byte) {
 	c.mu.Lock()
 	if string(how) == forGood {
 		delete(c.known, id)
-		c.unlockForgotten()
+		c.unlockAndSave()
 		c.sessions.Drop(id)
 		return
 	}
 	if k := c.known[id]; k != nil {
 		k.Left = true
 	}
-	c.unlockChanged()
+	c.unlockAndNotify()
 }

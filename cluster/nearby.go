@@ -8,7 +8,7 @@ import (
 // discoveryTask returns the background task that finds members whose address has changed. While a member is missing, it
 // searches continuously for a minute after wake, then once a minute. In a large team only a random few nodes search,
 // because gossip spreads what they find.
-func (c *Cluster) lookNearby() func() time.Duration {
+func (c *Cluster) discoveryTask() func() time.Duration {
 	minute, last := 24*c.config.Pace, time.Time{}
 	return func() time.Duration {
 		peers, pause := len(c.sessions.Peers()), c.config.Pace*3/5
@@ -18,7 +18,7 @@ func (c *Cluster) lookNearby() func() time.Duration {
 		}
 		c.mu.Unlock()
 		if c.isHeld() || peers > 0 && len(c.Away()) == 0 {
-			return atRest
+			return idleInterval
 		}
 		if time.Since(last) >= pause {
 			if last = time.Now(); rand.IntN(peers+1) < 5 {
@@ -34,7 +34,7 @@ func (c *Cluster) callNearby(urls []string) {
 	token, _ := c.config.Folder.Token()
 	rand.Shuffle(len(urls), func(i, j int) { urls[i], urls[j] = urls[j], urls[i] })
 	for _, url := range urls {
-		isThere := func(_ *Member, k *known, here bool) bool {
+		isThere := func(_ *Member, k *peerState, here bool) bool {
 			return here && (c.config.Machine.Same(k.URL, url) || k.nearby == url)
 		}
 		if c.others(isThere) != nil {

@@ -27,10 +27,10 @@ type News struct {
 // ModelChanged tells the other members that this node has a new model.
 func (c *Cluster) ModelChanged() {
 	c.mu.Lock()
-	if c.isKnown { // before the first announcement, a new version would only double the gossip
+	if c.announced { // before the first announcement, a new version would only double the gossip
 		c.version++
 	}
-	c.unlockChanged()
+	c.unlockAndNotify()
 }
 
 // SetNews tells the others what labelled rows this node has now. It sets Turn itself.
@@ -41,27 +41,27 @@ func (c *Cluster) SetNews(news News) {
 		c.news = news
 		c.news.Turn = cmp.Or(news.Turn, rand.Uint32N(1<<30)) + 1
 	}
-	c.unlockChanged()
+	c.unlockAndNotify()
 }
 
 // announceTask returns the background task that broadcasts this node's metadata when it changes. If the local address has
 // changed, the task also checks all sessions and dials missing members.
-func (c *Cluster) tellNews() func() time.Duration {
-	told, address := c.list.LocalNode().Meta, c.config.Local()
+func (c *Cluster) announceTask() func() time.Duration {
+	sent, address := c.list.LocalNode().Meta, c.config.Local()
 	return func() time.Duration {
 		if now := c.config.Local(); now != address {
 			address = now
 			c.sessions.Check(0, 2*time.Second)
 			c.wake()
 		}
-		if now := c.metadata(); !bytes.Equal(now, told) {
-			told = now
+		if now := c.metadata(); !bytes.Equal(now, sent) {
+			sent = now
 			for id := range c.sessions.Peers() {
 				c.sessions.Tell(id, topicNews, now)
 			}
 			c.list.UpdateNode(time.Nanosecond) // don't wait: the broadcast continues after the timeout
 		}
-		return atRest
+		return idleInterval
 	}
 }
 
@@ -83,7 +83,7 @@ func (c *Cluster) metadata() []byte {
 }
 
 // parseMetadata decodes and sanitises a node's metadata, which any member could have forged.
-func describe(n *memberlist.Node) Member {
+func parseMetadata(n *memberlist.Node) Member {
 	var data metadata
 	json.Unmarshal(n.Meta, &data)
 	link, err := identity.ParseLink(data.URL)
@@ -96,12 +96,12 @@ func describe(n *memberlist.Node) Member {
 func printable(s string) string { return reach.Printable(s, 64) }
 
 // onNews handles a topicNews message, in which a member sends its own metadata.
-func (c *Cluster) takeNews(from identity.ID, metadata []byte) {
-	m := describe(&memberlist.Node{Name: string(from), Meta: metadata})
+func (c *Cluster) onNews(from identity.ID, metadata []byte) {
+	m := parseMetadata(&memberlist.Node{Name: string(from), Meta: metadata})
 	c.mu.Lock()
-	defer c.unlockChanged()
+	defer c.unlockAndNotify()
 	if k := c.known[m.ID]; k != nil {
-		m.Since, k.hasTold = k.Since, true
-		k.hear(m)
+		m.Since, k.sentMetadata = k.Since, true
+		k.applyMetadata(m)
 	}
 }

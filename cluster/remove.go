@@ -30,18 +30,18 @@ func (c *Cluster) Remove(ctx context.Context, nameOrID string) (removed Member, 
 	if err != nil {
 		return removed, nil, err
 	}
-	c.changing.Lock()
+	c.tokenMu.Lock()
 	_, number := c.config.Folder.Token()
 	token := identity.NewToken()
 	err = c.changeToken(token, number+1, removed.ID) // the new token takes effect even if saving it fails
-	c.changing.Unlock()
+	c.tokenMu.Unlock()
 	message, _ := json.Marshal(newToken{token.String(), number + 1, removed.ID})
 
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	var asking sync.WaitGroup
 	var mu sync.Mutex
-	for _, m := range c.others(wasHere) {
+	for _, m := range c.others(wasSeen) {
 		asking.Go(func() {
 			if _, err := c.sessions.Ask(ctx, m.ID, topicToken, message); err != nil {
 				mu.Lock()
@@ -62,7 +62,7 @@ func (c *Cluster) Remove(ctx context.Context, nameOrID string) (removed Member, 
 func (c *Cluster) find(nameOrID string) (Member, error) {
 	var found []Member
 	var which []string
-	for _, m := range append(c.others(wasHere), c.Self()) {
+	for _, m := range append(c.others(wasSeen), c.Self()) {
 		if m.Name == nameOrID || m.Name+" ("+m.ID.Short()+")" == nameOrID || len(nameOrID) >= 4 && strings.HasPrefix(string(m.ID), nameOrID) {
 			found = append(found, m)
 			state := "offline"
@@ -87,7 +87,7 @@ func (c *Cluster) find(nameOrID string) (Member, error) {
 
 // onNewToken accepts a new token from a member, and forwards it. It must have the next number, so an old message changes
 // nothing. If two members remove somebody at the same moment, the smaller token wins everywhere.
-func (c *Cluster) takeToken(from identity.ID, message []byte) error {
+func (c *Cluster) onNewToken(from identity.ID, message []byte) error {
 	var m newToken
 	if err := json.Unmarshal(message, &m); err != nil {
 		return err
@@ -96,8 +96,8 @@ func (c *Cluster) takeToken(from identity.ID, message []byte) error {
 	if err != nil {
 		return err
 	}
-	c.changing.Lock()
-	defer c.changing.Unlock()
+	c.tokenMu.Lock()
+	defer c.tokenMu.Unlock()
 	own, number := c.config.Folder.Token()
 	switch {
 	case m.Number == number && token == own:
@@ -121,7 +121,7 @@ func (c *Cluster) changeToken(token identity.Token, number uint64, removed ident
 	err := c.config.Folder.SetToken(token, number)
 	c.sessions.Drop(removed)
 	c.mu.Lock()
-	defer c.unlockForgotten()
+	defer c.unlockAndSave()
 	c.remove(removed)
 	c.forgetRefusals()
 	return err

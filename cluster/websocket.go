@@ -34,34 +34,34 @@ func (c *Cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if address == own || net.ParseIP(address).IsLoopback() {
 		address = "" // origin unknown: another node on this machine, or anyone behind a tunnel
 	}
-	v := visitor{newSocket(ws), address}
-	c.visitors.enter(v)
-	defer c.visitors.leave(v)
+	v := pendingConn{newSocket(ws), address}
+	c.pending.enter(v)
+	defer c.pending.leave(v)
 	c.sessions.Accept(v.conn)
 }
 
 // pendingConns holds the connections that have not authenticated yet. If there are too many, the oldest is closed, so
 // nobody can lock out new members by holding connections open.
-type visitors struct {
+type pendingConns struct {
 	mu  sync.Mutex
-	all []visitor
+	all []pendingConn
 }
 
-type visitor struct {
+type pendingConn struct {
 	conn    net.Conn
 	address string // remote IP address; "" if unknown
 }
 
 const (
-	maxVisitors   = session.MaxSessions // all members may call at once
+	maxPending    = session.MaxSessions // all members may call at once
 	maxPerAddress = 8
 )
 
-func (vs *visitors) enter(v visitor) {
+func (vs *pendingConns) enter(v pendingConn) {
 	vs.mu.Lock()
 	defer vs.mu.Unlock()
 	vs.all = append(vs.all, v)
-	var same []visitor
+	var same []pendingConn
 	for _, other := range vs.all {
 		if v.address != "" && other.address == v.address {
 			same = append(same, other)
@@ -70,18 +70,18 @@ func (vs *visitors) enter(v visitor) {
 	crowd := vs.all
 	if len(same) > maxPerAddress {
 		crowd = same
-	} else if len(vs.all) <= maxVisitors {
+	} else if len(vs.all) <= maxPending {
 		return
 	}
 	oldest := crowd[0]
 	oldest.conn.Close()
-	vs.all = slices.DeleteFunc(vs.all, func(other visitor) bool { return other == oldest })
+	vs.all = slices.DeleteFunc(vs.all, func(other pendingConn) bool { return other == oldest })
 }
 
-func (vs *visitors) leave(v visitor) {
+func (vs *pendingConns) leave(v pendingConn) {
 	vs.mu.Lock()
 	defer vs.mu.Unlock()
-	vs.all = slices.DeleteFunc(vs.all, func(other visitor) bool { return other == v })
+	vs.all = slices.DeleteFunc(vs.all, func(other pendingConn) bool { return other == v })
 }
 
 func (c *Cluster) dial(ctx context.Context, url string) (net.Conn, error) {

@@ -101,7 +101,7 @@ func (c *conn) Write(p []byte) (int, error) {
 	}
 	if c.host != c.peer.host {
 		c.host.traffic.Sent += int64(len(p))
-		c.process.overhear(c, p)
+		c.process.capture(c, p)
 	}
 	c.send(bytes.Clone(p))
 	return len(p), nil

@@ -164,7 +164,7 @@ func (p *Process) route(to *Host, passesRouter bool) (roundTrip time.Duration, i
 	if p.isDead { // don't wait: connect fails at once for a dead process
 		return 0, true
 	}
-	if to == nil || to.atHome && to != h && !passesRouter {
+	if to == nil || to.behindNAT && to != h && !passesRouter {
 		return 0, false
 	}
 	there, back := h.world.line(h, to), h.world.line(to, h)

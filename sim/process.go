@@ -13,11 +13,11 @@ type Process struct {
 	// Machine is the host, as the program sees it.
 	Machine *machine.Machine
 
-	host   *Host
-	isDead bool
-	killed chan struct{}
-	files  snapshot       // the host's files when the process was killed; nil before that
-	heard  map[any][]byte // bytes sent, per connection or session; nil unless Record was called
+	host     *Host
+	isDead   bool
+	killed   chan struct{}
+	files    snapshot       // the host's files when the process was killed; nil before that
+	captured map[any][]byte // bytes sent, per connection or session; nil unless Record was called
 }
 
 // Start begins a process.
@@ -67,7 +67,7 @@ func (p *Process) kill() {
 func (p *Process) Killed() <-chan struct{} { return p.killed }
 
 // RestoreFiles undoes all file changes since the kill, such as the program's clean-up.
-func (p *Process) Bury() { p.host.restore(p.files) }
+func (p *Process) RestoreFiles() { p.host.restore(p.files) }
 
 // disconnect closes all ports and connections of a process, and marks it as dead.
 func (p *Process) disconnect() {
@@ -98,7 +98,7 @@ func (h *Host) killAll() {
 
 // Record starts recording all that the process sends to other hosts; see Sent. Call it before the program starts.
 func (p *Process) Record() {
-	p.heard = map[any][]byte{}
+	p.captured = map[any][]byte{}
 	p.Machine.Tap = func() io.Writer { return &tap{p} }
 }
 
@@ -107,17 +107,17 @@ func (p *Process) Record() {
 func (p *Process) Sent() (streams [][]byte) {
 	p.host.world.mu.Lock()
 	defer p.host.world.mu.Unlock()
-	for _, stream := range p.heard {
+	for _, stream := range p.captured {
 		streams = append(streams, stream)
 	}
-	clear(p.heard)
+	clear(p.captured)
 	return streams
 }
 
 // capture records sent data if Record was called. The caller must hold World.mu.
-func (p *Process) overhear(stream any, data []byte) {
-	if p.heard != nil && !p.isDead {
-		p.heard[stream] = append(p.heard[stream], data...)
+func (p *Process) capture(stream any, data []byte) {
+	if p.captured != nil && !p.isDead {
+		p.captured[stream] = append(p.captured[stream], data...)
 	}
 }
 
@@ -127,7 +127,7 @@ type tap struct{ process *Process }
 func (t *tap) Write(data []byte) (int, error) {
 	t.process.host.world.mu.Lock()
 	defer t.process.host.world.mu.Unlock()
-	t.process.overhear(t, data)
+	t.process.capture(t, data)
 	return len(data), nil
 }
 

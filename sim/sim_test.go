@@ -100,7 +100,7 @@ func TestAKilledProcessLeavesItsFilesAsTheyWere(t *testing.T) {
 		p.Machine.Disk(first, []byte("written"))
 		<-p.Killed()
 		os.Rename(first, second) // simulate a program's clean-up after the kill
-		p.Bury()
+		p.RestoreFiles()
 		files, _ := filepath.Glob(filepath.Join(ana.Home, "*"))
 		if got := hears(near); got != " EOF after 0s" || len(files) != 1 || files[0] != first {
 			t.Error(got, files)

@@ -92,7 +92,7 @@ type Host struct {
 	conns     map[*conn]bool
 	processes []*Process
 	lastPort  uint16
-	atHome    bool
+	behindNAT bool
 	traffic   Traffic
 	disk      disk
 }
@@ -121,7 +121,7 @@ func (h *Host) Address() netip.Addr { return h.address }
 func (h *Host) MoveHome() {
 	h.world.mu.Lock()
 	defer h.world.mu.Unlock()
-	h.atHome = true
+	h.behindNAT = true
 }
 
 // Traffic returns the counts of a host so far.

@@ -26,7 +26,7 @@ import (
 )
 
 // audiences are the values of Options.For that are compared.
-var ways = [...]string{"", api.ForMe, api.ForAnyone}
+var audiences = [...]string{"", api.ForMe, api.ForAnyone}
 
 // splits is the number of random train/test splits.
 const splits = 3
@@ -36,7 +36,7 @@ type owner struct {
 	name     string
 	rows     teams.Rows
 	alone    float64 // sum of squared errors of the owner's model alone; for labels, the Brier score
-	together [len(ways)]float64
+	together [len(audiences)]float64
 }
 
 // A table is one data set. It counts how often "clear" answers and intervals were right, with Options.For unset.
@@ -61,7 +61,7 @@ type verdicts struct {
 
 func main() {
 	log.SetFlags(0)
-	most := flag.Int("rows", 300, "each owner learns from at most so many")
+	maxRows := flag.Int("rows", 300, "each owner learns from at most so many")
 	alike := flag.Bool("alike", false, "first deal the rows out by chance")
 	lend := flag.Bool("lend", false, "all lend their models")
 	flag.Parse()
@@ -76,13 +76,13 @@ func main() {
 		t := &table{name: parts[0], owners: ownersOf(teams.Read(file, "answer"), *alike)}
 		for seed := range uint64(splits) {
 			log.Printf("%s, split %d", t.name, seed+1)
-			t.measure(teams.Setup{Kinds: []string{"auto"}, As: parts[1], Lend: *lend}, seed, *most, v)
+			t.measure(teams.Setup{Kinds: []string{"auto"}, As: parts[1], Lend: *lend}, seed, *maxRows, v)
 		}
 		tables = append(tables, t)
 	}
 	printErrors(tables)
 	for _, t := range tables {
-		t.printWords()
+		t.printCalibration()
 	}
 	for _, verdict := range []string{api.Better, api.Worse} {
 		fmt.Printf("%d nodes say %s, and the new rows agree for %d\n", v.said[verdict], verdict, v.confirmed[verdict])
@@ -93,7 +93,7 @@ func main() {
 
 // ownersOf groups the rows by owner. It drops the owner column, which people's own files would not have.
 func ownersOf(all teams.Rows, alike bool) (owners []*owner) {
-	k, cells := all.Place("owner"), map[string][][]string{}
+	k, cells := all.Index("owner"), map[string][][]string{}
 	if rows := all.Cells; alike {
 		rand.New(rand.NewPCG(0, 0)).Shuffle(len(rows), func(i, j int) { rows[i][k], rows[j][k] = rows[j][k], rows[i][k] })
 	}
@@ -107,13 +107,13 @@ func ownersOf(all teams.Rows, alike bool) (owners []*owner) {
 	return owners
 }
 
-func (t *table) measure(setup teams.Setup, seed uint64, most int, v *verdicts) {
+func (t *table) measure(setup teams.Setup, seed uint64, maxRows int, v *verdicts) {
 	random := rand.New(rand.NewPCG(seed, 1))
 	var learnt, asked []teams.Rows
 	for _, o := range t.owners {
 		order := random.Perm(len(o.rows.Cells))
 		half := len(order) / 2
-		learnt = append(learnt, o.rows.Pick(order[half:min(half+most, len(order))]))
+		learnt = append(learnt, o.rows.Pick(order[half:min(half+maxRows, len(order))]))
 		asked = append(asked, o.rows.Pick(order[:half]))
 	}
 	nodes, stop := setup.Start(learnt)
@@ -135,21 +135,23 @@ func (t *table) ask(o *owner, n teams.Node, learnt, asked teams.Rows) {
 		}
 		o.alone += squaredError(r, own.Classes, asked.Answer(i), learnt)
 	}
-	for w, way := range ways {
+	for w, way := range audiences {
 		batch := n.Answers(asked, api.Options{For: way, Wait: "all"})
 		for i, r := range batch.Results {
 			o.together[w] += squaredError(r, batch.Classes, asked.Answer(i), learnt)
 			if way == "" {
-				t.countWords(r, batch.Classes, asked.Answer(i))
+				t.countCalibration(r, batch.Classes, asked.Answer(i))
 			}
 		}
 	}
 }
 
 // gain returns the error of the owner's model alone, minus the team's error with api.ForAnyone.
-func (o *owner) gain() float64 { return o.alone - o.together[slices.Index(ways[:], api.ForAnyone)] }
+func (o *owner) gain() float64 {
+	return o.alone - o.together[slices.Index(audiences[:], api.ForAnyone)]
+}
 
-func (t *table) countWords(r api.Result, classes []string, right string) {
+func (t *table) countCalibration(r api.Result, classes []string, right string) {
 	if len(classes) > 0 {
 		t.labels++
 		if r.Clear {
@@ -207,7 +209,7 @@ func squaredError(r api.Result, classes []string, right string, learnt teams.Row
 // printErrors prints geometric means over the owners of each table, and then over the tables.
 func printErrors(tables []*table) {
 	fmt.Println("squared error, alone = 1     all    worst   over 10 % worse")
-	for w, way := range ways {
+	for w, way := range audiences {
 		var means, all []float64
 		var worse []string
 		for _, t := range tables {
@@ -227,7 +229,7 @@ func printErrors(tables []*table) {
 }
 
 // printCalibration prints the share and accuracy of "clear" answers or, for numbers, the coverage of the intervals.
-func (t *table) printWords() {
+func (t *table) printCalibration() {
 	if t.labels > 0 {
 		fmt.Printf("%-10s %3d %% of the rows are clear, and of these %d, %d %% are right\n",
 			t.name, 100*t.clear/t.labels, t.clear, 100*t.clearAndRight/max(t.clear, 1))

@@ -36,7 +36,7 @@ func Read(path, answer string) Rows {
 		Check(fmt.Errorf("%s has no rows", path))
 	}
 	if answer != "" {
-		k := Rows{Names: lines[0]}.Place(answer)
+		k := Rows{Names: lines[0]}.Index(answer)
 		for i, line := range lines {
 			lines[i] = slices.Concat(line[:k], line[k+1:], line[k:k+1])
 		}
@@ -45,7 +45,7 @@ func Read(path, answer string) Rows {
 }
 
 // Index returns the index of the named column.
-func (r Rows) Place(name string) int {
+func (r Rows) Index(name string) int {
 	k := slices.Index(r.Names, name)
 	if k < 0 {
 		Check(fmt.Errorf("the table needs the column %s, and has %v", name, r.Names))
@@ -61,7 +61,7 @@ func (r Rows) Answer(i int) string { return r.Cells[i][len(r.Names)-1] }
 
 // Numbers returns a column as numbers. Cells that do not parse become 0.
 func (r Rows) Numbers(name string) []float64 {
-	numbers, k := make([]float64, len(r.Cells)), r.Place(name)
+	numbers, k := make([]float64, len(r.Cells)), r.Index(name)
 	for i, row := range r.Cells {
 		numbers[i], _ = strconv.ParseFloat(row[k], 64)
 	}
@@ -69,9 +69,9 @@ func (r Rows) Numbers(name string) []float64 {
 }
 
 // Pick returns a copy of the rows with the given indices.
-func (r Rows) Pick(places []int) Rows {
+func (r Rows) Pick(indices []int) Rows {
 	picked := Rows{Names: r.Names}
-	for _, i := range places {
+	for _, i := range indices {
 		picked.Cells = append(picked.Cells, slices.Clone(r.Cells[i]))
 	}
 	return picked

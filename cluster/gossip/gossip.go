@@ -77,7 +77,7 @@ func (t *Transport) DialTimeout(string, time.Duration) (net.Conn, error) { retur
 
 // WriteToAddress never returns an error, because memberlist would then not notice dead members.
 func (t *Transport) WriteToAddress(packet []byte, to memberlist.Address) (time.Time, error) {
-	if shortens(t.sessions.Program(identity.ID(to.Name))) {
+	if usesShortPackets(t.sessions.Program(identity.ID(to.Name))) {
 		packet = shorten(packet)
 	}
 	t.sessions.Tell(identity.ID(to.Name), Topic, packet)
@@ -91,15 +91,15 @@ func (t *Transport) DialAddressTimeout(to memberlist.Address, timeout time.Durat
 	if err != nil {
 		return nil, err
 	}
-	return &limited{Conn: stream}, nil
+	return &checkedStream{Conn: stream}, nil
 }
 
 // TakePacket gives memberlist a packet that another node sent.
 func (t *Transport) TakePacket(from identity.ID, packet []byte) {
-	if !harmless(packet) {
+	if !isAllowed(packet) {
 		return
 	}
-	if shortens(t.sessions.Program(from)) {
+	if usesShortPackets(t.sessions.Program(from)) {
 		packet = lengthen(packet, from)
 	}
 	address := &net.UDPAddr{IP: placeholder(from), Port: 1}
@@ -112,7 +112,7 @@ func (t *Transport) TakePacket(from identity.ID, packet []byte) {
 // TakeStream gives memberlist a stream that another node opened.
 func (t *Transport) TakeStream(stream net.Conn) {
 	select {
-	case t.streams <- &limited{Conn: stream}:
+	case t.streams <- &checkedStream{Conn: stream}:
 	case <-t.done:
 		stream.Close()
 	}

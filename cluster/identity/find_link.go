@@ -23,7 +23,7 @@ func FindLinks(text string) (links []Link, problem error) {
 	}
 	found := wholeLink.FindString(text)
 	if found == "" { // a chat program may have put spaces or line breaks into the link
-		found = wholeLink.FindString(strings.Map(inLink, text))
+		found = wholeLink.FindString(strings.Map(dropPasteNoise, text))
 	}
 	if link, err := ParseLink(found); err == nil {
 		return []Link{link}, nil

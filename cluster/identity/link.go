@@ -50,14 +50,14 @@ type Link struct {
 
 // ParseLink reads a link. It also takes a URL or host:port without a token.
 func ParseLink(s string) (Link, error) {
-	s = strings.TrimRight(strings.Map(inLink, s), ".,;:)")
+	s = strings.TrimRight(strings.Map(dropPasteNoise, s), ".,;:)")
 	address, fragment, _ := strings.Cut(s, "#")
 	if !strings.Contains(address, "://") {
 		address = "http://" + address
 	}
 	u, err := url.Parse(address)
 	switch {
-	case err != nil || u.Hostname() == "" || u.User != nil || strings.ContainsFunc(u.Host+u.EscapedPath(), isCode) || u.Scheme != "http" && u.Scheme != "https":
+	case err != nil || u.Hostname() == "" || u.User != nil || strings.ContainsFunc(u.Host+u.EscapedPath(), isShellSpecial) || u.Scheme != "http" && u.Scheme != "https":
 		return Link{}, fmt.Errorf("%.100q is not the address of a node: write host:port, or a URL such as https://ab12.ngrok-free.app", address)
 	case !strings.Contains(s, "://") && u.Port() == "":
 		return Link{}, fmt.Errorf("%.100q has no port: write %[1]s:5001, or https://%[1]s", u.Host)
@@ -76,12 +76,12 @@ func ParseLink(s string) (Link, error) {
 }
 
 // isShellSpecial reports whether a terminal or shell may interpret r. People paste commands with other members' URLs.
-func isCode(r rune) bool {
+func isShellSpecial(r rune) bool {
 	return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-._~:/[]%@+=,", r)
 }
 
 // dropPasteNoise is a strings.Map function that drops what mail and chat programs add: spaces, line breaks and quotes.
-func inLink(r rune) rune {
+func dropPasteNoise(r rune) rune {
 	if unicode.IsSpace(r) || !unicode.IsPrint(r) || unicode.In(r, unicode.Pi, unicode.Pf) || strings.ContainsRune("\"'`<>„", r) {
 		return -1
 	}

@@ -40,7 +40,7 @@ type Network interface {
 type Machine struct {
 	Network
 	Proxy     func(*http.Request) (*url.URL, error) // chooses the web proxy for an address that a person has typed; nil: none
-	TLS       *tls.Config                           // for https; nil trusts what the system trusts
+	TLS       *tls.Config                           // HTTPS client settings; nil uses the system roots
 	Multicast bool                                  // teammates in the same network can be found with mDNS
 
 	Home string     // the folder in which Caucus keeps its files; empty if there is none
@@ -124,7 +124,7 @@ func (m *Machine) Same(a, b string) bool {
 // home returns $CAUCUS_STATE_DIR if set, or the folder "caucus" in the user's configuration folder, or "".
 func home() string {
 	if dir := os.Getenv("CAUCUS_STATE_DIR"); dir != "" {
-		dir, _ = filepath.Abs(dir) // on error dir is "", which means no home folder
+		dir, _ = filepath.Abs(dir) // an error leaves dir empty, which means no home folder
 		return dir
 	}
 	dir, err := os.UserConfigDir()

@@ -41,10 +41,10 @@ var virtual = regexp.MustCompile(`(?i)^(tun|tap|utun|wg|ppp|zt|br-|docker|veth|v
 // NetworkCard returns the IPv4 address that teammates in the same network can use, and its interface. It prefers the
 // interface of the default route, unless that is a VPN. Without a network, it returns loopback and nil.
 func NetworkCard() (netip.Addr, *net.Interface) {
-	best, card, most := netip.AddrFrom4([4]byte{127, 0, 0, 1}), (*net.Interface)(nil), 0
-	var leads netip.Addr
+	best, card, maxPoints := netip.AddrFrom4([4]byte{127, 0, 0, 1}), (*net.Interface)(nil), 0
+	var defaultRoute netip.Addr
 	if c, err := net.Dial("udp4", "198.51.100.1:9"); err == nil { // finds the default route; a UDP dial sends nothing
-		leads = netip.MustParseAddrPort(c.LocalAddr().String()).Addr()
+		defaultRoute = netip.MustParseAddrPort(c.LocalAddr().String()).Addr()
 		c.Close()
 	}
 	for _, i := range interfaces() {
@@ -53,14 +53,14 @@ func NetworkCard() (netip.Addr, *net.Interface) {
 			if i.Flags&net.FlagPointToPoint == 0 && !virtual.MatchString(i.Name) {
 				points += 4
 			}
-			if ip == leads {
+			if ip == defaultRoute {
 				points += 2
 			}
 			if ip.IsPrivate() {
 				points++
 			}
-			if ip.Is4() && ip.IsGlobalUnicast() && points > most {
-				best, card, most = ip, &i.Interface, points
+			if ip.Is4() && ip.IsGlobalUnicast() && points > maxPoints {
+				best, card, maxPoints = ip, &i.Interface, points
 			}
 		}
 	}
@@ -74,7 +74,7 @@ type networkCard struct {
 
 // interfaces returns the network interfaces and their addresses. It ignores FlagRunning, which some working ones lack.
 func interfaces() (cards []networkCard) {
-	all, _ := net.Interfaces() // on error, callers fall back to loopback
+	all, _ := net.Interfaces() // ignore the error: callers fall back to loopback
 	for _, i := range all {
 		card := networkCard{Interface: i}
 		addresses, _ := i.Addrs()

@@ -23,7 +23,7 @@ var cloudCredentials = []netip.Addr{
 // checkAddress guards against request forgery (SSRF): it refuses addresses where no node can be. Loopback and private
 // addresses are allowed, since teammates may share a machine or network. That is enough, because a member chooses only the
 // target of a GET request. It cannot choose the method or body, and never sees the response.
-func allowed(_, address string, _ syscall.RawConn) error {
+func checkAddress(_, address string, _ syscall.RawConn) error {
 	a, err := netip.ParseAddrPort(address)
 	if err != nil {
 		return err
@@ -38,7 +38,7 @@ func allowed(_, address string, _ syscall.RawConn) error {
 // Dialer returns a dialer for addresses supplied by other members. It checks the address after DNS resolution, so a host
 // name cannot hide a forbidden one.
 func Dialer() *net.Dialer {
-	return &net.Dialer{Timeout: 5 * time.Second, Control: allowed, KeepAliveConfig: machine.KeepAlive}
+	return &net.Dialer{Timeout: 5 * time.Second, Control: checkAddress, KeepAliveConfig: machine.KeepAlive}
 }
 
 // newClient returns a client for URLs supplied by other members. It follows no redirects, and uses no proxy, which would

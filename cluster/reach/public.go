@@ -36,7 +36,7 @@ func Watch(ctx context.Context, m *machine.Machine, listener net.Addr, given str
 	p := &Public{}
 	p.url.Store(strings.TrimRight(given, "/"))
 	port, client := listener.(*net.TCPAddr).Port, newClient(m)
-	look := func() {
+	refresh := func() {
 		if local := localURL(m, listener); p.local.Swap(local) != local {
 			changed()
 		}
@@ -53,7 +53,7 @@ func Watch(ctx context.Context, m *machine.Machine, listener net.Addr, given str
 			log.Info("found an ngrok tunnel", "url", found)
 		}
 	}
-	look() // run once before returning, so that the first join link has the URL
+	refresh() // run once before returning, so that the first join link has the URL
 	go func() {
 		defer client.CloseIdleConnections()
 		for {
@@ -61,7 +61,7 @@ func Watch(ctx context.Context, m *machine.Machine, listener net.Addr, given str
 			case <-ctx.Done():
 				return
 			case <-time.After(3 * time.Second):
-				look()
+				refresh()
 			}
 		}
 	}()
@@ -91,7 +91,7 @@ func ngrokURL(ctx context.Context, m *machine.Machine, client *http.Client, port
 				Config struct{ Addr string } // http://localhost:5001
 			}
 		}
-		_ = json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&list) // on error, the list has no tunnels
+		_ = json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&list) // an error means no tunnels
 		resp.Body.Close()
 		for _, e := range list.Endpoints {
 			if strings.HasPrefix(e.URL, "https://") && leadsHere(m, e.Upstream.URL, port) {

@@ -74,7 +74,7 @@ func TestClientRefusesWhatIsNoNode(t *testing.T) {
 		t.Errorf("a node that ended: %v", err)
 	}
 	for _, host := range []string{"169.254.169.254", "[::ffff:169.254.169.254]", "[fd00:ec2::254]", "0.0.0.0", "[::]", "224.0.0.1"} {
-		err := allowed("tcp", host+":80", nil) // without a call, which would go out if this broke
+		err := checkAddress("tcp", host+":80", nil) // without a call, which would go out if this broke
 		if err == nil || !strings.HasSuffix(NetworkProblem(err), "is not an address of a node") {
 			t.Errorf("%s: %v", host, err)
 		}

@@ -29,7 +29,7 @@ func (m *Manager) Check(idle, timeout time.Duration) {
 }
 
 // isAlive pings the peer and reports whether it answered in time. If not, it closes the session.
-func (s *session) answers(timeout time.Duration) bool {
+func (s *session) isAlive(timeout time.Duration) bool {
 	timer := time.AfterFunc(timeout, func() { s.Close() }) // closing makes Ping return
 	defer timer.Stop()
 	_, err := s.Ping()

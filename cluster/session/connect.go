@@ -56,8 +56,8 @@ func (m *Manager) Connect(ctx context.Context, peer identity.ID) error {
 // connect dials a peer directly. It also tries relays if that fails, if there is no TCP connection after 1 s, or no session
 // after 5 s. If the direct attempt succeeds later, it replaces the relayed session.
 func (m *Manager) connect(peer identity.ID) error {
-	m.calls <- struct{}{}
-	free := sync.OnceFunc(func() { <-m.calls })
+	m.dialSlots <- struct{}{}
+	free := sync.OnceFunc(func() { <-m.dialSlots })
 	defer free()
 	if m.session(peer) != nil { // the peer has dialled this node meanwhile
 		return nil
@@ -147,7 +147,7 @@ func (m *Manager) relay(from net.Conn) {
 
 // CheckJoin checks whether the peer on conn would accept this node with a token. It closes conn before a session begins, so
 // the peer learns only this node's name.
-func (m *Manager) Knock(ctx context.Context, conn net.Conn, token identity.Token) error {
+func (m *Manager) CheckJoin(ctx context.Context, conn net.Conn, token identity.Token) error {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
 	context.AfterFunc(ctx, func() { conn.Close() })

@@ -18,7 +18,7 @@ const (
 	maxHave = 1 << 20 // size limit in bytes for the have argument of Fetch
 	// chunkSize is the unit of flow control. The receiver acknowledges each chunk with one byte, and at most two are in
 	// flight. So a vote waits behind 64 KB at most: half a second at 1 Mbit/s.
-	piece = 32 << 10
+	chunkSize = 32 << 10
 )
 
 // A FetchHandler answers a Fetch. If it returns an error, the requester learns that the data is incomplete.
@@ -36,7 +36,7 @@ func (m *Manager) Fetch(ctx context.Context, peer identity.ID, topic string, hav
 	if err := m.Connect(ctx, peer); err != nil {
 		return nil, err
 	}
-	if m.Program(peer) == unnamed {
+	if m.Program(peer) == firstRelease {
 		answer, err := m.Ask(ctx, peer, topic, nil)
 		return io.NopCloser(bytes.NewReader(answer)), err
 	}
@@ -45,7 +45,7 @@ func (m *Manager) Fetch(ctx context.Context, peer identity.ID, topic string, hav
 		return nil, err
 	}
 	request := append([]byte(topic+"\n"), have...)
-	f := &fetched{stream, 0, context.AfterFunc(ctx, func() { reset(stream) })}
+	f := &fetchReader{stream, 0, context.AfterFunc(ctx, func() { reset(stream) })}
 	if _, err := stream.Write(append(binary.AppendUvarint(nil, uint64(len(request))), request...)); err != nil {
 		f.Close()
 		return nil, err
@@ -54,21 +54,21 @@ func (m *Manager) Fetch(ctx context.Context, peer identity.ID, topic string, hav
 }
 
 // fetchReader reads the reply to a Fetch, and acknowledges each chunk. It is reset when the context of Fetch ends.
-type fetched struct {
+type fetchReader struct {
 	net.Conn
 	unconfirmed int
 	forget      func() bool
 }
 
-func (f *fetched) Read(p []byte) (int, error) {
+func (f *fetchReader) Read(p []byte) (int, error) {
 	n, err := f.Conn.Read(p)
-	for f.unconfirmed += n; f.unconfirmed >= piece; f.unconfirmed -= piece {
+	for f.unconfirmed += n; f.unconfirmed >= chunkSize; f.unconfirmed -= chunkSize {
 		f.Conn.Write([]byte{0}) // acknowledge a chunk; if this fails, the next read fails too
 	}
 	return n, err
 }
 
-func (f *fetched) Close() error {
+func (f *fetchReader) Close() error {
 	f.forget()
 	return reset(f.Conn)
 }
@@ -77,27 +77,27 @@ func (f *fetched) Close() error {
 func reset(stream net.Conn) error { return stream.(*yamux.Stream).Reset() }
 
 // fetchWriter writes the reply to a Fetch. It blocks while two chunks are unacknowledged.
-type patient struct {
+type fetchWriter struct {
 	net.Conn
 	unconfirmed int
 }
 
-func (p *patient) Write(b []byte) (n int, err error) {
+func (p *fetchWriter) Write(b []byte) (n int, err error) {
 	for n < len(b) && err == nil {
-		if p.unconfirmed >= 2*piece {
+		if p.unconfirmed >= 2*chunkSize {
 			_, err = io.ReadFull(p.Conn, make([]byte, 1))
-			p.unconfirmed -= piece
+			p.unconfirmed -= chunkSize
 			continue
 		}
 		var sent int
-		sent, err = p.Conn.Write(b[n:min(len(b), n+2*piece-p.unconfirmed)])
+		sent, err = p.Conn.Write(b[n:min(len(b), n+2*chunkSize-p.unconfirmed)])
 		n, p.unconfirmed = n+sent, p.unconfirmed+sent
 	}
 	return n, err
 }
 
 // serveFetch answers a peer's Fetch request.
-func (m *Manager) send(peer identity.ID, stream net.Conn) {
+func (m *Manager) serveFetch(peer identity.ID, stream net.Conn) {
 	in := bufio.NewReader(stream)
 	length, err := binary.ReadUvarint(in)
 	if err != nil || length > maxHave+100 {
@@ -107,7 +107,7 @@ func (m *Manager) send(peer identity.ID, stream net.Conn) {
 	request := make([]byte, length)
 	_, err = io.ReadFull(in, request)
 	topic, have, _ := bytes.Cut(request, []byte("\n"))
-	if handle := m.fetches[string(topic)]; err != nil || handle == nil || handle(peer, have, &patient{Conn: stream}) != nil {
+	if handle := m.fetches[string(topic)]; err != nil || handle == nil || handle(peer, have, &fetchWriter{Conn: stream}) != nil {
 		reset(stream) // tells the peer that the data is incomplete
 	}
 	stream.Close()

@@ -34,9 +34,9 @@ var (
 // must add a new name, and keep the old one as long as that is easy. Nodes without a common protocol still agree on hello,
 // so they see each other's name and version in the certificates, and can say who must update.
 const (
-	protocol = "caucus-1"
-	hello    = "caucus-hello"
-	unnamed  = "0.1.0" // assumed for a peer whose certificate has no version
+	protocol     = "caucus-1"
+	hello        = "caucus-hello"
+	firstRelease = "0.1.0" // assumed for a peer whose certificate has no version
 )
 
 // A VersionError reports that two nodes have no protocol in common.
@@ -139,17 +139,17 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 // certificate returns this node's certificate for a token. It caches the last one, which saves a fifth of a handshake.
 func (m *Manager) certificate(token identity.Token) (tls.Certificate, error) {
 	_, number := m.config.Folder.Token()
-	if last := m.signed.Load(); last != nil && last.token == token && last.number == number {
+	if last := m.lastCert.Load(); last != nil && last.token == token && last.number == number {
 		return last.certificate, nil
 	}
 	certificate, err := m.config.Folder.Key().Certificate(token, number, m.config.Folder.Name(), caucus.Version, m.process)
 	if err == nil {
-		m.signed.Store(&signed{token, number, certificate})
+		m.lastCert.Store(&cachedCert{token, number, certificate})
 	}
 	return certificate, err
 }
 
-type signed struct {
+type cachedCert struct {
 	token       identity.Token
 	number      uint64
 	certificate tls.Certificate
@@ -157,7 +157,7 @@ type signed struct {
 
 // tokenMismatch returns the error for a known member whose certificate has a different token: ErrNewer or ErrOlder, by the
 // token's number. Releases before 0.6.0 send no number, and get ErrToken.
-func (m *Manager) otherToken(c *x509.Certificate) error {
+func (m *Manager) tokenMismatch(c *x509.Certificate) error {
 	_, own := m.config.Folder.Token()
 	theirs, err := strconv.ParseUint(c.Subject.SerialNumber, 10, 64)
 	switch {
@@ -188,7 +188,7 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 			case err != nil && s.peer != "" && s.peer != peer:
 				return errors.New("a node of another team has this address now")
 			case err != nil && s.peer != "":
-				return m.otherToken(state.PeerCertificates[0])
+				return m.tokenMismatch(state.PeerCertificates[0])
 			case err != nil:
 				return err
 			case peer == m.self && process == m.process:
@@ -200,7 +200,7 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 			}
 			s.peer, s.process = peer, process
 			subject := state.PeerCertificates[0].Subject
-			s.name, s.program = subject.CommonName, unnamed
+			s.name, s.program = subject.CommonName, firstRelease
 			if len(subject.Organization) > 0 {
 				s.program = subject.Organization[0]
 			}
@@ -218,7 +218,7 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 // session, and closes it if it is dead.
 func (m *Manager) runsTwice(s *session) bool {
 	old := m.session(s.peer)
-	return old != nil && old.answers(2*time.Second) && old.process != s.process
+	return old != nil && old.isAlive(2*time.Second) && old.process != s.process
 }
 
 // multiplex starts yamux on conn, and sets up the first stream for questions and answers.
@@ -243,7 +243,7 @@ func (m *Manager) multiplex(ctx context.Context, conn net.Conn, s *session) (err
 		first, err = s.AcceptStream()
 	}
 	if err == nil {
-		s.talk = m.newTalk(s, first)
+		s.rpc = m.newRPCStream(s, first)
 	}
 	return err
 }

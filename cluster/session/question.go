@@ -62,7 +62,7 @@ func (m *Manager) Ask(ctx context.Context, peer identity.ID, topic string, body 
 		case len(body) > largeBody:
 			reply, err = m.askLarge(ctx, s, topic, body)
 		default:
-			reply, err = s.talk.ask(ctx, topic, body)
+			reply, err = s.rpc.ask(ctx, topic, body)
 		}
 		if _, said := errors.AsType[remoteError](err); err == nil || said || ctx.Err() != nil {
 			break
@@ -77,7 +77,7 @@ func (m *Manager) askLarge(ctx context.Context, s *session, topic string, body [
 		return nil, err
 	}
 	defer stream.Close()
-	t := m.newTalk(s, stream)
+	t := m.newRPCStream(s, stream)
 	go t.run()
 	return t.ask(ctx, topic, body)
 }
@@ -86,12 +86,12 @@ func (m *Manager) askLarge(ctx context.Context, s *session, topic string, body [
 // the message is lost if there is no session.
 func (m *Manager) Tell(peer identity.ID, topic string, body []byte) {
 	if s := m.session(peer); s != nil {
-		s.talk.send(question, 0, topic, body)
+		s.rpc.send(question, 0, topic, body)
 	}
 }
 
 // rpcStream is a stream on which both sides ask and answer, any number of questions at a time.
-type talk struct {
+type rpcStream struct {
 	manager *Manager
 	session *session
 	stream  net.Conn
@@ -111,15 +111,15 @@ type outcome struct {
 	err  error
 }
 
-func (m *Manager) newTalk(s *session, stream net.Conn) *talk {
-	t := &talk{manager: m, session: s, stream: stream, due: make(chan struct{}, 1)}
+func (m *Manager) newRPCStream(s *session, stream net.Conn) *rpcStream {
+	t := &rpcStream{manager: m, session: s, stream: stream, due: make(chan struct{}, 1)}
 	t.asked, t.running = map[uint64]chan outcome{}, map[uint64]context.CancelFunc{}
 	t.ctx, t.end = context.WithCancel(m.ctx)
 	return t
 }
 
 // run handles what the other side sends, until the stream ends.
-func (t *talk) run() {
+func (t *rpcStream) run() {
 	go t.write()
 	in := bufio.NewReader(t.stream)
 	for t.read(in) == nil {
@@ -136,7 +136,7 @@ func (t *talk) run() {
 }
 
 // write sends the queued messages in batches. With many concurrent questions this doubles the speed (BenchmarkAsk).
-func (t *talk) write() {
+func (t *rpcStream) write() {
 	for range t.due {
 		runtime.Gosched() // let other goroutines add their messages to this batch
 		t.mu.Lock()
@@ -154,7 +154,7 @@ var errBusy = errors.New("the message is too long, or the line is busy: ask agai
 
 // send queues a message. It never blocks, because two sides that wait for each other to read would deadlock. topic is empty
 // unless kind is question.
-func (t *talk) send(kind byte, id uint64, topic string, body []byte) error {
+func (t *rpcStream) send(kind byte, id uint64, topic string, body []byte) error {
 	if kind == question {
 		topic += "\n"
 	}
@@ -174,7 +174,7 @@ func (t *talk) send(kind byte, id uint64, topic string, body []byte) error {
 	return nil
 }
 
-func (t *talk) ask(ctx context.Context, topic string, body []byte) ([]byte, error) {
+func (t *rpcStream) ask(ctx context.Context, topic string, body []byte) ([]byte, error) {
 	result := make(chan outcome, 1)
 	t.mu.Lock()
 	if t.asked == nil {
@@ -200,7 +200,7 @@ func (t *talk) ask(ctx context.Context, topic string, body []byte) ([]byte, erro
 }
 
 // take removes a pending question and returns its result channel, or nil if nobody waits for it.
-func (t *talk) take(id uint64) chan outcome {
+func (t *rpcStream) take(id uint64) chan outcome {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	result := t.asked[id]
@@ -209,10 +209,10 @@ func (t *talk) take(id uint64) chan outcome {
 }
 
 // read handles one message.
-func (t *talk) read(in *bufio.Reader) error {
+func (t *rpcStream) read(in *bufio.Reader) error {
 	kind, _ := in.ReadByte()
 	id, _ := binary.ReadUvarint(in)
-	length, err := binary.ReadUvarint(in) // also fails if one of the two reads above did
+	length, err := binary.ReadUvarint(in) // this read fails too if one of the two above did
 	if err != nil || length > maxBody {
 		return net.ErrClosed
 	}
@@ -240,7 +240,7 @@ func (t *talk) read(in *bufio.Reader) error {
 	return err
 }
 
-func (t *talk) readQuestion(in *bufio.Reader, id, length uint64) error {
+func (t *rpcStream) readQuestion(in *bufio.Reader, id, length uint64) error {
 	ctx, message := t.ctx, make([]byte, length)
 	if _, err := io.ReadFull(in, message); err != nil {
 		t.session.answering.Release(int64(length) + overhead)
@@ -276,7 +276,7 @@ func (m *Manager) work(job func()) {
 }
 
 // stop cancels the handler of the peer's question id.
-func (t *talk) stop(id uint64) {
+func (t *rpcStream) stop(id uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if stop := t.running[id]; stop != nil {
@@ -285,7 +285,7 @@ func (t *talk) stop(id uint64) {
 	}
 }
 
-func (t *talk) answer(ctx context.Context, id uint64, message []byte) {
+func (t *rpcStream) answer(ctx context.Context, id uint64, message []byte) {
 	defer t.session.answering.Release(int64(len(message)) + overhead)
 	topic, body, _ := bytes.Cut(message, []byte("\n"))
 	var err error

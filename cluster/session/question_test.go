@@ -16,7 +16,7 @@ func TestTheOtherSideDoesNotRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		here, there := net.Pipe()
 		s := &session{unsent: semaphore.NewWeighted(maxMemory)}
-		talk := (&Manager{ctx: t.Context()}).newTalk(s, here)
+		talk := (&Manager{ctx: t.Context()}).newRPCStream(s, here)
 		go talk.run()
 		for i := range 40 {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Second)

@@ -37,7 +37,7 @@ const MaxSessions = 256
 
 // maxDials limits concurrent dials. When many nodes start at once, this leaves them time to answer, and few pairs dial each
 // other at the same moment.
-const maxCalls = 2
+const maxDials = 2
 
 // All streams but the first begin with a byte that says what they are for.
 const (
@@ -71,11 +71,11 @@ type Manager struct {
 	config     Config
 	self       identity.ID
 	process    uint32 // tells apart two running nodes with the same key
-	signed     atomic.Pointer[signed]
+	lastCert   atomic.Pointer[cachedCert]
 	questions  map[string]Handler
 	fetches    map[string]FetchHandler
 	connecting singleflight.Group
-	calls      chan struct{}   // semaphore with maxDials slots
+	dialSlots  chan struct{}   // semaphore with maxDials slots
 	jobs       chan func()     // hands incoming questions to idle workers
 	idle       atomic.Int32    // number of idle workers
 	ctx        context.Context // cancelled by Close
@@ -96,8 +96,8 @@ type session struct {
 	dialled bool        // this side opened the connection
 	process uint32      // the peer's Manager.process
 	token   identity.Token
-	joins   bool  // started by Join, so token may differ from this node's current one
-	talk    *talk // the first stream, which carries questions and answers
+	joins   bool       // started by Join, so token may differ from this node's current one
+	rpc     *rpcStream // the first stream, which carries questions and answers
 	conn    *watchedConn
 
 	answering, unsent *semaphore.Weighted // memory limits for the peer's questions in progress, and for unsent messages
@@ -111,7 +111,7 @@ func New(config Config) *Manager {
 		process:   rand.Uint32() | 1,
 		questions: map[string]Handler{},
 		fetches:   map[string]FetchHandler{},
-		calls:     make(chan struct{}, maxCalls),
+		dialSlots: make(chan struct{}, maxDials),
 		jobs:      make(chan func()),
 		sessions:  map[identity.ID][]*session{},
 	}
@@ -239,7 +239,7 @@ func (m *Manager) add(s *session) error {
 func (m *Manager) serve(s *session) {
 	defer context.AfterFunc(m.ctx, func() { s.Close() })()
 	go func() {
-		s.talk.run()
+		s.rpc.run()
 		s.Close()
 	}()
 	for {
@@ -264,14 +264,14 @@ func (m *Manager) serve(s *session) {
 
 func (m *Manager) accept(s *session, stream net.Conn) {
 	var kind [1]byte
-	io.ReadFull(stream, kind[:]) // on error kind stays 0, which closes the stream
+	io.ReadFull(stream, kind[:]) // an error leaves kind at 0, which closes the stream
 	switch kind[0] {
 	case forQuestion:
-		m.newTalk(s, stream).run()
+		m.newRPCStream(s, stream).run()
 	case forCaller:
 		m.config.Stream(s.peer, stream)
 	case forFetch:
-		m.send(s.peer, stream)
+		m.serveFetch(s.peer, stream)
 	case toRelay:
 		m.relay(stream)
 	case fromRelay:

@@ -75,13 +75,13 @@ func (s server) login(conn net.Conn, c Config) (*ssh.Client, error) {
 		return ssh.NewClient(client, channels, requests), nil
 	}
 	if len(checked) == 0 {
-		return nil, s.silent(err)
+		return nil, s.noAnswerError(err)
 	}
 	if err := <-checked; err != nil {
 		return nil, refusal{err}
 	}
 	if _, broken := errors.AsType[*net.OpError](err); broken || errors.Is(err, io.EOF) {
-		return nil, s.broke()
+		return nil, s.brokenError()
 	}
 	return nil, refusal{fmt.Errorf("%s refuses the login of %s. Add this line to ~/.ssh/authorized_keys there, "+
 		"and start again:\n  %s", s.host, config.User, authorizedLine(key.PublicKey(), c))}
@@ -90,7 +90,7 @@ func (s server) login(conn net.Conn, c Config) (*ssh.Client, error) {
 // authorizedLine returns an authorized_keys line that lets key open the tunnel's port and nothing else. "restrict" alone
 // would still allow commands, and "port-forwarding" would allow connections to other machines.
 func authorizedLine(key ssh.PublicKey, c Config) string {
-	_, port := c.farEnd()
+	_, port := c.remoteAddress()
 	return fmt.Sprintf(`restrict,port-forwarding,command="false",permitlisten="%d",permitopen="none.invalid:1" %s caucus`,
 		port, bytes.TrimSpace(ssh.MarshalAuthorizedKey(key)))
 }
@@ -122,9 +122,9 @@ func (s server) checkKey(folder *state.Folder, shown ssh.PublicKey) error {
 		"If its owner confirms the %s key %s, delete this file: %s", s.host, inside.Type(), key, path)
 }
 
-func (s server) silent(err error) error {
+func (s server) noAnswerError(err error) error {
 	return fmt.Errorf("no SSH server answers at %s: %s. Some networks close this port: then start with --tunnel cloudflared or --tunnel ngrok",
 		s.address(), reach.NetworkProblem(err))
 }
 
-func (s server) broke() error { return fmt.Errorf("the line to %s broke", s.host) }
+func (s server) brokenError() error { return fmt.Errorf("the line to %s broke", s.host) }

@@ -17,7 +17,7 @@ import (
 // program is an installed program that opens a tunnel.
 type program struct {
 	arguments string         // %s is host:port of the node
-	quiet     string         // extra arguments, left out of the command that error messages suggest
+	extraArgs string         // extra arguments, left out of the command that error messages suggest
 	address   *regexp.Regexp // extracts the public URL from a line of output
 	connected *regexp.Regexp // matches the line printed when the tunnel is up
 	cutOff    *regexp.Regexp // matches the line printed when the tunnel is down
@@ -28,7 +28,7 @@ var programs = map[string]program{
 	"ngrok": {
 		// Without --inspect=false, ngrok shows all traffic, including passwords, to every user of this machine.
 		arguments: "http %s --inspect=false",
-		quiet:     "--log stdout --log-format json",
+		extraArgs: "--log stdout --log-format json",
 		address:   regexp.MustCompile(`"url": ?"(https://` + hostAndPort + `)/?"`),
 		connected: regexp.MustCompile(`"url": ?"https://`),
 		download:  "https://ngrok.com/download",
@@ -37,7 +37,7 @@ var programs = map[string]program{
 		// Rules in the user's config.yml would win over --url, and could make another service public.
 		// Without a protocol it only tries UDP, which many networks close.
 		arguments: "tunnel --url http://%s --config " + os.DevNull + " --protocol http2",
-		quiet:     "--no-autoupdate",
+		extraArgs: "--no-autoupdate",
 		address:   regexp.MustCompile(`(https://[a-z0-9-]{1,63}\.trycloudflare\.com)(?:\s|$)`),
 		connected: regexp.MustCompile(`Registered tunnel connection|Connection \S+ registered`),
 		cutOff:    regexp.MustCompile(`(?:Retrying|Lost|Unregistered tunnel) connection|Register tunnel error`),
@@ -49,22 +49,22 @@ var programs = map[string]program{
 // cloudflared reconnects within about a minute and keeps its address, but after a laptop has slept it may never succeed.
 const restartAfter = 12
 
-func (p program) hold(ctx context.Context, t *Tunnel) error {
+func (p program) run(ctx context.Context, t *Tunnel) error {
 	name, arguments := t.config.Server, fmt.Sprintf(p.arguments, t.config.Node)
 	if _, err := exec.LookPath(name); err != nil {
 		return fmt.Errorf("%s is not installed. Get it from %s, or start with --tunnel srv.us, which needs no program", name, p.download)
 	}
 	tryIt := "To see why, run: " + name + " " + arguments
 	noConnection := fmt.Errorf("%s has no connection to its servers. %s", name, tryIt)
-	late := time.AfterFunc(t.config.Patience, func() { t.failed(noConnection) })
+	late := time.AfterFunc(t.config.Timeout, func() { t.failed(noConnection) })
 	defer late.Stop()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	restart := time.AfterFunc(restartAfter*t.config.Patience, stop)
+	restart := time.AfterFunc(restartAfter*t.config.Timeout, stop)
 	defer restart.Stop()
 
 	printed, output := io.Pipe()
-	cmd := exec.CommandContext(ctx, name, strings.Fields(arguments+" "+p.quiet)...)
+	cmd := exec.CommandContext(ctx, name, strings.Fields(arguments+" "+p.extraArgs)...)
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = output, output, time.Second
 	go func() { output.CloseWithError(runChild(cmd)) }()
 
@@ -84,7 +84,7 @@ func (p program) hold(ctx context.Context, t *Tunnel) error {
 			t.opened(address)
 		case open && p.cutOff != nil && p.cutOff.MatchString(line):
 			open = false
-			restart.Reset(restartAfter * t.config.Patience)
+			restart.Reset(restartAfter * t.config.Timeout)
 			t.failed(noConnection)
 		case said != "":
 			problem = refusal{errors.New(said)}

@@ -78,7 +78,7 @@ echo 'https://new.trycloudflare.com'
 		t.Run(name, func(t *testing.T) {
 			file := standIn(t, mended+script+stays)
 			settings := config(t, "cloudflared")
-			settings.Patience = 50 * time.Millisecond
+			settings.Timeout = 50 * time.Millisecond
 			opened := open(t, settings)
 			says(t, opened, "cloudflared has no connection to its servers")
 			os.WriteFile(file+".mended", nil, 0o600)

@@ -18,13 +18,13 @@ import (
 )
 
 // maxForwarded limits concurrent forwarded connections. For each, SSH buffers up to 2 MB that the node has not read.
-const maxVisits = 160
+const maxForwarded = 160
 
-func (s server) hold(ctx context.Context, t *Tunnel) error {
+func (s server) run(ctx context.Context, t *Tunnel) error {
 	c := t.config
-	conn, err := (&net.Dialer{Timeout: c.Patience}).DialContext(ctx, "tcp", s.address())
+	conn, err := (&net.Dialer{Timeout: c.Timeout}).DialContext(ctx, "tcp", s.address())
 	if err != nil {
-		return s.silent(err)
+		return s.noAnswerError(err)
 	}
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -32,17 +32,17 @@ func (s server) hold(ctx context.Context, t *Tunnel) error {
 	defer hangUp()
 	context.AfterFunc(ctx, func() { conn.Close() })
 
-	client, err := s.login(impatient{conn, c.Patience}, c)
+	client, err := s.login(idleTimeoutConn{conn, c.Timeout}, c)
 	if err != nil {
 		return err
 	}
 	visits := client.HandleChannelOpen("forwarded-tcpip") // client.Listen refuses srv.us, which sends a name for an IP
-	running.Go(func() { passAll(ctx, visits, c.Node.String()) })
-	running.Go(func() { keepAlive(ctx, client, c.Patience*2/5) })
+	running.Go(func() { proxyAll(ctx, visits, c.Node.String()) })
+	running.Go(func() { keepAlive(ctx, client, c.Timeout*2/5) })
 	if c.PublicURL != "" {
-		return s.holdPort(client, t)
+		return s.runFixedPort(client, t)
 	}
-	return s.holdName(client, t)
+	return s.runAssignedURL(client, t)
 }
 
 // forward asks the server to forward connections from one of its ports (RFC 4254, 7.1).
@@ -59,7 +59,7 @@ const advisedPort = 8001
 
 // remoteAddress returns where a plain sshd should listen: on the port of the public URL. A URL without a port implies a
 // reverse proxy on the server, which expects the node on localhost, at the node's usual port number.
-func (c Config) farEnd() (host string, port int) {
+func (c Config) remoteAddress() (host string, port int) {
 	if c.PublicURL == "" {
 		return "", advisedPort
 	}
@@ -71,8 +71,8 @@ func (c Config) farEnd() (host string, port int) {
 }
 
 // runFixedPort runs a tunnel through a plain sshd, on the port of the public URL, until it breaks.
-func (s server) holdPort(client *ssh.Client, t *Tunnel) error {
-	host, port := t.config.farEnd()
+func (s server) runFixedPort(client *ssh.Client, t *Tunnel) error {
+	host, port := t.config.remoteAddress()
 	if ok, _ := forward(client, host, port); !ok {
 		return fmt.Errorf(`%s does not pass on its port %d, which may be in use. Name another one in --public-url. `+
 			`In authorized_keys there, permitlisten must have the same port. `+
@@ -80,17 +80,17 @@ func (s server) holdPort(client *ssh.Client, t *Tunnel) error {
 	}
 	t.opened(t.config.PublicURL)
 	client.Wait()
-	return s.broke()
+	return s.brokenError()
 }
 
 // printedAddress matches the tunnel URL that servers such as srv.us and localhost.run print, but no link in their banners.
 var printedAddress = regexp.MustCompile(`(?:^\s*|^\d+: |^https?: |tunneled with .*, |^forwarding .*)(https?://` + hostAndPort + `)/?(?:,|\s|$)`)
 
 // runAssignedURL runs a tunnel through a server that assigns and prints the URL. The server may print a new one later.
-func (s server) holdName(client *ssh.Client, t *Tunnel) error {
+func (s server) runAssignedURL(client *ssh.Client, t *Tunnel) error {
 	noAddress := refusal{fmt.Errorf("%s gives no address. For a plain SSH server, name one with a free port: --public-url http://%[1]s:%d",
 		s.host, advisedPort)}
-	late := time.AfterFunc(t.config.Patience, func() { client.Close() })
+	late := time.AfterFunc(t.config.Timeout, func() { client.Close() })
 	defer late.Stop()
 	shell, requests, err := client.OpenChannel("session", nil)
 	if err != nil {
@@ -116,17 +116,17 @@ func (s server) holdName(client *ssh.Client, t *Tunnel) error {
 		return noAddress
 	}
 	client.Wait()
-	return s.broke()
+	return s.brokenError()
 }
 
 // idleTimeoutConn is a connection that closes if nothing arrives within the timeout, as after a laptop has slept.
-type impatient struct {
+type idleTimeoutConn struct {
 	net.Conn
-	patience time.Duration
+	timeout time.Duration
 }
 
-func (c impatient) Read(p []byte) (int, error) {
-	c.SetReadDeadline(time.Now().Add(c.patience))
+func (c idleTimeoutConn) Read(p []byte) (int, error) {
+	c.SetReadDeadline(time.Now().Add(c.timeout))
 	n, err := c.Conn.Read(p)
 	if err != nil {
 		c.Close() // unblock pending writes
@@ -147,18 +147,18 @@ func keepAlive(ctx context.Context, client *ssh.Client, every time.Duration) {
 }
 
 // proxyAll connects each forwarded connection to the node, ignoring the target address that the server names.
-func passAll(ctx context.Context, visits <-chan ssh.NewChannel, node string) {
+func proxyAll(ctx context.Context, visits <-chan ssh.NewChannel, node string) {
 	var passing errgroup.Group
-	passing.SetLimit(maxVisits)
+	passing.SetLimit(maxForwarded)
 	for visit := range visits {
-		if !passing.TryGo(func() error { return pass(ctx, visit, node) }) {
+		if !passing.TryGo(func() error { return proxy(ctx, visit, node) }) {
 			visit.Reject(ssh.ResourceShortage, "too many connections")
 		}
 	}
 	passing.Wait() // ignore the error: it concerns a single connection
 }
 
-func pass(ctx context.Context, visit ssh.NewChannel, node string) error {
+func proxy(ctx context.Context, visit ssh.NewChannel, node string) error {
 	near, err := new(net.Dialer).DialContext(ctx, "tcp", node)
 	if err != nil {
 		return visit.Reject(ssh.ConnectionFailed, "the node does not answer")

@@ -27,7 +27,7 @@ type Config struct {
 	Folder    *state.Folder  // holds the node's key and the servers' host keys
 	Changed   func()         // called when the result of State may have changed; must not block
 	// Timeout is how long the other side may be silent. The default is 10 s.
-	Patience time.Duration
+	Timeout time.Duration
 	// Pause is the initial delay before a broken tunnel is reopened. The default is 1 s.
 	Pause time.Duration
 }
@@ -46,8 +46,8 @@ type Tunnel struct {
 }
 
 // A provider runs a tunnel until it breaks or ctx ends, and returns the reason.
-type way interface {
-	hold(ctx context.Context, t *Tunnel) error
+type provider interface {
+	run(ctx context.Context, t *Tunnel) error
 }
 
 // A refusal is an error that the user has to fix. It is retried slowly, since servers ban clients that retry too often.
@@ -55,11 +55,11 @@ type refusal struct{ error }
 
 // Check validates a value for Config.Server, without using the network.
 func Check(server string) error {
-	_, err := wayOf(server)
+	_, err := providerOf(server)
 	return err
 }
 
-func wayOf(server string) (way, error) {
+func providerOf(server string) (provider, error) {
 	if p, ok := programs[server]; ok {
 		return p, nil
 	}
@@ -69,17 +69,17 @@ func wayOf(server string) (way, error) {
 // Open opens a tunnel. It waits up to 5 s for the address, so that the first join link has it. It fails only if
 // Config.Server is invalid. State reports all other errors, since a node also works without its tunnel.
 func Open(ctx context.Context, config Config) (*Tunnel, error) {
-	w, err := wayOf(config.Server)
+	w, err := providerOf(config.Server)
 	if err != nil {
 		return nil, err
 	}
-	config.Patience = cmp.Or(config.Patience, 10*time.Second)
+	config.Timeout = cmp.Or(config.Timeout, 10*time.Second)
 	config.Pause = cmp.Or(config.Pause, time.Second)
-	first, tried := context.WithTimeout(ctx, config.Patience/2)
+	first, tried := context.WithTimeout(ctx, config.Timeout/2)
 	t := &Tunnel{config: config, ended: make(chan struct{}), tried: tried, closed: time.Now()}
 	t.problem = errors.New("still waiting for " + config.Server)
 	ctx, t.stop = context.WithCancel(ctx)
-	go t.keep(ctx, w)
+	go t.reconnectLoop(ctx, w)
 	<-first.Done()
 	return t, nil
 }
@@ -92,33 +92,33 @@ func (t *Tunnel) Close() error {
 }
 
 // urlGracePeriod is how long State still returns the URL of a broken tunnel, so short outages don't change the join link.
-const outlasts = time.Minute
+const urlGracePeriod = time.Minute
 
 // State returns the public URL and, if the tunnel is down, the reason.
 func (t *Tunnel) State() (url string, problem error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.problem != nil && time.Since(t.closed) >= outlasts {
+	if t.problem != nil && time.Since(t.closed) >= urlGracePeriod {
 		return "", t.problem
 	}
 	return t.url, t.problem
 }
 
-func (t *Tunnel) keep(ctx context.Context, w way) {
+func (t *Tunnel) reconnectLoop(ctx context.Context, w provider) {
 	defer close(t.ended)
 	for ctx.Err() == nil {
-		err := w.hold(ctx, t)
+		err := w.run(ctx, t)
 		_, refused := errors.AsType[refusal](err)
 		select {
 		case <-ctx.Done():
-		case <-time.After(t.pause(t.failed(err), refused)):
+		case <-time.After(t.backoff(t.failed(err), refused)):
 		}
 	}
 }
 
 // backoff returns the delay before the next attempt. By default it doubles from 1 to 4 s, and grows to a minute within an
 // hour. After refusals it keeps doubling, up to 5 minutes.
-func (t *Tunnel) pause(closedFor time.Duration, refused bool) time.Duration {
+func (t *Tunnel) backoff(closedFor time.Duration, refused bool) time.Duration {
 	first := t.config.Pause
 	if refused {
 		return min(closedFor+5*first, 5*time.Minute)
@@ -139,7 +139,7 @@ func (t *Tunnel) failed(problem error) (closedFor time.Duration) {
 	defer t.mu.Unlock()
 	if t.problem == nil {
 		t.closed = time.Now()
-		time.AfterFunc(outlasts, t.config.Changed)
+		time.AfterFunc(urlGracePeriod, t.config.Changed)
 	}
 	t.problem = problem
 	t.tried()

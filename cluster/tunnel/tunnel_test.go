@@ -131,7 +131,7 @@ func TestWhatServersPrint(t *testing.T) {
 		server := &tunneltest.Server{Address: "127.0.0.1:0", Prints: c.prints}
 		server.Start(t)
 		settings := config(t, server.Address)
-		settings.Patience = time.Second
+		settings.Timeout = time.Second
 		says(t, open(t, settings), c.want)
 	}
 }
@@ -144,7 +144,7 @@ func TestSilentServer(t *testing.T) {
 	}
 	defer silent.Close()
 	c := config(t, silent.Addr().String())
-	c.Patience = 50 * time.Millisecond
+	c.Timeout = 50 * time.Millisecond
 	says(t, open(t, c), "no answer in time. Some networks close this port: then start with --tunnel cloudflared or --tunnel ngrok")
 }
 

@@ -99,7 +99,7 @@ func (l *Laptop) run(program func() error) {
 	}
 	select {
 	case <-l.Program.Killed():
-		l.Program.Bury()
+		l.Program.RestoreFiles()
 		l.err = ErrKilled
 	default:
 		l.Program.Exit()

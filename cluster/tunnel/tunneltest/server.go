@@ -21,10 +21,10 @@ type Server struct {
 	Prints  string                 // text printed in each session, with "URL" replaced by the address; default as srv.us
 	Seed    [ed25519.SeedSize]byte // seed of the host key
 
-	kill    context.CancelFunc
-	running sync.WaitGroup
-	mu      sync.Mutex
-	doors   map[string]net.Listener // the newest public listener for each client key
+	kill      context.CancelFunc
+	running   sync.WaitGroup
+	mu        sync.Mutex
+	listeners map[string]net.Listener // the newest public listener for each client key
 }
 
 // Start starts the server, also after Kill. It ends with the test.
@@ -92,7 +92,7 @@ func (s *Server) serve(ctx context.Context, raw net.Conn, config *ssh.ServerConf
 		if request.Type != "tcpip-forward" {
 			continue
 		}
-		door, err := s.door(conn.Permissions.Extensions["key"])
+		door, err := s.listenFor(conn.Permissions.Extensions["key"])
 		if err != nil {
 			return
 		}
@@ -102,20 +102,20 @@ func (s *Server) serve(ctx context.Context, raw net.Conn, config *ssh.ServerConf
 }
 
 // listenFor opens the public listener for a client key, at the same address as last time.
-func (s *Server) door(key string) (net.Listener, error) {
+func (s *Server) listenFor(key string) (net.Listener, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	host, _, _ := net.SplitHostPort(s.Address)
 	address := net.JoinHostPort(host, "0")
-	if old := s.doors[key]; old != nil {
+	if old := s.listeners[key]; old != nil {
 		address = old.Addr().String()
 		old.Close()
-	} else if s.doors == nil {
-		s.doors = map[string]net.Listener{}
+	} else if s.listeners == nil {
+		s.listeners = map[string]net.Listener{}
 	}
 	door, err := net.Listen("tcp", address)
 	if err == nil {
-		s.doors[key] = door
+		s.listeners[key] = door
 	}
 	return door, err
 }

@@ -18,25 +18,25 @@ func (c *Cluster) Start(ctx context.Context) error {
 	}
 	context.AfterFunc(ctx, c.cancel)
 	c.mu.Lock()
-	c.isKnown = true
+	c.announced = true
 	c.mu.Unlock()
 	c.wake()
-	c.watch(c.tellNews())
+	c.watch(c.announceTask())
 	c.watch(c.callMissing)
 	c.watch(c.checkSessions)
-	c.watch(c.keepContacts)
+	c.watch(c.persistContacts)
 	if c.config.Nearby != nil {
-		c.watch(c.lookNearby())
+		c.watch(c.discoveryTask())
 	}
 	return nil
 }
 
 // idleInterval is the delay that a background task returns when it has nothing scheduled.
-const atRest = time.Hour
+const idleInterval = time.Hour
 
 // watch runs task in the background: now, after each change of the roster, and after the delay that task returns. In a
 // large team it pauses between runs, so that one run handles many changes.
-func (c *Cluster) watch(look func() (next time.Duration)) {
+func (c *Cluster) watch(task func() (next time.Duration)) {
 	changed := make(chan struct{}, 1)
 	c.OnChange(func() {
 		select {
@@ -46,7 +46,7 @@ func (c *Cluster) watch(look func() (next time.Duration)) {
 	})
 	c.running.Go(func() {
 		for c.ctx.Err() == nil {
-			due := time.After(look())
+			due := time.After(task())
 			c.pause(time.Duration(len(c.sessions.Peers())) * c.config.Pace / 250)
 			select {
 			case <-c.ctx.Done():
@@ -77,11 +77,11 @@ func (c *Cluster) Wake() {
 // wake makes all missing members due for dialling. It runs at the start, after a network change, and from Wake.
 func (c *Cluster) wake() {
 	c.mu.Lock()
-	defer c.unlockChanged()
+	defer c.unlockAndNotify()
 	c.woken = time.Now()
 	for id, k := range c.known {
 		if _, alive := c.alive[id]; !alive {
-			k.next = time.Time{}
+			k.nextDial = time.Time{}
 		}
 	}
 }
@@ -89,25 +89,25 @@ func (c *Cluster) wake() {
 // callMissing dials the missing members whose next attempt is due, and returns the delay until the next one.
 func (c *Cluster) callMissing() time.Duration {
 	if c.isHeld() {
-		return atRest
+		return idleInterval
 	}
 	connected := c.sessions.Peers()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	now, next, asked := time.Now(), atRest, false
+	now, next, asked := time.Now(), idleInterval, false
 	for id, k := range c.known {
 		relay, here := connected[id]
 		if here && k.met { // a connected member without k.met has just left the team
-			k.seen, k.missed = now, false
+			k.lastSeen, k.tokenChanged = now, false
 		}
 		_, alive := c.alive[id]
 		// Back off from 10 s to 5 minutes, the longer the member is away.
-		away := min(now.Sub(k.seen), now.Sub(c.started))
+		away := min(now.Sub(k.lastSeen), now.Sub(c.started))
 		call, pause := c.connect, min(max(4*c.config.Pace, away/10), 5*time.Minute)
 		if len(connected) == 0 || alive && !here { // retry sooner: a tunnel may be down, so that nobody can dial this node
 			pause = min(max(2*c.config.Pace, away/60), 5*time.Minute)
 		}
-		exchanges := here && (!alive || c.lists < 2) // get two member lists: the first lacks simultaneous joiners
+		exchanges := here && (!alive || c.listsReceived < 2) // get two member lists: the first lacks simultaneous joiners
 		switch {
 		case exchanges:
 			call = c.exchange
@@ -116,11 +116,11 @@ func (c *Cluster) callMissing() time.Duration {
 		case here: // connected through a relay; a direct connection may work by now
 			call, pause = c.callDirectly, 5*time.Minute
 		}
-		if !now.Before(k.next) && !(exchanges && asked) { // one exchange per pass is enough: it covers all members
-			k.next, asked = now.Add(pause), asked || exchanges
+		if !now.Before(k.nextDial) && !(exchanges && asked) { // one exchange per pass is enough: it covers all members
+			k.nextDial, asked = now.Add(pause), asked || exchanges
 			c.running.Go(func() { call(id) })
 		}
-		next = min(next, max(k.next.Sub(now), c.config.Pace/5))
+		next = min(next, max(k.nextDial.Sub(now), c.config.Pace/5))
 	}
 	return next
 }
@@ -134,11 +134,11 @@ func (c *Cluster) exchange(id identity.ID) {
 		return
 	}
 	c.mu.Lock()
-	defer c.unlockChanged()
-	c.lists++
+	defer c.unlockAndNotify()
+	c.listsReceived++
 	for _, k := range c.known {
 		if !k.met {
-			k.next = time.Time{}
+			k.nextDial = time.Time{}
 		}
 	}
 }
@@ -152,20 +152,21 @@ func (c *Cluster) connect(id identity.ID) {
 	c.giveUp(id)
 	c.mu.Lock()
 	k := c.entry(id)
-	if k.missed && errors.Is(err, session.ErrToken) && !errors.Is(err, session.ErrNewer) {
+	if k.tokenChanged && errors.Is(err, session.ErrToken) && !errors.Is(err, session.ErrNewer) {
 		err = session.ErrOlder
 	}
-	if errors.Is(k.Problem, session.ErrNewer) || k.Problem != nil && k.Problem.Error() == err.Error() { // nothing new; ErrNewer stays while the member is offline
+	// Skip a repeated error. Keep ErrNewer too: it stays true while the member is offline.
+	if errors.Is(k.Problem, session.ErrNewer) || k.Problem != nil && k.Problem.Error() == err.Error() {
 		c.mu.Unlock()
 		return
 	}
-	defer c.unlockChanged()
+	defer c.unlockAndNotify()
 	c.config.Log.Debug("cannot reach a member", "name", k.Name, "id", id, "error", err)
 	if errors.Is(err, session.ErrSameKey) {
 		c.config.Log.Warn(session.ErrSameKey.Error(), "folder", c.config.Folder.Path(""))
 	}
 	k.Problem = err
-	if k.seen.IsZero() {
+	if k.lastSeen.IsZero() {
 		delete(c.known, id) // known only from gossip, which will repeat it if the node exists
 	}
 }
@@ -176,11 +177,11 @@ func (c *Cluster) giveUp(id identity.ID) {
 	_, isBack := c.sessions.Peers()[id]
 	c.mu.Lock()
 	k := c.known[id]
-	if _, alive := c.alive[id]; isBack || !alive || k == nil || !k.givenUp.IsZero() || time.Since(k.seen) < 5*c.config.Pace {
+	if _, alive := c.alive[id]; isBack || !alive || k == nil || !k.givenUp.IsZero() || time.Since(k.lastSeen) < 5*c.config.Pace {
 		c.mu.Unlock()
 		return
 	}
 	k.givenUp = time.Now()
 	time.AfterFunc(shownOffline, c.Changed)
-	c.unlockChanged()
+	c.unlockAndNotify()
 }

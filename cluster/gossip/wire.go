@@ -29,7 +29,7 @@ const (
 
 // usesShortPackets reports whether a release omits checksums and reduces pings to their sequence number. Later releases
 // send memberlist's packets unchanged.
-func shortens(program string) bool { return program == "0.1.0" || program == "0.2.0" }
+func usesShortPackets(program string) bool { return program == "0.1.0" || program == "0.2.0" }
 
 func withoutChecksum(packet []byte) []byte {
 	if len(packet) > 5 && packet[0] == withChecksum {
@@ -93,7 +93,7 @@ const (
 
 // isAllowed reports whether a packet has a type and size that Caucus nodes send. It rejects compressed messages (type 9),
 // since a few of them can exhaust memory.
-func harmless(packet []byte) bool {
+func isAllowed(packet []byte) bool {
 	if packet = withoutChecksum(packet); len(packet) > MaxPacket {
 		return false
 	}
@@ -119,12 +119,12 @@ func harmless(packet []byte) bool {
 
 // checkedStream validates the header of a stream, and limits its size. memberlist itself would believe a header that
 // announces a million members, and allocate memory for them.
-type limited struct {
+type checkedStream struct {
 	net.Conn
 	checked io.Reader
 }
 
-func (l *limited) Read(p []byte) (int, error) {
+func (l *checkedStream) Read(p []byte) (int, error) {
 	if l.checked == nil {
 		var head bytes.Buffer
 		if err := checkHead(io.TeeReader(l.Conn, &head)); err != nil {
