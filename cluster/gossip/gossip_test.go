@@ -67,7 +67,7 @@ func next[T any](t *testing.T, what string, c <-chan T) (value T) {
 	select {
 	case value = <-c:
 	case <-time.After(time.Minute):
-		t.Fatalf("no %s: memberlist's packets have changed, see private.go", what)
+		t.Fatalf("no %s: memberlist's packets have changed, see wire.go", what)
 	}
 	return value
 }
