@@ -110,7 +110,7 @@ func TestAutoHasNoParameters(t *testing.T) {
 // foreign is a model that was not fitted here.
 type foreign struct{ ml.Model }
 
-// Of new rows, 75 % can be right. A forest has far more right of those that it has seen.
+// The best possible accuracy on new rows is 75 %. A forest scores far higher on its training rows.
 func TestUnseenAnswers(t *testing.T) {
 	rule := func(a, _, luck float64) any { return a > luck }
 	small, large := byRule(t, 300, rule), byRule(t, 25_000, rule)

@@ -1,4 +1,4 @@
-// Package ml says what a model is, what its card tells, and how a column reads a cell. It knows nothing of a network.
+// Package ml defines the Model interface, the Card that describes a model, and how cells are encoded as model inputs.
 package ml
 
 import (
@@ -13,15 +13,15 @@ import (
 // A Model predicts a label or a number for each row. It may be used by several goroutines at once.
 type Model interface {
 	Card() Card
-	// Predict answers for each row, in the order of the card's columns. An error means that
-	// the whole model does not work just now; a single row that it cannot judge is an Abstain.
+	// Predict returns one prediction per row. An error means that the whole model is unavailable. If only a single row
+	// cannot be predicted, its Prediction has Abstain set.
 	Predict(ctx context.Context, rows []Row) ([]Prediction, error)
 }
 
 // A Row has one value for each column of the card, in that order.
 type Row []Value
 
-// At returns a value. Behind the end of the row, it is unknown.
+// At returns the value at an index, or an unknown value if the row is too short.
 func (r Row) At(place int) Value {
 	if place >= len(r) {
 		return Value{}
@@ -32,82 +32,81 @@ func (r Row) At(place int) Value {
 // A Prediction is a model's answer for one row: a label, or a number if the card has a NumberCard.
 type Prediction struct {
 	Label         int       `json:"label"`                   // index in the card's labels; not always the most likely one
-	Probabilities []float64 `json:"probabilities,omitempty"` // of each label; nil if the model only gives a label
+	Probabilities []float64 `json:"probabilities,omitempty"` // one per label; nil if the model has no probabilities
 	Number        float64   `json:"number,omitempty"`
 	Abstain       string    `json:"abstain,omitempty"` // why the model gives no answer; empty if it gives one
 	Trained       bool      `json:"trained,omitempty"` // the model was fitted on this very row
 
-	// Only in an exam.
-	KnowsPart bool `json:"-"` // the model was fitted on rows nearly like some of those asked. Trained is set on all
-	HeldOut   bool `json:"-"` // the model was fitted on this row, and this is its vote from a fold without it
-	Twins     bool `json:"-"` // other rows look the same to the model, so that vote may be one of theirs
+	// The fields below are set only in an exam, where members are scored on labelled rows.
+	KnowsPart bool `json:"-"` // some exam rows nearly duplicate training rows, so Trained is set on every row
+	HeldOut   bool `json:"-"` // the row is a training row, and this is its out-of-fold prediction
+	Twins     bool `json:"-"` // other training rows have the same features, so the out-of-fold vote may belong to one of them
 }
 
 // A Card says what a model predicts, and from what. Members of a cluster show it to each other.
 type Card struct {
 	Kind     string   `json:"kind"`             // knn, randforest, onnx, ...
 	Target   string   `json:"target,omitempty"` // the name of the column that it predicts, if known
-	Labels   []string `json:"labels"`           // none if it predicts a number
+	Labels   []string `json:"labels"`           // empty for a regression model
 	Columns  []Column `json:"columns"`
 	Accuracy float64  `json:"accuracy,omitempty"` // on rows that were held out, 0 to 1; 0 if it was not measured
-	Balanced float64  `json:"balanced,omitempty"` // the same as a mean over the labels, so that rare ones count as much
+	Balanced float64  `json:"balanced,omitempty"` // balanced accuracy: the mean recall over all labels
 	Rows     int      `json:"rows,omitempty"`     // how many rows it was fitted on
 
-	Number *NumberCard `json:"number,omitempty"` // only if it predicts a number
+	Number *NumberCard `json:"number,omitempty"` // set only for a regression model
 
-	OwnCode bool `json:"own_code,omitempty"` // a function of its owner takes part, so two of one Kind may differ
+	OwnCode bool `json:"own_code,omitempty"` // the model runs its owner's code, so two models of one Kind may differ
 
-	// Since 0.4.0.
-	Tested int    `json:"tested,omitempty"` // on how many rows it was measured; those of one person count as one
-	Later  *Later `json:"later,omitempty"`  // only if it is clearly worse for later dates
+	// Tested and Later were added in release 0.4.0.
+	Tested int    `json:"tested,omitempty"` // number of test rows; all rows of one person count as one
+	Later  *Later `json:"later,omitempty"`  // set only if the model is clearly worse on dates after its training data
 
-	Facts *Facts `json:"facts,omitempty"` // of a model that was fitted here, since 0.5.0
+	Facts *Facts `json:"facts,omitempty"` // diagnostics measured during training (since 0.5.0)
 
-	// Places of the columns in the training file that the model does not use, without the label. People
-	// also give a row as it is in the file.
+	// LeftOut has the indexes of the training file's unused columns, not counting the label column. It lets users ask with
+	// a whole row copied from that file.
 	LeftOut []int `json:"left_out,omitempty"`
 
-	// What people must know before they ask a model that is not a local one.
+	// The fields below describe a model that runs on a remote service.
 	Asks      string `json:"asks,omitempty"`       // the host to which rows are sent
-	PatienceS int    `json:"patience_s,omitempty"` // seconds to wait for it; 0: as for all
-	MaxRows   int    `json:"max_rows,omitempty"`   // in one question; 0: no limit of its own
+	PatienceS int    `json:"patience_s,omitempty"` // timeout in seconds; 0 means the default
+	MaxRows   int    `json:"max_rows,omitempty"`   // maximum rows per question; 0 means no extra limit
 
-	Least int `json:"least,omitempty"` // of a card from Told: it lists no word that fewer rows have
+	Least int `json:"least,omitempty"` // set by Redacted: categories with fewer rows than this are not listed
 }
 
 // A Column is one feature.
 type Column struct {
 	Name   string   `json:"name"`
-	Text   bool     `json:"text,omitempty"`   // else it is a number
-	Values []string `json:"values,omitempty"` // of a text column with few different ones, the most common first
-	// Of a number, in the training data. All are 0 if that is not known.
+	Text   bool     `json:"text,omitempty"`   // true for categories and free text, false for numbers and dates
+	Values []string `json:"values,omitempty"` // the categories of a categorical column, most common first
+	// Min, Max and Typical summarise a numeric column's training data. All are 0 if unknown.
 	Min     float64 `json:"min,omitempty"`
 	Max     float64 `json:"max,omitempty"`
 	Typical float64 `json:"typical,omitempty"`
-	Empty   bool    `json:"empty,omitempty"` // most cells of the training data are
-	// How dates are written in the training data, if it is a column of dates, in the way of
-	// package time. The numbers are days since 1970.
+	Empty   bool    `json:"empty,omitempty"` // most cells of the training data are empty
+	// Date is the time.Parse layout of a date column. Min, Max and Typical are then days since 1970.
 	Date string `json:"date,omitempty"`
-	// What else the training data say about how values are written. 0.1.0 does not know it.
+	// Form is the number format of the training data, such as a decimal comma or a unit. Release 0.1.0 ignores it.
 	Form table.Form `json:"form,omitzero"`
 
-	// Since 0.3.0.
-	Unknown []string `json:"unknown,omitempty"` // words that stand for no value among numbers, such as Refused
-	Cycles  []Cycle  `json:"cycles,omitempty"`  // the parts of a date from which the model learns, too
-	Tells   int      `json:"tells,omitempty"`   // which part of the answer it tells alone, in percent; 0 if that is not known
+	// The next three fields were added in release 0.3.0.
+	Unknown []string `json:"unknown,omitempty"` // texts that mean "missing" in a numeric column, such as Refused
+	Cycles  []Cycle  `json:"cycles,omitempty"`  // parts of a date (hour, weekday, month) used as extra features
+	Tells   int      `json:"tells,omitempty"`   // percentage of the target that this column alone explains; 0 if unknown
 
-	// Since 0.4.0.
-	Hidden int `json:"hidden,omitempty"` // how many words of the table the card does not list
-	// How many rows have each word of Values and Unknown. Only the owner has it. nil: they are from no table.
+	// Hidden and Uses were added in release 0.4.0.
+	Hidden int `json:"hidden,omitempty"` // number of rare categories withheld for privacy
+	// Uses counts the rows with each entry of Values and Unknown. It is never sent, and nil without a training table.
 	Uses map[string]int `json:"uses,omitempty"`
 
-	Picture bool `json:"picture,omitempty"` // since 0.5.0: it is a number of a picture's look, or as a text the file
+	Picture bool `json:"picture,omitempty"` // part of a picture's embedding or, with Text, the picture file (since 0.5.0)
 
-	Averaged bool `json:"averaged,omitempty"` // since 0.6.0, of the first number of a look: see picture.For
+	Averaged bool `json:"averaged,omitempty"` // set on an embedding's first column; see picture.For (since 0.6.0)
 
-	Filled int `json:"filled,omitempty"` // since 0.5.0: how many rows have a number. Only the owner has it
+	Filled int `json:"filled,omitempty"` // number of rows with a value; never sent to other nodes (since 0.5.0)
 
-	hundredths bool // it is known to have 0.12 for 12%
+	hundredths bool // the column is known to store 12% as 0.12
 }
 
 // NeedsFormat3 reports whether releases before 0.3.0 would read the columns wrongly.
@@ -115,8 +114,8 @@ func (c Card) NeedsFormat3() bool {
 	return slices.ContainsFunc(c.Columns, func(c Column) bool { return len(c.Cycles) > 0 || c.Form.Fractions || c.Form.Notation != "" })
 }
 
-// Others returns a few values that are common in the column and differ from v, to see what v changes. It knows none
-// for free texts.
+// Others returns a few common values of the column that differ from v, for testing how v affects a prediction. It returns
+// nil for free text.
 func (c Column) Others(v Value) (others []Value) {
 	for _, word := range c.Values[:min(4, len(c.Values))] {
 		if !strings.EqualFold(word, v.String()) {
@@ -124,7 +123,7 @@ func (c Column) Others(v Value) (others []Value) {
 		}
 	}
 	now, _ := c.Read(v)
-	half := min(c.Typical-c.Min, c.Max-c.Typical) / 2 // to the nearer end: the other one may be rare
+	half := min(c.Typical-c.Min, c.Max-c.Typical) / 2 // halfway to the nearer end, since the far end may be an outlier
 	for _, x := range []float64{c.Typical - half, c.Typical, c.Typical + half} {
 		if other := (Column{Date: c.Date, Form: c.Form, Typical: x}); !c.Text && math.Abs(x-now) > (c.Max-c.Min)/100 {
 			others = append(others, Parse(other.Example()))
@@ -150,7 +149,7 @@ func (c Column) Example() string {
 	return table.Decimal(c.Typical)
 }
 
-// CommonWords returns the words of a text column that are features of groups.
+// CommonWords returns the column's most common categories. Package groups uses them as one-hot features.
 func (c *Column) CommonWords() []string {
 	const most = 10
 	return c.Values[:min(len(c.Values), most)]

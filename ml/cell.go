@@ -10,13 +10,13 @@ import (
 	"caucus/ml/table"
 )
 
-// Read returns the number that v is in this column, or false if it is unknown or no number.
+// Read parses v as a number in this column's format. It returns false if v is missing or not numeric.
 func (c *Column) Read(v Value) (float64, bool) {
 	x, ok := c.number(v)
 	return x, ok && !math.IsNaN(x)
 }
 
-// number reads v as the column was read that the model learnt from; NaN if it is unknown.
+// number parses v in the format of the column's training data. A missing value gives NaN and true.
 func (c *Column) number(v Value) (float64, bool) {
 	x, ok := v.Number()
 	switch {
@@ -59,20 +59,20 @@ func (c *Column) readText(s string) (float64, bool) {
 	case c.Date != "":
 		x, ok = table.Form{}.Number(s)
 		return c.day(x), ok
-	case c.Min > 10_000 && c.Max < 60_000: // Excel may have written dates as its numbers
+	case c.Min > 10_000 && c.Max < 60_000: // the training data may be dates stored as Excel serial numbers
 		x, ok = table.Form{Date: time.DateOnly}.Number(s)
 		return x + excelDays, ok
 	}
 	return 0, false
 }
 
-// meansUnknown reports whether a text is no value in a column of numbers or dates.
+// meansUnknown reports whether s marks a missing value in a numeric or date column.
 func (c *Column) meansUnknown(s string) bool {
 	return table.IsUnknown(s) || slices.ContainsFunc(c.Unknown, func(word string) bool { return strings.EqualFold(word, s) })
 }
 
-// Among returns c with what the same column of teammates says about its bare numbers: their unit, if all
-// name the same one, and whether they are fractions of percentages.
+// Among completes c's format from the matching columns of other members. It adopts their unit if they agree on one, and
+// detects whether c stores their percentages as fractions.
 func (c Column) Among(others []*Column) Column {
 	unit, same := c.Form.Unit, true
 	for _, other := range others {
@@ -99,15 +99,15 @@ func (c *Column) IsOdd(v Value) bool {
 	return !ok
 }
 
-// ReadTexts returns rows in which texts such as 2.155, 12% and 85 kg are numbers, as the columns of the card
-// are written. Not every model reads them itself.
+// ReadTexts converts texts such as 2.155, 12% and 85 kg to numbers, using the formats of the card's columns. Not every
+// model can parse them itself. The input is not modified.
 func (c Card) ReadTexts(rows []Row) []Row {
 	out, copied := rows, false
 	for j := range c.Columns {
 		if c.Columns[j].Text {
 			continue
 		}
-		var column *Column // at its first text
+		var column *Column // set when the first text cell is found
 		for i, row := range rows {
 			s, isText := row.At(j).Text()
 			if !isText {
@@ -117,7 +117,7 @@ func (c Card) ReadTexts(rows []Row) []Row {
 				column = c.Columns[j].forPercentages(rows, j)
 			}
 			if column.Date != "" && !column.meansUnknown(s) || Parse(s) != row[j] || strings.EqualFold(s, "true") || strings.EqualFold(s, "false") {
-				continue // a program may want them as they are
+				continue // leave dates, plain numeric strings and booleans: an external model may expect text
 			}
 			if x, ok := column.readText(s); ok {
 				if !copied {
@@ -130,7 +130,7 @@ func (c Card) ReadTexts(rows []Row) []Row {
 	return out
 }
 
-// CloneRows returns rows that can be changed.
+// CloneRows returns a deep copy of rows.
 func CloneRows(rows []Row) []Row {
 	out := make([]Row, len(rows))
 	for i, row := range rows {
@@ -141,8 +141,8 @@ func CloneRows(rows []Row) []Row {
 
 const excelDays = 25569 // Excel's number for 1 January 1970
 
-// day reads a bare number in a column of dates. It can be days since 1970, days as Excel counts them,
-// seconds or milliseconds: whatever is nearest to the training data.
+// day converts a plain number in a date column to days since 1970. The number may be days since 1970, an Excel serial date,
+// or Unix seconds or milliseconds. The reading nearest to the training data wins.
 func (c *Column) day(x float64) float64 {
 	best, least := x, math.Inf(1)
 	for _, day := range []float64{x, x - excelDays, x / 86_400, x / 86_400_000} {
@@ -153,9 +153,9 @@ func (c *Column) day(x float64) float64 {
 	return best
 }
 
-// Bounds returns between which values a model answers. What is further from the training data must be a
-// mistake, such as another unit. Dates go on, so they are never too far. With 5 ranges, that is at most
-// 0.5 % of the new rows of six real tables, even for a model of only 30 rows.
+// Bounds returns the values that a model accepts: the training range, extended by 5 times its width on each side. A value
+// outside is probably a mistake, such as a wrong unit. Dates are unbounded. On six real tables this rejects at most 0.5 %
+// of new rows, even for a model fitted on 30 rows.
 func (c *Column) Bounds() Span {
 	if c.Text || c.Date != "" || c.Max <= c.Min {
 		return Span{math.Inf(-1), math.Inf(1)}
@@ -163,11 +163,11 @@ func (c *Column) Bounds() Span {
 	return Span{c.Min - 5*(c.Max-c.Min), c.Max + 5*(c.Max-c.Min)}
 }
 
-// A Span is the numbers from Low to High.
+// A Span is the closed interval from Low to High.
 type Span struct{ Low, High float64 }
 
-// Plain returns the numbers that a model takes as they are. Words, dates and fractions must be read first, so
-// their columns have none.
+// Plain returns the interval of numbers that go into a model without conversion. It is empty for columns of text, dates or
+// fractions, whose values always need converting.
 func (c *Column) Plain() Span {
 	if c.Text || c.Date != "" || len(c.Cycles) > 0 || c.Form.Fractions {
 		return Span{Low: 1}

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	MaxChoices = 100    // categories of one column; rarer ones count as unknown
-	MaxColumns = 10_000 // of a card that comes from another node
+	MaxChoices = 100    // maximum categories per column; rarer ones count as missing
+	MaxColumns = 10_000 // maximum columns on a card received from another node
 )
 
 // Check reports what is wrong with a card that came from another node.
@@ -48,14 +48,14 @@ func CheckRanges(columns []Column) error {
 	return nil
 }
 
-// IsOverfull reports whether c has longer lists than a table can give it. Each row would pay for them.
+// IsOverfull reports whether c.Cycles or c.Unknown is longer than training can produce, which would slow every prediction.
 func (c Column) IsOverfull() bool { return len(c.Cycles) > len(Cycles) || len(c.Unknown) > MaxChoices }
 
 // Find returns the index of the column with that name, in any spelling, or -1.
 func (c Card) Find(name string) int { return FindName(Names(c.Columns), name) }
 
-// Places returns where the columns are in a row of n values. It has the columns of the card, or all of
-// the training file. Else Places returns nil.
+// Places returns the index of each of the card's columns in a row of n values. The row must have either exactly the card's
+// columns or all feature columns of the training file. For any other n, the result is nil.
 func (c Card) Places(n int) (places []int) {
 	leftOut := c.LeftOut
 	if n == len(c.Columns) {
@@ -83,7 +83,7 @@ func Names(columns []Column) []string {
 	return names
 }
 
-// Unknown is a note about a column that c does not have.
+// Unknown returns the message for a column name that c does not have, with a suggestion if possible.
 func (c Card) Unknown(name string) string {
 	names := Names(c.Columns)
 	if like := phrase.Similar(name, names); like != "" {
@@ -92,14 +92,14 @@ func (c Card) Unknown(name string) string {
 	return fmt.Sprintf("unknown column %.100q%s", name, oneOf(names))
 }
 
-// Check returns a note for the person who asks, if a value looks like a mistake, else "".
+// Check returns a warning for the user if v looks like a mistake, or "" if it looks fine.
 func (c *Column) Check(v Value) string {
 	if v.IsUnknown() || c.IsFree() || c.Text && slices.Contains(c.Values, v.String()) {
 		return ""
 	}
 	if c.Text {
 		k, ok := NewEncoder([]Column{*c}).choice(0, v)
-		if ok && !math.IsNaN(k) || len(c.Values) == MaxChoices || c.Hidden > 0 { // it may be a word that is not listed
+		if ok && !math.IsNaN(k) || len(c.Values) == MaxChoices || c.Hidden > 0 { // v may be an unlisted category
 			return ""
 		}
 		return fmt.Sprintf("unknown word %.100q for %s%s", v, c.Name, oneOf(c.Values))
@@ -119,8 +119,8 @@ func (c *Column) Check(v Value) string {
 	return ""
 }
 
-// isUnsure reports whether v may mean another day than x: it has day and month in an order that the
-// training data don't show, or is a bare number that is far from them.
+// isUnsure reports whether the date v, parsed as day x, is ambiguous: either the training data do not show whether day or
+// month comes first, or v is a plain number far outside their range.
 func (c *Column) isUnsure(v Value, x float64) bool {
 	const years = 20 * 365
 	if _, isNumber := v.Number(); isNumber {

@@ -6,7 +6,7 @@ import (
 	"caucus/ml/table"
 )
 
-// A Cycle is a part of a date that comes again.
+// A Cycle is a periodic part of a date, such as the weekday.
 type Cycle string
 
 // The parts of a date from which models learn.
@@ -16,7 +16,7 @@ const (
 	Month   Cycle = "month"
 )
 
-// Cycles are all that there are.
+// Cycles lists every Cycle.
 var Cycles = []Cycle{Month, Weekday, Hour}
 
 // Size returns how many steps the cycle has, and how many days they take.
@@ -39,20 +39,20 @@ func (c Cycle) Step(days float64) float64 {
 	case Hour:
 		return float64(t.Hour())
 	case Weekday:
-		return float64((t.Weekday() + 6) % 7) // from Monday
+		return float64((t.Weekday() + 6) % 7) // Monday is 0
 	default:
 		return float64(t.Month() - 1)
 	}
 }
 
-// Place returns where a date is on a circle, on which 23:00 is next to 0:00. Both are from 0 to 1.
+// Place returns the sine and cosine encoding of a date, scaled to 0 to 1, so that 23:00 is next to 0:00.
 func (c Cycle) Place(days float64) [2]float64 {
 	steps, _ := c.Size()
 	sin, cos := math.Sincos(2 * math.Pi * c.Step(days) / float64(steps))
-	return [2]float64{math.Round(500+500*sin) / 1000, math.Round(500+500*cos) / 1000} // the same on every processor
+	return [2]float64{math.Round(500+500*sin) / 1000, math.Round(500+500*cos) / 1000} // rounded so that all CPUs agree
 }
 
-// MoveTo returns a date near days that is at a place of the circle. The hour changes within its day.
+// MoveTo returns a date near days whose SinCos encoding is closest to the given one. Hour keeps the day unchanged.
 func (c Cycle) MoveTo(place [2]float64, days float64) float64 {
 	n, length := c.Size()
 	steps := float64(n)
@@ -63,20 +63,20 @@ func (c Cycle) MoveTo(place [2]float64, days float64) float64 {
 	return days + math.Round(math.Remainder(to-c.Step(days), steps)*length/steps)
 }
 
-// encode adds what a model learns from. Trees cut the step, the circle tells what is near, and the category
-// lets a linear model have two rush hours.
+// encode appends four features of a date to x: the step as a number (for trees), its sine and cosine (for distances), and
+// the step as a category (so that a linear model can fit two rush hours).
 func (c Cycle) encode(x []float64, days float64) []float64 {
 	step, place := c.Step(days), c.Place(days)
 	return append(x, step, place[0], place[1], step)
 }
 
-// choices says for each of these how many categories it has.
+// choices returns the number of categories of each feature that encode appends; 0 means numeric.
 func (c Cycle) choices() []int {
 	steps, _ := c.Size()
 	return []int{0, 0, 0, steps}
 }
 
-// RepeatsIn reports whether the dates of a column go round the cycle. Else it tells no more than they do.
+// RepeatsIn reports whether a column's dates span most of a cycle. If not, the cycle adds nothing to the date itself.
 func (c Cycle) RepeatsIn(column *Column) bool {
 	_, days := c.Size()
 	return column.Date != "" && column.Max-column.Min > 0.8*days

@@ -13,9 +13,9 @@ import (
 // An Encoder turns rows into the numbers that package algorithms wants.
 type Encoder struct {
 	columns []Column
-	choices []map[string]int // for each column, the number of each category; nil if it has none
-	plain   []Span           // of each column
-	width   int              // how many numbers a row becomes
+	choices []map[string]int // per column, the code of each category; nil if not categorical
+	plain   []Span           // per column, the numbers that need no conversion
+	width   int              // length of an encoded row
 }
 
 // NewEncoder returns the encoder for rows with these columns.
@@ -42,7 +42,7 @@ func NewEncoder(columns []Column) *Encoder {
 	return e
 }
 
-// usualNumber writes a number as Number does: 1.5 for 1.50. It returns "" for a word.
+// usualNumber returns the canonical form of a numeric string, such as 1.5 for 1.50, or "" if s is not a number.
 func usualNumber(s string) string {
 	x, ok := table.Form{}.Number(s)
 	if !ok {
@@ -51,8 +51,7 @@ func usualNumber(s string) string {
 	return Number(x).String()
 }
 
-// Sizes returns for each column how many categories it has, as models.Data wants it. Free
-// texts are no column there.
+// Sizes returns the number of categories of each encoded feature, for algorithms.Data. Free-text columns are skipped.
 func (e *Encoder) Sizes() []int {
 	sizes := []int{}
 	for _, c := range e.columns {
@@ -66,15 +65,15 @@ func (e *Encoder) Sizes() []int {
 	return sizes
 }
 
-// Inputs returns how many numbers a cell of c becomes.
+// Inputs returns the number of features that encode one cell of c.
 func (c Column) Inputs() int { return len((&Encoder{columns: []Column{c}}).Sizes()) }
 
-// IsFree reports whether c holds free texts, of which only the words count.
+// IsFree reports whether c holds free text, which models treat as a bag of words.
 func (c Column) IsFree() bool { return c.Text && len(c.Values) == 0 && c.Hidden == 0 }
 
-// Encode returns the row as numbers, and the words of its free texts. problem says why the model
-// should abstain. A strange value is a reason, but among many columns a few count as unknown:
-// one in ten may be far, and one in a hundred of the wrong kind.
+// Encode returns the row's numeric features and the words of its free text. A non-empty problem says why the model should
+// abstain. A wide row may have a few bad values, which count as missing: one in ten may be out of bounds, and one in a
+// hundred of the wrong type.
 func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) {
 	if len(row) != len(e.columns) {
 		return nil, nil, fmt.Sprintf("the row has %d values, and this model needs %d", len(row), len(e.columns))
@@ -116,8 +115,8 @@ func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) 
 	return x, words, ""
 }
 
-// value returns one value as a number, or says what is strange about it. A value of the wrong kind is NaN.
-// Others read the problem, and move values into the bounds of the told card, so its rounded numbers count.
+// value encodes one cell, or says what is wrong with it. A value of the wrong type gives NaN. Bounds come from the rounded
+// column, because other members see the message and clamp their values to the redacted card.
 func (e *Encoder) value(column int, v Value) (x float64, problem string) {
 	c := &e.columns[column]
 	if c.Text {
@@ -142,7 +141,8 @@ func (e *Encoder) value(column int, v Value) (x float64, problem string) {
 	return x, ""
 }
 
-// choice returns the category of v; NaN if it is unknown.
+// choice returns the category code of v, or NaN if it is unseen. It returns false for a number where only words are
+// expected.
 func (e *Encoder) choice(column int, v Value) (float64, bool) {
 	s := v.String()
 	choices := e.choices[column]
@@ -164,9 +164,9 @@ func (e *Encoder) choice(column int, v Value) (float64, bool) {
 		return float64(k), true
 	}
 	if len(e.columns[column].Values) == MaxChoices {
-		return math.NaN(), true // rare ones are not in the list
+		return math.NaN(), true // the list is full, so v may be a rare category that was cut off
 	}
-	// A new number is fine where others are known, and suspicious between words.
+	// An unseen number is plausible only if some known category is a number too.
 	for name := range choices {
 		if usualNumber(name) != "" {
 			return math.NaN(), true
@@ -175,7 +175,7 @@ func (e *Encoder) choice(column int, v Value) (float64, bool) {
 	return 0, false
 }
 
-// splitWords returns the words of a text in small letters.
+// splitWords splits a text into lower-case words.
 func splitWords(s string) []string {
 	return strings.FieldsFunc(strings.ToLower(s), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }

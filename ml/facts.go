@@ -2,39 +2,39 @@ package ml
 
 import "slices"
 
-// Facts say what a model is worth. All were measured on rows that it had not learnt from. Only a notebook counts rare
-// cases in its own rows, and tells that if it misses most even there.
+// Facts are a model's diagnostics, measured on held-out rows. The exception is a model shared from a Python notebook: it
+// measures Rare on its training rows, and reports it only if it misses most rare cases even there.
 type Facts struct {
-	Always   string  `json:"always,omitempty"`    // the most common label; for numbers, the median is meant
-	Fixed    float64 `json:"fixed"`               // the accuracy of that one answer for all rows, or its error
-	NoBetter bool    `json:"no_better,omitempty"` // the model is not clearly better than that
+	Always   string  `json:"always,omitempty"`    // the baseline's answer: the most common label (regression uses the median)
+	Fixed    float64 `json:"fixed"`               // accuracy, or error, of the baseline that always gives one answer
+	NoBetter bool    `json:"no_better,omitempty"` // the model is not clearly better than the baseline
 
-	Relies []Reliance `json:"relies,omitempty"` // the most first
+	Relies []Reliance `json:"relies,omitempty"` // the most important columns, in descending order
 
-	GiveAway []string `json:"give_away,omitempty"` // columns that give nearly every answer without the others
-	Alone    float64  `json:"alone,omitempty"`     // the accuracy with only these, or R²
+	GiveAway []string `json:"give_away,omitempty"` // suspected leakage: these columns alone predict nearly every answer
+	Alone    float64  `json:"alone,omitempty"`     // accuracy, or R², using only the leaking columns
 
 	Rare *Rare `json:"rare,omitempty"`
 
-	// OnlyRare marks the facts of a notebook, since 0.7.0. They are there only because of Rare, and say nothing of columns.
+	// OnlyRare means that only Rare was measured, and nothing about columns. Python notebooks set it (since 0.7.0).
 	OnlyRare bool `json:"only_rare,omitempty"`
 }
 
-// MostNamed is how many columns a list of Facts has at most.
+// MostNamed is the maximum number of columns in each list of Facts.
 const MostNamed = 3
 
-// Reliance says what a model loses without one column.
+// Reliance is the feature importance of one column: how much worse the model is without it.
 type Reliance struct {
 	Column string  `json:"column"`
-	Loss   float64 `json:"loss"` // which part of its lead over a fixed answer, in squared error; at most 1
+	Loss   float64 `json:"loss"` // share of the model's lead over the baseline that is lost, in squared error; at most 1
 }
 
-// Rare says how a model does on the rare label of which it finds the fewest rows.
+// Rare describes the rare label that the model finds least often.
 type Rare struct {
 	Label string `json:"label"`
 	Rows  int    `json:"rows"`
 	Found int    `json:"found"`
-	Ranks bool   `json:"ranks,omitempty"` // these rows clearly get higher probabilities than the others
+	Ranks bool   `json:"ranks,omitempty"` // rows with this label get a clearly higher probability for it than other rows
 }
 
 // KnowsReliance reports whether it was measured which columns the model relies on. f may be nil.
@@ -59,12 +59,12 @@ func (f *Facts) IsSound() bool {
 		(f.Rare == nil || f.Rare.Found >= 0 && f.Rare.Found <= f.Rare.Rows)
 }
 
-// told returns f without what counts fewer than least rows.
+// told returns f without the figures that are based on fewer than minRows rows.
 func (f *Facts) told(least int) *Facts {
 	if f == nil || f.Rare == nil || f.Rare.Rows >= least {
 		return f
 	}
-	if f.OnlyRare { // the rest would still show that rare rows are missed
+	if f.OnlyRare { // even without Rare, OnlyRare would reveal that rare rows are missed
 		return nil
 	}
 	told := *f
@@ -72,7 +72,7 @@ func (f *Facts) told(least int) *Facts {
 	return &told
 }
 
-// rounded returns f, which may be nil, with two digits. Who knows all other rows could compute one from an exact error.
+// rounded rounds f, which may be nil, to two digits. An exact error would reveal a row to someone who knows all others.
 func (f *Facts) rounded() *Facts {
 	if f == nil {
 		return nil

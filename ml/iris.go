@@ -14,7 +14,7 @@ func isFlower(key string) bool {
 	return strings.HasPrefix(key, "sepal") || strings.HasPrefix(key, "petal")
 }
 
-// measuresIris reports whether most columns are those of Iris, or are made of them, as petal_area is.
+// measuresIris reports whether most columns are Iris measurements, or derived from them like petal_area.
 func (c Card) measuresIris() bool {
 	usual, flowers := false, 0
 	for _, column := range c.Columns {
@@ -26,11 +26,11 @@ func (c Card) measuresIris() bool {
 	return usual && 2*flowers > len(c.Columns)
 }
 
-// IsIris reports whether c, with the usual names, is about Iris.
+// IsIris reports whether c describes the Iris data set. c must already be Canonical.
 func (c Card) IsIris() bool { return c.Target == "species" && c.Find("petal_length") >= 0 }
 
-// Usual returns c with the usual names of Iris if it is about Iris, however it spells them.
-// Two cards that are about the same have the same names then. Other cards stay as they are.
+// Usual gives a card of the Iris data set standard column and label names, so that differently spelled copies of Iris
+// match. Other cards are returned unchanged.
 func (c Card) Usual() Card {
 	labels := make([]string, len(c.Labels))
 	for i, l := range c.Labels {
@@ -47,7 +47,7 @@ func (c Card) Usual() Card {
 		return c
 	}
 	c.Target, c.Labels, c.Columns = "species", labels, slices.Clone(c.Columns)
-	nameless := slices.Equal(Names(c.Columns), []string{"column1", "column2", "column3", "column4"}) // as in UCI's file
+	nameless := slices.Equal(Names(c.Columns), []string{"column1", "column2", "column3", "column4"}) // UCI's file has no header
 	for i := range c.Columns {
 		if nameless {
 			c.Columns[i].Name = irisColumns[i]

@@ -5,32 +5,32 @@ import (
 	"math"
 )
 
-// Later says how good a model is for dates after those that it has learnt from. It was fitted without the newest
-// rows, and measured on them.
+// Later is a model's quality on dates after its training data. It comes from a time-based split: the model is fitted
+// without the newest rows, and tested on them.
 type Later struct {
-	Column   string  `json:"column"`          // of the dates, or the Name of a Period
-	Days     float64 `json:"days"`            // how far ahead these rows were at most
-	Until    float64 `json:"until,omitempty"` // no row is later; rounded up to whole weeks. Since 0.5.0
+	Column   string  `json:"column"`          // name of the date column, or of a Period
+	Days     float64 `json:"days"`            // forecast horizon: how many days ahead the test rows reached
+	Until    float64 `json:"until,omitempty"` // date of the newest row, rounded up to whole weeks (since 0.5.0)
 	Accuracy float64 `json:"accuracy,omitempty"`
-	Error    float64 `json:"error,omitempty"` // as in NumberCard
+	Error    float64 `json:"error,omitempty"` // mean absolute error
 	Most     float64 `json:"most,omitempty"`
 }
 
-// OffAtMost returns how far off the number for such a row is at most, in 9 of 10 cases, or 0 if that is not known.
-// Further ahead than was measured, it grows with the time, as the error of a missed trend does.
+// OffAtMost returns the 90 % error bound of the prediction for row, or 0 if it is unknown. Beyond the tested forecast
+// horizon the bound grows linearly with time, like the error from a missed trend.
 func (c *Card) OffAtMost(row Row) float64 {
 	if c.Number == nil {
 		return 0
 	}
 	if days := c.daysAhead(row); days > 0 {
-		ahead := days / (0.9 * c.Later.Days) // a missed trend reached Later.Most after nine tenths of the days
+		ahead := days / (0.9 * c.Later.Days) // a linearly growing error reaches its 90th percentile at 90 % of the horizon
 		return max(c.Number.Most, c.Later.Most*min(max(1, ahead), 1000))
 	}
 	return c.Number.Most
 }
 
-// daysAhead returns how many days a row is later than the last one of the table. It is not positive if that is not
-// known, or if the model is as good for later dates.
+// daysAhead returns how many days row lies after the newest training row. The result is not positive if the date is
+// unknown, or if the model is no worse on later dates.
 func (c *Card) daysAhead(row Row) float64 {
 	if c.Later == nil {
 		return 0
@@ -50,8 +50,7 @@ func (c *Card) daysAhead(row Row) float64 {
 	return 0
 }
 
-// AccuracyRange returns between which values the true accuracy is (Wilson's interval for 95 %), if it was measured
-// on so few rows that it may be over 5 points off. Else it returns nil.
+// AccuracyRange returns the 95 % Wilson interval of the accuracy, or nil if it is unknown or within 5 points.
 func (c *Card) AccuracyRange() []float64 {
 	const z = 1.96
 	n, p := float64(cmp.Or(c.Tested, c.Rows)), c.Accuracy // older cards don't say how many were held out

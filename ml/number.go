@@ -12,22 +12,21 @@ import (
 	"caucus/ml/table"
 )
 
-// A NumberCard says how good a model predicts a number, in the unit of its column. It was measured on rows
-// that were held out.
+// A NumberCard describes a regression model. Its errors are measured on held-out rows, in the target's unit.
 type NumberCard struct {
-	Error float64 `json:"error"` // how far off it is, on average; 0 if it was not measured
-	Most  float64 `json:"most"`  // in 9 of 10 rows it is not further off
-	// Of the numbers that it has learnt from, as in Column. All are 0 if that is not known.
+	Error float64 `json:"error"` // mean absolute error; 0 if not measured
+	Most  float64 `json:"most"`  // 90th percentile of the absolute error
+	// Min, Max and Typical summarise the training targets. All are 0 if unknown.
 	Min     float64 `json:"min,omitempty"`
 	Max     float64 `json:"max,omitempty"`
 	Typical float64 `json:"typical,omitempty"`
 
-	Form table.Form `json:"form,omitzero"` // only of percentages, and numbers such as 2h 50m
+	Form table.Form `json:"form,omitzero"` // the target's format; set only for percentages and notations such as 2h 50m
 
-	Spread Spread `json:"spread,omitzero"` // Most for each number, if enough rows have measured it. Since 0.5.0
+	Spread Spread `json:"spread,omitzero"` // error bound by predicted value, if there were enough rows (since 0.5.0)
 }
 
-// Measure writes on the card how far off some numbers were.
+// Measure sets the card's error figures from predicted numbers and their absolute errors.
 func (card *NumberCard) Measure(numbers, errors []float64) {
 	const leastRows = 20
 	card.Error, card.Most = stat.Mean(errors, nil), Most(errors)
@@ -36,12 +35,12 @@ func (card *NumberCard) Measure(numbers, errors []float64) {
 	}
 }
 
-// MostAt returns how far off a number is at most, in 9 of 10 cases, or 0 if that is not known.
+// MostAt returns the 90 % error bound for a predicted number, or 0 if it is unknown.
 func (card *NumberCard) MostAt(number float64) float64 {
 	return min(cmp.Or(card.Spread.At(number), card.Most), mostNumber)
 }
 
-// Clamp returns 0 for a negative number, if the model is known to have learnt none.
+// Clamp raises a negative prediction to 0 if no training target was negative.
 func (card *NumberCard) Clamp(number float64) float64 {
 	if card.Min >= 0 && card.Max > 0 {
 		return max(number, 0)
@@ -58,28 +57,27 @@ func (card *NumberCard) IsSound() bool {
 	return card.Spread.Least >= 0 && !slices.ContainsFunc(all, func(x float64) bool { return !(math.Abs(x) < mostNumber) })
 }
 
-// Predicts reports whether the model knows already what it predicts. Some get the names of their labels
-// from the team.
+// Predicts reports whether the card has labels or a numeric target yet. Some models get their labels from the team.
 func (c Card) Predicts() bool { return c.Number != nil || len(c.Labels) > 0 }
 
-// mostNumber is larger than all numbers that mean something. Sums of such numbers stay finite.
+// mostNumber is the upper limit for valid numbers. It is small enough that their sums stay finite.
 const mostNumber = 1e100
 
-// ReadNumber reads an answer that is a number.
+// ReadNumber parses a numeric answer, ignoring a trailing %.
 func ReadNumber(text string) (x float64, ok bool) {
 	x, err := strconv.ParseFloat(strings.TrimSuffix(strings.TrimSpace(text), "%"), 64)
 	return x, err == nil && math.Abs(x) < mostNumber
 }
 
-// Most returns how far off the next answer will most likely be at most, in 9 of 10 cases. With fewer than
-// nine errors, that is the largest one.
+// Most returns a bound that the next error stays within in 9 of 10 cases (the conformal quantile of errors). With fewer
+// than nine errors, it is the largest one.
 func Most(errors []float64) float64 {
 	n := len(errors)
 	return slices.Sorted(slices.Values(errors))[min(n, int(math.Ceil(0.9*float64(n+1))))-1]
 }
 
-// Round writes a number with the digits that an error allows: 182000 for 182034.27 if that is 18,400 off. If the
-// error is not known, that is 0, it writes six digits.
+// Round formats x with the precision that its error, off, justifies: 182034.27 with an error of 18,400 gives 182000. If off
+// is 0 (unknown), it keeps six significant digits.
 func Round(x, off float64) string {
 	if off <= 0 {
 		x = Digits(x, 6)
@@ -87,7 +85,7 @@ func Round(x, off float64) string {
 	}
 	place := max(-15, int(math.Floor(math.Log10(off)))-1)
 	unit := math.Pow10(place)
-	return strconv.FormatFloat(math.Round(x/unit)*unit+0, 'f', max(0, -place), 64) // -0 is 0
+	return strconv.FormatFloat(math.Round(x/unit)*unit+0, 'f', max(0, -place), 64) // adding 0 turns -0 into 0
 }
 
 // Thousands writes 182000 as 182,000.
@@ -98,7 +96,7 @@ func Thousands(number string) string {
 	return number
 }
 
-// Digits rounds a number to so many significant digits.
+// Digits rounds x to the given number of significant digits.
 func Digits(x float64, digits int) float64 {
 	x, _ = strconv.ParseFloat(strconv.FormatFloat(x, 'g', digits, 64), 64)
 	return x

@@ -45,7 +45,7 @@ func TestNumberOrLabels(t *testing.T) {
 	for _, c := range []struct {
 		name, csv, as string
 		number        bool
-		want          string // in the notes, or in the error
+		want          string // text expected in the notes or the error
 	}{
 		{"grades", grades, "", false, "Each of the 6 different numbers in y counts as a label. To predict a number: --as number"},
 		{"grades", grades, dataset.AsNumber, true, ""},

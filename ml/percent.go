@@ -8,23 +8,23 @@ import (
 	"caucus/ml/table"
 )
 
-// 12% is 12, as people see it. But a spreadsheet stores 0.12, and that is what pandas and release 0.2.0 read.
-// So a percentage keeps its sign on the way to a model, and each column takes it as it has learnt it.
+// Caucus reads 12% as 12, but a spreadsheet stores 0.12, which is what pandas and release 0.2.0 read. A percentage
+// therefore keeps its % sign until it reaches a model, whose column converts it to the scale of the training data.
 
 func isPercent(s string) bool { return strings.HasSuffix(s, "%") }
 
-// Percent returns x with its sign, so that nobody takes it for a fraction.
+// Percent returns x as a text with a % sign, so that it cannot be mistaken for a fraction.
 func Percent(x float64) Value { return Text(table.Decimal(x) + "%") }
 
 func (c *Column) largest() float64 { return max(math.Abs(c.Min), math.Abs(c.Max)) }
 
-// isFraction reports whether a bare number is so small for these percentages that 0.12 must mean 12%.
+// isFraction reports whether x is so small for this column of percentages that it must be a fraction (0.12 for 12%).
 func (c *Column) isFraction(x float64) bool {
 	most := c.largest() / 100
 	return x != 0 && math.Abs(x) <= max(min(1, 3*most), 1.2*most)
 }
 
-// hasFractionOf reports whether a column has learnt x% as a fraction.
+// hasFractionOf reports whether the column's training data would store x% as the fraction x/100.
 func (c *Column) hasFractionOf(x float64) bool {
 	if c.Form.Percent || c.Max <= c.Min {
 		return false
@@ -32,9 +32,9 @@ func (c *Column) hasFractionOf(x float64) bool {
 	return c.hundredths || c.largest() <= 1 && math.Abs(x) > 1.5*c.largest() || c.largest() < 5 && c.isFar(x)
 }
 
-// forPercentages returns c so that it reads all percentages at one place of the rows as it reads most of them.
+// forPercentages returns a copy of c that reads all percentages in one column of rows on the scale that suits most of them.
 func (c Column) forPercentages(rows []Row, place int) *Column {
-	fractions := 0 // more than others
+	fractions := 0 // cells that suggest fractions, minus cells that do not
 	for _, row := range rows {
 		if s, _ := row.At(place).Text(); isPercent(s) {
 			if x, _ := c.Form.Number(s); c.hasFractionOf(x) {
@@ -56,7 +56,7 @@ func (c *Column) Value(x float64) Value {
 	return Number(x)
 }
 
-// Signed gives the percentages of a row their sign, so that any member can be asked about it.
+// Signed adds a % sign to the percentages in row, in place, so that every member reads them on the right scale.
 func Signed(row Row, columns []Column) Row {
 	for j := range columns {
 		if x, ok := row[j].Number(); ok && columns[j].Form.Percent {
@@ -78,7 +78,7 @@ func AsStored(columns []Column) []Column {
 	return columns
 }
 
-// AsSeen is the other direction, for a column that is known to have 0.12 for 12%.
+// AsSeen undoes AsStored: a column known to store 12% as 0.12 is scaled back to percentages.
 func (c Column) AsSeen() Column {
 	if c.hundredths {
 		c.Min, c.Max, c.Typical = 100*c.Min, 100*c.Max, 100*c.Typical
@@ -87,7 +87,7 @@ func (c Column) AsSeen() Column {
 	return c
 }
 
-// answer returns a right answer in the way of the numbers that were learnt.
+// answer converts a true target value, such as 12% or 1,5, to the scale and format of the training targets.
 func (card *NumberCard) answer(text string) string {
 	c := Column{Min: card.Min, Max: card.Max, Form: card.Form}
 	hasDecimalComma := card.Form.Comma && strings.Contains(text, ",")

@@ -9,7 +9,7 @@ import (
 
 // A Period is a date that a table spreads over two columns: a year, and its month, week or quarter.
 type Period struct {
-	Name       string // as in "year and month"
+	Name       string // for example "year and month"
 	Year, Part int    // the indexes of the two columns
 
 	unit periodUnit
@@ -61,7 +61,7 @@ func (u periodUnit) fits(c Column) bool {
 	return c.Date == "" && c.Min >= 1 && c.Max <= u.inYear
 }
 
-// number reads 3, "March" or "Q3". It returns NaN for all else.
+// number parses 3, "March" or "Q3". It returns NaN for anything else.
 func (u periodUnit) number(v Value) float64 {
 	word := strings.ToLower(v.String())
 	for month := time.January; u.inYear == 12 && len(word) >= 3 && month <= time.December; month++ {

@@ -1,26 +1,26 @@
 package ml
 
-// A model of pictures has the columns of a look, which package picture makes, or it takes the file and has only
-// PictureColumn. A question has both, so each member gets what its card asks for, as with any other columns.
+// A picture model takes either the columns of an embedding (see package picture) or the file itself, in PictureColumn. A
+// question carries both, and each member receives the columns that its card lists.
 
-// PictureTarget is what all models of pictures predict: a folder has no name for it.
+// PictureTarget is the target name of every picture model, since a folder of pictures has no column names.
 const PictureTarget = "label"
 
-// FirstOfLook is the name of the first column of a look.
+// FirstOfLook is the name of the first column of a picture's embedding.
 const FirstOfLook = "(look 1)"
 
-// PictureColumn returns the column that has the file.
+// PictureColumn returns the column that holds the picture file.
 func PictureColumn() Column { return Column{Name: "picture", Text: true, Picture: true} }
 
 // IsPictures reports whether the model predicts from pictures.
 func (c Card) IsPictures() bool { return len(c.Columns) > 0 && c.Columns[0].Picture }
 
-// TakesFile reports whether the model gets the pixels of a picture, and not its look.
+// TakesFile reports whether the model takes the picture file rather than its embedding.
 func (c Card) TakesFile() bool { return c.IsPictures() && len(c.Columns) == 1 }
 
 func isFileColumn(c Column) bool { return ColumnKey(c.Name) == PictureColumn().Name }
 
-// Shown returns the card as people see it: a look is one column, the picture.
+// Shown returns the card for display: the columns of an embedding are replaced by one picture column.
 func (c Card) Shown() Card {
 	if c.IsPictures() {
 		c.Columns = []Column{PictureColumn()}

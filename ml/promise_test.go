@@ -14,7 +14,7 @@ import (
 	"caucus/ml/train"
 )
 
-// madeUp returns a file with so many lines below its names.
+// madeUp returns a generated file with a header and the given number of rows.
 func madeUp(names string, lines int, line func(i int, r *rand.Rand) string) string {
 	file, r := names+"\n", rand.New(rand.NewPCG(1, 2))
 	for i := range lines {
@@ -177,7 +177,7 @@ func TestOnlyLaterDatesAreLater(t *testing.T) {
 func TestFewRowsGiveARange(t *testing.T) {
 	for want, card := range map[string]ml.Card{
 		"[0.76 1.00]": {Accuracy: 1, Tested: 12, Rows: 40},
-		"[0.71 0.87]": {Accuracy: 0.8, Rows: 100}, // as 0.3.0 tells it
+		"[0.71 0.87]": {Accuracy: 0.8, Rows: 100}, // the groups as release 0.3.0 sends them
 		"[]":          {Accuracy: 0.8, Tested: 900},
 	} {
 		if got := fmt.Sprintf("%.2f", card.AccuracyRange()); got != want {

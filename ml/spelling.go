@@ -28,9 +28,8 @@ func ColumnKey(name string) string {
 	return key
 }
 
-// LabelKey returns the same key for all that can be spellings of one label: Yes and yes, or 007 and 7.
-// Release 0.1.0 wrote 10% as 10 and €5 as 5, so they are, too. Two labels of one table may have the
-// same key, as 1.1 and 1.10 do: MatchLabel keeps them apart.
+// LabelKey normalises a label so that its spellings compare equal: Yes and yes, or 007 and 7. It also drops % and currency
+// signs, because release 0.1.0 did. Distinct labels, such as 1.1 and 1.10, may share a key; MatchLabel tells them apart.
 func LabelKey(label string) string {
 	key := strings.ToLower(table.Key(label))
 	bare := strings.Trim(key, "$€£% ")
@@ -40,8 +39,8 @@ func LabelKey(label string) string {
 	return cmp.Or(usualNumber(bare), key)
 }
 
-// MatchLabel returns the place of a label among others, or -1. The same text wins. Another spelling
-// counts if it can mean only one of them.
+// MatchLabel returns the index of label in labels, or -1. An exact match wins. A different spelling matches only if it is
+// unambiguous.
 func MatchLabel(labels []string, label string) int {
 	if i := match(labels, label, LabelKey); i >= 0 || !isPercent(label) && !slices.ContainsFunc(labels, isPercent) {
 		return i
@@ -55,7 +54,7 @@ func MatchLabel(labels []string, label string) int {
 	})
 }
 
-// FindName does the same for the name of a column.
+// FindName returns the index of a column name in names, or -1. A different spelling matches if it is unambiguous.
 func FindName(names []string, name string) int { return match(names, name, ColumnKey) }
 
 func match(words []string, word string, key func(string) string) int {
@@ -89,8 +88,7 @@ func (c Card) Label(label string) string {
 
 var labelNames = []string{"label", "target", "class", "species", "outcome", "diagnosis", "survived"}
 
-// LabelColumn returns the place of a column that most likely has the right answers, judged by its
-// name, or -1.
+// LabelColumn returns the index of the column whose name suggests that it is the target, or -1.
 func LabelColumn(names []string) int {
 	for _, usual := range labelNames {
 		if i := slices.IndexFunc(names, func(name string) bool { return ColumnKey(name) == usual }); i >= 0 {
@@ -100,8 +98,8 @@ func LabelColumn(names []string) int {
 	return -1
 }
 
-// SortLabels sorts labels, as numbers if all of them are, and drops what is there twice. So all
-// members number them in the same way.
+// SortLabels sorts labels and removes duplicates, so that all members index them alike. If all labels are numbers, they are
+// sorted numerically.
 func SortLabels(labels []string) []string {
 	slices.Sort(labels)
 	labels = slices.Compact(labels)

@@ -7,18 +7,18 @@ import (
 	"gonum.org/v1/gonum/stat"
 )
 
-// A Spread says how far off a number is at most, in 9 of 10 rows. That may grow with the number.
+// A Spread is the 90 % error bound of a regression model, as a linear function of the predicted number.
 type Spread struct {
 	Base  float64 `json:"base"`
 	Slope float64 `json:"slope"`
-	Least float64 `json:"least"` // half of the mean spread
+	Least float64 `json:"least"` // lower limit of the bound: half of its mean
 }
 
-// At returns the spread for a number, or 0 if none was measured.
+// At returns the error bound for a predicted number, or 0 if none was measured.
 func (s Spread) At(number float64) float64 { return max(s.Base+s.Slope*number, s.Least) }
 
-// NewSpread draws a line through the errors of some numbers, and stretches it until it is above 9 of 10. It is flat
-// if the errors grow with the number no more than by chance.
+// NewSpread fits a line to the absolute errors of predicted numbers, and scales it until it covers 90 % of them. The line
+// is flat unless errors and numbers are significantly correlated.
 func NewSpread(numbers, errors []float64) Spread {
 	const tiny, standardErrors = 1e-12, 2
 	usual := stat.Mean(errors, nil) + tiny
@@ -32,7 +32,7 @@ func NewSpread(numbers, errors []float64) Spread {
 	}
 	times, sorted := Most(above), slices.Sorted(slices.Values(numbers))
 	line = Spread{Base: times * line.Base, Slope: times * line.Slope, Least: times * line.Least}
-	// Errors often grow faster than the line. So it turns about the median, until it holds for the highest quarter.
+	// Errors often grow faster than linearly. Pivot the line about the median until it covers 90 % of the top quartile too.
 	var slopes []float64
 	median := sorted[len(sorted)/2]
 	for k, x := range numbers {

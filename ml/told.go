@@ -11,19 +11,19 @@ import (
 	"caucus/ml/table"
 )
 
-// LeastRows is how many rows must share something before others are told of it.
+// LeastRows is the privacy threshold: a value is disclosed to other members only if at least this many rows share it.
 const LeastRows = 5
 
-// Told returns what others are told of a card, and so of the table behind it. All that sends a card asks here.
-// It has no word and no range from fewer than least rows, or fewer than LeastRows, and its numbers are rounded.
-// Labels are answers, and stay.
+// Told returns the copy of c that may be sent to other members. All code that sends a card must use it. It drops categories
+// and ranges based on fewer than max(minRows, MinRows) rows, and rounds the numbers. Labels stay, because predictions
+// reveal them anyway.
 func (c Card) Told(least int) Card {
 	c.Least, c.Columns = max(least, LeastRows), slices.Clone(c.Columns)
 	c.Facts = c.Facts.told(c.Least)
-	tooFew := func(rows int) bool { return rows > 0 && rows < c.Least } // 0: the card does not say it
+	tooFew := func(rows int) bool { return rows > 0 && rows < c.Least } // 0 means that the count is unknown
 	if c.Number != nil && tooFew(c.Rows) {
 		c.Number = &NumberCard{Error: c.Number.Error, Most: c.Number.Most, Form: c.Number.Form}
-		c.Facts = nil // Fixed says how far these few numbers are apart
+		c.Facts = nil // the baseline's error would reveal the spread of these few targets
 	}
 	for i := range c.Columns {
 		column := &c.Columns[i]
@@ -41,10 +41,10 @@ func (c Card) Told(least int) Card {
 	return c.Rounded()
 }
 
-// HasRange reports whether the card says where the numbers of a column lie.
+// HasRange reports whether the column's Min and Max are known.
 func (c *Column) HasRange() bool { return c.Min != 0 || c.Max != 0 }
 
-// Widen makes the range of a column take in that of another one.
+// Widen extends c's range to include the range of other.
 func (c *Column) Widen(other Column) {
 	switch {
 	case !c.HasRange():
@@ -54,7 +54,7 @@ func (c *Column) Widen(other Column) {
 	}
 }
 
-// HiddenRanges returns the columns of c whose range is not on a card that was told of it.
+// HiddenRanges returns the columns of c whose range was removed from its redacted card.
 func (c Card) HiddenRanges(told Card) (hidden []Column) {
 	for i, column := range c.Columns[:min(len(c.Columns), len(told.Columns))] {
 		if column.HasRange() && !told.Columns[i].HasRange() {
@@ -64,7 +64,7 @@ func (c Card) HiddenRanges(told Card) (hidden []Column) {
 	return hidden
 }
 
-// Uncounted returns c for a file that does not say how many rows have each word. Any of them may be rare then.
+// Uncounted gives every category without a row count the count 0, so that Redacted treats it as rare.
 func (c Card) Uncounted() Card {
 	c.Columns = slices.Clone(c.Columns)
 	for i, column := range c.Columns {
@@ -84,7 +84,7 @@ func without(words []string, isRare func(string) bool) (kept []string) {
 	return kept
 }
 
-// RareWords returns the words of c that are not on its told card.
+// RareWords returns the categories and missing-value texts that Redacted removes from c.
 func (c Card) RareWords(least int) (rare []string) {
 	for _, column := range c.Columns {
 		isTold := func(word string) bool { return column.Uses == nil || column.Uses[word] >= max(least, LeastRows) }
@@ -93,7 +93,7 @@ func (c Card) RareWords(least int) (rare []string) {
 	return rare
 }
 
-// Cleaner returns a function that takes out of a text the words and numbers of c that are not on its told card.
+// Cleaner returns a function that masks, in a message, the categories and numbers of c that its redacted card withholds.
 func (c Card) Cleaner(told Card) func(string) string {
 	secrets := c.RareWords(told.Least)
 	for _, column := range c.HiddenRanges(told) {
@@ -115,16 +115,16 @@ func (c Card) Cleaner(told Card) func(string) string {
 		secrets[i] = regexp.QuoteMeta(strings.ToValidUTF8(secret, ""))
 	}
 	found, err := regexp.Compile(`(^|[^\pL\d])(?:` + strings.Join(secrets, "|") + `)($|[^\pL\d])`)
-	if err != nil { // there are too many
+	if err != nil { // too many secrets for one regexp: replace the whole message
 		return func(string) string { return "its model cannot answer this row" }
 	}
 	found.Longest()
-	return func(text string) string { // twice, since neighbours share the sign between them
+	return func(text string) string { // replace twice, because adjacent matches share a delimiter
 		return found.ReplaceAllString(found.ReplaceAllString(text, "$1...$2"), "$1...$2")
 	}
 }
 
-// Rounded returns c with the numbers of its told card. It keeps all words, but no count of rows.
+// Rounded returns c with its figures rounded for privacy and its per-column row counts removed. All categories stay.
 func (c Card) Rounded() Card {
 	c.Columns = slices.Clone(c.Columns)
 	for i, column := range c.Columns {
@@ -148,7 +148,8 @@ func (c Card) Rounded() Card {
 	return c
 }
 
-// rounded keeps two digits of the slope, and of the spread at a typical number. Base alone may be far from that.
+// rounded rounds the slope, and the bound at the typical target, to two digits. Rounding Base itself could shift the bound
+// a lot.
 func (s Spread) rounded(typical float64) Spread {
 	slope := twoDigits(s.Slope)
 	return Spread{Base: twoDigits(s.Base+s.Slope*typical) - slope*typical, Slope: slope, Least: twoDigits(s.Least)}
@@ -156,12 +157,12 @@ func (s Spread) rounded(typical float64) Spread {
 
 func twoDigits(x float64) float64 { return roundAt(x, exponent(x)-1, math.Round) }
 
-// rounded keeps two digits of the range: 17.3 to 92.8 becomes 17 to 93. A second time changes nothing.
+// rounded rounds the range outwards to two digits: 17.3 to 92.8 becomes 17 to 93. It is idempotent.
 func (c Column) rounded() Column {
-	if c.Min == c.Max && !c.Empty { // most rows have this value
+	if c.Min == c.Max && !c.Empty { // a value that most rows share is not private
 		return c
 	}
-	for range 3 { // a range that has grown beyond 100 has other digits
+	for range 3 { // repeat, because rounding can widen the range to the next power of ten
 		place := exponent(c.Max-c.Min) - 1
 		if c.Min == c.Max {
 			place = exponent(c.Max)
@@ -172,13 +173,13 @@ func (c Column) rounded() Column {
 	return c
 }
 
-// roundAt rounds x to a multiple of 10^place. Its first digit always stays, so it never gets to 0.
+// roundAt rounds x to a multiple of 10^power, but keeps at least one significant digit, so x never becomes 0.
 func roundAt(x float64, place int, round func(float64) float64) float64 {
 	place = max(min(place, exponent(x)), -300)
 	return table.Shift(round(table.Shift(x, -place)), place)
 }
 
-// exponent returns 2 for 100 to 999. Unlike math.Log10 it is exact, and the same on every processor.
+// exponent returns x's decimal exponent: 2 for 100 to 999. Unlike math.Log10 it is exact, and the same on every CPU.
 func exponent(x float64) int {
 	_, text, _ := strings.Cut(strconv.FormatFloat(x, 'e', 9, 64), "e")
 	n, _ := strconv.Atoi(text)

@@ -1,7 +1,7 @@
-// Package algorithms holds the kinds of model. Each learns from a table of numbers and categories, which
-// may have holes, to predict a label or a number. Names and files are the business of package train.
+// Package algorithms implements the built-in classifiers and regressors. They learn from numeric and categorical features,
+// which may have missing values. Column names and model files are handled by package train.
 //
-// To add a kind, write one file with a type that is a model, and add a line to the table kinds.
+// To add an algorithm (a "kind"), implement the model interface in a new file and add an entry to kinds.
 package algorithms
 
 import (
@@ -16,27 +16,26 @@ import (
 	"strings"
 )
 
-// Data is a table to learn from. What the model will predict is in Y and Labels, or in Numbers.
+// Data is a training set. The target is in Y and Labels for classification, or in Numbers for regression.
 type Data struct {
 	X       [][]float64 // one slice for each row; NaN is a missing value
-	Y       []int       // the label of each row, from 0; nil to learn numbers
-	Labels  int         // how many labels there are, two or more; 0 to learn numbers
-	Numbers []float64   // the number of each row; nil to learn labels
-	Choices []int       // for each column: 0 if it is a number, else in how many categories it falls (0, 1, 2, ...)
+	Y       []int       // label index of each row; nil for regression
+	Labels  int         // number of labels, two or more; 0 for regression
+	Numbers []float64   // target of each row; nil for classification
+	Choices []int       // number of categories of each column, coded 0, 1, 2, ...; 0 for a numeric column
 	Words   [][]string  // for each row, the words of its free texts; nil if the table has none
-	Units   []int32     // rows with the same number are held out together; nil if each stands alone. No kind reads it
-	Keys    []uint64    // rows with the least keys are held out first; nil: chance decides. No kind reads it
-	Looks   bool        // the rows are looks of pictures. No kind reads it
+	Units   []int32     // for splitting only: rows with the same id are held out together; nil if rows are independent
+	Keys    []uint64    // for splitting only: rows with the smallest keys are held out first; nil for a random split
+	Looks   bool        // the rows are picture embeddings; only callers use this
 
-	scale *scale // of Numbers, which Fit scales for the kinds
+	scale *scale // set by Fit, which standardises Numbers
 }
 
 // A Classifier is a fitted model. It is safe for use by several goroutines at once.
 // encoding/json writes it, and Load reads it.
 type Classifier interface {
-	// Predict returns the probability of each label, for each row. If the model learned numbers, it
-	// returns one value for each row instead: the number. words is as in Data.
-	// A category that was not in the training data counts as missing.
+	// Predict returns the probability of each label for each row or, for regression, one number per row. words has the
+	// words of each row's free text, or is nil. A category that was not in the training data counts as missing.
 	Predict(x [][]float64, words [][]string) [][]float64
 	// Size returns how many columns a row must have, and how many labels there are: 0 if the model
 	// predicts numbers.
@@ -46,12 +45,12 @@ type Classifier interface {
 // Options say how to fit. The zero value is good for most tables.
 type Options struct {
 	Seed   uint64             // the same seed and data give the same model, on any number of cores
-	Params map[string]float64 // with the names that scikit-learn uses; what is absent has its default
-	Most   int                // numbers in the file of the model: Fit soon fails if there would be more; 0 is no limit
+	Params map[string]float64 // hyperparameters by their scikit-learn names; missing ones get defaults
+	Most   int                // Fit fails early if the model would store more numbers than this; 0 is no limit
 	Plain  bool               // don't raise the probabilities of rare labels
-	Rows   int                // of a larger table, a kind that reads no words takes about so many; 0 is no limit
+	Rows   int                // subsample to about this many rows, unless the kind reads words; 0 is no limit
 
-	Progress func(part float64) // if not nil, boost tells it how much is done, from 0 to below 1
+	Progress func(part float64) // optional; boosting calls it with the fraction done, from 0 to below 1
 }
 
 // ErrTooLarge says that a model would not fit into a file.
@@ -60,7 +59,7 @@ var ErrTooLarge = errors.New("this model is too large for a file: fit it on fewe
 // A model is what each kind implements.
 type model interface {
 	Classifier
-	// fit learns from data that is in order. o.Params has a value for each parameter of the kind.
+	// fit trains the model on validated data. o.Params has a value for each parameter of the kind.
 	fit(ctx context.Context, d Data, o Options) error
 	// check reports what is wrong with a model that came from a file. Afterwards, Predict must be safe.
 	check() error
@@ -68,18 +67,18 @@ type model interface {
 
 type kind struct {
 	name     string
-	about    string // in a few words
-	aliases  string // what else people call it, as Name writes it
+	about    string // short description for users
+	aliases  string // other names, separated by spaces and normalised as in Name
 	empty    func() model
 	params   []param
-	words    bool // it reads Data.Words; for the others, package train makes columns of words
-	lendable bool // its file has none of the rows that it has learnt from
-	format   int  // of the first model files that could hold it
+	words    bool // the kind reads Data.Words; for other kinds, package train turns words into columns
+	lendable bool // the model file contains no training rows, so other members may get a copy
+	format   int  // oldest model file format that supports the kind
 }
 
 type param struct {
 	name             string
-	usual, low, high float64 // the usual value is 0 if it depends on the table
+	usual, low, high float64 // default and allowed range; the default is 0 if it depends on the data
 }
 
 var kinds = []kind{
@@ -122,7 +121,7 @@ var kinds = []kind{
 	},
 }
 
-// The most that a table or a file may have.
+// Size limits for training data and model files.
 const (
 	maxColumns = 50_000 // each category counts as one
 	maxLabels  = 1_000
@@ -137,7 +136,7 @@ func Kinds() []string {
 	return names
 }
 
-// About says what a kind is, and returns its parameters with their defaults. One that depends on the table is empty.
+// About returns a kind's description and its parameters' defaults. A default that depends on the data is "".
 func About(name string) (about string, defaults map[string]string) {
 	k, _ := find(name)
 	defaults = map[string]string{}
@@ -152,7 +151,7 @@ func About(name string) (about string, defaults map[string]string) {
 
 var notOfName = strings.NewReplacer("classifier", "", "regressor", "", "_", "", "-", "", " ", "")
 
-// Name returns the kind that people mean by rf or RandomForestClassifier. Other words stay as they are.
+// Name resolves an alias, such as rf or RandomForestClassifier, to its kind. An unknown word is returned unchanged.
 func Name(word string) string {
 	short := notOfName.Replace(strings.ToLower(word))
 	for _, k := range kinds {
@@ -163,7 +162,7 @@ func Name(word string) string {
 	return word
 }
 
-// KeepsRows reports whether rows that a kind has learnt from can be read from its file.
+// KeepsRows reports whether a kind's model file contains its training rows.
 func KeepsRows(name string) bool {
 	k, err := find(name)
 	return err == nil && !k.lendable
@@ -181,7 +180,7 @@ func ReadsWords(name string) bool {
 	return err == nil && k.words
 }
 
-// tooLarge reports whether a model with so many numbers has more than it may have.
+// tooLarge reports whether a model that stores this count of numbers exceeds the size limit.
 func (o Options) tooLarge(numbers int) bool { return o.Most > 0 && numbers > o.Most }
 
 // Fit fits a model of that kind.
@@ -215,7 +214,7 @@ func Fit(ctx context.Context, kind string, d Data, o Options) (Classifier, error
 	return m, nil
 }
 
-// Load reads a model that was written as JSON. It may come from a stranger.
+// Load decodes and validates a model from JSON, which may be untrusted.
 func Load(kind string, b []byte) (Classifier, error) {
 	k, err := find(kind)
 	if err != nil {
@@ -240,7 +239,7 @@ func find(name string) (kind, error) {
 	return kind{}, fmt.Errorf("there is no model of the kind %q; choose one of %s", name, strings.Join(Kinds(), ", "))
 }
 
-// fill adds the usual values to the given parameters.
+// fill validates the given parameters and adds defaults for the missing ones.
 func (k kind) fill(given map[string]float64) (map[string]float64, error) {
 	all := map[string]float64{}
 	names := make([]string, len(k.params))
@@ -283,7 +282,7 @@ func (d Data) check() error {
 		}
 	}
 	if d.Words != nil && len(d.Choices) == 0 {
-		return checkSize([]int{0}, max(1, d.Labels)) // the words are enough
+		return checkSize([]int{0}, max(1, d.Labels)) // data with only free text needs no columns
 	}
 	return checkSize(d.Choices, max(1, d.Labels))
 }

@@ -7,17 +7,16 @@ import (
 	"gonum.org/v1/gonum/mat"
 )
 
-// axes are the directions in which points differ most, as the columns of a matrix. The columns of a table often
-// say the same, so that a few axes have most of the distance between two points. They never have more than the
-// distance itself.
+// axes are principal components (PCA), stored as the columns of a matrix. Features are often correlated, so a few
+// components capture most of the distance between two points. The projected distance is a lower bound of the true one.
 type axes blas64.General
 
-// mainAxes finds the axes of many points, which are one after the other in x. There are none if they would not help.
+// mainAxes returns the principal components of the row-major points x, or none if they would not speed up a search.
 func mainAxes(x []float64, width int) axes {
 	const (
-		most   = 0.8  // of the squared distances
-		enough = 1000 // points to find the axes
-		wide   = 100  // columns; then so few points are not enough
+		most   = 0.8  // share of the variance that the components must explain
+		enough = 1000 // number of points sampled
+		wide   = 100  // with more columns than this, the sample is too small
 	)
 	if width > wide {
 		return axes{}
@@ -37,13 +36,13 @@ func mainAxes(x []float64, width int) axes {
 		part += spreads[n]
 	}
 	a := axes(vectors.RawMatrix())
-	if a.Cols = (n + 3) / 4 * 4; 3*a.Cols > 2*width { // four at a time are quickest
+	if a.Cols = (n + 3) / 4 * 4; 3*a.Cols > 2*width { // round up to a multiple of 4, which is fastest
 		return axes{}
 	}
 	return a
 }
 
-// along returns where points are along the axes. Without axes, they stay as they are.
+// along projects points onto the axes. Without axes, it returns x unchanged.
 func (a axes) along(x []float64) []float64 {
 	if a.Cols == 0 {
 		return x

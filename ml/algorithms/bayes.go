@@ -11,14 +11,13 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// bayes is naive Bayes: it counts how common each value and each word is with each label, and adds
-// up what this says. (That of golearn gives no probabilities, and shows what it learnt only in a
-// file on disk, which a container may not have.)
+// bayes is naive Bayes over binned values and words. golearn's version is not used because it gives no probabilities, and
+// exports a model only to a file, while a container may have no writable disk.
 type bayes struct {
 	Bins    bins                 `json:"bins"`
 	Start   []float64            `json:"start"`   // the score of each label before anything is known about a row
-	Columns [][][]float64        `json:"columns"` // what each bin of each column adds to the scores
-	Words   map[string][]float64 `json:"words"`   // what each word adds to them
+	Columns [][][]float64        `json:"columns"` // log likelihoods, indexed by column, bin and label
+	Words   map[string][]float64 `json:"words"`   // log odds of each word, per label
 }
 
 const (
@@ -42,11 +41,11 @@ func (m *bayes) fit(ctx context.Context, d Data, o Options) error {
 	return ctx.Err()
 }
 
-// countBins returns the logarithm of how common each bin is with each label.
+// countBins returns log P(bin | label), indexed by bin and label.
 func countBins(codes []uint8, d Data, bins int) [][]float64 {
 	out := make([][]float64, bins)
 	for b := range out {
-		out[b] = slices.Repeat([]float64{1}, d.Labels) // a value that was never seen with a label is still possible
+		out[b] = slices.Repeat([]float64{1}, d.Labels) // Laplace smoothing: an unseen value is still possible
 	}
 	known := slices.Repeat([]float64{float64(bins)}, d.Labels)
 	for i, b := range codes {
@@ -89,7 +88,7 @@ func (m *bayes) learnWords(d Data, rows []float64) {
 		for k, n := range m.Words[w] {
 			with, without := n+1, rows[k]-n+1
 			m.Words[w][k] = round(math.Log(with / without))
-			m.Start[k] += math.Log(without / (rows[k] + 2)) // as if no row had the word
+			m.Start[k] += math.Log(without / (rows[k] + 2)) // the initial score assumes that the word is absent
 		}
 	}
 }
@@ -120,7 +119,7 @@ func (m *bayes) Predict(x [][]float64, words [][]string) [][]float64 {
 				}
 			}
 		}
-		floats.Scale(1/math.Sqrt(hints), scores) // many hints say the same, so that their sum is far too sure
+		floats.Scale(1/math.Sqrt(hints), scores) // features are correlated, so the plain sum is overconfident
 		out[i] = softmax(nil, scores)
 	}
 	return out
@@ -129,7 +128,7 @@ func (m *bayes) Predict(x [][]float64, words [][]string) [][]float64 {
 func (m *bayes) check() error {
 	err := m.Bins.check(len(m.Start))
 	if len(m.Bins.Cuts) == 0 {
-		err = checkSize([]int{0}, len(m.Start)) // it knows only words
+		err = checkSize([]int{0}, len(m.Start)) // the model was fitted on free text only
 	}
 	if err != nil {
 		return err

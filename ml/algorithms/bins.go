@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// missing is the bin of missing values. The others are smaller.
+// missing is the bin of missing values. All other bins have lower numbers.
 const missing = 255
 
 // bins put each value into one of at most 255 bins with about the same number of rows, so that
@@ -18,7 +18,7 @@ type bins struct {
 }
 
 func newBins(d Data, most int) bins {
-	const enough = 30_000 // rows to find the cuts
+	const enough = 30_000 // sample size for finding the bin edges
 	b := bins{newPlaces(d), make([][]float64, len(d.Choices))}
 	few := limitRows(d, enough, rand.New(rand.NewPCG(0, 0)))
 	values := make([]float64, 0, len(few.X))

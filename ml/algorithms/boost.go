@@ -9,11 +9,11 @@ import (
 	"caucus/ml/internal/parallel"
 )
 
-// boost adds up small trees. Each learns what the ones before it got wrong.
+// boost is histogram-based gradient boosting: a sum of small trees, each fitted to the errors of the earlier ones.
 type boost struct {
 	Bins  bins      `json:"bins"`
-	Start []float64 `json:"start"` // the scores before the first tree; two labels have only one
-	Trees []tree    `json:"trees"` // one for each score in turn; a leaf has what it adds, in millionths
+	Start []float64 `json:"start"` // initial score per label; binary classification has a single score
+	Trees []tree    `json:"trees"` // each round has one tree per score; leaf values are in millionths
 
 	Number *scale `json:"number,omitempty"`
 	walker
@@ -21,9 +21,9 @@ type boost struct {
 
 const (
 	million      = 1e6
-	ridge        = 3    // keeps what a leaf adds small, and most so if it has few rows
-	leastHessian = 3    // in a leaf; less in a small table, which could have no leaves else
-	usualHessian = 0.25 // of a row whose label is hard to tell, and of each row if numbers are learned
+	ridge        = 3    // L2 regularisation: shrinks leaf values, especially with few rows
+	leastHessian = 3    // minimum hessian sum per leaf; lowered for small tables so that they can still split
+	usualHessian = 0.25 // hessian of a row with probability 0.5; used for every row in regression
 )
 
 func (m *boost) fit(ctx context.Context, d Data, o Options) error {
@@ -32,8 +32,8 @@ func (m *boost) fit(ctx context.Context, d Data, o Options) error {
 		m.Start = []float64{0}
 	}
 	g := newBoostGrower(m.Bins.columns(d.X), o.Params)
-	scores := slices.Repeat(m.Start, len(d.X)) // of all rows, one after the other
-	p := make([]float64, 0, len(d.Y)*d.Labels) // likewise
+	scores := slices.Repeat(m.Start, len(d.X)) // raw scores of all rows, row-major
+	p := make([]float64, 0, len(d.Y)*d.Labels) // predicted probabilities, row-major
 	// For each row, by how much its score is too low (the gradient of the log loss, or of the squared
 	// error), and how fast that changes with the score (the hessian).
 	rows := make([]sums, len(d.X))
@@ -69,7 +69,7 @@ func (m *boost) fit(ctx context.Context, d Data, o Options) error {
 	return nil
 }
 
-// logs returns the scores that belong to how common each label is.
+// logs converts label counts or weights to raw scores: their logarithms, or the log odds for two labels.
 func logs(shares []float64) []float64 {
 	scores := make([]float64, len(shares))
 	for k, s := range shares {
@@ -87,15 +87,15 @@ type boostRow struct {
 	row  int32
 }
 
-// boostGrower grows trees, one after the other in the same memory.
+// boostGrower grows the trees of a boosted model, and reuses its buffers between them.
 type boostGrower struct {
 	bins       [][]uint8
 	rate       float64
 	leaves     int
-	least      float64 // hessian of a leaf
-	unit       unit    // of the sums in rows
+	least      float64 // minimum hessian sum per leaf
+	unit       unit    // fixed-point scale of the gradients and hessians in rows
 	rows       []boostRow
-	right      []boostRow    // rows that go right, while others take their place
+	right      []boostRow    // scratch buffer of partition, for the rows that go right
 	histograms [][]histogram // for each leaf and column, the sums of each bin
 }
 
@@ -117,8 +117,7 @@ func newBoostGrower(bins [][]uint8, params map[string]float64) *boostGrower {
 	return g
 }
 
-// grow returns a tree, and tells add what it adds to each row. It always splits the
-// leaf that gains most.
+// grow builds a tree, always splitting the leaf with the highest gain. It calls add with each row's leaf value.
 func (g *boostGrower) grow(rows []sums, add func(row int32, value float64)) tree {
 	g.unit = newUnit(rows)
 	for i, s := range rows {
@@ -164,8 +163,8 @@ func (g *boostGrower) grow(rows []sums, add func(row int32, value float64)) tree
 	return t
 }
 
-// partition moves the rows that go left to the front, and returns how many they are. All keep their
-// order, so that the bins of a leaf are read from the first to the last.
+// partition moves the rows that go left to the front, and returns their count. It is stable, so that a leaf's bins are read
+// in memory order.
 func (g *boostGrower) partition(rows []boostRow, c choice) int {
 	var left [256]int // 1 if a bin goes left
 	for b := range left {
@@ -175,7 +174,7 @@ func (g *boostGrower) partition(rows []boostRow, c choice) int {
 	}
 	bins, n := g.bins[c.column], 0
 	for i, r := range rows {
-		rows[n], g.right[i-n] = r, r // the next row overwrites the wrong one of the two
+		rows[n], g.right[i-n] = r, r // write to both sides to avoid a branch; the wrong copy is overwritten later
 		n += left[bins[r.row]]
 	}
 	copy(rows[n:], g.right)
@@ -191,8 +190,8 @@ func (g *boostGrower) total(rows []boostRow) sums {
 	return g.unit.unpack(all)
 }
 
-// prepare fills the histogram of a leaf, takes it from that of its parent to get that of its larger
-// sibling, and finds the best cuts of both.
+// prepare builds the histogram of the small leaf and finds the best splits of both leaves. large, which may be nil, arrives
+// with the parent's histogram, and gets its own by subtracting the small one.
 func (g *boostGrower) prepare(small, large *boostLeaf) {
 	choices := make([][2]choice, len(g.bins))
 	each(len(g.bins), len(small.rows), func(j int) {
@@ -228,8 +227,8 @@ func (g *boostGrower) bestCut(column int, l *boostLeaf) choice {
 	return bestCut(int32(column), h[:missing], h[missing], l.sums, ridge, g.least)
 }
 
-// bestCut returns the best cut of a column, with missing values on either side. Each side must have
-// the least hessian.
+// bestCut returns the best split of a column, trying missing values on both sides. Each side needs a hessian sum of at
+// least minSum.
 func bestCut(column int32, h []sums, unknown, all sums, ridge, least float64) choice {
 	best := choice{}
 	none := all.gain(ridge) + 1e-6
@@ -242,14 +241,14 @@ func bestCut(column int32, h []sums, unknown, all sums, ridge, least float64) ch
 			if right.hessian < least {
 				break
 			}
-			// As one fraction, the gains need no division to be compared.
+			// Put both gains over a common denominator, to compare them without dividing.
 			l, r := left.hessian+ridge, right.hessian+ridge
 			sum := left.gradient*left.gradient*r + right.gradient*right.gradient*l
 			if sum > most*l*r && left.hessian >= least {
-				most = sum / (l * r) * (1 + 1e-12) // so that an empty bin behind it is not better
+				most = sum / (l * r) * (1 + 1e-12) // the margin keeps a following empty bin from winning the tie
 				best = choice{column, int32(b) + direction, most - none}
 				if unknown.hessian == 0 && left.hessian > right.hessian {
-					best.cut += missingLeft // to the side with more rows
+					best.cut += missingLeft // no missing values were seen: send future ones to the larger side
 				}
 			}
 		}

@@ -7,8 +7,8 @@ import (
 	"caucus/ml/algorithms"
 )
 
-// TestSmallBesideLarge has a table in which half of the numbers are 1000 or -1000, and nobody can tell which. The
-// others are 0.04. Their rows are so many that this is certain, though it is little beside 1000.
+// TestSmallBesideLarge checks that a small signal survives next to large noise. Half of the targets are randomly 1000 or
+// -1000. The rest are 0.04, with enough rows to learn that value.
 func TestSmallBesideLarge(t *testing.T) {
 	d := algorithms.Data{Choices: []int{0}}
 	for i := range 200_000 {

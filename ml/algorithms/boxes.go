@@ -10,7 +10,7 @@ import (
 // A box has training rows that are near each other. A search for the nearest rows skips it
 // if it is too far away.
 type box struct {
-	rows      []int32   // where each is in the table
+	rows      []int32   // indexes of the training rows
 	low, high []float64 // the smallest and largest value of each column
 	points    *packed
 }
@@ -23,7 +23,7 @@ type ranked struct {
 	row int
 }
 
-// compare puts the smallest number first, and of two that are the same the first row.
+// compare orders by the sort key, and breaks ties by row index.
 func (r ranked) compare(s ranked) int {
 	if r.by != s.by {
 		return cmp.Compare(r.by, s.by)
@@ -31,10 +31,10 @@ func (r ranked) compare(s ranked) int {
 	return r.row - s.row
 }
 
-// of returns the point of the row.
+// of returns the row's coordinates in the row-major matrix x.
 func (r ranked) of(x []float64, width int) []float64 { return x[r.row*width : (r.row+1)*width] }
 
-// newBoxes puts points into boxes. Near ones come into the same box.
+// newBoxes partitions points into boxes of nearby points, like the leaves of a k-d tree.
 func newBoxes(x []float64, width int, squares bool) []box {
 	rows := make([]ranked, len(x)/width)
 	for i := range rows {

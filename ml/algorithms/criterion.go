@@ -8,28 +8,28 @@ import (
 
 // A criterion says where a forest should cut a node, and what is in a leaf.
 type criterion interface {
-	// leaf makes a leaf for samples, and reports how many rows they are, and whether all are alike.
+	// leaf returns a leaf for samples, their row count, and whether they all have the same target.
 	leaf(samples []sample) (n node, rows int, alike bool)
-	// try looks for a better cut of the samples that leaf saw last. codes are the bins of the column.
+	// try updates best if column splits the samples better. Call leaf on them first. codes has each row's bin.
 	try(column int32, codes []uint8, samples []sample, best *choice)
 }
 
-// A sample is a row that was drawn, and how often.
+// A sample is a row of a bootstrap sample, with the number of times it was drawn.
 type sample struct {
 	row   int32
 	label uint16
 	times uint16
 }
 
-// gini is the criterion for labels. The best cut has the purest sides: there, the sum of the squared
-// rows of each label, divided by all rows of the side, is largest.
+// gini is the Gini impurity criterion for classification. The best split maximises the sum of squared label counts divided
+// by the row count, added over both sides.
 type gini struct {
 	minLeaf int
 	random  *rand.Rand
 	rows    int
-	total   []int     // the rows of each label in the node
-	left    []int     // those that go left
-	counts  []int     // those in each bin of the column that is looked at; all 0 in between
+	total   []int     // rows per label in the node
+	left    []int     // rows per label on the left side of the split
+	counts  []int     // rows per bin and label of the current column; zero between calls of try
 	used    [4]uint64 // a bit for each bin that has rows
 }
 
@@ -37,8 +37,8 @@ func newGini(labels, minLeaf int, random *rand.Rand) *gini {
 	return &gini{minLeaf: minLeaf, random: random, total: make([]int, labels), left: make([]int, labels), counts: make([]int, 256*labels)}
 }
 
-// leaf makes a leaf whose numbers are -1 minus the second most common label, the most common one,
-// and the share of that. Most leaves have so few rows that there is no third.
+// leaf returns a leaf encoded as {-1 - second most common label, most common label, share of the most common label}. Most
+// leaves are too small to have a third label.
 func (g *gini) leaf(samples []sample) (n node, rows int, alike bool) {
 	clear(g.total)
 	g.rows = 0
@@ -104,13 +104,13 @@ func (g *gini) try(column int32, codes []uint8, samples []sample, best *choice) 
 	g.used = [4]uint64{}
 }
 
-// squaredError is the criterion for numbers.
+// squaredError is the split criterion for regression.
 type squaredError struct {
 	minLeaf int
-	numbers []float64 // of all rows
-	sums    sums      // of the node
-	bins    [256]sums // of the column that is looked at; all 0 in between
-	filled  []sums    // those of them that have rows
+	numbers []float64 // target of each training row
+	sums    sums      // target sum and row count of the current node
+	bins    [256]sums // sums per bin of the current column; zero between calls of try
+	filled  []sums    // the non-empty entries of bins
 }
 
 // leaf makes a leaf with the mean of the numbers, in millionths.
@@ -124,13 +124,13 @@ func (e *squaredError) leaf(samples []sample) (n node, rows int, alike bool) {
 }
 
 func (e *squaredError) try(column int32, codes []uint8, samples []sample, best *choice) {
-	used := [4]uint64{1} // a bit for each bin; a cut behind the first one can set missing values apart
+	used := [4]uint64{1} // bit set of bins; bin 0 is always in it, so that a split can isolate missing values
 	for _, s := range samples {
 		bin := codes[s.row]
 		used[bin>>6] |= 1 << (bin & 63)
 		e.bins[bin].add(e.of(s))
 	}
-	var names [256]uint8 // the bin of each of e.filled
+	var names [256]uint8 // bin number of each entry of e.filled
 	unknown := e.bins[missing]
 	e.filled = e.filled[:0]
 	for word, set := range used { // most nodes have few rows, and so most bins are empty
@@ -149,7 +149,7 @@ func (e *squaredError) try(column int32, codes []uint8, samples []sample, best *
 	}
 }
 
-// of returns a sample as boosting sees it: the gain of a cut is the same.
+// of expresses a sample as gradient and hessian, so that the forest can reuse boosting's split search.
 func (e *squaredError) of(s sample) sums {
 	return sums{float64(s.times) * e.numbers[s.row], float64(s.times)}
 }

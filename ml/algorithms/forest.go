@@ -15,13 +15,13 @@ import (
 // may choose only among a few random columns. The answer is the mean of the trees.
 type forest struct {
 	Bins    bins      `json:"bins"`
-	Weights []float64 `json:"weights"` // of each label; above 1 if it is rare
+	Weights []float64 `json:"weights"` // class weights; above 1 for rare labels
 	Trees   []tree    `json:"trees"`
 	Number  *scale    `json:"number,omitempty"`
 	walker
 }
 
-// full is the share of the most common label in a leaf where all rows have it.
+// full represents 100 % in the fixed-point label share of a leaf.
 const full = 10_000
 
 func (m *forest) fit(ctx context.Context, d Data, o Options) error {
@@ -32,7 +32,7 @@ func (m *forest) fit(ctx context.Context, d Data, o Options) error {
 		return m.grow(ctx, d, codes, minLeaf, o)
 	}
 	minLeaf = max(2, len(d.X)/100_000) // with more rows, smaller leaves make the trees large, and not better
-	d.X = nil                          // it can leave the memory
+	d.X = nil                          // only the binned copy is needed now, so let X be collected
 	for {
 		err := m.grow(ctx, d, codes, minLeaf, o)
 		if !errors.Is(err, ErrTooLarge) || minLeaf > 100 {
@@ -60,8 +60,8 @@ func (m *forest) grow(ctx context.Context, d Data, codes [][]uint8, minLeaf int,
 				grower.few = int(math.Sqrt(float64(len(codes))))
 				grower.criterion = newGini(d.Labels, minLeaf, random)
 			}
-			m.Trees[i] = slices.Clone(grower.grow(drawSamples(d, random))) // without room to grow
-			// The others are about as large.
+			m.Trees[i] = slices.Clone(grower.grow(drawSamples(d, random))) // Clone drops the spare capacity
+			// Estimate the size of the forest from this tree.
 			if o.tooLarge(len(m.Trees) * len(m.Trees[i]) * len(node{})) {
 				return ErrTooLarge
 			}
@@ -73,13 +73,13 @@ func (m *forest) grow(ctx context.Context, d Data, codes [][]uint8, minLeaf int,
 
 // forestGrower grows one tree.
 type forestGrower struct {
-	bins      [][]uint8 // by column
+	bins      [][]uint8 // binned features, indexed by column and row
 	minLeaf   int
 	maxDepth  int // 0: no limit
 	few       int // how many columns a node may choose from
 	random    *rand.Rand
 	criterion criterion
-	order     []int32 // the columns, shuffled a bit further for each node
+	order     []int32 // column indexes, partly reshuffled at each node
 }
 
 func (g *forestGrower) grow(samples []sample) tree {
@@ -109,7 +109,7 @@ func (g *forestGrower) grow(samples []sample) tree {
 	return t
 }
 
-// choose tries a few random columns, and more if these are the same in all rows.
+// choose returns the best split among maxFeatures random columns. It tries more columns if none of them can be split.
 func (g *forestGrower) choose(samples []sample) choice {
 	best := choice{}
 	for i := range g.order {
@@ -123,7 +123,7 @@ func (g *forestGrower) choose(samples []sample) choice {
 	return best
 }
 
-// drawSamples draws as many rows as there are; each can be drawn several times.
+// drawSamples draws a bootstrap sample: as many rows as d has, with replacement.
 func drawSamples(d Data, random *rand.Rand) []sample {
 	times := make([]uint16, len(d.Y)+len(d.Numbers))
 	for range times {

@@ -2,7 +2,7 @@ package algorithms
 
 import "math"
 
-// sums are those of the gradients and hessians of some rows.
+// sums holds the total gradient and hessian of a set of rows.
 type sums struct {
 	gradient, hessian float64
 }
@@ -17,17 +17,17 @@ func (s sums) minus(t sums) sums { return sums{s.gradient - t.gradient, s.hessia
 // value is what a leaf should add to the scores of these rows.
 func (s sums) value(ridge float64) float64 { return s.gradient / (s.hessian + ridge) }
 
-// gain is how much better the scores get by that.
+// gain measures how much the loss falls if these rows form a leaf.
 func (s sums) gain(ridge float64) float64 { return s.gradient * s.value(ridge) }
 
-// pair is sums as whole numbers in one: the gradient in the upper 32 bits, the hessian in the lower ones.
-// So one addition adds both.
+// pair packs sums into one fixed-point integer: the gradient in the upper 32 bits, the hessian in the lower 32. One
+// addition then adds both.
 type pair int64
 
-// unit says what 1 stands for in a pair.
+// unit is the fixed-point scale of packedSums: the gradient and the hessian that the integer 1 stands for.
 type unit sums
 
-// newUnit returns the smallest unit with which the sums of all rows still fit into a pair.
+// newUnit returns the finest scale at which the total of all rows still fits into packedSums.
 func newUnit(rows []sums) unit {
 	all := sums{1e-30, 1e-30} // not 0, because pack divides by it
 	for _, r := range rows {
@@ -36,8 +36,8 @@ func newUnit(rows []sums) unit {
 	return unit{all.gradient / (1 << 30), all.hessian / (1 << 30)}
 }
 
-// pack makes whole numbers of the sums of row i. Some rows are rounded up and some down, so that many small values
-// together still have the right sum.
+// pack converts the sums of row i to fixed point. The rounding is dithered by i, so that many small values still add up
+// correctly.
 func (u unit) pack(i int, s sums) pair {
 	at := float64(i) * math.Phi
 	up := at - math.Floor(at) // spread evenly from 0 to 1

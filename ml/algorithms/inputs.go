@@ -10,13 +10,13 @@ import (
 	"gonum.org/v1/gonum/stat"
 )
 
-// inputs turn a row into what a linear model weighs. The first input is always 1. Then come those of each column.
+// inputs expand a row into the features of a linear model: a constant 1 for the intercept, then each column's features.
 type inputs []columnInputs
 
-// columnInputs are one input for each category or for each ramp, and a last one that says that the value is missing.
+// columnInputs describes a column's features: one per category or per ramp, then a missing-value indicator.
 type columnInputs struct {
 	Shares []float64 `json:"shares,omitempty"` // how common each category is
-	Ramps  []ramp    `json:"ramps,omitempty"`  // of a number: the first has its whole range, the others let the line bend
+	Ramps  []ramp    `json:"ramps,omitempty"`  // for a numeric column: one over the whole range, then one per spline segment
 }
 
 // A ramp is a number, clipped to a range and then standardised.
@@ -27,7 +27,7 @@ type ramp struct {
 	Scale float64 `json:"scale"`
 }
 
-// An input has a place among all inputs. Those that are 0 need not be listed.
+// An input is one entry of a sparse feature vector.
 type input struct {
 	place int32
 	value float32
@@ -55,7 +55,7 @@ func newInputs(d Data, bends int) inputs {
 	return in
 }
 
-// newRamps returns the ramps of a column, with about as many values between each two bends. It sorts the values.
+// newRamps returns a piecewise linear basis for a column, with knots at quantiles. It sorts values in place.
 func newRamps(values []float64, bends int) []ramp {
 	slices.Sort(values)
 	if len(values) == 0 || values[0] == values[len(values)-1] {
@@ -81,7 +81,7 @@ func newRamp(values []float64, low, high float64) ramp {
 		atEnds = atEnds && (v == low || v == high)
 	}
 	mean, deviation := stat.PopMeanStdDev(clipped, nil)
-	if atEnds { // yes or no: a rare yes must not weigh more than a category would
+	if atEnds { // binary column: scale it like a one-hot category, so that a rare value is not inflated
 		deviation = (high - low) / math.Sqrt2
 	}
 	return ramp{low, high, mean, 1 / max(deviation, 1e-100)}
@@ -108,7 +108,7 @@ func (in inputs) of(out []input, row []float64) []input {
 			add(at+int(v), 1)
 		case len(c.Shares) > 0 || math.IsNaN(v):
 			for k, share := range c.Shares {
-				if share > 0.05 { // rare ones hardly move the mean, and they can be many
+				if share > 0.05 { // skip rare categories: they can be many, and hardly move the mean
 					add(at+k, share)
 				}
 			}
@@ -125,7 +125,7 @@ func (in inputs) of(out []input, row []float64) []input {
 
 func (r ramp) of(v float64) float64 { return (max(r.Low, min(v, r.High)) - r.Mean) * r.Scale }
 
-// bends reports for each input whether it lets a line bend.
+// bends reports for each input whether it is a spline segment rather than a plain linear term.
 func (in inputs) bends() []bool {
 	bends := []bool{false}
 	for _, c := range in {
@@ -136,7 +136,7 @@ func (in inputs) bends() []bool {
 	return bends
 }
 
-// UnmarshalJSON refuses more inputs than any table has, before they take memory.
+// UnmarshalJSON rejects an implausibly long list of inputs before allocating it.
 func (in *inputs) UnmarshalJSON(b []byte) error {
 	if bytes.Count(b, []byte(",")) > 2*million {
 		return ErrTooLarge

@@ -15,10 +15,10 @@ type knn struct {
 	Points    points    `json:"points"`
 	Labels    int       `json:"labels"`
 	Neighbors int       `json:"neighbors"`
-	X         []float64 `json:"x"` // the training rows as points, one after the other
+	X         []float64 `json:"x"` // the standardised training rows, row-major
 	Y         []int     `json:"y"`
 	Number    *scale    `json:"number,omitempty"`
-	Numbers   []float64 `json:"numbers,omitempty"` // instead of Y
+	Numbers   []float64 `json:"numbers,omitempty"` // regression targets, used instead of Y
 
 	finder *finder
 }
@@ -42,7 +42,7 @@ func (m *knn) Predict(x [][]float64, _ [][]string) [][]float64 {
 	x = m.Places.of(x)
 	points, width := m.Points.of(x), m.Points.width()
 	for i, v := range points {
-		points[i] = max(-1e100, min(v, 1e100)) // so that a strange row cannot lead to infinite sums
+		points[i] = max(-1e100, min(v, 1e100)) // clip, so that extreme values cannot overflow
 	}
 	for i, row := range x {
 		for _, j := range m.Points.missing(row) {

@@ -5,9 +5,8 @@ import (
 	"slices"
 )
 
-// Some kinds have a score for each label, and the most likely label has the highest. Two labels
-// need only one score: that of the second label. A number has one score, too.
-
+// scoreCount returns how many raw scores a model computes per row: one per label, but only one for binary classification
+// (the second label's) and for regression.
 func scoreCount(labels int) int {
 	if labels == 2 {
 		return 1
@@ -23,7 +22,7 @@ func scoreLabel(score, labels int) int {
 	return score
 }
 
-// softmax appends the probabilities that belong to scores to p.
+// softmax converts scores to probabilities and appends them to p. A single score is the log odds of two labels.
 func softmax(p, scores []float64) []float64 {
 	if len(scores) == 1 {
 		second := 1 / (1 + math.Exp(-scores[0]))
@@ -40,7 +39,7 @@ func softmax(p, scores []float64) []float64 {
 	return p
 }
 
-// Label returns the label of a row; 0 if numbers are learned.
+// Label returns the label index of a row, or 0 for regression.
 func (d Data) Label(row int) int {
 	if d.Numbers != nil {
 		return 0

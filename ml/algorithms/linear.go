@@ -7,13 +7,13 @@ import (
 	"slices"
 )
 
-// linear is logistic regression for labels, and ridge regression for a number. It clips each value, and the number
-// that it answers, to the range that it has learnt from. Else it would run away on the rows of others.
+// linear is logistic regression for labels, and ridge regression for a number. It clips features and predictions to the
+// training range, so that it does not extrapolate wildly on other members' rows.
 type linear struct {
 	Inputs  inputs      `json:"inputs"`
 	Weights [][]float64 `json:"weights"` // for each score, the weight of each input
 	Number  *scale      `json:"number,omitempty"`
-	Range   [2]float64  `json:"range,omitzero"` // of the number, on its scale
+	Range   [2]float64  `json:"range,omitzero"` // minimum and maximum of the standardised target
 }
 
 func (m *linear) fit(ctx context.Context, d Data, o Options) error {
@@ -40,7 +40,7 @@ func (m *linear) fit(ctx context.Context, d Data, o Options) error {
 	return nil
 }
 
-// weigh returns the score of a row.
+// weigh returns the dot product of weights and a sparse row.
 func weigh(weights []float64, row []input) (score float64) {
 	for _, in := range row {
 		score += weights[in.place] * float64(in.value)

@@ -11,14 +11,14 @@ import (
 
 // A finder finds the nearest training rows.
 type finder struct {
-	x     []float64 // the points of the rows, one after the other
+	x     []float64 // the training points, row-major
 	width int
-	quick []box        // for points without missing values
-	all   func() []box // for the others; many tables have none
-	axes  axes         // of the quick boxes; none if they have the columns of the table
+	quick []box        // index for queries without missing values
+	all   func() []box // index for queries with missing values, built on first use
+	axes  axes         // projection used by quick; empty if the points are not projected
 }
 
-const narrow = 16 // columns; then a search skips most boxes
+const narrow = 16 // with fewer columns, a search skips most boxes even without PCA
 
 func newFinder(x []float64, width int) *finder {
 	f := &finder{x: x, width: width, all: sync.OnceValue(func() []box { return newBoxes(x, width, true) })}
@@ -29,12 +29,12 @@ func newFinder(x []float64, width int) *finder {
 	return f
 }
 
-// search looks for the nearest rows of a point.
+// search is the state of one nearest-neighbour query.
 type search struct {
 	point   []float64 // NaN is a missing value
-	missing []int     // these columns don't count
-	near    []ranked  // by their squared distance
-	at      []float64 // the point as the boxes have it: in all columns, or along the axes
+	missing []int     // columns left out of the distance
+	near    []ranked  // the best neighbours so far, sorted by squared distance
+	at      []float64 // the point in the boxes' coordinates, which may be projected
 }
 
 // find returns the nearest rows of each point, and their squared distances. NaN is a missing value.
@@ -68,7 +68,7 @@ func (f *finder) find(points []float64, neighbors int) [][]ranked {
 // run looks for the nearest rows of all searches.
 func (f *finder) run(searches []*search, boxes []box) {
 	work := make([]float64, 3*f.width+1+boxRows)
-	home := make([]int, len(searches)) // the nearest box
+	home := make([]int, len(searches)) // index of the nearest box for each search
 	for i, s := range searches {
 		nearest := math.Inf(1)
 		for b := range boxes {
@@ -87,10 +87,10 @@ func (f *finder) run(searches []*search, boxes []box) {
 	}
 }
 
-// reach returns how far away a point may be, squared, if its row is one of the nearest. Sums are rounded.
+// reach returns the squared distance of the worst neighbour so far, plus a margin for rounding errors.
 func (s *search) reach() float64 { return s.near[len(s.near)-1].by * (1 + 1e-9) }
 
-// look looks for near rows in a box. work is memory that it may use.
+// look updates s with any nearer rows in box b. work is scratch space.
 func (f *finder) look(s *search, b *box, work []float64) {
 	apart, work := work[:f.width], work[f.width:]
 	b.points.near(s.at, work, s.reach, func(i int) bool {
@@ -108,7 +108,7 @@ func (f *finder) look(s *search, b *box, work []float64) {
 	})
 }
 
-// keep adds r to the nearest, and drops the last.
+// keep inserts r into the sorted neighbours, and drops the farthest.
 func (s *search) keep(r ranked) {
 	i, _ := slices.BinarySearchFunc(s.near, r, ranked.compare)
 	copy(s.near[i+1:], s.near[i:])

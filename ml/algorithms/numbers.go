@@ -7,15 +7,14 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// scale says in which unit a model predicts numbers. The kinds learn from numbers whose mean is 0 and
-// whose standard deviation is 1, so that they need not care about units. A model of labels has no
-// scale: it is nil.
+// scale standardises regression targets to mean 0 and standard deviation 1, so that the algorithms need not care about
+// units. It is nil for classification.
 type scale struct {
 	Mean      float64 `json:"mean"`
 	Deviation float64 `json:"deviation"`
 }
 
-// scaleNumbers returns the scale of the numbers to learn, and the numbers on that scale.
+// scaleNumbers standardises regression targets, and returns their scale with the result.
 func scaleNumbers(numbers []float64) (*scale, []float64, error) {
 	n := float64(len(numbers))
 	s := &scale{Mean: floats.Sum(numbers) / n}
@@ -33,7 +32,7 @@ func scaleNumbers(numbers []float64) (*scale, []float64, error) {
 	return s, scaled, nil
 }
 
-// answer turns the scores of a row into what Predict returns for it.
+// answer converts a row's raw scores to probabilities or, for regression, to a number in the target's unit.
 func (s *scale) answer(scores []float64) []float64 {
 	if s == nil {
 		return softmax(nil, scores)

@@ -8,7 +8,7 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// packed has points in a form that tells quickly which of them may be near another one.
+// packed stores quantised points, as a fast filter for the candidates of a nearest-neighbour search.
 //
 // |a-b|² = |a|² + |b|² - 2ab. So if a has one more column with |a|², and b has a constant there, the scalar
 // product alone tells how near they are. All values are rounded to whole numbers, so small that a product fits
@@ -16,12 +16,12 @@ import (
 // multiplication does the work of three.
 type packed struct {
 	points  int
-	middle  []float64      // where 0 is
-	radius  float64        // no point is further away from there
-	bits    int            // that each point has in a number: 18 if three share it, 27 if two do, or 54
-	unit    float64        // the value of 1
-	off     float64        // how far rounding moves a point at most, in units
-	numbers blas64.General // point i is in row i%Rows, i/Rows*bits from the right
+	middle  []float64      // centroid of the points, used as the origin
+	radius  float64        // largest distance of a point from the centroid
+	bits    int            // bits per point in a float64: 18 if three points share it, 27 if two do, or 54
+	unit    float64        // quantisation step
+	off     float64        // largest rounding error of a point, in quantisation steps
+	numbers blas64.General // point i is in row i%Rows, shifted left by i/Rows*bits
 }
 
 // newPacked packs some rows of x. squares also stores the square of each value: without them, the points given to near
@@ -37,9 +37,9 @@ func newPacked(x []float64, width int, rows []ranked, squares bool) *packed {
 		p.radius = max(p.radius, far)
 		usual += far * far / float64(len(rows))
 	}
-	if ratio := p.radius / math.Sqrt(usual); ratio > 12 { // one point is far away: the others need smaller units
+	if ratio := p.radius / math.Sqrt(usual); ratio > 12 { // an outlier widens the range, so more precision is needed
 		p.bits = 54
-	} else if ratio > 4 || width > 300 { // each column adds to how far rounding moves a point
+	} else if ratio > 4 || width > 300 { // the rounding error grows with the number of columns
 		p.bits = 27
 	}
 	point, length := make([]float64, width+1), 1.12*p.radius
@@ -62,11 +62,11 @@ func newPacked(x []float64, width int, rows []ranked, squares bool) *packed {
 	return p
 }
 
-// most returns how long a point may be in units: the product of two must leave two bits free.
+// most returns the maximum norm of a quantised point. The dot product of two points must leave two bits free.
 func (p *packed) most() float64 { return math.Floor(math.Sqrt(math.Ldexp(1, p.bits-2))) - 1 }
 
-// round makes whole numbers of a point that has at most this length. It returns the unit, and by how many units
-// it moves the point.
+// round quantises, in place, a point whose norm is at most length. It returns the step size, and the rounding error in
+// steps.
 func (p *packed) round(point []float64, length float64) (unit, off float64) {
 	units := (p.most() - math.Sqrt(float64(len(point)))/2) / length
 	for j, v := range point {
@@ -76,8 +76,8 @@ func (p *packed) round(point []float64, length float64) (unit, off float64) {
 	return 1 / units, math.Sqrt(off)
 }
 
-// near calls try for each point that may be within reach of another one, in which NaN is a missing value. reach
-// is squared, and may be less after try returned true. work is memory that it may use.
+// near calls try for each stored point whose squared distance from point may be at most reach(). reach may shrink whenever
+// try returns true. NaN in point is a missing value, and work is scratch space.
 func (p *packed) near(point, work []float64, reach func() float64, try func(i int) bool) {
 	width := len(point)
 	from, products := work[:p.numbers.Cols], work[p.numbers.Cols:][:p.numbers.Rows]
@@ -94,13 +94,13 @@ func (p *packed) near(point, work []float64, reach func() float64, try func(i in
 	unit, off := p.round(from, floats.Norm(from, 2))
 	blas64.Gemv(blas.NoTrans, 1, p.numbers, blas64.Vector{Inc: 1, Data: from}, 0, blas64.Vector{Inc: 1, Data: products})
 
-	ones := int64(0) // at the end of the bits of each product
+	ones := int64(0) // has the lowest bit of each packed product set
 	for shift := 0; shift < 54; shift += p.bits {
 		ones |= 1 << shift
 	}
 	first, largest := int64(1)<<(p.bits-1), p.most()*p.most()
-	lift := func() int64 { // what to add to the products, so that those of near points have their highest bit
-		least := (far*(1-1e-9)-reach())/2/(p.unit*unit) - p.most()*(p.off+off) - 1 // less, because all was rounded
+	lift := func() int64 { // returns the offset that sets the top bit of every product within reach
+		least := (far*(1-1e-9)-reach())/2/(p.unit*unit) - p.most()*(p.off+off) - 1 // with a margin for rounding
 		return (first - int64(max(-largest, min(least, largest+1)))) * ones
 	}
 	add := lift()

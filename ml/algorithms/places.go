@@ -5,10 +5,9 @@ import (
 	"slices"
 )
 
-// places puts the categories of each column on a line, so that a model can treat them as
-// numbers: the more often a category has a certain label, the further right it is. If the model learns
-// numbers, it is further right the higher they are.
-type places [][]float64 // for each column, the number of each category; null if it has none
+// places is a target encoding, which lets a model treat categories as numbers. Each category is replaced by the share of
+// its rows that have one chosen label or, for regression, by its mean target.
+type places [][]float64 // indexed by column and category; nil for a numeric column
 
 func newPlaces(d Data) places {
 	p := make(places, len(d.Choices))
@@ -23,9 +22,9 @@ func newPlaces(d Data) places {
 // placeCategories returns the share that one label has in each category, or the mean number. It
 // takes the label whose share differs most from category to category.
 func placeCategories(d Data, column int) []float64 {
-	const prior = 10 // rows; it keeps rare categories near the mean
+	const prior = 10 // smoothing, in rows: pulls rare categories towards the mean
 	rows := make([]float64, d.Choices[column])
-	counts := grid[float64](max(1, d.Labels), len(rows)) // of each label in each category, or the sums of the numbers
+	counts := grid[float64](max(1, d.Labels), len(rows)) // rows per label and category, or target sums for regression
 	known := 0.0
 	for i, row := range d.X {
 		if v := row[column]; v >= 0 && v < float64(len(rows)) {
@@ -57,7 +56,7 @@ func placeCategories(d Data, column int) []float64 {
 	return best
 }
 
-// value returns v, or its place if it is a category. A category that is not known is missing.
+// value returns the encoding of category v, or NaN if it is unseen. In a numeric column it returns v.
 func (p places) value(column int, v float64) float64 {
 	if p[column] == nil {
 		return v
@@ -68,7 +67,7 @@ func (p places) value(column int, v float64) float64 {
 	return math.NaN()
 }
 
-// of returns the rows without categories.
+// of returns the rows with each category replaced by its encoding.
 func (p places) of(x [][]float64) [][]float64 {
 	if !slices.ContainsFunc(p, func(numbers []float64) bool { return numbers != nil }) {
 		return x

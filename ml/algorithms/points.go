@@ -2,9 +2,8 @@ package algorithms
 
 import "math"
 
-// points turns rows into points, so that rows that are alike are near each other. A number is
-// standardised, and the mean if it is missing. A category is one-hot: it gets a coordinate for
-// each choice, of which one is 1.
+// points turns rows into vectors for computing distances. Numbers are standardised, with the mean imputed for missing ones.
+// Categories are one-hot encoded.
 type points struct {
 	Choices []int     `json:"choices"`
 	Mean    []float64 `json:"mean"`
@@ -52,7 +51,7 @@ func (p points) missing(row []float64) (missing []int) {
 	return missing
 }
 
-// of returns the points of all rows, one after the other.
+// of returns the vectors of all rows as a row-major matrix.
 func (p points) of(x [][]float64) []float64 {
 	width := p.width()
 	out := make([]float64, len(x)*width)

@@ -10,26 +10,26 @@ import (
 	"gonum.org/v1/gonum/optimize"
 )
 
-// regression finds the weights of a linear model. Each input has a prior: how large the square of its weight is
-// expected to be. The smaller that is, the more the weight is drawn to 0.
+// regression fits the weights of a linear model. Each weight has a Gaussian prior: the smaller its variance, the more the
+// weight shrinks towards 0.
 //
-// The priors are learnt from the rows, too, so that columns that tell nothing fade. That needs no held-out rows:
-// it is MacKay's method of the evidence, as in BayesianRidge and ARDRegression of scikit-learn.
+// The variances are learnt too, so that uninformative columns fade. That needs no held-out rows: it is MacKay's evidence
+// maximisation, as in scikit-learn's BayesianRidge and ARDRegression.
 type regression struct {
 	data     Data
 	rows     [][]input
 	width    int
-	bends    []bool    // for each input
-	priors   []float64 // likewise
-	weights  []float64 // those of the first score, then those of the next
-	noise    float64   // the variance of the errors, if numbers are learnt
-	hessians []float64 // for each row, how much it tells about the weights; little if its label is clear
+	bends    []bool    // whether each input is a spline segment
+	priors   []float64 // prior variance of each input's weight
+	weights  []float64 // row-major, indexed by score and input
+	noise    float64   // residual variance, for regression
+	hessians []float64 // second derivative of each row's loss; small if its prediction is confident
 }
 
 func newRegression(d Data, in inputs) *regression {
 	r := &regression{data: d, width: in.width(), bends: in.bends(), noise: 1, hessians: make([]float64, len(d.X))}
 	r.priors, r.weights = make([]float64, r.width), make([]float64, r.width*scoreCount(d.Labels))
-	r.priors[0] = 25 // the constant is nearly free, but stays finite for a label without rows
+	r.priors[0] = 25 // a weak prior for the intercept, which keeps it finite for a label without rows
 	var row []input
 	for _, x := range d.X {
 		row = in.of(row[:0], x)
@@ -38,7 +38,7 @@ func newRegression(d Data, in inputs) *regression {
 	return r
 }
 
-// fit finds the weights. If prior is not 0, all inputs keep that one.
+// fit finds the weights. A non-zero prior fixes the prior variance of all inputs; 0 learns it from the data.
 func (r *regression) fit(ctx context.Context, prior float64) error {
 	for j := 1; j < r.width; j++ {
 		if r.priors[j] = prior; prior == 0 {
@@ -48,7 +48,8 @@ func (r *regression) fit(ctx context.Context, prior float64) error {
 	if err := r.solve(ctx); err != nil || prior > 0 {
 		return err
 	}
-	// Two rounds, and more only while the errors fall quickly. Else the priors would follow the luck of a small table.
+	// Run two rounds, and more only while the error falls quickly. Further rounds would overfit the priors on a small
+	// table.
 	for round, before := 0, 0.0; round < 2 || r.noise < 0.75*before; round++ {
 		before = r.noise
 		r.learnPriors()
@@ -59,7 +60,7 @@ func (r *regression) fit(ctx context.Context, prior float64) error {
 	return nil
 }
 
-// usualPrior is what suits most tables: their lines are nearly straight.
+// usualPrior returns the initial prior variance. It is small for spline segments, since most effects are nearly linear.
 func (r *regression) usualPrior(bend bool) float64 {
 	prior := 0.3
 	if r.data.Numbers != nil {
@@ -80,11 +81,11 @@ func (r *regression) solve(ctx context.Context) error {
 			floats.MulTo(r.weights, x, units)
 			return r.loss(gradient)
 		},
-		Grad:   func(to, _ []float64) { floats.MulTo(to, gradient, units) }, // it is asked right after Func, at the same place
+		Grad:   func(to, _ []float64) { floats.MulTo(to, gradient, units) }, // gonum calls Grad right after Func, with the same x
 		Status: func() (optimize.Status, error) { return optimize.NotTerminated, ctx.Err() },
 	}
 	settings := &optimize.Settings{FuncEvaluations: 100, GradientThreshold: 0.05}
-	// A search that cannot go on is an error for gonum, but it has come as far as it can.
+	// gonum reports a stalled line search as an error, but the result is still usable.
 	result, err := optimize.Minimize(problem, floats.DivTo(start, r.weights, units), settings, &optimize.LBFGS{Store: 8, Linesearcher: &optimize.MoreThuente{}})
 	if result == nil {
 		return err
@@ -93,9 +94,9 @@ func (r *regression) solve(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// units returns a step for each weight with which all change the loss about equally. The solver is far quicker in these.
+// units returns a scale for each weight that evens out the curvature of the loss, so that L-BFGS converges much faster.
 func (r *regression) units() []float64 {
-	r.loss(make([]float64, len(r.weights))) // for the hessians
+	r.loss(make([]float64, len(r.weights))) // called only to fill r.hessians
 	units := r.diagonal()
 	for j, h := range units {
 		units[j] = 1 / math.Sqrt(h+1/r.priors[j])
@@ -103,7 +104,7 @@ func (r *regression) units() []float64 {
 	return slices.Repeat(units, len(r.weights)/r.width)
 }
 
-// diagonal returns for each input how much the rows tell about its weight, if it were the only one.
+// diagonal returns the diagonal of the loss's Hessian matrix, without the priors.
 func (r *regression) diagonal() []float64 {
 	sums := make([]float64, r.width)
 	for i, row := range r.rows {
@@ -114,7 +115,7 @@ func (r *regression) diagonal() []float64 {
 	return sums
 }
 
-// loss returns how bad the weights are. It fills in the gradient of that, and the hessians.
+// loss returns the regularised loss of the current weights. It also fills gradient and r.hessians.
 func (r *regression) loss(gradient []float64) (loss float64) {
 	for j, w := range r.weights {
 		gradient[j] = w / r.priors[j%r.width]
@@ -145,8 +146,8 @@ func (r *regression) loss(gradient []float64) (loss float64) {
 	return loss
 }
 
-// learnPriors makes the priors fit the weights. That of an input is between what its own weights say, and what all
-// weights of its sort say.
+// learnPriors re-estimates the prior variances from the weights. Each input's estimate is shrunk towards the pooled
+// estimate of its type: linear term or spline segment.
 func (r *regression) learnPriors() {
 	settled, squares := r.settled(), make([]float64, r.width)
 	for j, w := range r.weights {
@@ -154,7 +155,7 @@ func (r *regression) learnPriors() {
 	}
 	floats.Scale(float64(max(1, r.data.Labels-1)), settled)
 	for _, bend := range []bool{false, true} {
-		sum, count := 1.0, 1/r.usualPrior(bend) // as if there were one more input, a usual one
+		sum, count := 1.0, 1/r.usualPrior(bend) // smooth with one pseudo-input that has the default prior
 		for j, prior := range r.priors {
 			if j > 0 && r.bends[j] == bend { // divided by the prior, so that a few large weights don't decide
 				sum, count = sum+squares[j]/prior, count+settled[j]/prior
@@ -167,7 +168,7 @@ func (r *regression) learnPriors() {
 		}
 	}
 	if r.data.Numbers != nil {
-		sum := 0.1 // so that it is never 0
+		sum := 0.1 // keeps the noise variance above 0
 		for i, row := range r.rows {
 			off := weigh(r.weights, row) - r.data.Numbers[i]
 			sum += off * off
@@ -176,9 +177,9 @@ func (r *regression) learnPriors() {
 	}
 }
 
-// settled returns for each input how much the rows decide its weight, and not the prior: from 0 to 1.
+// settled returns, for each input, how far the data rather than the prior determine its weight: 0 to 1 (MacKay's gamma).
 func (r *regression) settled() []float64 {
-	if r.width > 500 { // the matrix would take too long
+	if r.width > 500 { // inverting the Hessian would take too long
 		return r.roughlySettled()
 	}
 	hessian := make([]float64, r.width*r.width)
@@ -205,7 +206,7 @@ func (r *regression) settled() []float64 {
 	return settled
 }
 
-// roughlySettled is like settled, but looks at each input alone. Together they cannot use up more than the rows.
+// roughlySettled approximates determined from the Hessian's diagonal, scaled so that the sum stays below the row count.
 func (r *regression) roughlySettled() []float64 {
 	settled, rows := r.diagonal(), float64(len(r.rows))
 	for j, h := range settled {

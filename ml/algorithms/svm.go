@@ -10,19 +10,18 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// svm is a support vector machine. For each label, it draws a border that is as far as possible
-// from the rows with and without that label. For numbers, the border goes through the rows instead.
-// Waves let the border bend: the result is close to that of an RBF kernel, which would compare every
-// two rows (Rahimi and Recht, 2007, "Random features for large-scale kernel machines").
+// svm is a one-vs-rest support vector machine, or a support vector regressor. It is linear in random Fourier features,
+// which approximate an RBF kernel without comparing every pair of rows (Rahimi and Recht, 2007, "Random features for
+// large-scale kernel machines").
 type svm struct {
 	Points  points      `json:"points"`
 	Scale   float64     `json:"scale"`   // brings the points to a length of about 1
-	Waves   [][]float64 `json:"waves"`   // the direction of each wave
-	Borders [][]float64 `json:"borders"` // for each label, the weight of each input; two labels have only one, as has a number
+	Waves   [][]float64 `json:"waves"`   // frequency vector of each random Fourier feature
+	Borders [][]float64 `json:"borders"` // one hyperplane per label; a single one for two labels or regression
 	Number  *scale      `json:"number,omitempty"`
 }
 
-// maxSVMRows limits the memory for fitting. More rows hardly change the borders.
+// maxSVMRows limits the memory for fitting. More rows hardly change the model.
 const maxSVMRows = 30_000
 
 func (m *svm) fit(ctx context.Context, d Data, o Options) error {
@@ -37,7 +36,7 @@ func (m *svm) fit(ctx context.Context, d Data, o Options) error {
 	width := m.Points.width()
 	waves := min(100, 10*width)
 	if d.Numbers != nil {
-		waves = 300 // a number is harder to hit than the right side of a border
+		waves = 300 // regression needs a closer approximation of the kernel
 	}
 	for range waves {
 		wave := make([]float64, width)
@@ -65,15 +64,15 @@ func (m *svm) fit(ctx context.Context, d Data, o Options) error {
 	return ctx.Err()
 }
 
-// A goal is the score that a row should have, and how much the row may pull the border down and up to
-// get there. A row with a label never pulls back: its score may also be beyond the goal.
+// A goal is a row's target score, with the lower and upper bound of its dual variable. In classification one bound is 0, so
+// a score beyond the target costs nothing (hinge loss).
 type goal struct {
 	score, down, up float64
 }
 
-// inputs returns what the borders weigh: a constant, the point, and its height on each wave.
+// inputs returns the features of each row: a constant, the scaled point, and its random Fourier features.
 func (m *svm) inputs(x [][]float64) [][]float64 {
-	const far = 1000 // so that a strange row cannot lead to infinite sums
+	const far = 1000 // clipping limit, so that extreme values cannot overflow
 	points, width := m.Points.of(x), m.Points.width()
 	size := 1 + width + 2*len(m.Waves)
 	out, all := make([][]float64, len(x)), make([]float64, len(x)*size)
@@ -97,7 +96,7 @@ func (m *svm) inputs(x [][]float64) [][]float64 {
 	return out
 }
 
-// calm returns how much of a wave is left on average, if the missing values can be any usual ones.
+// calm returns the factor by which a Fourier feature shrinks when averaged over normally distributed missing values.
 func (m *svm) calm(wave []float64, missing []int) float64 {
 	squares := 0.0
 	for _, j := range missing {
@@ -106,9 +105,8 @@ func (m *svm) calm(wave []float64, missing []int) float64 {
 	return math.Exp(-squares * m.Scale * m.Scale / 2)
 }
 
-// draw returns the weights of a border. It goes through the rows again and again, and changes the
-// pull of one at a time (dual coordinate descent; Hsieh et al., 2008, "A dual coordinate descent
-// method for large-scale linear SVM").
+// draw returns the weights of one hyperplane, found by dual coordinate descent (Hsieh et al., 2008, "A dual coordinate
+// descent method for large-scale linear SVM").
 func draw(ctx context.Context, x [][]float64, goals []goal, random *rand.Rand) []float64 {
 	const (
 		rounds    = 100
@@ -136,7 +134,7 @@ func draw(ctx context.Context, x [][]float64, goals []goal, random *rand.Rand) [
 	return border
 }
 
-// round keeps files short.
+// round rounds to five decimals, which keeps model files small.
 func round(v float64) float64 { return math.Round(1e5*v) / 1e5 }
 
 func (m *svm) Size() (columns, labels int) {
@@ -146,7 +144,7 @@ func (m *svm) Size() (columns, labels int) {
 func (m *svm) Predict(x [][]float64, _ [][]string) [][]float64 {
 	out, steep := make([][]float64, len(x)), 1.0
 	if m.Number == nil {
-		steep = 2 // so that the probabilities are about right
+		steep = 2 // this factor roughly calibrates the probabilities
 	}
 	for i, in := range m.inputs(x) {
 		scores := make([]float64, len(m.Borders))
@@ -170,7 +168,7 @@ func (m *svm) check() error {
 	return nil
 }
 
-// sound reports whether each list has that size, and numbers whose sum is finite.
+// sound reports whether each list has the given length, and no number so large that sums could overflow.
 func sound(size int, lists ...[]float64) bool {
 	return !slices.ContainsFunc(lists, func(v []float64) bool {
 		return len(v) != size || floats.Norm(v, math.Inf(1)) > 1e100

@@ -17,8 +17,8 @@ import (
 // cart is a single decision tree, grown by golearn.
 type cart struct {
 	Bins   bins        `json:"bins"`
-	Tree   tree        `json:"tree"`   // a leaf has its place in Counts
-	Counts [][]float64 `json:"counts"` // for each leaf, how many rows have each label; if it learned numbers, how many rows there are, and the sum
+	Tree   tree        `json:"tree"`   // each leaf stores its index in Counts
+	Counts [][]float64 `json:"counts"` // per leaf: the rows per label or, for regression, {row count, target sum}
 	Number *scale      `json:"number,omitempty"`
 }
 
@@ -38,8 +38,8 @@ func (m *cart) fit(ctx context.Context, d Data, o Options) error {
 	return ctx.Err()
 }
 
-// golearnNode is a node of golearn's trees. Its types for labels and numbers have no name outside its
-// package, but the same JSON.
+// golearnNode mirrors a node of golearn's classification and regression trees. Their node types are unexported, so they are
+// copied through JSON.
 type golearnNode struct {
 	Left, Right *golearnNode
 	Threshold   float64 // 0 if there is no cut
@@ -65,7 +65,7 @@ func (m *cart) grow(d Data, depth int64) (*golearnNode, []base.AttributeSpec, er
 		if d.Numbers != nil {
 			table.Set(target, i, base.PackFloatToBytes(d.Numbers[i]))
 		} else {
-			table.Set(target, i, base.PackFloatToBytes(float64(d.Y[i]+1))) // golearn keeps 0 for itself
+			table.Set(target, i, base.PackFloatToBytes(float64(d.Y[i]+1))) // golearn reserves class 0
 		}
 	}
 	var grower interface {
@@ -102,11 +102,11 @@ func (m *cart) knownRows(x [][]float64) [][]uint8 {
 	return rows
 }
 
-// copyNodes takes the nodes from golearn.
+// copyNodes converts golearn's tree to m.Tree.
 func (m *cart) copyNodes(root *golearnNode, order []base.AttributeSpec) {
 	m.Tree = tree{{leaf}}
 	if root.Threshold == 0 {
-		return // no column tells anything about the rows
+		return // golearn found no useful split
 	}
 	places := []int32{0}
 	for nodes := []*golearnNode{root}; len(nodes) > 0; nodes, places = nodes[1:], places[1:] {
@@ -153,8 +153,8 @@ func (m *cart) fillLeaves(d Data, rare []float64) {
 	}
 }
 
-// shrinkLeaves adds one row to each leaf of numbers, so that a small one does not follow its noise. That row has
-// the mean of the leaf's parent, which is shrunk in the same way.
+// shrinkLeaves regularises a regression tree by adding one pseudo-row to each leaf, so that small leaves overfit less. The
+// pseudo-row has the mean of the leaf's parent, which is shrunk in the same way.
 func (m *cart) shrinkLeaves() {
 	rows, sums := make([]float64, len(m.Tree)), make([]float64, len(m.Tree))
 	for i, n := range slices.Backward(m.Tree) { // children come after their parent
@@ -223,7 +223,7 @@ func (m *cart) check() error {
 	if m.Number != nil && len(m.Counts[0]) != 2 {
 		return errors.New("its leaves have no numbers")
 	}
-	free := int32(1) // the next node without a parent: each has one, or a row might go through it many times
+	free := int32(1) // next expected child index; a node with two parents could be visited many times
 	for _, n := range m.Tree {
 		switch {
 		case n[column] > leaf && n[next] != free:
@@ -239,7 +239,7 @@ func (m *cart) check() error {
 	return nil
 }
 
-// limitRows returns about that many rows at most, with each label as common as in d.
+// limitRows returns a stratified sample of about limit rows, or d itself if it is small enough.
 func limitRows(d Data, most int, random *rand.Rand) Data {
 	if len(d.X) <= most {
 		return d

@@ -2,13 +2,12 @@ package algorithms
 
 import "errors"
 
-// A tree is a list of nodes, the root first. A node sends a row on by the bin of one column.
+// A tree is a list of nodes, the root first. Each inner node splits on the bin of one column.
 type tree []node
 
-// A node has three numbers, so that its JSON is short. In an inner node they are a column, a cut
-// and the place of the left child; the right one is next to it. A row goes left if its bin is at
-// most the cut. A cut of 256 or more also sends missing values left.
-// A leaf has a negative column, and the kind of model says what its numbers mean.
+// A node is an array, to keep its JSON short. An inner node is {column, cut, index of the left child}; the right child
+// follows the left one. A row goes left if its bin is at most the cut. A cut with missingLeft added also sends missing
+// values left. A leaf has a negative column, and each algorithm defines what its numbers mean.
 type node [3]int32
 
 const (
@@ -19,11 +18,10 @@ const (
 
 const (
 	leaf        = -1
-	missingLeft = 256 // is added to a cut
+	missingLeft = 256 // flag added to a cut: missing values go left
 )
 
-// split turns the leaf at into an inner node with two new leaves, and returns the place of the
-// left one.
+// split turns the leaf at index at into an inner node with two new leaves, and returns the left one's index.
 func (t *tree) split(at int32, c choice) int32 {
 	left := int32(len(*t))
 	(*t)[at] = node{c.column, c.cut, left}
@@ -31,7 +29,7 @@ func (t *tree) split(at int32, c choice) int32 {
 	return left
 }
 
-// choice is a column and where to cut it.
+// choice is a candidate split: a column, a threshold and the resulting gain.
 type choice struct {
 	column, cut int32
 	gain        float64

@@ -5,8 +5,8 @@ import (
 	"sync"
 )
 
-// A walker finds the leaves of rows. It walks eight trees at once, and without a branch: in a single tree the
-// processor would have to guess the way at each node, or wait for each step.
+// A walker finds the leaf that a row reaches in each tree. It traverses eight trees at once without branching, which avoids
+// the branch mispredictions and memory stalls of traversing one tree at a time.
 type walker struct {
 	once   sync.Once
 	groves []grove
@@ -14,14 +14,15 @@ type walker struct {
 
 const lanes = 8
 
-// A grove is the nodes of eight trees as steps, one tree after the other.
+// A grove holds the nodes of up to eight trees, packed into one slice.
 type grove struct {
 	steps []step
-	roots [lanes]step // the place of each tree among the steps
+	roots [lanes]step // index of each tree's root in steps
 }
 
-// A step has the place of its left child in the upper 32 bits, then 255 minus its cut in 8, and then its place in
-// a row. Adding a bin above the cut carries over to the right child. A leaf is its own left child, with a cut of 255.
+// A step is a packed node: the left child's index (upper 32 bits), 255 minus the cut (8 bits), and an index into the row
+// (24 bits). Adding a bin above the cut carries into the child index, which selects the right child. A leaf is its own left
+// child, with a cut of 255.
 type step = uint64
 
 const (
@@ -34,7 +35,7 @@ func newGrove(trees []tree) (g grove) {
 	for _, t := range trees {
 		size += len(t)
 	}
-	g.steps = make([]step, 1, size) // a lane without a tree stays in this leaf
+	g.steps = make([]step, 1, size) // step 0 is a dummy leaf, for batches of fewer than eight trees
 	for lane, t := range trees {
 		root := len(g.steps)
 		g.roots[lane] = step(root)
@@ -52,14 +53,14 @@ func newGrove(trees []tree) (g grove) {
 	return g
 }
 
-// leaves returns the place of the leaf in each tree.
+// leaves returns the index of the leaf that row reaches in each tree.
 func (gr *grove) leaves(row []uint32) [lanes]step {
 	steps, r := gr.steps, &gr.roots
 	on := func(at step) step { return (steps[at] + step(row[steps[at]&placeMask])) >> nextShift }
 	a, b, c, d, e, f, g, h := r[0], r[1], r[2], r[3], r[4], r[5], r[6], r[7] // an array would not stay in registers
 	for before := step(0); ; {
 		a, b, c, d, e, f, g, h = on(a), on(b), on(c), on(d), on(e), on(f), on(g), on(h)
-		sum := a + b + c + d + e + f + g + h // it grows until all are in a leaf
+		sum := a + b + c + d + e + f + g + h // the sum stops growing once every tree has reached a leaf
 		if sum == before {
 			return [lanes]step{a - r[0], b - r[1], c - r[2], d - r[3], e - r[4], f - r[5], g - r[6], h - r[7]}
 		}
@@ -67,22 +68,22 @@ func (gr *grove) leaves(row []uint32) [lanes]step {
 	}
 }
 
-// walk calls reach with the leaves of a row in some trees, of which it names the first. A row meets the trees in their
-// order. They must be the same in each call.
+// walk calls reach for each row and each batch of trees, in tree order, with the index of the batch's first tree and the
+// leaves that the row reaches. The batches are cached, so trees must be the same in every call.
 func (w *walker) walk(trees []tree, rows [][]uint8, reach func(row, first int, leaves []node)) {
 	w.once.Do(func() {
 		for some := range slices.Chunk(trees, lanes) {
 			w.groves = append(w.groves, newGrove(some))
 		}
 	})
-	const block = 1000 // rows, for which a grove stays in the processor's cache
+	const block = 1000 // rows handled per pass, while a batch of trees stays in the CPU cache
 	var leaves [lanes]node
 	var cells []uint32
 	for start := 0; start < len(rows); start += block {
 		some, width := rows[start:min(start+block, len(rows))], 2*len(rows[0])
 		cells = slices.Grow(cells[:0], len(some)*width)
 		for _, row := range some {
-			for _, bin := range row { // each twice: with missing as the last bin, and as the first one
+			for _, bin := range row { // store each bin twice: with missing sorted last, and (by overflow) first
 				cells = append(cells, uint32(bin)<<cutShift, uint32(bin+1)<<cutShift)
 			}
 		}

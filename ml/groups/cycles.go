@@ -8,16 +8,15 @@ import (
 	"caucus/ml"
 )
 
-// A Cycle says at which hours, weekdays or months the rows of each group are. Releases before 0.3.0
-// pass over it.
+// A Cycle holds the mean hour, weekday or month of each group's rows. Releases before 0.3.0 ignore it.
 type Cycle struct {
-	Column int          `json:"column"` // its place among the columns of the groups
+	Column int          `json:"column"` // index of the date column
 	Cycle  ml.Cycle     `json:"cycle"`
-	Means  [][2]float64 `json:"means"` // of each group: the mean Place
+	Means  [][2]float64 `json:"means"` // per group, the mean of ml.Cycle.SinCos
 }
 
-// groupCycles returns the cycles that tell rows apart: those on which the answer depends, and those of which the rows
-// have only a part, as a night shift has.
+// groupCycles returns the date cycles worth summarising: a cycle that the model uses as a feature, or one that the rows
+// cover only in part, such as the hours of a night shift.
 func groupCycles(columns []ml.Column, n int, row func(int) ml.Row) (found []Cycle) {
 	for j := range columns {
 		for _, cycle := range ml.Cycles {
@@ -32,7 +31,7 @@ func groupCycles(columns []ml.Column, n int, row func(int) ml.Row) (found []Cycl
 
 const mostCycles = 12
 
-// isOneSided reports whether the dates at one place of n rows are on one side of the circle.
+// isOneSided reports whether a sample of a column's dates is concentrated in one part of the cycle.
 func isOneSided(c ml.Cycle, column *ml.Column, place, n int, row func(int) ml.Row) bool {
 	const looks = 100
 	var x, y float64

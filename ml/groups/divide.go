@@ -13,15 +13,15 @@ import (
 
 const (
 	mostGroups  = 100
-	mostMeans   = 10_000 // of all groups together: about 60 KB
-	groupSample = 10_000 // so many rows are enough to find the groups
+	mostMeans   = 10_000 // limit on groups × features, about 60 KB of JSON
+	groupSample = 10_000 // larger tables are subsampled to this many rows
 )
 
-// personal are names of columns that say who somebody is. In a table about one person, each row has the same.
+// personal matches names of identifying columns. In a table about one person they are constant, but must not be shared.
 var personal = regexp.MustCompile(`(?i)name|mail|phone|address|patient|birth|ticket|account|passport|number`)
 
-// Of divides the rows into groups of at least so many. It returns nil if there are too few. card is that
-// of the model that has learnt from them. The groups go with card.Told(least).
+// Of clusters t's rows into groups of at least minRows, or returns nil if there are too few rows. card describes the model
+// fitted on t. The result is meant to be sent with card.Redacted(minRows).
 func Of(t *dataset.Dataset, least int, card ml.Card) *Set {
 	s := OfRows(t.Columns, t.Len(), t.Row, least)
 	if s == nil {
@@ -43,7 +43,7 @@ func isAlike(a, b ml.Column) bool {
 	return a.Name == b.Name && a.Text == b.Text && a.Min == b.Min && a.Max == b.Max && slices.Equal(a.CommonWords(), b.CommonWords())
 }
 
-// setColumns gives the groups other columns than those of the card.
+// setColumns stores columns in s, cut down to their common categories. It is used when they differ from the card's.
 func (s *Set) setColumns(columns []ml.Column) {
 	s.Columns = columns
 	for i, c := range columns {
@@ -56,8 +56,8 @@ func told(columns []ml.Column, least int) []ml.Column {
 	return ml.Card{Columns: columns}.Told(least).Columns
 }
 
-// shown returns the columns of the means. One without a range keeps its place as a free text that nobody else has.
-// So it has no mean, and no release takes its rows to lie at 0.
+// shown returns the redacted columns that the group means refer to. A column whose range is withheld becomes a free-text
+// placeholder. It then has no mean, so no release mistakes its values for 0.
 func shown(columns []ml.Column, least int) []ml.Column {
 	list := told(columns, least)
 	for j, c := range columns {
@@ -68,8 +68,8 @@ func shown(columns []ml.Column, least int) []ml.Column {
 	return list
 }
 
-// OfRows does the same for n rows with these columns. A hidden word counts as the commonest one of its column:
-// else a share of 97% for "no" would tell that somebody has the other word.
+// OfRows clusters n rows into groups of at least minRows. A withheld category counts as its column's most common one.
+// Otherwise a share of 97% for "no" would reveal that somebody in the group has the rare value.
 func OfRows(columns []ml.Column, n int, row func(int) ml.Row, least int) *Set {
 	least = max(least, LeastRows)
 	plain, visible := divide(columns, n, row, least), told(columns, least)
@@ -83,7 +83,7 @@ func OfRows(columns []ml.Column, n int, row func(int) ml.Row, least int) *Set {
 
 func hidesWords(c ml.Column) bool { return c.Hidden > 0 && len(c.Values) > 0 }
 
-// withCommonWords returns a row in which the commonest word of a told column stands for each hidden one.
+// withCommonWords returns a copy of row with each withheld category replaced by its column's most common one.
 func withCommonWords(columns []ml.Column, row ml.Row) ml.Row {
 	row = slices.Clone(row)
 	for j, c := range columns {
@@ -94,7 +94,7 @@ func withCommonWords(columns []ml.Column, row ml.Row) ml.Row {
 	return row
 }
 
-// divide makes the groups of rows as they are given.
+// divide clusters the rows without masking rare categories.
 func divide(columns []ml.Column, n int, row func(int) ml.Row, least int) *Set {
 	every := 1 + (n-1)/groupSample
 	if n < least {
@@ -137,7 +137,7 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, least int) *Set {
 	return s
 }
 
-// withoutFew returns the rows of a group without the numbers of those columns that fewer than least of them have.
+// withoutFew returns a copy of a group's rows in which numeric columns with fewer than minRows values are blanked.
 func withoutFew(columns []ml.Column, rows []ml.Row, least int) []ml.Row {
 	kept := make([]ml.Row, len(rows))
 	for j := range columns {
@@ -175,13 +175,13 @@ func roundedMeans(group []point) []float64 {
 	return means
 }
 
-// A point is a row as groups see it.
+// A point is a row's index and its feature vector.
 type point struct {
 	row      int
 	features []float64
 }
 
-// features returns the features of the columns of a row, and behind them two for each cycle.
+// features returns a row's feature vector, followed by the sine and cosine of each cycle.
 func (s *Set) features(columns []ml.Column, row ml.Row) []float64 {
 	x := features(columns, row)
 	for _, c := range s.Cycles {
@@ -195,7 +195,7 @@ func (s *Set) features(columns []ml.Column, row ml.Row) []float64 {
 	return x
 }
 
-// features returns the features of a row. An unknown number is the typical one.
+// features min-max scales a row's numbers and one-hot encodes its common categories. A missing number becomes Typical.
 func features(columns []ml.Column, row ml.Row) []float64 {
 	var features []float64
 	for j := range columns {

@@ -1,4 +1,4 @@
-// Package groups tells where the rows of a table lie, without telling a row.
+// Package groups summarises a table as clusters of similar rows, without revealing any single row.
 package groups
 
 import (
@@ -12,32 +12,31 @@ import (
 	"caucus/ml"
 )
 
-// A Set of groups tells where the rows lie that a model has learnt from, without telling a row. So members
-// find out who knows rows like the one that is asked.
+// A Set summarises a model's training data as groups of similar rows. Members use it to find out whose training data
+// resemble the row in a question.
 //
-// The rows are divided into groups of similar ones. Of each group, they have the size and a
-// mean for each feature. A column of numbers is one feature, from 0 (its Min) to 1 (its Max). Each
-// common word of a text column is one: its mean is the share of rows that have it. Free texts have none.
-// The columns are those of a told card, with rounded ranges and without rare words. A group with too few filled
-// cells in a column has the column's middle value as its mean: empty cells would let others work out the rest.
+// Only each group's size and feature means are shared. A numeric column is one feature, scaled from 0 (Min) to 1 (Max).
+// Each common category is a one-hot feature, and free text is ignored. The columns are redacted: ranges are rounded and
+// rare categories removed. If a group has too few values in a column, the column's typical value replaces the mean, which
+// would otherwise reveal them.
 type Set struct {
-	Columns []ml.Column `json:"columns,omitempty"` // of the rows; nil: those of the card
-	Same    []ml.Column `json:"same,omitempty"`    // columns that are the same in every row: no model uses them, but they say whose rows these are
-	Rows    []int       `json:"rows"`              // of each group
-	Means   [][]float64 `json:"means"`             // of each group, in the order of the columns
+	Columns []ml.Column `json:"columns,omitempty"` // the columns that Means refers to; nil means the card's columns
+	Same    []ml.Column `json:"same,omitempty"`    // constant columns: no model uses them, but they show where the rows are from
+	Rows    []int       `json:"rows"`              // size of each group
+	Means   [][]float64 `json:"means"`             // feature means of each group, in column order
 	Cycles  []Cycle     `json:"cycles,omitempty"`
 
-	// Only their owner has these.
+	// The fields below are set only on the node that owns the table.
 	least int
 	of    map[int]int // the group of each row
-	exact [][]float64 // the means in the columns as they are, which is what releases before 0.4.0 tell
-	plain [][]float64 // the means as 0.4.0 tells them: also those of a few cells
+	exact [][]float64 // means over the unredacted columns, as sent by releases before 0.4.0
+	plain [][]float64 // means as sent by release 0.4.0, which included columns with few values
 
-	unmasked *Set // with the hidden words, as releases before 0.6.0 make it; nil if there are none
+	unmasked *Set // the groups without masking of rare categories, as before 0.6.0; nil if none are rare
 }
 
-// SameTable reports whether two sets were made of the same table. If one is of a release before 0.6.0, the other must
-// be the own one.
+// SameTable reports whether two sets summarise the same table. A set from a release before 0.6.0 can only be compared with
+// this node's own set.
 func (s *Set) SameTable(other *Set) bool {
 	return s != nil && other != nil && (s.sameGroups(other) || s.sameGroups(other.unmasked) || other.sameGroups(s.unmasked))
 }
@@ -62,8 +61,8 @@ func (s *Set) Of(row int) int {
 	return -1
 }
 
-// MeanRow returns a row that has only what everybody knows of a group: its mean numbers, and its most
-// common words. columns are those of ColumnsOf.
+// MeanRow returns a synthetic row built only from a group's public summary: its mean numbers and most common categories.
+// columns must come from ColumnsOf.
 func (s *Set) MeanRow(columns []ml.Column, group int) ml.Row {
 	row, means := make(ml.Row, len(columns)), s.Means[group]
 	for j, c := range columns {
@@ -86,12 +85,12 @@ func (s *Set) MeanRow(columns []ml.Column, group int) ml.Row {
 	return ml.Signed(row, columns)
 }
 
-// ColumnsOf returns the columns of the means. card is that of the model which has learnt from the rows.
+// ColumnsOf returns the columns that s.Means refers to. card describes the model fitted on the rows.
 func (s *Set) ColumnsOf(card ml.Card) []ml.Column {
 	if s.Columns != nil {
 		return s.Columns
 	}
-	if s.least > 0 && card.Least == 0 { // the whole card of the own model
+	if s.least > 0 && card.Least == 0 { // card is this node's own, and not yet redacted
 		card = card.Told(s.least)
 	}
 	return card.Columns
@@ -143,10 +142,10 @@ func (s *Set) checkCycles(columns []ml.Column) error {
 	return nil
 }
 
-// LeastRows is how many rows a group has at least, so that nobody learns about one of them.
+// LeastRows is the minimum group size, which keeps a mean from revealing a single row.
 const LeastRows = ml.LeastRows
 
-// Nearest returns the group whose mean is nearest to a row. columns are those of the row.
+// Nearest returns the group whose mean is nearest to row. columns describes the row's values.
 func (s *Set) Nearest(columns []ml.Column, row ml.Row) (group int) {
 	least, x := math.Inf(1), s.features(columns, row)
 	for g, means := range s.Means {

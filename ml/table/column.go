@@ -14,15 +14,15 @@ type Column struct {
 	Unnamed bool // the file has no name for it
 	Form    Form
 
-	Numbers []float64 // for each row; NaN if it is unknown. nil if these are words
-	Texts   []int32   // for each row, 1 + the place of its text in Words, or 0. nil if these are numbers
-	Words   []string  // the different texts
-	Joined  []string  // other spellings of them
+	Numbers []float64 // value of each row, NaN if missing; nil for a text column
+	Texts   []int32   // for each row, 1 + the index of its text in Words, or 0 if missing; nil for a numeric column
+	Words   []string  // the distinct texts
+	Joined  []string  // variant spellings that were merged into an entry of Words
 
 	evidence evidence
 	rows     int
-	unsure   bool            // Form is only one of two possible ones
-	pages    []string        // the cells, with a zero byte behind each
+	unsure   bool            // Form is a guess: the decimal mark or the order of day and month is ambiguous
+	pages    []string        // the raw cells, each terminated by a zero byte
 	raw      strings.Builder // the last page
 }
 
@@ -32,7 +32,7 @@ func (c *Column) Known() int { return c.evidence.known() }
 // Len returns the number of rows.
 func (c *Column) Len() int { return max(len(c.Numbers), len(c.Texts)) }
 
-// Odd returns a cell that is no number, if most are numbers or dates, and yet too few of them.
+// Odd returns an example of a cell that made a mostly numeric or date column count as text, or "".
 func (c *Column) Odd() string {
 	if e := &c.evidence; c.Form.Text && e.numbers+e.dates > e.known()/2 {
 		return cmp.Or(slices.Concat(e.fewOdd, e.few)...)
@@ -52,7 +52,7 @@ func (c *Column) Unknown() (words []string, cells int) {
 // UnknownUses returns how many cells have each word of Unknown.
 func (c *Column) UnknownUses() []int { return c.evidence.wordUses[:len(c.evidence.words)] }
 
-// Count returns how often each text is there, before Read. It stops after so many different ones.
+// Count returns how often each text occurs. It must be called before Read, and stops once it exceeds limit distinct cells.
 func (c *Column) Count(most int) map[string]int {
 	cells, texts := map[string]int{}, map[string]int{}
 	for cell := range c.cells() {
@@ -98,7 +98,7 @@ func (c *Column) cells() iter.Seq[string] {
 	}
 }
 
-// Read reads all cells in one form, which may be another one than c.Form.
+// Read parses all cells in format f, which replaces c.Form, and frees the raw cells.
 func (c *Column) Read(f Form) {
 	if c.Form = f; f.Text {
 		c.readTexts()
@@ -121,7 +121,7 @@ func (c *Column) readTexts() {
 	for cell := range c.cells() {
 		place, known := places[cell]
 		if !known {
-			cell = strings.Clone(cell) // else it would keep its page in memory
+			cell = strings.Clone(cell) // a substring would keep its whole page in memory
 			text, _ := c.Form.Read(cell).Text()
 			if place, known = places[text]; !known {
 				c.Words = append(c.Words, text)
@@ -135,13 +135,13 @@ func (c *Column) readTexts() {
 	c.joinSpellings()
 }
 
-// joinSpellings makes one text of those with the same Key: the most common one.
+// joinSpellings merges texts that have the same Key into their most common spelling.
 func (c *Column) joinSpellings() {
-	if len(c.Words) > 10_000 { // these are no categories
+	if len(c.Words) > 10_000 { // too many distinct texts to be categories
 		return
 	}
 	uses := c.Uses()
-	groups := map[string][]int{} // the places of words that are the same
+	groups := map[string][]int{} // indexes in c.Words, by Key
 	for i, word := range c.Words {
 		groups[Key(word)] = append(groups[Key(word)], i)
 	}
@@ -152,11 +152,11 @@ func (c *Column) joinSpellings() {
 	c.Words = nil
 	for i, word := range words {
 		if places[1+i] > 0 {
-			continue // it is in the new list already
+			continue // already merged with an earlier spelling
 		}
 		group := groups[Key(word)]
 		slices.SortFunc(group, func(a, b int) int {
-			return cmp.Or(cmp.Compare(uses[b], uses[a]), cmp.Compare(words[b], words[a])) // yes before YES
+			return cmp.Or(cmp.Compare(uses[b], uses[a]), cmp.Compare(words[b], words[a])) // on a tie, prefer yes to YES
 		})
 		c.Words = append(c.Words, words[group[0]])
 		for _, other := range group {
@@ -177,7 +177,7 @@ func (c *Column) Uses() []int {
 	for _, place := range c.Texts {
 		uses[place]++
 	}
-	return uses[1:] // without the unknown ones
+	return uses[1:] // entry 0 counts the missing values
 }
 
 // Value returns the value of a row.
@@ -191,7 +191,7 @@ func (c *Column) Value(row int) Value {
 	return Value{}
 }
 
-// Keep returns the values for which keep is true, in the memory of all. nil stays nil.
+// Keep filters values in place, and returns the entries for which keep is true. nil stays nil.
 func Keep[T any](values []T, keep []bool) []T {
 	kept := values[:0]
 	for i, value := range values {

@@ -7,39 +7,39 @@ import (
 	"strings"
 )
 
-// evidence is what the cells of a column say about its form, in little memory.
+// evidence holds counts and examples of a column's cells, from which its Form is inferred. Its size is bounded.
 type evidence struct {
 	bounds  int // cells such as <5
-	marks   int // cells such as "none", which are unknown only between numbers and dates
+	marks   int // cells such as "none", which mean missing only in a numeric or date column
 	numbers int // cells that are numbers, without a unit or with one
-	points  int // of them, those that need a decimal point
-	commas  int // those that need a decimal comma
-	either  int // those such as 1.234, which is a bit more than one or more than a thousand
-	small   int // those below 1000 without any mark
-	large   int // those above
+	points  int // numbers that parse only with a decimal point
+	commas  int // numbers that parse only with a decimal comma
+	either  int // numbers such as 1.234, where the point may also separate thousands
+	small   int // plain integers below 1000
+	large   int // plain integers of four or more digits
 	units   map[string]int
-	few     []string // the first different numbers
+	few     []string // the first few distinct numbers
 	dates   int      // cells that are dates
-	orders  []order  // the ways that read all of them
-	odd     int      // cells that are neither
-	fewOdd  []string // the first different ones
+	orders  []order  // date layouts that fit all dates so far
+	odd     int      // cells that are neither numbers nor dates
+	fewOdd  []string // the first few distinct odd cells
 
 	percents   int                 // numbers with a %
-	sumOfUnits float64             // of the numbers with a unit
-	words      []string            // the first different odd cells that are words; X among 1 to 22 is none
-	wordUses   [fewWords]int       // cells that have each of them
-	withWords  int                 // cells that have one of them
-	notations  [len(notations)]int // cells that each can read
-	fewNotated []string            // the first different ones
+	sumOfUnits float64             // sum of the numbers that have a unit
+	words      []string            // the first few distinct odd cells that are words (not single letters, like X among 1 to 22)
+	wordUses   [fewWords]int       // number of cells with each entry of words
+	withWords  int                 // sum of wordUses
+	notations  [len(notations)]int // number of cells that each notation can parse
+	fewNotated []string            // the first few distinct cells that a notation can parse
 
-	anEither, aDate, aBound, anInfinite, aUnit string // examples
+	anEither, aDate, aBound, anInfinite, aUnit string // example cells, for messages
 }
 
 func (e *evidence) known() int { return e.numbers + e.dates + e.odd + e.marks }
 
 const fewNumbers, fewWords = 20, 5
 
-// see looks at one more cell.
+// see adds one cell to the counts.
 func (e *evidence) see(cell string) {
 	if whole, behind, ok := isPlain(cell, '.'); ok {
 		e.seeNumber(cell)
@@ -55,7 +55,7 @@ func (e *evidence) see(cell string) {
 		}
 		return
 	}
-	if i := slices.Index(e.words, cell); i >= 0 { // most cells of a column of words
+	if i := slices.Index(e.words, cell); i >= 0 { // fast path for a categorical column
 		e.odd++
 		e.withWords++
 		e.wordUses[i]++
@@ -84,7 +84,7 @@ func (e *evidence) see(cell string) {
 
 // seeOther looks at a cell that is neither unknown nor a plain number.
 func (e *evidence) seeOther(cell string) {
-	if e.dates > fewNumbers && e.numbers == 0 && e.seeDate(cell) { // the likely case first
+	if e.dates > fewNumbers && e.numbers == 0 && e.seeDate(cell) { // fast path for a date column
 		e.dates++
 		return
 	}
@@ -155,7 +155,7 @@ func (e *evidence) seeOdd(cell string) {
 
 func (e *evidence) seeNotation(cell string) {
 	for i, n := range notations {
-		if e.notations[i] == 0 && e.known() > firstRows { // it takes time
+		if e.notations[i] == 0 && e.known() > firstRows { // save time: this notation matched none of the first rows
 			continue
 		}
 		if _, ok := n.read(cell); ok {
@@ -171,16 +171,15 @@ func (e *evidence) seeEither(cell string) {
 	}
 }
 
-// An order is one way to read the dates of a column.
+// An order is a candidate date layout for a column, with statistics of the dates that it yields.
 type order struct {
 	layout          string
 	last, low, high float64
-	step            float64 // the longest one from a row to the next
-	rising, falling bool    // all rows until now
+	step            float64 // largest gap between consecutive rows, in days
+	rising, falling bool    // whether the dates so far are in ascending or descending order
 }
 
-// seeDate looks at a cell that may be a date. What only some of the orders can read decides for
-// the whole column.
+// seeDate reports whether cell is a date. If only some candidate layouts can parse it, the others are dropped.
 func (e *evidence) seeDate(cell string) bool {
 	if len(cell) > 40 || !hasDigit(cell) || e.odd > 20 && e.odd > e.dates {
 		return false

@@ -24,7 +24,7 @@ func (e *evidence) form() (f Form, sure bool) {
 		f.Unit = unit
 	}
 	odd := e.numbers + e.odd + e.dates - numbers
-	if varied || len(e.few) >= 10 { // these are no categories, however many don't answer
+	if varied || len(e.few) >= 10 { // too many distinct numbers for categories, so words like Refused mean missing
 		if odd -= e.unanswered(); f.Notation == "" && 4*bare > 3*e.numbers {
 			odd -= e.numbers - numbers
 		}
@@ -35,21 +35,21 @@ func (e *evidence) form() (f Form, sure bool) {
 	case len(e.few) == 1 && bare == 0 && !strings.Contains(e.aUnit, " "): // nothing shows that 1Fam or 5G is an amount
 		return Form{Text: true}, true
 	case numbers == 0, 2*e.bounds > numbers, odd*10 > max(numbers, e.numbers) && (odd > 1 || numbers < 5),
-		odd*50 > e.numbers && !varied && odd > max(1, len(e.fewOdd)): // odd cells that come again are categories, too
+		odd*50 > e.numbers && !varied && odd > max(1, len(e.fewOdd)): // repeated non-numbers suggest categories
 		return Form{Text: true}, true
 	}
 	if e.either == 0 || e.commas != e.points {
 		return f, true
 	}
-	// Marks between thousands leave the numbers below 1000 without one, and no others. Decimals
-	// do not: they are hardly ever three digits long in all rows.
+	// Decide whether 1.234 has a thousands separator. It does if numbers below 1000, and no larger ones, appear without any
+	// mark. Real decimals hardly ever have exactly three digits in every row.
 	between := e.large == 0 && e.small > 0 && e.either >= 10
 	f.Comma = between == strings.Contains(e.anEither, ".")
 	return f, between
 }
 
-// unanswered returns how many cells have a word in place of a value. If nearly all cells have one of several
-// words, those are the values.
+// unanswered returns how many cells have a word such as Refused instead of a value. It returns 0 if several words fill over
+// 80 % of the column, because they are then its categories.
 func (e *evidence) unanswered() int {
 	if len(e.words) > 1 && 5*e.withWords > 4*e.known() {
 		return 0
@@ -57,8 +57,8 @@ func (e *evidence) unanswered() int {
 	return e.withWords
 }
 
-// unit returns the unit of the column, and how many numbers have none. If only a few cells name one and
-// their numbers are unlike the others, they name it because it is another one. The A of 136A is none.
+// unit returns the column's unit, and the count of numbers without a unit. A unit on a minority of cells is ignored if
+// their values are unlike the rest, since it marks an exception. The A of a code such as 136A is not a unit.
 func (e *evidence) unit() (unit string, bare int) {
 	bare = e.numbers
 	for u, n := range e.units {
@@ -84,8 +84,8 @@ func (e *evidence) unit() (unit string, bare int) {
 	return unit, bare
 }
 
-// notation returns how the numbers are written, if one unit is not enough for them. A few different
-// cells, such as 10-19 and 20-29, are categories.
+// notation returns the column's multi-part notation, such as 2h 50m, or "" if it has none. A few distinct cells, such as
+// 10-19 and 20-29, count as categories instead.
 func (e *evidence) notation(bare int) Notation {
 	cells, oneUnit := slices.Max(e.notations[:]), 0
 	for _, n := range e.units {
@@ -105,11 +105,11 @@ func (e *evidence) notation(bare int) Notation {
 	return ""
 }
 
-// code matches a ward or a seat, such as 4N and 12D. These are no degrees or days.
+// code matches identifiers such as ward 4N or seat 12D, which must not be read as degrees or days.
 var code = regexp.MustCompile(`^\d+[A-Z]$`)
 
-// areRanges tells ranges from telephone numbers and ids. They have blanks, or many different beginnings
-// that are as long as their ends.
+// areRanges reports whether cells such as 10-19 are ranges rather than phone numbers or ids. Ranges contain spaces, or have
+// many distinct lower bounds with as many digits as their upper bounds.
 func areRanges(cells []string) bool {
 	beginnings := map[string]bool{}
 	for _, cell := range cells {
@@ -120,8 +120,8 @@ func areRanges(cells []string) bool {
 	return strings.Contains(cells[0], " ") || len(beginnings) > fewWords
 }
 
-// dateForm decides whether the day comes first, if both can be. Rows are often in the order of their
-// dates, but only if these are read rightly.
+// dateForm chooses the date layout. If both day-first and month-first fit, it prefers the one under which the rows are in
+// chronological order.
 func (e *evidence) dateForm() (f Form, sure bool) {
 	best := e.orders[0]
 	sure = true
@@ -144,10 +144,10 @@ func (e *evidence) order(dayFirst bool) string {
 	return e.orders[max(0, i)].layout
 }
 
-// tooSmall matches what labs write for a value below their limit.
+// tooSmall matches what laboratories write for a value below the detection limit.
 var tooSmall = regexp.MustCompile(`(?i)^(<|n[./]?[dq]\.?$|b\.?[dlq]\.?[dlq]\.?$|l?lo[dq]$|below |trace|neg(ative|\.)?$|(not?|non|un)[- ]?detect)`)
 
-// notes says what people should know about how the column was read.
+// notes adds messages for the user about how the column was parsed.
 func (c *Column) notes(to *phrase.ColumnNotes) {
 	note := func(format string, a ...any) {
 		to.Add(format+string(c.Form.Notation), c.Name, c.Name+fmt.Sprintf(format, a...))

@@ -1,10 +1,10 @@
-// Package table turns a file, as people saved it, into columns of numbers and words. It does so in
-// three steps, which can be read one by one:
+// Package table parses CSV, Excel, Parquet, JSON Lines and ARFF files into columns of numbers and texts.
+// It works in three steps, after which its files are named:
 //
-//  1. layout: where the table is in its file, and what its cells are (Open, Reader);
-//  2. column: what a column holds, decided over all of its cells (Look, Read, Form);
-//  3. value: one cell, read as its column was (Form.Read, Form.Number, Value).
+//  1. layout: find the table in its file, and split it into cells (Open, Reader);
+//  2. column: infer each column's format from all of its cells (ScanForms, Read, Form);
+//  3. value: parse one cell in its column's format (Form.Read, Form.Number, Value).
 //
-// A Form is small and can be saved. So a question is read as the rows to learn from were. The
-// package similarity nothing of models.
+// A Form is saved with a model, so that questions are parsed in the same way as the training rows.
+// The package knows nothing of models.
 package table

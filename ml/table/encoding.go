@@ -16,7 +16,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// unpack reads what gzip has packed.
+// unpack returns a reader for the file's content, and decompresses it if it is gzip.
 func unpack(file *counter) (*bufio.Reader, error) {
 	in := bufio.NewReaderSize(file, 64<<10)
 	start, err := in.Peek(2)
@@ -38,8 +38,8 @@ func unpack(file *counter) (*bufio.Reader, error) {
 
 var errLargeGzip = errors.New("the table is too large to read from a .gz file: unpack it")
 
-// limitedGzip has the limits of a zip file. Only a file of this machine may unpack to over maxUnpacked: a command
-// answers it in parts, however large it is.
+// limitedGzip limits the decompressed size, to guard against gzip bombs. Only a local file may exceed maxUnpacked, because
+// commands process it in chunks.
 type limitedGzip struct {
 	unpacked counter
 	packed   *counter
@@ -56,7 +56,7 @@ func (z *limitedGzip) Read(b []byte) (int, error) {
 	return z.unpacked.Read(b)
 }
 
-// decode turns UTF-16 into UTF-8 and ends each line with \n. It refuses what is no table at all.
+// decode converts UTF-16 to UTF-8, drops a byte order mark and converts \r line endings. It rejects binary files and HTML.
 func decode(in *bufio.Reader) (io.Reader, error) {
 	start, _ := in.Peek(4096)
 	if bytes.HasPrefix(start, []byte("\xff\xfe")) || bytes.HasPrefix(start, []byte("\xfe\xff")) {
@@ -67,7 +67,7 @@ func decode(in *bufio.Reader) (io.Reader, error) {
 		return in, err
 	}
 	if bytes.IndexByte(start, '\n') < 0 && bytes.IndexByte(start, '\r') >= 0 {
-		return macLines{in}, nil // of an old Mac program
+		return macLines{in}, nil // classic Mac OS ends lines with \r
 	}
 	trimmed := bytes.ToLower(bytes.TrimSpace(start))
 	switch {
@@ -81,8 +81,8 @@ func decode(in *bufio.Reader) (io.Reader, error) {
 	return in, nil
 }
 
-// toUTF8 reads what is not UTF-8 as Windows-1252, which most programs for Windows write. It joins
-// an accent with its letter: some programs write them as two characters.
+// toUTF8 decodes invalid UTF-8 as Windows-1252, which most Windows programs write. It normalises valid UTF-8 to NFC,
+// because some programs write a letter and its accent as two characters.
 func toUTF8(s string) (text string, wasUTF8 bool) {
 	if !utf8.ValidString(s) {
 		s, _ = charmap.Windows1252.NewDecoder().String(s)

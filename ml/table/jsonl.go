@@ -22,7 +22,7 @@ var jsonStart = regexp.MustCompile(`^\s*(\{|\[\s*[{\["\d])`)
 
 var textOrNotANumber = regexp.MustCompile(`"(?:[^"\\]|\\.)*"?|NaN|-?Infinity`)
 
-// StrictJSON mends what Python writes, and JSON does not have: NaN is unknown, and Infinity becomes a text.
+// StrictJSON makes Python's non-standard JSON valid: NaN becomes null, and Infinity becomes a string.
 func StrictJSON(body []byte) []byte {
 	if !bytes.Contains(body, []byte("NaN")) && !bytes.Contains(body, []byte("Infinity")) || json.Valid(body) {
 		return body
@@ -38,7 +38,7 @@ func StrictJSON(body []byte) []byte {
 	})
 }
 
-// openJSON refuses other JSON than lines. That may be one long line, too, as pandas writes it without lines=True.
+// openJSON starts reading JSON Lines. It rejects other JSON, including the one long line that pandas writes by default.
 func (t *Reader) openJSON(lines *textRows, beginsShort bool) error {
 	r := &jsonRows{lines: lines, places: map[string]int{}}
 	for size := 0; len(r.ahead) < firstRows && size < firstBytes; size += maxRowBytes - lines.left + 16*len(r.names) {
@@ -79,7 +79,7 @@ func (r *jsonRows) read() row {
 	cells := make([]string, len(r.names))
 	for d.More() {
 		var value json.RawMessage
-		token, _ := d.Token() // the line is valid
+		token, _ := d.Token() // cannot fail: the line was validated above
 		_ = d.Decode(&value)
 		key := token.(string)
 		if place, known := r.places[key]; known {

@@ -12,41 +12,41 @@ import (
 	"caucus/ml/internal/phrase"
 )
 
-// What a file may have at most, so that none fills the memory.
+// Limits that keep a file from exhausting memory.
 const (
 	maxRowBytes = 4 << 20
 	maxColumns  = 10_000
 )
 
-// Layout says where the table is in its file. The zero value means: find out.
+// Layout says where the table is in its file. The zero value detects that automatically.
 type Layout struct {
-	Sheet string `json:"sheet,omitempty"` // of a spreadsheet; by default the first one with a table
-	Clean bool   `json:"clean,omitempty"` // the first line has the names, and each line below it is a row
+	Sheet string `json:"sheet,omitempty"` // name of the worksheet; by default the first one with a table
+	Clean bool   `json:"clean,omitempty"` // skip detection: the first line is the header, and every other line is a row
 
 	Progress func(part float64) `json:"-"` // called often, with the part of the file that is read, from 0 to 1
-	Size     int64              `json:"-"` // of the file in bytes, for Progress
+	Size     int64              `json:"-"` // file size in bytes, for Progress
 }
 
-// A Reader reads the rows of a file. It knows their cells only as texts.
+// A Reader reads the rows of a file as unparsed strings.
 type Reader struct {
 	layout    Layout
 	file      *counter
 	source    interface{ next() row }
 	separator rune
-	ahead     []row // read already, to find out what they are
+	ahead     []row // look-ahead buffer, for detecting the layout
 	header    []string
 	names     []string
-	named     int          // how many columns have a name, up to the last one that has
-	width     int          // so many cells the line with the names has; behind the names they are empty
-	beside    int          // the place of an empty column with only remarks behind it, or 0
-	columns   []firstCells // what the first rows have
-	gap       bool         // there was an empty row, and none of the table since
-	empty     int          // rows without any value since the last one of the table
-	between   int          // the same, of those between others
-	missing   int          // cells that short rows lack, less what all rows make up for
-	short     bool         // there was such a row
+	named     int          // number of columns up to the last named one
+	width     int          // number of cells in the header line, including empty ones at its end
+	beside    int          // index of the empty column between the table and remarks to its right, or 0
+	columns   []firstCells // per-column statistics of the first rows
+	gap       bool         // an empty row was seen since the last data row
+	empty     int          // number of empty rows since the last data row
+	between   int          // total number of empty rows between data rows
+	missing   int          // cells padded onto short rows, minus an allowance for each cell read
+	short     bool         // a short row has been reported already
 	needsMark bool
-	skipped   []string // the first cell of each line between the names and the rows
+	skipped   []string // first cell of each line skipped between the header and the data
 	notes     []string
 }
 
@@ -57,8 +57,7 @@ func (e RowError) Error() string { return string(e) }
 
 func rowError(format string, a ...any) error { return RowError(fmt.Sprintf(format, a...)) }
 
-// Open finds the table in a file: its encoding, what is between the cells, which line has the
-// names, and which lines are no rows.
+// Open detects a file's encoding, separator and header, and skips lines that are not data.
 func Open(r io.Reader, o Layout) (*Reader, error) {
 	t := &Reader{layout: o, file: &counter{Reader: r}, separator: ','}
 	if err := t.open(r); err != nil {
@@ -114,7 +113,7 @@ func (t *Reader) openText(in *bufio.Reader) error {
 		return t.openJSON(rows, bytes.ContainsRune(start, '\n'))
 	}
 	if first, _, _ := bytes.Cut(start, []byte("\n")); t.layout.Clean && !bytes.ContainsAny(first, string(rows.separator)+`"`) {
-		rows.separator = ',' // one column, whose cells may have any sign
+		rows.separator = ',' // the table has one column, so what looked like a separator is part of its cells
 	}
 	names, err := rows.wekaNames()
 	if err != nil {
@@ -130,14 +129,13 @@ func (t *Reader) openText(in *bufio.Reader) error {
 	return nil
 }
 
-// Header returns the line with the names as it is in the file. It has one for each column.
+// Header returns the header cells as written in the file, one per column.
 func (t *Reader) Header() []string { return t.header }
 
-// Names returns a name for each column, and no two are the same. A column without a name is called
-// after its place, such as column1.
+// Names returns a unique name for each column. An unnamed column is named by its position, such as column1.
 func (t *Reader) Names() []string { return t.names }
 
-// Notes says what people should know about the file. After the last row there may be more notes.
+// Notes returns messages for the user about how the file was read. Reading rows may add more.
 func (t *Reader) Notes() []string { return t.notes }
 
 func (t *Reader) note(format string, a ...any) {
@@ -149,8 +147,8 @@ func (t *Reader) note(format string, a ...any) {
 // Separator returns the character to write between two cells, so that the file looks like this one.
 func (t *Reader) Separator() rune { return t.separator }
 
-// NeedsMark reports whether a copy of the file needs the mark of UTF-8 at its beginning. Without it,
-// Excel shows accents wrongly, and the file seems to come from there.
+// NeedsMark reports whether a copy of the file should start with a UTF-8 byte order mark. That is the case if the file
+// seems to come from Excel, which garbles accents without one.
 func (t *Reader) NeedsMark() bool { return t.needsMark }
 
 // Next returns the cells of the next row, one for each column. The next call may overwrite them.
@@ -190,7 +188,7 @@ func (t *Reader) Next() ([]string, error) {
 	}
 }
 
-// isHeader reports whether the names are in the file again, as in files that were put together.
+// isHeader reports whether cells repeat the header, as happens in concatenated files.
 func (t *Reader) isHeader(cells []string) bool {
 	n := len(t.header)
 	return n > 1 && len(cells) >= n && cells[0] == t.header[0] && slices.Equal(cells[:n], t.header)
@@ -210,7 +208,7 @@ func (t *Reader) read() row {
 	r := t.source.next()
 	if t.layout.Progress != nil && r.line%1000 == 0 {
 		part := float64(t.file.read) / float64(max(1, t.layout.Size))
-		if s, ok := t.source.(*sheetRows); ok { // its file is read at once, and then takes its time
+		if s, ok := t.source.(*sheetRows); ok { // a spreadsheet is loaded at once, so count rows instead of bytes
 			part = float64(s.line) / float64(s.last)
 		}
 		t.layout.Progress(min(1, part))
@@ -229,7 +227,7 @@ func (t *Reader) read() row {
 	return r
 }
 
-// look reads one more row ahead.
+// look reads one more row into the look-ahead buffer, and returns it.
 func (t *Reader) look() row {
 	r := t.read()
 	r.cells = slices.Clone(r.cells)
@@ -237,7 +235,7 @@ func (t *Reader) look() row {
 	return r
 }
 
-// fit returns one cell for each column. Empty ones at the end may be missing, or too many.
+// fit pads or trims a row to one cell per column. It fails if more than trailing empty cells seem to be missing or extra.
 func (t *Reader) fit(cells []string, line int) ([]string, error) {
 	n := len(t.names)
 	if t.missing += n - 20*len(cells); t.missing > 1_000_000 {
@@ -255,8 +253,8 @@ func (t *Reader) fit(cells []string, line int) ([]string, error) {
 	return cells[:n], nil
 }
 
-// endsEarly reports whether a short row lacks its last cells, as Excel writes it. If a word is among numbers,
-// another cell is missing.
+// endsEarly reports whether a short row merely omits its trailing empty cells, as Excel does. If its last cell is a word in
+// a numeric column, the cells have shifted and an earlier one is missing.
 func (t *Reader) endsEarly(cells []string, line int) bool {
 	last := len(cells) - 1
 	if cell := strings.TrimSpace(cells[last]); last == 0 || last < len(t.columns) && t.columns[last].areNumbers() && !isNumber(cell) && !IsUnknown(cell) {

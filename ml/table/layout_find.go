@@ -10,13 +10,13 @@ import (
 	"strings"
 )
 
-// So much of a file is looked at to find out which lines are no rows.
+// Layout detection looks at no more than this many rows and bytes.
 const (
 	firstRows  = 1000
 	firstBytes = 4 << 20
 )
 
-// begin finds the line with the names. What is below it comes next.
+// begin finds the header, and leaves the reader at the first data row.
 func (t *Reader) begin() error {
 	t.lookAhead()
 	if t.isSparse() {
@@ -60,7 +60,7 @@ func (t *Reader) lookAhead() {
 		if t.layout.Clean || r.err != nil && !errors.As(r.err, new(RowError)) {
 			return
 		}
-		if len(t.ahead) == 1 && r.err == nil && isEmpty(r.cells) { // there may be many above the table
+		if len(t.ahead) == 1 && r.err == nil && isEmpty(r.cells) { // leading empty lines do not count towards the limit
 			t.ahead = nil
 			continue
 		}
@@ -70,7 +70,7 @@ func (t *Reader) lookAhead() {
 	}
 }
 
-// setNames gives each column a name. Excel writes empty columns behind the table: they get none.
+// setNames gives each column a unique name. It drops the empty trailing columns that Excel writes.
 func (t *Reader) setNames(header []string, columns []firstCells) {
 	t.width = len(header)
 	for n := t.width - 1; n > 1 && header[n] == "" && n < len(columns) && columns[n].areEmpty(); n-- {
@@ -93,9 +93,9 @@ func (t *Reader) setNames(header []string, columns []firstCells) {
 	}
 }
 
-// skipTitles skips what is above the table, and returns the last line of it.
+// skipTitles skips the title lines above the table, and returns the last one.
 func (t *Reader) skipTitles() (last []string) {
-	rows, width := map[int]int{}, 0 // most rows have so many cells, without empty ones at the end
+	rows, width := map[int]int{}, 0 // width is the most common row length, without trailing empty cells
 	for _, r := range t.ahead {
 		n := len(r.cells)
 		for n > 0 && r.cells[n-1] == "" {
@@ -112,7 +112,7 @@ func (t *Reader) skipTitles() (last []string) {
 	return last
 }
 
-// isTitle reports whether a line is no part of the table below it: it has a cell or two, or is a comment.
+// isTitle reports whether a line is a title rather than part of the table: it is at least half empty, or a comment.
 func isTitle(cells, next []string, width int) bool {
 	texts := filled(cells)
 	switch {
@@ -126,8 +126,7 @@ func isTitle(cells, next []string, width int) bool {
 	return 2*len(texts) <= width && (width > 2 || cells[0] != "")
 }
 
-// belowNames skips lines below the names that have units, questions of a survey, or more names. It
-// returns the names.
+// belowNames consumes extra header lines, such as units, survey questions or sub-headings, and returns the column names.
 func (t *Reader) belowNames(above, names []string) []string {
 	for len(t.ahead) > 2 && t.ahead[0].err == nil {
 		next, columns := t.ahead[0].cells, lookAt(t.ahead[1:], nil)
@@ -153,29 +152,29 @@ func (t *Reader) belowNames(above, names []string) []string {
 		return names
 	}
 	names = slices.Clone(names)
-	for i, group := 0, ""; i < len(names); i++ { // such as Sepal above length and width
+	for i, group := 0, ""; i < len(names); i++ { // prefix each name with its group heading: Sepal above length
 		if i < len(above) && above[i] != "" {
 			group = above[i]
 		}
-		if group != names[i] { // else both are one merged cell
+		if group != names[i] { // equal texts come from one merged cell
 			names[i] = strings.TrimSpace(group + " " + names[i])
 		}
 	}
 	return names
 }
 
-// firstCells is what the first rows have in one column.
+// firstCells summarises one column over the first rows of a file.
 type firstCells struct {
 	known   int
 	numbers int
-	aNumber string         // or a date
-	words   map[string]int // how many rows have each
+	aNumber string         // an example of a number or date
+	words   map[string]int // number of rows with each non-numeric text
 }
 
 func (c firstCells) areEmpty() bool   { return c.known == 0 }
 func (c firstCells) areNumbers() bool { return c.numbers > 0 && c.numbers >= 10*len(c.words) }
 
-// lookAt looks at all columns. Rows that are the same as except don't count.
+// lookAt summarises each column of rows. It skips rows equal to except.
 func lookAt(rows []row, except []string) []firstCells {
 	var columns []firstCells
 	for _, r := range rows {
@@ -199,8 +198,8 @@ func lookAt(rows []row, except []string) []firstCells {
 	return columns
 }
 
-// areAboveNumbers reports whether cells are words that stand above numbers, and none of them is like
-// those below it. Where there is no unit, people write a dash.
+// areAboveNumbers reports whether cells look like a line of names or units: words above numeric columns, none of which
+// occurs in the data below. A line of dashes also counts, since a dash stands for "no unit".
 func areAboveNumbers(cells []string, columns []firstCells) bool {
 	above := !slices.ContainsFunc(cells, func(s string) bool { return strings.Trim(s, "- ") != "" })
 	for i, cell := range cells[:min(len(cells), len(columns))] {
@@ -213,8 +212,8 @@ func areAboveNumbers(cells []string, columns []firstCells) bool {
 	return above
 }
 
-// areKindsOfAnswer reports whether cells are the second line of names that surveys have. It has no number,
-// and says Response, or has only words that none of many rows has.
+// areKindsOfAnswer reports whether cells are the second header line of a survey export. Such a line has no number, and
+// either says Response or has only words that never occur in the data.
 func areKindsOfAnswer(cells []string, columns []firstCells) bool {
 	if len(cells) > len(columns) || slices.ContainsFunc(cells, isNumber) {
 		return false
@@ -232,10 +231,10 @@ func areKindsOfAnswer(cells []string, columns []firstCells) bool {
 	return unseen > 1 && unseen == len(filled(cells))
 }
 
-// usualNames are hardly ever the first value of a column.
+// usualNames are common column names that are unlikely to be data.
 var usualNames = []string{"id", "text", "label", "class", "target", "message"}
 
-// areNames reports whether the first line has the names. Else its cells are like those below.
+// areNames reports whether the first line is a header, that is, whether its cells are unlike the data below.
 func areNames(names []string, columns []firstCells) bool {
 	numbers, words, others := 0, 0, 0
 	for i, name := range names[:min(len(names), len(columns))] {
@@ -259,7 +258,7 @@ func areNames(names []string, columns []firstCells) bool {
 	return words <= others && (numbers <= others || areCounting(names))
 }
 
-// areCounting reports whether names are 0, 1, 2, ... or years: pandas writes them if columns have no names.
+// areCounting reports whether names are ascending years, or 0, 1, 2, ... as pandas writes for unnamed columns.
 func areCounting(names []string) bool {
 	last := -1
 	for _, name := range names {
@@ -275,7 +274,7 @@ func areCounting(names []string) bool {
 	return last > 0
 }
 
-// haveRowsNames reports whether each row has one cell more than there are names, and another first one.
+// haveRowsNames reports whether each row starts with a unique row name that has no header cell, as R writes them.
 func (t *Reader) haveRowsNames(names []string) bool {
 	seen := map[string]bool{}
 	for _, r := range t.ahead {

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-const lastNotes = 100 // rows below the table
+const lastNotes = 100 // maximum number of footnote rows below a table
 
 var totals = []string{"total", "totals", "grand total", "sum", "summe", "gesamt", "somme", "suma", "totale"}
 
@@ -48,8 +48,8 @@ func (t *Reader) onlyNotesFollow() bool {
 	return false
 }
 
-// withoutRemarks cuts off a few cells beside the table, such as sums, if an empty column is between.
-// What has a name and goes on further down is a column with many gaps.
+// withoutRemarks drops sparse cells to the right of the table, such as sums, if an empty column separates them from it. A
+// named column with values further down is real data, and stays.
 func (t *Reader) withoutRemarks(names []string, columns []firstCells) []string {
 	remarks := false
 	for i := len(columns) - 1; i > 1 && 3*columns[i].known < len(t.ahead); i-- {
@@ -79,13 +79,13 @@ func isPrinted(cells []string) bool {
 	return len(cells) > 0 && strings.HasPrefix(cells[0], "[") && printed.MatchString(strings.Join(cells, " "))
 }
 
-// isSparse reports whether the file begins with a label, and the places and values of its cells: 1 3:0.5 7:1.
+// isSparse reports whether the file is in LIBSVM's sparse format: a label, then index:value pairs, as in 1 3:0.5 7:1.
 func (t *Reader) isSparse() bool {
 	cells := t.ahead[0].cells
 	return sparse.MatchString(strings.Join(cells, " ")) && !isDay(cells[len(cells)-1])
 }
 
-// leftOut notes that a line is no row. Nobody misses the fence of a chat, or Excel's sep=;.
+// leftOut tells the user that a line was skipped, unless it is a Markdown code fence or Excel's "sep=" line.
 func (t *Reader) leftOut(where string, cells []string) {
 	if text := strings.Join(filled(cells), " "); text != "" && !strings.HasPrefix(text, "```") && !strings.HasPrefix(text, "sep=") {
 		t.note("Left out (%s): %.100q.", where, text)
@@ -94,7 +94,7 @@ func (t *Reader) leftOut(where string, cells []string) {
 
 // isNumber reports whether a cell begins like a number or a date.
 func isNumber(s string) bool {
-	if s != "" && s[0] > '9' && s[0] < 0x80 { // most words, quickly
+	if s != "" && s[0] > '9' && s[0] < 0x80 { // fast path: an ASCII letter cannot start a number
 		return false
 	}
 	s = strings.TrimLeft(s, " \u00a0+-\u2212(<>=~.,'$€£₹¥")

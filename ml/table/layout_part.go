@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Part returns the next rows as a clean table of its own, and how many they are. It ends after so many
-// rows or bytes. At the end of the file it has no rows.
+// Part returns the next chunk of rows as CSV with a header, and its row count, which is 0 at the end of the file. The chunk
+// ends when it reaches the given number of rows or bytes.
 func (t *Reader) Part(most, bytes int) (text string, rows int, err error) {
 	var b strings.Builder
 	w := csv.NewWriter(&b)
@@ -22,7 +22,7 @@ func (t *Reader) Part(most, bytes int) (text string, rows int, err error) {
 			return "", rows, err
 		}
 		if len(cells) == 1 && cells[0] == "" {
-			cells[0] = "?" // also unknown, and no empty line
+			cells[0] = "?" // an empty line would be skipped; "?" also means missing
 		}
 		w.Write(cells)
 	}

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// quoted reads a cell that begins with a quote, and returns what is behind it. encoding/csv either
-// refuses 17" and R's \", or takes the rest of the file for one cell without a word.
+// quoted reads a cell that begins with a quote, and returns the rest of the line too. encoding/csv is not used: it either
+// rejects 17" and R's \", or silently reads the rest of the file as one cell.
 func (r *textRows) quoted(line string) (cell, rest string, err error) {
 	quote, first := line[:1], r.line
 	var above strings.Builder // earlier lines of the cell
@@ -32,8 +32,8 @@ func (r *textRows) quoted(line string) (cell, rest string, err error) {
 	}
 }
 
-// goesOnBelow reports whether the rest of a line between tabs begins a cell with line breaks: its quote is closed
-// further down, before the next tab.
+// goesOnBelow reports whether rest, the end of a tab-separated line, opens a multi-line cell: its quote is closed on a
+// later line, before the next tab.
 func (r *textRows) goesOnBelow(rest string) bool {
 	if end, _ := r.findQuote(rest[1:], '"', false); end >= 0 || strings.Contains(rest, "\t") {
 		return false
@@ -44,8 +44,8 @@ func (r *textRows) goesOnBelow(rest string) bool {
 	return ends
 }
 
-// closing finds the quote that ends a text, or returns -1. Inner ones are written twice. Only where that makes
-// no sense, they are escaped by a backslash: "C:\" is a whole text.
+// closing returns the index of the closing quote, or -1. It assumes that inner quotes are doubled, and tries backslash
+// escapes only if that fails, so that "C:\" is a complete cell.
 func (r *textRows) closing(text string, quote byte) (end int, escaped bool) {
 	end, ok := r.findQuote(text, quote, r.weka)
 	if ok || r.weka {
@@ -63,7 +63,7 @@ func (r *textRows) closing(text string, quote byte) (end int, escaped bool) {
 	return end, false
 }
 
-// findQuote finds the first quote that is no inner one, and reports whether the cell ends with it.
+// findQuote returns the index of the first unescaped quote, or -1, and reports whether the cell ends there.
 func (r *textRows) findQuote(text string, quote byte, escapes bool) (int, bool) {
 	for i := 0; i < len(text); i++ {
 		switch {
@@ -76,19 +76,20 @@ func (r *textRows) findQuote(text string, quote byte, escapes bool) (int, bool) 
 	return -1, false
 }
 
-// endsCell reports whether the rest of a line has nothing more of the cell before it.
+// endsCell reports whether rest begins with a separator or the end of the line, ignoring white space.
 func (r *textRows) endsCell(rest string) bool {
 	next := strings.TrimLeft(rest, " \t\r")
 	return next == "" || next[0] == '\n' || rune(next[0]) == r.separator || rune(rest[0]) == r.separator
 }
 
-// withInnerQuotes reads "a 17" screen" and "Best" app. from is behind the second quote.
+// withInnerQuotes reads a cell with stray quotes, like `"a 17" screen"` or `"Best" app`. from is just after the second
+// quote.
 func (r *textRows) withInnerQuotes(line string, from int) (cell, rest string) {
 	for i := from; i < len(line); i++ {
 		if line[i] != line[0] {
 			continue
 		}
-		if rune(line[i-1]) == r.separator { // it opens another cell
+		if rune(line[i-1]) == r.separator { // this quote opens the next cell
 			break
 		}
 		if r.endsCell(line[i+1:]) {

@@ -13,15 +13,15 @@ import (
 type row struct {
 	cells []string
 	line  int
-	err   error // then there are no cells
+	err   error // if set, cells is nil
 }
 
 // textRows splits a text into rows.
 type textRows struct {
 	separator rune
 	inQuotes  bool // each line is in quotes, as if it were one cell
-	weka      bool // texts may be in single quotes, and % begins a comment
-	line      int  // that was read last
+	weka      bool // ARFF syntax: texts may be in single quotes, and % begins a comment
+	line      int  // number of the line read last
 	left      int  // how many more bytes the row may have
 	buffer    *bufio.Reader
 	cells     []string
@@ -79,10 +79,10 @@ func (r *textRows) readLine() (string, error) {
 	}
 }
 
-// split cuts a line into r.cells. A quote counts only at the beginning of a cell. Between tabs, it
-// must also be at its end: many such files have texts that begin with a quote.
+// split splits a line into r.cells. A quote is special only at the start of a cell. In tab-separated files the cell must
+// also end with one, because their unquoted texts often begin with a quote.
 func (r *textRows) split(line string) (err error) {
-	if r.separator == ' ' { // some files have both between their cells
+	if r.separator == ' ' { // some files mix spaces and tabs as separators
 		line = strings.TrimSpace(strings.ReplaceAll(line, "\t", " "))
 	}
 	for r.cells = r.cells[:0]; ; {

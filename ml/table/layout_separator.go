@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// findSeparator finds the character that most lines have equally often. A blank stands for any
-// number of blanks and tabs. inQuotes says that each line is in quotes, as if it were one cell.
+// findSeparator returns the separator whose count per line is most consistent. A space stands for any run of spaces and
+// tabs. inQuotes reports that each whole line is quoted, as if it were one cell.
 func findSeparator(start string) (separator rune, inQuotes bool) {
 	if i := strings.LastIndexByte(start, '\n'); i > 0 {
 		start = start[:i] // the last line may be cut
@@ -15,7 +15,7 @@ func findSeparator(start string) (separator rune, inQuotes bool) {
 	separator, even := bestSeparator(lines)
 	tabs := func(s string) int { return strings.Count(s, "\t") }
 	if n := max(evenLines(all, tabs), evenLines(lines, tabs)); n > 0 && n >= even {
-		separator, even = '\t', n // there, a quote is just a character
+		separator, even = '\t', n // tabs inside quotes count too, since TSV files often have stray quotes
 	}
 	switch {
 	case (even == 0 || separator == '\t') && haveBlanks(lines, even):
@@ -56,7 +56,7 @@ func bestSeparator(lines []string) (best rune, even int) {
 	return best, even
 }
 
-// evenLines returns how many lines have the same count. Those with 0 are left out.
+// evenLines returns the largest number of lines that share the same non-zero count.
 func evenLines(lines []string, count func(string) int) int {
 	lengths, most := map[int]int{}, 0
 	for _, line := range lines {
@@ -74,7 +74,7 @@ func splitLines(text string) []string {
 	return slices.DeleteFunc(lines, func(s string) bool { return strings.TrimSpace(s) == "" })
 }
 
-// withoutQuoted replaces each part in quotes by one letter: what is in it separates nothing.
+// withoutQuoted replaces each quoted section by one letter, so that separators inside it are not counted.
 func withoutQuoted(text string) string {
 	var out strings.Builder
 	for {
@@ -82,14 +82,14 @@ func withoutQuoted(text string) string {
 		if out.WriteString(before); !found {
 			return out.String()
 		}
-		if text = rest; before == "" || strings.ContainsAny(before[len(before)-1:], "\n\t ,;|") { // else it is inside a cell: 17"
+		if text = rest; before == "" || strings.ContainsAny(before[len(before)-1:], "\n\t ,;|") { // not a mid-cell quote like 17"
 			text = behindQuoted(rest)
 		}
 		out.WriteByte('x')
 	}
 }
 
-// behindQuoted returns what follows a text whose first quote was read, whatever the separator is.
+// behindQuoted returns what follows the closing quote, for any separator. text starts just after the opening quote.
 func behindQuoted(text string) string {
 	for _, escapes := range []bool{false, true} {
 		for _, separator := range ",;|\t " {

@@ -17,8 +17,8 @@ func isComment(line string) bool {
 	return line == "" || line[0] == '%'
 }
 
-// wekaNames reads a file of Weka (.arff) up to "@data", and returns the names, each of which has a line
-// of its own there. Of other files it reads nothing.
+// wekaNames reads the header of a Weka ARFF file up to "@data", and returns the attribute names. For any other file it
+// consumes nothing and returns nil.
 func (r *textRows) wekaNames() (names []string, err error) {
 	if start, _ := r.buffer.Peek(r.buffer.Size()); !startOfWeka.Match(start) {
 		return nil, nil

@@ -30,20 +30,20 @@ import (
 
 // parquetRows reads the rows of a Parquet file, or of the parts in a folder.
 type parquetRows struct {
-	readers []*parquet.GenericReader[any] // of the parts that are not read yet
+	readers []*parquet.GenericReader[any] // one for each part file that still has rows
 	columns map[int]parquetColumn         // by their index in the file; lists and groups are not among them
-	width   int                           // of a row
+	width   int                           // number of cells per row
 	row     [1]parquet.Row
 	line    int
-	bytes   int // of all cells until now
+	bytes   int // total size of the cells read so far
 
-	packed, unpacked int64 // as the parts say
+	packed, unpacked int64 // size of the files, and the uncompressed size that they declare
 }
 
 var partNumber = regexp.MustCompile(`[-0-9a-f]*\d[-0-9a-f]*`)
 
-// Parts names the files of a folder that is one Parquet table, as Spark and Dask write it. Their names differ only in
-// their numbers, so train and test are no parts. Of any other folder or file it returns nil.
+// Parts lists the files of a folder that holds one Parquet table, as Spark and Dask write it, or returns nil. The names may
+// differ only in their numbers, so train.parquet and test.parquet do not qualify.
 func Parts(folder string) []string {
 	names, _ := fs.Glob(os.DirFS(folder), "[^._]*") // without _SUCCESS and checksums
 	stem := func(name string) string { return partNumber.ReplaceAllString(name, "") }
@@ -69,18 +69,18 @@ func (t *Reader) openParts(folder string) error {
 	return nil
 }
 
-// openParquet takes only a file of this machine. The library believes the sizes that a page of the file claims, so
-// one from the network could fill the memory of a node.
+// openParquet accepts only a local file. The library trusts the page sizes that a file declares, so a file from the network
+// could exhaust a node's memory.
 func (t *Reader) openParquet(r io.Reader) error {
 	file, ok := r.(*os.File)
 	if !ok {
 		return errors.New("a Parquet file must be unpacked, and is read only in the terminal or on the page of your own node. Name it there, or save it as CSV")
 	}
-	info, _ := file.Stat() // it was read just now
+	info, _ := file.Stat() // ignore the error: the file has just been read
 	return t.addParquet(file, info.Size())
 }
 
-// addParquet puts the rows of a file behind those of the earlier parts.
+// addParquet appends a file's rows to the table.
 func (t *Reader) addParquet(file io.ReaderAt, size int64) (err error) {
 	defer damagedParquet(&err)
 	f, err := parquet.OpenFile(file, size, parquet.SkipPageIndex(true), parquet.SkipBloomFilters(true))
@@ -109,13 +109,13 @@ func (t *Reader) takeParquetColumns(f *parquet.File) {
 	durations := arrowDurations(f)
 	for place, c := range indexFirst(f) {
 		name := c.Name()
-		if strings.HasPrefix(name, "__index_level_") { // pandas has no name for it
+		if strings.HasPrefix(name, "__index_level_") { // an unnamed pandas index
 			name = ""
 		}
 		names = append(names, name)
 		if c.Leaf() && !c.Repeated() {
 			rows.columns[c.Index()] = parquetColumn{place, c.Type(), durations[name]}
-		} else { // it stays, empty, so that --drop finds it
+		} else { // keep a nested column as an empty one, so that --drop can still name it
 			t.note("Left out (several values in a cell): %.60s.", name)
 		}
 	}
@@ -123,13 +123,13 @@ func (t *Reader) takeParquetColumns(f *parquet.File) {
 	t.source, t.ahead, t.layout.Clean = rows, []row{{cells: names}}, true
 }
 
-// indexFirst returns the columns in the order of to_csv. pandas writes its index last, where it would be predicted.
+// indexFirst moves pandas' index columns to the front, like to_csv. Left at the end, they would be taken for the target.
 func indexFirst(f *parquet.File) []*parquet.Column {
 	var pandas struct {
 		Index []any `json:"index_columns"` // names, or an object for a range that has no column
 	}
 	text, _ := f.Lookup("pandas")
-	_ = json.Unmarshal([]byte(text), &pandas) // other programs write none
+	_ = json.Unmarshal([]byte(text), &pandas) // ignore the error: only pandas writes this metadata
 	var index, others []*parquet.Column
 	for _, c := range f.Root().Columns() {
 		if slices.Contains(pandas.Index, any(c.Name())) {
@@ -144,7 +144,7 @@ func indexFirst(f *parquet.File) []*parquet.Column {
 // arrowDurations returns the unit of each column of durations. Parquet has them as bare numbers: only the schema
 // that Arrow adds says what they are. Its layout is in Message.fbs and Schema.fbs of Arrow's format.
 func arrowDurations(f *parquet.File) map[string]time.Duration {
-	const header, fields, name, kind, details, unit = 8, 6, 4, 8, 10, 4 // slots in their tables
+	const header, fields, name, kind, details, unit = 8, 6, 4, 8, 10, 4 // FlatBuffers vtable offsets
 	const duration, millisecond = 18, 1
 	text, _ := f.Lookup("ARROW:schema")
 	b, _ := base64.StdEncoding.DecodeString(text)
@@ -155,7 +155,7 @@ func arrowDurations(f *parquet.File) map[string]time.Duration {
 	follow := func(at flatbuffers.UOffsetT) *flatbuffers.Table {
 		return &flatbuffers.Table{Bytes: b, Pos: at + flatbuffers.GetUOffsetT(b[at:])}
 	}
-	message, units := follow(4), map[string]time.Duration{} // behind its length
+	message, units := follow(4), map[string]time.Duration{} // skip the 4-byte length prefix
 	schema := follow(message.Pos + flatbuffers.UOffsetT(message.Offset(header)))
 	list := flatbuffers.UOffsetT(schema.Offset(fields))
 	for i := range flatbuffers.UOffsetT(schema.VectorLen(list)) {
@@ -200,7 +200,7 @@ func (p *parquetRows) next() (r row) {
 }
 
 type parquetColumn struct {
-	place    int // in a row
+	place    int // index of the column's cell in a row
 	kind     parquet.Type
 	duration time.Duration // the unit, if its numbers are durations
 }
@@ -237,7 +237,7 @@ func (c parquetColumn) cell(v parquet.Value) string {
 	case *format.TimeType:
 		return isoDate(time.Unix(v.Int64()/int64(time.Second/kind.Unit.Value.Duration()), 0).UTC(), true)
 	case *format.DecimalType:
-		if kind.Scale == 0 { // an id keeps all its digits
+		if kind.Scale == 0 { // avoid float64, so that a long id keeps all its digits
 			return wholeNumber(v).String()
 		}
 		x, _ := wholeNumber(v).Float64()
@@ -256,7 +256,7 @@ func (c parquetColumn) cell(v parquet.Value) string {
 	return textOrHex(v)
 }
 
-// textOrHex writes bytes that are no text, such as those of a geometry, in hexadecimal digits.
+// textOrHex returns v as text, or in hexadecimal if it is binary data such as a geometry.
 func textOrHex(v parquet.Value) string {
 	s := v.String()
 	if !utf8.ValidString(s) || strings.Contains(s, "\x00") {
@@ -265,10 +265,10 @@ func textOrHex(v parquet.Value) string {
 	return s
 }
 
-// wholeNumber returns the digits of a decimal.
+// wholeNumber returns the unscaled integer of a Parquet decimal.
 func wholeNumber(v parquet.Value) *big.Int {
 	switch v.Kind() {
-	case parquet.Int32: // from a dictionary, Int64 would lose its sign
+	case parquet.Int32: // v.Int64 would lose the sign of a dictionary-encoded value
 		return big.NewInt(int64(v.Int32()))
 	case parquet.Int64:
 		return big.NewInt(v.Int64())

@@ -11,7 +11,7 @@ import (
 	"caucus/ml/internal/phrase"
 )
 
-// What a table may have at most, so that no file fills the memory.
+// Limits that keep a table from exhausting memory.
 const (
 	maxCells    = 30_000_000
 	maxBytes    = 400 << 20
@@ -22,10 +22,10 @@ const (
 type Table struct {
 	Columns []*Column
 	Rows    int
-	Notes   []string // what people should know about the file
+	Notes   []string // messages for the user about how the file was read
 	Totals  []bool   // for each row of the Reader, whether it was left out as a sum; nil if none was
 
-	skipped []string // as in Reader
+	skipped []string // first cell of each line skipped between the header and the data
 }
 
 // HasRow reports whether one line of the file begins with this name.
@@ -62,11 +62,11 @@ func Read(r *Reader) (*Table, error) {
 	return t, nil
 }
 
-// Look reads a whole file and returns the forms of its columns, with which each part of it can be
-// read. A column that can be read in two ways keeps its texts: the model's own column decides.
+// Look scans a whole file and returns the format of each column, so that its chunks can be parsed consistently. An
+// ambiguous column is reported as text, which leaves the parsing to each model.
 func Look(r *Reader) ([]Form, error) { return look(r, false) }
 
-// Guess is Look, but reads each column as a model that learns from the file would.
+// Guess is like ScanForms, but resolves ambiguous columns in the same way as training does.
 func Guess(r *Reader) ([]Form, error) { return look(r, true) }
 
 func look(r *Reader, guesses bool) (forms []Form, err error) {
@@ -88,7 +88,7 @@ func look(r *Reader, guesses bool) (forms []Form, err error) {
 	return forms, nil
 }
 
-// read looks at all rows, and keeps their cells if they are needed.
+// read collects evidence about the columns from all rows. If keep is set, it also stores the cells.
 func (t *Table) read(r *Reader, keep bool) (problems []string, err error) {
 	for i, name := range r.Names() {
 		t.Columns = append(t.Columns, &Column{Name: name, Unnamed: r.Header()[i] == ""})
@@ -123,9 +123,9 @@ func (t *Table) read(r *Reader, keep bool) (problems []string, err error) {
 
 func (t *Table) note(format string, a ...any) { t.Notes = append(t.Notes, fmt.Sprintf(format, a...)) }
 
-// decide decides what the columns hold. What a column alone cannot decide, the others do.
+// decide sets each column's Form. An ambiguous decimal mark or date order follows the majority of the other columns.
 func (t *Table) decide(separator rune) {
-	commas, dayFirst := 0, 0 // more columns with it than without it, among the clear ones
+	commas, dayFirst := 0, 0 // unambiguous columns that use the convention, minus the ones that do not
 	for _, c := range t.Columns {
 		form, sure := c.evidence.form()
 		c.Form, c.unsure = form, !sure
@@ -141,7 +141,7 @@ func (t *Table) decide(separator rune) {
 			commas--
 		}
 	}
-	if commas == 0 && separator != ';' { // which is what programs write where numbers have commas
+	if commas == 0 && separator != ';' { // files with decimal commas normally use ; as the separator
 		commas = -1
 	}
 	var notes phrase.ColumnNotes

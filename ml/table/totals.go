@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// dropTotals leaves out the rows that are sums of others, whatever they are called. It returns the first of them.
+// dropTotals removes rows whose numbers are sums of other rows. It returns the first removed row and their count.
 func (t *Table) dropTotals() (first []string, n int) {
 	rows := t.amounts()
 	isTotal := findTotals(rows)
-	if isTotal == nil { // they may stand above their rows
+	if isTotal == nil { // totals may also come above the rows that they sum
 		slices.Reverse(rows)
 		isTotal = findTotals(rows)
 		slices.Reverse(isTotal)
@@ -35,8 +35,8 @@ func (t *Table) dropTotals() (first []string, n int) {
 	return first, n
 }
 
-// amounts returns the rows of the first columns of numbers, with 0 for what is unknown. Large tables come from
-// programs, which write no totals: for them it returns nil.
+// amounts returns each row's values in the first numeric columns, with 0 for missing ones. It returns nil for a large
+// table, which is assumed to be machine-written and free of totals.
 func (t *Table) amounts() [][]float64 {
 	const mostRows, mostColumns = 50_000, 20
 	if t.Rows > mostRows {
@@ -45,7 +45,7 @@ func (t *Table) amounts() [][]float64 {
 	rows := make([][]float64, t.Rows)
 	for _, c := range t.Columns {
 		form, sure := c.evidence.form()
-		if !sure { // totals are large, so 3.546 is thousands
+		if !sure { // totals are large, so read 3.546 as 3546
 			form.Comma = strings.Contains(c.evidence.anEither, ".")
 		}
 		if form.Text || form.Date != "" || t.Rows > 0 && len(rows[0]) == mostColumns {
@@ -61,11 +61,11 @@ func (t *Table) amounts() [][]float64 {
 	return rows
 }
 
-// A block adds up the rows since its beginning.
+// A block holds the running column sums of consecutive rows.
 type block struct {
 	rows    int
 	sums    []float64
-	largest []float64 // part of each sum
+	largest []float64 // largest absolute value in each column
 }
 
 // findTotals says of each row whether it is the sum of those above it, back to the beginning or to another total.
@@ -94,7 +94,7 @@ func findTotals(rows [][]float64) []bool {
 			blocks = slices.Delete(blocks, 1, 2)
 		}
 	}
-	if covered < leastRows || 2*covered < len(rows)-totals || 2*covered < 3*totals { // copies are no totals
+	if covered < leastRows || 2*covered < len(rows)-totals || 2*covered < 3*totals { // duplicate rows are not totals
 		return nil
 	}
 	return isTotal
@@ -107,7 +107,7 @@ func (b *block) add(row []float64) {
 	}
 }
 
-// addsUpTo reports whether a row has the sums in several columns. The others may have means, or a year.
+// addsUpTo reports whether row matches the block's sums in enough columns. Its other cells may hold means, or a year.
 func (b *block) addsUpTo(row []float64) bool {
 	sums, rounding := 0, 0.005
 	if len(row) == 1 {
@@ -118,7 +118,7 @@ func (b *block) addsUpTo(row []float64) bool {
 			sums++
 		}
 	}
-	if b.rows == 1 { // any row is like the one above it in some columns
+	if b.rows == 1 { // be stricter: neighbouring rows often share some values by chance
 		return sums > 1 && 4*sums >= 3*len(row)
 	}
 	return sums > 0 && sums >= min(2, len(row)) && 4*sums >= len(row)

@@ -39,10 +39,10 @@ func Text(s string) Value {
 	return Value{text: s, kind: text}
 }
 
-// Number returns the number, or false if v is none.
+// Number returns v's number, or false if v is not a number.
 func (v Value) Number() (float64, bool) { return v.number, v.kind == number }
 
-// Text returns the text, or false if v is none.
+// Text returns v's text, or false if v is not a text.
 func (v Value) Text() (string, bool) { return v.text, v.kind == text }
 
 // IsUnknown reports whether v is neither a number nor a text.
@@ -64,7 +64,7 @@ func (v Value) MarshalJSON() ([]byte, error) {
 	switch v.kind {
 	case number:
 		if math.Abs(v.number) < 1e15 {
-			return strconv.AppendFloat(nil, v.number, 'f', -1, 64), nil // 1e+06 is no whole number for other programs
+			return strconv.AppendFloat(nil, v.number, 'f', -1, 64), nil // other programs would not read 1e+06 as an integer
 		}
 		return strconv.AppendFloat(nil, v.number, 'g', -1, 64), nil
 	case text:
@@ -76,7 +76,7 @@ func (v Value) MarshalJSON() ([]byte, error) {
 // UnmarshalJSON reads a number, a string, true, false or null. The booleans become the texts
 // True and False, as Python writes them into a CSV file.
 func (v *Value) UnmarshalJSON(b []byte) error {
-	if x, err := strconv.ParseFloat(string(b), 64); err == nil && b[0] <= '9' { // the most common case, and it is quick
+	if x, err := strconv.ParseFloat(string(b), 64); err == nil && b[0] <= '9' { // fast path for numbers
 		*v = Number(x)
 		return nil
 	}
@@ -110,7 +110,7 @@ func Parse(s string) Value {
 	return Number(x)
 }
 
-// Decimal writes a number so that Parse reads it as one: 1.125 might be over a thousand, and 1.1250 cannot.
+// Decimal formats x so that Parse reads it as a number. 1.125 could mean 1125, so it is written as 1.1250.
 func Decimal(x float64) string {
 	s := Number(x).String()
 	if _, isText := Parse(s).Text(); isText {

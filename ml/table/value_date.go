@@ -7,8 +7,7 @@ import (
 	"time"
 )
 
-// layouts has the ways to write dates, with and without a time. Where the month may come first or
-// second, it comes first.
+// layouts lists the supported date and time layouts. A month-first layout precedes its day-first counterpart.
 var layouts = func() []string {
 	var all []string
 	for _, date := range []string{
@@ -32,7 +31,7 @@ const secondsOfDay = 24 * 60 * 60
 
 // parseDate returns the days since 1 January 1970, or the part of a day if there is only a time.
 func parseDate(layout, s string) (days float64, ok bool) {
-	if strings.HasSuffix(s, "m") { // pm
+	if strings.HasSuffix(s, "m") { // the layouts need AM and PM in upper case
 		s = strings.ToUpper(s)
 	}
 	t, err := time.Parse(layout, s)
@@ -67,21 +66,21 @@ func DateWord(layout string) string {
 	return "date"
 }
 
-// isMonthFirst and isDayFirst tell the layouts apart that people mix up.
+// isMonthFirst and isDayFirst classify the ambiguous layouts, such as 1/2/2006 and 2/1/2006.
 func isMonthFirst(layout string) bool { return beginsWith(layout, "1/2", "1-2") }
 func isDayFirst(layout string) bool   { return beginsWith(layout, "2/1", "2-1", "2.1") }
 
 func beginsWith(layout string, order ...string) bool {
-	return len(layout) >= 3 && slices.Contains(order, layout[:3]) // a card may come from a stranger
+	return len(layout) >= 3 && slices.Contains(order, layout[:3]) // check the length: layout may come from another node
 }
 
-// dayFirstLayouts are the same, with those behind that have the month first.
+// dayFirstLayouts is layouts with the month-first entries moved to the end.
 var dayFirstLayouts = slices.Concat(
 	slices.DeleteFunc(slices.Clone(layouts), isMonthFirst),
 	slices.DeleteFunc(slices.Clone(layouts), func(l string) bool { return !isMonthFirst(l) }))
 
-// days reads a date in the layout of its column, or else in another one, with the day first if
-// the column has it first.
+// days parses a date as days since 1970. It tries the column's layout and then all others, preferring the column's order of
+// day and month.
 func (f Form) days(s string) (days float64, ok bool) {
 	if len(s) > 40 || !strings.ContainsAny(s, digits) {
 		return 0, false
@@ -123,5 +122,5 @@ func (f Form) IsUnsure(cell string) bool {
 
 func today() float64 { return float64(time.Now().Unix()) / secondsOfDay }
 
-// Date is the other direction: it returns the day that is so many days after 1 January 1970.
+// Date converts days since 1 January 1970 to a time in UTC.
 func Date(days float64) time.Time { return time.Unix(int64(math.Round(days*secondsOfDay)), 0).UTC() }

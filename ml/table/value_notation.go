@@ -12,19 +12,19 @@ const (
 	minutes Notation = "minutes" // 2h 50m
 	inches  Notation = "inches"  // 5'10"
 	degrees Notation = "degrees" // 37.89S
-	ranges  Notation = "ranges"  // 882 - 1002 is its middle
+	ranges  Notation = "ranges"  // 882 - 1002, read as the midpoint
 )
 
 var notations = [...]Notation{minutes, inches, degrees, ranges}
 
-// sizes says how much each part counts, by its unitKey.
+// sizes maps each unit of a notation, normalised by unitKey, to its multiplier.
 var sizes = map[Notation]map[string]float64{
 	minutes: {"d": 1440, "day": 1440, "h": 60, "hr": 60, "hour": 60, "m": 1, "min": 1, "minute": 1, "s": 1. / 60, "sec": 1. / 60, "second": 1. / 60},
 	inches:  {"'": 12, "’": 12, "′": 12, "ft": 12, "feet": 12, `"`: 1, "''": 1, "”": 1, "″": 1, "in": 1},
 	degrees: {"n": 1, "e": 1, "s": -1, "w": -1},
 }
 
-// read reads a cell that is written in this way. A bare number is not.
+// read parses a cell in notation n. It returns false for a plain number.
 func (n Notation) read(cell string) (sum float64, ok bool) {
 	if n == "" || len(cell) > 40 || !strings.ContainsAny(cell[:min(len(cell), 4)], digits) {
 		return 0, false
@@ -39,7 +39,7 @@ func (n Notation) read(cell string) (sum float64, ok bool) {
 			end = len(rest)
 		}
 		size := sizes[n][unitKey(strings.Trim(rest[:end], " ,°"))]
-		if rest == "" && (last == 12 || last == 60) { // 5'10 and 2h50
+		if rest == "" && (last == 12 || last == 60) { // the last unit may be omitted, as in 5'10 and 2h50
 			size = 1
 		}
 		if size == 0 || last != 0 && size >= last {

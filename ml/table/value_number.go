@@ -17,8 +17,8 @@ func hasDigit(s string) bool {
 	return strings.ContainsFunc(s, func(r rune) bool { return '0' <= r && r <= '9' })
 }
 
-// isPlain reports whether s is a number as most programs write it, such as -12.5. point is the decimal
-// mark: a point or a comma. It counts the digits before and behind it; without it, behind is -1.
+// isPlain reports whether s is a simple number such as -12.5, with point as its decimal mark. whole and behind count the
+// digits before and after the mark; behind is -1 if there is no mark.
 func isPlain(s string, point byte) (whole, behind int, ok bool) {
 	behind = -1
 	for i := range len(s) {
@@ -38,19 +38,19 @@ func isPlain(s string, point byte) (whole, behind int, ok bool) {
 	return whole, behind, whole+behind > 0
 }
 
-// isEither reports whether a plain number such as 2.155 or 2,155 can also be two thousand.
+// isEither reports whether the mark in a number such as 2.155 or 2,155 could also be a thousands separator.
 func isEither(s string, whole, behind int) bool {
 	return behind == 3 && whole >= 1 && whole <= 3 && strings.TrimPrefix(s, "-")[0] != '0'
 }
 
-// A written number is a cell in its parts.
+// numberParts is a numeric cell, split into digits, multiplier and unit.
 type written struct {
-	digits string  // with the marks between them
+	digits string  // including the decimal mark and thousands separators
 	factor float64 // -1 for (12), 1000 for 12k
-	unit   string  // what is behind, if it is not known here
+	unit   string  // the suffix, such as kg, unless it is a known multiplier or currency
 }
 
-// ignored may stand before or behind a number without a change to it.
+// ignored removes the currency and comparison signs around a number, which do not change its value.
 var ignored = strings.NewReplacer(" ", "", "$", "", "€", "", "£", "", "¥", "", "₹", "", "%", "",
 	"EUR", "", "USD", "", "GBP", "", "CHF", "", "INR", "", "Rs.", "", "Rs", "",
 	"<", "", ">", "", "=", "", "≤", "", "≥", "", "~", "", "+", "")
@@ -67,7 +67,7 @@ func split(s string) (n written, ok bool) {
 		return n, false
 	}
 	if !isASCII(s) {
-		s = simplify.Replace(norm.NFKC.String(s)) // which makes usual blanks and digits of all kinds of them
+		s = simplify.Replace(norm.NFKC.String(s)) // NFKC maps Unicode spaces and digit variants to ASCII
 	}
 	if !hasDigit(s) {
 		return n, false
@@ -77,12 +77,12 @@ func split(s string) (n written, ok bool) {
 		s, n.factor = inside[:len(inside)-1], -1
 	}
 	start := strings.IndexAny(s, digits)
-	if start > 0 && (s[start-1] == '.' || s[start-1] == ',') { // .5
+	if start > 0 && (s[start-1] == '.' || s[start-1] == ',') { // a leading decimal mark, as in .5
 		start--
 	}
 	end := endOfNumber(s, start)
 	n.digits = s[start:end]
-	if len(strings.TrimSpace(s[:start])) > 12 { // a sentence
+	if len(strings.TrimSpace(s[:start])) > 12 { // a long prefix means prose that happens to contain a number
 		return n, false
 	}
 	if start > 0 {
@@ -115,7 +115,7 @@ func withoutMoney(before string) string {
 	return rest
 }
 
-// endOfNumber returns where the digits end that begin at start, with the marks between them.
+// endOfNumber returns the end index of the number that begins at start, including its separators and exponent.
 func endOfNumber(s string, start int) int {
 	isDigit := func(i int) bool { return i < len(s) && s[i] >= '0' && s[i] <= '9' }
 	for i := start; ; i++ {
@@ -139,7 +139,7 @@ func isUnit(s string) bool {
 		!(unicode.ToLower(first) == 'x' && hasDigit(s))
 }
 
-// unitKey is the same for year and years.
+// unitKey normalises a unit, so that Year and years compare equal.
 func unitKey(unit string) string {
 	if unit = strings.TrimSuffix(strings.ToLower(unit), "."); len(unit) > 2 {
 		unit = strings.TrimSuffix(unit, "s")
@@ -175,7 +175,7 @@ func (n written) value(comma bool) (float64, bool) {
 	return x * n.factor, err == nil
 }
 
-// areGroups reports whether these are the digits of 1,234,567, or of 12,34,567 as in India.
+// areGroups reports whether groups are valid thousands groups, as in 1,234,567 or the Indian 12,34,567.
 func areGroups(groups []string) bool {
 	last := len(groups) - 1
 	for i, g := range groups {

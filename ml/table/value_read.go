@@ -8,18 +8,18 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// A Form says how the cells of a column are written. It is decided over all of them, and can be
-// saved. The zero Form is numbers as programs write them.
+// A Form is the format of a column's cells. It is inferred from all of them, and can be saved with a model. The zero Form
+// means plain numbers such as -12.5.
 type Form struct {
-	Text  bool   `json:"text,omitempty"`  // words, also where they look like numbers
+	Text  bool   `json:"text,omitempty"`  // cells are text, even if they look like numbers
 	Comma bool   `json:"comma,omitempty"` // 1,5 is one and a half, and 1.500 is fifteen hundred
-	Unit  string `json:"unit,omitempty"`  // behind the numbers, such as kg
-	Date  string `json:"date,omitempty"`  // the layout of dates, in the way of package time
+	Unit  string `json:"unit,omitempty"`  // suffix of the numbers, such as kg
+	Date  string `json:"date,omitempty"`  // time.Parse layout of a date column
 	Past  bool   `json:"past,omitempty"`  // years have two digits, and none is in the future
 
-	Notation  Notation `json:"notation,omitempty"`  // of numbers that have several parts
+	Notation  Notation `json:"notation,omitempty"`  // set for multi-part numbers such as 2h 50m
 	Percent   bool     `json:"percent,omitempty"`   // 12 is written as 12%
-	Fractions bool     `json:"fractions,omitempty"` // and a spreadsheet has stored it as 0.12
+	Fractions bool     `json:"fractions,omitempty"` // the percentages come from a spreadsheet, which stores 12% as 0.12
 }
 
 // Read reads one cell. A date is a text in the form 2006-01-02, which every model understands. What
@@ -36,7 +36,7 @@ func (f Form) Read(cell string) Value {
 			return Text(isoDate(Date(x), IsClock(f.Date)))
 		case ok:
 			return Number(x)
-		case IsUnknown(cell) && !IsInfinite(cell): // which is worth a note
+		case IsUnknown(cell) && !IsInfinite(cell): // infinity stays a text, so that the user can be warned
 			return Value{}
 		}
 	}
@@ -48,7 +48,7 @@ func (f Form) Number(cell string) (float64, bool) {
 	if f.Date != "" {
 		return f.days(cell)
 	}
-	if _, _, ok := isPlain(cell, f.point()); ok { // the usual case, and it is quick
+	if _, _, ok := isPlain(cell, f.point()); ok { // fast path for plain numbers
 		if f.Comma {
 			cell = strings.Replace(cell, ",", ".", 1)
 		}
@@ -63,7 +63,7 @@ func (f Form) Number(cell string) (float64, bool) {
 		return 0, false
 	}
 	x, ok := n.value(f.Comma)
-	if !ok { // such as 1.25 in a column with commas
+	if !ok { // try the other decimal mark, as for 1.25 in a column with commas
 		x, ok = n.value(!f.Comma)
 	}
 	return x, ok
@@ -77,8 +77,8 @@ func (f Form) point() byte {
 	return '.'
 }
 
-// marks are what programs and people write for a value that they don't know: true in any column,
-// false only between numbers or dates. Among words, none is a word.
+// marks lists the texts that mean a missing value. An entry with true applies to any column. One with false applies only to
+// numeric and date columns, because "none" can be a real category.
 var marks = map[string]bool{
 	"": true, "?": true, "na": true, "n/a": true, "nan": true, "-nan": true, "null": true, `\n`: true,
 	"<na>": true, "#n/a": true, "#na": true, "#n/a n/a": true, "#value!": true, "#ref!": true, "#div/0!": true, "#name?": true, "#num!": true, "#null!": true,
@@ -91,9 +91,9 @@ var marks = map[string]bool{
 	"1.#ind": false, "-1.#ind": false, "1.#qnan": false, "-1.#qnan": false,
 }
 
-// findMark looks a cell up in marks, in any case. Each cell of a file comes here, so it takes no memory.
+// findMark looks s up in missingMarkers, ignoring case. It runs for every cell, so it avoids allocating.
 func findMark(s string) (inAnyColumn, found bool) {
-	var small [20]byte // no mark is longer
+	var small [20]byte // fits the longest marker
 	if len(s) > len(small) {
 		return false, false
 	}
@@ -106,26 +106,26 @@ func findMark(s string) (inAnyColumn, found bool) {
 	return inAnyColumn, found
 }
 
-// IsMissing reports whether a cell says, in any column, that its value is not known.
+// IsMissing reports whether s marks a missing value in any kind of column, like NA or null.
 func IsMissing(s string) bool {
 	inAnyColumn, _ := findMark(s)
 	return inAnyColumn
 }
 
-// IsUnknown reports whether a cell says so between numbers or dates.
+// IsUnknown reports whether s marks a missing value in a numeric or date column, where "none" and "-" count too.
 func IsUnknown(s string) bool {
 	_, found := findMark(s)
 	return found || IsInfinite(s)
 }
 
-// IsInfinite reports whether a cell is an infinite number, with which no model can count.
+// IsInfinite reports whether s spells infinity, which no model can use.
 func IsInfinite(s string) bool {
 	s = strings.TrimLeft(s, "+-")
 	return strings.EqualFold(s, "inf") || strings.EqualFold(s, "infinity") || s == "∞"
 }
 
-// tidy gives the same text for what looks the same: with accents in one part or two, 1 for 1.0, and +ve for
-// '+ve, which a spreadsheet shows without its guard.
+// tidy normalises a text cell: it composes accents (NFC), turns 1.0 into 1, and removes the apostrophe with which
+// spreadsheets escape a cell such as '+ve.
 func tidy(s string) string {
 	s = WithoutGuard(s)
 	if whole, behind, ok := isPlain(s, '.'); ok && whole > 0 && behind >= 0 {

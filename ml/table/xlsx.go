@@ -18,19 +18,19 @@ import (
 type sheetRows struct {
 	rows     *excelize.Rows
 	line     int
-	last     int  // line, as far as the file says it
-	width    int  // of the widest row so far
-	from1904 bool // the first day in old files of a Mac
+	last     int  // number of the last row, according to the file
+	width    int  // length of the longest row so far
+	from1904 bool // dates count from 1904, as in old Mac files
 
-	merged    map[int][]merged // by their first row
-	above     map[int]merged   // the last one of each column
+	merged    map[int][]merged // merged cells, keyed by their first row
+	above     map[int]merged   // the latest merged cell of each column
 	fractions map[int]bool     // the columns that show 0.12 as 12%
 }
 
 // openSheet finds the sheet with the table. It returns its rows.
 func (t *Reader) openSheet(packed []byte) (_ *sheetRows, err error) {
 	defer func() {
-		if problem := recover(); problem != nil { // the library believes that a workbook has all its parts
+		if problem := recover(); problem != nil { // excelize panics if a part of the workbook is missing
 			err = fmt.Errorf("this .xlsx file lacks a part (%v): open it in a spreadsheet and save it again, or as CSV", problem)
 		}
 	}()
@@ -70,7 +70,7 @@ func newSheetRows(f *excelize.File, sheet string) (*sheetRows, error) {
 		return nil, err
 	}
 	_, last, _ := excelize.CellNameToCoordinates(size[1+strings.Index(size, ":"):])
-	if last < 2 { // the file does not say it
+	if last < 2 { // the file does not declare its size
 		last = excelize.TotalRows
 	}
 	props, err := f.GetWorkbookProps()
@@ -80,8 +80,8 @@ func newSheetRows(f *excelize.File, sheet string) (*sheetRows, error) {
 	}, err
 }
 
-// findSheet returns the first sheet with a table. Those before it may be hidden, or explain it: then they
-// are much shorter, and have hardly a row of data.
+// findSheet returns the index of the first sheet with a table. It skips hidden sheets and cover sheets, which are much
+// shorter and have hardly any data rows.
 func findSheet(f *excelize.File, sheets []string) (best int) {
 	most := 0
 	for i, sheet := range sheets {
@@ -100,8 +100,8 @@ func findSheet(f *excelize.File, sheets []string) (best int) {
 	return best
 }
 
-// firstRows says how many of the first rows have two cells, and how many of those look like data: they have a
-// number, or only words of earlier rows.
+// firstRows counts, among the first 100 rows, the rows with two or more cells (wide) and the wide rows that look like data:
+// they have a number, or only words seen in earlier rows.
 func (s *sheetRows) firstRows() (wide, data int) {
 	seen := map[string]bool{}
 	for r := s.next(); r.err == nil && r.line <= 100; r = s.next() {
@@ -152,7 +152,7 @@ func (s *sheetRows) next() row {
 // Excel stores dates and times as numbers: only their format tells what they are.
 var (
 	ownDates  = []int{14, 15, 16, 17, 18, 19, 20, 21, 22, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 45, 47, 50, 51, 52, 53, 54, 55, 56, 57, 58}
-	notLetter = regexp.MustCompile(`"[^"]*"|\\.|\[[^\]]*\]|_.|\*.`) // what a format has around the letters for its parts
+	notLetter = regexp.MustCompile(`"[^"]*"|\\.|\[[^\]]*\]|_.|\*.`) // literals, colours and padding in a number format
 	duration  = regexp.MustCompile(`(?i)\[[hms]+\]`)
 )
 
@@ -171,13 +171,13 @@ func isPercent(style *excelize.Style) bool {
 	return strings.Contains(notLetter.ReplaceAllString(*style.CustomNumFmt, ""), "%")
 }
 
-// Invisible characters behind a number say how it is shown.
+// plainFormats appends these invisible characters to numbers that are formatted as dates or percentages.
 const dateMark, percentMark = "\u2063", "\u2064"
 
-// plainFormats makes the cells come as they are stored, without the rounding of their formats, and
-// marks dates and percentages.
+// plainFormats rewrites the workbook's number formats, so that excelize returns unrounded values, with dateMark or
+// percentMark appended to dates and percentages.
 func plainFormats(f *excelize.File) error {
-	if f.Styles == nil || f.Styles.CellXfs == nil { // small programs write no formats
+	if f.Styles == nil || f.Styles.CellXfs == nil { // some programs write no styles
 		return nil
 	}
 	date, err := f.NewStyle(&excelize.Style{CustomNumFmt: new(`0.00000000"` + dateMark + `"`)})
@@ -204,7 +204,7 @@ func plainFormats(f *excelize.File) error {
 	return nil
 }
 
-// date writes a date as everybody reads it.
+// date converts an Excel serial date to ISO format. Any other cell is returned unchanged.
 func (s *sheetRows) date(cell string) string {
 	x, err := strconv.ParseFloat(cell, 64)
 	if err != nil {

@@ -71,7 +71,7 @@ func (s *sheetRows) fill(cells []string) {
 			s.above[m.column] = m
 		}
 	}
-	if len(s.above) == 0 || isEmpty(cells) { // then the row above is only a high one
+	if len(s.above) == 0 || isEmpty(cells) { // an otherwise empty row only makes the row above taller
 		return
 	}
 	for column, m := range s.above {

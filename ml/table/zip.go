@@ -10,15 +10,16 @@ import (
 	"strings"
 )
 
-// What is unpacked in memory has limits, so that a small hostile file cannot fill it.
+// Decompression limits, which keep a zip bomb from exhausting memory.
 const (
 	maxPacked   = 200 << 20
 	maxUnpacked = 512 << 20
-	mostPacked  = 200      // times its size
-	anyUnpacked = 32 << 20 // however small the file is: a one-hot table packs 500 times
+	mostPacked  = 200      // maximum compression ratio
+	anyUnpacked = 32 << 20 // this size is allowed at any ratio: a one-hot table compresses 500-fold
 )
 
-// unpackedLimit takes the size of the outermost file, so that one which is packed twice gets no more.
+// unpackedLimit returns the maximum decompressed size. packed is the outermost file's size, so nesting archives gains
+// nothing.
 func unpackedLimit(packed int64) int64 { return min(maxUnpacked, max(anyUnpacked, mostPacked*packed)) }
 
 var tableEndings = []string{".csv", ".tsv", ".tab", ".data", ".arff", ".jsonl", ".ndjson", ".xlsx", ".parquet"}
@@ -29,7 +30,7 @@ func tableInZip(packed []byte, limit int64) (io.Reader, error) {
 	if err != nil || slices.ContainsFunc(z.File, func(f *zip.File) bool { return f.Name == "[Content_Types].xml" || f.Name == "mimetype" }) {
 		return nil, nil
 	}
-	files := slices.DeleteFunc(z.File, func(f *zip.File) bool { // a Mac adds hidden ones
+	files := slices.DeleteFunc(z.File, func(f *zip.File) bool { // skip folders, and the hidden files that macOS adds
 		return f.FileInfo().IsDir() || strings.HasPrefix(path.Base(f.Name), ".")
 	})
 	var names []string
@@ -42,7 +43,7 @@ func tableInZip(packed []byte, limit int64) (io.Reader, error) {
 	switch {
 	case len(names) != 1:
 		return nil, fmt.Errorf("this zip file has %d tables %.60q: unpack it, and name one file", len(names), names[:min(len(names), 5)])
-	case found.UncompressedSize64 > uint64(limit): // package zip gives no more than this
+	case found.UncompressedSize64 > uint64(limit): // archive/zip enforces the declared size
 		return nil, fmt.Errorf("%.60q is too large to read from a zip file (%d MB): unpack it", found.Name, found.UncompressedSize64>>20)
 	}
 	r, err := found.Open()

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 )
 
-// For calls do for 0 to n-1, and waits for all calls. A core that is free takes the next one.
+// For calls do(i) for i from 0 to n-1 on all cores, and waits until all calls have returned.
 func For(n int, do func(i int)) {
 	var taken atomic.Int64
 	var workers sync.WaitGroup

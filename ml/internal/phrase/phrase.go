@@ -1,4 +1,4 @@
-// Package phrase has the pieces of which notes and errors are made.
+// Package phrase formats lists, counts and spelling suggestions for messages to users.
 package phrase
 
 import (
@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Similar returns the word that was probably meant, or "".
+// Similar returns the entry of words that word is probably a misspelling of, or "".
 func Similar(word string, words []string) string {
 	if len(word) > 50 {
 		return ""
@@ -18,7 +18,7 @@ func Similar(word string, words []string) string {
 			best, least = w, d-1
 		}
 	}
-	for _, w := range words { // Status for Loan_Status
+	for _, w := range words { // fall back to a substring match, such as Status for Loan_Status
 		if best == "" && len(word) > 3 && strings.Contains(strings.ToLower(w), strings.ToLower(word)) {
 			best = w
 		}
@@ -26,7 +26,7 @@ func Similar(word string, words []string) string {
 	return best
 }
 
-// distance returns how many letters must be added, removed or changed to get from a to b.
+// distance returns the Levenshtein distance between a and b.
 func distance(a, b string) int {
 	from, to := []rune(a), []rune(b)
 	row := make([]int, len(to)+1)
