@@ -7,7 +7,7 @@ import (
 	"caucus/node/question"
 )
 
-// blindDoubt names the columns that are missing, if votes with half of the weight rely on them. Else it returns "".
+// missingColumnsDoubt names the question's missing columns if voters with at least half of the weight rely on them, or "".
 func (r *Round) blindDoubt(t tally) string {
 	var names []string
 	weight := 0.0
@@ -22,7 +22,7 @@ func (r *Round) blindDoubt(t tally) string {
 	return blindText(names)
 }
 
-// blindNotes says the same of many rows, whatever the weights are. One row has its doubt.
+// missingColumnsNotes warns if any voter relies on a column that a batch lacks. A single row gets missingColumnsDoubt.
 func (r *Round) blindNotes() []string {
 	var names []string
 	for _, v := range r.voters {
@@ -36,7 +36,7 @@ func (r *Round) blindNotes() []string {
 	return []string{blindText(names) + " in these rows. So the answers can be much worse than promised"}
 }
 
-// blindText takes one column for each model.
+// missingColumnsText words the warning. names has one missing column for each affected model.
 func blindText(names []string) string {
 	who, what := "the models rely", "has"
 	if len(names) == 1 {

@@ -12,8 +12,7 @@ import (
 
 const maxNotes = 8
 
-// mistakes says what about a question may be a mistake: a column that no member has, or a value that is
-// strange to all.
+// inputWarnings returns notes on likely mistakes in a question: a column that no member has, or a value that all find odd.
 func mistakes(view *team.View, asked question.Rows) (notes []string) {
 	if asked.ArePictures() {
 		return nil
@@ -22,12 +21,12 @@ func mistakes(view *team.View, asked question.Rows) (notes []string) {
 	for j, name := range asked.List {
 		isEmpty := !slices.ContainsFunc(asked.Values, func(row ml.Row) bool { return !row[j].IsUnknown() })
 		switch {
-		case isEmpty && (view.HasColumn(name) || !asked.FromFile): // each part of a file must name the same unused columns
+		case isEmpty && (view.HasColumn(name) || !asked.FromFile): // all parts of a file must report the same unused columns
 		case view.HasColumn(name):
 			if note := withNewWords(strange(view.Voters, asked, j), view.Voters, asked, j); note != "" {
 				notes = append(notes, note)
 			}
-		case ml.ColumnKey(name) != ml.ColumnKey(view.Self.Target): // a file may still have its answers
+		case ml.ColumnKey(name) != ml.ColumnKey(view.Self.Target): // no warning if a file includes the target column
 			unused = append(unused, name)
 		}
 	}
@@ -43,7 +42,7 @@ func mistakes(view *team.View, asked question.Rows) (notes []string) {
 	return notes[:min(len(notes), maxNotes)]
 }
 
-// blind names the members whose columns a file lacks. Who types one row leaves values out on purpose.
+// lackingColumnNotes names the members whose columns a file lacks. A single row gets no note: its gaps are deliberate.
 func blind(view *team.View, asked question.Rows) (notes []string) {
 	if !asked.FromFile && asked.Len() < 2 {
 		return nil
@@ -62,7 +61,7 @@ func blind(view *team.View, asked question.Rows) (notes []string) {
 	for _, need := range needs[:min(len(needs), maxNotes/2)] {
 		switch names := who[need]; {
 		case asked.FromFile && names[0] == view.Self.Name && slices.Contains(train.Kinds(), view.Self.Kind):
-			// the file has a note of its own, which knows more
+			// no note here: question.Open has already added a more detailed one
 		case len(names) == 1:
 			notes = append(notes, fmt.Sprintf("%s's model needs %s, which this file lacks", names[0], need))
 		default:
@@ -75,7 +74,7 @@ func blind(view *team.View, asked question.Rows) (notes []string) {
 	return notes
 }
 
-// strange says what may be wrong with the first odd value of a column. A member that knows the like is enough.
+// oddValueNote describes the first value in a column that every voter with that column finds odd, or returns "".
 func strange(voters []*team.Member, asked question.Rows, column int) (note string) {
 	known := make([]*ml.Column, 0, 8)
 	for _, m := range voters {
@@ -93,7 +92,7 @@ func strange(voters []*team.Member, asked question.Rows, column int) (note strin
 				note = ""
 				break
 			}
-			if _, isText := row[column].Text(); note == "" || isText && c.Text { // that knows the right words
+			if _, isText := row[column].Text(); note == "" || isText && c.Text { // prefer a note that lists the categories
 				note = own
 			}
 		}
@@ -104,10 +103,10 @@ func strange(voters []*team.Member, asked question.Rows, column int) (note strin
 	return note
 }
 
-// withNewWords adds a warning to the note on a column, which may be empty, if words that no card lists may spoil the
-// answers, such as a new clinic: most rows have one, or a model relies on the column.
+// warnNewCategories extends a column's note, which may be empty, if categories that no card lists (such as a new clinic)
+// may spoil the answers: either most rows have one, or a model relies on the column.
 func withNewWords(note string, voters []*team.Member, asked question.Rows, column int) string {
-	if !asked.FromFile && asked.Len() < 2 { // who types one row has most likely mistyped the word
+	if !asked.FromFile && asked.Len() < 2 { // in a single row, an unknown category is most likely a typo
 		return note
 	}
 	var known []ml.Column
@@ -118,7 +117,7 @@ func withNewWords(note string, voters []*team.Member, asked question.Rows, colum
 		}
 		if j := m.Names.Find(asked.List[column]); j >= 0 && m.Columns[j].Text {
 			c := m.Columns[j]
-			if c.Hidden <= len(c.Values) { // else unlisted words are usual, and Check says nothing about them
+			if c.Hidden <= len(c.Values) { // the card lists most categories, so make Check report the unlisted ones
 				c.Hidden = 0
 			}
 			known, isRelied = append(known, c), isRelied || slices.Contains(m.Facts.Relied(), c.Name)
@@ -137,7 +136,7 @@ func withNewWords(note string, voters []*team.Member, asked question.Rows, colum
 	switch isMost := 2*unlisted > len(looked); {
 	case note != "" && (isMost || isRelied):
 		return fmt.Sprintf("%s. No model was measured on a new %s, so %s", note, known[0].Name, warning)
-	case isMost: // a card does not tell its rare words
+	case isMost: // a card hides rare categories, so these may be rare and not new
 		return fmt.Sprintf("most rows have a word for %s that the models have seen rarely or never, so %s", known[0].Name, warning)
 	}
 	return note

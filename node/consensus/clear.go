@@ -13,7 +13,7 @@ import (
 	"caucus/node/vote"
 )
 
-// doubt says why an answer is not clear, or nothing. All that calls an answer clear asks here.
+// doubt returns why the answer for a row is uncertain, or "" if it is clear. Every "clear" flag in a reply comes from here.
 func (r *Round) doubt(row int, t tally) string {
 	switch blind := r.blindDoubt(t); {
 	case t.counted == 0:
@@ -57,7 +57,7 @@ func (r *Round) doubtAboutNumber(row int, t tally) string {
 	return r.against(row, t, func(b vote.Ballot) bool { return t.Off > 0 && math.Abs(b.Number-t.Number) > t.Off })
 }
 
-// against names the members that disagree, and matter: they have at least half of an equal share.
+// dissenters names the members that disagree with the answer and have at least half of the average weight.
 func (r *Round) against(row int, t tally, disagrees func(vote.Ballot) bool) string {
 	var others []string
 	for i := range r.voters {
@@ -70,8 +70,8 @@ func (r *Round) against(row int, t tally, disagrees func(vote.Ballot) bool) stri
 	return question.ListNames(others)
 }
 
-// outsider returns the member that decides most of a number, if the row lies so far outside its rows that this may
-// move the answer by more than its model is usually off at most. Mostly it is nil.
+// extrapolatingVoter returns the voter with the highest weight if the row lies so far outside its training range that the
+// predicted number may be off by more than the usual margin of error. Otherwise it returns nil.
 func (r *Round) outsider(row int, t tally) *voter {
 	v := &r.voters[slices.Index(t.weights, slices.Max(t.weights))]
 	if !v.voted(row) || t.Off == 0 {
@@ -83,7 +83,7 @@ func (r *Round) outsider(row int, t tally) *voter {
 	return nil
 }
 
-// outsideNote names the value that lies outside the rows of who decides a number, or nothing.
+// extrapolationNote names the value that lies outside the training range of the voter with the highest weight, if any.
 func (r *Round) outsideNote(t tally) []string {
 	v := r.outsider(0, t)
 	if v == nil {
@@ -91,14 +91,14 @@ func (r *Round) outsideNote(t tally) []string {
 	}
 	row := r.Rows.For(v.Card.Card, v.Names)[0]
 	off, j := v.Needs.Beyond(row)
-	if off == 0 { // it is a later date
+	if off == 0 { // all numbers are in range, so the cause is a date after the training period
 		return []string{"the date is later than all rows of " + v.Name + ", and its model is much worse for such dates"}
 	}
 	const text = "%s %v is outside the rows of %s, whose vote counts most. So the answer may be far off"
 	return []string{fmt.Sprintf(text, v.Columns[j].Name, row[j], v.Name)}
 }
 
-// sure says how certain an answer is, from 0 to 1.
+// confidence returns the share of the winning label or, in regression, the voters' agreement. It is from 0 to 1.
 func (t tally) sure() float64 {
 	switch {
 	case t.counted == 0:

@@ -1,9 +1,9 @@
-// Package consensus asks one question of all members of a view, and makes one answer of their votes.
+// Package consensus sends a question to all members, and combines their votes into one answer. Start reading at [Ask].
 //
-//	round.go, count.go    ask all members, weigh and count their votes
-//	reply.go, summary.go  the answer as JSON, and in words
-//	table.go              questions with many rows
-//	recent.go             the last rounds of the whole team
+//	consensus.go, tally.go  ask all members, and pass their votes to package weight
+//	reply.go, summary.go    the answer as JSON, and in words
+//	table.go                the answers for a CSV file
+//	recent.go               the latest rounds of the whole team
 package consensus
 
 import (
@@ -23,22 +23,22 @@ import (
 )
 
 const (
-	linger = 50 * time.Millisecond  // for the others' votes, once nothing can change the label
-	shown  = 300 * time.Millisecond // the same if a person looks at the votes: all that come over a normal line
+	linger = 50 * time.Millisecond  // minimum wait for further votes once the label is decided
+	shown  = 300 * time.Millisecond // that wait with Options.Show: enough for all votes on a normal network
 )
 
-// Options say how to ask and count.
+// Options control how a round asks the members and counts their votes.
 type Options struct {
-	Method   string        // see package api; empty is auto
-	For      string        // whose row it is: see package api; empty is as the view says
-	Timeout  time.Duration // for all members; 0: as long as each of them needs
-	WaitAll  bool          // don't answer early
-	Show     bool          // a person looks at the votes
-	Why      bool          // also say which values decide; for one row
-	Quick    bool          // a question behind a question: leave out who answers few rows in a minute, and tell nobody
-	Here     bool          // the question stays on this machine: only models vote that are here
-	Exam     bool          // ask for held-out votes, and so of the members who are here and not of their copies
-	Unlisted bool          // as in api.Options
+	Method   string        // counting method, such as api.Majority; empty means api.Auto
+	For      string        // whose row it is, such as api.ForMe; empty means View.For
+	Timeout  time.Duration // limit for the whole round; 0 means each member's default
+	WaitAll  bool          // wait for every vote, even if the label is already decided
+	Show     bool          // the votes are displayed, so wait a little longer for late ones
+	Why      bool          // also explain which values decide the answer; only for a single row
+	Quick    bool          // an internal question: skip rate-limited members, and build no Consensus
+	Here     bool          // the rows must not leave this machine, so only local models and lent copies vote
+	Exam     bool          // ask for held-out votes; online members answer instead of their lent copies
+	Unlisted bool          // don't list the round among the recent ones, and don't announce it
 	OnVote   func(api.Vote)
 }
 
@@ -49,33 +49,33 @@ type Round struct {
 	Elapsed time.Duration
 	Rows    question.Rows
 
-	Consensus *api.Consensus // the joint answer, if there is one row; see Batch for many
+	Consensus *api.Consensus // the joint answer to a single row; see Batch for many rows
 
 	options  Options
-	voters   []voter  // as in the view
-	notes    []string // about the question
+	voters   []voter  // in the order of View.Voters
+	notes    []string // warnings for the reply
 	counting weight.Counting
-	places   []weight.Place // of each row; nil if that does not count
-	expert   string         // who is not here, and knows most rows like this one
-	justGone int            // teammates who are not invited, but were here today or yesterday
+	places   []weight.Place // each row's similarity to the voters' data; nil unless the method is auto
+	expert   string         // name of an offline member that has most of the similar training rows
+	justGone int            // number of teammates that were online today or yesterday, but not asked
 }
 
 // A voter is a member in a round, and what it answered.
 type voter struct {
 	*team.Member
-	outcome  string // as in package api; empty while its answer is out
+	outcome  string // api.OK, api.Timeout and so on; empty while the answer is pending
 	reason   string
-	needless bool          // it came too late, and could not change the label
-	ballots  []vote.Ballot // of each row, if the outcome is ok
+	needless bool          // the round ended early, since this vote could not change the label
+	ballots  []vote.Ballot // one for each row, if the outcome is api.OK
 	took     time.Duration
-	lacks    []string // columns of its model that no row has, the most needed first
-	isBlind  bool     // it relies on them
+	lacks    []string // the model's columns that no row has a value for, the most important first
+	isBlind  bool     // the model is much worse without those columns
 }
 
 // voted reports whether there is a vote on a row.
 func (v *voter) voted(row int) bool { return v.outcome == api.OK && v.ballots[row].Abstain == "" }
 
-// An arrival is the answer of the voter in some place.
+// An arrival is a voter's answer, with the voter's index in Round.voters.
 type arrival struct {
 	place int
 	voter
@@ -99,7 +99,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 		}
 		go func() { arrivals <- arrival{i, r.askVoter(ctx, limited, m, given)} }()
 	}
-	if !usual { // while the others think
+	if !usual { // check the input while the voters are predicting
 		r.notes = mistakes(view, asked)
 	}
 	if r.notes = append(r.notes, view.Notes...); o.Method == api.Auto {
@@ -120,7 +120,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	return r
 }
 
-// collect waits for the votes. When none has come for a while, it looks whether the rest is needed.
+// awaitVotes waits for the votes. Whenever none arrives for a while, it stops early if the label is already decided.
 func (r *Round) collect(arrivals <-chan arrival, start time.Time) {
 	quiet := time.NewTimer(linger)
 	defer quiet.Stop()
@@ -131,7 +131,7 @@ func (r *Round) collect(arrivals <-chan arrival, start time.Time) {
 			if r.voters[got.place] = got.voter; r.options.OnVote != nil {
 				r.options.OnVote(r.votes(r.count(0))[got.place])
 			}
-			wait := linger + time.Since(start) // who is reached through a relay needs twice as long as the others
+			wait := linger + time.Since(start) // a member behind a relay needs twice as long as the others
 			if r.options.Show {
 				wait = max(wait, shown)
 			}
@@ -150,7 +150,7 @@ func (r *Round) collect(arrivals <-chan arrival, start time.Time) {
 	}
 }
 
-// answerer returns a member with what answers for it in this round, or says why it is not asked.
+// answerer chooses whether a member or its lent copy answers in this round, or returns why neither is asked.
 func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	o := &r.options
 	if o.Here {
@@ -164,14 +164,14 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	if o.Quick && m.Profile != nil && m.MaxRows > 0 {
 		whyNot = cmp.Or(whyNot, "it answers few rows")
 	}
-	fromCards := o.Quick || o.Show && r.Rows.Len() > 1 // the values that why tries, and the maps of the page
+	fromCards := o.Quick || o.Show && r.Rows.Len() > 1 // explanations and the page's maps make up rows from cards
 	if fromCards && m.Copy == nil && r.IsShutOut(m) {
 		whyNot = cmp.Or(whyNot, "it must update Caucus")
 	}
 	return m, whyNot
 }
 
-// askVoter asks a member or its copy about rows with its columns. limited is ctx with the time limit of the round.
+// askVoter asks a member or its copy about rows in the member's column order. limited is ctx with the round's timeout.
 func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []ml.Row) voter {
 	m, whyNot := r.answerer(m)
 	if whyNot != "" {
@@ -205,5 +205,5 @@ func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []m
 	return v
 }
 
-// Notes returns what may be wrong with the question.
+// Notes returns the warnings about the question and the team.
 func (r *Round) Notes() []string { return r.notes }

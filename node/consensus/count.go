@@ -11,12 +11,12 @@ import (
 // A tally is the joint answer for one row.
 type tally struct {
 	vote.Result
-	anyone  vote.Result // the same without the own part
-	counted int         // votes
-	weights []float64   // which part of the answer each voter is; they add up to 1
+	anyone  vote.Result // the team's answer without this node's self weight
+	counted int         // number of votes cast
+	weights []float64   // each voter's share of the answer; they add up to 1
 }
 
-// count counts the votes for one row.
+// count weighs the votes for one row and combines them.
 func (r *Round) count(row int) tally {
 	ballots := r.ballots(row)
 	t := tally{anyone: r.counting.Anyone(ballots), counted: len(ballots), weights: make([]float64, len(r.voters))}
@@ -42,7 +42,7 @@ func (r *Round) ballots(row int) []vote.Ballot {
 	return ballots
 }
 
-// Votes returns the vote of each voter on a row, without a weight. Who has none abstains.
+// Votes returns each voter's unweighted ballot for a row. A voter that did not vote gets an abstention.
 func (r *Round) Votes(row int) []vote.Ballot {
 	votes := slices.Repeat([]vote.Ballot{{Abstain: "it did not vote"}}, len(r.voters))
 	for i := range r.voters {
@@ -53,7 +53,7 @@ func (r *Round) Votes(row int) []vote.Ballot {
 	return votes
 }
 
-// weighed returns the vote of the voter in some place with all that says how much it counts.
+// weighed returns b with its weight for a row, computed by weight.Weigh. voter is an index into r.voters.
 func (r *Round) weighed(row, voter int, b vote.Ballot) vote.Ballot {
 	f := r.voters[voter].Factors
 	if r.places != nil {
@@ -65,7 +65,7 @@ func (r *Round) weighed(row, voter int, b vote.Ballot) vote.Ballot {
 	return weight.Weigh(r.options.Method, b, f)
 }
 
-// mine says how far a row counts as one of this node, from 0 to 1.
+// ownRowScore returns how much a row resembles this node's training data, from 0 to 1. It scales the self weight.
 func (r *Round) mine(row int) float64 {
 	switch {
 	case !r.counting.IsPersonal():
@@ -76,7 +76,7 @@ func (r *Round) mine(row int) float64 {
 	return r.places[row].Like * r.Knows().Within(r.Rows, row)
 }
 
-// countVotes makes one answer of the votes for a row.
+// countVotes combines weighted ballots into this node's answer.
 func (r *Round) countVotes(ballots []vote.Ballot) vote.Result {
 	return r.counting.Personal(ballots, r.counting.Anyone(ballots))
 }
@@ -101,7 +101,7 @@ func (r *Round) decided() bool {
 	if r.options.Method != api.Auto || result.Label < 0 {
 		return result.Decided(out)
 	}
-	for l := range r.Labels { // all that are out may say the same other label
+	for l := range r.Labels { // try the worst case: all pending voters choose the same label
 		all := vote.Ballot{Label: l, Probabilities: make([]float64, len(r.Labels)), Weight: out}
 		all.Probabilities[l] = 1
 		if then := r.countVotes(append(slices.Clip(ballots), all)); then.Label != result.Label || then.Tie {

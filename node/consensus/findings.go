@@ -7,7 +7,7 @@ import (
 	"caucus/node/api"
 )
 
-// findingNotes returns the first few differences between the members' files that touch this answer.
+// findingNotes returns the first few differences between the members' tables that affect this answer.
 func (r *Round) findingNotes() (notes []string) {
 	for _, d := range r.Findings() {
 		if len(notes) < maxNotes/2 && r.isTouchedBy(d) {
@@ -23,7 +23,7 @@ func (r *Round) isTouchedBy(d api.Difference) bool {
 			continue
 		}
 		switch d.Kind {
-		case api.InTask: // its vote is missing, unless it is about something else
+		case api.InTask: // an excluded member matters only if it predicts the same target
 			return ml.ColumnKey(m.Target) == ml.ColumnKey(r.Self.Target)
 		case api.InAnswer:
 			if r.Rows.Len() != 1 {

@@ -35,7 +35,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 				out.Measured++
 			}
 		}
-		if own, ok := view.Self.Model.(interface{ Notes() []string }); ok && i == 0 { // a model server says how it does
+		if own, ok := view.Self.Model.(interface{ Notes() []string }); ok && i == 0 { // a model server reports its health
 			out.Notes = append(out.Notes, own.Notes()...)
 		}
 		r.mu.Lock()
@@ -46,8 +46,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 	return list
 }
 
-// sameModel names one of the others that has the same kind of model, fitted on the same data. The two
-// have two votes, but one opinion.
+// sameModel names a member in others with the same kind of model and the same training data as m, or returns "".
 func sameModel(m *team.Member, others []*team.Member) string {
 	for _, o := range others {
 		if m.Online && o.Online && o.Profile != nil && m.Rows > 0 && m.Rows == o.Rows && !m.OwnCode && !o.OwnCode &&
@@ -58,7 +57,7 @@ func sameModel(m *team.Member, others []*team.Member) string {
 	return ""
 }
 
-// sameCard also looks at how good the models are: the rounded columns of two tables can be the same.
+// sameCard compares scores as well as columns, since two different tables can have the same rounded columns.
 func sameCard(a, b ml.Card) bool {
 	return a.Accuracy == b.Accuracy && reflect.DeepEqual(a.Number, b.Number) && reflect.DeepEqual(a.Columns, b.Columns)
 }

@@ -11,14 +11,13 @@ import (
 	"caucus/node/team"
 )
 
-// away names the teammates that would vote, but are gone and were not invited. Who said goodbye before yesterday is
-// left out. So is who has the name of a member: that is its node of an earlier day. justGone counts those who were
-// here today or yesterday.
+// away names the teammates that would vote, but are offline and were not asked. It skips those that left on purpose before
+// yesterday, and earlier nodes of a current member (same name). justGone counts those seen today or yesterday.
 func (r *Round) away() (names []string, justGone int) {
-	if r.options.Here { // they would not be asked
+	if r.options.Here { // a local-only round would not ask them anyway
 		return nil, 0
 	}
-	yesterday := time.Now().AddDate(0, 0, -1).Format(time.DateOnly) // a node that has started again knows only the day
+	yesterday := time.Now().AddDate(0, 0, -1).Format(time.DateOnly) // compare days: after a restart, only the date is known
 	for _, m := range r.Away {
 		isListed := slices.ContainsFunc(r.Members, func(other *team.Member) bool { return other.ID == m.ID || other.Name == m.Name })
 		isRecent := m.Since.Format(time.DateOnly) >= yesterday
@@ -33,7 +32,7 @@ func (r *Round) away() (names []string, justGone int) {
 	return names, justGone
 }
 
-// offline names all teammates whose votes are missing because they are not here.
+// offline returns the sorted names of all teammates that did not vote because they are offline.
 func (r *Round) offline() []string {
 	names, _ := r.away()
 	for _, v := range r.voters {
@@ -45,7 +44,7 @@ func (r *Round) offline() []string {
 	return names
 }
 
-// awayNote names those whom the votes of a reply don't show.
+// awayNote returns a note on the offline teammates that the reply's list of votes does not include.
 func (r *Round) awayNote() []string {
 	switch names, _ := r.away(); len(names) {
 	case 0:
@@ -57,7 +56,7 @@ func (r *Round) awayNote() []string {
 	}
 }
 
-// rareNote is missedRareCases for all who have voted.
+// rareNote warns if members that voted in this round often miss a rare label.
 func (r *Round) rareNote(answer string) []string {
 	var members []*team.Member
 	for _, v := range r.voters {
@@ -68,8 +67,8 @@ func (r *Round) rareNote(answer string) []string {
 	return missedRareCases(members, answer)
 }
 
-// missedRareCases names a few models that found less than half of the held-out rows with a rare label. If that label
-// is the answer, nothing was missed. It reads only the cards that others are told.
+// missedRareCases names a few models whose held-out recall for a rare label is below 50%, unless that label is the answer.
+// It reads only the redacted cards.
 func missedRareCases(members []*team.Member, answer string) []string {
 	const most = 3
 	var parts []string

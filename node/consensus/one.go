@@ -13,7 +13,7 @@ import (
 	"caucus/node/vote"
 )
 
-// One is what a single member answered.
+// SingleAnswer is the answer of one member, as /predict returns it.
 type One struct {
 	Name    string
 	Model   string
@@ -86,7 +86,7 @@ func (o *One) Predictions() api.Predictions {
 		}
 		p.Predictions = append(p.Predictions, prediction)
 		p.Labels = append(p.Labels, label)
-		if hasShares { // null for a row without an answer, so that the others keep their places
+		if hasShares { // a row without an answer gets null, so that the list stays aligned with the rows
 			p.Probabilities = append(p.Probabilities, b.Probabilities)
 		}
 	}

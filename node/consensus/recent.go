@@ -17,35 +17,34 @@ import (
 	"caucus/node/team"
 )
 
-// topicRound tells what came of a question. Nobody answers.
+// topicRound announces the result of a round to the other members. It has no reply.
 var topicRound = cluster.Topic{Name: "round", Question: cluster.One(api.SentAnswers), Answer: cluster.One(api.SentNothing)}
 
 const (
 	keptRounds   = 200
-	maxKeptRow   = 16 << 10 // bytes, about; larger rows cannot be labelled by their round
+	maxKeptRow   = 16 << 10 // approximate bytes; a larger row is not stored, so it cannot be labelled by round ID
 	maxNews      = 16 << 10 // bytes
-	shownColumns = 20       // of a row in the list
+	shownColumns = 20       // List omits a row that has more columns
 )
 
-// Recent keeps the last rounds: those that were asked here, and what other members told of
-// theirs.
+// Recent holds the latest rounds: those asked at this node, and those that other members announced.
 type Recent struct {
 	cluster *cluster.Cluster
 
 	mu     sync.Mutex
-	rounds []*kept // of all members, the oldest first
-	own    []*kept // with their rows, so that people can label them
+	rounds []*kept // the rounds of all members, the oldest first
+	own    []*kept // this node's rounds with their rows, so that users can label them
 	told   time.Time
-	took   map[identity.ID]time.Duration // the last vote of each member
+	took   map[identity.ID]time.Duration // how long each member's latest vote took
 }
 
 type kept struct {
 	news
-	time time.Time     // when it was asked here, or heard of
-	row  question.Rows // of a round that was asked here
+	time time.Time     // when this node ran the round, or received its announcement
+	row  question.Rows // only set for this node's rounds
 }
 
-// news is what a node tells everybody about a round: who voted for what, and no features.
+// An announcement tells the other members who voted for what in a round. It has no feature values.
 type news struct {
 	ID     string                 `json:"id"`
 	Asked  string                 `json:"asked"`
@@ -56,17 +55,17 @@ type news struct {
 	Number bool                   `json:"number,omitempty"` // the label is a number
 }
 
-// Remember begins to keep the rounds of a team.
+// NewRecent returns an empty history, and subscribes it to the other members' announcements.
 func Remember(c *cluster.Cluster) *Recent {
 	r := &Recent{cluster: c, took: map[identity.ID]time.Duration{}}
 	c.Handle(topicRound, r.hear)
 	return r
 }
 
-// Note keeps a round that was asked here. It may tell the others about it: at most one a second.
+// Record stores a round of this node, and announces it unless it is private. At most one round a second is announced.
 func (r *Recent) Note(round *Round) {
 	if round.Away != nil && !round.options.Here {
-		r.cluster.Wake() // for the next question
+		r.cluster.Wake() // look for the offline members, so that they can vote on the next question
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -85,7 +84,7 @@ func (r *Recent) Note(round *Round) {
 			k.Votes[identity.ID(v.Node)], k.Number = v.Label, v.Prediction != nil
 		}
 	}
-	if c.Counted == 0 { // the reasons may have values of the question
+	if c.Counted == 0 { // the reasons for abstaining may quote the row, which must stay private
 		k.Text = "nobody voted"
 	}
 	if !round.options.Unlisted {
@@ -103,7 +102,7 @@ func (r *Recent) Note(round *Round) {
 	}
 }
 
-// hear takes what another member told about a round.
+// receive stores a round that another member announced.
 func (r *Recent) hear(_ context.Context, _ identity.ID, message []byte) ([]byte, error) {
 	var n news
 	if len(message) > maxNews {
@@ -118,7 +117,7 @@ func (r *Recent) hear(_ context.Context, _ identity.ID, message []byte) ([]byte,
 	return nil, nil
 }
 
-// keep adds a round, and forgets the oldest one if there are too many.
+// appendRound adds a round, and drops the oldest one beyond maxRounds.
 func keep(rounds []*kept, k *kept) []*kept {
 	return append(rounds[max(0, len(rounds)+1-keptRounds):], k)
 }

@@ -27,7 +27,7 @@ func (r *Round) countOutcome(outcome string) (n int) {
 	return n
 }
 
-// status says how far to trust the answer. voted is how many members voted on it.
+// status returns the api.Status constant for an answer. voted is the number of members that voted on it.
 func (r *Round) status(tie bool, voted int) string {
 	switch invited := len(r.voters); {
 	case voted == 0:
@@ -44,12 +44,12 @@ func (r *Round) status(tie bool, voted int) string {
 	return api.StatusOK
 }
 
-// isMinorityOf reports whether at most half of so many members answered, although all were waited for.
+// isMinorityOf reports whether at most half of the given number of members answered, and the round did not end early.
 func (r *Round) isMinorityOf(members int) bool {
 	return 2*r.answered() <= members && !slices.ContainsFunc(r.voters, func(v voter) bool { return v.needless })
 }
 
-// Status says how far to trust the answers, for metrics.
+// Status returns the round's api.Status constant, for metrics.
 func (r *Round) Status() string {
 	if r.Consensus != nil {
 		return r.Consensus.Status
@@ -57,7 +57,7 @@ func (r *Round) Status() string {
 	return r.status(false, r.Counted())
 }
 
-// reason says why the votes were counted as they were.
+// reason returns the sentence that explains the voters' weights to the user.
 func (r *Round) reason() string {
 	if r.options.Method == api.Auto || r.options.Method == api.Learnt {
 		return r.Trust.Reason
@@ -65,7 +65,7 @@ func (r *Round) reason() string {
 	return "the votes are counted as you asked"
 }
 
-// Outcomes yields what each member did, for metrics. Who was not waited for has no outcome.
+// Outcomes yields each member's name and outcome, for metrics. It skips members that the round did not wait for.
 func (r *Round) Outcomes(yield func(name, outcome string) bool) {
 	for _, v := range r.voters {
 		if !v.needless && !yield(v.Name, v.outcome) {
@@ -74,7 +74,7 @@ func (r *Round) Outcomes(yield func(name, outcome string) bool) {
 	}
 }
 
-// consensus is the joint answer to a question of one row.
+// consensus builds the reply to a question of one row.
 func (r *Round) consensus() *api.Consensus {
 	result := r.count(0)
 	c := &api.Consensus{
@@ -99,7 +99,7 @@ func (r *Round) consensus() *api.Consensus {
 	return c
 }
 
-// votes shows what each member did with a question of one row.
+// votes lists each member's vote or failure, for the reply to a question of one row.
 func (r *Round) votes(t tally) []api.Vote {
 	votes, known := make([]api.Vote, len(r.voters)), 0.0
 	for i, v := range r.voters {
@@ -138,7 +138,7 @@ func (r *Round) votes(t tally) []api.Vote {
 	return votes
 }
 
-// named gives each share its label, with as many digits as people can use.
+// sharesByLabel maps each label to its share, rounded to six decimals.
 func named(labels []string, shares []float64) map[string]float64 {
 	named := make(map[string]float64, len(shares))
 	for i, x := range shares {
@@ -147,7 +147,7 @@ func named(labels []string, shares []float64) map[string]float64 {
 	return named
 }
 
-// percent leaves out the digits that say nothing.
+// roundToPercent rounds a share to two decimals.
 func percent(x float64) float64 { return math.Round(x*100) / 100 }
 
 // Batch is the joint answer to a question of many rows.
@@ -198,7 +198,7 @@ func (r *Round) Batch() api.Batch {
 	return b
 }
 
-// Trained counts the rows that some member has learnt from.
+// Trained counts the asked rows that are, or may be, in some voter's training data.
 func (r *Round) Trained() (rows int) {
 	for row := range r.Rows.Len() {
 		if slices.ContainsFunc(r.voters, func(v voter) bool { return v.voted(row) && v.ballots[row].Origin.IsLearnt() }) {
@@ -217,7 +217,7 @@ func (r *Round) countAll() []tally {
 	return tallies
 }
 
-// anyone returns the answer for anyone's rows if it has another label, or differs by more than the usual error.
+// anyone returns the answer without self weight if its label differs, or its number by over half the margin; otherwise nil.
 func (r *Round) anyone(t tally) *api.Anyone {
 	if t.Label == t.anyone.Label && math.Abs(t.Number-t.anyone.Number) <= t.Off/2 {
 		return nil
@@ -226,8 +226,8 @@ func (r *Round) anyone(t tally) *api.Anyone {
 	return &api.Anyone{Prediction: prediction, Label: label}
 }
 
-// batchVotes says what each member did with a batch, without the labels that it gave. Who failed with an earlier part
-// of the same file has failed.
+// batchVotes returns each member's outcome and mean weight for a batch, without its predictions. earlier is the result for
+// the previous parts of the same file: a member that failed there still counts as failed.
 func (r *Round) batchVotes(earlier []api.BatchVote, tallies []tally) []api.BatchVote {
 	votes, weights := make([]api.BatchVote, len(r.voters)), make([]float64, len(r.voters))
 	for _, t := range tallies {
@@ -250,7 +250,7 @@ func (r *Round) batchVotes(earlier []api.BatchVote, tallies []tally) []api.Batch
 	return votes
 }
 
-// Missing names the members that did not answer, for an error below the wanted quorum.
+// Missing lists the members that did not vote and why, for the error message about a missed quorum.
 func (r *Round) Missing() string {
 	var missing []string
 	for _, v := range r.voters {
@@ -261,8 +261,7 @@ func (r *Round) Missing() string {
 	return strings.Join(missing, ", ")
 }
 
-// said returns an answer as replies have it: the place of its label, or its number, and the text. off is as in
-// vote.Ballot.
+// formatAnswer returns a reply's prediction (the label's index, or the number) and its text, rounded to suit the margin.
 func said(labels []string, label int, number, off float64) (*float64, string) {
 	if len(labels) == 0 {
 		return &number, ml.Round(number, off)
@@ -271,9 +270,9 @@ func said(labels []string, label int, number, off float64) (*float64, string) {
 	return &place, labels[label]
 }
 
-// intervalOf returns the interval of a joint number.
+// intervalOf returns the 90% prediction interval of a joint answer in regression.
 func (r *Round) intervalOf(t tally) []float64 {
-	var learnt ml.NumberCard // by all voters
+	var learnt ml.NumberCard // the range of the target over all voters
 	for _, v := range r.voters {
 		if v.outcome == api.OK && v.Number != nil {
 			learnt.Min, learnt.Max = min(learnt.Min, v.Number.Min), max(learnt.Max, v.Number.Max)
@@ -282,8 +281,8 @@ func (r *Round) intervalOf(t tally) []float64 {
 	return interval(t.Number, t.Off, 0, &learnt)
 }
 
-// interval returns between which numbers the true one is in 9 of 10 cases, if that is known. It ends at 0 if no
-// learnt number is below.
+// interval returns the 90% prediction interval around number, or nil if the margin is unknown (0). The lower end stops at 0
+// if no training target is negative.
 func interval(number, off, beyond float64, learnt *ml.NumberCard) []float64 {
 	if off == 0 {
 		return nil
@@ -291,5 +290,5 @@ func interval(number, off, beyond float64, learnt *ml.NumberCard) []float64 {
 	return []float64{min(number, learnt.Clamp(number-off-beyond)), number + off + beyond}
 }
 
-// milliseconds rounds a time to what people read.
+// milliseconds converts d to milliseconds with two decimals.
 func milliseconds(d time.Duration) float64 { return float64(d.Round(10*time.Microsecond)) / 1e6 }

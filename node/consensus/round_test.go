@@ -18,8 +18,8 @@ import (
 	"caucus/node/team"
 )
 
-// says is a model that always gives "yes" this probability. Above 1 it is a price, and below 0 it never answers;
-// below -1, its card asks for so many seconds.
+// says is a model that always gives "yes" this probability. A value above 1 is a predicted price. Below 0 the model never
+// answers; below -1, its card also asks for a timeout of that many seconds.
 type says float64
 
 func (s says) Card() ml.Card {

@@ -24,7 +24,7 @@ func (r *Round) summary(c *api.Consensus) string {
 }
 
 func (r *Round) votesInWords(c *api.Consensus) string {
-	names := map[string][]string{} // by label
+	names := map[string][]string{} // the voters' names, by the label that they chose
 	var silent []api.Vote
 	for _, v := range c.Votes {
 		if v.Outcome == api.OK {
@@ -52,7 +52,7 @@ func (r *Round) votesInWords(c *api.Consensus) string {
 	return text
 }
 
-// labelsInWords says who voted for what. names are those who voted for each label.
+// labelsInWords says who voted for what. names maps each label to the members that chose it.
 func (r *Round) labelsInWords(c *api.Consensus, names map[string][]string) (text string) {
 	n := len(names[c.Label])
 	switch {
@@ -67,9 +67,9 @@ func (r *Round) labelsInWords(c *api.Consensus, names map[string][]string) (text
 	for _, v := range c.Votes {
 		weights[v.Label] += v.Weight
 	}
-	others, most := "", true // no other label has as many votes, or more weight
+	others, most := "", true // isPlainWin: no other label has as many votes, or more weight
 	separator := ", "
-	if c.Counted-n > 1 { // else the first name of a list seems to belong to the label before it
+	if c.Counted-n > 1 { // with commas only, a name could be read as belonging to the previous label
 		separator = "; "
 	}
 	for _, label := range slices.Sorted(maps.Keys(names)) {
@@ -143,7 +143,7 @@ func (r *Round) anyoneInWords(label string) string {
 	return "For rows like your own. For anyone's, the team says " + label + " (--for anyone)."
 }
 
-// ownNotes says why the own vote does not count more, although it perhaps should.
+// selfWeightNotes warns that the answer is not personalised, if the exam has not measured the self weight yet.
 func (r *Round) ownNotes() []string {
 	switch {
 	case r.options.For == api.ForAnyone || len(r.Voters) == 1:
@@ -161,7 +161,7 @@ func says(n int, label string) string {
 	return "say " + label
 }
 
-// nobody says why there is no answer. Mostly, the row is strange to all members for the same reason.
+// noAnswerText explains why nobody voted. If all abstained it gives only the first reason, as they are usually equal.
 func nobody(silent []api.Vote) string {
 	if slices.ContainsFunc(silent, func(v api.Vote) bool { return v.Outcome != api.Abstain }) {
 		return "nobody voted: " + silences(silent)
@@ -180,7 +180,7 @@ var silenceInWords = map[string]string{
 	api.NotAsked: "was not asked",
 }
 
-// silences says of a few members why they did not vote.
+// nonVotersText explains, for up to three members, why they did not vote.
 func silences(silent []api.Vote) string {
 	const most = 3
 	var parts []string
@@ -220,7 +220,7 @@ func (r *Round) byCopies() string {
 	}
 }
 
-// day says when something was, as people do: today, on Tuesday, or on 2 January.
+// day formats a date as "today", "on Tuesday" or "on 2 January".
 func day(t time.Time) string {
 	const date = "2 January"
 	switch t = t.Local(); {

@@ -17,8 +17,8 @@ import (
 	"caucus/node/team"
 )
 
-// ScoreTable asks all members about each row of a table, and adds the answers as columns. It
-// calls each with the round of each part. The answer has at most so many bytes, and some more.
+// PredictTable asks all members about each row of a CSV table, and adds the answers as columns. It runs one round for each
+// chunk of rows, and passes it to each. It fails once the output exceeds about maxBytes.
 func ScoreTable(ctx context.Context, view *team.View, q api.Table, o Options, most int, each func(*Round) error) (*api.ScoredTable, error) {
 	table, err := question.Open(view.Form.Card.Card, q.CSV, q.Forms)
 	if err != nil {
@@ -66,7 +66,7 @@ func ScoreTable(ctx context.Context, view *team.View, q api.Table, o Options, mo
 // since the first part of its file.
 const spareColumns = 250
 
-// newColumns returns a table without rows, with the members and the labels that get a column.
+// newColumns returns an empty result that lists the members and the labels that get an output column.
 func newColumns(view *team.View, q api.Table) (*api.ScoredTable, error) {
 	if len(q.Members) > len(view.Voters)+spareColumns || len(q.Labels) > len(view.Labels)+spareColumns {
 		return nil, fmt.Errorf("%d members and %d labels are more than this team has: leave them out", len(q.Members), len(q.Labels))
@@ -90,12 +90,12 @@ func newColumns(view *team.View, q api.Table) (*api.ScoredTable, error) {
 // answerWriter writes the rows of a file with their answers as new columns.
 type answerWriter struct {
 	*csv.Writer
-	*api.ScoredTable          // has the members and labels that get a column
-	decimalComma     bool     // as in the file: a spreadsheet reads the new numbers like the others
-	exact            bool     // as in api.Table
-	voters, places   []int    // of those members and labels in the view, or -1
-	written          int      // rows
-	line             []string // of the last row, to use its memory again
+	*api.ScoredTable          // lists the members and labels that get a column
+	decimalComma     bool     // write 3,14 as the input file does, so that spreadsheets can read it
+	exact            bool     // don't round numbers
+	voters, places   []int    // index in the view of each listed member and label, or -1
+	written          int      // number of rows written
+	line             []string // buffer, reused for each row
 }
 
 func (w *answerWriter) writeHeader(view *team.View, names []string) {
@@ -115,8 +115,7 @@ func (w *answerWriter) writeHeader(view *team.View, names []string) {
 	w.Flush()
 }
 
-// write writes a row with its answers: the probabilities, the prediction, which part of the votes it
-// has by their weight, and the label that each member gave.
+// write writes a row followed by the probabilities, the prediction, the weighted agreement and each member's answer.
 func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 	cells = append(w.line[:0], cells...)
 	for _, label := range w.places {
@@ -152,7 +151,7 @@ func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 	}
 }
 
-// howSure writes the share of a label, or how far off a number is at most.
+// confidenceCell formats the winning label's share or, in regression, the margin of error.
 func (w *answerWriter) howSure(t tally) string {
 	switch {
 	case t.counted == 0 || w.Number && t.Off == 0:
@@ -163,7 +162,7 @@ func (w *answerWriter) howSure(t tally) string {
 	return w.number(t.sure(), 3)
 }
 
-// answer writes a label, or a number in the way of the file.
+// answer formats a label, or a number with the file's decimal separator.
 func (w *answerWriter) answer(r *Round, label int, number, off float64) string {
 	_, text := said(r.Labels, label, number, off)
 	switch {

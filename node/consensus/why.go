@@ -13,19 +13,19 @@ import (
 	"caucus/node/vote"
 )
 
-// mostReasons is how many values of a question are tried: each is some more rows for every member.
+// maxExplainedValues limits how many values explain varies, since each costs every member several predictions.
 const mostReasons = 100
 
-// why finds out which values decide an answer. It asks all members again, each time with other values in place of
-// one. So it works for every kind of model.
+// explain finds the values that decide an answer: it replaces one value at a time, and asks all members again. That works
+// for every kind of model.
 func (r *Round) why(ctx context.Context) {
 	c, asked, o := r.Consensus, r.Rows.Values[0], r.options
 	if r.Rows.ArePictures() {
 		c.Because = "Why is for tables: a picture has no values that could be changed one by one."
 		return
 	}
-	// The first question is the same again: some members are left out this time.
-	questions, of := question.Rows{Names: r.Rows.Names, Values: []ml.Row{asked}}, []int{-1} // the column of each
+	// The first row is unchanged. It is a new baseline, since rate-limited members don't vote this time.
+	questions, of := question.Rows{Names: r.Rows.Names, Values: []ml.Row{asked}}, []int{-1} // the column changed in each row
 	tried := 0
 	for j, v := range asked {
 		if v.IsUnknown() || tried == mostReasons || ml.ColumnKey(r.Rows.List[j]) == ml.ColumnKey(r.Self.Target) {
@@ -52,7 +52,7 @@ func (r *Round) why(ctx context.Context) {
 		j := of[i]
 		var answers []vote.Result
 		for ; i < len(of) && of[i] == j; i++ {
-			if result := without.count(i); result.counted > 0 { // some may answer only with this value
+			if result := without.count(i); result.counted > 0 { // all voters may abstain on a changed row
 				answers = append(answers, result.Result)
 			}
 		}
@@ -79,7 +79,7 @@ func (r *Round) why(ctx context.Context) {
 	c.Because = because(c)
 }
 
-// others returns other values for a column. If no member knows any, that is the unknown value.
+// alternatives returns values to try instead of v. If no card suggests any, it returns just the missing value.
 func (r *Round) others(column string, v ml.Value) []ml.Value {
 	for _, m := range r.voters {
 		if m.Profile == nil {
@@ -94,7 +94,7 @@ func (r *Round) others(column string, v ml.Value) []ml.Value {
 	return []ml.Value{{}}
 }
 
-// mean returns what some answers say together.
+// mean averages several answers, and picks the label with the highest mean share.
 func mean(answers []vote.Result) vote.Result {
 	all := vote.Result{Shares: make([]float64, len(answers[0].Shares))}
 	for _, a := range answers {
@@ -128,8 +128,8 @@ func because(c *api.Consensus) string {
 	return text + "."
 }
 
-// matters says how much the answer changes without a value: the share that its label loses, or the part of the
-// interval by which a number moves.
+// effect returns how much the answer changes when a value is replaced: the drop in the label's share or, in regression, the
+// shift relative to the width of the prediction interval.
 func matters(c *api.Consensus, without api.Reason) float64 {
 	if without.Prediction == nil {
 		return c.Shares[c.Label] - without.Share

@@ -65,7 +65,7 @@ func testNoHiddenAnswerAndNoDroppedCellLeaves(t *sim.T) {
 		handedOut := string(teacher(t, rows, label).Contest.Offered.CSV)
 		lines := strings.Split(rows, "\n")
 		for i, line := range lines {
-			if cells := strings.Split(line, ","); !strings.Contains(handedOut, cells[1]) { // it is hidden
+			if cells := strings.Split(line, ","); !strings.Contains(handedOut, cells[1]) { // this row is in the hidden test
 				cells[map[string]int{"diagnosis": 4, "weight": 0}[label]] = answer
 				lines[i] = strings.Join(cells, ",")
 				break
@@ -248,7 +248,7 @@ func testDroppingAColumnIsNoTryOfTheOthers(t *sim.T) {
 		ana := start(t, config)
 		bo := start(t, student, ana)
 		eventually(t, `"name":"bo"`, func() any { return ana.asOwner("GET /board") })
-		board := ana.asOwner("GET /report.csv") // it waits until all are asked
+		board := ana.asOwner("GET /report.csv") // this request waits until all members were asked
 		if !regexp.MustCompile(`,bo,tree,0\.\d+,1,`).MatchString(board) {
 			t.Errorf("without %v: %s", drop, board)
 		}

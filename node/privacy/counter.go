@@ -17,14 +17,14 @@ import (
 const (
 	sentFile   = "sent.json" // in the state folder
 	saveWithin = 2 * time.Second
-	mostLines  = 5000 // a team of a hundred has 700
+	mostLines  = 5000 // pairs of recipient and content kind; a team of a hundred has 700
 
-	// Strangers stands for all who have no password.
+	// Strangers is the recipient ID for all clients without the password.
 	Strangers identity.ID = ""
-	others    identity.ID = "others" // members for whom there is no line any more
+	others    identity.ID = "others" // shared recipient ID for members beyond maxEntries
 )
 
-// A Counter knows what has left, also on earlier days.
+// A Counter counts what this node has sent, by recipient and kind of content. The counts survive restarts.
 type Counter struct {
 	cluster *cluster.Cluster
 	folder  *state.Folder
@@ -40,13 +40,13 @@ type line struct {
 	what string
 }
 
-// Counts are what has left, as the file has it.
+// Counts are the totals of what this node has sent, as stored in sentFile.
 type Counts struct {
 	Since time.Time  `json:"since"`
 	Sent  []api.Sent `json:"sent"`
 }
 
-// OpenCounter goes on with the counts of last time. If they are damaged, it begins again, and the sheet says when.
+// OpenCounter loads the saved counts. If the file is missing or damaged, it starts at zero and resets Counts.Since.
 func OpenCounter(c *cluster.Cluster, folder *state.Folder) *Counter {
 	var kept Counts
 	if text, err := os.ReadFile(folder.Path(sentFile)); err != nil || json.Unmarshal(text, &kept) != nil {
@@ -59,7 +59,7 @@ func OpenCounter(c *cluster.Cluster, folder *state.Folder) *Counter {
 	return counter
 }
 
-// Add counts n things that leave.
+// Add records that n items of one kind, such as api.SentVotes, were sent to a recipient.
 func (c *Counter) Add(to identity.ID, what string, n int) {
 	if n == 0 {
 		return
@@ -77,11 +77,11 @@ func (c *Counter) Add(to identity.ID, what string, n int) {
 	sent.Count += n
 	sent.Last = time.Now()
 	if c.saving == nil {
-		c.saving = time.AfterFunc(saveWithin, func() { _ = c.Save() }) // the next count tries again
+		c.saving = time.AfterFunc(saveWithin, func() { _ = c.Save() }) // ignore the error: the next Add saves again
 	}
 }
 
-// Counts returns what has left. Strangers come first.
+// Counts returns a copy of the totals, sorted by recipient. Strangers come first.
 func (c *Counter) Counts() *Counts {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -100,7 +100,7 @@ func (c *Counter) counts() *Counts {
 	return all
 }
 
-// Save writes the counts.
+// Save writes the counts to the state folder.
 func (c *Counter) Save() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -47,7 +47,7 @@ func TestRowsStayApartWithoutADroppedColumn(t *testing.T) {
 				eventually(t, `"labels":500`, func() any { return n.asOwner("GET /weights") })
 			}
 
-			// The same person again is a correction, and another one is new.
+			// A second label for the same person is a correction. A label for another person adds a row.
 			const again, other = `"name": "Zebulon 0", "weight": 50`, `"name": "Quillfeather", "weight": 50`
 			has(t, ana.asOwner(`POST /labels [{"label": "ill", "features": {`+again+`}}]`), `"ana":500`, `"used":500`)
 			has(t, ana.asOwner(`POST /labels [{"label": "ill", "features": {`+other+`}}]`), `"ana":501`, `"used":501`)
@@ -84,7 +84,7 @@ func allThatIsTold(t *sim.T, csv string, token identity.Token) string {
 	ana := start(t, c)
 	_, err = ana.owner.AddTable(t.Context(), api.TestTable{CSV: strings.Join(strings.SplitAfter(csv, "\n")[:1200], "")})
 	check(t, err)
-	eventually(t, "Measured on", func() any { return ana.asOwner("GET /evaluate") }) // it waits for the folds
+	eventually(t, "Measured on", func() any { return ana.asOwner("GET /evaluate") }) // /evaluate waits for the folds
 	all := ana.stranger("GET /card") + ana.stranger("GET /predict?weight=70") + ana.stranger("GET /openapi.json")
 
 	bo := newWitness(t, ana)
@@ -106,8 +106,8 @@ func allThatIsTold(t *sim.T, csv string, token identity.Token) string {
 func TestADroppedCellChangesNoToldByte(t *testing.T) { sim.Run(t, testADroppedCellChangesNoToldByte) }
 
 func testADroppedCellChangesNoToldByte(t *sim.T) {
-	// The table is so large that its keys choose the held-out rows, and the labelled rows are so many that a sample goes.
-	// The patient whose cell changes has a twin.
+	// The table is large enough that row hashes choose the held-out rows, and that only a sample of the labelled rows is
+	// sent. The patient whose cell changes has a duplicate.
 	rows := patients(1, 1) + patients(1, 3100) + patients(2, 3100)
 	csv := "hiv," + header + "no," + strings.ReplaceAll(strings.TrimSpace(rows), "\n", "\nno,") + "\n"
 	token := identity.NewToken()

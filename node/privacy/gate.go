@@ -1,8 +1,8 @@
-// Package privacy decides what may leave a node, counts what does, and shows both on one sheet.
+// Package privacy decides which data may leave a node, counts what is sent, and shows both on the privacy sheet.
 //
-//	ml.Card.Told ──> the card ──────────────────────────> sheet.go
-//	features ──> the cluster ──> gate.go ──> counter.go ──> sheet.go
-//	node/server, for strangers ────────────> counter.go
+//	the redacted card ──────────────────────────────────> sheet.go
+//	messages to members ──> gate.go ──────> counter.go ──> sheet.go
+//	replies to clients without password ──> counter.go
 package privacy
 
 import (
@@ -14,10 +14,10 @@ import (
 	"caucus/node/team"
 )
 
-// Switches are what the owner of a node has turned on.
+// Switches are the privacy settings that the node's owner has turned on.
 type Switches struct {
-	Here        bool // no question and no labelled row leaves
-	MembersOnly bool // nobody gets anything without a password
+	Here        bool // --here: no question and no labelled row leaves this machine
+	MembersOnly bool // --members-only: clients without the password get nothing
 }
 
 var (
@@ -25,15 +25,15 @@ var (
 	errOutdated = errors.New("it is for members only, and that needs Caucus 0.4.0 on both sides")
 )
 
-// A rule says which switches hold back one kind of content.
+// A rule says which switches block one kind of content.
 type rule struct {
-	staysHere bool   // it has rows of this node, or tells of them: --here holds it back
-	anyMember bool   // in spite of --members-only, it goes to members that are too old to honour that
-	passedOn  bool   // unless it is an answer, it may come from a teammate with --members-only
-	instead   string // is the answer if it is held back; else the member gets an error
+	staysHere bool   // the content reveals this node's rows, so --here blocks it
+	anyMember bool   // sent even to members whose release is too old to honour --members-only
+	passedOn  bool   // unless it is a reply, the content may stem from a teammate with --members-only
+	instead   string // the reply to send if the content is blocked; empty means an error
 }
 
-// rules has all that may leave. To add a kind: name it in api, give it a rule here, and a sentence in sheet.txt.
+// rules lists every kind of content that may be sent. A new kind needs a name in api, a rule, and a sentence in sheet.txt.
 var rules = map[string]rule{
 	api.SentCards:     {instead: noCard},
 	api.SentCopies:    {},
@@ -49,10 +49,10 @@ var rules = map[string]rule{
 	api.SentLabelled:  {staysHere: true, passedOn: true, instead: "[]"},
 }
 
-// noCard makes a node before 0.4.0 delete the card and the copy that it has. It shows the target to its owner.
+// noCard makes a node before 0.4.0 delete its stored card and copy of this node. Its user sees the target as a message.
 const noCard = `{"kind":"hidden","target":"only for members with Caucus 0.4.0 or newer","format":4}`
 
-// Gate returns the gate of the cluster. It holds back what the switches forbid and what has no rule, and counts the rest.
+// Gate returns the filter for outgoing messages. It blocks what the switches forbid or no rule allows, and counts the rest.
 func (c *Counter) Gate(s Switches, t *team.Team) cluster.Gate {
 	return func(m cluster.Message) ([]byte, error) {
 		if m.What == api.SentNothing {

@@ -181,7 +181,7 @@ func testNoValueOfASingleRowLeaves(t *sim.T) {
 	lacks(t, member, secrets)
 
 	has(t, ana.asOwner("GET /card"), "Dr Quillfeather", "ask Zebulon")
-	lacks(t, ana.asOwner("GET /privacy"), secrets) // it is handed in
+	lacks(t, ana.asOwner("GET /privacy"), secrets) // the owner hands the privacy sheet to others
 }
 
 func TestTheSheetCountsWhatWasSent(t *testing.T) { sim.Run(t, testTheSheetCountsWhatWasSent) }
@@ -236,7 +236,7 @@ func testWithHereNoQuestionAndNoLabelledRowLeaves(t *sim.T) {
 	eventually(t, `"labels":2`, func() any { return ana.asOwner("GET /weights") })
 	ana.waitUntilMeasured()
 	lacks(t, bo.askAll(), secrets)
-	bo.agreesWith(ana, nil) // and it has voted for bo
+	bo.agreesWith(ana, nil) // ana's model has still voted for bo
 	if news := bo.team.Refresh().Members[1].News; news != (cluster.News{}) {
 		t.Errorf("the member is told of labelled rows: %v", news)
 	}

@@ -29,12 +29,12 @@ func always(any) bool { return true }
 
 var (
 	setting rule = always // chosen by the owner or by the program, and not from a cell
-	name    rule = always // of a column or a member, or how a column is written
+	name    rule = always // the name of a column or a member, or a column's format
 	label   rule = always // labels are answers, so all are told
 	ofAll   rule = always // a count or a share of all rows, or of at least --groups
-	answer  rule = always // of a model, to a question
+	answer  rule = always // a model's answer to a question
 	given   rule = always // the owner has labelled or asked it: --here holds it back
-	digest  rule = always // of what is not dropped: see TestADroppedCellChangesNoToldByte
+	digest  rule = always // a hash of the columns that are not dropped: see TestADroppedCellChangesNoToldByte
 
 	common rule = func(word any) bool { return !regexp.MustCompile(secrets).MatchString(word.(string)) }
 	never  rule = func(value any) bool { return reflect.ValueOf(value).IsZero() }

@@ -15,31 +15,31 @@ import (
 	"caucus/node/team"
 )
 
-// Facts are all that a sheet is made of.
+// Facts are the input of sheet.txt, the template of the privacy sheet that tells users what their node shares.
 type Facts struct {
 	Switches
 	Name          string
-	Version       string    // of the program
-	File          string    // the name of its table or folder; may be empty
-	Card          team.Card // as members get it
-	Whole         ml.Card   // as the model has it
-	RareLabels    string    // see the function
-	HasTable      bool      // that its model has learnt from
+	Version       string    // the release of Caucus
+	File          string    // name of the training file or folder; may be empty
+	Card          team.Card // the redacted card that members get
+	Whole         ml.Card   // the card before redaction
+	RareLabels    string    // warning from the function RareLabels; may be empty
+	HasTable      bool      // the node has its model's training data
 	Server        bool      // the model is a model server
 	Nearby        bool
-	Public        string // its address on the Internet, or its tunnel
+	Public        string // the node's Internet address, or its tunnel
 	Members       []*team.Member
-	Least         int      // of --groups
-	Drop          []string // columns
-	Labelled      int      // rows
-	HandedOut     int      // rows of its table
+	Least         int      // minimum number of rows in a group (--groups)
+	Drop          []string // columns excluded with --drop
+	Labelled      int      // number of labelled rows
+	HandedOut     int      // number of rows handed out to members
 	HandedColumns []string
-	Tested        int     // rows of its test
-	IsSplit       bool    // these are the rest of its table
-	Left          *Counts // nil if the node does not run
-	Address       string  // at which commands ask it; empty if it does not run
+	Tested        int     // number of rows in the hidden test
+	IsSplit       bool    // the hidden test was split off the node's own table
+	Left          *Counts // what has been sent so far; nil if the node is not running
+	Address       string  // the node's address for --node; empty if it is not running
 
-	Again func(setting, value string) string // as in node.Config
+	Again func(setting, value string) string // returns the command that restarts the node with a changed setting
 }
 
 // With returns the command that starts the node with a new setting.
@@ -53,7 +53,7 @@ func (f Facts) StayHere() string {
 	return f.With("here", "true")
 }
 
-// DropMore returns the command that leaves out one more column, and brings none back.
+// DropMore returns the command that drops one more column in addition to those already dropped.
 func (f Facts) DropMore() string {
 	return f.With("drop", strings.Join(append(slices.Clone(f.Drop), "COLUMN"), ","))
 }
@@ -63,10 +63,10 @@ func (f Facts) ChecksLeaks() bool {
 	return f.Card.LeakCheck != team.LeakCheck{} || f.Card.Folds == team.FoldsSoon
 }
 
-// MayTellRareCases reports whether held-out votes are on their way that can put missed rare cases on the card.
+// MayTellRareCases reports whether pending held-out votes may add the recall of a rare label to the card.
 func (f Facts) MayTellRareCases() bool { return f.Card.Folds == team.FoldsSoon && f.Card.Number == nil }
 
-// Ask returns a command for the running node.
+// Ask returns the command line that runs a caucus subcommand against this node.
 func (f Facts) Ask(command string) string {
 	if f.Address == "" {
 		return "caucus " + command
@@ -92,12 +92,12 @@ var (
 	Page = html.Must(html.New("").Funcs(html.FuncMap{"split": strings.Split}).Parse(pageText))
 )
 
-// Sheet says what leaves a node.
+// Sheet renders the privacy sheet, which lists all data that leaves the node.
 func (f Facts) Sheet() api.Sheet {
 	sheet := api.Sheet{Title: "What leaves " + f.Name}
 	var all strings.Builder
 	if err := sentences.Execute(&all, f); err != nil {
-		panic(err) // sheet.txt is a part of the program
+		panic(err) // sheet.txt is embedded, so this is a programming error
 	}
 	var section *api.SheetSection
 	var last *api.SheetLine

@@ -27,7 +27,7 @@ func testLabelsOfAnotherTaskTeachNothing(t *sim.T) {
 	ana := start(t, config, bo)
 	has(t, ana.asOwner(`POST /labels/table {"csv": "weight,mood\n61,ill\n99,well\n"}`), "200")
 
-	cy := start(t, lab(t, "cy", patients(3, 60)), bo) // it comes later, and has the same task
+	cy := start(t, lab(t, "cy", patients(3, 60)), bo) // cy joins later, with the same task
 	has(t, cy.asOwner(`POST /labels/table {"csv": "weight,diagnosis\n62,well\n"}`), "200")
 	eventually(t, `"cy":1`, func() any { return bo.asOwner("GET /labels") })
 	eventually(t, `"labels":1,`, func() any { return bo.asOwner("GET /weights") })
@@ -50,6 +50,6 @@ func testAFewWideRowsSwitchOffNoOthers(t *sim.T) {
 	}
 	has(t, bo.asOwner(fmt.Sprintf(`POST /labels/table {"csv": %q}`, header+patients(3, 1000))), "200")
 	eventually(t, `"used":1003`, func() any { return bo.asOwner("GET /labels") })
-	ana.Close() // so that bo measures again
+	ana.Close() // ana's leaving makes bo run the exam again
 	eventually(t, `"labels":100`, func() any { return bo.asOwner("GET /weights") })
 }

@@ -39,7 +39,7 @@ func number(c ml.Column, x float64) string {
 	return strings.TrimSpace(ml.Round(x, 0) + " " + c.Form.Unit)
 }
 
-// means lists each group with all that is told of it.
+// groupsTable returns the sheet's table of row groups, with the size and the column means that members see.
 func means(g *groups.Set, card ml.Card) [][]string {
 	rows := [][]string{{"rows", "means"}}
 	for i, means := range g.Means {
@@ -63,7 +63,7 @@ func means(g *groups.Set, card ml.Card) [][]string {
 	return rows
 }
 
-// RareLabels names the labels that fewer than least rows of a table have, or says nothing.
+// RareLabels returns a warning that names the labels with fewer than minRows rows, or "" if there are none.
 func RareLabels(t *dataset.Dataset, least int) string {
 	if t == nil {
 		return ""
@@ -84,7 +84,7 @@ func RareLabels(t *dataset.Dataset, least int) string {
 	return fmt.Sprintf("Others see all labels, also those that fewer than %d rows have: %s", least, strings.Join(rare, ", "))
 }
 
-// InCopy says what a copy of a model has that its told card has not.
+// InCopy describes what a lent copy of a model reveals beyond the redacted card.
 func InCopy(whole ml.Card, least int) string {
 	return fmt.Sprintf("The copy can show exact ranges and words of free texts. It also shows the words "+
 		"that fewer than %d rows have (your table has %d).", max(least, ml.LeastRows), len(whole.RareWords(least)))

@@ -8,18 +8,18 @@ import (
 	"caucus/ml/table"
 )
 
-// A dummy is a column that get_dummies of pandas has made of one word: sex_female is 1 if sex is female.
+// A dummy is a one-hot column, as made by pandas.get_dummies: sex_female is 1 if sex is female.
 type dummy struct {
 	place int
 	word  string
 }
 
-// NamesOf returns the names of the columns of a model. They also know which columns may be dummies.
+// NamesOf indexes the names of a model's columns. Unlike NewNames, it also detects possible one-hot columns.
 func NamesOf(columns []ml.Column) Names {
 	n := NewNames(ml.Names(columns))
 	n.dummies = map[string][]dummy{}
 	for place, c := range columns {
-		if len(c.Name) > 100 || strings.Count(c.Name, "_") > 10 || !mayBeDummy(c) { // each _ costs memory
+		if len(c.Name) > 100 || strings.Count(c.Name, "_") > 10 || !mayBeDummy(c) { // limit memory: each _ adds an entry
 			continue
 		}
 		for i := 1; i < len(c.Name)-1; i++ {
@@ -41,7 +41,7 @@ func mayBeDummy(c ml.Column) bool {
 	return c.Min == 0 && (c.Max == 0 || c.Max == 1) && (c.Typical == 0 || c.Typical == 1)
 }
 
-// toDummies fills the dummies of a member that were not given, from the columns of which they were made.
+// toDummies fills a member's missing one-hot columns from the question's categorical columns.
 func (r Rows) toDummies(rows []ml.Row, columns []ml.Column, names Names) {
 	for key, dummies := range names.dummies {
 		if len(r.alike[key]) != 1 || names.alike[key] != nil {
@@ -55,7 +55,7 @@ func (r Rows) toDummies(rows []ml.Row, columns []ml.Column, names Names) {
 			word := ml.LabelKey(given)
 			named := slices.ContainsFunc(dummies, func(d dummy) bool { return d.word == word })
 			for _, d := range dummies {
-				// With drop_first, one word has no column. But age=30 says nothing about age_missing.
+				// With drop_first, one category has no column and sets all to 0. But age=30 must not set age_missing.
 				c := &columns[d.place]
 				if row[d.place].IsUnknown() && (named || (c.Text || c.Max == 1) && isNumber(word) == isNumber(d.word)) {
 					row[d.place] = flag(c, d.word == word)
@@ -67,7 +67,7 @@ func (r Rows) toDummies(rows []ml.Row, columns []ml.Column, names Names) {
 
 func isNumber(word string) bool { return strings.Trim(word, "-.0123456789") == "" }
 
-// flag writes yes or no as a dummy has it.
+// dummyValue encodes a boolean the way column c does: as 0 and 1, or as False and True.
 func flag(c *ml.Column, yes bool) ml.Value {
 	switch {
 	case !c.Text && yes:
@@ -82,11 +82,11 @@ func flag(c *ml.Column, yes bool) ml.Value {
 	return ml.Text(c.Values[1])
 }
 
-// fromDummies is the other direction: it fills a column of words, at a place of the rows, from the dummy that is 1.
+// fromDummies reverses one-hot encoding: it fills categorical column c, at index in rows, from the dummy that is 1.
 func (r Rows) fromDummies(rows []ml.Row, place int, c *ml.Column) {
 	words := c.Values
 	for _, name := range r.List {
-		if word, ok := strings.CutPrefix(name, c.Name+"_"); ok && c.Hidden > 0 { // the card does not list all
+		if word, ok := strings.CutPrefix(name, c.Name+"_"); ok && c.Hidden > 0 { // the card may hide this category
 			words = append(slices.Clip(words), word)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"caucus/node/api/shell"
 )
 
-// lacks returns the columns of a member for which there are no values, also not as dummies or their source.
+// lacks returns the member's columns that n does not have, even after one-hot encoding or decoding.
 func (n Names) lacks(columns []ml.Column, member Names) (lacking []ml.Column) {
 	given := map[int]bool{}
 	for key := range n.alike {
@@ -27,7 +27,7 @@ func (n Names) lacks(columns []ml.Column, member Names) (lacking []ml.Column) {
 	return lacking
 }
 
-// Needs says what a member's model needs and these rows lack: columns, or numbers where they have words.
+// MissingFor lists the columns of a member's model that the rows lack, or that hold text where it needs numbers.
 func (r Rows) Needs(member ml.Card, names Names) string {
 	lacking := ml.Names(r.lacks(member.Columns, names))
 	for _, c := range member.Columns {
@@ -52,8 +52,8 @@ func WithAnd(names []string) string {
 	return ListNames(names)
 }
 
-// missingColumns is a note about the columns that a model of package train has learnt from, and a file lacks. The new
-// rows of many contests do, and then the model is far worse than it was measured to be. Else it returns "".
+// missingColumns returns a warning if a file lacks columns that this node's built-in model was trained on, or "". That is
+// common in the test files of competitions, and makes the model far worse than its measured score.
 func missingColumns(own ml.Card, ownNames, file Names) string {
 	if !slices.Contains(train.Kinds(), own.Kind) {
 		return ""
@@ -77,7 +77,7 @@ func missingColumns(own ml.Card, ownNames, file Names) string {
 	default:
 		note += fmt.Sprintf("%s alone explains %d%% of %s, so answers can be much worse than promised", most.Name, most.Tells, own.Target)
 	}
-	if len(names) == len(own.Columns) { // there is nothing to learn again
+	if len(names) == len(own.Columns) { // don't suggest --drop: no column would be left
 		return note
 	}
 	return note + ". To learn without them, stop the node and add this to its command: --drop " + shell.Quote("+"+strings.Join(names, ","))

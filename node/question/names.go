@@ -6,15 +6,15 @@ import (
 	"caucus/ml"
 )
 
-// Names are the names of the columns of a table or of a model. People spell them differently.
+// Names is an index of column names that also finds them under other spellings.
 type Names struct {
 	List    []string
-	places  map[string]int     // of each name
-	alike   map[string][]int   // the places of all names with the same ml.ColumnKey, such as C and C++
-	dummies map[string][]dummy // by the key of the column of which they may be made; see NamesOf
+	places  map[string]int     // position in List of each exact name
+	alike   map[string][]int   // positions of all names with the same ml.ColumnKey, such as C and C++
+	dummies map[string][]dummy // possible one-hot columns, by the ml.ColumnKey of their source column
 }
 
-// NewNames makes the names of some columns ready to be found.
+// NewNames indexes a list of column names.
 func NewNames(names []string) Names {
 	n := Names{places: make(map[string]int, len(names)), alike: make(map[string][]int, len(names))}
 	for _, name := range names {
@@ -23,7 +23,7 @@ func NewNames(names []string) Names {
 	return n
 }
 
-// Add adds a column.
+// Add appends a column name.
 func (n *Names) Add(name string) {
 	if _, known := n.places[name]; !known {
 		n.places[name] = len(n.List)
@@ -33,7 +33,7 @@ func (n *Names) Add(name string) {
 	n.List = append(n.List, name)
 }
 
-// Find returns the place of a column, or -1. Another spelling counts if it can mean only one column.
+// Find returns the index of a column, or -1. Another spelling matches if it is unambiguous.
 func (n Names) Find(name string) int {
 	if place, ok := n.places[name]; ok {
 		return place
@@ -44,8 +44,8 @@ func (n Names) Find(name string) int {
 	return -1
 }
 
-// Of returns the place of a column of a member, or -1. If the member has several that are spelled alike, such
-// as Change and Change %, only the same name counts.
+// FindFor returns the index in n of a member's column, or -1. If the member has several columns that are spelled alike,
+// such as Change and Change %, only the exact name matches.
 func (n Names) Of(member Names, name string) int {
 	if _, ok := n.places[name]; !ok && len(member.alike[ml.ColumnKey(name)]) > 1 {
 		return -1
@@ -53,7 +53,7 @@ func (n Names) Of(member Names, name string) int {
 	return n.Find(name)
 }
 
-// Key is the same for all spellings of a column, unless the member has several that are spelled alike.
+// Key returns a map key shared by all spellings of a column. If n has several columns spelled alike, each gets its own.
 func (n Names) Key(name string) string {
 	if key := ml.ColumnKey(name); len(n.alike[key]) == 1 {
 		return key
@@ -61,17 +61,17 @@ func (n Names) Key(name string) string {
 	return "=" + name
 }
 
-// Has reports whether there is a column with this name, or dummies that were made of it.
+// Has reports whether there is a column with this name, or one-hot columns made from it.
 func (n Names) Has(name string) bool {
 	return n.Find(name) >= 0 || n.dummies[ml.ColumnKey(name)] != nil
 }
 
-// Shares reports whether both have a column in common.
+// Overlaps reports whether n and other have a column in common.
 func (n Names) Shares(other Names) bool {
 	return slices.ContainsFunc(other.List, n.Has) || len(other.dummies) > 0 && slices.ContainsFunc(n.List, other.Has)
 }
 
-// Sources returns where the values for a column of a member can be, the best place first.
+// Sources returns the indexes of the columns in n that can supply a member's column, the best match first.
 func (n Names) Sources(name string, member Names) []int {
 	if place, ok := n.places[name]; ok {
 		return []int{place}

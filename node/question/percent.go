@@ -6,8 +6,8 @@ import (
 	"caucus/ml"
 )
 
-// signPercentages writes a % behind the bare numbers in the own columns of percentages. Only this node knows
-// whether its people mean 12% by 0.12, and teammates may have learnt either.
+// markPercentages turns bare numbers in this node's percentage columns into explicit percentages. Only this node knows
+// whether its users write 12% as 0.12 or as 12, and teammates may have been trained on either.
 func (r *Rows) signPercentages(own []ml.Column, names Names) {
 	copied := false
 	for j := range own {
@@ -19,7 +19,7 @@ func (r *Rows) signPercentages(own []ml.Column, names Names) {
 		}
 		for _, place := range r.Sources(own[j].Name, names) {
 			c := own[j]
-			if r.FromFile && slices.ContainsFunc(r.Values, func(row ml.Row) bool { // one 12 says that the 1 below it is 1%
+			if r.FromFile && slices.ContainsFunc(r.Values, func(row ml.Row) bool { // if 12 is 12%, then 1 is 1%
 				x, _ := row[place].Number()
 				read, _ := c.Read(row[place])
 				return x != 0 && x == read

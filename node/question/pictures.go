@@ -15,15 +15,15 @@ import (
 	"caucus/ml/picture"
 )
 
-// MostPictures is how many pictures are asked at once. Their pixels are in memory together.
+// MaxPictures limits the pictures in one round, since all their pixels are in memory at once.
 const MostPictures = 32
 
-// pictureNames are the columns of a question about pictures: the look, and last the file.
+// pictureNames are the columns of a question about pictures: the embedding, followed by the file.
 var pictureNames = sync.OnceValue(func() Names {
 	return NewNames(ml.Names(append(picture.LookColumns(), ml.PictureColumn())))
 })
 
-// OfPictures makes a picture.Row of each cell, and returns why some cannot be read.
+// FromPictures converts each cell with picture.Row, in parallel. It returns one error for each cell, nil if it was read.
 func OfPictures(ctx context.Context, cells []string, withPixels bool) (Rows, []error) {
 	r, problems := Rows{Names: pictureNames(), Values: make([]ml.Row, len(cells))}, make([]error, len(cells))
 	var group errgroup.Group
@@ -38,10 +38,10 @@ func OfPictures(ctx context.Context, cells []string, withPixels bool) (Rows, []e
 	return r, problems
 }
 
-// ArePictures reports whether OfPictures has made the rows.
+// ArePictures reports whether the rows come from FromPictures.
 func (r Rows) ArePictures() bool { return len(r.List) > 0 && r.List[0] == ml.FirstOfLook }
 
-// WithoutPixels returns rows that may be kept: of a picture, only its look and its link.
+// WithoutPixels returns the rows in a form that may be stored: a picture keeps only its embedding and its link.
 func (r Rows) WithoutPixels() Rows {
 	if !r.ArePictures() {
 		return r
@@ -57,7 +57,7 @@ func (r Rows) WithoutPixels() Rows {
 
 var errNoPictures = errors.New("this team predicts from pictures, and each row needs one. In a terminal, name a folder: caucus consensus photos/")
 
-// takePictures puts the next pictures of the table in the place of the values of a part.
+// takePictures replaces the rows of p with the table's next pictures.
 func (t *TableReader) takePictures(p *Part) error {
 	if len(t.Pictures) < p.Len() {
 		return errNoPictures
@@ -78,4 +78,4 @@ func (t *TableReader) takePictures(p *Part) error {
 	return nil
 }
 
-const mostLeftOut = 10 // pictures that notes name
+const mostLeftOut = 10 // limit on the notes about unreadable pictures

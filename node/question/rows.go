@@ -1,5 +1,4 @@
-// Package question has the rows that members are asked about: as people and files give them, and as each
-// member needs them.
+// Package question parses the rows to predict from requests and CSV files, and maps them to each member's columns.
 package question
 
 import (
@@ -15,24 +14,24 @@ import (
 	"caucus/node/api"
 )
 
-// Rows are questions in the form of a table. A value that somebody did not give is unknown.
+// Rows are the rows to predict, with their column names. An omitted value is unknown (missing).
 type Rows struct {
 	Names
 	Values   []ml.Row
-	FromFile bool // which may have more columns than the models need
+	FromFile bool // the rows come from a file, which may have more columns than the models need
 
-	cells  [][]string   // of a file, as they are written there
-	forms  []table.Form // in which they were read
-	answer int          // the place of the right answers among them, which nobody is told
+	cells  [][]string   // the file's raw cells
+	forms  []table.Form // the format in which each column was parsed
+	answer int          // index of the target column, which is never sent to members
 }
 
-// spareCells is how many unknown values rows may have beyond those that were given.
+// spareCells limits how many missing values are added to pad sparse rows, so that a small request cannot use much memory.
 const spareCells = 1_000_000
 
 var errNoLabels = errors.New("this model does not know its labels yet: it gets them when the node has joined its team. Or name them with --label-names")
 
-// Read reads rows as people give them: lists in the order of this node's columns, or values by name. own and
-// names are of this node's model.
+// Read parses the rows of a request: lists in this node's column order, or values by name. own and names describe this
+// node's model.
 func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 	if !own.Predicts() {
 		return Rows{}, errNoLabels
@@ -87,7 +86,7 @@ func withoutLeftOut(f *api.Features, own ml.Card) error {
 	return nil
 }
 
-// ReadNamed makes a table of rows that have names for their values.
+// ReadNamed fills r from rows given as values by name, and adds a column for each new name.
 func (r *Rows) ReadNamed(features []api.Features) error {
 	given := 0
 	for _, f := range features {
@@ -98,14 +97,14 @@ func (r *Rows) ReadNamed(features []api.Features) error {
 			}
 		}
 	}
-	if len(features)*len(r.List) > min(100*given+10_000, 2*given+spareCells) { // the table would be much larger than the question
+	if len(features)*len(r.List) > min(100*given+10_000, 2*given+spareCells) { // too sparse: the table would waste memory
 		return errors.New("the rows have too many different columns: send them as several questions")
 	}
 	r.fill(features)
 	return nil
 }
 
-// fill puts each value at the place of its name.
+// fill sets r.Values, putting each named value into its column.
 func (r *Rows) fill(features []api.Features) {
 	r.Values = make([]ml.Row, len(features))
 	for i, f := range features {
@@ -119,7 +118,7 @@ func (r *Rows) fill(features []api.Features) {
 	}
 }
 
-// oldNames makes a list of feature0, feature1 and so on, as the old apps called their columns.
+// convertLegacyNames turns values named feature0, feature1 and so on, as legacy clients send them, into a list.
 func oldNames(f *api.Features, own []ml.Column) error {
 	const first = "feature0"
 	if _, ok := f.ByName[first]; !ok || slices.ContainsFunc(own, func(c ml.Column) bool { return c.Name == first }) {
@@ -140,8 +139,7 @@ func oldNames(f *api.Features, own []ml.Column) error {
 // Len returns how many rows there are.
 func (r Rows) Len() int { return len(r.Values) }
 
-// For returns the rows with the columns of a member, in its order. What is not there is unknown. names are those
-// of its columns.
+// For returns the rows in the column order of a member, whose column names are names. Absent columns become unknown.
 func (r Rows) For(member ml.Card, names Names) []ml.Row {
 	if slices.Equal(names.List, r.List) && (r.cells == nil || r.suit(member.Columns)) {
 		return member.ReadTexts(r.Values)
@@ -168,7 +166,7 @@ func (r Rows) For(member ml.Card, names Names) []ml.Row {
 	return member.ReadTexts(rows)
 }
 
-// suit reports whether the columns of a member take all values as they are. Then they need no copy.
+// matchTypes reports whether all values already have the types of a member's columns, so that the rows need no copy.
 func (r *Rows) suit(columns []ml.Column) bool {
 	for j := range columns {
 		hasText := func(row ml.Row) bool { _, isText := row[j].Text(); return isText }
@@ -179,8 +177,8 @@ func (r *Rows) suit(columns []ml.Column) bool {
 	return true
 }
 
-// valueFor returns a value for a column of a member. A column of words gets the cell of a file as it is written
-// there, such as 5 kg. A column of numbers gets a number, also from among words.
+// valueFor converts a value for a member's column c. A categorical column gets the file's raw cell, such as "5 kg". For a
+// numeric column, text is parsed as a number if possible.
 func (r *Rows) valueFor(c *ml.Column, row, place int) ml.Value {
 	v := r.Values[row][place]
 	switch text, isText := v.Text(); {
@@ -205,7 +203,7 @@ func (r Rows) Filled() Names {
 	return filled
 }
 
-// Size is about how many bytes one row has.
+// Size estimates the size of row i in bytes.
 func (r Rows) Size(i int) int {
 	n := 0
 	for j, value := range r.Values[i] {
@@ -226,7 +224,7 @@ func (r Rows) Known(i int) map[string]ml.Value {
 	return known
 }
 
-// ListNames names a few columns or labels.
+// ListNames joins up to eight names with commas, for a message.
 func ListNames(names []string) string {
 	var short []string
 	for _, name := range names[:min(len(names), 8)] {

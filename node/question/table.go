@@ -13,37 +13,37 @@ import (
 	"caucus/node/api"
 )
 
-// So many rows and values of a table are asked at once: all members answer that in time.
+// A table is asked in chunks of at most this many rows and cells, so that all members can answer in time.
 const (
 	partRows  = 5000
 	partCells = 50_000
 )
 
-// A TableReader is the text of a CSV file, read in parts.
+// A TableReader reads a CSV file in chunks of rows.
 type TableReader struct {
 	*table.Reader
-	Notes    []string // Next may add some
-	Pictures []string // of the rows that are still to come, if the team predicts from pictures
+	Notes    []string // warnings about the file; Next may add more
+	Pictures []string // the pictures of the unread rows, if the team predicts from pictures
 
 	names    Names
 	forms    []table.Form
-	own      ml.Card // of this node
-	answer   int     // the column with the right answers, or -1
+	own      ml.Card // this node's card
+	answer   int     // index of the target column, or -1
 	ownNames Names
-	labels   map[string]string // for each right answer until now, how this node writes it
+	labels   map[string]string // cache from a label in the file to this node's spelling of it
 }
 
-// A Part is some rows of a table.
+// A Chunk is a run of consecutive rows of a table.
 type Part struct {
 	Rows
-	Cells [][]string // as they are in the file
-	Right []string   // the right answers; empty where they are unknown
+	Cells [][]string // the raw cells of the file
+	Right []string   // each row's true answer; empty if it is unknown
 
 	table *TableReader
 }
 
-// Known is as that of Rows, for a row that is kept. A number keeps its unit if this node reads it: 5 kg may be a
-// word to a teammate.
+// Known returns the known values of row i by column name, for storing. Unlike Rows.Known, it keeps a number's unit if this
+// node can parse it, since "5 kg" may be a category for a teammate.
 func (p *Part) Known(i int) map[string]ml.Value {
 	known := p.Rows.Known(i)
 	for j, name := range p.List {
@@ -60,7 +60,7 @@ func (p *Part) Known(i int) map[string]ml.Value {
 	return known
 }
 
-// Pick returns some of the rows, with their right answers.
+// Pick returns the rows at the given indexes, with their true answers.
 func (p *Part) Pick(places []int) (picked Rows, right []string) {
 	picked = p.Rows
 	picked.Values, picked.cells = nil, nil
@@ -73,7 +73,7 @@ func (p *Part) Pick(places []int) (picked Rows, right []string) {
 	return picked, right
 }
 
-// OpenTest begins to read a table in which one column has the right answers.
+// OpenTest is like Open, but fails unless the table has a target column.
 func OpenTest(own ml.Card, q api.TestTable) (*TableReader, error) {
 	table, err := Open(own, q.CSV, nil)
 	if err != nil {
@@ -84,7 +84,7 @@ func OpenTest(own ml.Card, q api.TestTable) (*TableReader, error) {
 	if q.Label != "" {
 		table.answer = table.names.Find(q.Label)
 	} else if i := ml.LabelColumn(names); table.answer < 0 && i >= 0 && table.own.Find(names[i]) < 0 {
-		table.answer = i // it has another name than here
+		table.answer = i // the file's target column has another name than this node's
 	}
 	if table.answer < 0 {
 		return nil, fmt.Errorf("no column has the right answers. Choose one (in a terminal with --label): %s", ListNames(names))
@@ -92,7 +92,7 @@ func OpenTest(own ml.Card, q api.TestTable) (*TableReader, error) {
 	return table, nil
 }
 
-// ReadFile reads a file as people have it. The page sends it: a browser knows only few of its forms.
+// ReadFile converts an uploaded table to plain CSV. The web page needs that, since a browser can parse few file formats.
 func ReadFile(r io.Reader) (*api.File, error) {
 	file, err := io.ReadAll(r)
 	if err != nil {
@@ -102,13 +102,12 @@ func ReadFile(r io.Reader) (*api.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	text, _, err := rows.Part(math.MaxInt, math.MaxInt) // all
+	text, _, err := rows.Part(math.MaxInt, math.MaxInt) // read all rows
 	return &api.File{CSV: text, Forms: forms, Mark: rows.NeedsMark(), Notes: notes}, err
 }
 
-// Open begins to read a table. If it has the column that this node predicts, that has the right
-// answers. Without forms, the text is a whole file, and is looked through first. own is the
-// card of this node.
+// Open returns a reader for CSV text. own is this node's card; a column named like its target holds the true answers. If
+// forms is nil, text must be a whole file, and is scanned first to detect the column formats.
 func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 	if !own.Predicts() {
 		return nil, errNoLabels
@@ -118,14 +117,14 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 	if err != nil {
 		return nil, err
 	}
-	if own.IsPictures() { // the cells only name them
+	if own.IsPictures() { // the cells are only file names and labels, so read all as text
 		names := NewNames(reader.Names())
 		forms = slices.Repeat([]table.Form{{Text: true}}, len(names.List))
 		return &TableReader{Reader: reader, names: names, forms: forms, own: own, answer: names.Find(own.Target), labels: map[string]string{}}, nil
 	}
 	var notes []string
 	if forms == nil {
-		clean := NewNames(reader.Names()).Shares(ownNames) // else there may be a title above the names
+		clean := NewNames(reader.Names()).Shares(ownNames) // without a known column name, the first line may be a title
 		if reader, forms, notes, err = look(text, table.Layout{Clean: clean}); err != nil {
 			return nil, err
 		}
@@ -135,7 +134,7 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 		return nil, fmt.Errorf("the part has %d columns, and the file has %d", len(names), len(forms))
 	}
 	rows := &TableReader{Reader: reader, Notes: notes, names: NewNames(names), forms: slices.Clone(forms), own: own, ownNames: ownNames, labels: map[string]string{}}
-	if names[0] == "column1" && !rows.names.Shares(ownNames) { // the file has no line with names
+	if names[0] == "column1" && !rows.names.Shares(ownNames) { // the file has no header
 		places := own.Places(len(names))
 		if places == nil {
 			return nil, fmt.Errorf("the first line must have the names of the columns. Without them, the file needs the %d columns of this node, not %d: %s", len(ownNames.List), len(names), ListNames(ownNames.List))
@@ -159,12 +158,12 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 	return rows, nil
 }
 
-// readsItself reports whether a column of the model knows better than the file what its cells mean.
+// parsesRawCells reports whether the model's column c should get raw text, instead of values parsed in the file's format.
 func readsItself(c ml.Column, file table.Form) bool {
 	return c.Text || c.Form.Notation != "" && file.Unit != "" || c.Form.Unit != "" && file.Notation != ""
 }
 
-// look looks through a whole file, and then begins to read it again.
+// detectFormats scans a whole file for its column formats, and returns a new reader at the first row.
 func look(text string, layout table.Layout) (again *table.Reader, forms []table.Form, notes []string, err error) {
 	whole, err := table.Open(strings.NewReader(text), layout)
 	if err != nil {
@@ -182,7 +181,7 @@ func (t *TableReader) DecimalComma() bool {
 	return slices.ContainsFunc(t.forms, func(f table.Form) bool { return f.Comma })
 }
 
-// value reads a cell. A percentage keeps its sign.
+// value parses a cell. A percentage keeps its % sign.
 func (t *TableReader) value(column int, cell string) ml.Value {
 	v := t.forms[column].Read(cell)
 	x, isNumber := v.Number()
@@ -192,7 +191,7 @@ func (t *TableReader) value(column int, cell string) ml.Value {
 	return v
 }
 
-// right reads a right answer as the members write theirs.
+// trueAnswer parses a cell of the target column, and returns it in this node's spelling.
 func (t *TableReader) right(column int, cell string) string {
 	if t.own.Number != nil {
 		if t.own.Number.Form.Notation == "" {
@@ -207,7 +206,7 @@ func (t *TableReader) right(column int, cell string) string {
 	return cmp.Or(t.labels[text], text)
 }
 
-// mostSpellings of right answers are compared with all labels. Further ones count as they are written.
+// maxSpellings limits how many distinct target values are matched against the labels. Further ones are used as written.
 const mostSpellings = 1000
 
 // Next returns the next rows. After the last one the error is io.EOF.
@@ -218,7 +217,7 @@ func (t *TableReader) Next() (*Part, error) {
 	return t.Take(min(partRows, 1+partCells/max(len(t.forms), len(t.own.Columns))))
 }
 
-// Take is Next, with up to so many rows.
+// Take is like Next, but returns up to limit rows.
 func (t *TableReader) Take(most int) (*Part, error) {
 	p := &Part{Rows: Rows{Names: t.names, FromFile: true, answer: t.answer}, table: t}
 	for len(p.Cells) < most {
@@ -231,7 +230,7 @@ func (t *TableReader) Take(most int) (*Part, error) {
 		}
 		row, right := make(ml.Row, len(cells)), ""
 		for i, cell := range cells {
-			if i == t.answer { // nobody is told
+			if i == t.answer { // keep the true answer out of the row that members get
 				right = t.right(i, cell)
 			} else {
 				row[i] = t.value(i, cell)

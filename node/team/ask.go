@@ -19,8 +19,8 @@ import (
 
 // Topics of the questions that members ask each other.
 var (
-	topicVote    = cluster.Topic{Name: "vote", Question: askedRows, Answer: givenVotes}    // see wire.go
-	topicPredict = cluster.Topic{Name: "predict", Question: askedRows, Answer: givenVotes} // the same, as 0.1.0 asks
+	topicVote    = cluster.Topic{Name: "vote", Question: askedRows, Answer: givenVotes}    // format: see wire.go
+	topicPredict = cluster.Topic{Name: "predict", Question: askedRows, Answer: givenVotes} // topicVote's name in 0.1.0
 )
 
 func askedRows(ctx context.Context, body []byte) (string, int) {
@@ -34,11 +34,11 @@ func givenVotes(_ context.Context, body []byte) (string, int) {
 }
 
 const (
-	patience = 1500 * time.Millisecond // for a member's answer, unless its card or the question asks for more
-	perRow   = 5 * time.Millisecond    // more for each row of a batch: a Flask app needs that
+	patience = 1500 * time.Millisecond // wait for a member's answer, unless its card or the request sets another
+	perRow   = 5 * time.Millisecond    // added for each row of a batch: a Flask model server needs that
 )
 
-// Patience returns how long the slowest voter may need for so many rows.
+// Timeout returns how long to wait for the slowest voter to predict the given number of rows.
 func (v *View) Patience(rows int) time.Duration {
 	if v.Form.IsPictures() && v.NeedsPixels() {
 		return max(v.wish, patienceForFiles(rows))
@@ -46,7 +46,7 @@ func (v *View) Patience(rows int) time.Duration {
 	return max(v.wish, patience+time.Duration(rows)*perRow)
 }
 
-// Vote has a member predict rows, which have its columns. A timeout of 0 means: as long as it needs.
+// Vote asks a member for its ballots on rows, which must be in its column order. A timeout of 0 means the member's default.
 func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration) ([]vote.Ballot, error) {
 	predictions, err := m.Predict(ctx, rows, timeout)
 	if err != nil {
@@ -55,18 +55,18 @@ func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration)
 	return m.Ballots(rows, predictions)
 }
 
-// Predict is Vote, with the answers as the member gives them: in its own labels and unit.
+// Predict is like Vote, but returns the raw predictions, in the member's own labels and unit.
 func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Duration) ([]ml.Prediction, error) {
 	if m.Model == nil {
 		return nil, errors.New("it has just started again")
 	}
 	predict := m.Model.Predict
-	if len(m.Columns) == 1 && m.Columns[0].Picture { // as TakesFile, whose copy of the card makes the stack of each vote grow
+	if len(m.Columns) == 1 && m.Columns[0].Picture { // TakesFile, inlined: copying the card would grow each vote's stack
 		timeout = cmp.Or(timeout, max(m.wish, patienceForFiles(len(rows))))
 		predict = m.predictFiles
 	}
 	timeout = cmp.Or(timeout, m.wish, patience+time.Duration(len(rows))*perRow)
-	if end, ok := ctx.Deadline(); !m.Instant && (!ok || time.Until(end) > timeout) { // mostly, a round has one limit for all
+	if end, ok := ctx.Deadline(); !m.Instant && (!ok || time.Until(end) > timeout) { // usually the round's deadline suffices
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()
@@ -93,14 +93,14 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 
 var errDown = errors.New("its model does not answer")
 
-// Ballots turns the predictions of a member into votes of the team: with its labels, or in its unit.
+// Ballots converts a member's predictions to ballots, which use the team's label indexes and this node's unit.
 func (m *Member) Ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []vote.Ballot, err error) {
 	ballots = make([]vote.Ballot, len(rows))
 	for i, p := range predictions {
 		switch b := &ballots[i]; {
 		case p.Abstain != "":
 		case m.Number != nil:
-			number := m.Number.Clamp(p.Number * m.factor) // older members and other programs don't
+			number := m.Number.Clamp(p.Number * m.factor) // older releases and other programs don't clamp their numbers
 			*b, err = vote.NewNumber(number, m.Number.MostAt(number))
 			b.Usual = m.Number.Most
 		default:
@@ -117,13 +117,13 @@ func (m *Member) Ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []
 		ballots[i].Unread = m.Needs.Unread(rows[i])
 		if m.Number != nil {
 			outside, _ := m.Needs.Beyond(rows[i])
-			ballots[i].Beyond = outside + max(0, m.OffAtMost(rows[i])-m.Number.Most) // the second is for later dates
+			ballots[i].Beyond = outside + max(0, m.OffAtMost(rows[i])-m.Number.Most) // add the error for dates after training
 		}
 	}
 	return ballots, nil
 }
 
-// originOf returns the origin of a vote as its member tells it.
+// originOf converts the flags that a member set on its prediction to a vote.Origin.
 func originOf(p ml.Prediction) vote.Origin {
 	switch {
 	case p.HeldOut:
@@ -136,8 +136,8 @@ func originOf(p ml.Prediction) vote.Origin {
 	return vote.NewRow
 }
 
-// cleanReasons takes out of the reasons of a model what its card does not tell. Other programs say what they like,
-// and our own models name rounded ranges.
+// redactReasons removes values that the card hides from a model's reasons for abstaining. External models may write
+// anything there. Built-in models name only rounded ranges, so they need this only if the card hides a range.
 func (p *Profile) cleanReasons(model ml.Model, predictions []ml.Prediction) {
 	var clean func(string) string
 	for i, prediction := range predictions {
@@ -158,7 +158,7 @@ func abstain(rows int, why string) []ml.Prediction {
 	return slices.Repeat([]ml.Prediction{{Abstain: why}}, rows)
 }
 
-// remote is the model of another member, which is asked over the session with it.
+// remote is an ml.Model that asks another member over the network.
 type remote struct {
 	cluster *cluster.Cluster
 	id      identity.ID
@@ -183,7 +183,8 @@ func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 	return DecodePredictions(reply, len(rows))
 }
 
-// answerVote returns the other end of a remote. Members with 0.1.0 count heads: all votes are the same to them.
+// voteHandler returns the handler that serves remote.Predict. unweighted is for 0.1.0 callers, which count all votes
+// equally.
 func (t *Team) answerVote(countsHeads bool) func(context.Context, identity.ID, []byte) ([]byte, error) {
 	return func(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 		own := t.view.Load().Self
@@ -208,7 +209,7 @@ func (t *Team) answerVote(countsHeads bool) func(context.Context, identity.ID, [
 		own.cleanReasons(own.model, predictions)
 		if m := t.Now().Member(from); m != nil && m.IsConverted() && m.Format < 4 {
 			for i := range predictions {
-				predictions[i].Number /= m.factor // as cardFor has told it
+				predictions[i].Number /= m.factor // use the unit of the card that cardFor sent to this member
 			}
 		}
 		return EncodePredictions(predictions), nil

@@ -17,18 +17,17 @@ import (
 	"caucus/node/api"
 )
 
-// cardsFile is in the state folder. It has the cards of the whole team, so that a node knows who is missing for a
-// question although that member has gone home.
+// cardsFile, in the state folder, stores all members' cards, so that a reply can say which offline member is missing.
 const cardsFile = "cards.json"
 
 var (
-	// The answer is a Card, in JSON.
+	// topicCard requests a member's Card, as JSON.
 	topicCard = cluster.Topic{Name: "card", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentCards)}
-	// The answer comes when the card of who asks is in the view: how many members are online, in JSON.
+	// topicMet waits until the receiver has the caller's card, and returns how many online members' cards it has, as JSON.
 	topicMet = cluster.Topic{Name: "met", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentNothing)}
 )
 
-// exchangeCards gives this node's card to who asks, fetches those of the others, and keeps them for the next day.
+// exchangeCards starts serving this node's card, fetching the other members' cards, and saving them to disk.
 func (t *Team) exchangeCards() {
 	t.Cluster.Handle(topicCard, func(ctx context.Context, from identity.ID, _ []byte) ([]byte, error) {
 		return json.Marshal(t.cardFor(ctx, from))
@@ -42,13 +41,13 @@ func (t *Team) exchangeCards() {
 		if err := t.keepCards(); err != nil {
 			t.Log.Warn("cannot write down what the members predict", "error", err)
 		}
-		t.pause(time.Duration(len(v.Members)*len(v.Members)) * 10 * time.Millisecond) // when a team begins, many cards come
+		t.pause(time.Duration(len(v.Members)*len(v.Members)) * 10 * time.Millisecond) // batch the writes of a large team
 	})
 }
 
-// cardFor returns this node's card for a member. Earlier releases get some things back in their own words. Before 0.4.0
-// they know their own table only by its exact numbers. They convert no percentages.
-// And to 0.1.0, 007 and 7 are different labels.
+// cardFor returns this node's card, adapted to the release of the member that asks. Releases before 0.4.0 recognise a
+// shared table only by its exact statistics, so they get their own back, and they cannot convert percentages. Release 0.1.0
+// treats 007 and 7 as different labels, so it gets its own spelling.
 func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 	program := t.Cluster.Program(id)
 	if t.Now().Self.IsPictures() && caucus.CompareVersions(program, picturesSince) < 0 {
@@ -67,7 +66,7 @@ func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 	if card.Groups.SameTable(m.Groups) && slices.Equal(ml.Names(card.Columns), ml.Names(m.Columns)) {
 		card.Columns, card.Groups = m.Columns, m.Groups
 	}
-	if m.IsConverted() { // a copy would vote in the wrong unit there
+	if m.IsConverted() { // don't lend: on the old node, a copy would vote in the wrong unit
 		card.Lends = false
 		return NewProfile(card, 0, nil).inUnitOf(m.Original().Card).Card
 	}
@@ -101,7 +100,7 @@ func (t *Team) fetchCard(ctx context.Context, m *Member) error {
 	return nil
 }
 
-// met lists the other members that are online, and whose cards have come.
+// met lists the other online members whose current cards have arrived.
 func (v *View) met() (ids []identity.ID) {
 	for _, m := range v.Members[1:] {
 		if m.Online && !m.Awaited {
@@ -111,11 +110,11 @@ func (v *View) met() (ids []identity.ID) {
 	return ids
 }
 
-// Meet waits until this node and all that are online have each other's cards, so that the next question gets all
-// votes. Members before 0.3.0 refuse the topic: they fetch cards when they need them.
+// AwaitCards waits until this node and all online members have each other's cards, so that the next question gets all
+// votes. Releases before 0.3.0 reject topicMet: they fetch cards on demand.
 func (t *Team) Meet(ctx context.Context) {
-	const mostAsked = 12            // the others fetch the card at the same time, and a hundred would be 10,000 questions
-	others := map[identity.ID]int{} // how many each member has met
+	const mostAsked = 12            // a sample suffices; a hundred members asking all would send 10,000 requests
+	others := map[identity.ID]int{} // the number of cards that each member reports
 	t.Await(ctx, func(v *View) bool {
 		met, most := v.met(), 1
 		for _, id := range met {
@@ -130,25 +129,25 @@ func (t *Team) Meet(ctx context.Context) {
 	})
 }
 
-// SetModel replaces the own model with one that gives the same votes, but has other names or a newer card.
+// SetModel replaces this node's model with one that gives the same votes, but has other names or a newer card.
 func (t *Team) SetModel(m ml.Model) {
 	t.changeCard(func(p *Profile) { p.model, p.Card.Card = m, t.WholeCard(m).Told(p.Least) })
 }
 
-// IsCardOutdated reports whether the own model now describes itself in another way than the card does.
+// IsCardOutdated reports whether this node's published card differs from what its model reports now.
 func (t *Team) IsCardOutdated() bool {
 	own := t.Now().Self
 	return !reflect.DeepEqual(t.WholeCard(own.model).Told(own.Least).Usual(), own.Card.Card)
 }
 
-// WholeCard returns the card of the own model with what its held-out votes have shown. Others get only its Told.
+// UnredactedCard returns the card of this node's model m, with the facts from its held-out votes. Redact it before sending.
 func (t *Team) WholeCard(m ml.Model) ml.Card {
 	card := m.Card()
 	card.Facts = cmp.Or(t.heldOutFacts.Load(), card.Facts)
 	return card
 }
 
-// SetCredit tells the others how right their models are on the rows of this node.
+// SetCredit publishes on this node's card how well each member's model predicts this node's rows.
 func (t *Team) SetCredit(credit map[identity.ID]Credit) {
 	t.changeCard(func(p *Profile) { p.Credit = credit })
 }
@@ -159,7 +158,7 @@ func (t *Team) changeCard(change func(*Profile)) {
 		change(&p)
 		f.Cards[f.Self.ID] = NewProfile(p.Card, 0, p.model)
 	})
-	t.Refresh() // before the others ask for it
+	t.Refresh() // update the view before the other members fetch the new card
 	t.Cluster.ModelChanged()
 }
 
@@ -168,11 +167,11 @@ type keptCard struct {
 	Card    Card   `json:"card"`
 }
 
-// loadCards reads the cards of last time, and adds the own one. The view has that as others are told it, so that
-// nothing which is made of it can tell more. Only the model has the whole card.
+// loadCards reads the saved cards, and adds this node's. That card is redacted even in this node's view, so that nothing
+// computed from a view can reveal more. Only the model has the unredacted card.
 func (t *Team) loadCards(model ml.Model, own Card) {
 	var kept map[identity.ID]keptCard
-	text, _ := os.ReadFile(t.Folder.Path(cardsFile)) // there may be no last time
+	text, _ := os.ReadFile(t.Folder.Path(cardsFile)) // ignore errors: the file is missing on the first start
 	_ = json.Unmarshal(text, &kept)
 	t.facts.Cards = map[identity.ID]*Profile{}
 	for id, k := range kept {
@@ -182,13 +181,13 @@ func (t *Team) loadCards(model ml.Model, own Card) {
 	}
 	self := t.Folder.Key().ID()
 	if last := kept[self].Card; own.Lends && own.Groups.SameTable(last.Groups) {
-		own.Credit = last.Credit // else it would answer otherwise until it has measured the others again
+		own.Credit = last.Credit // reuse the saved scores, so that a restart does not change the answers
 	}
 	own.Card, own.Format = t.WholeCard(model).Told(own.Least), cardFormat
 	t.facts.Cards[self] = NewProfile(own, 0, model)
 }
 
-// keepCards writes the cards of all who are in the team, here or away, if there is a new one.
+// saveCards writes the cards of all members, online or not, if any card has changed.
 func (t *Team) keepCards() error {
 	t.mu.Lock()
 	cards := maps.Clone(t.facts.Cards)

@@ -6,7 +6,7 @@ import (
 	"caucus/node/team/compare"
 )
 
-// files returns what the members have told of their tables. The own one is first, and has only what others are told.
+// files describes each member's table for package compare, this node's first. It uses only redacted cards.
 func (v *View) files() (files []*compare.File) {
 	for _, m := range v.Members {
 		if m.Profile != nil {

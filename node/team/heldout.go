@@ -7,14 +7,14 @@ import (
 	"caucus/ml"
 )
 
-// What a card says about the held-out votes of its member. If it has none, the card says nothing.
+// Values of Card.Folds: the state of a member's held-out (out-of-fold) votes. It is empty if the member has none.
 const (
 	FoldsSoon     = "soon"     // the folds are being fitted
-	FoldsReady    = "ready"    // they were fitted by Caucus
-	FoldsReported = "reported" // the owner has given the votes
+	FoldsReady    = "ready"    // Caucus has computed the votes by cross-validation
+	FoldsReported = "reported" // the model's owner has supplied the votes
 )
 
-// HasFolds reports whether the member can be tested on rows that it has learnt from. p may be nil.
+// HasFolds reports whether the member has out-of-fold votes for its training rows. p may be nil.
 func (p *Profile) HasFolds() bool {
 	return p != nil && (p.Folds == FoldsReady || p.Folds == FoldsReported)
 }
@@ -22,42 +22,42 @@ func (p *Profile) HasFolds() bool {
 // SetFolds tells the others whether the model of this node has held-out votes.
 func (t *Team) SetFolds(folds string) { t.changeCard(func(p *Profile) { p.Folds = folds }) }
 
-// A LeakCheck is what a notebook has found out about its own model.
+// A LeakCheck is the result of a notebook's check of its own model for target leakage.
 type LeakCheck struct {
-	Passed bool   `json:"passed,omitempty"` // it has looked for leaks, and found none
-	Leak   string `json:"leak,omitempty"`   // LeakColumn or LeakFrozen. It has no held-out votes then
-	Cells  string `json:"cells,omitempty"`  // a digest of the columns that it relies on: see heldout.Votes.HasCellsOf
+	Passed bool   `json:"passed,omitempty"` // the check ran, and found no leakage
+	Leak   string `json:"leak,omitempty"`   // LeakColumn or LeakFrozen; if set, the model has no held-out votes
+	Cells  string `json:"cells,omitempty"`  // hash of the columns that the model relies on
 }
 
-// The ways in which answers reach a model, although their rows are held out.
+// Values of LeakCheck.Leak: the ways in which the targets of held-out rows can leak into a model.
 const (
-	LeakColumn = "column" // a column is computed from the answers of its own rows
-	LeakFrozen = "frozen" // a clone keeps what the model has learnt
+	LeakColumn = "column" // a feature is computed from the target of its own row
+	LeakFrozen = "frozen" // a clone of the estimator is still fitted
 )
 
-// SetCheckedFolds is SetFolds for a notebook. The others learn both at once.
+// SetCheckedFolds is like SetFolds, and publishes a notebook's leakage check in the same update of the card.
 func (t *Team) SetCheckedFolds(folds string, check LeakCheck) {
 	t.changeCard(func(p *Profile) { p.Folds, p.LeakCheck = folds, check })
 }
 
-// SetFacts puts on the own card what held-out votes have shown, as far as that may be told.
+// SetFacts adds the facts measured on held-out votes to this node's card, in redacted form.
 func (t *Team) SetFacts(facts *ml.Facts) {
 	t.heldOutFacts.Store(facts)
 	t.changeCard(func(p *Profile) { p.Card.Card = t.WholeCard(p.model).Told(p.Least) })
 }
 
-// TableHashes are what the digests on the own card are made of. Each is nil if it could be guessed.
+// TableHashes are the inputs of Card.Digest and Card.Order. A hash is nil if the data behind it could be guessed.
 type TableHashes struct{ Cells, Order []byte }
 
-// SetTable puts the digests of the own table on the card. Call it before the cluster starts.
+// SetTable sets the hashes of this node's training table, for its card. Call it before the cluster starts.
 func (t *Team) SetTable(hashes TableHashes) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.table = hashes
 }
 
-// renewDigests keeps the own digests true. They change with the token, when this node joins a team or somebody is
-// removed. A member who had the same table still has it, though it may be away and cannot say so. It needs the lock.
+// renewDigests recomputes this node's table hashes if the team's token, their key, has changed (after a join or a removal).
+// It also updates the cards that had the same hashes, since their members may be offline. The caller must hold t.mu.
 func (t *Team) renewDigests() {
 	if t.table.Cells == nil {
 		return
@@ -84,7 +84,7 @@ func (t *Team) renewDigests() {
 	t.Cluster.ModelChanged()
 }
 
-// ownCard returns the card of this node. Its digests are those for the token of now, also before the view knows of that.
+// ownCard returns this node's card with the table hashes for the current token, even if the view is not yet updated.
 func (t *Team) ownCard() Card {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -92,8 +92,8 @@ func (t *Team) ownCard() Card {
 	return t.facts.Cards[t.Folder.Key().ID()].Card
 }
 
-// InExam returns the member as an exam asks it. It looks the rows up in its table: see LookUp. And if its model is down,
-// that is an error and no abstention.
+// InExam returns a copy of m in exam mode: it gives held-out votes on its training rows (see LookUp), and a failure of its
+// model is an error instead of an abstention.
 func (m Member) InExam() *Member {
 	m.inExam = true
 	if r, far := m.Model.(*remote); far {
@@ -103,13 +103,13 @@ func (m Member) InExam() *Member {
 	return &m
 }
 
-// A LookUp says in the own model's predictions for an exam what it knows of the rows, and puts in its held-out votes.
+// A LookUp edits this node's predictions for an exam: it flags training rows, and substitutes their held-out votes.
 type LookUp func(asker identity.ID, rows []ml.Row, predictions []ml.Prediction)
 
-// IsFitting reports whether the member is here, and will have held-out votes soon.
+// IsFitting reports whether the member is online and still computing its held-out votes.
 func (m *Member) IsFitting() bool { return m.Online && m.Profile != nil && m.Folds == FoldsSoon }
 
-// AnyIsFitting reports whether that is so for any voter.
+// AnyIsFitting reports whether any voter is still computing its held-out votes.
 func (v *View) AnyIsFitting() bool { return slices.ContainsFunc(v.Voters, (*Member).IsFitting) }
 
 // SharesTable reports whether a teammate has the table of this node, and held-out votes now or soon.
@@ -117,7 +117,8 @@ func (v *View) SharesTable() bool {
 	return slices.ContainsFunc(v.Voters[1:], func(m *Member) bool { return m.Match >= SameOrder && m.Folds != "" })
 }
 
-// awaitsFolds reports whether held-out votes are on their way that will change the trust.
+// awaitsFolds reports whether a voter that shares this node's table is computing held-out votes, which will change the
+// trust.
 func (v *View) awaitsFolds() bool {
 	return v.SharesTable() && slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.IsFitting() && m.Match >= SameOrder })
 }

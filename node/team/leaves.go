@@ -14,21 +14,21 @@ import (
 
 type aboutKey struct{}
 
-// WithAbout says what the rows are that members are asked about: api.SentLabelled or api.SentMadeUp.
+// WithContentKind tells the privacy gate what kind of rows are sent with ctx, such as api.SentLabelled or api.SentMadeUp.
 func WithAbout(ctx context.Context, what string) context.Context {
 	return context.WithValue(ctx, aboutKey{}, what)
 }
 
-// About returns what WithAbout has said. Else the rows are those of a question.
+// ContentKind returns the kind set by WithContentKind. The default is api.SentQuestions.
 func About(ctx context.Context) string {
 	what, _ := ctx.Value(aboutKey{}).(string)
 	return cmp.Or(what, api.SentQuestions)
 }
 
-// Honours reports whether a program with this version knows --members-only.
+// HonoursMembersOnly reports whether the given release of Caucus supports --members-only.
 func Honours(program string) bool { return caucus.CompareVersions(program, "0.4.0") >= 0 }
 
-// addOutside builds the view for strangers from the same facts.
+// addPublicView sets v.Public, the view for clients without the password, which omits teammates with --members-only.
 func (v *View) addOutside(f Facts) {
 	hidden := map[identity.ID]bool{}
 	for id, p := range f.Cards {
@@ -43,7 +43,7 @@ func (v *View) addOutside(f Facts) {
 	isHidden := func(m cluster.Member) bool { return hidden[m.ID] }
 	f.Others = slices.DeleteFunc(slices.Clone(f.Others), isHidden)
 	f.Away = slices.DeleteFunc(slices.Clone(f.Away), isHidden)
-	f.Cards = maps.Clone(f.Cards) // without its card, a copy does not vote
+	f.Cards = maps.Clone(f.Cards) // remove their cards too, so that their lent copies don't vote
 	maps.DeleteFunc(f.Cards, func(id identity.ID, _ *Profile) bool { return hidden[id] })
 	if hidden[f.Trust.Best] {
 		f.Trust.Reason = "each vote counts as was learnt from labelled rows"
@@ -52,13 +52,12 @@ func (v *View) addOutside(f Facts) {
 	v.Outside.Measured = v.Measured
 }
 
-// IsShutOut reports whether a member must get nothing that may come from one with --members-only.
+// IsShutOut reports whether m's release is too old to protect the data of a member that uses --members-only.
 func (v *View) IsShutOut(m *Member) bool {
 	return v.Guarded && m.ID != v.Self.ID && !Honours(m.Program)
 }
 
-// AtHome returns m with what answers for it if rows must stay on this machine. If nothing can, it says why.
-// All that asks with "here" asks here.
+// LocalVoter returns m set to answer without rows leaving this machine, or why it cannot. All --here requests use it.
 func (v *View) AtHome(m *Member) (_ *Member, whyNot string) {
 	switch {
 	case m.Profile != nil && m.Asks != "":

@@ -10,20 +10,20 @@ import (
 	"caucus/node/question"
 )
 
-// A Match says whether a member has learnt from the rows of another one, and how that is known. From SameGroups on, they
-// have the same table. From SameOrder on, they also know which row is which.
+// A Match grades the evidence that two members were trained on the same table. SameGroups or higher means the same table.
+// SameOrder or higher also means that their rows can be paired.
 type Match uint8
 
 // The matches, the weakest first.
 const (
 	OtherTable   Match = iota
-	OtherColumns       // as SameOrder, but a column does not fit: see Misfit
-	SameGroups         // the means of their groups are equal, which is all that releases before 0.5.0 tell
-	SameOrder          // their answers are equal, in the order of their files
+	OtherColumns       // like SameOrder, but a column is missing or differs: see MismatchedColumn
+	SameGroups         // their group means are equal; releases before 0.5.0 publish nothing stronger
+	SameOrder          // their target columns are equal, row by row
 	SameCells          // all their cells are equal, in any order of the rows
 )
 
-// MatchOf is the one test for the same table: it says how the rows of other match those of p. Either may be nil.
+// MatchOf returns how closely the training tables of p and other match. Either may be nil.
 func (p *Profile) MatchOf(other *Profile) Match {
 	switch {
 	case p == nil || other == nil:
@@ -40,7 +40,7 @@ func (p *Profile) MatchOf(other *Profile) Match {
 		return SameOrder
 	case inOrder:
 		return OtherColumns
-	case misfit == "": // means are parts of their ranges
+	case misfit == "": // group means are relative to the column ranges, so those must match too
 		return SameGroups
 	}
 	return OtherTable
@@ -48,8 +48,8 @@ func (p *Profile) MatchOf(other *Profile) Match {
 
 func isSameDigest(a, b string) bool { return a != "" && a == b }
 
-// Misfit names a column because of which the held-out votes of other prove nothing about questions like the rows of p.
-// Either other relies on it and p lacks it, or both have it with other values.
+// MismatchedColumn names a column that makes the held-out votes of other invalid for rows like p's, or returns "". Either
+// other relies on the column and p lacks it, or both have it with different values.
 func (p *Profile) Misfit(other *Profile) (column string, lacks bool) {
 	if lacking := other.Lacks(p.Names); lacking != "" {
 		return lacking, true
@@ -65,9 +65,9 @@ func (p *Profile) Misfit(other *Profile) (column string, lacks bool) {
 	return "", false
 }
 
-// Lacks names a column that the member may rely on, and that questions with these columns don't have.
+// Lacks names a column that the member's model may rely on and that is not in asked, or returns "".
 func (p *Profile) Lacks(asked question.Names) string {
-	const mostSpare = 10 // many columns that each tell little can tell much together
+	const mostSpare = 10 // many unimportant columns can be important together
 	for n, j := range p.Lacking(asked) {
 		if _, isSpare := slices.BinarySearch(p.Spare, j); !isSpare || n == mostSpare {
 			return p.Columns[j].Name
@@ -76,7 +76,7 @@ func (p *Profile) Lacks(asked question.Names) string {
 	return ""
 }
 
-// Lacking returns the places of all columns of the member that questions with these columns don't have.
+// Lacking returns the indexes of all the member's columns that are not in asked.
 func (p *Profile) Lacking(asked question.Names) (places []int) {
 	for j, c := range p.Columns {
 		isDummyOf := func(name string) bool {
@@ -89,10 +89,10 @@ func (p *Profile) Lacking(asked question.Names) (places []int) {
 	return places
 }
 
-// differ reports whether the told cards of two members have other values in a column, although their rows correspond.
+// differ reports whether two redacted cards show different values for a column that should hold the same data.
 func differ(a, b ml.Column) bool {
-	const rounding = 0.15 // of a range: a told card has two digits of it
-	const mostTells = 5   // percent: a column that tells so much more or less of the answer was edited
+	const rounding = 0.15 // tolerance as a share of the range, which a card rounds to two digits
+	const mostTells = 5   // percentage points of predictive power; a larger gap means an edited column
 	switch {
 	case a.Tells > 0 && b.Tells > 0 && max(a.Tells-b.Tells, b.Tells-a.Tells) > mostTells:
 		return true
@@ -106,7 +106,7 @@ func differ(a, b ml.Column) bool {
 	return max(math.Abs(a.Min-b.Min), math.Abs(a.Max-b.Max)) > rounding*min(a.Max-a.Min, b.Max-b.Min)
 }
 
-// lacksWord reports whether a column lacks one of the commonest words of another one, and does not merely hide it.
+// lacksCategory reports whether c lacks one of the most common categories of other, and does not merely hide it.
 func lacksWord(c, other ml.Column) bool {
 	missing := 0
 	for _, word := range other.CommonWords() {
@@ -117,7 +117,7 @@ func lacksWord(c, other ml.Column) bool {
 	return missing > 0 && (c.Hidden == 0 || missing == len(other.CommonWords()))
 }
 
-// matchTables sets Match, Table and Pool of all members. The first one is this node.
+// matchTables sets Match, TableID and PoolID of all members. The first member is this node.
 func matchTables(team []*Member, trust Trust) {
 	canPool := func(m *Member) bool { return m.HasFolds() && !slices.Contains(trust.Disbelieved, m.ID) }
 	for i, m := range team {
@@ -127,7 +127,7 @@ func matchTables(team []*Member, trust Trust) {
 		}
 		for j := 0; j < i && (m.Table == 0 || m.Pool == 0 && canPool(m)); j++ {
 			other := team[j]
-			if !other.CanVote() { // else it would join two tables for as long as it is listed
+			if !other.CanVote() { // a member that cannot vote must not link two different tables
 				continue
 			}
 			match := other.Profile.MatchOf(m.Profile)

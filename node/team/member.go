@@ -16,43 +16,43 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// A Member is somebody of the team, with what it predicts.
+// A Member is a node of the team, with its card and the model that answers for it.
 type Member struct {
 	cluster.Member
 	*Profile         // nil while its card is not known
-	OtherTask string // why it does not vote here; else empty
+	OtherTask string // why the member cannot vote with this node; empty if it can
 
-	Doubt          compare.Doubt // that it means something else
-	weight.Factors               // those that are the same for all rows
-	Match          Match         // of its rows with those of this node
-	Table, Pool    int           // as in vote.Ballot
+	Doubt          compare.Doubt // set if its labels or numbers seem to mean something different
+	weight.Factors               // the factors of its weight that don't depend on the row
+	Match          Match         // how closely its training table matches this node's
+	Table, Pool    int           // group the members with the same table: see vote.Ballot
 
-	Lent     *Copy // of its model, perhaps of an older one; nil: there is none here
-	Answerer       // see By
+	Lent     *Copy // the lent copy of its model, possibly outdated; nil if this node has none
+	Answerer       // set by AnsweredBy
 
-	Classes   []string // what the labels in its ballots mean: those of the team, unless it has another task
-	Places    []int    // of its labels among them
-	Unseen    []int    // the other labels
-	Awaited   bool     // its card is on its way
-	restarted bool     // so only its copy fits the card that is here
+	Classes   []string // the labels that its ballots index: the team's, or its own if it has another task
+	Places    []int    // index in Classes of each label on its card
+	Unseen    []int    // indexes of the Classes that it was not trained on
+	Awaited   bool     // its current card has not arrived yet
+	restarted bool     // it restarted after sending its card, so only its lent copy is known to match that card
 }
 
-// An Answerer is what answers for a member.
+// An Answerer is the model that produces a member's votes.
 type Answerer struct {
-	Model    ml.Model      // a copy, the model of this node, or the way to another one; nil while none is known
-	Copy     *Copy         // if the model is one
-	CopyTime time.Time     // of that copy; else zero
-	Instant  bool          // the model runs in this node, and needs no time limit
-	wish     time.Duration // how long its card asks to wait; 0: as for all
+	Model    ml.Model      // a lent copy, this node's model, or a remote model; nil while none is known
+	Copy     *Copy         // set if Model is a lent copy
+	CopyTime time.Time     // Copy.Time, or zero without a copy
+	Instant  bool          // the model runs in this process, and needs no timeout
+	wish     time.Duration // the timeout that the member's card asks for; 0 means the default
 	inExam   bool
-	lookUp   LookUp // only of this node
+	lookUp   LookUp // set only for this node
 }
 
-// A Copy is the model of a member, as it was at some time.
+// A Copy is a snapshot of a member's model, lent to this node so that it can vote locally.
 type Copy struct {
-	Name    string    // of the member
-	Version uint32    // of its card and its model
-	Time    time.Time // when the model was the same as that of its owner, the last time
+	Name    string    // the lender's name
+	Version uint32    // version of the lender's card and model
+	Time    time.Time // when the copy was last known to equal the lender's model
 	File    []byte
 	Model   ml.Model `json:"-"`
 }
@@ -66,48 +66,48 @@ func Fits(m ml.Model, card ml.Card) bool {
 // A Profile is a member's card, with what is needed to compare it with others.
 type Profile struct {
 	Card
-	Names   question.Names // of its columns
+	Names   question.Names // index of the column names
 	Needs   weight.Needs
-	model   ml.Model // the own one, or the way to a member; nil if its card was refused
+	model   ml.Model // this node's model, or a remote one; nil if the card was invalid
 	version uint32
 	keys    []string // ml.LabelKey of each label
 
-	original *Profile // if this one is in another unit: see inUnitOf
-	factor   float64  // from the numbers of its model to those of its card
+	original *Profile // the profile before unit conversion, or nil: see inUnitOf
+	factor   float64  // converts the model's numbers to the unit of this profile
 }
 
-// A Card is what members tell each other. Outsiders see only the ml.Card.
+// A Card describes a member's model and data to its teammates. Non-members see only the embedded ml.Card.
 type Card struct {
 	ml.Card
 	Format int         `json:"format"`
 	Groups *groups.Set `json:"summary,omitempty"`
 	Lends  bool        `json:"lends,omitempty"` // teammates may fetch a copy of the model
 
-	// Since format 4: its vote, its copy and its ranges serve only who has the password of the node that is asked.
+	// Since format 4: teammates may use this member's vote, copy and ranges only for clients with their password.
 	MembersOnly bool `json:"members_only,omitempty"`
 
 	// Since format 5.
-	Digest   string   `json:"digest,omitempty"`   // the same for members of one team that have the same table
-	Folds    string   `json:"folds,omitempty"`    // see FoldsReady
-	Skew     float64  `json:"skew,omitempty"`     // of the labels in its table: see weigh.Skew
-	Standard []string `json:"standard,omitempty"` // its columns that have the mean 0 and the standard deviation 1
+	Digest   string   `json:"digest,omitempty"`   // hash of the training table, comparable within one team
+	Folds    string   `json:"folds,omitempty"`    // state of the held-out votes, such as FoldsReady
+	Skew     float64  `json:"skew,omitempty"`     // class imbalance of the table: see weight.Skew
+	Standard []string `json:"standard,omitempty"` // names of the standardised columns
 
 	// Since format 6.
-	Order string `json:"order,omitempty"` // as Digest, but only of the answers, in the order of the file
-	Spare []int  `json:"spare,omitempty"` // the places of the columns that its model does not rely on, sorted
+	Order string `json:"order,omitempty"` // hash of the target column alone, in file order
+	Spare []int  `json:"spare,omitempty"` // sorted indexes of the columns that the model does not rely on
 
-	KeepsTest bool   `json:"keeps_test,omitempty"` // and so has a board
-	HandsOut  string `json:"hands_out,omitempty"`  // a digest of the table that members get
+	KeepsTest bool   `json:"keeps_test,omitempty"` // the member keeps a hidden test, and so has a board
+	HandsOut  string `json:"hands_out,omitempty"`  // hash of the table that it hands out to members
 
 	// Since format 7.
 	LeakCheck LeakCheck `json:"leak_check,omitzero"`
 
-	// How right the lent models are on the rows of this member, and its own on rows that it has not seen.
+	// Credit scores each lent model on this member's rows, and the member's own model on held-out rows.
 	Credit map[identity.ID]Credit `json:"credit,omitempty"`
 }
 
-// cardFormat is the newest format of cards. Those of 0.1.0 have none and no groups, those of 0.2.0 have 2.
-// Since 4 they are told cards: see ml.Card.Told.
+// cardFormat is the current value of Card.Format. Release 0.1.0 sends no format and no groups, and 0.2.0 sends 2. Cards are
+// redacted since format 4.
 const cardFormat = 7
 
 // NewProfile prepares a card, which may come from another node. model answers for the member.
@@ -119,14 +119,14 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 	card.Card, card.Digest = card.Usual(), card.Digest[:min(len(card.Digest), 32)]
 	card.Order = card.Order[:min(len(card.Order), 32)]
 	p := &Profile{Card: card, model: model, version: version, factor: 1, Names: question.NamesOf(card.Columns)}
-	p.Needs = weight.NeedsOf(card.Rounded()) // an interval must not tell the exact range
+	p.Needs = weight.NeedsOf(card.Rounded()) // rounded, so that prediction intervals don't reveal exact ranges
 	for _, label := range card.Labels {
 		p.keys = append(p.keys, ml.LabelKey(label))
 	}
 	return p
 }
 
-// By returns the member with a copy that votes for it. With nil, it is asked itself.
+// AnsweredBy returns a copy of m whose votes come from the lent copy c or, if c is nil, from the member itself.
 func (m Member) By(c *Copy) *Member {
 	switch m.Answerer = (Answerer{lookUp: m.lookUp}); {
 	case m.Profile == nil:
@@ -144,8 +144,8 @@ func (m Member) By(c *Copy) *Member {
 // SharesTask reports whether the member is known to predict the same as this node.
 func (m *Member) SharesTask() bool { return m.Profile != nil && m.OtherTask == "" }
 
-// HasRestartedSince reports whether the member's node has started again. Versions begin at random and count up, but news
-// of one may come after that of a later one.
+// HasRestartedSince reports whether the member's node restarted after it had the given version. Versions start at a random
+// number and count up, but may arrive out of order, so only a large jump in either direction means a restart.
 func (m *Member) HasRestartedSince(version uint32) bool {
 	return min(m.Version-version, version-m.Version) > 1000
 }
@@ -155,27 +155,27 @@ func (m *Member) CanVote() bool {
 	return m.Model != nil && (m.Online || m.Copy != nil)
 }
 
-// Absence says why a member cannot vote. Here a reply calls it offline.
+// Absence returns the outcome and the reason that a reply shows for a member that cannot vote.
 func (m *Member) Absence() (outcome, reason string) {
 	switch {
 	case m.Awaited:
 		return api.Error, "it has just come, and has not said yet what it predicts"
 	case m.Online:
 		return api.Error, "it did not say what it predicts"
-	case m.Since.IsZero(): // it said goodbye, perhaps before this node started
+	case m.Since.IsZero(): // the member left on purpose, perhaps before this node started
 		return api.Offline, "only its copy is here"
 	}
 	return api.Offline, "since " + m.Since.Format("15:04")
 }
 
-// hasFewRows reports whether a model of our kinds has learnt from too few rows to measure how sure it may be.
+// hasFewRows reports whether a built-in model was trained on too few rows to calibrate its probabilities.
 func (p *Profile) hasFewRows() bool { return p.Rows > 0 && p.Rows < weight.LeastRows && p.IsBuiltIn() }
 
-// IsBuiltIn reports whether the model is of one of our kinds. Then Caucus has measured the figures on its card.
+// IsBuiltIn reports whether the model uses one of Caucus's algorithms, so that Caucus measured the scores on its card.
 func (p *Profile) IsBuiltIn() bool { return !p.OwnCode && slices.Contains(train.Kinds(), p.Kind) }
 
-// isSame reports whether a column was the same in all rows of the member. Its model does not use the column, but that
-// says whose rows these are.
+// isConstant reports whether a column has one value in all the member's rows. The model ignores such a column, but it helps
+// to tell which member's data a row resembles.
 func (p *Profile) isSame(column string) bool {
 	return p.Groups != nil && slices.ContainsFunc(p.Groups.Same, func(c ml.Column) bool { return ml.ColumnKey(c.Name) == ml.ColumnKey(column) })
 }

@@ -14,10 +14,10 @@ import (
 // picturesSince is the first release that knows pictures.
 const picturesSince = "0.5.0"
 
-// updateForPictures is the card that earlier releases get. They show its target to their owner.
+// updateForPictures is the card sent to releases without pictures. Their users see its Target as a request to update.
 var updateForPictures = Card{Card: ml.Card{Kind: "pictures", Target: "from pictures (update to Caucus " + picturesSince + " for that)"}, Format: 4}
 
-// otherInput says why a model of pictures cannot vote with one of a table, or nothing.
+// otherInput returns a message if one model takes pictures and the other a table, or "".
 func otherInput(own, other *Profile) string {
 	switch {
 	case own.IsPictures() == other.IsPictures():
@@ -28,26 +28,26 @@ func otherInput(own, other *Profile) string {
 	return "it predicts from a table, and this node from pictures"
 }
 
-// NeedsPixels reports whether some voter takes the file of a picture.
+// NeedsPixels reports whether some voter needs the picture file itself, and not only its embedding.
 func (v *View) NeedsPixels() bool {
 	return slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.Profile != nil && m.TakesFile() })
 }
 
-// patienceForFiles is how long a model may need for so many pictures: it may be a large network on a laptop.
+// pictureTimeout returns the timeout for a number of pictures. It allows for a large neural network on a laptop.
 func patienceForFiles(pictures int) time.Duration {
 	return 10*time.Second + time.Duration(pictures)*time.Second
 }
 
-// predictFiles asks a model that takes files, with a few in each message. Here links become pixels, so no path leaves.
+// predictFiles sends picture files to a model in small batches. It replaces links by pixels, so no local path is sent.
 func (m *Member) predictFiles(ctx context.Context, asked []ml.Row) ([]ml.Prediction, error) {
-	const messageBytes = 1 << 20 // and one picture more
+	const messageBytes = 1 << 20 // a message may exceed this by one picture
 	ctx = WithAbout(ctx, api.SentPictures)
 	predictions := abstain(len(asked), "it takes the file of a picture, and that is not here")
 	for next := 0; next < len(asked); {
 		var files []ml.Row
 		var places []int
 		for size := 0; next < len(asked) && size < messageBytes && len(files) < question.MostPictures; next++ {
-			if cell, _ := picture.Pixels(ctx, asked[next].At(0).String()); cell != "" { // else its file has gone
+			if cell, _ := picture.Pixels(ctx, asked[next].At(0).String()); cell != "" { // abstain if the file is gone
 				files, places, size = append(files, ml.Row{ml.Text(cell)}), append(places, next), size+len(cell)
 			}
 		}

@@ -9,13 +9,13 @@ import (
 	"caucus/node/question"
 )
 
-// Rows reads rows as people give them.
+// Rows parses the rows of a request, using the columns of v.Schema.
 func (v *View) Rows(features []api.Features) (question.Rows, error) {
 	return question.Read(v.Form.Card.Card, v.Form.Names, features)
 }
 
-// usualNumbers returns for each column of the form the numbers that all voters take as they are. It is nil if they
-// don't all have these columns, in this order, with words in the same ones.
+// usualNumbers returns, for each column of v.Schema, the range that all voters accept unchanged. It returns nil unless all
+// voters have the same column names and types, in the same order.
 func (v *View) usualNumbers() []ml.Span {
 	usual := slices.Repeat([]ml.Span{{Low: math.Inf(-1), High: math.Inf(1)}}, len(v.Form.Columns))
 	alike := func(a, b ml.Column) bool { return a.Name == b.Name && a.Text == b.Text }
@@ -34,8 +34,8 @@ func (v *View) usualNumbers() []ml.Span {
 	return usual
 }
 
-// IsUsual reports whether each voter can get the rows as they are, and nothing in them looks like a mistake. Most
-// questions are so. They need no work for each member.
+// IsUsual reports whether every voter can take the rows unchanged, and no value looks like a mistake. This is the common
+// case, in which a round skips the conversion and the checks for each member.
 func (v *View) IsUsual(asked question.Rows) bool {
 	if v.usual == nil || asked.FromFile || !slices.Equal(asked.List, v.Form.Names.List) {
 		return false
@@ -53,7 +53,7 @@ func (v *View) IsUsual(asked question.Rows) bool {
 	return true
 }
 
-// Expert names a member who is away, and knows most rows like this one. Mostly there is none.
+// OfflineExpert names an offline member that has most of the training rows similar to row, or returns "".
 func (v *View) Expert(row question.Rows) string {
 	if v.missed == nil {
 		return ""

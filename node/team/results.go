@@ -13,18 +13,18 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// Trust is what was learnt from labelled rows, and from a table that members share. A packed team keeps it.
+// Trust holds the weights and calibration fitted on labelled rows and on a shared table. It is saved with a packed team.
 type Trust struct {
-	Reason string                  `json:"reason"` // in words
-	Power  float64                 `json:"power"`  // as in weigh.Formula
-	Off    float64                 `json:"off"`    // likewise
-	Best   identity.ID             `json:"best"`   // whom the reason praises
-	Of     map[identity.ID]float64 `json:"of"`     // 1 is the mean, and what a newcomer gets
+	Reason string                  `json:"reason"` // explanation for the user
+	Power  float64                 `json:"power"`  // see weight.Formula.Power
+	Off    float64                 `json:"off"`    // see weight.Formula.Margin
+	Best   identity.ID             `json:"best"`   // the member that Reason names as the best
+	Of     map[identity.ID]float64 `json:"of"`     // each member's trust; the mean and the default are 1
 
-	Disbelieved []identity.ID `json:"disbelieved,omitempty"` // their held-out votes are too good, or refuted
+	Disbelieved []identity.ID `json:"disbelieved,omitempty"` // members with implausible or refuted held-out votes
 }
 
-// In returns the trust in a member, about which there may be a doubt.
+// In returns the trust in a member, which is negligible if doubt says that its labels are swapped.
 func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
 	if doubt.Stops {
 		return weight.Hardly
@@ -32,8 +32,8 @@ func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
 	return t.Learnt(id)
 }
 
-// Factors returns what weighs the votes of a member, whatever the row. Without a column that it relies on, it has no
-// more trust than the least trusted of those with its table.
+// Factors returns the factors of a member's weight that don't depend on the row. If a question lacks a column that the
+// member relies on, its trust is capped at the lowest trust among the members of its pool (same table).
 func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Factors {
 	f := weight.Factors{Trust: t.In(m.ID, doubt), IfBlind: t.Learnt(m.ID), Coded: doubt.Coded}
 	for _, other := range team {
@@ -44,36 +44,35 @@ func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Fa
 	return f
 }
 
-// Learnt returns the trust in a member, whatever doubts there are.
+// Learnt returns the fitted trust in a member, ignoring any doubt. The default is 1.
 func (t Trust) Learnt(id identity.ID) float64 { return cmp.Or(t.Of[id], 1) }
 
-// Own is what the exam found on the rows of this node.
+// OwnExam is the result of testing the team on this node's rows.
 type Own struct {
 	api.Worth
 	Spread  weight.Spread                 `json:"spread,omitzero"`
-	Blurred bool                          `json:"blurred,omitempty"` // the rows were the means of their groups
+	Blurred bool                          `json:"blurred,omitempty"` // the exam used group means instead of real rows
 	Doubts  map[identity.ID]compare.Doubt `json:"doubts,omitempty"`
 	Unheard bool                          `json:"-"` // no teammate has answered yet
-	Models  uint64                        `json:"-"` // of the view that was examined; 0 if there are no rows for an exam
+	Models  uint64                        `json:"-"` // Fingerprint of the examined view; 0 if there are no rows for an exam
 }
 
-// Credit is how right a model is on the rows of a member. Nobody needs to type labels for that: the member has
-// learnt from these rows, and knows their answers.
+// Credit is a model's score on a member's training rows. Their answers are known, so nobody has to label rows for it.
 type Credit struct {
-	Right []float64 `json:"right"` // from 0 to 1, in each group of the member
+	Right []float64 `json:"right"` // score from 0 to 1 in each of the member's row groups
 
-	// If labels are mixed up: the model says one label where the rows have another one.
+	// If labels seem swapped, the model predicts Says where the true label is Where.
 	Says  string `json:"says,omitempty"`
 	Where string `json:"where,omitempty"`
 }
 
-// fits reports whether a credit belongs to these groups. Both may come from another node.
+// fits reports whether c has one valid score for each group of s. Both may be untrusted input from another node.
 func (c Credit) fits(s *groups.Set) bool {
 	outside := func(x float64) bool { return !(x >= 0 && x <= 1) }
 	return s != nil && len(c.Right) == len(s.Rows) && !slices.ContainsFunc(c.Right, outside)
 }
 
-// right returns how right each member of a team is near each group of m. -1 means that this is not known.
+// groupScores returns the credit that m gave each team member, indexed by m's group and then by member; -1 means unknown.
 func (m *Member) right(team []*Member, counts func(*Member) bool) (right [][]float64) {
 	if len(m.Credit) == 0 || m.Doubt.Stops {
 		return nil
@@ -81,7 +80,7 @@ func (m *Member) right(team []*Member, counts func(*Member) bool) (right [][]flo
 	for g := range m.Groups.Rows {
 		right = append(right, slices.Repeat([]float64{-1}, len(team)))
 		for j, other := range team {
-			// Who does not lend is only measured by itself, and looks too good.
+			// Skip members that don't lend: they are scored only on their own rows, which flatters them.
 			if c, ok := m.Credit[other.ID]; ok && counts(other) && other.Lends {
 				right[g][j] = c.Right[g]
 			}
@@ -90,7 +89,7 @@ func (m *Member) right(team []*Member, counts func(*Member) bool) (right [][]flo
 	return right
 }
 
-// addDoubts stops the members whose labels are mixed up: by the exam of this node, or by most exams of the others.
+// addDoubts sets each member's Doubt from this node's exam, or if most other exams (at least two) found swapped labels.
 func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 	found, lead := map[identity.ID][]Credit{}, map[identity.ID]int{}
 	for _, m := range team {
@@ -115,7 +114,7 @@ func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 	}
 }
 
-// Formula returns what counts the votes of this team.
+// Formula returns the fitted parameters for combining this team's votes.
 func (v *View) Formula() weight.Formula {
 	f := weight.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Skew: v.skew, Off: v.Trust.Off}
 	f.Part, f.Spread, f.Blurred = v.Own.Part, v.Own.Spread, v.Own.Blurred
@@ -127,8 +126,8 @@ func (v *View) Formula() weight.Formula {
 	return f
 }
 
-// meanSkew returns that of the voters who can vote now and tell theirs, by their rows. Who lacks some labels of the team cannot know how
-// rare they are, and counts with 0.
+// meanSkew returns the mean class imbalance of the available voters that publish one, weighted by table size. A voter that
+// lacks some of the team's labels cannot know how rare they are, and counts as 0.
 func meanSkew(voters []*Member) float64 {
 	sum, rows := 0.0, 0.0
 	for _, m := range voters {
@@ -142,7 +141,7 @@ func meanSkew(voters []*Member) float64 {
 	return sum / max(rows, 1)
 }
 
-// Worth says what the team is worth on the rows of this node.
+// Worth returns how the team compares with this node's model alone on this node's rows, or that the exam is still running.
 func (v *View) Worth() api.Worth {
 	if v.Measured {
 		return v.Own.Worth
@@ -151,7 +150,7 @@ func (v *View) Worth() api.Worth {
 	return api.Worth{State: api.Measuring, Verdict: api.Unknown, Part: v.Own.Part, Text: text}
 }
 
-// fingerprint differs whenever an exam may have another result.
+// fingerprint hashes everything in the view that can change the result of an exam.
 func (v *View) fingerprint() uint64 {
 	h := fnv.New64()
 	fmt.Fprint(h, v.Labelled)

@@ -13,9 +13,8 @@ import (
 	"caucus/node/team/compare"
 )
 
-// otherTask says what keeps two models from voting together, and what to do, or nothing. They need a column in
-// common. If both know the name of the column that they predict, that must be the same, and each may have seen
-// other labels in it; else they need a label in common.
+// otherTask returns why two models cannot vote together and how to fix it, or "". They need a feature in common. If both
+// name their target, the names must match, but the labels may differ. Otherwise they need a label in common.
 func otherTask(a, b *Profile) string {
 	if why := otherInput(a, b); why != "" && a.Predicts() && b.Predicts() {
 		return why
@@ -51,7 +50,7 @@ func differentKinds(a, b *Profile) string {
 }
 
 func otherColumns(a, b *Profile) string {
-	if !a.Names.Shares(b.Names) && !(a.IsPictures() && b.IsPictures()) { // one may take the look, and one the file
+	if !a.Names.Shares(b.Names) && !(a.IsPictures() && b.IsPictures()) { // embedding and file columns are compatible
 		return "it has no column in common with this node. Give the same columns the same names in both files"
 	}
 	return ""
@@ -61,7 +60,7 @@ func shareLabel(a, b *Profile) bool {
 	return slices.ContainsFunc(a.keys, func(key string) bool { return slices.Contains(b.keys, key) })
 }
 
-// Differences says what people should know about two members that vote together.
+// UpdateNotes returns notes on what member b cannot get from this node, a, until b updates Caucus.
 func Differences(a, b *Profile) (notes []string) {
 	if a.MembersOnly && b.Format < 4 {
 		return []string{"it must update Caucus: it does not know --members-only, so it gets no vote, card or copy of yours"}
@@ -72,7 +71,7 @@ func Differences(a, b *Profile) (notes []string) {
 	return notes
 }
 
-// leaveOutMisfits finds members whose values are on another scale than those of this node.
+// excludeOtherScales sets OtherTask for the members whose values are on another scale than this node's.
 func leaveOutMisfits(all []*Member) {
 	own := all[0].file()
 	for _, m := range all[1:] {
@@ -82,8 +81,8 @@ func leaveOutMisfits(all []*Member) {
 	}
 }
 
-// numberLabels finds the labels of all who vote together, and where those of each member stand among them. A
-// label that people spell differently is one, unless a member has both spellings. 0.1.0 kept all spellings apart.
+// mergeLabels returns the union of the voters' labels, and maps each member's labels to it. Different spellings of a label
+// are merged unless one member has both. A member with 0.1.0, which never merges spellings, does not prevent that.
 func numberLabels(all []*Member) (labels []string) {
 	uses, keys, twice := map[string]int{}, map[string]string{}, map[string]bool{}
 	for _, v := range all {
@@ -102,7 +101,7 @@ func numberLabels(all []*Member) (labels []string) {
 		}
 	}
 	key := func(label string) string { return keys[label] }
-	spelling := map[string]string{} // the most common one
+	spelling := map[string]string{} // for each key: this node's spelling, or failing that the most common one
 	for _, label := range all[0].Labels {
 		spelling[key(label)] = label
 	}
@@ -122,7 +121,7 @@ func numberLabels(all []*Member) (labels []string) {
 	return labels
 }
 
-// placeLabels finds the labels of a member among some classes.
+// indexLabels sets the member's Classes, LabelIndexes and Unseen. Two labels match if they have the same key.
 func (m *Member) placeLabels(classes []string, key func(string) string) {
 	places := map[string]int{}
 	for place, class := range classes {

@@ -1,10 +1,10 @@
-// Package team knows who can vote: which members there are, and what each of them predicts.
+// Package team tracks who can vote and what each member predicts, and asks single members for their votes.
 //
-//	cluster, cards, features ──Update──> Facts ──Build──> View ──Now──> a question
-//	                                                        └──Watch──> features
+//	cluster, cards, add-ons ──Update──> Facts ──Build──> View ──Now──> a question
+//	                                                       └──Watch──> add-ons
 //
-// A View never changes, so a question takes one and uses it to the end. This package knows no feature: features
-// put plain values into the Facts.
+// A View is immutable, so a question uses the same one from start to end. This package imports no add-on: add-ons
+// write plain values into the Facts.
 package team
 
 import (
@@ -28,14 +28,14 @@ type Team struct {
 	Log     *slog.Logger
 
 	view    atomic.Pointer[View]
-	changed chan struct{}             // holds an item while the view is behind the facts
-	last    atomic.Pointer[time.Time] // of a change
+	changed chan struct{}             // signals that the view must be rebuilt
+	last    atomic.Pointer[time.Time] // time of the latest change
 	ctx     context.Context           // ends with Close
 	stop    context.CancelFunc
 	working sync.WaitGroup
-	written map[identity.ID]*Profile // only for keepCards
+	written map[identity.ID]*Profile // the cards that saveCards last wrote
 
-	heldOutFacts atomic.Pointer[ml.Facts] // what SetFacts was given; the model does not know them
+	heldOutFacts atomic.Pointer[ml.Facts] // set by SetFacts; the model's own card does not have them
 
 	mu    sync.Mutex
 	facts Facts
@@ -56,8 +56,7 @@ func New(c *cluster.Cluster, folder *state.Folder, log *slog.Logger, model ml.Mo
 	return t
 }
 
-// keepView builds a view when something has changed. Then it waits while changes keep coming, so that the next view
-// is for many: a hundred members may come at once. A small team does not wait.
+// rebuildLoop rebuilds the view after each change. Large teams are debounced, since a hundred members may join at once.
 func (t *Team) keepView() {
 	for {
 		select {
@@ -67,14 +66,14 @@ func (t *Team) keepView() {
 		}
 		n := len(t.Refresh().Members)
 		quiet := time.Duration(min(n/4*n*2, 400)) * time.Millisecond
-		end := time.Now().Add(time.Duration(n/4) * quiet) // 10 s for a hundred
+		end := time.Now().Add(time.Duration(n/4) * quiet) // at most 10 s for a hundred members
 		for wait := quiet; wait > 0 && t.ctx.Err() == nil && time.Now().Before(end); wait = quiet - time.Since(*t.last.Load()) {
 			t.pause(wait)
 		}
 	}
 }
 
-// Close ends all that watches the team.
+// Close stops all background work, waits for it, and saves the cards.
 func (t *Team) Close() error {
 	t.stop()
 	t.working.Wait()
@@ -84,7 +83,7 @@ func (t *Team) Close() error {
 // Now returns the newest view. It does not wait.
 func (t *Team) Now() *View { return t.view.Load() }
 
-// Update changes the facts. A new view follows in a moment.
+// Update calls change on the facts under the lock. The view is then rebuilt in the background.
 func (t *Team) Update(change func(*Facts)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -92,7 +91,7 @@ func (t *Team) Update(change func(*Facts)) {
 	t.Changed()
 }
 
-// Changed asks for a new view, so that all features look at the team again.
+// Changed requests a new view, which also runs every Watch callback again.
 func (t *Team) Changed() {
 	t.last.Store(new(time.Now()))
 	select {
@@ -101,7 +100,7 @@ func (t *Team) Changed() {
 	}
 }
 
-// Refresh builds a new view at once, for who has changed something and must see it.
+// Refresh rebuilds the view synchronously and returns it, for a caller that must see its own change.
 func (t *Team) Refresh() *View {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -116,7 +115,7 @@ func (t *Team) Refresh() *View {
 	return v
 }
 
-// Await returns the first view that is good, or the newest one when ctx ends.
+// Await returns the first view for which good returns true, or the newest one when ctx ends.
 func (t *Team) Await(ctx context.Context, good func(*View) bool) *View {
 	for {
 		v := t.Now()
@@ -130,22 +129,22 @@ func (t *Team) Await(ctx context.Context, good func(*View) bool) *View {
 	}
 }
 
-// Context ends with Close.
+// Context returns a context that Close cancels.
 func (t *Team) Context() context.Context { return t.ctx }
 
-// Go does some work of a feature in the background. Its context ends with Close.
+// Go runs work in a goroutine. Close cancels its context and waits for it.
 func (t *Team) Go(work func(context.Context)) { t.working.Go(func() { work(t.ctx) }) }
 
-// Watch calls a feature with the view of now, and with each new one. It may take its time: then it misses some
-// views, but never the newest.
+// Watch calls onView in the background with the current view and each new one. A slow callback skips views, never the
+// newest.
 func (t *Team) Watch(look func(context.Context, *View)) {
 	t.working.Go(func() {
 		t.Await(t.ctx, func(v *View) bool { look(t.ctx, v); return false })
 	})
 }
 
-// Collect fetches something from each member that is online, whenever this node lacks it. A slow member keeps
-// nobody else waiting. After an error, it tries again when the time of retry is over.
+// FetchMissing calls fetch for each online teammate whenever lacks returns true for it, until Close. Each member is fetched
+// in its own goroutine, so a slow one delays no other. A failed fetch is repeated after retry.
 func (t *Team) Collect(retry time.Duration, lacks func(*Member) bool, fetch func(context.Context, *Member) error) {
 	var busy sync.Map
 	t.Watch(func(ctx context.Context, v *View) {

@@ -9,10 +9,10 @@ import (
 	"caucus/ml"
 )
 
-// A workbook shows 12% and stores 0.12. Release 0.2.0 has learnt the second, and so have its model files. Later
-// releases learn the first. All vote in the unit of the node that is asked.
+// A spreadsheet shows 12% but stores 0.12. Models from release 0.2.0 predict 0.12, and later ones predict 12. This file
+// converts every member's answers to the unit of this node.
 
-// largest returns the largest answer of a card, and whether its answers are percentages.
+// largest returns the largest absolute target value on a card, and whether the targets are percentages.
 func largest(c ml.Card) (most float64, percent bool) {
 	if c.Number != nil {
 		return max(-c.Number.Min, c.Number.Max), c.Number.Form.Percent
@@ -24,15 +24,15 @@ func largest(c ml.Card) (most float64, percent bool) {
 			percent = percent || strings.HasSuffix(label, "%")
 		}
 	}
-	if whole && !percent { // 0 and 1 are codes
+	if whole && !percent { // whole-number labels such as 0 and 1 are class codes, not fractions
 		return 0, false
 	}
 	return most, percent
 }
 
-// factor returns what turns the answers of one card into those of another: 100, 0.01, or 1.
+// factor returns the multiplier that converts one card's targets to the other's unit: 100, 0.01, or 1.
 func factor(from, to ml.Card) float64 {
-	// The plain numbers are nearer to a hundredth than to the percentages themselves.
+	// Plain numbers are fractions if their size is closer to percentages/100 than to percentages.
 	areFractions := func(plain, percentages float64) bool {
 		return plain > 0 && 10*plain < percentages && plain <= max(1, percentages/50)
 	}
@@ -59,7 +59,7 @@ func convertAnswer(answer string, factor float64) string {
 	return ml.Round(x*factor, 0)
 }
 
-// inUnitOf returns a profile whose card has its answers as another card has them.
+// inUnitOf returns p with its targets converted to the other card's unit: percentages or fractions.
 func (p *Profile) inUnitOf(other ml.Card) *Profile {
 	card, f := p.Original(), factor(p.Card.Card, other)
 	if f == 1 {
@@ -81,7 +81,7 @@ func (p *Profile) inUnitOf(other ml.Card) *Profile {
 // IsConverted reports whether the member has another unit than this node.
 func (p *Profile) IsConverted() bool { return p != nil && p.original != nil }
 
-// Original returns the card as the member has sent it. Its model fits this one.
+// Original returns the card as the member sent it, before unit conversion. The member's model matches this card.
 func (p *Profile) Original() Card { return cmp.Or(p.original, p).Card }
 
 // Answer returns the answer of one of the member's labelled rows in the unit of this node.

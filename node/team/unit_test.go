@@ -27,7 +27,7 @@ func TestAllVoteInTheUnitOfTheAskedNode(t *testing.T) {
 	for _, c := range []struct {
 		name     string
 		own, its *ml.NumberCard
-		want     string // its vote, how far off that may be, and what its labelled answer 0.5 or 50 means
+		want     string // the member's vote, its margin, and its converted labelled answer 0.5 or 50
 	}{
 		{"fractions", upTo(30, true), upTo(0.4, false), "20 4 50%"},
 		{"percentages", upTo(0.4, false), upTo(30, true), "0.15 0.03 0.5"},

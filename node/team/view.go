@@ -15,65 +15,65 @@ import (
 	"caucus/node/vote/similarity"
 )
 
-// Facts are all that a view is made of.
+// Facts are the mutable state from which Build makes a View.
 type Facts struct {
 	Self         cluster.Member
-	Others, Away []cluster.Member         // as Members and Away of the cluster
-	Cards        map[identity.ID]*Profile // of all, with this node
+	Others, Away []cluster.Member         // the result of Cluster.MembersAndAway
+	Cards        map[identity.ID]*Profile // every member's card, including this node's
 	Copies       map[identity.ID]*Copy
-	Labelled     int // counts how often the labelled rows have changed, or a file has settled something
+	Labelled     int // incremented when the labelled rows, or the evidence from a test file, change
 	Trust        Trust
-	Weights      api.Weights // the same for people
+	Weights      api.Weights // Trust in the form that users see
 	Own          Own
-	For          string   // whose row it is if a question does not say
-	Form         *Profile // as in View; nil: that of this node
-	LookUp       LookUp   // nil if this node cannot look rows up
+	For          string   // default for whose row a question is about, such as api.ForMe
+	Form         *Profile // overrides View.Schema; nil means this node's profile
+	LookUp       LookUp   // finds this node's held-out votes; may be nil
 }
 
-// A View is the team at one moment, with all that does not depend on the question. Nobody may change it.
+// A View is an immutable snapshot of the team, with everything precomputed that does not depend on the question.
 type View struct {
 	Self     *Member
 	Members  []*Member // this node first, then by name
-	Voters   []*Member // the same without those that have another task
-	Away     []*Member // who was here in the last days, and is not now
-	Labels   []string  // of all voters, in the order in which answers count them
-	Notes    []string  // what each joint answer should say about the team
-	Labelled int       // as in Facts, and so are the next four
+	Voters   []*Member // Members without those that have another task
+	Away     []*Member // offline members that were seen in the last days
+	Labels   []string  // the union of the voters' labels; ballots index into it
+	Notes    []string  // warnings about the team, added to each joint answer
+	Labelled int       // this field and the next four are copied from Facts
 	Trust    Trust
 	Weights  api.Weights
 	Own      Own
 	For      string
-	Measured bool                         // Own is about the team as it is now
-	Models   uint64                       // differs when the voters, their models or the labelled rows do
-	Knows    func() *similarity.Knowledge // of the voters that can vote now; made at its first use, since most views get no question
-	Findings func() []api.Difference      // where the files of members differ; likewise
+	Measured bool                         // OwnExam is up to date for this team
+	Models   uint64                       // changes with the voters, their models and the labelled rows
+	Knows    func() *similarity.Knowledge // covers the available voters; built lazily, as most views get no question
+	Findings func() []api.Difference      // mismatches between the members' tables; built lazily
 
-	Form  *Profile // has the columns of a question, in their order: those of this node, or of who packed its team
-	Asked *View    // for joint answers: this one, or that of a packed team which has no teammates
+	Form  *Profile // defines a question's columns: this node's profile, or that of the node that packed the team
+	Asked *View    // the view for joint answers: this one, or the packed team's if there is no other voter
 
-	Outside *View // for who has no password: this one, or one without the teammates that are for members only
-	IsAlone bool  // no teammate is known, here or away
-	Guarded bool  // somebody of the team is for members only, perhaps this node
+	Outside *View // the view for clients without the password: it omits teammates with --members-only
+	IsAlone bool  // no teammate is known, online or offline
+	Guarded bool  // some member, possibly this node, uses --members-only
 
-	usual    []ml.Span                    // see usualNumbers
-	wish     time.Duration                // the longest time that a voter asks for
-	skew     float64                      // as in weigh.Formula
-	missed   []*Member                    // those of Away that would vote, and have no copy here
-	whole    func() *similarity.Knowledge // of those, and then of the voters
+	usual    []ml.Span                    // each column's range that all voters accept: see usualNumbers
+	wish     time.Duration                // the longest timeout that a voter's card asks for
+	skew     float64                      // the voters' mean class imbalance
+	missed   []*Member                    // the members of Away that would vote, and have lent no copy
+	whole    func() *similarity.Knowledge // covers the members in missed, followed by the available voters
 	replaced chan struct{}
 }
 
-// Packed is a model that is a whole team.
+// Packed is a model that contains a whole team, saved as one ensemble.
 type Packed interface {
 	ml.Model
 	View() *View
 }
 
-// Build makes a view. It calls nobody, and reads no clock.
+// Build computes a view from the facts. It uses no network and no clock.
 func Build(f Facts) *View {
 	v := &View{Labelled: f.Labelled, Trust: f.Trust, Weights: f.Weights, Own: f.Own, For: f.For}
 	v.replaced, v.IsAlone = make(chan struct{}), len(f.Cards) <= 1
-	uses := map[string]int{} // of each name
+	uses := map[string]int{} // how many members have each name
 	for _, m := range append([]cluster.Member{f.Self}, f.withLenders()...) {
 		uses[m.Name]++
 		v.Members = append(v.Members, f.member(m))
@@ -141,7 +141,7 @@ func (f Facts) member(where cluster.Member) *Member {
 		return m
 	}
 	m.chooseLentModel(f.Copies[m.ID], p)
-	m.restarted = m.Awaited && m.HasRestartedSince(p.version) // then it may have other columns and labels
+	m.restarted = m.Awaited && m.HasRestartedSince(p.version) // a restart may change the columns and labels
 	if m.restarted && m.Copy == nil {
 		m.Lent = nil
 		return m
@@ -152,7 +152,7 @@ func (f Facts) member(where cluster.Member) *Member {
 	return m.By(m.Copy)
 }
 
-// chooseLentModel lets a copy vote if it fits the card. Who is online with a newer model is asked itself.
+// chooseLentModel lets a lent copy vote if it matches the card, unless the member is online with a newer model.
 func (m *Member) chooseLentModel(c *Copy, p *Profile) {
 	if c == nil || !p.Lends || !Fits(c.Model, p.Card.Card) {
 		return
@@ -174,7 +174,7 @@ func (v *View) addAway(f Facts) {
 	v.whole = sync.OnceValue(func() *similarity.Knowledge { return Knowledge(slices.Concat(v.missed, here), (*Member).SharesTask) })
 }
 
-// Knowledge brings together what those members know that count.
+// SimilarityIndex builds a similarity.Index of the members for which include returns true.
 func Knowledge(members []*Member, counts func(*Member) bool) *similarity.Knowledge {
 	summaries := make([]*similarity.Summary, len(members))
 	for i, m := range members {
@@ -185,7 +185,7 @@ func Knowledge(members []*Member, counts func(*Member) bool) *similarity.Knowled
 	return similarity.NewKnowledge(summaries)
 }
 
-// AreAway reports whether this node has teammates, and none of them can vote now.
+// AllTeammatesAway reports whether this node has teammates, and none of them can vote now.
 func (v *View) AreAway() bool {
 	return !v.IsAlone && !slices.ContainsFunc(v.Voters[1:], (*Member).CanVote)
 }

@@ -10,13 +10,13 @@ import (
 	"caucus/ml"
 )
 
-// Members send each other rows and predictions in this plain form. With JSON, reading and writing
+// Members send each other rows and predictions in this binary format. With JSON, reading and writing
 // them was a quarter of the work for a joint answer.
 //
 //	rows:        how many rows, how many columns, then each value: a byte (0 unknown, 1 number,
 //	             2 text), and the number or the text; in an exam, a 1 follows
 //	predictions: how many, then for each: the label, the sum of its flags, why it abstains,
-//	             how many probabilities, these, and the number
+//	             how many probabilities, the probabilities, and the number
 //
 // Whole numbers are varints, other numbers take eight bytes, texts begin with their length: as in
 // protocol buffers. Releases before 0.5.0 ignore the 1 of an exam.
@@ -30,7 +30,7 @@ const (
 	knowsPart
 )
 
-// mostValues is how many values a question may have. In memory, each takes more than in the message.
+// maxValues limits the cells of a question, since a decoded cell takes more memory than an encoded one.
 const mostValues = 4 << 20
 
 var errCut = errors.New("the message is damaged: it ends too early")
@@ -70,7 +70,7 @@ func decodeRows(b []byte) (_ []ml.Row, inExam bool, _ error) {
 		return nil, false, fmt.Errorf("%d rows with %d columns are too many: send fewer at once", n, columns)
 	}
 	rows, values := make([]ml.Row, n), make(ml.Row, n*columns)
-	texts := string(b) // one copy for all
+	texts := string(b) // allocate once: all text values are slices of this string
 	for i := range values {
 		switch next(&r, protowire.ConsumeVarint) {
 		case 1:
@@ -113,7 +113,7 @@ func flag(isSet bool, value byte) byte {
 	return 0
 }
 
-// DecodePredictions reads the answers for some rows.
+// DecodePredictions parses the output of EncodePredictions. It fails unless there is one prediction for each row.
 func DecodePredictions(b []byte, rows int) ([]ml.Prediction, error) {
 	r := reader{rest: b}
 	if n := r.count(1); n != rows {
@@ -146,7 +146,7 @@ type reader struct {
 	err  error
 }
 
-// next reads one thing.
+// next reads one value with a protowire Consume function.
 func next[T any](r *reader, consume func([]byte) (T, int)) T {
 	x, n := consume(r.rest)
 	if n < 0 {
@@ -156,8 +156,8 @@ func next[T any](r *reader, consume func([]byte) (T, int)) T {
 	return x
 }
 
-// count reads how many things follow. Each has so many bytes at least, and thus a short message cannot ask
-// for much memory.
+// count reads the length of a list whose items take at least size bytes each. It rejects a length that exceeds the rest of
+// the message, so that a short message cannot cause a large allocation.
 func (r *reader) count(size int) int {
 	n := next(r, protowire.ConsumeVarint)
 	if n > uint64(len(r.rest)/size) {

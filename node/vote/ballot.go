@@ -6,9 +6,8 @@ import (
 	"slices"
 )
 
-// New makes a ballot of an answer in a member's own labels: places says where each of them
-// stands among the labels of the cluster. The answer may come from a stranger, so it is checked.
-// Without probabilities, accuracy is how often the member is right, from 0 to 1.
+// New validates a member's untrusted prediction, and converts it to a ballot. indexes maps the member's labels to the
+// team's, and labels is the number of the team's. If probabilities is empty, FromLabel derives them from accuracy.
 func New(label int, probabilities []float64, accuracy float64, places []int, labels int) (Ballot, error) {
 	if label < 0 || label >= len(places) {
 		return Ballot{}, fmt.Errorf("the answer is label %d, but the model has only %d labels", label, len(places))
@@ -44,7 +43,7 @@ func FromLabel(label int, accuracy float64, labels int) []float64 {
 	}
 	p := make([]float64, labels)
 	if labels > 1 {
-		// The label that it names stays the most likely, but not certain.
+		// The predicted label must be the most likely one, but not certain.
 		accuracy = min(max(accuracy, 1.01/float64(labels)), 0.99)
 		for l := range p {
 			p[l] = (1 - accuracy) / float64(labels-1)
@@ -56,17 +55,17 @@ func FromLabel(label int, accuracy float64, labels int) []float64 {
 	return p
 }
 
-// NewNumber makes a ballot of a number, which may come from a stranger. off is as in Ballot.
+// NewNumber validates an untrusted regression prediction, and converts it to a ballot with the given Margin.
 func NewNumber(number, off float64) (Ballot, error) {
-	const most = 1e100 // so that nothing becomes infinite
+	const most = 1e100 // prevents overflow in later sums
 	if !(math.Abs(number) < most) {
 		return Ballot{}, fmt.Errorf("the answer is %v: that cannot be right", number)
 	}
 	return Ballot{Number: number, Off: min(max(off, 0), most)}, nil
 }
 
-// Humble makes a ballot no surer than so many rows can make anybody: after n rows with one label, the next one has it with
-// a chance of (n+1)/(n+2). That is Laplace's rule of succession.
+// CapConfidence shrinks the probabilities towards uniform until none exceeds (rows+1)/(rows+2). By Laplace's rule of
+// succession, that number of training rows cannot justify more confidence.
 func (b *Ballot) Humble(rows int) {
 	even, most := 1/float64(len(b.Probabilities)), float64(rows+1)/float64(rows+2)
 	if sure := slices.Max(b.Probabilities); sure > most && even < most {

@@ -1,39 +1,39 @@
 package vote
 
-// An Origin says where a vote on a row with a known answer comes from, and so what it can prove.
+// An Origin says whether the voter was trained on an exam row, and so whether its vote is valid evidence of its quality.
 type Origin uint8
 
-// The origins. A member itself says only NewRow, HeldOut, Learnt or KnowsPart. An exam finds the others.
+// A member reports only NewRow, HeldOut, Learnt or KnowsPart. The asker (the node that runs the exam) assigns the others.
 const (
-	NewRow       Origin = iota // the row is not in the asker's table, and the member does not know it
+	NewRow       Origin = iota // the row is neither in the asker's table nor in the member's
 	HeldOut                    // out of fold, by the folds of Caucus or by checked clones in a notebook
-	Reported                   // out of fold, as its owner says
-	Confirmed                  // the same, and new rows bear that out
+	Reported                   // out of fold according to the model's owner, but unverified
+	Confirmed                  // like Reported, and the member's score on new rows confirms it
 	SharedRow                  // out of fold on a row of the asker's table, by a member whose other rows differ
 	OtherRows                  // on a row of the asker's table, by a member with another table, or by its copy
-	GroupMean                  // on the mean of a group, in place of the row
-	StandIn                    // the vote of another model, in place of one that is missing
-	Learnt                     // the member has learnt from the row
-	KnowsPart                  // it has learnt from some of the rows that it was asked about, and does not say which
-	Unchecked                  // on a row of the asker's table, by a model whose rows nobody knows
-	OtherColumns               // it has the asker's rows, but relies on a column that the asker lacks, or has otherwise
-	TooGood                    // far better than the asker's model and than the member's own figure
+	GroupMean                  // a vote on a group's mean instead of the real row
+	StandIn                    // another model's vote, substituted for a missing one
+	Learnt                     // the member was trained on the row
+	KnowsPart                  // the member was trained on some of the asked rows, but does not say which
+	Unchecked                  // on a row of the asker's table, by a model with unknown training data
+	OtherColumns               // the member has the asker's rows, but relies on a column that is missing or differs
+	TooGood                    // far better than the asker's model and the member's own reported score
 	Refuted                    // the member did much worse on new rows
 )
 
 // A Use is something that an exam may do with a vote.
 type Use uint8
 
-// The uses.
+// The uses are bit flags.
 const (
-	Rank       Use = 1 << iota // score and rank its member
-	RaiseTrust                 // above that of the best proven member
+	Rank       Use = 1 << iota // score and rank the voter
+	RaiseTrust                 // raise the voter's trust above that of the best verified member
 	LowerTrust
-	Answer // take part in the team's answers for own rows, from which the own part and the credit come
-	Doubt  // test whether it is too good to be true
+	Answer // count in the team's answers on this node's rows, which determine self weight and credit
+	Doubt  // test whether the voter's score is implausibly good
 )
 
-// origins is the one table of what each origin may do. learnt says that the member knows the row, or may know it.
+// origins lists the allowed uses of each origin. learnt means that the member was, or may have been, trained on the row.
 var origins = [...]struct {
 	name   string
 	uses   Use
@@ -55,11 +55,11 @@ var origins = [...]struct {
 	Refuted:      {"refuted", 0, true},
 }
 
-// May reports whether a vote with this origin has a use.
+// Allows reports whether a vote with this origin is valid for the given use.
 func (o Origin) May(use Use) bool { return origins[o].uses&use != 0 }
 
 // IsLearnt reports whether the member has learnt from the row, or may have.
 func (o Origin) IsLearnt() bool { return origins[o].learnt }
 
-// String returns the name that replies have.
+// String returns the origin's name in JSON replies.
 func (o Origin) String() string { return origins[o].name }

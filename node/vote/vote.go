@@ -1,35 +1,35 @@
-// Package vote has ballots, and the plain ways to count them. It knows no network and no clock: the same
+// Package vote defines ballots, and counts them by hard or soft voting. Package weight computes their weights. The same
 // ballots always give the same result, whatever their order.
 package vote
 
 import "slices"
 
-// A Ballot is what one member says about one row. Ballots with a reason to abstain are not for counting.
+// A Ballot is one member's prediction for one row. Remove abstentions before counting: see WithoutAbstentions.
 type Ballot struct {
-	Label         int       // index in the labels of the cluster
-	Probabilities []float64 // of each label; they add up to 1
-	Unseen        []int     // labels that this member has never seen
+	Label         int       // index into the team's labels
+	Probabilities []float64 // one for each label; they add up to 1
+	Unseen        []int     // indexes of the labels that the member was not trained on
 
-	Number float64 // instead of a label
-	Off    float64 // how far the number is off at most, in 9 of 10 cases; 0 if that is not known
-	Usual  float64 // the same for all its numbers together, if Off grows with the number
-	Beyond float64 // how much further, because the row lies outside all that the member has learnt from
+	Number float64 // the prediction in regression
+	Off    float64 // half the width of the 90% prediction interval; 0 if unknown
+	Usual  float64 // the model's margin over all its predictions, whereas Margin may grow with Number
+	Beyond float64 // added to the margin if the row is outside the member's training range
 
-	Weight float64 // of this member among all that were asked; ignored by Majority
-	Unread float64 // which part of what its model needs was not in the row
-	Blind  float64 // which part of its lead is lost, if no row of the question has a column that its model relies on
-	Table  int     // the same for members that have learnt from the same rows; 0: nobody else has them
-	Pool   int     // the same for those of them whose held-out votes count; likewise
-	Mine   float64 // only of the node that is asked: how far the row counts as one of its own, from 0 to 1
-	Coded  bool    // its labels seem to be other codes for those of the node that is asked
+	Weight float64 // relative weight, set by weight.Weigh; ignored by Majority
+	Unread float64 // share of the model's feature importance that the row has no usable value for
+	Blind  float64 // share of the model's gain over a constant answer that is lost to wholly missing columns
+	Table  int     // equal for members trained on the same table; 0 if no other member has it
+	Pool   int     // like TableID, but only among members with credible held-out votes (a pool)
+	Mine   float64 // only on this node's ballot: how much the row resembles its data, from 0 to 1
+	Coded  bool    // the member seems to encode this node's labels differently, such as 1/2 for 0/1
 
-	Abstain   string // why the member does not vote; else empty
-	Origin    Origin // what the vote can prove
-	Twins     bool   // as in ml.Prediction
+	Abstain   string // why the member does not vote; empty if it votes
+	Origin    Origin // whether the member was trained on the row; used by exams
+	Twins     bool   // copied from the member's ml.Prediction
 	LabelOnly bool   // the member gave no probabilities
 }
 
-// Cast returns the votes that don't abstain.
+// WithoutAbstentions returns a copy of votes with only the ballots that were cast.
 func Cast(votes []Ballot) []Ballot {
 	return slices.DeleteFunc(slices.Clone(votes), func(b Ballot) bool { return b.Abstain != "" })
 }
@@ -37,24 +37,24 @@ func Cast(votes []Ballot) []Ballot {
 // A Result is the joint answer for one row.
 type Result struct {
 	Label     int       // -1 if there are no ballots
-	Shares    []float64 // of each label: its part of the votes, or its joint probability
-	Tie       bool      // another label has just as much
+	Shares    []float64 // each label's share of the votes, or its joint probability
+	Tie       bool      // another label has the same share
 	Unanimous bool      // every member voted for Label
-	Agreement float64   // which part of the members voted for Label, by weight or, for Majority, by heads
-	Lead      float64   // over the next label: in votes, or in weight
+	Agreement float64   // share of the weight (for Majority, of the members) that voted for Label
+	Lead      float64   // Label's lead over the runner-up, in votes or in weight
 
-	Number, Off float64 // as in Ballot
+	Number, Off float64 // in regression: the prediction, and half the width of its 90% interval
 	Close       bool    // no two numbers are further apart than the usual error
 
-	Weights []float64 // which part of the answer each ballot is; they add up to 1
-	Own     float64   // which part of the answer is the own vote alone; the weights include it
+	Weights []float64 // each ballot's share of the answer; they add up to 1
+	Own     float64   // share of the answer reserved for this node's vote; included in Weights
 }
 
-// Scores this close are equal: the order in which they were added up makes small differences.
+// epsilon is the tolerance for equal scores, since floating-point sums depend on their order.
 const rounding = 1e-9
 
-// Majority gives each member one vote. Of labels with as many votes wins the one with the
-// higher mean probability, and if that is the same, too, the first.
+// Majority is hard voting: each member has one vote. A tie goes to the higher mean probability, and then to the first
+// label.
 func Majority(ballots []Ballot, labels int) Result {
 	votes, sums := make([]float64, labels), make([]float64, labels)
 	for _, b := range ballots {
@@ -72,7 +72,7 @@ func Majority(ballots []Ballot, labels int) Result {
 	return result(ballots, slices.Repeat([]float64{1 / float64(len(ballots))}, len(ballots)), votes, best)
 }
 
-// Pool takes the weighted mean of the probabilities. Of equal labels wins the first.
+// Soft is soft voting: it takes the weighted mean of the probabilities. A tie goes to the first label.
 func Pool(ballots []Ballot, labels int) Result {
 	scores := make([]float64, labels)
 	weights, total := Weights(ballots)
@@ -99,13 +99,12 @@ func Weights(ballots []Ballot) (shares []float64, total float64) {
 	return shares, total
 }
 
-// Winner describes the victory of the label with the highest score. The scores become the shares. weights are the
-// shares of the ballots.
+// Winner returns the Result for the label with the highest score. It normalises scores in place. weights must add up to 1.
 func Winner(ballots []Ballot, weights, scores []float64) Result {
 	return result(ballots, weights, scores, -1)
 }
 
-// result is Winner. Of equal labels wins best, or the first if best is -1.
+// result implements Winner. A tie goes to the label best, or to the first label if best is -1.
 func result(ballots []Ballot, weights, scores []float64, best int) Result {
 	if len(ballots) == 0 {
 		return Result{Label: -1, Shares: scores}
@@ -136,8 +135,8 @@ func result(ballots []Ballot, weights, scores []float64, best int) Result {
 	return r
 }
 
-// Decided reports whether the members that are still out cannot change the label. For Majority,
-// out is how many they are, for Pool, the sum of their weights.
+// Decided reports whether the pending votes cannot change the label. pending is their number for Majority, and their total
+// weight for Soft.
 func (r Result) Decided(out float64) bool {
 	return r.Label >= 0 && r.Lead > out+rounding
 }

@@ -9,9 +9,9 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// Codes finds the voters that have other codes for the labels of the first one: as many labels, not the same ones, on
-// rows that lie in the same places. known has the labels of each voter, as places in labels. A team with more than two
-// sets of labels has shared them out, and has no codes.
+// Codes finds voters that seem to encode this node's labels differently, such as 1/2 for 0/1: they have equally many
+// labels, but other ones, on similar rows. known has each voter's labels as indexes into labels, this node's first. If
+// there are more than two label sets, the members simply know different classes, and Codes finds nothing.
 func Codes(exam weight.Exam, labels []string, known [][]int) (voters []int, doubt Doubt) {
 	own, other := slices.Sorted(slices.Values(known[0])), []int(nil)
 	for j, its := range known {
@@ -24,7 +24,7 @@ func Codes(exam weight.Exam, labels []string, known [][]int) (voters []int, doub
 		}
 		voters, other = append(voters, j), its
 	}
-	near, lacking := 0.0, 0.0 // of the own rows whose label they lack
+	near, lacking := 0.0, 0.0 // sum of the voters' densities at, and number of, the rows whose label they lack
 	for _, row := range exam {
 		if slices.Contains(other, row.Label) {
 			continue
@@ -36,7 +36,7 @@ func Codes(exam weight.Exam, labels []string, known [][]int) (voters []int, doub
 		near += min(nearest, 1)
 		lacking++
 	}
-	if lacking < ml.LeastRows || near < samePlaces*lacking { // they may lack a rare label by chance
+	if lacking < ml.LeastRows || near < samePlaces*lacking { // too little evidence: a rare label may be absent by chance
 		return nil, Doubt{}
 	}
 	names := func(places []int) (names []string) {

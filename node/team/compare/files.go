@@ -11,20 +11,20 @@ import (
 	"caucus/node/question"
 )
 
-// A File is what a member has told of its table, and what is known against it.
+// A File describes a member's training table, from its card and from this node's checks.
 type File struct {
 	ml.Card
 	Name       string
-	Names      question.Names           // of its columns
-	IsConstant func(column string) bool // it has that column, too, with one value
-	Same       []ml.Column              // these columns
-	HasTable   bool                     // so it has measured the next one
-	Standard   []string                 // see Standardised
-	OtherTask  string                   // why it does not vote
+	Names      question.Names           // index of the column names
+	IsConstant func(column string) bool // reports whether the table has this column with a single value
+	Same       []ml.Column              // the columns that have a single value
+	HasTable   bool                     // the member has its training rows, so Standard was measured
+	Standard   []string                 // names of the standardised columns, sorted
+	OtherTask  string                   // why the member cannot vote with this node; empty if it can
 	Doubt      Doubt
 }
 
-// column returns the column of f that another file has under some name, or nil.
+// column returns the column of f that matches the named column of the file in, or nil.
 func (f *File) column(name string, in *File) *ml.Column {
 	if j := f.Names.Of(in.Names, name); j >= 0 {
 		return &f.Columns[j]
@@ -37,16 +37,17 @@ func (f *File) isAbout(own *File) bool {
 	return f.OtherTask == "" || ml.ColumnKey(f.Target) == ml.ColumnKey(own.Target)
 }
 
-// who stands for the name of a member in a text, until all are known that differ so.
+// namePlaceholder marks where collect inserts the names of the affected members into a message.
 const who = "\x00"
 
-// Differences lists where files seem to mean something else than the first one. What costs a vote comes first.
+// Differences lists likely mismatches between this node's file (the first) and the others. Those that block a vote come
+// first.
 func Differences(files []*File) []api.Difference {
 	return collect(files, otherMeaning, otherSpellings, otherScales, otherUnits, otherNames, otherWords)
 }
 
-// collect lists what the finders say of each file. Members that differ in the same way share a line, which has the
-// values of the first of them.
+// collect runs each finder on each file. Members with the same difference share an entry, which quotes the first one's
+// values.
 func collect(files []*File, finders ...func([]*File, *File) []api.Difference) []api.Difference {
 	list, places := []api.Difference{}, map[string]int{}
 	for _, find := range finders {
@@ -70,8 +71,9 @@ func collect(files []*File, finders ...func([]*File, *File) []api.Difference) []
 	return list
 }
 
-// otherMeaning finds the one thing that may be wrong with the answers of a file. Without a doubt of the exam, that is
-// as many labels, all different, on rows that are alike. A team with three sets of labels has shared them out.
+// otherMeaning reports at most one problem with a file's target: another task, a doubt from the exam, or equally many but
+// entirely different labels on similar rows. The last is ignored in a team with three label sets, which has split the
+// classes.
 func otherMeaning(files []*File, f *File) []api.Difference {
 	own, n := files[0], len(f.Labels)
 	isThird := func(o *File) bool {
@@ -110,7 +112,7 @@ func missing(words, others []string) (n int) {
 	return n
 }
 
-// someOf lists the first names or words.
+// someOf joins the first limit words, and ends a long list with "and N more".
 func someOf(words []string, most int) string {
 	if len(words) > most+1 {
 		return fmt.Sprintf("%s and %d more", someOf(words[:most], most), len(words)-most)

@@ -1,23 +1,22 @@
 package compare
 
-// Each limit that can take a vote away, with what was measured. docs/figures.md describes the benchmarks.
+// These thresholds can exclude a member's vote. docs/figures.md describes the benchmarks that the comments quote.
 const (
-	// From the cards. In the ten tables of "make owners", none of 384 pairs of sound owners loses a vote. If the rows are
-	// dealt out by chance, these find all 62 logarithms and all 62 answers times 1,000; between real owners, 44 and 40. They
-	// find 150 of 192 owners who have standardised their rows, and 127 if that was done before dealing.
-	logarithmFrom = 5    // the middle answer is so many times the largest of its supposed logarithms
-	thousandFrom  = 300  // one middle answer is so many times the other
-	standardOff   = 0.15 // of a mean from 0, and of a standard deviation from 1
+	// Thresholds for cards. In the ten tables of "make owners", none of 384 pairs of valid owners loses a vote. With
+	// randomly split rows they detect all 62 log-transformed targets and all 62 targets times 1,000; between real owners,
+	// 44 and 40. They detect 150 of 192 owners who standardised their rows, and 127 if that was done before the split.
+	logarithmFrom = 5    // minimum ratio of one median target to the maximum of its suspected logarithms
+	thousandFrom  = 300  // minimum ratio of two median targets that suggests different units
+	standardOff   = 0.15 // how far a standardised column's mean may be from 0, and its deviation from 1
 
-	// From the exam. Of 2,000 pairs of sound members in "make joint", none loses its vote with these, and 1 or 2 do with
-	// 3 standard errors or with rows from 0.5 on. They find 8 of its 14 members that mix up their labels, and 10 if models
-	// are lent.
-	nearEnough = 0.6 // of its usual share of the rows near one: then a member has rows there
-	clearly    = 3.2 // standard errors
-	errorLeft  = 0.5 // of its error, once its answers are translated
+	// Thresholds for the exam. Of 2,000 pairs of valid members in "make joint", none loses its vote; 1 or 2 do with
+	// minZScore 3 or minDensity 0.5. They detect 8 of the 14 members with swapped labels, and 10 if models are lent.
+	nearEnough = 0.6 // a member is judged only on rows where its weight.Location.Density is at least this
+	clearly    = 3.2 // standard errors by which converting its answers must help
+	errorLeft  = 0.5 // the error after converting, relative to the error before
 
-	// A member with other labels has other codes, if it has so much of its usual share near the own rows with a label that
-	// it lacks. Members with two kinds of flower, wine or digit each have at most 0.55 there, and mostly under 0.35. Those
-	// with the same kind of rows mostly have 0.5 to 0.95. It takes ml.LeastRows such rows.
+	// minCodesDensity is the mean density that a member needs, at this node's rows whose label it lacks, to count as using
+	// other label codes. Members with two kinds of flower, wine or digit each reach at most 0.55, and mostly under 0.35.
+	// Members with the same kind of rows mostly reach 0.5 to 0.95. Codes also requires a minimum number of such rows.
 	samePlaces = 0.5
 )

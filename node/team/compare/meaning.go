@@ -15,35 +15,35 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// A Doubt says that a member seems to mean something else than this node.
+// A Doubt records that a member's labels or numbers seem to mean something different from this node's.
 type Doubt struct {
-	Text  string `json:"text"`            // follows its name
-	Stops bool   `json:"stops,omitempty"` // its labels are mixed up, so its vote does not count
-	Coded bool   `json:"coded,omitempty"` // it has other codes for the labels, so its vote only counts for anyone
+	Text  string `json:"text"`            // message, shown after the member's name
+	Stops bool   `json:"stops,omitempty"` // the member's labels are swapped, so its vote does not count
+	Coded bool   `json:"coded,omitempty"` // the member uses other label codes, so it counts only with --for anyone
 
-	Says, Where string `json:",omitempty"` // if it stops: one label that it says where the rows have another one
+	Says, Where string `json:",omitempty"` // an example of a swap: it predicts Says where the true label is Where
 }
 
-// A smaller factor between the numbers of two members is not worth a word.
+// minFactor is the smallest ratio between two members' numbers that is reported.
 const leastFactor = 1.5
 
-// whereItHasRows returns the rows of an exam that a voter has answered, and that lie where it has rows itself.
+// familiarRows returns the exam rows that a voter answered and that resemble its training data.
 func whereItHasRows(exam weight.Exam, voter int) weight.Exam {
 	return slices.DeleteFunc(slices.Clone(exam), func(row weight.Row) bool {
 		return row.Votes[voter].Abstain != "" || row.Near[voter] < nearEnough
 	})
 }
 
-// fitsBetter is the one test for a member that means something else: its answers clearly have under half the error if they
-// are translated, and then they follow the right ones. follows says by how many standard errors they do.
+// fitsBetter reports whether converting a member's answers more than halves their errors, significantly, and the converted
+// answers correlate with the truth. It takes each row's error before and after, and the z-score of that correlation.
 func fitsBetter(asTheyAre, translated []float64, follows float64) bool {
 	gains := floats.SubTo(make([]float64, len(translated)), asTheyAre, translated)
 	return len(gains) >= weight.LeastRows/2 && floats.Sum(translated) < errorLeft*floats.Sum(asTheyAre) &&
 		weight.StandardErrors(gains) > clearly && follows > clearly
 }
 
-// Numbers finds out whether the numbers of a voter follow the right ones, but on another scale. Real owners differ
-// so, too. Therefore that costs no vote.
+// Numbers checks whether a voter's numbers correlate with the true ones, but on another scale. That only causes a warning,
+// since valid tables can also differ in this way.
 func Numbers(exam weight.Exam, voter int, target string) Doubt {
 	exam = whereItHasRows(exam, voter)
 	var said, right, asTheyAre, translated []float64
@@ -67,7 +67,7 @@ func Numbers(exam weight.Exam, voter int, target string) Doubt {
 	return Doubt{Text: fmt.Sprintf(text, way, cmp.Or(target, "the answer"), ml.Round(times, times))}
 }
 
-// Labels finds out whether another pairing of a voter's labels with the right ones fits clearly better.
+// Labels checks whether a voter's labels are swapped: whether a permutation of them fits the true labels clearly better.
 func Labels(exam weight.Exam, voter int, labels []string, known []int) Doubt {
 	exam = slices.DeleteFunc(whereItHasRows(exam, voter), func(row weight.Row) bool { return !slices.Contains(known, row.Label) })
 	pairs := pairLabels(exam, voter)
@@ -89,8 +89,8 @@ func Labels(exam weight.Exam, voter int, labels []string, known []int) Doubt {
 	return Doubt{Text: text, Stops: true, Says: labels[pairs[0].said], Where: labels[pairs[0].right]}
 }
 
-// isExchange reports whether some label is said for another one, and is itself called otherwise. Without that, a member
-// may only have other rows: who knows mostly very bad and very good wines says 3 for 5, and 8 for 7.
+// isSwap reports whether some label is the predicted one in one pair and the true one in another. If not, the member may
+// just have other data: a model trained mostly on very bad and very good wines predicts 3 for 5, and 8 for 7.
 func isExchange(pairs []pair) bool {
 	return slices.ContainsFunc(pairs, func(p pair) bool {
 		return slices.ContainsFunc(pairs, func(other pair) bool { return other.right == p.said })
@@ -104,8 +104,8 @@ func wrong(isRight bool) float64 {
 	return 1
 }
 
-// follows says by how many standard errors some pairs are more common than by chance, among the rows in which the
-// voter says one of their labels. So who always says the same is not mixed up.
+// pairsZScore returns by how many standard errors the pairs occur more often than by chance, among the rows where the voter
+// predicts one of their labels. A constant prediction therefore does not count as swapped labels.
 func follows(exam weight.Exam, voter int, pairs []pair) float64 {
 	said, right, n, hits := map[int]float64{}, map[int]float64{}, 0.0, 0.0
 	for _, row := range exam {
@@ -126,10 +126,10 @@ func follows(exam weight.Exam, voter int, pairs []pair) float64 {
 	return hits / math.Sqrt(variance)
 }
 
-// A pair is a label that a voter says, and the right one.
+// A pair is a predicted label and the true one: a cell of the confusion matrix.
 type pair struct{ said, right int }
 
-// pairLabels pairs each label that a voter says with a right one of its own, the most common pair first.
+// pairLabels greedily matches a voter's predicted labels one-to-one with true labels, the most frequent pair first.
 func pairLabels(exam weight.Exam, voter int) (pairs []pair) {
 	counts := map[pair]int{}
 	for _, row := range exam {

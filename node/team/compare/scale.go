@@ -1,8 +1,8 @@
-// Package compare finds where the files of members differ in what they mean: from their cards, and from the exam.
-// It knows no network and no clock.
+// Package compare detects mismatches between the members' tables, such as other units, column names or label codes. It
+// works on cards and exam results, and uses no network and no clock.
 //
-// Different is not wrong: young and old patients are what a team is for. Where the rows lie apart, the answers may, too.
-// So only evidence stops a vote, with the limits in limits.go. All else is a question.
+// Tables may rightly differ: one has young patients, and another old ones. So a vote is excluded only on strong evidence
+// (see limits.go). Any other difference is shown to the user as a question.
 package compare
 
 import (
@@ -16,8 +16,8 @@ import (
 	"caucus/node/api"
 )
 
-// OtherScale says why the votes of a file cannot count beside those of the own one, or nothing. That is so for rows in
-// the same place with answers on another scale, and if just one of the owners has standardised its columns.
+// OtherScale returns why f's member cannot vote with this node, or "". It cannot if the two have similar rows but targets
+// on different scales, or if only one of them has standardised its columns.
 func OtherScale(own, f *File) string {
 	const text = "%s is %s there, and %s here. %s Both need the same scale"
 	if a, b := own.answers(), f.answers(); askAboutAnswers(a, b) != "" && liesInSamePlace(own, f) {
@@ -33,7 +33,7 @@ func OtherScale(own, f *File) string {
 	return ""
 }
 
-// otherScales asks about what only the ranges suggest.
+// otherScales reports ranges that hint at different scales, but too weakly to exclude a vote.
 func otherScales(files []*File, f *File) (found []api.Difference) {
 	own := files[0]
 	if f.OtherTask != "" {
@@ -41,12 +41,12 @@ func otherScales(files []*File, f *File) (found []api.Difference) {
 	}
 	if a, b := own.answers(), f.answers(); askAboutAnswers(a, b) != "" {
 		kind, question := api.InUnit, askAboutAnswers(a, b)
-		if question == askAboutUnit { // other rows hardly explain that, so the answers that it touches get a note
+		if question == askAboutUnit { // different rows can hardly explain such a factor, so also warn in replies
 			kind = api.InAnswer
 		}
 		found = append(found, inColumn(kind, a, b, question+" If only your rows differ, all is well."))
 	}
-	mayBeStandard := func(in *File, c *ml.Column) bool { // its owner has no table to measure that on
+	mayBeStandard := func(in *File, c *ml.Column) bool { // guess from the range if the member has no table
 		return !in.HasTable && c.Min < 0 && c.Max > 0 && math.Abs(c.Typical) < 1 && min(-c.Min, c.Max) < 5
 	}
 	if a, b := mostlyStandardised(own, f, mayBeStandard); a != nil {
@@ -55,7 +55,7 @@ func otherScales(files []*File, f *File) (found []api.Difference) {
 	return found
 }
 
-// answers returns the range of the numbers that a file has as its answers, or nil.
+// targetRange returns the range of a regression target as a column, or nil in classification.
 func (f *File) answers() *ml.Column {
 	if f.Number == nil {
 		return nil
@@ -63,7 +63,7 @@ func (f *File) answers() *ml.Column {
 	return &ml.Column{Name: f.Target, Min: f.Number.Min, Max: f.Number.Max, Typical: f.Number.Typical}
 }
 
-// askAboutAnswers returns a question if two ranges of answers seem to be on different scales.
+// targetScaleHint returns a question for the user if two target ranges seem to be on different scales, or "".
 func askAboutAnswers(small, large *ml.Column) string {
 	if !hasRange(small) || !hasRange(large) {
 		return ""
@@ -85,8 +85,8 @@ func askAboutAnswers(small, large *ml.Column) string {
 
 func isWithin(x float64, c *ml.Column) bool { return c.Min <= x && x <= c.Max }
 
-// liesInSamePlace reports whether each file has the typical value of the other, in all columns that both have. A
-// column that is the same in all rows counts, too. Dates don't: they always go on.
+// rangesOverlap reports whether, in every shared column, each file covers the other's typical value. Constant columns are
+// included. Dates are not, since newer data always has later dates.
 func liesInSamePlace(own, f *File) bool {
 	has := func(c, other *ml.Column) bool {
 		if c.Text {
@@ -112,8 +112,8 @@ const (
 	askAboutColumns = "Are the columns of one file standardised?"
 )
 
-// mostlyStandardised returns a column of both files, if most are standardised in one of them and have no negative value
-// in the other.
+// mostlyStandardised checks whether most shared columns are standardised in one file and non-negative in the other. If so,
+// it returns one such column as each file has it; otherwise nil.
 func mostlyStandardised(own, f *File, isStandard func(*File, *ml.Column) bool) (ownColumn, its *ml.Column) {
 	shared, standardised := 0, 0
 	for j := range own.Columns {
@@ -132,9 +132,9 @@ func mostlyStandardised(own, f *File, isStandard func(*File, *ml.Column) bool) (
 	return ownColumn, its
 }
 
-// Standardised names the columns that have the mean 0 and the standard deviation 1 in the n rows of their owner, sorted.
+// Standardised returns the sorted names of the columns with a mean near 0 and a standard deviation near 1 over n rows.
 func Standardised(columns []ml.Column, n int, row func(int) ml.Row) (names []string) {
-	const enough = 5000 // rows
+	const enough = 5000 // sample size in rows
 	values := map[int][]float64{}
 	for j, c := range columns {
 		if !c.Text && c.Min < 0 && c.Max > 0 {

@@ -28,7 +28,7 @@ func times(factor, plus float64) func(float64) float64 {
 func (s shop) file(t *testing.T, random *rand.Rand) *compare.File {
 	csv := "town,visitors,warmth,sales\n"
 	for range 300 {
-		visitors, warmth := 10+60*random.Float64(), 10+60*random.Float64() // their deviation is 17.3
+		visitors, warmth := 10+60*random.Float64(), 10+60*random.Float64() // these values have a standard deviation of 17.3
 		sales := 60 + 4*visitors + 40*random.Float64()
 		csv += fmt.Sprintf("%s,%.4f,%.4f,%.4f\n", s.town, s.columns(visitors), s.columns(warmth), s.sales(sales))
 	}

@@ -8,11 +8,11 @@ import (
 	"caucus/node/api"
 )
 
-// mostLines of one column. In a larger team, members that are alike share a line.
+// maxLines limits the lines shown for one column. In a larger team, similar members share a line.
 const mostLines = 5
 
-// Table puts files side by side: their sizes, their answers, and their columns. What differs comes first.
-// It adds the differences that are too weak to be told unasked.
+// Table puts files side by side: their sizes, their targets, and their columns, with differing columns first. It also adds
+// weak hints that are shown only when the user asks for this comparison.
 func Table(files []*File, differences []api.Difference) api.Comparison {
 	differences = append(slices.Clip(differences), collect(files, oddColumns)...)
 	var keys, team []string
@@ -55,13 +55,13 @@ func Table(files []*File, differences []api.Difference) api.Comparison {
 	return api.Comparison{Differences: differences, Columns: slices.Concat(first, differing, alike)}
 }
 
-// A line has the members that are like its first one, and a column with the range of them all.
+// A line groups members whose column is similar: first is the first member's column, and all has their combined range.
 type line struct {
 	first, all ml.Column
 	members    []string
 }
 
-// addLine adds a column to the lines. If they are shared, the last one is for all that fit no other.
+// addLine adds a member's column. If shared is set, it joins a similar line, or the last one once there are maxLines.
 func addLine(lines []line, member string, c ml.Column, shared bool) []line {
 	for i := 0; shared && i < len(lines); i++ {
 		l := &lines[i]

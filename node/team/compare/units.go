@@ -9,30 +9,29 @@ import (
 	"caucus/node/api"
 )
 
-// With these, 8 of the 386 sound teams of the benchmarks get a finding of any kind from their cards. They find 43 % of
-// the columns that are made 2.2 times as large, and 87 % at 12 times. docs/figures.md has more.
+// Thresholds for detecting other units. With them, 8 of the 386 valid benchmark teams get any false warning from their
+// cards. They detect 43% of the columns multiplied by 2.2, and 87% at 12. docs/figures.md has more.
 const (
-	leastUnit = 1.9 // pounds are 2.2 times as much
-	plainUnit = 9   // from this factor on, other rows are hardly ever the reason
-	mostApart = 0.2 // of the other columns
+	leastUnit = 1.9 // smallest factor that may be a unit: a kilogram is 2.2 pounds
+	plainUnit = 9   // a factor this large is hardly ever caused by different rows
+	mostApart = 0.2 // share of the columns that may differ between tables with similar rows
 )
 
 func hasRange(c *ml.Column) bool { return c != nil && !c.Text && c.Max > c.Min }
 
-// isNear reports whether the middles of two columns are in both ranges, and near each other.
+// isNear reports whether the medians of two columns lie in both ranges, and close to each other.
 func isNear(a, b *ml.Column) bool {
 	return max(a.Min, b.Min) <= min(a.Typical, b.Typical) && max(a.Typical, b.Typical) <= min(a.Max, b.Max) &&
 		math.Abs(a.Typical-b.Typical) <= max(a.Max-a.Min, b.Max-b.Min)/4
 }
 
-// isSimilar reports whether two columns are near, and about as wide.
+// isSimilar reports whether two columns have close medians and ranges of similar width.
 func isSimilar(a, b *ml.Column) bool {
 	wider := (a.Max - a.Min) / (b.Max - b.Min)
 	return isNear(a, b) && max(wider, 1/wider) < 1.7
 }
 
-// factor returns how many times as large the values of one column are, if they look like those of the other in
-// another unit. Else it is 0.
+// unitFactor returns the conversion factor if two columns look like the same quantity in different units, or 0.
 func factor(a, b *ml.Column) float64 {
 	if !hasRange(a) || !hasRange(b) || a.Date != "" || b.Date != "" {
 		return 0
@@ -50,10 +49,10 @@ func factor(a, b *ml.Column) float64 {
 			return plainUnit
 		}
 	case (a.Form.Percent || b.Form.Percent) && times > 50: // 12% and 0.12 are read as the same
-	case times >= plainUnit && b.Max-b.Min < leastUnit*(a.Max-a.Min): // such a unit would widen the range, too
+	case times >= plainUnit && b.Max-b.Min < leastUnit*(a.Max-a.Min): // not a unit: that would also widen the range
 	case times >= plainUnit && b.Max > plainUnit/2*a.Max && isNear(converted(times, 0), b):
 		return times
-	case b.Typical <= a.Max || strings.HasPrefix(ml.ColumnKey(a.Name), "age"): // the old are three times as old
+	case b.Typical <= a.Max || strings.HasPrefix(ml.ColumnKey(a.Name), "age"): // ages can differ threefold in one unit
 	case times >= leastUnit && isSimilar(converted(times, 0), b):
 		return times
 	case a.Max < 50 && isSimilar(converted(1.8, 32), b): // Celsius and Fahrenheit
@@ -62,7 +61,7 @@ func factor(a, b *ml.Column) float64 {
 	return 0
 }
 
-// hasAlikeRows reports whether few columns of two files lie apart. Those that may have another unit do not count.
+// hasSimilarRows reports whether few shared columns have distant medians. A gap that a unit explains does not count.
 func hasAlikeRows(own, f *File) bool {
 	shared, apart := 0.0, 0.0
 	for j := range own.Columns {
@@ -77,15 +76,15 @@ func hasAlikeRows(own, f *File) bool {
 	return apart <= mostApart*shared
 }
 
-// otherUnits finds the columns of a voter that seem to have another unit. If a third file lies between the two, they
-// merely have other rows. So a small factor also needs the same labels, and rows that are alike.
+// otherUnits finds a voter's columns that seem to have another unit. It skips a column if a third file's values lie between
+// the two, which suggests different rows. A small factor is reported only with equal labels and similar rows.
 func otherUnits(files []*File, f *File) (found []api.Difference) {
 	own := files[0]
 	if f.OtherTask != "" {
 		return nil
 	}
 	if len(own.Labels) == 1 && len(f.Labels) == 1 && missing(own.Labels, f.Labels) == 1 {
-		return nil // one kind of flower each: the petals of virginica are ten times as wide as those of setosa
+		return nil // two classes can differ widely: virginica's petals are ten times as wide as setosa's
 	}
 	alike := missing(own.Labels, f.Labels)+missing(f.Labels, own.Labels) == 0 && hasAlikeRows(own, f)
 	for j := range own.Columns {
@@ -98,7 +97,7 @@ func otherUnits(files []*File, f *File) (found []api.Difference) {
 	return found
 }
 
-// liesBetween reports whether the middle of a third file is well between those of two columns.
+// liesBetween reports whether a third file's median lies well between the medians of two columns.
 func liesBetween(files []*File, own, its *ml.Column) bool {
 	low, high := min(own.Typical, its.Typical), max(own.Typical, its.Typical)
 	gap := math.Pow(high/low, 0.3)

@@ -12,12 +12,12 @@ import (
 	"caucus/node/api"
 )
 
-// otherNames pairs columns that only one of two files has, if their values are similar. Of several that fit, it
-// takes the one at the same place, or none.
+// otherNames finds columns that two files seem to name differently: each is in only one file, and their values are similar.
+// If several candidates fit, it takes the one at the same position, or none.
 func otherNames(files []*File, f *File) (found []api.Difference) {
 	own := files[0]
 	mine, its := onlyIn(own, f), onlyIn(f, own)
-	if len(mine)*len(its) > 50*50 || !f.isAbout(own) { // among so many, values fit by chance
+	if len(mine)*len(its) > 50*50 || !f.isAbout(own) { // among too many candidates, values match by chance
 		return nil
 	}
 	pairs, fitsMine, fitsIts := [][2]int{}, map[int]int{}, map[int]int{}
@@ -52,7 +52,7 @@ func oddColumns(files []*File, f *File) []api.Difference {
 	return []api.Difference{{Kind: api.InName, Columns: []string{a.Name, b.Name}, Text: fmt.Sprintf(text, b.Name, values(b), a.Name, values(a))}}
 }
 
-// onlyIn returns the places of the columns that the other file has in no spelling, and not as dummies.
+// onlyIn returns the indexes of f's columns that the other file lacks, in any spelling and as one-hot columns.
 func onlyIn(f, other *File) (places []int) {
 	for j, c := range f.Columns {
 		if !other.Names.Has(c.Name) && !other.IsConstant(c.Name) {
@@ -62,8 +62,8 @@ func onlyIn(f, other *File) (places []int) {
 	return places
 }
 
-// mayBeTheSame compares the values of two columns with other names. Yes and no are in many columns, so they must be
-// at the same place. pixel_3 and pixel_4, or city_Rome and city_Paris, are two of a series.
+// mayBeTheSame reports whether two differently named columns have similar values. Binary columns all look alike, so they
+// must be at the same position. Columns of a series (pixel_3 and pixel_4, city_Rome and city_Paris) never match.
 func mayBeTheSame(a, b *ml.Column, samePlace bool) bool {
 	const digits = "0123456789_"
 	isFlag := a.Min == 0 && a.Max == 1 || len(a.Values) == 2
@@ -78,7 +78,7 @@ func mayBeTheSame(a, b *ml.Column, samePlace bool) bool {
 	return hasRange(a) && hasRange(b) && (a.Date == "") == (b.Date == "") && isSimilar(a, b)
 }
 
-// otherWords finds columns in which two files seem to write the same things in other ways.
+// otherCategories finds columns in which two files seem to encode the same categories differently.
 func otherWords(files []*File, f *File) (found []api.Difference) {
 	own := files[0]
 	if !f.isAbout(own) {
@@ -106,8 +106,8 @@ func areDates(texts, dates *ml.Column) bool {
 	return texts.Text && dates.Date != "" && (len(texts.Values) == 0 || slices.ContainsFunc(texts.Values, isDate))
 }
 
-// otherSpellings pairs labels that only one of two files has, if they differ only in a plural, or in what stands between
-// their words. Labels that differ in another letter are too often different things.
+// otherSpellings finds labels of two files that differ only in a plural ending or in word separators. It does no fuzzier
+// matching, since labels that differ in one letter are too often different classes.
 func otherSpellings(files []*File, f *File) (found []api.Difference) {
 	own, byForm := files[0], map[string]string{}
 	for _, mine := range own.Labels {
@@ -127,16 +127,16 @@ func otherSpellings(files []*File, f *File) (found []api.Difference) {
 
 var betweenWords = regexp.MustCompile(`(\pL)[ _-]+(\pL)`)
 
-// wordForms returns a label as one word, and what may be its plural or its singular.
+// wordForms returns a label without separators, followed by its possible plurals and singulars.
 func wordForms(label string) []string {
 	w := betweenWords.ReplaceAllString(strings.ToLower(label), "$1$2")
 	return []string{w, w + "s", w + "es", strings.TrimSuffix(w, "s"), strings.TrimSuffix(w, "es")}
 }
 
-// isOneWord reports whether all cells are a word such as 1Fam, which was read as a number with a unit.
+// isOneCategory reports whether all cells hold one category such as 1Fam, misread as a number with a unit.
 func isOneWord(c *ml.Column) bool { return c.Min == c.Max && c.Form.Unit != "" }
 
-// hasOtherCodes finds 1 and 2, or -1 and 1, beside 0 and 1.
+// hasOtherCodes reports whether a is coded as 0 and 1, and b as 1 and 2 or as -1 and 1.
 func hasOtherCodes(a, b *ml.Column) bool {
 	isPair := func(c *ml.Column, low, high float64) bool {
 		return c.Min == low && c.Max == high && (c.Typical == low || c.Typical == high)
@@ -144,10 +144,10 @@ func hasOtherCodes(a, b *ml.Column) bool {
 	return isPair(a, 0, 1) && (isPair(b, 1, 2) || isPair(b, -1, 1))
 }
 
-// hasOtherWords reports whether two columns have about as many words, and most of them are certainly not in the other.
-// A word that a card does not list may be one of its hidden ones.
+// hasOtherCategories reports whether two columns have about equally many categories, but clearly different ones. It allows
+// for the rare categories that a card hides.
 func hasOtherWords(a, b *ml.Column) bool {
-	const most = 12 // more are names of things
+	const most = 12 // a column with more categories holds names, which may well differ
 	x, y := len(a.Values)+a.Hidden, len(b.Values)+b.Hidden
 	if min(len(a.Values), len(b.Values)) == 0 || max(x, y) > most || max(x-y, y-x) > 1 {
 		return false
@@ -161,7 +161,7 @@ func inColumn(kind string, own, its *ml.Column, advice string) api.Difference {
 	return api.Difference{Kind: kind, Columns: []string{own.Name}, Text: text}
 }
 
-// values writes the range of a column, or its common words.
+// values formats the range of a column, or its common categories.
 func values(c *ml.Column) string {
 	switch {
 	case c.Picture:
@@ -176,7 +176,7 @@ func values(c *ml.Column) string {
 	return strings.TrimSpace(fmt.Sprintf("%s to %s %.20s", cell(c, c.Min), cell(c, c.Max), c.Form.Unit))
 }
 
-// cell writes a number as the column has it.
+// cell formats x in the column's own format, for example as a date.
 func cell(c *ml.Column, x float64) string {
 	return fmt.Sprintf("%.40s", ml.Column{Date: c.Date, Form: c.Form, Typical: x}.Example())
 }

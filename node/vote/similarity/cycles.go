@@ -8,9 +8,8 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// A cycle is the hour, the weekday or the month in one of the team's columns. It is a place on a circle: two more
-// columns of one feature each, behind all others. Three made-up shifts of eight hours reach an R² of 0.92 with
-// it, and 0.32 without.
+// A cycle is the hour, weekday or month of a date column, encoded as a point on a circle in two extra columns at the end.
+// On synthetic data with three eight-hour shifts, it raises R² from 0.32 to 0.92.
 type cycle struct {
 	column int
 	ml.Cycle
@@ -35,7 +34,7 @@ func (k *Knowledge) addCycles(p *Summary) {
 	}
 }
 
-// placeGroups puts the groups of a member on the circles.
+// setGroupCycles copies the cyclic features of a member's groups into m.
 func (k *Knowledge) placeGroups(p *Summary, m weight.Part) {
 	for j, c := range k.cyclesOf(p) {
 		if i := slices.Index(k.cycles, c); i >= 0 {
@@ -48,7 +47,7 @@ func (k *Knowledge) placeGroups(p *Summary, m weight.Part) {
 	}
 }
 
-// placeRow does the same for a question, whose other cells are read already.
+// setRowCycles computes the cyclic features of a row from its date cells, which must already be set.
 func (k *Knowledge) placeRow(row []weight.Cell) {
 	for i, c := range k.cycles {
 		dates := &k.columns[c.column]

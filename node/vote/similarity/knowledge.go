@@ -1,5 +1,5 @@
-// Package similarity brings the cards of all members into one scale, so that package weight can tell who knows rows like
-// the one that is asked. It sees groups of similar rows, but no row.
+// Package similarity measures how much a row resembles each member's training data. It maps the members' cards into one
+// weight.Space. It sees only the means of groups (clusters) of training rows, never the rows themselves.
 package similarity
 
 import (
@@ -12,32 +12,32 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// A Summary is what a member tells about its rows.
+// A Summary is what a member publishes about its training rows.
 type Summary struct {
 	ml.Card
-	Names  question.Names // of its columns
+	Names  question.Names // index of the column names
 	Groups *groups.Set
-	Digest string      // as in team.Card
-	Right  [][]float64 // for each group, as in Group; nil if it has measured nobody
+	Digest string      // hash of the training table
+	Right  [][]float64 // weight.Group.Scores for each group; nil if the member has scored no model
 }
 
-// Knowledge says who knows rows like those that are asked. It brings the columns of the members
-// together: their names, how they are scaled, and their words.
+// An Index finds the members whose training rows resemble a given row. It unifies their column names, scales and
+// categories.
 type Knowledge struct {
-	of      []*Summary // whose groups it has; nil for those who cannot vote
+	of      []*Summary // this node first; nil for a member that cannot vote
 	space   *weight.Space
 	borders []border
 	names   question.Names
-	columns []ml.Column // how to read a value, with the least and the greatest one in the team
-	first   []int       // feature of each column
+	columns []ml.Column // the union of the members' columns, with the team's minimum and maximum
+	first   []int       // index of each column's first feature
 	words   []map[string]int
 	cycles  []cycle
-	own     [][]int // the sources in a question that has the columns of the first member
+	own     [][]int // cached result of sources for a question with this node's columns
 
 	namesakes namesakes
 }
 
-// NewKnowledge brings together what members know. Who is nil does not count.
+// NewIndex builds the index from the members' summaries. It ignores nil entries.
 func NewKnowledge(members []*Summary) *Knowledge {
 	k := &Knowledge{of: members, names: question.NewNames(nil), namesakes: namesakesOf(members)}
 	for _, p := range members {
@@ -66,7 +66,7 @@ func NewKnowledge(members []*Summary) *Knowledge {
 	return k
 }
 
-// grouped returns the columns of which a member's groups tell something.
+// grouped returns the columns that a member's groups describe, including its constant columns.
 func (k *Knowledge) grouped(p *Summary) []ml.Column {
 	if p == nil || p.Groups == nil {
 		return nil
@@ -99,7 +99,7 @@ func (k *Knowledge) add(p *Summary, c ml.Column) {
 	}
 }
 
-// member brings the means of a member into the team's order and scale.
+// member converts a member's group means to the team's feature order and scale.
 func (k *Knowledge) member(p *Summary, features int) weight.Part {
 	m := weight.Part{Has: make([]bool, len(k.first))}
 	if p == nil {
@@ -109,7 +109,7 @@ func (k *Knowledge) member(p *Summary, features int) weight.Part {
 		return m
 	}
 	columns := k.grouped(p)
-	places := make([]int, len(columns)) // of each column in the team; -1 if it has none, or is numbers here and words there
+	places := make([]int, len(columns)) // each column's index in k.columns; -1 if it is absent or has another type
 	for j, c := range columns {
 		if places[j] = k.names.Of(p.Names, c.Name); places[j] < 0 || k.columns[places[j]].Text != c.Text {
 			places[j] = -1
@@ -153,7 +153,7 @@ func (k *Knowledge) member(p *Summary, features int) weight.Part {
 	return m
 }
 
-// farOff is where values that no member knows end, so that the sums stay finite.
+// maxScaled clips extreme scaled values, so that distances stay finite.
 const farOff = 1e6
 
 func (k *Knowledge) scale(column int, x float64) float64 {
@@ -164,7 +164,7 @@ func (k *Knowledge) scale(column int, x float64) float64 {
 	return min(max((x-c.Min)/(c.Max-c.Min), -farOff), farOff)
 }
 
-// cell reads one value of a question.
+// cell encodes one value of a question: a number is min-max scaled, and a category is one-hot encoded.
 func (k *Knowledge) cell(column int, v ml.Value) weight.Cell {
 	switch c := &k.columns[column]; {
 	case v.IsUnknown():
@@ -180,7 +180,7 @@ func (k *Knowledge) cell(column int, v ml.Value) weight.Cell {
 	}
 }
 
-// sources returns where a question has the values for each column of the team.
+// sources returns, for each of the team's columns, the indexes of the question's columns that can supply it.
 func (k *Knowledge) sources(asked question.Names) [][]int {
 	sources := make([][]int, len(k.columns))
 	for c, name := range k.names.List {
@@ -189,7 +189,7 @@ func (k *Knowledge) sources(asked question.Names) [][]int {
 	return sources
 }
 
-// Places returns where each row lies among those of the members. groups is as in weigh.Space.
+// Locate returns each row's similarity to the members' data. groups is usually nil: see weight.Space.Locate.
 func (k *Knowledge) Places(asked question.Rows, groups []int) []weight.Place {
 	sources := k.own
 	if sources == nil || !slices.Equal(asked.List, k.of[0].Names.List) {

@@ -8,9 +8,9 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// For returns rows with the columns of a member, which has this place among those of k. Somebody who has only seen
-// plums abstains if a fruit weighs 900 grams: that looks like a mistake. But if a teammate knows melons, it is none.
-// So values that only others know are moved to the end of what the member knows. What nobody knows stays.
+// RowsFor returns the rows in the columns of the member with the given index. It clips a value to the member's range if a
+// teammate's range reaches it: a model of plums would reject 900 grams as a typo, although a teammate knows melons. A value
+// outside all members' ranges is unchanged.
 func (k *Knowledge) For(member int, asked question.Rows) []ml.Row {
 	p := k.of[member]
 	out, copied := k.Read(p.Card, p.Names, asked), false
@@ -37,11 +37,10 @@ func (k *Knowledge) For(member int, asked question.Rows) []ml.Row {
 	return out
 }
 
-// A border is a column in which most rows of some teammate lie beyond all rows of the first member: one has sold
-// small houses, and the other large ones.
+// A border is a column in which a teammate's median lies outside this node's range, such as house size. Dates don't count.
 type border struct {
-	*ml.Column         // of the first member
-	side       float64 // 1: they lie above; -1: below
+	*ml.Column         // this node's column
+	side       float64 // 1 if the teammate's values are higher, -1 if they are lower
 }
 
 func (k *Knowledge) findBorders() (borders []border) {
@@ -49,7 +48,7 @@ func (k *Knowledge) findBorders() (borders []border) {
 		c := &k.of[0].Columns[j]
 		for _, b := range []border{{c, 1}, {c, -1}} {
 			elsewhere := func(other *ml.Column) bool { return other.Max > other.Min && b.beyond(other.Typical) > 0 }
-			if c.Max > c.Min && c.Date == "" && slices.ContainsFunc(k.namesakes[k.of[0].Names.Key(c.Name)], elsewhere) { // dates go on
+			if c.Max > c.Min && c.Date == "" && slices.ContainsFunc(k.namesakes[k.of[0].Names.Key(c.Name)], elsewhere) {
 				borders = append(borders, b)
 			}
 		}
@@ -57,13 +56,12 @@ func (k *Knowledge) findBorders() (borders []border) {
 	return borders
 }
 
-// beyond says how far x is on the other side, as a part of the own range.
+// beyond returns how far x lies past the border, as a fraction of this node's range.
 func (b border) beyond(x float64) float64 {
 	return min(b.side*(x-b.Max), b.side*(x-b.Min)) / (b.Max - b.Min)
 }
 
-// Within says how far a row is on the first member's side of all borders, from 0 to 1. New rows of its own may lie
-// a little beyond.
+// Within returns 1 for a row on this node's side of all borders or slightly past one, falling to 0 for a row far past one.
 func (k *Knowledge) Within(asked question.Rows, row int) float64 {
 	within := 1.0
 	for _, b := range k.borders {

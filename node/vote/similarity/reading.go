@@ -7,7 +7,7 @@ import (
 	"caucus/node/question"
 )
 
-// namesakes has each column as each member has it, by its key. What one of them says about a cell helps the others.
+// columnsByKey maps a column's key to every member's version of it, so that one member's unit or range can help the others.
 type namesakes map[string][]*ml.Column
 
 func namesakesOf(members []*Summary) namesakes {
@@ -21,8 +21,8 @@ func namesakesOf(members []*Summary) namesakes {
 	return all
 }
 
-// Read returns rows with the columns of a member, which need not be one of k. It reads a unit that only its teammates
-// name. One cell of a row that nobody can read is unknown, so that the row still gets an answer.
+// Read returns the rows in the columns of card, which need not be in the index. It also parses units that only teammates
+// know. In each row, the first cell that no member can parse becomes unknown, so that the row still gets an answer.
 func (k *Knowledge) Read(card ml.Card, names question.Names, asked question.Rows) []ml.Row {
 	if !hasTextForNumber(card, names, asked) {
 		return asked.For(card, names)

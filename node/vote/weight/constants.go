@@ -1,83 +1,86 @@
 package weight
 
-// Each constant of the weighing, with what was measured. docs/figures.md describes the benchmarks:
+// The tuned constants of the weighing. Their comments quote these benchmarks, which docs/figures.md describes:
 //
-//	joint    five members share out a table, and ask about anybody's rows; right answers in %
-//	numbers  the same with a number to predict; R²
-//	owners   48 owners ask about their own rows; squared error, where 1 is the own model alone
-//	alike    the same rows dealt out by chance; 1 is the answer for anyone
+//	joint    five members split a table, and predict rows from any of them; accuracy in %
+//	numbers  like joint, for regression; R²
+//	owners   48 owners predict their own rows; squared error relative to the owner's model alone
+//	alike    like owners, with the rows split at random; error relative to the answer without self weight
 const (
-	// The nearest groups, at least so many of them with so many rows, tell how far "near" reaches. In a small team, it
-	// is a fifth of all groups. bySize of a weight goes by the number of all rows, and the rest by the near ones.
-	// With these three, joint has 86.0. A majority has 76.1.
+	// A row's neighbourhood covers at least the nearest nearGroups groups (in a small team, a fifth of all groups) and
+	// nearRows rows. The share bySize of a member's similarity comes from its table size, and the rest from its rows in
+	// that neighbourhood. With these values the joint benchmark scores 86.0; majority voting scores 76.1.
 	nearGroups = 10
 	nearRows   = 40
 	bySize     = 1.0 / 6
 
-	// Which part of a vote leaves room for labels that its member has never seen. If one of two members has
-	// no survivor of the Titanic, 53 % of the survivors are found, and 47 % without it. Joint stays the same.
+	// unseenLabelShare is the share of a vote that defers to the team on labels that the voter was not trained on. If one
+	// of two members has no Titanic survivor, it raises their recall from 47% to 53%. The joint benchmark is unchanged.
 	openMind = 0.7
 
-	// Which part of the weight does not count on each side of a joint number. Numbers, with rows from small to large,
-	// and with one member in pounds: 0.69 and 0.69. The median has 0.68 and 0.68, and the mean 0.67 and -0.03.
+	// trimShare is the weight cut from each end for the trimmed mean in regression. The numbers benchmark, split by size
+	// and with one member in pounds, scores 0.69 and 0.69. The median scores 0.68 and 0.68, the mean 0.67 and -0.03.
 	outside = 0.4
 
-	// UsualPower sharpens the team's answer, since a mean of independent members is less sure than it could be. Owners
-	// with 30 rows have 0.949, and 0.953 with 1.25. It fades with the Skew of the labels. Fifteen public tables, each dealt
-	// out to three members, then have a log loss of 0.317. They have 0.324 if it does not fade, and 0.324 without it.
+	// DefaultPower sharpens the team's probabilities, since a mean of independent models is underconfident. The owners
+	// benchmark with 30 rows scores 0.949 (0.953 with 1.25). The power fades as Skew grows. On fifteen public tables, each
+	// split among three members, the log loss is 0.317; it is 0.324 both without fading and without sharpening.
 	UsualPower = 1.5
 
-	// Priors, for when there are few labelled rows. Each member begins with imagined rows in which it earned what it
-	// promised. caution is how strongly the rows must speak for another power. No single row is less likely than
-	// leastProbability. With these, 20 to 200 labelled rows cost joint nothing (86.0), and take numbers from 0.52 to 0.72.
+	// Priors for few labelled rows. Each member starts with trustPriorRows pseudo-rows of trust 1. powerPenalty pulls the
+	// fitted power towards DefaultPower, and minProbability clips each row's likelihood. With these, 20 to 200 labelled
+	// rows leave the joint benchmark at 86.0, and raise the numbers benchmark from 0.52 to 0.72.
 	imagined         = 3
 	caution          = 10
 	leastProbability = 0.001
 
-	// Stacking trusts the weights of the mixture as much as so many rows. In 700 simulated teams of three on 20 public
-	// tables, the worst then has 1.05 times the error of plain stacking. It has 1.06 with 0, and the mixture alone 1.12.
-	// A small part stays with the mixture, and nobody gets 0: that decides while the best member is away.
+	// In stacking, the weights from FitTrust are a prior worth stackPriorRows rows. The worst of 700 simulated teams of
+	// three on 20 public tables has 1.05 times the error of plain stacking (1.06 with 0; 1.12 with FitTrust alone). The
+	// other two constants keep a little of the prior and rule out a weight of 0, for when the best member is offline.
 	stackPriorRows = 10
 	stackKept      = 0.02
 	stackLeast     = 0.001
 
-	// The prior of the own part: the chance that it is 0, and which part of the rest lies on 1.
+	// The prior of the self weight: the probability that it is 0, and the share of the remaining probability that is on 1.
 	priorNone = 0.5
 	priorAll  = 0.4
 
-	// The chance of 0 if the own rows lie no nearer to the own groups than by so many standard errors. Without it, alike
-	// with 30 rows has 1.018 and three owners over 1.1. With it, 1.006 and one.
+	// priorZeroIfAlike replaces priorZero unless this node's rows are nearer to its own groups by alikeUpTo standard
+	// errors. It lowers the error in the alike benchmark (30 rows) from 1.018 to 1.006, and the owners above 1.1 from three
+	// to one.
 	priorNoneIfAlike = 0.9
 	alikeUpTo        = 1.5
 
-	// The own part fades where this node has less than so much of its usual share of the near rows. Joint with unequal
-	// labels has 81.8, and 81.5 without it. With 0.2, one owner has 1.69.
+	// The self weight fades where this node's Location.Density is below minOwnDensity. That raises the joint benchmark with
+	// unequal labels from 81.5 to 81.8. A value of 0.2 raises one owner's error to 1.69.
 	unlike = 0.03
 
-	// It also fades from BorderNear to BorderFar of the own range beyond the own rows, if most rows of a teammate lie
-	// there. Numbers from small to large have 0.71, and 0.45 without it. It costs one owner with 30 rows 1.5 for 1.1.
+	// The self weight fades from BorderNear to BorderFar range widths outside this node's range, if a teammate's rows lie
+	// there. That raises the numbers benchmark (split by size) from 0.45 to 0.71, but one 30-row owner's error from 1.1 to
+	// 1.5.
 	BorderNear, BorderFar = 0.1, 0.4
 
-	// And it fades while labels that this node has never seen get from so much to so much of the team's answer. Joint with
-	// two labels each has 84.6, and 72.0 without it.
+	// The self weight fades as the team's probability for labels that this node never saw grows from the first value to the
+	// second. That raises the joint benchmark with two labels for each member from 72.0 to 84.6.
 	unseenLittle, unseenMuch = 0.25, 0.5
 
-	// After an exam on means, the team moves the number for an own row at most so many times as far as the own model is
-	// off in 9 of 10 cases. In six splits, the worst owner with 300 rows has 1.07. It has 1.29 with 3, and 1.72 without
-	// a limit. Alike stays the same.
+	// After an exam on group means, the team may move this node's prediction by at most maxShift times its margin of error.
+	// In six splits, the worst owner with 300 rows has an error of 1.07 (1.29 with 3; 1.72 without a limit). The alike
+	// benchmark is unchanged.
 	reach = 1.5
 
-	// LeastRows are needed for a figure, a verdict, and an own part for labels. With half as many, joint with unequal
-	// labels loses 0.6. Half as many still show that numbers are far off, or that labels are mixed up.
+	// MinRows exam rows are needed for a score, a verdict and, in classification, a self weight. With half as many, the
+	// joint benchmark with unequal labels loses 0.6. Half as many do suffice to detect far-off numbers or swapped labels.
 	LeastRows = 20
 
-	// So many standard errors make a verdict 95 % certain. Of 288 alike owners, 1 then hears that the team is worse.
+	// significantZ is the z-score for 95% confidence. In the alike benchmark, 1 of 288 owners is told that the team is
+	// worse.
 	certain = 2
 )
 
-// These are not tuned: they say what a word means.
+// These constants are definitions, and were not tuned.
 const (
 	Hardly    = 1e-6 // the weight of a vote that only decides if nobody else votes
-	MuchTrust = 1.1  // from here on, a reply says that labelled rows have made a member count more
-	matters   = 0.2  // an interval has each vote in it that is so much of the answer
+	MuchTrust = 1.1  // from this trust on, a reply says that labelled rows made a member count more
+	matters   = 0.2  // a prediction interval covers every vote with at least this share of the answer
 )

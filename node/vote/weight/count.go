@@ -1,3 +1,19 @@
+// Package weight weighs each vote, and combines the votes into one answer. It uses no network and no clock.
+//
+//	weight   = similarity x credit² x coverage x trust                        [Weigh]
+//	ensemble = sharpened weighted mean of probabilities, or a trimmed mean    [Formula.Ensemble]
+//	answer   = self weight x this node's vote + (1 - self weight) x ensemble  [Formula.Personalize]
+//
+// The factors of a member's weight are:
+//
+//	similarity  5/6 its share of the training rows near this row, 1/6 its share of all rows (only that without groups): [Space]
+//	credit      the score of its lent model on the teammates' nearby rows; equal for all if nobody lends
+//	coverage    the share of its model's feature importance that the row has values for: [Importance]
+//	trust       fitted on labelled rows and on a shared table: [Exam.FitTrust], [Exam.Stack]. It is Negligible
+//	            with leakage, with swapped labels and, except in the answer for anyone, with other label codes
+//
+// An [Exam] also fits the self weight and the prediction interval. Teammates with credible held-out votes on this node's
+// table share the self weight. constants.go has the tuned constants, and package similarity builds the Space from cards.
 package weight
 
 import (
@@ -7,14 +23,14 @@ import (
 
 // Factors say how much one member counts for one row.
 type Factors struct {
-	Knows   float64 // rows like this one, credit included: see Place
+	Knows   float64 // how much the row resembles the member's data, times its credit: Location.Weights
 	Trust   float64
-	IfBlind float64 // the most trust for a blind vote, about which held-out votes prove nothing; 0: no limit
-	Mine    float64 // as in vote.Ballot, and so is Coded
+	IfBlind float64 // caps Trust if the question lacks columns that the model relies on; 0 means no cap
+	Mine    float64 // this field and the next are copied to the vote.Ballot
 	Coded   bool
 }
 
-// Weigh gives a vote its weight by one of the methods of package api. Questions and exams both weigh here.
+// Weigh returns b with its Weight set for a counting method, such as api.Auto. Both questions and exams use it.
 func Weigh(method string, b vote.Ballot, f Factors) vote.Ballot {
 	b.Weight, b.Mine, b.Coded = 1, f.Mine, f.Coded
 	if b.Blind > 0 && f.IfBlind > 0 {
@@ -29,16 +45,16 @@ func Weigh(method string, b vote.Ballot, f Factors) vote.Ballot {
 	return b
 }
 
-// A Counting makes one answer of weighed ballots.
+// A Combiner combines weighted ballots into one answer, by the method that the caller chose.
 type Counting struct {
 	Formula
-	Method, For string // see package api
+	Method, For string // the counting method, such as api.Auto, and whose row it is, such as api.ForMe
 }
 
-// IsPersonal reports whether the answer may be another one than that for anyone.
+// IsPersonal reports whether this node's self weight applies to the answer.
 func (c Counting) IsPersonal() bool { return c.Method == api.Auto && c.For != api.ForAnyone }
 
-// Anyone returns the answer without an own part.
+// Anyone returns the answer for a row from any source: this node's vote gets no self weight.
 func (c Counting) Anyone(ballots []vote.Ballot) vote.Result {
 	switch {
 	case c.Labels == 0 || c.Method == api.Auto:
@@ -53,7 +69,7 @@ func (c Counting) Anyone(ballots []vote.Ballot) vote.Result {
 	return result
 }
 
-// Personal returns the answer for the node that is asked. anyone is what Anyone makes of the same ballots.
+// Personal adds this node's self weight, if it applies. anyone must be the result of Anyone for the same ballots.
 func (c Counting) Personal(ballots []vote.Ballot, anyone vote.Result) vote.Result {
 	if !c.IsPersonal() {
 		return anyone
@@ -62,7 +78,8 @@ func (c Counting) Personal(ballots []vote.Ballot, anyone vote.Result) vote.Resul
 	return c.Answer(ballots, anyone)
 }
 
-// Count returns the answer for the votes of all voters on a row, the own one first. Some may abstain.
+// Count returns the answer for one row. votes has one ballot for each voter, this node's first, and may include
+// abstentions.
 func (c Counting) Count(votes []vote.Ballot) vote.Result {
 	ballots := vote.Cast(votes)
 	if c.For == api.ForMe && votes[0].Abstain == "" {

@@ -3,11 +3,11 @@ package weight
 import "math"
 
 const (
-	farthest = 20  // what is further counts nothing, and takes time
-	steps    = 100 // of the table, from one whole number to the next
+	farthest = 20  // exp(-x) is treated as 0 from here on, which saves time
+	steps    = 100 // table entries for each unit of x
 )
 
-// powers has exp(-x) for x = 0, 0.01, 0.02 and so on: a file has many rows, and math.Exp takes long.
+// expTable holds exp(-x) for x = 0, 0.01, 0.02 and so on, because math.Exp is too slow for large files.
 var powers = func() (powers [farthest*steps + 2]float64) {
 	for i := range powers {
 		powers[i] = math.Exp(-float64(i) / steps)
@@ -15,7 +15,7 @@ var powers = func() (powers [farthest*steps + 2]float64) {
 	return powers
 }()
 
-// decay returns exp(-x), right to 5 digits.
+// decay returns exp(-x) to 5 digits, by interpolating in expTable.
 func decay(x float64) float64 {
 	i := int(x * steps)
 	return powers[i] + (x*steps-float64(i))*(powers[i+1]-powers[i])

@@ -7,23 +7,23 @@ import (
 	"caucus/node/vote"
 )
 
-// An Exam is rows with known answers, and what each voter says about them. The first voter is the node itself.
+// An Exam is a validation set: rows with known answers, and every voter's ballot on them. The first voter is this node.
 type Exam []Row
 
 // A Row is one row of an exam.
 type Row struct {
-	Label  int           // the right answer, or -1 if that is a number
-	Number float64       // the right number
-	Votes  []vote.Ballot // of each voter, with its weight; who has no vote that counts abstains
-	Near   []float64     // as in Place
-	Index  int           // among the labelled rows, or in the own table
-	Case   int           // the same for copies, and for the rows of one person; 0 if no other row belongs to it
-	Group  int           // of an own row: the group that it belongs to
-	Blur   float64       // if all got the mean of that group: how far this has moved the own number
+	Label  int           // index of the true label, or -1 in regression
+	Number float64       // the true value in regression
+	Votes  []vote.Ballot // each voter's weighted ballot; an abstention if it has no valid vote
+	Near   []float64     // each voter's Location.Density at this row
+	Index  int           // position among the labelled rows, or in this node's table
+	Case   int           // shared by duplicates and by the rows of one person; 0 for an independent row
+	Group  int           // for a row of this node's table, the index of its group
+	Blur   float64       // how far this node's prediction moved if the group's mean replaced the row
 }
 
-// Ballots returns the votes that count. The caller must not change them: mostly they are no copy, since that would be
-// half of the memory that an exam takes.
+// Ballots returns the votes without abstentions. The caller must not modify them: they are usually not copied, since copies
+// would be half of an exam's memory.
 func (r Row) Ballots() []vote.Ballot {
 	for i := range r.Votes {
 		if r.Votes[i].Abstain != "" {
@@ -33,8 +33,8 @@ func (r Row) Ballots() []vote.Ballot {
 	return r.Votes
 }
 
-// right says for each row how right each voter is, from 0 to 1, or NaN if it abstains. That is its probability of the
-// right label. A number is half right if it is as far off as the middle one of all.
+// likelihoods scores each voter on each row from 0 to 1, or NaN if it abstains. The score is its probability for the true
+// label. In regression it decays exponentially with the error, and is 0.5 at the median error of all votes.
 func (e Exam) right() [][]float64 {
 	usual := e.usualError()
 	right := make([][]float64, len(e))
@@ -64,9 +64,9 @@ func (e Exam) usualError() float64 {
 	return max(errors[len(errors)/2], tiny)
 }
 
-// Trust finds how much more or less each voter earned than it promised; 1 is the mean. In each row, the credit for
-// the right answer is divided among those who were right, and who has more weight promises a larger part. These are
-// the weights of a mixture, found by expectation-maximisation.
+// FitTrust returns a multiplier for each voter's weight, with mean 1. These are mixture weights, fitted by
+// expectation-maximisation: a voter's share of the likelihood of the true answers (earned), divided by its share of the
+// weight (promised).
 func (e Exam) Trust(voters int) []float64 {
 	const steps = 200
 	trust, right := slices.Repeat([]float64{1}, voters), e.right()
@@ -90,7 +90,8 @@ func (e Exam) Trust(voters int) []float64 {
 	return trust
 }
 
-// earn adds what each voter earns and promises with one row.
+// accumulate is the E-step for one row: it adds each voter's share of the likelihood to earned, and of the weight to
+// promised.
 func (r Row) earn(trust, right, earned, promised []float64) {
 	credit, weight := 0.0, 0.0
 	for j, x := range right {
@@ -107,8 +108,8 @@ func (r Row) earn(trust, right, earned, promised []float64) {
 	}
 }
 
-// Credit returns how right each voter is in each group of the own rows, or nil for who never votes. The mean of all
-// rows counts as one more row in each group.
+// Credit returns each voter's mean likelihood in each group of this node's rows, or nil for a voter that never votes. For
+// smoothing, the voter's overall mean counts as one more row in each group.
 func (e Exam) Credit(voters, groups int) [][]float64 {
 	credit, right := make([][]float64, voters), e.right()
 	for j := range credit {
@@ -137,7 +138,8 @@ func (e Exam) Answers(f Formula) []vote.Result {
 	return answers
 }
 
-// Power finds how to sharpen the team's answers, so that they are right in 80 % of the rows for which they say 80 %.
+// FitPower calibrates the team's probabilities, like temperature scaling: it returns the power with the least penalised log
+// loss.
 func (e Exam) Power(labels int, skew float64) float64 {
 	answers := e.Answers(Formula{Labels: labels, Power: UsualPower, Skew: skew})
 	best, least := UsualPower, math.Inf(1)

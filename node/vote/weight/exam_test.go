@@ -14,7 +14,7 @@ import (
 // TestTrust compares with what a program in Python computed.
 func TestTrust(t *testing.T) {
 	var cases []struct {
-		P    [][][]float64 // of each member, row and label
+		P    [][][]float64 // indexed by member, row and label
 		Y    []int
 		W    [][]float64 // how much each member knows about each row
 		Want []float64

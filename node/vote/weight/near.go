@@ -9,59 +9,57 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// A Part is what is known about the rows of one member.
+// MemberData summarises the training rows of one member.
 type Part struct {
-	Has    []bool  // which of the team's columns it has
-	Groups []Group // none: it counts by its rows
-	Rows   float64 // 0 if that is not known; without groups, it then counts like the mean of the others
-	Digest string  // the same for members with the same table; may be empty
+	Has    []bool  // which of the team's columns the member has
+	Groups []Group // if empty, the member is weighted by Rows alone
+	Rows   float64 // table size, or 0 if unknown; without Groups and Rows, it gets the others' mean weight
+	Digest string  // hash of the training table; may be empty
 }
 
-// A Group is some similar rows.
+// A Group is a cluster of similar training rows.
 type Group struct {
 	Rows  float64
-	Means []float64 // of each feature of the team
-	Right []float64 // how right the model of each member is near here, from 0 to 1; -1: not measured. It may be nil
+	Means []float64 // the centroid, in the team's features
+	Right []float64 // each member's credit on this group, from 0 to 1, or -1 if not measured; may be nil
 }
 
-// A Cell is one value of a question. A number is the only feature of its column, from 0 to 1. A word is
-// one feature of several, and is 1.
+// A Cell is one encoded value of a question. A number is one feature, scaled from 0 to 1. A category is one-hot encoded.
 type Cell struct {
 	Known   bool
-	Feature int // -1: a word that no group has
+	Feature int // index of the feature that has the value X; -1 for a category that no group has
 	X       float64
 }
 
-// A Place is where a row lies among the rows of the members.
+// A Location describes how close a row is to each member's training data.
 type Place struct {
-	Knows   []float64 // how much each member knows about the row; they add up to 1
-	Weights []float64 // that, times the square of how right its model is near the row; they add up to 1
-	Near    []float64 // each member's share of the rows near it, over its share of all rows; 1 if it has no groups
-	Like    float64   // how much the row is like those of the first member, from 0 to 1
+	Knows   []float64 // each member's share of the nearby rows, blended with its table size; they add up to 1
+	Weights []float64 // Similarity times the member's squared credit near the row; they add up to 1
+	Near    []float64 // each member's share of the nearby rows divided by its share of all rows; 1 without groups
+	Like    float64   // how much the row resembles this node's data, from 0 to 1
 }
 
-// A Space is the groups of all members, ready for questions. All of its lists have a place for each group, those of
-// the first member first.
+// A Space holds the groups of all members for kernel density estimates. Groups are numbered by member, this node's first.
 //
-// The groups that are about as near to a row as the nearest one count fully, those further away less and less. How
-// far "near" reaches depends on the row: where rows are rare, it is further.
+// A group's weight for a row decays with its distance beyond the nearest group. The bandwidth adapts to the row: it is
+// wider where training rows are sparse.
 type Space struct {
 	members []Part
-	first   []int            // group of each member, and the end
-	rows    []float64        // in each group
-	means   [][]float64      // of each feature
-	squares [][]float64      // of each column: the sum of the squares of its means
-	sums    []float64        // of the squares of all columns
+	first   []int            // index of each member's first group, followed by the number of groups
+	rows    []float64        // size of each group
+	means   [][]float64      // centroids, by feature and then by group
+	squares [][]float64      // sum of a column's squared means, by column and then by group
+	sums    []float64        // squared norm of each group's centroid
 	total   float64          // rows in all groups
-	share   []float64        // of each member: its part of all rows
-	tables  map[string][]int // the members with each digest, if there are several
-	radius  int              // how many groups tell how far "near" reaches
-	credit  bool             // some group knows how right the models are
-	lacks   bool             // the first member has groups, but not all columns
+	share   []float64        // each member's share of all rows
+	tables  map[string][]int // members by table hash; only tables that several members have
+	radius  int              // number of nearest groups that set the bandwidth
+	credit  bool             // some group has Scores
+	lacks   bool             // this node has groups, but lacks some of the team's columns
 }
 
-// NewSpace makes a space. starts says for each column which feature is its first one. In a column that a member lacks, its
-// groups are as far from a question as those of the others are on average.
+// NewSpace builds a Space. starts has the index of each column's first feature. In a column that a member lacks, its groups
+// get the average distance of the other members' groups.
 func NewSpace(starts []int, members []Part) *Space {
 	s := &Space{members: members, share: make([]float64, len(members)), tables: map[string][]int{}}
 	features := 0
@@ -107,7 +105,7 @@ func NewSpace(starts []int, members []Part) *Space {
 	return s
 }
 
-// column returns a value of each group. Who lacks the column gets the mean of the others.
+// column returns value(g) for each group. Groups of a member that lacks column c get the mean of the other groups.
 func (s *Space) column(c int, value func(Group) float64) []float64 {
 	values, sum, rows := make([]float64, len(s.rows)), 0.0, 0.0
 	for j, m := range s.members {
@@ -129,10 +127,10 @@ func (s *Space) column(c int, value func(Group) float64) []float64 {
 	return values
 }
 
-// Places returns the place of each row. For rows that the first member has learnt from, groups has the group of each,
-// or -1: then the place is the one that the row would have if it were new. Else groups is nil.
+// Locate returns the Location of each row. groups is nil for new rows. For this node's training rows it has each row's
+// group, or -1, and the row is left out of that group's mean (leave-one-out).
 func (s *Space) Places(rows [][]Cell, groups []int) []Place {
-	const atOnce = 1000 // rows
+	const atOnce = 1000 // rows for each goroutine
 	places := make([]Place, len(rows))
 	part := func(start int) {
 		distances := make([]float64, len(s.rows))
@@ -157,9 +155,9 @@ func (s *Space) Places(rows [][]Cell, groups []int) []Place {
 	return places
 }
 
-// leaveOut takes a row out of the mean of its group of n rows, which moves the mean n/(n-1) times as far away.
+// leaveOut corrects the distance to a group of n rows as if the row were not in it: the mean is n/(n-1) times as far away.
 func (s *Space) leaveOut(distances []float64, row []Cell, group int) {
-	squares := 0.0 // what distances leaves out
+	squares := 0.0 // the x² term that Space.distances omits
 	for _, cell := range row {
 		if cell.Known {
 			squares += cell.X * cell.X
@@ -169,8 +167,7 @@ func (s *Space) leaveOut(distances []float64, row []Cell, group int) {
 	distances[group] = (distances[group]+squares)*further*further - squares
 }
 
-// ownCells returns a row without the columns that the first member lacks: they cannot make it unlike its rows. It is
-// nil if the row has none.
+// ownCells returns row without the columns that this node lacks, which must not lower OwnRowScore, or nil if it has none.
 func (s *Space) ownCells(row []Cell) (own []Cell) {
 	for c, cell := range row {
 		if s.lacks && cell.Known && !s.members[0].Has[c] {
@@ -199,7 +196,7 @@ func (s *Space) distances(out []float64, row []Cell) {
 	}
 }
 
-// shares reports whether a member has a column that the row has, too.
+// sharesColumn reports whether a member has groups, and a column for which the row has a value.
 func (s *Space) shares(member int, row []Cell) bool {
 	m := &s.members[member]
 	for c, cell := range row {
@@ -210,7 +207,7 @@ func (s *Space) shares(member int, row []Cell) bool {
 	return false
 }
 
-// place turns the distances of all groups into a place.
+// location computes a row's Location from its distances to all groups. It overwrites distances.
 func (s *Space) place(distances []float64, row []Cell) Place {
 	n := len(s.members)
 	lists := make([]float64, 2*n)
@@ -250,7 +247,8 @@ func (s *Space) place(distances []float64, row []Cell) Place {
 	return p
 }
 
-// evenOut lets members with the same rows know the same. Their groups differ with the order of their rows.
+// evenOut gives members with the same table the same similarity. Their groups can differ, as clustering depends on row
+// order.
 func (s *Space) evenOut(knows []float64) {
 	for _, members := range s.tables {
 		mean := 0.0
@@ -263,7 +261,7 @@ func (s *Space) evenOut(knows []float64) {
 	}
 }
 
-// countNear turns the distance of each group into how many of its rows count as near, in the same list.
+// countNear replaces each group's distance, in place, by its number of rows times its kernel weight.
 func (s *Space) countNear(distances []float64) []float64 {
 	least, radius := s.near(distances)
 	for i, d := range distances {
@@ -275,7 +273,7 @@ func (s *Space) countNear(distances []float64) []float64 {
 	return distances
 }
 
-// right returns how right the model of each member is on the near rows.
+// localCredit returns each member's mean score over the groups, weighted by near, the result of countNear.
 func (s *Space) right(near []float64) []float64 {
 	right, measured := make([]float64, len(s.members)), make([]float64, len(s.members))
 	for j, m := range s.members {
@@ -293,8 +291,7 @@ func (s *Space) right(near []float64) []float64 {
 	return right
 }
 
-// fillWithMean puts the mean of the other values in the place of each NaN, or 1 if there are none. So a member of
-// which something is not known counts like the others.
+// fillWithMean replaces each NaN by the mean of the other values, or by 1 if all are NaN.
 func fillWithMean(values []float64) {
 	mean, known := 1.0, 0.0
 	for _, x := range values {
@@ -310,10 +307,10 @@ func fillWithMean(values []float64) {
 	}
 }
 
-// near returns the least distance, and how much further "near" reaches.
+// bandwidth returns the distance to the nearest group, and how far beyond it the row's neighbourhood extends.
 func (s *Space) near(distances []float64) (least, radius float64) {
 	type group struct{ distance, rows float64 }
-	var nearest [nearGroups]group // sorted; groups have 5 rows or more, so that these are enough
+	var nearest [nearGroups]group // sorted by distance; groups have at least 5 rows, so these cover nearRows
 	n, limit := 0, math.Inf(1)
 	for i, d := range distances {
 		if !(d < limit) {

@@ -184,7 +184,7 @@ func TestAHundredthOfTheRowsHasLittleWeight(t *testing.T) {
 			team = append(team, member(100*few/others))
 		}
 		if random.IntN(3) == 0 {
-			team[1].Groups = nil // it tells none
+			team[1].Groups = nil // this member publishes no groups
 		}
 		rows := make([][]weight.Cell, 50)
 		for k := range rows {

@@ -8,15 +8,15 @@ import (
 	"caucus/ml"
 )
 
-// Needs says how much a model needs each of its columns.
+// Importance holds a model's feature importances, to judge its votes on rows with missing or extreme values.
 type Needs struct {
 	columns []ml.Column
-	shares  []float64 // they add up to 1
-	width   float64   // of the numbers that it has learnt to predict
-	losses  []float64 // as in ml.Reliance, for each column
+	shares  []float64 // each column's importance; they add up to 1
+	width   float64   // width of the target's range in the training data
+	losses  []float64 // share of the model's gain over a constant answer that is lost without each column
 }
 
-// NeedsOf goes by how much each column tells about the answer. If the card does not say that, all count the same.
+// ImportanceOf rates each column by how well it predicts the target alone. If the card does not say, all are equal.
 func NeedsOf(card ml.Card) Needs {
 	n, total := Needs{columns: card.Columns}, 0.0
 	tells := func(c ml.Column) float64 { return float64(min(max(c.Tells, 1), 100)) }
@@ -28,7 +28,7 @@ func NeedsOf(card ml.Card) Needs {
 	}
 	n.losses = make([]float64, len(card.Columns))
 	for j, c := range card.Columns {
-		if !card.Facts.KnowsReliance() && c.Tells >= 20 && n.shares[j] > 0.5 { // nothing was measured, but no other column can do
+		if !card.Facts.KnowsReliance() && c.Tells >= 20 && n.shares[j] > 0.5 { // not measured, but this column dominates
 			n.losses[j] = n.shares[j]
 		} else if k := slices.Index(card.Facts.Relied(), c.Name); k >= 0 {
 			n.losses[j] = card.Facts.Relies[k].Loss
@@ -40,7 +40,7 @@ func NeedsOf(card ml.Card) Needs {
 	return n
 }
 
-// Unread returns which part of what the model needs is not in a row: unknown values, and words that it has never seen.
+// MissingShare returns the total importance of the columns in which row has a missing value or an unseen category.
 func (n Needs) Unread(row ml.Row) (part float64) {
 	for j, v := range row[:min(len(row), len(n.columns))] {
 		if _, isNumber := v.Number(); !isNumber && !canRead(&n.columns[j], v) {
@@ -50,11 +50,11 @@ func (n Needs) Unread(row ml.Row) (part float64) {
 	return min(part, 1-Hardly)
 }
 
-// blindFrom is which part of its lead over a fixed answer a model must lose, so that its answers are not clear.
+// minMissingLoss is the share of its gain over a constant answer that a model must lose for missing columns to count.
 const blindFrom = 0.3
 
-// Lacks names a few columns that no row has a known value for, the most needed first. If the model is blind without
-// them, it also returns which part of its lead it loses.
+// MissingColumns names a few columns that no row has a usable value for, the most important first. It also returns the
+// share of the model's gain over a constant answer that is lost without them, or 0 if that is below minMissingLoss.
 func (n Needs) Lacks(rows []ml.Row) (names []string, blind float64) {
 	var lacking []int
 	loss := 0.0
@@ -92,8 +92,8 @@ func canRead(c *ml.Column, v ml.Value) bool {
 	return slices.ContainsFunc(c.Values, func(known string) bool { return strings.EqualFold(known, word) })
 }
 
-// Beyond returns how much further off a number may be because a row lies outside all that the model has learnt from,
-// and the column that is most of the reason. It supposes that the answer goes on rising as it did. Dates always go on.
+// ExtraMargin estimates the added error for a row outside the training range, and returns the column that adds most. It
+// assumes that the target continues linearly. It ignores dates, since new rows always have later ones.
 func (n Needs) Beyond(row ml.Row) (off float64, column int) {
 	most := 0.0
 	for j := 0; j < min(len(row), len(n.columns)) && n.width > 0; j++ {

@@ -11,15 +11,15 @@ import (
 	"caucus/node/vote"
 )
 
-// pooled returns the ballots with one number for all in a pool: their weighted mean. They have the same table, so
-// none of them has another unit, and an exam has shown how far to trust each.
+// pooled gives all ballots with the same PoolID their weighted mean as their number. They need no trimming of outliers:
+// their members share a table and so a unit, and an exam has measured each of them.
 func pooled(ballots []vote.Ballot, weights []float64) []vote.Ballot {
 	if !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Pool != 0 }) {
 		return ballots
 	}
 	means, totals := map[int]float64{}, map[int]float64{}
 	for i, b := range ballots {
-		if totals[b.Pool] += weights[i]; weights[i] > 0 { // equal numbers must stay as they are: see middleFifth
+		if totals[b.Pool] += weights[i]; weights[i] > 0 { // a running mean keeps equal numbers exactly equal
 			means[b.Pool] += (b.Number - means[b.Pool]) * (weights[i] / totals[b.Pool])
 		}
 	}
@@ -32,8 +32,8 @@ func pooled(ballots []vote.Ballot, weights []float64) []vote.Ballot {
 	return ballots
 }
 
-// middleFifth returns which part of the middle fifth of all weight each ballot has. So it hardly matters how wrong a
-// single member is. Equal numbers share their part.
+// trimmedWeights returns each ballot's weight in a trimmed mean that keeps the middle fifth of the total weight, so that
+// one outlier hardly matters. Ballots with equal numbers are trimmed together.
 func middleFifth(ballots []vote.Ballot, weights []float64) []float64 {
 	order := make([]int, len(ballots))
 	for i := range order {
@@ -56,13 +56,13 @@ func middleFifth(ballots []vote.Ballot, weights []float64) []float64 {
 	return parts
 }
 
-// number returns the joint number, of which each ballot is a part. The interval and the agreement go by the weights.
-// mine says how far the row is an own one.
+// number returns the regression result: the mean of the ballots, weighted by parts. The margin and the agreement use the
+// untrimmed weights. ownRowScore, from 0 to 1, blends in the margin measured on this node's rows.
 func (f Formula) number(ballots []vote.Ballot, weights, parts []float64, mine float64) vote.Result {
 	first := ballots[floats.MaxIdx(parts)].Number
 	r, known := vote.Result{Number: first, Weights: parts}, 0.0
 	for i, b := range ballots {
-		r.Number += parts[i] * (b.Number - first) // so equal numbers stay as they are
+		r.Number += parts[i] * (b.Number - first) // sum offsets, so that equal votes give exactly that number
 		if b.Off > 0 && weights[i] > 0 {
 			known += weights[i]
 			r.Off += (b.Off - r.Off) * weights[i] / known
@@ -81,9 +81,8 @@ func (f Formula) number(ballots []vote.Ballot, weights, parts []float64, mine fl
 	return r
 }
 
-// agree says how far the members agree on the number: 1 if all say the same. At 0 they are, on average, twice
-// as far from it as the true number in 9 of 10 cases. If nobody knows that, a tenth of the width is far, or of the
-// number.
+// setAgreement sets r.Unanimous, r.Close and r.Agreement. Agreement falls from 1 for equal votes to 0 at a mean deviation
+// of twice the margin. An unknown margin is replaced by a tenth of the target's range, or of the number.
 func (f Formula) agree(r *vote.Result, ballots []vote.Ballot, weights []float64) {
 	apart, far := 0.0, cmp.Or(r.Off, f.Width/10, math.Abs(r.Number)/10, tiny)
 	low, high := r.Number, r.Number
@@ -92,11 +91,11 @@ func (f Formula) agree(r *vote.Result, ballots []vote.Ballot, weights []float64)
 		low, high = min(low, b.Number), max(high, b.Number)
 	}
 	r.Unanimous = max(high-r.Number, r.Number-low) <= far
-	r.Close = high-low <= far/2 // the usual error is about half of that in 9 of 10 cases
+	r.Close = high-low <= far/2 // the typical error is about half of the 90% margin
 	r.Agreement = max(0, 1-apart/(2*far))
 }
 
-// widen returns an interval that has each vote that matters in it, and is wider where they have no such rows.
+// widen returns r's margin, enlarged to cover every influential vote, plus the voters' extra margin for extrapolating.
 func widen(r vote.Result, ballots []vote.Ballot) float64 {
 	beyond := 0.0
 	for i, b := range ballots {
@@ -108,8 +107,8 @@ func widen(r vote.Result, ballots []vote.Ballot) float64 {
 	return r.Off + beyond
 }
 
-// A Spread says how far off a number is at most, in 9 of 10 own rows.
+// A Spread gives the 90% margin of error on this node's rows, as a function of the predicted number.
 type Spread = ml.Spread
 
-// NewSpread measures it from the errors of some numbers.
+// NewSpread fits a Spread to predictions and their errors.
 func NewSpread(numbers, errors []float64) Spread { return ml.NewSpread(numbers, errors) }

@@ -10,7 +10,7 @@ import (
 	"caucus/node/vote"
 )
 
-// misses returns by how much an answer misses the right one of a row: in each probability, or in the number.
+// residuals returns the truth minus a prediction: one value for each label's probability, or a single one in regression.
 func (r Row) misses(shares []float64, number float64) []float64 {
 	if r.Label < 0 {
 		return []float64{r.Number - number}
@@ -20,8 +20,8 @@ func (r Row) misses(shares []float64, number float64) []float64 {
 	return misses
 }
 
-// OwnPart says how far to go from the team's answers towards the own votes, from 0 to 1. Least squares give the best
-// part and its standard error. The result is the posterior mean, so that few rows leave the team's answer as it is.
+// FitSelfWeight returns how far to move the team's answers towards this node's votes, from 0 to 1. Least squares give an
+// estimate and its variance. The result is the posterior mean, so that a few rows hardly change the team's answer.
 func (e Exam) OwnPart(team []vote.Result) float64 {
 	misses, ways := make([][]float64, len(e)), make([][]float64, len(e))
 	gain, squares := 0.0, tiny
@@ -38,7 +38,7 @@ func (e Exam) OwnPart(team []vote.Result) float64 {
 		squares += floats.Dot(ways[k], ways[k])
 	}
 	best := gain / squares
-	byRow, overall := 0.0, 0.0 // two estimates of its variance: the first is too low if a few rows decide
+	byRow, overall := 0.0, 0.0 // robust and classical variance of best; the first is too low if a few rows dominate
 	for k, left := range misses {
 		floats.AddScaled(left, -min(max(best, 0), 1), ways[k])
 		byRow += math.Pow(floats.Dot(left, ways[k])/squares, 2)
@@ -47,8 +47,8 @@ func (e Exam) OwnPart(team []vote.Result) float64 {
 	return posteriorMean(best, max(byRow, overall, 1e-6), e.priorNone())
 }
 
-// priorNone returns the chance of no own part before the answers are seen. It is higher if the own rows lie among
-// those of the others, as if all were dealt out by chance.
+// priorZero returns the prior probability of a self weight of 0. It is higher if this node's rows look like the other
+// members' rows, as after a random split.
 func (e Exam) priorNone() float64 {
 	nearer := make([]float64, len(e))
 	for k, row := range e {
@@ -60,8 +60,8 @@ func (e Exam) priorNone() float64 {
 	return priorNone
 }
 
-// LiesElsewhere reports whether the rows of an exam are clearly less like the own groups than those of the own table.
-// Without that, joint with labelled rows and unequal labels loses 0.8.
+// IsShiftedFrom reports whether e's rows are significantly further from this node's groups than the rows of table, its
+// training data (covariate shift). Without this check, the joint benchmark with labelled rows and unequal labels loses 0.8.
 func (e Exam) LiesElsewhere(table Exam) bool {
 	usual, further := 0.0, make([]float64, len(e))
 	for _, row := range table {
@@ -73,23 +73,22 @@ func (e Exam) LiesElsewhere(table Exam) bool {
 	return StandardErrors(further) > certain
 }
 
-// posteriorMean returns the mean of all parts from 0 to 1, each by how likely it is after a measurement. none is the
-// prior of 0.
+// posteriorMean returns the posterior mean of the self weight, on a grid from 0 to 1, given a Gaussian measurement. none is
+// the prior probability of 0.
 func posteriorMean(measured, variance, none float64) float64 {
 	parts := floats.Span(make([]float64, 51), 0, 1)
 	chances := slices.Repeat([]float64{(1 - none) * (1 - priorAll) / float64(len(parts))}, len(parts))
 	chances[0] += none
 	chances[len(parts)-1] += (1 - none) * priorAll
-	nearest := min(max(measured, 0), 1) - measured // taken off, so that not all chances become 0
+	nearest := min(max(measured, 0), 1) - measured // shifts the exponent, so that not all terms underflow to 0
 	for i, part := range parts {
 		chances[i] *= math.Exp((nearest*nearest - (part-measured)*(part-measured)) / (2 * variance))
 	}
 	return stat.Mean(parts, chances)
 }
 
-// Compare returns 1 if the team's answers are better than the own votes beyond chance, -1 if they are worse, and
-// else 0. It goes by the paired differences of the squared errors. The rows of a case are no independent proof,
-// so their differences are added up.
+// Compare returns 1 if the team's answers are significantly better than this node's votes, -1 if they are worse, and
+// otherwise 0. It is a paired test of squared errors. Rows with the same Case are not independent, so they are summed.
 func (e Exam) Compare(team []vote.Result) int {
 	gains, placeOfCase := make([]float64, 0, len(e)), map[int]int{}
 	for k, row := range e {
@@ -114,7 +113,7 @@ func (e Exam) Compare(team []vote.Result) int {
 	return 0
 }
 
-// StandardErrors says by how many standard errors the mean of some values is above 0.
+// ZScore returns the mean of values divided by its standard error, or 0 for fewer than two values.
 func StandardErrors(values []float64) float64 {
 	if len(values) < 2 {
 		return 0
@@ -123,7 +122,7 @@ func StandardErrors(values []float64) float64 {
 	return mean / max(stat.StdErr(deviation, float64(len(values))), tiny)
 }
 
-// Own returns the own votes as answers.
+// OwnAnswers returns the answers of this node's model alone.
 func (e Exam) Own() []vote.Result {
 	own := make([]vote.Result, len(e))
 	for k, row := range e {
@@ -132,7 +131,7 @@ func (e Exam) Own() []vote.Result {
 	return own
 }
 
-// Mine returns the answer for each row if it is said to be an own one.
+// PersonalAnswers returns the answer for each row with the full self weight, as with --for me.
 func (e Exam) Mine(f Formula, team []vote.Result) []vote.Result {
 	f.ForMe = true
 	answers := make([]vote.Result, len(e))

@@ -6,11 +6,11 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// Stack shares out the trust of some voters anew, so that the weighted mean of their votes has the least squared error.
-// Their sum stays the same. That is stacking, with a ridge penalty towards the given trust. It takes the rows on which
-// all of these voters vote, and changes nothing if there are too few.
+// Stack redistributes trust among the given voters, in place, to minimise the squared error of their weighted mean. Their
+// total stays the same. This is stacking, with a ridge penalty towards the given trust. It uses the rows on which all of
+// them vote, and changes nothing if there are too few.
 //
-// Exam.Trust alone is slow to leave equal weights: on 150 rows, it has up to 1.22 times the error of stacking.
+// FitTrust alone stays too close to equal weights: on 150 rows, it has up to 1.22 times the error of stacking.
 func (e Exam) Stack(trust []float64, voters []int) {
 	products, rows := e.errorProducts(voters)
 	if rows < LeastRows || len(voters) < 2 {
@@ -28,7 +28,7 @@ func (e Exam) Stack(trust []float64, voters []int) {
 	}
 }
 
-// errorProducts returns the sums of the products of the errors of each two voters, and of how many rows they are.
+// errorProducts returns the Gram matrix of the voters' residuals, and the number of rows on which all of them voted.
 func (e Exam) errorProducts(voters []int) (products [][]float64, rows int) {
 	errors := make([][]float64, len(voters))
 	for _, row := range e {
@@ -68,7 +68,7 @@ func minimizeOnSimplex(products [][]float64, prior []float64, penalty float64) [
 		to := floats.MinIdx(gradient)
 		curvature := max(products[from][from]+products[to][to]-2*products[from][to], 0) + 2*penalty
 		step := min((gradient[from]-gradient[to])/curvature, shares[from])
-		if !(step > 0) { // also if an error was so large that its square is infinite
+		if !(step > 0) { // also true for NaN, after a squared error has overflowed
 			break
 		}
 		shares[from] -= step

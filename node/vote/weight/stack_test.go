@@ -14,7 +14,7 @@ func TestStack(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		rows   int
-		noise  []float64 // of each voter's numbers. The best weights go by 1 / noise²
+		noise  []float64 // noise in each voter's numbers; the best weights are proportional to 1 / noise²
 		voters []int
 		want   []float64
 	}{

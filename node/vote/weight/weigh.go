@@ -1,21 +1,3 @@
-// Package weight decides how much each vote counts. It knows no network and no clock.
-//
-//	weight = knows x credit² x could read x trust
-//	team   = the weighted mean of the probabilities, made surer by a power; of numbers, that of the middle fifth
-//	answer = part x own vote + (1 - part) x team
-//
-// If teammates have proven themselves on the same table, the own vote is the weighted mean of theirs and this node's.
-//
-// These are all factors of a weight:
-//
-//	knows       its share of the rows near this one, and for a sixth of all rows. Without groups, only of all: [Space]
-//	credit      how right its lent model is on the teammates' rows near this one; the same for all if none lends
-//	could read  which part of what its model needs is in the row: [Needs]
-//	trust       what it has earned on labelled rows and on a shared table: [Exam.Trust], [Exam.Stack]. It is Hardly
-//	            if it has a leak, if its labels are mixed up, and unless the answer is for anyone, if they are other codes
-//
-// An [Exam] also gives the own part and the interval. A [Formula] makes one answer of the votes. constants.go has each
-// constant, with what was measured. Package vote has the ballots, and package similarity makes a Space of the members' cards.
 package weight
 
 import (
@@ -28,21 +10,21 @@ import (
 	"caucus/node/vote"
 )
 
-// A Formula has what counting needs to know beyond the ballots.
+// A Formula holds the parameters for combining weighted ballots. Exams fit most of them.
 type Formula struct {
-	Labels int     // how many the team has; 0 if it predicts a number
-	Power  float64 // makes the answer of independent members surer, see Exam.Power; 0 leaves their mean as it is
-	Skew   float64 // of the labels: see [Skew]
-	Off    float64 // how far the team's numbers are off at most, in 9 of 10 cases; 0: as the ballots say
-	Width  float64 // from the least to the greatest number that the members have learnt from; 0 if nobody knows
+	Labels int     // number of the team's labels; 0 in regression
+	Power  float64 // exponent that sharpens the mean probabilities (see Exam.FitPower); 0 turns that off
+	Skew   float64 // class imbalance: see [Skew]
+	Off    float64 // the team's measured 90% margin of error; 0 means the mean margin of the ballots
+	Width  float64 // maximum minus minimum of the training targets; 0 if unknown
 
-	Part    float64 // the own part; see Exam.OwnPart
-	Spread  Spread  // of the numbers for own rows
-	Blurred bool    // both come from the means of groups
-	ForMe   bool    // the row is said to be an own one, so the own part does not fade for labels of others
+	Part    float64 // share of the answer reserved for this node's vote: see Exam.FitSelfWeight
+	Spread  Spread  // margin of error on this node's rows
+	Blurred bool    // SelfWeight and Spread were fitted on group means instead of real rows
+	ForMe   bool    // the caller says that the row is this node's, so unseen labels don't lower SelfWeight
 }
 
-// Team returns the answer for anyone's row.
+// Ensemble returns the team's answer without self weight: the sharpened mean probabilities, or the trimmed mean number.
 func (f Formula) Team(ballots []vote.Ballot) vote.Result {
 	weights, _ := vote.Weights(ballots)
 	switch {
@@ -56,7 +38,7 @@ func (f Formula) Team(ballots []vote.Ballot) vote.Result {
 	return r
 }
 
-// Answer returns the answer for the node that is asked. team is what Team makes of the same ballots.
+// Personalize blends this node's vote into team, which must be the result of Ensemble for the same ballots.
 func (f Formula) Answer(ballots []vote.Ballot, team vote.Result) vote.Result {
 	if slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Coded }) {
 		ballots = withoutCoded(ballots)
@@ -89,8 +71,9 @@ func (f Formula) Answer(ballots []vote.Ballot, team vote.Result) vote.Result {
 	return r
 }
 
-// leastPart returns the own part that keeps a number within reach of the own vote. Mostly it is 0. Means hide the
-// rare rows on which the team is very wrong. These often have large numbers, so the reach does not grow with them.
+// minSelfWeight returns the self weight, usually 0, that keeps the answer within maxShift margins of this node's vote.
+// Group means hide rare rows where the team is far off. Those often have large targets, so the limit does not grow with
+// them.
 func leastPart(own vote.Ballot, team vote.Result) float64 {
 	limit, apart := reach*(cmp.Or(own.Usual, own.Off)+own.Beyond), math.Abs(team.Number-own.Number)
 	if own.Off == 0 || apart <= limit {
@@ -109,8 +92,8 @@ func withoutCoded(ballots []vote.Ballot) []vote.Ballot {
 	return ballots
 }
 
-// ownSide returns how the own part is shared out: all of it goes to the own ballot, or by weight to those of its pool.
-// Else one poor teammate with other rows would also silence the good ones with the same rows.
+// selfShares divides the self weight: all goes to this node's ballot, or by weight to the ballots with its PoolID. Without
+// sharing, a high self weight caused by one poor teammate would also silence good teammates with the same table.
 func ownSide(ballots []vote.Ballot, own int) []float64 {
 	side := make([]float64, len(ballots))
 	for i, b := range ballots {
@@ -122,14 +105,14 @@ func ownSide(ballots []vote.Ballot, own int) []float64 {
 	return side
 }
 
-// lean returns weights in which one side has a part of all for itself.
+// blend returns (1-part)*weights + part*side.
 func lean(weights, side []float64, part float64) []float64 {
 	leaning := floats.ScaleTo(make([]float64, len(weights)), 1-part, weights)
 	floats.AddScaled(leaning, part, side)
 	return leaning
 }
 
-// seen says how far the team's answer is about labels that a member has seen, from 0 to 1.
+// seenLabelFactor falls from 1 to 0 as the team gives more probability to labels that b's member was not trained on.
 func seen(b vote.Ballot, team vote.Result) float64 {
 	unseen := 0.0
 	for _, l := range b.Unseen {
@@ -138,8 +121,8 @@ func seen(b vote.Ballot, team vote.Result) float64 {
 	return min(max((unseenMuch-unseen)/(unseenMuch-unseenLittle), 0), 1)
 }
 
-// mean returns the weighted mean of the probabilities. Who has never seen a label cannot rule it out: most of its
-// vote leaves as much room for such labels as all members together give them.
+// mean returns the weighted mean of the probabilities. A member cannot rule out a label that it was not trained on, so its
+// ballot gives such a label unseenLabelShare times the team's mean probability.
 func (f Formula) mean(ballots []vote.Ballot, weights []float64) []float64 {
 	together := make([]float64, f.Labels)
 	for i, b := range ballots {
@@ -157,12 +140,12 @@ func (f Formula) mean(ballots []vote.Ballot, weights []float64) []float64 {
 	return shares
 }
 
-// power returns how much surer than their mean some ballots are together. Members with the same rows are no
-// independent witnesses, so UsualPower only counts for the pairs of ballots that come from different tables. And it
-// counts less where a label is rare: it would push every answer towards the common one.
+// power returns the exponent that sharpens the ballots' mean. Members with the same table are not independent, so
+// DefaultPower applies only to the pairs of ballots from different tables. It also shrinks with class imbalance, where
+// sharpening would push every answer towards the common label.
 func (f Formula) power(ballots []vote.Ballot, weights []float64) float64 {
 	pairs := 1 - floats.Dot(weights, weights)
-	if pairs <= 0 || f.Power == 0 { // a single model is as sure as it should be
+	if pairs <= 0 || f.Power == 0 { // a single model needs no sharpening
 		return 1
 	}
 	same := 0.0
@@ -177,8 +160,8 @@ func (f Formula) power(ballots []vote.Ballot, weights []float64) float64 {
 	return f.Power / UsualPower * math.Pow(usual, 1-min(same/pairs, 1))
 }
 
-// Skew says how unequal the labels of some rows are: 0 if all have the same share, and near 1 if one has nearly all rows.
-// It is 1 minus the square of their Gini impurity, as a part of the greatest one. It has two digits.
+// Skew measures the class imbalance of y: 0 for equally frequent labels, and near 1 if one label has nearly all rows. It is
+// 1 minus the square of the normalised Gini impurity, rounded to two decimals.
 func Skew(y []int, labels int) float64 {
 	if labels < 2 {
 		return 0
@@ -191,12 +174,12 @@ func Skew(y []int, labels int) float64 {
 	return math.Round(100*(1-even*even)) / 100
 }
 
-// Sharpen makes the mean shares of some ballots as sure as these are together.
+// Sharpen calibrates shares, the ballots' mean probabilities, in place: independent voters justify more confidence.
 func (f Formula) Sharpen(shares []float64, ballots []vote.Ballot, weights []float64) {
 	sharpen(shares, f.power(ballots, weights))
 }
 
-// sharpen makes shares surer, with a power above 1, or less sure. Their order stays the same.
+// sharpen raises shares to a power and normalises them again. A power above 1 makes them more confident.
 func sharpen(shares []float64, power float64) {
 	for l, share := range shares {
 		shares[l] = math.Pow(max(share, 0), power)
@@ -204,4 +187,4 @@ func sharpen(shares []float64, power float64) {
 	floats.Scale(1/max(floats.Sum(shares), tiny), shares)
 }
 
-const tiny = 1e-100 // in place of 0, to divide by
+const tiny = 1e-100 // replaces 0 as a divisor

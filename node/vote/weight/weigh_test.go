@@ -159,7 +159,7 @@ func TestWhatAModelCouldRead(t *testing.T) {
 		{[3]string{"30", "Rest", "Ulm"}, 0, 0},
 		{[3]string{"", "rest", "Ulm"}, 0.1, 0},
 		{[3]string{"30", "RST", "Ulm"}, 0.6, 0},
-		{[3]string{"30", "rest", "Jena"}, 0, 0}, // it may be a word that the card hides
+		{[3]string{"30", "rest", "Jena"}, 0, 0}, // the value may be a category that the card hides
 		{[3]string{"80", "rest", ""}, 0.3, 50},
 	} {
 		row := ml.Row{ml.Parse(c.row[0]), ml.Parse(c.row[1]), ml.Parse(c.row[2])}
