@@ -8,36 +8,36 @@ import (
 )
 
 // missingColumnsDoubt names the question's missing columns if voters with at least half of the weight rely on them, or "".
-func (r *Round) blindDoubt(t tally) string {
+func (r *Round) missingColumnsDoubt(t tally) string {
 	var names []string
 	weight := 0.0
 	for i := range r.voters {
-		if v := &r.voters[i]; v.isBlind && t.weights[i] > 0 {
+		if v := &r.voters[i]; v.lacksKeyColumn && t.weights[i] > 0 {
 			weight, names = weight+t.weights[i], append(names, v.lacks[0])
 		}
 	}
 	if weight < 0.5 {
 		return ""
 	}
-	return blindText(names)
+	return missingColumnsText(names)
 }
 
 // missingColumnsNotes warns if any voter relies on a column that a batch lacks. A single row gets missingColumnsDoubt.
-func (r *Round) blindNotes() []string {
+func (r *Round) missingColumnsNotes() []string {
 	var names []string
 	for _, v := range r.voters {
-		if v.isBlind {
+		if v.lacksKeyColumn {
 			names = append(names, v.lacks[0])
 		}
 	}
 	if names == nil || r.Rows.Len() == 1 && !r.Rows.FromFile {
 		return nil
 	}
-	return []string{blindText(names) + " in these rows. So the answers can be much worse than promised"}
+	return []string{missingColumnsText(names) + " in these rows. So the answers can be much worse than promised"}
 }
 
 // missingColumnsText words the warning. names has one missing column for each affected model.
-func blindText(names []string) string {
+func missingColumnsText(names []string) string {
 	who, what := "the models rely", "has"
 	if len(names) == 1 {
 		who = "a model relies"

@@ -13,7 +13,7 @@ import (
 const maxNotes = 8
 
 // inputWarnings returns notes on likely mistakes in a question: a column that no member has, or a value that all find odd.
-func mistakes(view *team.View, asked question.Rows) (notes []string) {
+func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 	if asked.ArePictures() {
 		return nil
 	}
@@ -23,7 +23,7 @@ func mistakes(view *team.View, asked question.Rows) (notes []string) {
 		switch {
 		case isEmpty && (view.HasColumn(name) || !asked.FromFile): // all parts of a file must report the same unused columns
 		case view.HasColumn(name):
-			if note := withNewWords(strange(view.Voters, asked, j), view.Voters, asked, j); note != "" {
+			if note := warnNewCategories(oddValueNote(view.Voters, asked, j), view.Voters, asked, j); note != "" {
 				notes = append(notes, note)
 			}
 		case ml.ColumnKey(name) != ml.ColumnKey(view.Self.Target): // no warning if a file includes the target column
@@ -38,12 +38,12 @@ func mistakes(view *team.View, asked question.Rows) (notes []string) {
 			notes = append(notes, view.Self.Card.Unknown(name))
 		}
 	}
-	notes = append(blind(view, asked), notes...)
+	notes = append(lackingColumnNotes(view, asked), notes...)
 	return notes[:min(len(notes), maxNotes)]
 }
 
 // lackingColumnNotes names the members whose columns a file lacks. A single row gets no note: its gaps are deliberate.
-func blind(view *team.View, asked question.Rows) (notes []string) {
+func lackingColumnNotes(view *team.View, asked question.Rows) (notes []string) {
 	if !asked.FromFile && asked.Len() < 2 {
 		return nil
 	}
@@ -75,7 +75,7 @@ func blind(view *team.View, asked question.Rows) (notes []string) {
 }
 
 // oddValueNote describes the first value in a column that every voter with that column finds odd, or returns "".
-func strange(voters []*team.Member, asked question.Rows, column int) (note string) {
+func oddValueNote(voters []*team.Member, asked question.Rows, column int) (note string) {
 	known := make([]*ml.Column, 0, 8)
 	for _, m := range voters {
 		if m.Profile == nil {
@@ -105,7 +105,7 @@ func strange(voters []*team.Member, asked question.Rows, column int) (note strin
 
 // warnNewCategories extends a column's note, which may be empty, if categories that no card lists (such as a new clinic)
 // may spoil the answers: either most rows have one, or a model relies on the column.
-func withNewWords(note string, voters []*team.Member, asked question.Rows, column int) string {
+func warnNewCategories(note string, voters []*team.Member, asked question.Rows, column int) string {
 	if !asked.FromFile && asked.Len() < 2 { // in a single row, an unknown category is most likely a typo
 		return note
 	}
@@ -126,14 +126,14 @@ func withNewWords(note string, voters []*team.Member, asked question.Rows, colum
 	if known == nil {
 		return note
 	}
-	looked, unlisted := asked.Values[:min(len(asked.Values), 200)], 0
-	for _, row := range looked {
+	sample, unlisted := asked.Values[:min(len(asked.Values), 200)], 0
+	for _, row := range sample {
 		if !slices.ContainsFunc(known, func(c ml.Column) bool { return c.Check(row[column]) == "" }) {
 			unlisted++
 		}
 	}
 	const warning = "these answers can be worse than promised"
-	switch isMost := 2*unlisted > len(looked); {
+	switch isMost := 2*unlisted > len(sample); {
 	case note != "" && (isMost || isRelied):
 		return fmt.Sprintf("%s. No model was measured on a new %s, so %s", note, known[0].Name, warning)
 	case isMost: // a card hides rare categories, so these may be rare and not new

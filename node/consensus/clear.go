@@ -15,13 +15,13 @@ import (
 
 // doubt returns why the answer for a row is uncertain, or "" if it is clear. Every "clear" flag in a reply comes from here.
 func (r *Round) doubt(row int, t tally) string {
-	switch blind := r.blindDoubt(t); {
+	switch loss := r.missingColumnsDoubt(t); {
 	case t.counted == 0:
 		return "nobody voted"
 	case r.isMinorityOf(len(r.voters) + r.justGone):
 		return "too few members voted"
-	case blind != "":
-		return blind
+	case loss != "":
+		return loss
 	case r.expert != "":
 		return "the member that knows such rows is missing"
 	case len(r.Labels) == 0:
@@ -31,8 +31,8 @@ func (r *Round) doubt(row int, t tally) string {
 	case !slices.ContainsFunc(r.voters, func(v voter) bool { return v.voted(row) && r.Labels[t.Label] != onlyLabel(v) }):
 		return "those who voted know no other label"
 	}
-	against := r.against(row, t, func(b vote.Ballot) bool { return b.Label != t.Label })
-	if sure := percent(t.sure()); sure < api.SureFrom {
+	against := r.dissenters(row, t, func(b vote.Ballot) bool { return b.Label != t.Label })
+	if sure := roundToPercent(t.confidence()); sure < api.SureFrom {
 		return strings.TrimSuffix(fmt.Sprintf("it is only %.0f%% sure, and %s", 100*sure, against), ", and ")
 	}
 	return against
@@ -47,23 +47,23 @@ func onlyLabel(v voter) string {
 
 func (r *Round) doubtAboutNumber(row int, t tally) string {
 	switch {
-	case r.outsider(row, t) != nil:
-		return "the row is outside what " + r.outsider(row, t).Name + " has learnt from"
+	case r.extrapolatingVoter(row, t) != nil:
+		return "the row is outside what " + r.extrapolatingVoter(row, t).Name + " has learnt from"
 	case r.options.For != api.ForMe && r.anyone(t) != nil:
 		return "for anyone's row, the team says " + ml.Thousands(r.anyone(t).Label)
 	case t.Agreement < api.CloseFrom:
 		return "the votes are far apart"
 	}
-	return r.against(row, t, func(b vote.Ballot) bool { return t.Off > 0 && math.Abs(b.Number-t.Number) > t.Off })
+	return r.dissenters(row, t, func(b vote.Ballot) bool { return t.Off > 0 && math.Abs(b.Number-t.Number) > t.Off })
 }
 
 // dissenters names the members that disagree with the answer and have at least half of the average weight.
-func (r *Round) against(row int, t tally, disagrees func(vote.Ballot) bool) string {
+func (r *Round) dissenters(row int, t tally, disagrees func(vote.Ballot) bool) string {
 	var others []string
 	for i := range r.voters {
 		if v := &r.voters[i]; t.weights[i] >= 0.5/float64(t.counted) && disagrees(v.ballots[row]) {
 			b := v.ballots[row]
-			_, text := said(r.Labels, b.Label, b.Number, b.Off)
+			_, text := formatAnswer(r.Labels, b.Label, b.Number, b.Off)
 			others = append(others, v.Name+" says "+text)
 		}
 	}
@@ -72,7 +72,7 @@ func (r *Round) against(row int, t tally, disagrees func(vote.Ballot) bool) stri
 
 // extrapolatingVoter returns the voter with the highest weight if the row lies so far outside its training range that the
 // predicted number may be off by more than the usual margin of error. Otherwise it returns nil.
-func (r *Round) outsider(row int, t tally) *voter {
+func (r *Round) extrapolatingVoter(row int, t tally) *voter {
 	v := &r.voters[slices.Index(t.weights, slices.Max(t.weights))]
 	if !v.voted(row) || t.Off == 0 {
 		return nil
@@ -84,14 +84,14 @@ func (r *Round) outsider(row int, t tally) *voter {
 }
 
 // extrapolationNote names the value that lies outside the training range of the voter with the highest weight, if any.
-func (r *Round) outsideNote(t tally) []string {
-	v := r.outsider(0, t)
+func (r *Round) extrapolationNote(t tally) []string {
+	v := r.extrapolatingVoter(0, t)
 	if v == nil {
 		return nil
 	}
 	row := r.Rows.For(v.Card.Card, v.Names)[0]
-	off, j := v.Needs.Beyond(row)
-	if off == 0 { // all numbers are in range, so the cause is a date after the training period
+	margin, j := v.Needs.Beyond(row)
+	if margin == 0 { // all numbers are in range, so the cause is a date after the training period
 		return []string{"the date is later than all rows of " + v.Name + ", and its model is much worse for such dates"}
 	}
 	const text = "%s %v is outside the rows of %s, whose vote counts most. So the answer may be far off"
@@ -99,7 +99,7 @@ func (r *Round) outsideNote(t tally) []string {
 }
 
 // confidence returns the share of the winning label or, in regression, the voters' agreement. It is from 0 to 1.
-func (t tally) sure() float64 {
+func (t tally) confidence() float64 {
 	switch {
 	case t.counted == 0:
 		return 0

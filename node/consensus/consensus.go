@@ -23,8 +23,8 @@ import (
 )
 
 const (
-	linger = 50 * time.Millisecond  // minimum wait for further votes once the label is decided
-	shown  = 300 * time.Millisecond // that wait with Options.Show: enough for all votes on a normal network
+	gracePeriod     = 50 * time.Millisecond  // minimum wait for further votes once the label is decided
+	showGracePeriod = 300 * time.Millisecond // that wait with Options.Show: enough for all votes on a normal network
 )
 
 // Options control how a round asks the members and counts their votes.
@@ -51,25 +51,25 @@ type Round struct {
 
 	Consensus *api.Consensus // the joint answer to a single row; see Batch for many rows
 
-	options  Options
-	voters   []voter  // in the order of View.Voters
-	notes    []string // warnings for the reply
-	counting weight.Counting
-	places   []weight.Place // each row's similarity to the voters' data; nil unless the method is auto
-	expert   string         // name of an offline member that has most of the similar training rows
-	justGone int            // number of teammates that were online today or yesterday, but not asked
+	options   Options
+	voters    []voter  // in the order of View.Voters
+	notes     []string // warnings for the reply
+	combiner  weight.Counting
+	locations []weight.Place // each row's similarity to the voters' data; nil unless the method is auto
+	expert    string         // name of an offline member that has most of the similar training rows
+	justGone  int            // number of teammates that were online today or yesterday, but not asked
 }
 
 // A voter is a member in a round, and what it answered.
 type voter struct {
 	*team.Member
-	outcome  string // api.OK, api.Timeout and so on; empty while the answer is pending
-	reason   string
-	needless bool          // the round ended early, since this vote could not change the label
-	ballots  []vote.Ballot // one for each row, if the outcome is api.OK
-	took     time.Duration
-	lacks    []string // the model's columns that no row has a value for, the most important first
-	isBlind  bool     // the model is much worse without those columns
+	outcome        string // api.OK, api.Timeout and so on; empty while the answer is pending
+	reason         string
+	notNeeded      bool          // the round ended early, since this vote could not change the label
+	ballots        []vote.Ballot // one for each row, if the outcome is api.OK
+	took           time.Duration
+	lacks          []string // the model's columns that no row has a value for, the most important first
+	lacksKeyColumn bool     // the model is much worse without those columns
 }
 
 // voted reports whether there is a vote on a row.
@@ -77,7 +77,7 @@ func (v *voter) voted(row int) bool { return v.outcome == api.OK && v.ballots[ro
 
 // An arrival is a voter's answer, with the voter's index in Round.voters.
 type arrival struct {
-	place int
+	index int
 	voter
 }
 
@@ -87,7 +87,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	start := time.Now()
 	o.Method, o.For = cmp.Or(o.Method, api.Auto), cmp.Or(o.For, view.For)
 	r := &Round{View: view, ID: rand.Text()[:16], Rows: asked, options: o, voters: make([]voter, len(view.Voters))}
-	r.counting = weight.Counting{Formula: view.Formula(), Method: o.Method, For: o.For}
+	r.combiner = weight.Counting{Formula: view.Formula(), Method: o.Method, For: o.For}
 	limited, cancel := context.WithTimeout(ctx, cmp.Or(o.Timeout, view.Patience(len(asked.Values))))
 	defer cancel()
 	arrivals, usual := make(chan arrival, len(r.voters)), view.IsUsual(asked)
@@ -100,40 +100,40 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 		go func() { arrivals <- arrival{i, r.askVoter(ctx, limited, m, given)} }()
 	}
 	if !usual { // check the input while the voters are predicting
-		r.notes = mistakes(view, asked)
+		r.notes = inputWarnings(view, asked)
 	}
 	if r.notes = append(r.notes, view.Notes...); o.Method == api.Auto {
-		if r.places = view.Knows().Places(asked, nil); len(asked.Values) == 1 {
+		if r.locations = view.Knows().Places(asked, nil); len(asked.Values) == 1 {
 			r.expert = view.Expert(asked)
 		}
-		r.notes = append(r.notes, r.ownNotes()...)
+		r.notes = append(r.notes, r.selfWeightNotes()...)
 	}
-	r.collect(arrivals, start)
+	r.awaitVotes(arrivals, start)
 	_, r.justGone = r.away()
-	r.notes = slices.Concat(r.awayNote(), r.blindNotes(), r.findingNotes(), r.notes)
+	r.notes = slices.Concat(r.awayNote(), r.missingColumnsNotes(), r.findingNotes(), r.notes)
 	r.Elapsed = time.Since(start)
 	if len(asked.Values) == 1 && !o.Quick {
 		if r.Consensus = r.consensus(); o.Why {
-			r.why(ctx)
+			r.explain(ctx)
 		}
 	}
 	return r
 }
 
 // awaitVotes waits for the votes. Whenever none arrives for a while, it stops early if the label is already decided.
-func (r *Round) collect(arrivals <-chan arrival, start time.Time) {
-	quiet := time.NewTimer(linger)
+func (r *Round) awaitVotes(arrivals <-chan arrival, start time.Time) {
+	quiet := time.NewTimer(gracePeriod)
 	defer quiet.Stop()
 	for missing := len(r.voters); missing > 0; {
 		select {
 		case got := <-arrivals:
 			missing--
-			if r.voters[got.place] = got.voter; r.options.OnVote != nil {
-				r.options.OnVote(r.votes(r.count(0))[got.place])
+			if r.voters[got.index] = got.voter; r.options.OnVote != nil {
+				r.options.OnVote(r.votes(r.count(0))[got.index])
 			}
-			wait := linger + time.Since(start) // a member behind a relay needs twice as long as the others
+			wait := gracePeriod + time.Since(start) // a member behind a relay needs twice as long as the others
 			if r.options.Show {
-				wait = max(wait, shown)
+				wait = max(wait, showGracePeriod)
 			}
 			quiet.Reset(wait)
 		case <-quiet.C:
@@ -142,7 +142,7 @@ func (r *Round) collect(arrivals <-chan arrival, start time.Time) {
 			}
 			for i, v := range r.voters {
 				if v.outcome == "" {
-					r.voters[i] = voter{Member: v.Member, outcome: api.Timeout, needless: true, reason: "not needed: its vote cannot change the answer", took: time.Since(start)}
+					r.voters[i] = voter{Member: v.Member, outcome: api.Timeout, notNeeded: true, reason: "not needed: its vote cannot change the answer", took: time.Since(start)}
 				}
 			}
 			return
@@ -195,11 +195,11 @@ func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []m
 	case !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Abstain == "" }):
 		v.outcome, v.reason = api.Abstain, ballots[0].Abstain
 	default:
-		var blind float64
-		v.lacks, blind = m.Needs.Lacks(given)
-		v.isBlind = blind > 0
+		var loss float64
+		v.lacks, loss = m.Needs.Lacks(given)
+		v.lacksKeyColumn = loss > 0
 		for k := range ballots {
-			ballots[k].Blind = blind
+			ballots[k].Blind = loss
 		}
 	}
 	return v

@@ -19,8 +19,8 @@ type tally struct {
 // count weighs the votes for one row and combines them.
 func (r *Round) count(row int) tally {
 	ballots := r.ballots(row)
-	t := tally{anyone: r.counting.Anyone(ballots), counted: len(ballots), weights: make([]float64, len(r.voters))}
-	t.Result = r.counting.Personal(ballots, t.anyone)
+	t := tally{anyone: r.combiner.Anyone(ballots), counted: len(ballots), weights: make([]float64, len(r.voters))}
+	t.Result = r.combiner.Personal(ballots, t.anyone)
 	next := 0
 	for i := range r.voters {
 		if r.voters[i].voted(row) {
@@ -56,29 +56,29 @@ func (r *Round) Votes(row int) []vote.Ballot {
 // weighed returns b with its weight for a row, computed by weight.Weigh. voter is an index into r.voters.
 func (r *Round) weighed(row, voter int, b vote.Ballot) vote.Ballot {
 	f := r.voters[voter].Factors
-	if r.places != nil {
-		f.Knows = r.places[row].Weights[voter]
+	if r.locations != nil {
+		f.Knows = r.locations[row].Weights[voter]
 	}
 	if voter == 0 {
-		f.Mine = r.mine(row)
+		f.Mine = r.ownRowScore(row)
 	}
 	return weight.Weigh(r.options.Method, b, f)
 }
 
 // ownRowScore returns how much a row resembles this node's training data, from 0 to 1. It scales the self weight.
-func (r *Round) mine(row int) float64 {
+func (r *Round) ownRowScore(row int) float64 {
 	switch {
-	case !r.counting.IsPersonal():
+	case !r.combiner.IsPersonal():
 		return 0
 	case r.options.For == api.ForMe:
 		return 1
 	}
-	return r.places[row].Like * r.Knows().Within(r.Rows, row)
+	return r.locations[row].Like * r.Knows().Within(r.Rows, row)
 }
 
 // countVotes combines weighted ballots into this node's answer.
 func (r *Round) countVotes(ballots []vote.Ballot) vote.Result {
-	return r.counting.Personal(ballots, r.counting.Anyone(ballots))
+	return r.combiner.Personal(ballots, r.combiner.Anyone(ballots))
 }
 
 // decided reports whether the missing votes cannot change the label of a single row.
@@ -86,23 +86,23 @@ func (r *Round) decided() bool {
 	if r.Rows.Len() != 1 || len(r.Labels) == 0 {
 		return false
 	}
-	out := 0.0
+	pending := 0.0
 	for i, v := range r.voters {
 		if v.outcome != "" {
 			continue
 		}
-		if isOwnSide := i == 0 || v.Pool != 0 && v.Pool == r.Self.Pool; isOwnSide && r.mine(0)*r.Own.Part > 0 {
+		if isOwnSide := i == 0 || v.Pool != 0 && v.Pool == r.Self.Pool; isOwnSide && r.ownRowScore(0)*r.Own.Part > 0 {
 			return false
 		}
-		out += r.weighed(0, i, vote.Ballot{}).Weight
+		pending += r.weighed(0, i, vote.Ballot{}).Weight
 	}
 	ballots := r.ballots(0)
 	result := r.countVotes(ballots)
 	if r.options.Method != api.Auto || result.Label < 0 {
-		return result.Decided(out)
+		return result.Decided(pending)
 	}
 	for l := range r.Labels { // try the worst case: all pending voters choose the same label
-		all := vote.Ballot{Label: l, Probabilities: make([]float64, len(r.Labels)), Weight: out}
+		all := vote.Ballot{Label: l, Probabilities: make([]float64, len(r.Labels)), Weight: pending}
 		all.Probabilities[l] = 1
 		if then := r.countVotes(append(slices.Clip(ballots), all)); then.Label != result.Label || then.Tie {
 			return false

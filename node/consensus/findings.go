@@ -10,14 +10,14 @@ import (
 // findingNotes returns the first few differences between the members' tables that affect this answer.
 func (r *Round) findingNotes() (notes []string) {
 	for _, d := range r.Findings() {
-		if len(notes) < maxNotes/2 && r.isTouchedBy(d) {
+		if len(notes) < maxNotes/2 && r.isAffectedBy(d) {
 			notes = append(notes, d.Text)
 		}
 	}
 	return notes
 }
 
-func (r *Round) isTouchedBy(d api.Difference) bool {
+func (r *Round) isAffectedBy(d api.Difference) bool {
 	for _, m := range r.Members {
 		if !m.CanVote() || !slices.Contains(d.Members, m.Name) {
 			continue

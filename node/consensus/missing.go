@@ -70,10 +70,10 @@ func (r *Round) rareNote(answer string) []string {
 // missedRareCases names a few models whose held-out recall for a rare label is below 50%, unless that label is the answer.
 // It reads only the redacted cards.
 func missedRareCases(members []*team.Member, answer string) []string {
-	const most = 3
+	const limit = 3
 	var parts []string
 	for _, m := range members {
-		if m.Facts == nil || m.Facts.Rare == nil || len(parts) == most {
+		if m.Facts == nil || m.Facts.Rare == nil || len(parts) == limit {
 			continue
 		}
 		if rare := m.Facts.Rare; 2*rare.Found < rare.Rows && ml.LabelKey(rare.Label) != ml.LabelKey(answer) {

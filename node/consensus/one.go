@@ -15,12 +15,12 @@ import (
 
 // SingleAnswer is the answer of one member, as /predict returns it.
 type One struct {
-	Name    string
-	Model   string
-	Labels  []string
-	Ballots []vote.Ballot
-	notes   []string
-	learnt  *ml.NumberCard
+	Name        string
+	Model       string
+	Labels      []string
+	Ballots     []vote.Ballot
+	notes       []string
+	targetRange *ml.NumberCard
 }
 
 // AskOne asks one member, or this node itself if id is empty. Labels are numbered as in the
@@ -44,21 +44,21 @@ func AskOne(ctx context.Context, view *team.View, id string, asked question.Rows
 	}
 	given, notes := asked.Values, []string(nil)
 	if m.OtherTask != "" || !view.IsUsual(asked) {
-		given, notes = view.Knows().Read(m.Card.Card, m.Names, asked), mistakes(view, asked)
+		given, notes = view.Knows().Read(m.Card.Card, m.Names, asked), inputWarnings(view, asked)
 	}
 	ballots, err := m.Vote(ctx, given, 0)
 	if err != nil {
 		return nil, fmt.Errorf("%s does not answer: %w", m.Name, err)
 	}
-	if lacks, blind := m.Needs.Lacks(given); blind > 0 && ballots[0].Abstain == "" {
-		notes = append(notes, blindText(lacks[:1]))
+	if lacks, loss := m.Needs.Lacks(given); loss > 0 && ballots[0].Abstain == "" {
+		notes = append(notes, missingColumnsText(lacks[:1]))
 	}
 	answer := ""
 	if len(ballots) == 1 && ballots[0].Abstain == "" {
-		_, answer = said(m.Classes, ballots[0].Label, ballots[0].Number, ballots[0].Off)
+		_, answer = formatAnswer(m.Classes, ballots[0].Label, ballots[0].Number, ballots[0].Off)
 	}
 	notes = append(notes, missedRareCases([]*team.Member{m}, answer)...)
-	return &One{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, notes: notes, learnt: m.Number}, nil
+	return &One{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, notes: notes, targetRange: m.Number}, nil
 }
 
 // Prediction is the reply to a question of one row.
@@ -66,9 +66,9 @@ func (o *One) Prediction() api.Prediction {
 	b := o.Ballots[0]
 	p := api.Prediction{Model: o.Model, Name: o.Name, Abstain: b.Abstain, Notes: o.notes}
 	if b.Abstain == "" {
-		p.Prediction, p.Label = said(o.Labels, b.Label, b.Number, b.Off)
-		if p.Interval = interval(b.Number, b.Off, b.Beyond, o.learnt); !b.LabelOnly {
-			p.Probabilities = named(o.Labels, b.Probabilities)
+		p.Prediction, p.Label = formatAnswer(o.Labels, b.Label, b.Number, b.Off)
+		if p.Interval = interval(b.Number, b.Off, b.Beyond, o.targetRange); !b.LabelOnly {
+			p.Probabilities = sharesByLabel(o.Labels, b.Probabilities)
 		}
 	}
 	return p
@@ -82,7 +82,7 @@ func (o *One) Predictions() api.Predictions {
 		var prediction *float64
 		label := ""
 		if b.Abstain == "" {
-			prediction, label = said(o.Labels, b.Label, b.Number, b.Off)
+			prediction, label = formatAnswer(o.Labels, b.Label, b.Number, b.Off)
 		}
 		p.Predictions = append(p.Predictions, prediction)
 		p.Labels = append(p.Labels, label)

@@ -21,31 +21,31 @@ import (
 var topicRound = cluster.Topic{Name: "round", Question: cluster.One(api.SentAnswers), Answer: cluster.One(api.SentNothing)}
 
 const (
-	keptRounds   = 200
-	maxKeptRow   = 16 << 10 // approximate bytes; a larger row is not stored, so it cannot be labelled by round ID
-	maxNews      = 16 << 10 // bytes
-	shownColumns = 20       // List omits a row that has more columns
+	maxRounds            = 200
+	maxRowBytes          = 16 << 10 // approximate bytes; a larger row is not stored, so it cannot be labelled by round ID
+	maxAnnouncementBytes = 16 << 10 // bytes
+	maxListedColumns     = 20       // List omits a row that has more columns
 )
 
 // Recent holds the latest rounds: those asked at this node, and those that other members announced.
 type Recent struct {
 	cluster *cluster.Cluster
 
-	mu     sync.Mutex
-	rounds []*kept // the rounds of all members, the oldest first
-	own    []*kept // this node's rounds with their rows, so that users can label them
-	told   time.Time
-	took   map[identity.ID]time.Duration // how long each member's latest vote took
+	mu            sync.Mutex
+	rounds        []*storedRound // the rounds of all members, the oldest first
+	own           []*storedRound // this node's rounds with their rows, so that users can label them
+	lastAnnounced time.Time
+	took          map[identity.ID]time.Duration // how long each member's latest vote took
 }
 
-type kept struct {
-	news
+type storedRound struct {
+	announcement
 	time time.Time     // when this node ran the round, or received its announcement
 	row  question.Rows // only set for this node's rounds
 }
 
 // An announcement tells the other members who voted for what in a round. It has no feature values.
-type news struct {
+type announcement struct {
 	ID     string                 `json:"id"`
 	Asked  string                 `json:"asked"`
 	Label  string                 `json:"label"`
@@ -58,7 +58,7 @@ type news struct {
 // NewRecent returns an empty history, and subscribes it to the other members' announcements.
 func Remember(c *cluster.Cluster) *Recent {
 	r := &Recent{cluster: c, took: map[identity.ID]time.Duration{}}
-	c.Handle(topicRound, r.hear)
+	c.Handle(topicRound, r.receive)
 	return r
 }
 
@@ -78,7 +78,7 @@ func (r *Recent) Note(round *Round) {
 	if c == nil {
 		return
 	}
-	k := &kept{time: time.Now(), news: news{ID: c.Round, Asked: round.Self.Name, Label: c.Label, Status: c.Status, Text: c.Summary, Votes: map[identity.ID]string{}}}
+	k := &storedRound{time: time.Now(), announcement: announcement{ID: c.Round, Asked: round.Self.Name, Label: c.Label, Status: c.Status, Text: c.Summary, Votes: map[identity.ID]string{}}}
 	for _, v := range c.Votes {
 		if v.Outcome == api.OK {
 			k.Votes[identity.ID(v.Node)], k.Number = v.Label, v.Prediction != nil
@@ -88,24 +88,24 @@ func (r *Recent) Note(round *Round) {
 		k.Text = "nobody voted"
 	}
 	if !round.options.Unlisted {
-		r.rounds = keep(r.rounds, k)
+		r.rounds = appendRound(r.rounds, k)
 	}
-	if row := round.Rows.WithoutPixels(); row.Size(0) <= maxKeptRow {
-		k.row, r.own = row, keep(r.own, k)
+	if row := round.Rows.WithoutPixels(); row.Size(0) <= maxRowBytes {
+		k.row, r.own = row, appendRound(r.own, k)
 	}
-	if round.options.Here || round.options.Unlisted || c.Invited == 1 || k.time.Sub(r.told) < time.Second {
+	if round.options.Here || round.options.Unlisted || c.Invited == 1 || k.time.Sub(r.lastAnnounced) < time.Second {
 		return
 	}
-	r.told = k.time
-	if message, err := json.Marshal(k.news); err == nil && len(message) <= maxNews {
+	r.lastAnnounced = k.time
+	if message, err := json.Marshal(k.announcement); err == nil && len(message) <= maxAnnouncementBytes {
 		r.cluster.Tell(topicRound, message)
 	}
 }
 
 // receive stores a round that another member announced.
-func (r *Recent) hear(_ context.Context, _ identity.ID, message []byte) ([]byte, error) {
-	var n news
-	if len(message) > maxNews {
+func (r *Recent) receive(_ context.Context, _ identity.ID, message []byte) ([]byte, error) {
+	var n announcement
+	if len(message) > maxAnnouncementBytes {
 		return nil, fmt.Errorf("news of %d bytes are too long", len(message))
 	}
 	if err := json.Unmarshal(message, &n); err != nil {
@@ -113,13 +113,13 @@ func (r *Recent) hear(_ context.Context, _ identity.ID, message []byte) ([]byte,
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.rounds = keep(r.rounds, &kept{news: n, time: time.Now()})
+	r.rounds = appendRound(r.rounds, &storedRound{announcement: n, time: time.Now()})
 	return nil, nil
 }
 
 // appendRound adds a round, and drops the oldest one beyond maxRounds.
-func keep(rounds []*kept, k *kept) []*kept {
-	return append(rounds[max(0, len(rounds)+1-keptRounds):], k)
+func appendRound(rounds []*storedRound, k *storedRound) []*storedRound {
+	return append(rounds[max(0, len(rounds)+1-maxRounds):], k)
 }
 
 // Row returns the features of a recent round that was asked here.
@@ -150,7 +150,7 @@ func (r *Recent) List(view *team.View) []api.Round {
 		}
 		list[i] = api.Round{ID: k.ID, Time: k.time, Asked: k.Asked, Label: k.Label, Status: k.Status, Summary: k.Text, Votes: votes, Mine: k.row.Len() > 0}
 		if list[i].Mine {
-			if row := k.row.Known(0); len(row) <= shownColumns {
+			if row := k.row.Known(0); len(row) <= maxListedColumns {
 				list[i].Row = row
 			}
 		}

@@ -46,7 +46,7 @@ func (r *Round) status(tie bool, voted int) string {
 
 // isMinorityOf reports whether at most half of the given number of members answered, and the round did not end early.
 func (r *Round) isMinorityOf(members int) bool {
-	return 2*r.answered() <= members && !slices.ContainsFunc(r.voters, func(v voter) bool { return v.needless })
+	return 2*r.answered() <= members && !slices.ContainsFunc(r.voters, func(v voter) bool { return v.notNeeded })
 }
 
 // Status returns the round's api.Status constant, for metrics.
@@ -68,7 +68,7 @@ func (r *Round) reason() string {
 // Outcomes yields each member's name and outcome, for metrics. It skips members that the round did not wait for.
 func (r *Round) Outcomes(yield func(name, outcome string) bool) {
 	for _, v := range r.voters {
-		if !v.needless && !yield(v.Name, v.outcome) {
+		if !v.notNeeded && !yield(v.Name, v.outcome) {
 			return
 		}
 	}
@@ -80,11 +80,11 @@ func (r *Round) consensus() *api.Consensus {
 	c := &api.Consensus{
 		Status: r.status(result.Tie, result.counted), Method: r.options.Method, Reason: r.reason(),
 		Invited: len(r.voters), Counted: result.counted, Unanimous: result.Unanimous && result.counted > 0,
-		Shares: named(r.Labels, result.Shares), Agreement: percent(result.Agreement), Expert: r.expert, Notes: r.notes, Round: r.ID, ElapsedMS: milliseconds(r.Elapsed),
+		Shares: sharesByLabel(r.Labels, result.Shares), Agreement: roundToPercent(result.Agreement), Expert: r.expert, Notes: r.notes, Round: r.ID, ElapsedMS: milliseconds(r.Elapsed),
 		Missing: r.offline(),
 	}
 	if result.Label >= 0 {
-		c.Prediction, c.Label = said(r.Labels, result.Label, result.Number, result.Off)
+		c.Prediction, c.Label = formatAnswer(r.Labels, result.Label, result.Number, result.Off)
 		c.Interval = r.intervalOf(result)
 	}
 	if c.Anyone = r.anyone(result); c.Anyone != nil {
@@ -93,9 +93,9 @@ func (r *Round) consensus() *api.Consensus {
 	if result.Own >= 0.5 && result.counted > 1 {
 		c.Reason = "your own vote counts more on rows like yours"
 	}
-	c.Target, c.Close, c.OwnPart, c.Votes = r.Self.Target, result.Close, percent(result.Own), r.votes(result)
+	c.Target, c.Close, c.OwnPart, c.Votes = r.Self.Target, result.Close, roundToPercent(result.Own), r.votes(result)
 	c.Summary, c.Doubt = r.summary(c), r.doubt(0, result)
-	c.Clear, c.Notes = c.Doubt == "", slices.Concat(c.Notes, r.outsideNote(result), r.rareNote(c.Label))
+	c.Clear, c.Notes = c.Doubt == "", slices.Concat(c.Notes, r.extrapolationNote(result), r.rareNote(c.Label))
 	return c
 }
 
@@ -103,8 +103,8 @@ func (r *Round) consensus() *api.Consensus {
 func (r *Round) votes(t tally) []api.Vote {
 	votes, known := make([]api.Vote, len(r.voters)), 0.0
 	for i, v := range r.voters {
-		if r.places != nil && v.outcome == api.OK {
-			known += r.places[0].Knows[i]
+		if r.locations != nil && v.outcome == api.OK {
+			known += r.locations[0].Knows[i]
 		}
 	}
 	for i, v := range r.voters {
@@ -113,25 +113,25 @@ func (r *Round) votes(t tally) []api.Vote {
 			Node: string(v.ID), Name: v.Name, Model: v.Kind, Outcome: v.outcome, Reason: v.reason,
 			Weight: t.weights[i], MS: milliseconds(v.took), Copy: v.CopyTime,
 		}
-		if v.needless {
+		if v.notNeeded {
 			out.Needed = new(bool)
 		}
 		if v.outcome == api.OK {
 			if known > 0 {
-				out.Knows = r.places[0].Knows[i] / known
+				out.Knows = r.locations[0].Knows[i] / known
 			}
 			b := v.ballots[0]
 			if b.Unread > 0 {
-				out.Read = new(percent(1 - b.Unread))
+				out.Read = new(roundToPercent(1 - b.Unread))
 			}
-			if b.Unread > 0.1 || v.isBlind {
+			if b.Unread > 0.1 || v.lacksKeyColumn {
 				out.Lacks = v.lacks
 			}
-			prediction, text := said(r.Labels, b.Label, b.Number, b.Off)
+			prediction, text := formatAnswer(r.Labels, b.Label, b.Number, b.Off)
 			if out.Label = text; len(r.Labels) == 0 {
 				out.Prediction = prediction
 			} else if !b.LabelOnly {
-				out.Probabilities = named(r.Labels, b.Probabilities)
+				out.Probabilities = sharesByLabel(r.Labels, b.Probabilities)
 			}
 		}
 	}
@@ -139,7 +139,7 @@ func (r *Round) votes(t tally) []api.Vote {
 }
 
 // sharesByLabel maps each label to its share, rounded to six decimals.
-func named(labels []string, shares []float64) map[string]float64 {
+func sharesByLabel(labels []string, shares []float64) map[string]float64 {
 	named := make(map[string]float64, len(shares))
 	for i, x := range shares {
 		named[labels[i]] = math.Round(x*1e6) / 1e6
@@ -148,7 +148,7 @@ func named(labels []string, shares []float64) map[string]float64 {
 }
 
 // roundToPercent rounds a share to two decimals.
-func percent(x float64) float64 { return math.Round(x*100) / 100 }
+func roundToPercent(x float64) float64 { return math.Round(x*100) / 100 }
 
 // Batch is the joint answer to a question of many rows.
 func (r *Round) Batch() api.Batch {
@@ -159,9 +159,9 @@ func (r *Round) Batch() api.Batch {
 	}
 	unanimous, tallies := 0, r.countAll()
 	for i, result := range tallies {
-		b.Results[i] = api.Result{Shares: result.Shares, Counted: result.counted, Unanimous: result.Unanimous, Agreement: percent(result.Agreement), Anyone: r.anyone(result)}
+		b.Results[i] = api.Result{Shares: result.Shares, Counted: result.counted, Unanimous: result.Unanimous, Agreement: roundToPercent(result.Agreement), Anyone: r.anyone(result)}
 		if result.Label >= 0 {
-			b.Results[i].Prediction, b.Results[i].Label = said(r.Labels, result.Label, result.Number, result.Off)
+			b.Results[i].Prediction, b.Results[i].Label = formatAnswer(r.Labels, result.Label, result.Number, result.Off)
 			b.Results[i].Interval = r.intervalOf(result)
 		}
 		b.Results[i].Clear = r.doubt(i, result) == ""
@@ -180,7 +180,7 @@ func (r *Round) Batch() api.Batch {
 		out := &b.Votes[i]
 		for row, t := range tallies {
 			if r.options.Show {
-				out.Weights = append(out.Weights, percent(t.weights[i]))
+				out.Weights = append(out.Weights, roundToPercent(t.weights[i]))
 			}
 			label, number := -1, (*float64)(nil)
 			if v.voted(row) {
@@ -222,7 +222,7 @@ func (r *Round) anyone(t tally) *api.Anyone {
 	if t.Label == t.anyone.Label && math.Abs(t.Number-t.anyone.Number) <= t.Off/2 {
 		return nil
 	}
-	prediction, label := said(r.Labels, t.anyone.Label, t.anyone.Number, t.anyone.Off)
+	prediction, label := formatAnswer(r.Labels, t.anyone.Label, t.anyone.Number, t.anyone.Off)
 	return &api.Anyone{Prediction: prediction, Label: label}
 }
 
@@ -262,32 +262,32 @@ func (r *Round) Missing() string {
 }
 
 // formatAnswer returns a reply's prediction (the label's index, or the number) and its text, rounded to suit the margin.
-func said(labels []string, label int, number, off float64) (*float64, string) {
+func formatAnswer(labels []string, label int, number, margin float64) (*float64, string) {
 	if len(labels) == 0 {
-		return &number, ml.Round(number, off)
+		return &number, ml.Round(number, margin)
 	}
-	place := float64(label)
-	return &place, labels[label]
+	index := float64(label)
+	return &index, labels[label]
 }
 
 // intervalOf returns the 90% prediction interval of a joint answer in regression.
 func (r *Round) intervalOf(t tally) []float64 {
-	var learnt ml.NumberCard // the range of the target over all voters
+	var targetRange ml.NumberCard // the range of the target over all voters
 	for _, v := range r.voters {
 		if v.outcome == api.OK && v.Number != nil {
-			learnt.Min, learnt.Max = min(learnt.Min, v.Number.Min), max(learnt.Max, v.Number.Max)
+			targetRange.Min, targetRange.Max = min(targetRange.Min, v.Number.Min), max(targetRange.Max, v.Number.Max)
 		}
 	}
-	return interval(t.Number, t.Off, 0, &learnt)
+	return interval(t.Number, t.Off, 0, &targetRange)
 }
 
 // interval returns the 90% prediction interval around number, or nil if the margin is unknown (0). The lower end stops at 0
 // if no training target is negative.
-func interval(number, off, beyond float64, learnt *ml.NumberCard) []float64 {
-	if off == 0 {
+func interval(number, margin, extraMargin float64, targetRange *ml.NumberCard) []float64 {
+	if margin == 0 {
 		return nil
 	}
-	return []float64{min(number, learnt.Clamp(number-off-beyond)), number + off + beyond}
+	return []float64{min(number, targetRange.Clamp(number-margin-extraMargin)), number + margin + extraMargin}
 }
 
 // milliseconds converts d to milliseconds with two decimals.

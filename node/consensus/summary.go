@@ -36,7 +36,7 @@ func (r *Round) votesInWords(c *api.Consensus) string {
 	var text string
 	switch {
 	case c.Counted == 0:
-		return nobody(silent)
+		return noAnswerText(silent)
 	case c.Invited == 1 && len(r.Labels) == 0:
 		return c.Votes[0].Name + " says " + ml.Thousands(c.Label)
 	case c.Invited == 1:
@@ -47,7 +47,7 @@ func (r *Round) votesInWords(c *api.Consensus) string {
 		text = r.labelsInWords(c, names)
 	}
 	if silent = slices.DeleteFunc(silent, func(v api.Vote) bool { return v.Name == r.expert }); len(silent) > 0 {
-		text += "; " + silences(silent)
+		text += "; " + nonVotersText(silent)
 	}
 	return text
 }
@@ -67,7 +67,7 @@ func (r *Round) labelsInWords(c *api.Consensus, names map[string][]string) (text
 	for _, v := range c.Votes {
 		weights[v.Label] += v.Weight
 	}
-	others, most := "", true // isPlainWin: no other label has as many votes, or more weight
+	others, isPlainWin := "", true // isPlainWin: no other label has as many votes, or more weight
 	separator := ", "
 	if c.Counted-n > 1 { // with commas only, a name could be read as belonging to the previous label
 		separator = "; "
@@ -75,10 +75,10 @@ func (r *Round) labelsInWords(c *api.Consensus, names map[string][]string) (text
 	for _, label := range slices.Sorted(maps.Keys(names)) {
 		if label != c.Label {
 			others += separator + withAnd(names[label]) + " " + says(len(names[label]), label)
-			most = most && len(names[label]) < n && weights[label] <= weights[c.Label]
+			isPlainWin = isPlainWin && len(names[label]) < n && weights[label] <= weights[c.Label]
 		}
 	}
-	if most || others == "" || c.Method == api.Majority {
+	if isPlainWin || others == "" || c.Method == api.Majority {
 		return text + others
 	}
 	return text + r.whyItWins(c, others)
@@ -105,7 +105,7 @@ func (r *Round) whyItWins(c *api.Consensus, others string) string {
 		trust += r.voters[i].Trust / float64(len(r.voters))
 	}
 	counts := func(v voter) bool {
-		return v.voted(0) && r.Labels[v.ballots[0].Label] != c.Label && !v.Doubt.Stops && !(v.Doubt.Coded && r.counting.IsPersonal())
+		return v.voted(0) && r.Labels[v.ballots[0].Label] != c.Label && !v.Doubt.Stops && !(v.Doubt.Coded && r.combiner.IsPersonal())
 	}
 	switch v := c.Votes[heaviest]; {
 	case !slices.ContainsFunc(r.voters, counts) && c.Method != api.Soft:
@@ -125,12 +125,12 @@ func (r *Round) whyItWins(c *api.Consensus, others string) string {
 
 // withAnd lists a few names: ana, bo and cy.
 func withAnd(names []string) string {
-	const most = 4
+	const limit = 4
 	switch n := len(names); {
 	case n == 1:
 		return names[0]
-	case n > most:
-		return fmt.Sprintf("%s and %d more", question.ListNames(names[:most-1]), n-most+1)
+	case n > limit:
+		return fmt.Sprintf("%s and %d more", question.ListNames(names[:limit-1]), n-limit+1)
 	default:
 		return question.ListNames(names[:n-1]) + " and " + names[n-1]
 	}
@@ -144,7 +144,7 @@ func (r *Round) anyoneInWords(label string) string {
 }
 
 // selfWeightNotes warns that the answer is not personalised, if the exam has not measured the self weight yet.
-func (r *Round) ownNotes() []string {
+func (r *Round) selfWeightNotes() []string {
 	switch {
 	case r.options.For == api.ForAnyone || len(r.Voters) == 1:
 	case !r.Own.Unheard && (r.Own.State == api.Measured || r.Measured):
@@ -162,9 +162,9 @@ func says(n int, label string) string {
 }
 
 // noAnswerText explains why nobody voted. If all abstained it gives only the first reason, as they are usually equal.
-func nobody(silent []api.Vote) string {
+func noAnswerText(silent []api.Vote) string {
 	if slices.ContainsFunc(silent, func(v api.Vote) bool { return v.Outcome != api.Abstain }) {
-		return "nobody voted: " + silences(silent)
+		return "nobody voted: " + nonVotersText(silent)
 	}
 	who := "all members abstain"
 	if len(silent) == 1 {
@@ -173,7 +173,7 @@ func nobody(silent []api.Vote) string {
 	return who + ": " + silent[0].Reason
 }
 
-var silenceInWords = map[string]string{
+var outcomeInWords = map[string]string{
 	api.Offline:  "is offline",
 	api.Timeout:  "was too slow",
 	api.Abstain:  "abstains",
@@ -181,18 +181,18 @@ var silenceInWords = map[string]string{
 }
 
 // nonVotersText explains, for up to three members, why they did not vote.
-func silences(silent []api.Vote) string {
-	const most = 3
+func nonVotersText(silent []api.Vote) string {
+	const limit = 3
 	var parts []string
-	for _, v := range silent[:min(most, len(silent))] {
-		why := cmp.Or(silenceInWords[v.Outcome], "failed")
+	for _, v := range silent[:min(limit, len(silent))] {
+		why := cmp.Or(outcomeInWords[v.Outcome], "failed")
 		if v.Needed != nil {
 			why = "was not needed"
 		}
 		parts = append(parts, v.Name+" "+why)
 	}
 	text := strings.Join(parts, ", ")
-	if more := len(silent) - most; more > 0 {
+	if more := len(silent) - limit; more > 0 {
 		text += fmt.Sprintf(" and %d more did not vote", more)
 	}
 	return text

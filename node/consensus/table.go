@@ -19,7 +19,7 @@ import (
 
 // PredictTable asks all members about each row of a CSV table, and adds the answers as columns. It runs one round for each
 // chunk of rows, and passes it to each. It fails once the output exceeds about maxBytes.
-func ScoreTable(ctx context.Context, view *team.View, q api.Table, o Options, most int, each func(*Round) error) (*api.ScoredTable, error) {
+func ScoreTable(ctx context.Context, view *team.View, q api.Table, o Options, maxBytes int, each func(*Round) error) (*api.ScoredTable, error) {
 	table, err := question.Open(view.Form.Card.Card, q.CSV, q.Forms)
 	if err != nil {
 		return nil, err
@@ -46,7 +46,7 @@ func ScoreTable(ctx context.Context, view *team.View, q api.Table, o Options, mo
 		}
 		tallies := r.countAll()
 		for row, t := range tallies {
-			if w.write(r, row, t, part.Cells[row]); text.Len() > most {
+			if w.write(r, row, t, part.Cells[row]); text.Len() > maxBytes {
 				return nil, errors.New("the answer is too long: send fewer rows at once")
 			}
 		}
@@ -93,7 +93,7 @@ type answerWriter struct {
 	*api.ScoredTable          // lists the members and labels that get a column
 	decimalComma     bool     // write 3,14 as the input file does, so that spreadsheets can read it
 	exact            bool     // don't round numbers
-	voters, places   []int    // index in the view of each listed member and label, or -1
+	voters, labels   []int    // index in the view of each listed member and label, or -1
 	written          int      // number of rows written
 	line             []string // buffer, reused for each row
 }
@@ -101,7 +101,7 @@ type answerWriter struct {
 func (w *answerWriter) writeHeader(view *team.View, names []string) {
 	line := slices.Clone(names)
 	for _, label := range w.Labels {
-		line, w.places = append(line, "probability_"+label), append(w.places, slices.Index(view.Labels, label))
+		line, w.labels = append(line, "probability_"+label), append(w.labels, slices.Index(view.Labels, label))
 	}
 	if w.Sure != "" {
 		line = append(line, w.Sure)
@@ -118,7 +118,7 @@ func (w *answerWriter) writeHeader(view *team.View, names []string) {
 // write writes a row followed by the probabilities, the prediction, the weighted agreement and each member's answer.
 func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 	cells = append(w.line[:0], cells...)
-	for _, label := range w.places {
+	for _, label := range w.labels {
 		cell := ""
 		if t.counted > 0 && label >= 0 {
 			cell = w.number(t.Shares[label], 6)
@@ -126,7 +126,7 @@ func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 		cells = append(cells, cell)
 	}
 	if w.Sure != "" {
-		cells = append(cells, w.howSure(t))
+		cells = append(cells, w.confidenceCell(t))
 	}
 	if t.counted > 0 {
 		cells = append(cells, w.answer(r, t.Label, t.Number, t.Off), w.number(t.Agreement, 3))
@@ -144,7 +144,7 @@ func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 	w.line = cells
 	w.Write(cells)
 	if why := r.doubt(row, t); why != "" {
-		w.Doubts = append(w.Doubts, api.Doubt{Row: w.written, Sure: t.sure(), Why: why})
+		w.Doubts = append(w.Doubts, api.Doubt{Row: w.written, Sure: t.confidence(), Why: why})
 	}
 	if w.written++; r.anyone(t) != nil {
 		w.Differ++
@@ -152,36 +152,36 @@ func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 }
 
 // confidenceCell formats the winning label's share or, in regression, the margin of error.
-func (w *answerWriter) howSure(t tally) string {
+func (w *answerWriter) confidenceCell(t tally) string {
 	switch {
 	case t.counted == 0 || w.Number && t.Off == 0:
 		return ""
 	case w.Number:
-		return w.inFile(ml.Round(t.Off, t.Off))
+		return w.localize(ml.Round(t.Off, t.Off))
 	}
-	return w.number(t.sure(), 3)
+	return w.number(t.confidence(), 3)
 }
 
 // answer formats a label, or a number with the file's decimal separator.
-func (w *answerWriter) answer(r *Round, label int, number, off float64) string {
-	_, text := said(r.Labels, label, number, off)
+func (w *answerWriter) answer(r *Round, label int, number, margin float64) string {
+	_, text := formatAnswer(r.Labels, label, number, margin)
 	switch {
 	case len(r.Labels) > 0:
 		return table.NoFormula(text)
 	case w.exact:
-		return w.inFile(strconv.FormatFloat(number, 'f', -1, 64))
+		return w.localize(strconv.FormatFloat(number, 'f', -1, 64))
 	}
-	return w.inFile(text)
+	return w.localize(text)
 }
 
 func (w *answerWriter) number(x float64, digits int) string {
 	if w.exact {
 		digits = -1
 	}
-	return w.inFile(strconv.FormatFloat(x, 'g', digits, 64))
+	return w.localize(strconv.FormatFloat(x, 'g', digits, 64))
 }
 
-func (w *answerWriter) inFile(s string) string {
+func (w *answerWriter) localize(s string) string {
 	if w.decimalComma {
 		s = strings.Replace(s, ".", ",", 1)
 	}

@@ -14,45 +14,45 @@ import (
 )
 
 // maxExplainedValues limits how many values explain varies, since each costs every member several predictions.
-const mostReasons = 100
+const maxExplainedValues = 100
 
 // explain finds the values that decide an answer: it replaces one value at a time, and asks all members again. That works
 // for every kind of model.
-func (r *Round) why(ctx context.Context) {
+func (r *Round) explain(ctx context.Context) {
 	c, asked, o := r.Consensus, r.Rows.Values[0], r.options
 	if r.Rows.ArePictures() {
 		c.Because = "Why is for tables: a picture has no values that could be changed one by one."
 		return
 	}
 	// The first row is unchanged. It is a new baseline, since rate-limited members don't vote this time.
-	questions, of := question.Rows{Names: r.Rows.Names, Values: []ml.Row{asked}}, []int{-1} // the column changed in each row
+	questions, changed := question.Rows{Names: r.Rows.Names, Values: []ml.Row{asked}}, []int{-1} // the column changed in each row
 	tried := 0
 	for j, v := range asked {
-		if v.IsUnknown() || tried == mostReasons || ml.ColumnKey(r.Rows.List[j]) == ml.ColumnKey(r.Self.Target) {
+		if v.IsUnknown() || tried == maxExplainedValues || ml.ColumnKey(r.Rows.List[j]) == ml.ColumnKey(r.Self.Target) {
 			continue
 		}
 		tried++
-		for _, other := range r.others(r.Rows.List[j], v) {
+		for _, other := range r.alternatives(r.Rows.List[j], v) {
 			row := slices.Clone(asked)
 			row[j] = other
-			questions.Values, of = append(questions.Values, row), append(of, j)
+			questions.Values, changed = append(questions.Values, row), append(changed, j)
 		}
 	}
 	if c.Prediction == nil || tried == 0 {
 		return
 	}
 	o.Why, o.OnVote, o.WaitAll, o.Quick = false, nil, true, true
-	without := Ask(ctx, r.View, questions, o)
-	same := without.count(0)
-	if same.counted == 0 {
+	varied := Ask(ctx, r.View, questions, o)
+	baseline := varied.count(0)
+	if baseline.counted == 0 {
 		return
 	}
-	label := slices.Index(without.Labels, c.Label)
-	for i := 1; i < len(of); {
-		j := of[i]
+	label := slices.Index(varied.Labels, c.Label)
+	for i := 1; i < len(changed); {
+		j := changed[i]
 		var answers []vote.Result
-		for ; i < len(of) && of[i] == j; i++ {
-			if result := without.count(i); result.counted > 0 { // all voters may abstain on a changed row
+		for ; i < len(changed) && changed[i] == j; i++ {
+			if result := varied.count(i); result.counted > 0 { // all voters may abstain on a changed row
 				answers = append(answers, result.Result)
 			}
 		}
@@ -62,25 +62,25 @@ func (r *Round) why(ctx context.Context) {
 		result := mean(answers)
 		reason := api.Reason{Column: r.Rows.List[j], Value: asked[j], Label: c.Label}
 		switch {
-		case len(without.Labels) == 0:
-			reason.Prediction, reason.Label = said(nil, 0, *c.Prediction+result.Number-same.Number, result.Off)
+		case len(varied.Labels) == 0:
+			reason.Prediction, reason.Label = formatAnswer(nil, 0, *c.Prediction+result.Number-baseline.Number, result.Off)
 		case label >= 0:
-			share := c.Shares[c.Label] + result.Shares[label] - same.Shares[label]
+			share := c.Shares[c.Label] + result.Shares[label] - baseline.Shares[label]
 			reason.Share = math.Round(min(max(share, 0), 1)*1e6) / 1e6
 			fallthrough
 		default:
-			if result.Label != same.Label {
-				reason.Label = without.Labels[result.Label]
+			if result.Label != baseline.Label {
+				reason.Label = varied.Labels[result.Label]
 			}
 		}
 		c.Why = append(c.Why, reason)
 	}
-	slices.SortStableFunc(c.Why, func(a, b api.Reason) int { return cmp.Compare(matters(c, b), matters(c, a)) })
+	slices.SortStableFunc(c.Why, func(a, b api.Reason) int { return cmp.Compare(effect(c, b), effect(c, a)) })
 	c.Because = because(c)
 }
 
 // alternatives returns values to try instead of v. If no card suggests any, it returns just the missing value.
-func (r *Round) others(column string, v ml.Value) []ml.Value {
+func (r *Round) alternatives(column string, v ml.Value) []ml.Value {
 	for _, m := range r.voters {
 		if m.Profile == nil {
 			continue
@@ -118,11 +118,11 @@ func because(c *api.Consensus) string {
 		return ""
 	}
 	first := c.Why[0]
-	if matters(c, first) < 0.05 && (first.Label == c.Label || first.Prediction != nil) {
+	if effect(c, first) < 0.05 && (first.Label == c.Label || first.Prediction != nil) {
 		return "No single value decides: with another one in place of any of them, the answer stays " + c.Label + "."
 	}
 	text := fmt.Sprintf("Mostly because %s is %s", first.Column, first.Value)
-	if len(c.Why) > 1 && matters(c, c.Why[1]) > matters(c, first)/2 {
+	if len(c.Why) > 1 && effect(c, c.Why[1]) > effect(c, first)/2 {
 		text += fmt.Sprintf(" and %s is %s", c.Why[1].Column, c.Why[1].Value)
 	}
 	return text + "."
@@ -130,7 +130,7 @@ func because(c *api.Consensus) string {
 
 // effect returns how much the answer changes when a value is replaced: the drop in the label's share or, in regression, the
 // shift relative to the width of the prediction interval.
-func matters(c *api.Consensus, without api.Reason) float64 {
+func effect(c *api.Consensus, without api.Reason) float64 {
 	if without.Prediction == nil {
 		return c.Shares[c.Label] - without.Share
 	}

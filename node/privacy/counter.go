@@ -16,8 +16,8 @@ import (
 
 const (
 	sentFile   = "sent.json" // in the state folder
-	saveWithin = 2 * time.Second
-	mostLines  = 5000 // pairs of recipient and content kind; a team of a hundred has 700
+	saveDelay  = 2 * time.Second
+	maxEntries = 5000 // pairs of recipient and content kind; a team of a hundred has 700
 
 	// Strangers is the recipient ID for all clients without the password.
 	Strangers identity.ID = ""
@@ -29,13 +29,13 @@ type Counter struct {
 	cluster *cluster.Cluster
 	folder  *state.Folder
 
-	mu     sync.Mutex
-	since  time.Time
-	lines  map[line]*api.Sent
-	saving *time.Timer // nil while the file is up to date
+	mu      sync.Mutex
+	since   time.Time
+	entries map[entryKey]*api.Sent
+	saving  *time.Timer // nil while the file is up to date
 }
 
-type line struct {
+type entryKey struct {
 	to   identity.ID
 	what string
 }
@@ -48,13 +48,13 @@ type Counts struct {
 
 // OpenCounter loads the saved counts. If the file is missing or damaged, it starts at zero and resets Counts.Since.
 func OpenCounter(c *cluster.Cluster, folder *state.Folder) *Counter {
-	var kept Counts
-	if text, err := os.ReadFile(folder.Path(sentFile)); err != nil || json.Unmarshal(text, &kept) != nil {
-		kept = Counts{Since: time.Now()}
+	var saved Counts
+	if text, err := os.ReadFile(folder.Path(sentFile)); err != nil || json.Unmarshal(text, &saved) != nil {
+		saved = Counts{Since: time.Now()}
 	}
-	counter := &Counter{cluster: c, folder: folder, since: kept.Since, lines: map[line]*api.Sent{}}
-	for _, sent := range kept.Sent {
-		counter.lines[line{identity.ID(sent.Node), sent.What}] = &sent
+	counter := &Counter{cluster: c, folder: folder, since: saved.Since, entries: map[entryKey]*api.Sent{}}
+	for _, sent := range saved.Sent {
+		counter.entries[entryKey{identity.ID(sent.Node), sent.What}] = &sent
 	}
 	return counter
 }
@@ -66,18 +66,18 @@ func (c *Counter) Add(to identity.ID, what string, n int) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.lines[line{to, what}] == nil && len(c.lines) >= mostLines && to != Strangers {
+	if c.entries[entryKey{to, what}] == nil && len(c.entries) >= maxEntries && to != Strangers {
 		to = others
 	}
-	sent := c.lines[line{to, what}]
+	sent := c.entries[entryKey{to, what}]
 	if sent == nil {
 		sent = &api.Sent{Node: string(to), Name: cmp.Or(c.cluster.Name(to), string(to), "all strangers"), What: what}
-		c.lines[line{to, what}] = sent
+		c.entries[entryKey{to, what}] = sent
 	}
 	sent.Count += n
 	sent.Last = time.Now()
 	if c.saving == nil {
-		c.saving = time.AfterFunc(saveWithin, func() { _ = c.Save() }) // ignore the error: the next Add saves again
+		c.saving = time.AfterFunc(saveDelay, func() { _ = c.Save() }) // ignore the error: the next Add saves again
 	}
 }
 
@@ -90,7 +90,7 @@ func (c *Counter) Counts() *Counts {
 
 func (c *Counter) counts() *Counts {
 	all := &Counts{Since: c.since}
-	for _, sent := range c.lines {
+	for _, sent := range c.entries {
 		sent.Name = cmp.Or(c.cluster.Name(identity.ID(sent.Node)), sent.Name)
 		all.Sent = append(all.Sent, *sent)
 	}

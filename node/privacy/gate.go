@@ -27,15 +27,15 @@ var (
 
 // A rule says which switches block one kind of content.
 type rule struct {
-	staysHere bool   // the content reveals this node's rows, so --here blocks it
-	anyMember bool   // sent even to members whose release is too old to honour --members-only
-	passedOn  bool   // unless it is a reply, the content may stem from a teammate with --members-only
-	instead   string // the reply to send if the content is blocked; empty means an error
+	staysHere    bool   // the content reveals this node's rows, so --here blocks it
+	anyMember    bool   // sent even to members whose release is too old to honour --members-only
+	passedOn     bool   // unless it is a reply, the content may stem from a teammate with --members-only
+	blockedReply string // the reply to send if the content is blocked; empty means an error
 }
 
 // rules lists every kind of content that may be sent. A new kind needs a name in api, a rule, and a sentence in sheet.txt.
 var rules = map[string]rule{
-	api.SentCards:     {instead: noCard},
+	api.SentCards:     {blockedReply: noCard},
 	api.SentCopies:    {},
 	api.SentHeldOut:   {},
 	api.SentVotes:     {},
@@ -44,9 +44,9 @@ var rules = map[string]rule{
 	api.SentPictures:  {staysHere: true},
 	api.SentTables:    {staysHere: true},
 	api.SentTestRows:  {staysHere: true, anyMember: true},
-	api.SentBoards:    {staysHere: true, instead: "null"},
+	api.SentBoards:    {staysHere: true, blockedReply: "null"},
 	api.SentAnswers:   {staysHere: true, passedOn: true},
-	api.SentLabelled:  {staysHere: true, passedOn: true, instead: "[]"},
+	api.SentLabelled:  {staysHere: true, passedOn: true, blockedReply: "[]"},
 }
 
 // noCard makes a node before 0.4.0 delete its stored card and copy of this node. Its user sees the target as a message.
@@ -69,8 +69,8 @@ func (c *Counter) Gate(s Switches, t *team.Team) cluster.Gate {
 		case !outdated && !stays:
 			c.Add(m.To, m.What, m.Count)
 			return m.Body, nil
-		case m.Answer && r.instead != "":
-			return []byte(r.instead), nil
+		case m.Answer && r.blockedReply != "":
+			return []byte(r.blockedReply), nil
 		case stays:
 			return nil, errHere
 		}

@@ -83,7 +83,9 @@ var (
 		"line": oneLine, "join": strings.Join, "inCopy": InCopy, "honours": team.Honours,
 		"today":   func() string { return time.Now().Format("2 January 2006") },
 		"percent": func(x float64) string { return fmt.Sprintf("%.0f%%", 100*x) },
-		"numbers": func(n ml.NumberCard) string { return span(ml.Column{Min: n.Min, Max: n.Max, Typical: n.Typical}) },
+		"numbers": func(n ml.NumberCard) string {
+			return formatRange(ml.Column{Min: n.Min, Max: n.Max, Typical: n.Typical})
+		},
 	}).Parse(sheetText))
 
 	//go:embed page.html
@@ -124,11 +126,11 @@ func (f Facts) Sheet() api.Sheet {
 func (f Facts) table(name string) [][]string {
 	switch name {
 	case "columns":
-		return columns(f.Card.Columns)
+		return columnsTable(f.Card.Columns)
 	case "same":
-		return columns(f.Card.Groups.Same)
+		return columnsTable(f.Card.Groups.Same)
 	case "means":
-		return means(f.Card.Groups, f.Card.Card)
+		return groupsTable(f.Card.Groups, f.Card.Card)
 	}
 	rows := [][]string{{"to", "what", "how many", "last"}}
 	for _, sent := range f.Left.Sent {

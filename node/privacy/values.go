@@ -10,10 +10,10 @@ import (
 	"caucus/ml/groups"
 )
 
-func columns(list []ml.Column) [][]string {
+func columnsTable(list []ml.Column) [][]string {
 	rows := [][]string{{"column", "rare words", "predicts alone", "values"}}
 	for _, c := range list {
-		values := append([]string{span(c)}, c.Unknown...)
+		values := append([]string{formatRange(c)}, c.Unknown...)
 		if c.Text {
 			values = c.Values
 		}
@@ -22,7 +22,7 @@ func columns(list []ml.Column) [][]string {
 	return rows
 }
 
-func span(c ml.Column) string {
+func formatRange(c ml.Column) string {
 	if !c.HasRange() {
 		return "no range"
 	}
@@ -40,7 +40,7 @@ func number(c ml.Column, x float64) string {
 }
 
 // groupsTable returns the sheet's table of row groups, with the size and the column means that members see.
-func means(g *groups.Set, card ml.Card) [][]string {
+func groupsTable(g *groups.Set, card ml.Card) [][]string {
 	rows := [][]string{{"rows", "means"}}
 	for i, means := range g.Means {
 		var parts []string
@@ -64,28 +64,28 @@ func means(g *groups.Set, card ml.Card) [][]string {
 }
 
 // RareLabels returns a warning that names the labels with fewer than minRows rows, or "" if there are none.
-func RareLabels(t *dataset.Dataset, least int) string {
+func RareLabels(t *dataset.Dataset, minRows int) string {
 	if t == nil {
 		return ""
 	}
-	uses, least := make([]int, len(t.Labels)), max(least, ml.LeastRows)
+	uses, minRows := make([]int, len(t.Labels)), max(minRows, ml.LeastRows)
 	for _, y := range t.Y {
 		uses[y]++
 	}
 	var rare []string
 	for i, n := range uses {
-		if n < least {
+		if n < minRows {
 			rare = append(rare, fmt.Sprintf("%s (%d)", t.Labels[i], n))
 		}
 	}
 	if rare == nil {
 		return ""
 	}
-	return fmt.Sprintf("Others see all labels, also those that fewer than %d rows have: %s", least, strings.Join(rare, ", "))
+	return fmt.Sprintf("Others see all labels, also those that fewer than %d rows have: %s", minRows, strings.Join(rare, ", "))
 }
 
 // InCopy describes what a lent copy of a model reveals beyond the redacted card.
-func InCopy(whole ml.Card, least int) string {
+func InCopy(whole ml.Card, minRows int) string {
 	return fmt.Sprintf("The copy can show exact ranges and words of free texts. It also shows the words "+
-		"that fewer than %d rows have (your table has %d).", max(least, ml.LeastRows), len(whole.RareWords(least)))
+		"that fewer than %d rows have (your table has %d).", max(minRows, ml.LeastRows), len(whole.RareWords(minRows)))
 }

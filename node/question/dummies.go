@@ -10,22 +10,22 @@ import (
 
 // A dummy is a one-hot column, as made by pandas.get_dummies: sex_female is 1 if sex is female.
 type dummy struct {
-	place int
-	word  string
+	index    int
+	category string
 }
 
 // NamesOf indexes the names of a model's columns. Unlike NewNames, it also detects possible one-hot columns.
 func NamesOf(columns []ml.Column) Names {
 	n := NewNames(ml.Names(columns))
 	n.dummies = map[string][]dummy{}
-	for place, c := range columns {
+	for index, c := range columns {
 		if len(c.Name) > 100 || strings.Count(c.Name, "_") > 10 || !mayBeDummy(c) { // limit memory: each _ adds an entry
 			continue
 		}
 		for i := 1; i < len(c.Name)-1; i++ {
 			if c.Name[i] == '_' {
 				key := ml.ColumnKey(c.Name[:i])
-				n.dummies[key] = append(n.dummies[key], dummy{place, ml.LabelKey(c.Name[i+1:])})
+				n.dummies[key] = append(n.dummies[key], dummy{index, ml.LabelKey(c.Name[i+1:])})
 			}
 		}
 	}
@@ -52,23 +52,23 @@ func (r Rows) toDummies(rows []ml.Row, columns []ml.Column, names Names) {
 			if table.IsMissing(given) {
 				continue
 			}
-			word := ml.LabelKey(given)
-			named := slices.ContainsFunc(dummies, func(d dummy) bool { return d.word == word })
+			category := ml.LabelKey(given)
+			named := slices.ContainsFunc(dummies, func(d dummy) bool { return d.category == category })
 			for _, d := range dummies {
 				// With drop_first, one category has no column and sets all to 0. But age=30 must not set age_missing.
-				c := &columns[d.place]
-				if row[d.place].IsUnknown() && (named || (c.Text || c.Max == 1) && isNumber(word) == isNumber(d.word)) {
-					row[d.place] = flag(c, d.word == word)
+				c := &columns[d.index]
+				if row[d.index].IsUnknown() && (named || (c.Text || c.Max == 1) && isNumber(category) == isNumber(d.category)) {
+					row[d.index] = dummyValue(c, d.category == category)
 				}
 			}
 		}
 	}
 }
 
-func isNumber(word string) bool { return strings.Trim(word, "-.0123456789") == "" }
+func isNumber(category string) bool { return strings.Trim(category, "-.0123456789") == "" }
 
 // dummyValue encodes a boolean the way column c does: as 0 and 1, or as False and True.
-func flag(c *ml.Column, yes bool) ml.Value {
+func dummyValue(c *ml.Column, yes bool) ml.Value {
 	switch {
 	case !c.Text && yes:
 		return ml.Number(1)
@@ -83,18 +83,18 @@ func flag(c *ml.Column, yes bool) ml.Value {
 }
 
 // fromDummies reverses one-hot encoding: it fills categorical column c, at index in rows, from the dummy that is 1.
-func (r Rows) fromDummies(rows []ml.Row, place int, c *ml.Column) {
-	words := c.Values
+func (r Rows) fromDummies(rows []ml.Row, index int, c *ml.Column) {
+	categories := c.Values
 	for _, name := range r.List {
-		if word, ok := strings.CutPrefix(name, c.Name+"_"); ok && c.Hidden > 0 { // the card may hide this category
-			words = append(slices.Clip(words), word)
+		if category, ok := strings.CutPrefix(name, c.Name+"_"); ok && c.Hidden > 0 { // the card may hide this category
+			categories = append(slices.Clip(categories), category)
 		}
 	}
-	for _, word := range words {
-		from, ok := r.places[c.Name+"_"+word]
+	for _, category := range categories {
+		from, ok := r.indexes[c.Name+"_"+category]
 		for i := 0; ok && i < len(rows); i++ {
 			if s := r.Values[i][from].String(); s == "1" || strings.EqualFold(s, "true") {
-				rows[i][place] = ml.Text(word)
+				rows[i][index] = ml.Text(category)
 			}
 		}
 	}

@@ -15,11 +15,11 @@ func (n Names) lacks(columns []ml.Column, member Names) (lacking []ml.Column) {
 	given := map[int]bool{}
 	for key := range n.alike {
 		for _, d := range member.dummies[key] {
-			given[d.place] = member.alike[key] == nil
+			given[d.index] = member.alike[key] == nil
 		}
 	}
 	for j, c := range columns {
-		isDummy := func(word string) bool { _, ok := n.places[c.Name+"_"+word]; return ok }
+		isDummy := func(category string) bool { _, ok := n.indexes[c.Name+"_"+category]; return ok }
 		if !given[j] && n.Sources(c.Name, member) == nil && !slices.ContainsFunc(c.Values, isDummy) {
 			lacking = append(lacking, c)
 		}
@@ -31,12 +31,12 @@ func (n Names) lacks(columns []ml.Column, member Names) (lacking []ml.Column) {
 func (r Rows) Needs(member ml.Card, names Names) string {
 	lacking := ml.Names(r.lacks(member.Columns, names))
 	for _, c := range member.Columns {
-		place := r.Of(names, c.Name)
-		if place < 0 || c.Text || c.Date != "" || c.Min == c.Max {
+		index := r.Of(names, c.Name)
+		if index < 0 || c.Text || c.Date != "" || c.Min == c.Max {
 			continue
 		}
-		isOdd := func(row ml.Row) bool { return !row[place].IsUnknown() && c.IsOdd(row[place]) }
-		isRead := func(row ml.Row) bool { return !row[place].IsUnknown() && !c.IsOdd(row[place]) }
+		isOdd := func(row ml.Row) bool { return !row[index].IsUnknown() && c.IsOdd(row[index]) }
+		isRead := func(row ml.Row) bool { return !row[index].IsUnknown() && !c.IsOdd(row[index]) }
 		if !slices.ContainsFunc(r.Values, isRead) && slices.ContainsFunc(r.Values, isOdd) {
 			lacking = append(lacking, c.Name+" as a number")
 		}
@@ -59,10 +59,10 @@ func missingColumns(own ml.Card, ownNames, file Names) string {
 		return ""
 	}
 	var names []string
-	var most ml.Column
+	var strongest ml.Column
 	for _, c := range file.lacks(own.Columns, ownNames) {
-		if names = append(names, c.Name); c.Tells > most.Tells {
-			most = c
+		if names = append(names, c.Name); c.Tells > strongest.Tells {
+			strongest = c
 		}
 	}
 	if len(names) == 0 {
@@ -70,12 +70,12 @@ func missingColumns(own ml.Card, ownNames, file Names) string {
 	}
 	note := fmt.Sprintf("the file lacks %d of the %d columns that this node has learnt from (%s). ", len(names), len(own.Columns), ListNames(names))
 	switch {
-	case most.Tells == 0:
+	case strongest.Tells == 0:
 		note += "So answers can be worse than promised"
-	case most.Tells < 5:
+	case strongest.Tells < 5:
 		note += fmt.Sprintf("Taken alone, each explains less than 5%% of %s", own.Target)
 	default:
-		note += fmt.Sprintf("%s alone explains %d%% of %s, so answers can be much worse than promised", most.Name, most.Tells, own.Target)
+		note += fmt.Sprintf("%s alone explains %d%% of %s, so answers can be much worse than promised", strongest.Name, strongest.Tells, own.Target)
 	}
 	if len(names) == len(own.Columns) { // don't suggest --drop: no column would be left
 		return note

@@ -9,14 +9,14 @@ import (
 // Names is an index of column names that also finds them under other spellings.
 type Names struct {
 	List    []string
-	places  map[string]int     // position in List of each exact name
+	indexes map[string]int     // position in List of each exact name
 	alike   map[string][]int   // positions of all names with the same ml.ColumnKey, such as C and C++
 	dummies map[string][]dummy // possible one-hot columns, by the ml.ColumnKey of their source column
 }
 
 // NewNames indexes a list of column names.
 func NewNames(names []string) Names {
-	n := Names{places: make(map[string]int, len(names)), alike: make(map[string][]int, len(names))}
+	n := Names{indexes: make(map[string]int, len(names)), alike: make(map[string][]int, len(names))}
 	for _, name := range names {
 		n.Add(name)
 	}
@@ -25,8 +25,8 @@ func NewNames(names []string) Names {
 
 // Add appends a column name.
 func (n *Names) Add(name string) {
-	if _, known := n.places[name]; !known {
-		n.places[name] = len(n.List)
+	if _, known := n.indexes[name]; !known {
+		n.indexes[name] = len(n.List)
 	}
 	key := ml.ColumnKey(name)
 	n.alike[key] = append(n.alike[key], len(n.List))
@@ -35,8 +35,8 @@ func (n *Names) Add(name string) {
 
 // Find returns the index of a column, or -1. Another spelling matches if it is unambiguous.
 func (n Names) Find(name string) int {
-	if place, ok := n.places[name]; ok {
-		return place
+	if index, ok := n.indexes[name]; ok {
+		return index
 	}
 	if alike := n.alike[ml.ColumnKey(name)]; len(alike) == 1 {
 		return alike[0]
@@ -47,7 +47,7 @@ func (n Names) Find(name string) int {
 // FindFor returns the index in n of a member's column, or -1. If the member has several columns that are spelled alike,
 // such as Change and Change %, only the exact name matches.
 func (n Names) Of(member Names, name string) int {
-	if _, ok := n.places[name]; !ok && len(member.alike[ml.ColumnKey(name)]) > 1 {
+	if _, ok := n.indexes[name]; !ok && len(member.alike[ml.ColumnKey(name)]) > 1 {
 		return -1
 	}
 	return n.Find(name)
@@ -73,8 +73,8 @@ func (n Names) Shares(other Names) bool {
 
 // Sources returns the indexes of the columns in n that can supply a member's column, the best match first.
 func (n Names) Sources(name string, member Names) []int {
-	if place, ok := n.places[name]; ok {
-		return []int{place}
+	if index, ok := n.indexes[name]; ok {
+		return []int{index}
 	}
 	key := ml.ColumnKey(name)
 	if len(member.alike[key]) > 1 {

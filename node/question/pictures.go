@@ -70,7 +70,7 @@ func (t *TableReader) takePictures(p *Part) error {
 		if err == nil {
 			continue
 		}
-		if p.Right[i] = ""; cells[i] != "" && len(t.Notes) < mostLeftOut {
+		if p.Right[i] = ""; cells[i] != "" && len(t.Notes) < maxPictureNotes {
 			name := p.Cells[i][max(0, slices.IndexFunc(p.Cells[i], picture.HasEnding))]
 			t.Notes = append(t.Notes, fmt.Sprintf("%.200s is left out: %v", cmp.Or(name, "a picture"), err))
 		}
@@ -78,4 +78,4 @@ func (t *TableReader) takePictures(p *Part) error {
 	return nil
 }
 
-const mostLeftOut = 10 // limit on the notes about unreadable pictures
+const maxPictureNotes = 10 // limit on the notes about unreadable pictures

@@ -22,7 +22,7 @@ type Rows struct {
 
 	cells  [][]string   // the file's raw cells
 	forms  []table.Form // the format in which each column was parsed
-	answer int          // index of the target column, which is never sent to members
+	target int          // index of the target column, which is never sent to members
 }
 
 // spareCells limits how many missing values are added to pad sparse rows, so that a small request cannot use much memory.
@@ -40,11 +40,11 @@ func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 	lists, ownNames := false, true
 	for i := range features {
 		f := &features[i]
-		if err := oldNames(f, own.Columns); err != nil {
+		if err := convertLegacyNames(f, own.Columns); err != nil {
 			return Rows{}, err
 		}
 		for name := range f.ByName {
-			if _, ok := names.places[name]; !ok {
+			if _, ok := names.indexes[name]; !ok {
 				ownNames = false
 			}
 		}
@@ -68,20 +68,20 @@ func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 			return Rows{}, err
 		}
 	}
-	r.signPercentages(own.Columns, names)
+	r.markPercentages(own.Columns, names)
 	return r, nil
 }
 
 // withoutLeftOut shortens a list that has all columns of the training file to those of the model.
 func withoutLeftOut(f *api.Features, own ml.Card) error {
-	list, places := f.List, own.Places(len(f.List))
-	if places == nil {
+	list, indexes := f.List, own.Places(len(f.List))
+	if indexes == nil {
 		return fmt.Errorf("has %d values, and this node has %d columns: %s (use null for what you don't know)",
 			len(list), len(own.Columns), ListNames(ml.Names(own.Columns)))
 	}
-	f.List = make(ml.Row, len(places))
-	for j, place := range places {
-		f.List[j] = list[place]
+	f.List = make(ml.Row, len(indexes))
+	for j, index := range indexes {
+		f.List[j] = list[index]
 	}
 	return nil
 }
@@ -92,7 +92,7 @@ func (r *Rows) ReadNamed(features []api.Features) error {
 	for _, f := range features {
 		given += len(f.List) + len(f.ByName)
 		for _, name := range slices.Sorted(maps.Keys(f.ByName)) {
-			if _, known := r.places[name]; !known {
+			if _, known := r.indexes[name]; !known {
 				r.Add(name)
 			}
 		}
@@ -113,13 +113,13 @@ func (r *Rows) fill(features []api.Features) {
 			copy(r.Values[i], f.List)
 		}
 		for name, value := range f.ByName {
-			r.Values[i][r.places[name]] = value
+			r.Values[i][r.indexes[name]] = value
 		}
 	}
 }
 
 // convertLegacyNames turns values named feature0, feature1 and so on, as legacy clients send them, into a list.
-func oldNames(f *api.Features, own []ml.Column) error {
+func convertLegacyNames(f *api.Features, own []ml.Column) error {
 	const first = "feature0"
 	if _, ok := f.ByName[first]; !ok || slices.ContainsFunc(own, func(c ml.Column) bool { return c.Name == first }) {
 		return nil
@@ -141,7 +141,7 @@ func (r Rows) Len() int { return len(r.Values) }
 
 // For returns the rows in the column order of a member, whose column names are names. Absent columns become unknown.
 func (r Rows) For(member ml.Card, names Names) []ml.Row {
-	if slices.Equal(names.List, r.List) && (r.cells == nil || r.suit(member.Columns)) {
+	if slices.Equal(names.List, r.List) && (r.cells == nil || r.matchTypes(member.Columns)) {
 		return member.ReadTexts(r.Values)
 	}
 	width := len(names.List)
@@ -156,9 +156,9 @@ func (r Rows) For(member ml.Card, names Names) []ml.Row {
 		}
 	}
 	for i, row := range rows {
-		for j, places := range sources {
-			for k := 0; k < len(places) && row[j].IsUnknown(); k++ {
-				row[j] = r.valueFor(&member.Columns[j], i, places[k])
+		for j, indexes := range sources {
+			for k := 0; k < len(indexes) && row[j].IsUnknown(); k++ {
+				row[j] = r.valueFor(&member.Columns[j], i, indexes[k])
 			}
 		}
 	}
@@ -167,7 +167,7 @@ func (r Rows) For(member ml.Card, names Names) []ml.Row {
 }
 
 // matchTypes reports whether all values already have the types of a member's columns, so that the rows need no copy.
-func (r *Rows) suit(columns []ml.Column) bool {
+func (r *Rows) matchTypes(columns []ml.Column) bool {
 	for j := range columns {
 		hasText := func(row ml.Row) bool { _, isText := row[j].Text(); return isText }
 		if columns[j].Text != r.forms[j].Text || !columns[j].Text && slices.ContainsFunc(r.Values, hasText) {
@@ -179,13 +179,13 @@ func (r *Rows) suit(columns []ml.Column) bool {
 
 // valueFor converts a value for a member's column c. A categorical column gets the file's raw cell, such as "5 kg". For a
 // numeric column, text is parsed as a number if possible.
-func (r *Rows) valueFor(c *ml.Column, row, place int) ml.Value {
-	v := r.Values[row][place]
+func (r *Rows) valueFor(c *ml.Column, row, index int) ml.Value {
+	v := r.Values[row][index]
 	switch text, isText := v.Text(); {
-	case len(r.cells) != len(r.Values) || place == r.answer:
-	case c.Text && r.forms[place].Text:
+	case len(r.cells) != len(r.Values) || index == r.target:
+	case c.Text && r.forms[index].Text:
 	case c.Text:
-		return table.Form{Text: true}.Read(r.cells[row][place])
+		return table.Form{Text: true}.Read(r.cells[row][index])
 	case isText:
 		return ml.Parse(text)
 	}

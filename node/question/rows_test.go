@@ -61,7 +61,7 @@ func TestWhatAMemberGets(t *testing.T) {
 	people := card(ml.Column{Name: "sex", Text: true, Values: []string{"male", "female"}}, age)
 	people.LeftOut = []int{0}
 	dummies := card(ml.Column{Name: "sex_female", Max: 1}, ml.Column{Name: "sex_male", Text: true, Values: []string{"False", "True"}}, ml.Column{Name: "age_missing", Max: 1})
-	kg, words := card(ml.Column{Name: "w", Form: table.Form{Unit: "kg"}}), card(ml.Column{Name: "w", Text: true}, ml.Column{Name: "label", Text: true})
+	kg, categories := card(ml.Column{Name: "w", Form: table.Form{Unit: "kg"}}), card(ml.Column{Name: "w", Text: true}, ml.Column{Name: "label", Text: true})
 	sheet, text := learnt(workbook()), learnt("rebate,label\n0%,a\n30.5%,b\n59%,b\n")
 	oldSheet, oldText := card(ml.Column{Name: "rebate", Max: 0.59}), card(ml.Column{Name: "rebate", Max: 59})
 	times := card(ml.Column{Name: "w", Form: table.Form{Notation: "minutes"}})
@@ -76,7 +76,7 @@ func TestWhatAMemberGets(t *testing.T) {
 		"to dummies":      {people, dummies, `["Female",30],["male",30],["other",30],[null,30]`, `[1,"False",null],[0,"True",null],[0,"False",null],[null,null,null]`},
 		"from dummies":    {dummies, people, `[1,false,0],[0,true,0]`, `["female",null],["male",null]`},
 		"a unit":          {kg, kg, "w,label\n5 kg,yes\n", `[5]`},
-		"a cell as it was written, but not the answer": {kg, words, "w,label\n5 kg,yes\n", `["5 kg",null]`},
+		"a cell as it was written, but not the answer": {kg, categories, "w,label\n5 kg,yes\n", `["5 kg",null]`},
 		"only whole hours in a file":                   {times, times, "w,x\n2h,1\n", `[120]`},
 		"a script at a workbook":                       {sheet, text, `[0.12],[12],["12%"],["0.5%"]`, `[12],[12],[12],[0.5]`},
 		"a file with fractions":                        {sheet, text, "rebate,x\n0.12,1\n0.5,1\n", `[12],[50]`},

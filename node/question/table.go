@@ -15,8 +15,8 @@ import (
 
 // A table is asked in chunks of at most this many rows and cells, so that all members can answer in time.
 const (
-	partRows  = 5000
-	partCells = 50_000
+	chunkRows  = 5000
+	chunkCells = 50_000
 )
 
 // A TableReader reads a CSV file in chunks of rows.
@@ -28,7 +28,7 @@ type TableReader struct {
 	names    Names
 	forms    []table.Form
 	own      ml.Card // this node's card
-	answer   int     // index of the target column, or -1
+	target   int     // index of the target column, or -1
 	ownNames Names
 	labels   map[string]string // cache from a label in the file to this node's spelling of it
 }
@@ -61,10 +61,10 @@ func (p *Part) Known(i int) map[string]ml.Value {
 }
 
 // Pick returns the rows at the given indexes, with their true answers.
-func (p *Part) Pick(places []int) (picked Rows, right []string) {
+func (p *Part) Pick(indexes []int) (picked Rows, right []string) {
 	picked = p.Rows
 	picked.Values, picked.cells = nil, nil
-	for _, i := range places {
+	for _, i := range indexes {
 		picked.Values, right = append(picked.Values, p.Values[i]), append(right, p.Right[i])
 		if p.cells != nil {
 			picked.cells = append(picked.cells, p.cells[i])
@@ -82,11 +82,11 @@ func OpenTest(own ml.Card, q api.TestTable) (*TableReader, error) {
 	names := table.Names()
 	table.Pictures = q.Pictures
 	if q.Label != "" {
-		table.answer = table.names.Find(q.Label)
-	} else if i := ml.LabelColumn(names); table.answer < 0 && i >= 0 && table.own.Find(names[i]) < 0 {
-		table.answer = i // the file's target column has another name than this node's
+		table.target = table.names.Find(q.Label)
+	} else if i := ml.LabelColumn(names); table.target < 0 && i >= 0 && table.own.Find(names[i]) < 0 {
+		table.target = i // the file's target column has another name than this node's
 	}
-	if table.answer < 0 {
+	if table.target < 0 {
 		return nil, fmt.Errorf("no column has the right answers. Choose one (in a terminal with --label): %s", ListNames(names))
 	}
 	return table, nil
@@ -98,7 +98,7 @@ func ReadFile(r io.Reader) (*api.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	rows, forms, notes, err := look(string(file), table.Layout{})
+	rows, forms, notes, err := detectFormats(string(file), table.Layout{})
 	if err != nil {
 		return nil, err
 	}
@@ -120,12 +120,12 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 	if own.IsPictures() { // the cells are only file names and labels, so read all as text
 		names := NewNames(reader.Names())
 		forms = slices.Repeat([]table.Form{{Text: true}}, len(names.List))
-		return &TableReader{Reader: reader, names: names, forms: forms, own: own, answer: names.Find(own.Target), labels: map[string]string{}}, nil
+		return &TableReader{Reader: reader, names: names, forms: forms, own: own, target: names.Find(own.Target), labels: map[string]string{}}, nil
 	}
 	var notes []string
 	if forms == nil {
 		clean := NewNames(reader.Names()).Shares(ownNames) // without a known column name, the first line may be a title
-		if reader, forms, notes, err = look(text, table.Layout{Clean: clean}); err != nil {
+		if reader, forms, notes, err = detectFormats(text, table.Layout{Clean: clean}); err != nil {
 			return nil, err
 		}
 	}
@@ -135,36 +135,36 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 	}
 	rows := &TableReader{Reader: reader, Notes: notes, names: NewNames(names), forms: slices.Clone(forms), own: own, ownNames: ownNames, labels: map[string]string{}}
 	if names[0] == "column1" && !rows.names.Shares(ownNames) { // the file has no header
-		places := own.Places(len(names))
-		if places == nil {
+		indexes := own.Places(len(names))
+		if indexes == nil {
 			return nil, fmt.Errorf("the first line must have the names of the columns. Without them, the file needs the %d columns of this node, not %d: %s", len(ownNames.List), len(names), ListNames(ownNames.List))
 		}
 		names = slices.Clone(names)
-		for i, place := range places {
-			names[place] = ownNames.List[i]
+		for i, index := range indexes {
+			names[index] = ownNames.List[i]
 		}
 		rows.names = NewNames(names)
 		rows.Notes = append(rows.Notes, "the file has no names for its columns, so they were taken in the order of this node: "+ListNames(ownNames.List))
 	}
 	for i, name := range names {
-		if k := ownNames.Find(name); k >= 0 && readsItself(own.Columns[k], forms[i]) {
+		if k := ownNames.Find(name); k >= 0 && parsesRawCells(own.Columns[k], forms[i]) {
 			rows.forms[i] = table.Form{Text: true}
 		}
 	}
 	if note := missingColumns(own, ownNames, rows.names); note != "" {
 		rows.Notes = append(rows.Notes, note)
 	}
-	rows.answer = rows.names.Find(own.Target)
+	rows.target = rows.names.Find(own.Target)
 	return rows, nil
 }
 
 // parsesRawCells reports whether the model's column c should get raw text, instead of values parsed in the file's format.
-func readsItself(c ml.Column, file table.Form) bool {
+func parsesRawCells(c ml.Column, file table.Form) bool {
 	return c.Text || c.Form.Notation != "" && file.Unit != "" || c.Form.Unit != "" && file.Notation != ""
 }
 
 // detectFormats scans a whole file for its column formats, and returns a new reader at the first row.
-func look(text string, layout table.Layout) (again *table.Reader, forms []table.Form, notes []string, err error) {
+func detectFormats(text string, layout table.Layout) (again *table.Reader, forms []table.Form, notes []string, err error) {
 	whole, err := table.Open(strings.NewReader(text), layout)
 	if err != nil {
 		return nil, nil, nil, err
@@ -192,7 +192,7 @@ func (t *TableReader) value(column int, cell string) ml.Value {
 }
 
 // trueAnswer parses a cell of the target column, and returns it in this node's spelling.
-func (t *TableReader) right(column int, cell string) string {
+func (t *TableReader) trueAnswer(column int, cell string) string {
 	if t.own.Number != nil {
 		if t.own.Number.Form.Notation == "" {
 			cell = t.value(column, cell).String()
@@ -200,27 +200,27 @@ func (t *TableReader) right(column int, cell string) string {
 		return t.own.Label(table.Form{Text: true}.Read(cell).String())
 	}
 	text := table.Form{Text: !t.forms[column].Comma, Comma: true, Unit: t.forms[column].Unit}.Read(cell).String()
-	if _, known := t.labels[text]; !known && len(t.labels) < mostSpellings {
+	if _, known := t.labels[text]; !known && len(t.labels) < maxSpellings {
 		t.labels[text] = t.own.Label(text)
 	}
 	return cmp.Or(t.labels[text], text)
 }
 
 // maxSpellings limits how many distinct target values are matched against the labels. Further ones are used as written.
-const mostSpellings = 1000
+const maxSpellings = 1000
 
 // Next returns the next rows. After the last one the error is io.EOF.
 func (t *TableReader) Next() (*Part, error) {
 	if t.own.IsPictures() {
 		return t.Take(MostPictures)
 	}
-	return t.Take(min(partRows, 1+partCells/max(len(t.forms), len(t.own.Columns))))
+	return t.Take(min(chunkRows, 1+chunkCells/max(len(t.forms), len(t.own.Columns))))
 }
 
 // Take is like Next, but returns up to limit rows.
-func (t *TableReader) Take(most int) (*Part, error) {
-	p := &Part{Rows: Rows{Names: t.names, FromFile: true, answer: t.answer}, table: t}
-	for len(p.Cells) < most {
+func (t *TableReader) Take(limit int) (*Part, error) {
+	p := &Part{Rows: Rows{Names: t.names, FromFile: true, target: t.target}, table: t}
+	for len(p.Cells) < limit {
 		cells, err := t.Reader.Next()
 		if err == io.EOF {
 			break
@@ -230,8 +230,8 @@ func (t *TableReader) Take(most int) (*Part, error) {
 		}
 		row, right := make(ml.Row, len(cells)), ""
 		for i, cell := range cells {
-			if i == t.answer { // keep the true answer out of the row that members get
-				right = t.right(i, cell)
+			if i == t.target { // keep the true answer out of the row that members get
+				right = t.trueAnswer(i, cell)
 			} else {
 				row[i] = t.value(i, cell)
 			}
@@ -245,6 +245,6 @@ func (t *TableReader) Take(most int) (*Part, error) {
 		return p, t.takePictures(p)
 	}
 	p.cells, p.forms = p.Cells, t.forms
-	p.signPercentages(t.own.Columns, t.ownNames)
+	p.markPercentages(t.own.Columns, t.ownNames)
 	return p, nil
 }

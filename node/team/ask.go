@@ -34,16 +34,16 @@ func givenVotes(_ context.Context, body []byte) (string, int) {
 }
 
 const (
-	patience = 1500 * time.Millisecond // wait for a member's answer, unless its card or the request sets another
-	perRow   = 5 * time.Millisecond    // added for each row of a batch: a Flask model server needs that
+	baseTimeout   = 1500 * time.Millisecond // wait for a member's answer, unless its card or the request sets another
+	timeoutPerRow = 5 * time.Millisecond    // added for each row of a batch: a Flask model server needs that
 )
 
 // Timeout returns how long to wait for the slowest voter to predict the given number of rows.
 func (v *View) Patience(rows int) time.Duration {
 	if v.Form.IsPictures() && v.NeedsPixels() {
-		return max(v.wish, patienceForFiles(rows))
+		return max(v.timeout, pictureTimeout(rows))
 	}
-	return max(v.wish, patience+time.Duration(rows)*perRow)
+	return max(v.timeout, baseTimeout+time.Duration(rows)*timeoutPerRow)
 }
 
 // Vote asks a member for its ballots on rows, which must be in its column order. A timeout of 0 means the member's default.
@@ -62,17 +62,17 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 	}
 	predict := m.Model.Predict
 	if len(m.Columns) == 1 && m.Columns[0].Picture { // TakesFile, inlined: copying the card would grow each vote's stack
-		timeout = cmp.Or(timeout, max(m.wish, patienceForFiles(len(rows))))
+		timeout = cmp.Or(timeout, max(m.timeout, pictureTimeout(len(rows))))
 		predict = m.predictFiles
 	}
-	timeout = cmp.Or(timeout, m.wish, patience+time.Duration(len(rows))*perRow)
+	timeout = cmp.Or(timeout, m.timeout, baseTimeout+time.Duration(len(rows))*timeoutPerRow)
 	if end, ok := ctx.Deadline(); !m.Instant && (!ok || time.Until(end) > timeout) { // usually the round's deadline suffices
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()
 	}
 	predictions, err := predict(ctx, rows)
-	if _, far := m.Model.(*remote); err != nil && (far || ctx.Err() != nil) {
+	if _, isRemote := m.Model.(*remote); err != nil && (isRemote || ctx.Err() != nil) {
 		return nil, cmp.Or(ctx.Err(), err)
 	} else if err != nil && m.inExam {
 		return nil, errDown
@@ -82,8 +82,8 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 	if len(predictions) != len(rows) {
 		return nil, fmt.Errorf("it answered %d of %d rows", len(predictions), len(rows))
 	}
-	if _, far := m.Model.(*remote); !far {
-		m.cleanReasons(m.Model, predictions)
+	if _, isRemote := m.Model.(*remote); !isRemote {
+		m.redactReasons(m.Model, predictions)
 	}
 	if m.inExam && m.lookUp != nil {
 		m.lookUp(m.ID, rows, predictions)
@@ -138,7 +138,7 @@ func originOf(p ml.Prediction) vote.Origin {
 
 // redactReasons removes values that the card hides from a model's reasons for abstaining. External models may write
 // anything there. Built-in models name only rounded ranges, so they need this only if the card hides a range.
-func (p *Profile) cleanReasons(model ml.Model, predictions []ml.Prediction) {
+func (p *Profile) redactReasons(model ml.Model, predictions []ml.Prediction) {
 	var clean func(string) string
 	for i, prediction := range predictions {
 		if prediction.Abstain == "" {
@@ -169,8 +169,8 @@ type remote struct {
 func (r *remote) Card() ml.Card { return r.card.Card }
 
 func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	if most := r.card.MaxRows; most > 0 && len(rows) > most {
-		return nil, fmt.Errorf("it answers at most %d rows at once", most)
+	if limit := r.card.MaxRows; limit > 0 && len(rows) > limit {
+		return nil, fmt.Errorf("it answers at most %d rows at once", limit)
 	}
 	topic := topicVote
 	if r.card.Format == 0 {
@@ -185,7 +185,7 @@ func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 
 // voteHandler returns the handler that serves remote.Predict. unweighted is for 0.1.0 callers, which count all votes
 // equally.
-func (t *Team) answerVote(countsHeads bool) func(context.Context, identity.ID, []byte) ([]byte, error) {
+func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, []byte) ([]byte, error) {
 	return func(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 		own := t.view.Load().Self
 		rows, inExam, err := decodeRows(question)
@@ -194,7 +194,7 @@ func (t *Team) answerVote(countsHeads bool) func(context.Context, identity.ID, [
 			return nil, err
 		case len(rows) > 0 && len(rows[0]) != len(own.Columns):
 			return nil, fmt.Errorf("a row has %d values, and the model has %d columns", len(rows[0]), len(own.Columns))
-		case countsHeads && len(own.Labels) == 1:
+		case unweighted && len(own.Labels) == 1:
 			return EncodePredictions(abstain(len(rows), "it knows only "+own.Labels[0]+". Update your Caucus, and its vote counts where it should")), nil
 		}
 		predictions, err := own.model.Predict(ctx, rows)
@@ -206,7 +206,7 @@ func (t *Team) answerVote(countsHeads bool) func(context.Context, identity.ID, [
 		case inExam && own.lookUp != nil:
 			own.lookUp(from, rows, predictions)
 		}
-		own.cleanReasons(own.model, predictions)
+		own.redactReasons(own.model, predictions)
 		if m := t.Now().Member(from); m != nil && m.IsConverted() && m.Format < 4 {
 			for i := range predictions {
 				predictions[i].Number /= m.factor // use the unit of the card that cardFor sent to this member

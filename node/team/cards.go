@@ -38,7 +38,7 @@ func (t *Team) exchangeCards() {
 	})
 	t.Collect(time.Second, func(m *Member) bool { return m.Awaited }, t.fetchCard)
 	t.Watch(func(_ context.Context, v *View) {
-		if err := t.keepCards(); err != nil {
+		if err := t.saveCards(); err != nil {
 			t.Log.Warn("cannot write down what the members predict", "error", err)
 		}
 		t.pause(time.Duration(len(v.Members)*len(v.Members)) * 10 * time.Millisecond) // batch the writes of a large team
@@ -113,19 +113,19 @@ func (v *View) met() (ids []identity.ID) {
 // AwaitCards waits until this node and all online members have each other's cards, so that the next question gets all
 // votes. Releases before 0.3.0 reject topicMet: they fetch cards on demand.
 func (t *Team) Meet(ctx context.Context) {
-	const mostAsked = 12            // a sample suffices; a hundred members asking all would send 10,000 requests
+	const maxAsked = 12             // a sample suffices; a hundred members asking all would send 10,000 requests
 	others := map[identity.ID]int{} // the number of cards that each member reports
 	t.Await(ctx, func(v *View) bool {
-		met, most := v.met(), 1
+		met, expected := v.met(), 1
 		for _, id := range met {
 			n, asked := others[id]
-			if !asked && len(others) < mostAsked {
+			if !asked && len(others) < maxAsked {
 				answer, _ := t.Cluster.Ask(ctx, id, topicMet, nil)
 				_ = json.Unmarshal(answer, &n)
 			}
-			others[id], most = n, max(most, n)
+			others[id], expected = n, max(expected, n)
 		}
-		return len(met) >= most && !slices.ContainsFunc(v.Members, func(m *Member) bool { return m.Awaited })
+		return len(met) >= expected && !slices.ContainsFunc(v.Members, func(m *Member) bool { return m.Awaited })
 	})
 }
 
@@ -162,7 +162,7 @@ func (t *Team) changeCard(change func(*Profile)) {
 	t.Cluster.ModelChanged()
 }
 
-type keptCard struct {
+type savedCard struct {
 	Version uint32 `json:"version"`
 	Card    Card   `json:"card"`
 }
@@ -170,17 +170,17 @@ type keptCard struct {
 // loadCards reads the saved cards, and adds this node's. That card is redacted even in this node's view, so that nothing
 // computed from a view can reveal more. Only the model has the unredacted card.
 func (t *Team) loadCards(model ml.Model, own Card) {
-	var kept map[identity.ID]keptCard
+	var saved map[identity.ID]savedCard
 	text, _ := os.ReadFile(t.Folder.Path(cardsFile)) // ignore errors: the file is missing on the first start
-	_ = json.Unmarshal(text, &kept)
+	_ = json.Unmarshal(text, &saved)
 	t.facts.Cards = map[identity.ID]*Profile{}
-	for id, k := range kept {
+	for id, k := range saved {
 		if k.Card.Check() == nil {
 			t.facts.Cards[id] = NewProfile(k.Card, k.Version, &remote{cluster: t.Cluster, id: id, card: k.Card})
 		}
 	}
 	self := t.Folder.Key().ID()
-	if last := kept[self].Card; own.Lends && own.Groups.SameTable(last.Groups) {
+	if last := saved[self].Card; own.Lends && own.Groups.SameTable(last.Groups) {
 		own.Credit = last.Credit // reuse the saved scores, so that a restart does not change the answers
 	}
 	own.Card, own.Format = t.WholeCard(model).Told(own.Least), cardFormat
@@ -188,7 +188,7 @@ func (t *Team) loadCards(model ml.Model, own Card) {
 }
 
 // saveCards writes the cards of all members, online or not, if any card has changed.
-func (t *Team) keepCards() error {
+func (t *Team) saveCards() error {
 	t.mu.Lock()
 	cards := maps.Clone(t.facts.Cards)
 	t.mu.Unlock()
@@ -196,13 +196,13 @@ func (t *Team) keepCards() error {
 		return nil
 	}
 	t.written = cards
-	kept := map[identity.ID]keptCard{}
+	saved := map[identity.ID]savedCard{}
 	for id, p := range cards {
 		if p.model != nil {
-			kept[id] = keptCard{p.version, p.Card}
+			saved[id] = savedCard{p.version, p.Card}
 		}
 	}
-	text, err := json.Marshal(kept)
+	text, err := json.Marshal(saved)
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ func (v *View) files() (files []*compare.File) {
 
 func (m *Member) file() *compare.File {
 	f := &compare.File{Card: m.Card.Card, Name: m.Name, Names: m.Names, OtherTask: m.OtherTask, Doubt: m.Doubt}
-	f.IsConstant, f.HasTable, f.Standard = m.isSame, m.Digest != "", m.Standard
+	f.IsConstant, f.HasTable, f.Standard = m.isConstant, m.Digest != "", m.Standard
 	if m.Groups != nil {
 		f.Same = m.Groups.Same
 	}

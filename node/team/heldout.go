@@ -96,7 +96,7 @@ func (t *Team) ownCard() Card {
 // model is an error instead of an abstention.
 func (m Member) InExam() *Member {
 	m.inExam = true
-	if r, far := m.Model.(*remote); far {
+	if r, isRemote := m.Model.(*remote); isRemote {
 		inExam := *r
 		inExam.inExam, m.Model = true, &inExam
 	}

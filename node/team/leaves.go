@@ -12,16 +12,16 @@ import (
 	"caucus/node/api"
 )
 
-type aboutKey struct{}
+type contentKindKey struct{}
 
 // WithContentKind tells the privacy gate what kind of rows are sent with ctx, such as api.SentLabelled or api.SentMadeUp.
 func WithAbout(ctx context.Context, what string) context.Context {
-	return context.WithValue(ctx, aboutKey{}, what)
+	return context.WithValue(ctx, contentKindKey{}, what)
 }
 
 // ContentKind returns the kind set by WithContentKind. The default is api.SentQuestions.
 func About(ctx context.Context) string {
-	what, _ := ctx.Value(aboutKey{}).(string)
+	what, _ := ctx.Value(contentKindKey{}).(string)
 	return cmp.Or(what, api.SentQuestions)
 }
 
@@ -29,7 +29,7 @@ func About(ctx context.Context) string {
 func Honours(program string) bool { return caucus.CompareVersions(program, "0.4.0") >= 0 }
 
 // addPublicView sets v.Public, the view for clients without the password, which omits teammates with --members-only.
-func (v *View) addOutside(f Facts) {
+func (v *View) addPublicView(f Facts) {
 	hidden := map[identity.ID]bool{}
 	for id, p := range f.Cards {
 		v.Guarded = v.Guarded || p.MembersOnly

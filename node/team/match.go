@@ -67,9 +67,9 @@ func (p *Profile) Misfit(other *Profile) (column string, lacks bool) {
 
 // Lacks names a column that the member's model may rely on and that is not in asked, or returns "".
 func (p *Profile) Lacks(asked question.Names) string {
-	const mostSpare = 10 // many unimportant columns can be important together
+	const maxSpare = 10 // many unimportant columns can be important together
 	for n, j := range p.Lacking(asked) {
-		if _, isSpare := slices.BinarySearch(p.Spare, j); !isSpare || n == mostSpare {
+		if _, isSpare := slices.BinarySearch(p.Spare, j); !isSpare || n == maxSpare {
 			return p.Columns[j].Name
 		}
 	}
@@ -77,29 +77,29 @@ func (p *Profile) Lacks(asked question.Names) string {
 }
 
 // Lacking returns the indexes of all the member's columns that are not in asked.
-func (p *Profile) Lacking(asked question.Names) (places []int) {
+func (p *Profile) Lacking(asked question.Names) (indexes []int) {
 	for j, c := range p.Columns {
 		isDummyOf := func(name string) bool {
 			return strings.HasPrefix(ml.ColumnKey(c.Name), ml.ColumnKey(name)) && p.Names.Find(name) < 0 && p.Names.Has(name)
 		}
 		if !asked.Has(c.Name) && !slices.ContainsFunc(asked.List, isDummyOf) {
-			places = append(places, j)
+			indexes = append(indexes, j)
 		}
 	}
-	return places
+	return indexes
 }
 
 // differ reports whether two redacted cards show different values for a column that should hold the same data.
 func differ(a, b ml.Column) bool {
 	const rounding = 0.15 // tolerance as a share of the range, which a card rounds to two digits
-	const mostTells = 5   // percentage points of predictive power; a larger gap means an edited column
+	const maxPowerGap = 5 // percentage points of predictive power; a larger gap means an edited column
 	switch {
-	case a.Tells > 0 && b.Tells > 0 && max(a.Tells-b.Tells, b.Tells-a.Tells) > mostTells:
+	case a.Tells > 0 && b.Tells > 0 && max(a.Tells-b.Tells, b.Tells-a.Tells) > maxPowerGap:
 		return true
 	case a.Text != b.Text:
 		return a.Date == "" && b.Date == "" // a notebook has its dates as texts
 	case a.Text:
-		return len(a.Values) > 0 && len(b.Values) > 0 && (lacksWord(a, b) || lacksWord(b, a))
+		return len(a.Values) > 0 && len(b.Values) > 0 && (lacksCategory(a, b) || lacksCategory(b, a))
 	case !a.HasRange() || !b.HasRange():
 		return false
 	}
@@ -107,7 +107,7 @@ func differ(a, b ml.Column) bool {
 }
 
 // lacksCategory reports whether c lacks one of the most common categories of other, and does not merely hide it.
-func lacksWord(c, other ml.Column) bool {
+func lacksCategory(c, other ml.Column) bool {
 	missing := 0
 	for _, word := range other.CommonWords() {
 		if !slices.ContainsFunc(c.Values, func(own string) bool { return ml.LabelKey(own) == ml.LabelKey(word) }) {

@@ -43,7 +43,7 @@ type Answerer struct {
 	Copy     *Copy         // set if Model is a lent copy
 	CopyTime time.Time     // Copy.Time, or zero without a copy
 	Instant  bool          // the model runs in this process, and needs no timeout
-	wish     time.Duration // the timeout that the member's card asks for; 0 means the default
+	timeout  time.Duration // the timeout that the member's card asks for; 0 means the default
 	inExam   bool
 	lookUp   LookUp // set only for this node
 }
@@ -137,7 +137,7 @@ func (m Member) By(c *Copy) *Member {
 		m.Model = m.model
 	}
 	_, m.Instant = m.Model.(*train.Model)
-	m.wish = time.Duration(min(max(m.PatienceS, 0), 60)) * time.Second
+	m.timeout = time.Duration(min(max(m.PatienceS, 0), 60)) * time.Second
 	return &m
 }
 
@@ -176,6 +176,6 @@ func (p *Profile) IsBuiltIn() bool { return !p.OwnCode && slices.Contains(train.
 
 // isConstant reports whether a column has one value in all the member's rows. The model ignores such a column, but it helps
 // to tell which member's data a row resembles.
-func (p *Profile) isSame(column string) bool {
+func (p *Profile) isConstant(column string) bool {
 	return p.Groups != nil && slices.ContainsFunc(p.Groups.Same, func(c ml.Column) bool { return ml.ColumnKey(c.Name) == ml.ColumnKey(column) })
 }

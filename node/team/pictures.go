@@ -34,7 +34,7 @@ func (v *View) NeedsPixels() bool {
 }
 
 // pictureTimeout returns the timeout for a number of pictures. It allows for a large neural network on a laptop.
-func patienceForFiles(pictures int) time.Duration {
+func pictureTimeout(pictures int) time.Duration {
 	return 10*time.Second + time.Duration(pictures)*time.Second
 }
 
@@ -45,23 +45,23 @@ func (m *Member) predictFiles(ctx context.Context, asked []ml.Row) ([]ml.Predict
 	predictions := abstain(len(asked), "it takes the file of a picture, and that is not here")
 	for next := 0; next < len(asked); {
 		var files []ml.Row
-		var places []int
+		var indexes []int
 		for size := 0; next < len(asked) && size < messageBytes && len(files) < question.MostPictures; next++ {
 			if cell, _ := picture.Pixels(ctx, asked[next].At(0).String()); cell != "" { // abstain if the file is gone
-				files, places, size = append(files, ml.Row{ml.Text(cell)}), append(places, next), size+len(cell)
+				files, indexes, size = append(files, ml.Row{ml.Text(cell)}), append(indexes, next), size+len(cell)
 			}
 		}
 		if files == nil {
 			break
 		}
-		limited, cancel := context.WithTimeout(ctx, patienceForFiles(len(files)))
+		limited, cancel := context.WithTimeout(ctx, pictureTimeout(len(files)))
 		answers, err := m.Model.Predict(limited, files)
 		cancel()
 		if err != nil {
 			return nil, err
 		}
 		for i, answer := range answers {
-			predictions[places[i]] = answer
+			predictions[indexes[i]] = answer
 		}
 	}
 	return predictions, ctx.Err()

@@ -58,9 +58,9 @@ func (v *View) Expert(row question.Rows) string {
 	if v.missed == nil {
 		return ""
 	}
-	place := v.whole().Places(row, nil)[0]
+	location := v.withAway().Places(row, nil)[0]
 	for i, m := range v.missed {
-		if place.Knows[i] > 0.5 {
+		if location.Knows[i] > 0.5 {
 			return m.Name
 		}
 	}
@@ -69,5 +69,5 @@ func (v *View) Expert(row question.Rows) string {
 
 // HasColumn reports whether any voter has a column with this name.
 func (v *View) HasColumn(name string) bool {
-	return slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.Profile != nil && (m.Names.Has(name) || m.isSame(name)) })
+	return slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.Profile != nil && (m.Names.Has(name) || m.isConstant(name)) })
 }

@@ -73,7 +73,7 @@ func (c Credit) fits(s *groups.Set) bool {
 }
 
 // groupScores returns the credit that m gave each team member, indexed by m's group and then by member; -1 means unknown.
-func (m *Member) right(team []*Member, counts func(*Member) bool) (right [][]float64) {
+func (m *Member) groupScores(team []*Member, include func(*Member) bool) (right [][]float64) {
 	if len(m.Credit) == 0 || m.Doubt.Stops {
 		return nil
 	}
@@ -81,7 +81,7 @@ func (m *Member) right(team []*Member, counts func(*Member) bool) (right [][]flo
 		right = append(right, slices.Repeat([]float64{-1}, len(team)))
 		for j, other := range team {
 			// Skip members that don't lend: they are scored only on their own rows, which flatters them.
-			if c, ok := m.Credit[other.ID]; ok && counts(other) && other.Lends {
+			if c, ok := m.Credit[other.ID]; ok && include(other) && other.Lends {
 				right[g][j] = c.Right[g]
 			}
 		}

@@ -72,7 +72,7 @@ func Differences(a, b *Profile) (notes []string) {
 }
 
 // excludeOtherScales sets OtherTask for the members whose values are on another scale than this node's.
-func leaveOutMisfits(all []*Member) {
+func excludeOtherScales(all []*Member) {
 	own := all[0].file()
 	for _, m := range all[1:] {
 		if m.SharesTask() {
@@ -83,7 +83,7 @@ func leaveOutMisfits(all []*Member) {
 
 // mergeLabels returns the union of the voters' labels, and maps each member's labels to it. Different spellings of a label
 // are merged unless one member has both. A member with 0.1.0, which never merges spellings, does not prevent that.
-func numberLabels(all []*Member) (labels []string) {
+func mergeLabels(all []*Member) (labels []string) {
 	uses, keys, twice := map[string]int{}, map[string]string{}, map[string]bool{}
 	for _, v := range all {
 		if !v.SharesTask() {
@@ -113,29 +113,29 @@ func numberLabels(all []*Member) (labels []string) {
 	labels = ml.SortLabels(slices.AppendSeq([]string{}, maps.Values(spelling)))
 	for _, v := range all {
 		if v.SharesTask() {
-			v.placeLabels(labels, key)
+			v.indexLabels(labels, key)
 		} else if v.Profile != nil {
-			v.placeLabels(v.Labels, strings.Clone)
+			v.indexLabels(v.Labels, strings.Clone)
 		}
 	}
 	return labels
 }
 
 // indexLabels sets the member's Classes, LabelIndexes and Unseen. Two labels match if they have the same key.
-func (m *Member) placeLabels(classes []string, key func(string) string) {
-	places := map[string]int{}
-	for place, class := range classes {
-		places[key(class)] = place
+func (m *Member) indexLabels(classes []string, key func(string) string) {
+	indexes := map[string]int{}
+	for index, class := range classes {
+		indexes[key(class)] = index
 	}
 	seen := make([]bool, len(classes))
 	m.Classes, m.Places = classes, make([]int, len(m.Labels))
 	for i, label := range m.Labels {
-		m.Places[i] = places[key(label)]
+		m.Places[i] = indexes[key(label)]
 		seen[m.Places[i]] = true
 	}
-	for place := range classes {
-		if !seen[place] {
-			m.Unseen = append(m.Unseen, place)
+	for index := range classes {
+		if !seen[index] {
+			m.Unseen = append(m.Unseen, index)
 		}
 	}
 }

@@ -49,15 +49,15 @@ func New(c *cluster.Cluster, folder *state.Folder, log *slog.Logger, model ml.Mo
 	t.loadCards(model, own)
 	t.Refresh()
 	c.OnChange(t.Changed)
-	c.Handle(topicVote, t.answerVote(false))
-	c.Handle(topicPredict, t.answerVote(true))
+	c.Handle(topicVote, t.voteHandler(false))
+	c.Handle(topicPredict, t.voteHandler(true))
 	t.exchangeCards()
-	t.working.Go(t.keepView)
+	t.working.Go(t.rebuildLoop)
 	return t
 }
 
 // rebuildLoop rebuilds the view after each change. Large teams are debounced, since a hundred members may join at once.
-func (t *Team) keepView() {
+func (t *Team) rebuildLoop() {
 	for {
 		select {
 		case <-t.ctx.Done():
@@ -77,7 +77,7 @@ func (t *Team) keepView() {
 func (t *Team) Close() error {
 	t.stop()
 	t.working.Wait()
-	return t.keepCards()
+	return t.saveCards()
 }
 
 // Now returns the newest view. It does not wait.
@@ -137,9 +137,9 @@ func (t *Team) Go(work func(context.Context)) { t.working.Go(func() { work(t.ctx
 
 // Watch calls onView in the background with the current view and each new one. A slow callback skips views, never the
 // newest.
-func (t *Team) Watch(look func(context.Context, *View)) {
+func (t *Team) Watch(onView func(context.Context, *View)) {
 	t.working.Go(func() {
-		t.Await(t.ctx, func(v *View) bool { look(t.ctx, v); return false })
+		t.Await(t.ctx, func(v *View) bool { onView(t.ctx, v); return false })
 	})
 }
 

@@ -13,21 +13,21 @@ import (
 // converts every member's answers to the unit of this node.
 
 // largest returns the largest absolute target value on a card, and whether the targets are percentages.
-func largest(c ml.Card) (most float64, percent bool) {
+func largest(c ml.Card) (maxAbs float64, percent bool) {
 	if c.Number != nil {
 		return max(-c.Number.Min, c.Number.Max), c.Number.Form.Percent
 	}
 	whole := true
 	for _, label := range c.Labels {
 		if x, ok := ml.ReadNumber(label); ok {
-			most, whole = max(most, math.Abs(x)), whole && x == math.Trunc(x)
+			maxAbs, whole = max(maxAbs, math.Abs(x)), whole && x == math.Trunc(x)
 			percent = percent || strings.HasSuffix(label, "%")
 		}
 	}
 	if whole && !percent { // whole-number labels such as 0 and 1 are class codes, not fractions
 		return 0, false
 	}
-	return most, percent
+	return maxAbs, percent
 }
 
 // factor returns the multiplier that converts one card's targets to the other's unit: 100, 0.01, or 1.

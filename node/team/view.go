@@ -56,10 +56,10 @@ type View struct {
 	Guarded bool  // some member, possibly this node, uses --members-only
 
 	usual    []ml.Span                    // each column's range that all voters accept: see usualNumbers
-	wish     time.Duration                // the longest timeout that a voter's card asks for
+	timeout  time.Duration                // the longest timeout that a voter's card asks for
 	skew     float64                      // the voters' mean class imbalance
 	missed   []*Member                    // the members of Away that would vote, and have lent no copy
-	whole    func() *similarity.Knowledge // covers the members in missed, followed by the available voters
+	withAway func() *similarity.Knowledge // covers the members in missed, followed by the available voters
 	replaced chan struct{}
 }
 
@@ -79,8 +79,8 @@ func Build(f Facts) *View {
 		v.Members = append(v.Members, f.member(m))
 	}
 	v.Self = v.Members[0]
-	leaveOutMisfits(v.Members)
-	v.Labels = numberLabels(v.Members)
+	excludeOtherScales(v.Members)
+	v.Labels = mergeLabels(v.Members)
 	matchTables(v.Members, f.Trust)
 	addDoubts(v.Members, f.Own.Doubts)
 	var outdated []string
@@ -92,7 +92,7 @@ func Build(f Facts) *View {
 		if m.OtherTask != "" {
 			continue
 		}
-		v.Voters, v.wish = append(v.Voters, m), max(v.wish, m.wish)
+		v.Voters, v.timeout = append(v.Voters, m), max(v.timeout, m.timeout)
 		if m.Online && m.Profile != nil && m.Format == 0 {
 			outdated = append(outdated, m.Name)
 		}
@@ -112,7 +112,7 @@ func Build(f Facts) *View {
 		}
 	}
 	v.usual = v.usualNumbers()
-	v.addOutside(f)
+	v.addPublicView(f)
 	return v
 }
 
@@ -171,15 +171,15 @@ func (v *View) addAway(f Facts) {
 			v.missed = append(v.missed, m)
 		}
 	}
-	v.whole = sync.OnceValue(func() *similarity.Knowledge { return Knowledge(slices.Concat(v.missed, here), (*Member).SharesTask) })
+	v.withAway = sync.OnceValue(func() *similarity.Knowledge { return Knowledge(slices.Concat(v.missed, here), (*Member).SharesTask) })
 }
 
 // SimilarityIndex builds a similarity.Index of the members for which include returns true.
-func Knowledge(members []*Member, counts func(*Member) bool) *similarity.Knowledge {
+func Knowledge(members []*Member, include func(*Member) bool) *similarity.Knowledge {
 	summaries := make([]*similarity.Summary, len(members))
 	for i, m := range members {
-		if counts(m) {
-			summaries[i] = &similarity.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Digest: m.Digest, Right: m.right(members, counts)}
+		if include(m) {
+			summaries[i] = &similarity.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Digest: m.Digest, Right: m.groupScores(members, include)}
 		}
 	}
 	return similarity.NewKnowledge(summaries)

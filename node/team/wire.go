@@ -31,9 +31,9 @@ const (
 )
 
 // maxValues limits the cells of a question, since a decoded cell takes more memory than an encoded one.
-const mostValues = 4 << 20
+const maxValues = 4 << 20
 
-var errCut = errors.New("the message is damaged: it ends too early")
+var errTruncated = errors.New("the message is damaged: it ends too early")
 
 func encodeRows(rows []ml.Row, inExam bool) []byte {
 	columns := 0
@@ -64,9 +64,9 @@ func decodeRows(b []byte) (_ []ml.Row, inExam bool, _ error) {
 	r := reader{rest: b}
 	n, columns := r.count(1), r.count(1)
 	if columns == 0 || n > len(r.rest)/columns { // each value has a byte at least
-		return nil, false, errCut
+		return nil, false, errTruncated
 	}
-	if n > mostValues/columns {
+	if n > maxValues/columns {
 		return nil, false, fmt.Errorf("%d rows with %d columns are too many: send fewer at once", n, columns)
 	}
 	rows, values := make([]ml.Row, n), make(ml.Row, n*columns)
@@ -150,7 +150,7 @@ type reader struct {
 func next[T any](r *reader, consume func([]byte) (T, int)) T {
 	x, n := consume(r.rest)
 	if n < 0 {
-		r.err, n = errCut, len(r.rest)
+		r.err, n = errTruncated, len(r.rest)
 	}
 	r.rest = r.rest[n:]
 	return x
@@ -161,7 +161,7 @@ func next[T any](r *reader, consume func([]byte) (T, int)) T {
 func (r *reader) count(size int) int {
 	n := next(r, protowire.ConsumeVarint)
 	if n > uint64(len(r.rest)/size) {
-		r.rest, r.err = nil, errCut
+		r.rest, r.err = nil, errTruncated
 		return 0
 	}
 	return int(n)

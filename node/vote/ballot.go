@@ -8,15 +8,15 @@ import (
 
 // New validates a member's untrusted prediction, and converts it to a ballot. indexes maps the member's labels to the
 // team's, and labels is the number of the team's. If probabilities is empty, FromLabel derives them from accuracy.
-func New(label int, probabilities []float64, accuracy float64, places []int, labels int) (Ballot, error) {
-	if label < 0 || label >= len(places) {
-		return Ballot{}, fmt.Errorf("the answer is label %d, but the model has only %d labels", label, len(places))
+func New(label int, probabilities []float64, accuracy float64, indexes []int, labels int) (Ballot, error) {
+	if label < 0 || label >= len(indexes) {
+		return Ballot{}, fmt.Errorf("the answer is label %d, but the model has only %d labels", label, len(indexes))
 	}
 	if len(probabilities) == 0 {
-		return Ballot{Label: places[label], Probabilities: FromLabel(places[label], accuracy, labels), LabelOnly: true}, nil
+		return Ballot{Label: indexes[label], Probabilities: FromLabel(indexes[label], accuracy, labels), LabelOnly: true}, nil
 	}
-	if len(probabilities) != len(places) {
-		return Ballot{}, fmt.Errorf("it sent %d probabilities, but there are %d labels", len(probabilities), len(places))
+	if len(probabilities) != len(indexes) {
+		return Ballot{}, fmt.Errorf("it sent %d probabilities, but there are %d labels", len(probabilities), len(indexes))
 	}
 	sum := 0.0
 	for _, p := range probabilities {
@@ -28,9 +28,9 @@ func New(label int, probabilities []float64, accuracy float64, places []int, lab
 	if math.Abs(sum-1) > 0.01 {
 		return Ballot{}, fmt.Errorf("the probabilities add up to %.3g instead of 1", sum)
 	}
-	b := Ballot{Label: places[label], Probabilities: make([]float64, labels)}
+	b := Ballot{Label: indexes[label], Probabilities: make([]float64, labels)}
 	for l, p := range probabilities {
-		b.Probabilities[places[l]] += p / sum
+		b.Probabilities[indexes[l]] += p / sum
 	}
 	return b, nil
 }
@@ -56,20 +56,20 @@ func FromLabel(label int, accuracy float64, labels int) []float64 {
 }
 
 // NewNumber validates an untrusted regression prediction, and converts it to a ballot with the given Margin.
-func NewNumber(number, off float64) (Ballot, error) {
-	const most = 1e100 // prevents overflow in later sums
-	if !(math.Abs(number) < most) {
+func NewNumber(number, margin float64) (Ballot, error) {
+	const limit = 1e100 // prevents overflow in later sums
+	if !(math.Abs(number) < limit) {
 		return Ballot{}, fmt.Errorf("the answer is %v: that cannot be right", number)
 	}
-	return Ballot{Number: number, Off: min(max(off, 0), most)}, nil
+	return Ballot{Number: number, Off: min(max(margin, 0), limit)}, nil
 }
 
 // CapConfidence shrinks the probabilities towards uniform until none exceeds (rows+1)/(rows+2). By Laplace's rule of
 // succession, that number of training rows cannot justify more confidence.
 func (b *Ballot) Humble(rows int) {
-	even, most := 1/float64(len(b.Probabilities)), float64(rows+1)/float64(rows+2)
-	if sure := slices.Max(b.Probabilities); sure > most && even < most {
-		kept := (most - even) / (sure - even)
+	even, limit := 1/float64(len(b.Probabilities)), float64(rows+1)/float64(rows+2)
+	if sure := slices.Max(b.Probabilities); sure > limit && even < limit {
+		kept := (limit - even) / (sure - even)
 		for l, p := range b.Probabilities {
 			b.Probabilities[l] = even + kept*(p-even)
 		}

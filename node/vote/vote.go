@@ -51,7 +51,7 @@ type Result struct {
 }
 
 // epsilon is the tolerance for equal scores, since floating-point sums depend on their order.
-const rounding = 1e-9
+const epsilon = 1e-9
 
 // Majority is hard voting: each member has one vote. A tie goes to the higher mean probability, and then to the first
 // label.
@@ -65,7 +65,7 @@ func Majority(ballots []Ballot, labels int) Result {
 	}
 	best := -1
 	for l := range votes {
-		if best < 0 || votes[l] > votes[best] || votes[l] == votes[best] && sums[l] > sums[best]+rounding {
+		if best < 0 || votes[l] > votes[best] || votes[l] == votes[best] && sums[l] > sums[best]+epsilon {
 			best = l
 		}
 	}
@@ -110,7 +110,7 @@ func result(ballots []Ballot, weights, scores []float64, best int) Result {
 		return Result{Label: -1, Shares: scores}
 	}
 	for l := range scores {
-		if best < 0 || scores[l] > scores[best]+rounding {
+		if best < 0 || scores[l] > scores[best]+epsilon {
 			best = l
 		}
 	}
@@ -122,7 +122,7 @@ func result(ballots []Ballot, weights, scores []float64, best int) Result {
 		}
 	}
 	r := Result{Label: best, Shares: scores, Lead: max(0, scores[best]-next), Unanimous: true, Weights: weights}
-	r.Tie = r.Lead <= rounding
+	r.Tie = r.Lead <= epsilon
 	for i, b := range ballots {
 		if b.Label == best {
 			r.Agreement += weights[i]
@@ -137,6 +137,6 @@ func result(ballots []Ballot, weights, scores []float64, best int) Result {
 
 // Decided reports whether the pending votes cannot change the label. pending is their number for Majority, and their total
 // weight for Soft.
-func (r Result) Decided(out float64) bool {
-	return r.Label >= 0 && r.Lead > out+rounding
+func (r Result) Decided(pending float64) bool {
+	return r.Label >= 0 && r.Lead > pending+epsilon
 }

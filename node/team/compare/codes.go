@@ -36,11 +36,11 @@ func Codes(exam weight.Exam, labels []string, known [][]int) (voters []int, doub
 		near += min(nearest, 1)
 		lacking++
 	}
-	if lacking < ml.LeastRows || near < samePlaces*lacking { // too little evidence: a rare label may be absent by chance
+	if lacking < ml.LeastRows || near < minCodesDensity*lacking { // too little evidence: a rare label may be absent by chance
 		return nil, Doubt{}
 	}
-	names := func(places []int) (names []string) {
-		for _, l := range places {
+	names := func(indexes []int) (names []string) {
+		for _, l := range indexes {
 			names = append(names, labels[l])
 		}
 		return names

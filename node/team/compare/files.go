@@ -38,26 +38,26 @@ func (f *File) isAbout(own *File) bool {
 }
 
 // namePlaceholder marks where collect inserts the names of the affected members into a message.
-const who = "\x00"
+const namePlaceholder = "\x00"
 
 // Differences lists likely mismatches between this node's file (the first) and the others. Those that block a vote come
 // first.
 func Differences(files []*File) []api.Difference {
-	return collect(files, otherMeaning, otherSpellings, otherScales, otherUnits, otherNames, otherWords)
+	return collect(files, otherMeaning, otherSpellings, otherScales, otherUnits, otherNames, otherCategories)
 }
 
 // collect runs each finder on each file. Members with the same difference share an entry, which quotes the first one's
 // values.
 func collect(files []*File, finders ...func([]*File, *File) []api.Difference) []api.Difference {
-	list, places := []api.Difference{}, map[string]int{}
+	list, indexes := []api.Difference{}, map[string]int{}
 	for _, find := range finders {
 		for _, f := range files {
 			for _, d := range find(files, f) {
-				key := d.Kind + cmp.Or(strings.Join(d.Columns, who), d.Text)
-				if _, ok := places[key]; !ok {
-					places[key], list = len(list), append(list, d)
+				key := d.Kind + cmp.Or(strings.Join(d.Columns, namePlaceholder), d.Text)
+				if _, ok := indexes[key]; !ok {
+					indexes[key], list = len(list), append(list, d)
 				}
-				list[places[key]].Members = append(list[places[key]].Members, f.Name)
+				list[indexes[key]].Members = append(list[indexes[key]].Members, f.Name)
 			}
 		}
 	}
@@ -66,7 +66,7 @@ func collect(files []*File, finders ...func([]*File, *File) []api.Difference) []
 		if len(d.Members) > 1 {
 			name += " (like " + someOf(d.Members[1:], 2) + ")"
 		}
-		list[i].Text = strings.Replace(d.Text, who, name, 1)
+		list[i].Text = strings.Replace(d.Text, namePlaceholder, name, 1)
 	}
 	return list
 }
@@ -81,17 +81,17 @@ func otherMeaning(files []*File, f *File) []api.Difference {
 	}
 	switch {
 	case f.OtherTask != "":
-		return []api.Difference{{Kind: api.InTask, Text: who + " does not vote here: " + f.OtherTask}}
+		return []api.Difference{{Kind: api.InTask, Text: namePlaceholder + " does not vote here: " + f.OtherTask}}
 	case f.Doubt.Text != "" && f.Number != nil && !f.Doubt.Stops:
-		return []api.Difference{{Kind: api.InAnswer, Text: who + " " + f.Doubt.Text}}
+		return []api.Difference{{Kind: api.InAnswer, Text: namePlaceholder + " " + f.Doubt.Text}}
 	case f.Doubt.Text != "":
-		return []api.Difference{{Kind: api.InLabels, Text: who + " " + f.Doubt.Text}}
+		return []api.Difference{{Kind: api.InLabels, Text: namePlaceholder + " " + f.Doubt.Text}}
 	case n < 2 || n != len(own.Labels) || missing(f.Labels, own.Labels) < n:
 		return nil
-	case slices.ContainsFunc(files, isThird) || !hasAlikeRows(own, f):
+	case slices.ContainsFunc(files, isThird) || !hasSimilarRows(own, f):
 		return nil
 	}
-	const text = who + " has the labels %s, and you have %s. If they mean the same, use the same labels."
+	const text = namePlaceholder + " has the labels %s, and you have %s. If they mean the same, use the same labels."
 	return []api.Difference{{Kind: api.InLabels, Text: fmt.Sprintf(text, someOf(f.Labels, 5), someOf(own.Labels, 5))}}
 }
 
@@ -113,9 +113,9 @@ func missing(words, others []string) (n int) {
 }
 
 // someOf joins the first limit words, and ends a long list with "and N more".
-func someOf(words []string, most int) string {
-	if len(words) > most+1 {
-		return fmt.Sprintf("%s and %d more", someOf(words[:most], most), len(words)-most)
+func someOf(words []string, limit int) string {
+	if len(words) > limit+1 {
+		return fmt.Sprintf("%s and %d more", someOf(words[:limit], limit), len(words)-limit)
 	}
 	return fmt.Sprintf("%.200s", strings.Join(words, ", "))
 }

@@ -75,7 +75,7 @@ func TestNumbersOnAnotherScale(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, c := range []struct {
 		name string
-		says func(right float64) float64
+		says func(truth float64) float64
 		want string
 	}{
 		{"sound", func(x float64) float64 { return x + 5*random.NormFloat64() }, ""},
@@ -85,8 +85,8 @@ func TestNumbersOnAnotherScale(t *testing.T) {
 	} {
 		var exam weight.Exam
 		for k := range 40 {
-			right := 50 + float64(k)
-			exam = append(exam, weight.Row{Label: -1, Number: right, Votes: []vote.Ballot{{}, {Number: c.says(right)}}, Near: []float64{1, 1}})
+			truth := 50 + float64(k)
+			exam = append(exam, weight.Row{Label: -1, Number: truth, Votes: []vote.Ballot{{}, {Number: c.says(truth)}}, Near: []float64{1, 1}})
 		}
 		doubt := compare.Numbers(exam, 1, "weight")
 		check(t, c.name, doubt, c.want)

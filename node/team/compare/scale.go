@@ -20,15 +20,15 @@ import (
 // on different scales, or if only one of them has standardised its columns.
 func OtherScale(own, f *File) string {
 	const text = "%s is %s there, and %s here. %s Both need the same scale"
-	if a, b := own.answers(), f.answers(); askAboutAnswers(a, b) != "" && liesInSamePlace(own, f) {
-		return fmt.Sprintf(text, a.Name, "from "+values(b), "from "+values(a), askAboutAnswers(a, b))
+	if a, b := own.targetRange(), f.targetRange(); targetScaleHint(a, b) != "" && rangesOverlap(own, f) {
+		return fmt.Sprintf(text, a.Name, "from "+values(b), "from "+values(a), targetScaleHint(a, b))
 	}
 	if own.Standard == nil && f.Standard == nil {
 		return ""
 	}
 	isStandard := func(in *File, c *ml.Column) bool { _, is := slices.BinarySearch(in.Standard, c.Name); return is }
 	if a, b := mostlyStandardised(own, f, isStandard); a != nil {
-		return fmt.Sprintf(text, a.Name, "from "+values(b), "from "+values(a), askAboutColumns)
+		return fmt.Sprintf(text, a.Name, "from "+values(b), "from "+values(a), standardisedHint)
 	}
 	return ""
 }
@@ -39,9 +39,9 @@ func otherScales(files []*File, f *File) (found []api.Difference) {
 	if f.OtherTask != "" {
 		return nil
 	}
-	if a, b := own.answers(), f.answers(); askAboutAnswers(a, b) != "" {
-		kind, question := api.InUnit, askAboutAnswers(a, b)
-		if question == askAboutUnit { // different rows can hardly explain such a factor, so also warn in replies
+	if a, b := own.targetRange(), f.targetRange(); targetScaleHint(a, b) != "" {
+		kind, question := api.InUnit, targetScaleHint(a, b)
+		if question == unitHint { // different rows can hardly explain such a factor, so also warn in replies
 			kind = api.InAnswer
 		}
 		found = append(found, inColumn(kind, a, b, question+" If only your rows differ, all is well."))
@@ -50,13 +50,13 @@ func otherScales(files []*File, f *File) (found []api.Difference) {
 		return !in.HasTable && c.Min < 0 && c.Max > 0 && math.Abs(c.Typical) < 1 && min(-c.Min, c.Max) < 5
 	}
 	if a, b := mostlyStandardised(own, f, mayBeStandard); a != nil {
-		found = append(found, inColumn(api.InUnit, a, b, askAboutColumns+" Then both need the same scale."))
+		found = append(found, inColumn(api.InUnit, a, b, standardisedHint+" Then both need the same scale."))
 	}
 	return found
 }
 
 // targetRange returns the range of a regression target as a column, or nil in classification.
-func (f *File) answers() *ml.Column {
+func (f *File) targetRange() *ml.Column {
 	if f.Number == nil {
 		return nil
 	}
@@ -64,7 +64,7 @@ func (f *File) answers() *ml.Column {
 }
 
 // targetScaleHint returns a question for the user if two target ranges seem to be on different scales, or "".
-func askAboutAnswers(small, large *ml.Column) string {
+func targetScaleHint(small, large *ml.Column) string {
 	if !hasRange(small) || !hasRange(large) {
 		return ""
 	}
@@ -75,10 +75,10 @@ func askAboutAnswers(small, large *ml.Column) string {
 		return isWithin(math.Log(large.Typical)/math.Log(base), small) && isWithin(math.Pow(base, small.Typical), large)
 	}
 	switch middle := large.Typical; {
-	case middle > logarithmFrom*small.Max && (isLogarithm(math.E) || isLogarithm(10)):
+	case middle > minLogRatio*small.Max && (isLogarithm(math.E) || isLogarithm(10)):
 		return "Is one the logarithm of the other?"
-	case small.Typical > 0 && middle > thousandFrom*small.Typical && middle > small.Max:
-		return askAboutUnit
+	case small.Typical > 0 && middle > minUnitRatio*small.Typical && middle > small.Max:
+		return unitHint
 	}
 	return ""
 }
@@ -87,7 +87,7 @@ func isWithin(x float64, c *ml.Column) bool { return c.Min <= x && x <= c.Max }
 
 // rangesOverlap reports whether, in every shared column, each file covers the other's typical value. Constant columns are
 // included. Dates are not, since newer data always has later dates.
-func liesInSamePlace(own, f *File) bool {
+func rangesOverlap(own, f *File) bool {
 	has := func(c, other *ml.Column) bool {
 		if c.Text {
 			return len(other.Values) == 0 || len(c.Values) == 0 || missing(other.Values[:1], c.Values) == 0
@@ -108,8 +108,8 @@ func liesInSamePlace(own, f *File) bool {
 }
 
 const (
-	askAboutUnit    = "Do both use the same unit?"
-	askAboutColumns = "Are the columns of one file standardised?"
+	unitHint         = "Do both use the same unit?"
+	standardisedHint = "Are the columns of one file standardised?"
 )
 
 // mostlyStandardised checks whether most shared columns are standardised in one file and non-negative in the other. If so,
@@ -153,7 +153,7 @@ func Standardised(columns []ml.Column, n int, row func(int) ml.Row) (names []str
 		if len(values[j]) < ml.LeastRows {
 			continue
 		}
-		if mean, deviation := stat.PopMeanStdDev(values[j], nil); max(math.Abs(mean), math.Abs(deviation-1)) <= standardOff {
+		if mean, deviation := stat.PopMeanStdDev(values[j], nil); max(math.Abs(mean), math.Abs(deviation-1)) <= standardTolerance {
 			names = append(names, c.Name)
 		}
 	}

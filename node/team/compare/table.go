@@ -9,7 +9,7 @@ import (
 )
 
 // maxLines limits the lines shown for one column. In a larger team, similar members share a line.
-const mostLines = 5
+const maxLines = 5
 
 // Table puts files side by side: their sizes, their targets, and their columns, with differing columns first. It also adds
 // weak hints that are shown only when the user asks for this comparison.
@@ -30,12 +30,12 @@ func Table(files []*File, differences []api.Difference) api.Comparison {
 		for j, c := range append([]ml.Column{size, answer}, f.Columns...) {
 			key := f.Names.Key(c.Name)
 			if j < 2 {
-				key = who + string(rune(j))
+				key = namePlaceholder + string(rune(j))
 			}
 			if lines[key] == nil {
 				keys = append(keys, key)
 			}
-			lines[key] = addLine(lines[key], f.Name, c, len(files) > mostLines)
+			lines[key] = addLine(lines[key], f.Name, c, len(files) > maxLines)
 		}
 	}
 	var first, differing, alike []api.SideBySide
@@ -66,7 +66,7 @@ func addLine(lines []line, member string, c ml.Column, shared bool) []line {
 	for i := 0; shared && i < len(lines); i++ {
 		l := &lines[i]
 		if !isAlike(&l.first, &c) {
-			if i < mostLines-1 || l.first.Text != c.Text {
+			if i < maxLines-1 || l.first.Text != c.Text {
 				continue
 			}
 			l.all.Values = []string{"other words"}

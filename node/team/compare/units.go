@@ -12,9 +12,9 @@ import (
 // Thresholds for detecting other units. With them, 8 of the 386 valid benchmark teams get any false warning from their
 // cards. They detect 43% of the columns multiplied by 2.2, and 87% at 12. docs/figures.md has more.
 const (
-	leastUnit = 1.9 // smallest factor that may be a unit: a kilogram is 2.2 pounds
-	plainUnit = 9   // a factor this large is hardly ever caused by different rows
-	mostApart = 0.2 // share of the columns that may differ between tables with similar rows
+	minUnitFactor  = 1.9 // smallest factor that may be a unit: a kilogram is 2.2 pounds
+	sureUnitFactor = 9   // a factor this large is hardly ever caused by different rows
+	maxApartShare  = 0.2 // share of the columns that may differ between tables with similar rows
 )
 
 func hasRange(c *ml.Column) bool { return c != nil && !c.Text && c.Max > c.Min }
@@ -32,7 +32,7 @@ func isSimilar(a, b *ml.Column) bool {
 }
 
 // unitFactor returns the conversion factor if two columns look like the same quantity in different units, or 0.
-func factor(a, b *ml.Column) float64 {
+func unitFactor(a, b *ml.Column) float64 {
 	if !hasRange(a) || !hasRange(b) || a.Date != "" || b.Date != "" {
 		return 0
 	}
@@ -46,14 +46,14 @@ func factor(a, b *ml.Column) float64 {
 	switch {
 	case a.Form.Unit != "" && b.Form.Unit != "":
 		if !strings.EqualFold(a.Form.Unit, b.Form.Unit) && !isSimilar(a, b) {
-			return plainUnit
+			return sureUnitFactor
 		}
 	case (a.Form.Percent || b.Form.Percent) && times > 50: // 12% and 0.12 are read as the same
-	case times >= plainUnit && b.Max-b.Min < leastUnit*(a.Max-a.Min): // not a unit: that would also widen the range
-	case times >= plainUnit && b.Max > plainUnit/2*a.Max && isNear(converted(times, 0), b):
+	case times >= sureUnitFactor && b.Max-b.Min < minUnitFactor*(a.Max-a.Min): // not a unit: that would also widen the range
+	case times >= sureUnitFactor && b.Max > sureUnitFactor/2*a.Max && isNear(converted(times, 0), b):
 		return times
 	case b.Typical <= a.Max || strings.HasPrefix(ml.ColumnKey(a.Name), "age"): // ages can differ threefold in one unit
-	case times >= leastUnit && isSimilar(converted(times, 0), b):
+	case times >= minUnitFactor && isSimilar(converted(times, 0), b):
 		return times
 	case a.Max < 50 && isSimilar(converted(1.8, 32), b): // Celsius and Fahrenheit
 		return 1.8
@@ -62,18 +62,18 @@ func factor(a, b *ml.Column) float64 {
 }
 
 // hasSimilarRows reports whether few shared columns have distant medians. A gap that a unit explains does not count.
-func hasAlikeRows(own, f *File) bool {
+func hasSimilarRows(own, f *File) bool {
 	shared, apart := 0.0, 0.0
 	for j := range own.Columns {
 		a := &own.Columns[j]
 		if b := f.column(a.Name, own); hasRange(a) && hasRange(b) {
 			shared++
-			if !isNear(a, b) && factor(a, b) == 0 {
+			if !isNear(a, b) && unitFactor(a, b) == 0 {
 				apart++
 			}
 		}
 	}
-	return apart <= mostApart*shared
+	return apart <= maxApartShare*shared
 }
 
 // otherUnits finds a voter's columns that seem to have another unit. It skips a column if a third file's values lie between
@@ -86,11 +86,11 @@ func otherUnits(files []*File, f *File) (found []api.Difference) {
 	if len(own.Labels) == 1 && len(f.Labels) == 1 && missing(own.Labels, f.Labels) == 1 {
 		return nil // two classes can differ widely: virginica's petals are ten times as wide as setosa's
 	}
-	alike := missing(own.Labels, f.Labels)+missing(f.Labels, own.Labels) == 0 && hasAlikeRows(own, f)
+	alike := missing(own.Labels, f.Labels)+missing(f.Labels, own.Labels) == 0 && hasSimilarRows(own, f)
 	for j := range own.Columns {
 		a, b := &own.Columns[j], f.column(own.Columns[j].Name, own)
-		times := factor(a, b)
-		if (times >= plainUnit || times > 0 && alike) && !liesBetween(files, a, b) {
+		times := unitFactor(a, b)
+		if (times >= sureUnitFactor || times > 0 && alike) && !liesBetween(files, a, b) {
 			found = append(found, inColumn(api.InUnit, a, b, "Another unit? Then one of you must convert it."))
 		}
 	}

@@ -33,7 +33,7 @@ func otherNames(files []*File, f *File) (found []api.Difference) {
 	for _, p := range pairs {
 		if fitsMine[p[0]] == 1 && fitsIts[p[1]] == 1 || p[0] == p[1] && len(own.Columns) == len(f.Columns) {
 			a, b := own.Columns[p[0]].Name, f.Columns[p[1]].Name
-			const text = who + " has %.60s, and you have %.60s, with similar values. If it is the same, give it one name."
+			const text = namePlaceholder + " has %.60s, and you have %.60s, with similar values. If it is the same, give it one name."
 			found = append(found, api.Difference{Kind: api.InName, Columns: []string{a, b}, Text: fmt.Sprintf(text, b, a)})
 		}
 	}
@@ -48,28 +48,28 @@ func oddColumns(files []*File, f *File) []api.Difference {
 		return nil
 	}
 	a, b := &own.Columns[mine[0]], &f.Columns[its[0]]
-	const text = who + " has %.60s (%s), and you have %.60s (%s). The same column? Then give it one name, and the same values."
+	const text = namePlaceholder + " has %.60s (%s), and you have %.60s (%s). The same column? Then give it one name, and the same values."
 	return []api.Difference{{Kind: api.InName, Columns: []string{a.Name, b.Name}, Text: fmt.Sprintf(text, b.Name, values(b), a.Name, values(a))}}
 }
 
 // onlyIn returns the indexes of f's columns that the other file lacks, in any spelling and as one-hot columns.
-func onlyIn(f, other *File) (places []int) {
+func onlyIn(f, other *File) (indexes []int) {
 	for j, c := range f.Columns {
 		if !other.Names.Has(c.Name) && !other.IsConstant(c.Name) {
-			places = append(places, j)
+			indexes = append(indexes, j)
 		}
 	}
-	return places
+	return indexes
 }
 
 // mayBeTheSame reports whether two differently named columns have similar values. Binary columns all look alike, so they
 // must be at the same position. Columns of a series (pixel_3 and pixel_4, city_Rome and city_Paris) never match.
-func mayBeTheSame(a, b *ml.Column, samePlace bool) bool {
+func mayBeTheSame(a, b *ml.Column, samePosition bool) bool {
 	const digits = "0123456789_"
 	isFlag := a.Min == 0 && a.Max == 1 || len(a.Values) == 2
 	stem, _, _ := strings.Cut(a.Name, "_")
 	if strings.TrimRight(a.Name, digits) == strings.TrimRight(b.Name, digits) ||
-		isFlag && (!samePlace || strings.HasPrefix(b.Name, stem+"_")) {
+		isFlag && (!samePosition || strings.HasPrefix(b.Name, stem+"_")) {
 		return false
 	}
 	if a.Text && b.Text {
@@ -79,7 +79,7 @@ func mayBeTheSame(a, b *ml.Column, samePlace bool) bool {
 }
 
 // otherCategories finds columns in which two files seem to encode the same categories differently.
-func otherWords(files []*File, f *File) (found []api.Difference) {
+func otherCategories(files []*File, f *File) (found []api.Difference) {
 	own := files[0]
 	if !f.isAbout(own) {
 		return nil
@@ -87,9 +87,9 @@ func otherWords(files []*File, f *File) (found []api.Difference) {
 	for j := range own.Columns {
 		switch a, b := &own.Columns[j], f.column(own.Columns[j].Name, own); {
 		case b == nil || areDates(a, b) || areDates(b, a):
-		case a.Text != b.Text && !isOneWord(a) && !isOneWord(b):
+		case a.Text != b.Text && !isOneCategory(a) && !isOneCategory(b):
 			found = append(found, inColumn(api.InWords, a, b, "Words in one file, numbers in the other. Use the same in both."))
-		case hasOtherCodes(a, b) || hasOtherCodes(b, a) || hasOtherWords(a, b):
+		case hasOtherCodes(a, b) || hasOtherCodes(b, a) || hasOtherCategories(a, b):
 			found = append(found, inColumn(api.InWords, a, b, "If these mean the same, use the same values in both files."))
 		}
 	}
@@ -118,7 +118,7 @@ func otherSpellings(files []*File, f *File) (found []api.Difference) {
 	for _, its := range f.Labels {
 		mine, ok := byForm[wordForms(its)[0]]
 		if ok && len(mine) >= 3 && ml.MatchLabel(own.Labels, its) < 0 && ml.MatchLabel(f.Labels, mine) < 0 && f.OtherTask == "" {
-			const text = who + " has the label %.60q, and you have %.60q. They count as two. The same label? Then give it one name."
+			const text = namePlaceholder + " has the label %.60q, and you have %.60q. They count as two. The same label? Then give it one name."
 			found = append(found, api.Difference{Kind: api.InLabels, Text: fmt.Sprintf(text, its, mine)})
 		}
 	}
@@ -134,7 +134,7 @@ func wordForms(label string) []string {
 }
 
 // isOneCategory reports whether all cells hold one category such as 1Fam, misread as a number with a unit.
-func isOneWord(c *ml.Column) bool { return c.Min == c.Max && c.Form.Unit != "" }
+func isOneCategory(c *ml.Column) bool { return c.Min == c.Max && c.Form.Unit != "" }
 
 // hasOtherCodes reports whether a is coded as 0 and 1, and b as 1 and 2 or as -1 and 1.
 func hasOtherCodes(a, b *ml.Column) bool {
@@ -146,10 +146,10 @@ func hasOtherCodes(a, b *ml.Column) bool {
 
 // hasOtherCategories reports whether two columns have about equally many categories, but clearly different ones. It allows
 // for the rare categories that a card hides.
-func hasOtherWords(a, b *ml.Column) bool {
-	const most = 12 // a column with more categories holds names, which may well differ
+func hasOtherCategories(a, b *ml.Column) bool {
+	const limit = 12 // a column with more categories holds names, which may well differ
 	x, y := len(a.Values)+a.Hidden, len(b.Values)+b.Hidden
-	if min(len(a.Values), len(b.Values)) == 0 || max(x, y) > most || max(x-y, y-x) > 1 {
+	if min(len(a.Values), len(b.Values)) == 0 || max(x, y) > limit || max(x-y, y-x) > 1 {
 		return false
 	}
 	lacking := min(missing(a.Values, b.Values)-b.Hidden, missing(b.Values, a.Values)-a.Hidden)
@@ -157,7 +157,7 @@ func hasOtherWords(a, b *ml.Column) bool {
 }
 
 func inColumn(kind string, own, its *ml.Column, advice string) api.Difference {
-	text := fmt.Sprintf("%.60s: %s here, %s at %s. %s", own.Name, values(own), values(its), who, advice)
+	text := fmt.Sprintf("%.60s: %s here, %s at %s. %s", own.Name, values(own), values(its), namePlaceholder, advice)
 	return api.Difference{Kind: kind, Columns: []string{own.Name}, Text: text}
 }
 

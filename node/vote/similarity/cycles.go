@@ -35,20 +35,20 @@ func (k *Knowledge) addCycles(p *Summary) {
 }
 
 // setGroupCycles copies the cyclic features of a member's groups into m.
-func (k *Knowledge) placeGroups(p *Summary, m weight.Part) {
+func (k *Knowledge) setGroupCycles(p *Summary, m weight.Part) {
 	for j, c := range k.cyclesOf(p) {
 		if i := slices.Index(k.cycles, c); i >= 0 {
 			column := len(k.columns) + 2*i
 			m.Has[column], m.Has[column+1] = true, true
-			for g, place := range p.Groups.Cycles[j].Means {
-				copy(m.Groups[g].Means[k.first[column]:], place[:])
+			for g, point := range p.Groups.Cycles[j].Means {
+				copy(m.Groups[g].Means[k.first[column]:], point[:])
 			}
 		}
 	}
 }
 
 // setRowCycles computes the cyclic features of a row from its date cells, which must already be set.
-func (k *Knowledge) placeRow(row []weight.Cell) {
+func (k *Knowledge) setRowCycles(row []weight.Cell) {
 	for i, c := range k.cycles {
 		dates := &k.columns[c.column]
 		for j, x := range c.Place(dates.Min + row[c.column].X*(dates.Max-dates.Min)) {

@@ -24,22 +24,22 @@ type Summary struct {
 // An Index finds the members whose training rows resemble a given row. It unifies their column names, scales and
 // categories.
 type Knowledge struct {
-	of      []*Summary // this node first; nil for a member that cannot vote
-	space   *weight.Space
-	borders []border
-	names   question.Names
-	columns []ml.Column // the union of the members' columns, with the team's minimum and maximum
-	first   []int       // index of each column's first feature
-	words   []map[string]int
-	cycles  []cycle
-	own     [][]int // cached result of sources for a question with this node's columns
+	members    []*Summary // this node first; nil for a member that cannot vote
+	space      *weight.Space
+	borders    []border
+	names      question.Names
+	columns    []ml.Column // the union of the members' columns, with the team's minimum and maximum
+	first      []int       // index of each column's first feature
+	categories []map[string]int
+	cycles     []cycle
+	own        [][]int // cached result of sources for a question with this node's columns
 
-	namesakes namesakes
+	byKey columnsByKey
 }
 
 // NewIndex builds the index from the members' summaries. It ignores nil entries.
 func NewKnowledge(members []*Summary) *Knowledge {
-	k := &Knowledge{of: members, names: question.NewNames(nil), namesakes: namesakesOf(members)}
+	k := &Knowledge{members: members, names: question.NewNames(nil), byKey: groupByKey(members)}
 	for _, p := range members {
 		for _, c := range k.grouped(p) {
 			k.add(p, c)
@@ -49,7 +49,7 @@ func NewKnowledge(members []*Summary) *Knowledge {
 	features := 0
 	for i := range k.columns {
 		k.first = append(k.first, features)
-		features += max(len(k.words[i]), 1)
+		features += max(len(k.categories[i]), 1)
 	}
 	for range 2 * len(k.cycles) {
 		k.first = append(k.first, features)
@@ -73,7 +73,7 @@ func (k *Knowledge) grouped(p *Summary) []ml.Column {
 	}
 	columns := slices.Concat(p.Groups.ColumnsOf(p.Card), p.Groups.Same)
 	for j, c := range columns {
-		columns[j] = c.Among(k.namesakes[p.Names.Key(c.Name)]).AsSeen()
+		columns[j] = c.Among(k.byKey[p.Names.Key(c.Name)]).AsSeen()
 	}
 	return columns
 }
@@ -83,7 +83,7 @@ func (k *Knowledge) add(p *Summary, c ml.Column) {
 	if i < 0 {
 		i = len(k.columns)
 		k.names.Add(c.Name)
-		k.columns, k.words = append(k.columns, c), append(k.words, map[string]int{})
+		k.columns, k.categories = append(k.columns, c), append(k.categories, map[string]int{})
 	}
 	known := &k.columns[i]
 	if c.Text != known.Text {
@@ -92,8 +92,8 @@ func (k *Knowledge) add(p *Summary, c ml.Column) {
 	known.Min, known.Max = min(known.Min, c.Min), max(known.Max, c.Max)
 	for _, word := range c.CommonWords() {
 		if key := strings.ToLower(word); c.Text {
-			if _, ok := k.words[i][key]; !ok {
-				k.words[i][key] = len(k.words[i])
+			if _, ok := k.categories[i][key]; !ok {
+				k.categories[i][key] = len(k.categories[i])
 			}
 		}
 	}
@@ -109,13 +109,13 @@ func (k *Knowledge) member(p *Summary, features int) weight.Part {
 		return m
 	}
 	columns := k.grouped(p)
-	places := make([]int, len(columns)) // each column's index in k.columns; -1 if it is absent or has another type
+	indexes := make([]int, len(columns)) // each column's index in k.columns; -1 if it is absent or has another type
 	for j, c := range columns {
-		if places[j] = k.names.Of(p.Names, c.Name); places[j] < 0 || k.columns[places[j]].Text != c.Text {
-			places[j] = -1
+		if indexes[j] = k.names.Of(p.Names, c.Name); indexes[j] < 0 || k.columns[indexes[j]].Text != c.Text {
+			indexes[j] = -1
 			continue
 		}
-		m.Has[places[j]] = !c.Text || len(c.Values) > 0
+		m.Has[indexes[j]] = !c.Text || len(c.Values) > 0
 	}
 	var same []float64 // the means of columns that are the same in every row
 	for _, c := range p.Groups.Same {
@@ -132,7 +132,7 @@ func (k *Knowledge) member(p *Summary, features int) weight.Part {
 		}
 		means := slices.Concat(p.Groups.Means[g], same)
 		for j, c := range columns {
-			i, size := places[j], max(len(c.CommonWords()), 1)
+			i, size := indexes[j], max(len(c.CommonWords()), 1)
 			if c.Text && len(c.Values) == 0 {
 				continue // free texts have no mean
 			}
@@ -140,7 +140,7 @@ func (k *Knowledge) member(p *Summary, features int) weight.Part {
 				switch {
 				case i < 0:
 				case c.Text:
-					group.Means[k.first[i]+k.words[i][strings.ToLower(c.Values[w])]] = mean
+					group.Means[k.first[i]+k.categories[i][strings.ToLower(c.Values[w])]] = mean
 				default:
 					group.Means[k.first[i]] = k.scale(i, c.Min+mean*(c.Max-c.Min))
 				}
@@ -149,19 +149,19 @@ func (k *Knowledge) member(p *Summary, features int) weight.Part {
 		}
 		m.Groups = append(m.Groups, group)
 	}
-	k.placeGroups(p, m)
+	k.setGroupCycles(p, m)
 	return m
 }
 
 // maxScaled clips extreme scaled values, so that distances stay finite.
-const farOff = 1e6
+const maxScaled = 1e6
 
 func (k *Knowledge) scale(column int, x float64) float64 {
 	c := &k.columns[column]
 	if c.Max <= c.Min {
 		return 0
 	}
-	return min(max((x-c.Min)/(c.Max-c.Min), -farOff), farOff)
+	return min(max((x-c.Min)/(c.Max-c.Min), -maxScaled), maxScaled)
 }
 
 // cell encodes one value of a question: a number is min-max scaled, and a category is one-hot encoded.
@@ -170,10 +170,10 @@ func (k *Knowledge) cell(column int, v ml.Value) weight.Cell {
 	case v.IsUnknown():
 		return weight.Cell{}
 	case c.Text:
-		if j, ok := k.words[column][strings.ToLower(v.String())]; ok {
+		if j, ok := k.categories[column][strings.ToLower(v.String())]; ok {
 			return weight.Cell{Known: true, Feature: k.first[column] + j, X: 1}
 		}
-		return weight.Cell{Known: len(k.words[column]) > 0, Feature: -1}
+		return weight.Cell{Known: len(k.categories[column]) > 0, Feature: -1}
 	default:
 		x, ok := c.Read(v)
 		return weight.Cell{Known: ok, Feature: k.first[column], X: k.scale(column, x)}
@@ -192,22 +192,22 @@ func (k *Knowledge) sources(asked question.Names) [][]int {
 // Locate returns each row's similarity to the members' data. groups is usually nil: see weight.Space.Locate.
 func (k *Knowledge) Places(asked question.Rows, groups []int) []weight.Place {
 	sources := k.own
-	if sources == nil || !slices.Equal(asked.List, k.of[0].Names.List) {
+	if sources == nil || !slices.Equal(asked.List, k.members[0].Names.List) {
 		sources = k.sources(asked.Names)
 	}
 	cells := make([][]weight.Cell, len(asked.Values))
 	all := make([]weight.Cell, len(cells)*len(k.first))
 	for i, row := range asked.Values {
 		cells[i], all = all[:len(k.first)], all[len(k.first):]
-		for c, places := range sources {
-			for _, place := range places {
+		for c, indexes := range sources {
+			for _, index := range indexes {
 				if !cells[i][c].Known {
-					cells[i][c] = k.cell(c, row[place])
+					cells[i][c] = k.cell(c, row[index])
 				}
 			}
 		}
 		if k.cycles != nil {
-			k.placeRow(cells[i])
+			k.setRowCycles(cells[i])
 		}
 	}
 	return k.space.Places(cells, groups)

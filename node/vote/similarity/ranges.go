@@ -12,7 +12,7 @@ import (
 // teammate's range reaches it: a model of plums would reject 900 grams as a typo, although a teammate knows melons. A value
 // outside all members' ranges is unchanged.
 func (k *Knowledge) For(member int, asked question.Rows) []ml.Row {
-	p := k.of[member]
+	p := k.members[member]
 	out, copied := k.Read(p.Card, p.Names, asked), false
 	for j := range p.Columns {
 		own := p.Columns[j].Bounds()
@@ -24,7 +24,7 @@ func (k *Knowledge) For(member int, asked question.Rows) []ml.Row {
 			goesSoFar := func(c *ml.Column) bool {
 				return x > own.High && x <= c.Bounds().High || x < own.Low && x >= c.Bounds().Low
 			}
-			if !slices.ContainsFunc(k.namesakes[p.Names.Key(p.Columns[j].Name)], goesSoFar) {
+			if !slices.ContainsFunc(k.byKey[p.Names.Key(p.Columns[j].Name)], goesSoFar) {
 				continue
 			}
 			if !copied {
@@ -44,11 +44,11 @@ type border struct {
 }
 
 func (k *Knowledge) findBorders() (borders []border) {
-	for j := range k.of[0].Columns {
-		c := &k.of[0].Columns[j]
+	for j := range k.members[0].Columns {
+		c := &k.members[0].Columns[j]
 		for _, b := range []border{{c, 1}, {c, -1}} {
 			elsewhere := func(other *ml.Column) bool { return other.Max > other.Min && b.beyond(other.Typical) > 0 }
-			if c.Max > c.Min && c.Date == "" && slices.ContainsFunc(k.namesakes[k.of[0].Names.Key(c.Name)], elsewhere) {
+			if c.Max > c.Min && c.Date == "" && slices.ContainsFunc(k.byKey[k.members[0].Names.Key(c.Name)], elsewhere) {
 				borders = append(borders, b)
 			}
 		}
@@ -65,8 +65,8 @@ func (b border) beyond(x float64) float64 {
 func (k *Knowledge) Within(asked question.Rows, row int) float64 {
 	within := 1.0
 	for _, b := range k.borders {
-		for _, place := range asked.Sources(b.Name, k.of[0].Names) {
-			if x, ok := b.Read(asked.Values[row][place]); ok {
+		for _, index := range asked.Sources(b.Name, k.members[0].Names) {
+			if x, ok := b.Read(asked.Values[row][index]); ok {
 				within = min(within, (weight.BorderFar-b.beyond(x))/(weight.BorderFar-weight.BorderNear))
 			}
 		}

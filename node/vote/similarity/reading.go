@@ -8,10 +8,10 @@ import (
 )
 
 // columnsByKey maps a column's key to every member's version of it, so that one member's unit or range can help the others.
-type namesakes map[string][]*ml.Column
+type columnsByKey map[string][]*ml.Column
 
-func namesakesOf(members []*Summary) namesakes {
-	all := namesakes{}
+func groupByKey(members []*Summary) columnsByKey {
+	all := columnsByKey{}
 	for _, p := range members {
 		for j := 0; p != nil && j < len(p.Columns); j++ {
 			key := p.Names.Key(p.Columns[j].Name)
@@ -31,7 +31,7 @@ func (k *Knowledge) Read(card ml.Card, names question.Names, asked question.Rows
 	team := make([][]*ml.Column, len(card.Columns))
 	for j, c := range card.Columns {
 		if !c.Text {
-			team[j] = k.namesakes[names.Key(c.Name)]
+			team[j] = k.byKey[names.Key(c.Name)]
 			card.Columns[j] = c.Among(team[j])
 		}
 	}
@@ -50,9 +50,9 @@ func (k *Knowledge) Read(card ml.Card, names question.Names, asked question.Rows
 }
 
 func hasTextForNumber(card ml.Card, names question.Names, asked question.Rows) bool {
-	for place, name := range asked.List {
+	for index, name := range asked.List {
 		for _, row := range asked.Values {
-			if _, isText := row[place].Text(); !isText {
+			if _, isText := row[index].Text(); !isText {
 				continue
 			}
 			if j := names.Find(name); j >= 0 && !card.Columns[j].Text {

@@ -35,25 +35,25 @@ func (r Row) Ballots() []vote.Ballot {
 
 // likelihoods scores each voter on each row from 0 to 1, or NaN if it abstains. The score is its probability for the true
 // label. In regression it decays exponentially with the error, and is 0.5 at the median error of all votes.
-func (e Exam) right() [][]float64 {
-	usual := e.usualError()
-	right := make([][]float64, len(e))
+func (e Exam) likelihoods() [][]float64 {
+	usual := e.medianError()
+	likelihoods := make([][]float64, len(e))
 	for k, row := range e {
 		for _, b := range row.Votes {
 			switch {
 			case b.Abstain != "":
-				right[k] = append(right[k], math.NaN())
+				likelihoods[k] = append(likelihoods[k], math.NaN())
 			case row.Label < 0:
-				right[k] = append(right[k], math.Exp2(-math.Abs(b.Number-row.Number)/usual))
+				likelihoods[k] = append(likelihoods[k], math.Exp2(-math.Abs(b.Number-row.Number)/usual))
 			default:
-				right[k] = append(right[k], b.Probabilities[row.Label])
+				likelihoods[k] = append(likelihoods[k], b.Probabilities[row.Label])
 			}
 		}
 	}
-	return right
+	return likelihoods
 }
 
-func (e Exam) usualError() float64 {
+func (e Exam) medianError() float64 {
 	errors := []float64{0}
 	for _, row := range e {
 		for _, b := range row.Ballots() {
@@ -69,12 +69,12 @@ func (e Exam) usualError() float64 {
 // weight (promised).
 func (e Exam) Trust(voters int) []float64 {
 	const steps = 200
-	trust, right := slices.Repeat([]float64{1}, voters), e.right()
+	trust, likelihoods := slices.Repeat([]float64{1}, voters), e.likelihoods()
 	for range steps {
-		earned := slices.Repeat([]float64{imagined}, voters)
+		earned := slices.Repeat([]float64{trustPriorRows}, voters)
 		promised := slices.Clone(earned)
 		for k, row := range e {
-			row.earn(trust, right[k], earned, promised)
+			row.accumulate(trust, likelihoods[k], earned, promised)
 		}
 		for j := range trust {
 			trust[j] = earned[j] / promised[j]
@@ -92,17 +92,17 @@ func (e Exam) Trust(voters int) []float64 {
 
 // accumulate is the E-step for one row: it adds each voter's share of the likelihood to earned, and of the weight to
 // promised.
-func (r Row) earn(trust, right, earned, promised []float64) {
+func (r Row) accumulate(trust, likelihoods, earned, promised []float64) {
 	credit, weight := 0.0, 0.0
-	for j, x := range right {
+	for j, x := range likelihoods {
 		if !math.IsNaN(x) {
-			credit += trust[j] * r.Votes[j].Weight * max(x, leastProbability)
+			credit += trust[j] * r.Votes[j].Weight * max(x, minProbability)
 			weight += trust[j] * r.Votes[j].Weight
 		}
 	}
-	for j, x := range right {
+	for j, x := range likelihoods {
 		if !math.IsNaN(x) {
-			earned[j] += trust[j] * r.Votes[j].Weight * max(x, leastProbability) / credit
+			earned[j] += trust[j] * r.Votes[j].Weight * max(x, minProbability) / credit
 			promised[j] += r.Votes[j].Weight / weight
 		}
 	}
@@ -111,11 +111,11 @@ func (r Row) earn(trust, right, earned, promised []float64) {
 // Credit returns each voter's mean likelihood in each group of this node's rows, or nil for a voter that never votes. For
 // smoothing, the voter's overall mean counts as one more row in each group.
 func (e Exam) Credit(voters, groups int) [][]float64 {
-	credit, right := make([][]float64, voters), e.right()
+	credit, likelihoods := make([][]float64, voters), e.likelihoods()
 	for j := range credit {
 		sums, rows, sum, all := make([]float64, groups), make([]float64, groups), 0.0, 0.0
 		for k, row := range e {
-			if x := right[k][j]; !math.IsNaN(x) {
+			if x := likelihoods[k][j]; !math.IsNaN(x) {
 				sums[row.Group] += x
 				rows[row.Group]++
 				sum += x
@@ -142,17 +142,17 @@ func (e Exam) Answers(f Formula) []vote.Result {
 // loss.
 func (e Exam) Power(labels int, skew float64) float64 {
 	answers := e.Answers(Formula{Labels: labels, Power: UsualPower, Skew: skew})
-	best, least := UsualPower, math.Inf(1)
+	best, minLoss := UsualPower, math.Inf(1)
 	for step := -15.0; step <= 15; step++ {
 		change := math.Pow(1.05, step)
-		loss := caution * math.Log(change) * math.Log(change)
+		loss := powerPenalty * math.Log(change) * math.Log(change)
 		for k := 0; k < len(e) && labels > 0; k++ {
 			shares := slices.Clone(answers[k].Shares)
 			sharpen(shares, change)
-			loss -= math.Log(max(shares[e[k].Label], leastProbability))
+			loss -= math.Log(max(shares[e[k].Label], minProbability))
 		}
-		if loss < least {
-			best, least = UsualPower*change, loss
+		if loss < minLoss {
+			best, minLoss = UsualPower*change, loss
 		}
 	}
 	return best

@@ -44,18 +44,18 @@ type Place struct {
 // A group's weight for a row decays with its distance beyond the nearest group. The bandwidth adapts to the row: it is
 // wider where training rows are sparse.
 type Space struct {
-	members []Part
-	first   []int            // index of each member's first group, followed by the number of groups
-	rows    []float64        // size of each group
-	means   [][]float64      // centroids, by feature and then by group
-	squares [][]float64      // sum of a column's squared means, by column and then by group
-	sums    []float64        // squared norm of each group's centroid
-	total   float64          // rows in all groups
-	share   []float64        // each member's share of all rows
-	tables  map[string][]int // members by table hash; only tables that several members have
-	radius  int              // number of nearest groups that set the bandwidth
-	credit  bool             // some group has Scores
-	lacks   bool             // this node has groups, but lacks some of the team's columns
+	members    []Part
+	first      []int            // index of each member's first group, followed by the number of groups
+	rows       []float64        // size of each group
+	means      [][]float64      // centroids, by feature and then by group
+	squares    [][]float64      // sum of a column's squared means, by column and then by group
+	sums       []float64        // squared norm of each group's centroid
+	total      float64          // rows in all groups
+	share      []float64        // each member's share of all rows
+	tables     map[string][]int // members by table hash; only tables that several members have
+	neighbours int              // number of nearest groups that set the bandwidth
+	credit     bool             // some group has Scores
+	lacks      bool             // this node has groups, but lacks some of the team's columns
 }
 
 // NewSpace builds a Space. starts has the index of each column's first feature. In a column that a member lacks, its groups
@@ -76,7 +76,7 @@ func NewSpace(starts []int, members []Part) *Space {
 	}
 	maps.DeleteFunc(s.tables, func(_ string, members []int) bool { return len(members) < 2 })
 	n := len(s.rows)
-	s.first, s.sums, s.radius = append(s.first, n), make([]float64, n), min(nearGroups, n/5)
+	s.first, s.sums, s.neighbours = append(s.first, n), make([]float64, n), min(nearGroups, n/5)
 	s.total = floats.Sum(s.rows)
 	for j := range s.share {
 		s.share[j] /= max(s.total, 1)
@@ -131,7 +131,7 @@ func (s *Space) column(c int, value func(Group) float64) []float64 {
 // group, or -1, and the row is left out of that group's mean (leave-one-out).
 func (s *Space) Places(rows [][]Cell, groups []int) []Place {
 	const atOnce = 1000 // rows for each goroutine
-	places := make([]Place, len(rows))
+	locations := make([]Place, len(rows))
 	part := func(start int) {
 		distances := make([]float64, len(s.rows))
 		for i := start; i < min(start+atOnce, len(rows)); i++ {
@@ -139,10 +139,10 @@ func (s *Space) Places(rows [][]Cell, groups []int) []Place {
 			if groups != nil && groups[i] >= 0 {
 				s.leaveOut(distances, rows[i], groups[i])
 			}
-			places[i] = s.place(distances, rows[i])
+			locations[i] = s.location(distances, rows[i])
 			if own := s.ownCells(rows[i]); own != nil {
 				s.distances(distances, own)
-				places[i].Like = s.place(distances, own).Like
+				locations[i].Like = s.location(distances, own).Like
 			}
 		}
 	}
@@ -152,7 +152,7 @@ func (s *Space) Places(rows [][]Cell, groups []int) []Place {
 	}
 	part(0)
 	others.Wait()
-	return places
+	return locations
 }
 
 // leaveOut corrects the distance to a group of n rows as if the row were not in it: the mean is n/(n-1) times as far away.
@@ -197,7 +197,7 @@ func (s *Space) distances(out []float64, row []Cell) {
 }
 
 // sharesColumn reports whether a member has groups, and a column for which the row has a value.
-func (s *Space) shares(member int, row []Cell) bool {
+func (s *Space) sharesColumn(member int, row []Cell) bool {
 	m := &s.members[member]
 	for c, cell := range row {
 		if len(m.Groups) > 0 && cell.Known && m.Has[c] {
@@ -208,13 +208,13 @@ func (s *Space) shares(member int, row []Cell) bool {
 }
 
 // location computes a row's Location from its distances to all groups. It overwrites distances.
-func (s *Space) place(distances []float64, row []Cell) Place {
+func (s *Space) location(distances []float64, row []Cell) Place {
 	n := len(s.members)
 	lists := make([]float64, 2*n)
 	p := Place{Knows: lists[:n:n], Near: lists[n:]}
 	placed, placedRows := make([]bool, n), 0.0
 	for j := range placed {
-		if placed[j] = s.shares(j, row); placed[j] {
+		if placed[j] = s.sharesColumn(j, row); placed[j] {
 			placedRows += s.share[j] * s.total
 		}
 		for i := s.first[j]; i < s.first[j+1] && !placed[j]; i++ {
@@ -237,36 +237,36 @@ func (s *Space) place(distances []float64, row []Cell) Place {
 	floats.Scale(1/floats.Sum(p.Knows), p.Knows)
 	p.Weights = p.Knows
 	if s.credit {
-		p.Weights = s.right(near)
-		for j, right := range p.Weights {
-			p.Weights[j] = p.Knows[j] * max(right*right, Hardly)
+		p.Weights = s.localCredit(near)
+		for j, scores := range p.Weights {
+			p.Weights[j] = p.Knows[j] * max(scores*scores, Hardly)
 		}
 		floats.Scale(1/floats.Sum(p.Weights), p.Weights)
 	}
-	p.Like = min(1, p.Near[0]/unlike)
+	p.Like = min(1, p.Near[0]/minOwnDensity)
 	return p
 }
 
 // evenOut gives members with the same table the same similarity. Their groups can differ, as clustering depends on row
 // order.
-func (s *Space) evenOut(knows []float64) {
+func (s *Space) evenOut(similarity []float64) {
 	for _, members := range s.tables {
 		mean := 0.0
 		for _, j := range members {
-			mean += knows[j] / float64(len(members))
+			mean += similarity[j] / float64(len(members))
 		}
 		for _, j := range members {
-			knows[j] = mean
+			similarity[j] = mean
 		}
 	}
 }
 
 // countNear replaces each group's distance, in place, by its number of rows times its kernel weight.
 func (s *Space) countNear(distances []float64) []float64 {
-	least, radius := s.near(distances)
+	minDistance, radius := s.bandwidth(distances)
 	for i, d := range distances {
 		distances[i] = 0
-		if far := 2 * (d - least) / radius; far < farthest {
+		if far := 2 * (d - minDistance) / radius; far < maxExponent {
 			distances[i] = s.rows[i] * decay(far)
 		}
 	}
@@ -274,21 +274,21 @@ func (s *Space) countNear(distances []float64) []float64 {
 }
 
 // localCredit returns each member's mean score over the groups, weighted by near, the result of countNear.
-func (s *Space) right(near []float64) []float64 {
-	right, measured := make([]float64, len(s.members)), make([]float64, len(s.members))
+func (s *Space) localCredit(near []float64) []float64 {
+	scores, measured := make([]float64, len(s.members)), make([]float64, len(s.members))
 	for j, m := range s.members {
 		for i, rows := range near[s.first[j]:s.first[j+1]] {
 			for k, r := range m.Groups[i].Right {
 				if r >= 0 {
-					right[k] += rows * r
+					scores[k] += rows * r
 					measured[k] += rows
 				}
 			}
 		}
 	}
-	floats.Div(right, measured)
-	fillWithMean(right)
-	return right
+	floats.Div(scores, measured)
+	fillWithMean(scores)
+	return scores
 }
 
 // fillWithMean replaces each NaN by the mean of the other values, or by 1 if all are NaN.
@@ -308,7 +308,7 @@ func fillWithMean(values []float64) {
 }
 
 // bandwidth returns the distance to the nearest group, and how far beyond it the row's neighbourhood extends.
-func (s *Space) near(distances []float64) (least, radius float64) {
+func (s *Space) bandwidth(distances []float64) (minDistance, radius float64) {
 	type group struct{ distance, rows float64 }
 	var nearest [nearGroups]group // sorted by distance; groups have at least 5 rows, so these cover nearRows
 	n, limit := 0, math.Inf(1)
@@ -337,6 +337,6 @@ func (s *Space) near(distances []float64) (least, radius float64) {
 	if last < 0 {
 		last = n - 1
 	}
-	last = min(max(last, s.radius-1), n-1)
+	last = min(max(last, s.neighbours-1), n-1)
 	return nearest[0].distance, max(nearest[last].distance-nearest[0].distance, 1e-9)
 }

@@ -19,12 +19,12 @@ type Needs struct {
 // ImportanceOf rates each column by how well it predicts the target alone. If the card does not say, all are equal.
 func NeedsOf(card ml.Card) Needs {
 	n, total := Needs{columns: card.Columns}, 0.0
-	tells := func(c ml.Column) float64 { return float64(min(max(c.Tells, 1), 100)) }
+	importance := func(c ml.Column) float64 { return float64(min(max(c.Tells, 1), 100)) }
 	for _, c := range card.Columns {
-		total += tells(c)
+		total += importance(c)
 	}
 	for _, c := range card.Columns {
-		n.shares = append(n.shares, tells(c)/total)
+		n.shares = append(n.shares, importance(c)/total)
 	}
 	n.losses = make([]float64, len(card.Columns))
 	for j, c := range card.Columns {
@@ -51,11 +51,11 @@ func (n Needs) Unread(row ml.Row) (part float64) {
 }
 
 // minMissingLoss is the share of its gain over a constant answer that a model must lose for missing columns to count.
-const blindFrom = 0.3
+const minMissingLoss = 0.3
 
 // MissingColumns names a few columns that no row has a usable value for, the most important first. It also returns the
 // share of the model's gain over a constant answer that is lost without them, or 0 if that is below minMissingLoss.
-func (n Needs) Lacks(rows []ml.Row) (names []string, blind float64) {
+func (n Needs) Lacks(rows []ml.Row) (names []string, missingLoss float64) {
 	var lacking []int
 	loss := 0.0
 	for j := range n.columns {
@@ -73,7 +73,7 @@ func (n Needs) Lacks(rows []ml.Row) (names []string, blind float64) {
 	for _, j := range lacking[:min(len(lacking), ml.MostNamed)] {
 		names = append(names, n.columns[j].Name)
 	}
-	if loss < blindFrom {
+	if loss < minMissingLoss {
 		return names, 0
 	}
 	return names, min(loss, 1-Hardly)
@@ -94,8 +94,8 @@ func canRead(c *ml.Column, v ml.Value) bool {
 
 // ExtraMargin estimates the added error for a row outside the training range, and returns the column that adds most. It
 // assumes that the target continues linearly. It ignores dates, since new rows always have later ones.
-func (n Needs) Beyond(row ml.Row) (off float64, column int) {
-	most := 0.0
+func (n Needs) Beyond(row ml.Row) (margin float64, column int) {
+	largest := 0.0
 	for j := 0; j < min(len(row), len(n.columns)) && n.width > 0; j++ {
 		c := &n.columns[j]
 		x, ok := row[j].Number()
@@ -103,10 +103,10 @@ func (n Needs) Beyond(row ml.Row) (off float64, column int) {
 			continue
 		}
 		more := min(n.shares[j]*n.width*max(x-c.Max, c.Min-x)/(c.Max-c.Min), 1/tiny)
-		off += more
-		if more > most {
-			most, column = more, j
+		margin += more
+		if more > largest {
+			largest, column = more, j
 		}
 	}
-	return off, column
+	return margin, column
 }

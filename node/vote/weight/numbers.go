@@ -34,7 +34,7 @@ func pooled(ballots []vote.Ballot, weights []float64) []vote.Ballot {
 
 // trimmedWeights returns each ballot's weight in a trimmed mean that keeps the middle fifth of the total weight, so that
 // one outlier hardly matters. Ballots with equal numbers are trimmed together.
-func middleFifth(ballots []vote.Ballot, weights []float64) []float64 {
+func trimmedWeights(ballots []vote.Ballot, weights []float64) []float64 {
 	order := make([]int, len(ballots))
 	for i := range order {
 		order[i] = i
@@ -46,7 +46,7 @@ func middleFifth(ballots []vote.Ballot, weights []float64) []float64 {
 		for ; n < len(order) && ballots[order[n]].Number == ballots[order[0]].Number; n++ {
 			equal += weights[order[n]]
 		}
-		inside := max(0, min(below+equal, 1-outside)-max(below, outside))
+		inside := max(0, min(below+equal, 1-trimShare)-max(below, trimShare))
 		for _, i := range order[:n] {
 			parts[i] = inside * weights[i] / max(equal, tiny)
 		}
@@ -58,7 +58,7 @@ func middleFifth(ballots []vote.Ballot, weights []float64) []float64 {
 
 // number returns the regression result: the mean of the ballots, weighted by parts. The margin and the agreement use the
 // untrimmed weights. ownRowScore, from 0 to 1, blends in the margin measured on this node's rows.
-func (f Formula) number(ballots []vote.Ballot, weights, parts []float64, mine float64) vote.Result {
+func (f Formula) number(ballots []vote.Ballot, weights, parts []float64, ownRowScore float64) vote.Result {
 	first := ballots[floats.MaxIdx(parts)].Number
 	r, known := vote.Result{Number: first, Weights: parts}, 0.0
 	for i, b := range ballots {
@@ -71,10 +71,10 @@ func (f Formula) number(ballots []vote.Ballot, weights, parts []float64, mine fl
 	if f.Off > 0 && len(ballots) > 1 {
 		r.Off = f.Off
 	}
-	if off := f.Spread.At(r.Number); off > 0 && mine > 0 {
-		r.Off = mine*off + (1-mine)*cmp.Or(r.Off, off)
+	if off := f.Spread.At(r.Number); off > 0 && ownRowScore > 0 {
+		r.Off = ownRowScore*off + (1-ownRowScore)*cmp.Or(r.Off, off)
 	}
-	f.agree(&r, ballots, weights)
+	f.setAgreement(&r, ballots, weights)
 	if r.Off > 0 {
 		r.Off = widen(r, ballots)
 	}
@@ -83,7 +83,7 @@ func (f Formula) number(ballots []vote.Ballot, weights, parts []float64, mine fl
 
 // setAgreement sets r.Unanimous, r.Close and r.Agreement. Agreement falls from 1 for equal votes to 0 at a mean deviation
 // of twice the margin. An unknown margin is replaced by a tenth of the target's range, or of the number.
-func (f Formula) agree(r *vote.Result, ballots []vote.Ballot, weights []float64) {
+func (f Formula) setAgreement(r *vote.Result, ballots []vote.Ballot, weights []float64) {
 	apart, far := 0.0, cmp.Or(r.Off, f.Width/10, math.Abs(r.Number)/10, tiny)
 	low, high := r.Number, r.Number
 	for i, b := range ballots {
@@ -100,7 +100,7 @@ func widen(r vote.Result, ballots []vote.Ballot) float64 {
 	beyond := 0.0
 	for i, b := range ballots {
 		beyond += r.Weights[i] * b.Beyond
-		if r.Weights[i] >= matters {
+		if r.Weights[i] >= influentialShare {
 			r.Off = max(r.Off, math.Abs(b.Number-r.Number))
 		}
 	}

@@ -11,53 +11,53 @@ import (
 )
 
 // residuals returns the truth minus a prediction: one value for each label's probability, or a single one in regression.
-func (r Row) misses(shares []float64, number float64) []float64 {
+func (r Row) residuals(shares []float64, number float64) []float64 {
 	if r.Label < 0 {
 		return []float64{r.Number - number}
 	}
-	misses := floats.ScaleTo(make([]float64, len(shares)), -1, shares)
-	misses[r.Label]++
-	return misses
+	residuals := floats.ScaleTo(make([]float64, len(shares)), -1, shares)
+	residuals[r.Label]++
+	return residuals
 }
 
 // FitSelfWeight returns how far to move the team's answers towards this node's votes, from 0 to 1. Least squares give an
 // estimate and its variance. The result is the posterior mean, so that a few rows hardly change the team's answer.
 func (e Exam) OwnPart(team []vote.Result) float64 {
-	misses, ways := make([][]float64, len(e)), make([][]float64, len(e))
+	residuals, directions := make([][]float64, len(e)), make([][]float64, len(e))
 	gain, squares := 0.0, tiny
 	for k, row := range e {
-		misses[k] = row.misses(team[k].Shares, team[k].Number)
-		own, ballots := make([]float64, len(misses[k])), row.Ballots()
-		for i, share := range ownSide(ballots, 0) {
+		residuals[k] = row.residuals(team[k].Shares, team[k].Number)
+		own, ballots := make([]float64, len(residuals[k])), row.Ballots()
+		for i, share := range selfShares(ballots, 0) {
 			if share > 0 {
-				floats.AddScaled(own, share, row.misses(ballots[i].Probabilities, ballots[i].Number))
+				floats.AddScaled(own, share, row.residuals(ballots[i].Probabilities, ballots[i].Number))
 			}
 		}
-		ways[k] = floats.SubTo(own, misses[k], own)
-		gain += floats.Dot(misses[k], ways[k])
-		squares += floats.Dot(ways[k], ways[k])
+		directions[k] = floats.SubTo(own, residuals[k], own)
+		gain += floats.Dot(residuals[k], directions[k])
+		squares += floats.Dot(directions[k], directions[k])
 	}
 	best := gain / squares
 	byRow, overall := 0.0, 0.0 // robust and classical variance of best; the first is too low if a few rows dominate
-	for k, left := range misses {
-		floats.AddScaled(left, -min(max(best, 0), 1), ways[k])
-		byRow += math.Pow(floats.Dot(left, ways[k])/squares, 2)
+	for k, left := range residuals {
+		floats.AddScaled(left, -min(max(best, 0), 1), directions[k])
+		byRow += math.Pow(floats.Dot(left, directions[k])/squares, 2)
 		overall += floats.Dot(left, left) / float64(len(e)*len(left)) / squares
 	}
-	return posteriorMean(best, max(byRow, overall, 1e-6), e.priorNone())
+	return posteriorMean(best, max(byRow, overall, 1e-6), e.priorZero())
 }
 
 // priorZero returns the prior probability of a self weight of 0. It is higher if this node's rows look like the other
 // members' rows, as after a random split.
-func (e Exam) priorNone() float64 {
+func (e Exam) priorZero() float64 {
 	nearer := make([]float64, len(e))
 	for k, row := range e {
 		nearer[k] = row.Near[0] - 1
 	}
 	if StandardErrors(nearer) < alikeUpTo {
-		return priorNoneIfAlike
+		return priorZeroIfAlike
 	}
-	return priorNone
+	return priorZero
 }
 
 // IsShiftedFrom reports whether e's rows are significantly further from this node's groups than the rows of table, its
@@ -70,16 +70,16 @@ func (e Exam) LiesElsewhere(table Exam) bool {
 	for k, row := range e {
 		further[k] = usual - row.Near[0]
 	}
-	return StandardErrors(further) > certain
+	return StandardErrors(further) > significantZ
 }
 
 // posteriorMean returns the posterior mean of the self weight, on a grid from 0 to 1, given a Gaussian measurement. none is
 // the prior probability of 0.
 func posteriorMean(measured, variance, none float64) float64 {
 	parts := floats.Span(make([]float64, 51), 0, 1)
-	chances := slices.Repeat([]float64{(1 - none) * (1 - priorAll) / float64(len(parts))}, len(parts))
+	chances := slices.Repeat([]float64{(1 - none) * (1 - priorOne) / float64(len(parts))}, len(parts))
 	chances[0] += none
-	chances[len(parts)-1] += (1 - none) * priorAll
+	chances[len(parts)-1] += (1 - none) * priorOne
 	nearest := min(max(measured, 0), 1) - measured // shifts the exponent, so that not all terms underflow to 0
 	for i, part := range parts {
 		chances[i] *= math.Exp((nearest*nearest - (part-measured)*(part-measured)) / (2 * variance))
@@ -90,24 +90,24 @@ func posteriorMean(measured, variance, none float64) float64 {
 // Compare returns 1 if the team's answers are significantly better than this node's votes, -1 if they are worse, and
 // otherwise 0. It is a paired test of squared errors. Rows with the same Case are not independent, so they are summed.
 func (e Exam) Compare(team []vote.Result) int {
-	gains, placeOfCase := make([]float64, 0, len(e)), map[int]int{}
+	gains, indexOfCase := make([]float64, 0, len(e)), map[int]int{}
 	for k, row := range e {
-		own := row.misses(row.Votes[0].Probabilities, row.Votes[0].Number)
-		all := row.misses(team[k].Shares, team[k].Number)
+		own := row.residuals(row.Votes[0].Probabilities, row.Votes[0].Number)
+		all := row.residuals(team[k].Shares, team[k].Number)
 		gain := floats.Dot(own, own) - floats.Dot(all, all)
-		if place, ok := placeOfCase[row.Case]; ok {
-			gains[place] += gain
+		if index, ok := indexOfCase[row.Case]; ok {
+			gains[index] += gain
 			continue
 		}
 		if row.Case != 0 {
-			placeOfCase[row.Case] = len(gains)
+			indexOfCase[row.Case] = len(gains)
 		}
 		gains = append(gains, gain)
 	}
 	switch gain := StandardErrors(gains); {
-	case gain > certain:
+	case gain > significantZ:
 		return 1
-	case gain < -certain:
+	case gain < -significantZ:
 		return -1
 	}
 	return 0

@@ -16,15 +16,15 @@ func (e Exam) Stack(trust []float64, voters []int) {
 	if rows < LeastRows || len(voters) < 2 {
 		return
 	}
-	prior, leastError := make([]float64, len(voters)), products[0][0]
+	prior, minError := make([]float64, len(voters)), products[0][0]
 	for i, j := range voters {
-		prior[i], leastError = trust[j], min(leastError, products[i][i])
+		prior[i], minError = trust[j], min(minError, products[i][i])
 	}
 	total := floats.Sum(prior)
 	floats.Scale(1/total, prior)
-	penalty := max(stackPriorRows*leastError/float64(rows), tiny)
+	penalty := max(stackPriorRows*minError/float64(rows), tiny)
 	for i, share := range minimizeOnSimplex(products, prior, penalty) {
-		trust[voters[i]] = total * max((1-stackKept)*share+stackKept*prior[i], stackLeast/float64(len(voters)))
+		trust[voters[i]] = total * max((1-stackPriorShare)*share+stackPriorShare*prior[i], stackMinShare/float64(len(voters)))
 	}
 }
 
@@ -37,7 +37,7 @@ func (e Exam) errorProducts(voters []int) (products [][]float64, rows int) {
 		}
 		rows++
 		for i, j := range voters {
-			errors[i] = append(errors[i], row.misses(row.Votes[j].Probabilities, row.Votes[j].Number)...)
+			errors[i] = append(errors[i], row.residuals(row.Votes[j].Probabilities, row.Votes[j].Number)...)
 		}
 	}
 	for _, a := range errors {
@@ -53,9 +53,9 @@ func (e Exam) errorProducts(voters []int) (products [][]float64, rows int) {
 // minimizeOnSimplex returns the shares w for which w·products·w + penalty·|w - prior|² is least. Each step moves weight
 // from the voter with the highest gradient to the one with the lowest, as far as that helps.
 func minimizeOnSimplex(products [][]float64, prior []float64, penalty float64) []float64 {
-	const mostSteps = 1000
+	const maxSteps = 1000
 	shares, gradient := slices.Clone(prior), make([]float64, len(prior))
-	for range mostSteps {
+	for range maxSteps {
 		from := floats.MaxIdx(shares)
 		for i := range gradient {
 			gradient[i] = floats.Dot(products[i], shares) + penalty*(shares[i]-prior[i])

@@ -31,7 +31,7 @@ func (f Formula) Team(ballots []vote.Ballot) vote.Result {
 	case len(ballots) == 0:
 		return vote.Result{Label: -1, Shares: make([]float64, f.Labels)}
 	case f.Labels == 0:
-		return f.number(ballots, weights, middleFifth(pooled(ballots, weights), weights), 0)
+		return f.number(ballots, weights, trimmedWeights(pooled(ballots, weights), weights), 0)
 	}
 	r := vote.Winner(ballots, weights, f.mean(ballots, weights))
 	f.Sharpen(r.Shares, ballots, weights)
@@ -48,34 +48,34 @@ func (f Formula) Answer(ballots []vote.Ballot, team vote.Result) vote.Result {
 	if own < 0 {
 		return team
 	}
-	mine := ballots[own].Mine
+	ownRowScore := ballots[own].Mine
 	if !f.ForMe {
-		mine *= seen(ballots[own], team)
+		ownRowScore *= seenLabelFactor(ballots[own], team)
 	}
-	part, side := mine*f.Part, ownSide(ballots, own)
+	selfWeight, side := ownRowScore*f.Part, selfShares(ballots, own)
 	var r vote.Result
 	if f.Labels == 0 {
 		if f.Blurred {
-			part = max(part, mine*leastPart(ballots[own], team))
+			selfWeight = max(selfWeight, ownRowScore*minSelfWeight(ballots[own], team))
 		}
 		weights, _ := vote.Weights(ballots)
-		r = f.number(ballots, lean(weights, side, part), lean(team.Weights, side, part), mine)
+		r = f.number(ballots, blend(weights, side, selfWeight), blend(team.Weights, side, selfWeight), ownRowScore)
 	} else {
-		shares := floats.ScaleTo(make([]float64, f.Labels), 1-part, team.Shares)
+		shares := floats.ScaleTo(make([]float64, f.Labels), 1-selfWeight, team.Shares)
 		for i, b := range ballots {
-			floats.AddScaled(shares, part*side[i], b.Probabilities)
+			floats.AddScaled(shares, selfWeight*side[i], b.Probabilities)
 		}
-		r = vote.Winner(ballots, lean(team.Weights, side, part), shares)
+		r = vote.Winner(ballots, blend(team.Weights, side, selfWeight), shares)
 	}
-	r.Own = part
+	r.Own = selfWeight
 	return r
 }
 
 // minSelfWeight returns the self weight, usually 0, that keeps the answer within maxShift margins of this node's vote.
 // Group means hide rare rows where the team is far off. Those often have large targets, so the limit does not grow with
 // them.
-func leastPart(own vote.Ballot, team vote.Result) float64 {
-	limit, apart := reach*(cmp.Or(own.Usual, own.Off)+own.Beyond), math.Abs(team.Number-own.Number)
+func minSelfWeight(own vote.Ballot, team vote.Result) float64 {
+	limit, apart := maxShift*(cmp.Or(own.Usual, own.Off)+own.Beyond), math.Abs(team.Number-own.Number)
 	if own.Off == 0 || apart <= limit {
 		return 0
 	}
@@ -94,7 +94,7 @@ func withoutCoded(ballots []vote.Ballot) []vote.Ballot {
 
 // selfShares divides the self weight: all goes to this node's ballot, or by weight to the ballots with its PoolID. Without
 // sharing, a high self weight caused by one poor teammate would also silence good teammates with the same table.
-func ownSide(ballots []vote.Ballot, own int) []float64 {
+func selfShares(ballots []vote.Ballot, own int) []float64 {
 	side := make([]float64, len(ballots))
 	for i, b := range ballots {
 		if i == own || b.Pool != 0 && b.Pool == ballots[own].Pool {
@@ -106,19 +106,19 @@ func ownSide(ballots []vote.Ballot, own int) []float64 {
 }
 
 // blend returns (1-part)*weights + part*side.
-func lean(weights, side []float64, part float64) []float64 {
+func blend(weights, side []float64, part float64) []float64 {
 	leaning := floats.ScaleTo(make([]float64, len(weights)), 1-part, weights)
 	floats.AddScaled(leaning, part, side)
 	return leaning
 }
 
 // seenLabelFactor falls from 1 to 0 as the team gives more probability to labels that b's member was not trained on.
-func seen(b vote.Ballot, team vote.Result) float64 {
+func seenLabelFactor(b vote.Ballot, team vote.Result) float64 {
 	unseen := 0.0
 	for _, l := range b.Unseen {
 		unseen += team.Shares[l]
 	}
-	return min(max((unseenMuch-unseen)/(unseenMuch-unseenLittle), 0), 1)
+	return min(max((unseenFadeEnd-unseen)/(unseenFadeEnd-unseenFadeStart), 0), 1)
 }
 
 // mean returns the weighted mean of the probabilities. A member cannot rule out a label that it was not trained on, so its
@@ -132,8 +132,8 @@ func (f Formula) mean(ballots []vote.Ballot, weights []float64) []float64 {
 	for i, b := range ballots {
 		room := 0.0
 		for _, l := range b.Unseen {
-			room += openMind * together[l]
-			shares[l] += weights[i] * openMind * together[l]
+			room += unseenLabelShare * together[l]
+			shares[l] += weights[i] * unseenLabelShare * together[l]
 		}
 		floats.AddScaled(shares, -weights[i]*room, b.Probabilities)
 	}
