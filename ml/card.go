@@ -22,11 +22,11 @@ type Model interface {
 type Row []Value
 
 // At returns the value at an index, or an unknown value if the row is too short.
-func (r Row) At(place int) Value {
-	if place >= len(r) {
+func (r Row) At(index int) Value {
+	if index >= len(r) {
 		return Value{}
 	}
-	return r[place]
+	return r[index]
 }
 
 // A Prediction is a model's answer for one row: a label, or a number if the card has a NumberCard.
@@ -106,7 +106,7 @@ type Column struct {
 
 	Filled int `json:"filled,omitempty"` // number of rows with a value; never sent to other nodes (since 0.5.0)
 
-	hundredths bool // the column is known to store 12% as 0.12
+	storesFractions bool // the column is known to store 12% as 0.12
 }
 
 // NeedsFormat3 reports whether releases before 0.3.0 would read the columns wrongly.
@@ -151,6 +151,6 @@ func (c Column) Example() string {
 
 // CommonWords returns the column's most common categories. Package groups uses them as one-hot features.
 func (c *Column) CommonWords() []string {
-	const most = 10
-	return c.Values[:min(len(c.Values), most)]
+	const limit = 10
+	return c.Values[:min(len(c.Values), limit)]
 }

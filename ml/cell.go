@@ -46,8 +46,8 @@ func (c *Column) readText(s string) (float64, bool) {
 		}
 		return x, true
 	case ok:
-		if form.Comma = false; c.isFar(x) { // 1.003 may be typed with a point where the table has commas
-			if other, _ := form.Number(s); !c.isFar(other) {
+		if form.Comma = false; c.isOutOfBounds(x) { // 1.003 may be typed with a point where the table has commas
+			if other, _ := form.Number(s); !c.isOutOfBounds(other) {
 				x = other
 			}
 		}
@@ -81,7 +81,7 @@ func (c Column) Among(others []*Column) Column {
 			same = same && unit == other.Form.Unit
 		}
 		if other.Form.Percent && !c.Form.Percent && c.Max > c.Min && 20*c.largest() < other.largest() {
-			c.hundredths = true
+			c.storesFractions = true
 		}
 	}
 	if same {
@@ -175,7 +175,7 @@ func (c *Column) Plain() Span {
 	return c.Bounds()
 }
 
-func (c *Column) isFar(x float64) bool {
+func (c *Column) isOutOfBounds(x float64) bool {
 	bounds := c.Bounds()
 	return x < bounds.Low || x > bounds.High
 }

@@ -38,7 +38,7 @@ func (c Card) Check() error {
 // CheckRanges reports what is wrong with the numbers and lists of columns that came from another node.
 func CheckRanges(columns []Column) error {
 	for _, c := range columns {
-		if !(max(math.Abs(c.Min), math.Abs(c.Max), math.Abs(c.Typical)) < mostNumber) {
+		if !(max(math.Abs(c.Min), math.Abs(c.Max), math.Abs(c.Typical)) < maxNumber) {
 			return fmt.Errorf("the numbers of the column %.60q are too large", c.Name)
 		}
 		if c.IsOverfull() {
@@ -56,7 +56,7 @@ func (c Card) Find(name string) int { return FindName(Names(c.Columns), name) }
 
 // Places returns the index of each of the card's columns in a row of n values. The row must have either exactly the card's
 // columns or all feature columns of the training file. For any other n, the result is nil.
-func (c Card) Places(n int) (places []int) {
+func (c Card) Places(n int) (indexes []int) {
 	leftOut := c.LeftOut
 	if n == len(c.Columns) {
 		leftOut = nil
@@ -67,11 +67,11 @@ func (c Card) Places(n int) (places []int) {
 	for i := range n {
 		if len(leftOut) > 0 && leftOut[0] == i {
 			leftOut = leftOut[1:]
-		} else if len(places) < len(c.Columns) {
-			places = append(places, i)
+		} else if len(indexes) < len(c.Columns) {
+			indexes = append(indexes, i)
 		}
 	}
-	return places
+	return indexes
 }
 
 // Names returns the names of columns.
@@ -98,7 +98,7 @@ func (c *Column) Check(v Value) string {
 		return ""
 	}
 	if c.Text {
-		k, ok := NewEncoder([]Column{*c}).choice(0, v)
+		k, ok := NewEncoder([]Column{*c}).category(0, v)
 		if ok && !math.IsNaN(k) || len(c.Values) == MaxChoices || c.Hidden > 0 { // v may be an unlisted category
 			return ""
 		}
@@ -109,19 +109,19 @@ func (c *Column) Check(v Value) string {
 		return fmt.Sprintf("%s is infinite (%v), and counts as unknown", c.Name, v)
 	case !ok && c.Date != "":
 		return fmt.Sprintf("%s is a %s, such as %s, not %.100q", c.Name, table.DateWord(c.Date), c.Example(), v)
-	case c.Date != "" && c.isUnsure(v, x):
+	case c.Date != "" && c.isAmbiguousDate(v, x):
 		return fmt.Sprintf("%s: %v was read as %s. You can also write dates as in 2006-12-31", c.Name, v, table.Date(x).Format("2 January 2006"))
 	case !ok:
 		return fmt.Sprintf("%s is a number, not %.100q", c.Name, v)
-	case c.isFar(x):
+	case c.isOutOfBounds(x):
 		return fmt.Sprintf("%s is usually from %v to %v, not %v", c.Name, Number(c.Min), Number(c.Max), v)
 	}
 	return ""
 }
 
-// isUnsure reports whether the date v, parsed as day x, is ambiguous: either the training data do not show whether day or
+// isAmbiguousDate reports whether the date v, parsed as day x, is ambiguous: either the training data do not show whether day or
 // month comes first, or v is a plain number far outside their range.
-func (c *Column) isUnsure(v Value, x float64) bool {
+func (c *Column) isAmbiguousDate(v Value, x float64) bool {
 	const years = 20 * 365
 	if _, isNumber := v.Number(); isNumber {
 		return c.Max > c.Min && (x < c.Min-years || x > c.Max+years)

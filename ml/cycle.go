@@ -53,10 +53,10 @@ func (c Cycle) Place(days float64) [2]float64 {
 }
 
 // MoveTo returns a date near days whose SinCos encoding is closest to the given one. Hour keeps the day unchanged.
-func (c Cycle) MoveTo(place [2]float64, days float64) float64 {
+func (c Cycle) MoveTo(sinCos [2]float64, days float64) float64 {
 	n, length := c.Size()
 	steps := float64(n)
-	to := math.Mod(math.Round(math.Atan2(place[0]-0.5, place[1]-0.5)/(2*math.Pi)*steps)+steps, steps)
+	to := math.Mod(math.Round(math.Atan2(sinCos[0]-0.5, sinCos[1]-0.5)/(2*math.Pi)*steps)+steps, steps)
 	if c == Hour {
 		return math.Floor(days) + to/steps
 	}
@@ -66,12 +66,12 @@ func (c Cycle) MoveTo(place [2]float64, days float64) float64 {
 // encode appends four features of a date to x: the step as a number (for trees), its sine and cosine (for distances), and
 // the step as a category (so that a linear model can fit two rush hours).
 func (c Cycle) encode(x []float64, days float64) []float64 {
-	step, place := c.Step(days), c.Place(days)
-	return append(x, step, place[0], place[1], step)
+	step, sinCos := c.Step(days), c.Place(days)
+	return append(x, step, sinCos[0], sinCos[1], step)
 }
 
-// choices returns the number of categories of each feature that encode appends; 0 means numeric.
-func (c Cycle) choices() []int {
+// categoryCounts returns the number of categories of each feature that encode appends; 0 means numeric.
+func (c Cycle) categoryCounts() []int {
 	steps, _ := c.Size()
 	return []int{0, 0, 0, steps}
 }

@@ -12,15 +12,15 @@ import (
 
 // An Encoder turns rows into the numbers that package algorithms wants.
 type Encoder struct {
-	columns []Column
-	choices []map[string]int // per column, the code of each category; nil if not categorical
-	plain   []Span           // per column, the numbers that need no conversion
-	width   int              // length of an encoded row
+	columns    []Column
+	categories []map[string]int // per column, the code of each category; nil if not categorical
+	plain      []Span           // per column, the numbers that need no conversion
+	width      int              // length of an encoded row
 }
 
 // NewEncoder returns the encoder for rows with these columns.
 func NewEncoder(columns []Column) *Encoder {
-	e := &Encoder{columns: columns, choices: make([]map[string]int, len(columns))}
+	e := &Encoder{columns: columns, categories: make([]map[string]int, len(columns))}
 	for i, c := range columns {
 		if e.plain = append(e.plain, c.Plain()); len(c.Values) == 0 {
 			continue
@@ -30,20 +30,20 @@ func NewEncoder(columns []Column) *Encoder {
 			choices[v] = k
 		}
 		for k, v := range c.Values {
-			for _, other := range []string{strings.ToLower(v), usualNumber(v), table.Key(v)} {
+			for _, other := range []string{strings.ToLower(v), canonicalNumber(v), table.Key(v)} {
 				if _, ok := choices[other]; !ok && other != "" {
 					choices[other] = k
 				}
 			}
 		}
-		e.choices[i] = choices
+		e.categories[i] = choices
 	}
 	e.width = len(e.Sizes())
 	return e
 }
 
-// usualNumber returns the canonical form of a numeric string, such as 1.5 for 1.50, or "" if s is not a number.
-func usualNumber(s string) string {
+// canonicalNumber returns the canonical form of a numeric string, such as 1.5 for 1.50, or "" if s is not a number.
+func canonicalNumber(s string) string {
 	x, ok := table.Form{}.Number(s)
 	if !ok {
 		return ""
@@ -58,7 +58,7 @@ func (e *Encoder) Sizes() []int {
 		if !c.IsFree() {
 			sizes = append(sizes, len(c.Values))
 			for _, cycle := range c.Cycles {
-				sizes = append(sizes, cycle.choices()...)
+				sizes = append(sizes, cycle.categoryCounts()...)
 			}
 		}
 	}
@@ -79,7 +79,7 @@ func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) 
 		return nil, nil, fmt.Sprintf("the row has %d values, and this model needs %d", len(row), len(e.columns))
 	}
 	x = make([]float64, 0, e.width)
-	known, strange, far := false, 0, 0
+	known, wrongType, far := false, 0, 0
 	for i, v := range row {
 		if k, ok := v.Number(); ok && k >= e.plain[i].Low && k <= e.plain[i].High {
 			x, known = append(x, k), true
@@ -94,7 +94,7 @@ func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) 
 		k, why := e.value(i, v)
 		if why != "" {
 			if math.IsNaN(k) {
-				strange++
+				wrongType++
 			} else {
 				far++
 			}
@@ -107,7 +107,7 @@ func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) 
 		known = known || !math.IsNaN(k)
 	}
 	switch {
-	case strange > len(row)/100 || far > len(row)/10:
+	case wrongType > len(row)/100 || far > len(row)/10:
 		return nil, nil, problem
 	case !known:
 		return x, words, "no known value was given"
@@ -120,7 +120,7 @@ func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) 
 func (e *Encoder) value(column int, v Value) (x float64, problem string) {
 	c := &e.columns[column]
 	if c.Text {
-		x, ok := e.choice(column, v)
+		x, ok := e.category(column, v)
 		if !ok {
 			return math.NaN(), c.Name + " is a number here, and this model reads it as a text"
 		}
@@ -132,20 +132,20 @@ func (e *Encoder) value(column int, v Value) (x float64, problem string) {
 		return math.NaN(), fmt.Sprintf("%s is no %s here, such as %s", c.Name, table.DateWord(c.Date), c.rounded().Example())
 	case !ok:
 		return math.NaN(), c.Name + " is a text here, and this model reads it as a number"
-	case c.isFar(x):
-		if told := c.rounded(); told.isFar(x) {
+	case c.isOutOfBounds(x):
+		if redacted := c.rounded(); redacted.isOutOfBounds(x) {
 			const far = "%s %v is far outside the training data (%v to %v)"
-			return x, fmt.Sprintf(far, c.Name, v, Number(told.Min), Number(told.Max))
+			return x, fmt.Sprintf(far, c.Name, v, Number(redacted.Min), Number(redacted.Max))
 		}
 	}
 	return x, ""
 }
 
-// choice returns the category code of v, or NaN if it is unseen. It returns false for a number where only words are
+// category returns the category code of v, or NaN if it is unseen. It returns false for a number where only words are
 // expected.
-func (e *Encoder) choice(column int, v Value) (float64, bool) {
+func (e *Encoder) category(column int, v Value) (float64, bool) {
 	s := v.String()
-	choices := e.choices[column]
+	choices := e.categories[column]
 	if k, ok := choices[s]; ok {
 		return float64(k), true
 	}
@@ -156,7 +156,7 @@ func (e *Encoder) choice(column int, v Value) (float64, bool) {
 	if k, ok := choices[table.Key(s)]; ok {
 		return float64(k), true
 	}
-	number := usualNumber(s)
+	number := canonicalNumber(s)
 	if number == "" {
 		return math.NaN(), true
 	}
@@ -168,7 +168,7 @@ func (e *Encoder) choice(column int, v Value) (float64, bool) {
 	}
 	// An unseen number is plausible only if some known category is a number too.
 	for name := range choices {
-		if usualNumber(name) != "" {
+		if canonicalNumber(name) != "" {
 			return math.NaN(), true
 		}
 	}

@@ -54,22 +54,22 @@ func (f *Facts) Relied() (names []string) {
 // IsSound reports whether all of f, which may be nil, is in range.
 func (f *Facts) IsSound() bool {
 	isPart := func(x float64) bool { return x >= 0 && x <= 1 }
-	return f == nil || f.Fixed >= 0 && f.Fixed < mostNumber && isPart(f.Alone) && max(len(f.Relies), len(f.GiveAway)) <= MostNamed &&
+	return f == nil || f.Fixed >= 0 && f.Fixed < maxNumber && isPart(f.Alone) && max(len(f.Relies), len(f.GiveAway)) <= MostNamed &&
 		!slices.ContainsFunc(f.Relies, func(r Reliance) bool { return !isPart(r.Loss) }) &&
 		(f.Rare == nil || f.Rare.Found >= 0 && f.Rare.Found <= f.Rare.Rows)
 }
 
-// told returns f without the figures that are based on fewer than minRows rows.
-func (f *Facts) told(least int) *Facts {
-	if f == nil || f.Rare == nil || f.Rare.Rows >= least {
+// redacted returns f without the figures that are based on fewer than minRows rows.
+func (f *Facts) redacted(minRows int) *Facts {
+	if f == nil || f.Rare == nil || f.Rare.Rows >= minRows {
 		return f
 	}
 	if f.OnlyRare { // even without Rare, OnlyRare would reveal that rare rows are missed
 		return nil
 	}
-	told := *f
-	told.Rare = nil
-	return &told
+	redacted := *f
+	redacted.Rare = nil
+	return &redacted
 }
 
 // rounded rounds f, which may be nil, to two digits. An exact error would reveal a row to someone who knows all others.

@@ -28,16 +28,16 @@ type NumberCard struct {
 
 // Measure sets the card's error figures from predicted numbers and their absolute errors.
 func (card *NumberCard) Measure(numbers, errors []float64) {
-	const leastRows = 20
+	const minRows = 20
 	card.Error, card.Most = stat.Mean(errors, nil), Most(errors)
-	if len(errors) >= leastRows && card.Most > 0 {
+	if len(errors) >= minRows && card.Most > 0 {
 		card.Spread = NewSpread(numbers, errors)
 	}
 }
 
 // MostAt returns the 90 % error bound for a predicted number, or 0 if it is unknown.
 func (card *NumberCard) MostAt(number float64) float64 {
-	return min(cmp.Or(card.Spread.At(number), card.Most), mostNumber)
+	return min(cmp.Or(card.Spread.At(number), card.Most), maxNumber)
 }
 
 // Clamp raises a negative prediction to 0 if no training target was negative.
@@ -54,19 +54,19 @@ func (card *NumberCard) IsSound() bool {
 		return true
 	}
 	all := []float64{card.Min, card.Max, card.Error, card.Most, card.Spread.Base, card.Spread.Slope, card.Spread.Least}
-	return card.Spread.Least >= 0 && !slices.ContainsFunc(all, func(x float64) bool { return !(math.Abs(x) < mostNumber) })
+	return card.Spread.Least >= 0 && !slices.ContainsFunc(all, func(x float64) bool { return !(math.Abs(x) < maxNumber) })
 }
 
 // Predicts reports whether the card has labels or a numeric target yet. Some models get their labels from the team.
 func (c Card) Predicts() bool { return c.Number != nil || len(c.Labels) > 0 }
 
-// mostNumber is the upper limit for valid numbers. It is small enough that their sums stay finite.
-const mostNumber = 1e100
+// maxNumber is the upper limit for valid numbers. It is small enough that their sums stay finite.
+const maxNumber = 1e100
 
 // ReadNumber parses a numeric answer, ignoring a trailing %.
 func ReadNumber(text string) (x float64, ok bool) {
 	x, err := strconv.ParseFloat(strings.TrimSuffix(strings.TrimSpace(text), "%"), 64)
-	return x, err == nil && math.Abs(x) < mostNumber
+	return x, err == nil && math.Abs(x) < maxNumber
 }
 
 // Most returns a bound that the next error stays within in 9 of 10 cases (the conformal quantile of errors). With fewer
@@ -83,9 +83,9 @@ func Round(x, off float64) string {
 		x = Digits(x, 6)
 		return strconv.FormatFloat(x, 'f', -1, 64)
 	}
-	place := max(-15, int(math.Floor(math.Log10(off)))-1)
-	unit := math.Pow10(place)
-	return strconv.FormatFloat(math.Round(x/unit)*unit+0, 'f', max(0, -place), 64) // adding 0 turns -0 into 0
+	power := max(-15, int(math.Floor(math.Log10(off)))-1)
+	unit := math.Pow10(power)
+	return strconv.FormatFloat(math.Round(x/unit)*unit+0, 'f', max(0, -power), 64) // adding 0 turns -0 into 0
 }
 
 // Thousands writes 182000 as 182,000.

@@ -29,14 +29,14 @@ func (c *Column) hasFractionOf(x float64) bool {
 	if c.Form.Percent || c.Max <= c.Min {
 		return false
 	}
-	return c.hundredths || c.largest() <= 1 && math.Abs(x) > 1.5*c.largest() || c.largest() < 5 && c.isFar(x)
+	return c.storesFractions || c.largest() <= 1 && math.Abs(x) > 1.5*c.largest() || c.largest() < 5 && c.isOutOfBounds(x)
 }
 
 // forPercentages returns a copy of c that reads all percentages in one column of rows on the scale that suits most of them.
-func (c Column) forPercentages(rows []Row, place int) *Column {
+func (c Column) forPercentages(rows []Row, index int) *Column {
 	fractions := 0 // cells that suggest fractions, minus cells that do not
 	for _, row := range rows {
-		if s, _ := row.At(place).Text(); isPercent(s) {
+		if s, _ := row.At(index).Text(); isPercent(s) {
 			if x, _ := c.Form.Number(s); c.hasFractionOf(x) {
 				fractions++
 			} else if x != 0 {
@@ -44,7 +44,7 @@ func (c Column) forPercentages(rows []Row, place int) *Column {
 			}
 		}
 	}
-	c.hundredths, c.Form.Percent = fractions > 0, fractions <= 0
+	c.storesFractions, c.Form.Percent = fractions > 0, fractions <= 0
 	return &c
 }
 
@@ -72,7 +72,7 @@ func AsStored(columns []Column) []Column {
 	for i := range columns {
 		if c := &columns[i]; c.Form.Fractions {
 			c.Min, c.Max, c.Typical = table.Shift(c.Min, -2), table.Shift(c.Max, -2), table.Shift(c.Typical, -2)
-			c.Form.Percent, c.Form.Fractions, c.hundredths = false, false, true
+			c.Form.Percent, c.Form.Fractions, c.storesFractions = false, false, true
 		}
 	}
 	return columns
@@ -80,9 +80,9 @@ func AsStored(columns []Column) []Column {
 
 // AsSeen undoes AsStored: a column known to store 12% as 0.12 is scaled back to percentages.
 func (c Column) AsSeen() Column {
-	if c.hundredths {
+	if c.storesFractions {
 		c.Min, c.Max, c.Typical = 100*c.Min, 100*c.Max, 100*c.Typical
-		c.Form.Percent, c.Form.Fractions, c.hundredths = true, true, false
+		c.Form.Percent, c.Form.Fractions, c.storesFractions = true, true, false
 	}
 	return c
 }

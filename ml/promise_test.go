@@ -177,7 +177,7 @@ func TestOnlyLaterDatesAreLater(t *testing.T) {
 func TestFewRowsGiveARange(t *testing.T) {
 	for want, card := range map[string]ml.Card{
 		"[0.76 1.00]": {Accuracy: 1, Tested: 12, Rows: 40},
-		"[0.71 0.87]": {Accuracy: 0.8, Rows: 100}, // the groups as release 0.3.0 sends them
+		"[0.71 0.87]": {Accuracy: 0.8, Rows: 100}, // a card from release 0.3.0 has no Tested
 		"[]":          {Accuracy: 0.8, Tested: 900},
 	} {
 		if got := fmt.Sprintf("%.2f", card.AccuracyRange()); got != want {

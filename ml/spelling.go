@@ -36,7 +36,7 @@ func LabelKey(label string) string {
 	if strings.Trim(bare, "0123456789.,e+-") != "" || strings.TrimRight(bare, "+-") != bare { // <5 and 5+ are not 5
 		return key
 	}
-	return cmp.Or(usualNumber(bare), key)
+	return cmp.Or(canonicalNumber(bare), key)
 }
 
 // MatchLabel returns the index of label in labels, or -1. An exact match wins. A different spelling matches only if it is

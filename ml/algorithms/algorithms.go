@@ -77,8 +77,8 @@ type kind struct {
 }
 
 type param struct {
-	name             string
-	usual, low, high float64 // default and allowed range; the default is 0 if it depends on the data
+	name                 string
+	byDefault, low, high float64 // default and allowed range; the default is 0 if it depends on the data
 }
 
 var kinds = []kind{
@@ -142,8 +142,8 @@ func About(name string) (about string, defaults map[string]string) {
 	defaults = map[string]string{}
 	for _, p := range k.params {
 		defaults[p.name] = ""
-		if p.usual >= p.low {
-			defaults[p.name] = fmt.Sprint(p.usual)
+		if p.byDefault >= p.low {
+			defaults[p.name] = fmt.Sprint(p.byDefault)
 		}
 	}
 	return k.about, defaults
@@ -189,7 +189,7 @@ func Fit(ctx context.Context, kind string, d Data, o Options) (Classifier, error
 	if err != nil {
 		return nil, err
 	}
-	o.Params, err = k.fill(o.Params)
+	o.Params, err = k.withDefaults(o.Params)
 	if err != nil {
 		return nil, err
 	}
@@ -239,13 +239,13 @@ func find(name string) (kind, error) {
 	return kind{}, fmt.Errorf("there is no model of the kind %q; choose one of %s", name, strings.Join(Kinds(), ", "))
 }
 
-// fill validates the given parameters and adds defaults for the missing ones.
-func (k kind) fill(given map[string]float64) (map[string]float64, error) {
+// withDefaults validates the given parameters and adds defaults for the missing ones.
+func (k kind) withDefaults(given map[string]float64) (map[string]float64, error) {
 	all := map[string]float64{}
 	names := make([]string, len(k.params))
 	for i, p := range k.params {
 		names[i] = p.name
-		all[p.name] = p.usual
+		all[p.name] = p.byDefault
 		if v, ok := given[p.name]; ok {
 			if !(v >= p.low && v <= p.high) {
 				return nil, fmt.Errorf("%s is %v; choose a number from %v to %v", p.name, v, p.low, p.high)

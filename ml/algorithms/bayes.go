@@ -66,7 +66,7 @@ func countBins(codes []uint8, d Data, bins int) [][]float64 {
 func (m *bayes) learnWords(d Data, rows []float64) {
 	counts := map[string]int{}
 	for _, words := range d.Words {
-		for _, w := range different(words) {
+		for _, w := range distinct(words) {
 			counts[w]++
 		}
 	}
@@ -78,7 +78,7 @@ func (m *bayes) learnWords(d Data, rows []float64) {
 		m.Words[w] = make([]float64, d.Labels)
 	}
 	for i, words := range d.Words {
-		for _, w := range different(words) {
+		for _, w := range distinct(words) {
 			if v, ok := m.Words[w]; ok {
 				v[d.Y[i]]++
 			}
@@ -93,7 +93,7 @@ func (m *bayes) learnWords(d Data, rows []float64) {
 	}
 }
 
-func different(words []string) []string {
+func distinct(words []string) []string {
 	return slices.Compact(slices.Sorted(slices.Values(words)))
 }
 
@@ -113,7 +113,7 @@ func (m *bayes) Predict(x [][]float64, words [][]string) [][]float64 {
 			}
 		}
 		if words != nil {
-			for _, w := range different(words[i]) {
+			for _, w := range distinct(words[i]) {
 				if v, ok := m.Words[w]; ok {
 					add(v)
 				}
@@ -133,10 +133,10 @@ func (m *bayes) check() error {
 	if err != nil {
 		return err
 	}
-	complete := len(m.Columns) == len(m.Bins.Cuts) && sound(len(m.Start), m.Start) &&
-		sound(len(m.Start), slices.Collect(maps.Values(m.Words))...)
+	complete := len(m.Columns) == len(m.Bins.Cuts) && validVectors(len(m.Start), m.Start) &&
+		validVectors(len(m.Start), slices.Collect(maps.Values(m.Words))...)
 	for j := 0; complete && j < len(m.Columns); j++ {
-		complete = len(m.Columns[j]) == len(m.Bins.Cuts[j])+1 && sound(len(m.Start), m.Columns[j]...)
+		complete = len(m.Columns[j]) == len(m.Bins.Cuts[j])+1 && validVectors(len(m.Start), m.Columns[j]...)
 	}
 	if !complete {
 		return errors.New("its scores are incomplete")

@@ -13,13 +13,13 @@ const missing = 255
 // bins put each value into one of at most 255 bins with about the same number of rows, so that
 // trees compare bytes and need no sorting.
 type bins struct {
-	Places places      `json:"places"`
-	Cuts   [][]float64 `json:"cuts"` // for each column, the largest value of each bin but the last
+	Places targetEncoding `json:"places"`
+	Cuts   [][]float64    `json:"cuts"` // for each column, the largest value of each bin but the last
 }
 
-func newBins(d Data, most int) bins {
+func newBins(d Data, maxBins int) bins {
 	const enough = 30_000 // sample size for finding the bin edges
-	b := bins{newPlaces(d), make([][]float64, len(d.Choices))}
+	b := bins{newTargetEncoding(d), make([][]float64, len(d.Choices))}
 	few := limitRows(d, enough, rand.New(rand.NewPCG(0, 0)))
 	values := make([]float64, 0, len(few.X))
 	for j := range d.Choices {
@@ -30,19 +30,19 @@ func newBins(d Data, most int) bins {
 			}
 		}
 		slices.Sort(values)
-		b.Cuts[j] = cuts(values, most)
+		b.Cuts[j] = cuts(values, maxBins)
 	}
 	return b
 }
 
 // cuts returns where to cut sorted values into bins.
-func cuts(values []float64, most int) []float64 {
+func cuts(values []float64, maxBins int) []float64 {
 	out, different := []float64{}, slices.Compact(slices.Clone(values))
-	if len(different) <= most {
-		values, most = different, len(different)
+	if len(different) <= maxBins {
+		values, maxBins = different, len(different)
 	}
-	for k := 1; k < most; k++ {
-		at := k * len(values) / most
+	for k := 1; k < maxBins; k++ {
+		at := k * len(values) / maxBins
 		cut := values[at-1]/2 + values[at]/2
 		if cut < values[len(values)-1] && (len(out) == 0 || cut > out[len(out)-1]) {
 			out = append(out, cut)

@@ -20,14 +20,14 @@ type boost struct {
 }
 
 const (
-	million      = 1e6
-	ridge        = 3    // L2 regularisation: shrinks leaf values, especially with few rows
-	leastHessian = 3    // minimum hessian sum per leaf; lowered for small tables so that they can still split
-	usualHessian = 0.25 // hessian of a row with probability 0.5; used for every row in regression
+	million        = 1e6
+	ridge          = 3    // L2 regularisation: shrinks leaf values, especially with few rows
+	minLeafHessian = 3    // minimum hessian sum per leaf; lowered for small tables so that they can still split
+	defaultHessian = 0.25 // hessian of a row with probability 0.5; used for every row in regression
 )
 
 func (m *boost) fit(ctx context.Context, d Data, o Options) error {
-	*m = boost{Bins: newBins(d, missing), Start: logs(countLabels(d)), Number: d.scale}
+	*m = boost{Bins: newBins(d, missing), Start: logScores(countLabels(d)), Number: d.scale}
 	if d.Numbers != nil {
 		m.Start = []float64{0}
 	}
@@ -50,7 +50,7 @@ func (m *boost) fit(ctx context.Context, d Data, o Options) error {
 				return err
 			}
 			for i, z := range d.Numbers {
-				rows[i] = sums{usualHessian * (z - scores[i]), usualHessian}
+				rows[i] = sums{defaultHessian * (z - scores[i]), defaultHessian}
 			}
 			label := scoreLabel(k, d.Labels)
 			for i, y := range d.Y {
@@ -63,14 +63,14 @@ func (m *boost) fit(ctx context.Context, d Data, o Options) error {
 			m.Trees = append(m.Trees, g.grow(rows, func(row int32, value float64) { scores[int(row)*len(m.Start)+k] += value }))
 		}
 	}
-	for k, w := range logs(rareWeights(d, o.Plain)) {
+	for k, w := range logScores(rareWeights(d, o.Plain)) {
 		m.Start[k] += w
 	}
 	return nil
 }
 
-// logs converts label counts or weights to raw scores: their logarithms, or the log odds for two labels.
-func logs(shares []float64) []float64 {
+// logScores converts label counts or weights to raw scores: their logarithms, or the log odds for two labels.
+func logScores(shares []float64) []float64 {
 	scores := make([]float64, len(shares))
 	for k, s := range shares {
 		scores[k] = math.Log(max(s, 0.5))
@@ -83,7 +83,7 @@ func logs(shares []float64) []float64 {
 
 // boostRow is a row of a leaf.
 type boostRow struct {
-	sums pair // its gradient and hessian
+	sums packedSums // its gradient and hessian
 	row  int32
 }
 
@@ -92,8 +92,8 @@ type boostGrower struct {
 	bins       [][]uint8
 	rate       float64
 	leaves     int
-	least      float64 // minimum hessian sum per leaf
-	unit       unit    // fixed-point scale of the gradients and hessians in rows
+	minHessian float64    // minimum hessian sum per leaf
+	unit       fixedPoint // fixed-point scale of the gradients and hessians in rows
 	rows       []boostRow
 	right      []boostRow    // scratch buffer of partition, for the rows that go right
 	histograms [][]histogram // for each leaf and column, the sums of each bin
@@ -105,21 +105,21 @@ type boostLeaf struct {
 	rows      []boostRow
 	sums      sums
 	histogram []histogram
-	best      choice
+	best      candidate
 }
 
 func newBoostGrower(bins [][]uint8, params map[string]float64) *boostGrower {
 	leaves := min(int(params["max_leaf_nodes"]), max(4, 60_000/len(bins))) // so that wide tables fit into memory
 	g := &boostGrower{bins: bins, rate: params["learning_rate"], leaves: leaves, rows: make([]boostRow, len(bins[0]))}
 	g.right = make([]boostRow, len(g.rows))
-	g.least = min(leastHessian, float64(len(g.rows))/40)
+	g.minHessian = min(minLeafHessian, float64(len(g.rows))/40)
 	g.histograms = grid[histogram](leaves, len(bins))
 	return g
 }
 
 // grow builds a tree, always splitting the leaf with the highest gain. It calls add with each row's leaf value.
 func (g *boostGrower) grow(rows []sums, add func(row int32, value float64)) tree {
-	g.unit = newUnit(rows)
+	g.unit = newFixedPoint(rows)
 	for i, s := range rows {
 		g.rows[i] = boostRow{g.unit.pack(i, s), int32(i)}
 	}
@@ -147,7 +147,7 @@ func (g *boostGrower) grow(rows []sums, add func(row int32, value float64)) tree
 		small.histogram, large.histogram = g.histograms[len(leaves)], l.histogram
 		small.sums = g.total(small.rows)
 		large.sums = l.sums.minus(small.sums)
-		if len(leaves)+1 < g.leaves && max(small.sums.hessian, large.sums.hessian) >= 2*g.least {
+		if len(leaves)+1 < g.leaves && max(small.sums.hessian, large.sums.hessian) >= 2*g.minHessian {
 			g.prepare(&small, &large) // one of them may be split later
 		}
 		leaves[best] = small
@@ -165,7 +165,7 @@ func (g *boostGrower) grow(rows []sums, add func(row int32, value float64)) tree
 
 // partition moves the rows that go left to the front, and returns their count. It is stable, so that a leaf's bins are read
 // in memory order.
-func (g *boostGrower) partition(rows []boostRow, c choice) int {
+func (g *boostGrower) partition(rows []boostRow, c candidate) int {
 	var left [256]int // 1 if a bin goes left
 	for b := range left {
 		if goesLeft(uint8(b), c.cut) {
@@ -183,7 +183,7 @@ func (g *boostGrower) partition(rows []boostRow, c choice) int {
 
 // total returns the sums of all rows.
 func (g *boostGrower) total(rows []boostRow) sums {
-	all := pair(0)
+	all := packedSums(0)
 	for _, r := range rows {
 		all += r.sums
 	}
@@ -193,7 +193,7 @@ func (g *boostGrower) total(rows []boostRow) sums {
 // prepare builds the histogram of the small leaf and finds the best splits of both leaves. large, which may be nil, arrives
 // with the parent's histogram, and gets its own by subtracting the small one.
 func (g *boostGrower) prepare(small, large *boostLeaf) {
-	choices := make([][2]choice, len(g.bins))
+	choices := make([][2]candidate, len(g.bins))
 	each(len(g.bins), len(small.rows), func(j int) {
 		h := &small.histogram[j]
 		h.fill(g.bins[j], small.rows)
@@ -216,37 +216,37 @@ func (g *boostGrower) prepare(small, large *boostLeaf) {
 }
 
 // bestCut returns the best cut of a leaf in one column.
-func (g *boostGrower) bestCut(column int, l *boostLeaf) choice {
-	if l.sums.hessian < 2*g.least {
-		return choice{}
+func (g *boostGrower) bestCut(column int, l *boostLeaf) candidate {
+	if l.sums.hessian < 2*g.minHessian {
+		return candidate{}
 	}
 	var h [256]sums
 	for b, p := range &l.histogram[column] {
 		h[b] = g.unit.unpack(p)
 	}
-	return bestCut(int32(column), h[:missing], h[missing], l.sums, ridge, g.least)
+	return bestCut(int32(column), h[:missing], h[missing], l.sums, ridge, g.minHessian)
 }
 
 // bestCut returns the best split of a column, trying missing values on both sides. Each side needs a hessian sum of at
 // least minSum.
-func bestCut(column int32, h []sums, unknown, all sums, ridge, least float64) choice {
-	best := choice{}
+func bestCut(column int32, h []sums, unknown, all sums, ridge, minSum float64) candidate {
+	best := candidate{}
 	none := all.gain(ridge) + 1e-6
-	most := none // the best left.gain + right.gain until now
+	bestGain := none // the best left.gain + right.gain until now
 	try := func(left sums, direction int32) {
 		for b := range h {
 			left.gradient += h[b].gradient
 			left.hessian += h[b].hessian
 			right := all.minus(left)
-			if right.hessian < least {
+			if right.hessian < minSum {
 				break
 			}
 			// Put both gains over a common denominator, to compare them without dividing.
 			l, r := left.hessian+ridge, right.hessian+ridge
 			sum := left.gradient*left.gradient*r + right.gradient*right.gradient*l
-			if sum > most*l*r && left.hessian >= least {
-				most = sum / (l * r) * (1 + 1e-12) // the margin keeps a following empty bin from winning the tie
-				best = choice{column, int32(b) + direction, most - none}
+			if sum > bestGain*l*r && left.hessian >= minSum {
+				bestGain = sum / (l * r) * (1 + 1e-12) // the margin keeps a following empty bin from winning the tie
+				best = candidate{column, int32(b) + direction, bestGain - none}
 				if unknown.hessian == 0 && left.hessian > right.hessian {
 					best.cut += missingLeft // no missing values were seen: send future ones to the larger side
 				}
@@ -301,7 +301,7 @@ func (m *boost) check() error {
 	if err := errors.Join(m.Bins.check(len(m.Start)), m.Number.check()); err != nil {
 		return err
 	}
-	if !sound(len(m.Start), m.Start) {
+	if !validVectors(len(m.Start), m.Start) {
 		return errors.New("its scores are too large")
 	}
 	for _, t := range m.Trees {

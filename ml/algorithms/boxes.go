@@ -31,8 +31,8 @@ func (r ranked) compare(s ranked) int {
 	return r.row - s.row
 }
 
-// of returns the row's coordinates in the row-major matrix x.
-func (r ranked) of(x []float64, width int) []float64 { return x[r.row*width : (r.row+1)*width] }
+// point returns the row's coordinates in the row-major matrix x.
+func (r ranked) point(x []float64, width int) []float64 { return x[r.row*width : (r.row+1)*width] }
 
 // newBoxes partitions points into boxes of nearby points, like the leaves of a k-d tree.
 func newBoxes(x []float64, width int, squares bool) []box {
@@ -63,7 +63,7 @@ func arrange(x []float64, width int, rows []ranked) {
 	floats.Sub(high, low)
 	widest := floats.MaxIdx(high)
 	for k, r := range rows {
-		rows[k].by = r.of(x, width)[widest]
+		rows[k].by = r.point(x, width)[widest]
 	}
 	slices.SortFunc(rows, ranked.compare)
 	half := (len(rows)/boxRows + 1) / 2 * boxRows
@@ -73,9 +73,9 @@ func arrange(x []float64, width int, rows []ranked) {
 
 // extent returns the smallest and the largest value of each column.
 func extent(x []float64, width int, rows []ranked) (low, high []float64) {
-	low, high = slices.Clone(rows[0].of(x, width)), slices.Clone(rows[0].of(x, width))
+	low, high = slices.Clone(rows[0].point(x, width)), slices.Clone(rows[0].point(x, width))
 	for _, r := range rows {
-		for j, v := range r.of(x, width) {
+		for j, v := range r.point(x, width) {
 			low[j], high[j] = min(low[j], v), max(high[j], v)
 		}
 	}

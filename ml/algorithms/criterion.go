@@ -11,7 +11,7 @@ type criterion interface {
 	// leaf returns a leaf for samples, their row count, and whether they all have the same target.
 	leaf(samples []sample) (n node, rows int, alike bool)
 	// try updates best if column splits the samples better. Call leaf on them first. codes has each row's bin.
-	try(column int32, codes []uint8, samples []sample, best *choice)
+	try(column int32, codes []uint8, samples []sample, best *candidate)
 }
 
 // A sample is a row of a bootstrap sample, with the number of times it was drawn.
@@ -58,7 +58,7 @@ func (g *gini) leaf(samples []sample) (n node, rows int, alike bool) {
 	return node{leaf - int32(second), int32(first), share}, g.rows, share == full
 }
 
-func (g *gini) try(column int32, codes []uint8, samples []sample, best *choice) {
+func (g *gini) try(column int32, codes []uint8, samples []sample, best *candidate) {
 	for _, s := range samples {
 		bin := codes[s.row]
 		g.used[bin>>6] |= 1 << (bin & 63)
@@ -94,7 +94,7 @@ func (g *gini) try(column int32, codes []uint8, samples []sample, best *choice) 
 				continue
 			}
 			if gain := float64(leftSquares)/float64(n) + float64(rightSquares)/float64(g.rows-n); gain > best.gain {
-				*best = choice{column, int32(bin), gain}
+				*best = candidate{column, int32(bin), gain}
 				if missingGoesLeft || !hasMissing && n > g.rows/2 {
 					best.cut += missingLeft
 				}
@@ -123,7 +123,7 @@ func (e *squaredError) leaf(samples []sample) (n node, rows int, alike bool) {
 	return node{leaf, int32(math.Round(million * e.sums.value(0)))}, int(e.sums.hessian), alike
 }
 
-func (e *squaredError) try(column int32, codes []uint8, samples []sample, best *choice) {
+func (e *squaredError) try(column int32, codes []uint8, samples []sample, best *candidate) {
 	used := [4]uint64{1} // bit set of bins; bin 0 is always in it, so that a split can isolate missing values
 	for _, s := range samples {
 		bin := codes[s.row]

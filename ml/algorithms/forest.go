@@ -54,13 +54,13 @@ func (m *forest) grow(ctx context.Context, d Data, codes [][]uint8, minLeaf int,
 			random := rand.New(rand.NewPCG(o.Seed, uint64(i)))
 			grower := forestGrower{bins: codes, minLeaf: minLeaf, maxDepth: int(o.Params["max_depth"]), random: random}
 			if d.Numbers != nil {
-				grower.few = (len(codes) + 1) / 2
+				grower.maxFeatures = (len(codes) + 1) / 2
 				grower.criterion = &squaredError{minLeaf: minLeaf, numbers: d.Numbers}
 			} else {
-				grower.few = int(math.Sqrt(float64(len(codes))))
+				grower.maxFeatures = int(math.Sqrt(float64(len(codes))))
 				grower.criterion = newGini(d.Labels, minLeaf, random)
 			}
-			m.Trees[i] = slices.Clone(grower.grow(drawSamples(d, random))) // Clone drops the spare capacity
+			m.Trees[i] = slices.Clone(grower.grow(bootstrap(d, random))) // Clone drops the spare capacity
 			// Estimate the size of the forest from this tree.
 			if o.tooLarge(len(m.Trees) * len(m.Trees[i]) * len(node{})) {
 				return ErrTooLarge
@@ -73,13 +73,13 @@ func (m *forest) grow(ctx context.Context, d Data, codes [][]uint8, minLeaf int,
 
 // forestGrower grows one tree.
 type forestGrower struct {
-	bins      [][]uint8 // binned features, indexed by column and row
-	minLeaf   int
-	maxDepth  int // 0: no limit
-	few       int // how many columns a node may choose from
-	random    *rand.Rand
-	criterion criterion
-	order     []int32 // column indexes, partly reshuffled at each node
+	bins        [][]uint8 // binned features, indexed by column and row
+	minLeaf     int
+	maxDepth    int // 0: no limit
+	maxFeatures int // how many columns a node may choose from
+	random      *rand.Rand
+	criterion   criterion
+	order       []int32 // column indexes, partly reshuffled at each node
 }
 
 func (g *forestGrower) grow(samples []sample) tree {
@@ -110,10 +110,10 @@ func (g *forestGrower) grow(samples []sample) tree {
 }
 
 // choose returns the best split among maxFeatures random columns. It tries more columns if none of them can be split.
-func (g *forestGrower) choose(samples []sample) choice {
-	best := choice{}
+func (g *forestGrower) choose(samples []sample) candidate {
+	best := candidate{}
 	for i := range g.order {
-		if i >= g.few && best.gain > 0 {
+		if i >= g.maxFeatures && best.gain > 0 {
 			break
 		}
 		j := i + g.random.IntN(len(g.order)-i)
@@ -123,8 +123,8 @@ func (g *forestGrower) choose(samples []sample) choice {
 	return best
 }
 
-// drawSamples draws a bootstrap sample: as many rows as d has, with replacement.
-func drawSamples(d Data, random *rand.Rand) []sample {
+// bootstrap draws a bootstrap sample: as many rows as d has, with replacement.
+func bootstrap(d Data, random *rand.Rand) []sample {
 	times := make([]uint16, len(d.Y)+len(d.Numbers))
 	for range times {
 		times[random.IntN(len(times))]++
@@ -179,7 +179,7 @@ func (m *forest) check() error {
 		return err
 	}
 	labels := int32(len(m.Weights))
-	if len(m.Trees) == 0 || m.Number == nil && (labels == 0 || !sound(len(m.Weights), m.Weights) || slices.Min(m.Weights) < 1) {
+	if len(m.Trees) == 0 || m.Number == nil && (labels == 0 || !validVectors(len(m.Weights), m.Weights) || slices.Min(m.Weights) < 1) {
 		return errors.New("it has no trees, or no weights")
 	}
 	for _, t := range m.Trees {

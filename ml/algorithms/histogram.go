@@ -20,36 +20,36 @@ func (s sums) value(ridge float64) float64 { return s.gradient / (s.hessian + ri
 // gain measures how much the loss falls if these rows form a leaf.
 func (s sums) gain(ridge float64) float64 { return s.gradient * s.value(ridge) }
 
-// pair packs sums into one fixed-point integer: the gradient in the upper 32 bits, the hessian in the lower 32. One
+// packedSums packs sums into one fixed-point integer: the gradient in the upper 32 bits, the hessian in the lower 32. One
 // addition then adds both.
-type pair int64
+type packedSums int64
 
-// unit is the fixed-point scale of packedSums: the gradient and the hessian that the integer 1 stands for.
-type unit sums
+// fixedPoint is the fixed-point scale of packedSums: the gradient and the hessian that the integer 1 stands for.
+type fixedPoint sums
 
-// newUnit returns the finest scale at which the total of all rows still fits into packedSums.
-func newUnit(rows []sums) unit {
+// newFixedPoint returns the finest scale at which the total of all rows still fits into packedSums.
+func newFixedPoint(rows []sums) fixedPoint {
 	all := sums{1e-30, 1e-30} // not 0, because pack divides by it
 	for _, r := range rows {
 		all.add(sums{math.Abs(r.gradient), r.hessian})
 	}
-	return unit{all.gradient / (1 << 30), all.hessian / (1 << 30)}
+	return fixedPoint{all.gradient / (1 << 30), all.hessian / (1 << 30)}
 }
 
 // pack converts the sums of row i to fixed point. The rounding is dithered by i, so that many small values still add up
 // correctly.
-func (u unit) pack(i int, s sums) pair {
+func (u fixedPoint) pack(i int, s sums) packedSums {
 	at := float64(i) * math.Phi
 	up := at - math.Floor(at) // spread evenly from 0 to 1
-	return pair(math.Floor(s.gradient/u.gradient+up))<<32 + pair(math.Floor(s.hessian/u.hessian+up))
+	return packedSums(math.Floor(s.gradient/u.gradient+up))<<32 + packedSums(math.Floor(s.hessian/u.hessian+up))
 }
 
-func (u unit) unpack(p pair) sums {
+func (u fixedPoint) unpack(p packedSums) sums {
 	return sums{float64(p>>32) * u.gradient, float64(int32(p)) * u.hessian}
 }
 
 // histogram has the sums of the rows in each bin of a column.
-type histogram [256]pair
+type histogram [256]packedSums
 
 // fill adds up the rows of a leaf. Boosting spends most of its time here. If this were inlined, the
 // loop would have too few registers.

@@ -29,11 +29,11 @@ type ramp struct {
 
 // An input is one entry of a sparse feature vector.
 type input struct {
-	place int32
+	index int32
 	value float32
 }
 
-func newInputs(d Data, bends int) inputs {
+func newInputs(d Data, knots int) inputs {
 	in := make(inputs, len(d.Choices))
 	values := make([]float64, 0, len(d.X))
 	for j, n := range d.Choices {
@@ -44,7 +44,7 @@ func newInputs(d Data, bends int) inputs {
 			}
 		}
 		if n == 0 {
-			in[j].Ramps = newRamps(values, bends)
+			in[j].Ramps = newRamps(values, knots)
 			continue
 		}
 		in[j].Shares = make([]float64, n)
@@ -56,16 +56,16 @@ func newInputs(d Data, bends int) inputs {
 }
 
 // newRamps returns a piecewise linear basis for a column, with knots at quantiles. It sorts values in place.
-func newRamps(values []float64, bends int) []ramp {
+func newRamps(values []float64, knots int) []ramp {
 	slices.Sort(values)
 	if len(values) == 0 || values[0] == values[len(values)-1] {
 		return nil
 	}
 	low, high := values[0], values[len(values)-1]
 	ramps, last := []ramp{newRamp(values, low, high)}, low
-	for k := range bends {
-		if bend := values[(k+1)*len(values)/(bends+1)]; bend > last && bend < high {
-			ramps, last = append(ramps, newRamp(values, last, bend)), bend
+	for k := range knots {
+		if knot := values[(k+1)*len(values)/(knots+1)]; knot > last && knot < high {
+			ramps, last = append(ramps, newRamp(values, last, knot)), knot
 		}
 	}
 	if last > low {
@@ -97,9 +97,9 @@ func (in inputs) width() int {
 	return width
 }
 
-// of appends the inputs of a row to out. A missing value counts as the mean.
-func (in inputs) of(out []input, row []float64) []input {
-	add := func(place int, value float64) { out = append(out, input{int32(place), float32(value)}) }
+// transform appends the inputs of a row to out. A missing value counts as the mean.
+func (in inputs) transform(out []input, row []float64) []input {
+	add := func(index int, value float64) { out = append(out, input{int32(index), float32(value)}) }
 	add(0, 1)
 	at := 1
 	for j, c := range in {
@@ -125,8 +125,8 @@ func (in inputs) of(out []input, row []float64) []input {
 
 func (r ramp) of(v float64) float64 { return (max(r.Low, min(v, r.High)) - r.Mean) * r.Scale }
 
-// bends reports for each input whether it is a spline segment rather than a plain linear term.
-func (in inputs) bends() []bool {
+// segments reports for each input whether it is a spline segment rather than a plain linear term.
+func (in inputs) segments() []bool {
 	bends := []bool{false}
 	for _, c := range in {
 		for k := range c.width() {

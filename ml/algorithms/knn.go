@@ -11,14 +11,14 @@ const maxNeighbors = 1000
 
 // knn gives the labels of the nearest training rows, or the mean of their numbers.
 type knn struct {
-	Places    places    `json:"places"`
-	Points    points    `json:"points"`
-	Labels    int       `json:"labels"`
-	Neighbors int       `json:"neighbors"`
-	X         []float64 `json:"x"` // the standardised training rows, row-major
-	Y         []int     `json:"y"`
-	Number    *scale    `json:"number,omitempty"`
-	Numbers   []float64 `json:"numbers,omitempty"` // regression targets, used instead of Y
+	Places    targetEncoding `json:"places"`
+	Points    vectorizer     `json:"points"`
+	Labels    int            `json:"labels"`
+	Neighbors int            `json:"neighbors"`
+	X         []float64      `json:"x"` // the standardised training rows, row-major
+	Y         []int          `json:"y"`
+	Number    *scale         `json:"number,omitempty"`
+	Numbers   []float64      `json:"numbers,omitempty"` // regression targets, used instead of Y
 
 	finder *finder
 }
@@ -27,11 +27,11 @@ func (m *knn) fit(_ context.Context, d Data, o Options) error {
 	if o.tooLarge(len(d.X) * (len(d.Choices) + 1)) {
 		return ErrTooLarge
 	}
-	*m = knn{Places: newPlaces(d), Labels: d.Labels, Y: d.Y, Number: d.scale, Numbers: d.Numbers}
+	*m = knn{Places: newTargetEncoding(d), Labels: d.Labels, Y: d.Y, Number: d.scale, Numbers: d.Numbers}
 	m.Neighbors = int(o.Params["n_neighbors"])
-	d.X, d.Choices = m.Places.of(d.X), make([]int, len(d.Choices))
-	m.Points = newPoints(d)
-	m.X = m.Points.of(d.X)
+	d.X, d.Choices = m.Places.transform(d.X), make([]int, len(d.Choices))
+	m.Points = newVectorizer(d)
+	m.X = m.Points.transform(d.X)
 	m.finder = newFinder(m.X, m.Points.width())
 	return nil
 }
@@ -39,8 +39,8 @@ func (m *knn) fit(_ context.Context, d Data, o Options) error {
 func (m *knn) Size() (columns, labels int) { return len(m.Places), m.Number.labels(m.Labels) }
 
 func (m *knn) Predict(x [][]float64, _ [][]string) [][]float64 {
-	x = m.Places.of(x)
-	points, width := m.Points.of(x), m.Points.width()
+	x = m.Places.transform(x)
+	points, width := m.Points.transform(x), m.Points.width()
 	for i, v := range points {
 		points[i] = max(-1e100, min(v, 1e100)) // clip, so that extreme values cannot overflow
 	}
@@ -81,8 +81,8 @@ func (m *knn) check() error {
 	if m.Number != nil {
 		rows = len(m.Numbers)
 	}
-	if len(m.Places) != columns || !sound(columns, m.Points.Mean, m.Points.Scale) || !sound(len(m.Numbers), m.Numbers) ||
-		rows == 0 || m.Neighbors < 1 || m.Neighbors > maxNeighbors || !sound(rows*width, m.X) {
+	if len(m.Places) != columns || !validVectors(columns, m.Points.Mean, m.Points.Scale) || !validVectors(len(m.Numbers), m.Numbers) ||
+		rows == 0 || m.Neighbors < 1 || m.Neighbors > maxNeighbors || !validVectors(rows*width, m.X) {
 		return errors.New("its rows are incomplete")
 	}
 	for _, y := range m.Y {

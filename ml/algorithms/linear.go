@@ -18,11 +18,11 @@ type linear struct {
 
 func (m *linear) fit(ctx context.Context, d Data, o Options) error {
 	// More rows would take time and memory, and hardly change the weights.
-	const leastRows, maxInputs, maxWork = 5000, 2_000_000, 10_000_000
-	bends, scores := int(o.Params["n_knots"]), scoreCount(d.Labels)
-	rows := min(maxInputs, maxWork/scores) / (1 + len(d.Choices)*(1+bends))
-	d = limitRows(d, max(leastRows, rows), rand.New(rand.NewPCG(o.Seed, 0)))
-	*m = linear{Inputs: newInputs(d, bends), Number: d.scale}
+	const minRows, maxInputs, maxWork = 5000, 2_000_000, 10_000_000
+	knots, scores := int(o.Params["n_knots"]), scoreCount(d.Labels)
+	rows := min(maxInputs, maxWork/scores) / (1 + len(d.Choices)*(1+knots))
+	d = limitRows(d, max(minRows, rows), rand.New(rand.NewPCG(o.Seed, 0)))
+	*m = linear{Inputs: newInputs(d, knots), Number: d.scale}
 	if o.tooLarge(scores * m.Inputs.width()) {
 		return ErrTooLarge
 	}
@@ -40,10 +40,10 @@ func (m *linear) fit(ctx context.Context, d Data, o Options) error {
 	return nil
 }
 
-// weigh returns the dot product of weights and a sparse row.
-func weigh(weights []float64, row []input) (score float64) {
+// dot returns the dot product of weights and a sparse row.
+func dot(weights []float64, row []input) (score float64) {
 	for _, in := range row {
-		score += weights[in.place] * float64(in.value)
+		score += weights[in.index] * float64(in.value)
 	}
 	return score
 }
@@ -56,9 +56,9 @@ func (m *linear) Predict(x [][]float64, _ [][]string) [][]float64 {
 	out, scores := make([][]float64, len(x)), make([]float64, len(m.Weights))
 	var in []input
 	for i, row := range x {
-		in = m.Inputs.of(in[:0], row)
+		in = m.Inputs.transform(in[:0], row)
 		for k, w := range m.Weights {
-			scores[k] = weigh(w, in)
+			scores[k] = dot(w, in)
 		}
 		if m.Number != nil {
 			scores[0] = max(m.Range[0], min(scores[0], m.Range[1]))
@@ -69,7 +69,7 @@ func (m *linear) Predict(x [][]float64, _ [][]string) [][]float64 {
 }
 
 func (m *linear) check() error {
-	if !sound(m.Inputs.width(), m.Weights...) || !sound(2, m.Range[:]) {
+	if !validVectors(m.Inputs.width(), m.Weights...) || !validVectors(2, m.Range[:]) {
 		return errors.New("its weights are incomplete")
 	}
 	return errors.Join(checkSize(make([]int, len(m.Inputs)), len(m.Weights)), m.Inputs.check(), m.Number.check())

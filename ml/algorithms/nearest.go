@@ -18,14 +18,14 @@ type finder struct {
 	axes  axes         // projection used by quick; empty if the points are not projected
 }
 
-const narrow = 16 // with fewer columns, a search skips most boxes even without PCA
+const minPCAColumns = 16 // with fewer columns, a search skips most boxes even without PCA
 
 func newFinder(x []float64, width int) *finder {
 	f := &finder{x: x, width: width, all: sync.OnceValue(func() []box { return newBoxes(x, width, true) })}
-	if len(x)/width > boxRows && width >= narrow {
-		f.axes = mainAxes(x, width)
+	if len(x)/width > boxRows && width >= minPCAColumns {
+		f.axes = principalAxes(x, width)
 	}
-	f.quick = newBoxes(f.axes.along(x), cmp.Or(f.axes.Cols, width), false)
+	f.quick = newBoxes(f.axes.project(x), cmp.Or(f.axes.Cols, width), false)
 	return f
 }
 
@@ -39,7 +39,7 @@ type search struct {
 
 // find returns the nearest rows of each point, and their squared distances. NaN is a missing value.
 func (f *finder) find(points []float64, neighbors int) [][]ranked {
-	places, size := f.axes.along(points), cmp.Or(f.axes.Cols, f.width)
+	projected, size := f.axes.project(points), cmp.Or(f.axes.Cols, f.width)
 	var inAll, inQuick []*search
 	out := make([][]ranked, len(points)/f.width)
 	for i := range out {
@@ -55,7 +55,7 @@ func (f *finder) find(points []float64, neighbors int) [][]ranked {
 			inAll = append(inAll, s)
 		} else {
 			inQuick = append(inQuick, s)
-			s.at = places[i*size:][:size]
+			s.at = projected[i*size:][:size]
 		}
 	}
 	if len(inAll) > 0 {
@@ -76,12 +76,12 @@ func (f *finder) run(searches []*search, boxes []box) {
 				home[i], nearest = b, distance
 			}
 		}
-		f.look(s, &boxes[home[i]], work)
+		f.scanBox(s, &boxes[home[i]], work)
 	}
 	for b := range boxes { // box after box, so that each is in the processor's cache
 		for i, s := range searches {
 			if b != home[i] && boxes[b].distance(s.at) <= s.reach() {
-				f.look(s, &boxes[b], work)
+				f.scanBox(s, &boxes[b], work)
 			}
 		}
 	}
@@ -90,12 +90,12 @@ func (f *finder) run(searches []*search, boxes []box) {
 // reach returns the squared distance of the worst neighbour so far, plus a margin for rounding errors.
 func (s *search) reach() float64 { return s.near[len(s.near)-1].by * (1 + 1e-9) }
 
-// look updates s with any nearer rows in box b. work is scratch space.
-func (f *finder) look(s *search, b *box, work []float64) {
+// scanBox updates s with any nearer rows in box b. work is scratch space.
+func (f *finder) scanBox(s *search, b *box, work []float64) {
 	apart, work := work[:f.width], work[f.width:]
 	b.points.near(s.at, work, s.reach, func(i int) bool {
 		near := ranked{row: int(b.rows[i])}
-		floats.SubTo(apart, near.of(f.x, f.width), s.point)
+		floats.SubTo(apart, near.point(f.x, f.width), s.point)
 		for _, j := range s.missing {
 			apart[j] = 0
 		}
@@ -103,13 +103,13 @@ func (f *finder) look(s *search, b *box, work []float64) {
 		if near.compare(s.near[len(s.near)-1]) >= 0 {
 			return false
 		}
-		s.keep(near)
+		s.insert(near)
 		return true
 	})
 }
 
-// keep inserts r into the sorted neighbours, and drops the farthest.
-func (s *search) keep(r ranked) {
+// insert inserts r into the sorted neighbours, and drops the farthest.
+func (s *search) insert(r ranked) {
 	i, _ := slices.BinarySearchFunc(s.near, r, ranked.compare)
 	copy(s.near[i+1:], s.near[i:])
 	s.near[i] = r

@@ -49,7 +49,7 @@ func (s *scale) labels(labels int) int {
 }
 
 func (s *scale) check() error {
-	if s != nil && !sound(2, []float64{s.Mean, s.Deviation}) {
+	if s != nil && !validVectors(2, []float64{s.Mean, s.Deviation}) {
 		return errors.New("its numbers are too large")
 	}
 	return nil

@@ -15,25 +15,25 @@ import (
 // into 18 bits. A float64 has room for 54, with the sign. So three points share each number, and one
 // multiplication does the work of three.
 type packed struct {
-	points  int
-	middle  []float64      // centroid of the points, used as the origin
-	radius  float64        // largest distance of a point from the centroid
-	bits    int            // bits per point in a float64: 18 if three points share it, 27 if two do, or 54
-	unit    float64        // quantisation step
-	off     float64        // largest rounding error of a point, in quantisation steps
-	numbers blas64.General // point i is in row i%Rows, shifted left by i/Rows*bits
+	points   int
+	centroid []float64      // centroid of the points, used as the origin
+	radius   float64        // largest distance of a point from the centroid
+	bits     int            // bits per point in a float64: 18 if three points share it, 27 if two do, or 54
+	unit     float64        // quantisation step
+	off      float64        // largest rounding error of a point, in quantisation steps
+	numbers  blas64.General // point i is in row i%Rows, shifted left by i/Rows*bits
 }
 
 // newPacked packs some rows of x. squares also stores the square of each value: without them, the points given to near
 // must have no missing values.
 func newPacked(x []float64, width int, rows []ranked, squares bool) *packed {
-	p := &packed{points: len(rows), middle: make([]float64, width), radius: 1e-100, bits: 18}
+	p := &packed{points: len(rows), centroid: make([]float64, width), radius: 1e-100, bits: 18}
 	for _, r := range rows {
-		floats.AddScaled(p.middle, 1/float64(len(rows)), r.of(x, width))
+		floats.AddScaled(p.centroid, 1/float64(len(rows)), r.point(x, width))
 	}
 	usual := 0.0
 	for _, r := range rows {
-		far := floats.Distance(r.of(x, width), p.middle, 2)
+		far := floats.Distance(r.point(x, width), p.centroid, 2)
 		p.radius = max(p.radius, far)
 		usual += far * far / float64(len(rows))
 	}
@@ -49,26 +49,26 @@ func newPacked(x []float64, width int, rows []ranked, squares bool) *packed {
 	lines := (len(rows)*p.bits + 53) / 54
 	p.numbers = blas64.General{Rows: lines, Cols: len(point), Stride: len(point), Data: make([]float64, lines*len(point))}
 	for i, r := range rows {
-		values := floats.SubTo(point[:width], r.of(x, width), p.middle)
+		values := floats.SubTo(point[:width], r.point(x, width), p.centroid)
 		point[width] = floats.Dot(values, values)/p.radius - p.radius/2 // |a|², moved and scaled to be at most radius/2
 		if squares {
 			floats.MulTo(point[width+1:], values, values)
 			floats.Scale(1/p.radius, point[width+1:])
 		}
-		unit, off := p.round(point, length)
+		unit, off := p.quantize(point, length)
 		p.unit, p.off = unit, max(p.off, off)
 		floats.AddScaled(p.numbers.Data[i%lines*len(point):][:len(point)], math.Ldexp(1, i/lines*p.bits), point)
 	}
 	return p
 }
 
-// most returns the maximum norm of a quantised point. The dot product of two points must leave two bits free.
-func (p *packed) most() float64 { return math.Floor(math.Sqrt(math.Ldexp(1, p.bits-2))) - 1 }
+// maxNorm returns the maximum norm of a quantised point. The dot product of two points must leave two bits free.
+func (p *packed) maxNorm() float64 { return math.Floor(math.Sqrt(math.Ldexp(1, p.bits-2))) - 1 }
 
-// round quantises, in place, a point whose norm is at most length. It returns the step size, and the rounding error in
+// quantize quantises, in place, a point whose norm is at most length. It returns the step size, and the rounding error in
 // steps.
-func (p *packed) round(point []float64, length float64) (unit, off float64) {
-	units := (p.most() - math.Sqrt(float64(len(point)))/2) / length
+func (p *packed) quantize(point []float64, length float64) (unit, off float64) {
+	units := (p.maxNorm() - math.Sqrt(float64(len(point)))/2) / length
 	for j, v := range point {
 		point[j] = math.RoundToEven(v * units)
 		off += (v*units - point[j]) * (v*units - point[j])
@@ -82,7 +82,7 @@ func (p *packed) near(point, work []float64, reach func() float64, try func(i in
 	width := len(point)
 	from, products := work[:p.numbers.Cols], work[p.numbers.Cols:][:p.numbers.Rows]
 	clear(from)
-	values := floats.SubTo(from[:width], point, p.middle)
+	values := floats.SubTo(from[:width], point, p.centroid)
 	for j, v := range values {
 		if math.IsNaN(v) {
 			from[j], from[width+1+j] = 0, p.radius/2 // takes this column out of |a|²
@@ -91,16 +91,16 @@ func (p *packed) near(point, work []float64, reach func() float64, try func(i in
 	from[width] = -p.radius / 2
 	// Now each product is ab - |a|²/2 + radius²/4. So |a-b|² is within reach if it is at least (far-reach)/2.
 	far := floats.Dot(values, values) + p.radius*p.radius/2
-	unit, off := p.round(from, floats.Norm(from, 2))
+	unit, off := p.quantize(from, floats.Norm(from, 2))
 	blas64.Gemv(blas.NoTrans, 1, p.numbers, blas64.Vector{Inc: 1, Data: from}, 0, blas64.Vector{Inc: 1, Data: products})
 
 	ones := int64(0) // has the lowest bit of each packed product set
 	for shift := 0; shift < 54; shift += p.bits {
 		ones |= 1 << shift
 	}
-	first, largest := int64(1)<<(p.bits-1), p.most()*p.most()
+	first, largest := int64(1)<<(p.bits-1), p.maxNorm()*p.maxNorm()
 	lift := func() int64 { // returns the offset that sets the top bit of every product within reach
-		least := (far*(1-1e-9)-reach())/2/(p.unit*unit) - p.most()*(p.off+off) - 1 // with a margin for rounding
+		least := (far*(1-1e-9)-reach())/2/(p.unit*unit) - p.maxNorm()*(p.off+off) - 1 // with a margin for rounding
 		return (first - int64(max(-largest, min(least, largest+1)))) * ones
 	}
 	add := lift()

@@ -16,23 +16,23 @@ import (
 // The variances are learnt too, so that uninformative columns fade. That needs no held-out rows: it is MacKay's evidence
 // maximisation, as in scikit-learn's BayesianRidge and ARDRegression.
 type regression struct {
-	data     Data
-	rows     [][]input
-	width    int
-	bends    []bool    // whether each input is a spline segment
-	priors   []float64 // prior variance of each input's weight
-	weights  []float64 // row-major, indexed by score and input
-	noise    float64   // residual variance, for regression
-	hessians []float64 // second derivative of each row's loss; small if its prediction is confident
+	data      Data
+	rows      [][]input
+	width     int
+	isSegment []bool    // whether each input is a spline segment
+	priors    []float64 // prior variance of each input's weight
+	weights   []float64 // row-major, indexed by score and input
+	noise     float64   // residual variance, for regression
+	hessians  []float64 // second derivative of each row's loss; small if its prediction is confident
 }
 
 func newRegression(d Data, in inputs) *regression {
-	r := &regression{data: d, width: in.width(), bends: in.bends(), noise: 1, hessians: make([]float64, len(d.X))}
+	r := &regression{data: d, width: in.width(), isSegment: in.segments(), noise: 1, hessians: make([]float64, len(d.X))}
 	r.priors, r.weights = make([]float64, r.width), make([]float64, r.width*scoreCount(d.Labels))
 	r.priors[0] = 25 // a weak prior for the intercept, which keeps it finite for a label without rows
 	var row []input
 	for _, x := range d.X {
-		row = in.of(row[:0], x)
+		row = in.transform(row[:0], x)
 		r.rows = append(r.rows, slices.Clone(row))
 	}
 	return r
@@ -42,7 +42,7 @@ func newRegression(d Data, in inputs) *regression {
 func (r *regression) fit(ctx context.Context, prior float64) error {
 	for j := 1; j < r.width; j++ {
 		if r.priors[j] = prior; prior == 0 {
-			r.priors[j] = r.usualPrior(r.bends[j])
+			r.priors[j] = r.defaultPrior(r.isSegment[j])
 		}
 	}
 	if err := r.solve(ctx); err != nil || prior > 0 {
@@ -60,13 +60,13 @@ func (r *regression) fit(ctx context.Context, prior float64) error {
 	return nil
 }
 
-// usualPrior returns the initial prior variance. It is small for spline segments, since most effects are nearly linear.
-func (r *regression) usualPrior(bend bool) float64 {
+// defaultPrior returns the initial prior variance. It is small for spline segments, since most effects are nearly linear.
+func (r *regression) defaultPrior(isSegment bool) float64 {
 	prior := 0.3
 	if r.data.Numbers != nil {
 		prior /= 10
 	}
-	if bend {
+	if isSegment {
 		prior *= 0.05
 	}
 	return prior
@@ -74,7 +74,7 @@ func (r *regression) usualPrior(bend bool) float64 {
 
 // solve finds the best weights for the priors.
 func (r *regression) solve(ctx context.Context) error {
-	units := r.units()
+	units := r.preconditioner()
 	gradient, start := make([]float64, len(units)), make([]float64, len(units))
 	problem := optimize.Problem{
 		Func: func(x []float64) float64 {
@@ -94,8 +94,8 @@ func (r *regression) solve(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// units returns a scale for each weight that evens out the curvature of the loss, so that L-BFGS converges much faster.
-func (r *regression) units() []float64 {
+// preconditioner returns a scale for each weight that evens out the curvature of the loss, so that L-BFGS converges much faster.
+func (r *regression) preconditioner() []float64 {
 	r.loss(make([]float64, len(r.weights))) // called only to fill r.hessians
 	units := r.diagonal()
 	for j, h := range units {
@@ -109,7 +109,7 @@ func (r *regression) diagonal() []float64 {
 	sums := make([]float64, r.width)
 	for i, row := range r.rows {
 		for _, in := range row {
-			sums[in.place] += r.hessians[i] * float64(in.value*in.value)
+			sums[in.index] += r.hessians[i] * float64(in.value*in.value)
 		}
 	}
 	return sums
@@ -124,7 +124,7 @@ func (r *regression) loss(gradient []float64) (loss float64) {
 	scores, p := make([]float64, len(r.weights)/r.width), []float64{0}
 	for i, row := range r.rows {
 		for k := range scores {
-			scores[k] = weigh(r.weights[k*r.width:], row)
+			scores[k] = dot(r.weights[k*r.width:], row)
 		}
 		if r.data.Numbers != nil {
 			off := scores[0] - r.data.Numbers[i]
@@ -139,7 +139,7 @@ func (r *regression) loss(gradient []float64) (loss float64) {
 		for k := range scores {
 			to, slope := gradient[k*r.width:], p[scoreLabel(k, r.data.Labels)]
 			for _, in := range row {
-				to[in.place] += slope * float64(in.value)
+				to[in.index] += slope * float64(in.value)
 			}
 		}
 	}
@@ -149,45 +149,45 @@ func (r *regression) loss(gradient []float64) (loss float64) {
 // learnPriors re-estimates the prior variances from the weights. Each input's estimate is shrunk towards the pooled
 // estimate of its type: linear term or spline segment.
 func (r *regression) learnPriors() {
-	settled, squares := r.settled(), make([]float64, r.width)
+	determined, squares := r.determined(), make([]float64, r.width)
 	for j, w := range r.weights {
 		squares[j%r.width] += w * w
 	}
-	floats.Scale(float64(max(1, r.data.Labels-1)), settled)
-	for _, bend := range []bool{false, true} {
-		sum, count := 1.0, 1/r.usualPrior(bend) // smooth with one pseudo-input that has the default prior
+	floats.Scale(float64(max(1, r.data.Labels-1)), determined)
+	for _, isSegment := range []bool{false, true} {
+		sum, count := 1.0, 1/r.defaultPrior(isSegment) // smooth with one pseudo-input that has the default prior
 		for j, prior := range r.priors {
-			if j > 0 && r.bends[j] == bend { // divided by the prior, so that a few large weights don't decide
-				sum, count = sum+squares[j]/prior, count+settled[j]/prior
+			if j > 0 && r.isSegment[j] == isSegment { // divided by the prior, so that a few large weights don't decide
+				sum, count = sum+squares[j]/prior, count+determined[j]/prior
 			}
 		}
 		for j := range r.priors {
-			if j > 0 && r.bends[j] == bend {
-				r.priors[j] = (squares[j] + 2*sum/count) / (settled[j] + 2)
+			if j > 0 && r.isSegment[j] == isSegment {
+				r.priors[j] = (squares[j] + 2*sum/count) / (determined[j] + 2)
 			}
 		}
 	}
 	if r.data.Numbers != nil {
 		sum := 0.1 // keeps the noise variance above 0
 		for i, row := range r.rows {
-			off := weigh(r.weights, row) - r.data.Numbers[i]
+			off := dot(r.weights, row) - r.data.Numbers[i]
 			sum += off * off
 		}
-		r.noise = sum / max(1, float64(len(r.rows))-floats.Sum(settled))
+		r.noise = sum / max(1, float64(len(r.rows))-floats.Sum(determined))
 	}
 }
 
-// settled returns, for each input, how far the data rather than the prior determine its weight: 0 to 1 (MacKay's gamma).
-func (r *regression) settled() []float64 {
+// determined returns, for each input, how far the data rather than the prior determine its weight: 0 to 1 (MacKay's gamma).
+func (r *regression) determined() []float64 {
 	if r.width > 500 { // inverting the Hessian would take too long
-		return r.roughlySettled()
+		return r.roughlyDetermined()
 	}
 	hessian := make([]float64, r.width*r.width)
 	for i, row := range r.rows {
 		for k, a := range row {
-			to, h := hessian[int(a.place)*r.width:], r.hessians[i]*float64(a.value)
+			to, h := hessian[int(a.index)*r.width:], r.hessians[i]*float64(a.value)
 			for _, b := range row[k:] {
-				to[b.place] += h * float64(b.value)
+				to[b.index] += h * float64(b.value)
 			}
 		}
 	}
@@ -197,21 +197,21 @@ func (r *regression) settled() []float64 {
 	var factors mat.Cholesky
 	var covariance mat.SymDense
 	if !factors.Factorize(mat.NewSymDense(r.width, hessian)) || factors.InverseTo(&covariance) != nil {
-		return r.roughlySettled()
+		return r.roughlyDetermined()
 	}
-	settled := make([]float64, r.width)
+	determined := make([]float64, r.width)
 	for j, prior := range r.priors {
-		settled[j] = max(0, 1-covariance.At(j, j)/prior)
+		determined[j] = max(0, 1-covariance.At(j, j)/prior)
 	}
-	return settled
+	return determined
 }
 
-// roughlySettled approximates determined from the Hessian's diagonal, scaled so that the sum stays below the row count.
-func (r *regression) roughlySettled() []float64 {
-	settled, rows := r.diagonal(), float64(len(r.rows))
-	for j, h := range settled {
-		settled[j] = h / (h + 1/r.priors[j])
+// roughlyDetermined approximates determined from the Hessian's diagonal, scaled so that the sum stays below the row count.
+func (r *regression) roughlyDetermined() []float64 {
+	determined, rows := r.diagonal(), float64(len(r.rows))
+	for j, h := range determined {
+		determined[j] = h / (h + 1/r.priors[j])
 	}
-	floats.Scale(rows/(rows+floats.Sum(settled)), settled)
-	return settled
+	floats.Scale(rows/(rows+floats.Sum(determined)), determined)
+	return determined
 }

@@ -14,7 +14,7 @@ import (
 // which approximate an RBF kernel without comparing every pair of rows (Rahimi and Recht, 2007, "Random features for
 // large-scale kernel machines").
 type svm struct {
-	Points  points      `json:"points"`
+	Points  vectorizer  `json:"points"`
 	Scale   float64     `json:"scale"`   // brings the points to a length of about 1
 	Waves   [][]float64 `json:"waves"`   // frequency vector of each random Fourier feature
 	Borders [][]float64 `json:"borders"` // one hyperplane per label; a single one for two labels or regression
@@ -27,9 +27,9 @@ const maxSVMRows = 30_000
 func (m *svm) fit(ctx context.Context, d Data, o Options) error {
 	random := rand.New(rand.NewPCG(o.Seed, 0))
 	d = limitRows(d, maxSVMRows, random)
-	*m = svm{Points: newPoints(d), Scale: 1, Borders: make([][]float64, scoreCount(d.Labels)), Number: d.scale}
+	*m = svm{Points: newVectorizer(d), Scale: 1, Borders: make([][]float64, scoreCount(d.Labels)), Number: d.scale}
 	squares := 0.0
-	for _, v := range m.Points.of(d.X) {
+	for _, v := range m.Points.transform(d.X) {
 		squares += v * v / float64(len(d.X))
 	}
 	m.Scale = 1 / math.Sqrt(max(squares, 1))
@@ -59,7 +59,7 @@ func (m *svm) fit(ctx context.Context, d Data, o Options) error {
 				goals[i] = goal{-1, -most, 0}
 			}
 		}
-		m.Borders[k] = draw(ctx, inputs, goals, rand.New(rand.NewPCG(o.Seed, 1)))
+		m.Borders[k] = fitHyperplane(ctx, inputs, goals, rand.New(rand.NewPCG(o.Seed, 1)))
 	})
 	return ctx.Err()
 }
@@ -73,7 +73,7 @@ type goal struct {
 // inputs returns the features of each row: a constant, the scaled point, and its random Fourier features.
 func (m *svm) inputs(x [][]float64) [][]float64 {
 	const far = 1000 // clipping limit, so that extreme values cannot overflow
-	points, width := m.Points.of(x), m.Points.width()
+	points, width := m.Points.transform(x), m.Points.width()
 	size := 1 + width + 2*len(m.Waves)
 	out, all := make([][]float64, len(x)), make([]float64, len(x)*size)
 	each(len(x), 10*width, func(i int) {
@@ -86,7 +86,7 @@ func (m *svm) inputs(x [][]float64) [][]float64 {
 		for _, wave := range m.Waves {
 			height := 1 / math.Sqrt(float64(len(m.Waves)))
 			if len(missing) > 0 {
-				height *= m.calm(wave, missing)
+				height *= m.damping(wave, missing)
 			}
 			sin, cos := math.Sincos(floats.Dot(point, wave))
 			in = append(in, height*sin, height*cos)
@@ -96,8 +96,8 @@ func (m *svm) inputs(x [][]float64) [][]float64 {
 	return out
 }
 
-// calm returns the factor by which a Fourier feature shrinks when averaged over normally distributed missing values.
-func (m *svm) calm(wave []float64, missing []int) float64 {
+// damping returns the factor by which a Fourier feature shrinks when averaged over normally distributed missing values.
+func (m *svm) damping(wave []float64, missing []int) float64 {
 	squares := 0.0
 	for _, j := range missing {
 		squares += wave[j] * wave[j]
@@ -105,22 +105,22 @@ func (m *svm) calm(wave []float64, missing []int) float64 {
 	return math.Exp(-squares * m.Scale * m.Scale / 2)
 }
 
-// draw returns the weights of one hyperplane, found by dual coordinate descent (Hsieh et al., 2008, "A dual coordinate
+// fitHyperplane returns the weights of one hyperplane, found by dual coordinate descent (Hsieh et al., 2008, "A dual coordinate
 // descent method for large-scale linear SVM").
-func draw(ctx context.Context, x [][]float64, goals []goal, random *rand.Rand) []float64 {
+func fitHyperplane(ctx context.Context, x [][]float64, goals []goal, random *rand.Rand) []float64 {
 	const (
 		rounds    = 100
 		tolerance = 0.1
 	)
-	border, pulls := make([]float64, len(x[0])), make([]float64, len(x))
+	border, duals := make([]float64, len(x[0])), make([]float64, len(x))
 	for range rounds {
 		worst := 0.0
 		for _, i := range random.Perm(len(x)) {
-			lack := goals[i].score - floats.Dot(border, x[i])
-			change := max(goals[i].down, min(pulls[i]+lack/floats.Dot(x[i], x[i]), goals[i].up)) - pulls[i]
+			residual := goals[i].score - floats.Dot(border, x[i])
+			change := max(goals[i].down, min(duals[i]+residual/floats.Dot(x[i], x[i]), goals[i].up)) - duals[i]
 			if change != 0 {
-				worst = max(worst, math.Abs(lack))
-				pulls[i] += change
+				worst = max(worst, math.Abs(residual))
+				duals[i] += change
 				floats.AddScaled(border, change, x[i])
 			}
 		}
@@ -161,15 +161,15 @@ func (m *svm) check() error {
 		return err
 	}
 	columns, width := len(m.Points.Choices), m.Points.width()
-	if !(m.Scale > 0) || !sound(columns, m.Points.Mean, m.Points.Scale) || !sound(width, m.Waves...) ||
-		!sound(1+width+2*len(m.Waves), m.Borders...) {
+	if !(m.Scale > 0) || !validVectors(columns, m.Points.Mean, m.Points.Scale) || !validVectors(width, m.Waves...) ||
+		!validVectors(1+width+2*len(m.Waves), m.Borders...) {
 		return errors.New("its borders are incomplete")
 	}
 	return nil
 }
 
-// sound reports whether each list has the given length, and no number so large that sums could overflow.
-func sound(size int, lists ...[]float64) bool {
+// validVectors reports whether each list has the given length, and no number so large that sums could overflow.
+func validVectors(size int, lists ...[]float64) bool {
 	return !slices.ContainsFunc(lists, func(v []float64) bool {
 		return len(v) != size || floats.Norm(v, math.Inf(1)) > 1e100
 	})

@@ -58,7 +58,7 @@ func (m *cart) grow(d Data, depth int64) (*golearnNode, []base.AttributeSpec, er
 	if err := errors.Join(table.AddClassAttribute(class), table.Extend(len(d.X))); err != nil {
 		return nil, nil, err
 	}
-	for i, row := range m.knownRows(d.X) {
+	for i, row := range m.imputedRows(d.X) {
 		for j, bin := range row {
 			table.Set(columns[j], i, base.PackFloatToBytes(float64(bin)))
 		}
@@ -89,8 +89,8 @@ func (m *cart) grow(d Data, depth int64) (*golearnNode, []base.AttributeSpec, er
 	return &grown.RootNode, base.ResolveAttributes(table, base.NonClassFloatAttributes(table)), err
 }
 
-// knownRows returns the bins of each row, with the median for missing values.
-func (m *cart) knownRows(x [][]float64) [][]uint8 {
+// imputedRows returns the bins of each row, with the median for missing values.
+func (m *cart) imputedRows(x [][]float64) [][]uint8 {
 	rows := m.Bins.rows(x)
 	for _, row := range rows {
 		for j, bin := range row {
@@ -108,16 +108,16 @@ func (m *cart) copyNodes(root *golearnNode, order []base.AttributeSpec) {
 	if root.Threshold == 0 {
 		return // golearn found no useful split
 	}
-	places := []int32{0}
-	for nodes := []*golearnNode{root}; len(nodes) > 0; nodes, places = nodes[1:], places[1:] {
+	indexes := []int32{0}
+	for nodes := []*golearnNode{root}; len(nodes) > 0; nodes, indexes = nodes[1:], indexes[1:] {
 		n := nodes[0]
 		column, _ := strconv.Atoi(order[n.Feature].GetAttribute().GetName())
-		left := m.Tree.split(places[0], choice{column: int32(column), cut: int32(math.Ceil(n.Threshold)) - 1})
+		left := m.Tree.split(indexes[0], candidate{column: int32(column), cut: int32(math.Ceil(n.Threshold)) - 1})
 		if n.Left != nil {
-			nodes, places = append(nodes, n.Left), append(places, left)
+			nodes, indexes = append(nodes, n.Left), append(indexes, left)
 		}
 		if n.Right != nil {
-			nodes, places = append(nodes, n.Right), append(places, left+1)
+			nodes, indexes = append(nodes, n.Right), append(indexes, left+1)
 		}
 	}
 }
@@ -134,7 +134,7 @@ func (m *cart) fillLeaves(d Data, rare []float64) {
 			m.Counts = append(m.Counts, slices.Clone(start))
 		}
 	}
-	new(walker).walk([]tree{m.Tree}, m.knownRows(d.X), func(i, _ int, leaves []node) {
+	new(walker).walk([]tree{m.Tree}, m.imputedRows(d.X), func(i, _ int, leaves []node) {
 		counts := m.Counts[leaves[0][cut]]
 		if d.Numbers != nil {
 			counts[0]++
@@ -214,7 +214,7 @@ func (m *cart) add(counts []float64, row []uint8) {
 }
 
 func (m *cart) check() error {
-	if len(m.Counts) == 0 || !sound(len(m.Counts[0]), m.Counts...) {
+	if len(m.Counts) == 0 || !validVectors(len(m.Counts[0]), m.Counts...) {
 		return errors.New("it has no counts")
 	}
 	if err := errors.Join(m.Bins.check(len(m.Counts[0])), m.Tree.check(len(m.Bins.Cuts)), m.Number.check()); err != nil {
@@ -240,8 +240,8 @@ func (m *cart) check() error {
 }
 
 // limitRows returns a stratified sample of about limit rows, or d itself if it is small enough.
-func limitRows(d Data, most int, random *rand.Rand) Data {
-	if len(d.X) <= most {
+func limitRows(d Data, limit int, random *rand.Rand) Data {
+	if len(d.X) <= limit {
 		return d
 	}
 	rows := make([][]int, max(1, d.Labels))
@@ -250,7 +250,7 @@ func limitRows(d Data, most int, random *rand.Rand) Data {
 	}
 	s := Data{Labels: d.Labels, Choices: d.Choices, scale: d.scale}
 	for _, r := range rows {
-		for _, i := range r[:(len(r)*most+len(d.X)-1)/len(d.X)] {
+		for _, i := range r[:(len(r)*limit+len(d.X)-1)/len(d.X)] {
 			s.X = append(s.X, d.X[i])
 			if d.Numbers != nil {
 				s.Numbers = append(s.Numbers, d.Numbers[i])

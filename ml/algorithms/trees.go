@@ -22,15 +22,15 @@ const (
 )
 
 // split turns the leaf at index at into an inner node with two new leaves, and returns the left one's index.
-func (t *tree) split(at int32, c choice) int32 {
+func (t *tree) split(at int32, c candidate) int32 {
 	left := int32(len(*t))
 	(*t)[at] = node{c.column, c.cut, left}
 	*t = append(*t, node{leaf}, node{leaf})
 	return left
 }
 
-// choice is a candidate split: a column, a threshold and the resulting gain.
-type choice struct {
+// candidate is a candidate split: a column, a threshold and the resulting gain.
+type candidate struct {
 	column, cut int32
 	gain        float64
 }

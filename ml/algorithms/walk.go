@@ -8,14 +8,14 @@ import (
 // A walker finds the leaf that a row reaches in each tree. It traverses eight trees at once without branching, which avoids
 // the branch mispredictions and memory stalls of traversing one tree at a time.
 type walker struct {
-	once   sync.Once
-	groves []grove
+	once    sync.Once
+	batches []treeBatch
 }
 
 const lanes = 8
 
-// A grove holds the nodes of up to eight trees, packed into one slice.
-type grove struct {
+// A treeBatch holds the nodes of up to eight trees, packed into one slice.
+type treeBatch struct {
 	steps []step
 	roots [lanes]step // index of each tree's root in steps
 }
@@ -27,10 +27,10 @@ type step = uint64
 
 const (
 	cutShift, nextShift = 24, 32
-	placeMask           = 1<<cutShift - 1
+	indexMask           = 1<<cutShift - 1
 )
 
-func newGrove(trees []tree) (g grove) {
+func newTreeBatch(trees []tree) (g treeBatch) {
 	size := 1
 	for _, t := range trees {
 		size += len(t)
@@ -40,23 +40,23 @@ func newGrove(trees []tree) (g grove) {
 		root := len(g.steps)
 		g.roots[lane] = step(root)
 		for i, n := range t {
-			child, limit, place := i, int32(255), int32(0)
+			child, limit, index := i, int32(255), int32(0)
 			if n[column] > leaf {
-				child, limit, place = int(n[next]), n[cut]&255, 2*n[column]
+				child, limit, index = int(n[next]), n[cut]&255, 2*n[column]
 				if n[cut] >= missingLeft {
-					limit, place = min(255, limit+1), place+1
+					limit, index = min(255, limit+1), index+1
 				}
 			}
-			g.steps = append(g.steps, step(root+child)<<nextShift|step(255-limit)<<cutShift|step(place))
+			g.steps = append(g.steps, step(root+child)<<nextShift|step(255-limit)<<cutShift|step(index))
 		}
 	}
 	return g
 }
 
 // leaves returns the index of the leaf that row reaches in each tree.
-func (gr *grove) leaves(row []uint32) [lanes]step {
+func (gr *treeBatch) leaves(row []uint32) [lanes]step {
 	steps, r := gr.steps, &gr.roots
-	on := func(at step) step { return (steps[at] + step(row[steps[at]&placeMask])) >> nextShift }
+	on := func(at step) step { return (steps[at] + step(row[steps[at]&indexMask])) >> nextShift }
 	a, b, c, d, e, f, g, h := r[0], r[1], r[2], r[3], r[4], r[5], r[6], r[7] // an array would not stay in registers
 	for before := step(0); ; {
 		a, b, c, d, e, f, g, h = on(a), on(b), on(c), on(d), on(e), on(f), on(g), on(h)
@@ -73,7 +73,7 @@ func (gr *grove) leaves(row []uint32) [lanes]step {
 func (w *walker) walk(trees []tree, rows [][]uint8, reach func(row, first int, leaves []node)) {
 	w.once.Do(func() {
 		for some := range slices.Chunk(trees, lanes) {
-			w.groves = append(w.groves, newGrove(some))
+			w.batches = append(w.batches, newTreeBatch(some))
 		}
 	})
 	const block = 1000 // rows handled per pass, while a batch of trees stays in the CPU cache
@@ -87,10 +87,10 @@ func (w *walker) walk(trees []tree, rows [][]uint8, reach func(row, first int, l
 				cells = append(cells, uint32(bin)<<cutShift, uint32(bin+1)<<cutShift)
 			}
 		}
-		for k := range w.groves {
+		for k := range w.batches {
 			own := trees[k*lanes : min((k+1)*lanes, len(trees))]
 			for i := range some {
-				places := w.groves[k].leaves(cells[i*width:][:width])
+				places := w.batches[k].leaves(cells[i*width:][:width])
 				for lane, t := range own {
 					leaves[lane] = t[places[lane]]
 				}

@@ -27,7 +27,7 @@ func TestWalkFindsTheLeavesOfThePlainWay(t *testing.T) {
 		trees[k] = tree{{leaf}}
 		for range 10 * k {
 			if at := random.IntN(len(trees[k])); trees[k][at][column] == leaf {
-				trees[k].split(int32(at), choice{column: random.Int32N(5), cut: int32(bin()) + missingLeft*random.Int32N(2)})
+				trees[k].split(int32(at), candidate{column: random.Int32N(5), cut: int32(bin()) + missingLeft*random.Int32N(2)})
 			}
 		}
 		for at := range trees[k] {

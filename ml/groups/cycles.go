@@ -21,7 +21,7 @@ func groupCycles(columns []ml.Column, n int, row func(int) ml.Row) (found []Cycl
 	for j := range columns {
 		for _, cycle := range ml.Cycles {
 			c := &columns[j]
-			if len(found) < mostCycles && cycle.RepeatsIn(c) && (slices.Contains(c.Cycles, cycle) || isOneSided(cycle, c, j, n, row)) {
+			if len(found) < maxCycles && cycle.RepeatsIn(c) && (slices.Contains(c.Cycles, cycle) || isOneSided(cycle, c, j, n, row)) {
 				found = append(found, Cycle{Column: j, Cycle: cycle})
 			}
 		}
@@ -29,18 +29,18 @@ func groupCycles(columns []ml.Column, n int, row func(int) ml.Row) (found []Cycl
 	return found
 }
 
-const mostCycles = 12
+const maxCycles = 12
 
 // isOneSided reports whether a sample of a column's dates is concentrated in one part of the cycle.
-func isOneSided(c ml.Cycle, column *ml.Column, place, n int, row func(int) ml.Row) bool {
-	const looks = 100
+func isOneSided(c ml.Cycle, column *ml.Column, index, n int, row func(int) ml.Row) bool {
+	const samples = 100
 	var x, y float64
 	random, hasTime := rand.New(rand.NewPCG(0, 0)), false
-	for range looks {
-		if days, ok := column.Read(row(random.IntN(n)).At(place)); ok {
+	for range samples {
+		if days, ok := column.Read(row(random.IntN(n)).At(index)); ok {
 			p := c.Place(days)
 			x, y, hasTime = x+2*p[0]-1, y+2*p[1]-1, hasTime || days != math.Trunc(days)
 		}
 	}
-	return math.Hypot(x, y) > 0.5*looks && (hasTime || c != ml.Hour)
+	return math.Hypot(x, y) > 0.5*samples && (hasTime || c != ml.Hour)
 }

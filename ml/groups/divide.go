@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	mostGroups  = 100
-	mostMeans   = 10_000 // limit on groups × features, about 60 KB of JSON
+	maxGroups   = 100
+	maxMeans    = 10_000 // limit on groups × features, about 60 KB of JSON
 	groupSample = 10_000 // larger tables are subsampled to this many rows
 )
 
@@ -22,8 +22,8 @@ var personal = regexp.MustCompile(`(?i)name|mail|phone|address|patient|birth|tic
 
 // Of clusters t's rows into groups of at least minRows, or returns nil if there are too few rows. card describes the model
 // fitted on t. The result is meant to be sent with card.Redacted(minRows).
-func Of(t *dataset.Dataset, least int, card ml.Card) *Set {
-	s := OfRows(t.Columns, t.Len(), t.Row, least)
+func Of(t *dataset.Dataset, minRows int, card ml.Card) *Set {
+	s := OfRows(t.Columns, t.Len(), t.Row, minRows)
 	if s == nil {
 		return nil
 	}
@@ -32,8 +32,8 @@ func Of(t *dataset.Dataset, least int, card ml.Card) *Set {
 			s.Same = append(s.Same, c)
 		}
 	}
-	s.Same = told(s.Same, least)
-	if columns := shown(t.Columns, least); !slices.EqualFunc(columns, card.Told(least).Columns, isAlike) {
+	s.Same = redacted(s.Same, minRows)
+	if columns := sharedColumns(t.Columns, minRows); !slices.EqualFunc(columns, card.Told(minRows).Columns, isAlike) {
 		s.setColumns(columns)
 	}
 	return s
@@ -52,14 +52,14 @@ func (s *Set) setColumns(columns []ml.Column) {
 	}
 }
 
-func told(columns []ml.Column, least int) []ml.Column {
-	return ml.Card{Columns: columns}.Told(least).Columns
+func redacted(columns []ml.Column, minRows int) []ml.Column {
+	return ml.Card{Columns: columns}.Told(minRows).Columns
 }
 
-// shown returns the redacted columns that the group means refer to. A column whose range is withheld becomes a free-text
+// sharedColumns returns the redacted columns that the group means refer to. A column whose range is withheld becomes a free-text
 // placeholder. It then has no mean, so no release mistakes its values for 0.
-func shown(columns []ml.Column, least int) []ml.Column {
-	list := told(columns, least)
+func sharedColumns(columns []ml.Column, minRows int) []ml.Column {
+	list := redacted(columns, minRows)
 	for j, c := range columns {
 		if c.HasRange() && !list[j].HasRange() {
 			list[j] = ml.Column{Name: fmt.Sprintf("(column %d is not told)", j+1), Text: true}
@@ -70,24 +70,24 @@ func shown(columns []ml.Column, least int) []ml.Column {
 
 // OfRows clusters n rows into groups of at least minRows. A withheld category counts as its column's most common one.
 // Otherwise a share of 97% for "no" would reveal that somebody in the group has the rare value.
-func OfRows(columns []ml.Column, n int, row func(int) ml.Row, least int) *Set {
-	least = max(least, LeastRows)
-	plain, visible := divide(columns, n, row, least), told(columns, least)
-	if plain == nil || !slices.ContainsFunc(visible, hidesWords) {
+func OfRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int) *Set {
+	minRows = max(minRows, LeastRows)
+	plain, visible := divide(columns, n, row, minRows), redacted(columns, minRows)
+	if plain == nil || !slices.ContainsFunc(visible, hidesCategories) {
 		return plain
 	}
-	s := divide(columns, n, func(i int) ml.Row { return withCommonWords(visible, row(i)) }, least)
+	s := divide(columns, n, func(i int) ml.Row { return maskRareCategories(visible, row(i)) }, minRows)
 	s.unmasked = plain
 	return s
 }
 
-func hidesWords(c ml.Column) bool { return c.Hidden > 0 && len(c.Values) > 0 }
+func hidesCategories(c ml.Column) bool { return c.Hidden > 0 && len(c.Values) > 0 }
 
-// withCommonWords returns a copy of row with each withheld category replaced by its column's most common one.
-func withCommonWords(columns []ml.Column, row ml.Row) ml.Row {
+// maskRareCategories returns a copy of row with each withheld category replaced by its column's most common one.
+func maskRareCategories(columns []ml.Column, row ml.Row) ml.Row {
 	row = slices.Clone(row)
 	for j, c := range columns {
-		if v := row.At(j); hidesWords(c) && !v.IsUnknown() && !slices.Contains(c.Values, v.String()) {
+		if v := row.At(j); hidesCategories(c) && !v.IsUnknown() && !slices.Contains(c.Values, v.String()) {
 			row[j] = ml.Text(c.Values[0])
 		}
 	}
@@ -95,14 +95,14 @@ func withCommonWords(columns []ml.Column, row ml.Row) ml.Row {
 }
 
 // divide clusters the rows without masking rare categories.
-func divide(columns []ml.Column, n int, row func(int) ml.Row, least int) *Set {
+func divide(columns []ml.Column, n int, row func(int) ml.Row, minRows int) *Set {
 	every := 1 + (n-1)/groupSample
-	if n < least {
+	if n < minRows {
 		return nil
 	}
-	s := &Set{least: least, of: map[int]int{}}
-	visible := shown(columns, least)
-	if !slices.EqualFunc(visible, told(columns, least), isAlike) {
+	s := &Set{minRows: minRows, groupOf: map[int]int{}}
+	visible := sharedColumns(columns, minRows)
+	if !slices.EqualFunc(visible, redacted(columns, minRows), isAlike) {
 		s.setColumns(visible)
 	}
 	s.Cycles = slices.DeleteFunc(groupCycles(columns, n, row), func(c Cycle) bool { return visible[c.Column].Text })
@@ -110,24 +110,24 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, least int) *Set {
 	for i := 0; i < n; i += every {
 		rows = append(rows, point{i, s.features(columns, row(i))})
 	}
-	if len(rows) < least || len(s.features(visible, row(0))) == 0 {
+	if len(rows) < minRows || len(s.features(visible, row(0))) == 0 {
 		return nil
 	}
 	ranged := slices.Clone(columns)
 	for j := range ranged {
 		ranged[j].Filled = 0
 	}
-	ranged = told(ranged, least)
-	for _, group := range halve(rows, least, min(mostGroups, mostMeans/len(rows[0].features))) {
+	ranged = redacted(ranged, minRows)
+	for _, group := range halve(rows, minRows, min(maxGroups, maxMeans/len(rows[0].features))) {
 		var cells []ml.Row
 		for _, p := range group {
-			s.of[p.row], cells = len(s.Rows), append(cells, row(p.row))
+			s.groupOf[p.row], cells = len(s.Rows), append(cells, row(p.row))
 		}
 		exact := roundedMeans(group)
 		s.exact = append(s.exact, exact[:len(exact)-2*len(s.Cycles)])
 		plain := s.means(ranged, cells)
 		s.plain = append(s.plain, plain[:len(plain)-2*len(s.Cycles)])
-		means := s.means(visible, withoutFew(visible, cells, least))
+		means := s.means(visible, blankSparseColumns(visible, cells, minRows))
 		for k := range slices.Backward(s.Cycles) {
 			last := len(means) - 2
 			s.Cycles[k].Means, means = append(s.Cycles[k].Means, [2]float64(means[last:])), means[:last]
@@ -137,8 +137,8 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, least int) *Set {
 	return s
 }
 
-// withoutFew returns a copy of a group's rows in which numeric columns with fewer than minRows values are blanked.
-func withoutFew(columns []ml.Column, rows []ml.Row, least int) []ml.Row {
+// blankSparseColumns returns a copy of a group's rows in which numeric columns with fewer than minRows values are blanked.
+func blankSparseColumns(columns []ml.Column, rows []ml.Row, minRows int) []ml.Row {
 	kept := make([]ml.Row, len(rows))
 	for j := range columns {
 		filled := 0
@@ -148,7 +148,7 @@ func withoutFew(columns []ml.Column, rows []ml.Row, least int) []ml.Row {
 			}
 		}
 		for i, row := range rows {
-			if columns[j].Text || filled >= least {
+			if columns[j].Text || filled >= minRows {
 				kept[i] = append(kept[i], row.At(j))
 			} else {
 				kept[i] = append(kept[i], ml.Value{})
@@ -168,7 +168,7 @@ func (s *Set) means(columns []ml.Column, rows []ml.Row) []float64 {
 }
 
 func roundedMeans(group []point) []float64 {
-	means, _ := spread(group)
+	means, _ := meanVariance(group)
 	for j, x := range means {
 		means[j] = math.Round(x*1000) / 1000
 	}
@@ -186,11 +186,11 @@ func (s *Set) features(columns []ml.Column, row ml.Row) []float64 {
 	x := features(columns, row)
 	for _, c := range s.Cycles {
 		days, ok := columns[c.Column].Read(row.At(c.Column))
-		place := c.Cycle.Place(days)
-		if !ok || math.IsNaN(place[0]) {
-			place = [2]float64{0.5, 0.5}
+		sinCos := c.Cycle.Place(days)
+		if !ok || math.IsNaN(sinCos[0]) {
+			sinCos = [2]float64{0.5, 0.5}
 		}
-		x = append(x, place[:]...)
+		x = append(x, sinCos[:]...)
 	}
 	return x
 }
@@ -221,7 +221,7 @@ func features(columns []ml.Column, row ml.Row) []float64 {
 
 // halve divides rows into groups. It takes the group with the most spread and cuts it at the median of
 // its widest feature, until the halves would be too small or there are enough groups.
-func halve(rows []point, least, most int) (groups [][]point) {
+func halve(rows []point, minRows, limit int) (groups [][]point) {
 	type group struct {
 		rows          []point
 		widest        int
@@ -229,7 +229,7 @@ func halve(rows []point, least, most int) (groups [][]point) {
 	}
 	measure := func(rows []point) group {
 		g := group{rows: rows}
-		_, variances := spread(rows)
+		_, variances := meanVariance(rows)
 		for j, v := range variances {
 			g.spread += v * float64(len(rows))
 			if v > g.width {
@@ -243,7 +243,7 @@ func halve(rows []point, least, most int) (groups [][]point) {
 		slices.SortStableFunc(todo, func(a, b group) int { return cmp.Compare(a.spread, b.spread) })
 		g := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
-		if len(g.rows) < 2*least || g.width == 0 || len(todo)+len(groups)+1 >= most {
+		if len(g.rows) < 2*minRows || g.width == 0 || len(todo)+len(groups)+1 >= limit {
 			groups = append(groups, g.rows)
 			continue
 		}
@@ -254,8 +254,8 @@ func halve(rows []point, least, most int) (groups [][]point) {
 	return groups
 }
 
-// spread returns the mean and the variance of each feature.
-func spread(rows []point) (means, variances []float64) {
+// meanVariance returns the mean and the variance of each feature.
+func meanVariance(rows []point) (means, variances []float64) {
 	means, variances = make([]float64, len(rows[0].features)), make([]float64, len(rows[0].features))
 	n := float64(len(rows))
 	for _, row := range rows {

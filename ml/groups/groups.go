@@ -27,10 +27,10 @@ type Set struct {
 	Cycles  []Cycle     `json:"cycles,omitempty"`
 
 	// The fields below are set only on the node that owns the table.
-	least int
-	of    map[int]int // the group of each row
-	exact [][]float64 // means over the unredacted columns, as sent by releases before 0.4.0
-	plain [][]float64 // means as sent by release 0.4.0, which included columns with few values
+	minRows int
+	groupOf map[int]int // the group of each row
+	exact   [][]float64 // means over the unredacted columns, as sent by releases before 0.4.0
+	plain   [][]float64 // means as sent by release 0.4.0, which included columns with few values
 
 	unmasked *Set // the groups without masking of rare categories, as before 0.6.0; nil if none are rare
 }
@@ -46,15 +46,15 @@ func (s *Set) sameGroups(other *Set) bool {
 		return false
 	}
 	same := func(a, b [][]float64) bool { return slices.EqualFunc(a, b, slices.Equal) }
-	toldBy := func(own, its *Set) bool { return same(own.exact, its.Means) || same(own.plain, its.Means) }
-	return same(s.Means, other.Means) || toldBy(s, other) || toldBy(other, s)
+	matchesOldRelease := func(own, its *Set) bool { return same(own.exact, its.Means) || same(own.plain, its.Means) }
+	return same(s.Means, other.Means) || matchesOldRelease(s, other) || matchesOldRelease(other, s)
 }
 
 // Of returns the group into which a row was put. It returns -1 for the groups of another node, and for
 // those rows of a large table that were not looked at.
 func (s *Set) Of(row int) int {
 	if s != nil {
-		if group, ok := s.of[row]; ok {
+		if group, ok := s.groupOf[row]; ok {
 			return group
 		}
 	}
@@ -90,8 +90,8 @@ func (s *Set) ColumnsOf(card ml.Card) []ml.Column {
 	if s.Columns != nil {
 		return s.Columns
 	}
-	if s.least > 0 && card.Least == 0 { // card is this node's own, and not yet redacted
-		card = card.Told(s.least)
+	if s.minRows > 0 && card.Least == 0 { // card is this node's own, and not yet redacted
+		card = card.Told(s.minRows)
 	}
 	return card.Columns
 }
@@ -116,7 +116,7 @@ func (s *Set) Check(card ml.Card) error {
 		return err
 	}
 	width := len(features(columns, nil))
-	if len(s.Rows) != len(s.Means) || len(s.Means) > mostGroups || len(s.Same) > ml.MaxColumns {
+	if len(s.Rows) != len(s.Means) || len(s.Means) > maxGroups || len(s.Same) > ml.MaxColumns {
 		return errors.New("the groups of rows don't fit together")
 	}
 	for i, means := range s.Means {
@@ -135,7 +135,7 @@ func (s *Set) Check(card ml.Card) error {
 func (s *Set) checkCycles(columns []ml.Column) error {
 	outside := func(p [2]float64) bool { return !(min(p[0], p[1]) >= 0 && max(p[0], p[1]) <= 1) }
 	for i, c := range s.Cycles {
-		if i == mostCycles || c.Column < 0 || c.Column >= len(columns) || len(c.Means) != len(s.Rows) || slices.ContainsFunc(c.Means, outside) {
+		if i == maxCycles || c.Column < 0 || c.Column >= len(columns) || len(c.Means) != len(s.Rows) || slices.ContainsFunc(c.Means, outside) {
 			return errors.New("the hours, weekdays or months of the groups don't fit to them")
 		}
 	}

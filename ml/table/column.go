@@ -53,10 +53,10 @@ func (c *Column) Unknown() (words []string, cells int) {
 func (c *Column) UnknownUses() []int { return c.evidence.wordUses[:len(c.evidence.words)] }
 
 // Count returns how often each text occurs. It must be called before Read, and stops once it exceeds limit distinct cells.
-func (c *Column) Count(most int) map[string]int {
+func (c *Column) Count(limit int) map[string]int {
 	cells, texts := map[string]int{}, map[string]int{}
 	for cell := range c.cells() {
-		if cells[cell]++; len(cells) > most {
+		if cells[cell]++; len(cells) > limit {
 			break
 		}
 	}
@@ -116,21 +116,21 @@ func (c *Column) Read(f Form) {
 }
 
 func (c *Column) readTexts() {
-	places := map[string]int32{"": 0}
+	indexes := map[string]int32{"": 0}
 	c.Texts = make([]int32, 0, c.rows)
 	for cell := range c.cells() {
-		place, known := places[cell]
+		index, known := indexes[cell]
 		if !known {
 			cell = strings.Clone(cell) // a substring would keep its whole page in memory
 			text, _ := c.Form.Read(cell).Text()
-			if place, known = places[text]; !known {
+			if index, known = indexes[text]; !known {
 				c.Words = append(c.Words, text)
-				place = int32(len(c.Words))
-				places[text] = place
+				index = int32(len(c.Words))
+				indexes[text] = index
 			}
-			places[cell] = place
+			indexes[cell] = index
 		}
-		c.Texts = append(c.Texts, place)
+		c.Texts = append(c.Texts, index)
 	}
 	c.joinSpellings()
 }
@@ -148,10 +148,10 @@ func (c *Column) joinSpellings() {
 	if len(groups) == len(c.Words) {
 		return
 	}
-	places, words := make([]int32, 1+len(c.Words)), c.Words
+	indexes, words := make([]int32, 1+len(c.Words)), c.Words
 	c.Words = nil
 	for i, word := range words {
-		if places[1+i] > 0 {
+		if indexes[1+i] > 0 {
 			continue // already merged with an earlier spelling
 		}
 		group := groups[Key(word)]
@@ -160,22 +160,22 @@ func (c *Column) joinSpellings() {
 		})
 		c.Words = append(c.Words, words[group[0]])
 		for _, other := range group {
-			places[1+other] = int32(len(c.Words))
+			indexes[1+other] = int32(len(c.Words))
 			if other != group[0] {
 				c.Joined = append(c.Joined, words[other])
 			}
 		}
 	}
-	for i, place := range c.Texts {
-		c.Texts[i] = places[place]
+	for i, index := range c.Texts {
+		c.Texts[i] = indexes[index]
 	}
 }
 
 // Uses returns how many rows have each of Words.
 func (c *Column) Uses() []int {
 	uses := make([]int, 1+len(c.Words))
-	for _, place := range c.Texts {
-		uses[place]++
+	for _, index := range c.Texts {
+		uses[index]++
 	}
 	return uses[1:] // entry 0 counts the missing values
 }
@@ -185,8 +185,8 @@ func (c *Column) Value(row int) Value {
 	if c.Texts == nil {
 		return Number(c.Numbers[row])
 	}
-	if place := c.Texts[row]; place > 0 {
-		return Text(c.Words[place-1])
+	if index := c.Texts[row]; index > 0 {
+		return Text(c.Words[index-1])
 	}
 	return Value{}
 }

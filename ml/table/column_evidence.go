@@ -9,20 +9,20 @@ import (
 
 // evidence holds counts and examples of a column's cells, from which its Form is inferred. Its size is bounded.
 type evidence struct {
-	bounds  int // cells such as <5
-	marks   int // cells such as "none", which mean missing only in a numeric or date column
-	numbers int // cells that are numbers, without a unit or with one
-	points  int // numbers that parse only with a decimal point
-	commas  int // numbers that parse only with a decimal comma
-	either  int // numbers such as 1.234, where the point may also separate thousands
-	small   int // plain integers below 1000
-	large   int // plain integers of four or more digits
-	units   map[string]int
-	few     []string // the first few distinct numbers
-	dates   int      // cells that are dates
-	orders  []order  // date layouts that fit all dates so far
-	odd     int      // cells that are neither numbers nor dates
-	fewOdd  []string // the first few distinct odd cells
+	bounds     int // cells such as <5
+	marks      int // cells such as "none", which mean missing only in a numeric or date column
+	numbers    int // cells that are numbers, without a unit or with one
+	points     int // numbers that parse only with a decimal point
+	commas     int // numbers that parse only with a decimal comma
+	ambiguous  int // numbers such as 1.234, where the point may also separate thousands
+	small      int // plain integers below 1000
+	large      int // plain integers of four or more digits
+	units      map[string]int
+	few        []string        // the first few distinct numbers
+	dates      int             // cells that are dates
+	candidates []dateCandidate // date layouts that fit all dates so far
+	odd        int             // cells that are neither numbers nor dates
+	fewOdd     []string        // the first few distinct odd cells
 
 	percents   int                 // numbers with a %
 	sumOfUnits float64             // sum of the numbers that have a unit
@@ -32,7 +32,7 @@ type evidence struct {
 	notations  [len(notations)]int // number of cells that each notation can parse
 	fewNotated []string            // the first few distinct cells that a notation can parse
 
-	anEither, aDate, aBound, anInfinite, aUnit string // example cells, for messages
+	anAmbiguous, aDate, aBound, anInfinite, aUnit string // example cells, for messages
 }
 
 func (e *evidence) known() int { return e.numbers + e.dates + e.odd + e.marks }
@@ -44,8 +44,8 @@ func (e *evidence) see(cell string) {
 	if whole, behind, ok := isPlain(cell, '.'); ok {
 		e.seeNumber(cell)
 		switch {
-		case isEither(cell, whole, behind):
-			e.seeEither(cell)
+		case isAmbiguous(cell, whole, behind):
+			e.seeAmbiguous(cell)
 		case behind >= 0:
 			e.points++
 		case whole > 3:
@@ -63,8 +63,8 @@ func (e *evidence) see(cell string) {
 	}
 	if whole, behind, ok := isPlain(cell, ','); ok && behind > 0 {
 		e.seeNumber(cell)
-		if isEither(cell, whole, behind) {
-			e.seeEither(cell)
+		if isAmbiguous(cell, whole, behind) {
+			e.seeAmbiguous(cell)
 		} else {
 			e.commas++
 		}
@@ -103,7 +103,7 @@ func (e *evidence) seeOther(cell string) {
 		}
 		return
 	case point && comma && x != y:
-		e.seeEither(cell)
+		e.seeAmbiguous(cell)
 	case !comma:
 		e.points++
 	case !point:
@@ -165,14 +165,14 @@ func (e *evidence) seeNotation(cell string) {
 	}
 }
 
-func (e *evidence) seeEither(cell string) {
-	if e.either++; e.either == 1 {
-		e.anEither = strings.Clone(cell)
+func (e *evidence) seeAmbiguous(cell string) {
+	if e.ambiguous++; e.ambiguous == 1 {
+		e.anAmbiguous = strings.Clone(cell)
 	}
 }
 
-// An order is a candidate date layout for a column, with statistics of the dates that it yields.
-type order struct {
+// An dateCandidate is a candidate date layout for a column, with statistics of the dates that it yields.
+type dateCandidate struct {
 	layout          string
 	last, low, high float64
 	step            float64 // largest gap between consecutive rows, in days
@@ -184,17 +184,17 @@ func (e *evidence) seeDate(cell string) bool {
 	if len(cell) > 40 || !hasDigit(cell) || e.odd > 20 && e.odd > e.dates {
 		return false
 	}
-	if e.orders == nil {
+	if e.candidates == nil {
 		for _, layout := range layouts {
 			if x, ok := parseDate(layout, cell); ok {
-				e.orders = append(e.orders, order{layout: layout, last: x, low: x, high: x, rising: true, falling: true})
+				e.candidates = append(e.candidates, dateCandidate{layout: layout, last: x, low: x, high: x, rising: true, falling: true})
 			}
 		}
 		e.aDate = strings.Clone(cell)
-		return e.orders != nil
+		return e.candidates != nil
 	}
-	left := e.orders[:0]
-	for _, o := range e.orders {
+	left := e.candidates[:0]
+	for _, o := range e.candidates {
 		if x, ok := parseDate(o.layout, cell); ok {
 			o.step, o.low, o.high = max(o.step, math.Abs(x-o.last)), min(o.low, x), max(o.high, x)
 			o.rising, o.falling = o.rising && x >= o.last, o.falling && x <= o.last
@@ -203,9 +203,9 @@ func (e *evidence) seeDate(cell string) bool {
 		}
 	}
 	if len(left) == 0 {
-		_, ok := Form{Date: e.orders[0].layout}.days(cell)
+		_, ok := Form{Date: e.candidates[0].layout}.days(cell)
 		return ok
 	}
-	e.orders = left
+	e.candidates = left
 	return true
 }

@@ -38,13 +38,13 @@ func (e *evidence) form() (f Form, sure bool) {
 		odd*50 > e.numbers && !varied && odd > max(1, len(e.fewOdd)): // repeated non-numbers suggest categories
 		return Form{Text: true}, true
 	}
-	if e.either == 0 || e.commas != e.points {
+	if e.ambiguous == 0 || e.commas != e.points {
 		return f, true
 	}
 	// Decide whether 1.234 has a thousands separator. It does if numbers below 1000, and no larger ones, appear without any
 	// mark. Real decimals hardly ever have exactly three digits in every row.
-	between := e.large == 0 && e.small > 0 && e.either >= 10
-	f.Comma = between == strings.Contains(e.anEither, ".")
+	between := e.large == 0 && e.small > 0 && e.ambiguous >= 10
+	f.Comma = between == strings.Contains(e.anAmbiguous, ".")
 	return f, between
 }
 
@@ -123,10 +123,10 @@ func areRanges(cells []string) bool {
 // dateForm chooses the date layout. If both day-first and month-first fit, it prefers the one under which the rows are in
 // chronological order.
 func (e *evidence) dateForm() (f Form, sure bool) {
-	best := e.orders[0]
+	best := e.candidates[0]
 	sure = true
-	if i := slices.IndexFunc(e.orders, func(o order) bool { return isDayFirst(o.layout) }); i > 0 && isMonthFirst(best.layout) {
-		o := e.orders[i]
+	if i := slices.IndexFunc(e.candidates, func(o dateCandidate) bool { return isDayFirst(o.layout) }); i > 0 && isMonthFirst(best.layout) {
+		o := e.candidates[i]
 		sure = e.dates > 5 && (best.inOrder() != o.inOrder() || best.inOrder() && max(best.step, o.step) > 3*min(best.step, o.step))
 		if sure && (!best.inOrder() || o.inOrder() && o.step < best.step) {
 			best = o
@@ -136,12 +136,12 @@ func (e *evidence) dateForm() (f Form, sure bool) {
 	return Form{Date: best.layout, Past: births && !strings.Contains(best.layout, "2006")}, sure
 }
 
-func (o order) inOrder() bool { return o.rising || o.falling }
+func (o dateCandidate) inOrder() bool { return o.rising || o.falling }
 
-// order returns the layout of the dates with the day first, or with the month first.
-func (e *evidence) order(dayFirst bool) string {
-	i := slices.IndexFunc(e.orders, func(o order) bool { return isDayFirst(o.layout) == dayFirst })
-	return e.orders[max(0, i)].layout
+// dateLayout returns the layout of the dates with the day first, or with the month first.
+func (e *evidence) dateLayout(dayFirst bool) string {
+	i := slices.IndexFunc(e.candidates, func(o dateCandidate) bool { return isDayFirst(o.layout) == dayFirst })
+	return e.candidates[max(0, i)].layout
 }
 
 // tooSmall matches what laboratories write for a value below the detection limit.
@@ -193,11 +193,11 @@ func (c *Column) notes(to *phrase.ColumnNotes) {
 	}
 	if c.unsure && c.Form.Date != "" {
 		read, _ := c.Form.Number(e.aDate)
-		other, _ := Form{Date: e.order(!isDayFirst(c.Form.Date))}.Number(e.aDate)
+		other, _ := Form{Date: e.dateLayout(!isDayFirst(c.Form.Date))}.Number(e.aDate)
 		note(": %s was read as %s, not as %s. If that is wrong, write dates as in 2006-12-31.", e.aDate, Date(read).Format("2 January 2006"), Date(other).Format("2 January 2006"))
 	} else if c.unsure {
-		read, _ := c.Form.Number(e.anEither)
-		other, _ := Form{Comma: !c.Form.Comma, Unit: c.Form.Unit}.Number(e.anEither)
-		note(": %s was read as %v, not as %v. If that is wrong, write numbers without marks between thousands.", e.anEither, Number(read), Number(other))
+		read, _ := c.Form.Number(e.anAmbiguous)
+		other, _ := Form{Comma: !c.Form.Comma, Unit: c.Form.Unit}.Number(e.anAmbiguous)
+		note(": %s was read as %v, not as %v. If that is wrong, write numbers without marks between thousands.", e.anAmbiguous, Number(read), Number(other))
 	}
 }

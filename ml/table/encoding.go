@@ -48,7 +48,7 @@ type limitedGzip struct {
 func (z *limitedGzip) Read(b []byte) (int, error) {
 	limit := unpackedLimit(z.packed.read)
 	if _, isLocal := z.packed.Reader.(*os.File); isLocal {
-		limit = max(limit, mostPacked*z.packed.read)
+		limit = max(limit, maxRatio*z.packed.read)
 	}
 	if z.unpacked.read > limit {
 		return 0, errLargeGzip

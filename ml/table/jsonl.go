@@ -11,11 +11,11 @@ import (
 
 // jsonRows reads JSON Lines: one object in each line. The keys of the first lines are the columns.
 type jsonRows struct {
-	lines  *textRows
-	names  []string
-	places map[string]int
-	ahead  []row
-	note   func(format string, a ...any) // nil while the first lines are read
+	lines   *textRows
+	names   []string
+	indexes map[string]int
+	ahead   []row
+	note    func(format string, a ...any) // nil while the first lines are read
 }
 
 var jsonStart = regexp.MustCompile(`^\s*(\{|\[\s*[{\["\d])`)
@@ -40,7 +40,7 @@ func StrictJSON(body []byte) []byte {
 
 // openJSON starts reading JSON Lines. It rejects other JSON, including the one long line that pandas writes by default.
 func (t *Reader) openJSON(lines *textRows, beginsShort bool) error {
-	r := &jsonRows{lines: lines, places: map[string]int{}}
+	r := &jsonRows{lines: lines, indexes: map[string]int{}}
 	for size := 0; len(r.ahead) < firstRows && size < firstBytes; size += maxRowBytes - lines.left + 16*len(r.names) {
 		r.ahead = append(r.ahead, r.read())
 	}
@@ -82,10 +82,10 @@ func (r *jsonRows) read() row {
 		token, _ := d.Token() // cannot fail: the line was validated above
 		_ = d.Decode(&value)
 		key := token.(string)
-		if place, known := r.places[key]; known {
-			cells[place] = jsonCell(value)
+		if index, known := r.indexes[key]; known {
+			cells[index] = jsonCell(value)
 		} else if r.note == nil {
-			r.places[key], r.names, cells = len(cells), append(r.names, key), append(cells, jsonCell(value))
+			r.indexes[key], r.names, cells = len(cells), append(r.names, key), append(cells, jsonCell(value))
 		} else {
 			r.note("Left out (not in the first lines): %.60q.", key)
 		}

@@ -36,16 +36,16 @@ type Reader struct {
 	ahead     []row // look-ahead buffer, for detecting the layout
 	header    []string
 	names     []string
-	named     int          // number of columns up to the last named one
-	width     int          // number of cells in the header line, including empty ones at its end
-	beside    int          // index of the empty column between the table and remarks to its right, or 0
-	columns   []firstCells // per-column statistics of the first rows
-	gap       bool         // an empty row was seen since the last data row
-	empty     int          // number of empty rows since the last data row
-	between   int          // total number of empty rows between data rows
-	missing   int          // cells padded onto short rows, minus an allowance for each cell read
-	short     bool         // a short row has been reported already
-	needsMark bool
+	named     int            // number of columns up to the last named one
+	width     int            // number of cells in the header line, including empty ones at its end
+	beside    int            // index of the empty column between the table and remarks to its right, or 0
+	columns   []columnSample // per-column statistics of the first rows
+	gap       bool           // an empty row was seen since the last data row
+	empty     int            // number of empty rows since the last data row
+	between   int            // total number of empty rows between data rows
+	missing   int            // cells padded onto short rows, minus an allowance for each cell read
+	short     bool           // a short row has been reported already
+	needsBOM  bool
 	skipped   []string // first cell of each line skipped between the header and the data
 	notes     []string
 }
@@ -63,7 +63,7 @@ func Open(r io.Reader, o Layout) (*Reader, error) {
 	if err := t.open(r); err != nil {
 		return nil, err
 	}
-	return t, t.begin()
+	return t, t.readHeader()
 }
 
 // open chooses the source of the rows by the first bytes of the file.
@@ -81,7 +81,7 @@ func (t *Reader) open(file io.Reader) error {
 			return err
 		}
 		if file == nil || inZip {
-			t.needsMark = true
+			t.needsBOM = true
 			t.source, err = t.openSheet(packed)
 			return err
 		}
@@ -93,7 +93,7 @@ func (t *Reader) open(file io.Reader) error {
 	case begins(in, "PAR1\x15"):
 		return t.openParquet(file)
 	}
-	t.needsMark = begins(in, "\xef\xbb") || begins(in, "\xff\xfe") || begins(in, "\xfe\xff")
+	t.needsBOM = begins(in, "\xef\xbb") || begins(in, "\xff\xfe") || begins(in, "\xfe\xff")
 	return t.openText(in)
 }
 
@@ -149,7 +149,7 @@ func (t *Reader) Separator() rune { return t.separator }
 
 // NeedsMark reports whether a copy of the file should start with a UTF-8 byte order mark. That is the case if the file
 // seems to come from Excel, which garbles accents without one.
-func (t *Reader) NeedsMark() bool { return t.needsMark }
+func (t *Reader) NeedsMark() bool { return t.needsBOM }
 
 // Next returns the cells of the next row, one for each column. The next call may overwrite them.
 // After the last row the error is io.EOF. After a RowError one can read on.
@@ -218,8 +218,8 @@ func (t *Reader) read() row {
 			continue
 		}
 		text, wasUTF8 := toUTF8(cell)
-		if !wasUTF8 && !t.needsMark {
-			t.needsMark = true
+		if !wasUTF8 && !t.needsBOM {
+			t.needsBOM = true
 			t.note("This file is not UTF-8. It was read as Windows-1252, so one cell is %.60q. If that looks wrong, save the file as CSV UTF-8.", text)
 		}
 		r.cells[i] = text
@@ -227,8 +227,8 @@ func (t *Reader) read() row {
 	return r
 }
 
-// look reads one more row into the look-ahead buffer, and returns it.
-func (t *Reader) look() row {
+// peek reads one more row into the look-ahead buffer, and returns it.
+func (t *Reader) peek() row {
 	r := t.read()
 	r.cells = slices.Clone(r.cells)
 	t.ahead = append(t.ahead, r)

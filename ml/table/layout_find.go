@@ -16,8 +16,8 @@ const (
 	firstBytes = 4 << 20
 )
 
-// begin finds the header, and leaves the reader at the first data row.
-func (t *Reader) begin() error {
+// readHeader finds the header, and leaves the reader at the first data row.
+func (t *Reader) readHeader() error {
 	t.lookAhead()
 	if t.isSparse() {
 		return errors.New("this file has cells such as 3:1, as LIBSVM writes them: read it with load_svmlight_file of scikit-learn, and save it as CSV")
@@ -36,19 +36,19 @@ func (t *Reader) begin() error {
 		t.setNames(first.cells, nil)
 		return nil
 	}
-	names := t.belowNames(above, first.cells)
-	if !areNames(names, lookAt(t.ahead, names)) {
+	names := t.readExtraHeaders(above, first.cells)
+	if !areNames(names, sampleColumns(t.ahead, names)) {
 		t.ahead = slices.Insert(t.ahead, 0, first)
 		names = make([]string, len(first.cells))
 		for i := range names {
 			names[i] = fmt.Sprintf("column%d", i+1)
 		}
 		t.note("The file has no line with names, so the columns are called column1 to column%d.", len(names))
-	} else if t.haveRowsNames(names) {
+	} else if t.hasRowNames(names) {
 		names = slices.Insert(names, 0, "")
 		t.note("The rows have one cell more than there are names. So the first cell is taken as the name of its row, as R writes it.")
 	}
-	columns := lookAt(t.ahead, nil)
+	columns := sampleColumns(t.ahead, nil)
 	t.setNames(t.withoutRemarks(names, columns), columns)
 	return nil
 }
@@ -56,7 +56,7 @@ func (t *Reader) begin() error {
 // lookAhead reads the first rows.
 func (t *Reader) lookAhead() {
 	for size := 0; len(t.ahead) < firstRows && size < firstBytes; {
-		r := t.look()
+		r := t.peek()
 		if t.layout.Clean || r.err != nil && !errors.As(r.err, new(RowError)) {
 			return
 		}
@@ -71,7 +71,7 @@ func (t *Reader) lookAhead() {
 }
 
 // setNames gives each column a unique name. It drops the empty trailing columns that Excel writes.
-func (t *Reader) setNames(header []string, columns []firstCells) {
+func (t *Reader) setNames(header []string, columns []columnSample) {
 	t.width = len(header)
 	for n := t.width - 1; n > 1 && header[n] == "" && n < len(columns) && columns[n].areEmpty(); n-- {
 		header = header[:n]
@@ -126,11 +126,11 @@ func isTitle(cells, next []string, width int) bool {
 	return 2*len(texts) <= width && (width > 2 || cells[0] != "")
 }
 
-// belowNames consumes extra header lines, such as units, survey questions or sub-headings, and returns the column names.
-func (t *Reader) belowNames(above, names []string) []string {
+// readExtraHeaders consumes extra header lines, such as units, survey questions or sub-headings, and returns the column names.
+func (t *Reader) readExtraHeaders(above, names []string) []string {
 	for len(t.ahead) > 2 && t.ahead[0].err == nil {
-		next, columns := t.ahead[0].cells, lookAt(t.ahead[1:], nil)
-		if areKindsOfAnswer(next, columns) {
+		next, columns := t.ahead[0].cells, sampleColumns(t.ahead[1:], nil)
+		if isSurveySubheader(next, columns) {
 			for i := range min(len(names), len(next)) {
 				names[i] = cmp.Or(names[i], next[i])
 			}
@@ -163,27 +163,27 @@ func (t *Reader) belowNames(above, names []string) []string {
 	return names
 }
 
-// firstCells summarises one column over the first rows of a file.
-type firstCells struct {
+// columnSample summarises one column over the first rows of a file.
+type columnSample struct {
 	known   int
 	numbers int
 	aNumber string         // an example of a number or date
 	words   map[string]int // number of rows with each non-numeric text
 }
 
-func (c firstCells) areEmpty() bool   { return c.known == 0 }
-func (c firstCells) areNumbers() bool { return c.numbers > 0 && c.numbers >= 10*len(c.words) }
+func (c columnSample) areEmpty() bool   { return c.known == 0 }
+func (c columnSample) areNumbers() bool { return c.numbers > 0 && c.numbers >= 10*len(c.words) }
 
-// lookAt summarises each column of rows. It skips rows equal to except.
-func lookAt(rows []row, except []string) []firstCells {
-	var columns []firstCells
+// sampleColumns summarises each column of rows. It skips rows equal to except.
+func sampleColumns(rows []row, except []string) []columnSample {
+	var columns []columnSample
 	for _, r := range rows {
 		if slices.Equal(r.cells, except) {
 			continue
 		}
 		for i, cell := range r.cells {
 			if i == len(columns) {
-				columns = append(columns, firstCells{words: map[string]int{}})
+				columns = append(columns, columnSample{words: map[string]int{}})
 			}
 			if cell = strings.TrimSpace(cell); isNumber(cell) {
 				columns[i].known++
@@ -200,7 +200,7 @@ func lookAt(rows []row, except []string) []firstCells {
 
 // areAboveNumbers reports whether cells look like a line of names or units: words above numeric columns, none of which
 // occurs in the data below. A line of dashes also counts, since a dash stands for "no unit".
-func areAboveNumbers(cells []string, columns []firstCells) bool {
+func areAboveNumbers(cells []string, columns []columnSample) bool {
 	above := !slices.ContainsFunc(cells, func(s string) bool { return strings.Trim(s, "- ") != "" })
 	for i, cell := range cells[:min(len(cells), len(columns))] {
 		cell = strings.TrimSpace(cell)
@@ -212,9 +212,9 @@ func areAboveNumbers(cells []string, columns []firstCells) bool {
 	return above
 }
 
-// areKindsOfAnswer reports whether cells are the second header line of a survey export. Such a line has no number, and
+// isSurveySubheader reports whether cells are the second header line of a survey export. Such a line has no number, and
 // either says Response or has only words that never occur in the data.
-func areKindsOfAnswer(cells []string, columns []firstCells) bool {
+func isSurveySubheader(cells []string, columns []columnSample) bool {
 	if len(cells) > len(columns) || slices.ContainsFunc(cells, isNumber) {
 		return false
 	}
@@ -235,7 +235,7 @@ func areKindsOfAnswer(cells []string, columns []firstCells) bool {
 var usualNames = []string{"id", "text", "label", "class", "target", "message"}
 
 // areNames reports whether the first line is a header, that is, whether its cells are unlike the data below.
-func areNames(names []string, columns []firstCells) bool {
+func areNames(names []string, columns []columnSample) bool {
 	numbers, words, others := 0, 0, 0
 	for i, name := range names[:min(len(names), len(columns))] {
 		name = strings.TrimSpace(name)
@@ -274,8 +274,8 @@ func areCounting(names []string) bool {
 	return last > 0
 }
 
-// haveRowsNames reports whether each row starts with a unique row name that has no header cell, as R writes them.
-func (t *Reader) haveRowsNames(names []string) bool {
+// hasRowNames reports whether each row starts with a unique row name that has no header cell, as R writes them.
+func (t *Reader) hasRowNames(names []string) bool {
 	seen := map[string]bool{}
 	for _, r := range t.ahead {
 		if r.err == io.EOF {

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-const lastNotes = 100 // maximum number of footnote rows below a table
+const maxFootnotes = 100 // maximum number of footnote rows below a table
 
 var totals = []string{"total", "totals", "grand total", "sum", "summe", "gesamt", "somme", "suma", "totale"}
 
@@ -33,9 +33,9 @@ func (t *Reader) mayBeNote(cells []string) bool {
 // onlyNotesFollow reads ahead to find out whether the table has ended.
 func (t *Reader) onlyNotesFollow() bool {
 	t.gap = true
-	for i := range lastNotes {
+	for i := range maxFootnotes {
 		if i == len(t.ahead) {
-			t.look()
+			t.peek()
 		}
 		r := t.ahead[i]
 		if r.err != nil {
@@ -50,7 +50,7 @@ func (t *Reader) onlyNotesFollow() bool {
 
 // withoutRemarks drops sparse cells to the right of the table, such as sums, if an empty column separates them from it. A
 // named column with values further down is real data, and stays.
-func (t *Reader) withoutRemarks(names []string, columns []firstCells) []string {
+func (t *Reader) withoutRemarks(names []string, columns []columnSample) []string {
 	remarks := false
 	for i := len(columns) - 1; i > 1 && 3*columns[i].known < len(t.ahead); i-- {
 		named := i < len(names) && names[i] != ""

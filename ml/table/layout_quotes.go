@@ -32,9 +32,9 @@ func (r *textRows) quoted(line string) (cell, rest string, err error) {
 	}
 }
 
-// goesOnBelow reports whether rest, the end of a tab-separated line, opens a multi-line cell: its quote is closed on a
+// opensMultilineCell reports whether rest, the end of a tab-separated line, opens a multi-line cell: its quote is closed on a
 // later line, before the next tab.
-func (r *textRows) goesOnBelow(rest string) bool {
+func (r *textRows) opensMultilineCell(rest string) bool {
 	if end, _ := r.findQuote(rest[1:], '"', false); end >= 0 || strings.Contains(rest, "\t") {
 		return false
 	}

@@ -87,7 +87,7 @@ func (r *textRows) split(line string) (err error) {
 	}
 	for r.cells = r.cells[:0]; ; {
 		cell, start := "", strings.TrimLeft(line, " ")
-		isQuoted := strings.HasPrefix(start, `"`) && (r.separator != '\t' || r.goesOnBelow(start)) ||
+		isQuoted := strings.HasPrefix(start, `"`) && (r.separator != '\t' || r.opensMultilineCell(start)) ||
 			r.weka && strings.HasPrefix(start, "'")
 		if isQuoted {
 			if cell, line, err = r.quoted(start); err != nil {

@@ -14,7 +14,7 @@ func findSeparator(start string) (separator rune, inQuotes bool) {
 	lines, all := splitLines(withoutQuoted(start)), splitLines(start)
 	separator, even := bestSeparator(lines)
 	tabs := func(s string) int { return strings.Count(s, "\t") }
-	if n := max(evenLines(all, tabs), evenLines(lines, tabs)); n > 0 && n >= even {
+	if n := max(consistentLines(all, tabs), consistentLines(lines, tabs)); n > 0 && n >= even {
 		separator, even = '\t', n // tabs inside quotes count too, since TSV files often have stray quotes
 	}
 	switch {
@@ -36,7 +36,7 @@ func findSeparator(start string) (separator rune, inQuotes bool) {
 // haveBlanks reports whether there are blanks between the cells: nearly all lines have the same number
 // of words, with numbers among them. even is how many lines have the same number of tabs.
 func haveBlanks(lines []string, even int) bool {
-	n := evenLines(lines, func(s string) int { return len(strings.Fields(s)) - 1 })
+	n := consistentLines(lines, func(s string) int { return len(strings.Fields(s)) - 1 })
 	if n < 5 || n < len(lines)-1 || len(strings.Fields(lines[0])) < 2 {
 		return false
 	}
@@ -49,15 +49,15 @@ func haveBlanks(lines []string, even int) bool {
 
 func bestSeparator(lines []string) (best rune, even int) {
 	for _, separator := range []rune{';', '|', ','} {
-		if n := evenLines(lines, func(s string) int { return strings.Count(s, string(separator)) }); n > even {
+		if n := consistentLines(lines, func(s string) int { return strings.Count(s, string(separator)) }); n > even {
 			best, even = separator, n
 		}
 	}
 	return best, even
 }
 
-// evenLines returns the largest number of lines that share the same non-zero count.
-func evenLines(lines []string, count func(string) int) int {
+// consistentLines returns the largest number of lines that share the same non-zero count.
+func consistentLines(lines []string, count func(string) int) int {
 	lengths, most := map[int]int{}, 0
 	for _, line := range lines {
 		if n := count(line); n != 0 {

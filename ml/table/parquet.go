@@ -107,14 +107,14 @@ func (t *Reader) addParquet(file io.ReaderAt, size int64) (err error) {
 func (t *Reader) takeParquetColumns(f *parquet.File) {
 	rows, names := &parquetRows{columns: map[int]parquetColumn{}}, []string{}
 	durations := arrowDurations(f)
-	for place, c := range indexFirst(f) {
+	for index, c := range indexFirst(f) {
 		name := c.Name()
 		if strings.HasPrefix(name, "__index_level_") { // an unnamed pandas index
 			name = ""
 		}
 		names = append(names, name)
 		if c.Leaf() && !c.Repeated() {
-			rows.columns[c.Index()] = parquetColumn{place, c.Type(), durations[name]}
+			rows.columns[c.Index()] = parquetColumn{index, c.Type(), durations[name]}
 		} else { // keep a nested column as an empty one, so that --drop can still name it
 			t.note("Left out (several values in a cell): %.60s.", name)
 		}
@@ -189,8 +189,8 @@ func (p *parquetRows) next() (r row) {
 	p.bytes += len(p.row[0])
 	for _, v := range p.row[0] {
 		if c, ok := p.columns[v.Column()]; ok {
-			r.cells[c.place] = c.cell(v)
-			p.bytes += len(r.cells[c.place])
+			r.cells[c.index] = c.cell(v)
+			p.bytes += len(r.cells[c.index])
 		}
 	}
 	if p.bytes > maxUnpacked {
@@ -200,7 +200,7 @@ func (p *parquetRows) next() (r row) {
 }
 
 type parquetColumn struct {
-	place    int // index of the column's cell in a row
+	index    int // index of the column's cell in a row
 	kind     parquet.Type
 	duration time.Duration // the unit, if its numbers are durations
 }

@@ -64,12 +64,12 @@ func Read(r *Reader) (*Table, error) {
 
 // Look scans a whole file and returns the format of each column, so that its chunks can be parsed consistently. An
 // ambiguous column is reported as text, which leaves the parsing to each model.
-func Look(r *Reader) ([]Form, error) { return look(r, false) }
+func Look(r *Reader) ([]Form, error) { return scanForms(r, false) }
 
 // Guess is like ScanForms, but resolves ambiguous columns in the same way as training does.
-func Guess(r *Reader) ([]Form, error) { return look(r, true) }
+func Guess(r *Reader) ([]Form, error) { return scanForms(r, true) }
 
-func look(r *Reader, guesses bool) (forms []Form, err error) {
+func scanForms(r *Reader, guesses bool) (forms []Form, err error) {
 	t := &Table{}
 	problems, err := t.read(r, false)
 	if err != nil {
@@ -150,7 +150,7 @@ func (t *Table) decide(separator rune) {
 			c.Form.Comma, c.unsure = commas > 0, false
 		}
 		if order := cmp.Or(dayFirst, max(0, commas)); c.unsure && c.Form.Date != "" && order != 0 {
-			c.Form.Date, c.unsure = c.evidence.order(order > 0), false
+			c.Form.Date, c.unsure = c.evidence.dateLayout(order > 0), false
 		}
 		c.notes(&notes)
 	}

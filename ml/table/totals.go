@@ -38,17 +38,17 @@ func (t *Table) dropTotals() (first []string, n int) {
 // amounts returns each row's values in the first numeric columns, with 0 for missing ones. It returns nil for a large
 // table, which is assumed to be machine-written and free of totals.
 func (t *Table) amounts() [][]float64 {
-	const mostRows, mostColumns = 50_000, 20
-	if t.Rows > mostRows {
+	const rowLimit, columnLimit = 50_000, 20
+	if t.Rows > rowLimit {
 		return nil
 	}
 	rows := make([][]float64, t.Rows)
 	for _, c := range t.Columns {
 		form, sure := c.evidence.form()
 		if !sure { // totals are large, so read 3.546 as 3546
-			form.Comma = strings.Contains(c.evidence.anEither, ".")
+			form.Comma = strings.Contains(c.evidence.anAmbiguous, ".")
 		}
-		if form.Text || form.Date != "" || t.Rows > 0 && len(rows[0]) == mostColumns {
+		if form.Text || form.Date != "" || t.Rows > 0 && len(rows[0]) == columnLimit {
 			continue
 		}
 		i := 0
@@ -71,7 +71,7 @@ type block struct {
 // findTotals says of each row whether it is the sum of those above it, back to the beginning or to another total.
 // Small numbers add up by chance, but not again and again: it returns nil unless most rows are part of a total.
 func findTotals(rows [][]float64) []bool {
-	const leastRows, mostBlocks = 8, 100
+	const minRows, maxBlocks = 8, 100
 	if len(rows) == 0 {
 		return nil
 	}
@@ -90,11 +90,11 @@ func findTotals(rows [][]float64) []bool {
 			continue
 		}
 		totals, covered = totals+1, blocks[0].rows
-		if blocks = append(blocks, newBlock()); len(blocks) > mostBlocks {
+		if blocks = append(blocks, newBlock()); len(blocks) > maxBlocks {
 			blocks = slices.Delete(blocks, 1, 2)
 		}
 	}
-	if covered < leastRows || 2*covered < len(rows)-totals || 2*covered < 3*totals { // duplicate rows are not totals
+	if covered < minRows || 2*covered < len(rows)-totals || 2*covered < 3*totals { // duplicate rows are not totals
 		return nil
 	}
 	return isTotal

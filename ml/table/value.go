@@ -104,7 +104,7 @@ func (v *Value) UnmarshalJSON(b []byte) error {
 func Parse(s string) Value {
 	s = strings.TrimSpace(s)
 	x, err := strconv.ParseFloat(s, 64)
-	if whole, behind, ok := isPlain(s, '.'); err != nil || math.IsInf(x, 0) || ok && isEither(s, whole, behind) || strings.ContainsAny(s, "_xX") {
+	if whole, behind, ok := isPlain(s, '.'); err != nil || math.IsInf(x, 0) || ok && isAmbiguous(s, whole, behind) || strings.ContainsAny(s, "_xX") {
 		return Text(s)
 	}
 	return Number(x)

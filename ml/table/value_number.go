@@ -38,13 +38,13 @@ func isPlain(s string, point byte) (whole, behind int, ok bool) {
 	return whole, behind, whole+behind > 0
 }
 
-// isEither reports whether the mark in a number such as 2.155 or 2,155 could also be a thousands separator.
-func isEither(s string, whole, behind int) bool {
+// isAmbiguous reports whether the mark in a number such as 2.155 or 2,155 could also be a thousands separator.
+func isAmbiguous(s string, whole, behind int) bool {
 	return behind == 3 && whole >= 1 && whole <= 3 && strings.TrimPrefix(s, "-")[0] != '0'
 }
 
 // numberParts is a numeric cell, split into digits, multiplier and unit.
-type written struct {
+type numberParts struct {
 	digits string  // including the decimal mark and thousands separators
 	factor float64 // -1 for (12), 1000 for 12k
 	unit   string  // the suffix, such as kg, unless it is a known multiplier or currency
@@ -62,7 +62,7 @@ var (
 )
 
 // split finds the parts of -1.5e3, 12%, $12.50, (196.41), 1,234.5, 12k and 85 kg.
-func split(s string) (n written, ok bool) {
+func split(s string) (n numberParts, ok bool) {
 	if len(s) > 60 {
 		return n, false
 	}
@@ -149,7 +149,7 @@ func unitKey(unit string) string {
 
 // value reads 1234.5, 1,234.5, 1'234.5 and 1 234.5, or the same with a decimal comma: then 1,5 is one
 // and a half, and 1.234 more than a thousand.
-func (n written) value(comma bool) (float64, bool) {
+func (n numberParts) value(comma bool) (float64, bool) {
 	if n.digits == "" {
 		return 0, false
 	}

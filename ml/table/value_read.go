@@ -77,9 +77,9 @@ func (f Form) point() byte {
 	return '.'
 }
 
-// marks lists the texts that mean a missing value. An entry with true applies to any column. One with false applies only to
+// missingMarkers lists the texts that mean a missing value. An entry with true applies to any column. One with false applies only to
 // numeric and date columns, because "none" can be a real category.
-var marks = map[string]bool{
+var missingMarkers = map[string]bool{
 	"": true, "?": true, "na": true, "n/a": true, "nan": true, "-nan": true, "null": true, `\n`: true,
 	"<na>": true, "#n/a": true, "#na": true, "#n/a n/a": true, "#value!": true, "#ref!": true, "#div/0!": true, "#name?": true, "#num!": true, "#null!": true,
 	"#calc!": true, "#spill!": true, "#field!": true, "#error!": true, "#nv": true, "#wert!": true,
@@ -91,8 +91,8 @@ var marks = map[string]bool{
 	"1.#ind": false, "-1.#ind": false, "1.#qnan": false, "-1.#qnan": false,
 }
 
-// findMark looks s up in missingMarkers, ignoring case. It runs for every cell, so it avoids allocating.
-func findMark(s string) (inAnyColumn, found bool) {
+// findMissingMarker looks s up in missingMarkers, ignoring case. It runs for every cell, so it avoids allocating.
+func findMissingMarker(s string) (inAnyColumn, found bool) {
 	var small [20]byte // fits the longest marker
 	if len(s) > len(small) {
 		return false, false
@@ -102,19 +102,19 @@ func findMark(s string) (inAnyColumn, found bool) {
 			small[i] += 'a' - 'A'
 		}
 	}
-	inAnyColumn, found = marks[string(small[:len(s)])]
+	inAnyColumn, found = missingMarkers[string(small[:len(s)])]
 	return inAnyColumn, found
 }
 
 // IsMissing reports whether s marks a missing value in any kind of column, like NA or null.
 func IsMissing(s string) bool {
-	inAnyColumn, _ := findMark(s)
+	inAnyColumn, _ := findMissingMarker(s)
 	return inAnyColumn
 }
 
 // IsUnknown reports whether s marks a missing value in a numeric or date column, where "none" and "-" count too.
 func IsUnknown(s string) bool {
-	_, found := findMark(s)
+	_, found := findMissingMarker(s)
 	return found || IsInfinite(s)
 }
 

@@ -151,14 +151,14 @@ func (s *sheetRows) next() row {
 
 // Excel stores dates and times as numbers: only their format tells what they are.
 var (
-	ownDates  = []int{14, 15, 16, 17, 18, 19, 20, 21, 22, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 45, 47, 50, 51, 52, 53, 54, 55, 56, 57, 58}
-	notLetter = regexp.MustCompile(`"[^"]*"|\\.|\[[^\]]*\]|_.|\*.`) // literals, colours and padding in a number format
-	duration  = regexp.MustCompile(`(?i)\[[hms]+\]`)
+	builtinDateFormats = []int{14, 15, 16, 17, 18, 19, 20, 21, 22, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 45, 47, 50, 51, 52, 53, 54, 55, 56, 57, 58}
+	notLetter          = regexp.MustCompile(`"[^"]*"|\\.|\[[^\]]*\]|_.|\*.`) // literals, colours and padding in a number format
+	duration           = regexp.MustCompile(`(?i)\[[hms]+\]`)
 )
 
 func isDate(style *excelize.Style) bool {
 	if style.CustomNumFmt == nil {
-		return slices.Contains(ownDates, style.NumFmt)
+		return slices.Contains(builtinDateFormats, style.NumFmt)
 	}
 	format := *style.CustomNumFmt
 	return !duration.MatchString(format) && strings.ContainsAny(notLetter.ReplaceAllString(format, ""), "ymdhsYMDHS")

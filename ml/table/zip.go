@@ -12,15 +12,15 @@ import (
 
 // Decompression limits, which keep a zip bomb from exhausting memory.
 const (
-	maxPacked   = 200 << 20
-	maxUnpacked = 512 << 20
-	mostPacked  = 200      // maximum compression ratio
-	anyUnpacked = 32 << 20 // this size is allowed at any ratio: a one-hot table compresses 500-fold
+	maxPacked     = 200 << 20
+	maxUnpacked   = 512 << 20
+	maxRatio      = 200      // maximum compression ratio
+	alwaysAllowed = 32 << 20 // this size is allowed at any ratio: a one-hot table compresses 500-fold
 )
 
 // unpackedLimit returns the maximum decompressed size. packed is the outermost file's size, so nesting archives gains
 // nothing.
-func unpackedLimit(packed int64) int64 { return min(maxUnpacked, max(anyUnpacked, mostPacked*packed)) }
+func unpackedLimit(packed int64) int64 { return min(maxUnpacked, max(alwaysAllowed, maxRatio*packed)) }
 
 var tableEndings = []string{".csv", ".tsv", ".tab", ".data", ".arff", ".jsonl", ".ndjson", ".xlsx", ".parquet"}
 

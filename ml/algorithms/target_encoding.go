@@ -5,23 +5,23 @@ import (
 	"slices"
 )
 
-// places is a target encoding, which lets a model treat categories as numbers. Each category is replaced by the share of
+// targetEncoding is a target encoding, which lets a model treat categories as numbers. Each category is replaced by the share of
 // its rows that have one chosen label or, for regression, by its mean target.
-type places [][]float64 // indexed by column and category; nil for a numeric column
+type targetEncoding [][]float64 // indexed by column and category; nil for a numeric column
 
-func newPlaces(d Data) places {
-	p := make(places, len(d.Choices))
+func newTargetEncoding(d Data) targetEncoding {
+	p := make(targetEncoding, len(d.Choices))
 	for j, n := range d.Choices {
 		if n > 0 {
-			p[j] = placeCategories(d, j)
+			p[j] = encodeCategories(d, j)
 		}
 	}
 	return p
 }
 
-// placeCategories returns the share that one label has in each category, or the mean number. It
+// encodeCategories returns the share that one label has in each category, or the mean number. It
 // takes the label whose share differs most from category to category.
-func placeCategories(d Data, column int) []float64 {
+func encodeCategories(d Data, column int) []float64 {
 	const prior = 10 // smoothing, in rows: pulls rare categories towards the mean
 	rows := make([]float64, d.Choices[column])
 	counts := grid[float64](max(1, d.Labels), len(rows)) // rows per label and category, or target sums for regression
@@ -57,7 +57,7 @@ func placeCategories(d Data, column int) []float64 {
 }
 
 // value returns the encoding of category v, or NaN if it is unseen. In a numeric column it returns v.
-func (p places) value(column int, v float64) float64 {
+func (p targetEncoding) value(column int, v float64) float64 {
 	if p[column] == nil {
 		return v
 	}
@@ -67,8 +67,8 @@ func (p places) value(column int, v float64) float64 {
 	return math.NaN()
 }
 
-// of returns the rows with each category replaced by its encoding.
-func (p places) of(x [][]float64) [][]float64 {
+// transform returns the rows with each category replaced by its encoding.
+func (p targetEncoding) transform(x [][]float64) [][]float64 {
 	if !slices.ContainsFunc(p, func(numbers []float64) bool { return numbers != nil }) {
 		return x
 	}

@@ -11,12 +11,12 @@ import (
 // components capture most of the distance between two points. The projected distance is a lower bound of the true one.
 type axes blas64.General
 
-// mainAxes returns the principal components of the row-major points x, or none if they would not speed up a search.
-func mainAxes(x []float64, width int) axes {
+// principalAxes returns the principal components of the row-major points x, or none if they would not speed up a search.
+func principalAxes(x []float64, width int) axes {
 	const (
-		most   = 0.8  // share of the variance that the components must explain
-		enough = 1000 // number of points sampled
-		wide   = 100  // with more columns than this, the sample is too small
+		explained = 0.8  // share of the variance that the components must explain
+		enough    = 1000 // number of points sampled
+		wide      = 100  // with more columns than this, the sample is too small
 	)
 	if width > wide {
 		return axes{}
@@ -32,7 +32,7 @@ func mainAxes(x []float64, width int) axes {
 	spreads := svd.Values(nil)
 	floats.Mul(spreads, spreads)
 	n, part, all := 0, 0.0, floats.Sum(spreads)
-	for ; n < width && part <= most*all; n++ {
+	for ; n < width && part <= explained*all; n++ {
 		part += spreads[n]
 	}
 	a := axes(vectors.RawMatrix())
@@ -42,8 +42,8 @@ func mainAxes(x []float64, width int) axes {
 	return a
 }
 
-// along projects points onto the axes. Without axes, it returns x unchanged.
-func (a axes) along(x []float64) []float64 {
+// project projects points onto the axes. Without axes, it returns x unchanged.
+func (a axes) project(x []float64) []float64 {
 	if a.Cols == 0 {
 		return x
 	}

@@ -2,17 +2,17 @@ package algorithms
 
 import "math"
 
-// points turns rows into vectors for computing distances. Numbers are standardised, with the mean imputed for missing ones.
+// vectorizer turns rows into vectors for computing distances. Numbers are standardised, with the mean imputed for missing ones.
 // Categories are one-hot encoded.
-type points struct {
+type vectorizer struct {
 	Choices []int     `json:"choices"`
 	Mean    []float64 `json:"mean"`
 	Scale   []float64 `json:"scale"`
 }
 
-func newPoints(d Data) points {
+func newVectorizer(d Data) vectorizer {
 	n := len(d.Choices)
-	p := points{d.Choices, make([]float64, n), make([]float64, n)}
+	p := vectorizer{d.Choices, make([]float64, n), make([]float64, n)}
 	for j := range n {
 		count, squares := 0.0, 0.0
 		for _, row := range d.X {
@@ -31,7 +31,7 @@ func newPoints(d Data) points {
 }
 
 // width returns how many coordinates a point has.
-func (p points) width() int {
+func (p vectorizer) width() int {
 	width := 0
 	for _, n := range p.Choices {
 		width += max(n, 1)
@@ -40,7 +40,7 @@ func (p points) width() int {
 }
 
 // missing returns the coordinates of the numbers that are missing in a row.
-func (p points) missing(row []float64) (missing []int) {
+func (p vectorizer) missing(row []float64) (missing []int) {
 	at := 0
 	for j, v := range row {
 		if p.Choices[j] == 0 && math.IsNaN(v) {
@@ -51,8 +51,8 @@ func (p points) missing(row []float64) (missing []int) {
 	return missing
 }
 
-// of returns the vectors of all rows as a row-major matrix.
-func (p points) of(x [][]float64) []float64 {
+// transform returns the vectors of all rows as a row-major matrix.
+func (p vectorizer) transform(x [][]float64) []float64 {
 	width := p.width()
 	out := make([]float64, len(x)*width)
 	for i, row := range x {

@@ -17,9 +17,9 @@ const LeastRows = 5
 // Told returns the copy of c that may be sent to other members. All code that sends a card must use it. It drops categories
 // and ranges based on fewer than max(minRows, MinRows) rows, and rounds the numbers. Labels stay, because predictions
 // reveal them anyway.
-func (c Card) Told(least int) Card {
-	c.Least, c.Columns = max(least, LeastRows), slices.Clone(c.Columns)
-	c.Facts = c.Facts.told(c.Least)
+func (c Card) Told(minRows int) Card {
+	c.Least, c.Columns = max(minRows, LeastRows), slices.Clone(c.Columns)
+	c.Facts = c.Facts.redacted(c.Least)
 	tooFew := func(rows int) bool { return rows > 0 && rows < c.Least } // 0 means that the count is unknown
 	if c.Number != nil && tooFew(c.Rows) {
 		c.Number = &NumberCard{Error: c.Number.Error, Most: c.Number.Most, Form: c.Number.Form}
@@ -55,9 +55,9 @@ func (c *Column) Widen(other Column) {
 }
 
 // HiddenRanges returns the columns of c whose range was removed from its redacted card.
-func (c Card) HiddenRanges(told Card) (hidden []Column) {
-	for i, column := range c.Columns[:min(len(c.Columns), len(told.Columns))] {
-		if column.HasRange() && !told.Columns[i].HasRange() {
+func (c Card) HiddenRanges(redacted Card) (hidden []Column) {
+	for i, column := range c.Columns[:min(len(c.Columns), len(redacted.Columns))] {
+		if column.HasRange() && !redacted.Columns[i].HasRange() {
 			hidden = append(hidden, column)
 		}
 	}
@@ -85,18 +85,18 @@ func without(words []string, isRare func(string) bool) (kept []string) {
 }
 
 // RareWords returns the categories and missing-value texts that Redacted removes from c.
-func (c Card) RareWords(least int) (rare []string) {
+func (c Card) RareWords(minRows int) (rare []string) {
 	for _, column := range c.Columns {
-		isTold := func(word string) bool { return column.Uses == nil || column.Uses[word] >= max(least, LeastRows) }
-		rare = append(rare, without(slices.Concat(column.Values, column.Unknown), isTold)...)
+		isShared := func(word string) bool { return column.Uses == nil || column.Uses[word] >= max(minRows, LeastRows) }
+		rare = append(rare, without(slices.Concat(column.Values, column.Unknown), isShared)...)
 	}
 	return rare
 }
 
 // Cleaner returns a function that masks, in a message, the categories and numbers of c that its redacted card withholds.
-func (c Card) Cleaner(told Card) func(string) string {
-	secrets := c.RareWords(told.Least)
-	for _, column := range c.HiddenRanges(told) {
+func (c Card) Cleaner(redacted Card) func(string) string {
+	secrets := c.RareWords(redacted.Least)
+	for _, column := range c.HiddenRanges(redacted) {
 		r := column.rounded()
 		secrets = append(secrets, Number(r.Min).String(), Number(r.Max).String(), r.Example())
 	}
@@ -163,20 +163,20 @@ func (c Column) rounded() Column {
 		return c
 	}
 	for range 3 { // repeat, because rounding can widen the range to the next power of ten
-		place := exponent(c.Max-c.Min) - 1
+		power := exponent(c.Max-c.Min) - 1
 		if c.Min == c.Max {
-			place = exponent(c.Max)
+			power = exponent(c.Max)
 		}
-		c.Min, c.Max = roundAt(c.Min, place, math.Floor), roundAt(c.Max, place, math.Ceil)
+		c.Min, c.Max = roundAt(c.Min, power, math.Floor), roundAt(c.Max, power, math.Ceil)
 	}
 	c.Typical = min(max(roundAt(c.Typical, exponent(c.Max-c.Min)-1, math.Round), c.Min), c.Max)
 	return c
 }
 
 // roundAt rounds x to a multiple of 10^power, but keeps at least one significant digit, so x never becomes 0.
-func roundAt(x float64, place int, round func(float64) float64) float64 {
-	place = max(min(place, exponent(x)), -300)
-	return table.Shift(round(table.Shift(x, -place)), place)
+func roundAt(x float64, power int, round func(float64) float64) float64 {
+	power = max(min(power, exponent(x)), -300)
+	return table.Shift(round(table.Shift(x, -power)), power)
 }
 
 // exponent returns x's decimal exponent: 2 for 100 to 999. Unlike math.Log10 it is exact, and the same on every CPU.

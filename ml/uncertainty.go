@@ -67,5 +67,5 @@ func (c *Card) AccuracyRange() []float64 {
 
 // IsSound reports whether all figures of l, which may be nil, are in range.
 func (l *Later) IsSound() bool {
-	return l == nil || l.Days > 0 && min(l.Accuracy, l.Most) >= 0 && l.Accuracy <= 1 && max(l.Error, l.Most, math.Abs(l.Until)) < mostNumber
+	return l == nil || l.Days > 0 && min(l.Accuracy, l.Most) >= 0 && l.Accuracy <= 1 && max(l.Error, l.Most, math.Abs(l.Until)) < maxNumber
 }
