@@ -49,7 +49,7 @@ type Card struct {
 	Target   string   `json:"target,omitempty"` // the name of the column that it predicts, if known
 	Labels   []string `json:"labels"`           // empty for a regression model
 	Columns  []Column `json:"columns"`
-	Accuracy float64  `json:"accuracy,omitempty"` // on rows that were held out, 0 to 1; 0 if it was not measured
+	Accuracy float64  `json:"accuracy,omitempty"` // held-out accuracy, 0 to 1; 0 if not measured
 	Balanced float64  `json:"balanced,omitempty"` // balanced accuracy: the mean recall over all labels
 	Rows     int      `json:"rows,omitempty"`     // how many rows it was fitted on
 

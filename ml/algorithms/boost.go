@@ -83,7 +83,7 @@ func logScores(shares []float64) []float64 {
 
 // boostRow is a row of a leaf.
 type boostRow struct {
-	sums packedSums // its gradient and hessian
+	sums packedSums // the row's gradient and hessian
 	row  int32
 }
 
@@ -109,7 +109,7 @@ type boostLeaf struct {
 }
 
 func newBoostGrower(bins [][]uint8, params map[string]float64) *boostGrower {
-	leaves := min(int(params["max_leaf_nodes"]), max(4, 60_000/len(bins))) // so that wide tables fit into memory
+	leaves := min(int(params["max_leaf_nodes"]), max(4, 60_000/len(bins))) // fewer leaves let wide tables fit into memory
 	g := &boostGrower{bins: bins, rate: params["learning_rate"], leaves: leaves, rows: make([]boostRow, len(bins[0]))}
 	g.right = make([]boostRow, len(g.rows))
 	g.minHessian = min(minLeafHessian, float64(len(g.rows))/40)

@@ -31,7 +31,7 @@ func (m *forest) fit(ctx context.Context, d Data, o Options) error {
 	if minLeaf > 0 {
 		return m.grow(ctx, d, codes, minLeaf, o)
 	}
-	minLeaf = max(2, len(d.X)/100_000) // with more rows, smaller leaves make the trees large, and not better
+	minLeaf = max(2, len(d.X)/100_000) // tiny leaves only bloat the trees of a large table
 	d.X = nil                          // only the binned copy is needed now, so let X be collected
 	for {
 		err := m.grow(ctx, d, codes, minLeaf, o)

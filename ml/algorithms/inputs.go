@@ -40,7 +40,7 @@ func newInputs(d Data, knots int) inputs {
 		values = values[:0]
 		for _, row := range d.X {
 			if v := row[j]; !math.IsNaN(v) && (n == 0 || v >= 0 && v < float64(n)) {
-				values = append(values, max(-1e100, min(v, 1e100))) // so that squares are finite
+				values = append(values, max(-1e100, min(v, 1e100))) // clip, so that squares stay finite
 			}
 		}
 		if n == 0 {

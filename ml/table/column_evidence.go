@@ -171,7 +171,7 @@ func (e *evidence) seeAmbiguous(cell string) {
 	}
 }
 
-// An dateCandidate is a candidate date layout for a column, with statistics of the dates that it yields.
+// A dateCandidate is a possible date layout for a column, with statistics of the dates that it yields.
 type dateCandidate struct {
 	layout          string
 	last, low, high float64

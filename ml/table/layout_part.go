@@ -40,7 +40,7 @@ func NoFormula(s string) string {
 	return s
 }
 
-// WithoutGuard removes the ' that NoFormula, or another program, has put before a cell that looks like a formula.
+// WithoutGuard removes the ' that EscapeFormula, or another program, has put before a cell that looks like a formula.
 func WithoutGuard(cell string) string {
 	if len(cell) > 2 && cell[0] == '\'' && strings.ContainsRune("=+-@", rune(cell[1])) {
 		return cell[1:]

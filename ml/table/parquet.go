@@ -31,7 +31,7 @@ import (
 // parquetRows reads the rows of a Parquet file, or of the parts in a folder.
 type parquetRows struct {
 	readers []*parquet.GenericReader[any] // one for each part file that still has rows
-	columns map[int]parquetColumn         // by their index in the file; lists and groups are not among them
+	columns map[int]parquetColumn         // the flat (not nested) columns, by their index in the file
 	width   int                           // number of cells per row
 	row     [1]parquet.Row
 	line    int

@@ -2,7 +2,7 @@ package phrase
 
 // ColumnNotes collects notes about single columns. Notes of one kind about three or more columns become one note.
 type ColumnNotes struct {
-	kinds  []string // in the order of their first notes
+	kinds  []string // the keys of byKind, in insertion order
 	byKind map[string][]columnNote
 }
 
