@@ -2,17 +2,29 @@
 
 import csv
 import io
+import json
+import subprocess
 from html import escape
 from typing import Any
 
 from ._advice import CONTROL, in_python
 from ._answers import answers_of
 from ._cells import names_of, rows_of, word
+from ._child import program
 
 # codes of findings
 NEEDS_NEW_ROWS = {"too_good", "leak", "lacks_column", "other_values", "knows_part", "not_asked", "few_in_common"}
 NEW_ROWS = "To measure with new rows here: node.evaluate(X_new, y_new)"
 ANSWER = "the right answer"
+# The columns that a notebook shows: their titles in the reply, and on the screen.
+TITLES = {
+    "right, with decimal": "right",
+    "usually off by": "usually off by",
+    "likely": "likely",
+    "counts": "counts",
+    "for anyone": "for anyone",
+}
+NO_CELLS = "This node is too old to send its table: update caucus there, or install the wheel of your system here."
 
 
 class Scoreboard(dict[str, Any]):
@@ -25,22 +37,15 @@ class Scoreboard(dict[str, Any]):
     def _table(self) -> list[list[str]]:
         if self._shows_board():
             return _entries(self["board"])
-        members = sorted(self["members"] or [], key=lambda member: member.get("rank", len(self["members"]) + 1))
-        measured = sum(member["counted"] > 0 for member in members)
-        if not measured:
+        if not any(member["counted"] for member in self["members"] or []):
             return []
-        joint = [self["joint"]] * (measured > 1)
-        if joint and "anyone" in self:
-            joint.append({**self["anyone"], "name": "together, for anyone"})
-        mean = [self["mean"]] if "mean" in self and _figures(self["mean"])[0] != _figures(self["joint"])[0] else []
-        shares = {"counts": "counts"} if len(members) > 1 else {}
-        if shares and "counts_anyone" in members[0]:
-            shares["counts_anyone"] = "for anyone"
-        table = [["name", "usually off by" if "number" in self["joint"] else "right", "likely", *shares.values()]]
-        for line in joint + members + mean + [self["always"]]:
-            is_member = any(line is member for member in members)
-            table.append([line["name"], *_figures(line), *(f"{line.get(key, 0):.0%}" * is_member for key in shares)])
-        return table
+        try:
+            cells = self.get("cells") or _cells_from_program(self)
+        except (RuntimeError, OSError, subprocess.CalledProcessError):
+            return [[NO_CELLS]]
+        titles = [column["title"] for column in cells["columns"] if column["title"] in TITLES]
+        lines = [[line["name"], *(line["text"].get(title, "") for title in titles)] for line in cells["lines"]]
+        return [["name", *(TITLES[title] for title in titles)], *lines]
 
     def _sentences(self) -> list[str]:
         if self._shows_board():
@@ -59,9 +64,10 @@ class Scoreboard(dict[str, Any]):
         return "\n".join([CONTROL.sub("", line) for line in lines] + self._sentences())
 
     def _repr_html_(self) -> str:
+        table = self._table()
         rows = [
             "<tr>" + "".join(f"<{tag}>{escape(cell)}</{tag}>" for cell in row) + "</tr>"
-            for tag, row in zip(["th"] + ["td"] * len(self._table()), self._table())
+            for tag, row in zip(["th"] + ["td"] * len(table), table)
         ]
         return f"<table>{''.join(rows)}</table>" + "".join(f"<p>{escape(text)}</p>" for text in self._sentences())
 
@@ -74,13 +80,16 @@ def _entries(board: dict[str, Any]) -> list[list[str]]:
     return table
 
 
-def _figures(score: dict[str, Any]) -> list[str]:
-    if not score["counted"]:
-        return ["-", ""]
-    if "number" not in score:
-        return [f"{score['accuracy']:.1%}", f"{100 * score['low']:.0f} to {score['high']:.0%}"]
-    error, low, high = (f"{float(format(score['number'][key], '.3g')):,g}" for key in ("error", "low", "high"))
-    return [error, f"{low} to {high}"]
+def _cells_from_program(reply: dict[str, Any]) -> Any:
+    """Have the program of this package build the cells. Nodes before 0.7.0 send only the figures."""
+    done = subprocess.run(
+        [program(), "evaluate", "--child-cells"],
+        input=json.dumps(reply).encode(),
+        capture_output=True,
+        check=True,
+        creationflags=getattr(subprocess, "CREATE_NO_WINDOW", 0),
+    )
+    return json.loads(done.stdout)
 
 
 def question_of(X: Any, y: Any, card: dict[str, Any]) -> dict[str, Any]:

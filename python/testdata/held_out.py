@@ -166,6 +166,11 @@ class HeldOut(unittest.TestCase):
         board = node.evaluate(NEW_X, NEW_Y)
         self.assertEqual(board["members"][1]["accuracy"], TREE.score(NEW_X, NEW_Y))
         self.assertIn("<td>together</td>", board._repr_html_())
+        shown = repr(board)
+        del board["cells"]  # nodes before 0.7.0 send none
+        self.assertEqual(repr(board), shown)
+        with mock.patch.dict("os.environ", CAUCUS_BIN="no-such-program"):
+            self.assertIn("update caucus there", repr(board))
         self.assertEqual(node.evaluate()["members"][1]["origin"], "refuted")
 
     def test_cross_validation_on_own_rows_warns(self) -> None:
