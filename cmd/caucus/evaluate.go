@@ -20,17 +20,17 @@ import (
 	"caucus/node/api"
 )
 
-// evaluating has the settings of "caucus evaluate".
-type evaluating struct {
+// evaluateOptions has the settings of "caucus evaluate".
+type evaluateOptions struct {
 	data    answered
 	options api.Options
 	columns report.Columns
 	save    string
-	url     string // of the node that has answered
+	url     string // URL of the node that answered
 }
 
 func evaluateCommand(a *asker) *cobra.Command {
-	var e evaluating
+	var e evaluateOptions
 	var onlyCells bool
 	cmd := &cobra.Command{
 		Use:   "evaluate [FILE.csv | FOLDER]",
@@ -85,7 +85,7 @@ func printCells() error {
 }
 
 // request gets the scoreboard, and saves the report.
-func (e *evaluating) request(ctx context.Context, c *api.Client) (reply api.Evaluation, err error) {
+func (e *evaluateOptions) request(ctx context.Context, c *api.Client) (reply api.Evaluation, err error) {
 	e.url = c.URL
 	if err := checkOptions(ctx, c, e.options); err != nil {
 		return reply, err
@@ -116,8 +116,9 @@ func (e *evaluating) request(ctx context.Context, c *api.Client) (reply api.Eval
 	return reply, saveReport(saved, e.columns, e.save)
 }
 
-// showsOnlyBoard is false if a flag is about the scoreboard, or if the test is just that of some teammate.
-func (e *evaluating) showsOnlyBoard(reply api.Evaluation) bool {
+// showsOnlyBoard reports whether the hidden test's board replaces the scoreboard. It does not if a flag asks for the
+// scoreboard, or if the test is just a teammate's and this node has scores of its own.
+func (e *evaluateOptions) showsOnlyBoard(reply api.Evaluation) bool {
 	hasFlag := e.columns != (report.Columns{}) || e.options.Method+e.options.For != ""
 	return reply.Board != nil && !hasFlag && (reply.Board.IsMain || reply.Joint.Counted == 0)
 }
@@ -143,7 +144,7 @@ func saveReport(e api.Evaluation, columns report.Columns, path string) error {
 }
 
 // show prints the board of the team's test, and the scoreboard.
-func (e *evaluating) show(reply api.Evaluation) {
+func (e *evaluateOptions) show(reply api.Evaluation) {
 	if b := reply.Board; b != nil {
 		showBoard(b)
 		if e.showsOnlyBoard(reply) {
@@ -154,7 +155,7 @@ func (e *evaluating) show(reply api.Evaluation) {
 	showEvaluation(reply, e.columns, e.url)
 }
 
-// showEvaluation prints the scoreboard, and what follows from it.
+// showEvaluation prints the scoreboard with its verdict and notes.
 func showEvaluation(e api.Evaluation, columns report.Columns, nodeURL string) {
 	board := report.New(e, columns)
 	if e.About != "" {

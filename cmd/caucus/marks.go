@@ -48,14 +48,14 @@ With the number of a test, it shows its board.`,
 	return cmd
 }
 
-// isOtherTable reports whether a path is that of a CSV file that has something else than marks.
+// isOtherTable reports whether path is an existing CSV file that does not hold marks, and so must not be overwritten.
 func isOtherTable(path string) bool {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || !strings.EqualFold(filepath.Ext(path), ".csv") {
 		return false
 	}
 	file, err := os.Open(path)
 	if err != nil {
-		return false // saving says what is wrong
+		return false // saving the file will report the error
 	}
 	defer file.Close()
 	start, _ := io.ReadAll(io.LimitReader(file, 64))
@@ -70,7 +70,7 @@ func allMarks(ctx context.Context, c *api.Client) ([]api.Marks, error) {
 	return all, err
 }
 
-// oneTest returns the marks of the test with a number. It saves them, unless path is empty.
+// oneTest returns the marks of the test with the given number, and saves them unless path is empty.
 func oneTest(ctx context.Context, c *api.Client, number, path string) (api.Marks, error) {
 	all, err := allMarks(ctx, c)
 	if err != nil {

@@ -1,5 +1,4 @@
-// Package api holds what a node says over HTTP: the types of its questions and replies, and
-// the client that the commands use. The routes themselves are in node/server.
+// Package api defines the requests and replies of a node's HTTP API, and the client that the commands use.
 package api
 
 import (
@@ -16,7 +15,7 @@ const (
 	Offline = "offline"
 	Error   = "error"
 
-	NotAsked = "not asked" // the question stayed at home, and the member lends no model
+	NotAsked = "not asked" // the row had to stay on this machine, and the member has lent no copy
 )
 
 // Statuses of a joint answer.
@@ -29,30 +28,30 @@ const (
 	StatusUnsure   = "unsure" // everybody abstained
 )
 
-// From where on an answer can be clear.
+// Thresholds from which an answer can be marked as clear.
 const (
-	SureFrom  = 0.8  // the share of a label; docs/figures.md has how often such answers are right
-	CloseFrom = 0.75 // the agreement on a number
+	SureFrom  = 0.8  // minimum share of the winning label; docs/figures.md has how often such answers are right
+	CloseFrom = 0.75 // minimum agreement on a number
 )
 
-// The column that says how sure each answer in a file is.
+// Names of the confidence column in a file of predictions.
 const (
 	SureColumn = "sure"       // the share of the label
 	OffColumn  = "plus_minus" // half of the interval of a number
 )
 
-// Ways to count.
+// Methods of combining votes.
 const (
-	Auto     = "auto"     // whoever knows rows like this one counts more, and so does who did well on labelled rows
+	Auto     = "auto"     // weighted by similarity to each member's training rows, and by trust
 	Majority = "majority" // all votes count the same
 	Soft     = "soft"     // the mean of the probabilities
-	Learnt   = "learnt"   // the same with weights learnt from labels
+	Learnt   = "learnt"   // the mean of the probabilities, with weights learnt from labelled rows
 )
 
 // Question is the body of POST /predict and POST /consensus.
 type Question struct {
 	Features  *Features  `json:"features,omitempty"`  // one row
-	Instances []Features `json:"instances,omitempty"` // or many
+	Instances []Features `json:"instances,omitempty"` // many rows, instead of Features
 	Options
 }
 
@@ -63,23 +62,23 @@ type Options struct {
 	Timeout string `json:"timeout,omitempty" query:"timeout" description:"how long to wait, such as 2s"`
 	Wait    string `json:"wait,omitempty" query:"wait" description:"all: wait for every vote, even if the label is certain"`
 	For     string `json:"for,omitempty" query:"for" description:"whose row it is: me or anyone"`
-	Why     bool   `json:"why,omitempty"`                                                                      // also say which values decide
-	Here    bool   `json:"here,omitempty" query:"here" description:"the row stays on the machine of the node"` // ask nobody else: only models vote that are on the machine of the node
-	Show    bool   `json:"show,omitempty"`                                                                     // a person looks at the votes: say how much each counted, and wait a moment for those that cannot change the label
+	Why     bool   `json:"why,omitempty"`                                                                      // also explain which values decide the answer
+	Here    bool   `json:"here,omitempty" query:"here" description:"the row stays on the machine of the node"` // only local models and lent copies vote
+	Show    bool   `json:"show,omitempty"`                                                                     // for display: add vote weights, and wait briefly for votes that cannot change the label
 
-	Unlisted bool `json:"unlisted,omitempty"` // since 0.6.0: no node lists it among the recent questions
+	Unlisted bool `json:"unlisted,omitempty"` // since 0.6.0: keep the question out of all lists of recent questions
 }
 
 // Prediction is the answer of one model for one row.
 type Prediction struct {
 	Prediction    *float64           `json:"prediction"` // index of the label, or the number; null if the model abstains
 	Label         string             `json:"label,omitempty"`
-	Interval      []float64          `json:"interval,omitempty"` // of a number: in 9 of 10 such cases, the true one is between these two
+	Interval      []float64          `json:"interval,omitempty"` // 90 % prediction interval, for regression
 	Probabilities map[string]float64 `json:"probabilities,omitempty"`
 	Model         string             `json:"model"`
 	Name          string             `json:"name"`
 	Abstain       string             `json:"abstain,omitempty"` // why there is no answer
-	Notes         []string           `json:"notes,omitempty"`   // about the row: an unknown word, a column that nobody knows
+	Notes         []string           `json:"notes,omitempty"`   // warnings about the row, such as an unknown category or column
 }
 
 // Predictions is the answer of one model for many rows.
@@ -97,39 +96,39 @@ type Predictions struct {
 type Consensus struct {
 	Prediction *float64           `json:"prediction"` // index in all labels of the cluster, or the number; null if nobody voted
 	Label      string             `json:"label,omitempty"`
-	Interval   []float64          `json:"interval,omitempty"` // as in Prediction
+	Interval   []float64          `json:"interval,omitempty"` // 90 % prediction interval, for regression
 	Target     string             `json:"target,omitempty"`   // the column that is predicted
 	Close      bool               `json:"close,omitempty"`    // the votes for a number are close together, compared with the usual error
-	OwnPart    float64            `json:"own_part,omitempty"` // which part of the answer is the own vote alone; the weights include it
-	Anyone     *Anyone            `json:"anyone,omitempty"`   // only if it differs
+	OwnPart    float64            `json:"own_part,omitempty"` // self weight: the share reserved for this node's vote; vote weights include it
+	Anyone     *Anyone            `json:"anyone,omitempty"`   // the answer without the self weight, if it differs
 	Status     string             `json:"status"`
-	Clear      bool               `json:"clear"`           // it is sure, and no member who matters disagrees
-	Doubt      string             `json:"doubt,omitempty"` // why it is not clear
-	Summary    string             `json:"summary"`         // one sentence
+	Clear      bool               `json:"clear"`           // the answer is confident, and no member with much weight disagrees
+	Doubt      string             `json:"doubt,omitempty"` // why the answer is not clear
+	Summary    string             `json:"summary"`         // the result in one sentence
 	Method     string             `json:"method"`
-	Reason     string             `json:"reason"` // why it was counted so
+	Reason     string             `json:"reason"` // explains the weights
 	Invited    int                `json:"invited"`
 	Counted    int                `json:"counted"`
 	Unanimous  bool               `json:"unanimous"`
 	Shares     map[string]float64 `json:"shares"`
-	Agreement  float64            `json:"agreement"` // which part of the votes the label has, by their weight
+	Agreement  float64            `json:"agreement"` // weighted share of the votes that chose the label
 	Votes      []Vote             `json:"votes"`
 	Missing    []string           `json:"missing,omitempty"` // teammates that are offline, and whose votes the answer lacks
-	Expert     string             `json:"expert,omitempty"`  // a member who is not here, and knows most rows like this one
-	Because    string             `json:"because,omitempty"` // the same as Why, in one sentence
-	Why        []Reason           `json:"why,omitempty"`     // if that was asked: the value that matters most comes first
+	Expert     string             `json:"expert,omitempty"`  // an absent member that has trained on the most rows like this one
+	Because    string             `json:"because,omitempty"` // Why, summarised in one sentence
+	Why        []Reason           `json:"why,omitempty"`     // set with Options.Why; the most important value first
 	Notes      []string           `json:"notes,omitempty"`
 	Round      string             `json:"round"`
 	ElapsedMS  float64            `json:"elapsed_ms"`
 }
 
-// Reason says what the team would answer with other common values in place of one.
+// Reason shows one feature's influence: what the team would answer if its value were replaced by other common values.
 type Reason struct {
 	Column string   `json:"column"`
 	Value  ml.Value `json:"value"`
 	Label  string   `json:"label"` // the answer with other values
-	Share  float64  `json:"share"` // that is left for the label of the real answer
-	// With other values, if the answer is a number.
+	Share  float64  `json:"share"` // the share that the original label keeps with other values
+	// Prediction is the answer with other values, for regression.
 	Prediction *float64 `json:"prediction,omitempty"`
 }
 
@@ -140,15 +139,15 @@ type Vote struct {
 	Model         string             `json:"model"`
 	Outcome       string             `json:"outcome"`
 	Reason        string             `json:"reason,omitempty"`
-	Prediction    *float64           `json:"prediction,omitempty"` // only a number; for labels there is Label
+	Prediction    *float64           `json:"prediction,omitempty"` // set only for regression
 	Label         string             `json:"label,omitempty"`
 	Probabilities map[string]float64 `json:"probabilities,omitempty"`
-	Weight        float64            `json:"weight,omitempty"` // how much it counted: those of all votes add up to 1
-	Knows         float64            `json:"knows,omitempty"`  // which part of the rows like this one it has learnt from, among the voters
-	Read          *float64           `json:"read,omitempty"`   // which part of what its model needs was in the row, if not all
-	Lacks         []string           `json:"lacks,omitempty"`  // if that matters: up to three columns without a known value, the most needed first
+	Weight        float64            `json:"weight,omitempty"` // the vote's share of the answer; all weights add up to 1
+	Knows         float64            `json:"knows,omitempty"`  // the member's share of all voters' training rows that resemble this row
+	Read          *float64           `json:"read,omitempty"`   // share of the model's needed input that the row had, if not all
+	Lacks         []string           `json:"lacks,omitempty"`  // up to three important columns without a known value, most important first
 	Needed        *bool              `json:"needed,omitempty"` // false: its vote came too late, and could not change the answer
-	Copy          time.Time          `json:"copy,omitzero"`    // a copy of its model voted, which is as the model was then
+	Copy          time.Time          `json:"copy,omitzero"`    // if a lent copy voted, the time when it was made
 	MS            float64            `json:"ms,omitempty"`
 }
 
@@ -156,14 +155,14 @@ type Vote struct {
 type Batch struct {
 	Results   []Result    `json:"results"`
 	Classes   []string    `json:"classes"`
-	Status    string      `json:"status"` // the worst of all rows
+	Status    string      `json:"status"` // the worst status of any row
 	Summary   string      `json:"summary"`
 	Method    string      `json:"method"`
 	Reason    string      `json:"reason"`
 	Invited   int         `json:"invited"`
-	Trained   int         `json:"trained,omitempty"` // rows that some member has learnt from; only with the password
+	Trained   int         `json:"trained,omitempty"` // number of rows that some member trained on; needs the password
 	Votes     []BatchVote `json:"votes"`
-	Missing   []string    `json:"missing,omitempty"` // as in Consensus
+	Missing   []string    `json:"missing,omitempty"` // offline teammates whose votes are missing
 	Notes     []string    `json:"notes,omitempty"`
 	Round     string      `json:"round"`
 	ElapsedMS float64     `json:"elapsed_ms"`
@@ -174,12 +173,12 @@ type Result struct {
 	Prediction *float64  `json:"prediction"`
 	Label      string    `json:"label,omitempty"`
 	Interval   []float64 `json:"interval,omitempty"`
-	Shares     []float64 `json:"shares"` // in the order of classes
+	Shares     []float64 `json:"shares"` // each label's share, in the order of Batch.Classes
 	Counted    int       `json:"counted"`
 	Unanimous  bool      `json:"unanimous"`
-	Agreement  float64   `json:"agreement"`        // as in Consensus
-	Anyone     *Anyone   `json:"anyone,omitempty"` // only if it differs
-	Clear      bool      `json:"clear"`            // as in Consensus
+	Agreement  float64   `json:"agreement"`        // weighted share of the votes that chose the label
+	Anyone     *Anyone   `json:"anyone,omitempty"` // the answer without the self weight, if it differs
+	Clear      bool      `json:"clear"`            // the answer is confident, and no member with much weight disagrees
 }
 
 // BatchVote is what one member did with a batch.
@@ -192,11 +191,11 @@ type BatchVote struct {
 	Labels  []int   `json:"labels,omitempty"` // index in classes for each row; -1: it abstained
 	Weight  float64 `json:"weight,omitempty"`
 	MS      float64 `json:"ms,omitempty"`
-	// Of numbers, in place of Labels; null: it abstained.
+	// Predictions replaces Labels for regression; null means that the member abstained.
 	Predictions []*float64 `json:"predictions,omitempty"`
-	// With Show: how much its vote counted for each row, 0 to 1.
+	// Weights has the vote's share of each row's answer, from 0 to 1. It is set with Options.Show.
 	Weights []float64 `json:"weights,omitempty"`
-	Copy    time.Time `json:"copy,omitzero"` // as in Vote
+	Copy    time.Time `json:"copy,omitzero"` // if a lent copy voted, the time when it was made
 }
 
 // Round is one recent question of the cluster, without its features.
@@ -208,7 +207,7 @@ type Round struct {
 	Status  string            `json:"status"`
 	Summary string            `json:"summary"`
 	Votes   map[string]string `json:"votes"` // label by name of the member
-	Mine    bool              `json:"mine"`  // it was asked here, so it can be labelled by its id
+	Mine    bool              `json:"mine"`  // this node was asked, so the round can be labelled by its id
 
-	Row map[string]ml.Value `json:"row,omitempty"` // what was asked here, unless it has very many columns
+	Row map[string]ml.Value `json:"row,omitempty"` // the features, if this node was asked and there are not too many
 }

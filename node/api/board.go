@@ -6,40 +6,40 @@ import (
 	"time"
 )
 
-// A Board says how good each member is on a test that one of them keeps.
+// A Board is the leaderboard of a hidden test, whose answers only one member has.
 type Board struct {
 	Keeper   string  `json:"keeper"` // the member with the test
 	Target   string  `json:"target"`
-	Rows     int     `json:"rows"`      // of the test
-	IsNumber bool    `json:"is_number"` // then a small figure is a good one
-	IsMain   bool    `json:"is_main"`   // the test is of this node or of its class, so the board is shown in place of the scoreboard
+	Rows     int     `json:"rows"`      // number of rows in the test
+	IsNumber bool    `json:"is_number"` // regression: a lower figure is better
+	IsMain   bool    `json:"is_main"`   // the test belongs to this node or its class, so the board replaces the scoreboard
 	Entries  []Entry `json:"entries"`   // the best first, and last those without a rank
 
-	Note string `json:"note,omitempty"` // since 0.7.0: what to know about the whole test
+	Note string `json:"note,omitempty"` // since 0.7.0: a remark about the whole test
 }
 
 // Marks are the board of one test that a node keeps, or has kept. GET /marks lists them, since 0.7.0.
 type Marks struct {
-	Number    int       `json:"number"` // from 1, the oldest first
+	Number    int       `json:"number"` // the test's number; the oldest is 1
 	Began     time.Time `json:"began"`
-	Source    string    `json:"source"` // the file that its rows are from; empty for an earlier test of 0.6.0
+	Source    string    `json:"source"` // the file that the rows came from; empty for a past test of release 0.6.0
 	IsCurrent bool      `json:"is_current"`
-	Board     *Board    `json:"board"` // with all digits. An earlier test of 0.6.0 has no target, and 0 rows
+	Board     *Board    `json:"board"` // unrounded scores; a past test of release 0.6.0 has no target and 0 rows
 }
 
 // An Entry is one member on a Board, with its last model.
 type Entry struct {
-	Node   string  `json:"node"` // its id
-	Name   string  `json:"name"` // no two entries have the same
+	Node   string  `json:"node"` // the member's id
+	Name   string  `json:"name"` // unique within the board
 	Model  string  `json:"model"`
 	Rank   int     `json:"rank,omitempty"`
 	Tries  int     `json:"tries"`            // how many of its models were measured
 	Figure float64 `json:"figure"`           // the accuracy, or the mean absolute error. Only the keeper gets over two digits
-	Text   string  `json:"text"`             // the figure for people, such as 81%
+	Text   string  `json:"text"`             // Figure formatted for display, such as 81%
 	Reason string  `json:"reason,omitempty"` // why it has no rank
-	Note   string  `json:"note,omitempty"`   // what to know about its figure
+	Note   string  `json:"note,omitempty"`   // a remark about the figure
 	Away   bool    `json:"away,omitempty"`
-	Own    bool    `json:"own,omitempty"` // it is the node that answers
+	Own    bool    `json:"own,omitempty"` // the entry belongs to the node that sends this reply
 }
 
 // Marks lists the boards of all tests that the node has kept.

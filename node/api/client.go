@@ -38,7 +38,7 @@ func NewClient(address, password string) *Client {
 	return &Client{URL: strings.TrimRight(address, "/"), Password: password, http: http.Client{Timeout: 2 * time.Minute}}
 }
 
-// On makes the client call from a machine, and returns it. It keeps no connection open.
+// On makes the client use m's network, without keep-alive, and returns the client.
 func (c *Client) On(m *machine.Machine) *Client {
 	transport := m.Transport(&net.Dialer{Timeout: 30 * time.Second})
 	transport.DisableKeepAlives = true
@@ -112,11 +112,11 @@ func (c *Client) ClearLabels(ctx context.Context) (Labels, error) {
 	return call[Labels](ctx, c, http.MethodPost, "/labels/clear", nil)
 }
 
-// Evaluate measures who is right on a table. That may take longer than other questions.
+// Evaluate scores the members on a test table. It has no timeout, because a large table takes long.
 func (c *Client) Evaluate(ctx context.Context, t TestTable) (Evaluation, error) {
-	patient := *c
-	patient.http.Timeout = 0
-	return call[Evaluation](ctx, &patient, http.MethodPost, "/evaluate", t)
+	noTimeout := *c
+	noTimeout.http.Timeout = 0
+	return call[Evaluation](ctx, &noTimeout, http.MethodPost, "/evaluate", t)
 }
 
 // Weights says how much each member counts.
@@ -155,7 +155,7 @@ func (c *Client) Privacy(ctx context.Context) (Sheet, error) {
 	return call[Sheet](ctx, c, http.MethodGet, "/privacy", nil)
 }
 
-// Scoreboard measures the team on the table and the labelled rows of the node. Of the options, Method and For count.
+// Scoreboard scores the team on the node's table and labelled rows. Only o.Method and o.For are used.
 func (c *Client) Scoreboard(ctx context.Context, o Options) (Evaluation, error) {
 	query := url.Values{"method": {o.Method}, "for": {o.For}}
 	return call[Evaluation](ctx, c, http.MethodGet, "/evaluate?"+query.Encode(), nil)
@@ -212,7 +212,7 @@ func (c *Client) do(ctx context.Context, method, path string, body any) ([]byte,
 	return nil, p
 }
 
-// foreignError explains an error that no node has written. The request had so many bytes.
+// foreignError explains an error reply that is not from a node, such as a proxy's. sent is the request's size in bytes.
 func (c *Client) foreignError(resp *http.Response, sent int) string {
 	if resp.StatusCode == http.StatusRequestEntityTooLarge {
 		return fmt.Sprintf("a proxy in front of %s refuses a question of %d KB as too large (HTTP 413). "+
@@ -223,7 +223,7 @@ func (c *Client) foreignError(resp *http.Response, sent int) string {
 
 func (c *Client) unreachable(ctx context.Context, err error) error {
 	if wrapped, ok := errors.AsType[*url.Error](err); ok {
-		err = wrapped.Err // without the method and the URL
+		err = wrapped.Err // drop the method and the URL from the message
 	}
 	switch {
 	case ctx.Err() != nil:

@@ -98,7 +98,7 @@ func TestFindRunning(t *testing.T) {
 		t.Errorf("running: %s, want cy ben ana", got)
 	}
 	removes[0]()
-	nodes[1].Close() // as if it had been killed
+	nodes[1].Close() // simulate a killed node
 	if got := names(); got != "cy" {
 		t.Errorf("running: %s, want cy", got)
 	}

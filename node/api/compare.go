@@ -2,36 +2,36 @@ package api
 
 // Kinds of a Difference.
 const (
-	InTask   = "task"   // the member does not vote here
-	InLabels = "labels" // other codes, or reversed ones
-	InAnswer = "answer" // higher or lower numbers
+	InTask   = "task"   // the member predicts something else, so it does not vote here
+	InLabels = "labels" // the labels are coded differently, or reversed
+	InAnswer = "answer" // the target values are systematically higher or lower
 	InUnit   = "unit"
 	InName   = "name"
-	InWords  = "words" // or other codes in a column
+	InWords  = "words" // a column has different categories or codes
 )
 
-// A Difference says that the files of some members seem to mean something else than that of this node.
+// A Difference is a likely mismatch between some members' tables and this node's, such as another unit.
 type Difference struct {
 	Kind    string   `json:"kind"`
 	Members []string `json:"members"`
-	Columns []string `json:"columns,omitempty"` // as this node calls it, and then as they do if that is another name
-	Text    string   `json:"text"`              // with what to change
+	Columns []string `json:"columns,omitempty"` // this node's name for the column, then the members' name if it differs
+	Text    string   `json:"text"`              // describes the mismatch and how to fix it
 }
 
 // Comparison is the reply of GET /compare.
 type Comparison struct {
 	Differences []Difference `json:"differences"`
-	Columns     []SideBySide `json:"columns"` // the number of rows, the answer, and then the notable ones first
+	Columns     []SideBySide `json:"columns"` // the row count, the target, then the features with notable ones first
 }
 
-// SideBySide is one column as the members have it.
+// SideBySide compares one column across the members.
 type SideBySide struct {
 	Name    string   `json:"name"`
-	Notable bool     `json:"notable"` // else all members have it, and are alike in it
+	Notable bool     `json:"notable"` // some members lack the column, or differ in it
 	Values  []Values `json:"values"`
 }
 
-// Values is what a member has in a column. In a large team, it is of all members that are alike there.
+// Values summarises one member's values in a column. In a large team, members with similar values share an entry.
 type Values struct {
 	Who   string    `json:"who"`
 	Text  string    `json:"text"`

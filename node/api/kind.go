@@ -6,7 +6,7 @@ import (
 	"caucus/ml/train"
 )
 
-// NewKind returns the good kind of model that the fewest members have.
+// NewKind suggests a kind of model for a new member: of four good kinds, the one that the team uses least.
 func NewKind(members []Member) string {
 	good := []string{"randforest", "boost", train.Auto, "linear"} // released nodes know the first two
 	uses := map[string]int{}

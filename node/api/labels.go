@@ -9,23 +9,23 @@ type Labelled struct {
 
 // Labels is the reply of GET /labels and POST /labels.
 type Labels struct {
-	Node  string         `json:"node"`  // its name
-	From  string         `json:"from"`  // whose labels teach this node: me, members, or names
-	Used  int            `json:"used"`  // rows that it learns from
-	Given map[string]int `json:"given"` // by name of the member that has them
+	Node  string         `json:"node"`  // the node's name
+	From  string         `json:"from"`  // whose labelled rows this node learns from: me, members, or names
+	Used  int            `json:"used"`  // number of labelled rows that the node learns from
+	Given map[string]int `json:"given"` // number of labelled rows, by member name
 	Note  string         `json:"note,omitempty"`
 	Here  bool           `json:"here,omitempty"` // members get no labelled row or picture of this node
 
-	Leaves string `json:"leaves,omitempty"` // what they get otherwise, in words. Since 0.6.0
+	Leaves string `json:"leaves,omitempty"` // since 0.6.0: describes what members receive if Here is false
 }
 
 // Weights is the reply of GET /weights: what was learnt from the labels.
 type Weights struct {
 	Labels  int            `json:"labels"`
-	Method  string         `json:"method"` // what auto means now
+	Method  string         `json:"method"` // the method that "auto" currently stands for
 	Reason  string         `json:"reason"`
-	Power   float64        `json:"power"`         // makes the joint answer surer (above 1) or less sure, so that it is right as often as it says
-	Off     float64        `json:"off,omitempty"` // how far a joint number is off at most, in 9 of 10 rows
+	Power   float64        `json:"power"`         // calibration exponent: above 1 sharpens the joint probabilities, below 1 flattens them
+	Off     float64        `json:"off,omitempty"` // 90th percentile of the joint answer's absolute error, for regression
 	Members []MemberWeight `json:"members"`
 	Worth   Worth          `json:"worth,omitzero"`
 }
@@ -35,9 +35,9 @@ type MemberWeight struct {
 	Node    string  `json:"node"`
 	Name    string  `json:"name"`
 	Model   string  `json:"model"`
-	Weight  float64 `json:"weight"` // how far it is trusted; all add up to 1
-	Counts  float64 `json:"counts"` // which part of the votes it has on the labelled rows: who knows such rows counts more
+	Weight  float64 `json:"weight"` // the member's trust; all weights add up to 1
+	Counts  float64 `json:"counts"` // mean share of the joint answers, which also depends on similarity
 	Correct int     `json:"correct"`
 	Counted int     `json:"counted"`         // rows that it answered and was not trained on
-	Error   float64 `json:"error,omitempty"` // of its numbers, on average
+	Error   float64 `json:"error,omitempty"` // mean absolute error, for regression
 }

@@ -2,17 +2,17 @@ package api
 
 // Pack is the reply of GET /pack: a team as a file, and what is in it.
 type Pack struct {
-	File    []byte         `json:"file,omitempty"` // in base64
+	File    []byte         `json:"file,omitempty"` // the packed team; base64 in JSON
 	Members []PackedMember `json:"members"`
-	Missing []string       `json:"missing,omitempty"` // who is not in it, and why
-	Learnt  bool           `json:"learnt"`            // it has weights that were learnt from labelled rows
+	Missing []string       `json:"missing,omitempty"` // members that were left out, with the reason
+	Learnt  bool           `json:"learnt"`            // the pack has weights that were learnt from labelled rows
 }
 
 // PackedMember says what a packed team has of one member.
 type PackedMember struct {
 	Name   string `json:"name"`
 	Model  string `json:"model"`
-	Bytes  int    `json:"bytes"`      // of the model
-	Groups int    `json:"groups"`     // of its rows, whose means are inside
-	Rare   int    `json:"rare_words"` // in the model, and not on its card
+	Bytes  int    `json:"bytes"`      // size of the model
+	Groups int    `json:"groups"`     // number of row groups whose means are in the pack
+	Rare   int    `json:"rare_words"` // number of rare categories that the model contains but its card hides
 }

@@ -8,7 +8,7 @@ type Problem struct {
 	Title  string `json:"title"`
 	Status int    `json:"status"`
 	Detail string `json:"detail"` // what is wrong and what to do
-	Err    string `json:"error"`  // the same, for programs that look for this
+	Err    string `json:"error"`  // a copy of Detail, for clients that expect "error"
 	Votes  []Vote `json:"votes,omitempty"`
 }
 

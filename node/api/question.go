@@ -9,9 +9,9 @@ import (
 	"strings"
 )
 
-// ParseQuestion reads the body of a question. Just a row, or a list of rows, is a question, too: a bare one.
+// ParseQuestion parses the body of a question. bare reports that it was just a row or a list of rows, without a wrapper.
 func ParseQuestion(body []byte) (q Question, bare bool, err error) {
-	var text string // requests.post(url, json=json.dumps(row)) makes JSON twice
+	var text string // requests.post(url, json=json.dumps(row)) encodes the row twice
 	if bytes.HasPrefix(body, []byte(`"`)) && json.Unmarshal(body, &text) == nil && strings.IndexAny(text, "[{") == 0 {
 		body = []byte(text)
 	}
@@ -27,7 +27,7 @@ func ParseQuestion(body []byte) (q Question, bare bool, err error) {
 	if err == nil && (q.Features != nil || q.Instances != nil) {
 		return q, false, nil
 	}
-	var many struct { // pandas and R give a list even of one row
+	var many struct { // pandas and R send a list of rows even for a single row
 		Features []Features
 		Options
 	}
@@ -35,7 +35,7 @@ func ParseQuestion(body []byte) (q Question, bare bool, err error) {
 		return Question{Instances: many.Features, Options: many.Options}, false, nil
 	}
 	rowErr := json.Unmarshal(body, &row)
-	var azure struct { // as Azure ML is asked. A column called data is no error in a row, so it stays one
+	var azure struct { // Azure ML's format; used only if the body is not a valid row with a column named "data"
 		Data []Features
 		Options
 	}
@@ -53,16 +53,16 @@ func ParseQuestion(body []byte) (q Question, bare bool, err error) {
 	return Question{Features: &row}, true, nil
 }
 
-// ParseJSON says in words what is wrong.
+// ParseJSON is json.Unmarshal with error messages for beginners.
 func ParseJSON(body []byte, into any) error {
 	err := json.Unmarshal(body, into)
 	var syntax *json.SyntaxError
 	var value *json.UnmarshalTypeError
 	switch {
 	case errors.As(err, &syntax):
-		place := max(0, int(syntax.Offset)-1)
+		offset := max(0, int(syntax.Offset)-1)
 		return fmt.Errorf(`the body is not the JSON that was expected, from here on: %.20q. Names and texts need double quotes: {"Age": 29}. `+
-			`In a Windows terminal, write \" for each of them`, body[min(place, len(body)):])
+			`In a Windows terminal, write \" for each of them`, body[min(offset, len(body)):])
 	case errors.As(err, &value):
 		field := value.Field[strings.LastIndexByte(value.Field, '.')+1:]
 		return fmt.Errorf("%s cannot have a value of this type: %s", cmp.Or(field, "the body"), value.Value)

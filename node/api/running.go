@@ -13,14 +13,14 @@ import (
 	"caucus/cluster/state"
 )
 
-// Running is a node that runs on this machine, as it writes itself down for the commands.
+// Running describes a node that runs on this machine. Each node saves one to a file, so that commands can find it.
 type Running struct {
 	Name     string    `json:"name"`
 	URL      string    `json:"url"` // http://localhost:5001
 	Password string    `json:"password"`
 	Started  time.Time `json:"started"`
 
-	path string // of its file
+	path string // the file that this record was read from
 }
 
 // Save writes r to a file that only this user can read. Call remove before the node gives up
@@ -61,13 +61,13 @@ func FindRunning(m *machine.Machine) ([]Running, error) {
 	}), err
 }
 
-// SavedRunning returns the same without calling any of them: some may have ended. This is for who calls them anyway.
+// SavedRunning returns the saved nodes, newest first. Unlike FindRunning, it does not check that they still run.
 func SavedRunning(m *machine.Machine) ([]Running, error) {
 	dir, err := m.Folder("running")
 	if err != nil {
 		return nil, err
 	}
-	files, _ := os.ReadDir(dir) // before the first node there is none
+	files, _ := os.ReadDir(dir) // ignore the error: the folder is missing until a node has run
 	var found []Running
 	for _, file := range files {
 		path := filepath.Join(dir, file.Name())
@@ -75,7 +75,7 @@ func SavedRunning(m *machine.Machine) ([]Running, error) {
 			continue
 		}
 		r := Running{path: path}
-		if text, err := os.ReadFile(path); err == nil && json.Unmarshal(text, &r) == nil { // else it has just ended
+		if text, err := os.ReadFile(path); err == nil && json.Unmarshal(text, &r) == nil { // a node may just have removed its file
 			found = append(found, r)
 		}
 	}

@@ -8,33 +8,33 @@ import (
 
 // Evaluation is the scoreboard: how good each member is, and all together. It is the reply of GET and POST /evaluate.
 type Evaluation struct {
-	About     string   `json:"about"`   // on which rows it was measured
-	Verdict   string   `json:"verdict"` // who is best; empty for somebody alone
+	About     string   `json:"about"`   // says which rows were scored
+	Verdict   string   `json:"verdict"` // says who is best; empty without teammates
 	Target    string   `json:"target,omitempty"`
-	Rows      int      `json:"rows"` // with a right answer
+	Rows      int      `json:"rows"` // number of rows with a known answer
 	Method    string   `json:"method"`
 	Joint     Score    `json:"joint"`
-	Anyone    *Score   `json:"anyone,omitempty"` // the joint answer for anyone, if that scores otherwise
+	Anyone    *Score   `json:"anyone,omitempty"` // the joint answer without the self weight, if it scores differently
 	Mean      *Score   `json:"mean,omitempty"`   // the plain mean of the votes, if there are several
-	Members   []Score  `json:"members"`          // by name
-	Always    Score    `json:"always"`           // the best fixed answer: the most common label, or the middle number
-	Nobody    int      `json:"nobody"`           // so many rows no member got right
+	Members   []Score  `json:"members"`          // sorted by name
+	Always    Score    `json:"always"`           // the best constant answer: the most common label, or the median
+	Nobody    int      `json:"nobody"`           // number of rows that no member got right
 	Classes   []string `json:"classes"`
-	Confusion [][]int  `json:"confusion"` // how many rows, by the right answer and then by the joint answer
-	Sure      []Sure   `json:"sure"`      // how sure the joint answer was, and how often it was right
+	Confusion [][]int  `json:"confusion"` // confusion matrix, indexed by true label and then by joint answer
+	Sure      []Sure   `json:"sure"`      // calibration curve of the joint answer
 	Notes     []string `json:"notes,omitempty"`
 
-	Findings []ExamFinding `json:"findings,omitempty"` // since 0.6.0: what the sentences about the scoreboard say, for programs
+	Findings []ExamFinding `json:"findings,omitempty"` // since 0.6.0: the sentences in machine-readable form
 
-	ConfusionAnyone [][]int `json:"confusion_anyone,omitempty"` // since 0.7.0: as Confusion, if the answers for anyone differ
+	ConfusionAnyone [][]int `json:"confusion_anyone,omitempty"` // since 0.7.0: Confusion without the self weight, if it differs
 
-	// Who could be measured if the rows of the table were sent, and the file that has them, if there is one.
+	// Unasked names members that could be scored if this node sent them its rows. File is the file with these rows, if any.
 	Unasked []string `json:"unasked,omitempty"`
 	File    string   `json:"file,omitempty"`
 
-	Board *Board `json:"board,omitempty"` // since 0.6.0: of the test that this node or a teammate keeps
+	Board *Board `json:"board,omitempty"` // since 0.6.0: the board of this node's or a teammate's hidden test
 
-	Least int `json:"least,omitempty"` // of --groups: a report for others tells no smaller number of rows
+	Least int `json:"least,omitempty"` // the value of --groups: saved reports hide smaller row counts
 
 	Cells *Cells `json:"cells,omitempty"` // since 0.7.0: the figures above as a table of text
 }
@@ -70,70 +70,70 @@ const (
 	LineBaseline = "baseline" // the plain mean of the votes, or the best constant answer
 )
 
-// An ExamFinding is something that an exam has found. Programs go by its code and values: the words may change.
+// An ExamFinding is one statement about an exam's result. Programs should use Code and Values: Text may change.
 type ExamFinding struct {
 	Code   string         `json:"code"`
-	Values map[string]any `json:"values,omitempty"` // one about a member has its name in "member"
+	Values map[string]any `json:"values,omitempty"` // a finding about a member has its name under "member"
 	Text   string         `json:"text"`
 }
 
-// Score says how often somebody is right.
+// Score holds the metrics of a member, an ensemble or a baseline.
 type Score struct {
 	Name     string   `json:"name"`
 	Correct  int      `json:"correct"`
-	Counted  int      `json:"counted"` // rows that it answered
+	Counted  int      `json:"counted"` // number of rows answered
 	Accuracy float64  `json:"accuracy"`
-	Low      float64  `json:"low"` // with many more rows, the accuracy is most likely between Low and High
+	Low      float64  `json:"low"` // Low and High are the accuracy's 95 % confidence interval
 	High     float64  `json:"high"`
-	Trained  int      `json:"trained,omitempty"` // rows that it was trained on
+	Trained  int      `json:"trained,omitempty"` // number of the rows that were in its training data
 	Without  *float64 `json:"without,omitempty"` // accuracy of the joint answer without this member
 
-	// Only of a member.
+	// These fields are set only for members.
 	Model  string  `json:"model,omitempty"`
 	Rank   int     `json:"rank,omitempty"`   // 1 is the best; 0 if it cannot be compared with the others
-	Counts float64 `json:"counts,omitempty"` // its mean share in the joint answers for such rows
-	Note   string  `json:"note,omitempty"`   // such as why it is not measured
-	Origin string  `json:"origin,omitempty"` // since 0.6.0: of most of its votes, such as held_out, new_row or too_good
+	Counts float64 `json:"counts,omitempty"` // the member's mean share of the joint answers
+	Note   string  `json:"note,omitempty"`   // a remark, such as why the member is not measured
+	Origin string  `json:"origin,omitempty"` // since 0.6.0: the most common origin of its votes, such as held_out, new_row or too_good
 
-	CountsAnyone *float64 `json:"counts_anyone,omitempty"` // since 0.7.0: as Counts, if the shares in the answers for anyone differ
+	CountsAnyone *float64 `json:"counts_anyone,omitempty"` // since 0.7.0: Counts without the self weight, if shares differ
 
-	// As contests count. With more than two labels, AUC is the mean of each one against the rest.
+	// Metrics of the probabilities. With more than two labels, AUC is the one-vs-rest macro average.
 	AUC      *float64  `json:"auc,omitempty"`
-	AUCRange []float64 `json:"auc_range,omitempty"` // as Low and High; only with two labels
+	AUCRange []float64 `json:"auc_range,omitempty"` // 95 % confidence interval; only with two labels
 	LogLoss  *float64  `json:"log_loss,omitempty"`
 
-	Number *NumberScore `json:"number,omitempty"` // in place of the accuracy, if the team predicts a number
+	Number *NumberScore `json:"number,omitempty"` // replaces the accuracy for regression
 }
 
-// NumberScore says how far off somebody's numbers are. All but R2 is in the unit of the column.
+// NumberScore holds regression metrics. All but R2 are in the unit of the target column.
 type NumberScore struct {
-	Error   float64  `json:"error"` // on average
-	Low     float64  `json:"low"`   // with many more rows, the error is most likely between Low and High
+	Error   float64  `json:"error"` // mean absolute error
+	Low     float64  `json:"low"`   // Low and High are the error's 95 % confidence interval
 	High    float64  `json:"high"`
-	RMSE    float64  `json:"rmse"`              // the same, but large errors count more: the root of the mean square
+	RMSE    float64  `json:"rmse"`              // root mean squared error
 	R2      float64  `json:"r2"`                // 1: always right; 0: as good as always saying the mean
 	Without *float64 `json:"without,omitempty"` // error of the joint number without this member
 }
 
-// Sure are the rows for which the joint answer was about equally sure.
+// Sure is one bin of the calibration curve: rows on which the joint answer was about equally confident.
 type Sure struct {
-	Share    float64 `json:"share"`    // of the joint answer, on average
-	Accuracy float64 `json:"accuracy"` // how often it was right
+	Share    float64 `json:"share"`    // mean confidence of the joint answer
+	Accuracy float64 `json:"accuracy"` // accuracy of the joint answer in this bin
 	Rows     int     `json:"rows"`
 }
 
 // Ranking returns the members, the best first, and at the end those that have no rank.
 func (e Evaluation) Ranking() []Score {
-	place := func(s Score) int { return cmp.Or(s.Rank, len(e.Members)+1) }
-	return slices.SortedStableFunc(slices.Values(e.Members), func(a, b Score) int { return place(a) - place(b) })
+	rank := func(s Score) int { return cmp.Or(s.Rank, len(e.Members)+1) }
+	return slices.SortedStableFunc(slices.Values(e.Members), func(a, b Score) int { return rank(a) - rank(b) })
 }
 
-// HasTeam reports whether the joint answer is of several members. Else it is only that of the one who was measured.
+// HasTeam is false if exactly one member was measured, so that the joint score just repeats that member's.
 func (e Evaluation) HasTeam() bool {
 	return len(slices.DeleteFunc(slices.Clone(e.Members), func(s Score) bool { return s.Counted == 0 })) != 1
 }
 
-// Count writes a number of rows, or only that it is smaller than Least. A 0 is about all rows, so it stays.
+// Count formats a row count, and hides a small one as "fewer than N". Zero singles out no row, so it is shown.
 func (e Evaluation) Count(rows int) string {
 	if rows > 0 && rows < e.Least {
 		return fmt.Sprint("fewer than ", e.Least)

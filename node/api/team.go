@@ -9,23 +9,23 @@ import (
 // States of a member.
 const (
 	Online    = "online"
-	OtherTask = "other task" // it predicts something else, so it does not vote here
+	OtherTask = "other task" // the member predicts something else, so it does not vote here
 )
 
 // Members is the reply of GET /members.
 type Members struct {
 	Self       string   `json:"self"`
 	JoinLink   string   `json:"join_link"`
-	Invitation string   `json:"invitation"` // what teammates type behind "caucus serve"
+	Invitation string   `json:"invitation"` // the arguments of "caucus serve" with which teammates join
 	Members    []Member `json:"members"`    // this node first
 
-	InvitationNote string `json:"invitation_note,omitempty"` // what teammates should know before they paste it
+	InvitationNote string `json:"invitation_note,omitempty"` // what teammates should know before they use Invitation
 
 	NewTable      string `json:"new_table,omitempty"`      // since 0.6.0: says that a handed-out table waits for the next start
 	TunnelProblem string `json:"tunnel_problem,omitempty"` // since 0.6.0: why the tunnel of this node is not open
 	JoinProblem   string `json:"join_problem,omitempty"`   // since 0.6.0: why this node is not in its team
 
-	Differences []Difference `json:"differences,omitempty"` // between their files, as in Comparison
+	Differences []Difference `json:"differences,omitempty"` // likely mismatches between the members' tables
 }
 
 // Member is one node of the cluster.
@@ -33,7 +33,7 @@ type Member struct {
 	ID       string    `json:"id"`
 	Name     string    `json:"name"`
 	Model    string    `json:"model"`
-	Program  string    `json:"program,omitempty"` // its version, such as 0.2.0
+	Program  string    `json:"program,omitempty"` // the member's Caucus version, such as 0.2.0
 	URL      string    `json:"url"`               // where outsiders can ask it
 	Via      string    `json:"via,omitempty"`     // the member that relays to it
 	State    string    `json:"state"`             // online, offline or other task
@@ -41,11 +41,11 @@ type Member struct {
 	Since    time.Time `json:"since"`
 	Accuracy float64   `json:"accuracy,omitempty"`
 	Balanced float64   `json:"balanced_accuracy,omitempty"`
-	Range    []float64 `json:"accuracy_range,omitempty"` // where the true accuracy is, if few rows have measured it
-	Later    *ml.Later `json:"later,omitempty"`          // only if it is clearly worse for later dates
+	Range    []float64 `json:"accuracy_range,omitempty"` // confidence interval of the accuracy, if measured on few rows
+	Later    *ml.Later `json:"later,omitempty"`          // the score on later dates, if it is clearly worse
 	Facts    *ml.Facts `json:"facts,omitempty"`          // what a fixed answer scores, and what the model relies on
-	Error    float64   `json:"error,omitempty"`          // of the numbers that it predicts, on average
-	Asks     string    `json:"asks,omitempty"`           // a host to which it sends the rows
+	Error    float64   `json:"error,omitempty"`          // mean absolute error, for regression
+	Asks     string    `json:"asks,omitempty"`           // an external host to which the member's model sends rows
 	CopyOf   string    `json:"copy_of,omitempty"`        // a member with the same kind of model, from the same data
 	Copy     time.Time `json:"copy,omitzero"`            // when it lent the copy of its model that votes here
 	Measured int       `json:"measured,omitempty"`       // how many members have measured its model on their rows
@@ -57,12 +57,12 @@ type Member struct {
 type Card struct {
 	Name    string `json:"name"`
 	Version string `json:"version"`
-	For     string `json:"for,omitempty"`    // whose row it is if a question does not say; see Options
+	For     string `json:"for,omitempty"`    // default for Options.For: me or anyone
 	Here    bool   `json:"here,omitempty"`   // no question leaves the machine of this node
-	Choice  bool   `json:"choice,omitempty"` // it matters whose row it is
+	Choice  bool   `json:"choice,omitempty"` // answers depend on Options.For, so clients should offer the choice
 	ml.Card
 	Classes []string `json:"classes"` // the labels of the whole cluster, in the order of "prediction"
-	// Columns that only the models of others use. They are the same in all rows of this node, or "empty" if it has none.
+	// Others lists columns that only teammates' models use. In this node's table they are constant, or "empty" if absent.
 	Others []ml.Column `json:"others,omitempty"`
 }
 
@@ -70,19 +70,19 @@ type Card struct {
 type Removed struct {
 	Name        string   `json:"name"`
 	Unconfirmed []string `json:"unconfirmed"` // members that need the new join link
-	Invitation  string   `json:"invitation"`  // the new one, as in Members
+	Invitation  string   `json:"invitation"`  // the new arguments of "caucus serve" with which teammates join
 }
 
 // Finding is one line of GET /doctor.
 type Finding struct {
-	Question string `json:"question"` // that it answers
+	Question string `json:"question"` // the question that this check answers
 	OK       bool   `json:"ok"`
 	What     string `json:"what"`
-	Do       string `json:"do,omitempty"` // one step that mends it
+	Do       string `json:"do,omitempty"` // one step that fixes the problem
 }
 
 // Phone is the reply of GET /phone.
 type Phone struct {
 	URL string `json:"url"` // the page, without the password
-	QR  []byte `json:"qr"`  // the same as a picture: a PNG, in base64
+	QR  []byte `json:"qr"`  // URL as a QR code: a PNG, in base64
 }

@@ -1,46 +1,47 @@
 package api
 
-// Whose row a question is about. If nobody says it, a row counts as mine as far as it is like mine.
+// Values of Options.For. By default, the self weight applies to the degree that the row resembles this node's rows.
 const (
-	ForMe     = "me"     // the own vote counts as much more as was measured on the own rows
-	ForAnyone = "anyone" // the own vote counts like every other one
+	ForMe     = "me"     // this node's vote gets the full self weight, as measured on its rows
+	ForAnyone = "anyone" // this node's vote gets no extra weight
 )
 
-// Anyone is the team's answer for anyone's rows, where it differs from that for the own ones.
+// Anyone is the joint answer without extra weight for this node's vote. It is sent if it differs from the personalised
+// answer.
 type Anyone struct {
 	Prediction *float64 `json:"prediction"`
 	Label      string   `json:"label"`
-	Text       string   `json:"text,omitempty"` // says so in words; not in a batch
+	Text       string   `json:"text,omitempty"` // a sentence about the difference; empty in a batch
 }
 
 // States of a Worth.
 const (
 	Measuring   = "measuring"
 	Measured    = "measured"
-	NotMeasured = "not measured" // it cannot be measured, and the text says why
+	NotMeasured = "not measured" // measuring is not possible; Worth.Text says why
 )
 
-// Verdicts: how the team's answer for anyone does on the own rows, compared with the own model alone. The first two
-// are 95 % certain.
+// Verdicts compare the team's answer for anyone with this node's model alone, on this node's rows. Better and Worse have 95
+// % confidence.
 const (
 	Better  = "better"
 	Worse   = "worse"
-	Unknown = "unknown" // it cannot be told yet
+	Unknown = "unknown" // no significant difference yet
 )
 
-// Worth says what the team is worth on the rows of this node.
+// Worth says whether the team predicts this node's rows better than this node's model alone.
 type Worth struct {
 	State   string  `json:"state"`
 	Verdict string  `json:"verdict,omitempty"`
-	Choice  string  `json:"choice,omitempty"` // only if it matters whose row it is: says what to type
-	Advice  string  `json:"advice,omitempty"` // only if teammates should lend their models: says why
-	Text    string  `json:"text"`             // all of it in words
-	Part    float64 `json:"own_part"`         // which part of an answer is the own vote alone, from 0 to 1
+	Choice  string  `json:"choice,omitempty"` // a hint to use --for, if that changes answers
+	Advice  string  `json:"advice,omitempty"` // why teammates should lend their models, if they should
+	Text    string  `json:"text"`             // the whole result as sentences
+	Part    float64 `json:"own_part"`         // self weight: the share of an answer reserved for this node's vote, from 0 to 1
 
-	// Only if the team has answered single rows, and enough of them.
+	// The scores are set only if the team has answered enough real rows, as opposed to group means.
 	Rows     int     `json:"rows,omitempty"`
-	Alone    float64 `json:"alone,omitempty"`    // how often the own model is right, from 0 to 1
-	Together float64 `json:"together,omitempty"` // the same for the joint answer
-	Anyone   float64 `json:"anyone,omitempty"`   // the same without the own part
-	Number   bool    `json:"number,omitempty"`   // all three are how far off a number is, on average
+	Alone    float64 `json:"alone,omitempty"`    // accuracy of this node's model, from 0 to 1
+	Together float64 `json:"together,omitempty"` // accuracy of the joint answer
+	Anyone   float64 `json:"anyone,omitempty"`   // accuracy of the joint answer without the self weight
+	Number   bool    `json:"number,omitempty"`   // regression: the three scores are mean absolute errors
 }

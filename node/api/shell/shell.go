@@ -1,4 +1,4 @@
-// Package shell writes words so that people can paste them into a terminal.
+// Package shell quotes arguments so that users can paste them into a terminal.
 package shell
 
 import (
@@ -11,7 +11,7 @@ import (
 // expanded has the characters that some shell acts on, even between double quotes.
 const expanded = "$!\"\\`"
 
-// A shell is what the person types into.
+// A shell is a kind of command interpreter, with its own quoting rules.
 type shell int
 
 const (
@@ -46,7 +46,7 @@ func (s shell) quote(word string) string {
 		return word
 	case s == cmdExe || !strings.ContainsAny(word, expanded):
 		return `"` + strings.ReplaceAll(word, `"`, "") + `"`
-	case s == powerShell: // it runs $(...) between double quotes
+	case s == powerShell: // PowerShell runs $(...) between double quotes
 		return "'" + powerShellQuotes.Replace(word) + "'"
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
@@ -58,7 +58,7 @@ var powerShellQuotes = strings.NewReplacer("'", "''", "‘", "‘‘", "’", "�
 func Call(path string) string { return findShell().call(path) }
 
 func (s shell) call(path string) string {
-	if s == powerShell && s.quote(path) != path { // else it is only a text
+	if s == powerShell && s.quote(path) != path { // without &, PowerShell treats a quoted path as a string
 		return "& " + s.quote(path)
 	}
 	return s.quote(path)

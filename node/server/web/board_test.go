@@ -23,7 +23,7 @@ import (
 	"caucus/node/api"
 )
 
-// contestant returns the settings of a node that has learnt the flowers with so many neighbours.
+// contestant returns the settings of a node with a k-nearest-neighbours model of the iris data.
 func contestant(t *testing.T, name string, neighbours float64) node.Config {
 	t.Helper()
 	table := dataset.Iris()
@@ -63,7 +63,7 @@ func TestTheKeeperAMemberAndAGuestSeeTheBoard(t *testing.T) {
 	ana := startNode(t, contestant(t, "ana", 7), []*node.Node{teacher})
 	p.see("#ranking", "ana")
 	p.see("#ranking .own", "teacher")
-	p.wait(`!document.getElementById("scores").open`) // it has all digits
+	p.wait(`!document.getElementById("scores").open`) // the scoreboard stays closed, because its scores are unrounded
 	if marks := p.download("#save-marks", "board.csv"); !strings.Contains(marks, "ana") {
 		t.Errorf("the marks are %q", marks)
 	}

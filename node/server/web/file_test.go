@@ -33,7 +33,7 @@ func TestAFileAsExcelSavesIt(t *testing.T) {
 
 func TestAFileSaysWhatItLacksAndWhichRowsToCheck(t *testing.T) {
 	p := open(t, flowers(t)[0].PageLink())
-	p.drop("plant,petal_length,petal_width\n" + strings.Repeat("small,1.4,0.2\n", 5001) + "between,4.9,1.65\n") // in the second question
+	p.drop("plant,petal_length,petal_width\n" + strings.Repeat("small,1.4,0.2\n", 5001) + "between,4.9,1.65\n") // the last row goes into a second request
 	p.see("#scored .headline", "5,001 clear, 1 to check")
 	p.see("#scored .warn", "--drop +sepal_length,sepal_width")
 	p.wait(onScreen("#scored .warn"))
@@ -67,7 +67,7 @@ func TestAFolderOfPicturesIsAnsweredAndMeasured(t *testing.T) {
 		for i := range 20 { // more than one question takes
 			path := filepath.Join(folder, []string{"night", "day"}[i/10], fmt.Sprint(i, ".png"))
 			os.MkdirAll(filepath.Dir(path), 0o700)
-			os.WriteFile(path, []byte(shade(t, uint8(lighter+i*5+i/10*120), 40)), 0o600) // else Open fails
+			os.WriteFile(path, []byte(shade(t, uint8(lighter+i*5+i/10*120), 40)), 0o600) // an error shows up in Open
 		}
 		return folder
 	}

@@ -39,7 +39,7 @@ func TestThePasswordCanBeTypedOnAPhone(t *testing.T) {
 	p.see("#refused", "not the password")
 	_, password, _ := strings.Cut(n.PageLink(), "#password=")
 	p.enter("#password", password+kb.Enter)
-	p.click("#to-team") // it waits for the new page
+	p.click("#to-team") // click waits for the new page
 	p.see("#members", "this node")
 }
 

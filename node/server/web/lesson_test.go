@@ -25,7 +25,7 @@ func TestALessonWithATableAndTheKeyboardAlone(t *testing.T) {
 	teacher.see("#preview-stays", "stays on this machine")
 	teacher.arrowTo("#preview-label", "Survived")
 	teacher.see("#preview-rows th.predicted", "Survived")
-	teacher.press(`[aria-label="Leave out Boat"]`, " ") // it tells who has survived
+	teacher.press(`[aria-label="Leave out Boat"]`, " ") // the column Boat leaks who survived
 	teacher.see("#preview-rows th.dropped", "Boat")
 	teacher.wait(hasFocus(`[aria-label="Leave out Boat"]:checked`))
 	teacher.wait(`document.querySelector('th.unused [aria-label="Leave out Name"]').checkVisibility()`)
@@ -162,7 +162,7 @@ func passengers() string {
 	return table.String()
 }
 
-// skies makes a folder with so many dark and so many light pictures. They are all lighter by shift.
+// skies makes a folder with equal numbers of dark and light pictures. shift brightens all of them.
 func skies(t *testing.T, name string, count, shift int) string {
 	folder := filepath.Join(t.TempDir(), name)
 	for i := range count {
@@ -174,7 +174,7 @@ func skies(t *testing.T, name string, count, shift int) string {
 
 func write(t *testing.T, path, content string) string {
 	t.Helper()
-	os.MkdirAll(filepath.Dir(path), 0o700) // else the next line fails
+	os.MkdirAll(filepath.Dir(path), 0o700) // an error shows up in the next line
 	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 		t.Fatal(err)
 	}

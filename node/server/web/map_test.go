@@ -121,7 +121,7 @@ func TestTheMapShowsWords(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := open(t, startNodes(t, passengers, 2)[0].PageLink())
-	p.wait(`document.getElementById("map-x").selectedOptions[0]?.text === "sex"`) // it matters most
+	p.wait(`document.getElementById("map-x").selectedOptions[0]?.text === "sex"`) // the most important feature
 	p.wait(`[...document.querySelectorAll("#map-area .tick")].map((tick) => tick.textContent).join() === "male,female,1,2,3"`)
 	p.click("#map-area .big .region + .region")
 	p.see("#decided", "survived: yes")

@@ -31,8 +31,8 @@ type page struct {
 	ctx context.Context
 
 	mu       sync.Mutex
-	problems []string // from the console
-	urls     []string // of all requests
+	problems []string // errors from the browser's console
+	urls     []string // URLs of all requests
 }
 
 var (

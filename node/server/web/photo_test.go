@@ -33,7 +33,7 @@ func TestAskingAboutAPictureOnAPhone(t *testing.T) {
 	for i := range 20 {
 		path := filepath.Join(folder, []string{"night", "day"}[i/10], fmt.Sprint(i, ".png"))
 		os.MkdirAll(filepath.Dir(path), 0o700)
-		os.WriteFile(path, []byte(shade(t, uint8(i*5+i/10*120), 40)), 0o600) // else Open fails
+		os.WriteFile(path, []byte(shade(t, uint8(i*5+i/10*120), 40)), 0o600) // an error shows up in Open
 	}
 	table, err := dataset.Open(folder, dataset.Options{})
 	if err != nil {
@@ -71,7 +71,7 @@ func TestAskingAboutAPictureOnAPhone(t *testing.T) {
 	p.clean()
 
 	damaged := []byte(shade(t, 20, 60))
-	damaged[len(damaged)-1]++ // its last checksum, which a browser ignores
+	damaged[len(damaged)-1]++ // corrupt the last checksum, which a browser ignores
 	p.choose("#photo", string(damaged))
 	p.wait(decided("night") + ` && document.querySelector(".photo").naturalWidth === 60`)
 

@@ -38,7 +38,7 @@ func TestTheSheetAndTakingLabelsBack(t *testing.T) {
 	p := open(t, labs(t, privacy.Switches{}).PageLink())
 	p.ready()
 	p.see("#words-value-2", "Quill")
-	p.wait(`document.getElementById("value-0").value === "80"`) // and not the weight of the middle patient
+	p.wait(`document.getElementById("value-0").value === "80"`) // the form must not reveal the median patient's weight
 	p.wait(`[...document.querySelectorAll("#map-x option")].some((option) => option.textContent === "doctor")`)
 	p.pick("#map-x", "2")
 	p.see("#map-area", "Adams")
@@ -74,7 +74,7 @@ func TestKeepingRowsHereOnThePage(t *testing.T) {
 	p.holds(`!document.body.textContent.includes("Quill") && document.getElementById("value-2").list.options.length === 2`)
 	p.click("#here")
 	p.see("#answer", "bo was not asked")
-	p = open(t, n.URL()) // it is remembered
+	p = open(t, n.URL()) // the browser remembers the choice of #here
 	p.see("#answer", "bo was not asked")
 	p.click("#here")
 	p.clean()

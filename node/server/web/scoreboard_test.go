@@ -34,7 +34,7 @@ func TestAClassFitsOnAProjector(t *testing.T) {
 	for i := range 12 {
 		nodes = append(nodes, student(1+i, nodes))
 	}
-	p.wait(`document.querySelectorAll("#scoreboard tbody line").length === 14`) // with the joint answer
+	p.wait(`document.querySelectorAll("#scoreboard tbody line").length === 14`) // 13 members and the joint answer
 	p.see("#scoreboard tbody tr:last-child", "always setosa")
 	p.wait(onScreen("#scoreboard"))
 	p.wait(`[...document.querySelectorAll("#scoreboard rect")].every((bar) => bar.getBoundingClientRect().width > 100)`)

@@ -158,6 +158,6 @@ func TestTheSwitchesShowHowItIs(t *testing.T) {
 	p.openTab("#to-privacy")
 	p.see("#tunnel-closed", "The tunnel is not open")
 
-	p.eval(`void import("./api.js").then(({ patch }) => patch("/settings", { "members-only": true }))`) // as another window would
+	p.eval(`void import("./api.js").then(({ patch }) => patch("/settings", { "members-only": true }))`) // simulate a change from another window
 	p.wait(`document.querySelector("#switch-members-only input").checked`)
 }

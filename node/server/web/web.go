@@ -1,4 +1,4 @@
-// Package web is the page of a node. It holds no data: the scripts ask the node for it.
+// Package web serves a node's web page. The files are static: their scripts fetch all data from the node.
 package web
 
 import (
@@ -14,10 +14,10 @@ import (
 //go:embed assets
 var files embed.FS
 
-// page gets the line that installs the program, which may be empty.
+// page is the template of index.html. Its data is the command that installs Caucus, which may be empty.
 var page = template.Must(template.ParseFS(files, "assets/index.html"))
 
-// Has reports whether there is such a file. The page itself is /.
+// Has reports whether name is the path of an embedded file. The page itself is /.
 func Has(name string) bool {
 	_, err := fs.Stat(files, path.Join("assets", name))
 	return err == nil
@@ -39,7 +39,7 @@ func Handler() http.Handler {
 		if r.URL.Path == "/" {
 			h.Set("Content-Type", "text/html; charset=utf-8")
 			w.WriteHeader(http.StatusOK)              // the router has prepared a 404
-			_ = page.Execute(w, caucus.InstallLine()) // it fails only if the browser has gone
+			_ = page.Execute(w, caucus.InstallLine()) // ignore the error: the browser has disconnected
 			return
 		}
 		server.ServeHTTP(w, r)

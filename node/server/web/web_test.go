@@ -43,7 +43,7 @@ func TestAskingTeachingAndRemovingWithThePassword(t *testing.T) {
 
 	p.eval(`window.confirm = () => true`)
 	p.click("#to-team")
-	p.eval(`document.querySelector("#members button").click()`) // in one step: news of the members replace it
+	p.eval(`document.querySelector("#members button").click()`) // find and click in one step: a member update replaces the button
 	p.see("#removed", "is removed")
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.clean()
@@ -94,10 +94,10 @@ func TestThoseWhoAbstainDoNotAgree(t *testing.T) {
 func TestWhoeverKnowsSuchRowsCountsMore(t *testing.T) {
 	small, large := lengths(t, 0), lengths(t, 100)
 	p := open(t, startNodes(t, small, 1, large, large)[0].PageLink())
-	p.see("#decided", "long") // for typical values, without a click
+	p.see("#decided", "long") // the page asks about typical values without a click
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 3`)
 	p.see("#map-area", "Who counts most")
-	p.wait(`document.getElementById("map-x").selectedOptions[0].text === "length"`) // it matters most
+	p.wait(`document.getElementById("map-x").selectedOptions[0].text === "length"`) // the most important feature
 
 	p.enter("#value-0", "15") // is long for one, and short for those who only know 100 and more
 	p.click("#ask")
@@ -242,7 +242,7 @@ func TestTextFromTablesIsNeverHTML(t *testing.T) {
 	p.clean() // the image would be asked for, and not be there
 }
 
-// startNodes starts nodes that know each other: so many with the same table, and one for each other table.
+// startNodes starts a team: the given number of nodes with the same table, and one for each other table.
 func startNodes(t *testing.T, table *dataset.Dataset, count int, others ...*dataset.Dataset) (nodes []*node.Node) {
 	t.Helper()
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())

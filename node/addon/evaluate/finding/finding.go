@@ -1,4 +1,5 @@
-// Package finding has all that an exam can say. A finding is a code with values, and becomes words here alone.
+// Package finding turns the results of an exam into sentences. A finding is a code with values; all wording is in this
+// package.
 package finding
 
 import (
@@ -10,10 +11,10 @@ import (
 	"caucus/node/api"
 )
 
-// A Kind is a code, and its sentence as a template.
+// A Kind is a type of finding: a stable code, and a text/template for its sentence.
 type Kind struct{ code, sentence string }
 
-// On which rows a scoreboard was measured, and what follows from it.
+// Findings that say which rows a scoreboard was measured on, and give its verdict.
 var (
 	OnTable     = Kind{"on_table", `Measured on {{if lt .rows .of}}{{count .rows}} of your {{rows .of ""}}{{else}}your {{rows .rows ""}}{{end}}.`}
 	OnLabelled  = Kind{"on_labelled", `Measured on your {{rows .rows "labelled "}}.`}
@@ -74,7 +75,7 @@ var (
 
 const newRows = "To settle this, measure with a file of 50 or more new rows"
 
-// What the team is worth on the own rows.
+// Findings that compare the team with this node's model, on this node's rows.
 var (
 	NoTable     = Kind{"no_table", notMeasured + "this node has none. Give it your table with --data, or 20 rows with: caucus label"}
 	FewRows     = Kind{"few_rows", notMeasured + "there are too few to tell. It takes 20 rows with their answers."}
@@ -100,7 +101,7 @@ var (
 
 const notMeasured = "The team is not measured on your own rows: "
 
-// Why votes count as they do.
+// Findings that explain the members' weights.
 var (
 	Untaught    = Kind{"untaught", similar + "{{with .labelled}}: the models were trained on your {{.}} labelled rows, or cannot answer them{{end}}"}
 	NobodyRight = Kind{"nobody_right", "No model is right on any labelled row: are these the right answers?"}
@@ -121,13 +122,13 @@ func (k Kind) With(namesAndValues ...any) api.ExamFinding {
 		f.Values[namesAndValues[i].(string)] = namesAndValues[i+1]
 	}
 	var text strings.Builder
-	_ = template.Must(template.New("").Funcs(formats).Parse(k.sentence)).Execute(&text, f.Values) // tests see each sentence
+	_ = template.Must(template.New("").Funcs(formats).Parse(k.sentence)).Execute(&text, f.Values) // ignore the error: tests cover the templates
 	f.Text = text.String()
 	return f
 }
 
 var formats = template.FuncMap{
-	"count": count, "percent": Percent, "off": Off,
+	"count": count, "percent": Percent, "off": FormatError,
 	"few": func(rows, least int) string { return api.Evaluation{Least: least}.Count(rows) },
 	"rows": func(n int, kind string) string {
 		if n == 1 {
@@ -139,13 +140,13 @@ var formats = template.FuncMap{
 
 func count(n int) string { return ml.Thousands(strconv.Itoa(n)) }
 
-// Percent writes an accuracy as sentences have it.
+// Percent formats an accuracy as a whole percentage.
 func Percent(share float64) string { return strconv.FormatFloat(100*share, 'f', 0, 64) + "%" }
 
-// Off writes an error as sentences have it.
-func Off(x float64) string { return ml.Thousands(ml.Round(x, x/10)) }
+// FormatError formats a prediction error with three significant digits.
+func FormatError(x float64) string { return ml.Thousands(ml.Round(x, x/10)) }
 
-// Texts returns the words of some findings.
+// Texts returns the text of each finding.
 func Texts(findings []api.ExamFinding) (texts []string) {
 	for _, f := range findings {
 		texts = append(texts, f.Text)

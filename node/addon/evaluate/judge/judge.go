@@ -1,15 +1,15 @@
-// Package judge turns the evidence of an exam into trust, the own part and the scoreboard. It asks nobody, and reads
-// no clock and no file.
+// Package judge computes each member's trust, the self weight (extra weight for this node's vote on rows like its own) and
+// the scoreboard from the votes of an exam. It uses no network, clock or file.
 //
-// It believes only what it can know. Each vote has one origin, and one table says what that may do: see vote.Origin.
+// To guard against leakage, each vote has a vote.Origin, which limits what the vote may be used for.
 //
-//	origin.go      the origin of a vote, from the cards and from what its member says
-//	review.go      who is too good to be true, and what new rows confirm or refute
-//	leak.go        which notebooks are believed, and what a leak costs
-//	trust.go       how far to trust each voter
-//	own.go         the own part, the interval, doubts and credit
-//	worth.go       whether the team is better than the own model
-//	scoreboard.go  how good each member is
+//	origin.go      finds a vote's origin from the cards and from what its member claims
+//	review.go      flags suspiciously good members, and confirms or refutes them on new rows
+//	leak.go        lowers the trust of notebooks with leakage
+//	trust.go       estimates each voter's trust
+//	selfweight.go  estimates the self weight, the prediction interval, doubts and credit
+//	worth.go       tests whether the team beats this node's model
+//	scoreboard.go  scores each member
 package judge
 
 import (
@@ -23,47 +23,47 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// Evidence is all that an exam has collected.
+// Evidence holds the votes that an exam has collected on rows with known answers.
 type Evidence struct {
-	View *team.View // its voters have voted
+	View *team.View // the team at the time of the exam
 
-	Table    []Row // of the own table
-	Means    []Row // the same once more, with the mean of its group in place of each row: see NeedsMeans
-	Labelled []Row // that were given to this node
-	Taught   []Row // labelled rows of its teachers
-	Test     []Row // that it keeps. They teach the trust, but not the own part: all digits of that can be seen
+	Table    []Row // rows of this node's table
+	Means    []Row // the rows of Table, each replaced by the mean of its group: see NeedsMeans
+	Labelled []Row // labelled rows that the user gave to this node
+	Taught   []Row // labelled rows of the members named in --labels-from
+	Test     []Row // rows of this node's hidden test; used for trust, but not for the self weight, which is shown unrounded
 
-	Baseline map[int]vote.Ballot  // by the row of the table: what auto says out of fold. See NeedsBaseline
-	Tests    map[identity.ID]Test // what files have settled
-	HasCells map[identity.ID]bool // the own table has all cells that the clones of this notebook were fitted on
+	Baseline map[int]vote.Ballot  // out-of-fold votes of the "auto" model, by table row: see NeedsBaseline
+	Tests    map[identity.ID]Test // results of earlier evaluations on test files, by member
+	HasCells map[identity.ID]bool // whether this node's table has all the data that a notebook cross-validated on
 
-	Given     int   // labelled rows, also those that nobody can answer
-	TableRows int   // of the whole table; 0 if the node has none
-	Failed    bool  // somebody has not answered, and is asked again later
+	Given     int   // number of labelled rows, including those that no model can answer
+	TableRows int   // number of rows in this node's whole table; 0 if it has none
+	Failed    bool  // a member did not answer, and will be asked again later
 	Problem   error // why the table could not be used
 }
 
-// A Row has a known answer, and the vote of each voter. The votes have their origins, and no weights yet.
+// A Row holds a known answer and each voter's vote. The votes have origins, but no weights yet. Voter 0 is this node.
 type Row struct {
 	weight.Row
-	Answer   string    // as the team writes it
-	Knows    []float64 // of each voter, and so is Mine of the own one, as in weigh.Factors
+	Answer   string    // the true answer, in the team's spelling
+	Knows    []float64 // each voter's similarity weight for this row; weight.Factors explains this field and the next
 	Mine     float64
-	TableRow int // which row of the own table it is, or -1
+	TableRow int // index in this node's table, or -1 if the row is not in it
 }
 
-// A Result is what follows from evidence.
+// A Result holds the trust, self weight and member weights that Judge computes from Evidence.
 type Result struct {
 	Evidence
 	Trust   team.Trust
 	Own     team.Own
 	Weights api.Weights
 
-	standings []Standing // of each voter
-	table     []Row      // without the rows that are labelled, too
+	standings []Standing // the outcome of the leakage review, by voter
+	table     []Row      // Evidence.Table without the rows that are also in Labelled
 }
 
-// Judge draws all conclusions from evidence.
+// Judge reviews the votes for leakage, then estimates each voter's trust and this node's self weight.
 func Judge(e Evidence) *Result {
 	r := &Result{Evidence: e, standings: e.review(nil)}
 	r.table, r.Means = e.notLabelled(e.Table), e.notLabelled(e.Means)
@@ -84,46 +84,46 @@ func (e *Evidence) notLabelled(table []Row) []Row {
 	return slices.DeleteFunc(slices.Clone(table), func(row Row) bool { return isLabelled[row.TableRow] })
 }
 
-// NoVote stands where a voter has none.
+// NoVote is the placeholder for a missing vote.
 var NoVote = vote.Ballot{Abstain: "it has not answered"}
 
-// may reports whether a voter has a vote on a row that has some use.
-func (r *Result) may(use vote.Use, row Row, voter int) bool {
+// isUsable reports whether the voter voted on row, and the vote's origin allows the given use.
+func (r *Result) isUsable(use vote.Use, row Row, voter int) bool {
 	b := &row.Votes[voter]
 	return b.Abstain == "" && r.standings[voter].origin(b.Origin).May(use)
 }
 
-// votes returns the votes on a row that have some use, weighed as a question weighs them. The other voters abstain.
+// votes returns the votes on row, weighted as for a real question. Votes that are not valid for use become abstentions.
 func (r *Result) votes(use vote.Use, row Row, method string, factors []weight.Factors) []vote.Ballot {
 	votes := slices.Repeat([]vote.Ballot{NoVote}, len(row.Votes))
 	for j, f := range factors {
 		if j == 0 {
 			f.Mine = row.Mine
 		}
-		if f.Knows = row.Knows[j]; r.may(use, row, j) {
+		if f.Knows = row.Knows[j]; r.isUsable(use, row, j) {
 			votes[j] = weight.Weigh(method, row.Votes[j], f)
 		}
 	}
 	return votes
 }
 
-// exam returns those of some rows that have at least so many votes with a use.
-func (r *Result) exam(use vote.Use, rows []Row, least int, factors []weight.Factors) (exam weight.Exam) {
+// exam returns the rows that have minVotes or more votes that are valid for use, with these votes weighted.
+func (r *Result) exam(use vote.Use, rows []Row, minVotes int, factors []weight.Factors) (exam weight.Exam) {
 	for _, row := range rows {
 		row.Votes = r.votes(use, row, api.Auto, factors)
-		if len(row.Ballots()) >= least {
+		if len(row.Ballots()) >= minVotes {
 			exam = append(exam, row.Row)
 		}
 	}
 	return exam
 }
 
-// equalTrust returns the factors of voters about whom nothing is known yet.
+// equalTrust returns weight factors that give every voter a trust of 1.
 func (r *Result) equalTrust() []weight.Factors {
 	return slices.Repeat([]weight.Factors{{Trust: 1}}, len(r.View.Voters))
 }
 
-// factors returns those that questions will have with some trust.
+// factors returns each voter's weight factors, as real questions would use them with the given trust.
 func (r *Result) factors(trust team.Trust) (factors []weight.Factors) {
 	for _, m := range r.View.Voters {
 		factors = append(factors, trust.Factors(m, cmp.Or(r.Own.Doubts[m.ID], m.Doubt), r.View.Voters))
@@ -131,7 +131,7 @@ func (r *Result) factors(trust team.Trust) (factors []weight.Factors) {
 	return factors
 }
 
-// counting returns how questions will be counted.
+// counting returns the settings for combining votes that real questions will use once this result applies.
 func (r *Result) counting(method, whose string) weight.Counting {
 	f := r.View.Formula()
 	f.Power, f.Part, f.Blurred = r.Trust.Power, r.Own.Part, r.Own.Blurred

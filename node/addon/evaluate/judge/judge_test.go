@@ -25,7 +25,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// A member is made up. It is right in so many of the new rows, and of the asker's table if that is not the same.
+// A member is a simulated voter, with one accuracy on new rows and optionally another on this node's table.
 type member struct {
 	name           string
 	onNew, onTable float64
@@ -56,7 +56,7 @@ func lender(name string, atHome, onTable float64) member {
 	return m
 }
 
-// with changes a copy of a member.
+// with returns a modified copy of the member.
 func (m member) with(change func(*team.Card)) member {
 	change(&m.card)
 	return m
@@ -164,7 +164,7 @@ func TestWhatEachOriginMayDo(t *testing.T) {
 		name     string
 		bo       member
 		labelled int
-		code     string // of the finding about bo
+		code     string // expected code of the finding about bo
 		ranked   bool
 		trust    int // beside that of ana
 		onMeans  bool
@@ -220,7 +220,7 @@ func TestSeededTeams(t *testing.T) {
 				t.Errorf("seed %d: %s is right in %.2f of new rows, and is shown so: %+v", seed, s.Name, right, s)
 			}
 		}
-		members[3].onTable = 0.5 // the same rows and the same luck, but it knows none
+		members[3].onTable = 0.5 // keep the rows and the random numbers, but remove the member's knowledge
 		honest := judge.Judge(newClass(seed, members...).evidence([]int{0, 200}[seed%2]))
 		proven := max(r.Trust.Learnt("ana"), r.Trust.Learnt("bo"))
 		if gain := r.Trust.Learnt("dee"); seed%2 == 0 && max(gain, r.Trust.Learnt("cy")) > proven*1.001 || seed%3 == 2 && gain > honest.Trust.Learnt("dee")*1.001 {

@@ -10,20 +10,20 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// hasLeak reports whether a member's own check has found that its model gets the answers of this node's rows from
-// somewhere else than its fit. A member with other rows is measured as any other one.
+// hasLeak reports whether a member's own check found target leakage: its model knows the answers of this node's rows even
+// when they are held out. It is false for a member with a different table, which is measured normally.
 func hasLeak(m *team.Member) bool {
 	return m.Profile != nil && m.LeakCheck.Leak != "" && m.Match != team.OtherTable
 }
 
-// isBelieved reports whether the held-out votes of a member count, however good they are: its notebook has fitted clones
-// on cells that this node has, and has found no leak.
-func (e *Evidence) isBelieved(m *team.Member) bool {
+// passedLeakCheck reports whether a member's notebook cross-validated on data that this node also has, and found no
+// leakage. Its held-out votes then count, however good they are.
+func (e *Evidence) passedLeakCheck(m *team.Member) bool {
 	return e.HasCells[m.ID] && m.Folds == team.FoldsReady && m.LeakCheck.Passed
 }
 
-// lowerLeaks sets the trust of the voters with a leak. It is what rows teach if enough of them are new to the voter, else
-// what a file has shown, and else hardly any.
+// lowerLeaks lowers the trust of voters with leakage to almost zero, or to what they earned on a test file. A voter keeps
+// its trust if enough of the rows are new to it.
 func (r *Result) lowerLeaks(trust []float64, rows []Row) {
 	usual := r.meanWithoutLeaks(trust)
 	for j, m := range r.View.Voters {
@@ -37,7 +37,7 @@ func (r *Result) lowerLeaks(trust []float64, rows []Row) {
 	}
 }
 
-// trustOnFile returns what a voter with a leak has earned on a file. It is 0 if it has restarted since.
+// trustOnFile returns the trust that a voter with leakage earned on a test file, or 0 if it has restarted since.
 func (r *Result) trustOnFile(m *team.Member) float64 {
 	test := r.Tests[m.ID]
 	if m.Online && m.HasRestartedSince(test.Version) {
@@ -79,11 +79,11 @@ func (r *Result) meanWithoutLeaks(trust []float64) float64 {
 	return sum / voters
 }
 
-// isSilenced reports whether a trust is that of a voter with a leak, whom no new rows have measured.
+// isSilenced reports whether trust is the near-zero value that lowerLeaks gives a voter with leakage.
 func isSilenced(trust float64) bool { return trust > 0 && trust < 100*weight.Hardly }
 
-// KeepTrust returns an earlier trust, for the time while the votes that it was learnt from are missing. A leak does not
-// depend on these votes, so it takes effect at once, and so does its repair.
+// KeepTrust returns a copy of the earlier trust, for use while the votes behind it are missing. Only voters whose leakage
+// was just found or fixed get their new trust, because that does not depend on the missing votes.
 func (r *Result) KeepTrust(earlier map[identity.ID]float64) map[identity.ID]float64 {
 	kept := map[identity.ID]float64{}
 	maps.Copy(kept, earlier)

@@ -33,9 +33,9 @@ func TestOnlyAFactTakesRankAndWeight(t *testing.T) {
 		bo          member
 		hasCells    bool
 		labelled    int
-		code        string // of a finding
+		code        string // expected code of a finding
 		ranked      bool
-		least, most float64 // its share of the answers for anyone
+		least, most float64 // bounds for the member's share of the answers for anyone
 	}{
 		{"checked clones", checked("bo", 0.98), true, 0, "far_ahead", true, 0.85, 1},
 		{"clones on other cells", checked("bo", 0.98), false, 0, "too_good", false, 0.45, 0.55},

@@ -5,7 +5,7 @@ import (
 	"caucus/node/vote"
 )
 
-// OnTable returns the origin that the votes of a member have on rows of the own table, as far as the cards tell.
+// OnTable returns the origin of a member's votes on this node's table, judging only by the two cards.
 func OnTable(m *team.Member) vote.Origin {
 	switch {
 	case AskByPlace(m):
@@ -22,7 +22,7 @@ func OnTable(m *team.Member) vote.Origin {
 	return vote.OtherRows
 }
 
-// AskByPlace reports whether a member has held-out votes for the rows of the own table. It may be this node.
+// CanAskByIndex reports whether m has held-out votes for this node's table, in the same row order. m may be this node.
 func AskByPlace(m *team.Member) bool { return m.Match >= team.SameOrder && m.HasFolds() }
 
 func heldOutBy(m *team.Member) vote.Origin {
@@ -32,24 +32,25 @@ func heldOutBy(m *team.Member) vote.Origin {
 	return vote.HeldOut
 }
 
-// OriginOf returns the origin of a vote. told is the one that its member has given it.
-func OriginOf(m *team.Member, told vote.Origin, isOwnRow bool) vote.Origin {
+// OriginOf returns the origin of a vote, given the origin that its member claims and whether the row is in this node's
+// table.
+func OriginOf(m *team.Member, claimed vote.Origin, isOwnRow bool) vote.Origin {
 	switch {
-	case told == vote.HeldOut && (!isOwnRow || AskByPlace(m)):
+	case claimed == vote.HeldOut && (!isOwnRow || AskByPlace(m)):
 		return heldOutBy(m)
-	case told == vote.HeldOut:
+	case claimed == vote.HeldOut:
 		return vote.SharedRow
-	case !isOwnRow || told != vote.NewRow && m.Match == team.OtherTable:
-		return told
+	case !isOwnRow || claimed != vote.NewRow && m.Match == team.OtherTable:
+		return claimed
 	case m.Match >= team.SameGroups:
 		return vote.Learnt
 	}
 	return OnTable(m)
 }
 
-// NeedsMeans returns the voters that must be asked about the means of the own groups, because they have no vote on the
-// rows themselves that may be used. Without that, nobody would know what they do to the own answers. A voter
-// with a leak does nothing to them.
+// NeedsMeans returns the voters that have no usable votes on this node's rows, and must be asked about the group means
+// instead. Otherwise their effect on this node's answers would be unknown. Voters with leakage have no effect, and are left
+// out.
 func (e *Evidence) NeedsMeans() map[*team.Member]bool {
 	needs, standings := map[*team.Member]bool{}, e.review(nil)
 	for j, m := range e.View.Voters {

@@ -13,22 +13,22 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// The limits of the review. docs/figures.md says how often they are wrong.
+// Thresholds of the leakage review. docs/figures.md has their error rates.
 const (
-	farBetter = 0.75 // of the error of the own model, and of the member's own figure: less is too good
-	clearly   = 2    // standard errors
-	surely    = 3    // the same to refute, which is tried on each member of a class
+	suspiciousLossRatio = 0.75 // a loss below this share of the expected loss is suspicious
+	zSignificant        = 2    // standard errors for a significant difference
+	zRefute             = 3    // standard errors to refute a claim; stricter, because every member of a class is tested
 )
 
-// A Standing says what has become of the votes of a member on rows that it may know.
+// A Standing says whether a member's votes on rows that it may have trained on are believed.
 type Standing string
 
-// Most members have none.
+// The standings. Most members have the empty one: nothing is suspicious.
 const (
 	tooGood   Standing = "too good"
-	farAhead  Standing = "far ahead" // as good as tooGood, but believed. It only earns a question
-	refuted   Standing = "refuted"   // by new rows
-	confirmed Standing = "confirmed" // likewise
+	farAhead  Standing = "far ahead" // suspiciously good, but passed the leak check; it only gets a note
+	refuted   Standing = "refuted"   // the member did much worse on new rows
+	confirmed Standing = "confirmed" // the member did about as well on new rows
 )
 
 // origin returns the origin of a vote after the review.
@@ -44,31 +44,31 @@ func (s Standing) origin(o vote.Origin) vote.Origin {
 	return o
 }
 
-// A claim is a vote that would rank its member, on a row that it may know. A new one is on a row that it cannot know.
+// isClaim reports whether a vote counts for the ranking although its member may have trained on the row.
 func isClaim(o vote.Origin) bool { return o != vote.NewRow && o.May(vote.Rank) }
 func isNew(o vote.Origin) bool   { return o == vote.NewRow }
 
-// A Test is what the new rows of a file have settled about a member.
+// A FileResult records what the new rows of a test file showed about a member.
 type Test struct {
 	Standing Standing `json:"standing"`
-	Loss     float64  `json:"loss"`            // on the own table: with another one, these are other votes
-	Version  uint32   `json:"version"`         // of the member
-	Trust    float64  `json:"trust,omitempty"` // only of a member with a leak: 1 is the mean of the others. It has no Standing
+	Loss     float64  `json:"loss"`            // the member's loss on this node's table; if it changes, the votes have changed
+	Version  uint32   `json:"version"`         // the member's version, to detect a restart
+	Trust    float64  `json:"trust,omitempty"` // set instead of Standing for a member with leakage; 1 is the others' mean
 }
 
-// holds reports whether a test is about the votes of now. A member that has started again may have the old votes and
-// a new model, so it is no longer confirmed.
+// holds reports whether the result still applies to the member's current votes. A restarted member may have the old votes
+// but a new model, so it is no longer confirmed.
 func (t Test) holds(m *team.Member, loss float64) bool {
 	return math.Abs(t.Loss-loss) <= 1e-9*loss && (t.Standing == refuted || !m.Online || !m.HasRestartedSince(t.Version))
 }
 
-// losses has for some rows whether a label is wrong (1 or 0), or how far off a number is. It is NaN without a vote.
+// losses has one loss per row: 0/1 loss for labels, absolute error for numbers, and NaN for a missing vote.
 type losses []float64
 
-// lossesOf returns those of a voter, for its votes with some origins.
-func lossesOf(rows []Row, voter int, takes func(vote.Origin) bool) (e losses) {
+// lossesOf returns a voter's loss on each row. It is NaN where accepts rejects the vote's origin.
+func lossesOf(rows []Row, voter int, accepts func(vote.Origin) bool) (e losses) {
 	for _, row := range rows {
-		if b := row.Votes[voter]; takes(b.Origin) {
+		if b := row.Votes[voter]; accepts(b.Origin) {
 			e = append(e, row.lossOf(b))
 		} else {
 			e = append(e, math.NaN())
@@ -98,7 +98,7 @@ func (e losses) minus(other losses) losses {
 	return e
 }
 
-// A sample sums up losses. Its figures are NaN if there are too few, so that no comparison holds.
+// A sample summarises losses. With too few losses, mean and variance are NaN, so that every comparison is false.
 type sample struct{ rows, mean, variance float64 }
 
 func (e losses) sample() (s sample) {
@@ -111,21 +111,22 @@ func (e losses) sample() (s sample) {
 	return s
 }
 
-// noise returns the standard error of the mean of so many losses like these.
-func (s sample) noise(rows float64) float64 { return math.Sqrt(s.variance / rows) }
+// standardError returns the standard error of a mean over the given number of rows.
+func (s sample) standardError(rows float64) float64 { return math.Sqrt(s.variance / rows) }
 
-func (s sample) isAboveZero() bool { return s.mean > clearly*s.noise(s.rows) }
+func (s sample) isAboveZero() bool { return s.mean > zSignificant*s.standardError(s.rows) }
 
-// A claim is how good a voter seems on rows that it may know, beside what to expect there.
+// A claim compares a voter's losses on rows that it may have trained on with those of a reference model.
 type claim struct {
 	rows      []Row
 	losses    losses
-	reference losses  // of the own model out of fold, or else of the baseline
-	expected  float64 // the loss of the reference. If it is too good, its own figure may be less
+	reference losses  // out-of-fold losses of this node's model, or of the baseline
+	expected  float64 // the reference's mean loss; if isTooGood, the card's or baseline's loss where that is lower
 	isTooGood bool
 }
 
-// claimOf looks at the votes of a voter on the own rows, or else on those of a file. trustsOwn is false for the own model.
+// claimOf builds a voter's claim from this node's rows, or from file if it has too few votes there. trustsOwn allows this
+// node's model as the reference.
 func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 	c := claim{rows: own, losses: lossesOf(own, voter, isClaim)}
 	if c.losses.sample().rows == 0 {
@@ -145,14 +146,14 @@ func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 	}
 	gain, reference := c.reference.minus(c.losses).sample(), c.reference.sample().mean
 	expected := reference
-	if own, ok := ownFigure(e.View.Voters[voter]); ok {
+	if own, ok := cardLoss(e.View.Voters[voter]); ok {
 		expected = min(expected, own)
 	} else if auto := baseline.sample(); auto.rows > 0 {
 		expected = min(expected, auto.mean)
 	}
-	here := reference - gain.mean
-	matters := expected-here > gain.mean/20 // else nearly all of its lead is explained
-	c.isTooGood = c.has(voter, vote.Doubt) && here < farBetter*expected && gain.isAboveZero() && matters
+	voterLoss := reference - gain.mean
+	matters := expected-voterLoss > gain.mean/20 // false if the expected loss explains nearly all of the lead
+	c.isTooGood = c.has(voter, vote.Doubt) && voterLoss < suspiciousLossRatio*expected && gain.isAboveZero() && matters
 	c.expected = reference
 	if c.isTooGood {
 		c.expected = expected
@@ -160,13 +161,13 @@ func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 	return c
 }
 
-// ownFigure returns the loss on the card of a member, if that shows what to expect. That of a notebook comes from the
-// votes that are in doubt. So does that of who has the own answers in other cells, which may give them away.
-func ownFigure(m *team.Member) (loss float64, ok bool) {
+// cardLoss returns the loss on a member's card, if it is independent evidence. A notebook's is not: it comes from the votes
+// under review. Nor is that of a member with this node's answers but other features, which may leak them.
+func cardLoss(m *team.Member) (loss float64, ok bool) {
 	switch {
 	case m.Profile == nil || !m.IsBuiltIn() || m.Match == team.SameOrder:
 		return 0, false
-	case m.Match == team.SameCells: // the folds of Caucus on the very same cells: any loss can be true
+	case m.Match == team.SameCells: // Caucus itself cross-validated on identical data, so any loss is plausible
 		return 0, true
 	case m.Number != nil:
 		return m.Number.Error, m.Number.Error > 0
@@ -174,20 +175,20 @@ func ownFigure(m *team.Member) (loss float64, ok bool) {
 	return 1 - m.Accuracy, m.Accuracy > 0
 }
 
-// NeedsBaseline reports whether auto must be fitted on the own table: to stand in for the own model, or to show what to
-// expect of a model that Caucus has not measured. file may be nil.
+// NeedsBaseline reports whether the "auto" model must be cross-validated on this node's table: to replace missing votes of
+// this node's model, or as the reference for a model that Caucus has not measured. file may be nil.
 func (e *Evidence) NeedsBaseline(file []Row) bool {
 	isInTable := func(row Row) bool { return row.TableRow >= 0 }
 	if e.Baseline != nil || e.Table == nil && !slices.ContainsFunc(file, isInTable) {
 		return false
 	}
 	for j, c := range e.claims(file) {
-		if _, ok := ownFigure(e.View.Voters[j]); c.isTooGood && !ok {
+		if _, ok := cardLoss(e.View.Voters[j]); c.isTooGood && !ok {
 			return true
 		}
 	}
 	self := e.View.Self
-	return !self.HasFolds() || !self.IsBuiltIn() && len(e.View.Voters) > 1 // alone, a notebook fools nobody else
+	return !self.HasFolds() || !self.IsBuiltIn() && len(e.View.Voters) > 1 // a notebook without teammates can mislead nobody
 }
 
 // review returns the standing of each voter. file has the rows of a file that is being measured, or is nil.
@@ -195,7 +196,7 @@ func (e *Evidence) review(file []Row) []Standing {
 	claims, standings := e.claims(file), make([]Standing, len(e.View.Voters))
 	for j, c := range claims {
 		m := e.View.Voters[j]
-		if c.isTooGood && e.isBelieved(m) {
+		if c.isTooGood && e.passedLeakCheck(m) {
 			standings[j] = farAhead
 		} else if c.isTooGood {
 			standings[j] = tooGood
@@ -216,7 +217,7 @@ func (e *Evidence) claims(file []Row) []claim {
 	own := slices.Concat(e.notLabelled(e.Table), e.Labelled)
 	claims := []claim{e.claimOf(0, own, file, false)}
 	for j := 1; j < len(e.View.Voters); j++ {
-		claims = append(claims, e.claimOf(j, own, file, !claims[0].isTooGood || e.isBelieved(e.View.Self)))
+		claims = append(claims, e.claimOf(j, own, file, !claims[0].isTooGood || e.passedLeakCheck(e.View.Self)))
 	}
 	return claims
 }
@@ -225,7 +226,7 @@ func (e *Evidence) lossOnTable(voter int) float64 {
 	return lossesOf(e.Table, voter, isClaim).sample().mean
 }
 
-// settledBy returns what the rows of a file settle about votes on the own table.
+// settledBy returns the members whose claims on this node's table are confirmed or refuted by the rows of file.
 func (e *Evidence) settledBy(file []Row) map[identity.ID]Test {
 	tests := map[identity.ID]Test{}
 	for j, standing := range settle(e.claims(file), file) {
@@ -260,7 +261,7 @@ func settle(claims []claim, rows []Row) []Standing {
 	return settled
 }
 
-// has reports whether the voter's claim has votes with some use.
+// has reports whether the voter's claim includes a vote that is valid for use.
 func (c claim) has(voter int, use vote.Use) bool {
 	return slices.ContainsFunc(c.rows, func(row Row) bool { o := row.Votes[voter].Origin; return isClaim(o) && o.May(use) })
 }
@@ -269,20 +270,20 @@ func (c claim) has(voter int, use vote.Use) bool {
 // because new rows may be harder for everybody.
 func isRefuted(claimed, onNew losses) bool {
 	a, b := claimed.sample(), onNew.sample()
-	return a.isAboveZero() && b.mean < a.mean/2 && a.mean-b.mean > surely*math.Hypot(a.noise(a.rows), b.noise(b.rows))
+	return a.isAboveZero() && b.mean < a.mean/2 && a.mean-b.mean > zRefute*math.Hypot(a.standardError(a.rows), b.standardError(b.rows))
 }
 
-// holdsFor reports whether the losses on new rows fit the claim, and are nearer to it than to what was expected. Those of
-// the own model, if it has some, show how much harder the new rows are.
-func (c claim) holdsFor(its, own losses) bool {
-	claimed, onNew, reference, harder := c.losses.sample(), its.sample(), c.reference.sample(), 1.0
+// holdsFor reports whether a voter's losses on new rows fit its claim, and are nearer to it than to the expected loss. own
+// has the losses of this node's model, if any, which show how much harder the new rows are.
+func (c claim) holdsFor(voterLosses, own losses) bool {
+	claimed, onNew, reference, harder := c.losses.sample(), voterLosses.sample(), c.reference.sample(), 1.0
 	if ratio := own.sample().mean / reference.mean; ratio > 1 {
 		harder = ratio
 	}
-	fits := onNew.mean <= harder*(claimed.mean+surely*claimed.noise(onNew.rows))
-	if claimed.mean >= c.expected || math.IsNaN(c.expected) { // it claims no lead
+	fits := onNew.mean <= harder*(claimed.mean+zRefute*claimed.standardError(onNew.rows))
+	if claimed.mean >= c.expected || math.IsNaN(c.expected) { // the voter does not claim to beat the reference
 		return fits
 	}
-	isWorseThanOwn := own.minus(its).sample().mean < 0
-	return fits && !isWorseThanOwn && onNew.mean < min((claimed.mean+c.expected)/2, c.expected-reference.noise(onNew.rows))
+	isWorseThanOwn := own.minus(voterLosses).sample().mean < 0
+	return fits && !isWorseThanOwn && onNew.mean < min((claimed.mean+c.expected)/2, c.expected-reference.standardError(onNew.rows))
 }

@@ -18,22 +18,22 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// A Board adds up a scoreboard.
+// A Board accumulates rows into a scoreboard.
 type Board struct {
 	Result
 	counting weight.Counting
 	sums     *metrics.Board
-	shares   []float64             // of each voter in the answers
-	anyone   []float64             // the same for anyone
-	origins  []map[vote.Origin]int // how many votes of each voter have each
-	twins    []int                 // votes of each voter: see vote.Ballot
-	lastCase int                   // of the newest row
+	shares   []float64             // each voter's share of the joint answers
+	anyone   []float64             // each voter's share without the self weight
+	origins  []map[vote.Origin]int // each voter's number of votes by origin
+	twins    []int                 // each voter's number of votes on rows that it cannot tell from others
+	lastCase int                   // Case of the last row added
 }
 
-// NewBoard returns an empty scoreboard. Empty settings are the usual ones.
+// NewBoard returns an empty scoreboard. An empty method or whose selects the default.
 func (r *Result) NewBoard(method, whose string) *Board {
 	c := r.counting(method, whose)
-	b, ways := &Board{Result: *r, counting: c}, metrics.Ways{Joint: c.Count}
+	b, ways := &Board{Result: *r, counting: c}, metrics.Ensembles{Joint: c.Count}
 	if c.Method == api.Auto && c.Part > 0 {
 		ways.Anyone, ways.Mine = r.counting(method, api.ForAnyone).Count, r.counting(method, api.ForMe).Count
 	}
@@ -66,8 +66,8 @@ func (b *Board) add(row Row, factors []weight.Factors) {
 // comparable returns the rows on which members are compared. Rows that one of them has learnt from, and has no held-out
 // vote for, are left out for all. But if too few would remain, that member is left out itself.
 func (b *Board) comparable(rows []Row) []Row {
-	const enoughRows = 300  // to see a difference of 5 points
-	const enoughShare = 0.7 // of new red wines, 23 % are equal to old ones
+	const enoughRows = 300  // enough to detect a difference of 5 percentage points
+	const enoughShare = 0.7 // allows for natural duplicates: 23 % of new rows in the red wine data equal old ones
 	for j := range b.View.Voters {
 		rest := slices.DeleteFunc(slices.Clone(rows), func(row Row) bool {
 			o := b.standings[j].origin(row.Votes[j].Origin)
@@ -81,11 +81,11 @@ func (b *Board) comparable(rows []Row) []Row {
 	return rows
 }
 
-// Scoreboard says how good the members are on the table and the labelled rows of this node. Each fifth of the rows is
-// counted with the trust from the others.
+// Scoreboard scores the members on this node's table and labelled rows. The joint answer is cross-validated: each of five
+// folds uses the trust learnt from the other four.
 func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api.Evaluation {
 	const folds = 5
-	rows, onlyLabelled := r.fairest()
+	rows, onlyLabelled := r.rankingRows()
 	if r.Test != nil {
 		rows, onlyLabelled = r.Test, true
 	}
@@ -120,7 +120,7 @@ func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api
 	return b.finish(about, r.TableRows, !onlyLabelled, byCopy, notes)
 }
 
-// AddFile counts some rows of a file, with the trust that questions have. It returns what they settle.
+// AddFile scores rows of a test file with the current trust. It returns what they show about members suspected of leakage.
 func (b *Board) AddFile(rows []Row) map[identity.ID]Test {
 	old, factors, anyone := b.standings, b.factors(b.Trust), b.counting
 	anyone.For = api.ForAnyone
@@ -139,15 +139,15 @@ func (b *Board) AddFile(rows []Row) map[identity.ID]Test {
 	return tests
 }
 
-// OfFile returns the scoreboard of a file with so many rows. With here, they have stayed on this machine.
+// OfFile returns the scoreboard of a test file with the given number of rows. here says that they stayed on this machine.
 func (b *Board) OfFile(rows int, here bool, notes ...api.ExamFinding) *api.Evaluation {
-	b.shares, b.anyone = rounded(b.shares), rounded(b.anyone)
+	b.shares, b.anyone = normalized(b.shares), normalized(b.anyone)
 	return b.finish(finding.OnFile, rows, false, func(m *team.Member) bool { return m.Lent != nil && (here || !m.Online) }, notes)
 }
 
-// finish adds to the figures what is known of the voters, and sorts them by name. about is on which rows they were
-// measured, of so many. onTable says that these were not sent.
-func (b *Board) finish(about finding.Kind, of int, onTable bool, byCopy func(*team.Member) bool, notes []api.ExamFinding) *api.Evaluation {
+// finish builds the evaluation: scores, notes, and members sorted by name. about describes the rows, and totalRows is how
+// many there were. onTable says that they are from this node's table, and so were not sent to members.
+func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy func(*team.Member) bool, notes []api.ExamFinding) *api.Evaluation {
 	e, v := b.sums.Evaluation(), b.View
 	b.addCounts(e.Members)
 	notes = slices.Concat(metrics.Rare(e, 0), notes)
@@ -160,7 +160,7 @@ func (b *Board) finish(about finding.Kind, of int, onTable bool, byCopy func(*te
 		s.Model = m.Kind
 		kind, values := b.noteOn(j, s, onTable, byCopy(m))
 		if s.Origin == vote.HeldOut.String() {
-			reachChance(s, len(v.Labels))
+			extendToChance(s, len(v.Labels))
 		}
 		if kind != (finding.Kind{}) {
 			note := kind.With(append(values, "member", m.Name)...)
@@ -177,12 +177,12 @@ func (b *Board) finish(about finding.Kind, of int, onTable bool, byCopy func(*te
 		}
 		if s.Counted > 0 {
 			measured++
-			allUnseen = allUnseen && s.Note == "" && b.origins[j][vote.NewRow] == 0 // a member may have such rows in another form
+			allUnseen = allUnseen && s.Note == "" && b.origins[j][vote.NewRow] == 0 // a "new" row may be a training row in another form
 		}
 	}
 	var abouts []api.ExamFinding
 	if measured > 0 {
-		abouts = append(abouts, about.With("rows", e.Joint.Counted, "of", of))
+		abouts = append(abouts, about.With("rows", e.Joint.Counted, "of", totalRows))
 	}
 	if measured > 0 && allUnseen {
 		abouts = append(abouts, finding.AllUnseen.With())
@@ -198,8 +198,8 @@ func (b *Board) finish(about finding.Kind, of int, onTable bool, byCopy func(*te
 	return &e
 }
 
-// addCounts writes into the scores of the voters which share of the answers each has. If the answers for anyone have
-// other shares, it adds those.
+// addCounts stores each voter's share of the joint answers in its score, and its share without the self weight if that
+// differs.
 func (b *Board) addCounts(scores []api.Score) {
 	const shown = 0.02 // a smaller difference is not worth a column
 	differs := b.shares != nil && b.anyone != nil && floats.Distance(b.shares, b.anyone, math.Inf(1)) >= shown
@@ -213,7 +213,7 @@ func (b *Board) addCounts(scores []api.Score) {
 
 // tableNotes says why the figures of held-out rows may not hold for new ones.
 func (b *Board) tableNotes(scores []api.Score) (notes []api.ExamFinding) {
-	var later *ml.Later // of the best member that has measured it
+	var later *ml.Later // the score on later dates, from the best-ranked member that has one
 	name, rank := "", math.MaxInt
 	for j, m := range b.View.Voters {
 		if b.standings[j] == farAhead {
@@ -229,9 +229,9 @@ func (b *Board) tableNotes(scores []api.Score) (notes []api.ExamFinding) {
 	return append(notes, finding.LaterDates.With("member", name, "column", later.Column, "error", later.Error, "accuracy", later.Accuracy))
 }
 
-// reachChance lets the ranges of held-out votes go up to what guessing gives. If the columns say nothing about the answer,
-// what four folds show by luck is the other way round in the fifth, so a model seems to be worse than chance.
-func reachChance(s *api.Score, labels int) {
+// extendToChance raises the upper ends of the confidence intervals to at least chance level. With uninformative features,
+// cross-validation scores below chance: a random pattern in four folds is reversed in the fifth.
+func extendToChance(s *api.Score, labels int) {
 	if s.AUCRange != nil {
 		s.AUCRange[1] = max(s.AUCRange[1], 0.5)
 	}
@@ -240,16 +240,16 @@ func reachChance(s *api.Score, labels int) {
 	}
 }
 
-// noteOn writes into the score of a voter where its votes come from, and returns what people must know about them.
+// noteOn sets Origin and Trained in a voter's score, and returns the note to show beside its name, if any.
 func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding.Kind, values []any) {
 	m, counts := b.View.Voters[voter], b.origins[voter]
-	origin, most := vote.NewRow, 0 // of most of its votes: of those that were scored if it has a rank, else of the others
+	origin, maxCount := vote.NewRow, 0 // the most common origin: among scored votes if the voter has a rank, otherwise among the rest
 	for _, o := range slices.Sorted(maps.Keys(counts)) {
 		if o.IsLearnt() {
 			s.Trained += counts[o]
 		}
-		if o.May(vote.Rank) == (s.Rank > 0) && counts[o] > most {
-			origin, most, s.Origin = o, counts[o], o.String()
+		if o.May(vote.Rank) == (s.Rank > 0) && counts[o] > maxCount {
+			origin, maxCount, s.Origin = o, counts[o], o.String()
 		}
 	}
 	switch {
@@ -258,7 +258,7 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 	case m.IsFitting() && s.Rank == 0:
 		return finding.Fitting, nil
 	case hasLeak(m) && s.Rank == 0:
-		silenced := isSilenced(b.Trust.Learnt(m.ID)) // nobody is, if all have a leak
+		silenced := isSilenced(b.Trust.Learnt(m.ID)) // false if all voters have leakage, because trust is relative
 		measured := !silenced && (b.trustOnFile(m) > 0 || hasEnoughNewRows(b.labelled(), voter))
 		return finding.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", silenced, "measured", measured}
 	case origin == vote.OtherColumns:

@@ -14,11 +14,12 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// withStandIns returns the rows that have an own vote. On the table, the baseline stands in for the own model if that
-// has no vote, and the own vote for a member with the same table: on new rows, they are likely to be alike.
+// withStandIns fills in missing votes on table rows. The baseline replaces this node's vote, and this node's vote replaces
+// that of a member with the same table, since they probably agree on new rows. Rows with neither a vote of this node nor a
+// baseline are dropped.
 func (r *Result) withStandIns(rows []Row) (complete []Row) {
 	for _, row := range rows {
-		own, hasOwn := row.Votes[0], r.may(vote.Answer, row, 0)
+		own, hasOwn := row.Votes[0], r.isUsable(vote.Answer, row, 0)
 		if !hasOwn {
 			own, hasOwn = r.Baseline[row.TableRow]
 		}
@@ -27,7 +28,7 @@ func (r *Result) withStandIns(rows []Row) (complete []Row) {
 		}
 		row.Votes, own.Origin = slices.Clone(row.Votes), vote.StandIn
 		for j, m := range r.View.Voters {
-			if row.TableRow >= 0 && m.CanVote() && m.Match >= team.SameGroups && !r.may(vote.Answer, row, j) {
+			if row.TableRow >= 0 && m.CanVote() && m.Match >= team.SameGroups && !r.isUsable(vote.Answer, row, j) {
 				row.Votes[j], row.Votes[j].Pool = own, m.Pool
 			}
 		}
@@ -36,7 +37,7 @@ func (r *Result) withStandIns(rows []Row) (complete []Row) {
 	return complete
 }
 
-// ownRows returns each own row once, in the form that most voters have answered. The labelled ones come last.
+// ownRows returns this node's table rows (as group means, if those were asked), followed by its labelled rows.
 func (r *Result) ownRows() []Row {
 	if len(r.Means) > 0 {
 		return r.withStandIns(slices.Concat(r.Means, r.Labelled))
@@ -44,8 +45,9 @@ func (r *Result) ownRows() []Row {
 	return r.withStandIns(slices.Concat(r.table, r.Labelled))
 }
 
-// fairest returns the own rows on which members can be compared: all, unless more of them have answered the labelled ones.
-func (r *Result) fairest() (rows []Row, onlyLabelled bool) {
+// rankingRows returns the rows on which to compare members: table and labelled rows, or only the labelled rows if more
+// members can be ranked on them.
+func (r *Result) rankingRows() (rows []Row, onlyLabelled bool) {
 	if len(r.Labelled) >= weight.LeastRows && r.countRanked(r.Labelled) > r.countRanked(r.table) {
 		return r.Labelled, true
 	}
@@ -54,14 +56,14 @@ func (r *Result) fairest() (rows []Row, onlyLabelled bool) {
 
 func (r *Result) countRanked(rows []Row) (voters int) {
 	for j := range r.View.Voters {
-		if slices.ContainsFunc(rows, func(row Row) bool { return r.may(vote.Rank, row, j) }) {
+		if slices.ContainsFunc(rows, func(row Row) bool { return r.isUsable(vote.Rank, row, j) }) {
 			voters++
 		}
 	}
 	return voters
 }
 
-// measure says what the team is worth on the rows of this node.
+// measure compares the team with this node's model on this node's rows, or says why that is not possible.
 func (r *Result) measure() team.Own {
 	v, all := r.View, r.ownRows()
 	switch {
@@ -70,20 +72,20 @@ func (r *Result) measure() team.Own {
 		return notMeasured(finding.NoTable.With())
 	case r.Problem != nil:
 		return notMeasured(finding.Problem.With("problem", r.Problem.Error()))
-	case r.Table == nil: // nobody needs the table
+	case r.Table == nil: // the exam did not need the table
 		return r.keepLastResult(team.Own{Spread: v.Own.Spread})
 	case len(all) < weight.LeastRows/2:
 		return notMeasured(finding.FewRows.With())
 	}
-	own := r.ownPart(all)
+	own := r.measureOwnRows(all)
 	if own.State != api.Measured || r.Failed && own.Part < v.Own.Part {
 		return r.keepLastResult(own)
 	}
 	return own
 }
 
-// keepLastResult returns the results of an exam in which teammates were missing. What was found with them goes on
-// holding, until they have left the team.
+// keepLastResult completes the result of an exam in which teammates were missing. The previous measurement stays valid
+// until they have left the team.
 func (r *Result) keepLastResult(own team.Own) team.Own {
 	v := r.View
 	if v.Own.State == api.Measured && (v.AreAway() || r.Failed || v.Self.IsFitting()) {
@@ -94,40 +96,42 @@ func (r *Result) keepLastResult(own team.Own) team.Own {
 	return own
 }
 
-// ownPart calculates all that follows from the own rows. The state is Measured if a teammate took part.
-func (r *Result) ownPart(all []Row) (own team.Own) {
+// measureOwnRows computes the self weight, the doubts about teammates, the prediction interval and the comparison with the
+// team. The state is Measured if a teammate took part.
+func (r *Result) measureOwnRows(all []Row) (own team.Own) {
 	v, unweighed := r.View, r.exam(vote.Answer, all, 1, r.equalTrust())
 	own.Doubts = findDoubts(v, unweighed)
 	factors := r.equalTrust()
-	var stacked, apart, otherTable bool // who took part: a teammate whose trust comes from the table, and another one
+	// Which teammates voted: one whose trust is learnt from this node's table (stacked), or one whose trust is not (apart).
+	var stacked, apart, otherTable bool
 	for j, m := range v.Voters {
 		byOthers := m.Doubt.Stops && v.Own.Doubts[m.ID].Text == ""
 		stopped := byOthers || own.Doubts[m.ID].Stops || own.Doubts[m.ID].Coded
 		factors[j].Trust = r.Trust.In(m.ID, compare.Doubt{Stops: stopped})
-		hasVoted := func(row Row) bool { return r.may(vote.Answer, row, j) && row.Votes[j].Origin != vote.StandIn }
+		hasVoted := func(row Row) bool { return r.isUsable(vote.Answer, row, j) && row.Votes[j].Origin != vote.StandIn }
 		switch {
 		case j == 0 || stopped || !slices.ContainsFunc(all, hasVoted):
 		case r.standings[j].origin(OnTable(m)).May(vote.LowerTrust):
-			stacked = stacked || slices.ContainsFunc(all, func(row Row) bool { return r.may(vote.Rank, row, 0) })
+			stacked = stacked || slices.ContainsFunc(all, func(row Row) bool { return r.isUsable(vote.Rank, row, 0) })
 		default:
 			apart, otherTable = true, otherTable || m.Match < team.SameGroups
 		}
 	}
 	f := weight.Formula{Labels: len(v.Labels), Power: r.Trust.Power, Skew: v.Formula().Skew}
 	labelled := r.withStandIns(r.Labelled)
-	figures, onMeans := all, len(r.Means) > 0 // figures and intervals come from means only if there are no better rows
+	figures, onMeans := all, len(r.Means) > 0 // scores and intervals use group means only if there are no better rows
 	if len(labelled) >= weight.LeastRows {
 		if onMeans || r.countRanked(labelled) > r.countRanked(r.table) {
 			figures = labelled
 		}
-		// The table does not count if people ask about other rows, or if whole rows refute what its means say.
+		// Ignore the table if the labelled rows are distributed differently, or contradict the result on its group means.
 		whole, table := r.exam(vote.Answer, labelled, 1, factors), unweighed[:len(all)-len(labelled)]
 		if whole.LiesElsewhere(table) || onMeans && whole.Compare(whole.Answers(f)) > 0 {
 			all, figures = labelled, labelled
 		}
 		onMeans = false
 	}
-	if onMeans { // votes on means are too sure already: sharpened, alike owners hear "worse" three times as often
+	if onMeans { // skip calibration: votes on means are overconfident, and it triples "worse" verdicts among similar tables
 		f.Power, own.Blurred = 0, apart
 	}
 	if apart && !isSilenced(r.Trust.Learnt(v.Self.ID)) && (len(all) >= weight.LeastRows || v.Self.Number != nil) {
@@ -149,7 +153,8 @@ func (r *Result) ownPart(all []Row) (own team.Own) {
 	return own
 }
 
-// findDoubts finds the teammates that mean something else than the rows of the exam. Who has not answered keeps its doubt.
+// findDoubts finds teammates whose labels or numbers seem to mean something different from this node's. A teammate that did
+// not answer keeps its earlier doubt.
 func findDoubts(v *team.View, exam weight.Exam) map[identity.ID]compare.Doubt {
 	doubts, known := map[identity.ID]compare.Doubt{}, [][]int{v.Self.Places}
 	for j, m := range v.Voters[1:] {
@@ -172,7 +177,8 @@ func findDoubts(v *team.View, exam weight.Exam) map[identity.ID]compare.Doubt {
 	return doubts
 }
 
-// spread says how far off the answers are. Those for means first move as the own vote does within its group.
+// spread estimates prediction intervals from the errors of the answers. An answer for a group mean is first corrected by
+// the difference between this node's votes on the mean and on the real row.
 func spread(exam weight.Exam, answers []vote.Result) weight.Spread {
 	numbers, errors := make([]float64, len(answers)), make([]float64, len(answers))
 	for k, row := range exam {
@@ -182,14 +188,14 @@ func spread(exam weight.Exam, answers []vote.Result) weight.Spread {
 	return weight.NewSpread(numbers, errors)
 }
 
-// Credit returns how right the lent models are in each group of the own rows, as the card tells it.
+// Credit returns how well each lent model does in each group of this node's rows. It is published on this node's card.
 func (r *Result) Credit() (credit map[identity.ID]team.Credit) {
 	v := r.View
 	hasCopy := func(m *team.Member) bool { return m.Lent != nil }
 	if r.Table == nil || v.Self.Groups == nil || v.Self.Credit == nil && !slices.ContainsFunc(v.Voters, hasCopy) {
 		return v.Self.Credit
 	}
-	_, fitted := v.Self.Model.(*train.Model) // else another model has stood in
+	_, fitted := v.Self.Model.(*train.Model) // for an external model, the votes may be the baseline's
 	table := r.exam(vote.Answer, r.withStandIns(r.Table), 1, r.equalTrust())
 	for j, right := range table.Credit(len(v.Voters), len(v.Self.Groups.Rows)) {
 		m := v.Voters[j]

@@ -15,14 +15,15 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// labelled returns the labelled rows of this node and of its teachers, and those of its test that a model can get right.
+// labelled returns the labelled rows of this node and of --labels-from, and the hidden test's rows that a model can get
+// right.
 func (e *Evidence) labelled() []Row {
 	test := slices.DeleteFunc(slices.Clone(e.Test), func(row Row) bool { return math.IsNaN(row.Number) })
 	return slices.Concat(test, e.Taught, e.Labelled)
 }
 
-// withTwoDigits rounds what a test has taught. Each joint answer shows the trust, and all its digits would tell of
-// single answers of the test.
+// withTwoDigits rounds trust that was learnt from a hidden test. Every joint answer shows the trust, and its full precision
+// would reveal single answers of the test.
 func withTwoDigits(t team.Trust) team.Trust {
 	t.Power, t.Off = ml.Digits(t.Power, 2), ml.Digits(t.Off, 2)
 	for id, trust := range t.Of {
@@ -31,7 +32,7 @@ func withTwoDigits(t team.Trust) team.Trust {
 	return t
 }
 
-// learn returns how far to trust each voter, and how sure their joint answer may be.
+// learn estimates each voter's trust, and calibrates the joint answer.
 func (r *Result) learn() team.Trust {
 	v := r.View
 	trust := r.trustFrom(slices.Concat(r.labelled(), r.table))
@@ -68,44 +69,44 @@ func (r *Result) allShareTable() bool {
 	return true
 }
 
-// trustFrom finds the weights of a mixture on the proven votes. Unproven ones then lower their member, if they are
-// worse than those of the best proven member. A member without either has the trust of a newcomer.
+// trustFrom fits mixture weights on the proven votes, whose origin rules out leakage. Unproven votes only lower their
+// member's trust, if they are worse than the best proven member's. A member with neither gets the default trust.
 func (r *Result) trustFrom(rows []Row) team.Trust {
 	voters, trust := r.View.Voters, team.Trust{Of: map[identity.ID]float64{}}
 	proven := r.exam(vote.RaiseTrust, rows, 2, r.equalTrust())
-	of := proven.Trust(len(voters))
-	proven.Stack(of, r.stacked())
+	weights := proven.Trust(len(voters))
+	proven.Stack(weights, r.stacked())
 	var unproven []int
-	best := 0 // the own model, if nobody is proven
+	best := 0 // index of the best proven voter; this node if there is none
 	for j := range voters {
-		isUnproven := func(row Row) bool { return r.may(vote.LowerTrust, row, j) && !r.may(vote.RaiseTrust, row, j) }
-		isProven := func(row Row) bool { return r.may(vote.RaiseTrust, row, j) }
+		isUnproven := func(row Row) bool { return r.isUsable(vote.LowerTrust, row, j) && !r.isUsable(vote.RaiseTrust, row, j) }
+		isProven := func(row Row) bool { return r.isUsable(vote.RaiseTrust, row, j) }
 		if slices.ContainsFunc(rows, isUnproven) {
 			unproven = append(unproven, j)
-		} else if slices.ContainsFunc(rows, isProven) && (of[j] > of[best] || slices.Contains(unproven, best)) {
+		} else if slices.ContainsFunc(rows, isProven) && (weights[j] > weights[best] || slices.Contains(unproven, best)) {
 			best = j
 		}
 	}
 	if unproven != nil {
-		claimed, most := r.exam(vote.LowerTrust, rows, 2, r.equalTrust()).Trust(len(voters)), of[best]
+		claimed, bestWeight := r.exam(vote.LowerTrust, rows, 2, r.equalTrust()).Trust(len(voters)), weights[best]
 		for _, j := range unproven {
-			of[j] = min(max(most, of[j]), most*claimed[j]/claimed[best])
+			weights[j] = min(max(bestWeight, weights[j]), bestWeight*claimed[j]/claimed[best])
 		}
 	}
-	r.lowerLeaks(of, rows)
+	r.lowerLeaks(weights, rows)
 	for j, m := range voters {
-		trust.Of[m.ID] = of[j] * float64(len(of)) / floats.Sum(of)
+		trust.Of[m.ID] = weights[j] * float64(len(weights)) / floats.Sum(weights)
 	}
 	return trust
 }
 
-// stacked returns the voters whose weights come from stacking: all with proven votes on the own table, if a notebook is
-// among them. Notebooks make their own columns, so one can be far better than the rest.
+// stacked returns the voters whose weights come from stacking: all with proven votes on this node's table, if a notebook is
+// among them. Notebooks engineer their own features, so one can be far better than the rest.
 func (r *Result) stacked() (voters []int) {
 	hasNotebook := false
 	for j, m := range r.View.Voters {
-		if slices.ContainsFunc(r.table, func(row Row) bool { return r.may(vote.RaiseTrust, row, j) }) {
-			voters, hasNotebook = append(voters, j), hasNotebook || r.isBelieved(m)
+		if slices.ContainsFunc(r.table, func(row Row) bool { return r.isUsable(vote.RaiseTrust, row, j) }) {
+			voters, hasNotebook = append(voters, j), hasNotebook || r.passedLeakCheck(m)
 		}
 	}
 	if !hasNotebook {
@@ -114,7 +115,7 @@ func (r *Result) stacked() (voters []int) {
 	return voters
 }
 
-// weights returns the trust for people, with how each voter did on the labelled rows.
+// weights builds the reply of GET /weights: each voter's trust, and its score on the labelled rows.
 func (r *Result) weights() api.Weights {
 	labelled := r.exam(vote.Rank, r.labelled(), 1, r.equalTrust())
 	out := api.Weights{Labels: len(labelled), Method: api.Auto, Reason: r.Trust.Reason, Power: r.Trust.Power, Off: r.Trust.Off}
@@ -122,7 +123,7 @@ func (r *Result) weights() api.Weights {
 		out.Method = api.Learnt
 	}
 	counts := r.meanShares(r.ownRows(), r.counting("", ""))
-	if counts == nil { // only teachers have given rows
+	if counts == nil { // this node has no rows, so use other members' labelled rows
 		counts = r.meanShares(r.Taught, r.counting("", api.ForAnyone))
 	}
 	for j, m := range r.View.Voters {
@@ -137,12 +138,12 @@ func (r *Result) weights() api.Weights {
 	return out
 }
 
-// meanShares returns the mean share of each voter in the joint answers for some rows, own part included. Who can vote
-// and was not examined is taken to vote as the first one who was. It is nil without rows.
+// meanShares returns each voter's mean share of the joint answers, including the self weight, or nil without rows. A voter
+// that was not examined is assumed to vote like the first one that was.
 func (r *Result) meanShares(rows []Row, c weight.Counting) []float64 {
 	var unexamined []int
 	for j, m := range r.View.Voters {
-		if m.CanVote() && !slices.ContainsFunc(rows, func(row Row) bool { return r.may(vote.Answer, row, j) }) {
+		if m.CanVote() && !slices.ContainsFunc(rows, func(row Row) bool { return r.isUsable(vote.Answer, row, j) }) {
 			unexamined = append(unexamined, j)
 		}
 	}
@@ -157,10 +158,10 @@ func (r *Result) meanShares(rows []Row, c weight.Counting) []float64 {
 		}
 		addShares(shares, c, votes)
 	}
-	return rounded(shares)
+	return normalized(shares)
 }
 
-// addShares adds which part of the answer each vote is.
+// addShares adds each vote's share of the joint answer to sums.
 func addShares(sums []float64, c weight.Counting, votes []vote.Ballot) {
 	shares := c.Count(votes).Weights
 	for j, b := range votes {
@@ -170,8 +171,8 @@ func addShares(sums []float64, c weight.Counting, votes []vote.Ballot) {
 	}
 }
 
-// rounded makes shares add up to 1, with as many digits as people can use. It returns nil if there are none.
-func rounded(shares []float64) (out []float64) {
+// normalized scales shares to a sum of 1 and rounds them to six decimals. It returns nil if their sum is 0.
+func normalized(shares []float64) (out []float64) {
 	for j, sum := 0, floats.Sum(shares); j < len(shares) && sum > 0; j++ {
 		out = append(out, math.Round(shares[j]/sum*1e6)/1e6)
 	}
@@ -194,7 +195,7 @@ func score(exam weight.Exam, voter int) (w api.MemberWeight) {
 	return w
 }
 
-// reason says why votes count as they do. best has the most trust, and leads says whether that is clearly more.
+// reason explains the weights to the user. best is the most trusted voter, and leads says whether it is clearly ahead.
 func (r *Result) reason(best int, leads bool) api.ExamFinding {
 	shared, labelled := r.exam(vote.LowerTrust, r.table, 2, r.equalTrust()), r.exam(vote.LowerTrust, r.labelled(), 1, r.equalTrust())
 	all := slices.Concat(labelled, shared)
@@ -207,7 +208,7 @@ func (r *Result) reason(best int, leads bool) api.ExamFinding {
 		kind = finding.NobodyRight
 	case !leads:
 		kind = finding.EqualTrust
-	case isBeaten(scores, best) || isBeaten(r.scores(labelled), best): // trust also goes by how sure a member was, and where
+	case isBeaten(scores, best) || isBeaten(r.scores(labelled), best): // the most trusted voter need not be the most accurate
 		kind = finding.ByHelp
 	}
 	return kind.With("member", r.View.Voters[best].Name, "rows", len(all), "shared", shared != nil)
@@ -220,7 +221,7 @@ func (r *Result) scores(exam weight.Exam) (scores []api.MemberWeight) {
 	return scores
 }
 
-// isBeaten reports whether somebody has a better figure than a voter.
+// isBeaten reports whether another voter has a higher accuracy or a lower error than the given one.
 func isBeaten(scores []api.MemberWeight, voter int) bool {
 	its := scores[voter]
 	return slices.ContainsFunc(scores, func(m api.MemberWeight) bool {

@@ -40,9 +40,9 @@ func (r *Result) whyNobody(own team.Own) api.ExamFinding {
 	return finding.NoTeammate.With()
 }
 
-// worth compares the own model with the team. anyone and mine are the answers without and with the own part.
-func worth(v *team.View, exam weight.Exam, part float64, anyone, mine []vote.Result, onMeans bool) api.Worth {
-	w := api.Worth{State: api.Measured, Verdict: api.Unknown, Part: part}
+// worth compares this node's model with the team. anyone and mine are the joint answers without and with the self weight.
+func worth(v *team.View, exam weight.Exam, selfWeight float64, anyone, mine []vote.Result, onMeans bool) api.Worth {
+	w := api.Worth{State: api.Measured, Verdict: api.Unknown, Part: selfWeight}
 	if !slices.ContainsFunc(exam, func(r weight.Row) bool { return r.Label != exam[0].Label }) && len(v.Self.Labels) == 1 {
 		w.Text = finding.OneLabel.With().Text
 		return w
@@ -58,7 +58,7 @@ func worth(v *team.View, exam weight.Exam, part float64, anyone, mine []vote.Res
 		scored.Rows, scored.Number = len(exam), v.Self.Number != nil
 		scored.Alone, scored.Together, scored.Anyone = score(exam.Own()), score(mine), score(anyone)
 		shown, verdict := figures(scored, exam.Compare(anyone))
-		if onMeans { // figures are too low there, and new rows agreed with only 19 of 44 real owners' "better"
+		if onMeans { // scores on group means are too low, and new rows confirmed only 19 of 44 "better" verdicts on real data
 			better = min(verdict, 0)
 		} else {
 			w, found, better = scored, append(found, shown), verdict
@@ -74,18 +74,19 @@ func worth(v *team.View, exam weight.Exam, part float64, anyone, mine []vote.Res
 	default:
 		found = append(found, finding.CannotTell.With("on_means", needsCopies && !isNumber))
 	}
-	if needsCopies && isNumber { // means hide what is special about the own rows, so the own part is too small
+	if needsCopies && isNumber { // group means hide what is special about this node's rows, so the self weight is too small
 		advice := finding.AskToLend.With()
 		w.Advice, found = advice.Text, append(found, advice)
 	}
-	if better < 0 || part >= 0.5 { // then the own vote decides
+	if better < 0 || selfWeight >= 0.5 { // this node's vote decides the answer, so --for matters
 		w.Choice = finding.Choice.With().Text
 	}
 	w.Text = finding.Join(found...)
 	return w
 }
 
-// figures shows the figures that a verdict is about. It takes back a verdict that they don't show.
+// figures returns the sentence with the scores behind a verdict (positive: the team is better, negative: worse). It resets
+// the verdict to 0 if the rounded scores do not support it.
 func figures(w api.Worth, better int) (_ api.ExamFinding, verdict int) {
 	team := w.Together
 	if better < 0 {
@@ -93,7 +94,7 @@ func figures(w api.Worth, better int) (_ api.ExamFinding, verdict int) {
 	}
 	gain, shown := team-w.Alone, finding.Percent
 	if w.Number {
-		gain, shown = -gain, finding.Off
+		gain, shown = -gain, finding.FormatError
 	}
 	if better != 0 && (gain*float64(better) <= 0 || shown(team) == shown(w.Alone)) {
 		return figures(w, 0)
@@ -101,7 +102,7 @@ func figures(w api.Worth, better int) (_ api.ExamFinding, verdict int) {
 	return finding.Figures.With("number", w.Number, "alone", w.Alone, "team", team, "anyone", better < 0), better
 }
 
-// bias says whether the numbers of the team are mostly higher or lower than the right ones, or nothing.
+// bias returns "higher" or "lower" if the team's predictions mostly err in that direction, and "" otherwise.
 func bias(exam weight.Exam, answers []vote.Result) string {
 	high, off := 0.0, 0.0
 	for k, row := range exam {

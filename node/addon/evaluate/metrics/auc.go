@@ -6,44 +6,44 @@ import (
 	"caucus/node/api"
 )
 
-// A contest judges somebody's probabilities as contests do: by AUC and log loss. For the AUC it counts them in
-// narrow bins, and two in the same bin are a tie.
-type contest struct {
+// probabilityScores accumulates AUC and log loss. For the AUC it keeps a fine histogram of the predicted probabilities; two
+// in the same bin count as a tie.
+type probabilityScores struct {
 	rows int
 	loss float64
-	bins [][]bin // for each label, the lowest probabilities first
+	bins [][]bin // one histogram per label, lowest probabilities first
 }
 
 // A bin counts the rows that have the label, and the others.
 type bin struct{ with, without uint32 }
 
 const (
-	allBins   = 1 << 20 // for the joint answer, and as many for all members together
-	mostBins  = 1 << 14 // for one label
-	leastBins = 1 << 8  // with fewer, there is no AUC
+	allBins = 1 << 20 // bins for the joint answer; the members share the same number
+	maxBins = 1 << 14 // limit per label
+	minBins = 1 << 8  // with fewer bins per label, no AUC is computed
 
-	leastProbability = 1e-15 // else one sure mistake makes the log loss infinite
+	minProbability = 1e-15 // clipping keeps the log loss finite after a confident mistake
 )
 
-func newContest(labels, bins int) (c contest) {
-	if labels > 1 && bins/labels >= leastBins {
+func newProbabilityScores(labels, bins int) (c probabilityScores) {
+	if labels > 1 && bins/labels >= minBins {
 		for range labels {
-			c.bins = append(c.bins, make([]bin, min(bins/labels, mostBins)))
+			c.bins = append(c.bins, make([]bin, min(bins/labels, maxBins)))
 		}
 	}
 	return c
 }
 
-// add counts one row. right is an index in the probabilities, or behind them.
-func (c *contest) add(right int, probabilities []float64) {
-	given := leastProbability
+// add counts one row. right is the index of the true label, or len(probabilities) if no model knows that label.
+func (c *probabilityScores) add(right int, probabilities []float64) {
+	given := minProbability
 	if right < len(probabilities) {
 		given = max(given, probabilities[right])
 	}
 	c.rows++
 	c.loss -= math.Log(given)
 	for label, bins := range c.bins {
-		b := &bins[int(spread(probabilities[label])*float64(len(bins)-1))]
+		b := &bins[int(stretchTails(probabilities[label])*float64(len(bins)-1))]
 		if label == right {
 			b.with++
 		} else {
@@ -52,17 +52,18 @@ func (c *contest) add(right int, probabilities []float64) {
 	}
 }
 
-// spread keeps the order of probabilities, and moves those near 0 and 1 apart: with a rare label, most are there.
-func spread(p float64) float64 {
+// stretchTails maps [0, 1] onto itself monotonically, with more resolution near 0 and 1, where a rare label's probabilities
+// lie.
+func stretchTails(p float64) float64 {
 	if !(p > 0 && p < 1) {
-		return float64(one(p >= 1))
+		return float64(indicator(p >= 1))
 	}
 	odds := math.Log(p / (1 - p))
 	return (1 + odds/(4+math.Abs(odds))) / 2
 }
 
-// addTo adds the scores that can be told. The AUC is the mean of each label against the rest.
-func (c *contest) addTo(s *api.Score, designEffect float64) {
+// addTo sets the AUC and log loss of s, where they are defined. The AUC is the one-vs-rest macro average.
+func (c *probabilityScores) addTo(s *api.Score, designEffect float64) {
 	sum, labels := 0.0, 0.0
 	var with, without float64
 	for _, bins := range c.bins {
@@ -87,8 +88,8 @@ func (c *contest) addTo(s *api.Score, designEffect float64) {
 	}
 }
 
-// aucRange returns where an AUC most likely is, if the two labels have so many rows. The variance is that of Hanley and
-// McNeil. Wilson's interval for as many rows as give that variance stays below 1, and is not empty at 1.
+// aucRange returns the 95 % confidence interval of an AUC. few and many are the row counts of the two labels. It is a
+// Wilson interval with the variance of Hanley and McNeil, so it never exceeds 1 and is not empty at an AUC of 1.
 func aucRange(auc, few, many float64) []float64 {
 	rows := few * many / (1 + (few-1)*(1-auc)/(2-auc) + (many-1)*auc/(1+auc))
 	low, high := wilson(auc, rows)

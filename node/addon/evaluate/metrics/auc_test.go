@@ -20,7 +20,7 @@ func TestContestScores(t *testing.T) {
 		labels := []string{"no", "yes"}
 		m := metrics.New([]string{"ana"}, labels, soft)
 		random := rand.New(rand.NewPCG(1, 2))
-		var said [2][]float64 // by the right answer
+		var said [2][]float64 // predicted probabilities, by true label
 		var auc, loss float64
 		for range 1000 {
 			chance := random.Float64()

@@ -1,12 +1,12 @@
 package metrics
 
-// caseSums add up values case by case. A case is some rows that are not independent: copies, or those of one person.
-// Its rows must come one after the other.
+// caseSums accumulates the sums for a cluster-robust variance. A case is a cluster of dependent rows: duplicates, or the
+// rows of one person. The rows of a case must be added consecutively.
 type caseSums struct {
-	id        int     // of the newest case
-	rows, sum float64 // of that case
+	id        int     // id of the current case
+	rows, sum float64 // row count and sum of values of the current case
 
-	// Over all cases.
+	// The number of cases, and the totals of rows², rows·sum and sum² over all cases.
 	cases, rowSquares, products, squares float64
 }
 
@@ -22,9 +22,9 @@ func (c *caseSums) add(id int, x float64) {
 	c.sum += x
 }
 
-// designEffect returns how many of a player's rows prove as much as one independent row. That is the variance of its
-// mean loss between cases, over that between rows. If the variance cannot tell, the rows of a case count as copies.
-func (p *player) designEffect() float64 {
+// designEffect returns how many rows carry as much information as one independent row: the variance of the mean loss by
+// cases, divided by that by rows. If it cannot be estimated, the rows of a case count as duplicates.
+func (p *scorer) designEffect() float64 {
 	c, mean := p.cases, p.mean()
 	betweenRows := p.squares - p.rows*mean*mean
 	switch {

@@ -1,5 +1,5 @@
-// Package metrics makes a scoreboard of votes on rows whose right answers are known: how good each member is, how good
-// all are together, and who is better beyond chance. It keeps sums, and no votes.
+// Package metrics scores votes against known answers, for each member and for the ensemble, and tests which differences are
+// significant. It stores running sums, not votes.
 package metrics
 
 import (
@@ -15,38 +15,39 @@ import (
 	"caucus/node/vote"
 )
 
-// A Count makes one answer of the votes of all members. Those that abstain are among them.
-type Count func(votes []vote.Ballot) vote.Result
+// A CombineFunc combines the votes of all members, including abstentions, into one answer.
+type CombineFunc func(votes []vote.Ballot) vote.Result
 
-// Ways are the ways to answer together. Anyone and Mine are nil unless it matters whose rows these are.
-type Ways struct{ Joint, Anyone, Mine Count }
+// Ensembles combine votes as requested (Joint), without the self weight (Anyone) and with all of it (Mine). The last two
+// are nil if there is no self weight.
+type Ensembles struct{ Joint, Anyone, Mine CombineFunc }
 
-// A Board adds up rows.
+// A Board accumulates scores row by row.
 type Board struct {
-	classes []string // none if the answers are numbers
-	ways    Ways
+	classes   []string // empty for regression
+	ensembles Ensembles
 
-	members                   []*player
-	joint, anyone, mine, mean *player
+	members                   []*scorer
+	joint, anyone, mine, mean *scorer
 
 	rows, nobody int
 	cases        int
 	confusion    [][]int
-	forAnyone    [][]int      // the confusion of Ways.Anyone
-	sure         [10]api.Sure // sums, by how sure the joint answer is
-	numbers      []float64    // the right ones
-	unknown      int          // rows whose right answer nobody can give
-	example      string       // one such answer
+	forAnyone    [][]int      // confusion matrix of Ensembles.Anyone
+	calibration  [10]api.Sure // sums for the calibration curve, binned by the joint answer's confidence
+	numbers      []float64    // the true values, for regression
+	unknown      int          // number of rows whose true answer no model can give
+	example      string       // one of these unknown answers
 }
 
 // New returns a Board for members whose votes have labels from classes, or numbers if there are none.
-func New(members, classes []string, ways Ways) *Board {
-	b := &Board{classes: classes, ways: ways}
+func New(members, classes []string, ensembles Ensembles) *Board {
+	b := &Board{classes: classes, ensembles: ensembles}
 	for _, name := range members {
-		b.members = append(b.members, newPlayer(name, len(classes), allBins/len(members)))
+		b.members = append(b.members, newScorer(name, len(classes), allBins/len(members)))
 	}
-	b.joint, b.mean = newPlayer("together", len(classes), allBins), newPlayer("plain mean", len(classes), allBins)
-	b.anyone, b.mine = newPlayer("together", len(classes), allBins), newPlayer("together", 0, 0)
+	b.joint, b.mean = newScorer("together", len(classes), allBins), newScorer("plain mean", len(classes), allBins)
+	b.anyone, b.mine = newScorer("together", len(classes), allBins), newScorer("together", 0, 0)
 	for range classes {
 		b.confusion = append(b.confusion, make([]int, len(classes)))
 		b.forAnyone = append(b.forAnyone, make([]int, len(classes)))
@@ -56,33 +57,33 @@ func New(members, classes []string, ways Ways) *Board {
 
 // A truth is the right answer of a row.
 type truth struct {
-	label  int // an index in the classes, or behind them; -1 for a number
+	label  int // index in classes; len(classes) for an unknown label; -1 for regression
 	number float64
 	caseID int
 }
 
-// loss is how far off a number is, or 1 for a wrong label.
+// loss returns the absolute error of a number, or the 0/1 loss of a label.
 func (t truth) loss(label int, number float64) float64 {
 	if t.label < 0 {
 		return math.Abs(number - t.number)
 	}
-	return float64(one(label != t.label))
+	return float64(indicator(label != t.label))
 }
 
-func one(yes bool) int {
+func indicator(yes bool) int {
 	if yes {
 		return 1
 	}
 	return 0
 }
 
-// Add counts one row: its right answer, and the vote of each member. Who has none that may be scored abstains.
+// Add counts one row, given its true answer and each member's vote. Pass an abstention for a vote that must not be scored.
 func (b *Board) Add(answer string, votes []vote.Ballot) {
 	b.cases++
 	b.AddToCase(answer, votes)
 }
 
-// AddToCase is Add for a row that is a copy of the last one, or is of the same person. It proves less than a new one.
+// AddToCase is like Add for a row that is not independent of the previous one: a duplicate, or a row of the same person.
 func (b *Board) AddToCase(answer string, votes []vote.Ballot) {
 	right, known := b.read(answer)
 	right.caseID = b.cases
@@ -94,7 +95,7 @@ func (b *Board) AddToCase(answer string, votes []vote.Ballot) {
 	}
 	b.rows++
 	votes = slices.Clone(votes)
-	var voters []*player
+	var voters []*scorer
 	for j, v := range votes {
 		if v.Abstain == "" {
 			m := b.members[j]
@@ -108,12 +109,12 @@ func (b *Board) AddToCase(answer string, votes []vote.Ballot) {
 	b.addTogether(right, votes)
 	b.addWithout(right, votes, len(voters))
 	for _, m := range voters {
-		m.meet(b.joint)
+		m.compareLast(b.joint)
 		for _, other := range voters {
-			m.meet(other)
+			m.compareLast(other)
 		}
 	}
-	b.nobody += one(right.label >= 0 && !slices.ContainsFunc(voters, func(m *player) bool { return m.last == 0 }))
+	b.nobody += indicator(right.label >= 0 && !slices.ContainsFunc(voters, func(m *scorer) bool { return m.last == 0 }))
 }
 
 func probabilities(v vote.Ballot) []float64 {
@@ -134,21 +135,21 @@ func (b *Board) read(answer string) (_ truth, known bool) {
 	return truth{label: len(b.classes)}, false
 }
 
-// addTogether counts the answers of all ways to answer together.
+// addTogether scores each ensemble's answer for one row.
 func (b *Board) addTogether(right truth, votes []vote.Ballot) {
-	add := func(p *player, r vote.Result) { p.add(right, r.Label, r.Number, r.Shares) }
-	joint := b.ways.Joint(votes)
+	add := func(p *scorer, r vote.Result) { p.add(right, r.Label, r.Number, r.Shares) }
+	joint := b.ensembles.Joint(votes)
 	add(b.joint, joint)
 	add(b.mean, plainMean(votes, len(b.classes)))
-	if b.ways.Anyone != nil {
-		anyone := b.ways.Anyone(votes)
+	if b.ensembles.Anyone != nil {
+		anyone := b.ensembles.Anyone(votes)
 		add(b.anyone, anyone)
 		if right.label >= 0 && right.label < len(b.classes) {
 			b.forAnyone[right.label][anyone.Label]++
 		}
-		add(b.mine, b.ways.Mine(votes))
-		b.anyone.meet(b.joint)
-		b.mine.meet(b.joint)
+		add(b.mine, b.ensembles.Mine(votes))
+		b.anyone.compareLast(b.joint)
+		b.mine.compareLast(b.joint)
 	}
 	if right.label < 0 {
 		b.numbers = append(b.numbers, right.number)
@@ -158,13 +159,13 @@ func (b *Board) addTogether(right truth, votes []vote.Ballot) {
 		b.confusion[right.label][joint.Label]++
 	}
 	share := joint.Shares[joint.Label]
-	sure := &b.sure[min(int(share*float64(len(b.sure))), len(b.sure)-1)]
+	sure := &b.calibration[min(int(share*float64(len(b.calibration))), len(b.calibration)-1)]
 	sure.Rows++
 	sure.Share += share
 	sure.Accuracy += 1 - b.joint.last
 }
 
-// addWithout counts for each member the joint answer of the others.
+// addWithout scores, for each member, the joint answer with that member left out.
 func (b *Board) addWithout(right truth, votes []vote.Ballot, voters int) {
 	for j, m := range b.members {
 		loss, own := b.joint.last, votes[j]
@@ -172,12 +173,12 @@ func (b *Board) addWithout(right truth, votes []vote.Ballot, voters int) {
 		case own.Abstain != "":
 		case voters > 1:
 			votes[j].Abstain = "it is left out"
-			others := b.ways.Joint(votes)
+			others := b.ensembles.Joint(votes)
 			votes[j], loss = own, right.loss(others.Label, others.Number)
 		case right.label < 0:
 			continue
 		default:
-			loss = 1 // no answer is a wrong one
+			loss = 1 // without the only voter there is no answer, which counts as wrong
 		}
 		m.withoutRows++
 		m.withoutLoss += loss
@@ -202,7 +203,7 @@ func (b *Board) Evaluation() api.Evaluation {
 	e := api.Evaluation{Rows: b.rows, Joint: b.score(b.joint), Always: b.always(), Nobody: b.nobody, Classes: b.classes, Confusion: b.confusion}
 	ranked, voters := b.ranked(), 0
 	for _, m := range b.members {
-		voters += one(m.rows > 0)
+		voters += indicator(m.rows > 0)
 	}
 	for _, m := range b.members {
 		s := b.score(m)
@@ -223,7 +224,7 @@ func (b *Board) Evaluation() api.Evaluation {
 	if b.anyone.rows > 0 && !slices.EqualFunc(b.forAnyone, b.confusion, slices.Equal) {
 		e.ConfusionAnyone = b.forAnyone
 	}
-	for _, s := range b.sure {
+	for _, s := range b.calibration {
 		if n := float64(s.Rows); n > 0 {
 			e.Sure = append(e.Sure, api.Sure{Share: s.Share / n, Accuracy: s.Accuracy / n, Rows: s.Rows})
 		}
@@ -233,11 +234,11 @@ func (b *Board) Evaluation() api.Evaluation {
 	return e
 }
 
-// always scores the best answer that needs no column: the most common label, or the middle number.
+// always scores the best constant prediction: the most common label, or the median.
 func (b *Board) always() api.Score {
 	if b.numbers != nil {
 		middle := stat.Quantile(0.5, stat.Empirical, slices.Sorted(slices.Values(b.numbers)), nil)
-		p := newPlayer("always "+ml.Thousands(ml.Round(middle, cmp.Or(b.joint.mean(), middle)/10)), 0, 0)
+		p := newScorer("always "+ml.Thousands(ml.Round(middle, cmp.Or(b.joint.mean(), middle)/10)), 0, 0)
 		for i, x := range b.numbers {
 			p.add(truth{-1, x, i}, 0, middle, nil)
 		}

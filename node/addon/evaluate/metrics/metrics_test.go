@@ -33,8 +33,8 @@ func row(letters string) []vote.Ballot {
 }
 
 var (
-	majority = metrics.Ways{Joint: func(votes []vote.Ballot) vote.Result { return vote.Majority(vote.Cast(votes), 2) }}
-	soft     = metrics.Ways{Joint: func(votes []vote.Ballot) vote.Result { return vote.Pool(vote.Cast(votes), 2) }}
+	majority = metrics.Ensembles{Joint: func(votes []vote.Ballot) vote.Result { return vote.Majority(vote.Cast(votes), 2) }}
+	soft     = metrics.Ensembles{Joint: func(votes []vote.Ballot) vote.Result { return vote.Pool(vote.Cast(votes), 2) }}
 )
 
 func TestVerdict(t *testing.T) {
@@ -82,7 +82,7 @@ func TestCounts(t *testing.T) {
 		}
 		return n
 	}
-	together := count(func(r, w int, _ string) bool { return r >= w }) // of a tie, the surer ones win
+	together := count(func(r, w int, _ string) bool { return r >= w }) // the more confident votes win a tie
 	unanimous := count(func(r, w int, _ string) bool { return r == 0 || w == 0 })
 	nobody := count(func(r, _ int, _ string) bool { return r == 0 })
 	e := m.Evaluation()
@@ -125,7 +125,7 @@ func TestHowOftenSomebodyIsCalledBest(t *testing.T) {
 	for _, c := range []struct {
 		members     int
 		first       float64
-		least, most int // of 100 files with 300 rows
+		least, most int // bounds for the count among 100 files with 300 rows
 	}{{2, 0.8, 0, 9}, {3, 0.8, 0, 4}, {3, 0.92, 90, 100}} {
 		random, called := rand.New(rand.NewPCG(1, 2)), 0
 		for range 100 {
@@ -165,7 +165,7 @@ func TestWhoAnswersFewRowsHasNoRank(t *testing.T) {
 }
 
 func TestNumbers(t *testing.T) {
-	first := metrics.Ways{Joint: func(votes []vote.Ballot) vote.Result { return vote.Result{Number: vote.Cast(votes)[0].Number} }}
+	first := metrics.Ensembles{Joint: func(votes []vote.Ballot) vote.Result { return vote.Result{Number: vote.Cast(votes)[0].Number} }}
 	m := metrics.New(members[:2], nil, first)
 	for x := range 101 {
 		m.Add(fmt.Sprint(x), []vote.Ballot{{Number: float64(x + 10)}, {Number: float64(x - 2)}})
@@ -183,7 +183,7 @@ func TestTheBetterChoiceIsAdvised(t *testing.T) {
 		"wrr": "These rows cannot tell which member is best. ben alone is better than all together. For rows like these, add --for anyone: then the team is right in 100% of the rows.",
 		"rww": "ana is the best member.",
 	} {
-		m := metrics.New(members, []string{"yes", "no"}, metrics.Ways{Joint: own, Mine: own, Anyone: majority.Joint})
+		m := metrics.New(members, []string{"yes", "no"}, metrics.Ensembles{Joint: own, Mine: own, Anyone: majority.Joint})
 		for range 200 {
 			m.Add("yes", row(letters))
 		}

@@ -6,80 +6,79 @@ import (
 	"caucus/node/api"
 )
 
-// z is how many standard errors an interval for 95 % reaches to each side.
+// z is the half-width of a 95 % confidence interval, in standard errors.
 const z = 1.96
 
-// A player is a line of the scoreboard: a member, or a way to answer together.
-type player struct {
+// A scorer accumulates the losses for one line of the scoreboard: a member or an ensemble.
+type scorer struct {
 	name                string
-	rows, loss, squares float64  // the rows that it has answered, and sums over them
-	last                float64  // loss of the newest row
-	center, spread      float64  // of the right numbers: their mean, and the sum of the squared distances from it
-	cases               caseSums // of its losses
-	contest             contest
-	duels               map[*player]*duel
+	rows, loss, squares float64  // number of rows answered, sum of losses, sum of squared losses
+	last                float64  // loss on the last row added
+	center, spread      float64  // mean and total sum of squares of the true values, for R²
+	cases               caseSums // losses by case, for the design effect
+	probabilities       probabilityScores
+	pairs               map[*scorer]*pairedTest
 
-	// Only of a member.
-	withoutRows, withoutLoss float64 // of the joint answer without it
+	withoutRows, withoutLoss float64 // row count and total loss of the joint answer without this member
 }
 
-func newPlayer(name string, labels, bins int) *player {
-	return &player{name: name, contest: newContest(labels, bins), duels: map[*player]*duel{}}
+func newScorer(name string, labels, bins int) *scorer {
+	return &scorer{name: name, probabilities: newProbabilityScores(labels, bins), pairs: map[*scorer]*pairedTest{}}
 }
 
 // add counts one answer. probabilities may be nil.
-func (p *player) add(right truth, label int, number float64, probabilities []float64) {
+func (p *scorer) add(right truth, label int, number float64, probabilities []float64) {
 	p.last = right.loss(label, number)
 	p.rows++
 	p.loss += p.last
 	p.squares += p.last * p.last
 	p.cases.add(right.caseID, p.last)
-	far := right.number - p.center // Welford's way, which is exact for large numbers that differ little
+	far := right.number - p.center // Welford's algorithm, which is stable for large numbers that differ little
 	p.center += far / p.rows
 	p.spread += far * (right.number - p.center)
 	if right.label >= 0 && probabilities != nil {
-		p.contest.add(right.label, probabilities)
+		p.probabilities.add(right.label, probabilities)
 	}
 }
 
-// mean returns how far off its numbers are on average, or how often its labels are wrong.
-func (p *player) mean() float64 { return p.loss / p.rows }
+// mean returns the mean loss: the mean absolute error, or the error rate for labels.
+func (p *scorer) mean() float64 { return p.loss / p.rows }
 
-// A duel compares one player with another, on the rows that both have answered.
-type duel struct {
+// A pairedTest compares the losses of two scorers on the rows that both have answered.
+type pairedTest struct {
 	rows, gains float64
-	cases       caseSums // of its gains
+	cases       caseSums // loss differences by case
 }
 
-// meet counts the newest row, which both have answered.
-func (p *player) meet(other *player) {
-	if p.duels[other] == nil {
-		p.duels[other] = &duel{}
+// compareLast adds the last row, which both must have answered, to the paired test of p against other.
+func (p *scorer) compareLast(other *scorer) {
+	if p.pairs[other] == nil {
+		p.pairs[other] = &pairedTest{}
 	}
-	d, gain := p.duels[other], other.last-p.last
+	d, gain := p.pairs[other], other.last-p.last
 	d.rows++
 	d.gains += gain
 	d.cases.add(p.cases.id, gain)
 }
 
-// gain returns how much less its loss is than that of the other, on average.
-func (p *player) gain(other *player) float64 { return p.duels[other].gains / p.duels[other].rows }
+// gain returns how much lower p's loss is than other's, on average.
+func (p *scorer) gain(other *scorer) float64 { return p.pairs[other].gains / p.pairs[other].rows }
 
-// lead returns by how many standard errors it is better than the other. For labels, that is McNemar's test, by cases.
-func (p *player) lead(other *player) float64 {
-	d := p.duels[other]
+// lead returns by how many standard errors p is better than other. For labels, this is McNemar's test, clustered by case.
+func (p *scorer) lead(other *scorer) float64 {
+	d := p.pairs[other]
 	if d == nil || d.cases.squares <= 0 {
 		return 0
 	}
 	return d.gains / math.Sqrt(d.cases.squares)
 }
 
-func (b *Board) score(p *player) api.Score {
+func (b *Board) score(p *scorer) api.Score {
 	s := api.Score{Name: p.name, Counted: int(p.rows)}
 	effect := p.designEffect()
 	if len(b.classes) > 0 {
 		s.Correct = int(p.rows - p.loss)
-		p.contest.addTo(&s, effect)
+		p.probabilities.addTo(&s, effect)
 		return withAccuracy(s, effect)
 	}
 	if p.rows == 0 {
@@ -94,7 +93,7 @@ func (b *Board) score(p *player) api.Score {
 	return s
 }
 
-// withAccuracy adds the accuracy, and where it most likely is.
+// withAccuracy returns s with its accuracy and the 95 % confidence interval.
 func withAccuracy(s api.Score, designEffect float64) api.Score {
 	if s.Counted == 0 {
 		s.High = 1

@@ -12,34 +12,34 @@ import (
 )
 
 const (
-	small   = 0.02 // a difference in fewer than 2 of 100 rows matters to nobody
-	clearly = 2    // standard errors
+	minDifference = 0.02 // a difference in fewer than 2 of 100 rows matters to nobody
+	zSignificant  = 2    // standard errors for a significant difference
 
-	// Who is the best of several on some rows had luck there. In a simulation with equals, it was
-	// called better than all together in 6 % of the files (3 members) with 2, and in 1.4 % with 2.5.
-	clearlyAlone = 2.5
+	// Calling the best member better than the ensemble takes more standard errors, because picking the best favours luck.
+	// With 3 equal members, a simulation did so in 6 % of the files at 2, and in 1.4 % at 2.5.
+	zBestAlone = 2.5
 
-	// Who has answered fewer of the rows is not ranked: they may be the easy ones.
-	leastAnswered = 0.9
+	// A member that answered a smaller share of the rows is not ranked: they may be the easy ones.
+	minAnswered = 0.9
 )
 
 // ranked returns the members that can be compared, the best first.
-func (b *Board) ranked() []*player {
-	ranked := slices.DeleteFunc(slices.Clone(b.members), func(m *player) bool { return m.rows == 0 || m.rows < leastAnswered*b.joint.rows })
-	slices.SortStableFunc(ranked, func(x, y *player) int { return cmp.Compare(y.gain(b.joint), x.gain(b.joint)) })
+func (b *Board) ranked() []*scorer {
+	ranked := slices.DeleteFunc(slices.Clone(b.members), func(m *scorer) bool { return m.rows == 0 || m.rows < minAnswered*b.joint.rows })
+	slices.SortStableFunc(ranked, func(x, y *scorer) int { return cmp.Compare(y.gain(b.joint), x.gain(b.joint)) })
 	return ranked
 }
 
-// matters reports whether a difference to the loss of the joint answer is worth a word.
+// matters reports whether a difference from the joint answer's mean loss is large enough to show.
 func (b *Board) matters(difference float64) bool {
 	if len(b.classes) == 0 {
-		return math.Abs(difference) > small*b.joint.mean()
+		return math.Abs(difference) > minDifference*b.joint.mean()
 	}
-	return math.Abs(difference) > small
+	return math.Abs(difference) > minDifference
 }
 
-// verdict says who is best, and what else is beyond chance. It is empty for somebody alone.
-func (b *Board) verdict(ranked []*player) []api.ExamFinding {
+// verdict says which member is best, and whether the ensemble is significantly better or worse. A lone member gets none.
+func (b *Board) verdict(ranked []*scorer) []api.ExamFinding {
 	switch {
 	case 2*b.unknown > b.rows:
 		return []api.ExamFinding{finding.WrongColumn.With()}
@@ -52,24 +52,24 @@ func (b *Board) verdict(ranked []*player) []api.ExamFinding {
 	}
 	best := ranked[0]
 	found := []api.ExamFinding{finding.Best.With("member", best.name)}
-	if slices.ContainsFunc(ranked[1:], func(m *player) bool { return best.lead(m) <= clearly }) {
+	if slices.ContainsFunc(ranked[1:], func(m *scorer) bool { return best.lead(m) <= zSignificant }) {
 		found[0] = finding.NoBest.With()
 	}
-	if !slices.ContainsFunc(ranked, func(m *player) bool { return m.lead(b.joint) >= -clearly }) {
+	if !slices.ContainsFunc(ranked, func(m *scorer) bool { return m.lead(b.joint) >= -zSignificant }) {
 		found = append(found, finding.TeamIsBest.With())
-	} else if best.lead(b.joint) > clearlyAlone {
+	} else if best.lead(b.joint) > zBestAlone {
 		found = append(found, finding.AloneIsBest.With("member", best.name))
 	}
 	return append(found, b.adviseChoice()...)
 }
 
-// adviseChoice names the flag that is clearly better on these rows, or nothing.
+// adviseChoice recommends --for me or --for anyone if that scores significantly better on these rows.
 func (b *Board) adviseChoice() []api.ExamFinding {
 	whose, way := api.ForMe, b.mine
 	if b.anyone.loss < b.mine.loss {
 		whose, way = api.ForAnyone, b.anyone
 	}
-	if way.lead(b.joint) <= clearly || way.gain(b.joint) <= small*way.mean() {
+	if way.lead(b.joint) <= zSignificant || way.gain(b.joint) <= minDifference*way.mean() {
 		return nil
 	}
 	score := way.mean()
@@ -79,17 +79,17 @@ func (b *Board) adviseChoice() []api.ExamFinding {
 	return []api.ExamFinding{finding.ChooseFor.With("for", whose, "number", len(b.classes) == 0, "score", score)}
 }
 
-// Rare says for some rare labels how many of their rows the joint answer has found. The accuracy hides that. Its words
-// have no number of rows that is smaller than least.
-func Rare(e api.Evaluation, least int) (found []api.ExamFinding) {
+// Rare reports the joint answer's true and false positives for rare labels, which accuracy hides. For privacy, the
+// sentences give no row count below minRows.
+func Rare(e api.Evaluation, minRows int) (found []api.ExamFinding) {
 	for l, label := range e.Classes {
 		rows, right, falseAlarms := countsOf(e.Confusion, l)
 		switch {
 		case rows == 0 || 2*rows*len(e.Classes) >= e.Joint.Counted || len(found) == ml.MostNamed:
-		case rows < least:
-			found = append(found, finding.TooRare.With("label", label, "least", least))
+		case rows < minRows:
+			found = append(found, finding.TooRare.With("label", label, "least", minRows))
 		default:
-			values := []any{"label", label, "rows", rows, "found", right, "false_alarms", falseAlarms, "least", least}
+			values := []any{"label", label, "rows", rows, "found", right, "false_alarms", falseAlarms, "least", minRows}
 			if known, anyone, alarms := countsOf(e.ConfusionAnyone, l); known > 0 && anyone != right {
 				values = append(values, "anyone", true, "found_anyone", anyone, "false_alarms_anyone", alarms)
 			}
@@ -122,7 +122,7 @@ func countsOf(confusion [][]int, label int) (rows, found, falseAlarms int) {
 // unmeasuredVoters names the members who take part in real answers, and not in the joint answers of a scoreboard.
 func unmeasuredVoters(e api.Evaluation) (names []string) {
 	for _, s := range e.Members {
-		if s.Counted == 0 && (s.Counts >= small || s.CountsAnyone != nil && *s.CountsAnyone >= small) {
+		if s.Counted == 0 && (s.Counts >= minDifference || s.CountsAnyone != nil && *s.CountsAnyone >= minDifference) {
 			names = append(names, s.Name)
 		}
 	}

@@ -23,7 +23,7 @@ var boardText string
 
 var boardPage = template.Must(template.New("board").Parse(boardText))
 
-// Why there is no report.
+// Errors that File returns if there is nothing to write.
 var (
 	ErrNothing = errors.New("nothing was measured")
 	ErrNoBoard = errors.New("only the board of a test can be saved as CSV, and your team has none. Name a file such as report.html")
@@ -59,7 +59,7 @@ func BoardFile(b *api.Board, ending, version string, now time.Time) ([]byte, err
 		note := strings.Trim(cmp.Or(entry.Reason, entry.Note)+"; "+b.Note, "; ")
 		rows = append(rows, []string{rank, cell(entry.Name), cell(entry.Model), figure, strconv.Itoa(entry.Tries), cell(note)})
 	}
-	file.WriteString("\ufeff") // else Excel shows the accents in names wrongly
+	file.WriteString("\ufeff") // byte order mark: without it, Excel garbles accents in names
 	err := csv.NewWriter(&file).WriteAll(rows)
 	return file.Bytes(), err
 }

@@ -21,10 +21,10 @@ var pages = template.Must(template.New("report").Funcs(template.FuncMap{
 	"percent": func(share float64) string { return fmt.Sprintf("%.1f%%", 100*share) },
 }).Parse(reportText))
 
-// Page returns a page to print or send. It leaves out the notes of the evaluation, which can name values of rows.
-// And it tells no number of rows that is smaller than --groups.
+// Page returns the scoreboard as an HTML page to print or send. For privacy, it leaves out the notes, which can quote
+// values of rows, and hides row counts below --groups.
 func Page(e api.Evaluation, wanted Columns, version string, now time.Time) ([]byte, error) {
-	e = withoutFewRows(e)
+	e = redactSmallCounts(e)
 	var page bytes.Buffer
 	err := pages.Execute(&page, struct {
 		api.Evaluation
@@ -36,8 +36,8 @@ func Page(e api.Evaluation, wanted Columns, version string, now time.Time) ([]by
 	return page.Bytes(), err
 }
 
-func withoutFewRows(e api.Evaluation) api.Evaluation {
-	e.Least = max(e.Least, ml.LeastRows) // a node before 0.6.0 does not say it
+func redactSmallCounts(e api.Evaluation) api.Evaluation {
+	e.Least = max(e.Least, ml.LeastRows) // nodes before 0.6.0 send no minimum
 	if e.Joint.Counted < e.Least {
 		e.About = "Measured on " + e.Count(e.Joint.Counted) + " rows."
 	}
