@@ -15,7 +15,7 @@ import (
 // unknownCode matches what surveys and instruments write for an unknown number.
 var unknownCode = regexp.MustCompile(`^(-1|-9+(\.9+)?|99+(\.9+)?|777+|888+)$`)
 
-// noteLabelCodes does what noteCodes does, for labels that are numbers.
+// noteLabelCodes calls noteCodes for the target column if its labels are numbers.
 func (f *file) noteLabelCodes(t *Dataset) {
 	if len(t.Labels) == 0 || !ml.AreNumbers(t.Labels) {
 		return
@@ -29,8 +29,8 @@ func (f *file) noteLabelCodes(t *Dataset) {
 	f.Notes = append(f.Notes, notes.Texts()...)
 }
 
-// noteCodes tells of a number such as 999 or -9 that stands apart at one end of a column. It stays a number: only
-// the owner knows what it means.
+// noteCodes adds a note if the minimum or maximum of a column is an outlier that looks like a missing-value code, such as
+// 999 or -9. The value stays a number: only the owner knows what it means.
 func noteCodes(to *phrase.ColumnNotes, name string, numbers []float64, ends ...float64) {
 	for _, code := range ends {
 		if !unknownCode.MatchString(ml.Number(code).String()) {
@@ -38,7 +38,7 @@ func noteCodes(to *phrase.ColumnNotes, name string, numbers []float64, ends ...f
 		}
 		rows, others := 0, []float64(nil)
 		for _, x := range numbers {
-			switch isSibling := x*code >= 1 && math.Abs(x-code) <= 2; { // such as 998 for "refused"
+			switch isSibling := x*code >= 1 && math.Abs(x-code) <= 2; { // a neighbouring code, such as 998 for "refused"
 			case x == code:
 				rows++
 			case !isSibling && !math.IsNaN(x):
@@ -50,10 +50,10 @@ func noteCodes(to *phrase.ColumnNotes, name string, numbers []float64, ends ...f
 		}
 		low, high := slices.Min(others), slices.Max(others)
 		gap, width := max(low-code, code-high), high-low
-		if rows > 1 { // then only the side of the others counts on which it lies
+		if rows > 1 { // a repeated code is compared only with the spread on its side of the mean
 			width = math.Abs(code-stat.Mean(others, nil)) - gap
 		}
-		isFar := gap > 2*width // in Adult, 99,999 is a real gain, and 1.4 widths above the others
+		isFar := gap > 2*width // in the Adult data set, 99,999 is a real capital gain, 1.4 widths above the rest
 		isOnlyNegative := code < 0 && low >= 0 && gap >= 9 && rows > 1
 		// -1 beside 0 and 1 is the next step of a scale.
 		isNextStep := gap <= 1 && !slices.ContainsFunc(others, func(x float64) bool { return x != math.Trunc(x) })

@@ -8,8 +8,8 @@ import (
 	"caucus/ml/table"
 )
 
-// findCycles gives each column of dates the cycles on which the answer depends, alone or together with
-// another column. The others would only be noise, which harms knn and svm.
+// findCycles selects for each date column the cycles (such as hour or month) on which the target depends, alone or together
+// with another column. The other cycles would only add noise, which harms knn and svm.
 func (s *sample) findCycles(t *Dataset) {
 	var partners [][]int
 	for j := range t.Columns {
@@ -37,7 +37,7 @@ func (s *sample) findCycles(t *Dataset) {
 	}
 }
 
-// steps puts the rows into at most n bins by their step in a cycle.
+// steps puts the rows into at most n bins by their position in a cycle, such as the hour of the day.
 func (s *sample) steps(dates *table.Column, c ml.Cycle, n int) []int {
 	bins := make([]int, len(s.rows))
 	steps, _ := c.Size()
@@ -49,8 +49,8 @@ func (s *sample) steps(dates *table.Column, c ml.Cycle, n int) []int {
 	return bins
 }
 
-// isTrend reports whether the months differ only because the answers change for good, as with a new tariff.
-// Then the dates tell them as well, and their end is unlike their beginning.
+// isTrend reports whether the months differ because of a lasting change, such as a new tariff, rather than the season. With
+// a trend, the plain date explains the target equally well, and the last rows are unlike the first.
 func (s *sample) isTrend(dates *table.Column, c *ml.Column) bool {
 	bins := s.bins(dates, 8)
 	if c.Max-c.Min > 400 {

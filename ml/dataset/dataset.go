@@ -1,4 +1,4 @@
-// Package dataset turns a table into rows to learn from: it chooses what to predict, and which columns are useful.
+// Package dataset turns a table into training data: it chooses the target column and the useful features.
 package dataset
 
 import (
@@ -13,27 +13,27 @@ import (
 	"caucus/ml/table"
 )
 
-// A Dataset is rows to learn from.
+// A Dataset is training data: feature columns and one target.
 type Dataset struct {
 	Target  string    // the column to predict
-	Labels  []string  // its values, sorted
+	Labels  []string  // the target's classes, sorted
 	Y       []int     // for each row, the index of its label
-	Numbers []float64 // instead of Labels and Y: the number of each row
+	Numbers []float64 // the target of each row in a regression; Labels and Y are then nil
 	Columns []ml.Column
-	Notes   []string // what people should know: what was left out, and why
+	Notes   []string // messages for the user: what was left out, and why
 
 	Dropped  []string    // the columns of Options.Drop
-	LeftOut  []int       // as in Card
+	LeftOut  []int       // indexes of the file's unused columns, not counting the target
 	Constant []ml.Column // columns that are the same in every row, and so not in Columns
-	Units    []int32     // rows with the same number must be held out together; nil if each stands alone
+	Units    []int32     // group of each row, as in GroupKFold: a unit is held out as a whole; nil if rows are independent
 
-	// Where it is in its file. Pictures have neither.
-	AnswerName string // as the file spells Target
-	InFile     []int  // for each row, which one of its table.Reader it is
+	// The position of the data in its file. Both fields are empty for pictures.
+	AnswerName string // the file's spelling of Target
+	InFile     []int  // for each row, its index in the table.Reader
 
-	cells  []*table.Column // of Columns
-	form   table.Form      // of Numbers
-	hashes []uint64        // of each row as it is in the file, without the dropped columns; see Keys
+	cells  []*table.Column // the values of each entry of Columns
+	form   table.Form      // how the file writes Numbers
+	hashes []uint64        // hash of each row in the file, without the dropped columns; see Keys
 }
 
 // Len returns the number of rows.
@@ -46,7 +46,7 @@ func (t *Dataset) Row(i int) ml.Row {
 	return ml.Signed(row, t.Columns)
 }
 
-// CopyRow writes a row as this table's own model reads it: percentages need no sign.
+// CopyRow copies row i for a model fitted on this dataset. Unlike Row, it adds no % sign to percentages.
 func (t *Dataset) CopyRow(to ml.Row, i int) {
 	for j, c := range t.cells {
 		if to[j] = c.Value(i); c.Form.Fractions {
@@ -60,7 +60,7 @@ type file struct {
 	*table.Table
 	options  Options
 	unwanted []string        // the names of the columns of options.Drop
-	dropped  []*table.Column // those that name persons: they still tell which rows belong together
+	dropped  []*table.Column // dropped columns that identify persons; they are still used to group rows
 }
 
 func (f *file) note(format string, a ...any) { f.Notes = append(f.Notes, fmt.Sprintf(format, a...)) }
@@ -137,8 +137,8 @@ func (f *file) noteDates(columns []ml.Column) {
 	}
 }
 
-// drop leaves out the columns that the user does not want. A name with commas comes in pieces, and notes
-// write two names as "a and b".
+// drop removes the columns of Options.Drop. It rejoins a name that was split at its commas, and accepts "a and b" for two
+// names, because the notes print them that way.
 func (f *file) drop() error {
 	unwanted := map[*table.Column]bool{}
 	for names := f.options.Drop; len(names) > 0; {

@@ -8,10 +8,9 @@ import (
 	"caucus/ml/table"
 )
 
-// Dates returns the date of each row in days since 1970 (NaN if it is unknown), and the name of their column. Of
-// several columns of dates, the one with the latest counts: others may be birthdays. Without such a column, a year
-// with its month, week or quarter is the date; see ml.Period. It returns nil if the table has no dates.
-// The caller must not change them.
+// Dates returns the date of each row in days since 1970 (NaN if unknown) and the column's name, or nil if there are no
+// dates. It picks the date column with the latest median, since others may be birthdays. Without a date column it combines
+// a year with its month, week or quarter; see ml.Period. The caller must not modify days.
 func (t *Dataset) Dates() (days []float64, name string) {
 	column := -1
 	for j, c := range t.Columns {
@@ -33,7 +32,7 @@ func (t *Dataset) Dates() (days []float64, name string) {
 	return t.cells[column].Numbers, t.Columns[column].Name
 }
 
-// valueAt returns a cell. The columns of Constant follow those of Columns: a table may have one year only.
+// valueAt returns a cell. Indexes beyond Columns refer to Constant, since the year may be the same in all rows.
 func (t *Dataset) valueAt(row, column int) ml.Value {
 	if column < len(t.cells) {
 		return t.cells[column].Value(row)
@@ -41,8 +40,8 @@ func (t *Dataset) valueAt(row, column int) ml.Value {
 	return ml.Parse(t.Constant[column-len(t.cells)].Example())
 }
 
-// Newest returns about a fifth of the rows, which have later dates than all others, the name of the dates, and over
-// how many days these rows go. There are no rows without dates, or if they would be too few to measure a model on.
+// Newest returns roughly the newest fifth of the rows, the name of the date column, and how many days these rows span. It
+// returns no rows if there are no dates, or too few rows to evaluate a model on.
 func (t *Dataset) Newest() (rows []int, name string, days float64) {
 	dates, name := t.Dates()
 	sorted := slices.DeleteFunc(slices.Clone(dates), math.IsNaN)

@@ -8,7 +8,7 @@ import (
 //go:embed data/iris.csv
 var irisFile []byte
 
-// Iris returns the table of 150 flowers that every course begins with.
+// Iris returns the classic Iris data set of 150 flowers.
 func Iris() *Dataset {
 	t, err := Read(bytes.NewReader(irisFile), Options{Label: "species"})
 	if err != nil {

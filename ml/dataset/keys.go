@@ -5,8 +5,8 @@ import (
 	"caucus/ml/table"
 )
 
-// hashRows returns a hash of all cells of each row. The order of the columns does not matter, nor the name of the
-// one with the answers: a notebook often has none.
+// hashRows returns a hash of each row's raw cells; call it before the columns are parsed. It ignores the order of the
+// columns, and the name of the target column, which often has none in a notebook.
 func hashRows(rows int, columns []*table.Column, answers *table.Column) []uint64 {
 	hashes := make([]uint64, rows)
 	for _, c := range columns {
@@ -19,9 +19,9 @@ func hashRows(rows int, columns []*table.Column, answers *table.Column) []uint64
 	return hashes
 }
 
-// Keys returns a number for each row that looks random. Two people with the same table have the same keys, in whatever
-// order their rows are. Rows that are equal in all cells get different ones. Dropped columns have no part in the keys:
-// a teammate who has all other cells could try out their values.
+// Keys returns a distinct pseudo-random key for each row, even for duplicates. Two people with the same table get the same
+// keys, however their rows are sorted. Dropped columns are not hashed: a teammate who has all other cells could find their
+// values by brute force.
 func (t *Dataset) Keys() []uint64 {
 	keys, equal := make([]uint64, t.Len()), make(map[uint64]uint64, t.Len())
 	for i := range keys {
@@ -36,7 +36,7 @@ func (t *Dataset) hash(row int) uint64 {
 	if len(t.hashes) == t.Len() {
 		return t.hashes[row]
 	}
-	hash := table.Hash(0, t.Answer(row)) // the table is from no file
+	hash := table.Hash(0, t.Answer(row)) // the dataset was not read from a table file
 	for _, value := range t.Row(row) {
 		hash = table.Hash(hash, value.String())
 	}

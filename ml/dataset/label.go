@@ -53,14 +53,14 @@ func (f *file) labelColumn() (*table.Column, error) {
 	return nil, fmt.Errorf("%s, %s, cannot be predicted: it %s. Choose another column with --label NAME", last.Name, which, why)
 }
 
-// isBookkeeping reports whether the program that saved a table has added a column, such as _status or an id.
+// isBookkeeping reports whether c looks like metadata added by the exporting program, such as _status or an id.
 func isBookkeeping(c *table.Column) bool {
 	isID := c.Unnamed || IDName.MatchString(c.Name) || rowName.MatchString(c.Name)
 	return strings.HasPrefix(c.Name, "_") || isFormState(c) || isID && len(c.Count(1000)) >= min(c.Known(), 1000)
 }
 
-// isFormState reports whether a column says how far a form of REDCap is filled in. An answer such as booking_complete
-// has 0 and 1, but no 2.
+// isFormState reports whether c is the completion status (0, 1 or 2) of a form in the survey tool REDCap. A real target
+// such as booking_complete has 0 and 1, but no 2.
 func isFormState(c *table.Column) bool {
 	uses := c.Count(1000)
 	hasName := strings.HasSuffix(ml.ColumnKey(c.Name), "complete") || strings.HasPrefix(c.Name, "Complete?")
@@ -72,12 +72,12 @@ func isFormState(c *table.Column) bool {
 func labelsOf(c *table.Column, as string) (uses map[string]int, why string) {
 	uses = c.Count(1000)
 	if _, words := c.Unknown(); len(uses) <= 50 && 10*words > c.Known() && 2*len(uses) < c.Known() {
-		return uses, "" // such as the classes 1 to 30, and other
+		return uses, "" // numbers mixed with words, such as the classes 1 to 30 and "other"
 	}
-	if !c.Form.Text { // then marks such as "unknown" are none
+	if !c.Form.Text { // in a numeric column, a marker such as "unknown" is not a label
 		maps.DeleteFunc(uses, func(label string, _ int) bool { return table.IsUnknown(label) })
 	}
-	fraction, amounts := false, len(uses) == c.Known() // amounts are large, and each row has another one
+	fraction, amounts := false, len(uses) == c.Known() // amounts: all values are large and distinct
 	for label := range uses {
 		x, _ := c.Form.Number(label)
 		fraction, amounts = fraction || x != math.Trunc(x), amounts && x >= 1000
@@ -91,16 +91,16 @@ func labelsOf(c *table.Column, as string) (uses map[string]int, why string) {
 		return nil, "holds dates. Make a number of them, such as the days until then"
 	case !c.Form.Text && (n > 50 || n > 10 && fraction):
 		return nil, manyNumbers
-	case !c.Form.Text && as != AsLabels && (n > 5 && amounts || n > 10 && n > c.Known()/2): // labels to 0.1.0
+	case !c.Form.Text && as != AsLabels && (n > 5 && amounts || n > 10 && n > c.Known()/2): // release 0.1.0 took these as labels
 		return nil, manyNumbers
 	}
 	return uses, ""
 }
 
-// manyNumbers is why a column has no labels, if it can be predicted as a number.
+// manyNumbers is the reason that labelsOf gives for a column that suits regression but not classification.
 const manyNumbers = "holds many different numbers. Make groups of them, such as low and high, or leave out --as labels"
 
-// answers puts what is to be predicted into t: labels, or numbers.
+// answers reads the target column c into t, as labels or as numbers.
 func (f *file) answers(t *Dataset, c *table.Column) error {
 	uses, why := labelsOf(c, f.options.As)
 	switch as := f.options.As; {
@@ -131,7 +131,7 @@ func (f *file) labels(t *Dataset, c *table.Column, uses map[string]int) {
 		f.note("Other spellings of a label count as the same one: %s.", phrase.List(c.Joined))
 	}
 	t.Labels = ml.SortLabels(slices.DeleteFunc(slices.Clone(c.Words), func(label string) bool { return uses[label] == 0 }))
-	labels := []int{-1} // for each place in c.Texts, the index of its label
+	labels := []int{-1} // maps a category code in c.Texts to the index of its label
 	for _, word := range c.Words {
 		labels = append(labels, slices.Index(t.Labels, word))
 	}
@@ -146,7 +146,7 @@ func (f *file) labels(t *Dataset, c *table.Column, uses map[string]int) {
 	f.keep(t, c, keep)
 }
 
-// keep leaves out the rows without an answer, which is in column c, and reads the other columns.
+// keep removes the rows that have no value in the target column c, and parses the other columns.
 func (f *file) keep(t *Dataset, c *table.Column, keep []bool) {
 	if n := f.Rows - t.Len(); n > 0 {
 		f.note("%s left out: %s is unknown there.", phrase.Count(n, "row is", "rows are"), c.Name)

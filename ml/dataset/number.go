@@ -9,10 +9,10 @@ import (
 	"caucus/ml/table"
 )
 
-// How to predict a column of numbers.
+// Values of Options.As: whether a numeric target means regression or classification.
 const (
 	AsNumber = "number"
-	AsLabels = "labels" // each number is one
+	AsLabels = "labels" // each distinct number is a class
 )
 
 // numbers puts the numbers to predict into t, and leaves out rows without one.
@@ -35,7 +35,7 @@ func (f *file) numbers(t *Dataset, c *table.Column) error {
 	return nil
 }
 
-// NumberCard describes the numbers of a table. It is nil if the table has labels.
+// NumberCard describes the target of a regression. It returns nil for classification.
 func (t *Dataset) NumberCard() *ml.NumberCard {
 	if t.Numbers == nil {
 		return nil

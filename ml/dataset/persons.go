@@ -14,11 +14,11 @@ import (
 const idEnding = `s?(id|no|nr|num|number|name|code)?$`
 
 var (
-	// Questions are mostly about new ones of these.
+	// personName matches columns that identify individuals. Predictions are usually for unseen individuals.
 	personName = regexp.MustCompile(`^(patient|subject|subj|person|participant|volunteer|respondent|speaker|writer|` +
 		`student|child|player|athlete|user|customer|client|employee|donor|animal|mouse|rat|cow|specimen|id|pid|name)` +
 		idEnding)
-	// These will be asked about again.
+	// placeName matches columns that identify locations or products. Predictions are usually for known ones.
 	placeName = regexp.MustCompile(`^(shop|store|branch|outlet|town|city|country|state|region|district|site|location|` +
 		`neighbou?rhood|station|hospital|clinic|cent(er|re)|lab|factory|farm|school|product|item|sku)` + idEnding)
 
@@ -27,15 +27,15 @@ var (
 
 func isPerson(c *table.Column) bool { return personName.MatchString(ml.ColumnKey(c.Name)) }
 
-// persons looks for a column that names persons or things with several similar rows each. It returns for each row
-// the first one of its person, or nil. With these limits it finds 48 of 51 made-up cases in real tables, and 1 of
-// 51 with names dealt out by chance.
+// persons looks for a column that identifies persons or things with several similar rows each. It returns for each row the
+// first row of the same person, or nil. The thresholds detect 48 of 51 synthetic cases in real tables, with 1 false
+// positive in 51 when the names are assigned at random.
 func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int32 {
 	saidPlace := false
 	for _, c := range slices.Concat(f.dropped, f.Columns) {
 		isPlace := placeName.MatchString(ml.ColumnKey(c.Name))
 		isName := isPerson(c) || isPlace || c.Texts != nil || IDName.MatchString(c.Name)
-		// A first column may number the persons under any name. But among copies, each column looks so.
+		// The first column may be a person id under any name. But with duplicate rows, every column looks like one.
 		if !isName && (c != f.Columns[0] || !isWhole(c) || hasCopies) {
 			continue
 		}
@@ -43,12 +43,12 @@ func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int3
 		if different < max(5, 2*len(t.Labels)) || 10*different > 6*t.Len() {
 			continue
 		}
-		if !isName && neighbours(c, first).areAlike(t.cells, c, 0.3) { // it measures something, as an age does
+		if !isName && neighbours(c, first).areAlike(t.cells, c, 0.3) { // close values have similar rows: a measurement, not an id
 			continue
 		}
 		pairs := newPairs(first)
 		switch alike := pairs.alike(answers); {
-		case alike < 2/math.Sqrt(float64(len(pairs))): // it can be chance
+		case alike < 2/math.Sqrt(float64(len(pairs))): // not significant
 		case isPlace && alike > 0.4 && !saidPlace:
 			saidPlace = true
 			f.note("It is measured for a %s that it knows. For a new one, it may be much worse.", c.Name)
@@ -56,7 +56,7 @@ func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int3
 			!isPlace && different >= 8 && alike > 0.5 && pairs.areAlike(t.cells, c, 0.6):
 			f.note("Rows with the same %s are alike. So they are held out together, and it is measured for a new %[1]s.",
 				c.Name)
-			if isPerson(c) && slices.Contains(t.cells, c) { // only these still tell who is who when they are dropped
+			if isPerson(c) && slices.Contains(t.cells, c) { // only a column with such a name still groups rows after --drop
 				f.note("A model may learn each %s by heart, and then fail on new ones. Try --drop %s",
 					c.Name, needsQuotes.ReplaceAllString(c.Name, "_"))
 			}
@@ -70,7 +70,7 @@ func isWhole(c *table.Column) bool {
 	return c.Form.Date == "" && !slices.ContainsFunc(c.Numbers, func(x float64) bool { return x != math.Trunc(x) })
 }
 
-// namesIn returns whom each row is about.
+// namesIn returns the person that each row belongs to, according to column c.
 func namesIn(c *table.Column) []ml.Value {
 	names := make([]ml.Value, c.Len())
 	visits := isPerson(c) && c.Texts != nil && isVaried(c)
@@ -82,7 +82,7 @@ func namesIn(c *table.Column) []ml.Value {
 	return names
 }
 
-// pairs are rows, two of one person each, in a random order.
+// pairs lists pairs of row indexes. newPairs draws them at random, both rows from the same person.
 type pairs [][2]int
 
 func newPairs(person []int32) (p pairs) {
@@ -109,9 +109,9 @@ func neighbours(c *table.Column, first []int32) (p pairs) {
 	return p
 }
 
-// alike returns 1 if the two rows of a pair always have the same value, and 0 if they are as far apart as any two.
+// alike returns 1 if both rows of every pair are equal in c, and 0 if they differ as much as unrelated rows.
 func (p pairs) alike(c *table.Column) float64 {
-	const strangers = 7 // for each pair
+	const strangers = 7 // number of unrelated rows that each pair is compared with
 	var within, between float64
 	for i, pair := range p {
 		within += strangers * distance(c, pair[0], pair[1])
@@ -125,7 +125,7 @@ func (p pairs) alike(c *table.Column) float64 {
 	return 1 - within/between
 }
 
-// areAlike reports whether the rows of a pair are more alike than least in most columns, beside the one that names them.
+// areAlike reports whether the pairs' similarity exceeds threshold in most columns, not counting the column name.
 func (p pairs) areAlike(columns []*table.Column, name *table.Column, least float64) bool {
 	alike, others := 0, 0
 	for _, c := range columns {

@@ -16,8 +16,8 @@ import (
 	"caucus/ml/table"
 )
 
-// openPictures reads a folder that has one folder for each label, or a table that has nothing to learn from but the
-// names of pictures. For any other file it returns nil.
+// openPictures reads a folder with one subfolder per label, or a table whose only feature is the file name of a picture.
+// For any other file it returns nil.
 func openPictures(path string, info os.FileInfo, o Options) (*Dataset, error) {
 	if picture.IsFolder(path) {
 		files, notes, err := picture.Labelled(path, picture.Train)
@@ -30,7 +30,7 @@ func openPictures(path string, info os.FileInfo, o Options) (*Dataset, error) {
 		return nil, nil
 	}
 	isFeature := func(name string) bool { return ml.FindName(o.Drop, name) < 0 && !IDName.MatchString(name) }
-	files, _ := picture.Listed(path, o.Label, isFeature) // reading it as a table says what is wrong
+	files, _ := picture.Listed(path, o.Label, isFeature) // ignore the error: Open reports it when it reads the file as a table
 	if !slices.ContainsFunc(files, func(f picture.File) bool { return f.Label != "" }) {
 		return nil, nil
 	}
@@ -46,13 +46,13 @@ func openPictures(path string, info os.FileInfo, o Options) (*Dataset, error) {
 
 var needsQuotes = regexp.MustCompile(`[^\pL\pN,.-]+`)
 
-// howToLearn returns a note if a table that is learnt from its other columns names pictures.
+// howToLearn returns a hint on training from pictures, if the table lists picture files beside other features.
 func howToLearn(path, label string) []string {
 	pictures, others := picture.Columns(path, label)
 	if pictures == "" {
 		return nil
 	}
-	label = needsQuotes.ReplaceAllString(label, "_") // names are found in any spelling
+	label = needsQuotes.ReplaceAllString(label, "_") // avoids shell quoting; column names match in any spelling
 	drop := needsQuotes.ReplaceAllString(strings.Join(others, ","), "_")
 	return []string{fmt.Sprintf("%s names pictures, and it does not look at them. To learn from the pictures alone: --label %s --drop %s", pictures, label, drop)}
 }
@@ -61,7 +61,7 @@ func mayBeList(path string, info os.FileInfo) bool {
 	return picture.IsFile(info) && strings.HasSuffix(strings.ToLower(path), ".csv")
 }
 
-// ofPictures makes a row of each picture that can be read: its look.
+// ofPictures builds a dataset with one row per readable picture. The features are the picture's embedding.
 func ofPictures(files []picture.File, notes []string, o Options) (*Dataset, error) {
 	files, unlabelled := picture.WithLabel(files)
 	notes = append(notes, unlabelled...)
@@ -108,7 +108,7 @@ func (t *Dataset) addLooks(pictures []*picture.Likeness) {
 	}
 }
 
-// nearCopies is as together, for pictures that are almost the same. It returns nil if few are.
+// nearCopies groups near-duplicate pictures, and returns the value for Dataset.Units. It returns nil if there are few.
 func (f *file) nearCopies(t *Dataset, pictures []*picture.Likeness) []int32 {
 	atOnce := max(200, min(512, 3_000_000/t.Len())) // a large set is searched less closely
 	rows, byLabel := make([][]int32, len(t.Labels)), make([][]*picture.Likeness, len(t.Labels))
@@ -124,7 +124,7 @@ func (f *file) nearCopies(t *Dataset, pictures []*picture.Likeness) []int32 {
 		}
 		most := len(some) * 3 / 4
 		for i, first := range scenes {
-			if sizes[first] > most { // without this scene, too little of the label would be left to learn from
+			if sizes[first] > most { // holding out this whole scene would leave too few training pictures of the label
 				first = i
 			}
 			if first != i {

@@ -28,7 +28,7 @@ type shot struct {
 // scene draws a PNG file of coloured waves, which are other ones for each seed.
 func scene(seed int, s shot) *fstest.MapFile {
 	random := rand.New(rand.NewPCG(uint64(seed), 0))
-	var waves [3][2][3]float64 // for each colour, two with their steepness across and down, and their phase
+	var waves [3][2][3]float64 // two waves per colour: horizontal and vertical frequency, and phase
 	for i := range 6 {
 		waves[i/2][i%2] = [3]float64{random.NormFloat64() / 7, random.NormFloat64() / 7, 7 * random.Float64()}
 	}

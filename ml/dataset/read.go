@@ -15,9 +15,9 @@ type Options struct {
 	As     string       // AsNumber or AsLabels: how to predict a column of numbers; by default, few whole numbers are labels
 	Drop   []string     // columns to leave out
 	Layout table.Layout // where the table is in its file
-	InTeam bool         // other tables come with it, so it is no problem if it has one label
+	InTeam bool         // teammates have tables too, so don't warn if this one has a single label
 
-	IsForeign  bool     // a teammate has written it, so its cells name no picture on this machine
+	IsForeign  bool     // the file came from a teammate, so never open local pictures that its cells name
 	TeamLabels []string // without Label, the first of these columns that the table has is predicted
 }
 
@@ -69,7 +69,7 @@ func Read(r io.Reader, o Options) (*Dataset, error) {
 	return t, nil
 }
 
-// withNotes adds to an error how the file was read, which often is the cause.
+// withNotes appends the notes on how the file was parsed to err, since they often show the cause.
 func withNotes(err error, notes []string) error {
 	if len(notes) == 0 {
 		return err

@@ -11,14 +11,14 @@ import (
 	"caucus/ml/table"
 )
 
-// A sample is some rows of a table, enough to see without a model what the answers depend on. The rows are put
-// into bins, and the answers differ less within a bin if they depend on it: an analysis of variance.
+// A sample is a subset of rows for testing, without a model, what the target depends on. The rows are binned by a feature,
+// and an analysis of variance (ANOVA) checks whether the target varies less within the bins.
 type sample struct {
 	rows    []int
-	labels  []int     // of each row; all 0 for numbers
-	answers []float64 // of each row: its number, or 1 for its label
-	width   int       // how many labels there are, or 1
-	total   float64   // how much all answers differ
+	labels  []int     // label index of each row; all 0 for regression
+	answers []float64 // target of each row; all 1 for classification (one-hot at its label)
+	width   int       // number of labels; 1 for regression
+	total   float64   // total sum of squares of the target
 }
 
 const mostBins = 32
@@ -27,7 +27,7 @@ func newSample(t *Dataset) *sample {
 	s := &sample{width: max(1, len(t.Labels))}
 	every, random := 1+t.Len()/3000, rand.New(rand.NewPCG(0, 0))
 	for i := 0; i+every <= t.Len(); i += every {
-		row, label, answer := i+random.IntN(every), 0, 1.0 // each 24th row may have the same hour
+		row, label, answer := i+random.IntN(every), 0, 1.0 // random offset: a fixed stride of 24 could always hit the same hour
 		if t.Numbers != nil {
 			answer = t.Numbers[row] - t.Numbers[0]
 		} else {
@@ -39,7 +39,7 @@ func newSample(t *Dataset) *sample {
 	return s
 }
 
-// bins gives each word of a column a bin, or cuts its numbers into n bins of about one size. 0 is for unknown values.
+// bins returns each row's bin: one per category, or n quantile bins for numbers. Bin 0 holds missing values.
 func (s *sample) bins(c *table.Column, n int) []int {
 	bins := make([]int, len(s.rows))
 	if c.Texts != nil {
@@ -64,7 +64,7 @@ func (s *sample) bins(c *table.Column, n int) []int {
 	return bins
 }
 
-// within returns the sum of the squared distances of the answers to the mean of their bin, and how many bins have rows.
+// within returns the target's within-bin sum of squares, and the number of non-empty bins.
 func (s *sample) within(bins []int) (squares, used float64) {
 	rows := make([]float64, slices.Max(bins)+1)
 	sums := make([]float64, len(rows)*s.width)
@@ -81,17 +81,17 @@ func (s *sample) within(bins []int) (squares, used float64) {
 	return max(0, squares), used
 }
 
-// told returns which part of the differences between the answers the bins tell, beyond chance.
+// told returns the share of the target's variance that lies between the bins (adjusted R²).
 func (s *sample) told(bins []int) float64 {
 	squares, used := s.within(bins)
 	n := float64(len(bins))
-	if part := 1 - squares/(n-used)/(s.total/(n-1)); part > 0 { // and not NaN
+	if part := 1 - squares/(n-used)/(s.total/(n-1)); part > 0 { // also false for NaN
 		return part
 	}
 	return 0
 }
 
-// chance returns how often mere chance adds as much as bins do to what the known bins tell, which may be nil.
+// chance returns the p-value for bins explaining more of the target than the bins in known do alone. known may be nil.
 func (s *sample) chance(known, bins []int) float64 {
 	if known == nil {
 		known = make([]int, len(bins))
@@ -109,14 +109,14 @@ func (s *sample) chance(known, bins []int) float64 {
 	return mathext.RegIncBeta(free/2, (many-few)/2, after/before) // the F-test
 }
 
-// weigh finds out how much each column tells about the answer, and which parts of its dates do.
+// weigh sets the percentage of the target's variance that each column explains, and selects the cycles of dates.
 func (t *Dataset) weigh() {
 	if t.Len() < 20 || len(t.Labels) == 1 {
 		return
 	}
 	s := newSample(t)
 	s.findCycles(t)
-	if len(t.Columns) > 200 { // then one hardly matters, and all take long
+	if len(t.Columns) > 200 { // in a wide table a single column hardly matters, and scoring all is slow
 		return
 	}
 	for j := range t.Columns {
@@ -126,7 +126,7 @@ func (t *Dataset) weigh() {
 	}
 }
 
-// tells returns which part of the answer a column tells alone.
+// tells returns the share of the target's variance that one column explains alone.
 func (s *sample) tells(t *Dataset, column int) float64 {
 	part := s.told(s.bins(t.cells[column], 8))
 	for _, cycle := range t.Columns[column].Cycles {
@@ -135,8 +135,8 @@ func (s *sample) tells(t *Dataset, column int) float64 {
 	return part
 }
 
-// MostTelling returns the places of at most n columns: those that tell most alone come first. A free text counts
-// as if it told a tenth.
+// MostTelling returns the indexes of the at most n columns that explain most of the target's variance alone, best first. A
+// free-text column is assumed to explain 10%.
 func (t *Dataset) MostTelling(n int) (places []int) {
 	s, parts := newSample(t), make([]float64, len(t.Columns))
 	for j, c := range t.Columns {

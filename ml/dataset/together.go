@@ -10,8 +10,8 @@ import (
 	"caucus/ml/table"
 )
 
-// together decides which rows are held out together, because a model that has seen one of them knows the others:
-// copies, and the rows of one person. Such rows get the same number. It returns nil if each row stands alone.
+// together groups the rows that must be held out together to avoid leakage: duplicates, and the rows of one person. It
+// returns each row's group, or nil if all rows are independent.
 func (f *file) together(t *Dataset) []int32 {
 	answers := &table.Column{Numbers: t.Numbers}
 	for _, y := range t.Y {
@@ -30,15 +30,15 @@ func (f *file) together(t *Dataset) []int32 {
 	return units
 }
 
-// copies returns for each row the first one that is equal to it. It returns nil if few rows are equal, or if chance
-// explains them: then new rows will be equal to these, too.
+// copies returns for each row the first row with the same features, and how many rows repeat another one with its answer.
+// It returns nil if duplicates are rare or coincidental; new data would then repeat these rows too.
 func (f *file) copies(t *Dataset, answers *table.Column) []int32 {
 	rows := make([]uint64, t.Len())
 	for _, c := range t.cells {
 		addCells(rows, c, 1)
 	}
 	equal := repeats(rows)
-	if 100*equal < t.Len() { // they change an accuracy by one point at most
+	if 100*equal < t.Len() { // under 1% of the rows change the accuracy by one point at most
 		return nil
 	}
 	first, _ := firstRows(rows)
@@ -56,13 +56,13 @@ func (f *file) copies(t *Dataset, answers *table.Column) []int32 {
 	return first
 }
 
-// byChance reports whether the columns have so few values that rows must repeat. Then they also repeat when each
-// column is shuffled, or as many rows differ in one cell as in none.
+// byChance reports whether the columns have so few values that rows must repeat. The signs are that rows still repeat after
+// each column is shuffled, or that more rows differ in exactly one cell than in none.
 func byChance(rows []uint64, columns []*table.Column) bool {
 	copies, near := repeats(rows), 0
 	shuffled, random := make([]uint64, len(rows)), rand.New(rand.NewPCG(0, 0))
 	for _, c := range columns {
-		addCells(rows, c, math.MaxUint64) // -1
+		addCells(rows, c, math.MaxUint64) // times -1: take the column out of the hashes
 		near += repeats(rows) - copies
 		addCells(rows, c, 1)
 		addCells(shuffled, c, 1)
@@ -71,7 +71,7 @@ func byChance(rows []uint64, columns []*table.Column) bool {
 	return near > copies || 2*repeats(shuffled) > copies
 }
 
-// addCells adds the hash of each cell to that of its row, so many times. A row's hash is the sum of those of its cells.
+// addCells adds times × the hash of each cell of c to its row's hash, which is the sum over the row's cells.
 func addCells(rows []uint64, c *table.Column, times uint64) {
 	type cell struct {
 		column *table.Column
@@ -94,8 +94,8 @@ func repeats(values []uint64) int {
 	return len(values) - len(slices.Compact(sorted))
 }
 
-// firstRows returns for each row the first one with the same key, and how many different keys there are. A row with
-// the zero key stands alone.
+// firstRows returns for each row the first row with the same key, and the number of distinct keys. The zero key means
+// unknown, and matches no other row.
 func firstRows[Key comparable](keys []Key) ([]int32, int) {
 	var unknown Key
 	first, seen := make([]int32, len(keys)), map[Key]int32{}

@@ -19,13 +19,13 @@ const (
 	different = "different in nearly every row"
 	counting  = "it counts the rows"
 
-	exampleMark = "EXAMPLE" // stands in a reason for a cell of the column
+	exampleMark = "EXAMPLE" // placeholder in a reason, replaced by a cell of the column
 )
 
-// useful puts the columns into t from which something can be learnt. Names of people have a few words
-// each, and are left out too: a model that has learnt from them is worse for those who ask without.
+// useful adds the columns that a model can learn from to t. Short unique texts such as people's names are left out too: a
+// model trained on them does worse when a question omits them.
 func (f *file) useful(t *Dataset) {
-	out := map[string][]string{}    // the names by the reason
+	out := map[string][]string{}    // names of the omitted columns, by reason
 	examples := map[string]string{} // a cell of the first column, for reasons that quote one
 	words := 6.0
 	if len(f.Columns) == 1 {
@@ -95,7 +95,7 @@ func useless(c *table.Column, free bool) (why, example string) {
 	return numbering(c), ""
 }
 
-// uselessTexts is useless for a column in which most texts occur only once.
+// uselessTexts says why a column of mostly unique texts is left out. Its results are those of whyUseless.
 func uselessTexts(c *table.Column) (why, example string) {
 	switch first := c.Words[0]; {
 	case c.Odd() != "":
@@ -110,10 +110,10 @@ func uselessTexts(c *table.Column) (why, example string) {
 	return different, ""
 }
 
-// rowName matches more names of such columns. People also give them to amounts, so they count only with other signs.
+// rowName matches further names of row-number columns. Real quantities have such names too, so a match is only a hint.
 var rowName = regexp.MustCompile(`(?i)^(row.?(names?|id|n|index)?|obs|case|serial|idx|key|#|level_0|s\.?no)$|(^|[ ._-])(no|nr|num|number)\.?$`)
 
-// numbering says why a column of numbers only names its rows, or returns "". Such numbers are whole and all differ.
+// numbering returns the reason to leave out a column of row numbers or ids (distinct integers), or "" for other columns.
 func numbering(c *table.Column) string {
 	var numbers []float64
 	seen := map[float64]bool{}
@@ -137,7 +137,7 @@ func numbering(c *table.Column) string {
 		return different
 	case c.Unnamed, n >= 20 && high < 2*n, n >= 10 && rising && low <= 1 && high-low == n-1,
 		n >= 10 && rowName.MatchString(c.Name) && (rising || isSample),
-		isSample && (rising || n*n/(2*high) > 7): // of amounts, about so many would be equal
+		isSample && (rising || n*n/(2*high) > 7): // real quantities would have about n²/(2·high) collisions
 		return counting
 	}
 	return ""
@@ -165,7 +165,7 @@ func isConstant(c *table.Column) bool {
 	return !slices.ContainsFunc(c.Numbers, func(x float64) bool { return x != c.Numbers[0] })
 }
 
-// isVaried reports whether most texts occur only once, so that they are no categories.
+// isVaried reports whether most texts occur only once, which means that the column is not categorical.
 func isVaried(c *table.Column) bool {
 	texts := known(c)
 	return len(c.Words) > texts/2 && (texts >= 20 || len(c.Words) == texts)
@@ -202,7 +202,7 @@ func isList(c *table.Column) bool {
 // describe returns what the card says about a column.
 func describe(c *table.Column, free bool) ml.Column {
 	column := ml.Column{Name: c.Name, Text: c.Form.Text, Date: c.Form.Date, Form: c.Form, Empty: 2*known(c) < c.Len()}
-	column.Form.Text, column.Form.Date = false, "" // the card has them already
+	column.Form.Text, column.Form.Date = false, "" // ml.Column has its own fields for these two
 	if column.Text {
 		if !free {
 			column.Values, column.Uses, column.Hidden = choices(c)
@@ -236,7 +236,7 @@ func describe(c *table.Column, free bool) ml.Column {
 	return column
 }
 
-// choices returns the different texts, the most common first, how many rows have each, and how many more there are.
+// choices returns the most frequent categories in descending order, their row counts, and how many were omitted.
 func choices(c *table.Column) (texts []string, rows map[string]int, more int) {
 	uses := c.Uses()
 	places := make([]int, 0, len(uses))

@@ -24,7 +24,7 @@ func withoutZeros(cell string) string {
 	return strings.TrimRight(short, ".,")
 }
 
-// Hash mixes a text into a hash. Capital letters count as small ones, and a comma as a point.
+// Hash mixes a text into a hash, ignoring ASCII case and treating a comma as a point. Its values are stored and sent.
 func Hash(hash uint64, text string) uint64 {
 	const prime = 1099511628211
 	for _, b := range []byte(text) {
@@ -39,7 +39,7 @@ func Hash(hash uint64, text string) uint64 {
 	return Mix(hash)
 }
 
-// Mix returns a number that looks random, and is another one for each x.
+// Mix scrambles the bits of x. Different inputs give different results.
 func Mix(x uint64) uint64 {
 	const odd = 0x9e3779b97f4a7c15
 	for range 2 {

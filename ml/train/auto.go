@@ -10,31 +10,31 @@ import (
 	"caucus/ml/algorithms"
 )
 
-// Auto is the kind that mixes other kinds, by how they do on rows that they have not seen.
+// Auto is the kind of model that is an ensemble of other kinds, weighted by their out-of-fold error.
 const Auto = "auto"
 
-// A candidate is a model that may become a part of the mix.
+// A candidate is a model that may become part of the ensemble.
 type candidate struct {
 	part
 	options algorithms.Options
-	answers [][]float64  // for the rows that were held out, calibrated
-	folds   []*withWords // the model without each fold; nil if there is none
+	answers [][]float64  // calibrated out-of-fold predictions
+	folds   []*withWords // for each fold, the model fitted without it; nil if that failed
 }
 
-const manyLabels = 30 // with more, boost and bends take too long on any table
+const manyLabels = 30 // with more labels, boosting and splines are too slow on any table
 
-// candidates returns the models that suit a table of this size. Each has the share that is best for most tables.
+// candidates returns the models that suit a table of this size, each with the prior weight that is best for most tables.
 func candidates(d algorithms.Data, o algorithms.Options) (all []*candidate) {
 	const (
-		forestRows = 50_000 // with more, a forest gets slow and large, and boost is better anyway
-		bentWidth  = 80     // of more columns, linear could not learn which bends matter
-		boostWidth = 2000   // boost searches each column for each label, which takes too long with more
+		forestRows = 50_000 // with more rows, a forest gets slow and large, and boosting is better anyway
+		bentWidth  = 80     // with more columns, the linear model cannot learn which spline knots matter
+		boostWidth = 2000   // limit on columns × labels, all of which boosting has to search
 	)
 	add := func(kind string, share float64, rows int, params map[string]float64) {
 		options := algorithms.Options{Seed: o.Seed, Params: params, Most: (o.Most + 1) / 2, Rows: rows, Plain: true}
 		all = append(all, &candidate{part: part{Kind: kind, Share: share}, options: options})
 	}
-	if d.Looks { // with boost and learnt priors, 2,000 photos take six times as long, for two points more
+	if d.Looks { // pictures: boosting and learnt priors take six times as long on 2,000 photos, for two points of accuracy
 		add("linear", 0.6, 0, map[string]float64{"n_knots": 0, "C": 0.05})
 		add("randforest", 0.4, forestRows, map[string]float64{"n_estimators": 60, "min_samples_leaf": 2})
 		return all
@@ -43,7 +43,7 @@ func candidates(d algorithms.Data, o algorithms.Options) (all []*candidate) {
 	if columns <= bentWidth && d.Labels <= manyLabels {
 		knots = 3
 	}
-	if d.Numbers != nil { // each node of such a forest searches half of the columns
+	if d.Numbers != nil { // a regression forest searches half of the columns at each split, so use fewer trees
 		trees = max(20, min(20_000/float64(1+columns), trees))
 	}
 	add("linear", 0.6, 0, map[string]float64{"n_knots": knots})
@@ -57,13 +57,13 @@ func candidates(d algorithms.Data, o algorithms.Options) (all []*candidate) {
 	return all
 }
 
-// A contest finds the mix for a table.
+// A contest finds the weights of the ensemble by cross-validation.
 type contest struct {
 	data       algorithms.Data
 	folds      [][]int
 	candidates []*candidate
 	progress   func(part float64) // may be nil
-	fits, done int                // for progress
+	fits, done int                // planned and finished fits, for reporting progress
 }
 
 func newContest(d algorithms.Data, o algorithms.Options) *contest {
@@ -75,7 +75,7 @@ func newContest(d algorithms.Data, o algorithms.Options) *contest {
 	return c
 }
 
-// fitAuto fits the kind Auto.
+// fitAuto fits and evaluates the ensemble.
 func (m *Model) fitAuto(ctx context.Context, d algorithms.Data, later *laterTest, o algorithms.Options) error {
 	c := newContest(d, o)
 	h, err := c.run(ctx)
@@ -94,7 +94,7 @@ func (m *Model) fitAuto(ctx context.Context, d algorithms.Data, later *laterTest
 	return ctx.Err()
 }
 
-// run tries all candidates, and gives them their shares. It returns what their mix says about unseen rows.
+// run cross-validates all candidates and sets their weights. It returns the ensemble's out-of-fold predictions.
 func (c *contest) run(ctx context.Context) (heldOut, error) {
 	mixed := heldOut{rows: slices.Concat(c.folds...)}
 	right := only(c.data, mixed.rows)
@@ -108,9 +108,9 @@ func (c *contest) run(ctx context.Context) (heldOut, error) {
 		if err := ctx.Err(); err != nil {
 			return heldOut{}, err
 		}
-		if k.Kind == "bayes" { // its probabilities are far from honest
+		if k.Kind == "bayes" { // naive Bayes is badly calibrated
 			k.Calibration = new(calibrate(k.answers, right.Y))
-		} else if right.Labels > 2 { // the trees of a forest scatter their votes, so that it seems worse than it is
+		} else if right.Labels > 2 { // a forest is underconfident with many labels, and would get too little weight
 			k.Calibration = new(calibrateGently(k.answers, right.Y))
 		}
 		k.answers = k.calibrated(k.answers)
@@ -122,13 +122,13 @@ func (c *contest) run(ctx context.Context) (heldOut, error) {
 	return mixed, nil
 }
 
-// tryFolds gives r the mix of each fold.
+// tryFolds runs the permutation test r on each fold, with the ensemble that was fitted without that fold.
 func (c *contest) tryFolds(r *relianceTest) {
 	for i, fold := range c.folds {
 		var m mix
 		for _, k := range c.candidates {
 			m = append(m, part{k.Kind, k.Share, k.Calibration, k.folds[i]})
-			k.folds[i] = nil // it can leave the memory
+			k.folds[i] = nil // free the model's memory
 		}
 		if !slices.ContainsFunc(m, func(p part) bool { return p.withWords == nil }) {
 			r.try(m, only(c.data, fold))
@@ -146,14 +146,14 @@ func (c *contest) fit(ctx context.Context, k *candidate, d algorithms.Data) (_ *
 	return k.withWords, err
 }
 
-// share moves the shares to where the squared error of the mix is least. Few rows can be luck, so they don't move
-// the shares far. A candidate that is left with a tiny share is dropped.
+// share sets the weights that minimise the ensemble's squared error. A ridge penalty keeps them near their priors when
+// there are few rows. Candidates that end up with a tiny weight are dropped.
 func (c *contest) share(right algorithms.Data) {
 	const tiny = 0.03
-	const caution = 15 // to move a whole share costs about as much as the errors of so many rows
+	const caution = 15 // the penalty for moving a weight by 1 equals the error of about this many rows
 	c.normalize()
 	var offs [][]float64
-	off := make([]float64, len(right.X)*max(1, right.Labels)) // of the mix
+	off := make([]float64, len(right.X)*max(1, right.Labels)) // residuals of the ensemble
 	least := math.Inf(1)
 	for _, k := range c.candidates {
 		e := differences(k.answers, right)
@@ -164,7 +164,7 @@ func (c *contest) share(right algorithms.Data) {
 	moved, change := make([]float64, len(offs)), make([]float64, len(off))
 	for range 20 {
 		for a, to := range c.candidates {
-			for b, from := range c.candidates[:a] { // the error is a parabola of what one gives to the other
+			for b, from := range c.candidates[:a] { // coordinate descent: the error is quadratic in the weight moved
 				floats.SubTo(change, offs[a], offs[b])
 				step := -(floats.Dot(off, change) + cost*(moved[a]-moved[b])) / (floats.Dot(change, change) + 2*cost)
 				step = max(-to.Share, min(step, from.Share))
@@ -189,7 +189,7 @@ func (c *contest) normalize() {
 	}
 }
 
-// differences returns how far off each probability or number is, row after row.
+// differences returns the residual of each predicted probability or number, flattened row by row.
 func differences(answers [][]float64, right algorithms.Data) []float64 {
 	off := slices.Concat(answers...)
 	for i, y := range right.Y {
@@ -201,8 +201,8 @@ func differences(answers [][]float64, right algorithms.Data) []float64 {
 	return off
 }
 
-// mix fits the candidates on all rows. Those of a very large table have seen enough. One that cannot learn from
-// this table is left out.
+// mix refits the candidates on all rows and returns the ensemble, without those that fail. For a very large table it reuses
+// the models from cross-validation.
 func (c *contest) mix(ctx context.Context) (m mix, err error) {
 	for _, k := range c.candidates {
 		if len(c.data.X) < veryLarge || k.withWords == nil {
@@ -220,7 +220,7 @@ func (c *contest) mix(ctx context.Context) (m mix, err error) {
 	return m, ctx.Err()
 }
 
-// again fits the same mix on other rows.
+// again fits an ensemble with the same parts and weights on d.
 func (c *contest) again(ctx context.Context, d algorithms.Data) (m mix, err error) {
 	for _, k := range c.candidates {
 		p, options := k.part, k.options

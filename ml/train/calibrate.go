@@ -9,15 +9,15 @@ import (
 	"github.com/sjwhitworth/golearn/evaluation"
 )
 
-// A calibration makes probabilities honest: of the rows for which a model says 80 %, it should
-// be right in 80 %.
+// A calibration adjusts probabilities by smoothing and temperature scaling, so that a model that says 80% is right 80% of
+// the time.
 type calibration struct {
-	Even  float64 `json:"even"`  // this part is spread evenly over all labels
-	Power float64 `json:"power"` // above 1: surer than the model, below 1: less sure
+	Even  float64 `json:"even"`  // share of the probability that is spread evenly over all labels
+	Power float64 `json:"power"` // inverse temperature: above 1 sharpens the probabilities, below 1 flattens them
 }
 
-// calibrate chooses the calibration with the smallest log loss on held-out rows.
-// One more row counts, in which the model was sure and wrong: no model is right forever.
+// calibrate chooses the calibration with the smallest log loss on held-out rows. It adds one confidently wrong pseudo-row,
+// so that a model without errors does not become fully certain.
 func calibrate(probabilities [][]float64, y []int) calibration {
 	wrong := make([]float64, len(probabilities[0]))
 	wrong[0] = 1
@@ -33,7 +33,7 @@ func calibrate(probabilities [][]float64, y []int) calibration {
 	return best
 }
 
-// calibrateGently is for a model that is about as sure as it should be. It takes many rows to change that much.
+// calibrateGently calibrates a model that is nearly calibrated already: a penalty keeps Power near 1 if rows are few.
 func calibrateGently(probabilities [][]float64, y []int) calibration {
 	const caution = 5
 	best, least := calibration{}, math.Inf(1)
@@ -62,7 +62,7 @@ func (c calibration) isSound() bool { return c.Even > 0 && c.Even < 1 && c.Power
 func (c calibration) apply(out, p []float64) {
 	sum := 0.0
 	for k, v := range p {
-		out[k] = math.Exp(c.Power * math.Log((1-c.Even)*v+c.Even/float64(len(p)))) // Pow takes longer
+		out[k] = math.Exp(c.Power * math.Log((1-c.Even)*v+c.Even/float64(len(p)))) // faster than math.Pow
 		sum += out[k]
 	}
 	for k := range out {
@@ -70,7 +70,7 @@ func (c calibration) apply(out, p []float64) {
 	}
 }
 
-// score returns how often the most likely label is right, and the mean of that over the labels.
+// score returns the accuracy and the balanced accuracy (mean recall).
 func score(probabilities [][]float64, y []int) (accuracy, balanced float64) {
 	matrix := evaluation.ConfusionMatrix{}
 	for i, p := range probabilities {

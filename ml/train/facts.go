@@ -11,7 +11,7 @@ import (
 	"caucus/ml/algorithms"
 )
 
-// newFacts compares the answers for held-out rows with one fixed answer. So many of the rows are independent.
+// newFacts compares out-of-fold predictions with a constant baseline. tested is the number of independent rows.
 func newFacts(answers [][]float64, right algorithms.Data, labels []string, tested int) *ml.Facts {
 	right.Labels = len(labels)
 	f, fixed := &ml.Facts{}, guess(right)
@@ -26,15 +26,15 @@ func newFacts(answers [][]float64, right algorithms.Data, labels []string, teste
 	return f
 }
 
-// isClearlyBetter reports whether errors are smaller than others for the same rows: by a twentieth, and by two
-// standard errors.
+// isClearlyBetter reports whether the mean of errors is below the mean of others by 5% and by two standard errors. Both
+// lists are for the same rows.
 func isClearlyBetter(errors, others []float64, tested int) bool {
 	gain, deviation := stat.MeanStdDev(floats.SubTo(make([]float64, len(errors)), others, errors), nil)
 	return gain > max(stat.Mean(others, nil)/20, 2*stat.StdErr(deviation, float64(tested)))
 }
 
-// rarest returns the rare label of which the smallest part is found, or nil. Rare is at most a fifth of the rows, and
-// half of an equal share.
+// rarest returns the rare label with the lowest recall, or nil. A label is rare if it has at most a fifth of the rows, and
+// at most half as many as the average label.
 func rarest(answers [][]float64, y []int, labels []string) (worst *ml.Rare) {
 	rows, found := make([]int, len(labels)), make([]int, len(labels))
 	for i, label := range y {
@@ -51,8 +51,7 @@ func rarest(answers [][]float64, y []int, labels []string) (worst *ml.Rare) {
 	return worst
 }
 
-// ranks reports whether the rows of a label get higher probabilities for it than others, by two standard errors of
-// the AUC (the test of Mann and Whitney).
+// ranks reports whether the label's one-vs-rest AUC exceeds 0.5 by two standard errors (Mann-Whitney test).
 func ranks(answers [][]float64, y []int, label int) bool {
 	var own, others []float64
 	for i, p := range answers {

@@ -13,17 +13,17 @@ import (
 	"caucus/ml/table"
 )
 
-// So many rows tell how good a model is, if they are of so many persons.
+// Validation needs no more than enoughRows rows, if they come from at least minUnits independent groups.
 const enoughRows, leastUnits = 6000, 20
 
-// heldOut is what a model said about rows that it had not seen, before it was calibrated.
+// heldOut holds a model's out-of-fold predictions, before calibration.
 type heldOut struct {
 	rows    []int
 	answers [][]float64
 }
 
-// keysIfLarge returns the keys of a table of which only some rows are held out. With them, all who have this table
-// hold out the same rows, in whatever order they have it.
+// keysIfLarge returns the row keys if t is too large to hold out every row, and nil otherwise. The keys make all members
+// with this table hold out the same rows, however their files are sorted.
 func keysIfLarge(t *dataset.Dataset) []uint64 {
 	if t.Len() <= enoughRows {
 		return nil
@@ -31,7 +31,7 @@ func keysIfLarge(t *dataset.Dataset) []uint64 {
 	return t.Keys()
 }
 
-// leastKeys returns at most so many of some rows, in their order. If it must choose, it needs keys.
+// leastKeys keeps the at most n rows with the lowest keys, in their given order. keys may be nil if len(rows) <= n.
 func leastKeys(rows []int, keys []uint64, most int) []int {
 	if len(rows) <= most {
 		return rows
@@ -40,8 +40,8 @@ func leastKeys(rows []int, keys []uint64, most int) []int {
 	return slices.DeleteFunc(rows, func(row int) bool { return keys[row] >= limit })
 }
 
-// unitsByLabel returns the first row of each unit, by its label and in a random order. A unit is what is held out
-// together: mostly a single row. Numbers are like a single label.
+// unitsByLabel returns the first row of each unit, grouped by label and shuffled. A unit is a group of rows that are held
+// out together, usually a single row. Regression counts as one label.
 func unitsByLabel(d algorithms.Data, seed uint64) [][]int {
 	rows, seen := make([][]int, max(1, d.Labels)), map[int32]bool{}
 	for i := range d.X {
@@ -65,7 +65,7 @@ func unitsByLabel(d algorithms.Data, seed uint64) [][]int {
 	return rows
 }
 
-// unitKeys returns for each row the key of its unit. With the seed 0, that of a single row is its own.
+// unitKeys returns for each row the sum of the keys in its unit, mixed with the seed unless that is 0.
 func unitKeys(d algorithms.Data, seed uint64) []uint64 {
 	keys := slices.Clone(d.Keys)
 	if d.Units != nil {
@@ -83,7 +83,7 @@ func unitKeys(d algorithms.Data, seed uint64) []uint64 {
 	return keys
 }
 
-// wholeUnits returns all rows that are in a unit with one of these.
+// wholeUnits extends rows by all other rows of the same units.
 func wholeUnits(d algorithms.Data, rows []int) (all []int) {
 	if d.Units == nil {
 		return rows
@@ -108,8 +108,8 @@ func countUnits(d algorithms.Data, rows []int) int {
 	return len(slices.Compact(slices.Sorted(slices.Values(rows))))
 }
 
-// newFolds deals the units into five folds, each with its share of each label. Of a large table it returns fewer
-// folds, which have about enoughRows together, or 20 units if that is more.
+// newFolds splits the units into five stratified folds. For a large table it returns fewer folds, with about enoughRows
+// rows in total, or minUnits units if that is more.
 func newFolds(d algorithms.Data, seed uint64) [][]int {
 	byLabel := unitsByLabel(d, seed)
 	n, units := len(d.X), slices.Concat(byLabel...)
@@ -121,7 +121,7 @@ func newFolds(d algorithms.Data, seed uint64) [][]int {
 		for at := range places {
 			places[at] = (dealt + at) % all
 		}
-		if dealt += len(places); d.Keys != nil { // the least keys go into the first folds
+		if dealt += len(places); d.Keys != nil { // the lowest keys go into the first folds
 			slices.Sort(places)
 		}
 		for at, k := range places {
@@ -133,7 +133,7 @@ func newFolds(d algorithms.Data, seed uint64) [][]int {
 	for k := range folds {
 		folds[k] = wholeUnits(d, folds[k])
 	}
-	const heavy, leastRows = 3_000_000, 1000 // where each fit takes seconds, fewer held-out rows must do
+	const heavy, leastRows = 3_000_000, 1000 // when each fit takes seconds, use fewer folds
 	if n*len(d.Choices) > heavy/max(1, d.Labels) {
 		return folds[:min(len(folds), 1+(leastRows-1)/len(folds[0]))]
 	}
@@ -143,13 +143,13 @@ func newFolds(d algorithms.Data, seed uint64) [][]int {
 // A fitter fits a model on some rows.
 type fitter func(context.Context, algorithms.Data) (algorithms.Classifier, error)
 
-// fitOrGuess fits a model on d, and returns a function that asks it. If the rows are too few for that, or all have the
-// same number, the function guesses. Its answers are of no use once ctx has ended.
+// fitOrGuess fits a model on d and returns its predict function. If fitting fails (too few rows, or a constant target), the
+// function predicts the baseline. Its results are invalid once ctx is cancelled.
 func fitOrGuess(ctx context.Context, d algorithms.Data, fit fitter) (predict func(algorithms.Data) [][]float64) {
 	c, err := fit(ctx, d)
 	return func(asked algorithms.Data) (answers [][]float64) {
 		if err == nil {
-			answers, _ = predictAll(ctx, c, asked) // it fails only with ctx
+			answers, _ = predictAll(ctx, c, asked) // fails only if ctx is cancelled
 			return answers
 		}
 		p := guess(d)
@@ -160,7 +160,7 @@ func fitOrGuess(ctx context.Context, d algorithms.Data, fit fitter) (predict fun
 	}
 }
 
-// guess returns the best answer that needs no column.
+// guess returns the best constant prediction: the mean, or the class frequencies.
 func guess(d algorithms.Data) []float64 {
 	if d.Numbers != nil {
 		return []float64{stat.Mean(d.Numbers, nil)}
@@ -172,14 +172,14 @@ func guess(d algorithms.Data) []float64 {
 	return p
 }
 
-// only returns some rows of d.
+// only returns the given rows of d.
 func only(d algorithms.Data, rows []int) algorithms.Data {
 	d.X, d.Y, d.Numbers, d.Words = pick(d.X, rows), pick(d.Y, rows), pick(d.Numbers, rows), pick(d.Words, rows)
 	d.Units, d.Keys = pick(d.Units, rows), pick(d.Keys, rows)
 	return d
 }
 
-// without returns the other rows of d.
+// without returns all rows of d except the given ones.
 func without(d algorithms.Data, rows []int) algorithms.Data {
 	out := make([]bool, len(d.X))
 	for _, i := range rows {
@@ -194,7 +194,7 @@ func without(d algorithms.Data, rows []int) algorithms.Data {
 	return only(d, others)
 }
 
-// pick returns the values at some places. nil stays nil.
+// pick returns the values at the given indexes, or nil if values is nil.
 func pick[T any](values []T, places []int) []T {
 	if values == nil {
 		return nil
@@ -206,7 +206,7 @@ func pick[T any](values []T, places []int) []T {
 	return picked
 }
 
-// sampleOf returns the places of a fair sample of n things, in their order: all, if they are not more than most.
+// sampleOf returns a reproducible uniform sample of min(n, size) indexes below n, in ascending order.
 func sampleOf(n, most int) []int {
 	random, places := rand.New(rand.NewPCG(0, 0)), make([]int, 0, min(n, most))
 	for i := range n {

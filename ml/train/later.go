@@ -13,12 +13,12 @@ import (
 	"caucus/ml/dataset"
 )
 
-// A laterTest is how a model of the older rows does on the newest fifth. Random folds don't show that: there, a
-// row has neighbours on both sides.
+// A laterTest trains on the older rows and evaluates on the newest fifth. Random folds hide drift over time, because each
+// held-out row has training rows before and after it.
 type laterTest struct {
 	card   ml.Later
-	rows   []int     // the newest; nil if there are no dates, or too few
-	errors []float64 // of each
+	rows   []int     // the newest rows; nil if there are no dates, or too few rows
+	errors []float64 // the prediction error for each entry of rows
 }
 
 func newLaterTest(t *dataset.Dataset) *laterTest {
@@ -28,20 +28,20 @@ func newLaterTest(t *dataset.Dataset) *laterTest {
 	}
 	dates, _ := t.Dates()
 	l.card.Until = dates[slices.MaxFunc(l.rows, func(a, b int) int { return cmp.Compare(dates[a], dates[b]) })]
-	if isColumn := slices.Contains(ml.Names(t.Columns), l.card.Column); isColumn { // a period is coarse already
-		step := 7 * math.Ceil(l.card.Days/20/7) // others must not see the date of a single row
+	if isColumn := slices.Contains(ml.Names(t.Columns), l.card.Column); isColumn { // an ml.Period needs no rounding
+		step := 7 * math.Ceil(l.card.Days/20/7) // round up, so that the card does not reveal the date of a single row
 		l.card.Until = step * math.Ceil(l.card.Until/step)
 	}
 	return l
 }
 
-// run fits a model without the newest rows, and asks it about them. Without such a model there is no result.
+// run fits a model without the newest rows, and records its errors on them. If fitting fails, it records nothing.
 func (l *laterTest) run(ctx context.Context, d algorithms.Data, fit func(algorithms.Data) (algorithms.Classifier, error)) {
 	if l.rows == nil {
 		return
 	}
 	c, err := fit(without(d, l.rows))
-	if err != nil { // the older rows can all have the same number
+	if err != nil { // for example, the target is constant in the older rows
 		return
 	}
 	newest := only(d, l.rows)
@@ -50,8 +50,8 @@ func (l *laterTest) run(ctx context.Context, d algorithms.Data, fit func(algorit
 	}
 }
 
-// result returns what the card says about later dates: nothing, unless their errors are a fifth larger than the
-// usual ones, and by more than two standard errors.
+// result returns the card's warning about drift. It is nil unless the error on the newest rows exceeds the usual
+// cross-validation error by 20% and by two standard errors.
 func (l *laterTest) result(usual []float64, isNumber bool) *ml.Later {
 	if len(l.errors) == 0 || len(usual) < 2 {
 		return nil
@@ -71,7 +71,7 @@ func (l *laterTest) result(usual []float64, isNumber bool) *ml.Later {
 	return &card
 }
 
-// errorsOf returns how far off each number is. A wrong label counts as 1.
+// errorsOf returns each row's absolute error, or its 0/1 loss for classification.
 func errorsOf(answers [][]float64, right algorithms.Data) []float64 {
 	errors := make([]float64, len(answers))
 	for i, answer := range answers {

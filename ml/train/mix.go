@@ -14,7 +14,7 @@ import (
 	"caucus/ml/internal/phrase"
 )
 
-// A mix is the model of the kind Auto. Its answer is the weighted mean of the answers of its parts.
+// An ensemble is the model of kind Auto. It predicts the weighted mean of its parts' predictions.
 type mix []part
 
 type part struct {
@@ -35,7 +35,7 @@ func (m *Model) MadeOf() string {
 		return "one " + parts[0].Kind + " model"
 	}
 	var words []string
-	sum := 0.0 // it is rounded in place of each share, so that they add up to 100
+	sum := 0.0 // round the running sum rather than each share, so that the percentages add up to 100
 	for _, p := range slices.SortedStableFunc(slices.Values(parts), func(a, b part) int { return cmp.Compare(b.Share, a.Share) }) {
 		words = append(words, fmt.Sprintf("%s (%.0f%%)", p.Kind, math.Round(sum+100*p.Share)-math.Round(sum)))
 		sum += 100 * p.Share
@@ -52,7 +52,7 @@ func (m mix) Predict(x [][]float64, words [][]string) (sums [][]float64) {
 	return sums
 }
 
-// calibrated changes the answers of a part that needs it, and returns them.
+// calibrated applies the part's calibration, if any, to answers in place, and returns them.
 func (p part) calibrated(answers [][]float64) [][]float64 {
 	if p.Calibration != nil {
 		for _, a := range answers {
@@ -62,7 +62,7 @@ func (p part) calibrated(answers [][]float64) [][]float64 {
 	return answers
 }
 
-// addShare adds a share of each answer to sums, which is nil at first.
+// addShare adds share × answers to sums, which may be nil.
 func addShare(sums [][]float64, share float64, answers [][]float64) [][]float64 {
 	for i, a := range answers {
 		if i == len(sums) {
@@ -73,17 +73,17 @@ func addShare(sums [][]float64, share float64, answers [][]float64) [][]float64 
 	return sums
 }
 
-// savedPart is a part as it is read from a model file. Its classifier must wait until the kind is known.
+// savedPart is a part as read from a model file. Classifier stays raw JSON until Kind is known.
 type savedPart struct {
 	part
 	Vocabulary []string        `json:"vocabulary,omitempty"`
 	Classifier json.RawMessage `json:"classifier"`
 }
 
-// loadMix reads a mix that may come from a stranger.
+// loadMix decodes and validates an ensemble from untrusted input.
 func loadMix(b []byte) (mix, error) {
 	damaged := errors.New("this auto model is damaged: its parts don't fit together")
-	var saved [8]*savedPart // a slice could fill the memory
+	var saved [8]*savedPart // an array, because a hostile file could make a slice fill the memory
 	if err := json.Unmarshal(b, &saved); err != nil {
 		return nil, fmt.Errorf("this is not an auto model: %w", err)
 	}
@@ -109,7 +109,7 @@ func loadMix(b []byte) (mix, error) {
 	return m, nil
 }
 
-// fits reports whether p can be a part of a mix of that size.
+// fits reports whether p is a valid part of an ensemble with these numbers of columns and labels.
 func (p part) fits(columns, labels int) bool {
 	c, l := p.Size()
 	return c == columns && l == labels && p.Share > 0 && !algorithms.KeepsRows(p.Kind) &&

@@ -16,31 +16,31 @@ import (
 )
 
 const (
-	triedColumns = 24    // those that tell most alone
-	triedRows    = 500   // held-out ones, which are asked again for each column
-	aloneRows    = 2000  // for models of a few columns
-	mostLeaking  = 6     // columns that give the answer away together
-	giveAwayFrom = 0.98  // accuracy or R²
-	exactFrom    = 0.998 // then the answer seems to be computed from them
+	triedColumns = 24    // number of columns to permute, the most informative first
+	triedRows    = 500   // number of held-out rows that are predicted again for each column
+	aloneRows    = 2000  // sample size for fitting models on a few columns
+	mostLeaking  = 6     // largest set of columns that is checked for target leakage
+	giveAwayFrom = 0.98  // accuracy or R² from which columns are suspected of leakage
+	exactFrom    = 0.998 // accuracy or R² from which the target seems to be computed from the columns
 )
 
-// A relianceTest finds the columns that a model relies on: it asks about held-out rows again, with the cells of one
-// column taken from other rows (permutation importance). So it also counts whether a cell is filled.
+// A relianceTest measures permutation importance: it predicts held-out rows again, with one column's cells taken from other
+// rows. Missing cells are permuted too, so missingness counts as information.
 type relianceTest struct {
 	columns []ml.Column
-	tried   []int           // places of columns, the most telling first
-	sample  algorithms.Data // of all rows
+	tried   []int           // indexes of the columns to permute, the most informative first
+	sample  algorithms.Data // a random sample of the training rows
 
-	errors, fixed []float64 // squared, for each row that was tried: of the model, and of a guess
-	without       []float64 // for each tried column, the sum of the errors if it has the cells of other rows
+	errors, fixed []float64 // squared error on each tested row, for the model and for the constant baseline
+	without       []float64 // for each entry of tried, the total error with that column permuted
 }
 
 func newRelianceTest(t *dataset.Dataset, d algorithms.Data) *relianceTest {
-	tried := slices.DeleteFunc(t.MostTelling(triedColumns), func(j int) bool { return t.Columns[j].Picture }) // nobody types these
+	tried := slices.DeleteFunc(t.MostTelling(triedColumns), func(j int) bool { return t.Columns[j].Picture }) // skip embeddings
 	return &relianceTest{columns: t.Columns, tried: tried, without: make([]float64, len(tried)), sample: only(d, sampleOf(len(d.X), aloneRows))}
 }
 
-// try asks a model about rows that it has not seen, until there are enough.
+// try permutes the columns of rows that c was not fitted on. All calls together use at most triedRows rows.
 func (r *relianceTest) try(c algorithms.Classifier, unseen algorithms.Data) {
 	d := only(unseen, sampleOf(len(unseen.X), triedRows-len(r.errors)))
 	if len(d.X) == 0 || len(r.tried) == 0 {
@@ -58,14 +58,14 @@ func (r *relianceTest) try(c algorithms.Classifier, unseen algorithms.Data) {
 				x[i][j] = others.X[i][j]
 			}
 		}
-		if r.columns[column].IsFree() { // the words of all such columns are one list
+		if r.columns[column].IsFree() { // all free-text columns share one list of words
 			words = others.Words[:len(x)]
 		}
 		r.without[k] += floats.Sum(squaredErrors(c.Predict(x, words), d))
 	}
 }
 
-// inputs returns where the numbers of some columns are in an encoded row.
+// inputs returns the positions that the given columns occupy in an encoded row.
 func (r *relianceTest) inputs(columns ...int) (places []int) {
 	next := 0
 	for j, c := range r.columns {
@@ -79,7 +79,7 @@ func (r *relianceTest) inputs(columns ...int) (places []int) {
 	return places
 }
 
-// squaredErrors returns the squared error of each number, or that of its probabilities (the Brier score).
+// squaredErrors returns each row's squared error, which for classification is the Brier score.
 func squaredErrors(answers [][]float64, right algorithms.Data) (errors []float64) {
 	for off := range slices.Chunk(differences(answers, right), max(1, right.Labels)) {
 		errors = append(errors, floats.Dot(off, off))
@@ -87,8 +87,8 @@ func squaredErrors(answers [][]float64, right algorithms.Data) (errors []float64
 	return errors
 }
 
-// result adds to the facts what the model relies on. A model that has learnt nothing relies on nothing. It returns
-// f, or a copy in which more columns give the answer away than a card may name.
+// result adds the important and the leaking columns to f. A model that is no better than the baseline has no important
+// columns. It returns f, or a copy if more columns leak the target than a card may list.
 func (r *relianceTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 	if f == nil || len(r.errors) == 0 {
 		return f
@@ -99,13 +99,13 @@ func (r *relianceTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 	var relied []int
 	hasLearnt := sum < fixed && (!f.NoBetter || isClearlyBetter(r.errors, r.fixed, len(r.errors)))
 	for _, k := range order[:min(len(order), ml.MostNamed)] {
-		loss := (r.without[k] - sum) / (fixed - sum) / 2 // a wrong value costs twice as much as none
+		loss := (r.without[k] - sum) / (fixed - sum) / 2 // halved: a wrong value costs twice as much as a missing one
 		if hasLearnt && loss >= 0.0025 && r.without[k]-sum >= (r.without[order[0]]-sum)/20 {
 			relied = append(relied, r.tried[k])
 			f.Relies = append(f.Relies, ml.Reliance{Column: r.columns[r.tried[k]].Name, Loss: math.Round(100*min(loss, 1)) / 100})
 		}
 	}
-	var suspects [][]int // each takes a few more fits, so the easy cases must be near
+	var suspects [][]int // column sets to check for leakage; each costs several fits, so only likely ones
 	if first := r.columns[r.tried[0]]; first.Tells == 0 || first.Tells >= 40 {
 		suspects = append(suspects, r.tried[:1])
 	}
@@ -132,10 +132,11 @@ func (r *relianceTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 	return named
 }
 
-// givesAway reports whether a few columns alone give nearly every answer, and returns their accuracy or R².
+// givesAway reports whether a few columns alone predict nearly every row (target leakage), and returns their accuracy or
+// R².
 //
-// Several columns often do that in a table that is merely easy. But there the other columns are good, too (their lead
-// is 0.5 for the sex of crabs, 0.7 for penguins, 0.96 for hawks), and some answers stay wrong.
+// An easy table can look the same. But there the remaining columns predict well too (their lead over the baseline is 0.5 in
+// the crabs data set, 0.7 in penguins, 0.96 in hawks), and some predictions stay wrong.
 func (r *relianceTest) givesAway(ctx context.Context, few []int) (alone float64, ok bool) {
 	if len(r.sample.X) < leastUnits || len(few) == len(r.columns) {
 		return 0, false
@@ -148,11 +149,11 @@ func (r *relianceTest) givesAway(ctx context.Context, few []int) (alone float64,
 	if alone >= exactFrom && len(r.sample.X) >= 50 {
 		return alone, others < 0.8
 	}
-	return alone, others < 0.4 && r.sample.Numbers == nil // of sound tables of numbers, many have an R² of 0.98
+	return alone, others < 0.4 && r.sample.Numbers == nil // many regressions reach an R² of 0.98 without leakage
 }
 
-// scoreWith returns the accuracy or R² of the better of two small models that have only some columns, out of fold.
-// lead is which part of the errors of a fixed answer it avoids.
+// scoreWith cross-validates a linear model and a small forest on the given columns, and returns the better accuracy or R².
+// lead is the share of the constant baseline's error that this model avoids.
 func (r *relianceTest) scoreWith(ctx context.Context, columns []int) (score, lead float64) {
 	d, inputs := r.sample, r.inputs(columns...)
 	d.X, d.Choices, d.Words = make([][]float64, len(d.X)), pick(d.Choices, inputs), nil

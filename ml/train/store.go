@@ -15,7 +15,7 @@ import (
 
 const (
 	fileFormat  = "caucus model"
-	fileVersion = 6 // the newest; docs/operations.md says what each has brought
+	fileVersion = 6 // the newest format; docs/operations.md lists what each version added
 
 	// A small hostile file must not need much memory.
 	MaxFile    = 100 << 20 // bytes, unpacked
@@ -44,7 +44,7 @@ type modelFile[Card, Classifier any] struct {
 // KeepsRows reports whether the rows that the model was fitted on can be read from its file.
 func (m *Model) KeepsRows() bool { return KeepsRows(m.card) }
 
-// KeepsRows reports the same of the model with this card.
+// KeepsRows reports whether the file of a model with this card contains its training rows.
 func KeepsRows(c ml.Card) bool { return algorithms.KeepsRows(c.Kind) && len(c.Labels) != 1 }
 
 // Format returns the format in which Save writes the model: the oldest that has all it needs.
@@ -53,17 +53,17 @@ func (m *Model) Format() int {
 	if m.card.NeedsFormat3() || m.card.Kind == Auto && len(m.card.Labels) != 1 {
 		format = 3
 	}
-	if m.card.IsPictures() { // earlier releases would ask for the numbers of a look
+	if m.card.IsPictures() { // earlier releases would ask the user to type the embedding
 		format = 5
 	}
-	if len(m.card.Labels) != 1 { // else the file has no model of its kind
+	if len(m.card.Labels) != 1 { // a single-label model is a constant, whatever its kind
 		format = max(format, algorithms.Format(m.card.Kind))
 	}
 	return format
 }
 
-// WithoutMarks returns the same model, which does not know any more on which rows it was fitted. Its card is
-// rounded: releases before 0.4.0 accept only what that card allows.
+// WithoutMarks returns a copy of the model without the fingerprints of its training rows. The card's ranges are rounded,
+// and releases before 0.4.0 accept only values within them.
 func (m *Model) WithoutMarks() *Model {
 	other := *m
 	other.trained, other.card = nil, m.card.Rounded()
@@ -85,7 +85,7 @@ func (m *Model) Save(w io.Writer) error {
 	return errors.Join(err, z.Close())
 }
 
-// Load reads a model that Save wrote. The file may come from a stranger.
+// Load reads a model that Save wrote. It is safe for untrusted files.
 func Load(r io.Reader) (*Model, error) {
 	z, err := gzip.NewReader(r)
 	if err != nil {
@@ -112,7 +112,7 @@ func Load(r io.Reader) (*Model, error) {
 	if len(f.Card) > maxCard || json.Unmarshal(f.Card, &card) != nil || slices.ContainsFunc(card.Columns, ml.Column.IsOverfull) {
 		return nil, errors.New("the model file is damaged: it has no proper card")
 	}
-	card = card.Uncounted() // of a copy, or from before 0.4.0
+	card = card.Uncounted() // lent copies and files from before 0.4.0 have no category counts
 	classifier, err := loadClassifier(card, f.Classifier)
 	if err != nil {
 		return nil, err

@@ -14,8 +14,8 @@ import (
 
 const maxVocabulary = 100
 
-// withWords lets every kind of model learn from free texts: each word that tells the labels
-// apart becomes a column, which is 1 if the text has it.
+// withWords adds bag-of-words features to any kind of model: each word of Vocabulary becomes a column, which is 1 if the
+// row's text contains the word.
 type withWords struct {
 	Vocabulary            []string `json:"vocabulary,omitempty"`
 	algorithms.Classifier `json:"classifier"`
@@ -30,7 +30,7 @@ func newWithWords(c algorithms.Classifier, vocabulary []string) *withWords {
 	return m
 }
 
-// fitClassifier fits a model on d. Some kinds read words themselves.
+// fitClassifier fits a model on d. It adds bag-of-words columns unless the kind handles text itself.
 func fitClassifier(ctx context.Context, kind string, d algorithms.Data, o algorithms.Options) (*withWords, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -54,7 +54,7 @@ func fitClassifier(ctx context.Context, kind string, d algorithms.Data, o algori
 	return m, nil
 }
 
-// Size does not count the columns that are made of words.
+// Size returns the numbers of columns and labels, not counting the bag-of-words columns.
 func (m *withWords) Size() (columns, labels int) {
 	columns, labels = m.Classifier.Size()
 	return columns - len(m.Vocabulary), labels
@@ -84,7 +84,7 @@ func (m *withWords) extend(x [][]float64, words [][]string) [][]float64 {
 // by the chi-squared test.
 func tellingWords(d algorithms.Data) []string {
 	labels := make([]float64, d.Labels)
-	rows := map[string][]float64{} // for each word, the rows of each label that have it
+	rows := map[string][]float64{} // for each word, the number of rows per label that contain it
 	for i, words := range d.Words {
 		labels[d.Y[i]]++
 		for _, w := range slices.Compact(slices.Sorted(slices.Values(words))) {
@@ -112,7 +112,7 @@ func tellingWords(d algorithms.Data) []string {
 	return words[:min(len(words), maxVocabulary)]
 }
 
-// always is the model of a table with a single label. It knows no other.
+// always is the model of a table with a single label: it always predicts that label.
 type always struct {
 	Columns int `json:"columns"`
 }
@@ -127,7 +127,7 @@ func (a always) Predict(x [][]float64, _ [][]string) [][]float64 {
 	return p
 }
 
-// highAndLow returns d with two labels for its numbers, to find the words that tell them apart.
+// highAndLow splits a regression target at its median into two labels, so that the chi-squared test applies.
 func highAndLow(d algorithms.Data) algorithms.Data {
 	if d.Numbers == nil {
 		return d

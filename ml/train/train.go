@@ -24,11 +24,11 @@ import (
 type Options struct {
 	Kind   string             // one of Kinds, or its name in scikit-learn
 	Seed   uint64             // the same seed and table give the same model
-	Params map[string]float64 // of the kind; what is absent has a good default
-	Save   bool               // it will be saved: New soon fails with ErrTooLarge if the model would be too large
-	Most   int                // numbers in the model: New soon fails likewise if there would be more; 0: no limit
+	Params map[string]float64 // hyperparameters; absent ones have defaults
+	Save   bool               // fail early with ErrTooLarge if the model would be too large to save
+	Most   int                // fail early with ErrTooLarge if the model would hold more numbers; 0: no limit
 
-	// Progress, if not nil, is told how much is done, from 0 to 1. Only Auto tells more than the end.
+	// Progress, if not nil, is called with the finished fraction, from 0 to 1. Kinds other than Auto report only 1.
 	Progress func(part float64)
 }
 
@@ -38,7 +38,7 @@ var ErrTooLarge = algorithms.ErrTooLarge
 // Kinds returns the kinds of model that New knows.
 func Kinds() []string { return append(algorithms.Kinds(), Auto) }
 
-// A Model was fitted here.
+// A Model is a model that this package has fitted or loaded.
 type Model struct {
 	card        ml.Card
 	encoder     *ml.Encoder
@@ -46,22 +46,22 @@ type Model struct {
 	calibration calibration
 	trained     []uint32 // fingerprints of the rows that it was fitted on, sorted
 
-	// A file does not have these.
-	params map[string]float64            // as in Options
-	table  weak.Pointer[dataset.Dataset] // that it was fitted on
-	unseen heldOut                       // the answers that the card was measured with
-	facts  *ml.Facts                     // see Facts
+	// The following fields are not saved in the model file.
+	params map[string]float64            // copy of Options.Params
+	table  weak.Pointer[dataset.Dataset] // the training data
+	unseen heldOut                       // the predictions behind the card's scores
+	facts  *ml.Facts                     // the card's facts, with the full list of leaking columns
 
-	reliance *relianceTest // only while New runs
+	reliance *relianceTest // set only while New runs
 }
 
 // Card returns what the model predicts, and how well.
 func (m *Model) Card() ml.Card { return m.card }
 
-// Facts returns those of the card. Right after fitting, they may name more columns that give the answer away.
+// Facts returns the card's facts. For a freshly fitted model, they may list more leaking columns than the card does.
 func (m *Model) Facts() *ml.Facts { return cmp.Or(m.facts, m.card.Facts) }
 
-// veryLarge is the number of rows from which a model does not miss those that are held out. So it is fitted only once.
+// veryLarge is the row count from which the held-out rows hardly matter, so the model is not refitted on all rows.
 const veryLarge = 500_000
 
 // New fits a model. It measures and calibrates it on rows that it holds out, and then fits it again on all rows.
@@ -122,7 +122,7 @@ func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *laterT
 	for _, fold := range folds {
 		train, test := without(data, fold), only(data, fold)
 		if once {
-			data = algorithms.Data{} // so that it can leave the memory
+			data = algorithms.Data{} // let the garbage collector free the data
 		}
 		predict := fitOrGuess(ctx, train, func(ctx context.Context, d algorithms.Data) (algorithms.Classifier, error) {
 			m.classifier, err = fitClassifier(ctx, m.card.Kind, d, o)
@@ -140,7 +140,7 @@ func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *laterT
 	}
 	m.measure(m.unseen.answers, right, later, calibrate)
 	if !once {
-		m.classifier = nil // likewise
+		m.classifier = nil // free the last fold's model before fitting the final one
 		m.classifier, err = fitClassifier(ctx, m.card.Kind, data, o)
 	}
 	return err
@@ -148,7 +148,7 @@ func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *laterT
 
 type calibrator func(probabilities [][]float64, y []int) calibration
 
-// measure calibrates the model with its answers for held-out rows, and writes on its card how good they are.
+// measure calibrates the model on its out-of-fold predictions, and writes their scores on the card.
 func (m *Model) measure(answers [][]float64, right algorithms.Data, later *laterTest, calibrate calibrator) {
 	m.calibration = calibration{Even: 0.05, Power: 1}
 	for i := range right.Numbers {
@@ -186,7 +186,7 @@ func encode(e *ml.Encoder, t *dataset.Dataset, rows []int) algorithms.Data {
 	d.Units, d.Looks = pick(t.Units, rows), ml.Card{Columns: t.Columns}.IsPictures()
 	hasWords := slices.ContainsFunc(t.Columns, ml.Column.IsFree)
 	d.X = make([][]float64, 0, len(rows))
-	row := make(ml.Row, len(t.Columns)) // a new one each time would need a third more memory
+	row := make(ml.Row, len(t.Columns)) // reused: allocating one per row would need a third more memory
 	for _, i := range rows {
 		t.CopyRow(row, i)
 		x, words, _ := e.Encode(row) // an empty row is no problem here
@@ -198,7 +198,7 @@ func encode(e *ml.Encoder, t *dataset.Dataset, rows []int) algorithms.Data {
 	return d
 }
 
-// DistinctRows returns how many of the rows that it was fitted on it can tell apart. It is 0 for a lent copy.
+// DistinctRows returns the number of distinct training rows. It is 0 for a lent copy.
 func (m *Model) DistinctRows() int { return len(m.trained) }
 
 // Predict predicts a label or a number for each row.
@@ -208,7 +208,7 @@ func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 	return out, err
 }
 
-// inParts calls do for all of n rows, some at a time, on all cores.
+// inParts splits n rows into chunks, and calls do for them in parallel.
 func inParts(ctx context.Context, n int, do func(start, end int)) error {
 	const part = 1000
 	if n <= part {
@@ -223,7 +223,7 @@ func inParts(ctx context.Context, n int, do func(start, end int)) error {
 	return ctx.Err()
 }
 
-// predict answers for rows with one call of the classifier.
+// predict fills out with the predictions for rows, in one call of the classifier.
 func (m *Model) predict(rows []ml.Row, out []ml.Prediction) {
 	xs := make([][]float64, 0, len(rows))
 	texts := make([][]string, 0, len(rows))
@@ -258,7 +258,7 @@ func (m *Model) predict(rows []ml.Row, out []ml.Prediction) {
 	}
 }
 
-// fingerprints returns those of all rows, sorted.
+// fingerprints returns the distinct fingerprints of the rows of d, sorted.
 func fingerprints(d algorithms.Data) []uint32 {
 	all := make([]uint32, len(d.X))
 	for i, x := range d.X {
@@ -272,7 +272,7 @@ func fingerprints(d algorithms.Data) []uint32 {
 	return slices.Compact(all)
 }
 
-// fingerprint returns a number that two different rows hardly ever share.
+// fingerprint hashes an encoded row exactly. A model file stores these hashes to recognise its training rows.
 func fingerprint(x []float64, words []string) uint32 {
 	h := uint64(14695981039346656037)
 	add := func(v uint64) {
@@ -280,7 +280,7 @@ func fingerprint(x []float64, words []string) uint32 {
 		h ^= h >> 32
 	}
 	for _, v := range x {
-		add(math.Float64bits(v + 0)) // -0 is 0
+		add(math.Float64bits(v + 0)) // adding 0 turns -0 into 0
 	}
 	for _, w := range words {
 		for _, b := range []byte(w) {

@@ -9,20 +9,20 @@ import (
 	"caucus/ml/dataset"
 )
 
-// Unseen is what a model would say about rows of its table if it had not learnt from them: out of fold.
-// Probabilities are in the order of the table's labels.
+// Unseen holds a model's out-of-fold predictions, like scikit-learn's cross_val_predict. Probabilities are in the order of
+// the table's labels.
 type Unseen struct {
-	Rows    []int // all of a small table. Of a large one some thousands: those with the least keys
+	Rows    []int // all rows of a small table, or the few thousand with the lowest keys
 	Answers []ml.Prediction
-	Blurred []ml.Prediction // for the rows that blur made of them
+	Blurred []ml.Prediction // predictions for the altered rows that the blur function returned
 }
 
 // LearntFrom reports whether New has fitted m on t. m may be nil.
 func (m *Model) LearntFrom(t *dataset.Dataset) bool { return m != nil && m.table.Value() == t }
 
-// UnseenAnswers asks about rows of t with models like m that have not seen them. If m was fitted on t, these are the
-// answers that its card was measured with. For nil, or a model that is not of one of our kinds, Auto stands in.
-// If blur is not nil, the same models also answer the row that it gives in place of each.
+// UnseenAnswers returns out-of-fold predictions for t from clones of m. If m was fitted on t, they are the predictions
+// behind its card. If m is nil or an external model, Auto stands in. If blur is not nil, the clones also predict blur(row)
+// for each held-out row.
 func UnseenAnswers(ctx context.Context, t *dataset.Dataset, m ml.Model, blur func(row int) ml.Row) (Unseen, error) {
 	f, _ := m.(*Model)
 	if blur == nil && f.LearntFrom(t) {
@@ -57,7 +57,7 @@ func UnseenAnswers(ctx context.Context, t *dataset.Dataset, m ml.Model, blur fun
 	return Unseen{pick(sample, held), c.predictions(t, answers), c.predictions(t, blurred)}, nil
 }
 
-// blurRows puts other rows in the place of those of d.
+// blurRows replaces each row k of d by row(k), unless that cannot be encoded.
 func blurRows(d algorithms.Data, encoder *ml.Encoder, row func(int) ml.Row) {
 	for k := range d.X {
 		x, words, _ := encoder.Encode(row(k))
@@ -71,7 +71,7 @@ func blurRows(d algorithms.Data, encoder *ml.Encoder, row func(int) ml.Row) {
 	}
 }
 
-// refit fits a model like m on other rows.
+// refit fits a model with m's kind and parameters on d.
 func (m *Model) refit(ctx context.Context, d algorithms.Data) (algorithms.Classifier, error) {
 	if m.card.Kind == Auto && d.Labels != 1 {
 		return m.sameMix(d).mix(ctx)
@@ -79,7 +79,7 @@ func (m *Model) refit(ctx context.Context, d algorithms.Data) (algorithms.Classi
 	return fitClassifier(ctx, m.card.Kind, d, algorithms.Options{Params: m.params})
 }
 
-// sameMix returns a contest whose candidates have the shares of m's parts, or their usual ones if m has none.
+// sameMix returns a search whose candidates have the weights of m's parts, or the prior weights if m has no parts.
 func (m *Model) sameMix(d algorithms.Data) *contest {
 	c := &contest{data: d}
 	parts, _ := m.classifier.Classifier.(mix)

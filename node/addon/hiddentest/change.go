@@ -8,32 +8,31 @@ import (
 	"caucus/ml"
 )
 
-// A Wish is what the owner of a node starts it with.
+// A Wish holds the settings for handing out and testing that a node is started with.
 type Wish struct {
-	Source       *Source // nil: nothing is handed out
-	HandOutTyped bool    // now, and not only some time ago. That is the yes for new rows
+	Source       *Source // the table to hand out, or nil
+	HandOutTyped bool    // --hand-out was typed at this start rather than remembered, which is consent to send new rows
 	NewContest   bool
 
 	Dropped []string // the columns that are left out now, or were at the last start
-	Learns  []string // without a Source: the columns of the table that the own model learns
-	Test    *Test    // without a Source: the test file that members are asked about, or nil
-	HasLent []string // the columns of a table that a lent copy has learnt in full
+	Learns  []string // if Source is nil, the columns of this node's training table
+	Test    *Test    // if Source is nil, the test file that members are asked about; may be nil
+	HasLent []string // the columns of a table on all of whose rows a lent copy was trained
 
 	// Dates is called when a contest begins. It returns the date of each row if the newest ones are to be hidden, or nil.
 	Dates func() []float64
 }
 
-// An Outcome is what comes of a Wish. Nothing of it may be used before the keeper has agreed to its Question, and
-// nothing may be offered before its State is written.
+// An Outcome is the result of Change. The caller must get the keeper's consent to its Question before using it, and must
+// save State before offering anything.
 type Outcome struct {
 	State   State
 	Offered *HandOut // nil if nothing is handed out
-	Hidden  *Test    // nil with a test of one's own
+	Hidden  *Test    // the test drawn from the table; nil with a separate test file
 	News    News
 }
 
-// Change returns what becomes of a contest with a new file or new settings. It reads and writes nothing, and leaves old
-// as it is.
+// Change computes the next state of a contest from a new file or new settings. It does no I/O and does not modify old.
 func Change(old State, w Wish) (Outcome, error) {
 	o := Outcome{State: old}
 	s := &o.State
@@ -72,7 +71,7 @@ func Change(old State, w Wish) (Outcome, error) {
 	return o, nil
 }
 
-// keepBack adds to the dropped columns.
+// keepBack adds columns to s.Dropped.
 func (s *State) keepBack(columns []string) {
 	for _, name := range columns {
 		if name != "" && ml.FindName(s.Dropped, name) < 0 {
@@ -81,7 +80,7 @@ func (s *State) keepBack(columns []string) {
 	}
 }
 
-// learn notes that the keeper's model learns all rows of the table with these columns.
+// learn records that the keeper's model is trained on all rows of the table that has these columns.
 func (s *State) learn(columns []string) {
 	for i, table := range s.Tables {
 		if sharesNames(columns, table.Names) {
@@ -90,8 +89,8 @@ func (s *State) learn(columns []string) {
 	}
 }
 
-// takeTable takes the earlier version of a table out of the state, and begins to match it. If there is none, that is
-// an empty record.
+// takeTable removes the earlier version of a table from the state, and returns its matching with now, with no rows paired
+// yet. If there is no earlier version, an empty record stands in.
 func (s *State) takeTable(now *record) *matching {
 	for i, old := range slices.Backward(s.Tables) {
 		if m := newMatching(old, now); m.isRelated() {
@@ -102,27 +101,27 @@ func (s *State) takeTable(now *record) *matching {
 	return newMatching(&record{}, now)
 }
 
-// A change has the steps of Change for a table that is handed out.
+// A change holds the working data of Change for a table that is handed out.
 type change struct {
 	*Outcome
 	Wish
 	*matching
-	answer  string // the name of its column
-	isOf060 bool   // release 0.6.0 has offered just this
+	answer  string // name of the target column
+	isOf060 bool   // release 0.6.0 handed out the same file on the same terms
 
-	table    *record  // the new one
-	pasts    []past   // of each row of the file
-	keptBack []reason // why each was, before this change
+	table    *record  // the updated record
+	pasts    []past   // what members may know of each row of the file
+	keptBack []reason // why each row was kept back before this change
 }
 
-// A reason says why a row must not leave without a yes.
+// A reason says why a row must not be handed out without the keeper's consent.
 type reason int
 
 const (
 	noReason reason = iota
 	wasHidden
 	wasInTest
-	mayBeEdited // it is unknown, and may be an edited row that was kept back
+	mayBeEdited // the row is unmatched, and may be an edited version of one that was kept back
 )
 
 // findPasts finds out what members know of each row, and which rows were kept back.
@@ -148,7 +147,7 @@ func (c *change) findPasts() {
 	}
 }
 
-// inEarlierTests reports for each row whether a test file has had it.
+// inEarlierTests reports for each row whether it was in an earlier test file.
 func (c *change) inEarlierTests() []bool {
 	found := make([]bool, len(c.from))
 	for _, test := range c.State.Tests {
@@ -162,7 +161,7 @@ func (c *change) inEarlierTests() []bool {
 	return found
 }
 
-// withholdTest hands out all rows but those that the keeper's own test has, too.
+// withholdTest withholds the rows that are also in the keeper's test file, and marks the rest as handed out.
 func (c *change) withholdTest() error {
 	test, known := c.Source.test, 0
 	for _, i := range equalRows(c.table, recordOf(test, test.counters()), c.answer) {
@@ -191,10 +190,10 @@ func (c *change) withholdTest() error {
 	return nil
 }
 
-// hideRows goes on with the hidden rows, or begins a contest.
+// hideRows keeps the current hidden rows, or draws new ones if a contest has to begin.
 func (c *change) hideRows() error {
 	hiddenRows := c.table.indexes(row.isHidden)
-	// 0.6.0 chose the rows at each start, and wrote them down only when somebody took them.
+	// Release 0.6.0 drew the rows at each start, and saved them only when a member fetched the table.
 	isUnwritten := c.isOf060 && (slices.Contains(c.from, -1) || len(hiddenRows) != len(c.table.Drawn))
 	if c.NewContest || isUnwritten || len(hiddenRows) < LeastRows {
 		return c.begin()
@@ -244,8 +243,8 @@ func (c *change) begin() error {
 	return nil
 }
 
-// checkAgreed refuses to hand out new or edited cells unless --hand-out was typed for them. Nodes that run would fetch
-// them at once.
+// checkAgreed refuses to hand out new or edited cells unless --hand-out was typed for them, because running members would
+// fetch them at once.
 func (c *change) checkAgreed() error {
 	s, source := &c.State, c.Source
 	if slices.Contains(s.Agreed, source.terms()) {
@@ -266,7 +265,7 @@ func (c *change) checkAgreed() error {
 	return fmt.Errorf("%s has changed since you handed it out. To hand out the new one, add --hand-out. To keep it to yourself, add --hand-out=false", source.path)
 }
 
-// listRows counts the rows that were kept back, and would leave now.
+// listRows counts in c.News the rows that were kept back, and would now be handed out.
 func (c *change) listRows() {
 	if c.isOf060 && !c.NewContest {
 		return
@@ -278,7 +277,7 @@ func (c *change) listRows() {
 	}
 }
 
-// listColumns names the columns that were kept back, and would leave now. They no longer count as dropped.
+// listColumns lists in c.News the dropped columns that would now be handed out, and removes them from State.Dropped.
 func (c *change) listColumns() {
 	s, shared := &c.State, c.Source.shared().names
 	s.keepBack(c.Source.whole.Dropped)
@@ -295,7 +294,7 @@ func (c *change) listColumns() {
 	}
 }
 
-// listAnswers names the columns that were predicted so far, and that the rows of the test would now come with.
+// listAnswers lists in c.News the former target columns that members would now get as features of the test rows.
 func (c *change) listAnswers() {
 	shared := c.Source.shared().names
 	isShared := func(name string) bool { return ml.FindName(shared, name) >= 0 }
@@ -320,8 +319,8 @@ func (c *change) listAnswers() {
 	}
 }
 
-// listTestAnswers names the columns that have the answers of an earlier test file, if members would now get its rows
-// with them. now has the rows of the new test, and isSent reports whether members get one of its columns.
+// listTestAnswers lists in o.News the target columns of earlier test files that the new test would reveal as features. now
+// has the rows of the new test, and isSent reports whether members get a column.
 func (o *Outcome) listTestAnswers(now *record, answer string, unused []string, isSent func(column string) bool) {
 	o.State.Tests = slices.Clone(o.State.Tests)
 	for i, kept := range o.State.Tests {

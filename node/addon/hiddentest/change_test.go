@@ -195,7 +195,7 @@ func TestWhatWasKeptBackWaitsForAYes(t *testing.T) {
 				got = q.Text
 			}
 			if k.state.Tests == nil {
-				k.state.Tests = slices.Grow(k.state.Tests, 1)[:1] // as after Keep
+				k.state.Tests = slices.Grow(k.state.Tests, 1)[:1] // the state that Keep would leave
 			}
 		}
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {

@@ -12,35 +12,34 @@ import (
 	"caucus/ml/table"
 )
 
-// How many rows are hidden.
+// The hidden test takes hiddenPercent of the rows, up to maxHidden.
 const (
 	hiddenPercent = 30
 	mostHidden    = 2000
 )
 
-// LeastRows are needed for a test: the figure of fewer would tell of single answers.
+// LeastRows is the minimum size of a test. A score on fewer rows would reveal single answers.
 const LeastRows = 10
 
-// A past is what members know of a row. A contest that begins hides the rows with the lowest one first.
+// A past says how much members may know of a row. A new contest hides the rows with the lowest value first.
 type past int
 
 const (
 	wasKeptBack past = iota
 	isNew
-	mayHaveLeft // it was handed out, or it may be an edited row that was
+	mayHaveLeft // the row was handed out, or may be an edited version of one that was
 )
 
-// draw chooses the hidden rows of a contest that begins. Rows of one unit are hidden together.
+// draw chooses the hidden rows of a new contest. Rows of one unit are hidden together. With dates, the newest units are
+// hidden. Rows that may have been handed out are used only if the others are too few.
 //
-// keys has a hash of each row, which must not depend on its answer: else a member could try out with which answer a row
-// would have been hidden. With dates, the newest units are hidden. Rows that may have left are hidden only if the others
-// are too few.
+// keys has a hash of each row. It must not depend on the answer, or a member could test which answer gets a row hidden.
 func draw(keys []uint64, units []int32, pasts []past, dates []float64) (rows []int) {
 	type unit struct {
 		rows  []int
 		key   uint64
 		past  past
-		first float64 // date
+		first float64 // earliest date of the unit's rows
 	}
 	byNumber := map[int32]*unit{}
 	for i, key := range distinct(keys) {
@@ -72,13 +71,13 @@ func draw(keys []uint64, units []int32, pasts []past, dates []float64) (rows []i
 	return rows
 }
 
-// hasNewest reports whether the latest of all dates is that of one of some rows.
+// hasNewest reports whether one of rows has the latest of all dates.
 func hasNewest(dates []float64, rows []int) bool {
 	return dates != nil && slices.Contains(pick(dates, rows), slices.MaxFunc(dates, cmp.Compare)) // cmp.Compare puts NaN first
 }
 
-// unitsOf returns the same number for rows that are hidden together: those of one person, and copies. hasCopies says that
-// equal rows are copies, though there are many.
+// unitsOf groups the rows that must be hidden together: one person's rows, and duplicates. If many rows are equal, they are
+// grouped only if hasCopies reports that this is no coincidence.
 func unitsOf(t *dataset.Dataset, hasCopies func() bool) []int32 {
 	if t.Units != nil {
 		return t.Units
@@ -90,7 +89,7 @@ func unitsOf(t *dataset.Dataset, hasCopies func() bool) []int32 {
 	standAlone := areEqualByChance(keys)
 	if standAlone && hasCopies() {
 		standAlone = false
-		for i, number := range t.Numbers { // a label must not count: members would know that an equal hidden row has the other one
+		for i, number := range t.Numbers { // regression only: splitting by label would reveal that an equal hidden row has the other label
 			keys[i] += math.Float64bits(number)
 		}
 	}
@@ -110,7 +109,7 @@ func repeatByChance(columns [][]uint32) bool {
 	rows, random := len(columns[0]), rand.New(rand.NewPCG(0, 0))
 	var shuffled [][]uint32
 	for _, cells := range columns {
-		cells = slices.Sorted(slices.Values(cells)) // so that the order of the file does not count
+		cells = slices.Sorted(slices.Values(cells)) // sort first, so that the result does not depend on the file's order
 		random.Shuffle(rows, func(i, j int) { cells[i], cells[j] = cells[j], cells[i] })
 		shuffled = append(shuffled, cells)
 	}

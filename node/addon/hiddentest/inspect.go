@@ -11,7 +11,7 @@ import (
 	"caucus/node/question"
 )
 
-// inspect looks for what would make the board of a test file meaningless.
+// inspect checks a test file for mistakes that would make its scores meaningless, and adds notes or returns an error.
 func (t *Test) inspect(own ml.Card) error {
 	hasColumn := func(c ml.Column) bool { return t.asked.Has(c.Name) }
 	if !own.IsPictures() && len(own.Columns) > 0 && !slices.ContainsFunc(own.Columns, hasColumn) {
@@ -43,8 +43,7 @@ func (t *Test) inspect(own ml.Card) error {
 	return nil
 }
 
-// givenAwayBy names a column whose value decides the answer in each row of the test, though it does not in the own
-// table. Else it returns nothing.
+// givenAwayBy returns a column that determines the answer in the test but not in the training table, or "".
 func (t *Test) givenAwayBy(own ml.Card) string {
 	if own.IsPictures() {
 		return ""
@@ -67,8 +66,8 @@ func (t *Test) givenAwayBy(own ml.Card) string {
 	return ""
 }
 
-// decides reports whether the answers are a copy of some cells, or equal cells always have equal answers. For the second,
-// that must be beyond luck. errors is the least share of rows in which the cells are expected to be wrong.
+// decides reports whether answers is a copy of cells, or a function of cells on too many rows to be luck. errors is the
+// lowest error rate expected when predicting from cells.
 func decides(cells, answers []string, errors float64) bool {
 	const luck = 1e-4
 	if slices.Equal(cells, answers) {

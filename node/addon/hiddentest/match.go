@@ -8,20 +8,20 @@ import (
 	"caucus/ml/dataset"
 )
 
-// A matching says which row of an old record each row of a new file is.
+// A matching pairs the rows of two versions of a table, which may have been sorted, edited, extended or cut.
 type matching struct {
 	old, now *record
-	inNew    []int   // for each old column, the new one, or -1
-	common   columns // that both have
+	inNew    []int   // for each old column, its index in the new table, or -1
+	common   columns // the columns that both tables have
 	id       *commonColumn
 
-	from    []int  // for each new row, the old one, or -1
-	isFound []bool // for each old row
+	from    []int  // for each new row, its index in the old table, or -1
+	isFound []bool // whether each old row is paired
 }
 
 // A commonColumn has the hashes of one column in both tables.
 type commonColumn struct {
-	name     string // in the new file
+	name     string // the column's name in the new table
 	old, now []uint32
 }
 
@@ -31,8 +31,7 @@ func (c columns) without(name string) columns {
 	return slices.DeleteFunc(slices.Clone(c), func(column commonColumn) bool { return column.name == name })
 }
 
-// newMatching finds the columns that two tables have in common, and no row yet. A column is known by its name, or else
-// by having exactly the same cells.
+// newMatching pairs the columns of two tables by name or, failing that, by identical cells. It pairs no rows yet.
 func newMatching(old, now *record) *matching {
 	m := &matching{old: old, now: now, from: slices.Repeat([]int{-1}, len(now.Rows)), isFound: make([]bool, len(old.Rows))}
 	for j, name := range old.Names {
@@ -58,7 +57,7 @@ func (m *matching) isRelated() bool {
 	return isRelated(len(m.common), len(m.old.Names), len(m.now.Names))
 }
 
-// nameNow returns the name of an old column in the new file, or nothing if that lacks it.
+// nameNow returns the name of an old column in the new table, or "" if it is gone.
 func (m *matching) nameNow(oldName string) string {
 	if j := ml.FindName(m.old.Names, oldName); j >= 0 && m.inNew[j] >= 0 {
 		return m.now.Names[m.inNew[j]]
@@ -66,8 +65,8 @@ func (m *matching) nameNow(oldName string) string {
 	return ""
 }
 
-// findRows pairs the rows, the surest ones first. unused are the columns that a model does not learn from: one of them
-// may be an id.
+// findRows pairs the rows, trying the most reliable rules first. answer names the target column. unused lists the columns
+// that are not features, one of which may be an id.
 func (m *matching) findRows(answer string, unused []string) {
 	if m.pairByPosition(m.common.without(answer)) {
 		return
@@ -94,7 +93,7 @@ func (m *matching) findRows(answer string, unused []string) {
 	}
 }
 
-// keys returns a hash of each old and each new row, from some of the columns.
+// keys hashes the given columns of each old and each new row.
 func (m *matching) keys(by columns) (old, now []uint64) {
 	var olds, nows [][]uint32
 	for _, c := range by {
@@ -113,7 +112,7 @@ func (m *matching) countFound(by columns) (found int) {
 	return found
 }
 
-// tellApart reports whether some columns tell the old rows apart as well as all do, and rows are seldom equal by chance.
+// tellApart reports whether the given columns distinguish the old rows as well as all columns do, with few repeats.
 func (m *matching) tellApart(some columns) bool {
 	keys, _ := m.keys(some)
 	return len(some) > 0 && 100*len(count(keys)) >= 99*len(count(m.old.without(m.old.Counters...).keys())) && !areEqualByChance(keys)
@@ -132,8 +131,8 @@ func (m *matching) pairByPosition(by columns) bool {
 	return true
 }
 
-// pair pairs the remaining rows that are equal in some columns. With anyWillDo, equal rows are interchangeable: if the
-// file has fewer of them now, the handed-out ones count as deleted. Else equal rows of different sides stay unpaired.
+// pair pairs the remaining rows that are equal in the given columns. With anyWillDo, equal old rows are taken in order of
+// precedence. Without it, they stay unpaired unless they are all in the same group.
 func (m *matching) pair(by columns, anyWillDo bool) {
 	if len(by) == 0 || !slices.Contains(m.from, -1) {
 		return
@@ -156,7 +155,7 @@ func (m *matching) pair(by columns, anyWillDo bool) {
 	}
 }
 
-// precedence says which of several equal rows is found first: the one with the lowest number.
+// precedence orders equal old rows for pairing, lowest first: by group, with deleted rows after all others.
 func (r row) precedence() int {
 	order := [...]int{hidden: 0, withheld: 1, handedOut: 2}[r.Side]
 	if r.IsAbsent {
@@ -169,12 +168,12 @@ func (m *matching) isCounter(c commonColumn) bool {
 	return slices.Contains(m.old.Counters, c.name) || slices.Contains(m.now.Counters, c.name)
 }
 
-// features returns the common columns, but for the answer and those that count the rows.
+// features returns the common columns except the target and row numbers.
 func (m *matching) features(answer string) columns {
 	return slices.DeleteFunc(m.common.without(answer), m.isCounter)
 }
 
-// withoutRenumbered leaves out the columns that count the rows, if far more rows are found without them.
+// withoutRenumbered leaves out row-number columns if far more rows match without them.
 func (m *matching) withoutRenumbered(all columns, answer string) columns {
 	features := m.features(answer)
 	rows := min(len(m.old.Rows), len(m.now.Rows))
@@ -191,14 +190,14 @@ func (m *matching) withoutRenumbered(all columns, answer string) columns {
 	return all
 }
 
-// findID returns the column that names the rows in both tables, or nil.
+// findID returns the column that identifies the rows in both tables, or nil.
 func (m *matching) findID(all columns, unused []string) *commonColumn {
 	for _, c := range all {
 		old, now := m.keys(columns{c})
 		if !slices.Contains(unused, c.name) || areEqualByChance(old) || areEqualByChance(now) {
 			continue
 		}
-		if m.countFound(columns{c}) > 0 || m.tellApart(all.without(c.name)) { // else all rows may just have got new ids
+		if m.countFound(columns{c}) > 0 || m.tellApart(all.without(c.name)) { // with no id in common, the rows may just be renumbered
 			return &c
 		}
 	}
@@ -228,13 +227,13 @@ func (m *matching) idsAgree() bool {
 				between++
 			}
 		}
-		// In a column that has nearly one value, a few differences can be chance.
+		// In a nearly constant column, a few differences can be chance.
 		return !m.isCounter(c) && 2*within < between && between >= min(2*LeastRows, len(nows)/2)
 	})
 }
 
-// pairByID pairs the remaining rows that have the same id, and at least half of their other cells in common. The number
-// of a row that was deleted earlier may have gone to another one, so there only one feature may differ.
+// pairByID pairs the remaining rows that have the same id and at least half of their other cells in common. A deleted row's
+// number may have been reused, so such a row may differ in one feature only.
 func (m *matching) pairByID(answer string) {
 	others, byID := m.common.without(m.id.name), map[uint32]int{}
 	features := others.without(answer)
@@ -266,8 +265,8 @@ func (c columns) differences(old, now, limit int) (n int) {
 	return n
 }
 
-// unedited leaves out the columns that were edited in most rows: without such a column, twice as many rows are found.
-// The rest must still tell the rows apart. If it does not, there are none.
+// unedited leaves out the columns that were edited in most rows, meaning that twice as many rows match without them. It
+// returns nil if the remaining columns don't distinguish the rows.
 func (m *matching) unedited(all columns) columns {
 	different := len(count(m.old.without(m.old.Counters...).keys()))
 	countFound := func(by columns) int {
@@ -281,7 +280,7 @@ func (m *matching) unedited(all columns) columns {
 		return all
 	}
 	for _, c := range all {
-		if 20*m.countFound(columns{c}) < rows { // hardly a value has stayed, as with another format of dates
+		if 20*m.countFound(columns{c}) < rows { // nearly all values changed, for example to another date format
 			all = all.without(c.name)
 		}
 	}
@@ -307,8 +306,8 @@ func (m *matching) missing() (rows []int) {
 	return rows
 }
 
-// mayBe reports for each new row that was not found whether it may be an edited one of the missing rows that pass a test.
-// Without an id, that cannot be ruled out if such a row has just gone, or with evenIfLongGone, if it has gone at any time.
+// mayBe reports for each unpaired new row whether it may be an edited version of an unpaired old row that passes selects.
+// Without an id, that is assumed whenever such an old row was just deleted or, with evenIfLongGone, ever deleted.
 func (m *matching) mayBe(answer string, passes func(row) bool, evenIfLongGone bool) []bool {
 	const mostComparisons = 1e8 // about a second
 	missing := slices.DeleteFunc(m.missing(), func(i int) bool { return !passes(m.old.Rows[i]) })
@@ -329,7 +328,7 @@ func (m *matching) isEdited(row int, by columns) bool {
 	return m.from[row] < 0 || by.differences(m.from[row], row, 0) > 0
 }
 
-// equalRows returns for each row of now the equal row of old, or -1. It finds none if rows are often equal by chance.
+// equalRows returns for each row of now the equal row of old, or -1. It pairs none if rows often match by coincidence.
 func equalRows(old, now *record, answer string) []int {
 	m := newMatching(old, now)
 	if stable := m.withoutRenumbered(m.common, answer); m.isComparable(stable) {
@@ -338,7 +337,7 @@ func equalRows(old, now *record, answer string) []int {
 	return m.from
 }
 
-// equalOrEditedRows is equalRows that also finds edited rows, if the tables surely overlap. unused is as for findRows.
+// equalOrEditedRows is like EqualRows, but also pairs edited rows with FindRows if the tables surely overlap.
 func equalOrEditedRows(old, now *record, answer string, unused []string) []int {
 	m := newMatching(old, now)
 	if m.isComparable(m.withoutRenumbered(m.common, answer)) {
@@ -350,8 +349,8 @@ func equalOrEditedRows(old, now *record, answer string, unused []string) []int {
 	return m.from
 }
 
-// surelyOverlap reports whether findRows has found most rows of the smaller table, or an id that both share. In two
-// tables without a common row, it finds a few by chance.
+// surelyOverlap reports whether FindRows has paired most rows of the smaller table, or found a shared id column. A few
+// pairs prove nothing, since unrelated tables have some by coincidence.
 func (m *matching) surelyOverlap() bool {
 	found := len(m.from) - count(m.from)[-1]
 	return 2*found > min(len(m.old.Rows), len(m.now.Rows)) || m.id != nil && m.idsAgree()

@@ -14,8 +14,8 @@ import (
 	"caucus/node/question"
 )
 
-// inTest reports for each row of the table whether the test has it, too: it would give an answer away. Of rows that are
-// equal by chance, the one with the lowest past is taken.
+// inTest reports for each row of the table whether it is also in the test file, and would leak an answer. Among rows that
+// are equal by coincidence, it picks the one that members know least about.
 func (s *Source) inTest(pasts []past) []bool {
 	numbered, testNumbered := s.cells, recordOf(s.test, s.test.counters())
 	rows, test := numbered.without(numbered.Counters...), testNumbered.without(testNumbered.Counters...)
@@ -27,10 +27,10 @@ func (s *Source) inTest(pasts []past) []bool {
 		return found
 	}
 	found, rest := make([]bool, len(pasts)), s.test
-	if !haveEqualRows(numbered, testNumbered) { // their number tells which of the equal rows they are
+	if !haveEqualRows(numbered, testNumbered) { // the row numbers distinguish the equal rows
 		found, rest = s.findEqual(numbered, testNumbered)
 	}
-	for _, equal := range similarRows(s.whole, rest) { // one for each. If all went, the rest would tell their answers
+	for _, equal := range similarRows(s.whole, rest) { // withhold one per test row: withholding all would reveal the answer
 		if equal = slices.DeleteFunc(slices.Clone(equal), func(row int) bool { return found[row] }); len(equal) > 0 {
 			found[slices.MinFunc(equal, func(a, b int) int { return cmp.Compare(pasts[a], pasts[b]) })] = true
 		}
@@ -38,7 +38,7 @@ func (s *Source) inTest(pasts []past) []bool {
 	return found
 }
 
-// haveEqualRows reports whether many rows of a table are equal in the columns that a test has, too.
+// haveEqualRows reports whether many rows of a table are equal in the columns that it shares with test.
 func haveEqualRows(rows, test *record) bool {
 	m := newMatching(rows, test)
 	keys, _ := m.keys(m.common)
@@ -49,7 +49,7 @@ func haveEqualRows(rows, test *record) bool {
 func (s *Source) findEqual(rows, test *record) (found []bool, rest *sheet) {
 	m := newMatching(rows, test)
 	rowKeys, testKeys := m.keys(m.common)
-	if len(m.common) < 2 { // an answer alone is no row
+	if len(m.common) < 2 { // the target column alone cannot identify a row
 		return make([]bool, len(rowKeys)), s.test
 	}
 	inRows, inTest := count(rowKeys), count(testKeys)
@@ -65,7 +65,7 @@ func (s *Source) findEqual(rows, test *record) (found []bool, rest *sheet) {
 	return found, s.test.pick(others)
 }
 
-// similarRows finds the rows of a test in a table as a model would, though the test was saved in another way.
+// similarRows finds the test's rows in the table by their encoded features, so formatting and rounding don't matter.
 func similarRows(whole *dataset.Dataset, file *sheet) [][]int {
 	card := ml.Card{Target: whole.Target, Labels: whole.Labels, Columns: whole.Columns, Number: whole.NumberCard()}
 	test := &Test{file: file, ids: file.keys()}
@@ -75,11 +75,11 @@ func similarRows(whole *dataset.Dataset, file *sheet) [][]int {
 	return heldout.RowsOf(whole, test.asked.For(card, question.NamesOf(card.Columns)), test.answers)
 }
 
-// restore gives the rows of a test their cells from the table, if both files share an id. So they are found, though some
-// columns were edited. An id counts if the answers and one more column agree. They do not if each file just counts its own
-// rows from 1, or if both have the same days.
+// restore overwrites the test's cells with the table's where both files share an id, so that edited rows still match. A
+// column counts as an id if the target and one more column agree on it. That rules out files that each number their rows
+// from 1, or that merely cover the same dates.
 func restore(test, all *sheet, answerName string) {
-	inTable := make([]int, len(test.names)) // of each column
+	inTable := make([]int, len(test.names)) // for each test column, its index in the table, or -1
 	for j, name := range test.names {
 		inTable[j] = ml.FindName(all.names, name)
 	}
@@ -111,8 +111,8 @@ func restore(test, all *sheet, answerName string) {
 	}
 }
 
-// rowsByID returns for rows of a test the row of the table that has the same cell in one column. It returns nil unless
-// that column tells nearly all rows of the table apart.
+// rowsByID maps each test row to the table row with the same value in a candidate id column. It returns nil unless that
+// column is nearly unique in the table.
 func rowsByID(test, all *sheet, inTest, inTable int) map[int]int {
 	const ambiguous = -1
 	byID, repeated := map[string]int{}, 0

@@ -8,33 +8,33 @@ import (
 	"caucus/ml/table"
 )
 
-// A side says what becomes of a row.
+// A side says which part of the train/test split a row is in.
 type side uint8
 
 const (
 	handedOut side = iota
-	hidden         // members are asked about it, and don't get its answer
-	withheld       // members don't get it, since it would give an answer of the test away
+	hidden         // a test row: members predict it, and never get its answer
+	withheld       // neither tested nor handed out, since it would leak an answer of the test
 )
 
-// A row is what a contest remembers of one row of a table.
+// A row is the saved state of one row of a table.
 type row struct {
-	ID       uint64 // a hash of the cells that it first came with; it stays when they are edited
+	ID       uint64 // hash of the row's cells when first seen; unchanged by later edits
 	Side     side
-	Offer    int32 // the number of the first offer that had it, or 0; see State.hasLeft
-	IsAbsent bool  // the file no longer has it
-	IsLearnt bool  // the keeper's model has learnt it while nothing was handed out
+	Offer    int32 // number of the first offer that included the row, or 0; see State.hasLeft
+	IsAbsent bool  // the row was deleted from the file
+	IsLearnt bool  // the keeper's model was trained on the row while handing out was off
 }
 
-// A record has hashes of the cells of a table, and no cell. The rows of the last file come first, in its order. Deleted
-// rows and columns stay in it, since they may come back. A record is never changed once a State has it.
+// A record remembers a table by the hashes of its cells. The rows of the latest file come first, in file order. Deleted
+// rows and columns stay in it, since they may come back. A record is immutable once it is part of a State.
 type record struct {
 	Names    []string
-	Counters []string   // the columns that went up by one from row to row; a sort may have numbered them anew
-	Cells    [][]uint32 // by column and row; unknownCell where the row has never had the column
+	Counters []string   // names of row-number columns, which may be renumbered when the file is sorted
+	Cells    [][]uint32 // hashes by column and row; rowmatch.UnknownCell where the row never had the column
 	Rows     []row
-	Drawn    []uint64 // the IDs of the rows that were hidden when the contest began; nil with a test of one's own
-	Targets  []string // the columns that were predicted, and that hidden rows have not come with since; the last one last
+	Drawn    []uint64 // IDs of the rows that were hidden when the contest began; nil with a separate test file
+	Targets  []string // target columns, oldest first, that have not been sent with the hidden rows since
 }
 
 const unknownCell = 0
@@ -50,7 +50,7 @@ func recordOf(s *sheet, counters []string) *record {
 
 func (r *record) keys() []uint64 { return rowKeys(len(r.Rows), r.Cells...) }
 
-// without returns the rows of a record without some columns.
+// without returns a record that lacks the named columns.
 func (r *record) without(names ...string) *record {
 	out := &record{Rows: r.Rows}
 	for j, name := range r.Names {
@@ -61,7 +61,7 @@ func (r *record) without(names ...string) *record {
 	return out
 }
 
-// pick returns some rows of a record.
+// pick returns a record with only the given rows.
 func (r *record) pick(rows []int) *record {
 	out := &record{Names: r.Names, Counters: r.Counters, Rows: pick(r.Rows, rows)}
 	for _, cells := range r.Cells {
@@ -70,7 +70,7 @@ func (r *record) pick(rows []int) *record {
 	return out
 }
 
-// indexes returns the rows that pass a test.
+// indexes returns the indexes of the rows for which passes returns true.
 func (r *record) indexes(passes func(row) bool) (found []int) {
 	for i, row := range r.Rows {
 		if passes(row) {
@@ -84,20 +84,19 @@ func (r row) isHidden() bool    { return r.Side == hidden && !r.IsAbsent }
 func (r row) isHandedOut() bool { return r.Side == handedOut && !r.IsAbsent }
 func (r row) isWithheld() bool  { return r.Side == withheld && !r.IsAbsent }
 
-// isRelated reports whether two tables have half of their columns in common, or more. They then count as versions of
-// one table.
+// isRelated reports whether two tables share at least half of the narrower one's columns.
 func isRelated(common, columns, otherColumns int) bool {
 	return common > 0 && 2*common >= min(columns, otherColumns)
 }
 
-// sharesNames is isRelated for two lists of columns.
+// sharesNames reports whether two lists of column names overlap enough to belong to versions of one table.
 func sharesNames(names, others []string) bool {
 	common := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return ml.FindName(others, name) < 0 })
 	return isRelated(len(common), len(names), len(others))
 }
 
-// merged returns the record of the new file, with all that the old one knows: the state of each row that was found, and
-// the rows and columns that are gone.
+// merged returns the record of the new file. From the old record it carries over the state of each matched row, and the
+// deleted rows and columns.
 func (m *matching) merged() *record {
 	old, now := m.old, m.now
 	out := &record{Names: slices.Clone(now.Names), Counters: now.Counters, Cells: slices.Clone(now.Cells), Rows: slices.Clone(now.Rows), Drawn: old.Drawn}
@@ -116,7 +115,7 @@ func (m *matching) merged() *record {
 		absent.IsAbsent = true
 		out.Rows = append(out.Rows, absent)
 	}
-	sources := slices.Concat(m.from, missing) // of each row of out, in old
+	sources := slices.Concat(m.from, missing) // for each row of out, its index in old, or -1
 	for j, name := range old.Names {
 		k, first := m.inNew[j], len(now.Rows)
 		if k < 0 {
@@ -132,13 +131,13 @@ func (m *matching) merged() *record {
 			out.Cells[k] = append(out.Cells[k], cell)
 		}
 	}
-	for k, cells := range out.Cells { // the absent rows have never had the new columns
+	for k, cells := range out.Cells { // pad the new columns with unknown cells for the deleted rows
 		out.Cells[k] = append(slices.Clip(cells), make([]uint32, len(out.Rows)-len(cells))...)
 	}
 	return out
 }
 
-// endContest makes the hidden rows withheld ones, also those that are absent.
+// endContest marks all hidden rows as withheld, including deleted ones.
 func (r *record) endContest() {
 	r.Drawn = nil
 	for i := range r.Rows {
@@ -148,7 +147,7 @@ func (r *record) endContest() {
 	}
 }
 
-// edited returns a copy of a record in which each row is changed.
+// edited returns a copy of r with change applied to each row.
 func (r *record) edited(change func(*row)) *record {
 	out := *r
 	out.Rows = slices.Clone(r.Rows)

@@ -14,19 +14,19 @@ import (
 	"time"
 )
 
-// load060 makes a State of the files of release 0.6.0, if there are any:
+// load060 builds a State from the files of release 0.6.0, if there are any:
 //
 //	last.json    the terms of the last start, if it handed out
 //	DIGEST.csv   the table that it handed out last
 //	DIGEST.rows  for each table that somebody has taken, its cells and which rows were hidden
-//	board-*.json the marks of each test
+//	board-*.json the scores of each test
 func load060(dir string) (s State, _ error) {
 	var last struct {
 		Content string   `json:"content"`
 		HasTest bool     `json:"has_test"`
 		Dropped []string `json:"dropped"`
 	}
-	text, _ := os.ReadFile(filepath.Join(dir, "last.json")) // most nodes have none
+	text, _ := os.ReadFile(filepath.Join(dir, "last.json")) // ignore the error: most nodes have no such file
 	if json.Unmarshal(text, &last) == nil {
 		s.HandsOut, s.Dropped, s.of060 = true, last.Dropped, terms(last.Content, last.HasTest)
 		s.Agreed = []string{s.of060}
@@ -45,10 +45,10 @@ func load060(dir string) (s State, _ error) {
 	return s, nil
 }
 
-// byAge returns the files with a pattern, the oldest first. The one that has a table beside it is the newest, whatever
-// a copy of the folder has done to the times.
+// byAge returns the files that match pattern, oldest first. A file with a .csv of the same name always counts as newest,
+// because copying the folder may have changed the modification times.
 func byAge(dir, pattern string) []string {
-	names, _ := fs.Glob(os.DirFS(dir), pattern) // the pattern is sound
+	names, _ := fs.Glob(os.DirFS(dir), pattern) // fails only for a malformed pattern
 	age := func(name string) time.Time {
 		if !modified(filepath.Join(dir, strings.TrimSuffix(name, ".rows")+".csv")).IsZero() {
 			return time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)

@@ -16,19 +16,19 @@ import (
 	"caucus/ml/table"
 )
 
-// maxBytes is the size of the largest table that is handed out or taken, and of a test.
+// maxBytes limits the size of a handed-out table and of a test file.
 const maxBytes = 100 << 20
 
-// A sheet is a table as the texts of its cells. Unlike a dataset.Dataset, it has all columns. Sheets that are picked
-// from another one share its cells.
+// A sheet is a table of raw text cells. Unlike a dataset.Dataset, it has all columns. Sheets made by pick and without share
+// the original's cells.
 type sheet struct {
-	header  []string // as in the file
-	names   []string // as people call the columns
+	header  []string // the header line as the file has it
+	names   []string // the cleaned column names that users see
 	columns []*column
-	rows    []int // which cells of each column it has
+	rows    []int // for each row, the index of its cell in every column
 }
 
-// A column has all its cells in one text. A string for each cell would take four times the memory.
+// A column stores its cells concatenated. A string for each cell would take four times the memory.
 type column struct {
 	text strings.Builder
 	ends []uint32
@@ -47,7 +47,7 @@ func newSheet(header, names []string) *sheet {
 	return s
 }
 
-// add appends a row to a sheet of newSheet.
+// add appends a row. s must come from newSheet, not from pick.
 func (s *sheet) add(cells ...string) {
 	for j, c := range s.columns {
 		c.add(strings.TrimSpace(cells[j]))
@@ -72,7 +72,7 @@ func (s *sheet) areEqual(row, other int) bool {
 	return true
 }
 
-// rewrite replaces each cell of one column, in a sheet of newSheet.
+// rewrite replaces each cell of column j. s must come from newSheet, not from pick.
 func (s *sheet) rewrite(j int, replace func(row int, cell string) string) {
 	c := &column{}
 	for i := range s.rows {
@@ -81,8 +81,8 @@ func (s *sheet) rewrite(j int, replace func(row int, cell string) string) {
 	s.columns[j] = c
 }
 
-// readSheet reads a file. Numbers lose their decimal commas: a part of the file may be too small to tell them from
-// the commas of thousands, and pandas cannot read them.
+// readSheet reads a file and turns decimal commas into points: a subset of the rows may be too small to tell them from
+// thousands separators, and pandas cannot read them.
 func readSheet(path string, layout table.Layout) (*sheet, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -115,7 +115,7 @@ func readSheet(path string, layout table.Layout) (*sheet, error) {
 	return s, err
 }
 
-// readTest reads the file of a test. Of a workbook, it takes the sheet "test" if there is one.
+// readTest reads a test file. In an Excel workbook it prefers the sheet named "test".
 func readTest(path string) (*sheet, error) {
 	if s, err := readSheet(path, table.Layout{Sheet: "test"}); err == nil {
 		return s, nil
@@ -123,7 +123,7 @@ func readTest(path string) (*sheet, error) {
 	return readSheet(path, table.Layout{})
 }
 
-// withPoint writes a cell of a column with decimal commas as programs do. It keeps its unit.
+// withPoint rewrites a number with a decimal point instead of a comma, and keeps its unit.
 func withPoint(form table.Form, cell string) string {
 	value := form.Read(cell)
 	switch _, isNumber := value.Number(); {
@@ -135,7 +135,7 @@ func withPoint(form table.Form, cell string) string {
 	return strings.TrimSpace(value.String() + " " + form.Unit)
 }
 
-// forms says how the cells of each column are written. The separator of the file can decide that.
+// forms detects the format of each column. The file's separator is a hint for that.
 func (s *sheet) forms(separator rune) ([]table.Form, error) {
 	r, err := table.Open(bytes.NewReader(s.text(separator)), table.Layout{Clean: true})
 	if err != nil {
@@ -144,8 +144,8 @@ func (s *sheet) forms(separator rune) ([]table.Form, error) {
 	return table.Guess(r)
 }
 
-// Plain returns the rows as CSV for a program that is to read them as a node does: a number has no unit, and an unknown
-// value is empty. Labels and dates stay as they are.
+// Plain returns the rows as CSV that other programs parse to the same values as a node: numbers have no units, and missing
+// values are empty. Labels and dates are unchanged.
 func (t *HandOut) Plain() ([]byte, error) {
 	lines, err := csv.NewReader(bytes.NewReader(t.CSV)).ReadAll()
 	if err != nil || len(lines) == 0 {
@@ -179,7 +179,7 @@ func plainCell(form table.Form, cell string) string {
 	case isNumber:
 		return value.String()
 	}
-	return "" // such as "about 5"
+	return "" // unparsable text in a numeric column, such as "about 5"
 }
 
 // text returns the sheet as CSV.
@@ -187,7 +187,7 @@ func (s *sheet) text(separator rune) []byte {
 	var text bytes.Buffer
 	w := csv.NewWriter(&text)
 	w.Comma = separator
-	_ = w.Write(s.header) // a buffer takes all
+	_ = w.Write(s.header) // writing to a buffer cannot fail
 	cells := make([]string, len(s.columns))
 	for i := range s.rows {
 		for j := range cells {
@@ -204,7 +204,7 @@ func (s *sheet) pick(rows []int) *sheet {
 	return &sheet{header: s.header, names: s.names, columns: s.columns, rows: pick(s.rows, rows)}
 }
 
-// clone returns the same cells in memory of their own, so that those of a larger sheet can go.
+// clone returns a deep copy, so that the larger sheet that s was picked from can be freed.
 func (s *sheet) clone() *sheet {
 	out, cells := newSheet(s.header, s.names), make([]string, len(s.columns))
 	for i := range s.rows {
@@ -255,7 +255,7 @@ func (s *sheet) counters() (names []string) {
 // keys returns a hash of each row.
 func (s *sheet) keys() []uint64 { return rowKeys(len(s.rows), s.hashes()...) }
 
-// hashes returns a hash of each cell, column by column. 7.50 has the same one as 7.5.
+// hashes returns the hash of each cell, column by column.
 func (s *sheet) hashes() [][]uint32 {
 	columns := make([][]uint32, len(s.names))
 	for j := range columns {
@@ -267,7 +267,7 @@ func (s *sheet) hashes() [][]uint32 {
 	return columns
 }
 
-// rowKeys returns a number for each of so many rows, which depends on its cells in these columns.
+// rowKeys combines columns of CellHash values into one key per row. rows is the number of rows.
 func rowKeys(rows int, columns ...[]uint32) []uint64 {
 	keys := make([]uint64, rows)
 	for _, column := range columns {
@@ -278,7 +278,7 @@ func rowKeys(rows int, columns ...[]uint32) []uint64 {
 	return keys
 }
 
-// count returns how often each key is there.
+// count returns how often each key occurs.
 func count[Key comparable](keys []Key) map[Key]int {
 	counts := map[Key]int{}
 	for _, key := range keys {
@@ -287,7 +287,7 @@ func count[Key comparable](keys []Key) map[Key]int {
 	return counts
 }
 
-// distinct makes equal keys differ, by how many came before them. The first one of each stays as it is.
+// distinct makes equal keys differ by adding to each the number of its earlier occurrences. It works in place.
 func distinct(keys []uint64) []uint64 {
 	result, seen := make([]uint64, len(keys)), map[uint64]uint64{}
 	for i, key := range keys {
@@ -297,10 +297,10 @@ func distinct(keys []uint64) []uint64 {
 	return result
 }
 
-// areEqualByChance reports whether equal keys are common. Then such a key does not tell which row is meant.
+// areEqualByChance reports whether over 10% of the keys are repeats, so that a key does not identify a row.
 func areEqualByChance(keys []uint64) bool { return 10*len(count(keys)) < 9*len(keys) }
 
-// byKey returns the places of the keys, from the lowest one on.
+// byKey returns the indexes that sort keys (a stable argsort).
 func byKey(keys []uint64) []int {
 	places := make([]int, len(keys))
 	for i := range places {

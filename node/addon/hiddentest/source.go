@@ -9,17 +9,17 @@ import (
 	"caucus/ml/table"
 )
 
-// A Source is the table of who hands out, and their test if they have one.
+// A Source is the keeper's table, and the keeper's separate test file if there is one.
 type Source struct {
 	path  string
 	whole *dataset.Dataset
 	all   *sheet  // the rows of whole, with all columns
-	cells *record // of all
+	cells *record // the hashes of the cells in s.all
 
 	content string // a digest of the file
 
 	testPath string
-	test     *sheet // nil: some rows are hidden
+	test     *sheet // the test file; if nil, the test is drawn from the table
 }
 
 // ReadSource reads the file of whole again, with all its columns. testPath may be empty.
@@ -32,7 +32,7 @@ func ReadSource(path, sheetName string, whole *dataset.Dataset, testPath string)
 		return nil, err
 	}
 	s := &Source{path: path, whole: whole, all: file.pick(whole.InFile), content: digest(file.text(',')), testPath: testPath}
-	s.all.header[slices.Index(file.names, whole.AnswerName)] = whole.AnswerName // else it may have none
+	s.all.header[slices.Index(file.names, whole.AnswerName)] = whole.AnswerName // the file may leave the target column unnamed
 	s.cells = recordOf(s.all, file.counters())
 	if testPath == "" {
 		return s, nil
@@ -56,7 +56,7 @@ func (s *Source) unused() []string {
 // hasCopies reports whether more rows are equal than chance explains.
 func (s *Source) hasCopies() bool { return !repeatByChance(s.cells.without(s.unused()...).Cells) }
 
-// terms returns what the keeper agrees to by typing --hand-out: this content, with or without a test of their own.
+// terms identifies what the keeper consents to with --hand-out: the file's content, and whether there is a test file.
 func (s *Source) terms() string { return terms(s.content, s.test != nil) }
 
 func terms(content string, hasTest bool) string {

@@ -19,42 +19,42 @@ import (
 	"caucus/cluster/state"
 )
 
-// In Dir:
+// Names of the files in Dir.
 const (
 	stateFile    = "contest.gob"
-	sentFile     = "sent"  // the number of the last offer that somebody has taken
-	stagedEnding = ".next" // of a State that waits for its settings; see Commit
+	sentFile     = "sent"  // holds the number of the last offer that a member has fetched
+	stagedEnding = ".next" // suffix of a state file that is not committed yet; see Commit
 )
 
-// A State is all that a keeper's node remembers of its contests. Only Change and Keep make a new one. The marks of each
-// test are in a file of their own, since they change while the node runs.
+// A State is all that a keeper's node remembers of its contests. Only Change and Keep make a new one. Each test's scores
+// are in a separate file, since they change while the node runs.
 type State struct {
-	Tables  []*record // one for each table; the last one was handed out last
+	Tables  []*record // one record per table, the most recently handed out last
 	Dropped []string  // the columns that were kept back
 	Agreed  []string  // the files that the keeper has agreed to hand out; see Source.terms
 	Tests   []keptTest
 
 	HandsOut bool
-	Digest   string // of the last offer. Each other table that members can get is one
-	Offers   int32  // how many there were
-	Sent     int32  // as in sentFile
+	Digest   string // digest of the last offer, that is, of the table that members can fetch
+	Offers   int32  // number of offers so far; each new digest is a new offer
+	Sent     int32  // number of the last offer that a member has fetched
 
-	checksum string // of the file that it was loaded from
-	of060    string // the terms on which 0.6.0 handed out, if this is the first start after it
+	checksum string // checksum of the file that the state was loaded from
+	of060    string // the Source.terms of release 0.6.0, set only at the first start after upgrading
 }
 
-// A keptTest is a test that has a board.
+// A keptTest is the saved description of a test that has a board.
 type keptTest struct {
-	Key      uint64 // as in Test; 0 if only 0.6.0 has kept it
-	Board    string // the file with its marks
+	Key      uint64 // identifies the test; 0 if it was last used by release 0.6.0
+	Board    string // name of the file with the scores
 	Source   string // the name of the file that its rows are from
 	Target   string
 	IsNumber bool
 	Rows     int
 	Began    time.Time
-	Note     string // as in api.Board
+	Note     string // warning shown with the board
 
-	// Of a test file.
+	// The following fields are set only for a separate test file.
 	Cells       *record
 	Answer      string // the name of the column with the answers, in Cells
 	AnswersLeft bool   // the keeper has agreed that members get its rows with that column
@@ -63,7 +63,7 @@ type keptTest struct {
 // IsEmpty reports whether the node has never kept a test.
 func (s State) IsEmpty() bool { return s.Tables == nil && s.Tests == nil && !s.HandsOut }
 
-// hasLeft reports whether somebody has got a row with its answer.
+// hasLeft reports whether a member has fetched the row with its answer.
 func (s State) hasLeft(r row) bool { return r.Offer > 0 && r.Offer <= s.Sent }
 
 // Load reads the state of a node. settings is the text of the node's settings: with it, Load finishes or undoes a
@@ -71,7 +71,7 @@ func (s State) hasLeft(r row) bool { return r.Offer > 0 && r.Offer <= s.Sent }
 func Load(folder *state.Folder, settings []byte) (s State, err error) {
 	dir := folder.Path(Dir)
 	path := filepath.Join(dir, stateFile)
-	staged, _ := fs.Glob(os.DirFS(dir), "*"+stagedEnding) // the pattern is sound
+	staged, _ := fs.Glob(os.DirFS(dir), "*"+stagedEnding) // fails only for a malformed pattern
 	for _, name := range staged {
 		if name == digest(settings)+stagedEnding {
 			err = os.Remove(filepath.Join(dir, name))
@@ -94,7 +94,7 @@ func Load(folder *state.Folder, settings []byte) (s State, err error) {
 	}
 	if text, err := os.ReadFile(filepath.Join(dir, sentFile)); !errors.Is(err, fs.ErrNotExist) {
 		sent, err := strconv.ParseInt(string(text), 10, 32)
-		if err != nil { // in doubt, all has left
+		if err != nil { // the file is damaged, so assume that every offer was fetched
 			sent = math.MaxInt32
 		}
 		s.Sent = max(s.Sent, min(int32(sent), s.Offers))
@@ -106,9 +106,9 @@ func unreadable(path string, err error) error {
 	return fmt.Errorf("cannot read which rows were handed out before: %w. If no member has kept them, delete %s", err, path)
 }
 
-// Commit writes a state together with the node's settings, so that a kill leaves both old or both new. settings is their
-// text so far, and keepSettings replaces it. The state is staged under a digest of the old text: it counts as soon as the
-// text is another one.
+// Commit saves the state and the node's settings atomically: after a crash both are old or both are new. settings is the
+// old text of the settings, and keepSettings writes the new text. The state is staged under a digest of the old text, and
+// Load adopts it once the text differs.
 func (s State) Commit(folder *state.Folder, settings []byte, keepSettings func() error) error {
 	dir := folder.Path(Dir)
 	path, staged := filepath.Join(dir, stateFile), filepath.Join(dir, digest(settings)+stagedEnding)
@@ -125,8 +125,8 @@ func (s State) Commit(folder *state.Folder, settings []byte, keepSettings func()
 	return state.CannotWrite(path, state.Rename(staged, path))
 }
 
-// encode returns the state as a gob, then the cells of its records as they are in memory, and a checksum. In the gob, the
-// cells of a large table would be copied several times.
+// encode returns the state as a gob, followed by the records' raw cell hashes and a checksum. The hashes stay outside the
+// gob, which would copy them several times.
 func (s State) encode() []byte {
 	var cells [][]uint32
 	size := 0
@@ -136,10 +136,10 @@ func (s State) encode() []byte {
 		return &bare
 	})
 	var value bytes.Buffer
-	_ = gob.NewEncoder(&value).Encode(s) // a buffer takes all
+	_ = gob.NewEncoder(&value).Encode(s) // writing to a buffer cannot fail
 	file := slices.Grow(value.Bytes(), size+digestLength)
 	for _, column := range cells {
-		file, _ = binary.Append(file, binary.LittleEndian, column) // it takes each slice of numbers
+		file, _ = binary.Append(file, binary.LittleEndian, column) // cannot fail for a []uint32
 	}
 	return append(file, digest(file)...)
 }
@@ -175,29 +175,29 @@ func (s *State) replaceRecords(replace func(*record) *record) {
 	}
 }
 
-// noteSent writes down that somebody is about to get a table.
+// noteSent records on disk that a member is about to fetch this offer.
 func (t *HandOut) noteSent(folder *state.Folder) error {
 	return writeIn(folder, sentFile, []byte(strconv.Itoa(int(t.number))))
 }
 
 // writeIn writes a file into the Dir of a state folder.
 func writeIn(folder *state.Folder, name string, content []byte) error {
-	_ = os.MkdirAll(folder.Path(Dir), 0o700) // else writing says why
+	_ = os.MkdirAll(folder.Path(Dir), 0o700) // ignore the error: Write then fails with a better message
 	return folder.Write(filepath.Join(Dir, name), content)
 }
 
-// A Gate holds a node's table, test and copy back until its State is written: a copy may have learnt the hidden rows.
-// A nil Gate is open.
+// A Gate blocks access to a node's table, test and lent copy until its State is saved. The copy is included because it may
+// have been trained on the hidden rows. A nil Gate is open.
 type Gate struct {
 	once    sync.Once
 	decided chan struct{}
 	isOpen  bool
 }
 
-// NewGate returns a gate at which all wait.
+// NewGate returns a gate whose Wait blocks until Decide is called.
 func NewGate() *Gate { return &Gate{decided: make(chan struct{})} }
 
-// Decide lets all who wait pass, or turns them away. Only the first call counts.
+// Decide makes all calls of Wait return isOpen. Only the first call has an effect.
 func (g *Gate) Decide(isOpen bool) {
 	if g != nil {
 		g.once.Do(func() { g.isOpen = isOpen; close(g.decided) })

@@ -17,49 +17,49 @@ import (
 	"caucus/node/question"
 )
 
-// mostTested rows of a test are asked: more would tell little more.
+// mostTested limits the rows that a test asks about. More would hardly make the score more precise.
 const mostTested = 5000
 
-// A Test is rows whose answers stay on this node.
+// A Test is a test set whose answers never leave this node.
 type Test struct {
-	Notes    []string // for its owner
-	IsHidden bool     // it is a part of the table that is handed out
+	Notes    []string // messages for the keeper
+	IsHidden bool     // the test was split off the handed-out table, and is not a separate file
 
 	path     string
-	file     *sheet   // until Prepare
-	label    string   // the column with the answers; empty: as for "caucus evaluate"
-	pictures []string // a link for each row, if it is about pictures
-	ids      []uint64 // of the rows, as in row.ID: so --drop makes no other test, and no new try. They never leave
+	file     *sheet   // the raw rows; nil after Prepare
+	label    string   // name of the target column; if empty, it is guessed as "caucus evaluate" does
+	pictures []string // a link to each row's picture; nil for a table
+	ids      []uint64 // each row's row.ID, never sent; unaffected by --drop, which thus gives no new test or try
 	version  uint64   // a hash of its rows and their answers
-	warnings []string // for all who see the board
+	warnings []string // shown to everyone on the board
 
-	// Of a hidden test.
-	drawn        []uint64 // as in record
-	units        []int32  // as in dataset.Dataset
-	lastVersion  uint64   // before this change
-	formerTarget string   // the name of its answers' column before this change, if that was predicted
+	// Set only if IsHidden.
+	drawn        []uint64 // IDs of the rows that were hidden when the contest began
+	units        []int32  // group of each row; see dataset.Dataset.Units
+	lastVersion  uint64   // the value of version at the previous start
+	formerTarget string   // the target column's previous name, if it was a target before
 
-	// Of a test file.
+	// Set only for a separate test file.
 	cells       *record
 	answer      string   // the name of the column with the answers, in cells
 	inFile      []int    // for each question, its row in cells
-	unused      []string // the columns that the own model does not learn from
-	isGivenAway bool     // a column tells its answers, so a good figure is no sign of cheating
+	unused      []string // the columns that this node's model does not use
+	isGivenAway bool     // a column leaks the answers, so a high score is no sign of cheating
 
-	questions // after Prepare
+	questions // set by Prepare
 }
 
-// questions are the rows of a test as they are asked.
+// questions holds a test's rows in the form and order in which members are asked.
 type questions struct {
 	asked    question.Rows
 	answers  []string
 	target   string
-	labels   []string // of the keeper
+	labels   []string // the labels of the keeper's model
 	isNumber bool
 
-	key   uint64 // tells it from other tests
-	board string // the file with its marks
-	order uint64 // a hash of asked, in its order: that changes with --drop
+	key   uint64 // identifies the test
+	board string // name of the file with the scores
+	order uint64 // order-dependent hash of asked; changes with --drop
 }
 
 // OpenTest reads a file or a folder of pictures. The columns of drop are left out. own is the card of this node, and
@@ -84,8 +84,8 @@ func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offe
 	return t, t.inspect(own)
 }
 
-// readFile reads a table. It leaves out the columns that members don't know from the card or the handed-out table: the
-// owner has agreed to no others.
+// readFile reads a test table. It leaves out columns that are neither on the card nor in the handed-out table, since the
+// keeper has not agreed to share them.
 func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 	file, err := readTest(t.path)
 	if err != nil {
@@ -118,7 +118,7 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 	return nil
 }
 
-// noteLearnt makes the board say so if the keeper's model may have learnt the rows that a table keeps back.
+// noteLearnt adds a warning to the board if the keeper's model may have been trained on test rows.
 func (t *Test) noteLearnt(offered *HandOut) {
 	if offered != nil && offered.isLearnt {
 		t.warn("the keeper's model may have learnt rows of this test while handing out was off. Who has its copy, or has asked it, may know their answers")
@@ -144,7 +144,7 @@ func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (er
 	names := []string{"picture", "label"}
 	t.file, t.label, t.answer = newSheet(names, names), "label", "label"
 	for _, file := range files {
-		link, _ := picture.Cell(ctx, file.Path, true) // then its row is left out
+		link, _ := picture.Cell(ctx, file.Path, true) // ignore the error: a row without a link is left out
 		t.file.add(file.Path, file.Label)
 		t.pictures = append(t.pictures, link)
 	}
@@ -165,8 +165,8 @@ func (t *Test) Prepare(own ml.Card) error {
 	return nil
 }
 
-// keyFor returns the key that the test has if its answers are in a column of this name. It is that of 0.6.0, so that the
-// boards of that release are found.
+// keyFor returns the test's key for the given name of the target column. The formula must stay as in release 0.6.0, so that
+// its boards are still found.
 func (t *Test) keyFor(target string) (key uint64) {
 	ids := t.ids
 	if t.IsHidden {
@@ -178,7 +178,7 @@ func (t *Test) keyFor(target string) (key uint64) {
 	return key
 }
 
-// setVersion sets the version of a test file.
+// setVersion hashes the row ids and answers of a test file into t.version.
 func (t *Test) setVersion() {
 	t.version = 0
 	for i, id := range t.ids {
@@ -186,7 +186,7 @@ func (t *Test) setVersion() {
 	}
 }
 
-// makeQuestions reads the rows that have an answer. They are shuffled, since many files are sorted by it.
+// makeQuestions reads the rows that have an answer. It shuffles them, since many files are sorted by answer.
 func (t *Test) makeQuestions(own ml.Card) error {
 	total := len(t.file.rows)
 	if t.pictures == nil && total > 2*mostTested { // reading all would take much memory
@@ -229,7 +229,7 @@ func (t *Test) makeQuestions(own ml.Card) error {
 	return nil
 }
 
-// hashQuestions returns a hash of each question. Pictures get their ids and cells only here, from their looks.
+// hashQuestions returns a hash of each question. For pictures it also derives t.ids and t.cells from the embeddings.
 func (t *Test) hashQuestions(values []ml.Row, answers []string) (keys []uint64) {
 	if t.pictures != nil {
 		t.cells = &record{Names: t.file.names, Cells: make([][]uint32, 2)}
@@ -239,7 +239,7 @@ func (t *Test) hashQuestions(values []ml.Row, answers []string) (keys []uint64) 
 			keys = append(keys, table.Hash(0, fmt.Sprint(value)))
 			continue
 		}
-		look := value[:len(value)-1] // the link has the label, and changes with the folder
+		look := value[:len(value)-1] // omit the link, which contains the label and changes with the folder
 		keys, t.ids = append(keys, table.Hash(0, fmt.Sprint(look))), append(t.ids, table.Hash(0, fmt.Sprint(look, answers[i])))
 		t.cells.Rows = append(t.cells.Rows, row{ID: t.ids[i]})
 		t.cells.Cells[0] = append(t.cells.Cells[0], uint32(keys[i]))
@@ -253,11 +253,11 @@ func (t *Test) Len() int { return len(t.answers) }
 
 // HasKeptATest reports whether a folder has the board of any test.
 func HasKeptATest(dir string) bool {
-	boards, _ := fs.Glob(os.DirFS(dir), "board-*.json") // the pattern is sound
+	boards, _ := fs.Glob(os.DirFS(dir), "board-*.json") // fails only for a malformed pattern
 	return boards != nil
 }
 
-// lacks names one of some columns that the test no longer has, or nothing.
+// lacks returns the first of columns that the test no longer has, or "".
 func (t *Test) lacks(columns []string) string {
 	for _, name := range columns {
 		if !t.asked.Has(name) {

@@ -19,8 +19,8 @@ func canAsk(v *team.View, rows []Row) bool {
 	return err == nil
 }
 
-// askable returns the keys of as many rows as make one question. A question is a table with the columns of all
-// its rows, so those are left out first that have many columns which few others have.
+// askable returns the keys of as many rows as fit into one question. A question is a table with the union of its rows'
+// columns, so rows with many unusual columns are left out first.
 func askable(rows []Row, canAsk func([]Row) bool) map[string]bool {
 	uses := map[string]int{}
 	for _, row := range rows {

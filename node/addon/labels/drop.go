@@ -10,11 +10,11 @@ import (
 	"caucus/ml"
 )
 
-// apartColumn keeps rows apart that are equal, perhaps after a drop. It is a column, so earlier releases keep them
-// apart, too. In the file it has the row's id. Teammates get only 2, 3, ... for the second and third of equal rows.
+// apartColumn is an extra column that distinguishes rows with equal features, for example after --drop. Being a column, it
+// works in earlier releases too. On disk it holds the row's id; teammates get only a counter: 2, 3, ...
 const apartColumn = "(which of equal rows)"
 
-// id is the same for an own row and for its correction, whichever columns were dropped in between.
+// id identifies a row of this node, so that a corrected label replaces the old one even if columns were dropped since.
 func (s *Store) id(row Packed) string {
 	if row.apart != "" {
 		return row.apart
@@ -22,15 +22,15 @@ func (s *Store) id(row Packed) string {
 	return s.newID(row.key, 1)
 }
 
-// newID names the nth of the rows that have a key. Without the password of this node, nobody can try out a cell with it.
+// newID returns an id for the nth row with this FeatureKey. It is an HMAC, so dropped cells cannot be guessed from it.
 func (s *Store) newID(key string, nth int) string {
 	mac := hmac.New(sha256.New, s.idKey)
 	fmt.Fprint(mac, key, nth)
 	return fmt.Sprintf("id%x", mac.Sum(nil)[:12])
 }
 
-// toKeep returns new rows as they go into the file: with an id in place of the dropped columns. Equal rows that
-// come together are several cases, so they stay apart, too.
+// toKeep prepares new rows for saving: an id replaces the dropped columns. Equal rows within one call are separate cases,
+// so they get different ids.
 func (s *Store) toKeep(rows []Packed) []Packed {
 	kept, seen := without(rows, s.drop), map[string]int{}
 	for i, row := range rows {
@@ -42,7 +42,7 @@ func (s *Store) toKeep(rows []Packed) []Packed {
 	return kept
 }
 
-// toTell returns own rows without dropped columns and ids. Rows from before a column was dropped still have it in the file.
+// toTell prepares rows for sharing: it removes the ids, and dropped columns that older saved rows still have.
 func (s *Store) toTell(rows []Packed) []Packed {
 	told, seen := without(rows, s.drop), map[string]int{}
 	for i, row := range told {
@@ -54,7 +54,7 @@ func (s *Store) toTell(rows []Packed) []Packed {
 	return told
 }
 
-// without returns copies of rows without apartColumn and some others, in any spelling.
+// without returns copies of rows that lack apartColumn and the given columns, in any spelling.
 func without(rows []Packed, columns []string) []Packed {
 	keys := map[string]bool{}
 	for _, name := range columns {

@@ -14,13 +14,13 @@ import (
 	"caucus/node/team"
 )
 
-// topicLabels is for the labelled rows of a member. They come as one JSON list. Instead of a row that the
-// other side has already, the list has the hash of its text. Members with 0.1.0 ask for the whole list.
+// topicLabels transfers a member's labelled rows as a JSON list. A row that the caller already has is replaced by its hash.
+// Members with release 0.1.0 ask for the whole list.
 var topicLabels = cluster.Topic{Name: "labels", Question: cluster.One(api.SentNothing), Answer: sentRows}
 
 func sentRows(_ context.Context, body []byte) (string, int) {
 	var list []json.RawMessage
-	_ = json.Unmarshal(body, &list) // this node has written it
+	_ = json.Unmarshal(body, &list) // cannot fail: this node wrote the body
 	isHash := func(row json.RawMessage) bool { return row[0] == '"' }
 	return api.SentLabelled, len(slices.DeleteFunc(list, isHash))
 }
@@ -32,7 +32,7 @@ func hashOf(row []byte) rowHash {
 	return rowHash(sum[:])
 }
 
-// send writes the labelled rows of this node. have is the hashes of those that the other side has.
+// send writes this node's labelled rows. have is the concatenated hashes of the rows that the caller already has.
 func (s *Store) send(have []byte, w io.Writer) error {
 	known := map[rowHash]bool{}
 	for ; len(have) >= len(rowHash{}); have = have[len(rowHash{}):] {
@@ -52,11 +52,10 @@ func (s *Store) send(have []byte, w io.Writer) error {
 	return json.NewEncoder(w).Encode(list)
 }
 
-// fetched are the rows that came from one member. They stay when the line breaks, and when the member
-// gets more rows: then only the others are sent.
+// fetched caches the rows received from one member, so that a retry or an update transfers only the missing rows.
 type fetched map[rowHash]Row
 
-// read reads a list of rows.
+// read decodes the list that send wrote. It resolves hashes from the cache, and adds new rows to it.
 func (f fetched) read(r io.Reader) (rows []Row, err error) {
 	list := json.NewDecoder(r)
 	if _, err := list.Token(); err != nil {
@@ -83,16 +82,16 @@ func (f fetched) read(r io.Reader) (rows []Row, err error) {
 		f[hashOf(text)] = row
 		rows = append(rows, row)
 	}
-	_, err = list.Token() // if the list does not end, there is more
+	_, err = list.Token() // a missing ] means that the transfer was cut off
 	return rows, err
 }
 
-// fetch takes the labelled rows of a member that Hear wants.
+// fetch downloads a member's labelled rows and passes them to Take.
 func (s *Store) fetch(ctx context.Context, c *cluster.Cluster, from *team.Member) error {
 	s.mu.Lock()
 	o := s.others[from.ID]
 	s.mu.Unlock()
-	if o == nil { // it has just been removed
+	if o == nil { // the member has just been removed
 		return nil
 	}
 	f := o.came
@@ -117,12 +116,12 @@ func (s *Store) fetch(ctx context.Context, c *cluster.Cluster, from *team.Member
 	for i, row := range rows {
 		kept[row.Key()], rows[i].Label = true, from.Answer(row.Label)
 	}
-	maps.DeleteFunc(f, func(_ rowHash, row Row) bool { return !kept[row.Key()] }) // the member has taken it back
+	maps.DeleteFunc(f, func(_ rowHash, row Row) bool { return !kept[row.Key()] }) // evict rows that the member has deleted
 	s.Take(from.ID, from.News, rows)
 	return nil
 }
 
 const (
-	maxFetched    = 5000     // rows of one member, old ones included
-	maxLabelBytes = 64 << 20 // of a list
+	maxFetched    = 5000     // limit on the cached rows of one member, including outdated ones
+	maxLabelBytes = 64 << 20 // limit on the size of one reply
 )

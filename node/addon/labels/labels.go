@@ -1,7 +1,7 @@
-// Package labels keeps rows with their right answers: those that were given to this node, and those of its teachers.
+// Package labels stores labelled rows: this node's own, and those of its teachers (the members in --labels-from).
 //
-// Labels travel like this: memberlist spreads the News of each node. Who hears them and trusts
-// the node asks for its Rows and takes them. Only their owner writes them to a file.
+// Each node announces its labels by gossip, as cluster.News. A node that has it as a teacher then fetches the rows. Only
+// the owner of the rows saves them to disk.
 package labels
 
 import (
@@ -25,20 +25,20 @@ import (
 type Store struct {
 	folder  *state.Folder
 	log     *slog.Logger
-	from    []string           // whose labels teach this node: me, members, names or ids
-	tell    func(cluster.News) // the others
-	changed func()             // is called when Taught has other rows
-	drop    []string           // columns that no row of this node is kept or sent with
-	idKey   []byte             // see newID
-	canAsk  func([]Row) bool   // reports whether rows make one question
+	from    []string           // whose labels this node learns from: "me", "members", names or ids
+	tell    func(cluster.News) // announces this node's labels to the team
+	changed func()             // called when the result of Taught changes
+	drop    []string           // columns removed from this node's rows before they are saved or sent
+	idKey   []byte             // secret HMAC key for row ids
+	canAsk  func([]Row) bool   // reports whether rows fit into one question
 
-	keepsTest bool // as in Config
+	keepsTest bool
 
-	mu       sync.Mutex // for what follows
+	mu       sync.Mutex // guards the fields below
 	own      []Packed
-	sample   []Row // of own, without the columns in drop
+	sample   []Row // a sample of own, without the dropped columns
 	others   map[identity.ID]*owner
-	teachers map[string]identity.ID // which nodes the names in from mean
+	teachers map[string]identity.ID // the node that each name in from is pinned to
 }
 
 // Open returns the store of the node with this state folder. It always learns from its own labels, too.
@@ -60,17 +60,17 @@ func Open(folder *state.Folder, labelsFrom []string, log *slog.Logger) (*Store, 
 	return s, nil
 }
 
-// Config is what the owner of a node has said about labelled rows.
+// Config holds the user's settings for labelled rows.
 type Config struct {
-	From []string // whose labels teach it: me, members, names or ids
-	Drop []string // columns to leave out of its own rows
-	Here bool     // members are not told that it has rows
+	From []string // whose labels this node learns from: "me", "members", names or ids
+	Drop []string // columns to remove from this node's rows
+	Here bool     // don't announce this node's rows to the team
 
-	KeepsTest bool // its rows may be those of the test, so members don't get them
+	KeepsTest bool // this node keeps a hidden test; its rows may be test rows, so they are never sent
 }
 
-// Start opens the store of a node, gives its rows to members who ask, and fetches those of its teachers.
-// A member that predicts something else teaches nothing.
+// Start opens a node's store, serves its rows to members, and fetches the rows of its teachers. It ignores members that
+// predict a different target.
 func Start(t *team.Team, c Config) (*Store, error) {
 	s, err := Open(t.Folder, c.From, t.Log)
 	if err != nil {
@@ -103,8 +103,8 @@ func Start(t *team.Team, c Config) (*Store, error) {
 	return s, nil
 }
 
-// Rows returns the labelled rows of this node, for those who learn from them: of very many, a fair sample.
-// Pictures are only for this node, and so is all if it keeps a test.
+// Rows returns the labelled rows that this node shares with members, or a sample if there are many. Pictures are never
+// shared, and a node that keeps a hidden test shares nothing.
 func (s *Store) Rows() []Row {
 	if s.keepsTest {
 		return []Row{}
@@ -114,10 +114,10 @@ func (s *Store) Rows() []Row {
 	return slices.DeleteFunc(slices.Clone(s.sample), Row.isPicture)
 }
 
-// KeepsTest is as in Config.
+// KeepsTest reports whether this node keeps a hidden test, and therefore shares no rows.
 func (s *Store) KeepsTest() bool { return s.keepsTest }
 
-// ErrFull and ErrNoUndo say why nothing has changed.
+// Errors of Add and Undo. The store is unchanged after either.
 var (
 	ErrFull = fmt.Errorf("this node has %d labelled rows, and keeps no more. "+
 		"To make room: caucus label --undo, or caucus label --clear", mostKept)
@@ -125,8 +125,7 @@ var (
 		"To delete all labelled rows: caucus label --clear")
 )
 
-// Add keeps labelled rows of this node. If there is no room for all, it keeps a fair sample of the new ones, and
-// returns how many it has left out.
+// Add saves labelled rows. If they don't all fit, it saves a sample of the new ones and returns how many it left out.
 func (s *Store) Add(rows []Row) (left int, err error) {
 	packed := make([]Packed, len(rows))
 	for i, row := range rows {
@@ -135,7 +134,7 @@ func (s *Store) Add(rows []Row) (left int, err error) {
 	return s.AddPacked(packed)
 }
 
-// AddPacked is Add for many rows.
+// AddPacked is like Add, but takes packed rows, which need less memory.
 func (s *Store) AddPacked(rows []Packed) (left int, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -163,7 +162,7 @@ func (s *Store) AddPacked(rows []Packed) (left int, err error) {
 		return 0, err
 	}
 	err = s.replace(distinct(slices.Concat(s.own, rows), s.id))
-	if err != nil { // Undo must take back the rows of the last time, or say that it cannot
+	if err != nil { // restore the previous undo file; failing that, remove it so that Undo reports an error
 		if noUndo != nil || s.folder.Write(undoFile, lastUndo) != nil {
 			os.Remove(s.folder.Path(undoFile))
 		}
@@ -171,7 +170,7 @@ func (s *Store) AddPacked(rows []Packed) (left int, err error) {
 	return left, err
 }
 
-// Undo brings back the rows as they were before the last Add, also on another day.
+// Undo restores the rows as they were before the last Add, even after a restart.
 func (s *Store) Undo() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -199,9 +198,9 @@ func (s *Store) replaceForGood(own []Packed) error {
 	return os.RemoveAll(s.folder.Path(undoFile))
 }
 
-// replace needs the lock.
+// replace saves own as this node's rows, and announces the change. The caller must hold s.mu.
 func (s *Store) replace(own []Packed) error {
-	if len(own) > MostRows { // an earlier release would cut them
+	if len(own) > MostRows { // an earlier release would truncate the file
 		if err := s.folder.Upgrade(); err != nil {
 			return err
 		}
@@ -221,7 +220,7 @@ func (s *Store) replace(own []Packed) error {
 	return nil
 }
 
-// takeSample needs the lock.
+// takeSample recomputes s.sample. The caller must hold s.mu.
 func (s *Store) takeSample() {
 	chosen := fairSample(s.toTell(s.own), MostRows)
 	s.sample = make([]Row, len(chosen))

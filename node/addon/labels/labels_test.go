@@ -61,7 +61,7 @@ func TestLabelsAreKept(t *testing.T) {
 
 	l, _ = open(t, root)
 	got := l.Rows()
-	// Of 1,001 rows, only the damaged one is gone. Row 5 was labelled again.
+	// Only the damaged row of the 1,001 is gone. Row 5 was labelled again.
 	if len(got) != 1000 || !reflect.DeepEqual(got[0], row(0, "yes")) || !reflect.DeepEqual(got[997:], []labels.Row{row(5, "no"), row(2000, "no"), row(2001, "no")}) {
 		t.Errorf("%d rows, the first is %v, the last are %v", len(got), got[0], got[len(got)-3:])
 	}

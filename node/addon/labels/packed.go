@@ -6,28 +6,27 @@ import (
 	"caucus/ml"
 )
 
-// A Packed is a Row whose features are written in JSON. A node keeps its own rows so, and unpacks only the sample that
+// A Packed is a Row with its features encoded as JSON. A node holds its rows in this form and unpacks only the sample that
 // it learns from: as a map, the 220 numbers of a picture take six times the memory.
 type Packed struct {
 	Label string
 
-	key       string // as Row.Key
+	key       string // the features as JSON; equals Row.Key
 	apart     string // the value of apartColumn, or ""
 	isPicture bool
 }
 
-// Pack packs a row.
 func (r Row) Pack() Packed {
 	return Packed{Label: r.Label, key: r.Key(), apart: r.Features[apartColumn].String(), isPicture: r.isPicture()}
 }
 
 func (p Packed) unpack() Row {
 	row := Row{Label: p.Label}
-	_ = json.Unmarshal([]byte(p.key), &row.Features) // Pack has written it
+	_ = json.Unmarshal([]byte(p.key), &row.Features) // cannot fail: Pack wrote the JSON
 	return row
 }
 
-// Key is that of the Row.
+// Key returns the same key as Row.Key.
 func (p Packed) Key() string { return p.key }
 
 func (p Packed) label() string { return p.Label }

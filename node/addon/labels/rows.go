@@ -22,13 +22,13 @@ type Row struct {
 }
 
 const (
-	mostKept   = 20_000 // rows of one node
-	MostRows   = 1000   // of these teach it, and go to others
+	mostKept   = 20_000 // limit on the labelled rows that a node stores
+	MostRows   = 1000   // size of the sample that a node learns from and shares
 	labelsFile = "labels.jsonl"
-	undoFile   = "labels-before.jsonl" // the same before the last rows were added
+	undoFile   = "labels-before.jsonl" // the content of labelsFile before the last Add
 )
 
-// Key is the same for rows with the same features. Rows that differed before a drop have different ones: see apartColumn.
+// Key is equal for rows with equal features. Rows that differ only in a dropped column get different keys; see apartColumn.
 func (r Row) Key() string {
 	key, _ := json.Marshal(r.Features) // sorted by name
 	return string(key)
@@ -49,8 +49,8 @@ func distinct[R labelled](all []R, keyOf func(R) string) []R {
 	return kept
 }
 
-// fairSample returns n of some rows, whatever their order. It has each label, unless they are numbers or very many.
-// When rows are added, most of it stays the same, so members need not answer it all again.
+// fairSample picks n rows by hash, regardless of their order. It includes every label, unless there are over n/4 labels.
+// Adding rows changes little of the sample, so members' cached votes stay useful.
 func fairSample[R labelled](rows []R, n int) []R {
 	if len(rows) <= n {
 		return rows
@@ -84,7 +84,7 @@ func writeRows(folder *state.Folder, file string, rows []Packed) error {
 	}
 	lines := bytes.NewBuffer(make([]byte, 0, size))
 	for _, row := range rows {
-		label, _ := json.Marshal(row.Label) // a string always can
+		label, _ := json.Marshal(row.Label) // cannot fail for a string
 		fmt.Fprintf(lines, "{\"features\":%s,\"label\":%s}\n", row.key, label)
 	}
 	if err := folder.Write(file, lines.Bytes()); err != nil {

@@ -18,25 +18,25 @@ import (
 type owner struct {
 	name    string
 	news    cluster.News
-	fetched cluster.News // what the news was when rows were fetched
+	fetched cluster.News // the value of news when rows was fetched
 	came    fetched
 	rows    []Row
 }
 
 const (
 	maxOwners    = 256
-	maxTaught    = 5000 // rows to learn from, of all owners together
+	maxTaught    = 5000 // limit on the rows to learn from, summed over all owners
 	teachersFile = "teachers.json"
 )
 
-// news needs the lock.
+// news returns the count and checksum that announce this node's labels. The caller must hold s.mu.
 func (s *Store) news() cluster.News {
 	text, _ := json.Marshal(s.sample)
 	return cluster.News{Labels: len(s.own), Version: crc32.ChecksumIEEE(text)}
 }
 
-// Hear takes another node's news. It reports whether to fetch that node's Rows and give
-// them to Take: they are new, and this node learns from them.
+// Hear records another node's announcement. It reports whether the caller should fetch that node's rows and pass them to
+// Take, which is when they have changed and the node is a teacher.
 func (s *Store) Hear(id identity.ID, name string, news cluster.News) (fetch bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -53,7 +53,7 @@ func (s *Store) Hear(id identity.ID, name string, news cluster.News) (fetch bool
 	return s.trusts(id) && o.fetched != news
 }
 
-// Take takes the rows that another node had when it told the news. They are kept until this node stops.
+// Take stores the rows fetched from another node for the announcement news. They are held in memory only.
 func (s *Store) Take(id identity.ID, news cluster.News, rows []Row) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -69,8 +69,7 @@ func (s *Store) trusts(id identity.ID) bool {
 		slices.Contains(slices.Collect(maps.Values(s.teachers)), id)
 }
 
-// meet keeps which node a name in from means: the first one that has it. Anybody can call
-// their node ana later.
+// meet pins a name in s.from to the first node seen with it, so that nobody becomes a teacher by taking the name later.
 func (s *Store) meet(id identity.ID, name string) {
 	if name == "me" || !slices.Contains(s.from, name) || s.teachers[name] != "" {
 		return
@@ -85,7 +84,7 @@ func (s *Store) meet(id identity.ID, name string) {
 	}
 }
 
-// readTeachers reads which nodes are meant by the names in from.
+// readTeachers loads the node ids that the names in s.from are pinned to.
 func (s *Store) readTeachers() {
 	var known map[string]identity.ID
 	text, err := os.ReadFile(s.folder.Path(teachersFile))
@@ -102,7 +101,7 @@ func (s *Store) readTeachers() {
 	}
 }
 
-// Forget drops the rows of nodes that teach no more.
+// Forget drops the rows of the nodes for which isGone returns true.
 func (s *Store) Forget(isGone func(identity.ID) bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -114,8 +113,8 @@ func (s *Store) Forget(isGone func(identity.ID) bool) {
 	}
 }
 
-// Taught returns all rows to learn from: those of this node, and those of others. Every owner may give as many.
-// Together they make one question: rows that would spoil it are left out.
+// Taught returns the rows to learn from, this node's and its teachers', with an equal quota for each owner. Rows that don't
+// fit into one question with the rest are left out.
 func (s *Store) Taught() (own, others []Row) {
 	s.mu.Lock()
 	own, others = s.taught()
@@ -143,7 +142,7 @@ func (s *Store) taught() (own, others []Row) {
 	return fairSample(s.sample, each), others
 }
 
-// Labels says who has labels, and whose teach this node.
+// Labels reports how many labelled rows each node has, and whose this node learns from.
 func (s *Store) Labels() api.Labels {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -18,8 +18,8 @@ import (
 	"caucus/node/team"
 )
 
-// The question is a request in JSON, and the answer one prediction for each of its places. A node always asks for the
-// same places, whatever it labels or tests, so the question tells nothing of those rows.
+// topic carries a request in JSON, and replies with one prediction per requested row position. A node always asks for the
+// same positions, so the request reveals nothing about the rows that it labels or tests.
 var topic = cluster.Topic{Name: "held-out", Question: cluster.One(api.SentNothing), Answer: countVotes}
 
 func countVotes(_ context.Context, body []byte) (string, int) {
@@ -28,12 +28,12 @@ func countVotes(_ context.Context, body []byte) (string, int) {
 }
 
 type request struct {
-	Proof   []byte `json:"proof"` // that who asks has the table. Any member can copy a digest
+	Proof   []byte `json:"proof"` // proves that the caller has the table; a card's digest would not, as anyone can copy it
 	Places  []int  `json:"places"`
-	InOrder bool   `json:"in_order,omitempty"` // the proof is of the answers alone, and the places are those in the file
+	InOrder bool   `json:"in_order,omitempty"` // Proof covers only the target column, and Places are in file order
 }
 
-// proof returns what a request of some member must have, or nil if none is good enough.
+// proof returns the HMAC that a request from asker must carry, or nil if the table could be guessed.
 func (h *Votes) proof(asker identity.ID, inOrder bool) []byte {
 	hash := h.hashes.Cells
 	if inOrder {
@@ -47,7 +47,7 @@ func (h *Votes) proof(asker identity.ID, inOrder bool) []byte {
 	return mac.Sum(nil)
 }
 
-// mostAtOnce is how many votes one message may have, if the model has so many labels.
+// mostAtOnce returns the maximum number of votes in one message, given the model's number of labels.
 func mostAtOnce(labels int) int { return 1 + 100_000/(1+labels) }
 
 func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
@@ -82,8 +82,8 @@ func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) (
 
 var errOtherTable = errors.New("you don't have the table of this node")
 
-// votesFor returns the held-out votes for a member with the same answers. If it lacks spare columns, the folds are fitted
-// again, and answer without these. Else it could work out their cells from the votes.
+// votesFor returns the held-out votes for a member whose table has the same target column. If the member lacks some spare
+// columns, the folds are refitted and predict without them, so that the votes don't reveal their cells.
 func (h *Votes) votesFor(ctx context.Context, id identity.ID) (*byRow, error) {
 	v := h.team.Await(ctx, func(v *team.View) bool { return v.Member(id) == nil || !v.Member(id).Awaited })
 	m := v.Member(id)
@@ -92,7 +92,7 @@ func (h *Votes) votesFor(ctx context.Context, id identity.ID) (*byRow, error) {
 	}
 	lacking := v.Self.Lacking(m.Names)
 	model, _ := v.Self.Model.(*train.Model)
-	if lacking == nil || !model.LearntFrom(h.Table) { // a notebook's spare columns are not in its table
+	if lacking == nil || !model.LearntFrom(h.Table) { // a notebook's table has no spare columns to hide
 		return h.own.Load(), nil
 	}
 	h.refitting.Lock()
@@ -111,7 +111,7 @@ func (h *Votes) votesFor(ctx context.Context, id identity.ID) (*byRow, error) {
 		}
 		return values
 	}
-	unseen, err := train.UnseenAnswers(h.team.Context(), h.Table, model, without) // it may take longer than the member waits
+	unseen, err := train.UnseenAnswers(h.team.Context(), h.Table, model, without) // not ctx: finish even if the caller times out
 	if err != nil {
 		return nil, err
 	}
@@ -119,7 +119,7 @@ func (h *Votes) votesFor(ctx context.Context, id identity.ID) (*byRow, error) {
 	return h.refitted[key], nil
 }
 
-// Of returns the held-out votes of this node, or of a member with the same table, for some rows of the own one.
+// Of returns m's held-out votes for the given rows of this node's table. m is this node, or has the same table.
 func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Prediction, err error) {
 	self := h.team.Now().Self.ID
 	if m.ID == self {
@@ -138,7 +138,7 @@ func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Pr
 			}
 			r.Places = append(r.Places, place)
 		}
-		question, _ := json.Marshal(r) // bytes and numbers
+		question, _ := json.Marshal(r) // cannot fail: r has only bytes and numbers
 		reply, err := h.team.Cluster.Ask(ctx, m.ID, topic, question)
 		if err != nil {
 			return nil, err

@@ -12,7 +12,7 @@ import (
 	"caucus/node/team"
 )
 
-// HasCellsOf reports whether the own table has every cell that a member's clones were fitted on. The member may have
+// HasCellsOf reports whether this node's table has every cell that the member's cross-validation used. The member may have
 // fewer columns. h may be nil.
 func (h *Votes) HasCellsOf(m *team.Member) bool {
 	switch {
@@ -30,11 +30,11 @@ func (h *Votes) HasCellsOf(m *team.Member) bool {
 	return m.LeakCheck.Cells != "" && m.LeakCheck.Cells == h.digestOfColumns(m.ID, used)
 }
 
-// digestOfColumns returns a digest of some columns of the table, in the order of its rows. It is empty if the table lacks
-// one. Only who has the answers in that order can compute it. It depends on the member whose card has it, so two cards
-// in different teams do not show that they are of the same table.
+// digestOfColumns hashes the named columns in file order, or returns "" if one is missing. It is keyed by order, the
+// OrderDigest, so only holders of the target column can compute it. It is salted with the member's id, so cards in
+// different teams don't reveal that they describe the same table.
 func (h *Votes) digestOfColumns(member identity.ID, names []string) string {
-	const mostRows = 5000 // from all over the table
+	const mostRows = 5000 // sampled evenly from the table
 	if h.hashes.Order == nil {
 		return ""
 	}

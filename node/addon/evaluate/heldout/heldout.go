@@ -1,8 +1,8 @@
-// Package heldout lets a model be tested on rows that it has learnt from. For such a row, an exam takes the vote that
-// the model gave while the row was held out in a fold. For that, members must know which rows they have in common:
+// Package heldout evaluates models on their own training rows, using out-of-fold ("held-out") votes. For that, members
+// must know which rows they have in common:
 //
-//	by place  Members with the same table number its rows alike, so they ask for votes without sending a row: place.go
-//	by row    A member that gets the rows of a file, or labelled ones, looks them up in its table: lookup.go
+//	by position  Members with the same table number its rows alike, and ask for votes without sending a row: ask.go
+//	by content   A member that is sent test rows or labelled rows looks them up in its table: lookup.go
 package heldout
 
 import (
@@ -21,22 +21,22 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// Given are the held-out votes of a model that was fitted elsewhere.
+// Given holds the out-of-fold votes of an external model, such as one fitted in a notebook.
 type Given struct {
 	Votes    []ml.Prediction `json:"votes"`    // one for each row of its table; nil if there are none
-	Reported bool            `json:"reported"` // its owner has made them
-	Facts    *ml.Facts       `json:"facts"`    // only if they miss most rare cases
+	Reported bool            `json:"reported"` // the model's owner supplied the votes; Caucus did not compute them
+	Facts    *ml.Facts       `json:"facts"`    // set only if the votes miss most rows of a rare label
 
-	// Since 0.7.0.
-	Checked bool   `json:"checked"` // the notebook has looked for leaks
-	Leak    string `json:"leak"`    // what it has found, as in team.LeakCheck
+	// Added in release 0.7.0.
+	Checked bool   `json:"checked"` // the notebook has checked for leakage
+	Leak    string `json:"leak"`    // the leakage that it found; see team.LeakCheck
 }
 
-// Config says what a node has. Without a table, the rest is not needed.
+// Config holds the arguments of Start. If Table is nil, the other fields are ignored.
 type Config struct {
-	Table *dataset.Dataset                // that its model has learnt from; nil if that is not known
-	Given <-chan Given                    // brings the votes of a model that was fitted elsewhere; may be nil
-	Sent  func(to identity.ID, votes int) // counts the held-out votes that leave among other votes
+	Table *dataset.Dataset                // the training data of this node's model; nil if unknown
+	Given <-chan Given                    // delivers the votes of an external model; may be nil
+	Sent  func(to identity.ID, votes int) // called with the number of held-out votes sent in an ordinary reply
 }
 
 // Votes has the held-out votes of this node.
@@ -44,12 +44,12 @@ type Votes struct {
 	Config
 	team   *team.Team
 	hashes team.TableHashes
-	own    atomic.Pointer[byRow] // nil while there are none
+	own    atomic.Pointer[byRow] // this node's votes; nil until they are available
 
 	refitting sync.Mutex
-	refitted  map[string]*byRow // by the columns that they lack: see votesFor
+	refitted  map[string]*byRow // cache of votesFor, keyed by the omitted columns
 
-	// These are made at their first use: that takes a second for a large table.
+	// Lookup tables, built on first use because that takes a second for a large table.
 	places func() places
 	index  func() *index
 	byLook func() map[uint64]ml.Prediction
@@ -69,7 +69,7 @@ func Start(t *team.Team, c Config) *Votes {
 	h.places = sync.OnceValue(func() places { return newPlaces(c.Table) })
 	h.index = sync.OnceValue(func() *index { return newIndex(c.Table, card) })
 	h.byLook = sync.OnceValue(h.sortByLook)
-	if c.Table.Len() >= max(weight.LeastRows, self.Least) { // fewer rows could be guessed
+	if c.Table.Len() >= max(weight.LeastRows, self.Least) { // a smaller table could be guessed from its hash
 		h.hashes = team.TableHashes{Cells: hashOfCells(c.Table), Order: hashOfOrder(c.Table)}
 		t.SetTable(h.hashes)
 	}
@@ -78,7 +78,7 @@ func Start(t *team.Team, c Config) *Votes {
 
 	switch {
 	case model.LearntFrom(c.Table):
-		unseen, _ := train.UnseenAnswers(context.Background(), c.Table, model, nil) // it has them already
+		unseen, _ := train.UnseenAnswers(context.Background(), c.Table, model, nil) // cannot fail: the model has cached them
 		h.own.Store(newByRow(unseen.Rows, unseen.Answers))
 		t.SetFolds(team.FoldsReady)
 	case c.Given != nil:
@@ -120,19 +120,19 @@ func (h *Votes) receive(ctx context.Context) {
 	}
 }
 
-// Rows returns the rows of the table that have an own vote, by their places. It needs such votes.
+// Rows returns the rows for which this node has a held-out vote, sorted by key. The votes must be available.
 func (h *Votes) Rows() []int { return h.ByPlace(slices.Collect(maps.Keys(*h.own.Load()))) }
 
-// ByPlace sorts rows by their places. Of a large table, members hold out the first places, so they have these in common.
+// ByPlace sorts rows by key. In a large table all members hold out the lowest keys, so the shared rows come first.
 func (h *Votes) ByPlace(rows []int) []int {
 	of := h.places().of
 	return slices.SortedFunc(slices.Values(rows), func(a, b int) int { return cmp.Compare(of[a], of[b]) })
 }
 
-// Key returns a number for a row of the table that does not depend on the order of the file.
+// Key returns a hash that identifies a row of the table, however the file is sorted.
 func (h *Votes) Key(row int) uint64 { return h.places().keys[row] }
 
-// byRow has held-out votes by the row of the table.
+// byRow maps a row index to its held-out vote.
 type byRow map[int]ml.Prediction
 
 func newByRow(rows []int, votes []ml.Prediction) *byRow {
@@ -143,7 +143,7 @@ func newByRow(rows []int, votes []ml.Prediction) *byRow {
 	return &all
 }
 
-// of returns the vote for a row, or says that there is none. votes may be nil.
+// of returns the vote for a row, or an abstention if there is none. votes may be nil.
 func (votes *byRow) of(row int) ml.Prediction {
 	if votes != nil {
 		if p, ok := (*votes)[row]; ok {

@@ -14,39 +14,38 @@ import (
 	"caucus/node/question"
 )
 
-// An index finds rows in the own table by their looks: hashes of what the model sees of them. It has only the columns
-// that both the model and the table have, and so no dropped one.
+// An index finds rows in a table by hashing their encoded features, rounded to the precision that both sides have.
 type index struct {
 	table                         *dataset.Dataset
 	card                          ml.Card // has these columns
 	encoder                       *ml.Encoder
 	modelNames, tableNames, names question.Names
-	own                           grid           // of the table
-	chance                        func() float64 // that a new row is equal to one of the table
+	own                           grid           // the precision of the table's own numbers
+	chance                        func() float64 // returns the probability that a new row equals a table row by coincidence
 
 	mu   sync.Mutex
-	last *catalog // the parts of a file mostly have one grid
+	last *catalog // cache: the chunks of one file usually have the same grid
 }
 
-// An encoded row is what the model sees. It is empty if the model cannot read the row.
+// An encoded row is the output of an ml.Encoder. It is empty if the row cannot be encoded.
 type encoded struct {
 	numbers []float64
 	words   []string
 }
 
-// A grid says how exactly rows are compared. The zero grid compares all as it is.
+// A grid is the precision at which rows are compared. The zero grid compares them exactly.
 type grid struct {
-	steps   []float64 // to which each number is rounded; +Inf leaves it out
-	hasGaps []bool    // of each number, in the rows that the grid was made of
+	steps   []float64 // each feature is rounded to a multiple of its step; +Inf ignores the feature
+	hasGaps []bool    // whether each feature has missing values in the rows given to gridOf
 	noWords bool
 }
 
-// A catalog has the looks of all rows of the table on one grid.
+// A catalog holds the hashes of all rows of the table on one grid.
 type catalog struct {
 	grid
-	entries []entry // sorted by look
+	entries []entry // sorted by hash
 
-	// The chance that a new row looks like one of the table, and that it also has the same answer.
+	// The probability that a new row matches a table row by coincidence: in its features, and in its answer too.
 	chance, chanceWithAnswer float64
 }
 
@@ -88,8 +87,8 @@ func (x *index) encodeOwn(row int) encoded {
 	return x.encode(x.tableNames, []ml.Row{x.table.Row(row)})[0]
 }
 
-// gridOf returns the grid on which most of some rows are known: with the digits that they have, up to the first six, and
-// without the columns that they lack.
+// gridOf returns the typical precision of each feature in the given rows, at most six significant digits. Features that are
+// mostly missing are ignored.
 func (x *index) gridOf(some []encoded) grid {
 	some = slices.DeleteFunc(slices.Clone(some), func(row encoded) bool { return row.numbers == nil })
 	g := grid{noWords: !slices.ContainsFunc(some, func(row encoded) bool { return row.words != nil })}
@@ -103,7 +102,7 @@ func (x *index) gridOf(some []encoded) grid {
 			}
 		}
 		slices.Sort(steps)
-		step := 1.0 // if all are 0
+		step := 1.0 // default for a feature that is always 0
 		if 2*gaps > len(some) {
 			step = math.Inf(1)
 		} else if len(steps) > 0 {
@@ -114,7 +113,7 @@ func (x *index) gridOf(some []encoded) grid {
 	return g
 }
 
-// lastDigit returns what the last digit of a number is worth: 10 for 210, and 0.01 for 6.71.
+// lastDigit returns the place value of a number's last non-zero digit: 10 for 210, and 0.01 for 6.71.
 func lastDigit(number float64) float64 {
 	digits, exponent, _ := strings.Cut(strconv.FormatFloat(number, 'e', -1, 64), "e")
 	power, _ := strconv.Atoi(exponent)
@@ -128,7 +127,7 @@ func (g grid) look(row encoded) (look uint64) {
 		} else if g.steps != nil {
 			number = math.Round(number / g.steps[j])
 		}
-		look = table.Mix(look ^ math.Float64bits(number+0)) // -0 is 0
+		look = table.Mix(look ^ math.Float64bits(number+0)) // adding 0 turns -0 into 0
 	}
 	for i := 0; i < len(row.words) && !g.noWords; i++ {
 		look = table.Hash(look, row.words[i])
@@ -136,14 +135,13 @@ func (g grid) look(row encoded) (look uint64) {
 	return look
 }
 
-// search returns for each row those of the table that are equal to it, as far as both are known. The rows have the
-// columns of the model.
+// search returns for each asked row the table rows that equal it at the precision that both have, and the catalog used.
 func (x *index) search(values []ml.Row) (equals [][]entry, _ *catalog) {
 	asked := x.encode(x.modelNames, values)
 	g := x.gridOf(asked)
 	for j, step := range x.own.steps {
 		g.steps[j] = max(g.steps[j], step)
-		if g.hasGaps[j] != x.own.hasGaps[j] { // one of the two may have filled them
+		if g.hasGaps[j] != x.own.hasGaps[j] { // one side may have imputed the missing values
 			g.steps[j] = math.Inf(1)
 		}
 	}
@@ -186,8 +184,8 @@ func (x *index) catalog(g grid) *catalog {
 	return c
 }
 
-// shareOfTwins returns which share of the table the rows are that have the same key as another one of equals. Copies,
-// which are held out together, are not equal by chance.
+// shareOfTwins counts the rows of equals that share their key with another, as a fraction of the table. Rows that are all
+// in one unit are true duplicates rather than coincidences, and don't count.
 func (x *index) shareOfTwins(equals []entry, key func(row int) string) (share float64) {
 	byKey := map[string][]int{}
 	for _, e := range equals {

@@ -11,16 +11,17 @@ import (
 	"caucus/node/team"
 )
 
-const certain = 0.98 // from this chance on, a match means nothing
+const certain = 0.98 // if coincidences are at least this likely, a match means nothing
 
-// isBeyondChance reports whether more of some rows are found in a table than new rows would be. With few columns, nearly
-// all new rows are. The held-out vote of the old row would be too bad for them: its fold lacked a row with their answer.
+// isBeyondChance reports whether found matches among rows are significantly more than the rate of coincidences, chance. In
+// a table with few columns, nearly every new row matches an old one.
 func isBeyondChance(found, rows int, chance float64) bool {
 	share, n := float64(found)/float64(rows), float64(rows)
 	return chance < certain && share > min(2*chance, (1+chance)/2) && share-chance > 2*math.Sqrt(chance*(1-chance)/n)
 }
 
-// unmarkChance takes back that a model has learnt from some rows if chance explains them. It returns how many are left.
+// unmarkChance clears the Trained flags if coincidence explains them, and returns how many remain set. A held-out vote
+// would be too pessimistic for a new row that merely equals an old one, since its fold lacked a row with that answer.
 func unmarkChance(predictions []ml.Prediction, chance float64) (learnt int) {
 	for _, p := range predictions {
 		if p.Trained {
@@ -36,16 +37,17 @@ func unmarkChance(predictions []ml.Prediction, chance float64) (learnt int) {
 	return 0
 }
 
-// lookUpInFile is the team.LookUp of a model file without its table. The file only says how many of its rows differ.
+// lookUpInFile is the team.LookUp of a model loaded without its table. It estimates coincidences from the distinct rows.
 func lookUpInFile(m *train.Model) team.LookUp {
 	distinct := float64(m.DistinctRows()) / float64(max(1, m.Card().Rows))
 	return func(_ identity.ID, _ []ml.Row, predictions []ml.Prediction) {
-		unmarkChance(predictions, max(0, 1-distinct*distinct)) // near 1 - singletons/rows, the estimate of Good and Turing
+		unmarkChance(predictions, max(0, 1-distinct*distinct)) // approximates the Good-Turing estimate, 1 - singletons/rows
 	}
 }
 
-// lookUp is the team.LookUp of a node with a table. Only a whole row gets its held-out vote. Of rows that lack a column
-// or some digits, the node says no more than that it knows a part: else the asker could read off the missing cells.
+// lookUp is the team.LookUp of a node with a table: it replaces predictions for training rows by held-out votes. That needs
+// an exact match. If rows match only with fewer columns or digits, the whole batch is flagged KnowsPart instead, so that
+// the caller cannot work out the missing cells.
 func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Prediction) {
 	self, isTrained := h.team.Now().Self, func(p ml.Prediction) bool { return p.Trained }
 	if len(asked) != len(predictions) || len(asked) < self.Least && !slices.ContainsFunc(predictions, isTrained) {
@@ -56,14 +58,14 @@ func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Predi
 		return
 	}
 	equals, c := x.search(asked)
-	similar := map[uint64]bool{} // the looks of rows that are in the table, though the model does not recognise them
+	similar := map[uint64]bool{} // hashes of rows that match the table, but not exactly
 	for k, p := range predictions {
 		if !p.Trained && len(equals[k]) > 0 {
 			similar[equals[k][0].look] = true
 		}
 	}
 	rest := len(asked) - unmarkChance(predictions, x.chance())
-	const unseenTwins = 4 // a small table may have none by luck
+	const unseenTwins = 4 // pseudo-count: a small table may have no equal rows by luck
 	knowsPart := len(similar) >= max(self.Least, rest/50) && isBeyondChance(len(similar), rest, c.chance+unseenTwins/float64(h.Table.Len()))
 	sent := 0
 	for k, p := range predictions {
@@ -81,7 +83,7 @@ func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Predi
 	}
 }
 
-// sortByLook returns one held-out vote for each look: that of the first row that has it.
+// sortByLook maps each exact row hash to the held-out vote of the first row with that hash.
 func (h *Votes) sortByLook() map[uint64]ml.Prediction {
 	votes := map[uint64]ml.Prediction{}
 	for _, row := range h.Rows() {
@@ -95,7 +97,7 @@ func (h *Votes) sortByLook() map[uint64]ml.Prediction {
 	return votes
 }
 
-// A Finder finds the rows of one file in the own table. Its results stay on this node.
+// A Finder finds the rows of one file in this node's table. Its results are never sent.
 type Finder struct {
 	votes *Votes
 	turns map[int]int // how often each row of the table was found
@@ -104,8 +106,7 @@ type Finder struct {
 // NewFinder returns a Finder for one file. If h is nil, it finds nothing.
 func (h *Votes) NewFinder() *Finder { return &Finder{votes: h, turns: map[int]int{}} }
 
-// Find returns for each row which one of the table it is, or -1. The rows have the columns of the own model. Of equal
-// rows of the table, each takes its turn. Rows are only found if chance does not explain them.
+// Find returns each row's index in the table, or -1. The rows have the columns of this node's model.
 func (f *Finder) Find(values []ml.Row, answers []string) []int {
 	none := slices.Repeat([]int{-1}, len(values))
 	if f.votes == nil || f.votes.index().card.Columns == nil {
@@ -114,7 +115,7 @@ func (f *Finder) Find(values []ml.Row, answers []string) []int {
 	equals, c := f.votes.index().search(values)
 	found, count := slices.Clone(none), 0
 	for k := range values {
-		const mostTried = 1000 // of so many equal rows, any will do
+		const mostTried = 1000 // limits the work when very many rows are equal
 		for _, e := range equals[k][:min(len(equals[k]), mostTried)] {
 			if (found[k] < 0 || f.turns[e.row] < f.turns[found[k]]) && hasAnswer(f.votes.Table, e.row, answers[k]) {
 				found[k] = e.row
@@ -131,7 +132,7 @@ func (f *Finder) Find(values []ml.Row, answers []string) []int {
 	return found
 }
 
-// hasAnswer reports whether a row of the table has an answer, in any spelling, or rounded.
+// hasAnswer reports whether a table row has the given answer: a label in any spelling, or a number within 0.1%.
 func hasAnswer(t *dataset.Dataset, row int, answer string) bool {
 	if t.Numbers == nil {
 		return t.Answer(row) == answer || ml.MatchLabel(t.Labels, answer) == t.Y[row]

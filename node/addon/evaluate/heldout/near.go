@@ -9,18 +9,18 @@ import (
 	"caucus/ml/dataset"
 )
 
-// RowsOf looks up some rows in a table whose columns they have. For each that it finds, it returns the rows that it may
-// be. It returns nil if chance explains them.
+// FindRounded looks up rows that may have been rounded in any way. For each row found, it returns the candidate rows of the
+// table. It returns nil if the matches could be coincidence. It overwrites the elements of rest.
 func RowsOf(t *dataset.Dataset, values []ml.Row, answers []string) [][]int {
-	const rare = 0.02 // if fewer rows are equal by chance, an equal one is the same, however its answer was rounded
+	const rare = 0.02 // below this rate of coincidences, equal features suffice, however the answer was rounded
 	x, found := newIndex(t, ml.Card{Columns: t.Columns}), make([][]int, len(values))
 	equals, c := x.search(values)
-	if c.chanceWithAnswer >= certain { // and each row would be equal to thousands
+	if c.chanceWithAnswer >= certain { // matches mean nothing, and each row would have thousands
 		return nil
 	}
 	numbers := make([]float64, len(answers))
 	for k, answer := range answers {
-		numbers[k], _ = ml.ReadNumber(answer) // labels are not compared so
+		numbers[k], _ = ml.ReadNumber(answer) // the result is used only for regression
 	}
 	answerError := roundingErrorOf(numbers).or(roundingErrorOf(t.Numbers))
 	take := func(k, row int) {
@@ -47,8 +47,8 @@ func RowsOf(t *dataset.Dataset, values []ml.Row, answers []string) [][]int {
 	return slices.DeleteFunc(found, func(rows []int) bool { return rows == nil })
 }
 
-// A roundingError says how far the numbers of a column may be from the true ones. Programs round to decimals or to
-// significant digits, round halves up or down, or cut digits off. All that costs less than one in the last digit.
+// A roundingError bounds how far a column's numbers may be from the true ones. Programs round to decimals or to significant
+// digits, round halves up or down, or truncate. Each way errs by less than one unit of the last digit.
 type roundingError struct{ absolute, relative float64 }
 
 func (e roundingError) at(number float64) float64 {
@@ -65,7 +65,7 @@ func (e roundingError) or(other roundingError) roundingError {
 	return roundingError{max(e.absolute, other.absolute), max(e.relative, other.relative)}
 }
 
-// magnitude returns what the first digit of a number is worth: 100 for 210.
+// magnitude returns the place value of a number's first digit: 100 for 210.
 func magnitude(number float64) float64 { return math.Pow(10, math.Floor(math.Log10(math.Abs(number)))) }
 
 func roundingErrorOf(column []float64) roundingError {
@@ -78,7 +78,7 @@ func roundingErrorOf(column []float64) roundingError {
 	return e
 }
 
-// column returns one of the numbers of each row that the model can read.
+// column returns feature j of each row that could be encoded.
 func column(some []encoded, j int) (numbers []float64) {
 	for _, row := range some {
 		if row.numbers != nil {
@@ -88,7 +88,7 @@ func column(some []encoded, j int) (numbers []float64) {
 	return numbers
 }
 
-// roundingErrors returns them for each number of the rows of two files. They are infinite for those that a grid leaves out.
+// roundingErrors returns each feature's tolerance between two sets of rows. It is infinite for features that g ignores.
 func roundingErrors(some, others []encoded, g grid) (errors []roundingError) {
 	for j, step := range g.steps {
 		e := roundingErrorOf(column(some, j)).or(roundingErrorOf(column(others, j)))
@@ -100,8 +100,8 @@ func roundingErrors(some, others []encoded, g grid) (errors []roundingError) {
 	return errors
 }
 
-// searchNear calls take for each asked row and each row of the table that may be it before rounding. A grid misses
-// those that were rounded in another way than its own.
+// searchNear calls take for each pair of an asked row and a table row that are equal within errors. It finds the rows that
+// a grid misses because they were rounded differently.
 func (x *index) searchNear(asked []encoded, errors []roundingError, noWords bool, take func(k, row int)) {
 	key := mostVaried(asked, errors)
 	if key < 0 {
@@ -137,7 +137,7 @@ func (x *index) searchNear(asked []encoded, errors []roundingError, noWords bool
 	}
 }
 
-// mostVaried returns which of the compared numbers has the most different values in some rows, or -1.
+// mostVaried returns the index of the compared feature with the most distinct values, or -1.
 func mostVaried(some []encoded, errors []roundingError) int {
 	best, most := -1, 0
 	for j, e := range errors {
@@ -150,7 +150,7 @@ func mostVaried(some []encoded, errors []roundingError) int {
 	return best
 }
 
-// areNear reports whether each number is within its leeway of the other one. Two gaps are equal.
+// areNear reports whether two rows are equal within each feature's tolerance. Two missing values are equal.
 func areNear(rounded, exact, leeways []float64) bool {
 	for j, leeway := range leeways {
 		isNear := math.Abs(rounded[j]-exact[j]) < leeway || cmp.Compare(rounded[j], exact[j]) == 0 || math.IsInf(leeway, 1)

@@ -12,11 +12,11 @@ import (
 	"caucus/ml/train"
 )
 
-// places number the rows of a table by their keys, so that the order of the file does not matter.
+// places numbers the rows of a table in key order, so that members agree on positions however their files are sorted.
 type places struct {
-	rows []int    // at each place
-	of   []int    // each row
-	keys []uint64 // of each row
+	rows []int    // the row at each position
+	of   []int    // the position of each row
+	keys []uint64 // the key of each row
 }
 
 func newPlaces(t *dataset.Dataset) places {
@@ -41,8 +41,8 @@ func hashOfCells(t *dataset.Dataset) []byte {
 	return hash[:]
 }
 
-// hashOfOrder returns a hash of the answers in the order of the file, or nil if that order is regular. Of numbers, it
-// has only whether each is above or below the one before, so that it does not matter how many digits were saved.
+// hashOfOrder hashes the target column in file order: labels and y, or numbers. It returns nil if the order could be
+// guessed. For numbers it hashes only whether each rises or falls, so the saved precision does not matter.
 func hashOfOrder(t *dataset.Dataset) []byte {
 	steps := make([]byte, t.Len())
 	for i := 1; i < len(steps); i++ {
@@ -69,11 +69,11 @@ func hashOfOrder(t *dataset.Dataset) []byte {
 	return hash.Sum(nil)
 }
 
-// isIrregular reports whether nobody can guess a sequence of answers, or have it by chance. steps has for each answer
-// whether it goes up or down, or 0. A sorted file, or one that repeats a pattern, has runs that are like earlier ones.
+// isIrregular reports whether a sequence of answers is too irregular to be guessed or shared by coincidence. steps has the
+// sign of each change. In a sorted or periodic file, the runs of equal answers repeat earlier runs.
 func isIrregular(steps []byte) bool {
-	const longestPattern = 50 // runs
-	const leastSurprises = 20 // each has a place and a length to guess. Two equally common labels need some 75 rows
+	const longestPattern = 50 // longest period to check, in runs
+	const leastSurprises = 20 // runs that must break the pattern; two equally common labels need about 75 rows
 	type run struct {
 		step   byte
 		length int
@@ -99,14 +99,14 @@ func isIrregular(steps []byte) bool {
 	return true
 }
 
-// Spare returns the columns that a model is known not to rely on, as team.Card has them. These are the ones that its
-// table has left out. If it can be fitted again, they are also those that tell little, and without which it loses little.
+// Spare returns the indexes of the columns that a model is known not to rely on, for team.Card. These are the columns that
+// t lacks and, if the model can be refitted, those with low explained variance and low permutation importance.
 func Spare(model ml.Model, t *dataset.Dataset) (spare []int) {
 	const little = 0.1
 	card, relies := model.Card(), map[string]bool{}
 	fitted, _ := model.(*train.Model)
 	for _, c := range t.Columns {
-		relies[c.Name] = !fitted.LearntFrom(t) || c.Tells == 0 || c.Tells >= 100*little // 0: it was not measured
+		relies[c.Name] = !fitted.LearntFrom(t) || c.Tells == 0 || c.Tells >= 100*little // 0 means not measured
 	}
 	for k, name := range card.Facts.Relied() {
 		relies[name] = relies[name] || card.Facts.Relies[k].Loss >= little
