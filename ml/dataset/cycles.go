@@ -29,8 +29,8 @@ func (s *sample) findCycles(t *Dataset) {
 				continue
 			}
 			bins := s.steps(t.cells[j], cycle, 8)
-			if s.chance(nil, bins) < 0.01 || s.chance(nil, s.steps(t.cells[j], cycle, 24)) < 0.005 ||
-				slices.ContainsFunc(others, func(other []int) bool { return s.chance(other, bins) < 0.005/float64(len(others)) }) {
+			if s.pValue(nil, bins) < 0.01 || s.pValue(nil, s.steps(t.cells[j], cycle, 24)) < 0.005 ||
+				slices.ContainsFunc(others, func(other []int) bool { return s.pValue(other, bins) < 0.005/float64(len(others)) }) {
 				c.Cycles = append(c.Cycles, cycle)
 			}
 		}
@@ -54,13 +54,13 @@ func (s *sample) steps(dates *table.Column, c ml.Cycle, n int) []int {
 func (s *sample) isTrend(dates *table.Column, c *ml.Column) bool {
 	bins := s.bins(dates, 8)
 	if c.Max-c.Min > 400 {
-		return s.told(s.steps(dates, ml.Month, 12)) < s.told(s.bins(dates, 2)) && s.told(bins) > 0.8
+		return s.explainedVariance(s.steps(dates, ml.Month, 12)) < s.explainedVariance(s.bins(dates, 2)) && s.explainedVariance(bins) > 0.8
 	}
-	apart := s.told(bins)
+	apart := s.explainedVariance(bins)
 	for i := range bins {
 		if bins[i] == 8 {
 			bins[i] = 1
 		}
 	}
-	return s.told(bins) < 0.85*apart
+	return s.explainedVariance(bins) < 0.85*apart
 }

@@ -83,16 +83,16 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &Dataset{Target: label.Name, AnswerName: label.Name, Dropped: f.unwanted, hashes: hashRows(f.Rows, kept, label)}
+	t := &Dataset{Target: label.Name, AnswerName: label.Name, Dropped: f.unwanted, hashes: FileHashes(f.Rows, kept, label)}
 	for i := 0; len(t.InFile) < f.Rows; i++ {
 		if f.Totals == nil || !f.Totals[i] {
 			t.InFile = append(t.InFile, i)
 		}
 	}
-	if err := f.answers(t, label); err != nil {
+	if err := f.readTarget(t, label); err != nil {
 		return nil, err
 	}
-	if f.useful(t); len(t.Columns) == 0 {
+	if f.selectFeatures(t); len(t.Columns) == 0 {
 		return nil, errors.New("no column is left to learn from")
 	}
 	all = slices.DeleteFunc(all, func(c *table.Column) bool { return c == label })
@@ -101,8 +101,8 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 			t.LeftOut = append(t.LeftOut, i)
 		}
 	}
-	t.weigh()
-	t.Units = f.together(t)
+	t.scoreColumns()
+	t.Units = f.groupRows(t)
 	f.noteDates(t.Columns)
 	usual := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Usual()
 	t.Target, t.Labels, t.Columns = usual.Target, usual.Labels, usual.Columns

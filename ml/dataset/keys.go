@@ -5,9 +5,9 @@ import (
 	"caucus/ml/table"
 )
 
-// hashRows returns a hash of each row's raw cells; call it before the columns are parsed. It ignores the order of the
+// FileHashes returns a hash of each row's raw cells; call it before the columns are parsed. It ignores the order of the
 // columns, and the name of the target column, which often has none in a notebook.
-func hashRows(rows int, columns []*table.Column, answers *table.Column) []uint64 {
+func FileHashes(rows int, columns []*table.Column, answers *table.Column) []uint64 {
 	hashes := make([]uint64, rows)
 	for _, c := range columns {
 		if c == answers {

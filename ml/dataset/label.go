@@ -100,8 +100,8 @@ func labelsOf(c *table.Column, as string) (uses map[string]int, why string) {
 // manyNumbers is the reason that labelsOf gives for a column that suits regression but not classification.
 const manyNumbers = "holds many different numbers. Make groups of them, such as low and high, or leave out --as labels"
 
-// answers reads the target column c into t, as labels or as numbers.
-func (f *file) answers(t *Dataset, c *table.Column) error {
+// readTarget reads the target column c into t, as labels or as numbers.
+func (f *file) readTarget(t *Dataset, c *table.Column) error {
 	uses, why := labelsOf(c, f.options.As)
 	switch as := f.options.As; {
 	case as != "" && as != AsNumber && as != AsLabels:
@@ -137,17 +137,17 @@ func (f *file) labels(t *Dataset, c *table.Column, uses map[string]int) {
 	}
 	keep := make([]bool, f.Rows)
 	t.Y = make([]int, 0, f.Rows)
-	for i, place := range c.Texts {
-		if keep[i] = labels[place] >= 0; keep[i] {
-			t.Y = append(t.Y, labels[place])
+	for i, code := range c.Texts {
+		if keep[i] = labels[code] >= 0; keep[i] {
+			t.Y = append(t.Y, labels[code])
 		}
 	}
 	f.noteLabelCodes(t)
-	f.keep(t, c, keep)
+	f.keepRows(t, c, keep)
 }
 
-// keep removes the rows that have no value in the target column c, and parses the other columns.
-func (f *file) keep(t *Dataset, c *table.Column, keep []bool) {
+// keepRows removes the rows that have no value in the target column c, and parses the other columns.
+func (f *file) keepRows(t *Dataset, c *table.Column, keep []bool) {
 	if n := f.Rows - t.Len(); n > 0 {
 		f.note("%s left out: %s is unknown there.", phrase.Count(n, "row is", "rows are"), c.Name)
 	}

@@ -31,7 +31,7 @@ func (f *file) numbers(t *Dataset, c *table.Column) error {
 	if len(t.Numbers) < 2 || slices.Min(t.Numbers) == slices.Max(t.Numbers) {
 		return fmt.Errorf("%s cannot be predicted: at least two different numbers are needed", c.Name)
 	}
-	f.keep(t, c, keep)
+	f.keepRows(t, c, keep)
 	return nil
 }
 

@@ -24,7 +24,7 @@ func openPictures(path string, info os.FileInfo, o Options) (*Dataset, error) {
 		if err != nil {
 			return nil, err
 		}
-		return ofPictures(files, notes, o)
+		return fromPictures(files, notes, o)
 	}
 	if !mayBeList(path, info) {
 		return nil, nil
@@ -41,7 +41,7 @@ func openPictures(path string, info os.FileInfo, o Options) (*Dataset, error) {
 			notes = append(notes, fmt.Sprintf("Pictures with the same %s are not held out together. For a new one, it may be much worse.", name))
 		}
 	}
-	return ofPictures(files, notes, o)
+	return fromPictures(files, notes, o)
 }
 
 var needsQuotes = regexp.MustCompile(`[^\pL\pN,.-]+`)
@@ -61,8 +61,8 @@ func mayBeList(path string, info os.FileInfo) bool {
 	return picture.IsFile(info) && strings.HasSuffix(strings.ToLower(path), ".csv")
 }
 
-// ofPictures builds a dataset with one row per readable picture. The features are the picture's embedding.
-func ofPictures(files []picture.File, notes []string, o Options) (*Dataset, error) {
+// fromPictures builds a dataset with one row per readable picture. The features are the picture's embedding.
+func fromPictures(files []picture.File, notes []string, o Options) (*Dataset, error) {
 	files, unlabelled := picture.WithLabel(files)
 	notes = append(notes, unlabelled...)
 	pictures, leftOut := picture.Each(files, o.Layout.Progress, picture.Read)
@@ -90,15 +90,15 @@ func ofPictures(files []picture.File, notes []string, o Options) (*Dataset, erro
 		t.Y = append(t.Y, slices.Index(t.Labels, answer))
 	}
 	pictures = slices.DeleteFunc(pictures, func(p *picture.Likeness) bool { return p == nil })
-	t.addLooks(pictures)
+	t.addEmbeddings(pictures)
 	if t.Units = f.nearCopies(t, pictures); t.Units == nil {
-		t.Units = f.together(t)
+		t.Units = f.groupRows(t)
 	}
 	t.Notes = f.Notes
 	return t, nil
 }
 
-func (t *Dataset) addLooks(pictures []*picture.Likeness) {
+func (t *Dataset) addEmbeddings(pictures []*picture.Likeness) {
 	for j := range t.Columns {
 		cells := &table.Column{Name: t.Columns[j].Name, Numbers: make([]float64, len(pictures))}
 		for i, p := range pictures {
@@ -122,9 +122,9 @@ func (f *file) nearCopies(t *Dataset, pictures []*picture.Likeness) []int32 {
 		for _, first := range scenes {
 			sizes[first]++
 		}
-		most := len(some) * 3 / 4
+		maxSize := len(some) * 3 / 4
 		for i, first := range scenes {
-			if sizes[first] > most { // holding out this whole scene would leave too few training pictures of the label
+			if sizes[first] > maxSize { // holding out this whole scene would leave too few training pictures of the label
 				first = i
 			}
 			if first != i {
@@ -133,7 +133,7 @@ func (f *file) nearCopies(t *Dataset, pictures []*picture.Likeness) []int32 {
 			units[rows[y][i]] = rows[y][first]
 		}
 		slices.Sort(sizes)
-		if n := len(some); n >= 6 && sizes[n-1]+sizes[n-2] > most {
+		if n := len(some); n >= 6 && sizes[n-1]+sizes[n-2] > maxSize {
 			fewScenes = append(fewScenes, t.Labels[y])
 		}
 	}

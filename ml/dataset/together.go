@@ -10,9 +10,9 @@ import (
 	"caucus/ml/table"
 )
 
-// together groups the rows that must be held out together to avoid leakage: duplicates, and the rows of one person. It
+// groupRows groups the rows that must be held out together to avoid leakage: duplicates, and the rows of one person. It
 // returns each row's group, or nil if all rows are independent.
-func (f *file) together(t *Dataset) []int32 {
+func (f *file) groupRows(t *Dataset) []int32 {
 	answers := &table.Column{Numbers: t.Numbers}
 	for _, y := range t.Y {
 		answers.Texts = append(answers.Texts, int32(1+y))
@@ -41,7 +41,7 @@ func (f *file) copies(t *Dataset, answers *table.Column) []int32 {
 	if 100*equal < t.Len() { // under 1% of the rows change the accuracy by one point at most
 		return nil
 	}
-	first, _ := firstRows(rows)
+	first, _ := FirstRows(rows)
 	addCells(rows, answers, 1)
 	copies := repeats(rows)
 	otherAnswer := equal - copies
@@ -80,8 +80,8 @@ func addCells(rows []uint64, c *table.Column, times uint64) {
 	for i, x := range c.Numbers {
 		rows[i] += times * maphash.Comparable(seed, cell{c, math.Float64bits(x)})
 	}
-	for i, place := range c.Texts {
-		rows[i] += times * maphash.Comparable(seed, cell{c, uint64(place)})
+	for i, code := range c.Texts {
+		rows[i] += times * maphash.Comparable(seed, cell{c, uint64(code)})
 	}
 }
 
@@ -94,9 +94,9 @@ func repeats(values []uint64) int {
 	return len(values) - len(slices.Compact(sorted))
 }
 
-// firstRows returns for each row the first row with the same key, and the number of distinct keys. The zero key means
+// FirstRows returns for each row the first row with the same key, and the number of distinct keys. The zero key means
 // unknown, and matches no other row.
-func firstRows[Key comparable](keys []Key) ([]int32, int) {
+func FirstRows[Key comparable](keys []Key) ([]int32, int) {
 	var unknown Key
 	first, seen := make([]int32, len(keys)), map[Key]int32{}
 	for i, key := range keys {

@@ -26,9 +26,9 @@ const manyLabels = 30 // with more labels, boosting and splines are too slow on 
 // candidates returns the models that suit a table of this size, each with the prior weight that is best for most tables.
 func candidates(d algorithms.Data, o algorithms.Options) (all []*candidate) {
 	const (
-		forestRows = 50_000 // with more rows, a forest gets slow and large, and boosting is better anyway
-		bentWidth  = 80     // with more columns, the linear model cannot learn which spline knots matter
-		boostWidth = 2000   // limit on columns × labels, all of which boosting has to search
+		forestRows  = 50_000 // with more rows, a forest gets slow and large, and boosting is better anyway
+		splineWidth = 80     // with more columns, the linear model cannot learn which spline knots matter
+		boostWidth  = 2000   // limit on columns × labels, all of which boosting has to search
 	)
 	add := func(kind string, share float64, rows int, params map[string]float64) {
 		options := algorithms.Options{Seed: o.Seed, Params: params, Most: (o.Most + 1) / 2, Rows: rows, Plain: true}
@@ -40,7 +40,7 @@ func candidates(d algorithms.Data, o algorithms.Options) (all []*candidate) {
 		return all
 	}
 	rows, columns, knots, trees := float64(len(d.X)), len(d.Choices), 0.0, 100.0
-	if columns <= bentWidth && d.Labels <= manyLabels {
+	if columns <= splineWidth && d.Labels <= manyLabels {
 		knots = 3
 	}
 	if d.Numbers != nil { // a regression forest searches half of the columns at each split, so use fewer trees
@@ -57,8 +57,8 @@ func candidates(d algorithms.Data, o algorithms.Options) (all []*candidate) {
 	return all
 }
 
-// A contest finds the weights of the ensemble by cross-validation.
-type contest struct {
+// A ensembleSearch finds the weights of the ensemble by cross-validation.
+type ensembleSearch struct {
 	data       algorithms.Data
 	folds      [][]int
 	candidates []*candidate
@@ -66,8 +66,8 @@ type contest struct {
 	fits, done int                // planned and finished fits, for reporting progress
 }
 
-func newContest(d algorithms.Data, o algorithms.Options) *contest {
-	c := &contest{data: d, folds: newFolds(d, o.Seed), candidates: candidates(d, o), progress: o.Progress}
+func newEnsembleSearch(d algorithms.Data, o algorithms.Options) *ensembleSearch {
+	c := &ensembleSearch{data: d, folds: newFolds(d, o.Seed), candidates: candidates(d, o), progress: o.Progress}
 	c.fits = len(c.candidates) * len(c.folds)
 	if len(d.X) < veryLarge {
 		c.fits += len(c.candidates)
@@ -76,46 +76,46 @@ func newContest(d algorithms.Data, o algorithms.Options) *contest {
 }
 
 // fitAuto fits and evaluates the ensemble.
-func (m *Model) fitAuto(ctx context.Context, d algorithms.Data, later *laterTest, o algorithms.Options) error {
-	c := newContest(d, o)
+func (m *Model) fitAuto(ctx context.Context, d algorithms.Data, later *timeSplit, o algorithms.Options) error {
+	c := newEnsembleSearch(d, o)
 	h, err := c.run(ctx)
 	if err != nil {
 		return err
 	}
-	m.unseen, m.card.Tested = h, countUnits(d, h.rows)
+	m.outOfFold, m.card.Tested = h, countUnits(d, h.rows)
 	c.tryFolds(m.reliance)
-	mixed, err := c.mix(ctx)
+	mixed, err := c.fitAll(ctx)
 	if err != nil {
 		return err
 	}
-	later.run(ctx, d, func(d algorithms.Data) (algorithms.Classifier, error) { return c.again(ctx, d) })
+	later.run(ctx, d, func(d algorithms.Data) (algorithms.Classifier, error) { return c.refit(ctx, d) })
 	m.measure(h.answers, only(d, h.rows), later, calibrateGently)
 	m.classifier = newWithWords(mixed, nil)
 	return ctx.Err()
 }
 
 // run cross-validates all candidates and sets their weights. It returns the ensemble's out-of-fold predictions.
-func (c *contest) run(ctx context.Context) (heldOut, error) {
-	mixed := heldOut{rows: slices.Concat(c.folds...)}
-	right := only(c.data, mixed.rows)
+func (c *ensembleSearch) run(ctx context.Context) (outOfFold, error) {
+	mixed := outOfFold{rows: slices.Concat(c.folds...)}
+	truth := only(c.data, mixed.rows)
 	for _, k := range c.candidates {
 		fit := func(ctx context.Context, d algorithms.Data) (algorithms.Classifier, error) { return c.fit(ctx, k, d) }
 		for _, fold := range c.folds {
-			predict := fitOrGuess(ctx, without(c.data, fold), fit)
+			predict := fitOrBaseline(ctx, without(c.data, fold), fit)
 			k.answers = append(k.answers, predict(only(c.data, fold))...)
 			k.folds = append(k.folds, k.withWords)
 		}
 		if err := ctx.Err(); err != nil {
-			return heldOut{}, err
+			return outOfFold{}, err
 		}
 		if k.Kind == "bayes" { // naive Bayes is badly calibrated
-			k.Calibration = new(calibrate(k.answers, right.Y))
-		} else if right.Labels > 2 { // a forest is underconfident with many labels, and would get too little weight
-			k.Calibration = new(calibrateGently(k.answers, right.Y))
+			k.Calibration = new(calibrate(k.answers, truth.Y))
+		} else if truth.Labels > 2 { // a forest is underconfident with many labels, and would get too little weight
+			k.Calibration = new(calibrateGently(k.answers, truth.Y))
 		}
 		k.answers = k.calibrated(k.answers)
 	}
-	c.share(right)
+	c.optimizeWeights(truth)
 	for _, k := range c.candidates {
 		mixed.answers = addShare(mixed.answers, k.Share, k.answers)
 	}
@@ -123,9 +123,9 @@ func (c *contest) run(ctx context.Context) (heldOut, error) {
 }
 
 // tryFolds runs the permutation test r on each fold, with the ensemble that was fitted without that fold.
-func (c *contest) tryFolds(r *relianceTest) {
+func (c *ensembleSearch) tryFolds(r *permutationTest) {
 	for i, fold := range c.folds {
-		var m mix
+		var m ensemble
 		for _, k := range c.candidates {
 			m = append(m, part{k.Kind, k.Share, k.Calibration, k.folds[i]})
 			k.folds[i] = nil // free the model's memory
@@ -136,7 +136,7 @@ func (c *contest) tryFolds(r *relianceTest) {
 	}
 }
 
-func (c *contest) fit(ctx context.Context, k *candidate, d algorithms.Data) (_ *withWords, err error) {
+func (c *ensembleSearch) fit(ctx context.Context, k *candidate, d algorithms.Data) (_ *withWords, err error) {
 	if c.progress != nil {
 		k.options.Progress = func(part float64) { c.progress((float64(c.done) + part) / float64(c.fits)) }
 		k.options.Progress(0)
@@ -146,21 +146,21 @@ func (c *contest) fit(ctx context.Context, k *candidate, d algorithms.Data) (_ *
 	return k.withWords, err
 }
 
-// share sets the weights that minimise the ensemble's squared error. A ridge penalty keeps them near their priors when
+// optimizeWeights sets the weights that minimise the ensemble's squared error. A ridge penalty keeps them near their priors when
 // there are few rows. Candidates that end up with a tiny weight are dropped.
-func (c *contest) share(right algorithms.Data) {
+func (c *ensembleSearch) optimizeWeights(truth algorithms.Data) {
 	const tiny = 0.03
-	const caution = 15 // the penalty for moving a weight by 1 equals the error of about this many rows
+	const penalty = 15 // the penalty for moving a weight by 1 equals the error of about this many rows
 	c.normalize()
 	var offs [][]float64
-	off := make([]float64, len(right.X)*max(1, right.Labels)) // residuals of the ensemble
-	least := math.Inf(1)
+	off := make([]float64, len(truth.X)*max(1, truth.Labels)) // residuals of the ensemble
+	lowest := math.Inf(1)
 	for _, k := range c.candidates {
-		e := differences(k.answers, right)
+		e := residuals(k.answers, truth)
 		floats.AddScaled(off, k.Share, e)
-		offs, least = append(offs, e), min(least, floats.Dot(e, e))
+		offs, lowest = append(offs, e), min(lowest, floats.Dot(e, e))
 	}
-	cost := caution*least/float64(len(right.X)) + 1e-300
+	cost := penalty*lowest/float64(len(truth.X)) + 1e-300
 	moved, change := make([]float64, len(offs)), make([]float64, len(off))
 	for range 20 {
 		for a, to := range c.candidates {
@@ -179,7 +179,7 @@ func (c *contest) share(right algorithms.Data) {
 }
 
 // normalize makes the shares add up to 1.
-func (c *contest) normalize() {
+func (c *ensembleSearch) normalize() {
 	sum := 0.0
 	for _, k := range c.candidates {
 		sum += k.Share
@@ -189,21 +189,21 @@ func (c *contest) normalize() {
 	}
 }
 
-// differences returns the residual of each predicted probability or number, flattened row by row.
-func differences(answers [][]float64, right algorithms.Data) []float64 {
+// residuals returns the residual of each predicted probability or number, flattened row by row.
+func residuals(answers [][]float64, truth algorithms.Data) []float64 {
 	off := slices.Concat(answers...)
-	for i, y := range right.Y {
-		off[i*right.Labels+y]--
+	for i, y := range truth.Y {
+		off[i*truth.Labels+y]--
 	}
-	for i, x := range right.Numbers {
+	for i, x := range truth.Numbers {
 		off[i] -= x
 	}
 	return off
 }
 
-// mix refits the candidates on all rows and returns the ensemble, without those that fail. For a very large table it reuses
+// fitAll refits the candidates on all rows and returns the ensemble, without those that fail. For a very large table it reuses
 // the models from cross-validation.
-func (c *contest) mix(ctx context.Context) (m mix, err error) {
+func (c *ensembleSearch) fitAll(ctx context.Context) (m ensemble, err error) {
 	for _, k := range c.candidates {
 		if len(c.data.X) < veryLarge || k.withWords == nil {
 			_, err = c.fit(ctx, k, c.data)
@@ -220,8 +220,8 @@ func (c *contest) mix(ctx context.Context) (m mix, err error) {
 	return m, ctx.Err()
 }
 
-// again fits an ensemble with the same parts and weights on d.
-func (c *contest) again(ctx context.Context, d algorithms.Data) (m mix, err error) {
+// refit fits an ensemble with the same parts and weights on d.
+func (c *ensembleSearch) refit(ctx context.Context, d algorithms.Data) (m ensemble, err error) {
 	for _, k := range c.candidates {
 		p, options := k.part, k.options
 		options.Progress = nil

@@ -21,12 +21,12 @@ type calibration struct {
 func calibrate(probabilities [][]float64, y []int) calibration {
 	wrong := make([]float64, len(probabilities[0]))
 	wrong[0] = 1
-	best, least := calibration{}, math.Inf(1)
+	best, lowest := calibration{}, math.Inf(1)
 	for _, even := range []float64{0.001, 0.01, 0.05, 0.1, 0.2} {
 		for step := -12.0; step <= 12; step++ {
 			c := calibration{Even: even, Power: math.Pow(1.2, step)}
-			if loss := c.loss([][]float64{wrong}, []int{1}) + c.loss(probabilities, y); loss < least {
-				best, least = c, loss
+			if loss := c.loss([][]float64{wrong}, []int{1}) + c.loss(probabilities, y); loss < lowest {
+				best, lowest = c, loss
 			}
 		}
 	}
@@ -35,12 +35,12 @@ func calibrate(probabilities [][]float64, y []int) calibration {
 
 // calibrateGently calibrates a model that is nearly calibrated already: a penalty keeps Power near 1 if rows are few.
 func calibrateGently(probabilities [][]float64, y []int) calibration {
-	const caution = 5
-	best, least := calibration{}, math.Inf(1)
+	const penalty = 5
+	best, lowest := calibration{}, math.Inf(1)
 	for step := -20.0; step <= 20; step++ {
 		c := calibration{Even: 1 / float64(len(y)+2), Power: math.Exp(step / 20)}
-		if loss := caution*(step/20)*(step/20) + c.loss(probabilities, y); loss < least {
-			best, least = c, loss
+		if loss := penalty*(step/20)*(step/20) + c.loss(probabilities, y); loss < lowest {
+			best, lowest = c, loss
 		}
 	}
 	return best
@@ -56,7 +56,7 @@ func (c calibration) loss(probabilities [][]float64, y []int) (loss float64) {
 	return loss
 }
 
-func (c calibration) isSound() bool { return c.Even > 0 && c.Even < 1 && c.Power > 0 && c.Power < 100 }
+func (c calibration) isValid() bool { return c.Even > 0 && c.Even < 1 && c.Power > 0 && c.Power < 100 }
 
 // apply calibrates p. The result is in out, which may be p itself.
 func (c calibration) apply(out, p []float64) {

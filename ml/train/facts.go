@@ -12,16 +12,16 @@ import (
 )
 
 // newFacts compares out-of-fold predictions with a constant baseline. tested is the number of independent rows.
-func newFacts(answers [][]float64, right algorithms.Data, labels []string, tested int) *ml.Facts {
-	right.Labels = len(labels)
-	f, fixed := &ml.Facts{}, guess(right)
-	if right.Numbers != nil {
-		fixed[0] = stat.Quantile(0.5, stat.Empirical, slices.Sorted(slices.Values(right.Numbers)), nil)
+func newFacts(answers [][]float64, truth algorithms.Data, labels []string, tested int) *ml.Facts {
+	truth.Labels = len(labels)
+	f, fixed := &ml.Facts{}, baseline(truth)
+	if truth.Numbers != nil {
+		fixed[0] = stat.Quantile(0.5, stat.Empirical, slices.Sorted(slices.Values(truth.Numbers)), nil)
 	}
-	fixedErrors := errorsOf(slices.Repeat([][]float64{fixed}, len(answers)), right)
-	f.Fixed, f.NoBetter = stat.Mean(fixedErrors, nil), !isClearlyBetter(errorsOf(answers, right), fixedErrors, tested)
-	if right.Numbers == nil {
-		f.Always, f.Fixed, f.Rare = labels[mostLikely(fixed)], 1-f.Fixed, rarest(answers, right.Y, labels)
+	fixedErrors := errorsOf(slices.Repeat([][]float64{fixed}, len(answers)), truth)
+	f.Fixed, f.NoBetter = stat.Mean(fixedErrors, nil), !isClearlyBetter(errorsOf(answers, truth), fixedErrors, tested)
+	if truth.Numbers == nil {
+		f.Always, f.Fixed, f.Rare = labels[mostLikely(fixed)], 1-f.Fixed, rarest(answers, truth.Y, labels)
 	}
 	return f
 }

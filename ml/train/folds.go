@@ -14,10 +14,10 @@ import (
 )
 
 // Validation needs no more than enoughRows rows, if they come from at least minUnits independent groups.
-const enoughRows, leastUnits = 6000, 20
+const enoughRows, minUnits = 6000, 20
 
-// heldOut holds a model's out-of-fold predictions, before calibration.
-type heldOut struct {
+// outOfFold holds a model's out-of-fold predictions, before calibration.
+type outOfFold struct {
 	rows    []int
 	answers [][]float64
 }
@@ -31,12 +31,12 @@ func keysIfLarge(t *dataset.Dataset) []uint64 {
 	return t.Keys()
 }
 
-// leastKeys keeps the at most n rows with the lowest keys, in their given order. keys may be nil if len(rows) <= n.
-func leastKeys(rows []int, keys []uint64, most int) []int {
-	if len(rows) <= most {
+// lowestKeys keeps the at most n rows with the lowest keys, in their given order. keys may be nil if len(rows) <= n.
+func lowestKeys(rows []int, keys []uint64, n int) []int {
+	if len(rows) <= n {
 		return rows
 	}
-	limit := slices.Sorted(slices.Values(pick(keys, rows)))[most]
+	limit := slices.Sorted(slices.Values(pick(keys, rows)))[n]
 	return slices.DeleteFunc(rows, func(row int) bool { return keys[row] >= limit })
 }
 
@@ -114,17 +114,17 @@ func newFolds(d algorithms.Data, seed uint64) [][]int {
 	byLabel := unitsByLabel(d, seed)
 	n, units := len(d.X), slices.Concat(byLabel...)
 	all := min(max(5, (n+enoughRows-1)/enoughRows), len(units))
-	folds := make([][]int, min(all, max(all*enoughRows/n, (all*leastUnits+len(units)-1)/len(units))))
+	folds := make([][]int, min(all, max(all*enoughRows/n, (all*minUnits+len(units)-1)/len(units))))
 	dealt := 0
 	for _, ofLabel := range byLabel {
-		places := make([]int, len(ofLabel)) // the fold of each unit
-		for at := range places {
-			places[at] = (dealt + at) % all
+		indexes := make([]int, len(ofLabel)) // the fold of each unit
+		for at := range indexes {
+			indexes[at] = (dealt + at) % all
 		}
-		if dealt += len(places); d.Keys != nil { // the lowest keys go into the first folds
-			slices.Sort(places)
+		if dealt += len(indexes); d.Keys != nil { // the lowest keys go into the first folds
+			slices.Sort(indexes)
 		}
-		for at, k := range places {
+		for at, k := range indexes {
 			if k < len(folds) {
 				folds[k] = append(folds[k], ofLabel[at])
 			}
@@ -133,9 +133,9 @@ func newFolds(d algorithms.Data, seed uint64) [][]int {
 	for k := range folds {
 		folds[k] = wholeUnits(d, folds[k])
 	}
-	const heavy, leastRows = 3_000_000, 1000 // when each fit takes seconds, use fewer folds
+	const heavy, minRows = 3_000_000, 1000 // when each fit takes seconds, use fewer folds
 	if n*len(d.Choices) > heavy/max(1, d.Labels) {
-		return folds[:min(len(folds), 1+(leastRows-1)/len(folds[0]))]
+		return folds[:min(len(folds), 1+(minRows-1)/len(folds[0]))]
 	}
 	return folds
 }
@@ -143,16 +143,16 @@ func newFolds(d algorithms.Data, seed uint64) [][]int {
 // A fitter fits a model on some rows.
 type fitter func(context.Context, algorithms.Data) (algorithms.Classifier, error)
 
-// fitOrGuess fits a model on d and returns its predict function. If fitting fails (too few rows, or a constant target), the
+// fitOrBaseline fits a model on d and returns its predict function. If fitting fails (too few rows, or a constant target), the
 // function predicts the baseline. Its results are invalid once ctx is cancelled.
-func fitOrGuess(ctx context.Context, d algorithms.Data, fit fitter) (predict func(algorithms.Data) [][]float64) {
+func fitOrBaseline(ctx context.Context, d algorithms.Data, fit fitter) (predict func(algorithms.Data) [][]float64) {
 	c, err := fit(ctx, d)
 	return func(asked algorithms.Data) (answers [][]float64) {
 		if err == nil {
 			answers, _ = predictAll(ctx, c, asked) // fails only if ctx is cancelled
 			return answers
 		}
-		p := guess(d)
+		p := baseline(d)
 		for range asked.X {
 			answers = append(answers, slices.Clone(p))
 		}
@@ -160,8 +160,8 @@ func fitOrGuess(ctx context.Context, d algorithms.Data, fit fitter) (predict fun
 	}
 }
 
-// guess returns the best constant prediction: the mean, or the class frequencies.
-func guess(d algorithms.Data) []float64 {
+// baseline returns the best constant prediction: the mean, or the class frequencies.
+func baseline(d algorithms.Data) []float64 {
 	if d.Numbers != nil {
 		return []float64{stat.Mean(d.Numbers, nil)}
 	}
@@ -195,24 +195,24 @@ func without(d algorithms.Data, rows []int) algorithms.Data {
 }
 
 // pick returns the values at the given indexes, or nil if values is nil.
-func pick[T any](values []T, places []int) []T {
+func pick[T any](values []T, indexes []int) []T {
 	if values == nil {
 		return nil
 	}
-	picked := make([]T, len(places))
-	for k, i := range places {
+	picked := make([]T, len(indexes))
+	for k, i := range indexes {
 		picked[k] = values[i]
 	}
 	return picked
 }
 
 // sampleOf returns a reproducible uniform sample of min(n, size) indexes below n, in ascending order.
-func sampleOf(n, most int) []int {
-	random, places := rand.New(rand.NewPCG(0, 0)), make([]int, 0, min(n, most))
+func sampleOf(n, size int) []int {
+	random, indexes := rand.New(rand.NewPCG(0, 0)), make([]int, 0, min(n, size))
 	for i := range n {
-		if random.IntN(n-i) < most-len(places) {
-			places = append(places, i)
+		if random.IntN(n-i) < size-len(indexes) {
+			indexes = append(indexes, i)
 		}
 	}
-	return places
+	return indexes
 }

@@ -127,11 +127,11 @@ func Load(r io.Reader) (*Model, error) {
 func loadClassifier(card ml.Card, b []byte) (algorithms.Classifier, error) {
 	if len(card.Labels) != 1 {
 		if card.Kind == Auto {
-			return loadMix(b)
+			return loadEnsemble(b)
 		}
 		return algorithms.Load(card.Kind, b)
 	}
-	var c always
+	var c constantModel
 	if err := json.Unmarshal(b, &c); err != nil {
 		return nil, errors.New("the model file is damaged: it has no proper model")
 	}
@@ -144,7 +144,7 @@ func (m *Model) check() error {
 	if columns != len(m.encoder.Sizes()) || labels != len(m.card.Labels) {
 		return errors.New("its card and its classifier don't fit together")
 	}
-	if !m.calibration.isSound() || !m.card.Later.IsSound() || !m.card.Facts.IsSound() || !m.card.Number.IsSound() {
+	if !m.calibration.isValid() || !m.card.Later.IsSound() || !m.card.Facts.IsSound() || !m.card.Number.IsSound() {
 		return errors.New("its calibration or a figure on its card is out of range")
 	}
 	return nil

@@ -19,13 +19,13 @@ const maxVocabulary = 100
 type withWords struct {
 	Vocabulary            []string `json:"vocabulary,omitempty"`
 	algorithms.Classifier `json:"classifier"`
-	places                map[string]int
+	indexOf               map[string]int
 }
 
 func newWithWords(c algorithms.Classifier, vocabulary []string) *withWords {
 	m := &withWords{vocabulary, c, map[string]int{}}
 	for i, w := range vocabulary {
-		m.places[w] = i
+		m.indexOf[w] = i
 	}
 	return m
 }
@@ -36,11 +36,11 @@ func fitClassifier(ctx context.Context, kind string, d algorithms.Data, o algori
 		return nil, err
 	}
 	if d.Labels == 1 {
-		return newWithWords(always{len(d.Choices)}, nil), nil
+		return newWithWords(constantModel{len(d.Choices)}, nil), nil
 	}
 	m := newWithWords(nil, nil)
 	if d.Words != nil && !algorithms.ReadsWords(kind) {
-		m = newWithWords(nil, tellingWords(highAndLow(d)))
+		m = newWithWords(nil, selectWords(splitAtMedian(d)))
 	}
 	d.X = m.extend(d.X, d.Words)
 	d.Choices = append(slices.Clone(d.Choices), make([]int, len(m.Vocabulary))...)
@@ -72,7 +72,7 @@ func (m *withWords) extend(x [][]float64, words [][]string) [][]float64 {
 	for i, row := range x {
 		out[i] = append(slices.Clone(row), make([]float64, len(m.Vocabulary))...)
 		for _, w := range words[i] {
-			if k, ok := m.places[w]; ok {
+			if k, ok := m.indexOf[w]; ok {
 				out[i][len(row)+k] = 1
 			}
 		}
@@ -80,9 +80,9 @@ func (m *withWords) extend(x [][]float64, words [][]string) [][]float64 {
 	return out
 }
 
-// tellingWords returns the words that are much more common with some labels than with others,
+// selectWords returns the words that are much more common with some labels than with others,
 // by the chi-squared test.
-func tellingWords(d algorithms.Data) []string {
+func selectWords(d algorithms.Data) []string {
 	labels := make([]float64, d.Labels)
 	rows := map[string][]float64{} // for each word, the number of rows per label that contain it
 	for i, words := range d.Words {
@@ -112,14 +112,14 @@ func tellingWords(d algorithms.Data) []string {
 	return words[:min(len(words), maxVocabulary)]
 }
 
-// always is the model of a table with a single label: it always predicts that label.
-type always struct {
+// constantModel is the model of a table with a single label: it always predicts that label.
+type constantModel struct {
 	Columns int `json:"columns"`
 }
 
-func (a always) Size() (columns, labels int) { return a.Columns, 1 }
+func (a constantModel) Size() (columns, labels int) { return a.Columns, 1 }
 
-func (a always) Predict(x [][]float64, _ [][]string) [][]float64 {
+func (a constantModel) Predict(x [][]float64, _ [][]string) [][]float64 {
 	p := make([][]float64, len(x))
 	for i := range p {
 		p[i] = []float64{1}
@@ -127,8 +127,8 @@ func (a always) Predict(x [][]float64, _ [][]string) [][]float64 {
 	return p
 }
 
-// highAndLow splits a regression target at its median into two labels, so that the chi-squared test applies.
-func highAndLow(d algorithms.Data) algorithms.Data {
+// splitAtMedian splits a regression target at its median into two labels, so that the chi-squared test applies.
+func splitAtMedian(d algorithms.Data) algorithms.Data {
 	if d.Numbers == nil {
 		return d
 	}

@@ -47,12 +47,12 @@ type Model struct {
 	trained     []uint32 // fingerprints of the rows that it was fitted on, sorted
 
 	// The following fields are not saved in the model file.
-	params map[string]float64            // copy of Options.Params
-	table  weak.Pointer[dataset.Dataset] // the training data
-	unseen heldOut                       // the predictions behind the card's scores
-	facts  *ml.Facts                     // the card's facts, with the full list of leaking columns
+	params    map[string]float64            // copy of Options.Params
+	table     weak.Pointer[dataset.Dataset] // the training data
+	outOfFold outOfFold                     // the predictions behind the card's scores
+	facts     *ml.Facts                     // the card's facts, with the full list of leaking columns
 
-	reliance *relianceTest // set only while New runs
+	reliance *permutationTest // set only while New runs
 }
 
 // Card returns what the model predicts, and how well.
@@ -75,8 +75,8 @@ func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 	data := encode(m.encoder, t, sampleOf(t.Len(), t.Len()))
 	data.Keys = keysIfLarge(t)
 	m.trained = fingerprints(data)
-	later := newLaterTest(t)
-	m.reliance = newRelianceTest(t, data)
+	later := newTimeSplit(t)
+	m.reliance = newPermutationTest(t, data)
 	if len(data.X) >= veryLarge {
 		debug.FreeOSMemory() // the table is not needed any more
 	}
@@ -113,22 +113,22 @@ func (o Options) check() error {
 }
 
 // fitKind fits one of the kinds of package algorithms, and measures it with the same folds as Auto.
-func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *laterTest, o algorithms.Options) (err error) {
+func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *timeSplit, o algorithms.Options) (err error) {
 	later.run(ctx, data, func(d algorithms.Data) (algorithms.Classifier, error) { return fitClassifier(ctx, m.card.Kind, d, o) })
 	once, folds := len(data.X) >= veryLarge, newFolds(data, o.Seed)
-	m.unseen.rows = slices.Concat(folds...)
-	m.card.Tested = countUnits(data, m.unseen.rows)
-	right := only(data, m.unseen.rows)
+	m.outOfFold.rows = slices.Concat(folds...)
+	m.card.Tested = countUnits(data, m.outOfFold.rows)
+	truth := only(data, m.outOfFold.rows)
 	for _, fold := range folds {
 		train, test := without(data, fold), only(data, fold)
 		if once {
 			data = algorithms.Data{} // let the garbage collector free the data
 		}
-		predict := fitOrGuess(ctx, train, func(ctx context.Context, d algorithms.Data) (algorithms.Classifier, error) {
+		predict := fitOrBaseline(ctx, train, func(ctx context.Context, d algorithms.Data) (algorithms.Classifier, error) {
 			m.classifier, err = fitClassifier(ctx, m.card.Kind, d, o)
 			return m.classifier, err
 		})
-		m.unseen.answers = append(m.unseen.answers, predict(test)...)
+		m.outOfFold.answers = append(m.outOfFold.answers, predict(test)...)
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
@@ -138,7 +138,7 @@ func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *laterT
 			return err
 		}
 	}
-	m.measure(m.unseen.answers, right, later, calibrate)
+	m.measure(m.outOfFold.answers, truth, later, calibrate)
 	if !once {
 		m.classifier = nil // free the last fold's model before fitting the final one
 		m.classifier, err = fitClassifier(ctx, m.card.Kind, data, o)
@@ -149,22 +149,22 @@ func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *laterT
 type calibrator func(probabilities [][]float64, y []int) calibration
 
 // measure calibrates the model on its out-of-fold predictions, and writes their scores on the card.
-func (m *Model) measure(answers [][]float64, right algorithms.Data, later *laterTest, calibrate calibrator) {
+func (m *Model) measure(answers [][]float64, truth algorithms.Data, later *timeSplit, calibrate calibrator) {
 	m.calibration = calibration{Even: 0.05, Power: 1}
-	for i := range right.Numbers {
+	for i := range truth.Numbers {
 		answers[i][0] = m.card.Number.Clamp(answers[i][0])
 	}
-	errors := errorsOf(answers, right)
+	errors := errorsOf(answers, truth)
 	m.card.Later = later.result(errors, m.card.Number != nil)
 	switch {
 	case len(answers) == 0:
 	case m.card.Number != nil:
 		m.card.Number.Measure(slices.Concat(answers...), errors)
-		m.card.Facts = newFacts(answers, right, nil, m.card.Tested)
+		m.card.Facts = newFacts(answers, truth, nil, m.card.Tested)
 	case len(m.card.Labels) > 1:
-		m.calibration = calibrate(answers, right.Y)
-		m.card.Accuracy, m.card.Balanced = score(answers, right.Y)
-		m.card.Facts = newFacts(answers, right, m.card.Labels, m.card.Tested)
+		m.calibration = calibrate(answers, truth.Y)
+		m.card.Accuracy, m.card.Balanced = score(answers, truth.Y)
+		m.card.Facts = newFacts(answers, truth, m.card.Labels, m.card.Tested)
 	}
 }
 
@@ -234,7 +234,7 @@ func (m *Model) predict(rows []ml.Row, out []ml.Prediction) {
 			out[i].Abstain = problem
 			continue
 		}
-		_, out[i].Trained = slices.BinarySearch(m.trained, fingerprint(x, words))
+		_, out[i].Trained = slices.BinarySearch(m.trained, Fingerprint(x, words))
 		xs, texts, asked = append(xs, x), append(texts, words), append(asked, i)
 	}
 	if len(xs) == 0 {
@@ -266,14 +266,14 @@ func fingerprints(d algorithms.Data) []uint32 {
 		if d.Words != nil {
 			words = d.Words[i]
 		}
-		all[i] = fingerprint(x, words)
+		all[i] = Fingerprint(x, words)
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
 }
 
-// fingerprint hashes an encoded row exactly. A model file stores these hashes to recognise its training rows.
-func fingerprint(x []float64, words []string) uint32 {
+// Fingerprint hashes an encoded row exactly. A model file stores these hashes to recognise its training rows.
+func Fingerprint(x []float64, words []string) uint32 {
 	h := uint64(14695981039346656037)
 	add := func(v uint64) {
 		h = (h ^ v) * 0x9e3779b97f4a7c15

@@ -51,7 +51,7 @@ func Change(old State, w Wish) (Outcome, error) {
 	c.matching = s.takeTable(w.Source.cells)
 	c.findRows(c.answer, w.Source.unused())
 	c.table = c.merged()
-	c.findPasts()
+	c.findExposures()
 	var err error
 	if w.Source.test != nil {
 		err = c.withholdTest()
@@ -83,7 +83,7 @@ func (s *State) keepBack(columns []string) {
 // learn records that the keeper's model is trained on all rows of the table that has these columns.
 func (s *State) learn(columns []string) {
 	for i, table := range s.Tables {
-		if sharesNames(columns, table.Names) {
+		if SharesNames(columns, table.Names) {
 			s.Tables[i] = table.edited(func(r *row) { r.IsLearnt = r.IsLearnt || !r.IsAbsent })
 		}
 	}
@@ -109,9 +109,9 @@ type change struct {
 	answer  string // name of the target column
 	isOf060 bool   // release 0.6.0 handed out the same file on the same terms
 
-	table    *record  // the updated record
-	pasts    []past   // what members may know of each row of the file
-	keptBack []reason // why each row was kept back before this change
+	table     *record    // the updated record
+	exposures []exposure // what members may know of each row of the file
+	keptBack  []reason   // why each row was kept back before this change
 }
 
 // A reason says why a row must not be handed out without the keeper's consent.
@@ -124,24 +124,24 @@ const (
 	mayBeEdited // the row is unmatched, and may be an edited version of one that was kept back
 )
 
-// findPasts finds out what members know of each row, and which rows were kept back.
-func (c *change) findPasts() {
+// findExposures finds out what members know of each row, and which rows were kept back.
+func (c *change) findExposures() {
 	s, rows := c.State, len(c.from)
 	isKeptBack := func(r row) bool { return r.Side != handedOut && !s.hasLeft(r) }
-	mayBeOut, mayBeKept := c.mayBe(c.answer, s.hasLeft, false), c.mayBe(c.answer, isKeptBack, true)
-	inEarlierTest, isLent := c.inEarlierTests(), sharesNames(c.HasLent, c.now.Names)
-	c.pasts, c.keptBack = slices.Repeat([]past{isNew}, rows), make([]reason, rows)
+	mayBeOut, mayBeKept := c.MayBeEdited(c.answer, s.hasLeft, false), c.MayBeEdited(c.answer, isKeptBack, true)
+	inEarlierTest, isLent := c.inEarlierTests(), SharesNames(c.HasLent, c.now.Names)
+	c.exposures, c.keptBack = slices.Repeat([]exposure{isNew}, rows), make([]reason, rows)
 	for i, r := range c.table.Rows[:rows] {
 		switch {
 		case isKeptBack(r) && r.Side == hidden:
-			c.pasts[i], c.keptBack[i] = wasKeptBack, wasHidden
+			c.exposures[i], c.keptBack[i] = wasKeptBack, wasHidden
 		case isKeptBack(r) || c.from[i] < 0 && inEarlierTest[i]:
-			c.pasts[i], c.keptBack[i] = wasKeptBack, wasInTest
+			c.exposures[i], c.keptBack[i] = wasKeptBack, wasInTest
 		case mayBeKept[i]:
 			c.keptBack[i] = mayBeEdited
 		}
 		if s.hasLeft(r) || mayBeOut[i] {
-			c.pasts[i] = mayHaveLeft
+			c.exposures[i] = mayHaveLeft
 		}
 		c.table.Rows[i].IsLearnt = r.IsLearnt || isLent
 	}
@@ -154,7 +154,7 @@ func (c *change) inEarlierTests() []bool {
 		if test.Cells == nil || !slices.Contains(c.from, -1) {
 			continue
 		}
-		for i, inTest := range equalOrEditedRows(test.Cells, c.now, c.answer, c.Source.unused()) {
+		for i, inTest := range EqualOrEditedRows(test.Cells, c.now, c.answer, c.Source.unused()) {
 			found[i] = found[i] || inTest >= 0
 		}
 	}
@@ -173,7 +173,7 @@ func (c *change) withholdTest() error {
 		return fmt.Errorf("you have handed out %d of the %d rows of %s before, so members have their answers. Name a test with other rows", known, len(test.rows), c.Source.testPath)
 	}
 	c.table.endContest()
-	for i, isInTest := range c.Source.inTest(c.pasts) {
+	for i, isInTest := range c.Source.inTest(c.exposures) {
 		r := &c.table.Rows[i]
 		r.Side = handedOut
 		if isInTest {
@@ -203,7 +203,7 @@ func (c *change) hideRows() error {
 		return nil
 	}
 	units := c.units()
-	hiddenUnits := count(pick(units, hiddenRows))
+	hiddenUnits := Count(pick(units, hiddenRows))
 	for i, from := range c.from {
 		if from < 0 && hiddenUnits[units[i]] > 0 {
 			c.table.Rows[i].Side = withheld
@@ -223,7 +223,7 @@ func (c *change) begin() error {
 	if c.Dates != nil && (!c.isOf060 || c.NewContest) {
 		dates = c.Dates()
 	}
-	rows := draw(c.Source.shared().without(c.answer).keys(), units, c.pasts, dates)
+	rows := draw(c.Source.shared().without(c.answer).keys(), units, c.exposures, dates)
 	if len(rows) < LeastRows {
 		return fmt.Errorf("only %d of the %d rows can be hidden, and a test needs %d. Take a larger table, or name a test of your own: --test FILE", len(rows), len(units), LeastRows)
 	}
@@ -238,8 +238,8 @@ func (c *change) begin() error {
 		r := &c.table.Rows[i]
 		r.Side, c.table.Drawn = hidden, append(c.table.Drawn, r.ID)
 	}
-	pasts := count(pick(c.pasts, rows))
-	c.News.Drawn, c.News.Asked, c.News.Known, c.News.AreNewest = len(rows), pasts[wasKeptBack], pasts[mayHaveLeft], hasNewest(dates, rows)
+	exposures := Count(pick(c.exposures, rows))
+	c.News.Drawn, c.News.Asked, c.News.Known, c.News.AreNewest = len(rows), exposures[wasKeptBack], exposures[mayHaveLeft], hasNewest(dates, rows)
 	return nil
 }
 
@@ -270,7 +270,7 @@ func (c *change) listRows() {
 	if c.isOf060 && !c.NewContest {
 		return
 	}
-	leaving := count(pick(c.keptBack, c.table.indexes(row.isHandedOut)))
+	leaving := Count(pick(c.keptBack, c.table.indexes(row.isHandedOut)))
 	c.News.HiddenRows, c.News.TestRows, c.News.UnsureRows = leaving[wasHidden], leaving[wasInTest], leaving[mayBeEdited]
 	if c.News.HiddenRows+c.News.TestRows+c.News.UnsureRows > 0 {
 		c.News.content = c.Source.content
@@ -283,7 +283,7 @@ func (c *change) listColumns() {
 	s.keepBack(c.Source.whole.Dropped)
 	isGone := false
 	for j, name := range c.old.Names {
-		isGone = isGone || ml.FindName(s.Dropped, name) >= 0 && (c.inNew[j] < 0 || ml.FindName(c.now.Names, name) < 0)
+		isGone = isGone || ml.FindName(s.Dropped, name) >= 0 && (c.InNew[j] < 0 || ml.FindName(c.now.Names, name) < 0)
 	}
 	for _, name := range shared {
 		if j := ml.FindName(s.Dropped, name); j >= 0 {
@@ -328,12 +328,12 @@ func (o *Outcome) listTestAnswers(now *record, answer string, unused []string, i
 			continue
 		}
 		m := newMatching(kept.Cells, now)
-		name := m.nameNow(kept.Answer)
+		name := m.NewName(kept.Answer)
 		if name == "" || len(now.Rows) == 0 || ml.ColumnKey(name) == ml.ColumnKey(answer) || !isSent(name) {
 			continue
 		}
 		m.findRows(answer, unused)
-		if !m.surelyOverlap() && slices.Max(equalRows(kept.Cells, now, answer)) < 0 {
+		if !m.SurelyOverlap() && slices.Max(equalRows(kept.Cells, now, answer)) < 0 {
 			continue
 		}
 		o.State.Tests[i].AnswersLeft = true
@@ -374,7 +374,7 @@ func (c *change) makeOffer() {
 		version: c.table.version(c.answer), lastVersion: c.old.version(c.answer),
 	}
 	for _, name := range c.old.Targets {
-		if c.nameNow(name) == c.answer {
+		if c.NewName(name) == c.answer {
 			c.Hidden.formerTarget = name
 		}
 	}

@@ -15,17 +15,17 @@ import (
 // The hidden test takes hiddenPercent of the rows, up to maxHidden.
 const (
 	hiddenPercent = 30
-	mostHidden    = 2000
+	maxHidden     = 2000
 )
 
 // LeastRows is the minimum size of a test. A score on fewer rows would reveal single answers.
 const LeastRows = 10
 
-// A past says how much members may know of a row. A new contest hides the rows with the lowest value first.
-type past int
+// A exposure says how much members may know of a row. A new contest hides the rows with the lowest value first.
+type exposure int
 
 const (
-	wasKeptBack past = iota
+	wasKeptBack exposure = iota
 	isNew
 	mayHaveLeft // the row was handed out, or may be an edited version of one that was
 )
@@ -34,11 +34,11 @@ const (
 // hidden. Rows that may have been handed out are used only if the others are too few.
 //
 // keys has a hash of each row. It must not depend on the answer, or a member could test which answer gets a row hidden.
-func draw(keys []uint64, units []int32, pasts []past, dates []float64) (rows []int) {
+func draw(keys []uint64, units []int32, exposures []exposure, dates []float64) (rows []int) {
 	type unit struct {
 		rows  []int
 		key   uint64
-		past  past
+		past  exposure
 		first float64 // earliest date of the unit's rows
 	}
 	byNumber := map[int32]*unit{}
@@ -48,7 +48,7 @@ func draw(keys []uint64, units []int32, pasts []past, dates []float64) (rows []i
 			u = &unit{key: table.Mix(key), first: math.Inf(1)}
 			byNumber[units[i]] = u
 		}
-		u.rows, u.past = append(u.rows, i), max(u.past, pasts[i])
+		u.rows, u.past = append(u.rows, i), max(u.past, exposures[i])
 		if dates != nil {
 			u.first, u.past = min(u.first, dates[i]), max(u.past, isNew) // an unknown date is NaN, which sorts as the oldest
 		}
@@ -56,8 +56,8 @@ func draw(keys []uint64, units []int32, pasts []past, dates []float64) (rows []i
 	order := slices.SortedFunc(maps.Values(byNumber), func(a, b *unit) int {
 		return cmp.Or(cmp.Compare(a.past, b.past), cmp.Compare(b.first, a.first), cmp.Compare(a.key, b.key))
 	})
-	wanted := min(mostHidden, len(keys)*hiddenPercent/100)
-	for _, worst := range []past{isNew, mayHaveLeft} {
+	wanted := min(maxHidden, len(keys)*hiddenPercent/100)
+	for _, worst := range []exposure{isNew, mayHaveLeft} {
 		rows = nil
 		for _, u := range order {
 			if u.past <= worst && len(rows)+len(u.rows) <= wanted {
@@ -86,7 +86,7 @@ func unitsOf(t *dataset.Dataset, hasCopies func() bool) []int32 {
 	for i := range keys {
 		keys[i] = table.Hash(0, fmt.Sprint(t.Row(i)))
 	}
-	standAlone := areEqualByChance(keys)
+	standAlone := OftenRepeat(keys)
 	if standAlone && hasCopies() {
 		standAlone = false
 		for i, number := range t.Numbers { // regression only: splitting by label would reveal that an equal hidden row has the other label
@@ -103,9 +103,9 @@ func unitsOf(t *dataset.Dataset, hasCopies func() bool) []int32 {
 	return units
 }
 
-// repeatByChance reports whether chance explains the equal rows of a table: when each column is shuffled by itself, at
+// RepeatByChance reports whether chance explains the equal rows of a table: when each column is shuffled by itself, at
 // least half as many rows repeat.
-func repeatByChance(columns [][]uint32) bool {
+func RepeatByChance(columns [][]uint32) bool {
 	rows, random := len(columns[0]), rand.New(rand.NewPCG(0, 0))
 	var shuffled [][]uint32
 	for _, cells := range columns {
@@ -113,7 +113,7 @@ func repeatByChance(columns [][]uint32) bool {
 		random.Shuffle(rows, func(i, j int) { cells[i], cells[j] = cells[j], cells[i] })
 		shuffled = append(shuffled, cells)
 	}
-	repeats := func(columns [][]uint32) int { return rows - len(count(rowKeys(rows, columns...))) }
+	repeats := func(columns [][]uint32) int { return rows - len(Count(RowKeys(rows, columns...))) }
 	return 2*repeats(shuffled) >= repeats(columns)
 }
 

@@ -11,7 +11,7 @@ import (
 // A matching pairs the rows of two versions of a table, which may have been sorted, edited, extended or cut.
 type matching struct {
 	old, now *record
-	inNew    []int   // for each old column, its index in the new table, or -1
+	InNew    []int   // for each old column, its index in the new table, or -1
 	common   columns // the columns that both tables have
 	id       *commonColumn
 
@@ -37,15 +37,15 @@ func newMatching(old, now *record) *matching {
 	for j, name := range old.Names {
 		k := ml.FindName(now.Names, name)
 		for other := 0; k < 0 && other < len(now.Names); other++ {
-			isFree := ml.FindName(old.Names, now.Names[other]) < 0 && !slices.Contains(m.inNew, other)
+			isFree := ml.FindName(old.Names, now.Names[other]) < 0 && !slices.Contains(m.InNew, other)
 			if isFree && len(old.Rows) >= len(now.Rows) && slices.Equal(old.Cells[j][:len(now.Rows)], now.Cells[other]) {
 				k = other
 			}
 		}
-		if slices.Contains(m.inNew, k) { // two old spellings of one name
+		if slices.Contains(m.InNew, k) { // two old spellings of one name
 			k = -1
 		}
-		m.inNew = append(m.inNew, k)
+		m.InNew = append(m.InNew, k)
 		if k >= 0 {
 			m.common = append(m.common, commonColumn{now.Names[k], old.Cells[j], now.Cells[k]})
 		}
@@ -57,10 +57,10 @@ func (m *matching) isRelated() bool {
 	return isRelated(len(m.common), len(m.old.Names), len(m.now.Names))
 }
 
-// nameNow returns the name of an old column in the new table, or "" if it is gone.
-func (m *matching) nameNow(oldName string) string {
-	if j := ml.FindName(m.old.Names, oldName); j >= 0 && m.inNew[j] >= 0 {
-		return m.now.Names[m.inNew[j]]
+// NewName returns the name of an old column in the new table, or "" if it is gone.
+func (m *matching) NewName(oldName string) string {
+	if j := ml.FindName(m.old.Names, oldName); j >= 0 && m.InNew[j] >= 0 {
+		return m.now.Names[m.InNew[j]]
 	}
 	return ""
 }
@@ -99,14 +99,14 @@ func (m *matching) keys(by columns) (old, now []uint64) {
 	for _, c := range by {
 		olds, nows = append(olds, c.old), append(nows, c.now)
 	}
-	return rowKeys(len(m.old.Rows), olds...), rowKeys(len(m.now.Rows), nows...)
+	return RowKeys(len(m.old.Rows), olds...), RowKeys(len(m.now.Rows), nows...)
 }
 
 // countFound returns how many rows could be paired by some columns.
 func (m *matching) countFound(by columns) (found int) {
 	old, now := m.keys(by)
-	inOld := count(old)
-	for key, rows := range count(now) {
+	inOld := Count(old)
+	for key, rows := range Count(now) {
 		found += min(rows, inOld[key])
 	}
 	return found
@@ -115,7 +115,7 @@ func (m *matching) countFound(by columns) (found int) {
 // tellApart reports whether the given columns distinguish the old rows as well as all columns do, with few repeats.
 func (m *matching) tellApart(some columns) bool {
 	keys, _ := m.keys(some)
-	return len(some) > 0 && 100*len(count(keys)) >= 99*len(count(m.old.without(m.old.Counters...).keys())) && !areEqualByChance(keys)
+	return len(some) > 0 && 100*len(Count(keys)) >= 99*len(Count(m.old.without(m.old.Counters...).keys())) && !OftenRepeat(keys)
 }
 
 // pairByPosition pairs all rows if the file has the same ones as before, in the same order.
@@ -138,7 +138,7 @@ func (m *matching) pair(by columns, anyWillDo bool) {
 		return
 	}
 	old, now := m.keys(by)
-	waiting, missing := map[uint64][]int{}, m.missing()
+	waiting, missing := map[uint64][]int{}, m.Missing()
 	slices.SortStableFunc(missing, func(a, b int) int { return cmp.Compare(m.old.Rows[a].precedence(), m.old.Rows[b].precedence()) })
 	for _, i := range missing {
 		waiting[old[i]] = append(waiting[old[i]], i)
@@ -194,7 +194,7 @@ func (m *matching) withoutRenumbered(all columns, answer string) columns {
 func (m *matching) findID(all columns, unused []string) *commonColumn {
 	for _, c := range all {
 		old, now := m.keys(columns{c})
-		if !slices.Contains(unused, c.name) || areEqualByChance(old) || areEqualByChance(now) {
+		if !slices.Contains(unused, c.name) || OftenRepeat(old) || OftenRepeat(now) {
 			continue
 		}
 		if m.countFound(columns{c}) > 0 || m.tellApart(all.without(c.name)) { // with no id in common, the rows may just be renumbered
@@ -237,7 +237,7 @@ func (m *matching) idsAgree() bool {
 func (m *matching) pairByID(answer string) {
 	others, byID := m.common.without(m.id.name), map[uint32]int{}
 	features := others.without(answer)
-	for _, i := range slices.Backward(m.missing()) {
+	for _, i := range slices.Backward(m.Missing()) {
 		byID[m.id.old[i]] = i
 	}
 	for i, id := range m.id.now {
@@ -258,7 +258,7 @@ func (m *matching) pairByID(answer string) {
 // differences counts the cells in which an old and a new row differ. It stops when they are more than limit.
 func (c columns) differences(old, now, limit int) (n int) {
 	for j := 0; j < len(c) && n <= limit; j++ {
-		if cell := c[j].old[old]; cell != c[j].now[now] && cell != unknownCell {
+		if cell := c[j].old[old]; cell != c[j].now[now] && cell != UnknownCell {
 			n++
 		}
 	}
@@ -268,9 +268,9 @@ func (c columns) differences(old, now, limit int) (n int) {
 // unedited leaves out the columns that were edited in most rows, meaning that twice as many rows match without them. It
 // returns nil if the remaining columns don't distinguish the rows.
 func (m *matching) unedited(all columns) columns {
-	different := len(count(m.old.without(m.old.Counters...).keys()))
+	different := len(Count(m.old.without(m.old.Counters...).keys()))
 	countFound := func(by columns) int {
-		if old, _ := m.keys(by); 100*len(count(old)) < 99*different {
+		if old, _ := m.keys(by); 100*len(Count(old)) < 99*different {
 			return 0
 		}
 		return m.countFound(by)
@@ -296,8 +296,8 @@ func (m *matching) unedited(all columns) columns {
 	return all
 }
 
-// missing returns the old rows that were not found.
-func (m *matching) missing() (rows []int) {
+// Missing returns the old rows that were not found.
+func (m *matching) Missing() (rows []int) {
 	for i, isFound := range m.isFound {
 		if !isFound {
 			rows = append(rows, i)
@@ -306,13 +306,13 @@ func (m *matching) missing() (rows []int) {
 	return rows
 }
 
-// mayBe reports for each unpaired new row whether it may be an edited version of an unpaired old row that passes selects.
+// MayBeEdited reports for each unpaired new row whether it may be an edited version of an unpaired old row that passes selects.
 // Without an id, that is assumed whenever such an old row was just deleted or, with evenIfLongGone, ever deleted.
-func (m *matching) mayBe(answer string, passes func(row) bool, evenIfLongGone bool) []bool {
-	const mostComparisons = 1e8 // about a second
-	missing := slices.DeleteFunc(m.missing(), func(i int) bool { return !passes(m.old.Rows[i]) })
+func (m *matching) MayBeEdited(answer string, passes func(row) bool, evenIfLongGone bool) []bool {
+	const maxComparisons = 1e8 // about a second
+	missing := slices.DeleteFunc(m.Missing(), func(i int) bool { return !passes(m.old.Rows[i]) })
 	hasGone := slices.ContainsFunc(missing, func(i int) bool { return evenIfLongGone || !m.old.Rows[i].IsAbsent })
-	isUnknown := m.id == nil && hasGone || float64(len(missing))*float64(count(m.from)[-1]) > mostComparisons
+	isUnknown := m.id == nil && hasGone || float64(len(missing))*float64(Count(m.from)[-1]) > maxComparisons
 	isNamedID := m.id != nil && dataset.IDName.MatchString(m.id.name)
 	features, result := m.features(answer), make([]bool, len(m.from))
 	for i, from := range m.from {
@@ -337,29 +337,29 @@ func equalRows(old, now *record, answer string) []int {
 	return m.from
 }
 
-// equalOrEditedRows is like EqualRows, but also pairs edited rows with FindRows if the tables surely overlap.
-func equalOrEditedRows(old, now *record, answer string, unused []string) []int {
+// EqualOrEditedRows is like EqualRows, but also pairs edited rows with FindRows if the tables surely overlap.
+func EqualOrEditedRows(old, now *record, answer string, unused []string) []int {
 	m := newMatching(old, now)
 	if m.isComparable(m.withoutRenumbered(m.common, answer)) {
 		m.findRows(answer, unused)
 	}
-	if !m.surelyOverlap() {
+	if !m.SurelyOverlap() {
 		return equalRows(old, now, answer)
 	}
 	return m.from
 }
 
-// surelyOverlap reports whether FindRows has paired most rows of the smaller table, or found a shared id column. A few
+// SurelyOverlap reports whether FindRows has paired most rows of the smaller table, or found a shared id column. A few
 // pairs prove nothing, since unrelated tables have some by coincidence.
-func (m *matching) surelyOverlap() bool {
-	found := len(m.from) - count(m.from)[-1]
+func (m *matching) SurelyOverlap() bool {
+	found := len(m.from) - Count(m.from)[-1]
 	return 2*found > min(len(m.old.Rows), len(m.now.Rows)) || m.id != nil && m.idsAgree()
 }
 
 // isComparable reports whether two rows that are equal in some columns are the same row, and not equal by chance.
 func (m *matching) isComparable(by columns) bool {
 	oldKeys, nowKeys := m.keys(by)
-	return m.isRelated() && len(by) > 1 && (!areEqualByChance(oldKeys) && !areEqualByChance(nowKeys) || !repeatByChance(by.olds()))
+	return m.isRelated() && len(by) > 1 && (!OftenRepeat(oldKeys) && !OftenRepeat(nowKeys) || !RepeatByChance(by.olds()))
 }
 
 func (c columns) olds() (cells [][]uint32) {

@@ -16,7 +16,7 @@ import (
 
 // inTest reports for each row of the table whether it is also in the test file, and would leak an answer. Among rows that
 // are equal by coincidence, it picks the one that members know least about.
-func (s *Source) inTest(pasts []past) []bool {
+func (s *Source) inTest(exposures []exposure) []bool {
 	numbered, testNumbered := s.cells, recordOf(s.test, s.test.counters())
 	rows, test := numbered.without(numbered.Counters...), testNumbered.without(testNumbered.Counters...)
 	if s.whole.Units != nil || !haveEqualRows(rows, test) {
@@ -26,13 +26,13 @@ func (s *Source) inTest(pasts []past) []bool {
 		}
 		return found
 	}
-	found, rest := make([]bool, len(pasts)), s.test
+	found, rest := make([]bool, len(exposures)), s.test
 	if !haveEqualRows(numbered, testNumbered) { // the row numbers distinguish the equal rows
 		found, rest = s.findEqual(numbered, testNumbered)
 	}
 	for _, equal := range similarRows(s.whole, rest) { // withhold one per test row: withholding all would reveal the answer
 		if equal = slices.DeleteFunc(slices.Clone(equal), func(row int) bool { return found[row] }); len(equal) > 0 {
-			found[slices.MinFunc(equal, func(a, b int) int { return cmp.Compare(pasts[a], pasts[b]) })] = true
+			found[slices.MinFunc(equal, func(a, b int) int { return cmp.Compare(exposures[a], exposures[b]) })] = true
 		}
 	}
 	return found
@@ -42,7 +42,7 @@ func (s *Source) inTest(pasts []past) []bool {
 func haveEqualRows(rows, test *record) bool {
 	m := newMatching(rows, test)
 	keys, _ := m.keys(m.common)
-	return areEqualByChance(keys)
+	return OftenRepeat(keys)
 }
 
 // findEqual reports for each row of the table whether the test has an equal one. rest has the other rows of the test.
@@ -52,7 +52,7 @@ func (s *Source) findEqual(rows, test *record) (found []bool, rest *sheet) {
 	if len(m.common) < 2 { // the target column alone cannot identify a row
 		return make([]bool, len(rowKeys)), s.test
 	}
-	inRows, inTest := count(rowKeys), count(testKeys)
+	inRows, inTest := Count(rowKeys), Count(testKeys)
 	for _, key := range rowKeys {
 		found = append(found, inTest[key] > 0)
 	}
@@ -75,10 +75,10 @@ func similarRows(whole *dataset.Dataset, file *sheet) [][]int {
 	return heldout.RowsOf(whole, test.asked.For(card, question.NamesOf(card.Columns)), test.answers)
 }
 
-// restore overwrites the test's cells with the table's where both files share an id, so that edited rows still match. A
+// restoreByID overwrites the test's cells with the table's where both files share an id, so that edited rows still match. A
 // column counts as an id if the target and one more column agree on it. That rules out files that each number their rows
 // from 1, or that merely cover the same dates.
-func restore(test, all *sheet, answerName string) {
+func restoreByID(test, all *sheet, answerName string) {
 	inTable := make([]int, len(test.names)) // for each test column, its index in the table, or -1
 	for j, name := range test.names {
 		inTable[j] = ml.FindName(all.names, name)
@@ -142,18 +142,18 @@ func agree(test, all *sheet, rowOf map[int]int, inTest, inTable int) bool {
 	within, between, paired := 0, 0, slices.Sorted(maps.Keys(rowOf))
 	for k, i := range paired {
 		other := paired[(k+len(paired)/2)%len(paired)]
-		if !mayBeEqual(test.cell(i, inTest), all.cell(rowOf[i], inTable)) {
+		if !MayBeEqual(test.cell(i, inTest), all.cell(rowOf[i], inTable)) {
 			within++
 		}
-		if !mayBeEqual(test.cell(i, inTest), all.cell(rowOf[other], inTable)) {
+		if !MayBeEqual(test.cell(i, inTest), all.cell(rowOf[other], inTable)) {
 			between++
 		}
 	}
 	return 2*within < between
 }
 
-// mayBeEqual reports whether two cells are equal, or one is the other with fewer decimals.
-func mayBeEqual(a, b string) bool {
+// MayBeEqual reports whether two cells are equal, or one is the other with fewer decimals.
+func MayBeEqual(a, b string) bool {
 	x, xOK := ml.ReadNumber(a)
 	y, yOK := ml.ReadNumber(b)
 	if !xOK || !yOK {

@@ -37,7 +37,7 @@ type record struct {
 	Targets  []string // target columns, oldest first, that have not been sent with the hidden rows since
 }
 
-const unknownCell = 0
+const UnknownCell = 0
 
 // recordOf returns the record of a file that was never seen before.
 func recordOf(s *sheet, counters []string) *record {
@@ -48,7 +48,7 @@ func recordOf(s *sheet, counters []string) *record {
 	return r
 }
 
-func (r *record) keys() []uint64 { return rowKeys(len(r.Rows), r.Cells...) }
+func (r *record) keys() []uint64 { return RowKeys(len(r.Rows), r.Cells...) }
 
 // without returns a record that lacks the named columns.
 func (r *record) without(names ...string) *record {
@@ -89,8 +89,8 @@ func isRelated(common, columns, otherColumns int) bool {
 	return common > 0 && 2*common >= min(columns, otherColumns)
 }
 
-// sharesNames reports whether two lists of column names overlap enough to belong to versions of one table.
-func sharesNames(names, others []string) bool {
+// SharesNames reports whether two lists of column names overlap enough to belong to versions of one table.
+func SharesNames(names, others []string) bool {
 	common := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return ml.FindName(others, name) < 0 })
 	return isRelated(len(common), len(names), len(others))
 }
@@ -107,9 +107,9 @@ func (m *matching) merged() *record {
 		}
 	}
 	for _, name := range old.Targets {
-		out.Targets = append(out.Targets, cmp.Or(m.nameNow(name), name))
+		out.Targets = append(out.Targets, cmp.Or(m.NewName(name), name))
 	}
-	missing := m.missing()
+	missing := m.Missing()
 	for _, i := range missing {
 		absent := old.Rows[i]
 		absent.IsAbsent = true
@@ -117,14 +117,14 @@ func (m *matching) merged() *record {
 	}
 	sources := slices.Concat(m.from, missing) // for each row of out, its index in old, or -1
 	for j, name := range old.Names {
-		k, first := m.inNew[j], len(now.Rows)
+		k, first := m.InNew[j], len(now.Rows)
 		if k < 0 {
 			k, first = len(out.Names), 0
 			out.Names, out.Cells = append(out.Names, name), append(out.Cells, nil)
 		}
 		out.Cells[k] = slices.Clip(out.Cells[k])
 		for _, source := range sources[first:] {
-			cell := uint32(unknownCell)
+			cell := uint32(UnknownCell)
 			if source >= 0 {
 				cell = old.Cells[j][source]
 			}

@@ -253,7 +253,7 @@ func (s *sheet) counters() (names []string) {
 }
 
 // keys returns a hash of each row.
-func (s *sheet) keys() []uint64 { return rowKeys(len(s.rows), s.hashes()...) }
+func (s *sheet) keys() []uint64 { return RowKeys(len(s.rows), s.hashes()...) }
 
 // hashes returns the hash of each cell, column by column.
 func (s *sheet) hashes() [][]uint32 {
@@ -267,8 +267,8 @@ func (s *sheet) hashes() [][]uint32 {
 	return columns
 }
 
-// rowKeys combines columns of CellHash values into one key per row. rows is the number of rows.
-func rowKeys(rows int, columns ...[]uint32) []uint64 {
+// RowKeys combines columns of CellHash values into one key per row. rows is the number of rows.
+func RowKeys(rows int, columns ...[]uint32) []uint64 {
 	keys := make([]uint64, rows)
 	for _, column := range columns {
 		for i, cell := range column {
@@ -278,8 +278,8 @@ func rowKeys(rows int, columns ...[]uint32) []uint64 {
 	return keys
 }
 
-// count returns how often each key occurs.
-func count[Key comparable](keys []Key) map[Key]int {
+// Count returns how often each key occurs.
+func Count[Key comparable](keys []Key) map[Key]int {
 	counts := map[Key]int{}
 	for _, key := range keys {
 		counts[key]++
@@ -297,15 +297,15 @@ func distinct(keys []uint64) []uint64 {
 	return result
 }
 
-// areEqualByChance reports whether over 10% of the keys are repeats, so that a key does not identify a row.
-func areEqualByChance(keys []uint64) bool { return 10*len(count(keys)) < 9*len(keys) }
+// OftenRepeat reports whether over 10% of the keys are repeats, so that a key does not identify a row.
+func OftenRepeat(keys []uint64) bool { return 10*len(Count(keys)) < 9*len(keys) }
 
-// byKey returns the indexes that sort keys (a stable argsort).
-func byKey(keys []uint64) []int {
-	places := make([]int, len(keys))
-	for i := range places {
-		places[i] = i
+// Order returns the indexes that sort keys (a stable argsort).
+func Order(keys []uint64) []int {
+	indexes := make([]int, len(keys))
+	for i := range indexes {
+		indexes[i] = i
 	}
-	slices.SortStableFunc(places, func(a, b int) int { return cmp.Compare(keys[a], keys[b]) })
-	return places
+	slices.SortStableFunc(indexes, func(a, b int) int { return cmp.Compare(keys[a], keys[b]) })
+	return indexes
 }

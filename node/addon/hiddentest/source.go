@@ -40,7 +40,7 @@ func ReadSource(path, sheetName string, whole *dataset.Dataset, testPath string)
 	if s.test, err = readTest(testPath); err != nil {
 		return nil, err
 	}
-	restore(s.test, s.all, whole.AnswerName)
+	restoreByID(s.test, s.all, whole.AnswerName)
 	return s, nil
 }
 
@@ -54,7 +54,7 @@ func (s *Source) unused() []string {
 }
 
 // hasCopies reports whether more rows are equal than chance explains.
-func (s *Source) hasCopies() bool { return !repeatByChance(s.cells.without(s.unused()...).Cells) }
+func (s *Source) hasCopies() bool { return !RepeatByChance(s.cells.without(s.unused()...).Cells) }
 
 // terms identifies what the keeper consents to with --hand-out: the file's content, and whether there is a test file.
 func (s *Source) terms() string { return terms(s.content, s.test != nil) }

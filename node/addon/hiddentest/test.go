@@ -17,8 +17,8 @@ import (
 	"caucus/node/question"
 )
 
-// mostTested limits the rows that a test asks about. More would hardly make the score more precise.
-const mostTested = 5000
+// maxTested limits the rows that a test asks about. More would hardly make the score more precise.
+const maxTested = 5000
 
 // A Test is a test set whose answers never leave this node.
 type Test struct {
@@ -189,9 +189,9 @@ func (t *Test) setVersion() {
 // makeQuestions reads the rows that have an answer. It shuffles them, since many files are sorted by answer.
 func (t *Test) makeQuestions(own ml.Card) error {
 	total := len(t.file.rows)
-	if t.pictures == nil && total > 2*mostTested { // reading all would take much memory
-		places := byKey(t.ids)[:2*mostTested]
-		t.file, t.ids = t.file.pick(places), pick(t.ids, places)
+	if t.pictures == nil && total > 2*maxTested { // reading all would take much memory
+		indexes := Order(t.ids)[:2*maxTested]
+		t.file, t.ids = t.file.pick(indexes), pick(t.ids, indexes)
 	}
 	file, err := question.OpenTest(own, api.TestTable{CSV: string(t.file.text(',')), Label: t.label, Pictures: t.pictures})
 	if err != nil {
@@ -204,20 +204,20 @@ func (t *Test) makeQuestions(own ml.Card) error {
 		return err
 	}
 	keys := t.hashQuestions(all.Values, all.Right)
-	places := slices.DeleteFunc(byKey(keys), func(i int) bool {
+	indexes := slices.DeleteFunc(Order(keys), func(i int) bool {
 		_, isNumber := ml.ReadNumber(all.Right[i])
 		return all.Right[i] == "" || own.Number != nil && !isNumber
 	})
-	if t.Notes = append(t.Notes, file.Notes...); len(places) > mostTested {
-		t.Notes = append(t.Notes, fmt.Sprintf("the test takes %d of its %d rows", mostTested, total))
+	if t.Notes = append(t.Notes, file.Notes...); len(indexes) > maxTested {
+		t.Notes = append(t.Notes, fmt.Sprintf("the test takes %d of its %d rows", maxTested, total))
 	}
-	places = places[:min(len(places), mostTested)]
-	t.asked, t.answers = all.Pick(places)
-	t.ids, t.inFile, t.file = pick(t.ids, places), pick(t.file.rows, places), nil
+	indexes = indexes[:min(len(indexes), maxTested)]
+	t.asked, t.answers = all.Pick(indexes)
+	t.ids, t.inFile, t.file = pick(t.ids, indexes), pick(t.file.rows, indexes), nil
 	if t.units != nil {
-		t.units = pick(t.units, places)
+		t.units = pick(t.units, indexes)
 	}
-	for _, key := range pick(keys, places) {
+	for _, key := range pick(keys, indexes) {
 		t.order = table.Mix(t.order + key)
 	}
 	if len(t.answers) == 0 {
@@ -239,8 +239,8 @@ func (t *Test) hashQuestions(values []ml.Row, answers []string) (keys []uint64) 
 			keys = append(keys, table.Hash(0, fmt.Sprint(value)))
 			continue
 		}
-		look := value[:len(value)-1] // omit the link, which contains the label and changes with the folder
-		keys, t.ids = append(keys, table.Hash(0, fmt.Sprint(look))), append(t.ids, table.Hash(0, fmt.Sprint(look, answers[i])))
+		embedding := value[:len(value)-1] // omit the link, which contains the label and changes with the folder
+		keys, t.ids = append(keys, table.Hash(0, fmt.Sprint(embedding))), append(t.ids, table.Hash(0, fmt.Sprint(embedding, answers[i])))
 		t.cells.Rows = append(t.cells.Rows, row{ID: t.ids[i]})
 		t.cells.Cells[0] = append(t.cells.Cells[0], uint32(keys[i]))
 		t.cells.Cells[1] = append(t.cells.Cells[1], uint32(table.Hash(0, answers[i])))

@@ -29,9 +29,9 @@ func (s *Store) newID(key string, nth int) string {
 	return fmt.Sprintf("id%x", mac.Sum(nil)[:12])
 }
 
-// toKeep prepares new rows for saving: an id replaces the dropped columns. Equal rows within one call are separate cases,
+// forSaving prepares new rows for saving: an id replaces the dropped columns. Equal rows within one call are separate cases,
 // so they get different ids.
-func (s *Store) toKeep(rows []Packed) []Packed {
+func (s *Store) forSaving(rows []Packed) []Packed {
 	kept, seen := without(rows, s.drop), map[string]int{}
 	for i, row := range rows {
 		seen[row.key]++
@@ -42,16 +42,16 @@ func (s *Store) toKeep(rows []Packed) []Packed {
 	return kept
 }
 
-// toTell prepares rows for sharing: it removes the ids, and dropped columns that older saved rows still have.
-func (s *Store) toTell(rows []Packed) []Packed {
-	told, seen := without(rows, s.drop), map[string]int{}
-	for i, row := range told {
+// forSharing prepares rows for sharing: it removes the ids, and dropped columns that older saved rows still have.
+func (s *Store) forSharing(rows []Packed) []Packed {
+	shared, seen := without(rows, s.drop), map[string]int{}
+	for i, row := range shared {
 		seen[row.key]++
 		if n := seen[row.key]; n > 1 {
-			told[i] = row.withApart(ml.Number(float64(n)))
+			shared[i] = row.withApart(ml.Number(float64(n)))
 		}
 	}
-	return told
+	return shared
 }
 
 // without returns copies of rows that lack apartColumn and the given columns, in any spelling.

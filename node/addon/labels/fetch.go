@@ -52,11 +52,11 @@ func (s *Store) send(have []byte, w io.Writer) error {
 	return json.NewEncoder(w).Encode(list)
 }
 
-// fetched caches the rows received from one member, so that a retry or an update transfers only the missing rows.
-type fetched map[rowHash]Row
+// rowCache caches the rows received from one member, so that a retry or an update transfers only the missing rows.
+type rowCache map[rowHash]Row
 
 // read decodes the list that send wrote. It resolves hashes from the cache, and adds new rows to it.
-func (f fetched) read(r io.Reader) (rows []Row, err error) {
+func (f rowCache) read(r io.Reader) (rows []Row, err error) {
 	list := json.NewDecoder(r)
 	if _, err := list.Token(); err != nil {
 		return nil, err
@@ -94,7 +94,7 @@ func (s *Store) fetch(ctx context.Context, c *cluster.Cluster, from *team.Member
 	if o == nil { // the member has just been removed
 		return nil
 	}
-	f := o.came
+	f := o.cache
 	if len(f) > maxFetched {
 		clear(f)
 	}

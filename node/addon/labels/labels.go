@@ -23,14 +23,14 @@ import (
 
 // A Store has the labelled rows of one node.
 type Store struct {
-	folder  *state.Folder
-	log     *slog.Logger
-	from    []string           // whose labels this node learns from: "me", "members", names or ids
-	tell    func(cluster.News) // announces this node's labels to the team
-	changed func()             // called when the result of Taught changes
-	drop    []string           // columns removed from this node's rows before they are saved or sent
-	idKey   []byte             // secret HMAC key for row ids
-	canAsk  func([]Row) bool   // reports whether rows fit into one question
+	folder   *state.Folder
+	log      *slog.Logger
+	from     []string           // whose labels this node learns from: "me", "members", names or ids
+	announce func(cluster.News) // announces this node's labels to the team
+	changed  func()             // called when the result of Taught changes
+	drop     []string           // columns removed from this node's rows before they are saved or sent
+	idKey    []byte             // secret HMAC key for row ids
+	canAsk   func([]Row) bool   // reports whether rows fit into one question
 
 	keepsTest bool
 
@@ -44,7 +44,7 @@ type Store struct {
 // Open returns the store of the node with this state folder. It always learns from its own labels, too.
 func Open(folder *state.Folder, labelsFrom []string, log *slog.Logger) (*Store, error) {
 	s := &Store{
-		folder: folder, log: log, from: labelsFrom, tell: func(cluster.News) {}, changed: func() {},
+		folder: folder, log: log, from: labelsFrom, announce: func(cluster.News) {}, changed: func() {},
 		canAsk: func([]Row) bool { return true }, idKey: []byte(folder.Key().Password()),
 		others: map[identity.ID]*owner{}, teachers: map[string]identity.ID{},
 	}
@@ -80,11 +80,11 @@ func Start(t *team.Team, c Config) (*Store, error) {
 	s.keepsTest = c.KeepsTest
 	s.takeSample()
 	if !c.Here && !c.KeepsTest && !t.Now().Self.IsPictures() {
-		s.tell = t.Cluster.SetNews
+		s.announce = t.Cluster.SetNews
 	}
 	s.changed = func() { t.Update(func(f *team.Facts) { f.Labelled++ }) }
 	if len(s.own) > 0 {
-		s.tell(s.news())
+		s.announce(s.news())
 		s.changed()
 	}
 	t.Cluster.HandleFetch(topicLabels, s.send)
@@ -120,7 +120,7 @@ func (s *Store) KeepsTest() bool { return s.keepsTest }
 // Errors of Add and Undo. The store is unchanged after either.
 var (
 	ErrFull = fmt.Errorf("this node has %d labelled rows, and keeps no more. "+
-		"To make room: caucus label --undo, or caucus label --clear", mostKept)
+		"To make room: caucus label --undo, or caucus label --clear", maxStored)
 	ErrNoUndo = errors.New("there is nothing to take back: that works once, for the last rows. " +
 		"To delete all labelled rows: caucus label --clear")
 )
@@ -138,7 +138,7 @@ func (s *Store) Add(rows []Row) (left int, err error) {
 func (s *Store) AddPacked(rows []Packed) (left int, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	rows = s.toKeep(rows)
+	rows = s.forSaving(rows)
 	had := map[string]bool{}
 	for _, row := range s.own {
 		had[s.id(row)] = true
@@ -151,8 +151,8 @@ func (s *Store) AddPacked(rows []Packed) (left int, err error) {
 			fresh = append(fresh, row)
 		}
 	}
-	if room := max(0, mostKept-len(s.own)); len(fresh) > room {
-		left, rows = len(fresh)-room, slices.Concat(again, fairSample(fresh, room))
+	if room := max(0, maxStored-len(s.own)); len(fresh) > room {
+		left, rows = len(fresh)-room, slices.Concat(again, stableSample(fresh, room))
 	}
 	if left > 0 && len(rows) == 0 {
 		return left, ErrFull
@@ -181,17 +181,17 @@ func (s *Store) Undo() error {
 	if err != nil {
 		return err
 	}
-	return s.replaceForGood(rows)
+	return s.replaceWithoutUndo(rows)
 }
 
 // Clear deletes all labelled rows of this node.
 func (s *Store) Clear() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.replaceForGood([]Packed{})
+	return s.replaceWithoutUndo([]Packed{})
 }
 
-func (s *Store) replaceForGood(own []Packed) error {
+func (s *Store) replaceWithoutUndo(own []Packed) error {
 	if err := s.replace(own); err != nil {
 		return err
 	}
@@ -215,14 +215,14 @@ func (s *Store) replace(own []Packed) error {
 	}
 	s.own = own
 	s.takeSample()
-	s.tell(s.news())
+	s.announce(s.news())
 	s.changed()
 	return nil
 }
 
 // takeSample recomputes s.sample. The caller must hold s.mu.
 func (s *Store) takeSample() {
-	chosen := fairSample(s.toTell(s.own), MostRows)
+	chosen := stableSample(s.forSharing(s.own), MostRows)
 	s.sample = make([]Row, len(chosen))
 	for i, row := range chosen {
 		s.sample[i] = row.unpack()

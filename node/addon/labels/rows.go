@@ -22,7 +22,7 @@ type Row struct {
 }
 
 const (
-	mostKept   = 20_000 // limit on the labelled rows that a node stores
+	maxStored  = 20_000 // limit on the labelled rows that a node stores
 	MostRows   = 1000   // size of the sample that a node learns from and shares
 	labelsFile = "labels.jsonl"
 	undoFile   = "labels-before.jsonl" // the content of labelsFile before the last Add
@@ -49,21 +49,21 @@ func distinct[R labelled](all []R, keyOf func(R) string) []R {
 	return kept
 }
 
-// fairSample picks n rows by hash, regardless of their order. It includes every label, unless there are over n/4 labels.
+// stableSample picks n rows by hash, regardless of their order. It includes every label, unless there are over n/4 labels.
 // Adding rows changes little of the sample, so members' cached votes stay useful.
-func fairSample[R labelled](rows []R, n int) []R {
+func stableSample[R labelled](rows []R, n int) []R {
 	if len(rows) <= n {
 		return rows
 	}
-	lots := map[string]R{}
+	byHash := map[string]R{}
 	for _, row := range rows {
-		lot := hashOf([]byte(row.Key()))
-		lots[string(lot[:])] = row
+		hash := hashOf([]byte(row.Key()))
+		byHash[string(hash[:])] = row
 	}
 	var all, firsts, rest []R
 	seen := map[string]bool{}
-	for _, lot := range slices.Sorted(maps.Keys(lots)) {
-		row := lots[lot]
+	for _, hash := range slices.Sorted(maps.Keys(byHash)) {
+		row := byHash[hash]
 		if all = append(all, row); seen[row.label()] {
 			rest = append(rest, row)
 		} else {

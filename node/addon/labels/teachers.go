@@ -19,7 +19,7 @@ type owner struct {
 	name    string
 	news    cluster.News
 	fetched cluster.News // the value of news when rows was fetched
-	came    fetched
+	cache   rowCache
 	rows    []Row
 }
 
@@ -45,11 +45,11 @@ func (s *Store) Hear(id identity.ID, name string, news cluster.News) (fetch bool
 		if len(s.others) == maxOwners {
 			return false
 		}
-		o = &owner{came: fetched{}}
+		o = &owner{cache: rowCache{}}
 		s.others[id] = o
 	}
 	o.name, o.news = name, news
-	s.meet(id, name)
+	s.pinTeacher(id, name)
 	return s.trusts(id) && o.fetched != news
 }
 
@@ -69,8 +69,8 @@ func (s *Store) trusts(id identity.ID) bool {
 		slices.Contains(slices.Collect(maps.Values(s.teachers)), id)
 }
 
-// meet pins a name in s.from to the first node seen with it, so that nobody becomes a teacher by taking the name later.
-func (s *Store) meet(id identity.ID, name string) {
+// pinTeacher pins a name in s.from to the first node seen with it, so that nobody becomes a teacher by taking the name later.
+func (s *Store) pinTeacher(id identity.ID, name string) {
 	if name == "me" || !slices.Contains(s.from, name) || s.teachers[name] != "" {
 		return
 	}
@@ -137,9 +137,9 @@ func (s *Store) taught() (own, others []Row) {
 	}
 	each := maxTaught / (1 + len(teachers))
 	for _, rows := range teachers {
-		others = append(others, fairSample(rows, each)...)
+		others = append(others, stableSample(rows, each)...)
 	}
-	return fairSample(s.sample, each), others
+	return stableSample(s.sample, each), others
 }
 
 // Labels reports how many labelled rows each node has, and whose this node learns from.

@@ -28,9 +28,9 @@ func countVotes(_ context.Context, body []byte) (string, int) {
 }
 
 type request struct {
-	Proof   []byte `json:"proof"` // proves that the caller has the table; a card's digest would not, as anyone can copy it
-	Places  []int  `json:"places"`
-	InOrder bool   `json:"in_order,omitempty"` // Proof covers only the target column, and Places are in file order
+	Proof     []byte `json:"proof"` // proves that the caller has the table; a card's digest would not, as anyone can copy it
+	Positions []int  `json:"places"`
+	InOrder   bool   `json:"in_order,omitempty"` // Proof covers only the target column, and Places are in file order
 }
 
 // proof returns the HMAC that a request from asker must carry, or nil if the table could be guessed.
@@ -47,13 +47,13 @@ func (h *Votes) proof(asker identity.ID, inOrder bool) []byte {
 	return mac.Sum(nil)
 }
 
-// mostAtOnce returns the maximum number of votes in one message, given the model's number of labels.
-func mostAtOnce(labels int) int { return 1 + 100_000/(1+labels) }
+// maxPerMessage returns the maximum number of votes in one message, given the model's number of labels.
+func maxPerMessage(labels int) int { return 1 + 100_000/(1+labels) }
 
 func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 	var r request
-	most := mostAtOnce(len(h.team.Now().Self.Labels))
-	if len(question) > 20*most+100 || json.Unmarshal(question, &r) != nil || len(r.Places) > most {
+	most := maxPerMessage(len(h.team.Now().Self.Labels))
+	if len(question) > 20*most+100 || json.Unmarshal(question, &r) != nil || len(r.Positions) > most {
 		return nil, fmt.Errorf("ask for the held-out votes at up to %d places", most)
 	}
 	proof := h.proof(from, r.InOrder)
@@ -67,13 +67,13 @@ func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) (
 			return nil, err
 		}
 	}
-	votes := make([]ml.Prediction, len(r.Places))
-	for k, row := range r.Places {
+	votes := make([]ml.Prediction, len(r.Positions))
+	for k, row := range r.Positions {
 		if row < 0 || row >= h.Table.Len() {
 			return nil, fmt.Errorf("the table has no place %d", row)
 		}
 		if !r.InOrder {
-			row = h.places().rows[row]
+			row = h.positions().rows[row]
 		}
 		votes[k] = own.of(row)
 	}
@@ -97,11 +97,11 @@ func (h *Votes) votesFor(ctx context.Context, id identity.ID) (*byRow, error) {
 	}
 	h.refitting.Lock()
 	defer h.refitting.Unlock()
-	const mostKept = 30
+	const maxCached = 30
 	key := fmt.Sprint(lacking)
 	if votes := h.refitted[key]; votes != nil {
 		return votes, nil
-	} else if len(h.refitted) == mostKept {
+	} else if len(h.refitted) == maxCached {
 		clear(h.refitted)
 	}
 	without := func(row int) ml.Row {
@@ -129,14 +129,14 @@ func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Pr
 		return all, nil
 	}
 	isUnfit := func(p ml.Prediction) bool { return len(p.Probabilities) > len(m.Labels) || len(p.Abstain) > 100 }
-	for part := range slices.Chunk(rows, mostAtOnce(len(m.Labels))) {
+	for part := range slices.Chunk(rows, maxPerMessage(len(m.Labels))) {
 		r := request{InOrder: m.Match == team.SameOrder}
 		r.Proof = h.proof(self, r.InOrder)
-		for _, place := range part {
+		for _, position := range part {
 			if !r.InOrder {
-				place = h.places().of[place]
+				position = h.positions().of[position]
 			}
-			r.Places = append(r.Places, place)
+			r.Positions = append(r.Positions, position)
 		}
 		question, _ := json.Marshal(r) // cannot fail: r has only bytes and numbers
 		reply, err := h.team.Cluster.Ask(ctx, m.ID, topic, question)

@@ -34,17 +34,17 @@ func (h *Votes) HasCellsOf(m *team.Member) bool {
 // OrderDigest, so only holders of the target column can compute it. It is salted with the member's id, so cards in
 // different teams don't reveal that they describe the same table.
 func (h *Votes) digestOfColumns(member identity.ID, names []string) string {
-	const mostRows = 5000 // sampled evenly from the table
+	const maxRows = 5000 // sampled evenly from the table
 	if h.hashes.Order == nil {
 		return ""
 	}
-	placeOf := map[string]int{}
+	indexOf := map[string]int{}
 	for j, c := range h.Table.Columns {
-		placeOf[ml.ColumnKey(c.Name)] = j
+		indexOf[ml.ColumnKey(c.Name)] = j
 	}
 	var keys []string
 	for _, name := range names {
-		if _, ok := placeOf[ml.ColumnKey(name)]; !ok {
+		if _, ok := indexOf[ml.ColumnKey(name)]; !ok {
 			return ""
 		}
 		keys = append(keys, ml.ColumnKey(name))
@@ -53,10 +53,10 @@ func (h *Votes) digestOfColumns(member identity.ID, names []string) string {
 	keys = slices.Compact(keys)
 	mac := hmac.New(sha256.New, h.hashes.Order)
 	fmt.Fprintf(mac, "%q", member)
-	for row := 0; row < h.Table.Len(); row += 1 + h.Table.Len()/mostRows {
+	for row := 0; row < h.Table.Len(); row += 1 + h.Table.Len()/maxRows {
 		cells := h.Table.Row(row)
 		for _, key := range keys {
-			fmt.Fprintf(mac, "%q", cells[placeOf[key]].String())
+			fmt.Fprintf(mac, "%q", cells[indexOf[key]].String())
 		}
 	}
 	return hex.EncodeToString(mac.Sum(nil)[:12])

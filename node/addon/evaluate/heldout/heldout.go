@@ -50,9 +50,9 @@ type Votes struct {
 	refitted  map[string]*byRow // cache of votesFor, keyed by the omitted columns
 
 	// Lookup tables, built on first use because that takes a second for a large table.
-	places func() places
-	index  func() *index
-	byLook func() map[uint64]ml.Prediction
+	positions func() positions
+	index     func() *Index
+	byHash    func() map[uint64]ml.Prediction
 }
 
 // Start tells the team which table this node has, and gets its held-out votes. Without a table, it returns nil.
@@ -66,11 +66,11 @@ func Start(t *team.Team, c Config) *Votes {
 		return nil
 	}
 	h, card := &Votes{Config: c, team: t, refitted: map[string]*byRow{}}, self.Model.Card()
-	h.places = sync.OnceValue(func() places { return newPlaces(c.Table) })
-	h.index = sync.OnceValue(func() *index { return newIndex(c.Table, card) })
-	h.byLook = sync.OnceValue(h.sortByLook)
+	h.positions = sync.OnceValue(func() positions { return newPositions(c.Table) })
+	h.index = sync.OnceValue(func() *Index { return newIndex(c.Table, card) })
+	h.byHash = sync.OnceValue(h.votesByHash)
 	if c.Table.Len() >= max(weight.LeastRows, self.Least) { // a smaller table could be guessed from its hash
-		h.hashes = team.TableHashes{Cells: hashOfCells(c.Table), Order: hashOfOrder(c.Table)}
+		h.hashes = team.TableHashes{Cells: TableDigest(c.Table), Order: OrderDigest(c.Table)}
 		t.SetTable(h.hashes)
 	}
 	t.Cluster.Handle(topic, h.answer)
@@ -125,12 +125,12 @@ func (h *Votes) Rows() []int { return h.ByPlace(slices.Collect(maps.Keys(*h.own.
 
 // ByPlace sorts rows by key. In a large table all members hold out the lowest keys, so the shared rows come first.
 func (h *Votes) ByPlace(rows []int) []int {
-	of := h.places().of
+	of := h.positions().of
 	return slices.SortedFunc(slices.Values(rows), func(a, b int) int { return cmp.Compare(of[a], of[b]) })
 }
 
 // Key returns a hash that identifies a row of the table, however the file is sorted.
-func (h *Votes) Key(row int) uint64 { return h.places().keys[row] }
+func (h *Votes) Key(row int) uint64 { return h.positions().keys[row] }
 
 // byRow maps a row index to its held-out vote.
 type byRow map[int]ml.Prediction

@@ -14,23 +14,23 @@ import (
 	"caucus/node/question"
 )
 
-// An index finds rows in a table by hashing their encoded features, rounded to the precision that both sides have.
-type index struct {
+// An Index finds rows in a table by hashing their encoded features, rounded to the precision that both sides have.
+type Index struct {
 	table                         *dataset.Dataset
 	card                          ml.Card // has these columns
 	encoder                       *ml.Encoder
 	modelNames, tableNames, names question.Names
 	own                           grid           // the precision of the table's own numbers
-	chance                        func() float64 // returns the probability that a new row equals a table row by coincidence
+	Chance                        func() float64 // returns the probability that a new row equals a table row by coincidence
 
 	mu   sync.Mutex
-	last *catalog // cache: the chunks of one file usually have the same grid
+	last *Catalog // cache: the chunks of one file usually have the same grid
 }
 
-// An encoded row is the output of an ml.Encoder. It is empty if the row cannot be encoded.
-type encoded struct {
-	numbers []float64
-	words   []string
+// An Encoded row is the output of an ml.Encoder. It is empty if the row cannot be encoded.
+type Encoded struct {
+	Numbers []float64
+	Words   []string
 }
 
 // A grid is the precision at which rows are compared. The zero grid compares them exactly.
@@ -40,22 +40,22 @@ type grid struct {
 	noWords bool
 }
 
-// A catalog holds the hashes of all rows of the table on one grid.
-type catalog struct {
+// A Catalog holds the hashes of all rows of the table on one grid.
+type Catalog struct {
 	grid
-	entries []entry // sorted by hash
+	entries []Entry // sorted by hash
 
 	// The probability that a new row matches a table row by coincidence: in its features, and in its answer too.
-	chance, chanceWithAnswer float64
+	Chance, chanceWithAnswer float64
 }
 
-type entry struct {
-	look uint64
-	row  int
+type Entry struct {
+	Hash uint64
+	Row  int
 }
 
-func newIndex(t *dataset.Dataset, model ml.Card) *index {
-	x := &index{table: t, modelNames: question.NamesOf(model.Columns), tableNames: question.NamesOf(t.Columns)}
+func newIndex(t *dataset.Dataset, model ml.Card) *Index {
+	x := &Index{table: t, modelNames: question.NamesOf(model.Columns), tableNames: question.NamesOf(t.Columns)}
 	for _, c := range t.Columns {
 		if x.modelNames.Has(c.Name) {
 			x.card.Columns = append(x.card.Columns, c)
@@ -63,39 +63,39 @@ func newIndex(t *dataset.Dataset, model ml.Card) *index {
 	}
 	x.names, x.encoder = question.NamesOf(x.card.Columns), ml.NewEncoder(x.card.Columns)
 	x.own = x.gridOf(x.sample())
-	x.chance = sync.OnceValue(func() float64 { return x.catalog(x.own).chance })
+	x.Chance = sync.OnceValue(func() float64 { return x.catalog(x.own).Chance })
 	return x
 }
 
 // sample returns up to a thousand rows from all over the table.
-func (x *index) sample() (some []encoded) {
+func (x *Index) sample() (some []Encoded) {
 	for row := 0; row < x.table.Len(); row += 1 + x.table.Len()/1000 {
 		some = append(some, x.encodeOwn(row))
 	}
 	return some
 }
 
-func (x *index) encode(names question.Names, values []ml.Row) []encoded {
-	all := make([]encoded, len(values))
+func (x *Index) encode(names question.Names, values []ml.Row) []Encoded {
+	all := make([]Encoded, len(values))
 	for k, row := range (question.Rows{Names: names, Values: values}).For(x.card, x.names) {
-		all[k].numbers, all[k].words, _ = x.encoder.Encode(row)
+		all[k].Numbers, all[k].Words, _ = x.encoder.Encode(row)
 	}
 	return all
 }
 
-func (x *index) encodeOwn(row int) encoded {
+func (x *Index) encodeOwn(row int) Encoded {
 	return x.encode(x.tableNames, []ml.Row{x.table.Row(row)})[0]
 }
 
 // gridOf returns the typical precision of each feature in the given rows, at most six significant digits. Features that are
 // mostly missing are ignored.
-func (x *index) gridOf(some []encoded) grid {
-	some = slices.DeleteFunc(slices.Clone(some), func(row encoded) bool { return row.numbers == nil })
-	g := grid{noWords: !slices.ContainsFunc(some, func(row encoded) bool { return row.words != nil })}
+func (x *Index) gridOf(some []Encoded) grid {
+	some = slices.DeleteFunc(slices.Clone(some), func(row Encoded) bool { return row.Numbers == nil })
+	g := grid{noWords: !slices.ContainsFunc(some, func(row Encoded) bool { return row.Words != nil })}
 	for j := range x.encoder.Sizes() {
 		steps, largest, gaps := []float64{}, 0.0, 0
 		for _, row := range some {
-			if number := math.Abs(row.numbers[j]); math.IsNaN(number) {
+			if number := math.Abs(row.Numbers[j]); math.IsNaN(number) {
 				gaps++
 			} else if number > 0 {
 				steps, largest = append(steps, lastDigit(number)), max(largest, number)
@@ -120,23 +120,23 @@ func lastDigit(number float64) float64 {
 	return math.Pow10(power - max(0, len(digits)-len("6.")))
 }
 
-func (g grid) look(row encoded) (look uint64) {
-	for j, number := range row.numbers {
+func (g grid) hash(row Encoded) (hash uint64) {
+	for j, number := range row.Numbers {
 		if g.steps != nil && math.IsInf(g.steps[j], 1) {
 			continue
 		} else if g.steps != nil {
 			number = math.Round(number / g.steps[j])
 		}
-		look = table.Mix(look ^ math.Float64bits(number+0)) // adding 0 turns -0 into 0
+		hash = table.Mix(hash ^ math.Float64bits(number+0)) // adding 0 turns -0 into 0
 	}
-	for i := 0; i < len(row.words) && !g.noWords; i++ {
-		look = table.Hash(look, row.words[i])
+	for i := 0; i < len(row.Words) && !g.noWords; i++ {
+		hash = table.Hash(hash, row.Words[i])
 	}
-	return look
+	return hash
 }
 
-// search returns for each asked row the table rows that equal it at the precision that both have, and the catalog used.
-func (x *index) search(values []ml.Row) (equals [][]entry, _ *catalog) {
+// Search returns for each asked row the table rows that equal it at the precision that both have, and the catalog used.
+func (x *Index) Search(values []ml.Row) (equals [][]Entry, _ *Catalog) {
 	asked := x.encode(x.modelNames, values)
 	g := x.gridOf(asked)
 	for j, step := range x.own.steps {
@@ -146,37 +146,37 @@ func (x *index) search(values []ml.Row) (equals [][]entry, _ *catalog) {
 		}
 	}
 	c := x.catalog(g)
-	equals = make([][]entry, len(asked))
+	equals = make([][]Entry, len(asked))
 	for k, row := range asked {
-		if row.numbers != nil {
-			equals[k] = c.equalTo(g.look(row))
+		if row.Numbers != nil {
+			equals[k] = c.equalTo(g.hash(row))
 		}
 	}
 	return equals, c
 }
 
-func (c *catalog) equalTo(look uint64) []entry {
-	byLook := func(e entry, look uint64) int { return cmp.Compare(e.look, look) }
-	start, _ := slices.BinarySearchFunc(c.entries, look, byLook)
-	end, _ := slices.BinarySearchFunc(c.entries, look+1, byLook)
+func (c *Catalog) equalTo(hash uint64) []Entry {
+	byHash := func(e Entry, hash uint64) int { return cmp.Compare(e.Hash, hash) }
+	start, _ := slices.BinarySearchFunc(c.entries, hash, byHash)
+	end, _ := slices.BinarySearchFunc(c.entries, hash+1, byHash)
 	return c.entries[start:max(start, end)]
 }
 
-func (x *index) catalog(g grid) *catalog {
+func (x *Index) catalog(g grid) *Catalog {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if x.last != nil && x.last.noWords == g.noWords && slices.Equal(x.last.steps, g.steps) {
 		return x.last
 	}
-	c := &catalog{grid: g, entries: make([]entry, x.table.Len())}
+	c := &Catalog{grid: g, entries: make([]Entry, x.table.Len())}
 	for row := range c.entries {
-		c.entries[row] = entry{g.look(x.encodeOwn(row)), row}
+		c.entries[row] = Entry{g.hash(x.encodeOwn(row)), row}
 	}
-	slices.SortFunc(c.entries, func(a, b entry) int { return cmp.Or(cmp.Compare(a.look, b.look), a.row-b.row) })
+	slices.SortFunc(c.entries, func(a, b Entry) int { return cmp.Or(cmp.Compare(a.Hash, b.Hash), a.Row-b.Row) })
 	for rest := c.entries; len(rest) > 0; {
-		equals := rest[:max(1, len(c.equalTo(rest[0].look)))]
+		equals := rest[:max(1, len(c.equalTo(rest[0].Hash)))]
 		if rest = rest[len(equals):]; len(equals) > 1 {
-			c.chance += x.shareOfTwins(equals, func(int) string { return "" })
+			c.Chance += x.shareOfTwins(equals, func(int) string { return "" })
 			c.chanceWithAnswer += x.shareOfTwins(equals, x.table.Answer)
 		}
 	}
@@ -186,10 +186,10 @@ func (x *index) catalog(g grid) *catalog {
 
 // shareOfTwins counts the rows of equals that share their key with another, as a fraction of the table. Rows that are all
 // in one unit are true duplicates rather than coincidences, and don't count.
-func (x *index) shareOfTwins(equals []entry, key func(row int) string) (share float64) {
+func (x *Index) shareOfTwins(equals []Entry, key func(row int) string) (share float64) {
 	byKey := map[string][]int{}
 	for _, e := range equals {
-		byKey[key(e.row)] = append(byKey[key(e.row)], e.row)
+		byKey[key(e.Row)] = append(byKey[key(e.Row)], e.Row)
 	}
 	for _, twins := range byKey {
 		isApart := func(row int) bool { return x.table.Units == nil || x.table.Units[row] != x.table.Units[twins[0]] }

@@ -13,9 +13,9 @@ import (
 
 const certain = 0.98 // if coincidences are at least this likely, a match means nothing
 
-// isBeyondChance reports whether found matches among rows are significantly more than the rate of coincidences, chance. In
+// IsBeyondChance reports whether found matches among rows are significantly more than the rate of coincidences, chance. In
 // a table with few columns, nearly every new row matches an old one.
-func isBeyondChance(found, rows int, chance float64) bool {
+func IsBeyondChance(found, rows int, chance float64) bool {
 	share, n := float64(found)/float64(rows), float64(rows)
 	return chance < certain && share > min(2*chance, (1+chance)/2) && share-chance > 2*math.Sqrt(chance*(1-chance)/n)
 }
@@ -28,7 +28,7 @@ func unmarkChance(predictions []ml.Prediction, chance float64) (learnt int) {
 			learnt++
 		}
 	}
-	if isBeyondChance(learnt, len(predictions), chance) {
+	if IsBeyondChance(learnt, len(predictions), chance) {
 		return learnt
 	}
 	for k := range predictions {
@@ -57,20 +57,20 @@ func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Predi
 	if x.card.Columns == nil {
 		return
 	}
-	equals, c := x.search(asked)
+	equals, c := x.Search(asked)
 	similar := map[uint64]bool{} // hashes of rows that match the table, but not exactly
 	for k, p := range predictions {
 		if !p.Trained && len(equals[k]) > 0 {
-			similar[equals[k][0].look] = true
+			similar[equals[k][0].Hash] = true
 		}
 	}
-	rest := len(asked) - unmarkChance(predictions, x.chance())
+	rest := len(asked) - unmarkChance(predictions, x.Chance())
 	const unseenTwins = 4 // pseudo-count: a small table may have no equal rows by luck
-	knowsPart := len(similar) >= max(self.Least, rest/50) && isBeyondChance(len(similar), rest, c.chance+unseenTwins/float64(h.Table.Len()))
+	knowsPart := len(similar) >= max(self.Least, rest/50) && IsBeyondChance(len(similar), rest, c.Chance+unseenTwins/float64(h.Table.Len()))
 	sent := 0
 	for k, p := range predictions {
 		if p.Trained && h.own.Load() != nil {
-			if vote, ok := h.byLook()[grid{}.look(x.encode(x.modelNames, asked[k:k+1])[0])]; ok {
+			if vote, ok := h.byHash()[grid{}.hash(x.encode(x.modelNames, asked[k:k+1])[0])]; ok {
 				predictions[k] = vote
 				sent++
 			}
@@ -83,16 +83,16 @@ func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Predi
 	}
 }
 
-// sortByLook maps each exact row hash to the held-out vote of the first row with that hash.
-func (h *Votes) sortByLook() map[uint64]ml.Prediction {
+// votesByHash maps each exact row hash to the held-out vote of the first row with that hash.
+func (h *Votes) votesByHash() map[uint64]ml.Prediction {
 	votes := map[uint64]ml.Prediction{}
 	for _, row := range h.Rows() {
-		p, look := h.own.Load().of(row), grid{}.look(h.index().encodeOwn(row))
-		if first, ok := votes[look]; ok {
+		p, hash := h.own.Load().of(row), grid{}.hash(h.index().encodeOwn(row))
+		if first, ok := votes[hash]; ok {
 			first.Twins = first.Twins || first.Number != p.Number || !slices.Equal(first.Probabilities, p.Probabilities)
 			p = first
 		}
-		votes[look] = p
+		votes[hash] = p
 	}
 	return votes
 }
@@ -112,13 +112,13 @@ func (f *Finder) Find(values []ml.Row, answers []string) []int {
 	if f.votes == nil || f.votes.index().card.Columns == nil {
 		return none
 	}
-	equals, c := f.votes.index().search(values)
+	equals, c := f.votes.index().Search(values)
 	found, count := slices.Clone(none), 0
 	for k := range values {
-		const mostTried = 1000 // limits the work when very many rows are equal
-		for _, e := range equals[k][:min(len(equals[k]), mostTried)] {
-			if (found[k] < 0 || f.turns[e.row] < f.turns[found[k]]) && hasAnswer(f.votes.Table, e.row, answers[k]) {
-				found[k] = e.row
+		const maxTried = 1000 // limits the work when very many rows are equal
+		for _, e := range equals[k][:min(len(equals[k]), maxTried)] {
+			if (found[k] < 0 || f.turns[e.Row] < f.turns[found[k]]) && hasAnswer(f.votes.Table, e.Row, answers[k]) {
+				found[k] = e.Row
 			}
 		}
 		if found[k] >= 0 {
@@ -126,7 +126,7 @@ func (f *Finder) Find(values []ml.Row, answers []string) []int {
 			count++
 		}
 	}
-	if !isBeyondChance(count, len(values), c.chanceWithAnswer) {
+	if !IsBeyondChance(count, len(values), c.chanceWithAnswer) {
 		return none
 	}
 	return found

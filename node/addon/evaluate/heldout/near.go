@@ -14,7 +14,7 @@ import (
 func RowsOf(t *dataset.Dataset, values []ml.Row, answers []string) [][]int {
 	const rare = 0.02 // below this rate of coincidences, equal features suffice, however the answer was rounded
 	x, found := newIndex(t, ml.Card{Columns: t.Columns}), make([][]int, len(values))
-	equals, c := x.search(values)
+	equals, c := x.Search(values)
 	if c.chanceWithAnswer >= certain { // matches mean nothing, and each row would have thousands
 		return nil
 	}
@@ -24,7 +24,7 @@ func RowsOf(t *dataset.Dataset, values []ml.Row, answers []string) [][]int {
 	}
 	answerError := roundingErrorOf(numbers).or(roundingErrorOf(t.Numbers))
 	take := func(k, row int) {
-		isSame := t.Numbers != nil && (c.chance < rare || math.Abs(numbers[k]-t.Numbers[row]) < answerError.at(numbers[k]))
+		isSame := t.Numbers != nil && (c.Chance < rare || math.Abs(numbers[k]-t.Numbers[row]) < answerError.at(numbers[k]))
 		if isSame || hasAnswer(t, row, answers[k]) {
 			found[k] = append(found[k], row)
 		}
@@ -33,14 +33,14 @@ func RowsOf(t *dataset.Dataset, values []ml.Row, answers []string) [][]int {
 	errors, count := roundingErrors(rest, x.sample(), c.grid), 0
 	for k := range values {
 		for _, e := range equals[k] {
-			take(k, e.row)
+			take(k, e.Row)
 		}
 		if found[k] != nil {
-			rest[k] = encoded{}
+			rest[k] = Encoded{}
 			count++
 		}
 	}
-	if c.chance >= rare && !isBeyondChance(count, len(values), c.chanceWithAnswer) {
+	if c.Chance >= rare && !IsBeyondChance(count, len(values), c.chanceWithAnswer) {
 		return nil
 	}
 	x.searchNear(rest, errors, c.noWords, take)
@@ -79,17 +79,17 @@ func roundingErrorOf(column []float64) roundingError {
 }
 
 // column returns feature j of each row that could be encoded.
-func column(some []encoded, j int) (numbers []float64) {
+func column(some []Encoded, j int) (numbers []float64) {
 	for _, row := range some {
-		if row.numbers != nil {
-			numbers = append(numbers, row.numbers[j])
+		if row.Numbers != nil {
+			numbers = append(numbers, row.Numbers[j])
 		}
 	}
 	return numbers
 }
 
 // roundingErrors returns each feature's tolerance between two sets of rows. It is infinite for features that g ignores.
-func roundingErrors(some, others []encoded, g grid) (errors []roundingError) {
+func roundingErrors(some, others []Encoded, g grid) (errors []roundingError) {
 	for j, step := range g.steps {
 		e := roundingErrorOf(column(some, j)).or(roundingErrorOf(column(others, j)))
 		if math.IsInf(step, 1) {
@@ -102,35 +102,35 @@ func roundingErrors(some, others []encoded, g grid) (errors []roundingError) {
 
 // searchNear calls take for each pair of an asked row and a table row that are equal within errors. It finds the rows that
 // a grid misses because they were rounded differently.
-func (x *index) searchNear(asked []encoded, errors []roundingError, noWords bool, take func(k, row int)) {
+func (x *Index) searchNear(asked []Encoded, errors []roundingError, noWords bool, take func(k, row int)) {
 	key := mostVaried(asked, errors)
 	if key < 0 {
 		return
 	}
 	var order []int
-	leeways, reach := make([][]float64, len(asked)), errors[key].at(0)
+	tolerances, reach := make([][]float64, len(asked)), errors[key].at(0)
 	for k, row := range asked {
-		for j, number := range row.numbers {
-			leeways[k] = append(leeways[k], errors[j].at(number))
+		for j, number := range row.Numbers {
+			tolerances[k] = append(tolerances[k], errors[j].at(number))
 		}
-		if row.numbers != nil {
-			order, reach = append(order, k), max(reach, leeways[k][key])
+		if row.Numbers != nil {
+			order, reach = append(order, k), max(reach, tolerances[k][key])
 		}
 	}
-	byKey := func(k int, number float64) int { return cmp.Compare(asked[k].numbers[key], number) }
-	slices.SortFunc(order, func(a, b int) int { return byKey(a, asked[b].numbers[key]) })
+	byKey := func(k int, number float64) int { return cmp.Compare(asked[k].Numbers[key], number) }
+	slices.SortFunc(order, func(a, b int) int { return byKey(a, asked[b].Numbers[key]) })
 	for row := range x.table.Len() {
 		own := x.encodeOwn(row)
-		if own.numbers == nil {
+		if own.Numbers == nil {
 			continue
 		}
-		number := own.numbers[key]
+		number := own.Numbers[key]
 		start, _ := slices.BinarySearchFunc(order, number-reach, byKey)
 		for _, k := range order[start:] {
 			if byKey(k, number+reach) > 0 {
 				break
 			}
-			if areNear(asked[k].numbers, own.numbers, leeways[k]) && (noWords || slices.Equal(asked[k].words, own.words)) {
+			if areNear(asked[k].Numbers, own.Numbers, tolerances[k]) && (noWords || slices.Equal(asked[k].Words, own.Words)) {
 				take(k, row)
 			}
 		}
@@ -138,7 +138,7 @@ func (x *index) searchNear(asked []encoded, errors []roundingError, noWords bool
 }
 
 // mostVaried returns the index of the compared feature with the most distinct values, or -1.
-func mostVaried(some []encoded, errors []roundingError) int {
+func mostVaried(some []Encoded, errors []roundingError) int {
 	best, most := -1, 0
 	for j, e := range errors {
 		values := slices.Compact(slices.Sorted(slices.Values(column(some, j))))
@@ -151,9 +151,9 @@ func mostVaried(some []encoded, errors []roundingError) int {
 }
 
 // areNear reports whether two rows are equal within each feature's tolerance. Two missing values are equal.
-func areNear(rounded, exact, leeways []float64) bool {
-	for j, leeway := range leeways {
-		isNear := math.Abs(rounded[j]-exact[j]) < leeway || cmp.Compare(rounded[j], exact[j]) == 0 || math.IsInf(leeway, 1)
+func areNear(rounded, exact, tolerances []float64) bool {
+	for j, tolerance := range tolerances {
+		isNear := math.Abs(rounded[j]-exact[j]) < tolerance || cmp.Compare(rounded[j], exact[j]) == 0 || math.IsInf(tolerance, 1)
 		if !isNear {
 			return false
 		}

@@ -12,27 +12,27 @@ import (
 	"caucus/ml/train"
 )
 
-// places numbers the rows of a table in key order, so that members agree on positions however their files are sorted.
-type places struct {
+// positions numbers the rows of a table in key order, so that members agree on positions however their files are sorted.
+type positions struct {
 	rows []int    // the row at each position
 	of   []int    // the position of each row
 	keys []uint64 // the key of each row
 }
 
-func newPlaces(t *dataset.Dataset) places {
-	p := places{make([]int, t.Len()), make([]int, t.Len()), t.Keys()}
+func newPositions(t *dataset.Dataset) positions {
+	p := positions{make([]int, t.Len()), make([]int, t.Len()), t.Keys()}
 	for row := range p.rows {
 		p.rows[row] = row
 	}
 	slices.SortFunc(p.rows, func(a, b int) int { return cmp.Compare(p.keys[a], p.keys[b]) })
-	for place, row := range p.rows {
-		p.of[row] = place
+	for position, row := range p.rows {
+		p.of[row] = position
 	}
 	return p
 }
 
-// hashOfCells returns a hash of the keys of all rows, whatever their order.
-func hashOfCells(t *dataset.Dataset) []byte {
+// TableDigest returns a hash of the keys of all rows, whatever their order.
+func TableDigest(t *dataset.Dataset) []byte {
 	var sum, xor uint64
 	for _, key := range t.Keys() {
 		sum, xor = sum+key, xor^key
@@ -41,9 +41,9 @@ func hashOfCells(t *dataset.Dataset) []byte {
 	return hash[:]
 }
 
-// hashOfOrder hashes the target column in file order: labels and y, or numbers. It returns nil if the order could be
+// OrderDigest hashes the target column in file order: labels and y, or numbers. It returns nil if the order could be
 // guessed. For numbers it hashes only whether each rises or falls, so the saved precision does not matter.
-func hashOfOrder(t *dataset.Dataset) []byte {
+func OrderDigest(t *dataset.Dataset) []byte {
 	steps := make([]byte, t.Len())
 	for i := 1; i < len(steps); i++ {
 		if t.Numbers != nil {
@@ -73,7 +73,7 @@ func hashOfOrder(t *dataset.Dataset) []byte {
 // sign of each change. In a sorted or periodic file, the runs of equal answers repeat earlier runs.
 func isIrregular(steps []byte) bool {
 	const longestPattern = 50 // longest period to check, in runs
-	const leastSurprises = 20 // runs that must break the pattern; two equally common labels need about 75 rows
+	const minSurprises = 20   // runs that must break the pattern; two equally common labels need about 75 rows
 	type run struct {
 		step   byte
 		length int
@@ -87,12 +87,12 @@ func isIrregular(steps []byte) bool {
 	}
 	for pattern := 1; pattern <= longestPattern; pattern++ {
 		surprises := min(pattern, len(runs)) / 2
-		for i := pattern; i < len(runs) && surprises < leastSurprises; i++ {
+		for i := pattern; i < len(runs) && surprises < minSurprises; i++ {
 			if runs[i] != runs[i-pattern] {
 				surprises++
 			}
 		}
-		if surprises < leastSurprises {
+		if surprises < minSurprises {
 			return false
 		}
 	}

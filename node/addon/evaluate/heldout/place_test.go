@@ -29,7 +29,7 @@ func TestOnlyAnIrregularOrderHasAHash(t *testing.T) {
 		for row := range c.rows {
 			table.Y = append(table.Y, c.label(row))
 		}
-		if got := hashOfOrder(table) != nil; got != c.irregular {
+		if got := OrderDigest(table) != nil; got != c.irregular {
 			t.Errorf("%s: it has a hash: %v", name, got)
 		}
 	}
@@ -38,7 +38,7 @@ func TestOnlyAnIrregularOrderHasAHash(t *testing.T) {
 		x := random.Float64()
 		long.Numbers, short.Numbers = append(long.Numbers, x), append(short.Numbers, float64(float32(x)))
 	}
-	if hashOfOrder(long) == nil || !slices.Equal(hashOfOrder(long), hashOfOrder(short)) {
+	if OrderDigest(long) == nil || !slices.Equal(OrderDigest(long), OrderDigest(short)) {
 		t.Error("the digits of the numbers matter")
 	}
 }

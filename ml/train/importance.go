@@ -19,14 +19,14 @@ const (
 	triedColumns = 24    // number of columns to permute, the most informative first
 	triedRows    = 500   // number of held-out rows that are predicted again for each column
 	aloneRows    = 2000  // sample size for fitting models on a few columns
-	mostLeaking  = 6     // largest set of columns that is checked for target leakage
-	giveAwayFrom = 0.98  // accuracy or R² from which columns are suspected of leakage
+	maxLeaking   = 6     // largest set of columns that is checked for target leakage
+	leakageFrom  = 0.98  // accuracy or R² from which columns are suspected of leakage
 	exactFrom    = 0.998 // accuracy or R² from which the target seems to be computed from the columns
 )
 
-// A relianceTest measures permutation importance: it predicts held-out rows again, with one column's cells taken from other
+// A permutationTest measures permutation importance: it predicts held-out rows again, with one column's cells taken from other
 // rows. Missing cells are permuted too, so missingness counts as information.
-type relianceTest struct {
+type permutationTest struct {
 	columns []ml.Column
 	tried   []int           // indexes of the columns to permute, the most informative first
 	sample  algorithms.Data // a random sample of the training rows
@@ -35,19 +35,19 @@ type relianceTest struct {
 	without       []float64 // for each entry of tried, the total error with that column permuted
 }
 
-func newRelianceTest(t *dataset.Dataset, d algorithms.Data) *relianceTest {
+func newPermutationTest(t *dataset.Dataset, d algorithms.Data) *permutationTest {
 	tried := slices.DeleteFunc(t.MostTelling(triedColumns), func(j int) bool { return t.Columns[j].Picture }) // skip embeddings
-	return &relianceTest{columns: t.Columns, tried: tried, without: make([]float64, len(tried)), sample: only(d, sampleOf(len(d.X), aloneRows))}
+	return &permutationTest{columns: t.Columns, tried: tried, without: make([]float64, len(tried)), sample: only(d, sampleOf(len(d.X), aloneRows))}
 }
 
 // try permutes the columns of rows that c was not fitted on. All calls together use at most triedRows rows.
-func (r *relianceTest) try(c algorithms.Classifier, unseen algorithms.Data) {
+func (r *permutationTest) try(c algorithms.Classifier, unseen algorithms.Data) {
 	d := only(unseen, sampleOf(len(unseen.X), triedRows-len(r.errors)))
 	if len(d.X) == 0 || len(r.tried) == 0 {
 		return
 	}
 	r.errors = append(r.errors, squaredErrors(c.Predict(d.X, d.Words), d)...)
-	r.fixed = append(r.fixed, squaredErrors(slices.Repeat([][]float64{guess(r.sample)}, len(d.X)), d)...)
+	r.fixed = append(r.fixed, squaredErrors(slices.Repeat([][]float64{baseline(r.sample)}, len(d.X)), d)...)
 	others := only(r.sample, rand.New(rand.NewPCG(uint64(len(r.errors)), 0)).Perm(len(r.sample.X)))
 	for k, column := range r.tried {
 		x, words := make([][]float64, len(d.X)), d.Words
@@ -66,22 +66,22 @@ func (r *relianceTest) try(c algorithms.Classifier, unseen algorithms.Data) {
 }
 
 // inputs returns the positions that the given columns occupy in an encoded row.
-func (r *relianceTest) inputs(columns ...int) (places []int) {
+func (r *permutationTest) inputs(columns ...int) (indexes []int) {
 	next := 0
 	for j, c := range r.columns {
 		for range c.Inputs() {
 			if slices.Contains(columns, j) {
-				places = append(places, next)
+				indexes = append(indexes, next)
 			}
 			next++
 		}
 	}
-	return places
+	return indexes
 }
 
 // squaredErrors returns each row's squared error, which for classification is the Brier score.
-func squaredErrors(answers [][]float64, right algorithms.Data) (errors []float64) {
-	for off := range slices.Chunk(differences(answers, right), max(1, right.Labels)) {
+func squaredErrors(answers [][]float64, truth algorithms.Data) (errors []float64) {
+	for off := range slices.Chunk(residuals(answers, truth), max(1, truth.Labels)) {
 		errors = append(errors, floats.Dot(off, off))
 	}
 	return errors
@@ -89,7 +89,7 @@ func squaredErrors(answers [][]float64, right algorithms.Data) (errors []float64
 
 // result adds the important and the leaking columns to f. A model that is no better than the baseline has no important
 // columns. It returns f, or a copy if more columns leak the target than a card may list.
-func (r *relianceTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
+func (r *permutationTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 	if f == nil || len(r.errors) == 0 {
 		return f
 	}
@@ -112,7 +112,7 @@ func (r *relianceTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 	for n := 1; n <= len(relied) && sum < fixed/3; n++ {
 		suspects = append(suspects, relied[:n])
 	}
-	for n := ml.MostNamed + 1; n <= min(mostLeaking, len(order)) && len(relied) == ml.MostNamed && sum < fixed/5; n++ {
+	for n := ml.MostNamed + 1; n <= min(maxLeaking, len(order)) && len(relied) == ml.MostNamed && sum < fixed/5; n++ {
 		suspects = append(suspects, pick(r.tried, order[:n]))
 	}
 	named := f
@@ -120,7 +120,7 @@ func (r *relianceTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 		if named.GiveAway != nil && (len(named.GiveAway) < ml.MostNamed || named.Alone == 1) {
 			break
 		}
-		alone, ok := r.givesAway(ctx, few)
+		alone, ok := r.leaksTarget(ctx, few)
 		if !ok || 1-alone > (1-named.Alone)/2 { // one more column must halve the errors
 			continue
 		}
@@ -132,17 +132,17 @@ func (r *relianceTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 	return named
 }
 
-// givesAway reports whether a few columns alone predict nearly every row (target leakage), and returns their accuracy or
+// leaksTarget reports whether a few columns alone predict nearly every row (target leakage), and returns their accuracy or
 // R².
 //
 // An easy table can look the same. But there the remaining columns predict well too (their lead over the baseline is 0.5 in
 // the crabs data set, 0.7 in penguins, 0.96 in hawks), and some predictions stay wrong.
-func (r *relianceTest) givesAway(ctx context.Context, few []int) (alone float64, ok bool) {
-	if len(r.sample.X) < leastUnits || len(few) == len(r.columns) {
+func (r *permutationTest) leaksTarget(ctx context.Context, few []int) (alone float64, ok bool) {
+	if len(r.sample.X) < minUnits || len(few) == len(r.columns) {
 		return 0, false
 	}
 	alone, lead := r.scoreWith(ctx, few)
-	if ok = alone >= giveAwayFrom && lead >= 0.8; !ok || len(few) == 1 {
+	if ok = alone >= leakageFrom && lead >= 0.8; !ok || len(few) == 1 {
 		return alone, ok
 	}
 	_, others := r.scoreWith(ctx, slices.DeleteFunc(slices.Clone(r.tried), func(j int) bool { return slices.Contains(few, j) }))
@@ -154,7 +154,7 @@ func (r *relianceTest) givesAway(ctx context.Context, few []int) (alone float64,
 
 // scoreWith cross-validates a linear model and a small forest on the given columns, and returns the better accuracy or R².
 // lead is the share of the constant baseline's error that this model avoids.
-func (r *relianceTest) scoreWith(ctx context.Context, columns []int) (score, lead float64) {
+func (r *permutationTest) scoreWith(ctx context.Context, columns []int) (score, lead float64) {
 	d, inputs := r.sample, r.inputs(columns...)
 	d.X, d.Choices, d.Words = make([][]float64, len(d.X)), pick(d.Choices, inputs), nil
 	for i := range d.X {
@@ -164,8 +164,8 @@ func (r *relianceTest) scoreWith(ctx context.Context, columns []int) (score, lea
 	if d.Numbers != nil {
 		errorsOf = squaredErrors
 	}
-	fixed := stat.Mean(errorsOf(slices.Repeat([][]float64{guess(d)}, len(d.X)), d), nil)
-	least := fixed
+	fixed := stat.Mean(errorsOf(slices.Repeat([][]float64{baseline(d)}, len(d.X)), d), nil)
+	lowest := fixed
 	for kind, params := range map[string]map[string]float64{"linear": {"n_knots": 3}, "randforest": {"n_estimators": 15, "min_samples_leaf": 1}} {
 		fit := func(ctx context.Context, d algorithms.Data) (algorithms.Classifier, error) {
 			return algorithms.Fit(ctx, kind, d, algorithms.Options{Params: params, Plain: true})
@@ -173,15 +173,15 @@ func (r *relianceTest) scoreWith(ctx context.Context, columns []int) (score, lea
 		var errors []float64
 		for _, fold := range folds {
 			if asked := only(d, fold); kind != "linear" || d.Labels <= manyLabels {
-				errors = append(errors, errorsOf(fitOrGuess(ctx, without(d, fold), fit)(asked), asked)...)
+				errors = append(errors, errorsOf(fitOrBaseline(ctx, without(d, fold), fit)(asked), asked)...)
 			}
 		}
 		if errors != nil && ctx.Err() == nil {
-			least = min(least, stat.Mean(errors, nil))
+			lowest = min(lowest, stat.Mean(errors, nil))
 		}
 	}
-	if lead = 1 - least/max(fixed, 1e-300); d.Numbers != nil {
+	if lead = 1 - lowest/max(fixed, 1e-300); d.Numbers != nil {
 		return lead, lead
 	}
-	return 1 - least, lead
+	return 1 - lowest, lead
 }

@@ -18,8 +18,8 @@ var (
 	personName = regexp.MustCompile(`^(patient|subject|subj|person|participant|volunteer|respondent|speaker|writer|` +
 		`student|child|player|athlete|user|customer|client|employee|donor|animal|mouse|rat|cow|specimen|id|pid|name)` +
 		idEnding)
-	// placeName matches columns that identify locations or products. Predictions are usually for known ones.
-	placeName = regexp.MustCompile(`^(shop|store|branch|outlet|town|city|country|state|region|district|site|location|` +
+	// locationName matches columns that identify locations or products. Predictions are usually for known ones.
+	locationName = regexp.MustCompile(`^(shop|store|branch|outlet|town|city|country|state|region|district|site|location|` +
 		`neighbou?rhood|station|hospital|clinic|cent(er|re)|lab|factory|farm|school|product|item|sku)` + idEnding)
 
 	visit = regexp.MustCompile(`^(.*\d)[-_. ]\d+$`) // S01_3 is the third row of S01
@@ -33,13 +33,13 @@ func isPerson(c *table.Column) bool { return personName.MatchString(ml.ColumnKey
 func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int32 {
 	saidPlace := false
 	for _, c := range slices.Concat(f.dropped, f.Columns) {
-		isPlace := placeName.MatchString(ml.ColumnKey(c.Name))
+		isPlace := locationName.MatchString(ml.ColumnKey(c.Name))
 		isName := isPerson(c) || isPlace || c.Texts != nil || IDName.MatchString(c.Name)
 		// The first column may be a person id under any name. But with duplicate rows, every column looks like one.
 		if !isName && (c != f.Columns[0] || !isWhole(c) || hasCopies) {
 			continue
 		}
-		first, different := firstRows(namesIn(c))
+		first, different := FirstRows(namesIn(c))
 		if different < max(5, 2*len(t.Labels)) || 10*different > 6*t.Len() {
 			continue
 		}
@@ -47,7 +47,7 @@ func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int3
 			continue
 		}
 		pairs := newPairs(first)
-		switch alike := pairs.alike(answers); {
+		switch alike := pairs.similarity(answers); {
 		case alike < 2/math.Sqrt(float64(len(pairs))): // not significant
 		case isPlace && alike > 0.4 && !saidPlace:
 			saidPlace = true
@@ -109,8 +109,8 @@ func neighbours(c *table.Column, first []int32) (p pairs) {
 	return p
 }
 
-// alike returns 1 if both rows of every pair are equal in c, and 0 if they differ as much as unrelated rows.
-func (p pairs) alike(c *table.Column) float64 {
+// similarity returns 1 if both rows of every pair are equal in c, and 0 if they differ as much as unrelated rows.
+func (p pairs) similarity(c *table.Column) float64 {
 	const strangers = 7 // number of unrelated rows that each pair is compared with
 	var within, between float64
 	for i, pair := range p {
@@ -126,13 +126,13 @@ func (p pairs) alike(c *table.Column) float64 {
 }
 
 // areAlike reports whether the pairs' similarity exceeds threshold in most columns, not counting the column name.
-func (p pairs) areAlike(columns []*table.Column, name *table.Column, least float64) bool {
+func (p pairs) areAlike(columns []*table.Column, name *table.Column, threshold float64) bool {
 	alike, others := 0, 0
 	for _, c := range columns {
 		if c == name {
 			continue
 		}
-		if others++; p.alike(c) > least {
+		if others++; p.similarity(c) > threshold {
 			alike++
 		}
 	}

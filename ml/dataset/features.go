@@ -22,9 +22,9 @@ const (
 	exampleMark = "EXAMPLE" // placeholder in a reason, replaced by a cell of the column
 )
 
-// useful adds the columns that a model can learn from to t. Short unique texts such as people's names are left out too: a
+// selectFeatures adds the columns that a model can learn from to t. Short unique texts such as people's names are left out too: a
 // model trained on them does worse when a question omits them.
-func (f *file) useful(t *Dataset) {
+func (f *file) selectFeatures(t *Dataset) {
 	out := map[string][]string{}    // names of the omitted columns, by reason
 	examples := map[string]string{} // a cell of the first column, for reasons that quote one
 	words := 6.0
@@ -33,7 +33,7 @@ func (f *file) useful(t *Dataset) {
 	}
 	for _, c := range f.Columns {
 		free := c.Texts != nil && (isList(c) || isVaried(c) && meanWords(c) >= words)
-		why, example := useless(c, free)
+		why, example := whyUseless(c, free)
 		if examples[why] == "" {
 			examples[why] = example
 		}
@@ -76,9 +76,9 @@ var severalNumbers = regexp.MustCompile(`^[-(\[]*[\d.]+[^\pL\d.]*[^\pL\d.-][^\pL
 // numbersAndWords matches 3 yrs 2 mos and 14MAR2021:08:15, but not an address or an id such as 3fa85f64.
 var numbersAndWords = regexp.MustCompile(`^\d+( ?\pL+\.?,? \d|[-/.]?\pL{3,}[-/.]?\d{2,4}\b)`)
 
-// useless says why nothing can be learnt from a column, or returns "" if something can. If the reason has an
+// whyUseless says why nothing can be learnt from a column, or returns "" if something can. If the reason has an
 // exampleMark, it also returns the cell for it.
-func useless(c *table.Column, free bool) (why, example string) {
+func whyUseless(c *table.Column, free bool) (why, example string) {
 	n := known(c)
 	switch {
 	case n <= c.Len()/100 && c.Known() > 10*(n+1):
@@ -150,8 +150,8 @@ func known(c *table.Column) (n int) {
 			n++
 		}
 	}
-	for _, place := range c.Texts {
-		if place > 0 {
+	for _, code := range c.Texts {
+		if code > 0 {
 			n++
 		}
 	}
@@ -160,7 +160,7 @@ func known(c *table.Column) (n int) {
 
 func isConstant(c *table.Column) bool {
 	if c.Texts != nil {
-		return !slices.ContainsFunc(c.Texts, func(place int32) bool { return place != c.Texts[0] })
+		return !slices.ContainsFunc(c.Texts, func(code int32) bool { return code != c.Texts[0] })
 	}
 	return !slices.ContainsFunc(c.Numbers, func(x float64) bool { return x != c.Numbers[0] })
 }
@@ -205,7 +205,7 @@ func describe(c *table.Column, free bool) ml.Column {
 	column.Form.Text, column.Form.Date = false, "" // ml.Column has its own fields for these two
 	if column.Text {
 		if !free {
-			column.Values, column.Uses, column.Hidden = choices(c)
+			column.Values, column.Uses, column.Hidden = categories(c)
 		}
 		return column
 	}
@@ -236,21 +236,21 @@ func describe(c *table.Column, free bool) ml.Column {
 	return column
 }
 
-// choices returns the most frequent categories in descending order, their row counts, and how many were omitted.
-func choices(c *table.Column) (texts []string, rows map[string]int, more int) {
+// categories returns the most frequent categories in descending order, their row counts, and how many were omitted.
+func categories(c *table.Column) (texts []string, rows map[string]int, more int) {
 	uses := c.Uses()
-	places := make([]int, 0, len(uses))
+	indexes := make([]int, 0, len(uses))
 	for i, n := range uses {
 		if n > 0 {
-			places = append(places, i)
+			indexes = append(indexes, i)
 		}
 	}
-	slices.SortFunc(places, func(a, b int) int {
+	slices.SortFunc(indexes, func(a, b int) int {
 		return cmp.Or(cmp.Compare(uses[b], uses[a]), cmp.Compare(c.Words[a], c.Words[b]))
 	})
 	rows = map[string]int{}
-	for _, place := range places[:min(len(places), ml.MaxChoices)] {
-		texts, rows[c.Words[place]] = append(texts, c.Words[place]), uses[place]
+	for _, code := range indexes[:min(len(indexes), ml.MaxChoices)] {
+		texts, rows[c.Words[code]] = append(texts, c.Words[code]), uses[code]
 	}
-	return texts, rows, len(places) - len(texts)
+	return texts, rows, len(indexes) - len(texts)
 }

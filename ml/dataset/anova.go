@@ -21,7 +21,7 @@ type sample struct {
 	total   float64   // total sum of squares of the target
 }
 
-const mostBins = 32
+const maxBins = 32
 
 func newSample(t *Dataset) *sample {
 	s := &sample{width: max(1, len(t.Labels))}
@@ -35,7 +35,7 @@ func newSample(t *Dataset) *sample {
 		}
 		s.rows, s.labels, s.answers = append(s.rows, row), append(s.labels, label), append(s.answers, answer)
 	}
-	s.total, _ = s.within(make([]int, len(s.rows)))
+	s.total, _ = s.withinSquares(make([]int, len(s.rows)))
 	return s
 }
 
@@ -44,7 +44,7 @@ func (s *sample) bins(c *table.Column, n int) []int {
 	bins := make([]int, len(s.rows))
 	if c.Texts != nil {
 		for i, row := range s.rows {
-			bins[i] = min(int(c.Texts[row]), mostBins-1)
+			bins[i] = min(int(c.Texts[row]), maxBins-1)
 		}
 		return bins
 	}
@@ -64,8 +64,8 @@ func (s *sample) bins(c *table.Column, n int) []int {
 	return bins
 }
 
-// within returns the target's within-bin sum of squares, and the number of non-empty bins.
-func (s *sample) within(bins []int) (squares, used float64) {
+// withinSquares returns the target's within-bin sum of squares, and the number of non-empty bins.
+func (s *sample) withinSquares(bins []int) (squares, used float64) {
 	rows := make([]float64, slices.Max(bins)+1)
 	sums := make([]float64, len(rows)*s.width)
 	for i, bin := range bins {
@@ -81,9 +81,9 @@ func (s *sample) within(bins []int) (squares, used float64) {
 	return max(0, squares), used
 }
 
-// told returns the share of the target's variance that lies between the bins (adjusted R²).
-func (s *sample) told(bins []int) float64 {
-	squares, used := s.within(bins)
+// explainedVariance returns the share of the target's variance that lies between the bins (adjusted R²).
+func (s *sample) explainedVariance(bins []int) float64 {
+	squares, used := s.withinSquares(bins)
 	n := float64(len(bins))
 	if part := 1 - squares/(n-used)/(s.total/(n-1)); part > 0 { // also false for NaN
 		return part
@@ -91,17 +91,17 @@ func (s *sample) told(bins []int) float64 {
 	return 0
 }
 
-// chance returns the p-value for bins explaining more of the target than the bins in known do alone. known may be nil.
-func (s *sample) chance(known, bins []int) float64 {
+// pValue returns the p-value for bins explaining more of the target than the bins in known do alone. known may be nil.
+func (s *sample) pValue(known, bins []int) float64 {
 	if known == nil {
 		known = make([]int, len(bins))
 	}
 	both := make([]int, len(bins))
 	for i := range both {
-		both[i] = known[i]*mostBins + bins[i]
+		both[i] = known[i]*maxBins + bins[i]
 	}
-	before, few := s.within(known)
-	after, many := s.within(both)
+	before, few := s.withinSquares(known)
+	after, many := s.withinSquares(both)
 	free := float64(len(bins)) - many
 	if many == few || free < 5 || !(after < before && before > s.total/1e6) {
 		return 1
@@ -109,8 +109,8 @@ func (s *sample) chance(known, bins []int) float64 {
 	return mathext.RegIncBeta(free/2, (many-few)/2, after/before) // the F-test
 }
 
-// weigh sets the percentage of the target's variance that each column explains, and selects the cycles of dates.
-func (t *Dataset) weigh() {
+// scoreColumns sets the percentage of the target's variance that each column explains, and selects the cycles of dates.
+func (t *Dataset) scoreColumns() {
 	if t.Len() < 20 || len(t.Labels) == 1 {
 		return
 	}
@@ -121,30 +121,30 @@ func (t *Dataset) weigh() {
 	}
 	for j := range t.Columns {
 		if c := &t.Columns[j]; !c.IsFree() {
-			c.Tells = max(1, int(math.Round(100*s.tells(t, j))))
+			c.Tells = max(1, int(math.Round(100*s.explainedBy(t, j))))
 		}
 	}
 }
 
-// tells returns the share of the target's variance that one column explains alone.
-func (s *sample) tells(t *Dataset, column int) float64 {
-	part := s.told(s.bins(t.cells[column], 8))
+// explainedBy returns the share of the target's variance that one column explains alone.
+func (s *sample) explainedBy(t *Dataset, column int) float64 {
+	part := s.explainedVariance(s.bins(t.cells[column], 8))
 	for _, cycle := range t.Columns[column].Cycles {
-		part = max(part, s.told(s.steps(t.cells[column], cycle, 24)))
+		part = max(part, s.explainedVariance(s.steps(t.cells[column], cycle, 24)))
 	}
 	return part
 }
 
 // MostTelling returns the indexes of the at most n columns that explain most of the target's variance alone, best first. A
 // free-text column is assumed to explain 10%.
-func (t *Dataset) MostTelling(n int) (places []int) {
+func (t *Dataset) MostTelling(n int) (indexes []int) {
 	s, parts := newSample(t), make([]float64, len(t.Columns))
 	for j, c := range t.Columns {
-		places, parts[j] = append(places, j), 0.1
+		indexes, parts[j] = append(indexes, j), 0.1
 		if !c.IsFree() {
-			parts[j] = s.tells(t, j)
+			parts[j] = s.explainedBy(t, j)
 		}
 	}
-	slices.SortStableFunc(places, func(a, b int) int { return cmp.Compare(parts[b], parts[a]) })
-	return places[:min(n, len(places))]
+	slices.SortStableFunc(indexes, func(a, b int) int { return cmp.Compare(parts[b], parts[a]) })
+	return indexes[:min(n, len(indexes))]
 }

@@ -26,10 +26,10 @@ func (m *Model) LearntFrom(t *dataset.Dataset) bool { return m != nil && m.table
 func UnseenAnswers(ctx context.Context, t *dataset.Dataset, m ml.Model, blur func(row int) ml.Row) (Unseen, error) {
 	f, _ := m.(*Model)
 	if blur == nil && f.LearntFrom(t) {
-		return Unseen{Rows: f.unseen.rows, Answers: f.calibration.predictions(t, f.unseen.answers)}, nil
+		return Unseen{Rows: f.outOfFold.rows, Answers: f.calibration.predictions(t, f.outOfFold.answers)}, nil
 	}
 	keys := keysIfLarge(t)
-	encoder, sample := ml.NewEncoder(t.Columns), leastKeys(sampleOf(t.Len(), t.Len()), keys, 5*enoughRows)
+	encoder, sample := ml.NewEncoder(t.Columns), lowestKeys(sampleOf(t.Len(), t.Len()), keys, 5*enoughRows)
 	d := encode(encoder, t, sample)
 	d.Keys = pick(keys, sample)
 	ours := f != nil && len(f.card.Labels) == d.Labels
@@ -39,7 +39,7 @@ func UnseenAnswers(ctx context.Context, t *dataset.Dataset, m ml.Model, blur fun
 	var held []int
 	var answers, blurred [][]float64
 	for _, fold := range newFolds(d, 0) {
-		predict := fitOrGuess(ctx, without(d, fold), f.refit)
+		predict := fitOrBaseline(ctx, without(d, fold), f.refit)
 		asked := only(d, fold)
 		held, answers = append(held, fold...), append(answers, predict(asked)...)
 		if blur != nil {
@@ -74,15 +74,15 @@ func blurRows(d algorithms.Data, encoder *ml.Encoder, row func(int) ml.Row) {
 // refit fits a model with m's kind and parameters on d.
 func (m *Model) refit(ctx context.Context, d algorithms.Data) (algorithms.Classifier, error) {
 	if m.card.Kind == Auto && d.Labels != 1 {
-		return m.sameMix(d).mix(ctx)
+		return m.sameEnsemble(d).fitAll(ctx)
 	}
 	return fitClassifier(ctx, m.card.Kind, d, algorithms.Options{Params: m.params})
 }
 
-// sameMix returns a search whose candidates have the weights of m's parts, or the prior weights if m has no parts.
-func (m *Model) sameMix(d algorithms.Data) *contest {
-	c := &contest{data: d}
-	parts, _ := m.classifier.Classifier.(mix)
+// sameEnsemble returns a search whose candidates have the weights of m's parts, or the prior weights if m has no parts.
+func (m *Model) sameEnsemble(d algorithms.Data) *ensembleSearch {
+	c := &ensembleSearch{data: d}
+	parts, _ := m.classifier.Classifier.(ensemble)
 	for _, k := range candidates(d, algorithms.Options{}) {
 		if i := slices.IndexFunc(parts, func(p part) bool { return p.Kind == k.Kind }); i >= 0 {
 			k.Share, k.Calibration = parts[i].Share, parts[i].Calibration

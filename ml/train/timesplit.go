@@ -13,16 +13,16 @@ import (
 	"caucus/ml/dataset"
 )
 
-// A laterTest trains on the older rows and evaluates on the newest fifth. Random folds hide drift over time, because each
+// A timeSplit trains on the older rows and evaluates on the newest fifth. Random folds hide drift over time, because each
 // held-out row has training rows before and after it.
-type laterTest struct {
+type timeSplit struct {
 	card   ml.Later
 	rows   []int     // the newest rows; nil if there are no dates, or too few rows
 	errors []float64 // the prediction error for each entry of rows
 }
 
-func newLaterTest(t *dataset.Dataset) *laterTest {
-	l := &laterTest{}
+func newTimeSplit(t *dataset.Dataset) *timeSplit {
+	l := &timeSplit{}
 	if l.rows, l.card.Column, l.card.Days = t.Newest(); l.rows == nil {
 		return l
 	}
@@ -36,7 +36,7 @@ func newLaterTest(t *dataset.Dataset) *laterTest {
 }
 
 // run fits a model without the newest rows, and records its errors on them. If fitting fails, it records nothing.
-func (l *laterTest) run(ctx context.Context, d algorithms.Data, fit func(algorithms.Data) (algorithms.Classifier, error)) {
+func (l *timeSplit) run(ctx context.Context, d algorithms.Data, fit func(algorithms.Data) (algorithms.Classifier, error)) {
 	if l.rows == nil {
 		return
 	}
@@ -52,7 +52,7 @@ func (l *laterTest) run(ctx context.Context, d algorithms.Data, fit func(algorit
 
 // result returns the card's warning about drift. It is nil unless the error on the newest rows exceeds the usual
 // cross-validation error by 20% and by two standard errors.
-func (l *laterTest) result(usual []float64, isNumber bool) *ml.Later {
+func (l *timeSplit) result(usual []float64, isNumber bool) *ml.Later {
 	if len(l.errors) == 0 || len(usual) < 2 {
 		return nil
 	}
@@ -72,12 +72,12 @@ func (l *laterTest) result(usual []float64, isNumber bool) *ml.Later {
 }
 
 // errorsOf returns each row's absolute error, or its 0/1 loss for classification.
-func errorsOf(answers [][]float64, right algorithms.Data) []float64 {
+func errorsOf(answers [][]float64, truth algorithms.Data) []float64 {
 	errors := make([]float64, len(answers))
 	for i, answer := range answers {
-		if right.Numbers != nil {
-			errors[i] = math.Abs(answer[0] - right.Numbers[i])
-		} else if mostLikely(answer) != right.Y[i] {
+		if truth.Numbers != nil {
+			errors[i] = math.Abs(answer[0] - truth.Numbers[i])
+		} else if mostLikely(answer) != truth.Y[i] {
 			errors[i] = 1
 		}
 	}

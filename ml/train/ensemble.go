@@ -15,7 +15,7 @@ import (
 )
 
 // An ensemble is the model of kind Auto. It predicts the weighted mean of its parts' predictions.
-type mix []part
+type ensemble []part
 
 type part struct {
 	Kind        string       `json:"kind"`
@@ -27,7 +27,7 @@ type part struct {
 // MadeOf returns the parts of a model of the kind Auto, such as "one linear model" or
 // "2 models: linear (70%) and boost (30%)". For others it is empty.
 func (m *Model) MadeOf() string {
-	parts, _ := m.classifier.Classifier.(mix)
+	parts, _ := m.classifier.Classifier.(ensemble)
 	switch len(parts) {
 	case 0:
 		return ""
@@ -43,9 +43,9 @@ func (m *Model) MadeOf() string {
 	return fmt.Sprintf("%d models: %s", len(parts), phrase.List(words))
 }
 
-func (m mix) Size() (columns, labels int) { return m[0].Size() }
+func (m ensemble) Size() (columns, labels int) { return m[0].Size() }
 
-func (m mix) Predict(x [][]float64, words [][]string) (sums [][]float64) {
+func (m ensemble) Predict(x [][]float64, words [][]string) (sums [][]float64) {
 	for _, p := range m {
 		sums = addShare(sums, p.Share, p.calibrated(p.Predict(x, words)))
 	}
@@ -80,14 +80,14 @@ type savedPart struct {
 	Classifier json.RawMessage `json:"classifier"`
 }
 
-// loadMix decodes and validates an ensemble from untrusted input.
-func loadMix(b []byte) (mix, error) {
+// loadEnsemble decodes and validates an ensemble from untrusted input.
+func loadEnsemble(b []byte) (ensemble, error) {
 	damaged := errors.New("this auto model is damaged: its parts don't fit together")
 	var saved [8]*savedPart // an array, because a hostile file could make a slice fill the memory
 	if err := json.Unmarshal(b, &saved); err != nil {
 		return nil, fmt.Errorf("this is not an auto model: %w", err)
 	}
-	var m mix
+	var m ensemble
 	sum := 0.0
 	for _, s := range saved {
 		if s == nil {
@@ -113,5 +113,5 @@ func loadMix(b []byte) (mix, error) {
 func (p part) fits(columns, labels int) bool {
 	c, l := p.Size()
 	return c == columns && l == labels && p.Share > 0 && !algorithms.KeepsRows(p.Kind) &&
-		(p.Calibration == nil || labels > 0 && p.Calibration.isSound())
+		(p.Calibration == nil || labels > 0 && p.Calibration.isValid())
 }
