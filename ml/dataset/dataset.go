@@ -10,6 +10,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/internal/phrase"
+	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 )
 
@@ -55,6 +56,20 @@ func (t *Dataset) CopyRow(to ml.Row, i int) {
 	}
 }
 
+// Keys returns a distinct pseudo-random key for each row, even for duplicates. Two people with the same table get the same
+// keys, however their rows are sorted. Dropped columns are not hashed: a teammate who has all other cells could find their
+// values by brute force.
+func (t *Dataset) Keys() []uint64 {
+	if len(t.hashes) == t.Len() {
+		return rowmatch.ShuffleKeys(slices.Clone(t.hashes))
+	}
+	hashes := make([]uint64, t.Len())
+	for i := range hashes {
+		hashes[i] = rowmatch.ValueHash(t.Row(i), t.Answer(i))
+	}
+	return rowmatch.ShuffleKeys(hashes)
+}
+
 // file is a table in which the columns are not chosen yet.
 type file struct {
 	*table.Table
@@ -83,7 +98,7 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &Dataset{Target: label.Name, AnswerName: label.Name, Dropped: f.unwanted, hashes: FileHashes(f.Rows, kept, label)}
+	t := &Dataset{Target: label.Name, AnswerName: label.Name, Dropped: f.unwanted, hashes: rowmatch.FileHashes(f.Rows, kept, label)}
 	for i := 0; len(t.InFile) < f.Rows; i++ {
 		if f.Totals == nil || !f.Totals[i] {
 			t.InFile = append(t.InFile, i)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"caucus/ml"
+	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 )
 
@@ -27,6 +28,29 @@ var (
 
 func isPerson(c *table.Column) bool { return personName.MatchString(ml.ColumnKey(c.Name)) }
 
+// groupRows groups the rows that must be held out together to avoid leakage: duplicates, and the rows of one person. It
+// returns each row's group, or nil if all rows are independent.
+func (f *file) groupRows(t *Dataset) []int32 {
+	answers := &table.Column{Numbers: t.Numbers}
+	for _, y := range t.Y {
+		answers.Texts = append(answers.Texts, int32(1+y))
+	}
+	units, copies := rowmatch.Duplicates(t.Len(), t.cells, answers, slices.ContainsFunc(t.Columns, ml.Column.IsFree))
+	if units != nil {
+		f.note("%d of %d rows repeat another row. Equal rows are held out together when the model is measured.", copies, t.Len())
+	}
+	persons := f.persons(t, answers, units != nil)
+	if units == nil {
+		return persons
+	}
+	if persons != nil {
+		for i, original := range units {
+			units[i] = persons[original]
+		}
+	}
+	return units
+}
+
 // persons looks for a column that identifies persons or things with several similar rows each. It returns for each row the
 // first row of the same person, or nil. The thresholds detect 48 of 51 synthetic cases in real tables, with 1 false
 // positive in 51 when the names are assigned at random.
@@ -39,7 +63,7 @@ func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int3
 		if !isName && (c != f.Columns[0] || !isWhole(c) || hasCopies) {
 			continue
 		}
-		first, different := FirstRows(namesIn(c))
+		first, different := rowmatch.FirstRows(namesIn(c))
 		if different < max(5, 2*len(t.Labels)) || 10*different > 6*t.Len() {
 			continue
 		}

@@ -1,28 +1,9 @@
 package table
 
-import "strings"
+import "iter"
 
-// AddHashes adds the hash of each cell to that of its row, before Read. A hash is the same on every machine, and for
-// the usual ways in which programs write the same value. Another salt gives other hashes.
-func (c *Column) AddHashes(rows []uint64, salt string) {
-	start, row := Hash(0, salt), 0
-	for cell := range c.cells() {
-		if IsMissing(cell) {
-			cell = ""
-		}
-		rows[row] += Hash(start, withoutZeros(WithoutGuard(cell)))
-		row++
-	}
-}
-
-// withoutZeros turns 22.0 into 22, and 7.250 into 7.25.
-func withoutZeros(cell string) string {
-	short := strings.TrimRight(cell, "0")
-	if len(short) == len(cell) || !strings.ContainsAny(short, ".,") {
-		return cell
-	}
-	return strings.TrimRight(short, ".,")
-}
+// RawCells returns the cells as the file has them. Call it before Read.
+func (c *Column) RawCells() iter.Seq[string] { return c.cells() }
 
 // Hash mixes a text into a hash, ignoring ASCII case and treating a comma as a point. Its values are stored and sent.
 func Hash(hash uint64, text string) uint64 {

@@ -57,7 +57,7 @@ func candidates(d algorithms.Data, o algorithms.Options) (all []*candidate) {
 	return all
 }
 
-// A ensembleSearch finds the weights of the ensemble by cross-validation.
+// An ensembleSearch finds the weights of the ensemble by cross-validation.
 type ensembleSearch struct {
 	data       algorithms.Data
 	folds      [][]int

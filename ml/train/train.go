@@ -18,6 +18,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/internal/parallel"
 	"caucus/ml/internal/phrase"
+	"caucus/ml/rowmatch"
 )
 
 // Options say what to fit.
@@ -234,7 +235,7 @@ func (m *Model) predict(rows []ml.Row, out []ml.Prediction) {
 			out[i].Abstain = problem
 			continue
 		}
-		_, out[i].Trained = slices.BinarySearch(m.trained, Fingerprint(x, words))
+		_, out[i].Trained = slices.BinarySearch(m.trained, rowmatch.Fingerprint(x, words))
 		xs, texts, asked = append(xs, x), append(texts, words), append(asked, i)
 	}
 	if len(xs) == 0 {
@@ -266,27 +267,8 @@ func fingerprints(d algorithms.Data) []uint32 {
 		if d.Words != nil {
 			words = d.Words[i]
 		}
-		all[i] = Fingerprint(x, words)
+		all[i] = rowmatch.Fingerprint(x, words)
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
-}
-
-// Fingerprint hashes an encoded row exactly. A model file stores these hashes to recognise its training rows.
-func Fingerprint(x []float64, words []string) uint32 {
-	h := uint64(14695981039346656037)
-	add := func(v uint64) {
-		h = (h ^ v) * 0x9e3779b97f4a7c15
-		h ^= h >> 32
-	}
-	for _, v := range x {
-		add(math.Float64bits(v + 0)) // adding 0 turns -0 into 0
-	}
-	for _, w := range words {
-		for _, b := range []byte(w) {
-			add(uint64(b))
-		}
-		add(0)
-	}
-	return uint32(h)
 }

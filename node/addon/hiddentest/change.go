@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/rowmatch"
 )
 
 // A Wish holds the settings for handing out and testing that a node is started with.
@@ -49,7 +51,7 @@ func Change(old State, w Wish) (Outcome, error) {
 	}
 	c := &change{Outcome: &o, Wish: w, answer: w.Source.whole.AnswerName, isOf060: old.of060 == w.Source.terms()}
 	c.matching = s.takeTable(w.Source.cells)
-	c.findRows(c.answer, w.Source.unused())
+	c.FindRows(c.answer, w.Source.unused())
 	c.table = c.merged()
 	c.findExposures()
 	var err error
@@ -83,7 +85,7 @@ func (s *State) keepBack(columns []string) {
 // learn records that the keeper's model is trained on all rows of the table that has these columns.
 func (s *State) learn(columns []string) {
 	for i, table := range s.Tables {
-		if SharesNames(columns, table.Names) {
+		if rowmatch.SharesNames(columns, table.Names) {
 			s.Tables[i] = table.edited(func(r *row) { r.IsLearnt = r.IsLearnt || !r.IsAbsent })
 		}
 	}
@@ -93,7 +95,7 @@ func (s *State) learn(columns []string) {
 // yet. If there is no earlier version, an empty record stands in.
 func (s *State) takeTable(now *record) *matching {
 	for i, old := range slices.Backward(s.Tables) {
-		if m := newMatching(old, now); m.isRelated() {
+		if m := newMatching(old, now); m.IsRelated() {
 			s.Tables = slices.Delete(s.Tables, i, i+1)
 			return m
 		}
@@ -126,16 +128,17 @@ const (
 
 // findExposures finds out what members know of each row, and which rows were kept back.
 func (c *change) findExposures() {
-	s, rows := c.State, len(c.from)
+	s, rows := c.State, len(c.From)
 	isKeptBack := func(r row) bool { return r.Side != handedOut && !s.hasLeft(r) }
-	mayBeOut, mayBeKept := c.MayBeEdited(c.answer, s.hasLeft, false), c.MayBeEdited(c.answer, isKeptBack, true)
-	inEarlierTest, isLent := c.inEarlierTests(), SharesNames(c.HasLent, c.now.Names)
+	mayBeOut := c.MayBeEdited(c.answer, dataset.IDName, func(i int) bool { return s.hasLeft(c.old.Rows[i]) }, false)
+	mayBeKept := c.MayBeEdited(c.answer, dataset.IDName, func(i int) bool { return isKeptBack(c.old.Rows[i]) }, true)
+	inEarlierTest, isLent := c.inEarlierTests(), rowmatch.SharesNames(c.HasLent, c.now.Names)
 	c.exposures, c.keptBack = slices.Repeat([]exposure{isNew}, rows), make([]reason, rows)
 	for i, r := range c.table.Rows[:rows] {
 		switch {
 		case isKeptBack(r) && r.Side == hidden:
 			c.exposures[i], c.keptBack[i] = wasKeptBack, wasHidden
-		case isKeptBack(r) || c.from[i] < 0 && inEarlierTest[i]:
+		case isKeptBack(r) || c.From[i] < 0 && inEarlierTest[i]:
 			c.exposures[i], c.keptBack[i] = wasKeptBack, wasInTest
 		case mayBeKept[i]:
 			c.keptBack[i] = mayBeEdited
@@ -149,12 +152,12 @@ func (c *change) findExposures() {
 
 // inEarlierTests reports for each row whether it was in an earlier test file.
 func (c *change) inEarlierTests() []bool {
-	found := make([]bool, len(c.from))
+	found := make([]bool, len(c.From))
 	for _, test := range c.State.Tests {
-		if test.Cells == nil || !slices.Contains(c.from, -1) {
+		if test.Cells == nil || !slices.Contains(c.From, -1) {
 			continue
 		}
-		for i, inTest := range EqualOrEditedRows(test.Cells, c.now, c.answer, c.Source.unused()) {
+		for i, inTest := range rowmatch.EqualOrEditedRows(test.Cells.hashed(), c.now.hashed(), c.answer, c.Source.unused()) {
 			found[i] = found[i] || inTest >= 0
 		}
 	}
@@ -194,17 +197,17 @@ func (c *change) withholdTest() error {
 func (c *change) hideRows() error {
 	hiddenRows := c.table.indexes(row.isHidden)
 	// Release 0.6.0 drew the rows at each start, and saved them only when a member fetched the table.
-	isUnwritten := c.isOf060 && (slices.Contains(c.from, -1) || len(hiddenRows) != len(c.table.Drawn))
+	isUnwritten := c.isOf060 && (slices.Contains(c.From, -1) || len(hiddenRows) != len(c.table.Drawn))
 	if c.NewContest || isUnwritten || len(hiddenRows) < LeastRows {
 		return c.begin()
 	}
 	c.News.Deleted = max(0, len(c.old.indexes(row.isHidden))-len(hiddenRows))
-	if !slices.Contains(c.from, -1) {
+	if !slices.Contains(c.From, -1) {
 		return nil
 	}
 	units := c.units()
-	hiddenUnits := Count(pick(units, hiddenRows))
-	for i, from := range c.from {
+	hiddenUnits := rowmatch.Count(pick(units, hiddenRows))
+	for i, from := range c.From {
 		if from < 0 && hiddenUnits[units[i]] > 0 {
 			c.table.Rows[i].Side = withheld
 		}
@@ -238,7 +241,7 @@ func (c *change) begin() error {
 		r := &c.table.Rows[i]
 		r.Side, c.table.Drawn = hidden, append(c.table.Drawn, r.ID)
 	}
-	exposures := Count(pick(c.exposures, rows))
+	exposures := rowmatch.Count(pick(c.exposures, rows))
 	c.News.Drawn, c.News.Asked, c.News.Known, c.News.AreNewest = len(rows), exposures[wasKeptBack], exposures[mayHaveLeft], hasNewest(dates, rows)
 	return nil
 }
@@ -250,13 +253,8 @@ func (c *change) checkAgreed() error {
 	if slices.Contains(s.Agreed, source.terms()) {
 		return nil
 	}
-	isEdited := len(c.common) < len(c.now.Names)
-	stable := c.withoutRenumbered(c.common, c.answer)
-	for i := range c.from {
-		isEdited = isEdited || c.isEdited(i, stable)
-	}
 	switch {
-	case c.HandOutTyped || !isEdited:
+	case c.HandOutTyped || !c.AnyEdited(c.answer):
 		s.Agreed = append(s.Agreed, source.terms())
 		return nil
 	case slices.Contains(s.Agreed, source.content):
@@ -270,7 +268,7 @@ func (c *change) listRows() {
 	if c.isOf060 && !c.NewContest {
 		return
 	}
-	leaving := Count(pick(c.keptBack, c.table.indexes(row.isHandedOut)))
+	leaving := rowmatch.Count(pick(c.keptBack, c.table.indexes(row.isHandedOut)))
 	c.News.HiddenRows, c.News.TestRows, c.News.UnsureRows = leaving[wasHidden], leaving[wasInTest], leaving[mayBeEdited]
 	if c.News.HiddenRows+c.News.TestRows+c.News.UnsureRows > 0 {
 		c.News.content = c.Source.content
@@ -332,7 +330,7 @@ func (o *Outcome) listTestAnswers(now *record, answer string, unused []string, i
 		if name == "" || len(now.Rows) == 0 || ml.ColumnKey(name) == ml.ColumnKey(answer) || !isSent(name) {
 			continue
 		}
-		m.findRows(answer, unused)
+		m.FindRows(answer, unused)
 		if !m.SurelyOverlap() && slices.Max(equalRows(kept.Cells, now, answer)) < 0 {
 			continue
 		}

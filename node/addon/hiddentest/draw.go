@@ -2,14 +2,12 @@ package hiddentest
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"math"
-	"math/rand/v2"
 	"slices"
 
 	"caucus/ml/dataset"
-	"caucus/ml/table"
+	"caucus/ml/rowmatch"
 )
 
 // The hidden test takes hiddenPercent of the rows, up to maxHidden.
@@ -21,7 +19,7 @@ const (
 // LeastRows is the minimum size of a test. A score on fewer rows would reveal single answers.
 const LeastRows = 10
 
-// A exposure says how much members may know of a row. A new contest hides the rows with the lowest value first.
+// An exposure says how much members may know of a row. A new contest hides the rows with the lowest value first.
 type exposure int
 
 const (
@@ -33,7 +31,8 @@ const (
 // draw chooses the hidden rows of a new contest. Rows of one unit are hidden together. With dates, the newest units are
 // hidden. Rows that may have been handed out are used only if the others are too few.
 //
-// keys has a hash of each row. It must not depend on the answer, or a member could test which answer gets a row hidden.
+// keys has a hash of each row, and is overwritten.
+// It must not depend on the answer, or a member could test which answer gets a row hidden.
 func draw(keys []uint64, units []int32, exposures []exposure, dates []float64) (rows []int) {
 	type unit struct {
 		rows  []int
@@ -42,10 +41,10 @@ func draw(keys []uint64, units []int32, exposures []exposure, dates []float64) (
 		first float64 // earliest date of the unit's rows
 	}
 	byNumber := map[int32]*unit{}
-	for i, key := range distinct(keys) {
+	for i, key := range rowmatch.ShuffleKeys(keys) {
 		u := byNumber[units[i]]
 		if u == nil {
-			u = &unit{key: table.Mix(key), first: math.Inf(1)}
+			u = &unit{key: key, first: math.Inf(1)}
 			byNumber[units[i]] = u
 		}
 		u.rows, u.past = append(u.rows, i), max(u.past, exposures[i])
@@ -84,37 +83,20 @@ func unitsOf(t *dataset.Dataset, hasCopies func() bool) []int32 {
 	}
 	keys := make([]uint64, t.Len())
 	for i := range keys {
-		keys[i] = table.Hash(0, fmt.Sprint(t.Row(i)))
+		keys[i] = rowmatch.PrintedHash(t.Row(i))
 	}
-	standAlone := OftenRepeat(keys)
-	if standAlone && hasCopies() {
-		standAlone = false
+	if rowmatch.OftenRepeat(keys) {
+		if !hasCopies() {
+			clear(keys) // the zero key matches no other row
+			units, _ := rowmatch.FirstRows(keys)
+			return units
+		}
 		for i, number := range t.Numbers { // regression only: splitting by label would reveal that an equal hidden row has the other label
 			keys[i] += math.Float64bits(number)
 		}
 	}
-	units, first := make([]int32, t.Len()), map[uint64]int32{}
-	for i, key := range keys {
-		if _, ok := first[key]; !ok || standAlone {
-			first[key] = int32(i)
-		}
-		units[i] = first[key]
-	}
+	units, _ := rowmatch.FirstRows(keys)
 	return units
-}
-
-// RepeatByChance reports whether chance explains the equal rows of a table: when each column is shuffled by itself, at
-// least half as many rows repeat.
-func RepeatByChance(columns [][]uint32) bool {
-	rows, random := len(columns[0]), rand.New(rand.NewPCG(0, 0))
-	var shuffled [][]uint32
-	for _, cells := range columns {
-		cells = slices.Sorted(slices.Values(cells)) // sort first, so that the result does not depend on the file's order
-		random.Shuffle(rows, func(i, j int) { cells[i], cells[j] = cells[j], cells[i] })
-		shuffled = append(shuffled, cells)
-	}
-	repeats := func(columns [][]uint32) int { return rows - len(Count(RowKeys(rows, columns...))) }
-	return 2*repeats(shuffled) >= repeats(columns)
 }
 
 func asOf(isNumber bool) string {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"caucus/ml"
+	"caucus/ml/rowmatch"
 	"caucus/node/question"
 )
 
@@ -18,7 +19,7 @@ func (t *Test) inspect(own ml.Card) error {
 		return fmt.Errorf("%s has the answers, but none of the columns to predict them from (%s). Merge it with the file that has these columns, so that one file has both",
 			t.path, question.ListNames(ml.Names(own.Columns)))
 	}
-	answers := Count(t.answers)
+	answers := rowmatch.Count(t.answers)
 	if len(answers) == 1 {
 		t.Notes = append(t.Notes, fmt.Sprintf("each row of your test has the same answer, %.40q. If that is a placeholder, the board says nothing: name a file with the right answers", t.answers[0]))
 		t.warn("all rows of the test have the same answer, so the ranks say little")
@@ -80,7 +81,7 @@ func decides(cells, answers []string, errors float64) bool {
 		}
 		answerOf[cell] = answers[i]
 	}
-	commonest := slices.Max(slices.Collect(maps.Values(Count(answers))))
+	commonest := slices.Max(slices.Collect(maps.Values(rowmatch.Count(answers))))
 	errors = min(errors, 1-float64(commonest)/float64(len(answers)))
 	repeated := len(cells) - len(answerOf)
 	return 2*repeated > len(cells) && math.Pow(1-errors, float64(repeated)) < luck

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"caucus/ml"
+	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 )
 
@@ -37,18 +38,16 @@ type record struct {
 	Targets  []string // target columns, oldest first, that have not been sent with the hidden rows since
 }
 
-const UnknownCell = 0
-
 // recordOf returns the record of a file that was never seen before.
 func recordOf(s *sheet, counters []string) *record {
 	r := &record{Names: s.names, Counters: counters, Cells: s.hashes(), Rows: make([]row, len(s.rows))}
-	for i, id := range r.without(r.Counters...).keys() {
+	for i, id := range r.hashed().Keys() {
 		r.Rows[i].ID = id
 	}
 	return r
 }
 
-func (r *record) keys() []uint64 { return RowKeys(len(r.Rows), r.Cells...) }
+func (r *record) keys() []uint64 { return rowmatch.RowKeys(len(r.Rows), r.Cells...) }
 
 // without returns a record that lacks the named columns.
 func (r *record) without(names ...string) *record {
@@ -84,15 +83,33 @@ func (r row) isHidden() bool    { return r.Side == hidden && !r.IsAbsent }
 func (r row) isHandedOut() bool { return r.Side == handedOut && !r.IsAbsent }
 func (r row) isWithheld() bool  { return r.Side == withheld && !r.IsAbsent }
 
-// isRelated reports whether two tables share at least half of the narrower one's columns.
-func isRelated(common, columns, otherColumns int) bool {
-	return common > 0 && 2*common >= min(columns, otherColumns)
+// hashed returns r in the form that rowmatch compares. The groups are ordered so that, if the new file has fewer of
+// several equal rows, the handed-out ones count as deleted.
+func (r *record) hashed() rowmatch.Version {
+	return rowmatch.Version{
+		Names: r.Names, Counters: r.Counters, Cells: r.Cells, Len: len(r.Rows),
+		Group:     func(i int) uint8 { return [...]uint8{hidden: 0, withheld: 1, handedOut: 2}[r.Rows[i].Side] },
+		IsDeleted: func(i int) bool { return r.Rows[i].IsAbsent },
+	}
 }
 
-// SharesNames reports whether two lists of column names overlap enough to belong to versions of one table.
-func SharesNames(names, others []string) bool {
-	common := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return ml.FindName(others, name) < 0 })
-	return isRelated(len(common), len(names), len(others))
+// A matching pairs the rows of two records.
+type matching struct {
+	*rowmatch.Matching
+	old, now *record
+	from     []int // the same slice as From
+}
+
+func newMatching(old, now *record) *matching {
+	m := rowmatch.NewMatching(old.hashed(), now.hashed())
+	return &matching{m, old, now, m.From}
+}
+
+func (m *matching) isRelated() bool                         { return m.IsRelated() }
+func (m *matching) findRows(answer string, unused []string) { m.FindRows(answer, unused) }
+
+func equalRows(old, now *record, answer string) []int {
+	return rowmatch.EqualRows(old.hashed(), now.hashed(), answer)
 }
 
 // merged returns the record of the new file. From the old record it carries over the state of each matched row, and the
@@ -100,7 +117,7 @@ func SharesNames(names, others []string) bool {
 func (m *matching) merged() *record {
 	old, now := m.old, m.now
 	out := &record{Names: slices.Clone(now.Names), Counters: now.Counters, Cells: slices.Clone(now.Cells), Rows: slices.Clone(now.Rows), Drawn: old.Drawn}
-	for i, from := range m.from {
+	for i, from := range m.From {
 		if from >= 0 {
 			out.Rows[i] = old.Rows[from]
 			out.Rows[i].IsAbsent = false
@@ -115,7 +132,7 @@ func (m *matching) merged() *record {
 		absent.IsAbsent = true
 		out.Rows = append(out.Rows, absent)
 	}
-	sources := slices.Concat(m.from, missing) // for each row of out, its index in old, or -1
+	sources := slices.Concat(m.From, missing) // for each row of out, its index in old, or -1
 	for j, name := range old.Names {
 		k, first := m.InNew[j], len(now.Rows)
 		if k < 0 {
@@ -124,7 +141,7 @@ func (m *matching) merged() *record {
 		}
 		out.Cells[k] = slices.Clip(out.Cells[k])
 		for _, source := range sources[first:] {
-			cell := uint32(UnknownCell)
+			cell := uint32(rowmatch.UnknownCell)
 			if source >= 0 {
 				cell = old.Cells[j][source]
 			}

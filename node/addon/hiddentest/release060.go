@@ -83,7 +83,7 @@ func (s *State) addRecord060(path string) error {
 	}
 	now := &record{Names: old.Names, Cells: old.Cells, Rows: make([]row, len(old.Hidden))}
 	m := s.takeTable(now)
-	m.findRows("", nil)
+	m.FindRows("", nil)
 	r := m.merged()
 	r.endContest()
 	for i, id := range now.keys() {

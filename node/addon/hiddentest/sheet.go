@@ -2,7 +2,6 @@ package hiddentest
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/csv"
 	"fmt"
 	"io"
@@ -13,6 +12,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 )
 
@@ -61,15 +61,6 @@ func (s *sheet) cell(row, column int) string {
 		start = c.ends[i-1]
 	}
 	return c.text.String()[start:c.ends[i]]
-}
-
-func (s *sheet) areEqual(row, other int) bool {
-	for j := range s.columns {
-		if s.cell(row, j) != s.cell(other, j) {
-			return false
-		}
-	}
-	return true
 }
 
 // rewrite replaces each cell of column j. s must come from newSheet, not from pick.
@@ -253,7 +244,7 @@ func (s *sheet) counters() (names []string) {
 }
 
 // keys returns a hash of each row.
-func (s *sheet) keys() []uint64 { return RowKeys(len(s.rows), s.hashes()...) }
+func (s *sheet) keys() []uint64 { return rowmatch.RowKeys(len(s.rows), s.hashes()...) }
 
 // hashes returns the hash of each cell, column by column.
 func (s *sheet) hashes() [][]uint32 {
@@ -261,51 +252,11 @@ func (s *sheet) hashes() [][]uint32 {
 	for j := range columns {
 		columns[j] = make([]uint32, len(s.rows))
 		for i := range s.rows {
-			columns[j][i] = uint32(table.Hash(0, ml.Parse(s.cell(i, j)).String()))
+			columns[j][i] = rowmatch.CellHash(s.cell(i, j))
 		}
 	}
 	return columns
 }
 
-// RowKeys combines columns of CellHash values into one key per row. rows is the number of rows.
-func RowKeys(rows int, columns ...[]uint32) []uint64 {
-	keys := make([]uint64, rows)
-	for _, column := range columns {
-		for i, cell := range column {
-			keys[i] = table.Mix(keys[i] + uint64(cell))
-		}
-	}
-	return keys
-}
-
-// Count returns how often each key occurs.
-func Count[Key comparable](keys []Key) map[Key]int {
-	counts := map[Key]int{}
-	for _, key := range keys {
-		counts[key]++
-	}
-	return counts
-}
-
-// distinct makes equal keys differ by adding to each the number of its earlier occurrences. It works in place.
-func distinct(keys []uint64) []uint64 {
-	result, seen := make([]uint64, len(keys)), map[uint64]uint64{}
-	for i, key := range keys {
-		result[i] = key + seen[key]
-		seen[key]++
-	}
-	return result
-}
-
-// OftenRepeat reports whether over 10% of the keys are repeats, so that a key does not identify a row.
-func OftenRepeat(keys []uint64) bool { return 10*len(Count(keys)) < 9*len(keys) }
-
-// Order returns the indexes that sort keys (a stable argsort).
-func Order(keys []uint64) []int {
-	indexes := make([]int, len(keys))
-	for i := range indexes {
-		indexes[i] = i
-	}
-	slices.SortStableFunc(indexes, func(a, b int) int { return cmp.Compare(keys[a], keys[b]) })
-	return indexes
-}
+// distinct returns a copy of ids in which duplicate rows have different ids.
+func distinct(ids []uint64) []uint64 { return rowmatch.MakeDistinct(slices.Clone(ids)) }

@@ -6,6 +6,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 )
 
@@ -54,7 +55,9 @@ func (s *Source) unused() []string {
 }
 
 // hasCopies reports whether more rows are equal than chance explains.
-func (s *Source) hasCopies() bool { return !RepeatByChance(s.cells.without(s.unused()...).Cells) }
+func (s *Source) hasCopies() bool {
+	return !rowmatch.RepeatByChance(s.cells.without(s.unused()...).Cells)
+}
 
 // terms identifies what the keeper consents to with --hand-out: the file's content, and whether there is a test file.
 func (s *Source) terms() string { return terms(s.content, s.test != nil) }

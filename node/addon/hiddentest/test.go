@@ -12,6 +12,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/picture"
+	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 	"caucus/node/api"
 	"caucus/node/question"
@@ -190,7 +191,7 @@ func (t *Test) setVersion() {
 func (t *Test) makeQuestions(own ml.Card) error {
 	total := len(t.file.rows)
 	if t.pictures == nil && total > 2*maxTested { // reading all would take much memory
-		indexes := Order(t.ids)[:2*maxTested]
+		indexes := rowmatch.Order(t.ids)[:2*maxTested]
 		t.file, t.ids = t.file.pick(indexes), pick(t.ids, indexes)
 	}
 	file, err := question.OpenTest(own, api.TestTable{CSV: string(t.file.text(',')), Label: t.label, Pictures: t.pictures})
@@ -204,7 +205,7 @@ func (t *Test) makeQuestions(own ml.Card) error {
 		return err
 	}
 	keys := t.hashQuestions(all.Values, all.Right)
-	indexes := slices.DeleteFunc(Order(keys), func(i int) bool {
+	indexes := slices.DeleteFunc(rowmatch.Order(keys), func(i int) bool {
 		_, isNumber := ml.ReadNumber(all.Right[i])
 		return all.Right[i] == "" || own.Number != nil && !isNumber
 	})
@@ -236,11 +237,11 @@ func (t *Test) hashQuestions(values []ml.Row, answers []string) (keys []uint64) 
 	}
 	for i, value := range values {
 		if t.pictures == nil {
-			keys = append(keys, table.Hash(0, fmt.Sprint(value)))
+			keys = append(keys, rowmatch.PrintedHash(value))
 			continue
 		}
 		embedding := value[:len(value)-1] // omit the link, which contains the label and changes with the folder
-		keys, t.ids = append(keys, table.Hash(0, fmt.Sprint(embedding))), append(t.ids, table.Hash(0, fmt.Sprint(embedding, answers[i])))
+		keys, t.ids = append(keys, rowmatch.PrintedHash(embedding)), append(t.ids, rowmatch.PrintedHash(embedding, answers[i]))
 		t.cells.Rows = append(t.cells.Rows, row{ID: t.ids[i]})
 		t.cells.Cells[0] = append(t.cells.Cells[0], uint32(keys[i]))
 		t.cells.Cells[1] = append(t.cells.Cells[1], uint32(table.Hash(0, answers[i])))

@@ -1,13 +1,11 @@
 package labels
 
 import (
-	"crypto/hmac"
-	"crypto/sha256"
-	"fmt"
 	"maps"
 	"slices"
 
 	"caucus/ml"
+	"caucus/ml/rowmatch"
 )
 
 // apartColumn is an extra column that distinguishes rows with equal features, for example after --drop. Being a column, it
@@ -19,14 +17,7 @@ func (s *Store) id(row Packed) string {
 	if row.apart != "" {
 		return row.apart
 	}
-	return s.newID(row.key, 1)
-}
-
-// newID returns an id for the nth row with this FeatureKey. It is an HMAC, so dropped cells cannot be guessed from it.
-func (s *Store) newID(key string, nth int) string {
-	mac := hmac.New(sha256.New, s.idKey)
-	fmt.Fprint(mac, key, nth)
-	return fmt.Sprintf("id%x", mac.Sum(nil)[:12])
+	return rowmatch.SecretID(s.idKey, row.key, 1)
 }
 
 // forSaving prepares new rows for saving: an id replaces the dropped columns. Equal rows within one call are separate cases,
@@ -36,7 +27,7 @@ func (s *Store) forSaving(rows []Packed) []Packed {
 	for i, row := range rows {
 		seen[row.key]++
 		if seen[row.key] > 1 || kept[i].key != row.key {
-			kept[i] = kept[i].withApart(ml.Text(s.newID(row.key, seen[row.key])))
+			kept[i] = kept[i].withApart(ml.Text(rowmatch.SecretID(s.idKey, row.key, seen[row.key])))
 		}
 	}
 	return kept

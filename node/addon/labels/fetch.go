@@ -2,7 +2,6 @@ package labels
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"io"
@@ -10,6 +9,7 @@ import (
 	"slices"
 
 	"caucus/cluster"
+	"caucus/ml/rowmatch"
 	"caucus/node/api"
 	"caucus/node/team"
 )
@@ -27,11 +27,6 @@ func sentRows(_ context.Context, body []byte) (string, int) {
 
 type rowHash [8]byte
 
-func hashOf(row []byte) rowHash {
-	sum := sha256.Sum256(row)
-	return rowHash(sum[:])
-}
-
 // send writes this node's labelled rows. have is the concatenated hashes of the rows that the caller already has.
 func (s *Store) send(have []byte, w io.Writer) error {
 	known := map[rowHash]bool{}
@@ -44,7 +39,7 @@ func (s *Store) send(have []byte, w io.Writer) error {
 		if err != nil {
 			return err
 		}
-		if hash := hashOf(text); known[hash] {
+		if hash := rowmatch.ShortHash(text); known[hash] {
 			text, _ = json.Marshal(hash[:]) // in base64
 		}
 		list = append(list, text)
@@ -79,7 +74,7 @@ func (f rowCache) read(r io.Reader) (rows []Row, err error) {
 		if err := json.Unmarshal(text, &row); err != nil {
 			return nil, err
 		}
-		f[hashOf(text)] = row
+		f[rowmatch.ShortHash(text)] = row
 		rows = append(rows, row)
 	}
 	_, err = list.Token() // a missing ] means that the transfer was cut off

@@ -13,6 +13,7 @@ import (
 
 	"caucus/cluster/state"
 	"caucus/ml"
+	"caucus/ml/rowmatch"
 )
 
 // A Row is a row with its right answer.
@@ -29,10 +30,7 @@ const (
 )
 
 // Key is equal for rows with equal features. Rows that differ only in a dropped column get different keys; see apartColumn.
-func (r Row) Key() string {
-	key, _ := json.Marshal(r.Features) // sorted by name
-	return string(key)
-}
+func (r Row) Key() string { return rowmatch.FeatureKey(r.Features) }
 
 func (r Row) isPicture() bool { return !r.Features[ml.FirstOfLook].IsUnknown() }
 
@@ -57,7 +55,7 @@ func stableSample[R labelled](rows []R, n int) []R {
 	}
 	byHash := map[string]R{}
 	for _, row := range rows {
-		hash := hashOf([]byte(row.Key()))
+		hash := rowmatch.ShortHash([]byte(row.Key()))
 		byHash[string(hash[:])] = row
 	}
 	var all, firsts, rest []R

@@ -13,6 +13,8 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/rowmatch"
 	"caucus/ml/train"
 	"caucus/node/api"
 	"caucus/node/team"
@@ -30,7 +32,7 @@ func countVotes(_ context.Context, body []byte) (string, int) {
 type request struct {
 	Proof     []byte `json:"proof"` // proves that the caller has the table; a card's digest would not, as anyone can copy it
 	Positions []int  `json:"places"`
-	InOrder   bool   `json:"in_order,omitempty"` // Proof covers only the target column, and Places are in file order
+	InOrder   bool   `json:"in_order,omitempty"` // Proof covers only the target column, and Positions are in file order
 }
 
 // proof returns the HMAC that a request from asker must carry, or nil if the table could be guessed.
@@ -150,4 +152,20 @@ func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Pr
 		all = append(all, votes...)
 	}
 	return all, nil
+}
+
+// positions numbers the rows of a table in key order, so that members agree on positions however their files are sorted.
+type positions struct {
+	rows []int    // the row at each position
+	of   []int    // the position of each row
+	keys []uint64 // the key of each row
+}
+
+func newPositions(t *dataset.Dataset) positions {
+	keys := t.Keys()
+	p := positions{rowmatch.Order(keys), make([]int, len(keys)), keys}
+	for position, row := range p.rows {
+		p.of[row] = position
+	}
+	return p
 }

@@ -1,14 +1,13 @@
 package heldout
 
 import (
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/hex"
-	"fmt"
 	"slices"
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/rowmatch"
+	"caucus/ml/train"
 	"caucus/node/team"
 )
 
@@ -30,34 +29,26 @@ func (h *Votes) HasCellsOf(m *team.Member) bool {
 	return m.LeakCheck.Cells != "" && m.LeakCheck.Cells == h.digestOfColumns(m.ID, used)
 }
 
-// digestOfColumns hashes the named columns in file order, or returns "" if one is missing. It is keyed by order, the
-// OrderDigest, so only holders of the target column can compute it. It is salted with the member's id, so cards in
-// different teams don't reveal that they describe the same table.
 func (h *Votes) digestOfColumns(member identity.ID, names []string) string {
-	const maxRows = 5000 // sampled evenly from the table
-	if h.hashes.Order == nil {
-		return ""
+	return rowmatch.ColumnDigest(h.Table, h.Table.Columns, names, h.hashes.Order, string(member))
+}
+
+// Spare returns the indexes of the columns that a model is known not to rely on, for team.Card. These are the columns that
+// t lacks and, if the model can be refitted, those with low explained variance and low permutation importance.
+func Spare(model ml.Model, t *dataset.Dataset) (spare []int) {
+	const little = 0.1
+	card, relies := model.Card(), map[string]bool{}
+	fitted, _ := model.(*train.Model)
+	for _, c := range t.Columns {
+		relies[c.Name] = !fitted.LearntFrom(t) || c.Tells == 0 || c.Tells >= 100*little // 0 means not measured
 	}
-	indexOf := map[string]int{}
-	for j, c := range h.Table.Columns {
-		indexOf[ml.ColumnKey(c.Name)] = j
+	for k, name := range card.Facts.Relied() {
+		relies[name] = relies[name] || card.Facts.Relies[k].Loss >= little
 	}
-	var keys []string
-	for _, name := range names {
-		if _, ok := indexOf[ml.ColumnKey(name)]; !ok {
-			return ""
-		}
-		keys = append(keys, ml.ColumnKey(name))
-	}
-	slices.Sort(keys)
-	keys = slices.Compact(keys)
-	mac := hmac.New(sha256.New, h.hashes.Order)
-	fmt.Fprintf(mac, "%q", member)
-	for row := 0; row < h.Table.Len(); row += 1 + h.Table.Len()/maxRows {
-		cells := h.Table.Row(row)
-		for _, key := range keys {
-			fmt.Fprintf(mac, "%q", cells[indexOf[key]].String())
+	for j, c := range card.Columns {
+		if !relies[c.Name] {
+			spare = append(spare, j)
 		}
 	}
-	return hex.EncodeToString(mac.Sum(nil)[:12])
+	return spare
 }

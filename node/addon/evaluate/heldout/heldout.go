@@ -16,6 +16,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/rowmatch"
 	"caucus/ml/train"
 	"caucus/node/team"
 	"caucus/node/vote/weight"
@@ -51,7 +52,7 @@ type Votes struct {
 
 	// Lookup tables, built on first use because that takes a second for a large table.
 	positions func() positions
-	index     func() *Index
+	index     func() *index
 	byHash    func() map[uint64]ml.Prediction
 }
 
@@ -67,10 +68,10 @@ func Start(t *team.Team, c Config) *Votes {
 	}
 	h, card := &Votes{Config: c, team: t, refitted: map[string]*byRow{}}, self.Model.Card()
 	h.positions = sync.OnceValue(func() positions { return newPositions(c.Table) })
-	h.index = sync.OnceValue(func() *Index { return newIndex(c.Table, card) })
+	h.index = sync.OnceValue(func() *index { return newIndex(c.Table, card) })
 	h.byHash = sync.OnceValue(h.votesByHash)
 	if c.Table.Len() >= max(weight.LeastRows, self.Least) { // a smaller table could be guessed from its hash
-		h.hashes = team.TableHashes{Cells: TableDigest(c.Table), Order: OrderDigest(c.Table)}
+		h.hashes = team.TableHashes{Cells: rowmatch.TableDigest(c.Table.Keys()), Order: rowmatch.OrderDigest(c.Table.Labels, c.Table.Y, c.Table.Numbers)}
 		t.SetTable(h.hashes)
 	}
 	t.Cluster.Handle(topic, h.answer)

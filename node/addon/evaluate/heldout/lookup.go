@@ -1,24 +1,16 @@
 package heldout
 
 import (
-	"math"
 	"slices"
 
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/rowmatch"
 	"caucus/ml/train"
+	"caucus/node/question"
 	"caucus/node/team"
 )
-
-const certain = 0.98 // if coincidences are at least this likely, a match means nothing
-
-// IsBeyondChance reports whether found matches among rows are significantly more than the rate of coincidences, chance. In
-// a table with few columns, nearly every new row matches an old one.
-func IsBeyondChance(found, rows int, chance float64) bool {
-	share, n := float64(found)/float64(rows), float64(rows)
-	return chance < certain && share > min(2*chance, (1+chance)/2) && share-chance > 2*math.Sqrt(chance*(1-chance)/n)
-}
 
 // unmarkChance clears the Trained flags if coincidence explains them, and returns how many remain set. A held-out vote
 // would be too pessimistic for a new row that merely equals an old one, since its fold lacked a row with that answer.
@@ -28,7 +20,7 @@ func unmarkChance(predictions []ml.Prediction, chance float64) (learnt int) {
 			learnt++
 		}
 	}
-	if IsBeyondChance(learnt, len(predictions), chance) {
+	if rowmatch.IsBeyondChance(learnt, len(predictions), chance) {
 		return learnt
 	}
 	for k := range predictions {
@@ -57,7 +49,7 @@ func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Predi
 	if x.card.Columns == nil {
 		return
 	}
-	equals, c := x.Search(asked)
+	equals, c := x.Search(x.encode(x.modelNames, asked))
 	similar := map[uint64]bool{} // hashes of rows that match the table, but not exactly
 	for k, p := range predictions {
 		if !p.Trained && len(equals[k]) > 0 {
@@ -66,11 +58,11 @@ func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Predi
 	}
 	rest := len(asked) - unmarkChance(predictions, x.Chance())
 	const unseenTwins = 4 // pseudo-count: a small table may have no equal rows by luck
-	knowsPart := len(similar) >= max(self.Least, rest/50) && IsBeyondChance(len(similar), rest, c.Chance+unseenTwins/float64(h.Table.Len()))
+	knowsPart := len(similar) >= max(self.Least, rest/50) && rowmatch.IsBeyondChance(len(similar), rest, c.Chance+unseenTwins/float64(h.Table.Len()))
 	sent := 0
 	for k, p := range predictions {
 		if p.Trained && h.own.Load() != nil {
-			if vote, ok := h.byHash()[grid{}.hash(x.encode(x.modelNames, asked[k:k+1])[0])]; ok {
+			if vote, ok := h.byHash()[x.encode(x.modelNames, asked[k:k+1])[0].Hash()]; ok {
 				predictions[k] = vote
 				sent++
 			}
@@ -87,7 +79,7 @@ func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Predi
 func (h *Votes) votesByHash() map[uint64]ml.Prediction {
 	votes := map[uint64]ml.Prediction{}
 	for _, row := range h.Rows() {
-		p, hash := h.own.Load().of(row), grid{}.hash(h.index().encodeOwn(row))
+		p, hash := h.own.Load().of(row), h.index().encodeOwn(row).Hash()
 		if first, ok := votes[hash]; ok {
 			first.Twins = first.Twins || first.Number != p.Number || !slices.Equal(first.Probabilities, p.Probabilities)
 			p = first
@@ -108,35 +100,50 @@ func (h *Votes) NewFinder() *Finder { return &Finder{votes: h, turns: map[int]in
 
 // Find returns each row's index in the table, or -1. The rows have the columns of this node's model.
 func (f *Finder) Find(values []ml.Row, answers []string) []int {
-	none := slices.Repeat([]int{-1}, len(values))
 	if f.votes == nil || f.votes.index().card.Columns == nil {
-		return none
+		return slices.Repeat([]int{-1}, len(values))
 	}
-	equals, c := f.votes.index().Search(values)
-	found, count := slices.Clone(none), 0
-	for k := range values {
-		const maxTried = 1000 // limits the work when very many rows are equal
-		for _, e := range equals[k][:min(len(equals[k]), maxTried)] {
-			if (found[k] < 0 || f.turns[e.Row] < f.turns[found[k]]) && hasAnswer(f.votes.Table, e.Row, answers[k]) {
-				found[k] = e.Row
-			}
-		}
-		if found[k] >= 0 {
-			f.turns[found[k]]++
-			count++
-		}
-	}
-	if !IsBeyondChance(count, len(values), c.chanceWithAnswer) {
-		return none
-	}
-	return found
+	x := f.votes.index()
+	return x.Find(x.encode(x.modelNames, values), answers, f.turns)
 }
 
-// hasAnswer reports whether a table row has the given answer: a label in any spelling, or a number within 0.1%.
-func hasAnswer(t *dataset.Dataset, row int, answer string) bool {
-	if t.Numbers == nil {
-		return t.Answer(row) == answer || ml.MatchLabel(t.Labels, answer) == t.Y[row]
+// RowsOf looks up possibly rounded rows that have the columns of t; see rowmatch.Index.FindRounded.
+func RowsOf(t *dataset.Dataset, values []ml.Row, answers []string) [][]int {
+	x := newIndex(t, ml.Card{Columns: t.Columns})
+	return x.FindRounded(x.encode(x.modelNames, values), answers)
+}
+
+// An index encodes rows for a rowmatch.Index. It uses the columns that both the model and the table have, so no dropped one.
+type index struct {
+	*rowmatch.Index
+	table                         *dataset.Dataset
+	card                          ml.Card // lists the shared columns
+	encoder                       *ml.Encoder
+	modelNames, tableNames, names question.Names
+}
+
+func newIndex(t *dataset.Dataset, model ml.Card) *index {
+	x := &index{table: t, modelNames: question.NamesOf(model.Columns), tableNames: question.NamesOf(t.Columns)}
+	for _, c := range t.Columns {
+		if x.modelNames.Has(c.Name) {
+			x.card.Columns = append(x.card.Columns, c)
+		}
 	}
-	x, ok := ml.ReadNumber(answer)
-	return ok && math.Abs(x-t.Numbers[row]) <= math.Abs(x)/1000
+	x.names, x.encoder = question.NamesOf(x.card.Columns), ml.NewEncoder(x.card.Columns)
+	x.Index = rowmatch.NewIndex(rowmatch.Training{
+		Rows: t, Encode: x.encodeOwn, Width: len(x.encoder.Sizes()), Labels: t.Labels, Y: t.Y, Numbers: t.Numbers, Units: t.Units,
+	})
+	return x
+}
+
+func (x *index) encode(names question.Names, values []ml.Row) []rowmatch.Encoded {
+	all := make([]rowmatch.Encoded, len(values))
+	for k, row := range (question.Rows{Names: names, Values: values}).For(x.card, x.names) {
+		all[k].Numbers, all[k].Words, _ = x.encoder.Encode(row)
+	}
+	return all
+}
+
+func (x *index) encodeOwn(row int) rowmatch.Encoded {
+	return x.encode(x.tableNames, []ml.Row{x.table.Row(row)})[0]
 }

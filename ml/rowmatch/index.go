@@ -1,4 +1,4 @@
-package heldout
+package rowmatch
 
 import (
 	"cmp"
@@ -9,19 +9,34 @@ import (
 	"sync"
 
 	"caucus/ml"
-	"caucus/ml/dataset"
 	"caucus/ml/table"
-	"caucus/node/question"
 )
+
+// Rows gives access to a parsed table, such as a dataset.Dataset.
+type Rows interface {
+	Len() int
+	Row(i int) ml.Row
+	Answer(i int) string
+}
+
+// Training is the table that an Index searches.
+type Training struct {
+	Rows
+	Encode func(row int) Encoded
+	Width  int // length of Encoded.Numbers
+
+	// The target and the row groups; see dataset.Dataset.
+	Labels  []string
+	Y       []int
+	Numbers []float64
+	Units   []int32
+}
 
 // An Index finds rows in a table by hashing their encoded features, rounded to the precision that both sides have.
 type Index struct {
-	table                         *dataset.Dataset
-	card                          ml.Card // has these columns
-	encoder                       *ml.Encoder
-	modelNames, tableNames, names question.Names
-	own                           grid           // the precision of the table's own numbers
-	Chance                        func() float64 // returns the probability that a new row equals a table row by coincidence
+	table  Training
+	own    grid           // the precision of the table's own numbers
+	Chance func() float64 // returns the probability that a new row equals a table row by coincidence
 
 	mu   sync.Mutex
 	last *Catalog // cache: the chunks of one file usually have the same grid
@@ -49,19 +64,15 @@ type Catalog struct {
 	Chance, chanceWithAnswer float64
 }
 
+// An Entry is a row of the table, with its hash on a grid.
 type Entry struct {
 	Hash uint64
 	Row  int
 }
 
-func newIndex(t *dataset.Dataset, model ml.Card) *Index {
-	x := &Index{table: t, modelNames: question.NamesOf(model.Columns), tableNames: question.NamesOf(t.Columns)}
-	for _, c := range t.Columns {
-		if x.modelNames.Has(c.Name) {
-			x.card.Columns = append(x.card.Columns, c)
-		}
-	}
-	x.names, x.encoder = question.NamesOf(x.card.Columns), ml.NewEncoder(x.card.Columns)
+// NewIndex returns an index of t. The table is hashed on first use.
+func NewIndex(t Training) *Index {
+	x := &Index{table: t}
 	x.own = x.gridOf(x.sample())
 	x.Chance = sync.OnceValue(func() float64 { return x.catalog(x.own).Chance })
 	return x
@@ -70,21 +81,9 @@ func newIndex(t *dataset.Dataset, model ml.Card) *Index {
 // sample returns up to a thousand rows from all over the table.
 func (x *Index) sample() (some []Encoded) {
 	for row := 0; row < x.table.Len(); row += 1 + x.table.Len()/1000 {
-		some = append(some, x.encodeOwn(row))
+		some = append(some, x.table.Encode(row))
 	}
 	return some
-}
-
-func (x *Index) encode(names question.Names, values []ml.Row) []Encoded {
-	all := make([]Encoded, len(values))
-	for k, row := range (question.Rows{Names: names, Values: values}).For(x.card, x.names) {
-		all[k].Numbers, all[k].Words, _ = x.encoder.Encode(row)
-	}
-	return all
-}
-
-func (x *Index) encodeOwn(row int) Encoded {
-	return x.encode(x.tableNames, []ml.Row{x.table.Row(row)})[0]
 }
 
 // gridOf returns the typical precision of each feature in the given rows, at most six significant digits. Features that are
@@ -92,7 +91,7 @@ func (x *Index) encodeOwn(row int) Encoded {
 func (x *Index) gridOf(some []Encoded) grid {
 	some = slices.DeleteFunc(slices.Clone(some), func(row Encoded) bool { return row.Numbers == nil })
 	g := grid{noWords: !slices.ContainsFunc(some, func(row Encoded) bool { return row.Words != nil })}
-	for j := range x.encoder.Sizes() {
+	for j := range x.table.Width {
 		steps, largest, gaps := []float64{}, 0.0, 0
 		for _, row := range some {
 			if number := math.Abs(row.Numbers[j]); math.IsNaN(number) {
@@ -120,6 +119,9 @@ func lastDigit(number float64) float64 {
 	return math.Pow10(power - max(0, len(digits)-len("6.")))
 }
 
+// Hash hashes the row without rounding.
+func (row Encoded) Hash() uint64 { return grid{}.hash(row) }
+
 func (g grid) hash(row Encoded) (hash uint64) {
 	for j, number := range row.Numbers {
 		if g.steps != nil && math.IsInf(g.steps[j], 1) {
@@ -136,8 +138,7 @@ func (g grid) hash(row Encoded) (hash uint64) {
 }
 
 // Search returns for each asked row the table rows that equal it at the precision that both have, and the catalog used.
-func (x *Index) Search(values []ml.Row) (equals [][]Entry, _ *Catalog) {
-	asked := x.encode(x.modelNames, values)
+func (x *Index) Search(asked []Encoded) (equals [][]Entry, _ *Catalog) {
 	g := x.gridOf(asked)
 	for j, step := range x.own.steps {
 		g.steps[j] = max(g.steps[j], step)
@@ -170,7 +171,7 @@ func (x *Index) catalog(g grid) *Catalog {
 	}
 	c := &Catalog{grid: g, entries: make([]Entry, x.table.Len())}
 	for row := range c.entries {
-		c.entries[row] = Entry{g.hash(x.encodeOwn(row)), row}
+		c.entries[row] = Entry{g.hash(x.table.Encode(row)), row}
 	}
 	slices.SortFunc(c.entries, func(a, b Entry) int { return cmp.Or(cmp.Compare(a.Hash, b.Hash), a.Row-b.Row) })
 	for rest := c.entries; len(rest) > 0; {
@@ -198,4 +199,46 @@ func (x *Index) shareOfTwins(equals []Entry, key func(row int) string) (share fl
 		}
 	}
 	return share
+}
+
+// Find returns for each asked row the table row with the same features and answer, or -1. Equal table rows are used in
+// turn, and turns counts their uses across calls. It finds nothing if the matches could be coincidence.
+func (x *Index) Find(asked []Encoded, answers []string, turns map[int]int) []int {
+	none := slices.Repeat([]int{-1}, len(asked))
+	equals, c := x.Search(asked)
+	found, count := slices.Clone(none), 0
+	for k := range asked {
+		const maxTried = 1000 // limits the work when very many rows are equal
+		for _, e := range equals[k][:min(len(equals[k]), maxTried)] {
+			if (found[k] < 0 || turns[e.Row] < turns[found[k]]) && hasAnswer(&x.table, e.Row, answers[k]) {
+				found[k] = e.Row
+			}
+		}
+		if found[k] >= 0 {
+			turns[found[k]]++
+			count++
+		}
+	}
+	if !IsBeyondChance(count, len(asked), c.chanceWithAnswer) {
+		return none
+	}
+	return found
+}
+
+// hasAnswer reports whether a table row has the given answer: a label in any spelling, or a number within 0.1%.
+func hasAnswer(t *Training, row int, answer string) bool {
+	if t.Numbers == nil {
+		return t.Answer(row) == answer || ml.MatchLabel(t.Labels, answer) == t.Y[row]
+	}
+	x, ok := ml.ReadNumber(answer)
+	return ok && math.Abs(x-t.Numbers[row]) <= math.Abs(x)/1000
+}
+
+const certain = 0.98 // if coincidences are at least this likely, a match means nothing
+
+// IsBeyondChance reports whether found matches among rows are significantly more than the rate of coincidences, chance. In
+// a table with few columns, nearly every new row matches an old one.
+func IsBeyondChance(found, rows int, chance float64) bool {
+	share, n := float64(found)/float64(rows), float64(rows)
+	return chance < certain && share > min(2*chance, (1+chance)/2) && share-chance > 2*math.Sqrt(chance*(1-chance)/n)
 }

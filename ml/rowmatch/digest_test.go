@@ -1,11 +1,9 @@
-package heldout
+package rowmatch
 
 import (
 	"math/rand/v2"
 	"slices"
 	"testing"
-
-	"caucus/ml/dataset"
 )
 
 func TestOnlyAnIrregularOrderHasAHash(t *testing.T) {
@@ -25,20 +23,20 @@ func TestOnlyAnIrregularOrderHasAHash(t *testing.T) {
 		"in blocks":           {3000, func(row int) int { return row / 60 % 3 }, false},
 		"sorted twice":        {2000, func(row int) int { return row % 1000 / 100 }, false},
 	} {
-		table := &dataset.Dataset{Labels: make([]string, 100)}
+		var y []int
 		for row := range c.rows {
-			table.Y = append(table.Y, c.label(row))
+			y = append(y, c.label(row))
 		}
-		if got := OrderDigest(table) != nil; got != c.irregular {
+		if got := OrderDigest(make([]string, 100), y, nil) != nil; got != c.irregular {
 			t.Errorf("%s: it has a hash: %v", name, got)
 		}
 	}
-	long, short := &dataset.Dataset{}, &dataset.Dataset{}
+	var long, short []float64
 	for range 100 {
 		x := random.Float64()
-		long.Numbers, short.Numbers = append(long.Numbers, x), append(short.Numbers, float64(float32(x)))
+		long, short = append(long, x), append(short, float64(float32(x)))
 	}
-	if OrderDigest(long) == nil || !slices.Equal(OrderDigest(long), OrderDigest(short)) {
+	if OrderDigest(nil, nil, long) == nil || !slices.Equal(OrderDigest(nil, nil, long), OrderDigest(nil, nil, short)) {
 		t.Error("the digits of the numbers matter")
 	}
 }

@@ -1,4 +1,4 @@
-package dataset
+package rowmatch
 
 import (
 	"hash/maphash"
@@ -6,54 +6,31 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"caucus/ml"
 	"caucus/ml/table"
 )
 
-// groupRows groups the rows that must be held out together to avoid leakage: duplicates, and the rows of one person. It
-// returns each row's group, or nil if all rows are independent.
-func (f *file) groupRows(t *Dataset) []int32 {
-	answers := &table.Column{Numbers: t.Numbers}
-	for _, y := range t.Y {
-		answers.Texts = append(answers.Texts, int32(1+y))
-	}
-	units := f.copies(t, answers)
-	persons := f.persons(t, answers, units != nil)
-	if units == nil {
-		return persons
-	}
-	if persons != nil {
-		for i, original := range units {
-			units[i] = persons[original]
-		}
-	}
-	return units
-}
-
-// copies returns for each row the first row with the same features, and how many rows repeat another one with its answer.
+// Duplicates returns for each row the first row with the same features, and how many rows repeat another one with its answer.
 // It returns nil if duplicates are rare or coincidental; new data would then repeat these rows too.
-func (f *file) copies(t *Dataset, answers *table.Column) []int32 {
-	rows := make([]uint64, t.Len())
-	for _, c := range t.cells {
+func Duplicates(n int, features []*table.Column, answers *table.Column, hasFreeText bool) (first []int32, copies int) {
+	rows := make([]uint64, n)
+	for _, c := range features {
 		addCells(rows, c, 1)
 	}
 	equal := repeats(rows)
-	if 100*equal < t.Len() { // under 1% of the rows change the accuracy by one point at most
-		return nil
+	if 100*equal < n { // under 1% of the rows change the accuracy by one point at most
+		return nil, 0
 	}
-	first, _ := FirstRows(rows)
+	first, _ = FirstRows(rows)
 	addCells(rows, answers, 1)
-	copies := repeats(rows)
+	copies = repeats(rows)
 	otherAnswer := equal - copies
 	if copies < 3 || copies < 3*otherAnswer {
-		return nil
+		return nil, 0
 	}
-	if !slices.ContainsFunc(t.Columns, ml.Column.IsFree) && byChance(rows, append(slices.Clip(t.cells), answers)) {
-		return nil
+	if !hasFreeText && byChance(rows, append(slices.Clip(features), answers)) {
+		return nil, 0
 	}
-	f.note("%d of %d rows repeat another row. Equal rows are held out together when the model is measured.",
-		copies, t.Len())
-	return first
+	return first, copies
 }
 
 // byChance reports whether the columns have so few values that rows must repeat. The signs are that rows still repeat after
@@ -106,4 +83,29 @@ func FirstRows[Key comparable](keys []Key) ([]int32, int) {
 		first[i] = seen[key]
 	}
 	return first, len(seen)
+}
+
+// Count returns how often each key occurs.
+func Count[Key comparable](keys []Key) map[Key]int {
+	counts := map[Key]int{}
+	for _, key := range keys {
+		counts[key]++
+	}
+	return counts
+}
+
+// OftenRepeat reports whether over 10% of the keys are repeats, so that a key does not identify a row.
+func OftenRepeat(keys []uint64) bool { return 10*len(Count(keys)) < 9*len(keys) }
+
+// RepeatByChance reports whether chance explains the equal rows of a table: when each column is shuffled by itself, at
+// least half as many rows repeat.
+func RepeatByChance(columns [][]uint32) bool {
+	rows, random := len(columns[0]), rand.New(rand.NewPCG(0, 0))
+	var shuffled [][]uint32
+	for _, cells := range columns {
+		cells = slices.Sorted(slices.Values(cells)) // sort first, so that the result does not depend on the file's order
+		random.Shuffle(rows, func(i, j int) { cells[i], cells[j] = cells[j], cells[i] })
+		shuffled = append(shuffled, cells)
+	}
+	return 2*repeats(RowKeys(rows, shuffled...)) >= repeats(RowKeys(rows, columns...))
 }

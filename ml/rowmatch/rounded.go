@@ -1,4 +1,4 @@
-package heldout
+package rowmatch
 
 import (
 	"cmp"
@@ -6,15 +6,14 @@ import (
 	"slices"
 
 	"caucus/ml"
-	"caucus/ml/dataset"
 )
 
 // FindRounded looks up rows that may have been rounded in any way. For each row found, it returns the candidate rows of the
-// table. It returns nil if the matches could be coincidence. It overwrites the elements of rest.
-func RowsOf(t *dataset.Dataset, values []ml.Row, answers []string) [][]int {
+// table. It returns nil if the matches could be coincidence. It overwrites the elements of asked.
+func (x *Index) FindRounded(asked []Encoded, answers []string) [][]int {
 	const rare = 0.02 // below this rate of coincidences, equal features suffice, however the answer was rounded
-	x, found := newIndex(t, ml.Card{Columns: t.Columns}), make([][]int, len(values))
-	equals, c := x.Search(values)
+	t, found := &x.table, make([][]int, len(asked))
+	equals, c := x.Search(asked)
 	if c.chanceWithAnswer >= certain { // matches mean nothing, and each row would have thousands
 		return nil
 	}
@@ -29,21 +28,20 @@ func RowsOf(t *dataset.Dataset, values []ml.Row, answers []string) [][]int {
 			found[k] = append(found[k], row)
 		}
 	}
-	rest := x.encode(x.modelNames, values)
-	errors, count := roundingErrors(rest, x.sample(), c.grid), 0
-	for k := range values {
+	errors, count := roundingErrors(asked, x.sample(), c.grid), 0
+	for k := range asked {
 		for _, e := range equals[k] {
 			take(k, e.Row)
 		}
 		if found[k] != nil {
-			rest[k] = Encoded{}
+			asked[k] = Encoded{}
 			count++
 		}
 	}
-	if c.Chance >= rare && !IsBeyondChance(count, len(values), c.chanceWithAnswer) {
+	if c.Chance >= rare && !IsBeyondChance(count, len(asked), c.chanceWithAnswer) {
 		return nil
 	}
-	x.searchNear(rest, errors, c.noWords, take)
+	x.searchNear(asked, errors, c.noWords, take)
 	return slices.DeleteFunc(found, func(rows []int) bool { return rows == nil })
 }
 
@@ -120,7 +118,7 @@ func (x *Index) searchNear(asked []Encoded, errors []roundingError, noWords bool
 	byKey := func(k int, number float64) int { return cmp.Compare(asked[k].Numbers[key], number) }
 	slices.SortFunc(order, func(a, b int) int { return byKey(a, asked[b].Numbers[key]) })
 	for row := range x.table.Len() {
-		own := x.encodeOwn(row)
+		own := x.table.Encode(row)
 		if own.Numbers == nil {
 			continue
 		}

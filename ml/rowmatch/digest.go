@@ -1,0 +1,113 @@
+package rowmatch
+
+import (
+	"cmp"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/hex"
+	"fmt"
+	"slices"
+
+	"caucus/ml"
+)
+
+// TableDigest returns a hash of the keys of all rows, whatever their order.
+func TableDigest(keys []uint64) []byte {
+	var sum, xor uint64
+	for _, key := range keys {
+		sum, xor = sum+key, xor^key
+	}
+	hash := sha256.Sum256(binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(nil, sum), xor))
+	return hash[:]
+}
+
+// OrderDigest hashes the target column in file order: labels and y, or numbers. It returns nil if the order could be
+// guessed. For numbers it hashes only whether each rises or falls, so the saved precision does not matter.
+func OrderDigest(labels []string, y []int, numbers []float64) []byte {
+	steps := make([]byte, len(y)+len(numbers))
+	for i := 1; i < len(steps); i++ {
+		if numbers != nil {
+			steps[i] = byte(cmp.Compare(numbers[i], numbers[i-1]))
+		} else {
+			steps[i] = byte(cmp.Compare(y[i], y[i-1]))
+		}
+	}
+	if !isIrregular(steps) {
+		return nil
+	}
+	if numbers != nil {
+		hash := sha256.Sum256(steps)
+		return hash[:]
+	}
+	keys, hash := make([][]byte, len(labels)), sha256.New()
+	for l, label := range labels {
+		keys[l] = fmt.Appendf(nil, "%q", ml.LabelKey(label))
+	}
+	for _, l := range y {
+		hash.Write(keys[l])
+	}
+	return hash.Sum(nil)
+}
+
+// isIrregular reports whether a sequence of answers is too irregular to be guessed or shared by coincidence. steps has the
+// sign of each change. In a sorted or periodic file, the runs of equal answers repeat earlier runs.
+func isIrregular(steps []byte) bool {
+	const longestPattern = 50 // longest period to check, in runs
+	const minSurprises = 20   // runs that must break the pattern; two equally common labels need about 75 rows
+	type run struct {
+		step   byte
+		length int
+	}
+	var runs []run
+	for _, step := range steps {
+		if step != 0 || runs == nil {
+			runs = append(runs, run{step: step})
+		}
+		runs[len(runs)-1].length++
+	}
+	for pattern := 1; pattern <= longestPattern; pattern++ {
+		surprises := min(pattern, len(runs)) / 2
+		for i := pattern; i < len(runs) && surprises < minSurprises; i++ {
+			if runs[i] != runs[i-pattern] {
+				surprises++
+			}
+		}
+		if surprises < minSurprises {
+			return false
+		}
+	}
+	return true
+}
+
+// ColumnDigest hashes the named columns in file order, or returns "" if one is missing. It is keyed by order, the
+// OrderDigest, so only holders of the target column can compute it. It is salted with the member's id, so cards in
+// different teams don't reveal that they describe the same table.
+func ColumnDigest(t Rows, columns []ml.Column, names []string, order []byte, member string) string {
+	const maxRows = 5000 // sampled evenly from the table
+	if order == nil {
+		return ""
+	}
+	indexOf := map[string]int{}
+	for j, c := range columns {
+		indexOf[ml.ColumnKey(c.Name)] = j
+	}
+	var keys []string
+	for _, name := range names {
+		if _, ok := indexOf[ml.ColumnKey(name)]; !ok {
+			return ""
+		}
+		keys = append(keys, ml.ColumnKey(name))
+	}
+	slices.Sort(keys)
+	keys = slices.Compact(keys)
+	mac := hmac.New(sha256.New, order)
+	fmt.Fprintf(mac, "%q", member)
+	for row := 0; row < t.Len(); row += 1 + t.Len()/maxRows {
+		cells := t.Row(row)
+		for _, key := range keys {
+			fmt.Fprintf(mac, "%q", cells[indexOf[key]].String())
+		}
+	}
+	return hex.EncodeToString(mac.Sum(nil)[:12])
+}

@@ -1,0 +1,31 @@
+// Package rowmatch decides whether two rows, or two tables, are the same. It does no I/O.
+//
+// There are several keys because their users must ignore different things. A key that is stored or sent must keep its
+// value, or files and nodes of earlier releases stop matching. Keys built on table.Hash (*) also ignore ASCII case.
+//
+//	Key                  Ignores                          Needed by                          Stored or sent
+//	FileHashes*          column order, trailing zeros     dataset.Keys                       through ShuffleKeys
+//	ValueHash*           number format, column names      dataset.Keys, for pictures         through ShuffleKeys
+//	ShuffleKeys          row order                        folds, heldout, hidden rows' draw  sent as row positions
+//	Fingerprint          what the model does not see      train: is this a training row?     stored in model files
+//	Encoded.Hash*        what the model does not see      heldout: the vote for a row        no
+//	CellHash*, RowKeys   number format, column names      hiddentest: records, row ids       stored
+//	PrintedHash*         number format, column names      hiddentest: order, picture ids     stored
+//	FeatureKey           column order, the label          labels: is this a correction?      stored
+//	ShortHash            nothing                          labels: sampling, transfers        sent
+//	SecretID             the label, later drops           labels: rows with dropped columns  stored
+//	TableDigest          row order                        heldout: same table?               sent, hashed again
+//	OrderDigest          all features                     heldout: same target column?       sent, hashed again
+//	ColumnDigest         other columns, column order      heldout: same features?            sent
+//
+// Equal rows need not be the same row: in a table with few distinct values, rows are equal by coincidence. The rules
+// allow for that. They store and send nothing.
+//
+//	Rule                 Ignores                          Needed by
+//	Duplicates           unused columns                   dataset: keep duplicates in one fold
+//	RepeatByChance       row order                        hiddentest: hide duplicates together
+//	Index.Search, Find   missing columns, fewer digits    heldout: find asked rows in the training table
+//	Index.FindRounded    also the way of rounding         hiddentest: withhold the rows of a test file
+//	Matching             sorting, renumbering, edits      hiddentest: follow rows from one version of a file to the next
+//	JoinByID             edits, if there is an id column  hiddentest: undo edits in a test file
+package rowmatch

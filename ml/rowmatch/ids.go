@@ -1,0 +1,167 @@
+package rowmatch
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"caucus/ml"
+)
+
+// findID returns the column that identifies the rows in both tables, or nil.
+func (m *Matching) findID(all columns, unused []string) *commonColumn {
+	for _, c := range all {
+		old, now := m.keys(columns{c})
+		if !slices.Contains(unused, c.name) || OftenRepeat(old) || OftenRepeat(now) {
+			continue
+		}
+		if m.countFound(columns{c}) > 0 || m.tellApart(all.without(c.name)) { // with no id in common, the rows may just be renumbered
+			return &c
+		}
+	}
+	return nil
+}
+
+// idsAgree reports whether the ids mean the same rows in both tables: some column differs between rows of the same id
+// less than half as often as between other rows. Two tables that just count their own rows from 1 have no such column.
+func (m *Matching) idsAgree() bool {
+	oldByID := map[uint32]int{}
+	for i, id := range slices.Backward(m.id.old) {
+		oldByID[id] = i
+	}
+	var olds, nows []int
+	for i, id := range m.id.now {
+		if old, ok := oldByID[id]; ok {
+			olds, nows = append(olds, old), append(nows, i)
+		}
+	}
+	return slices.ContainsFunc(m.common.without(m.id.name), func(c commonColumn) bool {
+		agrees, between := agree(len(nows), func(a, b int) bool { return c.now[nows[a]] == c.old[olds[b]] })
+		// In a nearly constant column, a few differences can be chance.
+		const minDifferences = 20
+		return !m.isCounter(c) && agrees && between >= min(minDifferences, len(nows)/2)
+	})
+}
+
+// pairByID pairs the remaining rows that have the same id and at least half of their other cells in common. A deleted row's
+// number may have been reused, so such a row may differ in one feature only.
+func (m *Matching) pairByID(answer string) {
+	others, byID := m.common.without(m.id.name), map[uint32]int{}
+	features := others.without(answer)
+	for _, i := range slices.Backward(m.Missing()) {
+		byID[m.id.old[i]] = i
+	}
+	for i, id := range m.id.now {
+		old, ok := byID[id]
+		if !ok || m.From[i] >= 0 || m.isFound[old] {
+			continue
+		}
+		isAlike := 2*features.differences(old, i, len(features)) <= len(others)
+		if m.old.IsDeleted(old) && slices.Contains(m.now.Counters, m.id.name) {
+			isAlike = features.differences(old, i, 1) <= 1
+		}
+		if isAlike {
+			m.From[i], m.isFound[old] = old, true
+		}
+	}
+}
+
+// agree reports whether a column differs within n pairs of rows less than half as often as across pairs. equal compares
+// the first row of pair a with the second row of pair b. between is the number of differences across pairs.
+func agree(n int, equal func(a, b int) bool) (agrees bool, between int) {
+	within := 0
+	for k := range n {
+		if !equal(k, k) {
+			within++
+		}
+		if !equal(k, (k+n/2)%n) {
+			between++
+		}
+	}
+	return 2*within < between, between
+}
+
+// Cells is a table of unparsed text.
+type Cells struct {
+	Names []string
+	Len   int
+	At    func(row, column int) string
+}
+
+// JoinByID maps rows of test to rows of all by the test's column id. It returns nil unless the target and one more column
+// agree in the joined rows. That rules out files that each number their rows from 1, or merely cover the same dates.
+func JoinByID(test, all Cells, id int, answerName string) map[int]int {
+	answer, inTable := ml.FindName(test.Names, answerName), ml.FindName(all.Names, test.Names[id])
+	if inTable < 0 || answer < 0 || id == answer {
+		return nil
+	}
+	rowOf := rowsByID(test, all, id, inTable)
+	paired := slices.Sorted(maps.Keys(rowOf))
+	agrees := func(j int) (ok bool) {
+		if k := ml.FindName(all.Names, test.Names[j]); k >= 0 {
+			ok, _ = agree(len(paired), func(a, b int) bool { return mayBeEqual(test.At(paired[a], j), all.At(rowOf[paired[b]], k)) })
+		}
+		return ok
+	}
+	if !agrees(answer) {
+		return nil
+	}
+	for j := range test.Names {
+		if j != id && j != answer && agrees(j) {
+			return rowOf
+		}
+	}
+	return nil
+}
+
+// rowsByID maps each test row to the table row with the same value in a candidate id column. It returns nil unless that
+// column is nearly unique in the table.
+func rowsByID(test, all Cells, inTest, inTable int) map[int]int {
+	const ambiguous = -1
+	byID, repeated := map[string]int{}, 0
+	for i := range all.Len {
+		id := all.At(i, inTable)
+		earlier, isRepeated := byID[id]
+		byID[id] = i
+		if isRepeated && (earlier == ambiguous || !all.areEqual(earlier, i)) {
+			byID[id] = ambiguous
+			repeated++
+		}
+		if 10*repeated > all.Len {
+			return nil
+		}
+	}
+	rowOf := map[int]int{}
+	for i := range test.Len {
+		if row, ok := byID[test.At(i, inTest)]; ok && row != ambiguous {
+			rowOf[i] = row
+		}
+	}
+	return rowOf
+}
+
+func (s Cells) areEqual(row, other int) bool {
+	for j := range s.Names {
+		if s.At(row, j) != s.At(other, j) {
+			return false
+		}
+	}
+	return true
+}
+
+// mayBeEqual reports whether two cells are equal, or one is the other with fewer decimals.
+func mayBeEqual(a, b string) bool {
+	x, xOK := ml.ReadNumber(a)
+	y, yOK := ml.ReadNumber(b)
+	if !xOK || !yOK {
+		return strings.EqualFold(a, b)
+	}
+	decimals := func(number float64) int {
+		_, behind, _ := strings.Cut(strconv.FormatFloat(number, 'f', -1, 64), ".")
+		return len(behind)
+	}
+	const justUnder = 0.999 // 0.3 - 0.2 is a little less than 0.1
+	return math.Abs(x-y) < justUnder*math.Pow10(-min(decimals(x), decimals(y)))
+}
