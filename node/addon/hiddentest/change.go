@@ -1,7 +1,6 @@
 package hiddentest
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
@@ -244,101 +243,6 @@ func (c *change) begin() error {
 	exposures := rowmatch.Count(pick(c.exposures, rows))
 	c.News.Drawn, c.News.Asked, c.News.Known, c.News.AreNewest = len(rows), exposures[wasKeptBack], exposures[mayHaveLeft], hasNewest(dates, rows)
 	return nil
-}
-
-// checkAgreed refuses to hand out new or edited cells unless --hand-out was typed for them, because running members would
-// fetch them at once.
-func (c *change) checkAgreed() error {
-	s, source := &c.State, c.Source
-	if slices.Contains(s.Agreed, source.terms()) {
-		return nil
-	}
-	switch {
-	case c.HandOutTyped || !c.AnyEdited(c.answer):
-		s.Agreed = append(s.Agreed, source.terms())
-		return nil
-	case slices.Contains(s.Agreed, source.content):
-		return errors.New("with a test of your own, members get your hidden rows, too. If you want that, add --hand-out")
-	}
-	return fmt.Errorf("%s has changed since you handed it out. To hand out the new one, add --hand-out. To keep it to yourself, add --hand-out=false", source.path)
-}
-
-// listRows counts in c.News the rows that were kept back, and would now be handed out.
-func (c *change) listRows() {
-	if c.isOf060 && !c.NewContest {
-		return
-	}
-	leaving := rowmatch.Count(pick(c.keptBack, c.table.indexes(row.isHandedOut)))
-	c.News.HiddenRows, c.News.TestRows, c.News.UnsureRows = leaving[wasHidden], leaving[wasInTest], leaving[mayBeEdited]
-	if c.News.HiddenRows+c.News.TestRows+c.News.UnsureRows > 0 {
-		c.News.content = c.Source.content
-	}
-}
-
-// listColumns lists in c.News the dropped columns that would now be handed out, and removes them from State.Dropped.
-func (c *change) listColumns() {
-	s, shared := &c.State, c.Source.shared().names
-	s.keepBack(c.Source.whole.Dropped)
-	isGone := false
-	for j, name := range c.old.Names {
-		isGone = isGone || ml.FindName(s.Dropped, name) >= 0 && (c.InNew[j] < 0 || ml.FindName(c.now.Names, name) < 0)
-	}
-	for _, name := range shared {
-		if j := ml.FindName(s.Dropped, name); j >= 0 {
-			c.News.Columns, s.Dropped = append(c.News.Columns, name), slices.Delete(s.Dropped, j, j+1)
-		} else if isGone && ml.FindName(c.old.Names, name) < 0 {
-			c.News.UnsureColumns = append(c.News.UnsureColumns, name)
-		}
-	}
-}
-
-// listAnswers lists in c.News the former target columns that members would now get as features of the test rows.
-func (c *change) listAnswers() {
-	shared := c.Source.shared().names
-	isShared := func(name string) bool { return ml.FindName(shared, name) >= 0 }
-	staysBack := func(r row) bool { return r.isHidden() || r.isWithheld() }
-	hidesTheSame := slices.Contains(pick(c.keptBack, c.table.indexes(staysBack)), wasHidden)
-	var stillKept []string
-	for _, name := range c.table.Targets {
-		switch {
-		case ml.ColumnKey(name) == ml.ColumnKey(c.answer):
-		case !isShared(name):
-			stillKept = append(stillKept, name)
-		case hidesTheSame:
-			c.News.Answers = append(c.News.Answers, name)
-		}
-	}
-	c.table.Targets = append(stillKept, c.answer)
-	switch test := c.Source.test; {
-	case test != nil:
-		c.listTestAnswers(recordOf(test, test.counters()), c.answer, c.Source.unused(), isShared)
-	case c.News.Drawn > 0:
-		c.listTestAnswers(c.now.pick(c.table.indexes(row.isHidden)), c.answer, c.Source.unused(), isShared)
-	}
-}
-
-// listTestAnswers lists in o.News the target columns of earlier test files that the new test would reveal as features. now
-// has the rows of the new test, and isSent reports whether members get a column.
-func (o *Outcome) listTestAnswers(now *record, answer string, unused []string, isSent func(column string) bool) {
-	o.State.Tests = slices.Clone(o.State.Tests)
-	for i, kept := range o.State.Tests {
-		if kept.Cells == nil || kept.AnswersLeft {
-			continue
-		}
-		m := newMatching(kept.Cells, now)
-		name := m.NewName(kept.Answer)
-		if name == "" || len(now.Rows) == 0 || ml.ColumnKey(name) == ml.ColumnKey(answer) || !isSent(name) {
-			continue
-		}
-		m.FindRows(answer, unused)
-		if !m.SurelyOverlap() && slices.Max(equalRows(kept.Cells, now, answer)) < 0 {
-			continue
-		}
-		o.State.Tests[i].AnswersLeft = true
-		if !slices.Contains(o.News.Answers, name) {
-			o.News.Answers = append(o.News.Answers, name)
-		}
-	}
 }
 
 // makeOffer makes the table for members and the hidden test, and puts the new record into the state.
