@@ -85,7 +85,7 @@ func (s *sample) withinSquares(bins []int) (squares, used float64) {
 func (s *sample) explainedVariance(bins []int) float64 {
 	squares, used := s.withinSquares(bins)
 	n := float64(len(bins))
-	if part := 1 - squares/(n-used)/(s.total/(n-1)); part > 0 { // also false for NaN
+	if part := 1 - squares/(n-used)/(s.total/(n-1)); part > 0 { // the comparison also rules out NaN
 		return part
 	}
 	return 0

@@ -216,7 +216,7 @@ func describe(c *table.Column, free bool) ml.Column {
 		}
 	}
 	column.Filled = known(c)
-	var sample []float64 // for the median: sorting a million numbers takes long
+	var sample []float64 // the median is taken from a sample, since sorting a million numbers is slow
 	for i, x := range c.Numbers {
 		if math.IsNaN(x) {
 			continue

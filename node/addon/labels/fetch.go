@@ -40,7 +40,7 @@ func (s *Store) send(have []byte, w io.Writer) error {
 			return err
 		}
 		if hash := rowmatch.ShortHash(text); known[hash] {
-			text, _ = json.Marshal(hash[:]) // in base64
+			text, _ = json.Marshal(hash[:]) // the hash becomes a base64 string
 		}
 		list = append(list, text)
 	}
