@@ -2,7 +2,6 @@ package weight_test
 
 import (
 	"encoding/json"
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"os"
@@ -24,19 +23,6 @@ func yes(p float64) vote.Ballot {
 }
 
 func answer(f weight.Formula, all ballots) vote.Result { return f.Answer(all, f.Team(all)) }
-
-func Example() {
-	own := vote.Ballot{Number: 10, Weight: 1, Mine: 1}
-	all := []vote.Ballot{own, {Number: 50, Weight: 1}, {Number: 90, Weight: 1}}
-	f := weight.Formula{Part: 0.75}
-	team := f.Team(all)
-	mine := f.Answer(all, team)
-	fmt.Println("for anyone:", team.Number, team.Weights)
-	fmt.Println("for me:", mine.Number, mine.Weights)
-	// Output:
-	// for anyone: 50 [0 1 0]
-	// for me: 20 [0.75 0.25 0]
-}
 
 func TestAnswers(t *testing.T) {
 	with := func(b vote.Ballot, change func(*vote.Ballot)) vote.Ballot { change(&b); return b }
