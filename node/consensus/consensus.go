@@ -24,7 +24,7 @@ import (
 
 const (
 	gracePeriod     = 50 * time.Millisecond  // minimum wait for further votes once the label is decided
-	showGracePeriod = 300 * time.Millisecond // that wait with Options.Show: enough for all votes on a normal network
+	showGracePeriod = 300 * time.Millisecond // gracePeriod with Options.Show: enough for all votes on a normal network
 )
 
 // Options control how a round asks the members and counts their votes.
@@ -52,7 +52,7 @@ type Round struct {
 	Consensus *api.Consensus // the joint answer to a single row; see Batch for many rows
 
 	options   Options
-	voters    []voter  // in the order of View.Voters
+	voters    []voter  // one entry for each of View.Voters, in that order
 	notes     []string // warnings for the reply
 	combiner  weight.Counting
 	locations []weight.Place // each row's similarity to the voters' data; nil unless the method is auto

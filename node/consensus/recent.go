@@ -117,7 +117,6 @@ func (r *Recent) receive(_ context.Context, _ identity.ID, message []byte) ([]by
 	return nil, nil
 }
 
-// appendRound adds a round, and drops the oldest one beyond maxRounds.
 func appendRound(rounds []*storedRound, k *storedRound) []*storedRound {
 	return append(rounds[max(0, len(rounds)+1-maxRounds):], k)
 }

@@ -138,7 +138,6 @@ func (r *Round) votes(t tally) []api.Vote {
 	return votes
 }
 
-// sharesByLabel maps each label to its share, rounded to six decimals.
 func sharesByLabel(labels []string, shares []float64) map[string]float64 {
 	named := make(map[string]float64, len(shares))
 	for i, x := range shares {
@@ -147,7 +146,6 @@ func sharesByLabel(labels []string, shares []float64) map[string]float64 {
 	return named
 }
 
-// roundToPercent rounds a share to two decimals.
 func roundToPercent(x float64) float64 { return math.Round(x*100) / 100 }
 
 // Batch is the joint answer to a question of many rows.
@@ -208,7 +206,6 @@ func (r *Round) Trained() (rows int) {
 	return rows
 }
 
-// countAll counts the votes for each row.
 func (r *Round) countAll() []tally {
 	tallies := make([]tally, r.Rows.Len())
 	for row := range tallies {
@@ -290,5 +287,4 @@ func interval(number, margin, extraMargin float64, targetRange *ml.NumberCard) [
 	return []float64{min(number, targetRange.Clamp(number-margin-extraMargin)), number + margin + extraMargin}
 }
 
-// milliseconds converts d to milliseconds with two decimals.
 func milliseconds(d time.Duration) float64 { return float64(d.Round(10*time.Microsecond)) / 1e6 }

@@ -76,7 +76,6 @@ func (r *Round) ownRowScore(row int) float64 {
 	return r.locations[row].Like * r.Knows().Within(r.Rows, row)
 }
 
-// countVotes combines weighted ballots into this node's answer.
 func (r *Round) countVotes(ballots []vote.Ballot) vote.Result {
 	return r.combiner.Personal(ballots, r.combiner.Anyone(ballots))
 }

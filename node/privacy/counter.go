@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	sentFile   = "sent.json" // in the state folder
+	sentFile   = "sent.json" // file in the state folder that stores the Counts
 	saveDelay  = 2 * time.Second
 	maxEntries = 5000 // pairs of recipient and content kind; a team of a hundred has 700
 

@@ -77,7 +77,7 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 	} else if err != nil && m.inExam {
 		return nil, errDown
 	} else if err != nil {
-		predictions, err = abstain(len(rows), err.Error()), nil // for instance, its model server is down
+		predictions, err = abstain(len(rows), err.Error()), nil // a local failure, such as a dead model server, is an abstention
 	}
 	if len(predictions) != len(rows) {
 		return nil, fmt.Errorf("it answered %d of %d rows", len(predictions), len(rows))
@@ -123,7 +123,6 @@ func (m *Member) Ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []
 	return ballots, nil
 }
 
-// originOf converts the flags that a member set on its prediction to a vote.Origin.
 func originOf(p ml.Prediction) vote.Origin {
 	switch {
 	case p.HeldOut:

@@ -33,8 +33,8 @@ type Member struct {
 	Classes   []string // the labels that its ballots index: the team's, or its own if it has another task
 	Places    []int    // index in Classes of each label on its card
 	Unseen    []int    // indexes of the Classes that it was not trained on
-	Awaited   bool     // its current card has not arrived yet
-	restarted bool     // it restarted after sending its card, so only its lent copy is known to match that card
+	Awaited   bool     // the member's current card has not arrived yet
+	restarted bool     // the member restarted after sending its card, so only its lent copy is known to match it
 }
 
 // An Answerer is the model that produces a member's votes.

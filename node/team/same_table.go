@@ -18,8 +18,8 @@ type Match uint8
 const (
 	OtherTable   Match = iota
 	OtherColumns       // like SameOrder, but a column is missing or differs: see MismatchedColumn
-	SameGroups         // their group means are equal; releases before 0.5.0 publish nothing stronger
-	SameOrder          // their target columns are equal, row by row
+	SameGroups         // the tables have equal group means; releases before 0.5.0 publish nothing stronger
+	SameOrder          // the tables have equal target columns, row by row
 	SameCells          // all their cells are equal, in any order of the rows
 )
 

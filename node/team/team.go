@@ -66,7 +66,7 @@ func (t *Team) rebuildLoop() {
 		}
 		n := len(t.Refresh().Members)
 		quiet := time.Duration(min(n/4*n*2, 400)) * time.Millisecond
-		end := time.Now().Add(time.Duration(n/4) * quiet) // at most 10 s for a hundred members
+		end := time.Now().Add(time.Duration(n/4) * quiet) // the delay is at most 10 s for a hundred members
 		for wait := quiet; wait > 0 && t.ctx.Err() == nil && time.Now().Before(end); wait = quiet - time.Since(*t.last.Load()) {
 			t.pause(wait)
 		}

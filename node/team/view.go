@@ -128,7 +128,6 @@ func (f Facts) withLenders() []cluster.Member {
 	return members
 }
 
-// member puts together what is known of one member.
 func (f Facts) member(where cluster.Member) *Member {
 	m := &Member{Member: where}
 	p := f.Cards[m.ID]

@@ -146,7 +146,6 @@ type reader struct {
 	err  error
 }
 
-// next reads one value with a protowire Consume function.
 func next[T any](r *reader, consume func([]byte) (T, int)) T {
 	x, n := consume(r.rest)
 	if n < 0 {

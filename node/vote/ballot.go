@@ -20,7 +20,7 @@ func New(label int, probabilities []float64, accuracy float64, indexes []int, la
 	}
 	sum := 0.0
 	for _, p := range probabilities {
-		if !(p >= 0 && p <= 1.001) { // also true for NaN
+		if !(p >= 0 && p <= 1.001) { // the negated test also rejects NaN
 			return Ballot{}, fmt.Errorf("the answer has the probability %v: it must be from 0 to 1", p)
 		}
 		sum += p

@@ -10,12 +10,12 @@ const (
 	Reported                   // out of fold according to the model's owner, but unverified
 	Confirmed                  // like Reported, and the member's score on new rows confirms it
 	SharedRow                  // out of fold on a row of the asker's table, by a member whose other rows differ
-	OtherRows                  // on a row of the asker's table, by a member with another table, or by its copy
+	OtherRows                  // the row is in the asker's table, and the member (or its copy) has another table
 	GroupMean                  // a vote on a group's mean instead of the real row
 	StandIn                    // another model's vote, substituted for a missing one
 	Learnt                     // the member was trained on the row
 	KnowsPart                  // the member was trained on some of the asked rows, but does not say which
-	Unchecked                  // on a row of the asker's table, by a model with unknown training data
+	Unchecked                  // the row is in the asker's table, and the model's training data is unknown
 	OtherColumns               // the member has the asker's rows, but relies on a column that is missing or differs
 	TooGood                    // far better than the asker's model and the member's own reported score
 	Refuted                    // the member did much worse on new rows

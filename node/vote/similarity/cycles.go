@@ -15,7 +15,6 @@ type cycle struct {
 	ml.Cycle
 }
 
-// cyclesOf returns the cycles of a member's groups, in their order.
 func (k *Knowledge) cyclesOf(p *Summary) (cycles []cycle) {
 	if p == nil || p.Groups == nil {
 		return nil

@@ -68,7 +68,7 @@ func minimizeOnSimplex(products [][]float64, prior []float64, penalty float64) [
 		to := floats.MinIdx(gradient)
 		curvature := max(products[from][from]+products[to][to]-2*products[from][to], 0) + 2*penalty
 		step := min((gradient[from]-gradient[to])/curvature, shares[from])
-		if !(step > 0) { // also true for NaN, after a squared error has overflowed
+		if !(step > 0) { // the negated test also stops on NaN, after a squared error has overflowed
 			break
 		}
 		shares[from] -= step
