@@ -117,8 +117,7 @@ func (v *View) SharesTable() bool {
 	return slices.ContainsFunc(v.Voters[1:], func(m *Member) bool { return m.Match >= SameOrder && m.Folds != "" })
 }
 
-// awaitsFolds reports whether a voter that shares this node's table is computing held-out votes, which will change the
-// trust.
+// awaitsFolds reports whether a voter with this node's table is computing held-out votes, which will change the trust.
 func (v *View) awaitsFolds() bool {
 	return v.SharesTable() && slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.IsFitting() && m.Match >= SameOrder })
 }

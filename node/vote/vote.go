@@ -53,8 +53,7 @@ type Result struct {
 // epsilon is the tolerance for equal scores, since floating-point sums depend on their order.
 const epsilon = 1e-9
 
-// Majority is hard voting: each member has one vote. A tie goes to the higher mean probability, and then to the first
-// label.
+// Majority is hard voting: one vote for each member. A tie goes to the higher mean probability, then to the first label.
 func Majority(ballots []Ballot, labels int) Result {
 	votes, sums := make([]float64, labels), make([]float64, labels)
 	for _, b := range ballots {

@@ -40,8 +40,7 @@ func (f *File) isAbout(own *File) bool {
 // namePlaceholder marks where collect inserts the names of the affected members into a message.
 const namePlaceholder = "\x00"
 
-// Differences lists likely mismatches between this node's file (the first) and the others. Those that block a vote come
-// first.
+// Differences lists likely mismatches between this node's file, files[0], and the others; those that block a vote first.
 func Differences(files []*File) []api.Difference {
 	return collect(files, otherMeaning, otherSpellings, otherScales, otherUnits, otherNames, otherCategories)
 }

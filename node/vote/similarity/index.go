@@ -21,8 +21,7 @@ type Summary struct {
 	Right  [][]float64 // weight.Group.Scores for each group; nil if the member has scored no model
 }
 
-// An Index finds the members whose training rows resemble a given row. It unifies their column names, scales and
-// categories.
+// An Index finds the members whose training rows resemble a row. It unifies their column names, scales and categories.
 type Knowledge struct {
 	members    []*Summary // this node first; nil for a member that cannot vote
 	space      *weight.Space

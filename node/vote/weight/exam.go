@@ -138,8 +138,7 @@ func (e Exam) Answers(f Formula) []vote.Result {
 	return answers
 }
 
-// FitPower calibrates the team's probabilities, like temperature scaling: it returns the power with the least penalised log
-// loss.
+// FitPower calibrates the team's probabilities like temperature scaling: its result minimises a penalised log loss.
 func (e Exam) Power(labels int, skew float64) float64 {
 	answers := e.Answers(Formula{Labels: labels, Power: UsualPower, Skew: skew})
 	best, minLoss := UsualPower, math.Inf(1)

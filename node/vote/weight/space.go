@@ -247,8 +247,7 @@ func (s *Space) location(distances []float64, row []Cell) Place {
 	return p
 }
 
-// evenOut gives members with the same table the same similarity. Their groups can differ, as clustering depends on row
-// order.
+// evenOut gives members with the same table the same similarity, although row order can make their groups differ.
 func (s *Space) evenOut(similarity []float64) {
 	for _, members := range s.tables {
 		mean := 0.0

@@ -78,8 +78,7 @@ func (c Counting) Personal(ballots []vote.Ballot, anyone vote.Result) vote.Resul
 	return c.Answer(ballots, anyone)
 }
 
-// Count returns the answer for one row. votes has one ballot for each voter, this node's first, and may include
-// abstentions.
+// Count returns the answer for one row. votes has each voter's ballot or abstention, this node's first.
 func (c Counting) Count(votes []vote.Ballot) vote.Result {
 	ballots := vote.Cast(votes)
 	if c.For == api.ForMe && votes[0].Abstain == "" {
