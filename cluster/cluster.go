@@ -186,8 +186,8 @@ func (c *Cluster) Fetch(ctx context.Context, id identity.ID, topic Topic, have [
 	return c.sessions.Fetch(ctx, id, topic.Name, have)
 }
 
-// Tell broadcasts a message to each member's handler for the topic. There is no reply, and offline members miss it.
-func (c *Cluster) Tell(topic Topic, news []byte) {
+// Broadcast broadcasts a message to each member's handler for the topic. There is no reply, and offline members miss it.
+func (c *Cluster) Broadcast(topic Topic, news []byte) {
 	for id := range c.sessions.Peers() {
 		if body, err := c.applyGate(c.ctx, topic, Message{To: id, Body: news}); err == nil {
 			c.sessions.Tell(id, topic.Name, body)

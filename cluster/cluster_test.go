@@ -229,7 +229,7 @@ func testTell(t *sim.T) {
 	})
 	ben := start(t, root, "ben")
 	ben.join(ana)
-	ben.Tell(cluster.Topic{Name: "voted"}, []byte(" voted yes"))
+	ben.Broadcast(cluster.Topic{Name: "voted"}, []byte(" voted yes"))
 	if got := <-heard; got != string(ben.Self().ID)+" voted yes" {
 		t.Error(got)
 	}

@@ -140,7 +140,7 @@ func (c *Cluster) write(file string, content any) error {
 		return err
 	}
 	c.saved[file] = string(b) // set even if the write fails: the folder retries, and one warning is enough
-	return c.config.Folder.Keep(file, b)
+	return c.config.Folder.WriteOrRetry(file, b)
 }
 
 // addURL makes url the first one to dial. URLs come from typed links, local discovery, or the member itself.

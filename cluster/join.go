@@ -50,12 +50,12 @@ func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 }
 
 // CheckJoin is a dry run of Join: it returns the error that Join would return now.
-func (c *Cluster) Knock(ctx context.Context, link identity.Link) error {
+func (c *Cluster) CheckJoin(ctx context.Context, link identity.Link) error {
 	return checkJoin(ctx, c.config.Machine, c.config.Folder, c.sessions, link)
 }
 
 // CheckJoin is like Cluster.CheckJoin, for a node that has not started yet.
-func Knock(ctx context.Context, m *machine.Machine, folder *state.Folder, link identity.Link) error {
+func CheckJoin(ctx context.Context, m *machine.Machine, folder *state.Folder, link identity.Link) error {
 	sessions := session.New(session.Config{Folder: folder})
 	defer sessions.Close()
 	return checkJoin(ctx, m, folder, sessions, link)
@@ -116,7 +116,7 @@ func (c *Cluster) serveTeamList(context.Context, identity.ID, []byte) ([]byte, e
 // reconcileMembers prunes the former members (before) after joining the node id with a new token. If id is or knows one of
 // them, the team is the same, and only removed members are forgotten. Otherwise all of them are.
 func (c *Cluster) reconcileMembers(ctx context.Context, id identity.ID, before []identity.ID) {
-	ctx, cancel := context.WithTimeout(ctx, session.Patience)
+	ctx, cancel := context.WithTimeout(ctx, session.HandshakeTimeout)
 	defer cancel()
 	var theirs teamList // stays empty if the peer runs 0.1.0 or 0.2.0
 	if answer, err := c.sessions.Ask(ctx, id, topicTeam, nil); err == nil && len(answer) < 64<<10 {

@@ -166,8 +166,8 @@ func (c *Cluster) MembersAndAway() (members, away []Member) {
 
 func byName(a, b Member) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) }
 
-// Coming returns the number of nodes that are known from gossip, but have not had a session yet.
-func (c *Cluster) Coming() int {
+// NumJoining returns the number of nodes that are known from gossip, but have not had a session yet.
+func (c *Cluster) NumJoining() int {
 	return len(c.others(func(_ *Member, k *peerState, _ bool) bool { return k.lastSeen.IsZero() }))
 }
 

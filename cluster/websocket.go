@@ -97,7 +97,7 @@ func dial(ctx context.Context, m *machine.Machine, url string, isTyped bool) (ne
 		// The URL may come from another member, so this dialer refuses some addresses.
 		NetDialContext:   m.DialWith(reach.Dialer()),
 		TLSClientConfig:  m.TLS,
-		HandshakeTimeout: session.Patience,
+		HandshakeTimeout: session.HandshakeTimeout,
 	}
 	if isTyped { // a proxy bypasses the address check, so use it only for URLs that the user typed
 		dialer.Proxy = m.Proxy

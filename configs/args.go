@@ -27,9 +27,9 @@ var extensions = map[string][]string{
 	"config":     {".yaml", ".yml"},
 }
 
-// TakeWords turns positional arguments into flags: a table is --data, a model file --model-file, a YAML file --config, and
+// ParseArgs turns positional arguments into flags: a table is --data, a model file --model-file, a YAML file --config, and
 // a link --join. If joins is true, the arguments contain a link, perhaps within a teammate's pasted message.
-func TakeWords(fs *pflag.FlagSet, words []string, joins bool) error {
+func ParseArgs(fs *pflag.FlagSet, words []string, joins bool) error {
 	var rest []string
 	for _, word := range words {
 		name := settingFor(word, joins || fs.Changed("join"))

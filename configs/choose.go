@@ -90,7 +90,7 @@ func first(nodes []*Last, tests ...func(*Last) bool) *Last {
 	return nil
 }
 
-func unnamed(l *Last) bool { return l.Had["name"] == "" }
+func unnamed(l *Last) bool { return l.Effective["name"] == "" }
 func anyNode(*Last) bool   { return true }
 
 // invites reports whether one of the join links has the token of l's team.
@@ -101,7 +101,7 @@ func (r Request) invites(l *Last) bool {
 // fits reports whether l last ran with the requested table and model.
 func (r Request) fits(l *Last) bool {
 	for _, name := range namesWith(selectsNode) {
-		if r.Given[name] != "" && r.Given.value(name) != l.Had.value(name) {
+		if r.Given[name] != "" && r.Given.value(name) != l.Effective.value(name) {
 			return false
 		}
 	}
@@ -119,23 +119,23 @@ func (r Request) LeavesTask(l *Last) bool { return r.OtherTask(l) && !r.adoptsTe
 
 // ChangesTask reports whether the request changes l's task. That is uncertain if a model file or server names no target.
 func (r Request) ChangesTask(l *Last) (certainly, perhaps bool) {
-	after := r.Given.over(l.Had)
-	if len(after.differences(l.Had, namesWith(definesTask)...)) == 0 {
+	after := r.Given.over(l.Effective)
+	if len(after.differences(l.Effective, namesWith(definesTask)...)) == 0 {
 		return false, false
 	}
 	old, wanted := l.Task, r.TaskOf(after, l.TeamLabels())
 	if old.Target == "" {
-		old = r.TaskOf(l.Had, nil)
+		old = r.TaskOf(l.Effective, nil)
 	}
 	certainly = old.differs(wanted)
-	return certainly, certainly || old.Target == "" && l.Had["data"] == "" || wanted.Target == "" && after["data"] == ""
+	return certainly, certainly || old.Target == "" && l.Effective["data"] == "" || wanted.Target == "" && after["data"] == ""
 }
 
 // adoptsTeamTask reports whether l joined with the Iris data or a wrong target, and the request gives it its team's task.
 func (r Request) adoptsTeamTask(l *Last) bool {
 	team := l.TeamTasks()
-	mistaken := l.Had.HasFlowers() || !slices.ContainsFunc(team, l.Task.is)
-	after := r.Given.over(l.Had)
+	mistaken := l.Effective.HasFlowers() || !slices.ContainsFunc(team, l.Task.is)
+	after := r.Given.over(l.Effective)
 	mayFit := func(t Task) bool { return t.Target != "" && !t.differs(r.TaskOf(after, l.TeamLabels())) }
 	return mistaken && !l.Labelled && !after.HasFlowers() && r.OtherTask(l) && slices.ContainsFunc(team, mayFit)
 }
@@ -153,25 +153,25 @@ func (l *Last) NameAmong(all []*Last) string {
 
 // CalledBy returns the settings that make "caucus serve" pick this node out of all.
 func (l *Last) CalledBy(all []*Last) Settings {
-	if path := l.Had["config"]; path != "" && !l.typed.hasAny(namesWith(definesModel)) && l.typed["name"] == "" { // --config selects the node only if it would not override a typed model or name.
+	if path := l.Effective["config"]; path != "" && !l.typed.hasAny(namesWith(definesModel)) && l.typed["name"] == "" { // --config selects the node only if it would not override a typed model or name.
 		return Settings{"config": path}
 	}
 	if !unnamed(l) {
-		return Settings{"name": l.Had["name"]}
+		return Settings{"name": l.Effective["name"]}
 	}
-	source, model := l.Had.Model()
-	if l.Had["data"] == "" && source != "model" {
+	source, model := l.Effective.Model()
+	if l.Effective["data"] == "" && source != "model" {
 		return Settings{source: model}
 	}
-	s := Settings{"data": l.Had.value("data")}
+	s := Settings{"data": l.Effective.value("data")}
 	if source == "model-file" { // --data alone would clear --model-file
 		s[source] = model
 	}
 	for _, other := range all {
-		if other.Folder == l.Folder || other.Had.value("data") != s["data"] {
+		if other.Folder == l.Folder || other.Effective.value("data") != s["data"] {
 			continue
 		}
-		if other.Had[source] != model {
+		if other.Effective[source] != model {
 			s[source] = model
 		} else if l.Task.differs(other.Task) {
 			s["label"] = l.Task.Target
@@ -185,14 +185,14 @@ func (l *Last) tookTable() bool {
 	isOfIris := func(column string) bool {
 		return strings.HasPrefix(column, "sepal_") || strings.HasPrefix(column, "petal_")
 	}
-	return l.Had.HasFlowers() && l.Task.Target != "" && !slices.ContainsFunc(l.Task.Columns, isOfIris)
+	return l.Effective.HasFlowers() && l.Task.Target != "" && !slices.ContainsFunc(l.Task.Columns, isOfIris)
 }
 
 // withKindUsed returns l with the kind of model that it really used: with a handed-out table the default is auto, not knn.
 func (l *Last) withKindUsed() *Last {
 	used := *l
-	if l.tookTable() && l.kind != "" && l.Had["params"] == "" {
-		used.Had = Settings{"model": train.Auto}.over(l.Had)
+	if l.tookTable() && l.kind != "" && l.Effective["params"] == "" {
+		used.Effective = Settings{"model": train.Auto}.over(l.Effective)
 	}
 	return &used
 }
@@ -200,24 +200,24 @@ func (l *Last) withKindUsed() *Last {
 // Changes compares the table and model of two starts. It returns the changed settings, and settings that undo them.
 func (l *Last) Changes(now *Last) (changed, back Settings) {
 	l, now = l.withKindUsed(), now.withKindUsed()
-	if !l.WasServed() || len(l.Had.differences(now.Had, namesWith(selectsNode)...)) == 0 && (l.Task.Target == "" || l.Task.is(now.Task)) {
+	if !l.WasServed() || len(l.Effective.differences(now.Effective, namesWith(selectsNode)...)) == 0 && (l.Task.Target == "" || l.Task.is(now.Task)) {
 		return nil, nil
 	}
 	changed, back = Settings{}, Settings{}
-	for _, name := range l.Had.differences(now.Had, namesWith(definesModel|sharing)...) {
-		if now.Had[name] != "" {
-			changed[name] = now.Had[name]
+	for _, name := range l.Effective.differences(now.Effective, namesWith(definesModel|sharing)...) {
+		if now.Effective[name] != "" {
+			changed[name] = now.Effective[name]
 		}
-		if old := l.Had[name]; old != "" || name == "data" && l.Had.HasFlowers() && !l.tookTable() {
-			back[name] = l.Had.value(name)
+		if old := l.Effective[name]; old != "" || name == "data" && l.Effective.HasFlowers() && !l.tookTable() {
+			back[name] = l.Effective.value(name)
 		}
 	}
 	if changed["label"] != "" {
 		back["label"] = cmp.Or(back["label"], l.Task.Target)
 		delete(changed, "as") // --as follows from the new label
 	}
-	for _, name := range l.Had.differences(back.over(now.Had), namesWith(definesModel)...) { // add settings that back would not restore yet
-		back[name] = cmp.Or(l.Had[name], back[name])
+	for _, name := range l.Effective.differences(back.over(now.Effective), namesWith(definesModel)...) { // add settings that back would not restore yet
+		back[name] = cmp.Or(l.Effective[name], back[name])
 	}
 	if value, ok := back["as"]; ok && value == "" { // "number" is always saved, so empty means labels
 		back["as"] = "labels"

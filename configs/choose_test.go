@@ -92,7 +92,7 @@ func TestWhichNodeStarts(t *testing.T) {
 		var nodes []*configs.Last
 		for text := range strings.FieldsFuncSeq(c.nodes, func(r rune) bool { return r == ',' }) {
 			s := settings(text)
-			l := &configs.Last{Folder: s["name"], Had: s, Task: taskOf(s, nil), Running: strings.Contains(text, "runs"), Labelled: strings.Contains(text, "labels")}
+			l := &configs.Last{Folder: s["name"], Effective: s, Task: taskOf(s, nil), Running: strings.Contains(text, "runs"), Labelled: strings.Contains(text, "labels")}
 			var team []configs.Task
 			if l.TeamTasks = func() []configs.Task { return team }; s["team"] != "" {
 				l.Teammates, team = []configs.Teammate{{Name: "ben"}}, []configs.Task{taskOf(configs.Settings{"data": s["team"]}, nil)}

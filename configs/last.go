@@ -24,7 +24,7 @@ type Last struct {
 	Folder    string   // the name of the state folder
 	Name      string   // the name that teammates saw; empty before 0.5.0
 	KeepsName bool     // Name stays the same when the model changes
-	Had       Settings // all settings in effect, including the --config file and the default kind of model
+	Effective Settings // all settings in effect, including the --config file and the default kind of model
 	Task      Task
 	Labelled  bool // the node has stored labelled rows
 	Token     identity.Token
@@ -120,15 +120,15 @@ func ReadLast(folder string) *Last {
 	}
 	l.restore(f.Backup, damaged, lost != nil)
 	port, _ := os.ReadFile(filepath.Join(folder, "port")) // ignore the error: the port is only used to match join links
-	l.Had, l.Task, l.Script, l.Name, l.Port = f.merge(l.typed, l.file), f.Task, f.Script, f.Name, string(port)
+	l.Effective, l.Task, l.Script, l.Name, l.Port = f.merge(l.typed, l.file), f.Task, f.Script, f.Name, string(port)
 	l.ended = f.Ended
 	l.KeepsName = f.KeepsName && state.CheckName(f.Name) == nil
-	if !l.Had.hasAny(sources) {
+	if !l.Effective.hasAny(sources) {
 		l.kind = cmp.Or(f.Kind, defaultModel)
-		l.Had["model"] = l.kind
+		l.Effective["model"] = l.kind
 	}
 	if unnamed(l) && !unnamedFolder.MatchString(l.Folder) { // the node's name came from the environment
-		l.Had["name"] = l.Folder
+		l.Effective["name"] = l.Folder
 	}
 	l.readTeam(folder)
 	return l

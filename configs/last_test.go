@@ -301,7 +301,7 @@ func TestAStudentGetsBackToTheTableThatWasHandedOut(t *testing.T) {
 		{started(configs.Settings{"name": "ana", "model": "auto", "data": "/photos"}, configs.Task{Target: "label"}), configs.Settings{"data": ""}},
 	} {
 		if _, back := student.Changes(c.now); !maps.Equal(back, c.back) {
-			t.Errorf("back from %v: got %v, want %v", c.now.Had, back, c.back)
+			t.Errorf("back from %v: got %v, want %v", c.now.Effective, back, c.back)
 		}
 	}
 }

@@ -23,7 +23,7 @@ type Next struct {
 	Script    Script
 	Name      string   // the name that teammates see
 	KeepsName bool     // Name stays the same when the model changes; set for nodes managed from the page
-	Now       Settings // all settings in effect, including environment variables
+	Effective Settings // all settings in effect, including environment variables
 	kind      string   // the default kind of model, if the user chose none
 	ended     Settings // entries of the --config file that are overridden; see found.Ended
 }
@@ -33,7 +33,7 @@ type Next struct {
 func (n Next) Write(folder *state.Folder, task Task) error {
 	f, text, err := n.encode(task)
 	if err == nil {
-		err = folder.Keep(foundFile, text)
+		err = folder.WriteOrRetry(foundFile, text)
 	}
 	if err == nil {
 		f.flushPending(folder)
@@ -80,28 +80,28 @@ func (n Next) encode(task Task) (f found, text []byte, err error) {
 	if err != nil {
 		return f, nil, err
 	}
-	f = found{task, n.Script, n.kind, n.Name, backupOf(n.Now, n.Settings), n.KeepsName, n.ended, string(settings)}
+	f = found{task, n.Script, n.kind, n.Name, backupOf(n.Effective, n.Settings), n.KeepsName, n.ended, string(settings)}
 	text, err = json.Marshal(f)
 	return f, text, err
 }
 
 // flushPending moves the pending settings to lastFile. If that fails, they stay in foundFile and still apply.
 func (f found) flushPending(folder *state.Folder) {
-	if folder.Keep(lastFile, []byte(f.Pending)) == nil {
+	if folder.WriteOrRetry(lastFile, []byte(f.Pending)) == nil {
 		f.Pending = ""
 	}
 	text, _ := json.Marshal(f) // cannot fail: encode has marshalled f before
-	_ = folder.Keep(foundFile, text)
+	_ = folder.WriteOrRetry(foundFile, text)
 }
 
 // AsLast returns the running node's settings as a Last, so that a change from the page need not reread the environment.
 func (n Next) AsLast(folder *state.Folder) *Last {
 	l := ReadLast(folder.Path(""))
-	l.typed, l.Had, l.kind, l.notes = n.Settings, maps.Clone(n.Now), n.kind, nil
-	maps.DeleteFunc(l.Had, func(_, value string) bool { return value == "" })
-	maps.Copy(l.Had, n.Settings)
+	l.typed, l.Effective, l.kind, l.notes = n.Settings, maps.Clone(n.Effective), n.kind, nil
+	maps.DeleteFunc(l.Effective, func(_, value string) bool { return value == "" })
+	maps.Copy(l.Effective, n.Settings)
 	if n.kind != "" {
-		l.Had["model"] = n.kind
+		l.Effective["model"] = n.kind
 	}
 	return l
 }
@@ -109,7 +109,7 @@ func (n Next) AsLast(folder *state.Folder) *Last {
 // Repeat sets the flags that are still unset to their values from the last start. It skips invalid values, with a note. If
 // the node now has another task, --tunnel and --lend are turned off unless they are given again.
 func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next Next, notes []string) {
-	given, earlier := Given(fs), maps.Clone(l.Had)
+	given, earlier := Given(fs), maps.Clone(l.Effective)
 	if given["config"] != "" { // a new --config file replaces the old one
 		earlier, l.file, l.ended = maps.Clone(l.typed), nil, nil
 	}
@@ -160,9 +160,9 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 			next.Settings[name] = all[name]
 		}
 	}
-	next.Now = Given(fs)
-	if now := next.Now; !now.hasAny(sources) {
-		if next.kind = now.DefaultKind(); l.kind == defaultModel && !l.Had.HasFlowers() && !otherTask {
+	next.Effective = Given(fs)
+	if now := next.Effective; !now.hasAny(sources) {
+		if next.kind = now.DefaultKind(); l.kind == defaultModel && !l.Effective.HasFlowers() && !otherTask {
 			next.kind = l.kind
 		}
 		_ = fs.Lookup("model").Value.Set(next.kind) // this flag accepts any text

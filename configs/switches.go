@@ -76,18 +76,18 @@ func (l *Last) restore(backup Settings, damaged, configLost bool) {
 func (l *Last) Inherit(fs *pflag.FlagSet, given Settings, others []*Last) Settings {
 	taken, now := Settings{}, Given(fs)
 	for _, other := range others {
-		if !other.Had.hasTableOf(now) || l.Had.hasTableOf(now) {
+		if !other.Effective.hasTableOf(now) || l.Effective.hasTableOf(now) {
 			continue
 		}
 		typed, hasDrop := given["drop"]
 		takesMore := !hasDrop || strings.HasPrefix(typed, "+")
-		if more := withoutColumn(other.Had["drop"], now["label"]); more != "" && takesMore && now["sheet"] == other.Had["sheet"] {
+		if more := withoutColumn(other.Effective["drop"], now["label"]); more != "" && takesMore && now["sheet"] == other.Effective["sheet"] {
 			now["drop"] = dropMore(fs, now["drop"], more)
 			taken["drop"] = now["drop"]
 		}
 		for name := range strictest {
 			_, isGiven := given[name]
-			f, value := fs.Lookup(name), other.Had[name]
+			f, value := fs.Lookup(name), other.Effective[name]
 			isOff := now[name] == "" || now[name] == f.DefValue
 			takesIt := !isGiven && isOff && value != "" && value != f.DefValue || name == "groups" && overridesInvitation(fs, value)
 			if takesIt && fs.Set(name, value) == nil {
@@ -113,7 +113,7 @@ func overridesInvitation(fs *pflag.FlagSet, own string) bool {
 func ownGroupsNote(own string) string {
 	effect := "others see no group or word of fewer rows"
 	if own == "0" {
-		effect = fmt.Sprintf("others see no groups, but they do see words that only %d rows have", ml.LeastRows)
+		effect = fmt.Sprintf("others see no groups, but they do see words that only %d rows have", ml.MinRows)
 	}
 	return fmt.Sprintf("your own --groups %s stays: %s. To change it, type --groups without --join", own, effect)
 }
@@ -127,9 +127,9 @@ func isStricter(value, other string) bool {
 
 // NoLongerDropped returns the columns that --drop had at the last start but lacks now. card describes the current model.
 func (l *Last) NoLongerDropped(now *Last, card ml.Card) (columns []string) {
-	still := now.Had["drop"] + "," + card.Target
-	for name := range strings.SplitSeq(l.Had["drop"], ",") {
-		if name != "" && withoutColumn(still, name) == still && (l.Had.hasTableOf(now.Had) || card.Find(name) >= 0) {
+	still := now.Effective["drop"] + "," + card.Target
+	for name := range strings.SplitSeq(l.Effective["drop"], ",") {
+		if name != "" && withoutColumn(still, name) == still && (l.Effective.hasTableOf(now.Effective) || card.Find(name) >= 0) {
 			columns = append(columns, name)
 		}
 	}

@@ -39,7 +39,7 @@ const (
 // change it, a field with the same JSON name in api.Settings.
 func table(m *Model, n *Node) []setting {
 	c := &n.config
-	m.Kind, m.Groups, c.Nearby = defaultModel, groups.LeastRows, true // all other defaults are zero values
+	m.Kind, m.Groups, c.Nearby = defaultModel, groups.MinRows, true // all other defaults are zero values
 	return []setting{
 		{"model", &m.Kind, inTrain | selectsNode | definesModel, "`KIND` of model: " + strings.Join(train.Kinds(), ", ") + " (default: auto, but knn for the flowers)"},
 		{"data", &m.Data.File, inUp | selectsNode | definesModel | definesTask | backedUp | filePath, "learn from this `FILE`: .csv, .xlsx and others, or a folder of pictures (default: iris, the flowers)"},

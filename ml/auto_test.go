@@ -78,7 +78,7 @@ func TestOddTablesAreLearnt(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			unseen, err := train.UnseenAnswers(t.Context(), table, m, nil)
+			unseen, err := train.CrossValPredict(t.Context(), table, m, nil)
 			answers := unseen.Answers
 			if err != nil || len(answers) != table.Len() {
 				t.Fatalf("%d unseen answers: %v", len(answers), err)
@@ -127,7 +127,7 @@ func TestUnseenAnswers(t *testing.T) {
 		"another table": {small, fitted(t, large, "bayes"), 300},
 		"a larger one":  {large, fitted(t, small, "bayes"), 5000},
 	} {
-		unseen, err := train.UnseenAnswers(t.Context(), c.table, c.model, nil)
+		unseen, err := train.CrossValPredict(t.Context(), c.table, c.model, nil)
 		rows, answers := unseen.Rows, unseen.Answers
 		if n := len(slices.Compact(slices.Sorted(slices.Values(rows)))); err != nil || n != c.rows {
 			t.Fatalf("%s: %d rows, %v", name, n, err)
@@ -149,7 +149,7 @@ func TestAModelHasOneAccuracy(t *testing.T) {
 	table := byRule(t, 200, func(a, _, luck float64) any { return a > luck })
 	for _, kind := range train.Kinds() {
 		m := fitted(t, table, kind)
-		unseen, err := train.UnseenAnswers(t.Context(), table, m, nil)
+		unseen, err := train.CrossValPredict(t.Context(), table, m, nil)
 		right := 0.0
 		for k, a := range unseen.Answers {
 			if a.Label == table.Y[unseen.Rows[k]] {

@@ -114,9 +114,9 @@ func (c Card) NeedsFormat3() bool {
 	return slices.ContainsFunc(c.Columns, func(c Column) bool { return len(c.Cycles) > 0 || c.Form.Fractions || c.Form.Notation != "" })
 }
 
-// Others returns a few common values of the column that differ from v, for testing how v affects a prediction. It returns
+// Alternatives returns a few common values of the column that differ from v, for testing how v affects a prediction. It returns
 // nil for free text.
-func (c Column) Others(v Value) (others []Value) {
+func (c Column) Alternatives(v Value) (others []Value) {
 	for _, word := range c.Values[:min(4, len(c.Values))] {
 		if !strings.EqualFold(word, v.String()) {
 			others = append(others, Text(word))
@@ -149,8 +149,8 @@ func (c Column) Example() string {
 	return table.Decimal(c.Typical)
 }
 
-// CommonWords returns the column's most common categories. Package groups uses them as one-hot features.
-func (c *Column) CommonWords() []string {
+// CommonCategories returns the column's most common categories. Package groups uses them as one-hot features.
+func (c *Column) CommonCategories() []string {
 	const limit = 10
 	return c.Values[:min(len(c.Values), limit)]
 }

@@ -71,9 +71,9 @@ func (c *Column) meansUnknown(s string) bool {
 	return table.IsUnknown(s) || slices.ContainsFunc(c.Unknown, func(word string) bool { return strings.EqualFold(word, s) })
 }
 
-// Among completes c's format from the matching columns of other members. It adopts their unit if they agree on one, and
+// WithPeerFormats completes c's format from the matching columns of other members. It adopts their unit if they agree on one, and
 // detects whether c stores their percentages as fractions.
-func (c Column) Among(others []*Column) Column {
+func (c Column) WithPeerFormats(others []*Column) Column {
 	unit, same := c.Form.Unit, true
 	for _, other := range others {
 		if other.Form.Unit != "" {
@@ -90,8 +90,8 @@ func (c Column) Among(others []*Column) Column {
 	return c
 }
 
-// IsOdd reports whether v is a text that a column of numbers or dates cannot read.
-func (c *Column) IsOdd(v Value) bool {
+// IsUnparsable reports whether v is a text that a column of numbers or dates cannot read.
+func (c *Column) IsUnparsable(v Value) bool {
 	if c.Text {
 		return false
 	}

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	MaxChoices = 100    // maximum categories per column; rarer ones count as missing
-	MaxColumns = 10_000 // maximum columns on a card received from another node
+	MaxCategories = 100    // maximum categories per column; rarer ones count as missing
+	MaxColumns    = 10_000 // maximum columns on a card received from another node
 )
 
 // Check reports what is wrong with a card that came from another node.
@@ -25,11 +25,11 @@ func (c Card) Check() error {
 		return errors.New("it wants the look of a picture, and its file too")
 	case c.Number != nil && len(c.Labels) > 0:
 		return errors.New("it predicts a number, and labels too")
-	case !c.Number.IsSound():
+	case !c.Number.IsValid():
 		return errors.New("the numbers that it predicts are too large")
-	case !c.Facts.IsSound():
+	case !c.Facts.IsValid():
 		return errors.New("what it has measured about its model is out of range")
-	case !c.Later.IsSound():
+	case !c.Later.IsValid():
 		return errors.New("its figures for later dates are out of range")
 	}
 	return CheckRanges(c.Columns)
@@ -49,14 +49,16 @@ func CheckRanges(columns []Column) error {
 }
 
 // IsOverfull reports whether c.Cycles or c.Unknown is longer than training can produce, which would slow every prediction.
-func (c Column) IsOverfull() bool { return len(c.Cycles) > len(Cycles) || len(c.Unknown) > MaxChoices }
+func (c Column) IsOverfull() bool {
+	return len(c.Cycles) > len(Cycles) || len(c.Unknown) > MaxCategories
+}
 
 // Find returns the index of the column with that name, in any spelling, or -1.
 func (c Card) Find(name string) int { return FindName(Names(c.Columns), name) }
 
-// Places returns the index of each of the card's columns in a row of n values. The row must have either exactly the card's
+// Indexes returns the index of each of the card's columns in a row of n values. The row must have either exactly the card's
 // columns or all feature columns of the training file. For any other n, the result is nil.
-func (c Card) Places(n int) (indexes []int) {
+func (c Card) Indexes(n int) (indexes []int) {
 	leftOut := c.LeftOut
 	if n == len(c.Columns) {
 		leftOut = nil
@@ -83,8 +85,8 @@ func Names(columns []Column) []string {
 	return names
 }
 
-// Unknown returns the message for a column name that c does not have, with a suggestion if possible.
-func (c Card) Unknown(name string) string {
+// UnknownColumnNote returns the message for a column name that c does not have, with a suggestion if possible.
+func (c Card) UnknownColumnNote(name string) string {
 	names := Names(c.Columns)
 	if like := phrase.Similar(name, names); like != "" {
 		return fmt.Sprintf("unknown column %.100q: did you mean %s?", name, like)
@@ -94,12 +96,12 @@ func (c Card) Unknown(name string) string {
 
 // Check returns a warning for the user if v looks like a mistake, or "" if it looks fine.
 func (c *Column) Check(v Value) string {
-	if v.IsUnknown() || c.IsFree() || c.Text && slices.Contains(c.Values, v.String()) {
+	if v.IsUnknown() || c.IsFreeText() || c.Text && slices.Contains(c.Values, v.String()) {
 		return ""
 	}
 	if c.Text {
 		k, ok := NewEncoder([]Column{*c}).category(0, v)
-		if ok && !math.IsNaN(k) || len(c.Values) == MaxChoices || c.Hidden > 0 { // v may be an unlisted category
+		if ok && !math.IsNaN(k) || len(c.Values) == MaxCategories || c.Hidden > 0 { // v may be an unlisted category
 			return ""
 		}
 		return fmt.Sprintf("unknown word %.100q for %s%s", v, c.Name, oneOf(c.Values))
@@ -126,7 +128,7 @@ func (c *Column) isAmbiguousDate(v Value, x float64) bool {
 	if _, isNumber := v.Number(); isNumber {
 		return c.Max > c.Min && (x < c.Min-years || x > c.Max+years)
 	}
-	return table.Form{Date: c.Date}.IsUnsure(v.String())
+	return table.Form{Date: c.Date}.IsAmbiguousDate(v.String())
 }
 
 func oneOf(words []string) string {

@@ -45,8 +45,8 @@ func (c Cycle) Step(days float64) float64 {
 	}
 }
 
-// Place returns the sine and cosine encoding of a date, scaled to 0 to 1, so that 23:00 is next to 0:00.
-func (c Cycle) Place(days float64) [2]float64 {
+// SinCos returns the sine and cosine encoding of a date, scaled to 0 to 1, so that 23:00 is next to 0:00.
+func (c Cycle) SinCos(days float64) [2]float64 {
 	steps, _ := c.Size()
 	sin, cos := math.Sincos(2 * math.Pi * c.Step(days) / float64(steps))
 	return [2]float64{math.Round(500+500*sin) / 1000, math.Round(500+500*cos) / 1000} // rounded so that all CPUs agree
@@ -66,7 +66,7 @@ func (c Cycle) MoveTo(sinCos [2]float64, days float64) float64 {
 // encode appends four features of a date to x: the step as a number (for trees), its sine and cosine (for distances), and
 // the step as a category (so that a linear model can fit two rush hours).
 func (c Cycle) encode(x []float64, days float64) []float64 {
-	step, sinCos := c.Step(days), c.Place(days)
+	step, sinCos := c.Step(days), c.SinCos(days)
 	return append(x, step, sinCos[0], sinCos[1], step)
 }
 

@@ -55,7 +55,7 @@ func canonicalNumber(s string) string {
 func (e *Encoder) Sizes() []int {
 	sizes := []int{}
 	for _, c := range e.columns {
-		if !c.IsFree() {
+		if !c.IsFreeText() {
 			sizes = append(sizes, len(c.Values))
 			for _, cycle := range c.Cycles {
 				sizes = append(sizes, cycle.categoryCounts()...)
@@ -68,8 +68,8 @@ func (e *Encoder) Sizes() []int {
 // Inputs returns the number of features that encode one cell of c.
 func (c Column) Inputs() int { return len((&Encoder{columns: []Column{c}}).Sizes()) }
 
-// IsFree reports whether c holds free text, which models treat as a bag of words.
-func (c Column) IsFree() bool { return c.Text && len(c.Values) == 0 && c.Hidden == 0 }
+// IsFreeText reports whether c holds free text, which models treat as a bag of words.
+func (c Column) IsFreeText() bool { return c.Text && len(c.Values) == 0 && c.Hidden == 0 }
 
 // Encode returns the row's numeric features and the words of its free text. A non-empty problem says why the model should
 // abstain. A wide row may have a few bad values, which count as missing: one in ten may be out of bounds, and one in a
@@ -86,7 +86,7 @@ func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) 
 			continue
 		}
 		c := &e.columns[i]
-		if c.IsFree() {
+		if c.IsFreeText() {
 			words = append(words, splitWords(v.String())...)
 			known = known || len(words) > 0
 			continue
@@ -163,7 +163,7 @@ func (e *Encoder) category(column int, v Value) (float64, bool) {
 	if k, ok := choices[number]; ok {
 		return float64(k), true
 	}
-	if len(e.columns[column].Values) == MaxChoices {
+	if len(e.columns[column].Values) == MaxCategories {
 		return math.NaN(), true // the list is full, so v may be a rare category that was cut off
 	}
 	// An unseen number is plausible only if some known category is a number too.

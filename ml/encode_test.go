@@ -108,7 +108,7 @@ func TestNotesForTheAsker(t *testing.T) {
 		{"Age", ml.Text("old"), `Age is a number, not "old"`},
 		{"Age", ml.Number(1e6), "Age is usually from 21 to 69, not 1000000"},
 	} {
-		got := card.Unknown(test.column)
+		got := card.UnknownColumnNote(test.column)
 		if i := card.Find(test.column); i >= 0 {
 			got = card.Columns[i].Check(test.value)
 		}

@@ -20,8 +20,8 @@ type Facts struct {
 	OnlyRare bool `json:"only_rare,omitempty"`
 }
 
-// MostNamed is the maximum number of columns in each list of Facts.
-const MostNamed = 3
+// MaxNamedColumns is the maximum number of columns in each list of Facts.
+const MaxNamedColumns = 3
 
 // Reliance is the feature importance of one column: how much worse the model is without it.
 type Reliance struct {
@@ -51,10 +51,10 @@ func (f *Facts) Relied() (names []string) {
 	return names
 }
 
-// IsSound reports whether all of f, which may be nil, is in range.
-func (f *Facts) IsSound() bool {
+// IsValid reports whether all of f, which may be nil, is in range.
+func (f *Facts) IsValid() bool {
 	isPart := func(x float64) bool { return x >= 0 && x <= 1 }
-	return f == nil || f.Fixed >= 0 && f.Fixed < maxNumber && isPart(f.Alone) && max(len(f.Relies), len(f.GiveAway)) <= MostNamed &&
+	return f == nil || f.Fixed >= 0 && f.Fixed < maxNumber && isPart(f.Alone) && max(len(f.Relies), len(f.GiveAway)) <= MaxNamedColumns &&
 		!slices.ContainsFunc(f.Relies, func(r Reliance) bool { return !isPart(r.Loss) }) &&
 		(f.Rare == nil || f.Rare.Found >= 0 && f.Rare.Found <= f.Rare.Rows)
 }

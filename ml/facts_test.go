@@ -20,7 +20,7 @@ type line = func(i int, r *rand.Rand) string
 func factsOf(t *testing.T, kind, names string, rows int, line line) *ml.Facts {
 	t.Helper()
 	card := fitted(t, read(t, madeUp(names, rows, line), dataset.Options{}), kind).Card()
-	if err := card.Told(0).Check(); err != nil {
+	if err := card.Redacted(0).Check(); err != nil {
 		t.Error(err)
 	}
 	return card.Facts
@@ -130,7 +130,7 @@ func TestRareCases(t *testing.T) {
 
 func TestFactsOnCards(t *testing.T) {
 	card := ml.Card{Facts: &ml.Facts{Always: "no", Fixed: 0.9873, Rare: &ml.Rare{Label: "yes", Rows: 8}}}
-	if told := card.Told(10).Facts; told.Rare != nil || told.Fixed != 0.99 || card.Told(0).Facts.Rare == nil {
+	if told := card.Redacted(10).Facts; told.Rare != nil || told.Fixed != 0.99 || card.Redacted(0).Facts.Rare == nil {
 		t.Errorf("others are told %+v", told)
 	}
 	for _, bad := range []ml.Card{
@@ -170,7 +170,7 @@ func TestModelFileOfCounts(t *testing.T) {
 				t.Fatalf("%s says %v", kind, x)
 			}
 			if x > 80 { // about a quarter
-				if high++; math.Abs(x-want) <= m.Card().Number.MostAt(x) {
+				if high++; math.Abs(x-want) <= m.Card().Number.ErrorBoundAt(x) {
 					inside++
 				}
 			}

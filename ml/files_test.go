@@ -144,7 +144,7 @@ func look(t *testing.T, r io.Reader) []table.Form {
 	if err != nil {
 		t.Fatal(err)
 	}
-	forms, err := table.Look(reader)
+	forms, err := table.ScanForms(reader)
 	if err != nil {
 		t.Fatal(err)
 	}

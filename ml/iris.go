@@ -29,9 +29,9 @@ func (c Card) measuresIris() bool {
 // IsIris reports whether c describes the Iris data set. c must already be Canonical.
 func (c Card) IsIris() bool { return c.Target == "species" && c.Find("petal_length") >= 0 }
 
-// Usual gives a card of the Iris data set standard column and label names, so that differently spelled copies of Iris
+// Canonical gives a card of the Iris data set standard column and label names, so that differently spelled copies of Iris
 // match. Other cards are returned unchanged.
-func (c Card) Usual() Card {
+func (c Card) Canonical() Card {
 	labels := make([]string, len(c.Labels))
 	for i, l := range c.Labels {
 		key := strings.TrimPrefix(ColumnKey(l), "iris")

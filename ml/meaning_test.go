@@ -60,7 +60,7 @@ func TestWhatCellsMean(t *testing.T) {
 	} {
 		table := read(t, column(test.write), dataset.Options{})
 		c, v := &table.Columns[0], ml.Parse(test.asked)
-		if got, _ := c.Read(v); c.Text || c.IsOdd(v) || ml.Number(got) != ml.Number(test.want) {
+		if got, _ := c.Read(v); c.Text || c.IsUnparsable(v) || ml.Number(got) != ml.Number(test.want) {
 			t.Errorf("%s is %v, want %v, in %+v", test.asked, got, test.want, c)
 		}
 		if !strings.Contains(fmt.Sprint(table.Notes), test.note) {

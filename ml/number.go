@@ -29,14 +29,14 @@ type NumberCard struct {
 // Measure sets the card's error figures from predicted numbers and their absolute errors.
 func (card *NumberCard) Measure(numbers, errors []float64) {
 	const minRows = 20
-	card.Error, card.Most = stat.Mean(errors, nil), Most(errors)
+	card.Error, card.Most = stat.Mean(errors, nil), ErrorBound(errors)
 	if len(errors) >= minRows && card.Most > 0 {
 		card.Spread = NewSpread(numbers, errors)
 	}
 }
 
-// MostAt returns the 90 % error bound for a predicted number, or 0 if it is unknown.
-func (card *NumberCard) MostAt(number float64) float64 {
+// ErrorBoundAt returns the 90 % error bound for a predicted number, or 0 if it is unknown.
+func (card *NumberCard) ErrorBoundAt(number float64) float64 {
 	return min(cmp.Or(card.Spread.At(number), card.Most), maxNumber)
 }
 
@@ -48,8 +48,8 @@ func (card *NumberCard) Clamp(number float64) float64 {
 	return number
 }
 
-// IsSound reports whether all figures of the card, which may be nil, are in range.
-func (card *NumberCard) IsSound() bool {
+// IsValid reports whether all figures of the card, which may be nil, are in range.
+func (card *NumberCard) IsValid() bool {
 	if card == nil {
 		return true
 	}
@@ -69,9 +69,9 @@ func ReadNumber(text string) (x float64, ok bool) {
 	return x, err == nil && math.Abs(x) < maxNumber
 }
 
-// Most returns a bound that the next error stays within in 9 of 10 cases (the conformal quantile of errors). With fewer
+// ErrorBound returns a bound that the next error stays within in 9 of 10 cases (the conformal quantile of errors). With fewer
 // than nine errors, it is the largest one.
-func Most(errors []float64) float64 {
+func ErrorBound(errors []float64) float64 {
 	n := len(errors)
 	return slices.Sorted(slices.Values(errors))[min(n, int(math.Ceil(0.9*float64(n+1))))-1]
 }

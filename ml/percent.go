@@ -56,8 +56,8 @@ func (c *Column) Value(x float64) Value {
 	return Number(x)
 }
 
-// Signed adds a % sign to the percentages in row, in place, so that every member reads them on the right scale.
-func Signed(row Row, columns []Column) Row {
+// WithPercentSigns adds a % sign to the percentages in row, in place, so that every member reads them on the right scale.
+func WithPercentSigns(row Row, columns []Column) Row {
 	for j := range columns {
 		if x, ok := row[j].Number(); ok && columns[j].Form.Percent {
 			row[j] = Percent(x)

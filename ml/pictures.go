@@ -6,8 +6,8 @@ package ml
 // PictureTarget is the target name of every picture model, since a folder of pictures has no column names.
 const PictureTarget = "label"
 
-// FirstOfLook is the name of the first column of a picture's embedding.
-const FirstOfLook = "(look 1)"
+// FirstEmbeddingColumn is the name of the first column of a picture's embedding.
+const FirstEmbeddingColumn = "(look 1)"
 
 // PictureColumn returns the column that holds the picture file.
 func PictureColumn() Column { return Column{Name: "picture", Text: true, Picture: true} }
@@ -20,8 +20,8 @@ func (c Card) TakesFile() bool { return c.IsPictures() && len(c.Columns) == 1 }
 
 func isFileColumn(c Column) bool { return ColumnKey(c.Name) == PictureColumn().Name }
 
-// Shown returns the card for display: the columns of an embedding are replaced by one picture column.
-func (c Card) Shown() Card {
+// ForDisplay returns the card for display: the columns of an embedding are replaced by one picture column.
+func (c Card) ForDisplay() Card {
 	if c.IsPictures() {
 		c.Columns = []Column{PictureColumn()}
 	}

@@ -64,7 +64,7 @@ func TestTwinsAreHeldOutTogether(t *testing.T) {
 			if card := m.Card(); card.Accuracy > 0.75 || card.Tested > 60 {
 				t.Errorf("%s: %s promises %.2f from %d rows, where it can only guess", note, kind, card.Accuracy, card.Tested)
 			}
-			unseen, err := train.UnseenAnswers(t.Context(), table, m, nil)
+			unseen, err := train.CrossValPredict(t.Context(), table, m, nil)
 			rows, answers := unseen.Rows, unseen.Answers
 			right := 0
 			for k, row := range rows {
@@ -143,7 +143,7 @@ func TestLaterDates(t *testing.T) {
 		card := m.Card()
 		for _, i := range []int{100, 220, 260} {
 			row := ml.Row{{}, ml.Text(day(i)), ml.Number(0)}
-			off, most := math.Abs(ask(t, m, row)[0].Number-float64(i)), card.OffAtMost(row)
+			off, most := math.Abs(ask(t, m, row)[0].Number-float64(i)), card.ErrorBoundFor(row)
 			if off > 1.1*most || most > 3*off+5 {
 				t.Errorf("%s on day %d is off by %.1f, and says at most %.1f", kind, i, off, most)
 			}
@@ -165,9 +165,9 @@ func TestOnlyLaterDatesAreLater(t *testing.T) {
 		return fmt.Sprintf("%s,%.2f", day(i), float64(i)+r.NormFloat64())
 	}), dataset.Options{})
 	whole := fitted(t, sales, "boost").Card()
-	for _, card := range []ml.Card{whole, whole.Told(0)} {
+	for _, card := range []ml.Card{whole, whole.Redacted(0)} {
 		for after, want := range map[int]bool{-21: false, 0: false, 15: true} {
-			if later := card.OffAtMost(ml.Row{ml.Text(day(days + after))}) > card.Number.Most; later != want {
+			if later := card.ErrorBoundFor(ml.Row{ml.Text(day(days + after))}) > card.Number.Most; later != want {
 				t.Errorf("%d days after the last row: later is %t", after, later)
 			}
 		}

@@ -11,14 +11,14 @@ import (
 	"caucus/ml/table"
 )
 
-// LeastRows is the privacy threshold: a value is disclosed to other members only if at least this many rows share it.
-const LeastRows = 5
+// MinRows is the privacy threshold: a value is disclosed to other members only if at least this many rows share it.
+const MinRows = 5
 
-// Told returns the copy of c that may be sent to other members. All code that sends a card must use it. It drops categories
+// Redacted returns the copy of c that may be sent to other members. All code that sends a card must use it. It drops categories
 // and ranges based on fewer than max(minRows, MinRows) rows, and rounds the numbers. Labels stay, because predictions
 // reveal them anyway.
-func (c Card) Told(minRows int) Card {
-	c.Least, c.Columns = max(minRows, LeastRows), slices.Clone(c.Columns)
+func (c Card) Redacted(minRows int) Card {
+	c.Least, c.Columns = max(minRows, MinRows), slices.Clone(c.Columns)
 	c.Facts = c.Facts.redacted(c.Least)
 	tooFew := func(rows int) bool { return rows > 0 && rows < c.Least } // 0 means that the count is unknown
 	if c.Number != nil && tooFew(c.Rows) {
@@ -64,8 +64,8 @@ func (c Card) HiddenRanges(redacted Card) (hidden []Column) {
 	return hidden
 }
 
-// Uncounted gives every category without a row count the count 0, so that Redacted treats it as rare.
-func (c Card) Uncounted() Card {
+// WithZeroCounts gives every category without a row count the count 0, so that Redacted treats it as rare.
+func (c Card) WithZeroCounts() Card {
 	c.Columns = slices.Clone(c.Columns)
 	for i, column := range c.Columns {
 		if column.Uses == nil && len(column.Values)+len(column.Unknown) > 0 {
@@ -84,18 +84,18 @@ func without(words []string, isRare func(string) bool) (kept []string) {
 	return kept
 }
 
-// RareWords returns the categories and missing-value texts that Redacted removes from c.
-func (c Card) RareWords(minRows int) (rare []string) {
+// RareCategories returns the categories and missing-value texts that Redacted removes from c.
+func (c Card) RareCategories(minRows int) (rare []string) {
 	for _, column := range c.Columns {
-		isShared := func(word string) bool { return column.Uses == nil || column.Uses[word] >= max(minRows, LeastRows) }
+		isShared := func(word string) bool { return column.Uses == nil || column.Uses[word] >= max(minRows, MinRows) }
 		rare = append(rare, without(slices.Concat(column.Values, column.Unknown), isShared)...)
 	}
 	return rare
 }
 
-// Cleaner returns a function that masks, in a message, the categories and numbers of c that its redacted card withholds.
-func (c Card) Cleaner(redacted Card) func(string) string {
-	secrets := c.RareWords(redacted.Least)
+// Redactor returns a function that masks, in a message, the categories and numbers of c that its redacted card withholds.
+func (c Card) Redactor(redacted Card) func(string) string {
+	secrets := c.RareCategories(redacted.Least)
 	for _, column := range c.HiddenRanges(redacted) {
 		r := column.rounded()
 		secrets = append(secrets, Number(r.Min).String(), Number(r.Max).String(), r.Example())

@@ -11,7 +11,7 @@ import (
 )
 
 func toldColumn(c ml.Column, least int) ml.Column {
-	return ml.Card{Columns: []ml.Column{c}}.Told(least).Columns[0]
+	return ml.Card{Columns: []ml.Column{c}}.Redacted(least).Columns[0]
 }
 
 func TestToldNumbersAreRounded(t *testing.T) {
@@ -63,7 +63,7 @@ func TestRareWordsAreHidden(t *testing.T) {
 	ward.Uses = map[string]int{"north": 60, "south 1": 5, "attic": 4}
 	for least, want := range map[int]string{0: "[north south 1] 1", 6: "[north] 2", 61: "[] 3"} {
 		told := toldColumn(ward, least)
-		if got := fmt.Sprint(told.Values, told.Hidden); got != want || told.Uses != nil || told.IsFree() {
+		if got := fmt.Sprint(told.Values, told.Hidden); got != want || told.Uses != nil || told.IsFreeText() {
 			t.Errorf("at least %d rows: %+v, want %s", least, told, want)
 		}
 	}
@@ -92,7 +92,7 @@ func TestNoRangeIsToldOfTooFewCells(t *testing.T) {
 		{0, 0, 50, true}, // the range is from no table
 	} {
 		age := ml.Column{Name: "age", Min: 34, Typical: 58, Max: 71, Filled: c.filled}
-		told := ml.Card{Rows: c.rows, Columns: []ml.Column{age}}.Told(c.least).Columns[0]
+		told := ml.Card{Rows: c.rows, Columns: []ml.Column{age}}.Redacted(c.least).Columns[0]
 		want := ml.Column{Name: "age"}
 		if c.told {
 			want.Min, want.Typical, want.Max = 34, 58, 71
@@ -102,7 +102,7 @@ func TestNoRangeIsToldOfTooFewCells(t *testing.T) {
 		}
 	}
 	answers := ml.Card{Rows: 3, Number: &ml.NumberCard{Error: 2, Min: 5, Typical: 7, Max: 9}}
-	if told := answers.Told(0).Number; *told != (ml.NumberCard{Error: 2}) || answers.Number.Max != 9 {
+	if told := answers.Redacted(0).Number; *told != (ml.NumberCard{Error: 2}) || answers.Number.Max != 9 {
 		t.Errorf("three answers are told as %+v", told)
 	}
 }

@@ -83,7 +83,7 @@ func (c Card) Label(label string) string {
 		return c.Number.answer(label)
 	}
 	c.Labels = []string{label}
-	return c.Usual().Labels[0]
+	return c.Canonical().Labels[0]
 }
 
 var labelNames = []string{"label", "target", "class", "species", "outcome", "diagnosis", "survived"}

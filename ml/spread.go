@@ -30,7 +30,7 @@ func NewSpread(numbers, errors []float64) Spread {
 	for k := range above {
 		above[k] /= line.At(numbers[k])
 	}
-	times, sorted := Most(above), slices.Sorted(slices.Values(numbers))
+	times, sorted := ErrorBound(above), slices.Sorted(slices.Values(numbers))
 	line = Spread{Base: times * line.Base, Slope: times * line.Slope, Least: times * line.Least}
 	// Errors often grow faster than linearly. Pivot the line about the median until it covers 90 % of the top quartile too.
 	var slopes []float64
@@ -41,7 +41,7 @@ func NewSpread(numbers, errors []float64) Spread {
 		}
 	}
 	if line.Slope > 0 && len(slopes) >= 20 {
-		more := max(0, Most(slopes)-line.Slope)
+		more := max(0, ErrorBound(slopes)-line.Slope)
 		line.Base, line.Slope = line.Base-more*median, line.Slope+more
 	}
 	return line

@@ -16,9 +16,9 @@ type Later struct {
 	Most     float64 `json:"most,omitempty"`
 }
 
-// OffAtMost returns the 90 % error bound of the prediction for row, or 0 if it is unknown. Beyond the tested forecast
+// ErrorBoundFor returns the 90 % error bound of the prediction for row, or 0 if it is unknown. Beyond the tested forecast
 // horizon the bound grows linearly with time, like the error from a missed trend.
-func (c *Card) OffAtMost(row Row) float64 {
+func (c *Card) ErrorBoundFor(row Row) float64 {
 	if c.Number == nil {
 		return 0
 	}
@@ -65,7 +65,7 @@ func (c *Card) AccuracyRange() []float64 {
 	return []float64{max(0, middle-margin), min(1, middle+margin)}
 }
 
-// IsSound reports whether all figures of l, which may be nil, are in range.
-func (l *Later) IsSound() bool {
+// IsValid reports whether all figures of l, which may be nil, are in range.
+func (l *Later) IsValid() bool {
 	return l == nil || l.Days > 0 && min(l.Accuracy, l.Most) >= 0 && l.Accuracy <= 1 && max(l.Error, l.Most, math.Abs(l.Until)) < maxNumber
 }

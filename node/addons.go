@@ -23,20 +23,20 @@ import (
 func (n *Node) startAddOns(c Config, s *server.Server) error {
 	files := uploads.Start(s, c.Setup.Files)
 	batch.Start(s, files)
-	pack.Start(s, c.Copy)
+	pack.Start(s, c.LentCopy)
 	finder := names.Start(n.team)
 	closed := make(chan struct{})
 	n.onClose(func() error { close(closed); return nil })
-	if err := lend.Start(n.team, c.Copy, func() bool { return c.Contest.Gate.Wait(closed) }); err != nil {
+	if err := lend.Start(n.team, c.LentCopy, func() bool { return c.HiddenTest.Gate.Wait(closed) }); err != nil {
 		return err
 	}
-	keepsTest := c.Contest.Test != nil || hiddentest.HasKeptATest(n.folder.Path(hiddentest.Dir)) // it may come back
+	keepsTest := c.HiddenTest.Test != nil || hiddentest.HasKeptATest(n.folder.Path(hiddentest.Dir)) // it may come back
 	labelled, err := labels.Start(n.team, labels.Config{From: c.LabelsFrom, Drop: c.Drop, Here: c.Here, KeepsTest: keepsTest})
 	if err != nil {
 		return err
 	}
 	countTable := func() { n.sent.Add("who has the link", api.SentTables, 1) }
-	test, err := hiddentest.Start(n.team, c.Contest, c.Here, countTable)
+	test, err := hiddentest.Start(n.team, c.HiddenTest, c.Here, countTable)
 	if err != nil {
 		return err
 	}
@@ -44,18 +44,18 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	countHeldOut := func(to identity.ID, votes int) { n.sent.Add(to, api.SentHeldOut, votes) }
 	exam := evaluate.Start(n.team, evaluate.Config{
 		Config: heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countHeldOut},
-		File:   c.File, Labelled: labelled.Taught, Credits: c.Copy != nil && !notebook, For: c.For, Here: c.Here,
-		Test: test.Evidence, TestUnits: test.TestUnits(), InClass: c.Contest.Offered != nil || c.Contest.Taken != nil,
+		File:   c.File, Labelled: labelled.TrainingRows, Credits: c.LentCopy != nil && !notebook, For: c.For, Here: c.Here,
+		Test: test.Evidence, TestUnits: test.TestUnits(), InClass: c.HiddenTest.Offered != nil || c.HiddenTest.Taken != nil,
 	})
 	labels.AddRoutes(s, labelled)
 	hiddentest.AddRoutes(s, test)
 	evaluate.AddRoutes(s, exam, test, files)
 
 	n.team.Refresh() // build a view with all that the add-ons have loaded from the disk
-	test.Measure()
+	test.StartMeasuring()
 	n.addOns = addOnStatus{
 		adoptNames: finder.Adopt, namesNote: finder.Note, labels: labelled.Labels,
-		newTableNote: test.News, teamHasHandOut: test.IsHandedOut, handsOut: test.Offered != nil,
+		newTableNote: test.NewTableNotice, teamHasHandOut: test.IsHandedOut, handsOut: test.Offered != nil,
 	}
 	return nil
 }

@@ -24,37 +24,37 @@ import (
 
 // Config describes a node. Only Model is required.
 type Config struct {
-	Machine    *machine.Machine     // network and disk; the default is this computer
-	Name       string               // name of the node and its state folder; the default is like ana-knn
-	Shown      string               // overrides the name that other members see
-	Model      ml.Model             // the model that votes
-	Groups     *groups.Set          // summary of the training rows for other members; nil sends none
-	Table      *dataset.Dataset     // training data, on which the exam scores other models; requires Groups
-	Least      int                  // categories with fewer rows are not sent; Groups must use the same minimum
-	File       string               // path of the training data, for messages; may be empty
-	HeldOut    <-chan heldout.Given // out-of-fold predictions of a Model that was fitted elsewhere; may be nil
-	Drop       []string             // columns dropped from Table; they are also dropped from labelled rows
-	Copy       []byte               // Model as a file for other members, from lend.Pack; nil if it is not lent
-	Listen     string               // host:port; the defaults are all interfaces and the first free port from 5001
-	PublicURL  string               // address on the Internet; by default the node asks a local ngrok agent
-	Tunnel     string               // tunnel to open: ngrok, cloudflared, or an SSH host; empty for none
-	For        string               // default for a question's "for" option: see api.ForMe
-	Nearby     bool                 // find teammates by mDNS; ignored if Listen is a loopback address
-	Join       []identity.Link      // members to join; one that answers is enough
-	Token      *identity.Token      // the team's token if it is set from outside, as in Compose
-	StateRoot  string               // parent of all state folders; the default is in the user's home
-	Folder     *state.Folder        // the state folder, if it is open already; the node closes it
-	Port       *Port                // the port, if it is open already; the node then closes neither it nor Folder
-	Setup      Setup                // lets the page change the node's settings
-	LabelsFrom []string             // members whose labelled rows this node learns from: me, members, or names
-	Origins    []string             // other web sites that may ask (CORS), such as https://ana.github.io; * for all
-	Contest    hiddentest.Config    // the node's hidden test, and the table that it hands out or has received
-	CoreOnly   bool                 // start no add-ons
-	Version    string               // version of the program
-	Log        *slog.Logger
+	Machine     *machine.Machine             // network and disk; the default is this computer
+	Name        string                       // name of the node and its state folder; the default is like ana-knn
+	DisplayName string                       // overrides the name that other members see
+	Model       ml.Model                     // the model that votes
+	Groups      *groups.Set                  // summary of the training rows for other members; nil sends none
+	Table       *dataset.Dataset             // training data, on which the exam scores other models; requires Groups
+	MinRows     int                          // categories with fewer rows are not sent; Groups must use the same minimum
+	File        string                       // path of the training data, for messages; may be empty
+	HeldOut     <-chan heldout.ExternalVotes // out-of-fold predictions of a Model that was fitted elsewhere; may be nil
+	Drop        []string                     // columns dropped from Table; they are also dropped from labelled rows
+	LentCopy    []byte                       // Model as a file for other members, from lend.Pack; nil if it is not lent
+	Listen      string                       // host:port; the defaults are all interfaces and the first free port from 5001
+	PublicURL   string                       // address on the Internet; by default the node asks a local ngrok agent
+	Tunnel      string                       // tunnel to open: ngrok, cloudflared, or an SSH host; empty for none
+	For         string                       // default for a question's "for" option: see api.ForMe
+	Nearby      bool                         // find teammates by mDNS; ignored if Listen is a loopback address
+	Join        []identity.Link              // members to join; one that answers is enough
+	Token       *identity.Token              // the team's token if it is set from outside, as in Compose
+	StateRoot   string                       // parent of all state folders; the default is in the user's home
+	Folder      *state.Folder                // the state folder, if it is open already; the node closes it
+	Port        *Port                        // the port, if it is open already; the node then closes neither it nor Folder
+	Setup       Setup                        // lets the page change the node's settings
+	LabelsFrom  []string                     // members whose labelled rows this node learns from: me, members, or names
+	Origins     []string                     // other web sites that may ask (CORS), such as https://ana.github.io; * for all
+	HiddenTest  hiddentest.Config            // the node's hidden test, and the table that it hands out or has received
+	CoreOnly    bool                         // start no add-ons
+	Version     string                       // version of the program
+	Log         *slog.Logger
 
-	// Again returns the shell command that restarts this node with one setting changed, or none. It may be nil.
-	Again func(setting, value string) string
+	// RestartCommand returns the shell command that restarts this node with one setting changed, or none. It may be nil.
+	RestartCommand func(setting, value string) string
 
 	privacy.Switches
 }
@@ -69,8 +69,8 @@ type Setup struct {
 
 // ShownName returns the name that the node gets. Its folder must be open.
 func (c Config) ShownName() string {
-	if c.Shown != "" {
-		return c.Shown
+	if c.DisplayName != "" {
+		return c.DisplayName
 	}
 	if c.Name == "" {
 		return cmp.Or(c.Machine.OrThis().Owner, "node") + "-" + c.Model.Card().Kind
@@ -80,8 +80,8 @@ func (c Config) ShownName() string {
 
 // restartCommand calls RestartCommand, or gives general advice if that is nil.
 func (c Config) restartCommand(setting, value string) string {
-	if c.Again != nil {
-		return c.Again(setting, value)
+	if c.RestartCommand != nil {
+		return c.RestartCommand(setting, value)
 	}
 	return fmt.Sprintf("stop this node, and start one with --%s=%s", setting, value)
 }

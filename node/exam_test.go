@@ -166,7 +166,7 @@ func testWithAlikeRowsTheTeamIsNotWorseAndTheWeightsExplainTheAnswer(t *sim.T) {
 		for _, v := range c.Votes {
 			sum += v.Weight * *v.Prediction
 		}
-		if worth.Verdict == api.Worse || math.Abs(c.OwnPart-worth.Part) > 0.006 || math.Abs(sum-*c.Prediction) > 1e-6 {
+		if worth.Verdict == api.Worse || math.Abs(c.SelfWeight-worth.SelfWeight) > 0.006 || math.Abs(sum-*c.Prediction) > 1e-6 {
 			t.Errorf("%s: %+v, and by the weights %v: %+v", n.Name(), worth, sum, c)
 		}
 	}

@@ -76,7 +76,7 @@ func (n *Node) meet(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
 	if !n.isAlone() {
-		n.team.Meet(ctx)
+		n.team.AwaitCards(ctx)
 		n.addOns.adoptNames(ctx, n.team.Now())
 	}
 }
@@ -87,12 +87,12 @@ func (n *Node) CheckLinks(ctx context.Context, links []identity.Link) error {
 	if slices.ContainsFunc(links, n.isInTeamOf) {
 		return nil
 	}
-	return checkLinks(ctx, n.machine, links, n.cluster.Knock)
+	return checkLinks(ctx, n.machine, links, n.cluster.CheckJoin)
 }
 
 // CheckLinks is Node.CheckLinks for a node that has not started yet.
 func CheckLinks(ctx context.Context, m *machine.Machine, folder *state.Folder, links []identity.Link) error {
-	return checkLinks(ctx, m, links, func(ctx context.Context, link identity.Link) error { return cluster.Knock(ctx, m, folder, link) })
+	return checkLinks(ctx, m, links, func(ctx context.Context, link identity.Link) error { return cluster.CheckJoin(ctx, m, folder, link) })
 }
 
 func checkLinks(ctx context.Context, m *machine.Machine, links []identity.Link, knock func(context.Context, identity.Link) error) (problems error) {
@@ -109,7 +109,7 @@ func checkLinks(ctx context.Context, m *machine.Machine, links []identity.Link, 
 // tryLink calls join with a link. On failure it retries with the token of a local node, or with http and https swapped.
 func tryLink(ctx context.Context, m *machine.Machine, link identity.Link, join func(context.Context, identity.Link) error) error {
 	err := join(ctx, link)
-	if errors.Is(err, session.ErrToken) && link.Token == nil && m.IsHere(link.URL) {
+	if errors.Is(err, session.ErrToken) && link.Token == nil && m.IsLocal(link.URL) {
 		if link.Token = localToken(ctx, m, link.URL); link.Token != nil {
 			return join(ctx, link)
 		}
@@ -123,9 +123,9 @@ func tryLink(ctx context.Context, m *machine.Machine, link identity.Link, join f
 	return err
 }
 
-// Meanings returns the links that tryLink would try.
-func Meanings(ctx context.Context, m *machine.Machine, link identity.Link) []identity.Link {
-	if link.Token == nil && m.IsHere(link.URL) {
+// LinkVariants returns the links that tryLink would try.
+func LinkVariants(ctx context.Context, m *machine.Machine, link identity.Link) []identity.Link {
+	if link.Token == nil && m.IsLocal(link.URL) {
 		link.Token = localToken(ctx, m, link.URL)
 	}
 	if other := otherScheme(link.URL); other != "" {
@@ -190,7 +190,7 @@ func advise(m *machine.Machine, link identity.Link, err error) error {
 	if older, ok := errors.AsType[session.VersionError](err); ok {
 		return advice{older.Error(), err}
 	}
-	if m.IsHere(link.URL) {
+	if m.IsLocal(link.URL) {
 		return advice{err.Error() + ". Does that node run? Its terminal shows its link. To vote with a Flask app, use --upstream in place of --join." + KeepsTrying, err}
 	}
 	firewall := ""

@@ -31,7 +31,7 @@ func startLender(t *sim.T, root, name, kind string, table *dataset.Dataset, join
 	if err != nil {
 		t.Fatal(err)
 	}
-	return run(t, root, node.Config{Name: name, Model: model, Table: table, Copy: file, Groups: groups.Of(table, 0, model.Card())}, join...)
+	return run(t, root, node.Config{Name: name, Model: model, Table: table, LentCopy: file, Groups: groups.Of(table, 0, model.Card())}, join...)
 }
 
 // answers returns the predictions for some flowers, and who gave them.
@@ -42,7 +42,7 @@ func answers(t testing.TB, n *running, o api.Options) string {
 	for i := range 300 {
 		fmt.Fprintf(&rows, "%.2f,%.2f,%.2f,%.2f\n", 4.5+float64(i%7)/2, 2+float64(i%5)/2, 1+float64(i%11)/2, 0.1+float64(i%13)/6)
 	}
-	table, err := clientOf(n).ScoreTable(t.Context(), api.Table{CSV: rows.String(), Options: o})
+	table, err := clientOf(n).PredictTable(t.Context(), api.Table{CSV: rows.String(), Options: o})
 	if err != nil {
 		return err.Error()
 	}
@@ -93,7 +93,7 @@ func testTheTeamAnswersWhileOthersSleep(t *sim.T) {
 
 	bo.Close()
 	cy.Close()
-	eventually(t, "You are in: your node runs.", func() string { _, line := ana.Standing(); return line })
+	eventually(t, "You are in: your node runs.", func() string { _, line := ana.Status(); return line })
 	const flower = "sepal_length=5.1&sepal_width=3.5&petal_length=1.4&petal_width=0.2"
 	eventually(t, "setosa ok 3/3: all 3 say setosa (bo and cy voted through copies of their models, lent today)", consensus(ana, flower))
 	if got := answers(t, ana, api.Options{}); got != all {
@@ -229,7 +229,7 @@ func testWhoseCopyIsDamagedIsAskedItself(t *sim.T) {
 		t.Fatal(err)
 	}
 	ana := run(t, root, node.Config{Name: "ana", Model: model, Log: slog.New(slog.NewTextHandler(log, nil))})
-	run(t, root, node.Config{Name: "bo", Model: model, Copy: []byte("no model")}, ana)
+	run(t, root, node.Config{Name: "bo", Model: model, LentCopy: []byte("no model")}, ana)
 	for line := ""; !strings.Contains(line, "It is asked itself"); {
 		select {
 		case line = <-log:

@@ -37,7 +37,7 @@ func listen(c Config) (net.Listener, error) {
 			called = append(called, identity.Link{URL: server.Origin()})
 		}
 		ports = slices.DeleteFunc(ports, func(port string) bool {
-			hasPort := func(l identity.Link) bool { return strings.HasSuffix(l.URL, ":"+port) && c.Machine.IsHere(l.URL) }
+			hasPort := func(l identity.Link) bool { return strings.HasSuffix(l.URL, ":"+port) && c.Machine.IsLocal(l.URL) }
 			return slices.ContainsFunc(called, hasPort)
 		})
 	}
@@ -51,7 +51,7 @@ func listen(c Config) (net.Listener, error) {
 		var l net.Listener
 		if l, err = c.Machine.Listen(net.JoinHostPort(host, port)); err == nil {
 			_, port, _ := net.SplitHostPort(l.Addr().String())
-			if err := c.Folder.Keep(portFile, []byte(port)); err != nil {
+			if err := c.Folder.WriteOrRetry(portFile, []byte(port)); err != nil {
 				cmp.Or(c.Log, slog.Default()).Warn("cannot write down the port, so it may change", "error", err)
 			}
 			return l, nil

@@ -145,13 +145,13 @@ func (n *Node) newTeam(c Config) (err error) {
 	n.team = team.New(n.cluster, n.folder, n.log, c.Model, c.card())
 	n.onClose(n.team.Close)
 	n.cluster.SetGate(n.sent.Gate(c.Switches, n.team))
-	n.recent = consensus.Remember(n.cluster)
+	n.recent = consensus.NewRecent(n.cluster)
 	return nil
 }
 
 // newServer returns the HTTP side of the core. It answers nothing until serve is called.
 func (n *Node) newServer(c Config) *server.Server {
-	facts := c.Facts()
+	facts := c.PrivacyFacts()
 	return &server.Server{
 		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Port: n.port.address().Port,
 		Team: n.team, Recent: n.recent, Sent: n.sent, Switches: c.Switches, Setup: server.Setup{Fixed: c.Setup.Fixed, Now: c.Setup.Now, Change: c.Setup.Change},

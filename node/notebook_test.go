@@ -37,13 +37,13 @@ func startNotebook(t *sim.T, root, target string, least int) *running {
 	if err != nil {
 		t.Fatal(err)
 	}
-	given := make(chan heldout.Given, 1)
-	given <- heldout.Given{
+	given := make(chan heldout.ExternalVotes, 1)
+	given <- heldout.ExternalVotes{
 		Votes: slices.Repeat([]ml.Prediction{{Label: slices.Index(table.Labels, "plum")}}, table.Len()),
 		Facts: &ml.Facts{Always: "plum", Fixed: 0.5, Rare: &ml.Rare{Label: "pear", Rows: 40}, OnlyRare: true},
 	}
 	return run(t, root, node.Config{
-		Name: "ana", Model: model, Table: table, Groups: groups.Of(table, least, card), Least: least, HeldOut: given,
+		Name: "ana", Model: model, Table: table, Groups: groups.Of(table, least, card), MinRows: least, HeldOut: given,
 	})
 }
 

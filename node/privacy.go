@@ -19,11 +19,11 @@ import (
 
 // card returns the redacted description of the model that other members get.
 func (c Config) card() team.Card {
-	card := team.Card{Card: c.Model.Card().Told(c.Least), Groups: c.Groups, Lends: c.Copy != nil, MembersOnly: c.MembersOnly}
-	if card.KeepsTest = c.Contest.Test != nil && !c.Here; c.Contest.Offered != nil {
-		card.HandsOut = c.Contest.Offered.Digest
+	card := team.Card{Card: c.Model.Card().Redacted(c.MinRows), Groups: c.Groups, Lends: c.LentCopy != nil, MembersOnly: c.MembersOnly}
+	if card.KeepsTest = c.HiddenTest.Test != nil && !c.Here; c.HiddenTest.Offered != nil {
+		card.HandsOut = c.HiddenTest.Offered.Digest
 	}
-	if t := c.Table; t != nil && t.Len() >= c.Least {
+	if t := c.Table; t != nil && t.Len() >= c.MinRows {
 		card.Skew = weight.Skew(t.Y, len(t.Labels))
 		if !card.IsPictures() {
 			card.Spare = heldout.Spare(c.Model, t)
@@ -33,30 +33,30 @@ func (c Config) card() team.Card {
 	return card
 }
 
-// Facts returns the part of the privacy sheet that is known before the node starts.
-func (c Config) Facts() privacy.Facts {
+// PrivacyFacts returns the part of the privacy sheet that is known before the node starts.
+func (c Config) PrivacyFacts() privacy.Facts {
 	_, isServer := c.Model.(*upstream.Server)
 	f := privacy.Facts{
 		Switches: c.Switches, Name: cmp.Or(c.Name, "your node"), Card: c.card(), Whole: c.Model.Card(),
-		RareLabels: privacy.RareLabels(c.Table, c.Least), Server: isServer, HasTable: c.Table != nil,
+		RareLabels: privacy.RareLabels(c.Table, c.MinRows), Server: isServer, HasTable: c.Table != nil,
 		Nearby: c.Nearby, Public: cmp.Or(c.PublicURL, c.Tunnel),
-		Least: c.Least, Drop: c.Drop, Again: c.restartCommand, Version: c.Version,
+		Least: c.MinRows, Drop: c.Drop, Again: c.restartCommand, Version: c.Version,
 	}
-	if c.File != "" && c.Contest.Taken == nil && c.Contest.Offered == nil { // a handed-out table has only a hash as its name
+	if c.File != "" && c.HiddenTest.Taken == nil && c.HiddenTest.Offered == nil { // a handed-out table has only a hash as its name
 		f.File = filepath.Base(c.File)
 	}
-	if c.Contest.Test != nil {
-		f.Tested = c.Contest.Test.Len()
+	if c.HiddenTest.Test != nil {
+		f.Tested = c.HiddenTest.Test.Len()
 	}
-	if t := c.Contest.Offered; t != nil {
-		f.HandedOut, f.HandedColumns, f.IsSplit = t.Rows, t.Columns, c.Contest.Test.IsHidden
+	if t := c.HiddenTest.Offered; t != nil {
+		f.HandedOut, f.HandedColumns, f.IsSplit = t.Rows, t.Columns, c.HiddenTest.Test.IsHidden
 	}
 	return f
 }
 
 // countSentRows adds the rows that go to a remote model server to the privacy counter, including probes at the start.
 func (n *Node) countSentRows(model ml.Model) {
-	if far, ok := model.(upstream.Counted); ok {
+	if far, ok := model.(upstream.SendReporter); ok {
 		far.OnSend(func(rows int) {
 			if host := model.Card().Asks; host != "" {
 				n.sent.Add(identity.ID(host), api.SentToModel, rows)

@@ -99,7 +99,7 @@ func testMembersWithTheSameRowsAreExaminedByThemselves(t *sim.T) {
 		if blind := e.Members[0]; e.Rows < min(rows, 1000) || blind.Rank != 3 || blind.Counts > 0.1 || math.Abs(counts-1) > 1e-4 {
 			t.Errorf("%d rows: %+v", rows, e)
 		}
-		if w := weights.Worth; w.Part != 0 || w.Choice != "" {
+		if w := weights.Worth; w.SelfWeight != 0 || w.Choice != "" {
 			t.Errorf("all have the same rows, and yet: %+v", w)
 		}
 		if left := sent(t, nodes[2]); left[api.SentHeldOut] < e.Rows || left[api.SentQuestions]+left[api.SentLabelled]+sent(t, nodes[0])[api.SentMadeUp] > 0 {

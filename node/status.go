@@ -69,8 +69,8 @@ func (c Config) privacyFlags() (flags string) {
 	if len(c.Drop) > 0 { // with +, the teammate's own dropped columns stay out, too
 		flags = " --drop " + shell.Quote("+"+strings.Join(c.Drop, ","))
 	}
-	if c.Least > groups.LeastRows || c.Least == 0 {
-		flags += fmt.Sprint(" --groups ", c.Least)
+	if c.MinRows > groups.MinRows || c.MinRows == 0 {
+		flags += fmt.Sprint(" --groups ", c.MinRows)
 	}
 	if c.Here {
 		flags += " --here"
@@ -87,9 +87,9 @@ func (n *Node) CanTakeTable() bool { return !n.HandsOut() && n.addOns.teamHasHan
 // JoinLink returns the link with which another node joins this team.
 func (n *Node) JoinLink() string { return n.cluster.Link().String() }
 
-// Standing says whether this node is in its team, and if not, why and what to do. The last line has the
+// Status says whether this node is in its team, and if not, why and what to do. The last line has the
 // short answer.
-func (n *Node) Standing() (in bool, text string) {
+func (n *Node) Status() (in bool, text string) {
 	here, missing := n.others()
 	in, text = n.status(here, missing)
 	if help := n.searchHelp(here, missing); help != "" {
@@ -154,7 +154,7 @@ func (n *Node) LinkNote() string {
 // missing includes the members of the last days.
 func (n *Node) others() (here, missing []string) {
 	for _, m := range n.team.Now().Members[1:] {
-		if m.Since.IsZero() || m.Awaited && m.Profile == nil { // skip lent copies, and members whose card has not arrived
+		if m.Since.IsZero() || m.CardPending && m.Profile == nil { // skip lent copies, and members whose card has not arrived
 			continue
 		}
 		if m.Online {

@@ -87,7 +87,7 @@ func TestWhoMissedAPartOfAFile(t *testing.T) { sim.Run(t, testWhoMissedAPartOfAF
 
 func testWhoMissedAPartOfAFile(t *sim.T) {
 	ana := start(t, t.TempDir(), "ana", once{passengers(1, "Age"), new(int)})
-	table, err := clientOf(ana).ScoreTable(t.Context(), api.Table{CSV: "Age\n" + strings.Repeat("30\n", 5010)})
+	table, err := clientOf(ana).PredictTable(t.Context(), api.Table{CSV: "Age\n" + strings.Repeat("30\n", 5010)})
 	if err != nil {
 		t.Fatal(err)
 	}

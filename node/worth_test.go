@@ -48,7 +48,7 @@ func town(t testing.TB, name string, times float64) node.Config {
 func lending(t testing.TB, c node.Config) node.Config {
 	t.Helper()
 	var err error
-	if c.Copy, err = lend.Pack(c.Model, ""); err != nil {
+	if c.LentCopy, err = lend.Pack(c.Model, ""); err != nil {
 		t.Fatal(err)
 	}
 	return c
@@ -91,7 +91,7 @@ func TestNobodyLosesByJoining(t *testing.T) {
 			if alone := e.Members[0].Number.Error; e.Joint.Number.Error > 1.1*alone || e.Anyone.Number.Error < 5*alone {
 				t.Errorf("off by %.0f alone, %+v together, %+v for anyone", alone, e.Joint.Number, e.Anyone.Number)
 			}
-			eventually(t, fmt.Sprint(bo.Copy != nil), func() string { return fmt.Sprint(strings.HasPrefix(n.Worth().Text, "On your own rows: off by")) })
+			eventually(t, fmt.Sprint(bo.LentCopy != nil), func() string { return fmt.Sprint(strings.HasPrefix(n.Worth().Text, "On your own rows: off by")) })
 		})
 	}
 }
@@ -239,7 +239,7 @@ func spyOn(t *sim.T, root string, n *running, bo node.Config, card team.Card) (*
 	if err := cmp.Or(c.Start(t.Context()), c.Join(t.Context(), link)); err != nil {
 		t.Fatal(err)
 	}
-	spy.Meet(t.Context())
+	spy.AwaitCards(t.Context())
 	return spy, heard
 }
 

@@ -27,7 +27,7 @@ func TestLentModels(t *testing.T) {
 	leaves := func(here bool) int {
 		before := svm.machine.received() + old.machine.received()
 		table.Here = here
-		if _, err := forest.ScoreTable(t.Context(), table); err != nil {
+		if _, err := forest.PredictTable(t.Context(), table); err != nil {
 			t.Fatal(err)
 		}
 		return svm.machine.received() + old.machine.received() - before

@@ -119,7 +119,7 @@ func (r release) checkReplies(t *testing.T) {
 func (r release) checkSettings(t *testing.T) {
 	l := configs.ReadLast(r.path("state/nodes/ana"))
 	target, _, _ := strings.Cut(r.model, "-")
-	if !contains(asJSON(l.Had), asJSON(r.settings)) || l.Task.Target != target || !l.Labelled || len(l.Teammates) != 1 || len(l.TeamTasks()) != 1 {
+	if !contains(asJSON(l.Effective), asJSON(r.settings)) || l.Task.Target != target || !l.Labelled || len(l.Teammates) != 1 || len(l.TeamTasks()) != 1 {
 		t.Errorf("got %+v", l)
 	}
 }

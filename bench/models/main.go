@@ -67,7 +67,7 @@ func read(path string) algorithms.Data {
 		if i == 0 {
 			d.Labels = int(row[0])
 			for _, v := range row[1:] {
-				d.Choices = append(d.Choices, int(v))
+				d.Categories = append(d.Categories, int(v))
 			}
 			continue
 		}

@@ -87,7 +87,7 @@ func (s Setup) config(i int, rows Rows) node.Config {
 		Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler),
 	}
 	if s.Lend {
-		c.Copy, err = lend.Pack(model, "")
+		c.LentCopy, err = lend.Pack(model, "")
 		Check(err)
 	}
 	return c

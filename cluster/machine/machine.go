@@ -101,8 +101,8 @@ func (m *Machine) Listens(address string, timeout time.Duration) bool {
 	return err == nil
 }
 
-// IsHere reports whether a URL leads to this machine.
-func (m *Machine) IsHere(address string) bool {
+// IsLocal reports whether a URL leads to this machine.
+func (m *Machine) IsLocal(address string) bool {
 	u, err := url.Parse(address)
 	if err != nil {
 		return false
@@ -118,7 +118,7 @@ func (m *Machine) IsHere(address string) bool {
 func (m *Machine) Same(a, b string) bool {
 	x, errX := url.Parse(a)
 	y, errY := url.Parse(b)
-	return a == b || errX == nil && errY == nil && x.Port() == y.Port() && m.IsHere(a) && m.IsHere(b)
+	return a == b || errX == nil && errY == nil && x.Port() == y.Port() && m.IsLocal(a) && m.IsLocal(b)
 }
 
 // home returns $CAUCUS_STATE_DIR if set, or the folder "caucus" in the user's configuration folder, or "".

@@ -112,7 +112,7 @@ func leadsHere(m *machine.Machine, target string, port int) bool {
 	target = strings.TrimRight(target, "/")
 	host, p, _ := net.SplitHostPort(target[strings.LastIndex(target, "/")+1:])
 	name, _ := os.Hostname()
-	isHere := m.IsHere("http://"+net.JoinHostPort(host, p)) || host == "host.docker.internal" || strings.EqualFold(host, name)
+	isHere := m.IsLocal("http://"+net.JoinHostPort(host, p)) || host == "host.docker.internal" || strings.EqualFold(host, name)
 	return isHere && p == strconv.Itoa(port)
 }
 

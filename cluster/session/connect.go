@@ -148,7 +148,7 @@ func (m *Manager) relay(from net.Conn) {
 // CheckJoin checks whether the peer on conn would accept this node with a token. It closes conn before a session begins, so
 // the peer learns only this node's name.
 func (m *Manager) CheckJoin(ctx context.Context, conn net.Conn, token identity.Token) error {
-	ctx, cancel := context.WithTimeout(ctx, Patience)
+	ctx, cancel := context.WithTimeout(ctx, HandshakeTimeout)
 	defer cancel()
 	context.AfterFunc(ctx, func() { conn.Close() })
 	s := &session{dialled: true, token: token}

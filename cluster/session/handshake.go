@@ -98,7 +98,7 @@ func awaitWelcome(conn net.Conn) (number uint64, err error) {
 
 // HandshakeTimeout is how long to wait for a peer that is reachable but busy. It is long because a hundred nodes that start
 // on one machine all answer late, and redialling would add to their load.
-const Patience = 20 * time.Second
+const HandshakeTimeout = 20 * time.Second
 
 // start runs the handshake on a direct or relayed connection, and registers the session. It returns the token's number.
 func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number uint64, err error) {
@@ -106,7 +106,7 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 	if !s.joins {
 		s.token = token
 	}
-	ctx, cancel := context.WithTimeout(ctx, Patience)
+	ctx, cancel := context.WithTimeout(ctx, HandshakeTimeout)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { raw.Close() })()
 	defer func() {

@@ -198,5 +198,5 @@ func (f *Folder) save() error {
 	if err != nil {
 		return err
 	}
-	return f.Keep(secretFile, b)
+	return f.WriteOrRetry(secretFile, b)
 }

@@ -54,9 +54,9 @@ func TestWhatIsKeptIsWrittenWhenItCanBe(t *testing.T) {
 	}
 	defer folder.Close()
 	for _, err := range []error{
-		folder.Keep("later/kept", []byte("old")),
-		folder.Keep("later/kept", []byte("new")),
-		folder.Keep("later/removed", nil),
+		folder.WriteOrRetry("later/kept", []byte("old")),
+		folder.WriteOrRetry("later/kept", []byte("new")),
+		folder.WriteOrRetry("later/removed", nil),
 		folder.Write("later/written", nil),
 	} {
 		if err == nil {

@@ -11,7 +11,7 @@ func (f *Folder) Write(file string, data []byte) error { return f.disk(f.Path(fi
 
 // WriteOrRetry is like Write, but after an error it retries in the background and on Close. Use it for state that takes
 // effect whether or not it was saved.
-func (f *Folder) Keep(file string, data []byte) error {
+func (f *Folder) WriteOrRetry(file string, data []byte) error {
 	f.writing.Lock()
 	defer f.writing.Unlock()
 	delete(f.unwritten, file)

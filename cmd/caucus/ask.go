@@ -36,7 +36,7 @@ func asking(command func(*asker) *cobra.Command) *cobra.Command {
 
 // client returns a client of the node to ask, with its password if it runs on this machine.
 func (a *asker) client() (*api.Client, error) {
-	running, err := api.FindRunning(here.Machine)
+	running, err := api.FindRunning(thisHost.Machine)
 	if err != nil {
 		return nil, err
 	}

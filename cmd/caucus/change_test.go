@@ -30,7 +30,7 @@ import (
 
 // clicked is the program after a double click. Its browser prints the link, and its tunnel is a stand-in.
 func clicked() {
-	here.PageTunnel = os.Getenv("STAND_IN")
+	thisHost.PageTunnel = os.Getenv("STAND_IN")
 	os.Exit(doubleClick(context.Background(), func(link string) { fmt.Println("Browser:", link) }))
 }
 

@@ -45,14 +45,14 @@ A model file or a packed team answers without a running node.`,
 				if a.node != "" {
 					return usageError("%s answers by itself: leave out --node", args[0])
 				}
-				link, stop, err := here.StartFile(cmd.Context(), args[0])
+				link, stop, err := thisHost.StartFile(cmd.Context(), args[0])
 				if err != nil {
 					return err
 				}
 				defer stop()
 				a.node, args = link, args[1:]
 			}
-			if file.Data == "" && len(args) == 1 && (isTableFile(args[0]) || hasPictures(args[0]) || file.Save != "" && picture.HasEnding(args[0])) {
+			if file.Data == "" && len(args) == 1 && (isTableFile(args[0]) || hasPictures(args[0]) || file.Save != "" && picture.HasExtension(args[0])) {
 				file.Data = args[0]
 			}
 			if file.Data == "" && len(args) > 1 && isTableFile(args[0]) && (file.Save != "" || isTableFile(args[1])) {
@@ -122,7 +122,7 @@ func answerFile(ctx context.Context, f batch.File, a *asker, o api.Options) erro
 		}
 		return c, checkOptions(ctx, c, o)
 	}
-	return quorumError(f.Answer(ctx, connect, o), o)
+	return quorumError(f.Predict(ctx, connect, o), o)
 }
 
 // showConsensus prints the answer, and then how it came about.

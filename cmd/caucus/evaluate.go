@@ -22,7 +22,7 @@ import (
 
 // evaluateOptions has the settings of "caucus evaluate".
 type evaluateOptions struct {
-	data    answered
+	data    labelledFile
 	options api.Options
 	columns report.Columns
 	save    string

@@ -16,31 +16,31 @@ import (
 	"caucus/node/api"
 )
 
-// answered is a file of rows with their right answers.
-type answered struct {
+// labelledFile is a file of rows with their right answers.
+type labelledFile struct {
 	file, column, sheet string
 	isKept              bool // the node will store the rows
 }
 
-func (a *answered) flags(cmd *cobra.Command) {
+func (a *labelledFile) flags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&a.file, "data", "", "`FILE.csv` with rows and their right answers")
 	cmd.Flags().StringVar(&a.sheet, "sheet", "", "`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)")
 	cmd.Flags().StringVar(&a.column, "label", "", "`COLUMN` with the right answers (default: the one that the node predicts)")
 }
 
 // table reads the file and matches its columns to the node's card.
-func (a *answered) table(ctx context.Context, c *api.Client) (test api.TestTable, err error) {
+func (a *labelledFile) table(ctx context.Context, c *api.Client) (test api.TestTable, err error) {
 	card, err := c.Card(ctx)
 	if err != nil {
 		return test, err
 	}
-	test, notes, err := batch.Test{Path: a.file, Column: a.column, Sheet: a.sheet, IsKept: a.isKept}.Read(ctx, c, card)
+	test, notes, err := batch.Test{Path: a.file, Column: a.column, Sheet: a.sheet, Persisted: a.isKept}.Read(ctx, c, card)
 	showNotes(notes)
 	return test, err
 }
 
 func labelCommand(a *asker) *cobra.Command {
-	data := answered{isKept: true}
+	data := labelledFile{isKept: true}
 	var answer string
 	var undo, all bool
 	cmd := &cobra.Command{

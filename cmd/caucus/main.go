@@ -30,8 +30,8 @@ import (
 	"caucus/node/api"
 )
 
-// here is the machine and the terminal of this process.
-var here = &host.Host{Machine: machine.This(), Terminal: terminal.Standard(), Version: version(), PageTunnel: "srv.us", OwnsProcess: true}
+// thisHost is the machine and the terminal of this process.
+var thisHost = &host.Host{Machine: machine.This(), Terminal: terminal.Standard(), Version: version(), PageTunnel: "srv.us", OwnsProcess: true}
 
 func main() {
 	defer runtime.KeepAlive(ballast.Bytes)
@@ -50,7 +50,7 @@ func main() {
 
 // doubleClick runs "caucus serve" for a start from Windows Explorer. After an error it keeps the window open.
 func doubleClick(ctx context.Context, browser func(link string)) int {
-	cobra.MousetrapHelpText, here.OpenPage = "", browser
+	cobra.MousetrapHelpText, thisHost.OpenPage = "", browser
 	code := run(ctx, []string{"serve"})
 	if code != 0 && code != terminal.ExitInterrupted {
 		defer exitOnInterrupt(ctx)()
@@ -62,7 +62,7 @@ func doubleClick(ctx context.Context, browser func(link string)) int {
 
 func run(ctx context.Context, args []string) int {
 	log.SetFlags(log.Ltime)
-	log.SetOutput(here.Terminal.Log())
+	log.SetOutput(thisHost.Terminal.Log())
 	root := newRoot()
 	understood := false // set once the command line is parsed; any earlier error is a usage error
 	root.PersistentPreRun = func(*cobra.Command, []string) { understood = true }

@@ -29,7 +29,7 @@ With a table or a model file, it shows what would leave, and starts no node. The
 settings of "caucus serve".`,
 		Example: `  caucus privacy
   caucus privacy lab.csv --label diagnosis --groups 20 --save sheet.html`,
-		Args: takeWords,
+		Args: parseArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if save != "" && !strings.HasSuffix(save, ".html") && !strings.HasSuffix(save, ".htm") {
 				return usageError("--save %s: the sheet is a web page. Name a file such as sheet.html", save)
@@ -38,7 +38,7 @@ settings of "caucus serve".`,
 			delete(given, "json")
 			delete(given, "save")
 			if given["data"]+given["model-file"]+given["config"] != "" {
-				get = func(ctx context.Context) (api.Sheet, error) { return here.Preview(ctx, &s, cmd.Flags()) }
+				get = func(ctx context.Context) (api.Sheet, error) { return thisHost.Preview(ctx, &s, cmd.Flags()) }
 			} else if len(given) > 0 {
 				return usageError(`these settings need a table, such as lab.csv. To change your node, type them behind "caucus serve"`)
 			}

@@ -71,14 +71,14 @@ func hasPictures(arg string) bool {
 
 // withPicture returns the row that was typed, or the picture that it names if the team predicts from pictures.
 func withPicture(ctx context.Context, c *api.Client, row api.Features, args []string) (api.Features, error) {
-	if len(args) != 1 || !picture.HasEnding(args[0]) && !exists(args[0]) {
+	if len(args) != 1 || !picture.HasExtension(args[0]) && !exists(args[0]) {
 		return row, nil
 	}
 	card, err := c.Card(ctx)
 	switch {
 	case err != nil:
 		return row, err
-	case !card.IsPictures() && len(card.Columns) > 1 && exists(args[0]) && picture.HasEnding(args[0]):
+	case !card.IsPictures() && len(card.Columns) > 1 && exists(args[0]) && picture.HasExtension(args[0]):
 		return row, batch.ErrNoPictures
 	case !card.IsPictures():
 		return row, nil

@@ -87,7 +87,7 @@ func background() {
 	routes := http.NewServeMux()
 	routes.HandleFunc("POST /ctrl-c", func(http.ResponseWriter, *http.Request) { interrupt() })
 	go http.Serve(bell, routes)
-	os.Args, here.Terminal = append([]string{"caucus"}, args...), terminal.Standard()
+	os.Args, thisHost.Terminal = append([]string{"caucus"}, args...), terminal.Standard()
 	os.Exit(run(ctx, args))
 }
 

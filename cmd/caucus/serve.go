@@ -30,8 +30,8 @@ line in the file that --config names (public-url: https://...).`,
   caucus serve --upstream http://localhost:5000
   caucus serve --llm http://localhost:11434/v1 --llm-model llama3.2`,
 		Aliases: []string{"start"},
-		Args:    takeWords,
-		RunE:    func(cmd *cobra.Command, _ []string) error { return here.Serve(cmd.Context(), &s, cmd.Flags()) },
+		Args:    parseArgs,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return thisHost.Serve(cmd.Context(), &s, cmd.Flags()) },
 	}
 	s.Flags(cmd.Flags())
 	groupFlags(cmd)
@@ -48,13 +48,13 @@ func joinCommand() *cobra.Command {
 It takes the same settings as "caucus serve". The next day, "caucus serve" alone is enough.`
 	cmd.Example = `  caucus join "https://ab12.ngrok-free.app/#join=..."
   caucus join "http://192.168.1.20:5001/#join=..." --model svm`
-	cmd.Args, cmd.Aliases = cobra.MatchAll(cobra.MinimumNArgs(1), takeWords), nil
+	cmd.Args, cmd.Aliases = cobra.MatchAll(cobra.MinimumNArgs(1), parseArgs), nil
 	return cmd
 }
 
-// takeWords turns positional arguments (files and links) into flags.
-func takeWords(cmd *cobra.Command, words []string) error {
-	err := configs.TakeWords(cmd.Flags(), words, cmd.Name() == "join")
+// parseArgs turns positional arguments (files and links) into flags.
+func parseArgs(cmd *cobra.Command, words []string) error {
+	err := configs.ParseArgs(cmd.Flags(), words, cmd.Name() == "join")
 	if warning := configs.SeveralModels(cmd.Flags()); err == nil && warning != "" {
 		say("Note: %s", warning)
 	}

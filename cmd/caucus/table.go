@@ -38,11 +38,11 @@ It needs no node. A node that joins without a table of its own gets it by itself
 			if save != "" && !strings.EqualFold(filepath.Ext(save), ".csv") {
 				return usageError("--save %s: the table is CSV. Name a file such as table.csv", save)
 			}
-			link, _, err := here.AskTeam(cmd.Context(), links)
+			link, _, err := thisHost.AskTeam(cmd.Context(), links)
 			if link == nil {
 				return cmp.Or(err, usageError("there is no link in it"))
 			}
-			t, err := hiddentest.Take(cmd.Context(), here.Machine, *link)
+			t, err := hiddentest.Take(cmd.Context(), thisHost.Machine, *link)
 			if err == nil && plain {
 				t.CSV, err = t.Plain()
 			}

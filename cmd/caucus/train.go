@@ -21,7 +21,7 @@ func trainCommand() *cobra.Command {
 		Short: "Train a model, measure it, and save it",
 		Example: `  caucus train titanic.csv --label Survived --save titanic.model
   caucus serve titanic.model`,
-		Args: takeWords,
+		Args: parseArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := configs.Load(cmd.Flags()); err != nil {
 				return terminal.WithCode(terminal.ExitUsage, err)
@@ -29,12 +29,12 @@ func trainCommand() *cobra.Command {
 			if !cmd.Flags().Changed("model") {
 				settings.Kind = configs.Given(cmd.Flags()).DefaultKind()
 			}
-			t, err := here.OpenTable(settings.Data)
+			t, err := thisHost.OpenTable(settings.Data)
 			if err != nil {
 				return err
 			}
 			dropped := t.Dropped // copied here, so that a large t can be garbage-collected during training
-			m, err := here.FitModel(cmd.Context(), t, settings.Fit, train.Options{Save: save != ""})
+			m, err := thisHost.FitModel(cmd.Context(), t, settings.Fit, train.Options{Save: save != ""})
 			if err != nil {
 				return err
 			}

@@ -31,12 +31,12 @@ together whose rows differ. The folder "flowers" is built in.`,
 		Example: `  caucus up
   caucus up titanic.csv --label Survived
   caucus up --data flowers`,
-		Args: takeWords,
+		Args: parseArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := configs.Load(cmd.Flags()); err != nil {
 				return terminal.WithCode(terminal.ExitUsage, err)
 			}
-			return here.Up(cmd.Context(), settings.Data, func(n *node.Node, count int) error {
+			return thisHost.Up(cmd.Context(), settings.Data, func(n *node.Node, count int) error {
 				err := showExample(cmd.Context(), n, count)
 				if err == nil && !noBrowser && hasBrowser() {
 					openBrowser(n.PageLink())

@@ -18,15 +18,15 @@ import (
 
 // Data is a training set. The target is in Y and Labels for classification, or in Numbers for regression.
 type Data struct {
-	X       [][]float64 // one slice for each row; NaN is a missing value
-	Y       []int       // label index of each row; nil for regression
-	Labels  int         // number of labels, two or more; 0 for regression
-	Numbers []float64   // target of each row; nil for classification
-	Choices []int       // number of categories of each column, coded 0, 1, 2, ...; 0 for a numeric column
-	Words   [][]string  // for each row, the words of its free texts; nil if the table has none
-	Units   []int32     // for splitting only: rows with the same id are held out together; nil if rows are independent
-	Keys    []uint64    // for splitting only: rows with the smallest keys are held out first; nil for a random split
-	Looks   bool        // the rows are picture embeddings; only callers use this
+	X           [][]float64 // one slice for each row; NaN is a missing value
+	Y           []int       // label index of each row; nil for regression
+	Labels      int         // number of labels, two or more; 0 for regression
+	Numbers     []float64   // target of each row; nil for classification
+	Categories  []int       // number of categories of each column, coded 0, 1, 2, ...; 0 for a numeric column
+	Words       [][]string  // for each row, the words of its free texts; nil if the table has none
+	Units       []int32     // for splitting only: rows with the same id are held out together; nil if rows are independent
+	Keys        []uint64    // for splitting only: rows with the smallest keys are held out first; nil for a random split
+	IsEmbedding bool        // the rows are picture embeddings; only callers use this
 
 	scale *scale // set by Fit, which standardises Numbers
 }
@@ -44,11 +44,11 @@ type Classifier interface {
 
 // Options say how to fit. The zero value is good for most tables.
 type Options struct {
-	Seed   uint64             // the same seed and data give the same model, on any number of cores
-	Params map[string]float64 // hyperparameters by their scikit-learn names; missing ones get defaults
-	Most   int                // Fit fails early if the model would store more numbers than this; 0 is no limit
-	Plain  bool               // don't raise the probabilities of rare labels
-	Rows   int                // subsample to about this many rows, unless the kind reads words; 0 is no limit
+	Seed           uint64             // the same seed and data give the same model, on any number of cores
+	Params         map[string]float64 // hyperparameters by their scikit-learn names; missing ones get defaults
+	MaxNumbers     int                // Fit fails early if the model would store more numbers than this; 0 is no limit
+	NoClassWeights bool               // don't raise the probabilities of rare labels
+	Rows           int                // subsample to about this many rows, unless the kind reads words; 0 is no limit
 
 	Progress func(part float64) // optional; boosting calls it with the fraction done, from 0 to below 1
 }
@@ -181,7 +181,7 @@ func ReadsWords(name string) bool {
 }
 
 // tooLarge reports whether a model that stores this count of numbers exceeds the size limit.
-func (o Options) tooLarge(numbers int) bool { return o.Most > 0 && numbers > o.Most }
+func (o Options) tooLarge(numbers int) bool { return o.MaxNumbers > 0 && numbers > o.MaxNumbers }
 
 // Fit fits a model of that kind.
 func Fit(ctx context.Context, kind string, d Data, o Options) (Classifier, error) {
@@ -269,8 +269,8 @@ func (d Data) check() error {
 		return errors.New("a model learns labels or numbers, not both")
 	}
 	for i, row := range d.X {
-		if len(row) != len(d.Choices) {
-			return fmt.Errorf("row %d has %d values for %d columns", i, len(row), len(d.Choices))
+		if len(row) != len(d.Categories) {
+			return fmt.Errorf("row %d has %d values for %d columns", i, len(row), len(d.Categories))
 		}
 		if d.Numbers != nil && !(math.Abs(d.Numbers[i]) < 1e100) {
 			return fmt.Errorf("row %d has the number %v to learn", i, d.Numbers[i])
@@ -281,10 +281,10 @@ func (d Data) check() error {
 			}
 		}
 	}
-	if d.Words != nil && len(d.Choices) == 0 {
+	if d.Words != nil && len(d.Categories) == 0 {
 		return checkSize([]int{0}, max(1, d.Labels)) // data with only free text needs no columns
 	}
-	return checkSize(d.Choices, max(1, d.Labels))
+	return checkSize(d.Categories, max(1, d.Labels))
 }
 
 func checkSize(choices []int, labels int) error {

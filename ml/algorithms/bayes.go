@@ -30,8 +30,8 @@ func (m *bayes) fit(ctx context.Context, d Data, o Options) error {
 		return errors.New("it cannot learn a number, only labels")
 	}
 	rows := countLabels(d)
-	*m = bayes{newBins(d, maxBayesBins), make([]float64, d.Labels), make([][][]float64, len(d.Choices)), map[string][]float64{}}
-	for k, rare := range rareWeights(d, o.Plain) {
+	*m = bayes{newBins(d, maxBayesBins), make([]float64, d.Labels), make([][][]float64, len(d.Categories)), map[string][]float64{}}
+	for k, rare := range rareWeights(d, o.NoClassWeights) {
 		m.Start[k] = math.Log(rare * (rows[k] + 1))
 	}
 	for j, codes := range m.Bins.columns(d.X) {

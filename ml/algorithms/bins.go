@@ -19,10 +19,10 @@ type bins struct {
 
 func newBins(d Data, maxBins int) bins {
 	const enough = 30_000 // sample size for finding the bin edges
-	b := bins{newTargetEncoding(d), make([][]float64, len(d.Choices))}
+	b := bins{newTargetEncoding(d), make([][]float64, len(d.Categories))}
 	few := limitRows(d, enough, rand.New(rand.NewPCG(0, 0)))
 	values := make([]float64, 0, len(few.X))
-	for j := range d.Choices {
+	for j := range d.Categories {
 		values = values[:0]
 		for _, row := range few.X {
 			if v := b.Places.value(j, row[j]); !math.IsNaN(v) {

@@ -63,7 +63,7 @@ func (m *boost) fit(ctx context.Context, d Data, o Options) error {
 			m.Trees = append(m.Trees, g.grow(rows, func(row int32, value float64) { scores[int(row)*len(m.Start)+k] += value }))
 		}
 	}
-	for k, w := range logScores(rareWeights(d, o.Plain)) {
+	for k, w := range logScores(rareWeights(d, o.NoClassWeights)) {
 		m.Start[k] += w
 	}
 	return nil

@@ -10,7 +10,7 @@ import (
 // TestSmallBesideLarge checks that a small signal survives next to large noise. Half of the targets are randomly 1000 or
 // -1000. The rest are 0.04, with enough rows to learn that value.
 func TestSmallBesideLarge(t *testing.T) {
-	d := algorithms.Data{Choices: []int{0}}
+	d := algorithms.Data{Categories: []int{0}}
 	for i := range 200_000 {
 		d.X = append(d.X, []float64{float64(i % 2)})
 		d.Numbers = append(d.Numbers, []float64{0.04, 1000, 0.04, -1000}[i%4])

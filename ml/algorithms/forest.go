@@ -25,7 +25,7 @@ type forest struct {
 const full = 10_000
 
 func (m *forest) fit(ctx context.Context, d Data, o Options) error {
-	*m = forest{Bins: newBins(d, missing), Weights: rareWeights(d, o.Plain), Number: d.scale}
+	*m = forest{Bins: newBins(d, missing), Weights: rareWeights(d, o.NoClassWeights), Number: d.scale}
 	m.Trees = make([]tree, int(o.Params["n_estimators"]))
 	codes, minLeaf := m.Bins.columns(d.X), int(o.Params["min_samples_leaf"])
 	if minLeaf > 0 {

@@ -34,9 +34,9 @@ type input struct {
 }
 
 func newInputs(d Data, knots int) inputs {
-	in := make(inputs, len(d.Choices))
+	in := make(inputs, len(d.Categories))
 	values := make([]float64, 0, len(d.X))
-	for j, n := range d.Choices {
+	for j, n := range d.Categories {
 		values = values[:0]
 		for _, row := range d.X {
 			if v := row[j]; !math.IsNaN(v) && (n == 0 || v >= 0 && v < float64(n)) {

@@ -24,12 +24,12 @@ type knn struct {
 }
 
 func (m *knn) fit(_ context.Context, d Data, o Options) error {
-	if o.tooLarge(len(d.X) * (len(d.Choices) + 1)) {
+	if o.tooLarge(len(d.X) * (len(d.Categories) + 1)) {
 		return ErrTooLarge
 	}
 	*m = knn{Places: newTargetEncoding(d), Labels: d.Labels, Y: d.Y, Number: d.scale, Numbers: d.Numbers}
 	m.Neighbors = int(o.Params["n_neighbors"])
-	d.X, d.Choices = m.Places.transform(d.X), make([]int, len(d.Choices))
+	d.X, d.Categories = m.Places.transform(d.X), make([]int, len(d.Categories))
 	m.Points = newVectorizer(d)
 	m.X = m.Points.transform(d.X)
 	m.finder = newFinder(m.X, m.Points.width())

@@ -20,7 +20,7 @@ func TestNearest(t *testing.T) {
 	for _, columns := range []int{1, 6, 30, 400} {
 		random := rand.New(rand.NewPCG(1, 1))
 		table := func(rows int) algorithms.Data {
-			d := algorithms.Data{Choices: make([]int, columns)}
+			d := algorithms.Data{Categories: make([]int, columns)}
 			for i := range rows {
 				row := make([]float64, columns)
 				for j := range row {

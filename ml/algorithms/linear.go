@@ -20,7 +20,7 @@ func (m *linear) fit(ctx context.Context, d Data, o Options) error {
 	// More rows would take time and memory, and hardly change the weights.
 	const minRows, maxInputs, maxWork = 5000, 2_000_000, 10_000_000
 	knots, scores := int(o.Params["n_knots"]), scoreCount(d.Labels)
-	rows := min(maxInputs, maxWork/scores) / (1 + len(d.Choices)*(1+knots))
+	rows := min(maxInputs, maxWork/scores) / (1 + len(d.Categories)*(1+knots))
 	d = limitRows(d, max(minRows, rows), rand.New(rand.NewPCG(o.Seed, 0)))
 	*m = linear{Inputs: newInputs(d, knots), Number: d.scale}
 	if o.tooLarge(scores * m.Inputs.width()) {

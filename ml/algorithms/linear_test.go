@@ -10,7 +10,7 @@ import (
 )
 
 func TestLinearStaysInItsRange(t *testing.T) {
-	d := algorithms.Data{Choices: []int{0, 0}}
+	d := algorithms.Data{Categories: []int{0, 0}}
 	for a := range 11 {
 		for b := range 11 - a {
 			d.X, d.Numbers = append(d.X, []float64{float64(a), float64(b)}), append(d.Numbers, float64(2*a+3*b))
@@ -30,7 +30,7 @@ func TestLinearStaysInItsRange(t *testing.T) {
 }
 
 func TestLinearBends(t *testing.T) {
-	d := algorithms.Data{Choices: []int{0}}
+	d := algorithms.Data{Categories: []int{0}}
 	for x := -50.0; x <= 50; x++ {
 		d.X, d.Numbers = append(d.X, []float64{x}), append(d.Numbers, math.Abs(x))
 	}

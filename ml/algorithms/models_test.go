@@ -20,7 +20,7 @@ import (
 // not, and one value in ten is missing. share is how common the second label is.
 func made(rows int, share float64) algorithms.Data {
 	random := rand.New(rand.NewPCG(1, 2))
-	d := algorithms.Data{Labels: 2, Choices: []int{0, 4, 0}}
+	d := algorithms.Data{Labels: 2, Categories: []int{0, 4, 0}}
 	for range rows {
 		y := 0
 		if random.Float64() < share {
@@ -217,7 +217,7 @@ func damage(v *any, random *rand.Rand, try func()) {
 
 func TestTooLargeForAFile(t *testing.T) {
 	for _, kind := range algorithms.Kinds() {
-		_, err := algorithms.Fit(t.Context(), kind, made(2000, 0.5), algorithms.Options{Most: 5000})
+		_, err := algorithms.Fit(t.Context(), kind, made(2000, 0.5), algorithms.Options{MaxNumbers: 5000})
 		if grows := kind == "knn" || kind == "randforest"; errors.Is(err, algorithms.ErrTooLarge) != grows {
 			t.Errorf("%s: got %v", kind, err)
 		}
@@ -230,7 +230,7 @@ func TestForestFitsIntoAFile(t *testing.T) {
 		params map[string]float64
 		want   error
 	}{{nil, nil}, {map[string]float64{"min_samples_leaf": 2}, algorithms.ErrTooLarge}} {
-		if _, err := algorithms.Fit(t.Context(), "randforest", made(2000, 0.5), algorithms.Options{Most: 20_000, Params: c.params}); !errors.Is(err, c.want) {
+		if _, err := algorithms.Fit(t.Context(), "randforest", made(2000, 0.5), algorithms.Options{MaxNumbers: 20_000, Params: c.params}); !errors.Is(err, c.want) {
 			t.Errorf("%v: got %v, want %v", c.params, err, c.want)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 // Another number does not matter, and one value in ten is missing.
 func houses(rows int, seed uint64) algorithms.Data {
 	random := rand.New(rand.NewPCG(seed, 0))
-	d := algorithms.Data{Choices: []int{0, 4, 0}}
+	d := algorithms.Data{Categories: []int{0, 4, 0}}
 	for range rows {
 		size, district := 50+100*random.Float64(), random.IntN(4)
 		price := 1e5 + 1500*size + 5e4*float64(district%2) + 1e4*random.NormFloat64()
@@ -54,7 +54,7 @@ func TestSmallLeavesOfATreeStayNearTheirRows(t *testing.T) {
 	for i := range 100 {
 		line.X, line.Numbers = append(line.X, []float64{float64(i)}), append(line.Numbers, float64(i))
 	}
-	line.Choices = []int{0}
+	line.Categories = []int{0}
 	for i, p := range fit(t, "tree", line).Predict(line.X, nil) {
 		if math.Abs(p[0]-float64(i)) > 2 {
 			t.Errorf("got %.1f, want %d", p[0], i)

@@ -45,7 +45,7 @@ func (m *svm) fit(ctx context.Context, d Data, o Options) error {
 		}
 		m.Waves = append(m.Waves, wave)
 	}
-	inputs, rare := m.inputs(d.X), rareWeights(d, o.Plain)
+	inputs, rare := m.inputs(d.X), rareWeights(d, o.NoClassWeights)
 	each(len(m.Borders), 100*len(d.X), func(k int) {
 		goals := make([]goal, len(d.X))
 		for i, z := range d.Numbers {

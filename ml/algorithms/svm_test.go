@@ -10,7 +10,7 @@ import (
 // ring returns points inside and outside of a circle, which no straight line can separate.
 func ring(rows int, seed uint64) algorithms.Data {
 	random := rand.New(rand.NewPCG(seed, 0))
-	d := algorithms.Data{Labels: 2, Choices: []int{0, 0}}
+	d := algorithms.Data{Labels: 2, Categories: []int{0, 0}}
 	for range rows {
 		x, y := random.NormFloat64(), random.NormFloat64()
 		label := 0

@@ -10,8 +10,8 @@ import (
 type targetEncoding [][]float64 // indexed by column and category; nil for a numeric column
 
 func newTargetEncoding(d Data) targetEncoding {
-	p := make(targetEncoding, len(d.Choices))
-	for j, n := range d.Choices {
+	p := make(targetEncoding, len(d.Categories))
+	for j, n := range d.Categories {
 		if n > 0 {
 			p[j] = encodeCategories(d, j)
 		}
@@ -23,7 +23,7 @@ func newTargetEncoding(d Data) targetEncoding {
 // takes the label whose share differs most from category to category.
 func encodeCategories(d Data, column int) []float64 {
 	const prior = 10 // smoothing, in rows: pulls rare categories towards the mean
-	rows := make([]float64, d.Choices[column])
+	rows := make([]float64, d.Categories[column])
 	counts := grid[float64](max(1, d.Labels), len(rows)) // rows per label and category, or target sums for regression
 	known := 0.0
 	for i, row := range d.X {

@@ -26,7 +26,7 @@ func (m *cart) fit(ctx context.Context, d Data, o Options) error {
 	// golearn counts all rows anew for every cut that it tries, and cannot be interrupted. So it gets
 	// few rows and few different values, which keep it busy for a second or two.
 	const maxRows, maxCells, maxWork = 5000, 250_000, 8_000_000
-	columns := len(d.Choices)
+	columns := len(d.Categories)
 	few := limitRows(d, max(300, min(maxRows, maxCells/columns)), rand.New(rand.NewPCG(o.Seed, 0)))
 	*m = cart{Bins: newBins(d, max(32, min(missing, maxWork/columns/len(few.X)))), Number: d.scale}
 	grown, order, err := m.grow(few, int64(o.Params["max_depth"]))
@@ -34,7 +34,7 @@ func (m *cart) fit(ctx context.Context, d Data, o Options) error {
 		return err
 	}
 	m.copyNodes(grown, order)
-	m.fillLeaves(d, rareWeights(d, o.Plain))
+	m.fillLeaves(d, rareWeights(d, o.NoClassWeights))
 	return ctx.Err()
 }
 
@@ -50,7 +50,7 @@ type golearnNode struct {
 func (m *cart) grow(d Data, depth int64) (*golearnNode, []base.AttributeSpec, error) {
 	table := base.NewDenseInstances()
 	var columns []base.AttributeSpec
-	for j := range d.Choices {
+	for j := range d.Categories {
 		columns = append(columns, table.AddAttribute(base.NewFloatAttribute(strconv.Itoa(j))))
 	}
 	class := base.NewFloatAttribute("class")
@@ -248,7 +248,7 @@ func limitRows(d Data, limit int, random *rand.Rand) Data {
 	for _, i := range random.Perm(len(d.X)) {
 		rows[d.Label(i)] = append(rows[d.Label(i)], i)
 	}
-	s := Data{Labels: d.Labels, Choices: d.Choices, scale: d.scale}
+	s := Data{Labels: d.Labels, Categories: d.Categories, scale: d.scale}
 	for _, r := range rows {
 		for _, i := range r[:(len(r)*limit+len(d.X)-1)/len(d.X)] {
 			s.X = append(s.X, d.X[i])

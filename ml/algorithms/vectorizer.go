@@ -11,8 +11,8 @@ type vectorizer struct {
 }
 
 func newVectorizer(d Data) vectorizer {
-	n := len(d.Choices)
-	p := vectorizer{d.Choices, make([]float64, n), make([]float64, n)}
+	n := len(d.Categories)
+	p := vectorizer{d.Categories, make([]float64, n), make([]float64, n)}
 	for j := range n {
 		count, squares := 0.0, 0.0
 		for _, row := range d.X {

@@ -120,7 +120,7 @@ func (t *Dataset) scoreColumns() {
 		return
 	}
 	for j := range t.Columns {
-		if c := &t.Columns[j]; !c.IsFree() {
+		if c := &t.Columns[j]; !c.IsFreeText() {
 			c.Tells = max(1, int(math.Round(100*s.explainedBy(t, j))))
 		}
 	}
@@ -135,13 +135,13 @@ func (s *sample) explainedBy(t *Dataset, column int) float64 {
 	return part
 }
 
-// MostTelling returns the indexes of the at most n columns that explain most of the target's variance alone, best first. A
+// MostInformative returns the indexes of the at most n columns that explain most of the target's variance alone, best first. A
 // free-text column is assumed to explain 10%.
-func (t *Dataset) MostTelling(n int) (indexes []int) {
+func (t *Dataset) MostInformative(n int) (indexes []int) {
 	s, parts := newSample(t), make([]float64, len(t.Columns))
 	for j, c := range t.Columns {
 		indexes, parts[j] = append(indexes, j), 0.1
-		if !c.IsFree() {
+		if !c.IsFreeText() {
 			parts[j] = s.explainedBy(t, j)
 		}
 	}

@@ -44,7 +44,7 @@ func (t *Dataset) Len() int { return len(t.Y) + len(t.Numbers) }
 func (t *Dataset) Row(i int) ml.Row {
 	row := make(ml.Row, len(t.cells))
 	t.CopyRow(row, i)
-	return ml.Signed(row, t.Columns)
+	return ml.WithPercentSigns(row, t.Columns)
 }
 
 // CopyRow copies row i for a model fitted on this dataset. Unlike Row, it adds no % sign to percentages.
@@ -119,7 +119,7 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 	t.scoreColumns()
 	t.Units = f.groupRows(t)
 	f.noteDates(t.Columns)
-	usual := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Usual()
+	usual := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Canonical()
 	t.Target, t.Labels, t.Columns = usual.Target, usual.Labels, usual.Columns
 	if len(t.Labels) == 1 && !o.InTeam {
 		f.note("All your rows are %s. You need teammates who have others.", t.Labels[0])

@@ -249,7 +249,7 @@ func categories(c *table.Column) (texts []string, rows map[string]int, more int)
 		return cmp.Or(cmp.Compare(uses[b], uses[a]), cmp.Compare(c.Words[a], c.Words[b]))
 	})
 	rows = map[string]int{}
-	for _, code := range indexes[:min(len(indexes), ml.MaxChoices)] {
+	for _, code := range indexes[:min(len(indexes), ml.MaxCategories)] {
 		texts, rows[c.Words[code]] = append(texts, c.Words[code]), uses[code]
 	}
 	return texts, rows, len(indexes) - len(texts)

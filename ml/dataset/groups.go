@@ -35,7 +35,7 @@ func (f *file) groupRows(t *Dataset) []int32 {
 	for _, y := range t.Y {
 		answers.Texts = append(answers.Texts, int32(1+y))
 	}
-	units, copies := rowmatch.Duplicates(t.Len(), t.cells, answers, slices.ContainsFunc(t.Columns, ml.Column.IsFree))
+	units, copies := rowmatch.Duplicates(t.Len(), t.cells, answers, slices.ContainsFunc(t.Columns, ml.Column.IsFreeText))
 	if units != nil {
 		f.note("%d of %d rows repeat another row. Equal rows are held out together when the model is measured.", copies, t.Len())
 	}

@@ -151,12 +151,12 @@ func (f *file) keepRows(t *Dataset, c *table.Column, keep []bool) {
 	if n := f.Rows - t.Len(); n > 0 {
 		f.note("%s left out: %s is unknown there.", phrase.Count(n, "row is", "rows are"), c.Name)
 	}
-	t.hashes, t.InFile = table.Keep(t.hashes, keep), table.Keep(t.InFile, keep)
+	t.hashes, t.InFile = table.Filter(t.hashes, keep), table.Filter(t.InFile, keep)
 	f.Columns = slices.DeleteFunc(f.Columns, func(other *table.Column) bool { return other == c })
 	others := slices.Concat(f.Columns, f.dropped)
 	parallel.For(len(others), func(j int) {
 		other := others[j]
 		other.Read(other.Form)
-		other.Numbers, other.Texts = table.Keep(other.Numbers, keep), table.Keep(other.Texts, keep)
+		other.Numbers, other.Texts = table.Filter(other.Numbers, keep), table.Filter(other.Texts, keep)
 	})
 }

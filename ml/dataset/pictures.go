@@ -67,7 +67,7 @@ func fromPictures(files []picture.File, notes []string, o Options) (*Dataset, er
 	notes = append(notes, unlabelled...)
 	pictures, leftOut := picture.Each(files, o.Layout.Progress, picture.Read)
 	f := &file{Table: &table.Table{Notes: append(notes, leftOut...)}, options: o}
-	t := &Dataset{Target: ml.PictureTarget, Columns: picture.LookColumns()}
+	t := &Dataset{Target: ml.PictureTarget, Columns: picture.EmbeddingColumns()}
 	t.Columns[0].Averaged = true
 	var answers []string
 	for i, p := range pictures {
@@ -89,7 +89,7 @@ func fromPictures(files []picture.File, notes []string, o Options) (*Dataset, er
 	for _, answer := range answers {
 		t.Y = append(t.Y, slices.Index(t.Labels, answer))
 	}
-	pictures = slices.DeleteFunc(pictures, func(p *picture.Likeness) bool { return p == nil })
+	pictures = slices.DeleteFunc(pictures, func(p *picture.Descriptor) bool { return p == nil })
 	t.addEmbeddings(pictures)
 	if t.Units = f.nearCopies(t, pictures); t.Units == nil {
 		t.Units = f.groupRows(t)
@@ -98,20 +98,20 @@ func fromPictures(files []picture.File, notes []string, o Options) (*Dataset, er
 	return t, nil
 }
 
-func (t *Dataset) addEmbeddings(pictures []*picture.Likeness) {
+func (t *Dataset) addEmbeddings(pictures []*picture.Descriptor) {
 	for j := range t.Columns {
 		cells := &table.Column{Name: t.Columns[j].Name, Numbers: make([]float64, len(pictures))}
 		for i, p := range pictures {
-			cells.Numbers[i] = p.Look[j]
+			cells.Numbers[i] = p.Embedding[j]
 		}
 		t.cells, t.Columns[j].Typical = append(t.cells, cells), stat.Mean(cells.Numbers, nil)
 	}
 }
 
 // nearCopies groups near-duplicate pictures, and returns the value for Dataset.Units. It returns nil if there are few.
-func (f *file) nearCopies(t *Dataset, pictures []*picture.Likeness) []int32 {
+func (f *file) nearCopies(t *Dataset, pictures []*picture.Descriptor) []int32 {
 	atOnce := max(200, min(512, 3_000_000/t.Len())) // a large set is searched less closely
-	rows, byLabel := make([][]int32, len(t.Labels)), make([][]*picture.Likeness, len(t.Labels))
+	rows, byLabel := make([][]int32, len(t.Labels)), make([][]*picture.Descriptor, len(t.Labels))
 	for row, y := range t.Y {
 		rows[y], byLabel[y] = append(rows[y], int32(row)), append(byLabel[y], pictures[row])
 	}

@@ -38,7 +38,7 @@ func isOneSided(c ml.Cycle, column *ml.Column, index, n int, row func(int) ml.Ro
 	random, hasTime := rand.New(rand.NewPCG(0, 0)), false
 	for range samples {
 		if days, ok := column.Read(row(random.IntN(n)).At(index)); ok {
-			p := c.Place(days)
+			p := c.SinCos(days)
 			x, y, hasTime = x+2*p[0]-1, y+2*p[1]-1, hasTime || days != math.Trunc(days)
 		}
 	}

@@ -33,27 +33,27 @@ func Of(t *dataset.Dataset, minRows int, card ml.Card) *Set {
 		}
 	}
 	s.Same = redacted(s.Same, minRows)
-	if columns := sharedColumns(t.Columns, minRows); !slices.EqualFunc(columns, card.Told(minRows).Columns, isAlike) {
+	if columns := sharedColumns(t.Columns, minRows); !slices.EqualFunc(columns, card.Redacted(minRows).Columns, isAlike) {
 		s.setColumns(columns)
 	}
 	return s
 }
 
 func isAlike(a, b ml.Column) bool {
-	return a.Name == b.Name && a.Text == b.Text && a.Min == b.Min && a.Max == b.Max && slices.Equal(a.CommonWords(), b.CommonWords())
+	return a.Name == b.Name && a.Text == b.Text && a.Min == b.Min && a.Max == b.Max && slices.Equal(a.CommonCategories(), b.CommonCategories())
 }
 
 // setColumns stores columns in s, cut down to their common categories. It is used when they differ from the card's.
 func (s *Set) setColumns(columns []ml.Column) {
 	s.Columns = columns
 	for i, c := range columns {
-		columns[i].Values = c.CommonWords()
-		columns[i].Hidden += len(c.Values) - len(c.CommonWords())
+		columns[i].Values = c.CommonCategories()
+		columns[i].Hidden += len(c.Values) - len(c.CommonCategories())
 	}
 }
 
 func redacted(columns []ml.Column, minRows int) []ml.Column {
-	return ml.Card{Columns: columns}.Told(minRows).Columns
+	return ml.Card{Columns: columns}.Redacted(minRows).Columns
 }
 
 // sharedColumns returns the redacted columns that the group means refer to. A column whose range is withheld becomes a free-text
@@ -71,7 +71,7 @@ func sharedColumns(columns []ml.Column, minRows int) []ml.Column {
 // OfRows clusters n rows into groups of at least minRows. A withheld category counts as its column's most common one.
 // Otherwise a share of 97% for "no" would reveal that somebody in the group has the rare value.
 func OfRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int) *Set {
-	minRows = max(minRows, LeastRows)
+	minRows = max(minRows, MinRows)
 	plain, visible := divide(columns, n, row, minRows), redacted(columns, minRows)
 	if plain == nil || !slices.ContainsFunc(visible, hidesCategories) {
 		return plain
@@ -186,7 +186,7 @@ func (s *Set) features(columns []ml.Column, row ml.Row) []float64 {
 	x := features(columns, row)
 	for _, c := range s.Cycles {
 		days, ok := columns[c.Column].Read(row.At(c.Column))
-		sinCos := c.Cycle.Place(days)
+		sinCos := c.Cycle.SinCos(days)
 		if !ok || math.IsNaN(sinCos[0]) {
 			sinCos = [2]float64{0.5, 0.5}
 		}
@@ -208,7 +208,7 @@ func features(columns []ml.Column, row ml.Row) []float64 {
 			features = append(features, min(max((x-c.Min)/max(c.Max-c.Min, math.SmallestNonzeroFloat64), 0), 1))
 			continue
 		}
-		for _, word := range c.CommonWords() {
+		for _, word := range c.CommonCategories() {
 			if v.String() == word {
 				features = append(features, 1)
 			} else {

@@ -70,7 +70,7 @@ func (s *Set) MeanRow(columns []ml.Column, group int) ml.Row {
 			row[j], means = c.Value(c.Min+means[0]*(c.Max-c.Min)), means[1:]
 			continue
 		}
-		words, most := c.CommonWords(), 0.0
+		words, most := c.CommonCategories(), 0.0
 		for k, word := range words {
 			if means[k] > most {
 				row[j], most = ml.Text(word), means[k]
@@ -82,7 +82,7 @@ func (s *Set) MeanRow(columns []ml.Column, group int) ml.Row {
 		days, _ := row[c.Column].Number()
 		row[c.Column] = ml.Number(c.Cycle.MoveTo(c.Means[group], days))
 	}
-	return ml.Signed(row, columns)
+	return ml.WithPercentSigns(row, columns)
 }
 
 // ColumnsOf returns the columns that s.Means refers to. card describes the model fitted on the rows.
@@ -91,7 +91,7 @@ func (s *Set) ColumnsOf(card ml.Card) []ml.Column {
 		return s.Columns
 	}
 	if s.minRows > 0 && card.Least == 0 { // card is this node's own, and not yet redacted
-		card = card.Told(s.minRows)
+		card = card.Redacted(s.minRows)
 	}
 	return card.Columns
 }
@@ -120,7 +120,7 @@ func (s *Set) Check(card ml.Card) error {
 		return errors.New("the groups of rows don't fit together")
 	}
 	for i, means := range s.Means {
-		if len(means) != width || s.Rows[i] < LeastRows || s.Rows[i] > 1<<30 {
+		if len(means) != width || s.Rows[i] < MinRows || s.Rows[i] > 1<<30 {
 			return errors.New("a group of rows does not fit to the columns")
 		}
 		for _, x := range means {
@@ -142,8 +142,8 @@ func (s *Set) checkCycles(columns []ml.Column) error {
 	return nil
 }
 
-// LeastRows is the minimum group size, which keeps a mean from revealing a single row.
-const LeastRows = ml.LeastRows
+// MinRows is the minimum group size, which keeps a mean from revealing a single row.
+const MinRows = ml.MinRows
 
 // Nearest returns the group whose mean is nearest to row. columns describes the row's values.
 func (s *Set) Nearest(columns []ml.Column, row ml.Row) (group int) {

@@ -113,10 +113,10 @@ func TestGroupsGoWithTheToldCard(t *testing.T) {
 	s := groups.Of(table, 0, card)
 	var sent groups.Set
 	b, _ := json.Marshal(s)
-	if err := cmp.Or(json.Unmarshal(b, &sent), sent.Check(card.Told(0))); err != nil {
+	if err := cmp.Or(json.Unmarshal(b, &sent), sent.Check(card.Redacted(0))); err != nil {
 		t.Fatal(err)
 	}
-	mean := sent.MeanRow(sent.ColumnsOf(card.Told(0)), s.Of(1))
+	mean := sent.MeanRow(sent.ColumnsOf(card.Redacted(0)), s.Of(1))
 	if weight, _ := mean[1].Number(); math.Abs(weight-210.5) > 0.11 || len(sent.Means[0]) != 3 {
 		t.Errorf("a member reads %v in %s", mean, b)
 	}
@@ -146,7 +146,7 @@ func sparse(t *testing.T) *dataset.Dataset {
 func TestAGroupTellsNoMeanOfAFewCells(t *testing.T) {
 	table := sparse(t)
 	card := ml.Card{Columns: table.Columns}
-	s, columns := groups.Of(table, 0, card), card.Told(0).Columns
+	s, columns := groups.Of(table, 0, card), card.Redacted(0).Columns
 	filled := make([]int, len(s.Rows))
 	for i := range table.Len() {
 		if !table.Row(i)[1].IsUnknown() {
@@ -168,7 +168,7 @@ func TestAColumnWithoutARangeHasNoMeans(t *testing.T) {
 	card := ml.Card{Columns: table.Columns}
 	for _, s := range []*groups.Set{groups.Of(table, 50, card), groups.OfRows(table.Columns, table.Len(), table.Row, 50)} {
 		row := s.MeanRow(s.ColumnsOf(card), 0)
-		if err := s.Check(card.Told(50)); err != nil || len(s.Means[0]) != 1 || row[0].IsUnknown() || !row[1].IsUnknown() {
+		if err := s.Check(card.Redacted(50)); err != nil || len(s.Means[0]) != 1 || row[0].IsUnknown() || !row[1].IsUnknown() {
 			t.Errorf("%v, %v: %v", s.Means, row, err)
 		}
 	}

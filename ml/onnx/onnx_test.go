@@ -172,7 +172,7 @@ func TestOurMistakesDoNotBlameTheFile(t *testing.T) {
 		"an input that we lack":  model(1, message(1, "other", 2, "Y", 4, "Abs")),
 		"a later XGBoost's JSON": []byte(strings.Replace(wines, `"split_indices":[`, `"split_indices":["",`, 1)),
 	} {
-		var unfit *onnx.Unfit
+		var unfit *onnx.UnsupportedError
 		if _, err := onnx.Load(file, onnx.Options{}); !errors.As(err, &unfit) || strings.Contains(err.Error(), "damaged") {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -152,14 +152,14 @@ const missingValue = "a value is missing that the model needs, or one is far too
 const shareIt = "Share it from Python instead: caucus.share(model, X, y)"
 
 // An UnsupportedError reports a model that Caucus cannot run. The file may still be valid, and run in Python.
-type Unfit struct{ Problem string }
+type UnsupportedError struct{ Problem string }
 
-func (e *Unfit) Error() string { return e.Problem + ". " + shareIt }
+func (e *UnsupportedError) Error() string { return e.Problem + ". " + shareIt }
 
 // errUnsupported is the UnsupportedError for cases without a more specific message.
-var errUnsupported error = &Unfit{"This model has a part that Caucus does not know"}
+var errUnsupported error = &UnsupportedError{"This model has a part that Caucus does not know"}
 
-func refuse(format string, args ...any) { panic(&Unfit{fmt.Sprintf(format, args...)}) }
+func refuse(format string, args ...any) { panic(&UnsupportedError{fmt.Sprintf(format, args...)}) }
 
 // checkWidth panics with an UnsupportedError unless fits, which says that an operator got the number of columns it expects.
 func checkWidth(fits bool) {

@@ -23,7 +23,7 @@ const (
 )
 
 // EmbeddingColumns returns the columns of an embedding. Their range is always 0 to 1, so no picture is out of range.
-func LookColumns() []ml.Column {
+func EmbeddingColumns() []ml.Column {
 	columns := make([]ml.Column, embeddingSize)
 	for i := range columns {
 		columns[i] = ml.Column{Name: "(look " + strconv.Itoa(i+1) + ")", Picture: true, Max: 1}

@@ -23,7 +23,7 @@ type File struct {
 var extensions = []string{".jpg", ".jpeg", ".png", ".gif", ".webp", ".bmp", ".jfif", ".heic", ".heif", ".avif", ".tif", ".tiff"}
 
 // HasExtension reports whether name has the extension of a picture file.
-func HasEnding(name string) bool {
+func HasExtension(name string) bool {
 	return slices.Contains(extensions, strings.ToLower(filepath.Ext(name)))
 }
 
@@ -46,7 +46,7 @@ func walk(files []File, folder, label string) ([]File, error) {
 		case isHidden(entry.Name()), err != nil:
 		case entry.IsDir():
 			files, err = walk(files, path, label)
-		case HasEnding(path):
+		case HasExtension(path):
 			files = append(files, File{path, label})
 		}
 	}
@@ -96,7 +96,7 @@ func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string
 			folder, filepath.Join(folder, "rose", "1.jpg"))
 	}
 	entries, _ := fs.ReadDir(resolve(root)) // ignore the error: root was just read
-	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return HasEnding(e.Name()) && !isHidden(e.Name()) }) {
+	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return HasExtension(e.Name()) && !isHidden(e.Name()) }) {
 		notes = append(notes, fmt.Sprintf("Pictures directly in %s have no label, and are left out.", root))
 	}
 	return files, notes, nil

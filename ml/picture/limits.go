@@ -33,7 +33,7 @@ type untrustedKey struct{}
 
 // Untrusted marks ctx as a request from a client without the password. Such pictures are decoded one at a time with a
 // memory limit, and never block trusted requests.
-func FromStranger(ctx context.Context) context.Context {
+func Untrusted(ctx context.Context) context.Context {
 	return context.WithValue(ctx, untrustedKey{}, true)
 }
 

@@ -53,7 +53,7 @@ func TestCostlyPicturesAreRefusedByTheirHeaders(t *testing.T) {
 		"one long row":           {pngHeader(50_000_000, 1, 8, 0), tooMuch},
 		"lossless WebP":          {[]byte("RIFF\x12\x00\x00\x00WEBPVP8L\x05\x00\x00\x00\x2f\x57\xdb\xd5\x06\x00"), tooMuch},
 	} {
-		if _, err := decode(FromStranger(t.Context()), c.file, true); err == nil || !strings.Contains(err.Error(), c.want) {
+		if _, err := decode(Untrusted(t.Context()), c.file, true); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %v, want %s", name, err, c.want)
 		}
 	}
@@ -82,7 +82,7 @@ func TestStrangersWaitOnlyForEachOther(t *testing.T) {
 	}
 	defer untrustedSem.Release(1)
 	read(t, file)
-	ctx, leave := context.WithCancel(FromStranger(t.Context()))
+	ctx, leave := context.WithCancel(Untrusted(t.Context()))
 	go leave()
 	if _, err := decode(ctx, file, false); !errors.Is(err, context.Canceled) {
 		t.Errorf("a second stranger who has gone gets %v", err)

@@ -153,7 +153,7 @@ func locate(path string, cells []string) (column int, pathOf func(name string) s
 				if onNetwork.MatchString(strings.TrimSpace(cell)) {
 					continue
 				}
-				if _, err := fs.Stat(resolve(pathOf(cell))); err == nil && HasEnding(pathOf(cell)) {
+				if _, err := fs.Stat(resolve(pathOf(cell))); err == nil && HasExtension(pathOf(cell)) {
 					return j, pathOf
 				}
 			}

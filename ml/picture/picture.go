@@ -52,7 +52,7 @@ func readFile(path string) ([]byte, error) {
 }
 
 // Read decodes the picture at path and returns its descriptor.
-func Read(path string) (*Likeness, error) {
+func Read(path string) (*Descriptor, error) {
 	file, err := readFile(path)
 	if err != nil {
 		return nil, err
@@ -61,7 +61,7 @@ func Read(path string) (*Likeness, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Likeness{p.embedding, ringsOf(p.thumbnail)}, nil
+	return &Descriptor{p.embedding, ringsOf(p.thumbnail)}, nil
 }
 
 func damaged(reason any) error {

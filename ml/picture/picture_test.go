@@ -92,7 +92,7 @@ func TestTheLookStaysTheSame(t *testing.T) {
 			t.Errorf("number %d is %v, not %v", i, look[i], x)
 		}
 	}
-	if sum := floats.Sum(look); len(look) != 219 || LookColumns()[0].Name != ml.FirstOfLook || math.Abs(sum-32.8341) > 0.001 {
+	if sum := floats.Sum(look); len(look) != 219 || EmbeddingColumns()[0].Name != ml.FirstEmbeddingColumn || math.Abs(sum-32.8341) > 0.001 {
 		t.Errorf("%d numbers add up to %.4f", len(look), sum)
 	}
 }

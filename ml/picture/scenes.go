@@ -12,9 +12,9 @@ import (
 )
 
 // A Descriptor holds the feature vectors used to find near-duplicate pictures. It never leaves this machine.
-type Likeness struct {
-	Look  []float64 // robust to shifts and to small movements in the picture
-	rings []float64 // robust to rotation, mirroring and brightness changes
+type Descriptor struct {
+	Embedding []float64 // robust to shifts and to small movements in the picture
+	rings     []float64 // robust to rotation, mirroring and brightness changes
 }
 
 // ringsOf returns the first Fourier magnitudes of each colour along some rings around the centre.
@@ -58,7 +58,7 @@ type pair struct {
 // Scenes groups near-duplicates among pictures of one label: rotated, mirrored or shifted copies, or frames of one video.
 // It returns each picture's group as the index of the group's first picture. At most leafSize pictures are compared
 // pairwise. docs/figures.md reports its accuracy.
-func Scenes(pictures []*Likeness, leafSize int) []int {
+func Scenes(pictures []*Descriptor, leafSize int) []int {
 	const (
 		copyByEmbedding, copyByRings, stillClose = 0.35, 0.25, 0.8 // thresholds for pair.ratio
 		samePicture, nextFrame                   = 0.35, 0.65      // thresholds for the distance between embeddings
@@ -66,7 +66,7 @@ func Scenes(pictures []*Likeness, leafSize int) []int {
 	var scenes []int
 	var embeddings, rings [][]float64
 	for i, p := range pictures {
-		scenes, embeddings, rings = append(scenes, i), append(embeddings, p.Look), append(rings, p.rings)
+		scenes, embeddings, rings = append(scenes, i), append(embeddings, p.Embedding), append(rings, p.rings)
 	}
 	join := func(p pair) {
 		a, b := firstOf(scenes, p.a), firstOf(scenes, p.b)

@@ -84,7 +84,7 @@ func openZip(name string) fs.FS {
 	isRefused := func(f *zip.File) bool {
 		return tableName.MatchString(path.Base(f.Name)) || strings.Count(f.Name, "/") > maxZipDepth
 	}
-	if slices.ContainsFunc(z.File, isRefused) || !slices.ContainsFunc(z.File, func(f *zip.File) bool { return HasEnding(f.Name) }) {
+	if slices.ContainsFunc(z.File, isRefused) || !slices.ContainsFunc(z.File, func(f *zip.File) bool { return HasExtension(f.Name) }) {
 		return nil
 	}
 	z.RegisterDecompressor(zip.Deflate, func(r io.Reader) io.ReadCloser {

@@ -27,7 +27,7 @@ func FileHashes(rows int, columns []*table.Column, answers *table.Column) []uint
 			if table.IsMissing(cell) {
 				cell = ""
 			}
-			hashes[row] += table.Hash(start, withoutZeros(table.WithoutGuard(cell)))
+			hashes[row] += table.Hash(start, withoutZeros(table.UnescapeFormula(cell)))
 			row++
 		}
 	}

@@ -191,8 +191,8 @@ func (c *Column) Value(row int) Value {
 	return Value{}
 }
 
-// Keep filters values in place, and returns the entries for which keep is true. nil stays nil.
-func Keep[T any](values []T, keep []bool) []T {
+// Filter filters values in place, and returns the entries for which keep is true. nil stays nil.
+func Filter[T any](values []T, keep []bool) []T {
 	kept := values[:0]
 	for i, value := range values {
 		if keep[i] {

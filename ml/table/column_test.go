@@ -187,7 +187,7 @@ func lookAt(t *testing.T, file string) []table.Form {
 	if err != nil {
 		t.Fatal(err)
 	}
-	forms, err := table.Look(reader)
+	forms, err := table.ScanForms(reader)
 	if err != nil && err != io.EOF {
 		t.Fatal(err)
 	}

@@ -123,7 +123,7 @@ func TestGzipHasTheLimitsOfZip(t *testing.T) {
 	} {
 		reader, err := table.Open(strings.NewReader(file), table.Layout{})
 		if err == nil {
-			_, err = table.Look(reader)
+			_, err = table.ScanForms(reader)
 		}
 		if err == nil || !strings.Contains(err.Error(), "too large to read from a") {
 			t.Errorf("%s of %d bytes: %v", name, len(file), err)

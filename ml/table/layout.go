@@ -147,9 +147,9 @@ func (t *Reader) note(format string, a ...any) {
 // Separator returns the character to write between two cells, so that the file looks like this one.
 func (t *Reader) Separator() rune { return t.separator }
 
-// NeedsMark reports whether a copy of the file should start with a UTF-8 byte order mark. That is the case if the file
+// NeedsBOM reports whether a copy of the file should start with a UTF-8 byte order mark. That is the case if the file
 // seems to come from Excel, which garbles accents without one.
-func (t *Reader) NeedsMark() bool { return t.needsBOM }
+func (t *Reader) NeedsBOM() bool { return t.needsBOM }
 
 // Next returns the cells of the next row, one for each column. The next call may overwrite them.
 // After the last row the error is io.EOF. After a RowError one can read on.

@@ -30,8 +30,8 @@ func (t *Reader) Part(maxRows, bytes int) (text string, rows int, err error) {
 	return b.String(), rows, nil
 }
 
-// NoFormula keeps a spreadsheet from reading a name or a label as a formula.
-func NoFormula(s string) string {
+// EscapeFormula keeps a spreadsheet from reading a name or a label as a formula.
+func EscapeFormula(s string) string {
 	if len(s) > 1 && strings.ContainsRune("=+-@", rune(s[0])) {
 		if _, err := strconv.ParseFloat(s, 64); err != nil {
 			return "'" + s
@@ -40,8 +40,8 @@ func NoFormula(s string) string {
 	return s
 }
 
-// WithoutGuard removes the ' that EscapeFormula, or another program, has put before a cell that looks like a formula.
-func WithoutGuard(cell string) string {
+// UnescapeFormula removes the ' that EscapeFormula, or another program, has put before a cell that looks like a formula.
+func UnescapeFormula(cell string) string {
 	if len(cell) > 2 && cell[0] == '\'' && strings.ContainsRune("=+-@", rune(cell[1])) {
 		return cell[1:]
 	}

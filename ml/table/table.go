@@ -62,12 +62,12 @@ func Read(r *Reader) (*Table, error) {
 	return t, nil
 }
 
-// Look scans a whole file and returns the format of each column, so that its chunks can be parsed consistently. An
+// ScanForms scans a whole file and returns the format of each column, so that its chunks can be parsed consistently. An
 // ambiguous column is reported as text, which leaves the parsing to each model.
-func Look(r *Reader) ([]Form, error) { return scanForms(r, false) }
+func ScanForms(r *Reader) ([]Form, error) { return scanForms(r, false) }
 
-// Guess is like ScanForms, but resolves ambiguous columns in the same way as training does.
-func Guess(r *Reader) ([]Form, error) { return scanForms(r, true) }
+// GuessForms is like ScanForms, but resolves ambiguous columns in the same way as training does.
+func GuessForms(r *Reader) ([]Form, error) { return scanForms(r, true) }
 
 func scanForms(r *Reader, guesses bool) (forms []Form, err error) {
 	t := &Table{}

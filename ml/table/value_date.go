@@ -109,9 +109,9 @@ func isDay(s string) bool {
 	return ok
 }
 
-// IsUnsure reports whether a date such as 04/03/2024 can be read in two ways, and the column does not
+// IsAmbiguousDate reports whether a date such as 04/03/2024 can be read in two ways, and the column does not
 // say which one is right.
-func (f Form) IsUnsure(cell string) bool {
+func (f Form) IsAmbiguousDate(cell string) bool {
 	if f.Date == "" || isDayFirst(f.Date) || isMonthFirst(f.Date) {
 		return false
 	}

@@ -127,7 +127,7 @@ func IsInfinite(s string) bool {
 // tidy normalises a text cell: it composes accents (NFC), turns 1.0 into 1, and removes the apostrophe with which
 // spreadsheets escape a cell such as '+ve.
 func tidy(s string) string {
-	s = WithoutGuard(s)
+	s = UnescapeFormula(s)
 	if whole, behind, ok := isPlain(s, '.'); ok && whole > 0 && behind >= 0 {
 		if short := strings.TrimRight(s, "0"); strings.HasSuffix(short, ".") {
 			return short[:len(short)-1]

@@ -31,15 +31,15 @@ func candidates(d algorithms.Data, o algorithms.Options) (all []*candidate) {
 		boostWidth  = 2000   // limit on columns × labels, all of which boosting has to search
 	)
 	add := func(kind string, share float64, rows int, params map[string]float64) {
-		options := algorithms.Options{Seed: o.Seed, Params: params, Most: (o.Most + 1) / 2, Rows: rows, Plain: true}
+		options := algorithms.Options{Seed: o.Seed, Params: params, MaxNumbers: (o.MaxNumbers + 1) / 2, Rows: rows, NoClassWeights: true}
 		all = append(all, &candidate{part: part{Kind: kind, Share: share}, options: options})
 	}
-	if d.Looks { // pictures: boosting and learnt priors take six times as long on 2,000 photos, for two points of accuracy
+	if d.IsEmbedding { // pictures: boosting and learnt priors take six times as long on 2,000 photos, for two points of accuracy
 		add("linear", 0.6, 0, map[string]float64{"n_knots": 0, "C": 0.05})
 		add("randforest", 0.4, forestRows, map[string]float64{"n_estimators": 60, "min_samples_leaf": 2})
 		return all
 	}
-	rows, columns, knots, trees := float64(len(d.X)), len(d.Choices), 0.0, 100.0
+	rows, columns, knots, trees := float64(len(d.X)), len(d.Categories), 0.0, 100.0
 	if columns <= splineWidth && d.Labels <= manyLabels {
 		knots = 3
 	}

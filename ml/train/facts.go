@@ -43,7 +43,7 @@ func rarest(answers [][]float64, y []int, labels []string) (worst *ml.Rare) {
 		}
 	}
 	for k, n := range rows {
-		isRare := n >= ml.LeastRows && n*max(5, 2*len(labels)) <= len(y)
+		isRare := n >= ml.MinRows && n*max(5, 2*len(labels)) <= len(y)
 		if isRare && (worst == nil || found[k]*worst.Rows < worst.Found*n) {
 			worst = &ml.Rare{Label: labels[k], Rows: n, Found: found[k], Ranks: ranks(answers, y, k)}
 		}

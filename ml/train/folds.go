@@ -134,7 +134,7 @@ func newFolds(d algorithms.Data, seed uint64) [][]int {
 		folds[k] = wholeUnits(d, folds[k])
 	}
 	const heavy, minRows = 3_000_000, 1000 // when each fit takes seconds, use fewer folds
-	if n*len(d.Choices) > heavy/max(1, d.Labels) {
+	if n*len(d.Categories) > heavy/max(1, d.Labels) {
 		return folds[:min(len(folds), 1+(minRows-1)/len(folds[0]))]
 	}
 	return folds

@@ -36,7 +36,7 @@ type permutationTest struct {
 }
 
 func newPermutationTest(t *dataset.Dataset, d algorithms.Data) *permutationTest {
-	tried := slices.DeleteFunc(t.MostTelling(triedColumns), func(j int) bool { return t.Columns[j].Picture }) // skip embeddings
+	tried := slices.DeleteFunc(t.MostInformative(triedColumns), func(j int) bool { return t.Columns[j].Picture }) // skip embeddings
 	return &permutationTest{columns: t.Columns, tried: tried, without: make([]float64, len(tried)), sample: only(d, sampleOf(len(d.X), aloneRows))}
 }
 
@@ -58,7 +58,7 @@ func (r *permutationTest) try(c algorithms.Classifier, unseen algorithms.Data) {
 				x[i][j] = others.X[i][j]
 			}
 		}
-		if r.columns[column].IsFree() { // all free-text columns share one list of words
+		if r.columns[column].IsFreeText() { // all free-text columns share one list of words
 			words = others.Words[:len(x)]
 		}
 		r.without[k] += floats.Sum(squaredErrors(c.Predict(x, words), d))
@@ -98,7 +98,7 @@ func (r *permutationTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(r.without[b], r.without[a]) })
 	var relied []int
 	hasLearnt := sum < fixed && (!f.NoBetter || isClearlyBetter(r.errors, r.fixed, len(r.errors)))
-	for _, k := range order[:min(len(order), ml.MostNamed)] {
+	for _, k := range order[:min(len(order), ml.MaxNamedColumns)] {
 		loss := (r.without[k] - sum) / (fixed - sum) / 2 // halved: a wrong value costs twice as much as a missing one
 		if hasLearnt && loss >= 0.0025 && r.without[k]-sum >= (r.without[order[0]]-sum)/20 {
 			relied = append(relied, r.tried[k])
@@ -112,19 +112,19 @@ func (r *permutationTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 	for n := 1; n <= len(relied) && sum < fixed/3; n++ {
 		suspects = append(suspects, relied[:n])
 	}
-	for n := ml.MostNamed + 1; n <= min(maxLeaking, len(order)) && len(relied) == ml.MostNamed && sum < fixed/5; n++ {
+	for n := ml.MaxNamedColumns + 1; n <= min(maxLeaking, len(order)) && len(relied) == ml.MaxNamedColumns && sum < fixed/5; n++ {
 		suspects = append(suspects, pick(r.tried, order[:n]))
 	}
 	named := f
 	for _, few := range slices.CompactFunc(suspects, slices.Equal) {
-		if named.GiveAway != nil && (len(named.GiveAway) < ml.MostNamed || named.Alone == 1) {
+		if named.GiveAway != nil && (len(named.GiveAway) < ml.MaxNamedColumns || named.Alone == 1) {
 			break
 		}
 		alone, ok := r.leaksTarget(ctx, few)
 		if !ok || 1-alone > (1-named.Alone)/2 { // one more column must halve the errors
 			continue
 		}
-		if len(few) > ml.MostNamed {
+		if len(few) > ml.MaxNamedColumns {
 			named = new(*f)
 		}
 		named.GiveAway, named.Alone = ml.Names(pick(r.columns, few)), alone
@@ -156,7 +156,7 @@ func (r *permutationTest) leaksTarget(ctx context.Context, few []int) (alone flo
 // lead is the share of the constant baseline's error that this model avoids.
 func (r *permutationTest) scoreWith(ctx context.Context, columns []int) (score, lead float64) {
 	d, inputs := r.sample, r.inputs(columns...)
-	d.X, d.Choices, d.Words = make([][]float64, len(d.X)), pick(d.Choices, inputs), nil
+	d.X, d.Categories, d.Words = make([][]float64, len(d.X)), pick(d.Categories, inputs), nil
 	for i := range d.X {
 		d.X[i] = pick(r.sample.X[i], inputs)
 	}
@@ -168,7 +168,7 @@ func (r *permutationTest) scoreWith(ctx context.Context, columns []int) (score, 
 	lowest := fixed
 	for kind, params := range map[string]map[string]float64{"linear": {"n_knots": 3}, "randforest": {"n_estimators": 15, "min_samples_leaf": 1}} {
 		fit := func(ctx context.Context, d algorithms.Data) (algorithms.Classifier, error) {
-			return algorithms.Fit(ctx, kind, d, algorithms.Options{Params: params, Plain: true})
+			return algorithms.Fit(ctx, kind, d, algorithms.Options{Params: params, NoClassWeights: true})
 		}
 		var errors []float64
 		for _, fold := range folds {

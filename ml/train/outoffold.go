@@ -9,24 +9,24 @@ import (
 	"caucus/ml/dataset"
 )
 
-// Unseen holds a model's out-of-fold predictions, like scikit-learn's cross_val_predict. Probabilities are in the order of
+// OutOfFold holds a model's out-of-fold predictions, like scikit-learn's cross_val_predict. Probabilities are in the order of
 // the table's labels.
-type Unseen struct {
+type OutOfFold struct {
 	Rows    []int // all rows of a small table, or the few thousand with the lowest keys
 	Answers []ml.Prediction
 	Blurred []ml.Prediction // predictions for the altered rows that the blur function returned
 }
 
-// LearntFrom reports whether New has fitted m on t. m may be nil.
-func (m *Model) LearntFrom(t *dataset.Dataset) bool { return m != nil && m.table.Value() == t }
+// FittedOn reports whether New has fitted m on t. m may be nil.
+func (m *Model) FittedOn(t *dataset.Dataset) bool { return m != nil && m.table.Value() == t }
 
-// UnseenAnswers returns out-of-fold predictions for t from clones of m. If m was fitted on t, they are the predictions
+// CrossValPredict returns out-of-fold predictions for t from clones of m. If m was fitted on t, they are the predictions
 // behind its card. If m is nil or an external model, Auto stands in. If blur is not nil, the clones also predict blur(row)
 // for each held-out row.
-func UnseenAnswers(ctx context.Context, t *dataset.Dataset, m ml.Model, blur func(row int) ml.Row) (Unseen, error) {
+func CrossValPredict(ctx context.Context, t *dataset.Dataset, m ml.Model, blur func(row int) ml.Row) (OutOfFold, error) {
 	f, _ := m.(*Model)
-	if blur == nil && f.LearntFrom(t) {
-		return Unseen{Rows: f.outOfFold.rows, Answers: f.calibration.predictions(t, f.outOfFold.answers)}, nil
+	if blur == nil && f.FittedOn(t) {
+		return OutOfFold{Rows: f.outOfFold.rows, Answers: f.calibration.predictions(t, f.outOfFold.answers)}, nil
 	}
 	keys := keysIfLarge(t)
 	encoder, sample := ml.NewEncoder(t.Columns), lowestKeys(sampleOf(t.Len(), t.Len()), keys, 5*enoughRows)
@@ -47,14 +47,14 @@ func UnseenAnswers(ctx context.Context, t *dataset.Dataset, m ml.Model, blur fun
 			blurred = append(blurred, predict(asked)...)
 		}
 		if ctx.Err() != nil {
-			return Unseen{}, ctx.Err()
+			return OutOfFold{}, ctx.Err()
 		}
 	}
 	c := f.calibration
 	if !ours && d.Labels > 0 {
 		c = calibrateGently(answers, pick(d.Y, held))
 	}
-	return Unseen{pick(sample, held), c.predictions(t, answers), c.predictions(t, blurred)}, nil
+	return OutOfFold{pick(sample, held), c.predictions(t, answers), c.predictions(t, blurred)}, nil
 }
 
 // blurRows replaces each row k of d by row(k), unless that cannot be encoded.

@@ -62,9 +62,9 @@ func (m *Model) Format() int {
 	return format
 }
 
-// WithoutMarks returns a copy of the model without the fingerprints of its training rows. The card's ranges are rounded,
+// WithoutFingerprints returns a copy of the model without the fingerprints of its training rows. The card's ranges are rounded,
 // and releases before 0.4.0 accept only values within them.
-func (m *Model) WithoutMarks() *Model {
+func (m *Model) WithoutFingerprints() *Model {
 	other := *m
 	other.trained, other.card = nil, m.card.Rounded()
 	return &other
@@ -112,7 +112,7 @@ func Load(r io.Reader) (*Model, error) {
 	if len(f.Card) > maxCard || json.Unmarshal(f.Card, &card) != nil || slices.ContainsFunc(card.Columns, ml.Column.IsOverfull) {
 		return nil, errors.New("the model file is damaged: it has no proper card")
 	}
-	card = card.Uncounted() // lent copies and files from before 0.4.0 have no category counts
+	card = card.WithZeroCounts() // lent copies and files from before 0.4.0 have no category counts
 	classifier, err := loadClassifier(card, f.Classifier)
 	if err != nil {
 		return nil, err
@@ -144,7 +144,7 @@ func (m *Model) check() error {
 	if columns != len(m.encoder.Sizes()) || labels != len(m.card.Labels) {
 		return errors.New("its card and its classifier don't fit together")
 	}
-	if !m.calibration.isValid() || !m.card.Later.IsSound() || !m.card.Facts.IsSound() || !m.card.Number.IsSound() {
+	if !m.calibration.isValid() || !m.card.Later.IsValid() || !m.card.Facts.IsValid() || !m.card.Number.IsValid() {
 		return errors.New("its calibration or a figure on its card is out of range")
 	}
 	return nil

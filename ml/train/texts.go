@@ -36,15 +36,15 @@ func fitClassifier(ctx context.Context, kind string, d algorithms.Data, o algori
 		return nil, err
 	}
 	if d.Labels == 1 {
-		return newWithWords(constantModel{len(d.Choices)}, nil), nil
+		return newWithWords(constantModel{len(d.Categories)}, nil), nil
 	}
 	m := newWithWords(nil, nil)
 	if d.Words != nil && !algorithms.ReadsWords(kind) {
 		m = newWithWords(nil, selectWords(splitAtMedian(d)))
 	}
 	d.X = m.extend(d.X, d.Words)
-	d.Choices = append(slices.Clone(d.Choices), make([]int, len(m.Vocabulary))...)
-	if len(d.Choices) == 0 && !algorithms.ReadsWords(kind) {
+	d.Categories = append(slices.Clone(d.Categories), make([]int, len(m.Vocabulary))...)
+	if len(d.Categories) == 0 && !algorithms.ReadsWords(kind) {
 		return nil, errors.New("no word in these texts tells the labels apart: more rows are needed")
 	}
 	var err error

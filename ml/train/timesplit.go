@@ -64,7 +64,7 @@ func (l *timeSplit) result(usual []float64, isNumber bool) *ml.Later {
 	}
 	card := l.card
 	if isNumber {
-		card.Error, card.Most = later, ml.Most(l.errors)
+		card.Error, card.Most = later, ml.ErrorBound(l.errors)
 	} else {
 		card.Accuracy = 1 - later
 	}

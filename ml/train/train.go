@@ -23,11 +23,11 @@ import (
 
 // Options say what to fit.
 type Options struct {
-	Kind   string             // one of Kinds, or its name in scikit-learn
-	Seed   uint64             // the same seed and table give the same model
-	Params map[string]float64 // hyperparameters; absent ones have defaults
-	Save   bool               // fail early with ErrTooLarge if the model would be too large to save
-	Most   int                // fail early with ErrTooLarge if the model would hold more numbers; 0: no limit
+	Kind       string             // one of Kinds, or its name in scikit-learn
+	Seed       uint64             // the same seed and table give the same model
+	Params     map[string]float64 // hyperparameters; absent ones have defaults
+	Save       bool               // fail early with ErrTooLarge if the model would be too large to save
+	MaxNumbers int                // fail early with ErrTooLarge if the model would hold more numbers; 0: no limit
 
 	// Progress, if not nil, is called with the finished fraction, from 0 to 1. Kinds other than Auto report only 1.
 	Progress func(part float64)
@@ -81,9 +81,9 @@ func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 	if len(data.X) >= veryLarge {
 		debug.FreeOSMemory() // the table is not needed any more
 	}
-	options := algorithms.Options{Seed: o.Seed, Params: o.Params, Most: o.Most}
+	options := algorithms.Options{Seed: o.Seed, Params: o.Params, MaxNumbers: o.MaxNumbers}
 	if o.Save {
-		options.Most = max(1, maxNumbers-len(m.trained))
+		options.MaxNumbers = max(1, maxNumbers-len(m.trained))
 	}
 	var err error
 	if o.Kind == Auto && data.Labels != 1 {
@@ -183,9 +183,9 @@ func predictAll(ctx context.Context, c algorithms.Classifier, d algorithms.Data)
 
 // encode turns rows of a table into numbers.
 func encode(e *ml.Encoder, t *dataset.Dataset, rows []int) algorithms.Data {
-	d := algorithms.Data{Y: pick(t.Y, rows), Numbers: pick(t.Numbers, rows), Labels: len(t.Labels), Choices: e.Sizes()}
-	d.Units, d.Looks = pick(t.Units, rows), ml.Card{Columns: t.Columns}.IsPictures()
-	hasWords := slices.ContainsFunc(t.Columns, ml.Column.IsFree)
+	d := algorithms.Data{Y: pick(t.Y, rows), Numbers: pick(t.Numbers, rows), Labels: len(t.Labels), Categories: e.Sizes()}
+	d.Units, d.IsEmbedding = pick(t.Units, rows), ml.Card{Columns: t.Columns}.IsPictures()
+	hasWords := slices.ContainsFunc(t.Columns, ml.Column.IsFreeText)
 	d.X = make([][]float64, 0, len(rows))
 	row := make(ml.Row, len(t.Columns)) // reused: allocating one per row would need a third more memory
 	for _, i := range rows {

@@ -30,8 +30,8 @@ const (
 
 // Thresholds from which an answer can be marked as clear.
 const (
-	SureFrom  = 0.8  // minimum share of the winning label; docs/figures.md has how often such answers are right
-	CloseFrom = 0.75 // minimum agreement on a number
+	MinClearShare     = 0.8  // minimum share of the winning label; docs/figures.md has how often such answers are right
+	MinClearAgreement = 0.75 // minimum agreement on a number
 )
 
 // Names of the confidence column in a file of predictions.
@@ -99,7 +99,7 @@ type Consensus struct {
 	Interval   []float64          `json:"interval,omitempty"` // 90 % prediction interval, for regression
 	Target     string             `json:"target,omitempty"`   // the column that is predicted
 	Close      bool               `json:"close,omitempty"`    // the votes for a number are close together, compared with the usual error
-	OwnPart    float64            `json:"own_part,omitempty"` // self weight: the share reserved for this node's vote; vote weights include it
+	SelfWeight float64            `json:"own_part,omitempty"` // self weight: the share reserved for this node's vote; vote weights include it
 	Anyone     *Anyone            `json:"anyone,omitempty"`   // the answer without the self weight, if it differs
 	Status     string             `json:"status"`
 	Clear      bool               `json:"clear"`           // the answer is confident, and no member with much weight disagrees
@@ -116,7 +116,7 @@ type Consensus struct {
 	Missing    []string           `json:"missing,omitempty"` // teammates that are offline, and whose votes the answer lacks
 	Expert     string             `json:"expert,omitempty"`  // an absent member that has trained on the most rows like this one
 	Because    string             `json:"because,omitempty"` // Why, summarised in one sentence
-	Why        []Reason           `json:"why,omitempty"`     // set with Options.Why; the most important value first
+	Why        []Reason           `json:"why,omitempty"`     // set with Options.Explain; the most important value first
 	Notes      []string           `json:"notes,omitempty"`
 	Round      string             `json:"round"`
 	ElapsedMS  float64            `json:"elapsed_ms"`

@@ -66,8 +66,8 @@ func (c *Client) Batch(ctx context.Context, rows []Features, o Options) (Batch, 
 	return call[Batch](ctx, c, http.MethodPost, "/consensus", Question{Instances: rows, Options: o})
 }
 
-// ScoreTable asks all members about each row of a table.
-func (c *Client) ScoreTable(ctx context.Context, t Table) (ScoredTable, error) {
+// PredictTable asks all members about each row of a table.
+func (c *Client) PredictTable(ctx context.Context, t Table) (ScoredTable, error) {
 	return call[ScoredTable](ctx, c, http.MethodPost, "/consensus/table", t)
 }
 

@@ -2,12 +2,12 @@ package api
 
 // Kinds of a Difference.
 const (
-	InTask   = "task"   // the member predicts something else, so it does not vote here
-	InLabels = "labels" // the labels are coded differently, or reversed
-	InAnswer = "answer" // the target values are systematically higher or lower
-	InUnit   = "unit"
-	InName   = "name"
-	InWords  = "words" // a column has different categories or codes
+	InTask       = "task"   // the member predicts something else, so it does not vote here
+	InLabels     = "labels" // the labels are coded differently, or reversed
+	InAnswer     = "answer" // the target values are systematically higher or lower
+	InUnit       = "unit"
+	InName       = "name"
+	InCategories = "words" // a column has different categories or codes
 )
 
 // A Difference is a likely mismatch between some members' tables and this node's, such as another unit.

@@ -34,7 +34,7 @@ type Evaluation struct {
 
 	Board *Board `json:"board,omitempty"` // since 0.6.0: the board of this node's or a teammate's hidden test
 
-	Least int `json:"least,omitempty"` // the value of --groups: saved reports hide smaller row counts
+	MinRows int `json:"least,omitempty"` // the value of --groups: saved reports hide smaller row counts
 
 	Cells *Cells `json:"cells,omitempty"` // since 0.7.0: the figures above as a table of text
 }
@@ -135,8 +135,8 @@ func (e Evaluation) HasTeam() bool {
 
 // Count formats a row count, and hides a small one as "fewer than N". Zero singles out no row, so it is shown.
 func (e Evaluation) Count(rows int) string {
-	if rows > 0 && rows < e.Least {
-		return fmt.Sprint("fewer than ", e.Least)
+	if rows > 0 && rows < e.MinRows {
+		return fmt.Sprint("fewer than ", e.MinRows)
 	}
 	return fmt.Sprint(rows)
 }

@@ -44,10 +44,10 @@ type Doubt struct {
 
 // File is an uploaded table of any supported format, converted to clean CSV.
 type File struct {
-	CSV   string       `json:"csv"`
-	Forms []table.Form `json:"forms"`          // column formats, to pass as Table.Forms with each chunk
-	Mark  bool         `json:"mark,omitempty"` // the output needs a UTF-8 byte order mark for Excel
-	Notes []string     `json:"notes,omitempty"`
+	CSV      string       `json:"csv"`
+	Forms    []table.Form `json:"forms"`          // column formats, to pass as Table.Forms with each chunk
+	NeedsBOM bool         `json:"mark,omitempty"` // the output needs a UTF-8 byte order mark for Excel
+	Notes    []string     `json:"notes,omitempty"`
 
 	Pictures []string `json:"pictures,omitempty"` // each row's picture, in base64
 }

@@ -31,12 +31,12 @@ const (
 
 // Worth says whether the team predicts this node's rows better than this node's model alone.
 type Worth struct {
-	State   string  `json:"state"`
-	Verdict string  `json:"verdict,omitempty"`
-	Choice  string  `json:"choice,omitempty"` // a hint to use --for, if that changes answers
-	Advice  string  `json:"advice,omitempty"` // why teammates should lend their models, if they should
-	Text    string  `json:"text"`             // the whole result as sentences
-	Part    float64 `json:"own_part"`         // self weight: the share of an answer reserved for this node's vote, from 0 to 1
+	State      string  `json:"state"`
+	Verdict    string  `json:"verdict,omitempty"`
+	Choice     string  `json:"choice,omitempty"` // a hint to use --for, if that changes answers
+	Advice     string  `json:"advice,omitempty"` // why teammates should lend their models, if they should
+	Text       string  `json:"text"`             // the whole result as sentences
+	SelfWeight float64 `json:"own_part"`         // self weight: the share of an answer reserved for this node's vote, from 0 to 1
 
 	// The scores are set only if the team has answered enough real rows, as opposed to group means.
 	Rows     int     `json:"rows,omitempty"`

@@ -32,17 +32,17 @@ func (r *Round) doubt(row int, t tally) string {
 		return "those who voted know no other label"
 	}
 	against := r.dissenters(row, t, func(b vote.Ballot) bool { return b.Label != t.Label })
-	if sure := roundToPercent(t.confidence()); sure < api.SureFrom {
+	if sure := roundToPercent(t.confidence()); sure < api.MinClearShare {
 		return strings.TrimSuffix(fmt.Sprintf("it is only %.0f%% sure, and %s", 100*sure, against), ", and ")
 	}
 	return against
 }
 
 func onlyLabel(v voter) string {
-	if len(v.Places) != 1 {
+	if len(v.LabelIndexes) != 1 {
 		return ""
 	}
-	return v.Classes[v.Places[0]]
+	return v.Classes[v.LabelIndexes[0]]
 }
 
 func (r *Round) doubtAboutNumber(row int, t tally) string {
@@ -51,10 +51,10 @@ func (r *Round) doubtAboutNumber(row int, t tally) string {
 		return "the row is outside what " + r.extrapolatingVoter(row, t).Name + " has learnt from"
 	case r.options.For != api.ForMe && r.anyone(t) != nil:
 		return "for anyone's row, the team says " + ml.Thousands(r.anyone(t).Label)
-	case t.Agreement < api.CloseFrom:
+	case t.Agreement < api.MinClearAgreement:
 		return "the votes are far apart"
 	}
-	return r.dissenters(row, t, func(b vote.Ballot) bool { return t.Off > 0 && math.Abs(b.Number-t.Number) > t.Off })
+	return r.dissenters(row, t, func(b vote.Ballot) bool { return t.Margin > 0 && math.Abs(b.Number-t.Number) > t.Margin })
 }
 
 // dissenters names the members that disagree with the answer and have at least half of the average weight.
@@ -63,7 +63,7 @@ func (r *Round) dissenters(row int, t tally, disagrees func(vote.Ballot) bool) s
 	for i := range r.voters {
 		if v := &r.voters[i]; t.weights[i] >= 0.5/float64(t.counted) && disagrees(v.ballots[row]) {
 			b := v.ballots[row]
-			_, text := formatAnswer(r.Labels, b.Label, b.Number, b.Off)
+			_, text := formatAnswer(r.Labels, b.Label, b.Number, b.Margin)
 			others = append(others, v.Name+" says "+text)
 		}
 	}
@@ -74,10 +74,10 @@ func (r *Round) dissenters(row int, t tally, disagrees func(vote.Ballot) bool) s
 // predicted number may be off by more than the usual margin of error. Otherwise it returns nil.
 func (r *Round) extrapolatingVoter(row int, t tally) *voter {
 	v := &r.voters[slices.Index(t.weights, slices.Max(t.weights))]
-	if !v.voted(row) || t.Off == 0 {
+	if !v.voted(row) || t.Margin == 0 {
 		return nil
 	}
-	if b := v.ballots[row]; b.Beyond*slices.Max(t.weights) > min(t.Off/2, cmp.Or(b.Off, t.Off)) {
+	if b := v.ballots[row]; b.ExtraMargin*slices.Max(t.weights) > min(t.Margin/2, cmp.Or(b.Margin, t.Margin)) {
 		return v
 	}
 	return nil
@@ -90,7 +90,7 @@ func (r *Round) extrapolationNote(t tally) []string {
 		return nil
 	}
 	row := r.Rows.For(v.Card.Card, v.Names)[0]
-	margin, j := v.Needs.Beyond(row)
+	margin, j := v.Importance.ExtraMargin(row)
 	if margin == 0 { // all numbers are in range, so the cause is a date after the training period
 		return []string{"the date is later than all rows of " + v.Name + ", and its model is much worse for such dates"}
 	}

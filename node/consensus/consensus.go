@@ -34,8 +34,8 @@ type Options struct {
 	Timeout  time.Duration // limit for the whole round; 0 means each member's default
 	WaitAll  bool          // wait for every vote, even if the label is already decided
 	Show     bool          // the votes are displayed, so wait a little longer for late ones
-	Why      bool          // also explain which values decide the answer; only for a single row
-	Quick    bool          // an internal question: skip rate-limited members, and build no Consensus
+	Explain  bool          // also explain which values decide the answer; only for a single row
+	Internal bool          // an internal question: skip rate-limited members, and build no Consensus
 	Here     bool          // the rows must not leave this machine, so only local models and lent copies vote
 	Exam     bool          // ask for held-out votes; online members answer instead of their lent copies
 	Unlisted bool          // don't list the round among the recent ones, and don't announce it
@@ -54,10 +54,10 @@ type Round struct {
 	options   Options
 	voters    []voter  // one entry for each of View.Voters, in that order
 	notes     []string // warnings for the reply
-	combiner  weight.Counting
-	locations []weight.Place // each row's similarity to the voters' data; nil unless the method is auto
-	expert    string         // name of an offline member that has most of the similar training rows
-	justGone  int            // number of teammates that were online today or yesterday, but not asked
+	combiner  weight.Combiner
+	locations []weight.Location // each row's similarity to the voters' data; nil unless the method is auto
+	expert    string            // name of an offline member that has most of the similar training rows
+	justGone  int               // number of teammates that were online today or yesterday, but not asked
 }
 
 // A voter is a member in a round, and what it answered.
@@ -87,15 +87,15 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	start := time.Now()
 	o.Method, o.For = cmp.Or(o.Method, api.Auto), cmp.Or(o.For, view.For)
 	r := &Round{View: view, ID: rand.Text()[:16], Rows: asked, options: o, voters: make([]voter, len(view.Voters))}
-	r.combiner = weight.Counting{Formula: view.Formula(), Method: o.Method, For: o.For}
-	limited, cancel := context.WithTimeout(ctx, cmp.Or(o.Timeout, view.Patience(len(asked.Values))))
+	r.combiner = weight.Combiner{Formula: view.Formula(), Method: o.Method, For: o.For}
+	limited, cancel := context.WithTimeout(ctx, cmp.Or(o.Timeout, view.Timeout(len(asked.Values))))
 	defer cancel()
 	arrivals, usual := make(chan arrival, len(r.voters)), view.IsUsual(asked)
 	for i, m := range view.Voters {
 		r.voters[i].Member = m
 		given := asked.Values
 		if !usual && m.CanVote() {
-			given = view.Knows().For(i, asked)
+			given = view.Similarity().RowsFor(i, asked)
 		}
 		go func() { arrivals <- arrival{i, r.askVoter(ctx, limited, m, given)} }()
 	}
@@ -103,8 +103,8 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 		r.notes = inputWarnings(view, asked)
 	}
 	if r.notes = append(r.notes, view.Notes...); o.Method == api.Auto {
-		if r.locations = view.Knows().Places(asked, nil); len(asked.Values) == 1 {
-			r.expert = view.Expert(asked)
+		if r.locations = view.Similarity().Locate(asked, nil); len(asked.Values) == 1 {
+			r.expert = view.OfflineExpert(asked)
 		}
 		r.notes = append(r.notes, r.selfWeightNotes()...)
 	}
@@ -112,8 +112,8 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	_, r.justGone = r.away()
 	r.notes = slices.Concat(r.awayNote(), r.missingColumnsNotes(), r.findingNotes(), r.notes)
 	r.Elapsed = time.Since(start)
-	if len(asked.Values) == 1 && !o.Quick {
-		if r.Consensus = r.consensus(); o.Why {
+	if len(asked.Values) == 1 && !o.Internal {
+		if r.Consensus = r.consensus(); o.Explain {
 			r.explain(ctx)
 		}
 	}
@@ -154,17 +154,17 @@ func (r *Round) awaitVotes(arrivals <-chan arrival, start time.Time) {
 func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	o := &r.options
 	if o.Here {
-		m, whyNot = r.AtHome(m)
-	} else if o.Exam && m.By(nil).CanVote() {
-		m = m.By(nil)
+		m, whyNot = r.LocalVoter(m)
+	} else if o.Exam && m.AnsweredBy(nil).CanVote() {
+		m = m.AnsweredBy(nil)
 	}
 	if o.Exam {
 		m = m.InExam()
 	}
-	if o.Quick && m.Profile != nil && m.MaxRows > 0 {
+	if o.Internal && m.Profile != nil && m.MaxRows > 0 {
 		whyNot = cmp.Or(whyNot, "it answers few rows")
 	}
-	fromCards := o.Quick || o.Show && r.Rows.Len() > 1 // explanations and the page's maps make up rows from cards
+	fromCards := o.Internal || o.Show && r.Rows.Len() > 1 // explanations and the page's maps make up rows from cards
 	if fromCards && m.Copy == nil && r.IsShutOut(m) {
 		whyNot = cmp.Or(whyNot, "it must update Caucus")
 	}
@@ -182,7 +182,7 @@ func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []m
 		v.outcome, v.reason = m.Absence()
 		return v
 	}
-	if m.Instant {
+	if m.InProcess {
 		limited = ctx
 	}
 	start := time.Now()
@@ -196,10 +196,10 @@ func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []m
 		v.outcome, v.reason = api.Abstain, ballots[0].Abstain
 	default:
 		var loss float64
-		v.lacks, loss = m.Needs.Lacks(given)
+		v.lacks, loss = m.Importance.MissingColumns(given)
 		v.lacksKeyColumn = loss > 0
 		for k := range ballots {
-			ballots[k].Blind = loss
+			ballots[k].MissingLoss = loss
 		}
 	}
 	return v

@@ -41,7 +41,7 @@ func (r *Round) explain(ctx context.Context) {
 	if c.Prediction == nil || tried == 0 {
 		return
 	}
-	o.Why, o.OnVote, o.WaitAll, o.Quick = false, nil, true, true
+	o.Explain, o.OnVote, o.WaitAll, o.Internal = false, nil, true, true
 	varied := Ask(ctx, r.View, questions, o)
 	baseline := varied.count(0)
 	if baseline.counted == 0 {
@@ -63,7 +63,7 @@ func (r *Round) explain(ctx context.Context) {
 		reason := api.Reason{Column: r.Rows.List[j], Value: asked[j], Label: c.Label}
 		switch {
 		case len(varied.Labels) == 0:
-			reason.Prediction, reason.Label = formatAnswer(nil, 0, *c.Prediction+result.Number-baseline.Number, result.Off)
+			reason.Prediction, reason.Label = formatAnswer(nil, 0, *c.Prediction+result.Number-baseline.Number, result.Margin)
 		case label >= 0:
 			share := c.Shares[c.Label] + result.Shares[label] - baseline.Shares[label]
 			reason.Share = math.Round(min(max(share, 0), 1)*1e6) / 1e6
@@ -86,7 +86,7 @@ func (r *Round) alternatives(column string, v ml.Value) []ml.Value {
 			continue
 		}
 		if k := m.Names.Find(column); k >= 0 {
-			if others := m.Columns[k].Others(v); others != nil {
+			if others := m.Columns[k].Alternatives(v); others != nil {
 				return others
 			}
 		}
@@ -99,7 +99,7 @@ func mean(answers []vote.Result) vote.Result {
 	all := vote.Result{Shares: make([]float64, len(answers[0].Shares))}
 	for _, a := range answers {
 		all.Number += a.Number / float64(len(answers))
-		all.Off += a.Off / float64(len(answers))
+		all.Margin += a.Margin / float64(len(answers))
 		for l, share := range a.Shares {
 			all.Shares[l] += share / float64(len(answers))
 		}

@@ -35,7 +35,7 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 		notes = append(notes, "no model uses these columns: "+question.ListNames(unused))
 	} else {
 		for _, name := range unused {
-			notes = append(notes, view.Self.Card.Unknown(name))
+			notes = append(notes, view.Self.Card.UnknownColumnNote(name))
 		}
 	}
 	notes = append(lackingColumnNotes(view, asked), notes...)
@@ -53,7 +53,7 @@ func lackingColumnNotes(view *team.View, asked question.Rows) (notes []string) {
 		if m.Profile == nil {
 			continue
 		}
-		need := asked.Needs(m.Card.Card, m.Names)
+		need := asked.MissingFor(m.Card.Card, m.Names)
 		if who[need] = append(who[need], m.Name); len(who[need]) == 1 && need != "" {
 			needs = append(needs, need)
 		}

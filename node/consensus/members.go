@@ -28,7 +28,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 			out.State, out.Reason = api.OtherTask, m.OtherTask
 		}
 		if i > 0 && m.SharesTask() {
-			out.Notes = team.Differences(all[0].Profile, m.Profile)
+			out.Notes = team.UpdateNotes(all[0].Profile, m.Profile)
 		}
 		for _, other := range all {
 			if other.Profile != nil && other.Credit[m.ID].Right != nil {
@@ -50,7 +50,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 func sameModel(m *team.Member, others []*team.Member) string {
 	for _, o := range others {
 		if m.Online && o.Online && o.Profile != nil && m.Rows > 0 && m.Rows == o.Rows && !m.OwnCode && !o.OwnCode &&
-			m.Kind == o.Kind && m.Target == o.Target && (m.Table != 0 && m.Table == o.Table || sameCard(m.Card.Card, o.Card.Card)) {
+			m.Kind == o.Kind && m.Target == o.Target && (m.TableID != 0 && m.TableID == o.TableID || sameCard(m.Card.Card, o.Card.Card)) {
 			return o.Name
 		}
 	}

@@ -56,14 +56,14 @@ type announcement struct {
 }
 
 // NewRecent returns an empty history, and subscribes it to the other members' announcements.
-func Remember(c *cluster.Cluster) *Recent {
+func NewRecent(c *cluster.Cluster) *Recent {
 	r := &Recent{cluster: c, took: map[identity.ID]time.Duration{}}
 	c.Handle(topicRound, r.receive)
 	return r
 }
 
 // Record stores a round of this node, and announces it unless it is private. At most one round a second is announced.
-func (r *Recent) Note(round *Round) {
+func (r *Recent) Record(round *Round) {
 	if round.Away != nil && !round.options.Here {
 		r.cluster.Wake() // look for the offline members, so that they can vote on the next question
 	}
@@ -98,7 +98,7 @@ func (r *Recent) Note(round *Round) {
 	}
 	r.lastAnnounced = k.time
 	if message, err := json.Marshal(k.announcement); err == nil && len(message) <= maxAnnouncementBytes {
-		r.cluster.Tell(topicRound, message)
+		r.cluster.Broadcast(topicRound, message)
 	}
 }
 

@@ -84,16 +84,16 @@ func (r *Round) consensus() *api.Consensus {
 		Missing: r.offline(),
 	}
 	if result.Label >= 0 {
-		c.Prediction, c.Label = formatAnswer(r.Labels, result.Label, result.Number, result.Off)
+		c.Prediction, c.Label = formatAnswer(r.Labels, result.Label, result.Number, result.Margin)
 		c.Interval = r.intervalOf(result)
 	}
 	if c.Anyone = r.anyone(result); c.Anyone != nil {
 		c.Anyone.Text = r.anyoneInWords(c.Anyone.Label)
 	}
-	if result.Own >= 0.5 && result.counted > 1 {
+	if result.SelfWeight >= 0.5 && result.counted > 1 {
 		c.Reason = "your own vote counts more on rows like yours"
 	}
-	c.Target, c.Close, c.OwnPart, c.Votes = r.Self.Target, result.Close, roundToPercent(result.Own), r.votes(result)
+	c.Target, c.Close, c.SelfWeight, c.Votes = r.Self.Target, result.Close, roundToPercent(result.SelfWeight), r.votes(result)
 	c.Summary, c.Doubt = r.summary(c), r.doubt(0, result)
 	c.Clear, c.Notes = c.Doubt == "", slices.Concat(c.Notes, r.extrapolationNote(result), r.rareNote(c.Label))
 	return c
@@ -104,7 +104,7 @@ func (r *Round) votes(t tally) []api.Vote {
 	votes, known := make([]api.Vote, len(r.voters)), 0.0
 	for i, v := range r.voters {
 		if r.locations != nil && v.outcome == api.OK {
-			known += r.locations[0].Knows[i]
+			known += r.locations[0].Similarity[i]
 		}
 	}
 	for i, v := range r.voters {
@@ -118,16 +118,16 @@ func (r *Round) votes(t tally) []api.Vote {
 		}
 		if v.outcome == api.OK {
 			if known > 0 {
-				out.Knows = r.locations[0].Knows[i] / known
+				out.Knows = r.locations[0].Similarity[i] / known
 			}
 			b := v.ballots[0]
-			if b.Unread > 0 {
-				out.Read = new(roundToPercent(1 - b.Unread))
+			if b.MissingShare > 0 {
+				out.Read = new(roundToPercent(1 - b.MissingShare))
 			}
-			if b.Unread > 0.1 || v.lacksKeyColumn {
+			if b.MissingShare > 0.1 || v.lacksKeyColumn {
 				out.Lacks = v.lacks
 			}
-			prediction, text := formatAnswer(r.Labels, b.Label, b.Number, b.Off)
+			prediction, text := formatAnswer(r.Labels, b.Label, b.Number, b.Margin)
 			if out.Label = text; len(r.Labels) == 0 {
 				out.Prediction = prediction
 			} else if !b.LabelOnly {
@@ -159,7 +159,7 @@ func (r *Round) Batch() api.Batch {
 	for i, result := range tallies {
 		b.Results[i] = api.Result{Shares: result.Shares, Counted: result.counted, Unanimous: result.Unanimous, Agreement: roundToPercent(result.Agreement), Anyone: r.anyone(result)}
 		if result.Label >= 0 {
-			b.Results[i].Prediction, b.Results[i].Label = formatAnswer(r.Labels, result.Label, result.Number, result.Off)
+			b.Results[i].Prediction, b.Results[i].Label = formatAnswer(r.Labels, result.Label, result.Number, result.Margin)
 			b.Results[i].Interval = r.intervalOf(result)
 		}
 		b.Results[i].Clear = r.doubt(i, result) == ""
@@ -216,10 +216,10 @@ func (r *Round) countAll() []tally {
 
 // anyone returns the answer without self weight if its label differs, or its number by over half the margin; otherwise nil.
 func (r *Round) anyone(t tally) *api.Anyone {
-	if t.Label == t.anyone.Label && math.Abs(t.Number-t.anyone.Number) <= t.Off/2 {
+	if t.Label == t.anyone.Label && math.Abs(t.Number-t.anyone.Number) <= t.Margin/2 {
 		return nil
 	}
-	prediction, label := formatAnswer(r.Labels, t.anyone.Label, t.anyone.Number, t.anyone.Off)
+	prediction, label := formatAnswer(r.Labels, t.anyone.Label, t.anyone.Number, t.anyone.Margin)
 	return &api.Anyone{Prediction: prediction, Label: label}
 }
 
@@ -275,7 +275,7 @@ func (r *Round) intervalOf(t tally) []float64 {
 			targetRange.Min, targetRange.Max = min(targetRange.Min, v.Number.Min), max(targetRange.Max, v.Number.Max)
 		}
 	}
-	return interval(t.Number, t.Off, 0, &targetRange)
+	return interval(t.Number, t.Margin, 0, &targetRange)
 }
 
 // interval returns the 90% prediction interval around number, or nil if the margin is unknown (0). The lower end stops at 0

@@ -44,7 +44,7 @@ func (s says) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, erro
 // teamOf has the members a, b, c and so on. All know rows near 10, and all but the first those near 90.
 func teamOf(part float64, models ...says) *team.View {
 	f := team.Facts{Cards: map[identity.ID]*team.Profile{}}
-	f.Own.Part = part
+	f.OwnExam.SelfWeight = part
 	for i, model := range models {
 		name := string(rune('a' + i))
 		m := cluster.Member{ID: identity.ID(name), Name: name, Online: true}
@@ -124,7 +124,7 @@ func TestCloseTogether(t *testing.T) {
 
 func score(t *testing.T, v *team.View, q api.Table) (*api.ScoredTable, error) {
 	q.CSV = "x\n90\n10\n"
-	return consensus.ScoreTable(t.Context(), v, q, consensus.Options{}, 1<<20, func(*consensus.Round) error { return nil })
+	return consensus.PredictTable(t.Context(), v, q, consensus.Options{}, 1<<20, func(*consensus.Round) error { return nil })
 }
 
 // One of five disagrees. That matters only where it knows such rows.

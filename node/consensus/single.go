@@ -14,7 +14,7 @@ import (
 )
 
 // SingleAnswer is the answer of one member, as /predict returns it.
-type One struct {
+type SingleAnswer struct {
 	Name        string
 	Model       string
 	Labels      []string
@@ -25,17 +25,17 @@ type One struct {
 
 // AskOne asks one member, or this node itself if id is empty. Labels are numbered as in the
 // joint answer, so that old scripts can compare the answers of several nodes.
-func AskOne(ctx context.Context, view *team.View, id string, asked question.Rows, here bool) (*One, error) {
+func AskOne(ctx context.Context, view *team.View, id string, asked question.Rows, here bool) (*SingleAnswer, error) {
 	m := view.Self
 	if id != "" {
 		if m = view.Member(identity.ID(id)); m == nil || m.Profile == nil {
 			return nil, fmt.Errorf("there is no member %.40q here", id)
 		}
-		m = m.By(nil)
+		m = m.AnsweredBy(nil)
 	}
 	if here {
 		var whyNot string
-		if m, whyNot = view.AtHome(m); whyNot != "" {
+		if m, whyNot = view.LocalVoter(m); whyNot != "" {
 			return nil, fmt.Errorf("here keeps a row on this machine, so %s is not asked: %s. Ask /consensus", m.Name, whyNot)
 		}
 	}
@@ -44,30 +44,30 @@ func AskOne(ctx context.Context, view *team.View, id string, asked question.Rows
 	}
 	given, notes := asked.Values, []string(nil)
 	if m.OtherTask != "" || !view.IsUsual(asked) {
-		given, notes = view.Knows().Read(m.Card.Card, m.Names, asked), inputWarnings(view, asked)
+		given, notes = view.Similarity().Read(m.Card.Card, m.Names, asked), inputWarnings(view, asked)
 	}
 	ballots, err := m.Vote(ctx, given, 0)
 	if err != nil {
 		return nil, fmt.Errorf("%s does not answer: %w", m.Name, err)
 	}
-	if lacks, loss := m.Needs.Lacks(given); loss > 0 && ballots[0].Abstain == "" {
+	if lacks, loss := m.Importance.MissingColumns(given); loss > 0 && ballots[0].Abstain == "" {
 		notes = append(notes, missingColumnsText(lacks[:1]))
 	}
 	answer := ""
 	if len(ballots) == 1 && ballots[0].Abstain == "" {
-		_, answer = formatAnswer(m.Classes, ballots[0].Label, ballots[0].Number, ballots[0].Off)
+		_, answer = formatAnswer(m.Classes, ballots[0].Label, ballots[0].Number, ballots[0].Margin)
 	}
 	notes = append(notes, missedRareCases([]*team.Member{m}, answer)...)
-	return &One{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, notes: notes, targetRange: m.Number}, nil
+	return &SingleAnswer{Name: m.Name, Model: m.Kind, Labels: m.Classes, Ballots: ballots, notes: notes, targetRange: m.Number}, nil
 }
 
 // Prediction is the reply to a question of one row.
-func (o *One) Prediction() api.Prediction {
+func (o *SingleAnswer) Prediction() api.Prediction {
 	b := o.Ballots[0]
 	p := api.Prediction{Model: o.Model, Name: o.Name, Abstain: b.Abstain, Notes: o.notes}
 	if b.Abstain == "" {
-		p.Prediction, p.Label = formatAnswer(o.Labels, b.Label, b.Number, b.Off)
-		if p.Interval = interval(b.Number, b.Off, b.Beyond, o.targetRange); !b.LabelOnly {
+		p.Prediction, p.Label = formatAnswer(o.Labels, b.Label, b.Number, b.Margin)
+		if p.Interval = interval(b.Number, b.Margin, b.ExtraMargin, o.targetRange); !b.LabelOnly {
 			p.Probabilities = sharesByLabel(o.Labels, b.Probabilities)
 		}
 	}
@@ -75,14 +75,14 @@ func (o *One) Prediction() api.Prediction {
 }
 
 // Predictions is the reply to a question of many rows.
-func (o *One) Predictions() api.Predictions {
+func (o *SingleAnswer) Predictions() api.Predictions {
 	p := api.Predictions{Classes: o.Labels, Model: o.Model, Name: o.Name, Notes: o.notes}
 	hasShares := slices.ContainsFunc(o.Ballots, func(b vote.Ballot) bool { return b.Probabilities != nil && !b.LabelOnly })
 	for _, b := range o.Ballots {
 		var prediction *float64
 		label := ""
 		if b.Abstain == "" {
-			prediction, label = formatAnswer(o.Labels, b.Label, b.Number, b.Off)
+			prediction, label = formatAnswer(o.Labels, b.Label, b.Number, b.Margin)
 		}
 		p.Predictions = append(p.Predictions, prediction)
 		p.Labels = append(p.Labels, label)

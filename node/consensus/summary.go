@@ -105,7 +105,7 @@ func (r *Round) whyItWins(c *api.Consensus, others string) string {
 		trust += r.voters[i].Trust / float64(len(r.voters))
 	}
 	counts := func(v voter) bool {
-		return v.voted(0) && r.Labels[v.ballots[0].Label] != c.Label && !v.Doubt.Stops && !(v.Doubt.Coded && r.combiner.IsPersonal())
+		return v.voted(0) && r.Labels[v.ballots[0].Label] != c.Label && !v.Doubt.Swapped && !(v.Doubt.OtherCodes && r.combiner.IsPersonal())
 	}
 	switch v := c.Votes[heaviest]; {
 	case !slices.ContainsFunc(r.voters, counts) && c.Method != api.Soft:
@@ -147,7 +147,7 @@ func (r *Round) anyoneInWords(label string) string {
 func (r *Round) selfWeightNotes() []string {
 	switch {
 	case r.options.For == api.ForAnyone || len(r.Voters) == 1:
-	case !r.Own.Unheard && (r.Own.State == api.Measured || r.Measured):
+	case !r.OwnExam.NoTeamVotes && (r.OwnExam.State == api.Measured || r.Measured):
 	case slices.ContainsFunc(r.voters, func(v voter) bool { return v.Match < team.SameGroups }):
 		return []string{"this answer is for anyone's rows: the team is not measured on yours yet"}
 	}

@@ -19,8 +19,8 @@ import (
 
 // PredictTable asks all members about each row of a CSV table, and adds the answers as columns. It runs one round for each
 // chunk of rows, and passes it to each. It fails once the output exceeds about maxBytes.
-func ScoreTable(ctx context.Context, view *team.View, q api.Table, o Options, maxBytes int, each func(*Round) error) (*api.ScoredTable, error) {
-	table, err := question.Open(view.Form.Card.Card, q.CSV, q.Forms)
+func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, maxBytes int, each func(*Round) error) (*api.ScoredTable, error) {
+	table, err := question.Open(view.Schema.Card.Card, q.CSV, q.Forms)
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +108,7 @@ func (w *answerWriter) writeHeader(view *team.View, names []string) {
 	}
 	line = append(line, "prediction", "agreement")
 	for _, name := range w.Members {
-		line = append(line, table.NoFormula(name))
+		line = append(line, table.EscapeFormula(name))
 		w.voters = append(w.voters, slices.IndexFunc(view.Voters, func(m *team.Member) bool { return m.Name == name }))
 	}
 	w.Write(line)
@@ -129,7 +129,7 @@ func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 		cells = append(cells, w.confidenceCell(t))
 	}
 	if t.counted > 0 {
-		cells = append(cells, w.answer(r, t.Label, t.Number, t.Off), w.number(t.Agreement, 3))
+		cells = append(cells, w.answer(r, t.Label, t.Number, t.Margin), w.number(t.Agreement, 3))
 	} else {
 		cells = append(cells, "", "")
 	}
@@ -137,7 +137,7 @@ func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 		cell := ""
 		if i >= 0 && r.voters[i].voted(row) {
 			b := r.voters[i].ballots[row]
-			cell = w.answer(r, b.Label, b.Number, b.Off)
+			cell = w.answer(r, b.Label, b.Number, b.Margin)
 		}
 		cells = append(cells, cell)
 	}
@@ -154,10 +154,10 @@ func (w *answerWriter) write(r *Round, row int, t tally, cells []string) {
 // confidenceCell formats the winning label's share or, in regression, the margin of error.
 func (w *answerWriter) confidenceCell(t tally) string {
 	switch {
-	case t.counted == 0 || w.Number && t.Off == 0:
+	case t.counted == 0 || w.Number && t.Margin == 0:
 		return ""
 	case w.Number:
-		return w.localize(ml.Round(t.Off, t.Off))
+		return w.localize(ml.Round(t.Margin, t.Margin))
 	}
 	return w.number(t.confidence(), 3)
 }
@@ -167,7 +167,7 @@ func (w *answerWriter) answer(r *Round, label int, number, margin float64) strin
 	_, text := formatAnswer(r.Labels, label, number, margin)
 	switch {
 	case len(r.Labels) > 0:
-		return table.NoFormula(text)
+		return table.EscapeFormula(text)
 	case w.exact:
 		return w.localize(strconv.FormatFloat(number, 'f', -1, 64))
 	}

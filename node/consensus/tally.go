@@ -57,10 +57,10 @@ func (r *Round) Votes(row int) []vote.Ballot {
 func (r *Round) weighed(row, voter int, b vote.Ballot) vote.Ballot {
 	f := r.voters[voter].Factors
 	if r.locations != nil {
-		f.Knows = r.locations[row].Weights[voter]
+		f.Similarity = r.locations[row].Weights[voter]
 	}
 	if voter == 0 {
-		f.Mine = r.ownRowScore(row)
+		f.OwnRowScore = r.ownRowScore(row)
 	}
 	return weight.Weigh(r.options.Method, b, f)
 }
@@ -73,7 +73,7 @@ func (r *Round) ownRowScore(row int) float64 {
 	case r.options.For == api.ForMe:
 		return 1
 	}
-	return r.locations[row].Like * r.Knows().Within(r.Rows, row)
+	return r.locations[row].OwnRowScore * r.Similarity().Within(r.Rows, row)
 }
 
 func (r *Round) countVotes(ballots []vote.Ballot) vote.Result {
@@ -90,7 +90,7 @@ func (r *Round) decided() bool {
 		if v.outcome != "" {
 			continue
 		}
-		if isOwnSide := i == 0 || v.Pool != 0 && v.Pool == r.Self.Pool; isOwnSide && r.ownRowScore(0)*r.Own.Part > 0 {
+		if isOwnSide := i == 0 || v.PoolID != 0 && v.PoolID == r.Self.PoolID; isOwnSide && r.ownRowScore(0)*r.OwnExam.SelfWeight > 0 {
 			return false
 		}
 		pending += r.weighed(0, i, vote.Ballot{}).Weight

@@ -22,7 +22,7 @@ func keeping(t testing.TB, c node.Config, test string, drop ...string) node.Conf
 	file := filepath.Join(t.TempDir(), "test.csv")
 	check(t, os.WriteFile(file, []byte(test), 0o600))
 	var err error
-	c.Contest.Test, err = hiddentest.OpenTest(t.Context(), file, c.Model.Card(), drop, nil)
+	c.HiddenTest.Test, err = hiddentest.OpenTest(t.Context(), file, c.Model.Card(), drop, nil)
 	check(t, err)
 	return c
 }
@@ -158,13 +158,13 @@ func testAModelThatIsFarBetterOnTheTestGetsANoteAndNoTrust(t *sim.T) {
 	}
 	const names = "a,b,diagnosis\n"
 	keeper := keeping(t, learning(t, "ana", names+rows(0, 200, 400), "diagnosis"), names+rows(0, 0, 200))
-	keeper.Contest.Offered = &hiddentest.HandOut{Offer: hiddentest.Offer{Digest: "handed-out"}}
+	keeper.HiddenTest.Offered = &hiddentest.HandOut{Offer: hiddentest.Offer{Digest: "handed-out"}}
 	cheat := learning(t, "bo", names+rows(1, 0, 200), "diagnosis")
 	var err error
 	cheat.Model, err = train.New(t.Context(), cheat.Table, train.Options{Kind: "tree", Params: map[string]float64{"max_depth": 30}})
 	check(t, err)
 	copyOnly := keeper
-	copyOnly.Here, copyOnly.Contest.Offered, copyOnly.StateRoot = true, nil, t.TempDir()
+	copyOnly.Here, copyOnly.HiddenTest.Offered, copyOnly.StateRoot = true, nil, t.TempDir()
 	for _, keeper := range []node.Config{keeper, copyOnly} {
 		ana, bo := measured(t, keeper, lending(t, cheat))
 		has(t, markOfBo(ana), "may have seen the answers")

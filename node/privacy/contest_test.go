@@ -46,12 +46,12 @@ func teacher(t *sim.T, rows, label string) node.Config {
 	check(t, err)
 	source, err := hiddentest.ReadSource(file, "", whole, "")
 	check(t, err)
-	outcome, err := hiddentest.Change(hiddentest.State{}, hiddentest.Wish{Source: source, HandOutTyped: true})
+	outcome, err := hiddentest.Change(hiddentest.State{}, hiddentest.Settings{Source: source, HandOutTyped: true})
 	check(t, err)
 	out, hidden := outcome.Offered, outcome.Hidden
 	config := learning(t, "teacher", string(out.CSV), label)
 	check(t, hidden.Prepare(config.Model.Card()))
-	config.Contest, config.Drop = hiddentest.Config{Offered: out, Test: hidden}, whole.Dropped
+	config.HiddenTest, config.Drop = hiddentest.Config{Offered: out, Test: hidden}, whole.Dropped
 	return config
 }
 
@@ -62,7 +62,7 @@ func TestNoHiddenAnswerAndNoDroppedCellLeaves(t *testing.T) {
 func testNoHiddenAnswerAndNoDroppedCellLeaves(t *sim.T) {
 	for label, answer := range map[string]string{"diagnosis": "Zebulonitis", "weight": "187.6543"} {
 		rows := strings.ReplaceAll(patients(1, 200), "Dr Clark", "Dr Quillfeather")
-		handedOut := string(teacher(t, rows, label).Contest.Offered.CSV)
+		handedOut := string(teacher(t, rows, label).HiddenTest.Offered.CSV)
 		lines := strings.Split(rows, "\n")
 		for i, line := range lines {
 			if cells := strings.Split(line, ","); !strings.Contains(handedOut, cells[1]) { // this row is in the hidden test
@@ -127,7 +127,7 @@ func testOnlyMembersGetTheTable(t *sim.T) {
 				t.Errorf("the tunnel sees more than a sealed table: %.100q", reply)
 			}
 			return reply
-		}), string(config.Contest.Offered.CSV))
+		}), string(config.HiddenTest.Offered.CSV))
 		has(t, take(from, func(reply []byte) []byte { return reply[:len(reply)/2] }), "the table broke off")
 		has(t, from.stranger("GET /hand-out"), "403")
 		has(t, from.asOwner("GET /hand-out"), "403")
@@ -141,7 +141,7 @@ func testOnlyMembersGetTheTable(t *sim.T) {
 		old.URL = from.URL()
 		_, err = hiddentest.Take(t.Context(), t.Local.Machine, old)
 		has(t, fmt.Sprint(err), "this link is not valid any more")
-		has(t, take(from, bytes.Clone), string(config.Contest.Offered.CSV))
+		has(t, take(from, bytes.Clone), string(config.HiddenTest.Offered.CSV))
 	}
 	lacks(t, bo.asOwner("GET /board"), `"cy"`)
 	di := start(t, lab(t, "di", patients(4, 50)), ana)
@@ -180,7 +180,7 @@ func testWithHereOnlyCopiesGetTheTest(t *sim.T) {
 	check(t, os.WriteFile(file, []byte(header+patients(5, 50)+planted), 0o600))
 	test, err := hiddentest.OpenTest(t.Context(), file, config.Model.Card(), nil, nil)
 	check(t, err)
-	config.Contest.Test, config.Here = test, true
+	config.HiddenTest.Test, config.Here = test, true
 	ana := start(t, config)
 	bo := newWitness(t, ana)
 	cy := start(t, lending(t, lab(t, "cy", patients(3, 150))), ana)
@@ -195,7 +195,7 @@ func testWithHereOnlyCopiesGetTheTest(t *sim.T) {
 
 func lending(t testing.TB, c node.Config) node.Config {
 	var err error
-	c.Copy, err = lend.Pack(c.Model, "")
+	c.LentCopy, err = lend.Pack(c.Model, "")
 	check(t, err)
 	return c
 }
@@ -211,7 +211,7 @@ func testTheOrderOfTheTestTellsNothing(t *sim.T) {
 	file := filepath.Join(t.TempDir(), "test.csv")
 	check(t, os.WriteFile(file, []byte(rows), 0o600))
 	var err error
-	config.Contest.Test, err = hiddentest.OpenTest(t.Context(), file, config.Model.Card(), nil, nil)
+	config.HiddenTest.Test, err = hiddentest.OpenTest(t.Context(), file, config.Model.Card(), nil, nil)
 	check(t, err)
 	ana := start(t, config)
 	bo := newWitness(t, ana)
@@ -243,7 +243,7 @@ func testDroppingAColumnIsNoTryOfTheOthers(t *sim.T) {
 	check(t, os.WriteFile(file, []byte(rows), 0o600))
 	for _, drop := range [][]string{nil, {"room"}} {
 		var err error
-		config.Contest.Test, err = hiddentest.OpenTest(t.Context(), file, config.Model.Card(), drop, nil)
+		config.HiddenTest.Test, err = hiddentest.OpenTest(t.Context(), file, config.Model.Card(), drop, nil)
 		check(t, err)
 		ana := start(t, config)
 		bo := start(t, student, ana)

@@ -110,7 +110,7 @@ func (c *Counter) Save() error {
 	}
 	text, err := json.Marshal(c.counts())
 	if err == nil {
-		err = c.folder.Keep(sentFile, text)
+		err = c.folder.WriteOrRetry(sentFile, text)
 	}
 	return err
 }

@@ -79,7 +79,7 @@ func allThatIsTold(t *sim.T, csv string, token identity.Token) string {
 	c.Model, err = train.New(t.Context(), table, train.Options{Kind: "tree"})
 	check(t, err)
 	c.Table, c.Groups, c.Drop, c.Token = table, groups.Of(table, 0, c.Model.Card()), table.Dropped, &token
-	c.Copy, err = lend.Pack(c.Model, "")
+	c.LentCopy, err = lend.Pack(c.Model, "")
 	check(t, err)
 	ana := start(t, c)
 	_, err = ana.owner.AddTable(t.Context(), api.TestTable{CSV: strings.Join(strings.SplitAfter(csv, "\n")[:1200], "")})

@@ -70,7 +70,7 @@ func TestAnEvaluationSaysHowFewRowsAReportMayTell(t *testing.T) {
 
 func testAnEvaluationSaysHowFewRowsAReportMayTell(t *sim.T) {
 	config := lab(t, "ana", patients(1, 60))
-	config.Least, config.Groups = 20, nil
+	config.MinRows, config.Groups = 20, nil
 	ana := start(t, config)
 	has(t, ana.asOwner("GET /evaluate"), `"least":20`)
 	has(t, ana.asOwner(`POST /evaluate {"csv": "weight,diagnosis\n61,well\n"}`), `"least":20`)

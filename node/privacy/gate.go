@@ -62,8 +62,8 @@ func (c *Counter) Gate(s Switches, t *team.Team) cluster.Gate {
 		if !known {
 			return nil, fmt.Errorf("the topic %q carries %q, and no rule lets that leave", m.Topic, m.What)
 		}
-		guarded := s.MembersOnly && !r.anyMember || r.passedOn && !m.Answer && t.Now().Guarded
-		outdated := guarded && !team.Honours(c.cluster.Program(m.To))
+		guarded := s.MembersOnly && !r.anyMember || r.passedOn && !m.Answer && t.Now().HasMembersOnly
+		outdated := guarded && !team.HonoursMembersOnly(c.cluster.Program(m.To))
 		stays := s.Here && r.staysHere
 		switch {
 		case !outdated && !stays:

@@ -67,7 +67,7 @@ func witnessOf(t *sim.T, bo node.Config, n running) *witness {
 	w.team = team.New(c, folder, bo.Log, w, team.Card{Groups: bo.Groups})
 	t.Cleanup(func() { w.team.Close() })
 	check(t, cmp.Or(c.Start(t.Context()), c.Join(t.Context(), n.link())))
-	w.team.Meet(t.Context())
+	w.team.AwaitCards(t.Context())
 	return w
 }
 
@@ -188,7 +188,7 @@ func TestTheSheetCountsWhatWasSent(t *testing.T) { sim.Run(t, testTheSheetCounts
 
 func testTheSheetCountsWhatWasSent(t *sim.T) {
 	config := lab(t, "ana", patients(1, 210)+planted)
-	config.Copy, _ = lend.Pack(config.Model, "")
+	config.LentCopy, _ = lend.Pack(config.Model, "")
 	ana := start(t, config)
 	bo := newWitness(t, ana)
 	ana.waitUntilMeasured()

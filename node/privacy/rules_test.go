@@ -82,7 +82,7 @@ var rules = map[string]map[string]rule{
 
 	"api.Prediction":  ofReply("Prediction Label Interval Probabilities"),
 	"api.Predictions": ofReply("Predictions Labels Classes Probabilities"),
-	"api.Consensus":   ofReply("Prediction Label Interval OwnPart Counted Shares Agreement Expert Because"),
+	"api.Consensus":   ofReply("Prediction Label Interval SelfWeight Counted Shares Agreement Expert Because"),
 	"api.Batch":       ofReply("Classes Trained"),
 	"api.ScoredTable": ofReply("Header Rows Labels Sure Differ"),
 	"api.Result":      ofReply("Prediction Label Interval Shares Counted Agreement"),
@@ -116,7 +116,7 @@ func ofReply(answers string) map[string]rule {
 }
 
 func inWeeks(days any) bool     { return math.Mod(days.(float64), 7) == 0 }
-func atLeastFive(rows any) bool { return rows.(int) >= ml.LeastRows }
+func atLeastFive(rows any) bool { return rows.(int) >= ml.MinRows }
 
 // walk visits all numbers and texts in v, with the struct and the field that have them. In place of what is empty
 // it walks a zero value, so that it misses no field.
@@ -191,7 +191,7 @@ func TestAllThatIsToldKeepsItsRule(t *testing.T) {
 			ana := start(t, c)
 			stranger, err := api.NewClient(ana.URL(), "").On(t.Local.Machine).Card(t.Context())
 			check(t, err)
-			lent := c.Model.(*train.Model).WithoutMarks().Card()
+			lent := c.Model.(*train.Model).WithoutFingerprints().Card()
 			checkRules(t, stranger, newWitness(t, ana).team.Refresh().Members[1].Card, lent.Number, lent.Facts)
 
 			var one api.Consensus
@@ -211,8 +211,8 @@ func TestAllThatIsToldKeepsItsRule(t *testing.T) {
 		Facts:  &ml.Facts{Fixed: exact, Alone: exact},
 		Number: &ml.NumberCard{Min: 1, Typical: 5 + exact, Max: 9, Spread: ml.Spread{Base: exact, Slope: exact, Least: exact}},
 	}
-	checkRules(t, rare.Told(0))
-	if once := rare.Told(0); !reflect.DeepEqual(once, once.Told(0)) {
+	checkRules(t, rare.Redacted(0))
+	if once := rare.Redacted(0); !reflect.DeepEqual(once, once.Redacted(0)) {
 		t.Errorf("%v changes when it is told again", fmt.Sprint(once.Number, once.Later))
 	}
 }

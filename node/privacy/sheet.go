@@ -80,7 +80,7 @@ var (
 	//go:embed sheet.txt
 	sheetText string
 	sentences = template.Must(template.New("").Funcs(template.FuncMap{
-		"line": oneLine, "join": strings.Join, "inCopy": InCopy, "honours": team.Honours,
+		"line": oneLine, "join": strings.Join, "inCopy": InCopy, "honours": team.HonoursMembersOnly,
 		"today":   func() string { return time.Now().Format("2 January 2006") },
 		"percent": func(x float64) string { return fmt.Sprintf("%.0f%%", 100*x) },
 		"numbers": func(n ml.NumberCard) string {

@@ -48,7 +48,7 @@ func groupsTable(g *groups.Set, card ml.Card) [][]string {
 			if !c.Text {
 				parts, means = append(parts, c.Name+" "+number(c, c.Min+means[0]*(c.Max-c.Min))), means[1:]
 			}
-			for _, word := range c.CommonWords() {
+			for _, word := range c.CommonCategories() {
 				if means[0] > 0 {
 					parts = append(parts, fmt.Sprintf("%s %s %.0f%%", c.Name, word, 100*means[0]))
 				}
@@ -68,7 +68,7 @@ func RareLabels(t *dataset.Dataset, minRows int) string {
 	if t == nil {
 		return ""
 	}
-	uses, minRows := make([]int, len(t.Labels)), max(minRows, ml.LeastRows)
+	uses, minRows := make([]int, len(t.Labels)), max(minRows, ml.MinRows)
 	for _, y := range t.Y {
 		uses[y]++
 	}
@@ -87,5 +87,5 @@ func RareLabels(t *dataset.Dataset, minRows int) string {
 // InCopy describes what a lent copy of a model reveals beyond the redacted card.
 func InCopy(whole ml.Card, minRows int) string {
 	return fmt.Sprintf("The copy can show exact ranges and words of free texts. It also shows the words "+
-		"that fewer than %d rows have (your table has %d).", max(minRows, ml.LeastRows), len(whole.RareWords(minRows)))
+		"that fewer than %d rows have (your table has %d).", max(minRows, ml.MinRows), len(whole.RareCategories(minRows)))
 }

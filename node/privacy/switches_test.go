@@ -40,7 +40,7 @@ func TestMembersOnlyHoldsAtTeammates(t *testing.T) { sim.Run(t, testMembersOnlyH
 func testMembersOnlyHoldsAtTeammates(t *sim.T) {
 	config := lab(t, "anabel", strings.ReplaceAll(patients(1, 210), "Dr Clark", "Dr Yew")+planted)
 	config.MembersOnly = true
-	config.Copy, _ = lend.Pack(config.Model, "")
+	config.LentCopy, _ = lend.Pack(config.Model, "")
 	anabel := start(t, config)
 	bo := start(t, lab(t, "bo", patients(2, 150)), anabel)
 	const question = "GET /consensus?weight=70&wait=all"
@@ -93,7 +93,7 @@ func testTheSavedSheetKeepsTextAsText(t *sim.T) {
 	const tag = "<img src=x onerror=alert(1)>"
 	rows := strings.NewReplacer("Dr Adams", tag, "well", "</p>"+tag).Replace(patients(1, 60))
 	var page strings.Builder
-	facts := lab(t, "</title>"+tag, rows).Facts()
+	facts := lab(t, "</title>"+tag, rows).PrivacyFacts()
 	facts.Card.Target = "x\n# Nothing leaves"
 	check(t, privacy.Page.Execute(&page, facts.Sheet()))
 	has(t, page.String(), "&lt;img src=x onerror=alert(1)&gt;")
@@ -103,7 +103,7 @@ func testTheSavedSheetKeepsTextAsText(t *sim.T) {
 func TestEachSentenceOfTheSheet(t *testing.T) { sim.Run(t, testEachSentenceOfTheSheet) }
 
 func testEachSentenceOfTheSheet(t *sim.T) {
-	f := lab(t, "ana", patients(1, 60)).Facts()
+	f := lab(t, "ana", patients(1, 60)).PrivacyFacts()
 	f.MembersOnly, f.Server, f.Nearby, f.Public, f.Card.Lends = true, true, true, "srv.us", true
 	f.Card.Number, f.Card.Groups.Same = &ml.NumberCard{Min: 1, Max: 9, Typical: 4}, []ml.Column{{Name: "site", Min: 3, Max: 3}}
 	relay := team.NewProfile(team.Card{Card: ml.Card{Asks: "models.example"}}, 0, nil)
@@ -119,9 +119,9 @@ func TestTheSheetBeginsWithSixLines(t *testing.T) { sim.Run(t, testTheSheetBegin
 
 func testTheSheetBeginsWithSixLines(t *sim.T) {
 	config := lab(t, "ana", patients(1, 60))
-	config.Least, config.Drop = 5, []string{"name"}
+	config.MinRows, config.Drop = 5, []string{"name"}
 	short := func() string {
-		first := config.Facts().Sheet().Sections[0]
+		first := config.PrivacyFacts().Sheet().Sections[0]
 		if len(first.Lines) != 6 {
 			t.Errorf("%+v", first)
 		}

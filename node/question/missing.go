@@ -28,15 +28,15 @@ func (n Names) lacks(columns []ml.Column, member Names) (lacking []ml.Column) {
 }
 
 // MissingFor lists the columns of a member's model that the rows lack, or that hold text where it needs numbers.
-func (r Rows) Needs(member ml.Card, names Names) string {
+func (r Rows) MissingFor(member ml.Card, names Names) string {
 	lacking := ml.Names(r.lacks(member.Columns, names))
 	for _, c := range member.Columns {
-		index := r.Of(names, c.Name)
+		index := r.FindFor(names, c.Name)
 		if index < 0 || c.Text || c.Date != "" || c.Min == c.Max {
 			continue
 		}
-		isOdd := func(row ml.Row) bool { return !row[index].IsUnknown() && c.IsOdd(row[index]) }
-		isRead := func(row ml.Row) bool { return !row[index].IsUnknown() && !c.IsOdd(row[index]) }
+		isOdd := func(row ml.Row) bool { return !row[index].IsUnknown() && c.IsUnparsable(row[index]) }
+		isRead := func(row ml.Row) bool { return !row[index].IsUnknown() && !c.IsUnparsable(row[index]) }
 		if !slices.ContainsFunc(r.Values, isRead) && slices.ContainsFunc(r.Values, isOdd) {
 			lacking = append(lacking, c.Name+" as a number")
 		}

@@ -46,7 +46,7 @@ func (n Names) Find(name string) int {
 
 // FindFor returns the index in n of a member's column, or -1. If the member has several columns that are spelled alike,
 // such as Change and Change %, only the exact name matches.
-func (n Names) Of(member Names, name string) int {
+func (n Names) FindFor(member Names, name string) int {
 	if _, ok := n.indexes[name]; !ok && len(member.alike[ml.ColumnKey(name)]) > 1 {
 		return -1
 	}
@@ -67,7 +67,7 @@ func (n Names) Has(name string) bool {
 }
 
 // Overlaps reports whether n and other have a column in common.
-func (n Names) Shares(other Names) bool {
+func (n Names) Overlaps(other Names) bool {
 	return slices.ContainsFunc(other.List, n.Has) || len(other.dummies) > 0 && slices.ContainsFunc(n.List, other.Has)
 }
 

@@ -16,15 +16,15 @@ import (
 )
 
 // MaxPictures limits the pictures in one round, since all their pixels are in memory at once.
-const MostPictures = 32
+const MaxPictures = 32
 
 // pictureNames are the columns of a question about pictures: the embedding, followed by the file.
 var pictureNames = sync.OnceValue(func() Names {
-	return NewNames(ml.Names(append(picture.LookColumns(), ml.PictureColumn())))
+	return NewNames(ml.Names(append(picture.EmbeddingColumns(), ml.PictureColumn())))
 })
 
 // FromPictures converts each cell with picture.Row, in parallel. It returns one error for each cell, nil if it was read.
-func OfPictures(ctx context.Context, cells []string, withPixels bool) (Rows, []error) {
+func FromPictures(ctx context.Context, cells []string, withPixels bool) (Rows, []error) {
 	r, problems := Rows{Names: pictureNames(), Values: make([]ml.Row, len(cells))}, make([]error, len(cells))
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
@@ -39,7 +39,7 @@ func OfPictures(ctx context.Context, cells []string, withPixels bool) (Rows, []e
 }
 
 // ArePictures reports whether the rows come from FromPictures.
-func (r Rows) ArePictures() bool { return len(r.List) > 0 && r.List[0] == ml.FirstOfLook }
+func (r Rows) ArePictures() bool { return len(r.List) > 0 && r.List[0] == ml.FirstEmbeddingColumn }
 
 // WithoutPixels returns the rows in a form that may be stored: a picture keeps only its embedding and its link.
 func (r Rows) WithoutPixels() Rows {
@@ -58,20 +58,20 @@ func (r Rows) WithoutPixels() Rows {
 var errNoPictures = errors.New("this team predicts from pictures, and each row needs one. In a terminal, name a folder: caucus consensus photos/")
 
 // takePictures replaces the rows of p with the table's next pictures.
-func (t *TableReader) takePictures(p *Part) error {
+func (t *TableReader) takePictures(p *Chunk) error {
 	if len(t.Pictures) < p.Len() {
 		return errNoPictures
 	}
 	cells := t.Pictures[:p.Len()]
 	t.Pictures = t.Pictures[p.Len():]
 	var problems []error
-	p.Rows, problems = OfPictures(picture.For(context.Background(), t.own), cells, true)
+	p.Rows, problems = FromPictures(picture.For(context.Background(), t.own), cells, true)
 	for i, err := range problems {
 		if err == nil {
 			continue
 		}
-		if p.Right[i] = ""; cells[i] != "" && len(t.Notes) < maxPictureNotes {
-			name := p.Cells[i][max(0, slices.IndexFunc(p.Cells[i], picture.HasEnding))]
+		if p.Truth[i] = ""; cells[i] != "" && len(t.Notes) < maxPictureNotes {
+			name := p.Cells[i][max(0, slices.IndexFunc(p.Cells[i], picture.HasExtension))]
 			t.Notes = append(t.Notes, fmt.Sprintf("%.200s is left out: %v", cmp.Or(name, "a picture"), err))
 		}
 	}

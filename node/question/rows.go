@@ -74,7 +74,7 @@ func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 
 // withoutLeftOut shortens a list that has all columns of the training file to those of the model.
 func withoutLeftOut(f *api.Features, own ml.Card) error {
-	list, indexes := f.List, own.Places(len(f.List))
+	list, indexes := f.List, own.Indexes(len(f.List))
 	if indexes == nil {
 		return fmt.Errorf("has %d values, and this node has %d columns: %s (use null for what you don't know)",
 			len(list), len(own.Columns), ListNames(ml.Names(own.Columns)))

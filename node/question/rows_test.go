@@ -91,7 +91,7 @@ func TestWhatAMemberGets(t *testing.T) {
 		if got := string(must(json.Marshal(asked.For(test.member, names)))); got != "["+test.want+"]" {
 			t.Errorf("%s: got %s, want [%s]", name, got, test.want)
 		}
-		if !question.NamesOf(test.own.Columns).Shares(names) {
+		if !question.NamesOf(test.own.Columns).Overlaps(names) {
 			t.Errorf("%s: they share no column", name)
 		}
 	}
@@ -109,7 +109,7 @@ func TestRightAnswers(t *testing.T) {
 		{ml.Card{Number: &ml.NumberCard{Max: 0.59}}, "12% 0.12", "[0.12 0.12]"},
 	} {
 		file := "x,label\n1," + strings.ReplaceAll(test.cells, " ", "\n1,")
-		if got := fmt.Sprint(must(must(question.OpenTest(test.own, api.TestTable{CSV: file})).Next()).Right); got != test.want {
+		if got := fmt.Sprint(must(must(question.OpenTest(test.own, api.TestTable{CSV: file})).Next()).Truth); got != test.want {
 			t.Errorf("%s are read as %s, want %s", test.cells, got, test.want)
 		}
 	}

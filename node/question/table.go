@@ -34,17 +34,17 @@ type TableReader struct {
 }
 
 // A Chunk is a run of consecutive rows of a table.
-type Part struct {
+type Chunk struct {
 	Rows
 	Cells [][]string // the raw cells of the file
-	Right []string   // each row's true answer; empty if it is unknown
+	Truth []string   // each row's true answer; empty if it is unknown
 
 	table *TableReader
 }
 
 // Known returns the known values of row i by column name, for storing. Unlike Rows.Known, it keeps a number's unit if this
 // node can parse it, since "5 kg" may be a category for a teammate.
-func (p *Part) Known(i int) map[string]ml.Value {
+func (p *Chunk) Known(i int) map[string]ml.Value {
 	known := p.Rows.Known(i)
 	for j, name := range p.List {
 		x, isNumber := known[name].Number()
@@ -61,11 +61,11 @@ func (p *Part) Known(i int) map[string]ml.Value {
 }
 
 // Pick returns the rows at the given indexes, with their true answers.
-func (p *Part) Pick(indexes []int) (picked Rows, right []string) {
+func (p *Chunk) Pick(indexes []int) (picked Rows, right []string) {
 	picked = p.Rows
 	picked.Values, picked.cells = nil, nil
 	for _, i := range indexes {
-		picked.Values, right = append(picked.Values, p.Values[i]), append(right, p.Right[i])
+		picked.Values, right = append(picked.Values, p.Values[i]), append(right, p.Truth[i])
 		if p.cells != nil {
 			picked.cells = append(picked.cells, p.cells[i])
 		}
@@ -103,7 +103,7 @@ func ReadFile(r io.Reader) (*api.File, error) {
 		return nil, err
 	}
 	text, _, err := rows.Part(math.MaxInt, math.MaxInt) // read all rows
-	return &api.File{CSV: text, Forms: forms, Mark: rows.NeedsMark(), Notes: notes}, err
+	return &api.File{CSV: text, Forms: forms, NeedsBOM: rows.NeedsBOM(), Notes: notes}, err
 }
 
 // Open returns a reader for CSV text. own is this node's card; a column named like its target holds the true answers. If
@@ -124,7 +124,7 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 	}
 	var notes []string
 	if forms == nil {
-		clean := NewNames(reader.Names()).Shares(ownNames) // without a known column name, the first line may be a title
+		clean := NewNames(reader.Names()).Overlaps(ownNames) // without a known column name, the first line may be a title
 		if reader, forms, notes, err = detectFormats(text, table.Layout{Clean: clean}); err != nil {
 			return nil, err
 		}
@@ -134,8 +134,8 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 		return nil, fmt.Errorf("the part has %d columns, and the file has %d", len(names), len(forms))
 	}
 	rows := &TableReader{Reader: reader, Notes: notes, names: NewNames(names), forms: slices.Clone(forms), own: own, ownNames: ownNames, labels: map[string]string{}}
-	if names[0] == "column1" && !rows.names.Shares(ownNames) { // the file has no header
-		indexes := own.Places(len(names))
+	if names[0] == "column1" && !rows.names.Overlaps(ownNames) { // the file has no header
+		indexes := own.Indexes(len(names))
 		if indexes == nil {
 			return nil, fmt.Errorf("the first line must have the names of the columns. Without them, the file needs the %d columns of this node, not %d: %s", len(ownNames.List), len(names), ListNames(ownNames.List))
 		}
@@ -169,7 +169,7 @@ func detectFormats(text string, layout table.Layout) (again *table.Reader, forms
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	if forms, err = table.Look(whole); err != nil {
+	if forms, err = table.ScanForms(whole); err != nil {
 		return nil, nil, nil, err
 	}
 	again, err = table.Open(strings.NewReader(text), layout)
@@ -210,16 +210,16 @@ func (t *TableReader) trueAnswer(column int, cell string) string {
 const maxSpellings = 1000
 
 // Next returns the next rows. After the last one the error is io.EOF.
-func (t *TableReader) Next() (*Part, error) {
+func (t *TableReader) Next() (*Chunk, error) {
 	if t.own.IsPictures() {
-		return t.Take(MostPictures)
+		return t.Take(MaxPictures)
 	}
 	return t.Take(min(chunkRows, 1+chunkCells/max(len(t.forms), len(t.own.Columns))))
 }
 
 // Take is like Next, but returns up to limit rows.
-func (t *TableReader) Take(limit int) (*Part, error) {
-	p := &Part{Rows: Rows{Names: t.names, FromFile: true, target: t.target}, table: t}
+func (t *TableReader) Take(limit int) (*Chunk, error) {
+	p := &Chunk{Rows: Rows{Names: t.names, FromFile: true, target: t.target}, table: t}
 	for len(p.Cells) < limit {
 		cells, err := t.Reader.Next()
 		if err == io.EOF {
@@ -236,7 +236,7 @@ func (t *TableReader) Take(limit int) (*Part, error) {
 				row[i] = t.value(i, cell)
 			}
 		}
-		p.Cells, p.Values, p.Right = append(p.Cells, slices.Clone(cells)), append(p.Values, row), append(p.Right, right)
+		p.Cells, p.Values, p.Truth = append(p.Cells, slices.Clone(cells)), append(p.Values, row), append(p.Truth, right)
 	}
 	if len(p.Cells) == 0 {
 		return nil, io.EOF

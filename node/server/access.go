@@ -112,7 +112,7 @@ func (s *Server) viewFor(c *gin.Context, v *team.View) *team.View {
 	if s.HasPassword(c.Request) {
 		return v
 	}
-	return v.Outside
+	return v.Public
 }
 
 // CountSent adds n items to the privacy counter if the client is a stranger.

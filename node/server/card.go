@@ -15,19 +15,19 @@ func (s *Server) card(c *gin.Context) (any, error) {
 	v := s.viewFor(c, s.Team.Now())
 	card, isOwner := v.Self.Card.Card, s.HasPassword(c.Request)
 	whole := isOwner && !c.Request.URL.Query().Has("told") // ?told asks for the redacted card: the page's examples go to members
-	if v.Form != v.Self.Profile {
-		card.Columns, card.LeftOut = v.Form.Columns, v.Form.LeftOut
+	if v.Schema != v.Self.Profile {
+		card.Columns, card.LeftOut = v.Schema.Columns, v.Schema.LeftOut
 	} else if whole {
-		card = s.Team.WholeCard(v.Self.Model).Usual()
+		card = s.Team.UnredactedCard(v.Self.Model).Canonical()
 	}
 	if !whole {
-		card = card.Told(card.Least)
+		card = card.Redacted(card.Least)
 	}
-	if card.Columns = v.Asked.Knows().Widen(card.Columns); !isOwner {
+	if card.Columns = v.Asked.Similarity().Widen(card.Columns); !isOwner {
 		card = card.Rounded() // teammates before 0.4.0 tell exact ranges
 	}
-	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card.Shown(), Classes: v.Labels}
-	reply.Here, reply.Choice = s.Here, v.Asked.Own.Choice != ""
+	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card.ForDisplay(), Classes: v.Labels}
+	reply.Here, reply.Choice = s.Here, v.Asked.OwnExam.Choice != ""
 	if isOwner && !card.IsPictures() { // strangers must not learn other members' columns
 		reply.Others = othersColumns(v.Asked)
 	}
@@ -46,7 +46,7 @@ func othersColumns(v *team.View) (columns []ml.Column) {
 		}
 	}
 	seen := map[string]bool{}
-	for _, column := range slices.Concat(v.Form.Columns, columns) {
+	for _, column := range slices.Concat(v.Schema.Columns, columns) {
 		seen[ml.ColumnKey(column.Name)] = true
 	}
 	for _, m := range v.Voters {

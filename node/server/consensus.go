@@ -87,7 +87,7 @@ func (s *Server) consensusTable(c *gin.Context) (any, error) {
 		return nil, err
 	}
 	v := s.AwaitWeights(c, &o)
-	return consensus.ScoreTable(c.Request.Context(), v, table, o, maxBytes, func(r *consensus.Round) error {
+	return consensus.PredictTable(c.Request.Context(), v, table, o, maxBytes, func(r *consensus.Round) error {
 		return s.finishRound(c, r, table.Quorum)
 	})
 }
@@ -96,7 +96,7 @@ func (s *Server) consensusTable(c *gin.Context) (any, error) {
 func (s *Server) finishRound(c *gin.Context, r *consensus.Round, quorum int) error {
 	s.CountSent(c, api.SentVotes, r.Rows.Len())
 	s.metrics.round(r)
-	s.Recent.Note(r)
+	s.Recent.Record(r)
 	for _, notify := range s.OnRound {
 		notify()
 	}

@@ -29,7 +29,7 @@ func (s *Server) addDocs(g *gin.Engine) {
 		s.CountSent(c, api.SentCards, 1)
 		mu.Lock()
 		defer mu.Unlock()
-		card := s.Team.Now().Self.Shown()
+		card := s.Team.Now().Self.ForDisplay()
 		if document != nil && reflect.DeepEqual(card, shown) {
 			return document, nil
 		}

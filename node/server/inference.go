@@ -162,7 +162,7 @@ func (s *Server) modelInfo(c *gin.Context) (any, error) {
 	v := s.viewFor(c, s.Team.Now())
 	s.CountSent(c, api.SentCards, 1)
 	var inputs []tensorInfo
-	for _, column := range v.Form.Columns {
+	for _, column := range v.Schema.Columns {
 		datatype := "FP64"
 		if column.Text {
 			datatype = "BYTES"
@@ -189,7 +189,7 @@ func (s *Server) infer(c *gin.Context) (any, error) {
 		return nil, err
 	}
 	v := s.viewFor(c, s.Team.Now())
-	features, err := rowsOf(request.Inputs, v.Form.Columns)
+	features, err := rowsOf(request.Inputs, v.Schema.Columns)
 	if err != nil {
 		return nil, err
 	}

@@ -29,7 +29,7 @@ func (s *Server) limit(c *gin.Context) {
 	wait := slotTimeout
 	if !s.HasPassword(c.Request) {
 		maxBytes, timeout = maxPublicBody, bodyTimeout
-		mayBePicture := (size > 0 || isQuestion(c)) && s.Team.Now().Form.IsPictures() // forty bytes can be millions of pixels
+		mayBePicture := (size > 0 || isQuestion(c)) && s.Team.Now().Schema.IsPictures() // forty bytes can be millions of pixels
 		if size < 0 || size+int64(len(c.Request.URL.RawQuery)) > smallBody || mayBePicture {
 			slots = s.publicSlots
 		}

@@ -26,7 +26,7 @@ func (s *Server) ParseOptions(given *api.Options, query url.Values) (consensus.O
 	if err := s.MergeOptions(given, query); err != nil {
 		return consensus.Options{}, err
 	}
-	o := consensus.Options{Method: given.Method, For: given.For, WaitAll: given.Wait == "all" || given.Quorum > 0, Show: given.Show, Why: given.Why, Here: given.Here, Unlisted: given.Unlisted}
+	o := consensus.Options{Method: given.Method, For: given.For, WaitAll: given.Wait == "all" || given.Quorum > 0, Show: given.Show, Explain: given.Why, Here: given.Here, Unlisted: given.Unlisted}
 	switch given.Method {
 	case "", api.Auto, api.Majority, api.Soft, api.Learnt:
 	default:
@@ -101,7 +101,7 @@ func takeRowOptions(v *team.View, o *api.Options, rows ...api.Features) error {
 			err := setOption(o, name, row.ByName[name].String())
 			// An invalid "for" may be a column that the model ignores. An invalid "here" is refused, so that a typo sends
 			// no row.
-			mayBeLeftOut := err != nil && name == "for" && len(v.Form.LeftOut) > 0
+			mayBeLeftOut := err != nil && name == "for" && len(v.Schema.LeftOut) > 0
 			if isColumn || mayBeLeftOut {
 				continue
 			}

@@ -35,7 +35,7 @@ func isQuestion(c *gin.Context) bool {
 
 // isPictureForm reports whether a question is a form with the files of pictures.
 func (s *Server) isPictureForm(c *gin.Context) bool {
-	return c.ContentType() == gin.MIMEMultipartPOSTForm && isQuestion(c) && s.Team.Now().Form.IsPictures()
+	return c.ContentType() == gin.MIMEMultipartPOSTForm && isQuestion(c) && s.Team.Now().Schema.IsPictures()
 }
 
 // readPictureForm reads a multipart form with pictures. Unlike ParseMultipartForm, it never writes a file.
@@ -70,8 +70,8 @@ func (s *Server) readPictureForm(c *gin.Context) (q api.Question, err error) {
 
 // pictureRows reads rows that have one value each, the picture.
 func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Features) (question.Rows, error) {
-	if len(features) > question.MostPictures {
-		return question.Rows{}, fmt.Errorf("these are too many pictures: send at most %d at once", question.MostPictures)
+	if len(features) > question.MaxPictures {
+		return question.Rows{}, fmt.Errorf("these are too many pictures: send at most %d at once", question.MaxPictures)
 	}
 	var cells []string
 	for _, f := range features {
@@ -84,11 +84,11 @@ func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Featur
 	if err := s.checkLinks(c, cells); err != nil {
 		return question.Rows{}, err
 	}
-	ctx := picture.For(c.Request.Context(), v.Form.Card.Card)
+	ctx := picture.For(c.Request.Context(), v.Schema.Card.Card)
 	if !s.HasPassword(c.Request) {
-		ctx = picture.FromStranger(ctx)
+		ctx = picture.Untrusted(ctx)
 	}
-	asked, problems := question.OfPictures(ctx, cells, v.NeedsPixels())
+	asked, problems := question.FromPictures(ctx, cells, v.NeedsPixels())
 	if i := slices.IndexFunc(problems, func(err error) bool { return err != nil }); i >= 0 {
 		return asked, fmt.Errorf("picture %d is refused: %w", i+1, problems[i])
 	}
@@ -108,7 +108,7 @@ func (s *Server) shrinkPictures(c *gin.Context, cells []string) (err error) {
 	if s.HasPassword(c.Request) {
 		return nil
 	}
-	ctx, size := picture.FromStranger(c.Request.Context()), 0
+	ctx, size := picture.Untrusted(c.Request.Context()), 0
 	for i, cell := range cells {
 		if cell == "" { // this row has no picture
 			continue

@@ -29,7 +29,7 @@ func (s *Server) predict(c *gin.Context) (any, error) {
 }
 
 // askOne asks this node's model, or the member in the path /via/:id.
-func (s *Server) askOne(c *gin.Context, v *team.View, asked question.Rows, here bool) (*consensus.One, error) {
+func (s *Server) askOne(c *gin.Context, v *team.View, asked question.Rows, here bool) (*consensus.SingleAnswer, error) {
 	one, err := consensus.AskOne(c.Request.Context(), v, c.Param("id"), asked, here)
 	switch {
 	case err != nil && here:

@@ -31,7 +31,7 @@ func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, ask
 		return q, asked, errors.New("send either features, for one row, or instances, for many")
 	case q.Features != nil:
 		features = []api.Features{*q.Features}
-	case len(q.Instances) == 0 && v.Form.IsPictures():
+	case len(q.Instances) == 0 && v.Schema.IsPictures():
 		return q, asked, errors.New(howToAsk)
 	case len(q.Instances) == 0:
 		return q, asked, errors.New("the question has no values: " + example(v.Self.Card.Card))
@@ -82,7 +82,7 @@ func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err
 
 // Rows reads rows, and limits how many strangers can send.
 func (s *Server) Rows(c *gin.Context, v *team.View, features []api.Features) (question.Rows, error) {
-	if v.Form.IsPictures() {
+	if v.Schema.IsPictures() {
 		return s.pictureRows(c, v, features)
 	}
 	if len(features) > 1 && !s.HasPassword(c.Request) {

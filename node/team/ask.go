@@ -25,7 +25,7 @@ var (
 
 func askedRows(ctx context.Context, body []byte) (string, int) {
 	rows, _ := binary.Uvarint(body)
-	return About(ctx), int(rows)
+	return ContentKind(ctx), int(rows)
 }
 
 func givenVotes(_ context.Context, body []byte) (string, int) {
@@ -39,8 +39,8 @@ const (
 )
 
 // Timeout returns how long to wait for the slowest voter to predict the given number of rows.
-func (v *View) Patience(rows int) time.Duration {
-	if v.Form.IsPictures() && v.NeedsPixels() {
+func (v *View) Timeout(rows int) time.Duration {
+	if v.Schema.IsPictures() && v.NeedsPixels() {
 		return max(v.timeout, pictureTimeout(rows))
 	}
 	return max(v.timeout, baseTimeout+time.Duration(rows)*timeoutPerRow)
@@ -66,7 +66,7 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 		predict = m.predictFiles
 	}
 	timeout = cmp.Or(timeout, m.timeout, baseTimeout+time.Duration(len(rows))*timeoutPerRow)
-	if end, ok := ctx.Deadline(); !m.Instant && (!ok || time.Until(end) > timeout) { // usually the round's deadline suffices
+	if end, ok := ctx.Deadline(); !m.InProcess && (!ok || time.Until(end) > timeout) { // usually the round's deadline suffices
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()
@@ -101,23 +101,23 @@ func (m *Member) Ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []
 		case p.Abstain != "":
 		case m.Number != nil:
 			number := m.Number.Clamp(p.Number * m.factor) // older releases and other programs don't clamp their numbers
-			*b, err = vote.NewNumber(number, m.Number.MostAt(number))
-			b.Usual = m.Number.Most
+			*b, err = vote.NewNumber(number, m.Number.ErrorBoundAt(number))
+			b.OverallMargin = m.Number.Most
 		default:
-			*b, err = vote.New(p.Label, p.Probabilities, m.Accuracy, m.Places, len(m.Classes))
+			*b, err = vote.New(p.Label, p.Probabilities, m.Accuracy, m.LabelIndexes, len(m.Classes))
 			if b.Unseen = m.Unseen; err == nil && m.hasFewRows() {
-				b.Humble(m.Rows)
+				b.CapConfidence(m.Rows)
 			}
 		}
 		if err != nil {
 			return nil, err
 		}
-		ballots[i].Abstain, ballots[i].Table, ballots[i].Pool = p.Abstain, m.Table, m.Pool
+		ballots[i].Abstain, ballots[i].TableID, ballots[i].PoolID = p.Abstain, m.TableID, m.PoolID
 		ballots[i].Origin, ballots[i].Twins = originOf(p), p.Twins
-		ballots[i].Unread = m.Needs.Unread(rows[i])
+		ballots[i].MissingShare = m.Importance.MissingShare(rows[i])
 		if m.Number != nil {
-			outside, _ := m.Needs.Beyond(rows[i])
-			ballots[i].Beyond = outside + max(0, m.OffAtMost(rows[i])-m.Number.Most) // add the error for dates after training
+			outside, _ := m.Importance.ExtraMargin(rows[i])
+			ballots[i].ExtraMargin = outside + max(0, m.ErrorBoundFor(rows[i])-m.Number.Most) // add the error for dates after training
 		}
 	}
 	return ballots, nil
@@ -147,7 +147,7 @@ func (p *Profile) redactReasons(model ml.Model, predictions []ml.Prediction) {
 			if _, ours := model.(*train.Model); ours && model.Card().HiddenRanges(p.Card.Card) == nil {
 				return
 			}
-			clean = model.Card().Cleaner(p.Card.Card)
+			clean = model.Card().Redactor(p.Card.Card)
 		}
 		predictions[i].Abstain = clean(prediction.Abstain)
 	}

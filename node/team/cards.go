@@ -36,7 +36,7 @@ func (t *Team) exchangeCards() {
 		v := t.Await(ctx, func(v *View) bool { return slices.Contains(v.met(), from) })
 		return json.Marshal(len(v.met()))
 	})
-	t.Collect(time.Second, func(m *Member) bool { return m.Awaited }, t.fetchCard)
+	t.FetchMissing(time.Second, func(m *Member) bool { return m.CardPending }, t.fetchCard)
 	t.Watch(func(_ context.Context, v *View) {
 		if err := t.saveCards(); err != nil {
 			t.Log.Warn("cannot write down what the members predict", "error", err)
@@ -103,7 +103,7 @@ func (t *Team) fetchCard(ctx context.Context, m *Member) error {
 // met lists the other online members whose current cards have arrived.
 func (v *View) met() (ids []identity.ID) {
 	for _, m := range v.Members[1:] {
-		if m.Online && !m.Awaited {
+		if m.Online && !m.CardPending {
 			ids = append(ids, m.ID)
 		}
 	}
@@ -112,7 +112,7 @@ func (v *View) met() (ids []identity.ID) {
 
 // AwaitCards waits until this node and all online members have each other's cards, so that the next question gets all
 // votes. Releases before 0.3.0 reject topicMet: they fetch cards on demand.
-func (t *Team) Meet(ctx context.Context) {
+func (t *Team) AwaitCards(ctx context.Context) {
 	const maxAsked = 12             // a sample suffices; a hundred members asking all would send 10,000 requests
 	others := map[identity.ID]int{} // the number of cards that each member reports
 	t.Await(ctx, func(v *View) bool {
@@ -125,23 +125,23 @@ func (t *Team) Meet(ctx context.Context) {
 			}
 			others[id], expected = n, max(expected, n)
 		}
-		return len(met) >= expected && !slices.ContainsFunc(v.Members, func(m *Member) bool { return m.Awaited })
+		return len(met) >= expected && !slices.ContainsFunc(v.Members, func(m *Member) bool { return m.CardPending })
 	})
 }
 
 // SetModel replaces this node's model with one that gives the same votes, but has other names or a newer card.
 func (t *Team) SetModel(m ml.Model) {
-	t.changeCard(func(p *Profile) { p.model, p.Card.Card = m, t.WholeCard(m).Told(p.Least) })
+	t.changeCard(func(p *Profile) { p.model, p.Card.Card = m, t.UnredactedCard(m).Redacted(p.Least) })
 }
 
 // IsCardOutdated reports whether this node's published card differs from what its model reports now.
 func (t *Team) IsCardOutdated() bool {
 	own := t.Now().Self
-	return !reflect.DeepEqual(t.WholeCard(own.model).Told(own.Least).Usual(), own.Card.Card)
+	return !reflect.DeepEqual(t.UnredactedCard(own.model).Redacted(own.Least).Canonical(), own.Card.Card)
 }
 
 // UnredactedCard returns the card of this node's model m, with the facts from its held-out votes. Redact it before sending.
-func (t *Team) WholeCard(m ml.Model) ml.Card {
+func (t *Team) UnredactedCard(m ml.Model) ml.Card {
 	card := m.Card()
 	card.Facts = cmp.Or(t.heldOutFacts.Load(), card.Facts)
 	return card
@@ -183,7 +183,7 @@ func (t *Team) loadCards(model ml.Model, own Card) {
 	if last := saved[self].Card; own.Lends && own.Groups.SameTable(last.Groups) {
 		own.Credit = last.Credit // reuse the saved scores, so that a restart does not change the answers
 	}
-	own.Card, own.Format = t.WholeCard(model).Told(own.Least), cardFormat
+	own.Card, own.Format = t.UnredactedCard(model).Redacted(own.Least), cardFormat
 	t.facts.Cards[self] = NewProfile(own, 0, model)
 }
 
@@ -206,5 +206,5 @@ func (t *Team) saveCards() error {
 	if err != nil {
 		return err
 	}
-	return t.Folder.Keep(cardsFile, text)
+	return t.Folder.WriteOrRetry(cardsFile, text)
 }

@@ -20,10 +20,10 @@ func (m *Member) file() *compare.File {
 	f := &compare.File{Card: m.Card.Card, Name: m.Name, Names: m.Names, OtherTask: m.OtherTask, Doubt: m.Doubt}
 	f.IsConstant, f.HasTable, f.Standard = m.isConstant, m.Digest != "", m.Standard
 	if m.Groups != nil {
-		f.Same = m.Groups.Same
+		f.Constant = m.Groups.Same
 	}
 	if m.IsPictures() {
-		f.Card = f.Shown()
+		f.Card = f.ForDisplay()
 		f.Names = question.NamesOf(f.Columns)
 	}
 	return f

@@ -43,7 +43,7 @@ func (t *Team) SetCheckedFolds(folds string, check LeakCheck) {
 // SetFacts adds the facts measured on held-out votes to this node's card, in redacted form.
 func (t *Team) SetFacts(facts *ml.Facts) {
 	t.heldOutFacts.Store(facts)
-	t.changeCard(func(p *Profile) { p.Card.Card = t.WholeCard(p.model).Told(p.Least) })
+	t.changeCard(func(p *Profile) { p.Card.Card = t.UnredactedCard(p.model).Redacted(p.Least) })
 }
 
 // TableHashes are the inputs of Card.Digest and Card.Order. A hash is nil if the data behind it could be guessed.

@@ -22,30 +22,30 @@ type Member struct {
 	*Profile         // nil while its card is not known
 	OtherTask string // why the member cannot vote with this node; empty if it can
 
-	Doubt          compare.Doubt // set if its labels or numbers seem to mean something different
-	weight.Factors               // the factors of its weight that don't depend on the row
-	Match          Match         // how closely its training table matches this node's
-	Table, Pool    int           // group the members with the same table: see vote.Ballot
+	Doubt           compare.Doubt // set if its labels or numbers seem to mean something different
+	weight.Factors                // the factors of its weight that don't depend on the row
+	Match           Match         // how closely its training table matches this node's
+	TableID, PoolID int           // group the members with the same table: see vote.Ballot
 
 	Lent     *Copy // the lent copy of its model, possibly outdated; nil if this node has none
 	Answerer       // set by AnsweredBy
 
-	Classes   []string // the labels that its ballots index: the team's, or its own if it has another task
-	Places    []int    // index in Classes of each label on its card
-	Unseen    []int    // indexes of the Classes that it was not trained on
-	Awaited   bool     // the member's current card has not arrived yet
-	restarted bool     // the member restarted after sending its card, so only its lent copy is known to match it
+	Classes      []string // the labels that its ballots index: the team's, or its own if it has another task
+	LabelIndexes []int    // index in Classes of each label on its card
+	Unseen       []int    // indexes of the Classes that it was not trained on
+	CardPending  bool     // the member's current card has not arrived yet
+	restarted    bool     // the member restarted after sending its card, so only its lent copy is known to match it
 }
 
 // An Answerer is the model that produces a member's votes.
 type Answerer struct {
-	Model    ml.Model      // a lent copy, this node's model, or a remote model; nil while none is known
-	Copy     *Copy         // set if Model is a lent copy
-	CopyTime time.Time     // Copy.Time, or zero without a copy
-	Instant  bool          // the model runs in this process, and needs no timeout
-	timeout  time.Duration // the timeout that the member's card asks for; 0 means the default
-	inExam   bool
-	lookUp   LookUp // set only for this node
+	Model     ml.Model      // a lent copy, this node's model, or a remote model; nil while none is known
+	Copy      *Copy         // set if Model is a lent copy
+	CopyTime  time.Time     // Copy.Time, or zero without a copy
+	InProcess bool          // the model runs in this process, and needs no timeout
+	timeout   time.Duration // the timeout that the member's card asks for; 0 means the default
+	inExam    bool
+	lookUp    LookUp // set only for this node
 }
 
 // A Copy is a snapshot of a member's model, lent to this node so that it can vote locally.
@@ -59,18 +59,18 @@ type Copy struct {
 
 // Fits reports whether a model has the columns and the labels of a card.
 func Fits(m ml.Model, card ml.Card) bool {
-	own := m.Card().Usual()
+	own := m.Card().Canonical()
 	return slices.Equal(ml.Names(own.Columns), ml.Names(card.Columns)) && slices.Equal(own.Labels, card.Labels)
 }
 
 // A Profile is a member's card, with what is needed to compare it with others.
 type Profile struct {
 	Card
-	Names   question.Names // index of the column names
-	Needs   weight.Needs
-	model   ml.Model // this node's model, or a remote one; nil if the card was invalid
-	version uint32
-	keys    []string // ml.LabelKey of each label
+	Names      question.Names // index of the column names
+	Importance weight.Importance
+	model      ml.Model // this node's model, or a remote one; nil if the card was invalid
+	version    uint32
+	keys       []string // ml.LabelKey of each label
 
 	original *Profile // the profile before unit conversion, or nil: see inUnitOf
 	factor   float64  // converts the model's numbers to the unit of this profile
@@ -116,10 +116,10 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 		card.Groups = nil
 	}
 	maps.DeleteFunc(card.Credit, func(_ identity.ID, c Credit) bool { return !c.fits(card.Groups) })
-	card.Card, card.Digest = card.Usual(), card.Digest[:min(len(card.Digest), 32)]
+	card.Card, card.Digest = card.Canonical(), card.Digest[:min(len(card.Digest), 32)]
 	card.Order = card.Order[:min(len(card.Order), 32)]
 	p := &Profile{Card: card, model: model, version: version, factor: 1, Names: question.NamesOf(card.Columns)}
-	p.Needs = weight.NeedsOf(card.Rounded()) // rounded, so that prediction intervals don't reveal exact ranges
+	p.Importance = weight.ImportanceOf(card.Rounded()) // rounded, so that prediction intervals don't reveal exact ranges
 	for _, label := range card.Labels {
 		p.keys = append(p.keys, ml.LabelKey(label))
 	}
@@ -127,7 +127,7 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 }
 
 // AnsweredBy returns a copy of m whose votes come from the lent copy c or, if c is nil, from the member itself.
-func (m Member) By(c *Copy) *Member {
+func (m Member) AnsweredBy(c *Copy) *Member {
 	switch m.Answerer = (Answerer{lookUp: m.lookUp}); {
 	case m.Profile == nil:
 		return &m
@@ -136,7 +136,7 @@ func (m Member) By(c *Copy) *Member {
 	case !m.restarted:
 		m.Model = m.model
 	}
-	_, m.Instant = m.Model.(*train.Model)
+	_, m.InProcess = m.Model.(*train.Model)
 	m.timeout = time.Duration(min(max(m.PatienceS, 0), 60)) * time.Second
 	return &m
 }
@@ -158,7 +158,7 @@ func (m *Member) CanVote() bool {
 // Absence returns the outcome and the reason that a reply shows for a member that cannot vote.
 func (m *Member) Absence() (outcome, reason string) {
 	switch {
-	case m.Awaited:
+	case m.CardPending:
 		return api.Error, "it has just come, and has not said yet what it predicts"
 	case m.Online:
 		return api.Error, "it did not say what it predicts"
@@ -169,7 +169,7 @@ func (m *Member) Absence() (outcome, reason string) {
 }
 
 // hasFewRows reports whether a built-in model was trained on too few rows to calibrate its probabilities.
-func (p *Profile) hasFewRows() bool { return p.Rows > 0 && p.Rows < weight.LeastRows && p.IsBuiltIn() }
+func (p *Profile) hasFewRows() bool { return p.Rows > 0 && p.Rows < weight.MinRows && p.IsBuiltIn() }
 
 // IsBuiltIn reports whether the model uses one of Caucus's algorithms, so that Caucus measured the scores on its card.
 func (p *Profile) IsBuiltIn() bool { return !p.OwnCode && slices.Contains(train.Kinds(), p.Kind) }

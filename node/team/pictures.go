@@ -41,12 +41,12 @@ func pictureTimeout(pictures int) time.Duration {
 // predictFiles sends picture files to a model in small batches. It replaces links by pixels, so no local path is sent.
 func (m *Member) predictFiles(ctx context.Context, asked []ml.Row) ([]ml.Prediction, error) {
 	const messageBytes = 1 << 20 // a message may exceed this by one picture
-	ctx = WithAbout(ctx, api.SentPictures)
+	ctx = WithContentKind(ctx, api.SentPictures)
 	predictions := abstain(len(asked), "it takes the file of a picture, and that is not here")
 	for next := 0; next < len(asked); {
 		var files []ml.Row
 		var indexes []int
-		for size := 0; next < len(asked) && size < messageBytes && len(files) < question.MostPictures; next++ {
+		for size := 0; next < len(asked) && size < messageBytes && len(files) < question.MaxPictures; next++ {
 			if cell, _ := picture.Pixels(ctx, asked[next].At(0).String()); cell != "" { // abstain if the file is gone
 				files, indexes, size = append(files, ml.Row{ml.Text(cell)}), append(indexes, next), size+len(cell)
 			}

@@ -15,29 +15,29 @@ import (
 type contentKindKey struct{}
 
 // WithContentKind tells the privacy gate what kind of rows are sent with ctx, such as api.SentLabelled or api.SentMadeUp.
-func WithAbout(ctx context.Context, what string) context.Context {
+func WithContentKind(ctx context.Context, what string) context.Context {
 	return context.WithValue(ctx, contentKindKey{}, what)
 }
 
 // ContentKind returns the kind set by WithContentKind. The default is api.SentQuestions.
-func About(ctx context.Context) string {
+func ContentKind(ctx context.Context) string {
 	what, _ := ctx.Value(contentKindKey{}).(string)
 	return cmp.Or(what, api.SentQuestions)
 }
 
 // HonoursMembersOnly reports whether the given release of Caucus supports --members-only.
-func Honours(program string) bool { return caucus.CompareVersions(program, "0.4.0") >= 0 }
+func HonoursMembersOnly(program string) bool { return caucus.CompareVersions(program, "0.4.0") >= 0 }
 
 // addPublicView sets v.Public, the view for clients without the password, which omits teammates with --members-only.
 func (v *View) addPublicView(f Facts) {
 	hidden := map[identity.ID]bool{}
 	for id, p := range f.Cards {
-		v.Guarded = v.Guarded || p.MembersOnly
+		v.HasMembersOnly = v.HasMembersOnly || p.MembersOnly
 		if p.MembersOnly && id != f.Self.ID {
 			hidden[id] = true
 		}
 	}
-	if v.Outside = v; len(hidden) == 0 {
+	if v.Public = v; len(hidden) == 0 {
 		return
 	}
 	isHidden := func(m cluster.Member) bool { return hidden[m.ID] }
@@ -48,22 +48,22 @@ func (v *View) addPublicView(f Facts) {
 	if hidden[f.Trust.Best] {
 		f.Trust.Reason = "each vote counts as was learnt from labelled rows"
 	}
-	v.Outside = Build(f)
-	v.Outside.Measured = v.Measured
+	v.Public = Build(f)
+	v.Public.Measured = v.Measured
 }
 
 // IsShutOut reports whether m's release is too old to protect the data of a member that uses --members-only.
 func (v *View) IsShutOut(m *Member) bool {
-	return v.Guarded && m.ID != v.Self.ID && !Honours(m.Program)
+	return v.HasMembersOnly && m.ID != v.Self.ID && !HonoursMembersOnly(m.Program)
 }
 
 // LocalVoter returns m set to answer without rows leaving this machine, or why it cannot. All --here requests use it.
-func (v *View) AtHome(m *Member) (_ *Member, whyNot string) {
+func (v *View) LocalVoter(m *Member) (_ *Member, whyNot string) {
 	switch {
 	case m.Profile != nil && m.Asks != "":
 		return m, "it sends the rows to " + m.Asks
 	case m.ID != v.Self.ID && m.Lent == nil:
 		return m, "it has lent no copy"
 	}
-	return m.By(m.Lent), ""
+	return m.AnsweredBy(m.Lent), ""
 }

@@ -11,19 +11,19 @@ import (
 
 // Rows parses the rows of a request, using the columns of v.Schema.
 func (v *View) Rows(features []api.Features) (question.Rows, error) {
-	return question.Read(v.Form.Card.Card, v.Form.Names, features)
+	return question.Read(v.Schema.Card.Card, v.Schema.Names, features)
 }
 
 // usualNumbers returns, for each column of v.Schema, the range that all voters accept unchanged. It returns nil unless all
 // voters have the same column names and types, in the same order.
 func (v *View) usualNumbers() []ml.Span {
-	usual := slices.Repeat([]ml.Span{{Low: math.Inf(-1), High: math.Inf(1)}}, len(v.Form.Columns))
+	usual := slices.Repeat([]ml.Span{{Low: math.Inf(-1), High: math.Inf(1)}}, len(v.Schema.Columns))
 	alike := func(a, b ml.Column) bool { return a.Name == b.Name && a.Text == b.Text }
 	for _, m := range v.Voters {
 		if m.Profile == nil {
 			continue
 		}
-		if !slices.EqualFunc(m.Columns, v.Form.Columns, alike) {
+		if !slices.EqualFunc(m.Columns, v.Schema.Columns, alike) {
 			return nil
 		}
 		for j, others := range usual {
@@ -37,7 +37,7 @@ func (v *View) usualNumbers() []ml.Span {
 // IsUsual reports whether every voter can take the rows unchanged, and no value looks like a mistake. This is the common
 // case, in which a round skips the conversion and the checks for each member.
 func (v *View) IsUsual(asked question.Rows) bool {
-	if v.usual == nil || asked.FromFile || !slices.Equal(asked.List, v.Form.Names.List) {
+	if v.usual == nil || asked.FromFile || !slices.Equal(asked.List, v.Schema.Names.List) {
 		return false
 	}
 	for _, row := range asked.Values {
@@ -54,13 +54,13 @@ func (v *View) IsUsual(asked question.Rows) bool {
 }
 
 // OfflineExpert names an offline member that has most of the training rows similar to row, or returns "".
-func (v *View) Expert(row question.Rows) string {
+func (v *View) OfflineExpert(row question.Rows) string {
 	if v.missed == nil {
 		return ""
 	}
-	location := v.withAway().Places(row, nil)[0]
+	location := v.withAway().Locate(row, nil)[0]
 	for i, m := range v.missed {
-		if location.Knows[i] > 0.5 {
+		if location.Similarity[i] > 0.5 {
 			return m.Name
 		}
 	}

@@ -46,8 +46,8 @@ func TestUsualQuestions(t *testing.T) {
 			t.Errorf("%s: usual is %v", c.name, got)
 		}
 		for i, m := range v.Voters {
-			if c.usual && m.CanVote() && (!reflect.DeepEqual(v.Knows().For(i, asked), asked.Values) || m.Columns[0].Check(asked.Values[0][0]) != "") {
-				t.Errorf("%s: %s reads it as %v", c.name, m.Name, v.Knows().For(i, asked))
+			if c.usual && m.CanVote() && (!reflect.DeepEqual(v.Similarity().RowsFor(i, asked), asked.Values) || m.Columns[0].Check(asked.Values[0][0]) != "") {
+				t.Errorf("%s: %s reads it as %v", c.name, m.Name, v.Similarity().RowsFor(i, asked))
 			}
 		}
 	}
@@ -56,7 +56,7 @@ func TestUsualQuestions(t *testing.T) {
 func TestAValueThatOnlyTeammatesKnow(t *testing.T) {
 	v := build(func(_, _, cy *mate) { cy.card.Columns[0] = ml.Column{Name: "weight", Min: 60, Max: 61, Typical: 60} })
 	for asked, want := range map[float64]float64{62: 62, 80: 66, 20: 55, 7000: 7000} {
-		got := v.Knows().For(2, question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(asked)}}})
+		got := v.Similarity().RowsFor(2, question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(asked)}}})
 		if got[0][0] != ml.Number(want) {
 			t.Errorf("for %v, cy gets %v, want %v", asked, got[0][0], want)
 		}

@@ -35,7 +35,7 @@ func (p *Profile) MatchOf(other *Profile) Match {
 	if !inOrder && !p.Groups.SameTable(other.Groups) {
 		return OtherTable
 	}
-	switch misfit, _ := p.Misfit(other); {
+	switch misfit, _ := p.MismatchedColumn(other); {
 	case inOrder && misfit == "":
 		return SameOrder
 	case inOrder:
@@ -50,12 +50,12 @@ func isSameDigest(a, b string) bool { return a != "" && a == b }
 
 // MismatchedColumn names a column that makes the held-out votes of other invalid for rows like p's, or returns "". Either
 // other relies on the column and p lacks it, or both have it with different values.
-func (p *Profile) Misfit(other *Profile) (column string, lacks bool) {
+func (p *Profile) MismatchedColumn(other *Profile) (column string, lacks bool) {
 	if lacking := other.Lacks(p.Names); lacking != "" {
 		return lacking, true
 	}
 	for _, its := range other.Columns {
-		if j := p.Names.Of(other.Names, its.Name); j >= 0 && differ(p.Columns[j], its) {
+		if j := p.Names.FindFor(other.Names, its.Name); j >= 0 && differ(p.Columns[j], its) {
 			return its.Name, false
 		}
 	}
@@ -109,12 +109,12 @@ func differ(a, b ml.Column) bool {
 // lacksCategory reports whether c lacks one of the most common categories of other, and does not merely hide it.
 func lacksCategory(c, other ml.Column) bool {
 	missing := 0
-	for _, word := range other.CommonWords() {
+	for _, word := range other.CommonCategories() {
 		if !slices.ContainsFunc(c.Values, func(own string) bool { return ml.LabelKey(own) == ml.LabelKey(word) }) {
 			missing++
 		}
 	}
-	return missing > 0 && (c.Hidden == 0 || missing == len(other.CommonWords()))
+	return missing > 0 && (c.Hidden == 0 || missing == len(other.CommonCategories()))
 }
 
 // matchTables sets Match, TableID and PoolID of all members. The first member is this node.
@@ -125,19 +125,19 @@ func matchTables(team []*Member, trust Trust) {
 		if !m.CanVote() {
 			continue
 		}
-		for j := 0; j < i && (m.Table == 0 || m.Pool == 0 && canPool(m)); j++ {
+		for j := 0; j < i && (m.TableID == 0 || m.PoolID == 0 && canPool(m)); j++ {
 			other := team[j]
 			if !other.CanVote() { // a member that cannot vote must not link two different tables
 				continue
 			}
 			match := other.Profile.MatchOf(m.Profile)
-			if m.Table == 0 && match >= SameGroups {
-				other.Table = cmp.Or(other.Table, j+1)
-				m.Table = other.Table
+			if m.TableID == 0 && match >= SameGroups {
+				other.TableID = cmp.Or(other.TableID, j+1)
+				m.TableID = other.TableID
 			}
-			if m.Pool == 0 && match >= SameOrder && canPool(m) && canPool(other) {
-				other.Pool = cmp.Or(other.Pool, j+1)
-				m.Pool = other.Pool
+			if m.PoolID == 0 && match >= SameOrder && canPool(m) && canPool(other) {
+				other.PoolID = cmp.Or(other.PoolID, j+1)
+				m.PoolID = other.PoolID
 			}
 		}
 	}

@@ -50,7 +50,7 @@ func differentKinds(a, b *Profile) string {
 }
 
 func otherColumns(a, b *Profile) string {
-	if !a.Names.Shares(b.Names) && !(a.IsPictures() && b.IsPictures()) { // embedding and file columns are compatible
+	if !a.Names.Overlaps(b.Names) && !(a.IsPictures() && b.IsPictures()) { // embedding and file columns are compatible
 		return "it has no column in common with this node. Give the same columns the same names in both files"
 	}
 	return ""
@@ -61,7 +61,7 @@ func shareLabel(a, b *Profile) bool {
 }
 
 // UpdateNotes returns notes on what member b cannot get from this node, a, until b updates Caucus.
-func Differences(a, b *Profile) (notes []string) {
+func UpdateNotes(a, b *Profile) (notes []string) {
 	if a.MembersOnly && b.Format < 4 {
 		return []string{"it must update Caucus: it does not know --members-only, so it gets no vote, card or copy of yours"}
 	}
@@ -128,10 +128,10 @@ func (m *Member) indexLabels(classes []string, key func(string) string) {
 		indexes[key(class)] = index
 	}
 	seen := make([]bool, len(classes))
-	m.Classes, m.Places = classes, make([]int, len(m.Labels))
+	m.Classes, m.LabelIndexes = classes, make([]int, len(m.Labels))
 	for i, label := range m.Labels {
-		m.Places[i] = indexes[key(label)]
-		seen[m.Places[i]] = true
+		m.LabelIndexes[i] = indexes[key(label)]
+		seen[m.LabelIndexes[i]] = true
 	}
 	for index := range classes {
 		if !seen[index] {

@@ -145,7 +145,7 @@ func (t *Team) Watch(onView func(context.Context, *View)) {
 
 // FetchMissing calls fetch for each online teammate whenever lacks returns true for it, until Close. Each member is fetched
 // in its own goroutine, so a slow one delays no other. A failed fetch is repeated after retry.
-func (t *Team) Collect(retry time.Duration, lacks func(*Member) bool, fetch func(context.Context, *Member) error) {
+func (t *Team) FetchMissing(retry time.Duration, lacks func(*Member) bool, fetch func(context.Context, *Member) error) {
 	var busy sync.Map
 	t.Watch(func(ctx context.Context, v *View) {
 		for _, m := range v.Members[1:] {

@@ -17,7 +17,7 @@ import (
 type Trust struct {
 	Reason string                  `json:"reason"` // explanation for the user
 	Power  float64                 `json:"power"`  // see weight.Formula.Power
-	Off    float64                 `json:"off"`    // see weight.Formula.Margin
+	Margin float64                 `json:"off"`    // see weight.Formula.Margin
 	Best   identity.ID             `json:"best"`   // the member that Reason names as the best
 	Of     map[identity.ID]float64 `json:"of"`     // each member's trust; the mean and the default are 1
 
@@ -26,8 +26,8 @@ type Trust struct {
 
 // In returns the trust in a member, which is negligible if doubt says that its labels are swapped.
 func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
-	if doubt.Stops {
-		return weight.Hardly
+	if doubt.Swapped {
+		return weight.Negligible
 	}
 	return t.Learnt(id)
 }
@@ -35,10 +35,10 @@ func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
 // Factors returns the factors of a member's weight that don't depend on the row. If a question lacks a column that the
 // member relies on, its trust is capped at the lowest trust among the members of its pool (same table).
 func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Factors {
-	f := weight.Factors{Trust: t.In(m.ID, doubt), IfBlind: t.Learnt(m.ID), Coded: doubt.Coded}
+	f := weight.Factors{Trust: t.In(m.ID, doubt), TrustCap: t.Learnt(m.ID), OtherCodes: doubt.OtherCodes}
 	for _, other := range team {
-		if m.Pool != 0 && other.Pool == m.Pool {
-			f.IfBlind = min(f.IfBlind, t.Learnt(other.ID))
+		if m.PoolID != 0 && other.PoolID == m.PoolID {
+			f.TrustCap = min(f.TrustCap, t.Learnt(other.ID))
 		}
 	}
 	return f
@@ -48,13 +48,13 @@ func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Fa
 func (t Trust) Learnt(id identity.ID) float64 { return cmp.Or(t.Of[id], 1) }
 
 // OwnExam is the result of testing the team on this node's rows.
-type Own struct {
+type OwnExam struct {
 	api.Worth
-	Spread  weight.Spread                 `json:"spread,omitzero"`
-	Blurred bool                          `json:"blurred,omitempty"` // the exam used group means instead of real rows
-	Doubts  map[identity.ID]compare.Doubt `json:"doubts,omitempty"`
-	Unheard bool                          `json:"-"` // no teammate has answered yet
-	Models  uint64                        `json:"-"` // Fingerprint of the examined view; 0 if there are no rows for an exam
+	Spread         weight.Spread                 `json:"spread,omitzero"`
+	FromGroupMeans bool                          `json:"blurred,omitempty"` // the exam used group means instead of real rows
+	Doubts         map[identity.ID]compare.Doubt `json:"doubts,omitempty"`
+	NoTeamVotes    bool                          `json:"-"` // no teammate has answered yet
+	Fingerprint    uint64                        `json:"-"` // Fingerprint of the examined view; 0 if there are no rows for an exam
 }
 
 // Credit is a model's score on a member's training rows. Their answers are known, so nobody has to label rows for it.
@@ -74,7 +74,7 @@ func (c Credit) fits(s *groups.Set) bool {
 
 // groupScores returns the credit that m gave each team member, indexed by m's group and then by member; -1 means unknown.
 func (m *Member) groupScores(team []*Member, include func(*Member) bool) (right [][]float64) {
-	if len(m.Credit) == 0 || m.Doubt.Stops {
+	if len(m.Credit) == 0 || m.Doubt.Swapped {
 		return nil
 	}
 	for g := range m.Groups.Rows {
@@ -93,7 +93,7 @@ func (m *Member) groupScores(team []*Member, include func(*Member) bool) (right 
 func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 	found, lead := map[identity.ID][]Credit{}, map[identity.ID]int{}
 	for _, m := range team {
-		if !m.CanVote() || own[m.ID].Stops {
+		if !m.CanVote() || own[m.ID].Swapped {
 			continue
 		}
 		for id, c := range m.Credit {
@@ -109,18 +109,18 @@ func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 		m.Doubt = own[m.ID]
 		if c := found[m.ID]; len(c) >= 2 && lead[m.ID] > 0 && m.Doubt.Text == "" {
 			const text = "says %.40s where all others have %.40s. Are its labels the other way round?"
-			m.Doubt = compare.Doubt{Text: fmt.Sprintf(text, c[0].Says, c[0].Where), Stops: true}
+			m.Doubt = compare.Doubt{Text: fmt.Sprintf(text, c[0].Says, c[0].Where), Swapped: true}
 		}
 	}
 }
 
 // Formula returns the fitted parameters for combining this team's votes.
 func (v *View) Formula() weight.Formula {
-	f := weight.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Skew: v.skew, Off: v.Trust.Off}
-	f.Part, f.Spread, f.Blurred = v.Own.Part, v.Own.Spread, v.Own.Blurred
+	f := weight.Formula{Labels: len(v.Labels), Power: v.Trust.Power, Skew: v.skew, Margin: v.Trust.Margin}
+	f.SelfWeight, f.Spread, f.FromGroupMeans = v.OwnExam.SelfWeight, v.OwnExam.Spread, v.OwnExam.FromGroupMeans
 	for _, m := range v.Voters {
 		if m.CanVote() && m.Number != nil {
-			f.Width = max(f.Width, m.Number.Max-m.Number.Min)
+			f.TargetRange = max(f.TargetRange, m.Number.Max-m.Number.Min)
 		}
 	}
 	return f
@@ -144,10 +144,10 @@ func meanSkew(voters []*Member) float64 {
 // Worth returns how the team compares with this node's model alone on this node's rows, or that the exam is still running.
 func (v *View) Worth() api.Worth {
 	if v.Measured {
-		return v.Own.Worth
+		return v.OwnExam.Worth
 	}
 	const text = "This node is measuring the team on your own rows."
-	return api.Worth{State: api.Measuring, Verdict: api.Unknown, Part: v.Own.Part, Text: text}
+	return api.Worth{State: api.Measuring, Verdict: api.Unknown, SelfWeight: v.OwnExam.SelfWeight, Text: text}
 }
 
 // fingerprint hashes everything in the view that can change the result of an exam.
@@ -156,7 +156,7 @@ func (v *View) fingerprint() uint64 {
 	fmt.Fprint(h, v.Labelled)
 	for _, m := range v.Voters {
 		if m.CanVote() {
-			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.Copy != nil, m.Lent != nil, m.Doubt.Stops, m.Match, m.Folds, m.LeakCheck, m.Pool != 0)
+			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.Copy != nil, m.Lent != nil, m.Doubt.Swapped, m.Match, m.Folds, m.LeakCheck, m.PoolID != 0)
 		}
 	}
 	return h.Sum64()

@@ -24,42 +24,42 @@ type Facts struct {
 	Labelled     int // incremented when the labelled rows, or the evidence from a test file, change
 	Trust        Trust
 	Weights      api.Weights // Trust in the form that users see
-	Own          Own
+	OwnExam      OwnExam
 	For          string   // default for whose row a question is about, such as api.ForMe
-	Form         *Profile // overrides View.Schema; nil means this node's profile
+	Schema       *Profile // overrides View.Schema; nil means this node's profile
 	LookUp       LookUp   // finds this node's held-out votes; may be nil
 }
 
 // A View is an immutable snapshot of the team, with everything precomputed that does not depend on the question.
 type View struct {
-	Self     *Member
-	Members  []*Member // this node first, then by name
-	Voters   []*Member // Members without those that have another task
-	Away     []*Member // offline members that were seen in the last days
-	Labels   []string  // the union of the voters' labels; ballots index into it
-	Notes    []string  // warnings about the team, added to each joint answer
-	Labelled int       // this field and the next four are copied from Facts
-	Trust    Trust
-	Weights  api.Weights
-	Own      Own
-	For      string
-	Measured bool                         // OwnExam is up to date for this team
-	Models   uint64                       // changes with the voters, their models and the labelled rows
-	Knows    func() *similarity.Knowledge // covers the available voters; built lazily, as most views get no question
-	Findings func() []api.Difference      // mismatches between the members' tables; built lazily
+	Self        *Member
+	Members     []*Member // this node first, then by name
+	Voters      []*Member // Members without those that have another task
+	Away        []*Member // offline members that were seen in the last days
+	Labels      []string  // the union of the voters' labels; ballots index into it
+	Notes       []string  // warnings about the team, added to each joint answer
+	Labelled    int       // this field and the next four are copied from Facts
+	Trust       Trust
+	Weights     api.Weights
+	OwnExam     OwnExam
+	For         string
+	Measured    bool                     // OwnExam is up to date for this team
+	Fingerprint uint64                   // changes with the voters, their models and the labelled rows
+	Similarity  func() *similarity.Index // covers the available voters; built lazily, as most views get no question
+	Findings    func() []api.Difference  // mismatches between the members' tables; built lazily
 
-	Form  *Profile // defines a question's columns: this node's profile, or that of the node that packed the team
-	Asked *View    // the view for joint answers: this one, or the packed team's if there is no other voter
+	Schema *Profile // defines a question's columns: this node's profile, or that of the node that packed the team
+	Asked  *View    // the view for joint answers: this one, or the packed team's if there is no other voter
 
-	Outside *View // the view for clients without the password: it omits teammates with --members-only
-	IsAlone bool  // no teammate is known, online or offline
-	Guarded bool  // some member, possibly this node, uses --members-only
+	Public         *View // the view for clients without the password: it omits teammates with --members-only
+	IsAlone        bool  // no teammate is known, online or offline
+	HasMembersOnly bool  // some member, possibly this node, uses --members-only
 
-	usual    []ml.Span                    // each column's range that all voters accept: see usualNumbers
-	timeout  time.Duration                // the longest timeout that a voter's card asks for
-	skew     float64                      // the voters' mean class imbalance
-	missed   []*Member                    // the members of Away that would vote, and have lent no copy
-	withAway func() *similarity.Knowledge // covers the members in missed, followed by the available voters
+	usual    []ml.Span                // each column's range that all voters accept: see usualNumbers
+	timeout  time.Duration            // the longest timeout that a voter's card asks for
+	skew     float64                  // the voters' mean class imbalance
+	missed   []*Member                // the members of Away that would vote, and have lent no copy
+	withAway func() *similarity.Index // covers the members in missed, followed by the available voters
 	replaced chan struct{}
 }
 
@@ -71,7 +71,7 @@ type Packed interface {
 
 // Build computes a view from the facts. It uses no network and no clock.
 func Build(f Facts) *View {
-	v := &View{Labelled: f.Labelled, Trust: f.Trust, Weights: f.Weights, Own: f.Own, For: f.For}
+	v := &View{Labelled: f.Labelled, Trust: f.Trust, Weights: f.Weights, OwnExam: f.OwnExam, For: f.For}
 	v.replaced, v.IsAlone = make(chan struct{}), len(f.Cards) <= 1
 	uses := map[string]int{} // how many members have each name
 	for _, m := range append([]cluster.Member{f.Self}, f.withLenders()...) {
@@ -82,7 +82,7 @@ func Build(f Facts) *View {
 	excludeOtherScales(v.Members)
 	v.Labels = mergeLabels(v.Members)
 	matchTables(v.Members, f.Trust)
-	addDoubts(v.Members, f.Own.Doubts)
+	addDoubts(v.Members, f.OwnExam.Doubts)
 	var outdated []string
 	for _, m := range v.Members {
 		if uses[m.Name] > 1 {
@@ -100,14 +100,14 @@ func Build(f Facts) *View {
 	if outdated != nil {
 		v.Notes = append(v.Notes, question.ListNames(outdated)+" should update Caucus: version 0.1.0 does not tell what rows a member knows")
 	}
-	v.Knows = sync.OnceValue(func() *similarity.Knowledge { return Knowledge(v.Voters, (*Member).CanVote) })
+	v.Similarity = sync.OnceValue(func() *similarity.Index { return SimilarityIndex(v.Voters, (*Member).CanVote) })
 	v.Findings = sync.OnceValue(func() []api.Difference { return compare.Differences(v.files()) })
-	v.Models, v.skew = v.fingerprint(), meanSkew(v.Voters)
-	v.Measured = v.Own.Models == 0 && v.Labelled == 0 || v.Own.Models == v.Models && !v.awaitsFolds()
+	v.Fingerprint, v.skew = v.fingerprint(), meanSkew(v.Voters)
+	v.Measured = v.OwnExam.Fingerprint == 0 && v.Labelled == 0 || v.OwnExam.Fingerprint == v.Fingerprint && !v.awaitsFolds()
 	v.addAway(f)
-	v.Asked, v.Form = v, cmp.Or(f.Form, v.Self.Profile)
+	v.Asked, v.Schema = v, cmp.Or(f.Schema, v.Self.Profile)
 	if packed, ok := v.Self.Model.(Packed); ok {
-		if v.Form = packed.View().Form; len(v.Voters) == 1 {
+		if v.Schema = packed.View().Schema; len(v.Voters) == 1 {
 			v.Asked = packed.View()
 		}
 	}
@@ -133,22 +133,22 @@ func (f Facts) member(where cluster.Member) *Member {
 	p := f.Cards[m.ID]
 	if m.ID == f.Self.ID {
 		m.Profile, m.lookUp = p, f.LookUp
-		return m.By(nil)
+		return m.AnsweredBy(nil)
 	}
-	m.Awaited = m.Online && (p == nil || p.version != m.Version)
+	m.CardPending = m.Online && (p == nil || p.version != m.Version)
 	if p == nil || p.model == nil {
 		return m
 	}
 	m.chooseLentModel(f.Copies[m.ID], p)
-	m.restarted = m.Awaited && m.HasRestartedSince(p.version) // a restart may change the columns and labels
+	m.restarted = m.CardPending && m.HasRestartedSince(p.version) // a restart may change the columns and labels
 	if m.restarted && m.Copy == nil {
 		m.Lent = nil
 		return m
 	}
-	own := cmp.Or(f.Form, f.Cards[f.Self.ID])
+	own := cmp.Or(f.Schema, f.Cards[f.Self.ID])
 	m.Profile = p.inUnitOf(own.Card.Card)
 	m.OtherTask = otherTask(own, m.Profile)
-	return m.By(m.Copy)
+	return m.AnsweredBy(m.Copy)
 }
 
 // chooseLentModel lets a lent copy vote if it matches the card, unless the member is online with a newer model.
@@ -170,22 +170,22 @@ func (v *View) addAway(f Facts) {
 			v.missed = append(v.missed, m)
 		}
 	}
-	v.withAway = sync.OnceValue(func() *similarity.Knowledge { return Knowledge(slices.Concat(v.missed, here), (*Member).SharesTask) })
+	v.withAway = sync.OnceValue(func() *similarity.Index { return SimilarityIndex(slices.Concat(v.missed, here), (*Member).SharesTask) })
 }
 
 // SimilarityIndex builds a similarity.Index of the members for which include returns true.
-func Knowledge(members []*Member, include func(*Member) bool) *similarity.Knowledge {
+func SimilarityIndex(members []*Member, include func(*Member) bool) *similarity.Index {
 	summaries := make([]*similarity.Summary, len(members))
 	for i, m := range members {
 		if include(m) {
-			summaries[i] = &similarity.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Digest: m.Digest, Right: m.groupScores(members, include)}
+			summaries[i] = &similarity.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Digest: m.Digest, Scores: m.groupScores(members, include)}
 		}
 	}
-	return similarity.NewKnowledge(summaries)
+	return similarity.NewIndex(summaries)
 }
 
 // AllTeammatesAway reports whether this node has teammates, and none of them can vote now.
-func (v *View) AreAway() bool {
+func (v *View) AllTeammatesAway() bool {
 	return !v.IsAlone && !slices.ContainsFunc(v.Voters[1:], (*Member).CanVote)
 }
 

@@ -62,7 +62,7 @@ func describe(m *team.Member) string {
 	switch {
 	case m == nil:
 		return "not invited"
-	case m.OtherTask != "" || m.Doubt.Stops:
+	case m.OtherTask != "" || m.Doubt.Swapped:
 		return m.OtherTask + m.Doubt.Text
 	case !m.CanVote():
 		outcome, reason := m.Absence()
@@ -70,7 +70,7 @@ func describe(m *team.Member) string {
 	case m.Copy != nil:
 		return "its copy votes"
 	}
-	return fmt.Sprintf("votes with %v of %v", m.Places, m.Classes)
+	return fmt.Sprintf("votes with %v of %v", m.LabelIndexes, m.Classes)
 }
 
 func TestWhatBecomesOfAMember(t *testing.T) {
@@ -115,7 +115,7 @@ func TestWhatBecomesOfAMember(t *testing.T) {
 func TestWhoIsAwayAndKnowsBest(t *testing.T) {
 	v := build(func(_, _, cy *mate) { cy.gone, cy.card.Groups.Means[0][0] = true, 0.9 })
 	for weight, want := range map[float64]string{45: "", 85: "cy"} {
-		if got := v.Expert(question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(weight)}}}); got != want {
+		if got := v.OfflineExpert(question.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(weight)}}}); got != want {
 			t.Errorf("%v: got %q, want %q", weight, got, want)
 		}
 	}
@@ -123,7 +123,7 @@ func TestWhoIsAwayAndKnowsBest(t *testing.T) {
 
 func TestWhoStartedAgainIsNotAskedWithItsOldCard(t *testing.T) {
 	cy := build(func(_, _, cy *mate) { cy.copied, cy.Version = true, 1<<20 }).Member("cy")
-	if !cy.CanVote() || cy.By(nil).CanVote() {
-		t.Errorf("its copy: %s. Itself: %s", describe(cy), describe(cy.By(nil)))
+	if !cy.CanVote() || cy.AnsweredBy(nil).CanVote() {
+		t.Errorf("its copy: %s. Itself: %s", describe(cy), describe(cy.AnsweredBy(nil)))
 	}
 }

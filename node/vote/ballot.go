@@ -61,12 +61,12 @@ func NewNumber(number, margin float64) (Ballot, error) {
 	if !(math.Abs(number) < limit) {
 		return Ballot{}, fmt.Errorf("the answer is %v: that cannot be right", number)
 	}
-	return Ballot{Number: number, Off: min(max(margin, 0), limit)}, nil
+	return Ballot{Number: number, Margin: min(max(margin, 0), limit)}, nil
 }
 
 // CapConfidence shrinks the probabilities towards uniform until none exceeds (rows+1)/(rows+2). By Laplace's rule of
 // succession, that number of training rows cannot justify more confidence.
-func (b *Ballot) Humble(rows int) {
+func (b *Ballot) CapConfidence(rows int) {
 	even, limit := 1/float64(len(b.Probabilities)), float64(rows+1)/float64(rows+2)
 	if sure := slices.Max(b.Probabilities); sure > limit && even < limit {
 		kept := (limit - even) / (sure - even)

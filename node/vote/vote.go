@@ -10,18 +10,18 @@ type Ballot struct {
 	Probabilities []float64 // one for each label; they add up to 1
 	Unseen        []int     // indexes of the labels that the member was not trained on
 
-	Number float64 // the prediction in regression
-	Off    float64 // half the width of the 90% prediction interval; 0 if unknown
-	Usual  float64 // the model's margin over all its predictions, whereas Margin may grow with Number
-	Beyond float64 // added to the margin if the row is outside the member's training range
+	Number        float64 // the prediction in regression
+	Margin        float64 // half the width of the 90% prediction interval; 0 if unknown
+	OverallMargin float64 // the model's margin over all its predictions, whereas Margin may grow with Number
+	ExtraMargin   float64 // added to the margin if the row is outside the member's training range
 
-	Weight float64 // relative weight, set by weight.Weigh; ignored by Majority
-	Unread float64 // share of the model's feature importance that the row has no usable value for
-	Blind  float64 // share of the model's gain over a constant answer that is lost to wholly missing columns
-	Table  int     // equal for members trained on the same table; 0 if no other member has it
-	Pool   int     // like TableID, but only among members with credible held-out votes (a pool)
-	Mine   float64 // only on this node's ballot: how much the row resembles its data, from 0 to 1
-	Coded  bool    // the member seems to encode this node's labels differently, such as 1/2 for 0/1
+	Weight       float64 // relative weight, set by weight.Weigh; ignored by Majority
+	MissingShare float64 // share of the model's feature importance that the row has no usable value for
+	MissingLoss  float64 // share of the model's gain over a constant answer that is lost to wholly missing columns
+	TableID      int     // equal for members trained on the same table; 0 if no other member has it
+	PoolID       int     // like TableID, but only among members with credible held-out votes (a pool)
+	OwnRowScore  float64 // only on this node's ballot: how much the row resembles its data, from 0 to 1
+	OtherCodes   bool    // the member seems to encode this node's labels differently, such as 1/2 for 0/1
 
 	Abstain   string // why the member does not vote; empty if it votes
 	Origin    Origin // whether the member was trained on the row; used by exams
@@ -30,7 +30,7 @@ type Ballot struct {
 }
 
 // WithoutAbstentions returns a copy of votes with only the ballots that were cast.
-func Cast(votes []Ballot) []Ballot {
+func WithoutAbstentions(votes []Ballot) []Ballot {
 	return slices.DeleteFunc(slices.Clone(votes), func(b Ballot) bool { return b.Abstain != "" })
 }
 
@@ -43,11 +43,11 @@ type Result struct {
 	Agreement float64   // share of the weight (for Majority, of the members) that voted for Label
 	Lead      float64   // Label's lead over the runner-up, in votes or in weight
 
-	Number, Off float64 // in regression: the prediction, and half the width of its 90% interval
-	Close       bool    // no two numbers are further apart than the usual error
+	Number, Margin float64 // in regression: the prediction, and half the width of its 90% interval
+	Close          bool    // no two numbers are further apart than the usual error
 
-	Weights []float64 // each ballot's share of the answer; they add up to 1
-	Own     float64   // share of the answer reserved for this node's vote; included in Weights
+	Weights    []float64 // each ballot's share of the answer; they add up to 1
+	SelfWeight float64   // share of the answer reserved for this node's vote; included in Weights
 }
 
 // epsilon is the tolerance for equal scores, since floating-point sums depend on their order.
@@ -72,7 +72,7 @@ func Majority(ballots []Ballot, labels int) Result {
 }
 
 // Soft is soft voting: it takes the weighted mean of the probabilities. A tie goes to the first label.
-func Pool(ballots []Ballot, labels int) Result {
+func Soft(ballots []Ballot, labels int) Result {
 	scores := make([]float64, labels)
 	weights, total := Weights(ballots)
 	for i, b := range ballots {

@@ -25,13 +25,13 @@ func TestCounting(t *testing.T) {
 		want    string // label, shares, tie, unanimous
 	}{
 		{"nobody", vote.Majority, nil, "-1 [0 0 0] false false"},
-		{"nobody", vote.Pool, nil, "-1 [0 0 0] false false"},
+		{"nobody", vote.Soft, nil, "-1 [0 0 0] false false"},
 		{"two agree", vote.Majority, []vote.Ballot{sure1, weak1}, "1 [0 1 0] false true"},
 		{"two of three", vote.Majority, []vote.Ballot{sure0, sure1, weak1}, "1 [0.33 0.67 0] false false"},
 		{"the surer one breaks the tie", vote.Majority, []vote.Ballot{weak2, sure1}, "1 [0 0.5 0.5] true false"},
 		{"the first label breaks the tie", vote.Majority, []vote.Ballot{sure1, sure0}, "0 [0.5 0.5 0] true false"},
-		{"the heavier one", vote.Pool, []vote.Ballot{sure0, sure1}, "1 [0.29 0.71 0] false false"},
-		{"no weights", vote.Pool, []vote.Ballot{ballot(0, 0, 1, 0), ballot(1, 0, 0, 1)}, "0 [0.5 0.5 0] true false"},
+		{"the heavier one", vote.Soft, []vote.Ballot{sure0, sure1}, "1 [0.29 0.71 0] false false"},
+		{"no weights", vote.Soft, []vote.Ballot{ballot(0, 0, 1, 0), ballot(1, 0, 0, 1)}, "0 [0.5 0.5 0] true false"},
 	} {
 		r := c.count(c.ballots, 3)
 		for i, s := range r.Shares {
@@ -88,7 +88,7 @@ func TestRandomBallots(t *testing.T) {
 		if got, want := vote.Majority(members, labels).Label, winner(members, labels, votes, probability); got != want {
 			t.Errorf("majority of %v: got %d, want %d", members, got, want)
 		}
-		if got, want := vote.Pool(members, labels).Label, winner(members, labels, weighted); got != want {
+		if got, want := vote.Soft(members, labels).Label, winner(members, labels, weighted); got != want {
 			t.Errorf("pool of %v: got %d, want %d", members, got, want)
 		}
 		voted := members[:1+r.IntN(len(members))]
@@ -97,7 +97,7 @@ func TestRandomBallots(t *testing.T) {
 			weight += b.Weight
 		}
 		checkDecided(t, vote.Majority, voted, out, labels, float64(len(out)))
-		checkDecided(t, vote.Pool, voted, out, labels, weight)
+		checkDecided(t, vote.Soft, voted, out, labels, weight)
 	}
 }
 

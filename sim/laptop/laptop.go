@@ -65,7 +65,7 @@ func (l *Laptop) Serve(args ...string) error {
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
-	if err := configs.TakeWords(flags, flags.Args(), false); err != nil {
+	if err := configs.ParseArgs(flags, flags.Args(), false); err != nil {
 		return err
 	}
 	l.Program, l.screen, l.ended = l.Start(), &screen{page: make(chan []string, 1)}, make(chan struct{})

@@ -46,8 +46,8 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.
 	if err != nil {
 		return d, err
 	}
-	d.Contest.Takes, d.Contest.Taken = taken.Takes, taken.Taken
-	h.showContest(d.Contest, config.Here)
+	d.HiddenTest.Takes, d.HiddenTest.Taken = taken.Takes, taken.Taken
+	h.showContest(d.HiddenTest, config.Here)
 	return d, nil
 }
 
@@ -55,7 +55,7 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.
 // privacy sheet shows what the node would really send.
 func (h *Host) assemble(d draft, settings configs.Model) node.Config {
 	d.Machine, d.Log = h.Machine, cmp.Or(d.Log, h.Log)
-	d.Least, d.Version, d.Drop = settings.Groups, h.Version, settings.Drop
+	d.MinRows, d.Version, d.Drop = settings.Groups, h.Version, settings.Drop
 	if d.Table != nil {
 		d.Drop = d.Table.Dropped // use the file's spelling of the column names
 	}

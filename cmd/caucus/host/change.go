@@ -63,7 +63,7 @@ func (h *runner) watch(ctx context.Context) error {
 		h.files.Use(h.plan.files()...)
 		if _, hasStatus := errors.AsType[*api.Problem](err); err != nil && !hasStatus {
 			h.Terminal.Say("\nNothing has changed: %v", err)
-			err = api.NewProblem(http.StatusBadRequest, h.files.Short(err.Error()))
+			err = api.NewProblem(http.StatusBadRequest, h.files.StripDir(err.Error()))
 		}
 		if c.done <- err; h.node == nil {
 			return err
@@ -112,7 +112,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 		err = commitContest(next.config, commit)
 	}
 	if err != nil {
-		next.config.Contest.Gate.Decide(false)
+		next.config.HiddenTest.Gate.Decide(false)
 		if h.node != nil {
 			h.node.Close()
 		}
@@ -189,7 +189,7 @@ func (h *Host) leftBehind(ctx context.Context, request configs.Request, links []
 		left = append(left, "your labelled rows")
 	}
 	leadsAway := func(link identity.Link) bool {
-		token := node.Meanings(ctx, h.Machine, link)[0].Token
+		token := node.LinkVariants(ctx, h.Machine, link)[0].Token
 		return token != nil && *token != last.Token
 	}
 	switch what := strings.Join(left, " and "); {

@@ -91,7 +91,7 @@ func (h *Host) addFromParent(ctx context.Context, p fromParent, d *draft) {
 	}
 	if p.file != nil {
 		if d.notLent = lend.CheckFile(ctx, p.file, d.Model, p.rows); d.notLent == nil {
-			d.Copy = p.file
+			d.LentCopy = p.file
 		}
 	}
 }
@@ -145,11 +145,11 @@ func (h *Host) openChildFolder(config *node.Config, unnamed bool) (leftBehind []
 
 // withStdin returns a context that is cancelled when standard input closes, which happens even if the parent is killed. If
 // heldOut is not nil, it receives the next line of input.
-func withStdin(ctx context.Context, stdin *bufio.Reader, heldOut chan<- heldout.Given) context.Context {
+func withStdin(ctx context.Context, stdin *bufio.Reader, heldOut chan<- heldout.ExternalVotes) context.Context {
 	ctx, stop := context.WithCancel(ctx)
 	go func() {
 		if heldOut != nil {
-			var given heldout.Given
+			var given heldout.ExternalVotes
 			if line, err := stdin.ReadBytes('\n'); err != nil || json.Unmarshal(line, &given) != nil {
 				given.Votes = nil
 			}
@@ -171,9 +171,9 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 	if err != nil {
 		return err
 	}
-	var heldOut chan heldout.Given
+	var heldOut chan heldout.ExternalVotes
 	if sends.heldOut {
-		heldOut = make(chan heldout.Given, 1)
+		heldOut = make(chan heldout.ExternalVotes, 1)
 	}
 	ctx = withStdin(ctx, stdin, heldOut)
 	own, err := h.openDraft(ctx, config, model)
@@ -187,16 +187,16 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 	if !sends.rows { // a parent that sends rows prints these notes itself
 		h.showWhatLeaves(config, own.notLent)
 	}
-	started := childStarted{RareLabels: privacy.RareLabels(config.Table, config.Least)}
+	started := childStarted{RareLabels: privacy.RareLabels(config.Table, config.MinRows)}
 	if sends.heldOut && own.Table != nil {
 		started.Units = own.Table.Units
 	}
 	if own.notLent != nil {
 		started.NotLent = own.notLent.Error()
-	} else if config.Copy != nil {
-		started.InCopy = privacy.InCopy(config.Model.Card(), config.Least)
+	} else if config.LentCopy != nil {
+		started.InCopy = privacy.InCopy(config.Model.Card(), config.MinRows)
 	}
-	if config.Copy != nil && !model.HandOut && model.Test == "" { // Save the contest state: the lent copy may have been trained on the hidden rows of an earlier contest.
+	if config.LentCopy != nil && !model.HandOut && model.Test == "" { // Save the contest state: the lent copy may have been trained on the hidden rows of an earlier contest.
 		if err := commitContest(config, func() error { return nil }); err != nil {
 			return err
 		}

@@ -24,8 +24,8 @@ import (
 // AskTeam asks the first link that answers what its team predicts and hands out. The link is nil if none does.
 func (h *Host) AskTeam(ctx context.Context, links []identity.Link) (_ *identity.Link, _ hiddentest.Offer, err error) {
 	for _, link := range links {
-		for _, link := range node.Meanings(ctx, h.Machine, link) {
-			offer, problem := hiddentest.Ask(ctx, h.Machine, link)
+		for _, link := range node.LinkVariants(ctx, h.Machine, link) {
+			offer, problem := hiddentest.FetchOffer(ctx, h.Machine, link)
 			if err = cmp.Or(err, problem); problem == nil {
 				return &link, offer, nil
 			}
@@ -104,8 +104,8 @@ func (h *Host) readHistory(folder *state.Folder, model configs.Model) (past hist
 		return past, nil
 	}
 	last := configs.ReadLast(folder.Path(""))
-	past.dropped = strings.Split(last.Had["drop"], ",")
-	if last.Had["lend"] == "true" && last.Had["hand-out"] != "true" && len(last.Teammates) > 0 {
+	past.dropped = strings.Split(last.Effective["drop"], ",")
+	if last.Effective["lend"] == "true" && last.Effective["hand-out"] != "true" && len(last.Teammates) > 0 {
 		past.lent = last.Task.Columns
 	}
 	return past, err
@@ -114,12 +114,12 @@ func (h *Host) readHistory(folder *state.Folder, model configs.Model) (past hist
 // commitContest saves a running node's contest atomically with its settings. Only after that may the node send out its
 // table, its test and its lent copy.
 func commitContest(config node.Config, saveSettings func() error) (err error) {
-	if state := config.Contest.State; state.IsEmpty() {
+	if state := config.HiddenTest.State; state.IsEmpty() {
 		err = saveSettings()
 	} else {
 		err = state.Commit(config.Folder, configs.Written(config.Folder), saveSettings)
 	}
-	config.Contest.Gate.Decide(err == nil)
+	config.HiddenTest.Gate.Decide(err == nil)
 	return err
 }
 
@@ -130,7 +130,7 @@ func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model c
 		return d, terminal.UsageError("a new contest needs a test. Add --hand-out, or --test FILE")
 	}
 	d.Config = config
-	wish := hiddentest.Wish{HandOutTyped: model.HandOutTyped, NewContest: model.NewContest, Dropped: slices.Concat(past.dropped, model.Drop), HasLent: past.lent}
+	wish := hiddentest.Settings{HandOutTyped: model.HandOutTyped, NewContest: model.NewContest, Dropped: slices.Concat(past.dropped, model.Drop), HasLent: past.lent}
 	var dropped []string // the dropped columns, spelled as in the original table
 	var hasUnits bool
 	if model.HandOut {
@@ -139,11 +139,11 @@ func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model c
 			return d, err
 		}
 		dropped, hasUnits = whole.Dropped, whole.Units != nil
-		if d.Contest, err = h.handOut(ctx, whole, model, past.state, wish); err != nil {
+		if d.HiddenTest, err = h.handOut(ctx, whole, model, past.state, wish); err != nil {
 			return d, err
 		}
 		model.Data = configs.Data{IsQuiet: true}
-		if err := learnFrom(d.Contest.Offered, past.dir, &model); err != nil {
+		if err := learnFrom(d.HiddenTest.Offered, past.dir, &model); err != nil {
 			return d, err
 		}
 	}
@@ -151,7 +151,7 @@ func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model c
 		return d, err
 	}
 	if model.Lend {
-		d.Copy, d.notLent = lend.Pack(d.Model, model.File)
+		d.LentCopy, d.notLent = lend.Pack(d.Model, model.File)
 	}
 	if exists(model.Data.File) {
 		d.File, _ = filepath.Abs(model.Data.File) // ignore the error: File is optional
@@ -162,7 +162,7 @@ func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model c
 			h.Terminal.Say("Note: without the dropped columns, no model can tell which rows belong together. So believe only the board: the other figures look too good")
 		}
 	}
-	test, err := openTest(ctx, d.Contest, model, d.Model.Card())
+	test, err := openTest(ctx, d.HiddenTest, model, d.Model.Card())
 	if err != nil {
 		return d, err
 	}
@@ -171,12 +171,12 @@ func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model c
 		if !config.Here {
 			wish.Test = test
 		}
-		if d.Contest, err = h.changeContest(past.state, wish, model.Yes); err != nil {
+		if d.HiddenTest, err = h.changeContest(past.state, wish, model.Yes); err != nil {
 			return d, err
 		}
 	}
 	if test != nil {
-		d.Contest.Test, d.Contest.State = test, d.Contest.State.Keep(test, model.NewContest, time.Now())
+		d.HiddenTest.Test, d.HiddenTest.State = test, d.HiddenTest.State.WithTest(test, model.NewContest, time.Now())
 	}
 	return d, nil
 }
@@ -195,7 +195,7 @@ func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Data
 }
 
 // handOut splits the table into the rows that members get and the hidden test.
-func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model configs.Model, old hiddentest.State, wish hiddentest.Wish) (_ hiddentest.Config, err error) {
+func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model configs.Model, old hiddentest.State, wish hiddentest.Settings) (_ hiddentest.Config, err error) {
 	if wish.Source, err = hiddentest.ReadSource(model.Data.File, model.Sheet, whole, model.Test); err != nil {
 		return hiddentest.Config{}, err
 	}
@@ -214,7 +214,7 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model config
 }
 
 // changeContest applies wish to the contest. If the user must confirm that first, it returns the question as an error.
-func (h *Host) changeContest(old hiddentest.State, wish hiddentest.Wish, yes string) (hiddentest.Config, error) {
+func (h *Host) changeContest(old hiddentest.State, wish hiddentest.Settings, yes string) (hiddentest.Config, error) {
 	outcome, err := hiddentest.Change(old, wish)
 	if err != nil {
 		return hiddentest.Config{}, err
@@ -239,7 +239,7 @@ func openTest(ctx context.Context, c hiddentest.Config, model configs.Model, own
 	default:
 		return nil, nil
 	}
-	if minRows := max(hiddentest.LeastRows, model.Groups); err == nil && test.Len() < minRows {
+	if minRows := max(hiddentest.MinRows, model.Groups); err == nil && test.Len() < minRows {
 		err = fmt.Errorf("it has only %s, so its board would give their answers away. It needs %d", terminal.Rows(test.Len()), minRows)
 	}
 	if err != nil {

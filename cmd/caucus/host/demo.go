@@ -99,7 +99,7 @@ func (h *Host) Up(ctx context.Context, data configs.Data, ready func(last *node.
 		}
 		config := node.Config{Name: s.name, Model: m, Table: s.table, For: api.ForAnyone, Join: join, StateRoot: filepath.Join(root, "up")}
 		config.Setup.Fixed = `"caucus up" only shows how a team works. For a node of your own, press Ctrl-C and run: ` + resume.Command(nil)
-		config = h.assemble(draft{Config: config}, configs.Model{Groups: groups.LeastRows})
+		config = h.assemble(draft{Config: config}, configs.Model{Groups: groups.MinRows})
 		if config.Folder, err = config.OpenFolder(); err != nil {
 			return err
 		}

@@ -54,7 +54,7 @@ func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (mode
 	default:
 		o := train.Options{}
 		if m.Lend {
-			o.Most = lend.MostNumbers
+			o.MaxNumbers = lend.MaxParameters
 		}
 		model, err = h.FitModel(ctx, t, m.Fit, o)
 		if errors.Is(err, train.ErrTooLarge) { // this error comes early; a model that is too large to lend can still vote

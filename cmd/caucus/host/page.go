@@ -143,7 +143,7 @@ func (h *runner) setPlan(p *plan) {
 	}
 	command := maps.Clone(p.next.Settings)
 	for name, value := range p.typed {
-		if value == "" && h.plan.next.Now[name] != "" { // clear it explicitly, or the command would restore the old value
+		if value == "" && h.plan.next.Effective[name] != "" { // clear it explicitly, or the command would restore the old value
 			command[name] = ""
 		}
 	}
@@ -167,7 +167,7 @@ func (h *runner) setPlan(p *plan) {
 			*on = new(value == "true")
 		}
 	}
-	if t := c.Contest.Taken; t != nil {
+	if t := c.HiddenTest.Taken; t != nil {
 		shown.Taken = t.KeeperName
 	}
 	h.plan = p

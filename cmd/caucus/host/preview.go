@@ -42,12 +42,12 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 	typed := configs.Given(flags)
 	delete(typed, "save")
 	delete(typed, "json")
-	own.Again = func(setting, value string) string {
+	own.RestartCommand = func(setting, value string) string {
 		settings := maps.Clone(typed)
 		settings[setting] = value
 		return resume.Command(settings)
 	}
-	facts := h.assemble(own, s.model).Facts()
+	facts := h.assemble(own, s.model).PrivacyFacts()
 	if s.model.HandOut {
 		facts.File = filepath.Base(s.model.Data.File) // name the user's file, not the handed-out part of it
 	}

@@ -52,17 +52,19 @@ type plan struct {
 	notes  []string         // the messages printed while the plan was made
 }
 
-func (p *plan) hasFlowers() bool { return p.next.Now.HasFlowers() && p.config.Contest.Taken == nil }
+func (p *plan) hasFlowers() bool {
+	return p.next.Effective.HasFlowers() && p.config.HiddenTest.Taken == nil
+}
 
 // files returns the paths of --data and --test.
-func (p *plan) files() []string { return []string{p.next.Now["data"], p.next.Now["test"]} }
+func (p *plan) files() []string { return []string{p.next.Effective["data"], p.next.Effective["test"]} }
 
 // makePlan opens the model that the flags name. given has only the settings requested now, not the restored ones.
 func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet, next configs.Next, given configs.Settings, notes []string) (*plan, error) {
 	p := &plan{flags: flags, next: next, notes: []string{}}
 	recording := *h.Host // a copy of the host whose messages also go to the page
 	recording.Terminal = h.Terminal.With(terminal.Listener{Progress: h.setProgress, Said: func(message string) {
-		p.notes = append(p.notes, h.files.Short(strings.TrimPrefix(message, "Note: ")))
+		p.notes = append(p.notes, h.files.StripDir(strings.TrimPrefix(message, "Note: ")))
 	}})
 	recording.Terminal.Notes(notes)
 	config, err := h.configure(&s.node)
@@ -71,22 +73,22 @@ func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet,
 	}
 	config.Folder, s.model.TeamAs = h.selected.Folder, h.selected.Last.As
 	if next.KeepsName {
-		config.Shown = next.Name
+		config.DisplayName = next.Name
 	}
-	s.model.HandOutTyped, s.model.DefaultKind = given["hand-out"] != "", next.Now["model"] == ""
+	s.model.HandOutTyped, s.model.DefaultKind = given["hand-out"] != "", next.Effective["model"] == ""
 	resume.KeepOldDefault(&config, flags)
 	own, err := recording.openDraft(ctx, config, s.model)
 	if err != nil {
 		return nil, err
 	}
 	p.config, p.model = h.assemble(own, s.model), s.model
-	p.config.Contest.Gate = hiddentest.NewGate()
+	p.config.HiddenTest.Gate = hiddentest.NewGate()
 	if own.Table != nil {
 		p.label = own.Table.AnswerName
 	}
 	p.next.Name = p.config.ShownName()
-	p.config.Shown = p.next.Name // pin the name: this plan restarts after a failed change, which may have renamed the node
-	p.config.Again = h.selected.Again(p.next.Name)
+	p.config.DisplayName = p.next.Name // pin the name: this plan restarts after a failed change, which may have renamed the node
+	p.config.RestartCommand = h.selected.Again(p.next.Name)
 	recording.showWhatLeaves(p.config, own.notLent)
 	return p, nil
 }
@@ -97,7 +99,7 @@ func (h *runner) serve(ctx context.Context, first *plan) (err error) {
 		return err
 	}
 	defer func() {
-		first.config.Contest.Gate.Decide(false)
+		first.config.HiddenTest.Gate.Decide(false)
 		if h.port.Close(); h.node != nil {
 			h.node.Close()
 		}
@@ -157,8 +159,8 @@ func (h *runner) announce() {
 		question += describe.NodeFlag(n.URL())
 	}
 	h.Terminal.ShowLine("To ask:", question)
-	s := &screen{Host: h.Host, Node: n, again: config.Again, links: config.Join, before: h.selected.Last, noData: h.plan.hasFlowers()}
-	if !s.noData && config.Groups != nil && config.Contest.Offered == nil && config.Contest.Taken == nil && firstTime(config.Folder, "groups-told") {
+	s := &screen{Host: h.Host, Node: n, again: config.RestartCommand, links: config.Join, before: h.selected.Last, noData: h.plan.hasFlowers()}
+	if !s.noData && config.Groups != nil && config.HiddenTest.Offered == nil && config.HiddenTest.Taken == nil && firstTime(config.Folder, "groups-told") {
 		s.privacyNote = fmt.Sprintf("your rows are put into groups of at least %d. Teammates get the averages of each group, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
 	}
 	h.screen = s.begin()

@@ -78,7 +78,7 @@ func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, err
 		case <-s.Terminal.Logged():
 			s.last = ""
 		case <-refresh:
-			in, line := s.Standing()
+			in, line := s.Status()
 			if refresh = nil; line == before || in && before == "" {
 				s.show(ctx, line)
 			} else {

@@ -123,13 +123,13 @@ func (h *Host) showWhatLeaves(config node.Config, notLent error) {
 	switch {
 	case notLent != nil:
 		h.Terminal.Say("Note: %v", notLent)
-	case config.Copy != nil:
+	case config.LentCopy != nil:
 		h.Terminal.Say("Note: your teammates get a copy of your model. They may keep it, whatever you do later. To stop lending: --lend=false")
-		h.Terminal.Say("%s", privacy.InCopy(config.Model.Card(), config.Least))
+		h.Terminal.Say("%s", privacy.InCopy(config.Model.Card(), config.MinRows))
 	case isOurs && !m.KeepsRows() && cluster.HasMembers(config.Folder) && firstTime(config.Folder, "lending-told"):
 		h.Terminal.Say("Note: while your node is off, your team misses its vote. With --lend, a copy of your model votes")
 	}
-	if note := privacy.RareLabels(config.Table, config.Least); note != "" {
+	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
 		h.Terminal.Say("Note: %s", note)
 	}
 }

@@ -57,7 +57,7 @@ func Find(m *machine.Machine, t *terminal.Terminal, root string, request configs
 		case l != nil && !l.Running:
 			s.Folder, err = s.machine.Disk.OpenFree(root, l.Folder)
 			l.Running = s.Folder == nil
-			s.beside = s.beside || l.Running && l.Had["name"] == ""
+			s.beside = s.beside || l.Running && l.Effective["name"] == ""
 			if l.Running && (request.OnlyPrivacy || request.Node != "") {
 				err = errors.New("nothing has changed: " + s.stopFirst(l, typed))
 			}
@@ -127,7 +127,9 @@ func (s *Selection) Repeat(flags *pflag.FlagSet, typed configs.Settings, request
 	next, notes := s.Last.Repeat(flags, typed, otherTask)
 	next.Script = s.script
 	again := maps.Clone(next.Settings)
-	maps.DeleteFunc(again, func(name, value string) bool { return value == "" || typed[name] != "" || value != s.Last.Had[name] })
+	maps.DeleteFunc(again, func(name, value string) bool {
+		return value == "" || typed[name] != "" || value != s.Last.Effective[name]
+	})
 	if len(again) > 0 {
 		s.terminal.Say("As last time:%s", AsTyped(again))
 	}
@@ -163,15 +165,15 @@ func (s *Selection) Save(next configs.Next, card ml.Card, joins bool) {
 	if back := s.Last.NoLongerDropped(now, card); len(back) > 0 {
 		names := strings.Join(back, ",")
 		s.terminal.Say("Note: --drop no longer has %s, so others learn of it. To leave it out, press Ctrl-C and run:\n  %s",
-			names, Restart(s.Name, configs.Settings{"drop": strings.Trim(now.Had["drop"]+","+names, ",")}))
+			names, Restart(s.Name, configs.Settings{"drop": strings.Trim(now.Effective["drop"]+","+names, ",")}))
 	}
 	all := append(slices.Clone(s.others), now)
-	inTeam := slices.IndexFunc(s.others, func(l *configs.Last) bool { return len(l.Teammates) > 0 && l.Had["name"] == "" && !l.Running })
+	inTeam := slices.IndexFunc(s.others, func(l *configs.Last) bool { return len(l.Teammates) > 0 && l.Effective["name"] == "" && !l.Running })
 	switch called := now.CalledBy(all); {
 	case len(s.others) == 0:
-	case s.isNew && now.Had["name"] != "" && !joins && inTeam >= 0:
+	case s.isNew && now.Effective["name"] != "" && !joins && inTeam >= 0:
 		s.terminal.Say("A new node begins, since the name is new. It is not in your team. To get back there, press Ctrl-C and run:\n  %s\n"+
-			"To join under the new name, paste the invitation again, with%s", Restart(s.others[inTeam].NameAmong(all), nil), AsTyped(configs.Settings{"name": now.Had["name"]}))
+			"To join under the new name, paste the invitation again, with%s", Restart(s.others[inTeam].NameAmong(all), nil), AsTyped(configs.Settings{"name": now.Effective["name"]}))
 	case s.isNew:
 		s.terminal.Say("A new node begins. To start it again: %s", Command(called))
 		s.terminal.Say("Your earlier nodes are kept, with their teams and labelled rows. To start one: %s", commands(s.others, all))

@@ -40,7 +40,7 @@ func TaskReader(term *terminal.Terminal, load func(configs.Model) (ml.Model, err
 
 func readTask(term *terminal.Terminal, s configs.Settings, teamLabels []string, load func(configs.Model) (ml.Model, error)) configs.Task {
 	if picture.IsFolder(s["data"]) { // don't read the pictures: that is slow, and the task is always the same
-		return configs.Task{Target: ml.PictureTarget, Columns: ml.Names(append(picture.LookColumns(), ml.PictureColumn()))}
+		return configs.Task{Target: ml.PictureTarget, Columns: ml.Names(append(picture.EmbeddingColumns(), ml.PictureColumn()))}
 	}
 	if info, err := os.Stat(s["data"]); err == nil && picture.IsFile(info) { // a pipe can be read only once
 		o := dataset.Options{Label: s["label"], As: s["as"], TeamLabels: teamLabels, Layout: table.Layout{Sheet: s["sheet"], Progress: term.Progress("reading")}}

@@ -60,7 +60,7 @@ type job struct {
 }
 
 // Predict sends every row of f.Data to the node that connect returns, and writes the predictions.
-func (f File) Answer(ctx context.Context, connect func() (*api.Client, error), o api.Options) (err error) {
+func (f File) Predict(ctx context.Context, connect func() (*api.Client, error), o api.Options) (err error) {
 	j := job{File: f, options: o}
 	if f.Like != "" {
 		if j.sample, err = readSample(f.Like); err != nil {
@@ -135,7 +135,7 @@ func (j *job) openInput(ctx context.Context, file *os.File) error {
 	if j.card.IsPictures() {
 		return j.openPictures(ctx, file)
 	}
-	if picture.IsFolder(j.Data) && table.Parts(j.Data) == nil || picture.HasEnding(j.Data) {
+	if picture.IsFolder(j.Data) && table.Parts(j.Data) == nil || picture.HasExtension(j.Data) {
 		return ErrNoPictures
 	}
 	info, err := file.Stat()
@@ -153,10 +153,10 @@ func (j *job) openInput(ctx context.Context, file *os.File) error {
 		if err != nil {
 			return err
 		}
-		if j.forms, err = table.Look(whole); err != nil {
+		if j.forms, err = table.ScanForms(whole); err != nil {
 			return err
 		}
-		if j.summary.notes = whole.Notes(); whole.NeedsMark() {
+		if j.summary.notes = whole.Notes(); whole.NeedsBOM() {
 			j.bom = utf8BOM
 		}
 		if _, err := file.Seek(0, io.SeekStart); err != nil {
@@ -238,7 +238,7 @@ func (j *job) predictChunks(ctx context.Context) error {
 		}
 		if rows > 0 {
 			go func() {
-				result, err := j.client.ScoreTable(ctx, question)
+				result, err := j.client.PredictTable(ctx, question)
 				next <- reply{result, err}
 			}()
 		}

@@ -69,7 +69,7 @@ func listed(path, label string, stayHere bool) ([]picture.File, error) {
 // openPictures is openInput for a team that predicts from pictures. For a folder, the input rows are the file names.
 func (j *job) openPictures(ctx context.Context, file *os.File) (err error) {
 	var rows io.Reader = file
-	if picture.IsFolder(j.Data) || picture.HasEnding(j.Data) {
+	if picture.IsFolder(j.Data) || picture.HasExtension(j.Data) {
 		j.pictures, err = picture.All(j.Data)
 		rows = strings.NewReader(picture.Names(j.pictures, 1))
 		if j.sample != nil {

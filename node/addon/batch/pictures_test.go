@@ -29,7 +29,7 @@ func TestAListSendsNoPictureFromOutsideItsFolder(t *testing.T) {
 		if err := os.WriteFile("contest/list.csv", []byte("file,label\n"+strings.ReplaceAll(names+" ", ".jpg ", ".jpg,rose\n")), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		_, _, err := batch.Test{Path: "contest/list.csv", IsKept: true}.Read(t.Context(), &api.Client{IsLocal: true}, ofPictures)
+		_, _, err := batch.Test{Path: "contest/list.csv", Persisted: true}.Read(t.Context(), &api.Client{IsLocal: true}, ofPictures)
 		if (err == nil) != isSent || err != nil && !strings.Contains(err.Error(), "outside its folder") {
 			t.Errorf("%s: got %v", names, err)
 		}

@@ -15,13 +15,13 @@ import (
 // A Test locates a labelled test set: a table, or a folder of pictures.
 type Test struct {
 	Path, Column, Sheet string
-	IsKept              bool // the node will store the test, so its pictures may reach members who join later
+	Persisted           bool // the node will store the test, so its pictures may reach members who join later
 }
 
 // Read loads the test set in the form that the node with this card expects. notes are messages for the user.
 func (t Test) Read(ctx context.Context, c *api.Client, card api.Card) (test api.TestTable, notes []string, err error) {
 	if card.IsPictures() {
-		return testPictures(ctx, c, t.Path, t.Column, t.IsKept)
+		return testPictures(ctx, c, t.Path, t.Column, t.Persisted)
 	}
 	if picture.IsFolder(t.Path) && table.Parts(t.Path) == nil {
 		return test, nil, ErrNoPictures
@@ -62,5 +62,5 @@ func Read(ctx context.Context, path string, card api.Card) (*api.File, error) {
 		return nil, api.NewProblem(http.StatusRequestEntityTooLarge, "this is too much for the page. Take a part, or a terminal: caucus consensus FILE --save OUT.csv")
 	}
 	pictures, notes := pictureCells(ctx, j.client, j.pictures)
-	return &api.File{CSV: text, Forms: j.forms, Mark: j.bom != "", Notes: append(j.summary.notes, notes...), Pictures: pictures}, err
+	return &api.File{CSV: text, Forms: j.forms, NeedsBOM: j.bom != "", Notes: append(j.summary.notes, notes...), Pictures: pictures}, err
 }

@@ -121,7 +121,7 @@ func (j *job) restoreHeader(header []string) (copied []int, ok bool) {
 		j.labels = append(j.labels, strings.TrimPrefix(name, "probability_"))
 	}
 	for _, name := range header[end+2:] {
-		j.summary.members = append(j.summary.members, table.WithoutGuard(name))
+		j.summary.members = append(j.summary.members, table.UnescapeFormula(name))
 	}
 	j.header, j.Probabilities = header, j.labels != nil
 	for i := range inputs {

@@ -36,7 +36,7 @@ func (s routes) readSent(c *gin.Context) (any, error) {
 	var file *api.File
 	err := s.files.WithBody(s.Server, c, func(path string, card api.Card) (err error) {
 		if file, err = Read(c.Request.Context(), path, card); err == nil && card.IsPictures() {
-			file.CSV, file.Notes = s.files.Short(file.CSV), s.files.ShortAll(file.Notes)
+			file.CSV, file.Notes = s.files.StripDir(file.CSV), s.files.StripDirs(file.Notes)
 		}
 		return err
 	})

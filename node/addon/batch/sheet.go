@@ -59,7 +59,7 @@ func (s *sheet) write(line int, cells []string) error {
 		case ok && line > 1:
 			row[i] = excelize.Cell{Value: x, StyleID: s.style(format)}
 		case s.columns[i].answer:
-			row[i] = table.WithoutGuard(cell)
+			row[i] = table.UnescapeFormula(cell)
 		default:
 			row[i] = cell
 		}

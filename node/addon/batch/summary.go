@@ -68,12 +68,12 @@ func (s *summary) guessDoubt(cells []string) *api.Doubt {
 	}
 	agreement := before(1)
 	switch {
-	case 2*voted <= len(votes) || s.number && agreement < api.CloseFrom || !s.number && 1-agreement >= 0.5/float64(voted):
+	case 2*voted <= len(votes) || s.number && agreement < api.MinClearAgreement || !s.number && 1-agreement >= 0.5/float64(voted):
 		return &api.Doubt{Sure: agreement}
 	case s.number:
 	case !s.hasSure:
 		s.guessed++
-	case before(3) < api.SureFrom:
+	case before(3) < api.MinClearShare:
 		return &api.Doubt{Sure: before(3)}
 	}
 	return nil

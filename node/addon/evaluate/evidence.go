@@ -21,7 +21,7 @@ import (
 // gatherEvidence collects the votes on all rows with known answers: this node's table, labelled rows and hidden test.
 func (e *Examiner) gatherEvidence(ctx context.Context, v *team.View) (ev judge.Evidence) {
 	e.mu.Lock()
-	ev.View, ev.Tests = v, maps.Clone(e.results.Tests)
+	ev.View, ev.FileResults = v, maps.Clone(e.results.Tests)
 	e.mu.Unlock()
 	ev.HasCells = map[identity.ID]bool{}
 	for _, m := range v.Voters {
@@ -71,8 +71,8 @@ func (e *Examiner) onLabelled(ctx context.Context, ev *judge.Evidence) {
 	if q.Rows, err = v.Rows(features); err != nil { // this node's model has no labels yet
 		return
 	}
-	votes := e.votes.Ask(team.WithAbout(ctx, api.SentLabelled), v, q)
-	ev.Given = len(labelled)
+	votes := e.votes.Ask(team.WithContentKind(ctx, api.SentLabelled), v, q)
+	ev.LabelledCount = len(labelled)
 	for k, row := range e.sentRows(ev, e.heldOut.NewFinder(), q.Rows, answers, votes) {
 		switch {
 		case math.IsNaN(row.Number):
@@ -90,7 +90,7 @@ func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked qu
 	if asked.Len() == 0 {
 		return nil
 	}
-	v, found := ev.View, finder.Find(ev.View.Knows().For(0, asked), answers)
+	v, found := ev.View, finder.Find(ev.View.Similarity().RowsFor(0, asked), answers)
 	examined, filled := map[int][]vote.Ballot{}, asked.Filled()
 	for _, row := range ev.Table {
 		examined[row.TableRow] = row.Votes
@@ -100,7 +100,7 @@ func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked qu
 		if !m.CanVote() {
 			continue
 		}
-		hasHeldOut := judge.AskByPlace(m) && m.Lacks(filled) == ""
+		hasHeldOut := judge.CanAskByIndex(m) && m.Lacks(filled) == ""
 		for k, row := range found {
 			b := &votes[k][j]
 			if b.Origin == vote.KnowsPart && m.Match >= team.SameGroups && anyFound { // the finder knows which rows m trained on
@@ -127,8 +127,8 @@ func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, 
 		groups[k] = e.groups.Of(row)
 	}
 	all := make([]judge.Row, len(votes))
-	for k, place := range v.Knows().Places(asked, groups) {
-		row, known := weight.Row{Label: -1, Votes: votes[k], Near: place.Near, Index: k}, false
+	for k, place := range v.Similarity().Locate(asked, groups) {
+		row, known := weight.Row{Label: -1, Votes: votes[k], Density: place.Density, Index: k}, false
 		answer, selfWeight := answers[k], 1.0
 		if v.Self.Number != nil {
 			row.Number, known = ml.ReadNumber(answer)
@@ -139,7 +139,7 @@ func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, 
 			row.Number = math.NaN()
 		}
 		if asked.FromFile {
-			selfWeight = place.Like * v.Knows().Within(asked, k)
+			selfWeight = place.OwnRowScore * v.Similarity().Within(asked, k)
 		}
 		all[k] = judge.Row{Row: row, Answer: answer, Knows: place.Weights, Mine: selfWeight, TableRow: inTable[k]}
 		if inTable[k] >= 0 && e.Table.Units != nil {

@@ -72,21 +72,21 @@ type Examiner struct {
 	results results
 
 	fitting sync.Mutex
-	refits  map[*train.Model]train.Unseen // cache of outOfFold, guarded by fitting
+	refits  map[*train.Model]train.OutOfFold // cache of outOfFold, guarded by fitting
 }
 
 // results is the content of resultsFile.
 type results struct {
 	Card uint32 `json:"card"` // checksum of this node's card and Config.For; a change discards the results
-	team.Own
-	Trust team.Trust                 `json:"trust"`
-	Tests map[identity.ID]judge.Test `json:"tests,omitempty"`
+	team.OwnExam
+	Trust team.Trust                       `json:"trust"`
+	Tests map[identity.ID]judge.FileResult `json:"tests,omitempty"`
 }
 
 // Start examines the team whenever its models or the labelled rows change. Call it before the cluster starts.
 func Start(t *team.Team, c Config) *Examiner {
 	self := t.Now().Self
-	e := &Examiner{Config: c, team: t, initialCard: self.Model.Card(), groups: self.Groups, refits: map[*train.Model]train.Unseen{}}
+	e := &Examiner{Config: c, team: t, initialCard: self.Model.Card(), groups: self.Groups, refits: map[*train.Model]train.OutOfFold{}}
 	e.load()
 	e.heldOut = heldout.Start(t, c.Config)
 	e.votes.Limits = collect.Limits{Timeout: 10 * time.Second}
@@ -98,12 +98,12 @@ func Start(t *team.Team, c Config) *Examiner {
 	timer.Stop()
 	var examined uint64
 	t.Watch(func(ctx context.Context, v *team.View) {
-		if !again.Swap(false) && v.Models == examined {
+		if !again.Swap(false) && v.Fingerprint == examined {
 			return
 		}
 		v = e.debounce(ctx, v)
 		e.examine(ctx, v)
-		examined = v.Models
+		examined = v.Fingerprint
 		if wait := e.votes.RetryAfter(2 * time.Second); wait > 0 {
 			timer.Reset(wait)
 		}
@@ -119,7 +119,7 @@ func (e *Examiner) debounce(ctx context.Context, v *team.View) *team.View {
 	defer e.isDelayed.Store(false)
 	isNeeded := func() bool { return e.waiting.Load() > 0 || !e.isDelayed.Load() }
 	// The team's size includes members that are still connecting.
-	size := func() int { return 1 + len(e.team.Cluster.Members()) + e.team.Cluster.Coming() }
+	size := func() int { return 1 + len(e.team.Cluster.Members()) + e.team.Cluster.NumJoining() }
 	for end := time.Now().Add(time.Minute); time.Now().Before(end) && !isNeeded() && ctx.Err() == nil; {
 		n := size()
 		wait := time.Duration(n*n*n) * time.Millisecond / 10 // 0.1 s for ten members, 12 s for fifty
@@ -127,9 +127,9 @@ func (e *Examiner) debounce(ctx context.Context, v *team.View) *team.View {
 			wait = max(wait, 10*time.Second)
 		}
 		calm, cancel := context.WithTimeout(ctx, min(wait, time.Minute))
-		next := e.team.Await(calm, func(next *team.View) bool { return next.Models != v.Models || isNeeded() })
+		next := e.team.Await(calm, func(next *team.View) bool { return next.Fingerprint != v.Fingerprint || isNeeded() })
 		cancel()
-		if next.Models == v.Models && size() <= n {
+		if next.Fingerprint == v.Fingerprint && size() <= n {
 			return next
 		}
 		v = next
@@ -137,8 +137,8 @@ func (e *Examiner) debounce(ctx context.Context, v *team.View) *team.View {
 	return v
 }
 
-// Begin starts a delayed exam at once. Call it when a user asks the team a question.
-func (e *Examiner) Begin() {
+// StartNow starts a delayed exam at once. Call it when a user asks the team a question.
+func (e *Examiner) StartNow() {
 	if e.isDelayed.CompareAndSwap(true, false) {
 		e.team.Changed()
 	}
@@ -147,7 +147,7 @@ func (e *Examiner) Begin() {
 // Hurry makes exams start without delay until done is called. Call it while a user waits for the result.
 func (e *Examiner) Hurry() (done func()) {
 	e.waiting.Add(1)
-	e.Begin()
+	e.StartNow()
 	return func() { e.waiting.Add(-1) }
 }
 
@@ -159,20 +159,20 @@ func (e *Examiner) examine(ctx context.Context, v *team.View) {
 	}
 	r := judge.Judge(evidence)
 	if e.Table != nil || v.Labelled > 0 {
-		r.Own.Models = v.Models
+		r.Own.Fingerprint = v.Fingerprint
 	}
 	if credit := r.Credit(); e.Credits && !reflect.DeepEqual(credit, v.Self.Credit) {
 		e.team.SetCredit(credit)
 	}
 	e.last.Store(r)
 	trust := r.Trust
-	if v.AreAway() || v.Self.IsFitting() && v.SharesTable() { // some votes are missing only for now, so keep the old trust
+	if v.AllTeammatesAway() || v.Self.IsFitting() && v.SharesTable() { // some votes are missing only for now, so keep the old trust
 		trust.Of = r.KeepTrust(v.Trust.Of)
 	}
-	e.team.Update(func(f *team.Facts) { f.Trust, f.Own, f.Weights = trust, r.Own, r.Weights })
+	e.team.Update(func(f *team.Facts) { f.Trust, f.OwnExam, f.Weights = trust, r.Own, r.Weights })
 	e.updateResults(func(kept *results) {
-		if kept.Trust = trust; !r.Own.Unheard {
-			kept.Own = r.Own
+		if kept.Trust = trust; !r.Own.NoTeamVotes {
+			kept.OwnExam = r.Own
 		}
 	})
 	if err := e.votes.Save(e.team.Folder, e.team.Cluster.Knows); err != nil {
@@ -190,11 +190,11 @@ func (e *Examiner) load() {
 	none := judge.Judge(judge.Evidence{View: e.team.Now()})
 	e.last.Store(none)
 	e.team.Update(func(f *team.Facts) {
-		f.Trust, f.Own, f.Weights, f.For = none.Trust, e.results.Own, none.Weights, e.For
+		f.Trust, f.OwnExam, f.Weights, f.For = none.Trust, e.results.OwnExam, none.Weights, e.For
 		if e.results.Trust.Of != nil {
 			f.Trust = e.results.Trust
 		}
-		f.Own.Models = 1 // matches no view, so the exam runs again
+		f.OwnExam.Fingerprint = 1 // matches no view, so the exam runs again
 	})
 }
 
@@ -204,11 +204,11 @@ func (e *Examiner) updateResults(change func(*results)) {
 	defer e.mu.Unlock()
 	before, _ := json.Marshal(e.results)
 	change(&e.results)
-	maps.DeleteFunc(e.results.Tests, func(id identity.ID, _ judge.Test) bool {
+	maps.DeleteFunc(e.results.Tests, func(id identity.ID, _ judge.FileResult) bool {
 		return id != e.team.Now().Self.ID && !e.team.Cluster.Knows(id)
 	})
 	if text, _ := json.Marshal(e.results); !slices.Equal(text, before) {
-		if err := e.team.Folder.Keep(resultsFile, text); err != nil {
+		if err := e.team.Folder.WriteOrRetry(resultsFile, text); err != nil {
 			e.team.Log.Warn("cannot write down what the team is worth, so it is measured again", "error", err)
 		}
 	}
@@ -216,8 +216,8 @@ func (e *Examiner) updateResults(change func(*results)) {
 
 // IsReady reports whether the exam of v has finished, and no card or held-out vote is still pending.
 func (e *Examiner) IsReady(v *team.View) bool {
-	isAwaited := func(m *team.Member) bool { return m.Awaited }
-	return e.last.Load().View.Models == v.Models && v.Measured && !v.AnyIsFitting() && !slices.ContainsFunc(v.Voters, isAwaited)
+	isAwaited := func(m *team.Member) bool { return m.CardPending }
+	return e.last.Load().View.Fingerprint == v.Fingerprint && v.Measured && !v.AnyIsFitting() && !slices.ContainsFunc(v.Voters, isAwaited)
 }
 
 // Scoreboard returns the members' scores in the last exam, on this node's table and labelled rows.

@@ -117,7 +117,7 @@ func TestLearntWeights(t *testing.T) {
 				p := models[i].says(x)
 				ballots = append(ballots, vote.Ballot{Label: int(p + 0.5), Probabilities: []float64{1 - p, p}, Weight: m.Trust})
 			}
-			joint := v.Formula().Team(ballots)
+			joint := v.Formula().Ensemble(ballots)
 			share := joint.Shares[joint.Label]
 			off[int(10*share)] += share
 			if v.Labels[joint.Label] == truth[x] {

@@ -24,12 +24,12 @@ const fileBatchRows = 5000
 
 // Evaluate asks all members about a file, and compares their votes with its right answers.
 func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, o consensus.Options) (*api.Evaluation, error) {
-	table, err := question.OpenTest(v.Form.Card.Card, q)
+	table, err := question.OpenTest(v.Schema.Card.Card, q)
 	if err != nil {
 		return nil, err
 	}
 	o.WaitAll, o.Exam = true, true
-	board, finder, isOwn := e.resultFor(v).NewBoard(o.Method, o.For), &heldout.Finder{}, v.Form == v.Self.Profile
+	board, finder, isOwn := e.resultFor(v).NewBoard(o.Method, o.For), &heldout.Finder{}, v.Schema == v.Self.Profile
 	if isOwn { // false for a packed team, which has no table to look rows up in
 		finder = e.heldOut.NewFinder()
 	}
@@ -52,7 +52,7 @@ func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, 
 			e.addFile(ctx, board, waiting)
 			waiting = nil
 		}
-		more := e.sentRows(&board.Evidence, finder, part.Rows, part.Right, votes)
+		more := e.sentRows(&board.Evidence, finder, part.Rows, part.Truth, votes)
 		more = slices.DeleteFunc(more, func(row judge.Row) bool { return row.Answer == "" })
 		waiting, answered = append(waiting, more...), answered+len(more)
 	}
@@ -77,13 +77,13 @@ func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, 
 func (e *Examiner) resultFor(v *team.View) *judge.Result {
 	r := *e.last.Load()
 	isSame := func(a, b *team.Member) bool { return a.ID == b.ID }
-	if r.View.Models != v.Models || !slices.EqualFunc(r.View.Voters, v.Voters, isSame) || !slices.Equal(r.View.Labels, v.Labels) {
+	if r.View.Fingerprint != v.Fingerprint || !slices.EqualFunc(r.View.Voters, v.Voters, isSame) || !slices.Equal(r.View.Labels, v.Labels) {
 		r = *judge.Judge(judge.Evidence{View: v})
 	}
-	if e.Table != nil && v.Form == v.Self.Profile {
+	if e.Table != nil && v.Schema == v.Self.Profile {
 		r.TableRows = e.Table.Len()
 	}
-	r.View, r.Trust, r.Own = v, v.Trust, v.Own
+	r.View, r.Trust, r.Own = v, v.Trust, v.OwnExam
 	return &r
 }
 
@@ -94,7 +94,7 @@ func (e *Examiner) addFile(ctx context.Context, board *judge.Board, rows []judge
 	}
 	settled := board.AddFile(rows)
 	e.updateResults(func(kept *results) {
-		tests := map[identity.ID]judge.Test{}
+		tests := map[identity.ID]judge.FileResult{}
 		maps.Copy(tests, kept.Tests)
 		if maps.Copy(tests, settled); !maps.Equal(tests, kept.Tests) {
 			kept.Tests = tests

@@ -32,7 +32,7 @@ type routes struct {
 // AddRoutes serves /evaluate and /report.
 func AddRoutes(srv *server.Server, exam *Examiner, test *hiddentest.Contest, files *uploads.Store) {
 	s := routes{srv, exam, test, files}
-	s.OnRound = append(s.OnRound, exam.Begin)
+	s.OnRound = append(s.OnRound, exam.StartNow)
 	s.OnAwait = append(s.OnAwait, exam.Hurry)
 	s.Route("GET /evaluate", server.Owner, s.scoreboard).Doc(nil, api.Evaluation{},
 		"How good each member is, and the joint answer, on the table and the labelled rows of this node.")
@@ -61,7 +61,7 @@ func (s routes) evaluation(c *gin.Context) (*api.Evaluation, error) {
 	}
 	s.Await(c, timeout, s.exam.IsReady)
 	evaluation := s.exam.Scoreboard(o)
-	evaluation.Least, evaluation.Board = s.Team.Now().Self.Least, s.test.Board(c.Request.Context(), hiddentest.Owner)
+	evaluation.MinRows, evaluation.Board = s.Team.Now().Self.Least, s.test.Board(c.Request.Context(), hiddentest.Owner)
 	report.AddCells(evaluation)
 	return evaluation, nil
 }
@@ -100,7 +100,7 @@ func (s routes) evaluateSent(c *gin.Context) (any, error) {
 	var reply *api.Evaluation
 	measure := func(table api.TestTable, notes []string) (err error) {
 		if reply, err = s.evaluateTable(c, table); err == nil {
-			reply.Notes = append(s.files.ShortAll(notes), reply.Notes...)
+			reply.Notes = append(s.files.StripDirs(notes), reply.Notes...)
 		}
 		return err
 	}
@@ -112,7 +112,7 @@ func (s routes) evaluateSent(c *gin.Context) (any, error) {
 		return reply, err
 	}
 	err := s.files.WithBody(s.Server, c, func(path string, card api.Card) error {
-		test := batch.Test{Path: path, Column: c.Query("label"), Sheet: c.Query("sheet"), IsKept: true} // a list may name only pictures of this upload
+		test := batch.Test{Path: path, Column: c.Query("label"), Sheet: c.Query("sheet"), Persisted: true} // a list may name only pictures of this upload
 		table, notes, err := test.Read(c.Request.Context(), &api.Client{IsLocal: true}, card)
 		if err != nil {
 			return err
@@ -134,7 +134,7 @@ func (s routes) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evaluat
 	if err != nil {
 		return nil, err
 	}
-	evaluation.Least = s.Team.Now().Self.Least
+	evaluation.MinRows = s.Team.Now().Self.Least
 	report.AddCells(evaluation)
 	return evaluation, nil
 }

@@ -32,7 +32,7 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, erro
 		if err != nil {
 			return nil, err
 		}
-		inTable = e.heldOut.ByPlace(baseline.Rows)
+		inTable = e.heldOut.SortByKey(baseline.Rows)
 	}
 	inTable = inTable[:min(len(inTable), maxTableRows)]
 	q := collect.Questions{Name: "table", Rows: e.tableRows(v, inTable)}
@@ -43,10 +43,10 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, erro
 		return e.heldOut.Of(ctx, m, inTable)
 	}
 	q.Answerers = func(m *team.Member) []*team.Member {
-		if judge.AskByPlace(m) {
-			return []*team.Member{m.By(nil)}
+		if judge.CanAskByIndex(m) {
+			return []*team.Member{m.AnsweredBy(nil)}
 		} else if m.Lent != nil && judge.OnTable(m) == vote.OtherRows {
-			return []*team.Member{m.By(m.Lent)}
+			return []*team.Member{m.AnsweredBy(m.Lent)}
 		}
 		return nil
 	}
@@ -72,7 +72,7 @@ func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Me
 	answerers := func(m *team.Member) []*team.Member {
 		switch {
 		case m.Lent != nil && (needs[m] || judge.OnTable(m) == vote.OtherRows):
-			return []*team.Member{m.By(m.Lent)}
+			return []*team.Member{m.AnsweredBy(m.Lent)}
 		case needs[m] && m.MaxRows == 0 && !m.TakesFile() && !(v.Self.MembersOnly && v.IsShutOut(m)):
 			return []*team.Member{m}
 		}
@@ -91,11 +91,11 @@ func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Me
 	for _, mean := range q.Values {
 		q.Keys = append(q.Keys, collect.Hash(mean))
 	}
-	byGroup, at := e.votes.Ask(team.WithAbout(ctx, api.SentMadeUp), v, q), map[int]int{}
+	byGroup, at := e.votes.Ask(team.WithContentKind(ctx, api.SentMadeUp), v, q), map[int]int{}
 	for k, row := range unseen.Rows {
 		at[row] = k
 	}
-	inTable := e.heldOut.ByPlace(unseen.Rows)[:min(len(unseen.Rows), maxTableRows)]
+	inTable := e.heldOut.SortByKey(unseen.Rows)[:min(len(unseen.Rows), maxTableRows)]
 	votes := make([][]vote.Ballot, len(inTable))
 	for k, row := range inTable {
 		votes[k] = slices.Clone(byGroup[e.groupOf(row)])
@@ -108,7 +108,7 @@ func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Me
 	}
 	means := e.ownRows(v, e.tableRows(v, inTable), inTable, votes)
 	for k, row := range means {
-		means[k].Blur = unseen.Blurred[at[row.TableRow]].Number - unseen.Answers[at[row.TableRow]].Number
+		means[k].GroupMeanShift = unseen.Blurred[at[row.TableRow]].Number - unseen.Answers[at[row.TableRow]].Number
 	}
 	return means, nil
 }
@@ -140,7 +140,7 @@ func (e *Examiner) ownRows(v *team.View, asked question.Rows, inTable []int, vot
 
 // baselineModel returns the model to cross-validate as the baseline, such as a loaded model file. nil means train.Auto.
 func (e *Examiner) baselineModel(v *team.View) *train.Model {
-	if model, ok := v.Self.Model.(*train.Model); ok && (model.Card().Kind == train.Auto || !model.LearntFrom(e.Table)) {
+	if model, ok := v.Self.Model.(*train.Model); ok && (model.Card().Kind == train.Auto || !model.FittedOn(e.Table)) {
 		return model
 	}
 	return nil
@@ -161,7 +161,7 @@ func (e *Examiner) baseline(ctx context.Context, v *team.View) (map[int]vote.Bal
 
 // outOfFold cross-validates the kind of model (train.Auto if model is nil) on the table. It returns the out-of-fold
 // predictions for the rows and for their group means. Refitting is slow, so the result is cached.
-func (e *Examiner) outOfFold(ctx context.Context, model *train.Model) (train.Unseen, error) {
+func (e *Examiner) outOfFold(ctx context.Context, model *train.Model) (train.OutOfFold, error) {
 	e.fitting.Lock()
 	defer e.fitting.Unlock()
 	if unseen, ok := e.refits[model]; ok {
@@ -171,7 +171,7 @@ func (e *Examiner) outOfFold(ctx context.Context, model *train.Model) (train.Uns
 	if e.groups != nil {
 		blur = func(row int) ml.Row { return e.meanOf(e.groupOf(row)) }
 	}
-	unseen, err := train.UnseenAnswers(ctx, e.Table, model, blur)
+	unseen, err := train.CrossValPredict(ctx, e.Table, model, blur)
 	if err == nil {
 		e.refits[model] = unseen
 	}
@@ -191,7 +191,7 @@ func (e *Examiner) ownBallot(v *team.View, p ml.Prediction) (own vote.Ballot, er
 		}
 		own, err = vote.New(p.Label, p.Probabilities, 0, indexes, len(v.Labels))
 	}
-	own.Unseen, own.Table, own.Pool = v.Self.Unseen, v.Self.Table, v.Self.Pool
+	own.Unseen, own.TableID, own.PoolID = v.Self.Unseen, v.Self.TableID, v.Self.PoolID
 	return own, err
 }
 

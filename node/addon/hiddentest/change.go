@@ -9,8 +9,8 @@ import (
 	"caucus/ml/rowmatch"
 )
 
-// A Wish holds the settings for handing out and testing that a node is started with.
-type Wish struct {
+// A Settings holds the settings for handing out and testing that a node is started with.
+type Settings struct {
 	Source       *Source // the table to hand out, or nil
 	HandOutTyped bool    // --hand-out was typed at this start rather than remembered, which is consent to send new rows
 	NewContest   bool
@@ -34,7 +34,7 @@ type Outcome struct {
 }
 
 // Change computes the next state of a contest from a new file or new settings. It does no I/O and does not modify old.
-func Change(old State, w Wish) (Outcome, error) {
+func Change(old State, w Settings) (Outcome, error) {
 	o := Outcome{State: old}
 	s := &o.State
 	s.Tables, s.Dropped, s.Agreed, s.of060 = slices.Clone(old.Tables), slices.Clone(old.Dropped), slices.Clone(old.Agreed), ""
@@ -48,7 +48,7 @@ func Change(old State, w Wish) (Outcome, error) {
 		}
 		return o, nil
 	}
-	c := &change{Outcome: &o, Wish: w, answer: w.Source.whole.AnswerName, isOf060: old.of060 == w.Source.terms()}
+	c := &change{Outcome: &o, Settings: w, answer: w.Source.whole.AnswerName, isOf060: old.of060 == w.Source.terms()}
 	c.matching = s.takeTable(w.Source.cells)
 	c.FindRows(c.answer, w.Source.unused())
 	c.table = c.merged()
@@ -105,7 +105,7 @@ func (s *State) takeTable(now *record) *matching {
 // A change holds the working data of Change for a table that is handed out.
 type change struct {
 	*Outcome
-	Wish
+	Settings
 	*matching
 	answer  string // name of the target column
 	isOf060 bool   // release 0.6.0 handed out the same file on the same terms
@@ -128,8 +128,8 @@ const (
 // findExposures finds out what members know of each row, and which rows were kept back.
 func (c *change) findExposures() {
 	s, rows := c.State, len(c.From)
-	isKeptBack := func(r row) bool { return r.Side != handedOut && !s.hasLeft(r) }
-	mayBeOut := c.MayBeEdited(c.answer, dataset.IDName, func(i int) bool { return s.hasLeft(c.old.Rows[i]) }, false)
+	isKeptBack := func(r row) bool { return r.Side != handedOut && !s.wasSent(r) }
+	mayBeOut := c.MayBeEdited(c.answer, dataset.IDName, func(i int) bool { return s.wasSent(c.old.Rows[i]) }, false)
 	mayBeKept := c.MayBeEdited(c.answer, dataset.IDName, func(i int) bool { return isKeptBack(c.old.Rows[i]) }, true)
 	inEarlierTest, isLent := c.inEarlierTests(), rowmatch.SharesNames(c.HasLent, c.now.Names)
 	c.exposures, c.keptBack = slices.Repeat([]exposure{isNew}, rows), make([]reason, rows)
@@ -142,7 +142,7 @@ func (c *change) findExposures() {
 		case mayBeKept[i]:
 			c.keptBack[i] = mayBeEdited
 		}
-		if s.hasLeft(r) || mayBeOut[i] {
+		if s.wasSent(r) || mayBeOut[i] {
 			c.exposures[i] = mayHaveLeft
 		}
 		c.table.Rows[i].IsLearnt = r.IsLearnt || isLent
@@ -167,7 +167,7 @@ func (c *change) inEarlierTests() []bool {
 func (c *change) withholdTest() error {
 	test, known := c.Source.test, 0
 	for _, i := range equalRows(c.table, recordOf(test, test.counters()), c.answer) {
-		if i >= 0 && c.State.hasLeft(c.table.Rows[i]) {
+		if i >= 0 && c.State.wasSent(c.table.Rows[i]) {
 			known++
 		}
 	}
@@ -181,7 +181,7 @@ func (c *change) withholdTest() error {
 		if isInTest {
 			r.Side = withheld
 		}
-		if isInTest && c.State.hasLeft(*r) {
+		if isInTest && c.State.wasSent(*r) {
 			c.News.KnownInTest++
 		}
 	}
@@ -197,7 +197,7 @@ func (c *change) hideRows() error {
 	hiddenRows := c.table.indexes(row.isHidden)
 	// Release 0.6.0 drew the rows at each start, and saved them only when a member fetched the table.
 	isUnwritten := c.isOf060 && (slices.Contains(c.From, -1) || len(hiddenRows) != len(c.table.Drawn))
-	if c.NewContest || isUnwritten || len(hiddenRows) < LeastRows {
+	if c.NewContest || isUnwritten || len(hiddenRows) < MinRows {
 		return c.begin()
 	}
 	c.News.Deleted = max(0, len(c.old.indexes(row.isHidden))-len(hiddenRows))
@@ -226,8 +226,8 @@ func (c *change) begin() error {
 		dates = c.Dates()
 	}
 	rows := draw(c.Source.shared().without(c.answer).keys(), units, c.exposures, dates)
-	if len(rows) < LeastRows {
-		return fmt.Errorf("only %d of the %d rows can be hidden, and a test needs %d. Take a larger table, or name a test of your own: --test FILE", len(rows), len(units), LeastRows)
+	if len(rows) < MinRows {
+		return fmt.Errorf("only %d of the %d rows can be hidden, and a test needs %d. Take a larger table, or name a test of your own: --test FILE", len(rows), len(units), MinRows)
 	}
 	if c.table.Drawn != nil && !c.NewContest && !c.isOf060 {
 		c.News.EndsContest, c.News.IsLost = true, true
@@ -262,7 +262,7 @@ func (c *change) makeOffer() {
 		s.Tables[i] = table.edited(func(r *row) {
 			if isOffered := table == c.table && r.isHandedOut(); isOffered && r.Offer == 0 {
 				r.Offer = t.number
-			} else if !isOffered && !s.hasLeft(*r) {
+			} else if !isOffered && !s.wasSent(*r) {
 				r.Offer = 0
 			}
 		})

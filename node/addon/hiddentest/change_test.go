@@ -186,7 +186,7 @@ func TestWhatWasKeptBackWaitsForAYes(t *testing.T) {
 	} {
 		k, got := &keeper{t: t}, ""
 		for _, s := range c.starts {
-			w := hiddentest.Wish{Learns: []string{"age", "amount", "job", "Status"}}
+			w := hiddentest.Settings{Learns: []string{"age", "amount", "job", "Status"}}
 			if s.table != "" {
 				w = k.wish(s.table, s.test, s.options)
 			}
@@ -211,7 +211,7 @@ func TestNewCellsNeedATypedHandOut(t *testing.T) {
 	corrected[3].amount++
 	k := &keeper{t: t}
 	k.handOut(text(header, rows, usual), byStatus)
-	k.take(hiddentest.Wish{}) // she may have been killed while she switched it off
+	k.take(hiddentest.Settings{}) // she may have been killed while she switched it off
 	for name, c := range map[string]struct {
 		rows      []loan
 		isRefused bool

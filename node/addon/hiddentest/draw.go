@@ -16,8 +16,8 @@ const (
 	maxHidden     = 2000
 )
 
-// LeastRows is the minimum size of a test. A score on fewer rows would reveal single answers.
-const LeastRows = 10
+// MinRows is the minimum size of a test. A score on fewer rows would reveal single answers.
+const MinRows = 10
 
 // An exposure says how much members may know of a row. A new contest hides the rows with the lowest value first.
 type exposure int
@@ -63,7 +63,7 @@ func draw(keys []uint64, units []int32, exposures []exposure, dates []float64) (
 				rows = append(rows, u.rows...)
 			}
 		}
-		if len(rows) >= LeastRows {
+		if len(rows) >= MinRows {
 			break
 		}
 	}

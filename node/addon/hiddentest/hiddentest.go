@@ -93,14 +93,14 @@ func Start(t *team.Team, config Config, localOnly bool, sent func()) (*Contest, 
 	t.Cluster.HandleFetch(topicTable, func(_ []byte, w io.Writer) error { return c.send(w) })
 	t.Watch(func(_ context.Context, v *team.View) { c.keeperOf(v) })
 	if c.Takes {
-		t.Collect(5*time.Second, c.hasNewTable, c.fetch)
+		t.FetchMissing(5*time.Second, c.hasNewTable, c.fetch)
 	}
 	return c, nil
 }
 
-// Measure starts scoring the members on this node's hidden test, if any. Call it after evaluate.Start, which lets this
+// StartMeasuring starts scoring the members on this node's hidden test, if any. Call it after evaluate.Start, which lets this
 // node's model recognise its training rows.
-func (c *Contest) Measure() {
+func (c *Contest) StartMeasuring() {
 	if c.keeper == nil {
 		return
 	}
@@ -127,7 +127,7 @@ func (c *Contest) keeperOf(v *team.View) (found *team.Member) {
 			found = m
 		}
 	}
-	if m := v.Member(last); c.team.Cluster.Knows(last) && (m == nil || !m.Online || m.Awaited) {
+	if m := v.Member(last); c.team.Cluster.Knows(last) && (m == nil || !m.Online || m.CardPending) {
 		return nil
 	}
 	if found != nil && !c.team.Cluster.Knows(c.firstKeeper) {
@@ -208,7 +208,7 @@ func (c *Contest) hasNewTable(m *team.Member) bool {
 	keeper := c.keeperOf(c.team.Now())
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return keeper != nil && keeper.ID == m.ID && !keeper.Awaited && keeper.HandsOut != "" && keeper.HandsOut != c.next.Digest
+	return keeper != nil && keeper.ID == m.ID && !keeper.CardPending && keeper.HandsOut != "" && keeper.HandsOut != c.next.Digest
 }
 
 // fetch downloads the table that m hands out, and saves it for this node's next start.
@@ -235,8 +235,8 @@ func (c *Contest) fetch(ctx context.Context, m *team.Member) error {
 	return nil
 }
 
-// News returns a message for the user if a new table is waiting for the next start, and "" otherwise.
-func (c *Contest) News() string {
+// NewTableNotice returns a message for the user if a new table is waiting for the next start, and "" otherwise.
+func (c *Contest) NewTableNotice() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {

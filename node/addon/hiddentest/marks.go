@@ -17,9 +17,9 @@ import (
 	"caucus/node/team"
 )
 
-// Keep returns the state with the prepared test t registered, and sets t's board file. An earlier test with the same rows
+// WithTest returns the state with the prepared test t registered, and sets t's board file. An earlier test with the same rows
 // passes its board on to t, unless isNew is set.
-func (s State) Keep(t *Test, isNew bool, now time.Time) State {
+func (s State) WithTest(t *Test, isNew bool, now time.Time) State {
 	s.Tests = slices.Clone(s.Tests)
 	i := s.findTest(t)
 	if i < 0 || isNew {
@@ -81,7 +81,7 @@ func (s *State) withhold(t *Test) (known int) {
 		for _, i := range equalRows(table, t.cells, t.answer) {
 			switch {
 			case i < 0:
-			case s.hasLeft(table.Rows[i]):
+			case s.wasSent(table.Rows[i]):
 				known++
 			case table.Rows[i].Side == handedOut:
 				table.Rows[i].Side = withheld
@@ -180,7 +180,7 @@ func (k *keeper) save() {
 		return
 	}
 	text, _ := json.Marshal(k.results) // cannot fail: all figures are finite
-	if err := k.team.Folder.Keep(k.file, text); err != nil {
+	if err := k.team.Folder.WriteOrRetry(k.file, text); err != nil {
 		k.team.Log.Warn("cannot write down the board", "error", err)
 	}
 }

@@ -137,7 +137,7 @@ func modelOf(m *team.Member) modelID { return modelID{m.Version, m.Copy, m.Other
 
 // isDue reports whether m can be asked now and its current model has not been measured yet.
 func (k *keeper) isDue(v *team.View, m *team.Member) bool {
-	if m.Awaited || !m.CanVote() || !m.Online && !k.localOnly {
+	if m.CardPending || !m.CanVote() || !m.Online && !k.localOnly {
 		return false
 	}
 	by, _ := k.answerer(v, m)
@@ -187,7 +187,7 @@ func (k *keeper) forgetReply(id identity.ID) {
 func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predictions []ml.Prediction, said paper, r result, err error) {
 	given := k.test.asked.For(m.Card.Card, m.Names)
 	limits := collect.Limits{Timeout: 30 * time.Second, BatchCells: 50_000}
-	if predictions, err = collect.Ask(team.WithAbout(ctx, api.SentTestRows), v, m, given, limits); err != nil {
+	if predictions, err = collect.Ask(team.WithContentKind(ctx, api.SentTestRows), v, m, given, limits); err != nil {
 		return nil, said, r, err
 	}
 	ballots, err := m.Ballots(given, predictions)
@@ -225,7 +225,7 @@ func (k *keeper) saveVotes(file string, votes any) {
 func (k *keeper) votesOf(v *team.View, m *team.Member) (saved votes) {
 	k.mu.Lock()
 	r, wasAsked := k.replies[m.ID]
-	isStale := m.Awaited || !m.CanVote() || k.isDue(v, m)
+	isStale := m.CardPending || !m.CanVote() || k.isDue(v, m)
 	k.mu.Unlock()
 	if isStale {
 		return votes{}
@@ -254,7 +254,7 @@ func (c *Contest) Evidence(v *team.View) (asked question.Rows, answers []string,
 		ballots, _ := m.Ballots(k.test.asked.For(m.Card.Card, m.Names), its.Predictions) // cannot fail: ask has checked them
 		for i, b := range ballots {
 			if its.IsTooGood && j > 0 {
-				b.Origin = vote.TooGood
+				b.Origin = vote.SuspectedLeak
 			}
 			all[i][j] = b
 		}
@@ -277,5 +277,5 @@ func (c *Contest) IsReady(v *team.View) bool {
 	}
 	c.keeper.mu.Lock()
 	defer c.keeper.mu.Unlock()
-	return !slices.ContainsFunc(v.Members, func(m *team.Member) bool { return m.Awaited || c.keeper.isDue(v, m) })
+	return !slices.ContainsFunc(v.Members, func(m *team.Member) bool { return m.CardPending || c.keeper.isDue(v, m) })
 }

@@ -69,7 +69,7 @@ func (n News) aboutNewContest() (sentences []string) {
 		return nil
 	}
 	if n.IsLost {
-		add("Caucus finds fewer than %d of your hidden rows in this file.", LeastRows)
+		add("Caucus finds fewer than %d of your hidden rows in this file.", MinRows)
 	}
 	add("A new contest would begin. The marks so far are kept.")
 	if n.Drawn == 0 {

@@ -75,7 +75,7 @@ func restoreByID(test, all *sheet, answer string) {
 	cells := func(s *sheet) rowmatch.Cells { return rowmatch.Cells{Names: s.names, Len: len(s.rows), At: s.cell} }
 	for id := range test.names {
 		rowOf := rowmatch.JoinByID(cells(test), cells(all), id, answer)
-		if len(rowOf) < LeastRows {
+		if len(rowOf) < MinRows {
 			continue
 		}
 		for j, name := range test.names {

@@ -22,7 +22,7 @@ const (
 type row struct {
 	ID       uint64 // hash of the row's cells when first seen; unchanged by later edits
 	Side     side
-	Offer    int32 // number of the first offer that included the row, or 0; see State.hasLeft
+	Offer    int32 // number of the first offer that included the row, or 0; see State.wasSent
 	IsAbsent bool  // the row was deleted from the file
 	IsLearnt bool  // the keeper's model was trained on the row while handing out was off
 }

@@ -132,7 +132,7 @@ func (s *sheet) forms(separator rune) ([]table.Form, error) {
 	if err != nil {
 		return nil, err
 	}
-	return table.Guess(r)
+	return table.GuessForms(r)
 }
 
 // Plain returns the rows as CSV that other programs parse to the same values as a node: numbers have no units, and missing

@@ -62,7 +62,7 @@ type keeper struct {
 }
 
 // wish reads a table, and a test unless that is empty, for a typed --hand-out.
-func (k *keeper) wish(table, test string, o dataset.Options) hiddentest.Wish {
+func (k *keeper) wish(table, test string, o dataset.Options) hiddentest.Settings {
 	k.t.Helper()
 	whole, err := dataset.Read(strings.NewReader(table), o)
 	check(k.t, err)
@@ -72,11 +72,11 @@ func (k *keeper) wish(table, test string, o dataset.Options) hiddentest.Wish {
 	}
 	source, err := hiddentest.ReadSource(write(k.t, "loans.csv", table), "", whole, testPath)
 	check(k.t, err)
-	return hiddentest.Wish{Source: source, HandOutTyped: true}
+	return hiddentest.Settings{Source: source, HandOutTyped: true}
 }
 
 // take makes a change, with a yes to any question. Then somebody takes the table.
-func (k *keeper) take(w hiddentest.Wish) hiddentest.Outcome {
+func (k *keeper) take(w hiddentest.Settings) hiddentest.Outcome {
 	k.t.Helper()
 	o, err := hiddentest.Change(k.state, w)
 	check(k.t, err)

@@ -63,8 +63,8 @@ type keptTest struct {
 // IsEmpty reports whether the node has never kept a test.
 func (s State) IsEmpty() bool { return s.Tables == nil && s.Tests == nil && !s.HandsOut }
 
-// hasLeft reports whether a member has fetched the row with its answer.
-func (s State) hasLeft(r row) bool { return r.Offer > 0 && r.Offer <= s.Sent }
+// wasSent reports whether a member has fetched the row with its answer.
+func (s State) wasSent(r row) bool { return r.Offer > 0 && r.Offer <= s.Sent }
 
 // Load reads the state of a node. settings is the text of the node's settings: with it, Load finishes or undoes a
 // Commit that was interrupted.

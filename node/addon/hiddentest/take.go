@@ -23,14 +23,14 @@ func proofOf(token identity.Token) string { return token.Digest([]byte("hand-out
 // newClient returns an HTTP client that gives up quickly on an unreachable address, but waits long for a busy node.
 func newClient(m *machine.Machine) *http.Client {
 	transport := m.Transport(&net.Dialer{Timeout: 5 * time.Second})
-	transport.TLSHandshakeTimeout, transport.ResponseHeaderTimeout, transport.DisableKeepAlives = session.Patience, session.Patience, true
+	transport.TLSHandshakeTimeout, transport.ResponseHeaderTimeout, transport.DisableKeepAlives = session.HandshakeTimeout, session.HandshakeTimeout, true
 	return &http.Client{Timeout: 30 * time.Minute, Transport: transport}
 }
 
 var errNoRoute = errors.New("that node is older than Caucus 0.6.0, so it hands out no table")
 
-// Ask asks the node behind link what its team predicts, and who hands out a table. It works without a local node.
-func Ask(ctx context.Context, m *machine.Machine, link identity.Link) (Offer, error) {
+// FetchOffer asks the node behind link what its team predicts, and who hands out a table. It works without a local node.
+func FetchOffer(ctx context.Context, m *machine.Machine, link identity.Link) (Offer, error) {
 	t, err := get(ctx, m, link, "?rows=false")
 	if err == nil {
 		return t.Offer, nil

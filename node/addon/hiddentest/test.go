@@ -107,7 +107,7 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 	t.answer = t.file.names[answer]
 	known := question.NamesOf(own.Columns)
 	t.unused = slices.DeleteFunc(slices.Clone(file.names), func(name string) bool {
-		return name == t.answer || known.Shares(question.NewNames([]string{name}))
+		return name == t.answer || known.Overlaps(question.NewNames([]string{name}))
 	})
 	others := slices.DeleteFunc(slices.Clone(t.unused), func(name string) bool {
 		return !slices.Contains(t.file.names, name) || offered != nil && ml.FindName(offered.Columns, name) >= 0
@@ -204,10 +204,10 @@ func (t *Test) makeQuestions(own ml.Card) error {
 	} else if err != nil {
 		return err
 	}
-	keys := t.hashQuestions(all.Values, all.Right)
+	keys := t.hashQuestions(all.Values, all.Truth)
 	indexes := slices.DeleteFunc(rowmatch.Order(keys), func(i int) bool {
-		_, isNumber := ml.ReadNumber(all.Right[i])
-		return all.Right[i] == "" || own.Number != nil && !isNumber
+		_, isNumber := ml.ReadNumber(all.Truth[i])
+		return all.Truth[i] == "" || own.Number != nil && !isNumber
 	})
 	if t.Notes = append(t.Notes, file.Notes...); len(indexes) > maxTested {
 		t.Notes = append(t.Notes, fmt.Sprintf("the test takes %d of its %d rows", maxTested, total))

@@ -56,7 +56,7 @@ func (f rowCache) read(r io.Reader) (rows []Row, err error) {
 	if _, err := list.Token(); err != nil {
 		return nil, err
 	}
-	for list.More() && len(rows) < MostRows {
+	for list.More() && len(rows) < MaxRows {
 		var text json.RawMessage
 		if err := list.Decode(&text); err != nil {
 			return nil, err

@@ -91,8 +91,8 @@ func Start(t *team.Team, c Config) (*Store, error) {
 	t.Cluster.Handle(topicLabels, func(context.Context, identity.ID, []byte) ([]byte, error) {
 		return json.Marshal(s.Rows())
 	})
-	t.Collect(10*time.Second,
-		func(m *team.Member) bool { return m.SharesTask() && s.Hear(m.ID, m.Name, m.News) && !m.Awaited },
+	t.FetchMissing(10*time.Second,
+		func(m *team.Member) bool { return m.SharesTask() && s.Hear(m.ID, m.Name, m.News) && !m.CardPending },
 		func(ctx context.Context, m *team.Member) error { return s.fetch(ctx, t.Cluster, m) })
 	t.Watch(func(_ context.Context, v *team.View) {
 		s.Forget(func(id identity.ID) bool {
@@ -200,7 +200,7 @@ func (s *Store) replaceWithoutUndo(own []Packed) error {
 
 // replace saves own as this node's rows, and announces the change. The caller must hold s.mu.
 func (s *Store) replace(own []Packed) error {
-	if len(own) > MostRows { // an earlier release would truncate the file
+	if len(own) > MaxRows { // an earlier release would truncate the file
 		if err := s.folder.Upgrade(); err != nil {
 			return err
 		}
@@ -222,7 +222,7 @@ func (s *Store) replace(own []Packed) error {
 
 // takeSample recomputes s.sample. The caller must hold s.mu.
 func (s *Store) takeSample() {
-	chosen := stableSample(s.forSharing(s.own), MostRows)
+	chosen := stableSample(s.forSharing(s.own), MaxRows)
 	s.sample = make([]Row, len(chosen))
 	for i, row := range chosen {
 		s.sample[i] = row.unpack()

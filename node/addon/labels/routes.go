@@ -53,7 +53,7 @@ func (s routes) labelsNow() api.Labels {
 // whatLeaves tells the user which parts of labelled rows other members get.
 func (s routes) whatLeaves() string {
 	switch {
-	case s.Team.Now().Form.IsPictures():
+	case s.Team.Now().Schema.IsPictures():
 		return "These pictures go to the members, to measure their models. Notebooks and apps get the pixels, also if they join later."
 	case s.store.KeepsTest():
 		return "Members are asked about these rows. The answers stay here, since this node keeps a test, or has kept one."
@@ -125,7 +125,7 @@ func (s routes) addLabelTable(c *gin.Context) (any, error) {
 		return nil, err
 	}
 	v, noRoom := s.Team.Now(), samplePictures(t.Pictures)
-	table, err := question.OpenTest(v.Form.Card.Card, t)
+	table, err := question.OpenTest(v.Schema.Card.Card, t)
 	if err != nil {
 		return nil, err
 	}
@@ -134,7 +134,7 @@ func (s routes) addLabelTable(c *gin.Context) (any, error) {
 		if err != nil {
 			return nil, err
 		}
-		for i, right := range part.Right {
+		for i, right := range part.Truth {
 			if right != "" {
 				rows = append(rows, Row{Features: part.Known(i), Label: right}.Pack())
 			}

@@ -24,7 +24,7 @@ type Row struct {
 
 const (
 	maxStored  = 20_000 // limit on the labelled rows that a node stores
-	MostRows   = 1000   // size of the sample that a node learns from and shares
+	MaxRows    = 1000   // size of the sample that a node learns from and shares
 	labelsFile = "labels.jsonl"
 	undoFile   = "labels-before.jsonl" // the content of labelsFile before the last Add
 )
@@ -32,7 +32,7 @@ const (
 // Key is equal for rows with equal features. Rows that differ only in a dropped column get different keys; see apartColumn.
 func (r Row) Key() string { return rowmatch.FeatureKey(r.Features) }
 
-func (r Row) isPicture() bool { return !r.Features[ml.FirstOfLook].IsUnknown() }
+func (r Row) isPicture() bool { return !r.Features[ml.FirstEmbeddingColumn].IsUnknown() }
 
 // distinct returns one row for each key. If a row is labelled twice, the last label counts.
 func distinct[R labelled](all []R, keyOf func(R) string) []R {

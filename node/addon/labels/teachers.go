@@ -77,7 +77,7 @@ func (s *Store) pinTeacher(id identity.ID, name string) {
 	s.teachers[name] = id
 	text, err := json.Marshal(s.teachers)
 	if err == nil {
-		err = s.folder.Keep(teachersFile, text)
+		err = s.folder.WriteOrRetry(teachersFile, text)
 	}
 	if err != nil {
 		s.log.Warn("cannot write down whose labels teach this node", "error", err)
@@ -113,9 +113,9 @@ func (s *Store) Forget(isGone func(identity.ID) bool) {
 	}
 }
 
-// Taught returns the rows to learn from, this node's and its teachers', with an equal quota for each owner. Rows that don't
+// TrainingRows returns the rows to learn from, this node's and its teachers', with an equal quota for each owner. Rows that don't
 // fit into one question with the rest are left out.
-func (s *Store) Taught() (own, others []Row) {
+func (s *Store) TrainingRows() (own, others []Row) {
 	s.mu.Lock()
 	own, others = s.taught()
 	s.mu.Unlock()

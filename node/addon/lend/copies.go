@@ -80,7 +80,7 @@ func Start(t *team.Team, file []byte, maySend func() bool) error {
 	t.Cluster.KeepContacts(func(id identity.ID) bool { return c.All()[id] != nil }) // forgetting a lender would delete its copy
 	show := func(f *team.Facts) { f.Copies = c.All() }
 	t.Update(show)
-	t.Collect(10*time.Second, c.Lacks, func(ctx context.Context, m *team.Member) error {
+	t.FetchMissing(10*time.Second, c.Lacks, func(ctx context.Context, m *team.Member) error {
 		defer t.Update(show)
 		err := c.Fetch(m, func(have []byte) (io.ReadCloser, error) { return t.Cluster.Fetch(ctx, m.ID, topicCopy, have) })
 		if err != nil {
@@ -170,7 +170,7 @@ func (c *Copies) state(id identity.ID) (*team.Copy, *download) {
 
 // Lacks reports whether m lends a version of its model that this node does not have yet, and has room for.
 func (c *Copies) Lacks(m *team.Member) bool {
-	if m.Profile == nil || m.Awaited || !m.Lends || !c.hasRoom(m.ID) {
+	if m.Profile == nil || m.CardPending || !m.Lends || !c.hasRoom(m.ID) {
 		return false
 	}
 	old, f := c.state(m.ID)
@@ -200,7 +200,7 @@ func (c *Copies) Fetch(m *team.Member, ask func(have []byte) (io.ReadCloser, err
 		return c.add(m.ID, &fetched.Copy)
 	}
 	if fetched.Model, err = Read(fetched.File, fetched.Card); err == nil {
-		err = Try(fetched.Model, fetched.Card)
+		err = CheckSpeed(fetched.Model, fetched.Card)
 	}
 	if err != nil {
 		return fmt.Errorf("the copy cannot be used: %w", err)
@@ -213,7 +213,7 @@ func (c *Copies) Fetch(m *team.Member, ask func(have []byte) (io.ReadCloser, err
 	if err != nil {
 		return err
 	}
-	if err := c.folder.Keep(fileOf(m.ID), text); err != nil {
+	if err := c.folder.WriteOrRetry(fileOf(m.ID), text); err != nil {
 		c.log.Warn("a lent model votes, but is not saved yet", "member", m.Name, "error", err)
 	}
 	return nil

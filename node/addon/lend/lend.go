@@ -33,7 +33,7 @@ func Pack(m ml.Model, path string) (file []byte, err error) {
 			return nil, fmt.Errorf("%s keeps your rows inside, so it is not lent. %s", m.Card().Kind, choose)
 		}
 		var packed bytes.Buffer
-		err = m.WithoutMarks().Save(&packed)
+		err = m.WithoutFingerprints().Save(&packed)
 		file = packed.Bytes()
 	case *onnx.Model:
 		if m.KeepsRows() {
@@ -72,7 +72,7 @@ const (
 )
 
 // MaxParameters is roughly how many parameters a lent model can have. Each takes 4 bytes or a little more.
-const MostNumbers = maxSize / 4
+const MaxParameters = maxSize / 4
 
 // Read loads a lent model, and checks that its columns and labels match its owner's card.
 func Read(file []byte, card ml.Card) (m ml.Model, err error) {
@@ -105,7 +105,7 @@ func isTooLarge(file []byte) bool {
 }
 
 // CheckSpeed returns an error if m fails on trialRows example rows, or takes longer than trialTime.
-func Try(m ml.Model, card ml.Card) error {
+func CheckSpeed(m ml.Model, card ml.Card) error {
 	row := make(ml.Row, len(card.Columns))
 	for i, c := range card.Columns {
 		row[i] = ml.Parse(c.Example())

@@ -219,10 +219,10 @@ func (s *stalling) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction,
 func TestOnlyACopyThatStaysSlowIsRefused(t *testing.T) {
 	m := fitted(t, "tree")
 	synctest.Test(t, func(t *testing.T) {
-		if err := lend.Try(&stalling{m, 1}, m.Card()); err != nil {
+		if err := lend.CheckSpeed(&stalling{m, 1}, m.Card()); err != nil {
 			t.Error("after one stall: ", err)
 		}
-		if err := lend.Try(&stalling{m, 9}, m.Card()); err == nil || !strings.Contains(err.Error(), "it takes 5s") {
+		if err := lend.CheckSpeed(&stalling{m, 9}, m.Card()); err == nil || !strings.Contains(err.Error(), "it takes 5s") {
 			t.Error("a slow model: ", err)
 		}
 	})

@@ -21,12 +21,12 @@ const (
 // CheckFile returns an error if file, an ONNX export of the Python model m, cannot be lent. Teammates must be able to run
 // it, it must contain no training rows, and it must agree with m on a sample of rows.
 func CheckFile(ctx context.Context, file []byte, m ml.Model, rows []ml.Row) error {
-	card := m.Card().Usual()
+	card := m.Card().Canonical()
 	copied, err := Read(file, card)
 	if err == nil {
-		err = Try(copied, card)
+		err = CheckSpeed(copied, card)
 	}
-	if unfit, ok := errors.AsType[*onnx.Unfit](err); ok {
+	if unfit, ok := errors.AsType[*onnx.UnsupportedError](err); ok {
 		return errors.New(unfit.Problem)
 	} else if err != nil {
 		return err

@@ -24,13 +24,13 @@ func (m model) Card() ml.Card {
 	names := question.NewNames(nil)
 	for _, v := range m.view.Voters {
 		for _, c := range slices.Concat(v.Columns, cmp.Or(v.Groups, &groups.Set{}).Same) {
-			if names.Of(v.Names, c.Name) < 0 {
+			if names.FindFor(v.Names, c.Name) < 0 {
 				names.Add(c.Name)
 				card.Columns = append(card.Columns, c)
 			}
 		}
 	}
-	card.Columns = m.view.Knows().Widen(card.Columns)
+	card.Columns = m.view.Similarity().Widen(card.Columns)
 	return card
 }
 

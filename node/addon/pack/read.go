@@ -57,7 +57,7 @@ func (f file) facts() (team.Facts, error) {
 	if len(f.Members) == 0 || len(f.Members) > lend.MaxCopies+1 {
 		return facts, fmt.Errorf("it has %d members", len(f.Members))
 	}
-	for _, x := range append(slices.Collect(maps.Values(f.Trust.Of)), 10*f.Trust.Power, 1+f.Trust.Off/1e100) {
+	for _, x := range append(slices.Collect(maps.Values(f.Trust.Of)), 10*f.Trust.Power, 1+f.Trust.Margin/1e100) {
 		if !(x > 1e-9 && x < 1000) {
 			return facts, errors.New("its weights are out of range")
 		}
@@ -70,7 +70,7 @@ func (f file) facts() (team.Facts, error) {
 		}
 		lent, err := lend.Read(m.Model, m.Card.Card)
 		if err == nil {
-			err = lend.Try(lent, m.Card.Card)
+			err = lend.CheckSpeed(lent, m.Card.Card)
 		}
 		if err != nil {
 			return facts, fmt.Errorf("the model of %.40q: %w", m.Name, err)
@@ -88,9 +88,9 @@ func (f file) facts() (team.Facts, error) {
 		return facts, errors.New("it has no columns")
 	}
 	if form.Least == 0 {
-		form = form.Uncounted()
+		form = form.WithZeroCounts()
 	}
-	facts.Form = team.NewProfile(team.Card{Card: form}, 0, nil)
+	facts.Schema = team.NewProfile(team.Card{Card: form}, 0, nil)
 	return facts, cmp.Or(form.Check(), checkMeans(facts))
 }
 
@@ -103,7 +103,7 @@ func redacted(card team.Card) team.Card {
 	if card.Groups != nil {
 		card.Groups.Columns = card.Groups.ColumnsOf(card.Card)
 	}
-	card.Card = card.Uncounted().Told(0)
+	card.Card = card.WithZeroCounts().Redacted(0)
 	return card
 }
 
@@ -116,7 +116,7 @@ func checkMeans(facts team.Facts) error {
 		}
 		groups += len(p.Groups.Rows)
 		for _, c := range slices.Concat(p.Columns, p.Groups.Columns, p.Groups.Same) {
-			for _, category := range append([]string{""}, c.CommonWords()...) {
+			for _, category := range append([]string{""}, c.CommonCategories()...) {
 				features[[2]string{c.Name, category}] = true
 			}
 		}

@@ -81,12 +81,12 @@ func Write(v *team.View, own []byte) (*api.Pack, error) {
 	if members == nil {
 		return nil, fmt.Errorf("there is no model to pack. %s", strings.Join(out.Missing, ". "))
 	}
-	if v.Form.IsPictures() {
+	if v.Schema.IsPictures() {
 		needs = version
 	}
-	f := file{Format: format, Version: needs, Trust: v.Trust, Columns: v.Form.Columns, LeftOut: v.Form.LeftOut}
+	f := file{Format: format, Version: needs, Trust: v.Trust, Columns: v.Schema.Columns, LeftOut: v.Schema.LeftOut}
 	if out.Learnt && len(members) < len(v.Voters) { // Reason and Off described the full team, and some voters are missing
-		f.Trust.Reason, f.Trust.Off = "each vote counts as was learnt from labelled rows", 0
+		f.Trust.Reason, f.Trust.Margin = "each vote counts as was learnt from labelled rows", 0
 	}
 	f.Trust.Of, f.Trust.Best = withNewIDs(v.Trust.Of, ids), ids[v.Trust.Best]
 	f.Trust.Disbelieved = nil
@@ -125,7 +125,7 @@ func copyOf(v *team.View, m *team.Member, own []byte) (c *team.Copy, err error) 
 	switch {
 	case m.OtherTask != "":
 		return nil, errors.New(m.OtherTask)
-	case m.Doubt.Stops || m.Doubt.Coded:
+	case m.Doubt.Swapped || m.Doubt.OtherCodes:
 		return nil, errors.New("it " + m.Doubt.Text)
 	case m != v.Self && m.Profile != nil && m.MembersOnly:
 		return nil, errors.New("it is for members only, and a pack answers anybody")

@@ -19,14 +19,14 @@ func (s *Store) Preview(path string, o dataset.Options) (api.Preview, error) {
 	unread := firstRows(&p, path, o.Layout)
 	t, err := dataset.Open(path, o)
 	if err != nil && unread != nil {
-		return p, errors.New(s.Short(err.Error()))
+		return p, errors.New(s.StripDir(err.Error()))
 	} else if err != nil {
-		p.Problem = s.Short(err.Error())
+		p.Problem = s.StripDir(err.Error())
 		return p, nil
 	}
 	p.Count, p.Label, p.Pictures = t.Len(), t.AnswerName, t.InFile == nil
 	for _, note := range t.Notes {
-		p.Notes = append(p.Notes, s.Short(note))
+		p.Notes = append(p.Notes, s.StripDir(note))
 	}
 	counts := make([]int, len(t.Labels))
 	for _, label := range t.Y {

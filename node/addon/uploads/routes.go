@@ -73,7 +73,7 @@ func (s routes) previewFile(c *gin.Context) (any, error) {
 
 // ReadRemote reads a table that was sent from another machine. It refuses folders and pictures.
 func ReadRemote(srv *server.Server, c *gin.Context) (*api.File, error) {
-	if c.ContentType() == gin.MIMEMultipartPOSTForm || srv.Team.Now().Form.IsPictures() {
+	if c.ContentType() == gin.MIMEMultipartPOSTForm || srv.Team.Now().Schema.IsPictures() {
 		return nil, api.NewProblem(http.StatusForbidden, "folders and pictures are read only on the machine of this node. From here, use a terminal: caucus consensus FOLDER")
 	}
 	return question.ReadFile(c.Request.Body)
@@ -82,21 +82,21 @@ func ReadRemote(srv *server.Server, c *gin.Context) (*api.File, error) {
 // WithBody saves the request body as a temporary file, and calls use with its path and the card for questions.
 func (s *Store) WithBody(srv *server.Server, c *gin.Context, use func(path string, card api.Card) error) error {
 	server.ClearReplyTimeout(c)
-	card := api.Card{Card: srv.Team.Now().Form.Card.Card}
-	err := s.Borrow(c.Param("name"), c.Request, func(path string) error { return use(path, card) })
+	card := api.Card{Card: srv.Team.Now().Schema.Card.Card}
+	err := s.WithTemp(c.Param("name"), c.Request, func(path string) error { return use(path, card) })
 	if _, hasStatus := errors.AsType[*api.Problem](err); err == nil || hasStatus {
 		return err
 	}
-	return api.NewProblem(http.StatusBadRequest, s.Short(err.Error()))
+	return api.NewProblem(http.StatusBadRequest, s.StripDir(err.Error()))
 }
 
 // DiscardBody reads the rest of the request. Otherwise Firefox and Safari show a broken connection in place of our error.
 func DiscardBody(c *gin.Context) { _, _ = io.Copy(io.Discard, c.Request.Body) }
 
-// ShortAll removes the path of the upload folder from each note.
-func (s *Store) ShortAll(notes []string) (short []string) {
+// StripDirs removes the path of the upload folder from each note.
+func (s *Store) StripDirs(notes []string) (short []string) {
 	for _, note := range notes {
-		short = append(short, s.Short(note))
+		short = append(short, s.StripDir(note))
 	}
 	return short
 }

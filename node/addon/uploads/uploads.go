@@ -93,7 +93,7 @@ func (s *Store) find(name string) (string, error) {
 }
 
 // StripDir removes the uploads folder from the paths in text, because the web page shows only file names.
-func (s *Store) Short(text string) string { return s.prefix.ReplaceAllString(text, "") }
+func (s *Store) StripDir(text string) string { return s.prefix.ReplaceAllString(text, "") }
 
 // List returns the uploads, sorted by name.
 func (s *Store) List() []api.Upload {
@@ -179,7 +179,7 @@ func write(path string, content io.Reader) error {
 }
 
 // WithTemp saves the request's body under a temporary path, calls use with that path, and then deletes it.
-func (s *Store) Borrow(name string, r *http.Request, use func(path string) error) error {
+func (s *Store) WithTemp(name string, r *http.Request, use func(path string) error) error {
 	if checkName(name) != nil {
 		name = "file"
 	}
@@ -204,7 +204,7 @@ func (s *Store) Put(name string, r *http.Request) (upload api.Upload, err error)
 	if err := checkName(name); err != nil {
 		return upload, err
 	}
-	err = s.Borrow(name, r, func(whole string) error {
+	err = s.WithTemp(name, r, func(whole string) error {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		upload = api.Upload{Name: s.freeName(name), Bytes: size(whole)}

@@ -49,7 +49,7 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 		if _, isServer := own.(*Server); mate.Card.IsPictures() && !isServer {
 			continue
 		}
-		mate.Card = mate.Card.Shown() // a server takes the picture file, not its embedding
+		mate.Card = mate.Card.ForDisplay() // a server takes the picture file, not its embedding
 		if isNumbered(mate.Card.Columns) && isNumbered(before.Columns) && before.Predicts() {
 			continue // the teammate has no column names either
 		}

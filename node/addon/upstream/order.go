@@ -72,7 +72,7 @@ func asIris(ctx context.Context, own Nameless, team ml.Card) (ml.Model, verdict)
 	iris := dataset.Iris()
 	t := trial{card: ml.Card{Target: iris.Target, Labels: iris.Labels, Columns: iris.Columns}}
 	named := own.Named(t.card)
-	if !named.Card().Usual().IsIris() {
+	if !named.Card().Canonical().IsIris() {
 		return nil, untried
 	}
 	for i := 0; i < iris.Len(); i += 5 {
@@ -162,7 +162,7 @@ func (t trial) correlation(ctx context.Context, m ml.Model, order []int) float64
 		return 0
 	}
 	var x, y []float64
-	card := m.Card().Usual()
+	card := m.Card().Canonical()
 	if card.Number != nil {
 		x, y = centred(own, -1), centred(other, -1)
 	}

@@ -3,7 +3,7 @@ package upstream
 import "sync"
 
 // SendReporter is a model that reports how many rows it sends to another program.
-type Counted interface{ OnSend(func(rows int)) }
+type SendReporter interface{ OnSend(func(rows int)) }
 
 // SendCounter implements SendReporter. Its zero value is ready to use.
 type SendCounter struct {

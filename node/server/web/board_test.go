@@ -55,7 +55,7 @@ func hiddenTest(t *testing.T, card ml.Card) *hiddentest.Test {
 func TestTheKeeperAMemberAndAGuestSeeTheBoard(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	c := contestant(t, "teacher", 5)
-	c.Contest.Test = hiddenTest(t, c.Model.Card())
+	c.HiddenTest.Test = hiddenTest(t, c.Model.Card())
 	teacher := startNode(t, c, nil)
 	p := open(t, teacher.PageLink())
 	p.click("#to-test")

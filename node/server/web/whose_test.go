@@ -34,7 +34,7 @@ func towns(t *testing.T, whose string, lent bool) *node.Node {
 		}
 		c := node.Config{Model: model, Table: table, Groups: groups.Of(table, 0, model.Card()), For: whose}
 		if lent {
-			if c.Copy, err = lend.Pack(model, ""); err != nil {
+			if c.LentCopy, err = lend.Pack(model, ""); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -31,12 +31,12 @@ func Codes(exam weight.Exam, labels []string, known [][]int) (voters []int, doub
 		}
 		nearest := 0.0
 		for _, j := range voters {
-			nearest = max(nearest, row.Near[j])
+			nearest = max(nearest, row.Density[j])
 		}
 		near += min(nearest, 1)
 		lacking++
 	}
-	if lacking < ml.LeastRows || near < minCodesDensity*lacking { // too little evidence: a rare label may be absent by chance
+	if lacking < ml.MinRows || near < minCodesDensity*lacking { // too little evidence: a rare label may be absent by chance
 		return nil, Doubt{}
 	}
 	names := func(indexes []int) (names []string) {
@@ -47,5 +47,5 @@ func Codes(exam weight.Exam, labels []string, known [][]int) (voters []int, doub
 	}
 	const text = "has the labels %s, and you have %s, for the same kind of rows. " +
 		"If they mean the same, use the same labels. Until then, it only counts with --for anyone."
-	return voters, Doubt{Text: fmt.Sprintf(text, question.ListNames(names(other)), question.ListNames(names(own))), Coded: true}
+	return voters, Doubt{Text: fmt.Sprintf(text, question.ListNames(names(other)), question.ListNames(names(own))), OtherCodes: true}
 }

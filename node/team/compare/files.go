@@ -17,7 +17,7 @@ type File struct {
 	Name       string
 	Names      question.Names           // index of the column names
 	IsConstant func(column string) bool // reports whether the table has this column with a single value
-	Same       []ml.Column              // the columns that have a single value
+	Constant   []ml.Column              // the columns that have a single value
 	HasTable   bool                     // the member has its training rows, so Standard was measured
 	Standard   []string                 // names of the standardised columns, sorted
 	OtherTask  string                   // why the member cannot vote with this node; empty if it can
@@ -26,7 +26,7 @@ type File struct {
 
 // column returns the column of f that matches the named column of the file in, or nil.
 func (f *File) column(name string, in *File) *ml.Column {
-	if j := f.Names.Of(in.Names, name); j >= 0 {
+	if j := f.Names.FindFor(in.Names, name); j >= 0 {
 		return &f.Columns[j]
 	}
 	return nil
@@ -81,7 +81,7 @@ func otherMeaning(files []*File, f *File) []api.Difference {
 	switch {
 	case f.OtherTask != "":
 		return []api.Difference{{Kind: api.InTask, Text: namePlaceholder + " does not vote here: " + f.OtherTask}}
-	case f.Doubt.Text != "" && f.Number != nil && !f.Doubt.Stops:
+	case f.Doubt.Text != "" && f.Number != nil && !f.Doubt.Swapped:
 		return []api.Difference{{Kind: api.InAnswer, Text: namePlaceholder + " " + f.Doubt.Text}}
 	case f.Doubt.Text != "":
 		return []api.Difference{{Kind: api.InLabels, Text: namePlaceholder + " " + f.Doubt.Text}}
@@ -97,11 +97,11 @@ func otherMeaning(files []*File, f *File) []api.Difference {
 // missing counts the words that are not among others, in any spelling.
 func missing(words, others []string) (n int) {
 	var keys []string
-	for _, word := range words[:min(len(words), ml.MaxChoices)] {
+	for _, word := range words[:min(len(words), ml.MaxCategories)] {
 		if slices.Contains(others, word) {
 			continue
 		}
-		for len(keys) < min(len(others), ml.MaxChoices) {
+		for len(keys) < min(len(others), ml.MaxCategories) {
 			keys = append(keys, ml.LabelKey(others[len(keys)]))
 		}
 		if !slices.Contains(keys, ml.LabelKey(word)) {

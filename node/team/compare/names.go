@@ -73,7 +73,7 @@ func mayBeTheSame(a, b *ml.Column, samePosition bool) bool {
 		return false
 	}
 	if a.Text && b.Text {
-		return len(a.Values) > 0 && len(b.Values) > 0 && 2*missing(a.CommonWords(), b.CommonWords()) < len(a.CommonWords())
+		return len(a.Values) > 0 && len(b.Values) > 0 && 2*missing(a.CommonCategories(), b.CommonCategories()) < len(a.CommonCategories())
 	}
 	return hasRange(a) && hasRange(b) && (a.Date == "") == (b.Date == "") && isSimilar(a, b)
 }
@@ -88,9 +88,9 @@ func otherCategories(files []*File, f *File) (found []api.Difference) {
 		switch a, b := &own.Columns[j], f.column(own.Columns[j].Name, own); {
 		case b == nil || areDates(a, b) || areDates(b, a):
 		case a.Text != b.Text && !isOneCategory(a) && !isOneCategory(b):
-			found = append(found, inColumn(api.InWords, a, b, "Words in one file, numbers in the other. Use the same in both."))
+			found = append(found, inColumn(api.InCategories, a, b, "Words in one file, numbers in the other. Use the same in both."))
 		case hasOtherCodes(a, b) || hasOtherCodes(b, a) || hasOtherCategories(a, b):
-			found = append(found, inColumn(api.InWords, a, b, "If these mean the same, use the same values in both files."))
+			found = append(found, inColumn(api.InCategories, a, b, "If these mean the same, use the same values in both files."))
 		}
 	}
 	return found

@@ -95,10 +95,10 @@ func rangesOverlap(own, f *File) bool {
 		return isWithin(other.Typical, c)
 	}
 	others := map[string]ml.Column{}
-	for _, c := range slices.Concat(f.Columns, f.Same) {
+	for _, c := range slices.Concat(f.Columns, f.Constant) {
 		others[ml.ColumnKey(c.Name)] = c
 	}
-	for _, a := range slices.Concat(own.Columns, own.Same) {
+	for _, a := range slices.Concat(own.Columns, own.Constant) {
 		b, ok := others[ml.ColumnKey(a.Name)]
 		if ok && a.Date == "" && a.Text == b.Text && !(has(&a, &b) && has(&b, &a)) {
 			return false
@@ -150,7 +150,7 @@ func Standardised(columns []ml.Column, n int, row func(int) ml.Row) (names []str
 		}
 	}
 	for j, c := range columns {
-		if len(values[j]) < ml.LeastRows {
+		if len(values[j]) < ml.MinRows {
 			continue
 		}
 		if mean, deviation := stat.PopMeanStdDev(values[j], nil); max(math.Abs(mean), math.Abs(deviation-1)) <= standardTolerance {

@@ -36,9 +36,9 @@ func (s shop) file(t *testing.T, random *rand.Rand) *compare.File {
 	if err != nil {
 		t.Fatal(err)
 	}
-	card := ml.Card{Target: table.Target, Columns: table.Columns, Number: table.NumberCard()}.Told(0)
+	card := ml.Card{Target: table.Target, Columns: table.Columns, Number: table.NumberCard()}.Redacted(0)
 	return &compare.File{
-		Card: card, Name: "bo", Names: question.NamesOf(card.Columns), Same: table.Constant, IsConstant: func(string) bool { return false },
+		Card: card, Name: "bo", Names: question.NamesOf(card.Columns), Constant: table.Constant, IsConstant: func(string) bool { return false },
 		HasTable: true, Standard: compare.Standardised(table.Columns, table.Len(), table.Row),
 	}
 }

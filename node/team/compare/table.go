@@ -83,7 +83,7 @@ func isAlike(a, b *ml.Column) bool {
 	if a.Text != b.Text || !a.Text {
 		return a.Text == b.Text && (isNear(a, b) || a.Min == b.Min && a.Max == b.Max)
 	}
-	return missing(a.CommonWords(), b.Values) <= b.Hidden && missing(b.CommonWords(), a.Values) <= a.Hidden
+	return missing(a.CommonCategories(), b.Values) <= b.Hidden && missing(b.CommonCategories(), a.Values) <= a.Hidden
 }
 
 func sideBySide(lines []line, team []string) api.SideBySide {

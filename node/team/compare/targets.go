@@ -17,9 +17,9 @@ import (
 
 // A Doubt records that a member's labels or numbers seem to mean something different from this node's.
 type Doubt struct {
-	Text  string `json:"text"`            // message, shown after the member's name
-	Stops bool   `json:"stops,omitempty"` // the member's labels are swapped, so its vote does not count
-	Coded bool   `json:"coded,omitempty"` // the member uses other label codes, so it counts only with --for anyone
+	Text       string `json:"text"`            // message, shown after the member's name
+	Swapped    bool   `json:"stops,omitempty"` // the member's labels are swapped, so its vote does not count
+	OtherCodes bool   `json:"coded,omitempty"` // the member uses other label codes, so it counts only with --for anyone
 
 	Says, Where string `json:",omitempty"` // an example of a swap: it predicts Says where the true label is Where
 }
@@ -30,7 +30,7 @@ const minFactor = 1.5
 // familiarRows returns the exam rows that a voter answered and that resemble its training data.
 func familiarRows(exam weight.Exam, voter int) weight.Exam {
 	return slices.DeleteFunc(slices.Clone(exam), func(row weight.Row) bool {
-		return row.Votes[voter].Abstain != "" || row.Near[voter] < minDensity
+		return row.Votes[voter].Abstain != "" || row.Density[voter] < minDensity
 	})
 }
 
@@ -38,8 +38,8 @@ func familiarRows(exam weight.Exam, voter int) weight.Exam {
 // answers correlate with the truth. It takes each row's error before and after, and the z-score of that correlation.
 func fitsBetter(before, after []float64, zScore float64) bool {
 	gains := floats.SubTo(make([]float64, len(after)), before, after)
-	return len(gains) >= weight.LeastRows/2 && floats.Sum(after) < maxErrorRatio*floats.Sum(before) &&
-		weight.StandardErrors(gains) > minZScore && zScore > minZScore
+	return len(gains) >= weight.MinRows/2 && floats.Sum(after) < maxErrorRatio*floats.Sum(before) &&
+		weight.ZScore(gains) > minZScore && zScore > minZScore
 }
 
 // Numbers checks whether a voter's numbers correlate with the true ones, but on another scale. That only causes a warning,
@@ -86,7 +86,7 @@ func Labels(exam weight.Exam, voter int, labels []string, known []int) Doubt {
 		says = append(says, fmt.Sprintf("%.40s where they have %.40s", labels[pairs[1].predicted], labels[pairs[1].truth]))
 	}
 	text := strings.Join(says, ", and ") + ". Are its labels the other way round? Until you use the same ones, it does not count here."
-	return Doubt{Text: text, Stops: true, Says: labels[pairs[0].predicted], Where: labels[pairs[0].truth]}
+	return Doubt{Text: text, Swapped: true, Says: labels[pairs[0].predicted], Where: labels[pairs[0].truth]}
 }
 
 // isSwap reports whether some label is the predicted one in one pair and the true one in another. If not, the member may

@@ -19,7 +19,7 @@ func examOf(near float64, calls ...int) (exam weight.Exam) {
 		if k%10 == 9 {
 			meant = (label + 1) % len(calls)
 		}
-		exam = append(exam, weight.Row{Label: label, Votes: []vote.Ballot{{}, {Label: calls[meant]}}, Near: []float64{1, near}})
+		exam = append(exam, weight.Row{Label: label, Votes: []vote.Ballot{{}, {Label: calls[meant]}}, Density: []float64{1, near}})
 	}
 	return exam
 }
@@ -65,7 +65,7 @@ func TestOtherCodes(t *testing.T) {
 	} {
 		voters, doubt := compare.Codes(examOf(c.near, 1, 2), []string{"0", "1", "2"}, c.known)
 		check(t, c.name, doubt, c.want)
-		if doubt.Stops || doubt.Coded != (fmt.Sprint(voters) == "[1]") {
+		if doubt.Swapped || doubt.OtherCodes != (fmt.Sprint(voters) == "[1]") {
 			t.Errorf("%s: %v, %+v", c.name, voters, doubt)
 		}
 	}
@@ -86,11 +86,11 @@ func TestNumbersOnAnotherScale(t *testing.T) {
 		var exam weight.Exam
 		for k := range 40 {
 			truth := 50 + float64(k)
-			exam = append(exam, weight.Row{Label: -1, Number: truth, Votes: []vote.Ballot{{}, {Number: c.says(truth)}}, Near: []float64{1, 1}})
+			exam = append(exam, weight.Row{Label: -1, Number: truth, Votes: []vote.Ballot{{}, {Number: c.says(truth)}}, Density: []float64{1, 1}})
 		}
 		doubt := compare.Numbers(exam, 1, "weight")
 		check(t, c.name, doubt, c.want)
-		if doubt.Stops {
+		if doubt.Swapped {
 			t.Errorf("%s: that costs its vote", c.name)
 		}
 	}

@@ -15,17 +15,17 @@ type cycle struct {
 	ml.Cycle
 }
 
-func (k *Knowledge) cyclesOf(p *Summary) (cycles []cycle) {
+func (k *Index) cyclesOf(p *Summary) (cycles []cycle) {
 	if p == nil || p.Groups == nil {
 		return nil
 	}
 	for _, c := range p.Groups.Cycles {
-		cycles = append(cycles, cycle{k.names.Of(p.Names, p.Groups.ColumnsOf(p.Card)[c.Column].Name), c.Cycle})
+		cycles = append(cycles, cycle{k.names.FindFor(p.Names, p.Groups.ColumnsOf(p.Card)[c.Column].Name), c.Cycle})
 	}
 	return cycles
 }
 
-func (k *Knowledge) addCycles(p *Summary) {
+func (k *Index) addCycles(p *Summary) {
 	for _, c := range k.cyclesOf(p) {
 		if c.column >= 0 && !slices.Contains(k.cycles, c) {
 			k.cycles = append(k.cycles, c)
@@ -34,7 +34,7 @@ func (k *Knowledge) addCycles(p *Summary) {
 }
 
 // setGroupCycles copies the cyclic features of a member's groups into m.
-func (k *Knowledge) setGroupCycles(p *Summary, m weight.Part) {
+func (k *Index) setGroupCycles(p *Summary, m weight.MemberData) {
 	for j, c := range k.cyclesOf(p) {
 		if i := slices.Index(k.cycles, c); i >= 0 {
 			column := len(k.columns) + 2*i
@@ -47,10 +47,10 @@ func (k *Knowledge) setGroupCycles(p *Summary, m weight.Part) {
 }
 
 // setRowCycles computes the cyclic features of a row from its date cells, which must already be set.
-func (k *Knowledge) setRowCycles(row []weight.Cell) {
+func (k *Index) setRowCycles(row []weight.Cell) {
 	for i, c := range k.cycles {
 		dates := &k.columns[c.column]
-		for j, x := range c.Place(dates.Min + row[c.column].X*(dates.Max-dates.Min)) {
+		for j, x := range c.SinCos(dates.Min + row[c.column].X*(dates.Max-dates.Min)) {
 			column := len(k.columns) + 2*i + j
 			row[column] = weight.Cell{Known: row[c.column].Known && !dates.Text && !math.IsNaN(x), Feature: k.first[column], X: x}
 		}

@@ -18,11 +18,11 @@ type Summary struct {
 	Names  question.Names // index of the column names
 	Groups *groups.Set
 	Digest string      // hash of the training table
-	Right  [][]float64 // weight.Group.Scores for each group; nil if the member has scored no model
+	Scores [][]float64 // weight.Group.Scores for each group; nil if the member has scored no model
 }
 
 // An Index finds the members whose training rows resemble a row. It unifies their column names, scales and categories.
-type Knowledge struct {
+type Index struct {
 	members    []*Summary // this node first; nil for a member that cannot vote
 	space      *weight.Space
 	borders    []border
@@ -37,8 +37,8 @@ type Knowledge struct {
 }
 
 // NewIndex builds the index from the members' summaries. It ignores nil entries.
-func NewKnowledge(members []*Summary) *Knowledge {
-	k := &Knowledge{members: members, names: question.NewNames(nil), byKey: groupByKey(members)}
+func NewIndex(members []*Summary) *Index {
+	k := &Index{members: members, names: question.NewNames(nil), byKey: groupByKey(members)}
 	for _, p := range members {
 		for _, c := range k.grouped(p) {
 			k.add(p, c)
@@ -54,7 +54,7 @@ func NewKnowledge(members []*Summary) *Knowledge {
 		k.first = append(k.first, features)
 		features++
 	}
-	team := make([]weight.Part, len(members))
+	team := make([]weight.MemberData, len(members))
 	for j, p := range members {
 		team[j] = k.member(p, features)
 	}
@@ -66,19 +66,19 @@ func NewKnowledge(members []*Summary) *Knowledge {
 }
 
 // grouped returns the columns that a member's groups describe, including its constant columns.
-func (k *Knowledge) grouped(p *Summary) []ml.Column {
+func (k *Index) grouped(p *Summary) []ml.Column {
 	if p == nil || p.Groups == nil {
 		return nil
 	}
 	columns := slices.Concat(p.Groups.ColumnsOf(p.Card), p.Groups.Same)
 	for j, c := range columns {
-		columns[j] = c.Among(k.byKey[p.Names.Key(c.Name)]).AsSeen()
+		columns[j] = c.WithPeerFormats(k.byKey[p.Names.Key(c.Name)]).AsSeen()
 	}
 	return columns
 }
 
-func (k *Knowledge) add(p *Summary, c ml.Column) {
-	i := k.names.Of(p.Names, c.Name)
+func (k *Index) add(p *Summary, c ml.Column) {
+	i := k.names.FindFor(p.Names, c.Name)
 	if i < 0 {
 		i = len(k.columns)
 		k.names.Add(c.Name)
@@ -89,7 +89,7 @@ func (k *Knowledge) add(p *Summary, c ml.Column) {
 		return
 	}
 	known.Min, known.Max = min(known.Min, c.Min), max(known.Max, c.Max)
-	for _, word := range c.CommonWords() {
+	for _, word := range c.CommonCategories() {
 		if key := strings.ToLower(word); c.Text {
 			if _, ok := k.categories[i][key]; !ok {
 				k.categories[i][key] = len(k.categories[i])
@@ -99,8 +99,8 @@ func (k *Knowledge) add(p *Summary, c ml.Column) {
 }
 
 // member converts a member's group means to the team's feature order and scale.
-func (k *Knowledge) member(p *Summary, features int) weight.Part {
-	m := weight.Part{Has: make([]bool, len(k.first))}
+func (k *Index) member(p *Summary, features int) weight.MemberData {
+	m := weight.MemberData{Has: make([]bool, len(k.first))}
 	if p == nil {
 		return m
 	}
@@ -110,7 +110,7 @@ func (k *Knowledge) member(p *Summary, features int) weight.Part {
 	columns := k.grouped(p)
 	indexes := make([]int, len(columns)) // each column's index in k.columns; -1 if it is absent or has another type
 	for j, c := range columns {
-		if indexes[j] = k.names.Of(p.Names, c.Name); indexes[j] < 0 || k.columns[indexes[j]].Text != c.Text {
+		if indexes[j] = k.names.FindFor(p.Names, c.Name); indexes[j] < 0 || k.columns[indexes[j]].Text != c.Text {
 			indexes[j] = -1
 			continue
 		}
@@ -126,12 +126,12 @@ func (k *Knowledge) member(p *Summary, features int) weight.Part {
 	}
 	for g, rows := range p.Groups.Rows {
 		group := weight.Group{Rows: float64(rows), Means: make([]float64, features)}
-		if p.Right != nil {
-			group.Right = p.Right[g]
+		if p.Scores != nil {
+			group.Scores = p.Scores[g]
 		}
 		means := slices.Concat(p.Groups.Means[g], same)
 		for j, c := range columns {
-			i, size := indexes[j], max(len(c.CommonWords()), 1)
+			i, size := indexes[j], max(len(c.CommonCategories()), 1)
 			if c.Text && len(c.Values) == 0 {
 				continue // free texts have no mean
 			}
@@ -155,7 +155,7 @@ func (k *Knowledge) member(p *Summary, features int) weight.Part {
 // maxScaled clips extreme scaled values, so that distances stay finite.
 const maxScaled = 1e6
 
-func (k *Knowledge) scale(column int, x float64) float64 {
+func (k *Index) scale(column int, x float64) float64 {
 	c := &k.columns[column]
 	if c.Max <= c.Min {
 		return 0
@@ -164,7 +164,7 @@ func (k *Knowledge) scale(column int, x float64) float64 {
 }
 
 // cell encodes one value of a question: a number is min-max scaled, and a category is one-hot encoded.
-func (k *Knowledge) cell(column int, v ml.Value) weight.Cell {
+func (k *Index) cell(column int, v ml.Value) weight.Cell {
 	switch c := &k.columns[column]; {
 	case v.IsUnknown():
 		return weight.Cell{}
@@ -180,7 +180,7 @@ func (k *Knowledge) cell(column int, v ml.Value) weight.Cell {
 }
 
 // sources returns, for each of the team's columns, the indexes of the question's columns that can supply it.
-func (k *Knowledge) sources(asked question.Names) [][]int {
+func (k *Index) sources(asked question.Names) [][]int {
 	sources := make([][]int, len(k.columns))
 	for c, name := range k.names.List {
 		sources[c] = asked.Sources(name, k.names)
@@ -189,7 +189,7 @@ func (k *Knowledge) sources(asked question.Names) [][]int {
 }
 
 // Locate returns each row's similarity to the members' data. groups is usually nil: see weight.Space.Locate.
-func (k *Knowledge) Places(asked question.Rows, groups []int) []weight.Place {
+func (k *Index) Locate(asked question.Rows, groups []int) []weight.Location {
 	sources := k.own
 	if sources == nil || !slices.Equal(asked.List, k.members[0].Names.List) {
 		sources = k.sources(asked.Names)
@@ -209,11 +209,11 @@ func (k *Knowledge) Places(asked question.Rows, groups []int) []weight.Place {
 			k.setRowCycles(cells[i])
 		}
 	}
-	return k.space.Places(cells, groups)
+	return k.space.Locate(cells, groups)
 }
 
 // Widen returns columns with the ranges of the whole team.
-func (k *Knowledge) Widen(columns []ml.Column) []ml.Column {
+func (k *Index) Widen(columns []ml.Column) []ml.Column {
 	columns = slices.Clone(columns)
 	for i := range columns {
 		c := &columns[i]

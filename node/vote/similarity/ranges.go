@@ -11,7 +11,7 @@ import (
 // RowsFor returns the rows in the columns of the member with the given index. It clips a value to the member's range if a
 // teammate's range reaches it: a model of plums would reject 900 grams as a typo, although a teammate knows melons. A value
 // outside all members' ranges is unchanged.
-func (k *Knowledge) For(member int, asked question.Rows) []ml.Row {
+func (k *Index) RowsFor(member int, asked question.Rows) []ml.Row {
 	p := k.members[member]
 	out, copied := k.Read(p.Card, p.Names, asked), false
 	for j := range p.Columns {
@@ -43,7 +43,7 @@ type border struct {
 	side       float64 // 1 if the teammate's values are higher, -1 if they are lower
 }
 
-func (k *Knowledge) findBorders() (borders []border) {
+func (k *Index) findBorders() (borders []border) {
 	for j := range k.members[0].Columns {
 		c := &k.members[0].Columns[j]
 		for _, b := range []border{{c, 1}, {c, -1}} {
@@ -62,7 +62,7 @@ func (b border) beyond(x float64) float64 {
 }
 
 // Within returns 1 for a row on this node's side of all borders or slightly past one, falling to 0 for a row far past one.
-func (k *Knowledge) Within(asked question.Rows, row int) float64 {
+func (k *Index) Within(asked question.Rows, row int) float64 {
 	within := 1.0
 	for _, b := range k.borders {
 		for _, index := range asked.Sources(b.Name, k.members[0].Names) {

@@ -23,7 +23,7 @@ func groupByKey(members []*Summary) columnsByKey {
 
 // Read returns the rows in the columns of card, which need not be in the index. It also parses units that only teammates
 // know. In each row, the first cell that no member can parse becomes unknown, so that the row still gets an answer.
-func (k *Knowledge) Read(card ml.Card, names question.Names, asked question.Rows) []ml.Row {
+func (k *Index) Read(card ml.Card, names question.Names, asked question.Rows) []ml.Row {
 	if !hasTextForNumber(card, names, asked) {
 		return asked.For(card, names)
 	}
@@ -32,13 +32,13 @@ func (k *Knowledge) Read(card ml.Card, names question.Names, asked question.Rows
 	for j, c := range card.Columns {
 		if !c.Text {
 			team[j] = k.byKey[names.Key(c.Name)]
-			card.Columns[j] = c.Among(team[j])
+			card.Columns[j] = c.WithPeerFormats(team[j])
 		}
 	}
 	out := slices.Clone(asked.For(card, names))
 	for i, row := range out {
 		for j, v := range row {
-			mayRead := func(c *ml.Column) bool { return c.Min == c.Max && c.Date == "" || !c.IsOdd(v) }
+			mayRead := func(c *ml.Column) bool { return c.Min == c.Max && c.Date == "" || !c.IsUnparsable(v) }
 			if !mayRead(&card.Columns[j]) && !slices.ContainsFunc(team[j], mayRead) {
 				out[i] = slices.Clone(row)
 				out[i][j] = ml.Value{}

@@ -15,7 +15,7 @@ import (
 )
 
 // teamWith returns what members know who each write the cells of the column x in their way.
-func teamWith(t *testing.T, cells ...func(i int) string) *similarity.Knowledge {
+func teamWith(t *testing.T, cells ...func(i int) string) *similarity.Index {
 	var members []*similarity.Summary
 	for _, cell := range cells {
 		file := "x,label\n"
@@ -33,7 +33,7 @@ func teamWith(t *testing.T, cells ...func(i int) string) *similarity.Knowledge {
 		}
 		members = append(members, &similarity.Summary{Card: card, Names: question.NamesOf(card.Columns), Groups: set})
 	}
-	return similarity.NewKnowledge(members)
+	return similarity.NewIndex(members)
 }
 
 func about(x string) question.Rows {
@@ -53,11 +53,11 @@ func TestTeammatesHelpToReadACell(t *testing.T) {
 		{"%d", "%d%%", "%d%%", "1%", "1"},
 	} {
 		k := teamWith(t, written(test.own), written(test.second), written(test.third))
-		if got := k.For(0, about(test.asked))[0][0]; got != ml.Parse(test.want) {
+		if got := k.RowsFor(0, about(test.asked))[0][0]; got != ml.Parse(test.want) {
 			t.Errorf("%+v: it gets %q", test, got)
 		}
 	}
-	if w := teamWith(t, written("0.%d"), written("%d%%")).Places(about("50%"), nil); math.Abs(w[0].Knows[0]-0.5) > 0.01 {
+	if w := teamWith(t, written("0.%d"), written("%d%%")).Locate(about("50%"), nil); math.Abs(w[0].Similarity[0]-0.5) > 0.01 {
 		t.Errorf("the same rows as fractions and as percentages weigh %v", w)
 	}
 }
@@ -68,7 +68,7 @@ func TestTheNightShiftKnowsTheNight(t *testing.T) {
 	}
 	k := teamWith(t, shift(9), shift(21))
 	for member, when := range []string{"2024-02-10 13:00", "2024-02-10 23:30"} {
-		if w := k.Places(about(when), nil); w[0].Knows[member] < 0.8 {
+		if w := k.Locate(about(when), nil); w[0].Similarity[member] < 0.8 {
 			t.Errorf("at %s, the day and the night shift weigh %v", when, w)
 		}
 	}

@@ -25,7 +25,7 @@ const (
 	// DefaultPower sharpens the team's probabilities, since a mean of independent models is underconfident. The owners
 	// benchmark with 30 rows scores 0.949 (0.953 with 1.25). The power fades as Skew grows. On fifteen public tables, each
 	// split among three members, the log loss is 0.317; it is 0.324 both without fading and without sharpening.
-	UsualPower = 1.5
+	DefaultPower = 1.5
 
 	// Priors for few labelled rows. Each member starts with trustPriorRows pseudo-rows of trust 1. powerPenalty pulls the
 	// fitted power towards DefaultPower, and minProbability clips each row's likelihood. With these, 20 to 200 labelled
@@ -71,7 +71,7 @@ const (
 
 	// MinRows exam rows are needed for a score, a verdict and, in classification, a self weight. With half as many, the
 	// joint benchmark with unequal labels loses 0.6. Half as many do suffice to detect far-off numbers or swapped labels.
-	LeastRows = 20
+	MinRows = 20
 
 	// significantZ is the z-score for 95% confidence. In the alike benchmark, 1 of 288 owners is told that the team is
 	// worse.
@@ -80,7 +80,7 @@ const (
 
 // These constants are definitions, and were not tuned.
 const (
-	Hardly           = 1e-6 // the weight of a vote that only decides if nobody else votes
-	MuchTrust        = 1.1  // from this trust on, a reply says that labelled rows made a member count more
+	Negligible       = 1e-6 // the weight of a vote that only decides if nobody else votes
+	HighTrust        = 1.1  // from this trust on, a reply says that labelled rows made a member count more
 	influentialShare = 0.2  // a prediction interval covers every vote with at least this share of the answer
 )

@@ -12,20 +12,20 @@ import (
 
 // A Formula holds the parameters for combining weighted ballots. Exams fit most of them.
 type Formula struct {
-	Labels int     // number of the team's labels; 0 in regression
-	Power  float64 // exponent that sharpens the mean probabilities (see Exam.FitPower); 0 turns that off
-	Skew   float64 // class imbalance: see [Skew]
-	Off    float64 // the team's measured 90% margin of error; 0 means the mean margin of the ballots
-	Width  float64 // maximum minus minimum of the training targets; 0 if unknown
+	Labels      int     // number of the team's labels; 0 in regression
+	Power       float64 // exponent that sharpens the mean probabilities (see Exam.FitPower); 0 turns that off
+	Skew        float64 // class imbalance: see [Skew]
+	Margin      float64 // the team's measured 90% margin of error; 0 means the mean margin of the ballots
+	TargetRange float64 // maximum minus minimum of the training targets; 0 if unknown
 
-	Part    float64 // share of the answer reserved for this node's vote: see Exam.FitSelfWeight
-	Spread  Spread  // margin of error on this node's rows
-	Blurred bool    // SelfWeight and Spread were fitted on group means instead of real rows
-	ForMe   bool    // the caller says that the row is this node's, so unseen labels don't lower SelfWeight
+	SelfWeight     float64 // share of the answer reserved for this node's vote: see Exam.FitSelfWeight
+	Spread         Spread  // margin of error on this node's rows
+	FromGroupMeans bool    // SelfWeight and Spread were fitted on group means instead of real rows
+	ForMe          bool    // the caller says that the row is this node's, so unseen labels don't lower SelfWeight
 }
 
 // Ensemble returns the team's answer without self weight: the sharpened mean probabilities, or the trimmed mean number.
-func (f Formula) Team(ballots []vote.Ballot) vote.Result {
+func (f Formula) Ensemble(ballots []vote.Ballot) vote.Result {
 	weights, _ := vote.Weights(ballots)
 	switch {
 	case len(ballots) == 0:
@@ -39,23 +39,23 @@ func (f Formula) Team(ballots []vote.Ballot) vote.Result {
 }
 
 // Personalize blends this node's vote into team, which must be the result of Ensemble for the same ballots.
-func (f Formula) Answer(ballots []vote.Ballot, team vote.Result) vote.Result {
-	if slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Coded }) {
+func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Result {
+	if slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.OtherCodes }) {
 		ballots = withoutCoded(ballots)
-		team = f.Team(ballots)
+		team = f.Ensemble(ballots)
 	}
-	own := slices.IndexFunc(ballots, func(b vote.Ballot) bool { return b.Mine > 0 })
+	own := slices.IndexFunc(ballots, func(b vote.Ballot) bool { return b.OwnRowScore > 0 })
 	if own < 0 {
 		return team
 	}
-	ownRowScore := ballots[own].Mine
+	ownRowScore := ballots[own].OwnRowScore
 	if !f.ForMe {
 		ownRowScore *= seenLabelFactor(ballots[own], team)
 	}
-	selfWeight, side := ownRowScore*f.Part, selfShares(ballots, own)
+	selfWeight, side := ownRowScore*f.SelfWeight, selfShares(ballots, own)
 	var r vote.Result
 	if f.Labels == 0 {
-		if f.Blurred {
+		if f.FromGroupMeans {
 			selfWeight = max(selfWeight, ownRowScore*minSelfWeight(ballots[own], team))
 		}
 		weights, _ := vote.Weights(ballots)
@@ -67,7 +67,7 @@ func (f Formula) Answer(ballots []vote.Ballot, team vote.Result) vote.Result {
 		}
 		r = vote.Winner(ballots, blend(team.Weights, side, selfWeight), shares)
 	}
-	r.Own = selfWeight
+	r.SelfWeight = selfWeight
 	return r
 }
 
@@ -75,8 +75,8 @@ func (f Formula) Answer(ballots []vote.Ballot, team vote.Result) vote.Result {
 // Group means hide rare rows where the team is far off. Those often have large targets, so the limit does not grow with
 // them.
 func minSelfWeight(own vote.Ballot, team vote.Result) float64 {
-	limit, apart := maxShift*(cmp.Or(own.Usual, own.Off)+own.Beyond), math.Abs(team.Number-own.Number)
-	if own.Off == 0 || apart <= limit {
+	limit, apart := maxShift*(cmp.Or(own.OverallMargin, own.Margin)+own.ExtraMargin), math.Abs(team.Number-own.Number)
+	if own.Margin == 0 || apart <= limit {
 		return 0
 	}
 	return 1 - limit/apart
@@ -85,8 +85,8 @@ func minSelfWeight(own vote.Ballot, team vote.Result) float64 {
 func withoutCoded(ballots []vote.Ballot) []vote.Ballot {
 	ballots = slices.Clone(ballots)
 	for i := range ballots {
-		if ballots[i].Coded {
-			ballots[i].Weight *= Hardly
+		if ballots[i].OtherCodes {
+			ballots[i].Weight *= Negligible
 		}
 	}
 	return ballots
@@ -97,7 +97,7 @@ func withoutCoded(ballots []vote.Ballot) []vote.Ballot {
 func selfShares(ballots []vote.Ballot, own int) []float64 {
 	side := make([]float64, len(ballots))
 	for i, b := range ballots {
-		if i == own || b.Pool != 0 && b.Pool == ballots[own].Pool {
+		if i == own || b.PoolID != 0 && b.PoolID == ballots[own].PoolID {
 			side[i] = max(b.Weight, tiny)
 		}
 	}
@@ -150,14 +150,14 @@ func (f Formula) power(ballots []vote.Ballot, weights []float64) float64 {
 	}
 	same := 0.0
 	for i, a := range ballots {
-		for j := 0; j < i && a.Table != 0; j++ {
-			if ballots[j].Table == a.Table {
+		for j := 0; j < i && a.TableID != 0; j++ {
+			if ballots[j].TableID == a.TableID {
 				same += 2 * weights[i] * weights[j]
 			}
 		}
 	}
-	usual := 1 + (UsualPower-1)*(1-f.Skew)
-	return f.Power / UsualPower * math.Pow(usual, 1-min(same/pairs, 1))
+	usual := 1 + (DefaultPower-1)*(1-f.Skew)
+	return f.Power / DefaultPower * math.Pow(usual, 1-min(same/pairs, 1))
 }
 
 // Skew measures the class imbalance of y: 0 for equally frequent labels, and near 1 if one label has nearly all rows. It is

@@ -22,13 +22,13 @@ func yes(p float64) vote.Ballot {
 	return vote.Ballot{Label: int(p + 0.5), Probabilities: []float64{1 - p, p}, Weight: 1}
 }
 
-func answer(f weight.Formula, all ballots) vote.Result { return f.Answer(all, f.Team(all)) }
+func answer(f weight.Formula, all ballots) vote.Result { return f.Personalize(all, f.Ensemble(all)) }
 
 func TestAnswers(t *testing.T) {
 	with := func(b vote.Ballot, change func(*vote.Ballot)) vote.Ballot { change(&b); return b }
-	mine := func(b *vote.Ballot) { b.Mine = 1 }
-	sameTable := func(b *vote.Ballot) { b.Table = 1 }
-	onlyNo := with(yes(0), func(b *vote.Ballot) { b.Mine, b.Unseen = 1, []int{1} })
+	mine := func(b *vote.Ballot) { b.OwnRowScore = 1 }
+	sameTable := func(b *vote.Ballot) { b.TableID = 1 }
+	onlyNo := with(yes(0), func(b *vote.Ballot) { b.OwnRowScore, b.Unseen = 1, []int{1} })
 	for _, c := range []struct {
 		name    string
 		f       weight.Formula
@@ -38,10 +38,10 @@ func TestAnswers(t *testing.T) {
 		{"the mean", weight.Formula{}, ballots{yes(0.9), yes(0.7)}, 0.8},
 		{"two witnesses are surer", weight.Formula{Power: 1.5}, ballots{yes(0.9), yes(0.7)}, 0.889},
 		{"but not with the same rows", weight.Formula{Power: 1.5}, ballots{with(yes(0.9), sameTable), with(yes(0.7), sameTable)}, 0.8},
-		{"the own part", weight.Formula{Part: 0.5}, ballots{with(yes(0.2), mine), yes(1)}, 0.4},
-		{"it fades for labels of others", weight.Formula{Part: 1}, ballots{onlyNo, yes(1)}, 0.675},
-		{"unless the row is mine", weight.Formula{Part: 1, ForMe: true}, ballots{onlyNo, yes(1)}, 0},
-		{"other codes", weight.Formula{}, ballots{yes(0.2), with(yes(1), func(b *vote.Ballot) { b.Coded = true })}, 0.2},
+		{"the own part", weight.Formula{SelfWeight: 0.5}, ballots{with(yes(0.2), mine), yes(1)}, 0.4},
+		{"it fades for labels of others", weight.Formula{SelfWeight: 1}, ballots{onlyNo, yes(1)}, 0.675},
+		{"unless the row is mine", weight.Formula{SelfWeight: 1, ForMe: true}, ballots{onlyNo, yes(1)}, 0},
+		{"other codes", weight.Formula{}, ballots{yes(0.2), with(yes(1), func(b *vote.Ballot) { b.OtherCodes = true })}, 0.2},
 	} {
 		c.f.Labels = 2
 		if got := answer(c.f, c.ballots).Shares[1]; math.Abs(got-c.want) > 0.001 {
@@ -63,8 +63,8 @@ func TestAfterAnExamOnMeansANumberStaysWithinReach(t *testing.T) {
 		{"the row of somebody else", true, 0, 0, 500, 500},
 		{"real rows have shown the team's worth", false, 1, 0, 500, 500},
 	} {
-		own := vote.Ballot{Number: 100, Off: 10, Beyond: c.beyond, Mine: c.mine, Weight: 1}
-		got := answer(weight.Formula{Blurred: c.blurred}, ballots{own, {Number: c.team, Weight: 9}}).Number
+		own := vote.Ballot{Number: 100, Margin: 10, ExtraMargin: c.beyond, OwnRowScore: c.mine, Weight: 1}
+		got := answer(weight.Formula{FromGroupMeans: c.blurred}, ballots{own, {Number: c.team, Weight: 9}}).Number
 		if math.Abs(got-c.want) > 1e-9 {
 			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
 		}
@@ -72,8 +72,8 @@ func TestAfterAnExamOnMeansANumberStaysWithinReach(t *testing.T) {
 }
 
 func TestAWideIntervalOfALargeNumberGivesTheTeamNoMoreReach(t *testing.T) {
-	own := vote.Ballot{Number: 100, Off: 200, Usual: 10, Mine: 1, Weight: 1}
-	got := answer(weight.Formula{Blurred: true}, ballots{own, {Number: 500, Weight: 9}}).Number
+	own := vote.Ballot{Number: 100, Margin: 200, OverallMargin: 10, OwnRowScore: 1, Weight: 1}
+	got := answer(weight.Formula{FromGroupMeans: true}, ballots{own, {Number: 500, Weight: 9}}).Number
 	if math.Abs(got-115) > 1e-9 {
 		t.Errorf("got %v, want 115", got)
 	}
@@ -81,13 +81,13 @@ func TestAWideIntervalOfALargeNumberGivesTheTeamNoMoreReach(t *testing.T) {
 
 // randomTeam returns ballots of which the first is the own one, for labels or for a number.
 func randomTeam(random *rand.Rand) (weight.Formula, ballots) {
-	f := weight.Formula{Labels: []int{0, 2, 5}[random.IntN(3)], Power: 1 + random.Float64(), Part: random.Float64()}
-	f.Blurred = random.IntN(2) == 0
+	f := weight.Formula{Labels: []int{0, 2, 5}[random.IntN(3)], Power: 1 + random.Float64(), SelfWeight: random.Float64()}
+	f.FromGroupMeans = random.IntN(2) == 0
 	all := make(ballots, 1+random.IntN(6))
 	for i := range all {
-		b := vote.Ballot{Weight: random.ExpFloat64(), Table: random.IntN(3)}
+		b := vote.Ballot{Weight: random.ExpFloat64(), TableID: random.IntN(3)}
 		if f.Labels == 0 {
-			b.Number, b.Off = float64(random.IntN(9)), random.Float64()
+			b.Number, b.Margin = float64(random.IntN(9)), random.Float64()
 		}
 		for l := range f.Labels {
 			b.Probabilities = append(b.Probabilities, random.Float64())
@@ -101,7 +101,7 @@ func randomTeam(random *rand.Rand) (weight.Formula, ballots) {
 		}
 		all[i] = b
 	}
-	all[0].Mine = random.Float64()
+	all[0].OwnRowScore = random.Float64()
 	return f, all
 }
 
@@ -126,14 +126,14 @@ func TestWhatHoldsForAllVotes(t *testing.T) {
 			t.Fatalf("alone, %+v becomes %+v", all[0], alone)
 		}
 		random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-		if again := answer(f, all); !near(again.Number, r.Number) || !near(again.Off, r.Off) || !floats.EqualFunc(again.Shares, r.Shares, near) {
+		if again := answer(f, all); !near(again.Number, r.Number) || !near(again.Margin, r.Margin) || !floats.EqualFunc(again.Shares, r.Shares, near) {
 			t.Fatalf("in another order, %+v becomes %+v", r, again)
 		}
 	}
 }
 
 func TestWhatAModelCouldRead(t *testing.T) {
-	needs := weight.NeedsOf(ml.Card{Number: &ml.NumberCard{Max: 1000}, Columns: []ml.Column{
+	needs := weight.ImportanceOf(ml.Card{Number: &ml.NumberCard{Max: 1000}, Columns: []ml.Column{
 		{Name: "age", Min: 20, Max: 60, Tells: 10},
 		{Name: "pain", Text: true, Values: []string{"rest", "effort"}, Tells: 60},
 		{Name: "town", Text: true, Values: []string{"Ulm"}, Hidden: 3, Tells: 30},
@@ -149,8 +149,8 @@ func TestWhatAModelCouldRead(t *testing.T) {
 		{[3]string{"80", "rest", ""}, 0.3, 50},
 	} {
 		row := ml.Row{ml.Parse(c.row[0]), ml.Parse(c.row[1]), ml.Parse(c.row[2])}
-		if beyond, _ := needs.Beyond(row); !equal([]float64{needs.Unread(row), beyond}, []float64{c.unread, c.beyond}) {
-			t.Errorf("%q: got %v and %v, want %v and %v", c.row, needs.Unread(row), beyond, c.unread, c.beyond)
+		if beyond, _ := needs.ExtraMargin(row); !equal([]float64{needs.MissingShare(row), beyond}, []float64{c.unread, c.beyond}) {
+			t.Errorf("%q: got %v and %v, want %v and %v", c.row, needs.MissingShare(row), beyond, c.unread, c.beyond)
 		}
 	}
 }
@@ -181,7 +181,7 @@ func TestJoint(t *testing.T) {
 			}
 			ballots = append(ballots, b)
 		}
-		got := weight.Formula{Labels: len(c.Want)}.Team(ballots).Shares
+		got := weight.Formula{Labels: len(c.Want)}.Ensemble(ballots).Shares
 		if !slices.EqualFunc(got, c.Want, func(x, y float64) bool { return math.Abs(x-y) < 1e-4 }) {
 			t.Errorf("case %d: got %.4f, want %.4f", n, got, c.Want)
 		}
@@ -197,8 +197,8 @@ func TestOnlyAMeasurementShowsThatTheMainColumnIsNotNeeded(t *testing.T) {
 		"only rare cases, by folds": {&ml.Facts{OnlyRare: true, Rare: &ml.Rare{Label: "ill", Rows: 31}}, true},
 		"it relies on no column":    {&ml.Facts{NoBetter: true}, false},
 	} {
-		needs := weight.NeedsOf(ml.Card{Facts: c.facts, Columns: []ml.Column{{Name: "a", Tells: 80}, {Name: "b", Tells: 1}}})
-		if _, blind := needs.Lacks([]ml.Row{make(ml.Row, 2)}); (blind > 0) != c.isBlind {
+		needs := weight.ImportanceOf(ml.Card{Facts: c.facts, Columns: []ml.Column{{Name: "a", Tells: 80}, {Name: "b", Tells: 1}}})
+		if _, blind := needs.MissingColumns([]ml.Row{make(ml.Row, 2)}); (blind > 0) != c.isBlind {
 			t.Errorf("%s: it loses %v of its lead", name, blind)
 		}
 	}

@@ -12,14 +12,14 @@ type Exam []Row
 
 // A Row is one row of an exam.
 type Row struct {
-	Label  int           // index of the true label, or -1 in regression
-	Number float64       // the true value in regression
-	Votes  []vote.Ballot // each voter's weighted ballot; an abstention if it has no valid vote
-	Near   []float64     // each voter's Location.Density at this row
-	Index  int           // position among the labelled rows, or in this node's table
-	Case   int           // shared by duplicates and by the rows of one person; 0 for an independent row
-	Group  int           // for a row of this node's table, the index of its group
-	Blur   float64       // how far this node's prediction moved if the group's mean replaced the row
+	Label          int           // index of the true label, or -1 in regression
+	Number         float64       // the true value in regression
+	Votes          []vote.Ballot // each voter's weighted ballot; an abstention if it has no valid vote
+	Density        []float64     // each voter's Location.Density at this row
+	Index          int           // position among the labelled rows, or in this node's table
+	Case           int           // shared by duplicates and by the rows of one person; 0 for an independent row
+	Group          int           // for a row of this node's table, the index of its group
+	GroupMeanShift float64       // how far this node's prediction moved if the group's mean replaced the row
 }
 
 // Ballots returns the votes without abstentions. The caller must not modify them: they are usually not copied, since copies
@@ -27,7 +27,7 @@ type Row struct {
 func (r Row) Ballots() []vote.Ballot {
 	for i := range r.Votes {
 		if r.Votes[i].Abstain != "" {
-			return vote.Cast(r.Votes)
+			return vote.WithoutAbstentions(r.Votes)
 		}
 	}
 	return r.Votes
@@ -67,7 +67,7 @@ func (e Exam) medianError() float64 {
 // FitTrust returns a multiplier for each voter's weight, with mean 1. These are mixture weights, fitted by
 // expectation-maximisation: a voter's share of the likelihood of the true answers (earned), divided by its share of the
 // weight (promised).
-func (e Exam) Trust(voters int) []float64 {
+func (e Exam) FitTrust(voters int) []float64 {
 	const steps = 200
 	trust, likelihoods := slices.Repeat([]float64{1}, voters), e.likelihoods()
 	for range steps {
@@ -133,15 +133,15 @@ func (e Exam) Credit(voters, groups int) [][]float64 {
 func (e Exam) Answers(f Formula) []vote.Result {
 	answers := make([]vote.Result, len(e))
 	for k, row := range e {
-		answers[k] = f.Team(row.Ballots())
+		answers[k] = f.Ensemble(row.Ballots())
 	}
 	return answers
 }
 
 // FitPower calibrates the team's probabilities like temperature scaling: its result minimises a penalised log loss.
-func (e Exam) Power(labels int, skew float64) float64 {
-	answers := e.Answers(Formula{Labels: labels, Power: UsualPower, Skew: skew})
-	best, minLoss := UsualPower, math.Inf(1)
+func (e Exam) FitPower(labels int, skew float64) float64 {
+	answers := e.Answers(Formula{Labels: labels, Power: DefaultPower, Skew: skew})
+	best, minLoss := DefaultPower, math.Inf(1)
 	for step := -15.0; step <= 15; step++ {
 		change := math.Pow(1.05, step)
 		loss := powerPenalty * math.Log(change) * math.Log(change)
@@ -151,7 +151,7 @@ func (e Exam) Power(labels int, skew float64) float64 {
 			loss -= math.Log(max(shares[e[k].Label], minProbability))
 		}
 		if loss < minLoss {
-			best, minLoss = UsualPower*change, loss
+			best, minLoss = DefaultPower*change, loss
 		}
 	}
 	return best

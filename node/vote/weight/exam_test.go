@@ -34,7 +34,7 @@ func TestTrust(t *testing.T) {
 				exam[i].Votes = append(exam[i].Votes, vote.Ballot{Probabilities: c.P[j][i], Weight: c.W[j][i]})
 			}
 		}
-		for j, trust := range exam.Trust(len(c.P)) {
+		for j, trust := range exam.FitTrust(len(c.P)) {
 			if got := trust / float64(len(c.P)); math.Abs(got-c.Want[j]) > 1e-4 {
 				t.Errorf("case %d, member %d: got %.4f, want %.4f", n, j, got, c.Want[j])
 			}
@@ -49,7 +49,7 @@ func TestWhoIsAlwaysWrongNeverGains(t *testing.T) {
 		wrong := random.IntN(voters)
 		exam := make(weight.Exam, 1+random.IntN(40))
 		for k := range exam {
-			exam[k] = weight.Row{Label: labels - 1, Near: []float64{2}} // the right number is 0
+			exam[k] = weight.Row{Label: labels - 1, Density: []float64{2}} // the right number is 0
 			for j := range voters {
 				b := yes(0.5 + random.Float64()/2)
 				if j == wrong {
@@ -63,7 +63,7 @@ func TestWhoIsAlwaysWrongNeverGains(t *testing.T) {
 			}
 		}
 		team := exam.Answers(weight.Formula{Labels: labels})
-		if trust := exam.Trust(voters); trust[wrong] > 1 || wrong == 0 && exam.Compare(team) < 0 {
+		if trust := exam.FitTrust(voters); trust[wrong] > 1 || wrong == 0 && exam.Compare(team) < 0 {
 			t.Fatalf("voter %d is always wrong, and the trust is %v: %+v", wrong, trust, exam)
 		}
 		credit := exam.Credit(voters, 1)
@@ -90,10 +90,10 @@ func TestTheOwnPartAndTheVerdict(t *testing.T) {
 		exam, team := make(weight.Exam, c.rows), make([]vote.Result, c.rows)
 		for k := range exam {
 			own := vote.Ballot{Number: c.ownOff * random.NormFloat64()}
-			exam[k] = weight.Row{Label: -1, Number: random.NormFloat64(), Votes: ballots{own}, Near: []float64{2}}
+			exam[k] = weight.Row{Label: -1, Number: random.NormFloat64(), Votes: ballots{own}, Density: []float64{2}}
 			team[k].Number = c.teamBias
 		}
-		if part := exam.OwnPart(team); part < c.least || part > c.most || exam.Compare(team) != c.verdict {
+		if part := exam.FitSelfWeight(team); part < c.least || part > c.most || exam.Compare(team) != c.verdict {
 			t.Errorf("%s: the own part is %.2f, and the verdict %d", c.name, part, exam.Compare(team))
 		}
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // Importance holds a model's feature importances, to judge its votes on rows with missing or extreme values.
-type Needs struct {
+type Importance struct {
 	columns []ml.Column
 	shares  []float64 // each column's importance; they add up to 1
 	width   float64   // width of the target's range in the training data
@@ -17,8 +17,8 @@ type Needs struct {
 }
 
 // ImportanceOf rates each column by how well it predicts the target alone. If the card does not say, all are equal.
-func NeedsOf(card ml.Card) Needs {
-	n, total := Needs{columns: card.Columns}, 0.0
+func ImportanceOf(card ml.Card) Importance {
+	n, total := Importance{columns: card.Columns}, 0.0
 	importance := func(c ml.Column) float64 { return float64(min(max(c.Tells, 1), 100)) }
 	for _, c := range card.Columns {
 		total += importance(c)
@@ -41,13 +41,13 @@ func NeedsOf(card ml.Card) Needs {
 }
 
 // MissingShare returns the total importance of the columns in which row has a missing value or an unseen category.
-func (n Needs) Unread(row ml.Row) (part float64) {
+func (n Importance) MissingShare(row ml.Row) (part float64) {
 	for j, v := range row[:min(len(row), len(n.columns))] {
 		if _, isNumber := v.Number(); !isNumber && !canRead(&n.columns[j], v) {
 			part += n.shares[j]
 		}
 	}
-	return min(part, 1-Hardly)
+	return min(part, 1-Negligible)
 }
 
 // minMissingLoss is the share of its gain over a constant answer that a model must lose for missing columns to count.
@@ -55,7 +55,7 @@ const minMissingLoss = 0.3
 
 // MissingColumns names a few columns that no row has a usable value for, the most important first. It also returns the
 // share of the model's gain over a constant answer that is lost without them, or 0 if that is below minMissingLoss.
-func (n Needs) Lacks(rows []ml.Row) (names []string, missingLoss float64) {
+func (n Importance) MissingColumns(rows []ml.Row) (names []string, missingLoss float64) {
 	var lacking []int
 	loss := 0.0
 	for j := range n.columns {
@@ -70,13 +70,13 @@ func (n Needs) Lacks(rows []ml.Row) (names []string, missingLoss float64) {
 	slices.SortStableFunc(lacking, func(a, b int) int {
 		return cmp.Or(cmp.Compare(n.losses[b], n.losses[a]), cmp.Compare(n.shares[b], n.shares[a]))
 	})
-	for _, j := range lacking[:min(len(lacking), ml.MostNamed)] {
+	for _, j := range lacking[:min(len(lacking), ml.MaxNamedColumns)] {
 		names = append(names, n.columns[j].Name)
 	}
 	if loss < minMissingLoss {
 		return names, 0
 	}
-	return names, min(loss, 1-Hardly)
+	return names, min(loss, 1-Negligible)
 }
 
 func canRead(c *ml.Column, v ml.Value) bool {
@@ -85,7 +85,7 @@ func canRead(c *ml.Column, v ml.Value) bool {
 	case !isText:
 		return false
 	case !c.Text:
-		return c.Min == c.Max || !c.IsOdd(v)
+		return c.Min == c.Max || !c.IsUnparsable(v)
 	case len(c.Values) == 0 || c.Hidden > 0 || slices.Contains(c.Values, word):
 		return true
 	}
@@ -94,7 +94,7 @@ func canRead(c *ml.Column, v ml.Value) bool {
 
 // ExtraMargin estimates the added error for a row outside the training range, and returns the column that adds most. It
 // assumes that the target continues linearly. It ignores dates, since new rows always have later ones.
-func (n Needs) Beyond(row ml.Row) (margin float64, column int) {
+func (n Importance) ExtraMargin(row ml.Row) (margin float64, column int) {
 	largest := 0.0
 	for j := 0; j < min(len(row), len(n.columns)) && n.width > 0; j++ {
 		c := &n.columns[j]

@@ -14,19 +14,19 @@ import (
 // pooled gives all ballots with the same PoolID their weighted mean as their number. They need no trimming of outliers:
 // their members share a table and so a unit, and an exam has measured each of them.
 func pooled(ballots []vote.Ballot, weights []float64) []vote.Ballot {
-	if !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.Pool != 0 }) {
+	if !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.PoolID != 0 }) {
 		return ballots
 	}
 	means, totals := map[int]float64{}, map[int]float64{}
 	for i, b := range ballots {
-		if totals[b.Pool] += weights[i]; weights[i] > 0 { // a running mean keeps equal numbers exactly equal
-			means[b.Pool] += (b.Number - means[b.Pool]) * (weights[i] / totals[b.Pool])
+		if totals[b.PoolID] += weights[i]; weights[i] > 0 { // a running mean keeps equal numbers exactly equal
+			means[b.PoolID] += (b.Number - means[b.PoolID]) * (weights[i] / totals[b.PoolID])
 		}
 	}
 	ballots = slices.Clone(ballots)
 	for i, b := range ballots {
-		if b.Pool != 0 && totals[b.Pool] > 0 {
-			ballots[i].Number = means[b.Pool]
+		if b.PoolID != 0 && totals[b.PoolID] > 0 {
+			ballots[i].Number = means[b.PoolID]
 		}
 	}
 	return ballots
@@ -63,20 +63,20 @@ func (f Formula) number(ballots []vote.Ballot, weights, parts []float64, ownRowS
 	r, known := vote.Result{Number: first, Weights: parts}, 0.0
 	for i, b := range ballots {
 		r.Number += parts[i] * (b.Number - first) // sum offsets, so that equal votes give exactly that number
-		if b.Off > 0 && weights[i] > 0 {
+		if b.Margin > 0 && weights[i] > 0 {
 			known += weights[i]
-			r.Off += (b.Off - r.Off) * weights[i] / known
+			r.Margin += (b.Margin - r.Margin) * weights[i] / known
 		}
 	}
-	if f.Off > 0 && len(ballots) > 1 {
-		r.Off = f.Off
+	if f.Margin > 0 && len(ballots) > 1 {
+		r.Margin = f.Margin
 	}
 	if off := f.Spread.At(r.Number); off > 0 && ownRowScore > 0 {
-		r.Off = ownRowScore*off + (1-ownRowScore)*cmp.Or(r.Off, off)
+		r.Margin = ownRowScore*off + (1-ownRowScore)*cmp.Or(r.Margin, off)
 	}
 	f.setAgreement(&r, ballots, weights)
-	if r.Off > 0 {
-		r.Off = widen(r, ballots)
+	if r.Margin > 0 {
+		r.Margin = widen(r, ballots)
 	}
 	return r
 }
@@ -84,7 +84,7 @@ func (f Formula) number(ballots []vote.Ballot, weights, parts []float64, ownRowS
 // setAgreement sets r.Unanimous, r.Close and r.Agreement. Agreement falls from 1 for equal votes to 0 at a mean deviation
 // of twice the margin. An unknown margin is replaced by a tenth of the target's range, or of the number.
 func (f Formula) setAgreement(r *vote.Result, ballots []vote.Ballot, weights []float64) {
-	apart, far := 0.0, cmp.Or(r.Off, f.Width/10, math.Abs(r.Number)/10, tiny)
+	apart, far := 0.0, cmp.Or(r.Margin, f.TargetRange/10, math.Abs(r.Number)/10, tiny)
 	low, high := r.Number, r.Number
 	for i, b := range ballots {
 		apart += weights[i] * math.Abs(b.Number-r.Number)
@@ -99,12 +99,12 @@ func (f Formula) setAgreement(r *vote.Result, ballots []vote.Ballot, weights []f
 func widen(r vote.Result, ballots []vote.Ballot) float64 {
 	beyond := 0.0
 	for i, b := range ballots {
-		beyond += r.Weights[i] * b.Beyond
+		beyond += r.Weights[i] * b.ExtraMargin
 		if r.Weights[i] >= influentialShare {
-			r.Off = max(r.Off, math.Abs(b.Number-r.Number))
+			r.Margin = max(r.Margin, math.Abs(b.Number-r.Number))
 		}
 	}
-	return r.Off + beyond
+	return r.Margin + beyond
 }
 
 // A Spread gives the 90% margin of error on this node's rows, as a function of the predicted number.

@@ -30,14 +30,14 @@ func TestNumbers(t *testing.T) {
 	for range 1000 {
 		ballots := make([]vote.Ballot, 1+random.IntN(6))
 		for i := range ballots {
-			ballots[i] = vote.Ballot{Number: 100 * random.NormFloat64(), Weight: float64(1 + random.IntN(4)), Off: 5000}
+			ballots[i] = vote.Ballot{Number: 100 * random.NormFloat64(), Weight: float64(1 + random.IntN(4)), Margin: 5000}
 		}
-		r := (weight.Formula{}).Team(ballots)
-		if want := middle(ballots); math.Abs(r.Number-want) > 1e-9 || math.Abs(r.Off-5000) > 1e-9 {
-			t.Fatalf("%+v: got %v ± %v, want %v ± 5000", ballots, r.Number, r.Off, want)
+		r := (weight.Formula{}).Ensemble(ballots)
+		if want := middle(ballots); math.Abs(r.Number-want) > 1e-9 || math.Abs(r.Margin-5000) > 1e-9 {
+			t.Fatalf("%+v: got %v ± %v, want %v ± 5000", ballots, r.Number, r.Margin, want)
 		}
 		random.Shuffle(len(ballots), func(i, j int) { ballots[i], ballots[j] = ballots[j], ballots[i] })
-		if again := (weight.Formula{}).Team(ballots); math.Abs(again.Number-r.Number) > 1e-9 || again.Agreement < 0 || again.Agreement > 1 {
+		if again := (weight.Formula{}).Ensemble(ballots); math.Abs(again.Number-r.Number) > 1e-9 || again.Agreement < 0 || again.Agreement > 1 {
 			t.Fatalf("%+v: in another order it is %+v, not %+v", ballots, again, r)
 		}
 	}
@@ -49,19 +49,19 @@ func TestEqualNumbersShareTheirPartWithAPool(t *testing.T) {
 	for i := range 100 {
 		own := 0.5 + float64(i)/101
 		ballots := []vote.Ballot{
-			{Number: number, Weight: own, Pool: 1},
-			{Number: number, Weight: 2 - own, Pool: 1},
+			{Number: number, Weight: own, PoolID: 1},
+			{Number: number, Weight: 2 - own, PoolID: 1},
 			{Number: number, Weight: 1},
 			{Number: 333, Weight: 2},
 		}
-		if got := (weight.Formula{}).Team(ballots).Weights[2]; math.Abs(got-1.0/3) > 1e-9 {
+		if got := (weight.Formula{}).Ensemble(ballots).Weights[2]; math.Abs(got-1.0/3) > 1e-9 {
 			t.Fatalf("with an own weight of %v, the member outside has %v of the answer, want a third", own, got)
 		}
 	}
 }
 
 func TestAgreementOnNumbers(t *testing.T) {
-	number := func(x, off float64) vote.Ballot { return vote.Ballot{Number: x, Off: off, Weight: 1} }
+	number := func(x, off float64) vote.Ballot { return vote.Ballot{Number: x, Margin: off, Weight: 1} }
 	for _, c := range []struct {
 		ballots   []vote.Ballot
 		width     float64
@@ -75,11 +75,11 @@ func TestAgreementOnNumbers(t *testing.T) {
 		{[]vote.Ballot{number(100, 0), number(102, 0)}, 0, 1 - 1/20.2, true}, // nobody knows how much is far
 		{[]vote.Ballot{number(-1, 0), number(1, 0)}, 50, 0.9, true},          // the temperature of a year
 	} {
-		if r := (weight.Formula{Width: c.width}).Team(c.ballots); math.Abs(r.Agreement-c.agreement) > 1e-9 || r.Unanimous != c.unanimous {
+		if r := (weight.Formula{TargetRange: c.width}).Ensemble(c.ballots); math.Abs(r.Agreement-c.agreement) > 1e-9 || r.Unanimous != c.unanimous {
 			t.Errorf("%+v: got %+v", c.ballots, r)
 		}
 	}
-	if r := (weight.Formula{}).Team(nil); r.Label != -1 {
+	if r := (weight.Formula{}).Ensemble(nil); r.Label != -1 {
 		t.Errorf("nobody voted, and the answer is %+v", r)
 	}
 	if _, err := vote.NewNumber(math.NaN(), 0); err == nil {
@@ -89,7 +89,7 @@ func TestAgreementOnNumbers(t *testing.T) {
 
 func TestIntervals(t *testing.T) {
 	vote := func(x, weight, beyond float64) vote.Ballot {
-		return vote.Ballot{Number: x, Off: 10, Weight: weight, Beyond: beyond}
+		return vote.Ballot{Number: x, Margin: 10, Weight: weight, ExtraMargin: beyond}
 	}
 	for _, c := range []struct {
 		name    string
@@ -102,7 +102,7 @@ func TestIntervals(t *testing.T) {
 		{"who decides has no such rows", ballots{vote(100, 9, 30), vote(104, 1, 0)}, 40},
 		{"who has none does not decide", ballots{vote(100, 1, 30), vote(104, 9, 0)}, 10},
 	} {
-		if got := (weight.Formula{}).Team(c.ballots).Off; math.Abs(got-c.want) > 1e-9 {
+		if got := (weight.Formula{}).Ensemble(c.ballots).Margin; math.Abs(got-c.want) > 1e-9 {
 			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
 		}
 	}

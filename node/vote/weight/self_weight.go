@@ -22,7 +22,7 @@ func (r Row) residuals(shares []float64, number float64) []float64 {
 
 // FitSelfWeight returns how far to move the team's answers towards this node's votes, from 0 to 1. Least squares give an
 // estimate and its variance. The result is the posterior mean, so that a few rows hardly change the team's answer.
-func (e Exam) OwnPart(team []vote.Result) float64 {
+func (e Exam) FitSelfWeight(team []vote.Result) float64 {
 	residuals, directions := make([][]float64, len(e)), make([][]float64, len(e))
 	gain, squares := 0.0, tiny
 	for k, row := range e {
@@ -52,9 +52,9 @@ func (e Exam) OwnPart(team []vote.Result) float64 {
 func (e Exam) priorZero() float64 {
 	nearer := make([]float64, len(e))
 	for k, row := range e {
-		nearer[k] = row.Near[0] - 1
+		nearer[k] = row.Density[0] - 1
 	}
-	if StandardErrors(nearer) < alikeUpTo {
+	if ZScore(nearer) < alikeUpTo {
 		return priorZeroIfAlike
 	}
 	return priorZero
@@ -62,15 +62,15 @@ func (e Exam) priorZero() float64 {
 
 // IsShiftedFrom reports whether e's rows are significantly further from this node's groups than the rows of table, its
 // training data (covariate shift). Without this check, the joint benchmark with labelled rows and unequal labels loses 0.8.
-func (e Exam) LiesElsewhere(table Exam) bool {
+func (e Exam) IsShiftedFrom(table Exam) bool {
 	usual, further := 0.0, make([]float64, len(e))
 	for _, row := range table {
-		usual += row.Near[0] / float64(len(table))
+		usual += row.Density[0] / float64(len(table))
 	}
 	for k, row := range e {
-		further[k] = usual - row.Near[0]
+		further[k] = usual - row.Density[0]
 	}
-	return StandardErrors(further) > significantZ
+	return ZScore(further) > significantZ
 }
 
 // posteriorMean returns the posterior mean of the self weight, on a grid from 0 to 1, given a Gaussian measurement. none is
@@ -104,7 +104,7 @@ func (e Exam) Compare(team []vote.Result) int {
 		}
 		gains = append(gains, gain)
 	}
-	switch gain := StandardErrors(gains); {
+	switch gain := ZScore(gains); {
 	case gain > significantZ:
 		return 1
 	case gain < -significantZ:
@@ -114,7 +114,7 @@ func (e Exam) Compare(team []vote.Result) int {
 }
 
 // ZScore returns the mean of values divided by its standard error, or 0 for fewer than two values.
-func StandardErrors(values []float64) float64 {
+func ZScore(values []float64) float64 {
 	if len(values) < 2 {
 		return 0
 	}
@@ -123,7 +123,7 @@ func StandardErrors(values []float64) float64 {
 }
 
 // OwnAnswers returns the answers of this node's model alone.
-func (e Exam) Own() []vote.Result {
+func (e Exam) OwnAnswers() []vote.Result {
 	own := make([]vote.Result, len(e))
 	for k, row := range e {
 		own[k] = vote.Result{Label: row.Votes[0].Label, Number: row.Votes[0].Number}
@@ -132,13 +132,13 @@ func (e Exam) Own() []vote.Result {
 }
 
 // PersonalAnswers returns the answer for each row with the full self weight, as with --for me.
-func (e Exam) Mine(f Formula, team []vote.Result) []vote.Result {
+func (e Exam) PersonalAnswers(f Formula, team []vote.Result) []vote.Result {
 	f.ForMe = true
 	answers := make([]vote.Result, len(e))
 	for k, row := range e {
-		ballots := vote.Cast(row.Votes)
-		ballots[0].Mine = 1
-		answers[k] = f.Answer(ballots, team[k])
+		ballots := vote.WithoutAbstentions(row.Votes)
+		ballots[0].OwnRowScore = 1
+		answers[k] = f.Personalize(ballots, team[k])
 	}
 	return answers
 }

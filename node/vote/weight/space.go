@@ -10,7 +10,7 @@ import (
 )
 
 // MemberData summarises the training rows of one member.
-type Part struct {
+type MemberData struct {
 	Has    []bool  // which of the team's columns the member has
 	Groups []Group // if empty, the member is weighted by Rows alone
 	Rows   float64 // table size, or 0 if unknown; without Groups and Rows, it gets the others' mean weight
@@ -19,9 +19,9 @@ type Part struct {
 
 // A Group is a cluster of similar training rows.
 type Group struct {
-	Rows  float64
-	Means []float64 // the centroid, in the team's features
-	Right []float64 // each member's credit on this group, from 0 to 1, or -1 if not measured; may be nil
+	Rows   float64
+	Means  []float64 // the centroid, in the team's features
+	Scores []float64 // each member's credit on this group, from 0 to 1, or -1 if not measured; may be nil
 }
 
 // A Cell is one encoded value of a question. A number is one feature, scaled from 0 to 1. A category is one-hot encoded.
@@ -32,11 +32,11 @@ type Cell struct {
 }
 
 // A Location describes how close a row is to each member's training data.
-type Place struct {
-	Knows   []float64 // each member's share of the nearby rows, blended with its table size; they add up to 1
-	Weights []float64 // Similarity times the member's squared credit near the row; they add up to 1
-	Near    []float64 // each member's share of the nearby rows divided by its share of all rows; 1 without groups
-	Like    float64   // how much the row resembles this node's data, from 0 to 1
+type Location struct {
+	Similarity  []float64 // each member's share of the nearby rows, blended with its table size; they add up to 1
+	Weights     []float64 // Similarity times the member's squared credit near the row; they add up to 1
+	Density     []float64 // each member's share of the nearby rows divided by its share of all rows; 1 without groups
+	OwnRowScore float64   // how much the row resembles this node's data, from 0 to 1
 }
 
 // A Space holds the groups of all members for kernel density estimates. Groups are numbered by member, this node's first.
@@ -44,7 +44,7 @@ type Place struct {
 // A group's weight for a row decays with its distance beyond the nearest group. The bandwidth adapts to the row: it is
 // wider where training rows are sparse.
 type Space struct {
-	members    []Part
+	members    []MemberData
 	first      []int            // index of each member's first group, followed by the number of groups
 	rows       []float64        // size of each group
 	means      [][]float64      // centroids, by feature and then by group
@@ -60,7 +60,7 @@ type Space struct {
 
 // NewSpace builds a Space. starts has the index of each column's first feature. In a column that a member lacks, its groups
 // get the average distance of the other members' groups.
-func NewSpace(starts []int, members []Part) *Space {
+func NewSpace(starts []int, members []MemberData) *Space {
 	s := &Space{members: members, share: make([]float64, len(members)), tables: map[string][]int{}}
 	features := 0
 	for j, m := range members {
@@ -71,7 +71,7 @@ func NewSpace(starts []int, members []Part) *Space {
 		for _, g := range m.Groups {
 			s.rows, features = append(s.rows, g.Rows), len(g.Means)
 			s.share[j] += g.Rows
-			s.credit = s.credit || g.Right != nil
+			s.credit = s.credit || g.Scores != nil
 		}
 	}
 	maps.DeleteFunc(s.tables, func(_ string, members []int) bool { return len(members) < 2 })
@@ -129,9 +129,9 @@ func (s *Space) column(c int, value func(Group) float64) []float64 {
 
 // Locate returns the Location of each row. groups is nil for new rows. For this node's training rows it has each row's
 // group, or -1, and the row is left out of that group's mean (leave-one-out).
-func (s *Space) Places(rows [][]Cell, groups []int) []Place {
+func (s *Space) Locate(rows [][]Cell, groups []int) []Location {
 	const atOnce = 1000 // rows for each goroutine
-	locations := make([]Place, len(rows))
+	locations := make([]Location, len(rows))
 	part := func(start int) {
 		distances := make([]float64, len(s.rows))
 		for i := start; i < min(start+atOnce, len(rows)); i++ {
@@ -142,7 +142,7 @@ func (s *Space) Places(rows [][]Cell, groups []int) []Place {
 			locations[i] = s.location(distances, rows[i])
 			if own := s.ownCells(rows[i]); own != nil {
 				s.distances(distances, own)
-				locations[i].Like = s.location(distances, own).Like
+				locations[i].OwnRowScore = s.location(distances, own).OwnRowScore
 			}
 		}
 	}
@@ -208,10 +208,10 @@ func (s *Space) sharesColumn(member int, row []Cell) bool {
 }
 
 // location computes a row's Location from its distances to all groups. It overwrites distances.
-func (s *Space) location(distances []float64, row []Cell) Place {
+func (s *Space) location(distances []float64, row []Cell) Location {
 	n := len(s.members)
 	lists := make([]float64, 2*n)
-	p := Place{Knows: lists[:n:n], Near: lists[n:]}
+	p := Location{Similarity: lists[:n:n], Density: lists[n:]}
 	placed, placedRows := make([]bool, n), 0.0
 	for j := range placed {
 		if placed[j] = s.sharesColumn(j, row); placed[j] {
@@ -224,26 +224,26 @@ func (s *Space) location(distances []float64, row []Cell) Place {
 	near := s.countNear(distances)
 	all := floats.Sum(near)
 	for j := range placed {
-		p.Knows[j], p.Near[j] = math.NaN(), 1
+		p.Similarity[j], p.Density[j] = math.NaN(), 1
 		if rows := s.members[j].Rows; rows > 0 && !placed[j] {
-			p.Knows[j] = rows / max(placedRows, 1)
+			p.Similarity[j] = rows / max(placedRows, 1)
 		} else if placed[j] {
 			share := floats.Sum(near[s.first[j]:s.first[j+1]]) / all
-			p.Knows[j], p.Near[j] = (1-bySize)*share+bySize*s.share[j], share/s.share[j]
+			p.Similarity[j], p.Density[j] = (1-bySize)*share+bySize*s.share[j], share/s.share[j]
 		}
 	}
-	fillWithMean(p.Knows)
-	s.evenOut(p.Knows)
-	floats.Scale(1/floats.Sum(p.Knows), p.Knows)
-	p.Weights = p.Knows
+	fillWithMean(p.Similarity)
+	s.evenOut(p.Similarity)
+	floats.Scale(1/floats.Sum(p.Similarity), p.Similarity)
+	p.Weights = p.Similarity
 	if s.credit {
 		p.Weights = s.localCredit(near)
 		for j, scores := range p.Weights {
-			p.Weights[j] = p.Knows[j] * max(scores*scores, Hardly)
+			p.Weights[j] = p.Similarity[j] * max(scores*scores, Negligible)
 		}
 		floats.Scale(1/floats.Sum(p.Weights), p.Weights)
 	}
-	p.Like = min(1, p.Near[0]/minOwnDensity)
+	p.OwnRowScore = min(1, p.Density[0]/minOwnDensity)
 	return p
 }
 
@@ -277,7 +277,7 @@ func (s *Space) localCredit(near []float64) []float64 {
 	scores, measured := make([]float64, len(s.members)), make([]float64, len(s.members))
 	for j, m := range s.members {
 		for i, rows := range near[s.first[j]:s.first[j+1]] {
-			for k, r := range m.Groups[i].Right {
+			for k, r := range m.Groups[i].Scores {
 				if r >= 0 {
 					scores[k] += rows * r
 					measured[k] += rows

@@ -78,7 +78,7 @@ func TestWeights(t *testing.T) {
 		for i := range starts {
 			starts[i], has[i] = i, true
 		}
-		members := make([]weight.Part, len(c.Team))
+		members := make([]weight.MemberData, len(c.Team))
 		for j, m := range c.Team {
 			members[j].Has = has
 			for i, rows := range m.Rows {
@@ -91,8 +91,8 @@ func TestWeights(t *testing.T) {
 				questions[i] = append(questions[i], weight.Cell{Known: true, Feature: k, X: x})
 			}
 		}
-		for i, place := range weight.NewSpace(starts, members).Places(questions, nil) {
-			if got := place.Knows; !equal(got, c.Want[i]) || !equal(got, slow(c, c.Rows[i])) {
+		for i, place := range weight.NewSpace(starts, members).Locate(questions, nil) {
+			if got := place.Similarity; !equal(got, c.Want[i]) || !equal(got, slow(c, c.Rows[i])) {
 				t.Errorf("team %d, row %d: got %.4f, want %.4f, and %.4f in the slow way", n, i, got, c.Want[i], slow(c, c.Rows[i]))
 			}
 		}
@@ -109,31 +109,31 @@ func TestGapsAndWords(t *testing.T) {
 	all := []bool{true, true}
 	number := func(x float64) weight.Cell { return weight.Cell{Known: true, Feature: 0, X: x} }
 	word := func(feature int) weight.Cell { return weight.Cell{Known: true, Feature: feature, X: 1} }
-	red := weight.Part{Has: all, Groups: group(0.1, 1, 0)}
-	blue := weight.Part{Has: all, Groups: group(0.9, 0, 1)}
+	red := weight.MemberData{Has: all, Groups: group(0.1, 1, 0)}
+	blue := weight.MemberData{Has: all, Groups: group(0.9, 0, 1)}
 	// Its model was measured on its rows: it is right half as often as that of the other member.
-	measured := func(right ...float64) weight.Part {
-		return weight.Part{Has: all, Groups: []weight.Group{{Rows: 50, Means: []float64{0.1, 1, 0}, Right: right}}}
+	measured := func(right ...float64) weight.MemberData {
+		return weight.MemberData{Has: all, Groups: []weight.Group{{Rows: 50, Means: []float64{0.1, 1, 0}, Scores: right}}}
 	}
-	onlyWords := weight.Part{Has: []bool{false, true}, Groups: group(0, 0, 1)}
+	onlyWords := weight.MemberData{Has: []bool{false, true}, Groups: group(0, 0, 1)}
 	for _, c := range []struct {
 		what string
-		team []weight.Part
+		team []weight.MemberData
 		row  []weight.Cell
 		want []float64 // rounded to tenths
 	}{
-		{"a word", []weight.Part{red, blue}, []weight.Cell{{}, word(2)}, []float64{0.1, 0.9}},
-		{"a number", []weight.Part{red, blue}, []weight.Cell{number(0.2), {}}, []float64{0.9, 0.1}},
-		{"a word that nobody has", []weight.Part{red, blue}, []weight.Cell{{}, {Known: true, Feature: -1}}, []float64{0.5, 0.5}},
-		{"nothing known", []weight.Part{red, blue}, []weight.Cell{{}, {}}, []float64{0.5, 0.5}},
-		{"no column in common counts like the mean", []weight.Part{red, onlyWords}, []weight.Cell{number(0.2), {}}, []float64{0.5, 0.5}},
-		{"a missing column is as far as the team on average", []weight.Part{red, blue, onlyWords}, []weight.Cell{number(0.9), word(2)}, []float64{0.1, 0.9, 0.1}},
-		{"no groups count like the mean", []weight.Part{red, blue, {}}, []weight.Cell{number(0.1), {}}, []float64{0.6, 0.1, 0.3}},
-		{"who is right half as often counts a quarter", []weight.Part{measured(0.4, 0.8), red}, []weight.Cell{number(0.1), {}}, []float64{0.2, 0.8}},
-		{"who was not measured counts like the mean", []weight.Part{measured(0.8, -1), red}, []weight.Cell{number(0.1), {}}, []float64{0.5, 0.5}},
-		{"nobody has groups", make([]weight.Part, 2), []weight.Cell{number(0.1), {}}, []float64{0.5, 0.5}},
+		{"a word", []weight.MemberData{red, blue}, []weight.Cell{{}, word(2)}, []float64{0.1, 0.9}},
+		{"a number", []weight.MemberData{red, blue}, []weight.Cell{number(0.2), {}}, []float64{0.9, 0.1}},
+		{"a word that nobody has", []weight.MemberData{red, blue}, []weight.Cell{{}, {Known: true, Feature: -1}}, []float64{0.5, 0.5}},
+		{"nothing known", []weight.MemberData{red, blue}, []weight.Cell{{}, {}}, []float64{0.5, 0.5}},
+		{"no column in common counts like the mean", []weight.MemberData{red, onlyWords}, []weight.Cell{number(0.2), {}}, []float64{0.5, 0.5}},
+		{"a missing column is as far as the team on average", []weight.MemberData{red, blue, onlyWords}, []weight.Cell{number(0.9), word(2)}, []float64{0.1, 0.9, 0.1}},
+		{"no groups count like the mean", []weight.MemberData{red, blue, {}}, []weight.Cell{number(0.1), {}}, []float64{0.6, 0.1, 0.3}},
+		{"who is right half as often counts a quarter", []weight.MemberData{measured(0.4, 0.8), red}, []weight.Cell{number(0.1), {}}, []float64{0.2, 0.8}},
+		{"who was not measured counts like the mean", []weight.MemberData{measured(0.8, -1), red}, []weight.Cell{number(0.1), {}}, []float64{0.5, 0.5}},
+		{"nobody has groups", make([]weight.MemberData, 2), []weight.Cell{number(0.1), {}}, []float64{0.5, 0.5}},
 	} {
-		got := weight.NewSpace([]int{0, 1}, c.team).Places([][]weight.Cell{c.row}, nil)[0].Weights
+		got := weight.NewSpace([]int{0, 1}, c.team).Locate([][]weight.Cell{c.row}, nil)[0].Weights
 		for j := range got {
 			got[j] = math.Round(10*got[j]) / 10
 		}
@@ -144,13 +144,13 @@ func TestGapsAndWords(t *testing.T) {
 }
 
 func TestColumnsOfOthersMakeNoRowUnlikeMine(t *testing.T) {
-	mine := weight.Part{Has: []bool{true, false}, Groups: []weight.Group{{Rows: 50, Means: []float64{0.5, 0}}}}
-	other := weight.Part{Has: []bool{true, true}, Groups: []weight.Group{{Rows: 50, Means: []float64{0.5, 0}}, {Rows: 50, Means: []float64{1, 1}}}}
+	mine := weight.MemberData{Has: []bool{true, false}, Groups: []weight.Group{{Rows: 50, Means: []float64{0.5, 0}}}}
+	other := weight.MemberData{Has: []bool{true, true}, Groups: []weight.Group{{Rows: 50, Means: []float64{0.5, 0}}, {Rows: 50, Means: []float64{1, 1}}}}
 	row := func(a, b float64) []weight.Cell {
 		return []weight.Cell{{Known: true, X: a}, {Known: true, Feature: 1, X: b}}
 	}
-	got := weight.NewSpace([]int{0, 1}, []weight.Part{mine, other}).Places([][]weight.Cell{row(0.5, 0), row(1, 1)}, nil)
-	if got[0].Like != 1 || got[1].Like != 0 {
+	got := weight.NewSpace([]int{0, 1}, []weight.MemberData{mine, other}).Locate([][]weight.Cell{row(0.5, 0), row(1, 1)}, nil)
+	if got[0].OwnRowScore != 1 || got[1].OwnRowScore != 0 {
 		t.Errorf("got %v, want 1 and 0", got)
 	}
 }
@@ -159,9 +159,9 @@ func TestColumnsOfOthersMakeNoRowUnlikeMine(t *testing.T) {
 func TestAnOwnRowIsPlacedAsIfItWereNew(t *testing.T) {
 	place := func(ownMean float64, groups []int) []float64 {
 		has := []bool{true}
-		own := weight.Part{Has: has, Groups: []weight.Group{{Rows: 5, Means: []float64{ownMean}}}}
-		other := weight.Part{Has: has, Groups: []weight.Group{{Rows: 5, Means: []float64{0.41}}, {Rows: 50, Means: []float64{0.1}}}}
-		return weight.NewSpace([]int{0}, []weight.Part{own, other}).Places([][]weight.Cell{{{Known: true, X: 0.5}}}, groups)[0].Knows
+		own := weight.MemberData{Has: has, Groups: []weight.Group{{Rows: 5, Means: []float64{ownMean}}}}
+		other := weight.MemberData{Has: has, Groups: []weight.Group{{Rows: 5, Means: []float64{0.41}}, {Rows: 50, Means: []float64{0.1}}}}
+		return weight.NewSpace([]int{0}, []weight.MemberData{own, other}).Locate([][]weight.Cell{{{Known: true, X: 0.5}}}, groups)[0].Similarity
 	}
 	if got, want := place(0.66, []int{0}), place(0.7, nil); !equal(got, want) || equal(got, place(0.66, nil)) {
 		t.Errorf("got %v, want %v", got, want)
@@ -170,8 +170,8 @@ func TestAnOwnRowIsPlacedAsIfItWereNew(t *testing.T) {
 
 func TestAHundredthOfTheRowsHasLittleWeight(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	member := func(rows int) weight.Part { // all have their rows in the same place
-		p := weight.Part{Has: []bool{true, true}, Rows: float64(rows)}
+	member := func(rows int) weight.MemberData { // all have their rows in the same place
+		p := weight.MemberData{Has: []bool{true, true}, Rows: float64(rows)}
 		for range rows / 5 {
 			p.Groups = append(p.Groups, weight.Group{Rows: 5, Means: []float64{random.Float64(), random.Float64()}})
 		}
@@ -179,7 +179,7 @@ func TestAHundredthOfTheRowsHasLittleWeight(t *testing.T) {
 	}
 	for range 100 {
 		few := 1 + random.IntN(10)
-		team := []weight.Part{member(few)}
+		team := []weight.MemberData{member(few)}
 		for others := 1 + random.IntN(4); len(team) <= others; {
 			team = append(team, member(100*few/others))
 		}
@@ -191,7 +191,7 @@ func TestAHundredthOfTheRowsHasLittleWeight(t *testing.T) {
 			rows[k] = []weight.Cell{{Known: true, X: random.Float64()}, {Known: true, Feature: 1, X: random.Float64()}}
 		}
 		share := 0.0
-		for _, place := range weight.NewSpace([]int{0, 1}, team).Places(rows, nil) {
+		for _, place := range weight.NewSpace([]int{0, 1}, team).Locate(rows, nil) {
 			share += place.Weights[0] / float64(len(rows))
 		}
 		if share >= 0.1 {

@@ -13,7 +13,7 @@ import (
 // FitTrust alone stays too close to equal weights: on 150 rows, it has up to 1.22 times the error of stacking.
 func (e Exam) Stack(trust []float64, voters []int) {
 	products, rows := e.errorProducts(voters)
-	if rows < LeastRows || len(voters) < 2 {
+	if rows < MinRows || len(voters) < 2 {
 		return
 	}
 	prior, minError := make([]float64, len(voters)), products[0][0]

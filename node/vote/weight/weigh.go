@@ -23,22 +23,22 @@ import (
 
 // Factors say how much one member counts for one row.
 type Factors struct {
-	Knows   float64 // how much the row resembles the member's data, times its credit: Location.Weights
-	Trust   float64
-	IfBlind float64 // caps Trust if the question lacks columns that the model relies on; 0 means no cap
-	Mine    float64 // this field and the next are copied to the vote.Ballot
-	Coded   bool
+	Similarity  float64 // how much the row resembles the member's data, times its credit: Location.Weights
+	Trust       float64
+	TrustCap    float64 // caps Trust if the question lacks columns that the model relies on; 0 means no cap
+	OwnRowScore float64 // this field and the next are copied to the vote.Ballot
+	OtherCodes  bool
 }
 
 // Weigh returns b with its Weight set for a counting method, such as api.Auto. Both questions and exams use it.
 func Weigh(method string, b vote.Ballot, f Factors) vote.Ballot {
-	b.Weight, b.Mine, b.Coded = 1, f.Mine, f.Coded
-	if b.Blind > 0 && f.IfBlind > 0 {
-		f.Trust = min(f.Trust, f.IfBlind)
+	b.Weight, b.OwnRowScore, b.OtherCodes = 1, f.OwnRowScore, f.OtherCodes
+	if b.MissingLoss > 0 && f.TrustCap > 0 {
+		f.Trust = min(f.Trust, f.TrustCap)
 	}
 	switch method {
 	case api.Auto:
-		b.Weight = f.Trust * f.Knows * (1 - max(b.Unread, b.Blind))
+		b.Weight = f.Trust * f.Similarity * (1 - max(b.MissingShare, b.MissingLoss))
 	case api.Learnt:
 		b.Weight = f.Trust
 	}
@@ -46,23 +46,23 @@ func Weigh(method string, b vote.Ballot, f Factors) vote.Ballot {
 }
 
 // A Combiner combines weighted ballots into one answer, by the method that the caller chose.
-type Counting struct {
+type Combiner struct {
 	Formula
 	Method, For string // the counting method, such as api.Auto, and whose row it is, such as api.ForMe
 }
 
 // IsPersonal reports whether this node's self weight applies to the answer.
-func (c Counting) IsPersonal() bool { return c.Method == api.Auto && c.For != api.ForAnyone }
+func (c Combiner) IsPersonal() bool { return c.Method == api.Auto && c.For != api.ForAnyone }
 
 // Anyone returns the answer for a row from any source: this node's vote gets no self weight.
-func (c Counting) Anyone(ballots []vote.Ballot) vote.Result {
+func (c Combiner) Anyone(ballots []vote.Ballot) vote.Result {
 	switch {
 	case c.Labels == 0 || c.Method == api.Auto:
-		return c.Team(ballots)
+		return c.Ensemble(ballots)
 	case c.Method == api.Majority:
 		return vote.Majority(ballots, c.Labels)
 	}
-	result := vote.Pool(ballots, c.Labels)
+	result := vote.Soft(ballots, c.Labels)
 	if c.Method == api.Learnt && len(ballots) > 1 {
 		c.Sharpen(result.Shares, ballots, result.Weights)
 	}
@@ -70,19 +70,19 @@ func (c Counting) Anyone(ballots []vote.Ballot) vote.Result {
 }
 
 // Personal adds this node's self weight, if it applies. anyone must be the result of Anyone for the same ballots.
-func (c Counting) Personal(ballots []vote.Ballot, anyone vote.Result) vote.Result {
+func (c Combiner) Personal(ballots []vote.Ballot, anyone vote.Result) vote.Result {
 	if !c.IsPersonal() {
 		return anyone
 	}
 	c.ForMe = c.For == api.ForMe
-	return c.Answer(ballots, anyone)
+	return c.Personalize(ballots, anyone)
 }
 
 // Count returns the answer for one row. votes has each voter's ballot or abstention, this node's first.
-func (c Counting) Count(votes []vote.Ballot) vote.Result {
-	ballots := vote.Cast(votes)
+func (c Combiner) Count(votes []vote.Ballot) vote.Result {
+	ballots := vote.WithoutAbstentions(votes)
 	if c.For == api.ForMe && votes[0].Abstain == "" {
-		ballots[0].Mine = 1
+		ballots[0].OwnRowScore = 1
 	}
 	return c.Personal(ballots, c.Anyone(ballots))
 }

@@ -112,7 +112,7 @@ func (c *Cache) Ask(ctx context.Context, v *team.View, q Questions) [][]vote.Bal
 			continue
 		}
 		asking.Go(func() {
-			rows, done := v.Knows().For(j, q.Rows), make([]bool, q.Len())
+			rows, done := v.Similarity().RowsFor(j, q.Rows), make([]bool, q.Len())
 			for _, m := range q.Answerers(voter) {
 				known := c.predictions(ctx, v, q, m, rows, done)
 				for k, key := range q.Keys {

@@ -26,15 +26,15 @@ import (
 func Answerers(v *team.View, m *team.Member, localOnly bool) (_ []*team.Member, whyNot string) {
 	switch {
 	case localOnly:
-		local, whyNot := v.AtHome(m)
+		local, whyNot := v.LocalVoter(m)
 		if whyNot != "" {
 			return nil, whyNot
 		}
 		return []*team.Member{local}, ""
 	case m.Lent != nil:
-		return []*team.Member{m.By(nil), m.By(m.Lent)}, ""
+		return []*team.Member{m.AnsweredBy(nil), m.AnsweredBy(m.Lent)}, ""
 	}
-	return []*team.Member{m.By(nil)}, ""
+	return []*team.Member{m.AnsweredBy(nil)}, ""
 }
 
 // Limits bound each request to a member.
@@ -50,7 +50,7 @@ func Ask(ctx context.Context, v *team.View, m *team.Member, rows []ml.Row, limit
 		size = 1 + limits.BatchCells/max(1, len(m.Columns))
 	}
 	for batch := range slices.Chunk(rows, size) {
-		predictions, err := m.InExam().Predict(ctx, batch, max(limits.Timeout, v.Patience(len(batch))))
+		predictions, err := m.InExam().Predict(ctx, batch, max(limits.Timeout, v.Timeout(len(batch))))
 		if err != nil {
 			return nil, err
 		}
@@ -73,7 +73,7 @@ func Save(folder *state.Folder, file string, votes any) error {
 	if err := gob.NewEncoder(&encoded).Encode(votes); err != nil {
 		return err
 	}
-	return folder.Keep(file, encoded.Bytes())
+	return folder.WriteOrRetry(file, encoded.Bytes())
 }
 
 // Load decodes a file written by Save into votes, a pointer. It returns false if the file is missing or damaged.

@@ -129,7 +129,7 @@ func (k Kind) With(namesAndValues ...any) api.ExamFinding {
 
 var formats = template.FuncMap{
 	"count": count, "percent": Percent, "off": FormatError,
-	"few": func(rows, least int) string { return api.Evaluation{Least: least}.Count(rows) },
+	"few": func(rows, least int) string { return api.Evaluation{MinRows: least}.Count(rows) },
 	"rows": func(n int, kind string) string {
 		if n == 1 {
 			return "1 " + kind + "row"

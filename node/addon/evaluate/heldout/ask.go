@@ -87,14 +87,14 @@ var errOtherTable = errors.New("you don't have the table of this node")
 // votesFor returns the held-out votes for a member whose table has the same target column. If the member lacks some spare
 // columns, the folds are refitted and predict without them, so that the votes don't reveal their cells.
 func (h *Votes) votesFor(ctx context.Context, id identity.ID) (*byRow, error) {
-	v := h.team.Await(ctx, func(v *team.View) bool { return v.Member(id) == nil || !v.Member(id).Awaited })
+	v := h.team.Await(ctx, func(v *team.View) bool { return v.Member(id) == nil || !v.Member(id).CardPending })
 	m := v.Member(id)
 	if m == nil || m.MatchOf(v.Self.Profile) < team.SameOrder {
 		return nil, errOtherTable
 	}
 	lacking := v.Self.Lacking(m.Names)
 	model, _ := v.Self.Model.(*train.Model)
-	if lacking == nil || !model.LearntFrom(h.Table) { // a notebook's table has no spare columns to hide
+	if lacking == nil || !model.FittedOn(h.Table) { // a notebook's table has no spare columns to hide
 		return h.own.Load(), nil
 	}
 	h.refitting.Lock()
@@ -113,7 +113,7 @@ func (h *Votes) votesFor(ctx context.Context, id identity.ID) (*byRow, error) {
 		}
 		return values
 	}
-	unseen, err := train.UnseenAnswers(h.team.Context(), h.Table, model, without) // not ctx: finish even if the caller times out
+	unseen, err := train.CrossValPredict(h.team.Context(), h.Table, model, without) // not ctx: finish even if the caller times out
 	if err != nil {
 		return nil, err
 	}

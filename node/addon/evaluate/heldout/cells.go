@@ -40,7 +40,7 @@ func Spare(model ml.Model, t *dataset.Dataset) (spare []int) {
 	card, relies := model.Card(), map[string]bool{}
 	fitted, _ := model.(*train.Model)
 	for _, c := range t.Columns {
-		relies[c.Name] = !fitted.LearntFrom(t) || c.Tells == 0 || c.Tells >= 100*little // 0 means not measured
+		relies[c.Name] = !fitted.FittedOn(t) || c.Tells == 0 || c.Tells >= 100*little // 0 means not measured
 	}
 	for k, name := range card.Facts.Relied() {
 		relies[name] = relies[name] || card.Facts.Relies[k].Loss >= little

@@ -22,8 +22,8 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// Given holds the out-of-fold votes of an external model, such as one fitted in a notebook.
-type Given struct {
+// ExternalVotes holds the out-of-fold votes of an external model, such as one fitted in a notebook.
+type ExternalVotes struct {
 	Votes    []ml.Prediction `json:"votes"`    // one for each row of its table; nil if there are none
 	Reported bool            `json:"reported"` // the model's owner supplied the votes; Caucus did not compute them
 	Facts    *ml.Facts       `json:"facts"`    // set only if the votes miss most rows of a rare label
@@ -36,7 +36,7 @@ type Given struct {
 // Config holds the arguments of Start. If Table is nil, the other fields are ignored.
 type Config struct {
 	Table *dataset.Dataset                // the training data of this node's model; nil if unknown
-	Given <-chan Given                    // delivers the votes of an external model; may be nil
+	Given <-chan ExternalVotes            // delivers the votes of an external model; may be nil
 	Sent  func(to identity.ID, votes int) // called with the number of held-out votes sent in an ordinary reply
 }
 
@@ -70,7 +70,7 @@ func Start(t *team.Team, c Config) *Votes {
 	h.positions = sync.OnceValue(func() positions { return newPositions(c.Table) })
 	h.index = sync.OnceValue(func() *index { return newIndex(c.Table, card) })
 	h.byHash = sync.OnceValue(h.votesByHash)
-	if c.Table.Len() >= max(weight.LeastRows, self.Least) { // a smaller table could be guessed from its hash
+	if c.Table.Len() >= max(weight.MinRows, self.Least) { // a smaller table could be guessed from its hash
 		h.hashes = team.TableHashes{Cells: rowmatch.TableDigest(c.Table.Keys()), Order: rowmatch.OrderDigest(c.Table.Labels, c.Table.Y, c.Table.Numbers)}
 		t.SetTable(h.hashes)
 	}
@@ -78,8 +78,8 @@ func Start(t *team.Team, c Config) *Votes {
 	t.Update(func(f *team.Facts) { f.LookUp = h.lookUp })
 
 	switch {
-	case model.LearntFrom(c.Table):
-		unseen, _ := train.UnseenAnswers(context.Background(), c.Table, model, nil) // cannot fail: the model has cached them
+	case model.FittedOn(c.Table):
+		unseen, _ := train.CrossValPredict(context.Background(), c.Table, model, nil) // cannot fail: the model has cached them
 		h.own.Store(newByRow(unseen.Rows, unseen.Answers))
 		t.SetFolds(team.FoldsReady)
 	case c.Given != nil:
@@ -90,7 +90,7 @@ func Start(t *team.Team, c Config) *Votes {
 }
 
 func (h *Votes) receive(ctx context.Context) {
-	var given Given
+	var given ExternalVotes
 	select {
 	case given = <-h.Given:
 	case <-ctx.Done():
@@ -107,7 +107,7 @@ func (h *Votes) receive(ctx context.Context) {
 		}
 	}
 	h.own.Store(&own)
-	if given.Facts != nil && given.Facts.IsSound() {
+	if given.Facts != nil && given.Facts.IsValid() {
 		h.team.SetFacts(given.Facts)
 	}
 	switch {
@@ -122,10 +122,10 @@ func (h *Votes) receive(ctx context.Context) {
 }
 
 // Rows returns the rows for which this node has a held-out vote, sorted by key. The votes must be available.
-func (h *Votes) Rows() []int { return h.ByPlace(slices.Collect(maps.Keys(*h.own.Load()))) }
+func (h *Votes) Rows() []int { return h.SortByKey(slices.Collect(maps.Keys(*h.own.Load()))) }
 
-// ByPlace sorts rows by key. In a large table all members hold out the lowest keys, so the shared rows come first.
-func (h *Votes) ByPlace(rows []int) []int {
+// SortByKey sorts rows by key. In a large table all members hold out the lowest keys, so the shared rows come first.
+func (h *Votes) SortByKey(rows []int) []int {
 	of := h.positions().of
 	return slices.SortedFunc(slices.Values(rows), func(a, b int) int { return cmp.Compare(of[a], of[b]) })
 }

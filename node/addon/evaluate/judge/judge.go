@@ -33,14 +33,14 @@ type Evidence struct {
 	Taught   []Row // labelled rows of the members named in --labels-from
 	Test     []Row // rows of this node's hidden test; used for trust, but not for the self weight, which is shown unrounded
 
-	Baseline map[int]vote.Ballot  // out-of-fold votes of the "auto" model, by table row: see NeedsBaseline
-	Tests    map[identity.ID]Test // results of earlier evaluations on test files, by member
-	HasCells map[identity.ID]bool // whether this node's table has all the data that a notebook cross-validated on
+	Baseline    map[int]vote.Ballot        // out-of-fold votes of the "auto" model, by table row: see NeedsBaseline
+	FileResults map[identity.ID]FileResult // results of earlier evaluations on test files, by member
+	HasCells    map[identity.ID]bool       // whether this node's table has all the data that a notebook cross-validated on
 
-	Given     int   // number of labelled rows, including those that no model can answer
-	TableRows int   // number of rows in this node's whole table; 0 if it has none
-	Failed    bool  // a member did not answer, and will be asked again later
-	Problem   error // why the table could not be used
+	LabelledCount int   // number of labelled rows, including those that no model can answer
+	TableRows     int   // number of rows in this node's whole table; 0 if it has none
+	Failed        bool  // a member did not answer, and will be asked again later
+	Problem       error // why the table could not be used
 }
 
 // A Row holds a known answer and each voter's vote. The votes have origins, but no weights yet. Voter 0 is this node.
@@ -56,7 +56,7 @@ type Row struct {
 type Result struct {
 	Evidence
 	Trust   team.Trust
-	Own     team.Own
+	Own     team.OwnExam
 	Weights api.Weights
 
 	standings []Standing // the outcome of the leakage review, by voter
@@ -90,7 +90,7 @@ var NoVote = vote.Ballot{Abstain: "it has not answered"}
 // isUsable reports whether the voter voted on row, and the vote's origin allows the given use.
 func (r *Result) isUsable(use vote.Use, row Row, voter int) bool {
 	b := &row.Votes[voter]
-	return b.Abstain == "" && r.standings[voter].origin(b.Origin).May(use)
+	return b.Abstain == "" && r.standings[voter].origin(b.Origin).Allows(use)
 }
 
 // votes returns the votes on row, weighted as for a real question. Votes that are not valid for use become abstentions.
@@ -98,9 +98,9 @@ func (r *Result) votes(use vote.Use, row Row, method string, factors []weight.Fa
 	votes := slices.Repeat([]vote.Ballot{NoVote}, len(row.Votes))
 	for j, f := range factors {
 		if j == 0 {
-			f.Mine = row.Mine
+			f.OwnRowScore = row.Mine
 		}
-		if f.Knows = row.Knows[j]; r.isUsable(use, row, j) {
+		if f.Similarity = row.Knows[j]; r.isUsable(use, row, j) {
 			votes[j] = weight.Weigh(method, row.Votes[j], f)
 		}
 	}
@@ -132,8 +132,8 @@ func (r *Result) factors(trust team.Trust) (factors []weight.Factors) {
 }
 
 // counting returns the settings for combining votes that real questions will use once this result applies.
-func (r *Result) counting(method, whose string) weight.Counting {
+func (r *Result) counting(method, whose string) weight.Combiner {
 	f := r.View.Formula()
-	f.Power, f.Part, f.Blurred = r.Trust.Power, r.Own.Part, r.Own.Blurred
-	return weight.Counting{Formula: f, Method: cmp.Or(method, api.Auto), For: cmp.Or(whose, r.View.For)}
+	f.Power, f.SelfWeight, f.FromGroupMeans = r.Trust.Power, r.Own.SelfWeight, r.Own.FromGroupMeans
+	return weight.Combiner{Formula: f, Method: cmp.Or(method, api.Auto), For: cmp.Or(whose, r.View.For)}
 }

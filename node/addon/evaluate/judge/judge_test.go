@@ -105,13 +105,13 @@ func (c *class) vote(label int, right, luckOfRow float64) vote.Ballot {
 func (c *class) rows(n int, inTable bool) (rows []judge.Row) {
 	for k := range n {
 		label, luck, ones := c.IntN(2), c.Float64(), slices.Repeat([]float64{1}, len(c.members))
-		row := judge.Row{Row: weight.Row{Label: label, Near: ones, Index: k}, Answer: c.view.Labels[label], Knows: ones, Mine: 1, TableRow: -1}
+		row := judge.Row{Row: weight.Row{Label: label, Density: ones, Index: k}, Answer: c.view.Labels[label], Knows: ones, Mine: 1, TableRow: -1}
 		for j, m := range c.view.Voters {
 			b := c.vote(label, c.members[j].onNew, luck)
 			if inTable {
 				row.TableRow, b = k, c.vote(label, cmp.Or(c.members[j].onTable, c.members[j].onNew), luck)
 			}
-			if inTable && judge.AskByPlace(m) {
+			if inTable && judge.CanAskByIndex(m) {
 				b.Origin = vote.HeldOut
 			}
 			b.Origin = judge.OriginOf(m, b.Origin, inTable)
@@ -127,7 +127,7 @@ const auto = 0.82
 
 // evidence has 600 rows of the table, and some labelled ones.
 func (c *class) evidence(labelled int) judge.Evidence {
-	e := judge.Evidence{View: c.view, Table: c.rows(600, true), Labelled: c.rows(labelled, false), TableRows: 600, Given: labelled}
+	e := judge.Evidence{View: c.view, Table: c.rows(600, true), Labelled: c.rows(labelled, false), TableRows: 600, LabelledCount: labelled}
 	if e.NeedsBaseline(nil) {
 		e.Baseline = map[int]vote.Ballot{}
 		for k, row := range e.Table {
@@ -270,7 +270,7 @@ func TestAFileSettlesItUntilTheVotesChange(t *testing.T) {
 	c := newClass(1, builtIn("ana", 0.8), notebook("bo", 0.97, 0))
 	e := c.evidence(0)
 	board := judge.Judge(e).NewBoard("", "")
-	e.Tests = board.AddFile(c.rows(200, false))
+	e.FileResults = board.AddFile(c.rows(200, false))
 	if onFile, after := board.OfFile(200, false).Members[1], scores(judge.Judge(e))[1]; onFile.Rank != 1 || after.Rank != 1 || after.Counted != 600 {
 		t.Errorf("on the file: %+v\nthen on the table: %+v", onFile, after)
 	}
@@ -280,7 +280,7 @@ func TestAFileSettlesItUntilTheVotesChange(t *testing.T) {
 	}
 	c.view.Voters[1].Version, c.members[1].onTable = 0, 1
 	other := c.evidence(0)
-	if other.Tests = e.Tests; scores(judge.Judge(other))[1].Origin != "too_good" {
+	if other.FileResults = e.FileResults; scores(judge.Judge(other))[1].Origin != "too_good" {
 		t.Error("another model of bo is believed, too")
 	}
 }

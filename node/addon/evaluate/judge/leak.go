@@ -30,7 +30,7 @@ func (r *Result) lowerLeaks(trust []float64, rows []Row) {
 		if !hasLeak(m) || hasEnoughNewRows(rows, j) {
 			continue
 		}
-		trust[j] = weight.Hardly
+		trust[j] = weight.Negligible
 		if earned := r.trustOnFile(m); earned > 0 {
 			trust[j] = earned * usual
 		}
@@ -39,7 +39,7 @@ func (r *Result) lowerLeaks(trust []float64, rows []Row) {
 
 // trustOnFile returns the trust that a voter with leakage earned on a test file, or 0 if it has restarted since.
 func (r *Result) trustOnFile(m *team.Member) float64 {
-	test := r.Tests[m.ID]
+	test := r.FileResults[m.ID]
 	if m.Online && m.HasRestartedSince(test.Version) {
 		return 0
 	}
@@ -47,22 +47,22 @@ func (r *Result) trustOnFile(m *team.Member) float64 {
 }
 
 // leaksOnFile returns the trust that each voter with a leak earns on the new rows of a file.
-func (r *Result) leaksOnFile(file []Row) map[identity.ID]Test {
-	tests := map[identity.ID]Test{}
+func (r *Result) leaksOnFile(file []Row) map[identity.ID]FileResult {
+	tests := map[identity.ID]FileResult{}
 	if !slices.ContainsFunc(r.View.Voters, hasLeak) {
 		return tests
 	}
-	trust := r.exam(vote.RaiseTrust, file, 2, r.equalTrust()).Trust(len(r.View.Voters))
+	trust := r.exam(vote.RaiseTrust, file, 2, r.equalTrust()).FitTrust(len(r.View.Voters))
 	for j, m := range r.View.Voters {
 		if hasLeak(m) && hasEnoughNewRows(file, j) {
-			tests[m.ID] = Test{Trust: trust[j] / r.meanWithoutLeaks(trust), Version: m.Version}
+			tests[m.ID] = FileResult{Trust: trust[j] / r.meanWithoutLeaks(trust), Version: m.Version}
 		}
 	}
 	return tests
 }
 
 func hasEnoughNewRows(rows []Row, voter int) bool {
-	return lossesOf(rows, voter, isNew).sample().rows >= weight.LeastRows
+	return lossesOf(rows, voter, isNew).sample().rows >= weight.MinRows
 }
 
 // meanWithoutLeaks returns the mean trust of the voters that have no leak, or 1 if there are none.
@@ -80,7 +80,7 @@ func (r *Result) meanWithoutLeaks(trust []float64) float64 {
 }
 
 // isSilenced reports whether trust is the near-zero value that lowerLeaks gives a voter with leakage.
-func isSilenced(trust float64) bool { return trust > 0 && trust < 100*weight.Hardly }
+func isSilenced(trust float64) bool { return trust > 0 && trust < 100*weight.Negligible }
 
 // KeepTrust returns a copy of the earlier trust, for use while the votes behind it are missing. Only voters whose leakage
 // was just found or fixed get their new trust, because that does not depend on the missing votes.

@@ -8,7 +8,7 @@ import (
 // OnTable returns the origin of a member's votes on this node's table, judging only by the two cards.
 func OnTable(m *team.Member) vote.Origin {
 	switch {
-	case AskByPlace(m):
+	case CanAskByIndex(m):
 		return heldOutBy(m)
 	case m.Match >= team.SameOrder && m.IsFitting():
 		return vote.StandIn
@@ -23,7 +23,7 @@ func OnTable(m *team.Member) vote.Origin {
 }
 
 // CanAskByIndex reports whether m has held-out votes for this node's table, in the same row order. m may be this node.
-func AskByPlace(m *team.Member) bool { return m.Match >= team.SameOrder && m.HasFolds() }
+func CanAskByIndex(m *team.Member) bool { return m.Match >= team.SameOrder && m.HasFolds() }
 
 func heldOutBy(m *team.Member) vote.Origin {
 	if m.Folds == team.FoldsReported {
@@ -36,7 +36,7 @@ func heldOutBy(m *team.Member) vote.Origin {
 // table.
 func OriginOf(m *team.Member, claimed vote.Origin, isOwnRow bool) vote.Origin {
 	switch {
-	case claimed == vote.HeldOut && (!isOwnRow || AskByPlace(m)):
+	case claimed == vote.HeldOut && (!isOwnRow || CanAskByIndex(m)):
 		return heldOutBy(m)
 	case claimed == vote.HeldOut:
 		return vote.SharedRow
@@ -58,7 +58,7 @@ func (e *Evidence) NeedsMeans() map[*team.Member]bool {
 			continue
 		}
 		origin := standings[j].origin(OnTable(m))
-		if !origin.May(vote.Answer) || origin == vote.OtherRows && m.Lent == nil {
+		if !origin.Allows(vote.Answer) || origin == vote.OtherRows && m.Lent == nil {
 			needs[m] = true
 		}
 	}

@@ -34,8 +34,8 @@ const (
 // origin returns the origin of a vote after the review.
 func (s Standing) origin(o vote.Origin) vote.Origin {
 	switch {
-	case s == tooGood && o.May(vote.Doubt):
-		return vote.TooGood
+	case s == tooGood && o.Allows(vote.CheckLeakage):
+		return vote.SuspectedLeak
 	case s == refuted && isClaim(o):
 		return vote.Refuted
 	case s == confirmed && o == vote.Reported:
@@ -45,11 +45,11 @@ func (s Standing) origin(o vote.Origin) vote.Origin {
 }
 
 // isClaim reports whether a vote counts for the ranking although its member may have trained on the row.
-func isClaim(o vote.Origin) bool { return o != vote.NewRow && o.May(vote.Rank) }
+func isClaim(o vote.Origin) bool { return o != vote.NewRow && o.Allows(vote.Rank) }
 func isNew(o vote.Origin) bool   { return o == vote.NewRow }
 
 // A FileResult records what the new rows of a test file showed about a member.
-type Test struct {
+type FileResult struct {
 	Standing Standing `json:"standing"`
 	Loss     float64  `json:"loss"`            // the member's loss on this node's table; if it changes, the votes have changed
 	Version  uint32   `json:"version"`         // the member's version, to detect a restart
@@ -58,7 +58,7 @@ type Test struct {
 
 // holds reports whether the result still applies to the member's current votes. A restarted member may have the old votes
 // but a new model, so it is no longer confirmed.
-func (t Test) holds(m *team.Member, loss float64) bool {
+func (t FileResult) holds(m *team.Member, loss float64) bool {
 	return math.Abs(t.Loss-loss) <= 1e-9*loss && (t.Standing == refuted || !m.Online || !m.HasRestartedSince(t.Version))
 }
 
@@ -103,7 +103,7 @@ type sample struct{ rows, mean, variance float64 }
 
 func (e losses) sample() (s sample) {
 	known := slices.DeleteFunc(slices.Clone(e), math.IsNaN)
-	if len(known) < weight.LeastRows/2 {
+	if len(known) < weight.MinRows/2 {
 		return sample{0, math.NaN(), math.NaN()}
 	}
 	s.rows = float64(len(known))
@@ -139,7 +139,7 @@ func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 			b = NoVote
 		}
 		baseline = append(baseline, row.lossOf(b))
-		if trustsOwn && row.Votes[0].Origin.May(vote.Rank) {
+		if trustsOwn && row.Votes[0].Origin.Allows(vote.Rank) {
 			b = row.Votes[0]
 		}
 		c.reference = append(c.reference, row.lossOf(b))
@@ -153,7 +153,7 @@ func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 	}
 	voterLoss := reference - gain.mean
 	matters := expected-voterLoss > gain.mean/20 // false if the expected loss explains nearly all of the lead
-	c.isTooGood = c.has(voter, vote.Doubt) && voterLoss < suspiciousLossRatio*expected && gain.isAboveZero() && matters
+	c.isTooGood = c.has(voter, vote.CheckLeakage) && voterLoss < suspiciousLossRatio*expected && gain.isAboveZero() && matters
 	c.expected = reference
 	if c.isTooGood {
 		c.expected = expected
@@ -201,7 +201,7 @@ func (e *Evidence) review(file []Row) []Standing {
 		} else if c.isTooGood {
 			standings[j] = tooGood
 		}
-		if test, ok := e.Tests[m.ID]; ok && test.holds(m, e.lossOnTable(j)) {
+		if test, ok := e.FileResults[m.ID]; ok && test.holds(m, e.lossOnTable(j)) {
 			standings[j] = test.Standing
 		}
 	}
@@ -227,11 +227,11 @@ func (e *Evidence) lossOnTable(voter int) float64 {
 }
 
 // settledBy returns the members whose claims on this node's table are confirmed or refuted by the rows of file.
-func (e *Evidence) settledBy(file []Row) map[identity.ID]Test {
-	tests := map[identity.ID]Test{}
+func (e *Evidence) settledBy(file []Row) map[identity.ID]FileResult {
+	tests := map[identity.ID]FileResult{}
 	for j, standing := range settle(e.claims(file), file) {
 		if onTable := e.lossOnTable(j); standing != "" && !math.IsNaN(onTable) {
-			tests[e.View.Voters[j].ID] = Test{Standing: standing, Loss: onTable, Version: e.View.Voters[j].Version}
+			tests[e.View.Voters[j].ID] = FileResult{Standing: standing, Loss: onTable, Version: e.View.Voters[j].Version}
 		}
 	}
 	return tests
@@ -243,7 +243,7 @@ func settle(claims []claim, rows []Row) []Standing {
 	var witnesses []int // voters with held-out votes that nobody doubts, the best on the new rows first
 	for j, c := range claims {
 		onNew[j] = lossesOf(rows, j, isNew)
-		if onNew[j].sample().rows >= weight.LeastRows && !c.isTooGood && c.has(j, vote.RaiseTrust) {
+		if onNew[j].sample().rows >= weight.MinRows && !c.isTooGood && c.has(j, vote.RaiseTrust) {
 			witnesses = append(witnesses, j)
 		}
 	}
@@ -251,7 +251,7 @@ func settle(claims []claim, rows []Row) []Standing {
 	for j, c := range claims {
 		w := slices.IndexFunc(witnesses, func(w int) bool { return w != j })
 		switch {
-		case onNew[j].sample().rows < weight.LeastRows || !c.isTooGood && !c.has(j, vote.LowerTrust):
+		case onNew[j].sample().rows < weight.MinRows || !c.isTooGood && !c.has(j, vote.LowerTrust):
 		case w >= 0 && isRefuted(lossesOf(c.rows, witnesses[w], isClaim).minus(c.losses), onNew[witnesses[w]].minus(onNew[j])):
 			settled[j] = refuted
 		case (c.isTooGood || !c.has(j, vote.RaiseTrust)) && c.holdsFor(onNew[j], onNew[0]):
@@ -263,7 +263,7 @@ func settle(claims []claim, rows []Row) []Standing {
 
 // has reports whether the voter's claim includes a vote that is valid for use.
 func (c claim) has(voter int, use vote.Use) bool {
-	return slices.ContainsFunc(c.rows, func(row Row) bool { o := row.Votes[voter].Origin; return isClaim(o) && o.May(use) })
+	return slices.ContainsFunc(c.rows, func(row Row) bool { o := row.Votes[voter].Origin; return isClaim(o) && o.Allows(use) })
 }
 
 // isRefuted reports whether a clear lead over a witness is mostly gone on new rows. It compares leads and not losses,

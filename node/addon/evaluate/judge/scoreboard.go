@@ -21,7 +21,7 @@ import (
 // A Board accumulates rows into a scoreboard.
 type Board struct {
 	Result
-	counting weight.Counting
+	counting weight.Combiner
 	sums     *metrics.Board
 	shares   []float64             // each voter's share of the joint answers
 	anyone   []float64             // each voter's share without the self weight
@@ -34,7 +34,7 @@ type Board struct {
 func (r *Result) NewBoard(method, whose string) *Board {
 	c := r.counting(method, whose)
 	b, ways := &Board{Result: *r, counting: c}, metrics.Ensembles{Joint: c.Count}
-	if c.Method == api.Auto && c.Part > 0 {
+	if c.Method == api.Auto && c.SelfWeight > 0 {
 		ways.Anyone, ways.Mine = r.counting(method, api.ForAnyone).Count, r.counting(method, api.ForMe).Count
 	}
 	var names []string
@@ -71,9 +71,9 @@ func (b *Board) comparable(rows []Row) []Row {
 	for j := range b.View.Voters {
 		rest := slices.DeleteFunc(slices.Clone(rows), func(row Row) bool {
 			o := b.standings[j].origin(row.Votes[j].Origin)
-			return o.IsLearnt() && !o.May(vote.Rank)
+			return o.IsLearnt() && !o.Allows(vote.Rank)
 		})
-		isLargeTable := j == 0 && b.standings[0].origin(OnTable(b.View.Self)).May(vote.Rank) && len(rest) > 0
+		isLargeTable := j == 0 && b.standings[0].origin(OnTable(b.View.Self)).Allows(vote.Rank) && len(rest) > 0
 		if isLargeTable || len(rest) >= enoughRows || float64(len(rest)) >= enoughShare*float64(len(rows)) {
 			rows = rest
 		}
@@ -121,7 +121,7 @@ func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api
 }
 
 // AddFile scores rows of a test file with the current trust. It returns what they show about members suspected of leakage.
-func (b *Board) AddFile(rows []Row) map[identity.ID]Test {
+func (b *Board) AddFile(rows []Row) map[identity.ID]FileResult {
 	old, factors, anyone := b.standings, b.factors(b.Trust), b.counting
 	anyone.For = api.ForAnyone
 	b.standings = b.review(rows)
@@ -248,7 +248,7 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 		if o.IsLearnt() {
 			s.Trained += counts[o]
 		}
-		if o.May(vote.Rank) == (s.Rank > 0) && counts[o] > maxCount {
+		if o.Allows(vote.Rank) == (s.Rank > 0) && counts[o] > maxCount {
 			origin, maxCount, s.Origin = o, counts[o], o.String()
 		}
 	}
@@ -262,13 +262,13 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 		measured := !silenced && (b.trustOnFile(m) > 0 || hasEnoughNewRows(b.labelled(), voter))
 		return finding.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", silenced, "measured", measured}
 	case origin == vote.OtherColumns:
-		column, lacks := b.View.Self.Misfit(m.Profile)
+		column, lacks := b.View.Self.MismatchedColumn(m.Profile)
 		return map[bool]finding.Kind{true: finding.LacksColumn, false: finding.OtherValues}[lacks], []any{"column", column}
 	case byCopy && (origin == vote.OtherRows || origin == vote.NewRow && s.Counted > 0):
 		return finding.ByCopy, nil
 	case counts[vote.Reported] > 0 && s.Rank > 0:
 		return finding.Reported, nil
-	case origin == vote.Learnt && s.Counted > 0 && AskByPlace(m):
+	case origin == vote.Learnt && s.Counted > 0 && CanAskByIndex(m):
 		return finding.FewInCommon, nil
 	case len(counts) > 0:
 		return notesOn[origin], nil
@@ -282,5 +282,5 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 
 var notesOn = map[vote.Origin]finding.Kind{
 	vote.SharedRow: finding.OtherRows, vote.OtherRows: finding.OtherRows, vote.Learnt: finding.Untestable, vote.Unchecked: finding.Untestable,
-	vote.KnowsPart: finding.KnowsPart, vote.TooGood: finding.TooGood, vote.Refuted: finding.Refuted,
+	vote.KnowsPart: finding.KnowsPart, vote.SuspectedLeak: finding.TooGood, vote.Refuted: finding.Refuted,
 }

@@ -29,7 +29,7 @@ func (r *Result) withStandIns(rows []Row) (complete []Row) {
 		row.Votes, own.Origin = slices.Clone(row.Votes), vote.StandIn
 		for j, m := range r.View.Voters {
 			if row.TableRow >= 0 && m.CanVote() && m.Match >= team.SameGroups && !r.isUsable(vote.Answer, row, j) {
-				row.Votes[j], row.Votes[j].Pool = own, m.Pool
+				row.Votes[j], row.Votes[j].PoolID = own, m.PoolID
 			}
 		}
 		complete = append(complete, row)
@@ -48,7 +48,7 @@ func (r *Result) ownRows() []Row {
 // rankingRows returns the rows on which to compare members: table and labelled rows, or only the labelled rows if more
 // members can be ranked on them.
 func (r *Result) rankingRows() (rows []Row, onlyLabelled bool) {
-	if len(r.Labelled) >= weight.LeastRows && r.countRanked(r.Labelled) > r.countRanked(r.table) {
+	if len(r.Labelled) >= weight.MinRows && r.countRanked(r.Labelled) > r.countRanked(r.table) {
 		return r.Labelled, true
 	}
 	return slices.Concat(r.table, r.Labelled), len(r.table) == 0
@@ -64,21 +64,21 @@ func (r *Result) countRanked(rows []Row) (voters int) {
 }
 
 // measure compares the team with this node's model on this node's rows, or says why that is not possible.
-func (r *Result) measure() team.Own {
+func (r *Result) measure() team.OwnExam {
 	v, all := r.View, r.ownRows()
 	switch {
-	case len(all) >= weight.LeastRows:
+	case len(all) >= weight.MinRows:
 	case r.TableRows == 0:
 		return notMeasured(finding.NoTable.With())
 	case r.Problem != nil:
 		return notMeasured(finding.Problem.With("problem", r.Problem.Error()))
 	case r.Table == nil: // the exam did not need the table
-		return r.keepLastResult(team.Own{Spread: v.Own.Spread})
-	case len(all) < weight.LeastRows/2:
+		return r.keepLastResult(team.OwnExam{Spread: v.OwnExam.Spread})
+	case len(all) < weight.MinRows/2:
 		return notMeasured(finding.FewRows.With())
 	}
 	own := r.measureOwnRows(all)
-	if own.State != api.Measured || r.Failed && own.Part < v.Own.Part {
+	if own.State != api.Measured || r.Failed && own.SelfWeight < v.OwnExam.SelfWeight {
 		return r.keepLastResult(own)
 	}
 	return own
@@ -86,32 +86,32 @@ func (r *Result) measure() team.Own {
 
 // keepLastResult completes the result of an exam in which teammates were missing. The previous measurement stays valid
 // until they have left the team.
-func (r *Result) keepLastResult(own team.Own) team.Own {
+func (r *Result) keepLastResult(own team.OwnExam) team.OwnExam {
 	v := r.View
-	if v.Own.State == api.Measured && (v.AreAway() || r.Failed || v.Self.IsFitting()) {
-		own.Worth = v.Own.Worth
+	if v.OwnExam.State == api.Measured && (v.AllTeammatesAway() || r.Failed || v.Self.IsFitting()) {
+		own.Worth = v.OwnExam.Worth
 		return own
 	}
-	own.Worth, own.Unheard = notMeasured(r.whyNobody(own)).Worth, r.Failed
+	own.Worth, own.NoTeamVotes = notMeasured(r.whyNobody(own)).Worth, r.Failed
 	return own
 }
 
 // measureOwnRows computes the self weight, the doubts about teammates, the prediction interval and the comparison with the
 // team. The state is Measured if a teammate took part.
-func (r *Result) measureOwnRows(all []Row) (own team.Own) {
+func (r *Result) measureOwnRows(all []Row) (own team.OwnExam) {
 	v, unweighed := r.View, r.exam(vote.Answer, all, 1, r.equalTrust())
 	own.Doubts = findDoubts(v, unweighed)
 	factors := r.equalTrust()
 	// Which teammates voted: one whose trust is learnt from this node's table (stacked), or one whose trust is not (apart).
 	var stacked, apart, otherTable bool
 	for j, m := range v.Voters {
-		byOthers := m.Doubt.Stops && v.Own.Doubts[m.ID].Text == ""
-		stopped := byOthers || own.Doubts[m.ID].Stops || own.Doubts[m.ID].Coded
-		factors[j].Trust = r.Trust.In(m.ID, compare.Doubt{Stops: stopped})
+		byOthers := m.Doubt.Swapped && v.OwnExam.Doubts[m.ID].Text == ""
+		stopped := byOthers || own.Doubts[m.ID].Swapped || own.Doubts[m.ID].OtherCodes
+		factors[j].Trust = r.Trust.In(m.ID, compare.Doubt{Swapped: stopped})
 		hasVoted := func(row Row) bool { return r.isUsable(vote.Answer, row, j) && row.Votes[j].Origin != vote.StandIn }
 		switch {
 		case j == 0 || stopped || !slices.ContainsFunc(all, hasVoted):
-		case r.standings[j].origin(OnTable(m)).May(vote.LowerTrust):
+		case r.standings[j].origin(OnTable(m)).Allows(vote.LowerTrust):
 			stacked = stacked || slices.ContainsFunc(all, func(row Row) bool { return r.isUsable(vote.Rank, row, 0) })
 		default:
 			apart, otherTable = true, otherTable || m.Match < team.SameGroups
@@ -120,34 +120,34 @@ func (r *Result) measureOwnRows(all []Row) (own team.Own) {
 	f := weight.Formula{Labels: len(v.Labels), Power: r.Trust.Power, Skew: v.Formula().Skew}
 	labelled := r.withStandIns(r.Labelled)
 	figures, onMeans := all, len(r.Means) > 0 // scores and intervals use group means only if there are no better rows
-	if len(labelled) >= weight.LeastRows {
+	if len(labelled) >= weight.MinRows {
 		if onMeans || r.countRanked(labelled) > r.countRanked(r.table) {
 			figures = labelled
 		}
 		// Ignore the table if the labelled rows are distributed differently, or contradict the result on its group means.
 		whole, table := r.exam(vote.Answer, labelled, 1, factors), unweighed[:len(all)-len(labelled)]
-		if whole.LiesElsewhere(table) || onMeans && whole.Compare(whole.Answers(f)) > 0 {
+		if whole.IsShiftedFrom(table) || onMeans && whole.Compare(whole.Answers(f)) > 0 {
 			all, figures = labelled, labelled
 		}
 		onMeans = false
 	}
 	if onMeans { // skip calibration: votes on means are overconfident, and it triples "worse" verdicts among similar tables
-		f.Power, own.Blurred = 0, apart
+		f.Power, own.FromGroupMeans = 0, apart
 	}
-	if apart && !isSilenced(r.Trust.Learnt(v.Self.ID)) && (len(all) >= weight.LeastRows || v.Self.Number != nil) {
+	if apart && !isSilenced(r.Trust.Learnt(v.Self.ID)) && (len(all) >= weight.MinRows || v.Self.Number != nil) {
 		exam := r.exam(vote.Answer, all, 1, factors)
-		f.Part = exam.OwnPart(exam.Answers(f))
+		f.SelfWeight = exam.FitSelfWeight(exam.Answers(f))
 	}
 	exam := r.exam(vote.Answer, figures, 1, factors)
 	anyone := exam.Answers(f)
-	mine := exam.Mine(f, anyone)
+	mine := exam.PersonalAnswers(f, anyone)
 	if apart || stacked {
-		own.Worth = worth(v, exam, f.Part, anyone, mine, onMeans)
+		own.Worth = worth(v, exam, f.SelfWeight, anyone, mine, onMeans)
 	}
 	if !otherTable {
 		own.Choice = ""
 	}
-	if v.Self.Number != nil && len(exam) >= weight.LeastRows {
+	if v.Self.Number != nil && len(exam) >= weight.MinRows {
 		own.Spread = spread(exam, mine)
 	}
 	return own
@@ -156,15 +156,15 @@ func (r *Result) measureOwnRows(all []Row) (own team.Own) {
 // findDoubts finds teammates whose labels or numbers seem to mean something different from this node's. A teammate that did
 // not answer keeps its earlier doubt.
 func findDoubts(v *team.View, exam weight.Exam) map[identity.ID]compare.Doubt {
-	doubts, known := map[identity.ID]compare.Doubt{}, [][]int{v.Self.Places}
+	doubts, known := map[identity.ID]compare.Doubt{}, [][]int{v.Self.LabelIndexes}
 	for j, m := range v.Voters[1:] {
-		known = append(known, m.Places)
+		known = append(known, m.LabelIndexes)
 		doubt := compare.Numbers(exam, j+1, v.Self.Target)
 		if v.Self.Number == nil {
-			doubt = compare.Labels(exam, j+1, v.Labels, m.Places)
+			doubt = compare.Labels(exam, j+1, v.Labels, m.LabelIndexes)
 		}
 		if !slices.ContainsFunc(exam, func(row weight.Row) bool { return row.Votes[j+1].Abstain == "" }) {
-			doubt = v.Own.Doubts[m.ID]
+			doubt = v.OwnExam.Doubts[m.ID]
 		}
 		if doubt.Text != "" {
 			doubts[m.ID] = doubt
@@ -182,7 +182,7 @@ func findDoubts(v *team.View, exam weight.Exam) map[identity.ID]compare.Doubt {
 func spread(exam weight.Exam, answers []vote.Result) weight.Spread {
 	numbers, errors := make([]float64, len(answers)), make([]float64, len(answers))
 	for k, row := range exam {
-		numbers[k] = answers[k].Number - row.Blur
+		numbers[k] = answers[k].Number - row.GroupMeanShift
 		errors[k] = math.Abs(numbers[k] - row.Number)
 	}
 	return weight.NewSpread(numbers, errors)

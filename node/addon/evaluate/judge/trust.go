@@ -25,7 +25,7 @@ func (e *Evidence) labelled() []Row {
 // withTwoDigits rounds trust that was learnt from a hidden test. Every joint answer shows the trust, and its full precision
 // would reveal single answers of the test.
 func withTwoDigits(t team.Trust) team.Trust {
-	t.Power, t.Off = ml.Digits(t.Power, 2), ml.Digits(t.Off, 2)
+	t.Power, t.Margin = ml.Digits(t.Power, 2), ml.Digits(t.Margin, 2)
 	for id, trust := range t.Of {
 		t.Of[id] = ml.Digits(trust, 2)
 	}
@@ -40,9 +40,9 @@ func (r *Result) learn() team.Trust {
 	if r.allShareTable() {
 		whole = append(whole, r.exam(vote.LowerTrust, r.table, 2, r.factors(trust))...)
 	}
-	trust.Power = whole.Power(len(v.Labels), v.Formula().Skew)
-	if v.Self.Number != nil && len(whole) >= weight.LeastRows {
-		trust.Off = ml.Most(whole.Scores(whole.Answers(weight.Formula{})))
+	trust.Power = whole.FitPower(len(v.Labels), v.Formula().Skew)
+	if v.Self.Number != nil && len(whole) >= weight.MinRows {
+		trust.Margin = ml.ErrorBound(whole.Scores(whole.Answers(weight.Formula{})))
 	}
 	best := 0
 	for j, m := range v.Voters {
@@ -53,7 +53,7 @@ func (r *Result) learn() team.Trust {
 			trust.Disbelieved = append(trust.Disbelieved, m.ID)
 		}
 	}
-	if trust.Of[v.Voters[best].ID] >= weight.MuchTrust {
+	if trust.Of[v.Voters[best].ID] >= weight.HighTrust {
 		trust.Best = v.Voters[best].ID
 	}
 	trust.Reason = r.reason(best, trust.Best != "").Text
@@ -62,7 +62,7 @@ func (r *Result) learn() team.Trust {
 
 func (r *Result) allShareTable() bool {
 	for j, m := range r.View.Voters {
-		if m.CanVote() && !hasLeak(m) && !r.standings[j].origin(OnTable(m)).May(vote.LowerTrust) {
+		if m.CanVote() && !hasLeak(m) && !r.standings[j].origin(OnTable(m)).Allows(vote.LowerTrust) {
 			return false
 		}
 	}
@@ -74,7 +74,7 @@ func (r *Result) allShareTable() bool {
 func (r *Result) trustFrom(rows []Row) team.Trust {
 	voters, trust := r.View.Voters, team.Trust{Of: map[identity.ID]float64{}}
 	proven := r.exam(vote.RaiseTrust, rows, 2, r.equalTrust())
-	weights := proven.Trust(len(voters))
+	weights := proven.FitTrust(len(voters))
 	proven.Stack(weights, r.stacked())
 	var unproven []int
 	best := 0 // index of the best proven voter; this node if there is none
@@ -88,7 +88,7 @@ func (r *Result) trustFrom(rows []Row) team.Trust {
 		}
 	}
 	if unproven != nil {
-		claimed, bestWeight := r.exam(vote.LowerTrust, rows, 2, r.equalTrust()).Trust(len(voters)), weights[best]
+		claimed, bestWeight := r.exam(vote.LowerTrust, rows, 2, r.equalTrust()).FitTrust(len(voters)), weights[best]
 		for _, j := range unproven {
 			weights[j] = min(max(bestWeight, weights[j]), bestWeight*claimed[j]/claimed[best])
 		}
@@ -118,7 +118,7 @@ func (r *Result) stacked() (voters []int) {
 // weights builds the reply of GET /weights: each voter's trust, and its score on the labelled rows.
 func (r *Result) weights() api.Weights {
 	labelled := r.exam(vote.Rank, r.labelled(), 1, r.equalTrust())
-	out := api.Weights{Labels: len(labelled), Method: api.Auto, Reason: r.Trust.Reason, Power: r.Trust.Power, Off: r.Trust.Off}
+	out := api.Weights{Labels: len(labelled), Method: api.Auto, Reason: r.Trust.Reason, Power: r.Trust.Power, Off: r.Trust.Margin}
 	if r.Trust.Best != "" {
 		out.Method = api.Learnt
 	}
@@ -140,7 +140,7 @@ func (r *Result) weights() api.Weights {
 
 // meanShares returns each voter's mean share of the joint answers, including the self weight, or nil without rows. A voter
 // that was not examined is assumed to vote like the first one that was.
-func (r *Result) meanShares(rows []Row, c weight.Counting) []float64 {
+func (r *Result) meanShares(rows []Row, c weight.Combiner) []float64 {
 	var unexamined []int
 	for j, m := range r.View.Voters {
 		if m.CanVote() && !slices.ContainsFunc(rows, func(row Row) bool { return r.isUsable(vote.Answer, row, j) }) {
@@ -150,11 +150,11 @@ func (r *Result) meanShares(rows []Row, c weight.Counting) []float64 {
 	shares, factors := make([]float64, len(r.View.Voters)), r.factors(r.Trust)
 	for _, row := range rows {
 		votes := r.votes(vote.Answer, row, c.Method, factors)
-		cast := vote.Cast(votes)
+		cast := vote.WithoutAbstentions(votes)
 		for i := 0; i < len(unexamined) && len(cast) > 0; i++ {
 			j := unexamined[i]
-			votes[j] = weight.Weigh(c.Method, cast[0], weight.Factors{Knows: row.Knows[j], Trust: factors[j].Trust})
-			votes[j].Pool = r.View.Voters[j].Pool
+			votes[j] = weight.Weigh(c.Method, cast[0], weight.Factors{Similarity: row.Knows[j], Trust: factors[j].Trust})
+			votes[j].PoolID = r.View.Voters[j].PoolID
 		}
 		addShares(shares, c, votes)
 	}
@@ -162,7 +162,7 @@ func (r *Result) meanShares(rows []Row, c weight.Counting) []float64 {
 }
 
 // addShares adds each vote's share of the joint answer to sums.
-func addShares(sums []float64, c weight.Counting, votes []vote.Ballot) {
+func addShares(sums []float64, c weight.Combiner, votes []vote.Ballot) {
 	shares := c.Count(votes).Weights
 	for j, b := range votes {
 		if b.Abstain == "" {
@@ -203,7 +203,7 @@ func (r *Result) reason(best int, leads bool) api.ExamFinding {
 	kind := finding.MostTrusted
 	switch {
 	case len(all) == 0:
-		return finding.Untaught.With("labelled", r.Given)
+		return finding.Untaught.With("labelled", r.LabelledCount)
 	case r.View.Self.Number == nil && !slices.ContainsFunc(scores, isRight):
 		kind = finding.NobodyRight
 	case !leads:

@@ -14,12 +14,12 @@ import (
 	"caucus/node/vote/weight"
 )
 
-func notMeasured(why api.ExamFinding) team.Own {
-	return team.Own{Worth: api.Worth{State: api.NotMeasured, Verdict: api.Unknown, Text: why.Text}}
+func notMeasured(why api.ExamFinding) team.OwnExam {
+	return team.OwnExam{Worth: api.Worth{State: api.NotMeasured, Verdict: api.Unknown, Text: why.Text}}
 }
 
 // whyNobody says why no teammate has taken part in an exam.
-func (r *Result) whyNobody(own team.Own) api.ExamFinding {
+func (r *Result) whyNobody(own team.OwnExam) api.ExamFinding {
 	anybody := func(is func(*team.Member) bool) bool {
 		return slices.ContainsFunc(r.View.Voters[1:], func(m *team.Member) bool { return m.CanVote() && is(m) })
 	}
@@ -42,7 +42,7 @@ func (r *Result) whyNobody(own team.Own) api.ExamFinding {
 
 // worth compares this node's model with the team. anyone and mine are the joint answers without and with the self weight.
 func worth(v *team.View, exam weight.Exam, selfWeight float64, anyone, mine []vote.Result, onMeans bool) api.Worth {
-	w := api.Worth{State: api.Measured, Verdict: api.Unknown, Part: selfWeight}
+	w := api.Worth{State: api.Measured, Verdict: api.Unknown, SelfWeight: selfWeight}
 	if !slices.ContainsFunc(exam, func(r weight.Row) bool { return r.Label != exam[0].Label }) && len(v.Self.Labels) == 1 {
 		w.Text = finding.OneLabel.With().Text
 		return w
@@ -53,10 +53,10 @@ func worth(v *team.View, exam weight.Exam, selfWeight float64, anyone, mine []vo
 	score := func(answers []vote.Result) float64 { return stat.Mean(exam.Scores(answers), nil) }
 	var found []api.ExamFinding
 	better := 0
-	if len(exam) >= weight.LeastRows {
+	if len(exam) >= weight.MinRows {
 		scored := w
 		scored.Rows, scored.Number = len(exam), v.Self.Number != nil
-		scored.Alone, scored.Together, scored.Anyone = score(exam.Own()), score(mine), score(anyone)
+		scored.Alone, scored.Together, scored.Anyone = score(exam.OwnAnswers()), score(mine), score(anyone)
 		shown, verdict := figures(scored, exam.Compare(anyone))
 		if onMeans { // scores on group means are too low, and new rows confirmed only 19 of 44 "better" verdicts on real data
 			better = min(verdict, 0)

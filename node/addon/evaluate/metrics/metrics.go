@@ -186,7 +186,7 @@ func (b *Board) addWithout(right truth, votes []vote.Ballot, voters int) {
 }
 
 func plainMean(votes []vote.Ballot, labels int) vote.Result {
-	ballots, sum := vote.Cast(votes), 0.0
+	ballots, sum := vote.WithoutAbstentions(votes), 0.0
 	for i := range ballots {
 		ballots[i].Weight = 1
 		sum += ballots[i].Number
@@ -194,7 +194,7 @@ func plainMean(votes []vote.Ballot, labels int) vote.Result {
 	if labels == 0 {
 		return vote.Result{Number: sum / float64(len(ballots))}
 	}
-	return vote.Pool(ballots, labels)
+	return vote.Soft(ballots, labels)
 }
 
 // Evaluation returns the result for all rows so far. Its members are in the order in which New got them. It lacks the

@@ -33,8 +33,8 @@ func row(letters string) []vote.Ballot {
 }
 
 var (
-	majority = metrics.Ensembles{Joint: func(votes []vote.Ballot) vote.Result { return vote.Majority(vote.Cast(votes), 2) }}
-	soft     = metrics.Ensembles{Joint: func(votes []vote.Ballot) vote.Result { return vote.Pool(vote.Cast(votes), 2) }}
+	majority = metrics.Ensembles{Joint: func(votes []vote.Ballot) vote.Result { return vote.Majority(vote.WithoutAbstentions(votes), 2) }}
+	soft     = metrics.Ensembles{Joint: func(votes []vote.Ballot) vote.Result { return vote.Soft(vote.WithoutAbstentions(votes), 2) }}
 )
 
 func TestVerdict(t *testing.T) {
@@ -165,7 +165,9 @@ func TestWhoAnswersFewRowsHasNoRank(t *testing.T) {
 }
 
 func TestNumbers(t *testing.T) {
-	first := metrics.Ensembles{Joint: func(votes []vote.Ballot) vote.Result { return vote.Result{Number: vote.Cast(votes)[0].Number} }}
+	first := metrics.Ensembles{Joint: func(votes []vote.Ballot) vote.Result {
+		return vote.Result{Number: vote.WithoutAbstentions(votes)[0].Number}
+	}}
 	m := metrics.New(members[:2], nil, first)
 	for x := range 101 {
 		m.Add(fmt.Sprint(x), []vote.Ballot{{Number: float64(x + 10)}, {Number: float64(x - 2)}})

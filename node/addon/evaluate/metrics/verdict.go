@@ -85,7 +85,7 @@ func Rare(e api.Evaluation, minRows int) (found []api.ExamFinding) {
 	for l, label := range e.Classes {
 		rows, right, falseAlarms := countsOf(e.Confusion, l)
 		switch {
-		case rows == 0 || 2*rows*len(e.Classes) >= e.Joint.Counted || len(found) == ml.MostNamed:
+		case rows == 0 || 2*rows*len(e.Classes) >= e.Joint.Counted || len(found) == ml.MaxNamedColumns:
 		case rows < minRows:
 			found = append(found, finding.TooRare.With("label", label, "least", minRows))
 		default:

@@ -49,7 +49,7 @@ func BoardFile(b *api.Board, ending, version string, now time.Time) ([]byte, err
 		err := boardPage.Execute(&file, map[string]any{"Title": Title(b), "Note": printable(b.Note), "Board": b, "Cells": Entries(b), "Version": version, "Now": now})
 		return file.Bytes(), err
 	}
-	cell := func(text string) string { return table.NoFormula(printable(text)) }
+	cell := func(text string) string { return table.EscapeFormula(printable(text)) }
 	rows := [][]string{{"rank", "name", "model", map[bool]string{false: "accuracy", true: "mean_absolute_error"}[b.IsNumber], "tries", "note"}}
 	for _, entry := range b.Entries {
 		rank, figure := "", ""

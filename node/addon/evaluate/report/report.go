@@ -32,18 +32,18 @@ func Page(e api.Evaluation, wanted Columns, version string, now time.Time) ([]by
 		Rare    []string
 		Version string
 		Now     time.Time
-	}{e, New(e, wanted), finding.Texts(metrics.Rare(e, e.Least)), version, now})
+	}{e, New(e, wanted), finding.Texts(metrics.Rare(e, e.MinRows)), version, now})
 	return page.Bytes(), err
 }
 
 func redactSmallCounts(e api.Evaluation) api.Evaluation {
-	e.Least = max(e.Least, ml.LeastRows) // nodes before 0.6.0 send no minimum
-	if e.Joint.Counted < e.Least {
+	e.MinRows = max(e.MinRows, ml.MinRows) // nodes before 0.6.0 send no minimum
+	if e.Joint.Counted < e.MinRows {
 		e.About = "Measured on " + e.Count(e.Joint.Counted) + " rows."
 	}
 	e.Members = slices.Clone(e.Members)
 	for i, s := range e.Members {
-		if s.Counted > 0 && s.Counted < min(e.Least, e.Joint.Counted) {
+		if s.Counted > 0 && s.Counted < min(e.MinRows, e.Joint.Counted) {
 			e.Members[i] = api.Score{Name: s.Name, Model: s.Model, Note: "answered " + e.Count(s.Counted) + " rows"}
 		}
 	}

@@ -48,7 +48,7 @@ func TestAReportTellsNoSmallNumberOfRows(t *testing.T) {
 		all := api.Score{Name: "ana", Counted: c.rows}
 		e := api.Evaluation{
 			About: fmt.Sprintf("Measured on your %d rows.", c.rows), Joint: all, Members: []api.Score{all, {Name: "bo", Counted: c.answered}},
-			Classes: []string{"well", "ill"}, Confusion: c.confusion, Least: c.least,
+			Classes: []string{"well", "ill"}, Confusion: c.confusion, MinRows: c.least,
 		}
 		report.AddCells(&e)
 		page, err := report.Page(e, report.Columns{}, "", time.Time{})

@@ -55,7 +55,7 @@ func (n *Finder) Adopt(ctx context.Context, v *team.View) {
 	cards := []*team.Profile{v.Self.Profile}
 	for _, m := range v.Members[1:] {
 		predict := func(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-			ctx, cancel := context.WithTimeout(team.WithAbout(ctx, api.SentMadeUp), timeout)
+			ctx, cancel := context.WithTimeout(team.WithContentKind(ctx, api.SentMadeUp), timeout)
 			defer cancel()
 			predictions, err := m.Model.Predict(ctx, rows)
 			failed = failed || err != nil && m.MaxRows == 0
