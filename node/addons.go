@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 
-	"caucus/cluster/identity"
 	"caucus/node/addon/batch"
 	"caucus/node/addon/evaluate"
 	"caucus/node/addon/evaluate/heldout"
@@ -21,35 +20,22 @@ import (
 
 // startAddOns starts all that is not core. Each add-on registers its own routes and topics, and keeps its own files.
 func (n *Node) startAddOns(c Config, s *server.Server) error {
-	files := uploads.Start(s, c.Setup.Files)
+	files := uploads.Start(s, c.Uploads)
 	batch.Start(s, files)
 	pack.Start(s, c.LentCopy)
-	finder := names.Start(n.team)
-	closed := make(chan struct{})
-	n.onClose(func() error { close(closed); return nil })
-	if err := lend.Start(n.team, c.LentCopy, func() bool { return c.HiddenTest.Gate.Wait(closed) }); err != nil {
+	finder := names.Start(s.Team)
+	if err := lend.Start(s.Team, c.LentCopy, c.HiddenTest.Gate.Wait); err != nil {
 		return err
 	}
-	keepsTest := c.HiddenTest.Test != nil || hiddentest.HasKeptATest(n.folder.Path(hiddentest.Dir)) // it may come back
-	labelled, err := labels.Start(n.team, labels.Config{From: c.LabelsFrom, Drop: c.Drop, Here: c.Here, KeepsTest: keepsTest})
+	labelled, err := labels.Start(s, labels.Config{From: c.LabelsFrom, Drop: c.Drop, KeepsTest: c.keepsTest()})
 	if err != nil {
 		return err
 	}
-	countTable := func() { n.sent.Add("who has the link", api.SentTables, 1) }
-	test, err := hiddentest.Start(n.team, c.HiddenTest, c.Here, countTable)
+	test, err := hiddentest.Start(s, c.HiddenTest)
 	if err != nil {
 		return err
 	}
-	_, notebook := c.Model.(*upstream.Server)
-	countHeldOut := func(to identity.ID, votes int) { n.sent.Add(to, api.SentHeldOut, votes) }
-	exam := evaluate.Start(n.team, evaluate.Config{
-		Config: heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countHeldOut},
-		File:   c.File, Labelled: labelled.TrainingRows, Credits: c.LentCopy != nil && !notebook, For: c.For, Here: c.Here,
-		Test: test.Evidence, TestUnits: test.TestUnits(), InClass: c.HiddenTest.Offered != nil || c.HiddenTest.Taken != nil,
-	})
-	labels.AddRoutes(s, labelled)
-	hiddentest.AddRoutes(s, test)
-	evaluate.AddRoutes(s, exam, test, files)
+	evaluate.Start(s, c.examConfig(labelled, test), files)
 
 	n.team.Refresh() // build a view with all that the add-ons have loaded from the disk
 	test.StartMeasuring()
@@ -58,6 +44,19 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 		newTableNote: test.NewTableNotice, teamHasHandOut: test.IsHandedOut, handsOut: test.Offered != nil,
 	}
 	return nil
+}
+
+// keepsTest reports whether the node has a hidden test, or an earlier one that it may use again.
+func (c Config) keepsTest() bool {
+	return c.HiddenTest.Test != nil || hiddentest.HasKeptATest(c.Folder.Path(hiddentest.Dir))
+}
+
+func (c Config) examConfig(labelled *labels.Store, test *hiddentest.Contest) evaluate.Config {
+	_, isNotebook := c.Model.(*upstream.Server)
+	return evaluate.Config{
+		Config: heldout.Config{Table: c.Table, Given: c.HeldOut},
+		File:   c.File, Labelled: labelled.TrainingRows, Test: test, Credits: c.LentCopy != nil && !isNotebook, For: c.For, Here: c.Here,
+	}
 }
 
 // addOnStatus is what the node asks of its add-ons when it joins, and for /members, /doctor and /privacy.

@@ -18,8 +18,8 @@ import (
 	"caucus/node/addon/evaluate/heldout"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/uploads"
-	"caucus/node/api"
 	"caucus/node/privacy"
+	"caucus/node/server"
 )
 
 // Config describes a node. Only Model is required.
@@ -45,7 +45,8 @@ type Config struct {
 	StateRoot   string                       // parent of all state folders; the default is in the user's home
 	Folder      *state.Folder                // the state folder, if it is open already; the node closes it
 	Port        *Port                        // the port, if it is open already; the node then closes neither it nor Folder
-	Setup       Setup                        // lets the page change the node's settings
+	Setup       server.Setup                 // lets the page change the node's settings
+	Uploads     *uploads.Store               // files sent from the page; by default the node opens them itself
 	LabelsFrom  []string                     // members whose labelled rows this node learns from: me, members, or names
 	Origins     []string                     // other web sites that may ask (CORS), such as https://ana.github.io; * for all
 	HiddenTest  hiddentest.Config            // the node's hidden test, and the table that it hands out or has received
@@ -57,14 +58,6 @@ type Config struct {
 	RestartCommand func(setting, value string) string
 
 	privacy.Switches
-}
-
-// Setup is what the routes /settings and /files work with.
-type Setup struct {
-	Files  *uploads.Store
-	Fixed  string
-	Now    func() api.Setup
-	Change func(api.Settings, bool) error
 }
 
 // ShownName returns the name that the node gets. Its folder must be open.

@@ -154,7 +154,7 @@ func (n *Node) newServer(c Config) *server.Server {
 	facts := c.PrivacyFacts()
 	return &server.Server{
 		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Port: n.port.address().Port,
-		Team: n.team, Recent: n.recent, Sent: n.sent, Switches: c.Switches, Setup: server.Setup{Fixed: c.Setup.Fixed, Now: c.Setup.Now, Change: c.Setup.Change},
+		Team: n.team, Recent: n.recent, Sent: n.sent, Switches: c.Switches, Setup: c.Setup,
 		Members: n.Members, Doctor: n.doctor, Ready: n.ready, Sheet: func() api.Sheet { return n.sheet(facts) },
 	}
 }

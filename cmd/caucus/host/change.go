@@ -18,6 +18,7 @@ import (
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
+	"caucus/node/server"
 )
 
 // A change is a request from the web page to change the node's settings.
@@ -28,7 +29,7 @@ type change struct {
 }
 
 // setup returns the callbacks behind GET and PATCH /settings. A waiting change fails when ctx ends.
-func (h *runner) setup(ctx context.Context) node.Setup {
+func (h *runner) setup(ctx context.Context) server.Setup {
 	now := func() api.Setup {
 		shown := *h.shown.Load()
 		shown.Progress = h.progress.Load()
@@ -47,7 +48,7 @@ func (h *runner) setup(ctx context.Context) node.Setup {
 			return api.NewProblem(http.StatusServiceUnavailable, "your node is stopping. Start it again, and then change it")
 		}
 	}
-	return node.Setup{Files: h.files, Now: now, Change: ask}
+	return server.Setup{Now: now, Change: ask}
 }
 
 // watch prints status updates and applies changes from the page, until ctx ends or the node fails.

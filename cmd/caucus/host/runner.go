@@ -20,6 +20,7 @@ import (
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
+	"caucus/node/server"
 )
 
 // A runner runs the node of "caucus serve", and starts it again whenever the page changes its settings. The port and
@@ -131,9 +132,9 @@ func (h *runner) serve(ctx context.Context, first *plan) (err error) {
 // start starts a node at the port. After an error, h.node is nil.
 func (h *runner) start(ctx context.Context, p *plan) (err error) {
 	config := p.config
-	config.Port, config.Setup = h.port, h.setup(ctx)
+	config.Port, config.Uploads, config.Setup = h.port, h.files, h.setup(ctx)
 	if os.Getpid() == 1 || config.Token != nil {
-		config.Setup = node.Setup{Files: h.files, Fixed: "This node runs in a container, or starts together with others. Change it where it is started, such as in compose.yaml."}
+		config.Setup = server.Setup{Fixed: "This node runs in a container, or starts together with others. Change it where it is started, such as in compose.yaml."}
 	}
 	if h.node, err = node.Start(ctx, config); err != nil {
 		return err

@@ -29,12 +29,13 @@ import (
 	"caucus/node/addon/evaluate/finding"
 	"caucus/node/addon/evaluate/heldout"
 	"caucus/node/addon/evaluate/judge"
+	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/labels"
+	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/consensus"
-	"caucus/node/question"
+	"caucus/node/server"
 	"caucus/node/team"
-	"caucus/node/vote"
 )
 
 // resultsFile, in the state folder, has the last exam's results. After a restart they apply until the next exam ends.
@@ -48,11 +49,7 @@ type Config struct {
 	Credits  bool                              // tell lenders how accurate their copies are, which can leak single rows
 	For      string                            // default audience that answers are tuned for; see team.Facts.For
 	Here     bool                              // labelled rows stay on this machine
-	InClass  bool                              // the table is handed out to a class, so exams start later
-
-	// Test returns the rows of this node's hidden test, their right answers, and the votes so far. It may be nil.
-	Test      func(*team.View) (question.Rows, []string, [][]vote.Ballot)
-	TestUnits []int32 // group id of each test row (such as one id per person); nil if the rows are independent
+	Test     *hiddentest.Contest               // provides the votes on this node's hidden test
 }
 
 // An Examiner runs an exam whenever the team changes, and holds the latest result.
@@ -84,7 +81,9 @@ type results struct {
 }
 
 // Start examines the team whenever its models or the labelled rows change. Call it before the cluster starts.
-func Start(t *team.Team, c Config) *Examiner {
+func Start(s *server.Server, c Config, files *uploads.Store) {
+	t := s.Team
+	c.Sent = func(to identity.ID, votes int) { s.Sent.Add(to, api.SentHeldOut, votes) }
 	self := t.Now().Self
 	e := &Examiner{Config: c, team: t, initialCard: self.Model.Card(), groups: self.Groups, refits: map[*train.Model]train.OutOfFold{}}
 	e.load()
@@ -108,7 +107,7 @@ func Start(t *team.Team, c Config) *Examiner {
 			timer.Reset(wait)
 		}
 	})
-	return e
+	routes{s, e, c.Test, files}.add()
 }
 
 // debounce returns the newest view once the team has stopped changing, a minute has passed, or a caller needs the result.
@@ -123,7 +122,7 @@ func (e *Examiner) debounce(ctx context.Context, v *team.View) *team.View {
 	for end := time.Now().Add(time.Minute); time.Now().Before(end) && !isNeeded() && ctx.Err() == nil; {
 		n := size()
 		wait := time.Duration(n*n*n) * time.Millisecond / 10 // 0.1 s for ten members, 12 s for fifty
-		if e.InClass {
+		if e.Test.Offered != nil || e.Test.Taken != nil {    // this node is in a class
 			wait = max(wait, 10*time.Second)
 		}
 		calm, cancel := context.WithTimeout(ctx, min(wait, time.Minute))

@@ -29,11 +29,9 @@ type routes struct {
 	files *uploads.Store
 }
 
-// AddRoutes serves /evaluate and /report.
-func AddRoutes(srv *server.Server, exam *Examiner, test *hiddentest.Contest, files *uploads.Store) {
-	s := routes{srv, exam, test, files}
-	s.OnRound = append(s.OnRound, exam.StartNow)
-	s.OnAwait = append(s.OnAwait, exam.Hurry)
+func (s routes) add() {
+	s.OnRound = append(s.OnRound, s.exam.StartNow)
+	s.OnAwait = append(s.OnAwait, s.exam.Hurry)
 	s.Route("GET /evaluate", server.Owner, s.scoreboard).Doc(nil, api.Evaluation{},
 		"How good each member is, and the joint answer, on the table and the labelled rows of this node.")
 	s.Route("POST /evaluate", server.Owner, s.evaluate).Doc(api.TestTable{}, api.Evaluation{},

@@ -7,7 +7,7 @@
 //	a file or folder ──OpenTest───────────────────^
 //
 // A contest is a stored value, the State. It has a hash of each cell and the side of each row: handed out, hidden or
-// withheld. Change is a pure function. It finds the rows of the State in the new file (match.go), leaves each on its
+// withheld. Change is a pure function. It finds the rows of the State in the new file (package rowmatch), leaves each on its
 // side, and draws hidden rows only when a contest begins (draw.go).
 //
 // A member needs the table to train its model, before its node can start. So the table is served over plain HTTP,
@@ -31,6 +31,8 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/node/api"
+	"caucus/node/privacy"
+	"caucus/node/server"
 	"caucus/node/team"
 )
 
@@ -52,9 +54,8 @@ type Contest struct {
 	Config
 	team   *team.Team
 	dir    string
-	sent   func() // called each time this node's table is sent over HTTP
+	sent   *privacy.Counter
 	keeper *keeper
-	closed chan struct{} // closed when the node stops
 
 	sealing sync.Mutex
 	sealed  []byte         // cache of Offered in encrypted form
@@ -65,11 +66,11 @@ type Contest struct {
 	firstKeeper identity.ID // the first keeper that this node saw; see keeperOf
 }
 
-// Start registers the handlers that hand out and fetch the table and serve the board. With localOnly, test rows go only to
+// Start registers the handlers that hand out and fetch the table and serve the board. With --here, test rows go only to
 // models on this machine, such as lent copies. Call it before the cluster starts.
-func Start(t *team.Team, config Config, localOnly bool, sent func()) (*Contest, error) {
-	c := &Contest{Config: config, team: t, dir: t.Folder.Path(Dir), sent: sent, closed: make(chan struct{})}
-	t.Go(func(ctx context.Context) { <-ctx.Done(); close(c.closed) })
+func Start(s *server.Server, config Config) (*Contest, error) {
+	t := s.Team
+	c := &Contest{Config: config, team: t, dir: t.Folder.Path(Dir), sent: s.Sent}
 	halfWritten, _ := fs.Glob(os.DirFS(c.dir), "*.tmp") // left by a killed node; they may contain columns dropped since
 	for _, name := range halfWritten {
 		_ = os.Remove(filepath.Join(c.dir, name))
@@ -87,8 +88,9 @@ func Start(t *team.Team, config Config, localOnly bool, sent func()) (*Contest, 
 		return nil, err
 	}
 	if c.Test != nil {
-		c.keeper = newKeeper(t, c.Test, c.dir, localOnly)
+		c.keeper = newKeeper(t, c.Test, c.dir, s.Here)
 	}
+	routes{s, c}.add()
 	t.Cluster.Handle(topicBoard, c.handleBoard)
 	t.Cluster.HandleFetch(topicTable, func(_ []byte, w io.Writer) error { return c.send(w) })
 	t.Watch(func(_ context.Context, v *team.View) { c.keeperOf(v) })
@@ -138,7 +140,7 @@ func (c *Contest) keeperOf(v *team.View) (found *team.Member) {
 
 // send writes the encrypted table to w, after recording on disk that it has been handed out.
 func (c *Contest) send(w io.Writer) error {
-	if c.Offered == nil || !c.Gate.Wait(c.closed) {
+	if c.Offered == nil || !c.Gate.Wait(c.team.Context().Done()) {
 		return errors.New("this node hands out no table")
 	}
 	sealed, err := c.seal()
@@ -190,7 +192,7 @@ func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_, err = w.Write((&HandOut{Offer: offer}).seal(token))
 	case m == v.Self:
 		if err = c.send(w); err == nil {
-			c.sent()
+			c.sent.Add("who has the link", api.SentTables, 1)
 		}
 	default:
 		var sealed io.ReadCloser

@@ -23,12 +23,10 @@ type routes struct {
 	test *Contest
 }
 
-// AddRoutes serves the board, the marks and the handed-out table.
-func AddRoutes(srv *server.Server, test *Contest) {
-	s := routes{srv, test}
-	s.OnRemove = append(s.OnRemove, test.Forget)
-	s.WeightsReady = append(s.WeightsReady, test.IsReady)
-	s.Route("GET /hand-out", server.AlwaysOpen, server.Wrap(test)) // the handler checks the team's token
+func (s routes) add() {
+	s.OnRemove = append(s.OnRemove, s.test.Forget)
+	s.WeightsReady = append(s.WeightsReady, s.test.IsReady)
+	s.Route("GET /hand-out", server.AlwaysOpen, server.Wrap(s.test)) // the handler checks the team's token
 	s.Route("GET /board", server.Public, s.board).Doc(nil, api.Board{},
 		"How good each member is on the test that one of them keeps. It is null if nobody does.")
 	s.Route("GET /marks", server.Owner, s.marks).Doc(nil, []api.Marks{},

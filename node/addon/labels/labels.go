@@ -18,6 +18,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/node/server"
 	"caucus/node/team"
 )
 
@@ -64,14 +65,14 @@ func Open(folder *state.Folder, labelsFrom []string, log *slog.Logger) (*Store, 
 type Config struct {
 	From []string // whose labels this node learns from: "me", "members", names or ids
 	Drop []string // columns to remove from this node's rows
-	Here bool     // don't announce this node's rows to the team
 
 	KeepsTest bool // this node keeps a hidden test; its rows may be test rows, so they are never sent
 }
 
 // Start opens a node's store, serves its rows to members, and fetches the rows of its teachers. It ignores members that
 // predict a different target.
-func Start(t *team.Team, c Config) (*Store, error) {
+func Start(srv *server.Server, c Config) (*Store, error) {
+	t := srv.Team
 	s, err := Open(t.Folder, c.From, t.Log)
 	if err != nil {
 		return nil, err
@@ -79,7 +80,7 @@ func Start(t *team.Team, c Config) (*Store, error) {
 	s.drop, s.canAsk = c.Drop, func(rows []Row) bool { return canAsk(t.Now(), rows) }
 	s.keepsTest = c.KeepsTest
 	s.takeSample()
-	if !c.Here && !c.KeepsTest && !t.Now().Self.IsPictures() {
+	if !srv.Here && !c.KeepsTest && !t.Now().Self.IsPictures() {
 		s.announce = t.Cluster.SetNews
 	}
 	s.changed = func() { t.Update(func(f *team.Facts) { f.Labelled++ }) }
@@ -87,6 +88,7 @@ func Start(t *team.Team, c Config) (*Store, error) {
 		s.announce(s.news())
 		s.changed()
 	}
+	routes{srv, s}.add()
 	t.Cluster.HandleFetch(topicLabels, s.send)
 	t.Cluster.Handle(topicLabels, func(context.Context, identity.ID, []byte) ([]byte, error) {
 		return json.Marshal(s.Rows())

@@ -24,18 +24,16 @@ type routes struct {
 	store *Store
 }
 
-// AddRoutes serves /labels.
-func AddRoutes(srv *server.Server, store *Store) {
-	s := routes{srv, store}
+func (s routes) add() {
 	s.Route("GET /labels", server.Owner, s.labels).Doc(nil, api.Labels{},
 		"Whose labelled rows teach this node.")
 	s.Route("POST /labels", server.Owner, s.addLabels).Doc([]api.Labelled{}, api.Labels{},
 		"Add rows with their right answers.")
 	s.Route("POST /labels/table", server.Owner, s.addLabelTable).Doc(api.TestTable{}, api.Labels{},
 		"The same for a CSV file in which one column has the right answers.")
-	s.Route("POST /labels/undo", server.Owner, s.changeLabels(store.Undo)).Doc(nil, api.Labels{},
+	s.Route("POST /labels/undo", server.Owner, s.changeLabels(s.store.Undo)).Doc(nil, api.Labels{},
 		"Take back the rows that were added last.")
-	s.Route("POST /labels/clear", server.Owner, s.changeLabels(store.Clear)).Doc(nil, api.Labels{},
+	s.Route("POST /labels/clear", server.Owner, s.changeLabels(s.store.Clear)).Doc(nil, api.Labels{},
 		"Delete all labelled rows of this node.")
 }
 

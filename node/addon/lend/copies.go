@@ -64,14 +64,14 @@ func sentCopies(_ context.Context, body []byte) (string, int) {
 
 // Start makes the node fetch the models that its teammates lend. If file is not nil, the node also lends it. maySend is
 // called before each transfer of file, and may block.
-func Start(t *team.Team, file []byte, maySend func() bool) error {
+func Start(t *team.Team, file []byte, maySend func(cancel <-chan struct{}) bool) error {
 	c, err := Open(t.Folder, t.Log)
 	if err != nil {
 		return err
 	}
 	if file != nil {
 		t.Cluster.HandleFetch(topicCopy, func(have []byte, w io.Writer) error {
-			if !maySend() {
+			if !maySend(t.Context().Done()) {
 				return errors.New("this node lends no model")
 			}
 			return Send(w, file, have)
