@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml/onnx"
 	"caucus/ml/train"
 )
@@ -43,7 +44,7 @@ func ParseArgs(fs *pflag.FlagSet, words []string, joins bool) error {
 			return fmt.Errorf("%s is not on this machine. Download it, and type the name of the file", word)
 		case fs.Lookup(name) == nil:
 			return fmt.Errorf("this command takes a table, and %s is none. Try: caucus serve --%s %[1]q", word, name)
-		case name == "data" && fs.Changed(name) && exists(Given(fs)[name]) && exists(word):
+		case name == "data" && fs.Changed(name) && state.Exists(Given(fs)[name]) && state.Exists(word):
 			return fmt.Errorf(twoTables, word)
 		case fs.Changed(name):
 			return oneTooMany(word)
@@ -97,7 +98,7 @@ func settingFor(word string, inMessage bool) string {
 		return ""
 	case isModelFile(word):
 		return "model-file"
-	case word == Flowers || word == Example || exists(word):
+	case word == Flowers || word == Example || state.Exists(word):
 		return "data"
 	case slices.Contains(train.Kinds(), word):
 		return "model"

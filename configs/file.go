@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"caucus/cluster/state"
+
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/parser"
@@ -59,15 +61,10 @@ func readFile(path string) (map[string]entry, error) {
 // resolvePath resolves a relative path from a settings file: first in the working directory, then next to that file.
 func resolvePath(settings, name, value string) string {
 	beside := filepath.Join(filepath.Dir(settings), value)
-	if !IsFile(name) || value == "" || filepath.IsAbs(value) || exists(value) || !exists(beside) {
+	if !IsFile(name) || value == "" || filepath.IsAbs(value) || state.Exists(value) || !state.Exists(beside) {
 		return value
 	}
 	return beside
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }
 
 // atLine adds the file name and line number to a YAML error.

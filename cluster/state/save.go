@@ -31,3 +31,9 @@ func Save(path string, write func(io.Writer) error) error {
 	}
 	return CannotWrite(path, Rename(temp, path))
 }
+
+// Exists reports whether there is a file or folder at path.
+func Exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/node/api"
 )
 
@@ -81,9 +82,9 @@ func (a *asker) find(running []api.Running) (*api.Client, error) {
 func namesModel(arg string) bool {
 	switch strings.ToLower(filepath.Ext(arg)) {
 	case ".caucus", ".onnx": // accept a missing file too, so that a typo gets the right error
-		return exists(arg) || !strings.Contains(arg, "=")
+		return state.Exists(arg) || !strings.Contains(arg, "=")
 	case ".model", ".json":
-		return exists(arg)
+		return state.Exists(arg)
 	}
 	return false
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus/cluster/machine"
+	"caucus/cluster/state"
 	"caucus/cmd/caucus/ballast"
 	"caucus/cmd/caucus/host"
 	"caucus/cmd/caucus/terminal"
@@ -178,7 +179,7 @@ func withCommand(args []string, err error) error {
 	switch first := args[0]; {
 	case first == "status":
 		return fmt.Errorf("there is no command status. To see who is here, type: %s members. If something is wrong: %[1]s doctor", programName())
-	case exists(first) || isTableFile(first) || strings.Contains(first, "#join="):
+	case state.Exists(first) || isTableFile(first) || strings.Contains(first, "#join="):
 		return fmt.Errorf("a command is missing. To start a node, type: %s serve %s", programName(), strings.Join(words, " "))
 	}
 	return err

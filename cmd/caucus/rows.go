@@ -3,11 +3,11 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/ml/table"
@@ -19,22 +19,17 @@ import (
 func isTableFile(arg string) bool {
 	switch strings.ToLower(filepath.Ext(arg)) {
 	case ".csv", ".tsv", ".xlsx": // accept a missing file too, so that a typo gets the right error
-		return exists(arg) || !strings.ContainsAny(arg, "= ") && !strings.Contains(arg, "://")
+		return state.Exists(arg) || !strings.ContainsAny(arg, "= ") && !strings.Contains(arg, "://")
 	case ".txt", ".tab", ".dat", ".data", ".test", ".arff", ".gz", ".zip", ".xls", ".ods", ".json", ".jsonl", ".ndjson", ".parquet":
-		return exists(arg)
+		return state.Exists(arg)
 	}
 	return table.Parts(arg) != nil
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }
 
 // readRow reads one row from the command line: 5.1 3.5 1.4 0.2, or Sex=female Age=29.
 func readRow(args []string) (row api.Features, err error) {
 	if len(args) == 1 {
-		if isTableFile(args[0]) && exists(args[0]) {
+		if isTableFile(args[0]) && state.Exists(args[0]) {
 			return row, usageError("%s is a file, and this takes one row. For all its rows, with the vote of each model: caucus consensus %[1]q", args[0])
 		}
 		// Split at commas only if no part is text: a text value may contain commas.
@@ -71,14 +66,14 @@ func hasPictures(arg string) bool {
 
 // withPicture returns the row that was typed, or the picture that it names if the team predicts from pictures.
 func withPicture(ctx context.Context, c *api.Client, row api.Features, args []string) (api.Features, error) {
-	if len(args) != 1 || !picture.HasExtension(args[0]) && !exists(args[0]) {
+	if len(args) != 1 || !picture.HasExtension(args[0]) && !state.Exists(args[0]) {
 		return row, nil
 	}
 	card, err := c.Card(ctx)
 	switch {
 	case err != nil:
 		return row, err
-	case !card.IsPictures() && len(card.Columns) > 1 && exists(args[0]) && picture.HasExtension(args[0]):
+	case !card.IsPictures() && len(card.Columns) > 1 && state.Exists(args[0]) && picture.HasExtension(args[0]):
 		return row, batch.ErrNoPictures
 	case !card.IsPictures():
 		return row, nil

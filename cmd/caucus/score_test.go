@@ -16,6 +16,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 	"github.com/xuri/excelize/v2"
 
+	"caucus/cluster/state"
 	"caucus/ml/dataset"
 	"caucus/node/api"
 )
@@ -148,7 +149,7 @@ func TestResumeLikeASample(t *testing.T) {
 		}
 		caucus(1, command+" other.csv --resume")
 		asked.Store(0)
-		if caucus(0, command+" new.csv --resume"); asked.Swap(0) != 11 || !exists(save) || exists(save+".part") {
+		if caucus(0, command+" new.csv --resume"); asked.Swap(0) != 11 || !state.Exists(save) || state.Exists(save+".part") {
 			t.Errorf("%s was not finished by asking only the rest", save)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"caucus/cluster/state"
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
 	"caucus/configs"
@@ -93,7 +94,7 @@ func install() string {
 
 // hasBrowser reports whether the user is at a local desktop, where a browser can be opened.
 func hasBrowser() bool {
-	if !stdoutIsTerminal() || os.Getenv("SSH_CONNECTION") != "" || exists("/.dockerenv") {
+	if !stdoutIsTerminal() || os.Getenv("SSH_CONNECTION") != "" || state.Exists("/.dockerenv") {
 		return false
 	}
 	return runtime.GOOS == "windows" || runtime.GOOS == "darwin" || os.Getenv("DISPLAY") != "" || os.Getenv("WAYLAND_DISPLAY") != ""

@@ -55,7 +55,7 @@ func (c *Column) UnknownUses() []int { return c.evidence.wordUses[:len(c.evidenc
 // Count returns how often each text occurs. It must be called before Read, and stops once it exceeds limit distinct cells.
 func (c *Column) Count(limit int) map[string]int {
 	cells, texts := map[string]int{}, map[string]int{}
-	for cell := range c.cells() {
+	for cell := range c.RawCells() {
 		if cells[cell]++; len(cells) > limit {
 			break
 		}
@@ -84,7 +84,8 @@ func (c *Column) add(cell string) {
 	c.rows++
 }
 
-func (c *Column) cells() iter.Seq[string] {
+// RawCells returns the cells as the file has them. Call it before Read.
+func (c *Column) RawCells() iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for _, page := range append(c.pages, c.raw.String()) {
 			for len(page) > 0 {
@@ -104,7 +105,7 @@ func (c *Column) Read(f Form) {
 		c.readTexts()
 	} else {
 		c.Numbers = make([]float64, 0, c.rows)
-		for cell := range c.cells() {
+		for cell := range c.RawCells() {
 			x, ok := f.Number(cell)
 			if !ok {
 				x = math.NaN()
@@ -118,7 +119,7 @@ func (c *Column) Read(f Form) {
 func (c *Column) readTexts() {
 	indexes := map[string]int32{"": 0}
 	c.Texts = make([]int32, 0, c.rows)
-	for cell := range c.cells() {
+	for cell := range c.RawCells() {
 		index, known := indexes[cell]
 		if !known {
 			cell = strings.Clone(cell) // a substring would keep its whole page in memory
@@ -200,4 +201,16 @@ func Filter[T any](values []T, keep []bool) []T {
 		}
 	}
 	return kept
+}
+
+// Pick returns the values at the given indexes, or nil if values is nil.
+func Pick[S ~[]E, E any](values S, indexes []int) S {
+	if values == nil {
+		return nil
+	}
+	picked := make(S, len(indexes))
+	for k, i := range indexes {
+		picked[k] = values[i]
+	}
+	return picked
 }

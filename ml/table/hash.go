@@ -1,10 +1,5 @@
 package table
 
-import "iter"
-
-// RawCells returns the cells as the file has them. Call it before Read.
-func (c *Column) RawCells() iter.Seq[string] { return c.cells() }
-
 // Hash mixes a text into a hash, ignoring ASCII case and treating a comma as a point. Its values are stored and sent.
 func Hash(hash uint64, text string) uint64 {
 	const prime = 1099511628211

@@ -20,7 +20,7 @@ func (t *Table) dropTotals() (first []string, n int) {
 	}
 	for j, old := range t.Columns {
 		c, row := &Column{Name: old.Name, Unnamed: old.Unnamed}, 0
-		for cell := range old.cells() {
+		for cell := range old.RawCells() {
 			if !isTotal[row] {
 				c.evidence.see(cell)
 				c.add(cell)
@@ -52,7 +52,7 @@ func (t *Table) amounts() [][]float64 {
 			continue
 		}
 		i := 0
-		for cell := range c.cells() {
+		for cell := range c.RawCells() {
 			x, _ := form.Number(cell)
 			rows[i] = append(rows[i], x)
 			i++

@@ -36,7 +36,7 @@ func lowestKeys(rows []int, keys []uint64, n int) []int {
 	if len(rows) <= n {
 		return rows
 	}
-	limit := slices.Sorted(slices.Values(pick(keys, rows)))[n]
+	limit := slices.Sorted(slices.Values(table.Pick(keys, rows)))[n]
 	return slices.DeleteFunc(rows, func(row int) bool { return keys[row] >= limit })
 }
 
@@ -103,7 +103,7 @@ func wholeUnits(d algorithms.Data, rows []int) (all []int) {
 // countUnits returns how many different units some rows are in.
 func countUnits(d algorithms.Data, rows []int) int {
 	if d.Units != nil {
-		return len(slices.Compact(slices.Sorted(slices.Values(pick(d.Units, rows)))))
+		return len(slices.Compact(slices.Sorted(slices.Values(table.Pick(d.Units, rows)))))
 	}
 	return len(slices.Compact(slices.Sorted(slices.Values(rows))))
 }
@@ -174,8 +174,8 @@ func baseline(d algorithms.Data) []float64 {
 
 // only returns the given rows of d.
 func only(d algorithms.Data, rows []int) algorithms.Data {
-	d.X, d.Y, d.Numbers, d.Words = pick(d.X, rows), pick(d.Y, rows), pick(d.Numbers, rows), pick(d.Words, rows)
-	d.Units, d.Keys = pick(d.Units, rows), pick(d.Keys, rows)
+	d.X, d.Y, d.Numbers, d.Words = table.Pick(d.X, rows), table.Pick(d.Y, rows), table.Pick(d.Numbers, rows), table.Pick(d.Words, rows)
+	d.Units, d.Keys = table.Pick(d.Units, rows), table.Pick(d.Keys, rows)
 	return d
 }
 
@@ -192,18 +192,6 @@ func without(d algorithms.Data, rows []int) algorithms.Data {
 		}
 	}
 	return only(d, others)
-}
-
-// pick returns the values at the given indexes, or nil if values is nil.
-func pick[T any](values []T, indexes []int) []T {
-	if values == nil {
-		return nil
-	}
-	picked := make([]T, len(indexes))
-	for k, i := range indexes {
-		picked[k] = values[i]
-	}
-	return picked
 }
 
 // sampleOf returns a reproducible uniform sample of min(n, size) indexes below n, in ascending order.

@@ -13,6 +13,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/algorithms"
 	"caucus/ml/dataset"
+	"caucus/ml/table"
 )
 
 const (
@@ -113,7 +114,7 @@ func (r *permutationTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 		suspects = append(suspects, relied[:n])
 	}
 	for n := ml.MaxNamedColumns + 1; n <= min(maxLeaking, len(order)) && len(relied) == ml.MaxNamedColumns && sum < fixed/5; n++ {
-		suspects = append(suspects, pick(r.tried, order[:n]))
+		suspects = append(suspects, table.Pick(r.tried, order[:n]))
 	}
 	named := f
 	for _, few := range slices.CompactFunc(suspects, slices.Equal) {
@@ -127,7 +128,7 @@ func (r *permutationTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 		if len(few) > ml.MaxNamedColumns {
 			named = new(*f)
 		}
-		named.GiveAway, named.Alone = ml.Names(pick(r.columns, few)), alone
+		named.GiveAway, named.Alone = ml.Names(table.Pick(r.columns, few)), alone
 	}
 	return named
 }
@@ -156,9 +157,9 @@ func (r *permutationTest) leaksTarget(ctx context.Context, few []int) (alone flo
 // lead is the share of the constant baseline's error that this model avoids.
 func (r *permutationTest) scoreWith(ctx context.Context, columns []int) (score, lead float64) {
 	d, inputs := r.sample, r.inputs(columns...)
-	d.X, d.Categories, d.Words = make([][]float64, len(d.X)), pick(d.Categories, inputs), nil
+	d.X, d.Categories, d.Words = make([][]float64, len(d.X)), table.Pick(d.Categories, inputs), nil
 	for i := range d.X {
-		d.X[i] = pick(r.sample.X[i], inputs)
+		d.X[i] = table.Pick(r.sample.X[i], inputs)
 	}
 	errorsOf, folds := errorsOf, newFolds(d, 0)
 	if d.Numbers != nil {

@@ -7,6 +7,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/algorithms"
 	"caucus/ml/dataset"
+	"caucus/ml/table"
 )
 
 // OutOfFold holds a model's out-of-fold predictions, like scikit-learn's cross_val_predict. Probabilities are in the order of
@@ -31,7 +32,7 @@ func CrossValPredict(ctx context.Context, t *dataset.Dataset, m ml.Model, blur f
 	keys := keysIfLarge(t)
 	encoder, sample := ml.NewEncoder(t.Columns), lowestKeys(sampleOf(t.Len(), t.Len()), keys, 5*enoughRows)
 	d := encode(encoder, t, sample)
-	d.Keys = pick(keys, sample)
+	d.Keys = table.Pick(keys, sample)
 	ours := f != nil && len(f.card.Labels) == d.Labels
 	if !ours {
 		f = &Model{card: ml.Card{Kind: Auto}, classifier: &withWords{}}
@@ -52,9 +53,9 @@ func CrossValPredict(ctx context.Context, t *dataset.Dataset, m ml.Model, blur f
 	}
 	c := f.calibration
 	if !ours && d.Labels > 0 {
-		c = calibrateGently(answers, pick(d.Y, held))
+		c = calibrateGently(answers, table.Pick(d.Y, held))
 	}
-	return OutOfFold{pick(sample, held), c.predictions(t, answers), c.predictions(t, blurred)}, nil
+	return OutOfFold{table.Pick(sample, held), c.predictions(t, answers), c.predictions(t, blurred)}, nil
 }
 
 // blurRows replaces each row k of d by row(k), unless that cannot be encoded.

@@ -19,6 +19,7 @@ import (
 	"caucus/ml/internal/parallel"
 	"caucus/ml/internal/phrase"
 	"caucus/ml/rowmatch"
+	"caucus/ml/table"
 )
 
 // Options say what to fit.
@@ -183,8 +184,8 @@ func predictAll(ctx context.Context, c algorithms.Classifier, d algorithms.Data)
 
 // encode turns rows of a table into numbers.
 func encode(e *ml.Encoder, t *dataset.Dataset, rows []int) algorithms.Data {
-	d := algorithms.Data{Y: pick(t.Y, rows), Numbers: pick(t.Numbers, rows), Labels: len(t.Labels), Categories: e.Sizes()}
-	d.Units, d.IsEmbedding = pick(t.Units, rows), ml.Card{Columns: t.Columns}.IsPictures()
+	d := algorithms.Data{Y: table.Pick(t.Y, rows), Numbers: table.Pick(t.Numbers, rows), Labels: len(t.Labels), Categories: e.Sizes()}
+	d.Units, d.IsEmbedding = table.Pick(t.Units, rows), ml.Card{Columns: t.Columns}.IsPictures()
 	hasWords := slices.ContainsFunc(t.Columns, ml.Column.IsFreeText)
 	d.X = make([][]float64, 0, len(rows))
 	row := make(ml.Row, len(t.Columns)) // reused: allocating one per row would need a third more memory

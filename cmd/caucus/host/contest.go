@@ -153,7 +153,7 @@ func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model c
 	if model.Lend {
 		d.LentCopy, d.notLent = lend.Pack(d.Model, model.File)
 	}
-	if exists(model.Data.File) {
+	if state.Exists(model.Data.File) {
 		d.File, _ = filepath.Abs(model.Data.File) // ignore the error: File is optional
 	}
 	if d.Table != nil {

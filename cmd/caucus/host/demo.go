@@ -12,6 +12,7 @@ import (
 
 	"caucus"
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/cmd/caucus/resume"
 	"caucus/configs"
 	"caucus/ml/dataset"
@@ -31,9 +32,9 @@ type demoNode struct {
 func (h *Host) openTeam(data configs.Data) (team []demoNode, err error) {
 	kinds := []string{"knn", "randforest", "svm"}
 	list, open := os.ReadDir, h.OpenTable
-	if data.File == configs.Example && !exists(data.File) {
+	if data.File == configs.Example && !state.Exists(data.File) {
 		data.File, list, open = "docs/flowers", caucus.Flowers.ReadDir, openExample
-	} else if info, err := os.Stat(data.File); err != nil || !info.IsDir() || exists(filepath.Join(data.File, "_SUCCESS")) { // _SUCCESS marks a folder as one Spark table
+	} else if info, err := os.Stat(data.File); err != nil || !info.IsDir() || state.Exists(filepath.Join(data.File, "_SUCCESS")) { // _SUCCESS marks a folder as one Spark table
 		t, err := h.OpenTable(data)
 		for _, kind := range kinds {
 			team = append(team, demoNode{kind, kind, t})

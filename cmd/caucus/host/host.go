@@ -12,7 +12,6 @@ package host
 
 import (
 	"log/slog"
-	"os"
 	"runtime/debug"
 
 	"caucus/cluster/machine"
@@ -38,9 +37,4 @@ func (h *Host) lowerGCTarget() (restore func()) {
 	}
 	usual := debug.SetGCPercent(25)
 	return func() { debug.SetGCPercent(usual) }
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/cluster/state"
 	"caucus/ml/table"
 	"caucus/node/api"
 )
@@ -27,7 +28,7 @@ func (j *job) csvPath() string {
 func (j *job) prepareOutput() error {
 	path := j.csvPath()
 	switch info, err := os.Stat(path); {
-	case path != j.Save && exists(j.Save):
+	case path != j.Save && state.Exists(j.Save):
 		return fmt.Errorf("%s is there already: delete it, or choose another name", j.Save)
 	case err != nil || j.Resume && info.Size() == 0:
 		return nil
@@ -157,9 +158,4 @@ func (j *job) readOutput(file *os.File) (r *csv.Reader, start int64, err error) 
 	}
 	r.Comma = layout.Separator()
 	return r, start, nil
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }

@@ -7,6 +7,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
+	"caucus/ml/table"
 )
 
 // A Settings holds the settings for handing out and testing that a node is started with.
@@ -205,7 +206,7 @@ func (c *change) hideRows() error {
 		return nil
 	}
 	units := c.units()
-	hiddenUnits := rowmatch.Count(pick(units, hiddenRows))
+	hiddenUnits := rowmatch.Count(table.Pick(units, hiddenRows))
 	for i, from := range c.From {
 		if from < 0 && hiddenUnits[units[i]] > 0 {
 			c.table.Rows[i].Side = withheld
@@ -240,7 +241,7 @@ func (c *change) begin() error {
 		r := &c.table.Rows[i]
 		r.Side, c.table.Drawn = hidden, append(c.table.Drawn, r.ID)
 	}
-	exposures := rowmatch.Count(pick(c.exposures, rows))
+	exposures := rowmatch.Count(table.Pick(c.exposures, rows))
 	c.News.Drawn, c.News.Asked, c.News.Known, c.News.AreNewest = len(rows), exposures[wasKeptBack], exposures[mayHaveLeft], hasNewest(dates, rows)
 	return nil
 }
@@ -256,7 +257,7 @@ func (c *change) makeOffer() {
 		s.Offers++
 	}
 	t.number = s.Offers
-	t.isLearnt = slices.ContainsFunc(pick(c.table.Rows, append(withheldRows, hiddenRows...)), func(r row) bool { return r.IsLearnt })
+	t.isLearnt = slices.ContainsFunc(table.Pick(c.table.Rows, append(withheldRows, hiddenRows...)), func(r row) bool { return r.IsLearnt })
 	s.Tables = append(s.Tables, c.table)
 	for i, table := range s.Tables {
 		s.Tables[i] = table.edited(func(r *row) {
@@ -280,11 +281,11 @@ func (c *change) makeOffer() {
 			c.Hidden.formerTarget = name
 		}
 	}
-	for _, r := range pick(c.table.Rows, hiddenRows) {
+	for _, r := range table.Pick(c.table.Rows, hiddenRows) {
 		c.Hidden.ids = append(c.Hidden.ids, r.ID)
 	}
 	if whole.Units != nil {
-		c.Hidden.units = pick(whole.Units, hiddenRows)
+		c.Hidden.units = table.Pick(whole.Units, hiddenRows)
 	}
 	c.Hidden.noteLearnt(t)
 	c.News.IsLearnt = t.isLearnt

@@ -7,6 +7,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/rowmatch"
+	"caucus/ml/table"
 )
 
 // checkAgreed refuses to hand out new or edited cells unless --hand-out was typed for them, because running members would
@@ -31,7 +32,7 @@ func (c *change) listRows() {
 	if c.isOf060 && !c.NewContest {
 		return
 	}
-	leaving := rowmatch.Count(pick(c.keptBack, c.table.indexes(row.isHandedOut)))
+	leaving := rowmatch.Count(table.Pick(c.keptBack, c.table.indexes(row.isHandedOut)))
 	c.News.HiddenRows, c.News.TestRows, c.News.UnsureRows = leaving[wasHidden], leaving[wasInTest], leaving[mayBeEdited]
 	if c.News.HiddenRows+c.News.TestRows+c.News.UnsureRows > 0 {
 		c.News.content = c.Source.content
@@ -60,7 +61,7 @@ func (c *change) listAnswers() {
 	shared := c.Source.shared().names
 	isShared := func(name string) bool { return ml.FindName(shared, name) >= 0 }
 	staysBack := func(r row) bool { return r.isHidden() || r.isWithheld() }
-	hidesTheSame := slices.Contains(pick(c.keptBack, c.table.indexes(staysBack)), wasHidden)
+	hidesTheSame := slices.Contains(table.Pick(c.keptBack, c.table.indexes(staysBack)), wasHidden)
 	var stillKept []string
 	for _, name := range c.table.Targets {
 		switch {

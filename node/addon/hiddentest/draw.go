@@ -8,6 +8,7 @@ import (
 
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
+	"caucus/ml/table"
 )
 
 // The hidden test takes hiddenPercent of the rows, up to maxHidden.
@@ -72,7 +73,7 @@ func draw(keys []uint64, units []int32, exposures []exposure, dates []float64) (
 
 // hasNewest reports whether one of rows has the latest of all dates.
 func hasNewest(dates []float64, rows []int) bool {
-	return dates != nil && slices.Contains(pick(dates, rows), slices.MaxFunc(dates, cmp.Compare)) // cmp.Compare puts NaN first
+	return dates != nil && slices.Contains(table.Pick(dates, rows), slices.MaxFunc(dates, cmp.Compare)) // cmp.Compare puts NaN first
 }
 
 // unitsOf groups the rows that must be hidden together: one person's rows, and duplicates. If many rows are equal, they are

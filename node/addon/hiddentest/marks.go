@@ -57,10 +57,10 @@ func (s State) findTest(t *Test) int {
 			continue
 		}
 		m := newMatching(kept.Cells, t.cells)
-		if !m.isRelated() || 2*len(t.cells.Rows) < len(kept.Cells.Rows) {
+		if !m.IsRelated() || 2*len(t.cells.Rows) < len(kept.Cells.Rows) {
 			continue
 		}
-		if m.findRows(t.answer, t.unused); !slices.Contains(m.from, -1) {
+		if m.FindRows(t.answer, t.unused); !slices.Contains(m.From, -1) {
 			t.cells, t.key = m.merged(), kept.Key
 			for k, row := range t.inFile {
 				t.ids[k] = t.cells.Rows[row].ID

@@ -62,9 +62,9 @@ func (r *record) without(names ...string) *record {
 
 // pick returns a record with only the given rows.
 func (r *record) pick(rows []int) *record {
-	out := &record{Names: r.Names, Counters: r.Counters, Rows: pick(r.Rows, rows)}
+	out := &record{Names: r.Names, Counters: r.Counters, Rows: table.Pick(r.Rows, rows)}
 	for _, cells := range r.Cells {
-		out.Cells = append(out.Cells, pick(cells, rows))
+		out.Cells = append(out.Cells, table.Pick(cells, rows))
 	}
 	return out
 }
@@ -97,16 +97,11 @@ func (r *record) hashed() rowmatch.Version {
 type matching struct {
 	*rowmatch.Matching
 	old, now *record
-	from     []int // the same slice as From
 }
 
 func newMatching(old, now *record) *matching {
-	m := rowmatch.NewMatching(old.hashed(), now.hashed())
-	return &matching{m, old, now, m.From}
+	return &matching{rowmatch.NewMatching(old.hashed(), now.hashed()), old, now}
 }
-
-func (m *matching) isRelated() bool                         { return m.IsRelated() }
-func (m *matching) findRows(answer string, unused []string) { m.FindRows(answer, unused) }
 
 func equalRows(old, now *record, answer string) []int {
 	return rowmatch.EqualRows(old.hashed(), now.hashed(), answer)

@@ -192,7 +192,7 @@ func (s *sheet) text(separator rune) []byte {
 
 // pick returns a sheet with some of the rows.
 func (s *sheet) pick(rows []int) *sheet {
-	return &sheet{header: s.header, names: s.names, columns: s.columns, rows: pick(s.rows, rows)}
+	return &sheet{header: s.header, names: s.names, columns: s.columns, rows: table.Pick(s.rows, rows)}
 }
 
 // clone returns a deep copy, so that the larger sheet that s was picked from can be freed.
@@ -205,14 +205,6 @@ func (s *sheet) clone() *sheet {
 		out.add(cells...)
 	}
 	return out
-}
-
-func pick[T any](values []T, indexes []int) []T {
-	picked := make([]T, len(indexes))
-	for k, i := range indexes {
-		picked[k] = values[i]
-	}
-	return picked
 }
 
 // without returns a sheet that lacks these columns, however it spells them.

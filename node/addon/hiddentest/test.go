@@ -192,7 +192,7 @@ func (t *Test) makeQuestions(own ml.Card) error {
 	total := len(t.file.rows)
 	if t.pictures == nil && total > 2*maxTested { // reading all would take much memory
 		indexes := rowmatch.Order(t.ids)[:2*maxTested]
-		t.file, t.ids = t.file.pick(indexes), pick(t.ids, indexes)
+		t.file, t.ids = t.file.pick(indexes), table.Pick(t.ids, indexes)
 	}
 	file, err := question.OpenTest(own, api.TestTable{CSV: string(t.file.text(',')), Label: t.label, Pictures: t.pictures})
 	if err != nil {
@@ -214,11 +214,11 @@ func (t *Test) makeQuestions(own ml.Card) error {
 	}
 	indexes = indexes[:min(len(indexes), maxTested)]
 	t.asked, t.answers = all.Pick(indexes)
-	t.ids, t.inFile, t.file = pick(t.ids, indexes), pick(t.file.rows, indexes), nil
+	t.ids, t.inFile, t.file = table.Pick(t.ids, indexes), table.Pick(t.file.rows, indexes), nil
 	if t.units != nil {
-		t.units = pick(t.units, indexes)
+		t.units = table.Pick(t.units, indexes)
 	}
-	for _, key := range pick(keys, indexes) {
+	for _, key := range table.Pick(keys, indexes) {
 		t.order = table.Mix(t.order + key)
 	}
 	if len(t.answers) == 0 {

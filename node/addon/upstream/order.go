@@ -11,6 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/table"
 )
 
 // This file checks whether a model without column names expects its columns in the same order as a teammate's model.
@@ -132,21 +133,12 @@ func (t trial) betterOrder(ctx context.Context, m ml.Model) (baseline float64, o
 	return baseline, order
 }
 
-// permute returns the elements of list at the given indexes.
-func permute[S ~[]E, E any](list S, indexes []int) S {
-	ordered := make(S, len(indexes))
-	for i, index := range indexes {
-		ordered[i] = list[index]
-	}
-	return ordered
-}
-
 // correlation predicts the trial's rows with permuted columns, and correlates the result with the reference answers. It
 // returns 0 if the correlation is negative or undefined, or if most rows get no answer.
 func (t trial) correlation(ctx context.Context, m ml.Model, order []int) float64 {
 	var rows []ml.Row
 	for _, row := range t.rows {
-		rows = append(rows, permute(row, order))
+		rows = append(rows, table.Pick(row, order))
 	}
 	answers, err := m.Predict(ctx, rows)
 	if err != nil {

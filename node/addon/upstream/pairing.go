@@ -9,6 +9,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/table"
 )
 
 // This file handles servers whose input names match none of the table's column names, such as "Ticket price" for Fare.
@@ -33,18 +34,18 @@ func (s *Server) pairing() string {
 
 // Pair checks the pairing by position by predicting rows of table. It returns the server with the column order that is
 // clearly best, and a note for the user. A remote server is not tested; Notes lists its pairs instead.
-func (s *Server) Pair(ctx context.Context, table *dataset.Dataset) (paired *Server, note string) {
+func (s *Server) Pair(ctx context.Context, data *dataset.Dataset) (paired *Server, note string) {
 	rows, swaps := trialBudget(s)
 	if s.ordered || s.pairing() == "" || swaps == 0 {
 		return s, ""
 	}
 	t := trial{card: s.given}
-	for _, i := range rand.New(rand.NewPCG(1, 2)).Perm(table.Len())[:min(rows, table.Len())] {
-		t.rows = append(t.rows, table.Row(i))
+	for _, i := range rand.New(rand.NewPCG(1, 2)).Perm(data.Len())[:min(rows, data.Len())] {
+		t.rows = append(t.rows, data.Row(i))
 		if s.given.Number != nil {
-			t.answers = append(t.answers, ml.Prediction{Number: table.Numbers[i]})
+			t.answers = append(t.answers, ml.Prediction{Number: data.Numbers[i]})
 		} else {
-			t.answers = append(t.answers, ml.Prediction{Label: ml.MatchLabel(s.given.Labels, table.Answer(i))})
+			t.answers = append(t.answers, ml.Prediction{Label: ml.MatchLabel(s.given.Labels, data.Answer(i))})
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
@@ -56,7 +57,7 @@ func (s *Server) Pair(ctx context.Context, table *dataset.Dataset) (paired *Serv
 	}
 	copied := *s
 	if copied.ordered = true; better != nil {
-		copied.given.Columns = permute(s.given.Columns, better)
+		copied.given.Columns = table.Pick(s.given.Columns, better)
 	}
 	return &copied, copied.pairing()
 }

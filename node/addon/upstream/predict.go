@@ -7,6 +7,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"caucus/ml"
+	"caucus/ml/table"
 )
 
 const (
@@ -36,7 +37,7 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 			}
 		}
 	}
-	sorted, answers := permute(rows, order), make([]ml.Prediction, len(rows))
+	sorted, answers := table.Pick(rows, order), make([]ml.Prediction, len(rows))
 	err = InBatches(answers, format.batchSize(), func(start, end int) error {
 		budget := bisectBudget
 		return s.ask(ctx, format, sorted[start:end], answers[start:end], &budget)

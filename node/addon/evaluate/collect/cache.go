@@ -13,6 +13,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/ml"
+	"caucus/ml/table"
 	"caucus/node/question"
 	"caucus/node/team"
 	"caucus/node/vote"
@@ -207,18 +208,10 @@ func (c *Cache) fetch(ctx context.Context, v *team.View, q Questions, m *team.Me
 		ctx, cancel := context.WithTimeout(ctx, c.Limits.Timeout)
 		defer cancel()
 		all, err := q.HeldOut(ctx, m)
-		return pick(all, indexes), err == nil
+		return table.Pick(all, indexes), err == nil
 	}
-	predictions, err := Ask(ctx, v, m, pick(rows, indexes), c.Limits)
+	predictions, err := Ask(ctx, v, m, table.Pick(rows, indexes), c.Limits)
 	mayBeDown := m.Copy == nil && m.Format < 5 && !hasAnswered
 	hasVote := slices.ContainsFunc(predictions, func(p ml.Prediction) bool { return p.Abstain == "" })
 	return predictions, err == nil && (hasVote || !mayBeDown)
-}
-
-// pick returns the values at the given indexes, or nil if values is nil.
-func pick[T any](values []T, indexes []int) (picked []T) {
-	for i := 0; i < len(indexes) && values != nil; i++ {
-		picked = append(picked, values[indexes[i]])
-	}
-	return picked
 }
