@@ -103,9 +103,7 @@ const forGood = "for good"
 
 // New returns a cluster with this node as its only member. Mount it at GET /gossip, then call Start.
 func New(config Config) (*Cluster, error) {
-	if config.Pace == 0 {
-		config.Pace = 2500 * time.Millisecond
-	}
+	config.Pace = cmp.Or(config.Pace, 2500*time.Millisecond)
 	config.Machine = config.Machine.OrThis()
 	c := &Cluster{config: config, self: config.Folder.Key().ID(), started: time.Now(), saved: map[string]string{}}
 	c.roster = roster{alive: map[identity.ID]Member{}, known: map[identity.ID]*peerState{}, typed: map[string]bool{}, version: rand.Uint32()}

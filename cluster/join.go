@@ -106,7 +106,8 @@ func (c *Cluster) teamList() (r teamList) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return teamList{r.Members, slices.Clone(c.removed)}
+	r.Removed = slices.Clone(c.removed)
+	return r
 }
 
 func (c *Cluster) serveTeamList(context.Context, identity.ID, []byte) ([]byte, error) {

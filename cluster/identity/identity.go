@@ -49,7 +49,7 @@ type Key struct{ private ed25519.PrivateKey }
 func Generate() *Key {
 	seed := make([]byte, ed25519.SeedSize)
 	rand.Read(seed) // never fails
-	return &Key{ed25519.NewKeyFromSeed(seed)}
+	return KeyFromSeed(seed)
 }
 
 // ID returns the id of the node that has this key.

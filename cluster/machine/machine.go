@@ -159,10 +159,6 @@ func owner() string {
 // inContainer reports whether this program runs in a container, for instance in Docker, or in a notebook
 // on somebody else's machine.
 func inContainer() bool {
-	for _, file := range []string{"/.dockerenv", "/run/.containerenv"} {
-		if _, err := os.Stat(file); err == nil {
-			return true
-		}
-	}
-	return os.Getenv("KUBERNETES_SERVICE_HOST") != "" || os.Getenv("COLAB_RELEASE_TAG") != ""
+	return state.Exists("/.dockerenv") || state.Exists("/run/.containerenv") ||
+		os.Getenv("KUBERNETES_SERVICE_HOST") != "" || os.Getenv("COLAB_RELEASE_TAG") != ""
 }

@@ -151,11 +151,7 @@ func (m *Manager) CheckJoin(ctx context.Context, conn net.Conn, token identity.T
 	ctx, cancel := context.WithTimeout(ctx, HandshakeTimeout)
 	defer cancel()
 	context.AfterFunc(ctx, func() { conn.Close() })
-	s := &session{dialled: true, token: token}
-	secured, err := m.secure(ctx, conn, s)
-	if err == nil && secured.ConnectionState().NegotiatedProtocol == hello {
-		return VersionError{s.name, s.program}
-	}
+	secured, err := m.secure(ctx, conn, &session{dialled: true, token: token})
 	if err == nil {
 		_, err = awaitWelcome(secured)
 	}

@@ -119,9 +119,6 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 	if err != nil {
 		return 0, err
 	}
-	if conn.ConnectionState().NegotiatedProtocol == hello {
-		return 0, VersionError{s.name, s.program}
-	}
 	if s.dialled {
 		number, err = awaitWelcome(conn)
 	} else {
@@ -169,7 +166,7 @@ func (m *Manager) tokenMismatch(c *x509.Certificate) error {
 	return ErrOlder
 }
 
-// secure runs the TLS handshake, and stores the peer's identity in s.
+// secure runs the TLS handshake, and stores the peer's identity in s. Without a common protocol, it returns a VersionError.
 func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Conn, error) {
 	certificate, err := m.certificate(s.token)
 	if err != nil {
@@ -211,7 +208,11 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 	if s.dialled {
 		conn = tls.Client(raw, config)
 	}
-	return conn, conn.HandshakeContext(ctx)
+	err = conn.HandshakeContext(ctx)
+	if err == nil && conn.ConnectionState().NegotiatedProtocol == hello {
+		return nil, VersionError{s.name, s.program}
+	}
+	return conn, err
 }
 
 // runsTwice reports whether another process with the same key as s.peer is already connected. It pings the existing

@@ -219,12 +219,8 @@ func (m *Manager) add(s *session) error {
 	if now, _ := m.config.Folder.Token(); s.token != now && !s.joins {
 		return ErrToken // the token changed during the handshake
 	}
-	all := []*session{s}
-	for _, other := range others {
-		if !other.IsClosed() {
-			all = append(all, other)
-		}
-	}
+	stillOpen := slices.DeleteFunc(slices.Clone(others), (*session).IsClosed)
+	all := append([]*session{s}, stillOpen...)
 	slices.SortStableFunc(all, func(a, b *session) int { return m.rank(a) - m.rank(b) })
 	m.sessions[s.peer] = all
 	for _, worse := range all[1:] {

@@ -176,8 +176,8 @@ func Format(name string) int {
 
 // ReadsWords reports whether a kind learns from Data.Words.
 func ReadsWords(name string) bool {
-	k, err := find(name)
-	return err == nil && k.words
+	k, _ := find(name)
+	return k.words
 }
 
 // tooLarge reports whether a model that stores this count of numbers exceeds the size limit.

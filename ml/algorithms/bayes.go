@@ -133,12 +133,11 @@ func (m *bayes) check() error {
 	if err != nil {
 		return err
 	}
-	complete := len(m.Columns) == len(m.Bins.Cuts) && validVectors(len(m.Start), m.Start) &&
-		validVectors(len(m.Start), slices.Collect(maps.Values(m.Words))...)
-	for j := 0; complete && j < len(m.Columns); j++ {
-		complete = len(m.Columns[j]) == len(m.Bins.Cuts[j])+1 && validVectors(len(m.Start), m.Columns[j]...)
+	hasAllBins := func(scores [][]float64, cuts []float64) bool {
+		return len(scores) == len(cuts)+1 && validVectors(len(m.Start), scores...)
 	}
-	if !complete {
+	if !slices.EqualFunc(m.Columns, m.Bins.Cuts, hasAllBins) || !validVectors(len(m.Start), m.Start) ||
+		!validVectors(len(m.Start), slices.Collect(maps.Values(m.Words))...) {
 		return errors.New("its scores are incomplete")
 	}
 	return nil

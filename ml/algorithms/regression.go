@@ -1,6 +1,7 @@
 package algorithms
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -41,9 +42,7 @@ func newRegression(d Data, in inputs) *regression {
 // fit finds the weights. A non-zero prior fixes the prior variance of all inputs; 0 learns it from the data.
 func (r *regression) fit(ctx context.Context, prior float64) error {
 	for j := 1; j < r.width; j++ {
-		if r.priors[j] = prior; prior == 0 {
-			r.priors[j] = r.defaultPrior(r.isSegment[j])
-		}
+		r.priors[j] = cmp.Or(prior, r.defaultPrior(r.isSegment[j]))
 	}
 	if err := r.solve(ctx); err != nil || prior > 0 {
 		return err

@@ -27,7 +27,7 @@ const maxSVMRows = 30_000
 func (m *svm) fit(ctx context.Context, d Data, o Options) error {
 	random := rand.New(rand.NewPCG(o.Seed, 0))
 	d = limitRows(d, maxSVMRows, random)
-	*m = svm{Points: newVectorizer(d), Scale: 1, Borders: make([][]float64, scoreCount(d.Labels)), Number: d.scale}
+	*m = svm{Points: newVectorizer(d), Borders: make([][]float64, scoreCount(d.Labels)), Number: d.scale}
 	squares := 0.0
 	for _, v := range m.Points.transform(d.X) {
 		squares += v * v / float64(len(d.X))
@@ -74,14 +74,13 @@ type goal struct {
 func (m *svm) inputs(x [][]float64) [][]float64 {
 	const far = 1000 // clipping limit, so that extreme values cannot overflow
 	points, width := m.Points.transform(x), m.Points.width()
-	size := 1 + width + 2*len(m.Waves)
-	out, all := make([][]float64, len(x)), make([]float64, len(x)*size)
+	out := grid[float64](len(x), 1+width+2*len(m.Waves))
 	each(len(x), 10*width, func(i int) {
 		point := points[i*width : (i+1)*width]
 		for j, v := range point {
 			point[j] = max(-far, min(v*m.Scale, far))
 		}
-		in := append(append(all[i*size:i*size], 1), point...)
+		in := append(append(out[i][:0], 1), point...)
 		missing := m.Points.missing(x[i])
 		for _, wave := range m.Waves {
 			height := 1 / math.Sqrt(float64(len(m.Waves)))

@@ -85,10 +85,8 @@ type scale struct {
 func scaleNumbers(numbers []float64) (*scale, []float64, error) {
 	n := float64(len(numbers))
 	s := &scale{Mean: floats.Sum(numbers) / n}
-	scaled := make([]float64, len(numbers))
-	for i, v := range numbers {
-		scaled[i] = v - s.Mean
-	}
+	scaled := slices.Clone(numbers)
+	floats.AddConst(-s.Mean, scaled)
 	s.Deviation = floats.Norm(scaled, 2) / math.Sqrt(n)
 	if s.Deviation <= 1e-12*math.Abs(s.Mean)+1e-100 {
 		return nil, nil, errors.New("the numbers to learn are all the same")

@@ -1,6 +1,7 @@
 package onnx
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,9 +37,7 @@ func (m *Model) KeepsRows() bool {
 // Named returns a copy of the model, with its missing target, label and column names taken from a teammate's card.
 func (m *Model) Named(team ml.Card) ml.Model {
 	named := *m
-	if named.card.Target == "" {
-		named.card.Target = team.Target
-	}
+	named.card.Target = cmp.Or(m.card.Target, team.Target)
 	if !m.namedLabels && len(team.Labels) == len(m.labels) {
 		named.card.Labels = team.Labels
 	}

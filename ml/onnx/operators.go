@@ -192,13 +192,13 @@ func (t *tensor) axis(axis float64) int {
 	return int(axis)
 }
 
-// width returns the length of the first input's last axis. It fails if axes names another one, which Python's exporters
+// width returns the length of the first input's last axis. It fails if axis is another one, which Python's exporters
 // don't need.
-func (c *call) width(axes ...float64) int {
+func (c *call) width(axis float64) int {
 	shape := c.in[0].shape
 	last := len(shape) - 1
-	if len(axes) != 1 || axes[0] != -1 && axes[0] != float64(last) {
-		unsupported(fmt.Sprintf("%s on the axes %v of %d", c.op, axes, len(shape)))
+	if axis != -1 && axis != float64(last) {
+		unsupported(fmt.Sprintf("%s on the axes [%v] of %d", c.op, axis, len(shape)))
 	}
 	return shape[last]
 }

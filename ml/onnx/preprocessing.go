@@ -67,9 +67,7 @@ func normalizer(c *call) *tensor {
 				length = max(length, x)
 			}
 		}
-		if length == 0 {
-			length = 1
-		}
+		length = cmp.Or(length, 1)
 		for j, x := range row {
 			t.nums[i+j] = c.round(x / length)
 		}

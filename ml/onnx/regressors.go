@@ -7,6 +7,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/table"
 )
 
 // regressor returns an operator that calls compute for each row. work is a row's cost (see maxWork). If trees is not nil,
@@ -108,10 +109,7 @@ func (m *Model) Measured(ctx context.Context, t *dataset.Dataset) (*Model, error
 	named.card.Columns = columns
 	rows := make([]ml.Row, t.Len())
 	for i := range rows {
-		all := t.Row(i)
-		for _, index := range indexes {
-			rows[i] = append(rows[i], all[index])
-		}
+		rows[i] = table.Pick(t.Row(i), indexes)
 	}
 	answers, err := m.Predict(ctx, rows)
 	if err != nil {

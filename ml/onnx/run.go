@@ -86,10 +86,9 @@ func (b *batch) find(list []float64, x float64) int {
 
 // setUp finds the node's operator.
 func (n *node) setUp(domain string) {
-	if domain != "" && domain != "ai.onnx" && domain != "ai.onnx.ml" {
-		unsupported(n.op)
-	}
 	switch {
+	case domain != "" && domain != "ai.onnx" && domain != "ai.onnx.ml":
+		unsupported(n.op)
 	case predictors[n.op] != nil:
 		n.operate = predictors[n.op](n)
 	case operators[n.op] != nil:

@@ -123,9 +123,7 @@ func (f *forest) classifier(labels, base []float64, transform string) operator {
 				scores[0] = max(0, 1-score)
 			}
 		} else if len(base) == len(scores) {
-			for i, x := range base {
-				scores[i] += x
-			}
+			floats.Add(scores, base)
 		}
 		best := floats.MaxIdx(scores)
 		transforms[transform](scores)
