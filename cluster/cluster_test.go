@@ -64,9 +64,7 @@ func testRelay(t *sim.T) {
 	root := t.TempDir()
 	hubs := map[string]*node{"hub1": start(t, root, "hub1"), "hub2": start(t, root, "hub2")}
 	ana, ben := start(t, root, "ana", dialOut), start(t, root, "ben", dialOut)
-	hubs["hub2"].join(hubs["hub1"])
-	ana.join(hubs["hub1"])
-	ben.join(hubs["hub1"])
+	hubs["hub1"].invite(hubs["hub2"], ana, ben)
 	for _, n := range []*node{ana, ben} {
 		waitFor(t, "both hubs can relay", func() bool {
 			hub1, hub2 := n.member("hub1"), n.member("hub2")
@@ -93,8 +91,7 @@ func TestNextDay(t *testing.T) { sim.Run(t, testNextDay) }
 func testNextDay(t *sim.T) {
 	root := t.TempDir()
 	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy")
-	ben.join(ana)
-	cy.join(ana)
+	ana.invite(ben, cy)
 	ben.sees("ana cy")
 	cy.sees("ana ben")
 	anaAddress, benAddress := ana.address(), ben.address()
@@ -116,8 +113,7 @@ func TestOffline(t *testing.T) { sim.Run(t, testOffline) }
 func testOffline(t *sim.T) {
 	root := t.TempDir()
 	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy")
-	ben.join(ana)
-	cy.join(ana)
+	ana.invite(ben, cy)
 	ana.sees("ben cy")
 	ben.stop(ben.Kill)
 	cy.stop(cy.Close)
@@ -151,9 +147,7 @@ func TestRemove(t *testing.T) { sim.Run(t, testRemove) }
 func testRemove(t *sim.T) {
 	root := t.TempDir()
 	ana, ben, cy, dan := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy"), start(t, root, "dan")
-	for _, n := range []*node{ben, cy, dan} {
-		n.join(ana)
-	}
+	ana.invite(ben, cy, dan)
 	ana.sees("ben cy dan")
 	ben.sees("ana cy dan")
 	cy.sees("ana ben dan")
@@ -245,9 +239,7 @@ func TestRemoveAtTheSameMoment(t *testing.T) { sim.Run(t, testRemoveAtTheSameMom
 func testRemoveAtTheSameMoment(t *sim.T) {
 	root := t.TempDir()
 	ana, ben, cy, dan := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy"), start(t, root, "dan")
-	for _, n := range []*node{ben, cy, dan} {
-		n.join(ana)
-	}
+	ana.invite(ben, cy, dan)
 	ana.sees("ben cy dan")
 	cy.sees("ana ben dan")
 	var removing sync.WaitGroup

@@ -22,15 +22,11 @@ func testNewLink(t *sim.T) {
 	for from, keepsDan := range map[string]bool{"ana": true, "newcomer": true, "stranger": false} {
 		root := t.TempDir()
 		ana, ben, cy, dan := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy"), start(t, root, "dan")
-		for _, n := range []*node{ben, cy, dan} {
-			n.join(ana)
-		}
+		ana.invite(ben, cy, dan)
 		cy.sees("ana ben dan")
 		cy.stop(cy.Close)
 		dan.stop(dan.Close)
-		if _, _, err := ana.Remove(t.Context(), "ben"); err != nil {
-			t.Fatal(err)
-		}
+		ana.remove("ben")
 		ana.stop(ana.Close)
 		inviter := start(t, root, from)
 		if from == "newcomer" {
@@ -51,14 +47,11 @@ func TestWhoHasTheOldLink(t *testing.T) { sim.Run(t, testWhoHasTheOldLink) }
 func testWhoHasTheOldLink(t *sim.T) {
 	root := t.TempDir()
 	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "cy")
-	ben.join(ana)
-	cy.join(ana)
+	ana.invite(ben, cy)
 	ana.sees("ben cy")
 	address := ben.address()
 	ben.stop(ben.Close)
-	if _, _, err := ana.Remove(t.Context(), "cy"); err != nil {
-		t.Fatal(err)
-	}
+	ana.remove("cy")
 	ben = startAt(t, address, root, "ben")
 	waitFor(t, "ben knows that ana has a newer token", func() bool {
 		return slices.ContainsFunc(ben.Away(), func(m cluster.Member) bool { return m.Name == "ana" && errors.Is(m.Problem, session.ErrNewer) })
@@ -100,8 +93,7 @@ func testOnChange(t *sim.T) {
 		t.Helper()
 		waitFor(t, what, func() bool { return changed.Swap(false) && condition() })
 	}
-	ben.join(ana)
-	cy.join(ana)
+	ana.invite(ben, cy)
 	hears("two have come", func() bool { return ana.online() == "ben cy" })
 	ben.SetNews(cluster.News{Labels: 3})
 	hears("ben has labels", func() bool { return ana.member("ben").News.Labels == 3 })
@@ -116,13 +108,10 @@ func TestWhoIsForgottenIsGoneFromTheDiskAtOnce(t *testing.T) {
 	sim.Run(t, func(t *sim.T) {
 		root := t.TempDir()
 		ana, bo, cy := start(t, root, "ana"), start(t, root, "bo"), start(t, root, "cy")
-		bo.join(ana)
-		cy.join(ana)
+		ana.invite(bo, cy)
 		bo.sees("ana cy")
 		time.Sleep(time.Minute)
-		if _, _, err := ana.Remove(t.Context(), "cy"); err != nil {
-			t.Fatal(err)
-		}
+		ana.remove("cy")
 		if err := bo.Leave(); err != nil {
 			t.Fatal(err)
 		}
@@ -149,9 +138,7 @@ func TestAMemberIsKnownUntilItIsGoneFromTheDisk(t *testing.T) {
 		time.Sleep(time.Minute)
 		var wasKnown atomic.Bool
 		beforeWrite.Store(new(func() { wasKnown.Store(ana.Knows(bo.Self().ID)) }))
-		if _, _, err := ana.Remove(t.Context(), "bo"); err != nil {
-			t.Fatal(err)
-		}
+		ana.remove("bo")
 		if isKnown := ana.Knows(bo.Self().ID); !wasKnown.Load() || isKnown {
 			t.Errorf("bo is known before the write: %v, and after it: %v. Want true and false", wasKnown.Load(), isKnown)
 		}

@@ -44,8 +44,7 @@ func testTunnel(t *sim.T) {
 	hub.Changed()
 
 	ana, ben := start(t, root, "ana", dialOut), start(t, root, "ben", dialOut)
-	ana.join(hub)
-	ben.join(hub)
+	hub.invite(ana, ben)
 	ana.sees("ben hub")
 	ben.sees("ana hub")
 	ana.ask(ben)
@@ -102,8 +101,7 @@ func TestLiesAboutAMember(t *testing.T) { sim.Run(t, testLiesAboutAMember) }
 func testLiesAboutAMember(t *sim.T) {
 	root := t.TempDir()
 	ana, ben, liar := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "liar")
-	ben.join(ana)
-	liar.join(ana)
+	ana.invite(ben, liar)
 	ana.sees("ben liar")
 	liar.sees("ana ben")
 	liar.sayAlive(ben.Self().ID, math.MaxUint32, ben.Self().Version+1)
@@ -178,8 +176,7 @@ func TestGoroutinesEnd(t *testing.T) {
 	before := runtime.NumGoroutine()
 	root := t.TempDir()
 	ana, ben, cy := start(t, root, "ana"), start(t, root, "ben", dialOut), start(t, root, "cy", dialOut)
-	ben.join(ana)
-	cy.join(ana)
+	ana.invite(ben, cy)
 	cy.sees("ana ben")
 	cy.ask(ben)
 	for _, n := range []*node{ana, ben, cy} {

@@ -11,8 +11,7 @@ func TestRemoveOneOfTwoWithTheSameName(t *testing.T) { sim.Run(t, testRemoveOneO
 
 func testRemoveOneOfTwoWithTheSameName(t *sim.T) {
 	ana, ben, other := start(t, t.TempDir(), "ana"), start(t, t.TempDir(), "ben"), start(t, t.TempDir(), "ana")
-	ben.join(ana)
-	other.join(ana)
+	ana.invite(ben, other)
 	ana.sees("ana ben")
 	ben.sees("ana ana")
 	for _, n := range []*node{ana, ben} {

@@ -176,6 +176,20 @@ func (n *node) join(other *node) {
 	}
 }
 
+func (n *node) invite(others ...*node) {
+	n.t.Helper()
+	for _, other := range others {
+		other.join(n)
+	}
+}
+
+func (n *node) remove(name string) {
+	n.t.Helper()
+	if _, _, err := n.Remove(n.t.Context(), name); err != nil {
+		n.t.Fatal(err)
+	}
+}
+
 func (n *node) ask(other *node) string {
 	n.t.Helper()
 	answer, err := n.Ask(n.t.Context(), other.Self().ID, predict, []byte("5.1"))

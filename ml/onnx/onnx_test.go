@@ -43,9 +43,9 @@ func unzip(t testing.TB, path, name string) []byte {
 	return b
 }
 
-func load(t testing.TB, name string, o onnx.Options) *onnx.Model {
+func load(t testing.TB, file []byte, o onnx.Options) *onnx.Model {
 	t.Helper()
-	m, err := onnx.Load(testdata(t, name), o)
+	m, err := onnx.Load(file, o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +74,7 @@ func TestAnswersAreThoseOfPython(t *testing.T) {
 	delete(models, "iris_neighbours") // see TestRefused
 	for name, want := range models {
 		t.Run(name, func(t *testing.T) {
-			m := load(t, want.File, onnx.Options{})
+			m := load(t, testdata(t, want.File), onnx.Options{})
 			for i, p := range predict(t, m, want.Rows...) {
 				if p.Abstain != "" || m.Card().Labels[p.Label] != fmt.Sprint(want.Labels[i]) {
 					t.Errorf("row %d: %+v, want %v", i, p, want.Labels[i])
@@ -89,13 +89,13 @@ func TestAnswersAreThoseOfPython(t *testing.T) {
 }
 
 func TestNames(t *testing.T) {
-	passengers := load(t, "passengers_forest.onnx", onnx.Options{}).Card()
+	passengers := load(t, testdata(t, "passengers_forest.onnx"), onnx.Options{}).Card()
 	if c := passengers.Columns[3]; c.Name != "sex" || !c.Text || !slices.Equal(c.Values, []string{"female", "male"}) {
 		t.Errorf("the file names its columns, but the fourth one is %+v", c)
 	}
 
 	options := onnx.Options{FeatureNames: []string{"a", "b", "c", "d", "e"}, LabelNames: []string{"died", "survived"}}
-	named := load(t, "passengers_hist_boosting.onnx", options).Card()
+	named := load(t, testdata(t, "passengers_hist_boosting.onnx"), options).Card()
 	if named.Columns[4].Name != "e" || named.Labels[1] != "survived" {
 		t.Errorf("the names of the options are not there: %+v", named)
 	}
@@ -104,7 +104,7 @@ func TestNames(t *testing.T) {
 		t.Error("a model with two labels took one name")
 	}
 
-	unnamed := load(t, "passengers_hist_boosting.onnx", onnx.Options{})
+	unnamed := load(t, testdata(t, "passengers_hist_boosting.onnx"), onnx.Options{})
 	if c := unnamed.Card(); c.Columns[0].Name != "feature0" || c.Labels[1] != "1" {
 		t.Errorf("a model without names has %+v", c)
 	}
@@ -118,7 +118,7 @@ func TestNames(t *testing.T) {
 }
 
 func TestRowsThatDoNotFit(t *testing.T) {
-	m := load(t, "passengers_logistic.onnx", onnx.Options{})
+	m := load(t, testdata(t, "passengers_logistic.onnx"), onnx.Options{})
 	row := func(age, port, alone ml.Value) ml.Row {
 		return ml.Row{age, ml.Number(20), ml.Number(0), ml.Text("male"), port, alone}
 	}
@@ -269,15 +269,12 @@ func TestHostileFiles(t *testing.T) {
 
 	// This one combines each value with each other one, so that it only grows when it is asked.
 	shape := func(name string, rows, columns int) []byte { return message(1, 2, 2, 7, 7, rows, 7, columns, 8, name) }
-	m, err := onnx.Load(model(
+	m := load(t, model(
 		5, shape("wide", 1, -1), 5, shape("high", -1, 1),
 		1, message(1, "X", 1, "wide", 2, "a", 4, "Reshape"), 1, message(1, "X", 1, "high", 2, "b", 4, "Reshape"),
 		1, message(1, "a", 1, "b", 2, "c", 4, "Add"),
 		1, message(1, "X", 2, "Y", 4, "LinearClassifier", 5, message(1, "classlabels_ints", 8, "\x00\x01"), 5, message(1, "coefficients", 7, make([]byte, 32))),
 	), onnx.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
 	rows := slices.Repeat([]ml.Row{{ml.Number(1), ml.Number(2), ml.Number(3), ml.Number(4)}}, 300)
 	if bytes := allocated(func() { predict(t, m, rows...) }); bytes > maxMemory {
 		t.Errorf("300 rows took %d bytes of memory", bytes)

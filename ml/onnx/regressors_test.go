@@ -25,10 +25,7 @@ func TestXGBoostPredictsNumbers(t *testing.T) {
 		"reg:squarederror": {13.5, 18.5, 13.5},
 		"count:poisson":    {15 * math.Exp(-1.5), 15 * math.Exp(3.5), 15 * math.Exp(-1.5)},
 	} {
-		m, err := onnx.Load([]byte(strings.Replace(houses, "OBJECTIVE", objective, 1)), onnx.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		m := load(t, []byte(strings.Replace(houses, "OBJECTIVE", objective, 1)), onnx.Options{})
 		if c := m.Card(); c.Number == nil || len(c.Labels) > 0 || c.Columns[0].Name != "area" {
 			t.Errorf("%s: the card is %+v", objective, c)
 		}
@@ -55,10 +52,7 @@ func TestNumbersAreThoseOfPython(t *testing.T) {
 	}
 	for name, want := range models {
 		t.Run(name, func(t *testing.T) {
-			m, err := onnx.Load(unzip(t, numbers, name), onnx.Options{})
-			if err != nil {
-				t.Fatal(err)
-			}
+			m := load(t, unzip(t, numbers, name), onnx.Options{})
 			for i, p := range predict(t, m, want.Rows...) {
 				if p.Abstain != "" || math.Abs(p.Number-want.Numbers[i]) > 1e-5*math.Abs(want.Numbers[i]) {
 					t.Errorf("row %d: %+v, want %v", i, p, want.Numbers[i])
@@ -74,10 +68,7 @@ func TestNumbersAreThoseOfPython(t *testing.T) {
 // The table tells how good the model is, and names its columns. There they have another order, and one more.
 func TestMeasuredOnATable(t *testing.T) {
 	file := []byte(strings.Replace(houses, "OBJECTIVE", "reg:squarederror", 1))
-	m, err := onnx.Load(file, onnx.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	m := load(t, file, onnx.Options{})
 	csv := "year,area,price\n"
 	for i := range 100 {
 		csv += fmt.Sprintf("%d,%d,%.1f\n", 1950+i%50, 60+i%80, 14.5+float64(i%2))
