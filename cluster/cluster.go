@@ -48,7 +48,7 @@ import (
 	"caucus/cluster/state"
 )
 
-// Config is what a node needs to be a member.
+// Config holds the settings of a Cluster.
 type Config struct {
 	Machine *machine.Machine // nil means the real computer
 	Folder  *state.Folder
@@ -94,8 +94,8 @@ type Cluster struct {
 const (
 	topicBye   = "cluster/bye"
 	topicToken = "cluster/token"
-	topicTeam  = "cluster/team" // asks for a teamList; since 0.3.0
-	topicNews  = "cluster/news" // announces new metadata; 0.1.0 gets it only by gossip, which can be slow
+	topicTeam  = "cluster/team" // asks for a teamList; added in release 0.3.0
+	topicNews  = "cluster/news" // announces new metadata; release 0.1.0 gets it only by gossip, which can be slow
 )
 
 // forGood is the body of a topicBye message from a node that leaves the team permanently.
@@ -154,7 +154,7 @@ func (c *Cluster) isHeld() bool {
 	}
 }
 
-// Ask asks a member and waits for its answer.
+// Ask sends a request to a member's handler for the topic, and waits for the reply.
 func (c *Cluster) Ask(ctx context.Context, id identity.ID, topic Topic, body []byte) ([]byte, error) {
 	if err := c.sessions.Connect(ctx, id); err != nil { // connect first, so the gate sees only messages that can be sent
 		return nil, err
@@ -184,7 +184,7 @@ func (c *Cluster) Fetch(ctx context.Context, id identity.ID, topic Topic, have [
 	return c.sessions.Fetch(ctx, id, topic.Name, have)
 }
 
-// Broadcast broadcasts a message to each member's handler for the topic. There is no reply, and offline members miss it.
+// Broadcast sends a message to each member's handler for the topic. There is no reply, and offline members miss it.
 func (c *Cluster) Broadcast(topic Topic, news []byte) {
 	for id := range c.sessions.Peers() {
 		if body, err := c.applyGate(c.ctx, topic, Message{To: id, Body: news}); err == nil {
@@ -258,7 +258,7 @@ func (c *Cluster) Link() identity.Link {
 	return identity.Link{URL: slices.Min(tunnels), Token: &token}
 }
 
-// url returns where the others can call this node.
+// url returns the URL at which other members can dial this node.
 func (c *Cluster) url() string { return cmp.Or(c.config.Public(), c.config.Local()) }
 
 // Close says goodbye and ends all sessions.

@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	contactsFile = "members.json"
-	removedFile  = "removed.json" // since 0.3.0
-	contactsKept = 30 * 24 * time.Hour
-	maxURLs      = 3 // URLs remembered per member
+	contactsFile     = "members.json"
+	removedFile      = "removed.json" // ids of removed members; added in release 0.3.0
+	contactRetention = 30 * 24 * time.Hour
+	maxURLs          = 3 // URLs remembered per member
 )
 
 // contact is a member's entry in members.json.
@@ -124,7 +124,7 @@ func (c *Cluster) save() error {
 	}
 	removed := slices.Clone(c.removed)
 	c.mu.Unlock()
-	oldest := newest.Add(-contactsKept).Format(time.DateOnly)
+	oldest := newest.Add(-contactRetention).Format(time.DateOnly)
 	contacts = slices.DeleteFunc(contacts, func(k contact) bool { return k.Seen < oldest && (c.isPinned == nil || !c.isPinned(k.ID)) })
 	slices.SortFunc(contacts, func(a, b contact) int { return cmp.Compare(a.ID, b.ID) })
 	err := errors.Join(c.write(contactsFile, contacts), c.write(removedFile, removed))
@@ -151,7 +151,7 @@ func (k *peerState) addURL(url string) {
 	}
 }
 
-// addresses returns the URLs at which a member may be called. addURL says where they come from.
+// addresses returns the URLs at which a member may be dialled, the newest first.
 func (c *Cluster) addresses(id identity.ID) []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -146,9 +146,9 @@ func (s *roster) forgetRefusals() {
 
 // Leave takes this node out of its team permanently. Both sides forget each other, and the node gets a new token.
 func (c *Cluster) Leave() error {
-	c.forgetAll() // forget first: if killed after the token change, the node would wait for a team that it cannot enter
+	c.forgetAll() // do this first, or a crash after the token change leaves the node waiting for a team that refuses it
 	token := identity.NewToken()
-	c.config.Folder.SetToken(token, 0) // before the goodbye, or a dial in progress could rejoin; adoptToken reports errors
+	c.config.Folder.SetToken(token, 0) // set it now, or a dial in progress could rejoin; adoptToken reports a failed save
 	c.sayBye(forGood)
 	err := c.adoptToken("", token, 0)
 	c.forgetAll() // again, since a member may have connected meanwhile

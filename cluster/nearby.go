@@ -22,15 +22,15 @@ func (c *Cluster) discoveryTask() func() time.Duration {
 		}
 		if time.Since(last) >= pause {
 			if last = time.Now(); rand.IntN(peers+1) < 5 {
-				c.callNearby(c.config.Nearby(c.ctx))
+				c.dialNearby(c.config.Nearby(c.ctx))
 			}
 		}
 		return pause - time.Since(last)
 	}
 }
 
-// callNearby dials the URLs until a node proves that it has the team's token, and gets the member list from that node.
-func (c *Cluster) callNearby(urls []string) {
+// dialNearby dials the URLs until a node proves that it has the team's token, and gets the member list from that node.
+func (c *Cluster) dialNearby(urls []string) {
 	token, _ := c.config.Folder.Token()
 	rand.Shuffle(len(urls), func(i, j int) { urls[i], urls[j] = urls[j], urls[i] })
 	for _, url := range urls {

@@ -22,7 +22,7 @@ func (c *Cluster) Start(ctx context.Context) error {
 	c.mu.Unlock()
 	c.wake()
 	c.watch(c.announceTask())
-	c.watch(c.callMissing)
+	c.watch(c.dialMissing)
 	c.watch(c.checkSessions)
 	c.watch(c.persistContacts)
 	if c.config.Nearby != nil {
@@ -64,7 +64,7 @@ func (c *Cluster) pause(d time.Duration) {
 	}
 }
 
-// Wake dials all missing members now, at most once in 30 s. The node calls it when it gets a question.
+// Wake dials all missing members now, at most once in 30 s. The node calls it when a question finds members offline.
 func (c *Cluster) Wake() {
 	c.mu.Lock()
 	rested := time.Since(c.woken) > 12*c.config.Pace
@@ -86,8 +86,8 @@ func (c *Cluster) wake() {
 	}
 }
 
-// callMissing dials the missing members whose next attempt is due, and returns the delay until the next one.
-func (c *Cluster) callMissing() time.Duration {
+// dialMissing dials the missing members whose next attempt is due, and returns the delay until the next one.
+func (c *Cluster) dialMissing() time.Duration {
 	if c.isHeld() {
 		return idleInterval
 	}
@@ -114,7 +114,7 @@ func (c *Cluster) callMissing() time.Duration {
 		case here && relay == "":
 			continue
 		case here: // connected through a relay; a direct connection may work by now
-			call, pause = c.callDirectly, 5*time.Minute
+			call, pause = c.dialDirectly, 5*time.Minute
 		}
 		if !now.Before(k.nextDial) && !(exchanges && asked) { // one exchange per pass is enough: it covers all members
 			k.nextDial, asked = now.Add(pause), asked || exchanges
@@ -125,7 +125,7 @@ func (c *Cluster) callMissing() time.Duration {
 	return next
 }
 
-func (c *Cluster) callDirectly(id identity.ID) { c.sessions.Call(c.ctx, id) }
+func (c *Cluster) dialDirectly(id identity.ID) { c.sessions.Call(c.ctx, id) }
 
 // exchange swaps member lists with a member (memberlist's push/pull), then schedules dialling the newly learnt nodes.
 func (c *Cluster) exchange(id identity.ID) {
@@ -167,7 +167,7 @@ func (c *Cluster) connect(id identity.ID) {
 	}
 	k.Problem = err
 	if k.lastSeen.IsZero() {
-		delete(c.known, id) // known only from gossip, which will repeat it if the node exists
+		delete(c.known, id) // the node was known only from gossip, which will announce it again if it exists
 	}
 }
 

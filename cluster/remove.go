@@ -15,7 +15,7 @@ import (
 	"caucus/cluster/session"
 )
 
-// newToken is what a node tells the others when it removes a member.
+// newToken is the message that a node sends to the others when it removes a member.
 type newToken struct {
 	Token   string      `json:"token"`
 	Number  uint64      `json:"number"`

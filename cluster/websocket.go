@@ -17,7 +17,7 @@ import (
 	"caucus/cluster/session"
 )
 
-// ServeHTTP accepts sessions from other nodes. They use WebSockets, because tunnels only pass HTTP, and count requests.
+// ServeHTTP accepts sessions from other nodes. They use WebSockets, because tunnels carry only HTTP and limit requests.
 func (c *Cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	select {
 	case <-c.released:

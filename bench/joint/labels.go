@@ -141,8 +141,8 @@ func handOut(r teams.Rows, owner []int) (dealt []teams.Rows) {
 	return dealt
 }
 
-// accuracy returns the joint accuracy in percent. It avoids the exam, which uses held-out votes for copies of training
-// rows.
+// accuracy returns the joint accuracy in percent. It asks for plain predictions instead of running an exam, which would
+// use held-out votes for test rows that duplicate a training row.
 func accuracy(n teams.Node, asked teams.Rows) float64 {
 	joint, _ := percentRight(n.Answers(asked, api.Options{Method: api.Auto}), asked)
 	return joint

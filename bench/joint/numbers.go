@@ -41,10 +41,10 @@ func dealNumbers(r teams.Rows, split string, inPounds int) (dealt []teams.Rows) 
 		order[i] = i
 	}
 	if strings.HasPrefix(split, "small to large") {
-		says := func(name string) float64 {
+		correlation := func(name string) float64 {
 			return math.Abs(stat.Correlation(r.Numbers(name), r.Numbers(r.Target()), nil))
 		}
-		by := r.Numbers(slices.MaxFunc(r.Names[:len(r.Names)-1], func(a, b string) int { return cmp.Compare(says(a), says(b)) }))
+		by := r.Numbers(slices.MaxFunc(r.Names[:len(r.Names)-1], func(a, b string) int { return cmp.Compare(correlation(a), correlation(b)) }))
 		slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(by[a], by[b]) })
 	}
 	for j := range members {

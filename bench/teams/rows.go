@@ -80,7 +80,7 @@ func (r Rows) Pick(indices []int) Rows {
 // Part returns the rows [from:to], without copying.
 func (r Rows) Part(from, to int) Rows { return Rows{r.Names, r.Cells[from:to]} }
 
-// Test returns the rows with their answers, as a node takes them.
+// Test returns the rows with their answers as CSV, for the node's API.
 func (r Rows) Test() api.TestTable {
 	var text strings.Builder
 	Check(csv.NewWriter(&text).WriteAll(append([][]string{r.Names}, r.Cells...)))

@@ -21,7 +21,7 @@ import (
 	"caucus/node/api"
 )
 
-// Setup says what the nodes of a team are like.
+// Setup configures the nodes of a team.
 type Setup struct {
 	Kinds []string // model kinds, assigned to the nodes round-robin
 	As    string   // passed to dataset.Options.As: predict labels or a number
@@ -35,7 +35,7 @@ type Node struct {
 	node *node.Node
 }
 
-// Start starts a node for each table. It waits until all vote together, and have measured what they can.
+// Start starts a node for each table. It waits until all vote together, and have finished their exams.
 func (s Setup) Start(tables []Rows) (nodes []Node, stop func()) {
 	root, err := os.MkdirTemp("", "team")
 	Check(err)
@@ -129,7 +129,7 @@ func (n Node) Teach(rows Rows) {
 	})
 }
 
-// Answers returns what the team says about some rows.
+// Answers returns the team's joint predictions for the rows.
 func (n Node) Answers(rows Rows, o api.Options) api.Batch {
 	o.Timeout = "1m"
 	batch, err := n.Batch(context.Background(), rows.Questions(), o)

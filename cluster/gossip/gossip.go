@@ -18,7 +18,7 @@ import (
 // Topic is the session topic for memberlist's packets.
 const Topic = "g"
 
-// Sessions is what the transport needs of session.Manager.
+// Sessions is the subset of session.Manager that the transport uses.
 type Sessions interface {
 	Tell(peer identity.ID, topic string, packet []byte) // copies the packet, and does not wait
 	Program(peer identity.ID) string
@@ -47,7 +47,7 @@ func New(self identity.ID, sessions Sessions) *Transport {
 	}
 }
 
-// Address returns what memberlist's Join needs to find a node with which there is a session.
+// Address returns a node's address in the form that memberlist's Join expects: name/host:port.
 func Address(id identity.ID) string {
 	return string(id) + "/" + net.JoinHostPort(placeholder(id).String(), "1")
 }

@@ -44,7 +44,7 @@ func encode(kind byte, message any) []byte {
 	return packet.Bytes()
 }
 
-// ping is memberlist's question whether a node is alive.
+// ping is memberlist's liveness probe.
 type ping struct {
 	SeqNo      uint32
 	SourceNode string

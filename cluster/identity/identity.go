@@ -116,7 +116,7 @@ func (t Token) Digest(hash []byte) string {
 // Seal encrypts plain with a key derived from the token.
 func (t Token) Seal(plain []byte) []byte { return t.cipher().Seal(nil, nil, plain, nil) }
 
-// Open returns what Seal has encrypted. It fails if a byte is missing or changed. sealed is overwritten.
+// Open decrypts the output of Seal. It fails if a byte is missing or changed. sealed is overwritten.
 func (t Token) Open(sealed []byte) ([]byte, error) {
 	return t.cipher().Open(sealed[:0], nil, sealed, nil)
 }

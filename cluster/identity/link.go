@@ -23,7 +23,7 @@ func NewToken() (t Token) {
 	return t
 }
 
-// ParseToken reads what String returned.
+// ParseToken parses the text form of a token, as returned by Token.String.
 func ParseToken(s string) (Token, error) {
 	if n := utf8.RuneCountInString(s); n != 43 {
 		return Token{}, fmt.Errorf("the token in the link has %d characters, and needs 43. Copy the whole link again, once", n)

@@ -38,7 +38,7 @@ func TunnelProblem(header http.Header, body []byte) string {
 	return "ngrok reports an error: https://ngrok.com/docs/errors/" + code
 }
 
-// Check says why the URL of a node's tunnel does not lead to a node, or "" if it does.
+// Check requests /healthz at a tunnel's URL. It returns "" if a node answers, or a description of the problem.
 func Check(ctx context.Context, m *machine.Machine, url string) string {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url+"/healthz", nil)
 	if err != nil {

@@ -36,7 +36,7 @@ func (m *Manager) dial(ctx context.Context, url string, s *session) (identity.ID
 }
 
 // Connect makes sure that there is a session with a node. Callers that want the same node at
-// the same time share one attempt, and it goes on when they give up.
+// the same time share one attempt, which continues even if their contexts end.
 func (m *Manager) Connect(ctx context.Context, peer identity.ID) error {
 	if m.session(peer) != nil {
 		return nil
@@ -62,14 +62,14 @@ func (m *Manager) connect(peer identity.ID) error {
 	if m.session(peer) != nil { // the peer has dialled this node meanwhile
 		return nil
 	}
-	var there atomic.Bool
-	ctx := httptrace.WithClientTrace(m.ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { there.Store(true) }})
+	var hasTCP atomic.Bool
+	ctx := httptrace.WithClientTrace(m.ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { hasTCP.Store(true) }})
 	direct := make(chan error, 1)
 	go func() { direct <- m.Call(ctx, peer) }()
 	// Count ticks instead of time. A busy machine drops ticks, and so waits longer before it tries a relay.
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
-	for ticks := 0; ticks < 10 || ticks < 50 && there.Load(); ticks++ {
+	for ticks := 0; ticks < 10 || ticks < 50 && hasTCP.Load(); ticks++ {
 		select {
 		case <-ticker.C:
 		case err := <-direct:
@@ -85,8 +85,7 @@ func (m *Manager) connect(peer identity.ID) error {
 	return <-direct
 }
 
-// Call starts a session with a node without a relay. If there is another session, this one
-// replaces it.
+// Call dials a node directly, trying each of its URLs. The new session replaces a relayed one.
 func (m *Manager) Call(ctx context.Context, peer identity.ID) error {
 	err := errors.New("it has no URL, and no member can relay to it")
 	for _, url := range m.config.URLs(peer) {

@@ -56,8 +56,8 @@ func (m *Manager) Fetch(ctx context.Context, peer identity.ID, topic string, hav
 // fetchReader reads the reply to a Fetch, and acknowledges each chunk. It is reset when the context of Fetch ends.
 type fetchReader struct {
 	net.Conn
-	unconfirmed int
-	forget      func() bool
+	unconfirmed  int
+	stopWatching func() bool
 }
 
 func (f *fetchReader) Read(p []byte) (int, error) {
@@ -69,7 +69,7 @@ func (f *fetchReader) Read(p []byte) (int, error) {
 }
 
 func (f *fetchReader) Close() error {
-	f.forget()
+	f.stopWatching()
 	return reset(f.Conn)
 }
 

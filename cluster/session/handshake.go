@@ -87,7 +87,7 @@ func (m *Manager) greet(conn net.Conn, s *session, number uint64) error {
 	return cmp.Or(binary.Write(conn, binary.BigEndian, first), first.err())
 }
 
-// awaitWelcome returns the number of the token, or why the called side refuses a session.
+// awaitWelcome reads the welcome message. It returns the token's sequence number, and an error if the peer refuses.
 func awaitWelcome(conn net.Conn) (number uint64, err error) {
 	var first welcome
 	if err := binary.Read(conn, binary.BigEndian, &first); err != nil {

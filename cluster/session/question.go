@@ -27,7 +27,7 @@ const (
 
 const (
 	maxBody   = 24 << 20
-	largeBody = 32 << 10 // beyond it a question gets its own stream, so that others need not wait
+	largeBody = 32 << 10 // a larger question gets its own stream, so that it does not delay others
 	maxMemory = 32 << 20 // per peer: limits the questions being answered and, separately, the unsent messages
 	overhead  = 64 << 10 // memory charged per question, which limits a peer to 512 at a time
 )
@@ -43,7 +43,7 @@ type remoteError string
 
 func (e remoteError) Error() string { return string(e) }
 
-// Ask asks a node and waits for the answer. If there is no session, it begins one.
+// Ask sends a question to a node and waits for the answer. It opens a session if there is none.
 func (m *Manager) Ask(ctx context.Context, peer identity.ID, topic string, body []byte) (reply []byte, err error) {
 	if len(body) > maxBody-100 {
 		return nil, fmt.Errorf("the question has %d bytes, which is too long", len(body))
@@ -262,7 +262,7 @@ func (t *rpcStream) readQuestion(in *bufio.Reader, id, length uint64) error {
 
 const maxIdle = 32
 
-// work runs job, then waits for more as a pool worker. A new goroutine would have to grow its stack (BenchmarkAsk).
+// work runs job, then waits for more as a pool worker. Reusing goroutines avoids regrowing their stacks (BenchmarkAsk).
 func (m *Manager) work(job func()) {
 	defer m.idle.Add(-1)
 	for job(); m.idle.Add(1) <= maxIdle; job() {

@@ -51,7 +51,7 @@ const (
 // Config is what a Manager needs.
 type Config struct {
 	Folder *state.Folder
-	// URLs returns where a node may be called, the best first.
+	// URLs returns the URLs at which a node may be dialled, the best first.
 	URLs func(identity.ID) []string
 	// Dial connects to the node at a URL.
 	Dial func(ctx context.Context, url string) (net.Conn, error)

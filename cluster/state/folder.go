@@ -153,7 +153,7 @@ func (f *Folder) Path(file string) string { return filepath.Join(f.path, file) }
 // Key returns the key of the node.
 func (f *Folder) Key() *identity.Key { return f.key }
 
-// Token returns the token of the node's cluster, and its number.
+// Token returns the team's token and its sequence number.
 func (f *Folder) Token() (identity.Token, uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -168,7 +168,7 @@ func (f *Folder) SetToken(token identity.Token, number uint64) error {
 	return f.save()
 }
 
-// Upgrade makes releases before 0.3.0 refuse the folder. Call it before writing what they would spoil, or cannot use.
+// Upgrade makes releases before 0.3.0 refuse the folder. Call it before writing files that they would damage or misread.
 func (f *Folder) Upgrade() error { return f.needFormat(3) }
 
 // Protect makes releases before 0.4.0 refuse the folder. They would ignore --here and --members-only.

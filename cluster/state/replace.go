@@ -42,7 +42,7 @@ func Rename(from, to string) error {
 	return err
 }
 
-// CannotWrite says why a file or folder was not written, and what to do. It returns nil if err is nil.
+// CannotWrite wraps a write error with the path and advice for the user. It returns nil if err is nil.
 func CannotWrite(path string, err error) error {
 	if err == nil {
 		return nil

@@ -36,8 +36,8 @@ func (s server) run(ctx context.Context, t *Tunnel) error {
 	if err != nil {
 		return err
 	}
-	visits := client.HandleChannelOpen("forwarded-tcpip") // client.Listen refuses srv.us, which sends a name for an IP
-	running.Go(func() { proxyAll(ctx, visits, c.Node.String()) })
+	channels := client.HandleChannelOpen("forwarded-tcpip") // client.Listen refuses srv.us, which sends a host name as the IP
+	running.Go(func() { proxyAll(ctx, channels, c.Node.String()) })
 	running.Go(func() { keepAlive(ctx, client, c.Timeout*2/5) })
 	if c.PublicURL != "" {
 		return s.runFixedPort(client, t)
@@ -147,34 +147,34 @@ func keepAlive(ctx context.Context, client *ssh.Client, every time.Duration) {
 }
 
 // proxyAll connects each forwarded connection to the node, ignoring the target address that the server names.
-func proxyAll(ctx context.Context, visits <-chan ssh.NewChannel, node string) {
+func proxyAll(ctx context.Context, channels <-chan ssh.NewChannel, node string) {
 	var passing errgroup.Group
 	passing.SetLimit(maxForwarded)
-	for visit := range visits {
-		if !passing.TryGo(func() error { return proxy(ctx, visit, node) }) {
-			visit.Reject(ssh.ResourceShortage, "too many connections")
+	for channel := range channels {
+		if !passing.TryGo(func() error { return proxy(ctx, channel, node) }) {
+			channel.Reject(ssh.ResourceShortage, "too many connections")
 		}
 	}
 	passing.Wait() // ignore the error: it concerns a single connection
 }
 
-func proxy(ctx context.Context, visit ssh.NewChannel, node string) error {
-	near, err := new(net.Dialer).DialContext(ctx, "tcp", node)
+func proxy(ctx context.Context, channel ssh.NewChannel, node string) error {
+	local, err := new(net.Dialer).DialContext(ctx, "tcp", node)
 	if err != nil {
-		return visit.Reject(ssh.ConnectionFailed, "the node does not answer")
+		return channel.Reject(ssh.ConnectionFailed, "the node does not answer")
 	}
-	defer near.Close()
-	defer context.AfterFunc(ctx, func() { near.Close() })()
-	far, requests, err := visit.Accept()
+	defer local.Close()
+	defer context.AfterFunc(ctx, func() { local.Close() })()
+	remote, requests, err := channel.Accept()
 	if err != nil {
 		return err
 	}
-	defer far.Close()
+	defer remote.Close()
 	go ssh.DiscardRequests(requests)
 	go func() {
-		io.Copy(near, far)
-		near.(*net.TCPConn).CloseWrite() // half-close: the node may still be sending its response
+		io.Copy(local, remote)
+		local.(*net.TCPConn).CloseWrite() // half-close: the node may still be sending its response
 	}()
-	_, err = io.Copy(far, near)
+	_, err = io.Copy(remote, local)
 	return err
 }

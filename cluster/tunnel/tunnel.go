@@ -147,12 +147,12 @@ func (t *Tunnel) failed(problem error) (closedFor time.Duration) {
 	return time.Since(t.closed)
 }
 
-// hostAndPort matches nothing that a shell or a terminal would read as code.
+// hostAndPort matches host[:port]. It allows no character that a shell or a terminal would interpret.
 const hostAndPort = `[a-zA-Z0-9][a-zA-Z0-9.-]{0,200}(?::\d{1,5})?`
 
 var colours = regexp.MustCompile(`\x1b\[[0-9;?]*[a-zA-Z]`)
 
-// eachLine calls f with the lines of r, without their colours. A long line comes in pieces.
+// eachLine calls f with the lines of r, without ANSI colour codes. A long line comes in pieces.
 func eachLine(r io.Reader, f func(string)) {
 	for in := bufio.NewReader(r); ; {
 		line, _, err := in.ReadLine()

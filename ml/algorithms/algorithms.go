@@ -26,7 +26,7 @@ type Data struct {
 	Words       [][]string  // for each row, the words of its free texts; nil if the table has none
 	Units       []int32     // for splitting only: rows with the same id are held out together; nil if rows are independent
 	Keys        []uint64    // for splitting only: rows with the smallest keys are held out first; nil for a random split
-	IsEmbedding bool        // the rows are picture embeddings; only callers use this
+	IsEmbedding bool        // the rows are picture embeddings; this package does not read the field
 
 	scale *scale // set by Fit, which standardises Numbers
 }
@@ -183,7 +183,7 @@ func ReadsWords(name string) bool {
 // tooLarge reports whether a model that stores this count of numbers exceeds the size limit.
 func (o Options) tooLarge(numbers int) bool { return o.MaxNumbers > 0 && numbers > o.MaxNumbers }
 
-// Fit fits a model of that kind.
+// Fit validates d and the hyperparameters, and trains a model of the given kind.
 func Fit(ctx context.Context, kind string, d Data, o Options) (Classifier, error) {
 	k, err := find(kind)
 	if err != nil {
@@ -287,12 +287,12 @@ func (d Data) check() error {
 	return checkSize(d.Categories, max(1, d.Labels))
 }
 
-func checkSize(choices []int, labels int) error {
+func checkSize(categories []int, labels int) error {
 	if labels < 1 || labels > maxLabels {
 		return fmt.Errorf("it has %d labels; there can be 1 to %d", labels, maxLabels)
 	}
 	width := 0
-	for _, n := range choices {
+	for _, n := range categories {
 		if n < 0 || n > maxColumns {
 			return fmt.Errorf("a column has %d categories; there can be at most %d", n, maxColumns)
 		}

@@ -15,7 +15,7 @@ import (
 // exports a model only to a file, while a container may have no writable disk.
 type bayes struct {
 	Bins    bins                 `json:"bins"`
-	Start   []float64            `json:"start"`   // the score of each label before anything is known about a row
+	Start   []float64            `json:"start"`   // initial log score of each label: its prior, with all words absent
 	Columns [][][]float64        `json:"columns"` // log likelihoods, indexed by column, bin and label
 	Words   map[string][]float64 `json:"words"`   // log odds of each word, per label
 }
@@ -102,10 +102,10 @@ func (m *bayes) Size() (columns, labels int) { return len(m.Bins.Cuts), len(m.St
 func (m *bayes) Predict(x [][]float64, words [][]string) [][]float64 {
 	out := make([][]float64, len(x))
 	for i, row := range m.Bins.rows(x) {
-		scores, hints := slices.Clone(m.Start), 1.0
-		add := func(hint []float64) {
-			floats.Add(scores, hint)
-			hints++
+		scores, terms := slices.Clone(m.Start), 1.0
+		add := func(term []float64) {
+			floats.Add(scores, term)
+			terms++
 		}
 		for j, b := range row {
 			if b != missing {
@@ -119,7 +119,7 @@ func (m *bayes) Predict(x [][]float64, words [][]string) [][]float64 {
 				}
 			}
 		}
-		floats.Scale(1/math.Sqrt(hints), scores) // features are correlated, so the plain sum is overconfident
+		floats.Scale(1/math.Sqrt(terms), scores) // features are correlated, so the plain sum is overconfident
 		out[i] = softmax(nil, scores)
 	}
 	return out

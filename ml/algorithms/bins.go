@@ -13,8 +13,8 @@ const missing = 255
 // bins put each value into one of at most 255 bins with about the same number of rows, so that
 // trees compare bytes and need no sorting.
 type bins struct {
-	Places targetEncoding `json:"places"`
-	Cuts   [][]float64    `json:"cuts"` // for each column, the largest value of each bin but the last
+	Places targetEncoding `json:"places"` // turns categories into numbers before binning
+	Cuts   [][]float64    `json:"cuts"`   // for each column, the largest value of each bin but the last
 }
 
 func newBins(d Data, maxBins int) bins {
@@ -35,7 +35,7 @@ func newBins(d Data, maxBins int) bins {
 	return b
 }
 
-// cuts returns where to cut sorted values into bins.
+// cuts returns the bin edges for sorted values, at their quantiles.
 func cuts(values []float64, maxBins int) []float64 {
 	out, different := []float64{}, slices.Compact(slices.Clone(values))
 	if len(different) <= maxBins {
@@ -76,7 +76,7 @@ func grid[T any](rows, width int) [][]T {
 	return out
 }
 
-// rows returns the bins of each row.
+// rows returns the bin of each value of x, indexed by row and column.
 func (b *bins) rows(x [][]float64) [][]uint8 {
 	out := grid[uint8](len(x), len(b.Cuts))
 	for i, row := range x {
@@ -87,7 +87,7 @@ func (b *bins) rows(x [][]float64) [][]uint8 {
 	return out
 }
 
-// columns returns the bins of each column.
+// columns returns the bin of each value of x, indexed by column and row.
 func (b *bins) columns(x [][]float64) [][]uint8 {
 	out := grid[uint8](len(b.Cuts), len(x))
 	for j := range out {

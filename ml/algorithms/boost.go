@@ -81,7 +81,7 @@ func logScores(shares []float64) []float64 {
 	return scores
 }
 
-// boostRow is a row of a leaf.
+// boostRow is a training row in the tree that is being grown.
 type boostRow struct {
 	sums packedSums // the row's gradient and hessian
 	row  int32
@@ -181,7 +181,7 @@ func (g *boostGrower) partition(rows []boostRow, c candidate) int {
 	return n
 }
 
-// total returns the sums of all rows.
+// total adds up the gradients and hessians of the rows.
 func (g *boostGrower) total(rows []boostRow) sums {
 	all := packedSums(0)
 	for _, r := range rows {

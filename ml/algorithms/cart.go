@@ -46,7 +46,7 @@ type golearnNode struct {
 	Feature     int
 }
 
-// grow lets golearn grow the tree. It also returns the order in which golearn has the columns.
+// grow fits a golearn tree. It returns the root, and the columns in the order that golearnNode.Feature indexes.
 func (m *cart) grow(d Data, depth int64) (*golearnNode, []base.AttributeSpec, error) {
 	table := base.NewDenseInstances()
 	var columns []base.AttributeSpec
@@ -122,7 +122,7 @@ func (m *cart) copyNodes(root *golearnNode, order []base.AttributeSpec) {
 	}
 }
 
-// fillLeaves counts the labels in each leaf, each with its weight in rare, or adds up the numbers.
+// fillLeaves computes m.Counts from all training rows. rare holds the class weights.
 func (m *cart) fillLeaves(d Data, rare []float64) {
 	start := []float64{0, 0}
 	if d.Numbers == nil {

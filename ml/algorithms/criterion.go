@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 )
 
-// A criterion says where a forest should cut a node, and what is in a leaf.
+// A criterion scores the splits of a forest's trees, and computes their leaf values.
 type criterion interface {
 	// leaf returns a leaf for samples, their row count, and whether they all have the same target.
 	leaf(samples []sample) (n node, rows int, alike bool)
@@ -113,7 +113,7 @@ type squaredError struct {
 	filled  []sums    // the non-empty entries of bins
 }
 
-// leaf makes a leaf with the mean of the numbers, in millionths.
+// leaf returns a leaf that stores the samples' mean target, in millionths.
 func (e *squaredError) leaf(samples []sample) (n node, rows int, alike bool) {
 	e.sums, alike = sums{}, true
 	for _, s := range samples {

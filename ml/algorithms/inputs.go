@@ -127,13 +127,13 @@ func (r ramp) of(v float64) float64 { return (max(r.Low, min(v, r.High)) - r.Mea
 
 // segments reports for each input whether it is a spline segment rather than a plain linear term.
 func (in inputs) segments() []bool {
-	bends := []bool{false}
+	isSegment := []bool{false}
 	for _, c := range in {
 		for k := range c.width() {
-			bends = append(bends, k > 0 && k < len(c.Ramps))
+			isSegment = append(isSegment, k > 0 && k < len(c.Ramps))
 		}
 	}
-	return bends
+	return isSegment
 }
 
 // UnmarshalJSON rejects an implausibly long list of inputs before allocating it.

@@ -9,7 +9,7 @@ import (
 
 const maxNeighbors = 1000
 
-// knn gives the labels of the nearest training rows, or the mean of their numbers.
+// knn is k-nearest neighbours. It predicts the neighbours' label shares or, for regression, their mean target.
 type knn struct {
 	Places    targetEncoding `json:"places"`
 	Points    vectorizer     `json:"points"`
@@ -56,7 +56,7 @@ func (m *knn) Predict(x [][]float64, _ [][]string) [][]float64 {
 	return out
 }
 
-// mean returns how common each label is among the nearest rows, or the mean of their numbers.
+// mean returns how common each label is among the nearest rows, or their mean target for regression.
 func (m *knn) mean(near []ranked) []float64 {
 	share := 1 / float64(len(near))
 	if m.Number != nil {

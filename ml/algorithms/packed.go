@@ -31,13 +31,13 @@ func newPacked(x []float64, width int, rows []ranked, squares bool) *packed {
 	for _, r := range rows {
 		floats.AddScaled(p.centroid, 1/float64(len(rows)), r.point(x, width))
 	}
-	usual := 0.0
+	meanSquare := 0.0
 	for _, r := range rows {
 		far := floats.Distance(r.point(x, width), p.centroid, 2)
 		p.radius = max(p.radius, far)
-		usual += far * far / float64(len(rows))
+		meanSquare += far * far / float64(len(rows))
 	}
-	if ratio := p.radius / math.Sqrt(usual); ratio > 12 { // an outlier widens the range, so more precision is needed
+	if ratio := p.radius / math.Sqrt(meanSquare); ratio > 12 { // an outlier widens the range, so more precision is needed
 		p.bits = 54
 	} else if ratio > 4 || width > 300 { // the rounding error grows with the number of columns
 		p.bits = 27
@@ -65,8 +65,8 @@ func newPacked(x []float64, width int, rows []ranked, squares bool) *packed {
 // maxNorm returns the maximum norm of a quantised point. The dot product of two points must leave two bits free.
 func (p *packed) maxNorm() float64 { return math.Floor(math.Sqrt(math.Ldexp(1, p.bits-2))) - 1 }
 
-// quantize quantises, in place, a point whose norm is at most length. It returns the step size, and the rounding error in
-// steps.
+// quantize scales a point, whose norm is at most length, and rounds it to integers in place. It returns the step size, and
+// the rounding error in steps.
 func (p *packed) quantize(point []float64, length float64) (unit, off float64) {
 	units := (p.maxNorm() - math.Sqrt(float64(len(point)))/2) / length
 	for j, v := range point {

@@ -47,8 +47,7 @@ func (r *regression) fit(ctx context.Context, prior float64) error {
 	if err := r.solve(ctx); err != nil || prior > 0 {
 		return err
 	}
-	// Run two rounds, and more only while the error falls quickly. Further rounds would overfit the priors on a small
-	// table.
+	// Run two rounds, and more only while the error falls quickly. Further rounds would overfit the priors on a small table.
 	for round, before := 0, 0.0; round < 2 || r.noise < 0.75*before; round++ {
 		before = r.noise
 		r.learnPriors()
@@ -71,7 +70,7 @@ func (r *regression) defaultPrior(isSegment bool) float64 {
 	return prior
 }
 
-// solve finds the best weights for the priors.
+// solve minimises the loss with L-BFGS, keeping the priors fixed.
 func (r *regression) solve(ctx context.Context) error {
 	units := r.preconditioner()
 	gradient, start := make([]float64, len(units)), make([]float64, len(units))

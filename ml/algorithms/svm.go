@@ -15,7 +15,7 @@ import (
 // large-scale kernel machines").
 type svm struct {
 	Points  vectorizer  `json:"points"`
-	Scale   float64     `json:"scale"`   // brings the points to a length of about 1
+	Scale   float64     `json:"scale"`   // factor that scales the vectors to a norm of about 1
 	Waves   [][]float64 `json:"waves"`   // frequency vector of each random Fourier feature
 	Borders [][]float64 `json:"borders"` // one hyperplane per label; a single one for two labels or regression
 	Number  *scale      `json:"number,omitempty"`

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// targetEncoding is a target encoding, which lets a model treat categories as numbers. Each category is replaced by the share of
+// targetEncoding lets a model treat categories as numbers. Each category is replaced by the share of
 // its rows that have one chosen label or, for regression, by its mean target.
 type targetEncoding [][]float64 // indexed by column and category; nil for a numeric column
 
@@ -19,7 +19,7 @@ func newTargetEncoding(d Data) targetEncoding {
 	return p
 }
 
-// encodeCategories returns the share that one label has in each category, or the mean number. It
+// encodeCategories returns the share that one label has in each category, or the mean target. It
 // takes the label whose share differs most from category to category.
 func encodeCategories(d Data, column int) []float64 {
 	const prior = 10 // smoothing, in rows: pulls rare categories towards the mean
@@ -38,7 +38,7 @@ func encodeCategories(d Data, column int) []float64 {
 		}
 	}
 	var best []float64
-	most := -1.0
+	maxSpread := -1.0
 	for _, shares := range counts {
 		total := 0.0
 		for _, n := range shares {
@@ -49,8 +49,8 @@ func encodeCategories(d Data, column int) []float64 {
 			shares[c] = (n + prior*mean) / (rows[c] + prior)
 			spread += rows[c] * (shares[c] - mean) * (shares[c] - mean)
 		}
-		if spread > most {
-			best, most = shares, spread
+		if spread > maxSpread {
+			best, maxSpread = shares, spread
 		}
 	}
 	return best

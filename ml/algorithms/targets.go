@@ -62,8 +62,8 @@ func countLabels(d Data) []float64 {
 // rareWeights returns how much the probability of each label is raised, before all are scaled to
 // sum 1 again. It is above 1 only if a label is rare: with less than 15 % of the rows that the
 // others have on average. A model would hardly ever choose such a label otherwise.
-func rareWeights(d Data, plain bool) []float64 {
-	if plain {
+func rareWeights(d Data, noClassWeights bool) []float64 {
+	if noClassWeights {
 		return slices.Repeat([]float64{1}, d.Labels)
 	}
 	weights := countLabels(d)

@@ -29,7 +29,7 @@ func (t *tree) split(at int32, c candidate) int32 {
 	return left
 }
 
-// candidate is a candidate split: a column, a threshold and the resulting gain.
+// A candidate is a possible split: a column, a threshold and the resulting gain.
 type candidate struct {
 	column, cut int32
 	gain        float64

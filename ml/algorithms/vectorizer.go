@@ -5,7 +5,7 @@ import "math"
 // vectorizer turns rows into vectors for computing distances. Numbers are standardised, with the mean imputed for missing ones.
 // Categories are one-hot encoded.
 type vectorizer struct {
-	Choices []int     `json:"choices"`
+	Choices []int     `json:"choices"` // number of categories of each column; 0 for a numeric column
 	Mean    []float64 `json:"mean"`
 	Scale   []float64 `json:"scale"`
 }
@@ -18,9 +18,9 @@ func newVectorizer(d Data) vectorizer {
 		for _, row := range d.X {
 			if v := row[j]; !math.IsNaN(v) {
 				count++
-				far := v - p.Mean[j]
-				p.Mean[j] += far / count
-				squares += far * (v - p.Mean[j])
+				delta := v - p.Mean[j]
+				p.Mean[j] += delta / count
+				squares += delta * (v - p.Mean[j])
 			}
 		}
 		if squares > 0 {

@@ -90,9 +90,9 @@ func (w *walker) walk(trees []tree, rows [][]uint8, reach func(row, first int, l
 		for k := range w.batches {
 			own := trees[k*lanes : min((k+1)*lanes, len(trees))]
 			for i := range some {
-				places := w.batches[k].leaves(cells[i*width:][:width])
+				indexes := w.batches[k].leaves(cells[i*width:][:width])
 				for lane, t := range own {
-					leaves[lane] = t[places[lane]]
+					leaves[lane] = t[indexes[lane]]
 				}
 				reach(start+i, k*lanes, leaves[:len(own)])
 			}

@@ -112,15 +112,15 @@ func supportVectors(n *node) operator {
 	}
 	decide := func(row, scores []float64) int {
 		checkWidth(len(vectors) == total*len(row))
-		near := make([]float64, total)
-		for i := range near {
-			near[i] = kernel(row, vectors[i*len(row):(i+1)*len(row)])
+		kernels := make([]float64, total)
+		for i := range kernels {
+			kernels[i] = kernel(row, vectors[i*len(row):(i+1)*len(row)])
 		}
 		votes, pairwise, pair := make([]float64, k), make([]float64, k*k), 0
 		for i := range k {
 			for j := i + 1; j < k; j++ {
 				ofI, ofJ := ends[i]-int(counts[i]), ends[j]-int(counts[j])
-				score := intercepts[pair] + dot(near[ofI:ends[i]], weights[(j-1)*total+ofI:]) + dot(near[ofJ:ends[j]], weights[i*total+ofJ:])
+				score := intercepts[pair] + dot(kernels[ofI:ends[i]], weights[(j-1)*total+ofI:]) + dot(kernels[ofJ:ends[j]], weights[i*total+ofJ:])
 				if score > 0 {
 					votes[i]++
 				} else {

@@ -111,8 +111,8 @@ func (m *Model) setColumns(names []string) {
 	}
 }
 
-// maxChoices is the largest number of categories that the card lists for a column, for users to choose from.
-const maxChoices = 50
+// maxCategories is the largest number of categories that the card lists for a column, for users to choose from.
+const maxCategories = 50
 
 // dryRun predicts one dummy row, to check that the model works and to discover the categories of its text columns.
 func (m *Model) dryRun() {
@@ -125,7 +125,7 @@ func (m *Model) dryRun() {
 	choices := map[float64][]float64{}
 	m.answer(m.file.compute(cells, 1, choices), 0, 1)
 	for i, kind := range m.kinds {
-		if categories := choices[cells[i]]; kind == typeString && len(categories) <= maxChoices {
+		if categories := choices[cells[i]]; kind == typeString && len(categories) <= maxCategories {
 			m.card.Columns[i].Uses = map[string]int{} // the file has no category frequencies
 			for _, w := range categories {
 				if s := m.file.strings.text(w); s != "" {

@@ -160,7 +160,7 @@ var errUnsupported error = &UnsupportedError{"This model has a part that Caucus 
 
 func refuse(format string, args ...any) { panic(&UnsupportedError{fmt.Sprintf(format, args...)}) }
 
-// checkWidth panics with an UnsupportedError unless fits, which says that an operator got the number of columns it expects.
+// checkWidth refuses the model if fits is false, meaning that an operator got the wrong number of columns.
 func checkWidth(fits bool) {
 	if !fits {
 		refuse("The file lacks columns that its model has learnt from. skl2onnx writes SimpleImputer(add_indicator=True) so")
