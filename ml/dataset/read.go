@@ -1,6 +1,8 @@
 package dataset
 
 import (
+	"bytes"
+	_ "embed"
 	"fmt"
 	"io"
 	"os"
@@ -75,4 +77,17 @@ func withNotes(err error, notes []string) error {
 		return err
 	}
 	return fmt.Errorf("%w\nNote: %s", err, strings.Join(notes, "\nNote: "))
+}
+
+//go:embed data/iris.csv
+var irisFile []byte
+
+// Iris returns the classic Iris data set of 150 flowers.
+func Iris() *Dataset {
+	t, err := Read(bytes.NewReader(irisFile), Options{Label: "species"})
+	if err != nil {
+		panic(err) // the file is part of the program
+	}
+	t.Notes = nil
+	return t
 }
