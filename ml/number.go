@@ -120,8 +120,7 @@ func NewSpread(numbers, errors []float64) Spread {
 // is 0 (unknown), it keeps six significant digits.
 func Round(x, off float64) string {
 	if off <= 0 {
-		x = Digits(x, 6)
-		return strconv.FormatFloat(x, 'f', -1, 64)
+		return strconv.FormatFloat(Digits(x, 6), 'f', -1, 64)
 	}
 	power := max(-15, int(math.Floor(math.Log10(off)))-1)
 	unit := math.Pow10(power)

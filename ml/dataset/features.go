@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"gonum.org/v1/gonum/floats"
+
 	"caucus/ml"
 	"caucus/ml/internal/phrase"
 	"caucus/ml/table"
@@ -145,11 +147,7 @@ func numbering(c *table.Column) string {
 
 // known returns how many rows have a value.
 func known(c *table.Column) (n int) {
-	for _, x := range c.Numbers {
-		if !math.IsNaN(x) {
-			n++
-		}
-	}
+	n = len(c.Numbers) - floats.Count(math.IsNaN, c.Numbers)
 	for _, code := range c.Texts {
 		if code > 0 {
 			n++

@@ -143,12 +143,11 @@ func collect(few *[]string, cell string) {
 func (e *evidence) seeOdd(cell string) {
 	e.odd++
 	collect(&e.fewOdd, cell)
-	switch {
-	case len(e.words) < fewWords && len(cell) > 1 && len(cell) <= 40 && !strings.ContainsAny(cell, digits+"@"):
+	if len(e.words) < fewWords && len(cell) > 1 && len(cell) <= 40 && !strings.ContainsAny(cell, digits+"@") {
 		e.wordUses[len(e.words)] = 1
 		e.words = append(e.words, strings.Clone(cell))
 		e.withWords++
-	default:
+	} else {
 		e.seeNotation(cell)
 	}
 }

@@ -247,9 +247,7 @@ func areNames(names []string, columns []columnSample) bool {
 			numbers += min(c.numbers, 1)
 		case c.words[name] > 0:
 			words++
-		case slices.Contains(usualNames, strings.ToLower(name)):
-			return true
-		case c.areNumbers():
+		case slices.Contains(usualNames, strings.ToLower(name)), c.areNumbers():
 			return true
 		case len(c.words) > 0 && len(c.words) < 20:
 			others++

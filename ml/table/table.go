@@ -133,9 +133,9 @@ func (t *Table) decide(separator rune) {
 		case !sure:
 		case form.Comma:
 			commas++
-		case form.Date != "" && isDayFirst(form.Date):
+		case isDayFirst(form.Date):
 			dayFirst++
-		case form.Date != "" && isMonthFirst(form.Date):
+		case isMonthFirst(form.Date):
 			dayFirst--
 		case c.evidence.points > 0:
 			commas--

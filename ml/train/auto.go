@@ -76,14 +76,14 @@ func newEnsembleSearch(d algorithms.Data, o algorithms.Options) *ensembleSearch 
 }
 
 // fitAuto fits and evaluates the ensemble.
-func (m *Model) fitAuto(ctx context.Context, d algorithms.Data, later *timeSplit, o algorithms.Options) error {
+func (m *Model) fitAuto(ctx context.Context, d algorithms.Data, later *timeSplit, importance *permutationTest, o algorithms.Options) error {
 	c := newEnsembleSearch(d, o)
 	h, err := c.run(ctx)
 	if err != nil {
 		return err
 	}
 	m.outOfFold, m.card.Tested = h, countUnits(d, h.rows)
-	c.tryFolds(m.reliance)
+	c.tryFolds(importance)
 	mixed, err := c.fitAll(ctx)
 	if err != nil {
 		return err

@@ -10,6 +10,7 @@ import (
 
 	"caucus/ml/algorithms"
 	"caucus/ml/dataset"
+	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 )
 
@@ -103,9 +104,9 @@ func wholeUnits(d algorithms.Data, rows []int) (all []int) {
 // countUnits returns how many different units some rows are in.
 func countUnits(d algorithms.Data, rows []int) int {
 	if d.Units != nil {
-		return len(slices.Compact(slices.Sorted(slices.Values(table.Pick(d.Units, rows)))))
+		return len(rowmatch.Count(table.Pick(d.Units, rows)))
 	}
-	return len(slices.Compact(slices.Sorted(slices.Values(rows))))
+	return len(rowmatch.Count(rows))
 }
 
 // newFolds splits the units into five stratified folds. For a large table it returns fewer folds, with about enoughRows

@@ -42,10 +42,7 @@ type modelFile[Card, Classifier any] struct {
 }
 
 // KeepsRows reports whether the rows that the model was fitted on can be read from its file.
-func (m *Model) KeepsRows() bool { return KeepsRows(m.card) }
-
-// KeepsRows reports whether the file of a model with this card contains its training rows.
-func KeepsRows(c ml.Card) bool { return algorithms.KeepsRows(c.Kind) && len(c.Labels) != 1 }
+func (m *Model) KeepsRows() bool { return algorithms.KeepsRows(m.card.Kind) && len(m.card.Labels) != 1 }
 
 // Format returns the format in which Save writes the model: the oldest that has all it needs.
 func (m *Model) Format() int {

@@ -53,8 +53,6 @@ type Model struct {
 	table     weak.Pointer[dataset.Dataset] // the training data
 	outOfFold outOfFold                     // the predictions behind the card's scores
 	facts     *ml.Facts                     // the card's facts, with the full list of leaking columns
-
-	reliance *permutationTest // set only while New runs
 }
 
 // Card returns what the model predicts, and how well.
@@ -78,7 +76,7 @@ func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 	data.Keys = keysIfLarge(t)
 	m.trained = fingerprints(data)
 	later := newTimeSplit(t)
-	m.reliance = newPermutationTest(t, data)
+	importance := newPermutationTest(t, data)
 	if len(data.X) >= veryLarge {
 		debug.FreeOSMemory() // the table is not needed any more
 	}
@@ -89,15 +87,14 @@ func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 	var err error
 	if o.Kind == Auto && data.Labels != 1 {
 		options.Progress = o.Progress
-		err = m.fitAuto(ctx, data, later, options)
+		err = m.fitAuto(ctx, data, later, importance, options)
 	} else {
-		err = m.fitKind(ctx, data, later, options)
+		err = m.fitKind(ctx, data, later, importance, options)
 	}
 	if err != nil {
 		return nil, err
 	}
-	m.facts = m.reliance.result(ctx, m.card.Facts)
-	m.reliance = nil
+	m.facts = importance.result(ctx, m.card.Facts)
 	if o.Progress != nil {
 		o.Progress(1)
 	}
@@ -115,7 +112,7 @@ func (o Options) check() error {
 }
 
 // fitKind fits one of the kinds of package algorithms, and measures it with the same folds as Auto.
-func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *timeSplit, o algorithms.Options) (err error) {
+func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *timeSplit, importance *permutationTest, o algorithms.Options) (err error) {
 	later.run(ctx, data, func(d algorithms.Data) (algorithms.Classifier, error) { return fitClassifier(ctx, m.card.Kind, d, o) })
 	once, folds := len(data.X) >= veryLarge, newFolds(data, o.Seed)
 	m.outOfFold.rows = slices.Concat(folds...)
@@ -135,7 +132,7 @@ func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *timeSp
 		case ctx.Err() != nil:
 			return ctx.Err()
 		case err == nil:
-			m.reliance.try(m.classifier, test)
+			importance.try(m.classifier, test)
 		case once || errors.Is(err, ErrTooLarge):
 			return err
 		}
