@@ -1,7 +1,6 @@
 package ml_test
 
 import (
-	"bytes"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -70,14 +69,7 @@ func TestOddTablesAreLearnt(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			table := read(t, "a,answer\n"+strings.ReplaceAll(c.rows, " ", "\n"), dataset.Options{Label: "answer", As: c.as})
-			var file bytes.Buffer
-			if err := fitted(t, table, train.Auto).Save(&file); err != nil {
-				t.Fatal(err)
-			}
-			m, err := train.Load(&file)
-			if err != nil {
-				t.Fatal(err)
-			}
+			m := reloaded(t, fitted(t, table, train.Auto))
 			unseen, err := train.CrossValPredict(t.Context(), table, m, nil)
 			answers := unseen.Answers
 			if err != nil || len(answers) != table.Len() {

@@ -1,7 +1,6 @@
 package ml_test
 
 import (
-	"bytes"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -154,14 +153,10 @@ func TestModelFileOfCounts(t *testing.T) {
 	all := strings.SplitAfter(madeUp("a,b,count", 1600, counts), "\n")
 	learnt, others := read(t, strings.Join(all[:601], ""), dataset.Options{}), read(t, all[0]+strings.Join(all[601:], ""), dataset.Options{})
 	for _, kind := range []string{train.Auto, "svm", "boost"} {
-		var file bytes.Buffer
 		made := fitted(t, learnt, kind)
-		if err := made.Save(&file); err != nil {
-			t.Fatal(err)
-		}
-		m, err := train.Load(&file)
-		if err != nil || !reflect.DeepEqual(m.Card().Facts, made.Card().Facts) {
-			t.Fatal(err, m.Card().Facts)
+		m := reloaded(t, made)
+		if !reflect.DeepEqual(m.Card().Facts, made.Card().Facts) {
+			t.Fatal(m.Card().Facts)
 		}
 		high, inside := 0.0, 0.0
 		for i, want := range others.Numbers {

@@ -93,10 +93,7 @@ func TestQuestionsAreReadAsTheTableWas(t *testing.T) {
 		table := open(t, test.file)
 		m := fitted(t, table, "randforest")
 		for _, value := range strings.Fields(test.values) {
-			row := make(ml.Row, len(table.Columns))
-			for j := range row {
-				row[j] = table.Row(0)[j]
-			}
+			row := table.Row(0)
 			row[m.Card().Find(test.column)] = ml.Parse(value)
 			if a := ask(t, m, row)[0]; a.Abstain != "" || table.Labels[a.Label] != test.want {
 				t.Errorf("%s: %s=%s gives %q %s, want %s", test.file, test.column, value, table.Labels[a.Label], a.Abstain, test.want)

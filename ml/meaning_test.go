@@ -1,7 +1,6 @@
 package ml_test
 
 import (
-	"bytes"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -170,12 +169,9 @@ func TestWordsStayWordsAmongStrayNumbers(t *testing.T) {
 
 func TestHugeNumbersOpenInFormat3(t *testing.T) {
 	file := "far;" + column(func(n int) string { return fmt.Sprintf("%de200;%dh %dm", n, n/10, n%10) })
-	var saved bytes.Buffer
-	if err := fitted(t, read(t, file, dataset.Options{}), "linear").Save(&saved); err != nil {
-		t.Fatal(err)
-	}
-	if m, err := train.Load(&saved); err != nil || !m.Card().NeedsFormat3() {
-		t.Errorf("it does not open in format 3: %v", err)
+	m := reloaded(t, fitted(t, read(t, file, dataset.Options{}), "linear"))
+	if !m.Card().NeedsFormat3() {
+		t.Error("it does not open in format 3")
 	}
 }
 

@@ -1,7 +1,6 @@
 package ml_test
 
 import (
-	"bytes"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -132,14 +131,7 @@ func TestLaterDates(t *testing.T) {
 		if later := fitted(t, sales(0), kind).Card().Later; later != nil {
 			t.Errorf("%s, where nothing changes: %+v", kind, later)
 		}
-		var file bytes.Buffer
-		if err := fitted(t, sales(1), kind).Save(&file); err != nil {
-			t.Fatal(err)
-		}
-		m, err := train.Load(&file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		m := reloaded(t, fitted(t, sales(1), kind))
 		card := m.Card()
 		for _, i := range []int{100, 220, 260} {
 			row := ml.Row{{}, ml.Text(day(i)), ml.Number(0)}

@@ -15,6 +15,20 @@ import (
 	"caucus/ml/train"
 )
 
+// reloaded saves m and loads it again.
+func reloaded(t *testing.T, m *train.Model) *train.Model {
+	t.Helper()
+	var file bytes.Buffer
+	if err := m.Save(&file); err != nil {
+		t.Fatal(err)
+	}
+	loaded, err := train.Load(&file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return loaded
+}
+
 func TestOnlyNewKindsNeedFormat3(t *testing.T) {
 	for _, kind := range train.Kinds() {
 		if got := fitted(t, dataset.Iris(), kind).Format(); (got == 3) != (kind == train.Auto || kind == "linear") {

@@ -42,13 +42,7 @@ func read(t *testing.T, file string, o dataset.Options) *dataset.Dataset {
 	return table
 }
 
-func names(columns []ml.Column) string {
-	var names []string
-	for _, c := range columns {
-		names = append(names, c.Name)
-	}
-	return strings.Join(names, " ")
-}
+func names(columns []ml.Column) string { return strings.Join(ml.Names(columns), " ") }
 
 func TestDownloadedTable(t *testing.T) {
 	table := read(t, passengers(100), dataset.Options{Label: "survived", Drop: []string{"pclass"}})
@@ -160,14 +154,7 @@ func TestOneLabel(t *testing.T) {
 	}
 	for _, kind := range train.Kinds() {
 		m := fitted(t, table, kind)
-		var file bytes.Buffer
-		if err := m.Save(&file); err != nil {
-			t.Fatal(err)
-		}
-		loaded, err := train.Load(&file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		loaded := reloaded(t, m)
 		if a := ask(t, loaded, ml.Row{ml.Number(3), ml.Text("red")})[0]; a.Abstain != "" || a.Label != 0 || a.Probabilities[0] != 1 {
 			t.Errorf("%s: %+v", kind, a)
 		}

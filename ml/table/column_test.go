@@ -94,14 +94,7 @@ func TestRandomTables(t *testing.T) {
 		}
 		w.Flush()
 		name := fmt.Sprintf("seed %d: %s, %s, %q", seed, number.name, date.name, unknown)
-		reader, err := table.Open(strings.NewReader(file.String()), table.Layout{})
-		if err != nil {
-			t.Fatal(name, err)
-		}
-		read, err := table.Read(reader)
-		if err != nil {
-			t.Fatal(name, err)
-		}
+		read := readColumns(t, name, file.String())
 		forms := lookAt(t, file.String())
 		for j, c := range read.Columns {
 			c.Read(c.Form)
@@ -147,14 +140,7 @@ func TestWhatAColumnAloneCannotDecide(t *testing.T) {
 		{"places", "1st 2nd 3rd", "1st", ""},
 	} {
 		file := "column;word\n" + strings.ReplaceAll(strings.TrimSpace(test.cells), " ", ";x\n") + ";x\n"
-		reader, err := table.Open(strings.NewReader(file), table.Layout{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		read, err := table.Read(reader)
-		if err != nil {
-			t.Fatal(err)
-		}
+		read := readColumns(t, test.name, file)
 		cell, _, _ := strings.Cut(test.cells, " ")
 		if got := read.Columns[0].Form.Read(cell).String(); got != test.want {
 			t.Errorf("%s: %s is read as %s, want %s", test.name, cell, got, test.want)
@@ -166,19 +152,25 @@ func TestWhatAColumnAloneCannotDecide(t *testing.T) {
 }
 
 func TestSpellingsAreJoinedOnce(t *testing.T) {
-	reader, err := table.Open(strings.NewReader("label\nYES\nno\nyes\nyes\n"), table.Layout{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	read, err := table.Read(reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	read := readColumns(t, "spellings", "label\nYES\nno\nyes\nyes\n")
 	c := read.Columns[0]
 	c.Read(c.Form)
 	if got, want := fmt.Sprint(c.Words, c.Joined, c.Texts), "[yes no] [YES] [1 2 1 1]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
+}
+
+func readColumns(t *testing.T, name, file string) *table.Table {
+	t.Helper()
+	reader, err := table.Open(strings.NewReader(file), table.Layout{})
+	if err != nil {
+		t.Fatal(name, err)
+	}
+	read, err := table.Read(reader)
+	if err != nil {
+		t.Fatal(name, err)
+	}
+	return read
 }
 
 func lookAt(t *testing.T, file string) []table.Form {
