@@ -96,7 +96,7 @@ type Column struct {
 	Tells   int      `json:"tells,omitempty"`   // percentage of the target that this column alone explains; 0 if unknown
 
 	// Hidden and Uses were added in release 0.4.0.
-	Hidden int `json:"hidden,omitempty"` // number of rare categories withheld for privacy
+	Hidden int `json:"hidden,omitempty"` // number of categories not listed: too rare to share, or beyond MaxCategories
 	// Uses counts the rows with each entry of Values and Unknown. It is never sent, and nil without a training table.
 	Uses map[string]int `json:"uses,omitempty"`
 

@@ -19,7 +19,7 @@ func Number(x float64) Value { return table.Number(x) }
 // Text returns a text. The empty text is unknown.
 func Text(s string) Value { return table.Text(s) }
 
-// Parse reads a value as people type it.
+// Parse converts user input to a number if that is unambiguous, and otherwise to a text.
 func Parse(s string) Value { return table.Parse(s) }
 
 // Read parses v as a number in this column's format. It returns false if v is missing or not numeric.
@@ -58,7 +58,7 @@ func (c *Column) readText(s string) (float64, bool) {
 		}
 		return x, true
 	case ok:
-		if form.Comma = false; c.isOutOfBounds(x) { // 1.003 may be typed with a point where the table has commas
+		if form.Comma = false; c.isOutOfBounds(x) { // retry with a decimal point: 1.003 need not mean 1003
 			if other, _ := form.Number(s); !c.isOutOfBounds(other) {
 				x = other
 			}

@@ -10,7 +10,7 @@ import (
 	"caucus/ml/table"
 )
 
-// An Encoder turns rows into the numbers that package algorithms wants.
+// An Encoder converts rows to the numeric feature vectors that package algorithms takes.
 type Encoder struct {
 	columns    []Column
 	categories []map[string]int // per column, the code of each category; nil if not categorical

@@ -90,17 +90,17 @@ func (s Spread) At(number float64) float64 { return max(s.Base+s.Slope*number, s
 // is flat unless errors and numbers are significantly correlated.
 func NewSpread(numbers, errors []float64) Spread {
 	const tiny, standardErrors = 1e-12, 2
-	usual := stat.Mean(errors, nil) + tiny
-	line := Spread{Base: usual, Least: usual / 2}
+	meanError := stat.Mean(errors, nil) + tiny
+	line := Spread{Base: meanError, Least: meanError / 2}
 	if r := stat.Correlation(numbers, errors, nil); math.Abs(r)*math.Sqrt(float64(len(errors))) > standardErrors {
 		line.Base, line.Slope = stat.LinearRegression(numbers, errors, nil, false)
 	}
-	above := slices.Clone(errors)
-	for k := range above {
-		above[k] /= line.At(numbers[k])
+	ratios := slices.Clone(errors)
+	for k := range ratios {
+		ratios[k] /= line.At(numbers[k])
 	}
-	times, sorted := ErrorBound(above), slices.Sorted(slices.Values(numbers))
-	line = Spread{Base: times * line.Base, Slope: times * line.Slope, Least: times * line.Least}
+	scale, sorted := ErrorBound(ratios), slices.Sorted(slices.Values(numbers))
+	line = Spread{Base: scale * line.Base, Slope: scale * line.Slope, Least: scale * line.Least}
 	// Errors often grow faster than linearly. Pivot the line about the median until it covers 90 % of the top quartile too.
 	var slopes []float64
 	median := sorted[len(sorted)/2]
@@ -116,13 +116,13 @@ func NewSpread(numbers, errors []float64) Spread {
 	return line
 }
 
-// Round formats x with the precision that its error, off, justifies: 182034.27 with an error of 18,400 gives 182000. If off
+// Round formats x with the precision that its margin of error justifies: 182034.27 ± 18,400 gives 182000. If margin
 // is 0 (unknown), it keeps six significant digits.
-func Round(x, off float64) string {
-	if off <= 0 {
+func Round(x, margin float64) string {
+	if margin <= 0 {
 		return strconv.FormatFloat(Digits(x, 6), 'f', -1, 64)
 	}
-	power := max(-15, int(math.Floor(math.Log10(off)))-1)
+	power := max(-15, int(math.Floor(math.Log10(margin)))-1)
 	unit := math.Pow10(power)
 	return strconv.FormatFloat(math.Round(x/unit)*unit+0, 'f', max(0, -power), 64) // adding 0 turns -0 into 0
 }

@@ -45,7 +45,7 @@ func MatchLabel(labels []string, label string) int {
 	if i := match(labels, label, LabelKey); i >= 0 || !isPercent(label) && !slices.ContainsFunc(labels, isPercent) {
 		return i
 	}
-	return match(labels, label, func(label string) string { // 0.2.0 read 10% in a spreadsheet as 0.1
+	return match(labels, label, func(label string) string { // release 0.2.0 read 10% in a spreadsheet as 0.1
 		key := LabelKey(label)
 		if x, ok := ReadNumber(key); ok && isPercent(label) {
 			return Number(table.Shift(x, -2)).String()

@@ -13,7 +13,7 @@ type Later struct {
 	Until    float64 `json:"until,omitempty"` // date of the newest row, rounded up to whole weeks (since 0.5.0)
 	Accuracy float64 `json:"accuracy,omitempty"`
 	Error    float64 `json:"error,omitempty"` // mean absolute error
-	Most     float64 `json:"most,omitempty"`
+	Most     float64 `json:"most,omitempty"`  // 90th percentile of the absolute error
 }
 
 // ErrorBoundFor returns the 90 % error bound of the prediction for row, or 0 if it is unknown. Beyond the tested forecast
@@ -53,7 +53,7 @@ func (c *Card) daysAhead(row Row) float64 {
 // AccuracyRange returns the 95 % Wilson interval of the accuracy, or nil if it is unknown or within 5 points.
 func (c *Card) AccuracyRange() []float64 {
 	const z = 1.96
-	n, p := float64(cmp.Or(c.Tested, c.Rows)), c.Accuracy // older cards don't say how many were held out
+	n, p := float64(cmp.Or(c.Tested, c.Rows)), c.Accuracy // cards from before release 0.4.0 have no Tested
 	if n <= 0 || p <= 0 || p > 1 {
 		return nil
 	}

@@ -55,7 +55,7 @@ func noteCodes(to *phrase.ColumnNotes, name string, numbers []float64, ends ...f
 		}
 		isFar := gap > 2*width // in the Adult data set, 99,999 is a real capital gain, 1.4 widths above the rest
 		isOnlyNegative := code < 0 && low >= 0 && gap >= 9 && rows > 1
-		// -1 beside 0 and 1 is the next step of a scale.
+		// On an integer scale such as -1, 0, 1, the -1 is a real value.
 		isNextStep := gap <= 1 && !slices.ContainsFunc(others, func(x float64) bool { return x != math.Trunc(x) })
 		if low < high && !isNextStep && (isFar || isOnlyNegative) {
 			text := fmt.Sprintf("%s is %v in %s, and else from %v to %v. If %[2]v means unknown, leave these cells empty.",

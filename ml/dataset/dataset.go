@@ -70,7 +70,7 @@ func (t *Dataset) Keys() []uint64 {
 	return rowmatch.ShuffleKeys(hashes)
 }
 
-// file is a table in which the columns are not chosen yet.
+// A file is a parsed table whose target and features have not been chosen yet.
 type file struct {
 	*table.Table
 	options  Options
@@ -119,8 +119,8 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 	t.scoreColumns()
 	t.Units = f.groupRows(t)
 	f.noteDates(t.Columns)
-	usual := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Canonical()
-	t.Target, t.Labels, t.Columns = usual.Target, usual.Labels, usual.Columns
+	canonical := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Canonical()
+	t.Target, t.Labels, t.Columns = canonical.Target, canonical.Labels, canonical.Columns
 	if len(t.Labels) == 1 && !o.InTeam {
 		f.note("All your rows are %s. You need teammates who have others.", t.Labels[0])
 	}
@@ -184,9 +184,9 @@ func (f *file) drop() error {
 	return nil
 }
 
-var listed = regexp.MustCompile(`\s*[,;+]\s*| and | `)
+var listSeparator = regexp.MustCompile(`\s*[,;+]\s*| and | `)
 
-// find finds a column by its name, in any spelling.
+// find returns the column with that name, in any spelling. The error suggests what the user may have meant.
 func (f *file) find(name string) (*table.Column, error) {
 	names := f.names()
 	if i := ml.FindName(names, name); i >= 0 {
@@ -196,7 +196,7 @@ func (f *file) find(name string) (*table.Column, error) {
 		return nil, fmt.Errorf("%q is a row here, not a column. Each sample needs a row: turn the table, with Transpose in a spreadsheet or .T in pandas", name)
 	}
 	isColumn := func(part string) bool { return ml.FindName(names, part) >= 0 }
-	if parts := listed.Split(name, -1); len(parts) > 1 && isColumn(parts[0]) && isColumn(parts[1]) && name == f.options.Label {
+	if parts := listSeparator.Split(name, -1); len(parts) > 1 && isColumn(parts[0]) && isColumn(parts[1]) && name == f.options.Label {
 		return nil, fmt.Errorf("a node predicts one column: choose --label %q --drop %q, and start another team for %[2]s", parts[0], strings.Join(parts[1:], ","))
 	}
 	if like := phrase.Similar(name, names); like != "" {

@@ -97,7 +97,7 @@ func whyUseless(c *table.Column, free bool) (why, example string) {
 	return numbering(c), ""
 }
 
-// uselessTexts says why a column of mostly unique texts is left out. Its results are those of whyUseless.
+// uselessTexts says why a column of mostly unique texts is left out. example is the cell that why quotes, if any.
 func uselessTexts(c *table.Column) (why, example string) {
 	switch first := c.Words[0]; {
 	case c.Odd() != "":
@@ -178,8 +178,7 @@ func meanWords(c *table.Column) float64 {
 	return float64(words) / float64(len(c.Words))
 }
 
-// isList reports whether the cells are lists of a few things, such as Action|Comedy. Each of their
-// words counts, as in a free text.
+// isList reports whether the cells are lists of tags, such as Action|Comedy. Such a column is treated as free text.
 func isList(c *table.Column) bool {
 	words := c.Words[:min(len(c.Words), 1000)]
 	for _, mark := range []string{"|", ";", ","} {

@@ -55,16 +55,16 @@ func (f *file) groupRows(t *Dataset) []int32 {
 // first row of the same person, or nil. The thresholds detect 48 of 51 synthetic cases in real tables, with 1 false
 // positive in 51 when the names are assigned at random.
 func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int32 {
-	saidPlace := false
+	notedLocation := false
 	for _, c := range slices.Concat(f.dropped, f.Columns) {
-		isPlace := locationName.MatchString(ml.ColumnKey(c.Name))
-		isName := isPerson(c) || isPlace || c.Texts != nil || IDName.MatchString(c.Name)
+		isLocation := locationName.MatchString(ml.ColumnKey(c.Name))
+		isName := isPerson(c) || isLocation || c.Texts != nil || IDName.MatchString(c.Name)
 		// The first column may be a person id under any name. But with duplicate rows, every column looks like one.
 		if !isName && (c != f.Columns[0] || !isWhole(c) || hasCopies) {
 			continue
 		}
-		first, different := rowmatch.FirstRows(namesIn(c))
-		if different < max(5, 2*len(t.Labels)) || 10*different > 6*t.Len() {
+		first, distinct := rowmatch.FirstRows(namesIn(c))
+		if distinct < max(5, 2*len(t.Labels)) || 10*distinct > 6*t.Len() {
 			continue
 		}
 		if !isName && neighbours(c, first).areAlike(t.cells, c, 0.3) { // close values have similar rows: a measurement, not an id
@@ -73,14 +73,14 @@ func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int3
 		pairs := newPairs(first)
 		switch alike := pairs.similarity(answers); {
 		case alike < 2/math.Sqrt(float64(len(pairs))): // not significant
-		case isPlace && alike > 0.4 && !saidPlace:
-			saidPlace = true
+		case isLocation && alike > 0.4 && !notedLocation:
+			notedLocation = true
 			f.note("It is measured for a %s that it knows. For a new one, it may be much worse.", c.Name)
 		case isPerson(c) && alike > 0.15,
-			!isPlace && different >= 8 && alike > 0.5 && pairs.areAlike(t.cells, c, 0.6):
+			!isLocation && distinct >= 8 && alike > 0.5 && pairs.areAlike(t.cells, c, 0.6):
 			f.note("Rows with the same %s are alike. So they are held out together, and it is measured for a new %[1]s.",
 				c.Name)
-			if isPerson(c) && slices.Contains(t.cells, c) { // only a column with such a name still groups rows after --drop
+			if isPerson(c) && slices.Contains(t.cells, c) { // --drop is safe here: a dropped person column still groups the rows
 				f.note("A model may learn each %s by heart, and then fail on new ones. Try --drop %s",
 					c.Name, needsQuotes.ReplaceAllString(c.Name, "_"))
 			}
@@ -123,7 +123,7 @@ func newPairs(person []int32) (p pairs) {
 	return p
 }
 
-// neighbours pairs the first row of each number in a column with that of the next larger number.
+// neighbours takes one row for each distinct value of c, sorts them by value, and pairs each with the next.
 func neighbours(c *table.Column, first []int32) (p pairs) {
 	rows := slices.Compact(slices.Sorted(slices.Values(first)))
 	slices.SortFunc(rows, func(a, b int32) int { return cmp.Compare(c.Numbers[a], c.Numbers[b]) })
@@ -149,11 +149,11 @@ func (p pairs) similarity(c *table.Column) float64 {
 	return 1 - within/between
 }
 
-// areAlike reports whether the pairs' similarity exceeds threshold in most columns, not counting the column name.
-func (p pairs) areAlike(columns []*table.Column, name *table.Column, threshold float64) bool {
+// areAlike reports whether the pairs' similarity exceeds threshold in most columns, ignoring the column except.
+func (p pairs) areAlike(columns []*table.Column, except *table.Column, threshold float64) bool {
 	alike, others := 0, 0
 	for _, c := range columns {
-		if c == name {
+		if c == except {
 			continue
 		}
 		if others++; p.similarity(c) > threshold {

@@ -26,7 +26,7 @@ func openPictures(path string, info os.FileInfo, o Options) (*Dataset, error) {
 		}
 		return fromPictures(files, notes, o)
 	}
-	if !mayBeList(path, info) {
+	if !mayListPictures(path, info) {
 		return nil, nil
 	}
 	isFeature := func(name string) bool { return ml.FindName(o.Drop, name) < 0 && !IDName.MatchString(name) }
@@ -46,8 +46,8 @@ func openPictures(path string, info os.FileInfo, o Options) (*Dataset, error) {
 
 var needsQuotes = regexp.MustCompile(`[^\pL\pN,.-]+`)
 
-// howToLearn returns a hint on training from pictures, if the table lists picture files beside other features.
-func howToLearn(path, label string) []string {
+// pictureHint returns a hint on training from pictures, if the table lists picture files beside other features.
+func pictureHint(path, label string) []string {
 	pictures, others := picture.Columns(path, label)
 	if pictures == "" {
 		return nil
@@ -57,7 +57,7 @@ func howToLearn(path, label string) []string {
 	return []string{fmt.Sprintf("%s names pictures, and it does not look at them. To learn from the pictures alone: --label %s --drop %s", pictures, label, drop)}
 }
 
-func mayBeList(path string, info os.FileInfo) bool {
+func mayListPictures(path string, info os.FileInfo) bool {
 	return picture.IsFile(info) && strings.HasSuffix(strings.ToLower(path), ".csv")
 }
 
@@ -110,7 +110,7 @@ func (t *Dataset) addEmbeddings(pictures []*picture.Descriptor) {
 
 // nearCopies groups near-duplicate pictures, and returns the value for Dataset.Units. It returns nil if there are few.
 func (f *file) nearCopies(t *Dataset, pictures []*picture.Descriptor) []int32 {
-	atOnce := max(200, min(512, 3_000_000/t.Len())) // a large set is searched less closely
+	atOnce := max(200, min(512, 3_000_000/t.Len())) // compare fewer pictures at a time in a large set, to save time
 	rows, byLabel := make([][]int32, len(t.Labels)), make([][]*picture.Descriptor, len(t.Labels))
 	for row, y := range t.Y {
 		rows[y], byLabel[y] = append(rows[y], int32(row)), append(byLabel[y], pictures[row])

@@ -44,13 +44,13 @@ func Open(path string, o Options) (*Dataset, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	if mayBeList(path, info) && !o.IsForeign {
-		t.Notes = append(t.Notes, howToLearn(path, t.Target)...)
+	if mayListPictures(path, info) && !o.IsForeign {
+		t.Notes = append(t.Notes, pictureHint(path, t.Target)...)
 	}
 	return t, nil
 }
 
-// Read reads a table as people saved it. The error lists all problems of the file, one a line.
+// Read builds a dataset from a file in any format of package table. The error lists the file's problems, one per line.
 func Read(r io.Reader, o Options) (*Dataset, error) {
 	reader, err := table.Open(r, o.Layout)
 	if err != nil {

@@ -107,18 +107,18 @@ func (f *file) readTarget(t *Dataset, c *table.Column) error {
 	case as != "" && as != AsNumber && as != AsLabels:
 		return fmt.Errorf("a column cannot be predicted as %q: choose %s or %s", as, AsNumber, AsLabels)
 	case as == AsNumber || as == "" && why == manyNumbers:
-		return f.numbers(t, c)
+		return f.readNumbers(t, c)
 	case why != "":
 		return fmt.Errorf("%s cannot be predicted: it %s", c.Name, why)
 	case as == "" && !c.Form.Text && len(uses) >= 5:
 		f.note("Each of the %d different numbers in %s counts as a label. To predict a number: --as number", len(uses), c.Name)
 	}
-	f.labels(t, c, uses)
+	f.readLabels(t, c, uses)
 	return nil
 }
 
-// labels puts the labels into t, and leaves out rows without one.
-func (f *file) labels(t *Dataset, c *table.Column, uses map[string]int) {
+// readLabels puts the labels into t, and leaves out rows without one.
+func (f *file) readLabels(t *Dataset, c *table.Column, uses map[string]int) {
 	form := c.Form
 	c.Read(table.Form{Text: true})
 	for i, word := range c.Words {
@@ -167,8 +167,8 @@ const (
 	AsLabels = "labels" // each distinct number is a class
 )
 
-// numbers puts the numbers to predict into t, and leaves out rows without one.
-func (f *file) numbers(t *Dataset, c *table.Column) error {
+// readNumbers puts the numbers to predict into t, and leaves out rows without one.
+func (f *file) readNumbers(t *Dataset, c *table.Column) error {
 	if c.Form.Text || c.Form.Date != "" {
 		return fmt.Errorf("%s cannot be predicted as a number: it holds %s", c.Name, map[bool]string{true: "texts", false: "dates"}[c.Form.Text])
 	}
@@ -196,7 +196,7 @@ func (t *Dataset) NumberCard() *ml.NumberCard {
 	return &ml.NumberCard{Min: sorted[0], Max: sorted[len(sorted)-1], Typical: sorted[len(sorted)/2], Form: t.form}
 }
 
-// Answer returns the right answer of a row as text.
+// Answer returns the target value of row i as text.
 func (t *Dataset) Answer(i int) string {
 	if t.Numbers != nil {
 		return ml.Number(t.Numbers[i]).String()

@@ -51,7 +51,7 @@ func (s *Set) sameGroups(other *Set) bool {
 }
 
 // Of returns the group into which a row was put. It returns -1 for the groups of another node, and for
-// those rows of a large table that were not looked at.
+// rows that were skipped when a large table was subsampled.
 func (s *Set) Of(row int) int {
 	if s != nil {
 		if group, ok := s.groupOf[row]; ok {

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// A Column is one column of a table. Until Read is called, it has its cells as they are in the file.
+// A Column is one column of a table. It holds raw, unparsed cells until Read is called.
 type Column struct {
 	Name    string
 	Unnamed bool // the file has no name for it
@@ -68,7 +68,7 @@ func (c *Column) Count(limit int) map[string]int {
 	return texts
 }
 
-// add adds a cell as it is in the file.
+// add appends a raw cell.
 func (c *Column) add(cell string) {
 	const page = 64 << 10
 	if c.raw.Len() > page {

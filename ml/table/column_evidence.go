@@ -82,7 +82,7 @@ func (e *evidence) see(cell string) {
 	e.seeOther(cell)
 }
 
-// seeOther looks at a cell that is neither unknown nor a plain number.
+// seeOther counts a cell that is neither unknown nor a plain number.
 func (e *evidence) seeOther(cell string) {
 	if e.dates > fewNumbers && e.numbers == 0 && e.seeDate(cell) { // fast path for a date column
 		e.dates++

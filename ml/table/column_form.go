@@ -32,7 +32,7 @@ func (e *evidence) form() (f Form, sure bool) {
 	switch {
 	case e.dates > 0 && (e.odd+e.numbers)*10 <= e.dates, e.dates > fewNumbers && (e.odd-e.unanswered()+e.numbers)*10 <= e.dates:
 		return e.dateForm()
-	case len(e.few) == 1 && bare == 0 && !strings.Contains(e.aUnit, " "): // nothing shows that 1Fam or 5G is an amount
+	case len(e.few) == 1 && bare == 0 && !strings.Contains(e.aUnit, " "): // a lone 1Fam or 5G is a category, not a quantity
 		return Form{Text: true}, true
 	case numbers == 0, 2*e.bounds > numbers, odd*10 > max(numbers, e.numbers) && (odd > 1 || numbers < 5),
 		odd*50 > e.numbers && !varied && odd > max(1, len(e.fewOdd)): // repeated non-numbers suggest categories

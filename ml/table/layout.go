@@ -144,7 +144,7 @@ func (t *Reader) note(format string, a ...any) {
 	}
 }
 
-// Separator returns the character to write between two cells, so that the file looks like this one.
+// Separator returns the file's cell separator. It is a comma for space-separated files and for formats without one.
 func (t *Reader) Separator() rune { return t.separator }
 
 // NeedsBOM reports whether a copy of the file should start with a UTF-8 byte order mark. That is the case if the file

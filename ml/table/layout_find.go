@@ -141,14 +141,14 @@ func (t *Reader) readExtraHeaders(above, names []string) []string {
 			break
 		}
 		t.ahead = t.ahead[1:]
-		if len(filled(names)) < len(filled(next)) || isRepeated(names) {
+		if len(filled(names)) < len(filled(next)) || hasDuplicates(names) {
 			above, names = names, next
 		} else {
 			t.leftOut("below the names", next)
 			t.skipped = append(t.skipped, next[:min(1, len(next))]...)
 		}
 	}
-	if !isRepeated(names) || len(filled(above)) < 2 {
+	if !hasDuplicates(names) || len(filled(above)) < 2 {
 		return names
 	}
 	names = slices.Clone(names)

@@ -116,7 +116,7 @@ func filled(cells []string) (texts []string) {
 	return texts
 }
 
-func isRepeated(names []string) bool {
+func hasDuplicates(names []string) bool {
 	names = slices.Sorted(slices.Values(filled(names)))
 	return len(slices.Compact(names)) < len(names)
 }

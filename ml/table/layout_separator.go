@@ -12,30 +12,30 @@ func findSeparator(start string) (separator rune, inQuotes bool) {
 		start = start[:i] // the last line may be cut
 	}
 	lines, all := splitLines(withoutQuoted(start)), splitLines(start)
-	separator, even := bestSeparator(lines)
+	separator, consistent := bestSeparator(lines)
 	tabs := func(s string) int { return strings.Count(s, "\t") }
-	if n := max(consistentLines(all, tabs), consistentLines(lines, tabs)); n > 0 && n >= even {
-		separator, even = '\t', n // tabs inside quotes count too, since TSV files often have stray quotes
+	if n := max(consistentLines(all, tabs), consistentLines(lines, tabs)); n > 0 && n >= consistent {
+		separator, consistent = '\t', n // tabs inside quotes count too, since TSV files often have stray quotes
 	}
 	switch {
-	case (even == 0 || separator == '\t') && haveBlanks(lines, even):
+	case (consistent == 0 || separator == '\t') && areSpaceSeparated(lines, consistent):
 		return ' ', false
-	case even > 0:
+	case consistent > 0:
 		return separator, false
 	}
 	for i, line := range all {
 		line = strings.TrimSuffix(strings.TrimPrefix(line, `"`), `"`)
 		all[i] = withoutQuoted(strings.ReplaceAll(line, `""`, `"`))
 	}
-	if separator, even = bestSeparator(all); even > 0 && even == len(all) {
+	if separator, consistent = bestSeparator(all); consistent > 0 && consistent == len(all) {
 		return separator, true
 	}
 	return ',', false
 }
 
-// haveBlanks reports whether there are blanks between the cells: nearly all lines have the same number
-// of words, with numbers among them. even is how many lines have the same number of tabs.
-func haveBlanks(lines []string, even int) bool {
+// areSpaceSeparated reports whether spaces separate the cells: nearly all lines have the same number
+// of words, with numbers among them. tabLines is how many lines have the same number of tabs.
+func areSpaceSeparated(lines []string, tabLines int) bool {
 	n := consistentLines(lines, func(s string) int { return len(strings.Fields(s)) - 1 })
 	if n < 5 || n < len(lines)-1 || len(strings.Fields(lines[0])) < 2 {
 		return false
@@ -44,16 +44,16 @@ func haveBlanks(lines []string, even int) bool {
 	if isDay(last) {
 		return false
 	}
-	return slices.ContainsFunc(strings.Fields(last), isNumber) && (n > even || strings.Contains(last, "  "))
+	return slices.ContainsFunc(strings.Fields(last), isNumber) && (n > tabLines || strings.Contains(last, "  "))
 }
 
-func bestSeparator(lines []string) (best rune, even int) {
+func bestSeparator(lines []string) (best rune, consistent int) {
 	for _, separator := range []rune{';', '|', ','} {
-		if n := consistentLines(lines, func(s string) int { return strings.Count(s, string(separator)) }); n > even {
-			best, even = separator, n
+		if n := consistentLines(lines, func(s string) int { return strings.Count(s, string(separator)) }); n > consistent {
+			best, consistent = separator, n
 		}
 	}
-	return best, even
+	return best, consistent
 }
 
 // consistentLines returns the largest number of lines that share the same non-zero count.
@@ -83,14 +83,14 @@ func withoutQuoted(text string) string {
 			return out.String()
 		}
 		if text = rest; before == "" || strings.ContainsAny(before[len(before)-1:], "\n\t ,;|") { // not a mid-cell quote like 17"
-			text = behindQuoted(rest)
+			text = afterQuoted(rest)
 		}
 		out.WriteByte('x')
 	}
 }
 
-// behindQuoted returns what follows the closing quote, for any separator. text starts just after the opening quote.
-func behindQuoted(text string) string {
+// afterQuoted returns what follows the closing quote, for any separator. text starts just after the opening quote.
+func afterQuoted(text string) string {
 	for _, escapes := range []bool{false, true} {
 		for _, separator := range ",;|\t " {
 			if end, ok := (&textRows{separator: separator}).findQuote(text, '"', escapes); ok {

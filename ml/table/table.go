@@ -28,12 +28,12 @@ type Table struct {
 	skipped []string // first cell of each line skipped between the header and the data
 }
 
-// HasRow reports whether one line of the file begins with this name.
+// HasRow reports whether name is the first cell of a single row, which suggests that the table is transposed.
 func (t *Table) HasRow(name string) bool {
 	return slices.Contains(t.skipped, name) || len(t.Columns) > 0 && t.Columns[0].Form.Text && t.Columns[0].Count(100_000)[name] == 1
 }
 
-// Read reads all rows. The error lists all problems of the file, one a line.
+// Read reads all rows. The error lists up to maxProblems problems, one per line.
 func Read(r *Reader) (*Table, error) {
 	t := &Table{skipped: r.skipped}
 	problems, err := t.read(r, true)

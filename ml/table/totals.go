@@ -68,8 +68,8 @@ type block struct {
 	largest []float64 // largest absolute value in each column
 }
 
-// findTotals says of each row whether it is the sum of those above it, back to the beginning or to another total.
-// Small numbers add up by chance, but not again and again: it returns nil unless most rows are part of a total.
+// findTotals marks each row that is the sum of the rows above it, starting at the top or after an earlier total.
+// Small numbers can add up by chance, so it returns nil unless the totals cover most rows.
 func findTotals(rows [][]float64) []bool {
 	const minRows, maxBlocks = 8, 100
 	if len(rows) == 0 {

@@ -99,8 +99,8 @@ func (v *Value) UnmarshalJSON(b []byte) error {
 	return nil
 }
 
-// Parse reads a value as people type it, before its column is known: a number if it can only be
-// one, else a text. 2.155 is a text, because some columns have points between thousands.
+// Parse converts user input whose column is not known yet. The result is a number if that is unambiguous, and otherwise a
+// text. 2.155 stays a text, because the point may be a thousands separator.
 func Parse(s string) Value {
 	s = strings.TrimSpace(s)
 	x, err := strconv.ParseFloat(s, 64)

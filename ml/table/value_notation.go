@@ -30,7 +30,7 @@ func (n Notation) read(cell string) (sum float64, ok bool) {
 		return 0, false
 	}
 	if n == ranges {
-		return middle(cell)
+		return midpoint(cell)
 	}
 	for last := 0.0; cell != ""; {
 		rest := strings.TrimLeft(cell, digits+".,")
@@ -54,7 +54,7 @@ func (n Notation) read(cell string) (sum float64, ok bool) {
 	return sum, true
 }
 
-func middle(cell string) (float64, bool) {
+func midpoint(cell string) (float64, bool) {
 	for _, dash := range []string{"-", "–", " to "} {
 		if from, to, ok := strings.Cut(cell, dash); ok {
 			low, isLow := Form{}.Number(strings.TrimSpace(from))

@@ -56,9 +56,9 @@ var ignored = strings.NewReplacer(" ", "", "$", "", "€", "", "£", "", "¥", "
 	"<", "", ">", "", "=", "", "≤", "", "≥", "", "~", "", "+", "")
 
 var (
-	simplify = strings.NewReplacer("’", "'", "−", "-", "–", "-")
-	money    = strings.Fields("RM Rp Rp. kr kr. Kr zł Ksh AED AUD BRL CAD CNY DKK JPY MXN NGN NOK PKR PLN RMB SEK ZAR")
-	factors  = map[string]float64{"": 1, "-": -1, "k": 1e3, "K": 1e3, "M": 1e6}
+	simplify   = strings.NewReplacer("’", "'", "−", "-", "–", "-")
+	currencies = strings.Fields("RM Rp Rp. kr kr. Kr zł Ksh AED AUD BRL CAD CNY DKK JPY MXN NGN NOK PKR PLN RMB SEK ZAR")
+	factors    = map[string]float64{"": 1, "-": -1, "k": 1e3, "K": 1e3, "M": 1e6}
 )
 
 // split finds the parts of -1.5e3, 12%, $12.50, (196.41), 1,234.5, 12k and 85 kg.
@@ -86,7 +86,7 @@ func split(s string) (n numberParts, ok bool) {
 		return n, false
 	}
 	if start > 0 {
-		switch withoutMoney(s[:start]) {
+		switch withoutCurrency(s[:start]) {
 		case "":
 		case "-":
 			n.factor = -n.factor
@@ -104,12 +104,12 @@ func split(s string) (n numberParts, ok bool) {
 	return n, n.unit == "" || isUnit(n.unit)
 }
 
-// withoutMoney returns what stands before a number, without a currency such as RM, R$ or US$.
-func withoutMoney(before string) string {
+// withoutCurrency removes a currency such as RM, R$ or US$ from the text before a number.
+func withoutCurrency(before string) string {
 	rest := ignored.Replace(before)
 	name := strings.Trim(rest, "-")
 	isSign := func(r rune) bool { return unicode.Is(unicode.Sc, r) }
-	if slices.Contains(money, name) || len(name) <= 3 && name == strings.ToUpper(name) && strings.ContainsFunc(before, isSign) && !strings.Contains(name, "(") {
+	if slices.Contains(currencies, name) || len(name) <= 3 && name == strings.ToUpper(name) && strings.ContainsFunc(before, isSign) && !strings.Contains(name, "(") {
 		return strings.Replace(rest, name, "", 1)
 	}
 	return rest
@@ -131,7 +131,7 @@ func endOfNumber(s string, start int) int {
 	}
 }
 
-// isUnit reports whether s can be a unit: kg, years, °C, km/h, m2. 3rd and 4x4 are no numbers.
+// isUnit reports whether s can be a unit: kg, years, °C, km/h, m2. The suffixes of 3rd and 4x4 are not units.
 func isUnit(s string) bool {
 	first, _ := utf8.DecodeRuneInString(s)
 	return len(s) <= 20 && (unicode.IsLetter(first) || strings.ContainsRune(`°"'`, first)) &&
@@ -147,8 +147,7 @@ func unitKey(unit string) string {
 	return unit
 }
 
-// value reads 1234.5, 1,234.5, 1'234.5 and 1 234.5, or the same with a decimal comma: then 1,5 is one
-// and a half, and 1.234 more than a thousand.
+// value parses digits such as 1,234.5, 1'234.5 or 1 234.5. If comma is set, the decimal mark is a comma, as in 1.234,5.
 func (n numberParts) value(comma bool) (float64, bool) {
 	if n.digits == "" {
 		return 0, false

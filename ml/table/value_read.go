@@ -22,8 +22,7 @@ type Form struct {
 	Fractions bool     `json:"fractions,omitempty"` // the percentages come from a spreadsheet, which stores 12% as 0.12
 }
 
-// Read reads one cell. A date is a text in the form 2006-01-02, which every model understands. What
-// does not fit the column stays a text.
+// Read parses one cell. A date becomes an ISO text such as 2006-01-02. A cell that does not match f stays a text.
 func (f Form) Read(cell string) Value {
 	cell = strings.TrimSpace(cell)
 	if IsMissing(cell) {
@@ -43,7 +42,7 @@ func (f Form) Read(cell string) Value {
 	return Text(tidy(cell))
 }
 
-// Number reads a cell of a column of numbers or dates, which are days since 1 January 1970.
+// Number parses a cell of a numeric or date column. A date is returned as days since 1 January 1970.
 func (f Form) Number(cell string) (float64, bool) {
 	if f.Date != "" {
 		return f.days(cell)
@@ -136,8 +135,8 @@ func tidy(s string) string {
 	return norm.NFC.String(s)
 }
 
-// Key returns the same key for all spellings of a text: Yes, yes, "YES " and yes. are one, and so are
-// TRUE and True, or 1 and 1.0. Single letters stay as they are: e and E may be two classes.
+// Key returns the same key for all spellings of a text, such as "Yes", "YES " and "yes.", or 1 and 1.0. Single and doubled
+// letters keep their case: e and E, or Aa and AA, may be different classes.
 func Key(text string) string {
 	text = tidy(strings.Join(strings.Fields(norm.NFKC.String(strings.ReplaceAll(text, "\u200b", ""))), " "))
 	if utf8.RuneCountInString(text) == 1 || len(text) == 2 && strings.EqualFold(text[:1], text[1:]) {

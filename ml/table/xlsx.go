@@ -27,7 +27,7 @@ type sheetRows struct {
 	fractions map[int]bool     // the columns that show 0.12 as 12%
 }
 
-// openSheet finds the sheet with the table. It returns its rows.
+// openSheet opens an .xlsx file, and returns the rows of the sheet that holds the table.
 func (t *Reader) openSheet(packed []byte) (_ *sheetRows, err error) {
 	defer func() {
 		if problem := recover(); problem != nil { // excelize panics if a part of the workbook is missing

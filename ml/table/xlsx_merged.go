@@ -9,7 +9,7 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// A merged cell reaches over several rows. The file has its value only in the first one.
+// A merged cell spans several rows. The file has its value only in the first one.
 type merged struct {
 	column, last int
 	value        string

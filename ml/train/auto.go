@@ -178,7 +178,7 @@ func (c *ensembleSearch) optimizeWeights(truth algorithms.Data) {
 	c.normalize()
 }
 
-// normalize makes the shares add up to 1.
+// normalize scales the candidates' weights to sum to 1.
 func (c *ensembleSearch) normalize() {
 	sum := 0.0
 	for _, k := range c.candidates {

@@ -101,7 +101,7 @@ func wholeUnits(d algorithms.Data, rows []int) (all []int) {
 	return all
 }
 
-// countUnits returns how many different units some rows are in.
+// countUnits returns the number of distinct units among rows.
 func countUnits(d algorithms.Data, rows []int) int {
 	if d.Units != nil {
 		return len(rowmatch.Count(table.Pick(d.Units, rows)))

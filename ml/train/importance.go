@@ -32,13 +32,13 @@ type permutationTest struct {
 	tried   []int           // indexes of the columns to permute, the most informative first
 	sample  algorithms.Data // a random sample of the training rows
 
-	errors, fixed []float64 // squared error on each tested row, for the model and for the constant baseline
-	without       []float64 // for each entry of tried, the total error with that column permuted
+	errors, baselineErrors []float64 // squared error on each tested row, for the model and for the constant baseline
+	permutedErrors         []float64 // for each entry of tried, the total error with that column permuted
 }
 
 func newPermutationTest(t *dataset.Dataset, d algorithms.Data) *permutationTest {
 	tried := slices.DeleteFunc(t.MostInformative(triedColumns), func(j int) bool { return t.Columns[j].Picture }) // skip embeddings
-	return &permutationTest{columns: t.Columns, tried: tried, without: make([]float64, len(tried)), sample: only(d, sampleOf(len(d.X), aloneRows))}
+	return &permutationTest{columns: t.Columns, tried: tried, permutedErrors: make([]float64, len(tried)), sample: only(d, sampleOf(len(d.X), aloneRows))}
 }
 
 // try permutes the columns of rows that c was not fitted on. All calls together use at most triedRows rows.
@@ -48,7 +48,7 @@ func (r *permutationTest) try(c algorithms.Classifier, unseen algorithms.Data) {
 		return
 	}
 	r.errors = append(r.errors, squaredErrors(c.Predict(d.X, d.Words), d)...)
-	r.fixed = append(r.fixed, squaredErrors(slices.Repeat([][]float64{baseline(r.sample)}, len(d.X)), d)...)
+	r.baselineErrors = append(r.baselineErrors, squaredErrors(slices.Repeat([][]float64{baseline(r.sample)}, len(d.X)), d)...)
 	others := only(r.sample, rand.New(rand.NewPCG(uint64(len(r.errors)), 0)).Perm(len(r.sample.X)))
 	for k, column := range r.tried {
 		x, words := make([][]float64, len(d.X)), d.Words
@@ -62,7 +62,7 @@ func (r *permutationTest) try(c algorithms.Classifier, unseen algorithms.Data) {
 		if r.columns[column].IsFreeText() { // all free-text columns share one list of words
 			words = others.Words[:len(x)]
 		}
-		r.without[k] += floats.Sum(squaredErrors(c.Predict(x, words), d))
+		r.permutedErrors[k] += floats.Sum(squaredErrors(c.Predict(x, words), d))
 	}
 }
 
@@ -94,14 +94,14 @@ func (r *permutationTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 	if f == nil || len(r.errors) == 0 {
 		return f
 	}
-	sum, fixed := floats.Sum(r.errors), floats.Sum(r.fixed)
+	sum, fixed := floats.Sum(r.errors), floats.Sum(r.baselineErrors)
 	order := sampleOf(len(r.tried), len(r.tried))
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(r.without[b], r.without[a]) })
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(r.permutedErrors[b], r.permutedErrors[a]) })
 	var relied []int
-	hasLearnt := sum < fixed && (!f.NoBetter || isClearlyBetter(r.errors, r.fixed, len(r.errors)))
+	hasLearnt := sum < fixed && (!f.NoBetter || isClearlyBetter(r.errors, r.baselineErrors, len(r.errors)))
 	for _, k := range order[:min(len(order), ml.MaxNamedColumns)] {
-		loss := (r.without[k] - sum) / (fixed - sum) / 2 // halved: a wrong value costs twice as much as a missing one
-		if hasLearnt && loss >= 0.0025 && r.without[k]-sum >= (r.without[order[0]]-sum)/20 {
+		loss := (r.permutedErrors[k] - sum) / (fixed - sum) / 2 // halved: a wrong value costs twice as much as a missing one
+		if hasLearnt && loss >= 0.0025 && r.permutedErrors[k]-sum >= (r.permutedErrors[order[0]]-sum)/20 {
 			relied = append(relied, r.tried[k])
 			f.Relies = append(f.Relies, ml.Reliance{Column: r.columns[r.tried[k]].Name, Loss: math.Round(100*min(loss, 1)) / 100})
 		}
@@ -122,7 +122,7 @@ func (r *permutationTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 			break
 		}
 		alone, ok := r.leaksTarget(ctx, few)
-		if !ok || 1-alone > (1-named.Alone)/2 { // one more column must halve the errors
+		if !ok || 1-alone > (1-named.Alone)/2 { // a larger set must halve the error to replace a smaller one
 			continue
 		}
 		if len(few) > ml.MaxNamedColumns {

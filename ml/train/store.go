@@ -17,7 +17,7 @@ const (
 	fileFormat  = "caucus model"
 	fileVersion = 6 // the newest format; docs/operations.md lists what each version added
 
-	// A small hostile file must not need much memory.
+	// Limits that keep a malicious model file from exhausting memory.
 	MaxFile    = 100 << 20 // bytes, unpacked
 	maxNumbers = 10_000_000
 	maxCard    = 10 << 20

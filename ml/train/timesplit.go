@@ -58,8 +58,8 @@ func (l *timeSplit) result(usual []float64, isNumber bool) *ml.Later {
 	}
 	later, laterVariance := stat.MeanVariance(l.errors, nil)
 	now, variance := stat.MeanVariance(usual, nil)
-	chance := math.Sqrt(laterVariance/float64(len(l.errors)) + variance/float64(len(usual)))
-	if later-now <= max(now/5, 2*chance) {
+	standardError := math.Sqrt(laterVariance/float64(len(l.errors)) + variance/float64(len(usual)))
+	if later-now <= max(now/5, 2*standardError) {
 		return nil
 	}
 	card := l.card

@@ -34,7 +34,7 @@ type Options struct {
 	Progress func(part float64)
 }
 
-// ErrTooLarge says that a model would have too many numbers.
+// ErrTooLarge means that a model exceeds Options.MaxNumbers, or the size limit of a model file.
 var ErrTooLarge = algorithms.ErrTooLarge
 
 // Kinds returns the kinds of model that New knows.
@@ -49,7 +49,7 @@ type Model struct {
 	trained     []uint32 // fingerprints of the rows that it was fitted on, sorted
 
 	// The following fields are not saved in the model file.
-	params    map[string]float64            // copy of Options.Params
+	params    map[string]float64            // the hyperparameters, for refitting
 	table     weak.Pointer[dataset.Dataset] // the training data
 	outOfFold outOfFold                     // the predictions behind the card's scores
 	facts     *ml.Facts                     // the card's facts, with the full list of leaking columns
@@ -188,7 +188,7 @@ func encode(e *ml.Encoder, t *dataset.Dataset, rows []int) algorithms.Data {
 	row := make(ml.Row, len(t.Columns)) // reused: allocating one per row would need a third more memory
 	for _, i := range rows {
 		t.CopyRow(row, i)
-		x, words, _ := e.Encode(row) // an empty row is no problem here
+		x, words, _ := e.Encode(row) // a row of only missing values is still used for training
 		d.X = append(d.X, x)
 		if hasWords {
 			d.Words = append(d.Words, words)
