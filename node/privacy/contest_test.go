@@ -16,26 +16,12 @@ import (
 
 	"caucus/cluster"
 	"caucus/ml/dataset"
-	"caucus/ml/groups"
-	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/lend"
 	"caucus/node/api"
 	"caucus/sim"
 )
-
-// learning returns a node that has learnt a column from a table.
-func learning(t *sim.T, name, text, label string) node.Config {
-	t.Helper()
-	config := lab(t, name, patients(1, 30))
-	table, err := dataset.Read(strings.NewReader(text), dataset.Options{Label: label})
-	check(t, err)
-	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
-	check(t, err)
-	config.Model, config.Table, config.Groups = model, table, groups.Of(table, 0, model.Card())
-	return config
-}
 
 // teacher returns a node that hands out these rows, without the doctor.
 func teacher(t *sim.T, rows, label string) node.Config {
@@ -175,12 +161,8 @@ func testGuestsDoNotSeeAMemberWithMembersOnly(t *sim.T) {
 func TestWithHereOnlyCopiesGetTheTest(t *testing.T) { sim.Run(t, testWithHereOnlyCopiesGetTheTest) }
 
 func testWithHereOnlyCopiesGetTheTest(t *sim.T) {
-	config := lab(t, "ana", patients(1, 200))
-	file := filepath.Join(t.TempDir(), "test.csv")
-	check(t, os.WriteFile(file, []byte(header+patients(5, 50)+planted), 0o600))
-	test, err := hiddentest.OpenTest(t.Context(), file, config.Model.Card(), nil, nil)
-	check(t, err)
-	config.HiddenTest.Test, config.Here = test, true
+	config := keeping(t, lab(t, "ana", patients(1, 200)), header+patients(5, 50)+planted)
+	config.Here = true
 	ana := start(t, config)
 	bo := newWitness(t, ana)
 	cy := start(t, lending(t, lab(t, "cy", patients(3, 150))), ana)
@@ -208,12 +190,7 @@ func testTheOrderOfTheTestTellsNothing(t *sim.T) {
 	for i := range 100 {
 		rows += fmt.Sprintf("%d.25,1980-01-01,Dr Adams,70,%s\n", i+10, []string{"well", "ill"}[i/50])
 	}
-	file := filepath.Join(t.TempDir(), "test.csv")
-	check(t, os.WriteFile(file, []byte(rows), 0o600))
-	var err error
-	config.HiddenTest.Test, err = hiddentest.OpenTest(t.Context(), file, config.Model.Card(), nil, nil)
-	check(t, err)
-	ana := start(t, config)
+	ana := start(t, keeping(t, config, rows))
 	bo := newWitness(t, ana)
 	eventually(t, `"name":"bo"`, func() any { return ana.asOwner("GET /board") })
 	weights := regexp.MustCompile(`(\d+)\.25 `).FindAllStringSubmatch(bo.askAll(), 50)
@@ -239,13 +216,8 @@ func testDroppingAColumnIsNoTryOfTheOthers(t *sim.T) {
 	for line := range strings.Lines(patients(5, 60)) {
 		rows += fmt.Sprint(len(rows)%7, ",", line)
 	}
-	file := filepath.Join(t.TempDir(), "test.csv")
-	check(t, os.WriteFile(file, []byte(rows), 0o600))
 	for _, drop := range [][]string{nil, {"room"}} {
-		var err error
-		config.HiddenTest.Test, err = hiddentest.OpenTest(t.Context(), file, config.Model.Card(), drop, nil)
-		check(t, err)
-		ana := start(t, config)
+		ana := start(t, keeping(t, config, rows, drop...))
 		bo := start(t, student, ana)
 		eventually(t, `"name":"bo"`, func() any { return ana.asOwner("GET /board") })
 		board := ana.asOwner("GET /report.csv") // this request waits until all members were asked

@@ -50,7 +50,13 @@ func patients(seed uint64, n int) string {
 // lab returns a node that has learnt from these rows.
 func lab(t *sim.T, name, rows string) node.Config {
 	t.Helper()
-	table, err := dataset.Read(strings.NewReader(header+rows), dataset.Options{Label: "diagnosis"})
+	return learning(t, name, header+rows, "diagnosis")
+}
+
+// learning returns a node that has learnt a column from a table.
+func learning(t *sim.T, name, text, label string) node.Config {
+	t.Helper()
+	table, err := dataset.Read(strings.NewReader(text), dataset.Options{Label: label})
 	check(t, err)
 	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
 	check(t, err)

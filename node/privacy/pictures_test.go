@@ -42,6 +42,15 @@ func photo(t testing.TB, shade uint8, width int, orientation byte) []byte {
 	return slices.Concat(file.Bytes()[:2], segment(0xe1, exif), segment(0xfe, position), file.Bytes()[2:], []byte(position))
 }
 
+// linkTo saves a picture, and returns a cell that links to it.
+func linkTo(t testing.TB, name string, file []byte) string {
+	path := filepath.Join(t.TempDir(), name)
+	check(t, os.WriteFile(path, file, 0o600))
+	link, err := picture.Cell(t.Context(), path, true)
+	check(t, err)
+	return link
+}
+
 // photographer returns a node that has learnt to tell night from day.
 func photographer(t *sim.T, name string) node.Config {
 	folder := t.TempDir()
@@ -135,14 +144,11 @@ func testOnlyThePixelsOfAPhotoLeave(t *sim.T) {
 		t.Errorf("the app was examined with %d pictures that nobody asked about", len(got))
 	}
 
-	path := filepath.Join(t.TempDir(), "at home.jpg")
-	check(t, os.WriteFile(path, photo(t, 230, 41, 1), 0o600))
-	link, err := picture.Cell(t.Context(), path, true)
-	check(t, err)
+	link := linkTo(t, "at home.jpg", photo(t, 230, 41, 1))
 	for _, file := range [][]byte{photo(t, 240, 40, 1), photo(t, 240, 60, 6), photo(t, 240, 2000, 1)} {
 		has(t, ana.upload("/consensus?wait=all", file), `200 {"prediction":0,"label":"day"`, `"counted":3`)
 	}
-	_, err = ana.owner.Evaluate(t.Context(), api.TestTable{CSV: "picture,label\nat home.jpg,day\n", Pictures: []string{link}})
+	_, err := ana.owner.Evaluate(t.Context(), api.TestTable{CSV: "picture,label\nat home.jpg,day\n", Pictures: []string{link}})
 	check(t, err)
 	inline := picture.Inline(photo(t, 20, 40, 1))
 	_, err = ana.owner.AddLabels(t.Context(), []api.Labelled{{Features: row(link), Label: "day"}, {Features: row(inline), Label: "night"}})
@@ -185,11 +191,7 @@ func TestWhatANodeOfPicturesRefuses(t *testing.T) { sim.RunAlone(t, testWhatANod
 
 func testWhatANodeOfPicturesRefuses(t *sim.T) {
 	ana := start(t, photographer(t, "ana"))
-	path := filepath.Join(t.TempDir(), "private.jpg")
-	check(t, os.WriteFile(path, photo(t, 230, 40, 1), 0o600))
-	link, err := picture.Cell(t.Context(), path, true)
-	check(t, err)
-	links, _ := json.Marshal([]string{link})
+	links, _ := json.Marshal([]string{linkTo(t, "private.jpg", photo(t, 230, 40, 1))})
 	has(t, ana.stranger("POST /consensus "+string(links)), "401 ", "needs the password")
 	has(t, ana.stranger(`POST /consensus/table {"csv":"picture\na\n","pictures":`+string(links)+"}"), "401 ")
 	has(t, ana.asOwner("POST /consensus "+string(links)), `"label":"day"`)
@@ -213,11 +215,7 @@ func testLabelledPicturesStayHereOrItSaysSo(t *sim.T) {
 	config := photographer(t, "ana")
 	ana := start(t, config)
 	app, cy, _ := startApp(t, ana)
-	path := filepath.Join(t.TempDir(), "private.jpg")
-	check(t, os.WriteFile(path, photo(t, 230, 40, 1), 0o600))
-	link, err := picture.Cell(t.Context(), path, true)
-	check(t, err)
-	links, _ := json.Marshal([]string{link})
+	links, _ := json.Marshal([]string{linkTo(t, "private.jpg", photo(t, 230, 40, 1))})
 	one, file := ` [{"label": "day", "features": `+string(links)+`}]`, ` {"csv": "picture,label\na,day\n", "pictures": `+string(links)+`}`
 	has(t, ana.asOwner("POST /labels?here=true"+one), "400 ", "were not saved", "--here")
 	has(t, ana.asOwner("POST /labels/table?here=true"+file), "400 ", "were not saved")

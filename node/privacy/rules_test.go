@@ -12,8 +12,6 @@ import (
 
 	"caucus/cluster"
 	"caucus/ml"
-	"caucus/ml/dataset"
-	"caucus/ml/groups"
 	"caucus/ml/train"
 	"caucus/node/addon/labels"
 	"caucus/node/api"
@@ -182,12 +180,7 @@ func TestAllThatIsToldKeepsItsRule(t *testing.T) {
 	t.Parallel()
 	for _, target := range []string{"diagnosis", "weight"} {
 		sim.RunCase(t, target, func(t *sim.T) {
-			c := lab(t, "ana", patients(1, 20))
-			table, err := dataset.Read(strings.NewReader(header+patients(1, 210)+planted), dataset.Options{Label: target})
-			check(t, err)
-			c.Model, err = train.New(t.Context(), table, train.Options{Kind: "tree"})
-			check(t, err)
-			c.Table, c.Groups = table, groups.Of(table, 0, c.Model.Card())
+			c := learning(t, "ana", header+patients(1, 210)+planted, target)
 			ana := start(t, c)
 			stranger, err := api.NewClient(ana.URL(), "").On(t.Local.Machine).Card(t.Context())
 			check(t, err)

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/ml/dataset"
-	"caucus/ml/train"
 	"caucus/sim"
 )
 
@@ -20,10 +18,7 @@ func testLabelsOfAnotherTaskTeachNothing(t *sim.T) {
 	bo := start(t, config)
 
 	config = lab(t, "ana", patients(1, 60))
-	table, err := dataset.Read(strings.NewReader(strings.Replace(header, "diagnosis", "mood", 1)+patients(1, 60)), dataset.Options{Label: "mood"})
-	check(t, err)
-	config.Model, err = train.New(t.Context(), table, train.Options{Kind: "tree"})
-	check(t, err)
+	config.Model = learning(t, "ana", strings.Replace(header, "diagnosis", "mood", 1)+patients(1, 60), "mood").Model
 	ana := start(t, config, bo)
 	has(t, ana.asOwner(`POST /labels/table {"csv": "weight,mood\n61,ill\n99,well\n"}`), "200")
 
