@@ -82,11 +82,8 @@ func (r *Round) explain(ctx context.Context) {
 // alternatives returns values to try instead of v. If no card suggests any, it returns just the missing value.
 func (r *Round) alternatives(column string, v ml.Value) []ml.Value {
 	for _, m := range r.voters {
-		if m.Profile == nil {
-			continue
-		}
-		if k := m.Names.Find(column); k >= 0 {
-			if others := m.Columns[k].Alternatives(v); others != nil {
+		if c := columnOf(m.Member, column); c != nil {
+			if others := c.Alternatives(v); others != nil {
 				return others
 			}
 		}

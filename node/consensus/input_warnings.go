@@ -19,9 +19,8 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 	}
 	var unused []string
 	for j, name := range asked.List {
-		isEmpty := !slices.ContainsFunc(asked.Values, func(row ml.Row) bool { return !row[j].IsUnknown() })
 		switch {
-		case isEmpty && (view.HasColumn(name) || !asked.FromFile): // all parts of a file must report the same unused columns
+		case !asked.HasValue(j) && (view.HasColumn(name) || !asked.FromFile): // all parts of a file must report the same unused columns
 		case view.HasColumn(name):
 			if note := warnNewCategories(oddValueNote(view.Voters, asked, j), view.Voters, asked, j); note != "" {
 				notes = append(notes, note)
@@ -74,15 +73,22 @@ func lackingColumnNotes(view *team.View, asked question.Rows) (notes []string) {
 	return notes
 }
 
+// columnOf returns the named column on a member's card, or nil.
+func columnOf(m *team.Member, name string) *ml.Column {
+	if m.Profile != nil {
+		if j := m.Names.Find(name); j >= 0 {
+			return &m.Columns[j]
+		}
+	}
+	return nil
+}
+
 // oddValueNote describes the first value in a column that every voter with that column finds odd, or returns "".
 func oddValueNote(voters []*team.Member, asked question.Rows, column int) (note string) {
 	known := make([]*ml.Column, 0, 8)
 	for _, m := range voters {
-		if m.Profile == nil {
-			continue
-		}
-		if j := m.Names.Find(asked.List[column]); j >= 0 {
-			known = append(known, &m.Columns[j])
+		if c := columnOf(m, asked.List[column]); c != nil {
+			known = append(known, c)
 		}
 	}
 	for _, row := range asked.Values {
@@ -112,11 +118,8 @@ func warnNewCategories(note string, voters []*team.Member, asked question.Rows, 
 	var known []ml.Column
 	isRelied := false
 	for _, m := range voters {
-		if m.Profile == nil {
-			continue
-		}
-		if j := m.Names.Find(asked.List[column]); j >= 0 && m.Columns[j].Text {
-			c := m.Columns[j]
+		if onCard := columnOf(m, asked.List[column]); onCard != nil && onCard.Text {
+			c := *onCard
 			if c.Hidden <= len(c.Values) { // the card lists most categories, so make Check report the unlisted ones
 				c.Hidden = 0
 			}

@@ -42,5 +42,5 @@ func (r *Round) isAffectedBy(d api.Difference) bool {
 // isGiven reports whether the question has a value in a column.
 func (r *Round) isGiven(column string) bool {
 	j := r.Rows.Find(column)
-	return j >= 0 && slices.ContainsFunc(r.Rows.Values, func(row ml.Row) bool { return !row[j].IsUnknown() })
+	return j >= 0 && r.Rows.HasValue(j)
 }

@@ -263,8 +263,7 @@ func formatAnswer(labels []string, label int, number, margin float64) (*float64,
 	if len(labels) == 0 {
 		return &number, ml.Round(number, margin)
 	}
-	index := float64(label)
-	return &index, labels[label]
+	return new(float64(label)), labels[label]
 }
 
 // intervalOf returns the 90% prediction interval of a joint answer in regression.

@@ -53,15 +53,14 @@ func (r *Round) votesInWords(c *api.Consensus) string {
 }
 
 // labelsInWords says who voted for what. names maps each label to the members that chose it.
-func (r *Round) labelsInWords(c *api.Consensus, names map[string][]string) (text string) {
+func (r *Round) labelsInWords(c *api.Consensus, names map[string][]string) string {
 	n := len(names[c.Label])
-	switch {
-	case n == c.Invited:
+	if n == c.Invited {
 		return fmt.Sprintf("all %d say %s", n, c.Label)
-	case c.Status == api.StatusTie:
-		text = fmt.Sprintf("a tie: %d of %d %s", n, c.Invited, says(n, c.Label))
-	default:
-		text = fmt.Sprintf("%d of %d %s", n, c.Invited, says(n, c.Label))
+	}
+	text := fmt.Sprintf("%d of %d %s", n, c.Invited, says(n, c.Label))
+	if c.Status == api.StatusTie {
+		text = "a tie: " + text
 	}
 	weights := map[string]float64{}
 	for _, v := range c.Votes {
@@ -116,8 +115,7 @@ func (r *Round) whyItWins(c *api.Consensus, others string) string {
 		return fmt.Sprintf(", and %s knows most rows like this one", v.Name)
 	case v.Label == c.Label && r.voters[heaviest].Trust > 1.1*trust && r.voters[heaviest].ID == r.Trust.Best:
 		return others + ", but " + r.reason()
-	}
-	if c.Agreement > 0.5 {
+	case c.Agreement > 0.5:
 		return others + ", but the votes for " + c.Label + " count more"
 	}
 	return others + ", but " + c.Label + " has the highest probability when all votes are added up"

@@ -74,15 +74,12 @@ func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 
 // withoutLeftOut shortens a list that has all columns of the training file to those of the model.
 func withoutLeftOut(f *api.Features, own ml.Card) error {
-	list, indexes := f.List, own.Indexes(len(f.List))
+	indexes := own.Indexes(len(f.List))
 	if indexes == nil {
 		return fmt.Errorf("has %d values, and this node has %d columns: %s (use null for what you don't know)",
-			len(list), len(own.Columns), ListNames(ml.Names(own.Columns)))
+			len(f.List), len(own.Columns), ListNames(ml.Names(own.Columns)))
 	}
-	f.List = make(ml.Row, len(indexes))
-	for j, index := range indexes {
-		f.List[j] = list[index]
-	}
+	f.List = table.Pick(f.List, indexes)
 	return nil
 }
 
@@ -192,11 +189,16 @@ func (r *Rows) valueFor(c *ml.Column, row, index int) ml.Value {
 	return v
 }
 
+// HasValue reports whether some row has a value in column j.
+func (r Rows) HasValue(j int) bool {
+	return slices.ContainsFunc(r.Values, func(row ml.Row) bool { return !row[j].IsUnknown() })
+}
+
 // Filled returns the names of the columns in which some row has a value.
 func (r Rows) Filled() Names {
 	filled := NewNames(nil)
 	for j, name := range r.List {
-		if slices.ContainsFunc(r.Values, func(row ml.Row) bool { return !row[j].IsUnknown() }) {
+		if r.HasValue(j) {
 			filled.Add(name)
 		}
 	}

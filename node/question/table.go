@@ -63,14 +63,8 @@ func (p *Chunk) Known(i int) map[string]ml.Value {
 // Pick returns the rows at the given indexes, with their true answers.
 func (p *Chunk) Pick(indexes []int) (picked Rows, right []string) {
 	picked = p.Rows
-	picked.Values, picked.cells = nil, nil
-	for _, i := range indexes {
-		picked.Values, right = append(picked.Values, p.Values[i]), append(right, p.Truth[i])
-		if p.cells != nil {
-			picked.cells = append(picked.cells, p.cells[i])
-		}
-	}
-	return picked, right
+	picked.Values, picked.cells = table.Pick(p.Values, indexes), table.Pick(p.cells, indexes)
+	return picked, table.Pick(p.Truth, indexes)
 }
 
 // OpenTest is like Open, but fails unless the table has a target column.

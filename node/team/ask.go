@@ -186,7 +186,7 @@ func (r *remote) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, e
 // equally.
 func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, []byte) ([]byte, error) {
 	return func(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
-		own := t.view.Load().Self
+		own := t.Now().Self
 		rows, inExam, err := decodeRows(question)
 		switch {
 		case err != nil:

@@ -41,16 +41,12 @@ func FromLabel(label int, accuracy float64, labels int) []float64 {
 	if accuracy <= 0 {
 		accuracy = 0.8
 	}
-	p := make([]float64, labels)
-	if labels > 1 {
-		// The predicted label must be the most likely one, but not certain.
-		accuracy = min(max(accuracy, 1.01/float64(labels)), 0.99)
-		for l := range p {
-			p[l] = (1 - accuracy) / float64(labels-1)
-		}
-	} else {
-		accuracy = 1
+	if labels == 1 {
+		return []float64{1}
 	}
+	// The predicted label must be the most likely one, but not certain.
+	accuracy = min(max(accuracy, 1.01/float64(labels)), 0.99)
+	p := slices.Repeat([]float64{(1 - accuracy) / float64(labels-1)}, labels)
 	p[label] = accuracy
 	return p
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"caucus/ml"
+	"caucus/ml/table"
 	"caucus/node/question"
 	"caucus/node/vote/weight"
 )
@@ -39,13 +40,8 @@ func Codes(exam weight.Exam, labels []string, known [][]int) (voters []int, doub
 	if lacking < ml.MinRows || near < minCodesDensity*lacking { // too little evidence: a rare label may be absent by chance
 		return nil, Doubt{}
 	}
-	names := func(indexes []int) (names []string) {
-		for _, l := range indexes {
-			names = append(names, labels[l])
-		}
-		return names
-	}
+	names := func(indexes []int) string { return question.ListNames(table.Pick(labels, indexes)) }
 	const text = "has the labels %s, and you have %s, for the same kind of rows. " +
 		"If they mean the same, use the same labels. Until then, it only counts with --for anyone."
-	return voters, Doubt{Text: fmt.Sprintf(text, question.ListNames(names(other)), question.ListNames(names(own))), OtherCodes: true}
+	return voters, Doubt{Text: fmt.Sprintf(text, names(other), names(own)), OtherCodes: true}
 }

@@ -90,10 +90,9 @@ func (k *Index) add(p *Summary, c ml.Column) {
 	}
 	known.Min, known.Max = min(known.Min, c.Min), max(known.Max, c.Max)
 	for _, word := range c.CommonCategories() {
-		if key := strings.ToLower(word); c.Text {
-			if _, ok := k.categories[i][key]; !ok {
-				k.categories[i][key] = len(k.categories[i])
-			}
+		key := strings.ToLower(word)
+		if _, ok := k.categories[i][key]; c.Text && !ok {
+			k.categories[i][key] = len(k.categories[i])
 		}
 	}
 }
@@ -205,9 +204,7 @@ func (k *Index) Locate(asked question.Rows, groups []int) []weight.Location {
 				}
 			}
 		}
-		if k.cycles != nil {
-			k.setRowCycles(cells[i])
-		}
+		k.setRowCycles(cells[i])
 	}
 	return k.space.Locate(cells, groups)
 }

@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 
+	"gonum.org/v1/gonum/floats"
+
 	"caucus/node/vote"
 )
 
@@ -76,9 +78,7 @@ func (e Exam) FitTrust(voters int) []float64 {
 		for k, row := range e {
 			row.accumulate(trust, likelihoods[k], earned, promised)
 		}
-		for j := range trust {
-			trust[j] = earned[j] / promised[j]
-		}
+		floats.DivTo(trust, earned, promised)
 	}
 	mean := 0.0
 	for _, x := range trust {

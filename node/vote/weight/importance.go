@@ -23,11 +23,9 @@ func ImportanceOf(card ml.Card) Importance {
 	for _, c := range card.Columns {
 		total += importance(c)
 	}
-	for _, c := range card.Columns {
-		n.shares = append(n.shares, importance(c)/total)
-	}
 	n.losses = make([]float64, len(card.Columns))
 	for j, c := range card.Columns {
+		n.shares = append(n.shares, importance(c)/total)
 		if !card.Facts.KnowsReliance() && c.Tells >= 20 && n.shares[j] > 0.5 { // not measured, but this column dominates
 			n.losses[j] = n.shares[j]
 		} else if k := slices.Index(card.Facts.Relied(), c.Name); k >= 0 {

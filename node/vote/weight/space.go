@@ -315,12 +315,8 @@ func (s *Space) bandwidth(distances []float64) (minDistance, radius float64) {
 		if !(d < limit) {
 			continue
 		}
-		at := n
-		if n < len(nearest) {
-			n++
-		} else {
-			at--
-		}
+		n = min(n+1, len(nearest))
+		at := n - 1
 		for ; at > 0 && nearest[at-1].distance > d; at-- {
 			nearest[at] = nearest[at-1]
 		}
@@ -331,11 +327,10 @@ func (s *Space) bandwidth(distances []float64) (minDistance, radius float64) {
 	if n == 0 {
 		return 0, 1
 	}
-	rows := 0.0
-	last := slices.IndexFunc(nearest[:n], func(g group) bool { rows += g.rows; return rows >= nearRows })
-	if last < 0 {
-		last = n - 1
+	last, rows := 0, nearest[0].rows
+	for last < n-1 && (rows < nearRows || last < s.neighbours-1) {
+		last++
+		rows += nearest[last].rows
 	}
-	last = min(max(last, s.neighbours-1), n-1)
 	return nearest[0].distance, max(nearest[last].distance-nearest[0].distance, 1e-9)
 }
