@@ -1,11 +1,54 @@
 package consensus
 
 import (
+	"fmt"
 	"slices"
 
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/question"
 )
+
+// missingColumnsDoubt names the question's missing columns if voters with at least half of the weight rely on them, or "".
+func (r *Round) missingColumnsDoubt(t tally) string {
+	var names []string
+	weight := 0.0
+	for i := range r.voters {
+		if v := &r.voters[i]; v.lacksKeyColumn && t.weights[i] > 0 {
+			weight, names = weight+t.weights[i], append(names, v.lacks[0])
+		}
+	}
+	if weight < 0.5 {
+		return ""
+	}
+	return missingColumnsText(names)
+}
+
+// missingColumnsNotes warns if any voter relies on a column that a batch lacks. A single row gets missingColumnsDoubt.
+func (r *Round) missingColumnsNotes() []string {
+	var names []string
+	for _, v := range r.voters {
+		if v.lacksKeyColumn {
+			names = append(names, v.lacks[0])
+		}
+	}
+	if names == nil || r.Rows.Len() == 1 && !r.Rows.FromFile {
+		return nil
+	}
+	return []string{missingColumnsText(names) + " in these rows. So the answers can be much worse than promised"}
+}
+
+// missingColumnsText words the warning. names has one missing column for each affected model.
+func missingColumnsText(names []string) string {
+	who, what := "the models rely", "has"
+	if len(names) == 1 {
+		who = "a model relies"
+	}
+	if names = slices.Compact(slices.Sorted(slices.Values(names))); len(names) > 1 {
+		what = "have"
+	}
+	return fmt.Sprintf("%s on %s, which %s no known value", who, question.WithAnd(names), what)
+}
 
 // findingNotes returns the first few differences between the members' tables that affect this answer.
 func (r *Round) findingNotes() (notes []string) {
