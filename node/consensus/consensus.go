@@ -35,7 +35,7 @@ type Options struct {
 	WaitAll  bool          // wait for every vote, even if the label is already decided
 	Show     bool          // the votes are displayed, so wait a little longer for late ones
 	Explain  bool          // also explain which values decide the answer; only for a single row
-	Internal bool          // an internal question: skip rate-limited members, and build no Consensus
+	Internal bool          // the node asks for its own use: skip rate-limited members, and build no Consensus
 	Here     bool          // the rows must not leave this machine, so only local models and lent copies vote
 	Exam     bool          // ask for held-out votes; online members answer instead of their lent copies
 	Unlisted bool          // don't list the round among the recent ones, and don't announce it
@@ -57,7 +57,7 @@ type Round struct {
 	combiner  weight.Combiner
 	locations []weight.Location // each row's similarity to the voters' data; nil unless the method is auto
 	expert    string            // name of an offline member that has most of the similar training rows
-	justGone  int               // number of teammates that were online today or yesterday, but not asked
+	justGone  int               // number of offline teammates, not among voters, that were online today or yesterday
 }
 
 // A voter is a member in a round, and what it answered.
@@ -72,7 +72,7 @@ type voter struct {
 	lacksKeyColumn bool     // the model is much worse without those columns
 }
 
-// voted reports whether there is a vote on a row.
+// voted reports whether v voted on a row, and did not fail or abstain.
 func (v *voter) voted(row int) bool { return v.outcome == api.OK && v.ballots[row].Abstain == "" }
 
 // An arrival is a voter's answer, with the voter's index in Round.voters.
@@ -164,7 +164,7 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	if o.Internal && m.Profile != nil && m.MaxRows > 0 {
 		whyNot = cmp.Or(whyNot, "it answers few rows")
 	}
-	fromCards := o.Internal || o.Show && r.Rows.Len() > 1 // explanations and the page's maps make up rows from cards
+	fromCards := o.Internal || o.Show && r.Rows.Len() > 1 // made-up rows (explanations, maps) reveal card values
 	if fromCards && m.Copy == nil && r.IsShutOut(m) {
 		whyNot = cmp.Or(whyNot, "it must update Caucus")
 	}

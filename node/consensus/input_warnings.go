@@ -12,7 +12,7 @@ import (
 
 const maxNotes = 8
 
-// inputWarnings returns notes on likely mistakes in a question: a column that no member has, or a value that all find odd.
+// inputWarnings returns notes on likely mistakes in a question: a column that no member has, or a value that fits no card.
 func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 	if asked.ArePictures() {
 		return nil
@@ -20,7 +20,7 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 	var unused []string
 	for j, name := range asked.List {
 		switch {
-		case !asked.HasValue(j) && (view.HasColumn(name) || !asked.FromFile): // all parts of a file must report the same unused columns
+		case !asked.HasValue(j) && (view.HasColumn(name) || !asked.FromFile): // skip it, but list a file's unused columns
 		case view.HasColumn(name):
 			if note := warnNewCategories(oddValueNote(view.Voters, asked, j), view.Voters, asked, j); note != "" {
 				notes = append(notes, note)
@@ -83,7 +83,7 @@ func columnOf(m *team.Member, name string) *ml.Column {
 	return nil
 }
 
-// oddValueNote describes the first value in a column that every voter with that column finds odd, or returns "".
+// oddValueNote describes the first value in a column that fails ml.Column.Check on every voter's card, or returns "".
 func oddValueNote(voters []*team.Member, asked question.Rows, column int) (note string) {
 	known := make([]*ml.Column, 0, 8)
 	for _, m := range voters {

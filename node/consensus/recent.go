@@ -133,7 +133,7 @@ func (r *Recent) Row(round string) (map[string]ml.Value, bool) {
 	return nil, false
 }
 
-// List lists the last rounds of the whole cluster, the newest first.
+// List returns the latest rounds of the whole team, the newest first.
 func (r *Recent) List(view *team.View) []api.Round {
 	names := map[identity.ID]string{}
 	for _, m := range view.Members {

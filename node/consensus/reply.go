@@ -214,7 +214,7 @@ func (r *Round) countAll() []tally {
 	return tallies
 }
 
-// anyone returns the answer without self weight if its label differs, or its number by over half the margin; otherwise nil.
+// anyone returns the answer without self weight, or nil if it has the same label, or a number within half the margin.
 func (r *Round) anyone(t tally) *api.Anyone {
 	if t.Label == t.anyone.Label && math.Abs(t.Number-t.anyone.Number) <= t.Margin/2 {
 		return nil

@@ -16,7 +16,7 @@ import (
 
 // summary says in one sentence who voted for what, why the label won, and who is missing.
 func (r *Round) summary(c *api.Consensus) string {
-	text := r.votesInWords(c) + r.byCopies()
+	text := r.votesInWords(c) + r.copiesInWords()
 	if r.expert != "" {
 		text += "; " + r.expert + " is offline, and knows most rows like this one"
 	}
@@ -196,8 +196,8 @@ func nonVotersText(silent []api.Vote) string {
 	return text
 }
 
-// byCopies says whose copies voted, and from when: " (bo voted through a copy of its model, lent on Tuesday)".
-func (r *Round) byCopies() string {
+// copiesInWords says whose copies voted, and from when: " (bo voted through a copy of its model, lent on Tuesday)".
+func (r *Round) copiesInWords() string {
 	var names []string
 	oldest := time.Now()
 	for _, v := range r.voters {

@@ -18,7 +18,7 @@ import (
 )
 
 // PredictTable asks all members about each row of a CSV table, and adds the answers as columns. It runs one round for each
-// chunk of rows, and passes it to each. It fails once the output exceeds about maxBytes.
+// chunk of rows, and calls each with it. It fails once the output exceeds about maxBytes.
 func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, maxBytes int, each func(*Round) error) (*api.ScoredTable, error) {
 	table, err := question.Open(view.Schema.Card.Card, q.CSV, q.Forms)
 	if err != nil {

@@ -160,7 +160,7 @@ func checkRules(t testing.TB, told ...any) {
 			case said[place]:
 			case keeps == nil:
 				said[place] = true
-				t.Errorf("%s is told, and has no rule. Round or hide it in ml.Card.Told, and add it to rules", place)
+				t.Errorf("%s is told, and has no rule. Round or hide it in ml.Card.Redacted, and add it to rules", place)
 			case isReal && !keeps(value):
 				said[place] = true
 				t.Errorf("%s is told as %v, against its rule", place, value)

@@ -25,7 +25,7 @@ type Facts struct {
 	Whole         ml.Card   // the card before redaction
 	RareLabels    string    // warning from the function RareLabels; may be empty
 	HasTable      bool      // the node has its model's training data
-	Server        bool      // the model is a model server
+	Server        bool      // an external model server makes the predictions
 	Nearby        bool
 	Public        string // the node's Internet address, or its tunnel
 	Members       []*team.Member

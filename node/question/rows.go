@@ -49,7 +49,7 @@ func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 			}
 		}
 		if f.ByName == nil && len(f.List) != len(own.Columns) {
-			if err := withoutLeftOut(f, own); err != nil {
+			if err := dropUnusedColumns(f, own); err != nil {
 				return Rows{}, fmt.Errorf("row %d %w", i+1, err)
 			}
 		}
@@ -72,8 +72,8 @@ func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 	return r, nil
 }
 
-// withoutLeftOut shortens a list that has all columns of the training file to those of the model.
-func withoutLeftOut(f *api.Features, own ml.Card) error {
+// dropUnusedColumns shortens a list that has all columns of the training file to those of the model.
+func dropUnusedColumns(f *api.Features, own ml.Card) error {
 	indexes := own.Indexes(len(f.List))
 	if indexes == nil {
 		return fmt.Errorf("has %d values, and this node has %d columns: %s (use null for what you don't know)",
@@ -215,7 +215,7 @@ func (r Rows) Size(i int) int {
 	return n
 }
 
-// Known returns the columns of one row and their values, without what is unknown, and without pixels.
+// Known returns the values of row i by column name, without missing values and without a picture's pixels.
 func (r Rows) Known(i int) map[string]ml.Value {
 	known := make(map[string]ml.Value, len(r.List))
 	for j, value := range (Rows{Names: r.Names, Values: r.Values[i : i+1]}).WithoutPixels().Values[0] {
@@ -251,7 +251,7 @@ func (r *Rows) markPercentages(own []ml.Column, names Names) {
 		}
 		for _, index := range r.Sources(own[j].Name, names) {
 			c := own[j]
-			if r.FromFile && slices.ContainsFunc(r.Values, func(row ml.Row) bool { // if 12 is 12%, then 1 is 1%
+			if r.FromFile && slices.ContainsFunc(r.Values, func(row ml.Row) bool { // if the file has 12 for 12%, its 1 is 1%
 				x, _ := row[index].Number()
 				read, _ := c.Read(row[index])
 				return x != 0 && x == read

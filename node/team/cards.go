@@ -33,8 +33,8 @@ func (t *Team) exchangeCards() {
 		return json.Marshal(t.cardFor(ctx, from))
 	})
 	t.Cluster.Handle(topicMet, func(ctx context.Context, from identity.ID, _ []byte) ([]byte, error) {
-		v := t.Await(ctx, func(v *View) bool { return slices.Contains(v.met(), from) })
-		return json.Marshal(len(v.met()))
+		v := t.Await(ctx, func(v *View) bool { return slices.Contains(v.withCurrentCards(), from) })
+		return json.Marshal(len(v.withCurrentCards()))
 	})
 	t.FetchMissing(time.Second, func(m *Member) bool { return m.CardPending }, t.fetchCard)
 	t.Watch(func(_ context.Context, v *View) {
@@ -46,8 +46,8 @@ func (t *Team) exchangeCards() {
 }
 
 // cardFor returns this node's card, adapted to the release of the member that asks. Releases before 0.4.0 recognise a
-// shared table only by its exact statistics, so they get their own back, and they cannot convert percentages. Release 0.1.0
-// treats 007 and 7 as different labels, so it gets its own spelling.
+// shared table only by its exact statistics, so they are sent their own statistics. They also get percentages in their
+// own unit. Release 0.1.0 treats 007 and 7 as different labels, so it gets its own spelling.
 func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 	program := t.Cluster.Program(id)
 	if t.Now().Self.IsPictures() && caucus.CompareVersions(program, picturesSince) < 0 {
@@ -58,7 +58,7 @@ func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	v := t.Await(ctx, func(v *View) bool { return slices.Contains(v.met(), id) })
+	v := t.Await(ctx, func(v *View) bool { return slices.Contains(v.withCurrentCards(), id) })
 	card, m := v.Self.Card, v.Member(id)
 	if m == nil || m.Profile == nil {
 		return card
@@ -100,8 +100,8 @@ func (t *Team) fetchCard(ctx context.Context, m *Member) error {
 	return nil
 }
 
-// met lists the other online members whose current cards have arrived.
-func (v *View) met() (ids []identity.ID) {
+// withCurrentCards lists the other online members whose current cards have arrived.
+func (v *View) withCurrentCards() (ids []identity.ID) {
 	for _, m := range v.Members[1:] {
 		if m.Online && !m.CardPending {
 			ids = append(ids, m.ID)
@@ -116,7 +116,7 @@ func (t *Team) AwaitCards(ctx context.Context) {
 	const maxAsked = 12             // a sample suffices; a hundred members asking all would send 10,000 requests
 	others := map[identity.ID]int{} // the number of cards that each member reports
 	t.Await(ctx, func(v *View) bool {
-		met, expected := v.met(), 1
+		met, expected := v.withCurrentCards(), 1
 		for _, id := range met {
 			n, asked := others[id]
 			if !asked && len(others) < maxAsked {

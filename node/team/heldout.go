@@ -112,7 +112,7 @@ func (m *Member) IsFitting() bool { return m.Online && m.Profile != nil && m.Fol
 // AnyIsFitting reports whether any voter is still computing its held-out votes.
 func (v *View) AnyIsFitting() bool { return slices.ContainsFunc(v.Voters, (*Member).IsFitting) }
 
-// SharesTable reports whether a teammate has the table of this node, and held-out votes now or soon.
+// SharesTable reports whether a teammate was trained on this node's table, and has or is computing held-out votes.
 func (v *View) SharesTable() bool {
 	return slices.ContainsFunc(v.Voters[1:], func(m *Member) bool { return m.Match >= SameOrder && m.Folds != "" })
 }

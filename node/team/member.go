@@ -25,7 +25,7 @@ type Member struct {
 	Doubt           compare.Doubt // set if its labels or numbers seem to mean something different
 	weight.Factors                // the factors of its weight that don't depend on the row
 	Match           Match         // how closely its training table matches this node's
-	TableID, PoolID int           // group the members with the same table: see vote.Ballot
+	TableID, PoolID int           // equal for members trained on the same table: see vote.Ballot
 
 	Lent     *Copy // the lent copy of its model, possibly outdated; nil if this node has none
 	Answerer       // set by AnsweredBy

@@ -83,7 +83,7 @@ func excludeOtherScales(all []*Member) {
 }
 
 // mergeLabels returns the union of the voters' labels, and maps each member's labels to it. Different spellings of a label
-// are merged unless one member has both. A member with 0.1.0, which never merges spellings, does not prevent that.
+// are merged unless one member has both. Members with release 0.1.0 are no such evidence: it never merges spellings.
 func mergeLabels(all []*Member) (labels []string) {
 	uses, keys, twice := map[string]int{}, map[string]string{}, map[string]bool{}
 	for _, v := range all {

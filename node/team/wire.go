@@ -14,12 +14,12 @@ import (
 // them was a quarter of the work for a joint answer.
 //
 //	rows:        how many rows, how many columns, then each value: a byte (0 unknown, 1 number,
-//	             2 text), and the number or the text; in an exam, a 1 follows
+//	             2 text), and the number or the text; an exam ends with an extra byte 1
 //	predictions: how many, then for each: the label, the sum of its flags, why it abstains,
 //	             how many probabilities, the probabilities, and the number
 //
 // Whole numbers are varints, other numbers take eight bytes, texts begin with their length: as in
-// protocol buffers. Releases before 0.5.0 ignore the 1 of an exam.
+// protocol buffers. Releases before 0.5.0 ignore an exam's extra byte.
 
 // The flags of a prediction.
 const (

@@ -6,7 +6,7 @@ type Origin uint8
 // A member reports only NewRow, HeldOut, Learnt or KnowsPart. The asker (the node that runs the exam) assigns the others.
 const (
 	NewRow        Origin = iota // the row is neither in the asker's table nor in the member's
-	HeldOut                     // out of fold, by the folds of Caucus or by checked clones in a notebook
+	HeldOut                     // out of fold, from cross-validation that Caucus ran in the node or in a notebook
 	Reported                    // out of fold according to the model's owner, but unverified
 	Confirmed                   // like Reported, and the member's score on new rows confirms it
 	SharedRow                   // out of fold on a row of the asker's table, by a member whose other rows differ
@@ -58,7 +58,7 @@ var origins = [...]struct {
 // Allows reports whether a vote with this origin is valid for the given use.
 func (o Origin) Allows(use Use) bool { return origins[o].uses&use != 0 }
 
-// IsLearnt reports whether the member has learnt from the row, or may have.
+// IsLearnt reports whether the member was, or may have been, trained on the row.
 func (o Origin) IsLearnt() bool { return origins[o].learnt }
 
 // String returns the origin's name in JSON replies.

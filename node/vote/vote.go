@@ -25,7 +25,7 @@ type Ballot struct {
 
 	Abstain   string // why the member does not vote; empty if it votes
 	Origin    Origin // whether the member was trained on the row; used by exams
-	Twins     bool   // copied from the member's ml.Prediction
+	Twins     bool   // the member has several training rows with these features: see ml.Prediction
 	LabelOnly bool   // the member gave no probabilities
 }
 

@@ -25,7 +25,7 @@ func Codes(exam weight.Exam, labels []string, known [][]int) (voters []int, doub
 		}
 		voters, other = append(voters, j), its
 	}
-	near, lacking := 0.0, 0.0 // sum of the voters' densities at, and number of, the rows whose label they lack
+	near, lacking := 0.0, 0.0 // lacking counts the rows whose label the voters lack; near sums their density there
 	for _, row := range exam {
 		if slices.Contains(other, row.Label) {
 			continue

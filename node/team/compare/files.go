@@ -32,8 +32,8 @@ func (f *File) column(name string, in *File) *ml.Column {
 	return nil
 }
 
-// isAbout reports whether two files are meant for the same task, even if they cannot vote together.
-func (f *File) isAbout(own *File) bool {
+// hasSameTarget reports whether two files are meant for the same task, even if they cannot vote together.
+func (f *File) hasSameTarget(own *File) bool {
 	return f.OtherTask == "" || ml.ColumnKey(f.Target) == ml.ColumnKey(own.Target)
 }
 

@@ -17,7 +17,7 @@ import (
 func otherNames(files []*File, f *File) (found []api.Difference) {
 	own := files[0]
 	mine, its := onlyIn(own, f), onlyIn(f, own)
-	if len(mine)*len(its) > 50*50 || !f.isAbout(own) { // among too many candidates, values match by chance
+	if len(mine)*len(its) > 50*50 || !f.hasSameTarget(own) { // among too many candidates, values match by chance
 		return nil
 	}
 	pairs, fitsMine, fitsIts := [][2]int{}, map[int]int{}, map[int]int{}
@@ -44,7 +44,7 @@ func otherNames(files []*File, f *File) (found []api.Difference) {
 func oddColumns(files []*File, f *File) []api.Difference {
 	own := files[0]
 	mine, its := onlyIn(own, f), onlyIn(f, own)
-	if len(mine) != 1 || len(its) != 1 || !f.isAbout(own) || otherNames(files, f) != nil {
+	if len(mine) != 1 || len(its) != 1 || !f.hasSameTarget(own) || otherNames(files, f) != nil {
 		return nil
 	}
 	a, b := &own.Columns[mine[0]], &f.Columns[its[0]]
@@ -81,7 +81,7 @@ func mayBeTheSame(a, b *ml.Column, samePosition bool) bool {
 // otherCategories finds columns in which two files seem to encode the same categories differently.
 func otherCategories(files []*File, f *File) (found []api.Difference) {
 	own := files[0]
-	if !f.isAbout(own) {
+	if !f.hasSameTarget(own) {
 		return nil
 	}
 	for j := range own.Columns {

@@ -18,7 +18,7 @@ func Table(files []*File, differences []api.Difference) api.Comparison {
 	var keys, team []string
 	lines := map[string][]line{}
 	for _, f := range files {
-		if !f.isAbout(files[0]) {
+		if !f.hasSameTarget(files[0]) {
 			continue
 		}
 		team = append(team, f.Name)

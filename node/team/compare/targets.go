@@ -74,8 +74,8 @@ func Labels(exam weight.Exam, voter int, labels []string, known []int) Doubt {
 	var before, after []float64
 	for _, row := range exam {
 		predicted := row.Votes[voter].Label
-		before = append(before, wrong(predicted == row.Label))
-		after = append(after, wrong(slices.Contains(pairs, pair{predicted, row.Label})))
+		before = append(before, zeroOneLoss(predicted == row.Label))
+		after = append(after, zeroOneLoss(slices.Contains(pairs, pair{predicted, row.Label})))
 	}
 	pairs = slices.DeleteFunc(pairs, func(p pair) bool { return p.predicted == p.truth })
 	if !isSwap(pairs) || !fitsBetter(before, after, pairsZScore(exam, voter, pairs)) {
@@ -97,7 +97,7 @@ func isSwap(pairs []pair) bool {
 	})
 }
 
-func wrong(isRight bool) float64 {
+func zeroOneLoss(isRight bool) float64 {
 	if isRight {
 		return 0
 	}
@@ -114,7 +114,7 @@ func pairsZScore(exam weight.Exam, voter int, pairs []pair) float64 {
 			predicted[got.predicted]++
 			truth[got.truth]++
 			n++
-			hits += 1 - wrong(slices.Contains(pairs, got))
+			hits += 1 - zeroOneLoss(slices.Contains(pairs, got))
 		}
 	}
 	variance := 0.0

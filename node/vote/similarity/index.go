@@ -18,7 +18,7 @@ type Summary struct {
 	Names  question.Names // index of the column names
 	Groups *groups.Set
 	Digest string      // hash of the training table
-	Scores [][]float64 // weight.Group.Scores for each group; nil if the member has scored no model
+	Scores [][]float64 // every member's credit on each group; nil if this member has scored no model
 }
 
 // An Index finds the members whose training rows resemble a row. It unifies their column names, scales and categories.

@@ -21,10 +21,10 @@ func (k *Index) RowsFor(member int, asked question.Rows) []ml.Row {
 			if !ok || x >= own.Low && x <= own.High {
 				continue
 			}
-			goesSoFar := func(c *ml.Column) bool {
+			reachesValue := func(c *ml.Column) bool {
 				return x > own.High && x <= c.Bounds().High || x < own.Low && x >= c.Bounds().Low
 			}
-			if !slices.ContainsFunc(k.byKey[p.Names.Key(p.Columns[j].Name)], goesSoFar) {
+			if !slices.ContainsFunc(k.byKey[p.Names.Key(p.Columns[j].Name)], reachesValue) {
 				continue
 			}
 			if !copied {

@@ -46,8 +46,8 @@ const (
 	priorOne  = 0.4
 
 	// priorZeroIfAlike replaces priorZero unless this node's rows are nearer to its own groups by alikeUpTo standard
-	// errors. It lowers the error in the alike benchmark (30 rows) from 1.018 to 1.006, and the owners above 1.1 from three
-	// to one.
+	// errors. In the alike benchmark (30 rows), the error falls from 1.018 to 1.006, and one owner instead of three has an
+	// error above 1.1.
 	priorZeroIfAlike = 0.9
 	alikeUpTo        = 1.5
 
@@ -70,7 +70,7 @@ const (
 	maxShift = 1.5
 
 	// MinRows exam rows are needed for a score, a verdict and, in classification, a self weight. With half as many, the
-	// joint benchmark with unequal labels loses 0.6. Half as many do suffice to detect far-off numbers or swapped labels.
+	// joint benchmark with unequal labels loses 0.6 points. Half as many suffice to detect far-off numbers or swapped labels.
 	MinRows = 20
 
 	// significantZ is the z-score for 95% confidence. In the alike benchmark, 1 of 288 owners is told that the team is

@@ -41,7 +41,7 @@ func (f Formula) Ensemble(ballots []vote.Ballot) vote.Result {
 // Personalize blends this node's vote into team, which must be the result of Ensemble for the same ballots.
 func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Result {
 	if slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.OtherCodes }) {
-		ballots = withoutCoded(ballots)
+		ballots = muteOtherCodes(ballots)
 		team = f.Ensemble(ballots)
 	}
 	own := slices.IndexFunc(ballots, func(b vote.Ballot) bool { return b.OwnRowScore > 0 })
@@ -72,8 +72,8 @@ func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Resul
 }
 
 // minSelfWeight returns the self weight, usually 0, that keeps the answer within maxShift margins of this node's vote.
-// Group means hide rare rows where the team is far off. Those often have large targets, so the limit does not grow with
-// them.
+// Group means hide rare rows where the team is far off. Those rows often have large targets, so the limit uses
+// OverallMargin, which does not grow with the prediction.
 func minSelfWeight(own vote.Ballot, team vote.Result) float64 {
 	limit, apart := maxShift*(cmp.Or(own.OverallMargin, own.Margin)+own.ExtraMargin), math.Abs(team.Number-own.Number)
 	if own.Margin == 0 || apart <= limit {
@@ -82,7 +82,7 @@ func minSelfWeight(own vote.Ballot, team vote.Result) float64 {
 	return 1 - limit/apart
 }
 
-func withoutCoded(ballots []vote.Ballot) []vote.Ballot {
+func muteOtherCodes(ballots []vote.Ballot) []vote.Ballot {
 	ballots = slices.Clone(ballots)
 	for i := range ballots {
 		if ballots[i].OtherCodes {
@@ -107,9 +107,9 @@ func selfShares(ballots []vote.Ballot, own int) []float64 {
 
 // blend returns (1-part)*weights + part*side.
 func blend(weights, side []float64, part float64) []float64 {
-	leaning := floats.ScaleTo(make([]float64, len(weights)), 1-part, weights)
-	floats.AddScaled(leaning, part, side)
-	return leaning
+	blended := floats.ScaleTo(make([]float64, len(weights)), 1-part, weights)
+	floats.AddScaled(blended, part, side)
+	return blended
 }
 
 // seenLabelFactor falls from 1 to 0 as the team gives more probability to labels that b's member was not trained on.

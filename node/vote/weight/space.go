@@ -167,7 +167,7 @@ func (s *Space) leaveOut(distances []float64, row []Cell, group int) {
 	distances[group] = (distances[group]+squares)*further*further - squares
 }
 
-// ownCells returns row without the columns that this node lacks, which must not lower OwnRowScore, or nil if it has none.
+// ownCells blanks the columns that this node lacks, so that they cannot lower OwnRowScore. It returns nil if nothing changes.
 func (s *Space) ownCells(row []Cell) (own []Cell) {
 	for c, cell := range row {
 		if s.lacks && cell.Known && !s.members[0].Has[c] {
@@ -337,19 +337,19 @@ func (s *Space) bandwidth(distances []float64) (minDistance, radius float64) {
 
 const (
 	maxExponent = 20  // exp(-x) is treated as 0 from here on, which saves time
-	steps       = 100 // table entries for each unit of x
+	expSteps    = 100 // table entries for each unit of x
 )
 
 // expTable holds exp(-x) for x = 0, 0.01, 0.02 and so on, because math.Exp is too slow for large files.
-var expTable = func() (powers [maxExponent*steps + 2]float64) {
+var expTable = func() (powers [maxExponent*expSteps + 2]float64) {
 	for i := range powers {
-		powers[i] = math.Exp(-float64(i) / steps)
+		powers[i] = math.Exp(-float64(i) / expSteps)
 	}
 	return powers
 }()
 
 // decay returns exp(-x) to 5 digits, by interpolating in expTable.
 func decay(x float64) float64 {
-	i := int(x * steps)
-	return expTable[i] + (x*steps-float64(i))*(expTable[i+1]-expTable[i])
+	i := int(x * expSteps)
+	return expTable[i] + (x*expSteps-float64(i))*(expTable[i+1]-expTable[i])
 }
