@@ -82,8 +82,7 @@ func (f File) Predict(ctx context.Context, connect func() (*api.Client, error), 
 	if j.sample != nil {
 		j.sample.card = j.card.Card
 	}
-	j.summary = summary{Screen: f.Screen, collect: f.Check, number: j.card.Number != nil, hasSure: f.Sure, isLike: f.Like != ""}
-	j.summary.reasons, j.summary.silent = map[string]string{}, map[string]int{}
+	j.summary = summary{File: &j.File, number: j.card.Number != nil, reasons: map[string]string{}, silent: map[string]int{}}
 	return j.run(ctx)
 }
 
@@ -289,11 +288,7 @@ func (j *job) writeReply(result reply) (err error) {
 		text = result.Header + text
 	}
 	var rows [][]string
-	for {
-		cells, err := answered.Next()
-		if err == io.EOF {
-			break
-		}
+	for cells, err := answered.Next(); err != io.EOF; cells, err = answered.Next() {
 		if err != nil {
 			return err
 		}

@@ -192,24 +192,17 @@ func (s *sample) numberedLabels(columns []int) map[int]int {
 			return nil
 		}
 	}
-	byPrefix := map[string]map[int]int{}
+	ofLabel, prefixes := map[int]int{}, map[string]bool{}
 	for _, i := range columns {
 		if parts := endsWithNumber.FindStringSubmatch(s.names[i]); parts != nil {
-			if byPrefix[parts[1]] == nil {
-				byPrefix[parts[1]] = map[int]int{}
-			}
+			prefixes[parts[1]] = true
 			number, _ := strconv.Atoi(parts[2])
-			byPrefix[parts[1]][i] = number - (1 - firstLabel)
+			ofLabel[i] = number - (1 - firstLabel)
 		}
 	}
-	if len(byPrefix) != 1 {
-		return nil
-	}
-	for _, ofLabel := range byPrefix {
-		indexes := slices.Compact(slices.Sorted(maps.Values(ofLabel)))
-		if n := len(s.labels); len(ofLabel) == n && len(indexes) == n && indexes[0] == 0 && indexes[n-1] == n-1 {
-			return ofLabel
-		}
+	indexes := slices.Compact(slices.Sorted(maps.Values(ofLabel)))
+	if n := len(s.labels); len(prefixes) == 1 && len(ofLabel) == n && len(indexes) == n && indexes[0] == 0 && indexes[n-1] == n-1 {
+		return ofLabel
 	}
 	return nil
 }

@@ -115,7 +115,7 @@ func (j *job) restoreHeader(header []string) (copied []int, ok bool) {
 	}
 	names := header[inputs:end]
 	j.Sure = len(names) > 0 && slices.Contains([]string{api.SureColumn, api.OffColumn}, names[len(names)-1])
-	if j.summary.hasSure = j.Sure; j.Sure {
+	if j.Sure {
 		names = names[:len(names)-1]
 	}
 	for _, name := range names {

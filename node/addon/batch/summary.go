@@ -12,14 +12,11 @@ import (
 
 // summary collects the statistics that are printed at the end of a run.
 type summary struct {
-	Screen
+	*File                     // the settings of the run
 	members []string          // members that have a vote column
 	reasons map[string]string // each member's latest reason for not voting
 	notes   []string
-	collect bool // collect the uncertain rows, for --check
 	number  bool // the team predicts a number
-	hasSure bool // the output has a confidence column (--sure)
-	isLike  bool // the output follows a sample submission (--like)
 
 	rows, clear int
 	resumed     int            // rows from a previous --like run; not included in rows
@@ -50,7 +47,7 @@ func (s *summary) add(cells []string, d *api.Doubt) {
 	switch {
 	case d == nil:
 		s.clear++
-	case s.collect:
+	case s.Check:
 		if s.doubts = append(s.doubts, doubt{d.Sure, cells}); len(s.doubts) > 2*maxDoubts {
 			s.doubts = s.leastCertain()
 		}
@@ -71,7 +68,7 @@ func (s *summary) guessDoubt(cells []string) *api.Doubt {
 	case 2*voted <= len(votes) || s.number && agreement < api.MinClearAgreement || !s.number && 1-agreement >= 0.5/float64(voted):
 		return &api.Doubt{Sure: agreement}
 	case s.number:
-	case !s.hasSure:
+	case !s.Sure:
 		s.guessed++
 	case before(3) < api.MinClearShare:
 		return &api.Doubt{Sure: before(3)}
@@ -109,10 +106,10 @@ func (s *summary) show() {
 // showSure tells the user which column has the confidence, or how to get one.
 func (s *summary) showSure() {
 	switch {
-	case s.isLike: // --sure cannot be combined with --like
-	case s.hasSure && s.number:
+	case s.Like != "": // --sure cannot be combined with --like
+	case s.Sure && s.number:
 		s.Say("The column %s says how far off each number is at most, in 9 of 10 cases.", api.OffColumn)
-	case s.hasSure:
+	case s.Sure:
 		s.Say("The column %s says how sure each answer is.", api.SureColumn)
 	case s.guessed > 0:
 		s.Say("For %s, clear only means that the votes agree. With --sure, it also means sure.", countRows(s.guessed))

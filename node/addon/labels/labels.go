@@ -116,9 +116,6 @@ func (s *Store) Rows() []Row {
 	return slices.DeleteFunc(slices.Clone(s.sample), Row.isPicture)
 }
 
-// KeepsTest reports whether this node keeps a hidden test, and therefore shares no rows.
-func (s *Store) KeepsTest() bool { return s.keepsTest }
-
 // Errors of Add and Undo. The store is unchanged after either.
 var (
 	ErrFull = fmt.Errorf("this node has %d labelled rows, and keeps no more. "+
@@ -128,16 +125,7 @@ var (
 )
 
 // Add saves labelled rows. If they don't all fit, it saves a sample of the new ones and returns how many it left out.
-func (s *Store) Add(rows []Row) (left int, err error) {
-	packed := make([]Packed, len(rows))
-	for i, row := range rows {
-		packed[i] = row.Pack()
-	}
-	return s.AddPacked(packed)
-}
-
-// AddPacked is like Add, but takes packed rows, which need less memory.
-func (s *Store) AddPacked(rows []Packed) (left int, err error) {
+func (s *Store) Add(rows []Packed) (left int, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	rows = s.forSaving(rows)
@@ -176,7 +164,7 @@ func (s *Store) AddPacked(rows []Packed) (left int, err error) {
 func (s *Store) Undo() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if _, err := os.Stat(s.folder.Path(undoFile)); err != nil {
+	if !state.Exists(s.folder.Path(undoFile)) {
 		return ErrNoUndo
 	}
 	rows, err := readRows(s.folder, undoFile, s.log)

@@ -128,8 +128,15 @@ func TestManyLabelsAreAllKept(t *testing.T) {
 	}
 }
 
+func packed(rows []labels.Row) (all []labels.Packed) {
+	for _, row := range rows {
+		all = append(all, row.Pack())
+	}
+	return all
+}
+
 func add(l *labels.Store, rows []labels.Row) error {
-	_, err := l.Add(rows)
+	_, err := l.Add(packed(rows))
 	return err
 }
 
@@ -139,7 +146,7 @@ func TestMoreRowsThanRoom(t *testing.T) {
 	for x := range 30_000 {
 		sorted = append(sorted, row(x, strconv.Itoa(x/10_000)))
 	}
-	left, err := l.Add(sorted)
+	left, err := l.Add(packed(sorted))
 	count := map[string]int{}
 	for _, r := range l.Rows() {
 		count[r.Label]++

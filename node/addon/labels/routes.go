@@ -53,7 +53,7 @@ func (s routes) whatLeaves() string {
 	switch {
 	case s.Team.Now().Schema.IsPictures():
 		return "These pictures go to the members, to measure their models. Notebooks and apps get the pixels, also if they join later."
-	case s.store.KeepsTest():
+	case s.store.keepsTest:
 		return "Members are asked about these rows. The answers stay here, since this node keeps a test, or has kept one."
 	}
 	return "Members can read these rows."
@@ -161,7 +161,7 @@ func (s routes) keepLabels(known []string, rows []Packed, skipped int) (any, err
 		return nil, api.NewProblem(http.StatusBadRequest, fmt.Sprintf("no model can answer %.40q, only %s. In a file, name the column with the right answers: --label COLUMN",
 			unknown, strings.Join(known[:min(8, len(known))], ", ")))
 	}
-	noRoom, err := s.store.AddPacked(kept)
+	noRoom, err := s.store.Add(kept)
 	if err != nil {
 		return nil, api.NewProblem(http.StatusInsufficientStorage, err.Error())
 	}

@@ -37,10 +37,10 @@ func (r Row) isPicture() bool { return !r.Features[ml.FirstEmbeddingColumn].IsUn
 // distinct returns one row for each key. If a row is labelled twice, the last label counts.
 func distinct[R labelled](all []R, keyOf func(R) string) []R {
 	kept, seen := []R{}, map[string]bool{}
-	for i := len(all) - 1; i >= 0; i-- {
-		if key := keyOf(all[i]); !seen[key] && all[i].label() != "" {
+	for _, row := range slices.Backward(all) {
+		if key := keyOf(row); !seen[key] && row.label() != "" {
 			seen[key] = true
-			kept = append(kept, all[i])
+			kept = append(kept, row)
 		}
 	}
 	slices.Reverse(kept)

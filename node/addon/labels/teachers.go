@@ -75,11 +75,8 @@ func (s *Store) pinTeacher(id identity.ID, name string) {
 		return
 	}
 	s.teachers[name] = id
-	text, err := json.Marshal(s.teachers)
-	if err == nil {
-		err = s.folder.WriteOrRetry(teachersFile, text)
-	}
-	if err != nil {
+	text, _ := json.Marshal(s.teachers) // cannot fail for strings
+	if err := s.folder.WriteOrRetry(teachersFile, text); err != nil {
 		s.log.Warn("cannot write down whose labels teach this node", "error", err)
 	}
 }

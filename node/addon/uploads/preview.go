@@ -25,9 +25,7 @@ func (s *Store) Preview(path string, o dataset.Options) (api.Preview, error) {
 		return p, nil
 	}
 	p.Count, p.Label, p.Pictures = t.Len(), t.AnswerName, t.InFile == nil
-	for _, note := range t.Notes {
-		p.Notes = append(p.Notes, s.StripDir(note))
-	}
+	p.Notes = append(p.Notes, s.StripDirs(t.Notes)...)
 	counts := make([]int, len(t.Labels))
 	for _, label := range t.Y {
 		counts[label]++

@@ -86,7 +86,7 @@ func (s *Store) find(name string) (string, error) {
 		return "", err
 	}
 	path := filepath.Join(s.dir, name)
-	if _, err := os.Stat(path); err != nil {
+	if !state.Exists(path) {
 		return "", api.NewProblem(http.StatusNotFound, fmt.Sprintf("there is no upload %q: upload it first", name))
 	}
 	return path, nil
@@ -209,7 +209,7 @@ func (s *Store) Put(name string, r *http.Request) (upload api.Upload, err error)
 		defer s.mu.Unlock()
 		upload = api.Upload{Name: s.freeName(name), Bytes: size(whole)}
 		path := filepath.Join(s.dir, upload.Name)
-		if _, err := os.Stat(path); err == nil { // move the old upload aside: a rename cannot replace a folder
+		if state.Exists(path) { // move the old upload aside: a rename cannot replace a folder
 			_ = state.Rename(path, whole+".old") // ignore the error: install will report it
 		}
 		err := install(whole, path)

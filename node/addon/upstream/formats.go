@@ -156,12 +156,15 @@ func commonFormats(columns []ml.Column, server serving) []candidate {
 		spellings = slices.CompactFunc(append(spellings, irisNames...), slices.Equal)
 	}
 	var all []candidate
-	for _, names := range spellings {
-		for _, f := range []format{query{names: names}, jsonBody{names: names}, jsonBody{names: names, wrappers: []string{""}}, mlflow{names: names}} {
-			all = append(all, candidate{format: f, columns: columnsOf(names)})
+	add := func(columns []ml.Column, formats ...format) {
+		for _, f := range formats {
+			all = append(all, candidate{format: f, columns: columns})
 		}
 	}
-	for _, f := range []format{
+	for _, names := range spellings {
+		add(columnsOf(names), query{names: names}, jsonBody{names: names}, jsonBody{names: names, wrappers: []string{""}}, mlflow{names: names})
+	}
+	add(nil,
 		query{names: numbered("feature", 1, n)},
 		query{names: numbered("f", 1, n)},
 		query{names: numbered("f", 0, n)},
@@ -179,20 +182,16 @@ func commonFormats(columns []ml.Column, server serving) []candidate {
 		jsonBody{wrappers: []string{"data"}},
 		jsonBody{},
 		jsonBody{path: azurePath, wrappers: []string{"data", ""}},
-	} {
-		all = append(all, candidate{format: f})
-	}
+	)
 	for _, names := range spellings {
-		for _, f := range []format{
+		add(columnsOf(names),
 			query{names: names, form: true},
 			jsonBody{names: names, wrappers: []string{"features"}},
 			jsonBody{path: azurePath, names: names, wrappers: []string{"data", ""}},
 			jsonBody{path: azurePath, names: names, wrappers: []string{"Inputs", "data", ""}},
 			jsonBody{path: azurePath, names: names, wrappers: []string{"Inputs", "input1", ""}}, // Azure ML Designer
 			mlflow{names: names, azure: true},
-		} {
-			all = append(all, candidate{format: f, columns: columnsOf(names)})
-		}
+		)
 	}
 	return all
 }

@@ -154,7 +154,7 @@ func (d *openAPISpec) candidates(path string, o operation, isPost bool, own []ml
 		case s.Items != nil && d.isContainer(*s.Items):
 			wrappers, s = append(wrappers, ""), d.resolve(*s.Items)
 		default: // the array may be one row or a list of rows: try both
-			return []candidate{{format: jsonBody{path: path, wrappers: wrappers}}, {format: jsonBody{path: path, wrappers: append(wrappers[:len(wrappers):len(wrappers)], "")}}}
+			return []candidate{{format: jsonBody{path: path, wrappers: wrappers}}, {format: jsonBody{path: path, wrappers: append(slices.Clip(wrappers), "")}}}
 		}
 	}
 	return nil

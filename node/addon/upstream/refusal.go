@@ -40,8 +40,7 @@ func (r *refusal) Error() string { return r.reason }
 
 // asRefusal returns the *refusal in err's chain, or nil.
 func asRefusal(err error) *refusal {
-	var r *refusal
-	errors.As(err, &r)
+	r, _ := errors.AsType[*refusal](err)
 	return r
 }
 

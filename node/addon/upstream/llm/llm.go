@@ -2,6 +2,7 @@
 package llm
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -294,9 +295,7 @@ func findLabel(labels []string, text string) int {
 	if start, end := strings.Index(text, "{"), strings.LastIndex(text, "}"); start >= 0 && start < end {
 		var said any
 		if json.Unmarshal([]byte(text[start:end+1]), &said) == nil {
-			if label := upstream.LabelIn(said); label != "" {
-				text = label
-			}
+			text = cmp.Or(upstream.LabelIn(said), text)
 		}
 	}
 	if i := slices.Index(labels, strings.Trim(text, " \n.\"'`*")); i >= 0 {
