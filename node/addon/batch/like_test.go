@@ -3,7 +3,6 @@ package batch
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -68,14 +67,10 @@ func TestTheAnswersGoIntoNoId(t *testing.T) {
 		{"Id,Pred 1,? 2,?", "age,Pred 30,?", "1,52.5"},
 	} {
 		lines, file := strings.Fields(c.sample), strings.Fields(c.file)
-		s := sample{excerpt: excerpt{names: strings.Split(lines[0], ","), separator: ',', rows: len(lines) - 1, hashes: make([]uint64, 3)}}
+		s := sample{excerpt: *newExcerpt(strings.Split(lines[0], ","), ',')}
 		s.Say, s.card.Target = func(string, ...any) {}, "answer"
-		for j := range s.names {
-			var values []string
-			for _, line := range lines[1:] {
-				values = append(values, strings.Split(line, ",")[j])
-			}
-			s.values = append(s.values, slices.Compact(values))
+		for _, line := range lines[1:] {
+			s.add(strings.Split(line, ","))
 		}
 		path := filepath.Join(t.TempDir(), "file.csv")
 		if err := os.WriteFile(path, []byte(strings.Join(file, "\n")), 0o600); err != nil {

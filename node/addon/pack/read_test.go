@@ -2,8 +2,6 @@ package pack_test
 
 import (
 	"bytes"
-	"compress/gzip"
-	"io"
 	"os"
 	"strings"
 	"testing"
@@ -38,15 +36,8 @@ func TestFormat3(t *testing.T) {
 
 func TestBadFilesAreRefused(t *testing.T) {
 	file := stored(t)
-	z, _ := gzip.NewReader(bytes.NewReader(file))
-	text, _ := io.ReadAll(z)
-	with := func(old, other string) []byte {
-		var b bytes.Buffer
-		w := gzip.NewWriter(&b)
-		w.Write(bytes.Replace(text, []byte(old), []byte(other), 1))
-		w.Close()
-		return b.Bytes()
-	}
+	text := unzip(file)
+	with := func(old, other string) []byte { return zip(bytes.Replace(text, []byte(old), []byte(other), 1)) }
 	for want, bad := range map[string][]byte{
 		"damaged: unexpected EOF":  file[:len(file)/2],
 		"update caucus":            with(`"version":3`, `"version":7`),

@@ -65,10 +65,7 @@ func TestAnswers(t *testing.T) {
 		var answer atomic.Value
 		answer.Store("0")
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, answer.Load()) }))
-		m, err := Open(t.Context(), server.URL+"/predict", Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		m := mustOpen(t, server.URL+"/predict", Options{})
 		answer.Store(test.answer)
 		p, err := m.Named(ml.Card{Labels: strings.Fields(test.labels)}).Predict(t.Context(), flowers[:1])
 		server.Close()

@@ -98,10 +98,7 @@ func TestAppsForPicturesVote(t *testing.T) {
 	team := ml.Card{Labels: []string{"blue", "green", "red"}, Columns: []ml.Column{ml.PictureColumn()}}
 	for _, app := range []string{"base64_json", "data_url", "base64_model", "my_image", "top_two", "unsorted_scores", "ranked_names"} {
 		for _, o := range []Options{{Labels: team.Labels, Columns: team.Columns}, {}} { // the labels come from a folder, or only from the team
-			server, err := Open(t.Context(), urls[app], o)
-			if err != nil {
-				t.Fatal(err)
-			}
+			server := mustOpen(t, urls[app], o)
 			m := server.Named(team)
 			got := labelOf(t, m, color.RGBA{G: 200, A: 255}) + " " + labelOf(t, m, color.RGBA{R: 200, A: 255})
 			if got != "green red" || server.Notes() != nil {

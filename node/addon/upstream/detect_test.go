@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -57,14 +56,13 @@ func testAServerThatIsNotUnderstoodGetsFewRequests(t *sim.T) {
 }
 
 func TestAServerThatRefusesMadeUpValuesGetsARealRow(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Query().Get("Sex") != "female" {
 			http.Error(w, "unknown sex", http.StatusBadRequest)
 			return
 		}
 		fmt.Fprint(w, 1)
-	}))
-	defer server.Close()
+	})
 	m, err := Open(t.Context(), server.URL, Options{Labels: []string{"0", "1"}, Columns: columnsOf([]string{"Sex", "Age"})})
 	if got := says(t, m, "Sex=female Age=3"); err != nil || got != "1" {
 		t.Errorf("%s, %v", got, err)
@@ -72,7 +70,7 @@ func TestAServerThatRefusesMadeUpValuesGetsARealRow(t *testing.T) {
 }
 
 func TestACrashInOneHalfKeepsTheOther(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		var q struct{ Inputs [][]float64 }
 		has := func(x float64) bool {
 			return slices.ContainsFunc(q.Inputs, func(row []float64) bool { return row[2] == x })
@@ -91,12 +89,8 @@ func TestACrashInOneHalfKeepsTheOther(t *testing.T) {
 			}
 			json.NewEncoder(w).Encode(labels)
 		}
-	}))
-	defer server.Close()
-	m, err := Open(t.Context(), server.URL, Options{Labels: iris})
-	if err != nil {
-		t.Fatal(err)
-	}
+	})
+	m := mustOpen(t, server.URL, Options{Labels: iris})
 	p, err := m.Predict(t.Context(), []ml.Row{flowers[2], numbers(1, 1, -1, 1), flowers[1], numbers(1, 1, 99, 1)})
 	if err != nil || p[0].Abstain != "" || p[0].Label != 2 || p[1].Abstain == "" || p[3].Abstain == "" {
 		t.Errorf("%+v, %v", p, err)

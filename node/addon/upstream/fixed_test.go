@@ -14,7 +14,7 @@ import (
 
 // petalApp answers 2 for a long petal and else 0. read finds the length in a POST, or returns false.
 func petalApp(t *testing.T, openAPI string, read func(r *http.Request, body map[string]any) (any, bool)) string {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/openapi.json" && openAPI != "" {
 			fmt.Fprint(w, openAPI)
 			return
@@ -39,16 +39,12 @@ func petalApp(t *testing.T, openAPI string, read func(r *http.Request, body map[
 		default:
 			fmt.Fprint(w, `{"prediction":0}`)
 		}
-	}))
-	t.Cleanup(server.Close)
+	})
 	return server.URL + "/predict"
 }
 
 func answerOf(t *testing.T, url string, o Options, row ml.Row) string {
-	m, err := Open(t.Context(), url, o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	m := mustOpen(t, url, o)
 	p, err := m.Predict(t.Context(), []ml.Row{row})
 	if err != nil {
 		return err.Error()

@@ -6,7 +6,6 @@ import (
 	"io"
 	"maps"
 	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strconv"
 	"strings"
@@ -220,12 +219,8 @@ func TestFormats(t *testing.T) {
 		}, "", "SVC", "c"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			server := httptest.NewServer(test.server)
-			defer server.Close()
-			m, err := Open(t.Context(), server.URL+test.path, Options{Labels: iris})
-			if err != nil {
-				t.Fatal(err)
-			}
+			server := serve(t, test.server)
+			m := mustOpen(t, server.URL+test.path, Options{Labels: iris})
 			if card := m.Card(); card.Kind != test.kind || card.Columns[2].Name != test.column || m.Notes() != nil {
 				t.Errorf("%s with %v, notes %q", card.Kind, card.Columns, m.Notes())
 			}

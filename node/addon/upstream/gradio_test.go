@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -14,7 +13,7 @@ import (
 
 // standIn starts what looks like a Gradio app with two inputs.
 func standIn(t *testing.T, first, second string, predict func(a, b any) any) string {
-	app := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	app := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		var question struct{ Data []any }
 		switch {
 		case r.URL.Path == "/config":
@@ -25,8 +24,7 @@ func standIn(t *testing.T, first, second string, predict func(a, b any) any) str
 		default:
 			http.NotFound(w, r)
 		}
-	}))
-	t.Cleanup(app.Close)
+	})
 	return app.URL
 }
 
@@ -48,10 +46,7 @@ func TestGradioGetsTheValuesThatItsInputsTake(t *testing.T) {
 	} {
 		labels := []string{"got true", "got false", `got "1"`, `got "Female"`, "got 1", "got 2"}
 		url := standIn(t, input, numberInput("age"), func(x, _ any) any { return "got " + string(toJSON(x)) })
-		m, err := Open(t.Context(), url, Options{Labels: labels})
-		if err != nil {
-			t.Fatal(err)
-		}
+		m := mustOpen(t, url, Options{Labels: labels})
 		for value, want := range sent {
 			if got := strings.TrimPrefix(says(t, m, "age=30 x="+value), "got "); got != want {
 				t.Errorf("%s, %q: %s; want %s", input, value, got, want)

@@ -3,7 +3,6 @@ package upstream
 import (
 	"context"
 	"fmt"
-	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -67,8 +66,7 @@ func TestNamesAreTakenOnlyInTheRightOrder(t *testing.T) {
 	quiet.Groups = nil
 	flowers := Teammate{Name: "di", Card: ml.Card{Target: "species", Labels: iris, Columns: dataset.Iris().Columns}}
 	server := func(name string) Nameless {
-		app := httptest.NewServer(get(name, "%d"))
-		t.Cleanup(app.Close)
+		app := serve(t, get(name, "%d"))
 		m, _ := Open(t.Context(), app.URL, Options{})
 		return m
 	}

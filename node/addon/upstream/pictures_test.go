@@ -8,7 +8,6 @@ import (
 	"image/color"
 	"image/png"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -39,14 +38,13 @@ func labelOf(t *testing.T, m ml.Model, c color.Color) string {
 }
 
 func TestAnAppWithAnUnknownFieldIsToldOfPictures(t *testing.T) {
-	app := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	app := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/predict" {
 			w.WriteHeader(http.StatusBadRequest)
 		} else {
 			w.WriteHeader(http.StatusNotFound)
 		}
-	}))
-	defer app.Close()
+	})
 	m, err := Open(t.Context(), app.URL, Options{})
 	if err != nil || !strings.Contains(fmt.Sprint(m.Notes()), "call its field file") {
 		t.Errorf("%v, notes %q", err, m.Notes())
@@ -99,17 +97,13 @@ func TestAnAppIsTriedOnItsOwnPictures(t *testing.T) {
 	} {
 		var isAway atomic.Bool
 		isAway.Store(true) // simulate a server that starts after its node
-		app := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		app := serve(t, func(w http.ResponseWriter, r *http.Request) {
 			if isAway.Load() {
 				panic(http.ErrAbortHandler)
 			}
 			shadeApp(say)(w, r)
-		}))
-		defer app.Close()
-		m, err := Open(t.Context(), app.URL, o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		})
+		m := mustOpen(t, app.URL, o)
 		isAway.Store(false)
 		var got []string
 		for n := 1; n <= 12; n++ {
@@ -124,14 +118,11 @@ func TestAnAppIsTriedOnItsOwnPictures(t *testing.T) {
 
 func TestOwnPicturesStayOnThisMachine(t *testing.T) {
 	o := numberedFolders(t)
-	relay := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	relay := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/card" {
 			t.Error("it was asked at", r.URL.Path)
 		}
 		json.NewEncoder(w).Encode(ml.Card{Labels: o.Labels, Columns: o.Columns, Asks: "other.example"})
-	}))
-	defer relay.Close()
-	if _, err := Open(t.Context(), relay.URL, o); err != nil {
-		t.Fatal(err)
-	}
+	})
+	mustOpen(t, relay.URL, o)
 }

@@ -29,6 +29,22 @@ func numbers(list ...float64) (row ml.Row) {
 	return row
 }
 
+// serve runs a model server until the test ends.
+func serve(t *testing.T, handler http.HandlerFunc) *httptest.Server {
+	server := httptest.NewServer(handler)
+	t.Cleanup(server.Close)
+	return server
+}
+
+func mustOpen(t *testing.T, url string, o Options) *Server {
+	t.Helper()
+	m, err := Open(t.Context(), url, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
 // classify is the model of all test servers.
 func classify(petalLength float64) int {
 	return map[bool]int{true: 1}[petalLength > 2.5] + map[bool]int{true: 1}[petalLength > 5]
@@ -36,18 +52,14 @@ func classify(petalLength float64) int {
 
 // A node numbers its answers, and its labels may be numbers, too.
 func TestOtherNode(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/card" {
 			fmt.Fprint(w, `{"kind":"knn","labels":["1","2"],"columns":[{"name":"x"}],"classes":["1","2","3"]}`)
 			return
 		}
 		fmt.Fprint(w, `{"predictions":[1,null],"labels":["2",""],"classes":["1","2","3"],"probabilities":[[0.2,0.7,0.1],null]}`)
-	}))
-	defer server.Close()
-	m, err := Open(t.Context(), server.URL, Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	})
+	m := mustOpen(t, server.URL, Options{})
 	p, err := m.Predict(t.Context(), []ml.Row{numbers(5), numbers(6)})
 	if err != nil || p[0].Label != 1 || fmt.Sprintf("%.1f", p[0].Probabilities) != "[0.2 0.7 0.1]" || p[1].Abstain == "" {
 		t.Errorf("%+v, %v", p, err)
@@ -56,15 +68,14 @@ func TestOtherNode(t *testing.T) {
 
 func TestAServerThatIsAwayVotesAgainAtOnce(t *testing.T) {
 	var up atomic.Bool
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if !up.Load() {
 			w.Header().Set("Ngrok-Error-Code", "ERR_NGROK_8012")
 			w.WriteHeader(http.StatusBadGateway)
 			return
 		}
 		get("Sex", `%d`)(w, r)
-	}))
-	defer server.Close()
+	})
 	s, err := Open(t.Context(), server.URL, Options{})
 	if err != nil || len(s.Notes()) == 0 {
 		t.Fatalf("%v, notes %q", err, s.Notes())
@@ -117,10 +128,7 @@ func TestOneGapDoesNotSpoilAllRows(t *testing.T) {
 			}
 			json.NewEncoder(w).Encode(map[string]any{"predictions": labels})
 		}))
-		m, err := Open(t.Context(), server.URL+path, Options{Labels: iris})
-		if err != nil {
-			t.Fatal(err)
-		}
+		m := mustOpen(t, server.URL+path, Options{Labels: iris})
 		rows := slices.Repeat(flowers, 10)
 		rows[4] = ml.Row{ml.Number(1), ml.Number(1), {}, ml.Number(1)}
 		rows[17] = numbers(1, 1, -1, 1) // this one has no gap, and is refused all the same
@@ -141,17 +149,13 @@ func TestOneGapDoesNotSpoilAllRows(t *testing.T) {
 func TestAServerThatStopsInTheMiddleKeepsItsAnswers(t *testing.T) {
 	var left atomic.Int32
 	left.Store(1000)
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if left.Add(-1) < 0 {
 			panic(http.ErrAbortHandler)
 		}
 		get("feature2", `%d`)(w, r)
-	}))
-	defer server.Close()
-	m, err := Open(t.Context(), server.URL, Options{Labels: iris})
-	if err != nil {
-		t.Fatal(err)
-	}
+	})
+	m := mustOpen(t, server.URL, Options{Labels: iris})
 	left.Store(5)
 	p, err := m.Predict(t.Context(), slices.Repeat(flowers, 10))
 	if n := len(slices.DeleteFunc(p, func(p ml.Prediction) bool { return p.Abstain != "" })); err != nil || n != 5 {
@@ -218,8 +222,7 @@ func TestTheMostTellingAnswerIsShown(t *testing.T) {
 
 // On a Mac, AirPlay has [::1]:5000, and a Flask app has 127.0.0.1:5000.
 func TestLocalhostIsIPv4First(t *testing.T) {
-	app := httptest.NewServer(get("feature2", `%d`))
-	defer app.Close()
+	app := serve(t, get("feature2", `%d`))
 	_, port, _ := net.SplitHostPort(app.Listener.Addr().String())
 	listener, err := net.Listen("tcp", "[::1]:"+port)
 	if err != nil {
@@ -259,10 +262,7 @@ func TestAServerThatStartsLater(t *testing.T) {
 				fmt.Fprint(w, `{"prediction":1}`)
 			}
 		}))
-		s, err := Open(t.Context(), server.URL, Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		s := mustOpen(t, server.URL, Options{})
 		flowers := dataset.Iris()
 		m := s.Named(ml.Card{Labels: flowers.Labels, Columns: flowers.Columns, Target: flowers.Target}).(*Server)
 		up.Store(true)
@@ -276,18 +276,14 @@ func TestAServerThatStartsLater(t *testing.T) {
 
 // The names of the options are not those of the server: nothing may be asked under the name of its neighbour.
 func TestColumnsInAnotherOrder(t *testing.T) {
-	server := httptest.NewServer(fastAPI("/classify/", flowerAPI)) // width, sepal, petal, colour
-	defer server.Close()
+	server := serve(t, fastAPI("/classify/", flowerAPI)) // width, sepal, petal, colour
 	for names, want := range map[string]string{
 		"petal colour width sepal": "petal colour width sepal",
 		"a b c d":                  "a b c d", // the user knows what they mean
 		"petal colour width b":     "width sepal petal colour",
 		"petal colour":             "width sepal petal colour",
 	} {
-		m, err := Open(t.Context(), server.URL, Options{Labels: iris, Columns: columnsOf(strings.Fields(names))})
-		if err != nil {
-			t.Fatal(err)
-		}
+		m := mustOpen(t, server.URL, Options{Labels: iris, Columns: columnsOf(strings.Fields(names))})
 		columns := ml.Names(m.Card().Columns)
 		row := make(ml.Row, len(columns))
 		for i, name := range columns {
