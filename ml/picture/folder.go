@@ -112,7 +112,7 @@ func WithLabel(all []File) (files []File, notes []string) {
 }
 
 // labelRoot descends into the wanted split, or into a lone subfolder left by unzipping, until it reaches the label folders.
-// Siblings disambiguate: train is a label next to bus and car, and so is positive_test next to negative_test.
+// The sibling folders tell a split from a label: train is a label next to bus and car, as is positive_test next to negative_test.
 func labelRoot(folder string, split *regexp.Regexp) string {
 	const maxDepth = 4 // symlinks may form a cycle
 	for range maxDepth {

@@ -88,7 +88,7 @@ func measure(file []byte) (pixels, memory int64, err error) {
 	return pixels, int64(padded * bytesPerPixel(file, format)), nil
 }
 
-// bytesPerPixel returns the most that the decoder of a format allocates for a file with a valid header.
+// bytesPerPixel returns the maximum memory per pixel that decoding a file needs. The file's header must be valid.
 func bytesPerPixel(file []byte, format string) float64 {
 	switch format {
 	case "jpeg":

@@ -10,7 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"image"
-	_ "image/gif" // image.Decode knows the formats that are imported
+	_ "image/gif" // registers the format with image.Decode
 	"image/jpeg"
 	"image/png"
 	"io"

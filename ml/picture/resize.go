@@ -42,7 +42,7 @@ func average(source image.Image, to image.Rectangle) image.Image {
 	return out
 }
 
-// boxFilter downscales an image of height rows into out by averaging. row(y) returns a source row, one byte per channel.
+// boxFilter downscales an image into out by averaging. rows is its height; row(y) returns a row, one byte per channel.
 func boxFilter(out []uint8, to image.Rectangle, channels, rows int, row func(y int) []uint8) {
 	span := func(i, from, to int) (start, end int) { return i * from / to, max((i+1)*from/to, i*from/to+1) }
 	columns := make([]uint32, len(row(0)))

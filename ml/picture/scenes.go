@@ -49,7 +49,7 @@ func ringsOf(small *image.RGBA) []float64 {
 	return out
 }
 
-// A pair is two pictures and their distance. ratio divides it by the distance to their 30th nearest neighbours.
+// A pair is two pictures and their distance. ratio is that distance relative to the distance to their 30th nearest neighbours.
 type pair struct {
 	a, b            int
 	distance, ratio float64
@@ -69,7 +69,7 @@ func Scenes(pictures []*Descriptor, leafSize int) []int {
 		scenes, embeddings, rings = append(scenes, i), append(embeddings, p.Embedding), append(rings, p.rings)
 	}
 	join := func(p pair) {
-		a, b := firstOf(scenes, p.a), firstOf(scenes, p.b)
+		a, b := findRoot(scenes, p.a), findRoot(scenes, p.b)
 		scenes[max(a, b)] = min(a, b)
 	}
 	hasCopy := map[int]bool{}
@@ -96,7 +96,7 @@ func Scenes(pictures []*Descriptor, leafSize int) []int {
 		}
 	}
 	for i := range scenes {
-		scenes[i] = firstOf(scenes, i)
+		scenes[i] = findRoot(scenes, i)
 	}
 	return scenes
 }
@@ -147,8 +147,8 @@ func compareAll(points [][]float64, part []int, visit func(pair)) {
 	}
 }
 
-// firstOf returns the root of picture i in the union-find forest scenes. The root is the first picture of its group.
-func firstOf(scenes []int, i int) int {
+// findRoot returns the root of picture i in the union-find forest scenes. The root is the first picture of its group.
+func findRoot(scenes []int, i int) int {
 	for scenes[i] != i {
 		scenes[i] = scenes[scenes[i]]
 		i = scenes[i]

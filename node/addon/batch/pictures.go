@@ -26,13 +26,13 @@ func pictureCells(ctx context.Context, c *api.Client, files []picture.File) (cel
 }
 
 // testPictures reads a labelled test set of pictures from a folder, or from a table that lists them.
-func testPictures(ctx context.Context, c *api.Client, path, column string, areKept bool) (test api.TestTable, notes []string, err error) {
+func testPictures(ctx context.Context, c *api.Client, path, column string, persisted bool) (test api.TestTable, notes []string, err error) {
 	var files []picture.File
 	var leftOut []string
 	if picture.IsFolder(path) {
 		files, notes, err = picture.Labelled(path, picture.Test)
 	} else {
-		test.Here = !areKept && staysLocal(ctx, c)
+		test.Here = !persisted && staysLocal(ctx, c)
 		files, err = listed(path, column, test.Here)
 		files, notes = picture.WithLabel(files)
 	}

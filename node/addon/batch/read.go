@@ -52,8 +52,8 @@ func Read(ctx context.Context, path string, card api.Card) (*api.File, error) {
 		return nil, err
 	}
 	defer file.Close()
-	unseen := Screen{Progress: func(string) func(float64) { return nil }}
-	j := job{File: File{Data: path, Screen: unseen}, card: card, client: &api.Client{}}
+	noProgress := Screen{Progress: func(string) func(float64) { return nil }}
+	j := job{File: File{Data: path, Screen: noProgress}, card: card, client: &api.Client{}}
 	if err := j.openInput(ctx, file); err != nil {
 		return nil, err
 	}

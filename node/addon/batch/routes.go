@@ -14,21 +14,21 @@ type routes struct {
 	files *uploads.Store
 }
 
-// Start serves /table, with which the page reads a file before it asks about the rows.
+// Start serves /table, which converts an uploaded file to CSV rows. The web page then requests predictions for them.
 func Start(srv *server.Server, files *uploads.Store) {
 	s := routes{srv, files}
 	s.Route("POST /table", server.Owner, s.readFile).Doc(nil, api.File{},
 		"A file with a table, as it was saved: .csv, .xlsx and others. It comes back as clean CSV.")
-	s.Route("POST /table/:name", server.Owner, s.readSent).Upload(uploads.MaxBytes).Doc(nil, api.File{},
+	s.Route("POST /table/:name", server.Owner, s.readUpload).Upload(uploads.MaxBytes).Doc(nil, api.File{},
 		"The same for all that the terminal reads, if it comes from this machine: Parquet, and folders as for PUT /files.")
 }
 
 // readFile converts the table file in the request body to clean CSV.
 func (s routes) readFile(c *gin.Context) (any, error) { return question.ReadFile(c.Request.Body) }
 
-// readSent is like readFile, but also takes Parquet files and folders. Their readers trust the sizes that a file claims, so
+// readUpload is like readFile, but also takes Parquet files and folders. Their readers trust the sizes that a file claims, so
 // these formats are accepted only from this machine.
-func (s routes) readSent(c *gin.Context) (any, error) {
+func (s routes) readUpload(c *gin.Context) (any, error) {
 	defer uploads.DiscardBody(c)
 	if !s.IsLocal(c.Request) {
 		return uploads.ReadRemote(s.Server, c)

@@ -10,6 +10,7 @@ import (
 	"caucus/node/team"
 )
 
+// canAsk reports whether rows are valid, and small enough together for one question to the team.
 func canAsk(v *team.View, rows []Row) bool {
 	features := make([]api.Features, len(rows))
 	for i, row := range rows {
@@ -28,23 +29,23 @@ func askable(rows []Row, canAsk func([]Row) bool) map[string]bool {
 			uses[name]++
 		}
 	}
-	widens, alike := map[string]int{}, map[string][]Row{}
+	costs, byKey := map[string]int{}, map[string][]Row{}
 	for _, row := range rows {
 		if !canAsk([]Row{row}) {
 			continue
 		}
-		key, width := row.Key(), 0
+		key, cost := row.Key(), 0
 		for name := range row.Features {
-			width += len(rows) / uses[name]
+			cost += len(rows) / uses[name]
 		}
-		widens[key], alike[key] = width, append(alike[key], row)
+		costs[key], byKey[key] = cost, append(byKey[key], row)
 	}
-	keys := slices.Sorted(maps.Keys(widens))
-	slices.SortStableFunc(keys, func(a, b string) int { return cmp.Compare(widens[a], widens[b]) })
+	keys := slices.Sorted(maps.Keys(costs))
+	slices.SortStableFunc(keys, func(a, b string) int { return cmp.Compare(costs[a], costs[b]) })
 	fit := sort.Search(len(keys), func(last int) bool {
 		var first []Row
 		for _, key := range keys[:last+1] {
-			first = append(first, alike[key]...)
+			first = append(first, byKey[key]...)
 		}
 		return !canAsk(first)
 	})

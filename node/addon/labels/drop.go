@@ -8,8 +8,8 @@ import (
 	"caucus/ml/rowmatch"
 )
 
-// apartColumn is an extra column that distinguishes rows with equal features, for example after --drop. Being a column, it
-// works in earlier releases too. On disk it holds the row's id; teammates get only a counter: 2, 3, ...
+// apartColumn is an extra column that distinguishes rows with equal features, for example after --drop. Earlier releases
+// treat it like any other column. On disk it holds the row's id; teammates get only a counter: 2, 3, ...
 const apartColumn = "(which of equal rows)"
 
 // id identifies a row of this node, so that a corrected label replaces the old one even if columns were dropped since.

@@ -28,12 +28,12 @@ type Store struct {
 	log      *slog.Logger
 	from     []string           // whose labels this node learns from: "me", "members", names or ids
 	announce func(cluster.News) // announces this node's labels to the team
-	changed  func()             // called when the result of Taught changes
+	changed  func()             // called when the result of TrainingRows changes
 	drop     []string           // columns removed from this node's rows before they are saved or sent
 	idKey    []byte             // secret HMAC key for row ids
 	canAsk   func([]Row) bool   // reports whether rows fit into one question
 
-	keepsTest bool
+	keepsTest bool // this node keeps a hidden test, so it shares no rows
 
 	mu       sync.Mutex // guards the fields below
 	own      []Packed

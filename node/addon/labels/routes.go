@@ -110,10 +110,10 @@ func (s routes) addLabels(c *gin.Context) (any, error) {
 		}
 		rows = append(rows, row.Pack())
 	}
-	return s.keepLabels(v.Labels, rows, 0)
+	return s.saveLabels(v.Labels, rows, 0)
 }
 
-// addLabelTable takes the rows of a CSV file in which one column has the right answers.
+// addLabelTable stores the rows of a CSV file in which one column has the right answers.
 func (s routes) addLabelTable(c *gin.Context) (any, error) {
 	var t api.TestTable
 	if err := server.DecodeJSON(c, &t); err != nil {
@@ -138,12 +138,12 @@ func (s routes) addLabelTable(c *gin.Context) (any, error) {
 			}
 		}
 	}
-	return s.keepLabels(v.Labels, rows, noRoom)
+	return s.saveLabels(v.Labels, rows, noRoom)
 }
 
-// keepLabels stores the rows, except those with a label that no model knows. skipped counts rows that the caller has
+// saveLabels stores the rows, except those with a label that no model knows. skipped counts rows that the caller has
 // already left out for lack of room.
-func (s routes) keepLabels(known []string, rows []Packed, skipped int) (any, error) {
+func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, error) {
 	unknown := ""
 	kept := slices.DeleteFunc(slices.Clone(rows), func(r Packed) bool {
 		if _, isNumber := ml.ReadNumber(r.Label); ml.MatchLabel(known, r.Label) >= 0 || len(known) == 0 && isNumber {

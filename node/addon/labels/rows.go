@@ -60,7 +60,7 @@ func (p Packed) Key() string { return p.key }
 func (p Packed) label() string { return p.Label }
 func (r Row) label() string    { return r.Label }
 
-// A labelled is a Row or a Packed.
+// labelled is the type constraint for functions that accept both Row and Packed.
 type labelled interface {
 	Key() string
 	label() string

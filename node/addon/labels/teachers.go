@@ -24,9 +24,9 @@ type owner struct {
 }
 
 const (
-	maxOwners    = 256
-	maxTaught    = 5000 // limit on the rows to learn from, summed over all owners
-	teachersFile = "teachers.json"
+	maxOwners       = 256
+	maxTrainingRows = 5000 // limit on the rows to learn from, summed over all owners
+	teachersFile    = "teachers.json"
 )
 
 // news returns the count and checksum that announce this node's labels. The caller must hold s.mu.
@@ -114,42 +114,42 @@ func (s *Store) Forget(isGone func(identity.ID) bool) {
 // fit into one question with the rest are left out.
 func (s *Store) TrainingRows() (own, others []Row) {
 	s.mu.Lock()
-	own, others = s.taught()
+	own, others = s.sampleByOwner()
 	s.mu.Unlock()
 	all := slices.Concat(others, own)
 	if s.canAsk(all) {
 		return own, others
 	}
 	kept := askable(all, s.canAsk)
-	isLeft := func(r Row) bool { return !kept[r.Key()] }
-	return slices.DeleteFunc(slices.Clone(own), isLeft), slices.DeleteFunc(others, isLeft)
+	isLeftOut := func(r Row) bool { return !kept[r.Key()] }
+	return slices.DeleteFunc(slices.Clone(own), isLeftOut), slices.DeleteFunc(others, isLeftOut)
 }
 
-func (s *Store) taught() (own, others []Row) {
+func (s *Store) sampleByOwner() (own, others []Row) {
 	var teachers [][]Row
 	for _, id := range slices.Sorted(maps.Keys(s.others)) {
 		if rows := s.others[id].rows; len(rows) > 0 {
 			teachers = append(teachers, rows)
 		}
 	}
-	each := maxTaught / (1 + len(teachers))
+	quota := maxTrainingRows / (1 + len(teachers))
 	for _, rows := range teachers {
-		others = append(others, stableSample(rows, each)...)
+		others = append(others, stableSample(rows, quota)...)
 	}
-	return stableSample(s.sample, each), others
+	return stableSample(s.sample, quota), others
 }
 
 // Labels reports how many labelled rows each node has, and whose this node learns from.
 func (s *Store) Labels() api.Labels {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	own, others := s.taught()
+	own, others := s.sampleByOwner()
 	out := api.Labels{Node: s.folder.Name(), From: strings.Join(s.from, ", "), Given: map[string]int{}}
 	out.Used = len(own) + len(others)
 	if len(s.own) > 0 {
 		out.Given[s.folder.Name()] = len(s.own)
 	}
-	most := 0
+	maxLabels := 0
 	for _, id := range slices.Sorted(maps.Keys(s.others)) {
 		o := s.others[id]
 		if o.news.Labels == 0 {
@@ -160,9 +160,9 @@ func (s *Store) Labels() api.Labels {
 			name, flag = fmt.Sprintf("%s (%s)", name, id.Short()), string(id)
 		}
 		out.Given[name] = o.news.Labels
-		if out.Used == 0 && o.news.Labels > most {
-			most = o.news.Labels
-			out.Note = fmt.Sprintf("to learn from the %[2]d labelled rows of %[1]s, add --labels-from %[3]s", name, most, flag)
+		if out.Used == 0 && o.news.Labels > maxLabels {
+			maxLabels = o.news.Labels
+			out.Note = fmt.Sprintf("to learn from the %[2]d labelled rows of %[1]s, add --labels-from %[3]s", name, maxLabels, flag)
 		}
 	}
 	return out

@@ -12,7 +12,7 @@ import (
 	"caucus/node/team"
 )
 
-// model lets a packed team vote as one member.
+// model wraps a packed team as one ml.Model, so that it can vote like a single member.
 type model struct{ view *team.View }
 
 func (m model) View() *team.View { return m.view }

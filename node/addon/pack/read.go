@@ -94,8 +94,8 @@ func (f file) facts() (team.Facts, error) {
 	return facts, cmp.Or(form.Check(), checkMeans(facts))
 }
 
-// redacted hides the categories of a card from before 0.4.0, which lists rare ones too. The groups keep them for their
-// means.
+// redacted hides the categories on a card from before release 0.4.0, because such a card lists rare ones too.
+// card.Groups keeps the full columns, which are needed to interpret its means.
 func redacted(card team.Card) team.Card {
 	if card.Least > 0 {
 		return card

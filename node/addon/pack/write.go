@@ -28,7 +28,7 @@ import (
 const (
 	name    = "caucus team"  // file name in the gzip header, which marks a packed team
 	format  = "caucus model" // shared with model files, so that older releases ask for an update
-	version = 5              // newest format. Pictures need 5, differing units 4 (0.3.0 would mix them), other teams 3
+	version = 5              // newest format; Write uses the oldest one that can hold the team
 
 	// Limits on the memory that an untrusted file can use.
 	maxSize   = 60 << 20 // bytes of JSON
@@ -58,7 +58,7 @@ func idOf(index int) identity.ID { return identity.ID(strconv.Itoa(index + 1)) }
 func Write(v *team.View, own []byte) (*api.Pack, error) {
 	out := &api.Pack{Learnt: len(v.Trust.Of) > 0}
 	var members []member
-	needs := 3
+	minVersion := 3
 	ids := map[identity.ID]identity.ID{}
 	away := slices.DeleteFunc(slices.Clone(v.Away), func(m *team.Member) bool { return v.Member(m.ID) != nil })
 	for _, m := range slices.Concat(v.Members, away) {
@@ -68,7 +68,7 @@ func Write(v *team.View, own []byte) (*api.Pack, error) {
 			continue
 		}
 		if m.IsConverted() {
-			needs = 4
+			minVersion = 4 // release 0.3.0 would mix up the members' different units
 		}
 		ids[m.ID] = idOf(len(members))
 		members = append(members, member{m.Name, m.Original(), copied.Time, copied.File})
@@ -82,10 +82,10 @@ func Write(v *team.View, own []byte) (*api.Pack, error) {
 		return nil, fmt.Errorf("there is no model to pack. %s", strings.Join(out.Missing, ". "))
 	}
 	if v.Schema.IsPictures() {
-		needs = version
+		minVersion = version
 	}
-	f := file{Format: format, Version: needs, Trust: v.Trust, Columns: v.Schema.Columns, LeftOut: v.Schema.LeftOut}
-	if out.Learnt && len(members) < len(v.Voters) { // Reason and Off described the full team, and some voters are missing
+	f := file{Format: format, Version: minVersion, Trust: v.Trust, Columns: v.Schema.Columns, LeftOut: v.Schema.LeftOut}
+	if out.Learnt && len(members) < len(v.Voters) { // Reason and Margin described the full team, and some voters are missing
 		f.Trust.Reason, f.Trust.Margin = "each vote counts as was learnt from labelled rows", 0
 	}
 	f.Trust.Of, f.Trust.Best = withNewIDs(v.Trust.Of, ids), ids[v.Trust.Best]

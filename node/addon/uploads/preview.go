@@ -16,9 +16,9 @@ const shownRows, shownLabels = 8, 50
 // Preview shows how a node would read the file for training. It returns an error only if not even the columns can be read.
 func (s *Store) Preview(path string, o dataset.Options) (api.Preview, error) {
 	p := api.Preview{Columns: []string{}, Rows: [][]string{}, Label: o.Label, Labels: []api.LabelCount{}, Unused: []string{}, Notes: []string{}}
-	unread := firstRows(&p, path, o.Layout)
+	rowsErr := firstRows(&p, path, o.Layout)
 	t, err := dataset.Open(path, o)
-	if err != nil && unread != nil {
+	if err != nil && rowsErr != nil {
 		return p, errors.New(s.StripDir(err.Error()))
 	} else if err != nil {
 		p.Problem = s.StripDir(err.Error())

@@ -79,11 +79,11 @@ func ReadRemote(srv *server.Server, c *gin.Context) (*api.File, error) {
 	return question.ReadFile(c.Request.Body)
 }
 
-// WithBody saves the request body as a temporary file, and calls use with its path and the card for questions.
+// WithBody saves the request body as a temporary file, and calls use with its path and the team's schema card.
 func (s *Store) WithBody(srv *server.Server, c *gin.Context, use func(path string, card api.Card) error) error {
 	server.ClearReplyTimeout(c)
 	card := api.Card{Card: srv.Team.Now().Schema.Card.Card}
-	err := s.WithTemp(c.Param("name"), c.Request, func(path string) error { return use(path, card) })
+	err := s.withTemp(c.Param("name"), c.Request, func(path string) error { return use(path, card) })
 	if _, hasStatus := errors.AsType[*api.Problem](err); err == nil || hasStatus {
 		return err
 	}

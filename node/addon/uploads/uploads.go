@@ -178,8 +178,8 @@ func write(path string, content io.Reader) error {
 	return nil
 }
 
-// WithTemp saves the request's body under a temporary path, calls use with that path, and then deletes it.
-func (s *Store) WithTemp(name string, r *http.Request, use func(path string) error) error {
+// withTemp saves the request's body under a temporary path, calls use with that path, and then deletes it.
+func (s *Store) withTemp(name string, r *http.Request, use func(path string) error) error {
 	if checkName(name) != nil {
 		name = "file"
 	}
@@ -204,7 +204,7 @@ func (s *Store) Put(name string, r *http.Request) (upload api.Upload, err error)
 	if err := checkName(name); err != nil {
 		return upload, err
 	}
-	err = s.WithTemp(name, r, func(whole string) error {
+	err = s.withTemp(name, r, func(whole string) error {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		upload = api.Upload{Name: s.freeName(name), Bytes: size(whole)}
@@ -221,8 +221,8 @@ func (s *Store) Put(name string, r *http.Request) (upload api.Upload, err error)
 	return upload, err
 }
 
-// install moves a complete upload to path. A table that lists pictures is checked only then, as it may refer to other
-// uploads.
+// install moves a complete upload to path, and rejects a table that lists pictures outside the uploads folder. The check
+// comes after the move, because the table may name other uploads by relative paths.
 func install(whole, path string) error {
 	if err := state.Rename(whole, path); err != nil {
 		return state.CannotWrite(path, err)

@@ -18,7 +18,7 @@ type answer struct {
 	label   string             // the label's name or class index, or the predicted number
 	scores  []float64          // one score per label, by class index
 	named   map[string]float64 // scores by label name, as an alternative to scores
-	trained bool               // copied to ml.Prediction.Trained
+	trained bool               // the server says that the row was in its training data
 }
 
 // The JSON keys under which servers return the label and the probabilities, normalized by ml.ColumnKey. Keys that usually

@@ -34,7 +34,7 @@ const LanguageModel = "llm"
 // maxCompared limits how many teammates Adopt compares a model's predictions with.
 const maxCompared = 5
 
-const nameThem = "Name them in the order of your model, with --feature-names"
+const namingAdvice = "Name them in the order of your model, with --feature-names"
 
 // Adopt returns the model with the names of the first teammate whose names fit, or nil. note tells the user whose names
 // were adopted, or why none were.
@@ -53,14 +53,14 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 		if isNumbered(mate.Card.Columns) && isNumbered(before.Columns) && before.Predicts() {
 			continue // the teammate has no column names either
 		}
-		flowers, found := asIris(ctx, own, mate.Card)
+		irisModel, found := asIris(ctx, own, mate.Card)
 		if found == rightOrder {
-			return flowers, adoptionNote(mate.Name, before, flowers.Card())
+			return irisModel, adoptionNote(mate.Name, before, irisModel.Card())
 		}
 		named := own.Named(mate.Card)
 		after := named.Card()
 		if isNumbered(after.Columns) && !isNumbered(mate.Card.Columns) {
-			note = cmp.Or(note, fmt.Sprintf("it does not vote: its %d columns have no names, and %s has others. %s", len(after.Columns), mate.Name, nameThem))
+			note = cmp.Or(note, fmt.Sprintf("it does not vote: its %d columns have no names, and %s has others. %s", len(after.Columns), mate.Name, namingAdvice))
 		}
 		if reflect.DeepEqual(after, before) || len(mate.Card.Columns) > 0 && countCommon(after.Columns, mate.Card.Columns) == 0 {
 			continue // the teammate's card adds no names, or describes a different task
@@ -68,7 +68,7 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 		if !isNumbered(before.Columns) || isNumbered(after.Columns) || !isPositional(ctx, named) {
 			return named, adoptionNote(mate.Name, before, after)
 		}
-		if compared++; compared <= maxCompared && (flowers == nil || !sameOrder(flowers.Card().Columns, after.Columns)) {
+		if compared++; compared <= maxCompared && (irisModel == nil || !sameOrder(irisModel.Card().Columns, after.Columns)) {
 			found = compare(ctx, named, mate)
 		}
 		switch found {
@@ -80,7 +80,7 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 			wrong[columnList(after)] = true
 		}
 		note = fmt.Sprintf("it does not vote: its columns have no names, and their order is not certain. %s. %s has %q",
-			nameThem, mate.Name, columnList(after))
+			namingAdvice, mate.Name, columnList(after))
 	}
 	for _, mate := range unconfirmed {
 		if named := own.Named(mate.Card); !wrong[columnList(named.Card())] {

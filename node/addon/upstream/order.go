@@ -21,7 +21,7 @@ import (
 const (
 	minCorrelation = 0.6  // a lower correlation does not confirm the column order
 	minGain        = 0.08 // a smaller gain from reordering the columns is noise
-	clearGain      = 0.25 // a larger gain always counts; one above minGain must close most of the gap to 1
+	clearGain      = 0.25 // a larger gain always counts; a smaller one must close 60% of the gap to a correlation of 1
 	maxSwaps       = 3
 )
 
@@ -93,7 +93,7 @@ func trialBudget(m ml.Model) (rows, swaps int) {
 	switch card := m.Card(); {
 	case card.Asks != "": // a remote server may be behind a tunnel that limits requests
 		return 60, 0
-	case card.Kind == flask{}.kind() || card.Kind == gradio{}.kind() || len(card.Columns) > 200: // slow per row
+	case card.Kind == flask{}.kind() || card.Kind == gradio{}.kind() || len(card.Columns) > 200: // these models take long for each row
 		return 100, 10
 	}
 	return 300, 120

@@ -32,7 +32,7 @@ func (s *Server) pairing() string {
 		"with --feature-names", strings.Join(pairs, ", "))
 }
 
-// Pair checks the pairing by position by predicting rows of table. It returns the server with the column order that is
+// Pair checks the pairing by position by predicting rows of data. It returns the server with the column order that is
 // clearly best, and a note for the user. A remote server is not tested; Notes lists its pairs instead.
 func (s *Server) Pair(ctx context.Context, data *dataset.Dataset) (paired *Server, note string) {
 	rows, swaps := trialBudget(s)

@@ -58,7 +58,7 @@ func (u upload) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, e
 }
 
 // tryUploads is like tryFormats, for an app that takes pictures. wanted lists any fields that FastAPI reported as missing.
-func (s *Server) tryUploads(ctx context.Context, wanted fields) (_ *candidate, picky []candidate, _ error) {
+func (s *Server) tryUploads(ctx context.Context, wanted fields) (_ *candidate, retryable []candidate, _ error) {
 	columns, names := []ml.Column{ml.PictureColumn()}, uploadFields
 	for _, g := range findOpenAPI(ctx, s.base, columns) {
 		names = append(g.fields.names(), names...)
@@ -74,13 +74,13 @@ func (s *Server) tryUploads(ctx context.Context, wanted fields) (_ *candidate, p
 			all = append(all, candidate{format: upload{field: name, inJSON: picture.Inline}, columns: columns})
 		}
 	}
-	best, picky, no := s.choose(ctx, all, samples(columns)[:1])
+	best, retryable, no := s.choose(ctx, all, samples(columns)[:1])
 	switch {
 	case best != nil:
 		return best, nil, nil
 	case wanted == nil && len(no.missing) == 1:
 		return s.tryUploads(ctx, no.missing)
 	}
-	return nil, picky, fmt.Errorf("%s takes no picture at %s: %w. Write the path of your app in the URL, and call the field file or image",
+	return nil, retryable, fmt.Errorf("%s takes no picture at %s: %w. Write the path of your app in the URL, and call the field file or image",
 		s.base.Host, cmp.Or(s.base.Path, "/predict"), no)
 }

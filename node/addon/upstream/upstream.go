@@ -41,6 +41,7 @@ type Server struct {
 	*SendCounter
 }
 
+// state holds the mutable fields of a Server, which its copies share (see Named and Pair).
 type state struct {
 	format  atomic.Pointer[candidate] // the detected request format; nil until detection succeeds
 	search  singleflight.Group

@@ -27,9 +27,9 @@ import (
 const (
 	maxExamples   = 20
 	rowsPerMinute = 30
-	maxRowBytes   = 8 << 10 // tokens cost money
-	// maxPromptBytes fits Ollama's context of 4,096 tokens, past which it silently drops messages. A digit can cost a
-	// token.
+	maxRowBytes   = 8 << 10 // limits the cost of a row, since servers charge per token
+	// maxPromptBytes keeps a prompt within Ollama's context of 4,096 tokens, past which it silently drops messages.
+	// It is low because each digit can cost a whole token.
 	maxPromptBytes = 6000
 )
 
@@ -52,6 +52,7 @@ type Model struct {
 	*usage
 }
 
+// usage holds the mutable fields of a Model, which its copies share (see Named).
 type usage struct {
 	upstream.SendCounter
 	tokens   atomic.Int64
