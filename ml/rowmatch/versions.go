@@ -67,6 +67,13 @@ func (c columns) without(name string) columns {
 	return slices.DeleteFunc(slices.Clone(c), func(column commonColumn) bool { return column.name == name })
 }
 
+func (c columns) cells() (old, now [][]uint32) {
+	for _, column := range c {
+		old, now = append(old, column.old), append(now, column.now)
+	}
+	return old, now
+}
+
 // NewMatching pairs the columns of two tables by name or, failing that, by identical cells. It pairs no rows yet.
 func NewMatching(old, now Version) *Matching {
 	m := &Matching{old: old, now: now, From: slices.Repeat([]int{-1}, now.Len), isFound: make([]bool, old.Len)}
@@ -132,10 +139,7 @@ func (m *Matching) FindRows(answer string, unused []string) {
 
 // keys hashes the given columns of each old and each new row.
 func (m *Matching) keys(by columns) (old, now []uint64) {
-	var olds, nows [][]uint32
-	for _, c := range by {
-		olds, nows = append(olds, c.old), append(nows, c.now)
-	}
+	olds, nows := by.cells()
 	return RowKeys(m.old.Len, olds...), RowKeys(m.now.Len, nows...)
 }
 
@@ -346,12 +350,6 @@ func (m *Matching) SurelyOverlap() bool {
 // isComparable reports whether two rows that are equal in some columns are the same row, and not equal by chance.
 func (m *Matching) isComparable(by columns) bool {
 	oldKeys, nowKeys := m.keys(by)
-	return m.IsRelated() && len(by) > 1 && (!OftenRepeat(oldKeys) && !OftenRepeat(nowKeys) || !RepeatByChance(by.olds()))
-}
-
-func (c columns) olds() (cells [][]uint32) {
-	for _, column := range c {
-		cells = append(cells, column.old)
-	}
-	return cells
+	oldCells, _ := by.cells()
+	return m.IsRelated() && len(by) > 1 && (!OftenRepeat(oldKeys) && !OftenRepeat(nowKeys) || !RepeatByChance(oldCells))
 }

@@ -33,9 +33,9 @@ func (e *Examiner) gatherEvidence(ctx context.Context, v *team.View) (ev judge.E
 	}
 	e.onLabelled(ctx, &ev)
 	if e.Test != nil {
-		asked, answers, votes := e.Test.Evidence(v)
+		asked, answers, votes, units := e.Test.Evidence(v)
 		ev.Test = e.sentRows(&ev, e.heldOut.NewFinder(), asked, answers, votes)
-		for k, unit := range e.Test.TestUnits() {
+		for k, unit := range units {
 			ev.Test[k].Case = 1 + int(unit) // cannot clash with the table's cases, which are scored separately
 		}
 	}

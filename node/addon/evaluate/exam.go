@@ -107,7 +107,7 @@ func Start(s *server.Server, c Config, files *uploads.Store) {
 			timer.Reset(wait)
 		}
 	})
-	routes{s, e, c.Test, files}.add()
+	routes{s, e, files}.add()
 }
 
 // debounce returns the newest view once the team has stopped changing, a minute has passed, or a caller needs the result.

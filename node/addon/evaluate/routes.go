@@ -25,7 +25,6 @@ const foldsTimeoutInClass = 3 * time.Second
 type routes struct {
 	*server.Server
 	exam  *Examiner
-	test  *hiddentest.Contest
 	files *uploads.Store
 }
 
@@ -52,14 +51,14 @@ func (s routes) evaluation(c *gin.Context) (*api.Evaluation, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Await(c, hiddentest.BoardTimeout, s.test.IsReady)
+	s.Await(c, hiddentest.BoardTimeout, s.exam.Test.IsReady)
 	timeout := foldsTimeout
-	if s.test.HasBoard() {
+	if s.exam.Test.HasBoard() {
 		timeout = foldsTimeoutInClass
 	}
 	s.Await(c, timeout, s.exam.IsReady)
 	evaluation := s.exam.Scoreboard(o)
-	evaluation.MinRows, evaluation.Board = s.Team.Now().Self.Least, s.test.Board(c.Request.Context(), hiddentest.Owner)
+	evaluation.MinRows, evaluation.Board = s.Team.Now().Self.Least, s.exam.Test.Board(c.Request.Context(), hiddentest.Owner)
 	report.AddCells(evaluation)
 	return evaluation, nil
 }

@@ -35,10 +35,7 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, erro
 		inTable = e.heldOut.SortByKey(baseline.Rows)
 	}
 	inTable = inTable[:min(len(inTable), maxTableRows)]
-	q := collect.Questions{Name: "table", Rows: e.tableRows(v, inTable)}
-	for _, row := range inTable {
-		q.Keys = append(q.Keys, e.heldOut.Key(row))
-	}
+	q := collect.Questions{Name: "table", Rows: e.tableRows(v, inTable), Keys: e.heldOut.Keys(inTable)}
 	q.HeldOut = func(ctx context.Context, m *team.Member) ([]ml.Prediction, error) {
 		return e.heldOut.Of(ctx, m, inTable)
 	}

@@ -215,10 +215,6 @@ func (c *change) hideRows() error {
 	return nil
 }
 
-func (c *change) units() []int32 {
-	return unitsOf(c.Source.whole, func() bool { return !c.isOf060 && c.Source.hasCopies() })
-}
-
 // begin draws the hidden rows of a new contest.
 func (c *change) begin() error {
 	units := c.units()
@@ -284,9 +280,7 @@ func (c *change) makeOffer() {
 	for _, r := range table.Pick(c.table.Rows, hiddenRows) {
 		c.Hidden.ids = append(c.Hidden.ids, r.ID)
 	}
-	if whole.Units != nil {
-		c.Hidden.units = table.Pick(whole.Units, hiddenRows)
-	}
+	c.Hidden.units = table.Pick(whole.Units, hiddenRows)
 	c.Hidden.noteLearnt(t)
 	c.News.IsLearnt = t.isLearnt
 }

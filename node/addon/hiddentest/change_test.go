@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"caucus/ml/dataset"
+	"caucus/ml/table"
 	"caucus/node/addon/hiddentest"
 )
 
@@ -59,11 +60,8 @@ func edit(random *rand.Rand, rows []loan, earlier [][]loan, next *int) (string, 
 		random.Shuffle(len(rows), func(i, j int) { rows[i], rows[j] = rows[j], rows[i] })
 		return "shuffle", rows
 	case 2:
-		gone := map[int]bool{}
-		for _, i := range some {
-			gone[rows[i].id] = true
-		}
-		return "delete", slices.DeleteFunc(rows, func(l loan) bool { return gone[l.id] })
+		gone := table.Pick(rows, some)
+		return "delete", slices.DeleteFunc(rows, func(l loan) bool { return slices.Contains(gone, l) })
 	case 3:
 		*next += len(some)
 		return "add", append(rows, loans(*next-len(some), len(some))...)
@@ -138,9 +136,9 @@ func TestAnEditedColumnMovesNoRowWithoutAnID(t *testing.T) {
 		"other words":  func(l loan) string { return fmt.Sprint(l.amount, ",", l.age, ",", l.job, "s,very ", l.status) },
 	} {
 		k, rows := &keeper{t: t}, loans(0, 100)
-		first := k.handOut(text("amount,age,job,Status", rows, func(l loan) string { return fmt.Sprint(l.amount, ",", l.age, ",", l.job, ",", l.status) }), byStatus)
+		first := k.handOut(text(headerWithoutID, rows, withoutID), byStatus)
 		slices.Reverse(rows)
-		second := k.take(k.wish(text("amount,age,job,Status", rows, line), "", byStatus))
+		second := k.take(k.wish(text(headerWithoutID, rows, line), "", byStatus))
 		if slices.Reverse(first); !slices.Equal(first, firstCells(second.Offered)) || second.News.Question() != nil {
 			t.Errorf("%s: %+v", name, second.News)
 		}

@@ -76,9 +76,10 @@ func hasNewest(dates []float64, rows []int) bool {
 	return dates != nil && slices.Contains(table.Pick(dates, rows), slices.MaxFunc(dates, cmp.Compare)) // cmp.Compare puts NaN first
 }
 
-// unitsOf groups the rows that must be hidden together: one person's rows, and duplicates. If many rows are equal, they are
-// grouped only if hasCopies reports that this is no coincidence.
-func unitsOf(t *dataset.Dataset, hasCopies func() bool) []int32 {
+// units groups the rows that must be hidden together: one person's rows, and duplicates. If many rows are equal, they are
+// grouped only if that is no coincidence.
+func (c *change) units() []int32 {
+	t := c.Source.whole
 	if t.Units != nil {
 		return t.Units
 	}
@@ -86,12 +87,11 @@ func unitsOf(t *dataset.Dataset, hasCopies func() bool) []int32 {
 	for i := range keys {
 		keys[i] = rowmatch.PrintedHash(t.Row(i))
 	}
-	if rowmatch.OftenRepeat(keys) {
-		if !hasCopies() {
-			clear(keys) // the zero key matches no other row
-			units, _ := rowmatch.FirstRows(keys)
-			return units
-		}
+	switch {
+	case !rowmatch.OftenRepeat(keys):
+	case c.isOf060 || !c.Source.hasCopies():
+		clear(keys) // the zero key matches no other row
+	default:
 		for i, number := range t.Numbers { // regression only: splitting by label would reveal that an equal hidden row has the other label
 			keys[i] += math.Float64bits(number)
 		}

@@ -25,8 +25,9 @@ func withoutID(l loan) string { return fmt.Sprint(l.amount, ",", l.age, ",", l.j
 
 const headerWithoutID = "amount,age,job,Status"
 
-// handOutWithoutID begins a contest, and returns the hidden rows and the others.
-func (k *keeper) handOutWithoutID() (hidden, out []loan) {
+// handOutWithoutID begins a contest, and returns its keeper, the hidden rows and the others.
+func handOutWithoutID(t *testing.T) (k *keeper, hidden, out []loan) {
+	k = &keeper{t: t}
 	rows := loans(0, 100)
 	amounts := k.handOut(text(headerWithoutID, rows, withoutID), byStatus)
 	for _, l := range rows {
@@ -36,12 +37,11 @@ func (k *keeper) handOutWithoutID() (hidden, out []loan) {
 			hidden = append(hidden, l)
 		}
 	}
-	return hidden, out
+	return k, hidden, out
 }
 
 func TestADeletedHiddenRowThatComesBackRepairedNeedsAYes(t *testing.T) {
-	k := &keeper{t: t}
-	hidden, out := k.handOutWithoutID()
+	k, hidden, out := handOutWithoutID(t)
 	k.handOut(text(headerWithoutID, slices.Concat(hidden[1:], out), withoutID), byStatus)
 	hidden[0].age, hidden[0].job = 99, "baker"
 	if q := k.question(text(headerWithoutID, slices.Concat(hidden, out), withoutID)); !strings.Contains(q.Text, "1 row that Caucus does not know") {
@@ -50,8 +50,7 @@ func TestADeletedHiddenRowThatComesBackRepairedNeedsAYes(t *testing.T) {
 }
 
 func TestTheQuestionSaysWhatTheBoardWouldLose(t *testing.T) {
-	k := &keeper{t: t}
-	hidden, out := k.handOutWithoutID()
+	k, hidden, out := handOutWithoutID(t)
 	file := text(headerWithoutID, slices.Concat(hidden[15:], out, loans(500, 50)), withoutID)
 	if q := k.question(file); !strings.Contains(q.Text, "marked again without 15 of the hidden rows") {
 		t.Errorf("the question is %q", q.Text)
@@ -59,8 +58,7 @@ func TestTheQuestionSaysWhatTheBoardWouldLose(t *testing.T) {
 }
 
 func TestAYesToOneRowIsNoneToAnother(t *testing.T) {
-	k := &keeper{t: t}
-	hidden, out := k.handOutWithoutID()
+	k, hidden, out := handOutWithoutID(t)
 	codeAfterEditing := func(row int) string {
 		rows := slices.Concat(hidden, out)
 		rows[row].age = 99

@@ -126,8 +126,7 @@ func otherTask(self, m *team.Member) string {
 		return "it knows only the Iris flowers"
 	case m.Target != "" && self.Target != "" && ml.ColumnKey(m.Target) != ml.ColumnKey(self.Target):
 		return fmt.Sprintf("it predicts %s, and not %s", reach.Printable(m.Target, 60), self.Target)
-	}
-	if m.Labels != nil && self.Labels != nil {
+	case m.Labels != nil && self.Labels != nil:
 		return fmt.Sprintf("its labels or columns are not those of the test, whose labels are %s", question.ListNames(self.Labels))
 	}
 	return fmt.Sprintf(`its table does not fit that of %s: "caucus compare" shows where`, self.Name)
@@ -239,11 +238,11 @@ func (k *keeper) votesOf(v *team.View, m *team.Member) (saved votes) {
 }
 
 // Evidence returns the hidden test as input for the exam: its rows, their right answers, and the votes by row and voter.
-// All are empty if this node keeps no test.
-func (c *Contest) Evidence(v *team.View) (asked question.Rows, answers []string, all [][]vote.Ballot) {
+// units has each row's group (such as a person), or is nil for independent rows. All are empty if this node keeps no test.
+func (c *Contest) Evidence(v *team.View) (asked question.Rows, answers []string, all [][]vote.Ballot, units []int32) {
 	k := c.keeper
 	if k == nil {
-		return asked, nil, nil
+		return asked, nil, nil, nil
 	}
 	all = collect.NoVotes(v, len(k.test.answers))
 	for j, m := range v.Voters {
@@ -259,15 +258,7 @@ func (c *Contest) Evidence(v *team.View) (asked question.Rows, answers []string,
 			all[i][j] = b
 		}
 	}
-	return k.test.asked, k.test.answers, all
-}
-
-// TestUnits returns a group id for each test row (such as one id per person), or nil if the rows are independent.
-func (c *Contest) TestUnits() []int32 {
-	if c.keeper == nil {
-		return nil
-	}
-	return c.keeper.test.units
+	return k.test.asked, k.test.answers, all, k.test.units
 }
 
 // IsReady reports whether every member of v has been asked about this node's test. It is true if there is no test.

@@ -1,6 +1,7 @@
 package hiddentest_test
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -179,16 +180,13 @@ func TestARowThatWasHandedOutIsNeverHidden(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			k := &keeper{t: t}
 			first := k.handOut(text(header+",n", shuffled, numbered()), dataset.Options{Label: "Status"})
-			if c.header == "" {
-				c.header = header
-			}
 			if c.rows == nil {
 				c.rows = rows
 			}
 			if c.line == nil {
 				c.line = usual
 			}
-			file := text(c.header, c.rows, c.line)
+			file := text(cmp.Or(c.header, header), c.rows, c.line)
 			outcome := k.take(k.wish(file, "", c.options))
 			second, hidden := firstCells(outcome.Offered), 0
 			for _, l := range c.rows {
@@ -265,9 +263,7 @@ func TestWhatMembersGetIsPlainCSV(t *testing.T) {
 		return strings.ReplaceAll(fmt.Sprintf("%d;s%d;%.2f;%s;%s", l.id, l.age, l.amount, l.job, l.status), ".", ",")
 	}) + "100;s1;1,5;cook;\n"
 	out, err := split(t, file, "", dataset.Options{Drop: []string{"Secret"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	lines := strings.Split(strings.TrimSpace(string(out.CSV)), "\n")
 	if lines[0] != "id,amount,job,Status" || len(lines) != 71 || out.Target != "Status" || out.As != dataset.AsLabels {
 		t.Fatalf("%d lines below %s, to predict %s as %s", len(lines)-1, lines[0], out.Target, out.As)
@@ -294,6 +290,7 @@ func TestAProgramGetsTheCellsAsANodeReadsThem(t *testing.T) {
 
 func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
 	rows := loans(0, 400)
+	survey := func(l loan) string { return fmt.Sprintf("%d,%d,%s,%s", l.id*l.id, l.age/20, l.job, l.status) }
 	named := func(l loan) string { return fmt.Sprintf("Person no. %d,%d,%s,%s", l.id*7, l.age/10, l.job, l.status) }
 	for name, c := range map[string]struct {
 		header      string
@@ -330,11 +327,7 @@ func TestATestThatWasSavedOtherwiseIsNotHandedOut(t *testing.T) {
 			func(l loan) string { return fmt.Sprintf("%d,%v,%s,%s", l.age, math.Tan(l.amount), l.job, l.status) },
 			func(l loan) string { return fmt.Sprintf("%d,%.4g,%s,%s", l.age, math.Tan(l.amount), l.job, l.status) },
 		},
-		"a survey with ids, in which most answers are equal": {
-			"id,age,job,Status",
-			func(l loan) string { return fmt.Sprintf("%d,%d,%s,%s", l.id*l.id, l.age/20, l.job, l.status) },
-			func(l loan) string { return fmt.Sprintf("%d,%d,%s,%s", l.id*l.id, l.age/20, l.job, l.status) },
-		},
+		"a survey with ids, in which most answers are equal": {"id,age,job,Status", survey, survey},
 		"a table with fewer digits than the test": {
 			"age,amount,job,Status",
 			func(l loan) string { return fmt.Sprintf("%d.3,%d.17,%s,%s", l.age, l.id*37, l.job, l.status) },
@@ -392,9 +385,7 @@ func TestOfEqualRowsTheOneWithTheNumberOfTheTestStays(t *testing.T) {
 	everyFifth := slices.DeleteFunc(slices.Clone(rows), func(l loan) bool { return l.id%5 != 0 })
 	for name, test := range map[string][]loan{"every fifth": everyFifth, "the last": rows[320:]} {
 		out, err := split(t, text(header, rows, line), text(header, test, line), dataset.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		check(t, err)
 		hasLeft := func(l loan) bool { return strings.Contains(string(out.CSV), "\n"+line(l)+"\n") }
 		if i := slices.IndexFunc(test, hasLeft); i >= 0 || out.Rows != 320 {
 			t.Errorf("%s: %d rows are handed out, and row %d of the test is among them", name, out.Rows, i)
@@ -407,9 +398,7 @@ func TestDecimalCommasAreReadAsInTheWholeFile(t *testing.T) {
 		return fmt.Sprintf("%d;3,%d%%;2,%d kg;1,%d", l.age, 100+l.id, 100+l.id, 800+l.id)
 	})
 	out, err := split(t, file, "", dataset.Options{Label: "price"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	if !regexp.MustCompile(`^km.*\n(\d+,3\.\d+%,2\.\d+ kg,1\.\d+\n)+$`).Match(out.CSV) {
 		t.Errorf("%.200s", out.CSV)
 	}

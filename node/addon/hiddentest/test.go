@@ -215,9 +215,7 @@ func (t *Test) makeQuestions(own ml.Card) error {
 	indexes = indexes[:min(len(indexes), maxTested)]
 	t.asked, t.answers = all.Pick(indexes)
 	t.ids, t.inFile, t.file = table.Pick(t.ids, indexes), table.Pick(t.file.rows, indexes), nil
-	if t.units != nil {
-		t.units = table.Pick(t.units, indexes)
-	}
+	t.units = table.Pick(t.units, indexes)
 	for _, key := range table.Pick(keys, indexes) {
 		t.order = table.Mix(t.order + key)
 	}

@@ -13,6 +13,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/ml"
+	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 	"caucus/node/question"
 	"caucus/node/team"
@@ -133,13 +134,10 @@ func (c *Cache) Ask(ctx context.Context, v *team.View, q Questions) [][]vote.Bal
 
 // prune forgets the votes on rows that are no longer in q, such as labelled rows that were deleted.
 func (c *Cache) prune(q Questions) {
-	isAsked := map[uint64]bool{}
-	for _, key := range q.Keys {
-		isAsked[key] = true
-	}
+	asked := rowmatch.Count(q.Keys)
 	for from, r := range c.records {
 		if before := len(r.Votes); from.Set == q.Name {
-			maps.DeleteFunc(r.Votes, func(key uint64, _ ml.Prediction) bool { return !isAsked[key] })
+			maps.DeleteFunc(r.Votes, func(key uint64, _ ml.Prediction) bool { return asked[key] == 0 })
 			c.unsaved = c.unsaved || len(r.Votes) < before
 		}
 	}

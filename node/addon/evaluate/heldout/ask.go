@@ -15,6 +15,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
+	"caucus/ml/table"
 	"caucus/ml/train"
 	"caucus/node/api"
 	"caucus/node/team"
@@ -132,13 +133,10 @@ func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Pr
 	}
 	isUnfit := func(p ml.Prediction) bool { return len(p.Probabilities) > len(m.Labels) || len(p.Abstain) > 100 }
 	for part := range slices.Chunk(rows, maxPerMessage(len(m.Labels))) {
-		r := request{InOrder: m.Match == team.SameOrder}
+		r := request{Positions: part, InOrder: m.Match == team.SameOrder}
 		r.Proof = h.proof(self, r.InOrder)
-		for _, position := range part {
-			if !r.InOrder {
-				position = h.positions().of[position]
-			}
-			r.Positions = append(r.Positions, position)
+		if !r.InOrder {
+			r.Positions = table.Pick(h.positions().of, part)
 		}
 		question, _ := json.Marshal(r) // cannot fail: r has only bytes and numbers
 		reply, err := h.team.Cluster.Ask(ctx, m.ID, topic, question)

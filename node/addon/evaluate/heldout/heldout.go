@@ -17,6 +17,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
+	"caucus/ml/table"
 	"caucus/ml/train"
 	"caucus/node/team"
 	"caucus/node/vote/weight"
@@ -130,8 +131,8 @@ func (h *Votes) SortByKey(rows []int) []int {
 	return slices.SortedFunc(slices.Values(rows), func(a, b int) int { return cmp.Compare(of[a], of[b]) })
 }
 
-// Key returns a hash that identifies a row of the table, however the file is sorted.
-func (h *Votes) Key(row int) uint64 { return h.positions().keys[row] }
+// Keys returns hashes that identify the given rows of the table, however the file is sorted.
+func (h *Votes) Keys(rows []int) []uint64 { return table.Pick(h.positions().keys, rows) }
 
 // byRow maps a row index to its held-out vote.
 type byRow map[int]ml.Prediction

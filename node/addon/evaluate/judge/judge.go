@@ -93,6 +93,10 @@ func (r *Result) isUsable(use vote.Use, row Row, voter int) bool {
 	return b.Abstain == "" && r.standings[voter].origin(b.Origin).Allows(use)
 }
 
+func (r *Result) anyUsable(use vote.Use, rows []Row, voter int) bool {
+	return slices.ContainsFunc(rows, func(row Row) bool { return r.isUsable(use, row, voter) })
+}
+
 // votes returns the votes on row, weighted as for a real question. Votes that are not valid for use become abstentions.
 func (r *Result) votes(use vote.Use, row Row, method string, factors []weight.Factors) []vote.Ballot {
 	votes := slices.Repeat([]vote.Ballot{NoVote}, len(row.Votes))

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"gonum.org/v1/gonum/floats"
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/cluster/identity"
@@ -90,13 +91,7 @@ func (row Row) lossOf(b vote.Ballot) float64 {
 }
 
 // minus returns the paired differences: how much better other is in each row.
-func (e losses) minus(other losses) losses {
-	e = slices.Clone(e)
-	for k := range e {
-		e[k] -= other[k]
-	}
-	return e
-}
+func (e losses) minus(other losses) losses { return floats.SubTo(make(losses, len(e)), e, other) }
 
 // A sample summarises losses. With too few losses, mean and variance are NaN, so that every comparison is false.
 type sample struct{ rows, mean, variance float64 }

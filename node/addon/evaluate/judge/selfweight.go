@@ -56,7 +56,7 @@ func (r *Result) rankingRows() (rows []Row, onlyLabelled bool) {
 
 func (r *Result) countRanked(rows []Row) (voters int) {
 	for j := range r.View.Voters {
-		if slices.ContainsFunc(rows, func(row Row) bool { return r.isUsable(vote.Rank, row, j) }) {
+		if r.anyUsable(vote.Rank, rows, j) {
 			voters++
 		}
 	}
@@ -112,7 +112,7 @@ func (r *Result) measureOwnRows(all []Row) (own team.OwnExam) {
 		switch {
 		case j == 0 || stopped || !slices.ContainsFunc(all, hasVoted):
 		case r.standings[j].origin(OnTable(m)).Allows(vote.LowerTrust):
-			stacked = stacked || slices.ContainsFunc(all, func(row Row) bool { return r.isUsable(vote.Rank, row, 0) })
+			stacked = stacked || r.anyUsable(vote.Rank, all, 0)
 		default:
 			apart, otherTable = true, otherTable || m.Match < team.SameGroups
 		}

@@ -80,10 +80,9 @@ func (r *Result) trustFrom(rows []Row) team.Trust {
 	best := 0 // index of the best proven voter; this node if there is none
 	for j := range voters {
 		isUnproven := func(row Row) bool { return r.isUsable(vote.LowerTrust, row, j) && !r.isUsable(vote.RaiseTrust, row, j) }
-		isProven := func(row Row) bool { return r.isUsable(vote.RaiseTrust, row, j) }
 		if slices.ContainsFunc(rows, isUnproven) {
 			unproven = append(unproven, j)
-		} else if slices.ContainsFunc(rows, isProven) && (weights[j] > weights[best] || slices.Contains(unproven, best)) {
+		} else if r.anyUsable(vote.RaiseTrust, rows, j) && (weights[j] > weights[best] || slices.Contains(unproven, best)) {
 			best = j
 		}
 	}
@@ -105,7 +104,7 @@ func (r *Result) trustFrom(rows []Row) team.Trust {
 func (r *Result) stacked() (voters []int) {
 	hasNotebook := false
 	for j, m := range r.View.Voters {
-		if slices.ContainsFunc(r.table, func(row Row) bool { return r.isUsable(vote.RaiseTrust, row, j) }) {
+		if r.anyUsable(vote.RaiseTrust, r.table, j) {
 			voters, hasNotebook = append(voters, j), hasNotebook || r.passedLeakCheck(m)
 		}
 	}
@@ -143,7 +142,7 @@ func (r *Result) weights() api.Weights {
 func (r *Result) meanShares(rows []Row, c weight.Combiner) []float64 {
 	var unexamined []int
 	for j, m := range r.View.Voters {
-		if m.CanVote() && !slices.ContainsFunc(rows, func(row Row) bool { return r.isUsable(vote.Answer, row, j) }) {
+		if m.CanVote() && !r.anyUsable(vote.Answer, rows, j) {
 			unexamined = append(unexamined, j)
 		}
 	}
