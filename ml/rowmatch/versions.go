@@ -284,12 +284,12 @@ func (m *Matching) Missing() (rows []int) {
 	return rows
 }
 
-// MayBeEdited reports for each unpaired new row whether it may be an edited version of an unpaired old row that passes selects.
+// MayBeEdited reports for each unpaired new row whether it may be an edited version of an unpaired old row that filter accepts.
 // Without an id, that is assumed whenever such an old row was just deleted or, with evenIfLongGone, ever deleted.
 // An id column whose name matches idName is trusted; otherwise rows that differ in one feature also count.
-func (m *Matching) MayBeEdited(answer string, idName *regexp.Regexp, passes func(oldRow int) bool, evenIfLongGone bool) []bool {
+func (m *Matching) MayBeEdited(answer string, idName *regexp.Regexp, filter func(oldRow int) bool, evenIfLongGone bool) []bool {
 	const maxComparisons = 1e8 // about a second
-	missing := slices.DeleteFunc(m.Missing(), func(i int) bool { return !passes(i) })
+	missing := slices.DeleteFunc(m.Missing(), func(i int) bool { return !filter(i) })
 	hasGone := slices.ContainsFunc(missing, func(i int) bool { return evenIfLongGone || !m.old.IsDeleted(i) })
 	isUnknown := m.id == nil && hasGone || float64(len(missing))*float64(Count(m.From)[-1]) > maxComparisons
 	isNamedID := m.id != nil && idName.MatchString(m.id.name)

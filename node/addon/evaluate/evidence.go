@@ -127,9 +127,9 @@ func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, 
 		groups[k] = e.groups.Of(row)
 	}
 	all := make([]judge.Row, len(votes))
-	for k, place := range v.Similarity().Locate(asked, groups) {
-		row, known := weight.Row{Label: -1, Votes: votes[k], Density: place.Density, Index: k}, false
-		answer, selfWeight := answers[k], 1.0
+	for k, location := range v.Similarity().Locate(asked, groups) {
+		row, known := weight.Row{Label: -1, Votes: votes[k], Density: location.Density, Index: k}, false
+		answer, ownRowScore := answers[k], 1.0
 		if v.Self.Number != nil {
 			row.Number, known = ml.ReadNumber(answer)
 		} else if row.Label = v.LabelOf(answer); row.Label >= 0 {
@@ -139,9 +139,9 @@ func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, 
 			row.Number = math.NaN()
 		}
 		if asked.FromFile {
-			selfWeight = place.OwnRowScore * v.Similarity().Within(asked, k)
+			ownRowScore = location.OwnRowScore * v.Similarity().Within(asked, k)
 		}
-		all[k] = judge.Row{Row: row, Answer: answer, Knows: place.Weights, Mine: selfWeight, TableRow: inTable[k]}
+		all[k] = judge.Row{Row: row, Answer: answer, Similarity: location.Weights, OwnRowScore: ownRowScore, TableRow: inTable[k]}
 		if inTable[k] >= 0 && e.Table.Units != nil {
 			all[k].Case = 1 + int(e.Table.Units[inTable[k]])
 		}

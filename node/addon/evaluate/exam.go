@@ -112,7 +112,7 @@ func Start(s *server.Server, c Config, files *uploads.Store) {
 
 // debounce returns the newest view once the team has stopped changing, a minute has passed, or a caller needs the result.
 // In an exam every member asks every other, so a hundred nodes that join at once would be busy with outdated exams. A class
-// waits longer: members join while others are still training, and the board has priority.
+// (a team with a handed-out table) waits longer: members join while others are still training, and the board has priority.
 func (e *Examiner) debounce(ctx context.Context, v *team.View) *team.View {
 	e.isDelayed.Store(true)
 	defer e.isDelayed.Store(false)

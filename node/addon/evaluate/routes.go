@@ -35,7 +35,7 @@ func (s routes) add() {
 		"How good each member is, and the joint answer, on the table and the labelled rows of this node.")
 	s.Route("POST /evaluate", server.Owner, s.evaluate).Doc(api.TestTable{}, api.Evaluation{},
 		"The same on a CSV file with the right answers. Its other columns go to the members.")
-	s.Route("POST /evaluate/:name", server.Owner, s.evaluateSent).Upload(uploads.MaxBytes).Doc(nil, api.Evaluation{},
+	s.Route("POST /evaluate/:name", server.Owner, s.evaluateUpload).Upload(uploads.MaxBytes).Doc(nil, api.Evaluation{},
 		"The same for a file or folder as it was saved. It takes ?label= and sheet.")
 	s.Route("GET /report", server.Owner, s.report).Doc(nil, "",
 		"The board, or else the scoreboard, as a web page to print.")
@@ -91,8 +91,8 @@ func (s routes) evaluate(c *gin.Context) (any, error) {
 	return s.evaluateTable(c, table)
 }
 
-// evaluateSent is like evaluate, but the request body is the raw file or folder.
-func (s routes) evaluateSent(c *gin.Context) (any, error) {
+// evaluateUpload is like evaluate, but the request body is the raw file or folder.
+func (s routes) evaluateUpload(c *gin.Context) (any, error) {
 	defer uploads.DiscardBody(c)
 	var reply *api.Evaluation
 	measure := func(table api.TestTable, notes []string) (err error) {

@@ -22,7 +22,7 @@ var topicBoard = cluster.Topic{Name: "board", Question: cluster.One(api.SentNoth
 // An Audience says who looks at a board.
 type Audience string
 
-// Only the test's owner sees exact scores, because they could reveal the answers of single rows.
+// The audiences. Only the keeper (Owner) sees exact scores, because they could reveal the answers of single rows.
 const (
 	Owner   Audience = "owner"
 	Members Audience = "members"

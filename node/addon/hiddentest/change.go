@@ -10,7 +10,7 @@ import (
 	"caucus/ml/table"
 )
 
-// A Settings holds the settings for handing out and testing that a node is started with.
+// Settings says what a starting node should hand out and test.
 type Settings struct {
 	Source       *Source // the table to hand out, or nil
 	HandOutTyped bool    // --hand-out was typed at this start rather than remembered, which is consent to send new rows
@@ -19,7 +19,7 @@ type Settings struct {
 	Dropped []string // the columns that are left out now, or were at the last start
 	Learns  []string // if Source is nil, the columns of this node's training table
 	Test    *Test    // if Source is nil, the test file that members are asked about; may be nil
-	HasLent []string // the columns of a table on all of whose rows a lent copy was trained
+	HasLent []string // if a lent copy was trained on a whole table, that table's columns
 
 	// Dates is called when a contest begins. It returns the date of each row if the newest ones are to be hidden, or nil.
 	Dates func() []float64
@@ -38,18 +38,18 @@ type Outcome struct {
 func Change(old State, w Settings) (Outcome, error) {
 	o := Outcome{State: old}
 	s := &o.State
-	s.Tables, s.Dropped, s.Agreed, s.of060 = slices.Clone(old.Tables), slices.Clone(old.Dropped), slices.Clone(old.Agreed), ""
+	s.Tables, s.Dropped, s.Agreed, s.terms060 = slices.Clone(old.Tables), slices.Clone(old.Dropped), slices.Clone(old.Agreed), ""
 	s.HandsOut = w.Source != nil
-	s.keepBack(w.Dropped)
+	s.addDropped(w.Dropped)
 	o.News = News{tests: len(old.Tests), EndsContest: w.NewContest && old.Tests != nil, EndsHandOut: old.HandsOut && !s.HandsOut}
 	if w.Source == nil {
-		s.learn(w.Learns)
+		s.markLearnt(w.Learns)
 		if t := w.Test; t != nil && t.pictures == nil {
 			o.listTestAnswers(t.cells, t.answer, t.unused, t.asked.Has)
 		}
 		return o, nil
 	}
-	c := &change{Outcome: &o, Settings: w, answer: w.Source.whole.AnswerName, isOf060: old.of060 == w.Source.terms()}
+	c := &change{Outcome: &o, Settings: w, answer: w.Source.whole.AnswerName, isOf060: old.terms060 == w.Source.terms()}
 	c.matching = s.takeTable(w.Source.cells)
 	c.FindRows(c.answer, w.Source.unused())
 	c.table = c.merged()
@@ -73,8 +73,8 @@ func Change(old State, w Settings) (Outcome, error) {
 	return o, nil
 }
 
-// keepBack adds columns to s.Dropped.
-func (s *State) keepBack(columns []string) {
+// addDropped adds columns to s.Dropped.
+func (s *State) addDropped(columns []string) {
 	for _, name := range columns {
 		if name != "" && ml.FindName(s.Dropped, name) < 0 {
 			s.Dropped = append(s.Dropped, name)
@@ -82,8 +82,8 @@ func (s *State) keepBack(columns []string) {
 	}
 }
 
-// learn records that the keeper's model is trained on all rows of the table that has these columns.
-func (s *State) learn(columns []string) {
+// markLearnt records that the keeper's model is trained on all rows of the table that has these columns.
+func (s *State) markLearnt(columns []string) {
 	for i, table := range s.Tables {
 		if rowmatch.SharesNames(columns, table.Names) {
 			s.Tables[i] = table.edited(func(r *row) { r.IsLearnt = r.IsLearnt || !r.IsAbsent })
@@ -144,7 +144,7 @@ func (c *change) findExposures() {
 			c.keptBack[i] = mayBeEdited
 		}
 		if s.wasSent(r) || mayBeOut[i] {
-			c.exposures[i] = mayHaveLeft
+			c.exposures[i] = mayBeHandedOut
 		}
 		c.table.Rows[i].IsLearnt = r.IsLearnt || isLent
 	}
@@ -238,7 +238,7 @@ func (c *change) begin() error {
 		r.Side, c.table.Drawn = hidden, append(c.table.Drawn, r.ID)
 	}
 	exposures := rowmatch.Count(table.Pick(c.exposures, rows))
-	c.News.Drawn, c.News.Asked, c.News.Known, c.News.AreNewest = len(rows), exposures[wasKeptBack], exposures[mayHaveLeft], hasNewest(dates, rows)
+	c.News.Drawn, c.News.Asked, c.News.Known, c.News.AreNewest = len(rows), exposures[wasKeptBack], exposures[mayBeHandedOut], hasNewest(dates, rows)
 	return nil
 }
 

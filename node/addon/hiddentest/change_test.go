@@ -102,7 +102,7 @@ func playEdits(t *testing.T, shape shape, seed uint64, asked map[string]int) {
 	for now := rows; len(steps) <= 10; {
 		file, idOf := shape.write(now)
 		before, _ := json.Marshal(k.state)
-		outcome, err := hiddentest.Change(k.state, k.wish(file, "", byStatus))
+		outcome, err := hiddentest.Change(k.state, k.settings(file, "", byStatus))
 		check(t, err)
 		if after, _ := json.Marshal(k.state); !bytes.Equal(before, after) {
 			t.Fatalf("seed %d, %v: the old state has changed", seed, steps)
@@ -138,7 +138,7 @@ func TestAnEditedColumnMovesNoRowWithoutAnID(t *testing.T) {
 		k, rows := &keeper{t: t}, loans(0, 100)
 		first := k.handOut(text(headerWithoutID, rows, withoutID), byStatus)
 		slices.Reverse(rows)
-		second := k.take(k.wish(text(headerWithoutID, rows, line), "", byStatus))
+		second := k.take(k.settings(text(headerWithoutID, rows, line), "", byStatus))
 		if slices.Reverse(first); !slices.Equal(first, firstCells(second.Offered)) || second.News.Question() != nil {
 			t.Errorf("%s: %+v", name, second.News)
 		}
@@ -186,14 +186,14 @@ func TestWhatWasKeptBackWaitsForAYes(t *testing.T) {
 		for _, s := range c.starts {
 			w := hiddentest.Settings{Learns: []string{"age", "amount", "job", "Status"}}
 			if s.table != "" {
-				w = k.wish(s.table, s.test, s.options)
+				w = k.settings(s.table, s.test, s.options)
 			}
 			w.NewContest, got = s.isNew, ""
 			if q := k.take(w).News.Question(); q != nil {
 				got = q.Text
 			}
 			if k.state.Tests == nil {
-				k.state.Tests = slices.Grow(k.state.Tests, 1)[:1] // the state that Keep would leave
+				k.state.Tests = slices.Grow(k.state.Tests, 1)[:1] // the state that WithTest would leave
 			}
 		}
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
@@ -214,7 +214,7 @@ func TestNewCellsNeedATypedHandOut(t *testing.T) {
 		rows      []loan
 		isRefused bool
 	}{"the same": {rows, false}, "sorted": {reversed, false}, "fewer": {rows[5:], false}, "more": {loans(0, 101), true}, "corrected": {corrected, true}} {
-		w := k.wish(text(header, c.rows, usual), "", byStatus)
+		w := k.settings(text(header, c.rows, usual), "", byStatus)
 		w.HandOutTyped = false
 		if _, err := hiddentest.Change(k.state, w); c.isRefused != (err != nil) {
 			t.Errorf("%s: %v", name, err)
@@ -226,14 +226,14 @@ func TestHandedOutRowsAreNoTest(t *testing.T) {
 	for name, shape := range shapes {
 		k := &keeper{t: t}
 		file, _ := shape.write(loans(0, 400))
-		first, err := hiddentest.Change(k.state, k.wish(file, "", byStatus))
+		first, err := hiddentest.Change(k.state, k.settings(file, "", byStatus))
 		check(t, err)
 		test := strings.Join(strings.SplitAfter(string(first.Offered.CSV), "\n")[:101], "")
-		if _, err := hiddentest.Change(first.State, k.wish(file, test, byStatus)); err != nil {
+		if _, err := hiddentest.Change(first.State, k.settings(file, test, byStatus)); err != nil {
 			t.Errorf("%s: nobody has taken the table, and yet: %v", name, err)
 		}
 		k.handOut(file, byStatus)
-		if _, err := hiddentest.Change(k.state, k.wish(file, test, byStatus)); err == nil || !strings.Contains(err.Error(), "handed out 100 of the 100 rows") {
+		if _, err := hiddentest.Change(k.state, k.settings(file, test, byStatus)); err == nil || !strings.Contains(err.Error(), "handed out 100 of the 100 rows") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -253,7 +253,7 @@ func TestEqualRowsKeepTheirNumberOnEachSide(t *testing.T) {
 	k, rows := &keeper{t: t}, loans(0, 300)
 	line := func(l loan) string { return fmt.Sprint(l.job, ",", l.age/45, ",", l.status) }
 	hiddenOf := func(rows []loan) map[string]int {
-		outcome := k.take(k.wish(text("job,old,Status", rows, line), "", byStatus))
+		outcome := k.take(k.settings(text("job,old,Status", rows, line), "", byStatus))
 		hidden := map[string]int{}
 		for _, l := range rows {
 			hidden[line(l)]++
@@ -286,7 +286,7 @@ func TestTheNewestPersonsAreHidden(t *testing.T) {
 		return "P" + usual(l)
 	})
 	k := &keeper{t: t}
-	w := k.wish(file, "", byStatus)
+	w := k.settings(file, "", byStatus)
 	w.Dates = func() []float64 { return days }
 	var want []string
 	for _, l := range rows[:210] {

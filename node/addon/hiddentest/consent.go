@@ -42,7 +42,7 @@ func (c *change) listRows() {
 // listColumns lists in c.News the dropped columns that would now be handed out, and removes them from State.Dropped.
 func (c *change) listColumns() {
 	s, shared := &c.State, c.Source.shared().names
-	s.keepBack(c.Source.whole.Dropped)
+	s.addDropped(c.Source.whole.Dropped)
 	isGone := false
 	for j, name := range c.old.Names {
 		isGone = isGone || ml.FindName(s.Dropped, name) >= 0 && (c.InNew[j] < 0 || ml.FindName(c.now.Names, name) < 0)

@@ -26,7 +26,7 @@ type exposure int
 const (
 	wasKeptBack exposure = iota
 	isNew
-	mayHaveLeft // the row was handed out, or may be an edited version of one that was
+	mayBeHandedOut // the row was handed out, or may be an edited version of one that was
 )
 
 // draw chooses the hidden rows of a new contest. Rows of one unit are hidden together. With dates, the newest units are
@@ -57,7 +57,7 @@ func draw(keys []uint64, units []int32, exposures []exposure, dates []float64) (
 		return cmp.Or(cmp.Compare(a.past, b.past), cmp.Compare(b.first, a.first), cmp.Compare(a.key, b.key))
 	})
 	wanted := min(maxHidden, len(keys)*hiddenPercent/100)
-	for _, worst := range []exposure{isNew, mayHaveLeft} {
+	for _, worst := range []exposure{isNew, mayBeHandedOut} {
 		rows = nil
 		for _, u := range order {
 			if u.past <= worst && len(rows)+len(u.rows) <= wanted {

@@ -1,10 +1,10 @@
 // Package hiddentest runs a contest: one member, the keeper, hands out a training table and ranks all on a hidden test.
 //
-//	Load ──> State ──┐                        ┌─> a Question for the keeper, if private data would be sent
-//	                 ├──Change──> Outcome ────┼─> State ──Keep──> State ──Commit──> the disk; then the Gate opens
-//	the file ─> Wish ┘                        ├─> HandOut ──GET /hand-out──> Take ──> a member's own table
-//	                                          └─> Test ──its rows──> each member ──votes──> the board, and the exam
-//	a file or folder ──OpenTest───────────────────^
+//	Load ──> State ──────┐                        ┌─> a Question for the keeper, if private data would be sent
+//	                     ├──Change──> Outcome ────┼─> State ──WithTest──> State ──Commit──> the disk; then the Gate opens
+//	the file ─> Settings ┘                        ├─> HandOut ──GET /hand-out──> Take ──> a member's own table
+//	                                              └─> Test ──its rows──> each member ──votes──> the board, and the exam
+//	a file or folder ──OpenTest───────────────────────^
 //
 // A contest is a stored value, the State. It has a hash of each cell and the side of each row: handed out, hidden or
 // withheld. Change is a pure function. It finds the rows of the State in the new file (package rowmatch), leaves each on its

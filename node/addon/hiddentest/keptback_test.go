@@ -13,7 +13,7 @@ import (
 // question returns what the keeper is asked about a table. It is empty if she is asked nothing.
 func (k *keeper) question(table string) hiddentest.Question {
 	k.t.Helper()
-	outcome, err := hiddentest.Change(k.state, k.wish(table, "", byStatus))
+	outcome, err := hiddentest.Change(k.state, k.settings(table, "", byStatus))
 	check(k.t, err)
 	if q := outcome.News.Question(); q != nil {
 		return *q
@@ -100,7 +100,7 @@ func TestTheNewestRowsAreSaidToBeHiddenOnlyIfTheyAre(t *testing.T) {
 		days = append(days, float64(day))
 	}
 	begin := func(rows int) hiddentest.News {
-		w := k.wish(text(header, loans(0, rows), usual), "", byStatus)
+		w := k.settings(text(header, loans(0, rows), usual), "", byStatus)
 		w.NewContest, w.Dates = true, func() []float64 { return days[:rows] }
 		return k.take(w).News
 	}

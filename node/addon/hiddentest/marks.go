@@ -104,7 +104,7 @@ type result struct {
 	Answers     uint64   `json:"answers"`           // hash of the predictions; the same predictions are not a new try
 	Columns     []string `json:"columns,omitempty"` // the test's columns that the model received
 	MembersOnly bool     `json:"members_only,omitempty"`
-	Team        teamID   `json:"team,omitzero"`     // the team at the time; only the keeper sees results of other teams
+	Team        teamID   `json:"team,omitzero"`     // the team when the model was scored; only the keeper sees results of other teams
 	IsEarlier   bool     `json:"earlier,omitempty"` // set by 0.6.0 on results of an earlier team
 	IsRemoved   bool     `json:"removed,omitempty"` // the member was removed, so only Marks lists the result
 

@@ -38,7 +38,7 @@ type modelID struct {
 type votes struct {
 	Predictions []ml.Prediction // nil if the model was not asked or did not answer
 	IsTooGood   bool            // leakage is suspected, so the votes earn no trust
-	Key         uint64          // see keyOf
+	Key         uint64          // hash of the questions and the model's card; see keyOf
 }
 
 type reply struct {

@@ -35,7 +35,7 @@ type record struct {
 	Cells    [][]uint32 // hashes by column and row; rowmatch.UnknownCell where the row never had the column
 	Rows     []row
 	Drawn    []uint64 // IDs of the rows that were hidden when the contest began; nil with a separate test file
-	Targets  []string // target columns, oldest first, that have not been sent with the hidden rows since
+	Targets  []string // former and current target columns, oldest first, whose hidden cells members have not received
 }
 
 // recordOf returns the record of a file that was never seen before.

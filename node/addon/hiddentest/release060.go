@@ -28,8 +28,8 @@ func load060(dir string) (s State, _ error) {
 	}
 	text, _ := os.ReadFile(filepath.Join(dir, "last.json")) // ignore the error: most nodes have no such file
 	if json.Unmarshal(text, &last) == nil {
-		s.HandsOut, s.Dropped, s.of060 = true, last.Dropped, terms(last.Content, last.HasTest)
-		s.Agreed = []string{s.of060}
+		s.HandsOut, s.Dropped, s.terms060 = true, last.Dropped, terms(last.Content, last.HasTest)
+		s.Agreed = []string{s.terms060}
 	}
 	for _, name := range byAge(dir, "*.rows") {
 		if err := s.addRecord060(filepath.Join(dir, name)); err != nil {
@@ -37,7 +37,7 @@ func load060(dir string) (s State, _ error) {
 		}
 	}
 	if !s.HandsOut && s.Tables != nil {
-		s.learn(s.Tables[len(s.Tables)-1].Names)
+		s.markLearnt(s.Tables[len(s.Tables)-1].Names)
 	}
 	for _, name := range byAge(dir, "board-*.json") {
 		s.Tests = append(s.Tests, keptTest{Board: name, Began: modified(filepath.Join(dir, name))})

@@ -62,7 +62,7 @@ func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, said p
 	if m.Format < 6 { // before 0.6.0, a node also flags rows that equal one of its training rows by chance
 		maxLearnt = len(ballots) / 2
 	}
-	r.Figure = t.mark(said)
+	r.Figure = t.grade(said)
 	switch {
 	case voted == 0 || math.IsInf(r.Figure, 0):
 		r.Figure, r.Reason = 0, "it has no answer to any row"
@@ -87,8 +87,8 @@ func isTooGood(m *team.Member, figure float64, rows int) bool {
 	return variance > 0 && loss < usual/2 && usual-loss > minZScore*noise
 }
 
-// mark returns the accuracy of the predictions in p or, for a regression, their mean absolute error.
-func (t *Test) mark(p paper) (figure float64) {
+// grade returns the accuracy of the predictions in p or, for a regression, their mean absolute error.
+func (t *Test) grade(p paper) (figure float64) {
 	for i, id := range distinct(t.ids) {
 		said := p.Said[id]
 		if t.isNumber {
@@ -117,7 +117,7 @@ func (k *keeper) rescore(id identity.ID, r result) result {
 	if !collect.Load(k.team.Folder, k.test.paperFile(id), &p) || p.Answers != r.Answers { // 0.6.0 did not save the predictions
 		return r
 	}
-	if figure := k.test.mark(p); k.test.canMark(p) && !math.IsInf(figure, 0) {
+	if figure := k.test.grade(p); k.test.canGrade(p) && !math.IsInf(figure, 0) {
 		r.Figure, r.Version, r.IsOutdated = figure, k.test.version, false
 		r.HadOtherAnswers = 2*k.test.countCorrected(p) > k.test.Len()
 	}
@@ -134,8 +134,8 @@ func (t *Test) countCorrected(p paper) (rows int) {
 	return rows
 }
 
-// canMark reports whether p covers every row of the test, and uses no label that the keeper has since renamed.
-func (t *Test) canMark(p paper) bool {
+// canGrade reports whether p covers every row of the test, and uses no label that the keeper has since renamed.
+func (t *Test) canGrade(p paper) bool {
 	isRenamed := map[string]bool{}
 	for _, label := range p.Labels {
 		isRenamed[label] = ml.MatchLabel(t.labels, label) < 0

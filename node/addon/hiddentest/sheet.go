@@ -207,7 +207,7 @@ func (s *sheet) clone() *sheet {
 	return out
 }
 
-// without returns a sheet that lacks these columns, however it spells them.
+// without returns a sheet that lacks the named columns. Names are matched loosely, by ml.FindName.
 func (s *sheet) without(columns ...string) *sheet {
 	out := &sheet{rows: s.rows}
 	for j, name := range s.names {

@@ -62,8 +62,8 @@ type keeper struct {
 	state hiddentest.State
 }
 
-// wish reads a table, and a test unless that is empty, for a typed --hand-out.
-func (k *keeper) wish(table, test string, o dataset.Options) hiddentest.Settings {
+// settings reads a table, and a test unless that is empty, for a typed --hand-out.
+func (k *keeper) settings(table, test string, o dataset.Options) hiddentest.Settings {
 	k.t.Helper()
 	whole, err := dataset.Read(strings.NewReader(table), o)
 	check(k.t, err)
@@ -102,14 +102,14 @@ func check(t *testing.T, err error) {
 // split begins a contest.
 func split(t *testing.T, table, test string, o dataset.Options) (*hiddentest.HandOut, error) {
 	t.Helper()
-	outcome, err := hiddentest.Change(hiddentest.State{}, (&keeper{t: t}).wish(table, test, o))
+	outcome, err := hiddentest.Change(hiddentest.State{}, (&keeper{t: t}).settings(table, test, o))
 	return outcome.Offered, err
 }
 
 // handOut hands a table out, and returns the first cell of each row that members get.
 func (k *keeper) handOut(text string, o dataset.Options) []string {
 	k.t.Helper()
-	return firstCells(k.take(k.wish(text, "", o)).Offered)
+	return firstCells(k.take(k.settings(text, "", o)).Offered)
 }
 
 func firstCells(out *hiddentest.HandOut) (ids []string) {
@@ -187,7 +187,7 @@ func TestARowThatWasHandedOutIsNeverHidden(t *testing.T) {
 				c.line = usual
 			}
 			file := text(cmp.Or(c.header, header), c.rows, c.line)
-			outcome := k.take(k.wish(file, "", c.options))
+			outcome := k.take(k.settings(file, "", c.options))
 			second, hidden := firstCells(outcome.Offered), 0
 			for _, l := range c.rows {
 				if id := fmt.Sprint(l.id); !slices.Contains(second, id) {
@@ -247,13 +247,13 @@ func TestRowsThatBelongTogetherAreHiddenTogether(t *testing.T) {
 func TestRowsThatAreEqualByChanceAreSplit(t *testing.T) {
 	k := &keeper{t: t}
 	file := text("kind,old,Status", loans(0, 600), func(l loan) string { return fmt.Sprint(l.job, ",", l.age/45, ",", l.status) })
-	first := k.take(k.wish(file, "", dataset.Options{})).Offered
+	first := k.take(k.settings(file, "", dataset.Options{})).Offered
 	for _, kind := range []string{"cook,0", "cook,1", "nurse,0", "nurse,1", "pilot,0", "pilot,1"} {
 		if got, all := strings.Count(string(first.CSV), kind), strings.Count(file, kind); got < all/2 || got == all {
 			t.Errorf("%d of %d rows %s are handed out", got, all, kind)
 		}
 	}
-	if k.take(k.wish(file, "", dataset.Options{})).Offered.Digest != first.Digest {
+	if k.take(k.settings(file, "", dataset.Options{})).Offered.Digest != first.Digest {
 		t.Error("a restart hands out another table")
 	}
 }

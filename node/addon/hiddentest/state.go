@@ -26,11 +26,11 @@ const (
 	stagedEnding = ".next" // suffix of a state file that is not committed yet; see Commit
 )
 
-// A State is all that a keeper's node remembers of its contests. Only Change and Keep make a new one. Each test's scores
+// A State is all that a keeper's node remembers of its contests. Only Change and WithTest make a new one. Each test's scores
 // are in a separate file, since they change while the node runs.
 type State struct {
 	Tables  []*record // one record per table, the most recently handed out last
-	Dropped []string  // the columns that were kept back
+	Dropped []string  // the columns that --drop has kept from members
 	Agreed  []string  // the files that the keeper has agreed to hand out; see Source.terms
 	Tests   []keptTest
 
@@ -40,14 +40,14 @@ type State struct {
 	Sent     int32  // number of the last offer that a member has fetched
 
 	checksum string // checksum of the file that the state was loaded from
-	of060    string // the Source.terms of release 0.6.0, set only at the first start after upgrading
+	terms060 string // the Source.terms of release 0.6.0, set only at the first start after upgrading
 }
 
 // A keptTest is the saved description of a test that has a board.
 type keptTest struct {
 	Key      uint64 // identifies the test; 0 if it was last used by release 0.6.0
 	Board    string // name of the file with the scores
-	Source   string // the name of the file that its rows are from
+	Source   string // name of the file that the test's rows came from
 	Target   string
 	IsNumber bool
 	Rows     int
@@ -57,7 +57,7 @@ type keptTest struct {
 	// The following fields are set only for a separate test file.
 	Cells       *record
 	Answer      string // the name of the column with the answers, in Cells
-	AnswersLeft bool   // the keeper has agreed that members get its rows with that column
+	AnswersLeft bool   // the keeper has agreed that members get the test's rows with the Answer column
 }
 
 // IsEmpty reports whether the node has never kept a test.

@@ -30,8 +30,8 @@ type Test struct {
 	file     *sheet   // the raw rows; nil after Prepare
 	label    string   // name of the target column; if empty, it is guessed as "caucus evaluate" does
 	pictures []string // a link to each row's picture; nil for a table
-	ids      []uint64 // each row's row.ID, never sent; unaffected by --drop, which thus gives no new test or try
-	version  uint64   // a hash of its rows and their answers
+	ids      []uint64 // each row's row.ID, never sent; it ignores --drop, so dropping a column starts no new test or try
+	version  uint64   // hash of the test's rows and their answers
 	warnings []string // shown to everyone on the board
 
 	// Set only if IsHidden.
@@ -152,7 +152,7 @@ func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (er
 	return err
 }
 
-// Prepare makes the questions of a test. own is the card of this node.
+// Prepare parses the test's rows, and computes its key and the name of its board file. own is this node's card.
 func (t *Test) Prepare(own ml.Card) error {
 	if err := t.makeQuestions(own); err != nil {
 		return err

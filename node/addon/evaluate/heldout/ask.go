@@ -55,9 +55,9 @@ func maxPerMessage(labels int) int { return 1 + 100_000/(1+labels) }
 
 func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 	var r request
-	most := maxPerMessage(len(h.team.Now().Self.Labels))
-	if len(question) > 20*most+100 || json.Unmarshal(question, &r) != nil || len(r.Positions) > most {
-		return nil, fmt.Errorf("ask for the held-out votes at up to %d places", most)
+	limit := maxPerMessage(len(h.team.Now().Self.Labels))
+	if len(question) > 20*limit+100 || json.Unmarshal(question, &r) != nil || len(r.Positions) > limit {
+		return nil, fmt.Errorf("ask for the held-out votes at up to %d places", limit)
 	}
 	proof := h.proof(from, r.InOrder)
 	if proof == nil || !hmac.Equal(r.Proof, proof) {

@@ -113,7 +113,7 @@ func RowsOf(t *dataset.Dataset, values []ml.Row, answers []string) [][]int {
 	return x.FindRounded(x.encode(x.modelNames, values), answers)
 }
 
-// An index encodes rows for a rowmatch.Index. It uses the columns that both the model and the table have, so no dropped one.
+// An index encodes rows for a rowmatch.Index. It uses the columns that model and table share, never a dropped column.
 type index struct {
 	*rowmatch.Index
 	table                         *dataset.Dataset

@@ -46,10 +46,10 @@ type Evidence struct {
 // A Row holds a known answer and each voter's vote. The votes have origins, but no weights yet. Voter 0 is this node.
 type Row struct {
 	weight.Row
-	Answer   string    // the true answer, in the team's spelling
-	Knows    []float64 // each voter's similarity weight for this row; weight.Factors explains this field and the next
-	Mine     float64
-	TableRow int // index in this node's table, or -1 if the row is not in it
+	Answer      string    // the true answer, in the team's spelling
+	Similarity  []float64 // each voter's similarity weight for this row; see weight.Factors
+	OwnRowScore float64   // how much the row resembles this node's rows; it scales the self weight
+	TableRow    int       // index in this node's table, or -1 if the row is not in it
 }
 
 // A Result holds the trust, self weight and member weights that Judge computes from Evidence.
@@ -102,9 +102,9 @@ func (r *Result) votes(use vote.Use, row Row, method string, factors []weight.Fa
 	votes := slices.Repeat([]vote.Ballot{NoVote}, len(row.Votes))
 	for j, f := range factors {
 		if j == 0 {
-			f.OwnRowScore = row.Mine
+			f.OwnRowScore = row.OwnRowScore
 		}
-		if f.Similarity = row.Knows[j]; r.isUsable(use, row, j) {
+		if f.Similarity = row.Similarity[j]; r.isUsable(use, row, j) {
 			votes[j] = weight.Weigh(method, row.Votes[j], f)
 		}
 	}
@@ -135,9 +135,9 @@ func (r *Result) factors(trust team.Trust) (factors []weight.Factors) {
 	return factors
 }
 
-// counting returns the settings for combining votes that real questions will use once this result applies.
-func (r *Result) counting(method, whose string) weight.Combiner {
+// newCombiner returns the settings for combining votes that real questions will use once this result applies.
+func (r *Result) newCombiner(method, audience string) weight.Combiner {
 	f := r.View.Formula()
 	f.Power, f.SelfWeight, f.FromGroupMeans = r.Trust.Power, r.Own.SelfWeight, r.Own.FromGroupMeans
-	return weight.Combiner{Formula: f, Method: cmp.Or(method, api.Auto), For: cmp.Or(whose, r.View.For)}
+	return weight.Combiner{Formula: f, Method: cmp.Or(method, api.Auto), For: cmp.Or(audience, r.View.For)}
 }

@@ -105,7 +105,7 @@ func (c *class) vote(label int, right, luckOfRow float64) vote.Ballot {
 func (c *class) rows(n int, inTable bool) (rows []judge.Row) {
 	for k := range n {
 		label, luck, ones := c.IntN(2), c.Float64(), slices.Repeat([]float64{1}, len(c.members))
-		row := judge.Row{Row: weight.Row{Label: label, Density: ones, Index: k}, Answer: c.view.Labels[label], Knows: ones, Mine: 1, TableRow: -1}
+		row := judge.Row{Row: weight.Row{Label: label, Density: ones, Index: k}, Answer: c.view.Labels[label], Similarity: ones, OwnRowScore: 1, TableRow: -1}
 		for j, m := range c.view.Voters {
 			b := c.vote(label, c.members[j].onNew, luck)
 			if inTable {

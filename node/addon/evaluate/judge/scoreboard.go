@@ -21,27 +21,27 @@ import (
 // A Board accumulates rows into a scoreboard.
 type Board struct {
 	Result
-	counting weight.Combiner
+	combiner weight.Combiner
 	sums     *metrics.Board
 	shares   []float64             // each voter's share of the joint answers
 	anyone   []float64             // each voter's share without the self weight
 	origins  []map[vote.Origin]int // each voter's number of votes by origin
-	twins    []int                 // each voter's number of votes on rows that it cannot tell from others
+	twins    []int                 // each voter's number of votes on rows that have duplicates in its features
 	lastCase int                   // Case of the last row added
 }
 
-// NewBoard returns an empty scoreboard. An empty method or whose selects the default.
-func (r *Result) NewBoard(method, whose string) *Board {
-	c := r.counting(method, whose)
-	b, ways := &Board{Result: *r, counting: c}, metrics.Ensembles{Joint: c.Count}
+// NewBoard returns an empty scoreboard. An empty method or audience (--for) selects the default.
+func (r *Result) NewBoard(method, audience string) *Board {
+	c := r.newCombiner(method, audience)
+	b, ensembles := &Board{Result: *r, combiner: c}, metrics.Ensembles{Joint: c.Count}
 	if c.Method == api.Auto && c.SelfWeight > 0 {
-		ways.Anyone, ways.Mine = r.counting(method, api.ForAnyone).Count, r.counting(method, api.ForMe).Count
+		ensembles.Anyone, ensembles.Mine = r.newCombiner(method, api.ForAnyone).Count, r.newCombiner(method, api.ForMe).Count
 	}
 	var names []string
 	for _, m := range r.View.Voters {
 		names, b.origins = append(names, m.Name), append(b.origins, map[vote.Origin]int{})
 	}
-	b.sums, b.twins, b.shares = metrics.New(names, r.View.Labels, ways), make([]int, len(names)), make([]float64, len(names))
+	b.sums, b.twins, b.shares = metrics.New(names, r.View.Labels, ensembles), make([]int, len(names)), make([]float64, len(names))
 	b.anyone = make([]float64, len(names))
 	return b
 }
@@ -59,12 +59,12 @@ func (b *Board) add(row Row, factors []weight.Factors) {
 	if row.Case != 0 && row.Case == b.lastCase {
 		add = b.sums.AddToCase
 	}
-	add(row.Answer, b.votes(vote.Rank, row, b.counting.Method, factors))
+	add(row.Answer, b.votes(vote.Rank, row, b.combiner.Method, factors))
 	b.lastCase = row.Case
 }
 
-// comparable returns the rows on which members are compared. Rows that one of them has learnt from, and has no held-out
-// vote for, are left out for all. But if too few would remain, that member is left out itself.
+// comparable returns the rows on which members are compared. A row is dropped if some member trained on it and has no
+// held-out vote for it. If too few rows would remain, they stay, and only that member's votes on them are not scored.
 func (b *Board) comparable(rows []Row) []Row {
 	const enoughRows = 300  // enough to detect a difference of 5 percentage points
 	const enoughShare = 0.7 // allows for natural duplicates: 23 % of new rows in the red wine data equal old ones
@@ -83,7 +83,7 @@ func (b *Board) comparable(rows []Row) []Row {
 
 // Scoreboard scores the members on this node's table and labelled rows. The joint answer is cross-validated: each of five
 // folds uses the trust learnt from the other four.
-func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api.Evaluation {
+func (r *Result) Scoreboard(method, audience string, notes ...api.ExamFinding) *api.Evaluation {
 	const folds = 5
 	rows, onlyLabelled := r.rankingRows()
 	if r.Test != nil {
@@ -93,7 +93,7 @@ func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api
 		none := finding.NoRows.With()
 		return &api.Evaluation{Verdict: none.Text, Findings: []api.ExamFinding{none}}
 	}
-	b := r.NewBoard(method, whose)
+	b := r.NewBoard(method, audience)
 	var factors [folds][]weight.Factors
 	for fold := range folds {
 		inFold := func(row Row) bool { return row.Index%folds == fold }
@@ -103,9 +103,9 @@ func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api
 	for _, row := range slices.SortedStableFunc(slices.Values(b.comparable(rows)), byCase) {
 		b.add(row, factors[row.Index%folds])
 	}
-	b.shares, b.anyone = r.meanShares(r.ownRows(), b.counting), nil
-	if b.counting.IsPersonal() {
-		b.anyone = r.meanShares(r.ownRows(), r.counting(method, api.ForAnyone))
+	b.shares, b.anyone = r.meanShares(r.ownRows(), b.combiner), nil
+	if b.combiner.IsPersonal() {
+		b.anyone = r.meanShares(r.ownRows(), r.newCombiner(method, api.ForAnyone))
 	}
 	about := finding.OnTable
 	switch {
@@ -122,7 +122,7 @@ func (r *Result) Scoreboard(method, whose string, notes ...api.ExamFinding) *api
 
 // AddFile scores rows of a test file with the current trust. It returns what they show about members suspected of leakage.
 func (b *Board) AddFile(rows []Row) map[identity.ID]FileResult {
-	old, factors, anyone := b.standings, b.factors(b.Trust), b.counting
+	old, factors, anyone := b.standings, b.factors(b.Trust), b.combiner
 	anyone.For = api.ForAnyone
 	b.standings = b.review(rows)
 	for j, s := range b.standings {
@@ -130,8 +130,8 @@ func (b *Board) AddFile(rows []Row) map[identity.ID]FileResult {
 	}
 	for _, row := range b.comparable(rows) {
 		b.add(row, factors)
-		votes := b.votes(vote.Answer, row, b.counting.Method, factors)
-		addShares(b.shares, b.counting, votes)
+		votes := b.votes(vote.Answer, row, b.combiner.Method, factors)
+		addShares(b.shares, b.combiner, votes)
 		addShares(b.anyone, anyone, votes)
 	}
 	tests := b.settledBy(rows)
@@ -194,7 +194,7 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 	e.About, e.Notes = finding.Join(abouts...), append(e.Notes, finding.Texts(notes)...)
 	e.Findings = slices.Concat(abouts, e.Findings, notes)
 	slices.SortFunc(e.Members, func(a, b api.Score) int { return cmp.Compare(a.Name, b.Name) })
-	e.Method, e.Target = b.counting.Method, v.Self.Target
+	e.Method, e.Target = b.combiner.Method, v.Self.Target
 	return &e
 }
 

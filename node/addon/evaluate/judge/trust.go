@@ -121,9 +121,9 @@ func (r *Result) weights() api.Weights {
 	if r.Trust.Best != "" {
 		out.Method = api.Learnt
 	}
-	counts := r.meanShares(r.ownRows(), r.counting("", ""))
+	counts := r.meanShares(r.ownRows(), r.newCombiner("", ""))
 	if counts == nil { // this node has no rows, so use other members' labelled rows
-		counts = r.meanShares(r.Taught, r.counting("", api.ForAnyone))
+		counts = r.meanShares(r.Taught, r.newCombiner("", api.ForAnyone))
 	}
 	for j, m := range r.View.Voters {
 		w := score(labelled, j)
@@ -152,7 +152,7 @@ func (r *Result) meanShares(rows []Row, c weight.Combiner) []float64 {
 		cast := vote.WithoutAbstentions(votes)
 		for i := 0; i < len(unexamined) && len(cast) > 0; i++ {
 			j := unexamined[i]
-			votes[j] = weight.Weigh(c.Method, cast[0], weight.Factors{Similarity: row.Knows[j], Trust: factors[j].Trust})
+			votes[j] = weight.Weigh(c.Method, cast[0], weight.Factors{Similarity: row.Similarity[j], Trust: factors[j].Trust})
 			votes[j].PoolID = r.View.Voters[j].PoolID
 		}
 		addShares(shares, c, votes)
@@ -178,7 +178,7 @@ func normalized(shares []float64) (out []float64) {
 	return out
 }
 
-// score counts the rows that a voter answered, and how right it was.
+// score returns how many rows a voter answered, how many it got right, and its mean absolute error.
 func score(exam weight.Exam, voter int) (w api.MemberWeight) {
 	for _, row := range exam {
 		b := row.Votes[voter]

@@ -18,7 +18,7 @@ type probabilityScores struct {
 type bin struct{ with, without uint32 }
 
 const (
-	allBins = 1 << 20 // bins for the joint answer; the members share the same number
+	allBins = 1 << 20 // bins for the joint answer; the same number is divided among the members
 	maxBins = 1 << 14 // limit per label
 	minBins = 1 << 8  // with fewer bins per label, no AUC is computed
 

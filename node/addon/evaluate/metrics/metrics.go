@@ -30,8 +30,8 @@ type Board struct {
 	members                   []*scorer
 	joint, anyone, mine, mean *scorer
 
-	rows, nobody int
-	cases        int
+	rows, nobody int // number of rows, and of rows that no member got right
+	cases        int // number of independent cases; see caseSums
 	confusion    [][]int
 	forAnyone    [][]int      // confusion matrix of Ensembles.Anyone
 	calibration  [10]api.Sure // sums for the calibration curve, binned by the joint answer's confidence
@@ -200,7 +200,7 @@ func plainMean(votes []vote.Ballot, labels int) vote.Result {
 // Evaluation returns the result for all rows so far. Its members are in the order in which New got them. It lacks the
 // notes of Rare, which need to know how much each member counts.
 func (b *Board) Evaluation() api.Evaluation {
-	e := api.Evaluation{Rows: b.rows, Joint: b.score(b.joint), Always: b.always(), Nobody: b.nobody, Classes: b.classes, Confusion: b.confusion}
+	e := api.Evaluation{Rows: b.rows, Joint: b.score(b.joint), Always: b.constantBaseline(), Nobody: b.nobody, Classes: b.classes, Confusion: b.confusion}
 	ranked, voters := b.ranked(), 0
 	for _, m := range b.members {
 		voters += indicator(m.rows > 0)
@@ -234,8 +234,8 @@ func (b *Board) Evaluation() api.Evaluation {
 	return e
 }
 
-// always scores the best constant prediction: the most common label, or the median.
-func (b *Board) always() api.Score {
+// constantBaseline scores the best constant prediction: the most common label, or the median.
+func (b *Board) constantBaseline() api.Score {
 	if b.numbers != nil {
 		middle := stat.Quantile(0.5, stat.Empirical, slices.Sorted(slices.Values(b.numbers)), nil)
 		p := newScorer("always "+ml.Thousands(ml.Round(middle, cmp.Or(b.joint.mean(), middle)/10)), 0, 0)

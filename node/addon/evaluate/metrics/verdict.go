@@ -16,7 +16,7 @@ const (
 	zSignificant  = 2    // standard errors for a significant difference
 
 	// Calling the best member better than the ensemble takes more standard errors, because picking the best favours luck.
-	// With 3 equal members, a simulation did so in 6 % of the files at 2, and in 1.4 % at 2.5.
+	// In a simulation with 3 equal members, the false positive rate was 6 % at z = 2, and 1.4 % at z = 2.5.
 	zBestAlone = 2.5
 
 	// A member that answered a smaller share of the rows is not ranked: they may be the easy ones.
@@ -45,7 +45,7 @@ func (b *Board) verdict(ranked []*scorer) []api.ExamFinding {
 		return []api.ExamFinding{finding.WrongColumn.With()}
 	case b.joint.rows == 0:
 		return []api.ExamFinding{finding.Nothing.With()}
-	case len(b.classes) > 0 && b.always().Accuracy == 1 && len(ranked) < 2:
+	case len(b.classes) > 0 && b.constantBaseline().Accuracy == 1 && len(ranked) < 2:
 		return []api.ExamFinding{finding.OneAnswer.With()}
 	case len(ranked) < 2:
 		return b.adviseChoice()
@@ -65,18 +65,18 @@ func (b *Board) verdict(ranked []*scorer) []api.ExamFinding {
 
 // adviseChoice recommends --for me or --for anyone if that scores significantly better on these rows.
 func (b *Board) adviseChoice() []api.ExamFinding {
-	whose, way := api.ForMe, b.mine
+	audience, ensemble := api.ForMe, b.mine
 	if b.anyone.loss < b.mine.loss {
-		whose, way = api.ForAnyone, b.anyone
+		audience, ensemble = api.ForAnyone, b.anyone
 	}
-	if way.lead(b.joint) <= zSignificant || way.gain(b.joint) <= minDifference*way.mean() {
+	if ensemble.lead(b.joint) <= zSignificant || ensemble.gain(b.joint) <= minDifference*ensemble.mean() {
 		return nil
 	}
-	score := way.mean()
+	score := ensemble.mean()
 	if len(b.classes) > 0 {
 		score = 1 - score
 	}
-	return []api.ExamFinding{finding.ChooseFor.With("for", whose, "number", len(b.classes) == 0, "score", score)}
+	return []api.ExamFinding{finding.ChooseFor.With("for", audience, "number", len(b.classes) == 0, "score", score)}
 }
 
 // Rare reports the joint answer's true and false positives for rare labels, which accuracy hides. For privacy, the
@@ -102,7 +102,7 @@ func Rare(e api.Evaluation, minRows int) (found []api.ExamFinding) {
 	return found
 }
 
-// countsOf returns how many rows have a label, how many of these were found, and how many others got it by mistake.
+// countsOf returns a label's number of rows, true positives and false positives.
 func countsOf(confusion [][]int, label int) (rows, found, falseAlarms int) {
 	for right, counts := range confusion {
 		for said, n := range counts {
@@ -119,7 +119,7 @@ func countsOf(confusion [][]int, label int) (rows, found, falseAlarms int) {
 	return rows, found, falseAlarms
 }
 
-// unmeasuredVoters names the members who take part in real answers, and not in the joint answers of a scoreboard.
+// unmeasuredVoters names the members that have weight in real answers, but no scored vote on the scoreboard.
 func unmeasuredVoters(e api.Evaluation) (names []string) {
 	for _, s := range e.Members {
 		if s.Counted == 0 && (s.Counts >= minDifference || s.CountsAnyone != nil && *s.CountsAnyone >= minDifference) {

@@ -82,7 +82,7 @@ func Title(b *api.Board) string {
 	return printable(fmt.Sprintf("%s on the %s rows that %s keeps as a test", b.Target, ml.Thousands(strconv.Itoa(b.Rows)), b.Keeper))
 }
 
-// Entries returns the titles of a board, and a line for each member.
+// Entries returns a board as a table: the column titles, then a line for each member.
 func Entries(b *api.Board) [][]string {
 	rows := [][]string{{"RANK", "NAME", "MODEL", map[bool]string{false: "RIGHT", true: "USUALLY OFF BY"}[b.IsNumber], "TRIES", ""}}
 	for _, e := range b.Entries {
