@@ -120,7 +120,7 @@ func (r Request) LeavesTask(l *Last) bool { return r.OtherTask(l) && !r.adoptsTe
 // ChangesTask reports whether the request changes l's task. That is uncertain if a model file or server names no target.
 func (r Request) ChangesTask(l *Last) (certainly, perhaps bool) {
 	after := r.Given.over(l.Effective)
-	if len(after.differences(l.Effective, namesWith(definesTask)...)) == 0 {
+	if len(after.differences(l.Effective, definesTask)) == 0 {
 		return false, false
 	}
 	old, wanted := l.Task, r.TaskOf(after, l.TeamLabels())
@@ -200,11 +200,11 @@ func (l *Last) withKindUsed() *Last {
 // Changes compares the table and model of two starts. It returns the changed settings, and settings that undo them.
 func (l *Last) Changes(now *Last) (changed, back Settings) {
 	l, now = l.withKindUsed(), now.withKindUsed()
-	if !l.WasServed() || len(l.Effective.differences(now.Effective, namesWith(selectsNode)...)) == 0 && (l.Task.Target == "" || l.Task.is(now.Task)) {
+	if !l.WasServed() || len(l.Effective.differences(now.Effective, selectsNode)) == 0 && (l.Task.Target == "" || l.Task.is(now.Task)) {
 		return nil, nil
 	}
 	changed, back = Settings{}, Settings{}
-	for _, name := range l.Effective.differences(now.Effective, namesWith(definesModel|sharing)...) {
+	for _, name := range l.Effective.differences(now.Effective, definesModel|sharing) {
 		if now.Effective[name] != "" {
 			changed[name] = now.Effective[name]
 		}
@@ -216,7 +216,7 @@ func (l *Last) Changes(now *Last) (changed, back Settings) {
 		back["label"] = cmp.Or(back["label"], l.Task.Target)
 		delete(changed, "as") // --as follows from the new label
 	}
-	for _, name := range l.Effective.differences(back.over(now.Effective), namesWith(definesModel)...) { // add settings that back would not restore yet
+	for _, name := range l.Effective.differences(back.over(now.Effective), definesModel) { // add settings that back would not restore yet
 		back[name] = cmp.Or(l.Effective[name], back[name])
 	}
 	if value, ok := back["as"]; ok && value == "" { // "number" is always saved, so empty means labels

@@ -31,9 +31,8 @@ func load(t *testing.T, args ...string) (configs.Model, node.Config, error) {
 	return m, c, err
 }
 
-func write(t *testing.T, name, text string) string {
+func putFile(t *testing.T, path, text string) string {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), name)
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +44,7 @@ func TestOrder(t *testing.T) {
 	t.Setenv("CAUCUS_NAME", "from-environment")
 	t.Setenv("CAUCUS_LISTEN", "from-environment:1")
 	t.Setenv("CAUCUS_DATA", "") // Compose sets it so if it is not given
-	file := write(t, "a.yaml", "name: file\nlisten: file:1\ndata: file.csv\ndrop: [Ticket, Cabin]\nlabel-names: no, yes\n")
+	file := putFile(t, filepath.Join(t.TempDir(), "a.yaml"), "name: file\nlisten: file:1\ndata: file.csv\ndrop: [Ticket, Cabin]\nlabel-names: no, yes\n")
 	m, c, err := load(t, "--config", file, "--name", "flag")
 	if err != nil {
 		t.Fatal(err)
@@ -84,7 +83,7 @@ func TestMistakes(t *testing.T) {
 		"for: you":                 "--for you: write --for me or --for anyone",
 		"params: 7":                "a.yaml:1: ",
 	} {
-		if _, _, err := load(t, "--config", write(t, "a.yaml", text)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, _, err := load(t, "--config", putFile(t, filepath.Join(t.TempDir(), "a.yaml"), text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
 		}
 	}

@@ -19,10 +19,8 @@ import (
 // start starts a node as "caucus serve" does, in a folder that remembers it. It returns all settings that count.
 func start(t *testing.T, folder, command string) (all string, notes []string) {
 	t.Helper()
-	var m configs.Model
-	var n configs.Node
 	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
-	configs.Flags(fs, &m, &n)
+	configs.Flags(fs, new(configs.Model), new(configs.Node))
 	if err := fs.Parse(strings.Fields(command)); err != nil {
 		t.Fatal(err)
 	}
@@ -58,9 +56,7 @@ func TestTheNextDay(t *testing.T) {
 		"class.yaml":  "drop: [size, colour]\nhand-out: false\n",
 		"ants.csv":    "", "bees.csv": "",
 	} {
-		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		putFile(t, name, text)
 	}
 	for _, c := range []struct{ monday, tuesday, today, tomorrow string }{
 		{"--model svm --name ana", "", "model=svm name=ana", "model=svm name=ana"},
@@ -128,9 +124,7 @@ func TestTheNextDay(t *testing.T) {
 
 func TestAPastedLineLetsNoMoreOut(t *testing.T) {
 	t.Chdir(t.TempDir())
-	if err := os.WriteFile("lab.yaml", []byte("groups: 50\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	putFile(t, "lab.yaml", "groups: 50\n")
 	for _, c := range []struct{ monday, tuesday, want string }{
 		{"--groups 50", "--groups 20 --join http://a:1", "groups=50"},
 		{"--groups 0", "--groups 20 --join http://a:1", "groups=0"},
@@ -171,9 +165,7 @@ func TestASettingOfAFileCountsAgainWhenItIsEdited(t *testing.T) {
 		{"drop: [size, legs]\ngroups: 50", "", "data=bees.csv drop=age groups=7"},
 		{"join: http://a:1", "--config c.yaml --groups 6", "data=bees.csv drop=age groups=6"},
 	} {
-		if err := os.WriteFile("c.yaml", []byte(day.file), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		putFile(t, "c.yaml", day.file)
 		if got, _ := start(t, folder, day.command); got != day.want {
 			t.Errorf("%+v: got %s", day, got)
 		}
@@ -193,9 +185,7 @@ func TestAnEditOfAFileDropsNoColumnThatIsPredicted(t *testing.T) {
 		{"drop: [size, legs]", "--label legs", "data=ants.csv drop=size label=legs"},
 		{"drop: [size, legs]", "--data bees.csv --label age", "data=bees.csv label=age"},
 	} {
-		if err := os.WriteFile("c.yaml", []byte(day.file), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		putFile(t, "c.yaml", day.file)
 		if got, _ := start(t, folder, day.command); got != day.want {
 			t.Errorf("%+v: got %s", day, got)
 		}
@@ -208,9 +198,7 @@ func TestEachSettingOfAFileCountsOnAllDays(t *testing.T) {
 	configs.Flags(fs, new(configs.Model), new(configs.Node))
 	values := map[string]string{"bool": "true", "int": "7", "stringToString": "C=3"}
 	fs.VisitAll(func(f *pflag.Flag) {
-		if err := os.WriteFile("c.yaml", []byte(f.Name+": "+cmp.Or(values[f.Value.Type()], "x")), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		putFile(t, "c.yaml", f.Name+": "+cmp.Or(values[f.Value.Type()], "x"))
 		for _, typed := range []string{"--data t.csv --label ill --model tree --tunnel ngrok", "--model-file f.onnx"} {
 			folder := t.TempDir()
 			first, _ := start(t, folder, "--config c.yaml "+typed)
@@ -243,9 +231,7 @@ func TestSettingsOfOtherVersions(t *testing.T) {
 		"model: svm\nconfig: /gone.yaml": "the settings file of last time is left out: ",
 		"model: svm\nparams: 7":          "the setting params of last time is left out: ",
 	} {
-		if err := os.WriteFile(filepath.Join(root, "node", "serve.yaml"), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		putFile(t, filepath.Join(root, "node", "serve.yaml"), text)
 		all, notes := start(t, root, "")
 		if all != "model=svm" || len(notes) != 1 || !strings.HasPrefix(notes[0], note) {
 			t.Errorf("%s: %s, %v", text, all, notes)

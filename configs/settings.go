@@ -92,9 +92,9 @@ func (s Settings) hasAny(names []string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return s[name] != "" })
 }
 
-// differences returns the names whose values differ between s and other.
-func (s Settings) differences(other Settings, names ...string) []string {
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return s.value(name) == other.value(name) })
+// differences returns the names of the settings that have any of the traits, and differ between s and other.
+func (s Settings) differences(other Settings, traits trait) []string {
+	return slices.DeleteFunc(namesWith(traits), func(name string) bool { return s.value(name) == other.value(name) })
 }
 
 // DefaultKind returns the kind of model to use without --model. For backward compatibility, --params alone implies knn.

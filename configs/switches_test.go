@@ -1,8 +1,6 @@
 package configs_test
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -28,16 +26,11 @@ func TestSwitchesOutliveDamagedSettings(t *testing.T) {
 	} {
 		root := t.TempDir()
 		t.Chdir(root)
-		write := func(name, text string) {
-			if err := os.WriteFile(filepath.Join(root, name), []byte(text), 0o600); err != nil {
-				t.Fatal(err)
-			}
-		}
-		write("closed.yaml", "members-only: true")
-		write("open.yaml", "model: svm")
+		putFile(t, "closed.yaml", "members-only: true")
+		putFile(t, "open.yaml", "model: svm")
 		start(t, root, c.first)
-		if write("node/serve.yaml", c.yaml); c.found != "" {
-			write("node/found.json", c.found)
+		if putFile(t, "node/serve.yaml", c.yaml); c.found != "" {
+			putFile(t, "node/found.json", c.found)
 		}
 		today, notes := start(t, root, "")
 		tomorrow, _ := start(t, root, "")

@@ -36,10 +36,7 @@ func (o typist) command(line string) *exec.Cmd {
 // serve starts a node, and returns its address.
 func (o typist) serve(line string) (url string, stop func()) {
 	o.t.Helper()
-	log, err := os.CreateTemp(o.dir, "log")
-	if err != nil {
-		o.t.Fatal(err)
-	}
+	log := must(os.CreateTemp(o.dir, "log"))
 	defer log.Close()
 	cmd := o.command(line)
 	cmd.Stdout, cmd.Stderr = log, log
@@ -97,9 +94,7 @@ func TestTheCommandsOfTheSheetDoWhatTheySay(t *testing.T) {
 	for i := range 60 {
 		table += fmt.Sprintf("%s,%s,%d.5,%t\n", []string{"Quill", "Zebulon"}[i%2], []string{"oncology", "cardiology", "skin"}[i%3], i*7%60, i*7%60 > 30)
 	}
-	if err := os.WriteFile(filepath.Join(o.dir, "lab.csv"), []byte(table), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	putFile(t, filepath.Join(o.dir, "lab.csv"), table)
 	url, stop := o.serve("caucus serve lab.csv --label sick --drop doctor --model tree --lend")
 	flowers, _ := o.serve("caucus serve --name flowers") // commands ask the newest node by default
 	_, commands := o.sheet(url)

@@ -21,7 +21,7 @@ import (
 
 func consensusCommand(a *asker) *cobra.Command {
 	var o api.Options
-	file := batch.File{Screen: batch.Screen{Say: say, Progress: progressBar, Escaped: terminal.Data}}
+	file := batch.File{Screen: batch.Screen{Say: say, Progress: thisHost.Terminal.Progress, Escaped: terminal.Data}}
 	cmd := &cobra.Command{
 		Use:     "consensus [MODEL] VALUES... | FILE.csv | PICTURE | FOLDER",
 		Aliases: []string{"ask"},
@@ -184,9 +184,9 @@ func showWhy(c api.Consensus) {
 			then = "the answer would be about " + ml.Thousands(r.Label)
 		} else {
 			row = append(row, bar(c.Shares[c.Label]-r.Share))
-		}
-		if !isNumber(c) && r.Label == c.Label {
-			then = "the answer would stay, " + percent(r.Share) + " sure"
+			if r.Label == c.Label {
+				then = "the answer would stay, " + percent(r.Share) + " sure"
+			}
 		}
 		rows = append(rows, append(row, "if it were different, "+then))
 	}

@@ -64,20 +64,16 @@ func TestNoEscapeCodeOfATeammateIsPrinted(t *testing.T) {
 	ana := startNode(t, "ana", read("size,colour,kind\n", "1,red,small\n2,blue,small\n5,red,middle\n6,blue,middle\n"))
 	odd := strings.ReplaceAll("1,red,3,small\n5,blue,4,middle\n90,pink*,5,large*\n95,pink*,6,large*\n", "*", codes)
 	startNode(t, "bo", read("size,colour,age"+codes+",kind\n", odd), must(identity.ParseLink(ana.JoinLink())))
-	if err := os.WriteFile("new.csv", []byte("size,colour\n92,\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	putFile(t, "new.csv", "size,colour\n92,\n")
 	printsNoCodes(t, "consensus size=92 --why", "consensus size=92 --json", "compare", "compare --json",
 		"label size=1 --answer none", "consensus new.csv --probabilities")
 }
 
-func TestNoEscapeCodeInTheNameOfAPictureIsPrinted(t *testing.T) {
-	if runtime.GOOS == "windows" {
-		t.Skip("no file can have such a name")
-	}
+// startPhotoNode starts the node "ana" on the folder "photos", in a new working directory. It also writes pictures at more.
+func startPhotoNode(t *testing.T, more ...string) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	t.Chdir(t.TempDir())
-	for i, path := range []string{"photos/day/1.png", "photos/day/2.png", "photos/night/1.png", "photos/night/2.png", "new/" + codes + ".png"} {
+	for i, path := range append([]string{"photos/day/1.png", "photos/day/2.png", "photos/night/1.png", "photos/night/2.png"}, more...) {
 		shade, file := image.NewGray(image.Rect(0, 0, 32, 32)), new(bytes.Buffer)
 		shade.Pix = bytes.Repeat([]byte{byte(250 - 50*i)}, len(shade.Pix))
 		if err := errors.Join(png.Encode(file, shade), os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, file.Bytes(), 0o600)); err != nil {
@@ -85,5 +81,12 @@ func TestNoEscapeCodeInTheNameOfAPictureIsPrinted(t *testing.T) {
 		}
 	}
 	startNode(t, "ana", must(dataset.Open("photos", dataset.Options{})))
+}
+
+func TestNoEscapeCodeInTheNameOfAPictureIsPrinted(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("no file can have such a name")
+	}
+	startPhotoNode(t, "new/"+codes+".png")
 	printsNoCodes(t, "consensus new")
 }

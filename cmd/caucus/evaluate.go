@@ -98,7 +98,8 @@ func (e *evaluateOptions) request(ctx context.Context, c *api.Client) (reply api
 	}
 	slow := time.AfterFunc(3*time.Second, func() { say("Measuring. If a model has just started, it first tests itself on its own rows ...") })
 	defer slow.Stop()
-	if table.Method, table.For = e.options.Method, e.options.For; e.data.file != "" {
+	if e.data.file != "" {
+		table.Method, table.For = e.options.Method, e.options.For
 		reply, err = c.Evaluate(ctx, table)
 	} else {
 		reply, err = c.Scoreboard(ctx, e.options)

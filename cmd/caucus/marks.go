@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus/cmd/caucus/terminal"
+	"caucus/configs"
 	"caucus/node/addon/evaluate/report"
 	"caucus/node/api"
 )
@@ -34,11 +33,11 @@ With the number of a test, it shows its board.`,
 			case len(args) == 0 && save == "":
 				return ask(cmd, a, allMarks, showTests)
 			case len(args) == 0:
-				return terminal.UsageError(`say which test to save, such as: caucus marks 1 --save marks.csv. "caucus marks" lists them`)
+				return usageError(`say which test to save, such as: caucus marks 1 --save marks.csv. "caucus marks" lists them`)
 			case save != "" && !slices.Contains([]string{".html", ".htm", ".csv"}, strings.ToLower(filepath.Ext(save))):
-				return terminal.UsageError("--save %s: name a file such as marks.csv or board.html", save)
+				return usageError("--save %s: name a file such as marks.csv or board.html", save)
 			case isOtherTable(save):
-				return terminal.UsageError("--save %s: that file is another table, and would be lost. Name a new one, such as marks-%s.csv", save, args[0])
+				return usageError("--save %s: that file is another table, and would be lost. Name a new one, such as marks-%s.csv", save, args[0])
 			}
 			get := func(ctx context.Context, c *api.Client) (api.Marks, error) { return oneTest(ctx, c, args[0], save) }
 			return ask(cmd, a, get, func(m api.Marks) { showBoard(m.Board) })
@@ -50,16 +49,11 @@ With the number of a test, it shows its board.`,
 
 // isOtherTable reports whether path is an existing CSV file that does not hold marks, and so must not be overwritten.
 func isOtherTable(path string) bool {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || !strings.EqualFold(filepath.Ext(path), ".csv") {
+	if !strings.EqualFold(filepath.Ext(path), ".csv") {
 		return false
 	}
-	file, err := os.Open(path)
-	if err != nil {
-		return false // saving the file will report the error
-	}
-	defer file.Close()
-	start, _ := io.ReadAll(io.LimitReader(file, 64))
-	return len(start) > 0 && !strings.HasPrefix(strings.TrimPrefix(string(start), "\ufeff"), "rank,name,model,")
+	start := configs.StartOf(path, 64) // if the file cannot be opened, saving it will report the error
+	return len(start) > 0 && !strings.HasPrefix(string(withoutMark(start)), "rank,name,model,")
 }
 
 func allMarks(ctx context.Context, c *api.Client) ([]api.Marks, error) {
@@ -78,7 +72,7 @@ func oneTest(ctx context.Context, c *api.Client, number, path string) (api.Marks
 	}
 	i := slices.IndexFunc(all, func(m api.Marks) bool { return strconv.Itoa(m.Number) == number })
 	if i < 0 {
-		return api.Marks{}, terminal.UsageError(`this node has no test %s. "caucus marks" lists those that it has`, number)
+		return api.Marks{}, usageError(`this node has no test %s. "caucus marks" lists those that it has`, number)
 	}
 	if path != "" {
 		err = saveReport(api.Evaluation{Board: all[i].Board}, report.Columns{}, path)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"strconv"
@@ -30,23 +31,16 @@ It has your own model and those that teammates lend (--lend). Your node must run
 			if old := configs.StartOf(args[0], 1024); len(old) > 0 && !pack.Is(old) {
 				return fmt.Errorf("%s is there already, and is no packed team: choose another name", args[0])
 			}
-			c, err := a.client()
-			if err != nil {
-				return err
-			}
-			packed, err := c.Pack(cmd.Context())
-			if err != nil {
-				return err
-			}
-			if err := state.Replace(args[0], packed.File); err != nil {
-				return err
-			}
-			if a.json {
-				packed.File = nil
-				return printJSON(packed)
-			}
-			showPack(args[0], packed)
-			return nil
+			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Pack, error) {
+				packed, err := c.Pack(ctx)
+				if err == nil {
+					err = state.Replace(args[0], packed.File)
+				}
+				if a.json {
+					packed.File = nil
+				}
+				return packed, err
+			}, func(p api.Pack) { showPack(args[0], p) })
 		},
 	}
 }

@@ -204,10 +204,7 @@ func TestWorkbook(t *testing.T) {
 	caucus := playNode(t, "", sayYes)
 	putFile(t, "new.csv", "zip,id,note,code,price,age\n12345,1234567890123456789,=1+1,12E3,2.50,3\n00700,2,b,1,14.5,\n")
 	caucus(0, "consensus new.csv --save out.xlsx")
-	book, err := excelize.OpenFile("out.xlsx")
-	if err != nil {
-		t.Fatal(err)
-	}
+	book := must(excelize.OpenFile("out.xlsx"))
 	defer book.Close()
 	var got []string
 	for _, cell := range strings.Fields("A1 A2 A3 B2 C2 D2 E2 F2 F3 H2 I2 J2") {
@@ -245,10 +242,7 @@ func TestCellsOfAWorkbook(t *testing.T) {
 	if out := caucus(0, "consensus new.csv --save "+save); !strings.Contains(out, "line 2 has a control character") {
 		t.Error(out)
 	}
-	book, err := excelize.OpenFile(save)
-	if err != nil {
-		t.Fatal(err)
-	}
+	book := must(excelize.OpenFile(save))
 	defer book.Close()
 	for i, c := range cases {
 		place := string(rune('B'+i)) + "2"

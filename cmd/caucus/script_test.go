@@ -65,10 +65,7 @@ func background() {
 			os.Stderr = os.Stdout
 			continue
 		}
-		file, err := os.Create(path)
-		if err != nil {
-			panic(err)
-		}
+		file := must(os.Create(path))
 		if stream == "2" {
 			os.Stderr = file
 		} else {

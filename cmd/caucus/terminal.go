@@ -27,10 +27,9 @@ var (
 	programName = terminal.Program
 )
 
-func say(format string, args ...any)        { thisHost.Terminal.Say(format, args...) }
-func showNotes(notes []string)              { thisHost.Terminal.Notes(notes) }
-func showLine(what, text string)            { thisHost.Terminal.ShowLine(what, text) }
-func progressBar(what string) func(float64) { return thisHost.Terminal.Progress(what) }
+func say(format string, args ...any) { thisHost.Terminal.Say(format, args...) }
+func showNotes(notes []string)       { thisHost.Terminal.Notes(notes) }
+func showLine(what, text string)     { thisHost.Terminal.ShowLine(what, text) }
 
 // printTable prints rows with aligned columns.
 func printTable(w io.Writer, rows [][]string) {

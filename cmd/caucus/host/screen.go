@@ -193,7 +193,7 @@ func (s *screen) showInvitation(ctx context.Context) {
 }
 
 // newNotes returns the notes about the team that have not been printed yet.
-func (s *screen) newNotes(ctx context.Context) (news []string) {
+func (s *screen) newNotes(ctx context.Context) []string {
 	team := s.Members(ctx)
 	notes := s.teamLeft(team)
 	if team.NewTable != "" {
@@ -214,13 +214,7 @@ func (s *screen) newNotes(ctx context.Context) (news []string) {
 			notes = append(notes, "Another node runs on this machine. To join it, press Ctrl-C and run: "+s.again("join", other))
 		}
 	}
-	for _, note := range notes {
-		if !s.notes[note] {
-			news = append(news, note)
-		}
-		s.notes[note] = true
-	}
-	return news
+	return slices.DeleteFunc(notes, s.seen)
 }
 
 // teamLeft returns a note if a join link has moved this node out of its previous team.
@@ -254,10 +248,14 @@ func (s *screen) neighbour() string {
 
 // wasSaid records d and reports whether it was shown before. It compares kind, columns and, up to three, the members.
 func (s *screen) wasSaid(d api.Difference) bool {
-	key := fmt.Sprint(d.Kind, d.Columns, d.Members)
 	if len(d.Members) > 3 {
-		key = fmt.Sprint(d.Kind, d.Columns)
+		return s.seen(fmt.Sprint(d.Kind, d.Columns))
 	}
+	return s.seen(fmt.Sprint(d.Kind, d.Columns, d.Members))
+}
+
+// seen records key, and reports whether it was recorded before.
+func (s *screen) seen(key string) bool {
 	said := s.notes[key]
 	s.notes[key] = true
 	return said

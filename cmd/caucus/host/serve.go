@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"os"
 
 	"github.com/spf13/pflag"
 
@@ -136,9 +135,9 @@ func (h *Host) showWhatLeaves(config node.Config, notLent error) {
 
 // firstTime reports whether a one-time note is still due, and creates a marker file so that it is not shown again.
 func firstTime(folder *state.Folder, file string) bool {
-	_, err := os.Stat(folder.Path(file))
+	shown := state.Exists(folder.Path(file))
 	_ = folder.Write(file, nil) // ignore the error: at worst, the note is shown again
-	return err != nil
+	return !shown
 }
 
 // configure returns the node's configuration, and gives any error its exit code.

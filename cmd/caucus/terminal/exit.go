@@ -12,14 +12,12 @@ const (
 
 // An ExitError is an error with its own exit code.
 type ExitError struct {
+	error
 	Code int
-	Err  error
 }
 
-func (e *ExitError) Error() string { return e.Err.Error() }
-
 // WithCode gives an error an exit code.
-func WithCode(code int, err error) error { return &ExitError{code, err} }
+func WithCode(code int, err error) error { return &ExitError{err, code} }
 
 // UsageError says what is wrong with a command line.
 func UsageError(format string, args ...any) error {
