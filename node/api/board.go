@@ -1,10 +1,6 @@
 package api
 
-import (
-	"context"
-	"net/http"
-	"time"
-)
+import "time"
 
 // A Board is the leaderboard of a hidden test, whose answers only one member has.
 type Board struct {
@@ -40,9 +36,4 @@ type Entry struct {
 	Note   string  `json:"note,omitempty"`   // a remark about the figure
 	Away   bool    `json:"away,omitempty"`
 	Own    bool    `json:"own,omitempty"` // the entry belongs to the node that sends this reply
-}
-
-// Marks lists the boards of all tests that the node has kept.
-func (c *Client) Marks(ctx context.Context) ([]Marks, error) {
-	return call[[]Marks](ctx, c, http.MethodGet, "/marks", nil)
 }

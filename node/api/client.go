@@ -134,6 +134,11 @@ func (c *Client) Board(ctx context.Context) (*Board, error) {
 	return call[*Board](ctx, c, http.MethodGet, "/board", nil)
 }
 
+// Marks lists the boards of all tests that the node has kept.
+func (c *Client) Marks(ctx context.Context) ([]Marks, error) {
+	return call[[]Marks](ctx, c, http.MethodGet, "/marks", nil)
+}
+
 // Compare returns the tables of all members side by side.
 func (c *Client) Compare(ctx context.Context) (Comparison, error) {
 	return call[Comparison](ctx, c, http.MethodGet, "/compare", nil)

@@ -1,9 +1,11 @@
 package api
 
 import (
+	"slices"
 	"time"
 
 	"caucus/ml"
+	"caucus/ml/train"
 )
 
 // States of a member.
@@ -85,4 +87,14 @@ type Finding struct {
 type Phone struct {
 	URL string `json:"url"` // the page, without the password
 	QR  []byte `json:"qr"`  // URL as a QR code: a PNG, in base64
+}
+
+// NewKind suggests a kind of model for a new member: of four good kinds, the one that the team uses least.
+func NewKind(members []Member) string {
+	good := []string{"randforest", "boost", train.Auto, "linear"} // released nodes know the first two
+	uses := map[string]int{}
+	for _, m := range members {
+		uses[m.Model]++
+	}
+	return slices.MinFunc(good, func(a, b string) int { return uses[a] - uses[b] })
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"strconv"
 	"strings"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"golang.org/x/term"
 
 	"caucus/ml"
+	"caucus/node/api/shell"
 )
 
 // A Terminal is where one program prints.
@@ -151,4 +153,18 @@ func Rows(n int) string {
 		return "1 row"
 	}
 	return ml.Thousands(strconv.Itoa(n)) + " rows"
+}
+
+// GoRun is the command that runs the program from its source.
+const GoRun = "go run ./cmd/caucus"
+
+// Program returns the command by which the user can run this program again: "caucus", GoRun or a path.
+func Program() string {
+	switch _, err := exec.LookPath("caucus"); {
+	case err == nil:
+		return "caucus"
+	case strings.Contains(os.Args[0], "go-build"):
+		return GoRun
+	}
+	return shell.Call(os.Args[0])
 }
