@@ -153,7 +153,8 @@ func (l *Last) NameAmong(all []*Last) string {
 
 // CalledBy returns the settings that make "caucus serve" pick this node out of all.
 func (l *Last) CalledBy(all []*Last) Settings {
-	if path := l.Effective["config"]; path != "" && !l.typed.hasAny(namesWith(definesModel)) && l.typed["name"] == "" { // --config selects the node only if it would not override a typed model or name.
+	// --config selects the node only if it would not override a typed model or name.
+	if path := l.Effective["config"]; path != "" && !l.typed.hasAny(namesWith(definesModel)) && l.typed["name"] == "" {
 		return Settings{"config": path}
 	}
 	if !unnamed(l) {
@@ -216,10 +217,10 @@ func (l *Last) Changes(now *Last) (changed, back Settings) {
 		back["label"] = cmp.Or(back["label"], l.Task.Target)
 		delete(changed, "as") // --as follows from the new label
 	}
-	for _, name := range l.Effective.differences(back.over(now.Effective), definesModel) { // add settings that back would not restore yet
+	for _, name := range l.Effective.differences(back.over(now.Effective), definesModel) { // these would still differ after undoing
 		back[name] = cmp.Or(l.Effective[name], back[name])
 	}
-	if value, ok := back["as"]; ok && value == "" { // "number" is always saved, so empty means labels
+	if value, ok := back["as"]; ok && value == "" { // regression always saves --as, so empty means classification
 		back["as"] = "labels"
 	}
 	return changed, back

@@ -110,7 +110,8 @@ func (n *Node) Config(m *machine.Machine) (node.Config, error) {
 	if n.tokenFile == "" {
 		return c, nil
 	}
-	if slices.ContainsFunc(c.Join, func(l identity.Link) bool { return l.Token != nil }) { // A link with its own token leads to another team. Use a separate state folder, so that both memberships survive.
+	// A link with its own token leads to another team. Use a separate state folder, so that both memberships survive.
+	if slices.ContainsFunc(c.Join, func(l identity.Link) bool { return l.Token != nil }) {
 		c.StateRoot, err = m.Folder("joined")
 		return c, err
 	}

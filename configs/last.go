@@ -246,7 +246,7 @@ func readSettings(path string) (Settings, error) {
 	return s, err
 }
 
-// leftOut returns a note that what is ignored because of err, or nil if err is nil.
+// leftOut returns a note saying that a saved file or setting is ignored because of err. It returns nil if err is nil.
 func leftOut(what string, err error) []string {
 	if err == nil {
 		return nil

@@ -118,7 +118,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	}
 	old, dropped := earlier["label"], l.file["drop"]
 	if given["label"] != "" && given["label"] != old && withoutColumn(dropped, old) != dropped {
-		earlier["drop"] = withColumns(earlier["drop"], old) // the file drops the old label column: drop it again
+		earlier["drop"] = withColumns(earlier["drop"], old) // the column is no longer the label, so --config drops it again
 	}
 	next.Settings, notes = maps.Clone(typed), slices.Clone(l.notes)
 	next.Name, next.KeepsName = l.Name, l.KeepsName

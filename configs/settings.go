@@ -19,7 +19,7 @@ type Settings map[string]string
 // sources are the settings that say where the model comes from, in order of precedence. Only one of them applies.
 var sources = []string{"model-file", "upstream", "llm", "model"}
 
-// over returns earlier overridden by s, without settings that s makes obsolete, such as the label of a replaced table.
+// over applies s on top of the earlier settings. It omits settings that s makes obsolete, such as a replaced table's label.
 func (s Settings) over(earlier Settings) Settings {
 	left := Settings{}
 	maps.Copy(left, earlier)

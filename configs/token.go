@@ -29,8 +29,8 @@ func readToken(path string) (identity.Token, error) {
 	return token, nil
 }
 
-// makeToken writes a new token, unless another node is faster. The file appears with its whole
-// content: os.Link fails if there is one already.
+// makeToken writes a new token, unless another node is faster. os.Link creates the file atomically,
+// and fails if it already exists.
 func makeToken(path string) error {
 	f, err := os.CreateTemp(filepath.Dir(path), "token-*")
 	if err != nil {

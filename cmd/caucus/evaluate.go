@@ -74,7 +74,7 @@ A model answers a row that it has learnt from as it did while that row was held 
 	return cmd
 }
 
-// printCells reads a reply of /evaluate from stdin and prints its cells. Python uses it for nodes before 0.7.0, which send none.
+// printCells converts a reply of /evaluate on stdin to api.Cells. Python needs this for nodes before 0.7.0, which send no cells.
 func printCells() error {
 	var reply api.Evaluation
 	if err := json.NewDecoder(os.Stdin).Decode(&reply); err != nil {

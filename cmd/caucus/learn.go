@@ -19,7 +19,7 @@ import (
 // labelledFile is a file of rows with their right answers.
 type labelledFile struct {
 	file, column, sheet string
-	isKept              bool // the node will store the rows
+	persisted           bool // the node will store the rows
 }
 
 func (a *labelledFile) flags(cmd *cobra.Command) {
@@ -34,13 +34,13 @@ func (a *labelledFile) table(ctx context.Context, c *api.Client) (test api.TestT
 	if err != nil {
 		return test, err
 	}
-	test, notes, err := batch.Test{Path: a.file, Column: a.column, Sheet: a.sheet, Persisted: a.isKept}.Read(ctx, c, card)
+	test, notes, err := batch.Test{Path: a.file, Column: a.column, Sheet: a.sheet, Persisted: a.persisted}.Read(ctx, c, card)
 	showNotes(notes)
 	return test, err
 }
 
 func labelCommand(a *asker) *cobra.Command {
-	data := labelledFile{isKept: true}
+	data := labelledFile{persisted: true}
 	var answer string
 	var undo, all bool
 	cmd := &cobra.Command{

@@ -53,7 +53,7 @@ func isOtherTable(path string) bool {
 		return false
 	}
 	start := configs.StartOf(path, 64) // if the file cannot be opened, saving it will report the error
-	return len(start) > 0 && !strings.HasPrefix(string(withoutMark(start)), "rank,name,model,")
+	return len(start) > 0 && !strings.HasPrefix(string(withoutBOM(start)), "rank,name,model,")
 }
 
 func allMarks(ctx context.Context, c *api.Client) ([]api.Marks, error) {

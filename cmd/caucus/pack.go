@@ -53,8 +53,8 @@ func showPack(path string, p api.Pack) {
 	rare := 0
 	for _, m := range p.Members {
 		rare += m.Rare
-		told := fmt.Sprintf("its card, and the means of %d groups of its rows", m.Groups)
-		rows = append(rows, []string{m.Name, m.Model + ", " + size(m.Bytes), told})
+		content := fmt.Sprintf("its card, and the means of %d groups of its rows", m.Groups)
+		rows = append(rows, []string{m.Name, m.Model + ", " + size(m.Bytes), content})
 	}
 	printTable(os.Stdout, rows)
 	if p.Learnt {

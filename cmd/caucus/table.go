@@ -91,7 +91,7 @@ func saveTable(t *hiddentest.HandOut, path string, plain bool) error {
 		text.WriteString(byteOrderMark)
 	}
 	_ = csv.NewWriter(&text).WriteAll(rows) // writing to a Buffer cannot fail
-	if old, err := os.ReadFile(path); err == nil && !bytes.Equal(withoutMark(old), withoutMark(text.Bytes())) {
+	if old, err := os.ReadFile(path); err == nil && !bytes.Equal(withoutBOM(old), withoutBOM(text.Bytes())) {
 		return fmt.Errorf("%s is there already, and has other rows. Choose another name, or delete it", path)
 	}
 	return state.Replace(path, text.Bytes())
@@ -99,4 +99,4 @@ func saveTable(t *hiddentest.HandOut, path string, plain bool) error {
 
 const byteOrderMark = "\ufeff"
 
-func withoutMark(file []byte) []byte { return bytes.TrimPrefix(file, []byte(byteOrderMark)) }
+func withoutBOM(file []byte) []byte { return bytes.TrimPrefix(file, []byte(byteOrderMark)) }

@@ -48,8 +48,8 @@ With a row, it shows who knows rows like that one, and how much each vote counts
 					return
 				}
 				isAlone := len(w.Members) == 1
-				saysNoMore := board.Joint.Counted > 0 && w.Worth.Rows > 0 && w.Worth.Verdict == api.Unknown && w.Worth.Choice == ""
-				if !isAlone && !saysNoMore {
+				repeatsBoard := board.Joint.Counted > 0 && w.Worth.Rows > 0 && w.Worth.Verdict == api.Unknown && w.Worth.Choice == ""
+				if !isAlone && !repeatsBoard {
 					showWorth(w.Worth)
 				}
 				switch {

@@ -36,8 +36,8 @@ const (
 
 // Names of the confidence column in a file of predictions.
 const (
-	SureColumn = "sure"       // the share of the label
-	OffColumn  = "plus_minus" // half of the interval of a number
+	SureColumn = "sure"       // for labels: the probability of the predicted label
+	OffColumn  = "plus_minus" // for regression: half the width of the prediction interval
 )
 
 // Methods of combining votes.
@@ -98,7 +98,7 @@ type Consensus struct {
 	Label      string             `json:"label,omitempty"`
 	Interval   []float64          `json:"interval,omitempty"` // 90 % prediction interval, for regression
 	Target     string             `json:"target,omitempty"`   // the column that is predicted
-	Close      bool               `json:"close,omitempty"`    // the votes for a number are close together, compared with the usual error
+	Close      bool               `json:"close,omitempty"`    // regression: the spread of the votes is small relative to the usual error
 	SelfWeight float64            `json:"own_part,omitempty"` // self weight: the share reserved for this node's vote; vote weights include it
 	Anyone     *Anyone            `json:"anyone,omitempty"`   // the answer without the self weight, if it differs
 	Status     string             `json:"status"`
@@ -115,8 +115,8 @@ type Consensus struct {
 	Votes      []Vote             `json:"votes"`
 	Missing    []string           `json:"missing,omitempty"` // teammates that are offline, and whose votes the answer lacks
 	Expert     string             `json:"expert,omitempty"`  // an absent member that has trained on the most rows like this one
-	Because    string             `json:"because,omitempty"` // Why, summarised in one sentence
-	Why        []Reason           `json:"why,omitempty"`     // set with Options.Explain; the most important value first
+	Because    string             `json:"because,omitempty"` // a one-sentence summary of the Why field
+	Why        []Reason           `json:"why,omitempty"`     // set with Options.Why; the most important value first
 	Notes      []string           `json:"notes,omitempty"`
 	Round      string             `json:"round"`
 	ElapsedMS  float64            `json:"elapsed_ms"`
@@ -132,7 +132,7 @@ type Reason struct {
 	Prediction *float64 `json:"prediction,omitempty"`
 }
 
-// Vote is what one member did with one question.
+// Vote is one member's prediction for one row, or the reason why it gave none.
 type Vote struct {
 	Node          string             `json:"node"`
 	Name          string             `json:"name"`
@@ -144,7 +144,7 @@ type Vote struct {
 	Probabilities map[string]float64 `json:"probabilities,omitempty"`
 	Weight        float64            `json:"weight,omitempty"` // the vote's share of the answer; all weights add up to 1
 	Knows         float64            `json:"knows,omitempty"`  // the member's share of all voters' training rows that resemble this row
-	Read          *float64           `json:"read,omitempty"`   // share of the model's needed input that the row had, if not all
+	Read          *float64           `json:"read,omitempty"`   // fraction of the model's input that the row supplied; nil if complete
 	Lacks         []string           `json:"lacks,omitempty"`  // up to three important columns without a known value, most important first
 	Needed        *bool              `json:"needed,omitempty"` // false: its vote came too late, and could not change the answer
 	Copy          time.Time          `json:"copy,omitzero"`    // if a lent copy voted, the time when it was made
@@ -181,7 +181,7 @@ type Result struct {
 	Clear      bool      `json:"clear"`            // the answer is confident, and no member with much weight disagrees
 }
 
-// BatchVote is what one member did with a batch.
+// BatchVote has one member's predictions for a batch, or the reason why it gave none.
 type BatchVote struct {
 	Node    string  `json:"node"`
 	Name    string  `json:"name"`

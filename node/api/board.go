@@ -30,7 +30,7 @@ type Entry struct {
 	Model  string  `json:"model"`
 	Rank   int     `json:"rank,omitempty"`
 	Tries  int     `json:"tries"`            // how many of its models were measured
-	Figure float64 `json:"figure"`           // the accuracy, or the mean absolute error. Only the keeper gets over two digits
+	Figure float64 `json:"figure"`           // the accuracy, or the mean absolute error. Rounded to two digits, except for the keeper
 	Text   string  `json:"text"`             // Figure formatted for display, such as 81%
 	Reason string  `json:"reason,omitempty"` // why it has no rank
 	Note   string  `json:"note,omitempty"`   // a remark about the figure

@@ -8,7 +8,7 @@ type Pack struct {
 	Learnt  bool           `json:"learnt"`            // the pack has weights that were learnt from labelled rows
 }
 
-// PackedMember says what a packed team has of one member.
+// PackedMember describes one member's model in a packed team.
 type PackedMember struct {
 	Name   string `json:"name"`
 	Model  string `json:"model"`

@@ -24,7 +24,7 @@ type Evaluation struct {
 	Sure      []Sure   `json:"sure"`      // calibration curve of the joint answer
 	Notes     []string `json:"notes,omitempty"`
 
-	Findings []ExamFinding `json:"findings,omitempty"` // since 0.6.0: the sentences in machine-readable form
+	Findings []ExamFinding `json:"findings,omitempty"` // since 0.6.0: the verdict and notes in machine-readable form
 
 	ConfusionAnyone [][]int `json:"confusion_anyone,omitempty"` // since 0.7.0: Confusion without the self weight, if it differs
 
@@ -59,7 +59,7 @@ type CellLine struct {
 	Model    string            `json:"model,omitempty"`
 	Text     map[string]string `json:"text"`               // the cells by column title; empty cells are left out
 	Bar      [3]float64        `json:"bar"`                // the bar's length and both ends of its error bar, from 0 to 1
-	Optional bool              `json:"optional,omitempty"` // hidden by default: it differs from the joint answer only in the decimal
+	Optional bool              `json:"optional,omitempty"` // hidden by default: its score nearly equals the joint answer's
 }
 
 // The values of CellLine.Kind.

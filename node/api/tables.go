@@ -18,9 +18,8 @@ type Table struct {
 	Options
 }
 
-// ScoredTable is the same table with more columns: the probability of each label, if that is asked,
-// the prediction, the agreement (which part of the members that voted chose it, from 0 to 1), and the
-// vote of each member.
+// ScoredTable is the reply of POST /consensus/table: the input rows, followed by each label's probability (if requested),
+// the prediction, the agreement (the weighted share of the votes that chose it), and each member's vote.
 type ScoredTable struct {
 	Header  string      `json:"header"`            // the first line
 	Rows    string      `json:"rows"`              // the lines below it

@@ -49,13 +49,13 @@ type Member struct {
 	Error    float64   `json:"error,omitempty"`          // mean absolute error, for regression
 	Asks     string    `json:"asks,omitempty"`           // an external host to which the member's model sends rows
 	CopyOf   string    `json:"copy_of,omitempty"`        // a member with the same kind of model, from the same data
-	Copy     time.Time `json:"copy,omitzero"`            // when it lent the copy of its model that votes here
+	Copy     time.Time `json:"copy,omitzero"`            // when the member lent this node a copy of its model
 	Measured int       `json:"measured,omitempty"`       // how many members have measured its model on their rows
 	Notes    []string  `json:"notes,omitempty"`
 	MS       float64   `json:"ms,omitempty"` // how long its last vote took
 }
 
-// Card is the reply of GET /card: what one can ask here.
+// Card is the reply of GET /card: the node's input columns, target and labels.
 type Card struct {
 	Name    string `json:"name"`
 	Version string `json:"version"`
@@ -91,7 +91,7 @@ type Phone struct {
 
 // NewKind suggests a kind of model for a new member: of four good kinds, the one that the team uses least.
 func NewKind(members []Member) string {
-	good := []string{"randforest", "boost", train.Auto, "linear"} // released nodes know the first two
+	good := []string{"randforest", "boost", train.Auto, "linear"} // ties go to the first two, which older releases support
 	uses := map[string]int{}
 	for _, m := range members {
 		uses[m.Model]++

@@ -6,8 +6,7 @@ const (
 	ForAnyone = "anyone" // this node's vote gets no extra weight
 )
 
-// Anyone is the joint answer without extra weight for this node's vote. It is sent if it differs from the personalised
-// answer.
+// Anyone is the joint answer without extra weight for this node's vote. It is sent only if that weight changes the answer.
 type Anyone struct {
 	Prediction *float64 `json:"prediction"`
 	Label      string   `json:"label"`
@@ -21,8 +20,8 @@ const (
 	NotMeasured = "not measured" // measuring is not possible; Worth.Text says why
 )
 
-// Verdicts compare the team's answer for anyone with this node's model alone, on this node's rows. Better and Worse have 95
-// % confidence.
+// Verdicts compare the team's unpersonalised answer with this node's model alone, on this node's rows.
+// Better and Worse are significant at 95 % confidence.
 const (
 	Better  = "better"
 	Worse   = "worse"

@@ -30,7 +30,7 @@ func baseline(c ml.Card) string {
 }
 
 // About says what a model predicts and how well, what it relies on, what it is made of, and how many rare cases it
-// finds. dropped are the columns that its table was read without.
+// finds. dropped lists the columns that --drop has removed.
 func About(card ml.Card, model ml.Model, dropped []string) []string {
 	facts := []string{Model(card)}
 	m, ok := model.(*train.Model)
@@ -118,14 +118,14 @@ func Model(c ml.Card) string {
 	return terminal.Clean(text + "." + baseline(c))
 }
 
-// Accuracy formats an accuracy, with its confidence interval between if there is one. If the model is much worse on rare
+// Accuracy formats an accuracy, with its confidence interval if there is one. If the model is much worse on rare
 // labels, it adds the balanced accuracy, as scikit-learn defines it.
-func Accuracy(all, balanced float64, between []float64) string {
-	text := Percent(all)
-	if len(between) == 2 {
-		text += fmt.Sprintf(", likely %.0f to %s", 100*between[0], Percent(between[1]))
+func Accuracy(accuracy, balanced float64, interval []float64) string {
+	text := Percent(accuracy)
+	if len(interval) == 2 {
+		text += fmt.Sprintf(", likely %.0f to %s", 100*interval[0], Percent(interval[1]))
 	}
-	if balanced > 0 && all-balanced >= 0.05 {
+	if balanced > 0 && accuracy-balanced >= 0.05 {
 		text += "; " + Percent(balanced) + " if each label counts the same"
 	}
 	return text
@@ -142,8 +142,8 @@ func LaterFigure(l *ml.Later) string {
 // OffBy formats a card's mean error with two digits, the precision that teammates get.
 func OffBy(off float64) string { return "off by " + ml.Thousands(ml.Round(off, off)) + " on average" }
 
-// ExampleQuestion returns the command that asks all models about a typical row. It has the first
-// columns, and those that the model relies on; the others are unknown.
+// ExampleQuestion returns the command that asks all models about a typical row. The row has values only for the
+// first four columns and for the model's most important features.
 func ExampleQuestion(card ml.Card) (command string, row []string) {
 	command = terminal.Program() + " consensus"
 	if card.IsPictures() {

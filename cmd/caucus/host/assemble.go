@@ -67,7 +67,7 @@ func (h *Host) assemble(d draft, settings configs.Model) node.Config {
 	case d.Table != nil:
 		d.Groups = groups.Of(d.Table, settings.Groups, card)
 	}
-	if card.TakesFile() { // the table has embeddings, which serve for groups but cannot evaluate a model that takes files
+	if card.TakesFile() { // this model needs picture files, so it cannot be evaluated on the table's embeddings
 		d.Table = nil
 	}
 	return d.Config

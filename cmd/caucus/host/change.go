@@ -178,7 +178,7 @@ func (h *runner) setProgress(what string, part float64) {
 	h.progress.Store(&api.Progress{What: what, Part: part})
 }
 
-// leftBehind returns the question to ask if a change would leave teammates or labelled rows behind.
+// leftBehind returns the question to ask if a change would cut the node off from its teammates or labelled rows, or "".
 func (h *Host) leftBehind(ctx context.Context, request configs.Request, links []identity.Link, last *configs.Last) string {
 	var left []string
 	if n := len(last.Teammates); n == 1 {

@@ -196,7 +196,8 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 	} else if config.LentCopy != nil {
 		started.InCopy = privacy.InCopy(config.Model.Card(), config.MinRows)
 	}
-	if config.LentCopy != nil && !model.HandOut && model.Test == "" { // Save the contest state: the lent copy may have been trained on the hidden rows of an earlier contest.
+	// Save the contest state: the lent copy may have been trained on the hidden rows of an earlier contest.
+	if config.LentCopy != nil && !model.HandOut && model.Test == "" {
 		if err := commitContest(config, func() error { return nil }); err != nil {
 			return err
 		}

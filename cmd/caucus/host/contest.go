@@ -34,7 +34,7 @@ func (h *Host) AskTeam(ctx context.Context, links []identity.Link) (_ *identity.
 	return nil, hiddentest.Offer{}, err
 }
 
-// followTeam applies the team's choices to model: the handed-out table if it has no data, and otherwise the target column.
+// followTeam fills in model from the team. A node without data gets the handed-out table; one with data gets the target column.
 func (h *Host) followTeam(ctx context.Context, config node.Config, model *configs.Model) (c hiddentest.Config, err error) {
 	dir := config.Folder.Path(hiddentest.Dir)
 	c.Takes = model.Data.File+model.File+model.Upstream+model.LLM == ""
@@ -54,11 +54,12 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 		model.TeamAs = cmp.Or(offer.As, model.TeamAs)
 		return c, nil
 	}
-	if old := hiddentest.Taken(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") { // Reuse the downloaded table in the same team. Removing a member changes the token, so the same target counts too.
+	// Reuse the downloaded table in the same team. Removing a member changes the token, so the same target counts too.
+	if old := hiddentest.Taken(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") {
 		c.Taken = old
 	}
 	if offer.Digest != "" && (c.Taken == nil || c.Taken.Digest != offer.Digest) {
-		fmt.Fprintf(h.Terminal.Err, "Getting the table of %s ...\n", terminal.Clean(offer.KeeperName)) // not Say: keep it off the page
+		fmt.Fprintf(h.Terminal.Err, "Getting the table of %s ...\n", terminal.Clean(offer.KeeperName)) // Say would also show this on the page
 		if t, err := hiddentest.Take(ctx, h.Machine, *link); err == nil {
 			c.Taken = t
 		} else {
@@ -130,7 +131,7 @@ func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model c
 		return d, terminal.UsageError("a new contest needs a test. Add --hand-out, or --test FILE")
 	}
 	d.Config = config
-	wish := hiddentest.Settings{HandOutTyped: model.HandOutTyped, NewContest: model.NewContest, Dropped: slices.Concat(past.dropped, model.Drop), HasLent: past.lent}
+	settings := hiddentest.Settings{HandOutTyped: model.HandOutTyped, NewContest: model.NewContest, Dropped: slices.Concat(past.dropped, model.Drop), HasLent: past.lent}
 	var dropped []string // the dropped columns, spelled as in the original table
 	var hasUnits bool
 	if model.HandOut {
@@ -139,7 +140,7 @@ func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model c
 			return d, err
 		}
 		dropped, hasUnits = whole.Dropped, whole.Units != nil
-		if d.HiddenTest, err = h.handOut(ctx, whole, model, past.state, wish); err != nil {
+		if d.HiddenTest, err = h.handOut(ctx, whole, model, past.state, settings); err != nil {
 			return d, err
 		}
 		model.Data = configs.Data{IsQuiet: true}
@@ -167,11 +168,11 @@ func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model c
 		return d, err
 	}
 	if !model.HandOut {
-		wish.Learns = ml.Names(d.Model.Card().Columns)
+		settings.Learns = ml.Names(d.Model.Card().Columns)
 		if !config.Here {
-			wish.Test = test
+			settings.Test = test
 		}
-		if d.HiddenTest, err = h.changeContest(past.state, wish, model.Yes); err != nil {
+		if d.HiddenTest, err = h.changeContest(past.state, settings, model.Yes); err != nil {
 			return d, err
 		}
 	}
@@ -195,11 +196,11 @@ func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Data
 }
 
 // handOut splits the table into the rows that members get and the hidden test.
-func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model configs.Model, old hiddentest.State, wish hiddentest.Settings) (_ hiddentest.Config, err error) {
-	if wish.Source, err = hiddentest.ReadSource(model.Data.File, model.Sheet, whole, model.Test); err != nil {
+func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model configs.Model, old hiddentest.State, settings hiddentest.Settings) (_ hiddentest.Config, err error) {
+	if settings.Source, err = hiddentest.ReadSource(model.Data.File, model.Sheet, whole, model.Test); err != nil {
 		return hiddentest.Config{}, err
 	}
-	wish.Dates = func() []float64 {
+	settings.Dates = func() []float64 {
 		if newest, _, _ := whole.Newest(); newest == nil {
 			return nil
 		}
@@ -210,12 +211,12 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model config
 		dates, _ := whole.Dates()
 		return dates
 	}
-	return h.changeContest(old, wish, model.Yes)
+	return h.changeContest(old, settings, model.Yes)
 }
 
-// changeContest applies wish to the contest. If the user must confirm that first, it returns the question as an error.
-func (h *Host) changeContest(old hiddentest.State, wish hiddentest.Settings, yes string) (hiddentest.Config, error) {
-	outcome, err := hiddentest.Change(old, wish)
+// changeContest applies settings to the contest. If the user must confirm that first, it returns the question as an error.
+func (h *Host) changeContest(old hiddentest.State, settings hiddentest.Settings, yes string) (hiddentest.Config, error) {
+	outcome, err := hiddentest.Change(old, settings)
 	if err != nil {
 		return hiddentest.Config{}, err
 	}

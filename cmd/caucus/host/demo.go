@@ -124,7 +124,7 @@ func (h *Host) Up(ctx context.Context, data configs.Data, ready func(last *node.
 	return err
 }
 
-// freePorts returns 5001, which all examples use, and then ports at which no team expects one of the saved nodes.
+// freePorts returns 5001, which all examples use, and then ports that none of the user's saved nodes uses.
 func freePorts(nodes string, count int) (ports []string) {
 	var taken []string
 	folders, _ := os.ReadDir(nodes) // the folder does not exist before the first start

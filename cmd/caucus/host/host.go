@@ -1,13 +1,13 @@
 // Package host starts a node, and starts it again whenever its settings change. The terminal, the page and the
-// simulated teams of package sim all take this way.
+// simulated teams of package sim all start nodes through it.
 //
 //	flags, environment, serve.yaml ──┐
 //	                                 ├─> configs ──> makePlan ──> node.Start ──> the screen
-//	PATCH /settings ──> flags ───────┘               the model learns
+//	PATCH /settings ──> flags ───────┘               trains the model
 //
 // serve.go reads a command line, runner.go starts the node, and change.go replaces it. model.go, upstream.go and
 // contest.go open its model and its test, and assemble.go puts them together. screen.go prints what happens
-// meanwhile, and page.go says the same to the page. child.go runs a notebook's node, and demo.go runs "caucus up".
+// meanwhile, and page.go converts settings for the page. child.go runs a notebook's node, and demo.go runs "caucus up".
 package host
 
 import (

@@ -34,7 +34,7 @@ type runner struct {
 	plan   *plan // the plan of the running node
 	node   *node.Node
 	screen *screen
-	asked  string // the code of the contest question that the page was last asked to confirm
+	asked  string // the Code of the hiddentest.Question that the page last asked the user to confirm
 
 	changing sync.Mutex
 	changes  chan change
@@ -160,7 +160,7 @@ func (h *runner) announce() {
 		question += describe.NodeFlag(n.URL())
 	}
 	h.Terminal.ShowLine("To ask:", question)
-	s := &screen{Host: h.Host, Node: n, again: config.RestartCommand, links: config.Join, before: h.selected.Last, noData: h.plan.hasFlowers()}
+	s := &screen{Host: h.Host, Node: n, restartCommand: config.RestartCommand, links: config.Join, before: h.selected.Last, noData: h.plan.hasFlowers()}
 	if !s.noData && config.Groups != nil && config.HiddenTest.Offered == nil && config.HiddenTest.Taken == nil && firstTime(config.Folder, "groups-told") {
 		s.privacyNote = fmt.Sprintf("your rows are put into groups of at least %d. Teammates get the averages of each group, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
 	}

@@ -24,11 +24,11 @@ import (
 type screen struct {
 	*Host
 	*node.Node
-	again       func(setting, value string) string // builds a restart command; nil with "caucus up"
-	links       []identity.Link                    // the links of --join
-	before      *configs.Last                      // the node's last start; nil with "caucus up"
-	privacyNote string                             // a note on what teammates learn; empty if the user has seen it
-	noData      bool                               // no table was given, so the model was trained on Iris
+	restartCommand func(setting, value string) string // nil with "caucus up"
+	links          []identity.Link                    // the links of --join
+	before         *configs.Last                      // the node's last start; nil with "caucus up"
+	privacyNote    string                             // a note on what teammates learn; empty if the user has seen it
+	noData         bool                               // no table was given, so the model was trained on Iris
 
 	alone  <-chan time.Time // fires after discoveryTimeout, to give advice if no teammate was found
 	tunnel string
@@ -40,7 +40,7 @@ type screen struct {
 	online map[string]bool // the members online at the last status line; nil before the first line
 }
 
-// joins reports whether this node was invited, so others have the link already.
+// joins reports whether this node joins or rejoins an existing team, so it need not print an invitation.
 func (s *screen) joins() bool {
 	return len(s.links) > 0 || s.before != nil && len(s.before.Teammates) > 0
 }
@@ -177,7 +177,7 @@ func (s *screen) showInvitation(ctx context.Context) {
 		if note := s.LinkNote(); note != "" && s.before != nil {
 			s.Terminal.Say("\nNote: %s", note)
 		} else if strings.HasPrefix(link, "http://") && s.tunnel == "" && s.before != nil {
-			s.Terminal.ShowLine("For teammates in other networks, press Ctrl-C and start with a tunnel:", s.again("tunnel", "srv.us"))
+			s.Terminal.ShowLine("For teammates in other networks, press Ctrl-C and start with a tunnel:", s.restartCommand("tunnel", "srv.us"))
 		}
 		s.last = ""
 	}
@@ -197,11 +197,11 @@ func (s *screen) newNotes(ctx context.Context) []string {
 	team := s.Members(ctx)
 	notes := s.teamLeft(team)
 	if team.NewTable != "" {
-		notes = append(notes, team.NewTable+" Press Ctrl-C and run:\n  "+s.again("", ""))
+		notes = append(notes, team.NewTable+" Press Ctrl-C and run:\n  "+s.restartCommand("", ""))
 		team.Members, team.Differences = team.Members[:1], nil
 	} else if target := s.OthersPredict(ctx); target != "" && s.noData {
 		notes = append(notes, fmt.Sprintf("Your model does not vote here. It knows only Iris flowers, and your team predicts %s.\n"+
-			"To vote, press Ctrl-C and run this with your own file:\n  %s", target, s.again("data", "YOUR.csv")+shell.Flag("label", target)))
+			"To vote, press Ctrl-C and run this with your own file:\n  %s", target, s.restartCommand("data", "YOUR.csv")+shell.Flag("label", target)))
 		if i := slices.IndexFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask && m.URL != "" }); i > 0 {
 			notes = append(notes, "Without a file, you can ask your team there: "+team.Members[i].URL)
 		}
@@ -211,7 +211,7 @@ func (s *screen) newNotes(ctx context.Context) []string {
 	notes = append(notes, describe.FindingNotes(slices.DeleteFunc(team.Differences, s.wasSaid))...)
 	if !s.joins() && len(team.Members) == 1 {
 		if other := s.neighbour(); other != "" {
-			notes = append(notes, "Another node runs on this machine. To join it, press Ctrl-C and run: "+s.again("join", other))
+			notes = append(notes, "Another node runs on this machine. To join it, press Ctrl-C and run: "+s.restartCommand("join", other))
 		}
 	}
 	return slices.DeleteFunc(notes, s.seen)
@@ -246,7 +246,7 @@ func (s *screen) neighbour() string {
 	return ""
 }
 
-// wasSaid records d and reports whether it was shown before. It compares kind, columns and, up to three, the members.
+// wasSaid records d and reports whether it was shown before. If d names over three members, it does not matter which.
 func (s *screen) wasSaid(d api.Difference) bool {
 	if len(d.Members) > 3 {
 		return s.seen(fmt.Sprint(d.Kind, d.Columns))

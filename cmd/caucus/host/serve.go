@@ -97,7 +97,8 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 	}
 	r := &runner{Host: h, selected: p, files: uploads.Open(p.Folder.Path(uploads.Dir)), changes: make(chan change)}
 	next, notes := p.Repeat(flags, typed, request)
-	if h.OpenPage != nil && next.Name == "" && h.Machine.Owner != "" { // Omit the kind of model from the node's name, since the user will change the model on the page.
+	// Omit the kind of model from the node's name, since the user will change the model on the page.
+	if h.OpenPage != nil && next.Name == "" && h.Machine.Owner != "" {
 		next.Name, next.KeepsName = h.Machine.Owner, true
 	}
 	first, err := r.makePlan(ctx, s, flags, next, request.Given, notes)

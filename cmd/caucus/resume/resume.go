@@ -38,7 +38,7 @@ type Selection struct {
 	Name   string // the value of --node that selects this node; set by Again
 	isNew  bool
 	beside bool           // an unnamed node that might have been chosen is already running
-	script configs.Script // the node's script record, including this start
+	script configs.Script // the non-interactive command lines that have started this node, including this one
 }
 
 // Find opens the state folder of the requested node. Only trying a folder's lock tells whether its node is running. Find

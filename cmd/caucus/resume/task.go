@@ -59,7 +59,7 @@ func taskOfTable(t *dataset.Dataset) configs.Task {
 	return configs.Task{Target: t.Target, Columns: ml.Names(t.Columns)}
 }
 
-// AddNames adds to s what the model took from its team (names and --as), so that the node can later start alone.
+// AddNames adds to s the feature names, label names and --as that came from the team, so the node can later start alone.
 func AddNames(s configs.Settings, config node.Config, card ml.Card) {
 	names := strings.Join(ml.Names(card.Columns), ",")
 	labels := strings.Join(card.Labels, ",")

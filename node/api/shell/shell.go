@@ -54,7 +54,7 @@ func (s shell) quote(word string) string {
 
 var powerShellQuotes = strings.NewReplacer("'", "''", "‘", "‘‘", "’", "’’", "‚", "‚‚", "‛", "‛‛")
 
-// Call writes the path of a program as the start of a command.
+// Call quotes a program's path so that the shell runs it as a command.
 func Call(path string) string { return findShell().call(path) }
 
 func (s shell) call(path string) string {
@@ -64,8 +64,8 @@ func (s shell) call(path string) string {
 	return s.quote(path)
 }
 
-// Flag returns a flag for a line that goes to another person, whose shell is not known: --label "Survived", with a
-// space before it. It is empty without a value, and for a value in which a shell would run something.
+// Flag formats a flag, with a leading space, for a command that someone will paste into an unknown shell: --label "Survived".
+// It returns "" if value is empty, or has characters that a shell might expand.
 func Flag(name, value string) string {
 	if value == "" || strings.ContainsAny(value, expanded) {
 		return ""
