@@ -127,6 +127,14 @@ func Round(x, margin float64) string {
 	return strconv.FormatFloat(math.Round(x/unit)*unit+0, 'f', max(0, -power), 64) // adding 0 turns -0 into 0
 }
 
+// CountRows returns "1 row" or, for example, "1,500 rows".
+func CountRows(n int) string {
+	if n == 1 {
+		return "1 row"
+	}
+	return Thousands(strconv.Itoa(n)) + " rows"
+}
+
 // Thousands writes 182000 as 182,000.
 func Thousands(number string) string {
 	for i := strings.IndexByte(number+".", '.') - 3; i > 0 && number[i-1] != '-'; i -= 3 {

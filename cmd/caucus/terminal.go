@@ -10,6 +10,7 @@ import (
 
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
+	"caucus/ml"
 	"caucus/node/api/shell"
 )
 
@@ -22,7 +23,7 @@ var (
 	clean       = terminal.Clean
 	percent     = describe.Percent
 	usageError  = terminal.UsageError
-	countRows   = terminal.Rows
+	countRows   = ml.CountRows
 	quote       = shell.Quote
 	programName = terminal.Program
 )

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
+	"caucus/ml"
 	"caucus/ml/groups"
 	"caucus/node/api"
 	"caucus/node/team/compare"
@@ -50,7 +51,7 @@ func (t Trust) Learnt(id identity.ID) float64 { return cmp.Or(t.Of[id], 1) }
 // OwnExam is the result of testing the team on this node's rows.
 type OwnExam struct {
 	api.Worth
-	Spread         weight.Spread                 `json:"spread,omitzero"`
+	Spread         ml.Spread                     `json:"spread,omitzero"`
 	FromGroupMeans bool                          `json:"blurred,omitempty"` // the exam used group means instead of real rows
 	Doubts         map[identity.ID]compare.Doubt `json:"doubts,omitempty"`
 	NoTeamVotes    bool                          `json:"-"` // no teammate has answered yet

@@ -241,7 +241,7 @@ func openTest(ctx context.Context, c hiddentest.Config, model configs.Model, own
 		return nil, nil
 	}
 	if minRows := max(hiddentest.MinRows, model.Groups); err == nil && test.Len() < minRows {
-		err = fmt.Errorf("it has only %s, so its board would give their answers away. It needs %d", terminal.Rows(test.Len()), minRows)
+		err = fmt.Errorf("it has only %s, so its board would give their answers away. It needs %d", ml.CountRows(test.Len()), minRows)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("the test cannot be used: %w", err)
@@ -255,10 +255,10 @@ func (h *Host) showContest(c hiddentest.Config, here bool) {
 		return
 	}
 	if h.Terminal.Notes(c.Test.Notes); c.Offered != nil {
-		h.Terminal.Say("Note: rows leave this machine. Everybody who has your link gets %s of your table, with their answers", terminal.Rows(c.Offered.Rows))
+		h.Terminal.Say("Note: rows leave this machine. Everybody who has your link gets %s of your table, with their answers", ml.CountRows(c.Offered.Rows))
 		h.Terminal.Say("Note: they get these columns, also those that your model leaves out: %s. To keep some here: --drop", strings.Join(c.Offered.Columns[:min(50, len(c.Offered.Columns))], ", "))
 	}
-	switch n := terminal.Rows(c.Test.Len()); {
+	switch n := ml.CountRows(c.Test.Len()); {
 	case c.Test.IsHidden:
 		h.Terminal.Say("Note: the other %s are the hidden test. Members get them with the same columns, but their answers stay here", n)
 	case here:
@@ -269,10 +269,10 @@ func (h *Host) showContest(c hiddentest.Config, here bool) {
 	switch t := c.Offered; {
 	case t == nil || c.Test.IsHidden && t.Withheld == 0:
 	case c.Test.IsHidden:
-		h.Terminal.Say("Note: your table has %s more that members don't get: rows of an earlier test, or rows that belong to a hidden one", terminal.Rows(t.Withheld))
+		h.Terminal.Say("Note: your table has %s more that members don't get: rows of an earlier test, or rows that belong to a hidden one", ml.CountRows(t.Withheld))
 	case t.Withheld == 0:
 		h.Terminal.Say("Note: no row of your test was found in your table. If it has some, take them out: members would get their answers")
 	default:
-		h.Terminal.Say("Note: %s of your table look like rows of your test, and are not handed out now. Edited rows can be missed", terminal.Rows(t.Withheld))
+		h.Terminal.Say("Note: %s of your table look like rows of your test, and are not handed out now. Edited rows can be missed", ml.CountRows(t.Withheld))
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -14,7 +13,6 @@ import (
 	"github.com/schollz/progressbar/v3"
 	"golang.org/x/term"
 
-	"caucus/ml"
 	"caucus/node/api/shell"
 )
 
@@ -145,14 +143,6 @@ func Clean(text string) string {
 		}
 		return -1
 	}, text)
-}
-
-// Rows formats a number of rows: "1 row", "1,200 rows".
-func Rows(n int) string {
-	if n == 1 {
-		return "1 row"
-	}
-	return ml.Thousands(strconv.Itoa(n)) + " rows"
 }
 
 // GoRun is the command that runs the program from its source.

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/ml"
 	"caucus/ml/picture"
 	"caucus/ml/table"
 	"caucus/node/api"
@@ -107,7 +108,7 @@ func (j *job) run(ctx context.Context) error {
 		j.Say("Note: %s", note)
 	}
 	if done := j.summary.resumed + j.summary.rows; err != nil && j.Save != "" && done > 0 {
-		j.Say("\n%s has the answers for %s. To go on, run the same command with --resume.", j.csvPath(), countRows(done))
+		j.Say("\n%s has the answers for %s. To go on, run the same command with --resume.", j.csvPath(), ml.CountRows(done))
 	}
 	if err == nil && isWorkbook(j.Save) {
 		err = j.saveWorkbook(ctx)
@@ -209,7 +210,7 @@ func (j *job) saveDoubts() error {
 		os.Remove(path)
 		return fmt.Errorf("the answers are saved, but not the rows to check: %w. Try again with --resume", err)
 	}
-	j.Say("To check: %s in %s, the least certain first.", countRows(len(doubts)), path)
+	j.Say("To check: %s in %s, the least certain first.", ml.CountRows(len(doubts)), path)
 	return nil
 }
 

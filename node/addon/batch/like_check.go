@@ -80,7 +80,7 @@ func (s *sample) idColumns(l layout) []int {
 func (s *sample) check() {
 	s.compareRows()
 	if n := s.written.unanswered; n > 0 {
-		s.Say("Note: %s got no answer. A contest may refuse empty cells, so fill them in.", countRows(n))
+		s.Say("Note: %s got no answer. A contest may refuse empty cells, so fill them in.", ml.CountRows(n))
 	}
 	column := slices.Index(s.plan.source, s.plan.prediction)
 	switch {
@@ -112,7 +112,7 @@ func (s *sample) compareRows() {
 	}
 	hasOtherCount := c.rows != s.written.rows && (c.rows > fewRows || c.rows > s.written.rows)
 	if hasOtherCount {
-		s.Say("Note: %s has %s, but your file has %s.", s.file, countRows(c.rows), thousands(s.written.rows))
+		s.Say("Note: %s has %s, but your file has %s.", s.file, ml.CountRows(c.rows), thousands(s.written.rows))
 	}
 	switch {
 	case c.missing > 0 && c.missing == c.rows:

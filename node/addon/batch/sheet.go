@@ -10,6 +10,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"caucus/ml"
 	"caucus/ml/table"
 )
 
@@ -32,7 +33,7 @@ type sheetColumn struct {
 // scan checks a row against Excel's limits. One non-numeric cell, such as postcode 01067, makes its whole column text.
 func (s *sheet) scan(line int, cells []string) error {
 	if line > excelize.TotalRows {
-		return fmt.Errorf("a sheet has at most %s", countRows(excelize.TotalRows))
+		return fmt.Errorf("a sheet has at most %s", ml.CountRows(excelize.TotalRows))
 	}
 	for i, cell := range cells {
 		if len(cell) > excelize.TotalCellChars && len(utf16.Encode([]rune(cell))) > excelize.TotalCellChars {

@@ -84,21 +84,21 @@ func (s *summary) leastCertain() []doubt {
 // show prints the summary.
 func (s *summary) show() {
 	if s.resumed > 0 {
-		s.Say("The last run has answered %s.", countRows(s.resumed))
+		s.Say("The last run has answered %s.", ml.CountRows(s.resumed))
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.reasons)) {
 		if !slices.Contains(s.members, name) {
 			s.Say("Note: %s came later. Its votes count, but have no column.", name)
 		}
 	}
-	s.Say("%s: %s clear, %s to check.", countRows(s.rows), thousands(s.clear), thousands(s.rows-s.clear))
+	s.Say("%s: %s clear, %s to check.", ml.CountRows(s.rows), thousands(s.clear), thousands(s.rows-s.clear))
 	s.showSure()
 	if s.differ > 0 {
-		s.Say("These answers are for rows like your own. For anyone's, the team says something else on %s of %s (--for anyone).", thousands(s.differ), countRows(s.asked))
+		s.Say("These answers are for rows like your own. For anyone's, the team says something else on %s of %s (--for anyone).", thousands(s.differ), ml.CountRows(s.asked))
 	}
 	for _, name := range s.members {
 		if n := s.silent[name]; n > 0 {
-			s.Say("%s did not vote on %s: %s", name, countRows(n), cmp.Or(s.reasons[name], "it was not here, or these rows are too different from its data"))
+			s.Say("%s did not vote on %s: %s", name, ml.CountRows(n), cmp.Or(s.reasons[name], "it was not here, or these rows are too different from its data"))
 		}
 	}
 }
@@ -112,7 +112,7 @@ func (s *summary) showSure() {
 	case s.Sure:
 		s.Say("The column %s says how sure each answer is.", api.SureColumn)
 	case s.guessed > 0:
-		s.Say("For %s, clear only means that the votes agree. With --sure, it also means sure.", countRows(s.guessed))
+		s.Say("For %s, clear only means that the votes agree. With --sure, it also means sure.", ml.CountRows(s.guessed))
 	case s.clear < s.rows:
 		s.Say("--sure adds a column that says how sure each answer is.")
 	}
@@ -144,10 +144,3 @@ func (s *summary) addReply(reply api.ScoredTable, rows [][]string) {
 
 // thousands writes 1200 as 1,200.
 func thousands(n int) string { return ml.Thousands(strconv.Itoa(n)) }
-
-func countRows(n int) string {
-	if n == 1 {
-		return "1 row"
-	}
-	return thousands(n) + " rows"
-}

@@ -34,7 +34,7 @@ func (t *Test) inspect(own ml.Card) error {
 	}
 	if unknown != nil {
 		t.Notes = append(t.Notes, fmt.Sprintf("your test has %s with a label that your table lacks: %s. A model that has not learnt it is wrong there",
-			countRows(rowsWithUnknown), question.ListNames(unknown)))
+			ml.CountRows(rowsWithUnknown), question.ListNames(unknown)))
 	}
 	if name := t.givenAwayBy(own); name != "" {
 		t.isGivenAway = true

@@ -3,7 +3,6 @@ package hiddentest
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"caucus/ml"
@@ -76,7 +75,7 @@ func (n News) aboutNewContest() (sentences []string) {
 		add("Members may have seen the rows of its test, without their answers.")
 		return sentences
 	}
-	add("It would hide %s.", countRows(n.Drawn))
+	add("It would hide %s.", ml.CountRows(n.Drawn))
 	if n.Known > 0 {
 		add("Members may have %d of these with their answers: you have handed them out, or rows that Caucus cannot tell from them.", n.Known)
 	}
@@ -94,14 +93,14 @@ func (n News) aboutNewContest() (sentences []string) {
 func (n News) aboutLeaving() (sentences []string) {
 	add := func(format string, values ...any) { sentences = append(sentences, fmt.Sprintf(format, values...)) }
 	if n.HiddenRows > 0 {
-		add("Members would get %s that you have hidden so far, with the answers.", countRows(n.HiddenRows))
+		add("Members would get %s that you have hidden so far, with the answers.", ml.CountRows(n.HiddenRows))
 	}
 	if n.TestRows > 0 {
-		add("Members would get %s that you have kept back for an earlier test, with the answers.", countRows(n.TestRows))
+		add("Members would get %s that you have kept back for an earlier test, with the answers.", ml.CountRows(n.TestRows))
 	}
 	if n.UnsureRows > 0 {
 		add("Members would get %s that Caucus does not know, while rows that you have kept back are missing. "+
-			"It cannot tell whether you have added rows, or edited those.", countRows(n.UnsureRows))
+			"It cannot tell whether you have added rows, or edited those.", ml.CountRows(n.UnsureRows))
 	}
 	if n.UnsureRows > 0 && n.Deleted > 0 {
 		add("The board would be marked again without %d of the hidden rows. If this is another table, begin a new contest.", n.Deleted)
@@ -136,14 +135,7 @@ func (n News) Notes() (notes []string) {
 }
 
 func knownNote(rows int) string {
-	return fmt.Sprintf("your test has %s like those that you have handed out before, so members may have their answers", countRows(rows))
-}
-
-func countRows(n int) string {
-	if n == 1 {
-		return "1 row"
-	}
-	return ml.Thousands(strconv.Itoa(n)) + " rows"
+	return fmt.Sprintf("your test has %s like those that you have handed out before, so members may have their answers", ml.CountRows(rows))
 }
 
 func nameColumns(names []string) string {

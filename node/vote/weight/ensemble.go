@@ -7,6 +7,7 @@ import (
 
 	"gonum.org/v1/gonum/floats"
 
+	"caucus/ml"
 	"caucus/node/vote"
 )
 
@@ -18,10 +19,10 @@ type Formula struct {
 	Margin      float64 // the team's measured 90% margin of error; 0 means the mean margin of the ballots
 	TargetRange float64 // maximum minus minimum of the training targets; 0 if unknown
 
-	SelfWeight     float64 // share of the answer reserved for this node's vote: see Exam.FitSelfWeight
-	Spread         Spread  // margin of error on this node's rows
-	FromGroupMeans bool    // SelfWeight and Spread were fitted on group means instead of real rows
-	ForMe          bool    // the caller says that the row is this node's, so unseen labels don't lower SelfWeight
+	SelfWeight     float64   // share of the answer reserved for this node's vote: see Exam.FitSelfWeight
+	Spread         ml.Spread // margin of error on this node's rows
+	FromGroupMeans bool      // SelfWeight and Spread were fitted on group means instead of real rows
+	ForMe          bool      // the caller says that the row is this node's, so unseen labels don't lower SelfWeight
 }
 
 // Ensemble returns the team's answer without self weight: the sharpened mean probabilities, or the trimmed mean number.

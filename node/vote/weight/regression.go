@@ -7,7 +7,6 @@ import (
 
 	"gonum.org/v1/gonum/floats"
 
-	"caucus/ml"
 	"caucus/node/vote"
 )
 
@@ -106,9 +105,3 @@ func widen(r vote.Result, ballots []vote.Ballot) float64 {
 	}
 	return r.Margin + beyond
 }
-
-// A Spread gives the 90% margin of error on this node's rows, as a function of the predicted number.
-type Spread = ml.Spread
-
-// NewSpread fits a Spread to predictions and their errors.
-func NewSpread(numbers, errors []float64) Spread { return ml.NewSpread(numbers, errors) }

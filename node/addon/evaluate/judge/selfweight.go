@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
+	"caucus/ml"
 	"caucus/ml/train"
 	"caucus/node/addon/evaluate/finding"
 	"caucus/node/api"
@@ -179,13 +180,13 @@ func findDoubts(v *team.View, exam weight.Exam) map[identity.ID]compare.Doubt {
 
 // spread estimates prediction intervals from the errors of the answers. An answer for a group mean is first corrected by
 // the difference between this node's votes on the mean and on the real row.
-func spread(exam weight.Exam, answers []vote.Result) weight.Spread {
+func spread(exam weight.Exam, answers []vote.Result) ml.Spread {
 	numbers, errors := make([]float64, len(answers)), make([]float64, len(answers))
 	for k, row := range exam {
 		numbers[k] = answers[k].Number - row.GroupMeanShift
 		errors[k] = math.Abs(numbers[k] - row.Number)
 	}
-	return weight.NewSpread(numbers, errors)
+	return ml.NewSpread(numbers, errors)
 }
 
 // Credit returns how well each lent model does in each group of this node's rows. It is published on this node's card.
