@@ -15,7 +15,8 @@ import (
 	"caucus/cluster/state"
 )
 
-// Join joins the cluster that link points to. The link must come from the user, since it may be dialled through a proxy.
+// Join joins the cluster that link points to. Pass only links that the user typed: unlike URLs learnt from other nodes,
+// they are trusted enough to be dialled through the user's web proxy.
 func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 	own, _ := c.config.Folder.Token()
 	token, before := own, c.teamList().Members
@@ -27,7 +28,7 @@ func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 	c.mu.Unlock()
 	id, number, err := c.sessions.Join(ctx, link.URL, token)
 	if errors.Is(err, session.ErrToken) && token != own {
-		// The link's token may be outdated by the removal of a member, so try this node's token.
+		// The link may be outdated, since removing a member changes the team's token. Try the token that this node has.
 		id, number, err = c.sessions.Join(ctx, link.URL, own)
 		token = own
 	}
@@ -81,7 +82,7 @@ func checkJoin(ctx context.Context, m *machine.Machine, folder *state.Folder, se
 	return with(own)
 }
 
-// adoptToken switches to a new token, and closes all sessions except the one with the node id.
+// adoptToken switches to a new token, and disconnects from all peers but the given one.
 func (c *Cluster) adoptToken(id identity.ID, token identity.Token, number uint64) error {
 	c.tokenMu.Lock()
 	defer c.tokenMu.Unlock()
@@ -114,8 +115,8 @@ func (c *Cluster) serveTeamList(context.Context, identity.ID, []byte) ([]byte, e
 	return json.Marshal(c.teamList())
 }
 
-// reconcileMembers prunes the former members (before) after joining the node id with a new token. If id is or knows one of
-// them, the team is the same, and only removed members are forgotten. Otherwise all of them are.
+// reconcileMembers decides which earlier teammates (before) to forget after joining a peer (id) with a new token. If the
+// peer is or knows one of them, the team is the same, and only removed members are forgotten. Otherwise all of them are.
 func (c *Cluster) reconcileMembers(ctx context.Context, id identity.ID, before []identity.ID) {
 	ctx, cancel := context.WithTimeout(ctx, session.HandshakeTimeout)
 	defer cancel()

@@ -97,17 +97,17 @@ func (c *Cluster) dialMissing() time.Duration {
 	now, next, asked := time.Now(), idleInterval, false
 	for id, k := range c.known {
 		relay, here := connected[id]
-		if here && k.met { // a connected member without k.met has just left the team
+		if here && k.met { // k.met is false if the peer has just left the team, and its session is still open
 			k.lastSeen, k.tokenChanged = now, false
 		}
 		_, alive := c.alive[id]
 		// Back off from 10 s to 5 minutes, the longer the member is away.
 		away := min(now.Sub(k.lastSeen), now.Sub(c.started))
 		call, pause := c.connect, min(max(4*c.config.Pace, away/10), 5*time.Minute)
-		if len(connected) == 0 || alive && !here { // retry sooner: a tunnel may be down, so that nobody can dial this node
+		if len(connected) == 0 || alive && !here { // retry sooner: this node's tunnel may be down, and then nobody can dial in
 			pause = min(max(2*c.config.Pace, away/60), 5*time.Minute)
 		}
-		exchanges := here && (!alive || c.listsReceived < 2) // get two member lists: the first lacks simultaneous joiners
+		exchanges := here && (!alive || c.listsReceived < 2) // swap member lists twice: the first misses nodes joining at that moment
 		switch {
 		case exchanges:
 			call = c.exchange
@@ -116,7 +116,7 @@ func (c *Cluster) dialMissing() time.Duration {
 		case here: // connected through a relay; a direct connection may work by now
 			call, pause = c.dialDirectly, 5*time.Minute
 		}
-		if !now.Before(k.nextDial) && !(exchanges && asked) { // one exchange per pass is enough: it covers all members
+		if !now.Before(k.nextDial) && !(exchanges && asked) { // swap member lists with only one peer per pass: its list has everybody
 			k.nextDial, asked = now.Add(pause), asked || exchanges
 			c.running.Go(func() { call(id) })
 		}
@@ -155,7 +155,8 @@ func (c *Cluster) connect(id identity.ID) {
 	if k.tokenChanged && errors.Is(err, session.ErrToken) && !errors.Is(err, session.ErrNewer) {
 		err = session.ErrOlder
 	}
-	// Skip a repeated error. Keep ErrNewer too: it stays true while the member is offline.
+	// Don't record the same error again. Never overwrite ErrNewer (the member has a newer token): it holds while offline
+	// too.
 	if errors.Is(k.Problem, session.ErrNewer) || k.Problem != nil && k.Problem.Error() == err.Error() {
 		c.mu.Unlock()
 		return

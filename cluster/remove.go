@@ -85,8 +85,8 @@ func (c *Cluster) find(nameOrID string) (Member, error) {
 	return found[0], nil
 }
 
-// onNewToken accepts a new token from a member, and forwards it. It must have the next number, so an old message changes
-// nothing. If two members remove somebody at the same moment, the smaller token wins everywhere.
+// onNewToken accepts and forwards the new team token that a member sends after removing somebody. Tokens are numbered in
+// sequence, so an old message changes nothing. If two removals happen at once, the bytewise smaller token wins everywhere.
 func (c *Cluster) onNewToken(from identity.ID, message []byte) error {
 	var m newToken
 	if err := json.Unmarshal(message, &m); err != nil {

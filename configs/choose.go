@@ -54,8 +54,8 @@ type Request struct {
 	OnlyPrivacy bool   // the command line only changes privacy settings
 }
 
-// Choose returns the node that the request refers to, or nil if a new one is needed. nodes must be sorted newest first. A
-// running node is returned only if the request names it or is Bare.
+// Choose returns the saved node that "caucus serve" should start, or nil if a new one is needed. nodes must be sorted
+// newest first. A running node is returned only if the request names it, or the user typed just "caucus serve".
 func Choose(nodes []*Last, r Request) *Last {
 	if r.Node != "" {
 		return first(nodes, func(l *Last) bool { return l.Folder == r.Node }, func(l *Last) bool { return l.NameAmong(nodes) == r.Node })
@@ -98,7 +98,7 @@ func (r Request) invites(l *Last) bool {
 	return slices.ContainsFunc(r.Links, func(link identity.Link) bool { return link.Token != nil && *link.Token == l.Token })
 }
 
-// fits reports whether l last ran with the requested table and model.
+// fits reports whether the saved node l last ran with the requested table and model.
 func (r Request) fits(l *Last) bool {
 	for _, name := range namesWith(selectsNode) {
 		if r.Given[name] != "" && r.Given.value(name) != l.Effective.value(name) {
@@ -108,16 +108,18 @@ func (r Request) fits(l *Last) bool {
 	return !r.OtherTask(l)
 }
 
-// OtherTask reports whether the request would certainly change l's task.
+// OtherTask reports whether the request would certainly change what the saved node l predicts.
 func (r Request) OtherTask(l *Last) bool {
 	certainly, _ := r.ChangesTask(l)
 	return certainly
 }
 
-// LeavesTask reports whether the request changes l's task, other than by adopting the task of l's team.
+// LeavesTask reports whether the request changes what the saved node l predicts. Correcting the node, so that it predicts
+// the same as its team, does not count.
 func (r Request) LeavesTask(l *Last) bool { return r.OtherTask(l) && !r.adoptsTeamTask(l) }
 
-// ChangesTask reports whether the request changes l's task. That is uncertain if a model file or server names no target.
+// ChangesTask reports whether the request changes what the saved node l predicts. The answer is only "perhaps" if the old
+// or the new model is a file or server whose target column is unknown.
 func (r Request) ChangesTask(l *Last) (certainly, perhaps bool) {
 	after := r.Given.over(l.Effective)
 	if len(after.differences(l.Effective, definesTask)) == 0 {
@@ -131,7 +133,8 @@ func (r Request) ChangesTask(l *Last) (certainly, perhaps bool) {
 	return certainly, certainly || old.Target == "" && l.Effective["data"] == "" || wanted.Target == "" && after["data"] == ""
 }
 
-// adoptsTeamTask reports whether l joined with the Iris data or a wrong target, and the request gives it its team's task.
+// adoptsTeamTask reports whether the request corrects the saved node l: the node joined with the default Iris data or a
+// wrong target, and would now predict the same as its team.
 func (r Request) adoptsTeamTask(l *Last) bool {
 	team := l.TeamTasks()
 	mistaken := l.Effective.HasFlowers() || !slices.ContainsFunc(team, l.Task.is)
@@ -151,9 +154,9 @@ func (l *Last) NameAmong(all []*Last) string {
 	return l.Name
 }
 
-// CalledBy returns the settings that make "caucus serve" pick this node out of all.
+// CalledBy returns the settings that make "caucus serve" start l, and not another of the saved nodes.
 func (l *Last) CalledBy(all []*Last) Settings {
-	// --config selects the node only if it would not override a typed model or name.
+	// Suggest --config only if the user typed no model or name for this node: the file would override them.
 	if path := l.Effective["config"]; path != "" && !l.typed.hasAny(namesWith(definesModel)) && l.typed["name"] == "" {
 		return Settings{"config": path}
 	}
@@ -181,7 +184,8 @@ func (l *Last) CalledBy(all []*Last) Settings {
 	return s
 }
 
-// tookTable reports whether a node has learnt from a table that was handed out.
+// tookTable reports whether the node trained on a table received from a teammate (--hand-out). Its settings then still
+// imply the Iris data, but its columns are different.
 func (l *Last) tookTable() bool {
 	isOfIris := func(column string) bool {
 		return strings.HasPrefix(column, "sepal_") || strings.HasPrefix(column, "petal_")
@@ -189,7 +193,8 @@ func (l *Last) tookTable() bool {
 	return l.Effective.HasFlowers() && l.Task.Target != "" && !slices.ContainsFunc(l.Task.Columns, isOfIris)
 }
 
-// withKindUsed returns l with the kind of model that it really used: with a handed-out table the default is auto, not knn.
+// withKindUsed returns a copy of l whose settings name the algorithm that was really used. For a table received from a
+// teammate, the default is auto, not knn.
 func (l *Last) withKindUsed() *Last {
 	used := *l
 	if l.tookTable() && l.kind != "" && l.Effective["params"] == "" {
@@ -198,7 +203,8 @@ func (l *Last) withKindUsed() *Last {
 	return &used
 }
 
-// Changes compares the table and model of two starts. It returns the changed settings, and settings that undo them.
+// Changes compares the table and model of a node's previous start, l, with those of its current start. It returns the
+// changed settings, and the settings that would undo the change.
 func (l *Last) Changes(now *Last) (changed, back Settings) {
 	l, now = l.withKindUsed(), now.withKindUsed()
 	if !l.WasServed() || len(l.Effective.differences(now.Effective, selectsNode)) == 0 && (l.Task.Target == "" || l.Task.is(now.Task)) {
@@ -215,9 +221,9 @@ func (l *Last) Changes(now *Last) (changed, back Settings) {
 	}
 	if changed["label"] != "" {
 		back["label"] = cmp.Or(back["label"], l.Task.Target)
-		delete(changed, "as") // --as follows from the new label
+		delete(changed, "as") // not worth listing: it changes along with --label
 	}
-	for _, name := range l.Effective.differences(back.over(now.Effective), definesModel) { // these would still differ after undoing
+	for _, name := range l.Effective.differences(back.over(now.Effective), definesModel) { // add what back does not yet restore
 		back[name] = cmp.Or(l.Effective[name], back[name])
 	}
 	if value, ok := back["as"]; ok && value == "" { // regression always saves --as, so empty means classification

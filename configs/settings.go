@@ -19,7 +19,7 @@ type Settings map[string]string
 // sources are the settings that say where the model comes from, in order of precedence. Only one of them applies.
 var sources = []string{"model-file", "upstream", "llm", "model"}
 
-// over applies s on top of the earlier settings. It omits settings that s makes obsolete, such as a replaced table's label.
+// over applies s on top of the earlier settings. It drops those that s makes obsolete: a new --data drops the old --label.
 func (s Settings) over(earlier Settings) Settings {
 	left := Settings{}
 	maps.Copy(left, earlier)
@@ -40,7 +40,8 @@ func (s Settings) over(earlier Settings) Settings {
 				end("data", "label", "as", "drop", "sheet", "hand-out")
 			}
 		}
-		// Keep the server's settings if no earlier model was saved: a --config file may name the same server at each start.
+		// A different model invalidates the settings for the old model's server. Keep them if no old model was saved: it
+		// may have come from a --config file, and be the same as now.
 		if name, old := earlier.Model(); earlier[name] != "" && old != value {
 			end(namesWith(perServer)...)
 		}
@@ -77,7 +78,7 @@ func (s Settings) Model() (name, value string) {
 	return "model", defaultModel
 }
 
-// value returns the named setting. For a fitted model, "data" defaults to Flowers.
+// value returns the named setting. If Caucus trains the model itself, "data" defaults to the Iris data set.
 func (s Settings) value(name string) string {
 	if source, _ := s.Model(); name == "data" && source == "model" {
 		return cmp.Or(s[name], Flowers)
@@ -92,7 +93,8 @@ func (s Settings) hasAny(names []string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return s[name] != "" })
 }
 
-// differences returns the names of the settings that have any of the traits, and differ between s and other.
+// differences returns the names of the settings that differ between s and other. It compares only settings with one of the
+// given traits, such as definesModel.
 func (s Settings) differences(other Settings, traits trait) []string {
 	return slices.DeleteFunc(namesWith(traits), func(name string) bool { return s.value(name) == other.value(name) })
 }

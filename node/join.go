@@ -21,7 +21,8 @@ import (
 // joinTimeout limits the wait for the team at the start. After it, the node is ready and answers alone.
 const joinTimeout = 10 * time.Second
 
-// join joins one of the given members, and goes on trying until one answers.
+// join joins a team through one of the links, in the background. It retries until one works, and sends the result of the
+// first attempt to n.joined.
 func (n *Node) join(ctx context.Context, links []identity.Link) {
 	if len(links) == 0 {
 		n.joined <- nil
@@ -68,10 +69,10 @@ func (n *Node) leadsToOtherTeam(link identity.Link) bool {
 	return link.Token != nil && *link.Token != own
 }
 
-// isInTeamOf reports whether a link is one of this node's team, and somebody of that team is here.
+// isInTeamOf reports whether link leads to the team that this node is already in, and a teammate is online.
 func (n *Node) isInTeamOf(link identity.Link) bool { return !n.leadsToOtherTeam(link) && !n.isAlone() }
 
-// meet waits until this node can vote with its team.
+// meet waits for the teammates' model cards, and copies any label and column names that this node's model lacks.
 func (n *Node) meet(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
@@ -123,7 +124,8 @@ func tryLink(ctx context.Context, m *machine.Machine, link identity.Link, join f
 	return err
 }
 
-// LinkVariants returns the links that tryLink would try.
+// LinkVariants returns the links to try for one that a user typed: the link itself, and perhaps one with http and https
+// swapped. If the link leads to a node on this machine, a missing token is filled in.
 func LinkVariants(ctx context.Context, m *machine.Machine, link identity.Link) []identity.Link {
 	if link.Token == nil && m.IsLocal(link.URL) {
 		link.Token = localToken(ctx, m, link.URL)
@@ -162,7 +164,7 @@ func otherScheme(address string) string {
 	return ""
 }
 
-// advice is an error in words that say what to do.
+// advice wraps an error, and replaces its message with one that tells the user what to do.
 type advice struct {
 	text string
 	error
@@ -221,7 +223,7 @@ func (n *Node) joinProblem(here []string) error {
 	if problem != nil {
 		return problem
 	}
-	for _, m := range n.cluster.Away() { // online members may have missed the new token, too
+	for _, m := range n.cluster.Away() { // check even if teammates are online: they may have missed a token change, too
 		if errors.Is(m.Problem, session.ErrNewer) || errors.Is(m.Problem, session.ErrToken) && len(here) == 0 {
 			const text = `your team has a new link, perhaps because somebody was removed. Ask %s for it: "caucus invite" prints it there.`
 			return advice{fmt.Sprintf(text, m.Name), m.Problem}
@@ -233,7 +235,7 @@ func (n *Node) joinProblem(here []string) error {
 	return nil
 }
 
-// ready says why the node is not ready yet.
+// ready returns an error while the node has not joined its team. After joinTimeout, the node is ready regardless.
 func (n *Node) ready() error {
 	if time.Since(n.started) > joinTimeout {
 		return nil

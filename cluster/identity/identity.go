@@ -71,10 +71,10 @@ func (k *Key) ForTunnel() ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(derive(k.private.Seed(), "caucus tunnel", ed25519.SeedSize))
 }
 
-// Certificate returns a TLS certificate for this key, signed with the token. In a handshake it proves that the node owns
-// its id, and that the signer knew the token. Dates are ignored, so wrong clocks do no harm. serial must not be 0, and
-// tells apart two running nodes with the same key. The certificate also carries the node's name, its Caucus version and
-// (since 0.6.0) the token's number, so that nobody else can change them.
+// Certificate returns a TLS certificate for this key, signed with the team's token. In a handshake it proves that the node
+// owns its id, and that the signer knew the token. Dates are ignored, so wrong clocks do no harm. serial must not be 0, and
+// tells apart two running nodes with the same key. The signature also protects the node's name, its Caucus version and
+// (since 0.6.0) number, which counts how often the team has replaced its token.
 func (k *Key) Certificate(token Token, number uint64, name, program string, serial uint32) (tls.Certificate, error) {
 	subject := pkix.Name{CommonName: name, Organization: []string{program}, SerialNumber: strconv.FormatUint(number, 10)}
 	template := &x509.Certificate{SerialNumber: big.NewInt(int64(serial)), Subject: subject}

@@ -44,7 +44,7 @@ type Machine struct {
 	Multicast bool                                  // teammates in the same network can be found with mDNS
 
 	Home string     // the folder in which Caucus keeps its files; empty if there is none
-	Disk state.Disk // writes the files of a state folder
+	Disk state.Disk // writes the files in which a node saves its state; tests can make it fail
 
 	Owner       string // name of the computer's user
 	InContainer bool   // the program runs in a container, so only other containers can reach its address
@@ -84,7 +84,7 @@ func (m *Machine) DialWith(d *net.Dialer) func(ctx context.Context, network, add
 	return func(ctx context.Context, _, address string) (net.Conn, error) { return m.Dial(ctx, d, address) }
 }
 
-// Transport returns an HTTP transport for addresses that a person has typed.
+// Transport returns an HTTP transport that uses the machine's web proxy. Use it only for addresses that the user typed.
 func (m *Machine) Transport(d *net.Dialer) *http.Transport {
 	return &http.Transport{
 		Proxy: m.Proxy, DialContext: m.DialWith(d), TLSClientConfig: m.TLS,

@@ -69,7 +69,7 @@ func (n *Network) Find(ctx context.Context) (urls []string) {
 	return urls
 }
 
-// tags returns the team's tags for today, yesterday and tomorrow, since clocks may differ.
+// tags returns the team's mDNS identifiers, which change daily, for today, yesterday and tomorrow: clocks may differ.
 func (n *Network) tags() (tags []string) {
 	for _, days := range []int{0, -1, 1} {
 		tags = append(tags, n.token().Tag(time.Now().AddDate(0, 0, days)))

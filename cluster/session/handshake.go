@@ -30,9 +30,9 @@ var (
 	ErrSameKey = errors.New("another running node has the same key: it uses a copy of this node's state folder. Start one of the two with another name")
 )
 
-// Protocol names, negotiated in TLS (ALPN). 0.1.0 offers none, and speaks caucus-1. A release that changes the wire format
-// must add a new name, and keep the old one as long as that is easy. Nodes without a common protocol still agree on hello,
-// so they see each other's name and version in the certificates, and can say who must update.
+// Protocol names, negotiated in TLS (ALPN). Release 0.1.0 offers none, and speaks caucus-1. A release that changes the wire
+// format must add a new name, and keep the old one as long as that is easy. Incompatible nodes fall back to caucus-hello,
+// which only lets them read each other's name and version in the certificates, and say who must update.
 const (
 	protocol     = "caucus-1"
 	hello        = "caucus-hello"
@@ -100,7 +100,8 @@ func awaitWelcome(conn net.Conn) (number uint64, err error) {
 // on one machine all answer late, and redialling would add to their load.
 const HandshakeTimeout = 20 * time.Second
 
-// start runs the handshake on a direct or relayed connection, and registers the session. It returns the token's number.
+// start runs the handshake on a direct or relayed connection, and registers the session. number is how often the team has
+// replaced its token, according to the accepting side.
 func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number uint64, err error) {
 	token, number := m.config.Folder.Token()
 	if !s.joins {
@@ -152,8 +153,8 @@ type cachedCert struct {
 	certificate tls.Certificate
 }
 
-// tokenMismatch returns the error for a known member whose certificate has a different token: ErrNewer or ErrOlder, by the
-// token's number. Releases before 0.6.0 send no number, and get ErrToken.
+// tokenMismatch returns the error for a known member whose certificate was signed with a different token. A team numbers
+// its successive tokens, so that is ErrNewer or ErrOlder. Releases before 0.6.0 send no number, and get ErrToken.
 func (m *Manager) tokenMismatch(c *x509.Certificate) error {
 	_, own := m.config.Folder.Token()
 	theirs, err := strconv.ParseUint(c.Subject.SerialNumber, 10, 64)

@@ -41,11 +41,11 @@ const maxDials = 2
 
 // All streams but the first begin with a byte that says what they are for.
 const (
-	forQuestion = iota + 1 // carries one large question
+	forQuestion = iota + 1 // carries one request that is too large for the first stream
 	forCaller              // opened with Open, and handed to Config.Stream
 	toRelay                // asks to relay: the target's id follows, then a session with the target
 	fromRelay              // carries a session that the peer relays from a third node
-	forFetch               // carries one Fetch
+	forFetch               // carries one download: see Manager.Fetch
 )
 
 // Config is what a Manager needs.
@@ -60,7 +60,7 @@ type Config struct {
 	Met func(id identity.ID, name, program string)
 	// Lost is called when there is no session with a node any more.
 	Lost func(identity.ID)
-	// Stream takes a stream that another node opened with Open.
+	// Stream is called with each stream that a peer opens with Manager.Open.
 	Stream func(from identity.ID, stream net.Conn)
 	// Tap, if set, returns a writer for each session, which gets a copy of all outgoing bytes before encryption.
 	Tap func() io.Writer
@@ -94,7 +94,7 @@ type session struct {
 	program string      // version of the peer's program
 	via     identity.ID // the relay, or ""
 	dialled bool        // this side opened the connection
-	process uint32      // the peer's Manager.process
+	process uint32      // tells apart two running peers with the same key
 	token   identity.Token
 	joins   bool       // started by Join, so token may differ from this node's current one
 	rpc     *rpcStream // the first stream, which carries questions and answers

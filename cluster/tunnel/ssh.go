@@ -83,7 +83,7 @@ func (s server) runFixedPort(client *ssh.Client, t *Tunnel) error {
 	return s.brokenError()
 }
 
-// printedAddress matches the tunnel URL that servers such as srv.us and localhost.run print, but no link in their banners.
+// printedAddress finds the tunnel URL in the output of servers such as srv.us and localhost.run. It skips other links.
 var printedAddress = regexp.MustCompile(`(?:^\s*|^\d+: |^https?: |tunneled with .*, |^forwarding .*)(https?://` + hostAndPort + `)/?(?:,|\s|$)`)
 
 // runAssignedURL runs a tunnel through a server that assigns and prints the URL. The server may print a new one later.

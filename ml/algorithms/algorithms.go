@@ -48,7 +48,7 @@ type Options struct {
 	Params         map[string]float64 // hyperparameters by their scikit-learn names; missing ones get defaults
 	MaxNumbers     int                // Fit fails early if the model would store more numbers than this; 0 is no limit
 	NoClassWeights bool               // don't raise the probabilities of rare labels
-	Rows           int                // subsample to about this many rows, unless the kind reads words; 0 is no limit
+	Rows           int                // subsample to about this many rows, unless the algorithm uses Data.Words; 0 is no limit
 
 	Progress func(part float64) // optional; boosting calls it with the fraction done, from 0 to below 1
 }
@@ -56,7 +56,7 @@ type Options struct {
 // ErrTooLarge says that a model would not fit into a file.
 var ErrTooLarge = errors.New("this model is too large for a file: fit it on fewer rows, or choose boost, which is always small")
 
-// A model is what each kind implements.
+// model is the interface that each algorithm implements.
 type model interface {
 	Classifier
 	// fit trains the model on validated data. o.Params has a value for each parameter of the kind.
@@ -123,7 +123,7 @@ var kinds = []kind{
 
 // Size limits for training data and model files.
 const (
-	maxColumns = 50_000 // each category counts as one
+	maxColumns = 50_000 // counted after one-hot encoding
 	maxLabels  = 1_000
 )
 

@@ -15,7 +15,7 @@ type finder struct {
 	width int
 	quick []box        // index for queries without missing values
 	all   func() []box // index for queries with missing values, built on first use
-	axes  axes         // projection used by quick; empty if the points are not projected
+	axes  axes         // PCA projection of the points in f.quick; empty if they are not projected
 }
 
 const minPCAColumns = 16 // with fewer columns, a search skips most boxes even without PCA

@@ -15,7 +15,7 @@ import (
 // unknownCode matches what surveys and instruments write for an unknown number.
 var unknownCode = regexp.MustCompile(`^(-1|-9+(\.9+)?|99+(\.9+)?|777+|888+)$`)
 
-// noteLabelCodes calls noteCodes for the target column if its labels are numbers.
+// noteLabelCodes warns if a numeric class label looks like a code for a missing value, such as 999.
 func (f *file) noteLabelCodes(t *Dataset) {
 	if len(t.Labels) == 0 || !ml.AreNumbers(t.Labels) {
 		return
@@ -50,10 +50,10 @@ func noteCodes(to *phrase.ColumnNotes, name string, numbers []float64, ends ...f
 		}
 		low, high := slices.Min(others), slices.Max(others)
 		gap, width := max(low-code, code-high), high-low
-		if rows > 1 { // a repeated code is compared only with the spread on its side of the mean
+		if rows > 1 { // a repeated value is more suspicious, so shrink width: only from the others' mean to their nearer end
 			width = math.Abs(code-stat.Mean(others, nil)) - gap
 		}
-		isFar := gap > 2*width // in the Adult data set, 99,999 is a real capital gain, 1.4 widths above the rest
+		isFar := gap > 2*width // a factor of 1 would flag the real capital gain 99,999 in the Adult data set (gap = 1.4*width)
 		isOnlyNegative := code < 0 && low >= 0 && gap >= 9 && rows > 1
 		// On an integer scale such as -1, 0, 1, the -1 is a real value.
 		isNextStep := gap <= 1 && !slices.ContainsFunc(others, func(x float64) bool { return x != math.Trunc(x) })

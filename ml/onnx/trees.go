@@ -15,11 +15,11 @@ type forest struct {
 	width  int // minimum number of columns in an input row
 }
 
-// A treeNode sends a row to node yes if its feature is at most threshold, and otherwise to node no. In a leaf, feature is
-// -1 and forest.leaves[yes:no] are its scores.
+// A treeNode is a split or a leaf. In a split, yes and no are the indexes of the children, and the test is value <=
+// threshold. In a leaf, feature is -1 and forest.leaves[yes:no] are its scores.
 type treeNode struct {
 	threshold float32
-	feature   int32 // 2 * column index, plus 1 if missing values go to yes
+	feature   int32 // 2 * column index, plus 1 if missing values take the "yes" branch
 	yes, no   int32
 }
 

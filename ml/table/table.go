@@ -23,12 +23,13 @@ type Table struct {
 	Columns []*Column
 	Rows    int
 	Notes   []string // messages for the user about how the file was read
-	Totals  []bool   // for each row of the Reader, whether it was left out as a sum; nil if none was
+	Totals  []bool   // marks the input rows that were dropped as totals of other rows; nil if there are none
 
 	skipped []string // first cell of each line skipped between the header and the data
 }
 
-// HasRow reports whether name is the first cell of a single row, which suggests that the table is transposed.
+// HasRow reports whether name is the heading of a row: the first cell of exactly one row, or of a skipped line. If the user
+// expected a column of that name, the table is probably transposed.
 func (t *Table) HasRow(name string) bool {
 	return slices.Contains(t.skipped, name) || len(t.Columns) > 0 && t.Columns[0].Form.Text && t.Columns[0].Count(100_000)[name] == 1
 }
@@ -88,7 +89,7 @@ func scanForms(r *Reader, guesses bool) (forms []Form, err error) {
 	return forms, nil
 }
 
-// read collects evidence about the columns from all rows. If keep is set, it also stores the cells.
+// read scans all rows for clues to each column's type and format. If keep is set, it also stores the cells.
 func (t *Table) read(r *Reader, keep bool) (problems []string, err error) {
 	for i, name := range r.Names() {
 		t.Columns = append(t.Columns, &Column{Name: name, Unnamed: r.Header()[i] == ""})
@@ -125,7 +126,7 @@ func (t *Table) note(format string, a ...any) { t.Notes = append(t.Notes, fmt.Sp
 
 // decide sets each column's Form. An ambiguous decimal mark or date order follows the majority of the other columns.
 func (t *Table) decide(separator rune) {
-	commas, dayFirst := 0, 0 // unambiguous columns that use the convention, minus the ones that do not
+	commas, dayFirst := 0, 0 // each unambiguous column votes: +1 for decimal commas or day-first dates, -1 for the opposite
 	for _, c := range t.Columns {
 		form, sure := c.evidence.form()
 		c.Form, c.unsure = form, !sure

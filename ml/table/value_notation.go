@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// A Notation is a way to write one number in several parts.
+// A Notation is a format for a number that is written in several parts, such as 2h 50m or 5'10".
 type Notation string
 
 const (
@@ -17,7 +17,7 @@ const (
 
 var notations = [...]Notation{minutes, inches, degrees, ranges}
 
-// sizes maps each unit of a notation, normalised by unitKey, to its multiplier.
+// sizes gives each unit's multiplier: in the notation minutes, "h" is 60. Units are spelt as unitKey returns them.
 var sizes = map[Notation]map[string]float64{
 	minutes: {"d": 1440, "day": 1440, "h": 60, "hr": 60, "hour": 60, "m": 1, "min": 1, "minute": 1, "s": 1. / 60, "sec": 1. / 60, "second": 1. / 60},
 	inches:  {"'": 12, "’": 12, "′": 12, "ft": 12, "feet": 12, `"`: 1, "''": 1, "”": 1, "″": 1, "in": 1},

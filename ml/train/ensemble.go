@@ -52,7 +52,7 @@ func (m ensemble) Predict(x [][]float64, words [][]string) (sums [][]float64) {
 	return sums
 }
 
-// calibrated applies the part's calibration, if any, to answers in place, and returns them.
+// calibrated calibrates this base model's predictions in place, if it has a calibration, and returns them.
 func (p part) calibrated(answers [][]float64) [][]float64 {
 	if p.Calibration != nil {
 		for _, a := range answers {

@@ -26,8 +26,8 @@ func newFacts(answers [][]float64, truth algorithms.Data, labels []string, teste
 	return f
 }
 
-// isClearlyBetter reports whether the mean of errors is below the mean of others by 5% and by two standard errors. Both
-// lists are for the same rows.
+// isClearlyBetter compares two models' errors on the same rows. It reports whether the first mean is lower by 5% and by two
+// standard errors. tested is the number of independent rows.
 func isClearlyBetter(errors, others []float64, tested int) bool {
 	gain, deviation := stat.MeanStdDev(floats.SubTo(make([]float64, len(errors)), others, errors), nil)
 	return gain > max(stat.Mean(others, nil)/20, 2*stat.StdErr(deviation, float64(tested)))

@@ -23,8 +23,8 @@ type outOfFold struct {
 	answers [][]float64
 }
 
-// keysIfLarge returns the row keys if t is too large to hold out every row, and nil otherwise. The keys make all members
-// with this table hold out the same rows, however their files are sorted.
+// keysIfLarge returns a hash of each row if t is too large to hold out every row, and nil otherwise. Choosing by hash makes
+// all members with this table hold out the same rows, however their files are sorted.
 func keysIfLarge(t *dataset.Dataset) []uint64 {
 	if t.Len() <= enoughRows {
 		return nil
@@ -66,7 +66,8 @@ func unitsByLabel(d algorithms.Data, seed uint64) [][]int {
 	return rows
 }
 
-// unitKeys returns for each row the sum of the keys in its unit, mixed with the seed unless that is 0.
+// unitKeys returns a sort key for each row. Rows that must be held out together (a unit) get the same one: the sum of their
+// d.Keys, mixed with the seed unless that is 0.
 func unitKeys(d algorithms.Data, seed uint64) []uint64 {
 	keys := slices.Clone(d.Keys)
 	if d.Units != nil {
@@ -84,7 +85,7 @@ func unitKeys(d algorithms.Data, seed uint64) []uint64 {
 	return keys
 }
 
-// wholeUnits extends rows by all other rows of the same units.
+// wholeUnits returns the given rows, plus all rows that must be held out together with one of them (see d.Units).
 func wholeUnits(d algorithms.Data, rows []int) (all []int) {
 	if d.Units == nil {
 		return rows
@@ -101,7 +102,7 @@ func wholeUnits(d algorithms.Data, rows []int) (all []int) {
 	return all
 }
 
-// countUnits returns the number of distinct units among rows.
+// countUnits counts the independent samples among rows: rows that must be held out together count as one.
 func countUnits(d algorithms.Data, rows []int) int {
 	if d.Units != nil {
 		return len(rowmatch.Count(table.Pick(d.Units, rows)))
@@ -109,8 +110,8 @@ func countUnits(d algorithms.Data, rows []int) int {
 	return len(rowmatch.Count(rows))
 }
 
-// newFolds splits the units into five stratified folds. For a large table it returns fewer folds, with about enoughRows
-// rows in total, or minUnits units if that is more.
+// newFolds returns the test rows of five folds, like StratifiedGroupKFold with d.Units as the groups. For a large table it
+// returns fewer folds, with about enoughRows rows in total, or minUnits groups if that is more.
 func newFolds(d algorithms.Data, seed uint64) [][]int {
 	byLabel := unitsByLabel(d, seed)
 	n, units := len(d.X), slices.Concat(byLabel...)
@@ -122,7 +123,7 @@ func newFolds(d algorithms.Data, seed uint64) [][]int {
 		for at := range indexes {
 			indexes[at] = (dealt + at) % all
 		}
-		if dealt += len(indexes); d.Keys != nil { // the lowest keys go into the first folds
+		if dealt += len(indexes); d.Keys != nil { // fill fold after fold, so that the folds that are kept get the lowest d.Keys
 			slices.Sort(indexes)
 		}
 		for at, k := range indexes {

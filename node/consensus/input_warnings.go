@@ -12,7 +12,7 @@ import (
 
 const maxNotes = 8
 
-// inputWarnings returns notes on likely mistakes in a question: a column that no member has, or a value that fits no card.
+// inputWarnings returns notes on likely mistakes in the rows to predict: a column or a value that no model expects.
 func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 	if asked.ArePictures() {
 		return nil
@@ -20,7 +20,7 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 	var unused []string
 	for j, name := range asked.List {
 		switch {
-		case !asked.HasValue(j) && (view.HasColumn(name) || !asked.FromFile): // skip it, but list a file's unused columns
+		case !asked.HasValue(j) && (view.HasColumn(name) || !asked.FromFile): // ignore empty columns, except a file's unused ones
 		case view.HasColumn(name):
 			if note := warnNewCategories(oddValueNote(view.Voters, asked, j), view.Voters, asked, j); note != "" {
 				notes = append(notes, note)
@@ -41,7 +41,7 @@ func inputWarnings(view *team.View, asked question.Rows) (notes []string) {
 	return notes[:min(len(notes), maxNotes)]
 }
 
-// lackingColumnNotes names the members whose columns a file lacks. A single row gets no note: its gaps are deliberate.
+// lackingColumnNotes warns if a file lacks columns that members' models need. In a single row, gaps count as deliberate.
 func lackingColumnNotes(view *team.View, asked question.Rows) (notes []string) {
 	if !asked.FromFile && asked.Len() < 2 {
 		return nil
@@ -73,7 +73,7 @@ func lackingColumnNotes(view *team.View, asked question.Rows) (notes []string) {
 	return notes
 }
 
-// columnOf returns the named column on a member's card, or nil.
+// columnOf returns the named input column of a member's model, or nil.
 func columnOf(m *team.Member, name string) *ml.Column {
 	if m.Profile != nil {
 		if j := m.Names.Find(name); j >= 0 {
@@ -83,7 +83,7 @@ func columnOf(m *team.Member, name string) *ml.Column {
 	return nil
 }
 
-// oddValueNote describes the first value in a column that fails ml.Column.Check on every voter's card, or returns "".
+// oddValueNote describes the first value in a column that no voter's model expects, such as a new category, or returns "".
 func oddValueNote(voters []*team.Member, asked question.Rows, column int) (note string) {
 	known := make([]*ml.Column, 0, 8)
 	for _, m := range voters {
@@ -109,8 +109,8 @@ func oddValueNote(voters []*team.Member, asked question.Rows, column int) (note 
 	return note
 }
 
-// warnNewCategories extends a column's note, which may be empty, if categories that no card lists (such as a new clinic)
-// may spoil the answers: either most rows have one, or a model relies on the column.
+// warnNewCategories warns about categories that no model card lists, such as a new clinic, if most rows have one or a model
+// relies on the column. It extends note, the column's warning so far, which may be empty.
 func warnNewCategories(note string, voters []*team.Member, asked question.Rows, column int) string {
 	if !asked.FromFile && asked.Len() < 2 { // in a single row, an unknown category is most likely a typo
 		return note
@@ -120,7 +120,9 @@ func warnNewCategories(note string, voters []*team.Member, asked question.Rows, 
 	for _, m := range voters {
 		if onCard := columnOf(m, asked.List[column]); onCard != nil && onCard.Text {
 			c := *onCard
-			if c.Hidden <= len(c.Values) { // the card lists most categories, so make Check report the unlisted ones
+			// Check accepts any category if the model card omits some (c.Hidden counts them). If the card lists at least half,
+			// pretend that it omits none, so that Check flags the unlisted ones.
+			if c.Hidden <= len(c.Values) {
 				c.Hidden = 0
 			}
 			known, isRelied = append(known, c), isRelied || slices.Contains(m.Facts.Relied(), c.Name)
@@ -139,7 +141,7 @@ func warnNewCategories(note string, voters []*team.Member, asked question.Rows, 
 	switch isMost := 2*unlisted > len(sample); {
 	case note != "" && (isMost || isRelied):
 		return fmt.Sprintf("%s. No model was measured on a new %s, so %s", note, known[0].Name, warning)
-	case isMost: // a card hides rare categories, so these may be rare and not new
+	case isMost: // model cards omit rare categories, so an unlisted one is not necessarily new
 		return fmt.Sprintf("most rows have a word for %s that the models have seen rarely or never, so %s", known[0].Name, warning)
 	}
 	return note

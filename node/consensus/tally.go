@@ -11,7 +11,7 @@ import (
 // A tally is the joint answer for one row.
 type tally struct {
 	vote.Result
-	anyone  vote.Result // the team's answer without this node's self weight
+	anyone  vote.Result // the team's answer without the extra weight of this node's own vote
 	counted int         // number of votes cast
 	weights []float64   // each voter's share of the answer; they add up to 1
 }
@@ -65,7 +65,8 @@ func (r *Round) weighed(row, voter int, b vote.Ballot) vote.Ballot {
 	return weight.Weigh(r.options.Method, b, f)
 }
 
-// ownRowScore returns how much a row resembles this node's training data, from 0 to 1. It scales the self weight.
+// ownRowScore returns how much a row resembles this node's training data, from 0 to 1. The higher it is, the more extra
+// weight this node's own vote gets.
 func (r *Round) ownRowScore(row int) float64 {
 	switch {
 	case !r.combiner.IsPersonal():
@@ -80,7 +81,7 @@ func (r *Round) countVotes(ballots []vote.Ballot) vote.Result {
 	return r.combiner.Personal(ballots, r.combiner.Anyone(ballots))
 }
 
-// decided reports whether the missing votes cannot change the label of a single row.
+// decided reports whether the pending votes can no longer change the winning label. It is false for more than one row.
 func (r *Round) decided() bool {
 	if r.Rows.Len() != 1 || len(r.Labels) == 0 {
 		return false

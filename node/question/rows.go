@@ -30,8 +30,8 @@ const spareCells = 1_000_000
 
 var errNoLabels = errors.New("this model does not know its labels yet: it gets them when the node has joined its team. Or name them with --label-names")
 
-// Read parses the rows of a request: lists in this node's column order, or values by name. own and names describe this
-// node's model.
+// Read parses the rows of a request: lists in this node's column order, or values by name. own is this node's model card,
+// and names is the index of its column names.
 func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 	if !own.Predicts() {
 		return Rows{}, errNoLabels
@@ -72,7 +72,7 @@ func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 	return r, nil
 }
 
-// dropUnusedColumns shortens a list that has all columns of the training file to those of the model.
+// dropUnusedColumns accepts a row with a value for every column of the training file, and keeps those that the model uses.
 func dropUnusedColumns(f *api.Features, own ml.Card) error {
 	indexes := own.Indexes(len(f.List))
 	if indexes == nil {
@@ -136,7 +136,7 @@ func convertLegacyNames(f *api.Features, own []ml.Column) error {
 // Len returns how many rows there are.
 func (r Rows) Len() int { return len(r.Values) }
 
-// For returns the rows in the column order of a member, whose column names are names. Absent columns become unknown.
+// For rearranges the rows for a member's model, given its model card and column names. Absent columns get missing values.
 func (r Rows) For(member ml.Card, names Names) []ml.Row {
 	if slices.Equal(names.List, r.List) && (r.cells == nil || r.matchTypes(member.Columns)) {
 		return member.ReadTexts(r.Values)
@@ -251,7 +251,8 @@ func (r *Rows) markPercentages(own []ml.Column, names Names) {
 		}
 		for _, index := range r.Sources(own[j].Name, names) {
 			c := own[j]
-			if r.FromFile && slices.ContainsFunc(r.Values, func(row ml.Row) bool { // if the file has 12 for 12%, its 1 is 1%
+			// If any cell of the file writes a percentage on the scale 0 to 100, read all that way: 1 is then 1%, not 100%.
+			if r.FromFile && slices.ContainsFunc(r.Values, func(row ml.Row) bool {
 				x, _ := row[index].Number()
 				read, _ := c.Read(row[index])
 				return x != 0 && x == read

@@ -13,7 +13,7 @@ import (
 	"caucus/node/api"
 )
 
-// A table is asked in chunks of at most this many rows and cells, so that all members can answer in time.
+// A table is sent for prediction in chunks of at most this many rows and cells, so that all members can answer in time.
 const (
 	chunkRows  = 5000
 	chunkCells = 50_000
@@ -23,11 +23,11 @@ const (
 type TableReader struct {
 	*table.Reader
 	Notes    []string // warnings about the file; Next may add more
-	Pictures []string // the pictures of the unread rows, if the team predicts from pictures
+	Pictures []string // one picture for each row not yet read, if the team predicts from pictures
 
 	names    Names
 	forms    []table.Form
-	own      ml.Card // this node's card
+	own      ml.Card // this node's model card
 	target   int     // index of the target column, or -1
 	ownNames Names
 	labels   map[string]string // cache from a label in the file to this node's spelling of it
@@ -42,8 +42,8 @@ type Chunk struct {
 	table *TableReader
 }
 
-// Known returns the known values of row i by column name, for storing. Unlike Rows.Known, it keeps a number's unit if this
-// node can parse it, since "5 kg" may be a category for a teammate.
+// Known returns the non-missing values of row i by column name, for storing. Unlike Rows.Known, it keeps a cell such as "5
+// kg" as text, which may be a category for a teammate, provided that this node's model still reads it as 5.
 func (p *Chunk) Known(i int) map[string]ml.Value {
 	known := p.Rows.Known(i)
 	for j, name := range p.List {
@@ -100,8 +100,8 @@ func ReadFile(r io.Reader) (*api.File, error) {
 	return &api.File{CSV: text, Forms: forms, NeedsBOM: rows.NeedsBOM(), Notes: notes}, err
 }
 
-// Open returns a reader for CSV text. own is this node's card; a column named like its target holds the true answers. If
-// forms is nil, text must be a whole file, and is scanned first to detect the column formats.
+// Open returns a reader for CSV text. The column named like the target of own, this node's model card, holds the true
+// answers. forms has each column's format; if it is nil, text must be a whole file, and is scanned to detect them.
 func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 	if !own.Predicts() {
 		return nil, errNoLabels
@@ -118,7 +118,7 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 	}
 	var notes []string
 	if forms == nil {
-		clean := NewNames(reader.Names()).Overlaps(ownNames) // without a known column name, the first line may be a title
+		clean := NewNames(reader.Names()).Overlaps(ownNames) // trust line 1 as the header only if it names a column of the model
 		if reader, forms, notes, err = detectFormats(text, table.Layout{Clean: clean}); err != nil {
 			return nil, err
 		}
@@ -152,7 +152,8 @@ func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
 	return rows, nil
 }
 
-// parsesRawCells reports whether the model's column c should get raw text, instead of values parsed in the file's format.
+// parsesRawCells reports whether a file's cells should stay text, for the model's column c to parse. They should if c is a
+// text column, or if one side writes numbers in parts ("2h 50m") and the other with a single unit ("170 min").
 func parsesRawCells(c ml.Column, file table.Form) bool {
 	return c.Text || c.Form.Notation != "" && file.Unit != "" || c.Form.Unit != "" && file.Notation != ""
 }

@@ -14,7 +14,8 @@ import (
 // picturesSince is the first release that knows pictures.
 const picturesSince = "0.5.0"
 
-// updateForPictures is the card sent to releases without pictures. Their users see its Target as a request to update.
+// updateForPictures is a dummy model card for teammates whose release cannot handle pictures. Those releases show Target to
+// their users, so it holds a request to update.
 var updateForPictures = Card{Card: ml.Card{Kind: "pictures", Target: "from pictures (update to Caucus " + picturesSince + " for that)"}, Format: 4}
 
 // otherInput returns a message if one model takes pictures and the other a table, or "".
@@ -38,7 +39,7 @@ func pictureTimeout(pictures int) time.Duration {
 	return 10*time.Second + time.Duration(pictures)*time.Second
 }
 
-// predictFiles sends picture files to a model in small batches. It replaces links by pixels, so no local path is sent.
+// predictFiles sends pictures to a model in small batches. It sends each picture's content, never its local path.
 func (m *Member) predictFiles(ctx context.Context, asked []ml.Row) ([]ml.Prediction, error) {
 	const messageBytes = 1 << 20 // a message may exceed this by one picture
 	ctx = WithContentKind(ctx, api.SentPictures)

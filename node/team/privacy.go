@@ -14,7 +14,8 @@ import (
 
 type contentKindKey struct{}
 
-// WithContentKind tells the privacy gate what kind of rows are sent with ctx, such as api.SentLabelled or api.SentMadeUp.
+// WithContentKind declares what kind of rows are sent with ctx, such as api.SentLabelled. The privacy check on outgoing
+// messages (cluster.Gate) reads it.
 func WithContentKind(ctx context.Context, what string) context.Context {
 	return context.WithValue(ctx, contentKindKey{}, what)
 }
@@ -43,7 +44,7 @@ func (v *View) addPublicView(f Facts) {
 	isHidden := func(m cluster.Member) bool { return hidden[m.ID] }
 	f.Others = slices.DeleteFunc(slices.Clone(f.Others), isHidden)
 	f.Away = slices.DeleteFunc(slices.Clone(f.Away), isHidden)
-	f.Cards = maps.Clone(f.Cards) // remove their cards too, so that their lent copies don't vote
+	f.Cards = maps.Clone(f.Cards) // remove their model cards too, or the local copies of their models would vote
 	maps.DeleteFunc(f.Cards, func(id identity.ID, _ *Profile) bool { return hidden[id] })
 	if hidden[f.Trust.Best] {
 		f.Trust.Reason = "each vote counts as was learnt from labelled rows"
@@ -57,7 +58,8 @@ func (v *View) IsShutOut(m *Member) bool {
 	return v.HasMembersOnly && m.ID != v.Self.ID && !HonoursMembersOnly(m.Program)
 }
 
-// LocalVoter returns m set to answer without rows leaving this machine, or why it cannot. All --here requests use it.
+// LocalVoter returns a version of m that votes without rows leaving this machine, as --here demands: a teammate votes
+// through the local copy of its model. If that is impossible, whyNot gives the reason.
 func (v *View) LocalVoter(m *Member) (_ *Member, whyNot string) {
 	switch {
 	case m.Profile != nil && m.Asks != "":

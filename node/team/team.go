@@ -21,7 +21,7 @@ import (
 	"caucus/ml"
 )
 
-// Team keeps the view of one node up to date.
+// Team keeps a node's View up to date: its snapshot of who the members are, and what they predict.
 type Team struct {
 	Cluster *cluster.Cluster
 	Folder  *state.Folder
@@ -33,9 +33,9 @@ type Team struct {
 	ctx     context.Context           // ends with Close
 	stop    context.CancelFunc
 	working sync.WaitGroup
-	written map[identity.ID]*Profile // the cards that saveCards last wrote
+	written map[identity.ID]*Profile // the members' model cards as last saved to disk
 
-	heldOutFacts atomic.Pointer[ml.Facts] // set by SetFacts; the model's own card does not have them
+	heldOutFacts atomic.Pointer[ml.Facts] // diagnostics of an external model, added to its model card by SetFacts
 
 	mu    sync.Mutex
 	facts Facts
@@ -73,7 +73,7 @@ func (t *Team) rebuildLoop() {
 	}
 }
 
-// Close stops all background work, waits for it, and saves the cards.
+// Close stops all background work, waits for it, and saves the members' model cards.
 func (t *Team) Close() error {
 	t.stop()
 	t.working.Wait()
@@ -83,7 +83,7 @@ func (t *Team) Close() error {
 // Now returns the newest view. It does not wait.
 func (t *Team) Now() *View { return t.view.Load() }
 
-// Update calls change on the facts under the lock. The view is then rebuilt in the background.
+// Update lets a callback modify the team's state under the lock. A new View is then built from it in the background.
 func (t *Team) Update(change func(*Facts)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -143,8 +143,8 @@ func (t *Team) Watch(onView func(context.Context, *View)) {
 	})
 }
 
-// FetchMissing calls fetch for each online teammate whenever lacks returns true for it, until Close. Each member is fetched
-// in its own goroutine, so a slow one delays no other. A failed fetch is repeated after retry.
+// FetchMissing keeps data from teammates up to date until Close: it calls fetch(m) whenever m is online and lacks(m) is
+// true. Each call has its own goroutine, so a slow member delays no other. retry is the pause after a failure.
 func (t *Team) FetchMissing(retry time.Duration, lacks func(*Member) bool, fetch func(context.Context, *Member) error) {
 	var busy sync.Map
 	t.Watch(func(ctx context.Context, v *View) {

@@ -14,7 +14,7 @@ import (
 	"caucus/node/api"
 )
 
-// Preview returns the privacy sheet that a node with these settings would have. It starts no node and sends nothing.
+// Preview returns the report of what a node with these settings would share. It starts no node and sends nothing.
 func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (sheet api.Sheet, err error) {
 	if err := configs.Load(flags); err != nil {
 		return sheet, terminal.WithCode(terminal.ExitUsage, err)
@@ -49,7 +49,7 @@ func (h *Host) Preview(ctx context.Context, s *Command, flags *pflag.FlagSet) (s
 	}
 	facts := h.assemble(own, s.model).PrivacyFacts()
 	if s.model.HandOut {
-		facts.File = filepath.Base(s.model.Data.File) // name the user's file, not the handed-out part of it
+		facts.File = filepath.Base(s.model.Data.File) // name the user's file, not the training split made from it for students
 	}
 	return facts.Sheet(), nil
 }

@@ -26,7 +26,7 @@ func serverOptions(m configs.Model, t *dataset.Dataset) (o upstream.Options) {
 		}
 	case t != nil:
 		o.Target, o.Labels, o.Number, o.Columns = t.Target, t.Labels, t.NumberCard(), t.Columns
-		if m.LLM == "" { // a language model sees the rows of the table as examples
+		if m.LLM == "" { // a model server expects a spreadsheet's 12% as 0.12; a language model gets it as in its example rows
 			o.Columns = ml.AsStored(t.Columns)
 		}
 	case slices.Equal(m.FeatureNames, ml.Names(iris)):
@@ -50,7 +50,8 @@ func serverOptions(m configs.Model, t *dataset.Dataset) (o upstream.Options) {
 	return o
 }
 
-// renameLabels replaces t's labels with names, matching by name or zero-based index. It reports whether all matched.
+// renameLabels gives t's labels the spelling in names. They may also be indexes into that list: with no,yes, the label 1
+// becomes yes. If some label has no match, it changes nothing and returns false.
 func renameLabels(t *dataset.Dataset, names []string) bool {
 	if len(names) == 0 {
 		return true
@@ -74,7 +75,7 @@ func renameLabels(t *dataset.Dataset, names []string) bool {
 	return false
 }
 
-// examples returns up to 20 rows of t, reduced to columns, as examples for a language model. t may be nil.
+// examples returns up to 20 rows of t, with only the given columns, as examples for a language model. t may be nil.
 func examples(t *dataset.Dataset, columns []ml.Column) (list []llm.Example) {
 	for i := 0; t != nil && i < t.Len(); i += 1 + t.Len()/20 {
 		all, names, row := t.Row(i), ml.Names(t.Columns), make(ml.Row, len(columns))

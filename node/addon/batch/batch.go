@@ -68,7 +68,7 @@ func (f File) Predict(ctx context.Context, connect func() (*api.Client, error), 
 			return err
 		}
 		j.sample.Screen, j.sample.probabilities = f.Screen, f.Probabilities
-		j.Probabilities, j.options.For = true, cmp.Or(o.For, api.ForAnyone) // don't personalise a contest's predictions
+		j.Probabilities, j.options.For = true, cmp.Or(o.For, api.ForAnyone) // by default, no extra weight for this node in a submission
 	}
 	noWorkbooks := []string{".xls", ".ods", ".json", ".parquet", ".gz", ".zip"}
 	if slices.Contains(noWorkbooks, strings.ToLower(filepath.Ext(f.Save))) {
@@ -170,7 +170,7 @@ func (j *job) openInput(ctx context.Context, file *os.File) error {
 	return err
 }
 
-// createOutput creates the output file and, with --check, the journal.
+// createOutput creates the output file. With --check it also creates the journal, which logs uncertain rows for --resume.
 func (j *job) createOutput() (err error) {
 	if j.Save == "" {
 		j.out = os.Stdout
@@ -253,7 +253,7 @@ func (j *job) predictChunks(ctx context.Context) error {
 		if rows == 0 {
 			return nil
 		}
-		if last = next; question.Members == nil { // wait for the first reply: it sets the member columns
+		if last = next; question.Members == nil { // wait for the first reply: it fixes which members get an output column
 			if err := j.writeReply(<-last); err != nil {
 				return err
 			}
@@ -295,10 +295,10 @@ func (j *job) writeReply(result reply) (err error) {
 		}
 		rows = append(rows, slices.Clone(cells))
 	}
-	if result.Doubts == nil { // an older node does not report uncertain rows, so a journal is of no use
+	if result.Doubts == nil { // an older node does not report uncertain rows, so there are none to log
 		j.removeJournal()
 	}
-	if j.journal != nil { // write the journal first, so that it covers every row in the output
+	if j.journal != nil { // log the uncertain rows before writing the output, so that --resume misses none after a crash
 		if err := j.journal.add(j.summary.rows, result.Doubts); err != nil {
 			return err
 		}

@@ -16,10 +16,10 @@ import (
 
 // load060 builds a State from the files of release 0.6.0, if there are any:
 //
-//	last.json    the terms of the last start, if it handed out
-//	DIGEST.csv   the table that it handed out last
-//	DIGEST.rows  for each table that somebody has taken, its cells and which rows were hidden
-//	board-*.json the scores of each test
+//	last.json    what the user agreed to share, if the last start had --hand-out
+//	DIGEST.csv   the latest training table given to students
+//	DIGEST.rows  for each table that a student has fetched, its cells and which rows were kept back as the test
+//	board-*.json the leaderboard of each hidden test
 func load060(dir string) (s State, _ error) {
 	var last struct {
 		Content string   `json:"content"`
@@ -45,8 +45,8 @@ func load060(dir string) (s State, _ error) {
 	return s, nil
 }
 
-// byAge returns the files that match pattern, oldest first. A file with a .csv of the same name always counts as newest,
-// because copying the folder may have changed the modification times.
+// byAge returns the files that match pattern, oldest first. X.rows always comes last if X.csv exists: release 0.6.0 kept a
+// .csv only for its latest table, and modification times may have changed when the folder was copied.
 func byAge(dir, pattern string) []string {
 	names, _ := fs.Glob(os.DirFS(dir), pattern) // fails only for a malformed pattern
 	age := func(name string) time.Time {

@@ -10,7 +10,7 @@ import (
 	"caucus/node/team"
 )
 
-// canAsk reports whether rows are valid, and small enough together for one question to the team.
+// canAsk reports whether rows are valid, and together small enough for one prediction request.
 func canAsk(v *team.View, rows []Row) bool {
 	features := make([]api.Features, len(rows))
 	for i, row := range rows {
@@ -20,8 +20,8 @@ func canAsk(v *team.View, rows []Row) bool {
 	return err == nil
 }
 
-// askable returns the keys of as many rows as fit into one question. A question is a table with the union of its rows'
-// columns, so rows with many unusual columns are left out first.
+// askable picks as many rows as fit into one prediction request, and returns the Key of each. A request is a table with the
+// union of its rows' columns, so rows with many unusual columns are left out first.
 func askable(rows []Row, canAsk func([]Row) bool) map[string]bool {
 	uses := map[string]int{}
 	for _, row := range rows {

@@ -1,6 +1,7 @@
-// Package labels stores labelled rows: this node's own, and those of its teachers (the members in --labels-from).
+// Package labels stores rows whose right answers users have supplied: on this node, or on the members named in
+// --labels-from (its "teachers").
 //
-// Each node announces its labels by gossip, as cluster.News. A node that has it as a teacher then fetches the rows. Only
+// Each node announces changes to its rows by gossip, as cluster.News. Nodes that learn from it then fetch the rows. Only
 // the owner of the rows saves them to disk.
 package labels
 
@@ -31,15 +32,15 @@ type Store struct {
 	changed  func()             // called when the result of TrainingRows changes
 	drop     []string           // columns removed from this node's rows before they are saved or sent
 	idKey    []byte             // secret HMAC key for row ids
-	canAsk   func([]Row) bool   // reports whether rows fit into one question
+	canAsk   func([]Row) bool   // reports whether rows fit into one prediction request
 
-	keepsTest bool // this node keeps a hidden test, so it shares no rows
+	keepsTest bool // this node owns a secret test set; its labelled rows may be from that, so it shares none
 
 	mu       sync.Mutex // guards the fields below
 	own      []Packed
-	sample   []Row // a sample of own, without the dropped columns
+	sample   []Row // up to MaxRows of this node's rows, without the columns in s.drop
 	others   map[identity.ID]*owner
-	teachers map[string]identity.ID // the node that each name in from is pinned to
+	teachers map[string]identity.ID // pins each name in s.from to one node, so that a namesake cannot take its place
 }
 
 // Open returns the store of the node with this state folder. It always learns from its own labels, too.
@@ -66,11 +67,11 @@ type Config struct {
 	From []string // whose labels this node learns from: "me", "members", names or ids
 	Drop []string // columns to remove from this node's rows
 
-	KeepsTest bool // this node keeps a hidden test; its rows may be test rows, so they are never sent
+	KeepsTest bool // this node owns a secret test set; its labelled rows may be from that, so they are never sent
 }
 
-// Start opens a node's store, serves its rows to members, and fetches the rows of its teachers. It ignores members that
-// predict a different target.
+// Start opens a node's store, serves its rows to members, and fetches the rows of the members in c.From. It ignores members
+// that predict a different target.
 func Start(srv *server.Server, c Config) (*Store, error) {
 	t := srv.Team
 	s, err := Open(t.Folder, c.From, t.Log)
@@ -106,7 +107,7 @@ func Start(srv *server.Server, c Config) (*Store, error) {
 }
 
 // Rows returns the labelled rows that this node shares with members, or a sample if there are many. Pictures are never
-// shared, and a node that keeps a hidden test shares nothing.
+// shared, and a node that owns a secret test set shares nothing.
 func (s *Store) Rows() []Row {
 	if s.keepsTest {
 		return []Row{}
@@ -188,9 +189,9 @@ func (s *Store) replaceWithoutUndo(own []Packed) error {
 	return os.RemoveAll(s.folder.Path(undoFile))
 }
 
-// replace saves own as this node's rows, and announces the change. The caller must hold s.mu.
+// replace overwrites this node's labelled rows, and announces the change. The caller must hold s.mu.
 func (s *Store) replace(own []Packed) error {
-	if len(own) > MaxRows { // an earlier release would truncate the file
+	if len(own) > MaxRows { // lock out releases before 0.3.0, which would truncate a file this long
 		if err := s.folder.Upgrade(); err != nil {
 			return err
 		}

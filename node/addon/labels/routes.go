@@ -72,7 +72,8 @@ func (s routes) changeLabels(change func() error) server.Handler {
 	}
 }
 
-// checkHere refuses a request with here=true unless the node runs with --here, because members could fetch the rows.
+// checkHere refuses a request to keep labelled rows on this machine (here=true) if the node cannot promise that. Unless it
+// was started with --here, members can fetch all rows that it stores.
 func (s routes) checkHere(c *gin.Context, here bool) error {
 	o := api.Options{Here: here}
 	if err := s.MergeOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here {
@@ -81,7 +82,7 @@ func (s routes) checkHere(c *gin.Context, here bool) error {
 	return errors.New("labelled rows and pictures go to the members, so these were not saved. To keep them here, stop this node and start it with --here")
 }
 
-// addLabels stores labelled rows. Each gives its features, or the ID of a recent round of this node.
+// addLabels stores labelled rows. Each gives its features, or the ID of a recent prediction ("round") made by this node.
 func (s routes) addLabels(c *gin.Context) (any, error) {
 	var given []api.Labelled
 	if err := cmp.Or(server.DecodeJSON(c, &given), s.checkHere(c, false)); err != nil {
@@ -165,7 +166,7 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 	if err != nil {
 		return nil, api.NewProblem(http.StatusInsufficientStorage, err.Error())
 	}
-	s.Team.Refresh() // the next batch must see the new rows, and wait for their exam
+	s.Team.Refresh() // now, so that the next batch prediction waits until the members are scored on the new rows
 	reply := s.labelsNow()
 	var notes []string
 	if left := len(rows) - len(kept); left > 0 {
@@ -181,7 +182,7 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 // maxPictures limits the pictures of one table. Each takes 20 KB as a labelled row.
 const maxPictures = 3000
 
-// samplePictures keeps maxPictures cells, chosen by hash, and empties the rest. It returns how many it emptied.
+// samplePictures limits a column of pictures to maxPictures, chosen by hash. It empties the other cells, and counts them.
 func samplePictures(cells []string) (emptied int) {
 	if len(cells) <= maxPictures {
 		return 0

@@ -13,8 +13,8 @@ import (
 
 // This file has the request formats of small hand-written servers, such as Flask and FastAPI apps.
 
-// flask is embedded in the formats of hand-written servers. They get one row per request, because many accept a list of
-// rows but predict only the first.
+// flask has the methods shared by the request formats for hand-written servers. These formats send one row per request,
+// because many such servers accept a list of rows but predict only the first.
 type flask struct{}
 
 func (flask) kind() string   { return "flask" }

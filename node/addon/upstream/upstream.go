@@ -79,8 +79,8 @@ func (s *Server) Probe(ctx context.Context, timeout time.Duration) {
 // Card describes the model.
 func (s *Server) Card() ml.Card { return s.cardOf(s.format.Load()) }
 
-// cardOf returns the model's card, assuming the request format f, which is nil before detection. The server's own
-// description takes precedence over the options, and those over a teammate's names, which are used only if they fit.
+// cardOf returns the model card, assuming the request format f, which is nil before detection. Its sources are, in order of
+// precedence: the server's own description, the Options, and the card of a teammate with matching columns.
 func (s *Server) cardOf(f *candidate) ml.Card {
 	card, names := s.given, s.names
 	if f == nil {
@@ -88,7 +88,7 @@ func (s *Server) cardOf(f *candidate) ml.Card {
 	}
 	if c, ok := f.format.(caucus); ok {
 		card = c.card
-		card.Asks = cmp.Or(s.given.Asks, card.Asks) // a local node may itself forward rows to another host
+		card.Asks = cmp.Or(s.given.Asks, card.Asks) // the host that gets the rows; a local Caucus node may forward them to one
 	} else if f.columns != nil && !canName(card.Columns, f.columns) {
 		card.Columns = f.columns
 		if slices.Equal(ml.Names(f.columns), ml.Names(names.Columns)) {
@@ -109,8 +109,8 @@ func (s *Server) cardOf(f *candidate) ml.Card {
 	return WithNames(card, names)
 }
 
-// canName reports whether names can replace the server's column names position by position: either all names match in
-// order, or none does. A partial match suggests that the order differs.
+// canName reports whether the server's columns can be renamed, position by position, after the list names. Either all must
+// match in order, or none: a partial match suggests that the order differs.
 func canName(names, columns []ml.Column) bool {
 	return len(names) == len(columns) && !isNumbered(names) && (countCommon(names, columns) == 0 || sameOrder(names, columns))
 }
@@ -142,7 +142,7 @@ func (s *Server) recordError(ctx context.Context, err error) {
 	}
 }
 
-// Named implements Nameless.
+// Named returns a copy of s whose missing label, target and column names are taken from a teammate's model card.
 func (s *Server) Named(team ml.Card) ml.Model {
 	named := *s
 	if !s.Card().Predicts() {
@@ -156,7 +156,7 @@ func (s *Server) Named(team ml.Card) ml.Model {
 	return &named
 }
 
-// WithNames returns card with its missing labels, target and column names copied from names.
+// WithNames fills in the labels, target and column names that card lacks, from a second model card.
 func WithNames(card, names ml.Card) ml.Card {
 	if !card.Predicts() {
 		if card.Labels = names.Labels; names.Number != nil {

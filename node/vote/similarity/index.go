@@ -1,5 +1,5 @@
-// Package similarity measures how much a row resembles each member's training data. It maps the members' cards into one
-// weight.Space. It sees only the means of groups (clusters) of training rows, never the rows themselves.
+// Package similarity measures how much a row resembles each member's training data. It never sees training rows, only the
+// means of their clusters ("groups"), which members publish. It maps these into one feature space, a weight.Space.
 package similarity
 
 import (
@@ -18,7 +18,7 @@ type Summary struct {
 	Names  question.Names // index of the column names
 	Groups *groups.Set
 	Digest string      // hash of the training table
-	Scores [][]float64 // every member's credit on each group; nil if this member has scored no model
+	Scores [][]float64 // [cluster][member]: how well each member's model predicts these rows; nil if none was scored
 }
 
 // An Index finds the members whose training rows resemble a row. It unifies their column names, scales and categories.
@@ -28,10 +28,10 @@ type Index struct {
 	borders    []border
 	names      question.Names
 	columns    []ml.Column // the union of the members' columns, with the team's minimum and maximum
-	first      []int       // index of each column's first feature
+	first      []int       // where each column starts in the one-hot encoded feature vector
 	categories []map[string]int
 	cycles     []cycle
-	own        [][]int // cached result of sources for a question with this node's columns
+	own        [][]int // k.sources for this node's own column names, cached
 
 	byKey columnsByKey
 }
@@ -65,7 +65,7 @@ func NewIndex(members []*Summary) *Index {
 	return k
 }
 
-// grouped returns the columns that a member's groups describe, including its constant columns.
+// grouped returns the columns for which a member publishes cluster means, followed by its constant columns.
 func (k *Index) grouped(p *Summary) []ml.Column {
 	if p == nil || p.Groups == nil {
 		return nil
@@ -97,7 +97,7 @@ func (k *Index) add(p *Summary, c ml.Column) {
 	}
 }
 
-// member converts a member's group means to the team's feature order and scale.
+// member converts a member's cluster means to the team's feature order and scale.
 func (k *Index) member(p *Summary, features int) weight.MemberData {
 	m := weight.MemberData{Has: make([]bool, len(k.first))}
 	if p == nil {
@@ -178,7 +178,7 @@ func (k *Index) cell(column int, v ml.Value) weight.Cell {
 	}
 }
 
-// sources returns, for each of the team's columns, the indexes of the question's columns that can supply it.
+// sources returns, for each column in k.columns, the indexes of the matching columns in a request.
 func (k *Index) sources(asked question.Names) [][]int {
 	sources := make([][]int, len(k.columns))
 	for c, name := range k.names.List {
@@ -187,7 +187,8 @@ func (k *Index) sources(asked question.Names) [][]int {
 	return sources
 }
 
-// Locate returns each row's similarity to the members' data. groups is usually nil: see weight.Space.Locate.
+// Locate returns each row's similarity to the members' data. For new rows, groups is nil. For this node's training rows it
+// gives each row's cluster, so that the row can be left out of that cluster's mean.
 func (k *Index) Locate(asked question.Rows, groups []int) []weight.Location {
 	sources := k.own
 	if sources == nil || !slices.Equal(asked.List, k.members[0].Names.List) {
@@ -209,7 +210,7 @@ func (k *Index) Locate(asked question.Rows, groups []int) []weight.Location {
 	return k.space.Locate(cells, groups)
 }
 
-// Widen returns columns with the ranges of the whole team.
+// Widen returns a copy of columns in which each numeric range is extended to cover all members' training data.
 func (k *Index) Widen(columns []ml.Column) []ml.Column {
 	columns = slices.Clone(columns)
 	for i := range columns {

@@ -38,7 +38,9 @@ func (e Exam) FitSelfWeight(team []vote.Result) float64 {
 		squares += floats.Dot(directions[k], directions[k])
 	}
 	best := gain / squares
-	byRow, overall := 0.0, 0.0 // robust and classical variance of best; the first is too low if a few rows dominate
+	// Estimate the variance of the slope (best) in two ways, and use the larger. byRow is the robust (sandwich) estimate,
+	// which is too low if a few rows dominate the fit. overall is the classical one, which assumes equal noise in all rows.
+	byRow, overall := 0.0, 0.0
 	for k, left := range residuals {
 		floats.AddScaled(left, -min(max(best, 0), 1), directions[k])
 		byRow += math.Pow(floats.Dot(left, directions[k])/squares, 2)
@@ -47,8 +49,8 @@ func (e Exam) FitSelfWeight(team []vote.Result) float64 {
 	return posteriorMean(best, max(byRow, overall, 1e-6), e.priorZero())
 }
 
-// priorZero returns the prior probability of a self weight of 0. It is higher if this node's rows look like the other
-// members' rows, as after a random split.
+// priorZero returns the prior probability that this node's own vote deserves no extra weight. It is higher if this node's
+// rows look like the other members' rows, as after a random split.
 func (e Exam) priorZero() float64 {
 	nearer := make([]float64, len(e))
 	for k, row := range e {
@@ -60,8 +62,9 @@ func (e Exam) priorZero() float64 {
 	return priorZero
 }
 
-// IsShiftedFrom reports whether e's rows are significantly further from this node's groups than the rows of table, its
-// training data (covariate shift). Without this check, the joint benchmark with labelled rows and unequal labels loses 0.8.
+// IsShiftedFrom detects covariate shift: it reports whether e's rows lie significantly further from this node's training
+// clusters than the training rows (table) do. Without this check, the score in bench/joint drops by 0.8 in the case with
+// labelled rows and imbalanced classes.
 func (e Exam) IsShiftedFrom(table Exam) bool {
 	usual, further := 0.0, make([]float64, len(e))
 	for _, row := range table {
@@ -73,8 +76,8 @@ func (e Exam) IsShiftedFrom(table Exam) bool {
 	return ZScore(further) > significantZ
 }
 
-// posteriorMean returns the posterior mean of the self weight, on a grid from 0 to 1, given a Gaussian measurement. none is
-// the prior probability of 0.
+// posteriorMean returns the Bayesian estimate of a weight between 0 and 1, given one measurement with Gaussian noise. It
+// integrates on a grid. The parameter none is the prior probability that the weight is exactly 0.
 func posteriorMean(measured, variance, none float64) float64 {
 	parts := floats.Span(make([]float64, 51), 0, 1)
 	chances := slices.Repeat([]float64{(1 - none) * (1 - priorOne) / float64(len(parts))}, len(parts))
@@ -88,7 +91,7 @@ func posteriorMean(measured, variance, none float64) float64 {
 }
 
 // Compare returns 1 if the team's answers are significantly better than this node's votes, -1 if they are worse, and
-// otherwise 0. It is a paired test of squared errors. Rows with the same Case are not independent, so they are summed.
+// otherwise 0. It is a paired test of squared errors. Duplicates, or rows of one person, are summed into one sample.
 func (e Exam) Compare(team []vote.Result) int {
 	gains, indexOfCase := make([]float64, 0, len(e)), map[int]int{}
 	for k, row := range e {
@@ -131,7 +134,7 @@ func (e Exam) OwnAnswers() []vote.Result {
 	return own
 }
 
-// PersonalAnswers returns the answer for each row with the full self weight, as with --for me.
+// PersonalAnswers returns the team's answers as with --for me: this node's own vote gets its full extra weight on each row.
 func (e Exam) PersonalAnswers(f Formula, team []vote.Result) []vote.Result {
 	f.ForMe = true
 	answers := make([]vote.Result, len(e))

@@ -21,8 +21,8 @@ import (
 	"caucus/node/team"
 )
 
-// topic carries a request in JSON, and replies with one prediction per requested row position. A node always asks for the
-// same positions, so the request reveals nothing about the rows that it labels or tests.
+// topic is the message type that asks a member with the same table for its out-of-fold predictions, by row position. A node
+// always asks for the same positions, so the request reveals nothing about the rows that it labels or tests.
 var topic = cluster.Topic{Name: "held-out", Question: cluster.One(api.SentNothing), Answer: countVotes}
 
 func countVotes(_ context.Context, body []byte) (string, int) {
@@ -31,12 +31,13 @@ func countVotes(_ context.Context, body []byte) (string, int) {
 }
 
 type request struct {
-	Proof     []byte `json:"proof"` // proves that the caller has the table; a card's digest would not, as anyone can copy it
+	Proof     []byte `json:"proof"` // proves that the caller has the table; the hash on its model card could just be copied
 	Positions []int  `json:"places"`
-	InOrder   bool   `json:"in_order,omitempty"` // Proof covers only the target column, and Positions are in file order
+	InOrder   bool   `json:"in_order,omitempty"` // only the target columns match: Proof covers that column, Positions are in file order
 }
 
-// proof returns the HMAC that a request from asker must carry, or nil if the table could be guessed.
+// proof returns the HMAC by which asker proves that it has the same table as this node. It returns nil if the table's
+// content could be guessed, since the HMAC would then prove nothing.
 func (h *Votes) proof(asker identity.ID, inOrder bool) []byte {
 	hash := h.hashes.Cells
 	if inOrder {
@@ -85,8 +86,9 @@ func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) (
 
 var errOtherTable = errors.New("you don't have the table of this node")
 
-// votesFor returns the held-out votes for a member whose table has the same target column. If the member lacks some spare
-// columns, the folds are refitted and predict without them, so that the votes don't reveal their cells.
+// votesFor returns the out-of-fold predictions to send to a member whose table has the same target column. If that table
+// lacks some of this node's columns, cross-validation is rerun with those blanked in the held-out rows, so that the
+// predictions don't reveal their values.
 func (h *Votes) votesFor(ctx context.Context, id identity.ID) (*byRow, error) {
 	v := h.team.Await(ctx, func(v *team.View) bool { return v.Member(id) == nil || !v.Member(id).CardPending })
 	m := v.Member(id)
@@ -95,7 +97,7 @@ func (h *Votes) votesFor(ctx context.Context, id identity.ID) (*byRow, error) {
 	}
 	lacking := v.Self.Lacking(m.Names)
 	model, _ := v.Self.Model.(*train.Model)
-	if lacking == nil || !model.FittedOn(h.Table) { // a notebook's table has no spare columns to hide
+	if lacking == nil || !model.FittedOn(h.Table) { // nothing to hide: a notebook's model matches only members with all its columns
 		return h.own.Load(), nil
 	}
 	h.refitting.Lock()
@@ -122,7 +124,7 @@ func (h *Votes) votesFor(ctx context.Context, id identity.ID) (*byRow, error) {
 	return h.refitted[key], nil
 }
 
-// Of returns m's held-out votes for the given rows of this node's table. m is this node, or has the same table.
+// Of returns m's out-of-fold predictions for rows of this node's table. m must be this node, or have the same table.
 func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Prediction, err error) {
 	self := h.team.Now().Self.ID
 	if m.ID == self {
@@ -152,11 +154,11 @@ func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Pr
 	return all, nil
 }
 
-// positions numbers the rows of a table in key order, so that members agree on positions however their files are sorted.
+// positions numbers the rows of a table in hash order, so that members agree on positions however their files are sorted.
 type positions struct {
 	rows []int    // the row at each position
 	of   []int    // the position of each row
-	keys []uint64 // the key of each row
+	keys []uint64 // the hash of each row
 }
 
 func newPositions(t *dataset.Dataset) positions {

@@ -15,9 +15,9 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// withStandIns fills in missing votes on table rows. The baseline replaces this node's vote, and this node's vote replaces
-// that of a member with the same table, since they probably agree on new rows. Rows with neither a vote of this node nor a
-// baseline are dropped.
+// withStandIns substitutes for missing or unusable votes on this node's training rows. For this node, it uses the
+// out-of-fold vote of an "auto" model (r.Baseline). For a member with the same table, it uses this node's vote, since the
+// two probably agree on new rows. Rows that still have no vote of this node are dropped.
 func (r *Result) withStandIns(rows []Row) (complete []Row) {
 	for _, row := range rows {
 		own, hasOwn := row.Votes[0], r.isUsable(vote.Answer, row, 0)
@@ -38,7 +38,8 @@ func (r *Result) withStandIns(rows []Row) (complete []Row) {
 	return complete
 }
 
-// ownRows returns this node's table rows (as group means, if those were asked), followed by its labelled rows.
+// ownRows returns this node's training rows, followed by its labelled rows. If teammates voted on cluster means instead of
+// training rows, each training row is replaced by the mean of its cluster.
 func (r *Result) ownRows() []Row {
 	if len(r.Means) > 0 {
 		return r.withStandIns(slices.Concat(r.Means, r.Labelled))
@@ -46,8 +47,8 @@ func (r *Result) ownRows() []Row {
 	return r.withStandIns(slices.Concat(r.table, r.Labelled))
 }
 
-// rankingRows returns the rows on which to compare members: table and labelled rows, or only the labelled rows if more
-// members can be ranked on them.
+// rankingRows returns the rows on which to compare members: the training rows plus the rows that users have labelled. It
+// returns only the latter if more members can be ranked on them.
 func (r *Result) rankingRows() (rows []Row, onlyLabelled bool) {
 	if len(r.Labelled) >= weight.MinRows && r.countRanked(r.Labelled) > r.countRanked(r.table) {
 		return r.Labelled, true
@@ -73,7 +74,7 @@ func (r *Result) measure() team.OwnExam {
 		return notMeasured(finding.NoTable.With())
 	case r.Problem != nil:
 		return notMeasured(finding.Problem.With("problem", r.Problem.Error()))
-	case r.Table == nil: // the exam did not need the table
+	case r.Table == nil: // this evaluation collected no votes on the training table
 		return r.keepLastResult(team.OwnExam{Spread: v.OwnExam.Spread})
 	case len(all) < weight.MinRows/2:
 		return notMeasured(finding.FewRows.With())
@@ -85,8 +86,8 @@ func (r *Result) measure() team.OwnExam {
 	return own
 }
 
-// keepLastResult completes the result of an exam in which teammates were missing. The previous measurement stays valid
-// until they have left the team.
+// keepLastResult fills in own.Worth, the comparison of this node with its team, when teammates' votes are missing. It
+// reuses the previous comparison if the cause is temporary, such as offline teammates. Otherwise it records the cause.
 func (r *Result) keepLastResult(own team.OwnExam) team.OwnExam {
 	v := r.View
 	if v.OwnExam.State == api.Measured && (v.AllTeammatesAway() || r.Failed || v.Self.IsFitting()) {
@@ -97,13 +98,15 @@ func (r *Result) keepLastResult(own team.OwnExam) team.OwnExam {
 	return own
 }
 
-// measureOwnRows computes the self weight, the doubts about teammates, the prediction interval and the comparison with the
-// team. The state is Measured if a teammate took part.
+// measureOwnRows evaluates the team on this node's rows. It computes the extra weight of this node's own vote, which
+// teammates seem to mean something else by their answers, the prediction interval, and whether the team beats this node
+// alone. The result's State is api.Measured if a teammate took part.
 func (r *Result) measureOwnRows(all []Row) (own team.OwnExam) {
 	v, unweighed := r.View, r.exam(vote.Answer, all, 1, r.equalTrust())
 	own.Doubts = findDoubts(v, unweighed)
 	factors := r.equalTrust()
-	// Which teammates voted: one whose trust is learnt from this node's table (stacked), or one whose trust is not (apart).
+	// Find out which sorts of teammates voted. stacked: one whose weight is learnt from this node's training table. apart:
+	// one whose weight is not. Only the second sort calls for an extra weight on this node's own vote.
 	var stacked, apart, otherTable bool
 	for j, m := range v.Voters {
 		byOthers := m.Doubt.Swapped && v.OwnExam.Doubts[m.ID].Text == ""
@@ -120,19 +123,20 @@ func (r *Result) measureOwnRows(all []Row) (own team.OwnExam) {
 	}
 	f := weight.Formula{Labels: len(v.Labels), Power: r.Trust.Power, Skew: v.Formula().Skew}
 	labelled := r.withStandIns(r.Labelled)
-	figures, onMeans := all, len(r.Means) > 0 // scores and intervals use group means only if there are no better rows
+	figures, onMeans := all, len(r.Means) > 0 // figures: the rows for scores and intervals; cluster means are a last resort
 	if len(labelled) >= weight.MinRows {
 		if onMeans || r.countRanked(labelled) > r.countRanked(r.table) {
 			figures = labelled
 		}
-		// Ignore the table if the labelled rows are distributed differently, or contradict the result on its group means.
+		// Use only the labelled rows if they are distributed differently from the training rows. Do the same if the team
+		// beats this node on them, and the only other evidence is votes on cluster means.
 		whole, table := r.exam(vote.Answer, labelled, 1, factors), unweighed[:len(all)-len(labelled)]
 		if whole.IsShiftedFrom(table) || onMeans && whole.Compare(whole.Answers(f)) > 0 {
 			all, figures = labelled, labelled
 		}
 		onMeans = false
 	}
-	if onMeans { // skip calibration: votes on means are overconfident, and it triples "worse" verdicts among similar tables
+	if onMeans { // votes on cluster means are already overconfident: sharpening triples "team is worse" verdicts on similar tables
 		f.Power, own.FromGroupMeans = 0, apart
 	}
 	if apart && !isSilenced(r.Trust.Learnt(v.Self.ID)) && (len(all) >= weight.MinRows || v.Self.Number != nil) {
@@ -154,8 +158,8 @@ func (r *Result) measureOwnRows(all []Row) (own team.OwnExam) {
 	return own
 }
 
-// findDoubts finds teammates whose labels or numbers seem to mean something different from this node's. A teammate that did
-// not answer keeps its earlier doubt.
+// findDoubts finds teammates whose predictions seem to mean something different from this node's, as with swapped labels.
+// For a teammate that did not answer, the previous finding is kept.
 func findDoubts(v *team.View, exam weight.Exam) map[identity.ID]compare.Doubt {
 	doubts, known := map[identity.ID]compare.Doubt{}, [][]int{v.Self.LabelIndexes}
 	for j, m := range v.Voters[1:] {
@@ -178,8 +182,8 @@ func findDoubts(v *team.View, exam weight.Exam) map[identity.ID]compare.Doubt {
 	return doubts
 }
 
-// spread estimates prediction intervals from the errors of the answers. An answer for a group mean is first corrected by
-// the difference between this node's votes on the mean and on the real row.
+// spread estimates prediction intervals from the errors of the answers. If the team predicted a cluster mean instead of the
+// real row, the answer is first corrected by how much that substitution changes this node's own prediction.
 func spread(exam weight.Exam, answers []vote.Result) ml.Spread {
 	numbers, errors := make([]float64, len(answers)), make([]float64, len(answers))
 	for k, row := range exam {
@@ -189,14 +193,15 @@ func spread(exam weight.Exam, answers []vote.Result) ml.Spread {
 	return ml.NewSpread(numbers, errors)
 }
 
-// Credit returns how well each lent model does in each group of this node's rows. It is published on this node's card.
+// Credit scores the local copies of teammates' models on each cluster of this node's training rows. The scores are
+// published on this node's model card.
 func (r *Result) Credit() (credit map[identity.ID]team.Credit) {
 	v := r.View
 	hasCopy := func(m *team.Member) bool { return m.Lent != nil }
 	if r.Table == nil || v.Self.Groups == nil || v.Self.Credit == nil && !slices.ContainsFunc(v.Voters, hasCopy) {
 		return v.Self.Credit
 	}
-	_, fitted := v.Self.Model.(*train.Model) // for an external model, the votes may be the baseline's
+	_, fitted := v.Self.Model.(*train.Model) // don't score this node's model if it is external: r.Baseline may have voted for it
 	table := r.exam(vote.Answer, r.withStandIns(r.Table), 1, r.equalTrust())
 	for j, right := range table.Credit(len(v.Voters), len(v.Self.Groups.Rows)) {
 		m := v.Voters[j]

@@ -18,7 +18,7 @@ func notMeasured(why api.ExamFinding) team.OwnExam {
 	return team.OwnExam{Worth: api.Worth{State: api.NotMeasured, Verdict: api.Unknown, Text: why.Text}}
 }
 
-// whyNobody says why no teammate has taken part in an exam.
+// whyNobody explains to the user why no teammate took part in the evaluation on this node's rows.
 func (r *Result) whyNobody(own team.OwnExam) api.ExamFinding {
 	anybody := func(is func(*team.Member) bool) bool {
 		return slices.ContainsFunc(r.View.Voters[1:], func(m *team.Member) bool { return m.CanVote() && is(m) })
@@ -40,7 +40,8 @@ func (r *Result) whyNobody(own team.OwnExam) api.ExamFinding {
 	return finding.NoTeammate.With()
 }
 
-// worth compares this node's model with the team. anyone and mine are the joint answers without and with the self weight.
+// worth reports whether the team predicts better than this node's model alone. Both lists hold the team's answers: mine
+// gives this node's own vote its extra weight (selfWeight), and anyone does not.
 func worth(v *team.View, exam weight.Exam, selfWeight float64, anyone, mine []vote.Result, onMeans bool) api.Worth {
 	w := api.Worth{State: api.Measured, Verdict: api.Unknown, SelfWeight: selfWeight}
 	if !slices.ContainsFunc(exam, func(r weight.Row) bool { return r.Label != exam[0].Label }) && len(v.Self.Labels) == 1 {
@@ -58,7 +59,7 @@ func worth(v *team.View, exam weight.Exam, selfWeight float64, anyone, mine []vo
 		scored.Rows, scored.Number = len(exam), v.Self.Number != nil
 		scored.Alone, scored.Together, scored.Anyone = score(exam.OwnAnswers()), score(mine), score(anyone)
 		shown, verdict := figures(scored, exam.Compare(anyone))
-		if onMeans { // scores on group means are too low, and new rows confirmed only 19 of 44 "better" verdicts on real data
+		if onMeans { // scores on cluster means are too low, and on real data only 19 of 44 "team is better" verdicts held for new rows
 			better = min(verdict, 0)
 		} else {
 			w, found, better = scored, append(found, shown), verdict
@@ -74,11 +75,11 @@ func worth(v *team.View, exam weight.Exam, selfWeight float64, anyone, mine []vo
 	default:
 		found = append(found, finding.CannotTell.With("on_means", needsCopies && !isNumber))
 	}
-	if needsCopies && isNumber { // group means hide what is special about this node's rows, so the self weight is too small
+	if needsCopies && isNumber { // ask for model copies: cluster means hide this node's strengths, so its vote is underweighted
 		advice := finding.AskToLend.With()
 		w.Advice, found = advice.Text, append(found, advice)
 	}
-	if better < 0 || selfWeight >= 0.5 { // this node's vote decides the answer, so --for matters
+	if better < 0 || selfWeight >= 0.5 { // tell the user that it matters whether they pass --for me or --for anyone
 		w.Choice = finding.Choice.With().Text
 	}
 	w.Text = finding.Join(found...)
