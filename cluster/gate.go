@@ -7,7 +7,8 @@ import (
 	"caucus/cluster/identity"
 )
 
-// A Topic is a type of request between members. Question and Answer describe its messages to the Gate.
+// A Topic is a type of request between members. Question and Answer tell the Gate, which filters outgoing messages, what
+// data the request and the reply carry.
 type Topic struct {
 	Name             string // a short word such as "vote"
 	Question, Answer Content
@@ -26,7 +27,7 @@ type Message struct {
 	To     identity.ID
 	Topic  string
 	Answer bool   // the message is a reply to the member's request
-	Body   []byte // the payload; in a reply to Fetch, the bytes of one Write
+	Body   []byte // the payload; for a streamed reply (see Fetch), one chunk of it
 	What   string // kind of data, from the topic's Content; "" if the topic has none
 	Count  int
 }
@@ -35,7 +36,7 @@ type Message struct {
 // message. The cluster's own messages (names, addresses and News) do not go through it.
 type Gate func(Message) ([]byte, error)
 
-// SetGate sets the gate. Call it before Start.
+// SetGate installs the filter for outgoing messages. Call it before Start.
 func (c *Cluster) SetGate(g Gate) { c.gate = g }
 
 func openGate(m Message) ([]byte, error) { return m.Body, nil }
@@ -53,7 +54,7 @@ func (c *Cluster) applyGate(ctx context.Context, topic Topic, m Message) ([]byte
 	return c.gate(m)
 }
 
-// gatedWriter sends each write of a Fetch handler through the gate.
+// gatedWriter passes each chunk of a streamed reply (see Fetch) through the Gate, the filter for outgoing messages.
 type gatedWriter struct {
 	io.Writer
 	cluster *Cluster

@@ -18,10 +18,10 @@ import (
 	"caucus/ml/train"
 )
 
-// Example is the folder with three tables that "caucus up" has built in.
+// Example names the built-in folder of three example tables, as in "caucus up --data flowers".
 const Example = "flowers"
 
-// extensions lists the file extensions that imply each setting. Python-only models are included for a helpful error.
+// extensions lists the file extensions that imply each flag. Unsupported ones such as .pkl are here to get a helpful error.
 var extensions = map[string][]string{
 	"data":       {".csv", ".tsv", ".txt", ".data", ".arff", ".xlsx", ".xls", ".ods", ".parquet", ".jsonl", ".ndjson", ".gz", ".zip"},
 	"model-file": {".model", ".caucus", ".onnx", ".json", ".ubj", ".pkl", ".pickle", ".joblib", ".pt", ".pth", ".h5", ".keras", ".cbm"},
@@ -34,7 +34,7 @@ func ParseArgs(fs *pflag.FlagSet, words []string, joins bool) error {
 	var rest []string
 	for _, word := range words {
 		name := settingFor(word, joins || fs.Changed("join"))
-		if info, err := os.Stat(word); err == nil && info.IsDir() && len(words) <= 2 { // more words would be a pasted message
+		if info, err := os.Stat(word); err == nil && info.IsDir() && len(words) <= 2 { // more words are a pasted invitation, not paths
 			name = cmp.Or(name, "data")
 		}
 		switch {
@@ -83,7 +83,8 @@ func oneTooMany(word string) error {
 	return fmt.Errorf(`%s is one word too many. A name with a blank needs quotes, such as "my data.csv" or --name "Ana Lee". The column to predict needs --label`, word)
 }
 
-// settingFor returns the setting that a positional argument implies, or "". In a pasted message, only extensions count.
+// settingFor returns the flag that a positional argument stands for, such as "data" for iris.csv, or "". If the word is
+// part of a pasted invitation (inMessage), only its file extension counts.
 func settingFor(word string, inMessage bool) string {
 	if strings.EqualFold(filepath.Ext(word), ".json") && jsonLines.Match(StartOf(word, 4<<20)) {
 		return "data"
@@ -161,8 +162,8 @@ func (c columnNames) Set(text string) error {
 // unsplitList is a flag that can be repeated, and whose values are not split at commas.
 type unsplitList []string
 
-// single is a flag that notices a second value, where users might expect both to apply. Other flags silently take the
-// last value, which scripts use to override settings.
+// single wraps a flag to detect that it was given twice, where users might expect both values to apply. Other flags
+// silently take the last value, which scripts use to override settings.
 type single struct {
 	pflag.Value
 	refusal  string // if set, a second value is an error with this advice

@@ -19,7 +19,7 @@ const (
 // Cycles lists every Cycle.
 var Cycles = []Cycle{Month, Weekday, Hour}
 
-// Size returns how many steps the cycle has, and how many days they take.
+// Size returns the cycle's number of steps and its length in days: 24 and 1 for Hour.
 func (c Cycle) Size() (steps int, days float64) {
 	switch c {
 	case Hour:
@@ -52,7 +52,8 @@ func (c Cycle) SinCos(days float64) [2]float64 {
 	return [2]float64{math.Round(500+500*sin) / 1000, math.Round(500+500*cos) / 1000} // rounded so that all CPUs agree
 }
 
-// MoveTo returns a date near days whose SinCos encoding is closest to the given one. Hour keeps the day unchanged.
+// MoveTo is the inverse of SinCos: it shifts a date (days since 1970) to the nearest one with the hour, weekday or month
+// that sinCos encodes. A change of hour stays within the day.
 func (c Cycle) MoveTo(sinCos [2]float64, days float64) float64 {
 	n, length := c.Size()
 	steps := float64(n)
@@ -63,8 +64,8 @@ func (c Cycle) MoveTo(sinCos [2]float64, days float64) float64 {
 	return days + math.Round(math.Remainder(to-c.Step(days), steps)*length/steps)
 }
 
-// encode appends four features of a date to x: the step as a number (for trees), its sine and cosine (for distances), and
-// the step as a category (so that a linear model can fit two rush hours).
+// encode appends a date's hour, weekday or month to x as four features: a number (for trees), its sine and cosine (for
+// distances), and a category (so that a linear model can fit two rush hours).
 func (c Cycle) encode(x []float64, days float64) []float64 {
 	step, sinCos := c.Step(days), c.SinCos(days)
 	return append(x, step, sinCos[0], sinCos[1], step)

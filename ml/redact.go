@@ -23,7 +23,7 @@ func (c Card) Redacted(minRows int) Card {
 	tooFew := func(rows int) bool { return rows > 0 && rows < c.Least } // 0 means that the count is unknown
 	if c.Number != nil && tooFew(c.Rows) {
 		c.Number = &NumberCard{Error: c.Number.Error, Most: c.Number.Most, Form: c.Number.Form}
-		c.Facts = nil // the baseline's error would reveal the spread of these few targets
+		c.Facts = nil // Facts has a dummy predictor's error, which would reveal the spread of these few targets
 	}
 	for i := range c.Columns {
 		column := &c.Columns[i]
@@ -93,7 +93,8 @@ func (c Card) RareCategories(minRows int) (rare []string) {
 	return rare
 }
 
-// Redactor returns a function that masks, in a message, the categories and numbers of c that its redacted card withholds.
+// Redactor returns a function that replaces private values in a message by "...". A category or number is private if the
+// model card c has it, but the redacted card does not.
 func (c Card) Redactor(redacted Card) func(string) string {
 	secrets := c.RareCategories(redacted.Least)
 	for _, column := range c.HiddenRanges(redacted) {
@@ -148,8 +149,8 @@ func (c Card) Rounded() Card {
 	return c
 }
 
-// rounded rounds the slope, and the bound at the typical target, to two digits. Rounding Base itself could shift the bound
-// a lot.
+// rounded rounds the error bound Base + Slope*x for privacy. It keeps two digits of Slope, and of the bound at x = typical.
+// Base is derived from those, because rounding it separately could shift the bound a lot.
 func (s Spread) rounded(typical float64) Spread {
 	slope := twoDigits(s.Slope)
 	return Spread{Base: twoDigits(s.Base+s.Slope*typical) - slope*typical, Slope: slope, Least: twoDigits(s.Least)}

@@ -45,7 +45,7 @@ func MatchLabel(labels []string, label string) int {
 	if i := match(labels, label, LabelKey); i >= 0 || !isPercent(label) && !slices.ContainsFunc(labels, isPercent) {
 		return i
 	}
-	return match(labels, label, func(label string) string { // release 0.2.0 read 10% in a spreadsheet as 0.1
+	return match(labels, label, func(label string) string { // also match 10% with 0.1, as release 0.2.0 read it from spreadsheets
 		key := LabelKey(label)
 		if x, ok := ReadNumber(key); ok && isPercent(label) {
 			return Number(table.Shift(x, -2)).String()
@@ -74,7 +74,7 @@ func match(words []string, word string, key func(string) string) int {
 	return found
 }
 
-// Label returns a label in the spelling of c: setosa for Iris-setosa.
+// Label returns a label as the model card spells it, such as setosa for Iris-setosa.
 func (c Card) Label(label string) string {
 	if i := MatchLabel(c.Labels, label); i >= 0 {
 		return c.Labels[i]

@@ -37,7 +37,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	}
 	evaluate.Start(s, c.examConfig(labelled, test), files)
 
-	n.team.Refresh() // build a view with all that the add-ons have loaded from the disk
+	n.team.Refresh() // update the team's snapshot (View) with what the add-ons have loaded from disk
 	test.StartMeasuring()
 	n.addOns = addOnStatus{
 		adoptNames: finder.Adopt, namesNote: finder.Note, labels: labelled.Labels,
@@ -59,7 +59,8 @@ func (c Config) examConfig(labelled *labels.Store, test *hiddentest.Contest) eva
 	}
 }
 
-// addOnStatus is what the node asks of its add-ons when it joins, and for /members, /doctor and /privacy.
+// addOnStatus holds the add-ons' callbacks, which the node uses to join a team and to answer /members, /doctor and
+// /privacy.
 type addOnStatus struct {
 	adoptNames     func(context.Context, *team.View)
 	namesNote      func() (note string, adopted bool)

@@ -74,7 +74,7 @@ func (p *Process) disconnect() {
 	h := p.host
 	h.world.mu.Lock()
 	defer h.world.mu.Unlock()
-	if !p.isDead && p.files != nil { // signal under the lock, so that the program cannot send a goodbye first
+	if !p.isDead && p.files != nil { // the process was killed: signal it under the lock, so that its shutdown sends nothing
 		close(p.killed)
 	}
 	p.isDead = true
@@ -134,7 +134,7 @@ func (t *tap) Write(data []byte) (int, error) {
 // Exit closes what a program has left open when it ended by itself.
 func (p *Process) Exit() { p.disconnect() }
 
-// MachineWith returns the machine of the process as another user sees it, whose files are in home.
+// MachineWith returns a copy of p.Machine for another user, with the given home folder.
 func (p *Process) MachineWith(home string) *machine.Machine {
 	m := *p.Machine
 	m.Home, m.Owner = home, ""

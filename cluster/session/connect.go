@@ -17,8 +17,8 @@ import (
 // Accept starts a session on an incoming connection. It returns when the handshake has succeeded or failed.
 func (m *Manager) Accept(conn net.Conn) { m.start(m.ctx, conn, &session{}) }
 
-// Join starts a session with the node at url, using a token that may differ from this node's current one. It returns the
-// peer's id and the token's sequence number.
+// Join starts a session with the node at url, using a team token (the shared secret) that may differ from this node's
+// current one. It returns the peer's id, and the sequence number that orders the team's successive tokens.
 func (m *Manager) Join(ctx context.Context, url string, token identity.Token) (identity.ID, uint64, error) {
 	return m.dial(ctx, url, &session{dialled: true, joins: true, token: token})
 }

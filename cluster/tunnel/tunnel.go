@@ -22,8 +22,8 @@ import (
 type Config struct {
 	Server    string         // ngrok, cloudflared, or [user@]host[:port] of an SSH server
 	Node      netip.AddrPort // local address that the tunnel forwards to
-	Port      int            // the node's port as the user knows it; defaults to Node.Port()
-	PublicURL string         // set for an SSH server that prints no address; its port is requested there
+	Port      int            // port to request on the SSH server if PublicURL names none; defaults to Node.Port()
+	PublicURL string         // the public address, for an SSH server that does not print one; its port is opened on that server
 	Folder    *state.Folder  // holds the node's key and the servers' host keys
 	Changed   func()         // called when the result of State may have changed; must not block
 	// Timeout is how long the other side may be silent. The default is 10 s.
@@ -116,8 +116,8 @@ func (t *Tunnel) reconnectLoop(ctx context.Context, w provider) {
 	}
 }
 
-// backoff returns the delay before the next attempt. By default it doubles from 1 to 4 s, and grows to a minute within an
-// hour. After refusals it keeps doubling, up to 5 minutes.
+// backoff returns the delay before reconnecting. By default it doubles from 1 to 4 s, and grows to a minute within an hour.
+// After an error that the user has to fix (refused), it keeps doubling up to 5 minutes.
 func (t *Tunnel) backoff(closedFor time.Duration, refused bool) time.Duration {
 	first := t.config.Pause
 	if refused {

@@ -74,7 +74,8 @@ A model answers a row that it has learnt from as it did while that row was held 
 	return cmd
 }
 
-// printCells converts a reply of /evaluate on stdin to api.Cells. Python needs this for nodes before 0.7.0, which send no cells.
+// printCells reads a reply of /evaluate from stdin, and prints its table of scores as formatted text cells in JSON. The
+// Python client needs this for nodes before 0.7.0, whose replies lack that table.
 func printCells() error {
 	var reply api.Evaluation
 	if err := json.NewDecoder(os.Stdin).Decode(&reply); err != nil {
@@ -84,7 +85,7 @@ func printCells() error {
 	return printJSON(reply.Cells)
 }
 
-// request gets the scoreboard, and saves the report.
+// request asks the node for the models' scores, and writes the report file if --save is given.
 func (e *evaluateOptions) request(ctx context.Context, c *api.Client) (reply api.Evaluation, err error) {
 	e.url = c.URL
 	if err := checkOptions(ctx, c, e.options); err != nil {
@@ -117,8 +118,9 @@ func (e *evaluateOptions) request(ctx context.Context, c *api.Client) (reply api
 	return reply, saveReport(saved, e.columns, e.save)
 }
 
-// showsOnlyBoard reports whether the hidden test's board replaces the scoreboard. It does not if a flag asks for the
-// scoreboard, or if the test is just a teammate's and this node has scores of its own.
+// showsOnlyBoard reports whether to show only the hidden test's leaderboard, without the scores on this node's own rows.
+// Both are shown if a flag such as --auc concerns those scores, or if there are such scores and the test belongs neither to
+// this node nor to its teacher.
 func (e *evaluateOptions) showsOnlyBoard(reply api.Evaluation) bool {
 	hasFlag := e.columns != (report.Columns{}) || e.options.Method+e.options.For != ""
 	return reply.Board != nil && !hasFlag && (reply.Board.IsMain || reply.Joint.Counted == 0)
@@ -144,7 +146,7 @@ func saveReport(e api.Evaluation, columns report.Columns, path string) error {
 	return err
 }
 
-// show prints the board of the team's test, and the scoreboard.
+// show prints the hidden test's leaderboard, if any, and then the models' scores on the user's rows; see showsOnlyBoard.
 func (e *evaluateOptions) show(reply api.Evaluation) {
 	if b := reply.Board; b != nil {
 		showBoard(b)

@@ -28,7 +28,7 @@ func (a *labelledFile) flags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&a.column, "label", "", "`COLUMN` with the right answers (default: the one that the node predicts)")
 }
 
-// table reads the file and matches its columns to the node's card.
+// table reads the file, and matches its columns to those of the node's model.
 func (a *labelledFile) table(ctx context.Context, c *api.Client) (test api.TestTable, err error) {
 	card, err := c.Card(ctx)
 	if err != nil {

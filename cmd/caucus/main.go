@@ -170,7 +170,7 @@ func withAdvice(cmd *cobra.Command, err error) error {
 	return err
 }
 
-// withCommand replaces the error for a missing or unknown subcommand with a hint, where it has one.
+// withCommand turns an unknown-command error into a hint for common mistakes, such as "caucus iris.csv" without "serve".
 func withCommand(args []string, err error) error {
 	words := make([]string, len(args))
 	for i, arg := range args {

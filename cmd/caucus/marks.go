@@ -47,7 +47,7 @@ With the number of a test, it shows its board.`,
 	return cmd
 }
 
-// isOtherTable reports whether path is an existing CSV file that does not hold marks, and so must not be overwritten.
+// isOtherTable reports whether path is an existing CSV file other than a saved leaderboard, and so must not be overwritten.
 func isOtherTable(path string) bool {
 	if !strings.EqualFold(filepath.Ext(path), ".csv") {
 		return false
@@ -64,7 +64,7 @@ func allMarks(ctx context.Context, c *api.Client) ([]api.Marks, error) {
 	return all, err
 }
 
-// oneTest returns the marks of the test with the given number, and saves them unless path is empty.
+// oneTest returns the leaderboard of the hidden test with the given number, and saves it unless path is empty.
 func oneTest(ctx context.Context, c *api.Client, number, path string) (api.Marks, error) {
 	all, err := allMarks(ctx, c)
 	if err != nil {

@@ -43,7 +43,7 @@ With a row, it shows who knows rows like that one, and how much each vote counts
 				board, _ = c.Scoreboard(ctx, api.Options{}) // ignore the error: old nodes and nodes without rows have no scoreboard
 				return w, nil
 			}, func(w api.Weights) {
-				if w.Worth.State == api.Measuring && len(w.Members) == 1 { // the weights date from before the teammates joined
+				if w.Worth.State == api.Measuring && len(w.Members) == 1 { // w lacks the new teammates so far: print only the status
 					showWorth(w.Worth)
 					return
 				}

@@ -21,7 +21,7 @@ type forest struct {
 	walker
 }
 
-// full represents 100 % in the fixed-point label share of a leaf.
+// A leaf stores a label's share of its rows as an integer, from 0 to full (100 %).
 const full = 10_000
 
 func (m *forest) fit(ctx context.Context, d Data, o Options) error {
@@ -38,7 +38,7 @@ func (m *forest) fit(ctx context.Context, d Data, o Options) error {
 		if !errors.Is(err, ErrTooLarge) || minLeaf > 100 {
 			return err
 		}
-		minLeaf *= 2 // smaller trees are nearly as good
+		minLeaf *= 2 // the forest was too large: retry with smaller trees, which are nearly as good
 	}
 }
 

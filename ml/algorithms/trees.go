@@ -51,7 +51,8 @@ func partition(samples []sample, bins []uint8, cut int32) int {
 	return n
 }
 
-// check makes sure that walk ends: children must come after their parent.
+// check rejects a tree with an index out of range, or with a child before its parent, which could make prediction loop
+// forever.
 func (t tree) check(columns int) error {
 	if len(t) == 0 {
 		return errors.New("a tree is empty")

@@ -26,14 +26,14 @@ type Dataset struct {
 	Dropped  []string    // the columns of Options.Drop
 	LeftOut  []int       // indexes of the file's unused columns, not counting the target
 	Constant []ml.Column // columns that are the same in every row, and so not in Columns
-	Units    []int32     // group of each row, as in GroupKFold: a unit is held out as a whole; nil if rows are independent
+	Units    []int32     // group id of each row, as in GroupKFold; nil if rows are independent
 
-	// The position of the data in its file. Both fields are empty for pictures.
+	// Where the target and the rows are in the source file. Both fields are empty for pictures.
 	AnswerName string // the file's spelling of Target
 	InFile     []int  // for each row, its index in the table.Reader
 
 	cells  []*table.Column // the values of each entry of Columns
-	form   table.Form      // how the file writes Numbers
+	form   table.Form      // the format of a numeric target in the file
 	hashes []uint64        // hash of each row in the file, without the dropped columns; see Keys
 }
 
@@ -47,7 +47,8 @@ func (t *Dataset) Row(i int) ml.Row {
 	return ml.WithPercentSigns(row, t.Columns)
 }
 
-// CopyRow copies row i for a model fitted on this dataset. Unlike Row, it adds no % sign to percentages.
+// CopyRow writes row i into the given slice, as a model fitted on this dataset expects it: without the % signs that Row
+// adds.
 func (t *Dataset) CopyRow(to ml.Row, i int) {
 	for j, c := range t.cells {
 		if to[j] = c.Value(i); c.Form.Fractions {
@@ -75,7 +76,7 @@ type file struct {
 	*table.Table
 	options  Options
 	unwanted []string        // the names of the columns of options.Drop
-	dropped  []*table.Column // dropped columns that identify persons; they are still used to group rows
+	dropped  []*table.Column // dropped columns that identify persons; still used to keep a person's rows in one fold
 }
 
 func (f *file) note(format string, a ...any) { f.Notes = append(f.Notes, fmt.Sprintf(format, a...)) }
@@ -152,8 +153,8 @@ func (f *file) noteDates(columns []ml.Column) {
 	}
 }
 
-// drop removes the columns of Options.Drop. It rejoins a name that was split at its commas, and accepts "a and b" for two
-// names, because the notes print them that way.
+// drop removes the columns named in Options.Drop. A name with commas, which flag parsing has split, is put together again.
+// "a and b" counts as two names, because Caucus prints lists that way.
 func (f *file) drop() error {
 	unwanted := map[*table.Column]bool{}
 	for names := f.options.Drop; len(names) > 0; {

@@ -181,7 +181,7 @@ func cast(c *call) *tensor {
 	})(c)
 }
 
-// axis returns the node's axis attribute as a non-negative index. otherwise is its default.
+// axis returns the ONNX node's "axis" attribute, or the given default, as a non-negative index.
 func (c *call) axis(otherwise float64) int { return c.in[0].axis(c.number("axis", otherwise)) }
 
 // axis converts a negative axis, which counts from the end, to a non-negative index.
@@ -192,8 +192,7 @@ func (t *tensor) axis(axis float64) int {
 	return int(axis)
 }
 
-// width returns the length of the first input's last axis. It fails if axis is another one, which Python's exporters
-// don't need.
+// width returns the length of the first input along axis. Only the last axis is supported: Python's exporters use no other.
 func (c *call) width(axis float64) int {
 	shape := c.in[0].shape
 	last := len(shape) - 1

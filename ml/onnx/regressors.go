@@ -10,8 +10,8 @@ import (
 	"caucus/ml/table"
 )
 
-// regressor returns an operator that calls compute for each row. work is a row's cost (see maxWork). If trees is not nil,
-// compute also gets the sum of their scores.
+// regressor returns an operator that predicts one number per row by calling compute. compute gets the row, and the sum of
+// the trees' outputs (0 without trees). The parameter work is the cost per row, which counts towards the limit maxWork.
 func regressor(work int, trees *forest, compute func(row []float64, sum float64) float64) operator {
 	return func(c *call) *tensor {
 		rows, width := c.in[0].shape[0], c.width(1)
@@ -89,8 +89,8 @@ func (m *Model) withCategoryCounts(t *dataset.Dataset) *Model {
 	return &counted
 }
 
-// Measured returns a copy of the model with its card completed from the table t. Every model gets category frequencies. A
-// regressor whose columns are all in t also gets value ranges, missing names, and its error on t.
+// Measured returns a copy of the model with its model card completed from the table t. Every model gets category
+// frequencies. A regressor whose columns are all in t also gets value ranges, any names that it lacks, and its error on t.
 func (m *Model) Measured(ctx context.Context, t *dataset.Dataset) (*Model, error) {
 	if m = m.withCategoryCounts(t); !m.file.number || t.Numbers == nil {
 		return m, nil

@@ -8,13 +8,14 @@ import (
 	"caucus/ml"
 )
 
-// FindRounded looks up rows that may have been rounded in any way. For each row found, it returns the candidate rows of the
-// table. It returns nil if the matches could be coincidence. It overwrites the elements of asked.
+// FindRounded looks up rows in the indexed table, even if their numbers were rounded. For each row that it finds, it
+// returns the indexes of the matching table rows. It returns nil if the matches could be coincidence. It overwrites its
+// first argument.
 func (x *Index) FindRounded(asked []Encoded, answers []string) [][]int {
-	const rare = 0.02 // below this rate of coincidences, equal features suffice, however the answer was rounded
+	const rare = 0.02 // if features match by chance less often than this, a numeric target need not match too
 	t, found := &x.table, make([][]int, len(asked))
 	equals, c := x.Search(asked)
-	if c.chanceWithAnswer >= certain { // matches mean nothing, and each row would have thousands
+	if c.chanceWithAnswer >= certain { // any row would match by chance, perhaps thousands of times
 		return nil
 	}
 	numbers := make([]float64, len(answers))
@@ -54,11 +55,11 @@ func (e roundingError) at(number float64) float64 {
 		return e.absolute
 	}
 	const float32Error = 1e-6
-	const justUnder = 1 - 1e-7 // 0.3 - 0.2 is a little less than 0.1
+	const justUnder = 1 - 1e-7 // keeps 0.2 and 0.3 apart at a tolerance of 0.1, although 0.3 - 0.2 < 0.1 in floating point
 	return justUnder * max(e.absolute, max(e.relative, float32Error)*magnitude(number))
 }
 
-// or returns the error between two columns, of which either may be rounded.
+// or returns the larger of two errors, which is the tolerance for comparing two columns when either may be rounded.
 func (e roundingError) or(other roundingError) roundingError {
 	return roundingError{max(e.absolute, other.absolute), max(e.relative, other.relative)}
 }
@@ -86,7 +87,7 @@ func column(some []Encoded, j int) (numbers []float64) {
 	return numbers
 }
 
-// roundingErrors returns each feature's tolerance between two sets of rows. It is infinite for features that g ignores.
+// roundingErrors returns for each feature how far rounding alone can make two sets of rows differ, or +Inf if g ignores it.
 func roundingErrors(some, others []Encoded, g grid) (errors []roundingError) {
 	for j, step := range g.steps {
 		e := roundingErrorOf(column(some, j)).or(roundingErrorOf(column(others, j)))
@@ -98,8 +99,8 @@ func roundingErrors(some, others []Encoded, g grid) (errors []roundingError) {
 	return errors
 }
 
-// searchNear calls take for each pair of an asked row and a table row that are equal within errors. It finds the rows that
-// a grid misses because they were rounded differently.
+// searchNear calls take(k, row) whenever asked[k] equals a table row within the rounding errors. It finds the pairs that
+// Search misses because they were rounded differently, such as 0.12 and 0.13 for 0.125.
 func (x *Index) searchNear(asked []Encoded, errors []roundingError, noWords bool, take func(k, row int)) {
 	key := mostVaried(asked, errors)
 	if key < 0 {

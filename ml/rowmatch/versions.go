@@ -15,11 +15,11 @@ type Version struct {
 	Counters  []string   // names of the row-number columns
 	Cells     [][]uint32 // CellHash by column and row
 	Len       int
-	Group     func(row int) uint8 // equal rows are interchangeable only within a group, such as the test set
-	IsDeleted func(row int) bool  // the row is remembered from an earlier version; such rows come last
+	Group     func(row int) uint8 // the row's split, such as training or test; duplicates in different splits must not be mixed up
+	IsDeleted func(row int) bool  // the row is no longer in the file, but still remembered; such rows come last
 }
 
-// UnknownCell stands in Version.Cells where a row never had the column.
+// UnknownCell stands for a cell whose value was never seen, as when its column was added after its row was deleted.
 const UnknownCell = 0
 
 // Keys returns a hash of each row, ignoring the row-number columns.
@@ -85,7 +85,7 @@ func NewMatching(old, now Version) *Matching {
 				k = other
 			}
 		}
-		if slices.Contains(m.InNew, k) { // two old spellings of one name
+		if slices.Contains(m.InNew, k) { // an earlier old column with a similar name has already taken this new column
 			k = -1
 		}
 		m.InNew = append(m.InNew, k)
@@ -143,7 +143,7 @@ func (m *Matching) keys(by columns) (old, now []uint64) {
 	return RowKeys(m.old.Len, olds...), RowKeys(m.now.Len, nows...)
 }
 
-// countFound returns how many rows could be paired by some columns.
+// countFound returns how many old and new rows could be paired by comparing only the given columns.
 func (m *Matching) countFound(by columns) (found int) {
 	old, now := m.keys(by)
 	inOld := Count(old)
@@ -153,7 +153,8 @@ func (m *Matching) countFound(by columns) (found int) {
 	return found
 }
 
-// tellApart reports whether the given columns distinguish the old rows as well as all columns do, with few repeats.
+// tellApart reports whether the given columns suffice to identify an old row: they leave few duplicates, and 99% as many
+// distinct rows as the whole table has.
 func (m *Matching) tellApart(some columns) bool {
 	keys, _ := m.keys(some)
 	return len(some) > 0 && 100*len(Count(keys)) >= 99*len(Count(m.old.Keys())) && !OftenRepeat(keys)
@@ -175,8 +176,8 @@ func (m *Matching) pairByPosition(by columns) bool {
 	return true
 }
 
-// pair pairs the remaining rows that are equal in the given columns. With anyWillDo, equal old rows are taken in order of
-// precedence. Without it, they stay unpaired unless they are all in the same group.
+// pair pairs the remaining old and new rows that are equal in the given columns. If the old candidates for a row are in
+// different splits (Version.Group), the row stays unpaired, unless anyWillDo is set: then precedence picks one.
 func (m *Matching) pair(by columns, anyWillDo bool) {
 	if len(by) == 0 || !slices.Contains(m.From, -1) {
 		return
@@ -199,7 +200,8 @@ func (m *Matching) pair(by columns, anyWillDo bool) {
 	}
 }
 
-// precedence orders equal old rows for pairing, lowest first: by group, with deleted rows after all others.
+// precedence decides which of several equal old rows is paired first: the lowest Version.Group wins, and deleted rows come
+// last.
 func (v Version) precedence(row int) int {
 	if v.IsDeleted(row) {
 		return math.MaxUint8 + 1 + int(v.Group(row))
@@ -226,7 +228,7 @@ func (m *Matching) withoutRenumbered(all columns, answer string) columns {
 		}
 		with, without := m.countFound(append(slices.Clip(features), c)), m.countFound(features)
 		differ, differWithout := rows-with, rows-without
-		if 2*with < without || 10*differ > rows && 4*differWithout < differ { // a few edits can swap equal rows by chance
+		if 2*with < without || 10*differ > rows && 4*differWithout < differ { // up to 10% may be equal rows that edits have swapped
 			all = all.without(c.name)
 		}
 	}
@@ -243,8 +245,8 @@ func (c columns) differences(old, now, limit int) (n int) {
 	return n
 }
 
-// unedited leaves out the columns that were edited in most rows, meaning that twice as many rows match without them. It
-// returns nil if the remaining columns don't distinguish the rows.
+// unedited drops the columns that were edited in most rows, so that rows can be paired by the rest. A column counts as
+// edited if twice as many rows match without it. The result is nil if the rest don't distinguish the rows.
 func (m *Matching) unedited(all columns) columns {
 	different := len(Count(m.old.Keys()))
 	countFound := func(by columns) int {
@@ -284,9 +286,12 @@ func (m *Matching) Missing() (rows []int) {
 	return rows
 }
 
-// MayBeEdited reports for each unpaired new row whether it may be an edited version of an unpaired old row that filter accepts.
-// Without an id, that is assumed whenever such an old row was just deleted or, with evenIfLongGone, ever deleted.
-// An id column whose name matches idName is trusted; otherwise rows that differ in one feature also count.
+// MayBeEdited reports for each new row whether it is unpaired, and may be an edited version of a vanished old row. Only old
+// rows that pass filter are considered.
+//
+// With an id column, the two rows must share the id. Unless that column's name matches idName, differing in at most one
+// feature is also enough. Without an id column, every unpaired row is suspect if an old row vanished in this version (in
+// any version, if evenIfLongGone is set).
 func (m *Matching) MayBeEdited(answer string, idName *regexp.Regexp, filter func(oldRow int) bool, evenIfLongGone bool) []bool {
 	const maxComparisons = 1e8 // about a second
 	missing := slices.DeleteFunc(m.Missing(), func(i int) bool { return !filter(i) })
@@ -319,7 +324,7 @@ func (m *Matching) CommonKeys() (old, now []uint64, width int) {
 	return old, now, len(m.common)
 }
 
-// EqualRows returns for each row of now the equal row of old, or -1. It pairs none if rows often match by coincidence.
+// EqualRows returns for each new row the index of an equal old row, or -1. All are -1 if rows often match by coincidence.
 func EqualRows(old, now Version, answer string) []int {
 	m := NewMatching(old, now)
 	if stable := m.withoutRenumbered(m.common, answer); m.isComparable(stable) {
@@ -347,7 +352,7 @@ func (m *Matching) SurelyOverlap() bool {
 	return 2*found > min(m.old.Len, m.now.Len) || m.id != nil && m.idsAgree()
 }
 
-// isComparable reports whether two rows that are equal in some columns are the same row, and not equal by chance.
+// isComparable reports whether equality in the given columns is good evidence that two rows are the same record.
 func (m *Matching) isComparable(by columns) bool {
 	oldKeys, nowKeys := m.keys(by)
 	oldCells, _ := by.cells()

@@ -1,6 +1,7 @@
 package table
 
-// Hash mixes a text into a hash, ignoring ASCII case and treating a comma as a point. Its values are stored and sent.
+// Hash mixes a text into a hash, ignoring ASCII case and treating "1,5" as "1.5". The hashes are saved and sent to other
+// nodes, so the algorithm must not change.
 func Hash(hash uint64, text string) uint64 {
 	const prime = 1099511628211
 	for _, b := range []byte(text) {

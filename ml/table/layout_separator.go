@@ -56,7 +56,7 @@ func bestSeparator(lines []string) (best rune, consistent int) {
 	return best, consistent
 }
 
-// consistentLines returns the largest number of lines that share the same non-zero count.
+// consistentLines returns how many lines have the most common non-zero count(line): 3 for the counts 4, 4, 2, 4.
 func consistentLines(lines []string, count func(string) int) int {
 	lengths, most := map[int]int{}, 0
 	for _, line := range lines {
@@ -89,7 +89,7 @@ func withoutQuoted(text string) string {
 	}
 }
 
-// afterQuoted returns what follows the closing quote, for any separator. text starts just after the opening quote.
+// afterQuoted skips the rest of a quoted cell, whose opening quote is already removed. It tries all usual separators.
 func afterQuoted(text string) string {
 	for _, escapes := range []bool{false, true} {
 		for _, separator := range ",;|\t " {

@@ -126,7 +126,7 @@ func (t *Reader) takeParquetColumns(f *parquet.File) {
 // indexFirst moves pandas' index columns to the front, like to_csv. Left at the end, they would be taken for the target.
 func indexFirst(f *parquet.File) []*parquet.Column {
 	var pandas struct {
-		Index []any `json:"index_columns"` // names, or an object for a range that has no column
+		Index []any `json:"index_columns"` // column names; a RangeIndex has no column, and appears as an object
 	}
 	text, _ := f.Lookup("pandas")
 	_ = json.Unmarshal([]byte(text), &pandas) // ignore the error: only pandas writes this metadata

@@ -71,7 +71,7 @@ func (s *sheetRows) fill(cells []string) {
 			s.above[m.column] = m
 		}
 	}
-	if len(s.above) == 0 || isEmpty(cells) { // an otherwise empty row only makes the row above taller
+	if len(s.above) == 0 || isEmpty(cells) { // leave an empty row empty: it is only the lower part of a tall merged row
 		return
 	}
 	for column, m := range s.above {

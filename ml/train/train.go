@@ -28,7 +28,7 @@ type Options struct {
 	Seed       uint64             // the same seed and table give the same model
 	Params     map[string]float64 // hyperparameters; absent ones have defaults
 	Save       bool               // fail early with ErrTooLarge if the model would be too large to save
-	MaxNumbers int                // fail early with ErrTooLarge if the model would hold more numbers; 0: no limit
+	MaxNumbers int                // fail early with ErrTooLarge if the fitted model would store more numbers than this; 0: no limit
 
 	// Progress, if not nil, is called with the finished fraction, from 0 to 1. Kinds other than Auto report only 1.
 	Progress func(part float64)
@@ -52,16 +52,17 @@ type Model struct {
 	params    map[string]float64            // the hyperparameters, for refitting
 	table     weak.Pointer[dataset.Dataset] // the training data
 	outOfFold outOfFold                     // the predictions behind the card's scores
-	facts     *ml.Facts                     // the card's facts, with the full list of leaking columns
+	facts     *ml.Facts                     // like card.Facts, but lists all columns suspected of target leakage
 }
 
 // Card returns what the model predicts, and how well.
 func (m *Model) Card() ml.Card { return m.card }
 
-// Facts returns the card's facts. For a freshly fitted model, they may list more leaking columns than the card does.
+// Facts returns the model's diagnostics. Right after fitting, they may list more columns with target leakage than the model
+// card does.
 func (m *Model) Facts() *ml.Facts { return cmp.Or(m.facts, m.card.Facts) }
 
-// veryLarge is the row count from which the held-out rows hardly matter, so the model is not refitted on all rows.
+// From veryLarge rows on, a model is not refitted on all rows after validation, because the held-out rows would add little.
 const veryLarge = 500_000
 
 // New fits a model. It measures and calibrates it on rows that it holds out, and then fits it again on all rows.
@@ -111,7 +112,7 @@ func (o Options) check() error {
 	return nil
 }
 
-// fitKind fits one of the kinds of package algorithms, and measures it with the same folds as Auto.
+// fitKind cross-validates and fits a single algorithm, such as a random forest. It uses the same folds as the Auto kind.
 func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *timeSplit, importance *permutationTest, o algorithms.Options) (err error) {
 	later.run(ctx, data, func(d algorithms.Data) (algorithms.Classifier, error) { return fitClassifier(ctx, m.card.Kind, d, o) })
 	once, folds := len(data.X) >= veryLarge, newFolds(data, o.Seed)
@@ -197,7 +198,7 @@ func encode(e *ml.Encoder, t *dataset.Dataset, rows []int) algorithms.Data {
 	return d
 }
 
-// DistinctRows returns the number of distinct training rows. It is 0 for a lent copy.
+// DistinctRows returns the number of distinct training rows. It is 0 for the copy of a teammate's model.
 func (m *Model) DistinctRows() int { return len(m.trained) }
 
 // Predict predicts a label or a number for each row.
@@ -222,7 +223,7 @@ func inParts(ctx context.Context, n int, do func(start, end int)) error {
 	return ctx.Err()
 }
 
-// predict fills out with the predictions for rows, in one call of the classifier.
+// predict writes the prediction for rows[i] to out[i]. It calls the classifier only once.
 func (m *Model) predict(rows []ml.Row, out []ml.Prediction) {
 	xs := make([][]float64, 0, len(rows))
 	texts := make([][]string, 0, len(rows))
@@ -257,7 +258,7 @@ func (m *Model) predict(rows []ml.Row, out []ml.Prediction) {
 	}
 }
 
-// fingerprints returns the distinct fingerprints of the rows of d, sorted.
+// fingerprints returns the hashes of d's rows, sorted and without duplicates.
 func fingerprints(d algorithms.Data) []uint32 {
 	all := make([]uint32, len(d.X))
 	for i, x := range d.X {

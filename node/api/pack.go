@@ -1,6 +1,6 @@
 package api
 
-// Pack is the reply of GET /pack: a team as a file, and what is in it.
+// Pack is the reply of GET /pack: the team's models bundled into one file, and a list of its contents.
 type Pack struct {
 	File    []byte         `json:"file,omitempty"` // the packed team; base64 in JSON
 	Members []PackedMember `json:"members"`
@@ -13,6 +13,6 @@ type PackedMember struct {
 	Name   string `json:"name"`
 	Model  string `json:"model"`
 	Bytes  int    `json:"bytes"`      // size of the model
-	Groups int    `json:"groups"`     // number of row groups whose means are in the pack
-	Rare   int    `json:"rare_words"` // number of rare categories that the model contains but its card hides
+	Groups int    `json:"groups"`     // number of cluster centroids of its training rows in the file
+	Rare   int    `json:"rare_words"` // number of rare categories that the model reveals, although its model card omits them
 }

@@ -57,7 +57,8 @@ func sameModel(m *team.Member, others []*team.Member) string {
 	return ""
 }
 
-// sameCard compares scores as well as columns, since two different tables can have the same rounded columns.
+// sameCard reports whether two model cards seem to describe the same model. It also compares the scores, because the
+// columns' ranges and medians are rounded, and so can be equal for different tables.
 func sameCard(a, b ml.Card) bool {
 	return a.Accuracy == b.Accuracy && reflect.DeepEqual(a.Number, b.Number) && reflect.DeepEqual(a.Columns, b.Columns)
 }

@@ -19,12 +19,12 @@ import (
 	"caucus/node/api"
 )
 
-// addDocs serves /openapi.json, made from the routes and their types, and /docs, which shows it. The
-// examples come from the model, which may get its names from another member.
+// addDocs serves /openapi.json, generated from the routes, and its viewer /docs. The examples use the model's column names,
+// which can change: a model without names adopts a teammate's.
 func (s *Server) addDocs(g *gin.Engine) {
 	var mu sync.Mutex
 	var shown ml.Card
-	var document json.RawMessage // cached for the card in shown: building it takes 20 ms
+	var document json.RawMessage // cached until the model card changes: building it takes 20 ms
 	g.GET("/openapi.json", reply(func(c *gin.Context) (any, error) {
 		s.CountSent(c, api.SentCards, 1)
 		mu.Lock()
@@ -108,7 +108,7 @@ func valueParameters(card ml.Card) (parameters []openapi31.ParameterOrReference)
 
 const shownColumns = 20 // limit of columns in the examples of /docs
 
-// exampleBody returns a body that this node answers.
+// exampleBody returns an example request of the same type as kind, with values that suit this node's model.
 func exampleBody(kind any, card ml.Card) any {
 	row := api.Features{ByName: map[string]ml.Value{}}
 	names, cells := []string{card.Target}, []string{""}

@@ -26,7 +26,7 @@ type Route struct {
 	method, path string
 	access       Access
 	handle       Handler
-	maxUpload    int64 // body limit for the owner on this machine; 0 means the usual limit
+	maxUpload    int64 // size limit of a request body from the node's owner on localhost; 0 means the usual limit
 
 	summary string // text for /docs; a route without one is not listed
 	in, out any    // values with the types of the request and reply bodies
@@ -43,7 +43,7 @@ func (s *Server) Route(pattern string, access Access, handle Handler) *Route {
 // Doc lists the route in /docs and /openapi.json. in and out have the types of the request and the reply; in may be nil.
 func (r *Route) Doc(in, out any, summary string) { r.in, r.out, r.summary = in, out, summary }
 
-// Upload lets the owner send up to maxBytes from this machine. The handler must stream the body to the disk.
+// Upload raises the body limit to maxBytes for the node's owner on localhost. The handler must stream the body to disk.
 func (r *Route) Upload(maxBytes int64) *Route {
 	r.maxUpload = maxBytes
 	return r

@@ -34,7 +34,7 @@ func givenVotes(_ context.Context, body []byte) (string, int) {
 }
 
 const (
-	baseTimeout   = 1500 * time.Millisecond // wait for a member's answer, unless its card or the request sets another
+	baseTimeout   = 1500 * time.Millisecond // default time to wait for a member; its model card or the request may override it
 	timeoutPerRow = 5 * time.Millisecond    // added for each row of a batch: a Flask model server needs that
 )
 
@@ -46,7 +46,7 @@ func (v *View) Timeout(rows int) time.Duration {
 	return max(v.timeout, baseTimeout+time.Duration(rows)*timeoutPerRow)
 }
 
-// Vote asks a member for its ballots on rows, which must be in its column order. A timeout of 0 means the member's default.
+// Vote asks a member to vote on rows, whose values must be in the member's column order. A timeout of 0 means its default.
 func (m *Member) Vote(ctx context.Context, rows []ml.Row, timeout time.Duration) ([]vote.Ballot, error) {
 	predictions, err := m.Predict(ctx, rows, timeout)
 	if err != nil {
@@ -61,12 +61,12 @@ func (m *Member) Predict(ctx context.Context, rows []ml.Row, timeout time.Durati
 		return nil, errors.New("it has just started again")
 	}
 	predict := m.Model.Predict
-	if len(m.Columns) == 1 && m.Columns[0].Picture { // TakesFile, inlined: copying the card would grow each vote's stack
+	if len(m.Columns) == 1 && m.Columns[0].Picture { // like TakesFile, but without copying the large card onto the stack
 		timeout = cmp.Or(timeout, max(m.timeout, pictureTimeout(len(rows))))
 		predict = m.predictFiles
 	}
 	timeout = cmp.Or(timeout, m.timeout, baseTimeout+time.Duration(len(rows))*timeoutPerRow)
-	if end, ok := ctx.Deadline(); !m.InProcess && (!ok || time.Until(end) > timeout) { // usually the round's deadline suffices
+	if end, ok := ctx.Deadline(); !m.InProcess && (!ok || time.Until(end) > timeout) { // no new timer if ctx ends soon enough
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()
@@ -117,7 +117,7 @@ func (m *Member) Ballots(rows []ml.Row, predictions []ml.Prediction) (ballots []
 		ballots[i].MissingShare = m.Importance.MissingShare(rows[i])
 		if m.Number != nil {
 			outside, _ := m.Importance.ExtraMargin(rows[i])
-			ballots[i].ExtraMargin = outside + max(0, m.ErrorBoundFor(rows[i])-m.Number.Most) // add the error for dates after training
+			ballots[i].ExtraMargin = outside + max(0, m.ErrorBoundFor(rows[i])-m.Number.Most) // forecasts err more
 		}
 	}
 	return ballots, nil
@@ -135,8 +135,8 @@ func originOf(p ml.Prediction) vote.Origin {
 	return vote.NewRow
 }
 
-// redactReasons removes values that the card hides from a model's reasons for abstaining. External models may write
-// anything there. Built-in models name only rounded ranges, so they need this only if the card hides a range.
+// redactReasons masks private values, such as rare categories, in a model's reasons for abstaining. External models may
+// write anything there. Built-in models name only rounded ranges, so they need this only if a whole range is private.
 func (p *Profile) redactReasons(model ml.Model, predictions []ml.Prediction) {
 	var clean func(string) string
 	for i, prediction := range predictions {
@@ -208,7 +208,7 @@ func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, [
 		own.redactReasons(own.model, predictions)
 		if m := t.Now().Member(from); m != nil && m.IsConverted() && m.Format < 4 {
 			for i := range predictions {
-				predictions[i].Number /= m.factor // use the unit of the card that cardFor sent to this member
+				predictions[i].Number /= m.factor // releases before 0.4.0 expect their own unit; see cardFor
 			}
 		}
 		return EncodePredictions(predictions), nil

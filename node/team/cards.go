@@ -17,13 +17,14 @@ import (
 	"caucus/node/api"
 )
 
-// cardsFile, in the state folder, stores all members' cards, so that a reply can say which offline member is missing.
+// cardsFile, in the state folder, stores all members' model cards, so that a reply can name the offline members that would
+// have voted.
 const cardsFile = "cards.json"
 
 var (
 	// topicCard requests a member's Card, as JSON.
 	topicCard = cluster.Topic{Name: "card", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentCards)}
-	// topicMet waits until the receiver has the caller's card, and returns how many online members' cards it has, as JSON.
+	// topicMet asks a member how many online members' model cards it has. It replies, in JSON, once it has the caller's.
 	topicMet = cluster.Topic{Name: "met", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentNothing)}
 )
 
@@ -45,9 +46,10 @@ func (t *Team) exchangeCards() {
 	})
 }
 
-// cardFor returns this node's card, adapted to the release of the member that asks. Releases before 0.4.0 recognise a
-// shared table only by its exact statistics, so they are sent their own statistics. They also get percentages in their
-// own unit. Release 0.1.0 treats 007 and 7 as different labels, so it gets its own spelling.
+// cardFor returns this node's model card, adapted to the asking member's release. Releases before 0.4.0 detect a shared
+// training table only by identical statistics, so if the table is shared, the card repeats the asker's statistics. They
+// also get a percentage target on their own scale (12 or 0.12). Release 0.1.0 treats 007 and 7 as different labels, so it
+// gets its own spelling.
 func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 	program := t.Cluster.Program(id)
 	if t.Now().Self.IsPictures() && caucus.CompareVersions(program, picturesSince) < 0 {
@@ -66,7 +68,7 @@ func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 	if card.Groups.SameTable(m.Groups) && slices.Equal(ml.Names(card.Columns), ml.Names(m.Columns)) {
 		card.Columns, card.Groups = m.Columns, m.Groups
 	}
-	if m.IsConverted() { // don't lend: on the old node, a copy would vote in the wrong unit
+	if m.IsConverted() { // the old node cannot convert the target's unit, so it must not run a copy of this model
 		card.Lends = false
 		return NewProfile(card, 0, nil).inUnitOf(m.Original().Card).Card
 	}
@@ -129,7 +131,7 @@ func (t *Team) AwaitCards(ctx context.Context) {
 	})
 }
 
-// SetModel replaces this node's model with one that gives the same votes, but has other names or a newer card.
+// SetModel swaps in a model that predicts the same, but has other column or label names, or a newer model card.
 func (t *Team) SetModel(m ml.Model) {
 	t.changeCard(func(p *Profile) { p.model, p.Card.Card = m, t.UnredactedCard(m).Redacted(p.Least) })
 }
@@ -140,7 +142,8 @@ func (t *Team) IsCardOutdated() bool {
 	return !reflect.DeepEqual(t.UnredactedCard(own.model).Redacted(own.Least).Canonical(), own.Card.Card)
 }
 
-// UnredactedCard returns the card of this node's model m, with the facts from its held-out votes. Redact it before sending.
+// UnredactedCard returns the full model card of this node's model m, with its out-of-fold diagnostics. Redact it before
+// sending.
 func (t *Team) UnredactedCard(m ml.Model) ml.Card {
 	card := m.Card()
 	card.Facts = cmp.Or(t.heldOutFacts.Load(), card.Facts)
@@ -167,8 +170,8 @@ type savedCard struct {
 	Card    Card   `json:"card"`
 }
 
-// loadCards reads the saved cards, and adds this node's. That card is redacted even in this node's view, so that nothing
-// computed from a view can reveal more. Only the model has the unredacted card.
+// loadCards reads the members' saved model cards, and adds this node's. Private details are removed even from this node's
+// own card, so that nothing computed from a View can leak them. Only the model has the unredacted card.
 func (t *Team) loadCards(model ml.Model, own Card) {
 	var saved map[identity.ID]savedCard
 	text, _ := os.ReadFile(t.Folder.Path(cardsFile)) // ignore errors: the file is missing on the first start

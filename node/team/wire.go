@@ -14,12 +14,12 @@ import (
 // them was a quarter of the work for a joint answer.
 //
 //	rows:        how many rows, how many columns, then each value: a byte (0 unknown, 1 number,
-//	             2 text), and the number or the text; an exam ends with an extra byte 1
+//	             2 text), and the number or the text; a final byte 1 marks a request that evaluates the model
 //	predictions: how many, then for each: the label, the sum of its flags, why it abstains,
 //	             how many probabilities, the probabilities, and the number
 //
 // Whole numbers are varints, other numbers take eight bytes, texts begin with their length: as in
-// protocol buffers. Releases before 0.5.0 ignore an exam's extra byte.
+// protocol buffers. Releases before 0.5.0 ignore that final byte.
 
 // The flags of a prediction.
 const (
@@ -30,7 +30,7 @@ const (
 	knowsPart
 )
 
-// maxValues limits the cells of a question, since a decoded cell takes more memory than an encoded one.
+// maxValues limits rows times columns in a request, since a decoded value takes more memory than an encoded one.
 const maxValues = 4 << 20
 
 var errTruncated = errors.New("the message is damaged: it ends too early")

@@ -1,35 +1,37 @@
 package vote
 
-// An Origin says whether the voter was trained on an exam row, and so whether its vote is valid evidence of its quality.
+// An Origin says whether a member was trained on the row that it votes on, and so whether the vote is fair evidence of its
+// model's quality.
 type Origin uint8
 
-// A member reports only NewRow, HeldOut, Learnt or KnowsPart. The asker (the node that runs the exam) assigns the others.
+// The asker is the node that evaluates members on rows with known answers. A member reports only NewRow, HeldOut, Learnt or
+// KnowsPart; the asker assigns the other origins.
 const (
 	NewRow        Origin = iota // the row is neither in the asker's table nor in the member's
 	HeldOut                     // out of fold, from cross-validation that Caucus ran in the node or in a notebook
 	Reported                    // out of fold according to the model's owner, but unverified
 	Confirmed                   // like Reported, and the member's score on new rows confirms it
-	SharedRow                   // out of fold on a row of the asker's table, by a member whose other rows differ
-	OtherRows                   // the row is in the asker's table, and the member (or its copy) has another table
-	GroupMean                   // a vote on a group's mean instead of the real row
+	SharedRow                   // out of fold, on a row that the asker's and the member's different tables both contain
+	OtherRows                   // the row is in the asker's table, and the member's model was trained on another table
+	GroupMean                   // the member saw only the centroid of the row's cluster, not the real row
 	StandIn                     // another model's vote, substituted for a missing one
 	Learnt                      // the member was trained on the row
 	KnowsPart                   // the member was trained on some of the asked rows, but does not say which
 	Unchecked                   // the row is in the asker's table, and the model's training data is unknown
-	OtherColumns                // the member has the asker's rows, but relies on a column that is missing or differs
-	SuspectedLeak               // far better than the asker's model and the member's own reported score
-	Refuted                     // the member did much worse on new rows
+	OtherColumns                // the member has the asker's rows, but needs a column that is absent or different there
+	SuspectedLeak               // the member scores far better than the asker's model, and than its own model card says
+	Refuted                     // the member did much worse on new rows than on rows that it may have trained on
 )
 
-// A Use is something that an exam may do with a vote.
+// A Use is a purpose for which a vote on a row with a known answer may count.
 type Use uint8
 
 // The uses are bit flags.
 const (
 	Rank       Use = 1 << iota // score and rank the voter
-	RaiseTrust                 // raise the voter's trust above that of the best verified member
+	RaiseTrust                 // let the voter's learnt weight rise, even above that of the best verified member
 	LowerTrust
-	Answer       // count in the team's answers on this node's rows, which determine self weight and credit
+	Answer       // count in the team's predictions for this node's rows, on which the vote weights are tuned
 	CheckLeakage // test whether the voter's score is implausibly good
 )
 

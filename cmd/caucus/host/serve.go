@@ -78,7 +78,7 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 		return h.serveChild(ctx, config, s.model, s.sends, leftBehind)
 	}
 	request.Given, request.Links = configs.Given(flags), config.Join
-	done := h.lowerGCTarget() // resume.Find may read tables
+	done := h.lowerGCTarget() // save memory, since resume.Find may read large tables
 	p, err := resume.Find(h.Machine, h.Terminal, config.StateRoot, request, typed)
 	done()
 	if runs, ok := errors.AsType[resume.RunningError](err); ok && (h.OpenPage == nil || runs.Page != "") {
@@ -97,7 +97,8 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 	}
 	r := &runner{Host: h, selected: p, files: uploads.Open(p.Folder.Path(uploads.Dir)), changes: make(chan change)}
 	next, notes := p.Repeat(flags, typed, request)
-	// Omit the kind of model from the node's name, since the user will change the model on the page.
+	// After a start by double-click, name the node after the user only. The default name includes the kind of model, which
+	// the user is about to change on the web page.
 	if h.OpenPage != nil && next.Name == "" && h.Machine.Owner != "" {
 		next.Name, next.KeepsName = h.Machine.Owner, true
 	}
@@ -108,7 +109,8 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 	return r.serve(ctx, first)
 }
 
-// isBare reports whether the command was typed in a terminal, without any flag that could ask for a second node.
+// isBare reports whether the user typed a plain "caucus serve" in a terminal. Flags that don't imply a new node are
+// allowed.
 func (h *Host) isBare(flags *pflag.FlagSet) bool {
 	bare := h.Terminal.Interactive
 	flags.Visit(func(f *pflag.Flag) {
@@ -117,7 +119,7 @@ func (h *Host) isBare(flags *pflag.FlagSet) bool {
 	return bare
 }
 
-// showWhatLeaves prints privacy notes about the lent copy and about rare labels.
+// showWhatLeaves tells the user whether teammates get a copy of the model, and warns about rare labels that they will see.
 func (h *Host) showWhatLeaves(config node.Config, notLent error) {
 	m, isOurs := config.Model.(*train.Model)
 	switch {

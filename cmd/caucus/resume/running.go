@@ -13,7 +13,8 @@ import (
 	"caucus/node/api/shell"
 )
 
-// showRunning shows the page of a node that runs, and how to start another one. It returns the link of that page.
+// showRunning tells the user that the node is already running, and how to start another. It returns the URL of its web
+// page.
 func (s *Selection) showRunning(l *configs.Last) (page string) {
 	where := "It is still starting."
 	running, _ := api.FindRunning(s.machine) // ignore the error: only the page's link is missing then
@@ -31,7 +32,8 @@ func (s *Selection) showRunning(l *configs.Last) (page string) {
 	return page
 }
 
-// checkNoneRuns rejects privacy flags while a node that the user may mean is running: they would apply to a different node.
+// checkNoneRuns fails if a node is already running that the user may want to restrict with privacy flags, such as --here.
+// The command would start a second node with those flags, and leave the running one unprotected.
 func (s *Selection) checkNoneRuns(request configs.Request, typed configs.Settings) error {
 	running, err := api.FindRunning(s.machine)
 	if err != nil {
@@ -54,7 +56,7 @@ func (s *Selection) checkNoneRuns(request configs.Request, typed configs.Setting
 	return fmt.Errorf("nothing has changed: %s", strings.Join(advice, "\n"))
 }
 
-// stopFirst says how to give new settings to a node that runs.
+// stopFirst returns the advice to stop a running node, with the command that restarts it with the typed settings.
 func (s *Selection) stopFirst(l *configs.Last, typed configs.Settings) string {
 	settings := maps.Clone(typed)
 	delete(settings, "name")

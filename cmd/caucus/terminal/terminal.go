@@ -49,10 +49,10 @@ func (t Terminal) With(l Listener) *Terminal {
 	return &t
 }
 
-// Printf prints data.
+// Printf prints to t.Out, which is for results rather than messages.
 func (t *Terminal) Printf(format string, args ...any) { fmt.Fprintf(t.Out, format, args...) }
 
-// Println prints a line of data.
+// Println prints a line to t.Out.
 func (t *Terminal) Println(args ...any) { fmt.Fprintln(t.Out, args...) }
 
 // ShowLine prints a caption, and below it a highlighted command or link for the user to copy.
@@ -97,7 +97,7 @@ func (t *Terminal) Progress(what string) func(part float64) {
 // Log returns the writer for the log of a node.
 func (t *Terminal) Log() io.Writer { return logWriter{t} }
 
-// Logged gets a value when the log has printed something.
+// Logged returns a channel that signals when the node's log has printed something.
 func (t *Terminal) Logged() <-chan struct{} { return t.logged }
 
 type logWriter struct{ to *Terminal }

@@ -10,7 +10,7 @@ import (
 	"caucus/ml"
 )
 
-// A layout says which sample columns get predictions, and which are copied from the input file.
+// A layout says which columns of the sample submission get predictions, and which are copied from the input file.
 type layout struct {
 	copied  []int       // for each sample column, the index of the input column to copy, or -1
 	answer  int         // index of the prediction column, or -1
@@ -18,8 +18,9 @@ type layout struct {
 	inOrder bool        // the probability columns were matched to labels by number, not by name
 }
 
-// layout assigns a role to each sample column. Predictions go into the columns that the input lacks, and the rest are
-// copied. A column that the input has gets predictions only if it is a filler (see isFiller) or no other column can.
+// layout decides how to fill each column of the sample submission. Columns that the input file lacks get predictions. The
+// rest are copied from the input, unless they only hold a dummy value there (see isFiller) or no other column can take the
+// predictions.
 func (s *sample) layout(header []string) layout {
 	l := layout{answer: -1}
 	for _, name := range s.names {
@@ -45,7 +46,7 @@ func (s *sample) layout(header []string) layout {
 	return l
 }
 
-// answerColumn returns the column for the prediction, or -1 if the sample wants only probabilities.
+// answerColumn returns the sample submission's column for the prediction, or -1 if only probabilities are wanted.
 func (s *sample) answerColumn(l layout, lacksLabel bool) int {
 	isOther := func(i int) bool { _, isLabel := l.ofLabel[i]; return !isLabel }
 	target, last := ml.FindName(s.names, s.card.Target), len(s.names)-1
@@ -72,7 +73,7 @@ func (s *sample) answerColumn(l layout, lacksLabel bool) int {
 		return target
 	}
 
-	// At this point the input has every sample column, or lacks only one that may be an ID.
+	// From here on, the input file has all candidate columns of the sample submission, except perhaps an ID.
 	placeholder := s.lastColumn(func(i int) bool { return isOther(i) && s.isPlaceholder(i) })
 	best := s.lastColumn(isOther)
 	switch {
@@ -88,8 +89,9 @@ func (s *sample) answerColumn(l layout, lacksLabel bool) int {
 	return missing
 }
 
-// isLastForAnswers reports whether predictions go in the sample's last column rather than the one named like the target,
-// when the input has both. They do if that last column has different values in the input, or is a filler.
+// isLastForAnswers reports whether predictions go in the sample submission's last column instead of the one named like the
+// target, when the input file has both. The signs are that the last column differs between the two files, or holds only a
+// dummy value in the input.
 func (s *sample) isLastForAnswers(target int) bool {
 	last := len(s.names) - 1
 	if !s.hasAnswers(last) || s.isFeature(last) {
@@ -104,12 +106,12 @@ func (s *sample) isLastForAnswers(target int) bool {
 	return s.isBlank(target) && !s.isBlank(last) && !s.isID(last) && (s.isFiller(last) || !s.equalsInput(last))
 }
 
-// isBlank reports whether a column of the sample has no value at all.
+// isBlank reports whether a column of the sample submission has no value at all.
 func (s *sample) isBlank(column int) bool {
 	return !slices.ContainsFunc(s.values[column], func(cell string) bool { return !ml.Parse(cell).IsUnknown() })
 }
 
-// lastColumn returns the last sample column that matches, or -1. It returns an ID column only if no other matches.
+// lastColumn returns the sample submission's last column for which matches is true, or -1. ID columns are the last resort.
 func (s *sample) lastColumn(matches func(column int) bool) int {
 	found := -1
 	for i := range s.names {
@@ -120,9 +122,9 @@ func (s *sample) lastColumn(matches func(column int) bool) int {
 	return found
 }
 
-// labelColumns maps the sample's probability columns to label indexes, or returns nil. Such columns are numbered, or named
-// after a label with an optional prefix. A column that the input also has counts only if its values could be probabilities:
-// with the labels home and away, the columns home and away may hold team names.
+// labelColumns maps the sample submission's probability columns, such as Class_1 or Status_C, to label indexes, or returns
+// nil. A column that the input file also has counts only if its values could be probabilities: with the labels "home" and
+// "away", the columns of those names may hold football teams.
 func (s *sample) labelColumns(copied []int) (ofLabel map[int]int, inOrder bool) {
 	var missing, possible []int
 	for i := range s.names {
@@ -148,7 +150,7 @@ func (s *sample) labelColumns(copied []int) (ofLabel map[int]int, inOrder bool) 
 	return ofLabel, false
 }
 
-// namedLikeLabels maps each of columns that is named after a label, with or without prefix, to that label's index.
+// namedLikeLabels maps columns to the indexes of the labels that they are named after: C or Status_C to that of label C.
 func (s *sample) namedLikeLabels(columns []int, prefix string) map[int]int {
 	ofLabel := map[int]int{}
 	for _, i := range columns {
@@ -180,8 +182,9 @@ func (s *sample) prefix(columns []int) string {
 
 var endsWithNumber = regexp.MustCompile(`^(.*?)(\d+)$`)
 
-// numberedLabels maps columns such as Class_1 to Class_3 to the labels 0 to 2, or Class_0 to Class_2 to the labels 1 to 3.
-// It returns nil unless both are consecutive and every label has a column. Text labels have no reliable order.
+// numberedLabels maps numbered columns to label indexes where the numbering is off by one: Class_1..Class_3 for the labels
+// 0..2, or Class_0..Class_2 for 1..3. It returns nil unless the labels are consecutive numbers (text labels have no
+// reliable order) and each has a column.
 func (s *sample) numberedLabels(columns []int) map[int]int {
 	if len(s.labels) < 2 || s.labels[0] != "0" && s.labels[0] != "1" {
 		return nil

@@ -44,7 +44,8 @@ func testPictures(ctx context.Context, c *api.Client, path, column string, persi
 	return test, append(notes, leftOut...), nil
 }
 
-// staysLocal reports whether pictures sent to the node stay on this machine: it is local, and has --here or no teammates.
+// staysLocal reports whether pictures sent to the node stay on this machine. They do if the node runs on this machine, and
+// either has --here, or has neither teammates nor a remote model server.
 func staysLocal(ctx context.Context, c *api.Client) bool {
 	if !c.IsLocal {
 		return false
@@ -54,7 +55,8 @@ func staysLocal(ctx context.Context, c *api.Client) bool {
 	return card.Here || card.Asks == "" && len(team.Members) == 1
 }
 
-// listed returns the pictures that the table at path lists. If they may leave this machine, they must be in its folder.
+// listed returns the picture files named in the table at path. Unless stayHere is set, they may be sent to other machines,
+// so files outside the table's folder are refused.
 func listed(path, label string, stayHere bool) ([]picture.File, error) {
 	files, err := picture.Listed(path, label, nil)
 	if files == nil && err == nil {
@@ -91,7 +93,7 @@ func (j *job) openPictures(ctx context.Context, file *os.File) (err error) {
 	return err
 }
 
-// nextPictures returns the encoded pictures of the chunk that starts at row from, and reports progress.
+// nextPictures encodes the pictures of the next request, j.pictures[from:from+rows], and advances the progress bar.
 func (j *job) nextPictures(ctx context.Context, from, rows int) []string {
 	j.progress(float64(from+rows) / float64(len(j.pictures)))
 	found, notes := pictureCells(ctx, j.client, j.pictures[from:from+rows])

@@ -19,9 +19,9 @@ type summary struct {
 	number  bool // the team predicts a number
 
 	rows, clear int
-	resumed     int            // rows from a previous --like run; not included in rows
-	guessed     int            // rows counted as clear by vote agreement alone, without a confidence
-	differ      int            // rows whose prediction would differ with --for anyone
+	resumed     int            // rows that an earlier run wrote to the submission file (--like); not counted in rows
+	guessed     int            // rows counted as certain only because the votes agree; their confidence is unknown
+	differ      int            // rows whose prediction changes if this node's own vote gets no extra weight
 	asked       int            // rows predicted in this run
 	silent      map[string]int // for each member, the number of rows that it did not vote on
 	doubts      []doubt
@@ -36,7 +36,7 @@ type doubt struct {
 // maxDoubts limits the uncertain rows that are kept for --check.
 const maxDoubts = 100_000
 
-// add counts an output row, which ends with the prediction, the agreement and the votes. d is set if it is uncertain.
+// add counts an output row, whose last cells are the members' votes. d is nil unless the prediction is uncertain.
 func (s *summary) add(cells []string, d *api.Doubt) {
 	s.rows++
 	for i, vote := range cells[len(cells)-len(s.members):] {
@@ -54,8 +54,9 @@ func (s *summary) add(cells []string, d *api.Doubt) {
 	}
 }
 
-// guessDoubt infers from its cells whether a row from a previous run or an older node is uncertain. It returns nil for a
-// clear label: the dissenting votes weigh less than half an average vote, and the confidence column, if any, is high.
+// guessDoubt decides whether an output row is uncertain when only its cells are known, as in a resumed run or with an old
+// node. It returns nil for a certain row. A label is certain if most members voted, the dissenters weigh less than half an
+// average vote, and the confidence column, if any, is high.
 func (s *summary) guessDoubt(cells []string) *api.Doubt {
 	votes := cells[len(cells)-len(s.members):]
 	voted := len(slices.DeleteFunc(slices.Clone(votes), func(vote string) bool { return vote == "" }))
@@ -81,7 +82,6 @@ func (s *summary) leastCertain() []doubt {
 	return s.doubts[:min(len(s.doubts), maxDoubts)]
 }
 
-// show prints the summary.
 func (s *summary) show() {
 	if s.resumed > 0 {
 		s.Say("The last run has answered %s.", ml.CountRows(s.resumed))
@@ -136,7 +136,7 @@ func (s *summary) addReply(reply api.ScoredTable, rows [][]string) {
 		s.reasons[v.Name] = cmp.Or(v.Reason, s.reasons[v.Name])
 	}
 	for _, note := range reply.Notes {
-		if (s.asked == len(rows) || len(s.notes) < 20) && !slices.Contains(s.notes, note) { // the first reply has no limit
+		if (s.asked == len(rows) || len(s.notes) < 20) && !slices.Contains(s.notes, note) { // keep all notes of the first reply
 			s.notes = append(s.notes, note)
 		}
 	}

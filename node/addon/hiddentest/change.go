@@ -10,23 +10,24 @@ import (
 	"caucus/ml/table"
 )
 
-// Settings says what a starting node should hand out and test.
+// Settings says which training table a starting node gives to the members, and what it tests their models on.
 type Settings struct {
 	Source       *Source // the table to hand out, or nil
-	HandOutTyped bool    // --hand-out was typed at this start rather than remembered, which is consent to send new rows
+	HandOutTyped bool    // the user typed --hand-out at this start, and so agrees to send new rows; false for a saved setting
 	NewContest   bool
 
-	Dropped []string // the columns that are left out now, or were at the last start
+	Dropped []string // columns excluded with --drop, at this start or the previous one
 	Learns  []string // if Source is nil, the columns of this node's training table
 	Test    *Test    // if Source is nil, the test file that members are asked about; may be nil
-	HasLent []string // if a lent copy was trained on a whole table, that table's columns
+	HasLent []string // columns of a table, if teammates were lent a model trained on all of its rows
 
-	// Dates is called when a contest begins. It returns the date of each row if the newest ones are to be hidden, or nil.
+	// Dates returns each row's date if the newest rows should become the hidden test, or nil. It is called when a test is
+	// drawn.
 	Dates func() []float64
 }
 
-// An Outcome is the result of Change. The caller must get the keeper's consent to its Question before using it, and must
-// save State before offering anything.
+// An Outcome is the result of Change. Before using it, the caller must have the test's owner confirm News.Question, if
+// there is one. It must save State before it offers members the training table.
 type Outcome struct {
 	State   State
 	Offered *HandOut // nil if nothing is handed out
@@ -34,7 +35,8 @@ type Outcome struct {
 	News    News
 }
 
-// Change computes the next state of a contest from a new file or new settings. It does no I/O and does not modify old.
+// Change works out which rows members get for training and which stay hidden as the test, after the file or the settings
+// have changed. It does no I/O and does not modify old.
 func Change(old State, w Settings) (Outcome, error) {
 	o := Outcome{State: old}
 	s := &o.State
@@ -73,7 +75,6 @@ func Change(old State, w Settings) (Outcome, error) {
 	return o, nil
 }
 
-// addDropped adds columns to s.Dropped.
 func (s *State) addDropped(columns []string) {
 	for _, name := range columns {
 		if name != "" && ml.FindName(s.Dropped, name) < 0 {
@@ -82,7 +83,7 @@ func (s *State) addDropped(columns []string) {
 	}
 }
 
-// markLearnt records that the keeper's model is trained on all rows of the table that has these columns.
+// markLearnt records that this node's own model is trained on all rows of the table that has these columns.
 func (s *State) markLearnt(columns []string) {
 	for i, table := range s.Tables {
 		if rowmatch.SharesNames(columns, table.Names) {
@@ -91,8 +92,8 @@ func (s *State) markLearnt(columns []string) {
 	}
 }
 
-// takeTable removes the earlier version of a table from the state, and returns its matching with now, with no rows paired
-// yet. If there is no earlier version, an empty record stands in.
+// takeTable finds the saved earlier version of a table, and removes it from s.Tables. It returns a matching of the two
+// versions, with no rows paired yet. An empty table stands in if there is no earlier version.
 func (s *State) takeTable(now *record) *matching {
 	for i, old := range slices.Backward(s.Tables) {
 		if m := newMatching(old, now); m.IsRelated() {
@@ -103,30 +104,31 @@ func (s *State) takeTable(now *record) *matching {
 	return newMatching(&record{}, now)
 }
 
-// A change holds the working data of Change for a table that is handed out.
+// A change holds the working data of Change when members are given a training table.
 type change struct {
 	*Outcome
 	Settings
 	*matching
 	answer  string // name of the target column
-	isOf060 bool   // release 0.6.0 handed out the same file on the same terms
+	isOf060 bool   // the state is from release 0.6.0, and neither the file nor the use of --test has changed
 
-	table     *record    // the updated record
+	table     *record    // the saved history of the table's rows, merged with the current file
 	exposures []exposure // what members may know of each row of the file
-	keptBack  []reason   // why each row was kept back before this change
+	keptBack  []reason   // for each row, why members were not given it before this change
 }
 
-// A reason says why a row must not be handed out without the keeper's consent.
+// A reason says why a row must not be given to members unless the test's owner agrees.
 type reason int
 
 const (
 	noReason reason = iota
 	wasHidden
 	wasInTest
-	mayBeEdited // the row is unmatched, and may be an edited version of one that was kept back
+	mayBeEdited // the row looks new, but may be an edited version of one that was withheld from members
 )
 
-// findExposures finds out what members know of each row, and which rows were kept back.
+// findExposures works out for each row whether members may have seen it (c.exposures), and why it was withheld
+// (c.keptBack).
 func (c *change) findExposures() {
 	s, rows := c.State, len(c.From)
 	isKeptBack := func(r row) bool { return r.Side != handedOut && !s.wasSent(r) }
@@ -164,7 +166,7 @@ func (c *change) inEarlierTests() []bool {
 	return found
 }
 
-// withholdTest withholds the rows that are also in the keeper's test file, and marks the rest as handed out.
+// withholdTest marks each row as training data for members, or as withheld if it is also in the separate test file.
 func (c *change) withholdTest() error {
 	test, known := c.Source.test, 0
 	for _, i := range equalRows(c.table, recordOf(test, test.counters()), c.answer) {
@@ -193,10 +195,11 @@ func (c *change) withholdTest() error {
 	return nil
 }
 
-// hideRows keeps the current hidden rows, or draws new ones if a contest has to begin.
+// hideRows keeps the rows of the hidden test. It draws new ones if the user asks for that, or if too few are left.
 func (c *change) hideRows() error {
 	hiddenRows := c.table.indexes(row.isHidden)
-	// Release 0.6.0 drew the rows at each start, and saved them only when a member fetched the table.
+	// A test saved by release 0.6.0 may be incomplete, and is then drawn again. That release drew the rows at each start,
+	// but saved them only when a member fetched the table.
 	isUnwritten := c.isOf060 && (slices.Contains(c.From, -1) || len(hiddenRows) != len(c.table.Drawn))
 	if c.NewContest || isUnwritten || len(hiddenRows) < MinRows {
 		return c.begin()
@@ -242,7 +245,7 @@ func (c *change) begin() error {
 	return nil
 }
 
-// makeOffer makes the table for members and the hidden test, and puts the new record into the state.
+// makeOffer builds the members' training table (c.Offered) and the hidden test (c.Hidden), and stores c.table in the state.
 func (c *change) makeOffer() {
 	s, whole, shared := &c.State, c.Source.whole, c.Source.shared()
 	out, hiddenRows, withheldRows := c.table.indexes(row.isHandedOut), c.table.indexes(row.isHidden), c.table.indexes(row.isWithheld)

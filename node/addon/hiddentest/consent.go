@@ -10,8 +10,8 @@ import (
 	"caucus/ml/table"
 )
 
-// checkAgreed refuses to hand out new or edited cells unless --hand-out was typed for them, because running members would
-// fetch them at once.
+// checkAgreed fails if members would get new or edited data that the user has not approved by typing --hand-out. Online
+// members would download it at once.
 func (c *change) checkAgreed() error {
 	s, source := &c.State, c.Source
 	if slices.Contains(s.Agreed, source.terms()) {
@@ -27,7 +27,7 @@ func (c *change) checkAgreed() error {
 	return fmt.Errorf("%s has changed since you handed it out. To hand out the new one, add --hand-out. To keep it to yourself, add --hand-out=false", source.path)
 }
 
-// listRows counts in c.News the rows that were kept back, and would now be handed out.
+// listRows counts the rows that were withheld so far but would now go to members, so that c.News can warn the user.
 func (c *change) listRows() {
 	if c.isOf060 && !c.NewContest {
 		return
@@ -39,7 +39,8 @@ func (c *change) listRows() {
 	}
 }
 
-// listColumns lists in c.News the dropped columns that would now be handed out, and removes them from State.Dropped.
+// listColumns finds the formerly dropped columns that members would now get. It moves them from State.Dropped to c.News,
+// which warns the user.
 func (c *change) listColumns() {
 	s, shared := &c.State, c.Source.shared().names
 	s.addDropped(c.Source.whole.Dropped)
@@ -56,7 +57,8 @@ func (c *change) listColumns() {
 	}
 }
 
-// listAnswers lists in c.News the former target columns that members would now get as features of the test rows.
+// listAnswers adds a warning to c.News for each former target column that members would now get as a feature of the test
+// rows.
 func (c *change) listAnswers() {
 	shared := c.Source.shared().names
 	isShared := func(name string) bool { return ml.FindName(shared, name) >= 0 }
@@ -81,8 +83,8 @@ func (c *change) listAnswers() {
 	}
 }
 
-// listTestAnswers lists in o.News the target columns of earlier test files that the new test would reveal as features. now
-// has the rows of the new test, and isSent reports whether members get a column.
+// listTestAnswers adds a warning to o.News if the new test would reveal an earlier test's answers, because the old target
+// column is now a feature. The parameter now holds the new test's rows, and isSent reports whether members get a column.
 func (o *Outcome) listTestAnswers(now *record, answer string, unused []string, isSent func(column string) bool) {
 	o.State.Tests = slices.Clone(o.State.Tests)
 	for i, kept := range o.State.Tests {

@@ -11,8 +11,8 @@ import (
 	"caucus/node/question"
 )
 
-// inTest reports for each row of the table whether it is also in the test file, and would leak an answer. Among rows that
-// are equal by coincidence, it picks the one that members know least about.
+// inTest reports for each row of the training table whether it is also in the test file, and so would leak an answer. If
+// several rows equal a test row by coincidence, only the one that members are least likely to have seen is marked.
 func (s *Source) inTest(exposures []exposure) []bool {
 	numbered, testNumbered := s.cells, recordOf(s.test, s.test.counters())
 	rows, test := numbered.without(numbered.Counters...), testNumbered.without(testNumbered.Counters...)
@@ -27,7 +27,7 @@ func (s *Source) inTest(exposures []exposure) []bool {
 	if !haveEqualRows(numbered, testNumbered) { // the row numbers distinguish the equal rows
 		found, rest = s.findEqual(numbered, testNumbered)
 	}
-	for _, equal := range similarRows(s.whole, rest) { // withhold one per test row: withholding all would reveal the answer
+	for _, equal := range similarRows(s.whole, rest) { // withhold only one match: the gap left by all would reveal the answer
 		if equal = slices.DeleteFunc(slices.Clone(equal), func(row int) bool { return found[row] }); len(equal) > 0 {
 			found[slices.MinFunc(equal, func(a, b int) int { return cmp.Compare(exposures[a], exposures[b]) })] = true
 		}
@@ -41,7 +41,7 @@ func haveEqualRows(rows, test *record) bool {
 	return rowmatch.OftenRepeat(keys)
 }
 
-// findEqual reports for each row of the table whether the test has an equal one. rest has the other rows of the test.
+// findEqual reports for each row of the table whether the test has an equal one. rest has the test rows without a match.
 func (s *Source) findEqual(rows, test *record) (found []bool, rest *sheet) {
 	rowKeys, testKeys, width := newMatching(rows, test).CommonKeys()
 	if width < 2 { // the target column alone cannot identify a row
@@ -64,13 +64,14 @@ func (s *Source) findEqual(rows, test *record) (found []bool, rest *sheet) {
 func similarRows(whole *dataset.Dataset, file *sheet) [][]int {
 	card := ml.Card{Target: whole.Target, Labels: whole.Labels, Columns: whole.Columns, Number: whole.NumberCard()}
 	test := &Test{file: file, ids: file.keys()}
-	if test.makeQuestions(card) != nil { // no row is left, or OpenTest will refuse the file
+	if test.makeQuestions(card) != nil { // the file has no rows to look up, or is invalid, which OpenTest reports
 		return nil
 	}
 	return heldout.RowsOf(whole, test.asked.For(card, question.NamesOf(card.Columns)), test.answers)
 }
 
-// restoreByID overwrites the test's cells with the table's where both files share an id, so that edited rows still match.
+// restoreByID undoes edits to test rows, so that they can be found in the full table: each test row gets the cells of the
+// table's row with the same id.
 func restoreByID(test, all *sheet, answer string) {
 	cells := func(s *sheet) rowmatch.Cells { return rowmatch.Cells{Names: s.names, Len: len(s.rows), At: s.cell} }
 	for id := range test.names {

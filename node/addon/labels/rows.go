@@ -29,7 +29,7 @@ const (
 	undoFile   = "labels-before.jsonl" // the content of labelsFile before the last Add
 )
 
-// Key is equal for rows with equal features. Rows that differ only in a dropped column get different keys; see apartColumn.
+// Key identifies a row by its features. These include apartColumn, which separates rows that became equal through --drop.
 func (r Row) Key() string { return rowmatch.FeatureKey(r.Features) }
 
 func (r Row) isPicture() bool { return !r.Features[ml.FirstEmbeddingColumn].IsUnknown() }
@@ -40,7 +40,7 @@ type Packed struct {
 	Label string
 
 	key       string // the features as JSON; equals Row.Key
-	apart     string // the value of apartColumn, or ""
+	apart     string // id that distinguishes rows with equal features (see apartColumn), or ""
 	isPicture bool
 }
 
@@ -66,7 +66,7 @@ type labelled interface {
 	label() string
 }
 
-// withApart returns the row with this value in apartColumn.
+// withApart returns the row tagged with a value that distinguishes it from rows with equal features; see apartColumn.
 func (p Packed) withApart(value ml.Value) Packed {
 	row := p.unpack()
 	if row.Features == nil {

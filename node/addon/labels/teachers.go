@@ -14,11 +14,11 @@ import (
 	"caucus/node/api"
 )
 
-// An owner is another node that has labels.
+// An owner is another node that has labelled rows.
 type owner struct {
 	name    string
 	news    cluster.News
-	fetched cluster.News // the value of news when rows was fetched
+	fetched cluster.News // the announcement (count and checksum) for which the rows were last fetched
 	cache   rowCache
 	rows    []Row
 }
@@ -35,8 +35,8 @@ func (s *Store) news() cluster.News {
 	return cluster.News{Labels: len(s.own), Version: crc32.ChecksumIEEE(text)}
 }
 
-// Hear records another node's announcement. It reports whether the caller should fetch that node's rows and pass them to
-// Take, which is when they have changed and the node is a teacher.
+// Hear records the count and checksum that another node announces for its labelled rows. It returns true if the rows have
+// changed and this node learns from them (--labels-from). The caller should then fetch them, and pass them to Take.
 func (s *Store) Hear(id identity.ID, name string, news cluster.News) (fetch bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -53,7 +53,7 @@ func (s *Store) Hear(id identity.ID, name string, news cluster.News) (fetch bool
 	return s.trusts(id) && o.fetched != news
 }
 
-// Take stores the rows fetched from another node for the announcement news. They are held in memory only.
+// Take stores, in memory only, the labelled rows fetched from another node. news is the value that was passed to Hear.
 func (s *Store) Take(id identity.ID, news cluster.News, rows []Row) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -69,7 +69,8 @@ func (s *Store) trusts(id identity.ID) bool {
 		slices.Contains(slices.Collect(maps.Values(s.teachers)), id)
 }
 
-// pinTeacher pins a name in s.from to the first node seen with it, so that nobody becomes a teacher by taking the name later.
+// pinTeacher binds a name given in --labels-from to the first node seen with it, so that no other node can supply labels by
+// taking that name later.
 func (s *Store) pinTeacher(id identity.ID, name string) {
 	if name == "me" || !slices.Contains(s.from, name) || s.teachers[name] != "" {
 		return
@@ -81,7 +82,7 @@ func (s *Store) pinTeacher(id identity.ID, name string) {
 	}
 }
 
-// readTeachers loads the node ids that the names in s.from are pinned to.
+// readTeachers loads which node id each name in --labels-from stands for, as saved by pinTeacher.
 func (s *Store) readTeachers() {
 	var known map[string]identity.ID
 	text, err := os.ReadFile(s.folder.Path(teachersFile))
@@ -110,8 +111,8 @@ func (s *Store) Forget(isGone func(identity.ID) bool) {
 	}
 }
 
-// TrainingRows returns the rows to learn from, this node's and its teachers', with an equal quota for each owner. Rows that don't
-// fit into one question with the rest are left out.
+// TrainingRows returns the labelled rows to learn from: this node's, and those of the nodes in --labels-from, with an equal
+// quota per node. Rows that cannot be part of one prediction request with the rest are left out.
 func (s *Store) TrainingRows() (own, others []Row) {
 	s.mu.Lock()
 	own, others = s.sampleByOwner()
@@ -139,7 +140,7 @@ func (s *Store) sampleByOwner() (own, others []Row) {
 	return stableSample(s.sample, quota), others
 }
 
-// Labels reports how many labelled rows each node has, and whose this node learns from.
+// Labels reports how many labelled rows each node has, and which nodes this one learns from.
 func (s *Store) Labels() api.Labels {
 	s.mu.Lock()
 	defer s.mu.Unlock()

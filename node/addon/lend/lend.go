@@ -54,7 +54,8 @@ func Pack(m ml.Model, path string) (file []byte, err error) {
 	return file, nil
 }
 
-// Send writes the hash of file and the bytes that the borrower lacks. have is the borrower's request: a hash and an offset.
+// Send writes the model file's SHA-256, and then the part of the file that a teammate still lacks. The parameter have is
+// the teammate's request: the hash of the file that it was downloading, and the number of bytes received.
 func Send(w io.Writer, file, have []byte) error {
 	sum := sha256.Sum256(file)
 	if at, same := bytes.CutPrefix(have, sum[:]); same && len(at) == 8 {
@@ -66,7 +67,7 @@ func Send(w io.Writer, file, have []byte) error {
 
 // Limits on the memory and time that a teammate's model may use.
 const (
-	maxSize   = 32 << 20 // bytes of one copy, uncompressed
+	maxSize   = 32 << 20 // size of a model file in bytes, uncompressed
 	trialRows = 100
 	trialTime = time.Second
 )

@@ -21,7 +21,7 @@ import (
 const (
 	minCorrelation = 0.6  // a lower correlation does not confirm the column order
 	minGain        = 0.08 // a smaller gain from reordering the columns is noise
-	clearGain      = 0.25 // a larger gain always counts; a smaller one must close 60% of the gap to a correlation of 1
+	clearGain      = 0.25 // a rise in correlation above this always counts; a smaller one must go 60% of the way to 1
 	maxSwaps       = 3
 )
 
@@ -123,7 +123,7 @@ func (t trial) betterOrder(ctx context.Context, m ml.Model) (baseline float64, o
 				}
 			}
 		}
-		if slices.Equal(from, order) || baseline >= minCorrelation { // from a good start, further swaps would only add up chance gains
+		if slices.Equal(from, order) || baseline >= minCorrelation { // if the order was plausible, more swaps would only fit noise
 			break
 		}
 	}

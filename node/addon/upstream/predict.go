@@ -49,8 +49,8 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 	return predictions, err
 }
 
-// InBatches calls ask concurrently for consecutive ranges of at most batchSize answers. The rows of a failed batch abstain.
-// It returns ask's error only if no row got an answer.
+// InBatches splits the rows into batches of at most batchSize, and calls ask concurrently to fill answers[start:end]. The
+// rows of a failed batch become abstentions. It returns an error only if no row got an answer.
 func InBatches(answers []ml.Prediction, batchSize int, ask func(start, end int) error) error {
 	var group errgroup.Group
 	group.SetLimit(maxConcurrent)
@@ -77,8 +77,8 @@ func abstain(answers []ml.Prediction, err error) {
 	}
 }
 
-// ask predicts rows into answers. If the server refuses the batch, ask bisects it to isolate the bad rows, using at most
-// *budget extra requests. An error means that the server is unreachable or crashed.
+// ask fills answers with the server's predictions for rows. If the server refuses the batch, ask bisects it to isolate the
+// bad rows, using at most *budget extra requests. An error means that the server is unreachable or crashed.
 func (s *Server) ask(ctx context.Context, f *candidate, rows []ml.Row, answers []ml.Prediction, budget *int) error {
 	s.Add(len(rows))
 	said, err := f.ask(ctx, s.base, rows)

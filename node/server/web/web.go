@@ -38,7 +38,7 @@ func Handler() http.Handler {
 		h.Set("Cache-Control", "no-cache")
 		if r.URL.Path == "/" {
 			h.Set("Content-Type", "text/html; charset=utf-8")
-			w.WriteHeader(http.StatusOK)              // the router has prepared a 404
+			w.WriteHeader(http.StatusOK)              // override the 404 that the router sets for paths without a route
 			_ = page.Execute(w, caucus.InstallLine()) // ignore the error: the browser has disconnected
 			return
 		}

@@ -9,12 +9,13 @@ import (
 	"caucus/node/api"
 )
 
-// Thresholds for detecting other units. With them, 8 of the 386 valid benchmark teams get any false warning from their
-// cards. They detect 43% of the columns multiplied by 2.2, and 87% at 12. docs/figures.md has more.
+// Thresholds for detecting that two members measure a column in different units. In the benchmark (docs/figures.md), they
+// detect 43% of the columns multiplied by 2.2, and 87% of those multiplied by 12. Of 386 teams with correct tables, 8 get a
+// false warning of any kind.
 const (
 	minUnitFactor  = 1.9 // smallest factor that may be a unit: a kilogram is 2.2 pounds
-	sureUnitFactor = 9   // a factor this large is hardly ever caused by different rows
-	maxApartShare  = 0.2 // share of the columns that may differ between tables with similar rows
+	sureUnitFactor = 9   // two samples in the same unit hardly ever differ by this factor
+	maxApartShare  = 0.2 // two tables count as similar if at most this share of their columns have distant medians
 )
 
 func hasRange(c *ml.Column) bool { return c != nil && !c.Text && c.Max > c.Min }
@@ -52,7 +53,7 @@ func unitFactor(a, b *ml.Column) float64 {
 	case times >= sureUnitFactor && b.Max-b.Min < minUnitFactor*(a.Max-a.Min): // not a unit: that would also widen the range
 	case times >= sureUnitFactor && b.Max > sureUnitFactor/2*a.Max && isNear(converted(times, 0), b):
 		return times
-	case b.Typical <= a.Max || strings.HasPrefix(ml.ColumnKey(a.Name), "age"): // ages can differ threefold in one unit
+	case b.Typical <= a.Max || strings.HasPrefix(ml.ColumnKey(a.Name), "age"): // ranges overlap, or children versus adults
 	case times >= minUnitFactor && isSimilar(converted(times, 0), b):
 		return times
 	case a.Max < 50 && isSimilar(converted(1.8, 32), b): // Celsius and Fahrenheit
@@ -61,7 +62,8 @@ func unitFactor(a, b *ml.Column) float64 {
 	return 0
 }
 
-// hasSimilarRows reports whether few shared columns have distant medians. A gap that a unit explains does not count.
+// hasSimilarRows reports whether two tables seem to sample the same population: most shared columns have close medians,
+// after allowing for different units.
 func hasSimilarRows(own, f *File) bool {
 	shared, apart := 0.0, 0.0
 	for j := range own.Columns {
@@ -76,15 +78,16 @@ func hasSimilarRows(own, f *File) bool {
 	return apart <= maxApartShare*shared
 }
 
-// otherUnits finds a voter's columns that seem to have another unit. It skips a column if a third file's values lie between
-// the two, which suggests different rows. A small factor is reported only with equal labels and similar rows.
+// otherUnits finds the columns that seem to have a different unit in f than in this node's file, files[0]. It skips a
+// column if a third file's median lies between the two, which suggests different populations instead. A factor below
+// sureUnitFactor counts only if both files have the same labels and otherwise similar data.
 func otherUnits(files []*File, f *File) (found []api.Difference) {
 	own := files[0]
 	if f.OtherTask != "" {
 		return nil
 	}
 	if len(own.Labels) == 1 && len(f.Labels) == 1 && missing(own.Labels, f.Labels) == 1 {
-		return nil // two classes can differ widely: virginica's petals are ten times as wide as setosa's
+		return nil // each file has one class, and classes can differ widely: virginica's petals are ten times as wide as setosa's
 	}
 	alike := missing(own.Labels, f.Labels)+missing(f.Labels, own.Labels) == 0 && hasSimilarRows(own, f)
 	for j := range own.Columns {

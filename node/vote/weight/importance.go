@@ -13,10 +13,10 @@ type Importance struct {
 	columns []ml.Column
 	shares  []float64 // each column's importance; they add up to 1
 	width   float64   // width of the target's range in the training data
-	losses  []float64 // share of the model's gain over a constant answer that is lost without each column
+	losses  []float64 // for each column, how much of its lead over a dummy predictor the model loses without it, as a fraction
 }
 
-// ImportanceOf rates each column by how well it predicts the target alone. If the card does not say, all are equal.
+// ImportanceOf rates each column by how well it alone predicts the target, or all equally if the model card does not say.
 func ImportanceOf(card ml.Card) Importance {
 	n, total := Importance{columns: card.Columns}, 0.0
 	importance := func(c ml.Column) float64 { return float64(min(max(c.Tells, 1), 100)) }
@@ -26,7 +26,7 @@ func ImportanceOf(card ml.Card) Importance {
 	n.losses = make([]float64, len(card.Columns))
 	for j, c := range card.Columns {
 		n.shares = append(n.shares, importance(c)/total)
-		if !card.Facts.KnowsReliance() && c.Tells >= 20 && n.shares[j] > 0.5 { // not measured, but this column dominates
+		if !card.Facts.KnowsReliance() && c.Tells >= 20 && n.shares[j] > 0.5 { // no measured loss: estimate it for a dominant column
 			n.losses[j] = n.shares[j]
 		} else if k := slices.Index(card.Facts.Relied(), c.Name); k >= 0 {
 			n.losses[j] = card.Facts.Relies[k].Loss
@@ -48,11 +48,11 @@ func (n Importance) MissingShare(row ml.Row) (part float64) {
 	return min(part, 1-Negligible)
 }
 
-// minMissingLoss is the share of its gain over a constant answer that a model must lose for missing columns to count.
+// Missing columns are ignored unless they cost a model at least this fraction of its lead over a dummy predictor.
 const minMissingLoss = 0.3
 
-// MissingColumns names a few columns that no row has a usable value for, the most important first. It also returns the
-// share of the model's gain over a constant answer that is lost without them, or 0 if that is below minMissingLoss.
+// MissingColumns names a few columns that are missing or unreadable in all rows, the most important first. missingLoss is
+// the fraction of its lead over a dummy predictor that the model loses without them, or 0 if below minMissingLoss.
 func (n Importance) MissingColumns(rows []ml.Row) (names []string, missingLoss float64) {
 	var lacking []int
 	loss := 0.0

@@ -13,53 +13,54 @@ import (
 type MemberData struct {
 	Has    []bool  // which of the team's columns the member has
 	Groups []Group // if empty, the member is weighted by Rows alone
-	Rows   float64 // table size, or 0 if unknown; without Groups and Rows, it gets the others' mean weight
+	Rows   float64 // table size, or 0 if unknown; a member with neither Groups nor Rows gets the average weight
 	Digest string  // hash of the training table; may be empty
 }
 
 // A Group is a cluster of similar training rows.
 type Group struct {
 	Rows   float64
-	Means  []float64 // the centroid, in the team's features
-	Scores []float64 // each member's credit on this group, from 0 to 1, or -1 if not measured; may be nil
+	Means  []float64 // the centroid, with the team's columns encoded as in Cell
+	Scores []float64 // how well each member's model predicts these rows, from 0 to 1, or -1 if not measured; may be nil
 }
 
-// A Cell is one encoded value of a question. A number is one feature, scaled from 0 to 1. A category is one-hot encoded.
+// A Cell is one encoded value of a row to predict. A number is one feature, scaled from 0 to 1. A category is one-hot
+// encoded.
 type Cell struct {
 	Known   bool
-	Feature int // index of the feature that has the value X; -1 for a category that no group has
+	Feature int // index of the encoded feature that X belongs to; -1 for a category that is in no cluster
 	X       float64
 }
 
 // A Location describes how close a row is to each member's training data.
 type Location struct {
-	Similarity  []float64 // each member's share of the nearby rows, blended with its table size; they add up to 1
-	Weights     []float64 // Similarity times the member's squared credit near the row; they add up to 1
-	Density     []float64 // each member's share of the nearby rows divided by its share of all rows; 1 without groups
+	Similarity  []float64 // each member's share of the nearby training rows, blended with its share of all rows; sums to 1
+	Weights     []float64 // vote weights: Similarity times the square of the member's score on nearby rows; sums to 1
+	Density     []float64 // each member's share of the nearby rows divided by its share of all rows; 1 if it has no clusters
 	OwnRowScore float64   // how much the row resembles this node's data, from 0 to 1
 }
 
-// A Space holds the groups of all members for kernel density estimates. Groups are numbered by member, this node's first.
+// A Space estimates how many training rows each member has near a given row. It is a kernel density estimate over the
+// members' clusters of training rows (Groups), which are numbered member by member, starting with this node's.
 //
-// A group's weight for a row decays with its distance beyond the nearest group. The bandwidth adapts to the row: it is
-// wider where training rows are sparse.
+// A cluster counts less the further it lies beyond the nearest one. The bandwidth is wider where training rows are sparse.
 type Space struct {
 	members    []MemberData
 	first      []int            // index of each member's first group, followed by the number of groups
 	rows       []float64        // size of each group
 	means      [][]float64      // centroids, by feature and then by group
-	squares    [][]float64      // sum of a column's squared means, by column and then by group
+	squares    [][]float64      // each column's part of a centroid's squared norm, by column and then by group
 	sums       []float64        // squared norm of each group's centroid
 	total      float64          // rows in all groups
 	share      []float64        // each member's share of all rows
-	tables     map[string][]int // members by table hash; only tables that several members have
+	tables     map[string][]int // members that trained on the same table, keyed by its hash
 	neighbours int              // number of nearest groups that set the bandwidth
 	credit     bool             // some group has Scores
 	lacks      bool             // this node has groups, but lacks some of the team's columns
 }
 
-// NewSpace builds a Space. starts has the index of each column's first feature. In a column that a member lacks, its groups
-// get the average distance of the other members' groups.
+// NewSpace builds a Space. starts[c] is the index in Group.Means at which the encoded features of column c begin. If a
+// member lacks a column, its clusters count as averagely distant in that column.
 func NewSpace(starts []int, members []MemberData) *Space {
 	s := &Space{members: members, share: make([]float64, len(members)), tables: map[string][]int{}}
 	features := 0
@@ -127,8 +128,8 @@ func (s *Space) column(c int, value func(Group) float64) []float64 {
 	return values
 }
 
-// Locate returns the Location of each row. groups is nil for new rows. For this node's training rows it has each row's
-// group, or -1, and the row is left out of that group's mean (leave-one-out).
+// Locate returns how close each row is to each member's training data. For new rows, groups is nil. For this node's own
+// training rows, groups[i] is the cluster of row i, or -1; the row is then left out of that centroid (leave-one-out).
 func (s *Space) Locate(rows [][]Cell, groups []int) []Location {
 	const atOnce = 1000 // rows for each goroutine
 	locations := make([]Location, len(rows))
@@ -196,7 +197,8 @@ func (s *Space) distances(out []float64, row []Cell) {
 	}
 }
 
-// sharesColumn reports whether a member has groups, and a column for which the row has a value.
+// sharesColumn reports whether the row's distance to a member's data can be measured: the member must have clusters, and at
+// least one of the columns that are filled in the row.
 func (s *Space) sharesColumn(member int, row []Cell) bool {
 	m := &s.members[member]
 	for c, cell := range row {
@@ -247,7 +249,7 @@ func (s *Space) location(distances []float64, row []Cell) Location {
 	return p
 }
 
-// evenOut gives members with the same table the same similarity, although row order can make their groups differ.
+// evenOut averages the similarity of members with the same training table, whose clusters can differ just by row order.
 func (s *Space) evenOut(similarity []float64) {
 	for _, members := range s.tables {
 		mean := 0.0
@@ -272,7 +274,7 @@ func (s *Space) countNear(distances []float64) []float64 {
 	return distances
 }
 
-// localCredit returns each member's mean score over the groups, weighted by near, the result of countNear.
+// localCredit returns how well each member predicts near a row: the mean of Group.Scores, weighted by countNear's result.
 func (s *Space) localCredit(near []float64) []float64 {
 	scores, measured := make([]float64, len(s.members)), make([]float64, len(s.members))
 	for j, m := range s.members {
@@ -309,7 +311,7 @@ func fillWithMean(values []float64) {
 // bandwidth returns the distance to the nearest group, and how far beyond it the row's neighbourhood extends.
 func (s *Space) bandwidth(distances []float64) (minDistance, radius float64) {
 	type group struct{ distance, rows float64 }
-	var nearest [nearGroups]group // sorted by distance; groups have at least 5 rows, so these cover nearRows
+	var nearest [nearGroups]group // closest first; at 5 or more rows per cluster, they hold the nearRows rows needed below
 	n, limit := 0, math.Inf(1)
 	for i, d := range distances {
 		if !(d < limit) {
@@ -337,7 +339,7 @@ func (s *Space) bandwidth(distances []float64) (minDistance, radius float64) {
 
 const (
 	maxExponent = 20  // exp(-x) is treated as 0 from here on, which saves time
-	expSteps    = 100 // table entries for each unit of x
+	expSteps    = 100 // expTable has an entry at every 1/expSteps
 )
 
 // expTable holds exp(-x) for x = 0, 0.01, 0.02 and so on, because math.Exp is too slow for large files.

@@ -18,21 +18,21 @@ import (
 const (
 	suspiciousLossRatio = 0.75 // a loss below this share of the expected loss is suspicious
 	zSignificant        = 2    // standard errors for a significant difference
-	zRefute             = 3    // standard errors to refute a claim; stricter, because every member of a class is tested
+	zRefute             = 3    // standard errors to call a member's score inflated; stricter, since many members are tested
 )
 
-// A Standing says whether a member's votes on rows that it may have trained on are believed.
+// A Standing says whether to believe a member's score on rows that it may have trained on.
 type Standing string
 
 // The standings. Most members have the empty one: nothing is suspicious.
 const (
 	tooGood   Standing = "too good"
 	farAhead  Standing = "far ahead" // suspiciously good, but passed the leak check; it only gets a note
-	refuted   Standing = "refuted"   // the member did much worse on new rows
-	confirmed Standing = "confirmed" // the member did about as well on new rows
+	refuted   Standing = "refuted"   // the member's lead was mostly gone on new rows
+	confirmed Standing = "confirmed" // the member's score held up on new rows
 )
 
-// origin returns the origin of a vote after the review.
+// origin relabels a vote according to its member's standing: a Reported vote of a confirmed member becomes Confirmed.
 func (s Standing) origin(o vote.Origin) vote.Origin {
 	switch {
 	case s == tooGood && o.Allows(vote.CheckLeakage):
@@ -54,11 +54,11 @@ type FileResult struct {
 	Standing Standing `json:"standing"`
 	Loss     float64  `json:"loss"`            // the member's loss on this node's table; if it changes, the votes have changed
 	Version  uint32   `json:"version"`         // the member's version, to detect a restart
-	Trust    float64  `json:"trust,omitempty"` // set instead of Standing for a member with leakage; 1 is the others' mean
+	Trust    float64  `json:"trust,omitempty"` // replaces Standing for a model with leakage: its vote weight over the others' mean
 }
 
-// holds reports whether the result still applies to the member's current votes. A restarted member may have the old votes
-// but a new model, so it is no longer confirmed.
+// holds reports whether the result still applies, given the member's current loss on this node's table. A restart also ends
+// a confirmation, because the member may now have a different model behind the same out-of-fold votes.
 func (t FileResult) holds(m *team.Member, loss float64) bool {
 	return math.Abs(t.Loss-loss) <= 1e-9*loss && (t.Standing == refuted || !m.Online || !m.HasRestartedSince(t.Version))
 }
@@ -66,7 +66,7 @@ func (t FileResult) holds(m *team.Member, loss float64) bool {
 // losses has one loss per row: 0/1 loss for labels, absolute error for numbers, and NaN for a missing vote.
 type losses []float64
 
-// lossesOf returns a voter's loss on each row. It is NaN where accepts rejects the vote's origin.
+// lossesOf returns a voter's loss on each row, or NaN where accepts returns false for the vote's Origin.
 func lossesOf(rows []Row, voter int, accepts func(vote.Origin) bool) (e losses) {
 	for _, row := range rows {
 		if b := row.Votes[voter]; accepts(b.Origin) {
@@ -90,7 +90,7 @@ func (row Row) lossOf(b vote.Ballot) float64 {
 	return 1
 }
 
-// minus returns the paired differences: how much better other is in each row.
+// minus returns e[i] - other[i] for each row. A positive value means that the second model did better.
 func (e losses) minus(other losses) losses { return floats.SubTo(make(losses, len(e)), e, other) }
 
 // A sample summarises losses. With too few losses, mean and variance are NaN, so that every comparison is false.
@@ -111,17 +111,18 @@ func (s sample) standardError(rows float64) float64 { return math.Sqrt(s.varianc
 
 func (s sample) isAboveZero() bool { return s.mean > zSignificant*s.standardError(s.rows) }
 
-// A claim compares a voter's losses on rows that it may have trained on with those of a reference model.
+// A claim is a voter's unverified performance: its losses on rows that it may have trained on, next to a reference model's.
 type claim struct {
 	rows      []Row
 	losses    losses
-	reference losses  // out-of-fold losses of this node's model, or of the baseline
-	expected  float64 // the reference's mean loss; if isTooGood, the card's or baseline's loss where that is lower
+	reference losses  // out-of-fold losses of this node's model, or else of the built-in "auto" model
+	expected  float64 // plausible mean loss: the reference's; if isTooGood, the model card's or "auto" model's if lower
 	isTooGood bool
 }
 
-// claimOf builds a voter's claim from this node's rows, or from file if it has too few votes there. trustsOwn allows this
-// node's model as the reference.
+// claimOf collects a voter's losses, and decides whether they are suspiciously low. It uses this node's rows (own), or the
+// test file's if those have too few votes. The voter is compared with this node's model if trustsOwn is set, and otherwise
+// with the "auto" model.
 func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 	c := claim{rows: own, losses: lossesOf(own, voter, isClaim)}
 	if c.losses.sample().rows == 0 {
@@ -147,7 +148,7 @@ func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 		expected = min(expected, auto.mean)
 	}
 	voterLoss := reference - gain.mean
-	matters := expected-voterLoss > gain.mean/20 // false if the expected loss explains nearly all of the lead
+	matters := expected-voterLoss > gain.mean/20 // over 5% of the voter's lead over the reference is unexpected
 	c.isTooGood = c.has(voter, vote.CheckLeakage) && voterLoss < suspiciousLossRatio*expected && gain.isAboveZero() && matters
 	c.expected = reference
 	if c.isTooGood {
@@ -156,13 +157,14 @@ func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 	return c
 }
 
-// cardLoss returns the loss on a member's card, if it is independent evidence. A notebook's is not: it comes from the votes
-// under review. Nor is that of a member with this node's answers but other features, which may leak them.
+// cardLoss returns the loss stated on a member's model card. ok is false unless that loss is an independent check of the
+// member's votes. A notebook computes it from those very votes. A table with this node's target column but other features
+// may leak the target.
 func cardLoss(m *team.Member) (loss float64, ok bool) {
 	switch {
 	case m.Profile == nil || !m.IsBuiltIn() || m.Match == team.SameOrder:
 		return 0, false
-	case m.Match == team.SameCells: // Caucus itself cross-validated on identical data, so any loss is plausible
+	case m.Match == team.SameCells: // Caucus cross-validated it on the same table as ours; expecting 0 makes no loss suspicious
 		return 0, true
 	case m.Number != nil:
 		return m.Number.Error, m.Number.Error > 0
@@ -183,10 +185,10 @@ func (e *Evidence) NeedsBaseline(file []Row) bool {
 		}
 	}
 	self := e.View.Self
-	return !self.HasFolds() || !self.IsBuiltIn() && len(e.View.Voters) > 1 // a notebook without teammates can mislead nobody
+	return !self.HasFolds() || !self.IsBuiltIn() && len(e.View.Voters) > 1 // a notebook's model needs checking only if there are teammates
 }
 
-// review returns the standing of each voter. file has the rows of a file that is being measured, or is nil.
+// review decides for each voter whether to believe its score. file holds the rows of a test file, or is nil.
 func (e *Evidence) review(file []Row) []Standing {
 	claims, standings := e.claims(file), make([]Standing, len(e.View.Voters))
 	for j, c := range claims {
@@ -221,7 +223,7 @@ func (e *Evidence) lossOnTable(voter int) float64 {
 	return lossesOf(e.Table, voter, isClaim).sample().mean
 }
 
-// settledBy returns the members whose claims on this node's table are confirmed or refuted by the rows of file.
+// settledBy returns the members whose scores on this node's table are confirmed or refuted by a test file's rows.
 func (e *Evidence) settledBy(file []Row) map[identity.ID]FileResult {
 	tests := map[identity.ID]FileResult{}
 	for j, standing := range settle(e.claims(file), file) {
@@ -232,10 +234,10 @@ func (e *Evidence) settledBy(file []Row) map[identity.ID]FileResult {
 	return tests
 }
 
-// settle says for each voter whether its votes on new rows refute its claim, confirm it, or neither.
+// settle checks each voter's claimed score against its votes on new rows. Each result is confirmed, refuted or empty.
 func settle(claims []claim, rows []Row) []Standing {
 	settled, onNew := make([]Standing, len(claims)), make([]losses, len(claims))
-	var witnesses []int // voters with held-out votes that nobody doubts, the best on the new rows first
+	var witnesses []int // voters with verified out-of-fold votes, to compare the others with; lowest loss on new rows first
 	for j, c := range claims {
 		onNew[j] = lossesOf(rows, j, isNew)
 		if onNew[j].sample().rows >= weight.MinRows && !c.isTooGood && c.has(j, vote.RaiseTrust) {
@@ -256,20 +258,21 @@ func settle(claims []claim, rows []Row) []Standing {
 	return settled
 }
 
-// has reports whether the voter's claim includes a vote that is valid for use.
+// has reports whether any of the voter's votes on rows that it may have trained on is allowed for the given purpose.
 func (c claim) has(voter int, use vote.Use) bool {
 	return slices.ContainsFunc(c.rows, func(row Row) bool { o := row.Votes[voter].Origin; return isClaim(o) && o.Allows(use) })
 }
 
-// isRefuted reports whether a clear lead over a witness is mostly gone on new rows. It compares leads and not losses,
-// because new rows may be harder for everybody.
+// isRefuted reports whether a voter's clear lead over a trusted voter is mostly gone on new rows. Both arguments are
+// per-row leads rather than losses, because new rows may be harder for everybody.
 func isRefuted(claimed, onNew losses) bool {
 	a, b := claimed.sample(), onNew.sample()
 	return a.isAboveZero() && b.mean < a.mean/2 && a.mean-b.mean > zRefute*math.Hypot(a.standardError(a.rows), b.standardError(b.rows))
 }
 
-// holdsFor reports whether a voter's losses on new rows fit its claim, and are nearer to it than to the expected loss. own
-// has the losses of this node's model, if any, which show how much harder the new rows are.
+// holdsFor reports whether new rows confirm a voter's claimed loss. Its loss on them must be about as low as claimed, and
+// closer to the claim than to c.expected. The losses of this node's model (own), if any, show how much harder the new rows
+// are.
 func (c claim) holdsFor(voterLosses, own losses) bool {
 	claimed, onNew, reference, harder := c.losses.sample(), voterLosses.sample(), c.reference.sample(), 1.0
 	if ratio := own.sample().mean / reference.mean; ratio > 1 {
