@@ -156,7 +156,7 @@ func (c *Cluster) isHeld() bool {
 
 // Ask sends a request to a member's handler for the topic, and waits for the reply.
 func (c *Cluster) Ask(ctx context.Context, id identity.ID, topic Topic, body []byte) ([]byte, error) {
-	if err := c.sessions.Connect(ctx, id); err != nil { // connect first, so the gate sees only messages that can be sent
+	if err := c.sessions.Connect(ctx, id); err != nil { // connect first, or applyGate would count an undeliverable message as sent
 		return nil, err
 	}
 	body, err := c.applyGate(ctx, topic, Message{To: id, Body: body})

@@ -25,7 +25,7 @@ import (
 // Flowers is the value of --data that selects the built-in Iris data set.
 const Flowers = "iris"
 
-// YesToAll is the value of --yes that confirms any question about a contest.
+// YesToAll is the value of --yes that accepts every confirmation prompt about the hidden test, such as replacing it.
 const YesToAll = "all"
 
 const defaultModel = "knn"
@@ -63,12 +63,12 @@ type Model struct {
 	FeatureNames []string
 	LabelNames   []string
 	Lend         bool   // leave a copy of the model with each teammate
-	Groups       int    // minimum size of the row groups whose averages teammates get; 0: send no groups
+	Groups       int    // teammates get the means of clusters of at least this many training rows; 0 sends none
 	Test         string // a file or folder with rows on which each member is measured
 	HandOut      bool   // members get the table, except for the rows of a hidden test
 	HandOutTyped bool   // --hand-out was given at this start, not restored from the last one
-	NewContest   bool   // begin with an empty board
-	Yes          string // the code of the contest question that the user confirms, or YesToAll
+	NewContest   bool   // start the hidden test anew, with an empty leaderboard
+	Yes          string // accepts a confirmation prompt about the hidden test: the code shown with it, or YesToAll
 	DefaultKind  bool   // the user did not choose Kind
 }
 

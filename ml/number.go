@@ -57,7 +57,8 @@ func (card *NumberCard) IsValid() bool {
 	return card.Spread.Least >= 0 && !slices.ContainsFunc(all, func(x float64) bool { return !(math.Abs(x) < maxNumber) })
 }
 
-// Predicts reports whether the card has labels or a numeric target yet. Some models get their labels from the team.
+// Predicts reports whether the model's labels or numeric target are known. Some models only get their labels later, from
+// the team.
 func (c Card) Predicts() bool { return c.Number != nil || len(c.Labels) > 0 }
 
 // maxNumber is the upper limit for valid numbers. It is small enough that their sums stay finite.
@@ -80,14 +81,14 @@ func ErrorBound(errors []float64) float64 {
 type Spread struct {
 	Base  float64 `json:"base"`
 	Slope float64 `json:"slope"`
-	Least float64 `json:"least"` // lower limit of the bound: half of its mean
+	Least float64 `json:"least"` // floor for Base + Slope*number: about half of the average bound
 }
 
 // At returns the error bound for a predicted number, or 0 if none was measured.
 func (s Spread) At(number float64) float64 { return max(s.Base+s.Slope*number, s.Least) }
 
-// NewSpread fits a line to the absolute errors of predicted numbers, and scales it until it covers 90 % of them. The line
-// is flat unless errors and numbers are significantly correlated.
+// NewSpread learns an error bound from predictions (numbers) and their absolute errors. It regresses error on prediction,
+// and scales the line until 90 % of the errors lie below it. The line is flat unless the correlation is significant.
 func NewSpread(numbers, errors []float64) Spread {
 	const tiny, standardErrors = 1e-12, 2
 	meanError := stat.Mean(errors, nil) + tiny

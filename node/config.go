@@ -29,8 +29,8 @@ type Config struct {
 	DisplayName string                       // overrides the name that other members see
 	Model       ml.Model                     // the model that votes
 	Groups      *groups.Set                  // summary of the training rows for other members; nil sends none
-	Table       *dataset.Dataset             // training data, on which the exam scores other models; requires Groups
-	MinRows     int                          // categories with fewer rows are not sent; Groups must use the same minimum
+	Table       *dataset.Dataset             // training data, also used to score the members' models; requires Groups
+	MinRows     int                          // categories in fewer rows are kept private; Groups must be built with the same minimum
 	File        string                       // path of the training data, for messages; may be empty
 	HeldOut     <-chan heldout.ExternalVotes // out-of-fold predictions of a Model that was fitted elsewhere; may be nil
 	Drop        []string                     // columns dropped from Table; they are also dropped from labelled rows
@@ -38,7 +38,7 @@ type Config struct {
 	Listen      string                       // host:port; the defaults are all interfaces and the first free port from 5001
 	PublicURL   string                       // address on the Internet; by default the node asks a local ngrok agent
 	Tunnel      string                       // tunnel to open: ngrok, cloudflared, or an SSH host; empty for none
-	For         string                       // default for a question's "for" option: see api.ForMe
+	For         string                       // whether this node's own vote gets extra weight by default: see api.ForMe
 	Nearby      bool                         // find teammates by mDNS; ignored if Listen is a loopback address
 	Join        []identity.Link              // members to join; one that answers is enough
 	Token       *identity.Token              // the team's token if it is set from outside, as in Compose
@@ -46,15 +46,16 @@ type Config struct {
 	Folder      *state.Folder                // the state folder, if it is open already; the node closes it
 	Port        *Port                        // the port, if it is open already; the node then closes neither it nor Folder
 	Setup       server.Setup                 // lets the page change the node's settings
-	Uploads     *uploads.Store               // files sent from the page; by default the node opens them itself
+	Uploads     *uploads.Store               // files uploaded from the web page; nil means the store in the state folder
 	LabelsFrom  []string                     // members whose labelled rows this node learns from: me, members, or names
 	Origins     []string                     // other web sites that may ask (CORS), such as https://ana.github.io; * for all
-	HiddenTest  hiddentest.Config            // the node's hidden test, and the table that it hands out or has received
+	HiddenTest  hiddentest.Config            // the node's hidden test, and the training table that it gives to members or got from one
 	CoreOnly    bool                         // start no add-ons
 	Version     string                       // version of the program
 	Log         *slog.Logger
 
-	// RestartCommand returns the shell command that restarts this node with one setting changed, or none. It may be nil.
+	// RestartCommand, if not nil, returns the shell command that restarts this node with one setting changed ("" changes
+	// none).
 	RestartCommand func(setting, value string) string
 
 	privacy.Switches

@@ -115,14 +115,16 @@ func (n *Node) openFolder(c *Config) (err error) {
 		n.onClose(n.folder.Close)
 	}
 	n.folder.Rename(c.ShownName())
-	// A token with a number above 0 was made when a member was removed, so it is newer than c.Token.
+	// Removing a member replaces the team's token and raises its number. Don't overwrite such a token with the older
+	// c.Token.
 	if token, number := n.folder.Token(); c.Token != nil && token != *c.Token && number == 0 {
 		return n.folder.SetToken(*c.Token, 0)
 	}
 	return nil
 }
 
-// newTeam creates the cluster, the team and the privacy gate. Nothing is sent until the cluster starts.
+// newTeam creates the cluster, the team and the privacy filter for outgoing messages. Nothing is sent until the cluster
+// starts.
 func (n *Node) newTeam(c Config) (err error) {
 	var network *nearby.Network
 	if ip := n.port.address().IP; c.Nearby && c.Machine.Multicast && !ip.IsLoopback() {
@@ -161,7 +163,8 @@ func (n *Node) newServer(c Config) *server.Server {
 
 // serve begins to answer HTTP.
 func (n *Node) serve(c Config, s *server.Server) error {
-	// Register before serving: a node that joins from this machine uses the entry to get the token.
+	// List this node among the machine's running nodes first: a node that joins from this machine needs the entry to get
+	// the token.
 	running := api.Running{Name: n.Name(), URL: n.url, Password: s.Password, Started: time.Now()}
 	if forget, err := running.Save(n.machine); err == nil {
 		n.port.unregister = forget
@@ -194,13 +197,13 @@ func (n *Node) Close() (err error) {
 // Name returns the name of the node.
 func (n *Node) Name() string { return n.folder.Name() }
 
-// Card says what the model predicts. It may have got its names from another member.
+// Card returns the model card. If the model came without column or label names, they may be taken from another member.
 func (n *Node) Card() ml.Card { return n.team.Now().Self.Card.Card }
 
-// Changed returns a channel that is closed when the members, the exam's results or the node's address change.
+// Changed returns a channel that is closed when the members, their evaluation results or the node's address change.
 func (n *Node) Changed() <-chan struct{} { return n.team.Now().Replaced() }
 
-// Worth compares the joint answer with this node's model, on this node's rows.
+// Worth says whether the team predicts this node's rows better than this node's model does alone.
 func (n *Node) Worth() api.Worth { return n.team.Now().Worth() }
 
 // URL returns the address of the node on this machine.

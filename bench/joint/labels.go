@@ -18,7 +18,8 @@ import (
 	"caucus/node/api"
 )
 
-// tables lists the data sets. label is the column to predict, and the split "shift" sorts rows by the column by.
+// tables lists the data sets: the file, the target column, and the column to sort by when members are to get different
+// value ranges (the "shift" split).
 var tables = []struct{ file, label, by string }{
 	{"iris.csv", "label", "sepal_length"},
 	{"wine.csv", "label", "alcohol"},
@@ -121,7 +122,7 @@ func dealLabels(r teams.Rows, split, by string, seed uint64) []teams.Rows {
 	return dealt
 }
 
-// handOut gives each row to its owner.
+// handOut divides the rows among the members: row i goes to member owner[i].
 func handOut(r teams.Rows, owner []int) (dealt []teams.Rows) {
 	owned := make([][]int, members)
 	for row, j := range owner {
@@ -141,8 +142,8 @@ func handOut(r teams.Rows, owner []int) (dealt []teams.Rows) {
 	return dealt
 }
 
-// accuracy returns the joint accuracy in percent. It asks for plain predictions instead of running an exam, which would
-// use held-out votes for test rows that duplicate a training row.
+// accuracy returns the joint accuracy in percent. It asks for plain predictions, because /evaluate would substitute
+// out-of-fold votes for test rows that duplicate a training row.
 func accuracy(n teams.Node, asked teams.Rows) float64 {
 	joint, _ := percentRight(n.Answers(asked, api.Options{Method: api.Auto}), asked)
 	return joint

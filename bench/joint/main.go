@@ -31,7 +31,7 @@ type sample struct {
 	file          string
 	seed          uint64
 	train         teams.Rows
-	taught, asked teams.Rows                      // rows given to the node as labelled rows; test rows
+	taught, asked teams.Rows                      // taught: labelled rows from which a node learns vote weights; asked: test rows
 	deal          func(split string) []teams.Rows // divides train among the members; returns nil if the split does not apply
 }
 

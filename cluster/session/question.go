@@ -275,7 +275,7 @@ func (m *Manager) work(job func()) {
 	}
 }
 
-// stop cancels the handler of the peer's question id.
+// stop cancels the handler that is answering the peer's question with the given id.
 func (t *rpcStream) stop(id uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -42,7 +42,8 @@ func (f *Folder) Close() error {
 	return f.lock.Close()
 }
 
-// retryAfter retries failed writes with exponential backoff: a lent model is large, and a disk may stay full.
+// retryAfter retries failed writes. It backs off exponentially, since a file may be a large model and the disk may stay
+// full.
 func (f *Folder) retryAfter(wait time.Duration) {
 	time.AfterFunc(wait, func() {
 		f.writing.Lock()

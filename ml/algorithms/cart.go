@@ -223,7 +223,7 @@ func (m *cart) check() error {
 	if m.Number != nil && len(m.Counts[0]) != 2 {
 		return errors.New("its leaves have no numbers")
 	}
-	free := int32(1) // next expected child index; a node with two parents could be visited many times
+	free := int32(1) // index that the next child must have; this rules out shared children, which a prediction could visit many times
 	for _, n := range m.Tree {
 		switch {
 		case n[column] > leaf && n[next] != free:

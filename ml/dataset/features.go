@@ -28,7 +28,7 @@ const (
 // model trained on them does worse when a question omits them.
 func (f *file) selectFeatures(t *Dataset) {
 	out := map[string][]string{}    // names of the omitted columns, by reason
-	examples := map[string]string{} // a cell of the first column, for reasons that quote one
+	examples := map[string]string{} // by reason, a cell to quote in the message, from the first column omitted for it
 	words := 6.0
 	if len(f.Columns) == 1 {
 		words = 2
@@ -78,8 +78,8 @@ var severalNumbers = regexp.MustCompile(`^[-(\[]*[\d.]+[^\pL\d.]*[^\pL\d.-][^\pL
 // numbersAndWords matches 3 yrs 2 mos and 14MAR2021:08:15, but not an address or an id such as 3fa85f64.
 var numbersAndWords = regexp.MustCompile(`^\d+( ?\pL+\.?,? \d|[-/.]?\pL{3,}[-/.]?\d{2,4}\b)`)
 
-// whyUseless says why nothing can be learnt from a column, or returns "" if something can. If the reason has an
-// exampleMark, it also returns the cell for it.
+// whyUseless returns the reason why nothing can be learnt from a column, or "". If the reason contains the placeholder
+// exampleMark, the second result is the cell to put in its place.
 func whyUseless(c *table.Column, free bool) (why, example string) {
 	n := known(c)
 	switch {
@@ -97,7 +97,7 @@ func whyUseless(c *table.Column, free bool) (why, example string) {
 	return numbering(c), ""
 }
 
-// uselessTexts says why a column of mostly unique texts is left out. example is the cell that why quotes, if any.
+// uselessTexts returns the reason to leave out a column of mostly unique texts, and a cell to quote in that reason, if any.
 func uselessTexts(c *table.Column) (why, example string) {
 	switch first := c.Words[0]; {
 	case c.Odd() != "":
@@ -139,7 +139,7 @@ func numbering(c *table.Column) string {
 		return different
 	case c.Unnamed, n >= 20 && high < 2*n, n >= 10 && rising && low <= 1 && high-low == n-1,
 		n >= 10 && rowName.MatchString(c.Name) && (rising || isSample),
-		isSample && (rising || n*n/(2*high) > 7): // real quantities would have about n²/(2·high) collisions
+		isSample && (rising || n*n/(2*high) > 7): // n measured values up to high would have about n²/(2·high) repeats; these have none
 		return counting
 	}
 	return ""

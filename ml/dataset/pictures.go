@@ -108,7 +108,8 @@ func (t *Dataset) addEmbeddings(pictures []*picture.Descriptor) {
 	}
 }
 
-// nearCopies groups near-duplicate pictures, and returns the value for Dataset.Units. It returns nil if there are few.
+// nearCopies returns a number for each picture that its near-duplicates share, so that cross-validation keeps them in one
+// fold. It returns nil if near-duplicates are rare.
 func (f *file) nearCopies(t *Dataset, pictures []*picture.Descriptor) []int32 {
 	atOnce := max(200, min(512, 3_000_000/t.Len())) // compare fewer pictures at a time in a large set, to save time
 	rows, byLabel := make([][]int32, len(t.Labels)), make([][]*picture.Descriptor, len(t.Labels))
@@ -124,7 +125,7 @@ func (f *file) nearCopies(t *Dataset, pictures []*picture.Descriptor) []int32 {
 		}
 		maxSize := len(some) * 3 / 4
 		for i, first := range scenes {
-			if sizes[first] > maxSize { // holding out this whole scene would leave too few training pictures of the label
+			if sizes[first] > maxSize { // too many near-duplicates for one fold: their label would have too few left to train on
 				first = i
 			}
 			if first != i {

@@ -14,13 +14,13 @@ import (
 // Options say how to read a table. The zero value is good for most files.
 type Options struct {
 	Label  string       // the column to predict; by default a sensible guess
-	As     string       // AsNumber or AsLabels: how to predict a column of numbers; by default, few whole numbers are labels
+	As     string       // AsNumber or AsLabels, for a numeric target; by default, one with few distinct integers is classified
 	Drop   []string     // columns to leave out
 	Layout table.Layout // where the table is in its file
 	InTeam bool         // teammates have tables too, so don't warn if this one has a single label
 
 	IsForeign  bool     // the file came from a teammate, so never open local pictures that its cells name
-	TeamLabels []string // without Label, the first of these columns that the table has is predicted
+	TeamLabels []string // the team's target columns; if Label is empty, the first one found in the table is used
 }
 
 // Open reads a table from a file, or from a folder of pictures.

@@ -43,7 +43,7 @@ func isAlike(a, b ml.Column) bool {
 	return a.Name == b.Name && a.Text == b.Text && a.Min == b.Min && a.Max == b.Max && slices.Equal(a.CommonCategories(), b.CommonCategories())
 }
 
-// setColumns stores columns in s, cut down to their common categories. It is used when they differ from the card's.
+// setColumns sets s.Columns, for means that do not refer to the model card's columns. It keeps only the common categories.
 func (s *Set) setColumns(columns []ml.Column) {
 	s.Columns = columns
 	for i, c := range columns {
@@ -56,8 +56,9 @@ func redacted(columns []ml.Column, minRows int) []ml.Column {
 	return ml.Card{Columns: columns}.Redacted(minRows).Columns
 }
 
-// sharedColumns returns the redacted columns that the group means refer to. A column whose range is withheld becomes a free-text
-// placeholder. It then has no mean, so no release mistakes its values for 0.
+// sharedColumns returns the columns as teammates see them: redacted. A numeric column with too few values to publish its
+// range is replaced by a free-text placeholder. Free text has no mean, so no Caucus version mistakes the column's values
+// for 0.
 func sharedColumns(columns []ml.Column, minRows int) []ml.Column {
 	list := redacted(columns, minRows)
 	for j, c := range columns {
@@ -68,8 +69,8 @@ func sharedColumns(columns []ml.Column, minRows int) []ml.Column {
 	return list
 }
 
-// OfRows clusters n rows into groups of at least minRows. A withheld category counts as its column's most common one.
-// Otherwise a share of 97% for "no" would reveal that somebody in the group has the rare value.
+// OfRows clusters n rows into groups of at least minRows. A category that is too rare to publish counts as its column's
+// most common one. Otherwise a share of 97% for "no" would reveal that somebody in the group has the rare value.
 func OfRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int) *Set {
 	minRows = max(minRows, MinRows)
 	plain, visible := divide(columns, n, row, minRows), redacted(columns, minRows)
@@ -83,7 +84,7 @@ func OfRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int) *Set 
 
 func hidesCategories(c ml.Column) bool { return c.Hidden > 0 && len(c.Values) > 0 }
 
-// maskRareCategories returns a copy of row with each withheld category replaced by its column's most common one.
+// maskRareCategories returns a copy of row in which each category too rare to publish becomes its column's most common one.
 func maskRareCategories(columns []ml.Column, row ml.Row) ml.Row {
 	row = slices.Clone(row)
 	for j, c := range columns {
@@ -181,7 +182,8 @@ type point struct {
 	features []float64
 }
 
-// features returns a row's feature vector, followed by the sine and cosine of each cycle.
+// features returns a row's feature vector, followed by a sine and a cosine for each cyclic part of a date, such as the
+// weekday.
 func (s *Set) features(columns []ml.Column, row ml.Row) []float64 {
 	x := features(columns, row)
 	for _, c := range s.Cycles {

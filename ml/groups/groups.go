@@ -21,7 +21,7 @@ import (
 // would otherwise reveal them.
 type Set struct {
 	Columns []ml.Column `json:"columns,omitempty"` // the columns that Means refers to; nil means the card's columns
-	Same    []ml.Column `json:"same,omitempty"`    // constant columns: no model uses them, but they show where the rows are from
+	Same    []ml.Column `json:"same,omitempty"`    // constant columns, such as city=Oslo: useless to the model, but they tell tables apart
 	Rows    []int       `json:"rows"`              // size of each group
 	Means   [][]float64 `json:"means"`             // feature means of each group, in column order
 	Cycles  []Cycle     `json:"cycles,omitempty"`
@@ -29,14 +29,14 @@ type Set struct {
 	// The fields below are set only on the node that owns the table.
 	minRows int
 	groupOf map[int]int // the group of each row
-	exact   [][]float64 // means over the unredacted columns, as sent by releases before 0.4.0
-	plain   [][]float64 // means as sent by release 0.4.0, which included columns with few values
+	exact   [][]float64 // for SameTable: Means as releases before 0.4.0 compute them, from unredacted columns
+	plain   [][]float64 // for SameTable: Means as release 0.4.0 computes them, even from very few values
 
-	unmasked *Set // the groups without masking of rare categories, as before 0.6.0; nil if none are rare
+	unmasked *Set // for SameTable: the set as built before 0.6.0, with rare categories left in the rows; nil if none are rare
 }
 
-// SameTable reports whether two sets summarise the same table. A set from a release before 0.6.0 can only be compared with
-// this node's own set.
+// SameTable reports whether two sets summarise the same table. Releases before 0.6.0 computed the means differently, so
+// their sets may match only this node's own set, which also keeps its means in the old forms.
 func (s *Set) SameTable(other *Set) bool {
 	return s != nil && other != nil && (s.sameGroups(other) || s.sameGroups(other.unmasked) || other.sameGroups(s.unmasked))
 }
@@ -145,7 +145,7 @@ func (s *Set) checkCycles(columns []ml.Column) error {
 // MinRows is the minimum group size, which keeps a mean from revealing a single row.
 const MinRows = ml.MinRows
 
-// Nearest returns the group whose mean is nearest to row. columns describes the row's values.
+// Nearest returns the index of the cluster whose mean is nearest to row. row[j] must be a value of columns[j].
 func (s *Set) Nearest(columns []ml.Column, row ml.Row) (group int) {
 	least, x := math.Inf(1), s.features(columns, row)
 	for g, means := range s.Means {

@@ -24,8 +24,8 @@ func (m *Matching) findID(all columns, unused []string) *commonColumn {
 	return nil
 }
 
-// idsAgree reports whether the ids mean the same rows in both tables: some column differs between rows of the same id
-// less than half as often as between other rows. Two tables that just count their own rows from 1 have no such column.
+// idsAgree reports whether an id means the same row in both tables. It does if, in some other column, rows with equal ids
+// differ less than half as often as unrelated rows. Two tables that each just number their rows from 1 fail this test.
 func (m *Matching) idsAgree() bool {
 	oldByID := map[uint32]int{}
 	for i, id := range slices.Backward(m.id.old) {
@@ -45,8 +45,9 @@ func (m *Matching) idsAgree() bool {
 	})
 }
 
-// pairByID pairs the remaining rows that have the same id and at least half of their other cells in common. A deleted row's
-// number may have been reused, so such a row may differ in one feature only.
+// pairByID pairs still unmatched rows that have the same id and at least half of their other cells in common. If the id is
+// a row number and the old row was deleted earlier, a new row may have taken its number, so then at most one feature may
+// differ.
 func (m *Matching) pairByID(answer string) {
 	others, byID := m.common.without(m.id.name), map[uint32]int{}
 	features := others.without(answer)
@@ -68,8 +69,9 @@ func (m *Matching) pairByID(answer string) {
 	}
 }
 
-// agree reports whether a column differs within n pairs of rows less than half as often as across pairs. equal compares
-// the first row of pair a with the second row of pair b. between is the number of differences across pairs.
+// agree tests whether a column supports a proposed pairing of n rows with n others. It does if partners differ in it less
+// than half as often as non-partners. equal(a, b) compares the left row of pair a with the right row of pair b. The second
+// result counts the differences among n pairs of non-partners.
 func agree(n int, equal func(a, b int) bool) (agrees bool, between int) {
 	within := 0
 	for k := range n {
@@ -90,8 +92,9 @@ type Cells struct {
 	At    func(row, column int) string
 }
 
-// JoinByID maps rows of test to rows of all by the test's column id. It returns nil unless the target and one more column
-// agree in the joined rows. That rules out files that each number their rows from 1, or merely cover the same dates.
+// JoinByID maps the row indexes of a test file to those of the full table, by joining on the column test.Names[id]. It
+// returns nil unless the target and one more column agree in the joined rows. That rules out files that each number their
+// rows from 1, or merely cover the same dates.
 func JoinByID(test, all Cells, id int, answerName string) map[int]int {
 	answer, inTable := ml.FindName(test.Names, answerName), ml.FindName(all.Names, test.Names[id])
 	if inTable < 0 || answer < 0 || id == answer {

@@ -48,8 +48,8 @@ func (t *Reader) onlyNotesFollow() bool {
 	return false
 }
 
-// withoutRemarks drops sparse cells to the right of the table, such as sums, if an empty column separates them from it. A
-// named column with values further down is real data, and stays.
+// withoutRemarks drops mostly empty columns, such as side calculations, that an empty column separates from the table on
+// their left. A column with a header and with values in the lower half of the sampled rows is real data, and stays.
 func (t *Reader) withoutRemarks(names []string, columns []columnSample) []string {
 	remarks := false
 	for i := len(columns) - 1; i > 1 && 3*columns[i].known < len(t.ahead); i-- {

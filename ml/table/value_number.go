@@ -17,8 +17,8 @@ func hasDigit(s string) bool {
 	return strings.ContainsFunc(s, func(r rune) bool { return '0' <= r && r <= '9' })
 }
 
-// isPlain reports whether s is a simple number such as -12.5, with point as its decimal mark. whole and behind count the
-// digits before and after the mark; behind is -1 if there is no mark.
+// isPlain reports whether s is a simple number such as -12.5, with the given decimal mark. It also returns the number of
+// digits before and after the mark: 2 and 1 for -12.5, but 2 and -1 for 12, which has no mark.
 func isPlain(s string, point byte) (whole, behind int, ok bool) {
 	behind = -1
 	for i := range len(s) {

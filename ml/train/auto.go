@@ -23,7 +23,8 @@ type candidate struct {
 
 const manyLabels = 30 // with more labels, boosting and splines are too slow on any table
 
-// candidates returns the models that suit a table of this size, each with the prior weight that is best for most tables.
+// candidates returns the models that suit a table of this size. Each starts with the ensemble weight that is best for most
+// tables.
 func candidates(d algorithms.Data, o algorithms.Options) (all []*candidate) {
 	const (
 		forestRows  = 50_000 // with more rows, a forest gets slow and large, and boosting is better anyway
@@ -34,7 +35,7 @@ func candidates(d algorithms.Data, o algorithms.Options) (all []*candidate) {
 		options := algorithms.Options{Seed: o.Seed, Params: params, MaxNumbers: (o.MaxNumbers + 1) / 2, Rows: rows, NoClassWeights: true}
 		all = append(all, &candidate{part: part{Kind: kind, Share: share}, options: options})
 	}
-	if d.IsEmbedding { // pictures: boosting and learnt priors take six times as long on 2,000 photos, for two points of accuracy
+	if d.IsEmbedding { // pictures: skip boosting and fix C, which is six times as fast on 2,000 photos and costs two points of accuracy
 		add("linear", 0.6, 0, map[string]float64{"n_knots": 0, "C": 0.05})
 		add("randforest", 0.4, forestRows, map[string]float64{"n_estimators": 60, "min_samples_leaf": 2})
 		return all
@@ -122,7 +123,8 @@ func (c *ensembleSearch) run(ctx context.Context) (outOfFold, error) {
 	return mixed, nil
 }
 
-// tryFolds runs the permutation test r on each fold, with the ensemble that was fitted without that fold.
+// tryFolds measures permutation importance on each fold, with the ensemble that was fitted without it. r collects the
+// results.
 func (c *ensembleSearch) tryFolds(r *permutationTest) {
 	for i, fold := range c.folds {
 		var m ensemble

@@ -4,17 +4,17 @@ import "time"
 
 // A Board is the leaderboard of a hidden test, whose answers only one member has.
 type Board struct {
-	Keeper   string  `json:"keeper"` // the member with the test
+	Keeper   string  `json:"keeper"` // the test's owner: the member that has the answers
 	Target   string  `json:"target"`
 	Rows     int     `json:"rows"`      // number of rows in the test
 	IsNumber bool    `json:"is_number"` // regression: a lower figure is better
-	IsMain   bool    `json:"is_main"`   // the test belongs to this node or its class, so the board replaces the scoreboard
+	IsMain   bool    `json:"is_main"`   // show this in place of the usual scores: the reader owns the test, or its owner uses --hand-out
 	Entries  []Entry `json:"entries"`   // the best first, and last those without a rank
 
 	Note string `json:"note,omitempty"` // since 0.7.0: a remark about the whole test
 }
 
-// Marks are the board of one test that a node keeps, or has kept. GET /marks lists them, since 0.7.0.
+// Marks are the leaderboard of one of a node's own hidden tests, current or past. GET /marks lists them, since 0.7.0.
 type Marks struct {
 	Number    int       `json:"number"` // the test's number; the oldest is 1
 	Began     time.Time `json:"began"`
@@ -30,7 +30,7 @@ type Entry struct {
 	Model  string  `json:"model"`
 	Rank   int     `json:"rank,omitempty"`
 	Tries  int     `json:"tries"`            // how many of its models were measured
-	Figure float64 `json:"figure"`           // the accuracy, or the mean absolute error. Rounded to two digits, except for the keeper
+	Figure float64 `json:"figure"`           // accuracy or mean absolute error; all but the test's owner get it rounded to two digits
 	Text   string  `json:"text"`             // Figure formatted for display, such as 81%
 	Reason string  `json:"reason,omitempty"` // why it has no rank
 	Note   string  `json:"note,omitempty"`   // a remark about the figure

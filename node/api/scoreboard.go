@@ -14,7 +14,7 @@ type Evaluation struct {
 	Rows      int      `json:"rows"` // number of rows with a known answer
 	Method    string   `json:"method"`
 	Joint     Score    `json:"joint"`
-	Anyone    *Score   `json:"anyone,omitempty"` // the joint answer without the self weight, if it scores differently
+	Anyone    *Score   `json:"anyone,omitempty"` // like Joint, but with no extra weight for this node's own vote; nil if no different
 	Mean      *Score   `json:"mean,omitempty"`   // the plain mean of the votes, if there are several
 	Members   []Score  `json:"members"`          // sorted by name
 	Always    Score    `json:"always"`           // the best constant answer: the most common label, or the median
@@ -26,15 +26,15 @@ type Evaluation struct {
 
 	Findings []ExamFinding `json:"findings,omitempty"` // since 0.6.0: the verdict and notes in machine-readable form
 
-	ConfusionAnyone [][]int `json:"confusion_anyone,omitempty"` // since 0.7.0: Confusion without the self weight, if it differs
+	ConfusionAnyone [][]int `json:"confusion_anyone,omitempty"` // since 0.7.0: Confusion with no extra weight for this node, if different
 
 	// Unasked names members that could be scored if this node sent them its rows. File is the file with these rows, if any.
 	Unasked []string `json:"unasked,omitempty"`
 	File    string   `json:"file,omitempty"`
 
-	Board *Board `json:"board,omitempty"` // since 0.6.0: the board of this node's or a teammate's hidden test
+	Board *Board `json:"board,omitempty"` // since 0.6.0: the leaderboard of this node's or a teammate's hidden test
 
-	MinRows int `json:"least,omitempty"` // the value of --groups: saved reports hide smaller row counts
+	MinRows int `json:"least,omitempty"` // for privacy, saved reports hide row counts below this; set by --groups
 
 	Cells *Cells `json:"cells,omitempty"` // since 0.7.0: the figures above as a table of text
 }
@@ -65,12 +65,13 @@ type CellLine struct {
 // The values of CellLine.Kind.
 const (
 	LineJoint    = "joint"
-	LineAnyone   = "anyone" // the joint answer for other people's rows
+	LineAnyone   = "anyone" // the joint answer with no extra weight for this node's own vote
 	LineMember   = "member"
 	LineBaseline = "baseline" // the plain mean of the votes, or the best constant answer
 )
 
-// An ExamFinding is one statement about an exam's result. Programs should use Code and Values: Text may change.
+// An ExamFinding is one statement about an Evaluation, such as who is best. Programs should use Code and Values: Text may
+// change.
 type ExamFinding struct {
 	Code   string         `json:"code"`
 	Values map[string]any `json:"values,omitempty"` // a finding about a member has its name under "member"
@@ -91,11 +92,11 @@ type Score struct {
 	// These fields are set only for members.
 	Model  string  `json:"model,omitempty"`
 	Rank   int     `json:"rank,omitempty"`   // 1 is the best; 0 if it cannot be compared with the others
-	Counts float64 `json:"counts,omitempty"` // the member's mean share of the joint answers
+	Counts float64 `json:"counts,omitempty"` // the member's share of the total vote weight, averaged over the rows
 	Note   string  `json:"note,omitempty"`   // a remark, such as why the member is not measured
-	Origin string  `json:"origin,omitempty"` // since 0.6.0: the most common origin of its votes, such as held_out, new_row or too_good
+	Origin string  `json:"origin,omitempty"` // since 0.6.0: whether it had seen most rows in training, as a vote.Origin such as held_out
 
-	CountsAnyone *float64 `json:"counts_anyone,omitempty"` // since 0.7.0: Counts without the self weight, if shares differ
+	CountsAnyone *float64 `json:"counts_anyone,omitempty"` // since 0.7.0: Counts with no extra weight for this node, if different
 
 	// Metrics of the probabilities. With more than two labels, AUC is the one-vs-rest macro average.
 	AUC      *float64  `json:"auc,omitempty"`
@@ -133,7 +134,7 @@ func (e Evaluation) HasTeam() bool {
 	return len(slices.DeleteFunc(slices.Clone(e.Members), func(s Score) bool { return s.Counted == 0 })) != 1
 }
 
-// Count formats a row count, and hides a small one as "fewer than N". Zero singles out no row, so it is shown.
+// Count formats a row count. For privacy, one below MinRows becomes "fewer than N", except 0, which exposes no row.
 func (e Evaluation) Count(rows int) string {
 	if rows > 0 && rows < e.MinRows {
 		return fmt.Sprint("fewer than ", e.MinRows)

@@ -23,7 +23,7 @@ type Members struct {
 
 	InvitationNote string `json:"invitation_note,omitempty"` // what teammates should know before they use Invitation
 
-	NewTable      string `json:"new_table,omitempty"`      // since 0.6.0: says that a handed-out table waits for the next start
+	NewTable      string `json:"new_table,omitempty"`      // since 0.6.0: a notice to restart, to use a new training table from a teammate
 	TunnelProblem string `json:"tunnel_problem,omitempty"` // since 0.6.0: why the tunnel of this node is not open
 	JoinProblem   string `json:"join_problem,omitempty"`   // since 0.6.0: why this node is not in its team
 
@@ -44,8 +44,8 @@ type Member struct {
 	Accuracy float64   `json:"accuracy,omitempty"`
 	Balanced float64   `json:"balanced_accuracy,omitempty"`
 	Range    []float64 `json:"accuracy_range,omitempty"` // confidence interval of the accuracy, if measured on few rows
-	Later    *ml.Later `json:"later,omitempty"`          // the score on later dates, if it is clearly worse
-	Facts    *ml.Facts `json:"facts,omitempty"`          // what a fixed answer scores, and what the model relies on
+	Later    *ml.Later `json:"later,omitempty"`          // score in a time-based split (tested on the newest rows), if clearly worse
+	Facts    *ml.Facts `json:"facts,omitempty"`          // the score of a constant prediction, and the most important features
 	Error    float64   `json:"error,omitempty"`          // mean absolute error, for regression
 	Asks     string    `json:"asks,omitempty"`           // an external host to which the member's model sends rows
 	CopyOf   string    `json:"copy_of,omitempty"`        // a member with the same kind of model, from the same data
@@ -63,8 +63,9 @@ type Card struct {
 	Here    bool   `json:"here,omitempty"`   // no question leaves the machine of this node
 	Choice  bool   `json:"choice,omitempty"` // answers depend on Options.For, so clients should offer the choice
 	ml.Card
-	Classes []string `json:"classes"` // the labels of the whole cluster, in the order of "prediction"
-	// Others lists columns that only teammates' models use. In this node's table they are constant, or "empty" if absent.
+	Classes []string `json:"classes"` // all members' labels; the "prediction" of a joint answer is an index into this list
+	// Others lists columns that only teammates' models use. This node's table has them as constants, or else they are
+	// marked Empty.
 	Others []ml.Column `json:"others,omitempty"`
 }
 

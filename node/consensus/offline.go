@@ -12,7 +12,8 @@ import (
 )
 
 // away names the teammates that would vote, but are offline and were not asked. It skips those that left on purpose before
-// yesterday, and earlier nodes of a current member (same name). justGone counts those seen today or yesterday.
+// yesterday, and those whose name a current member has. justGone is how many of the named were still seen today or
+// yesterday.
 func (r *Round) away() (names []string, justGone int) {
 	if r.options.Here { // a local-only round would not ask them anyway
 		return nil, 0
@@ -67,8 +68,8 @@ func (r *Round) rareNote(answer string) []string {
 	return missedRareCases(members, answer)
 }
 
-// missedRareCases names a few models whose held-out recall for a rare label is below 50%, unless that label is the answer.
-// It reads only the redacted cards.
+// missedRareCases returns a warning that names up to three models whose held-out recall for a rare label is below 50%. It
+// skips a label that the team has just predicted (answer). It reveals only what the shared model cards say.
 func missedRareCases(members []*team.Member, answer string) []string {
 	const limit = 3
 	var parts []string

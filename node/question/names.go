@@ -53,7 +53,8 @@ func (n Names) FindFor(member Names, name string) int {
 	return n.Find(name)
 }
 
-// Key returns a map key shared by all spellings of a column. If n has several columns spelled alike, each gets its own.
+// Key returns a map key shared by all spellings of a column. Distinct columns of n that look alike, such as C and C++, get
+// distinct keys.
 func (n Names) Key(name string) string {
 	if key := ml.ColumnKey(name); len(n.alike[key]) == 1 {
 		return key

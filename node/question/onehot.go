@@ -55,7 +55,8 @@ func (r Rows) toDummies(rows []ml.Row, columns []ml.Column, names Names) {
 			category := ml.LabelKey(given)
 			named := slices.ContainsFunc(dummies, func(d dummy) bool { return d.category == category })
 			for _, d := range dummies {
-				// With drop_first, one category has no column and sets all to 0. But age=30 must not set age_missing.
+				// A category without a column of its own (drop_first) sets all its one-hot columns to 0, but only where
+				// both are words or both numbers: age_missing is no one-hot column of age=30.
 				c := &columns[d.index]
 				if row[d.index].IsUnknown() && (named || (c.Text || c.Max == 1) && isNumber(category) == isNumber(d.category)) {
 					row[d.index] = dummyValue(c, d.category == category)
@@ -82,11 +83,12 @@ func dummyValue(c *ml.Column, yes bool) ml.Value {
 	return ml.Text(c.Values[1])
 }
 
-// fromDummies reverses one-hot encoding: it fills categorical column c, at index in rows, from the dummy that is 1.
+// fromDummies reverses one-hot encoding for column c: if c is sex and row i of r has sex_female=1, rows[i][index] becomes
+// female.
 func (r Rows) fromDummies(rows []ml.Row, index int, c *ml.Column) {
 	categories := c.Values
 	for _, name := range r.List {
-		if category, ok := strings.CutPrefix(name, c.Name+"_"); ok && c.Hidden > 0 { // the card may hide this category
+		if category, ok := strings.CutPrefix(name, c.Name+"_"); ok && c.Hidden > 0 { // c.Values is incomplete, so accept unlisted ones
 			categories = append(slices.Clip(categories), category)
 		}
 	}

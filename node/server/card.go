@@ -10,11 +10,11 @@ import (
 	"caucus/node/team"
 )
 
-// card serves GET /card: the columns and labels of a question. Strangers get a redacted card.
+// card serves GET /card, the model card: its input columns and labels. Clients without the password get it redacted.
 func (s *Server) card(c *gin.Context) (any, error) {
 	v := s.viewFor(c, s.Team.Now())
 	card, isOwner := v.Self.Card.Card, s.HasPassword(c.Request)
-	whole := isOwner && !c.Request.URL.Query().Has("told") // ?told asks for the redacted card: the page's examples go to members
+	whole := isOwner && !c.Request.URL.Query().Has("told") // the web page sets ?told to get no private values: its examples go to members
 	if v.Schema != v.Self.Profile {
 		card.Columns, card.LeftOut = v.Schema.Columns, v.Schema.LeftOut
 	} else if whole {
@@ -24,19 +24,19 @@ func (s *Server) card(c *gin.Context) (any, error) {
 		card = card.Redacted(card.Least)
 	}
 	if card.Columns = v.Asked.Similarity().Widen(card.Columns); !isOwner {
-		card = card.Rounded() // teammates before 0.4.0 tell exact ranges
+		card = card.Rounded() // Widen merged in teammates' column ranges, which releases before 0.4.0 send unrounded
 	}
 	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card.ForDisplay(), Classes: v.Labels}
 	reply.Here, reply.Choice = s.Here, v.Asked.OwnExam.Choice != ""
-	if isOwner && !card.IsPictures() { // strangers must not learn other members' columns
+	if isOwner && !card.IsPictures() { // clients without the password must not learn other members' columns
 		reply.Others = othersColumns(v.Asked)
 	}
 	s.CountSent(c, api.SentCards, 1)
 	return reply, nil
 }
 
-// othersColumns returns the columns that only the models of others use. Those that are the same in all rows of this
-// node come first.
+// othersColumns returns the columns that teammates' models use and this node's model does not. Columns that are constant in
+// this node's table come first.
 func othersColumns(v *team.View) (columns []ml.Column) {
 	if v.Self.Groups != nil {
 		for _, column := range v.Self.Groups.Same {
@@ -67,7 +67,8 @@ func othersColumns(v *team.View) (columns []ml.Column) {
 
 const maxOtherColumns = 30 // more fields would swamp the page's form
 
-// mergeKnownValues adds the values that other members know of a column. It reports whether a model of them uses it.
+// mergeKnownValues extends column by the categories and range that it has for other members, and reports whether any uses
+// it.
 func mergeKnownValues(column *ml.Column, others []*team.Member) (used bool) {
 	column.Values = slices.Clone(column.Values)
 	for _, m := range others {

@@ -8,7 +8,8 @@ import (
 	"github.com/gin-gonic/gin"
 )
 
-// Limits of a request; "public" ones are for strangers. In memory, a question takes up to about 200 times its JSON size.
+// Limits of a request. The "public" ones are for clients without the password. In memory, a request takes up to about 200
+// times its JSON size.
 const (
 	maxBody             = 64 << 20
 	maxTableReply       = 1 << 30
@@ -16,8 +17,8 @@ const (
 	maxPublicTableReply = 16 << 20
 	maxPublicRows       = 20_000
 	smallBody           = 512             // bytes; smaller questions are always let in
-	maxLargeRequests    = 2               // concurrent requests for each semaphore
-	slotTimeout         = 5 * time.Second // how long a stranger's request waits for the semaphore
+	maxLargeRequests    = 2               // large requests served at once, for each of Server.publicSlots and pictureSlots
+	slotTimeout         = 5 * time.Second // how long a large request without the password waits for its turn
 	bodyTimeout         = 10 * time.Second
 	replyTimeout        = 3 * time.Minute // includes the time to ask all members
 )
@@ -29,7 +30,7 @@ func (s *Server) limit(c *gin.Context) {
 	wait := slotTimeout
 	if !s.HasPassword(c.Request) {
 		maxBytes, timeout = maxPublicBody, bodyTimeout
-		mayBePicture := (size > 0 || isQuestion(c)) && s.Team.Now().Schema.IsPictures() // forty bytes can be millions of pixels
+		mayBePicture := (size > 0 || isQuestion(c)) && s.Team.Now().Schema.IsPictures() // a 40-byte picture can have millions of pixels
 		if size < 0 || size+int64(len(c.Request.URL.RawQuery)) > smallBody || mayBePicture {
 			slots = s.publicSlots
 		}

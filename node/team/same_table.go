@@ -17,7 +17,7 @@ type Match uint8
 // The matches, the weakest first.
 const (
 	OtherTable   Match = iota
-	OtherColumns       // like SameOrder, but a column is missing or differs: see MismatchedColumn
+	OtherColumns       // the target columns are equal, but a feature is missing or differs: see MismatchedColumn
 	SameGroups         // the tables have equal group means; releases before 0.5.0 publish nothing stronger
 	SameOrder          // the tables have equal target columns, row by row
 	SameCells          // all their cells are equal, in any order of the rows
@@ -48,8 +48,8 @@ func (p *Profile) MatchOf(other *Profile) Match {
 
 func isSameDigest(a, b string) bool { return a != "" && a == b }
 
-// MismatchedColumn names a column that makes the held-out votes of other invalid for rows like p's, or returns "". Either
-// other relies on the column and p lacks it, or both have it with different values.
+// MismatchedColumn names a column that keeps another member's out-of-fold votes from counting as votes on p's rows, or
+// returns "". Either that member relies on the column and p does not have it (lacks is true), or their values in it differ.
 func (p *Profile) MismatchedColumn(other *Profile) (column string, lacks bool) {
 	if lacking := other.Lacks(p.Names); lacking != "" {
 		return lacking, true
@@ -65,7 +65,7 @@ func (p *Profile) MismatchedColumn(other *Profile) (column string, lacks bool) {
 	return "", false
 }
 
-// Lacks names a column that the member's model may rely on and that is not in asked, or returns "".
+// Lacks names a column that p's model may rely on but that is missing from the given columns, or returns "".
 func (p *Profile) Lacks(asked question.Names) string {
 	const maxSpare = 10 // many unimportant columns can be important together
 	for n, j := range p.Lacking(asked) {
@@ -76,7 +76,7 @@ func (p *Profile) Lacks(asked question.Names) string {
 	return ""
 }
 
-// Lacking returns the indexes of all the member's columns that are not in asked.
+// Lacking returns the indexes of all of p's columns that are missing from the given columns, whether important or not.
 func (p *Profile) Lacking(asked question.Names) (indexes []int) {
 	for j, c := range p.Columns {
 		isDummyOf := func(name string) bool {
@@ -97,7 +97,7 @@ func differ(a, b ml.Column) bool {
 	case a.Tells > 0 && b.Tells > 0 && max(a.Tells-b.Tells, b.Tells-a.Tells) > maxPowerGap:
 		return true
 	case a.Text != b.Text:
-		return a.Date == "" && b.Date == "" // a notebook has its dates as texts
+		return a.Date == "" && b.Date == "" // text versus number is a difference, except for dates: Python notebooks report them as text
 	case a.Text:
 		return len(a.Values) > 0 && len(b.Values) > 0 && (lacksCategory(a, b) || lacksCategory(b, a))
 	case !a.HasRange() || !b.HasRange():
@@ -106,7 +106,8 @@ func differ(a, b ml.Column) bool {
 	return max(math.Abs(a.Min-b.Min), math.Abs(a.Max-b.Max)) > rounding*min(a.Max-a.Min, b.Max-b.Min)
 }
 
-// lacksCategory reports whether c lacks one of the most common categories of other, and does not merely hide it.
+// lacksCategory reports whether column c lacks a category that is common in the other column. If c has unlisted categories
+// (c.Hidden), one of them could be the missing one, so then all the common ones must be missing.
 func lacksCategory(c, other ml.Column) bool {
 	missing := 0
 	for _, word := range other.CommonCategories() {
@@ -117,7 +118,8 @@ func lacksCategory(c, other ml.Column) bool {
 	return missing > 0 && (c.Hidden == 0 || missing == len(other.CommonCategories()))
 }
 
-// matchTables sets Match, TableID and PoolID of all members. The first member is this node.
+// matchTables finds out which members were trained on the same table, and sets their Match, TableID and PoolID. team[0] is
+// this node.
 func matchTables(team []*Member, trust Trust) {
 	canPool := func(m *Member) bool { return m.HasFolds() && !slices.Contains(trust.Disbelieved, m.ID) }
 	for i, m := range team {
@@ -127,7 +129,7 @@ func matchTables(team []*Member, trust Trust) {
 		}
 		for j := 0; j < i && (m.TableID == 0 || m.PoolID == 0 && canPool(m)); j++ {
 			other := team[j]
-			if !other.CanVote() { // a member that cannot vote must not link two different tables
+			if !other.CanVote() { // a non-voter might match two voters whose tables differ, and so give both one TableID
 				continue
 			}
 			match := other.Profile.MatchOf(m.Profile)

@@ -61,7 +61,8 @@ func shareLabel(a, b *Profile) bool {
 	return slices.ContainsFunc(a.keys, func(key string) bool { return slices.Contains(b.keys, key) })
 }
 
-// UpdateNotes returns notes on what member b cannot get from this node, a, until b updates Caucus.
+// UpdateNotes tells the user what a teammate cannot get from this node until it updates Caucus. a is this node, b the
+// teammate.
 func UpdateNotes(a, b *Profile) (notes []string) {
 	if a.MembersOnly && b.Format < 4 {
 		return []string{"it must update Caucus: it does not know --members-only, so it gets no vote, card or copy of yours"}
@@ -72,7 +73,8 @@ func UpdateNotes(a, b *Profile) (notes []string) {
 	return notes
 }
 
-// excludeOtherScales sets OtherTask for the members whose values are on another scale than this node's.
+// excludeOtherScales bars members from voting if their target or features are scaled unlike this node's, for example
+// standardised.
 func excludeOtherScales(all []*Member) {
 	own := all[0].file()
 	for _, m := range all[1:] {
@@ -82,8 +84,9 @@ func excludeOtherScales(all []*Member) {
 	}
 }
 
-// mergeLabels returns the union of the voters' labels, and maps each member's labels to it. Different spellings of a label
-// are merged unless one member has both. Members with release 0.1.0 are no such evidence: it never merges spellings.
+// mergeLabels returns the union of the voters' labels, and maps each member's labels to it. Spellings such as "Yes" and
+// "yes" are merged, unless some member has both as separate labels. Members on release 0.1.0 do not prevent a merge, since
+// that release always keeps spellings apart.
 func mergeLabels(all []*Member) (labels []string) {
 	uses, keys, twice := map[string]int{}, map[string]string{}, map[string]bool{}
 	for _, v := range all {
@@ -122,7 +125,8 @@ func mergeLabels(all []*Member) (labels []string) {
 	return labels
 }
 
-// indexLabels sets the member's Classes, LabelIndexes and Unseen. Two labels match if they have the same key.
+// indexLabels maps m's labels to their indexes in classes, and records the classes that m lacks. Labels are compared by
+// key(label).
 func (m *Member) indexLabels(classes []string, key func(string) string) {
 	indexes := map[string]int{}
 	for index, class := range classes {

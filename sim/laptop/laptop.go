@@ -43,7 +43,7 @@ type Laptop struct {
 	err       error         // the error that the program ended with
 }
 
-// New adds a laptop to a world. Its program is stopped at the end of the test.
+// New adds a laptop to the test's simulated network. Whatever it runs is stopped at the end of the test.
 func New(t *sim.T, name string) *Laptop {
 	l := &Laptop{Host: t.NewHost(name), screen: &screen{}, interrupt: func() {}, ended: make(chan struct{})}
 	l.Browser = l.Start()

@@ -80,7 +80,8 @@ func openExample(data configs.Data, _ ...string) (*dataset.Dataset, error) {
 	return dataset.Read(bytes.NewReader(text), dataset.Options{Label: data.Label, As: data.As, Drop: data.Drop})
 }
 
-// Up runs the nodes of "caucus up" until ctx ends. Once all have joined, it calls ready with the last node and their number.
+// Up runs the nodes of "caucus up" until ctx ends. Once all have joined, it calls ready with the last node and the node
+// count.
 func (h *Host) Up(ctx context.Context, data configs.Data, ready func(last *node.Node, count int) error) error {
 	team, err := h.openTeam(data)
 	if err != nil {
@@ -91,7 +92,7 @@ func (h *Host) Up(ctx context.Context, data configs.Data, ready func(last *node.
 		return err
 	}
 	var last *node.Node      // the node started last, which other commands ask by default
-	var join []identity.Link // the link to that node
+	var join []identity.Link // join link of the node started last, for the next one
 	ports := freePorts(filepath.Join(root, "nodes"), len(team))
 	for i, s := range team {
 		m, err := h.FitModel(ctx, s.table, configs.Fit{Kind: s.kind}, train.Options{})

@@ -50,7 +50,7 @@ func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 		h.addInvitedPrivacy(typed, *to.Join)
 	}
 	for name, field := range pageFields(&to) {
-		if text, ok := field.(**string); ok && *text != nil && name != "name" { // prepare renames the node, without --name
+		if text, ok := field.(**string); ok && *text != nil && name != "name" { // a new name is applied by h.prepare, not as a flag
 			typed[name] = **text
 		} else if on, ok := field.(**bool); ok && *on != nil {
 			typed[name] = strconv.FormatBool(**on)
@@ -69,7 +69,7 @@ func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 		}
 		typed["params"] = withCommas(pairs)
 	}
-	if typed["label"] == *now.Label && typed["data"]+*now.Data == "" { // a handed-out table comes with its label
+	if typed["label"] == *now.Label && typed["data"]+*now.Data == "" { // no data file: a table from a teammate brings its own target
 		delete(typed, "label")
 	}
 	for name, text := range typed {
@@ -90,7 +90,7 @@ var (
 	pastedDrop   = regexp.MustCompile(` --drop ["'“]?(\+.+?)["'”]? --`)
 )
 
-// addInvitedPrivacy adds the privacy flags of a pasted invitation to typed, but only if they make this node share less.
+// addInvitedPrivacy copies privacy flags from a pasted join command into the settings, if they make this node share less.
 func (h *runner) addInvitedPrivacy(typed configs.Settings, line string) {
 	minRows := h.plan.model.Groups
 	for _, name := range []string{"members-only", "here"} {
@@ -127,7 +127,7 @@ func withCommas(items []string) string {
 	return strings.TrimSuffix(line.String(), "\n")
 }
 
-// setPlan makes p the current plan, and builds the reply of GET /settings from it.
+// setPlan records p as the node's current model and configuration, and builds the reply of GET /settings from it.
 func (h *runner) setPlan(p *plan) {
 	c, m, card := p.config, p.model, p.config.Model.Card()
 	name := func(path string) *string {
@@ -143,7 +143,7 @@ func (h *runner) setPlan(p *plan) {
 	}
 	command := maps.Clone(p.next.Settings)
 	for name, value := range p.typed {
-		if value == "" && h.plan.next.Effective[name] != "" { // clear it explicitly, or the command would restore the old value
+		if value == "" && h.plan.next.Effective[name] != "" { // the restart command must clear this flag, or its saved value returns
 			command[name] = ""
 		}
 	}

@@ -36,7 +36,7 @@ func (e *Examiner) gatherEvidence(ctx context.Context, v *team.View) (ev judge.E
 		asked, answers, votes, units := e.Test.Evidence(v)
 		ev.Test = e.sentRows(&ev, e.heldOut.NewFinder(), asked, answers, votes)
 		for k, unit := range units {
-			ev.Test[k].Case = 1 + int(unit) // cannot clash with the table's cases, which are scored separately
+			ev.Test[k].Case = 1 + int(unit) // related rows share a Case; table rows use the same numbers, but are scored separately
 		}
 	}
 	if ev.NeedsBaseline(nil) {
@@ -49,7 +49,7 @@ func (e *Examiner) gatherEvidence(ctx context.Context, v *team.View) (ev judge.E
 	return ev
 }
 
-// onLabelled adds to ev the votes on labelled rows, both this node's and the ones that teammates have shared.
+// onLabelled adds to ev the members' votes on the rows that users have labelled, at this node or at a teammate's.
 func (e *Examiner) onLabelled(ctx context.Context, ev *judge.Evidence) {
 	v := ev.View
 	mine, others := e.Labelled()
@@ -84,8 +84,9 @@ func (e *Examiner) onLabelled(ctx context.Context, ev *judge.Evidence) {
 	}
 }
 
-// sentRows turns votes on labelled, test or file rows into evidence. If a row is also in this node's table, it reuses the
-// held-out votes of members with the same table. Asking them again would reveal which rows are in the table.
+// sentRows prepares for scoring the votes on rows that were sent to members: labelled rows, a hidden test or a test file.
+// If such a row is also in this node's table, members with the same table were trained on it, so their out-of-fold votes
+// are used. Only votes collected earlier are used, since asking for more now would reveal which rows are in the table.
 func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked question.Rows, answers []string, votes [][]vote.Ballot) []judge.Row {
 	if asked.Len() == 0 {
 		return nil
@@ -103,10 +104,10 @@ func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked qu
 		hasHeldOut := judge.CanAskByIndex(m) && m.Lacks(filled) == ""
 		for k, row := range found {
 			b := &votes[k][j]
-			if b.Origin == vote.KnowsPart && m.Match >= team.SameGroups && anyFound { // the finder knows which rows m trained on
+			if b.Origin == vote.KnowsPart && m.Match >= team.SameGroups && anyFound { // same table, so isOwnRow tells if m saw the row
 				b.Origin = vote.NewRow
 			}
-			if j == 0 { // voter 0 is this node, whose model file can also recognise its training rows
+			if j == 0 { // this node: the row is its own if its table has it, or its model recognises it as a training row
 				isOwnRow[k] = row >= 0 || b.Origin != vote.NewRow
 			}
 			if hasHeldOut && examined[row] != nil && examined[row][j].Abstain == "" {
@@ -119,8 +120,9 @@ func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked qu
 	return e.newRows(v, asked, answers, found, votes)
 }
 
-// newRows turns votes into evidence. inTable has each row's index in this node's table, or -1. A table row is left out of
-// its own group when it is weighted. A row gets the Number NaN if no model can give its right answer.
+// newRows bundles each row's votes, true answer and similarity to the members' data. inTable has each row's index in this
+// node's table, or -1; a row of the table is left out of its own cluster when its similarity is computed. If the true
+// answer is an unknown label or an unreadable number, the row's Number is NaN.
 func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, inTable []int, votes [][]vote.Ballot) []judge.Row {
 	groups := make([]int, len(inTable))
 	for k, row := range inTable {

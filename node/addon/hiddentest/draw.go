@@ -20,26 +20,27 @@ const (
 // MinRows is the minimum size of a test. A score on fewer rows would reveal single answers.
 const MinRows = 10
 
-// An exposure says how much members may know of a row. A new contest hides the rows with the lowest value first.
+// An exposure says how much members may already know of a row. A new hidden test takes the least exposed rows first.
 type exposure int
 
 const (
 	wasKeptBack exposure = iota
 	isNew
-	mayBeHandedOut // the row was handed out, or may be an edited version of one that was
+	mayBeHandedOut // the row was given to members for training, or may be an edited version of one that was
 )
 
-// draw chooses the hidden rows of a new contest. Rows of one unit are hidden together. With dates, the newest units are
-// hidden. Rows that may have been handed out are used only if the others are too few.
+// draw chooses the rows of a new hidden test. Rows with the same value in units, such as one person's, stay together. If
+// there are dates, the newest rows are chosen. Rows that members may have been given are used only if the others are too
+// few.
 //
-// keys has a hash of each row, and is overwritten.
-// It must not depend on the answer, or a member could test which answer gets a row hidden.
+// keys has a hash of each row, which sets the random order; draw overwrites it. The hash must not include the row's answer,
+// or a member could find the answer by trying which one would put the row into the test.
 func draw(keys []uint64, units []int32, exposures []exposure, dates []float64) (rows []int) {
 	type unit struct {
 		rows  []int
 		key   uint64
 		past  exposure
-		first float64 // earliest date of the unit's rows
+		first float64 // earliest date among these rows
 	}
 	byNumber := map[int32]*unit{}
 	for i, key := range rowmatch.ShuffleKeys(keys) {
@@ -76,8 +77,9 @@ func hasNewest(dates []float64, rows []int) bool {
 	return dates != nil && slices.Contains(table.Pick(dates, rows), slices.MaxFunc(dates, cmp.Compare)) // cmp.Compare puts NaN first
 }
 
-// units groups the rows that must be hidden together: one person's rows, and duplicates. If many rows are equal, they are
-// grouped only if that is no coincidence.
+// units returns a number for each row, like the groups of GroupKFold: rows that must be hidden together share one. These
+// are one person's rows, or duplicates. If over 10% of the rows repeat and chance explains that, they do not count as
+// duplicates.
 func (c *change) units() []int32 {
 	t := c.Source.whole
 	if t.Units != nil {
@@ -92,7 +94,9 @@ func (c *change) units() []int32 {
 	case c.isOf060 || !c.Source.hasCopies():
 		clear(keys) // the zero key matches no other row
 	default:
-		for i, number := range t.Numbers { // regression only: splitting by label would reveal that an equal hidden row has the other label
+		// In regression, duplicates must have equal targets too. Labels are not compared: a member who got a row would then
+		// know that a test row with the same features has the other label.
+		for i, number := range t.Numbers {
 			keys[i] += math.Float64bits(number)
 		}
 	}

@@ -15,16 +15,16 @@ type side uint8
 const (
 	handedOut side = iota
 	hidden         // a test row: members predict it, and never get its answer
-	withheld       // neither tested nor handed out, since it would leak an answer of the test
+	withheld       // neither a test row nor given to members, since it would leak an answer of the test
 )
 
 // A row is the saved state of one row of a table.
 type row struct {
 	ID       uint64 // hash of the row's cells when first seen; unchanged by later edits
 	Side     side
-	Offer    int32 // number of the first offer that included the row, or 0; see State.wasSent
+	Offer    int32 // first version (from 1) of the table offered to members that had this row, or 0; see State.wasSent
 	IsAbsent bool  // the row was deleted from the file
-	IsLearnt bool  // the keeper's model was trained on the row while handing out was off
+	IsLearnt bool  // the test's owner trained their own model on the row while --hand-out was off
 }
 
 // A record remembers a table by the hashes of its cells. The rows of the latest file come first, in file order. Deleted
@@ -35,7 +35,7 @@ type record struct {
 	Cells    [][]uint32 // hashes by column and row; rowmatch.UnknownCell where the row never had the column
 	Rows     []row
 	Drawn    []uint64 // IDs of the rows that were hidden when the contest began; nil with a separate test file
-	Targets  []string // former and current target columns, oldest first, whose hidden cells members have not received
+	Targets  []string // past and current target columns, oldest first, whose values in the test rows are still secret
 }
 
 // recordOf returns the record of a file that was never seen before.
@@ -83,8 +83,8 @@ func (r row) isHidden() bool    { return r.Side == hidden && !r.IsAbsent }
 func (r row) isHandedOut() bool { return r.Side == handedOut && !r.IsAbsent }
 func (r row) isWithheld() bool  { return r.Side == withheld && !r.IsAbsent }
 
-// hashed returns r in the form that rowmatch compares. The groups are ordered so that, if the new file has fewer of
-// several equal rows, the handed-out ones count as deleted.
+// hashed returns r in the form that rowmatch compares. Group breaks ties among identical rows: if the new file has fewer of
+// them, the ones given to members count as deleted first, and the test rows last.
 func (r *record) hashed() rowmatch.Version {
 	return rowmatch.Version{
 		Names: r.Names, Counters: r.Counters, Cells: r.Cells, Len: len(r.Rows),
@@ -149,7 +149,7 @@ func (m *matching) merged() *record {
 	return out
 }
 
-// endContest marks all hidden rows as withheld, including deleted ones.
+// endContest retires the hidden test: its rows, even deleted ones, stop being test rows but are still kept from members.
 func (r *record) endContest() {
 	r.Drawn = nil
 	for i := range r.Rows {

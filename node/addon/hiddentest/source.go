@@ -10,11 +10,11 @@ import (
 	"caucus/ml/table"
 )
 
-// A Source is the keeper's table, and the keeper's separate test file if there is one.
+// A Source is the data that a hidden test is made from: its owner's table, and the separate test file if there is one.
 type Source struct {
 	path  string
 	whole *dataset.Dataset
-	all   *sheet  // the rows of whole, with all columns
+	all   *sheet  // the same rows as s.whole, as text and with every column of the file
 	cells *record // the hashes of the cells in s.all
 
 	content string // a digest of the file
@@ -23,7 +23,7 @@ type Source struct {
 	test     *sheet // the test file; if nil, the test is drawn from the table
 }
 
-// ReadSource reads the file of whole again, with all its columns. testPath may be empty.
+// ReadSource rereads the file at path, to get the columns that the parsed dataset, whole, left out. testPath may be empty.
 func ReadSource(path, sheetName string, whole *dataset.Dataset, testPath string) (*Source, error) {
 	if whole.InFile == nil {
 		return nil, errors.New("--hand-out is for a table, and not for pictures. Let each bring their own, and measure all with --test FOLDER")
@@ -45,7 +45,7 @@ func ReadSource(path, sheetName string, whole *dataset.Dataset, testPath string)
 	return s, nil
 }
 
-// shared returns the rows with the columns that members get.
+// shared returns all rows, without the dropped columns, which members never get.
 func (s *Source) shared() *sheet { return s.all.without(s.whole.Dropped...) }
 
 // unused returns the columns that a model does not learn from.
@@ -59,7 +59,7 @@ func (s *Source) hasCopies() bool {
 	return !rowmatch.RepeatByChance(s.cells.without(s.unused()...).Cells)
 }
 
-// terms identifies what the keeper consents to with --hand-out: the file's content, and whether there is a test file.
+// terms identifies what the user agrees to share with --hand-out: this file content, with or without a separate test file.
 func (s *Source) terms() string { return terms(s.content, s.test != nil) }
 
 func terms(content string, hasTest bool) string {

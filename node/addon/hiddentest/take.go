@@ -29,7 +29,7 @@ func newClient(m *machine.Machine) *http.Client {
 
 var errNoRoute = errors.New("that node is older than Caucus 0.6.0, so it hands out no table")
 
-// FetchOffer asks the node behind link what its team predicts, and who hands out a table. It works without a local node.
+// FetchOffer asks the node at a join link what its team predicts, and who offers a training table. It needs no local node.
 func FetchOffer(ctx context.Context, m *machine.Machine, link identity.Link) (Offer, error) {
 	t, err := get(ctx, m, link, "?rows=false")
 	if err == nil {
@@ -47,7 +47,7 @@ func FetchOffer(ctx context.Context, m *machine.Machine, link identity.Link) (Of
 	return Offer{Target: card.Target, As: asOf(card.Number != nil)}, nil
 }
 
-// Take downloads the handed-out table of the team that link invites to.
+// Take uses a team's join link to download the training table that one of its members offers with --hand-out.
 func Take(ctx context.Context, m *machine.Machine, link identity.Link) (*HandOut, error) {
 	t, err := get(ctx, m, link, "")
 	if err == nil && len(t.CSV) == 0 {

@@ -18,8 +18,8 @@ const (
 	tolerance    = 1e-3    // tolerance for regressions, as a share of the range of the predictions
 )
 
-// CheckFile returns an error if file, an ONNX export of the Python model m, cannot be lent. Teammates must be able to run
-// it, it must contain no training rows, and it must agree with m on a sample of rows.
+// CheckFile returns an error if file, an ONNX export of the Python model m, is unfit to give to teammates. They must be
+// able to run it, it must contain no training rows, and it must agree with m on a sample of rows.
 func CheckFile(ctx context.Context, file []byte, m ml.Model, rows []ml.Row) error {
 	card := m.Card().Canonical()
 	copied, err := Read(file, card)

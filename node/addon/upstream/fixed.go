@@ -12,8 +12,9 @@ import (
 // This file copies fixed fields, the query parameters of a URL such as /predict?model_name=small, into the request body.
 // Many small apps read all their fields from the body.
 
-// withFixedFields inserts, before each candidate with a body, a variant that also has base's query parameters in the body.
-// The original stays, because a parameter such as api-version may belong in the URL only.
+// withFixedFields extends the list of request formats to try. Each format with a body is preceded by a variant that repeats
+// the URL's query parameters in the body. The original stays, because a parameter such as api-version may belong in the URL
+// only.
 func withFixedFields(base *url.URL, plain []candidate) (all []candidate) {
 	if base.RawQuery == "" {
 		return plain

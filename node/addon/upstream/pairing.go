@@ -32,8 +32,9 @@ func (s *Server) pairing() string {
 		"with --feature-names", strings.Join(pairs, ", "))
 }
 
-// Pair checks the pairing by position by predicting rows of data. It returns the server with the column order that is
-// clearly best, and a note for the user. A remote server is not tested; Notes lists its pairs instead.
+// Pair finds out which table column belongs to which server input when their names do not match. It has the server predict
+// rows of data in several column orders, and returns a Server that uses the clearly best one, and a note for the user. A
+// remote server is not tested; Notes then tells the user the assumed order.
 func (s *Server) Pair(ctx context.Context, data *dataset.Dataset) (paired *Server, note string) {
 	rows, swaps := trialBudget(s)
 	if s.ordered || s.pairing() == "" || swaps == 0 {

@@ -18,13 +18,13 @@ type File struct {
 	Names      question.Names           // index of the column names
 	IsConstant func(column string) bool // reports whether the table has this column with a single value
 	Constant   []ml.Column              // the columns that have a single value
-	HasTable   bool                     // the member has its training rows, so Standard was measured
+	HasTable   bool                     // the member has its training rows; without them, Standard is unknown
 	Standard   []string                 // names of the standardised columns, sorted
 	OtherTask  string                   // why the member cannot vote with this node; empty if it can
 	Doubt      Doubt
 }
 
-// column returns the column of f that matches the named column of the file in, or nil.
+// column returns f's counterpart of the column that another member's table has under the given name, or nil.
 func (f *File) column(name string, in *File) *ml.Column {
 	if j := f.Names.FindFor(in.Names, name); j >= 0 {
 		return &f.Columns[j]
@@ -45,8 +45,8 @@ func Differences(files []*File) []api.Difference {
 	return collect(files, otherMeaning, otherSpellings, otherScales, otherUnits, otherNames, otherCategories)
 }
 
-// collect runs each finder on each file. Members with the same difference share an entry, which quotes the first one's
-// values.
+// collect runs each check on each member's table, and returns the differences found. Members with the same difference share
+// one entry, whose text quotes the values of the first of them.
 func collect(files []*File, finders ...func([]*File, *File) []api.Difference) []api.Difference {
 	list, indexes := []api.Difference{}, map[string]int{}
 	for _, find := range finders {
@@ -70,9 +70,10 @@ func collect(files []*File, finders ...func([]*File, *File) []api.Difference) []
 	return list
 }
 
-// otherMeaning reports at most one problem with a file's target: another task, a doubt from the exam, or equally many but
-// entirely different labels on similar rows. The last is ignored in a team with three label sets, which has split the
-// classes.
+// otherMeaning returns the first sign that f's target means something else than this node's: f cannot vote here, its votes
+// on rows with known answers suggest so (f.Doubt), or it has similar rows and as many labels, but none in common (0/1
+// versus no/yes). The last sign is ignored if a third member has yet other labels: then the team has split the classes
+// among its members.
 func otherMeaning(files []*File, f *File) []api.Difference {
 	own, n := files[0], len(f.Labels)
 	isThird := func(o *File) bool {

@@ -8,8 +8,8 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// A cycle is the hour, weekday or month of a date column, encoded as a point on a circle in two extra columns at the end.
-// On synthetic data with three eight-hour shifts, it raises R² from 0.32 to 0.92.
+// A cycle is the hour, weekday or month of a date column. Its sine and cosine are appended to a row as two extra features,
+// so that 23:00 is close to 01:00. On synthetic data with three eight-hour work shifts, this raises R² from 0.32 to 0.92.
 type cycle struct {
 	column int
 	ml.Cycle
@@ -33,7 +33,8 @@ func (k *Index) addCycles(p *Summary) {
 	}
 }
 
-// setGroupCycles copies the cyclic features of a member's groups into m.
+// setGroupCycles copies into m the mean sine and cosine of each date cycle (such as the hour), for each of p's clusters of
+// rows.
 func (k *Index) setGroupCycles(p *Summary, m weight.MemberData) {
 	for j, c := range k.cyclesOf(p) {
 		if i := slices.Index(k.cycles, c); i >= 0 {

@@ -6,11 +6,12 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// Stack redistributes trust among the given voters, in place, to minimise the squared error of their weighted mean. Their
-// total stays the same. This is stacking, with a ridge penalty towards the given trust. It uses the rows on which all of
-// them vote, and changes nothing if there are too few.
+// Stack redistributes the given voters' weights, trust[j], to minimise the squared error of their weighted mean. The total
+// stays the same. This is stacking, with a ridge penalty towards the old weights. It uses the rows on which all these
+// voters vote, and changes nothing if there are too few.
 //
-// FitTrust alone stays too close to equal weights: on 150 rows, it has up to 1.22 times the error of stacking.
+// It is needed because FitTrust stays too close to equal weights: on 150 rows, that gives up to 1.22 times the error of
+// stacking.
 func (e Exam) Stack(trust []float64, voters []int) {
 	products, rows := e.errorProducts(voters)
 	if rows < MinRows || len(voters) < 2 {

@@ -11,8 +11,8 @@ import (
 	"caucus/node/team"
 )
 
-// HasCellsOf reports whether this node's table has every cell that the member's cross-validation used. The member may have
-// fewer columns. h may be nil.
+// HasCellsOf reports whether m cross-validated its model on exactly the values in this node's table, or in some of the
+// table's columns. h may be nil.
 func (h *Votes) HasCellsOf(m *team.Member) bool {
 	switch {
 	case h == nil || m.Match < team.SameOrder:
@@ -33,8 +33,9 @@ func (h *Votes) digestOfColumns(member identity.ID, names []string) string {
 	return rowmatch.ColumnDigest(h.Table, h.Table.Columns, names, h.hashes.Order, string(member))
 }
 
-// Spare returns the indexes of the columns that a model is known not to rely on, for team.Card. These are the columns that
-// t lacks and, if the model can be refitted, those with low explained variance and low permutation importance.
+// Spare returns the indexes of the columns that a model is known not to rely on. These are the columns that its table t
+// lacks and, for a built-in model fitted on t, those that alone explain under 10% of the target and have low permutation
+// importance.
 func Spare(model ml.Model, t *dataset.Dataset) (spare []int) {
 	const little = 0.1
 	card, relies := model.Card(), map[string]bool{}

@@ -23,11 +23,11 @@ type Board struct {
 	Result
 	combiner weight.Combiner
 	sums     *metrics.Board
-	shares   []float64             // each voter's share of the joint answers
-	anyone   []float64             // each voter's share without the self weight
-	origins  []map[vote.Origin]int // each voter's number of votes by origin
-	twins    []int                 // each voter's number of votes on rows that have duplicates in its features
-	lastCase int                   // Case of the last row added
+	shares   []float64             // each voter's share of the total vote weight, over all rows
+	anyone   []float64             // like shares, but without the extra weight of this node's own vote
+	origins  []map[vote.Origin]int // for each voter, how many votes were on new rows, out of fold, on training rows, etc.
+	twins    []int                 // for each voter, how many rows have the same features as several of its training rows
+	lastCase int                   // Row.Case of the previous row, to count duplicates or one person's rows as one case
 }
 
 // NewBoard returns an empty scoreboard. An empty method or audience (--for) selects the default.
@@ -63,8 +63,8 @@ func (b *Board) add(row Row, factors []weight.Factors) {
 	b.lastCase = row.Case
 }
 
-// comparable returns the rows on which members are compared. A row is dropped if some member trained on it and has no
-// held-out vote for it. If too few rows would remain, they stay, and only that member's votes on them are not scored.
+// comparable returns the rows on which members can be compared fairly. It drops the rows that some member was trained on
+// and has no out-of-fold vote for. If that would leave too few, it keeps them, and only that member goes unscored on them.
 func (b *Board) comparable(rows []Row) []Row {
 	const enoughRows = 300  // enough to detect a difference of 5 percentage points
 	const enoughShare = 0.7 // allows for natural duplicates: 23 % of new rows in the red wine data equal old ones
@@ -81,8 +81,8 @@ func (b *Board) comparable(rows []Row) []Row {
 	return rows
 }
 
-// Scoreboard scores the members on this node's table and labelled rows. The joint answer is cross-validated: each of five
-// folds uses the trust learnt from the other four.
+// Scoreboard scores the members on the hidden test if this node has one, and otherwise on its table and labelled rows. The
+// joint answer is cross-validated: each of five folds uses the vote weights learnt from the other four.
 func (r *Result) Scoreboard(method, audience string, notes ...api.ExamFinding) *api.Evaluation {
 	const folds = 5
 	rows, onlyLabelled := r.rankingRows()
@@ -120,7 +120,8 @@ func (r *Result) Scoreboard(method, audience string, notes ...api.ExamFinding) *
 	return b.finish(about, r.TableRows, !onlyLabelled, byCopy, notes)
 }
 
-// AddFile scores rows of a test file with the current trust. It returns what they show about members suspected of leakage.
+// AddFile scores rows of a test file, using the vote weights learnt so far. It returns the results of those members whose
+// earlier scores the file confirms or refutes, or who are suspected of data leakage.
 func (b *Board) AddFile(rows []Row) map[identity.ID]FileResult {
 	old, factors, anyone := b.standings, b.factors(b.Trust), b.combiner
 	anyone.For = api.ForAnyone
@@ -139,14 +140,16 @@ func (b *Board) AddFile(rows []Row) map[identity.ID]FileResult {
 	return tests
 }
 
-// OfFile returns the scoreboard of a test file with the given number of rows. here says that they stayed on this machine.
+// OfFile returns the scoreboard after the calls of AddFile. Its arguments are the test file's number of rows, and whether
+// the rows stayed on this machine (--here).
 func (b *Board) OfFile(rows int, here bool, notes ...api.ExamFinding) *api.Evaluation {
 	b.shares, b.anyone = normalized(b.shares), normalized(b.anyone)
 	return b.finish(finding.OnFile, rows, false, func(m *team.Member) bool { return m.Lent != nil && (here || !m.Online) }, notes)
 }
 
-// finish builds the evaluation: scores, notes, and members sorted by name. about describes the rows, and totalRows is how
-// many there were. onTable says that they are from this node's table, and so were not sent to members.
+// finish builds the evaluation: scores, notes, and members sorted by name. The argument about is the message that says
+// which rows were scored, out of totalRows. onTable is true for rows of this node's table, which were not sent to members.
+// byCopy reports whether a local copy of a member's model voted in its place.
 func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy func(*team.Member) bool, notes []api.ExamFinding) *api.Evaluation {
 	e, v := b.sums.Evaluation(), b.View
 	b.addCounts(e.Members)
@@ -177,7 +180,7 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 		}
 		if s.Counted > 0 {
 			measured++
-			allUnseen = allUnseen && s.Note == "" && b.origins[j][vote.NewRow] == 0 // a "new" row may be a training row in another form
+			allUnseen = allUnseen && s.Note == "" && b.origins[j][vote.NewRow] == 0 // NewRow is no proof: it may be an edited training row
 		}
 	}
 	var abouts []api.ExamFinding
@@ -198,8 +201,8 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 	return &e
 }
 
-// addCounts stores each voter's share of the joint answers in its score, and its share without the self weight if that
-// differs.
+// addCounts sets Score.Counts, each voter's share of the vote weight. It also sets CountsAnyone, the share when this node's
+// own vote gets no extra weight, if that makes a difference.
 func (b *Board) addCounts(scores []api.Score) {
 	const shown = 0.02 // a smaller difference is not worth a column
 	differs := b.shares != nil && b.anyone != nil && floats.Distance(b.shares, b.anyone, math.Inf(1)) >= shown
@@ -213,7 +216,7 @@ func (b *Board) addCounts(scores []api.Score) {
 
 // tableNotes says why the figures of held-out rows may not hold for new ones.
 func (b *Board) tableNotes(scores []api.Score) (notes []api.ExamFinding) {
-	var later *ml.Later // the score on later dates, from the best-ranked member that has one
+	var later *ml.Later // score in a time-based split (train on old rows, test on new), of the best member that has one
 	name, rank := "", math.MaxInt
 	for j, m := range b.View.Voters {
 		if b.standings[j] == farAhead {
@@ -240,10 +243,11 @@ func extendToChance(s *api.Score, labels int) {
 	}
 }
 
-// noteOn sets Origin and Trained in a voter's score, and returns the note to show beside its name, if any.
+// noteOn returns the remark to show beside a voter's score, if any, such as why it has no rank. It also sets s.Origin and
+// s.Trained.
 func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding.Kind, values []any) {
 	m, counts := b.View.Voters[voter], b.origins[voter]
-	origin, maxCount := vote.NewRow, 0 // the most common origin: among scored votes if the voter has a rank, otherwise among the rest
+	origin, maxCount := vote.NewRow, 0 // find the most common vote.Origin of the scored votes or, if the voter has no rank, of the unscored
 	for _, o := range slices.Sorted(maps.Keys(counts)) {
 		if o.IsLearnt() {
 			s.Trained += counts[o]
@@ -258,7 +262,7 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 	case m.IsFitting() && s.Rank == 0:
 		return finding.Fitting, nil
 	case hasLeak(m) && s.Rank == 0:
-		silenced := isSilenced(b.Trust.Learnt(m.ID)) // false if all voters have leakage, because trust is relative
+		silenced := isSilenced(b.Trust.Learnt(m.ID)) // its vote has almost no weight; never so if all voters leak, as weights are relative
 		measured := !silenced && (b.trustOnFile(m) > 0 || hasEnoughNewRows(b.labelled(), voter))
 		return finding.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", silenced, "measured", measured}
 	case origin == vote.OtherColumns:
