@@ -12,9 +12,9 @@ import (
 	"caucus/cluster/identity"
 )
 
-// isOffline is the only place that decides whether a member is offline. A member with a session never is, because
-// memberlist believes rumours and may take a restarted node for dead. Such a member is probed instead, and loses its
-// session if it does not answer: see exchange and checkSessions.
+// isOffline is the only place that decides whether a member is offline. A member with an open connection (a session) counts
+// as online whatever the gossip library memberlist says, since stale gossip may call a restarted node dead. Such a member
+// is probed instead, and loses its session if it does not answer: see exchange and checkSessions.
 //
 // Without a session, a member is offline if memberlist says so, or if dialling it keeps failing. memberlist probes members
 // one by one, and ever more slowly, so it needs minutes when a node loses many members at once.
@@ -23,8 +23,8 @@ func (s *roster) isOffline(k *peerState, hasSession bool) bool {
 	return !hasSession && (!alive || !k.givenUp.IsZero())
 }
 
-// checkSessions closes silent sessions while memberlist rates this node's network as unhealthy. A network outage does not
-// close sessions, and memberlist may spend minutes probing members without one first.
+// checkSessions detects a network outage early: while memberlist rates this node as unhealthy, it closes the connections
+// that do not answer. They would stay open otherwise, and memberlist may spend minutes probing unconnected members first.
 func (c *Cluster) checkSessions() time.Duration {
 	const idle, timeout = 10 * time.Second, 10 * time.Second // both are long, since a member may only be busy
 	isHealthy := c.list.GetHealthScore() == 0

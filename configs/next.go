@@ -28,8 +28,8 @@ type Next struct {
 	ended     Settings // entries of the --config file that are overridden; see found.Ended
 }
 
-// Write saves the settings and the model's task. They live in two files, and a crash must not leave one old and one new. So
-// everything goes into foundFile first, and the settings then move to lastFile.
+// Write saves the settings (in lastFile) and the model's column names (in foundFile). A crash must not leave one old and
+// one new, so both go into foundFile in a single write, and the settings then move to lastFile.
 func (n Next) Write(folder *state.Folder, task Task) error {
 	f, text, err := n.encode(task)
 	if err == nil {
@@ -70,7 +70,7 @@ func (n Next) Stage(folder *state.Folder, task Task) (commit func() error, clean
 	return commit, clean, err
 }
 
-// encode returns the content of foundFile, with the settings in its Pending field.
+// encode returns what Write first saves in foundFile, as a struct and as JSON. The settings are in f.Pending, as YAML.
 func (n Next) encode(task Task) (f found, text []byte, err error) {
 	all := maps.Clone(n.Settings)
 	if n.kind != "" {
@@ -85,7 +85,8 @@ func (n Next) encode(task Task) (f found, text []byte, err error) {
 	return f, text, err
 }
 
-// flushPending moves the pending settings to lastFile. If that fails, they stay in foundFile and still apply.
+// flushPending completes a save by moving the settings from foundFile to lastFile. If that fails, they are read from
+// foundFile.
 func (f found) flushPending(folder *state.Folder) {
 	if folder.WriteOrRetry(lastFile, []byte(f.Pending)) == nil {
 		f.Pending = ""
@@ -94,7 +95,8 @@ func (f found) flushPending(folder *state.Folder) {
 	_ = folder.WriteOrRetry(foundFile, text)
 }
 
-// AsLast returns the running node's settings as a Last, so that a change from the page need not reread the environment.
+// AsLast presents the running node's settings as those of a previous start, so that a change made on the web page can build
+// on them without rereading the environment.
 func (n Next) AsLast(folder *state.Folder) *Last {
 	l := ReadLast(folder.Path(""))
 	l.typed, l.Effective, l.kind, l.notes = n.Settings, maps.Clone(n.Effective), n.kind, nil
@@ -107,7 +109,7 @@ func (n Next) AsLast(folder *state.Folder) *Last {
 }
 
 // Repeat sets the flags that are still unset to their values from the last start. It skips invalid values, with a note. If
-// the node now has another task, --tunnel and --lend are turned off unless they are given again.
+// the node now predicts something else (otherTask), --tunnel and --lend are turned off unless they are given again.
 func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next Next, notes []string) {
 	given, earlier := Given(fs), maps.Clone(l.Effective)
 	if given["config"] != "" { // a new --config file replaces the old one
@@ -118,7 +120,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 	}
 	old, dropped := earlier["label"], l.file["drop"]
 	if given["label"] != "" && given["label"] != old && withoutColumn(dropped, old) != dropped {
-		earlier["drop"] = withColumns(earlier["drop"], old) // the column is no longer the label, so --config drops it again
+		earlier["drop"] = withColumns(earlier["drop"], old) // the --config file drops this column; it was spared only as the target
 	}
 	next.Settings, notes = maps.Clone(typed), slices.Clone(l.notes)
 	next.Name, next.KeepsName = l.Name, l.KeepsName
@@ -135,7 +137,8 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 		delete(given, "drop")
 		next.Settings["drop"] = dropMore(fs, given.over(earlier)["drop"], more)
 	}
-	// An empty value (--drop=) deletes a setting. Save it only if an old default or the --config file would undo that.
+	// An empty value (--drop=) deletes a setting, and normally need not be saved. It is saved for --for and --tunnel, and
+	// with a --config file, where an old default or the file would bring the setting back.
 	all := given.over(earlier)
 	next.ended = l.endedBy(all, file)
 	maps.DeleteFunc(next.Settings, func(name, value string) bool {
@@ -146,7 +149,7 @@ func (l *Last) Repeat(fs *pflag.FlagSet, typed Settings, otherTask bool) (next N
 			notes = append(notes, fmt.Sprintf("--%s was for another table, so it is off now. Type it again if you want it", name))
 		}
 	}
-	lostAColumn := l.file["drop"] != "" && l.file["drop"] != all["drop"] // a column that the file drops may be the label now
+	lostAColumn := l.file["drop"] != "" && l.file["drop"] != all["drop"] // --drop differs from the --config file, say to spare the target
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		if fs.Changed(name) {
 			continue

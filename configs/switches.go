@@ -31,7 +31,8 @@ func OnlyPrivacy(fs *pflag.FlagSet) bool {
 	return switches > 0 && others == 0
 }
 
-// backupOf returns the settings that are saved a second time, in foundFile. It skips those that came from the environment.
+// backupOf returns the settings of which a backup is kept in case the settings file gets damaged. Settings from environment
+// variables need none. The argument all has the settings in effect, and kept has those that the user typed.
 func backupOf(all, kept Settings) Settings {
 	backup := Settings{}
 	for _, name := range namesWith(backedUp) {
@@ -42,8 +43,9 @@ func backupOf(all, kept Settings) Settings {
 	return backup
 }
 
-// restore fills in lost settings from the backup. It also looks for missing switches, since a truncated file may still
-// parse. Without a backup (before 0.5.0), a node with a damaged file gets the strictest privacy settings.
+// restore fills in lost settings from the backup. A truncated file may still parse, so it also counts as damaged if a
+// privacy flag has vanished. Without a backup (before 0.5.0), a node with a damaged file gets the strictest privacy
+// settings.
 func (l *Last) restore(backup Settings, damaged, configLost bool) {
 	has := func(name string) bool {
 		_, notBool := strconv.ParseBool(l.typed[name])
@@ -54,7 +56,7 @@ func (l *Last) restore(backup Settings, damaged, configLost bool) {
 	if backup == nil {
 		backup, note = strictest, "this node cannot tell whether it was closed, so it starts with%s. To open it: --groups 5 --here=false --members-only=false"
 		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(strictest)), func(name string) bool { return l.typed[name] != "" && !has(name) })
-	} else if l.typed["config"] == "" { // the user may remove a switch from a --config file on purpose
+	} else if l.typed["config"] == "" { // a vanished flag means damage, unless the user may have removed it from a --config file
 		damaged = damaged || slices.ContainsFunc(slices.Collect(maps.Keys(backup)), func(name string) bool {
 			return (strictest[name] != "" || name == "drop" || name == "hand-out") && !has(name)
 		})
@@ -98,12 +100,13 @@ func (l *Last) Inherit(fs *pflag.FlagSet, given Settings, others []*Last) Settin
 	return taken
 }
 
-// overridesInvitation reports whether the user's own --groups is stricter than the --groups of a pasted invitation. An
-// invitation includes --groups only if the value is stricter than the default.
+// overridesInvitation reports whether the user's own --groups (the fewest rows that a shared statistic may describe) is
+// more private than the one in a pasted --join command. Invitations include --groups only if it is stricter than the
+// default.
 func overridesInvitation(fs *pflag.FlagSet, own string) bool {
 	flag := fs.Lookup("groups")
 	pasted, words := flag.Value.String(), flag.Value.String()
-	if pasted == "0" { // 0 sends no groups, but reveals the same categories as the default
+	if pasted == "0" { // --groups 0 shares no cluster means, but hides no more rare categories than the default does
 		words = flag.DefValue
 	}
 	return fs.Changed("join") && isStricter(pasted, flag.DefValue) && own != pasted && isStricter(own, words)
@@ -118,7 +121,8 @@ func ownGroupsNote(own string) string {
 	return fmt.Sprintf("your own --groups %s stays: %s. To change it, type --groups without --join", own, effect)
 }
 
-// isStricter reports whether the --groups setting value reveals less about the rows than other.
+// isStricter reports whether the first --groups value is more private than the second: larger, or 0 (share no cluster
+// means).
 func isStricter(value, other string) bool {
 	a, errA := strconv.Atoi(value)
 	b, errB := strconv.Atoi(other)

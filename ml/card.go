@@ -29,16 +29,16 @@ func (r Row) At(index int) Value {
 	return r[index]
 }
 
-// A Prediction is a model's answer for one row: a label, or a number if the card has a NumberCard.
+// A Prediction is a model's answer for one row: a label or, in regression, a number.
 type Prediction struct {
-	Label         int       `json:"label"`                   // index in the card's labels; not always the most likely one
+	Label         int       `json:"label"`                   // index into Card.Labels; need not be the label with the highest probability
 	Probabilities []float64 `json:"probabilities,omitempty"` // one per label; nil if the model has no probabilities
 	Number        float64   `json:"number,omitempty"`
 	Abstain       string    `json:"abstain,omitempty"` // why the model gives no answer; empty if it gives one
 	Trained       bool      `json:"trained,omitempty"` // the model was fitted on this very row
 
 	// The fields below are set only in an exam, where members are scored on labelled rows.
-	KnowsPart bool `json:"-"` // some exam rows nearly duplicate training rows, so Trained is set on every row
+	KnowsPart bool `json:"-"` // some rows of this batch nearly equal training rows; to hide which, all have Trained set
 	HeldOut   bool `json:"-"` // the row is a training row, and this is its out-of-fold prediction
 	Twins     bool `json:"-"` // other training rows have the same features, so the out-of-fold vote may belong to one of them
 }
@@ -55,11 +55,11 @@ type Card struct {
 
 	Number *NumberCard `json:"number,omitempty"` // set only for a regression model
 
-	OwnCode bool `json:"own_code,omitempty"` // the model runs its owner's code, so two models of one Kind may differ
+	OwnCode bool `json:"own_code,omitempty"` // the model is user code, so equal Kinds need not mean the same algorithm
 
 	// Tested and Later were added in release 0.4.0.
-	Tested int    `json:"tested,omitempty"` // number of test rows; all rows of one person count as one
-	Later  *Later `json:"later,omitempty"`  // set only if the model is clearly worse on dates after its training data
+	Tested int    `json:"tested,omitempty"` // number of test rows; related rows, such as one patient's visits, count as one
+	Later  *Later `json:"later,omitempty"`  // score on a time-based split; set only if clearly worse than the ordinary score
 
 	Facts *Facts `json:"facts,omitempty"` // diagnostics measured during training (since 0.5.0)
 
@@ -97,12 +97,13 @@ type Column struct {
 
 	// Hidden and Uses were added in release 0.4.0.
 	Hidden int `json:"hidden,omitempty"` // number of categories not listed: too rare to share, or beyond MaxCategories
-	// Uses counts the rows with each entry of Values and Unknown. It is never sent, and nil without a training table.
+	// Uses maps each text in Values and Unknown to its number of training rows. It stays on this node, and is nil without a
+	// table.
 	Uses map[string]int `json:"uses,omitempty"`
 
-	Picture bool `json:"picture,omitempty"` // part of a picture's embedding or, with Text, the picture file (since 0.5.0)
+	Picture bool `json:"picture,omitempty"` // the column is one dimension of a picture embedding or, if Text, the file (since 0.5.0)
 
-	Averaged bool `json:"averaged,omitempty"` // set on an embedding's first column; see picture.For (since 0.6.0)
+	Averaged bool `json:"averaged,omitempty"` // on the first embedding column: pictures were downscaled by averaging (since 0.6.0)
 
 	Filled int `json:"filled,omitempty"` // number of rows with a value; never sent to other nodes (since 0.5.0)
 

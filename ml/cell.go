@@ -13,10 +13,10 @@ import (
 // A Value is one cell of a table: a number, a text, or unknown.
 type Value = table.Value
 
-// Number returns a number. NaN and infinities are unknown.
+// Number wraps x in a Value. NaN and infinities become the missing value.
 func Number(x float64) Value { return table.Number(x) }
 
-// Text returns a text. The empty text is unknown.
+// Text wraps s in a Value. The empty string becomes the missing value.
 func Text(s string) Value { return table.Text(s) }
 
 // Parse converts user input to a number if that is unambiguous, and otherwise to a text.
@@ -83,8 +83,8 @@ func (c *Column) meansUnknown(s string) bool {
 	return table.IsUnknown(s) || slices.ContainsFunc(c.Unknown, func(word string) bool { return strings.EqualFold(word, s) })
 }
 
-// WithPeerFormats completes c's format from the matching columns of other members. It adopts their unit if they agree on one, and
-// detects whether c stores their percentages as fractions.
+// WithPeerFormats completes c's number format from the same column in teammates' tables. It adopts their unit, such as kg,
+// if they agree on one, and detects whether c has 0.12 where they have 12%.
 func (c Column) WithPeerFormats(others []*Column) Column {
 	unit, same := c.Form.Unit, true
 	for _, other := range others {
@@ -178,8 +178,8 @@ func (c *Column) Bounds() Span {
 // A Span is the closed interval from Low to High.
 type Span struct{ Low, High float64 }
 
-// Plain returns the interval of numbers that go into a model without conversion. It is empty for columns of text, dates or
-// fractions, whose values always need converting.
+// Plain returns the range in which a number can be passed to the model as it is. The range is empty if the column's values
+// may need converting: text, dates, and percentages that may be written as fractions.
 func (c *Column) Plain() Span {
 	if c.Text || c.Date != "" || len(c.Cycles) > 0 || c.Form.Fractions {
 		return Span{Low: 1}

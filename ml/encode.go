@@ -14,7 +14,7 @@ import (
 type Encoder struct {
 	columns    []Column
 	categories []map[string]int // per column, the code of each category; nil if not categorical
-	plain      []Span           // per column, the numbers that need no conversion
+	plain      []Span           // per column, the range in which a number is used as it is (fast path)
 	width      int              // length of an encoded row
 }
 
@@ -115,8 +115,9 @@ func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) 
 	return x, words, ""
 }
 
-// value encodes one cell, or says what is wrong with it. A value of the wrong type gives NaN. Bounds come from the rounded
-// column, because other members see the message and clamp their values to the redacted card.
+// value encodes one cell, or says what is wrong with it. A value of the wrong type gives NaN. The range check uses the
+// rounded Min and Max that teammates know, since they clip their values by those, and the message must not reveal the exact
+// ones.
 func (e *Encoder) value(column int, v Value) (x float64, problem string) {
 	c := &e.columns[column]
 	if c.Text {

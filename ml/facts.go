@@ -2,8 +2,8 @@ package ml
 
 import "slices"
 
-// Facts are a model's diagnostics, measured on held-out rows. The exception is a model shared from a Python notebook: it
-// measures Rare on its training rows, and reports it only if it misses most rare cases even there.
+// Facts are a model's diagnostics, measured on held-out rows. The exception is a model shared from a Python notebook: its
+// recall on a rare label (Rare) is measured on the training rows, and reported only if it misses most cases even there.
 type Facts struct {
 	Always   string  `json:"always,omitempty"`    // the baseline's answer: the most common label (regression uses the median)
 	Fixed    float64 `json:"fixed"`               // accuracy, or error, of the baseline that always gives one answer
@@ -16,7 +16,8 @@ type Facts struct {
 
 	Rare *Rare `json:"rare,omitempty"`
 
-	// OnlyRare means that only Rare was measured, and nothing about columns. Python notebooks set it (since 0.7.0).
+	// OnlyRare means that only the field Rare was measured, and no feature importance. Python notebooks set it (since
+	// 0.7.0).
 	OnlyRare bool `json:"only_rare,omitempty"`
 }
 
@@ -26,10 +27,10 @@ const MaxNamedColumns = 3
 // Reliance is the feature importance of one column: how much worse the model is without it.
 type Reliance struct {
 	Column string  `json:"column"`
-	Loss   float64 `json:"loss"` // share of the model's lead over the baseline that is lost, in squared error; at most 1
+	Loss   float64 `json:"loss"` // rise in squared error: 0 is none, 1 makes the model as bad as a constant prediction
 }
 
-// Rare describes the rare label that the model finds least often.
+// Rare describes the rare label with the lowest recall.
 type Rare struct {
 	Label string `json:"label"`
 	Rows  int    `json:"rows"`
@@ -64,7 +65,7 @@ func (f *Facts) redacted(minRows int) *Facts {
 	if f == nil || f.Rare == nil || f.Rare.Rows >= minRows {
 		return f
 	}
-	if f.OnlyRare { // even without Rare, OnlyRare would reveal that rare rows are missed
+	if f.OnlyRare { // such Facts exist only if the model misses most rare cases, so even empty ones would reveal that
 		return nil
 	}
 	redacted := *f
@@ -72,7 +73,8 @@ func (f *Facts) redacted(minRows int) *Facts {
 	return &redacted
 }
 
-// rounded rounds f, which may be nil, to two digits. An exact error would reveal a row to someone who knows all others.
+// rounded returns f, which may be nil, with its scores rounded to two digits. From an exact score, someone who knows all
+// rows but one could work out the last.
 func (f *Facts) rounded() *Facts {
 	if f == nil {
 		return nil

@@ -15,7 +15,7 @@ type Period struct {
 	unit periodUnit
 }
 
-// A periodUnit is a way to divide a year.
+// A periodUnit is a month, a week or a quarter.
 type periodUnit struct {
 	name   *regexp.Regexp // finds the unit in the name of a column
 	inYear float64
@@ -53,7 +53,7 @@ func FindPeriod(columns []Column) (Period, bool) {
 	return Period{}, false
 }
 
-// fits reports whether the values of a column can be this part of a year.
+// fits reports whether c's values suit the unit, such as 1 to 12 or "March" for months.
 func (u periodUnit) fits(c Column) bool {
 	if c.Text {
 		return len(c.Values) > 0 && !math.IsNaN(u.number(Text(c.Values[0])))

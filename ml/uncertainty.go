@@ -8,7 +8,7 @@ import (
 // Later is a model's quality on dates after its training data. It comes from a time-based split: the model is fitted
 // without the newest rows, and tested on them.
 type Later struct {
-	Column   string  `json:"column"`          // name of the date column, or of a Period
+	Column   string  `json:"column"`          // name of the date column, or of a pair such as "year and month"
 	Days     float64 `json:"days"`            // forecast horizon: how many days ahead the test rows reached
 	Until    float64 `json:"until,omitempty"` // date of the newest row, rounded up to whole weeks (since 0.5.0)
 	Accuracy float64 `json:"accuracy,omitempty"`
@@ -23,7 +23,7 @@ func (c *Card) ErrorBoundFor(row Row) float64 {
 		return 0
 	}
 	if days := c.daysAhead(row); days > 0 {
-		ahead := days / (0.9 * c.Later.Days) // a linearly growing error reaches its 90th percentile at 90 % of the horizon
+		ahead := days / (0.9 * c.Later.Days) // if errors grow linearly, Later.Most (90th percentile) is the error at 0.9 × Days
 		return max(c.Number.Most, c.Later.Most*min(max(1, ahead), 1000))
 	}
 	return c.Number.Most
@@ -41,7 +41,7 @@ func (c *Card) daysAhead(row Row) float64 {
 			if !ok {
 				return 0
 			}
-			return day - min(dates.Max, cmp.Or(c.Later.Until, dates.Max)) // Max may have been rounded up by months
+			return day - min(dates.Max, cmp.Or(c.Later.Until, dates.Max)) // Until is more exact: for privacy, Max may be months too late
 		}
 	}
 	if p, ok := FindPeriod(c.Columns); ok && p.Name == c.Later.Column {
@@ -50,7 +50,7 @@ func (c *Card) daysAhead(row Row) float64 {
 	return 0
 }
 
-// AccuracyRange returns the 95 % Wilson interval of the accuracy, or nil if it is unknown or within 5 points.
+// AccuracyRange returns the accuracy's 95 % Wilson interval, or nil if it is unknown or too narrow to mention (±5 points).
 func (c *Card) AccuracyRange() []float64 {
 	const z = 1.96
 	n, p := float64(cmp.Or(c.Tested, c.Rows)), c.Accuracy // cards from before release 0.4.0 have no Tested

@@ -33,7 +33,7 @@ func (c Config) card() team.Card {
 	return card
 }
 
-// PrivacyFacts returns the part of the privacy sheet that is known before the node starts.
+// PrivacyFacts returns the facts for the report on what data leaves this node, as far as they are known before it starts.
 func (c Config) PrivacyFacts() privacy.Facts {
 	_, isServer := c.Model.(*upstream.Server)
 	f := privacy.Facts{
@@ -42,7 +42,7 @@ func (c Config) PrivacyFacts() privacy.Facts {
 		Nearby: c.Nearby, Public: cmp.Or(c.PublicURL, c.Tunnel),
 		Least: c.MinRows, Drop: c.Drop, Again: c.restartCommand, Version: c.Version,
 	}
-	if c.File != "" && c.HiddenTest.Taken == nil && c.HiddenTest.Offered == nil { // a handed-out table has only a hash as its name
+	if c.File != "" && c.HiddenTest.Taken == nil && c.HiddenTest.Offered == nil { // a contest table's file name is just a hash: omit it
 		f.File = filepath.Base(c.File)
 	}
 	if c.HiddenTest.Test != nil {
@@ -65,7 +65,7 @@ func (n *Node) countSentRows(model ml.Model) {
 	}
 }
 
-// sheet returns the privacy sheet: the facts from the start, plus the current members and counts.
+// sheet returns the report on what data leaves this node: f, updated with the current members and the counts of data sent.
 func (n *Node) sheet(f privacy.Facts) api.Sheet {
 	v := n.team.Now()
 	f.Name, f.Card, f.Whole = n.Name(), v.Self.Card, v.Self.Model.Card()

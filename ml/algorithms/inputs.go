@@ -13,13 +13,13 @@ import (
 // inputs expand a row into the features of a linear model: a constant 1 for the intercept, then each column's features.
 type inputs []columnInputs
 
-// columnInputs describes a column's features: one per category or per ramp, then a missing-value indicator.
+// columnInputs describes a column's features: one-hot categories or linear spline terms, then a missing-value indicator.
 type columnInputs struct {
 	Shares []float64 `json:"shares,omitempty"` // how common each category is
 	Ramps  []ramp    `json:"ramps,omitempty"`  // for a numeric column: one over the whole range, then one per spline segment
 }
 
-// A ramp is a number, clipped to a range and then standardised.
+// A ramp is one term of a linear spline: it clips a value to [Low, High], and then standardises it.
 type ramp struct {
 	Low   float64 `json:"low"`
 	High  float64 `json:"high"`
@@ -81,7 +81,7 @@ func newRamp(values []float64, low, high float64) ramp {
 		atEnds = atEnds && (v == low || v == high)
 	}
 	mean, deviation := stat.PopMeanStdDev(clipped, nil)
-	if atEnds { // binary column: scale it like a one-hot category, so that a rare value is not inflated
+	if atEnds { // only two values: ignore their frequencies as one-hot encoding does, or the rarer one would get a huge z-score
 		deviation = (high - low) / math.Sqrt2
 	}
 	return ramp{low, high, mean, 1 / max(deviation, 1e-100)}
@@ -108,7 +108,7 @@ func (in inputs) transform(out []input, row []float64) []input {
 			add(at+int(v), 1)
 		case len(c.Shares) > 0 || math.IsNaN(v):
 			for k, share := range c.Shares {
-				if share > 0.05 { // skip rare categories: they can be many, and hardly move the mean
+				if share > 0.05 { // impute with the category frequencies; rare categories can be many, and hardly matter
 					add(at+k, share)
 				}
 			}

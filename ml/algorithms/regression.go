@@ -22,7 +22,7 @@ type regression struct {
 	width     int
 	isSegment []bool    // whether each input is a spline segment
 	priors    []float64 // prior variance of each input's weight
-	weights   []float64 // row-major, indexed by score and input
+	weights   []float64 // like scikit-learn's coef_, flattened: a row per label, or one row if binary or regression
 	noise     float64   // residual variance, for regression
 	hessians  []float64 // second derivative of each row's loss; small if its prediction is confident
 }
@@ -39,7 +39,8 @@ func newRegression(d Data, in inputs) *regression {
 	return r
 }
 
-// fit finds the weights. A non-zero prior fixes the prior variance of all inputs; 0 learns it from the data.
+// fit finds the weights. The argument prior is the prior variance of every weight, or 0 to learn the variances from the
+// data.
 func (r *regression) fit(ctx context.Context, prior float64) error {
 	for j := 1; j < r.width; j++ {
 		r.priors[j] = cmp.Or(prior, r.defaultPrior(r.isSegment[j]))
@@ -153,9 +154,9 @@ func (r *regression) learnPriors() {
 	}
 	floats.Scale(float64(max(1, r.data.Labels-1)), determined)
 	for _, isSegment := range []bool{false, true} {
-		sum, count := 1.0, 1/r.defaultPrior(isSegment) // smooth with one pseudo-input that has the default prior
+		sum, count := 1.0, 1/r.defaultPrior(isSegment) // sum/count is the pooled variance; start it with one dummy input at the default
 		for j, prior := range r.priors {
-			if j > 0 && r.isSegment[j] == isSegment { // divided by the prior, so that a few large weights don't decide
+			if j > 0 && r.isSegment[j] == isSegment { // each input counts 1/prior, so that a few large weights don't dominate
 				sum, count = sum+squares[j]/prior, count+determined[j]/prior
 			}
 		}
@@ -204,7 +205,8 @@ func (r *regression) determined() []float64 {
 	return determined
 }
 
-// roughlyDetermined approximates determined from the Hessian's diagonal, scaled so that the sum stays below the row count.
+// roughlyDetermined is a fast approximation of r.determined() that uses only the Hessian's diagonal. The sum of the result,
+// the effective number of parameters, is kept below the row count.
 func (r *regression) roughlyDetermined() []float64 {
 	determined, rows := r.diagonal(), float64(len(r.rows))
 	for j, h := range determined {

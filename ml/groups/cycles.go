@@ -8,15 +8,15 @@ import (
 	"caucus/ml"
 )
 
-// A Cycle holds the mean hour, weekday or month of each group's rows. Releases before 0.3.0 ignore it.
+// A Cycle holds the mean hour, weekday or month of each cluster of training rows. Releases before 0.3.0 ignore it.
 type Cycle struct {
 	Column int          `json:"column"` // index of the date column
 	Cycle  ml.Cycle     `json:"cycle"`
-	Means  [][2]float64 `json:"means"` // per group, the mean of ml.Cycle.SinCos
+	Means  [][2]float64 `json:"means"` // per cluster, the mean sine and cosine encoding of its dates
 }
 
-// groupCycles returns the date cycles worth summarising: a cycle that the model uses as a feature, or one that the rows
-// cover only in part, such as the hours of a night shift.
+// groupCycles chooses the parts of dates (hour, weekday, month) to average for each cluster of rows: those that the model
+// uses as features, and those that the rows cover only in part, such as the hours of a night shift.
 func groupCycles(columns []ml.Column, n int, row func(int) ml.Row) (found []Cycle) {
 	for j := range columns {
 		for _, cycle := range ml.Cycles {
@@ -31,7 +31,7 @@ func groupCycles(columns []ml.Column, n int, row func(int) ml.Row) (found []Cycl
 
 const maxCycles = 12
 
-// isOneSided reports whether a sample of a column's dates is concentrated in one part of the cycle.
+// isOneSided reports whether a column's dates crowd into one part of the day, week or year, judging by a sample.
 func isOneSided(c ml.Cycle, column *ml.Column, index, n int, row func(int) ml.Row) bool {
 	const samples = 100
 	var x, y float64

@@ -62,7 +62,8 @@ func (l *list) others(except int) (names []string) {
 	return names
 }
 
-// oneHot decodes one-hot label columns, or returns nil if they have other values. found counts the rows with exactly one 1.
+// oneHot reads each row's label from one-hot columns, and counts the rows with exactly one 1. It returns nil if a cell is
+// not 0, 1 or empty.
 func (l *list) oneHot() (labels []string, found int) {
 	labels = make([]string, len(l.rows))
 	for i, cells := range l.rows {
@@ -84,9 +85,9 @@ func (l *list) oneHot() (labels []string, found int) {
 	return labels, found
 }
 
-// Listed returns the picture that each row of the table at path names, or nil if it names none. label is the name of the
-// label column. If it is empty, Listed uses one-hot columns, a column with a typical label name, or the last column. If the
-// optional isFeature accepts any other column, the table counts as ordinary data and Listed returns nil.
+// Listed reads a table of picture file names, such as Kaggle's train.csv, and returns each row's picture and label. If no
+// label column is named, it uses one-hot columns, a column with a typical label name, or the last column. It returns nil
+// for an ordinary table: one that names no pictures, or has a further column for which the optional isFeature returns true.
 func Listed(path, label string, isFeature func(name string) bool) (files []File, err error) {
 	l, err := readList(path)
 	if l == nil {
@@ -162,7 +163,8 @@ func locate(path string, cells []string) (column int, pathOf func(name string) s
 	return 0, nil
 }
 
-// CheckInside fails if a file is outside the folder of the table at list. An untrusted table could name private files.
+// CheckInside fails unless all files are within the folder of the table that lists them, since an untrusted table could
+// name private files. The argument list is the table's path.
 func CheckInside(list string, files []File) error {
 	folder := realPath(filepath.Dir(list))
 	for _, file := range files {

@@ -22,8 +22,9 @@ func TableDigest(keys []uint64) []byte {
 	return hash[:]
 }
 
-// OrderDigest hashes the target column in file order: labels and y, or numbers. It returns nil if the order could be
-// guessed. For numbers it hashes only whether each rises or falls, so the saved precision does not matter.
+// OrderDigest hashes the target column in file order, as a secret that only owners of the same table share. It returns nil
+// if the column could be guessed, as when it is sorted. For classification, y has indexes into labels. For regression, only
+// the ups and downs of numbers are hashed, so their precision in the file does not matter.
 func OrderDigest(labels []string, y []int, numbers []float64) []byte {
 	steps := make([]byte, len(y)+len(numbers))
 	for i := 1; i < len(steps); i++ {
@@ -50,11 +51,11 @@ func OrderDigest(labels []string, y []int, numbers []float64) []byte {
 	return hash.Sum(nil)
 }
 
-// isIrregular reports whether a sequence of answers is too irregular to be guessed or shared by coincidence. steps has the
-// sign of each change. In a sorted or periodic file, the runs of equal answers repeat earlier runs.
+// isIrregular reports whether a target column is too irregular to be guessed, or to match another by chance. Sorted
+// (AAABBB) and periodic (ABCABC) columns are not. steps has the sign of the change from each row to the next.
 func isIrregular(steps []byte) bool {
-	const longestPattern = 50 // longest period to check, in runs
-	const minSurprises = 20   // runs that must break the pattern; two equally common labels need about 75 rows
+	const longestPattern = 50 // longest period to check, counted in runs of equal targets
+	const minSurprises = 20   // runs that must deviate from each period; takes about 75 rows with two balanced labels
 	type run struct {
 		step   byte
 		length int
@@ -80,9 +81,9 @@ func isIrregular(steps []byte) bool {
 	return true
 }
 
-// ColumnDigest hashes the named columns in file order, or returns "" if one is missing. It is keyed by order, the
-// OrderDigest, so only holders of the target column can compute it. It is salted with the member's id, so cards in
-// different teams don't reveal that they describe the same table.
+// ColumnDigest hashes the named columns in file order, or returns "" if one is missing. The HMAC key, order, comes from
+// OrderDigest, so only those who have the target column can compute the hash. The member's id is the salt, so that model
+// cards in different teams don't reveal that they describe the same table.
 func ColumnDigest(t Rows, columns []ml.Column, names []string, order []byte, member string) string {
 	const maxRows = 5000 // sampled evenly from the table
 	if order == nil {

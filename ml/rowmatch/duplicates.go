@@ -9,15 +9,16 @@ import (
 	"caucus/ml/table"
 )
 
-// Duplicates returns for each row the first row with the same features, and how many rows repeat another one with its answer.
-// It returns nil if duplicates are rare or coincidental; new data would then repeat these rows too.
+// Duplicates finds copied rows, which would inflate a cross-validation score. first[i] is the first row with the features
+// of row i, and copies is the number of rows that repeat an earlier one, target included. It returns nil if duplicates are
+// rare, or arise by chance: new data would then have them too, so the score is fair.
 func Duplicates(n int, features []*table.Column, answers *table.Column, hasFreeText bool) (first []int32, copies int) {
 	rows := make([]uint64, n)
 	for _, c := range features {
 		addCells(rows, c, 1)
 	}
 	equal := repeats(rows)
-	if 100*equal < n { // under 1% of the rows change the accuracy by one point at most
+	if 100*equal < n { // ignore duplicates in under 1% of the rows: they change the accuracy by one point at most
 		return nil, 0
 	}
 	first, _ = FirstRows(rows)
@@ -34,12 +35,12 @@ func Duplicates(n int, features []*table.Column, answers *table.Column, hasFreeT
 }
 
 // byChance reports whether the columns have so few values that rows must repeat. The signs are that rows still repeat after
-// each column is shuffled, or that more rows differ in exactly one cell than in none.
+// each column is shuffled, or that near-duplicates (one cell differs) outnumber exact ones.
 func byChance(rows []uint64, columns []*table.Column) bool {
 	copies, near := repeats(rows), 0
 	shuffled, random := make([]uint64, len(rows)), rand.New(rand.NewPCG(0, 0))
 	for _, c := range columns {
-		addCells(rows, c, math.MaxUint64) // times -1: take the column out of the hashes
+		addCells(rows, c, math.MaxUint64) // MaxUint64 acts as -1, which subtracts this column from the row hashes
 		near += repeats(rows) - copies
 		addCells(rows, c, 1)
 		addCells(shuffled, c, 1)
@@ -48,7 +49,7 @@ func byChance(rows []uint64, columns []*table.Column) bool {
 	return near > copies || 2*repeats(shuffled) > copies
 }
 
-// addCells adds times × the hash of each cell of c to its row's hash, which is the sum over the row's cells.
+// addCells adds column c to the row hashes, which are sums of cell hashes: rows[i] += times * hash(cell i).
 func addCells(rows []uint64, c *table.Column, times uint64) {
 	type cell struct {
 		column *table.Column

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// evidence holds counts and examples of a column's cells, from which its Form is inferred. Its size is bounded.
+// evidence holds counts and a few examples of a column's cells, from which its type and number format are inferred.
 type evidence struct {
 	bounds     int // cells such as <5
 	marks      int // cells such as "none", which mean missing only in a numeric or date column
@@ -22,15 +22,15 @@ type evidence struct {
 	dates      int             // cells that are dates
 	candidates []dateCandidate // date layouts that fit all dates so far
 	odd        int             // cells that are neither numbers nor dates
-	fewOdd     []string        // the first few distinct odd cells
+	fewOdd     []string        // the first few distinct cells that are neither numbers nor dates
 
 	percents   int                 // numbers with a %
 	sumOfUnits float64             // sum of the numbers that have a unit
-	words      []string            // the first few distinct odd cells that are words (not single letters, like X among 1 to 22)
+	words      []string            // the first few distinct words, such as Refused; single letters (chromosome X) don't count
 	wordUses   [fewWords]int       // number of cells with each entry of words
 	withWords  int                 // sum of wordUses
-	notations  [len(notations)]int // number of cells that each notation can parse
-	fewNotated []string            // the first few distinct cells that a notation can parse
+	notations  [len(notations)]int // number of cells in each multi-part format, such as 1h 30m or 5'11"
+	fewNotated []string            // the first few distinct cells in such a multi-part format
 
 	anAmbiguous, aDate, aBound, anInfinite, aUnit string // example cells, for messages
 }

@@ -23,7 +23,7 @@ const (
 	text
 )
 
-// Number returns a number. NaN and infinities are unknown.
+// Number wraps x in a Value. NaN and infinities become the missing value.
 func Number(x float64) Value {
 	if math.IsNaN(x) || math.IsInf(x, 0) {
 		return Value{}
@@ -31,7 +31,7 @@ func Number(x float64) Value {
 	return Value{number: x, kind: number}
 }
 
-// Text returns a text. The empty text is unknown.
+// Text wraps s in a Value. The empty string becomes the missing value.
 func Text(s string) Value {
 	if s == "" {
 		return Value{}
@@ -110,7 +110,8 @@ func Parse(s string) Value {
 	return Number(x)
 }
 
-// Decimal formats x so that Parse reads it as a number. 1.125 could mean 1125, so it is written as 1.1250.
+// Decimal formats x so that Parse reads it as a number. 1.125 becomes 1.1250, so the point cannot pass for a thousands
+// separator.
 func Decimal(x float64) string {
 	s := Number(x).String()
 	if _, isText := Parse(s).Text(); isText {

@@ -19,7 +19,7 @@ import (
 const (
 	triedColumns = 24    // number of columns to permute, the most informative first
 	triedRows    = 500   // number of held-out rows that are predicted again for each column
-	aloneRows    = 2000  // sample size for fitting models on a few columns
+	aloneRows    = 2000  // rows sampled for the leakage check, which fits models on the suspect columns alone
 	maxLeaking   = 6     // largest set of columns that is checked for target leakage
 	leakageFrom  = 0.98  // accuracy or R² from which columns are suspected of leakage
 	exactFrom    = 0.998 // accuracy or R² from which the target seems to be computed from the columns
@@ -41,7 +41,8 @@ func newPermutationTest(t *dataset.Dataset, d algorithms.Data) *permutationTest 
 	return &permutationTest{columns: t.Columns, tried: tried, permutedErrors: make([]float64, len(tried)), sample: only(d, sampleOf(len(d.X), aloneRows))}
 }
 
-// try permutes the columns of rows that c was not fitted on. All calls together use at most triedRows rows.
+// try measures model c's error on held-out rows, with each column permuted in turn. All calls together use at most
+// triedRows rows.
 func (r *permutationTest) try(c algorithms.Classifier, unseen algorithms.Data) {
 	d := only(unseen, sampleOf(len(unseen.X), triedRows-len(r.errors)))
 	if len(d.X) == 0 || len(r.tried) == 0 {
@@ -59,7 +60,7 @@ func (r *permutationTest) try(c algorithms.Classifier, unseen algorithms.Data) {
 				x[i][j] = others.X[i][j]
 			}
 		}
-		if r.columns[column].IsFreeText() { // all free-text columns share one list of words
+		if r.columns[column].IsFreeText() { // all free-text columns share one bag of words, so they are permuted together
 			words = others.Words[:len(x)]
 		}
 		r.permutedErrors[k] += floats.Sum(squaredErrors(c.Predict(x, words), d))
@@ -88,8 +89,9 @@ func squaredErrors(answers [][]float64, truth algorithms.Data) (errors []float64
 	return errors
 }
 
-// result adds the important and the leaking columns to f. A model that is no better than the baseline has no important
-// columns. It returns f, or a copy if more columns leak the target than a card may list.
+// result adds the most important columns, and any that leak the target, to f and returns f. A model that is no better than
+// the baseline has no important columns. Leaking columns that are too many for a model card go into a copy of f, returned
+// instead.
 func (r *permutationTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 	if f == nil || len(r.errors) == 0 {
 		return f
@@ -100,7 +102,7 @@ func (r *permutationTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 	var relied []int
 	hasLearnt := sum < fixed && (!f.NoBetter || isClearlyBetter(r.errors, r.baselineErrors, len(r.errors)))
 	for _, k := range order[:min(len(order), ml.MaxNamedColumns)] {
-		loss := (r.permutedErrors[k] - sum) / (fixed - sum) / 2 // halved: a wrong value costs twice as much as a missing one
+		loss := (r.permutedErrors[k] - sum) / (fixed - sum) / 2 // halved: permuting a column adds twice the error of removing it
 		if hasLearnt && loss >= 0.0025 && r.permutedErrors[k]-sum >= (r.permutedErrors[order[0]]-sum)/20 {
 			relied = append(relied, r.tried[k])
 			f.Relies = append(f.Relies, ml.Reliance{Column: r.columns[r.tried[k]].Name, Loss: math.Round(100*min(loss, 1)) / 100})
@@ -122,7 +124,7 @@ func (r *permutationTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 			break
 		}
 		alone, ok := r.leaksTarget(ctx, few)
-		if !ok || 1-alone > (1-named.Alone)/2 { // a larger set must halve the error to replace a smaller one
+		if !ok || 1-alone > (1-named.Alone)/2 { // blame a larger set of columns only if it halves the error of the smaller set
 			continue
 		}
 		if len(few) > ml.MaxNamedColumns {
@@ -136,8 +138,8 @@ func (r *permutationTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 // leaksTarget reports whether a few columns alone predict nearly every row (target leakage), and returns their accuracy or
 // R².
 //
-// An easy table can look the same. But there the remaining columns predict well too (their lead over the baseline is 0.5 in
-// the crabs data set, 0.7 in penguins, 0.96 in hawks), and some predictions stay wrong.
+// An easy data set can look like leakage. But there some predictions stay wrong, and the remaining columns predict well
+// too: they avoid 50% of a constant prediction's error in the crabs data set, 70% in penguins and 96% in hawks.
 func (r *permutationTest) leaksTarget(ctx context.Context, few []int) (alone float64, ok bool) {
 	if len(r.sample.X) < minUnits || len(few) == len(r.columns) {
 		return 0, false

@@ -24,20 +24,20 @@ import (
 
 const (
 	gracePeriod     = 50 * time.Millisecond  // minimum wait for further votes once the label is decided
-	showGracePeriod = 300 * time.Millisecond // gracePeriod with Options.Show: enough for all votes on a normal network
+	showGracePeriod = 300 * time.Millisecond // the same wait if the votes are displayed: enough for all on a normal network
 )
 
 // Options control how a round asks the members and counts their votes.
 type Options struct {
 	Method   string        // counting method, such as api.Majority; empty means api.Auto
-	For      string        // whose row it is, such as api.ForMe; empty means View.For
+	For      string        // whether this node's vote gets extra weight: api.ForMe or api.ForAnyone; empty means View.For
 	Timeout  time.Duration // limit for the whole round; 0 means each member's default
 	WaitAll  bool          // wait for every vote, even if the label is already decided
 	Show     bool          // the votes are displayed, so wait a little longer for late ones
 	Explain  bool          // also explain which values decide the answer; only for a single row
-	Internal bool          // the node asks for its own use: skip rate-limited members, and build no Consensus
-	Here     bool          // the rows must not leave this machine, so only local models and lent copies vote
-	Exam     bool          // ask for held-out votes; online members answer instead of their lent copies
+	Internal bool          // the rows are synthetic, as for an explanation: skip rate-limited members, leave Round.Consensus nil
+	Here     bool          // the rows must not leave this machine, so only local models vote, including copies of teammates' models
+	Exam     bool          // for scoring: get out-of-fold votes on training rows, so prefer members to local copies of their models
 	Unlisted bool          // don't list the round among the recent ones, and don't announce it
 	OnVote   func(api.Vote)
 }
@@ -56,7 +56,7 @@ type Round struct {
 	notes     []string // warnings for the reply
 	combiner  weight.Combiner
 	locations []weight.Location // each row's similarity to the voters' data; nil unless the method is auto
-	expert    string            // name of an offline member that has most of the similar training rows
+	expert    string            // name of an offline member that owns most of the training rows similar to the asked row
 	justGone  int               // number of offline teammates, not among voters, that were online today or yesterday
 }
 
@@ -69,7 +69,7 @@ type voter struct {
 	ballots        []vote.Ballot // one for each row, if the outcome is api.OK
 	took           time.Duration
 	lacks          []string // the model's columns that no row has a value for, the most important first
-	lacksKeyColumn bool     // the model is much worse without those columns
+	lacksKeyColumn bool     // the model is much worse without the columns listed in lacks
 }
 
 // voted reports whether v voted on a row, and did not fail or abstain.
@@ -131,7 +131,7 @@ func (r *Round) awaitVotes(arrivals <-chan arrival, start time.Time) {
 			if r.voters[got.index] = got.voter; r.options.OnVote != nil {
 				r.options.OnVote(r.votes(r.count(0))[got.index])
 			}
-			wait := gracePeriod + time.Since(start) // a member behind a relay needs twice as long as the others
+			wait := gracePeriod + time.Since(start) // allow as long again: a member reached through a relay takes twice the time
 			if r.options.Show {
 				wait = max(wait, showGracePeriod)
 			}
@@ -150,7 +150,7 @@ func (r *Round) awaitVotes(arrivals <-chan arrival, start time.Time) {
 	}
 }
 
-// answerer chooses whether a member or its lent copy answers in this round, or returns why neither is asked.
+// answerer chooses whether to ask m's node or the local copy of its model in this round, or returns why neither is asked.
 func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	o := &r.options
 	if o.Here {
@@ -164,14 +164,14 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	if o.Internal && m.Profile != nil && m.MaxRows > 0 {
 		whyNot = cmp.Or(whyNot, "it answers few rows")
 	}
-	fromCards := o.Internal || o.Show && r.Rows.Len() > 1 // made-up rows (explanations, maps) reveal card values
+	fromCards := o.Internal || o.Show && r.Rows.Len() > 1 // rows for explanations and plots are built from model cards, and leak them
 	if fromCards && m.Copy == nil && r.IsShutOut(m) {
 		whyNot = cmp.Or(whyNot, "it must update Caucus")
 	}
 	return m, whyNot
 }
 
-// askVoter asks a member or its copy about rows in the member's column order. limited is ctx with the round's timeout.
+// askVoter gets m's votes on rows that are already in m's column order. The second context adds the round's timeout to ctx.
 func (r *Round) askVoter(ctx, limited context.Context, m *team.Member, given []ml.Row) voter {
 	m, whyNot := r.answerer(m)
 	if whyNot != "" {

@@ -24,7 +24,8 @@ func (r *Round) explain(ctx context.Context) {
 		c.Because = "Why is for tables: a picture has no values that could be changed one by one."
 		return
 	}
-	// The first row is unchanged. It is a new baseline, since rate-limited members don't vote this time.
+	// Ask about the unchanged row again, for comparison: rate-limited members don't vote this time, so the answer may
+	// differ.
 	questions, changed := question.Rows{Names: r.Rows.Names, Values: []ml.Row{asked}}, []int{-1} // the column changed in each row
 	tried := 0
 	for j, v := range asked {
@@ -79,7 +80,8 @@ func (r *Round) explain(ctx context.Context) {
 	c.Because = because(c)
 }
 
-// alternatives returns values to try instead of v. If no card suggests any, it returns just the missing value.
+// alternatives returns common values of a column to try instead of v, from the voters' model cards, or else one missing
+// value.
 func (r *Round) alternatives(column string, v ml.Value) []ml.Value {
 	for _, m := range r.voters {
 		if c := columnOf(m.Member, column); c != nil {

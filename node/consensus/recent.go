@@ -22,9 +22,9 @@ var topicRound = cluster.Topic{Name: "round", Question: cluster.One(api.SentAnsw
 
 const (
 	maxRounds            = 200
-	maxRowBytes          = 16 << 10 // approximate bytes; a larger row is not stored, so it cannot be labelled by round ID
-	maxAnnouncementBytes = 16 << 10 // bytes
-	maxListedColumns     = 20       // List omits a row that has more columns
+	maxRowBytes          = 16 << 10 // roughly; a larger row is not stored, so users cannot attach its true answer to the round later
+	maxAnnouncementBytes = 16 << 10
+	maxListedColumns     = 20 // List omits a row that has more columns
 )
 
 // Recent holds the latest rounds: those asked at this node, and those that other members announced.
@@ -52,7 +52,7 @@ type announcement struct {
 	Status string                 `json:"status"`
 	Text   string                 `json:"text"`
 	Votes  map[identity.ID]string `json:"votes"`
-	Number bool                   `json:"number,omitempty"` // the label is a number
+	Number bool                   `json:"number,omitempty"` // regression: Label and Votes hold formatted numbers
 }
 
 // NewRecent returns an empty history, and subscribes it to the other members' announcements.

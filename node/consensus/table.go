@@ -17,8 +17,8 @@ import (
 	"caucus/node/team"
 )
 
-// PredictTable asks all members about each row of a CSV table, and adds the answers as columns. It runs one round for each
-// chunk of rows, and calls each with it. It fails once the output exceeds about maxBytes.
+// PredictTable asks all members about each row of a CSV table, and adds the answers as columns. It runs one round per chunk
+// of rows, and passes that round to the callback. It fails once the output exceeds about maxBytes.
 func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, maxBytes int, each func(*Round) error) (*api.ScoredTable, error) {
 	table, err := question.Open(view.Schema.Card.Card, q.CSV, q.Forms)
 	if err != nil {
@@ -62,8 +62,8 @@ func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, 
 	return out, nil
 }
 
-// spareColumns is how many members or labels a question may name beyond those of the team: some may have left
-// since the first part of its file.
+// spareColumns is how many more members or labels a request may list than the team has. A large file comes in several
+// requests that all need the same output columns, even if members leave in between.
 const spareColumns = 250
 
 // newColumns returns an empty result that lists the members and the labels that get an output column.
@@ -93,7 +93,7 @@ type answerWriter struct {
 	*api.ScoredTable          // lists the members and labels that get a column
 	decimalComma     bool     // write 3,14 as the input file does, so that spreadsheets can read it
 	exact            bool     // don't round numbers
-	voters, labels   []int    // index in the view of each listed member and label, or -1
+	voters, labels   []int    // for each of Members and Labels, its index in View.Voters or View.Labels; -1 if absent
 	written          int      // number of rows written
 	line             []string // buffer, reused for each row
 }

@@ -1,4 +1,4 @@
-// Package privacy decides which data may leave a node, counts what is sent, and shows both on the privacy sheet.
+// Package privacy decides which data may leave a node, counts what is sent, and reports both to the user (the privacy sheet).
 //
 //	the redacted card ──────────────────────────────────> sheet.go
 //	messages to members ──> gate.go ──────> counter.go ──> sheet.go
@@ -29,7 +29,7 @@ var (
 type rule struct {
 	staysHere    bool   // the content reveals this node's rows, so --here blocks it
 	anyMember    bool   // sent even to members whose release is too old to honour --members-only
-	passedOn     bool   // unless it is a reply, the content may stem from a teammate with --members-only
+	passedOn     bool   // may carry teammates' data, so their --members-only applies too (except to replies)
 	blockedReply string // the reply to send if the content is blocked; empty means an error
 }
 
@@ -49,7 +49,8 @@ var rules = map[string]rule{
 	api.SentLabelled:  {staysHere: true, passedOn: true, blockedReply: "[]"},
 }
 
-// noCard makes a node before 0.4.0 delete its stored card and copy of this node. Its user sees the target as a message.
+// noCard is the dummy model card for nodes before 0.4.0, which ignore --members-only. It makes them delete this node's real
+// card and their copy of its model. Its "target" field doubles as a message to their user.
 const noCard = `{"kind":"hidden","target":"only for members with Caucus 0.4.0 or newer","format":4}`
 
 // Gate returns the filter for outgoing messages. It blocks what the switches forbid or no rule allows, and counts the rest.

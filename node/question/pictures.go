@@ -23,7 +23,8 @@ var pictureNames = sync.OnceValue(func() Names {
 	return NewNames(ml.Names(append(picture.EmbeddingColumns(), ml.PictureColumn())))
 })
 
-// FromPictures converts each cell with picture.Row, in parallel. It returns one error for each cell, nil if it was read.
+// FromPictures turns pictures (links or inline data) into rows of embeddings, in parallel. It returns an error or nil for
+// each.
 func FromPictures(ctx context.Context, cells []string, withPixels bool) (Rows, []error) {
 	r, problems := Rows{Names: pictureNames(), Values: make([]ml.Row, len(cells))}, make([]error, len(cells))
 	var group errgroup.Group

@@ -26,7 +26,7 @@ type Server struct {
 	Version  string
 	Password string   // identifies the owner
 	Origins  []string // other web sites that may ask (CORS), such as https://ana.github.io, or * for all
-	Port     int      // the node's own port; its tunnel ends at another one
+	Port     int      // port for direct requests; tunnelled ones arrive at another, so they never pass as local
 	Team     *team.Team
 	Recent   *consensus.Recent
 	Sent     *privacy.Counter
@@ -42,8 +42,8 @@ type Server struct {
 
 	routes       []*Route
 	metrics      *metrics
-	publicSlots  chan struct{} // semaphore for large requests of strangers
-	pictureSlots chan struct{} // semaphore for the owner's picture forms
+	publicSlots  chan struct{} // semaphore for large requests from clients without the password
+	pictureSlots chan struct{} // semaphore for picture uploads from clients with the password
 }
 
 // Hooks let add-ons take part in the core routes. An add-on appends its functions when it starts.

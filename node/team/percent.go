@@ -32,7 +32,7 @@ func largest(c ml.Card) (maxAbs float64, percent bool) {
 
 // factor returns the multiplier that converts one card's targets to the other's unit: 100, 0.01, or 1.
 func factor(from, to ml.Card) float64 {
-	// Plain numbers are fractions if their size is closer to percentages/100 than to percentages.
+	// Compare two cards' largest targets, one without and one with a % sign: next to 45%, 0.4 is a fraction, but 40 is not.
 	areFractions := func(plain, percentages float64) bool {
 		return plain > 0 && 10*plain < percentages && plain <= max(1, percentages/50)
 	}
@@ -78,13 +78,13 @@ func (p *Profile) inUnitOf(other ml.Card) *Profile {
 	return converted
 }
 
-// IsConverted reports whether the member has another unit than this node.
+// IsConverted reports whether the member's targets are converted between fractions and percentages to match this node's.
 func (p *Profile) IsConverted() bool { return p != nil && p.original != nil }
 
 // Original returns the card as the member sent it, before unit conversion. The member's model matches this card.
 func (p *Profile) Original() Card { return cmp.Or(p.original, p).Card }
 
-// Answer returns the answer of one of the member's labelled rows in the unit of this node.
+// Answer converts a true target value that the member supplied to this node's unit, such as 0.12 to 12%.
 func (p *Profile) Answer(answer string) string {
 	if !p.IsConverted() {
 		return answer

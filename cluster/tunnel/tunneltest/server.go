@@ -17,8 +17,8 @@ import (
 
 // Server is a fake tunnel service. Change its fields only while it is stopped.
 type Server struct {
-	Address string                 // host:port; Start replaces port 0
-	Prints  string                 // text printed in each session, with "URL" replaced by the address; default as srv.us
+	Address string                 // host:port to listen on; Start replaces port 0 with the port that it got
+	Prints  string                 // greeting for each client, in which "URL" stands for its public address; empty imitates srv.us
 	Seed    [ed25519.SeedSize]byte // seed of the host key
 
 	kill      context.CancelFunc

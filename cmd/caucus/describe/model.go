@@ -139,7 +139,7 @@ func LaterFigure(l *ml.Later) string {
 	return Percent(l.Accuracy) + " right"
 }
 
-// OffBy formats a card's mean error with two digits, the precision that teammates get.
+// OffBy formats a mean error as "off by 3.2 on average". It shows two digits, like the model card that teammates get.
 func OffBy(off float64) string { return "off by " + ml.Thousands(ml.Round(off, off)) + " on average" }
 
 // ExampleQuestion returns the command that asks all models about a typical row. The row has values only for the
@@ -150,12 +150,12 @@ func ExampleQuestion(card ml.Card) (command string, row []string) {
 		return command + " PICTURE.jpg", nil
 	}
 	for j, c := range card.Columns {
-		looksLikeFlag := strings.TrimLeft(c.Name, "-—–") != c.Name // package main reads long dashes as "--" too
+		looksLikeFlag := strings.TrimLeft(c.Name, "-—–") != c.Name // the command line parser also takes a leading — or – for "--"
 		if looksLikeFlag || j >= 4 && !slices.Contains(card.Facts.Relied(), c.Name) {
 			continue
 		}
 		value := c.Example()
-		if card.Rows > 0 && !c.Text && !c.HasRange() { // too few rows have a value to publish an example
+		if card.Rows > 0 && !c.Text && !c.HasRange() { // the card hides this column's range, as too few rows have a value
 			value = ""
 		}
 		row = append(row, c.Name+"="+value)

@@ -28,7 +28,7 @@ type change struct {
 	done      chan error
 }
 
-// setup returns the callbacks behind GET and PATCH /settings. A waiting change fails when ctx ends.
+// setup returns the callbacks behind GET and PATCH /settings. A PATCH that is still queued when ctx ends gets an error.
 func (h *runner) setup(ctx context.Context) server.Setup {
 	now := func() api.Setup {
 		shown := *h.shown.Load()
@@ -98,7 +98,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 	if err != nil {
 		return err
 	}
-	if h.node.JoinProblem() == nil { // keep the links only while the node is still trying to join
+	if h.node.JoinProblem() == nil { // the node is not trying to join a team, so forget its invitation links
 		old.config.Join = nil
 	}
 	if c.to.Join == nil {
@@ -131,7 +131,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 	return nil
 }
 
-// prepare turns a change into a plan, by the same steps that Serve takes for a command line.
+// prepare builds the configuration and the model for a node with the changed settings, as Serve does for a command line.
 func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	var s Command
 	flags := pflag.NewFlagSet("serve", pflag.ContinueOnError)
@@ -154,7 +154,7 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	if question := h.leftBehind(ctx, request, asked.Join, last); question != "" && !c.confirmed && !takesTable {
 		return nil, api.NewProblem(http.StatusConflict, question)
 	}
-	if len(typed) > 0 { // joining and taking a table print their own messages
+	if len(typed) > 0 { // no flag is set if the change only joins a team or adopts its table; those print their own messages
 		h.Terminal.Say("\nThe page asks for a change:%s", resume.AsTyped(typed))
 	}
 	_, otherTask := request.ChangesTask(last)
@@ -166,7 +166,7 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	if c.to.Name != nil && *c.to.Name != "" {
 		next.Name = *c.to.Name
 	}
-	h.selected.Last, s.model.Yes = last, h.asked // confirm=true answers only the question that the page has shown
+	h.selected.Last, s.model.Yes = last, h.asked // like --yes CODE: the user agrees only to the warning that the page showed last
 	p, err := h.makePlan(ctx, &s, flags, next, typed, notes)
 	if err == nil {
 		p.typed = typed

@@ -108,7 +108,7 @@ type childStarted struct {
 	Units []int32 `json:"units,omitempty"` // the group of each row, for grouped cross-validation
 
 	Name       string   `json:"name"`
-	LeftBehind []string `json:"left_behind,omitempty"` // earlier notebook nodes that have a team; see openChildFolder
+	LeftBehind []string `json:"left_behind,omitempty"` // stopped notebook nodes with teammates, which the user may want to resume
 }
 
 // shownName is the state file with the name that teammates see for a notebook's node. The default is the folder's name.
@@ -184,7 +184,7 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 	own.HeldOut = heldOut
 	config = h.assemble(own, model)
 	config.Setup.Fixed = "A notebook or a script has started this node. Change it there, in caucus.share."
-	if !sends.rows { // a parent that sends rows prints these notes itself
+	if !sends.rows { // tell the user which data leaves the machine; a parent that sends rows does that itself
 		h.showWhatLeaves(config, own.notLent)
 	}
 	started := childStarted{RareLabels: privacy.RareLabels(config.Table, config.MinRows)}
@@ -196,7 +196,8 @@ func (h *Host) serveChild(ctx context.Context, config node.Config, model configs
 	} else if config.LentCopy != nil {
 		started.InCopy = privacy.InCopy(config.Model.Card(), config.MinRows)
 	}
-	// Save the contest state: the lent copy may have been trained on the hidden rows of an earlier contest.
+	// Teammates will get a copy of this model, which may have been trained on rows that an earlier contest keeps secret.
+	// Record that in the contest's saved state first.
 	if config.LentCopy != nil && !model.HandOut && model.Test == "" {
 		if err := commitContest(config, func() error { return nil }); err != nil {
 			return err

@@ -25,7 +25,7 @@ type Host struct {
 	Log      *slog.Logger // logger for the nodes; nil: the default logger
 	Version  string       // the program's version
 
-	PageTunnel  string            // the SSH server at which the page opens a tunnel
+	PageTunnel  string            // SSH tunnel service to use when the user makes the node public from the web page
 	OpenPage    func(link string) // if set, Serve calls it to open the node's page in a browser
 	OwnsProcess bool              // nothing else runs in this process, so the host may tune the garbage collector
 }

@@ -18,7 +18,7 @@ type Test struct {
 	Persisted           bool // the node will store the test, so its pictures may reach members who join later
 }
 
-// Read loads the test set in the form that the node with this card expects. notes are messages for the user.
+// Read loads the test set as pictures or as CSV, whichever the model card calls for. It also returns notes for the user.
 func (t Test) Read(ctx context.Context, c *api.Client, card api.Card) (test api.TestTable, notes []string, err error) {
 	if card.IsPictures() {
 		return testPictures(ctx, c, t.Path, t.Column, t.Persisted)

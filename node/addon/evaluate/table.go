@@ -16,10 +16,10 @@ import (
 	"caucus/node/vote"
 )
 
-const maxTableRows = 3000 // the exam uses at most this many table rows; more would add little
+const maxTableRows = 3000 // members are scored on at most this many rows of this node's table; more would add little
 
-// onTable collects votes on this node's table: held-out votes from members with the same table, and predictions from the
-// lent copies of members with other rows.
+// onTable collects votes on this node's training table. Members with the same table give their out-of-fold predictions. For
+// a member with other rows, the local copy of its model predicts.
 func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, error) {
 	var inTable []int
 	switch {
@@ -56,15 +56,16 @@ func (e *Examiner) onTable(ctx context.Context, v *team.View) ([]judge.Row, erro
 	return e.ownRows(v, q.Rows, inTable, votes), nil
 }
 
-// needsTable reports whether the table must be examined even though this node's model has no held-out votes. That is so for
-// a regression, which needs a prediction interval, and when there are teammates to weigh.
+// needsTable reports whether to cross-validate a stand-in model when this node's own has no out-of-fold predictions. They
+// are needed for a regression's prediction interval, and to compute the weights of teammates.
 func needsTable(v *team.View) bool {
 	isExamined := func(m *team.Member) bool { return m.CanVote() && (m.Match < team.SameOrder || !v.Self.IsFitting()) }
 	return v.Self.Number != nil || slices.ContainsFunc(v.Voters[1:], isExamined)
 }
 
-// onMeans examines the voters on the table with each row replaced by the mean of its group. It runs only if a voter in
-// needs can be asked this way. Rate-limited members, such as language models, are skipped because requests cost money.
+// onMeans collects votes on this node's table without revealing its rows: each row is replaced by the mean of its cluster.
+// It does nothing unless some voter m with needs[m] can be asked. Rate-limited members, such as language models, are
+// skipped because requests cost money.
 func (e *Examiner) onMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool) ([]judge.Row, error) {
 	answerers := func(m *team.Member) []*team.Member {
 		switch {
@@ -114,7 +115,7 @@ func (e *Examiner) meanOf(group int) ml.Row {
 	return e.groups.MeanRow(e.groups.ColumnsOf(e.initialCard), group)
 }
 
-// groupOf returns the group of a table row. For a row in no group, it returns the nearest group.
+// groupOf returns the cluster that a training row belongs to, or the nearest cluster if it belongs to none.
 func (e *Examiner) groupOf(row int) int {
 	if group := e.groups.Of(row); group >= 0 || e.groups == nil {
 		return group
@@ -122,7 +123,8 @@ func (e *Examiner) groupOf(row int) int {
 	return e.groups.Nearest(e.groups.ColumnsOf(e.initialCard), e.Table.Row(row))
 }
 
-// ownRows turns votes on this node's table into evidence. It drops rows whose right answer no model can give.
+// ownRows pairs the votes on this node's table with the right answers, for scoring. It drops rows whose answer no model can
+// give.
 func (e *Examiner) ownRows(v *team.View, asked question.Rows, inTable []int, votes [][]vote.Ballot) []judge.Row {
 	answers := make([]string, len(inTable))
 	for k, row := range inTable {
@@ -135,7 +137,9 @@ func (e *Examiner) ownRows(v *team.View, asked question.Rows, inTable []int, vot
 	return slices.DeleteFunc(all, func(row judge.Row) bool { return math.IsNaN(row.Number) })
 }
 
-// baselineModel returns the model to cross-validate as the baseline, such as a loaded model file. nil means train.Auto.
+// baselineModel chooses the reference model that members are compared with. That is this node's own if it is of kind
+// train.Auto or was not fitted on this table, like a loaded model file. Otherwise it is nil, which stands for a new
+// train.Auto.
 func (e *Examiner) baselineModel(v *team.View) *train.Model {
 	if model, ok := v.Self.Model.(*train.Model); ok && (model.Card().Kind == train.Auto || !model.FittedOn(e.Table)) {
 		return model
@@ -156,8 +160,8 @@ func (e *Examiner) baseline(ctx context.Context, v *team.View) (map[int]vote.Bal
 	return votes, nil
 }
 
-// outOfFold cross-validates the kind of model (train.Auto if model is nil) on the table. It returns the out-of-fold
-// predictions for the rows and for their group means. Refitting is slow, so the result is cached.
+// outOfFold is like cross_val_predict on this node's table; a nil model means train.Auto. Each row is predicted both as it
+// is, and replaced by the mean of its cluster. Refitting is slow, so the result is cached.
 func (e *Examiner) outOfFold(ctx context.Context, model *train.Model) (train.OutOfFold, error) {
 	e.fitting.Lock()
 	defer e.fitting.Unlock()

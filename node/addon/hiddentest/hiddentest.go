@@ -1,14 +1,15 @@
-// Package hiddentest runs a contest: one member, the keeper, hands out a training table and ranks all on a hidden test.
+// Package hiddentest runs a Kaggle-style contest: one member, the keeper, hands out a training table to the others, and ranks
+// their models on a hidden test set. The leaderboard is called the board.
 //
 //	Load ──> State ──────┐                        ┌─> a Question for the keeper, if private data would be sent
 //	                     ├──Change──> Outcome ────┼─> State ──WithTest──> State ──Commit──> the disk; then the Gate opens
 //	the file ─> Settings ┘                        ├─> HandOut ──GET /hand-out──> Take ──> a member's own table
-//	                                              └─> Test ──its rows──> each member ──votes──> the board, and the exam
+//	                                              └─> Test ──its rows──> each member ──votes──> the board, and package evaluate
 //	a file or folder ──OpenTest───────────────────────^
 //
-// A contest is a stored value, the State. It has a hash of each cell and the side of each row: handed out, hidden or
-// withheld. Change is a pure function. It finds the rows of the State in the new file (package rowmatch), leaves each on its
-// side, and draws hidden rows only when a contest begins (draw.go).
+// The saved State has a hash of each cell, and the role (side) of each row: handed out for training, hidden for the test, or
+// withheld from both. When the keeper edits the file, the pure function Change finds the known rows in it (package rowmatch)
+// and keeps their roles. Test rows are drawn only when a contest begins (draw.go).
 //
 // A member needs the table to train its model, before its node can start. So the table is served over plain HTTP,
 // encrypted with the team's token. Every member relays it, because an invitation link can point to any member. Running
@@ -36,20 +37,20 @@ import (
 	"caucus/node/team"
 )
 
-// topicTable fetches the handed-out table from its keeper. The reply is an encrypted HandOut.
+// topicTable requests the contest's training table from the test's owner. The reply is an encrypted HandOut.
 var topicTable = cluster.Topic{Name: "table", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentTables)}
 
 // Config describes this node's role in a contest. The zero value is an ordinary member with its own table.
 type Config struct {
-	Test    *Test    // the hidden test, if this node is the keeper
-	Offered *HandOut // the table that this node hands out, if any
-	Takes   bool     // the node has no table or model, so it accepts a handed-out table
-	Taken   *HandOut // the handed-out table that this node's model was trained on, if any
+	Test    *Test    // the hidden test, if this node owns it
+	Offered *HandOut // the training table that this node gives to the members, if any
+	Takes   bool     // the node has no table or model of its own, so it accepts the contest's training table
+	Taken   *HandOut // the contest's training table, if this node received it and trained on it
 	State   State    // the contest state that Test and Offered belong to
-	Gate    *Gate    // opens once State has been saved to disk
+	Gate    *Gate    // holds back the table and the test's rows until State is saved to disk
 }
 
-// A Contest runs this node's role in a contest, as the keeper or as an ordinary member.
+// A Contest runs this node's part in a Kaggle-style contest, as the hidden test's owner (the keeper) or as a participant.
 type Contest struct {
 	Config
 	team   *team.Team
@@ -59,19 +60,19 @@ type Contest struct {
 
 	sealing sync.Mutex
 	sealed  []byte         // cache of Offered in encrypted form
-	token   identity.Token // the token that sealed was encrypted with
+	token   identity.Token // the team's secret when c.sealed was encrypted; a new one invalidates that cache
 
 	mu          sync.Mutex
 	next        Offer       // describes the table that this node will train on at its next start
-	firstKeeper identity.ID // the first keeper that this node saw; see keeperOf
+	firstKeeper identity.ID // the first member seen to own a hidden test; preferred if several do
 }
 
-// Start registers the handlers that hand out and fetch the table and serve the board. With --here, test rows go only to
-// models on this machine, such as lent copies. Call it before the cluster starts.
+// Start registers the handlers for the contest's training table and leaderboard. Call it before the cluster starts. With
+// --here, test rows go only to models on this machine, such as copies of teammates' models.
 func Start(s *server.Server, config Config) (*Contest, error) {
 	t := s.Team
 	c := &Contest{Config: config, team: t, dir: t.Folder.Path(Dir), sent: s.Sent}
-	halfWritten, _ := fs.Glob(os.DirFS(c.dir), "*.tmp") // left by a killed node; they may contain columns dropped since
+	halfWritten, _ := fs.Glob(os.DirFS(c.dir), "*.tmp") // left by a crash; they may hold columns that the user has since made private
 	for _, name := range halfWritten {
 		_ = os.Remove(filepath.Join(c.dir, name))
 	}
@@ -114,8 +115,9 @@ func (c *Contest) StartMeasuring() {
 	})
 }
 
-// keeperOf returns the member whose table and test count for the team, or nil. The member that handed out this node's table
-// keeps the role even while offline, so a classmate cannot take over. Otherwise the first keeper seen is preferred.
+// keeperOf returns the member that runs the team's contest, or nil. If several own a hidden test, the one that supplied
+// this node's training table wins; while it is offline the result is nil, so that nobody can take over. Otherwise it
+// prefers a member that offers a table, and then the first one seen.
 func (c *Contest) keeperOf(v *team.View) (found *team.Member) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -167,7 +169,8 @@ func (c *Contest) seal() ([]byte, error) {
 	return c.sealed, nil
 }
 
-// ServeHTTP serves the team's table to a client that proves it has the token. With rows=false, it serves only the Offer.
+// ServeHTTP serves the contest's training table to a client that proves it knows the team's secret token. With ?rows=false,
+// it serves only the table's description.
 func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	token, _ := c.team.Folder.Token()
 	if subtle.ConstantTimeCompare([]byte(r.Header.Get(proofHeader)), []byte(proofOf(token))) != 1 {
@@ -250,7 +253,8 @@ func (c *Contest) NewTableNotice() string {
 	return fmt.Sprintf("%s hands out another table now. Your node takes it at its next start.", c.next.KeeperName)
 }
 
-// IsHandedOut reports whether the team's keeper hands out a table, so that a new member need not bring one.
+// IsHandedOut reports whether the team has a contest that supplies a training table, so that a new member need not bring
+// one.
 func (c *Contest) IsHandedOut() bool {
 	m := c.keeperOf(c.team.Now())
 	return m != nil && m.HandsOut != ""

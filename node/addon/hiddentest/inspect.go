@@ -58,7 +58,7 @@ func (t *Test) givenAwayBy(own ml.Card) string {
 		}
 		errors := 1.0
 		if facts.Relies == nil || facts.GiveAway != nil || slices.Contains(facts.Relied(), column.Name) {
-			errors = 1 - own.Accuracy // the column alone may be as good as the model
+			errors = 1 - own.Accuracy // the model may rely on this column, so expect the column alone to be as accurate
 		}
 		if t.asked.Has(column.Name) && !slices.Contains(facts.GiveAway, column.Name) && decides(cells, t.answers, errors) {
 			return column.Name
@@ -67,8 +67,8 @@ func (t *Test) givenAwayBy(own ml.Card) string {
 	return ""
 }
 
-// decides reports whether answers is a copy of cells, or a function of cells on too many rows to be luck. errors is the
-// lowest error rate expected when predicting from cells.
+// decides reports whether a column gives the answers away: its cells equal them, or equal cells always have equal answers,
+// on too many rows to be luck. The argument errors is the lowest error rate expected of the column if it does not leak.
 func decides(cells, answers []string, errors float64) bool {
 	const luck = 1e-4
 	if slices.Equal(cells, answers) {

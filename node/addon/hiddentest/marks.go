@@ -17,8 +17,8 @@ import (
 	"caucus/node/team"
 )
 
-// WithTest returns the state with the prepared test t registered, and sets t's board file. An earlier test with the same rows
-// passes its board on to t, unless isNew is set.
+// WithTest returns s with the prepared test t added, and chooses t's leaderboard file. If an earlier test had the same
+// rows, t continues its leaderboard, unless isNew is set.
 func (s State) WithTest(t *Test, isNew bool, now time.Time) State {
 	s.Tests = slices.Clone(s.Tests)
 	i := s.findTest(t)
@@ -36,7 +36,7 @@ func (s State) WithTest(t *Test, isNew bool, now time.Time) State {
 	kept.Key, kept.Source, kept.Target, kept.IsNumber, kept.Rows, kept.Cells = t.key, filepath.Base(t.path), t.target, t.isNumber, t.Len(), t.cells
 	kept.Answer, kept.AnswersLeft = t.answer, false
 	t.board, kept.Note = kept.Board, t.note()
-	if s.HandsOut || t.cells == nil { // when handing out, Change has already looked for the test's rows in the table
+	if s.HandsOut || t.cells == nil { // if members get a training table, Change has already checked it for test rows
 		return s
 	}
 	if known := s.withhold(t); known > 0 {
@@ -72,8 +72,8 @@ func (s State) findTest(t *Test) int {
 	return -1
 }
 
-// withhold marks the rows of a test file as withheld in every table that contains them. It returns how many of them have
-// already been handed out.
+// withhold keeps a test file's rows from being given to members as training data, by marking them in every known table. It
+// returns how many of them have already been sent.
 func (s *State) withhold(t *Test) (known int) {
 	s.Tables = slices.Clone(s.Tables)
 	for k, old := range s.Tables {
@@ -92,7 +92,7 @@ func (s *State) withhold(t *Test) (known int) {
 	return known
 }
 
-const maxResults = 1000 // per board, so that a member who keeps changing its identity cannot fill the disk
+const maxResults = 1000 // per leaderboard, so that a member who keeps changing its identity cannot fill the disk
 
 // A result is the score of a member's latest model. The results of each test are saved in one JSON file.
 type result struct {
@@ -101,19 +101,19 @@ type result struct {
 	Figure      float64  `json:"figure"`           // accuracy, or mean absolute error for a regression
 	Reason      string   `json:"reason,omitempty"` // why there is no Figure
 	Tries       int      `json:"tries"`
-	Answers     uint64   `json:"answers"`           // hash of the predictions; the same predictions are not a new try
+	Answers     uint64   `json:"answers"`           // hash of the predictions; Tries does not grow while it stays the same
 	Columns     []string `json:"columns,omitempty"` // the test's columns that the model received
 	MembersOnly bool     `json:"members_only,omitempty"`
-	Team        teamID   `json:"team,omitzero"`     // the team when the model was scored; only the keeper sees results of other teams
-	IsEarlier   bool     `json:"earlier,omitempty"` // set by 0.6.0 on results of an earlier team
-	IsRemoved   bool     `json:"removed,omitempty"` // the member was removed, so only Marks lists the result
+	Team        teamID   `json:"team,omitzero"`     // this node's team at scoring time; members see only their own team's results
+	IsEarlier   bool     `json:"earlier,omitempty"` // scored while this node was in another team; only 0.6.0 sets it
+	IsRemoved   bool     `json:"removed,omitempty"` // the member was removed from the team; only "caucus marks" lists it
 
 	// Hashes that identify what was measured. Added in 0.7.0.
 	Version uint64 `json:"version,omitempty"` // version of the test
 	Order   uint64 `json:"order,omitempty"`   // hash of the test's questions, in order
 	Card    uint64 `json:"card,omitempty"`    // hash of the model's card
 
-	// Caveats that the board shows next to the figure.
+	// Caveats that the leaderboard shows next to the score.
 	IsTooGood       bool   `json:"too_good,omitempty"`
 	ByCopy          bool   `json:"by_copy,omitempty"`
 	IsOutdated      bool   `json:"outdated,omitempty"`      // the test has changed, and the votes cannot be rescored
@@ -124,7 +124,7 @@ type result struct {
 // results has each member's result on one test.
 type results map[identity.ID]result
 
-// readResults reads a board's file. A missing file means that nobody has been measured yet.
+// readResults reads a leaderboard file. A missing file means that nobody has been scored yet.
 func readResults(path string) (results, error) {
 	var read results
 	text, err := os.ReadFile(path)
@@ -139,10 +139,10 @@ func readResults(path string) (results, error) {
 	return read, nil
 }
 
-// recordResult puts r on the board. The previous score stays if m did not answer, or if its lent copy answered where m
-// itself had answered before.
+// recordResult puts r on the leaderboard. The previous score stays if m did not answer, or if that score came from m's node
+// and r comes only from the local copy of m's model.
 func (k *keeper) recordResult(m *team.Member, r result, said paper, hasAnswered bool) {
-	k.followToken(false) // do this first: m's old result may be the only evidence that the team is the same
+	k.followToken(false) // first, since it may need m's old result to recognise the team after a change of token
 	old, isKnown := k.results[m.ID]
 	if !isKnown && len(k.results) >= maxResults || !k.team.Cluster.Knows(m.ID) && m.ID != k.team.Now().Self.ID {
 		return
@@ -170,7 +170,7 @@ func (k *keeper) isNewTry(old, now result) bool {
 	return old.Tries == 0 || now.Answers != old.Answers && k.test.lacks(old.Columns) == "" && !(hasOtherQuestions && isSameModel)
 }
 
-// nameOf returns m's name without the id suffix that a view adds to duplicate names.
+// nameOf returns m's name without the " (id)" suffix that tells members with the same name apart.
 func nameOf(m *team.Member) string {
 	return strings.TrimSuffix(m.Name, " ("+m.ID.Short()+")")
 }
@@ -185,7 +185,8 @@ func (k *keeper) save() {
 	}
 }
 
-// Marks returns the boards of all tests that this node has kept, oldest first, with exact scores and removed members.
+// Marks returns the leaderboards of all hidden tests that this node has run, oldest first, with exact scores and removed
+// members.
 func (c *Contest) Marks() []api.Marks {
 	self, all := c.team.Now().Self, []api.Marks{}
 	for i, kept := range c.State.Tests {
@@ -224,8 +225,9 @@ func (k *keeper) teamNow() teamID {
 	return teamID{token.Digest([]byte("board")), number}
 }
 
-// followToken carries the board's results over to the new token that a team gets when a member is removed. The team counts
-// as the same if this node did the removal (hasRemoved), or still knows a member with a result under the old token.
+// followToken keeps results on the leaderboard when a member's removal changes the secret token that identifies the team.
+// Joining another team changes the token too, so they are kept only if this node did the removal (hasRemoved), or still
+// knows a member that was scored under the old token.
 func (k *keeper) followToken(hasRemoved bool) {
 	now := k.teamNow()
 	if now != k.teams[0] {

@@ -9,34 +9,34 @@ import (
 	"caucus/node/question"
 )
 
-// News lists the consequences of changing the contest's table or test, which the keeper must see or confirm.
+// News lists the consequences of changing the contest's table or test, which the test's owner must see or confirm.
 type News struct {
 	// Data that has been private so far, and that members would now receive.
 	HiddenRows    int
 	TestRows      int      // rows of an earlier test
 	UnsureRows    int      // unrecognised rows, which may be edited versions of private rows
-	Columns       []string // columns that were dropped so far
+	Columns       []string // columns that --drop has kept private so far
 	UnsureColumns []string // new columns, which may be dropped columns under another name
 	Answers       []string // former target columns, which would now be sent with the test's rows
 
 	// Set when the change starts a new contest.
 	EndsContest  bool
-	IsLost       bool // the old contest ends because the file has too few of its hidden rows
-	Drawn        int  // number of newly hidden rows
-	Asked, Known int  // how many drawn rows members may have seen without (Asked) or with (Known) answers
+	IsLost       bool // the old contest ends because too few of its test rows are left in the new file
+	Drawn        int  // number of rows picked for the new hidden test
+	Asked, Known int  // new test rows that members may have seen before: only the features (Asked), or the answer too (Known)
 	AreNewest    bool
 
 	Deleted     int  // hidden rows that the file no longer has
-	KnownInTest int  // rows of the keeper's test file that were already handed out
-	IsLearnt    bool // the keeper's model may have been trained on hidden rows
+	KnownInTest int  // rows of the test file that members already got as training data
+	IsLearnt    bool // this node's own model may have been trained on rows of the hidden test
 	EndsHandOut bool
 
 	// Hashed into Question.Code, so that a confirmation is valid for only one change.
-	tests   int    // number of tests so far: confirming one new contest must not confirm the next
-	content string // identifies the file's content if rows would be sent: other rows need a new confirmation
+	tests   int    // number of tests so far, so that each new contest needs a different confirmation code
+	content string // fingerprint of the file if private rows would be sent, so that editing the file voids a confirmation
 }
 
-// A Question is the error returned for a change that needs the keeper's confirmation.
+// A Question is the error returned for a change that the test's owner must confirm first.
 type Question struct {
 	Text string
 	Code string // the value for --yes that confirms exactly this question
@@ -52,7 +52,7 @@ func (q *Question) Error() string {
 	return fmt.Sprintf("%s\nNothing has changed so far. %sTo agree, add --yes %s", q.Text, advice, q.Code)
 }
 
-// Question returns what the keeper must agree to, or nil.
+// Question returns the warning that the test's owner must confirm before the change applies, or nil.
 func (n News) Question() *Question {
 	sentences := append(n.aboutNewContest(), n.aboutLeaving()...)
 	if sentences == nil {
@@ -117,7 +117,7 @@ func (n News) aboutLeaving() (sentences []string) {
 	return sentences
 }
 
-// Notes returns the messages for the keeper that need no confirmation.
+// Notes returns the messages for the test's owner that need no confirmation.
 func (n News) Notes() (notes []string) {
 	if n.EndsHandOut {
 		notes = append(notes, `your node no longer hands out, so no row is hidden from your own model. The marks are kept. With --hand-out the same test goes on, and its board tells of this pause`)

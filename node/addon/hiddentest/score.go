@@ -17,16 +17,16 @@ import (
 )
 
 // A paper is one model's answer sheet for a test. It is saved so that the member can be rescored, even while offline, when
-// the keeper corrects the right answers.
+// the test's owner corrects the right answers.
 type paper struct {
 	Answers uint64            // hash of the predictions; equals result.Answers of the matching result
 	Said    map[uint64]string // predicted number or label, keyed by row id; empty for no answer
-	Labels  []string          // the keeper's labels when the model answered
+	Labels  []string          // this node's class labels at scoring time, to detect later renaming
 	Right   map[uint64]string // the right answers when the model answered, keyed by row id
 }
 
-// paperOf records a model's votes as a paper. Every row is scored, so that skipping hard rows gains nothing: an abstention
-// counts as a wrong label or, in a regression, as the median of the keeper's table.
+// paperOf turns a model's votes into its answer sheet. Every row is scored, so that skipping hard rows gains nothing: an
+// abstention counts as a wrong label or, in a regression, as predicting the median of this node's training targets.
 func (t *Test) paperOf(v *team.View, ballots []vote.Ballot) paper {
 	p := paper{Said: map[uint64]string{}, Labels: t.labels, Right: map[uint64]string{}}
 	for i, id := range distinct(t.ids) {
@@ -59,7 +59,7 @@ func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, said p
 		}
 	}
 	maxLearnt := len(ballots) / 20
-	if m.Format < 6 { // before 0.6.0, a node also flags rows that equal one of its training rows by chance
+	if m.Format < 6 { // before 0.6.0, a node also reports chance duplicates as rows it was trained on, so tolerate more
 		maxLearnt = len(ballots) / 2
 	}
 	r.Figure = t.grade(said)
@@ -69,14 +69,16 @@ func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, said p
 	case learnt > maxLearnt:
 		r.Figure, r.Reason = 0, "it has learnt from rows of the test"
 	case t.isGivenAway:
-	case v.Self.HandsOut != "" || m.Copy != nil: // other members report leakage themselves, and their own rows may just be harder
+	case v.Self.HandsOut != "" || m.Copy != nil:
+		// Only models trained on the contest's table, and local copies of models, are checked. Other members report the rows that
+		// they were trained on themselves, and may beat their model card just because their own data is harder.
 		r.IsTooGood = isTooGood(m, r.Figure, len(ballots))
 	}
 	return r
 }
 
-// isTooGood reports suspected leakage: the test error is less than half of the error on m's card, and the gap is
-// statistically significant. The model may have been trained on the test's rows in a form that it does not recognise.
+// isTooGood reports suspected leakage: the test error is less than half of the error on m's model card, and the gap is
+// statistically significant. That catches training on edited test rows, which m's node would not recognise and report.
 func isTooGood(m *team.Member, figure float64, rows int) bool {
 	const minZScore = 3 // the gap must exceed this many standard errors
 	loss, usual, variance := 1-figure, 1-m.Accuracy, m.Accuracy*(1-m.Accuracy)
@@ -134,7 +136,8 @@ func (t *Test) countCorrected(p paper) (rows int) {
 	return rows
 }
 
-// canGrade reports whether p covers every row of the test, and uses no label that the keeper has since renamed.
+// canGrade reports whether the saved predictions p cover every row of the test, and use no label that has since been
+// renamed.
 func (t *Test) canGrade(p paper) bool {
 	isRenamed := map[string]bool{}
 	for _, label := range p.Labels {

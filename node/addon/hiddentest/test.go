@@ -23,27 +23,27 @@ const maxTested = 5000
 
 // A Test is a test set whose answers never leave this node.
 type Test struct {
-	Notes    []string // messages for the keeper
-	IsHidden bool     // the test was split off the handed-out table, and is not a separate file
+	Notes    []string // messages for the test's owner
+	IsHidden bool     // the test was split off the contest's training table, and is not a separate file
 
 	path     string
 	file     *sheet   // the raw rows; nil after Prepare
 	label    string   // name of the target column; if empty, it is guessed as "caucus evaluate" does
 	pictures []string // a link to each row's picture; nil for a table
-	ids      []uint64 // each row's row.ID, never sent; it ignores --drop, so dropping a column starts no new test or try
+	ids      []uint64 // private ID of each row; unaffected by --drop, so dropping a column counts as no new test or submission
 	version  uint64   // hash of the test's rows and their answers
-	warnings []string // shown to everyone on the board
+	warnings []string // shown to everyone on the leaderboard
 
 	// Set only if IsHidden.
 	drawn        []uint64 // IDs of the rows that were hidden when the contest began
-	units        []int32  // group of each row; see dataset.Dataset.Units
-	lastVersion  uint64   // the value of version at the previous start
-	formerTarget string   // the target column's previous name, if it was a target before
+	units        []int32  // group of each row, as in GroupKFold
+	lastVersion  uint64   // t.version when the node last ran
+	formerTarget string   // the name that the target column had in an earlier test, in case it was renamed
 
 	// Set only for a separate test file.
 	cells       *record
-	answer      string   // the name of the column with the answers, in cells
-	inFile      []int    // for each question, its row in cells
+	answer      string   // name of the target column in t.cells
+	inFile      []int    // for each row of t.asked, its index in t.cells
 	unused      []string // the columns that this node's model does not use
 	isGivenAway bool     // a column leaks the answers, so a high score is no sign of cheating
 
@@ -55,16 +55,16 @@ type questions struct {
 	asked    question.Rows
 	answers  []string
 	target   string
-	labels   []string // the labels of the keeper's model
+	labels   []string // the class labels of this node's model
 	isNumber bool
 
 	key   uint64 // identifies the test
 	board string // name of the file with the scores
-	order uint64 // order-dependent hash of asked; changes with --drop
+	order uint64 // hash of the rows as members get them, in order; changes with --drop
 }
 
-// OpenTest reads a file or a folder of pictures. The columns of drop are left out. own is the card of this node, and
-// offered the table that it hands out, or nil.
+// OpenTest reads a test set from a file or a folder of pictures, without the columns named in drop. It takes this node's
+// model card (own), and the training table that members get (offered), which may be nil.
 func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offered *HandOut) (t *Test, err error) {
 	t = &Test{path: path}
 	t.noteLearnt(offered)
@@ -85,8 +85,8 @@ func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offe
 	return t, t.inspect(own)
 }
 
-// readFile reads a test table. It leaves out columns that are neither on the card nor in the handed-out table, since the
-// keeper has not agreed to share them.
+// readFile reads a test table. Its rows will be sent to members, so it keeps only the columns that the user already shares:
+// those on the model card, or in the training table that members get.
 func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 	file, err := readTest(t.path)
 	if err != nil {
@@ -119,7 +119,7 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 	return nil
 }
 
-// noteLearnt adds a warning to the board if the keeper's model may have been trained on test rows.
+// noteLearnt adds a warning to the leaderboard if this node's own model may have been trained on test rows.
 func (t *Test) noteLearnt(offered *HandOut) {
 	if offered != nil && offered.isLearnt {
 		t.warn("the keeper's model may have learnt rows of this test while handing out was off. Who has its copy, or has asked it, may know their answers")
@@ -152,7 +152,8 @@ func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (er
 	return err
 }
 
-// Prepare parses the test's rows, and computes its key and the name of its board file. own is this node's card.
+// Prepare parses the test's rows for this node's model card, and derives the test's ID and the name of its leaderboard
+// file.
 func (t *Test) Prepare(own ml.Card) error {
 	if err := t.makeQuestions(own); err != nil {
 		return err
@@ -166,8 +167,8 @@ func (t *Test) Prepare(own ml.Card) error {
 	return nil
 }
 
-// keyFor returns the test's key for the given name of the target column. The formula must stay as in release 0.6.0, so that
-// its boards are still found.
+// keyFor returns the hash that identifies the test, given the name of its target column. The formula must stay as in
+// release 0.6.0, because saved leaderboards are named after the hash.
 func (t *Test) keyFor(target string) (key uint64) {
 	ids := t.ids
 	if t.IsHidden {
@@ -238,7 +239,7 @@ func (t *Test) hashQuestions(values []ml.Row, answers []string) (keys []uint64) 
 			keys = append(keys, rowmatch.PrintedHash(value))
 			continue
 		}
-		embedding := value[:len(value)-1] // omit the link, which contains the label and changes with the folder
+		embedding := value[:len(value)-1] // omit the last cell, the file's path: it contains the label and changes if files move
 		keys, t.ids = append(keys, rowmatch.PrintedHash(embedding)), append(t.ids, rowmatch.PrintedHash(embedding, answers[i]))
 		t.cells.Rows = append(t.cells.Rows, row{ID: t.ids[i]})
 		t.cells.Cells[0] = append(t.cells.Cells[0], uint32(keys[i]))
@@ -250,7 +251,7 @@ func (t *Test) hashQuestions(values []ml.Row, answers []string) (keys []uint64) 
 // Len returns how many rows are asked.
 func (t *Test) Len() int { return len(t.answers) }
 
-// HasKeptATest reports whether a folder has the board of any test.
+// HasKeptATest reports whether dir contains the leaderboard file of any hidden test.
 func HasKeptATest(dir string) bool {
 	boards, _ := fs.Glob(os.DirFS(dir), "board-*.json") // fails only for a malformed pattern
 	return boards != nil

@@ -9,7 +9,8 @@ import (
 	"caucus/node/server"
 )
 
-// Start serves /pack. ownCopy is the lent copy of this node's model, or nil.
+// Start serves /pack, which bundles the members' shared models into one file. ownCopy is this node's shared model file, or
+// nil.
 func Start(s *server.Server, ownCopy []byte) {
 	get := func(*gin.Context) (any, error) {
 		packed, err := Write(s.Team.Now(), ownCopy)

@@ -6,14 +6,14 @@ import (
 	"caucus/ml"
 )
 
-// caucus is the format of a node, or of caucus.share in a notebook: GET /card describes the model, and POST /predict takes
-// {"instances":[[5.1,3.5]]}.
+// caucus is the request format of another Caucus node, or of Python's caucus.share: GET /card describes the model, and POST
+// /predict takes {"instances":[[5.1,3.5]]}.
 type caucus struct{ card ml.Card }
 
 func findCard(ctx context.Context, base endpoint) (caucus, error) {
 	var card struct {
 		ml.Card
-		Classes []string // sent by a real node: the labels that its class indexes refer to
+		Classes []string // the label of each class index; sent by nodes, but not by notebooks
 	}
 	if base.Path != "" {
 		return caucus{}, refuse("the URL has a path, so it is not that of a node")
@@ -36,7 +36,7 @@ func (caucus) batchSize() int { return 1000 }
 func (caucus) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, error) {
 	answer, err := base.ask(ctx, withDefaultPath(base.URL, "/predict"), map[string]any{"instances": rows})
 	predictions, err := splitPredictions(answer, err, len(rows))
-	// A real node sends class indexes in "predictions" and the label names in "labels". Prefer the names.
+	// A node, unlike a notebook, sends class indexes in "predictions" and the label names in "labels". Prefer the names.
 	reply, _ := answer.(map[string]any)
 	labels, _ := reply["labels"].([]any)
 	if err != nil || len(labels) != len(rows) {

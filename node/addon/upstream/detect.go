@@ -54,7 +54,7 @@ func (s *Server) detectFormat(ctx context.Context, question ml.Row) (*candidate,
 	}
 }
 
-// searchFormat tries the formats with synthetic rows and, if that fails, with question, an optional real row.
+// searchFormat finds a request format that the server accepts. It tries synthetic rows first, then the user's row, if any.
 func (s *Server) searchFormat(ctx context.Context, question ml.Row) (*candidate, error) {
 	columns := s.Card().Columns
 	last := *cmp.Or(s.failed.Load(), &failure{since: time.Now()})
@@ -70,11 +70,11 @@ func (s *Server) searchFormat(ctx context.Context, question ml.Row) (*candidate,
 	if len(question) != len(columns) || last.retryable == nil || last.realRows == maxRealRows {
 		return nil, last.err
 	}
-	f, _, no := s.choose(ctx, last.retryable, []ml.Row{question}) // a synthetic value may have had the wrong type
+	f, _, no := s.choose(ctx, last.retryable, []ml.Row{question}) // retry with the real row: a synthetic value may have had the wrong type
 	if f != nil {
 		return f, nil
 	}
-	if asRefusal(last.err).kind != needsCodes { // keep a needsCodes error, which is more helpful
+	if asRefusal(last.err).kind != needsCodes { // an earlier "encode categories as numbers" error is more helpful, so keep it
 		last.err = s.notUnderstood(ctx, no)
 	}
 	last.retryable = nil
@@ -118,12 +118,12 @@ func (s *Server) notUnderstood(ctx context.Context, no *refusal) error {
 	return fmt.Errorf("%s answers, but not like a model server: %w", s.base.Host, s.advise(ctx, no))
 }
 
-// choose returns a candidate that works. Failing that, it returns the candidates that an existing route refused, and the
-// most informative refusal. It prefers a format that gets different answers for different rows, because a server may ignore
-// fields that it does not know and predict from its defaults.
+// choose tries the request formats and returns one that works. It prefers one that gets different answers for different
+// rows, because a server may ignore unknown fields and predict from its defaults. If none works, it returns the formats
+// whose URL exists but rejected the request, and the most informative error.
 func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ *candidate, refused []candidate, reason *refusal) {
 	var same, retryable *candidate
-	learnt := s.Card().TakesFile() // a picture model has no column names to learn from error replies
+	learnt := s.Card().TakesFile() // true stops reading column names from error replies; a picture model has none
 	for i := 0; i < len(all); i++ {
 		g := all[i]
 		differ, err := s.test(ctx, &g, rows)
@@ -146,7 +146,7 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 			retryable = cmp.Or(retryable, &g)
 		}
 		if g.fields != nil && no.kind > noRoute {
-			no.kind = max(no.kind, explained) // the request followed the server's schema, so this error matters
+			no.kind = max(no.kind, explained) // rank this error higher: the request followed the server's own schema
 		}
 		if reason == nil || no.kind > reason.kind {
 			reason = no
@@ -250,7 +250,7 @@ func (s *Server) test(ctx context.Context, g *candidate, rows []ml.Row) (differ 
 		if err != nil {
 			return false, err
 		}
-		anyIndex := numbering{card.Labels, card.TakesFile()} // provisional; tryPictures determines the real numbering
+		anyIndex := numbering{card.Labels, card.TakesFile()} // any label order will do here; tryPictures finds the true one
 		if p := anyIndex.apply(a).toPrediction(card); p.Abstain != "" && card.Predicts() {
 			return false, &refusal{reason: p.Abstain, kind: wrongLabel}
 		}
@@ -259,7 +259,8 @@ func (s *Server) test(ctx context.Context, g *candidate, rows []ml.Row) (differ 
 		}
 		differ = differ || !reflect.DeepEqual(a, first)
 	}
-	// Without known labels, a sentence could be an error message, so reject it. Detection runs again once labels are known.
+	// While the labels are unknown, an answer with several words may be an error message rather than a label, so reject it.
+	// Detection runs again once the labels are known.
 	if isSentence := strings.ContainsAny(first.label, " '"); isSentence && !card.Predicts() && g.fields == nil && (!differ || len(first.label) > 60) {
 		return false, refuse("the server answers %.200q", first.label)
 	}

@@ -108,7 +108,7 @@ func labelIndex(labels []string, text string) int {
 			continue
 		}
 		if found >= 0 {
-			return -1 // ambiguous: labels such as <=50K and >50K have the same key
+			return -1 // ambiguous: labels such as <=50K and >50K are equal without their punctuation
 		}
 		found = i
 	}
@@ -118,7 +118,8 @@ func labelIndex(labels []string, text string) int {
 // labelKey normalizes a label, so that setosa, Setosa and Iris-setosa compare equal.
 func labelKey(label string) string { return strings.TrimPrefix(ml.ColumnKey(label), "iris") }
 
-// lastWords captures the label in "The flower is setosa." or "Prediction: setosa", but not in "It is not setosa".
+// lastWords captures what follows the last " is" or colon, as in "The flower is setosa." or "Prediction: setosa". "It is
+// not setosa" yields "not setosa", which matches no label.
 var lastWords = regexp.MustCompile(`^.*(?::| is) (.+?)[.!]?$`)
 
 // matchLabel is like labelIndex, but also accepts a sentence that ends in a label, and False or True for two labels.

@@ -21,7 +21,7 @@ type openAPISpec struct {
 	Paths      map[string]struct{ Get, Post operation }
 	Components struct{ Schemas map[string]schema }
 
-	fixed url.Values // constant fields from the query string of the server's URL
+	fixed url.Values // fields to send with every row, from the server URL's query, such as ?model=small
 }
 
 type operation struct {
@@ -45,7 +45,8 @@ type schema struct {
 	ExclusiveMinimum, ExclusiveMaximum any
 }
 
-// allowed returns v, or a nearby value that satisfies the schema, for a synthetic row. large prefers the upper end.
+// allowed adjusts a synthetic value so that it satisfies the schema. If large is set, it prefers the last or highest
+// option.
 func (s schema) allowed(v ml.Value, large bool) ml.Value {
 	x, isNumber := v.Number()
 	if s.Type == "boolean" {
@@ -113,7 +114,7 @@ func (f *fields) UnmarshalJSON(b []byte) error {
 // predictPath matches the routes that are safe to try. Other routes might retrain or delete the model.
 var predictPath = regexp.MustCompile(`(?i)^[^{]*(predict|classif|infer|score)[^{]*$`)
 
-// findOpenAPI returns the candidates that the server's OpenAPI document describes. own are the columns on the model's card.
+// findOpenAPI returns the request formats that the server's OpenAPI document describes, for a model with the given columns.
 func findOpenAPI(ctx context.Context, base endpoint, own []ml.Column) (all []candidate) {
 	for _, file := range []string{"/openapi.json", "/docs.json"} { // FastAPI's and BentoML's path, respectively
 		d := openAPISpec{fixed: base.Query()}
@@ -160,7 +161,8 @@ func (d *openAPISpec) candidates(path string, o operation, isPost bool, own []ml
 	return nil
 }
 
-// resolve follows $ref, takes the first option of anyOf or allOf, and removes the fixed fields from the result.
+// resolve follows $ref and takes the first option of anyOf or allOf. It omits fields whose value the server's URL already
+// sets.
 func (d *openAPISpec) resolve(s schema) schema {
 	for range 5 {
 		if options := slices.Concat(s.AnyOf, s.AllOf); len(options) > 0 {
@@ -212,11 +214,12 @@ func (f fields) columns() (columns []ml.Column) {
 	return columns
 }
 
-// byName returns a candidate that sends the fields in list by name, in format f. If they match the card's columns, own,
-// they are sorted into the card's order.
+// byName returns a variant of request format f that sends each value under its field name. If the fields are exactly the
+// model's columns (own), they are sorted into the same order.
 func byName(f format, list fields, own []ml.Column) candidate {
 	if iris := (ml.Card{Columns: columnsOf(irisNames[0])}); isNumbered(own) && countCommon(iris.Columns, list.columns()) == len(iris.Columns) {
-		// Drop optional extra fields, such as a comment, so that users only type the four Iris values.
+		// The server seems to host an Iris model. Drop its optional fields, such as a comment, so that users type only four
+		// values.
 		list = slices.DeleteFunc(list, func(f field) bool { return iris.Find(f.Name) < 0 && !f.Required })
 	}
 	if at := (ml.Card{Columns: own}).Find; len(list) == len(own) && countCommon(columnsOf(list.names()), own) == len(own) {

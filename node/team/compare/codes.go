@@ -10,9 +10,9 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// Codes finds voters that seem to encode this node's labels differently, such as 1/2 for 0/1: they have equally many
-// labels, but other ones, on similar rows. known has each voter's labels as indexes into labels, this node's first. If
-// there are more than two label sets, the members simply know different classes, and Codes finds nothing.
+// Codes finds voters that seem to use other names for this node's classes, such as 1/2 for 0/1: their rows resemble this
+// node's, and their label set differs but has the same size. known[j] has voter j's labels as indexes into labels; voter 0
+// is this node. With more than two label sets, the members simply know different classes, and Codes finds nothing.
 func Codes(exam weight.Exam, labels []string, known [][]int) (voters []int, doubt Doubt) {
 	own, other := slices.Sorted(slices.Values(known[0])), []int(nil)
 	for j, its := range known {
@@ -25,7 +25,7 @@ func Codes(exam weight.Exam, labels []string, known [][]int) (voters []int, doub
 		}
 		voters, other = append(voters, j), its
 	}
-	near, lacking := 0.0, 0.0 // lacking counts the rows whose label the voters lack; near sums their density there
+	near, lacking := 0.0, 0.0 // of the rows with a label that these voters lack: how many resemble their data, and the total
 	for _, row := range exam {
 		if slices.Contains(other, row.Label) {
 			continue

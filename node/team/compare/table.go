@@ -11,8 +11,8 @@ import (
 // maxLines limits the lines shown for one column. In a larger team, similar members share a line.
 const maxLines = 5
 
-// Table puts files side by side: their sizes, their targets, and their columns, with differing columns first. It also adds
-// weak hints that are shown only when the user asks for this comparison.
+// Table compares the members' training tables side by side: sizes, targets and columns, with differing columns first. It
+// adds some less certain differences, which are shown only when the user asks for this comparison.
 func Table(files []*File, differences []api.Difference) api.Comparison {
 	differences = append(slices.Clip(differences), collect(files, oddColumns)...)
 	var keys, team []string
@@ -55,13 +55,15 @@ func Table(files []*File, differences []api.Difference) api.Comparison {
 	return api.Comparison{Differences: differences, Columns: slices.Concat(first, differing, alike)}
 }
 
-// A line groups members whose column is similar: first is the first member's column, and all has their combined range.
+// A line is one line of the comparison: the members with similar values in a column. It holds that column as the first of
+// them has it (first), and with the range of them all (all).
 type line struct {
 	first, all ml.Column
 	members    []string
 }
 
-// addLine adds a member's column. If shared is set, it joins a similar line, or the last one once there are maxLines.
+// addLine adds a line that describes a member's column. If shared is set, the member is merged into a line with similar
+// values instead, or into the last line once there are maxLines.
 func addLine(lines []line, member string, c ml.Column, shared bool) []line {
 	for i := 0; shared && i < len(lines); i++ {
 		l := &lines[i]

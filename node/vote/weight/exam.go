@@ -12,16 +12,16 @@ import (
 // An Exam is a validation set: rows with known answers, and every voter's ballot on them. The first voter is this node.
 type Exam []Row
 
-// A Row is one row of an exam.
+// A Row is a validation row: its true answer, and the votes on it.
 type Row struct {
 	Label          int           // index of the true label, or -1 in regression
 	Number         float64       // the true value in regression
 	Votes          []vote.Ballot // each voter's weighted ballot; an abstention if it has no valid vote
-	Density        []float64     // each voter's Location.Density at this row
-	Index          int           // position among the labelled rows, or in this node's table
-	Case           int           // shared by duplicates and by the rows of one person; 0 for an independent row
-	Group          int           // for a row of this node's table, the index of its group
-	GroupMeanShift float64       // how far this node's prediction moved if the group's mean replaced the row
+	Density        []float64     // per voter, its share of the training rows near this row, divided by its share of all rows
+	Index          int           // position among the rows that users have labelled, or in this node's training table
+	Case           int           // group ID as in GroupKFold, such as for one person's rows; 0 for an independent row
+	Group          int           // for a training row of this node, the index of its cluster
+	GroupMeanShift float64       // change in this node's predicted number when the row is replaced by its cluster's mean
 }
 
 // Ballots returns the votes without abstentions. The caller must not modify them: they are usually not copied, since copies
@@ -66,9 +66,9 @@ func (e Exam) medianError() float64 {
 	return max(errors[len(errors)/2], tiny)
 }
 
-// FitTrust returns a multiplier for each voter's weight, with mean 1. These are mixture weights, fitted by
-// expectation-maximisation: a voter's share of the likelihood of the true answers (earned), divided by its share of the
-// weight (promised).
+// FitTrust returns a multiplier for each voter's weight, with mean 1. They are fitted like mixture weights, by
+// expectation-maximisation: a voter gains if it contributes more to the probability of the true answers than its weight
+// suggests.
 func (e Exam) FitTrust(voters int) []float64 {
 	const steps = 200
 	trust, likelihoods := slices.Repeat([]float64{1}, voters), e.likelihoods()
@@ -90,8 +90,8 @@ func (e Exam) FitTrust(voters int) []float64 {
 	return trust
 }
 
-// accumulate is the E-step for one row: it adds each voter's share of the likelihood to earned, and of the weight to
-// promised.
+// accumulate is the E-step for one row. It adds voter j's share of the true answer's likelihood to earned[j], and its share
+// of the vote weight to promised[j].
 func (r Row) accumulate(trust, likelihoods, earned, promised []float64) {
 	credit, weight := 0.0, 0.0
 	for j, x := range likelihoods {
@@ -108,8 +108,8 @@ func (r Row) accumulate(trust, likelihoods, earned, promised []float64) {
 	}
 }
 
-// Credit returns each voter's mean likelihood in each group of this node's rows, or nil for a voter that never votes. For
-// smoothing, the voter's overall mean counts as one more row in each group.
+// Credit rates each voter in each cluster of this node's rows, by its mean likelihood of the true answers. For smoothing,
+// the voter's overall mean counts as one more row in each cluster. A voter that never votes gets nil.
 func (e Exam) Credit(voters, groups int) [][]float64 {
 	credit, likelihoods := make([][]float64, voters), e.likelihoods()
 	for j := range credit {

@@ -22,7 +22,7 @@ import (
 
 const (
 	cacheFile      = "votes.gob" // file name in the state folder
-	maxLimitedRows = 50          // total number of rows in a set that a rate-limited member is asked about
+	maxLimitedRows = 50          // a rate-limited member is asked about at most this many rows of one Questions set
 )
 
 // Questions is a set of rows to ask the voters about.
@@ -30,31 +30,33 @@ type Questions struct {
 	question.Rows
 	Name      string                            // identifies the set in the cache file
 	Keys      []uint64                          // hash of each row
-	Answerers func(*team.Member) []*team.Member // the models that may answer for a voter, in order of preference
+	Answerers func(*team.Member) []*team.Member // whom to ask for a voter, best first: its node, or a local copy of its model
 
-	// HeldOut, if not nil, fetches a member's held-out predictions for all rows. Only lent copies then see the rows.
+	// HeldOut, if set, fetches a member's out-of-fold predictions instead of sending it the rows. Local copies of
+	// teammates' models still predict the rows directly.
 	HeldOut func(context.Context, *team.Member) ([]ml.Prediction, error)
 }
 
-// A source is the key of the cache: a member or its lent copy, and the name of a set of questions.
+// A source is the cache key: who predicted (a member, or the local copy of its model), and on which set of rows.
 type source struct {
 	ID   identity.ID
 	Set  string
 	Copy bool
 }
 
-// A record has one model's predictions. It must not depend on the team's token, which changes when a member is removed.
+// A record has one model's cached predictions. They must stay valid when removing a member changes the team's secret token.
 type record struct {
 	Model   uint64                   // hash of the model's card and this node's columns; a change invalidates Votes
-	Version uint32                   // the member's version or the copy's checksum; after a change, the model is asked again
+	Version uint32                   // Member.Version, or the checksum of a copied model's file; if it changes, ask again
 	Votes   map[uint64]ml.Prediction // keyed by the hash of the row
 }
 
-// A Cache remembers predictions, so that each model is asked about each row only once. A teammate's predictions still
-// count while it is offline and its lent copy votes. The zero value is an empty cache. It is not safe for concurrent use.
+// A Cache remembers predictions, so that each model is asked about each row only once. An offline teammate's predictions
+// stay in use if a local copy of its model stands in for it. The zero value is an empty cache. It is not safe for
+// concurrent use.
 type Cache struct {
 	Limits   Limits
-	failures int // consecutive exams in which a request failed
+	failures int // consecutive evaluation runs in which a request failed
 
 	mu         sync.Mutex // guards the fields below among the goroutines of Ask
 	records    map[source]record
@@ -86,8 +88,8 @@ func (c *Cache) Save(folder *state.Folder, isKnown func(identity.ID) bool) error
 // Failed reports whether a request has failed since the last call of RetryAfter.
 func (c *Cache) Failed() bool { return c.failed }
 
-// RetryAfter is called once after each exam. It returns when to ask for the missing votes, or 0 if none are missing.
-// After failures, the delay starts at backoff and doubles each time.
+// RetryAfter returns how long to wait before asking for the missing votes, or 0 if none are missing. Call it once after
+// each evaluation run. After failures, the delay starts at backoff and doubles each time.
 func (c *Cache) RetryAfter(backoff time.Duration) (wait time.Duration) {
 	if c.unfinished {
 		wait = time.Minute
@@ -102,7 +104,8 @@ func (c *Cache) RetryAfter(backoff time.Duration) (wait time.Duration) {
 	return wait
 }
 
-// Ask returns the votes on q, indexed by row and voter. The Origin of each vote is what its voter claims.
+// Ask returns the votes on q, by row and voter. It does not verify a vote's Origin: whether the voter was trained on the
+// row.
 func (c *Cache) Ask(ctx context.Context, v *team.View, q Questions) [][]vote.Ballot {
 	if c.records == nil {
 		c.records = map[source]record{}
@@ -143,8 +146,8 @@ func (c *Cache) prune(q Questions) {
 	}
 }
 
-// predictions returns m's predictions by row hash, after asking m about the rows that are neither cached nor done.
-// If m is offline or the request fails, it returns m's earlier predictions.
+// predictions returns m's predictions by row hash. It first asks m about the uncached rows, skipping row k if done[k] is
+// set. If m is offline or the request fails, it returns m's earlier predictions.
 func (c *Cache) predictions(ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, done []bool) map[uint64]ml.Prediction {
 	from := source{m.ID, q.Name, m.Copy != nil}
 	now := record{Model: Hash(m.Card.Card, v.Self.Names.List), Version: m.Version, Votes: map[uint64]ml.Prediction{}}

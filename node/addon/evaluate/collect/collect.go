@@ -1,8 +1,9 @@
-// Package collect asks members about many rows and stores their predictions, for the exam and for the hidden test.
+// Package collect gathers and stores the members' predictions on rows with known answers, for packages evaluate and
+// hiddentest.
 //
-// [Answerers] chooses between a member and its lent copy, [Ask] sends the rows, and [Save] and [Load] persist the
-// answers. The hidden test calls these for one member at a time. The exam's rows change between runs, so it goes through
-// a [Cache], which asks all voters at once and sends only the rows that they have not answered yet.
+// [Answerers] chooses between a member and the local copy of its model, [Ask] sends the rows, and [Save] and [Load] persist
+// the answers. Package hiddentest calls these for one member at a time. The rows of package evaluate change between runs,
+// so it uses a [Cache], which asks all voters at once and sends only the rows that they have not answered yet.
 package collect
 
 import (
@@ -20,9 +21,9 @@ import (
 	"caucus/node/vote"
 )
 
-// Answerers returns the models that may answer for m, in order of preference. The member itself comes before its lent
-// copy, because a copy cannot recognise its training rows. With localOnly, the rows must not leave this machine; if no
-// model can answer then, whyNot has the reason.
+// Answerers returns whom to ask for m's predictions, best first: m's node, then the local copy of its model, which cannot
+// tell which rows it was trained on. With localOnly, the rows must not leave this machine; if no model can answer then,
+// whyNot has the reason.
 func Answerers(v *team.View, m *team.Member, localOnly bool) (_ []*team.Member, whyNot string) {
 	switch {
 	case localOnly:

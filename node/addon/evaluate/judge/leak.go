@@ -22,8 +22,8 @@ func (e *Evidence) passedLeakCheck(m *team.Member) bool {
 	return e.HasCells[m.ID] && m.Folds == team.FoldsReady && m.LeakCheck.Passed
 }
 
-// lowerLeaks lowers the trust of voters with leakage to almost zero, or to what they earned on a test file. A voter keeps
-// its trust if enough of the rows are new to it.
+// lowerLeaks mutes the voters with target leakage: their trust (vote weight multiplier) drops to almost zero, or to the
+// value measured on a separate test file. A voter is spared if it was scored on enough rows outside its training data.
 func (r *Result) lowerLeaks(trust []float64, rows []Row) {
 	usual := r.meanWithoutLeaks(trust)
 	for j, m := range r.View.Voters {
@@ -37,7 +37,8 @@ func (r *Result) lowerLeaks(trust []float64, rows []Row) {
 	}
 }
 
-// trustOnFile returns the trust that a voter with leakage earned on a test file, or 0 if it has restarted since.
+// trustOnFile returns m's vote weight multiplier as measured on a test file, or 0 if m has restarted, maybe with another
+// model.
 func (r *Result) trustOnFile(m *team.Member) float64 {
 	test := r.FileResults[m.ID]
 	if m.Online && m.HasRestartedSince(test.Version) {
@@ -46,7 +47,7 @@ func (r *Result) trustOnFile(m *team.Member) float64 {
 	return test.Trust
 }
 
-// leaksOnFile returns the trust that each voter with a leak earns on the new rows of a file.
+// leaksOnFile uses a test file to fit a fair vote weight multiplier for each voter with target leakage.
 func (r *Result) leaksOnFile(file []Row) map[identity.ID]FileResult {
 	tests := map[identity.ID]FileResult{}
 	if !slices.ContainsFunc(r.View.Voters, hasLeak) {
@@ -65,7 +66,7 @@ func hasEnoughNewRows(rows []Row, voter int) bool {
 	return lossesOf(rows, voter, isNew).sample().rows >= weight.MinRows
 }
 
-// meanWithoutLeaks returns the mean trust of the voters that have no leak, or 1 if there are none.
+// meanWithoutLeaks returns the mean weight multiplier of the voters without target leakage, or 1 if there are none.
 func (r *Result) meanWithoutLeaks(trust []float64) float64 {
 	sum, voters := 0.0, 0.0
 	for j, m := range r.View.Voters {
@@ -82,8 +83,8 @@ func (r *Result) meanWithoutLeaks(trust []float64) float64 {
 // isSilenced reports whether trust is the near-zero value that lowerLeaks gives a voter with leakage.
 func isSilenced(trust float64) bool { return trust > 0 && trust < 100*weight.Negligible }
 
-// KeepTrust returns a copy of the earlier trust, for use while the votes behind it are missing. Only voters whose leakage
-// was just found or fixed get their new trust, because that does not depend on the missing votes.
+// KeepTrust returns the vote weight multipliers to use while some votes are missing, as when teammates are offline. They
+// are the earlier ones, except for voters whose leakage was just found or fixed: that does not depend on the missing votes.
 func (r *Result) KeepTrust(earlier map[identity.ID]float64) map[identity.ID]float64 {
 	kept := map[identity.ID]float64{}
 	maps.Copy(kept, earlier)
