@@ -30,7 +30,7 @@ type contact struct {
 	Typed []string `json:"typed,omitempty"` // the subset of URLs that the user typed
 	Left  bool     `json:"left,omitempty"`  // the member said goodbye when it stopped
 
-	Missed bool `json:"missed,omitempty"` // this node's token has changed since their last session; since 0.6.0
+	Missed bool `json:"missed,omitempty"` // this node changed its team token after it last met the member; since 0.6.0
 }
 
 // HasMembers reports whether the node with this folder was in a team.
@@ -90,7 +90,8 @@ func (c *Cluster) persistContacts() time.Duration {
 	return idleInterval
 }
 
-// unlockAndSave is like unlockAndNotify, but saves first. Use it after forgetting members: Knows checks the saved list.
+// unlockAndSave is like unlockAndNotify, but saves the contacts before it notifies. Use it after forgetting a member,
+// because Cluster.Knows stays true until the change is saved.
 func (c *Cluster) unlockAndSave() {
 	c.mu.Unlock()
 	c.saveOrWarn()
@@ -139,7 +140,7 @@ func (c *Cluster) write(file string, content any) error {
 	if err != nil || string(b) == c.saved[file] {
 		return err
 	}
-	c.saved[file] = string(b) // set even if the write fails: the folder retries, and one warning is enough
+	c.saved[file] = string(b) // set even if the write fails: WriteOrRetry keeps trying, and one warning is enough
 	return c.config.Folder.WriteOrRetry(file, b)
 }
 

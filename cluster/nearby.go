@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// discoveryTask returns the background task that finds members whose address has changed. While a member is missing, it
-// searches continuously for a minute after wake, then once a minute. In a large team only a random few nodes search,
-// because gossip spreads what they find.
+// discoveryTask returns the background task that searches the local network for missing members, whose address may have
+// changed. It searches continuously for a minute after startup or a network change (see wake), then once a minute. In a
+// large team only a random few nodes search, because gossip spreads what they find.
 func (c *Cluster) discoveryTask() func() time.Duration {
 	minute, last := 24*c.config.Pace, time.Time{}
 	return func() time.Duration {

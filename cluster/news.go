@@ -18,16 +18,16 @@ type News struct {
 	Labels  int    `json:"labels"`
 	Version uint32 `json:"version"` // changes whenever the labelled rows do
 
-	// Turn is a sequence number that grows with each change; it is 0 before 0.7.0. It orders updates that arrive late. It
-	// also shows that rows fetched just before an undo are stale, although Version is back at its old value. Each run
-	// counts from a random number, so that this works across restarts.
+	// Turn grows with each change, so that updates can be put in order; it is 0 before release 0.7.0. Version is not
+	// enough: an undo restores its old value, so rows fetched just before the undo would look current. Each run of the node
+	// counts from a random number, so that a restart is unlikely to repeat a Turn.
 	Turn uint32 `json:"turn,omitzero"`
 }
 
 // ModelChanged tells the other members that this node has a new model.
 func (c *Cluster) ModelChanged() {
 	c.mu.Lock()
-	if c.announced { // before the first announcement, a new version would only double the gossip
+	if c.announced { // if no member has heard of this node yet, a new version would only cause a needless second broadcast
 		c.version++
 	}
 	c.unlockAndNotify()

@@ -91,10 +91,10 @@ func (c *Cluster) dial(ctx context.Context, url string) (net.Conn, error) {
 	return dial(ctx, c.config.Machine, url, isTyped)
 }
 
-// dial calls GET /gossip of the node at url. The error says in plain words why there is no node.
+// dial opens a WebSocket to /gossip of the node at url. Its errors are worded for users.
 func dial(ctx context.Context, m *machine.Machine, url string, isTyped bool) (net.Conn, error) {
 	dialer := websocket.Dialer{
-		// The URL may come from another member, so this dialer refuses some addresses.
+		// The URL may come from another member, so refuse addresses where no node can be, such as cloud metadata services.
 		NetDialContext:   m.DialWith(reach.Dialer()),
 		TLSClientConfig:  m.TLS,
 		HandshakeTimeout: session.HandshakeTimeout,

@@ -24,7 +24,7 @@ type Port struct {
 	turn *turn
 }
 
-// A turn is the time in which one node has a port.
+// A turn is one run of a node on a Port. Each restart begins a new turn.
 type turn struct {
 	handler  http.Handler
 	begun    chan struct{} // is closed when there is a handler
@@ -44,7 +44,7 @@ type connKey struct{}
 // shutdownTimeout is how long a node that stops waits for the questions that it is answering.
 const shutdownTimeout = time.Second
 
-// OpenPort opens the port that a node with this Config gets. Its folder must be open.
+// OpenPort starts listening on the node's HTTP port. The state folder, c.Folder, must be open.
 func OpenPort(c Config) (*Port, error) {
 	c.Machine = c.Machine.OrThis()
 	listener, err := listen(c)
@@ -66,8 +66,8 @@ func OpenPort(c Config) (*Port, error) {
 
 func (p *Port) address() *net.TCPAddr { return p.listener.Addr().(*net.TCPAddr) }
 
-// answer passes a request to the current node. When that node stops, its requests get shutdownTimeout to finish, except
-// /events. Changes of settings and uploads are never cut off, and the cluster closes /gossip itself.
+// answer passes a request to the current node. When that node stops, requests get shutdownTimeout to finish, but /events
+// streams are not waited for. /settings and uploads are never cut off, and the cluster closes /gossip itself.
 func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	path := r.URL.Path
 	outlasts := path == "/settings" || strings.HasPrefix(path, "/files") || path == "/gossip"
@@ -88,7 +88,7 @@ func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// begin lets a node answer, until it calls release.
+// begin sends all waiting and future requests to handler, until release is called.
 func (p *Port) begin(handler http.Handler) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -112,7 +112,7 @@ func (p *Port) release() error {
 
 // Close closes the port. Call it before the node leaves the cluster, or it would answer without its teammates.
 func (p *Port) Close() error {
-	if p.unregister != nil { // unregister first: the next node on this port writes the same file
+	if p.unregister != nil { // do this before freeing the port: the next node on it registers under the same file name
 		p.unregister()
 		p.unregister = nil
 	}

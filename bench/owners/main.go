@@ -25,7 +25,7 @@ import (
 	"caucus/node/api"
 )
 
-// audiences are the values of Options.For that are compared.
+// audiences are the compared values of Options.For, which sets how much extra weight a node's own vote gets.
 var audiences = [...]string{"", api.ForMe, api.ForAnyone}
 
 // splits is the number of random train/test splits.
@@ -39,7 +39,8 @@ type owner struct {
 	together [len(audiences)]float64
 }
 
-// A table is one data set. It counts how often "clear" answers and intervals were right, with Options.For unset.
+// A table is one data set. It counts how often confident answers and prediction intervals were right, with Options.For
+// unset.
 type table struct {
 	name                         string
 	owners                       []*owner
@@ -146,7 +147,7 @@ func (t *table) ask(o *owner, n teams.Node, learnt, asked teams.Rows) {
 	}
 }
 
-// gain returns the error of the owner's model alone, minus the team's error with api.ForAnyone.
+// gain returns how much the team lowers the owner's error, when the owner's vote gets no extra weight.
 func (o *owner) gain() float64 {
 	return o.alone - o.together[slices.Index(audiences[:], api.ForAnyone)]
 }
@@ -167,7 +168,8 @@ func (t *table) countCalibration(r api.Result, classes []string, right string) {
 	}
 }
 
-// count records a node's verdict. gain is the error reduction measured in the same split.
+// count records whether a node claims that its team beats its model, and whether the measured error reduction (gain)
+// agrees.
 func (v *verdicts) count(n teams.Node, gain float64) {
 	weights, err := n.Weights(context.Background())
 	teams.Check(err)
@@ -206,7 +208,7 @@ func squaredError(r api.Result, classes []string, right string, learnt teams.Row
 	return sum
 }
 
-// printErrors prints geometric means over the owners of each table, and then over the tables.
+// printErrors prints the ratio of the team's error to an owner's error alone: its geometric mean over owners, then tables.
 func printErrors(tables []*table) {
 	fmt.Println("squared error, alone = 1     all    worst   over 10 % worse")
 	for w, way := range audiences {
@@ -228,7 +230,7 @@ func printErrors(tables []*table) {
 	}
 }
 
-// printCalibration prints the share and accuracy of "clear" answers or, for numbers, the coverage of the intervals.
+// printCalibration prints the share and accuracy of confident answers or, for regression, the coverage of the intervals.
 func (t *table) printCalibration() {
 	if t.labels > 0 {
 		fmt.Printf("%-10s %3d %% of the rows are clear, and of these %d, %d %% are right\n",

@@ -51,7 +51,7 @@ together whose rows differ. The folder "flowers" is built in.`,
 	return cmd
 }
 
-// showExample shows the nodes, a question and their answer.
+// showExample waits until the nodes have found each other, then prints them and an example prediction.
 func showExample(ctx context.Context, n *node.Node, nodes int) error {
 	late := time.After(20 * time.Second)
 	changed, team := n.Changed(), n.Members(ctx)

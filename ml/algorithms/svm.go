@@ -95,7 +95,8 @@ func (m *svm) inputs(x [][]float64) [][]float64 {
 	return out
 }
 
-// damping returns the factor by which a Fourier feature shrinks when averaged over normally distributed missing values.
+// damping returns the factor that shrinks a Fourier feature in a row with missing values. The shrunk feature is its
+// expected value if the missing values are normally distributed.
 func (m *svm) damping(wave []float64, missing []int) float64 {
 	squares := 0.0
 	for _, j := range missing {

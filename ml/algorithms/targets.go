@@ -17,7 +17,7 @@ func scoreCount(labels int) int {
 	return max(1, labels)
 }
 
-// scoreLabel returns the label to which a score belongs.
+// scoreLabel maps the index of a raw score to the index of its label. A binary model's only score belongs to label 1.
 func scoreLabel(score, labels int) int {
 	if labels == 2 {
 		return 1
@@ -59,9 +59,8 @@ func countLabels(d Data) []float64 {
 	return rows
 }
 
-// rareWeights returns how much the probability of each label is raised, before all are scaled to
-// sum 1 again. It is above 1 only if a label is rare: with less than 15 % of the rows that the
-// others have on average. A model would hardly ever choose such a label otherwise.
+// rareWeights returns each label's class weight, to boost rare labels that a model would hardly ever predict.
+// It is 1 unless the label has fewer than 15 % of the rows that the others have on average.
 func rareWeights(d Data, noClassWeights bool) []float64 {
 	if noClassWeights {
 		return slices.Repeat([]float64{1}, d.Labels)

@@ -20,9 +20,10 @@ type treeBatch struct {
 	roots [lanes]step // index of each tree's root in steps
 }
 
-// A step is a packed node: the left child's index (upper 32 bits), 255 minus the cut (8 bits), and an index into the row
-// (24 bits). Adding a bin above the cut carries into the child index, which selects the right child. A leaf is its own left
-// child, with a cut of 255.
+// A step is a tree node, packed so that one addition picks the child. It holds the left child's index (upper 32 bits), 255
+// minus the split threshold (8 bits), and the feature's index in the row (24 bits). The binned feature value is added to
+// the middle field: if it exceeds the threshold, the carry turns the left child's index into the right one's. A leaf is its
+// own left child, with a threshold of 255.
 type step = uint64
 
 const (
@@ -68,8 +69,8 @@ func (gr *treeBatch) leaves(row []uint32) [lanes]step {
 	}
 }
 
-// walk calls reach for each row and each batch of trees, in tree order, with the index of the batch's first tree and the
-// leaves that the row reaches. The batches are cached, so trees must be the same in every call.
+// walk finds each row's leaf in every tree. It passes them to the callback in tree order, up to eight at a time: leaves[i]
+// belongs to trees[first+i]. The packed trees are cached, so trees must be the same in every call.
 func (w *walker) walk(trees []tree, rows [][]uint8, reach func(row, first int, leaves []node)) {
 	w.once.Do(func() {
 		for some := range slices.Chunk(trees, lanes) {
@@ -83,7 +84,7 @@ func (w *walker) walk(trees []tree, rows [][]uint8, reach func(row, first int, l
 		some, width := rows[start:min(start+block, len(rows))], 2*len(rows[0])
 		cells = slices.Grow(cells[:0], len(some)*width)
 		for _, row := range some {
-			for _, bin := range row { // store each bin twice: with missing sorted last, and (by overflow) first
+			for _, bin := range row { // bin 255 means missing; splits that send it left read bin+1, where it wraps to 0
 				cells = append(cells, uint32(bin)<<cutShift, uint32(bin+1)<<cutShift)
 			}
 		}

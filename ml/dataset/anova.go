@@ -16,7 +16,7 @@ import (
 type sample struct {
 	rows    []int
 	labels  []int     // label index of each row; all 0 for regression
-	answers []float64 // target of each row; all 1 for classification (one-hot at its label)
+	answers []float64 // target of each row; for classification always 1, the non-zero entry of its one-hot vector
 	width   int       // number of labels; 1 for regression
 	total   float64   // total sum of squares of the target
 }
@@ -91,7 +91,8 @@ func (s *sample) explainedVariance(bins []int) float64 {
 	return 0
 }
 
-// pValue returns the p-value for bins explaining more of the target than the bins in known do alone. known may be nil.
+// pValue tests whether one binned feature (bins) explains more of the target when added to another (known, which may be
+// nil).
 func (s *sample) pValue(known, bins []int) float64 {
 	if known == nil {
 		known = make([]int, len(bins))
@@ -109,7 +110,8 @@ func (s *sample) pValue(known, bins []int) float64 {
 	return mathext.RegIncBeta(free/2, (many-few)/2, after/before) // the F-test
 }
 
-// scoreColumns sets the percentage of the target's variance that each column explains, and selects the cycles of dates.
+// scoreColumns sets the percentage of the target's variance that each column explains. It also picks the useful periodic
+// features of date columns, such as the hour or month.
 func (t *Dataset) scoreColumns() {
 	if t.Len() < 20 || len(t.Labels) == 1 {
 		return

@@ -49,8 +49,9 @@ func (s *sample) steps(dates *table.Column, c ml.Cycle, n int) []int {
 	return bins
 }
 
-// isTrend reports whether the months differ because of a lasting change, such as a new tariff, rather than the season. With
-// a trend, the plain date explains the target equally well, and the last rows are unlike the first.
+// isTrend reports whether the target varies by month because of a lasting change, such as a new tariff, and not the season.
+// The signs are that the date itself explains the target as well as the month does, or that the last rows are unlike the
+// first.
 func (s *sample) isTrend(dates *table.Column, c *ml.Column) bool {
 	bins := s.bins(dates, 8)
 	if c.Max-c.Min > 400 {

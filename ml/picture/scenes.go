@@ -17,7 +17,8 @@ type Descriptor struct {
 	rings     []float64 // robust to rotation, mirroring and brightness changes
 }
 
-// ringsOf returns the first Fourier magnitudes of each colour along some rings around the centre.
+// ringsOf returns features that survive rotation and mirroring: for each colour and each of five concentric rings, the
+// magnitudes of the first Fourier coefficients around the ring.
 func ringsOf(small *image.RGBA) []float64 {
 	const rings, harmonics, radius, centre = 5, 4, 22, (thumbSide - 1) / 2.0
 	var sums [rings][3][harmonics]complex128
@@ -49,7 +50,8 @@ func ringsOf(small *image.RGBA) []float64 {
 	return out
 }
 
-// A pair is two pictures and their distance. ratio is that distance relative to the distance to their 30th nearest neighbours.
+// A pair is two pictures and their distance. ratio divides it by the distance from either picture to its 30th nearest
+// neighbour, whichever is less, so a low ratio means unusually close.
 type pair struct {
 	a, b            int
 	distance, ratio float64

@@ -152,11 +152,11 @@ func (t *Reader) readExtraHeaders(above, names []string) []string {
 		return names
 	}
 	names = slices.Clone(names)
-	for i, group := 0, ""; i < len(names); i++ { // prefix each name with its group heading: Sepal above length
+	for i, group := 0, ""; i < len(names); i++ { // prefix each name with the heading above it: "length" becomes "Sepal length"
 		if i < len(above) && above[i] != "" {
 			group = above[i]
 		}
-		if group != names[i] { // equal texts come from one merged cell
+		if group != names[i] { // a cell merged across both lines has its text in each: avoid "id id"
 			names[i] = strings.TrimSpace(group + " " + names[i])
 		}
 	}
@@ -174,7 +174,8 @@ type columnSample struct {
 func (c columnSample) areEmpty() bool   { return c.known == 0 }
 func (c columnSample) areNumbers() bool { return c.numbers > 0 && c.numbers >= 10*len(c.words) }
 
-// sampleColumns summarises each column of rows. It skips rows equal to except.
+// sampleColumns summarises each column. Rows with the same cells as the second argument, such as repeated headers, are
+// skipped.
 func sampleColumns(rows []row, except []string) []columnSample {
 	var columns []columnSample
 	for _, r := range rows {
@@ -198,8 +199,8 @@ func sampleColumns(rows []row, except []string) []columnSample {
 	return columns
 }
 
-// areAboveNumbers reports whether cells look like a line of names or units: words above numeric columns, none of which
-// occurs in the data below. A line of dashes also counts, since a dash stands for "no unit".
+// areAboveNumbers reports whether a line looks like column names or units: it has text above a numeric column, no number,
+// and no text that recurs in the column below. A line of dashes also counts, since a dash stands for "no unit".
 func areAboveNumbers(cells []string, columns []columnSample) bool {
 	above := !slices.ContainsFunc(cells, func(s string) bool { return strings.Trim(s, "- ") != "" })
 	for i, cell := range cells[:min(len(cells), len(columns))] {

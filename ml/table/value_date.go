@@ -58,7 +58,7 @@ func isoDate(t time.Time, onlyTime bool) string {
 // IsClock reports whether a layout has a time of day, and no date.
 func IsClock(layout string) bool { return beginsWith(layout, "3:0", "15:") }
 
-// DateWord says what a cell with this layout is: a date or a time.
+// DateWord returns the noun for a cell with this layout, for messages: a time if it has only a time of day, else a date.
 func DateWord(layout string) string {
 	if IsClock(layout) {
 		return "time"

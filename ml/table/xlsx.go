@@ -23,7 +23,7 @@ type sheetRows struct {
 	from1904 bool // dates count from 1904, as in old Mac files
 
 	merged    map[int][]merged // merged cells, keyed by their first row
-	above     map[int]merged   // the latest merged cell of each column
+	above     map[int]merged   // by column: the latest range of merged cells that the reader has reached
 	fractions map[int]bool     // the columns that show 0.12 as 12%
 }
 
@@ -100,8 +100,8 @@ func findSheet(f *excelize.File, sheets []string) (best int) {
 	return best
 }
 
-// firstRows counts, among the first 100 rows, the rows with two or more cells (wide) and the wide rows that look like data:
-// they have a number, or only words seen in earlier rows.
+// firstRows helps to tell a table from a cover sheet. Of the first 100 rows, it counts those with two or more cells (wide),
+// and how many of these have a number or only texts seen in earlier rows (data).
 func (s *sheetRows) firstRows() (wide, data int) {
 	seen := map[string]bool{}
 	for r := s.next(); r.err == nil && r.line <= 100; r = s.next() {

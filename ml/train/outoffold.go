@@ -13,17 +13,17 @@ import (
 // OutOfFold holds a model's out-of-fold predictions, like scikit-learn's cross_val_predict. Probabilities are in the order of
 // the table's labels.
 type OutOfFold struct {
-	Rows    []int // all rows of a small table, or the few thousand with the lowest keys
+	Rows    []int // indexes of the predicted rows: all of a small table, else a few thousand chosen by hash
 	Answers []ml.Prediction
-	Blurred []ml.Prediction // predictions for the altered rows that the blur function returned
+	Blurred []ml.Prediction // predictions for altered versions of the rows; see CrossValPredict's blur parameter
 }
 
 // FittedOn reports whether New has fitted m on t. m may be nil.
 func (m *Model) FittedOn(t *dataset.Dataset) bool { return m != nil && m.table.Value() == t }
 
-// CrossValPredict returns out-of-fold predictions for t from clones of m. If m was fitted on t, they are the predictions
-// behind its card. If m is nil or an external model, Auto stands in. If blur is not nil, the clones also predict blur(row)
-// for each held-out row.
+// CrossValPredict returns out-of-fold predictions for t from clones of m. If m was fitted on t, they are those from which
+// its reported score was computed. If m is nil or an external model, a model of kind Auto is used instead. The optional
+// blur returns an altered version of a held-out row, such as its cluster's mean, which is predicted too.
 func CrossValPredict(ctx context.Context, t *dataset.Dataset, m ml.Model, blur func(row int) ml.Row) (OutOfFold, error) {
 	f, _ := m.(*Model)
 	if blur == nil && f.FittedOn(t) {
@@ -80,7 +80,8 @@ func (m *Model) refit(ctx context.Context, d algorithms.Data) (algorithms.Classi
 	return fitClassifier(ctx, m.card.Kind, d, algorithms.Options{Params: m.params})
 }
 
-// sameEnsemble returns a search whose candidates have the weights of m's parts, or the prior weights if m has no parts.
+// sameEnsemble prepares to refit m's ensemble on d, with the same algorithms and weights. If m is not an ensemble, all
+// candidate algorithms take part with their default weights.
 func (m *Model) sameEnsemble(d algorithms.Data) *ensembleSearch {
 	c := &ensembleSearch{data: d}
 	parts, _ := m.classifier.Classifier.(ensemble)
@@ -95,7 +96,7 @@ func (m *Model) sameEnsemble(d algorithms.Data) *ensembleSearch {
 	return c
 }
 
-// predictions calibrates the answers of a classifier for rows of t.
+// predictions converts a model's raw outputs to Predictions, with calibrated probabilities if t is a classification table.
 func (c calibration) predictions(t *dataset.Dataset, answers [][]float64) (predictions []ml.Prediction) {
 	for _, a := range answers {
 		if t.Numbers != nil {

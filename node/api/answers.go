@@ -15,7 +15,7 @@ const (
 	Offline = "offline"
 	Error   = "error"
 
-	NotAsked = "not asked" // the row had to stay on this machine, and the member has lent no copy
+	NotAsked = "not asked" // the row had to stay on this machine, which has no copy of the member's model
 )
 
 // Statuses of a joint answer.
@@ -28,10 +28,10 @@ const (
 	StatusUnsure   = "unsure" // everybody abstained
 )
 
-// Thresholds from which an answer can be marked as clear.
+// Thresholds that an answer must reach to count as confident (Consensus.Clear).
 const (
 	MinClearShare     = 0.8  // minimum share of the winning label; docs/figures.md has how often such answers are right
-	MinClearAgreement = 0.75 // minimum agreement on a number
+	MinClearAgreement = 0.75 // for regression: minimum of Consensus.Agreement, which is 1 if all votes are equal
 )
 
 // Names of the confidence column in a file of predictions.
@@ -42,7 +42,7 @@ const (
 
 // Methods of combining votes.
 const (
-	Auto     = "auto"     // weighted by similarity to each member's training rows, and by trust
+	Auto     = "auto"     // weighted by the row's similarity to each member's training rows, and by measured accuracy
 	Majority = "majority" // all votes count the same
 	Soft     = "soft"     // the mean of the probabilities
 	Learnt   = "learnt"   // the mean of the probabilities, with weights learnt from labelled rows
@@ -63,8 +63,9 @@ type Options struct {
 	Wait    string `json:"wait,omitempty" query:"wait" description:"all: wait for every vote, even if the label is certain"`
 	For     string `json:"for,omitempty" query:"for" description:"whose row it is: me or anyone"`
 	Why     bool   `json:"why,omitempty"`                                                                      // also explain which values decide the answer
-	Here    bool   `json:"here,omitempty" query:"here" description:"the row stays on the machine of the node"` // only local models and lent copies vote
-	Show    bool   `json:"show,omitempty"`                                                                     // for display: add vote weights, and wait briefly for votes that cannot change the label
+	Here    bool   `json:"here,omitempty" query:"here" description:"the row stays on the machine of the node"` // only local models vote
+	// Show is for display: it adds each row's vote weights, and waits briefly for late votes even if the label is decided.
+	Show bool `json:"show,omitempty"`
 
 	Unlisted bool `json:"unlisted,omitempty"` // since 0.6.0: keep the question out of all lists of recent questions
 }
@@ -94,13 +95,13 @@ type Predictions struct {
 
 // Consensus is the joint answer for one row.
 type Consensus struct {
-	Prediction *float64           `json:"prediction"` // index in all labels of the cluster, or the number; null if nobody voted
+	Prediction *float64           `json:"prediction"` // index into the team's labels, or the number; null if nobody voted
 	Label      string             `json:"label,omitempty"`
 	Interval   []float64          `json:"interval,omitempty"` // 90 % prediction interval, for regression
 	Target     string             `json:"target,omitempty"`   // the column that is predicted
 	Close      bool               `json:"close,omitempty"`    // regression: the spread of the votes is small relative to the usual error
-	SelfWeight float64            `json:"own_part,omitempty"` // self weight: the share reserved for this node's vote; vote weights include it
-	Anyone     *Anyone            `json:"anyone,omitempty"`   // the answer without the self weight, if it differs
+	SelfWeight float64            `json:"own_part,omitempty"` // share of the answer reserved for this node's vote; included in Votes
+	Anyone     *Anyone            `json:"anyone,omitempty"`   // the answer without extra weight for this node's vote, if it differs
 	Status     string             `json:"status"`
 	Clear      bool               `json:"clear"`           // the answer is confident, and no member with much weight disagrees
 	Doubt      string             `json:"doubt,omitempty"` // why the answer is not clear
@@ -114,7 +115,7 @@ type Consensus struct {
 	Agreement  float64            `json:"agreement"` // weighted share of the votes that chose the label
 	Votes      []Vote             `json:"votes"`
 	Missing    []string           `json:"missing,omitempty"` // teammates that are offline, and whose votes the answer lacks
-	Expert     string             `json:"expert,omitempty"`  // an absent member that has trained on the most rows like this one
+	Expert     string             `json:"expert,omitempty"`  // the member with the most training rows like this one, if it is offline
 	Because    string             `json:"because,omitempty"` // a one-sentence summary of the Why field
 	Why        []Reason           `json:"why,omitempty"`     // set with Options.Why; the most important value first
 	Notes      []string           `json:"notes,omitempty"`
@@ -126,9 +127,9 @@ type Consensus struct {
 type Reason struct {
 	Column string   `json:"column"`
 	Value  ml.Value `json:"value"`
-	Label  string   `json:"label"` // the answer with other values
-	Share  float64  `json:"share"` // the share that the original label keeps with other values
-	// Prediction is the answer with other values, for regression.
+	Label  string   `json:"label"` // the team's answer when Value is replaced
+	Share  float64  `json:"share"` // the original label's share of the vote when Value is replaced
+	// Prediction is the team's answer when Value is replaced, for regression.
 	Prediction *float64 `json:"prediction,omitempty"`
 }
 
@@ -143,11 +144,11 @@ type Vote struct {
 	Label         string             `json:"label,omitempty"`
 	Probabilities map[string]float64 `json:"probabilities,omitempty"`
 	Weight        float64            `json:"weight,omitempty"` // the vote's share of the answer; all weights add up to 1
-	Knows         float64            `json:"knows,omitempty"`  // the member's share of all voters' training rows that resemble this row
+	Knows         float64            `json:"knows,omitempty"`  // of all voters' training rows like this row, the share that it has
 	Read          *float64           `json:"read,omitempty"`   // fraction of the model's input that the row supplied; nil if complete
 	Lacks         []string           `json:"lacks,omitempty"`  // up to three important columns without a known value, most important first
 	Needed        *bool              `json:"needed,omitempty"` // false: its vote came too late, and could not change the answer
-	Copy          time.Time          `json:"copy,omitzero"`    // if a lent copy voted, the time when it was made
+	Copy          time.Time          `json:"copy,omitzero"`    // if a local copy of the member's model voted: when it was made
 	MS            float64            `json:"ms,omitempty"`
 }
 
@@ -177,7 +178,7 @@ type Result struct {
 	Counted    int       `json:"counted"`
 	Unanimous  bool      `json:"unanimous"`
 	Agreement  float64   `json:"agreement"`        // weighted share of the votes that chose the label
-	Anyone     *Anyone   `json:"anyone,omitempty"` // the answer without the self weight, if it differs
+	Anyone     *Anyone   `json:"anyone,omitempty"` // the answer without extra weight for this node's vote, if it differs
 	Clear      bool      `json:"clear"`            // the answer is confident, and no member with much weight disagrees
 }
 
@@ -188,17 +189,17 @@ type BatchVote struct {
 	Model   string  `json:"model"`
 	Outcome string  `json:"outcome"`
 	Reason  string  `json:"reason,omitempty"`
-	Labels  []int   `json:"labels,omitempty"` // index in classes for each row; -1: it abstained
+	Labels  []int   `json:"labels,omitempty"` // for each row, an index into Batch.Classes; -1 if the member abstained
 	Weight  float64 `json:"weight,omitempty"`
 	MS      float64 `json:"ms,omitempty"`
 	// Predictions replaces Labels for regression; null means that the member abstained.
 	Predictions []*float64 `json:"predictions,omitempty"`
 	// Weights has the vote's share of each row's answer, from 0 to 1. It is set with Options.Show.
 	Weights []float64 `json:"weights,omitempty"`
-	Copy    time.Time `json:"copy,omitzero"` // if a lent copy voted, the time when it was made
+	Copy    time.Time `json:"copy,omitzero"` // if a local copy of the member's model voted: when it was made
 }
 
-// Round is one recent question of the cluster, without its features.
+// Round is one entry in the list of the team's recent predictions. Only the node that was asked has its features.
 type Round struct {
 	ID      string            `json:"id"`
 	Time    time.Time         `json:"time"`
@@ -207,7 +208,7 @@ type Round struct {
 	Status  string            `json:"status"`
 	Summary string            `json:"summary"`
 	Votes   map[string]string `json:"votes"` // label by name of the member
-	Mine    bool              `json:"mine"`  // this node was asked, so the round can be labelled by its id
+	Mine    bool              `json:"mine"`  // this node was asked, so a user can supply the true answer by quoting ID
 
 	Row map[string]ml.Value `json:"row,omitempty"` // the features, if this node was asked and there are not too many
 }

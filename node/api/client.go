@@ -28,8 +28,8 @@ type Client struct {
 	http     http.Client
 }
 
-// NewClient returns a client of the node at address: a URL, a link with #, or host:port.
-// Without a password it can only ask questions.
+// NewClient returns a client of the node at address, which is a URL or host:port. Anything after a # is ignored. Without a
+// password it can use only the public routes, such as predictions.
 func NewClient(address, password string) *Client {
 	address, _, _ = strings.Cut(address, "#")
 	if !strings.Contains(address, "://") {
@@ -129,12 +129,12 @@ func (c *Client) Doctor(ctx context.Context) ([]Finding, error) {
 	return call[[]Finding](ctx, c, http.MethodGet, "/doctor", nil)
 }
 
-// Board returns the board of the team's test, or nil if it has none.
+// Board returns the leaderboard of the team's hidden test, or nil if there is none.
 func (c *Client) Board(ctx context.Context) (*Board, error) {
 	return call[*Board](ctx, c, http.MethodGet, "/board", nil)
 }
 
-// Marks lists the boards of all tests that the node has kept.
+// Marks lists the leaderboards of the node's hidden tests, past and present.
 func (c *Client) Marks(ctx context.Context) ([]Marks, error) {
 	return call[[]Marks](ctx, c, http.MethodGet, "/marks", nil)
 }
@@ -150,12 +150,12 @@ func (c *Client) Leave(ctx context.Context) error {
 	return err
 }
 
-// Pack returns the team as a file.
+// Pack returns the team's models in one model file, which predicts without a network.
 func (c *Client) Pack(ctx context.Context) (Pack, error) {
 	return call[Pack](ctx, c, http.MethodGet, "/pack", nil)
 }
 
-// Privacy says what leaves the node.
+// Privacy returns a report on which data the node reveals to others.
 func (c *Client) Privacy(ctx context.Context) (Sheet, error) {
 	return call[Sheet](ctx, c, http.MethodGet, "/privacy", nil)
 }

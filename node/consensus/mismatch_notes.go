@@ -9,7 +9,8 @@ import (
 	"caucus/node/question"
 )
 
-// missingColumnsDoubt names the question's missing columns if voters with at least half of the weight rely on them, or "".
+// missingColumnsDoubt warns that the row lacks important columns. It returns "" if the voters that need them have less than
+// half of the weight.
 func (r *Round) missingColumnsDoubt(t tally) string {
 	var names []string
 	weight := 0.0
@@ -38,7 +39,7 @@ func (r *Round) missingColumnsNotes() []string {
 	return []string{missingColumnsText(names) + " in these rows. So the answers can be much worse than promised"}
 }
 
-// missingColumnsText words the warning. names has one missing column for each affected model.
+// missingColumnsText returns a warning such as "a model relies on age, which has no known value". Pass one name per model.
 func missingColumnsText(names []string) string {
 	who, what := "the models rely", "has"
 	if len(names) == 1 {
@@ -66,7 +67,7 @@ func (r *Round) isAffectedBy(d api.Difference) bool {
 			continue
 		}
 		switch d.Kind {
-		case api.InTask: // an excluded member matters only if it predicts the same target
+		case api.InTask: // m cannot vote on this node's task; mention that only if it predicts the same target
 			return ml.ColumnKey(m.Target) == ml.ColumnKey(r.Self.Target)
 		case api.InAnswer:
 			if r.Rows.Len() != 1 {

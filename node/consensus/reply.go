@@ -44,7 +44,8 @@ func (r *Round) status(tie bool, voted int) string {
 	return api.StatusOK
 }
 
-// isMinorityOf reports whether at most half of the given number of members answered, and the round did not end early.
+// isMinorityOf reports whether at most half of the given number of members answered. It is false if the round stopped
+// waiting because the remaining votes could not change the answer.
 func (r *Round) isMinorityOf(members int) bool {
 	return 2*r.answered() <= members && !slices.ContainsFunc(r.voters, func(v voter) bool { return v.notNeeded })
 }
@@ -214,7 +215,8 @@ func (r *Round) countAll() []tally {
 	return tallies
 }
 
-// anyone returns the answer without self weight, or nil if it has the same label, or a number within half the margin.
+// anyone returns what the team would answer if this node's own vote had no extra weight. It returns nil if that hardly
+// differs from the actual answer: the same label, or a number within half the margin of error.
 func (r *Round) anyone(t tally) *api.Anyone {
 	if t.Label == t.anyone.Label && math.Abs(t.Number-t.anyone.Number) <= t.Margin/2 {
 		return nil

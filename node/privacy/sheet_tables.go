@@ -39,7 +39,7 @@ func number(c ml.Column, x float64) string {
 	return strings.TrimSpace(ml.Round(x, 0) + " " + c.Form.Unit)
 }
 
-// groupsTable returns the sheet's table of row groups, with the size and the column means that members see.
+// groupsTable lists, for the privacy report, what members see of each cluster of training rows: its size and column means.
 func groupsTable(g *groups.Set, card ml.Card) [][]string {
 	rows := [][]string{{"rows", "means"}}
 	for i, means := range g.Means {
@@ -84,7 +84,7 @@ func RareLabels(t *dataset.Dataset, minRows int) string {
 	return fmt.Sprintf("Others see all labels, also those that fewer than %d rows have: %s", minRows, strings.Join(rare, ", "))
 }
 
-// InCopy describes what a lent copy of a model reveals beyond the redacted card.
+// InCopy tells the user what a copy of their model reveals to teammates, beyond the published model card.
 func InCopy(whole ml.Card, minRows int) string {
 	return fmt.Sprintf("The copy can show exact ranges and words of free texts. It also shows the words "+
 		"that fewer than %d rows have (your table has %d).", max(minRows, ml.MinRows), len(whole.RareCategories(minRows)))

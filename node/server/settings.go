@@ -11,14 +11,14 @@ import (
 	"caucus/node/api"
 )
 
-// Setup lets the owner of a node change it on its page.
+// Setup lets a node's owner read and change its settings on its web page.
 type Setup struct {
 	Fixed  string // reason why the page cannot change the node; used if Change is nil
 	Now    func() api.Setup
 	Change func(to api.Settings, confirmed bool) error // restarts the node, and returns when it runs again
 }
 
-// whyReadOnly says why a request cannot change this node, or nothing.
+// whyReadOnly returns why the request may not change this node's settings, or "" if it may.
 func (s *Server) whyReadOnly(r *http.Request) string {
 	if s.Setup.Change == nil {
 		return cmp.Or(s.Setup.Fixed, "A program has started this node, so its settings are in that program.")

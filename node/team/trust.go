@@ -14,7 +14,8 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// Trust holds the weights and calibration fitted on labelled rows and on a shared table. It is saved with a packed team.
+// Trust holds a weight factor for each member, and the calibration of the joint answer. Both are fitted on rows that users
+// have labelled, and on a training table that several members have. Package pack saves it with the team's models.
 type Trust struct {
 	Reason string                  `json:"reason"` // explanation for the user
 	Power  float64                 `json:"power"`  // see weight.Formula.Power
@@ -22,10 +23,10 @@ type Trust struct {
 	Best   identity.ID             `json:"best"`   // the member that Reason names as the best
 	Of     map[identity.ID]float64 `json:"of"`     // each member's trust; the mean and the default are 1
 
-	Disbelieved []identity.ID `json:"disbelieved,omitempty"` // members with implausible or refuted held-out votes
+	Disbelieved []identity.ID `json:"disbelieved,omitempty"` // members whose out-of-fold predictions are implausible or proved false
 }
 
-// In returns the trust in a member, which is negligible if doubt says that its labels are swapped.
+// In returns a member's weight factor. It is negligible if the member's labels seem swapped, such as yes for no.
 func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
 	if doubt.Swapped {
 		return weight.Negligible
@@ -33,8 +34,8 @@ func (t Trust) In(id identity.ID, doubt compare.Doubt) float64 {
 	return t.Learnt(id)
 }
 
-// Factors returns the factors of a member's weight that don't depend on the row. If a question lacks a column that the
-// member relies on, its trust is capped at the lowest trust among the members of its pool (same table).
+// Factors returns the factors of a member's weight that don't depend on the row. TrustCap, which applies if a question
+// lacks a column that the member relies on, is the lowest trust among the members with its table (equal PoolID).
 func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Factors {
 	f := weight.Factors{Trust: t.In(m.ID, doubt), TrustCap: t.Learnt(m.ID), OtherCodes: doubt.OtherCodes}
 	for _, other := range team {
@@ -45,35 +46,35 @@ func (t Trust) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Fa
 	return f
 }
 
-// Learnt returns the fitted trust in a member, ignoring any doubt. The default is 1.
+// Learnt returns a member's fitted weight factor, 1 by default. Unlike In, it does not check for swapped labels.
 func (t Trust) Learnt(id identity.ID) float64 { return cmp.Or(t.Of[id], 1) }
 
 // OwnExam is the result of testing the team on this node's rows.
 type OwnExam struct {
 	api.Worth
 	Spread         ml.Spread                     `json:"spread,omitzero"`
-	FromGroupMeans bool                          `json:"blurred,omitempty"` // the exam used group means instead of real rows
+	FromGroupMeans bool                          `json:"blurred,omitempty"` // the test used cluster means, to keep the real rows private
 	Doubts         map[identity.ID]compare.Doubt `json:"doubts,omitempty"`
 	NoTeamVotes    bool                          `json:"-"` // no teammate has answered yet
-	Fingerprint    uint64                        `json:"-"` // Fingerprint of the examined view; 0 if there are no rows for an exam
+	Fingerprint    uint64                        `json:"-"` // View.Fingerprint at the test; 0 if it had no rows
 }
 
 // Credit is a model's score on a member's training rows. Their answers are known, so nobody has to label rows for it.
 type Credit struct {
-	Right []float64 `json:"right"` // score from 0 to 1 in each of the member's row groups
+	Right []float64 `json:"right"` // score from 0 to 1 in each cluster of the member's training rows
 
-	// If labels seem swapped, the model predicts Says where the true label is Where.
+	// An example, if the model's labels seem swapped: Says is the predicted label, and Where is the true one.
 	Says  string `json:"says,omitempty"`
 	Where string `json:"where,omitempty"`
 }
 
-// fits reports whether c has one valid score for each group of s. Both may be untrusted input from another node.
+// fits reports whether c has one valid score for each cluster of rows in s. Both may be untrusted input from another node.
 func (c Credit) fits(s *groups.Set) bool {
 	outside := func(x float64) bool { return !(x >= 0 && x <= 1) }
 	return s != nil && len(c.Right) == len(s.Rows) && !slices.ContainsFunc(c.Right, outside)
 }
 
-// groupScores returns the credit that m gave each team member, indexed by m's group and then by member; -1 means unknown.
+// groupScores returns how well each member's model predicts m's training rows, as [cluster of rows][member]; -1 is unknown.
 func (m *Member) groupScores(team []*Member, include func(*Member) bool) (right [][]float64) {
 	if len(m.Credit) == 0 || m.Doubt.Swapped {
 		return nil
@@ -81,7 +82,7 @@ func (m *Member) groupScores(team []*Member, include func(*Member) bool) (right 
 	for g := range m.Groups.Rows {
 		right = append(right, slices.Repeat([]float64{-1}, len(team)))
 		for j, other := range team {
-			// Skip members that don't lend: they are scored only on their own rows, which flatters them.
+			// A model that is not shared with teammates is scored only on its owner's rows, which flatters it, so skip it.
 			if c, ok := m.Credit[other.ID]; ok && include(other) && other.Lends {
 				right[g][j] = c.Right[g]
 			}
@@ -90,7 +91,8 @@ func (m *Member) groupScores(team []*Member, include func(*Member) bool) (right 
 	return right
 }
 
-// addDoubts sets each member's Doubt from this node's exam, or if most other exams (at least two) found swapped labels.
+// addDoubts marks the members whose labels seem to mean something else. This node's findings (own) come first. Without one,
+// a member is marked if most members that tested it, and at least two, found its labels swapped.
 func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 	found, lead := map[identity.ID][]Credit{}, map[identity.ID]int{}
 	for _, m := range team {
@@ -142,7 +144,7 @@ func meanSkew(voters []*Member) float64 {
 	return sum / max(rows, 1)
 }
 
-// Worth returns how the team compares with this node's model alone on this node's rows, or that the exam is still running.
+// Worth says whether the team beats this node's model on this node's rows, or that this is still being measured.
 func (v *View) Worth() api.Worth {
 	if v.Measured {
 		return v.OwnExam.Worth
@@ -151,7 +153,7 @@ func (v *View) Worth() api.Worth {
 	return api.Worth{State: api.Measuring, Verdict: api.Unknown, SelfWeight: v.OwnExam.SelfWeight, Text: text}
 }
 
-// fingerprint hashes everything in the view that can change the result of an exam.
+// fingerprint hashes everything in the view that affects the team's evaluation. If it changes, the evaluation is repeated.
 func (v *View) fingerprint() uint64 {
 	h := fnv.New64()
 	fmt.Fprint(h, v.Labelled)

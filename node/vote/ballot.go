@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// New validates a member's untrusted prediction, and converts it to a ballot. indexes maps the member's labels to the
-// team's, and labels is the number of the team's. If probabilities is empty, FromLabel derives them from accuracy.
+// New validates a member's untrusted prediction, and converts it to a ballot. indexes[i] is the team's index for the
+// member's label i, and labels is how many labels the team has. Missing probabilities are made up by FromLabel.
 func New(label int, probabilities []float64, accuracy float64, indexes []int, labels int) (Ballot, error) {
 	if label < 0 || label >= len(indexes) {
 		return Ballot{}, fmt.Errorf("the answer is label %d, but the model has only %d labels", label, len(indexes))
@@ -35,8 +35,8 @@ func New(label int, probabilities []float64, accuracy float64, indexes []int, la
 	return b, nil
 }
 
-// FromLabel returns probabilities for a member that gives only its label: its accuracy for that
-// one, and the rest evenly for the others. An accuracy that is unknown (0) is taken as 0.8.
+// FromLabel makes up probabilities for a model that gives only a label. That label gets the model's accuracy, and the
+// others share the rest: 0.9, 0.05, 0.05 for an accuracy of 0.9. An unknown accuracy (0) is taken as 0.8.
 func FromLabel(label int, accuracy float64, labels int) []float64 {
 	if accuracy <= 0 {
 		accuracy = 0.8

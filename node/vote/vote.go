@@ -12,19 +12,19 @@ type Ballot struct {
 
 	Number        float64 // the prediction in regression
 	Margin        float64 // half the width of the 90% prediction interval; 0 if unknown
-	OverallMargin float64 // the model's margin over all its predictions, whereas Margin may grow with Number
+	OverallMargin float64 // like Margin, but one value for the whole model; Margin may be larger for large predictions
 	ExtraMargin   float64 // added to the margin if the row is outside the member's training range
 
 	Weight       float64 // relative weight, set by weight.Weigh; ignored by Majority
 	MissingShare float64 // share of the model's feature importance that the row has no usable value for
-	MissingLoss  float64 // share of the model's gain over a constant answer that is lost to wholly missing columns
+	MissingLoss  float64 // skill lost because the question lacks whole columns: from 0 (none) to 1 (no better than a constant)
 	TableID      int     // equal for members trained on the same table; 0 if no other member has it
-	PoolID       int     // like TableID, but only among members with credible held-out votes (a pool)
-	OwnRowScore  float64 // only on this node's ballot: how much the row resembles its data, from 0 to 1
+	PoolID       int     // like TableID, but only among members that also share credible out-of-fold predictions for that table
+	OwnRowScore  float64 // how much the row resembles this node's training rows, from 0 to 1; 0 on teammates' ballots
 	OtherCodes   bool    // the member seems to encode this node's labels differently, such as 1/2 for 0/1
 
 	Abstain   string // why the member does not vote; empty if it votes
-	Origin    Origin // whether the member was trained on the row; used by exams
+	Origin    Origin // whether the member was trained on the row, which matters when its accuracy is measured
 	Twins     bool   // the member has several training rows with these features: see ml.Prediction
 	LabelOnly bool   // the member gave no probabilities
 }
@@ -44,7 +44,7 @@ type Result struct {
 	Lead      float64   // Label's lead over the runner-up, in votes or in weight
 
 	Number, Margin float64 // in regression: the prediction, and half the width of its 90% interval
-	Close          bool    // no two numbers are further apart than the usual error
+	Close          bool    // in regression: no two votes differ by more than the typical prediction error
 
 	Weights    []float64 // each ballot's share of the answer; they add up to 1
 	SelfWeight float64   // share of the answer reserved for this node's vote; included in Weights
@@ -83,7 +83,7 @@ func Soft(ballots []Ballot, labels int) Result {
 	return Winner(ballots, weights, scores)
 }
 
-// Weights returns the share of each ballot, and the sum of their weights. If no ballot has a weight, all weigh 1.
+// Weights returns the ballots' weights scaled to add up to 1, and their sum before scaling. If all are 0, each counts as 1.
 func Weights(ballots []Ballot) (shares []float64, total float64) {
 	for _, b := range ballots {
 		total += b.Weight
@@ -103,7 +103,7 @@ func Winner(ballots []Ballot, weights, scores []float64) Result {
 	return result(ballots, weights, scores, -1)
 }
 
-// result implements Winner. A tie goes to the label best, or to the first label if best is -1.
+// result implements Winner. The parameter best is the index of the label that wins a tie, or -1 for the first tied label.
 func result(ballots []Ballot, weights, scores []float64, best int) Result {
 	if len(ballots) == 0 {
 		return Result{Label: -1, Shares: scores}

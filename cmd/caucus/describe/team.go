@@ -58,7 +58,7 @@ func whoUpdates(self, m api.Member) string {
 	}
 }
 
-// FindingNotes returns up to five differences between the members' tables. MemberNotes covers differences in the task.
+// FindingNotes returns up to five differences between the members' tables. MemberNotes lists who predicts something else.
 func FindingNotes(differences []api.Difference) (notes []string) {
 	for _, d := range differences {
 		if d.Kind != api.InTask && len(notes) < 5 {
@@ -75,7 +75,7 @@ func FindingNotes(differences []api.Difference) (notes []string) {
 // LineToPaste returns the command that teammates run to join. It uses "serve --join", which older releases understand too.
 func LineToPaste(invitation string) string {
 	program := "caucus"
-	if terminal.Program() == terminal.GoRun { // caucus is not installed, and the command must work in a second terminal
+	if terminal.Program() == terminal.GoRun { // started by "go run", so a plain "caucus" may not work in the user's second terminal
 		program = terminal.GoRun
 	}
 	return program + " serve " + terminal.Clean(invitation)

@@ -37,7 +37,7 @@ type Selection struct {
 	others []*configs.Last
 	Name   string // the value of --node that selects this node; set by Again
 	isNew  bool
-	beside bool           // an unnamed node that might have been chosen is already running
+	beside bool           // a node without --name was passed over because it is already running
 	script configs.Script // the non-interactive command lines that have started this node, including this one
 }
 
@@ -76,7 +76,7 @@ func Find(m *machine.Machine, t *terminal.Terminal, root string, request configs
 	}
 	s.Last, s.isNew = configs.ReadLast(s.Folder.Path("")), !slices.ContainsFunc(s.others, inFolder(s.Folder.Name()))
 	s.others = slices.DeleteFunc(s.others, inFolder(s.Folder.Name()))
-	if s.isNew && request.OnlyPrivacy && s.beside { // the node that the user means is still in its first start
+	if s.isNew && request.OnlyPrivacy && s.beside { // the user wants to change a node that is running, but has saved no settings yet
 		s.Folder.Close()
 		return nil, errors.New("nothing has changed: your node is starting. Stop it first, with Ctrl-C in its terminal")
 	}
@@ -140,7 +140,7 @@ func (s *Selection) Repeat(flags *pflag.FlagSet, typed configs.Settings, request
 	return next, notes
 }
 
-// Again returns a function that builds the command to restart this node, called name, with one setting changed.
+// Again sets s.Name from the node's name. It returns a function that builds a restart command with one setting changed.
 func (s *Selection) Again(name string) func(setting, value string) string {
 	node := (&configs.Last{Folder: s.Last.Folder, Name: name}).NameAmong(s.others)
 	s.Name = node
@@ -185,7 +185,7 @@ func (s *Selection) Save(next configs.Next, card ml.Card, joins bool) {
 // Command returns the "caucus serve" command line with these settings.
 func Command(s configs.Settings) string { return terminal.Program() + " serve" + AsTyped(s) }
 
-// AsTyped writes settings as flags, each with a space before it.
+// AsTyped formats settings as command-line flags, with a leading space: " --data iris.csv --lend".
 func AsTyped(s configs.Settings) (text string) {
 	for _, name := range slices.Sorted(maps.Keys(s)) {
 		switch value := s[name]; {

@@ -18,8 +18,8 @@ import (
 	"caucus/node/api"
 )
 
-// TaskReader returns a function that finds the task of a node with given settings. It reads each table only once, and
-// ignores unreadable files, which are reported when the node starts. load opens a model file.
+// TaskReader returns a function that finds the target and feature columns that a node's settings lead to. It reads each
+// table only once, and ignores unreadable files, which are reported when the node starts. load opens a model file.
 func TaskReader(term *terminal.Terminal, load func(configs.Model) (ml.Model, error)) func(configs.Settings, []string) configs.Task {
 	known := map[[5]string]configs.Task{}
 	return func(s configs.Settings, teamLabels []string) configs.Task {
@@ -42,7 +42,7 @@ func readTask(term *terminal.Terminal, s configs.Settings, teamLabels []string, 
 	if picture.IsFolder(s["data"]) { // don't read the pictures: that is slow, and the task is always the same
 		return configs.Task{Target: ml.PictureTarget, Columns: ml.Names(append(picture.EmbeddingColumns(), ml.PictureColumn()))}
 	}
-	if info, err := os.Stat(s["data"]); err == nil && picture.IsFile(info) { // a pipe can be read only once
+	if info, err := os.Stat(s["data"]); err == nil && picture.IsFile(info) { // skip pipes: reading one would leave nothing for the node
 		o := dataset.Options{Label: s["label"], As: s["as"], TeamLabels: teamLabels, Layout: table.Layout{Sheet: s["sheet"], Progress: term.Progress("reading")}}
 		o.Drop, _ = csv.NewReader(strings.NewReader(s["drop"])).Read()
 		if t, err := dataset.Open(s["data"], o); err == nil {
@@ -59,18 +59,19 @@ func taskOfTable(t *dataset.Dataset) configs.Task {
 	return configs.Task{Target: t.Target, Columns: ml.Names(t.Columns)}
 }
 
-// AddNames adds to s the feature names, label names and --as that came from the team, so the node can later start alone.
+// AddNames records in s what the node may have adopted from teammates, so that it can later start without them: feature
+// names, label names, and the choice of classification or regression (--as).
 func AddNames(s configs.Settings, config node.Config, card ml.Card) {
 	names := strings.Join(ml.Names(card.Columns), ",")
 	labels := strings.Join(card.Labels, ",")
-	if card.Number != nil && s["data"] != "" { // regression may have been the team's choice
+	if card.Number != nil && s["data"] != "" { // record regression, since the node alone might choose classification
 		s["as"] = dataset.AsNumber
 	} else if n := len(card.Labels); s["data"] != "" && n > 5 && n > card.Rows/2 && ml.AreNumbers(card.Labels) {
 		s["as"] = dataset.AsLabels // without the team, the node would choose regression
 	}
 	_, nameless := config.Model.(upstream.Nameless)
 	if card.Kind == "server" && card.IsIris() {
-		return // the server has not answered yet, so Iris is only a guess
+		return // Iris is just the default guess for a model server that has not answered yet, so don't save its names
 	}
 	if nameless && config.Table == nil && s["label-names"] == "" && labels != "" && strings.Count(names+labels, ",") == len(card.Columns)+len(card.Labels)-2 {
 		s["label-names"] = labels
@@ -80,7 +81,8 @@ func AddNames(s configs.Settings, config node.Config, card ml.Card) {
 	}
 }
 
-// KeepOldDefault makes --for default to "anyone" on a node from an earlier release, so that it answers as before.
+// KeepOldDefault keeps a node from an earlier release answering as before: --for defaults to "anyone", which gives the
+// node's own vote no extra weight.
 func KeepOldDefault(config *node.Config, flags *pflag.FlagSet) {
 	if config.Folder.IsOld() && !flags.Changed("for") {
 		config.For = api.ForAnyone

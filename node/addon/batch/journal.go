@@ -68,7 +68,8 @@ func (j *journal) take(row int) *api.Doubt {
 	return d
 }
 
-// add appends the uncertain rows of a chunk that starts at row first. It discards old entries that take has not returned.
+// add records a chunk's uncertain rows; first is the chunk's offset in the input. Entries of an interrupted run that
+// journal.take has not consumed are discarded.
 func (j *journal) add(first int, doubts []api.Doubt) error {
 	var text bytes.Buffer
 	for _, d := range doubts {

@@ -1,12 +1,12 @@
 // Package evaluate runs the exam: it asks the voters about rows with known answers, to learn how much each vote counts.
 //
 //	evidence.go, table.go, file.go ──> package collect ──> package judge ──────────────────> package finding
-//	choose the rows                    gets the votes      trust, self weight, scoreboard    sentences for users
+//	choose the rows                    gets the votes      fits weights, scores the members  sentences for users
 //
-// Labelled rows and files are sent unchanged to a model's owner or, failing that, to its lent copy. Rows of this node's
-// table never leave the machine, so only copies and members with the same table vote on them: see package heldout. To
-// examine any other member, each row is replaced by the mean of its group, which the card publishes anyway. For a fair
-// comparison, all voters then get these means, including this node's model.
+// Rows that users have labelled, and test files, are sent unchanged to each teammate or, failing that, to the local copy of
+// its model. This node's training rows never leave the machine, so only local copies and members with the same table vote on
+// them: see package heldout. To test any other member, each row is replaced by the mean of its cluster of rows, which the
+// model card publishes anyway. For a fair comparison, all voters then get these means, including this node's model.
 package evaluate
 
 import (
@@ -38,26 +38,26 @@ import (
 	"caucus/node/team"
 )
 
-// resultsFile, in the state folder, has the last exam's results. After a restart they apply until the next exam ends.
+// resultsFile, in the state folder, has the last evaluation's results. After a restart they apply until the next one ends.
 const resultsFile = "worth.json"
 
-// Config says which rows the exam can use, and what it may send to teammates.
+// Config says which rows with known answers the team is evaluated on, and what may be sent to teammates.
 type Config struct {
 	heldout.Config
 	File     string                            // path of the table's file; may be empty
 	Labelled func() (own, others []labels.Row) // returns this node's and its teammates' labelled rows
-	Credits  bool                              // tell lenders how accurate their copies are, which can leak single rows
-	For      string                            // default audience that answers are tuned for; see team.Facts.For
+	Credits  bool                              // tell teammates how their models score on our rows, which can leak single rows
+	For      string                            // default of api.Options.For: whether answers favour this node's own vote
 	Here     bool                              // labelled rows stay on this machine
 	Test     *hiddentest.Contest               // provides the votes on this node's hidden test
 }
 
-// An Examiner runs an exam whenever the team changes, and holds the latest result.
+// An Examiner evaluates the team on rows with known answers (an exam) whenever the team changes, and holds the last result.
 type Examiner struct {
 	Config
 	team        *team.Team
 	initialCard ml.Card     // this node's card at startup; its columns may be renamed later
-	groups      *groups.Set // groups of the table's rows; nil if this node does not publish them
+	groups      *groups.Set // clusters of the training rows; nil if this node does not publish them
 	heldOut     *heldout.Votes
 	votes       collect.Cache
 	last        atomic.Pointer[judge.Result]
@@ -74,7 +74,7 @@ type Examiner struct {
 
 // results is the content of resultsFile.
 type results struct {
-	Card uint32 `json:"card"` // checksum of this node's card and Config.For; a change discards the results
+	Card uint32 `json:"card"` // checksum of this node's model card and Config.For; if it changes, the results are discarded
 	team.OwnExam
 	Trust team.Trust                       `json:"trust"`
 	Tests map[identity.ID]judge.FileResult `json:"tests,omitempty"`
@@ -110,9 +110,10 @@ func Start(s *server.Server, c Config, files *uploads.Store) {
 	routes{s, e, files}.add()
 }
 
-// debounce returns the newest view once the team has stopped changing, a minute has passed, or a caller needs the result.
-// In an exam every member asks every other, so a hundred nodes that join at once would be busy with outdated exams. A class
-// (a team with a handed-out table) waits longer: members join while others are still training, and the board has priority.
+// debounce delays an evaluation until the team has stopped changing, a minute has passed, or a caller needs the result. It
+// returns the newest view. Every member evaluates every other, so a hundred nodes that join at once would otherwise be busy
+// with outdated evaluations. A class of students waits longer: some join while others are still training, and the hidden
+// test's leaderboard has priority.
 func (e *Examiner) debounce(ctx context.Context, v *team.View) *team.View {
 	e.isDelayed.Store(true)
 	defer e.isDelayed.Store(false)
@@ -122,7 +123,7 @@ func (e *Examiner) debounce(ctx context.Context, v *team.View) *team.View {
 	for end := time.Now().Add(time.Minute); time.Now().Before(end) && !isNeeded() && ctx.Err() == nil; {
 		n := size()
 		wait := time.Duration(n*n*n) * time.Millisecond / 10 // 0.1 s for ten members, 12 s for fifty
-		if e.Test.Offered != nil || e.Test.Taken != nil {    // this node is in a class
+		if e.Test.Offered != nil || e.Test.Taken != nil {    // a class: this node gives students a training table, or has received one
 			wait = max(wait, 10*time.Second)
 		}
 		calm, cancel := context.WithTimeout(ctx, min(wait, time.Minute))
@@ -136,7 +137,7 @@ func (e *Examiner) debounce(ctx context.Context, v *team.View) *team.View {
 	return v
 }
 
-// StartNow starts a delayed exam at once. Call it when a user asks the team a question.
+// StartNow starts an evaluation that debounce is delaying. Call it when a user asks the team a question.
 func (e *Examiner) StartNow() {
 	if e.isDelayed.CompareAndSwap(true, false) {
 		e.team.Changed()
@@ -181,7 +182,7 @@ func (e *Examiner) examine(ctx context.Context, v *team.View) {
 
 // load restores the results that the node's previous run saved.
 func (e *Examiner) load() {
-	card, _ := json.Marshal([]any{e.initialCard, e.For, "verdict"}) // "verdict" invalidates old files that lack this field
+	card, _ := json.Marshal([]any{e.initialCard, e.For, "verdict"}) // the word changes the checksum, to discard old files with no verdict
 	text, _ := os.ReadFile(e.team.Folder.Path(resultsFile))         // ignore the error: the first run has no file
 	if json.Unmarshal(text, &e.results) != nil || e.results.Card != crc32.ChecksumIEEE(card) {
 		e.results = results{Card: crc32.ChecksumIEEE(card)}
@@ -213,7 +214,7 @@ func (e *Examiner) updateResults(change func(*results)) {
 	}
 }
 
-// IsReady reports whether the exam of v has finished, and no card or held-out vote is still pending.
+// IsReady reports whether v has been evaluated, and no member's model card or out-of-fold predictions are still to come.
 func (e *Examiner) IsReady(v *team.View) bool {
 	isAwaited := func(m *team.Member) bool { return m.CardPending }
 	return e.last.Load().View.Fingerprint == v.Fingerprint && v.Measured && !v.AnyIsFitting() && !slices.ContainsFunc(v.Voters, isAwaited)

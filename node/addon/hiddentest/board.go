@@ -16,21 +16,23 @@ import (
 	"caucus/node/api"
 )
 
-// topicBoard asks the keeper for its board. The request is an Audience, and the reply an api.Board in JSON, or null.
+// topicBoard asks the hidden test's owner for the leaderboard. It sends an Audience, and gets an api.Board in JSON, or
+// null.
 var topicBoard = cluster.Topic{Name: "board", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentBoards)}
 
-// An Audience says who looks at a board.
+// An Audience says who views the hidden test's leaderboard, which decides how much it shows.
 type Audience string
 
-// The audiences. Only the keeper (Owner) sees exact scores, because they could reveal the answers of single rows.
+// Only the test's owner sees exact scores, because they could reveal the answers of single rows.
 const (
 	Owner   Audience = "owner"
 	Members Audience = "members"
 	Guests  Audience = "guests"
-	archive Audience = "archive" // like Owner, but the board includes removed members
+	archive Audience = "archive" // like Owner, but the leaderboard includes removed members
 )
 
-// Board returns the board of this node's test or, without one, the keeper's board. It is nil if the audience gets none.
+// Board returns the leaderboard of this node's hidden test, or else fetches that of a teammate's. It returns nil if none is
+// available, or if the audience may not see it.
 func (c *Contest) Board(ctx context.Context, to Audience) *api.Board {
 	var board *api.Board
 	if c.keeper != nil {
@@ -49,7 +51,7 @@ func (c *Contest) Board(ctx context.Context, to Audience) *api.Board {
 	return board
 }
 
-// HasBoard reports whether this node or a teammate keeps a test.
+// HasBoard reports whether there is a leaderboard, that is, whether this node or a teammate owns a hidden test.
 func (c *Contest) HasBoard() bool { return c.keeper != nil || c.keeperOf(c.team.Now()) != nil }
 
 func (c *Contest) handleBoard(_ context.Context, _ identity.ID, to []byte) ([]byte, error) {
@@ -62,7 +64,7 @@ func (c *Contest) handleBoard(_ context.Context, _ identity.ID, to []byte) ([]by
 	return json.Marshal(c.keeper.board(Members))
 }
 
-// Forget removes a member from this node's board, and reports whether it was listed. Marks still has its result.
+// Forget removes a member from this node's leaderboard, and reports whether it was listed. The archive (Marks) keeps it.
 func (c *Contest) Forget(idOrName string) bool {
 	k := c.keeper
 	if k == nil {
@@ -80,7 +82,7 @@ func (c *Contest) Forget(idOrName string) bool {
 	r := k.results[id]
 	r.IsRemoved = true
 	k.results[id] = r
-	_ = k.team.Folder.Remove(votesFile(id)) // ignore the error: only lenders have this file
+	_ = k.team.Folder.Remove(votesFile(id)) // ignore the error: votes are saved only for members that share their model
 	k.save()
 	return true
 }
@@ -118,7 +120,7 @@ func (r result) entry(id identity.ID) api.Entry {
 	return api.Entry{Node: string(id), Name: r.Name, Model: r.Model, Tries: r.Tries, Figure: r.Figure, Reason: r.Reason, Note: r.note()}
 }
 
-// note returns the caveats to show next to the result's figure, or "".
+// note returns the caveats to show next to the score on the leaderboard, or "".
 func (r result) note() string {
 	if r.Reason != "" {
 		return ""
@@ -145,8 +147,8 @@ func (r result) note() string {
 	return strings.Join(notes, "; ")
 }
 
-// rank sorts the board, assigns ranks and formats the figures. Equal figures share a rank. Duplicate names get an id
-// suffix, except for the keeper's.
+// rank sorts the leaderboard, assigns ranks and formats the scores. Equal scores share a rank. Members with the same name
+// get their id appended, except the test's owner, whose id is in keeper.
 func rank(board *api.Board, keeper string, isExact bool) {
 	loss := func(e api.Entry) float64 {
 		if board.IsNumber {

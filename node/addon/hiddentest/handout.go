@@ -22,10 +22,10 @@ import (
 // Dir is the subfolder of the state folder that has all files of this package.
 const Dir = "contest"
 
-// takenFile stores the Offer of the handed-out table that this node will train on at its next start.
+// takenFile describes, as an Offer, the table received from a teammate. This node trains on it at its next start.
 const takenFile = "taken.json"
 
-// An Offer says what a team predicts, and which table one of its members hands out.
+// An Offer says what a team predicts, and which training table, if any, one member gives to the others.
 type Offer struct {
 	Target string `json:"target"`
 	As     string `json:"as"` // whether the target is a label or a number; see dataset.Options.As
@@ -36,17 +36,17 @@ type Offer struct {
 	Digest     string      `json:"digest,omitempty"` // hash of the table
 }
 
-// A HandOut is the training table that the keeper gives to the members.
+// A HandOut is the training table that the hidden test's owner, such as a teacher, gives to the other members.
 type HandOut struct {
 	Offer
 	CSV []byte
 
-	// These fields are set only on the keeper's node.
+	// These fields are set only on the node that gives out the table.
 	Rows     int
-	Withheld int // number of rows in the keeper's file that are neither handed out nor hidden
+	Withheld int // number of rows in the source file that are in neither this table nor the hidden test
 	Columns  []string
-	number   int32 // serial number of this offer; see State
-	isLearnt bool  // the keeper's model may have been trained on rows that members do not get
+	number   int32 // serial number of this version of the table; see State.Offers
+	isLearnt bool  // the model of the test's owner may have been trained on rows that members do not get
 }
 
 const digestLength = 24
@@ -95,7 +95,7 @@ func write(path string, content []byte) error {
 }
 
 func takenOffer(dir string) (o Offer) {
-	text, _ := os.ReadFile(filepath.Join(dir, takenFile)) // ignore the error: most nodes have taken no table
+	text, _ := os.ReadFile(filepath.Join(dir, takenFile)) // ignore the error: most nodes have received no table
 	_ = json.Unmarshal(text, &o)
 	return o
 }

@@ -15,7 +15,7 @@ import (
 	"caucus/node/server"
 )
 
-// BoardTimeout limits how long a request waits for the board to be up to date.
+// BoardTimeout limits how long a request waits for the hidden test's leaderboard to be up to date.
 const BoardTimeout = 15 * time.Second
 
 type routes struct {
@@ -35,7 +35,7 @@ func (s routes) add() {
 		"One of these as a file, by its number: 1.csv or 1.html.")
 }
 
-// board serves GET /board. Scores are rounded to two digits even for the keeper, whose page may be on a projector.
+// board serves the leaderboard. Even the test's owner gets scores rounded to two digits, as the page may be on a projector.
 func (s routes) board(c *gin.Context) (any, error) {
 	if s.HasPassword(c.Request) {
 		return s.test.Board(c.Request.Context(), Members), nil
@@ -47,13 +47,13 @@ func (s routes) board(c *gin.Context) (any, error) {
 	return board, nil
 }
 
-// marks lists the boards of all tests that this node has kept.
+// marks lists the leaderboards of this node's hidden tests, past and present.
 func (s routes) marks(c *gin.Context) (any, error) {
 	s.Await(c, BoardTimeout, s.test.IsReady)
 	return s.test.Marks(), nil
 }
 
-// marksFile replies with the file of "caucus marks NUMBER --save".
+// marksFile serves one leaderboard as a download, such as /marks/1.csv. "caucus marks 1 --save" writes the same file.
 func (s routes) marksFile(c *gin.Context) (any, error) {
 	name, all := c.Param("name"), s.test.Marks()
 	ending := path.Ext(name)

@@ -16,11 +16,11 @@ import (
 	"caucus/ml/table"
 )
 
-// maxBytes limits the size of a handed-out table and of a test file.
+// maxBytes limits the size of the training table given to students, and of a test file.
 const maxBytes = 100 << 20
 
-// A sheet is a table of raw text cells. Unlike a dataset.Dataset, it has all columns. Sheets made by pick and without share
-// the original's cells.
+// A sheet is a table of raw text cells. Unlike a dataset.Dataset, it has all of the file's columns. The results of
+// sheet.pick and sheet.without share the original's cells.
 type sheet struct {
 	header  []string // the header line as the file has it
 	names   []string // the cleaned column names that users see
@@ -72,8 +72,8 @@ func (s *sheet) rewrite(j int, replace func(row int, cell string) string) {
 	s.columns[j] = c
 }
 
-// readSheet reads a file and turns decimal commas into points: a subset of the rows may be too small to tell them from
-// thousands separators, and pandas cannot read them.
+// readSheet reads a table file, and rewrites decimal commas: 1,5 becomes 1.5. pandas cannot read them, and a member that
+// gets only some of the rows might mistake them for thousands separators.
 func readSheet(path string, layout table.Layout) (*sheet, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -165,7 +165,7 @@ func plainCell(form table.Form, cell string) string {
 	switch asTyped, _ := strconv.ParseFloat(cell, 64); {
 	case value.IsUnknown():
 		return ""
-	case form.Text || form.Date != "" || isNumber && x == asTyped && x != 0: // a long id keeps all its digits
+	case form.Text || form.Date != "" || isNumber && x == asTyped && x != 0: // keep the text: as a float, a long id would lose digits
 		return cell
 	case isNumber:
 		return value.String()
@@ -250,5 +250,5 @@ func (s *sheet) hashes() [][]uint32 {
 	return columns
 }
 
-// distinct returns a copy of ids in which duplicate rows have different ids.
+// distinct returns a copy of the row hashes in which repeats are made unique: 7, 7, 7 becomes 7, 8, 9.
 func distinct(ids []uint64) []uint64 { return rowmatch.MakeDistinct(slices.Clone(ids)) }

@@ -12,7 +12,7 @@ import (
 // would not work: a legitimate bayes model with 240 labels grows 97 times, to 10 MB.
 const (
 	baseMemory = 400 << 20 // bytes allowed for any file, however small
-	maxGrowth  = 16        // extra bytes per byte of the file; enough for forests, which compress worst
+	maxGrowth  = 16        // extra memory allowed per byte of the file; enough for forests, which compress worst
 )
 
 // checkMemory refuses a file whose models would need too much memory, without loading them. size is the file's length.

@@ -1,4 +1,4 @@
-// Package pack saves a team's models, cards and trust in one model file, which predicts without a network.
+// Package pack saves a team's models, model cards and vote weights in one model file, which predicts without a network.
 //
 // The file is gzipped JSON. Members are identified by their position in it, so it reveals nothing about their keys.
 package pack
@@ -27,22 +27,22 @@ import (
 
 const (
 	name    = "caucus team"  // file name in the gzip header, which marks a packed team
-	format  = "caucus model" // shared with model files, so that older releases ask for an update
+	format  = "caucus model" // same as in single-model files, so that an older release recognises the file and asks for an update
 	version = 5              // newest format; Write uses the oldest one that can hold the team
 
 	// Limits on the memory that an untrusted file can use.
 	maxSize   = 60 << 20 // bytes of JSON
-	maxValues = 1 << 20  // JSON values in all cards together
-	maxMeans  = 10 << 20 // groups x features of the whole team
+	maxValues = 1 << 20  // JSON values in all model cards together
+	maxMeans  = 10 << 20 // size of the matrix of cluster means: all members' row clusters times all features
 )
 
 type file struct {
 	Format  string            `json:"format"`
 	Version int               `json:"version"`
 	Trust   team.Trust        `json:"trust"`
-	Columns []ml.Column       `json:"columns"` // columns of the node that packed the team; unnamed values come in this order
+	Columns []ml.Column       `json:"columns"` // the packing node's columns, which give the order of values sent without names
 	LeftOut []int             `json:"left_out,omitempty"`
-	Members []json.RawMessage `json:"members"` // the first member becomes Self in the packed team's view
+	Members []json.RawMessage `json:"members"` // when the file is loaded, the first member plays the local node (View.Self)
 }
 
 type member struct {
@@ -54,7 +54,8 @@ type member struct {
 
 func idOf(index int) identity.ID { return identity.ID(strconv.Itoa(index + 1)) }
 
-// Write packs the lent copies in v, and this node's model if it can be lent. own is the file that this node lends, or nil.
+// Write packs the copies of teammates' models that this node holds, and its own model if that can be exported. The
+// parameter own is the model file that this node already shares with teammates, or nil.
 func Write(v *team.View, own []byte) (*api.Pack, error) {
 	out := &api.Pack{Learnt: len(v.Trust.Of) > 0}
 	var members []member
@@ -101,7 +102,7 @@ func Write(v *team.View, own []byte) (*api.Pack, error) {
 		if order := m.Card.Order; order != "" {
 			m.Card.Order = string(idOf(slices.IndexFunc(members, func(o member) bool { return o.Card.Order == order })))
 		}
-		text, _ := json.Marshal(m) // cannot fail: cards are sent as JSON
+		text, _ := json.Marshal(m) // cannot fail: model cards already travel between nodes as JSON
 		f.Members = append(f.Members, text)
 	}
 	var err error

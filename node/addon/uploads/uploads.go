@@ -178,7 +178,7 @@ func write(path string, content io.Reader) error {
 	return nil
 }
 
-// withTemp saves the request's body under a temporary path, calls use with that path, and then deletes it.
+// withTemp saves the request's body under a temporary path, passes that path to the callback, and then deletes it.
 func (s *Store) withTemp(name string, r *http.Request, use func(path string) error) error {
 	if checkName(name) != nil {
 		name = "file"
@@ -233,7 +233,8 @@ func install(whole, path string) error {
 	return nil
 }
 
-// freeName returns name if the node does not use it. Otherwise it returns a numbered variant that no upload has.
+// freeName keeps an upload from replacing a file that the node is using: ship.csv then becomes a new name such as
+// ship-2.csv.
 func (s *Store) freeName(name string) string {
 	stem, _, _ := strings.Cut(name, ".")
 	for n, free := 2, name; ; n, free = n+1, fmt.Sprint(stem, "-", n, name[len(stem):]) {

@@ -42,7 +42,8 @@ func LabelIn(value any) string {
 	return a.label
 }
 
-// parseValue parses part of an answer. A list of integers counts as scores only if isRow says it belongs to one row.
+// parseValue parses part of an answer. A list of integers such as [0,1] could be the labels of two rows, so it is read as
+// scores only if the value is known to belong to one row (isRow).
 func parseValue(value any, card ml.Card, isRow bool) (a answer, err error) {
 	if x, ok := number(value); ok {
 		return answer{label: strconv.FormatFloat(x, 'f', -1, 64)}, nil
@@ -82,11 +83,11 @@ func parseValue(value any, card ml.Card, isRow bool) (a answer, err error) {
 	return answer{}, refuse("the server answers without a prediction: %.100s", toJSON(value))
 }
 
-// startsWithLabel reports whether list is a label with its score, like ["cat",0.9] or [1,0.9], or a picture's top labels.
+// startsWithLabel reports whether list[0] is the prediction, as in ["cat",0.9], [1,0.9] or, for a picture, ["cat","dog"].
 func startsWithLabel(list []any, card ml.Card) bool {
 	name, isName := list[0].(string)
 	score, isScore := number(list[1])
-	isIndex := isWhole(list[0]) && !isWhole(list[1]) && score > 0.02 // [1,2e-9] is two scores: JavaScript writes 1.0 as 1
+	isIndex := isWhole(list[0]) && !isWhole(list[1]) && score > 0.02 // [1,2e-9] is not label 1 but two scores, with 1.0 written as 1
 	isLabel := isName && (!card.Predicts() || labelIndex(card.Labels, name) >= 0)
 	return len(list) == 2 && isScore && (isName || isIndex) || card.TakesFile() && isLabel
 }
@@ -177,7 +178,7 @@ func keysFor(names []string, card ml.Card) []string {
 		switch {
 		case len(names) > 100 || slices.Contains(labelKeys, key) || slices.Contains(scoreKeys, key) || isMetadataKey(name):
 		case card.Find(name) >= 0: // skip an input column that the server echoes
-		case len(card.Labels) > 2 && labelIndex(card.Labels, name) >= 0: // skip a label's probability
+		case len(card.Labels) > 2 && labelIndex(card.Labels, name) >= 0: // skip a key named after a label: it holds a probability
 		case strings.HasPrefix(key, "predicted") || strings.HasSuffix(key, "prediction"):
 			likely = append(likely, key)
 		default:
@@ -187,10 +188,10 @@ func keysFor(names []string, card ml.Card) []string {
 	if likely == nil {
 		likely = others
 	}
-	if len(likely) > 1 || slices.Contains(names, "prediction") { // don't guess among several keys, or replace a null "prediction"
+	if len(likely) > 1 || slices.Contains(names, "prediction") { // guess only if one key fits, and "prediction" is absent, not just null
 		likely = nil
 	}
-	vague := slices.Index(labelKeys, "result") // this key and later ones may hold a status such as "success"
+	vague := slices.Index(labelKeys, "result") // keys from here on may hold a status such as "success", so try the target's name first
 	return slices.Concat(labelKeys[:vague], []string{target}, labelKeys[vague:], likely)
 }
 

@@ -166,7 +166,7 @@ func withoutNaN(reply []byte) []byte {
 	})
 }
 
-// WithPathSuffix returns u with end appended to its path, unless it is already there. The query string is preserved.
+// WithPathSuffix returns u with the suffix appended to its path, unless it is already there. The query string is preserved.
 func WithPathSuffix(u url.URL, end string) string {
 	u.Path = strings.TrimSuffix(strings.TrimSuffix(u.Path, "/"), end) + end
 	return u.String()

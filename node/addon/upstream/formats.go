@@ -77,7 +77,8 @@ type serving struct {
 	hint  string // advice for the user if the server does not know the model name
 }
 
-// findServing returns the format for the first model that KServe lists. TensorFlow Serving has no list and replies 400.
+// findServing asks a KServe server for its models, and returns the request format for the first. TensorFlow Serving cannot
+// list its models and replies 400, so then the name is guessed.
 func findServing(ctx context.Context, base endpoint) serving {
 	s := serving{model: "model"} // the name in TensorFlow's examples
 	if base.Path != "" {
@@ -134,7 +135,7 @@ type candidate struct {
 	fields    fields      // the schema of each column, if the server publishes one
 	width     int         // number of values in a row; set when the format is tested
 	numbering numbering
-	warning   string // the low-accuracy warning from tryPictures, or ""
+	warning   string // warning for the user if the server gets too many training pictures wrong; see tryPictures
 }
 
 // irisNames lists common spellings of the Iris columns. Most small servers come from a course that uses Iris.

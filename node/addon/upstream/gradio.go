@@ -40,7 +40,7 @@ type gradioComponent struct {
 	}
 }
 
-// findGradio returns the candidates for a Gradio app's prediction function, or nil if the server is not a Gradio app.
+// findGradio returns the request formats to try on a Gradio app, or nil if the server is not one.
 func findGradio(ctx context.Context, base endpoint) []candidate {
 	var app gradioApp
 	_ = base.Call(ctx, base.JoinPath("config").String(), "", nil, &app) // on error, app lists no functions

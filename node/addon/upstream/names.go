@@ -16,7 +16,7 @@ import (
 // A Nameless model may lack the names of its labels or columns. Adopt copies them from a teammate.
 type Nameless interface {
 	ml.Model
-	// Named returns a copy of the model, with its missing names filled in from a teammate's card.
+	// Named returns a copy of the model, with its missing names filled in from a teammate's model card.
 	Named(team ml.Card) ml.Model
 }
 
@@ -36,8 +36,8 @@ const maxCompared = 5
 
 const namingAdvice = "Name them in the order of your model, with --feature-names"
 
-// Adopt returns the model with the names of the first teammate whose names fit, or nil. note tells the user whose names
-// were adopted, or why none were.
+// Adopt gives a model that lacks column or label names those of the first teammate that fits. It returns nil if none does.
+// The note tells the user whose names were adopted, or why none were.
 //
 // A model that gets its columns in the wrong order fails silently, so Adopt compares its predictions with the teammate's.
 // It rejects the names if another column order is clearly better, and warns if the order cannot be confirmed.
@@ -101,13 +101,13 @@ func isPositional(ctx context.Context, m ml.Model) bool {
 	if m, ok := m.(*Server); ok {
 		m.Probe(ctx, 20*time.Second)
 		if f := m.format.Load(); f == nil || !isNumbered(f.columns) {
-			return false // the server takes named columns, or its format is unknown and detection needs the names
+			return false // the server takes named columns, or no request has worked yet, perhaps for lack of names
 		}
 	}
 	return len(m.Card().Columns) > 1
 }
 
-// adoptionNote tells the user which names a model adopted from the teammate named from.
+// adoptionNote tells the user which names a model adopted, and from which teammate.
 func adoptionNote(from string, before, after ml.Card) string {
 	switch names := ml.Names(after.Columns); {
 	case !slices.Equal(ml.Names(before.Columns), names):

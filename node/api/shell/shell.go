@@ -33,7 +33,7 @@ func findShell() shell {
 	return powerShell
 }
 
-// Quote puts a word in quotes if the shell needs them. The word may come from anybody's table.
+// Quote quotes an argument if the user's shell needs that. It may be untrusted, such as a column name from a teammate.
 func Quote(word string) string { return findShell().quote(word) }
 
 func (s shell) quote(word string) string {

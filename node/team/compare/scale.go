@@ -1,5 +1,5 @@
 // Package compare detects mismatches between the members' tables, such as other units, column names or label codes. It
-// works on cards and exam results, and uses no network and no clock.
+// works on model cards and on predictions for rows with known answers, and uses no network and no clock.
 //
 // Tables may rightly differ: one has young patients, and another old ones. So a vote is excluded only on strong evidence
 // (see limits.go). Any other difference is shown to the user as a question.
@@ -41,7 +41,7 @@ func otherScales(files []*File, f *File) (found []api.Difference) {
 	}
 	if a, b := own.targetRange(), f.targetRange(); targetScaleHint(a, b) != "" {
 		kind, question := api.InUnit, targetScaleHint(a, b)
-		if question == unitHint { // different rows can hardly explain such a factor, so also warn in replies
+		if question == unitHint { // the targets are too far apart to blame on different rows, so warn in predictions too
 			kind = api.InAnswer
 		}
 		found = append(found, inColumn(kind, a, b, question+" If only your rows differ, all is well."))
@@ -85,8 +85,8 @@ func targetScaleHint(small, large *ml.Column) string {
 
 func isWithin(x float64, c *ml.Column) bool { return c.Min <= x && x <= c.Max }
 
-// rangesOverlap reports whether, in every shared column, each file covers the other's typical value. Constant columns are
-// included. Dates are not, since newer data always has later dates.
+// rangesOverlap reports whether two tables have similar rows: in every shared column, even a constant one, each table's
+// typical value lies in the other's range. Dates are skipped, since newer data always has later dates.
 func rangesOverlap(own, f *File) bool {
 	has := func(c, other *ml.Column) bool {
 		if c.Text {
@@ -112,8 +112,8 @@ const (
 	standardisedHint = "Are the columns of one file standardised?"
 )
 
-// mostlyStandardised checks whether most shared columns are standardised in one file and non-negative in the other. If so,
-// it returns one such column as each file has it; otherwise nil.
+// mostlyStandardised detects that only one of two tables was standardised: most shared columns are standardised in one, and
+// never negative in the other. It returns both tables' versions of an example column, or nils.
 func mostlyStandardised(own, f *File, isStandard func(*File, *ml.Column) bool) (ownColumn, its *ml.Column) {
 	shared, standardised := 0, 0
 	for j := range own.Columns {

@@ -10,15 +10,15 @@ import (
 	"caucus/node/vote"
 )
 
-// pooled gives all ballots with the same PoolID their weighted mean as their number. They need no trimming of outliers:
-// their members share a table and so a unit, and an exam has measured each of them.
+// pooled replaces the predictions of members with the same training table (equal PoolID) by their weighted mean. There is
+// no need to trim outliers among them: they use the same unit, and each one's accuracy has been measured.
 func pooled(ballots []vote.Ballot, weights []float64) []vote.Ballot {
 	if !slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.PoolID != 0 }) {
 		return ballots
 	}
 	means, totals := map[int]float64{}, map[int]float64{}
 	for i, b := range ballots {
-		if totals[b.PoolID] += weights[i]; weights[i] > 0 { // a running mean keeps equal numbers exactly equal
+		if totals[b.PoolID] += weights[i]; weights[i] > 0 { // unlike sum/total, a running mean of equal votes has no rounding error
 			means[b.PoolID] += (b.Number - means[b.PoolID]) * (weights[i] / totals[b.PoolID])
 		}
 	}
@@ -55,8 +55,9 @@ func trimmedWeights(ballots []vote.Ballot, weights []float64) []float64 {
 	return parts
 }
 
-// number returns the regression result: the mean of the ballots, weighted by parts. The margin and the agreement use the
-// untrimmed weights. ownRowScore, from 0 to 1, blends in the margin measured on this node's rows.
+// number returns the regression result. The prediction is the ballots' mean under the trimmed weights (parts); its margin
+// and the agreement use the untrimmed ones. The more the row resembles this node's rows (ownRowScore, from 0 to 1), the
+// closer the margin is to the one measured on them.
 func (f Formula) number(ballots []vote.Ballot, weights, parts []float64, ownRowScore float64) vote.Result {
 	first := ballots[floats.MaxIdx(parts)].Number
 	r, known := vote.Result{Number: first, Weights: parts}, 0.0

@@ -6,14 +6,16 @@
 //
 // The factors of a member's weight are:
 //
-//	similarity  5/6 its share of the training rows near this row, 1/6 its share of all rows (only that without groups): [Space]
-//	credit      the score of its lent model on the teammates' nearby rows; equal for all if nobody lends
+//	similarity  5/6 its share of the team's training rows near this row, plus 1/6 its share of all training rows. Only the
+//	            latter counts if no clusters of rows are published: [Space]
+//	credit      how well copies of its model score on the teammates' nearby rows; equal for all if nobody shares a model
 //	coverage    the share of its model's feature importance that the row has values for: [Importance]
-//	trust       fitted on labelled rows and on a shared table: [Exam.FitTrust], [Exam.Stack]. It is Negligible
-//	            with leakage, with swapped labels and, except in the answer for anyone, with other label codes
+//	trust       fitted on rows with known answers: [Exam.FitTrust], [Exam.Stack]. It is Negligible if the member shows
+//	            leakage, swaps labels, or codes them differently (1/2 for 0/1). api.ForAnyone tolerates different codes
 //
-// An [Exam] also fits the self weight and the prediction interval. Teammates with credible held-out votes on this node's
-// table share the self weight. constants.go has the tuned constants, and package similarity builds the Space from cards.
+// The self weight is the share of the answer reserved for this node's own vote. Teammates with the same table and credible
+// out-of-fold predictions get a part of it. Like the prediction interval, it is fitted on rows with known answers: an [Exam].
+// constants.go has the tuned constants, and package similarity builds the Space from model cards.
 package weight
 
 import (
@@ -23,14 +25,14 @@ import (
 
 // Factors say how much one member counts for one row.
 type Factors struct {
-	Similarity  float64 // how much the row resembles the member's data, times its credit: Location.Weights
+	Similarity  float64 // how much the row resembles the member's data, and how well its model does on such rows: Location.Weights
 	Trust       float64
 	TrustCap    float64 // caps Trust if the question lacks columns that the model relies on; 0 means no cap
 	OwnRowScore float64 // this field and the next are copied to the vote.Ballot
 	OtherCodes  bool
 }
 
-// Weigh returns b with its Weight set for a counting method, such as api.Auto. Both questions and exams use it.
+// Weigh returns b with its Weight set for a voting method, such as api.Auto. Live predictions and evaluations both use it.
 func Weigh(method string, b vote.Ballot, f Factors) vote.Ballot {
 	b.Weight, b.OwnRowScore, b.OtherCodes = 1, f.OwnRowScore, f.OtherCodes
 	if b.MissingLoss > 0 && f.TrustCap > 0 {
@@ -48,13 +50,13 @@ func Weigh(method string, b vote.Ballot, f Factors) vote.Ballot {
 // A Combiner combines weighted ballots into one answer, by the method that the caller chose.
 type Combiner struct {
 	Formula
-	Method, For string // the counting method, such as api.Auto, and whose row it is, such as api.ForMe
+	Method, For string // the voting method, such as api.Auto, and whether to favour this node's own vote, such as api.ForMe
 }
 
-// IsPersonal reports whether this node's self weight applies to the answer.
+// IsPersonal reports whether this node's own vote may get extra weight in the answer.
 func (c Combiner) IsPersonal() bool { return c.Method == api.Auto && c.For != api.ForAnyone }
 
-// Anyone returns the answer for a row from any source: this node's vote gets no self weight.
+// Anyone returns the team's neutral answer, in which this node's own vote gets no extra weight.
 func (c Combiner) Anyone(ballots []vote.Ballot) vote.Result {
 	switch {
 	case c.Labels == 0 || c.Method == api.Auto:
@@ -69,7 +71,7 @@ func (c Combiner) Anyone(ballots []vote.Ballot) vote.Result {
 	return result
 }
 
-// Personal adds this node's self weight, if it applies. anyone must be the result of Anyone for the same ballots.
+// Personal shifts the neutral answer towards this node's own vote, if IsPersonal. Pass c.Anyone(ballots) as that answer.
 func (c Combiner) Personal(ballots []vote.Ballot, anyone vote.Result) vote.Result {
 	if !c.IsPersonal() {
 		return anyone

@@ -12,8 +12,11 @@ import (
 	"caucus/node/team"
 )
 
-// unmarkChance clears the Trained flags if coincidence explains them, and returns how many remain set. A held-out vote
-// would be too pessimistic for a new row that merely equals an old one, since its fold lacked a row with that answer.
+// unmarkChance clears all Trained flags if so few asked rows equal a training row that it may be coincidence. It returns
+// how many flags remain. The parameter chance is the probability that a new row equals a training row.
+//
+// Flagged rows get out-of-fold predictions. For a new row that would be too pessimistic: the real model has learnt from the
+// equal row, and the fold's model has not.
 func unmarkChance(predictions []ml.Prediction, chance float64) (learnt int) {
 	for _, p := range predictions {
 		if p.Trained {
@@ -29,17 +32,18 @@ func unmarkChance(predictions []ml.Prediction, chance float64) (learnt int) {
 	return 0
 }
 
-// lookUpInFile is the team.LookUp of a model loaded without its table. It estimates coincidences from the distinct rows.
+// lookUpInFile returns the team.LookUp for a model loaded without its training table. It only clears Trained flags that may
+// be coincidence: the more duplicates the training rows had, the likelier a new row is to equal one.
 func lookUpInFile(m *train.Model) team.LookUp {
 	distinct := float64(m.DistinctRows()) / float64(max(1, m.Card().Rows))
 	return func(_ identity.ID, _ []ml.Row, predictions []ml.Prediction) {
-		unmarkChance(predictions, max(0, 1-distinct*distinct)) // approximates the Good-Turing estimate, 1 - singletons/rows
+		unmarkChance(predictions, max(0, 1-distinct*distinct)) // roughly the share of rows that have a duplicate (Good-Turing estimate)
 	}
 }
 
-// lookUp is the team.LookUp of a node with a table: it replaces predictions for training rows by held-out votes. That needs
-// an exact match. If rows match only with fewer columns or digits, the whole batch is flagged KnowsPart instead, so that
-// the caller cannot work out the missing cells.
+// lookUp keeps an evaluation fair: an asked row that is exactly one of this node's training rows gets its out-of-fold
+// prediction. If many rows match only after rounding or dropping columns, all the other predictions are flagged KnowsPart.
+// Flagging just the matches would let the asker work out the cells that it lacks. It implements team.LookUp.
 func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Prediction) {
 	self, isTrained := h.team.Now().Self, func(p ml.Prediction) bool { return p.Trained }
 	if len(asked) != len(predictions) || len(asked) < self.Least && !slices.ContainsFunc(predictions, isTrained) {
@@ -57,7 +61,7 @@ func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Predi
 		}
 	}
 	rest := len(asked) - unmarkChance(predictions, x.Chance())
-	const unseenTwins = 4 // pseudo-count: a small table may have no equal rows by luck
+	const unseenTwins = 4 // assume a few more duplicate rows than were seen, since a small table may have none by luck
 	knowsPart := len(similar) >= max(self.Least, rest/50) && rowmatch.IsBeyondChance(len(similar), rest, c.Chance+unseenTwins/float64(h.Table.Len()))
 	sent := 0
 	for k, p := range predictions {
@@ -75,7 +79,7 @@ func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Predi
 	}
 }
 
-// votesByHash maps each exact row hash to the held-out vote of the first row with that hash.
+// votesByHash maps the hash of each training row to its out-of-fold prediction. Of duplicate rows, the first is used.
 func (h *Votes) votesByHash() map[uint64]ml.Prediction {
 	votes := map[uint64]ml.Prediction{}
 	for _, row := range h.Rows() {
@@ -89,7 +93,7 @@ func (h *Votes) votesByHash() map[uint64]ml.Prediction {
 	return votes
 }
 
-// A Finder finds the rows of one file in this node's table. Its results are never sent.
+// A Finder tells which rows of one file are also in this node's training table. Its results never leave this node.
 type Finder struct {
 	votes *Votes
 	turns map[int]int // how often each row of the table was found
@@ -107,13 +111,13 @@ func (f *Finder) Find(values []ml.Row, answers []string) []int {
 	return x.Find(x.encode(x.modelNames, values), answers, f.turns)
 }
 
-// RowsOf looks up possibly rounded rows that have the columns of t; see rowmatch.Index.FindRounded.
+// RowsOf finds the rows of t that each given row may be a rounded copy of; see rowmatch.Index.FindRounded.
 func RowsOf(t *dataset.Dataset, values []ml.Row, answers []string) [][]int {
 	x := newIndex(t, ml.Card{Columns: t.Columns})
 	return x.FindRounded(x.encode(x.modelNames, values), answers)
 }
 
-// An index encodes rows for a rowmatch.Index. It uses the columns that model and table share, never a dropped column.
+// An index finds rows in the training table. It compares only the columns that the model has too, so never a dropped one.
 type index struct {
 	*rowmatch.Index
 	table                         *dataset.Dataset

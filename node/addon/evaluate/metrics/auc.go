@@ -14,11 +14,11 @@ type probabilityScores struct {
 	bins [][]bin // one histogram per label, lowest probabilities first
 }
 
-// A bin counts the rows that have the label, and the others.
+// A bin counts the rows in one range of a label's predicted probability: those that truly have the label, and the rest.
 type bin struct{ with, without uint32 }
 
 const (
-	allBins = 1 << 20 // bins for the joint answer; the same number is divided among the members
+	allBins = 1 << 20 // budget of histogram bins for each ensemble, and for all members together
 	maxBins = 1 << 14 // limit per label
 	minBins = 1 << 8  // with fewer bins per label, no AUC is computed
 

@@ -15,7 +15,7 @@ type scorer struct {
 	rows, loss, squares float64  // number of rows answered, sum of losses, sum of squared losses
 	last                float64  // loss on the last row added
 	center, spread      float64  // mean and total sum of squares of the true values, for R²
-	cases               caseSums // losses by case, for the design effect
+	cases               caseSums // losses summed per cluster of dependent rows, for designEffect
 	probabilities       probabilityScores
 	pairs               map[*scorer]*pairedTest
 
@@ -47,10 +47,10 @@ func (p *scorer) mean() float64 { return p.loss / p.rows }
 // A pairedTest compares the losses of two scorers on the rows that both have answered.
 type pairedTest struct {
 	rows, gains float64
-	cases       caseSums // loss differences by case
+	cases       caseSums // loss differences, summed per cluster of dependent rows
 }
 
-// compareLast adds the last row, which both must have answered, to the paired test of p against other.
+// compareLast adds the latest row's losses to the paired test of the two scorers. Both must have answered that row.
 func (p *scorer) compareLast(other *scorer) {
 	if p.pairs[other] == nil {
 		p.pairs[other] = &pairedTest{}
@@ -64,7 +64,7 @@ func (p *scorer) compareLast(other *scorer) {
 // gain returns how much lower p's loss is than other's, on average.
 func (p *scorer) gain(other *scorer) float64 { return p.pairs[other].gains / p.pairs[other].rows }
 
-// lead returns by how many standard errors p is better than other. For labels, this is McNemar's test, clustered by case.
+// lead returns p's advantage over the other scorer, in cluster-robust standard errors. For labels, this is McNemar's test.
 func (p *scorer) lead(other *scorer) float64 {
 	d := p.pairs[other]
 	if d == nil || d.cases.squares <= 0 {
@@ -104,7 +104,7 @@ func withAccuracy(s api.Score, designEffect float64) api.Score {
 	return s
 }
 
-// wilson returns Wilson's interval for a share of n rows.
+// wilson returns the 95 % Wilson confidence interval of a proportion, such as an accuracy, measured on n rows.
 func wilson(share, n float64) (low, high float64) {
 	middle := (share + z*z/(2*n)) / (1 + z*z/n)
 	margin := z / (1 + z*z/n) * math.Sqrt(share*(1-share)/n+z*z/(4*n*n))
@@ -133,8 +133,9 @@ func (c *caseSums) add(id int, x float64) {
 	c.sum += x
 }
 
-// designEffect returns how many rows carry as much information as one independent row: the variance of the mean loss by
-// cases, divided by that by rows. If it cannot be estimated, the rows of a case count as duplicates.
+// designEffect returns how many rows are worth one independent row, given that rows come in clusters, such as those of one
+// person. It is the cluster-robust variance of the mean loss, divided by the ordinary variance. If that cannot be
+// estimated, the rows of a cluster are treated as duplicates.
 func (p *scorer) designEffect() float64 {
 	c, mean := p.cases, p.mean()
 	betweenRows := p.squares - p.rows*mean*mean

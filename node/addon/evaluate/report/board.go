@@ -29,7 +29,8 @@ var (
 	ErrNoBoard = errors.New("only the board of a test can be saved as CSV, and your team has none. Name a file such as report.html")
 )
 
-// File returns the report of an evaluation, or of its board if it has one. ending is .html, or .csv for a board.
+// File returns an evaluation's report or, if it has one, its hidden test's leaderboard. The file extension (ending) is
+// .html, or for a leaderboard also .csv.
 func File(e api.Evaluation, wanted Columns, ending, version string, now time.Time) ([]byte, error) {
 	switch {
 	case e.Board == nil && ending == ".csv":
@@ -42,7 +43,7 @@ func File(e api.Evaluation, wanted Columns, ending, version string, now time.Tim
 	return BoardFile(e.Board, ending, version, now)
 }
 
-// BoardFile returns a board as CSV if ending is .csv, else as a web page.
+// BoardFile returns a hidden test's leaderboard as CSV if the file extension (ending) is .csv, else as a web page.
 func BoardFile(b *api.Board, ending, version string, now time.Time) ([]byte, error) {
 	var file bytes.Buffer
 	if ending != ".csv" {
@@ -74,7 +75,7 @@ func printable(text string) string {
 	}, text)
 }
 
-// Title says what a board is about.
+// Title returns the heading of a hidden test's leaderboard.
 func Title(b *api.Board) string {
 	if b.Rows == 0 {
 		return "A test that " + printable(b.Keeper) + " has kept with Caucus 0.6.0"
@@ -82,7 +83,7 @@ func Title(b *api.Board) string {
 	return printable(fmt.Sprintf("%s on the %s rows that %s keeps as a test", b.Target, ml.Thousands(strconv.Itoa(b.Rows)), b.Keeper))
 }
 
-// Entries returns a board as a table: the column titles, then a line for each member.
+// Entries returns a leaderboard as a table: the column titles, then a line for each member.
 func Entries(b *api.Board) [][]string {
 	rows := [][]string{{"RANK", "NAME", "MODEL", map[bool]string{false: "RIGHT", true: "USUALLY OFF BY"}[b.IsNumber], "TRIES", ""}}
 	for _, e := range b.Entries {
