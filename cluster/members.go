@@ -21,7 +21,7 @@ type Member struct {
 	Version uint32 // changes whenever the member's model does
 	News    News   // summary of the member's labelled rows
 	Online  bool
-	Left    bool      // the member said goodbye, so nobody waits for it
+	Left    bool      // the member announced its shutdown, so nobody waits for it
 	Since   time.Time // when the member went online or offline
 	Via     string    // name of the relay to this member; "" for a direct session
 	Problem error     // why the last dial failed; nil if the member is connected or was not dialled yet
@@ -38,11 +38,11 @@ type roster struct {
 	isPinned      func(identity.ID) bool // reports whether a member must never be forgotten; see KeepContacts
 	removed       []identity.ID          // members removed from the team, the newest last
 	version       uint32                 // version of this node's model
-	announced     bool                   // the cluster has started or had a session, so others may have seen version
+	announced     bool                   // peers may have seen the version field, so a model change must increment it
 	news          News                   // summary of this node's labelled rows
 	observers     []func()
-	woken         time.Time       // when wake last ran
-	listsReceived int             // number of member lists that exchange has received
+	woken         time.Time       // when all missing members were last scheduled for dialling; see wake
+	listsReceived int             // number of member lists received from peers; see Cluster.exchange
 	typed         map[string]bool // URLs that the user typed; only these may be dialled through a web proxy
 }
 
@@ -52,14 +52,15 @@ type peerState struct {
 	met          bool      // the peer has had a session since this node started, so it counts as a member
 	urls         []string  // URLs to dial, the newest first; see addURL
 	nearby       string    // URL found by local discovery; "" once the session has ended
-	lastSeen     time.Time // when the peer last had a session, at least to the day; zero if known only from gossip
+	lastSeen     time.Time // time of the last session (only the date survives a restart); zero if known only from gossip
 	nextDial     time.Time // when to dial the peer next, if it is not connected by then
 	givenUp      time.Time // when failed dials marked the peer as offline; reset by a new session
-	tokenChanged bool      // this node's token has changed since their last session
+	tokenChanged bool      // this node has got a new team secret since its last session with the peer
 	sentMetadata bool      // the peer has sent its metadata directly during the current session
 }
 
-// maxVersionGap bounds the distance between two model versions of one run. Each run counts up from a random number.
+// maxVersionGap tells a model update from a restart. A node's Member.Version starts at a random number and counts up, so
+// two versions that are this far apart come from different runs, and cannot be ordered.
 const maxVersionGap = 100
 
 // applyGossip stores metadata from memberlist, which may predate a restart or have an old URL. So once the peer has sent
@@ -171,9 +172,9 @@ func (c *Cluster) NumJoining() int {
 	return len(c.others(func(_ *Member, k *peerState, _ bool) bool { return k.lastSeen.IsZero() }))
 }
 
-// Knows reports whether a node has been a member, and has neither left permanently nor been forgotten. It turns false only
-// after the change was saved, or saving failed. Callers then delete the member's card and lent copy. If they did so
-// earlier, a crash could leave this node waiting for a member whose files are gone.
+// Knows reports whether a node has been a member, and has neither left permanently nor been forgotten. Once it is false,
+// callers delete their copies of the member's model and model card. So it stays true until the member list is saved (or
+// saving fails): otherwise a crash could leave this node waiting for a member whose files are gone.
 func (c *Cluster) Knows(id identity.ID) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -200,7 +201,7 @@ func (c *Cluster) onSessionStart(id identity.ID, name, program string) {
 		k.applyGossip(m)
 	}
 	k.Name, k.Program, k.Left, k.Problem = printable(name), printable(program), false, nil
-	c.removed = slices.DeleteFunc(c.removed, func(other identity.ID) bool { return other == id }) // a removed member was invited again
+	c.removed = slices.DeleteFunc(c.removed, func(other identity.ID) bool { return other == id }) // in case it was removed, then reinvited
 	k.met, k.tokenChanged, k.lastSeen, k.givenUp, c.announced = true, false, time.Now(), time.Time{}, true
 	k.nextDial = k.lastSeen.Add(2 * c.config.Pace) // give memberlist a moment to learn of the peer
 	if c.listsReceived == 0 {
@@ -222,7 +223,7 @@ func (c *Cluster) onSessionEnd(id identity.ID) {
 	}
 }
 
-// onGoodbye handles a topicBye message.
+// onGoodbye handles a peer's message that it is shutting down. A peer that leaves the team permanently is forgotten.
 func (c *Cluster) onGoodbye(id identity.ID, how []byte) {
 	c.mu.Lock()
 	if string(how) == forGood {

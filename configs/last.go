@@ -28,13 +28,13 @@ type Last struct {
 	Task      Task
 	Labelled  bool // the node has stored labelled rows
 	Token     identity.Token
-	Password  string // the page's password; identifies this node among the running ones
+	Password  string // the web page's password; also used to find this node in the list of running nodes
 	Teammates []Teammate
-	TeamTasks func() []Task // reads the teammates' cards on demand, which is slow in a large team
+	TeamTasks func() []Task // loads what each teammate predicts; lazy, because that is slow in a large team
 	Running   bool          // the node is running; set by a caller that finds the folder locked
 	Port      string
 	Script    Script
-	As        string // "labels" for a node saved by 0.1.0, which had no regression
+	As        string // the implied --as: "labels" if the folder is from release 0.1.0, which had no regression
 
 	typed   Settings
 	file    Settings // the current content of the node's --config file
@@ -83,7 +83,7 @@ func ReadAll(root string) (nodes []*Last) {
 			nodes = append(nodes, l)
 		}
 	}
-	for _, l := range nodes { // 0.3.0 saved no script lines. Assume that teammates on one machine were started by a script.
+	for _, l := range nodes { // release 0.3.0 did not save Script.Lines; assume that a script started any node with a local teammate
 		isTeammate := func(other *Last) bool { return other != l && other.Token == l.Token && unnamed(other) }
 		if l.Script.Lines == nil && slices.ContainsFunc(nodes, isTeammate) {
 			l.Script.Lines = []string{lineOf(l.typed, false)}
@@ -107,7 +107,7 @@ func ReadLast(folder string) *Last {
 		f.Lines = []string{lineOf(l.typed, false)}
 	}
 	if old && l.typed["data"] != "" && l.typed["model-file"] == "" {
-		delete(l.typed, "feature-names") // before 0.3.0 these names were saved with a table, but ignored
+		delete(l.typed, "feature-names") // releases before 0.3.0 saved these two flags, but ignored them when training on a table
 		delete(l.typed, "label-names")
 	}
 	if l.typed["model"] == f.Kind {
@@ -218,7 +218,7 @@ func (l *Last) TeamLabels() (labels []string) {
 	return slices.DeleteFunc(labels, func(label string) bool { return label == "" })
 }
 
-// readTasks returns what a node and its teammates predicted last time.
+// readTasks returns the prediction task of a node and of each teammate, from the model cards saved in its state folder.
 func readTasks(folder string) map[identity.ID]Task {
 	var cards map[identity.ID]struct{ Card ml.Card }
 	_ = readJSON(folder, "cards.json", &cards)

@@ -48,7 +48,8 @@ func CheckRanges(columns []Column) error {
 	return nil
 }
 
-// IsOverfull reports whether c.Cycles or c.Unknown is longer than training can produce, which would slow every prediction.
+// IsOverfull reports whether the column lists more date parts (Cycles) or words for "missing" (Unknown) than training can
+// produce. Such lists would slow every prediction.
 func (c Column) IsOverfull() bool {
 	return len(c.Cycles) > len(Cycles) || len(c.Unknown) > MaxCategories
 }
@@ -101,7 +102,7 @@ func (c *Column) Check(v Value) string {
 	}
 	if c.Text {
 		k, ok := NewEncoder([]Column{*c}).category(0, v)
-		if ok && !math.IsNaN(k) || len(c.Values) == MaxCategories || c.Hidden > 0 { // v may be an unlisted category
+		if ok && !math.IsNaN(k) || len(c.Values) == MaxCategories || c.Hidden > 0 { // v is known, or c.Values may be incomplete
 			return ""
 		}
 		return fmt.Sprintf("unknown word %.100q for %s%s", v, c.Name, oneOf(c.Values))
@@ -121,8 +122,8 @@ func (c *Column) Check(v Value) string {
 	return ""
 }
 
-// isAmbiguousDate reports whether the date v, parsed as day x, is ambiguous: either the training data do not show whether day or
-// month comes first, or v is a plain number far outside their range.
+// isAmbiguousDate reports whether the date v, parsed as day number x, may have been misread. Either day and month could be
+// swapped, as in 03/04/2020, or v is a plain number and x is over 20 years outside the training dates.
 func (c *Column) isAmbiguousDate(v Value, x float64) bool {
 	const years = 20 * 365
 	if _, isNumber := v.Number(); isNumber {

@@ -20,7 +20,7 @@ func (n *Node) Members(context.Context) api.Members {
 	if note, _ := n.addOns.namesNote(); note != "" {
 		members[0].Notes = append(members[0].Notes, note)
 	}
-	for _, d := range view.Findings() { // clients from before 0.4.0 expect the findings in the members' notes
+	for _, d := range view.Findings() { // clients before 0.4.0 do not read Differences, so repeat some in the members' notes
 		for i, m := range members {
 			if (d.Kind == api.InLabels || d.Kind == api.InAnswer) && slices.Contains(d.Members, m.Name) {
 				members[i].Notes = append(m.Notes, d.Text)
@@ -44,12 +44,12 @@ func (n *Node) Members(context.Context) api.Members {
 	return reply
 }
 
-// invitation returns the flags that a teammate adds to "caucus serve": the link, and either its data or a model kind that
-// the team lacks.
+// invitation returns the "caucus serve" flags to send to a new teammate: --join with the link, and usually either a
+// placeholder for --data or a --model that the team lacks.
 func (n *Node) invitation(members []api.Member) string {
 	settings := "--model " + api.NewKind(members)
 	if card := n.Card(); n.addOns.teamHasHandOut() {
-		settings = "" // students get the table, and choose a model later
+		settings = "" // a student's node downloads the teacher's table; the model is chosen later
 	} else if card.IsPictures() {
 		settings = "--data YOUR-PICTURES/"
 	} else if card.Target != "" && !card.IsIris() {
@@ -58,7 +58,7 @@ func (n *Node) invitation(members []api.Member) string {
 	if strings.HasPrefix(settings, "--data") {
 		settings += n.privacyFlags
 	}
-	if n.switches.MembersOnly { // strangers could otherwise ask through the teammate's node
+	if n.switches.MembersOnly { // otherwise anyone could query this model through the teammate's node
 		settings += " --members-only"
 	}
 	return strings.TrimSpace(fmt.Sprintf("%s --join %q", settings, n.JoinLink()))
@@ -66,7 +66,7 @@ func (n *Node) invitation(members []api.Member) string {
 
 // privacyFlags returns the flags with which a teammate's table is as well protected as that of this node.
 func (c Config) privacyFlags() (flags string) {
-	if len(c.Drop) > 0 { // with +, the teammate's own dropped columns stay out, too
+	if len(c.Drop) > 0 { // "+" adds to the teammate's own --drop list instead of replacing it
 		flags = " --drop " + shell.Quote("+"+strings.Join(c.Drop, ","))
 	}
 	if c.MinRows > groups.MinRows || c.MinRows == 0 {
@@ -78,10 +78,10 @@ func (c Config) privacyFlags() (flags string) {
 	return flags
 }
 
-// HandsOut reports whether this node hands out a table.
+// HandsOut reports whether this node gives a training table to its teammates (--hand-out).
 func (n *Node) HandsOut() bool { return n.addOns.handsOut }
 
-// CanTakeTable reports whether a teammate hands out a table.
+// CanTakeTable reports whether a teammate offers a training table for this node to download.
 func (n *Node) CanTakeTable() bool { return !n.HandsOut() && n.addOns.teamHasHandOut() }
 
 // JoinLink returns the link with which another node joins this team.
@@ -114,7 +114,7 @@ func (n *Node) status(here, missing []string) (in bool, text string) {
 	}
 }
 
-// searchHelp says how to come together if nobody of the team was found within 10 s, else nothing.
+// searchHelp returns advice on reconnecting if no known teammate is online 10 s or more after the start, and otherwise "".
 func (n *Node) searchHelp(here, names []string) string {
 	if time.Since(n.started) < joinTimeout || len(here) > 0 || n.joinProblem(here) != nil {
 		return ""
@@ -137,7 +137,7 @@ func (n *Node) searchHelp(here, names []string) string {
 	return help
 }
 
-// LinkNote says who cannot use the join link, or nothing.
+// LinkNote returns a warning if some teammates may be unable to use the join link, and otherwise "".
 func (n *Node) LinkNote() string {
 	link := n.cluster.Link().URL
 	host, path, _ := strings.Cut(link[strings.Index(link, "://")+3:], "/")
@@ -150,11 +150,11 @@ func (n *Node) LinkNote() string {
 	return ""
 }
 
-// others returns the names of the online members, and of those that went offline without a goodbye. If nobody is online,
-// missing includes the members of the last days.
+// others returns the names of the online teammates, and of those that recently dropped out without announcing it. If nobody
+// is online, the second list also has those that dropped out days ago.
 func (n *Node) others() (here, missing []string) {
 	for _, m := range n.team.Now().Members[1:] {
-		if m.Since.IsZero() || m.CardPending && m.Profile == nil { // skip lent copies, and members whose card has not arrived
+		if m.Since.IsZero() || m.CardPending && m.Profile == nil { // only a copy of its model is here, or its model card is still to come
 			continue
 		}
 		if m.Online {
@@ -174,7 +174,7 @@ func (n *Node) others() (here, missing []string) {
 	return here, missing
 }
 
-// isAlone reports whether no other member is here.
+// isAlone reports whether no other member is online.
 func (n *Node) isAlone() bool {
 	return !slices.ContainsFunc(n.cluster.Members(), func(m cluster.Member) bool { return m.Online })
 }

@@ -35,12 +35,13 @@ func (a *addresses) URL() string {
 	return a.Public.URL()
 }
 
-// findAddresses watches the URLs of the port until ctx ends, and opens the tunnel if one is wanted.
+// findAddresses tracks this node's local and public URLs until ctx ends, and opens a tunnel if c.Tunnel is set.
 func (n *Node) findAddresses(ctx context.Context, c Config) (*addresses, error) {
 	a := &addresses{restartCommand: c.restartCommand}
 	given := c.PublicURL
 	if c.Tunnel != "" {
-		// The tunnel ends at a separate port. That tells visitors from the local owner, whatever headers they forge.
+		// Tunnelled requests also come from 127.0.0.1. A separate port tells them apart from local ones, even with forged
+		// headers.
 		entrance, err := n.machine.Listen("127.0.0.1:0")
 		if err != nil {
 			return nil, fmt.Errorf("there is no port for the tunnel: %w. Start with --tunnel=", err)
@@ -61,7 +62,7 @@ func (n *Node) findAddresses(ctx context.Context, c Config) (*addresses, error) 
 	return a, nil
 }
 
-// problem says why the tunnel that the node should open is closed.
+// problem returns why the tunnel is down, or nil if it is up or none was requested.
 func (a *addresses) problem() (err error) {
 	if a.tunnel != nil {
 		_, err = a.tunnel.State()

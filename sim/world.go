@@ -22,10 +22,11 @@ import (
 	"time"
 )
 
-// The heap of a test is small, and many nodes fill it. Fewer garbage collections save a fifth of the time.
+// Collect garbage less often, which makes tests a fifth faster: their live heap is small, but their many nodes allocate a
+// lot.
 func init() { debug.SetGCPercent(400) }
 
-// deadAfter is how long TCP keeps a connection whose line is cut.
+// deadAfter is how long a simulated TCP connection survives a network outage (see Cut).
 const deadAfter = 3 * time.Minute
 
 // A World is a network of hosts.
@@ -44,7 +45,7 @@ type line struct {
 	cut   *time.Timer // set while the line is cut; times out its connections when it fires
 }
 
-// A T is a test in a world of its own. It cannot have subtests: see RunCase.
+// A T is a testing.T with its own simulated network and clock. It cannot have subtests: see RunCase.
 type T struct {
 	*testing.T
 	*World
@@ -63,13 +64,13 @@ func Run(t *testing.T, test func(*T)) {
 func RunAlone(t *testing.T, test func(*T)) {
 	synctest.Test(t, func(t *testing.T) {
 		w := &World{t: t, hosts: map[string]*Host{}, lines: map[[2]*Host]*line{}}
-		t.TempDir() // register the folders' clean-up first, so that it runs after w.end
+		t.TempDir() // clean-ups run in reverse order, so this makes the temporary folders outlive w.end
 		t.Cleanup(w.end)
 		test(&T{t, w, w.NewHost("local").Start()})
 	})
 }
 
-// RunCase is Run for one case of a table, as a subtest.
+// RunCase is like Run, but starts a named subtest, for table-driven tests.
 func RunCase(t *testing.T, name string, test func(*T)) {
 	t.Run(name, func(t *testing.T) { Run(t, test) })
 }
@@ -124,7 +125,7 @@ func (h *Host) MoveHome() {
 	h.behindNAT = true
 }
 
-// Traffic returns the counts of a host so far.
+// Traffic returns how many bytes the host has sent and received so far, and how many connections it has opened.
 func (h *Host) Traffic() Traffic {
 	h.world.mu.Lock()
 	defer h.world.mu.Unlock()
@@ -171,7 +172,7 @@ func (w *World) CutOneWay(from, to *Host) {
 	})
 }
 
-// Mend ends the cuts between two hosts.
+// Mend restores the network between two hosts after Cut or CutOneWay.
 func (w *World) Mend(a, b *Host) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

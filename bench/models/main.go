@@ -4,9 +4,8 @@
 //
 //	models KIND SEED TRAIN.csv TEST.csv
 //
-// The first line of a table has the number of categories of each column (0: it is a number),
-// with the number of labels in front (0: they are numbers); each other line has the label of a row and
-// its values.
+// The first line of a table has the number of classes (0 for regression), then each column's number of categories (0 for a
+// numeric column). Every other line has a row's target, then its features.
 package main
 
 import (
@@ -32,7 +31,7 @@ func main() {
 	check(err)
 	train, test := read(os.Args[3]), read(os.Args[4])
 
-	runtime.GC() // collect the garbage from reading before timing starts
+	runtime.GC() // keep the garbage left by reading the tables out of the timing
 	start := cpu()
 	m, err := algorithms.Fit(context.Background(), os.Args[1], train, algorithms.Options{Seed: seed})
 	check(err)

@@ -26,7 +26,7 @@ type Setup struct {
 	Kinds []string // model kinds, assigned to the nodes round-robin
 	As    string   // passed to dataset.Options.As: predict labels or a number
 	Lend  bool
-	For   string // passed to node.Config.For: whose rows the questions are about
+	For   string // the nodes' --for flag: "me" tunes the answers to a node's own rows, "anyone" to the whole team's
 }
 
 // A Node is a running node with an API client.
@@ -35,7 +35,7 @@ type Node struct {
 	node *node.Node
 }
 
-// Start starts a node for each table. It waits until all vote together, and have finished their exams.
+// Start starts a node for each table. It waits until they form one team, and each has evaluated its teammates' models.
 func (s Setup) Start(tables []Rows) (nodes []Node, stop func()) {
 	root, err := os.MkdirTemp("", "team")
 	Check(err)
@@ -99,7 +99,8 @@ func (n Node) voters() (members int, voters []api.Member) {
 	return len(team.Members), slices.DeleteFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask })
 }
 
-// hasCredits reports whether the node has received every voter's score for each lent copy.
+// hasCredits reports whether the node knows how each member's model scored on every voter's rows. Nodes send no score for a
+// member that they suspect of leakage; uncredited counts those nodes, by the suspect's name.
 func (n Node) hasCredits(uncredited map[string]int) bool {
 	_, voters := n.voters()
 	return len(voters) == 1 || !slices.ContainsFunc(voters, func(m api.Member) bool { return m.Measured+uncredited[m.Name] < len(voters) })

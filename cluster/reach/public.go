@@ -27,7 +27,7 @@ type Public struct{ url, local atomic.Value }
 // URL returns the URL for the Internet without a slash at the end, or "" if there is none now.
 func (p *Public) URL() string { return p.url.Load().(string) }
 
-// Local returns the URL for the same network.
+// Local returns the URL at which machines on the local network reach this node.
 func (p *Public) Local() string { return p.local.Load().(string) }
 
 // Watch tracks the URLs of a listener until ctx ends, and calls changed when one changes: a laptop may move to another
@@ -72,7 +72,7 @@ func Watch(ctx context.Context, m *machine.Machine, listener net.Addr, given str
 func ngrokURL(ctx context.Context, m *machine.Machine, client *http.Client, port int) string {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	for _, path := range []string{"/api/endpoints", "/api/tunnels"} { // older agents only have the second
+	for _, path := range []string{"/api/endpoints", "/api/tunnels"} { // older versions of ngrok have only /api/tunnels
 		req, err := http.NewRequestWithContext(ctx, http.MethodGet, ngrokAgent+path, nil)
 		if err != nil {
 			return ""
@@ -107,7 +107,7 @@ func ngrokURL(ctx context.Context, m *machine.Machine, client *http.Client, port
 	return ""
 }
 
-// leadsHere reports whether a tunnel ends at port of this machine: ngrok can also forward to another one.
+// leadsHere reports whether target, the destination of an ngrok tunnel, is the given port on this machine.
 func leadsHere(m *machine.Machine, target string, port int) bool {
 	target = strings.TrimRight(target, "/")
 	host, p, _ := net.SplitHostPort(target[strings.LastIndex(target, "/")+1:])

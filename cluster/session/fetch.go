@@ -16,8 +16,8 @@ import (
 
 const (
 	maxHave = 1 << 20 // size limit in bytes for the have argument of Fetch
-	// chunkSize is the unit of flow control. The receiver acknowledges each chunk with one byte, and at most two are in
-	// flight. So a vote waits behind 64 KB at most: half a second at 1 Mbit/s.
+	// chunkSize keeps a download from delaying votes on the same connection. The receiver acknowledges each chunk with one
+	// byte, and at most two chunks are in flight. So a vote waits behind 64 KB at most: half a second at 1 Mbit/s.
 	chunkSize = 32 << 10
 )
 
@@ -27,8 +27,8 @@ type FetchHandler = func(from identity.ID, have []byte, w io.Writer) error
 // HandleFetch registers the handler for Fetch requests on a topic. Call it before the first session.
 func (m *Manager) HandleFetch(topic string, h FetchHandler) { m.fetches[topic] = h }
 
-// Fetch downloads something large from a peer's FetchHandler. It uses a separate stream, so it does not delay questions and
-// answers. The caller must close the reader.
+// Fetch downloads something large from a peer's FetchHandler, on a separate stream so as not to delay votes. The have
+// argument tells the handler which parts it may skip. The caller must close the reader.
 func (m *Manager) Fetch(ctx context.Context, peer identity.ID, topic string, have []byte) (io.ReadCloser, error) {
 	if len(have) > maxHave {
 		return nil, fmt.Errorf("%d bytes say what this node has already, and %d are the most", len(have), maxHave)

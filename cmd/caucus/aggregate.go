@@ -45,7 +45,7 @@ func aggregate(ctx context.Context, args []string, in *bufio.Reader) error {
 	var urls []string
 	var row ml.Row
 	for _, arg := range args {
-		if x, err := strconv.ParseFloat(strings.TrimSpace(arg), 64); err == nil { // normalizeArgs pads negative numbers
+		if x, err := strconv.ParseFloat(strings.TrimSpace(arg), 64); err == nil { // normalizeArgs has turned "-1" into " -1"
 			row = append(row, ml.Number(x))
 		} else if strings.ContainsAny(arg, ",=") && !strings.Contains(arg, "/") {
 			return fmt.Errorf("%q is no URL and no number. %s", arg, howToAggregate)

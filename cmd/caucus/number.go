@@ -9,7 +9,7 @@ import (
 	"caucus/node/api"
 )
 
-// isNumber reports whether a joint answer is a regression result, which has no label shares.
+// isNumber reports whether the team's answer is a regression result.
 func isNumber(c api.Consensus) bool { return c.Prediction != nil && len(c.Shares) == 0 }
 
 // answerOf formats the joint answer for display.
@@ -20,7 +20,7 @@ func answerOf(c api.Consensus) string {
 	return c.Label
 }
 
-// showNumber prints a joint number, and what each member says.
+// showNumber prints the team's answer to a regression question, and each member's prediction.
 func showNumber(c api.Consensus) {
 	if c.Interval == nil {
 		showAnswer(c.Target, answerOf(c))
@@ -34,7 +34,7 @@ func showNumber(c api.Consensus) {
 	}
 	copies := slices.ContainsFunc(c.Votes, func(v api.Vote) bool { return !v.Copy.IsZero() })
 	if c.Counted < c.Invited || c.Expert != "" || copies {
-		say("%s", c.Summary) // the summary says who is missing, and whose copies voted
+		say("%s", c.Summary) // says who is missing, and for whom a local copy of their model voted
 	}
 	rows := make([][]string, len(c.Votes))
 	for i, v := range c.Votes {

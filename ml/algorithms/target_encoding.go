@@ -19,8 +19,8 @@ func newTargetEncoding(d Data) targetEncoding {
 	return p
 }
 
-// encodeCategories returns the share that one label has in each category, or the mean target. It
-// takes the label whose share differs most from category to category.
+// encodeCategories returns a number for each category of a column: its mean target or, in classification, the fraction of
+// its rows that have one chosen label. It chooses the label whose fraction varies most between categories.
 func encodeCategories(d Data, column int) []float64 {
 	const prior = 10 // smoothing, in rows: pulls rare categories towards the mean
 	rows := make([]float64, d.Categories[column])

@@ -6,8 +6,9 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// classifier returns an operator that outputs each row's label and scores. work is a row's cost (see maxWork). decide fills
-// in one row's scores and returns its label index. If trees is not nil, the scores start as their sums.
+// classifier returns an operator that outputs each row's label and scores. The decide callback fills in one row's scores
+// and returns its label index; given a forest, it finds them preset to the sums over the trees. Each row costs work units
+// of the maxWork budget.
 func classifier(labels []float64, scores, work int, trees *forest, decide func(row, scores []float64) int) operator {
 	return func(c *call) *tensor {
 		rows, width := c.in[0].shape[0], c.width(1)
@@ -61,7 +62,7 @@ func softmax(scores []float64) {
 // dot returns the dot product of a and the first len(a) elements of b.
 func dot(a, b []float64) float64 { return floats.Dot(a, b[:len(a)]) }
 
-// checkOneScore refuses a model with a single score that has to choose among more than two labels.
+// checkOneScore is for models that output one score per row. It refuses such a model if it has more than two labels.
 func checkOneScore(labels []float64) {
 	if len(labels) > 2 {
 		refuse("This model has scores for only one of its %d labels", len(labels))

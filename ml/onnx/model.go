@@ -23,7 +23,7 @@ type Model struct {
 	kinds  []int     // ONNX element type of each column, such as typeFloat
 	labels []float64 // the value that the graph outputs for each of card.Labels
 
-	namedColumns, namedLabels bool // whether the file or the user supplied the names
+	namedColumns, namedLabels bool // the names are real ones, from the file or the user, and not defaults
 }
 
 // Card describes the model.

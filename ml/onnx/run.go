@@ -42,8 +42,8 @@ type batch struct {
 	double bool // the model computes with 64 bits instead of 32
 	work   int  // remaining budget, starting at maxWork
 
-	// choices is set only by dryRun, which gives each text column a unique dummy value. It maps that value to the
-	// categories that an encoder compared it with.
+	// choices lets dryRun discover the categories of text columns; it is nil otherwise. dryRun feeds each such column a
+	// unique dummy value, and choices maps that value to the list of categories in which the graph looked it up.
 	choices map[float64][]float64
 }
 

@@ -29,7 +29,8 @@ func Inline(file []byte) string {
 	return "data:" + http.DetectContentType(file) + ";base64," + base64.StdEncoding.EncodeToString(file)
 }
 
-// Cell encodes the picture at path as a row's cell: a link for a local node, or a sanitized inline copy for a remote one.
+// Cell encodes the picture at path as a table cell. A node on this machine gets a link to the file; a remote node gets the
+// picture itself, downscaled and without metadata.
 func Cell(ctx context.Context, path string, isLocal bool) (string, error) {
 	file, err := readFile(path)
 	if err != nil {
@@ -71,8 +72,9 @@ func For(ctx context.Context, model ml.Card) context.Context {
 	return ctx
 }
 
-// Row returns a picture's embedding, followed by one cell with its link or, if withPixels is set, its sanitized inline
-// copy. On error, all values in the row are missing.
+// Row converts a picture cell to a model's input: the embedding, plus one last value for the picture itself. That value is
+// the cell if it is a file link. Otherwise it is a downscaled copy if withPixels is set, or missing. On error, all values
+// are missing.
 func Row(ctx context.Context, cell string, withPixels bool) (ml.Row, error) {
 	row := make(ml.Row, embeddingSize+1)
 	p, err := open(ctx, cell, withPixels && !IsLink(cell))

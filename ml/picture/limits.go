@@ -16,7 +16,7 @@ import (
 const (
 	MaxBytes        = 20 << 20
 	maxPixels       = 65_000_000 // "64 MP" sensors have slightly more than 64 million
-	maxScans        = 32         // each JPEG scan passes over all pixels; libjpeg writes 10, or 18 for CMYK
+	maxScans        = 32         // limits decoding time: each JPEG scan visits all pixels; libjpeg writes 10 scans, or 18 for CMYK
 	untrustedMemory = 250 << 20  // decoder memory, in bytes, for a client without the password
 )
 
@@ -83,7 +83,7 @@ func measure(file []byte) (pixels, memory int64, err error) {
 	case format == "jpeg" && countSegments(file, startOfScan) > maxScans:
 		return 0, 0, fmt.Errorf("it has %d scans, and %d are the most: save it as a JPEG that is not progressive", countSegments(file, startOfScan), maxScans)
 	}
-	const margin = 32 // decoders work on whole blocks, and keep some rows twice
+	const margin = 32 // extra pixels, because decoders round up to whole blocks and buffer some rows
 	padded := float64(size.Width+margin) * float64(size.Height+margin)
 	return pixels, int64(padded * bytesPerPixel(file, format)), nil
 }

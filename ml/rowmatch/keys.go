@@ -15,7 +15,7 @@ import (
 )
 
 // FileHashes returns a hash of each row's raw cells; call it before the columns are parsed. It ignores the order of the
-// columns, and the name of the target column, which often has none in a notebook.
+// columns. It also ignores the target column's name, because a notebook's y is often unnamed.
 func FileHashes(rows int, columns []*table.Column, answers *table.Column) []uint64 {
 	hashes := make([]uint64, rows)
 	for _, c := range columns {
@@ -69,7 +69,8 @@ func RowKeys(rows int, columns ...[]uint32) []uint64 {
 	return keys
 }
 
-// Fingerprint hashes an encoded row exactly. A model file stores these hashes to recognise its training rows.
+// Fingerprint hashes a row's encoded features, without rounding. A model file stores these hashes to recognise its training
+// rows.
 func Fingerprint(x []float64, words []string) uint32 {
 	h := uint64(14695981039346656037)
 	add := func(v uint64) {
@@ -100,7 +101,8 @@ func ShortHash(row []byte) [8]byte {
 	return [8]byte(sum[:])
 }
 
-// SecretID returns an id for the nth row with this FeatureKey. It is an HMAC, so dropped cells cannot be guessed from it.
+// SecretID returns an ID that keeps a labelled row distinct after --drop has removed some of its cells. key is the row's
+// FeatureKey, and nth numbers its duplicates. The ID is an HMAC, so the removed cells cannot be guessed from it.
 func SecretID(secret []byte, key string, nth int) string {
 	mac := hmac.New(sha256.New, secret)
 	fmt.Fprint(mac, key, nth)

@@ -6,8 +6,9 @@ import (
 	"strings"
 )
 
-// quoted reads a cell that begins with a quote, and returns the rest of the line too. encoding/csv is not used: it either
-// rejects 17" and R's \", or silently reads the rest of the file as one cell.
+// quoted reads a cell that begins with a quote, and returns the rest of the line too. encoding/csv cannot handle stray
+// quotes (17" screen) or backslash escapes (\", as R writes): it either fails, or silently reads the rest of the file as
+// one cell.
 func (r *textRows) quoted(line string) (cell, rest string, err error) {
 	quote, first := line[:1], r.line
 	var above strings.Builder // earlier lines of the cell
@@ -55,7 +56,7 @@ func (r *textRows) closing(text string, quote byte) (end int, escaped bool) {
 	if ok && end < 0 {
 		below, err := r.buffer.Peek(4096)
 		next, endsBelow := r.findQuote(string(below), quote, false)
-		ok = !endsBelow && (next >= 0 || err != nil) // a long text may end further down
+		ok = !endsBelow && (next >= 0 || err != nil) // assume backslash escapes only if the cell cannot be a multi-line one
 	}
 	if ok {
 		return other, true
@@ -82,8 +83,8 @@ func (r *textRows) endsCell(rest string) bool {
 	return next == "" || next[0] == '\n' || rune(next[0]) == r.separator || rune(rest[0]) == r.separator
 }
 
-// withInnerQuotes reads a cell with stray quotes, like `"a 17" screen"` or `"Best" app`. from is just after the second
-// quote.
+// withInnerQuotes reads a cell with stray quotes, like `"a 17" screen"` or `"Best" app`. The search for the cell's end
+// starts at line[from], just after the second quote.
 func (r *textRows) withInnerQuotes(line string, from int) (cell, rest string) {
 	for i := from; i < len(line); i++ {
 		if line[i] != line[0] {

@@ -45,7 +45,7 @@ func (t *Table) amounts() [][]float64 {
 	rows := make([][]float64, t.Rows)
 	for _, c := range t.Columns {
 		form, sure := c.evidence.form()
-		if !sure { // totals are large, so read 3.546 as 3546
+		if !sure { // 3.546 could be a decimal or 3546; totals are large, so assume a thousands separator
 			form.Comma = strings.Contains(c.evidence.anAmbiguous, ".")
 		}
 		if form.Text || form.Date != "" || t.Rows > 0 && len(rows[0]) == columnLimit {
@@ -79,7 +79,7 @@ func findTotals(rows [][]float64) []bool {
 		return &block{sums: make([]float64, len(rows[0])), largest: make([]float64, len(rows[0]))}
 	}
 	isTotal, blocks := make([]bool, len(rows)), []*block{newBlock()}
-	withTotals, totals, covered := newBlock(), 0, 0 // a SUM over a whole column counts the other totals, too
+	withTotals, totals, covered := newBlock(), 0, 0 // withTotals also sums subtotal rows, as a spreadsheet's SUM of a column does
 	for i, row := range rows {
 		isTotal[i] = withTotals.addsUpTo(row) || slices.ContainsFunc(blocks, func(b *block) bool { return b.addsUpTo(row) })
 		withTotals.add(row)
@@ -94,7 +94,7 @@ func findTotals(rows [][]float64) []bool {
 			blocks = slices.Delete(blocks, 1, 2)
 		}
 	}
-	if covered < minRows || 2*covered < len(rows)-totals || 2*covered < 3*totals { // duplicate rows are not totals
+	if covered < minRows || 2*covered < len(rows)-totals || 2*covered < 3*totals { // last test: a duplicate looks like a one-row total
 		return nil
 	}
 	return isTotal
@@ -107,7 +107,8 @@ func (b *block) add(row []float64) {
 	}
 }
 
-// addsUpTo reports whether row matches the block's sums in enough columns. Its other cells may hold means, or a year.
+// addsUpTo reports whether row is the block's total. Not every column must match, since a total row may also hold means or
+// a year.
 func (b *block) addsUpTo(row []float64) bool {
 	sums, rounding := 0, 0.005
 	if len(row) == 1 {

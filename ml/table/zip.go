@@ -18,8 +18,8 @@ const (
 	alwaysAllowed = 32 << 20 // this size is allowed at any ratio: a one-hot table compresses 500-fold
 )
 
-// unpackedLimit returns the maximum decompressed size. packed is the outermost file's size, so nesting archives gains
-// nothing.
+// unpackedLimit returns the maximum decompressed size for a file of the given compressed size. Pass the size of the
+// outermost file, so that nested archives cannot multiply the limit.
 func unpackedLimit(packed int64) int64 { return min(maxUnpacked, max(alwaysAllowed, maxRatio*packed)) }
 
 var tableEndings = []string{".csv", ".tsv", ".tab", ".data", ".arff", ".jsonl", ".ndjson", ".xlsx", ".parquet"}

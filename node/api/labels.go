@@ -3,7 +3,7 @@ package api
 // Labelled is a row with its right answer: the body of POST /labels.
 type Labelled struct {
 	Features *Features `json:"features,omitempty"`
-	Round    string    `json:"round,omitempty"` // instead of features: a recent round of this node
+	Round    string    `json:"round,omitempty"` // instead of Features: the ID of a recent /consensus reply, whose row is meant
 	Label    string    `json:"label"`
 }
 
@@ -14,12 +14,12 @@ type Labels struct {
 	Used  int            `json:"used"`  // number of labelled rows that the node learns from
 	Given map[string]int `json:"given"` // number of labelled rows, by member name
 	Note  string         `json:"note,omitempty"`
-	Here  bool           `json:"here,omitempty"` // members get no labelled row or picture of this node
+	Here  bool           `json:"here,omitempty"` // this node's labelled rows and pictures stay on its machine
 
 	Leaves string `json:"leaves,omitempty"` // since 0.6.0: describes what members receive if Here is false
 }
 
-// Weights is the reply of GET /weights: what was learnt from the labels.
+// Weights is the reply of GET /weights: the members' vote weights, as learnt from rows with known answers.
 type Weights struct {
 	Labels  int            `json:"labels"`
 	Method  string         `json:"method"` // the method that "auto" currently stands for
@@ -35,8 +35,8 @@ type MemberWeight struct {
 	Node    string  `json:"node"`
 	Name    string  `json:"name"`
 	Model   string  `json:"model"`
-	Weight  float64 `json:"weight"` // the member's trust; all weights add up to 1
-	Counts  float64 `json:"counts"` // mean share of the joint answers, which also depends on similarity
+	Weight  float64 `json:"weight"` // weight learnt from the member's results; all members' add up to 1
+	Counts  float64 `json:"counts"` // its mean effective weight, which also favours rows like its training data
 	Correct int     `json:"correct"`
 	Counted int     `json:"counted"`         // rows that it answered and was not trained on
 	Error   float64 `json:"error,omitempty"` // mean absolute error, for regression

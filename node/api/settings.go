@@ -4,7 +4,7 @@ package api
 // /settings returns all but Join and NewContest. PATCH /settings treats an omitted field like a flag omitted from the
 // command line.
 type Settings struct {
-	Data        *string            `json:"data,omitempty"` // the name of an upload; empty: Iris, or a handed-out table
+	Data        *string            `json:"data,omitempty"` // an upload's name; empty: Iris, or the table given to students
 	Label       *string            `json:"label,omitempty"`
 	As          *string            `json:"as,omitempty"`
 	Sheet       *string            `json:"sheet,omitempty"`
@@ -28,12 +28,12 @@ type Setup struct {
 	Settings Settings          `json:"settings"`
 	Fixed    string            `json:"fixed"`              // why the page cannot change this node; empty if it can
 	Flowers  bool              `json:"flowers"`            // the model was trained on the built-in Iris data
-	Taken    string            `json:"taken"`              // the member whose handed-out table this node uses
+	Taken    string            `json:"taken"`              // the teammate who provided this node's training table (--hand-out)
 	Command  string            `json:"command"`            // the "caucus serve" command with these settings
 	About    []string          `json:"about"`              // the model's description and accuracy, as the terminal prints them
 	Notes    []string          `json:"notes"`              // the notes that the terminal printed for these settings
 	Kinds    []ModelKind       `json:"kinds"`              // the choices for Settings.Model
-	Switches map[string]string `json:"switches"`           // for each switch, a sentence on which data leaves when it is on
+	Switches map[string]string `json:"switches"`           // for each on/off setting, a sentence on what the node shares when it is on
 	Progress *Progress         `json:"progress,omitempty"` // set while a change is being prepared
 }
 

@@ -23,13 +23,13 @@ type Facts struct {
 	File          string    // name of the training file or folder; may be empty
 	Card          team.Card // the redacted card that members get
 	Whole         ml.Card   // the card before redaction
-	RareLabels    string    // warning from the function RareLabels; may be empty
+	RareLabels    string    // warning that names the labels with very few rows; may be empty
 	HasTable      bool      // the node has its model's training data
 	Server        bool      // an external model server makes the predictions
 	Nearby        bool
 	Public        string // the node's Internet address, or its tunnel
 	Members       []*team.Member
-	Least         int      // minimum number of rows in a group (--groups)
+	Least         int      // minimum size of a cluster of training rows whose mean is shared (--groups)
 	Drop          []string // columns excluded with --drop
 	Labelled      int      // number of labelled rows
 	HandedOut     int      // number of rows handed out to members
@@ -58,12 +58,12 @@ func (f Facts) DropMore() string {
 	return f.With("drop", strings.Join(append(slices.Clone(f.Drop), "COLUMN"), ","))
 }
 
-// ChecksLeaks reports whether the card has the result of a notebook's check for leaks, or will have it soon.
+// ChecksLeaks reports whether the model card tells members, now or soon, the result of a notebook's target leakage check.
 func (f Facts) ChecksLeaks() bool {
 	return f.Card.LeakCheck != team.LeakCheck{} || f.Card.Folds == team.FoldsSoon
 }
 
-// MayTellRareCases reports whether pending held-out votes may add the recall of a rare label to the card.
+// MayTellRareCases reports whether a running cross-validation may yet add a rare label's recall to the shared model card.
 func (f Facts) MayTellRareCases() bool { return f.Card.Folds == team.FoldsSoon && f.Card.Number == nil }
 
 // Ask returns the command line that runs a caucus subcommand against this node.

@@ -37,7 +37,7 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 	}
 	if q.Features == nil {
 		batch := r.Batch()
-		if s.HasPassword(c.Request) { // Trained would reveal who is in the training data
+		if s.HasPassword(c.Request) { // owner only: knowing which rows a model was trained on reveals who is in its data
 			batch.Trained = r.Trained()
 		}
 		return batch, nil
@@ -45,15 +45,15 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 	return r.Consensus, nil
 }
 
-// AwaitWeights waits for the exam if the options need its weights, and returns the view to ask. It is for requests with
-// many rows. The wait takes at most half of o.Timeout, and is subtracted from it.
+// AwaitWeights waits until the members' vote weights are learnt, if o needs them, and returns the team to ask. It is for
+// requests with many rows. The wait takes at most half of o.Timeout, and is subtracted from it.
 func (s *Server) AwaitWeights(c *gin.Context, o *consensus.Options) *team.View {
 	start, wait := time.Now(), 20*time.Second
 	if o.Timeout > 0 {
 		wait = o.Timeout / 2
 		defer func() { o.Timeout -= min(wait, time.Since(start)) }()
 	}
-	if o.Here { // a local question must not wait long for a teammate that hangs
+	if o.Here { // no teammate will be asked about these rows, so do not wait long for one that hangs
 		wait = min(wait, 3*time.Second)
 	}
 	v := s.Await(c, wait, func(v *team.View) bool {

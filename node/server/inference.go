@@ -36,7 +36,7 @@ type tensor struct {
 	Data values `json:"data"`
 }
 
-// values may come nested, [[1,2],[3,4]], and are always flat here.
+// values holds a tensor's data as a flat list. It also decodes nested JSON such as [[1,2],[3,4]].
 type values []ml.Value
 
 func (v *values) UnmarshalJSON(b []byte) error {
@@ -67,7 +67,8 @@ type inferenceReply struct {
 	Outputs   []output `json:"outputs"`
 }
 
-// send writes NaN for a missing number, as Python does: null is no FP64.
+// send writes the reply as JSON. A missing number is written as NaN, as Python does, because an FP64 tensor cannot hold
+// null.
 func (r inferenceReply) send(c *gin.Context) error {
 	text, err := json.Marshal(r)
 	if err != nil {
@@ -249,7 +250,7 @@ func (s *Server) inferOwnModel(c *gin.Context, v *team.View, asked question.Rows
 	return outputsOf(answers.Predictions, answers.Labels, probabilities, len(one.Labels)), nil
 }
 
-// rowsOf reads one tensor for all columns, or one for each column, by its name.
+// rowsOf converts input tensors to rows. It accepts a single tensor with all columns, or one named tensor per column.
 func rowsOf(inputs []tensor, columns []ml.Column) ([]api.Features, error) {
 	if len(inputs) == 0 || len(inputs[0].Data) == 0 {
 		return nil, errors.New("the request has no inputs with data")
@@ -281,7 +282,7 @@ func rowsOf(inputs []tensor, columns []ml.Column) ([]api.Features, error) {
 	return namedRows(inputs)
 }
 
-// namedRows reads one tensor for each column.
+// namedRows converts tensors to rows, where each tensor holds one column and is named after it.
 func namedRows(inputs []tensor) ([]api.Features, error) {
 	names := 1 // total length of the column names, which each row repeats
 	for _, in := range inputs {

@@ -47,7 +47,8 @@ func (s *Server) ParseOptions(given *api.Options, query url.Values) (consensus.O
 	return o, nil
 }
 
-// MergeOptions fills o from the URL and from the node's --here. Every route that takes rows must call it.
+// MergeOptions adds the URL's options to o, and sets o.Here if the node runs with --here. Every route that takes rows must
+// call it, or they could be sent to teammates against the user's wish.
 func (s *Server) MergeOptions(o *api.Options, query url.Values) error {
 	o.Here = o.Here || s.Here
 	o.Method = cmp.Or(o.Method, query.Get("method"))
@@ -70,14 +71,14 @@ func (s *Server) MergeOptions(o *api.Options, query url.Values) error {
 	return nil
 }
 
-// setOption reads one of the rowOptionNames. Nothing switches off here=true.
+// setOption parses the option "for" or "here" into o. For privacy, here=false never resets an o.Here that is already true.
 func setOption(o *api.Options, name, value string) error {
 	switch word := strings.ToLower(value); {
 	case name == "for" && slices.Contains([]string{"", api.ForMe, api.ForAnyone}, word):
 		o.For = cmp.Or(o.For, word)
 	case name == "for":
 		return fmt.Errorf("for=%.40s is unknown: use for=me or for=anyone", value)
-	case slices.Contains([]string{"true", "1", "yes", "on", ""}, word): // the empty word is a bare ?here
+	case slices.Contains([]string{"true", "1", "yes", "on", ""}, word): // "" comes from ?here without a value
 		o.Here = true
 	case !slices.Contains([]string{"false", "0", "no", "off"}, word):
 		return fmt.Errorf("here=%.40s is unknown: use here=true or here=false", value)
@@ -85,8 +86,9 @@ func setOption(o *api.Options, name, value string) error {
 	return nil
 }
 
-// takeRowOptions moves "here" and "for" from the rows to o, unless this node has a column with that name. If only a
-// teammate has one, the value is both column and option: a teammate must not be able to switch off here=true.
+// takeRowOptions moves the options "here" and "for" out of the rows' values into o, unless this node's model has a column
+// of that name. If only a teammate's model has one, the value serves as both column and option. Otherwise a teammate could
+// name a column "here" to receive rows that here=true should keep on this machine.
 func takeRowOptions(v *team.View, o *api.Options, rows ...api.Features) error {
 	for _, name := range rowOptionNames {
 		has := func(row api.Features) bool { _, ok := row.ByName[name]; return ok }
@@ -99,8 +101,8 @@ func takeRowOptions(v *team.View, o *api.Options, rows ...api.Features) error {
 				continue
 			}
 			err := setOption(o, name, row.ByName[name].String())
-			// An invalid "for" may be a column that the model ignores. An invalid "here" is refused, so that a typo sends
-			// no row.
+			// An invalid "for" is tolerated if it may be a column that the model ignores. An invalid "here" is not, so that
+			// a typo such as here=ture does not send the row to teammates.
 			mayBeLeftOut := err != nil && name == "for" && len(v.Schema.LeftOut) > 0
 			if isColumn || mayBeLeftOut {
 				continue

@@ -33,7 +33,7 @@ func isQuestion(c *gin.Context) bool {
 	return c.FullPath() == "/consensus" || strings.HasSuffix(c.FullPath(), "/predict")
 }
 
-// isPictureForm reports whether a question is a form with the files of pictures.
+// isPictureForm reports whether the request uploads pictures for prediction as a multipart form.
 func (s *Server) isPictureForm(c *gin.Context) bool {
 	return c.ContentType() == gin.MIMEMultipartPOSTForm && isQuestion(c) && s.Team.Now().Schema.IsPictures()
 }
@@ -103,7 +103,7 @@ func (s *Server) checkLinks(c *gin.Context, cells []string) error {
 	return nil
 }
 
-// shrinkPictures replaces a stranger's pictures with smaller ones, and enforces the public size limits.
+// shrinkPictures downscales the pictures of a client without the password, in place, and limits their total size.
 func (s *Server) shrinkPictures(c *gin.Context, cells []string) (err error) {
 	if s.HasPassword(c.Request) {
 		return nil

@@ -20,7 +20,7 @@ import (
 	"caucus/node/team"
 )
 
-// questionRows reads a question and its rows.
+// questionRows parses a prediction request, and returns it with the rows to predict.
 func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, asked question.Rows, err error) {
 	if q, err = s.readQuestion(c, v); err != nil {
 		return q, asked, err
@@ -43,7 +43,7 @@ func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, ask
 	return q, asked, err
 }
 
-// readQuestion finds the values in the URL, in a form, or in JSON. Settings may always be in the URL.
+// readQuestion reads a prediction request from the URL, a form or a JSON body. Options in the URL apply in all three cases.
 func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err error) {
 	if s.isPictureForm(c) {
 		return s.readPictureForm(c)
@@ -61,7 +61,7 @@ func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err
 		}
 		given, body = c.Request.Form, nil // Form includes the URL's parameters
 	}
-	bare := true // a row without a "features" wrapper may contain options
+	bare := true // the values are not wrapped in {"features": ...}, so options such as here=true may be among them
 	if len(body) == 0 {
 		q.Features, err = fromQuery(given, v.Self.Card.Card)
 	} else {
@@ -80,7 +80,7 @@ func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err
 	return q, s.MergeOptions(&q.Options, given)
 }
 
-// Rows reads rows, and limits how many strangers can send.
+// Rows converts a request's features to rows. It limits their number for a client without the password.
 func (s *Server) Rows(c *gin.Context, v *team.View, features []api.Features) (question.Rows, error) {
 	if v.Schema.IsPictures() {
 		return s.pictureRows(c, v, features)
@@ -98,14 +98,15 @@ func (s *Server) Rows(c *gin.Context, v *team.View, features []api.Features) (qu
 	return v.Rows(features)
 }
 
-// A small question can mean a large table: every row gets a cell for each column that any row, or the model, has.
+// Memory limits for clients without the password. A small request can expand to a large table, because every row gets a
+// cell for each column that any row, or the model, has.
 const (
 	cellBytes           = 32
 	maxPublicTableBytes = 64 << 20
-	maxPublicWhyBytes   = 64 << 10 // row size for why=true, which asks about hundreds of variants of the row
+	maxPublicWhyBytes   = 64 << 10 // largest row for why=true, which explains an answer by predicting hundreds of variants of the row
 )
 
-// checkSize limits the table that the rows of a stranger become.
+// checkSize refuses rows from a client without the password if they are too many, or would need too much memory as a table.
 func checkSize(features []api.Features, card ml.Card) error {
 	names := map[string]bool{}
 	width := 0
@@ -174,7 +175,7 @@ func fromQuery(query url.Values, card ml.Card) (*api.Features, error) {
 	return row, nil
 }
 
-// example shows how to ask for one row.
+// example returns a hint for error messages, such as "try ?Sex=female&Age=29".
 func example(card ml.Card) string {
 	var parts []string
 	for _, c := range card.Columns[:min(3, len(card.Columns))] {

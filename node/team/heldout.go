@@ -9,7 +9,7 @@ import (
 
 // Values of Card.Folds: the state of a member's held-out (out-of-fold) votes. It is empty if the member has none.
 const (
-	FoldsSoon     = "soon"     // the folds are being fitted
+	FoldsSoon     = "soon"     // cross-validation is still running
 	FoldsReady    = "ready"    // Caucus has computed the votes by cross-validation
 	FoldsReported = "reported" // the model's owner has supplied the votes
 )
@@ -32,7 +32,7 @@ type LeakCheck struct {
 // Values of LeakCheck.Leak: the ways in which the targets of held-out rows can leak into a model.
 const (
 	LeakColumn = "column" // a feature is computed from the target of its own row
-	LeakFrozen = "frozen" // a clone of the estimator is still fitted
+	LeakFrozen = "frozen" // the estimator stays fitted after sklearn.clone, so every fold has seen all rows
 )
 
 // SetCheckedFolds is like SetFolds, and publishes a notebook's leakage check in the same update of the card.
@@ -40,13 +40,14 @@ func (t *Team) SetCheckedFolds(folds string, check LeakCheck) {
 	t.changeCard(func(p *Profile) { p.Folds, p.LeakCheck = folds, check })
 }
 
-// SetFacts adds the facts measured on held-out votes to this node's card, in redacted form.
+// SetFacts publishes the diagnostics from cross-validation on this node's model card, redacted for privacy.
 func (t *Team) SetFacts(facts *ml.Facts) {
 	t.heldOutFacts.Store(facts)
 	t.changeCard(func(p *Profile) { p.Card.Card = t.UnredactedCard(p.model).Redacted(p.Least) })
 }
 
-// TableHashes are the inputs of Card.Digest and Card.Order. A hash is nil if the data behind it could be guessed.
+// TableHashes let members find out that they have the same training table. Cells covers all rows in any order, and Order
+// the target column in file order; see Card.Digest and Card.Order. A hash is nil if the data could be guessed from it.
 type TableHashes struct{ Cells, Order []byte }
 
 // SetTable sets the hashes of this node's training table, for its card. Call it before the cluster starts.
@@ -56,8 +57,9 @@ func (t *Team) SetTable(hashes TableHashes) {
 	t.table = hashes
 }
 
-// renewDigests recomputes this node's table hashes if the team's token, their key, has changed (after a join or a removal).
-// It also updates the cards that had the same hashes, since their members may be offline. The caller must hold t.mu.
+// renewDigests updates the table hashes on this node's model card. They are keyed with the team's secret token, which
+// changes when this node joins a team or a member is removed. The stored cards of teammates with the same table are updated
+// too, since those teammates may be offline. The caller must hold t.mu.
 func (t *Team) renewDigests() {
 	if t.table.Cells == nil {
 		return
@@ -84,7 +86,7 @@ func (t *Team) renewDigests() {
 	t.Cluster.ModelChanged()
 }
 
-// ownCard returns this node's card with the table hashes for the current token, even if the view is not yet updated.
+// ownCard returns this node's model card. Unlike the one in a View, its table hashes always use the team's current token.
 func (t *Team) ownCard() Card {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -92,8 +94,8 @@ func (t *Team) ownCard() Card {
 	return t.facts.Cards[t.Folder.Key().ID()].Card
 }
 
-// InExam returns a copy of m in exam mode: it gives held-out votes on its training rows (see LookUp), and a failure of its
-// model is an error instead of an abstention.
+// InExam returns a copy of m for evaluation on rows with known answers. It gives out-of-fold votes on its training rows
+// (see LookUp), and a failure of its model is an error instead of an abstention.
 func (m Member) InExam() *Member {
 	m.inExam = true
 	if r, isRemote := m.Model.(*remote); isRemote {
@@ -103,7 +105,8 @@ func (m Member) InExam() *Member {
 	return &m
 }
 
-// A LookUp edits this node's predictions for an exam: it flags training rows, and substitutes their held-out votes.
+// A LookUp keeps an evaluation fair: it flags the rows that this node's model was trained on, and replaces their
+// predictions with out-of-fold ones.
 type LookUp func(asker identity.ID, rows []ml.Row, predictions []ml.Prediction)
 
 // IsFitting reports whether the member is online and still computing its held-out votes.
@@ -117,7 +120,8 @@ func (v *View) SharesTable() bool {
 	return slices.ContainsFunc(v.Voters[1:], func(m *Member) bool { return m.Match >= SameOrder && m.Folds != "" })
 }
 
-// awaitsFolds reports whether a voter with this node's table is computing held-out votes, which will change the trust.
+// awaitsFolds reports whether a voter with this node's table is still cross-validating, so that the vote weights will
+// change.
 func (v *View) awaitsFolds() bool {
 	return v.SharesTable() && slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.IsFitting() && m.Match >= SameOrder })
 }

@@ -7,14 +7,14 @@
 //	ana is-killed
 //	all calm
 //
-// While it is played, a small model notes what each person was told. These rules must hold:
+// While it is played, the test records what Caucus told each person. These rules must hold:
 //
-//  1. After a calm minute, all who can reach each other list the same members. They have each other's newest card,
-//     copy and labelled rows, as far as their switches allow (calm_test.go).
+//  1. After a quiet minute, all who can reach each other list the same members. They have each other's newest model card,
+//     model copy and labelled rows, as far as their privacy settings allow (calm_test.go).
 //  2. An answer names every member that is missing. A restart changes no weight (answers_test.go).
-//  3. What was confirmed is never lost: labelled rows, settings (settings_test.go) and marks (contest_test.go).
+//  3. What was confirmed is never lost: labelled rows, settings (settings_test.go) and contest scores (contest_test.go).
 //  4. Planted secret values never appear in outgoing plaintext (secrets_test.go). Rows and columns that were kept
-//     back are not handed out without a yes (contest_test.go).
+//     back are not shared without the user's consent (contest_test.go).
 //  5. A change that is refused has changed nothing, and sent nothing (settings_test.go, secrets_test.go).
 //
 // steps_test.go lists the steps, and generate_test.go makes a story from a seed. "go test" plays a few seeds, and the

@@ -21,7 +21,8 @@ import (
 	"caucus/node/addon/lend"
 )
 
-// AskTeam asks the first link that answers what its team predicts and hands out. The link is nil if none does.
+// AskTeam asks a team which column it predicts, and which training table it gives to members. It tries the join links in
+// turn, and returns the first that answers, or nil.
 func (h *Host) AskTeam(ctx context.Context, links []identity.Link) (_ *identity.Link, _ hiddentest.Offer, err error) {
 	for _, link := range links {
 		for _, link := range node.LinkVariants(ctx, h.Machine, link) {
@@ -34,7 +35,8 @@ func (h *Host) AskTeam(ctx context.Context, links []identity.Link) (_ *identity.
 	return nil, hiddentest.Offer{}, err
 }
 
-// followTeam fills in model from the team. A node without data gets the handed-out table; one with data gets the target column.
+// followTeam completes the model's settings by asking the team. A node without data or a model downloads the training table
+// that the team gives to members. A node with its own data learns which column the team predicts.
 func (h *Host) followTeam(ctx context.Context, config node.Config, model *configs.Model) (c hiddentest.Config, err error) {
 	dir := config.Folder.Path(hiddentest.Dir)
 	c.Takes = model.Data.File+model.File+model.Upstream+model.LLM == ""
@@ -54,12 +56,13 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 		model.TeamAs = cmp.Or(offer.As, model.TeamAs)
 		return c, nil
 	}
-	// Reuse the downloaded table in the same team. Removing a member changes the token, so the same target counts too.
+	// Reuse the table downloaded earlier if the team is the same. A new token need not mean a new team, since removing a
+	// member changes it. So also reuse the table if the team predicts the same column, and offers no table now.
 	if old := hiddentest.Taken(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") {
 		c.Taken = old
 	}
 	if offer.Digest != "" && (c.Taken == nil || c.Taken.Digest != offer.Digest) {
-		fmt.Fprintf(h.Terminal.Err, "Getting the table of %s ...\n", terminal.Clean(offer.KeeperName)) // Say would also show this on the page
+		fmt.Fprintf(h.Terminal.Err, "Getting the table of %s ...\n", terminal.Clean(offer.KeeperName)) // terminal only, not the web page
 		if t, err := hiddentest.Take(ctx, h.Machine, *link); err == nil {
 			c.Taken = t
 		} else {
@@ -76,7 +79,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 	return c, learnFrom(c.Taken, dir, model)
 }
 
-// learnFrom sets the handed-out table as the model's training data.
+// learnFrom saves t, the training table given to students, in dir, and makes it the model's training data.
 func learnFrom(t *hiddentest.HandOut, dir string, model *configs.Model) (err error) {
 	if model.Label == "" || ml.ColumnKey(model.Label) == ml.ColumnKey(t.Target) {
 		model.Label, model.TeamAs = t.Target, t.As
@@ -91,7 +94,7 @@ type history struct {
 	dir     string // the directory in which package hiddentest stores its files
 	state   hiddentest.State
 	dropped []string // the columns of --drop at the last start
-	lent    []string // the table's columns, if a lent copy was trained on all of its rows
+	lent    []string // the table's column names, if teammates could copy a model trained on all of its rows
 }
 
 // readHistory reads the history from a state folder. A damaged contest file is an error only with --hand-out or --test.
@@ -112,8 +115,8 @@ func (h *Host) readHistory(folder *state.Folder, model configs.Model) (past hist
 	return past, err
 }
 
-// commitContest saves a running node's contest atomically with its settings. Only after that may the node send out its
-// table, its test and its lent copy.
+// commitContest saves the contest's state and the node's settings atomically. Until that succeeds, members get no training
+// table, test rows or model copy from this node.
 func commitContest(config node.Config, saveSettings func() error) (err error) {
 	if state := config.HiddenTest.State; state.IsEmpty() {
 		err = saveSettings()
@@ -124,8 +127,8 @@ func commitContest(config node.Config, saveSettings func() error) (err error) {
 	return err
 }
 
-// openModelAndTest opens a node's model and, with --hand-out or --test, its test. joins says whether the node has or joins
-// a team. If the user must confirm a change of the contest first, the error is a *hiddentest.Question.
+// openModelAndTest opens a node's model and, with --hand-out or --test, its hidden test. Set joins if the node is in a team
+// or about to join one. If the user must first confirm a change to the contest, the error is a *hiddentest.Question.
 func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model configs.Model, past history, joins bool) (d draft, err error) {
 	if model.NewContest && !model.HandOut && model.Test == "" {
 		return d, terminal.UsageError("a new contest needs a test. Add --hand-out, or --test FILE")
@@ -182,7 +185,7 @@ func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model c
 	return d, nil
 }
 
-// openWhole opens the table that is to be handed out.
+// openWhole checks that --hand-out fits the other flags, and reads the full table, before any test rows are split off.
 func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Dataset, error) {
 	switch {
 	case config.Here:
@@ -249,7 +252,7 @@ func openTest(ctx context.Context, c hiddentest.Config, model configs.Model, own
 	return test, nil
 }
 
-// showContest tells the keeper of a test which rows leave the machine.
+// showContest tells the owner of a hidden test which rows leave the machine.
 func (h *Host) showContest(c hiddentest.Config, here bool) {
 	if c.Test == nil {
 		return

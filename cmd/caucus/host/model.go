@@ -57,7 +57,7 @@ func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (mode
 			o.MaxNumbers = lend.MaxParameters
 		}
 		model, err = h.FitModel(ctx, t, m.Fit, o)
-		if errors.Is(err, train.ErrTooLarge) { // this error comes early; a model that is too large to lend can still vote
+		if errors.Is(err, train.ErrTooLarge) { // too large to copy to teammates, but it can still vote; the failed fit stopped early
 			h.Terminal.Say("Note: this model will be too large to lend. To lend one, press Ctrl-C and add --model boost")
 			model, err = h.FitModel(ctx, t, m.Fit, train.Options{})
 		}
@@ -65,7 +65,7 @@ func (h *Host) openModel(ctx context.Context, m configs.Model, joins bool) (mode
 	return model, t, err
 }
 
-// LoadModel reads a model file: one of "caucus train", a packed team, ONNX, or the JSON of XGBoost.
+// LoadModel reads a model file: the output of "caucus train", a whole team packed into one file, ONNX, or XGBoost JSON.
 func LoadModel(m configs.Model) (ml.Model, error) {
 	b, err := readModelFile(m.File)
 	if err != nil {
@@ -102,7 +102,7 @@ func readModelFile(path string) ([]byte, error) {
 	case err != nil && len(start) > 0:
 		return nil, fmt.Errorf("%s: %w", path, err)
 	case kind == "caucus":
-		maxBytes = train.MaxFile // packed teams are smaller
+		maxBytes = train.MaxFile // also enough for a file that holds a whole team
 	}
 	tooLarge := fmt.Errorf("%s is too large: such a model file can have %d MB at most. Take a smaller model", path, maxBytes>>20)
 	if info, err := file.Stat(); err == nil && info.Size() > maxBytes {
@@ -115,7 +115,7 @@ func readModelFile(path string) ([]byte, error) {
 	return b, err
 }
 
-// OpenTable reads a table and prints its notes, except for the notes in said.
+// OpenTable reads a table and prints the reader's notes about it. Pass notes that the user has already seen to skip them.
 func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Dataset, error) {
 	if d.File == "" || d.File == configs.Flowers {
 		if len(d.Drop) > 0 || d.Sheet != "" || d.Label != "" && ml.ColumnKey(d.Label) != ml.ColumnKey(dataset.Iris().Target) {
@@ -127,7 +127,7 @@ func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Dataset, erro
 	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.TeamAs), Drop: d.Drop, Layout: table.Layout{Sheet: d.Sheet, Progress: h.Terminal.Progress("reading")}}
 	o.InTeam, o.IsForeign, o.TeamLabels = d.InTeam, d.IsForeign, d.TeamLabels
 	t, err := dataset.Open(d.File, o)
-	if err != nil && o.As != d.As { // the team's value of --as may not suit this column: retry without it
+	if err != nil && o.As != d.As { // the team's choice of classification or regression may not suit this target: retry without it
 		o.As = ""
 		t, err = dataset.Open(d.File, o)
 	}

@@ -13,21 +13,21 @@ import (
 	"caucus/ml/dataset"
 )
 
-// A plan maps a row of the node's reply to a row in the sample's format. A reply row has the input columns, then each
-// label's probability, then the prediction.
+// A plan converts a row of the node's reply to the format of the sample submission. A reply row has the input columns, then
+// each label's probability, then the prediction.
 type plan struct {
-	source             []int                    // for each sample column, the index of its reply column, or rowNumber
+	source             []int                    // for each output column, the index of the reply column to copy, or rowNumber
 	inputs, prediction int                      // number of input columns; index of the prediction in a reply row
-	spelling           map[string]string        // maps each label to its spelling in the sample
-	pictureName        func(path string) string // set if a sample column holds picture names
-	hasCommas          bool                     // the sample uses decimal commas, as in 0,5
+	spelling           map[string]string        // maps each label to its spelling in the sample submission
+	pictureName        func(path string) string // turns a picture's path into its name in the output; nil if no column needs it
+	hasCommas          bool                     // the sample submission uses decimal commas, as in 0,5
 }
 
 // rowNumber in plan.source marks a column that is filled with consecutive row numbers.
 const rowNumber = -1
 
-// makePlan decides what fills each sample column: an input column, a picture's name, the row number, the prediction, or a
-// label's probability. header has the input's column names.
+// makePlan decides what fills each column of the submission: an input column, a picture's name, the row number, the
+// prediction, or a label's probability. header has the input's column names.
 func (s *sample) makePlan(header, labels []string) error {
 	s.labels = labels
 	l := s.layout(header)
@@ -65,14 +65,15 @@ func (s *sample) makePlan(header, labels []string) error {
 
 func hasDecimalComma(cell string) bool { return isFraction(cell) && strings.Contains(cell, ",") }
 
-// numberRows fills a column that the input lacks with row numbers. It fails unless the sample has row numbers there too.
+// numberRows plans to generate row numbers for an ID column that the input file lacks. It fails unless the sample
+// submission has consecutive integers in that column.
 func (s *sample) numberRows(column int) error {
 	name := s.names[column]
 	first, counts := s.countsFrom(column)
 	if !counts || !s.isID(column) || s.folder != nil { // pictures in a folder have no order to number them by
 		return s.unknownColumn(column)
 	}
-	if other := s.columnWithNumbers(first); other >= 0 && name != "" { // the input has these IDs, perhaps reordered
+	if other := s.columnWithNumbers(first); other >= 0 && name != "" { // the input seems to have these IDs under another name
 		const text = "%s wants a column %q, and your file seems to call it %q. Give it the same name in both files"
 		return fmt.Errorf(text, s.file, name, s.input.names[other])
 	}
@@ -81,7 +82,7 @@ func (s *sample) numberRows(column int) error {
 	return nil
 }
 
-// columnWithNumbers returns the index of an input column that has the sample's row numbers in any order, or -1.
+// columnWithNumbers returns the index of an input column that has the sample submission's row numbers in any order, or -1.
 func (s *sample) columnWithNumbers(first int) int {
 	isOther := func(cell string) bool {
 		n, err := strconv.Atoi(cell)
@@ -95,7 +96,7 @@ func (s *sample) columnWithNumbers(first int) int {
 	return -1
 }
 
-// unknownColumn returns an error with advice for a sample column that cannot be filled.
+// unknownColumn returns an error with advice for a column of the sample submission that cannot be filled.
 func (s *sample) unknownColumn(column int) error {
 	name := s.names[column]
 	wants := fmt.Sprintf("%s wants a column %q, which is neither in your file nor a label", s.file, name)
@@ -124,8 +125,9 @@ func listOf(words []string) string {
 	return strings.Join(words, ", ")
 }
 
-// planAnswer fills the sample's answer column with a probability if it has fractions, and otherwise with the prediction.
-// For a constant such as 0, --probabilities decides. It returns the source column's offset past the input columns.
+// planAnswer decides what fills the submission's answer column: a probability if the sample submission has fractions there,
+// and otherwise the prediction. If it has a constant such as 0, --probabilities decides. The result is an index into the
+// node's reply row, counted from the end of the input columns.
 func (s *sample) planAnswer(name string, values []string) (int, error) {
 	labels := s.labels
 	if len(labels) == 0 { // the team predicts a number
@@ -163,7 +165,7 @@ func (s *sample) planAnswer(name string, values []string) (int, error) {
 	return len(labels), nil
 }
 
-// styleOf returns the case conversion that turns label into value, such as TRUE into True, to apply to the other labels.
+// styleOf returns the case conversion that turns label into value: title case for TRUE and True, for example.
 func styleOf(label, value string) func(string) string {
 	title := func(s string) string { return strings.ToUpper(s[:1]) + strings.ToLower(s[1:]) }
 	for _, style := range []func(string) string{strings.Clone, strings.ToLower, strings.ToUpper, title} {
@@ -174,7 +176,7 @@ func styleOf(label, value string) func(string) string {
 	return strings.Clone
 }
 
-// write writes reply rows in the sample's format, preceded by the header if first is set.
+// write writes rows of the node's reply in the sample submission's format, preceded by the header if first is set.
 func (s *sample) write(out io.Writer, rows [][]string, first bool) error {
 	w := csv.NewWriter(out)
 	w.Comma = s.separator
@@ -196,7 +198,7 @@ func (s *sample) write(out io.Writer, rows [][]string, first bool) error {
 	return w.Error()
 }
 
-// cell returns the output value for a sample column, given the current reply row.
+// cell returns the value of one output column, given a row of the node's reply.
 func (s *sample) cell(column int, answers []string) string {
 	p := &s.plan
 	switch k := p.source[column]; {

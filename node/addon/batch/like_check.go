@@ -15,9 +15,9 @@ import (
 	"caucus/ml/table"
 )
 
-// outputStats records enough about the written rows to compare them with the sample at the end.
+// outputStats records enough about the written rows to compare them with the sample submission at the end.
 type outputStats struct {
-	idColumns  []int // indexes of the sample columns that together identify a row
+	idColumns  []int // indexes of the output columns that together identify a row
 	rows       int
 	unanswered int
 	ids        []uint64  // hash of each row's ID, for at most maxIDs rows
@@ -41,7 +41,7 @@ func (w *outputStats) add(row []string, prediction string) {
 	}
 }
 
-// addID counts an output row and records only its ID. That is all that is needed for rows of a previous run.
+// addID counts an output row and records only its ID. A resumed job calls it for the rows that are already in the file.
 func (w *outputStats) addID(row []string) {
 	if w.rows == 0 {
 		w.firstID = w.idOf(row)
@@ -59,7 +59,7 @@ func (w *outputStats) idOf(row []string) string {
 	return strings.Join(cells, ", ")
 }
 
-// idColumns returns the sample's ID columns or, if none looks like an ID, all columns that get no predictions.
+// idColumns returns the sample submission's ID columns or, if none looks like an ID, all columns that get no predictions.
 func (s *sample) idColumns(l layout) []int {
 	var ids, others []int
 	for i := range s.names {
@@ -76,7 +76,7 @@ func (s *sample) idColumns(l layout) []int {
 	return ids
 }
 
-// check compares the finished output with the sample, and warns about anything that a contest might reject.
+// check compares the finished output with the sample submission, and warns about anything that a contest might reject.
 func (s *sample) check() {
 	s.compareRows()
 	if n := s.written.unanswered; n > 0 {
@@ -95,7 +95,7 @@ func (s *sample) check() {
 	}
 }
 
-// A rowComparison says how the rows of the sample differ from those that were written.
+// A rowComparison says how the rows of the sample submission differ from those of the output.
 type rowComparison struct {
 	rows         int // number of rows in the sample
 	missing      int // number of sample rows whose ID is not in the output
@@ -103,9 +103,9 @@ type rowComparison struct {
 	isMoved      bool // some row has a different ID in the output than in the sample
 }
 
-// compareRows warns if the output differs from the sample in its IDs, row count or row order.
+// compareRows warns if the output differs from the sample submission in its IDs, row count or row order.
 func (s *sample) compareRows() {
-	const fewRows = 5 // a sample this short only illustrates the format
+	const fewRows = 5 // a sample submission this short only illustrates the format
 	c, ok := s.compareIDs()
 	if !ok {
 		return
@@ -126,7 +126,8 @@ func (s *sample) compareRows() {
 	}
 }
 
-// compareIDs rereads the whole sample and compares its IDs with the output's. ok is false on error, or for a pipe.
+// compareIDs rereads the whole sample submission and compares its IDs with the output's. ok is false if it cannot be
+// reread.
 func (s *sample) compareIDs() (c rowComparison, ok bool) {
 	if info, err := os.Stat(s.file); err != nil || !info.Mode().IsRegular() {
 		return c, false
@@ -161,7 +162,7 @@ func (s *sample) compareIDs() (c rowComparison, ok bool) {
 	}
 }
 
-// compareLabels warns if the sample has a label that the team never predicts, as when only one side counts classes from 1.
+// compareLabels warns if the sample submission has a label that the team never predicts, such as 3 for classes 0 to 2.
 func (s *sample) compareLabels(column int) {
 	var spelt []string
 	for _, label := range s.labels {
@@ -175,8 +176,8 @@ func (s *sample) compareLabels(column int) {
 	}
 }
 
-// compareWhole warns if the predictions have fractions but the sample has only integers. If the sample column is constant,
-// it warns only if the card suggests that the training targets were integers too.
+// compareWhole warns if the predictions have fractions but the sample submission has only integers. A constant such as 0
+// may be a mere dummy, so in that case the training targets must look like integers too.
 func (s *sample) compareWhole(column int) {
 	hasFraction := func(x float64) bool { return x != math.Trunc(x) }
 	isOther := func(cell string) bool { _, err := strconv.Atoi(cell); return err != nil }
@@ -190,8 +191,8 @@ func (s *sample) compareWhole(column int) {
 	}
 }
 
-// compareMagnitude warns if the predictions are 100 times larger or smaller than the sample's numbers. It ignores sample
-// values with one significant digit, such as 0, 0.5 or 100, which are usually dummies.
+// compareMagnitude warns if the predictions are 100 times larger or smaller than the numbers in the sample submission. It
+// ignores numbers there with one significant digit, such as 0, 0.5 or 100, which are usually dummies.
 func (s *sample) compareMagnitude(column int) {
 	var wanted []float64
 	for _, cell := range s.values[column] {
@@ -203,7 +204,7 @@ func (s *sample) compareMagnitude(column int) {
 		return
 	}
 	want, got := floats.Norm(wanted, 1)/float64(len(wanted)), floats.Norm(s.written.numbers, 1)/float64(len(s.written.numbers))
-	inRange := slices.Min(s.written.numbers) <= want && want <= slices.Max(s.written.numbers) // the sample may hold a mean near 0
+	inRange := slices.Min(s.written.numbers) <= want && want <= slices.Max(s.written.numbers) // want may be a centred target's tiny mean
 	if max(want, got) >= 100*min(want, got) && !inRange {
 		const text = "Note: the answers are around %s, but %s has numbers around %s. Has the team learnt a logarithm, or another unit?"
 		s.Say(text, ml.Thousands(ml.Round(got, got)), s.file, ml.Thousands(ml.Round(want, want)))

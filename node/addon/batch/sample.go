@@ -135,7 +135,7 @@ func (e *excerpt) countsFrom(column int) (first int, ok bool) {
 	return first, true
 }
 
-// constantInInput looks up a sample column in the input file, and returns its value there if all rows have the same one.
+// constantInInput finds a column of the sample submission in the input file, and returns its value there if it is constant.
 func (s *sample) constantInInput(column int) (value string, ok bool) {
 	if s.input == nil {
 		return "", false
@@ -147,21 +147,22 @@ func (s *sample) constantInInput(column int) (value string, ok bool) {
 	return s.input.values[i][0], true
 }
 
-// isFiller reports whether a column looks like predictions in the sample, but is empty or constant in the input file.
+// isFiller reports whether a column seems meant for predictions although the input file has it too: it is empty or constant
+// in the input, and holds possible predictions in the sample submission.
 func (s *sample) isFiller(column int) bool {
 	value, ok := s.constantInInput(column)
 	return ok && s.hasAnswers(column) && (s.input.rows > 1 || table.IsMissing(value) || s.isPlaceholder(column))
 }
 
-// isPlaceholder reports whether a column looks like predictions in the sample, while the input file has a constant there
-// that the sample never uses. Copying such a column from the input would not match the sample.
+// isPlaceholder is a stricter isFiller: the input's constant must also be absent from the sample submission's column, such
+// as -1 where the sample has 0 and 1. Copying that column from the input would be wrong.
 func (s *sample) isPlaceholder(column int) bool {
 	value, ok := s.constantInInput(column)
 	isSame := func(cell string) bool { return ml.Parse(cell).String() == ml.Parse(value).String() }
 	return ok && s.hasAnswers(column) && !slices.ContainsFunc(s.values[column], isSame)
 }
 
-// equalsInput reports whether a sample column has the same cells as the input column of that name.
+// equalsInput reports whether a column has the same cells in the sample submission and in the input file.
 func (s *sample) equalsInput(column int) bool {
 	if s.input == nil {
 		return false
@@ -170,7 +171,7 @@ func (s *sample) equalsInput(column int) bool {
 	return i >= 0 && s.hashes[column] == s.input.hashes[i]
 }
 
-// isFeature reports whether a sample column is one of the model's features.
+// isFeature reports whether a column of the sample submission is one of the model's features.
 func (s *sample) isFeature(column int) bool { return s.card.Find(s.names[column]) >= 0 }
 
 var predictionName = regexp.MustCompile(`^y?preds?$|predict|forecast`)
@@ -180,8 +181,8 @@ func (s *sample) isNamedPrediction(column int) bool {
 	return predictionName.MatchString(ml.ColumnKey(s.names[column])) && s.hasAnswers(column) && !s.isFeature(column)
 }
 
-// isID reports whether a sample column identifies the rows: it is named like an ID, holds consecutive integers, or cannot
-// hold predictions. A constant column is not an ID, whatever its name.
+// isID reports whether a column of the sample submission identifies the rows: it is named like an ID, holds consecutive
+// integers, or cannot hold predictions. A constant column is not an ID, whatever its name.
 func (s *sample) isID(column int) bool {
 	const minRows = 5 // in fewer rows, dummy predictions may be consecutive by chance
 	name, varies := s.names[column], s.rows < 2 || len(s.values[column]) > 1
@@ -196,7 +197,8 @@ func (s *sample) isID(column int) bool {
 	return dataset.IDName.MatchString(name) && s.isUnique(column) && !hasLabels || counts && s.rows >= minRows || !s.hasAnswers(column)
 }
 
-// hasAnswers reports whether at least half of a sample column's distinct values are possible predictions or missing.
+// hasAnswers reports whether a column of the sample submission could hold predictions: at least half of its distinct values
+// are labels, probabilities (any number in regression) or missing.
 func (s *sample) hasAnswers(column int) bool {
 	answers := 0
 	for _, value := range s.values[column] {
@@ -211,8 +213,8 @@ func (s *sample) hasAnswers(column int) bool {
 	return 2*answers >= len(s.values[column])
 }
 
-// pictureNamer returns a function that turns a picture's path into its name in a sample column, with or without the
-// extension. It returns nil if the column names no input picture.
+// pictureNamer returns a function that names pictures as a column of the sample submission does: test/7.jpg becomes 7.jpg
+// or 7. It returns nil if the column names no input picture.
 func (s *sample) pictureNamer(column int) func(path string) string {
 	stem := func(path string) string { return strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)) }
 	for _, nameOf := range []func(string) string{filepath.Base, stem} {

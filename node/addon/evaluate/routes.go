@@ -16,10 +16,11 @@ import (
 	"caucus/node/team"
 )
 
-// foldsTimeout is how long a scoreboard waits for members that are fitting their folds.
+// foldsTimeout is how long /evaluate waits for members that are still cross-validating their models.
 const foldsTimeout = 90 * time.Second
 
-// foldsTimeoutInClass replaces foldsTimeout if there is a hidden test: in a class, somebody is always fitting.
+// foldsTimeoutInClass replaces foldsTimeout if the team has a hidden test: in a classroom, some student is always
+// retraining.
 const foldsTimeoutInClass = 3 * time.Second
 
 type routes struct {
@@ -109,7 +110,8 @@ func (s routes) evaluateUpload(c *gin.Context) (any, error) {
 		return reply, err
 	}
 	err := s.files.WithBody(s.Server, c, func(path string, card api.Card) error {
-		test := batch.Test{Path: path, Column: c.Query("label"), Sheet: c.Query("sheet"), Persisted: true} // a list may name only pictures of this upload
+		// Persisted makes Read refuse a table that lists picture files outside the upload.
+		test := batch.Test{Path: path, Column: c.Query("label"), Sheet: c.Query("sheet"), Persisted: true}
 		table, notes, err := test.Read(c.Request.Context(), &api.Client{IsLocal: true}, card)
 		if err != nil {
 			return err
@@ -136,7 +138,7 @@ func (s routes) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evaluat
 	return evaluation, nil
 }
 
-// isFitting reports whether a voter that gets the rows is still fitting its folds.
+// isFitting reports whether a voter is still cross-validating. With o.Here no teammate is asked, so only this node counts.
 func isFitting(v *team.View, o consensus.Options) bool {
 	return v.Self.IsFitting() || !o.Here && v.AnyIsFitting()
 }

@@ -22,28 +22,28 @@ import (
 // Names of the files in Dir.
 const (
 	stateFile    = "contest.gob"
-	sentFile     = "sent"  // holds the number of the last offer that a member has fetched
+	sentFile     = "sent"  // holds State.Sent, which changes while the node runs
 	stagedEnding = ".next" // suffix of a state file that is not committed yet; see Commit
 )
 
-// A State is all that a keeper's node remembers of its contests. Only Change and WithTest make a new one. Each test's scores
-// are in a separate file, since they change while the node runs.
+// A State is what the owner of a hidden test saves about its contests: the tests, and which rows members were given. Only
+// Change and WithTest make a new one. Each test's scores are in a separate file, since they change while the node runs.
 type State struct {
-	Tables  []*record // one record per table, the most recently handed out last
+	Tables  []*record // cell hashes of each table that members were given rows of, the most recent last
 	Dropped []string  // the columns that --drop has kept from members
-	Agreed  []string  // the files that the keeper has agreed to hand out; see Source.terms
+	Agreed  []string  // identifies each file that the user has agreed to give to members; see Source.terms
 	Tests   []keptTest
 
 	HandsOut bool
-	Digest   string // digest of the last offer, that is, of the table that members can fetch
-	Offers   int32  // number of offers so far; each new digest is a new offer
-	Sent     int32  // number of the last offer that a member has fetched
+	Digest   string // hash of the training table that was last offered to members
+	Offers   int32  // version number of that table; incremented whenever Digest changes
+	Sent     int32  // the latest version of the table that any member has downloaded
 
 	checksum string // checksum of the file that the state was loaded from
-	terms060 string // the Source.terms of release 0.6.0, set only at the first start after upgrading
+	terms060 string // identifies the file that release 0.6.0 gave to members (see Source.terms); set only just after an upgrade
 }
 
-// A keptTest is the saved description of a test that has a board.
+// A keptTest is the saved description of a hidden test that has a leaderboard.
 type keptTest struct {
 	Key      uint64 // identifies the test; 0 if it was last used by release 0.6.0
 	Board    string // name of the file with the scores
@@ -52,22 +52,22 @@ type keptTest struct {
 	IsNumber bool
 	Rows     int
 	Began    time.Time
-	Note     string // warning shown with the board
+	Note     string // warning shown with the leaderboard
 
 	// The following fields are set only for a separate test file.
 	Cells       *record
 	Answer      string // the name of the column with the answers, in Cells
-	AnswersLeft bool   // the keeper has agreed that members get the test's rows with the Answer column
+	AnswersLeft bool   // the test's owner has agreed to give members the test's rows, including their answers
 }
 
-// IsEmpty reports whether the node has never kept a test.
+// IsEmpty reports whether the node has never had a hidden test, nor given a training table to members.
 func (s State) IsEmpty() bool { return s.Tables == nil && s.Tests == nil && !s.HandsOut }
 
 // wasSent reports whether a member has fetched the row with its answer.
 func (s State) wasSent(r row) bool { return r.Offer > 0 && r.Offer <= s.Sent }
 
-// Load reads the state of a node. settings is the text of the node's settings: with it, Load finishes or undoes a
-// Commit that was interrupted.
+// Load reads the State from a node's folder. It needs the content of the node's settings file to decide whether to finish
+// or undo an interrupted Commit.
 func Load(folder *state.Folder, settings []byte) (s State, err error) {
 	dir := folder.Path(Dir)
 	path := filepath.Join(dir, stateFile)
@@ -94,7 +94,7 @@ func Load(folder *state.Folder, settings []byte) (s State, err error) {
 	}
 	if text, err := os.ReadFile(filepath.Join(dir, sentFile)); !errors.Is(err, fs.ErrNotExist) {
 		sent, err := strconv.ParseInt(string(text), 10, 32)
-		if err != nil { // the file is damaged, so assume that every offer was fetched
+		if err != nil { // the file is damaged, so assume that members have downloaded every version of the table
 			sent = math.MaxInt32
 		}
 		s.Sent = max(s.Sent, min(int32(sent), s.Offers))
@@ -106,9 +106,9 @@ func unreadable(path string, err error) error {
 	return fmt.Errorf("cannot read which rows were handed out before: %w. If no member has kept them, delete %s", err, path)
 }
 
-// Commit saves the state and the node's settings atomically: after a crash both are old or both are new. settings is the
-// old text of the settings, and keepSettings writes the new text. The state is staged under a digest of the old text, and
-// Load adopts it once the text differs.
+// Commit saves the state and the node's settings atomically: after a crash both are old or both are new. It writes the
+// state to a temporary file named after the hash of the old settings, calls keepSettings to save the new ones, and renames
+// the file. After a crash, Load keeps the temporary file only if the settings no longer match its name.
 func (s State) Commit(folder *state.Folder, settings []byte, keepSettings func() error) error {
 	dir := folder.Path(Dir)
 	path, staged := filepath.Join(dir, stateFile), filepath.Join(dir, digest(settings)+stagedEnding)
@@ -162,7 +162,8 @@ func decode(file []byte) (s State, err error) {
 	return s, err
 }
 
-// replaceRecords replaces each record of a state, always in the same order. Copies of the state stay as they are.
+// replaceRecords sets each record r in s.Tables and s.Tests to replace(r), in a fixed order. It does not affect copies of
+// s.
 func (s *State) replaceRecords(replace func(*record) *record) {
 	s.Tables, s.Tests = slices.Clone(s.Tables), slices.Clone(s.Tests)
 	for i, r := range s.Tables {
@@ -175,19 +176,19 @@ func (s *State) replaceRecords(replace func(*record) *record) {
 	}
 }
 
-// noteSent records on disk that a member is about to fetch this offer.
+// noteSent records on disk that a member is about to download this version of the training table.
 func (t *HandOut) noteSent(folder *state.Folder) error {
 	return writeIn(folder, sentFile, []byte(strconv.Itoa(int(t.number))))
 }
 
-// writeIn writes a file into the Dir of a state folder.
+// writeIn writes a file into this package's subdirectory of the node's state folder.
 func writeIn(folder *state.Folder, name string, content []byte) error {
 	_ = os.MkdirAll(folder.Path(Dir), 0o700) // ignore the error: Write then fails with a better message
 	return folder.Write(filepath.Join(Dir, name), content)
 }
 
-// A Gate blocks access to a node's table, test and lent copy until its State is saved. The copy is included because it may
-// have been trained on the hidden rows. A nil Gate is open.
+// A Gate keeps members from getting a node's training table, test rows or a copy of its model until its State is saved. The
+// model is included because it may have been trained on the hidden test's rows. A nil Gate is open.
 type Gate struct {
 	once    sync.Once
 	decided chan struct{}

@@ -19,7 +19,7 @@ import (
 	"caucus/node/team"
 )
 
-// Is reports whether a file is a packed team.
+// Is reports whether a file is a packed team: the models of all members, saved as one model file.
 func Is(packed []byte) bool {
 	z, err := gzip.NewReader(bytes.NewReader(packed))
 	return err == nil && z.Name == name
@@ -94,8 +94,8 @@ func (f file) facts() (team.Facts, error) {
 	return facts, cmp.Or(form.Check(), checkMeans(facts))
 }
 
-// redacted hides the categories on a card from before release 0.4.0, because such a card lists rare ones too.
-// card.Groups keeps the full columns, which are needed to interpret its means.
+// redacted hides the categories on a model card from before release 0.4.0, which lists even rare ones that could identify a
+// person. card.Groups keeps them, because its cluster centroids cannot be read without them.
 func redacted(card team.Card) team.Card {
 	if card.Least > 0 {
 		return card
@@ -107,7 +107,8 @@ func redacted(card team.Card) team.Card {
 	return card
 }
 
-// checkMeans limits the size of the team's matrix of means, which has a value for each group and each column or category.
+// checkMeans refuses a team whose cluster centroids would need too much memory: each has a value per column and per
+// category.
 func checkMeans(facts team.Facts) error {
 	groups, features := 0, map[[2]string]bool{}
 	for _, p := range facts.Cards {

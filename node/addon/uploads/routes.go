@@ -79,7 +79,8 @@ func ReadRemote(srv *server.Server, c *gin.Context) (*api.File, error) {
 	return question.ReadFile(c.Request.Body)
 }
 
-// WithBody saves the request body as a temporary file, and calls use with its path and the team's schema card.
+// WithBody saves the request body as a temporary file. The callback gets its path, and a model card with the team's
+// columns.
 func (s *Store) WithBody(srv *server.Server, c *gin.Context, use func(path string, card api.Card) error) error {
 	server.ClearReplyTimeout(c)
 	card := api.Card{Card: srv.Team.Now().Schema.Card.Card}

@@ -45,7 +45,8 @@ func (u upload) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, e
 		answer, err := base.ask(ctx, withDefaultPath(base.URL, "/predict"), map[string]string{u.field: u.inJSON(file)})
 		return []any{answer}, cmp.Or(err, errorIn(answer))
 	}
-	// Use a unique file name with the right extension: apps check it, and many save concurrent uploads under their names.
+	// Apps check the file's extension. The name is random because many save uploads by name, so concurrent ones would
+	// collide.
 	kind := http.DetectContentType(file)
 	name := rand.Text()[:12] + "." + strings.Replace(path.Base(kind), "jpeg", "jpg", 1)
 	var body bytes.Buffer // writes to a Buffer cannot fail, so errors are ignored below
@@ -57,7 +58,7 @@ func (u upload) ask(ctx context.Context, base endpoint, rows []ml.Row) ([]any, e
 	return []any{answer}, cmp.Or(err, errorIn(answer))
 }
 
-// tryUploads is like tryFormats, for an app that takes pictures. wanted lists any fields that FastAPI reported as missing.
+// tryUploads finds out by trial how an app wants pictures sent. wanted lists any fields that FastAPI reported as missing.
 func (s *Server) tryUploads(ctx context.Context, wanted fields) (_ *candidate, retryable []candidate, _ error) {
 	columns, names := []ml.Column{ml.PictureColumn()}, uploadFields
 	for _, g := range findOpenAPI(ctx, s.base, columns) {
@@ -69,7 +70,7 @@ func (s *Server) tryUploads(ctx context.Context, wanted fields) (_ *candidate, r
 	var all []candidate
 	for _, name := range names {
 		all = append(all, candidate{format: upload{field: name}, columns: columns})
-		if s.Card().TakesFile() || isPictureField(name) { // a text model would accept base64 too, so require a sign of pictures
+		if s.Card().TakesFile() || isPictureField(name) { // try base64 only if the app seems to want pictures: any text model accepts it
 			all = append(all, candidate{format: upload{field: name, inJSON: base64.StdEncoding.EncodeToString}, columns: columns})
 			all = append(all, candidate{format: upload{field: name, inJSON: picture.Inline}, columns: columns})
 		}

@@ -40,7 +40,8 @@ func otherNames(files []*File, f *File) (found []api.Difference) {
 	return found
 }
 
-// oddColumns pairs the columns of two files if each has one that the other lacks, and otherNames does not find them.
+// oddColumns suggests that two columns are the same if each is the only one that the other file lacks. It skips a pair that
+// otherNames already reports.
 func oddColumns(files []*File, f *File) []api.Difference {
 	own := files[0]
 	mine, its := onlyIn(own, f), onlyIn(f, own)
@@ -52,7 +53,7 @@ func oddColumns(files []*File, f *File) []api.Difference {
 	return []api.Difference{{Kind: api.InName, Columns: []string{a.Name, b.Name}, Text: fmt.Sprintf(text, b.Name, values(b), a.Name, values(a))}}
 }
 
-// onlyIn returns the indexes of f's columns that the other file lacks, in any spelling and as one-hot columns.
+// onlyIn returns the indexes of f's columns that the other file lacks, even under another spelling or one-hot encoded.
 func onlyIn(f, other *File) (indexes []int) {
 	for j, c := range f.Columns {
 		if !other.Names.Has(c.Name) && !other.IsConstant(c.Name) {
@@ -96,7 +97,7 @@ func otherCategories(files []*File, f *File) (found []api.Difference) {
 	return found
 }
 
-// areDates reports whether the texts of a column may be the dates of another one. A notebook keeps them as texts.
+// areDates reports whether a text column may hold the same kind of dates as a date column. Notebooks leave dates unparsed.
 func areDates(texts, dates *ml.Column) bool {
 	isDate := func(value string) bool {
 		_, asInFile := time.Parse(dates.Date, value)
@@ -133,7 +134,8 @@ func wordForms(label string) []string {
 	return []string{w, w + "s", w + "es", strings.TrimSuffix(w, "s"), strings.TrimSuffix(w, "es")}
 }
 
-// isOneCategory reports whether all cells hold one category such as 1Fam, misread as a number with a unit.
+// isOneCategory reports whether a numeric column may really be one constant category, such as "1Fam" read as 1 with unit
+// "Fam".
 func isOneCategory(c *ml.Column) bool { return c.Min == c.Max && c.Form.Unit != "" }
 
 // hasOtherCodes reports whether a is coded as 0 and 1, and b as 1 and 2 or as -1 and 1.
@@ -144,8 +146,8 @@ func hasOtherCodes(a, b *ml.Column) bool {
 	return isPair(a, 0, 1) && (isPair(b, 1, 2) || isPair(b, -1, 1))
 }
 
-// hasOtherCategories reports whether two columns have about equally many categories, but clearly different ones. It allows
-// for the rare categories that a card hides.
+// hasOtherCategories reports whether two columns seem to name the same categories differently, such as m/f and male/female.
+// It allows for the rare categories that a model card omits.
 func hasOtherCategories(a, b *ml.Column) bool {
 	const limit = 12 // a column with more categories holds names, which may well differ
 	x, y := len(a.Values)+a.Hidden, len(b.Values)+b.Hidden

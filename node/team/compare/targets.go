@@ -19,23 +19,24 @@ import (
 type Doubt struct {
 	Text       string `json:"text"`            // message, shown after the member's name
 	Swapped    bool   `json:"stops,omitempty"` // the member's labels are swapped, so its vote does not count
-	OtherCodes bool   `json:"coded,omitempty"` // the member uses other label codes, so it counts only with --for anyone
+	OtherCodes bool   `json:"coded,omitempty"` // it codes labels differently (1/2 for 0/1); its vote counts only with --for anyone
 
 	Says, Where string `json:",omitempty"` // an example of a swap: it predicts Says where the true label is Where
 }
 
-// minFactor is the smallest ratio between two members' numbers that is reported.
+// minFactor is how many times too high or too low a member's predictions must be before a different unit is suspected.
 const minFactor = 1.5
 
-// familiarRows returns the exam rows that a voter answered and that resemble its training data.
+// familiarRows returns the evaluation rows that a voter answered and that resemble its training data.
 func familiarRows(exam weight.Exam, voter int) weight.Exam {
 	return slices.DeleteFunc(slices.Clone(exam), func(row weight.Row) bool {
 		return row.Votes[voter].Abstain != "" || row.Density[voter] < minDensity
 	})
 }
 
-// fitsBetter reports whether converting a member's answers more than halves their errors, significantly, and the converted
-// answers correlate with the truth. It takes each row's error before and after, and the z-score of that correlation.
+// fitsBetter reports whether rescaling or relabelling a member's predictions clearly repairs them. The per-row errors must
+// drop significantly, and by more than half. zScore, which measures how well the repaired predictions follow the truth,
+// must be significant too.
 func fitsBetter(before, after []float64, zScore float64) bool {
 	gains := floats.SubTo(make([]float64, len(after)), before, after)
 	return len(gains) >= weight.MinRows/2 && floats.Sum(after) < maxErrorRatio*floats.Sum(before) &&
@@ -89,8 +90,8 @@ func Labels(exam weight.Exam, voter int, labels []string, known []int) Doubt {
 	return Doubt{Text: text, Swapped: true, Says: labels[pairs[0].predicted], Where: labels[pairs[0].truth]}
 }
 
-// isSwap reports whether some label is the predicted one in one pair and the true one in another. If not, the member may
-// just have other data: a model trained mostly on very bad and very good wines predicts 3 for 5, and 8 for 7.
+// isSwap reports whether the confused labels overlap, as in predicting A for B, and B for A. If not, the member may just
+// have other data: a model trained mostly on very bad and very good wines predicts 3 for 5, and 8 for 7.
 func isSwap(pairs []pair) bool {
 	return slices.ContainsFunc(pairs, func(p pair) bool {
 		return slices.ContainsFunc(pairs, func(other pair) bool { return other.truth == p.predicted })
@@ -104,8 +105,8 @@ func zeroOneLoss(isRight bool) float64 {
 	return 1
 }
 
-// pairsZScore returns by how many standard errors the pairs occur more often than by chance, among the rows where the voter
-// predicts one of their labels. A constant prediction therefore does not count as swapped labels.
+// pairsZScore tests whether the given (predicted, true) pairs occur more often than by chance, and returns the z-score. It
+// uses only the rows whose prediction appears in a pair, so that a constant prediction does not look like swapped labels.
 func pairsZScore(exam weight.Exam, voter int, pairs []pair) float64 {
 	predicted, truth, n, hits := map[int]float64{}, map[int]float64{}, 0.0, 0.0
 	for _, row := range exam {

@@ -1,5 +1,5 @@
-// Package finding turns the results of an exam into sentences. A finding is a code with values; all wording is in this
-// package.
+// Package finding words the results of evaluating the team's models. A finding is a code such as "best_member", named
+// values, and the sentence made from them. All wording is in this package.
 package finding
 
 import (
@@ -14,7 +14,7 @@ import (
 // A Kind is a type of finding: a stable code, and a text/template for its sentence.
 type Kind struct{ code, sentence string }
 
-// Findings that say which rows a scoreboard was measured on, and give its verdict.
+// Findings that say which rows the members were scored on, and who did best.
 var (
 	OnTable     = Kind{"on_table", `Measured on {{if lt .rows .of}}{{count .rows}} of your {{rows .of ""}}{{else}}your {{rows .rows ""}}{{end}}.`}
 	OnLabelled  = Kind{"on_labelled", `Measured on your {{rows .rows "labelled "}}.`}
@@ -34,7 +34,7 @@ var (
 	PartOfTeam  = Kind{"part_of_team", `"Together" has only {{.members}} of the {{.of}} members.`}
 )
 
-// Notes on a scoreboard.
+// Notes that qualify the table of the members' scores as a whole.
 var (
 	RareLabel = Kind{"rare_label", `{{.label}} is rare: {{with .without}}without {{.}}, {{end}}the joint answer found {{few .found .least}} of the {{.rows}} measured rows that have it, with ` +
 		`{{few .false_alarms .least}} false alarm{{if or (ne .false_alarms 1) (gt .least 1)}}s{{end}}` +
@@ -115,7 +115,7 @@ const (
 	taught  = "{{if .shared}}the rows whose answers this node knows{{else if eq .rows 1}}your labelled row{{else}}your {{.rows}} labelled rows{{end}}"
 )
 
-// With returns a finding of this kind. It takes the name of each value, followed by that value.
+// With returns a finding of this kind, given the template's values as name-value pairs: Best.With("member", "ana").
 func (k Kind) With(namesAndValues ...any) api.ExamFinding {
 	f := api.ExamFinding{Code: k.code, Values: map[string]any{}}
 	for i := 0; i < len(namesAndValues); i += 2 {

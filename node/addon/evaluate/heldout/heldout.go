@@ -25,9 +25,9 @@ import (
 
 // ExternalVotes holds the out-of-fold votes of an external model, such as one fitted in a notebook.
 type ExternalVotes struct {
-	Votes    []ml.Prediction `json:"votes"`    // one for each row of its table; nil if there are none
+	Votes    []ml.Prediction `json:"votes"`    // one per training row; nil if there are none
 	Reported bool            `json:"reported"` // the model's owner supplied the votes; Caucus did not compute them
-	Facts    *ml.Facts       `json:"facts"`    // set only if the votes miss most rows of a rare label
+	Facts    *ml.Facts       `json:"facts"`    // model diagnostics; set only if the recall of a rare label is below one half
 
 	// Added in release 0.7.0.
 	Checked bool   `json:"checked"` // the notebook has checked for leakage
@@ -38,7 +38,7 @@ type ExternalVotes struct {
 type Config struct {
 	Table *dataset.Dataset                // the training data of this node's model; nil if unknown
 	Given <-chan ExternalVotes            // delivers the votes of an external model; may be nil
-	Sent  func(to identity.ID, votes int) // called with the number of held-out votes sent in an ordinary reply
+	Sent  func(to identity.ID, votes int) // reports how many held-out votes a member got for rows that it sent; see lookUp
 }
 
 // Votes has the held-out votes of this node.
@@ -49,7 +49,7 @@ type Votes struct {
 	own    atomic.Pointer[byRow] // this node's votes; nil until they are available
 
 	refitting sync.Mutex
-	refitted  map[string]*byRow // cache of votesFor, keyed by the omitted columns
+	refitted  map[string]*byRow // held-out votes recomputed without some columns, keyed by those columns; see votesFor
 
 	// Lookup tables, built on first use because that takes a second for a large table.
 	positions func() positions
@@ -57,7 +57,8 @@ type Votes struct {
 	byHash    func() map[uint64]ml.Prediction
 }
 
-// Start tells the team which table this node has, and gets its held-out votes. Without a table, it returns nil.
+// Start publishes hashes of this node's training table, and serves its model's out-of-fold votes. It returns nil without a
+// table.
 func Start(t *team.Team, c Config) *Votes {
 	self := t.Now().Self
 	model, _ := self.Model.(*train.Model)
@@ -80,7 +81,7 @@ func Start(t *team.Team, c Config) *Votes {
 
 	switch {
 	case model.FittedOn(c.Table):
-		unseen, _ := train.CrossValPredict(context.Background(), c.Table, model, nil) // cannot fail: the model has cached them
+		unseen, _ := train.CrossValPredict(context.Background(), c.Table, model, nil) // cannot fail: the result was cached in training
 		h.own.Store(newByRow(unseen.Rows, unseen.Answers))
 		t.SetFolds(team.FoldsReady)
 	case c.Given != nil:
@@ -122,10 +123,12 @@ func (h *Votes) receive(ctx context.Context) {
 	}
 }
 
-// Rows returns the rows for which this node has a held-out vote, sorted by key. The votes must be available.
+// Rows returns the indexes of the rows that have a held-out vote, ordered by SortByKey. Call it only once the votes are
+// ready.
 func (h *Votes) Rows() []int { return h.SortByKey(slices.Collect(maps.Keys(*h.own.Load()))) }
 
-// SortByKey sorts rows by key. In a large table all members hold out the lowest keys, so the shared rows come first.
+// SortByKey sorts row indexes by the rows' hashes (see Keys). In a large table, each member cross-validates only the rows
+// with the lowest hashes, so the rows on which all members have votes come first.
 func (h *Votes) SortByKey(rows []int) []int {
 	of := h.positions().of
 	return slices.SortedFunc(slices.Values(rows), func(a, b int) int { return cmp.Compare(of[a], of[b]) })

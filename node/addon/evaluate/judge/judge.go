@@ -1,13 +1,13 @@
-// Package judge computes each member's trust, the self weight (extra weight for this node's vote on rows like its own) and
-// the scoreboard from the votes of an exam. It uses no network, clock or file.
+// Package judge evaluates votes on rows with known answers. It computes each member's score and trust (a multiplier for its
+// vote), and the self weight (extra weight for this node's vote on rows like its own). It uses no network, clock or file.
 //
 // To guard against leakage, each vote has a vote.Origin, which limits what the vote may be used for.
 //
-//	origin.go      finds a vote's origin from the cards and from what its member claims
+//	origin.go      finds a vote's origin from the model cards and from what its member claims
 //	review.go      flags suspiciously good members, and confirms or refutes them on new rows
 //	leak.go        lowers the trust of notebooks with leakage
 //	trust.go       estimates each voter's trust
-//	selfweight.go  estimates the self weight, the prediction interval, doubts and credit
+//	selfweight.go  estimates the self weight, the prediction interval and teammates' local scores; spots mismatched targets
 //	worth.go       tests whether the team beats this node's model
 //	scoreboard.go  scores each member
 package judge
@@ -23,19 +23,19 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// Evidence holds the votes that an exam has collected on rows with known answers.
+// Evidence holds the members' votes on rows with known answers.
 type Evidence struct {
-	View *team.View // the team at the time of the exam
+	View *team.View // the team when the votes were collected
 
 	Table    []Row // rows of this node's table
-	Means    []Row // the rows of Table, each replaced by the mean of its group: see NeedsMeans
+	Means    []Row // the rows of Table, each replaced by the centroid of its cluster: see NeedsMeans
 	Labelled []Row // labelled rows that the user gave to this node
 	Taught   []Row // labelled rows of the members named in --labels-from
-	Test     []Row // rows of this node's hidden test; used for trust, but not for the self weight, which is shown unrounded
+	Test     []Row // rows of the hidden test; not used for Result.Own, whose unrounded figures could reveal their answers
 
-	Baseline    map[int]vote.Ballot        // out-of-fold votes of the "auto" model, by table row: see NeedsBaseline
+	Baseline    map[int]vote.Ballot        // out-of-fold votes of a reference model (--model auto), by row: see NeedsBaseline
 	FileResults map[identity.ID]FileResult // results of earlier evaluations on test files, by member
-	HasCells    map[identity.ID]bool       // whether this node's table has all the data that a notebook cross-validated on
+	HasCells    map[identity.ID]bool       // by member: it passed its leakage check, on data that this node's table also has
 
 	LabelledCount int   // number of labelled rows, including those that no model can answer
 	TableRows     int   // number of rows in this node's whole table; 0 if it has none
@@ -43,16 +43,16 @@ type Evidence struct {
 	Problem       error // why the table could not be used
 }
 
-// A Row holds a known answer and each voter's vote. The votes have origins, but no weights yet. Voter 0 is this node.
+// A Row holds a known answer and each voter's vote, with its Origin set but not yet its Weight. Voter 0 is this node.
 type Row struct {
 	weight.Row
 	Answer      string    // the true answer, in the team's spelling
-	Similarity  []float64 // each voter's similarity weight for this row; see weight.Factors
-	OwnRowScore float64   // how much the row resembles this node's rows; it scales the self weight
+	Similarity  []float64 // how much the row resembles each voter's training data; see weight.Factors
+	OwnRowScore float64   // resemblance to this node's training rows, 0 to 1; scales the extra weight of this node's vote
 	TableRow    int       // index in this node's table, or -1 if the row is not in it
 }
 
-// A Result holds the trust, self weight and member weights that Judge computes from Evidence.
+// A Result holds what Judge learns from Evidence: how much each member's vote should count, including this node's own.
 type Result struct {
 	Evidence
 	Trust   team.Trust
@@ -63,7 +63,8 @@ type Result struct {
 	table     []Row      // Evidence.Table without the rows that are also in Labelled
 }
 
-// Judge reviews the votes for leakage, then estimates each voter's trust and this node's self weight.
+// Judge checks the votes for leakage, then fits a weight multiplier (trust) for each voter, and the extra weight of this
+// node's vote.
 func Judge(e Evidence) *Result {
 	r := &Result{Evidence: e, standings: e.review(nil)}
 	r.table, r.Means = e.notLabelled(e.Table), e.notLabelled(e.Means)
@@ -87,7 +88,7 @@ func (e *Evidence) notLabelled(table []Row) []Row {
 // NoVote is the placeholder for a missing vote.
 var NoVote = vote.Ballot{Abstain: "it has not answered"}
 
-// isUsable reports whether the voter voted on row, and the vote's origin allows the given use.
+// isUsable reports whether the voter voted on row, and that vote is safe enough from leakage for the given purpose.
 func (r *Result) isUsable(use vote.Use, row Row, voter int) bool {
 	b := &row.Votes[voter]
 	return b.Abstain == "" && r.standings[voter].origin(b.Origin).Allows(use)
@@ -97,7 +98,7 @@ func (r *Result) anyUsable(use vote.Use, rows []Row, voter int) bool {
 	return slices.ContainsFunc(rows, func(row Row) bool { return r.isUsable(use, row, voter) })
 }
 
-// votes returns the votes on row, weighted as for a real question. Votes that are not valid for use become abstentions.
+// votes returns the votes on row, weighted as /consensus would weight them. Votes that fail isUsable become abstentions.
 func (r *Result) votes(use vote.Use, row Row, method string, factors []weight.Factors) []vote.Ballot {
 	votes := slices.Repeat([]vote.Ballot{NoVote}, len(row.Votes))
 	for j, f := range factors {
@@ -111,7 +112,7 @@ func (r *Result) votes(use vote.Use, row Row, method string, factors []weight.Fa
 	return votes
 }
 
-// exam returns the rows that have minVotes or more votes that are valid for use, with these votes weighted.
+// exam returns the rows on which at least minVotes votes pass isUsable, with these votes weighted.
 func (r *Result) exam(use vote.Use, rows []Row, minVotes int, factors []weight.Factors) (exam weight.Exam) {
 	for _, row := range rows {
 		row.Votes = r.votes(use, row, api.Auto, factors)
@@ -127,7 +128,7 @@ func (r *Result) equalTrust() []weight.Factors {
 	return slices.Repeat([]weight.Factors{{Trust: 1}}, len(r.View.Voters))
 }
 
-// factors returns each voter's weight factors, as real questions would use them with the given trust.
+// factors returns the multipliers that /consensus would apply to each voter's vote, given this trust.
 func (r *Result) factors(trust team.Trust) (factors []weight.Factors) {
 	for _, m := range r.View.Voters {
 		factors = append(factors, trust.Factors(m, cmp.Or(r.Own.Doubts[m.ID], m.Doubt), r.View.Voters))
@@ -135,7 +136,7 @@ func (r *Result) factors(trust team.Trust) (factors []weight.Factors) {
 	return factors
 }
 
-// newCombiner returns the settings for combining votes that real questions will use once this result applies.
+// newCombiner returns a Combiner that combines votes as /consensus will once the node has adopted r.
 func (r *Result) newCombiner(method, audience string) weight.Combiner {
 	f := r.View.Formula()
 	f.Power, f.SelfWeight, f.FromGroupMeans = r.Trust.Power, r.Own.SelfWeight, r.Own.FromGroupMeans

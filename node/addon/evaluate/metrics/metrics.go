@@ -18,8 +18,8 @@ import (
 // A CombineFunc combines the votes of all members, including abstentions, into one answer.
 type CombineFunc func(votes []vote.Ballot) vote.Result
 
-// Ensembles combine votes as requested (Joint), without the self weight (Anyone) and with all of it (Mine). The last two
-// are nil if there is no self weight.
+// Ensembles are three ways to combine votes: as the user requested (Joint), with no extra weight for this node's own vote
+// (Anyone), and with its full extra weight (Mine). The last two are nil if that vote has no extra weight.
 type Ensembles struct{ Joint, Anyone, Mine CombineFunc }
 
 // A Board accumulates scores row by row.
@@ -31,16 +31,16 @@ type Board struct {
 	joint, anyone, mine, mean *scorer
 
 	rows, nobody int // number of rows, and of rows that no member got right
-	cases        int // number of independent cases; see caseSums
+	cases        int // number of independent samples: duplicates, or one person's rows, count as one; see caseSums
 	confusion    [][]int
 	forAnyone    [][]int      // confusion matrix of Ensembles.Anyone
 	calibration  [10]api.Sure // sums for the calibration curve, binned by the joint answer's confidence
 	numbers      []float64    // the true values, for regression
 	unknown      int          // number of rows whose true answer no model can give
-	example      string       // one of these unknown answers
+	example      string       // one true answer that no model can give, for messages
 }
 
-// New returns a Board for members whose votes have labels from classes, or numbers if there are none.
+// New returns an empty Board for the named members. Pass no classes for regression.
 func New(members, classes []string, ensembles Ensembles) *Board {
 	b := &Board{classes: classes, ensembles: ensembles}
 	for _, name := range members {
@@ -197,8 +197,8 @@ func plainMean(votes []vote.Ballot, labels int) vote.Result {
 	return vote.Soft(ballots, labels)
 }
 
-// Evaluation returns the result for all rows so far. Its members are in the order in which New got them. It lacks the
-// notes of Rare, which need to know how much each member counts.
+// Evaluation returns the scores on all rows so far, with the members in the order passed to New. The caller adds the notes
+// on rare labels (see Rare), because they depend on the members' weights.
 func (b *Board) Evaluation() api.Evaluation {
 	e := api.Evaluation{Rows: b.rows, Joint: b.score(b.joint), Always: b.constantBaseline(), Nobody: b.nobody, Classes: b.classes, Confusion: b.confusion}
 	ranked, voters := b.ranked(), 0

@@ -26,7 +26,7 @@ type Finder struct {
 	tried []*team.Profile
 }
 
-// Start returns a Finder that searches again whenever the team changes.
+// Start returns a Finder that looks for column and label names to adopt whenever the team changes.
 func Start(t *team.Team) *Finder {
 	n := &Finder{team: t}
 	t.Watch(n.Adopt)
@@ -61,7 +61,7 @@ func (n *Finder) Adopt(ctx context.Context, v *team.View) {
 			failed = failed || err != nil && m.MaxRows == 0
 			return predictions, err
 		}
-		if m.CanVote() && (!m.MembersOnly || v.Self.MembersOnly) { // a public card must not leak members-only value ranges
+		if m.CanVote() && (!m.MembersOnly || v.Self.MembersOnly) { // a public node would expose a --members-only model's value ranges
 			others, cards = append(others, upstream.Teammate{Name: m.Name, Card: m.Card.Card, Groups: m.Groups, Predict: predict}), append(cards, m.Profile)
 		}
 	}
