@@ -24,15 +24,15 @@ type trait int
 const (
 	inUp         trait = 1 << iota // "caucus up" and "caucus train" have the flag too
 	inTrain                        // "caucus train" has the flag too
-	selectsNode                    // the value decides which of the user's nodes starts
-	definesModel                   // another value gives another model
-	definesTask                    // another value may change what the model predicts
+	selectsNode                    // the value helps to decide which saved node is resumed, or whether a new one starts
+	definesModel                   // changing the value changes the model
+	definesTask                    // changing the value may change what the model predicts
 	perTable                       // the saved value is cleared when --data changes
 	perServer                      // the saved value is cleared when the model's server, file or kind changes
 	sharing                        // the setting shares something with others, and is off by default
 	backedUp                       // the value matters for privacy, so it is saved twice; see Last.restore
 	filePath                       // the value is a file name, and is saved as an absolute path
-	oneStart                       // the value is never saved, and has no effect on which node starts
+	oneStart                       // the value applies to this run only: it is not saved, and does not select a saved node
 )
 
 // table lists all settings, bound to the fields of m and n. A new setting needs a row here and, if the web page is to
@@ -90,7 +90,8 @@ func namesWith(traits trait) (names []string) {
 	return names
 }
 
-// IsForOneStart reports whether a flag is never saved, and has no effect on which node starts.
+// IsForOneStart reports whether a flag, such as --yes, applies to this run only: it is not saved, and does not select a
+// saved node.
 func IsForOneStart(name string) bool { return slices.Contains(namesWith(oneStart), name) }
 
 // IsFile reports whether the value of a setting is a file name.

@@ -9,7 +9,8 @@ import (
 	"caucus/cluster/identity"
 )
 
-// A Script records the non-interactive command lines that started a node, so that each line gets the same node next time.
+// A Script lists the "caucus serve" command lines with which a shell script has started a node. When the script runs again,
+// each line resumes the same saved node.
 type Script struct {
 	Lines  []string `json:"lines,omitempty"`  // command lines encoded by lineOf, the newest first
 	Beside bool     `json:"beside,omitempty"` // the node was started while another unnamed node was running
@@ -17,7 +18,8 @@ type Script struct {
 
 const maxLines = 10
 
-// lineOf encodes the settings that identify a command line in a script. It omits the link, which may change daily.
+// lineOf returns a key by which a script's command line is recognised on its next run. It records whether the line joins a
+// team, but not the join link, which may change daily.
 func lineOf(s Settings, joins bool) string {
 	line := url.Values{}
 	for _, name := range append(namesWith(definesModel|selectsNode), "name", "listen") {
@@ -43,16 +45,17 @@ func (s Script) After(r Request, beside bool) Script {
 	return Script{Lines: lines[:min(len(lines), maxLines)], Beside: s.Beside || beside}
 }
 
-// started reports whether the same command line of a script has started l before.
+// started reports whether r comes from a script, and the same command line has started the saved node l before.
 func (r Request) started(l *Last) bool {
 	return r.InScript && slices.Contains(l.Script.Lines, r.line())
 }
 
-// AsksForNew reports whether a table, a model or a link is given.
+// AsksForNew reports whether the command names a table, a model or a join link, rather than just resuming a saved node.
 func (r Request) AsksForNew() bool { return r.Given.hasAny(namesWith(selectsNode)) || len(r.Links) > 0 }
 
-// withoutReserved removes the nodes that other lines of the same script may be starting right now. A script that runs one
-// node at a time reserves none, and a plain "serve" still resumes the node of "serve x.csv".
+// withoutReserved returns the saved nodes that r may resume. If a script runs several nodes side by side, one line must not
+// take the node that another is about to start, so those are left out. A script that runs one node at a time is not
+// restricted, and a plain "serve" still resumes the node of "serve x.csv".
 func (r Request) withoutReserved(nodes []*Last) []*Last {
 	several := r.AsksForNew() && slices.ContainsFunc(nodes, func(l *Last) bool { return l.Script.Beside })
 	return slices.DeleteFunc(slices.Clone(nodes), func(l *Last) bool {
@@ -60,7 +63,7 @@ func (r Request) withoutReserved(nodes []*Last) []*Last {
 	})
 }
 
-// joins reports whether one of the join links points to l's last port on this machine.
+// joins reports whether one of r's join links points to the saved node l: to its last port, on this machine.
 func (r Request) joins(l *Last) bool {
 	return slices.ContainsFunc(r.Links, func(link identity.Link) bool {
 		u, err := url.Parse(link.URL)

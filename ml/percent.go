@@ -24,7 +24,7 @@ func (c *Column) isFraction(x float64) bool {
 	return x != 0 && math.Abs(x) <= max(min(1, 3*most), 1.2*most)
 }
 
-// hasFractionOf reports whether the column's training data would store x% as the fraction x/100.
+// hasFractionOf guesses from the column's training data whether the input "x%" should be read as x/100 rather than as x.
 func (c *Column) hasFractionOf(x float64) bool {
 	if c.Form.Percent || c.Max <= c.Min {
 		return false
@@ -32,7 +32,8 @@ func (c *Column) hasFractionOf(x float64) bool {
 	return c.storesFractions || c.largest() <= 1 && math.Abs(x) > 1.5*c.largest() || c.largest() < 5 && c.isOutOfBounds(x)
 }
 
-// forPercentages returns a copy of c that reads all percentages in one column of rows on the scale that suits most of them.
+// forPercentages returns a copy of c that reads all percentages alike: "12%" as either 12 or 0.12. It picks the scale that
+// suits most of the cells rows[i][index].
 func (c Column) forPercentages(rows []Row, index int) *Column {
 	fractions := 0 // cells that suggest fractions, minus cells that do not
 	for _, row := range rows {
@@ -48,7 +49,7 @@ func (c Column) forPercentages(rows []Row, index int) *Column {
 	return &c
 }
 
-// Value returns a value that the column reads as x.
+// Value converts x to a cell of this column. It adds a % sign if a small percentage, such as 0.5, would be misread as 50%.
 func (c *Column) Value(x float64) Value {
 	if c.Form.Fractions && c.isFraction(x) {
 		return Percent(x)

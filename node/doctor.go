@@ -29,7 +29,7 @@ func (n *Node) doctor() []api.Finding {
 	in, standing := n.status(here, missing)
 	found := []api.Finding{n.checkAddress(ctx, here), {Question: amIIn, OK: in, What: standing}}
 	if len(here) == 0 {
-		if in { // a node that failed to join would invite people to the wrong team
+		if in { // after a failed join, the invitation would lead to a separate team with only this node
 			found[1].Do = "Teammates join with: caucus serve " + n.Members(ctx).Invitation
 		}
 		if help := n.searchHelp(here, missing); help != "" {
@@ -44,8 +44,8 @@ func (n *Node) doctor() []api.Finding {
 	return append(found, n.checkModel(ctx)...)
 }
 
-// checkAddress calls this node's tunnel, as others would. Without one, it cannot tell whether a
-// firewall stops them.
+// checkAddress tests whether teammates can reach this node, by calling its public tunnel URL. Without a tunnel, it cannot
+// tell whether a firewall blocks them.
 func (n *Node) checkAddress(ctx context.Context, here []string) api.Finding {
 	f := api.Finding{Question: canReach, OK: true}
 	url := n.public.URL()
@@ -111,7 +111,7 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 	if err == nil { // after an error, the notes would only repeat it
 		for _, note := range members[0].Notes {
 			if m, ok := model.(*llm.Model); ok && slices.Contains(m.Notes(), note) {
-				continue // a language model's note on its usage is no problem
+				continue // this note only counts the tokens used
 			}
 			wrong("Perhaps: "+note, "Compare your columns with those of a teammate.")
 		}

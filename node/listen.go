@@ -17,9 +17,9 @@ import (
 	"caucus/node/addon/upstream"
 )
 
-// listen opens an address. Without a port it takes the one of last time, so that the others and
-// a tunnel find the node again, else the first free one from 5001 on. But it never takes the port of
-// its model server or of a node that it is to join on this machine: those may start later.
+// listen opens the node's TCP port. If --listen names none, it tries the last run's port, so that teammates and tunnels
+// find the node again, and then 5001 to 5100. It skips the ports of a local model server and of local nodes to join, which
+// may not have started yet.
 func listen(c Config) (net.Listener, error) {
 	host, port, err := net.SplitHostPort(cmp.Or(c.Listen, ":"))
 	if err != nil {
@@ -60,8 +60,8 @@ func listen(c Config) (net.Listener, error) {
 	return nil, fmt.Errorf("%w: choose another address with --listen, such as :5205", err)
 }
 
-// isOwnLink reports whether a link is one that this node has given out: it leads to its team and to its port of last time, and no
-// teammate was met there.
+// isOwnLink reports whether a join link points to this node itself: it has the team's token and the node's last port, and
+// is not the address of a known teammate.
 func isOwnLink(link identity.Link, folder *state.Folder, lastPort string) bool {
 	token, _ := folder.Token()
 	isOfTeam := link.Token != nil && *link.Token == token

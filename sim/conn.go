@@ -75,7 +75,8 @@ func (c *conn) take(p []byte) (n int, err error) {
 	return n, nil
 }
 
-// nextEvent returns when bytes arrive or the deadline ends, whichever is first. It is zero if neither will.
+// nextEvent returns when a blocked Read must wake: at the next arrival of data or at its deadline. It is zero if there is
+// neither.
 func (c *conn) nextEvent() time.Time {
 	if len(c.incoming) == 0 || c.line.cut != nil {
 		return c.readDeadline

@@ -31,7 +31,7 @@ func (h *Host) CrashAtWrite(n int) {
 	h.disk.untilCrash = n
 }
 
-// write is the state.Disk of a process.
+// write writes a state file for p, and simulates a full disk or a crash if a test asked for one. It is a state.Disk.
 func (p *Process) write(path string, data []byte) error {
 	d := &p.host.disk
 	d.mu.Lock()

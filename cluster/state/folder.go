@@ -141,7 +141,7 @@ func (f *Folder) read() error {
 	return nil
 }
 
-// Name returns the name of the node, which differs from the wanted one if that was in use.
+// Name returns the node's name. It has a suffix such as -2 if the requested name was in use.
 func (f *Folder) Name() string { return f.name }
 
 // Rename gives the node another name. Its folder stays the same.

@@ -7,8 +7,9 @@ import (
 	"strconv"
 )
 
-// runChild runs a program that ends with this one, even if this one is killed: a tunnel that is left behind would
-// make the next node public. macOS has no signal for that, so a shell waits for the end of a pipe that we hold.
+// runChild runs cmd, and makes sure that it dies with this process, even after SIGKILL: a leftover tunnel would expose the
+// next node on the same port. macOS has no parent-death signal, so a helper shell kills cmd when its pipe from this process
+// closes.
 func runChild(cmd *exec.Cmd) error {
 	if err := cmd.Start(); err != nil {
 		return err

@@ -156,7 +156,7 @@ func showConsensus(c api.Consensus) {
 		rows = append(rows, []string{"together", withTarget(c.Target, c.Label), percent(c.Shares[c.Label]) + " sure"})
 	}
 	printTable(os.Stderr, rows)
-	if c.Doubt != "" && c.Counted > 0 && c.Anyone == nil && c.Expert == "" { // the other cases print the doubt above
+	if c.Doubt != "" && c.Counted > 0 && c.Anyone == nil && c.Expert == "" { // otherwise the output above has its own caveat
 		say("Not clear: %s.", c.Doubt)
 	}
 	showWhy(c)
@@ -214,7 +214,7 @@ func withTarget(target, label string) string {
 	return target + ": " + label
 }
 
-// showAnyone prints the answer without personalisation (--for anyone), if it differs.
+// showAnyone prints the answer with no extra weight for this node's vote (--for anyone), if it differs.
 func showAnyone(c api.Consensus) {
 	if c.Anyone != nil {
 		say("%s", c.Anyone.Text)

@@ -13,7 +13,7 @@ import (
 type boost struct {
 	Bins  bins      `json:"bins"`
 	Start []float64 `json:"start"` // initial score per label; binary classification has a single score
-	Trees []tree    `json:"trees"` // each round has one tree per score; leaf values are in millionths
+	Trees []tree    `json:"trees"` // per round, one tree for each entry of Start; leaf values are in millionths
 
 	Number *scale `json:"number,omitempty"`
 	walker
@@ -190,8 +190,8 @@ func (g *boostGrower) total(rows []boostRow) sums {
 	return g.unit.unpack(all)
 }
 
-// prepare builds the histogram of the small leaf and finds the best splits of both leaves. large, which may be nil, arrives
-// with the parent's histogram, and gets its own by subtracting the small one.
+// prepare finds the best splits of two sibling leaves. To save time, only the smaller one's histogram is built from its
+// rows. large.histogram must hold the parent's, from which the smaller one's is subtracted. large may be nil.
 func (g *boostGrower) prepare(small, large *boostLeaf) {
 	choices := make([][2]candidate, len(g.bins))
 	each(len(g.bins), len(small.rows), func(j int) {

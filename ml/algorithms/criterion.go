@@ -10,7 +10,8 @@ import (
 type criterion interface {
 	// leaf returns a leaf for samples, their row count, and whether they all have the same target.
 	leaf(samples []sample) (n node, rows int, alike bool)
-	// try updates best if column splits the samples better. Call leaf on them first. codes has each row's bin.
+	// try updates *best if the column gives a better split of the samples. codes has each row's bin in that column. The
+	// leaf method must have been called on the same samples first.
 	try(column int32, codes []uint8, samples []sample, best *candidate)
 }
 
@@ -37,8 +38,8 @@ func newGini(labels, minLeaf int, random *rand.Rand) *gini {
 	return &gini{minLeaf: minLeaf, random: random, total: make([]int, labels), left: make([]int, labels), counts: make([]int, 256*labels)}
 }
 
-// leaf returns a leaf encoded as {-1 - second most common label, most common label, share of the most common label}. Most
-// leaves are too small to have a third label.
+// leaf returns a leaf that keeps only the two most common labels, since most leaves are too small to have a third. Its
+// encoding is {-1 - second label, first label, share of the first label}.
 func (g *gini) leaf(samples []sample) (n node, rows int, alike bool) {
 	clear(g.total)
 	g.rows = 0
@@ -133,7 +134,7 @@ func (e *squaredError) try(column int32, codes []uint8, samples []sample, best *
 	var names [256]uint8 // bin number of each entry of e.filled
 	unknown := e.bins[missing]
 	e.filled = e.filled[:0]
-	for word, set := range used { // most nodes have few rows, and so most bins are empty
+	for word, set := range used { // visit only the used bins: most tree nodes have few rows, so most bins are empty
 		for ; set != 0; set &= set - 1 {
 			bin := word*64 + bits.TrailingZeros64(set)
 			if bin != missing {

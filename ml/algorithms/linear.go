@@ -11,13 +11,13 @@ import (
 // training range, so that it does not extrapolate wildly on other members' rows.
 type linear struct {
 	Inputs  inputs      `json:"inputs"`
-	Weights [][]float64 `json:"weights"` // for each score, the weight of each input
+	Weights [][]float64 `json:"weights"` // like coef_: one row per label, or a single row for two labels or regression
 	Number  *scale      `json:"number,omitempty"`
 	Range   [2]float64  `json:"range,omitzero"` // minimum and maximum of the standardised target
 }
 
 func (m *linear) fit(ctx context.Context, d Data, o Options) error {
-	// More rows would take time and memory, and hardly change the weights.
+	// Limits on how many training rows are used. More would take time and memory, and hardly change the weights.
 	const minRows, maxInputs, maxWork = 5000, 2_000_000, 10_000_000
 	knots, scores := int(o.Params["n_knots"]), scoreCount(d.Labels)
 	rows := min(maxInputs, maxWork/scores) / (1 + len(d.Categories)*(1+knots))

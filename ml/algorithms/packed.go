@@ -24,8 +24,8 @@ type packed struct {
 	numbers  blas64.General // point i is in row i%Rows, shifted left by i/Rows*bits
 }
 
-// newPacked packs some rows of x. squares also stores the square of each value: without them, the points given to near
-// must have no missing values.
+// newPacked packs the given rows of the row-major matrix x. If squares is true, it also stores each value's square, which
+// packed.near needs for queries with missing values.
 func newPacked(x []float64, width int, rows []ranked, squares bool) *packed {
 	p := &packed{points: len(rows), centroid: make([]float64, width), radius: 1e-100, bits: 18}
 	for _, r := range rows {
@@ -50,7 +50,7 @@ func newPacked(x []float64, width int, rows []ranked, squares bool) *packed {
 	p.numbers = blas64.General{Rows: lines, Cols: len(point), Stride: len(point), Data: make([]float64, lines*len(point))}
 	for i, r := range rows {
 		values := floats.SubTo(point[:width], r.point(x, width), p.centroid)
-		point[width] = floats.Dot(values, values)/p.radius - p.radius/2 // |a|², moved and scaled to be at most radius/2
+		point[width] = floats.Dot(values, values)/p.radius - p.radius/2 // extra column: the squared norm, mapped into ±radius/2
 		if squares {
 			floats.MulTo(point[width+1:], values, values)
 			floats.Scale(1/p.radius, point[width+1:])
@@ -76,8 +76,9 @@ func (p *packed) quantize(point []float64, length float64) (unit, off float64) {
 	return 1 / units, math.Sqrt(off)
 }
 
-// near calls try for each stored point whose squared distance from point may be at most reach(). reach may shrink whenever
-// try returns true. NaN in point is a missing value, and work is scratch space.
+// near finds candidate neighbours of point: it calls try for every stored point within the squared distance reach(), and
+// perhaps for some beyond it. When try returns true, it reads reach() again, which may have shrunk. NaN in point is a
+// missing value, and work is scratch space.
 func (p *packed) near(point, work []float64, reach func() float64, try func(i int) bool) {
 	width := len(point)
 	from, products := work[:p.numbers.Cols], work[p.numbers.Cols:][:p.numbers.Rows]
@@ -85,21 +86,22 @@ func (p *packed) near(point, work []float64, reach func() float64, try func(i in
 	values := floats.SubTo(from[:width], point, p.centroid)
 	for j, v := range values {
 		if math.IsNaN(v) {
-			from[j], from[width+1+j] = 0, p.radius/2 // takes this column out of |a|²
+			from[j], from[width+1+j] = 0, p.radius/2 // cancel the missing column's part of each stored squared norm
 		}
 	}
 	from[width] = -p.radius / 2
-	// Now each product is ab - |a|²/2 + radius²/4. So |a-b|² is within reach if it is at least (far-reach)/2.
+	// For a stored point a and the query b, the dot product computed below is ab - |a|²/2 + radius²/4 = (far -
+	// |a-b|²)/2. So |a-b|² <= reach() holds if that product is at least (far - reach())/2.
 	far := floats.Dot(values, values) + p.radius*p.radius/2
 	unit, off := p.quantize(from, floats.Norm(from, 2))
 	blas64.Gemv(blas.NoTrans, 1, p.numbers, blas64.Vector{Inc: 1, Data: from}, 0, blas64.Vector{Inc: 1, Data: products})
 
-	ones := int64(0) // has the lowest bit of each packed product set
+	ones := int64(0) // a 1 in each bit field, so that x*ones repeats x for all points that share a number
 	for shift := 0; shift < 54; shift += p.bits {
 		ones |= 1 << shift
 	}
 	first, largest := int64(1)<<(p.bits-1), p.maxNorm()*p.maxNorm()
-	lift := func() int64 { // returns the offset that sets the top bit of every product within reach
+	lift := func() int64 { // adding lift() to packed dot products sets the top bit of each one whose point may be near enough
 		least := (far*(1-1e-9)-reach())/2/(p.unit*unit) - p.maxNorm()*(p.off+off) - 1 // with a margin for rounding
 		return (first - int64(max(-largest, min(least, largest+1)))) * ones
 	}

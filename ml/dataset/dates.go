@@ -32,7 +32,7 @@ func (t *Dataset) Dates() (days []float64, name string) {
 	return t.cells[column].Numbers, t.Columns[column].Name
 }
 
-// valueAt returns a cell. Indexes beyond Columns refer to Constant, since the year may be the same in all rows.
+// valueAt returns a cell. column indexes t.Columns followed by t.Constant, since a year column may have only one value.
 func (t *Dataset) valueAt(row, column int) ml.Value {
 	if column < len(t.cells) {
 		return t.cells[column].Value(row)

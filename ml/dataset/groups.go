@@ -15,15 +15,17 @@ import (
 const idEnding = `s?(id|no|nr|num|number|name|code)?$`
 
 var (
-	// personName matches columns that identify individuals. Predictions are usually for unseen individuals.
+	// personName matches column names that identify individuals. A model usually predicts for new individuals, so
+	// cross-validation should keep each one's rows in one fold.
 	personName = regexp.MustCompile(`^(patient|subject|subj|person|participant|volunteer|respondent|speaker|writer|` +
 		`student|child|player|athlete|user|customer|client|employee|donor|animal|mouse|rat|cow|specimen|id|pid|name)` +
 		idEnding)
-	// locationName matches columns that identify locations or products. Predictions are usually for known ones.
+	// locationName matches column names that identify locations or products. A model usually predicts for the same ones
+	// that it was trained on, so their rows may be spread over folds.
 	locationName = regexp.MustCompile(`^(shop|store|branch|outlet|town|city|country|state|region|district|site|location|` +
 		`neighbou?rhood|station|hospital|clinic|cent(er|re)|lab|factory|farm|school|product|item|sku)` + idEnding)
 
-	visit = regexp.MustCompile(`^(.*\d)[-_. ]\d+$`) // S01_3 is the third row of S01
+	visit = regexp.MustCompile(`^(.*\d)[-_. ]\d+$`) // a person's id plus a visit number, such as S01_3; captures S01
 )
 
 func isPerson(c *table.Column) bool { return personName.MatchString(ml.ColumnKey(c.Name)) }
@@ -51,15 +53,16 @@ func (f *file) groupRows(t *Dataset) []int32 {
 	return units
 }
 
-// persons looks for a column that identifies persons or things with several similar rows each. It returns for each row the
-// first row of the same person, or nil. The thresholds detect 48 of 51 synthetic cases in real tables, with 1 false
-// positive in 51 when the names are assigned at random.
+// persons finds groups as for GroupKFold: it looks for an id column, such as patient, where rows with the same id are
+// similar. It returns for each row the index of the first row with its id, or nil without such a column. The thresholds
+// detect 48 of 51 cases planted in real tables, with 1 false positive in 51 when the ids are random.
 func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int32 {
 	notedLocation := false
 	for _, c := range slices.Concat(f.dropped, f.Columns) {
 		isLocation := locationName.MatchString(ml.ColumnKey(c.Name))
 		isName := isPerson(c) || isLocation || c.Texts != nil || IDName.MatchString(c.Name)
-		// The first column may be a person id under any name. But with duplicate rows, every column looks like one.
+		// A first column of integers may be a person id, whatever its name. Don't guess so if the table has duplicate rows:
+		// they make rows that share a value look alike, in any column.
 		if !isName && (c != f.Columns[0] || !isWhole(c) || hasCopies) {
 			continue
 		}
@@ -67,12 +70,12 @@ func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int3
 		if distinct < max(5, 2*len(t.Labels)) || 10*distinct > 6*t.Len() {
 			continue
 		}
-		if !isName && neighbours(c, first).areAlike(t.cells, c, 0.3) { // close values have similar rows: a measurement, not an id
+		if !isName && neighbours(c, first).areAlike(t.cells, c, 0.3) { // rows with close values are alike, so c is no id
 			continue
 		}
 		pairs := newPairs(first)
 		switch alike := pairs.similarity(answers); {
-		case alike < 2/math.Sqrt(float64(len(pairs))): // not significant
+		case alike < 2/math.Sqrt(float64(len(pairs))): // one id's targets are not significantly more alike than random ones
 		case isLocation && alike > 0.4 && !notedLocation:
 			notedLocation = true
 			f.note("It is measured for a %s that it knows. For a new one, it may be much worse.", c.Name)
@@ -80,7 +83,7 @@ func (f *file) persons(t *Dataset, answers *table.Column, hasCopies bool) []int3
 			!isLocation && distinct >= 8 && alike > 0.5 && pairs.areAlike(t.cells, c, 0.6):
 			f.note("Rows with the same %s are alike. So they are held out together, and it is measured for a new %[1]s.",
 				c.Name)
-			if isPerson(c) && slices.Contains(t.cells, c) { // --drop is safe here: a dropped person column still groups the rows
+			if isPerson(c) && slices.Contains(t.cells, c) { // after --drop, the column still keeps a person in one fold
 				f.note("A model may learn each %s by heart, and then fail on new ones. Try --drop %s",
 					c.Name, needsQuotes.ReplaceAllString(c.Name, "_"))
 			}
@@ -133,7 +136,7 @@ func neighbours(c *table.Column, first []int32) (p pairs) {
 	return p
 }
 
-// similarity returns 1 if both rows of every pair are equal in c, and 0 if they differ as much as unrelated rows.
+// similarity measures how alike the paired rows are in column c: 1 if always equal, 0 if no more alike than unrelated rows.
 func (p pairs) similarity(c *table.Column) float64 {
 	const strangers = 7 // number of unrelated rows that each pair is compared with
 	var within, between float64
@@ -149,7 +152,8 @@ func (p pairs) similarity(c *table.Column) float64 {
 	return 1 - within/between
 }
 
-// areAlike reports whether the pairs' similarity exceeds threshold in most columns, ignoring the column except.
+// areAlike reports whether p.similarity exceeds threshold in over half of the columns. The column passed as except is
+// skipped.
 func (p pairs) areAlike(columns []*table.Column, except *table.Column, threshold float64) bool {
 	alike, others := 0, 0
 	for _, c := range columns {

@@ -91,7 +91,7 @@ func labelsOf(c *table.Column, as string) (uses map[string]int, why string) {
 		return nil, "holds dates. Make a number of them, such as the days until then"
 	case !c.Form.Text && (n > 50 || n > 10 && fraction):
 		return nil, manyNumbers
-	case !c.Form.Text && as != AsLabels && (n > 5 && amounts || n > 10 && n > c.Known()/2): // release 0.1.0 took these as labels
+	case !c.Form.Text && as != AsLabels && (n > 5 && amounts || n > 10 && n > c.Known()/2): // labels in 0.1.0, so allow --as labels
 		return nil, manyNumbers
 	}
 	return uses, ""

@@ -111,8 +111,9 @@ func WithLabel(all []File) (files []File, notes []string) {
 	return files, notes
 }
 
-// labelRoot descends into the wanted split, or into a lone subfolder left by unzipping, until it reaches the label folders.
-// The sibling folders tell a split from a label: train is a label next to bus and car, as is positive_test next to negative_test.
+// labelRoot finds the folder that has one subfolder per label, such as photos/train for photos/train/cat/1.jpg. It descends
+// into the subfolder that matches split, or into a lone one left by unzipping. A name like "train" can also be a label, so
+// its siblings decide: it is one next to "bus" and "car", as is "positive_test" next to "negative_test".
 func labelRoot(folder string, split *regexp.Regexp) string {
 	const maxDepth = 4 // symlinks may form a cycle
 	for range maxDepth {
@@ -144,7 +145,8 @@ func labelRoot(folder string, split *regexp.Regexp) string {
 	return folder
 }
 
-// hasLabels reports whether a folder has subfolders or a classesFile, or is a split with labels in its file names.
+// hasLabels reports whether a folder's pictures seem labelled: by subfolders, by a _classes.csv or, in a train or test
+// folder, by file names such as cat.0.jpg.
 func hasLabels(folder string) bool {
 	isSplit := Train.MatchString(filepath.Base(folder)) || Test.MatchString(filepath.Base(folder))
 	return subfolders(folder) != nil || hasClasses(folder) || isSplit && labelByFileName(folder) != nil
@@ -193,7 +195,8 @@ func IsFolder(path string) bool {
 	return err == nil && info.IsDir()
 }
 
-// Each calls read for each file on all cores. The notes say which cannot be read, and why. progress may be nil.
+// Each calls read for every file in parallel, and returns the results and notes on the files that failed. progress may be
+// nil.
 func Each[T any](files []File, progress func(part float64), read func(path string) (T, error)) (all []T, notes []string) {
 	const shown = 3
 	var mu sync.Mutex

@@ -25,21 +25,23 @@ type Training struct {
 	Encode func(row int) Encoded
 	Width  int // length of Encoded.Numbers
 
-	// The target and the row groups; see dataset.Dataset.
+	// The target (Labels and Y, or Numbers), and which rows belong together, such as one person's (Units); see
+	// dataset.Dataset.
 	Labels  []string
 	Y       []int
 	Numbers []float64
 	Units   []int32
 }
 
-// An Index finds rows in a table by hashing their encoded features, rounded to the precision that both sides have.
+// An Index finds rows in a training table by hashing their encoded features. Numbers are rounded to the coarser precision
+// of query and table, so that 5.1 finds 5.123.
 type Index struct {
 	table  Training
 	own    grid           // the precision of the table's own numbers
 	Chance func() float64 // returns the probability that a new row equals a table row by coincidence
 
 	mu   sync.Mutex
-	last *Catalog // cache: the chunks of one file usually have the same grid
+	last *Catalog // cache: the chunks of one file are usually rounded alike
 }
 
 // An Encoded row is the output of an ml.Encoder. It is empty if the row cannot be encoded.
@@ -55,16 +57,17 @@ type grid struct {
 	noWords bool
 }
 
-// A Catalog holds the hashes of all rows of the table on one grid.
+// A Catalog holds the hashes of all rows of the table, after rounding their features to one precision.
 type Catalog struct {
 	grid
 	entries []Entry // sorted by hash
 
-	// The probability that a new row matches a table row by coincidence: in its features, and in its answer too.
+	// The probability that a new row matches a table row by coincidence: in its features (Chance), or in both features and
+	// target.
 	Chance, chanceWithAnswer float64
 }
 
-// An Entry is a row of the table, with its hash on a grid.
+// An Entry is the index of a table row, with the hash of its rounded features.
 type Entry struct {
 	Hash uint64
 	Row  int
@@ -137,7 +140,8 @@ func (g grid) hash(row Encoded) (hash uint64) {
 	return hash
 }
 
-// Search returns for each asked row the table rows that equal it at the precision that both have, and the catalog used.
+// Search returns the matching table rows for each row in asked, after rounding both to the coarser of their precisions. The
+// returned Catalog says how likely a match is by coincidence.
 func (x *Index) Search(asked []Encoded) (equals [][]Entry, _ *Catalog) {
 	g := x.gridOf(asked)
 	for j, step := range x.own.steps {
@@ -185,8 +189,9 @@ func (x *Index) catalog(g grid) *Catalog {
 	return c
 }
 
-// shareOfTwins counts the rows of equals that share their key with another, as a fraction of the table. Rows that are all
-// in one unit are true duplicates rather than coincidences, and don't count.
+// shareOfTwins helps to estimate how often rows match by coincidence. Given rows with equal features, it counts those that
+// also share key(row) with another, as a fraction of the whole table. Matches that all have the same entry in Units (such
+// as one person) are true duplicates, and don't count.
 func (x *Index) shareOfTwins(equals []Entry, key func(row int) string) (share float64) {
 	byKey := map[string][]int{}
 	for _, e := range equals {
@@ -201,8 +206,9 @@ func (x *Index) shareOfTwins(equals []Entry, key func(row int) string) (share fl
 	return share
 }
 
-// Find returns for each asked row the table row with the same features and answer, or -1. Equal table rows are used in
-// turn, and turns counts their uses across calls. It finds nothing if the matches could be coincidence.
+// Find returns for each asked row the index of a table row with the same features and answer, or -1. Among duplicates it
+// picks the least used; the turns map counts the uses across calls. All results are -1 if coincidence could explain the
+// matches.
 func (x *Index) Find(asked []Encoded, answers []string, turns map[int]int) []int {
 	none := slices.Repeat([]int{-1}, len(asked))
 	equals, c := x.Search(asked)
@@ -236,8 +242,8 @@ func hasAnswer(t *Training, row int, answer string) bool {
 
 const certain = 0.98 // if coincidences are at least this likely, a match means nothing
 
-// IsBeyondChance reports whether found matches among rows are significantly more than the rate of coincidences, chance. In
-// a table with few columns, nearly every new row matches an old one.
+// IsBeyondChance reports whether the match rate found/rows is significantly above chance, the rate expected by coincidence.
+// That rate can be high: in a table with few columns, nearly every new row matches an old one.
 func IsBeyondChance(found, rows int, chance float64) bool {
 	share, n := float64(found)/float64(rows), float64(rows)
 	return chance < certain && share > min(2*chance, (1+chance)/2) && share-chance > 2*math.Sqrt(chance*(1-chance)/n)

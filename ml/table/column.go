@@ -23,7 +23,7 @@ type Column struct {
 	rows     int
 	unsure   bool            // Form is a guess: the decimal mark or the order of day and month is ambiguous
 	pages    []string        // the raw cells, each terminated by a zero byte
-	raw      strings.Builder // the last page
+	raw      strings.Builder // the raw cells not yet moved to pages
 }
 
 // Known returns how many cells have a value.
@@ -49,7 +49,7 @@ func (c *Column) Unknown() (words []string, cells int) {
 	return c.evidence.words, c.evidence.withWords
 }
 
-// UnknownUses returns how many cells have each word of Unknown.
+// UnknownUses returns a cell count for each word, such as Refused, that c.Unknown returns.
 func (c *Column) UnknownUses() []int { return c.evidence.wordUses[:len(c.evidence.words)] }
 
 // Count returns how often each text occurs. It must be called before Read, and stops once it exceeds limit distinct cells.
@@ -122,7 +122,7 @@ func (c *Column) readTexts() {
 	for cell := range c.RawCells() {
 		index, known := indexes[cell]
 		if !known {
-			cell = strings.Clone(cell) // a substring would keep its whole page in memory
+			cell = strings.Clone(cell) // a substring would keep a whole 64 KB block of raw cells in memory
 			text, _ := c.Form.Read(cell).Text()
 			if index, known = indexes[text]; !known {
 				c.Words = append(c.Words, text)
@@ -136,7 +136,7 @@ func (c *Column) readTexts() {
 	c.joinSpellings()
 }
 
-// joinSpellings merges texts that have the same Key into their most common spelling.
+// joinSpellings replaces variants of a text, such as "Yes" and "YES ", with the most common one.
 func (c *Column) joinSpellings() {
 	if len(c.Words) > 10_000 { // too many distinct texts to be categories
 		return
@@ -172,7 +172,7 @@ func (c *Column) joinSpellings() {
 	}
 }
 
-// Uses returns how many rows have each of Words.
+// Uses returns the number of rows for each distinct text, in the order of c.Words.
 func (c *Column) Uses() []int {
 	uses := make([]int, 1+len(c.Words))
 	for _, index := range c.Texts {

@@ -12,8 +12,8 @@ import (
 	"caucus/ml/internal/phrase"
 )
 
-// form decides what the column holds. sure is false if a decimal mark or the order of day and month
-// must come from the rest of the file.
+// form infers the column's type and format. sure is false if the decimal mark or the order of day and month is ambiguous,
+// and must be taken from other columns.
 func (e *evidence) form() (f Form, sure bool) {
 	f = Form{Comma: e.commas > e.points, Percent: 2*e.percents > e.numbers}
 	unit, bare := e.unit()
@@ -32,7 +32,7 @@ func (e *evidence) form() (f Form, sure bool) {
 	switch {
 	case e.dates > 0 && (e.odd+e.numbers)*10 <= e.dates, e.dates > fewNumbers && (e.odd-e.unanswered()+e.numbers)*10 <= e.dates:
 		return e.dateForm()
-	case len(e.few) == 1 && bare == 0 && !strings.Contains(e.aUnit, " "): // a lone 1Fam or 5G is a category, not a quantity
+	case len(e.few) == 1 && bare == 0 && !strings.Contains(e.aUnit, " "): // a sole value like 5G is a category, not 5 of unit G
 		return Form{Text: true}, true
 	case numbers == 0, 2*e.bounds > numbers, odd*10 > max(numbers, e.numbers) && (odd > 1 || numbers < 5),
 		odd*50 > e.numbers && !varied && odd > max(1, len(e.fewOdd)): // repeated non-numbers suggest categories
@@ -41,8 +41,8 @@ func (e *evidence) form() (f Form, sure bool) {
 	if e.ambiguous == 0 || e.commas != e.points {
 		return f, true
 	}
-	// Decide whether 1.234 has a thousands separator. It does if numbers below 1000, and no larger ones, appear without any
-	// mark. Real decimals hardly ever have exactly three digits in every row.
+	// Decide whether 1.234 means 1234. It does if the cells without a point or comma are all below 1000, as in 870, 1.234,
+	// 2.050. Real decimals hardly ever have exactly three digits in every row.
 	between := e.large == 0 && e.small > 0 && e.ambiguous >= 10
 	f.Comma = between == strings.Contains(e.anAmbiguous, ".")
 	return f, between
@@ -57,8 +57,8 @@ func (e *evidence) unanswered() int {
 	return e.withWords
 }
 
-// unit returns the column's unit, and the count of numbers without a unit. A unit on a minority of cells is ignored if
-// their values are unlike the rest, since it marks an exception. The A of a code such as 136A is not a unit.
+// unit returns the column's most common unit, such as kg, and how many numbers have no unit. If most have none, it ignores
+// a unit whose values are far from theirs ("6 months" among adults' ages), and the letters of codes such as 136A and 12B.
 func (e *evidence) unit() (unit string, bare int) {
 	bare = e.numbers
 	for u, n := range e.units {
@@ -84,8 +84,8 @@ func (e *evidence) unit() (unit string, bare int) {
 	return unit, bare
 }
 
-// notation returns the column's multi-part notation, such as 2h 50m, or "" if it has none. A few distinct cells, such as
-// 10-19 and 20-29, count as categories instead.
+// notation returns how the column writes a number in several parts, such as 2h 50m, or "" if it does not. It also returns
+// "" if there are so few distinct values that they are categories, like the age bands 10-19 and 20-29.
 func (e *evidence) notation(bare int) Notation {
 	cells, oneUnit := slices.Max(e.notations[:]), 0
 	for _, n := range e.units {
@@ -108,8 +108,8 @@ func (e *evidence) notation(bare int) Notation {
 // code matches identifiers such as ward 4N or seat 12D, which must not be read as degrees or days.
 var code = regexp.MustCompile(`^\d+[A-Z]$`)
 
-// areRanges reports whether cells such as 10-19 are ranges rather than phone numbers or ids. Ranges contain spaces, or have
-// many distinct lower bounds with as many digits as their upper bounds.
+// areRanges reports whether cells such as 10-19 are ranges rather than phone numbers or ids. They are if written with
+// spaces (10 - 19), or if many start differently and have equally long numbers on both sides (unlike 555-1234).
 func areRanges(cells []string) bool {
 	beginnings := map[string]bool{}
 	for _, cell := range cells {

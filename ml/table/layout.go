@@ -43,7 +43,7 @@ type Reader struct {
 	gap       bool           // an empty row was seen since the last data row
 	empty     int            // number of empty rows since the last data row
 	between   int            // total number of empty rows between data rows
-	missing   int            // cells padded onto short rows, minus an allowance for each cell read
+	missing   int            // guards against huge padding: the sum over all rows of (columns - 20 * cells in the row)
 	short     bool           // a short row has been reported already
 	needsBOM  bool
 	skipped   []string // first cell of each line skipped between the header and the data
@@ -235,7 +235,8 @@ func (t *Reader) peek() row {
 	return r
 }
 
-// fit pads or trims a row to one cell per column. It fails if more than trailing empty cells seem to be missing or extra.
+// fit pads or trims a row to one cell per column. It fails if a cell seems to be missing mid-row, or if the row has values
+// beyond the end of the header line.
 func (t *Reader) fit(cells []string, line int) ([]string, error) {
 	n := len(t.names)
 	if t.missing += n - 20*len(cells); t.missing > 1_000_000 {

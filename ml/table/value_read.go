@@ -15,7 +15,7 @@ type Form struct {
 	Comma bool   `json:"comma,omitempty"` // 1,5 is one and a half, and 1.500 is fifteen hundred
 	Unit  string `json:"unit,omitempty"`  // suffix of the numbers, such as kg
 	Date  string `json:"date,omitempty"`  // time.Parse layout of a date column
-	Past  bool   `json:"past,omitempty"`  // years have two digits, and none is in the future
+	Past  bool   `json:"past,omitempty"`  // read two-digit years as past ones, as for birthdays: 55 is 1955
 
 	Notation  Notation `json:"notation,omitempty"`  // set for multi-part numbers such as 2h 50m
 	Percent   bool     `json:"percent,omitempty"`   // 12 is written as 12%

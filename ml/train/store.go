@@ -30,7 +30,8 @@ func checkSize(file []byte) error {
 	return nil
 }
 
-// modelFile is what a model file holds, as compressed JSON. Load leaves the card and the classifier raw at first.
+// modelFile is the content of a model file, stored as compressed JSON. It is generic so that Load can put off decoding the
+// model card and the classifier.
 type modelFile[Card, Classifier any] struct {
 	Format      string      `json:"format"`
 	Version     int         `json:"version"`
@@ -44,13 +45,14 @@ type modelFile[Card, Classifier any] struct {
 // KeepsRows reports whether the rows that the model was fitted on can be read from its file.
 func (m *Model) KeepsRows() bool { return algorithms.KeepsRows(m.card.Kind) && len(m.card.Labels) != 1 }
 
-// Format returns the format in which Save writes the model: the oldest that has all it needs.
+// Format returns the file format version that Save writes: the oldest that can hold this model, so that older releases can
+// load it.
 func (m *Model) Format() int {
 	format := 2
 	if m.card.NeedsFormat3() || m.card.Kind == Auto && len(m.card.Labels) != 1 {
 		format = 3
 	}
-	if m.card.IsPictures() { // earlier releases would ask the user to type the embedding
+	if m.card.IsPictures() { // older releases must refuse the file: they would ask for embedding values instead of a picture
 		format = 5
 	}
 	if len(m.card.Labels) != 1 { // a single-label model is a constant, whatever its kind
@@ -59,8 +61,8 @@ func (m *Model) Format() int {
 	return format
 }
 
-// WithoutFingerprints returns a copy of the model without the fingerprints of its training rows. The card's ranges are rounded,
-// and releases before 0.4.0 accept only values within them.
+// WithoutFingerprints returns a copy of the model for sharing: it has no hashes of the training rows, and the column ranges
+// on its model card are rounded. Releases before 0.4.0 accept only inputs within those ranges.
 func (m *Model) WithoutFingerprints() *Model {
 	other := *m
 	other.trained, other.card = nil, m.card.Rounded()

@@ -28,7 +28,7 @@ func newTimeSplit(t *dataset.Dataset) *timeSplit {
 	}
 	dates, _ := t.Dates()
 	l.card.Until = dates[slices.MaxFunc(l.rows, func(a, b int) int { return cmp.Compare(dates[a], dates[b]) })]
-	if isColumn := slices.Contains(ml.Names(t.Columns), l.card.Column); isColumn { // an ml.Period needs no rounding
+	if isColumn := slices.Contains(ml.Names(t.Columns), l.card.Column); isColumn { // exact dates, not periods such as year + month
 		step := 7 * math.Ceil(l.card.Days/20/7) // round up, so that the card does not reveal the date of a single row
 		l.card.Until = step * math.Ceil(l.card.Until/step)
 	}

@@ -9,18 +9,18 @@ const (
 	SentCopies    = "copies"
 	SentLabelled  = "labelled rows"
 	SentQuestions = "rows of questions"
-	SentMadeUp    = "made-up rows" // synthetic rows, built only from cards and group means
+	SentMadeUp    = "made-up rows" // synthetic rows, built only from model cards and cluster means of training rows
 	SentPictures  = "pictures"
 	SentVotes     = "votes"
-	SentHeldOut   = "held-out votes"      // votes on the rows of a table that the receiver also has
-	SentToModel   = "rows for your model" // rows sent to this node's model on another host; the privacy gate does not check them
+	SentHeldOut   = "held-out votes"      // out-of-fold predictions for a training table that the receiver also has
+	SentToModel   = "rows for your model" // rows sent to this node's remote model server; privacy rules don't block them
 	SentTables    = "tables"              // tables given out with --hand-out
 	SentTestRows  = "rows of your test"
 	SentBoards    = "boards"
 	SentAnswers   = "answers of questions"
 )
 
-// Sheet is the reply of GET /privacy: what leaves a node, and what has left.
+// Sheet is the reply of GET /privacy: which data a node shares with whom, and how much it has sent so far.
 type Sheet struct {
 	Title    string         `json:"title"`
 	Sections []SheetSection `json:"sections"`
@@ -37,7 +37,7 @@ type SheetSection struct {
 type SheetLine struct {
 	Text  string     `json:"text"`
 	Stop  string     `json:"stop,omitempty"`  // what to type to stop sending it
-	Table [][]string `json:"table,omitempty"` // the real values, below a row of titles
+	Table [][]string `json:"table,omitempty"` // the values that are sent; the first row has the column titles
 	Long  bool       `json:"long,omitempty"`  // a screen shows only the first rows of the table
 }
 

@@ -1,8 +1,9 @@
 package api
 
-// Values of Options.For. By default, the self weight applies to the degree that the row resembles this node's rows.
+// Values of Options.For. By default, this node's own vote gets more extra weight the more the row resembles its training
+// rows.
 const (
-	ForMe     = "me"     // this node's vote gets the full self weight, as measured on its rows
+	ForMe     = "me"     // this node's vote gets its full extra weight, whatever the row
 	ForAnyone = "anyone" // this node's vote gets no extra weight
 )
 
@@ -20,8 +21,8 @@ const (
 	NotMeasured = "not measured" // measuring is not possible; Worth.Text says why
 )
 
-// Verdicts compare the team's unpersonalised answer with this node's model alone, on this node's rows.
-// Better and Worse are significant at 95 % confidence.
+// Values of Worth.Verdict: how the team, with no extra weight for this node's vote, compares with this node's model alone
+// on this node's rows. Better and Worse are significant at 95 % confidence.
 const (
 	Better  = "better"
 	Worse   = "worse"
@@ -32,15 +33,16 @@ const (
 type Worth struct {
 	State      string  `json:"state"`
 	Verdict    string  `json:"verdict,omitempty"`
-	Choice     string  `json:"choice,omitempty"` // a hint to use --for, if that changes answers
-	Advice     string  `json:"advice,omitempty"` // why teammates should lend their models, if they should
+	Choice     string  `json:"choice,omitempty"` // a hint to choose --for me or --for anyone; empty if that hardly matters
+	Advice     string  `json:"advice,omitempty"` // advice to ask teammates for copies of their models (--lend), or empty
 	Text       string  `json:"text"`             // the whole result as sentences
 	SelfWeight float64 `json:"own_part"`         // self weight: the share of an answer reserved for this node's vote, from 0 to 1
 
-	// The scores are set only if the team has answered enough real rows, as opposed to group means.
+	// The scores are set only if the team was evaluated on enough real rows. Cluster means sent in place of rows don't
+	// count.
 	Rows     int     `json:"rows,omitempty"`
 	Alone    float64 `json:"alone,omitempty"`    // accuracy of this node's model, from 0 to 1
 	Together float64 `json:"together,omitempty"` // accuracy of the joint answer
-	Anyone   float64 `json:"anyone,omitempty"`   // accuracy of the joint answer without the self weight
+	Anyone   float64 `json:"anyone,omitempty"`   // like Together, but with no extra weight for this node's vote
 	Number   bool    `json:"number,omitempty"`   // regression: the three scores are mean absolute errors
 }

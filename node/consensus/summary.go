@@ -141,7 +141,8 @@ func (r *Round) anyoneInWords(label string) string {
 	return "For rows like your own. For anyone's, the team says " + label + " (--for anyone)."
 }
 
-// selfWeightNotes warns that the answer is not personalised, if the exam has not measured the self weight yet.
+// selfWeightNotes warns if this node's own vote got no extra weight because the team has not been evaluated on its rows
+// yet.
 func (r *Round) selfWeightNotes() []string {
 	switch {
 	case r.options.For == api.ForAnyone || len(r.Voters) == 1:

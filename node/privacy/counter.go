@@ -81,7 +81,7 @@ func (c *Counter) Add(to identity.ID, what string, n int) {
 	}
 }
 
-// Counts returns a copy of the totals, sorted by recipient. Strangers come first.
+// Counts returns a copy of the totals, sorted by recipient. Clients without the password come first.
 func (c *Counter) Counts() *Counts {
 	c.mu.Lock()
 	defer c.mu.Unlock()

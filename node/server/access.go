@@ -21,9 +21,9 @@ type Access int
 // The access rules, from the most open to the strictest.
 const (
 	AlwaysOpen Access = iota + 1 // anyone, even with --members-only
-	Public                       // anyone; with --members-only, only the owner
+	Public                       // anyone; with --members-only, only a client with the password
 	Owner                        // a client with the password
-	LocalOwner                   // the owner, on this machine, if the node allows changes from its page
+	LocalOwner                   // like Owner, but only from this machine, and only if the web page may change settings
 )
 
 // authorize returns the middleware that enforces an access rule. The password is needed on this machine, too: behind
@@ -46,14 +46,14 @@ func (s *Server) authorize(access Access) gin.HandlerFunc {
 	}
 }
 
-// guardMembersOnly keeps strangers out of a node with --members-only. It runs for every path, also an unknown one.
+// guardMembersOnly rejects clients without the password if the node has --members-only. It runs even for unknown paths.
 func (s *Server) guardMembersOnly(c *gin.Context) {
 	if !s.MembersOnly || s.HasPassword(c.Request) {
 		return
 	}
 	isPage := c.FullPath() == "" && web.Has(c.Request.URL.Path)
 	isOpen := func(r *Route) bool {
-		isWrongMethod := c.FullPath() == "" && r.path == c.Request.URL.Path // Gin answers with status 405
+		isWrongMethod := c.FullPath() == "" && r.path == c.Request.URL.Path // let it pass, so that Gin answers 405
 		return r.access == AlwaysOpen && (r.matches(c) || isWrongMethod)
 	}
 	if !isPage && !slices.ContainsFunc(s.routes, isOpen) {
@@ -66,7 +66,7 @@ func askForPassword(c *gin.Context, text string) {
 	sendProblem(c, problem(http.StatusUnauthorized, text))
 }
 
-// HasPassword reports whether a request comes from the owner.
+// HasPassword reports whether a request has the node's password as its bearer token.
 func (s *Server) HasPassword(r *http.Request) bool {
 	given, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	return ok && subtle.ConstantTimeCompare([]byte(given), []byte(s.Password)) == 1
@@ -92,8 +92,8 @@ var (
 	forwarding = regexp.MustCompile(`^(?i:forwarded|via|x-forwarded.*|x-original-.*|cf-.*|ngrok-.*|tailscale-.*|.*-(real|client)-ip)$`)
 )
 
-// IsLocal reports whether a request comes from this machine, and neither through a tunnel nor from another site.
-// The node's own tunnel ends at another port. Those of other programs call from 127.0.0.1, so only headers tell.
+// IsLocal reports whether a request comes from this machine, and neither through a tunnel nor from another website. Tunnels
+// also connect from 127.0.0.1: the node's own is recognised by its separate port, and others by their forwarding headers.
 func (s *Server) IsLocal(r *http.Request) bool {
 	for name := range r.Header {
 		if forwarding.MatchString(name) {
@@ -107,7 +107,7 @@ func (s *Server) IsLocal(r *http.Request) bool {
 		localHost.MatchString(r.Host) && (origin == "" || strings.EqualFold(origin, "http://"+r.Host))
 }
 
-// viewFor returns v for the owner. Strangers get the view without the teammates that have --members-only.
+// viewFor returns the team as the client may see it: without the password, teammates with --members-only are hidden.
 func (s *Server) viewFor(c *gin.Context, v *team.View) *team.View {
 	if s.HasPassword(c.Request) {
 		return v
@@ -115,7 +115,7 @@ func (s *Server) viewFor(c *gin.Context, v *team.View) *team.View {
 	return v.Public
 }
 
-// CountSent adds n items to the privacy counter if the client is a stranger.
+// CountSent records for GET /privacy that n items were sent, unless the client has the password.
 func (s *Server) CountSent(c *gin.Context, what string, n int) {
 	if !s.HasPassword(c.Request) {
 		s.Sent.Add(privacy.Strangers, what, n)

@@ -20,21 +20,21 @@ import (
 type Member struct {
 	cluster.Member
 	*Profile         // nil while its card is not known
-	OtherTask string // why the member cannot vote with this node; empty if it can
+	OtherTask string // how its target, labels or columns conflict with this node's; empty if the two can vote together
 
-	Doubt           compare.Doubt // set if its labels or numbers seem to mean something different
+	Doubt           compare.Doubt // set if its answers seem to be coded unlike this node's, as with swapped labels
 	weight.Factors                // the factors of its weight that don't depend on the row
 	Match           Match         // how closely its training table matches this node's
 	TableID, PoolID int           // equal for members trained on the same table: see vote.Ballot
 
 	Lent     *Copy // the lent copy of its model, possibly outdated; nil if this node has none
-	Answerer       // set by AnsweredBy
+	Answerer       // the model that votes for the member; set by AnsweredBy
 
-	Classes      []string // the labels that its ballots index: the team's, or its own if it has another task
+	Classes      []string // label names for the indexes in its votes: the team's labels, or its own if OtherTask is set
 	LabelIndexes []int    // index in Classes of each label on its card
 	Unseen       []int    // indexes of the Classes that it was not trained on
 	CardPending  bool     // the member's current card has not arrived yet
-	restarted    bool     // the member restarted after sending its card, so only its lent copy is known to match it
+	restarted    bool     // the model card predates the member's restart, so only the lent copy of its old model may vote
 }
 
 // An Answerer is the model that produces a member's votes.
@@ -45,7 +45,7 @@ type Answerer struct {
 	InProcess bool          // the model runs in this process, and needs no timeout
 	timeout   time.Duration // the timeout that the member's card asks for; 0 means the default
 	inExam    bool
-	lookUp    LookUp // set only for this node
+	lookUp    LookUp // swaps in out-of-fold predictions for training rows; set only for this node
 }
 
 // A Copy is a snapshot of a member's model, lent to this node so that it can vote locally.
@@ -63,17 +63,17 @@ func Fits(m ml.Model, card ml.Card) bool {
 	return slices.Equal(ml.Names(own.Columns), ml.Names(card.Columns)) && slices.Equal(own.Labels, card.Labels)
 }
 
-// A Profile is a member's card, with what is needed to compare it with others.
+// A Profile is a member's model card, plus values derived from it for comparing the member with others.
 type Profile struct {
 	Card
-	Names      question.Names // index of the column names
+	Names      question.Names // finds a column by its name
 	Importance weight.Importance
 	model      ml.Model // this node's model, or a remote one; nil if the card was invalid
 	version    uint32
 	keys       []string // ml.LabelKey of each label
 
-	original *Profile // the profile before unit conversion, or nil: see inUnitOf
-	factor   float64  // converts the model's numbers to the unit of this profile
+	original *Profile // the profile before inUnitOf converted its target to this node's unit; nil if unconverted
+	factor   float64  // multiplies the model's predictions to convert them to this node's unit
 }
 
 // A Card describes a member's model and data to its teammates. Non-members see only the embedded ml.Card.
@@ -83,12 +83,13 @@ type Card struct {
 	Groups *groups.Set `json:"summary,omitempty"`
 	Lends  bool        `json:"lends,omitempty"` // teammates may fetch a copy of the model
 
-	// Since format 4: teammates may use this member's vote, copy and ranges only for clients with their password.
+	// MembersOnly tells each teammate to hide this member's votes, lent model and column ranges from clients that lack that
+	// teammate's password. Since format 4.
 	MembersOnly bool `json:"members_only,omitempty"`
 
 	// Since format 5.
 	Digest   string   `json:"digest,omitempty"`   // hash of the training table, comparable within one team
-	Folds    string   `json:"folds,omitempty"`    // state of the held-out votes, such as FoldsReady
+	Folds    string   `json:"folds,omitempty"`    // whether it has out-of-fold predictions, such as FoldsReady
 	Skew     float64  `json:"skew,omitempty"`     // class imbalance of the table: see weight.Skew
 	Standard []string `json:"standard,omitempty"` // names of the standardised columns
 
@@ -96,21 +97,22 @@ type Card struct {
 	Order string `json:"order,omitempty"` // hash of the target column alone, in file order
 	Spare []int  `json:"spare,omitempty"` // sorted indexes of the columns that the model does not rely on
 
-	KeepsTest bool   `json:"keeps_test,omitempty"` // the member keeps a hidden test, and so has a board
-	HandsOut  string `json:"hands_out,omitempty"`  // hash of the table that it hands out to members
+	KeepsTest bool   `json:"keeps_test,omitempty"` // the member owns a hidden test, and serves its leaderboard
+	HandsOut  string `json:"hands_out,omitempty"`  // hash of the training table that it gives to members (--hand-out)
 
 	// Since format 7.
 	LeakCheck LeakCheck `json:"leak_check,omitzero"`
 
-	// Credit scores each lent model on this member's rows, and the member's own model on held-out rows.
+	// Credit says how well each model predicts this member's training rows, by the model's owner. It covers the models that
+	// teammates have lent to the member, and its own, which is scored out of fold.
 	Credit map[identity.ID]Credit `json:"credit,omitempty"`
 }
 
-// cardFormat is the current value of Card.Format. Release 0.1.0 sends no format and no groups, and 0.2.0 sends 2. Cards are
-// redacted since format 4.
+// cardFormat is the current value of Card.Format. Release 0.1.0 sends neither Format nor Groups, and 0.2.0 sends 2. Since
+// format 4, cards are redacted for privacy.
 const cardFormat = 7
 
-// NewProfile prepares a card, which may come from another node. model answers for the member.
+// NewProfile builds a profile from a model card, which may be untrusted input. model makes the member's predictions.
 func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 	if card.Groups.Check(card.Card) != nil {
 		card.Groups = nil
@@ -141,7 +143,7 @@ func (m Member) AnsweredBy(c *Copy) *Member {
 	return &m
 }
 
-// SharesTask reports whether the member is known to predict the same as this node.
+// SharesTask reports whether the member's model card has arrived, and describes the same prediction task as this node's.
 func (m *Member) SharesTask() bool { return m.Profile != nil && m.OtherTask == "" }
 
 // HasRestartedSince reports whether the member's node restarted after it had the given version. Versions start at a random
@@ -150,7 +152,7 @@ func (m *Member) HasRestartedSince(version uint32) bool {
 	return min(m.Version-version, version-m.Version) > 1000
 }
 
-// CanVote reports whether the member, or its copy, can vote now.
+// CanVote reports whether the member can vote now, either itself or through a lent copy of its model.
 func (m *Member) CanVote() bool {
 	return m.Model != nil && (m.Online || m.Copy != nil)
 }

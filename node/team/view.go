@@ -18,23 +18,23 @@ import (
 // Facts are the mutable state from which Build makes a View.
 type Facts struct {
 	Self         cluster.Member
-	Others, Away []cluster.Member         // the result of Cluster.MembersAndAway
+	Others, Away []cluster.Member         // the teammates, and those that went offline: see Cluster.MembersAndAway
 	Cards        map[identity.ID]*Profile // every member's card, including this node's
 	Copies       map[identity.ID]*Copy
-	Labelled     int // incremented when the labelled rows, or the evidence from a test file, change
+	Labelled     int // incremented when labelled rows or test results change, to trigger a new evaluation
 	Trust        Trust
 	Weights      api.Weights // Trust in the form that users see
 	OwnExam      OwnExam
-	For          string   // default for whose row a question is about, such as api.ForMe
-	Schema       *Profile // overrides View.Schema; nil means this node's profile
-	LookUp       LookUp   // finds this node's held-out votes; may be nil
+	For          string   // default of --for: whether answers favour this node's vote (api.ForMe) or not
+	Schema       *Profile // the columns that questions have; nil means those of this node's model
+	LookUp       LookUp   // finds this node's out-of-fold predictions for its training rows; may be nil
 }
 
 // A View is an immutable snapshot of the team, with everything precomputed that does not depend on the question.
 type View struct {
 	Self        *Member
 	Members     []*Member // this node first, then by name
-	Voters      []*Member // Members without those that have another task
+	Voters      []*Member // Members, except those whose model predicts something else
 	Away        []*Member // offline members that were seen in the last days
 	Labels      []string  // the union of the voters' labels; ballots index into it
 	Notes       []string  // warnings about the team, added to each joint answer
@@ -43,23 +43,23 @@ type View struct {
 	Weights     api.Weights
 	OwnExam     OwnExam
 	For         string
-	Measured    bool                     // OwnExam is up to date for this team
+	Measured    bool                     // OwnExam, the evaluation on this node's rows, is up to date
 	Fingerprint uint64                   // changes with the voters, their models and the labelled rows
-	Similarity  func() *similarity.Index // covers the available voters; built lazily, as most views get no question
+	Similarity  func() *similarity.Index // finds the available voters whose data resembles a row; built lazily, as it is often unused
 	Findings    func() []api.Difference  // mismatches between the members' tables; built lazily
 
-	Schema *Profile // defines a question's columns: this node's profile, or that of the node that packed the team
-	Asked  *View    // the view for joint answers: this one, or the packed team's if there is no other voter
+	Schema *Profile // the columns that questions have: those of this node's model, or those saved in a Packed model
+	Asked  *View    // the team that answers questions: this view, or the one inside this node's Packed model if nobody else votes
 
 	Public         *View // the view for clients without the password: it omits teammates with --members-only
 	IsAlone        bool  // no teammate is known, online or offline
 	HasMembersOnly bool  // some member, possibly this node, uses --members-only
 
-	usual    []ml.Span                // each column's range that all voters accept: see usualNumbers
+	usual    []ml.Span                // for each column, the range of numbers that all voters accept unchanged
 	timeout  time.Duration            // the longest timeout that a voter's card asks for
 	skew     float64                  // the voters' mean class imbalance
-	missed   []*Member                // the members of Away that would vote, and have lent no copy
-	withAway func() *similarity.Index // covers the members in missed, followed by the available voters
+	missed   []*Member                // offline members whose vote is lost, as no copy of their model is here
+	withAway func() *similarity.Index // like Similarity, but with missed first, to tell if an offline member knows a row best
 	replaced chan struct{}
 }
 
@@ -151,7 +151,8 @@ func (f Facts) member(where cluster.Member) *Member {
 	return m.AnsweredBy(m.Copy)
 }
 
-// chooseLentModel lets a lent copy vote if it matches the card, unless the member is online with a newer model.
+// chooseLentModel lets c, the local copy of m's model, vote for m if it matches m's model card p, unless m is online with a
+// newer model.
 func (m *Member) chooseLentModel(c *Copy, p *Profile) {
 	if c == nil || !p.Lends || !Fits(c.Model, p.Card.Card) {
 		return

@@ -17,11 +17,12 @@ import (
 // A draft is a node's configuration with the model loaded. assemble completes it.
 type draft struct {
 	node.Config
-	rows    []ml.Row // the training rows of a notebook's model, with all columns
+	rows    []ml.Row // the training rows, with all columns, if the model comes from a Python notebook
 	notLent error    // why the model cannot be lent, although the user asked for it
 }
 
-// openDraft loads the model and contest of a node with a state folder. The team supplies defaults for table and target.
+// openDraft loads or trains a node's model, and opens its hidden test, if any. config.Folder must be set. If the user named
+// no training table or target column, it tries to get them from the team.
 func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.Model) (draft, error) {
 	if config.Here || config.MembersOnly {
 		if err := config.Folder.Protect(); err != nil {
@@ -51,8 +52,8 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model configs.
 	return d, nil
 }
 
-// assemble completes a node's configuration. Every command that starts a node calls it, and so does Preview, so that the
-// privacy sheet shows what the node would really send.
+// assemble completes a node's configuration. Every command that starts a node calls it. So does Preview, so that its
+// privacy report shows what the node would really send.
 func (h *Host) assemble(d draft, settings configs.Model) node.Config {
 	d.Machine, d.Log = h.Machine, cmp.Or(d.Log, h.Log)
 	d.MinRows, d.Version, d.Drop = settings.Groups, h.Version, settings.Drop

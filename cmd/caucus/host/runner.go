@@ -34,7 +34,7 @@ type runner struct {
 	plan   *plan // the plan of the running node
 	node   *node.Node
 	screen *screen
-	asked  string // the Code of the hiddentest.Question that the page last asked the user to confirm
+	asked  string // the hidden-test change that the web page last asked the user to confirm (a hiddentest.Question.Code)
 
 	changing sync.Mutex
 	changes  chan change
@@ -48,7 +48,7 @@ type plan struct {
 	model  configs.Model
 	flags  *pflag.FlagSet
 	next   configs.Next     // the settings to save for the next start
-	typed  configs.Settings // the settings that the page changed for this plan
+	typed  configs.Settings // the settings that the user changed on the web page
 	label  string           // the column to predict, as its file spells it; may be empty
 	notes  []string         // the messages printed while the plan was made
 }
@@ -60,10 +60,11 @@ func (p *plan) hasFlowers() bool {
 // files returns the paths of --data and --test.
 func (p *plan) files() []string { return []string{p.next.Effective["data"], p.next.Effective["test"]} }
 
-// makePlan opens the model that the flags name. given has only the settings requested now, not the restored ones.
+// makePlan loads or trains the model, and prepares the node's configuration. The given argument has only the settings that
+// the user passed this time, without those saved from the last run.
 func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet, next configs.Next, given configs.Settings, notes []string) (*plan, error) {
 	p := &plan{flags: flags, next: next, notes: []string{}}
-	recording := *h.Host // a copy of the host whose messages also go to the page
+	recording := *h.Host // a copy of the Host that also records its messages for the web page
 	recording.Terminal = h.Terminal.With(terminal.Listener{Progress: h.setProgress, Said: func(message string) {
 		p.notes = append(p.notes, h.files.StripDir(strings.TrimPrefix(message, "Note: ")))
 	}})
@@ -88,7 +89,7 @@ func (h *runner) makePlan(ctx context.Context, s *Command, flags *pflag.FlagSet,
 		p.label = own.Table.AnswerName
 	}
 	p.next.Name = p.config.ShownName()
-	p.config.DisplayName = p.next.Name // pin the name: this plan restarts after a failed change, which may have renamed the node
+	p.config.DisplayName = p.next.Name // pin the name, so that rolling back to this plan also undoes a rename
 	p.config.RestartCommand = h.selected.Again(p.next.Name)
 	recording.showWhatLeaves(p.config, own.notLent)
 	return p, nil
@@ -156,7 +157,7 @@ func (h *runner) announce() {
 		h.Terminal.Printf("Its votes come from the program at %s.\n", terminal.Clean(app))
 	}
 	question, _ := describe.ExampleQuestion(card)
-	if config.Here { // without --node, the question could go to a node started later, which may send it out
+	if config.Here { // --here keeps questions local, so name this node: a newer one might get the question and forward it
 		question += describe.NodeFlag(n.URL())
 	}
 	h.Terminal.ShowLine("To ask:", question)

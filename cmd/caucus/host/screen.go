@@ -24,7 +24,7 @@ import (
 type screen struct {
 	*Host
 	*node.Node
-	restartCommand func(setting, value string) string // nil with "caucus up"
+	restartCommand func(setting, value string) string // returns the command to restart with a changed setting; nil with "caucus up"
 	links          []identity.Link                    // the links of --join
 	before         *configs.Last                      // the node's last start; nil with "caucus up"
 	privacyNote    string                             // a note on what teammates learn; empty if the user has seen it
@@ -134,7 +134,8 @@ func (s *screen) whoCame(ctx context.Context) string {
 	return question.ListNames(names) + " came. "
 }
 
-// newWorth returns the lines to print about whether the team helps: a changed verdict, and Advice and Choice once each.
+// newWorth returns the lines to print about whether the team beats this node's model alone. The verdict is printed whenever
+// it changes, but the hints now.Advice and now.Choice only once.
 func (s *screen) newWorth(now api.Worth) (news []string) {
 	if now.State != api.Measured {
 		return nil
@@ -246,7 +247,8 @@ func (s *screen) neighbour() string {
 	return ""
 }
 
-// wasSaid records d and reports whether it was shown before. If d names over three members, it does not matter which.
+// wasSaid reports whether the warning d was printed before, and marks it as printed. Warnings about more than three members
+// count as the same even if the members differ.
 func (s *screen) wasSaid(d api.Difference) bool {
 	if len(d.Members) > 3 {
 		return s.seen(fmt.Sprint(d.Kind, d.Columns))

@@ -19,7 +19,7 @@ import (
 	"caucus/node/vote"
 )
 
-// fileBatchRows is how many rows of a file are held in memory at once. It is enough to detect leakage.
+// fileBatchRows is how many rows of a test file are held in memory at once: enough to tell if a model was trained on them.
 const fileBatchRows = 5000
 
 // Evaluate asks all members about a file, and compares their votes with its right answers.
@@ -30,7 +30,7 @@ func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, 
 	}
 	o.WaitAll, o.Exam = true, true
 	board, finder, isOwn := e.resultFor(v).NewBoard(o.Method, o.For), &heldout.Finder{}, v.Schema == v.Self.Profile
-	if isOwn { // false for a packed team, which has no table to look rows up in
+	if isOwn { // false if the model is a saved ensemble (team.Packed), which has no training table to search
 		finder = e.heldOut.NewFinder()
 	}
 	var waiting []judge.Row
@@ -72,8 +72,8 @@ func (e *Examiner) Evaluate(ctx context.Context, v *team.View, q api.TestTable, 
 	return evaluation, nil
 }
 
-// resultFor returns a copy of the last exam's result, or an empty result if v has other models. Either way, the result gets
-// the current weights of v.
+// resultFor returns a copy of the last evaluation's result, or an empty result if the voters, their models or the labelled
+// rows have changed since. Either way, it gets the current weights of v.
 func (e *Examiner) resultFor(v *team.View) *judge.Result {
 	r := *e.last.Load()
 	isSame := func(a, b *team.Member) bool { return a.ID == b.ID }
@@ -87,7 +87,8 @@ func (e *Examiner) resultFor(v *team.View) *judge.Result {
 	return &r
 }
 
-// addFile adds a batch of rows to board. If they change the leakage verdict on a member, it triggers a new exam.
+// addFile adds a batch of a test file's rows to the scoreboard. If they change the evidence on whether a member has
+// leakage, the team is evaluated again.
 func (e *Examiner) addFile(ctx context.Context, board *judge.Board, rows []judge.Row) {
 	if board.NeedsBaseline(rows) {
 		board.Baseline, _ = e.baseline(ctx, board.View) // on error, this node's model serves as the baseline

@@ -33,11 +33,11 @@ type modelID struct {
 	otherTask string
 }
 
-// votes are one model's predictions on the test. A lender's votes are also saved to disk, because they determine the trust
-// in its copy while the lender is offline.
+// votes are one model's predictions on the hidden test. If a member lends this node a copy of its model, they are also
+// saved to disk, because they set the copy's voting weight while the member is offline.
 type votes struct {
 	Predictions []ml.Prediction // nil if the model was not asked or did not answer
-	IsTooGood   bool            // leakage is suspected, so the votes earn no trust
+	IsTooGood   bool            // the score suggests leakage, so it must not raise the member's voting weight
 	Key         uint64          // hash of the questions and the model's card; see keyOf
 }
 
@@ -56,7 +56,7 @@ type keeper struct {
 	mu      sync.Mutex
 	isOpen  bool
 	results results
-	teams   [2]teamID // the current team and the previous one
+	teams   [2]teamID // the team's identity now, and before its token last changed
 	replies map[identity.ID]reply
 	busy    map[identity.ID]bool
 }
@@ -77,7 +77,7 @@ func newKeeper(t *team.Team, test *Test, dir string, localOnly bool) *keeper {
 	return k
 }
 
-// open allows saving, and saves the results that newKeeper has rescored. Until then, save does nothing.
+// open turns on saving to disk, and writes the results loaded by newKeeper. Until then, k.save does nothing.
 func (k *keeper) open() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -99,8 +99,8 @@ func (k *keeper) measureDue(_ context.Context, v *team.View) {
 	k.followToken(false)
 }
 
-// answerer returns the model to send the test to for m, or the reason why m cannot be measured. Unlike the exam, the test
-// does not fall back to a lent copy when the owner fails.
+// answerer chooses who takes the hidden test for m: m itself or, with localOnly, a model on this machine. If nobody can,
+// whyNot says why. Unlike other evaluations, the test does not fall back to a lent copy of m's model when m fails.
 func (k *keeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot string) {
 	switch {
 	case m.OtherTask != "":
@@ -115,7 +115,8 @@ func (k *keeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot 
 	return answerers[0], ""
 }
 
-// otherTask explains why m does not take part. Every node shows the text, so it does not say "you" or "this node".
+// otherTask explains why m's model does not fit the hidden test. Every node shows the text, so it avoids "you" and "this
+// node".
 func otherTask(self, m *team.Member) string {
 	switch hasFlowers := m.IsIris() && !self.IsIris(); {
 	case hasFlowers && self.HandsOut != "" && caucus.CompareVersions(m.Program, "0.6.0") < 0:
@@ -170,7 +171,7 @@ func (k *keeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	k.mu.Unlock()
 	k.team.Update(func(f *team.Facts) {
 		if now.Predictions != nil {
-			f.Labelled++ // trigger an exam, which uses the new votes
+			f.Labelled++ // refit the voting weights with the new predictions
 		}
 	})
 }
@@ -197,7 +198,7 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 	r = k.test.score(v, m, ballots, said)
 	r.Columns = slices.DeleteFunc(ml.Names(m.Columns), func(name string) bool { return m.IsPictures() || !k.test.asked.Has(name) })
 	r.ByCopy = m.Copy != nil
-	for i, p := range predictions { // the hash includes the probabilities, because trust depends on them
+	for i, p := range predictions { // hash the probabilities too, because the voting weights depend on them
 		r.Answers += table.Hash(k.test.ids[i], fmt.Sprintf("%d %.6g %.4f", p.Label, p.Number, p.Probabilities))
 	}
 	said.Answers = r.Answers
@@ -237,8 +238,9 @@ func (k *keeper) votesOf(v *team.View, m *team.Member) (saved votes) {
 	return saved
 }
 
-// Evidence returns the hidden test as input for the exam: its rows, their right answers, and the votes by row and voter.
-// units has each row's group (such as a person), or is nil for independent rows. All are empty if this node keeps no test.
+// Evidence returns the hidden test as data for fitting the voting weights: its rows, their right answers, and the votes by
+// row and voter. units gives related rows (such as one person's) the same number, or is nil if all are independent. All
+// results are empty if this node owns no test.
 func (c *Contest) Evidence(v *team.View) (asked question.Rows, answers []string, all [][]vote.Ballot, units []int32) {
 	k := c.keeper
 	if k == nil {

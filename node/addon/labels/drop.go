@@ -20,8 +20,8 @@ func (s *Store) id(row Packed) string {
 	return rowmatch.SecretID(s.idKey, row.key, 1)
 }
 
-// forSaving prepares new rows for saving: an id replaces the dropped columns. Equal rows within one call are separate cases,
-// so they get different ids.
+// forSaving removes the --drop columns from newly labelled rows, and adds an id so that rows that differed only there stay
+// distinct. Equal rows within one call are separate observations, so they get different ids too.
 func (s *Store) forSaving(rows []Packed) []Packed {
 	kept, seen := without(rows, s.drop), map[string]int{}
 	for i, row := range rows {
@@ -33,7 +33,8 @@ func (s *Store) forSaving(rows []Packed) []Packed {
 	return kept
 }
 
-// forSharing prepares rows for sharing: it removes the ids, and dropped columns that older saved rows still have.
+// forSharing prepares labelled rows for teammates. It removes the private row ids and any --drop columns that older rows
+// still have, and numbers the rows that are then equal.
 func (s *Store) forSharing(rows []Packed) []Packed {
 	shared, seen := without(rows, s.drop), map[string]int{}
 	for i, row := range shared {
@@ -45,7 +46,7 @@ func (s *Store) forSharing(rows []Packed) []Packed {
 	return shared
 }
 
-// without returns copies of rows that lack apartColumn and the given columns, in any spelling.
+// without returns a copy of rows with the named columns (in any spelling) and apartColumn removed.
 func without(rows []Packed, columns []string) []Packed {
 	keys := map[string]bool{}
 	for _, name := range columns {

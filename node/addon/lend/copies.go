@@ -62,8 +62,8 @@ func sentCopies(_ context.Context, body []byte) (string, int) {
 	return api.SentCopies, 1
 }
 
-// Start makes the node fetch the models that its teammates lend. If file is not nil, the node also lends it. maySend is
-// called before each transfer of file, and may block.
+// Start makes the node download the models that its teammates lend. If file, this node's saved model, is not nil, teammates
+// may download it in turn. maySend must approve each such transfer, and may block.
 func Start(t *team.Team, file []byte, maySend func(cancel <-chan struct{}) bool) error {
 	c, err := Open(t.Folder, t.Log)
 	if err != nil {
@@ -77,7 +77,7 @@ func Start(t *team.Team, file []byte, maySend func(cancel <-chan struct{}) bool)
 			return Send(w, file, have)
 		})
 	}
-	t.Cluster.KeepContacts(func(id identity.ID) bool { return c.All()[id] != nil }) // forgetting a lender would delete its copy
+	t.Cluster.KeepContacts(func(id identity.ID) bool { return c.All()[id] != nil }) // remember offline lenders, or Prune drops their models
 	show := func(f *team.Facts) { f.Copies = c.All() }
 	t.Update(show)
 	t.FetchMissing(10*time.Second, c.Lacks, func(ctx context.Context, m *team.Member) error {
@@ -168,7 +168,7 @@ func (c *Copies) state(id identity.ID) (*team.Copy, *download) {
 	return c.byOwner[id], c.downloads[id]
 }
 
-// Lacks reports whether m lends a version of its model that this node does not have yet, and has room for.
+// Lacks reports whether m's model should be downloaded: m lends it, this node lacks the current version, and there is room.
 func (c *Copies) Lacks(m *team.Member) bool {
 	if m.Profile == nil || m.CardPending || !m.Lends || !c.hasRoom(m.ID) {
 		return false
@@ -177,8 +177,8 @@ func (c *Copies) Lacks(m *team.Member) bool {
 	return (old == nil || old.Version != m.Version) && (f.refused == nil || *f.refused != m.Version)
 }
 
-// Fetch downloads m's model, resuming an interrupted download. ask sends the request; have is the hash of the file and the
-// number of bytes received so far. For each member, only one call may run at a time.
+// Fetch downloads m's model, resuming an interrupted download. The ask callback sends the request, whose body is the file's
+// hash and the number of bytes received so far. For each member, only one call may run at a time.
 func (c *Copies) Fetch(m *team.Member, ask func(have []byte) (io.ReadCloser, error)) (err error) {
 	if !c.hasRoom(m.ID) {
 		return errNoRoom

@@ -7,7 +7,8 @@ import (
 	"caucus/node/question"
 )
 
-// columnsByKey maps a column's key to every member's version of it, so that one member's unit or range can help the others.
+// columnsByKey maps a normalised column name to each member's description of that column, so that a cell can be parsed with
+// a unit or range that only a teammate knows.
 type columnsByKey map[string][]*ml.Column
 
 func groupByKey(members []*Summary) columnsByKey {
@@ -21,8 +22,9 @@ func groupByKey(members []*Summary) columnsByKey {
 	return all
 }
 
-// Read returns the rows in the columns of card, which need not be in the index. It also parses units that only teammates
-// know. In each row, the first cell that no member can parse becomes unknown, so that the row still gets an answer.
+// Read arranges the asked rows into the columns of a model card, which need not be an indexed member's. It also parses
+// units that only teammates know. In each row, the first cell that no member can parse becomes a missing value, so that the
+// row still gets an answer.
 func (k *Index) Read(card ml.Card, names question.Names, asked question.Rows) []ml.Row {
 	if !hasTextForNumber(card, names, asked) {
 		return asked.For(card, names)

@@ -11,7 +11,7 @@ import (
 	"caucus/node/vote"
 )
 
-// A Formula holds the parameters for combining weighted ballots. Exams fit most of them.
+// A Formula holds the parameters for combining weighted ballots. Most are fitted on rows with known answers.
 type Formula struct {
 	Labels      int     // number of the team's labels; 0 in regression
 	Power       float64 // exponent that sharpens the mean probabilities (see Exam.FitPower); 0 turns that off
@@ -21,11 +21,12 @@ type Formula struct {
 
 	SelfWeight     float64   // share of the answer reserved for this node's vote: see Exam.FitSelfWeight
 	Spread         ml.Spread // margin of error on this node's rows
-	FromGroupMeans bool      // SelfWeight and Spread were fitted on group means instead of real rows
-	ForMe          bool      // the caller says that the row is this node's, so unseen labels don't lower SelfWeight
+	FromGroupMeans bool      // SelfWeight and Spread were fitted on cluster means of the training rows, not on real rows
+	ForMe          bool      // --for me: keep SelfWeight even if the team favours a label that this node was not trained on
 }
 
-// Ensemble returns the team's answer without self weight: the sharpened mean probabilities, or the trimmed mean number.
+// Ensemble combines the ballots with no extra weight for this node's own vote. Classification averages the probabilities
+// and makes them more confident (see Sharpen); regression takes a trimmed mean.
 func (f Formula) Ensemble(ballots []vote.Ballot) vote.Result {
 	weights, _ := vote.Weights(ballots)
 	switch {
@@ -39,7 +40,8 @@ func (f Formula) Ensemble(ballots []vote.Ballot) vote.Result {
 	return r
 }
 
-// Personalize blends this node's vote into team, which must be the result of Ensemble for the same ballots.
+// Personalize shifts the team's answer towards this node's own vote. The team argument must be the result of Ensemble for
+// the same ballots.
 func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Result {
 	if slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.OtherCodes }) {
 		ballots = muteOtherCodes(ballots)
@@ -72,9 +74,9 @@ func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Resul
 	return r
 }
 
-// minSelfWeight returns the self weight, usually 0, that keeps the answer within maxShift margins of this node's vote.
-// Group means hide rare rows where the team is far off. Those rows often have large targets, so the limit uses
-// OverallMargin, which does not grow with the prediction.
+// minSelfWeight returns the extra weight, usually 0, that this node's vote needs to keep the answer within maxShift margins
+// of error of it. This guards a SelfWeight fitted on cluster means, which hide rare rows where the team is far off. Such
+// rows often have large targets, so the limit uses OverallMargin, which does not grow with the prediction.
 func minSelfWeight(own vote.Ballot, team vote.Result) float64 {
 	limit, apart := maxShift*(cmp.Or(own.OverallMargin, own.Margin)+own.ExtraMargin), math.Abs(team.Number-own.Number)
 	if own.Margin == 0 || apart <= limit {
@@ -93,8 +95,9 @@ func muteOtherCodes(ballots []vote.Ballot) []vote.Ballot {
 	return ballots
 }
 
-// selfShares divides the self weight: all goes to this node's ballot, or by weight to the ballots with its PoolID. Without
-// sharing, a high self weight caused by one poor teammate would also silence good teammates with the same table.
+// selfShares returns each ballot's share of the extra weight reserved for this node's vote. Teammates trained on the same
+// table (equal PoolID) share it by weight. Otherwise an extra weight fitted to outvote one poor teammate would silence the
+// good ones too.
 func selfShares(ballots []vote.Ballot, own int) []float64 {
 	side := make([]float64, len(ballots))
 	for i, b := range ballots {
@@ -141,9 +144,9 @@ func (f Formula) mean(ballots []vote.Ballot, weights []float64) []float64 {
 	return shares
 }
 
-// power returns the exponent that sharpens the ballots' mean. Members with the same table are not independent, so
-// DefaultPower applies only to the pairs of ballots from different tables. It also shrinks with class imbalance, where
-// sharpening would push every answer towards the common label.
+// power returns the exponent with which Sharpen makes the mean probabilities more confident. It is f.Power for independent
+// voters and balanced classes. It falls as more pairs of voters share a training table, since their agreement proves less,
+// and with class imbalance, where sharpening would push every answer towards the common label.
 func (f Formula) power(ballots []vote.Ballot, weights []float64) float64 {
 	pairs := 1 - floats.Dot(weights, weights)
 	if pairs <= 0 || f.Power == 0 { // a single model needs no sharpening
@@ -175,7 +178,8 @@ func Skew(y []int, labels int) float64 {
 	return math.Round(100*(1-even*even)) / 100
 }
 
-// Sharpen calibrates shares, the ballots' mean probabilities, in place: independent voters justify more confidence.
+// Sharpen adjusts the ballots' mean probabilities (shares) in place, since an average of independent voters is
+// underconfident.
 func (f Formula) Sharpen(shares []float64, ballots []vote.Ballot, weights []float64) {
 	sharpen(shares, f.power(ballots, weights))
 }

@@ -5,7 +5,8 @@ import (
 	"caucus/node/vote"
 )
 
-// OnTable returns the origin of a member's votes on this node's table, judging only by the two cards.
+// OnTable says whether m's votes on this node's training rows are fair evidence: m may have trained on them, held them out,
+// or never seen them. It judges only by the two model cards.
 func OnTable(m *team.Member) vote.Origin {
 	switch {
 	case CanAskByIndex(m):
@@ -22,7 +23,8 @@ func OnTable(m *team.Member) vote.Origin {
 	return vote.OtherRows
 }
 
-// CanAskByIndex reports whether m has held-out votes for this node's table, in the same row order. m may be this node.
+// CanAskByIndex reports whether m's out-of-fold predictions can be requested by row number: it has some, and its training
+// table is this node's, in the same order. m may be this node.
 func CanAskByIndex(m *team.Member) bool { return m.Match >= team.SameOrder && m.HasFolds() }
 
 func heldOutBy(m *team.Member) vote.Origin {
@@ -32,8 +34,8 @@ func heldOutBy(m *team.Member) vote.Origin {
 	return vote.HeldOut
 }
 
-// OriginOf returns the origin of a vote, given the origin that its member claims and whether the row is in this node's
-// table.
+// OriginOf decides whether m was trained on a row that it voted on, by checking m's own claim against how the two training
+// tables match. isOwnRow says that the row is in this node's table.
 func OriginOf(m *team.Member, claimed vote.Origin, isOwnRow bool) vote.Origin {
 	switch {
 	case claimed == vote.HeldOut && (!isOwnRow || CanAskByIndex(m)):
@@ -48,9 +50,9 @@ func OriginOf(m *team.Member, claimed vote.Origin, isOwnRow bool) vote.Origin {
 	return OnTable(m)
 }
 
-// NeedsMeans returns the voters that have no usable votes on this node's rows, and must be asked about the group means
-// instead. Otherwise their effect on this node's answers would be unknown. Voters with leakage have no effect, and are left
-// out.
+// NeedsMeans returns the voters that have no usable votes on this node's training rows, and must predict the rows' cluster
+// means instead. Otherwise their effect on this node's answers would be unknown. Voters with leakage are left out, as they
+// have no effect.
 func (e *Evidence) NeedsMeans() map[*team.Member]bool {
 	needs, standings := map[*team.Member]bool{}, e.review(nil)
 	for j, m := range e.View.Voters {

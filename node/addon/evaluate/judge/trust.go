@@ -15,15 +15,15 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// labelled returns the labelled rows of this node and of --labels-from, and the hidden test's rows that a model can get
-// right.
+// labelled returns the rows with known answers: those labelled at this node or by the members in --labels-from, and the
+// hidden test's. It skips test rows whose answer no model can give, such as a label unknown to the team.
 func (e *Evidence) labelled() []Row {
 	test := slices.DeleteFunc(slices.Clone(e.Test), func(row Row) bool { return math.IsNaN(row.Number) })
 	return slices.Concat(test, e.Taught, e.Labelled)
 }
 
-// withTwoDigits rounds trust that was learnt from a hidden test. Every joint answer shows the trust, and its full precision
-// would reveal single answers of the test.
+// withTwoDigits rounds voting weights that were fitted on a hidden test. Every joint answer shows the weights, and their
+// full precision would reveal individual answers of the test.
 func withTwoDigits(t team.Trust) team.Trust {
 	t.Power, t.Margin = ml.Digits(t.Power, 2), ml.Digits(t.Margin, 2)
 	for id, trust := range t.Of {
@@ -32,7 +32,7 @@ func withTwoDigits(t team.Trust) team.Trust {
 	return t
 }
 
-// learn estimates each voter's trust, and calibrates the joint answer.
+// learn fits each voter's weight (its trust), and calibrates the joint answer.
 func (r *Result) learn() team.Trust {
 	v := r.View
 	trust := r.trustFrom(slices.Concat(r.labelled(), r.table))
@@ -69,15 +69,16 @@ func (r *Result) allShareTable() bool {
 	return true
 }
 
-// trustFrom fits mixture weights on the proven votes, whose origin rules out leakage. Unproven votes only lower their
-// member's trust, if they are worse than the best proven member's. A member with neither gets the default trust.
+// trustFrom fits the voters' weights on "proven" votes: those on rows that the voter is known not to have trained on. Other
+// votes may look too good, so they can only lower a member's weight, if they are worse than the best proven member's. A
+// member with no usable votes gets the default weight.
 func (r *Result) trustFrom(rows []Row) team.Trust {
 	voters, trust := r.View.Voters, team.Trust{Of: map[identity.ID]float64{}}
 	proven := r.exam(vote.RaiseTrust, rows, 2, r.equalTrust())
 	weights := proven.FitTrust(len(voters))
 	proven.Stack(weights, r.stacked())
 	var unproven []int
-	best := 0 // index of the best proven voter; this node if there is none
+	best := 0 // among the voters with leak-free votes, the one with the most weight; this node if there is none
 	for j := range voters {
 		isUnproven := func(row Row) bool { return r.isUsable(vote.LowerTrust, row, j) && !r.isUsable(vote.RaiseTrust, row, j) }
 		if slices.ContainsFunc(rows, isUnproven) {
@@ -99,8 +100,9 @@ func (r *Result) trustFrom(rows []Row) team.Trust {
 	return trust
 }
 
-// stacked returns the voters whose weights come from stacking: all with proven votes on this node's table, if a notebook is
-// among them. Notebooks engineer their own features, so one can be far better than the rest.
+// stacked returns the voters whose weights are fitted by stacking: all with leak-free votes on this node's training table.
+// It returns nil unless one is a Python notebook's model that passed the leak check. Notebooks engineer their own features,
+// so one can be far better than the rest.
 func (r *Result) stacked() (voters []int) {
 	hasNotebook := false
 	for j, m := range r.View.Voters {
@@ -137,8 +139,9 @@ func (r *Result) weights() api.Weights {
 	return out
 }
 
-// meanShares returns each voter's mean share of the joint answers, including the self weight, or nil without rows. A voter
-// that was not examined is assumed to vote like the first one that was.
+// meanShares returns how much each voter counts in the joint answer, averaged over rows, or nil without rows. That includes
+// the extra weight of this node's own vote. A voter with no usable votes on them is assumed to vote like the first that
+// voted.
 func (r *Result) meanShares(rows []Row, c weight.Combiner) []float64 {
 	var unexamined []int
 	for j, m := range r.View.Voters {

@@ -19,7 +19,7 @@ const (
 	// In a simulation with 3 equal members, the false positive rate was 6 % at z = 2, and 1.4 % at z = 2.5.
 	zBestAlone = 2.5
 
-	// A member that answered a smaller share of the rows is not ranked: they may be the easy ones.
+	// A member is ranked only if it answered this share of the rows. Otherwise it may have skipped the hard ones.
 	minAnswered = 0.9
 )
 
@@ -119,7 +119,7 @@ func countsOf(confusion [][]int, label int) (rows, found, falseAlarms int) {
 	return rows, found, falseAlarms
 }
 
-// unmeasuredVoters names the members that have weight in real answers, but no scored vote on the scoreboard.
+// unmeasuredVoters names the members that influence the team's answers in normal use, but had no vote scored in e.
 func unmeasuredVoters(e api.Evaluation) (names []string) {
 	for _, s := range e.Members {
 		if s.Counted == 0 && (s.Counts >= minDifference || s.CountsAnyone != nil && *s.CountsAnyone >= minDifference) {

@@ -90,7 +90,7 @@ func columns(e api.Evaluation, scores []api.Score) []api.CellColumn {
 	return all
 }
 
-// formatScore returns the figures of s as text, by column title. The joint score decides how many digits matter.
+// formatScore returns the figures of s as text, by column title. The whole team's score, joint, sets how they are rounded.
 func formatScore(s, joint api.Score) map[string]string {
 	if s.Counted == 0 && joint.Number != nil {
 		return map[string]string{offBy: "-"}
@@ -124,7 +124,8 @@ func formatScore(s, joint api.Score) map[string]string {
 	return text
 }
 
-// bar returns the accuracy of s and its interval. For regression it returns the error, relative to the largest in all.
+// bar returns {value, low, high} for drawing s as a bar with a confidence interval. The value is the accuracy or, for
+// regression, the error, scaled so that the bars of all scores fit between 0 and 1.
 func bar(s api.Score, all []api.Score) [3]float64 {
 	if s.Number == nil {
 		return [3]float64{s.Accuracy, s.Low, s.High}

@@ -33,7 +33,7 @@ type Line struct {
 	Cells []string
 }
 
-// New lays out the cells of an evaluation, with the default columns and the wanted ones.
+// New builds the scoreboard of an evaluation, with the default columns plus the optional ones set in wanted.
 func New(e api.Evaluation, wanted Columns) Board {
 	if e.Cells == nil { // nodes before 0.7.0 send no cells
 		AddCells(&e)
@@ -52,7 +52,7 @@ func New(e api.Evaluation, wanted Columns) Board {
 		b.Titles = append(b.Titles, strings.ToUpper(column.Title))
 		for i, line := range b.Lines {
 			cell := line.Text[column.Title]
-			if line.Kind == api.LineBaseline && column.Title == likely { // a baseline is only there for comparison
+			if line.Kind == api.LineBaseline && column.Title == likely { // a baseline needs no confidence interval
 				cell = ""
 			}
 			b.Lines[i].Cells = append(line.Cells, cell)
@@ -91,7 +91,7 @@ var pages = template.Must(template.New("report").Funcs(template.FuncMap{
 }).Parse(reportText))
 
 // Page returns the scoreboard as an HTML page to print or send. For privacy, it leaves out the notes, which can quote
-// values of rows, and hides row counts below --groups.
+// values of rows, and hides row counts below e.MinRows (set by --groups).
 func Page(e api.Evaluation, wanted Columns, version string, now time.Time) ([]byte, error) {
 	e = redactSmallCounts(e)
 	var page bytes.Buffer
@@ -116,6 +116,6 @@ func redactSmallCounts(e api.Evaluation) api.Evaluation {
 			e.Members[i] = api.Score{Name: s.Name, Model: s.Model, Note: "answered " + e.Count(s.Counted) + " rows"}
 		}
 	}
-	AddCells(&e) // the cells from the node still show the small counts
+	AddCells(&e) // rebuild the table, whose text still shows the counts removed above
 	return e
 }
