@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -31,7 +30,6 @@ type evaluateOptions struct {
 
 func evaluateCommand(a *asker) *cobra.Command {
 	var e evaluateOptions
-	var onlyCells bool
 	cmd := &cobra.Command{
 		Use:   "evaluate [FILE.csv | FOLDER]",
 		Short: "Show how good each model is, and all together",
@@ -47,9 +45,6 @@ A model answers a row that it has learnt from as it did while that row was held 
   caucus evaluate test.csv --for anyone --log-loss`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if onlyCells {
-				return printCells()
-			}
 			if len(args) == 1 && e.data.file != "" {
 				return usageError("name one file with rows and their right answers: caucus evaluate test.csv")
 			} else if len(args) == 1 {
@@ -69,20 +64,7 @@ A model answers a row that it has learnt from as it did while that row was held 
 	cmd.Flags().BoolVar(&e.columns.AUC, "auc", false, "show the AUC also with more than two labels: 1 is best, and 0.5 is guessing")
 	cmd.Flags().BoolVar(&e.columns.LogLoss, "log-loss", false, "also show the log loss, as contests count: 0 is best")
 	cmd.Flags().StringVar(&e.save, "save", "", "also write a report to this `FILE.html`, to print or send. It has no row of anybody. A board can be FILE.csv")
-	cmd.Flags().BoolVar(&onlyCells, "child-cells", false, "")
-	cmd.Flags().Lookup("child-cells").Hidden = true
 	return cmd
-}
-
-// printCells reads a reply of /evaluate from stdin, and prints its table of scores as formatted text cells in JSON. The
-// Python client needs this for nodes before 0.7.0, whose replies lack that table.
-func printCells() error {
-	var reply api.Evaluation
-	if err := json.NewDecoder(os.Stdin).Decode(&reply); err != nil {
-		return err
-	}
-	report.AddCells(&reply)
-	return printJSON(reply.Cells)
 }
 
 // request asks the node for the models' scores, and writes the report file if --save is given.

@@ -2,15 +2,12 @@
 
 import csv
 import io
-import json
-import subprocess
 from html import escape
 from typing import Any
 
 from ._advice import CONTROL, in_python
 from ._answers import answers_of
 from ._cells import names_of, rows_of, word
-from ._child import program
 
 # codes of findings
 NEEDS_NEW_ROWS = {"too_good", "leak", "lacks_column", "other_values", "knows_part", "not_asked", "few_in_common"}
@@ -24,7 +21,6 @@ TITLES = {
     "counts": "counts",
     "for anyone": "for anyone",
 }
-NO_CELLS = "This node is too old to send its table: update caucus there, or install the wheel of your system here."
 
 
 class Scoreboard(dict[str, Any]):
@@ -39,10 +35,9 @@ class Scoreboard(dict[str, Any]):
             return _entries(self["board"])
         if not any(member["counted"] for member in self["members"] or []):
             return []
-        try:
-            cells = self.get("cells") or _cells_from_program(self)
-        except (RuntimeError, OSError, subprocess.CalledProcessError):
-            return [[NO_CELLS]]
+        if "cells" not in self:
+            return _table_of_old_node(self)
+        cells = self["cells"]
         titles = [column["title"] for column in cells["columns"] if column["title"] in TITLES]
         lines = [[line["name"], *(line["text"].get(title, "") for title in titles)] for line in cells["lines"]]
         return [["name", *(TITLES[title] for title in titles)], *lines]
@@ -80,16 +75,31 @@ def _entries(board: dict[str, Any]) -> list[list[str]]:
     return table
 
 
-def _cells_from_program(reply: dict[str, Any]) -> Any:
-    """Have the program of this package build the cells. Nodes before 0.7.0 send only the figures."""
-    done = subprocess.run(
-        [program(), "evaluate", "--child-cells"],
-        input=json.dumps(reply).encode(),
-        capture_output=True,
-        check=True,
-        creationflags=getattr(subprocess, "CREATE_NO_WINDOW", 0),
-    )
-    return json.loads(done.stdout)
+def _table_of_old_node(reply: dict[str, Any]) -> list[list[str]]:
+    """Nodes before 0.7.0 send no cells. Their replies never change, so new columns don't belong here."""
+    members = sorted(reply["members"] or [], key=lambda member: member.get("rank", len(reply["members"]) + 1))
+    measured = sum(member["counted"] > 0 for member in members)
+    joint = [reply["joint"]] * (measured > 1)
+    if joint and "anyone" in reply:
+        joint.append({**reply["anyone"], "name": "together, for anyone"})
+    mean = [reply["mean"]] if "mean" in reply and _figures(reply["mean"])[0] != _figures(reply["joint"])[0] else []
+    shares = {"counts": "counts"} if len(members) > 1 else {}
+    if shares and "counts_anyone" in members[0]:
+        shares["counts_anyone"] = "for anyone"
+    table = [["name", "usually off by" if "number" in reply["joint"] else "right", "likely", *shares.values()]]
+    for line in joint + members + mean + [reply["always"]]:
+        is_member = any(line is member for member in members)
+        table.append([line["name"], *_figures(line), *(f"{line.get(key, 0):.0%}" * is_member for key in shares)])
+    return table
+
+
+def _figures(score: dict[str, Any]) -> list[str]:
+    if not score["counted"]:
+        return ["-", ""]
+    if "number" not in score:
+        return [f"{score['accuracy']:.1%}", f"{100 * score['low']:.0f} to {score['high']:.0%}"]
+    error, low, high = (f"{float(format(score['number'][key], '.3g')):,g}" for key in ("error", "low", "high"))
+    return [error, f"{low} to {high}"]
 
 
 def question_of(X: Any, y: Any, card: dict[str, Any]) -> dict[str, Any]:

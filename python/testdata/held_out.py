@@ -169,8 +169,6 @@ class HeldOut(unittest.TestCase):
         shown = repr(board)
         del board["cells"]  # nodes before 0.7.0 send none
         self.assertEqual(repr(board), shown)
-        with mock.patch.dict("os.environ", CAUCUS_BIN="no-such-program"):
-            self.assertIn("update caucus there", repr(board))
         self.assertEqual(node.evaluate()["members"][1]["origin"], "refuted")
 
     def test_cross_validation_on_own_rows_warns(self) -> None:
