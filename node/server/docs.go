@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -21,11 +22,11 @@ import (
 
 // addDocs serves /openapi.json, generated from the routes, and its viewer /docs. The examples use the model's column names,
 // which can change: a model without names adopts a teammate's.
-func (s *Server) addDocs(g *gin.Engine) {
+func (s *Server) addDocs() {
 	var mu sync.Mutex
 	var shown ml.Card
 	var document json.RawMessage // cached until the model card changes: building it takes 20 ms
-	g.GET("/openapi.json", reply(func(c *gin.Context) (any, error) {
+	s.Route("GET /openapi.json", Public, func(c *gin.Context) (any, error) {
 		s.CountSent(c, api.SentCards, 1)
 		mu.Lock()
 		defer mu.Unlock()
@@ -39,11 +40,13 @@ func (s *Server) addDocs(g *gin.Engine) {
 		}
 		shown, document = card, made
 		return document, nil
-	}, sendProblem))
-	viewer := gin.WrapH(v5emb.New("Caucus", "/openapi.json", "/docs/"))
-	g.GET("/docs", viewer)
-	g.GET("/docs/*file", viewer)
+	})
+	viewer := Wrap(v5emb.New("Caucus", "/openapi.json", "/docs/"))
+	s.Route("GET /docs", Public, viewer)
+	s.Route("GET /docs/*file", Public, viewer)
 }
+
+var pathParameter = regexp.MustCompile(`:(\w+)`)
 
 func (s *Server) document(card ml.Card) ([]byte, error) {
 	r := openapi31.NewReflector()
@@ -54,21 +57,15 @@ func (s *Server) document(card ml.Card) ([]byte, error) {
 		if route.summary == "" {
 			continue
 		}
-		path := strings.NewReplacer(":id", "{id}", ":name", "{name}").Replace(route.path)
+		path := pathParameter.ReplaceAllString(route.path, "{$1}")
 		o, err := r.NewOperationContext(route.method, path)
 		if err != nil {
 			return nil, err
 		}
 		o.SetSummary(route.summary)
-		if strings.Contains(path, "{id}") {
-			o.AddReqStructure(struct {
-				ID string `path:"id"`
-			}{})
-		}
-		if strings.Contains(path, "{name}") {
-			o.AddReqStructure(struct {
-				Name string `path:"name"`
-			}{})
+		for _, match := range pathParameter.FindAllStringSubmatch(route.path, -1) { // the library reads parameters from struct tags
+			field := reflect.StructField{Name: "Value", Type: reflect.TypeFor[string](), Tag: reflect.StructTag(`path:"` + match[1] + `"`)}
+			o.AddReqStructure(reflect.New(reflect.StructOf([]reflect.StructField{field})).Interface())
 		}
 		if route.in != nil {
 			o.AddReqStructure(route.in)

@@ -124,23 +124,21 @@ func (r *inferenceRequest) choose(all []output) ([]output, error) {
 	return wanted, nil
 }
 
-func (s *Server) addInference(g *gin.RouterGroup) {
-	answer := func(path string, handle Handler) {
-		g.GET(path, reply(handle, sendInferenceError))
-	}
-	answer("", func(*gin.Context) (any, error) {
+func (s *Server) addInference() {
+	add := func(pattern string, handle Handler) { s.Route(pattern, Public, handle).sendError = sendInferenceError }
+	add("GET /v2", func(*gin.Context) (any, error) {
 		return gin.H{"name": "caucus", "version": s.Version, "extensions": []string{}}, nil
 	})
-	answer("/health/live", func(*gin.Context) (any, error) { return gin.H{"live": true}, nil })
-	answer("/health/ready", func(c *gin.Context) (any, error) {
+	add("GET /v2/health/live", func(*gin.Context) (any, error) { return gin.H{"live": true}, nil })
+	add("GET /v2/health/ready", func(c *gin.Context) (any, error) {
 		_, err := s.ready(c)
 		return gin.H{"ready": true}, err
 	})
-	answer("/models/:model", s.modelInfo)
-	answer("/models/:model/ready", func(c *gin.Context) (any, error) {
+	add("GET /v2/models/:model", s.modelInfo)
+	add("GET /v2/models/:model/ready", func(c *gin.Context) (any, error) {
 		return gin.H{"name": c.Param("model"), "ready": true}, s.knowsModel(c.Param("model"))
 	})
-	g.POST("/models/:model/infer", reply(s.infer, sendInferenceError))
+	add("POST /v2/models/:model/infer", s.infer)
 }
 
 // sendInferenceError writes an error in the format of the Open Inference Protocol.

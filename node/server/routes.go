@@ -26,6 +26,7 @@ type Route struct {
 	method, path string
 	access       Access
 	handle       Handler
+	sendError    func(*gin.Context, error)
 	maxUpload    int64 // size limit of a request body from the node's owner on localhost; 0 means the usual limit
 
 	summary string // text for /docs; a route without one is not listed
@@ -35,7 +36,7 @@ type Route struct {
 // Route adds a route with a pattern such as "GET /marks/:name". Call it before [Server.Handler].
 func (s *Server) Route(pattern string, access Access, handle Handler) *Route {
 	method, path, _ := strings.Cut(pattern, " ")
-	r := &Route{method: method, path: path, access: access, handle: handle}
+	r := &Route{method: method, path: path, access: access, handle: handle, sendError: sendProblem}
 	s.routes = append(s.routes, r)
 	return r
 }
@@ -55,7 +56,7 @@ func (r *Route) matches(c *gin.Context) bool {
 
 func (s *Server) mountRoutes(g *gin.Engine) {
 	for _, r := range s.routes {
-		g.Handle(r.method, r.path, s.authorize(r.access), reply(r.handle, sendProblem))
+		g.Handle(r.method, r.path, s.authorize(r.access), reply(r.handle, r.sendError))
 	}
 }
 

@@ -63,9 +63,9 @@ func (s *Server) Handler() http.Handler {
 	g.HandleMethodNotAllowed = true
 	g.Use(s.metrics.count, gin.CustomRecovery(s.crashed), s.allowOrigin, s.guardMembersOnly, s.limit)
 	s.addCoreRoutes()
+	s.addInference()
+	s.addDocs()
 	s.mountRoutes(g)
-	s.addInference(g.Group("/v2"))
-	s.addDocs(g)
 	page := gin.WrapH(web.Handler())
 	g.NoRoute(func(c *gin.Context) {
 		isGet := c.Request.Method == http.MethodGet || c.Request.Method == http.MethodHead
