@@ -156,7 +156,7 @@ type Vote struct {
 type Batch struct {
 	Results   []Result    `json:"results"`
 	Classes   []string    `json:"classes"`
-	Status    string      `json:"status"` // the worst status of any row
+	Status    string      `json:"status"` // like Consensus.Status, for all rows together; never a tie
 	Summary   string      `json:"summary"`
 	Method    string      `json:"method"`
 	Reason    string      `json:"reason"`
