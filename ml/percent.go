@@ -8,8 +8,8 @@ import (
 	"caucus/ml/table"
 )
 
-// Caucus reads 12% as 12, but a spreadsheet stores 0.12, which is what pandas and release 0.2.0 read. A percentage
-// therefore keeps its % sign until it reaches a model, whose column converts it to the scale of the training data.
+// One model may have learnt 12% as 12, and another as 0.12 (from a spreadsheet, through pandas or release 0.2.0). So a
+// percentage keeps its % sign until it reaches a model, which converts it to the scale of its own training data.
 
 func isPercent(s string) bool { return strings.HasSuffix(s, "%") }
 

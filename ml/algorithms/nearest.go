@@ -18,7 +18,7 @@ type finder struct {
 	axes  axes         // PCA projection of the points in f.quick; empty if they are not projected
 }
 
-const minPCAColumns = 16 // with fewer columns, a search skips most boxes even without PCA
+const minPCAColumns = 16 // with fewer columns, the k-d tree is fast without PCA
 
 func newFinder(x []float64, width int) *finder {
 	f := &finder{x: x, width: width, all: sync.OnceValue(func() []box { return newBoxes(x, width, true) })}

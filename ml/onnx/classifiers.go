@@ -7,8 +7,8 @@ import (
 )
 
 // classifier returns an operator that outputs each row's label and scores. The decide callback fills in one row's scores
-// and returns its label index; given a forest, it finds them preset to the sums over the trees. Each row costs work units
-// of the maxWork budget.
+// and returns the label index. For a forest, the scores start as the sums over the trees. The parameter work is the cost of
+// one row, counted against maxWork.
 func classifier(labels []float64, scores, work int, trees *forest, decide func(row, scores []float64) int) operator {
 	return func(c *call) *tensor {
 		rows, width := c.in[0].shape[0], c.width(1)

@@ -39,7 +39,7 @@ func (m *Matching) idsAgree() bool {
 	}
 	return slices.ContainsFunc(m.common.without(m.id.name), func(c commonColumn) bool {
 		agrees, between := agree(len(nows), func(a, b int) bool { return c.now[nows[a]] == c.old[olds[b]] })
-		// In a nearly constant column, a few differences can be chance.
+		// A nearly constant column agrees under any pairing. So it must differ often enough in wrongly paired rows.
 		const minDifferences = 20
 		return !m.isCounter(c) && agrees && between >= min(minDifferences, len(nows)/2)
 	})

@@ -120,9 +120,9 @@ func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked qu
 	return e.newRows(v, asked, answers, found, votes)
 }
 
-// newRows bundles each row's votes, true answer and similarity to the members' data. inTable has each row's index in this
-// node's table, or -1; a row of the table is left out of its own cluster when its similarity is computed. If the true
-// answer is an unknown label or an unreadable number, the row's Number is NaN.
+// newRows bundles each row's votes, true answer and similarity to the members' data. An unusable answer gives a Number of
+// NaN. inTable has each row's index in this node's training table, or -1, so that a row does not count as its own
+// neighbour.
 func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, inTable []int, votes [][]vote.Ballot) []judge.Row {
 	groups := make([]int, len(inTable))
 	for k, row := range inTable {

@@ -70,8 +70,8 @@ type Config struct {
 	KeepsTest bool // this node owns a secret test set; its labelled rows may be from that, so they are never sent
 }
 
-// Start opens a node's store, serves its rows to members, and fetches the rows of the members in c.From. It ignores members
-// that predict a different target.
+// Start opens this node's labelled rows, serves /labels, and shares the rows with members. It also fetches the rows of the
+// members named in c.From, if they predict the same target.
 func Start(srv *server.Server, c Config) (*Store, error) {
 	t := srv.Team
 	s, err := Open(t.Folder, c.From, t.Log)

@@ -52,7 +52,7 @@ var (
 	RowsSent     = Kind{"rows_sent", "the rows went to the members, without their answers"}
 )
 
-// Notes on one member. They follow its name.
+// Notes on one member, printed after the member's name.
 var (
 	Offline     = Kind{"offline", "offline"}
 	Fitting     = Kind{"fitting", "not measured yet: it is still testing its model on its own rows"}
