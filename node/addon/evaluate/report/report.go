@@ -19,8 +19,8 @@ import (
 // Columns selects optional columns.
 type Columns struct{ AUC, LogLoss bool }
 
-// A Board is the scoreboard as the terminal and the printed report show it.
-type Board struct {
+// A Scoreboard is the scoreboard as the terminal and the printed report show it.
+type Scoreboard struct {
 	Titles  []string // column titles, without the column of names
 	Lines   []Line
 	Remarks []string // sentences about members
@@ -34,11 +34,11 @@ type Line struct {
 }
 
 // New builds the scoreboard of an evaluation, with the default columns plus the optional ones set in wanted.
-func New(e api.Evaluation, wanted Columns) Board {
+func New(e api.Evaluation, wanted Columns) Scoreboard {
 	if e.Cells == nil { // nodes before 0.7.0 send no cells
 		AddCells(&e)
 	}
-	b := Board{Remarks: e.Cells.Remarks, Missing: missing(e.Joint, wanted)}
+	b := Scoreboard{Remarks: e.Cells.Remarks, Missing: missing(e.Joint, wanted)}
 	for _, line := range e.Cells.Lines {
 		if !line.Optional {
 			b.Lines = append(b.Lines, Line{CellLine: line})
@@ -75,7 +75,7 @@ func missing(joint api.Score, wanted Columns) []string {
 }
 
 // Cells returns the table for the terminal: the titles, then each line with its name first.
-func (b Board) Cells() [][]string {
+func (b Scoreboard) Cells() [][]string {
 	rows := [][]string{append([]string{"NAME"}, b.Titles...)}
 	for _, line := range b.Lines {
 		rows = append(rows, append([]string{line.Name}, line.Cells...))
@@ -97,7 +97,7 @@ func Page(e api.Evaluation, wanted Columns, version string, now time.Time) ([]by
 	var page bytes.Buffer
 	err := pages.Execute(&page, struct {
 		api.Evaluation
-		Board
+		Scoreboard
 		Rare    []string
 		Version string
 		Now     time.Time
