@@ -115,23 +115,30 @@ func testEachSentenceOfTheSheet(t *sim.T) {
 	has(t, fmt.Sprint(f.Sheet()), "The language model at api.example")
 }
 
-func TestTheSheetBeginsWithSixLines(t *testing.T) { sim.Run(t, testTheSheetBeginsWithSixLines) }
+func TestTheSheetBeginsWithFiveLines(t *testing.T) { sim.Run(t, testTheSheetBeginsWithFiveLines) }
 
-func testTheSheetBeginsWithSixLines(t *sim.T) {
+func testTheSheetBeginsWithFiveLines(t *sim.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.MinRows, config.Drop = 5, []string{"name"}
 	short := func() string {
 		first := config.PrivacyFacts().Sheet().Sections[0]
-		if len(first.Lines) != 6 {
+		if len(first.Lines) != 5 {
 			t.Errorf("%+v", first)
 		}
 		return fmt.Sprint(first)
 	}
-	has(t, short(), "No row of your table does. The rows of your questions go to members", "Everybody who reaches the address",
-		"TLS 1.3", "--drop name, --groups 5. Off: --members-only and --here.")
+	whole := func() string { return fmt.Sprint(config.PrivacyFacts().Sheet()) }
+	has(t, short(), "No row of your table does", "members get what you ask about", "Does your model leave? No", "Everybody who reaches the address")
+	lacks(t, short(), "--")
+	has(t, whole(), "TLS 1.3", "--drop name, --groups 5. Off: --members-only and --here.")
+	config = keeping(t, lending(t, config), header+patients(5, 30))
+	config.Tunnel = "srv.us"
+	has(t, short(), "The 30 rows of your test go", "members get a copy", "Everybody on the Internet", "sees the board")
 	config.Here, config.MembersOnly, config.Model = true, true, elsewhere{config.Model, t}
-	has(t, short(), "Nor do your questions", "votes on goes to models.example", "Nobody else gets anything", "? --members-only, --here, --drop")
-	lacks(t, short(), "Off:")
+	has(t, short(), "Members get no question", "votes on goes to models.example", "Nobody else gets anything")
+	lacks(t, short(), "your test|board")
+	has(t, whole(), "? --members-only, --here, --lend")
+	lacks(t, whole(), "Off:")
 }
 
 func TestTheSheetCountsRowsForAModelElsewhere(t *testing.T) {

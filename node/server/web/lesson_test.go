@@ -68,8 +68,12 @@ func TestALessonWithATableAndTheKeyboardAlone(t *testing.T) {
 	bo.press("#switch-lend input", " ")
 	bo.see("#switch-lend-outcome code", "--lend")
 	bo.wait(hasFocus("#switch-lend input:checked"))
-	bo.wait(`/switched on\?[^.]*--lend/.test(document.getElementById("privacy-tab").innerText)`)
+	bo.see("#in-short", "members get a copy")
+	bo.holds(`document.querySelectorAll("#in-short p").length === 5 && !document.getElementById("sheet").checkVisibility()`)
 	bo.look("table-9-switches")
+	bo.press("#whole-sheet > summary", kb.Enter)
+	bo.wait(`/switched on\?[^.]*--lend/.test(document.getElementById("privacy-tab").innerText)`)
+	bo.look("table-10-whole-sheet")
 
 	nextDay(t, teacher, ana, bo)
 	teacher.wait(`document.querySelector("#switch-hand-out input")?.checked`)

@@ -50,6 +50,7 @@ func TestTheSheetAndTakingLabelsBack(t *testing.T) {
 	p.click("#truth button")
 	p.see("#truth", "Members can read these rows")
 	p.click("#to-privacy")
+	p.click("#whole-sheet > summary")
 	p.see("#sheet", "You have 1.")
 	p.see("#sheet", "<b>Baker")
 	p.see("#sheet", "borows of questions")
