@@ -26,6 +26,20 @@ export function fill(id, ...children) {
   if (focused && document.activeElement === document.body) byId(focused)?.focus({ preventScroll: true });
 }
 
+/**
+ * groupBy is Map.groupBy, which Safari 16 lacks.
+ * @type {<T, K>(items: T[], keyOf: (item: T) => K) => Map<K, T[]>}
+ */
+export const groupBy = (items, keyOf) => {
+  const groups = new Map();
+  for (const item of items) {
+    const key = keyOf(item);
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key).push(item);
+  }
+  return groups;
+};
+
 /** labels are the answers that this node and its team can give. */
 export const labels = [];
 

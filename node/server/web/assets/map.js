@@ -2,7 +2,7 @@
 import { agreed } from "./answer.js";
 import { call } from "./api.js";
 import { canBeAxis, makeAxis } from "./axis.js";
-import { addLabels, byId, colour, el, fill, inFull, labels, member, memberColour, percent, place, swatch, task } from "./dom.js";
+import { addLabels, byId, colour, el, fill, groupBy, inFull, labels, member, memberColour, percent, place, swatch, task } from "./dom.js";
 import { columns, question, rowsThatFit, setRow } from "./form.js";
 import { grouped, inSteps } from "./number.js";
 import { explore, mark, names, plot } from "./plot.js";
@@ -97,7 +97,7 @@ async function choose() {
   const sketch = async (best, keep) => {
     const { reply } = await askAll(best, keep, coarse);
     const said = reply.results.filter((result) => result.label);
-    const sizes = [...Map.groupBy(said, (result) => result.label).values()].map((same) => same.reduce(add, 0));
+    const sizes = [...groupBy(said, (result) => result.label).values()].map((same) => same.reduce(add, 0));
     return { best, keep, late: isLate(reply), found: sizes.length, variety: (said.reduce(add, 0) - Math.max(0, ...sizes)) / coarse ** 2 };
   };
   const tried = [];

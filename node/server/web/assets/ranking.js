@@ -1,7 +1,7 @@
 // The board on the page: a ranking for a projector, which moves as members change their models.
 import { hasPassword } from "./api.js";
 import { watchBoard } from "./board.js";
-import { bar, byId, el, fill, rowCount, sentence, whole } from "./dom.js";
+import { bar, byId, el, fill, groupBy, rowCount, sentence, whole } from "./dom.js";
 import { showTab } from "./tabs.js";
 
 /** @typedef {import("./board.js").Board} Board */
@@ -54,7 +54,7 @@ function showScoresHeading(isKeeper) {
 /** @param {Board} board */
 function showBoard({ keeper, rows, target, is_number: isNumber, entries, note }) {
   const ranked = entries.filter((entry) => entry.rank);
-  const remarks = Map.groupBy(entries.filter((entry) => !entry.rank || entry.note),
+  const remarks = groupBy(entries.filter((entry) => !entry.rank || entry.note),
     (entry) => (entry.rank ? sentence(entry.note ?? "") : `no rank. ${sentence(entry.reason ?? "")}`));
   fill("board-title", [`${keeper}\u2019s hidden test`, rowCount(rows), target].filter(Boolean).join(" \u00b7 "));
   fill("board-about", explain(ranked, isNumber));

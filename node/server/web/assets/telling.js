@@ -1,7 +1,7 @@
 // Which columns separate the team's answers best. The page finds out by asking, so it works with every kind of model.
 import { call } from "./api.js";
 import { canBeAxis, hasSteps } from "./axis.js";
-import { task } from "./dom.js";
+import { groupBy, task } from "./dom.js";
 import { columns, question, random, rowsThatFit } from "./form.js";
 
 const mostRows = 1200;
@@ -31,7 +31,7 @@ function effect(rows, column) {
   const mean = (some) => some[0].says.map((_, k) => some.reduce((sum, row) => sum + row.says[k], 0) / some.length);
   const all = mean(rows);
   let sum = 0;
-  for (const part of Map.groupBy(rows, (row) => Math.floor(parts * row.chances[column])).values()) {
+  for (const part of groupBy(rows, (row) => Math.floor(parts * row.chances[column])).values()) {
     sum += part.length * Math.hypot(...mean(part).map((x, k) => x - all[k])) ** 2;
   }
   return sum;

@@ -1,5 +1,5 @@
 // Who said what, and how much it counted.
-import { el, member, memberColour, percent, share, table, tag } from "./dom.js";
+import { el, groupBy, member, memberColour, percent, share, table, tag } from "./dom.js";
 import { grouped } from "./number.js";
 
 const longName = 15; // letters; a longer one gets a line of its own
@@ -51,6 +51,6 @@ function says({ outcome, needed, label, prediction, probabilities }) {
 /** silences says why members did not vote, each reason once, and only a few. */
 export function silences(votes) {
   const silent = votes.filter((vote) => vote.outcome !== "ok" && vote.needed !== false && vote.reason);
-  return [...Map.groupBy(silent, (vote) => vote.reason)].slice(0, few).map(([reason, same]) =>
+  return [...groupBy(silent, (vote) => vote.reason)].slice(0, few).map(([reason, same]) =>
     el("p", { class: "small" }, `${same.length > few ? `${same.length} members` : same.map((vote) => vote.name).join(", ")}: ${reason}`));
 }
