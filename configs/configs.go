@@ -37,6 +37,7 @@ type Data struct {
 	As     string // "number" or "labels": how to predict a numeric label column
 	TeamAs string // the team's value of As; used if As is empty and the column allows it
 	Drop   []string
+	Ignore []string
 	Sheet  string
 
 	InTeam     bool // InTeam, IsForeign and TeamLabels are passed on to dataset.Options

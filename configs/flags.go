@@ -47,7 +47,8 @@ func table(m *Model, n *Node) []setting {
 		{"as", &m.As, inUp | definesModel | perTable, "predict a column of numbers as `number` or as labels (default: up to 50 whole numbers are labels)"},
 		{"sheet", &m.Sheet, inUp | definesModel | definesTask | perTable | backedUp, "`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)"},
 		{"drop", &m.Drop, inUp | definesModel | perTable | backedUp, "leave out these `COLUMNS`, with commas between"},
-		{"params", &m.Params, inTrain | definesModel | perTable, "settings of the model, named as in scikit-learn, such as `n_neighbors=7`"},
+		{"ignore", &m.Ignore, inTrain | definesModel | perTable, "the model does not use these `COLUMNS`, but they stay in your table; to keep them private, use --drop"},
+		{"params", &m.Params, inTrain | definesModel | perTable, "settings of the model, named as in scikit-learn, such as `n_neighbors=7`; \"caucus train --help\" explains them"},
 
 		{"model-file", &m.File, selectsNode | definesModel | definesTask | filePath, "use a trained model: a `FILE` of \"caucus train\", an ONNX file, or XGBoost's JSON"},
 		{"upstream", &m.Upstream, selectsNode | definesModel | definesTask, "vote with a model server that already runs, such as a Flask app, at this `URL`"},
@@ -143,7 +144,7 @@ func (s setting) declare(fs *pflag.FlagSet) {
 	switch f := fs.Lookup(s.name); {
 	case s.name == "model":
 		f.DefValue = ""
-	case s.name == "drop":
+	case s.name == "drop" || s.name == "ignore":
 		f.Value, f.DefValue = columnNames{f.Value, f.Value.(pflag.SliceValue)}, ""
 	case s.name == "params":
 		f.Value, f.DefValue = allowEmpty{f.Value}, ""

@@ -37,7 +37,7 @@ func (s Settings) over(earlier Settings) Settings {
 		if value != earlier[source] {
 			end("params")
 			if source == "model-file" { // a trained model does not use the earlier table
-				end("data", "label", "as", "drop", "sheet", "hand-out")
+				end("data", "label", "as", "drop", "ignore", "sheet", "hand-out")
 			}
 		}
 		// A different model invalidates the settings for the old model's server. Keep them if no old model was saved: it

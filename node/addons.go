@@ -10,6 +10,7 @@ import (
 	"caucus/node/addon/labels"
 	"caucus/node/addon/lend"
 	"caucus/node/addon/pack"
+	"caucus/node/addon/student"
 	"caucus/node/addon/uploads"
 	"caucus/node/addon/upstream"
 	"caucus/node/addon/upstream/names"
@@ -35,6 +36,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	if err != nil {
 		return err
 	}
+	student.Start(s, student.Config{Taken: test.Taken, Table: c.Table, Params: c.Params, Gate: test.Gate})
 	evaluate.Start(s, c.examConfig(labelled, test), files)
 
 	n.team.Refresh() // update the team's snapshot (View) with what the add-ons have loaded from disk

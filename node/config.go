@@ -28,6 +28,7 @@ type Config struct {
 	Name        string                       // name of the node and its state folder; the default is like ana-knn
 	DisplayName string                       // overrides the name that other members see
 	Model       ml.Model                     // the model that votes
+	Params      map[string]string            // the hyperparameters of Model as typed, for the list of tries
 	Groups      *groups.Set                  // summary of the training rows for other members; nil sends none
 	Table       *dataset.Dataset             // training data, also used to score the members' models; requires Groups
 	MinRows     int                          // categories in fewer rows are kept private; Groups must be built with the same minimum

@@ -71,7 +71,7 @@ var flagGroups = []struct{ title, flags string }{
 	{"Common", "data label model join name tunnel lend"},
 	{"What leaves your machine", "drop groups here members-only"},
 	{"A contest", "hand-out test new-contest yes"},
-	{"Your table and its model", "as sheet params for labels-from"},
+	{"Your table and its model", "as sheet ignore params for labels-from"},
 	{"A model that you have already", "model-file upstream llm llm-model llm-key-file feature-names label-names"},
 	{"The network", "listen public-url nearby allow-origin token-file"},
 	{"More", ""},

@@ -3,13 +3,10 @@ package main
 import (
 	"bytes"
 	"cmp"
-	"encoding/csv"
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
-	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -65,36 +62,23 @@ It needs no node. A node that joins without a table of its own gets it by itself
 	return cmd
 }
 
-// formula matches cells that a spreadsheet could execute. Harmless cells such as "-5 kg" and "- (none)" must not match.
-var formula = regexp.MustCompile(`(?s)^=.|^[-+@].*(\w\s*\(|\|)`)
-
-// saveTable writes a CSV file with spreadsheet formulas escaped. It refuses to overwrite a file with different content. It
-// adds the byte order mark that Excel needs for non-ASCII text, unless plain is set.
+// saveTable writes the table for a spreadsheet, but without a byte order mark if plain is set. It refuses to overwrite a
+// file with different content.
 func saveTable(t *hiddentest.HandOut, path string, plain bool) error {
-	rows, err := csv.NewReader(bytes.NewReader(t.CSV)).ReadAll()
+	text, escaped, err := t.ForSpreadsheet()
 	if err != nil {
 		return err
 	}
-	guarded := ""
-	for _, row := range rows {
-		for j, cell := range row {
-			if formula.MatchString(cell) {
-				row[j], guarded = "'"+cell, cell
-			}
-		}
+	if escaped != "" {
+		say("Note: a spreadsheet would run cells such as %.40q, so they begin with ' in this file. Caucus reads them without it. For another program, leave out --save", escaped)
 	}
-	if guarded != "" {
-		say("Note: a spreadsheet would run cells such as %.40q, so they begin with ' in this file. Caucus reads them without it. For another program, leave out --save", guarded)
+	if plain {
+		text = withoutBOM(text)
 	}
-	var text bytes.Buffer
-	if !plain && bytes.ContainsFunc(t.CSV, func(r rune) bool { return r > unicode.MaxASCII }) {
-		text.WriteString(byteOrderMark)
-	}
-	_ = csv.NewWriter(&text).WriteAll(rows) // writing to a Buffer cannot fail
-	if old, err := os.ReadFile(path); err == nil && !bytes.Equal(withoutBOM(old), withoutBOM(text.Bytes())) {
+	if old, err := os.ReadFile(path); err == nil && !bytes.Equal(withoutBOM(old), withoutBOM(text)) {
 		return fmt.Errorf("%s is there already, and has other rows. Choose another name, or delete it", path)
 	}
-	return state.Replace(path, text.Bytes())
+	return state.Replace(path, text)
 }
 
 const byteOrderMark = "\ufeff"

@@ -19,6 +19,7 @@ func trainCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "train [FILE]",
 		Short: "Train a model, measure it, and save it",
+		Long:  "Train a model, measure it, and save it. These are the kinds for --model, with their --params:\n" + describe.KindsHelp(),
 		Example: `  caucus train titanic.csv --label Survived --save titanic.model
   caucus serve titanic.model`,
 		Args: parseArgs,

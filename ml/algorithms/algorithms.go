@@ -79,34 +79,48 @@ type kind struct {
 type param struct {
 	name                 string
 	byDefault, low, high float64 // default and allowed range; the default is 0 if it depends on the data
+	about                string  // what it does, for users
 }
+
+const (
+	aboutDepth = "How many questions a tree may ask about a row. A deep tree can learn its rows by heart."
+	aboutC     = "How closely the model follows its rows. A smaller number gives a simpler model."
+)
 
 var kinds = []kind{
 	{
 		name: "knn", about: "nearest neighbours; it keeps its rows, so it cannot be lent",
 		aliases: "kneighbors", empty: func() model { return new(knn) }, format: 2,
-		params: []param{{"n_neighbors", 5, 1, maxNeighbors}},
+		params: []param{{"n_neighbors", 5, 1, maxNeighbors, "How many similar rows vote. With few, one odd row can decide the answer."}},
 	},
 	{
 		name: "randforest", about: "random forest",
 		aliases: "rf forest randomforest", empty: func() model { return new(forest) }, lendable: true, format: 2,
-		params: []param{{"n_estimators", 100, 1, 10_000}, {"min_samples_leaf", 0, 1, 1000}, {"max_depth", 0, 1, 1000}},
+		params: []param{
+			{"n_estimators", 100, 1, 10_000, "How many trees vote. More give steadier answers, and take longer."},
+			{"min_samples_leaf", 0, 1, 1000, "The fewest rows behind each answer of a tree. More give simpler trees."},
+			{"max_depth", 0, 1, 1000, aboutDepth},
+		},
 	},
 	{
 		name: "svm", about: "support vector machine",
 		aliases: "svc svr", empty: func() model { return new(svm) }, lendable: true, format: 2,
-		params: []param{{"C", 1, 0.001, 1000}},
+		params: []param{{"C", 1, 0.001, 1000, aboutC}},
 	},
 	{
 		name: "tree", about: "one decision tree",
 		aliases: "dt cart decisiontree", empty: func() model { return new(cart) }, lendable: true, format: 2,
-		params: []param{{"max_depth", 8, 1, 100}},
+		params: []param{{"max_depth", 8, 1, 100, aboutDepth}},
 	},
 	{
 		name: "boost", about: "gradient boosting; often best on large tables",
 		aliases: "gb gbm hgb boosting gradientboosting histgradientboosting",
 		empty:   func() model { return new(boost) }, lendable: true, format: 2,
-		params: []param{{"max_iter", 100, 1, 10_000}, {"learning_rate", 0.1, 0.001, 1}, {"max_leaf_nodes", 31, 2, 1000}},
+		params: []param{
+			{"max_iter", 100, 1, 10_000, "The most rounds of learning. Each adds a tree that corrects the earlier ones."},
+			{"learning_rate", 0.1, 0.001, 1, "How much each round corrects. Small steps are safer, and need more rounds."},
+			{"max_leaf_nodes", 31, 2, 1000, "How many answers one tree can give. More find finer patterns, also false ones."},
+		},
 	},
 	{
 		name: "bayes", about: "naive Bayes, good for free texts; only for labels",
@@ -117,7 +131,10 @@ var kinds = []kind{
 		name: "linear", about: "logistic or ridge regression; often best on small tables",
 		aliases: "lr logreg logit logistic logisticregression linreg linearregression ridge",
 		empty:   func() model { return new(linear) }, lendable: true, format: 3,
-		params: []param{{"C", 0, 0.0001, 10_000}, {"n_knots", 0, 0, 20}},
+		params: []param{
+			{"C", 0, 0.0001, 10_000, aboutC},
+			{"n_knots", 0, 0, 20, "At how many places the line of each column may bend. With 0 it is straight."},
+		},
 	},
 }
 
@@ -136,17 +153,25 @@ func Kinds() []string {
 	return names
 }
 
-// About returns a kind's description and its parameters' defaults. A default that depends on the data is "".
-func About(name string) (about string, defaults map[string]string) {
+// A Param describes a hyperparameter to users.
+type Param struct {
+	Name    string
+	Default string // empty if it depends on the data
+	About   string
+}
+
+// About returns a kind's description and its parameters, sorted by name.
+func About(name string) (about string, params []Param) {
 	k, _ := find(name)
-	defaults = map[string]string{}
 	for _, p := range k.params {
-		defaults[p.name] = ""
+		described := Param{Name: p.name, About: p.about}
 		if p.byDefault >= p.low {
-			defaults[p.name] = fmt.Sprint(p.byDefault)
+			described.Default = fmt.Sprint(p.byDefault)
 		}
+		params = append(params, described)
 	}
-	return k.about, defaults
+	slices.SortFunc(params, func(a, b Param) int { return strings.Compare(a.Name, b.Name) })
+	return k.about, params
 }
 
 var notOfName = strings.NewReplacer("classifier", "", "regressor", "", "_", "", "-", "", " ", "")

@@ -24,6 +24,7 @@ type Dataset struct {
 	Notes   []string // messages for the user: what was left out, and why
 
 	Dropped  []string    // the columns of Options.Drop
+	Ignored  []string    // the columns of Options.Ignore that would have been features
 	LeftOut  []int       // indexes of the file's unused columns, not counting the target
 	Constant []ml.Column // columns that are the same in every row, and so not in Columns
 	Units    []int32     // group id of each row, as in GroupKFold; nil if rows are independent
@@ -91,6 +92,10 @@ func (f *file) names() (names []string) {
 // choose finds out which column to predict, and which of the others are useful.
 func choose(rows *table.Table, o Options) (*Dataset, error) {
 	f, all := &file{Table: rows, options: o}, slices.Clone(rows.Columns)
+	ignored, err := f.findIgnored()
+	if err != nil {
+		return nil, err
+	}
 	if err := f.drop(); err != nil {
 		return nil, err
 	}
@@ -111,17 +116,15 @@ func choose(rows *table.Table, o Options) (*Dataset, error) {
 	if f.selectFeatures(t); len(t.Columns) == 0 {
 		return nil, errors.New("no column is left to learn from")
 	}
-	all = slices.DeleteFunc(all, func(c *table.Column) bool { return c == label })
-	for i, c := range all {
-		if k := i - len(t.LeftOut); k == len(t.cells) || t.cells[k] != c {
-			t.LeftOut = append(t.LeftOut, i)
-		}
-	}
 	t.scoreColumns()
 	t.Units = f.groupRows(t)
 	f.noteDates(t.Columns)
 	canonical := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Canonical()
 	t.Target, t.Labels, t.Columns = canonical.Target, canonical.Labels, canonical.Columns
+	if err := f.ignore(t, ignored); err != nil {
+		return nil, err
+	}
+	t.LeftOut = t.leftOut(slices.DeleteFunc(all, func(c *table.Column) bool { return c == label }))
 	if len(t.Labels) == 1 && !o.InTeam {
 		f.note("All your rows are %s. You need teammates who have others.", t.Labels[0])
 	}

@@ -16,6 +16,7 @@ type Options struct {
 	Label  string       // the column to predict; by default a sensible guess
 	As     string       // AsNumber or AsLabels, for a numeric target; by default, one with few distinct integers is classified
 	Drop   []string     // columns to leave out
+	Ignore []string     // columns that are no features, but still belong to the table; see Dataset.Keys
 	Layout table.Layout // where the table is in its file
 	InTeam bool         // teammates have tables too, so don't warn if this one has a single label
 

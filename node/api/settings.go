@@ -20,7 +20,8 @@ type Settings struct {
 	Join        *string            `json:"join,omitempty"`   // the invitation that a teammate sent
 	Name        *string            `json:"name,omitempty"`   // the node's name; can change only together with Join
 
-	NewContest *bool `json:"new-contest,omitempty"` // since 0.7.0; only in PATCH requests
+	Ignore     *[]string `json:"ignore,omitempty"`      // since 0.7.0
+	NewContest *bool     `json:"new-contest,omitempty"` // since 0.7.0; only in PATCH requests
 }
 
 // Setup is the reply of GET and PATCH /settings. If Fixed is set, all other fields are empty.
@@ -48,6 +49,7 @@ type ModelKind struct {
 type ModelParam struct {
 	Name    string `json:"name"`
 	Default string `json:"default"` // empty: the default depends on the table
+	About   string `json:"about"`   // since 0.7.0: what it does
 }
 
 // Progress reports how far a change of settings has got.

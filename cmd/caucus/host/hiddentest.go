@@ -146,7 +146,7 @@ func (h *Host) openModelAndTest(ctx context.Context, config node.Config, model c
 		if d.HiddenTest, err = h.handOut(ctx, whole, model, past.state, settings); err != nil {
 			return d, err
 		}
-		model.Data = configs.Data{IsQuiet: true}
+		model.Data = configs.Data{IsQuiet: true, Ignore: model.Ignore}
 		if err := learnFrom(d.HiddenTest.Offered, past.dir, &model); err != nil {
 			return d, err
 		}
@@ -195,6 +195,7 @@ func (h *Host) openWhole(config node.Config, model configs.Model) (*dataset.Data
 	case model.File+model.Upstream+model.LLM != "" && model.Test == "":
 		return nil, terminal.UsageError("your model may have learnt from the rows that --hand-out would hide. Name a test that it has not seen: --test FILE")
 	}
+	model.Ignore = nil // the split must not depend on the teacher's own model
 	return h.OpenTable(model.Data)
 }
 

@@ -121,10 +121,13 @@ func (h *Host) OpenTable(d configs.Data, said ...string) (*dataset.Dataset, erro
 		if len(d.Drop) > 0 || d.Sheet != "" || d.Label != "" && ml.ColumnKey(d.Label) != ml.ColumnKey(dataset.Iris().Target) {
 			h.Terminal.Say("Note: the model learns from the Iris flowers, so --drop, --label and --sheet do nothing. Name your table with --data FILE")
 		}
+		if len(d.Ignore) > 0 {
+			h.Terminal.Say("Note: the model uses all columns of the Iris flowers. Name your table with --data FILE")
+		}
 		return dataset.Iris(), nil
 	}
 	defer h.lowerGCTarget()()
-	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.TeamAs), Drop: d.Drop, Layout: table.Layout{Sheet: d.Sheet, Progress: h.Terminal.Progress("reading")}}
+	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.TeamAs), Drop: d.Drop, Ignore: d.Ignore, Layout: table.Layout{Sheet: d.Sheet, Progress: h.Terminal.Progress("reading")}}
 	o.InTeam, o.IsForeign, o.TeamLabels = d.InTeam, d.IsForeign, d.TeamLabels
 	t, err := dataset.Open(d.File, o)
 	if err != nil && o.As != d.As { // the team's choice of classification or regression may not suit this target: retry without it

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -19,8 +18,6 @@ import (
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/resume"
 	"caucus/configs"
-	"caucus/ml/algorithms"
-	"caucus/ml/train"
 	"caucus/node/api"
 )
 
@@ -61,6 +58,9 @@ func (h *runner) setFlags(flags *pflag.FlagSet, to api.Settings) error {
 	}
 	if to.Drop != nil {
 		typed["drop"] = withCommas(*to.Drop)
+	}
+	if to.Ignore != nil {
+		typed["ignore"] = withCommas(*to.Ignore)
 	}
 	if to.Params != nil {
 		var pairs []string
@@ -155,9 +155,10 @@ func (h *runner) setPlan(p *plan) {
 		Settings: api.Settings{
 			Data: name(p.files()[0]), Test: name(p.files()[1]), Label: new(cmp.Or(p.label, card.Target)),
 			Drop: new(append([]string{}, c.Drop...)), Model: &kind, Params: &params, Name: &p.next.Name, Tunnel: new(c.Tunnel != ""),
+			Ignore: new(p.ignored()),
 		},
 		Flowers: p.hasFlowers(), Command: resume.Restart(h.selected.Name, command),
-		About: describe.About(card, c.Model, c.Drop), Notes: p.notes, Kinds: modelKinds(), Switches: switches,
+		About: describe.About(card, c.Model, c.Drop), Notes: p.notes, Kinds: describe.Kinds(), Switches: switches,
 	}
 	for name, field := range pageFields(&shown.Settings) { // the remaining fields show the values of their flags
 		value := p.flags.Lookup(name).Value.String()
@@ -174,15 +175,10 @@ func (h *runner) setPlan(p *plan) {
 	h.shown.Store(shown)
 }
 
-func modelKinds() []api.ModelKind {
-	kinds := []api.ModelKind{{Name: train.Auto, About: "a mix of linear, randforest and boost", Params: []api.ModelParam{}}}
-	for _, name := range algorithms.Kinds() {
-		about, defaults := algorithms.About(name)
-		kind := api.ModelKind{Name: name, About: about, Params: []api.ModelParam{}}
-		for _, param := range slices.Sorted(maps.Keys(defaults)) {
-			kind.Params = append(kind.Params, api.ModelParam{Name: param, Default: defaults[param]})
-		}
-		kinds = append(kinds, kind)
+// ignored returns the columns of --ignore that the table has, as it spells them.
+func (p *plan) ignored() []string {
+	if p.config.Table == nil {
+		return []string{}
 	}
-	return kinds
+	return append([]string{}, p.config.Table.Ignored...)
 }

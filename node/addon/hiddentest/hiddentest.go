@@ -90,6 +90,7 @@ func Start(s *server.Server, config Config) (*Contest, error) {
 	}
 	if c.Test != nil {
 		c.keeper = newKeeper(t, c.Test, c.dir, s.Here)
+		t.Cluster.Handle(topicMark, c.keeper.handleMark)
 	}
 	routes{s, c}.add()
 	t.Cluster.Handle(topicBoard, c.handleBoard)

@@ -113,6 +113,10 @@ type result struct {
 	Order   uint64 `json:"order,omitempty"`   // hash of the test's questions, in order
 	Card    uint64 `json:"card,omitempty"`    // hash of the model's card
 
+	// Going back to an earlier model is no new try. Added in 0.7.0.
+	Earlier []uint64 `json:"earlier_answers,omitempty"` // earlier values of Answers
+	Asked   uint64   `json:"asked,omitempty"`           // like Version, but rescoring does not change it
+
 	// Caveats that the leaderboard shows next to the score.
 	IsTooGood       bool   `json:"too_good,omitempty"`
 	ByCopy          bool   `json:"by_copy,omitempty"`
@@ -154,7 +158,9 @@ func (k *keeper) recordResult(m *team.Member, r result, said paper, hasAnswered 
 		r = old
 	} else if hasAnswered {
 		k.saveVotes(k.test.paperFile(m.ID), said)
-		if k.isNewTry(old, r) {
+		r.Asked = k.test.version
+		r.Earlier = earlierAnswers(old, r)
+		if k.isNewTry(old, r) && !slices.Contains(r.Earlier, r.Answers) {
 			r.Tries++
 		}
 	}

@@ -1,0 +1,121 @@
+package host_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/node/addon/hiddentest"
+	"caucus/node/api"
+	"caucus/sim"
+)
+
+func (p *person) tries() []api.Try { return replyOf[[]api.Try](p, "GET /tries", "") }
+
+// markedTry waits for the mark of the current try.
+func (p *person) markedTry() (try api.Try) {
+	p.Helper()
+	p.until("a mark", func() bool {
+		all := p.tries()
+		try = all[slices.IndexFunc(all, func(try api.Try) bool { return try.IsCurrent })]
+		return try.Mark != nil && !try.IsOutdated
+	})
+	return try
+}
+
+func (p *person) train(settings string) api.Try {
+	p.Helper()
+	p.want(200, "", "PATCH /settings", settings)
+	return p.markedTry()
+}
+
+func TestOnlyAStudentAtHerLaptopSeesHerRows(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, ana := lesson(t)
+		given, shown := teacher.handsOut(), replyOf[api.TakenTable](ana, "GET /table", "")
+		text := strings.Join(shown.Columns, ",") + "\n"
+		for _, row := range shown.Rows {
+			text += strings.Join(row, ",") + "\n"
+		}
+		if saved := ana.want(200, "", "GET /table.csv", ""); saved != given || text != given {
+			t.Errorf("she was given:\n%s\nsees:\n%s\nand saves:\n%s", given, text, saved)
+		}
+		for _, request := range []string{"GET /table", "GET /table.csv"} {
+			teacher.want(404, "handed-out table", request, "")
+			for header, want := range map[string]int{"Authorization": 401, "X-Forwarded-For": 403, "Origin": 403} {
+				if status, _, _ := ana.Send(request, nil, header, "other"); status != want {
+					t.Errorf("%s with another %s: status %d", request, header, status)
+				}
+			}
+		}
+	})
+}
+
+func TestIgnoredColumnsStayInTheTableOfTheClass(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, ana := lesson(t)
+		bo := newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "tree", "--ignore", "water,gone")
+		bo.shows(`there is no column "gone"`)
+		ana.want(400, "would ignore all columns", "PATCH /settings", `{"ignore": ["height", "water"]}`)
+		all, few := ana.markedTry(), ana.train(`{"ignore": ["Height"], "lend": true}`)
+		if few.Mark.Reason != "" || few.Mark.Figure >= all.Mark.Figure {
+			t.Errorf("with height: %+v, without: %+v", all.Mark, few.Mark)
+		}
+		time.Sleep(time.Minute) // for the copy to travel
+		ana.Stop()
+		teacher.eventually("GET /consensus?height=8000&water=3&wait=all", `"name":"ana".*"copy":"`)
+		ana.serve().want(200, `"ignore":["height"]`, "GET /settings", "")
+		ana.eventually("GET /consensus?height=8000&water=3&wait=all", `(?s)("outcome":"ok".*){3}`) // bo shares no column with her
+		ana.eventually("GET /evaluate", `"name":"bo"[^}]*"counted":70`)                            // only the same table lets her measure him
+	})
+}
+
+func TestGoingBackRestoresAMarkAndIsNoTry(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		teacher, ana := lesson(t)
+		first, exact := ana.train(`{"model": "auto"}`), teacher.markOf(1, "ana").Figure
+		ana.eventually("GET /board", fmt.Sprintf(`"name":"ana"[^}]*"figure":%v,"text":%q`, first.Mark.Figure, first.Mark.Text))
+		ana.train(`{"model": "tree", "params": {"max_depth": "1"}, "ignore": ["height"]}`)
+		ana.Stop()
+		teacher.Stop()
+		teacher.serve()
+		settings, _ := json.Marshal(first.Settings)
+		again := ana.serve().train(string(settings))
+		teacher.eventually("GET /board", `"name":"ana","model":"auto"`)
+		if mark := teacher.markOf(1, "ana"); mark.Figure != exact || mark.Tries != 3 || again.Number != 2 || len(ana.tries()) != 3 {
+			t.Fatalf("she had %v, and has %+v with %+v", exact, mark, ana.tries())
+		}
+
+		corrected := strings.Replace(strings.Join(plants(1), "\n"), ",yes", ",no", 20)
+		teacher.Stop()
+		teacher.serve("--data", teacher.write("plants.csv", []string{corrected}), "--hand-out")
+		ana.until("an outdated try", func() bool { return ana.tries()[2].IsOutdated })
+		ana.train(`{"model": "bayes"}`)
+		if mark := teacher.markOf(1, "ana"); mark.Tries != 4 {
+			t.Errorf("an old model on new answers is a try: %+v", mark)
+		}
+	})
+}
+
+func TestAFullListOfTriesKeepsTheBest(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		_, ana := lesson(t)
+		ana.markedTry()
+		for depth := range hiddentest.MaxTries {
+			ana.train(fmt.Sprintf(`{"model": "tree", "params": {"max_depth": "%d"}, "ignore": ["height"]}`, depth+1))
+		}
+		if all := ana.tries(); len(all) != hiddentest.MaxTries || !all[0].IsBest || all[1].Number != 3 {
+			t.Errorf("got %+v", all)
+		}
+		ana.Stop()
+		ana.check(os.WriteFile(filepath.Join(ana.folder(), "tries.json"), []byte(`{"damaged`), 0o600))
+		if try := ana.serve().markedTry(); try.Number != 1 {
+			t.Errorf("after damage: %+v", try)
+		}
+	})
+}

@@ -1,0 +1,77 @@
+package hiddentest
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/node/api"
+	"caucus/node/team"
+)
+
+// topicMark asks the hidden test's owner for the asker's own api.Mark. The question is the version of the asker's model.
+// The leaderboard has the same figure, but does not say which of a member's models it belongs to.
+var topicMark = cluster.Topic{Name: "mark", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentBoards)}
+
+// AskMark returns the result of this node's model on the keeper's test. It waits until the model is measured.
+func AskMark(ctx context.Context, t *team.Team, keeper identity.ID) (mark *api.Mark, err error) {
+	const maxBytes = 4000
+	answer, err := t.Cluster.Ask(ctx, keeper, topicMark, fmt.Append(nil, t.Now().Self.Version))
+	if err != nil {
+		return nil, err
+	}
+	if len(answer) > maxBytes || json.Unmarshal(answer, &mark) != nil || mark == nil {
+		return nil, errors.New("the answer is no mark")
+	}
+	return mark, nil
+}
+
+func (k *keeper) handleMark(ctx context.Context, from identity.ID, version []byte) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	var mark *api.Mark
+	k.team.Await(ctx, func(*team.View) bool {
+		mark = k.markOf(from, string(version))
+		return mark != nil
+	})
+	return json.Marshal(mark)
+}
+
+// markOf returns the result of one version of a member's model, or nil if that is not the version measured last.
+func (k *keeper) markOf(id identity.ID, version string) *api.Mark {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	last, wasAsked := k.replies[id]
+	r, isListed := k.results[id]
+	hasFailed := last.Predictions == nil && last.otherTask == ""
+	if !wasAsked || !isListed || hasFailed || fmt.Sprint(last.version) != version {
+		return nil
+	}
+	if r.NotNow != "" {
+		r.Figure, r.Reason = 0, r.NotNow
+	}
+	board := &api.Board{IsNumber: k.test.isNumber, Entries: []api.Entry{r.entry(id)}}
+	rank(board, "", false)
+	// The test's version is a hash of its answers. Without a secret in the digest, a member could check guesses against it.
+	test := digest(fmt.Appendln(nil, k.team.Folder.Key().Password(), k.test.board, k.test.version))
+	return &api.Mark{Figure: board.Entries[0].Figure, Text: board.Entries[0].Text, Reason: r.Reason, Test: test}
+}
+
+// MaxTries is how many of a member's models are remembered, by its own node and by the test's owner.
+const MaxTries = 50
+
+// earlierAnswers returns the value of now.Earlier. It forgets predictions that were scored on another version of the test,
+// since scoring them again tells the member something new.
+func earlierAnswers(old, now result) []uint64 {
+	if old.Tries == 0 || old.Asked != now.Asked {
+		return nil
+	}
+	all := slices.DeleteFunc(slices.Clone(old.Earlier), func(hash uint64) bool { return hash == old.Answers })
+	all = append(all, old.Answers)
+	return all[max(0, len(all)-MaxTries):]
+}

@@ -1,0 +1,87 @@
+package student
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"caucus/cluster/identity"
+	"caucus/node/addon/hiddentest"
+	"caucus/node/api"
+)
+
+// A task says whose table a node learns from, and what it predicts. Another task begins an empty history.
+type task struct {
+	Keeper   identity.ID `json:"keeper"`
+	Target   string      `json:"target"`
+	IsNumber bool        `json:"is_number"`
+}
+
+// A history lists the tries at one task. It is the content of triesFile.
+type history struct {
+	task
+	Test  string    `json:"test"`  // the version of the test in the latest mark
+	Tries []api.Try `json:"tries"` // in the order of their last use, so the current one is last
+}
+
+func (h *history) current() *api.Try { return &h.Tries[len(h.Tries)-1] }
+
+// use makes try the current one. If its settings were tried before, it takes that try's place. A full history loses the
+// least recently used try, but never the best.
+func (h *history) use(try api.Try) {
+	try.Number = 1
+	for _, old := range h.Tries {
+		try.Number = max(try.Number, old.Number+1)
+	}
+	if i := slices.IndexFunc(h.Tries, func(old api.Try) bool { return isSame(old.Settings, try.Settings) }); i >= 0 {
+		try.Number = h.Tries[i].Number
+		if h.Tries[i].Table == try.Table {
+			try.Mark = h.Tries[i].Mark
+		}
+		h.Tries = slices.Delete(h.Tries, i, i+1)
+	}
+	h.Tries = append(h.Tries, try)
+	for len(h.Tries) > hiddentest.MaxTries {
+		oldest := 0
+		if h.Tries[0].Number == h.best() {
+			oldest = 1
+		}
+		h.Tries = slices.Delete(h.Tries, oldest, oldest+1)
+	}
+}
+
+func isSame(a, b api.Recipe) bool {
+	return a.Model == b.Model && maps.Equal(a.Params, b.Params) && slices.Equal(a.Ignore, b.Ignore)
+}
+
+func (h *history) isOutdated(try api.Try) bool {
+	return try.Table != h.current().Table || try.Mark != nil && try.Mark.Test != h.Test
+}
+
+// best returns the number of the try with the best mark, or 0. Marks are rounded, so cross-validation breaks their ties.
+func (h *history) best() int {
+	marked := slices.DeleteFunc(slices.Clone(h.Tries), func(try api.Try) bool {
+		return try.Mark == nil || try.Mark.Reason != "" || h.isOutdated(try)
+	})
+	if len(marked) == 0 {
+		return 0
+	}
+	return slices.MaxFunc(marked, func(a, b api.Try) int {
+		order := cmp.Or(cmp.Compare(a.Mark.Figure, b.Mark.Figure), cmp.Compare(a.Figure, b.Figure))
+		if h.IsNumber {
+			order = -order
+		}
+		return cmp.Or(order, cmp.Compare(b.Number, a.Number))
+	}).Number
+}
+
+// list returns the tries by number, with their flags set.
+func (h *history) list() []api.Try {
+	all, best := []api.Try{}, h.best()
+	for i, try := range h.Tries {
+		try.IsCurrent, try.IsOutdated, try.IsBest = i == len(h.Tries)-1, h.isOutdated(try), try.Number == best
+		all = append(all, try)
+	}
+	slices.SortFunc(all, func(a, b api.Try) int { return cmp.Compare(a.Number, b.Number) })
+	return all
+}

@@ -1,0 +1,84 @@
+// Package student serves a member that trains on a handed-out table: that table, and the models tried on it so far.
+//
+// It reads only the table that this node was given. So it cannot show a hidden row, also not on the teacher's node.
+package student
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/gin-gonic/gin"
+
+	"caucus/ml/dataset"
+	"caucus/ml/table"
+	"caucus/node/addon/hiddentest"
+	"caucus/node/api"
+	"caucus/node/server"
+)
+
+// Config describes the node's table and model. If Taken is nil, the node is no student's, and the rest is ignored.
+type Config struct {
+	Taken  *hiddentest.HandOut
+	Table  *dataset.Dataset  // Taken, as the model has read it
+	Params map[string]string // the model's hyperparameters, as typed
+	Gate   *hiddentest.Gate  // opens when the node's settings are saved
+}
+
+// Start registers the routes, and adds the node's model to its tries.
+func Start(s *server.Server, c Config) {
+	if c.Table == nil {
+		c.Taken = nil
+	}
+	s.Route("GET /table", server.LocalOwner, c.firstRows).Doc(nil, api.TakenTable{},
+		"The first rows of the table that was handed out to this node.")
+	s.Route("GET /table.csv", server.LocalOwner, c.file).Doc(nil, "",
+		"All of that table, for a spreadsheet.")
+	s.Route("GET /tries", server.Owner, startTries(s.Team, c).serve).Doc(nil, []api.Try{},
+		"The models that this node has trained on that table, the oldest first.")
+}
+
+func noTable() error {
+	return api.NewProblem(http.StatusNotFound, "this node does not learn from a handed-out table. Join a team that has one")
+}
+
+func (c Config) firstRows(request *gin.Context) (any, error) {
+	const maxRows, maxCells, maxLetters = 100, 5000, 200
+	if c.Taken == nil {
+		return nil, noTable()
+	}
+	rows, err := table.Open(bytes.NewReader(c.Taken.CSV), table.Layout{})
+	if err != nil {
+		return nil, err
+	}
+	t := api.TakenTable{Columns: rows.Names(), Label: c.Table.AnswerName, Rows: [][]string{}, Count: c.Table.Len()}
+	t.Usable = slices.Concat(c.Table.FeatureNames(), c.Table.Ignored)
+	for len(t.Rows) < maxRows && len(t.Rows)*len(t.Columns) < maxCells {
+		cells, err := rows.Next()
+		if err != nil { // the end: training has read the same rows without an error
+			break
+		}
+		row := make([]string, len(cells))
+		for j, cell := range cells {
+			row[j] = fmt.Sprintf("%.*s", maxLetters, cell)
+		}
+		t.Rows = append(t.Rows, row)
+	}
+	request.Header("Cache-Control", "no-store")
+	return t, nil
+}
+
+func (c Config) file(request *gin.Context) (any, error) {
+	if c.Taken == nil {
+		return nil, noTable()
+	}
+	file, _, err := c.Taken.ForSpreadsheet()
+	if err != nil {
+		return nil, err
+	}
+	request.Header("Cache-Control", "no-store")
+	request.Header("Content-Disposition", "attachment; filename=table.csv")
+	request.Data(http.StatusOK, "text/csv; charset=utf-8", file)
+	return nil, nil
+}
