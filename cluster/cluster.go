@@ -59,7 +59,9 @@ type Config struct {
 	// Nearby returns URLs at which other members may be, on this machine or in the same network. It may take a second. If
 	// it is nil, local discovery is off.
 	Nearby func(context.Context) []string
-	Log    *slog.Logger
+	// Advertise, if set, lets others find this node. It is called after each change, and never while Nearby runs.
+	Advertise func()
+	Log       *slog.Logger
 	// Held delays all contact with known members until Release is called. Set it if the node is about to join another team,
 	// whose settings the old team should not see.
 	Held bool

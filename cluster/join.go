@@ -15,8 +15,8 @@ import (
 	"caucus/cluster/state"
 )
 
-// Join joins the cluster that link points to. Pass only links that the user typed: unlike URLs learnt from other nodes,
-// they are trusted enough to be dialled through the user's web proxy.
+// Join joins the cluster that link points to. Only a link that the user typed, and no discovered one, is trusted enough
+// to be dialled through the user's web proxy.
 func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 	own, _ := c.config.Folder.Token()
 	token, before := own, c.teamList().Members
@@ -24,7 +24,7 @@ func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
 		token = *link.Token
 	}
 	c.mu.Lock()
-	c.typed[link.URL] = true
+	c.typed[link.URL] = !link.Discovered
 	c.mu.Unlock()
 	id, number, err := c.sessions.Join(ctx, link.URL, token)
 	if errors.Is(err, session.ErrToken) && token != own {
@@ -64,7 +64,7 @@ func CheckJoin(ctx context.Context, m *machine.Machine, folder *state.Folder, li
 
 func checkJoin(ctx context.Context, m *machine.Machine, folder *state.Folder, sessions *session.Manager, link identity.Link) error {
 	with := func(token identity.Token) error {
-		conn, err := dial(ctx, m, link.URL, true)
+		conn, err := dial(ctx, m, link.URL, !link.Discovered)
 		if err != nil {
 			return err
 		}

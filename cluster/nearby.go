@@ -1,8 +1,16 @@
 package cluster
 
 import (
+	"context"
+	"errors"
 	"math/rand/v2"
 	"time"
+
+	"caucus/cluster/identity"
+	"caucus/cluster/machine"
+	"caucus/cluster/reach"
+	"caucus/cluster/session"
+	"caucus/cluster/state"
 )
 
 // discoveryTask returns the background task that searches the local network for missing members, whose address may have
@@ -17,6 +25,9 @@ func (c *Cluster) discoveryTask() func() time.Duration {
 			pause = minute
 		}
 		c.mu.Unlock()
+		if c.config.Advertise != nil && !c.isHeld() { // even if nobody is missing: a newcomer may look for the team
+			c.config.Advertise()
+		}
 		if c.isHeld() || peers > 0 && len(c.Away()) == 0 {
 			return idleInterval
 		}
@@ -53,4 +64,31 @@ func (c *Cluster) dialNearby(urls []string) {
 		c.exchange(id)
 		return
 	}
+}
+
+// FindMember returns one of the URLs whose node proves that it has the token, or "". It joins nobody.
+func FindMember(ctx context.Context, m *machine.Machine, folder *state.Folder, token identity.Token, urls []string) string {
+	sessions := session.New(session.Config{Folder: folder})
+	defer sessions.Close()
+	ctx, cancel := context.WithTimeout(ctx, reach.Dialer().Timeout)
+	defer cancel()
+	found := make(chan string, len(urls))
+	for _, url := range urls { // all at once, since a firewall may drop the calls to some
+		go func() {
+			conn, err := dial(ctx, m, url, false)
+			if err == nil {
+				err = sessions.CheckJoin(ctx, conn, token)
+			}
+			if err != nil && !errors.Is(err, session.ErrFull) { // only a member can say that its team is full
+				url = ""
+			}
+			found <- url
+		}()
+	}
+	for range urls {
+		if url := <-found; url != "" {
+			return url
+		}
+	}
+	return ""
 }

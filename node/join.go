@@ -21,19 +21,22 @@ import (
 // joinTimeout limits the wait for the team at the start. After it, the node is ready and answers alone.
 const joinTimeout = 10 * time.Second
 
+// searchEvery is the number of attempts to join for each search nearby, which calls all nodes on this machine.
+const searchEvery = 5
+
 // join joins a team through one of the links, in the background. It retries until one works, and sends the result of the
 // first attempt to n.joined.
-func (n *Node) join(ctx context.Context, links []identity.Link) {
-	if len(links) == 0 {
+func (n *Node) join(ctx context.Context, d discovery) {
+	if len(n.links) == 0 {
 		n.joined <- nil
 		return
 	}
 	n.setJoinErr(errors.New("still joining the team"))
 	n.working.Go(func() {
-		for first := true; ; first = false {
-			err := n.joinOne(ctx, links)
+		for attempt := 0; ; attempt++ {
+			err := n.joinOne(ctx, d, attempt%searchEvery == 0)
 			n.setJoinErr(err)
-			if first {
+			if attempt == 0 {
 				n.joined <- err
 			}
 			if err == nil {
@@ -48,25 +51,39 @@ func (n *Node) join(ctx context.Context, links []identity.Link) {
 	})
 }
 
-// joinOne tries the links in order until one works. A link that is dead or leads to this node counts as success if the node
-// has found that team anyway.
-func (n *Node) joinOne(ctx context.Context, links []identity.Link) (problems error) {
-	for _, link := range links {
+// joinOne tries the links in order until one works, and with search also nearby members of their teams. A link that is dead
+// or leads to this node counts as success if the node has found that team anyway.
+func (n *Node) joinOne(ctx context.Context, d discovery, search bool) (problems error) {
+	for _, link := range n.links {
 		err := tryLink(ctx, n.machine, link, n.cluster.Join)
-		if err == nil || errors.Is(err, session.ErrSelf) || n.isInTeamOf(link) {
+		// Even a call that works can miss the link's team: this node or an old teammate may have the address now.
+		hasMissed := n.leadsToOtherTeam(link) || !isAccepted(err) && n.isAlone()
+		if search && hasMissed {
+			if found, ok := d.redirect(ctx, link, err); ok {
+				err = n.cluster.Join(ctx, found)
+			}
+		}
+		if isAccepted(err) || n.isInTeamOf(link) {
 			n.cluster.Release()
 			n.meet(ctx)
 			return nil
 		}
-		problems = errors.Join(problems, advise(n.machine, link, err))
+		problems = errors.Join(problems, advise(n.machine, n.folder, link, err))
 	}
 	n.cluster.Release()
 	return problems
 }
 
+func isAccepted(err error) bool { return err == nil || errors.Is(err, session.ErrSelf) }
+
+// hasTokenOf reports whether the node of a state folder already has a link's token.
+func hasTokenOf(folder *state.Folder, link identity.Link) bool {
+	own, _ := folder.Token()
+	return link.Token != nil && *link.Token == own
+}
+
 func (n *Node) leadsToOtherTeam(link identity.Link) bool {
-	own, _ := n.folder.Token()
-	return link.Token != nil && *link.Token != own
+	return link.Token != nil && !hasTokenOf(n.folder, link)
 }
 
 // isInTeamOf reports whether link leads to the team that this node is already in, and a teammate is online.
@@ -82,27 +99,33 @@ func (n *Node) meet(ctx context.Context) {
 	}
 }
 
-// CheckLinks returns nil if one of the links would let this node in, without joining. Call it before a change of settings,
-// so that a bad link changes nothing.
-func (n *Node) CheckLinks(ctx context.Context, links []identity.Link) error {
-	if slices.ContainsFunc(links, n.isInTeamOf) {
+// CheckLinks returns nil if one of the links in c.Join would let this node in, without joining. Call it before a change of
+// settings, so that a bad link changes nothing. c.Folder must be open.
+func (n *Node) CheckLinks(ctx context.Context, c Config) error {
+	if slices.ContainsFunc(c.Join, n.isInTeamOf) {
 		return nil
 	}
-	return checkLinks(ctx, n.machine, links, n.cluster.CheckJoin)
+	return checkLinks(ctx, c.discovery(n.url), c.Join, n.cluster.CheckJoin)
 }
 
 // CheckLinks is Node.CheckLinks for a node that has not started yet.
-func CheckLinks(ctx context.Context, m *machine.Machine, folder *state.Folder, links []identity.Link) error {
-	return checkLinks(ctx, m, links, func(ctx context.Context, link identity.Link) error { return cluster.CheckJoin(ctx, m, folder, link) })
+func CheckLinks(ctx context.Context, c Config) error {
+	d := c.discovery("")
+	return checkLinks(ctx, d, c.Join, d.checkJoin)
 }
 
-func checkLinks(ctx context.Context, m *machine.Machine, links []identity.Link, knock func(context.Context, identity.Link) error) (problems error) {
+func checkLinks(ctx context.Context, d discovery, links []identity.Link, knock func(context.Context, identity.Link) error) (problems error) {
 	for _, link := range links {
-		err := tryLink(ctx, m, link, knock)
-		if err == nil || errors.Is(err, session.ErrSelf) {
+		err := tryLink(ctx, d.machine, link, knock)
+		if !isAccepted(err) {
+			if found, ok := d.redirect(ctx, link, err); ok {
+				err = knock(ctx, found)
+			}
+		}
+		if isAccepted(err) {
 			return nil
 		}
-		problems = errors.Join(problems, advise(m, link, err))
+		problems = errors.Join(problems, advise(d.machine, d.folder, link, err))
 	}
 	return problems
 }
@@ -180,10 +203,12 @@ var errFull = advice{session.ErrFull.Error() + ". Wait until somebody stops, or 
 
 const askForLink = `Ask a teammate for a new link: "caucus invite" prints it.`
 
-func advise(m *machine.Machine, link identity.Link, err error) error {
+func advise(m *machine.Machine, folder *state.Folder, link identity.Link, err error) error {
 	switch {
 	case errors.Is(err, session.ErrToken) && link.Token == nil:
 		return advice{fmt.Sprintf("the address %s alone is not enough. %s", link.URL, askForLink), err}
+	case errors.Is(err, session.ErrOtherTeam) && hasTokenOf(folder, link) && cluster.HasMembers(folder):
+		return fmt.Errorf("a node of another team has the address %s now.%s", link.URL, KeepsTrying) // no ErrToken, which ends a start
 	case errors.Is(err, session.ErrToken):
 		return advice{"this link is not valid any more. " + askForLink, err}
 	case errors.Is(err, session.ErrFull):
@@ -233,6 +258,19 @@ func (n *Node) joinProblem(here []string) error {
 		}
 	}
 	return nil
+}
+
+// hasNotJoined reports whether this node is outside the team that it should be in. A member that starts again with its
+// link while all others are away is not: its answers name those who are missing.
+func (n *Node) hasNotJoined() bool {
+	problem := n.JoinProblem()
+	switch {
+	case problem == nil:
+		return false
+	case errors.Is(problem, session.ErrToken), errors.Is(problem, session.ErrFull), n.team.Now().IsAlone:
+		return true
+	}
+	return !slices.ContainsFunc(n.links, func(link identity.Link) bool { return hasTokenOf(n.folder, link) })
 }
 
 // ready returns an error while the node has not joined its team. After joinTimeout, the node is ready regardless.

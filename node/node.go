@@ -15,7 +15,6 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
-	"caucus/cluster/nearby"
 	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node/api"
@@ -43,9 +42,10 @@ type Node struct {
 	privacyFlags string // flags that the invitation passes on to teammates
 
 	started time.Time
-	joined  chan error // receives the result of the first attempt to join
-	mu      sync.Mutex // guards joinErr
-	joinErr error      // why the node has not joined yet
+	links   []identity.Link // the links to join by
+	joined  chan error      // receives the result of the first attempt to join
+	mu      sync.Mutex      // guards joinErr
+	joinErr error           // why the node has not joined yet
 
 	working sync.WaitGroup // background goroutines
 	closers []func() error // called in reverse by Close
@@ -55,7 +55,7 @@ type Node struct {
 // Start starts a node. When it returns, the node answers questions; joining goes on.
 func Start(ctx context.Context, c Config) (n *Node, err error) {
 	c.Machine = c.Machine.OrThis()
-	n = &Node{machine: c.Machine, log: cmp.Or(c.Log, slog.Default()), started: time.Now(), joined: make(chan error, 1)}
+	n = &Node{machine: c.Machine, log: cmp.Or(c.Log, slog.Default()), started: time.Now(), links: c.Join, joined: make(chan error, 1)}
 	n.switches, n.privacyFlags, n.addOns = c.Switches, c.privacyFlags(), noAddOns
 	started := n // error returns set n to nil before the deferred call runs
 	defer func() {
@@ -99,7 +99,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	if err := n.cluster.Start(background); err != nil {
 		return nil, err
 	}
-	n.join(background, c.Join)
+	n.join(background, c.discovery(n.url))
 	return n, nil
 }
 
@@ -126,13 +126,9 @@ func (n *Node) openFolder(c *Config) (err error) {
 // newTeam creates the cluster, the team and the privacy filter for outgoing messages. Nothing is sent until the cluster
 // starts.
 func (n *Node) newTeam(c Config) (err error) {
-	var network *nearby.Network
-	if ip := n.port.address().IP; c.Nearby && c.Machine.Multicast && !ip.IsLoopback() {
-		network = nearby.New(n.port.address().Port, func() identity.Token { token, _ := n.folder.Token(); return token })
-		n.onClose(network.Close)
-	}
+	find, advertise := n.nearby(c)
 	n.cluster, err = cluster.New(cluster.Config{
-		Machine: c.Machine, Folder: n.folder, Kind: c.Model.Card().Kind, Local: n.public.Local, Public: n.public.URL, Nearby: n.nearby(network, len(c.Join) > 0),
+		Machine: c.Machine, Folder: n.folder, Kind: c.Model.Card().Kind, Local: n.public.Local, Public: n.public.URL, Nearby: find, Advertise: advertise,
 		Log: n.log, Held: cluster.HasMembers(n.folder) && slices.ContainsFunc(c.Join, n.leadsToOtherTeam),
 	})
 	if err != nil {
@@ -157,7 +153,7 @@ func (n *Node) newServer(c Config) *server.Server {
 	return &server.Server{
 		Version: c.Version, Password: n.folder.Key().Password(), Origins: c.Origins, Port: n.port.address().Port,
 		Team: n.team, Recent: n.recent, Sent: n.sent, Switches: c.Switches, Setup: c.Setup,
-		Members: n.Members, Doctor: n.doctor, Ready: n.ready, Sheet: func() api.Sheet { return n.sheet(facts) },
+		Members: n.Members, Doctor: n.doctor, Ready: n.ready, NotJoined: n.hasNotJoined, Sheet: func() api.Sheet { return n.sheet(facts) },
 	}
 }
 

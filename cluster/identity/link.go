@@ -47,6 +47,8 @@ func (t Token) MarshalText() ([]byte, error) { return []byte(hidden), nil }
 type Link struct {
 	URL   string // a member's URL, such as http://192.168.1.20:5001 or https://example.org/caucus
 	Token *Token // nil if the link has none
+
+	Discovered bool // URL was found nearby and not typed, so it is never called through a web proxy
 }
 
 // ParseLink reads a link. It also takes a URL or host:port without a token.

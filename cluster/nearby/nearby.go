@@ -41,17 +41,31 @@ type Network struct {
 	server *mdns.Server
 }
 
-// New returns the Network of a node that listens on port. Nothing is announced until Find is called.
+// New returns the Network of a node that listens on port. Nothing is announced until Announce or Find is called.
 func New(port int, token func() identity.Token) *Network {
 	return &Network{port: port, token: token, random: rand.Text()[:8]}
 }
 
 // Find returns the URLs of other members that answer within a second. From now on, this node answers
 // them, too. Call it again when the machine has another address. Only one call may run at a time.
-func (n *Network) Find(ctx context.Context) (urls []string) {
-	if !n.announce() {
+func (n *Network) Find(ctx context.Context) []string {
+	if !n.Announce() {
 		return nil
 	}
+	return n.query(ctx)
+}
+
+// Lookup returns the URLs of the members of a token's team that answer within a second. It announces nothing.
+func Lookup(ctx context.Context, token identity.Token) []string {
+	_, card := machine.NetworkCard()
+	if card == nil {
+		return nil
+	}
+	n := &Network{card: card, token: func() identity.Token { return token }}
+	return n.query(ctx)
+}
+
+func (n *Network) query(ctx context.Context) (urls []string) {
 	entries := make(chan *mdns.ServiceEntry, 100)
 	err := mdns.QueryContext(ctx, &mdns.QueryParam{
 		Service: service, Timeout: time.Second, Interface: n.card, Entries: entries, DisableIPv6: true, Logger: silent,
@@ -77,8 +91,8 @@ func (n *Network) tags() (tags []string) {
 	return tags
 }
 
-// announce starts the mDNS server, or restarts it if the machine's address has changed. It reports whether one runs.
-func (n *Network) announce() bool {
+// Announce starts the mDNS server, or restarts it if the machine's address has changed. It reports whether one runs.
+func (n *Network) Announce() bool {
 	ip, card := machine.NetworkCard()
 	if n.server != nil && ip == n.ip {
 		return true

@@ -30,6 +30,9 @@ var (
 	ErrSameKey = errors.New("another running node has the same key: it uses a copy of this node's state folder. Start one of the two with another name")
 )
 
+// ErrOtherTeam is the ErrToken of a node whose team has never replaced its token. So the caller's is no earlier one of it.
+var ErrOtherTeam = fmt.Errorf("%w", ErrToken)
+
 // Protocol names, negotiated in TLS (ALPN). Release 0.1.0 offers none, and speaks caucus-1. A release that changes the wire
 // format must add a new name, and keep the old one as long as that is easy. Incompatible nodes fall back to caucus-hello,
 // which only lets them read each other's name and version in the certificates, and say who must update.
@@ -187,6 +190,8 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 				return errors.New("a node of another team has this address now")
 			case err != nil && s.peer != "":
 				return m.tokenMismatch(state.PeerCertificates[0])
+			case errors.Is(err, ErrToken) && state.PeerCertificates[0].Subject.SerialNumber == "0":
+				return ErrOtherTeam
 			case err != nil:
 				return err
 			case peer == m.self && process == m.process:

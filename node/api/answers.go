@@ -161,7 +161,8 @@ type Batch struct {
 	Method    string      `json:"method"`
 	Reason    string      `json:"reason"`
 	Invited   int         `json:"invited"`
-	Trained   int         `json:"trained,omitempty"` // number of rows that some member trained on; needs the password
+	Trained   int         `json:"trained,omitempty"`    // number of rows that some member trained on; needs the password
+	NotJoined bool        `json:"not_joined,omitempty"` // since 0.7.0: the node has failed to join its team, and the first note says so
 	Votes     []BatchVote `json:"votes"`
 	Missing   []string    `json:"missing,omitempty"` // offline teammates whose votes are missing
 	Notes     []string    `json:"notes,omitempty"`

@@ -40,6 +40,8 @@ type Options struct {
 	Exam     bool          // for scoring: get out-of-fold votes on training rows, so prefer members to local copies of their models
 	Unlisted bool          // don't list the round among the recent ones, and don't announce it
 	OnVote   func(api.Vote)
+
+	NotJoined bool // the node has failed to join its team, which the first note says
 }
 
 // A Round is one question to all members, and what they answered.
@@ -110,7 +112,7 @@ func Ask(ctx context.Context, view *team.View, asked question.Rows, o Options) *
 	}
 	r.awaitVotes(arrivals, start)
 	_, r.justGone = r.away()
-	r.notes = slices.Concat(r.awayNote(), r.missingColumnsNotes(), r.findingNotes(), r.notes)
+	r.notes = slices.Concat(r.joinNote(), r.awayNote(), r.missingColumnsNotes(), r.findingNotes(), r.notes)
 	r.Elapsed = time.Since(start)
 	if len(asked.Values) == 1 && !o.Internal {
 		if r.Consensus = r.consensus(); o.Explain {

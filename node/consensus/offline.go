@@ -45,6 +45,18 @@ func (r *Round) offline() []string {
 	return names
 }
 
+// joinNote warns if the node has failed to join its team. Anybody may read it, so it has no address.
+func (r *Round) joinNote() []string {
+	if !r.options.NotJoined {
+		return nil
+	}
+	effect := "it answers alone"
+	if slices.ContainsFunc(r.Voters[1:], (*team.Member).CanVote) { // such as earlier teammates, or their copies
+		effect = "votes of that team may be missing"
+	}
+	return []string{"this node has NOT joined the team of its link, so " + effect + `. "caucus members" says why`}
+}
+
 // awayNote returns a note on the offline teammates that the reply's list of votes does not include.
 func (r *Round) awayNote() []string {
 	switch names, _ := r.away(); len(names) {

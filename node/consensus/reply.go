@@ -154,7 +154,7 @@ func (r *Round) Batch() api.Batch {
 	b := api.Batch{
 		Results: make([]api.Result, r.Rows.Len()), Classes: r.Labels, Method: r.options.Method, Reason: r.reason(),
 		Invited: len(r.voters), Missing: r.offline(), Notes: slices.Concat(r.notes, r.rareNote("")),
-		Round: r.ID, ElapsedMS: milliseconds(r.Elapsed),
+		Round: r.ID, ElapsedMS: milliseconds(r.Elapsed), NotJoined: r.options.NotJoined,
 	}
 	unanimous, tallies := 0, r.countAll()
 	for i, result := range tallies {

@@ -27,6 +27,7 @@ func (s *Server) ParseOptions(given *api.Options, query url.Values) (consensus.O
 		return consensus.Options{}, err
 	}
 	o := consensus.Options{Method: given.Method, For: given.For, WaitAll: given.Wait == "all" || given.Quorum > 0, Show: given.Show, Explain: given.Why, Here: given.Here, Unlisted: given.Unlisted}
+	o.NotJoined = s.NotJoined != nil && s.NotJoined()
 	switch given.Method {
 	case "", api.Auto, api.Majority, api.Soft, api.Learnt:
 	default:

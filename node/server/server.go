@@ -35,10 +35,11 @@ type Server struct {
 	Hooks
 
 	// These functions report on the node as a whole.
-	Members func(context.Context) api.Members
-	Doctor  func() []api.Finding
-	Sheet   func() api.Sheet
-	Ready   func() error // returns why the node is not ready yet
+	Members   func(context.Context) api.Members
+	Doctor    func() []api.Finding
+	Sheet     func() api.Sheet
+	Ready     func() error // returns why the node is not ready yet
+	NotJoined func() bool  // reports whether the node has failed to join its team; may be nil
 
 	routes       []*Route
 	metrics      *metrics

@@ -2,6 +2,7 @@
 
 import inspect
 import re
+import sys
 import warnings
 from typing import Any
 
@@ -36,6 +37,13 @@ def warn_about(url: str, reply: dict[str, Any]) -> None:
         if lost or reply.get("missing") or (url, note) not in told:
             told.add((url, note))
             warnings.warn(in_python(note), stacklevel=_level_of_user())
+
+
+def warn_each_time(note: str) -> None:
+    """Warn even if the user's line has had this warning before. The user's filters still apply."""
+    user = sys._getframe(_level_of_user() - 1)
+    module = user.f_globals.get("__name__", "<string>")
+    warnings.warn_explicit(in_python(note), UserWarning, user.f_code.co_filename, user.f_lineno, module, registry=None)
 
 
 def _level_of_user() -> int:

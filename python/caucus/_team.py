@@ -8,7 +8,7 @@ import warnings
 from collections.abc import Iterator
 from typing import Any
 
-from ._advice import in_python, warn_about
+from ._advice import in_python, warn_about, warn_each_time
 from ._answers import answers_of
 from ._cells import names_of, rows_of
 from ._child import program, sentence
@@ -63,8 +63,14 @@ class Team:
         card = node.ask("/card")
         options = self._options(card)
         of_pictures = any(column.get("picture") for column in card["columns"])
+        has_warned = False
         for rows in questions_of(X, bool(node.password)) if of_pictures else _questions_of_table(X, card):
             reply = node.ask("/consensus", {"instances": rows, **options})
+            if reply.get("not_joined"):
+                note = reply["notes"].pop(0)
+                if not has_warned:
+                    warn_each_time(note)
+                has_warned = True
             if all(vote["outcome"] != "ok" for vote in reply["votes"]):
                 reasons = "; ".join(v["name"] + ": " + v["reason"] for v in reply["votes"])
                 raise RuntimeError("nobody voted: " + in_python(reasons))

@@ -57,6 +57,23 @@ class Missing(unittest.TestCase):
             for ask in team.predict, getattr(team, "predict_proba", team.predict), lambda rows: team.score(rows, y):
                 self.assertIn(" and ".join(names), warned(lambda: ask(X)))
 
+    def test_a_failed_join_is_said_once_in_each_call(self) -> None:
+        model = LinearRegression().fit(X, PRICE)
+        with self.share(model, PRICE, name="sender", held_out=False) as sender:
+            link = sender.join_link
+        with self.assertWarnsRegex(UserWarning, "NOT joined"):
+            team = caucus.Regressor(self.share(model, PRICE, name="late", join=link, held_out=False))
+        with warnings.catch_warnings(record=True) as said:
+            warnings.simplefilter("default")
+            for _ in range(3):
+                team.predict(pandas.concat([X] * 4))
+        self.assertEqual([w.filename for w in said if "answers alone" in str(w.message)], [__file__] * 3)
+        self.share(model, PRICE, name="sender", held_out=False, listen=sender.url.partition("//")[2])
+        end = time.time() + 60
+        while "NOT joined" in warned(lambda: team.predict(X[:3])):
+            self.assertLess(time.time(), end)
+            time.sleep(0.05)
+
     def test_a_model_that_finds_no_ill_patient(self) -> None:
         X.assign(state=STATE).to_csv("patients.csv", index=False)
         command = ["caucus", "serve", "--child", "--name", "lab", "--model", "logistic", "patients.csv"]

@@ -88,7 +88,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 	if err != nil {
 		return err
 	}
-	if err := h.node.CheckLinks(ctx, next.config.Join); err != nil {
+	if err := h.node.CheckLinks(ctx, next.config); err != nil {
 		return errors.New(strings.ReplaceAll(err.Error(), node.KeepsTrying, ""))
 	}
 	card := next.config.Model.Card()

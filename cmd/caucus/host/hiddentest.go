@@ -44,6 +44,9 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *config
 		return c, nil
 	}
 	link, offer, _ := h.AskTeam(ctx, config.Join) // ignore the error: joining reports it later
+	if link == nil {
+		link, offer, _ = h.AskTeam(ctx, node.NearbyLinks(ctx, config))
+	}
 	token, _ := config.Folder.Token()
 	staysInTeam := link == nil || link.Token == nil || *link.Token == token
 	if !c.Takes {

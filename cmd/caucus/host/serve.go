@@ -90,13 +90,11 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 		return err
 	}
 	defer p.Folder.Close()
-	if cluster.HasMembers(p.Folder) { // reject a bad link now, before the current teammates see the new settings
-		if err := node.CheckLinks(ctx, h.Machine, p.Folder, config.Join); errors.Is(err, session.ErrToken) {
-			return terminal.WithCode(terminal.ExitNotJoined, err)
-		}
+	next, notes := p.Repeat(flags, typed, request)
+	if err := h.checkLinks(ctx, s, p.Folder); err != nil { // after Repeat, which may bring back --nearby=false
+		return err
 	}
 	r := &runner{Host: h, selected: p, files: uploads.Open(p.Folder.Path(uploads.Dir)), changes: make(chan change)}
-	next, notes := p.Repeat(flags, typed, request)
 	// After a start by double-click, name the node after the user only. The default name includes the kind of model, which
 	// the user is about to change on the web page.
 	if h.OpenPage != nil && next.Name == "" && h.Machine.Owner != "" {
@@ -107,6 +105,19 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 		return err
 	}
 	return r.serve(ctx, first)
+}
+
+// checkLinks rejects a link with a wrong token before the node's current teammates see its new settings.
+func (h *Host) checkLinks(ctx context.Context, s *Command, folder *state.Folder) error {
+	config, err := h.configure(&s.node)
+	if err != nil || !cluster.HasMembers(folder) {
+		return err
+	}
+	config.Folder = folder
+	if err := node.CheckLinks(ctx, config); errors.Is(err, session.ErrToken) {
+		return terminal.WithCode(terminal.ExitNotJoined, err)
+	}
+	return nil
 }
 
 // isBare reports whether the user typed a plain "caucus serve" in a terminal. Flags that don't imply a new node are

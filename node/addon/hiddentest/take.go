@@ -21,9 +21,12 @@ const proofHeader = "Caucus-Proof"
 func proofOf(token identity.Token) string { return token.Digest([]byte("hand-out")) }
 
 // newClient returns an HTTP client that gives up quickly on an unreachable address, but waits long for a busy node.
-func newClient(m *machine.Machine) *http.Client {
+func newClient(m *machine.Machine, link identity.Link) *http.Client {
 	transport := m.Transport(&net.Dialer{Timeout: 5 * time.Second})
 	transport.TLSHandshakeTimeout, transport.ResponseHeaderTimeout, transport.DisableKeepAlives = session.HandshakeTimeout, session.HandshakeTimeout, true
+	if link.Discovered {
+		transport.Proxy = nil
+	}
 	return &http.Client{Timeout: 30 * time.Minute, Transport: transport}
 }
 
@@ -65,7 +68,7 @@ func get(ctx context.Context, m *machine.Machine, link identity.Link, query stri
 		return nil, err
 	}
 	request.Header = http.Header{proofHeader: {proofOf(*link.Token)}, "Ngrok-Skip-Browser-Warning": {"1"}}
-	reply, err := newClient(m).Do(request)
+	reply, err := newClient(m, link).Do(request)
 	if err != nil {
 		return nil, fmt.Errorf("no node answers at %s: %s", link.URL, reach.NetworkProblem(err))
 	}

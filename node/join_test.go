@@ -1,0 +1,108 @@
+package node_test
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/cluster/identity"
+	"caucus/cluster/session"
+	"caucus/node"
+	"caucus/sim"
+)
+
+// follow starts a node with a link, and returns the result of its first attempt to join.
+func follow(t *sim.T, root, name, address, text string) (*running, error) {
+	t.Helper()
+	link, err := identity.ParseLink(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	n, err := node.Start(t.Context(), node.Config{
+		Name: name, Model: passengers(1, "Age"), Listen: address, Join: []identity.Link{link},
+		Machine: t.Local.MachineWith(root), Log: slog.New(slog.DiscardHandler),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { n.Close() })
+	return &running{n, t}, <-n.Joined()
+}
+
+func inOneTeam(a, b *running) bool {
+	_, token, _ := strings.Cut(a.JoinLink(), "#")
+	return strings.HasSuffix(b.JoinLink(), token)
+}
+
+func TestALinkLeadsToAMemberOnThisMachine(t *testing.T) {
+	for _, successor := range []string{"nobody", "a stranger", "an old teammate", "the newcomer"} {
+		t.Run(successor+" has the address of the sender", func(t *testing.T) {
+			sim.Run(t, func(t *sim.T) {
+				root, model, address := t.TempDir(), passengers(1, "Age"), "127.0.0.1:0"
+				ana := start(t, root, "ana", model)
+				bo, link := start(t, root, "bo", model, ana), ana.JoinLink()
+				ana.Close()
+				switch successor {
+				case "a stranger":
+					startAt(t, addressOf(ana), root, "di", model)
+				case "an old teammate":
+					start(t, root, "cy", model, startAt(t, addressOf(ana), root, "di", model)).Close()
+				case "the newcomer":
+					address = addressOf(ana)
+				}
+				if cy, err := follow(t, root, "cy", address, link); err != nil || !inOneTeam(cy, bo) {
+					t.Errorf("cy is not in the team: %v", err)
+				}
+			})
+		})
+	}
+}
+
+func TestAnOldLinkDoesNotLeadToARemovedMember(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		root, model := t.TempDir(), passengers(1, "Age")
+		ana := start(t, root, "ana", model)
+		bo, removed, link := start(t, root, "bo", model, ana), start(t, root, "eve", model, ana), ana.JoinLink()
+		if _, err := clientOf(ana).Remove(t.Context(), "eve"); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := follow(t, root, "cy", "127.0.0.1:0", link); !errors.Is(err, session.ErrToken) {
+			t.Errorf("a newcomer gets %v", err)
+		}
+		ana.Close()
+		bo.Close()
+		if bo, _ = follow(t, root, "bo", "127.0.0.1:0", link); inOneTeam(bo, removed) {
+			t.Error("a member follows the removed one")
+		}
+	})
+}
+
+func TestAnswersSayThatTheJoinHasFailed(t *testing.T) {
+	sim.Run(t, func(t *sim.T) {
+		root, model := t.TempDir(), passengers(1, "Age")
+		says := func(n *running, text string) func() string {
+			return func() string { return fmt.Sprint(strings.Contains(get(n, "/consensus?Age=3"), text)) }
+		}
+		ana := start(t, root, "ana", model)
+		link := ana.JoinLink()
+		start(t, root, "bo", model, ana).Close()
+		ana.Close()
+		start(t, root, "di", model, start(t, root, "old", model)).Close()
+		cy, _ := follow(t, root, "cy", "127.0.0.1:0", link)
+		di, _ := follow(t, root, "di", "127.0.0.1:0", link)
+		eventually(t, "true", says(cy, "so it answers alone"))
+		eventually(t, "true", says(di, "so votes of that team may be missing"))
+
+		startAt(t, addressOf(ana), root, "stranger", model)
+		bo, err := follow(t, root, "bo", "127.0.0.1:0", link)
+		if errors.Is(err, session.ErrToken) || says(bo, "NOT joined")() == "true" {
+			t.Errorf("a member that comes back with its link is not in its team: %v", err)
+		}
+		time.Sleep(time.Minute)
+		eventually(t, "false", says(cy, "NOT joined"))
+		eventually(t, "false", says(di, "NOT joined"))
+	})
+}
