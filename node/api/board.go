@@ -12,6 +12,18 @@ type Board struct {
 	Entries  []Entry `json:"entries"`   // the best first, and last those without a rank
 
 	Note string `json:"note,omitempty"` // since 0.7.0: a remark about the whole test
+
+	// Since 0.7.0. Either may be missing.
+	Together *Reference `json:"together,omitempty"` // the joint answer of the ranked models, out of fold
+	Always   *Reference `json:"always,omitempty"`   // the same answer for every row
+}
+
+// A Reference is a score to compare the entries of a Board with. It has no rank, and is nobody's mark.
+type Reference struct {
+	Name   string  `json:"name"`   // such as "together" or "always no"
+	Figure float64 `json:"figure"` // this field and the next are as in Entry
+	Text   string  `json:"text"`
+	Models int     `json:"models,omitempty"` // how many models vote in it
 }
 
 // Marks are the leaderboard of one of a node's own hidden tests, current or past. GET /marks lists them, since 0.7.0.

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
-	"caucus/ml"
 	"caucus/node/addon/evaluate/collect"
 	"caucus/node/addon/evaluate/heldout"
 	"caucus/node/addon/evaluate/judge"
@@ -15,7 +14,6 @@ import (
 	"caucus/node/question"
 	"caucus/node/team"
 	"caucus/node/vote"
-	"caucus/node/vote/weight"
 )
 
 // gatherEvidence collects the votes on all rows with known answers: this node's table, labelled rows and hidden test.
@@ -120,9 +118,8 @@ func (e *Examiner) sentRows(ev *judge.Evidence, finder *heldout.Finder, asked qu
 	return e.newRows(v, asked, answers, found, votes)
 }
 
-// newRows bundles each row's votes, true answer and similarity to the members' data. An unusable answer gives a Number of
-// NaN. inTable has each row's index in this node's training table, or -1, so that a row does not count as its own
-// neighbour.
+// newRows calls judge.NewRow for each row. inTable has each row's index in this node's training table, or -1, so that a row
+// does not count as its own neighbour.
 func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, inTable []int, votes [][]vote.Ballot) []judge.Row {
 	groups := make([]int, len(inTable))
 	for k, row := range inTable {
@@ -130,20 +127,11 @@ func (e *Examiner) newRows(v *team.View, asked question.Rows, answers []string, 
 	}
 	all := make([]judge.Row, len(votes))
 	for k, location := range v.Similarity().Locate(asked, groups) {
-		row, known := weight.Row{Label: -1, Votes: votes[k], Density: location.Density, Index: k}, false
-		answer, ownRowScore := answers[k], 1.0
-		if v.Self.Number != nil {
-			row.Number, known = ml.ReadNumber(answer)
-		} else if row.Label = v.LabelOf(answer); row.Label >= 0 {
-			answer, known = v.Labels[row.Label], true
-		}
-		if !known {
-			row.Number = math.NaN()
-		}
+		all[k] = judge.NewRow(v, answers[k], votes[k], location)
+		all[k].Index, all[k].TableRow = k, inTable[k]
 		if asked.FromFile {
-			ownRowScore = location.OwnRowScore * v.Similarity().Within(asked, k)
+			all[k].OwnRowScore = location.OwnRowScore * v.Similarity().Within(asked, k)
 		}
-		all[k] = judge.Row{Row: row, Answer: answer, Similarity: location.Weights, OwnRowScore: ownRowScore, TableRow: inTable[k]}
 		if inTable[k] >= 0 && e.Table.Units != nil {
 			all[k].Case = 1 + int(e.Table.Units[inTable[k]])
 		}

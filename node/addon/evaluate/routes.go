@@ -52,7 +52,7 @@ func (s routes) evaluation(c *gin.Context) (*api.Evaluation, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Await(c, hiddentest.BoardTimeout, s.exam.Test.IsReady)
+	s.Await(c, hiddentest.BoardTimeout, s.exam.Test.IsBoardReady)
 	timeout := foldsTimeout
 	if s.exam.Test.HasBoard() {
 		timeout = foldsTimeoutInClass

@@ -113,6 +113,7 @@ func (k *keeper) board(to Audience) *api.Board {
 		board.Entries = append(board.Entries, entry)
 	}
 	rank(board, string(v.Self.ID), isOwner)
+	k.references.addTo(board, isOwner)
 	return board
 }
 
@@ -173,18 +174,23 @@ func rank(board *api.Board, keeper string, isExact bool) {
 		if names[e.Name] > 1 && e.Node != keeper {
 			e.Name += " (" + identity.ID(e.Node).Short() + ")"
 		}
-		switch {
-		case e.Rank == 0:
-		case board.IsNumber && isExact:
-			e.Text = ml.Thousands(ml.Number(ml.Digits(e.Figure, 4)).String())
-		case board.IsNumber:
-			e.Figure = ml.Digits(e.Figure, 2)
-			e.Text = ml.Thousands(ml.Number(e.Figure).String())
-		case isExact:
-			e.Text = fmt.Sprintf("%.1f%%", 100*e.Figure)
-		default:
-			e.Figure, _ = strconv.ParseFloat(fmt.Sprintf("%.2f", e.Figure), 64)
-			e.Text = fmt.Sprintf("%.0f%%", 100*e.Figure)
+		if e.Rank > 0 {
+			e.Figure, e.Text = formatScore(e.Figure, board.IsNumber, isExact)
 		}
 	}
+}
+
+// formatScore returns an accuracy or a mean absolute error with its text. Unless isExact, both have only two digits.
+func formatScore(figure float64, isNumber, isExact bool) (float64, string) {
+	switch {
+	case isNumber && isExact:
+		return figure, ml.Thousands(ml.Number(ml.Digits(figure, 4)).String())
+	case isNumber:
+		figure = ml.Digits(figure, 2)
+		return figure, ml.Thousands(ml.Number(figure).String())
+	case isExact:
+		return figure, fmt.Sprintf("%.1f%%", 100*figure)
+	}
+	figure, _ = strconv.ParseFloat(fmt.Sprintf("%.2f", figure), 64)
+	return figure, fmt.Sprintf("%.0f%%", 100*figure)
 }

@@ -185,6 +185,10 @@ func (k *keeper) save() {
 	if !k.isOpen {
 		return
 	}
+	select {
+	case k.saved <- struct{}{}:
+	default:
+	}
 	text, _ := json.Marshal(k.results) // cannot fail: all figures are finite
 	if err := k.team.Folder.WriteOrRetry(k.file, text); err != nil {
 		k.team.Log.Warn("cannot write down the board", "error", err)
@@ -214,6 +218,7 @@ func (c *Contest) Marks() []api.Marks {
 			}
 		}
 		rank(marks.Board, string(self.ID), true)
+		readReferences(c.team.Folder, kept.Board).addTo(marks.Board, true)
 		all = append(all, marks)
 	}
 	return all

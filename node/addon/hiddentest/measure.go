@@ -52,17 +52,20 @@ type keeper struct {
 	test      *Test
 	file      string // path of the results file, relative to the state folder
 	localOnly bool
+	saved     chan struct{} // tells updateReferences that the results have changed
 
-	mu      sync.Mutex
-	isOpen  bool
-	results results
-	teams   [2]teamID // the team's identity now, and before its token last changed
-	replies map[identity.ID]reply
-	busy    map[identity.ID]bool
+	mu         sync.Mutex
+	isOpen     bool
+	results    results
+	references references
+	teams      [2]teamID // the team's identity now, and before its token last changed
+	replies    map[identity.ID]reply
+	busy       map[identity.ID]bool
 }
 
 func newKeeper(t *team.Team, test *Test, dir string, localOnly bool) *keeper {
 	k := &keeper{team: t, test: test, file: filepath.Join(Dir, test.board), localOnly: localOnly, replies: map[identity.ID]reply{}, busy: map[identity.ID]bool{}}
+	k.saved, k.references = make(chan struct{}, 1), readReferences(t.Folder, test.board)
 	_ = os.MkdirAll(dir, 0o700) // ignore the error: saving the results will report it
 	var err error
 	if k.results, err = readResults(t.Folder.Path(k.file)); err != nil {
@@ -82,6 +85,8 @@ func (k *keeper) open() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.isOpen = true
+	k.followToken(false)
+	k.team.Go(k.updateReferences)
 	k.save()
 }
 
@@ -101,6 +106,7 @@ func (k *keeper) measureDue(_ context.Context, v *team.View) {
 
 // answerer chooses who takes the hidden test for m: m itself or, with localOnly, a model on this machine. If nobody can,
 // whyNot says why. Unlike other evaluations, the test does not fall back to a lent copy of m's model when m fails.
+// It also asks a member for which View.IsShutOut holds: unlike labelled rows, the test has no teammate's data.
 func (k *keeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot string) {
 	switch {
 	case m.OtherTask != "":
@@ -201,7 +207,7 @@ func (k *keeper) ask(ctx context.Context, v *team.View, m *team.Member) (predict
 	for i, p := range predictions { // hash the probabilities too, because the voting weights depend on them
 		r.Answers += table.Hash(k.test.ids[i], fmt.Sprintf("%d %.6g %.4f", p.Label, p.Number, p.Probabilities))
 	}
-	said.Answers = r.Answers
+	said.Answers, said.Submission = r.Answers, k.test.submissionOf(m, predictions, ballots)
 	return predictions, said, r, nil
 }
 

@@ -49,7 +49,7 @@ func (s routes) board(c *gin.Context) (any, error) {
 
 // marks lists the leaderboards of this node's hidden tests, past and present.
 func (s routes) marks(c *gin.Context) (any, error) {
-	s.Await(c, BoardTimeout, s.test.IsReady)
+	s.Await(c, BoardTimeout, s.test.IsBoardReady)
 	return s.test.Marks(), nil
 }
 

@@ -23,6 +23,8 @@ type paper struct {
 	Said    map[uint64]string // predicted number or label, keyed by row id; empty for no answer
 	Labels  []string          // this node's class labels at scoring time, to detect later renaming
 	Right   map[uint64]string // the right answers when the model answered, keyed by row id
+
+	Submission submission
 }
 
 // paperOf turns a model's votes into its answer sheet. Every row is scored, so that skipping hard rows gains nothing: an

@@ -9,14 +9,17 @@
 //	trust.go       estimates each voter's trust
 //	selfweight.go  estimates the self weight, the prediction interval and teammates' local scores; spots mismatched targets
 //	worth.go       tests whether the team beats this node's model
+//	outoffold.go   cross-validates the joint answer
 //	scoreboard.go  scores each member
 package judge
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"caucus/cluster/identity"
+	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/team"
 	"caucus/node/vote"
@@ -50,6 +53,21 @@ type Row struct {
 	Similarity  []float64 // how much the row resembles each voter's training data; see weight.Factors
 	OwnRowScore float64   // resemblance to this node's training rows, 0 to 1; scales the extra weight of this node's vote
 	TableRow    int       // index in this node's table, or -1 if the row is not in it
+}
+
+// NewRow bundles a row's true answer, its votes and its similarity to the members' data. An answer that no voter can give
+// gets a Number of NaN.
+func NewRow(v *team.View, answer string, votes []vote.Ballot, location weight.Location) Row {
+	row, known := weight.Row{Label: -1, Votes: votes, Density: location.Density}, false
+	if v.Self.Number != nil {
+		row.Number, known = ml.ReadNumber(answer)
+	} else if row.Label = v.LabelOf(answer); row.Label >= 0 {
+		answer, known = v.Labels[row.Label], true
+	}
+	if !known {
+		row.Number = math.NaN()
+	}
+	return Row{Row: row, Answer: answer, Similarity: location.Weights, OwnRowScore: 1, TableRow: -1}
 }
 
 // A Result holds what Judge learns from Evidence: how much each member's vote should count, including this node's own.

@@ -84,7 +84,6 @@ func (b *Board) comparable(rows []Row) []Row {
 // Scoreboard scores the members on the hidden test if this node has one, and otherwise on its table and labelled rows. The
 // joint answer is cross-validated: each of five folds uses the vote weights learnt from the other four.
 func (r *Result) Scoreboard(method, audience string, notes ...api.ExamFinding) *api.Evaluation {
-	const folds = 5
 	rows, onlyLabelled := r.rankingRows()
 	if r.Test != nil {
 		rows, onlyLabelled = r.Test, true
@@ -94,11 +93,7 @@ func (r *Result) Scoreboard(method, audience string, notes ...api.ExamFinding) *
 		return &api.Evaluation{Verdict: none.Text, Findings: []api.ExamFinding{none}}
 	}
 	b := r.NewBoard(method, audience)
-	var factors [folds][]weight.Factors
-	for fold := range folds {
-		inFold := func(row Row) bool { return row.Index%folds == fold }
-		factors[fold] = r.factors(r.trustFrom(slices.DeleteFunc(slices.Concat(r.labelled(), r.table), inFold)))
-	}
+	factors := r.foldFactors()
 	byCase := func(a, b Row) int { return cmp.Compare(a.Case, b.Case) }
 	for _, row := range slices.SortedStableFunc(slices.Values(b.comparable(rows)), byCase) {
 		b.add(row, factors[row.Index%folds])

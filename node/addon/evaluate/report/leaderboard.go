@@ -83,7 +83,7 @@ func Title(b *api.Board) string {
 	return printable(fmt.Sprintf("%s on the %s rows that %s keeps as a test", b.Target, ml.Thousands(strconv.Itoa(b.Rows)), b.Keeper))
 }
 
-// Entries returns a leaderboard as a table: the column titles, then a line for each member.
+// Entries returns a leaderboard as a table: the column titles, a line for each member, and the references.
 func Entries(b *api.Board) [][]string {
 	rows := [][]string{{"RANK", "NAME", "MODEL", map[bool]string{false: "RIGHT", true: "USUALLY OFF BY"}[b.IsNumber], "TRIES", ""}}
 	for _, e := range b.Entries {
@@ -95,6 +95,12 @@ func Entries(b *api.Board) [][]string {
 			note = "away"
 		}
 		rows = append(rows, []string{rank, printable(e.Name), printable(e.Model), printable(figure), strconv.Itoa(e.Tries), printable(note)})
+	}
+	if r := b.Together; r != nil {
+		rows = append(rows, []string{"", printable(r.Name), fmt.Sprint(r.Models, " models"), printable(r.Text), "", ""})
+	}
+	if r := b.Always; r != nil {
+		rows = append(rows, []string{"", printable(r.Name), "no model", printable(r.Text), "", ""})
 	}
 	return rows
 }

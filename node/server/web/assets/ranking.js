@@ -52,12 +52,15 @@ function showScoresHeading(isKeeper) {
 }
 
 /** @param {Board} board */
-function showBoard({ keeper, rows, target, is_number: isNumber, entries, note }) {
+function showBoard({ keeper, rows, target, is_number: isNumber, entries, note, together, always }) {
   const ranked = entries.filter((entry) => entry.rank);
   const remarks = groupBy(entries.filter((entry) => !entry.rank || entry.note),
     (entry) => (entry.rank ? sentence(entry.note ?? "") : `no rank. ${sentence(entry.reason ?? "")}`));
   fill("board-title", [`${keeper}\u2019s hidden test`, rowCount(rows), target].filter(Boolean).join(" \u00b7 "));
   fill("board-about", explain(ranked, isNumber));
+  fill("references",
+    together && drawReference("together", `${together.models} models together`, together.text),
+    always && drawReference("always", `No model: ${always.name}`, always.text));
   fill("unranked", note && el("li", null, el("strong", null, "Note:"), " ", sentence(note)), [...remarks].map(([remark, same]) =>
     el("li", null, el("strong", null, same.map(({ name, own }) => (own ? `${name} (you)` : name)).join(", ")), " \u2013 ", remark)));
 
@@ -91,6 +94,14 @@ function explain(ranked, isNumber) {
   const looksLikeTie = ranked.some(({ text, rank }, i) => i > 0 && text === ranked[i - 1].text && rank !== ranked[i - 1].rank);
   return looksLikeTie ? `${figure} The figures are rounded, and the ranks are exact.` : figure;
 }
+
+/**
+ * drawReference shows a figure that has no rank.
+ * @param {string} kind
+ * @param {string} name
+ * @param {string} figure
+ */
+const drawReference = (kind, name, figure) => el("li", { class: kind }, whole(name), " ", el("strong", null, figure));
 
 /**
  * drawName cuts a name that has no room, but not the end that tells two members of one name apart.

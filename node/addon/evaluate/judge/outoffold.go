@@ -1,0 +1,36 @@
+package judge
+
+import (
+	"slices"
+
+	"caucus/node/api"
+	"caucus/node/team"
+	"caucus/node/vote"
+	"caucus/node/vote/weight"
+)
+
+// folds is the number of parts for cross-validating the joint answer. A row is in fold Row.Index % folds.
+const folds = 5
+
+// foldFactors returns, for each fold, the voters' weight factors as learnt from the other folds.
+func (r *Result) foldFactors() (factors [folds][]weight.Factors) {
+	for fold := range folds {
+		inFold := func(row Row) bool { return row.Index%folds == fold }
+		factors[fold] = r.factors(r.trustFrom(slices.DeleteFunc(slices.Concat(r.labelled(), r.table), inFold)))
+	}
+	return factors
+}
+
+// OutOfFold returns the joint answer for anyone to each row of a test, or an abstention if nobody has voted. No row's
+// weights depend on its own right answer, or on that of a row with the same Index. It does not review the votes for leakage.
+func OutOfFold(v *team.View, test []Row) []vote.Ballot {
+	r := &Result{Evidence: Evidence{View: v, Test: test}, standings: make([]Standing, len(v.Voters))}
+	factors, combiner := r.foldFactors(), r.newCombiner(api.Auto, api.ForAnyone)
+	answers := slices.Repeat([]vote.Ballot{NoVote}, len(test))
+	for i, row := range test {
+		if joint := combiner.Count(r.votes(vote.Rank, row, api.Auto, factors[row.Index%folds])); joint.Label >= 0 {
+			answers[i] = vote.Ballot{Label: joint.Label, Number: joint.Number}
+		}
+	}
+	return answers
+}

@@ -1,0 +1,137 @@
+package hiddentest
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/cluster/state"
+	"caucus/ml"
+	"caucus/ml/table"
+	"caucus/node/addon/evaluate/collect"
+	"caucus/node/api"
+	"caucus/node/team"
+)
+
+// references are the exact scores that a leaderboard shows beside its entries. They are saved, since the rows of a past
+// test are gone.
+type references struct {
+	Members  []identity.ID // whose votes are in Together; nil if there is no such score
+	Together float64
+	Answer   string // the answer of the constant baseline; empty if there is none
+	Always   float64
+
+	key uint64 // identifies the results that they were computed from: see keeper.contributors
+}
+
+func referencesFile(board string) string {
+	return filepath.Join(Dir, "references-"+strings.TrimSuffix(board, ".json")+".gob")
+}
+
+func readReferences(folder *state.Folder, board string) (r references) {
+	if !collect.Load(folder, referencesFile(board), &r) {
+		return references{}
+	}
+	return r
+}
+
+// addTo puts the scores on a ranked leaderboard, rounded like its entries. A reader who may not see all the members in the
+// joint score gets none: a second score without these members would reveal more of the test.
+func (r references) addTo(board *api.Board, isExact bool) {
+	reference := func(name string, figure float64, models int) *api.Reference {
+		figure, text := formatScore(figure, board.IsNumber, isExact)
+		return &api.Reference{Name: name, Figure: figure, Text: text, Models: models}
+	}
+	isMissing := func(id identity.ID) bool {
+		return !slices.ContainsFunc(board.Entries, func(e api.Entry) bool { return e.Node == string(id) && e.Rank > 0 })
+	}
+	if r.Members != nil && !slices.ContainsFunc(r.Members, isMissing) {
+		board.Together = reference("together", r.Together, len(r.Members))
+	}
+	switch {
+	case r.Answer == "":
+	case board.IsNumber:
+		board.Always = reference("always "+ml.Thousands(r.Answer), r.Always, 0)
+	default:
+		board.Always = reference("always "+r.Answer, r.Always, 0)
+	}
+}
+
+// contributors returns the results that count for the joint score, and their hash, which is not 0. These are the ranked
+// members of the current team, unless they are suspected of leakage. The caller holds k.mu.
+func (k *keeper) contributors() (counted results, key uint64) {
+	counted = maps.Clone(k.results)
+	maps.DeleteFunc(counted, func(_ identity.ID, r result) bool {
+		isRanked := r.Reason == "" && k.test.lacks(r.Columns) == ""
+		return !isRanked || r.IsTooGood || r.IsOutdated || r.IsRemoved || r.IsEarlier || r.Team != k.teams[0]
+	})
+	for id, r := range counted {
+		key += table.Hash(r.Answers, fmt.Sprint(id, r.Figure, r.Order))
+	}
+	return counted, key | 1
+}
+
+// updateReferences recomputes the references after the results have changed, until ctx ends. Entries don't wait for it,
+// and the changes that come during one run share the next.
+func (k *keeper) updateReferences(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-k.saved:
+		}
+		k.mu.Lock()
+		counted, key := k.contributors()
+		isCurrent := key == k.references.key
+		k.mu.Unlock()
+		if isCurrent {
+			continue
+		}
+		r := k.measureReferences(k.team.Now(), counted)
+		r.key = key
+		k.saveVotes(referencesFile(k.test.board), r)
+		k.mu.Lock()
+		k.references = r
+		k.mu.Unlock()
+		k.team.Changed()
+	}
+}
+
+func (k *keeper) measureReferences(v *team.View, counted results) (r references) {
+	papers := map[identity.ID]paper{}
+	for _, id := range slices.Sorted(maps.Keys(counted))[:min(len(counted), cluster.MaxMembers)] { // bounds the memory
+		var p paper
+		if collect.Load(k.team.Folder, k.test.paperFile(id), &p) && k.test.canGrade(p) {
+			papers[id] = p
+		}
+	}
+	isFinite := func(figure float64) bool { return figure < math.Inf(1) }
+	answer := k.test.fixedAnswer(v.Self.Card.Card, papers[v.Self.ID])
+	if figure := k.test.gradeFixed(v, answer); isFinite(figure) {
+		r.Answer, r.Always = answer, figure
+	}
+	if len(papers) < 2 {
+		return r
+	}
+	if figure, members := k.test.together(v.Self, papers); len(members) > 1 && isFinite(figure) {
+		r.Together, r.Members = figure, members
+	}
+	return r
+}
+
+// IsBoardReady is like IsReady, but also requires the joint score to be up to date.
+func (c *Contest) IsBoardReady(v *team.View) bool {
+	if isReady := c.IsReady(v); !isReady || c.keeper == nil {
+		return isReady
+	}
+	c.keeper.mu.Lock()
+	defer c.keeper.mu.Unlock()
+	_, key := c.keeper.contributors()
+	return key == c.keeper.references.key
+}

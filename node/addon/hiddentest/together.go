@@ -1,0 +1,152 @@
+package hiddentest
+
+import (
+	"encoding/json"
+	"maps"
+	"math"
+	"slices"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/node/addon/evaluate/collect"
+	"caucus/node/addon/evaluate/judge"
+	"caucus/node/team"
+	"caucus/node/vote"
+)
+
+// A submission is what it takes to weigh a model's votes on the test after its member has left.
+type submission struct {
+	Card        []byte                   // a team.Card in JSON; nil if none was saved
+	Predictions map[uint64]ml.Prediction // keyed by row id; numbers are in the test's unit
+}
+
+func (t *Test) submissionOf(m *team.Member, predictions []ml.Prediction, ballots []vote.Ballot) submission {
+	s := submission{Predictions: map[uint64]ml.Prediction{}}
+	s.Card, _ = json.Marshal(m.Card) // cannot fail: cards are sent as JSON
+	for i, id := range distinct(t.ids) {
+		if p := predictions[i]; p.Abstain == "" {
+			s.Predictions[id] = ml.Prediction{Label: p.Label, Probabilities: p.Probabilities, Number: ballots[i].Number}
+		} else {
+			s.Predictions[id] = ml.Prediction{Abstain: judge.NoVote.Abstain}
+		}
+	}
+	return s
+}
+
+// savePaper saves a member's answers. If it repeats its last ones to the same questions, its earlier submission stays.
+// Otherwise it could shift its weight with another card, and read a new joint score without spending a try.
+func (k *keeper) savePaper(id identity.ID, p paper, hasSameQuestions bool) {
+	var old paper
+	file := k.test.paperFile(id)
+	if hasSameQuestions && collect.Load(k.team.Folder, file, &old) && old.Submission.Card != nil && old.Answers == p.Answers && maps.Equal(old.Said, p.Said) {
+		p.Submission = old.Submission
+	}
+	k.saveVotes(file, p)
+}
+
+// together returns the out-of-fold score of the papers' joint answer, and the members whose votes are in it. self is the
+// test's owner, who need not have a paper.
+func (t *Test) together(self *team.Member, papers map[identity.ID]paper) (figure float64, members []identity.ID) {
+	v, ids := t.viewOf(self, papers), distinct(t.ids)
+	rows := t.rowsFor(v)
+	for j, m := range v.Voters {
+		saved := papers[m.ID].Submission.Predictions
+		if saved == nil {
+			continue
+		}
+		predictions := make([]ml.Prediction, len(ids))
+		for i, id := range ids {
+			predictions[i] = saved[id]
+		}
+		ballots, err := m.Ballots(t.asked.For(m.Card.Card, m.Names), predictions)
+		if err != nil { // the file is damaged
+			continue
+		}
+		for i, b := range ballots {
+			rows[i].Votes[j] = b
+		}
+		members = append(members, m.ID)
+	}
+	return t.grade(t.paperOf(v, judge.OutOfFold(v, rows))), members
+}
+
+// viewOf rebuilds a team from the cards in the papers, as if all its members were online. Its models must not be asked.
+func (t *Test) viewOf(self *team.Member, papers map[identity.ID]paper) *team.View {
+	cards := map[identity.ID]team.Card{self.ID: self.Card}
+	for id, p := range papers {
+		var card team.Card
+		if json.Unmarshal(p.Submission.Card, &card) == nil {
+			cards[id] = card
+		}
+	}
+	facts := team.Facts{Self: cluster.Member{ID: self.ID, Online: true}, Cards: map[identity.ID]*team.Profile{}}
+	for id, card := range cards {
+		card.Target = t.target // the column may have been renamed
+		// These fields arrive some time after the model, and the score must not depend on when a member was asked.
+		card.Folds, card.Credit, card.LeakCheck = team.FoldsReady, nil, team.LeakCheck{}
+		facts.Cards[id] = team.NewProfile(card, 0, self.Model)
+		if id != self.ID {
+			facts.Others = append(facts.Others, cluster.Member{ID: id, Online: true})
+		}
+	}
+	return team.Build(facts)
+}
+
+// rowsFor returns the test's rows with their right answers, and without votes. Copies of a row, and the rows of one person,
+// get the same Index, which puts them into one fold.
+func (t *Test) rowsFor(v *team.View) []judge.Row {
+	rows, votes, indexes := make([]judge.Row, t.Len()), collect.NoVotes(v, t.Len()), map[uint64]int{}
+	for i, location := range v.Similarity().Locate(t.asked, nil) {
+		group := t.ids[i]
+		if len(t.units) > 0 {
+			group = uint64(t.units[i])
+		}
+		if _, ok := indexes[group]; !ok {
+			indexes[group] = len(indexes)
+		}
+		rows[i] = judge.NewRow(v, t.answers[i], votes[i], location)
+		rows[i].Index = indexes[group]
+	}
+	return rows
+}
+
+// fixedAnswer returns the answer of the constant baseline, or "": the most common label, or the median, of the owner's
+// training rows. Members know that from its card, while the best answer for the test would tell them something new. If the
+// card has none, it is taken from the predictions of the owner's model.
+func (t *Test) fixedAnswer(card ml.Card, own paper) (answer string) {
+	switch {
+	case t.isNumber && card.Number.Min != card.Number.Max:
+		return ml.Number(card.Number.Typical).String()
+	case !t.isNumber && card.Facts != nil && card.Facts.Always != "":
+		return card.Facts.Always
+	}
+	var numbers []float64
+	counts := map[string]int{}
+	for _, said := range slices.Sorted(maps.Values(own.Said)) {
+		if number, ok := ml.ReadNumber(said); ok && t.isNumber {
+			numbers = append(numbers, number)
+		} else if said != "" {
+			counts[said]++
+		}
+		if counts[said] > counts[answer] {
+			answer = said
+		}
+	}
+	if numbers == nil {
+		return answer
+	}
+	slices.Sort(numbers)
+	return ml.Number(ml.Digits(numbers[len(numbers)/2], 2)).String()
+}
+
+// gradeFixed returns the score of giving one answer to every row.
+func (t *Test) gradeFixed(v *team.View, answer string) float64 {
+	b := vote.Ballot{Label: v.LabelOf(answer)}
+	if t.isNumber {
+		b.Number, _ = ml.ReadNumber(answer)
+	} else if b.Label < 0 {
+		return math.NaN()
+	}
+	return t.grade(t.paperOf(v, slices.Repeat([]vote.Ballot{b}, t.Len())))
+}
