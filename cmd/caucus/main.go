@@ -140,7 +140,7 @@ votes, and anyone can ask for the joint answer.`,
 	add("ask", "Ask:", asking(consensusCommand), asking(predictCommand), aggregateCommand())
 	add("learn", "Measure and improve:", asking(evaluateCommand), asking(marksCommand), asking(labelCommand), asking(weightsCommand))
 	add("look", "See what is going on:",
-		asking(membersCommand), asking(compareCommand), privacyCommand(), asking(doctorCommand))
+		hintsCommand(), asking(membersCommand), asking(compareCommand), privacyCommand(), asking(doctorCommand))
 	add("more", "More:", trainCommand(), tableCommand(), asking(packCommand), versionCommand(), healthcheckCommand())
 	root.SetHelpCommandGroupID("more")
 	root.SetCompletionCommandGroupID("more")

@@ -82,6 +82,11 @@ func (c *Client) Card(ctx context.Context) (Card, error) {
 	return call[Card](ctx, c, http.MethodGet, "/card", nil)
 }
 
+// RedactedCard is like Card, but has only the values that members get.
+func (c *Client) RedactedCard(ctx context.Context) (Card, error) {
+	return call[Card](ctx, c, http.MethodGet, "/card?told", nil)
+}
+
 // Members returns the nodes of the cluster.
 func (c *Client) Members(ctx context.Context) (Members, error) {
 	return call[Members](ctx, c, http.MethodGet, "/members", nil)

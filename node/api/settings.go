@@ -18,7 +18,7 @@ type Settings struct {
 	HandOut     *bool              `json:"hand-out,omitempty"`
 	Tunnel      *bool              `json:"tunnel,omitempty"` // true opens a tunnel at srv.us
 	Join        *string            `json:"join,omitempty"`   // the invitation that a teammate sent
-	Name        *string            `json:"name,omitempty"`   // the node's name; can change only together with Join
+	Name        *string            `json:"name,omitempty"`   // the node's name; before 0.7.0, it changes only together with Join
 
 	Ignore     *[]string `json:"ignore,omitempty"`      // since 0.7.0
 	NewContest *bool     `json:"new-contest,omitempty"` // since 0.7.0; only in PATCH requests
@@ -29,6 +29,7 @@ type Setup struct {
 	Settings Settings          `json:"settings"`
 	Fixed    string            `json:"fixed"`              // why the page cannot change this node; empty if it can
 	Flowers  bool              `json:"flowers"`            // the model was trained on the built-in Iris data
+	Unnamed  bool              `json:"unnamed"`            // since 0.7.0: the name looks like one that Caucus has made up
 	Taken    string            `json:"taken"`              // the teammate who provided this node's training table (--hand-out)
 	Command  string            `json:"command"`            // the "caucus serve" command with these settings
 	About    []string          `json:"about"`              // the model's description and accuracy, as the terminal prints them

@@ -266,3 +266,17 @@ func (s *story) checkRefused(p *person, link, token string) {
 	}
 	s.checkLabelled(p)
 }
+
+// rename gives a node another name, and then its old one, by which the story knows it. All its settings must stay.
+func (s *story) rename(p *person, _ []string) {
+	if p.isFull || p.mayCrash || p.isEdited {
+		return
+	}
+	for _, name := range []string{"Dr " + p.Name, p.Name} {
+		setup, err := laptop.Call[api.Setup](p.Laptop, "PATCH /settings", api.Settings{Name: &name})
+		if err != nil || *setup.Settings.Name != name {
+			s.broken("a node does not take a new name", "%s: %v", name, err)
+		}
+	}
+	s.confirm(p, nil, true)
+}

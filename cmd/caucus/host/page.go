@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/csv"
 	"errors"
-	"fmt"
 	"maps"
 	"path/filepath"
 	"reflect"
@@ -108,15 +107,13 @@ func (h *runner) addInvitedPrivacy(typed configs.Settings, line string) {
 	}
 }
 
-// checkJoin validates Join and Name: the page may rename a node only while it joins a team.
+// checkJoin validates Join and Name.
 func checkJoin(to api.Settings, name string) error {
 	switch {
 	case to.Join != nil && strings.Trim(*to.Join, " ,\r\n\t") == "":
 		return errors.New("there is no link to join: paste the line that a teammate has sent")
 	case to.Name == nil || *to.Name == "" || *to.Name == name:
 		return nil
-	case to.Join == nil:
-		return fmt.Errorf("this node is called %s. It gets another name only when it joins a team", name)
 	}
 	return state.CheckName(*to.Name)
 }
@@ -168,6 +165,7 @@ func (h *runner) setPlan(p *plan) {
 			*on = new(value == "true")
 		}
 	}
+	shown.Unnamed = p.next.Name != p.next.Settings["name"] && h.isDefaultName(p.next.Name)
 	if t := c.HiddenTest.Taken; t != nil {
 		shown.Taken = t.KeeperName
 	}

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -156,14 +157,17 @@ func (h *runner) announce() {
 	if app := h.plan.model.Upstream; app != "" {
 		h.Terminal.Printf("Its votes come from the program at %s.\n", terminal.Clean(app))
 	}
-	question, _ := describe.ExampleQuestion(card)
-	if config.Here { // --here keeps questions local, so name this node: a newer one might get the question and forward it
-		question += describe.NodeFlag(n.URL())
+	if config.HiddenTest.Test != nil && !config.Here && h.shown.Load().Unnamed {
+		h.Terminal.Say("Note: the board calls you %s. Type your name on the page, under My node", n.Name())
 	}
-	h.Terminal.ShowLine("To ask:", question)
 	s := &screen{Host: h.Host, Node: n, restartCommand: config.RestartCommand, links: config.Join, before: h.selected.Last, noData: h.plan.hasFlowers()}
 	if !s.noData && config.Groups != nil && config.HiddenTest.Offered == nil && config.HiddenTest.Taken == nil && firstTime(config.Folder, "groups-told") {
 		s.privacyNote = fmt.Sprintf("your rows are put into groups of at least %d. Teammates get the averages of each group, and no row. To send no groups, add --groups 0", slices.Min(config.Groups.Rows))
 	}
 	h.screen = s.begin()
+}
+
+// isDefaultName reports whether name is one that Caucus makes up from the user's login, such as ana or ana-knn.
+func (h *Host) isDefaultName(name string) bool {
+	return strings.HasPrefix(name+"-", cmp.Or(h.Machine.Owner, "node")+"-")
 }

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"caucus"
-
 	"caucus/cluster/identity"
 	"caucus/cmd/caucus/describe"
 	"caucus/cmd/caucus/terminal"
@@ -34,7 +32,6 @@ type screen struct {
 	tunnel string
 	worth  api.Worth
 	link   string
-	phone  string
 	last   string // the status line printed last; empty forces a reprint
 	notes  map[string]bool
 	online map[string]bool // the members online at the last status line; nil before the first line
@@ -51,8 +48,8 @@ const discoveryTimeout = 10 * time.Second
 // begin initializes the screen and prints commands to try next.
 func (s *screen) begin() *screen {
 	s.notes, s.alone = map[string]bool{}, time.After(discoveryTimeout)
-	s.Terminal.Printf("To see how good it is: %s evaluate%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
-	s.Terminal.Printf("To see what leaves this machine: %s privacy%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
+	s.Terminal.Printf("\nTo see what leaves this machine: %s privacy%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
+	s.Terminal.Printf("How to ask, measure, and let in phones or other networks: %s hints%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
 	if s.privacyNote != "" && s.joins() {
 		s.Terminal.Say("Note: %s", s.privacyNote)
 	}
@@ -152,7 +149,7 @@ func (s *screen) newWorth(now api.Worth) (news []string) {
 	return news
 }
 
-// showInvitation prints the join command and the address for phones whenever they change, as when a tunnel opens.
+// showInvitation prints the join command whenever it changes, as when a tunnel opens.
 func (s *screen) showInvitation(ctx context.Context) {
 	link := s.JoinLink()
 	if link == s.link || s.JoinProblem() != nil { // until the node has joined, its link would lead to a separate team
@@ -165,30 +162,16 @@ func (s *screen) showInvitation(ctx context.Context) {
 			who = "To join from another terminal of this machine, paste this:"
 		}
 		s.Terminal.ShowLine(who, describe.LineToPaste(team.Invitation))
-		s.Terminal.Println("Each can add --name NAME, to choose what the others see.")
 		if s.privacyNote != "" && !s.joins() && s.link == "" {
 			s.Terminal.Say("Note: %s", s.privacyNote)
 		}
 		if team.InvitationNote != "" {
 			s.Terminal.Say("Note: %s", team.InvitationNote)
 		}
-		if !strings.HasPrefix(link, "http://127.") {
-			s.showInstall()
-		}
 		if note := s.LinkNote(); note != "" && s.before != nil {
-			s.Terminal.Say("\nNote: %s", note)
-		} else if strings.HasPrefix(link, "http://") && s.tunnel == "" && s.before != nil {
-			s.Terminal.ShowLine("For teammates in other networks, press Ctrl-C and start with a tunnel:", s.restartCommand("tunnel", "srv.us"))
+			s.Terminal.Say("Note: %s", note)
 		}
 		s.last = ""
-	}
-	if phone := team.Members[0].URL; phone != s.phone && !strings.HasPrefix(phone, "http://127.") {
-		where := " in the same Wi-Fi"
-		if strings.HasPrefix(phone, "https://") {
-			where = ""
-		}
-		s.Terminal.ShowLine("To ask from a phone"+where+", open:", phone)
-		s.phone, s.last = phone, ""
 	}
 	s.link = link
 }
@@ -261,13 +244,4 @@ func (s *screen) seen(key string) bool {
 	said := s.notes[key]
 	s.notes[key] = true
 	return said
-}
-
-// showInstall says how teammates get the program.
-func (s *screen) showInstall() {
-	if line := caucus.InstallLine(); line != "" {
-		s.Terminal.ShowLine("They need Caucus first:", line)
-	} else {
-		s.Terminal.Println("They need Caucus first: send them the file or the address that you got it from.")
-	}
 }

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/session"
 	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/ml/table"
@@ -105,7 +105,7 @@ func (k *keeper) updateReferences(ctx context.Context) {
 
 func (k *keeper) measureReferences(v *team.View, counted results) (r references) {
 	papers := map[identity.ID]paper{}
-	for _, id := range slices.Sorted(maps.Keys(counted))[:min(len(counted), cluster.MaxMembers)] { // bounds the memory
+	for _, id := range slices.Sorted(maps.Keys(counted))[:min(len(counted), session.MaxSessions)] { // bounds the memory
 		var p paper
 		if collect.Load(k.team.Folder, k.test.paperFile(id), &p) && k.test.canGrade(p) {
 			papers[id] = p

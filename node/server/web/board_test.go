@@ -76,6 +76,8 @@ func TestTheKeeperAMemberAndAGuestSeeTheBoard(t *testing.T) {
 	p.clean()
 
 	p = open(t, teacher.URL())
+	p.wait(onScreen("#purpose"))
+	p.look("guest")
 	p.click("#to-test")
 	p.see("#ranking", "100%")
 	p.wait(`[...document.querySelectorAll("#test-tab :is(section, button)")].filter((part) => part.checkVisibility()).map((part) => part.id).join() === "board,full-screen"`)
@@ -140,6 +142,8 @@ func TestThirtyFitOnAProjectorAndStayText(t *testing.T) {
 	p.wait(onScreen("#board") + ` && !document.querySelector("#board i")`)
 	p.click("#full-screen")
 	p.wait(`document.fullscreenElement?.id === "board"`)
+	p.look("thirty-on-a-projector")
+	p.wait(onScreen("#references") + " && " + onScreen("#unranked"))
 	p.clean()
 }
 

@@ -62,6 +62,7 @@ func TestALessonWithATableAndTheKeyboardAlone(t *testing.T) {
 	ana.see("#model-place", "Place 3 of 3")
 	ana.look("table-7-other-model")
 	teacher.wait(boardHas("ana", "tree"))
+	teacher.see("#references", "3 models together")
 	teacher.look("table-8-board")
 
 	bo.openTab("#to-privacy")
@@ -116,6 +117,8 @@ func TestALessonWithPicturesAndTheKeyboardAlone(t *testing.T) {
 	ana.press("#param-n_neighbors", "3"+kb.Enter)
 	ana.see("#model-place", "knn")
 	teacher.wait(boardHas("ana", "knn"))
+	teacher.see("#references", "3 models together")
+	teacher.see("#references .always", "50%")
 	teacher.look("pictures-4-board")
 
 	nextDay(t, teacher, ana, bo)

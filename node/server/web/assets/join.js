@@ -1,5 +1,6 @@
 // The team of the node: joining with the line of a teammate, inviting, and handing out a table.
 import { byId, el } from "./dom.js";
+import { nameForm } from "./name.js";
 import { clearOutcome, outcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
 import { switchFor } from "./switches.js";
@@ -31,6 +32,7 @@ export function teamPart() {
       el("p", { class: "muted" }, el("span", { class: "if-alone" }, "Your node works alone."), el("span", { class: "in-team" }, "Your node is in a team.")),
       el("button", { id: "team-join", "aria-haspopup": "dialog", onclick: offerJoining }, "Join ", el("span", { class: "if-alone" }, "a"), el("span", { class: "in-team" }, "another"), " team"),
       el("button", { id: "team-invite", "aria-haspopup": "dialog", onclick: () => byId("invite").click() }, "Invite")),
+    nameForm("team"),
     switchFor("hand-out", "team"),
     outcome("team-outcome"));
 }

@@ -15,6 +15,7 @@ import { capitalised, clearOutcome, showDone, showProblem, showProgress } from "
  * @property {Settings} settings
  * @property {string} fixed why the node cannot be changed from here; then there is nothing else
  * @property {boolean} flowers
+ * @property {boolean} unnamed Caucus has made up its name
  * @property {string} taken the member whose handed-out table it uses
  * @property {string} command
  * @property {string[] | null} about

@@ -5,6 +5,7 @@ import { byId, el, fill, prose, sentence } from "./dom.js";
 import { holdDropsUntil, pageShown } from "./drop.js";
 import { offerJoining, teamPart } from "./join.js";
 import { modelPart } from "./model.js";
+import { askAboveBoard } from "./name.js";
 import { offerNewTables } from "./newtable.js";
 import { outcome, showLastDone, showProblem } from "./outcome.js";
 import { previewPart } from "./preview.js";
@@ -15,7 +16,7 @@ import { dropped } from "./upload.js";
 import { bringTest, testPart, uploadsPart } from "./uploads.js";
 
 const welcome = () => [
-  el("p", null, el("strong", null, "Welcome."), " Your node runs. For now it knows only an example: the Iris flowers."),
+  el("p", null, el("strong", null, byId("purpose").textContent), " Yours knows only Iris flowers so far."),
   el("div", { class: "actions" },
     el("button", { id: "welcome-data", class: "primary", onclick: offerData }, "Use my own data"),
     el("button", { id: "welcome-join", "aria-haspopup": "dialog", onclick: offerJoining }, "Join a team")),
@@ -54,6 +55,7 @@ async function start() {
     byId("welcome").hidden = !flowers;
     byId("switches").hidden = false;
   });
+  askAboveBoard();
   offerNewTables();
   await refresh();
   takeDrops();

@@ -1,0 +1,66 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"caucus"
+	"caucus/cmd/caucus/describe"
+	"caucus/cmd/caucus/resume"
+	"caucus/configs"
+	"caucus/node/api"
+)
+
+func hintsCommand() *cobra.Command {
+	var a asker
+	cmd := &cobra.Command{
+		Use:   "hints",
+		Short: "Show what to try with your running node",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			c, err := a.client()
+			if err != nil {
+				return err
+			}
+			card, err := c.RedactedCard(cmd.Context()) // the example will be sent to members
+			if err != nil {
+				return err
+			}
+			team, err := c.Members(cmd.Context())
+			if err != nil {
+				return err
+			}
+			question, _ := describe.ExampleQuestion(card.Card)
+			showLine("To ask:", question+describe.NodeFlag(c.URL))
+			showLine("To see how good it is:", programName()+" evaluate"+describe.NodeFlag(c.URL))
+			showTeamHints(team, card.Name)
+			return nil
+		},
+	}
+	cmd.Flags().StringVar(&a.node, "node", "", "`URL` of the node (default: the one started last on this machine)")
+	return cmd
+}
+
+// showTeamHints says how teammates and phones reach the node with the given name.
+func showTeamHints(team api.Members, name string) {
+	if team.JoinProblem != "" || len(team.Members) == 0 { // until the node has joined, its link would lead to a separate team
+		return
+	}
+	showLine("Teammates paste this to join:", describe.LineToPaste(team.Invitation))
+	fmt.Println("Each can add --name NAME, to choose what the others see.")
+	if line := caucus.InstallLine(); line != "" {
+		showLine("They need Caucus first:", line)
+	} else {
+		fmt.Println("They need Caucus first: send them the file or the address that you got it from.")
+	}
+	if strings.HasPrefix(team.JoinLink, "http://") {
+		showLine("For teammates in other networks, start ngrok. Or stop your node, and start it with a tunnel:", resume.Restart(name, configs.Settings{"tunnel": "srv.us"}))
+	}
+	if phone := team.Members[0].URL; strings.HasPrefix(phone, "https://") {
+		showLine("To ask from a phone, open:", phone)
+	} else if !strings.HasPrefix(phone, "http://127.") {
+		showLine("To ask from a phone in the same Wi-Fi, open:", phone)
+	}
+}

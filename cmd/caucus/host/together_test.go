@@ -1,0 +1,106 @@
+package host_test
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/sim"
+)
+
+// exactBoard returns the board of one of the person's tests.
+func (p *person) exactBoard(test int) *api.Board {
+	return replyOf[[]api.Marks](p, "GET /marks", "")[test-1].Board
+}
+
+func TestTogetherOutlastsTheClass(t *testing.T) {
+	for _, label := range []string{"blooms", "height"} {
+		t.Run(label, func(t *testing.T) { sim.Run(t, func(t *sim.T) { testTogetherOutlastsTheClass(t, label) }) })
+	}
+}
+
+func testTogetherOutlastsTheClass(t *sim.T, label string) {
+	teacher := newPerson(t, "teacher")
+	teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--label", label, "--model", "linear", "--hand-out")
+	if alone := teacher.exactBoard(1); alone.Together != nil || alone.Always == nil {
+		t.Fatalf("alone: %+v", alone)
+	}
+	ana := newPerson(t, "ana").serve("--join", teacher.link().String(), "--model", "tree")
+	bo := newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "knn")
+	ana.eventually("GET /board", `"models":3`)
+	exact, hers := teacher.exactBoard(1), replyOf[api.Evaluation](ana, "GET /evaluate", "").Board
+	if hers.Together.Figure != ml.Digits(exact.Together.Figure, 2) || hers.Always.Figure != ml.Digits(exact.Always.Figure, 2) {
+		t.Errorf("ana reads %+v and %+v, want two digits of %+v and %+v", hers.Together, hers.Always, exact.Together, exact.Always)
+	}
+	teacher.has(teacher.send("GET /report", ""), "<td>together</td><td>3 models</td><td>"+exact.Together.Text, "<td>"+exact.Always.Name)
+	if marks := teacher.send("GET /report.csv", ""); len(exact.Entries) != 3 || strings.Count(marks, "\n") != 4 {
+		t.Errorf("the marks are not those of three members:\n%s", marks)
+	}
+
+	ana.Stop()
+	bo.Stop()
+	for _, args := range [][]string{nil, {"--new-contest", "--yes", "all"}} {
+		if now := teacher.serve(args...).exactBoard(1); now.Together == nil || *now.Together != *exact.Together || *now.Always != *exact.Always {
+			t.Errorf("after a start with %v: %+v and %+v, want %+v and %+v", args, now.Together, now.Always, exact.Together, exact.Always)
+		}
+	}
+}
+
+// Each member has seen mostly one label. Only weights by who knows such rows get all three right.
+func TestTogetherWeighsAsTheTeamDoes(t *testing.T) { sim.Run(t, testTogetherWeighsAsTheTeamDoes) }
+
+func testTogetherWeighsAsTheTeamDoes(t *sim.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	rows := func(counts ...int) []string {
+		lines := []string{"size,kind"}
+		for kind, count := range counts {
+			for range count {
+				lines = append(lines, fmt.Sprintf("%.3f,%c", float64(3*kind)+random.Float64(), "abc"[kind]))
+			}
+		}
+		return lines
+	}
+	teacher, ana, bo := newPerson(t, "teacher"), newPerson(t, "ana"), newPerson(t, "bo")
+	test := rows(10, 20, 20)
+	teacher.serve("--data", teacher.write("a.csv", rows(50, 10)), "--label", "kind", "--model", "tree", "--test", teacher.write("test.csv", test))
+	ana.serve("--data", ana.write("b.csv", rows(10, 50)), "--model", "tree", "--join", teacher.link().String())
+	bo.serve("--data", bo.write("c.csv", rows(10, 0, 50)), "--model", "tree", "--join", teacher.link().String())
+	teacher.eventually("GET /board", `"models":3`)
+	check := func(step string, together, always float64) {
+		b := teacher.exactBoard(1) // "a" is the most common label of her table, and the rarest of the test
+		if math.Abs(b.Together.Figure-together) > 1e-9 || b.Always.Name != "always a" || b.Always.Figure != always {
+			t.Errorf("%s: %+v and %+v, want %v and %v", step, b.Together, b.Always, together, always)
+		}
+	}
+	check("at first", 1, 0.2)
+
+	ana.Stop()
+	bo.Stop()
+	test[1] = strings.Replace(test[1], ",a", ",c", 1)
+	teacher.serve("--test", teacher.write("test.csv", test))
+	check("with a corrected answer", 0.98, 0.18)
+	teacher.want(200, "", "POST /members/bo/remove", "")
+	check("without bo", 0.58, 0.18)
+}
+
+func TestTheTeacherChangesHerName(t *testing.T) { sim.Run(t, testTheTeacherChangesHerName) }
+
+func testTheTeacherChangesHerName(t *sim.T) {
+	teacher := newPerson(t, "teacher")
+	teacher.start("--data", teacher.write("plants.csv", plants(1)), "--model", "bayes", "--hand-out")
+	teacher.shows("the board calls you")
+	teacher.want(200, `"unnamed":true`, "GET /settings", "")
+	ana := newPerson(t, "ana").serve("--join", teacher.members().JoinLink, "--model", "tree")
+	ana.eventually("GET /board", `"models":2`)
+
+	teacher.want(200, `"unnamed":false`, "PATCH /settings", `{"name":"Ms Núñez"}`)
+	ana.eventually("GET /board", `"keeper":"Ms Núñez".*"name":"Ms Núñez"`)
+	teacher.start("--data", teacher.path("plants.csv"), "--model", "bayes", "--hand-out")
+	if b := teacher.exactBoard(1); len(b.Entries) != 2 || teacher.markOf(1, "Ms Núñez").Tries != 1 || teacher.markOf(1, "ana").Tries != 1 {
+		t.Errorf("the next day: %+v", b)
+	}
+}
