@@ -23,7 +23,8 @@ type Reference struct {
 	Name   string  `json:"name"`   // such as "together" or "always no"
 	Figure float64 `json:"figure"` // this field and the next are as in Entry
 	Text   string  `json:"text"`
-	Models int     `json:"models,omitempty"` // how many models vote in it
+	Models int     `json:"models,omitempty"` // for Together: how many models vote
+	Answer string  `json:"answer,omitempty"` // for Always: the label or the number
 }
 
 // Marks are the leaderboard of one of a node's own hidden tests, current or past. GET /marks lists them, since 0.7.0.

@@ -87,6 +87,21 @@ func testTogetherWeighsAsTheTeamDoes(t *sim.T) {
 	check("without bo", 0.58, 0.18)
 }
 
+func TestOnlyTriesBuyNewJointFigures(t *testing.T) { sim.Run(t, testOnlyTriesBuyNewJointFigures) }
+
+func testOnlyTriesBuyNewJointFigures(t *sim.T) {
+	teacher := newPerson(t, "teacher")
+	teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--label", "height", "--model", "linear", "--hand-out")
+	ana, last, changes := newPerson(t, "ana"), 0.0, ""
+	for _, kind := range strings.Fields("tree knn tree knn tree knn boost") {
+		ana.serve("--join", teacher.link().String(), "--model", kind)
+		teacher.eventually("GET /board", `"name":"ana","model":"`+kind+`","rank"`)
+		now := teacher.exactBoard(1).Together.Figure
+		changes, last = fmt.Sprint(changes, " ", now != last), now
+	}
+	teacher.has(changes, "true true true true false false true")
+}
+
 func TestTheTeacherChangesHerName(t *testing.T) { sim.Run(t, testTheTeacherChangesHerName) }
 
 func testTheTeacherChangesHerName(t *sim.T) {

@@ -108,6 +108,9 @@ func (k *keeper) board(to Audience) *api.Board {
 		if column := k.test.lacks(r.Columns); column != "" && to != archive {
 			r.Figure, r.Reason = 0, "it was measured while the test still had the column "+column
 		}
+		if id == v.Self.ID { // it may have a new name, and not be measured yet
+			r.Name = board.Keeper
+		}
 		entry := r.entry(id)
 		entry.Away = m == nil || !m.Online
 		board.Entries = append(board.Entries, entry)

@@ -117,6 +117,8 @@ type result struct {
 	Earlier []uint64 `json:"earlier_answers,omitempty"` // earlier values of Answers
 	Asked   uint64   `json:"asked,omitempty"`           // like Version, but rescoring does not change it
 
+	Updates int `json:"updates,omitempty"` // how often the member has had the joint score recomputed: see countUpdates
+
 	// Caveats that the leaderboard shows next to the score.
 	IsTooGood       bool   `json:"too_good,omitempty"`
 	ByCopy          bool   `json:"by_copy,omitempty"`
@@ -164,6 +166,7 @@ func (k *keeper) recordResult(m *team.Member, r result, said paper, hasAnswered 
 			r.Tries++
 		}
 	}
+	r.Updates = countUpdates(old, r)
 	r.Name, r.MembersOnly, r.Team, r.IsEarlier, r.IsRemoved = nameOf(m), m.MembersOnly, k.teams[0], false, false
 	k.results[m.ID] = r
 	k.save()

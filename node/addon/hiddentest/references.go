@@ -54,25 +54,37 @@ func (r references) addTo(board *api.Board, isExact bool) {
 	if r.Members != nil && !slices.ContainsFunc(r.Members, isMissing) {
 		board.Together = reference("together", r.Together, len(r.Members))
 	}
-	switch {
-	case r.Answer == "":
-	case board.IsNumber:
-		board.Always = reference("always "+ml.Thousands(r.Answer), r.Always, 0)
-	default:
-		board.Always = reference("always "+r.Answer, r.Always, 0)
+	if r.Answer == "" {
+		return
 	}
+	if board.IsNumber {
+		r.Answer = ml.Thousands(r.Answer)
+	}
+	board.Always = reference("always "+r.Answer, r.Always, 0)
+	board.Always.Answer = r.Answer
 }
 
-// contributors returns the results that count for the joint score, and their hash, which is not 0. These are the ranked
-// members of the current team, unless they are suspected of leakage. The caller holds k.mu.
+// countUpdates returns the value of now.Updates. Each joint score tells a little about the test's answers, and going back to
+// an earlier model is no try. So each try pays for two updates: its own, and one for going back.
+func countUpdates(old, now result) int {
+	if now.Answers == old.Answers && now.Reason == old.Reason && now.IsTooGood == old.IsTooGood {
+		return old.Updates
+	}
+	return min(old.Updates+1, 2*now.Tries)
+}
+
+// contributors returns the results that count for the joint score: the ranked members of the current team, unless they are
+// suspected of leakage. key is never 0, and changes when the score is due again. The caller holds k.mu.
 func (k *keeper) contributors() (counted results, key uint64) {
 	counted = maps.Clone(k.results)
 	maps.DeleteFunc(counted, func(_ identity.ID, r result) bool {
 		isRanked := r.Reason == "" && k.test.lacks(r.Columns) == ""
 		return !isRanked || r.IsTooGood || r.IsOutdated || r.IsRemoved || r.IsEarlier || r.Team != k.teams[0]
 	})
-	for id, r := range counted {
-		key += table.Hash(r.Answers, fmt.Sprint(id, r.Figure, r.Order))
+	for id, r := range k.results {
+		if r.Tries > 0 {
+			key += table.Hash(r.Order, fmt.Sprint(id, r.Updates, r.Asked, r.IsRemoved, r.Team == k.teams[0]))
+		}
 	}
 	return counted, key | 1
 }

@@ -34,17 +34,6 @@ func (t *Test) submissionOf(m *team.Member, predictions []ml.Prediction, ballots
 	return s
 }
 
-// savePaper saves a member's answers. If it repeats its last ones to the same questions, its earlier submission stays.
-// Otherwise it could shift its weight with another card, and read a new joint score without spending a try.
-func (k *keeper) savePaper(id identity.ID, p paper, hasSameQuestions bool) {
-	var old paper
-	file := k.test.paperFile(id)
-	if hasSameQuestions && collect.Load(k.team.Folder, file, &old) && old.Submission.Card != nil && old.Answers == p.Answers && maps.Equal(old.Said, p.Said) {
-		p.Submission = old.Submission
-	}
-	k.saveVotes(file, p)
-}
-
 // together returns the out-of-fold score of the papers' joint answer, and the members whose votes are in it. self is the
 // test's owner, who need not have a paper.
 func (t *Test) together(self *team.Member, papers map[identity.ID]paper) (figure float64, members []identity.ID) {

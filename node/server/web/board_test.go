@@ -109,7 +109,7 @@ func (p *page) pretendBoard(entries []api.Entry) {
 	}
 	board, err := json.Marshal(api.Board{
 		Keeper: "<i>teacher", Target: "<i>species", Rows: 268, Entries: entries,
-		Together: &api.Reference{Name: "together", Text: "83%", Models: len(entries)}, Always: &api.Reference{Name: "always <i>versicolor", Text: "33%"},
+		Together: &api.Reference{Name: "together", Text: "83%", Models: len(entries)}, Always: &api.Reference{Answer: "<i>versicolor", Text: "33%"},
 	})
 	if err != nil {
 		p.t.Fatal(err)

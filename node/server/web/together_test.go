@@ -32,7 +32,7 @@ func TestALessonOnTheProjectorWithTheKeyboardAlone(t *testing.T) {
 
 	teacher.openTab("#to-test")
 	teacher.see("#references", "2 models together")
-	teacher.see("#references", "No model: always")
+	teacher.see("#references", "Always “27”")
 	teacher.press("#board-name-field", "Ms Rivera?"+kb.Enter)
 	teacher.see("#board-name-outcome", "cannot be the name")
 	teacher.look("projector-3-unnamed")
@@ -47,6 +47,7 @@ func TestALessonOnTheProjectorWithTheKeyboardAlone(t *testing.T) {
 
 	teacher.openTab("#to-test")
 	teacher.see("#ranking", "Dr Rivera")
+	teacher.holds(`!document.getElementById("scores").open`)
 	teacher.press("#full-screen", kb.Enter)
 	teacher.wait(`document.fullscreenElement?.id === "board" && ` + onScreen("#references .together"))
 	teacher.look("projector-4-full-screen")

@@ -18,7 +18,7 @@ import { call } from "./api.js";
  */
 
 /** @typedef {{keeper: string, target: string, rows: number, is_number: boolean, entries: Entry[], note?: string, together?: Reference, always?: Reference}} Board */
-/** @typedef {{name: string, figure: number, text: string, models?: number}} Reference */
+/** @typedef {{name: string, figure: number, text: string, models?: number, answer?: string}} Reference */
 /** @typedef {(board: Board | null) => void} Watcher */
 
 const pause = 2000; // ms between two requests

@@ -33,7 +33,8 @@ export function makeRanking(ownName) {
   watchBoard((board) => {
     document.body.classList.toggle("has-board", board !== null);
     section.hidden = board === null;
-    showScoresHeading(board?.keeper === ownName());
+    // After a change of name, the board can have the new one first.
+    showScoresHeading(board !== null && [ownName(), board.entries.find(({ own }) => own)?.name].includes(board.keeper));
     if (board) showBoard(board);
     else if (document.fullscreenElement === section) document.exitFullscreen();
     if (!board && !hasPassword() && !byId("test-tab")?.hidden) showTab(byId("to-ask"));
@@ -60,7 +61,7 @@ function showBoard({ keeper, rows, target, is_number: isNumber, entries, note, t
   fill("board-about", explain(ranked, isNumber));
   fill("references",
     together && drawReference("together", `${together.models} models together`, together.text),
-    always && drawReference("always", `No model: ${always.name}`, always.text));
+    always && drawReference("always", `Always \u201c${always.answer}\u201d`, always.text));
   fill("unranked", note && el("li", null, el("strong", null, "Note:"), " ", sentence(note)), [...remarks].map(([remark, same]) =>
     el("li", null, el("strong", null, same.map(({ name, own }) => (own ? `${name} (you)` : name)).join(", ")), " \u2013 ", remark)));
 
