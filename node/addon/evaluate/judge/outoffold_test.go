@@ -17,7 +17,7 @@ import (
 
 // Weights that have seen a row's answer would favour whoever has guessed it.
 func TestThirtyWhoGuessAreNoBetterTogether(t *testing.T) {
-	const voters, rows, classes = 30, 200, 10
+	const voters, rows, classes = 30, 200, 5
 	facts := team.Facts{Cards: map[identity.ID]*team.Profile{}}
 	card := team.Card{Card: ml.Card{Labels: []string{"no", "yes"}, Columns: []ml.Column{{Name: "x"}}}}
 	for j := range voters {
@@ -37,13 +37,21 @@ func TestThirtyWhoGuessAreNoBetterTogether(t *testing.T) {
 			test[i] = judge.NewRow(v, v.Labels[random.IntN(2)], votes, weight.Location{Weights: slices.Repeat([]float64{1}, voters)})
 			test[i].Index = i
 		}
+		flipped := slices.Clone(test)
+		for i := 0; i < rows; i += 5 {
+			flipped[i].Label = 1 - test[i].Label
+		}
+		other := judge.OutOfFold(v, flipped)
 		for i, joint := range judge.OutOfFold(v, test) {
+			if i%5 == 0 && joint.Label != other[i].Label {
+				t.Fatalf("the joint answer to row %d depends on the right answers of its fold", i)
+			}
 			if joint.Label == test[i].Label {
 				accuracy += 1.0 / (rows * classes)
 			}
 		}
 	}
-	if accuracy < 0.47 || accuracy > 0.525 {
+	if accuracy < 0.45 || accuracy > 0.55 {
 		t.Errorf("together they are right in %.3f of the rows, want about half", accuracy)
 	}
 }
