@@ -49,13 +49,15 @@ type Request struct {
 	Bare   bool                                       // the user typed just "caucus serve" in a terminal
 	TaskOf func(s Settings, teamLabels []string) Task // says what a node with these settings predicts
 
+	Dropped     bool   // the user dropped a table on the program
 	InScript    bool   // the command runs non-interactively
 	Node        string // the value of --node: start this existing node, never a new one
 	OnlyPrivacy bool   // the command line only changes privacy settings
 }
 
 // Choose returns the saved node that "caucus serve" should start, or nil if a new one is needed. nodes must be sorted
-// newest first. A running node is returned only if the request names it, or the user typed just "caucus serve".
+// newest first. A running node is returned only if the request names it, or the user typed just "caucus serve" or
+// dropped its table on the program.
 func Choose(nodes []*Last, r Request) *Last {
 	if r.Node != "" {
 		return first(nodes, func(l *Last) bool { return l.Folder == r.Node }, func(l *Last) bool { return l.NameAmong(nodes) == r.Node })
@@ -65,6 +67,11 @@ func Choose(nodes []*Last, r Request) *Last {
 	}
 	if r.Bare && !r.AsksForNew() && len(nodes) > 0 {
 		return nodes[0]
+	}
+	if r.Dropped {
+		if l := first(nodes, func(l *Last) bool { return l.Running && r.fits(l) }); l != nil {
+			return l
+		}
 	}
 	nodes = r.withoutReserved(nodes)
 	both := func(l *Last) bool { return r.invites(l) && r.started(l) }

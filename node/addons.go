@@ -21,7 +21,11 @@ import (
 
 // startAddOns starts all that is not core. Each add-on registers its own routes and topics, and keeps its own files.
 func (n *Node) startAddOns(c Config, s *server.Server) error {
-	files := uploads.Start(s, c.Uploads)
+	files := c.Uploads
+	if files == nil {
+		files = uploads.Open(c.Machine, c.Folder)
+	}
+	uploads.Start(s, files)
 	batch.Start(s, files)
 	pack.Start(s, c.LentCopy)
 	finder := names.Start(s.Team)

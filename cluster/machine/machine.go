@@ -16,6 +16,7 @@ import (
 	"os"
 	"os/user"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -46,6 +47,10 @@ type Machine struct {
 	Home string     // the folder in which Caucus keeps its files; empty if there is none
 	Disk state.Disk // writes the files in which a node saves its state; tests can make it fail
 
+	// Roaming is a folder that Windows may copy to a server, and Local is its counterpart that stays on the machine. Both
+	// are empty on other systems.
+	Roaming, Local string
+
 	Owner       string // name of the computer's user
 	InContainer bool   // the program runs in a container, so only other containers can reach its address
 
@@ -56,11 +61,24 @@ type Machine struct {
 
 // This returns the computer that the program runs on.
 func This() *Machine {
-	return &Machine{
+	m := &Machine{
 		Network: system{}, Proxy: http.ProxyFromEnvironment, Multicast: true,
 		Home: home(), Disk: state.Replace,
 		Owner: owner(), InContainer: inContainer(),
 	}
+	if runtime.GOOS == "windows" {
+		m.Roaming, m.Local = os.Getenv("AppData"), os.Getenv("LocalAppData")
+	}
+	return m
+}
+
+// NonRoaming returns the counterpart in Local of a path in Roaming. It returns any other path as it is.
+func (m *Machine) NonRoaming(path string) string {
+	inside, err := filepath.Rel(m.Roaming, path)
+	if m.Roaming == "" || m.Local == "" || err != nil || !filepath.IsLocal(inside) {
+		return path
+	}
+	return filepath.Join(m.Local, inside)
 }
 
 // OrThis returns m, or This if m is nil.

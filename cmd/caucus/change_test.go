@@ -31,7 +31,7 @@ import (
 // clicked is the program after a double click. Its browser prints the link, and its tunnel is a stand-in.
 func clicked() {
 	thisHost.PageTunnel = os.Getenv("STAND_IN")
-	os.Exit(doubleClick(context.Background(), func(link string) { fmt.Println("Browser:", link) }))
+	os.Exit(doubleClick(context.Background(), os.Args[1:], func(link string) { fmt.Println("Browser:", link) }))
 }
 
 // A laptop has a state folder, and runs one program at a time.

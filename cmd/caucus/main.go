@@ -12,13 +12,13 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"regexp"
 	"runtime"
 	"strings"
 	"syscall"
 	"time"
 
-	"github.com/inconshreveable/mousetrap"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -43,16 +43,20 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), ends...)
 	// A second Ctrl-C kills the program, but only after a second: some wrappers deliver the first one twice.
 	context.AfterFunc(ctx, func() { time.AfterFunc(time.Second, stop) })
-	if len(os.Args) == 1 && mousetrap.StartedByExplorer() {
-		os.Exit(doubleClick(ctx, openBrowser))
+	cobra.MousetrapHelpText = "" // or cobra refuses each start from Windows Explorer
+	args := os.Args[1:]
+	if terminal.OwnsWindow() && (len(args) == 0 || filepath.IsAbs(args[0])) { // a dropped file comes with its full path
+		os.Exit(doubleClick(ctx, args, openBrowser))
 	}
-	os.Exit(run(ctx, os.Args[1:]))
+	os.Exit(run(ctx, args))
 }
 
-// doubleClick runs "caucus serve" for a start from Windows Explorer. After an error it keeps the window open.
-func doubleClick(ctx context.Context, browser func(link string)) int {
-	cobra.MousetrapHelpText, thisHost.OpenPage = "", browser
-	code := run(ctx, []string{"serve"})
+// doubleClick runs "caucus serve" with the files that were dropped on the program, if any, and opens the page.
+// After an error it keeps the window open.
+func doubleClick(ctx context.Context, dropped []string, browser func(link string)) int {
+	terminal.DisableQuickEdit()
+	thisHost.OpenPage = browser
+	code := run(ctx, append([]string{"serve"}, dropped...))
 	if code != 0 && code != terminal.ExitInterrupted {
 		defer exitOnInterrupt(ctx)()
 		say("Press Enter to close this window.")

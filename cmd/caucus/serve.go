@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"log"
 	"slices"
 	"strings"
 
@@ -36,11 +37,24 @@ line in the file that --config names (public-url: https://...).`,
   caucus serve --llm http://localhost:11434/v1 --llm-model llama3.2`,
 		Aliases: []string{"start"},
 		Args:    parseArgs,
-		RunE:    func(cmd *cobra.Command, _ []string) error { return thisHost.Serve(cmd.Context(), &s, cmd.Flags()) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return serve(cmd, &s) },
 	}
 	s.Flags(cmd.Flags())
 	groupFlags(cmd)
 	return cmd
+}
+
+// serve runs a node that never waits for its terminal.
+func serve(cmd *cobra.Command, s *host.Command) error {
+	if cmd.Flags().Changed("child") { // a notebook must have all notes when it reads that the node has started
+		return thisHost.Serve(cmd.Context(), s, cmd.Flags())
+	}
+	queued, flush := thisHost.Terminal.NonBlocking()
+	defer flush()
+	log.SetOutput(queued.Log())
+	h := *thisHost
+	h.Terminal = queued
+	return h.Serve(cmd.Context(), s, cmd.Flags())
 }
 
 // joinCommand is "caucus serve" with the join link as a required argument.

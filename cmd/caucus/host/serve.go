@@ -52,6 +52,7 @@ func (s *Command) Flags(flags *pflag.FlagSet) {
 func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) error {
 	typed := configs.Typed(flags)
 	request := configs.Request{Node: s.which, Bare: h.isBare(flags) || h.OpenPage != nil, OnlyPrivacy: configs.OnlyPrivacy(flags), TaskOf: resume.TaskReader(h.Terminal, LoadModel)}
+	request.Dropped = h.OpenPage != nil && flags.Changed("data")
 	if request.Node != "" && flags.Changed("name") {
 		return terminal.UsageError("--node starts a node that you have, with its name. Leave out --name, or --node")
 	}
@@ -94,7 +95,7 @@ func (h *Host) Serve(ctx context.Context, s *Command, flags *pflag.FlagSet) erro
 	if err := h.checkLinks(ctx, s, p.Folder); err != nil { // after Repeat, which may bring back --nearby=false
 		return err
 	}
-	r := &runner{Host: h, selected: p, files: uploads.Open(p.Folder.Path(uploads.Dir)), changes: make(chan change)}
+	r := &runner{Host: h, selected: p, files: uploads.Open(h.Machine, p.Folder), changes: make(chan change)}
 	// After a start by double-click, name the node after the user only. The default name includes the kind of model, which
 	// the user is about to change on the web page.
 	if h.OpenPage != nil && next.Name == "" && h.Machine.Owner != "" {

@@ -84,9 +84,9 @@ func (t *Terminal) Progress(what string) func(part float64) {
 		if t.listener.Progress != nil {
 			t.listener.Progress(what, part)
 		}
-		if bar == nil && time.Since(start) > time.Second && ttyOf(t.Err) != nil {
+		if bar == nil && time.Since(start) > time.Second && isTTY(t.Err) {
 			bar = progressbar.NewOptions(100, progressbar.OptionSetDescription(what), progressbar.OptionSetWriter(t.Err),
-				progressbar.OptionFullWidth(), progressbar.OptionOnCompletion(func() { fmt.Fprintln(t.Err) }))
+				progressbar.OptionSetWidth(20), progressbar.OptionOnCompletion(func() { fmt.Fprintln(t.Err) }))
 		}
 		if bar != nil {
 			bar.Set(int(100 * part))
@@ -111,12 +111,21 @@ func (w logWriter) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// ttyOf returns w as a file if it is a terminal, or nil.
-func ttyOf(w io.Writer) *os.File {
-	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
-		return f
+// isTTY reports whether w leads to a terminal.
+func isTTY(w io.Writer) bool {
+	if queued, ok := w.(queuedWriter); ok {
+		return queued.isTTY
 	}
-	return nil
+	f, ok := w.(*os.File)
+	return ok && term.IsTerminal(int(f.Fd()))
+}
+
+func showsColors(w io.Writer) bool {
+	if queued, ok := w.(queuedWriter); ok {
+		return queued.showsColors
+	}
+	f, ok := w.(*os.File)
+	return ok && isTTY(f) && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" && enableColors(f)
 }
 
 // ANSI colour codes.
@@ -128,8 +137,7 @@ const (
 
 // Paint colours a text, if w is a terminal that shows colours.
 func Paint(w io.Writer, color, text string) string {
-	f := ttyOf(w)
-	if os.Getenv("NO_COLOR") != "" || os.Getenv("TERM") == "dumb" || f == nil || !enableColors(f) {
+	if !showsColors(w) {
 		return text
 	}
 	return "\x1b[" + color + "m" + text + "\x1b[0m"

@@ -22,11 +22,8 @@ type routes struct {
 	store *Store
 }
 
-// Start serves /files, and returns the store. If store is nil, it opens the one in the state folder.
-func Start(srv *server.Server, store *Store) *Store {
-	if store == nil {
-		store = Open(srv.Team.Folder.Path(Dir))
-	}
+// Start serves /files.
+func Start(srv *server.Server, store *Store) {
 	s := routes{srv, store}
 	s.Route("GET /files", server.LocalOwner, s.listFiles).Doc(nil, []api.Upload{},
 		"The uploads in the folder of this node.")
@@ -36,7 +33,6 @@ func Start(srv *server.Server, store *Store) *Store {
 		"How Caucus reads an upload. It takes ?label=, as, sheet and drop.")
 	s.Route("DELETE /files/:name", server.LocalOwner, s.deleteFile).Doc(nil, []api.Upload{},
 		"Delete an upload that is not in use.")
-	return store
 }
 
 func (s routes) listFiles(*gin.Context) (any, error) { return s.store.List(), nil }

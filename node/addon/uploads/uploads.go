@@ -18,6 +18,7 @@ import (
 	"sync"
 	"unicode"
 
+	"caucus/cluster/machine"
 	"caucus/cluster/state"
 	"caucus/ml/picture"
 	"caucus/node/api"
@@ -26,24 +27,41 @@ import (
 // MaxBytes is the maximum size of one upload. The readers of tables and pictures have their own limits.
 const MaxBytes = 2 << 30
 
-// Dir is the name of the folder with the uploads, in the state folder of a node.
-const Dir = "files"
+// dirName is the name of the folder with the uploads of a node.
+const dirName = "files"
 
 const unfinished = ".unfinished" // subfolder for uploads in progress
 
 // A Store manages the uploads of one node.
 type Store struct {
-	dir    string
+	dir    string         // gets all new uploads
+	oldDir string         // has those of releases before 0.7.0; differs from dir only on Windows
 	prefix *regexp.Regexp // matches the folder part of an upload's path
 
 	mu   sync.Mutex
 	used []string // paths of the files that the node uses, including files named on the command line
 }
 
-// Open returns the store in dir, and deletes partial uploads left by a killed node.
-func Open(dir string) *Store {
-	_ = os.RemoveAll(filepath.Join(dir, unfinished)) // ignore the error: the next start tries again
-	return &Store{dir: dir, prefix: regexp.MustCompile(regexp.QuoteMeta(strings.ToValidUTF8(dir, "")) + `.(` + unfinished + `.\d+.)?`)}
+// Open returns the store of the node with this state folder, and deletes partial uploads left by a killed node.
+func Open(m *machine.Machine, folder *state.Folder) *Store {
+	s := &Store{dir: m.NonRoaming(folder.Path(dirName)), oldDir: folder.Path(dirName)}
+	var patterns []string
+	for _, dir := range s.dirs() {
+		_ = os.RemoveAll(filepath.Join(dir, unfinished)) // ignore the error: the next start tries again
+		patterns = append(patterns, regexp.QuoteMeta(strings.ToValidUTF8(dir, "")))
+	}
+	s.prefix = regexp.MustCompile(`(` + strings.Join(patterns, "|") + `).(` + unfinished + `.\d+.)?`)
+	return s
+}
+
+func (s *Store) dirs() []string { return slices.Compact([]string{s.dir, s.oldDir}) }
+
+// locate returns the path that an upload has, if it exists.
+func (s *Store) locate(name string) string {
+	if path := filepath.Join(s.dir, name); state.Exists(path) {
+		return path
+	}
+	return filepath.Join(s.oldDir, name)
 }
 
 // Use sets the files that the node is using. The store will neither replace nor delete them.
@@ -55,11 +73,15 @@ func (s *Store) Use(paths ...string) {
 
 // inUse reports whether the node uses the upload. It ignores case, like Windows and macOS, and detects Windows short names.
 func (s *Store) inUse(name string) bool {
-	file, _ := os.Stat(filepath.Join(s.dir, name))
 	return slices.ContainsFunc(s.used, func(path string) bool {
-		used, _ := os.Stat(path)
-		return strings.EqualFold(filepath.Base(path), name) || os.SameFile(file, used)
+		return strings.EqualFold(filepath.Base(path), name) || sameFile(s.locate(name), path)
 	})
+}
+
+func sameFile(a, b string) bool {
+	x, _ := os.Stat(a) // a missing file is the same as no other
+	y, _ := os.Stat(b)
+	return a == b || os.SameFile(x, y)
 }
 
 // checkName returns an error unless name is a plain file name that is valid on every operating system.
@@ -85,7 +107,7 @@ func (s *Store) find(name string) (string, error) {
 	if err := checkName(name); err != nil {
 		return "", err
 	}
-	path := filepath.Join(s.dir, name)
+	path := s.locate(name)
 	if !state.Exists(path) {
 		return "", api.NewProblem(http.StatusNotFound, fmt.Sprintf("there is no upload %q: upload it first", name))
 	}
@@ -100,10 +122,17 @@ func (s *Store) List() []api.Upload {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	uploads := []api.Upload{}
-	entries, _ := os.ReadDir(s.dir) // ignore the error: the first upload creates the folder
-	for _, entry := range entries {
-		if name := entry.Name(); checkName(name) == nil {
-			uploads = append(uploads, api.Upload{Name: name, Bytes: size(filepath.Join(s.dir, name)), InUse: s.inUse(name)})
+	var names []string
+	for _, dir := range s.dirs() {
+		entries, _ := os.ReadDir(dir) // ignore the error: the first upload creates the folder
+		for _, entry := range entries {
+			names = append(names, entry.Name())
+		}
+	}
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		if checkName(name) == nil {
+			uploads = append(uploads, api.Upload{Name: name, Bytes: size(s.locate(name)), InUse: s.inUse(name)})
 		}
 	}
 	return uploads
@@ -215,6 +244,8 @@ func (s *Store) Put(name string, r *http.Request) (upload api.Upload, err error)
 		err := install(whole, path)
 		if err != nil {
 			_ = state.Rename(whole+".old", path) // restore the old upload, if there was one
+		} else if replaced := filepath.Join(s.oldDir, upload.Name); !sameFile(replaced, path) {
+			_ = os.RemoveAll(replaced) // ignore the error: the new upload is found first
 		}
 		return err
 	})
