@@ -100,6 +100,7 @@ func (p *page) pressAndChoose(button, path string) {
 // saves a picture of both there.
 func (p *page) look(step string) {
 	p.t.Helper()
+	p.seeNoFlag()
 	for _, size := range [][2]int64{{390, 844}, {1280, 720}} {
 		p.do(chromedp.EmulateViewport(size[0], size[1]))
 		p.wait(`document.documentElement.scrollWidth <= innerWidth`)

@@ -180,6 +180,12 @@ func (p *page) file(text string) string {
 // download clicks on a link, and returns the file that the browser saves.
 func (p *page) download(link, name string) string {
 	p.t.Helper()
+	return p.savedBy(func() { p.click(link) }, name)
+}
+
+// savedBy returns the file that the browser saves after a step.
+func (p *page) savedBy(step func(), name string) string {
+	p.t.Helper()
 	dir := p.t.TempDir()
 	done := make(chan struct{})
 	if err := chromedp.Listen(p.ctx, func(event any) {
@@ -194,7 +200,7 @@ func (p *page) download(link, name string) string {
 	}); err != nil {
 		p.t.Fatal(err)
 	}
-	p.click(link)
+	step()
 	select {
 	case <-done:
 	case <-p.ctx.Done():

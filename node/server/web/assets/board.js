@@ -17,7 +17,7 @@ import { call } from "./api.js";
  * @property {boolean} [own]
  */
 
-/** @typedef {{keeper: string, target: string, rows: number, is_number: boolean, entries: Entry[], note?: string, together?: Reference, always?: Reference}} Board */
+/** @typedef {{keeper: string, target: string, rows: number, is_number: boolean, is_main: boolean, entries: Entry[], note?: string, together?: Reference, always?: Reference}} Board */
 /** @typedef {{name: string, figure: number, text: string, models?: number, answer?: string}} Reference */
 /** @typedef {(board: Board | null) => void} Watcher */
 

@@ -1,7 +1,9 @@
 // The data of the node: what it learns from, and the way to other data.
+import { rowsPart } from "./columns.js";
 import { byId, el, fill } from "./dom.js";
 import { noteList, outcome } from "./outcome.js";
 import { openPreview, whereItStays } from "./preview.js";
+import { saveOnClick } from "./report.js";
 import { change, watchSetup } from "./settings.js";
 import { showTab } from "./tabs.js";
 import { chooser, upload } from "./upload.js";
@@ -14,6 +16,7 @@ export function dataPart() {
   return el("section", { id: "my-data", class: "stack" },
     el("h2", null, "Your data"),
     el("div", { id: "data-now", class: "stack" }),
+    rowsPart(),
     el("div", { id: "data-zone", class: "zone" },
       el("p", { class: "headline" }, "Drop a table here, or a folder of pictures"),
       el("div", { class: "actions" }, chooser("data", ["Choose a table", "Choose a folder"], bringData)),
@@ -52,12 +55,26 @@ function show(setup, uploads) {
     el("div", null,
       el("p", { class: "headline" }, setup.taken ? `The table of ${setup.taken}` : data),
       el("p", { class: "muted" }, setup.taken ? "It was handed out to your team." : whereItStays(settings))),
-    noteList(setup.notes),
+    setup.taken ? el("details", { class: "small" }, el("summary", null, "How Caucus reads it"), noteList(setup.notes)) : noteList(setup.notes),
     el("div", { class: "actions" },
+      setup.taken && saveOnClick(el("button", { id: "data-save", class: "chip" }, "Save the table"), "/table.csv", "table.csv", "data-outcome"),
       el("button", { id: "data-ask", class: setup.taken || settings["hand-out"] ? "chip" : "primary", onclick: goToQuestion }, "Ask a question"),
-      uploads.some(({ name }) => name === data) && el("button", { id: "data-edit", class: "chip", onclick: () => openPreview(data, settings) }, "Choose columns"),
+      data && el("button", { id: "data-edit", class: "chip", onclick: () => chooseColumns(data, uploads) }, "Choose columns"),
       el("button", { id: "data-other", class: "chip", onclick: offerData }, "Use other data"),
       !setup.taken && el("button", { id: "data-stop", class: "chip", onclick: stop }, "Stop using it")));
+}
+
+/**
+ * @param {string} data
+ * @param {import("./settings.js").Upload[]} uploads
+ */
+function chooseColumns(data, uploads) {
+  if (uploads.some(({ name }) => name === data)) {
+    openPreview(data, settings);
+    return;
+  }
+  offerData();
+  fill("data-outcome", el("p", null, `The page cannot open a file that was named in a terminal. Choose ${data} here once more.`));
 }
 
 function goToQuestion() {

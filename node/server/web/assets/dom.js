@@ -1,4 +1,5 @@
 // Helpers to build the page. What comes from a node is always inserted as text, never as HTML.
+import { forPage } from "./advice.js";
 
 /** @type {(id: string) => HTMLElement} */
 export const byId = (id) => document.getElementById(id);
@@ -10,19 +11,22 @@ export const el = (name, attributes, ...children) => build(document.createElemen
 export const svg = (name, attributes, ...children) =>
   build(document.createElementNS("http://www.w3.org/2000/svg", name), attributes, children);
 
+/** @type {(children: any[]) => (Node | string)[]} */
+const content = (children) => children.flat(Infinity).filter(Boolean).map((child) => (typeof child === "string" ? forPage(child) : child));
+
 function build(node, attributes, children) {
   for (const [key, value] of Object.entries(attributes ?? {})) {
     if (key.startsWith("on")) node.addEventListener(key.slice(2), value);
     else if (value !== false && value !== undefined) node.setAttribute(key, value === true ? "" : value);
   }
-  node.append(...children.flat(Infinity).filter(Boolean));
+  node.append(...content(children));
   return node;
 }
 
 /** fill replaces what an element holds. If a button in it had the focus, its successor gets it. */
 export function fill(id, ...children) {
   const focused = document.activeElement.id;
-  byId(id).replaceChildren(...children.flat(Infinity).filter(Boolean));
+  byId(id).replaceChildren(...content(children));
   if (focused && document.activeElement === document.body) byId(focused)?.focus({ preventScroll: true });
 }
 
@@ -87,7 +91,7 @@ export function tag(label, text = inFull(label)) {
 export const member = (name) => el("span", { class: "label" }, swatch(`dot ${memberColour(name)}`), whole(name));
 
 /** prose keeps names such as laptop-1, and flags, from breaking at their hyphens. */
-export const prose = (text) => text.split(/(\s+)/).map((word) => (word.includes("-") ? el("span", { class: "word whole" }, word) : word));
+export const prose = (text) => forPage(text).split(/(\s+)/).map((word) => (word.includes("-") ? el("span", { class: "word whole" }, word) : word));
 
 /** banner shows judgements. Each has a level (good, warn or bad), a title and a text. */
 export function banner(judgements) {

@@ -1,5 +1,6 @@
 // The model of the node: what it is worth, its place on the board, and its kind and settings.
 import { watchBoard } from "./board.js";
+import { columnsPart, untickedColumns } from "./columns.js";
 import { byId, el, fill, sentence, task } from "./dom.js";
 import { outcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
@@ -7,6 +8,8 @@ import { showTab } from "./tabs.js";
 
 /** @type {import("./settings.js").Setup} */
 let setup;
+/** @type {import("./board.js").Board | null} */
+let lastBoard = null;
 let inForm = ""; // the model and settings with which the form was filled, as JSON
 
 const onlyForLabels = ["bayes"];
@@ -17,19 +20,22 @@ export function modelPart() {
   watchSetup(show);
   return el("section", { id: "my-model", class: "stack" },
     el("h2", null, "Your model"),
-    el("div", { id: "model-about" }),
     el("div", { id: "model-place", role: "status" }),
+    el("div", { id: "model-about" }),
     el("form", { class: "stack", onsubmit: train, oninput: () => byId("train").classList.add("primary") },
       el("div", { class: "inline" }, el("label", { class: "inline" }, el("strong", null, "Kind"), kind), el("span", { id: "kind-about", class: "muted small" })),
       el("div", { id: "params" }),
+      columnsPart(),
       el("button", { id: "train" }, "Train this model")),
     outcome("model-outcome"));
 }
 
 /** @type {import("./settings.js").Watcher} */
 function show(now) {
-  if (!setup) watchBoard(showPlace);
+  const isFirst = !setup;
   setup = now;
+  if (isFirst) watchBoard(showPlace);
+  else showPlace(lastBoard);
   fill("model-about", setup.about?.map((line, i) => el("p", { class: i > 0 && "muted" }, line)));
   const model = JSON.stringify([setup.settings.model, setup.settings.params]);
   if (model === inForm) return; // what was typed stays
@@ -52,7 +58,8 @@ function showKind() {
   const values = name === setup.settings.model ? setup.settings.params : undefined;
   fill("kind-about", sentence(about));
   fill("params", params?.map((param) => el("label", { class: "small" }, el("code", null, param.name),
-    el("input", { id: `param-${param.name}`, name: param.name, inputmode: "decimal", autocomplete: "off", placeholder: param.default || "automatic", value: values?.[param.name] }))));
+    el("input", { id: `param-${param.name}`, name: param.name, inputmode: "decimal", autocomplete: "off", placeholder: param.default || "automatic", value: values?.[param.name] }),
+    el("span", { class: "muted" }, param.about))));
 }
 
 /**
@@ -71,11 +78,12 @@ function typedParams() {
 function train(event) {
   event.preventDefault();
   const model = kind.value, params = typedParams();
-  change({ model, params }, "model-outcome", ({ about }) => ({ outcome: "model-outcome", text: `Your model is now ${model}.`, spoken: about?.[0] }));
+  change({ model, params, ignore: untickedColumns() }, "model-outcome", ({ about }) => ({ outcome: "model-outcome", text: `Your model is now ${model}.`, spoken: about?.[0] }));
 }
 
 /** @param {import("./board.js").Board | null} board */
 function showPlace(board) {
+  lastBoard = board;
   const entries = board?.entries ?? [], own = entries.find((entry) => entry.own);
   if (!board || !own) {
     fill("model-place");
@@ -86,7 +94,19 @@ function showPlace(board) {
     ? [el("p", { class: "headline" }, `Place ${own.rank} of ${ranked}`),
       el("p", { class: "small" }, `${own.model}: ${board.is_number ? "error" : "accuracy"} ${own.text} on the test of ${board.keeper}`)]
     : [el("p", { class: "headline" }, "No place yet"), el("p", { class: "small" }, own.reason && sentence(own.reason))];
-  fill("model-place", el("div", { class: "banner" }, el("div", null, place), el("button", { id: "model-board", class: "chip", onclick: goToBoard }, "See the board")));
+  const canTake = !own.rank && board.is_main && !setup.taken && !setup.settings["hand-out"];
+  fill("model-place", el("div", { class: "banner" },
+    el("div", null, place, canTake && el("p", { class: "small" }, `${board.keeper} hands out a table for this test. If you take it, your own file stays.`)),
+    canTake ? el("button", { id: "model-take", class: "primary", onclick: takeTable }, "Take that table")
+      : el("button", { id: "model-board", class: "chip", onclick: goToBoard }, "See the board")));
+}
+
+/** takeTable makes a student of the node. Its kind of model may not suit the new table, so it starts with auto. */
+function takeTable() {
+  change({ data: "", test: "", model: "auto" }, "model-outcome", ({ taken }) => ({
+    outcome: "data-outcome", focus: "data-outcome",
+    text: taken ? `Your model has learnt from the table of ${taken}.` : "The table is on its way.",
+  }));
 }
 
 function goToBoard() {

@@ -18,17 +18,18 @@ async function fetchReport(path) {
  * @param {HTMLElement} button
  * @param {string} path of the route
  * @param {string} name of the file
+ * @param {string} [problems] the id of the element for them
  */
-export function saveOnClick(button, path, name) {
+export function saveOnClick(button, path, name, problems = "not-saved") {
   const text = button.textContent;
   button.onclick = async () => {
     if (button.textContent !== text) return; // it is at work
     button.textContent = "Saving\u2026";
-    fill("not-saved");
+    fill(problems);
     try {
       el("a", { download: name, href: URL.createObjectURL(await fetchReport(path)) }).click();
     } catch (problem) {
-      fill("not-saved", el("p", { class: "banner bad" }, `Nothing was saved. ${sentence(/** @type {Error} */ (problem).message)}`));
+      fill(problems, el("p", { class: "banner bad" }, `Nothing was saved. ${sentence(/** @type {Error} */ (problem).message)}`));
     }
     button.textContent = text;
   };

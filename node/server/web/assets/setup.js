@@ -12,6 +12,7 @@ import { previewPart } from "./preview.js";
 import { followChange, refresh, watchSetup } from "./settings.js";
 import { switchesPart } from "./switches.js";
 import { showTab, whenShown } from "./tabs.js";
+import { triesPart } from "./tries.js";
 import { dropped } from "./upload.js";
 import { bringTest, testPart, uploadsPart } from "./uploads.js";
 
@@ -49,7 +50,7 @@ async function start() {
     return;
   }
   fill("welcome", welcome());
-  fill("setup-tab", previewPart(), dataPart(), modelPart(), teamPart(), testPart(), uploadsPart());
+  fill("setup-tab", previewPart(), dataPart(), modelPart(), triesPart(), teamPart(), testPart(), uploadsPart());
   fill("switches", switchesPart());
   watchSetup(({ flowers }) => {
     byId("welcome").hidden = !flowers;

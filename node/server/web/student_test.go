@@ -1,0 +1,85 @@
+//go:build full
+
+package web_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+)
+
+func TestALessonOfTriesWithTheKeyboardAlone(t *testing.T) {
+	teacher, ana := newPerson(t), newPerson(t)
+	teacher.learnPassengers("Survived")
+	teacher.see("#model-about", "leave that out under “Choose columns”") // the column Boat
+	teacher.press("#team-hand-out input", " ")
+	teacher.copyInvitation("#team-hand-out-invite")
+
+	ana.learnPassengers("Embarked")
+	ana.join("#team-join", "ana")
+	ana.see("#model-place", "No place yet")
+	ana.look("tries-1-own-table")
+	ana.press("#model-take", kb.Enter)
+	ana.seeAfterReload("ana predicts Survived")
+	ana.see("#taken-rows tbody", "Passenger")
+	ana.see("#try-1 td:nth-child(4)", "100%")
+	ana.look("tries-2-start")
+	if saved := ana.savedBy(func() { ana.press("#data-save", kb.Enter) }, "table.csv"); strings.Count(saved, "Passenger") != 210 {
+		t.Errorf("she should have 210 of 300 rows:\n%s", saved)
+	}
+
+	ana.press("#columns-all", kb.Enter)
+	ana.press("#train", kb.Enter)
+	ana.see("#model-outcome", "Tick at least one")
+	ana.press(`#columns [value="Sex"]`, " ")
+	ana.press(`#columns [value="Age"]`, " ")
+	ana.arrowTo("#kind", "boost")
+	ana.see("#params", "How much each round corrects")
+	ana.pressAndReload("#train")
+	ana.see("#model-place", "Place 2 of 2")
+	ana.press("#param-max_iter", "3"+kb.Enter)
+	ana.see("#try-3", "max_iter=3 · without Pclass, Fare, Boat, Embarked")
+	ana.see("#tries-hint", "Try 1 was better")
+	ana.look("tries-3-worse")
+
+	nextDay(t, teacher, ana)
+	ana.openTab("#to-setup")
+	ana.see("#columns-count", "2 of 6")
+	ana.pressAndReload("#back-1")
+	ana.wait(hasFocus("#tries-outcome"))
+	ana.see("#model-place", "Place 1 of 2")
+	ana.see("#columns-count", "6 of 6")
+	ana.see("#try-1", "In use")
+	ana.look("tries-4-back")
+	teacher.openTab("#to-test")
+	teacher.wait(boardHas("ana", "auto") + "&&" + boardHas("ana", "3 tries"))
+}
+
+func (p *person) learnPassengers(label string) {
+	p.t.Helper()
+	p.press("#welcome-data", kb.Enter)
+	p.pressAndChoose("#data-table", write(p.t, filepath.Join(p.t.TempDir(), "ship.csv"), passengers()))
+	p.wait(hasFocus("#preview-title"))
+	p.arrowTo("#preview-label", label)
+	p.see("#preview-rows th.predicted", label)
+	p.press("#learn", kb.Enter)
+	p.seeAfterReload("predicts " + label)
+	p.wait(hasFocus("#data-outcome"))
+}
+
+// pressAndReload presses a button that changes the model's columns, and waits until the page is loaded again.
+func (p *person) pressAndReload(button string) {
+	p.t.Helper()
+	p.eval("window.isOld = true")
+	p.press(button, kb.Enter)
+	for end := time.Now().Add(patience); time.Now().Before(end); { // each try fails while the page loads
+		if _, err := chromedp.Run(p.ctx, chromedp.Poll[any]("!window.isOld && "+hasFocus(".outcome"), chromedp.WithPollingTimeout(patience))); err == nil {
+			return
+		}
+	}
+	p.t.Fatalf("the page is not loaded again; it says: %s", p.eval("document.body.innerText"))
+}
