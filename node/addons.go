@@ -47,7 +47,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	test.StartMeasuring()
 	n.addOns = addOnStatus{
 		adoptNames: finder.Adopt, namesNote: finder.Note, labels: labelled.Labels,
-		newTableNote: test.NewTableNotice, teamHasHandOut: test.IsHandedOut, handsOut: test.Offered != nil,
+		newTableNote: test.NewTableNotice, teamHasHandOut: test.IsHandedOut, fetchTable: test.FetchTable, handsOut: test.Offered != nil,
 	}
 	return nil
 }
@@ -73,6 +73,7 @@ type addOnStatus struct {
 	labels         func() api.Labels
 	newTableNote   func() string
 	teamHasHandOut func() bool
+	fetchTable     func(context.Context) error
 	handsOut       bool
 }
 

@@ -84,6 +84,9 @@ func (n *Node) HandsOut() bool { return n.addOns.handsOut }
 // CanTakeTable reports whether a teammate offers a training table for this node to download.
 func (n *Node) CanTakeTable() bool { return !n.HandsOut() && n.addOns.teamHasHandOut() }
 
+// FetchTable downloads the handed-out table for the next start. Call it only if CanTakeTable is true.
+func (n *Node) FetchTable(ctx context.Context) error { return n.addOns.fetchTable(ctx) }
+
 // JoinLink returns the link with which another node joins this team.
 func (n *Node) JoinLink() string { return n.cluster.Link().String() }
 

@@ -27,14 +27,18 @@ func (f *file) findIgnored() (map[*table.Column]bool, error) {
 
 // ignore removes features from t. The rows keep their keys and groups, so t still matches the same table of a teammate.
 func (f *file) ignore(t *Dataset, ignored map[*table.Column]bool) error {
+	if !slices.ContainsFunc(t.cells, func(c *table.Column) bool { return !ignored[c] }) {
+		if !f.options.IsForeign {
+			return errors.New("the model would ignore all columns. Name fewer with --ignore")
+		}
+		f.note("None of the chosen columns is in this table, so the model uses all.") // the node must start after a teacher's edit
+		return nil
+	}
 	for j, c := range slices.Backward(t.cells) {
 		if ignored[c] {
 			t.Ignored = append(t.Ignored, c.Name)
 			t.cells, t.Columns = slices.Delete(t.cells, j, j+1), slices.Delete(t.Columns, j, j+1)
 		}
-	}
-	if len(t.Columns) == 0 {
-		return errors.New("the model would ignore all columns. Name fewer with --ignore")
 	}
 	slices.Reverse(t.Ignored)
 	if t.Ignored != nil {

@@ -14,15 +14,17 @@ type Recipe struct {
 	Model  string            `json:"model"`
 	Params map[string]string `json:"params"`
 	Ignore []string          `json:"ignore"`
+	Drop   []string          `json:"drop"`
 }
 
 // A Try is a model that this node has trained on a handed-out table. GET /tries lists them, since 0.7.0.
 type Try struct {
-	Number   int     `json:"number"` // the first try is 1
-	Settings Recipe  `json:"settings"`
-	Table    string  `json:"table"`          // identifies the version of the handed-out table
-	Figure   float64 `json:"figure"`         // cross-validated accuracy or mean absolute error on that table
-	Mark     *Mark   `json:"mark,omitempty"` // nil until the hidden test has measured the model
+	Number   int      `json:"number"` // the first try is 1
+	Settings Recipe   `json:"settings"`
+	Only     []string `json:"only,omitempty"` // the model's columns, if they are fewer than the ignored ones
+	Table    string   `json:"table"`          // identifies the version of the handed-out table
+	Figure   float64  `json:"figure"`         // cross-validated accuracy or mean absolute error on that table
+	Mark     *Mark    `json:"mark,omitempty"` // nil until the hidden test has measured the model
 
 	IsCurrent  bool `json:"is_current"`
 	IsOutdated bool `json:"is_outdated"` // the table or the test has changed since

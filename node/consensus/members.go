@@ -50,7 +50,8 @@ func (r *Recent) Members(view *team.View) []api.Member {
 func sameModel(m *team.Member, others []*team.Member) string {
 	for _, o := range others {
 		if m.Online && o.Online && o.Profile != nil && m.Rows > 0 && m.Rows == o.Rows && !m.OwnCode && !o.OwnCode &&
-			m.Kind == o.Kind && m.Target == o.Target && (m.TableID != 0 && m.TableID == o.TableID || sameCard(m.Card.Card, o.Card.Card)) {
+			m.Kind == o.Kind && m.Target == o.Target && m.Lacking(o.Names) == nil && o.Lacking(m.Names) == nil &&
+			(m.TableID != 0 && m.TableID == o.TableID || sameCard(m.Card.Card, o.Card.Card)) {
 			return o.Name
 		}
 	}

@@ -126,7 +126,9 @@ func (w *writer) restart(who string) {
 	}
 }
 
-func (w *writer) changeModel(who string) { w.change(who, w.pick(w.model(), "lend"+w.onOrOff())) }
+func (w *writer) changeModel(who string) {
+	w.change(who, w.pick(w.model(), "lend"+w.onOrOff(), "ignore="+w.pick("age", "none")))
+}
 
 func (w *writer) changeSwitch(who string) {
 	w.change(who, w.pick("here", "members-only", "lend", "drop")+w.onOrOff(), w.maybe(0.1, "labels-from="+w.pick("me", "members")))

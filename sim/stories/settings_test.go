@@ -36,6 +36,9 @@ func (s *story) wish(p *person, words []string) (asked settings, saysYes bool) {
 	if asked["data"]+p.settings["data"] == "" { // the flowers have no such columns
 		delete(asked, "drop")
 	}
+	if !p.hasTable() {
+		delete(asked, "ignore")
+	}
 	p.contest.hasKeptATest = p.contest.hasKeptATest || asked.isOn("hand-out") || asked["test"] != ""
 	switch name := asked["join"]; name {
 	case "":
@@ -166,8 +169,10 @@ func (s *story) pageBody(p *person, asked settings) map[string]any {
 		switch {
 		case name == "drop" && value == "true":
 			body[name] = strings.Split(secretColumns, ",")
-		case name == "drop":
+		case name == "drop" || name == "ignore" && value == "none":
 			body[name] = []string{}
+		case name == "ignore":
+			body[name] = []string{value}
 		case value == "true" || value == "false":
 			body[name] = value == "true"
 		case value == "none":
@@ -197,6 +202,7 @@ func (s *story) settingsOf(p *person) (settings, bool) {
 	return settings{
 		"data": *now.Data, "test": *now.Test, "label": *now.Label, "model": *now.Model, "drop": text(len(*now.Drop) > 0),
 		"lend": text(*now.Lend), "here": text(*now.Here), "members-only": text(*now.MembersOnly), "hand-out": text(*now.HandOut),
+		"ignore":      strings.Join(*now.Ignore, ","),
 		"labels-from": labels.From[strings.LastIndex(labels.From, " ")+1:],
 	}, true
 }

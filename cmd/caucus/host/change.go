@@ -149,9 +149,11 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	h.files.Use(append(h.plan.files(), typed["data"], typed["test"])...)
 	reading := h.Terminal.With(terminal.Listener{Progress: h.setProgress})
 	request := configs.Request{Given: typed, TaskOf: resume.TaskReader(reading, LoadModel)}
-	data, isTyped := typed["data"]
-	takesTable := isTyped && data == "" && h.node.CanTakeTable()
-	if question := h.leftBehind(ctx, request, asked.Join, last); question != "" && !c.confirmed && !takesTable {
+	if data, isTyped := typed["data"]; isTyped && data == "" && h.node.CanTakeTable() {
+		if err := h.node.FetchTable(ctx); err != nil {
+			return nil, err
+		}
+	} else if question := h.leftBehind(ctx, request, asked.Join, last); question != "" && !c.confirmed {
 		return nil, api.NewProblem(http.StatusConflict, question)
 	}
 	if len(typed) > 0 { // no flag is set if the change only joins a team or adopts its table; those print their own messages

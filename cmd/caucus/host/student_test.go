@@ -61,7 +61,7 @@ func TestIgnoredColumnsStayInTheTableOfTheClass(t *testing.T) {
 		teacher, ana := lesson(t)
 		bo := newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "tree", "--ignore", "water,gone")
 		bo.shows(`there is no column "gone"`)
-		ana.want(400, "would ignore all columns", "PATCH /settings", `{"ignore": ["height", "water"]}`)
+		ana.want(200, "so the model uses all", "PATCH /settings", `{"ignore": ["height", "water"]}`)
 		all, few := ana.markedTry(), ana.train(`{"ignore": ["Height"], "lend": true}`)
 		if few.Mark.Reason != "" || few.Mark.Figure >= all.Mark.Figure {
 			t.Errorf("with height: %+v, without: %+v", all.Mark, few.Mark)

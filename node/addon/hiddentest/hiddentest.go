@@ -241,12 +241,26 @@ func (c *Contest) fetch(ctx context.Context, m *team.Member) error {
 	return nil
 }
 
+// FetchTable downloads the team's training table for this node's next start, unless it has that table already.
+func (c *Contest) FetchTable(ctx context.Context) error {
+	m := c.keeperOf(c.team.Now())
+	if m == nil || !c.hasNewTable(m) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
+	defer cancel()
+	if err := c.fetch(ctx, m); err != nil {
+		return fmt.Errorf("the table of %s has not come: %w. Try again in a moment", m.Name, err)
+	}
+	return nil
+}
+
 // NewTableNotice returns a message for the user if a new table is waiting for the next start, and "" otherwise.
 func (c *Contest) NewTableNotice() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
-	case c.next.Digest == "" || c.Taken != nil && c.Taken.Digest == c.next.Digest:
+	case !c.Takes || c.next.Digest == "" || c.Taken != nil && c.Taken.Digest == c.next.Digest:
 		return ""
 	case c.Taken == nil:
 		return fmt.Sprintf("%s hands out a table. Your node takes it at its next start.", c.next.KeeperName)

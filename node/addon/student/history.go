@@ -51,7 +51,7 @@ func (h *history) use(try api.Try) {
 }
 
 func isSame(a, b api.Recipe) bool {
-	return a.Model == b.Model && maps.Equal(a.Params, b.Params) && slices.Equal(a.Ignore, b.Ignore)
+	return a.Model == b.Model && maps.Equal(a.Params, b.Params) && slices.Equal(a.Ignore, b.Ignore) && slices.Equal(a.Drop, b.Drop)
 }
 
 func (h *history) isOutdated(try api.Try) bool {

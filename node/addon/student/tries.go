@@ -11,6 +11,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/ml"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
 	"caucus/node/team"
@@ -38,13 +39,7 @@ func startTries(t *team.Team, c Config) *tries {
 	if json.Unmarshal(text, &s.history) != nil || s.history.task != now {
 		s.history = history{task: now}
 	}
-	try := api.Try{Table: c.Taken.Digest, Figure: card.Accuracy}
-	try.Settings = api.Recipe{Model: card.Kind, Params: map[string]string{}, Ignore: append([]string{}, c.Table.Ignored...)}
-	maps.Copy(try.Settings.Params, c.Params)
-	if now.IsNumber {
-		try.Figure = card.Number.Error
-	}
-	s.history.use(try)
+	s.history.use(c.tryOf(card))
 	t.Go(func(ctx context.Context) {
 		if c.Gate.Wait(ctx.Done()) {
 			s.save()
@@ -52,6 +47,22 @@ func startTries(t *team.Team, c Config) *tries {
 		}
 	})
 	return s
+}
+
+// tryOf describes the node's model. Its settings are never nil, since PATCH /settings would then keep the old values.
+func (c Config) tryOf(card ml.Card) api.Try {
+	try := api.Try{Table: c.Taken.Digest, Figure: card.Accuracy, Settings: api.Recipe{
+		Model: card.Kind, Params: map[string]string{},
+		Ignore: append([]string{}, c.Table.Ignored...), Drop: append([]string{}, c.Table.Dropped...),
+	}}
+	maps.Copy(try.Settings.Params, c.Params)
+	if card.Number != nil {
+		try.Figure = card.Number.Error
+	}
+	if len(c.Table.Columns) < len(c.Table.Ignored) {
+		try.Only = c.Table.FeatureNames()
+	}
+	return try
 }
 
 // owesMark reports whether m has a mark that this node still needs. Releases before 0.7.0 give none.

@@ -42,11 +42,11 @@ func TestALessonOfTriesWithTheKeyboardAlone(t *testing.T) {
 	ana.pressAndReload("#train")
 	ana.see("#model-place", "Place 2 of 2")
 	ana.press("#param-max_iter", "3"+kb.Enter)
-	ana.see("#try-3", "max_iter=3 · without Pclass, Fare, Boat, Embarked")
+	ana.see("#try-3", "max_iter=3 · only Sex, Age")
 	ana.see("#tries-hint", "Try 1 was better")
 	ana.look("tries-3-worse")
 
-	nextDay(t, teacher, ana)
+	nextDay(t, ana)
 	ana.openTab("#to-setup")
 	ana.see("#columns-count", "2 of 6")
 	ana.pressAndReload("#back-1")

@@ -22,7 +22,6 @@ export const catalogue = [
   [/Try --drop (.+)/, `Leave out $1 under ${columns}.`],
   [/To keep some here: --drop/, `To keep some here, leave them out under ${columns}.`],
   [/stop the node and add this to its command: --drop .*/, `leave them out under “My node”, with ${columns}.`],
-  [/Name fewer with --ignore/, `Tick at least one under ${columns}.`],
   [/, so --drop, --label and --sheet do nothing/, ""],
   [/Name your table with --data FILE/, "Bring yours with “Choose a table”."],
   [/Say where it is with --data, .+/, "Bring it with “Use other data”."],
@@ -72,6 +71,8 @@ export const catalogue = [
   [/add (--labels-from)/, "start your node in a terminal with $1"],
   [/start with (--tunnel \w|--public-url)/, "start in a terminal with $1"],
   [/Name another one in (--public-url)/, "Name another one in a terminal, with $1"],
+  [/(name one with a free port): (--public-url)/, "$1 in a terminal: $2"],
+  [/Name fewer with (--ignore)/, "Name fewer in a terminal, with $1"],
   [/name them with (--label-names)/, "name them in a terminal, with $1"],
 ];
 

@@ -22,9 +22,12 @@ export function rowsPart() {
 /** columnsPart makes the ticks for the form of the model. */
 export const columnsPart = () => el("fieldset", { id: "columns", hidden: true, oninput: markColumns },
   el("legend", null, el("strong", null, "Choose columns"), " ", el("span", { id: "columns-count", class: "muted small" })),
-  el("div", { id: "column-ticks", class: "picker" }));
+  el("div", { id: "column-ticks", class: "actions" }));
 
 const ticks = () => Array.from(byId("column-ticks").querySelectorAll("input"));
+
+/** hasNoTick reports whether all columns are unticked. */
+export const hasNoTick = () => Boolean(table) && !ticks().some(({ checked }) => checked);
 
 /** untickedColumns returns the value for the setting "ignore", or undefined if there are no ticks. */
 export const untickedColumns = () => table && ticks().filter(({ checked }) => !checked).map(({ value }) => value);

@@ -55,7 +55,7 @@ function show(setup, uploads) {
     el("div", null,
       el("p", { class: "headline" }, setup.taken ? `The table of ${setup.taken}` : data),
       el("p", { class: "muted" }, setup.taken ? "It was handed out to your team." : whereItStays(settings))),
-    setup.taken ? el("details", { class: "small" }, el("summary", null, "How Caucus reads it"), noteList(setup.notes)) : noteList(setup.notes),
+    setup.taken ? el("details", { class: "small" }, el("summary", null, `Notes (${setup.notes?.length})`), noteList(setup.notes)) : noteList(setup.notes),
     el("div", { class: "actions" },
       setup.taken && saveOnClick(el("button", { id: "data-save", class: "chip" }, "Save the table"), "/table.csv", "table.csv", "data-outcome"),
       el("button", { id: "data-ask", class: setup.taken || settings["hand-out"] ? "chip" : "primary", onclick: goToQuestion }, "Ask a question"),

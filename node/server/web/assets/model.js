@@ -1,8 +1,8 @@
 // The model of the node: what it is worth, its place on the board, and its kind and settings.
 import { watchBoard } from "./board.js";
-import { columnsPart, untickedColumns } from "./columns.js";
+import { columnsPart, hasNoTick, untickedColumns } from "./columns.js";
 import { byId, el, fill, sentence, task } from "./dom.js";
-import { outcome } from "./outcome.js";
+import { outcome, showProblem } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
 import { showTab } from "./tabs.js";
 
@@ -77,6 +77,10 @@ function typedParams() {
 /** @param {Event} event */
 function train(event) {
   event.preventDefault();
+  if (hasNoTick()) {
+    showProblem("model-outcome", "A model needs a column to learn from. Tick at least one.");
+    return;
+  }
   const model = kind.value, params = typedParams();
   change({ model, params, ignore: untickedColumns() }, "model-outcome", ({ about }) => ({ outcome: "model-outcome", text: `Your model is now ${model}.`, spoken: about?.[0] }));
 }
@@ -90,13 +94,14 @@ function showPlace(board) {
     return;
   }
   const ranked = entries.filter(({ rank }) => rank).length;
+  const equals = entries.filter(({ rank }) => rank === own.rank).length - 1;
   const place = own.rank
-    ? [el("p", { class: "headline" }, `Place ${own.rank} of ${ranked}`),
+    ? [el("p", { class: "headline" }, `Place ${own.rank} of ${ranked}`, equals > 0 && el("small", { class: "muted" }, ` shared with ${equals} more`)),
       el("p", { class: "small" }, `${own.model}: ${board.is_number ? "error" : "accuracy"} ${own.text} on the test of ${board.keeper}`)]
     : [el("p", { class: "headline" }, "No place yet"), el("p", { class: "small" }, own.reason && sentence(own.reason))];
   const canTake = !own.rank && board.is_main && !setup.taken && !setup.settings["hand-out"];
   fill("model-place", el("div", { class: "banner" },
-    el("div", null, place, canTake && el("p", { class: "small" }, `${board.keeper} hands out a table for this test. If you take it, your own file stays.`)),
+    el("div", null, place, canTake && el("p", { class: "small" }, `${board.keeper} hands out a table for this test. Your own file is not deleted.`)),
     canTake ? el("button", { id: "model-take", class: "primary", onclick: takeTable }, "Take that table")
       : el("button", { id: "model-board", class: "chip", onclick: goToBoard }, "See the board")));
 }
@@ -105,7 +110,7 @@ function showPlace(board) {
 function takeTable() {
   change({ data: "", test: "", model: "auto" }, "model-outcome", ({ taken }) => ({
     outcome: "data-outcome", focus: "data-outcome",
-    text: taken ? `Your model has learnt from the table of ${taken}.` : "The table is on its way.",
+    text: `Your model has learnt from the table of ${taken}.`,
   }));
 }
 

@@ -11,7 +11,8 @@ import { change, watchSetup } from "./settings.js";
  * A Try is an item of GET /tries, as in node/api/student.go.
  * @typedef {object} Try
  * @property {number} number
- * @property {{model: string, params: Record<string, string>, ignore: string[]}} settings
+ * @property {{model: string, params: Record<string, string>, ignore: string[], drop: string[]}} settings
+ * @property {string[]} [only] the model's columns, if it ignores most
  * @property {number} figure on the student's own rows
  * @property {{figure: number, text: string, reason?: string}} [mark] on the hidden test
  * @property {boolean} is_current
@@ -19,7 +20,7 @@ import { change, watchSetup } from "./settings.js";
  * @property {boolean} is_best
  */
 
-const mostNames = 4; // of ignored columns in one line
+const mostNames = 6; // of columns in one line
 
 let requests = 0;
 let shown = ""; // the tries, as JSON
@@ -29,7 +30,7 @@ export function triesPart() {
     el("h2", null, "Your tries"),
     el("p", { id: "tries-hint", role: "status" }),
     el("div", { id: "tries" }),
-    el("p", { class: "muted small" }, "The board has the model that you use now. Going back gives you its figure again, and is no new try."),
+    el("p", { class: "muted small" }, "The board has the model that you use now. If you go back to an earlier one, you get its figure again."),
     outcome("tries-outcome"));
   const update = () => section.hidden || load().catch(console.error);
   watchSetup(({ taken }) => {
@@ -75,17 +76,18 @@ function hint(tries) {
  * @param {number} fullBar the figure that fills a bar
  */
 function drawTry(one, fullBar) {
-  const { number, settings: { model, params, ignore }, figure, mark } = one;
+  const { number, settings: { model, params, ignore, drop }, only, figure, mark } = one;
+  const columns = only ?? [...ignore, ...drop];
   const details = [
     ...Object.entries(params).map(([name, value]) => `${name}=${value}`),
-    ignore.length > 0 && `without ${ignore.length > mostNames ? `${ignore.length} columns` : ignore.join(", ")}`,
+    columns.length > 0 && `${only ? "only" : "without"} ${columns.length > mostNames ? `${columns.length} columns` : columns.join(", ")}`,
     one.is_outdated && "before the table or test changed",
     mark?.reason && sentence(mark.reason),
   ];
   return el("tr", { id: `try-${number}`, "aria-current": one.is_current && "true", class: one.is_outdated && "muted" },
     el("th", { scope: "row" }, String(number)),
     el("td", null, el("strong", null, model), one.is_best && el("span", { class: "pill good" }, "best"),
-      el("small", { class: "muted", title: ignore.join(", ") }, details.filter(Boolean).join(" \u00b7 "))),
+      el("small", { class: "muted", title: columns.join(", ") }, details.filter(Boolean).join(" \u00b7 "))),
     el("td", null, task.isNumber ? rounded(figure, figure) : percent(figure)),
     el("td", null, mark?.text ? [el("strong", null, mark.text), bar([[mark.figure / fullBar, one.is_outdated ? "grey" : "accent"]])] : "\u2013"),
     el("td", null, one.is_current ? el("small", null, "In use")
