@@ -2,7 +2,9 @@ package node
 
 import (
 	"context"
+	"slices"
 
+	"caucus/cluster"
 	"caucus/node/addon/batch"
 	"caucus/node/addon/evaluate"
 	"caucus/node/addon/evaluate/heldout"
@@ -28,7 +30,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	uploads.Start(s, files)
 	batch.Start(s, files)
 	pack.Start(s, c.LentCopy)
-	finder := names.Start(s.Team)
+	finder := names.Start(s.Team, cluster.HasMembers(n.folder) && !slices.ContainsFunc(c.Join, n.leadsToOtherTeam))
 	if err := lend.Start(s.Team, c.LentCopy, c.HiddenTest.Gate.Wait); err != nil {
 		return err
 	}

@@ -20,7 +20,7 @@ func (w *wifi) newMachine(t *testing.T) *machine {
 // The sender of a link has gone. Another member is in the newcomer's Wi-Fi.
 func TestLinkOfAbsentSender(t *testing.T) {
 	t.Parallel()
-	for _, address := range []string{"is silent", "is a dead tunnel", "has another team"} {
+	for _, address := range []string{"is closed", "is a dead tunnel", "has another team"} {
 		t.Run("the address "+address, func(t *testing.T) {
 			t.Parallel()
 			w, home := newWifi(t), newMachine(t)
@@ -32,10 +32,7 @@ func TestLinkOfAbsentSender(t *testing.T) {
 			bo := w.newMachine(t).serve("--join", ana.invite)
 			answer(t, "ok 2/2", bo)
 			ana.stop(syscall.SIGINT)
-			switch address {
-			case "is silent":
-				sh(t, "ip -n NAME addr flush dev eth0", "NAME", home.name)
-			case "has another team":
+			if address == "has another team" {
 				home.home = t.TempDir()
 				home.serve()
 			}

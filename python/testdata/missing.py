@@ -74,6 +74,19 @@ class Missing(unittest.TestCase):
             self.assertLess(time.time(), end)
             time.sleep(0.05)
 
+    def test_arrays_keep_the_names_of_a_team_that_is_away(self) -> None:
+        def share_array(rows: Any, **settings: Any) -> Any:
+            model = LinearRegression().fit(rows, PRICE.values)
+            with contextlib.redirect_stdout(io.StringIO()):
+                return caucus.share(model, rows, PRICE.values, name="array", held_out=False, **settings)
+
+        with self.share(LinearRegression().fit(X, PRICE), PRICE, name="frame", held_out=False) as teammate:
+            share_array(X.values, join=teammate.join_link).close()
+        with share_array(X.values) as node:
+            self.assertAlmostEqual(node.ask("/consensus?b=0&a=2")["prediction"], 120, delta=1)
+        with share_array(X.values[:, ::-1]) as node:  # the saved names would be wrong now
+            self.assertEqual(node.ask("/card")["columns"][0]["name"], "feature0")
+
     def test_a_model_that_finds_no_ill_patient(self) -> None:
         X.assign(state=STATE).to_csv("patients.csv", index=False)
         command = ["caucus", "serve", "--child", "--name", "lab", "--model", "logistic", "patients.csv"]

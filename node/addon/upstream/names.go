@@ -65,7 +65,7 @@ func Adopt(ctx context.Context, own Nameless, mates []Teammate) (named ml.Model,
 		if reflect.DeepEqual(after, before) || len(mate.Card.Columns) > 0 && countCommon(after.Columns, mate.Card.Columns) == 0 {
 			continue // the teammate's card adds no names, or describes a different task
 		}
-		if !isNumbered(before.Columns) || isNumbered(after.Columns) || !isPositional(ctx, named) {
+		if !dependsOnOrder(ctx, before, named) {
 			return named, adoptionNote(mate.Name, before, after)
 		}
 		if compared++; compared <= maxCompared && (irisModel == nil || !sameOrder(irisModel.Card().Columns, after.Columns)) {

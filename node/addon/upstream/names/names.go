@@ -22,13 +22,23 @@ type Finder struct {
 	note  atomic.Value // string: whose names were adopted, or why none were
 	taken atomic.Bool
 
+	nameless upstream.Nameless // the model as it came; nil if it cannot adopt names
+	saved    *saved            // the names of the last start, or nil
+	restored atomic.Bool       // the model has the saved names, until a teammate's replace them
+
 	mu    sync.Mutex // held while the model changes
 	tried []*team.Profile
 }
 
-// Start returns a Finder that looks for column and label names to adopt whenever the team changes.
-func Start(t *team.Team) *Finder {
+// Start returns a Finder that looks for column and label names to adopt whenever the team changes. If the node stays in its
+// team, the model begins with the names of the last start.
+func Start(t *team.Team, staysInTeam bool) *Finder {
 	n := &Finder{team: t}
+	n.nameless, _ = t.Now().Self.Model.(upstream.Nameless)
+	if n.nameless != nil && staysInTeam {
+		n.saved = load(t)
+		n.restore(context.Background())
+	}
 	t.Watch(n.Adopt)
 	if _, ok := t.Now().Self.Model.(*upstream.Server); ok {
 		t.Watch(n.pollServer)
@@ -38,6 +48,9 @@ func Start(t *team.Team) *Finder {
 
 // Note tells the user whose names the model adopted, or why it adopted none.
 func (n *Finder) Note() (note string, taken bool) {
+	if n.restored.Load() {
+		return n.saved.Note, true
+	}
 	note, _ = n.note.Load().(string)
 	return note, n.taken.Load()
 }
@@ -46,8 +59,7 @@ func (n *Finder) Note() (note string, taken bool) {
 func (n *Finder) Adopt(ctx context.Context, v *team.View) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	model, ok := v.Self.Model.(upstream.Nameless)
-	if !ok || n.taken.Load() {
+	if n.nameless == nil || n.taken.Load() {
 		return
 	}
 	var others []upstream.Teammate
@@ -69,13 +81,23 @@ func (n *Finder) Adopt(ctx context.Context, v *team.View) {
 		return
 	}
 	n.tried = cards
-	named, note := upstream.Adopt(ctx, model, others)
-	if n.note.Store(note); named != nil {
+	named, note := upstream.Adopt(ctx, n.nameless, others)
+	n.note.Store(note)
+	switch {
+	case named != nil:
 		n.taken.Store(true)
+		n.restored.Store(false)
 		n.team.SetModel(named)
-	} else if failed || ctx.Err() != nil {
+		if err := n.save(ctx, named, note); err != nil {
+			n.team.Log.Warn("cannot save the adopted names, so the next start needs a teammate", "error", err)
+		}
+	case failed || ctx.Err() != nil:
 		n.tried = nil
 		time.AfterFunc(timeout, n.team.Changed)
+	case note == "": // no teammate has names; a model server may have come up since the start
+		n.restore(ctx)
+	case n.restored.Swap(false): // the teammates' names don't fit this model, so the saved ones are in doubt
+		n.team.SetModel(n.nameless)
 	}
 }
 
